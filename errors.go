@@ -13,7 +13,7 @@ const (
 	ErrInternal        Kind = 1  // a fault in Firn
 	ErrInvalid         Kind = 2  // the call itself is wrong
 	ErrTooLarge        Kind = 3  // over a limit, which the message names
-	ErrConflict        Kind = 4  // an expectation was not met (see ConflictError), or the time of an AppendAt does not fit
+	ErrConflict        Kind = 4  // an expectation was not met (see ConflictError), a condition failed (see ConditionError), or the time of an AppendAt does not fit
 	ErrTombstoned      Kind = 5  // the stream's name can never be used again
 	ErrIDReused        Kind = 6  // the stream has an event with this id and other content
 	ErrPartialRepeat   Kind = 7  // only a part of the append is stored already
@@ -99,6 +99,8 @@ type Error struct {
 	Leader    string         // ErrNotLeader: the leader's address for clients; "": unknown
 	Positions []Position     // ErrIDReused: where the id is stored; ErrTombstoned, ErrDeleted: where that happened; ErrDeletedSince: both; ErrProgram: the event
 	IDs       []ID           // ErrUnknown, ErrIDReused, ErrPartialRepeat: the ids concerned
+
+	Condition *ConditionError // set if Kind is ErrConflict and a [Condition] failed
 }
 
 // Errorf returns an *Error of a kind.
@@ -126,10 +128,13 @@ func (e *Error) Is(target error) bool {
 	return ok && k == e.Kind
 }
 
-// Unwrap returns the *ConflictError, if there is one, for errors.As.
+// Unwrap returns the *ConflictError or *ConditionError, if there is one, for errors.As.
 func (e *Error) Unwrap() error {
 	if e.Conflict != nil {
 		return e.Conflict
+	}
+	if e.Condition != nil {
+		return e.Condition
 	}
 	return nil
 }

@@ -32,6 +32,8 @@ type Draft struct {
 	CorrelationID string    // the conversation that the event belongs to; "": none
 	CausationID   string    // the event or command that caused the event; "": none
 	Occurred      time.Time // when it happened, if not when it was recorded; kept to the microsecond
+
+	Tags []string // what the event is about, such as "course:c1"; see [CheckTags] and [Match]
 }
 
 // Event is an event that the log has accepted. A caller may keep its byte
@@ -52,6 +54,8 @@ type Event struct {
 	CorrelationID string
 	CausationID   string
 	Occurred      time.Time // zero: not given
+
+	Tags []string // as they were given, followed by those that upcasters derive
 
 	Actor string // the authenticated user; "": the store did not authenticate
 	Index uint32 // index within its append, from 0

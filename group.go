@@ -36,6 +36,9 @@ type Group struct {
 
 	// Strategy is for unordered groups, and is carried and kept together with Extra.
 	Strategy Strategy
+
+	// Match is part of what the group follows, as in [Query]. Alone it implies All.
+	Match Match
 }
 
 // Strategy says which consumer of an unordered group gets an event.

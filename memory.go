@@ -20,8 +20,8 @@ type MemoryOptions struct {
 // It is also the model that every other store is compared with. It consists of
 // slices, maps, one lock and loops over everything, so that it can be checked
 // by reading. To learn what a correct store does, read its files in this order:
-// memory_append.go, memory_repeat.go, memory_life.go, memory_bound.go,
-// memory_status.go, memory_read.go, memory_subscribe.go.
+// memory_append.go, memory_repeat.go, memory_condition.go, memory_life.go,
+// memory_bound.go, memory_status.go, memory_read.go, memory_subscribe.go.
 func Memory() Store { return NewMemory(MemoryOptions{}) }
 
 // NewMemory returns an empty [Store] in memory, like [Memory], with options

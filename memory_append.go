@@ -7,8 +7,8 @@ import (
 )
 
 // Append checks in this order: is the call valid, is it a retry, is a stream
-// tombstoned, does an expectation fail. It reports the first write that fails,
-// and then writes nothing.
+// tombstoned, does an expectation fail, does a condition fail. It reports the first
+// write that fails, and then writes nothing.
 func (m *memory) Append(ctx context.Context, writes ...Write) (Appended, error) {
 	return m.append(ctx, time.Time{}, writes)
 }
@@ -37,9 +37,15 @@ func (m *memory) append(ctx context.Context, at time.Time, writes []Write) (Appe
 		return done, err
 	}
 	for _, w := range writes {
+		if w.Stream == "" {
+			continue
+		}
 		if err := m.judge(w); err != nil {
 			return Appended{}, err
 		}
+	}
+	if err := m.judgeConditions(writes); err != nil {
+		return Appended{}, err
 	}
 	return m.write(at, writes)
 }
@@ -135,7 +141,7 @@ func writtenOf(events []Event) Written {
 func eventOf(d Draft) Event {
 	return Event{
 		ID: d.ID, Type: d.Type, Schema: d.Schema, ContentType: d.ContentType,
-		Data: d.Data, Metadata: d.Metadata,
+		Data: d.Data, Metadata: d.Metadata, Tags: d.Tags,
 		CorrelationID: d.CorrelationID, CausationID: d.CausationID, Occurred: d.Occurred,
 	}
 }
@@ -156,6 +162,7 @@ func complete(ctx context.Context, writes []Write) []Write {
 				d.Occurred = d.Occurred.UTC().Truncate(time.Microsecond)
 			}
 			d.Data, d.Metadata = slices.Clone(d.Data), slices.Clone(d.Metadata)
+			d.Tags = append([]string(nil), d.Tags...)
 		}
 		writes[i].Drafts = drafts
 	}

@@ -18,6 +18,12 @@ func checkWrites(writes []Write) error {
 	expects, idsOf := map[string]Expectation{}, map[string]map[ID]bool{}
 	events, bytes := 0, 0
 	for _, w := range writes {
+		if err := w.Check(); err != nil {
+			return err
+		}
+		if w.Condition != nil {
+			continue
+		}
 		check := CheckWritable
 		if len(w.Drafts) == 0 {
 			check = CheckStreamName
@@ -43,6 +49,9 @@ func checkWrites(writes []Write) error {
 			events++
 			bytes += draftOverhead + len(d.Type) + len(d.ContentType) + len(d.Data) + len(d.Metadata) +
 				len(d.CorrelationID) + len(d.CausationID)
+			for _, tag := range d.Tags {
+				bytes += 1 + len(tag)
+			}
 		}
 	}
 	if events > AppendEventsMax {
@@ -51,7 +60,7 @@ func checkWrites(writes []Write) error {
 	if bytes > AppendBytesMax {
 		return Errorf(ErrTooLarge, "an append of %d bytes; at most %d are allowed, send several appends", bytes, AppendBytesMax)
 	}
-	return nil
+	return CheckConditions(conditionsOf(writes)...)
 }
 
 func checkDraft(d Draft) error {
@@ -77,7 +86,7 @@ func checkDraft(d Draft) error {
 	if n := len(d.Data) + len(d.Metadata); n > EventBytesMax {
 		return Errorf(ErrTooLarge, "an event of type %.64q has %d bytes of data and metadata; at most %d are allowed", d.Type, n, EventBytesMax)
 	}
-	return nil
+	return CheckTags(d.Tags)
 }
 
 func checkText(name, value string, bytesMax int) error {

@@ -70,6 +70,12 @@ func (m *memory) read(ctx context.Context, q Query) ([]Event, error) {
 			selected = append(selected, e)
 		}
 	}
+	if q.Mark != nil {
+		*q.Mark = Mark{Kind: CaughtUp, At: b.position, History: m.history}
+		if !q.Backwards && q.Limit > 0 && uint64(len(selected)) == q.Limit {
+			q.Mark.Kind, q.Mark.At = Checkpoint, selected[q.Limit-1].Position
+		}
+	}
 	return selected, nil
 }
 
@@ -83,7 +89,7 @@ func selects(q Query, e Event) bool {
 		q.Correlation != "" && e.CorrelationID != q.Correlation,
 		q.Causation != "" && e.CausationID != q.Causation,
 		!anyPrefix(q.StreamPrefixes, e.Stream),
-		!q.WantsType(e.Type):
+		!q.WantsEvent(&e):
 		return false
 	}
 	return begins(q.From, e, q.Backwards)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"slices"
 )
 
 // repetition recognises a retry of an earlier append, so that a caller who lost
@@ -15,6 +16,10 @@ import (
 func (m *memory) repetition(writes []Write) (done Appended, repeated bool, err error) {
 	drafts, found := 0, 0
 	inOrder := true
+	window := m.window
+	if len(conditionsOf(writes)) > 0 {
+		window = uint64(m.head()) // the whole log
+	}
 	next := map[string]Revision{} // the revision after a stream's earlier writes
 	var deletedSince *Error
 	partial, reused := &Error{Kind: ErrPartialRepeat}, &Error{Kind: ErrIDReused}
@@ -22,7 +27,7 @@ func (m *memory) repetition(writes []Write) (done Appended, repeated bool, err e
 		var events []Event
 		for i := range w.Drafts {
 			drafts++
-			e, ok := m.earlier(w, i)
+			e, ok := m.earlier(w, i, window)
 			if !ok {
 				continue
 			}
@@ -98,9 +103,9 @@ func (m *memory) deletedSince(e *Event) (since Position) {
 // revision is expected; and where the stream begins, if a new one is expected. A
 // caller who lost the answer may have asked for the current revision and sent
 // the same drafts again with it.
-func (m *memory) earlier(w Write, i int) (Event, bool) {
+func (m *memory) earlier(w Write, i int, window uint64) (Event, bool) {
 	events, id := m.streams[w.Stream], w.Drafts[i].ID
-	for j := len(events) - 1; j >= 0 && uint64(events[j].Position)+m.window > uint64(m.head()); j-- {
+	for j := len(events) - 1; j >= 0 && uint64(events[j].Position)+window > uint64(m.head()); j-- {
 		if events[j].ID == id {
 			return events[j], true
 		}
@@ -141,5 +146,5 @@ func (m *memory) earlier(w Write, i int) (Event, bool) {
 func sameContent(e Event, d Draft) bool {
 	return e.ID == d.ID && e.Type == d.Type && e.Schema == d.Schema && e.ContentType == d.ContentType &&
 		e.CorrelationID == d.CorrelationID && e.CausationID == d.CausationID && e.Occurred.Equal(d.Occurred) &&
-		bytes.Equal(e.Data, d.Data) && SameMetadata(e.Metadata, d.Metadata)
+		slices.Equal(e.Tags, d.Tags) && bytes.Equal(e.Data, d.Data) && SameMetadata(e.Metadata, d.Metadata)
 }

@@ -72,7 +72,9 @@ func (m *memory) list(ctx context.Context, q StreamQuery) ([]StreamInfo, error) 
 			name <= q.After:
 			continue
 		}
-		if s := m.status(name, b); s.next > 0 {
+		s := m.status(name, b)
+		matches := func(e Event) bool { return q.Match.Matches(&e) }
+		if s.next > 0 && (q.Match == nil || slices.ContainsFunc(m.streams[name][s.first:s.next], matches)) {
 			infos = append(infos, m.describe(name, s, b, q.Bytes))
 		}
 	}

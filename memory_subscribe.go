@@ -103,12 +103,12 @@ func (m *memory) after(ctx context.Context, q Query, at Position) ([]Message, Po
 	var messages []Message
 	present := m.present()
 	ofAnyType := q
-	ofAnyType.Types, ofAnyType.TypePrefixes = nil, nil
+	ofAnyType.Types, ofAnyType.TypePrefixes, ofAnyType.Match = nil, nil, nil
 	for _, e := range m.log[at:] {
 		stream, life, changed := LifeOf(&e)
 		switch {
 		case selects(ofAnyType, e) && (q.Stream == "" || q.Stream == e.Stream):
-			if s := m.status(e.Stream, present); q.WantsType(e.Type) && s.first <= e.Revision && e.Revision < s.next {
+			if s := m.status(e.Stream, present); q.WantsEvent(&e) && s.first <= e.Revision && e.Revision < s.next {
 				messages = append(messages, Message{Event: e})
 			}
 		case changed && follows(q, stream, life) && (q.From.Kind() == PointRevision || begins(q.From, e, false)):

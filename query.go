@@ -81,7 +81,7 @@ type Consistency struct {
 }
 
 // Query selects events. Exactly one of Stream, Category, All, ID, Correlation
-// and Causation must be set.
+// and Causation must be set, except that Match alone implies All.
 type Query struct {
 	Stream   string
 	Category string
@@ -108,6 +108,15 @@ type Query struct {
 	System    bool   // with All or Category: also system streams, whose names begin with '$'
 
 	Consistency Consistency
+
+	// Only events that match by their types and tags; nil: all.
+	Match Match
+
+	// If Mark is not nil, a read stores there how far it has looked, also if it finds
+	// nothing; see [UnlessSince]. That is a [CaughtUp] mark at the read's bound, or a
+	// [Checkpoint] at its last event if it goes forwards and reaches its Limit. Use it once
+	// the read has ended without an error. Subscriptions do not set it.
+	Mark *Mark
 }
 
 // StreamQuery selects streams, sorted by name.
@@ -121,16 +130,24 @@ type StreamQuery struct {
 	Bytes    bool   // also compute StreamInfo.Bytes, which reads every visible event
 
 	Consistency Consistency
+
+	Match *Match // only streams with a visible event that matches; nil: all
 }
 
 // Check returns an error if the query itself is invalid. It is an *Error of
-// kind [ErrInvalid].
+// kind [ErrInvalid], or [ErrTooLarge] for a Match over its limits.
 func (q *Query) Check() error {
 	targets := 0
 	for _, set := range []bool{q.Stream != "", q.Category != "", q.All, !q.ID.IsZero(), q.Correlation != "", q.Causation != ""} {
 		if set {
 			targets++
 		}
+	}
+	if q.Match != nil {
+		if err := q.Match.Check(); err != nil {
+			return err
+		}
+		targets = max(targets, 1)
 	}
 	if targets != 1 {
 		return Errorf(ErrInvalid, "a query names %d targets; name exactly one of stream, category, all, id, correlation and causation", targets)
@@ -145,7 +162,7 @@ func (q *Query) Check() error {
 	if len(q.Correlation) > TraceBytesMax || len(q.Causation) > TraceBytesMax {
 		return Errorf(ErrInvalid, "a correlation or causation id of %d bytes; they have at most %d", max(len(q.Correlation), len(q.Causation)), TraceBytesMax)
 	}
-	if len(q.StreamPrefixes) > 0 && q.Category == "" && !q.All {
+	if len(q.StreamPrefixes) > 0 && (q.Stream != "" || q.ByID()) {
 		return Errorf(ErrInvalid, "prefixes of streams' names select among all streams or those of a category")
 	}
 	if slices.Contains(q.TypePrefixes, "") || slices.Contains(q.StreamPrefixes, "") {
@@ -169,8 +186,11 @@ func (q *Query) WantsType(typ string) bool {
 	return slices.Contains(q.Types, typ) || len(q.TypePrefixes) > 0 && anyPrefix(q.TypePrefixes, typ)
 }
 
-// WantsEvent reports whether the query selects the event by one of its types.
+// WantsEvent reports whether the query selects the event by its types and tags.
 func (q *Query) WantsEvent(e *Event) bool {
+	if q.Match != nil && !q.Match.Matches(e) {
+		return false
+	}
 	for typ := range e.Types() {
 		if q.WantsType(typ) {
 			return true
@@ -187,6 +207,11 @@ func anyPrefix(prefixes []string, name string) bool {
 
 // Check returns an error if the query itself is invalid.
 func (q *StreamQuery) Check() error {
+	if q.Match != nil {
+		if err := q.Match.Check(); err != nil {
+			return err
+		}
+	}
 	if q.Bound.kind == PointRevision {
 		return Errorf(ErrInvalid, "a revision is a place in one stream; list streams as of a position or a moment")
 	}

@@ -20,14 +20,16 @@ type Store interface {
 	// set. Trace context in the metadata may differ; see [SameMetadata]. A retry is
 	// recognised while its events are among the latest 4 Mi positions, and later
 	// where the first attempt is at an expected revision, at the start of a stream
-	// that is expected to be new, or at the end of its stream.
+	// that is expected to be new, or at the end of its stream. The retry of an
+	// append with a [Condition] is always recognised.
 	//
 	// A write without drafts is only a condition. A stream may be in several
 	// writes if all of them expect [Any]; this is ErrInvalid while a cluster is
 	// being upgraded from a release that did not support it.
 	//
 	// Errors: ErrConflict, ErrTombstoned, ErrIDReused, ErrPartialRepeat,
-	// ErrDeletedSince, ErrInvalid, ErrTooLarge; ErrNoSpace, ErrNotLeader, ErrUnavailable, ErrBusy,
+	// ErrDeletedSince, ErrOtherHistory, ErrInvalid, ErrTooLarge;
+	// ErrNoSpace, ErrNotLeader, ErrUnavailable, ErrBusy,
 	// ErrTimeout (nothing was done); ErrUnknown (it may have been done: retry with
 	// the same ids). A context's own error also means that nothing was done.
 	Append(ctx context.Context, writes ...Write) (Appended, error)
@@ -60,8 +62,8 @@ type Store interface {
 	//
 	// When a stream that the subscription follows is deleted, tombstoned or
 	// truncated, or gets new limits or metadata, a [LifeMark] comes, whatever
-	// q.Types says. If the query also selects the system stream that records the
-	// change (see [Query].System), the event comes instead of the mark.
+	// q.Types and q.Match say. If the query also selects the system stream that records
+	// the change (see [Query].System), the event comes instead of the mark.
 	//
 	// Subscribe waits for a stream that does not exist yet or is deleted, and for
 	// a moment in the future. A slow consumer slows down nobody else and loses
@@ -92,11 +94,21 @@ type Store interface {
 	Head(ctx context.Context, c Consistency) (Position, time.Time, error)
 }
 
-// Write is the part of an append that concerns one stream.
+// Write is one part of an append: what concerns one stream, or a [Condition].
 type Write struct {
 	Stream string
 	Expect Expectation
 	Drafts []Draft // none: the write is only a condition
+
+	Condition *Condition // if set, all other fields are zero; see [Unless]
+}
+
+// Check returns an error if the write mixes fields that exclude each other.
+func (w *Write) Check() error {
+	if w.Condition != nil && (w.Stream != "" || w.Expect != Any || len(w.Drafts) > 0) {
+		return Errorf(ErrInvalid, "the write to stream %.64q also has a condition; pass the condition as a write of its own, made by Unless or UnlessSince", w.Stream)
+	}
+	return nil
 }
 
 // To returns a write that appends drafts to a stream.
@@ -105,7 +117,7 @@ func To(stream string, expect Expectation, drafts ...Draft) Write {
 }
 
 // Check returns a write that is only a condition: it appends nothing to the
-// stream.
+// stream. It only notices appends to that stream; for a rule across streams see [Unless].
 func Check(stream string, expect Expectation) Write {
 	return Write{Stream: stream, Expect: expect}
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/codec"
 )
 
@@ -14,6 +15,8 @@ import (
 //	        stream       uvarint length, bytes
 //	        expectation  1 byte kind, plus 128 if lenient; for an exact one the revision, uvarint
 //	        records      uvarint count, then each: uvarint length, client part
+//	        or, since Version3, a part that is not about one stream:
+//	        0, 0x40      a condition follows, see record.AppendCondition
 type Append struct {
 	Actor  []byte
 	Writes []Write
@@ -29,9 +32,24 @@ type Write struct {
 	// whatever its content, and even if the stream was deleted since. Types may begin
 	// with '$'. An earlier write of the append may expect something of the same stream.
 	Lenient bool
+
+	Condition *firn.Condition // if set, all other fields are zero; since Version3
 }
 
-const lenientBit = 0x80
+const (
+	lenientBit    = 0x80
+	partCondition = 0x40 // in place of the expectation
+)
+
+// Conditions returns the conditions among the writes.
+func Conditions(writes []Write) (conditions []*firn.Condition) {
+	for i := range writes {
+		if c := writes[i].Condition; c != nil {
+			conditions = append(conditions, c)
+		}
+	}
+	return conditions
+}
 
 func (*Append) kind() Kind { return KindAppend }
 
@@ -50,6 +68,10 @@ func (a *Append) appendBody(dst []byte) []byte {
 	dst = binary.AppendUvarint(dst, uint64(len(a.Writes)))
 	for i := range a.Writes {
 		w := &a.Writes[i]
+		if w.Condition != nil {
+			dst = record.AppendCondition(append(dst, 0, partCondition), w.Condition)
+			continue
+		}
 		dst = codec.AppendBytes(dst, w.Stream)
 		kind := len(dst)
 		dst = appendExpectation(dst, w.Expect)
@@ -71,6 +93,10 @@ func (a *Append) parseBody(r *codec.Reader) {
 		w := &a.Writes[i]
 		w.Stream = r.Bytes()
 		kind := r.Byte()
+		if len(w.Stream) == 0 && kind == partCondition {
+			*w = Write{Condition: record.ReadCondition(r)}
+			continue
+		}
 		w.Expect, w.Lenient = readExpectationOf(r, kind&^lenientBit), kind&lenientBit != 0
 		w.Records = make([][]byte, r.Count())
 		for j := range w.Records {

@@ -25,6 +25,7 @@ import (
 //	data           uvarint length, bytes
 //	fields         uvarint count, then each   flag 0x20
 //	               uvarint number, uvarint length, bytes; numbers grow
+//	               1: the tags, see Tags
 //	checksum       4 bytes, little endian, CRC32C of all of the above
 //
 // A present field is never empty, and occurred is never the zero time (the
@@ -63,6 +64,7 @@ type Draft struct {
 	HasOccurred   bool
 	Metadata      []byte
 	Data          []byte
+	Tags          Tags
 }
 
 // AppendDraft appends the client part of a record for d. The draft must have an
@@ -83,6 +85,7 @@ func AppendDraft(dst []byte, d *firn.Draft) []byte {
 		{d.CausationID != "", flagCausation},
 		{!d.Occurred.IsZero(), flagOccurred},
 		{len(d.Metadata) > 0, flagMetadata},
+		{len(d.Tags) > 0, flagFields},
 	} {
 		if part.given {
 			flags |= part.flag
@@ -108,19 +111,26 @@ func AppendDraft(dst []byte, d *firn.Draft) []byte {
 		dst = codec.AppendBytes(dst, d.Metadata)
 	}
 	dst = codec.AppendBytes(dst, d.Data)
+	if flags&flagFields != 0 {
+		dst = appendTagsField(dst, d.Tags)
+	}
 	return binary.LittleEndian.AppendUint32(dst, crc32.Checksum(dst[start:], castagnoli))
 }
 
 // CheckDraft returns what is wrong with a draft, or nil. It accepts the zero
 // ID, because the caller creates an ID before it encodes the draft.
 func CheckDraft(d *firn.Draft) error {
+	if err := firn.CheckTags(d.Tags); err != nil {
+		return err
+	}
 	if err := checkReserved(d.Type); err != nil {
 		return err
 	}
 	return checkFields(d.Type, d.ContentType, d.CorrelationID, d.CausationID, len(d.Data)+len(d.Metadata))
 }
 
-// Check returns what is wrong with a parsed draft from a client, or nil.
+// Check returns what is wrong with a parsed draft from a client, or nil. For its tags
+// see [Tags.Check].
 func (d *Draft) Check() error {
 	if err := checkReserved(d.Type); err != nil {
 		return err
@@ -230,7 +240,7 @@ func ParseDraft(b []byte) (Draft, error) {
 	}
 	d.Data = r.Bytes()
 	if flags&flagFields != 0 {
-		skipFields(&r)
+		d.Tags = readFields(&r)
 	}
 	if string(d.ContentType) == firn.JSON {
 		r.Fail("content type")
@@ -241,9 +251,9 @@ func ParseDraft(b []byte) (Draft, error) {
 	return d, nil
 }
 
-// skipFields skips the further fields. Their numbers must ascend. They do not
+// readFields reads the numbered fields. Their numbers must ascend. Unknown ones do not
 // change what the event means to this release.
-func skipFields(r *codec.Reader) {
+func readFields(r *codec.Reader) (tags Tags) {
 	count := r.Uvarint()
 	if count == 0 || count > uint64(len(r.Rest)) {
 		r.Fail("fields")
@@ -254,8 +264,11 @@ func skipFields(r *codec.Reader) {
 			r.Fail("fields")
 		}
 		last = number
-		r.Bytes()
+		if field := r.Bytes(); number == fieldTags {
+			tags = field
+		}
 	}
+	return tags
 }
 
 // Micros returns a time as records store it: µs since 1970.

@@ -52,7 +52,7 @@ func (d *Decoder) Join(stream string, n *Node, draft []byte) (firn.Event, error)
 	e := firn.Event{
 		Stream: stream, Revision: n.Revision, Position: n.Position, Time: Time(n.Time),
 		ID: c.ID, Type: d.intern(c.Type), Schema: c.Schema, ContentType: firn.JSON,
-		Data: c.Data, Metadata: c.Metadata,
+		Data: c.Data, Metadata: c.Metadata, Tags: c.Tags.Strings(),
 		Actor: d.intern(n.Actor), Index: n.Index, Count: n.Count,
 	}
 	if len(c.ContentType) > 0 {
@@ -94,7 +94,7 @@ func (d *Decoder) Stored(s *Stored) (firn.Event, error) {
 func Encode(e *firn.Event) []byte {
 	d := firn.Draft{
 		ID: e.ID, Type: e.Type, Schema: e.Schema, ContentType: e.ContentType,
-		Data: e.Data, Metadata: e.Metadata,
+		Data: e.Data, Metadata: e.Metadata, Tags: e.Tags,
 		CorrelationID: e.CorrelationID, CausationID: e.CausationID, Occurred: e.Occurred,
 	}
 	draft := AppendDraft(nil, &d)

@@ -41,7 +41,10 @@ func encode(ctx context.Context, writes []firn.Write) ([]command.Write, error) {
 	encoded := make([]command.Write, len(writes))
 	for i := range writes {
 		w := &writes[i]
-		encoded[i] = command.Write{Stream: []byte(w.Stream), Expect: w.Expect, Records: make([][]byte, len(w.Drafts))}
+		if err := w.Check(); err != nil {
+			return nil, err
+		}
+		encoded[i] = command.Write{Stream: []byte(w.Stream), Expect: w.Expect, Records: make([][]byte, len(w.Drafts)), Condition: w.Condition}
 		for j := range w.Drafts {
 			d := w.Drafts[j]
 			d.Complete(ctx)

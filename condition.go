@@ -1,0 +1,76 @@
+package firn
+
+import "fmt"
+
+// Condition makes an append fail if an event after a position matches a query. It sees
+// the events that a read of all streams would see at that moment: none that are
+// deleted, truncated or expired, and none of system streams.
+type Condition struct {
+	FailIfEventsMatch Match
+	After             Position // events up to and including this one are ignored; 0: none is
+	History           ID       // the history of the store that After comes from; zero: not checked
+}
+
+// Unless returns the part of an append that makes it fail if any event matches.
+func Unless(m Match) Write { return UnlessSince(m, Mark{}) }
+
+// UnlessSince returns the part of an append that makes it fail if an event after the
+// mark matches:
+//
+//	var read firn.Mark
+//	for event, err := range db.Read(ctx, firn.Query{Match: room, Mark: &read}) { … }
+//	_, err := db.Append(ctx, firn.To("booking-7", firn.Any, booked), firn.UnlessSince(room, read))
+func UnlessSince(m Match, read Mark) Write {
+	return Write{Condition: &Condition{FailIfEventsMatch: m, After: read.At, History: read.History}}
+}
+
+// CheckConditions returns an error if the conditions of one append are invalid in
+// themselves.
+func CheckConditions(conditions ...*Condition) error {
+	names := 0
+	for _, c := range conditions {
+		if err := c.FailIfEventsMatch.Check(); err != nil {
+			return err
+		}
+		names += c.FailIfEventsMatch.names()
+	}
+	if names > MatchNamesMax {
+		return Errorf(ErrTooLarge, "the conditions of the append name %d types and tags; at most %d are allowed", names, MatchNamesMax)
+	}
+	return nil
+}
+
+// CheckAfter returns an error if c.After cannot come from a store with this head and
+// history.
+func (c *Condition) CheckAfter(head Position, history ID) error {
+	if !c.History.IsZero() && c.History != history {
+		return Errorf(ErrOtherHistory, "the condition's position %d is of history %v, but this store is in history %v; read again and decide again", c.After, c.History, history)
+	}
+	if c.After > head {
+		return Errorf(ErrInvalid, "the condition is after position %d, but the store ends at position %d; use the position that the read returned", c.After, head)
+	}
+	return nil
+}
+
+// ConditionError describes a [Condition] that failed.
+type ConditionError struct {
+	Index int      // among the conditions of the append, from 0
+	Head  Position // of the store when the condition was judged
+
+	// The first event that matches.
+	Position Position
+	Stream   string
+	Revision Revision
+	Type     string // as stored
+	ID       ID
+}
+
+func (c *ConditionError) Error() string {
+	return fmt.Sprintf("condition %d failed: the event at position %d matches it (type %q, stream %q, revision %d, id %s); read again and decide again",
+		c.Index+1, c.Position, c.Type, c.Stream, c.Revision, c.ID)
+}
+
+// Err returns the conflict as an *Error.
+func (c *ConditionError) Err() *Error {
+	return &Error{Kind: ErrConflict, Message: c.Error(), Stream: c.Stream, Condition: c}
+}
