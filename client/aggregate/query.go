@@ -1,0 +1,97 @@
+package aggregate
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/firndb/firn"
+)
+
+// Query defines a state S that is made from events of any streams, selected by their types
+// and tags. It is for rules that do not fit one stream, and is usually built for each command:
+//
+//	func nameTaken(name string) aggregate.Query[bool] {
+//		return aggregate.Query[bool]{
+//			Match: firn.Match{{Types: []string{"Claimed", "Released"}, Tags: []string{"name:" + name}}},
+//			Apply: func(_ bool, e firn.Event) (bool, error) { return e.Type == "Claimed", nil },
+//		}
+//	}
+//
+// It has no snapshots: each load reads all events that match, unless Last is set.
+type Query[S any] struct {
+	Match   firn.Match
+	Initial func() S                       // as in [Type]
+	Apply   func(S, firn.Event) (S, error) // as in [Type]; events come in order of position
+
+	Last  bool // the state depends only on the last event that matches: read no others
+	Tries int  // how often to decide if others append in between; default 8
+}
+
+// Load returns the present state, and the mark for [firn.UnlessSince].
+//
+// Errors: those of [firn.Store].Read, and errors of Apply, which name the event.
+func (q Query[S]) Load(ctx context.Context, store firn.Store) (S, firn.Mark, error) {
+	f, err := q.fold(ctx, store, firn.ID{}, firn.Point{})
+	return f.state, f.mark, err
+}
+
+// folded is the state of a [Query] at one position.
+type folded[S any] struct {
+	state S
+	mark  firn.Mark
+	last  firn.Position // of the last event that was read
+	own   firn.Position // of an event that the command has appended earlier; state is that before it
+}
+
+// loadFor returns the state on which a command is decided: the present one, or, if the
+// command was carried out earlier, the one that it saw then.
+func (q Query[S]) loadFor(ctx context.Context, store firn.Store, command firn.ID) (folded[S], error) {
+	f, err := q.fold(ctx, store, command, firn.Point{})
+	if err != nil || !q.Last || command.IsZero() || f.last == 0 {
+		return f, err
+	}
+	// The command's events may be among those that were not read.
+	for e, err := range store.Read(ctx, firn.Query{ID: firn.DeriveID(command, 0), Limit: 1}) {
+		if err != nil {
+			return f, err
+		}
+		f.own = e.Position
+	}
+	if f.own == 0 {
+		return f, nil
+	}
+	before, err := q.fold(ctx, store, command, firn.PositionPoint(max(1, f.own-1)))
+	before.own, before.last = f.own, f.last
+	return before, err
+}
+
+// fold applies the events that match, up to the first one that the command has appended.
+func (q Query[S]) fold(ctx context.Context, store firn.Store, command firn.ID, from firn.Point) (f folded[S], err error) {
+	if err := q.Match.Check(); err != nil {
+		return f, err
+	}
+	if q.Apply == nil {
+		return f, firn.Errorf(firn.ErrInvalid, "the query has no Apply; give it a function that returns the state after an event")
+	}
+	if q.Initial != nil {
+		f.state = q.Initial()
+	}
+	read := firn.Query{Match: q.Match, From: from, Mark: &f.mark}
+	if q.Last {
+		read.Backwards, read.Limit = true, 1
+	}
+	for e, err := range store.Read(ctx, read) {
+		if err != nil {
+			return folded[S]{}, err
+		}
+		f.last = e.Position
+		if !command.IsZero() && e.ID == firn.DeriveID(command, int(e.Index)) {
+			f.own = e.Position
+			break
+		}
+		if f.state, err = q.Apply(f.state, e); err != nil {
+			return folded[S]{}, fmt.Errorf("%s, revision %d (%s): %w", e.Stream, e.Revision, e.Type, err)
+		}
+	}
+	return f, nil
+}
