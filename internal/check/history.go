@@ -55,7 +55,7 @@ type Change struct {
 }
 
 // Read is a read, forwards and without a limit, of a stream from a revision on
-// or of a category.
+// or of a category. Or it has a Match and a Mark; then it may go backwards with a limit.
 type Read struct {
 	Query firn.Query
 	Shown []firn.Event

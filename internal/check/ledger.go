@@ -3,6 +3,7 @@ package check
 import (
 	"bytes"
 	"errors"
+	"slices"
 	"sync"
 
 	"github.com/firndb/firn"
@@ -106,6 +107,13 @@ func (l *Ledger) Check(log []firn.Event) error {
 	for i := range l.entries {
 		l.entries[i].check(log, held, asked, &faults)
 	}
+	if faults.err() == nil { // conditions can only be judged by a log that is intact
+		checkRooms(log, &faults)
+		m := newMatcher(log)
+		for i := range l.entries {
+			l.entries[i].checkConditions(m, held, &faults)
+		}
+	}
 	for id, at := range held {
 		if !asked[id] {
 			faults.add(Unasked, "position %d holds event %s of %s, which nobody has appended", at, id, log[at-1].Stream)
@@ -162,6 +170,9 @@ func (n *entry) check(log []firn.Event, held map[firn.ID]firn.Position, asked ma
 			e := &log[at-1]
 			if e.Stream != w.Stream || e.Type != d.Type || !bytes.Equal(e.Data, d.Data) {
 				faults.add(Content, "event %s of %s is stored as %s of %s with %d bytes instead of %d", d.ID, w.Stream, e.Type, e.Stream, len(e.Data), len(d.Data))
+			}
+			if !slices.Equal(e.Tags, d.Tags) {
+				faults.add(Content, "event %s of %s is stored with the tags %q instead of %q", d.ID, w.Stream, e.Tags, d.Tags)
 			}
 			if before, exact := w.Expect.Exact(); exact && e.Revision != before+1+firn.Revision(i) {
 				faults.add(Winner, "event %s was appended to %s at revision %d and has revision %d", d.ID, w.Stream, before, e.Revision)

@@ -61,7 +61,9 @@ func touched(op *Op) (streams []string) {
 	case *Append:
 		if unsettled(op) || op.Err == nil {
 			for _, w := range a.Writes {
-				streams = append(streams, w.Stream)
+				if w.Stream != "" {
+					streams = append(streams, w.Stream)
+				}
 			}
 		} else if i := refusedBy(a.Writes, op.Err); i >= 0 {
 			streams = append(streams, a.Writes[i].Stream)

@@ -24,16 +24,15 @@ const (
 
 // order is a log, with what was asked for when.
 type order struct {
-	log     []firn.Event
-	streams map[string]*timeline
-	inside  map[string][]*timeline // of a category
-	called  []int64                // when the last of what is up to a position was called; called[p-1]
-	f       faults
+	*matcher
+	inside map[string][]*timeline // of a category
+	called []int64                // when the last of what is up to a position was called; called[p-1]
+	f      faults
 }
 
 // checkOrder holds calls against the log.
 func checkOrder(ops []*Op, log []firn.Event) error {
-	o := &order{log: log, streams: timelines(log), inside: map[string][]*timeline{}, called: make([]int64, len(log))}
+	o := &order{matcher: newMatcher(log), inside: map[string][]*timeline{}, called: make([]int64, len(log))}
 	for name, t := range o.streams {
 		o.inside[firn.Category(name)] = append(o.inside[firn.Category(name)], t)
 	}
@@ -127,11 +126,17 @@ func (o *order) made(op *Op, first, last, floor firn.Position) firn.Position {
 	return last
 }
 
-// refusal judges an append that was refused for how a stream stood.
+// refusal judges an append that was refused for how a stream stood, or by a condition.
 func (o *order) refusal(op *Op, a *Append, floor firn.Position) firn.Position {
+	if failed, ok := errors.AsType[*firn.ConditionError](op.Err); ok {
+		if failed.Head < floor {
+			o.f.add(RealTime, "%s was judged at position %d, although position %d was acknowledged or shown before it was called", op, failed.Head, floor)
+		}
+		return failed.Head
+	}
 	i := refusedBy(a.Writes, op.Err)
 	if i < 0 {
-		for _, kind := range []firn.Kind{firn.ErrIDReused, firn.ErrPartialRepeat, firn.ErrInvalid, firn.ErrTooLarge, firn.ErrDamaged, firn.ErrInternal} {
+		for _, kind := range []firn.Kind{firn.ErrIDReused, firn.ErrPartialRepeat, firn.ErrInvalid, firn.ErrTooLarge, firn.ErrDamaged, firn.ErrInternal, firn.ErrOtherHistory} {
 			if is(op.Err, kind) {
 				o.f.add(Answer, "%s: nothing was wrong with it", op)
 			}
@@ -194,6 +199,9 @@ func (o *order) read(op *Op, r *Read, floor firn.Position) firn.Position {
 		check, floor = Waited, r.Query.Consistency.AtLeast
 	case r.Query.Consistency.Local:
 		check, floor = Prefix, 0
+	}
+	if r.Query.Match != nil {
+		return o.matched(op, check, r, floor)
 	}
 	if r.Query.Category != "" {
 		return o.category(op, check, r, floor)

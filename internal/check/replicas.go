@@ -48,7 +48,7 @@ func sameEvent(a, b *firn.Event) bool {
 		a.ID == b.ID && a.Type == b.Type && a.Schema == b.Schema && a.ContentType == b.ContentType &&
 		bytes.Equal(a.Data, b.Data) && bytes.Equal(a.Metadata, b.Metadata) &&
 		a.CorrelationID == b.CorrelationID && a.CausationID == b.CausationID && a.Occurred.Equal(b.Occurred) &&
-		a.Actor == b.Actor && a.Index == b.Index && a.Count == b.Count
+		a.Actor == b.Actor && a.Index == b.Index && a.Count == b.Count && slices.Equal(a.Tags, b.Tags)
 }
 
 // Repeat is what [SameAnswer] knows: an append that was acknowledged, and is

@@ -9,7 +9,7 @@ import (
 
 // wantsEvent says whether the event, if it is visible, has to come as one.
 func wantsEvent(q *firn.Query, e *firn.Event) bool {
-	return inScope(q, e.Stream) && q.WantsType(e.Type)
+	return inScope(q, e.Stream) && q.WantsEvent(e)
 }
 
 // inScope reports whether a subscription is about the events of a stream.

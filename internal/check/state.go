@@ -123,7 +123,7 @@ func (s state) shows(from firn.Revision, shown []firn.Event, err error) bool {
 // error does not say how the stream stands.
 func refusedBy(writes []firn.Write, err error) int {
 	var e *firn.Error
-	if !errors.As(err, &e) || e.Kind != firn.ErrConflict && e.Kind != firn.ErrTombstoned {
+	if !errors.As(err, &e) || e.Condition != nil || e.Kind != firn.ErrConflict && e.Kind != firn.ErrTombstoned {
 		return -1
 	}
 	for i := range writes {

@@ -110,21 +110,13 @@ func (o *Op) words() string {
 	}
 	switch a := o.Asked.(type) {
 	case *Append:
-		asked := ""
-		for i := range a.Writes {
-			w := &a.Writes[i]
-			asked += fmt.Sprintf(" %s expecting %s:", w.Stream, w.Expect)
-			for j := range w.Drafts {
-				asked += " " + w.Drafts[j].ID.String()
-			}
-		}
 		if o.Err == nil && o.Return != noEnd {
 			for _, w := range a.Told.Writes {
 				answer += fmt.Sprintf(" %s@%d-%d", w.Stream, w.FirstRevision, w.LastRevision)
 			}
 			answer += fmt.Sprintf(" up to position %d, repeated %t", a.Told.Position, a.Told.Repeated)
 		}
-		return fmt.Sprintf("append%s → %s", asked, answer)
+		return fmt.Sprintf("append%s → %s", writesText(a.Writes), answer)
 	case *Change:
 		return fmt.Sprintf("change %s expecting %s: %T%+v → position %d %s", a.Stream, a.Expect, a.Life, a.Life, a.At, answer)
 	case *Read:
@@ -132,9 +124,26 @@ func (o *Op) words() string {
 			first, last := &a.Shown[0], &a.Shown[n-1]
 			answer = fmt.Sprintf("%d events, %s@%d to %s@%d (%s), position %d %s", n, first.Stream, first.Revision, last.Stream, last.Revision, last.ID, last.Position, answer)
 		}
+		if q := &a.Query; q.Match != nil {
+			return fmt.Sprintf("read %v at %+v → mark %d, %s", q.Match, q.Consistency, q.Mark.At, answer)
+		}
 		return fmt.Sprintf("read %s%s from %s at %+v → %s", a.Query.Stream, a.Query.Category, a.Query.From, a.Query.Consistency, answer)
 	case *Head:
 		return fmt.Sprintf("head at %+v → %d %s", a.Consistency, a.At, answer)
 	}
 	return ""
+}
+
+func writesText(writes []firn.Write) (text string) {
+	for _, w := range writes {
+		if c := w.Condition; c != nil {
+			text += fmt.Sprintf(" unless %v after %d", c.FailIfEventsMatch, c.After)
+			continue
+		}
+		text += fmt.Sprintf(" %s expecting %s:", w.Stream, w.Expect)
+		for i := range w.Drafts {
+			text += " " + w.Drafts[i].ID.String()
+		}
+	}
+	return text
 }
