@@ -7,6 +7,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/ingest"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -19,6 +20,7 @@ import (
 type applier struct {
 	// Set by Open, then only read.
 	db       *pebble.DB
+	writer   *ingest.Writer
 	settings keys.Settings
 
 	// The store after the last applied item.
@@ -44,6 +46,8 @@ type applier struct {
 	batch          *pebble.Batch
 	it             *pebble.Iterator              // over what was committed before; created when first needed
 	pending        []*layers.Tail                // layers that this batch has sealed, and whose keys are not readable yet; publish empties it
+	unsaved        []*layers.View                // sealed layers that Pebble lacked when the batch began
+	hashed         int                           // bytes of the batch that the hash chain has passed
 	ended          map[string]uint64             // d prefixes of the definitions that this batch has deleted → their last versions
 	categoryLimits map[string]*keys.Life         // the limits of categories that this batch has changed
 	snapshots      map[string]*keys.SnapshotList // snapshot lists of the streams for which this batch stores snapshots
@@ -73,11 +77,20 @@ func (a *applier) iterator() (*pebble.Iterator, error) {
 	return a.it, nil
 }
 
+// inMemory returns a layer if Pebble may not have its events yet, else nil.
+func (a *applier) inMemory(layer uint32) *layers.View {
+	if layer == a.tail.Layer {
+		return &a.tail.View
+	}
+	return layers.Among(layer, a.unsaved, a.pending)
+}
+
 func (a *applier) release() {
 	if a.it != nil {
 		a.it.Close()
 		a.it = nil
 	}
+	a.unsaved = nil
 	clear(a.snapshots)
 	clear(a.categoryLimits)
 	if a.batch != nil {

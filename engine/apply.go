@@ -101,10 +101,10 @@ func (a *applier) apply(entries []Entry, parsed []command.Entry, results [][]com
 
 // applyBatch applies entries in one batch.
 func (a *applier) applyBatch(entries []Entry, parsed []command.Entry, results [][]command.Result) error {
-	before := a.progress.Index
+	before, sealed := a.progress.Index, len(a.pending)
 	a.states.trim()
 	clear(a.ended)
-	a.batch = a.db.NewBatch()
+	a.batch, a.unsaved = a.db.NewBatch(), a.writer.Unsaved()
 	defer a.release()
 	for i := range entries {
 		if entries[i].Index <= a.progress.Index {
@@ -122,15 +122,20 @@ func (a *applier) applyBatch(entries []Entry, parsed []command.Entry, results []
 	if err := a.set(keys.Meta(keys.MetaApplied), a.value); err != nil {
 		return err
 	}
-	a.committing.Lock()
-	defer a.committing.Unlock()
-	return a.batch.Commit(pebble.NoSync)
+	if err := a.writer.WaitForRoom(a.batch); err != nil {
+		return err
+	}
+	return a.writer.Commit(a.pending[sealed:], a.tail.Snapshot(), func() error {
+		a.committing.Lock()
+		defer a.committing.Unlock()
+		return a.batch.Commit(pebble.NoSync)
+	})
 }
 
 // entry applies the items of one entry in order. Each item is judged on the
 // state that the items before it have left.
 func (a *applier) entry(x *Entry, parsed *command.Entry) ([]command.Result, error) {
-	start := a.batch.Len()
+	a.beginChain(x)
 	if !a.stored {
 		a.value = a.settings.Append(a.value[:0])
 		if err := a.set(keys.Meta(keys.MetaSettings), a.value); err != nil {
@@ -159,7 +164,7 @@ func (a *applier) entry(x *Entry, parsed *command.Entry) ([]command.Result, erro
 			return nil, err
 		}
 	}
-	return results, a.extendChain(x, start)
+	return results, a.extendChain(x)
 }
 
 // item applies one item. A *firn.Error is the result of this item, which then

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/internal/codec"
 )
 
 // The hash chain covers the bytes of each entry and everything that the entry
@@ -15,6 +16,7 @@ import (
 // A write is 0x01, uvarint length and bytes of the key, uvarint length and
 // bytes of the value. A removal is 0x00, uvarint length and bytes of the key.
 // They come in the order of writing. This is also the format of Pebble's batch.
+// An event counts as a write of its e key, although it is not in the batch.
 // m|applied and m|chain are not covered, because they contain the chain.
 //
 // The store keeps the chain at every 256th index, the newest 4,096 of them, so
@@ -24,22 +26,42 @@ const (
 	chainKept  = 4096
 )
 
-// extendChain extends the chain by an entry and sets the applied index to it. The
-// entry's writes begin at start in the batch.
-func (a *applier) extendChain(x *Entry, start int) error {
-	if a.progress.Index > 0 {
-		if err := a.keepChain(a.progress.Index+1, x.Index-1); err != nil {
-			return err
-		}
-	}
-	end := a.batch.Len() // before keepChain below adds keys that are not covered
+// beginChain begins the hash of an entry.
+func (a *applier) beginChain(x *Entry) {
 	var head [16]byte
 	binary.BigEndian.PutUint64(head[:], a.progress.Chain)
 	binary.BigEndian.PutUint64(head[8:], x.Index)
 	a.sum.Reset()
 	a.sum.Write(head[:])
 	a.sum.Write(x.Data)
-	a.sum.Write(a.batch.Repr()[start:end])
+	a.hashed = a.batch.Len()
+}
+
+// hashBatch adds the batch's new writes to the hash.
+func (a *applier) hashBatch() {
+	if end := a.batch.Len(); end > a.hashed {
+		a.sum.Write(a.batch.Repr()[a.hashed:end])
+		a.hashed = end
+	}
+}
+
+// hashEvent adds the write of an event to the hash.
+func (a *applier) hashEvent(key, stored []byte) {
+	a.hashBatch()
+	a.hashBuf = codec.AppendBytes(append(a.hashBuf[:0], 0x01), key)
+	a.hashBuf = binary.AppendUvarint(a.hashBuf, uint64(len(stored)))
+	a.sum.Write(a.hashBuf)
+	a.sum.Write(stored)
+}
+
+// extendChain ends the hash of an entry, and sets the applied index to it.
+func (a *applier) extendChain(x *Entry) error {
+	if a.progress.Index > 0 {
+		if err := a.keepChain(a.progress.Index+1, x.Index-1); err != nil {
+			return err
+		}
+	}
+	a.hashBatch() // before keepChain below adds keys that are not covered
 	a.progress.Chain = a.sum.Sum64()
 	a.progress.Index, a.progress.Term = x.Index, x.Term
 	return a.keepChain(x.Index, x.Index)

@@ -185,6 +185,9 @@ func (c *cutter) layer(s *keys.Layer) error {
 			return err
 		}
 	}
+	if err := c.applier.writer.WaitForRoom(b); err != nil {
+		return err
+	}
 	return b.Commit(pebble.NoSync)
 }
 

@@ -137,7 +137,7 @@ func TestDamageIsNotMetAllTheTime(t *testing.T) {
 					}
 				}
 				if i == 95 {
-					flipInTable(t, e, fs, "e/data", 20)
+					flipInTableOf(t, e, 'i', fs, "e/data", 20) // tables of events are not compacted
 				}
 			}
 		})
@@ -167,17 +167,23 @@ func metRarely(t *testing.T, fs vfs.FS, dir string, use func(*engine.Engine)) {
 // a directory: in the byte at, counted from the end where it is negative.
 func flipInTable(t *testing.T, e *engine.Engine, fs vfs.FS, dir string, at int) (name string) {
 	t.Helper()
+	return flipInTableOf(t, e, 'e', fs, dir, at)
+}
+
+// flipInTableOf is flipInTable for a table that begins with a prefix.
+func flipInTableOf(t *testing.T, e *engine.Engine, prefix byte, fs vfs.FS, dir string, at int) (name string) {
+	t.Helper()
 	levels, err := e.DB().SSTables()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, table := range slices.Concat(levels...) {
-		if table.Smallest.UserKey[0] == 'e' {
+		if table.Smallest.UserKey[0] == prefix {
 			name = table.BackingSSTNum.String() + ".sst"
 		}
 	}
 	if name == "" {
-		t.Fatal("the store has no table of events")
+		t.Fatalf("the store has no table that begins with %q", prefix)
 	}
 	path := fs.PathJoin(dir, name)
 	b := readFile(t, fs, path)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/hashindex"
+	"github.com/firndb/firn/engine/internal/ingest"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -33,6 +34,7 @@ type Engine struct {
 	db           *pebble.DB
 	lock         io.Closer
 	failure      *pebbledb.Failure
+	writer       *ingest.Writer
 	layers       *layers.Cache
 	idIndex      *hashindex.Index
 	layerPermits chan struct{} // has one element for each layer that followers hold outside the cache
@@ -54,11 +56,6 @@ type Engine struct {
 
 	rewriting sync.Mutex // held while events are removed from sealed layers, or the layers are rewritten
 
-	verifies struct { // calls of Verify, which keep removed keys in the files
-		begun   atomic.Int64
-		running atomic.Int32
-	}
-
 	// Every call that uses Pebble holds it shared; Close holds it exclusively.
 	inUse    sync.RWMutex
 	isClosed bool // guarded by inUse
@@ -71,9 +68,7 @@ type Engine struct {
 func (e *Engine) publish() {
 	a := e.applier
 	for _, t := range a.pending {
-		v := t.View
-		v.IDs = nil // the c keys contain them now
-		e.layers.Add(&v)
+		e.layers.Add(t)
 	}
 	clear(a.pending)
 	a.pending = a.pending[:0]
@@ -87,7 +82,8 @@ func (e *Engine) publish() {
 func (a *applier) readerState() *lookup.State {
 	return &lookup.State{
 		Progress: a.progress, Identity: a.identity, Version: a.version, Settings: a.settings,
-		Sealed: a.sealed[:len(a.sealed):len(a.sealed)], Tail: a.tail.Snapshot(), Definitions: a.definitions, Groups: a.groups, Scavenges: a.scavenges,
+		Sealed: a.sealed[:len(a.sealed):len(a.sealed)], Tail: a.tail.Snapshot(), Unsaved: a.writer.Unsaved,
+		Definitions: a.definitions, Groups: a.groups, Scavenges: a.scavenges,
 		StateHits: a.states.hits, StateMisses: a.states.miss,
 	}
 }
@@ -147,7 +143,9 @@ func (e *Engine) close() error {
 	e.isClosed = true
 	e.inUse.Unlock()
 	e.idIndex.Close()
-	err := errors.Join(e.flush(), e.db.Close(), e.lock.Close())
+	err := e.flush()
+	e.writer.Close()
+	err = errors.Join(err, e.db.Close(), e.lock.Close())
 	return cmp.Or(e.failure.Err(), err)
 }
 
@@ -165,7 +163,7 @@ func (e *Engine) Flush() (index, term uint64, err error) {
 	return s.Progress.Index, s.Progress.Term, nil
 }
 
-// flush flushes Pebble's memory to disk.
+// flush writes Pebble's memory to disk, and before it the events; see package ingest.
 func (e *Engine) flush() error {
 	if err := e.failure.Err(); err != nil || e.readOnly {
 		return err

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"io"
+	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -9,8 +10,25 @@ import (
 	"github.com/firndb/firn/engine/internal/image"
 )
 
-// DB lets tests plant damage.
-func (e *Engine) DB() *pebble.DB { return e.db }
+// DB lets tests plant damage. It has all events.
+func (e *Engine) DB() *pebble.DB {
+	if err := e.writer.SaveAll(); err != nil {
+		panic(err)
+	}
+	return e.db
+}
+
+// FlushPebble flushes without telling the engine, as Pebble does when its memory is full.
+func (e *Engine) FlushPebble() error { return e.db.Flush() }
+
+// HoldSaving keeps all new events in memory until the test ends.
+func (e *Engine) HoldSaving(t testing.TB) {
+	release, err := e.writer.Hold()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(release)
+}
 
 // ForgetStates empties what apply keeps in memory of streams, as if as many
 // others had been used since.

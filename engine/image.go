@@ -29,8 +29,7 @@ func (e *Engine) Checkpoint(dir string) (ImageInfo, error) {
 	if err := e.checkpoint(dir); err != nil {
 		return ImageInfo{}, err
 	}
-	// Other entries may have been applied and flushed since the flush, so the info
-	// is read from the copy.
+	// Other entries may have been applied since, so the info is read from the copy.
 	info, _, err := image.Inspect(e.fs, dir)
 	return info, err
 }
@@ -40,16 +39,31 @@ func (e *Engine) checkpoint(dir string) error {
 		return err
 	}
 	defer e.leave()
-	if planted.Is(planted.CheckpointUnflushed) { // the copy lacks what is in memory, because there is no other log
-	} else if err := e.flush(); err != nil {
+	release, err := e.freezeFiles()
+	if err != nil {
 		return err
 	}
+	defer release()
 	// If the copy's directory cannot be synced, which does not harm the store,
 	// Pebble panics. If a manifest cannot be written, Pebble waits.
 	if err := e.failure.Guard(func() error { return e.db.Checkpoint(dir) }); err != nil {
 		return pebbledb.WrapDamage(fmt.Errorf("engine: a checkpoint in %s: %w", dir, err))
 	}
 	return nil
+}
+
+// freezeFiles flushes the store. Until release is called, its files have exactly the events
+// up to their applied index. Earlier releases refuse an image with more.
+func (e *Engine) freezeFiles() (release func(), err error) {
+	if planted.Is(planted.CheckpointUnflushed) { // the copy lacks what is in memory, because there is no other log
+		return e.writer.Hold()
+	}
+	resume, err := e.writer.Pause(e.flush)
+	if err != nil {
+		return nil, err
+	}
+	defer resume()
+	return e.writer.Hold()
 }
 
 // SaveTableSums saves the sums of this store's tables for the next start. It fails once

@@ -109,6 +109,9 @@ func (e *Engine) beginMend(layer uint32) (*mend, error) {
 	if m.layer, m.digest, _, err = keys.ParseLayer(key, value); err != nil {
 		return nil, err
 	}
+	if err := e.writer.SaveSealed(); err != nil {
+		return nil, err
+	}
 	if m.remnants, err = m.removed(); err != nil {
 		return nil, pebbledb.WrapDamage(err)
 	}

@@ -49,6 +49,9 @@ func (e *Engine) layerPage(question []byte, most int) (answer []byte, err error)
 	if open := e.published.Load().Progress.Layer; layer >= open {
 		return nil, firn.Errorf(firn.ErrNotFound, "layer %d is not sealed on this node, which is at layer %d", layer, open)
 	}
+	if err := e.writer.SaveSealed(); err != nil {
+		return nil, err
+	}
 	it, err := pebbledb.LayerIter(e.db, keys.PrefixEvent, layer)
 	if err != nil {
 		return nil, pebbledb.WrapDamage(err)

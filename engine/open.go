@@ -13,12 +13,16 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/hashindex"
 	"github.com/firndb/firn/engine/internal/image"
+	"github.com/firndb/firn/engine/internal/ingest"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/planted"
 )
+
+// ingestDir has the tables of events that are being written.
+const ingestDir = "ingest"
 
 // DataDir returns the directory with the files from which checkpoints are made.
 func DataDir(fs vfs.FS, engineDir string) string { return fs.PathJoin(engineDir, image.DataDir) }
@@ -76,8 +80,9 @@ func open(dir string, o Options) (*Engine, error) {
 		layerPermits: make(chan struct{}, cmp.Or(o.FollowerLayers, layerPermitsMax)),
 		closed:       closed,
 	}
+	e.writer = ingest.New(o.FS, o.FS.PathJoin(dir, ingestDir), e.failure)
 	err := e.failure.Guard(func() (err error) {
-		if e.db, err = pebbledb.Open(o.FS, data, o.CacheBytes/blocksShare, o.ReadOnly, e.failure); err != nil {
+		if e.db, err = pebbledb.Open(o.FS, data, o.CacheBytes/blocksShare, o.ReadOnly, e.failure, e.writer.FlushHooks()); err != nil {
 			return err
 		}
 		if err = e.begin(dir, o); err != nil {
@@ -97,7 +102,7 @@ func open(dir string, o Options) (*Engine, error) {
 // begin reads the state of the store, and makes its directory durable.
 func (e *Engine) begin(dir string, o Options) error {
 	e.applier = &applier{
-		db: e.db, settings: keys.Settings(o.Settings),
+		db: e.db, writer: e.writer, settings: keys.Settings(o.Settings),
 		progress: keys.Progress{First: 1},
 		states:   newStates(o.CacheBytes / statesShare),
 		sum:      xxhash.New(),
@@ -109,8 +114,9 @@ func (e *Engine) begin(dir string, o Options) error {
 	if err == nil {
 		err = e.fillWindow()
 	}
+	ahead := false
 	if err == nil {
-		err = e.applier.loadTail()
+		ahead, err = e.applier.loadTail()
 	}
 	if err == nil {
 		err = pebbledb.CheckFlushed(e.fs, e.data, e.applier.progress.Index)
@@ -123,6 +129,9 @@ func (e *Engine) begin(dir string, o Options) error {
 	}
 	if err == nil && !o.ReadOnly {
 		err = diskfs.SyncDir(o.FS, dir)
+	}
+	if err == nil && !o.ReadOnly { // last, so that nothing is removed from a store that is refused
+		err = e.writer.Start(e.db, e.applier.tail.Snapshot(), ahead)
 	}
 	return err
 }
@@ -255,14 +264,14 @@ func (a *applier) loadLayers() error {
 	return nil
 }
 
-// loadTail reads the open layer.
-func (a *applier) loadTail() error {
-	v, err := layers.ReadOpen(a.db, a.progress.Layer, a.progress.First, int(a.progress.Head-a.progress.First+1))
+// loadTail reads the open layer. ahead reports that a crash has left later events.
+func (a *applier) loadTail() (ahead bool, err error) {
+	v, ahead, err := layers.ReadOpen(a.db, a.progress.Layer, a.progress.First, int(a.progress.Head-a.progress.First+1))
 	if err != nil {
-		return err
+		return false, err
 	}
 	if a.tail, err = layers.TailOf(v); err != nil {
-		return err
+		return false, err
 	}
 	for _, entry := range a.tail.IDs {
 		if entry.Kind() == keys.IDInStream {
@@ -272,5 +281,5 @@ func (a *applier) loadTail() error {
 	if planted.Is(planted.DedupForgotten) { // appends from before the start are not recognised
 		a.window = newWindow(a.settings.Window)
 	}
-	return nil
+	return ahead, nil
 }

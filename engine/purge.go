@@ -18,9 +18,8 @@ import (
 // is called after it. A removed event stays in the files in these cases:
 //
 //   - Sweep was interrupted before it compacted a layer, or removed too little for that.
-//   - A snapshot of Pebble was open, for Verify, when Sweep compacted.
 //   - Mend has cut a layer out of a table, which is a mark on its file.
-//   - A table was replaced, and a reader still uses it.
+//   - A table was replaced, and a reader or Verify still uses it.
 //   - The index of ids was built before, and has a part of the hashes of its ids.
 //   - A table of an interrupted image was kept.
 func (e *Engine) Purge(ctx context.Context) error {
@@ -30,18 +29,10 @@ func (e *Engine) Purge(ctx context.Context) error {
 	if err := e.UpdateIndexes(ctx, func(int) error { pebbledb.Yield(); return nil }); err != nil {
 		return err
 	}
-	for {
-		begun := e.verifies.begun.Load()
-		if err := e.poll(ctx, func() (bool, error) { return e.verifies.running.Load() == 0, nil }); err != nil {
-			return err
-		}
-		if err := e.rewrite(ctx); err != nil {
-			return pebbledb.WrapDamage(err)
-		}
-		if e.verifies.begun.Load() == begun {
-			return e.awaitOldTables(ctx)
-		}
+	if err := e.rewrite(ctx); err != nil {
+		return pebbledb.WrapDamage(err)
 	}
+	return e.awaitOldTables(ctx)
 }
 
 // rewrite rewrites every table that may hold removed content.
@@ -75,6 +66,11 @@ func (e *Engine) rangesToPurge() (ranges []pebble.KeyRange, err error) {
 		return nil, err
 	}
 	defer e.leave()
+	// Events are removed from sealed layers only, and no others may be touched.
+	open := keys.AppendLayerKey(nil, keys.PrefixEvent, e.published.Load().Progress.Layer)
+	if err := e.writer.SaveSealed(); err != nil {
+		return nil, err
+	}
 	levels, err := e.db.SSTables(pebble.WithProperties())
 	if err != nil {
 		return nil, err
@@ -85,6 +81,9 @@ func (e *Engine) rangesToPurge() (ranges []pebble.KeyRange, err error) {
 				continue
 			}
 			r := pebble.KeyRange{Start: []byte{prefix}, End: []byte{prefix + 1}}
+			if prefix == keys.PrefixEvent {
+				r.End = open
+			}
 			if bytes.Compare(t.Smallest.UserKey, r.Start) > 0 {
 				r.Start = t.Smallest.UserKey
 			}

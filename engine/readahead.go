@@ -25,7 +25,7 @@ func (src *scanSource) readAhead(l *lookup.Reader, s *keys.Layer) {
 		return
 	}
 	e, wanted := src.engine, l.State.Sealed[next]
-	if int(e.readers.Load()) >= runtime.GOMAXPROCS(0) || !e.layers.ShouldPrefetch(&wanted) {
+	if int(e.readers.Load()) >= runtime.GOMAXPROCS(0) || l.InMemory(wanted.Number) != nil || !e.layers.ShouldPrefetch(&wanted) {
 		return
 	}
 	e.readers.Add(1)

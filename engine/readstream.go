@@ -84,7 +84,9 @@ func (src *streamSource) read(l *lookup.Reader, want int) ([]lookup.Event, error
 		if err != nil {
 			return nil, err
 		}
-		if src.backwards {
+		if v := l.InMemory(at.Layer); v != nil {
+			err = src.fillFromMemory(v, &b)
+		} else if src.backwards {
 			err = src.fillBackwards(l, it, &b, at.Layer, at.First)
 		} else {
 			err = src.fillForwards(l, it, &b, at.Layer)
@@ -123,6 +125,21 @@ func (src *streamSource) lookAhead(l *lookup.Reader, it *pebble.Iterator, at loo
 	src.runs = append([]lookup.Run{at}, runs...)
 	if len(runs) < lookup.RunsMax || runs[lookup.RunsMax-1].First > src.last {
 		src.runs = append(src.runs[:1+lookup.RunAt(src.runs, src.last)], lookup.Run{First: src.last + 1})
+	}
+	return nil
+}
+
+// fillFromMemory adds a layer's events from the next revision on, in either direction.
+func (src *streamSource) fillFromMemory(v *layers.View, b *batch) error {
+	places, first := v.Places(src.stream)
+	hasNext := func() bool { return src.next >= first && src.next-first < uint64(len(places)) }
+	if !hasNext() {
+		return keys.MissingEvent(src.stream, src.next, "its layer %d does not hold it", v.Layer)
+	}
+	for ; !src.done && !b.full() && hasNext(); src.advance() {
+		if err := b.add(src.stream, v.BytesOf(&v.Records[places[src.next-first]])); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -212,6 +229,11 @@ func (src *streamSource) addEvent(it *pebble.Iterator, b *batch) error {
 		return firn.Errorf(firn.ErrDamaged, "the key of stream %q, revision %d in layer %d holds the event of revision %d (position %d); restore this node from another replica or a backup",
 			src.stream, revision, layer, n.Revision, n.Position)
 	}
+	src.advance()
+	return nil
+}
+
+func (src *streamSource) advance() {
 	switch {
 	case src.next == src.last:
 		src.done = true
@@ -220,7 +242,6 @@ func (src *streamSource) addEvent(it *pebble.Iterator, b *batch) error {
 	default:
 		src.next++
 	}
-	return nil
 }
 
 // batch collects events, with copies of their records.

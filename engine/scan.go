@@ -167,6 +167,9 @@ func (src *scanSource) singleReads() int {
 
 // load reads a sealed layer. A whole layer is cached for other readers.
 func (src *scanSource) load(l *lookup.Reader, s *keys.Layer) (*layers.View, error) {
+	if v := l.InMemory(s.Number); v != nil {
+		return v, nil
+	}
 	if src.heads != nil {
 		return layers.ReadPart(l.DB, s, src.heads)
 	}

@@ -102,5 +102,5 @@ func (e *Engine) scrubKeys(ctx context.Context, dir string, pace scrub.Pace) (re
 	defer func() { err = errors.Join(err, db.Close()) }()
 	snapshot := db.NewSnapshot()
 	defer snapshot.Close()
-	return verify.Store(ctx, snapshot, e.interrupted, nil)
+	return verify.Store(ctx, snapshot, e.readOnly, e.interrupted, nil)
 }

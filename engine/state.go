@@ -58,8 +58,10 @@ func (a *applier) loadLast(s *streamState, it *pebble.Iterator) error {
 	}
 	var stored []byte
 	var revision uint64
-	if r := a.tail.Newest(s.name); newest.Layer == a.tail.Layer && r != nil {
-		stored, revision = a.tail.BytesOf(r), r.Revision
+	if v := a.inMemory(newest.Layer); v != nil {
+		places, first := v.Places(s.name)
+		revision = first + uint64(len(places)) - 1
+		stored = v.Find(s.name, revision)
 	} else if revision, stored, err = lookup.LastFrom(it, a.key, newest.Layer, s.name, newest.First, keys.MaxRevision); err != nil {
 		return err
 	}

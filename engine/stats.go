@@ -48,7 +48,7 @@ func (e *Engine) Stats() (Stats, error) {
 		StateCacheHits: s.StateHits, StateCacheMisses: s.StateMisses,
 	}
 	for i := range m.Levels {
-		stats.FlushedBytes += m.Levels[i].TableBytesFlushed
+		stats.FlushedBytes += m.Levels[i].TableBytesFlushed + m.Levels[i].TableBytesIngested
 		stats.CompactedBytes += m.Levels[i].TableBytesCompacted
 	}
 	stats.LayerCacheHits, stats.LayerCacheMisses, stats.LayerCacheBytes = e.layers.Stats()

@@ -59,6 +59,11 @@ func (a *applier) storedAtRevision(s *streamState, revision uint64) (*storedEven
 			return parseStored(stream, stored)
 		}
 	}
+	for _, v := range a.unsaved {
+		if stored := v.Find(stream, revision); stored != nil {
+			return parseStored(stream, stored)
+		}
+	}
 	it, err := a.iterator()
 	if err != nil {
 		return nil, err
@@ -86,16 +91,14 @@ func (a *applier) storedAtRevision(s *streamState, revision uint64) (*storedEven
 // recognise a repeated append.
 func (a *applier) storedAtPosition(stream string, p firn.Position) (*storedEvent, error) {
 	if p >= a.tail.First {
-		return storedInTail(a.tail, stream, p)
-	}
-	for _, t := range a.pending {
-		if p >= t.First && p < t.First+firn.Position(len(t.Records)) {
-			return storedInTail(t, stream, p)
-		}
+		return storedInView(&a.tail.View, stream, p)
 	}
 	s, ok := layers.Find(a.sealed, p)
 	if !ok {
 		return nil, firn.Errorf(firn.ErrDamaged, "no layer holds position %d", p)
+	}
+	if v := a.inMemory(s.Number); v != nil {
+		return storedInView(v, stream, p)
 	}
 	if c := a.lastChunk; c == nil || p < c.First || p >= c.First+firn.Position(len(c.Events)) {
 		c, err := layers.ReadChunk(a.db, s, p)
@@ -125,12 +128,12 @@ func (a *applier) storedAtPosition(stream string, p firn.Position) (*storedEvent
 	return &storedEvent{node: r.Node(revision), hash: r.Hashes[revision-r.First]}, nil
 }
 
-func storedInTail(t *layers.Tail, stream string, p firn.Position) (*storedEvent, error) {
-	r := &t.Records[p-t.First]
-	if t.Streams[r.Stream] != stream {
+func storedInView(v *layers.View, stream string, p firn.Position) (*storedEvent, error) {
+	r := &v.Records[p-v.First]
+	if v.Streams[r.Stream] != stream {
 		return nil, nil
 	}
-	return parseStored(stream, t.BytesOf(r))
+	return parseStored(stream, v.BytesOf(r))
 }
 
 func parseStored(stream string, stored []byte) (*storedEvent, error) {

@@ -91,6 +91,9 @@ type sweep struct {
 
 func (w *sweep) remove(ctx context.Context) error {
 	layers := w.engine.published.Load().Sealed
+	if err := w.engine.writer.SaveSealed(); err != nil { // rule 4 of package ingest
+		return err
+	}
 	w.done.Of = uint64(len(layers))
 	gains, err := w.gains(ctx, layers)
 	if err != nil {
@@ -137,6 +140,9 @@ func (w *sweep) layer(ctx context.Context, s *keys.Layer) (read uint64, err erro
 	}
 	l := &lookup.Reader{DB: w.engine.db, State: state}
 	defer l.Close()
+	if v := l.InMemory(s.Number); v != nil && w.dry {
+		return w.countInMemory(ctx, l, v)
+	}
 	it, err := pebbledb.LayerIter(w.engine.db, keys.PrefixEvent, s.Number)
 	if err != nil {
 		return 0, err
@@ -184,6 +190,9 @@ func (w *sweep) layer(ctx context.Context, s *keys.Layer) (read uint64, err erro
 		return read, err
 	}
 	if err := m.ids(); err != nil {
+		return read, err
+	}
+	if err := w.engine.writer.WaitForRoom(m.batch); err != nil {
 		return read, err
 	}
 	if err := m.batch.Commit(pebble.NoSync); err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 )
@@ -51,4 +52,28 @@ func (e *Engine) drySweep(now int64, pace func(context.Context, Swept, uint64) e
 		return st.First, err
 	}
 	return &sweep{engine: e, pace: pace, dry: true, gone: hidden, done: Swept{Of: uint64(len(layers))}}, layers
+}
+
+// countInMemory counts what is gone in a layer that Pebble does not have yet.
+func (w *sweep) countInMemory(ctx context.Context, l *lookup.Reader, v *layers.View) (bytes uint64, err error) {
+	ends := make([]uint64, len(v.Streams))
+	for i, name := range v.Streams {
+		if i%pebbledb.YieldEvents == 0 {
+			pebbledb.Yield()
+		}
+		if err = w.engine.interrupted(ctx); err == nil && keys.Removable(name) {
+			ends[i], err = w.gone(l, name)
+		}
+		if err != nil {
+			return 0, err
+		}
+	}
+	for i := range v.Records {
+		if r := &v.Records[i]; r.Revision < ends[r.Stream] {
+			w.done.Events++
+			bytes += uint64(r.Size)
+		}
+	}
+	w.done.Bytes += bytes
+	return bytes, nil
 }

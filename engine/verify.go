@@ -1,8 +1,12 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/verify"
 )
 
@@ -44,14 +48,24 @@ func (e *Engine) verifyStore(ctx context.Context, progress func(done, total uint
 		return Report{}, err
 	}
 	defer e.leave()
-	e.verifies.running.Add(1)
-	defer e.verifies.running.Add(-1)
-	e.verifies.begun.Add(1)
-	db := e.db.NewSnapshot()
-	defer func() { _ = e.failure.Guard(db.Close) }() // it may start a compaction, which can hang
-	report, err := verify.Store(ctx, db, e.interrupted, progress)
+	db, err := e.pin()
+	if err != nil {
+		return Report{}, err
+	}
+	report, err := verify.Store(ctx, db, e.readOnly, e.interrupted, progress)
+	err = cmp.Or(err, db.Close())
 	if err == nil && len(report.Faults) == 0 {
 		report.Faults, err = e.scrubOwn(ctx, stillWorking(&report, progress))
 	}
 	return report, err
+}
+
+// pin returns a reader of the store at one moment, with exactly the events up to its head.
+func (e *Engine) pin() (pebble.Reader, error) {
+	resume, err := e.writer.Pause(e.writer.SaveAll)
+	if err != nil {
+		return nil, err
+	}
+	defer resume()
+	return pebbledb.Pin(e.db)
 }

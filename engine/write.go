@@ -114,19 +114,14 @@ func (a *applier) event(s *streamState, n *record.Node, d *record.Draft, draft [
 
 	a.progress.Head++
 	n.Position, n.Revision, n.Digest = a.progress.Head, firn.Revision(s.next), record.DigestOf(draft)
-	a.node = record.AppendNode(a.node[:0], s.name, n)
+	a.node = append(record.AppendNode(a.node[:0], s.name, n), draft...)
 	a.key = keys.AppendEventKey(a.key[:0], a.tail.Layer, s.name, s.next)
-	op := a.batch.SetDeferred(len(a.key), len(a.node)+len(draft))
-	copy(op.Key, a.key)
-	copy(op.Value[copy(op.Value, a.node):], draft)
-	if err := op.Finish(); err != nil {
-		return err
-	}
-	s.lastID = a.tail.Add(stream, n, d, op.Value)
+	a.hashEvent(a.key, a.node)
+	s.lastID = a.tail.Add(stream, n, d, a.node)
 	s.next++
 	a.window.add(s.lastID, a.progress.Head)
 	a.progress.Time = n.Time
-	a.progress.Totals.Bytes += uint64(len(op.Value))
+	a.progress.Totals.Bytes += uint64(len(a.node))
 	if len(a.tail.Records)%keys.ChunkEvents == 0 {
 		return a.writeChunk(len(a.tail.Records) - keys.ChunkEvents)
 	}

@@ -119,7 +119,9 @@ func (c *Cache) Get(layer uint32, read func() (*View, error)) (*View, error) {
 
 // Add adds a layer that has just been sealed. Followers near the head are a
 // little behind it and need this layer next.
-func (c *Cache) Add(v *View) {
+func (c *Cache) Add(t *Tail) {
+	v := t.Snapshot()
+	v.IDs, v.index = nil, nil // readers of the cache need neither
 	cached := &cachedLayer{layer: v.Layer, view: v, bytes: v.memory()}
 	cached.once.Do(func() {})
 	c.mu.Lock()

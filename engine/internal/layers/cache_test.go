@@ -25,7 +25,7 @@ func TestLayerCache(t *testing.T) {
 	if reads != 3 || c.Peek(2) != nil || c.Peek(1) == nil || c.Peek(3) == nil {
 		t.Errorf("after 3 layers, %d reads: 1 %v, 2 %v, 3 %v", reads, c.Peek(1), c.Peek(2), c.Peek(3))
 	}
-	c.Add(layer(9))
+	c.Add(&Tail{View: *layer(9)})
 	if c.Peek(9) == nil || c.bytes > c.bytesMax {
 		t.Errorf("%d bytes of %d are held", c.bytes, c.bytesMax)
 	}

@@ -17,7 +17,7 @@ import (
 // part against its key, and that no position is missing, except those of
 // removed events.
 func ReadSealed(db pebble.Reader, s *keys.Layer) (*View, error) {
-	v, err := readRecords(db, s.Number, s.First, s.Count())
+	v, err := readRecords(db, s.Number, s.First, s.Count(), nil)
 	if err != nil || v.firstMissing() < 0 {
 		return v, err
 	}
@@ -54,17 +54,22 @@ func (v *View) complete() error {
 }
 
 // ReadOpen reads the open layer, which has count events. Events are never
-// removed from it.
-func ReadOpen(db pebble.Reader, layer uint32, first firn.Position, count int) (*View, error) {
-	v, err := readRecords(db, layer, first, count)
-	if err == nil {
-		err = v.complete()
+// removed from it. ahead reports that there are later events, which a crash has left.
+func ReadOpen(db pebble.Reader, layer uint32, first firn.Position, count int) (v *View, ahead bool, err error) {
+	if v, err = readRecords(db, layer, first, count, &ahead); err != nil {
+		return nil, false, err
 	}
-	return v, err
+	later, err := db.NewIter(&pebble.IterOptions{LowerBound: keys.AppendLayerKey(nil, keys.PrefixEvent, layer+1), UpperBound: []byte{keys.PrefixEvent + 1}})
+	if err != nil {
+		return nil, false, err
+	}
+	ahead = ahead || later.First()
+	return v, ahead, cmp.Or(later.Close(), v.complete())
 }
 
-// readRecords reads the records of a layer, each to its place.
-func readRecords(db pebble.Reader, layer uint32, first firn.Position, count int) (*View, error) {
+// readRecords reads the records of a layer, each to its place. Records after count are
+// damage, unless ahead is given: then they set it.
+func readRecords(db pebble.Reader, layer uint32, first firn.Position, count int, ahead *bool) (*View, error) {
 	v := &View{Layer: layer, First: first, Sorted: true, Records: make([]Record, count)}
 	it, err := pebbledb.LayerIter(db, keys.PrefixEvent, layer)
 	if err != nil {
@@ -76,7 +81,7 @@ func readRecords(db pebble.Reader, layer uint32, first firn.Position, count int)
 		if read++; read%pebbledb.YieldEvents == 0 {
 			pebbledb.Yield()
 		}
-		if err := v.addRecord(it, count, true); err != nil {
+		if err := v.addRecord(it, count, true, ahead); err != nil {
 			return nil, err
 		}
 	}
@@ -97,7 +102,7 @@ func ReadPart(db pebble.Reader, s *keys.Layer, heads []string) (*View, error) {
 	for _, head := range heads {
 		prefix = append(keys.AppendLayerKey(prefix[:0], keys.PrefixEvent, s.Number), head...)
 		for ok := it.SeekGE(prefix); ok && bytes.HasPrefix(it.Key(), prefix); ok = it.Next() {
-			if err := v.addRecord(it, s.Count(), false); err != nil {
+			if err := v.addRecord(it, s.Count(), false, nil); err != nil {
 				return nil, err
 			}
 		}
@@ -132,7 +137,7 @@ func byPlace(recs []Record, count int) []Record {
 
 // addRecord takes the record at the iterator's position. If the whole layer is read,
 // the record goes to its place, otherwise after the previous ones.
-func (v *View) addRecord(it *pebble.Iterator, count int, whole bool) error {
+func (v *View) addRecord(it *pebble.Iterator, count int, whole bool, ahead *bool) error {
 	stored, err := it.ValueAndErr()
 	if err != nil {
 		return err
@@ -144,6 +149,10 @@ func (v *View) addRecord(it *pebble.Iterator, count int, whole bool) error {
 	n, _, err := record.ParseNode(name, stored)
 	if err != nil {
 		return err
+	}
+	if ahead != nil && n.Position >= v.First+firn.Position(count) {
+		*ahead = true
+		return nil
 	}
 	last := len(v.Streams) - 1
 	if last < 0 || v.Streams[last] != string(name) {

@@ -13,9 +13,7 @@ import (
 // everything that is needed to seal the layer.
 type Tail struct {
 	View
-	index     map[string]uint32 // name → place in View.Streams
-	last      []uint32          // by stream: 1 + index of its newest record in the layer
-	Digest    hash.Hash         // SHA-256 of the records' digests
+	Digest    hash.Hash // SHA-256 of the records' digests
 	Summary   keys.Summary
 	types     map[string]struct{} // the names in Summary.Types
 	FirstTime int64
@@ -24,8 +22,7 @@ type Tail struct {
 
 func NewTail(layer uint32, first firn.Position) *Tail {
 	return &Tail{
-		View:   View{Layer: layer, First: first},
-		index:  make(map[string]uint32),
+		View:   View{Layer: layer, First: first, index: &streamIndex{numbers: make(map[string]uint32)}},
 		types:  make(map[string]struct{}),
 		Digest: sha256.New(),
 	}
@@ -39,7 +36,7 @@ func (t *Tail) Snapshot() *View {
 
 // Stream returns the place of a stream in the layer.
 func (t *Tail) Stream(name string) (uint32, bool) {
-	s, ok := t.index[name]
+	s, ok := t.index.numbers[name]
 	return s, ok
 }
 
@@ -47,8 +44,10 @@ func (t *Tail) Stream(name string) (uint32, bool) {
 func (t *Tail) AddStream(name string) uint32 {
 	s := uint32(len(t.Streams))
 	t.Streams = append(t.Streams, name)
-	t.last = append(t.last, 0)
-	t.index[name] = s
+	t.index.mu.Lock()
+	t.index.numbers[name] = s
+	t.index.places = append(t.index.places, nil)
+	t.index.mu.Unlock()
 	if category := firn.Category(name); category != "" && !t.Summary.Categories.Has(category) {
 		t.Summary.Categories.Add(category)
 	}
@@ -65,9 +64,11 @@ func (t *Tail) Add(stream uint32, n *record.Node, d *record.Draft, bytes []byte)
 	block, offset := t.Store(bytes)
 	t.Records = append(t.Records, Record{
 		Revision: uint64(n.Revision), Time: n.Time, Place: place, Stream: stream,
-		Block: block, Offset: offset, Size: uint32(len(bytes)), before: t.last[stream],
+		Block: block, Offset: offset, Size: uint32(len(bytes)),
 	})
-	t.last[stream] = place + 1
+	t.index.mu.Lock()
+	t.index.places[stream] = append(t.index.places[stream], place)
+	t.index.mu.Unlock()
 	t.Digest.Write(n.Digest[:])
 	if _, known := t.types[string(d.Type)]; !known && !t.Summary.Types.More {
 		name := string(d.Type)
@@ -90,36 +91,6 @@ func (t *Tail) AddIDs(stream string, place uint32, d *record.Draft) uint64 {
 		t.IDs = append(t.IDs, keys.NewIDEntry(keys.IDCausation, keys.HashID(keys.IDCausation, d.CausationID), place))
 	}
 	return hash
-}
-
-// Newest returns the stream's newest record in the layer, or nil.
-func (t *Tail) Newest(stream string) *Record {
-	if s, ok := t.index[stream]; ok && t.last[s] > 0 {
-		return &t.Records[t.last[s]-1]
-	}
-	return nil
-}
-
-// before returns the stream's record before r in the layer, or nil.
-func (v *View) before(r *Record) *Record {
-	if r.before == 0 {
-		return nil
-	}
-	return &v.Records[r.before-1]
-}
-
-// Find returns the record of a stream's revision, or nil if the layer does not
-// contain it. It searches from the end, because a repeated append mostly
-// concerns the newest events.
-func (t *Tail) Find(stream string, revision uint64) []byte {
-	r := t.Newest(stream)
-	for r != nil && r.Revision > revision {
-		r = t.before(r)
-	}
-	if r == nil || r.Revision != revision {
-		return nil
-	}
-	return t.BytesOf(r)
 }
 
 // TailOf converts the records of the open layer into a tail.

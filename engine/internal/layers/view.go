@@ -20,6 +20,7 @@ type View struct {
 	used    int            // number of used bytes in the last block; only for the writer
 	Bytes   int            // size of the records
 	IDs     []keys.IDEntry // only for the open layer; others have their table in c
+	index   *streamIndex   // only in the views of a Tail
 }
 
 // Record is the place of one record. It has no pointers, so the garbage collector
@@ -32,7 +33,6 @@ type Record struct {
 	Block    uint32
 	Offset   uint32
 	Size     uint32
-	before   uint32 // only in the open layer: 1 + index of the stream's previous record, 0: none
 }
 
 func (v *View) BytesOf(r *Record) []byte {
@@ -41,6 +41,24 @@ func (v *View) BytesOf(r *Record) []byte {
 }
 
 func (v *View) Position(r *Record) firn.Position { return v.First + firn.Position(r.Place) }
+
+// End returns the position after the last record of a view without gaps.
+func (v *View) End() firn.Position { return v.First + firn.Position(len(v.Records)) }
+
+// Among returns the layer with a number from two lists, or nil.
+func Among(layer uint32, views []*View, tails []*Tail) *View {
+	for _, v := range views {
+		if v.Layer == layer {
+			return v
+		}
+	}
+	for _, t := range tails {
+		if t.Layer == layer {
+			return &t.View
+		}
+	}
+	return nil
+}
 
 // The first blocks are small, so that a small store needs little memory.
 const (

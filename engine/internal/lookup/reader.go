@@ -9,7 +9,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
-	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -24,7 +23,10 @@ type Reader struct {
 	stream string // the stream of the last RunOf
 	runs   []Run  // the first runs of that stream
 
-	Pending   []*layers.Tail              // layers of State that are only in memory
+	unsaved      []*layers.View // see noteUnsaved
+	knowsUnsaved bool
+
+	Pending   []*layers.Tail              // layers of State that the current batch has sealed
 	Readers   *atomic.Int32               // counts the engine's reading goroutines; nil: this goroutine reads alone
 	LastChunk *atomic.Pointer[keys.Chunk] // the engine's, for callers that ask for consecutive positions; nil: nothing is reused
 }
@@ -32,6 +34,7 @@ type Reader struct {
 // Iterator returns the reader's iterator over all keys. Any other call may move it.
 func (l *Reader) Iterator() (*pebble.Iterator, error) {
 	if l.it == nil {
+		l.noteUnsaved()
 		it, err := l.DB.NewIter(nil)
 		if err != nil {
 			return nil, err
@@ -61,14 +64,12 @@ func (l *Reader) At(p firn.Position) (Event, error) {
 	if p >= l.State.Tail.First {
 		return eventInView(l.State.Tail, p)
 	}
-	for _, t := range l.Pending {
-		if p >= t.First && p < t.First+firn.Position(len(t.Records)) {
-			return eventInView(&t.View, p)
-		}
-	}
 	s, ok := layers.Find(l.State.Sealed, p)
 	if !ok {
 		return Event{}, firn.Errorf(firn.ErrDamaged, "no layer holds position %d; restore this node from another replica or a backup", p)
+	}
+	if v := l.InMemory(s.Number); v != nil {
+		return eventInView(v, p)
 	}
 	c, err := l.chunk(s, p)
 	if err != nil {
@@ -103,8 +104,7 @@ func eventInView(v *layers.View, p firn.Position) (Event, error) {
 // Event returns the event with a stream and revision from a layer. It must have
 // the position p.
 func (l *Reader) Event(layer uint32, stream string, revision uint64, p firn.Position) (Event, error) {
-	l.Buf = keys.AppendEventKey(l.Buf[:0], layer, stream, revision)
-	stored, err := pebbledb.Get(l.DB, l.Buf)
+	stored, err := l.record(layer, stream, revision)
 	if err != nil {
 		return Event{}, err
 	}
@@ -153,6 +153,12 @@ func (l *Reader) NextAt(stream string, p firn.Position) (uint64, error) {
 
 // nextWithin is NextAt for a single run. It ignores revisions above below.
 func (l *Reader) nextWithin(stream string, at Run, below uint64, p firn.Position) (uint64, error) {
+	if v := l.InMemory(at.Layer); v != nil {
+		places, _ := v.Places(stream)
+		return at.First + uint64(sort.Search(len(places), func(i int) bool {
+			return at.First+uint64(i) > below || v.First+firn.Position(places[i]) > p
+		})), nil
+	}
 	last, stored, err := LastFrom(l.it, l.Buf, at.Layer, stream, at.First, below)
 	if err != nil {
 		return 0, err
@@ -249,8 +255,7 @@ func (l *Reader) Node(stream string, revision uint64) (record.Node, error) {
 
 // nodeOf is node for an event whose layer is known.
 func (l *Reader) nodeOf(layer uint32, stream string, revision uint64) (n record.Node, err error) {
-	l.Buf = keys.AppendEventKey(l.Buf[:0], layer, stream, revision)
-	stored, err := pebbledb.Get(l.DB, l.Buf)
+	stored, err := l.record(layer, stream, revision)
 	if err != nil {
 		return n, err
 	}

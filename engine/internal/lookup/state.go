@@ -18,7 +18,8 @@ type State struct {
 	Version  uint64
 	Settings keys.Settings
 	Sealed   []keys.Layer
-	Tail     *layers.View // the open layer, which begins after the last sealed one
+	Tail     *layers.View          // the open layer, which begins after the last sealed one
+	Unsaved  func() []*layers.View // the sealed layers that Pebble lacks at the time of the call; nil: none
 
 	Definitions *Definitions
 	Groups      Groups

@@ -32,9 +32,15 @@ type backoff struct {
 	jobErrors []error // damage that ended flushes and compactions, until onBackgroundError gets it
 }
 
-func (b *backoff) listener() *pebble.EventListener {
+func (b *backoff) listener(hooks FlushHooks) *pebble.EventListener {
 	return &pebble.EventListener{
-		FlushEnd:        func(info pebble.FlushInfo) { b.onJobEnd(info.Err) },
+		FlushBegin: hooks.Begin,
+		FlushEnd: func(info pebble.FlushInfo) {
+			b.onJobEnd(info.Err)
+			if hooks.End != nil {
+				hooks.End(info)
+			}
+		},
 		CompactionEnd:   func(info pebble.CompactionInfo) { b.onJobEnd(info.Err) },
 		BackgroundError: b.onBackgroundError,
 		DataCorruption:  b.onCorruption,

@@ -43,6 +43,9 @@ func (f *Failure) Err() error {
 	}
 }
 
+// Done is closed when the store has failed.
+func (f *Failure) Done() <-chan struct{} { return f.done }
+
 // MarkOpened says that opening has succeeded: later failures are reported to onFatal.
 func (f *Failure) MarkOpened() { f.opened.Store(true) }
 

@@ -24,6 +24,8 @@ type safeFS struct {
 	vfs.FS
 	dir  string      // the store's directory; errors in others, like checkpoints, are returned
 	fail func(error) // does not return
+
+	beforeFlush func() error // see FlushHooks; may be nil
 }
 
 // OpenDir opens a directory. For the store's own, Sync succeeds or does not return.
@@ -51,6 +53,11 @@ func (d directory) Sync() error {
 // Create syncs the directory before it creates a marker. In the store's directory,
 // creating a marker or a manifest succeeds or does not return.
 func (d safeFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if category == flushCategory && d.beforeFlush != nil {
+		if err := d.beforeFlush(); err != nil {
+			return nil, err
+		}
+	}
 	err := d.beforeMarker(name)
 	var f vfs.File
 	if err == nil {

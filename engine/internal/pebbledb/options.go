@@ -18,16 +18,16 @@ import (
 // flipped bit in a log stays unnoticed.
 const format = pebble.FormatValueSeparation
 
-// Up to memTables tables of memTableBytes hold what is applied but not flushed.
+// Up to memTables tables of MemTableBytes hold what is applied but not flushed.
 // Pebble counts this memory as part of its cache, so options adds it to
 // the cache's size. Otherwise there would be no room for blocks.
 const (
-	memTableBytes = 64 << 20
+	MemTableBytes = 64 << 20
 	memTables     = 3
 )
 
 // UnflushedBytesMax is the memory for what is not flushed.
-const UnflushedBytesMax = memTables * memTableBytes
+const UnflushedBytesMax = memTables * MemTableBytes
 
 // options returns the options for opening Pebble in dir. Pebble's own log
 // is off, because the Raft log holds every entry that is not flushed yet.
@@ -38,9 +38,9 @@ func options(fs vfs.FS, dir string, cacheBytes int64, f *Failure) *pebble.Option
 		FormatMajorVersion:          format,
 		DisableWAL:                  true,
 		CacheSize:                   cacheBytes + UnflushedBytesMax,
-		MemTableSize:                memTableBytes,
-		MemTableStopWritesThreshold: memTables,
-		L0CompactionThreshold:       8, // Pebble counts depth twice: four tables deep
+		MemTableSize:                MemTableBytes,
+		MemTableStopWritesThreshold: 1 << 20, // never: see rule 6 of package ingest
+		L0CompactionThreshold:       8,       // Pebble counts depth twice: four tables deep
 		L0StopWritesThreshold:       32,
 		LBaseMaxBytes:               256 << 20,
 		MaxOpenFiles:                1000,
@@ -69,9 +69,7 @@ func options(fs vfs.FS, dir string, cacheBytes int64, f *Failure) *pebble.Option
 // tableEnd returns where a table that begins with the key from must end. It
 // gives the events of each layer tables of their own. The small states around
 // them change and need compactions. Sealed events do not change, but in the
-// same tables they would be rewritten again and again. Tables of two flushes
-// also do not overlap, except in the layer that was open at that time. So a
-// reader looks into at most two tables.
+// same tables they would be rewritten again and again.
 func tableEnd(from []byte) []byte {
 	switch {
 	case len(from) == 0 || from[0] < keys.PrefixEvent:

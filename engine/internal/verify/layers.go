@@ -46,6 +46,9 @@ func (v *verifier) layers(ctx context.Context) error {
 	// events.
 	after := keys.AppendLayerKey(nil, keys.PrefixEvent, p.Layer+1)
 	for _, lower := range [][]byte{after, keys.AppendLayerKey(nil, keys.PrefixChunk, p.Layer+1), keys.AppendLayerKey(nil, keys.PrefixIDs, p.Layer), keys.AppendLayerKey(nil, keys.PrefixRemoved, p.Layer)} {
+		if v.crashed && lower[0] == keys.PrefixEvent {
+			continue
+		}
 		err := v.each(ctx, lower, []byte{lower[0] + 1}, func(key, _ []byte) error {
 			return v.fault(11, key, "", 0, "a key of a layer that is not sealed, or behind the open layer %d", p.Layer)
 		})
@@ -139,6 +142,9 @@ func (v *verifier) records(ctx context.Context, s *keys.Layer, left map[string]*
 		}
 		if uint64(n.Revision) != revision {
 			return v.fault(10, key, stream, n.Position, "under revision %d lies the record of revision %d", revision, n.Revision)
+		}
+		if v.crashed && s.Number == v.state.Progress.Layer && n.Position > s.Last {
+			return nil
 		}
 		if stream != lastStream {
 			if r := left[stream]; r == nil {

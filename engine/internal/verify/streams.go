@@ -113,7 +113,7 @@ func (v *verifier) lives(ctx context.Context) error {
 // loadTail reads the open layer, so that its events can be found by position.
 func (v *verifier) loadTail() error {
 	p := &v.state.Progress
-	tail, err := layers.ReadOpen(v.db, p.Layer, p.First, int(p.Head-p.First+1))
+	tail, _, err := layers.ReadOpen(v.db, p.Layer, p.First, int(p.Head-p.First+1))
 	v.state.Tail = tail
 	return err
 }

@@ -48,7 +48,8 @@ const faultsMax = 100
 // verifier checks the invariants of one state of the store.
 type verifier struct {
 	interrupted func(context.Context) error
-	db          *pebble.Snapshot
+	db          pebble.Reader
+	crashed     bool          // events after the head are no fault
 	state       *lookup.State // built from the snapshot, not from the engine's memory
 	within      *keys.Layer   // the layer whose records are being read; nil: none
 	report      Report
@@ -60,9 +61,10 @@ type verifier struct {
 var errEnoughFaults = errors.New("enough faults")
 
 // Store checks the invariants of a snapshot of a store. It stops when interrupted
-// returns an error. progress may be nil.
-func Store(ctx context.Context, db *pebble.Snapshot, interrupted func(context.Context) error, progress func(done, total uint64)) (Report, error) {
-	v := &verifier{interrupted: interrupted, db: db, progress: progress}
+// returns an error. progress may be nil. crashed says that the store may be as a crash has
+// left it, with events after the head.
+func Store(ctx context.Context, db pebble.Reader, crashed bool, interrupted func(context.Context) error, progress func(done, total uint64)) (Report, error) {
+	v := &verifier{interrupted: interrupted, db: db, crashed: crashed, progress: progress}
 	err := v.meta()
 	if err == nil {
 		for _, pass := range []func(context.Context) error{v.prefixes, v.layers, v.streams, v.lives, v.definitions, v.groups, v.snapshots} {

@@ -1,0 +1,99 @@
+package ingest
+
+import (
+	"errors"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn/engine/internal/layers"
+	"github.com/firndb/firn/engine/internal/pebbledb"
+)
+
+// flush is Pebble's current flush. There is one at a time.
+type flush struct {
+	running   bool
+	memTables int
+	needs     *layers.View // the open layer when it began; nil: these events are saved
+	backlog   int          // bytes that went to the memtable since
+}
+
+// FlushHooks returns the hooks with which Pebble must be opened.
+func (w *Writer) FlushHooks() pebbledb.FlushHooks {
+	return pebbledb.FlushHooks{Begin: w.flushBegins, BeforeWrite: w.beforeFlushWrites, End: w.flushEnds}
+}
+
+func (w *Writer) flushBegins(info pebble.FlushInfo) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	// Replacing tables cancels a flush, and Pebble starts it again. With the same memtables
+	// it needs no further events. Saving those could cancel it again and again.
+	if !w.flush.running || w.flush.memTables != info.Input {
+		w.flush.running, w.flush.memTables, w.flush.needs = true, info.Input, w.open
+	}
+}
+
+func (w *Writer) beforeFlushWrites() error {
+	w.mu.Lock()
+	needs := w.flush.needs
+	w.mu.Unlock()
+	if err := w.saveUpTo(needs); err != nil {
+		return err
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.flush.needs = nil
+	return nil
+}
+
+func (w *Writer) flushEnds(info pebble.FlushInfo) {
+	if errors.Is(info.Err, pebble.ErrCancelledCompaction) {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.flush = flush{}
+	w.announceRoom()
+}
+
+const (
+	unsavedBytesMax = 48 << 20 // of the sealed layers; a single one may be larger
+	backlogBytesMax = pebbledb.MemTableBytes / 2
+	keyOverhead     = 64 // about what a key takes in a memtable besides its bytes
+)
+
+// WaitForRoom is called before a batch is committed. It waits while too much is in memory
+// because the disk does not keep up.
+func (w *Writer) WaitForRoom(b *pebble.Batch) error {
+	for {
+		room := w.reserve(b.Len() + int(b.Count())*keyOverhead)
+		if room == nil {
+			return nil
+		}
+		if err := w.wait(room); err != nil {
+			return err
+		}
+	}
+}
+
+// reserve returns nil if there is room, or else a channel to wait for.
+func (w *Writer) reserve(bytes int) <-chan struct{} {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	unsaved, total := w.Unsaved(), 0
+	for _, v := range unsaved {
+		total += v.Bytes
+	}
+	if len(unsaved) > 1 && total > unsavedBytesMax || w.flush.backlog > backlogBytesMax {
+		return w.room
+	}
+	if w.flush.running {
+		w.flush.backlog += bytes
+	}
+	return nil
+}
+
+// announceRoom wakes WaitForRoom. The caller holds mu.
+func (w *Writer) announceRoom() {
+	close(w.room)
+	w.room = make(chan struct{})
+}
