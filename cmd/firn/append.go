@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"strconv"
@@ -197,11 +196,6 @@ func someIDs(ids []firn.ID) string {
 		return "ids " + strings.Join(eventjson.IDs(ids), ", ")
 	}
 	return fmt.Sprintf("ids %s and %d more", strings.Join(eventjson.IDs(ids[:most]), ", "), len(ids)-most)
-}
-
-// isCut reports whether a call ended because its time did, and did nothing.
-func isCut(err error) bool {
-	return errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
 }
 
 // printAppended prints what an append wrote.

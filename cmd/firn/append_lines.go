@@ -25,7 +25,7 @@ type appendLine struct {
 // or each by itself.
 func runAppendLines(s *session, defaults appendLine, separately bool) error {
 	var lines []appendLine
-	s.patience.rest() // whoever writes the lines may take their time
+	s.patience.Rest() // whoever writes the lines may take their time
 	err := textfile.Lines(s.in, appendLineBytesMax, func(number int, text []byte, tooLong bool) error {
 		if tooLong {
 			return usage("line %d has more than %d MiB; an event holds at most %d MiB", number, appendLineBytesMax>>20, firn.EventBytesMax>>20)
@@ -44,14 +44,14 @@ func runAppendLines(s *session, defaults appendLine, separately bool) error {
 			lines = append(lines, l)
 			return nil
 		}
-		s.patience.moved()
-		defer s.patience.rest()
+		s.patience.Moved()
+		defer s.patience.Rest()
 		if err := s.appendAll([]appendLine{l}); err != nil {
 			return fmt.Errorf("line %d: %w", number, err)
 		}
 		return nil
 	})
-	s.patience.moved()
+	s.patience.Moved()
 	if err != nil || separately {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/server/wire"
@@ -91,7 +92,7 @@ func runBackup(s *session, dir string, o *backupOptions) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, taking.Close()) }()
-	ask := client.BackupOptions{Rate: uint64(o.rate.ByteSize), Local: o.local, Progress: func(uint64) { s.patience.moved() }}
+	ask := client.BackupOptions{Rate: uint64(o.rate.ByteSize), Local: o.local, Progress: func(uint64) { s.patience.Moved() }}
 	for sum, size := range taking.Held() {
 		ask.Held = append(ask.Held, wire.HeldFile{Bytes: uint64(size), Sum: sum})
 	}
@@ -131,7 +132,7 @@ func backupAddress(s *session, place *backup.Place) string {
 	if s.address() != "" || err != nil || len(list) == 0 {
 		return s.address()
 	}
-	defer s.patience.moved()
+	defer s.patience.Moved()
 	ctx, cancel := context.WithTimeout(s.ctx, backupProbe)
 	defer cancel()
 	status, err := s.db.Status(ctx, "")
@@ -152,12 +153,12 @@ func backupAddress(s *session, place *backup.Place) string {
 // this machine stores what has arrived, does not count as waiting for the node.
 type lively struct {
 	io.Reader
-	patience *patience
+	patience *patience.Timer
 }
 
 func (m lively) Read(p []byte) (int, error) {
-	m.patience.moved()
-	defer m.patience.rest()
+	m.patience.Moved()
+	defer m.patience.Rest()
 	return m.Reader.Read(p)
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/cmd/firn/internal/measure"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
 )
 
 // startCluster starts a cluster of so many nodes over TCP on loopback, with its
@@ -62,7 +63,7 @@ func newBenchCommand(c *console, start startCluster) *cobra.Command {
 			}
 			if !cmd.Flags().Changed("nodes") {
 				return c.connected(cmd, func(s *session) error {
-					s.patience.rest() // a call that hangs is an error of the figure, not the end of all of them
+					s.patience.Rest() // a call that hangs is an error of the figure, not the end of all of them
 					return o.run(s, s.db, c.addr)
 				})
 			}
@@ -173,7 +174,7 @@ func (o *benchOptions) runOnOwnCluster(s *session, start startCluster) (err erro
 	o.Nodes, o.dir, o.ClientIncluded = o.nodes, dir, true
 	o.Restart = cluster.Restart
 	if err = o.run(s, db, cluster.Addrs); err != nil && s.ctx.Err() != nil {
-		return errInterrupted
+		return patience.ErrInterrupted
 	}
 	return err
 }

@@ -154,7 +154,7 @@ func runClusterConnections(s *session) (failed error) {
 		if len(status.Nodes) == 1 {
 			n.Address = "" // it may advertise an address that cannot be reached from here
 		}
-		s.patience.moved()
+		s.patience.Moved()
 		all, err := s.db.Connections(s.ctx, n.Address)
 		if err != nil && failed == nil {
 			failed = fmt.Errorf("node %s: %w", n.ID, err)

@@ -1,11 +1,13 @@
 package main
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,7 +18,10 @@ import (
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/cmd/firn/internal/importer"
 	"github.com/firndb/firn/cmd/firn/internal/local"
+	"github.com/firndb/firn/cmd/firn/internal/meter"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/cmd/firn/internal/spelling"
 )
 
 // addrDefault is where firn up puts its three nodes.
@@ -96,7 +101,7 @@ type session struct {
 	ctx      context.Context
 	db       store
 	print    *output.Printer
-	patience *patience
+	patience *patience.Timer
 }
 
 func (c *console) newPrinter() (*output.Printer, error) {
@@ -135,25 +140,55 @@ func (c *console) connected(cmd *cobra.Command, run func(*session) error) error 
 		if c.timeout <= 0 {
 			return usage("--timeout %s; give a time above 0, like 10s", c.timeout)
 		}
-		s.patience = newPatience(s.ctx, c.timeout+c.timeout/timeoutMargin)
-		defer s.patience.stop()
-		s.ctx = s.patience.ctx
+		s.patience = patience.New(s.ctx, c.timeout+c.timeout/timeoutMargin)
+		defer s.patience.Stop()
+		s.ctx = s.patience.Context()
 		if c.outage != nil {
-			s.patience.rest() // the client asks outage when to give up
+			s.patience.Rest() // the client asks outage when to give up
 		}
 		db, err := c.dial(s.ctx, c.addr)
 		if err != nil && c.outage != nil && s.ctx.Err() != nil {
-			return errInterrupted
+			return patience.ErrInterrupted
 		}
 		if errors.Is(err, firn.ErrUnavailable) {
 			return fmt.Errorf("%w; is the cluster running? (firn up starts one, --addr names its nodes)", err)
 		}
 		if err != nil {
-			return s.patience.explain(err)
+			return s.patience.Explain(err)
 		}
 		defer db.Close()
-		s.patience.moved() // the client's own time begins with the call, and is to end first
+		s.patience.Moved() // the client's own time begins with the call, and is to end first
 		s.db = db
-		return importer.ExplainBeforeStore(s.spelledOtherwise(s.patience.explain(run(s))))
+		return importer.ExplainBeforeStore(spelling.Explain(s.ctx, db, s.patience.Explain(run(s))))
 	})
+}
+
+// confirm asks on a terminal whether to go on. Where nobody sits at one, the
+// command line was the answer.
+func (s *session) confirm(yes bool, question string) error {
+	if yes || !s.terminalIn {
+		return nil
+	}
+	s.patience.Rest()
+	defer s.patience.Moved()
+	fmt.Fprintf(s.err, "%s [y/N] ", question)
+	line, _ := bufio.NewReader(s.in).ReadString('\n')
+	switch strings.ToLower(strings.TrimSpace(line)) {
+	case "y", "yes":
+		return nil
+	}
+	return errDeclined
+}
+
+// progress returns a function that shows progress on standard error, and calls moved.
+func (s *session) progress(what string, moved func()) func(done, total uint64) {
+	return meter.Show(s.err, s.terminalErr, s.now, what, moved)
+}
+
+// plural writes a count with its noun.
+func plural(n uint64, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
 }

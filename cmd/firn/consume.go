@@ -113,7 +113,7 @@ func runConsume(s *session, o *consumeOptions) error {
 	}
 	ctx, stop := context.WithCancelCause(s.ctx)
 	defer stop(nil)
-	s.patience.rest() // waiting for an event is no lack of progress; whether the cluster is lost, the client says
+	s.patience.Rest() // waiting for an event is no lack of progress; whether the cluster is lost, the client says
 	var waiting sync.WaitGroup
 	if o.untilCaughtUp {
 		head, _, err := s.db.Head(ctx, firn.Consistency{})

@@ -47,10 +47,7 @@ type failure struct {
 func (f *failure) Error() string { return f.err.Error() }
 func (f *failure) Unwrap() error { return f.err }
 
-var (
-	errInterrupted = errors.New("interrupted")
-	errDeclined    = errors.New("nothing was done")
-)
+var errDeclined = errors.New("nothing was done")
 
 // usage is an error of the command line itself.
 func usage(format string, args ...any) error { return firn.Errorf(firn.ErrInvalid, format, args...) }

@@ -8,6 +8,8 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/cmd/firn/internal/meter"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/cloudevents"
 	"github.com/firndb/firn/internal/points"
 )
@@ -77,7 +79,7 @@ func runExport(s *session, q firn.Query) error {
 		if err != nil {
 			return err
 		}
-		bar := newBar(s.err, "export", int64(head))
+		bar := meter.NewBar(s.err, "export", int64(head))
 		defer bar.Finish()
 		hide = func() { bar.Clear() }
 		show = func(p firn.Position) { bar.Set64(int64(min(p, head))) }
@@ -87,7 +89,7 @@ func runExport(s *session, q firn.Query) error {
 	}
 	var line []byte
 	faults := uint64(0)
-	err := each(s.patience, s.db.Read(s.ctx, q), func(e *firn.Event) error {
+	err := patience.Each(s.patience, s.db.Read(s.ctx, q), func(e *firn.Event) error {
 		show(e.Position)
 		if e.Fault != nil {
 			faults++

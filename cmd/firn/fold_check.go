@@ -15,7 +15,9 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/meter"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/snapshot"
@@ -94,7 +96,7 @@ func runFoldCheck(s *session, fold *snapshot.Declared, failures int) error {
 // listed calls do for each stream that has events.
 func (f *foldCheck) listed(ctx context.Context, do func(name string) error) error {
 	streams := f.db.Streams(ctx, firn.StreamQuery{Category: f.fold.Category(), Bound: f.bound})
-	return each(f.patience, streams, func(info *firn.StreamInfo) error {
+	return patience.Each(f.patience, streams, func(info *firn.StreamInfo) error {
 		if info.State != firn.Live || info.Events == 0 {
 			return nil
 		}
@@ -109,7 +111,7 @@ func (f *foldCheck) run() error {
 		if err := f.listed(f.ctx, func(string) error { streams++; return nil }); err != nil {
 			return err
 		}
-		bar := newBar(f.err, "check", int64(max(streams, 1)))
+		bar := meter.NewBar(f.err, "check", int64(max(streams, 1)))
 		defer bar.Finish()
 		f.show = func(streams int) { bar.Set(streams) }
 	}
@@ -135,7 +137,7 @@ func (f *foldCheck) run() error {
 		}
 	})
 	close(names)
-	f.patience.rest()
+	f.patience.Rest()
 	workers.Wait()
 	if cause := context.Cause(ctx); cause != nil {
 		return cause
@@ -149,15 +151,15 @@ func (f *foldCheck) stream(ctx context.Context, name string) error {
 	if ctx.Err() != nil {
 		return nil
 	}
-	p := newPatience(ctx, f.timeout+f.timeout/timeoutMargin)
-	defer p.stop()
+	p := patience.New(ctx, f.timeout+f.timeout/timeoutMargin)
+	defer p.Stop()
 	var last firn.Event
 	var unread error
 	var events uint64
 	met := map[string]bool{}
 	watched := jq.WithRounded(ctx, func(number string) { f.foundRounded(name, number) })
 	_, failed := snapshot.Compute(watched, f.fold, nil, func(yield func(firn.Event, error) bool) {
-		unread = each(p, f.db.Read(p.ctx, firn.Query{Stream: name, Bound: f.bound}), func(e *firn.Event) error {
+		unread = patience.Each(p, f.db.Read(p.Context(), firn.Query{Stream: name, Bound: f.bound}), func(e *firn.Event) error {
 			events++
 			last = *e
 			for typ := range e.Types() {
@@ -178,7 +180,7 @@ func (f *foldCheck) stream(ctx context.Context, name string) error {
 	case errors.Is(unread, firn.ErrTombstoned), errors.Is(unread, firn.ErrNotFound): // gone since it was listed
 		return nil
 	default:
-		return p.explain(unread)
+		return p.Explain(unread)
 	}
 	if ctx.Err() != nil {
 		return nil // why is known

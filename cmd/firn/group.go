@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/jsonline"
 )
 
@@ -161,14 +162,14 @@ func (c *console) completeGroups(cmd *cobra.Command, args []string, _ string) (n
 	if len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	p := newPatience(cmd.Context(), completionPatience)
-	defer p.stop()
-	db, err := c.dial(p.ctx, c.addr)
+	p := patience.New(cmd.Context(), completionPatience)
+	defer p.Stop()
+	db, err := c.dial(p.Context(), c.addr)
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	defer db.Close()
-	all, _ := db.Groups(p.ctx)
+	all, _ := db.Groups(p.Context())
 	for i := range all {
 		names = append(names, all[i].Name)
 	}

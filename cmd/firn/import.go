@@ -18,7 +18,9 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/importer/kurrent"
 	"github.com/firndb/firn/cmd/firn/internal/importer/mapping"
 	"github.com/firndb/firn/cmd/firn/internal/importer/postgres"
+	"github.com/firndb/firn/cmd/firn/internal/meter"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/cmd/firn/internal/textfile"
 	"github.com/firndb/firn/internal/shell"
 )
@@ -81,7 +83,7 @@ func newImportCommand(c *console) *cobra.Command {
 			reached := false
 			err := c.connected(cmd, func(s *session) error {
 				reached = true
-				s.patience.rest() // the importer limits each of its calls
+				s.patience.Rest() // the importer limits each of its calls
 				return runImport(s, s.db, o)
 			})
 			if reached || !o.DryRun || !errors.Is(err, firn.ErrUnavailable) {
@@ -173,8 +175,8 @@ func runImport(s *session, db importer.Store, o importOptions) error {
 	r, err := from(s, db, &o)
 	display.clear()
 	if stopped, ok := errors.AsType[importer.Stopped](err); ok {
-		if isCut(err) {
-			err = fmt.Errorf("%s: %w", stopped.Where, errInterrupted)
+		if patience.IsCut(err) {
+			err = fmt.Errorf("%s: %w", stopped.Where, patience.ErrInterrupted)
 		}
 		err = &failure{err: err, repeat: o.command}
 	}
@@ -243,7 +245,7 @@ func (d *importDisplay) progress(done, total int64) {
 		return
 	}
 	if d.bar == nil || total != d.total {
-		d.bar = newBar(d.err, "import", total)
+		d.bar = meter.NewBar(d.err, "import", total)
 	}
 	d.done, d.total = done, total
 	d.bar.Set64(done)

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn/cmd/firn/internal/patience"
 )
 
 // outageNoted is how often a command says that it is still waiting.
@@ -23,7 +25,7 @@ func (c *console) outlast(cmd *cobra.Command) {
 
 // stopped makes Ctrl-C the regular end of a command, also while it connects.
 func stopped(err error) error {
-	if errors.Is(err, errInterrupted) {
+	if errors.Is(err, patience.ErrInterrupted) {
 		return nil
 	}
 	return err

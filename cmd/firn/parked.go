@@ -7,6 +7,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
 )
 
 func newParkedCommand(c *console) *cobra.Command {
@@ -17,7 +18,7 @@ func newParkedCommand(c *console) *cobra.Command {
 		ValidArgsFunction: c.completeGroups,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.connected(cmd, func(s *session) error {
-				return each(s.patience, s.db.Parked(s.ctx, words[0]), func(e *firn.ParkedEvent) error {
+				return patience.Each(s.patience, s.db.Parked(s.ctx, words[0]), func(e *firn.ParkedEvent) error {
 					return s.print.Row(
 						output.Text("stream", e.Stream), output.Number("revision", e.Revision), output.Number("position", e.Position), output.Text("id", e.ID.String()), output.Text("type", e.Type),
 						output.Number("attempts", e.Attempts), output.Text("reason", e.Reason), output.Time("time", e.Time), output.Number("behind", e.Behind),
@@ -103,7 +104,7 @@ func newDropCommand(c *console) *cobra.Command {
 			return c.connected(cmd, func(s *session) error {
 				if s.terminalIn && !yes {
 					n := uint64(0)
-					err := each(s.patience, s.db.Parked(s.ctx, words[0]), func(e *firn.ParkedEvent) error {
+					err := patience.Each(s.patience, s.db.Parked(s.ctx, words[0]), func(e *firn.ParkedEvent) error {
 						if which.All || e.Stream == which.Stream || e.ID == which.ID {
 							n++
 						}

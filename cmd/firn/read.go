@@ -10,6 +10,8 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/cmd/firn/internal/occurrence"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/points"
 )
 
@@ -46,7 +48,7 @@ func newReadCommand(c *console) *cobra.Command {
 			}
 			var wanted func(*firn.Event) bool
 			if o.occurred {
-				if wanted, err = whenOccurred(&q); err != nil {
+				if wanted, err = occurrence.Filter(&q); err != nil {
 					return err
 				}
 			}
@@ -95,7 +97,7 @@ func runRead(s *session, q firn.Query, wanted func(*firn.Event) bool) error {
 		q.Limit = 0 // it counts those that are wanted
 	}
 	found := uint64(0)
-	err := each(s.patience, s.db.Read(s.ctx, q), func(e *firn.Event) error {
+	err := patience.Each(s.patience, s.db.Read(s.ctx, q), func(e *firn.Event) error {
 		if wanted != nil && !wanted(e) {
 			return nil
 		}
@@ -119,7 +121,7 @@ func runRead(s *session, q firn.Query, wanted func(*firn.Event) bool) error {
 // eachFound is [each] for what a query found, or says why there is nothing.
 func eachFound[T any](s *session, q *firn.Query, seq iter.Seq2[T, error], do func(*T) error) error {
 	found := false
-	err := each(s.patience, seq, func(item *T) error {
+	err := patience.Each(s.patience, seq, func(item *T) error {
 		found = true
 		return do(item)
 	})

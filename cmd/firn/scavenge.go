@@ -51,7 +51,7 @@ func (o *scavengeOptions) run(s *session) error {
 	if o.purge {
 		return runPurge(s)
 	}
-	progress := s.progress("layers", s.patience.moved)
+	progress := s.progress("layers", s.patience.Moved)
 	if o.dryRun {
 		could, err := s.db.Scavengeable(s.ctx, s.address(), progress)
 		if err != nil {
@@ -76,7 +76,7 @@ func recorded(s *wire.Scavenged) []output.Field {
 
 // runPurge fails if a node has something left.
 func runPurge(s *session) error {
-	done, err := s.db.Purge(s.ctx, firn.NewID(), s.progress("layers, then nodes", s.patience.moved))
+	done, err := s.db.Purge(s.ctx, firn.NewID(), s.progress("layers, then nodes", s.patience.Moved))
 	if err != nil {
 		return err
 	}

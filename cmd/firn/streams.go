@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/points"
 )
 
@@ -56,7 +57,7 @@ func runStreams(s *session, q firn.StreamQuery) error {
 	if err := s.noteMoment(q.Bound, q.Consistency); err != nil {
 		return err
 	}
-	return each(s.patience, s.db.Streams(s.ctx, q), func(i *firn.StreamInfo) error {
+	return patience.Each(s.patience, s.db.Streams(s.ctx, q), func(i *firn.StreamInfo) error {
 		return s.print.Row(streamFields(i, q.Bytes)...)
 	})
 }
@@ -78,14 +79,14 @@ func (c *console) completeStreams(cmd *cobra.Command, args []string, typed strin
 	if len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	p := newPatience(cmd.Context(), completionPatience)
-	defer p.stop()
-	db, err := c.dial(p.ctx, c.addr)
+	p := patience.New(cmd.Context(), completionPatience)
+	defer p.Stop()
+	db, err := c.dial(p.Context(), c.addr)
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	defer db.Close()
-	for info, err := range db.Streams(p.ctx, firn.StreamQuery{Prefix: typed, Limit: 50, Consistency: firn.Consistency{Local: true}}) {
+	for info, err := range db.Streams(p.Context(), firn.StreamQuery{Prefix: typed, Limit: 50, Consistency: firn.Consistency{Local: true}}) {
 		if err != nil {
 			break
 		}

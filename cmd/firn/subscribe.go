@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/eventjson"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/internal/points"
@@ -97,8 +98,8 @@ type message struct {
 }
 
 func runSubscribe(s *session, q firn.Query, o *subscribeOptions) error {
-	s.patience.rest()
-	s.patience.endless = s.outage != nil
+	s.patience.Rest()
+	s.patience.Endless = s.outage != nil
 	ctx, cancel := context.WithCancel(s.ctx)
 	defer cancel()
 	messages := make(chan message, followedAhead)
@@ -144,7 +145,7 @@ func runSubscribe(s *session, q firn.Query, o *subscribeOptions) error {
 // waited for. Once the subscription has caught up, waiting is no lack of
 // progress: whether the cluster is lost, the client says.
 func (s *session) nextMessage(messages <-chan message, caughtUp bool) (message, error) {
-	defer s.patience.rest()
+	defer s.patience.Rest()
 	select {
 	case m := <-messages:
 		return m, nil
@@ -154,7 +155,7 @@ func (s *session) nextMessage(messages <-chan message, caughtUp bool) (message, 
 		return message{}, err
 	}
 	if !caughtUp {
-		s.patience.moved()
+		s.patience.Moved()
 	}
 	select {
 	case m := <-messages:
@@ -167,7 +168,7 @@ func (s *session) nextMessage(messages <-chan message, caughtUp bool) (message, 
 // followed says how a command that follows has ended: by Ctrl-C is as it should
 // be.
 func (s *session) followed(err error) error {
-	if s.ctx.Err() != nil && !errors.Is(context.Cause(s.ctx), errOutOfPatience) {
+	if s.ctx.Err() != nil && !errors.Is(context.Cause(s.ctx), patience.ErrExpired) {
 		return nil
 	}
 	return err

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/firndb/firn/cmd/firn/internal/patience"
 )
 
 // following is firn subscribe, running.
@@ -82,9 +84,9 @@ func TestSubscribeFollows(t *testing.T) {
 func TestSubscribePrintsForLong(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := &session{console: newCLI(t).console("", new(bytes.Buffer), new(bytes.Buffer)), patience: newPatience(t.Context(), 10*time.Second)}
-		defer s.patience.stop()
-		s.ctx = s.patience.ctx
+		s := &session{console: newCLI(t).console("", new(bytes.Buffer), new(bytes.Buffer)), patience: patience.New(t.Context(), 10*time.Second)}
+		defer s.patience.Stop()
+		s.ctx = s.patience.Context()
 		messages := make(chan message, 2)
 		messages <- message{}
 		messages <- message{}

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/eventjson"
 	"github.com/firndb/firn/internal/jsonline"
 )
@@ -71,7 +72,7 @@ func runTrace(s *session, id string, limit int) error {
 // find reads the few events that carry an id.
 func (t *tracer) find(q firn.Query) (found []firn.Event, err error) {
 	q.Limit = uint64(t.left) + 1
-	err = each(t.patience, t.db.Read(t.ctx, q), func(e *firn.Event) error {
+	err = patience.Each(t.patience, t.db.Read(t.ctx, q), func(e *firn.Event) error {
 		found = append(found, *e)
 		return nil
 	})

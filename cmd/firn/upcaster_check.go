@@ -10,8 +10,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/affected"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/meter"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/upcaster"
 )
@@ -68,11 +71,11 @@ func runUpcasterCheck(s *session, o upcasterCheckOptions, u *upcaster.Definition
 	r := &rangeReader{session: s, query: scope, head: head}
 	options := upcaster.CheckOptions{Failures: o.failures, Samples: o.samples, Workers: runtime.GOMAXPROCS(0)}
 	if s.terminalErr {
-		bar := newBar(s.err, "check", int64(head))
+		bar := meter.NewBar(s.err, "check", int64(head))
 		defer bar.Finish()
 		options.Progress = func(uint64) { bar.Set64(int64(r.done.Load())) }
 	}
-	s.patience.rest() // each range has its own
+	s.patience.Rest() // each range has its own
 	report, err := upcaster.Check(s.ctx, registry, options, r.ranges(rangeLeast, options.Workers)...)
 	if err != nil {
 		return err
@@ -84,7 +87,7 @@ func runUpcasterCheck(s *session, o upcasterCheckOptions, u *upcaster.Definition
 	if err != nil {
 		return err
 	}
-	return s.upcasterReport(u, report, affected(groups, u))
+	return s.upcasterReport(u, report, affected.Groups(groups, u))
 }
 
 // registryWith is what would be in force with a definition, and whose events it
@@ -139,8 +142,8 @@ func (r *rangeReader) ranges(least firn.Position, readers int) (all []iter.Seq2[
 // events yields what is from a position to another.
 func (r *rangeReader) events(from, to firn.Position) iter.Seq2[firn.Event, error] {
 	return func(yield func(firn.Event, error) bool) {
-		p := newPatience(r.ctx, r.timeout+r.timeout/timeoutMargin)
-		defer p.stop()
+		p := patience.New(r.ctx, r.timeout+r.timeout/timeoutMargin)
+		defer p.Stop()
 		q := r.query
 		q.From, q.Bound, q.Limit = firn.PositionPoint(from), firn.PositionPoint(r.head), uint64(to-from+1)
 		behind := from - 1
@@ -148,7 +151,7 @@ func (r *rangeReader) events(from, to firn.Position) iter.Seq2[firn.Event, error
 			r.done.Add(uint64(at - behind))
 			behind = at
 		}
-		err := each(p, r.db.Read(p.ctx, q), func(e *firn.Event) error {
+		err := patience.Each(p, r.db.Read(p.Context(), q), func(e *firn.Event) error {
 			if e.Position > to || !yield(*e, nil) {
 				return errStopped
 			}
@@ -157,7 +160,7 @@ func (r *rangeReader) events(from, to firn.Position) iter.Seq2[firn.Event, error
 		})
 		passed(to)
 		if err != nil && err != errStopped {
-			yield(firn.Event{}, p.explain(err))
+			yield(firn.Event{}, p.Explain(err))
 		}
 	}
 }
@@ -216,4 +219,12 @@ func failuresField(r *upcaster.Report) output.Field {
 		})
 	}
 	return output.Value("failures", strings.Join(texts, "\n  "), jsonline.List(objects))
+}
+
+func groupsField(names []string) output.Field {
+	quoted := make([][]byte, len(names))
+	for i, name := range names {
+		quoted[i] = jsonline.AppendString(nil, name)
+	}
+	return output.Value("groups", strings.Join(names, ", "), jsonline.List(quoted))
 }

@@ -72,7 +72,7 @@ func (c *console) afterRepair(cmd *cobra.Command, run func(*session) error) erro
 // running verifies a running node.
 func (o *verifyOptions) running(s *session) error {
 	check := func() (wire.Report, error) {
-		return s.db.Verify(s.ctx, s.address(), s.progress("verify", s.patience.moved))
+		return s.db.Verify(s.ctx, s.address(), s.progress("verify", s.patience.Moved))
 	}
 	report, err := check()
 	if err == nil && o.repair && slices.ContainsFunc(report.Faults, repairable) {
@@ -100,7 +100,7 @@ func (s *session) awaitRepair() error {
 		if err := sleep.For(s.ctx, repairLook); err != nil {
 			return firn.Errorf(firn.ErrDamaged, "the node was still being repaired: %v", err)
 		}
-		s.patience.moved()
+		s.patience.Moved()
 	}
 }
 

@@ -39,7 +39,7 @@ unless --timeout is given.`,
 func runWait(s *session, group string, to firn.Point) error {
 	patient := s.outage != nil
 	if patient {
-		s.patience.rest()
+		s.patience.Rest()
 	}
 	p, err := s.position(to)
 	for e := (*firn.Error)(nil); patient && s.ctx.Err() == nil && errors.As(err, &e) && e.Retry() == firn.RetrySafe && s.outage(err); {
@@ -48,7 +48,7 @@ func runWait(s *session, group string, to firn.Point) error {
 	if err != nil {
 		return err
 	}
-	s.patience.rest() // it is for calls that answer at once
+	s.patience.Rest() // it is for calls that answer at once
 	for noted := false; ; noted = true {
 		parked, late, err := s.waitFor(group, p)
 		switch {

@@ -1,6 +1,8 @@
-package main
+// Package spelling finds names that look the same and are not.
+package spelling
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strconv"
@@ -11,9 +13,9 @@ import (
 	"github.com/firndb/firn"
 )
 
-// spelledOtherwise names the stream that was probably meant where one was not found:
+// Explain names the stream that was probably meant where one was not found:
 // é can be one character or two (files from macOS), and both look the same.
-func (s *session) spelledOtherwise(err error) error {
+func Explain(ctx context.Context, db firn.Store, err error) error {
 	var missing *firn.Error
 	if !errors.Is(err, firn.ErrNotFound) || !errors.As(err, &missing) {
 		return err
@@ -23,7 +25,7 @@ func (s *session) spelledOtherwise(err error) error {
 		if name == missing.Stream {
 			continue
 		}
-		if info, lookErr := s.db.Stream(s.ctx, name, firn.Point{}); lookErr != nil || info.State != firn.Live {
+		if info, lookErr := db.Stream(ctx, name, firn.Point{}); lookErr != nil || info.State != firn.Live {
 			continue
 		}
 		named := *missing

@@ -1,18 +1,17 @@
-package main
+// Package affected says who would notice a new upcaster.
+package affected
 
 import (
 	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/upcaster"
 )
 
-// affected returns the names of the groups to which an upcaster would show
+// Groups returns the names of the groups to which an upcaster would show
 // events in another way, or under another type.
-func affected(groups []firn.Group, u *upcaster.Definition) []string {
+func Groups(groups []firn.Group, u *upcaster.Definition) []string {
 	var names []string
 	for i := range groups {
 		g := &groups[i]
@@ -37,12 +36,4 @@ func followsCategory(g *firn.Group, category string) bool {
 	return len(g.StreamPrefixes) == 0 || slices.ContainsFunc(g.StreamPrefixes, func(p string) bool {
 		return strings.HasPrefix(p, streams) || strings.HasPrefix(streams, p)
 	})
-}
-
-func groupsField(names []string) output.Field {
-	quoted := make([][]byte, len(names))
-	for i, name := range names {
-		quoted[i] = jsonline.AppendString(nil, name)
-	}
-	return output.Value("groups", strings.Join(names, ", "), jsonline.List(quoted))
 }

@@ -1,4 +1,5 @@
-package main
+// Package meter shows the progress of a long command.
+package meter
 
 import (
 	"fmt"
@@ -10,18 +11,18 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 )
 
-const progressLineEvery = 10 * time.Second
+const lineEvery = 10 * time.Second
 
-// progress returns a function that shows how far something has come: as a bar
+// Show returns a function that shows how far something has come: as a bar
 // on a terminal, otherwise as a line from time to time. moved is called each time.
-func (s *session) progress(what string, moved func()) func(done, total uint64) {
-	if !s.terminalErr {
-		shown := s.now()
+func Show(w io.Writer, terminal bool, clock func() time.Time, what string, moved func()) func(done, total uint64) {
+	if !terminal {
+		shown := clock()
 		return func(done, total uint64) {
 			moved()
-			if now := s.now(); now.Sub(shown) >= progressLineEvery {
+			if now := clock(); now.Sub(shown) >= lineEvery {
 				shown = now
-				fmt.Fprintf(s.err, "%s: %d of %d\n", what, done, total)
+				fmt.Fprintf(w, "%s: %d of %d\n", what, done, total)
 			}
 		}
 	}
@@ -29,16 +30,16 @@ func (s *session) progress(what string, moved func()) func(done, total uint64) {
 	return func(done, total uint64) {
 		moved()
 		if bar == nil {
-			bar = newBar(s.err, what, int64(total))
+			bar = NewBar(w, what, int64(total))
 		}
 		bar.ChangeMax64(int64(total))
 		bar.Set64(int64(done))
 	}
 }
 
-// newBar draws on w; max below 0 is a size not known. The caller knows that w
+// NewBar draws on w; max below 0 is a size not known. The caller knows that w
 // is a terminal.
-func newBar(w io.Writer, what string, max int64) *progressbar.ProgressBar {
+func NewBar(w io.Writer, what string, max int64) *progressbar.ProgressBar {
 	return progressbar.NewOptions64(max,
 		progressbar.OptionSetWriter(escape.Raw(w)),
 		progressbar.OptionSetDescription(what),
