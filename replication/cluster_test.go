@@ -60,6 +60,7 @@ type seat struct {
 	restarts int
 	open     bool
 
+	syncs    gate         // holds up the syncs of its log
 	broken   atomic.Bool  // its disk refuses what Raft writes
 	ahead    atomic.Int64 // added to its clock, ns
 	slept    atomic.Int64 // how long its machine has slept, ns
@@ -67,6 +68,9 @@ type seat struct {
 }
 
 func (s *seat) refuse(op errorfs.Op) error {
+	if op.Kind == errorfs.OpFileSyncData {
+		s.syncs.pass()
+	}
 	if s.broken.Load() && op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
 		return errors.New("injected: input/output error")
 	}

@@ -17,13 +17,16 @@ import (
 type disk struct {
 	raft.LogStore
 
-	kept      *raftlog.Log // the log itself, without the layers above it
-	before    func()       // called before each write
-	stored    func()       // called after each write of commands
-	failed    func(error)
-	uncovered bool // see rules
-	write     stopwatch
-	tail      tail
+	kept       *raftlog.Log // the log itself, without the layers above it
+	before     func()       // called before each write
+	stored     func()       // called after each write of commands
+	failed     func(error)
+	uncovered  bool // see rules
+	write      stopwatch
+	background stopwatch // of a write that Raft does not wait for
+	tail       tail
+
+	raft atomic.Pointer[raft.Raft] // nil: Raft waits for every write
 }
 
 func (d *disk) StoreLog(entry *raft.Log) error { return d.StoreLogs([]*raft.Log{entry}) }
@@ -31,15 +34,23 @@ func (d *disk) StoreLog(entry *raft.Log) error { return d.StoreLogs([]*raft.Log{
 func (d *disk) StoreLogs(entries []*raft.Log) error {
 	d.write.start()
 	defer d.write.stop()
-	d.before()
 	d.tail.add(entries)
+	if d.mayOverlap(entries) {
+		return d.storeInBackground(entries)
+	}
+	d.before()
 	err := d.LogStore.StoreLogs(entries)
+	d.wrote(entries, err)
+	return err
+}
+
+// wrote reports the result of a write.
+func (d *disk) wrote(entries []*raft.Log, err error) {
 	if err != nil {
 		d.failed(err)
 	} else if slices.ContainsFunc(entries, func(e *raft.Log) bool { return e.Type == raft.LogCommand }) {
 		d.stored()
 	}
-	return err
 }
 
 func (d *disk) DeleteRange(first, last uint64) error {

@@ -27,7 +27,8 @@
 // [Node.Propose] has one item of package command applied; it works only on the
 // leader. Items that arrive while entries are being replicated form the next
 // entry (coalescer.go). Each item gets its own result. An error says whether
-// anything was done; see firn.Error.Retry.
+// anything was done; see firn.Error.Retry. The leader syncs an entry while its
+// followers do (leadersync.go).
 //
 // # Reading
 //
@@ -88,5 +89,6 @@
 // linearizable reads, asks the other nodes for their status every second and
 // acts on it, follows leadership, truncates the log, sends images to the nodes
 // that have asked for one, and watches that all of this makes progress. There
-// is also one for each entry that is being replicated (at most two).
+// is also one for each entry that is being replicated (at most two), and one
+// while a leader writes an entry.
 package replication

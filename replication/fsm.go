@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -18,6 +19,7 @@ import (
 // and Restore from one goroutine.
 type fsm struct {
 	// Set at creation, then only read.
+	ctx     context.Context // ends when the node is closed
 	machine Machine
 	disk    *disk
 	fatal   func(error)
@@ -42,6 +44,7 @@ func (f *fsm) Apply(entry *raft.Log) any { return f.ApplyBatch([]*raft.Log{entry
 // not know what the machine has applied: after a start it begins at its own
 // snapshot.
 func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
+	f.waitSynced(logs[len(logs)-1].Index)
 	answers := make([]any, len(logs))
 	entries := make([]Entry, 0, len(logs))
 	places := make([]int, 0, len(logs))

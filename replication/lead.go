@@ -121,7 +121,7 @@ func (n *Node) proposeOwn(ctx context.Context, what string, item command.Item) {
 // applied everything that was committed at the end of the previous exchange.
 func (n *Node) promoteLearners() {
 	before := n.committedBefore
-	n.committedBefore = n.raft.CommitIndex()
+	n.committedBefore = n.commitIndex()
 	if last, err := n.lastCommand(before); err == nil {
 		before = last
 	}

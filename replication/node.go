@@ -136,7 +136,7 @@ func (n *Node) openRaft() error {
 		n.disk.LogStore = o.rules.wrapLog(o.Log)
 	}
 	done, _ := o.Machine.Applied()
-	n.fsm = &fsm{machine: o.Machine, disk: n.disk, fatal: n.applyFailed, restart: n.restart, joined: n.membersChanged, start: done}
+	n.fsm = &fsm{ctx: n.ctx, machine: o.Machine, disk: n.disk, fatal: n.applyFailed, restart: n.restart, joined: n.membersChanged, start: done}
 	if o.Lost != nil {
 		n.fsm.over = errLost
 	}
@@ -159,6 +159,9 @@ func (n *Node) openRaft() error {
 		return fmt.Errorf("replication: start Raft: %w", err)
 	}
 	n.transport.raft.Store(n.raft)
+	if o.rules.wrapLog == nil { // a write in the background would bypass the wrapper
+		n.disk.raft.Store(n.raft)
+	}
 	o.Log.Running()
 	return nil
 }

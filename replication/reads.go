@@ -185,7 +185,7 @@ func (n *Node) quorum() (others []raft.ServerID, needed int) {
 // acknowledged.
 func (n *Node) ownCommit(ctx context.Context, term uint64) (uint64, error) {
 	for {
-		commit := n.raft.CommitIndex()
+		commit := n.commitIndex()
 		if commit > 0 {
 			if t, _, err := n.disk.entry(commit); err == nil && t == term {
 				return commit, nil

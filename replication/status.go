@@ -60,7 +60,7 @@ func (n *Node) Joined() bool { return len(n.members()) > 0 }
 // the others have told it.
 func (n *Node) Status() Status {
 	_, leader := n.raft.LeaderWithID()
-	s := Status{Leader: string(leader), Term: n.raft.CurrentTerm(), Commit: n.raft.CommitIndex(), Trouble: n.trouble()}
+	s := Status{Leader: string(leader), Term: n.raft.CurrentTerm(), Commit: n.commitIndex(), Trouble: n.trouble()}
 	furthest := uint64(0)
 	copies := n.copies()
 	for _, m := range n.memberList() {

@@ -168,6 +168,7 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 	if err := t.withholdRemoval(id, args); err != nil {
 		return err
 	}
+	t.limitCommit(args)
 	if planted.Is(planted.AckBeforeMajority) && len(args.Entries) > 0 { // what is on its way counts as stored
 		early := *args
 		go t.NetworkTransport.AppendEntries(id, t.place(id, target), &early, new(raft.AppendEntriesResponse))

@@ -62,14 +62,14 @@ func (n *Node) watch() {
 	limit := n.o.Timing.Stall
 	tick := time.NewTicker(limit / looks)
 	defer tick.Stop()
-	write, apply := patience{of: &n.disk.write}, patience{of: &n.fsm.apply}
+	write, background, apply := patience{of: &n.disk.write}, patience{of: &n.disk.background}, patience{of: &n.fsm.apply}
 	for {
 		select {
 		case <-tick.C:
 		case <-n.closing:
 			return
 		}
-		writes, applies := write.look(), apply.look()
+		writes, applies := max(write.look(), background.look()), apply.look()
 		if stalled := max(writes, applies) >= silent; !stalled {
 			n.transport.admit(gateStall)
 		} else if _, leads := n.leading(); leads {

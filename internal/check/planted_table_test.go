@@ -32,6 +32,8 @@ var (
 	backupsTier       = &tier{name: "backups under load", dir: "server/servertest", test: "TestBackupUnderLoad", env: []string{"FIRN_BACKUPS=1"}}
 	rightsTier        = &tier{name: "every call by every user", dir: "server/servertest", test: "TestOperationsByRoleAndRule"}
 	accessTier        = &tier{name: "access", dir: "server/servertest", test: "TestAccess"}
+	backgroundTier    = &tier{name: "crash during background writes", dir: "replication/raftlog", test: "TestCrashDuringBackgroundWrites", args: []string{"-raftlog.seed", "SEED"}}
+	membersTier       = &tier{name: "power loss while members change", dir: "replication", test: "TestLeaderLosesUnsyncedMembers"}
 	chaosTier         = &tier{name: "chaos", dir: "replication", test: "TestChaos", args: []string{"-seed", "SEED"}}
 )
 
@@ -150,6 +152,11 @@ var plantedBugs = []plantedBug{
 	{planted.ImageNotInPlace, "the record of an image is believed, and the image was not put in place", at("rqlite", "rqlite/rqlite", "issues/2747"), simTier("members"), []string{"node", check.Acknowledged}},
 	{planted.ReplicaAnswersAlone, "a replica does not ask the leader how far a read has to come", nil, simTier("partition,one-way,slow apply"), []string{check.Behind}},
 	{planted.OldAnswersCount, "a leader answers reads since it was the leader when somebody last answered it", nil, simTier("pause"), []string{check.Behind}},
+
+	{planted.MembersUnsynced, "a change of the members is sent before the leader has synced it", nil, membersTier, []string{check.Lost}},
+	{planted.TwoWritesUnsynced, "a write to the log does not wait for the sync of the one before", nil, backgroundTier, []string{"unopened"}},
+	{planted.AppliedBeforeSync, "a leader applies and answers an entry that it has not synced", nil, simTier("late sync"), []string{check.Acknowledged, check.Content, check.Behind, "node"}},
+	{planted.CommitSentBeforeSync, "a leader calls an entry committed that it has not synced", nil, simTier("late sync"), []string{check.Acknowledged, check.Content, check.Behind, "node"}},
 
 	{planted.FirstWriteChecked, "only the first stream of an append is checked", nil, rightsTier, []string{"rights"}},
 	{planted.AppendDeletes, "the right to append is enough to delete", nil, rightsTier, []string{"rights"}},

@@ -54,6 +54,8 @@ const (
 	DivergentSuffixKept Bug = "divergent-suffix-kept"
 	ShortLogVotes       Bug = "short-log-votes"
 	DamageIsTheEnd      Bug = "damage-is-the-end"
+	TwoWritesUnsynced   Bug = "two-writes-unsynced"
+	MembersUnsynced     Bug = "members-unsynced"
 )
 
 // Bugs of replication, and of what stands on it.
@@ -68,6 +70,8 @@ const (
 	ImageNotInPlace      Bug = "image-not-in-place"
 	ReplicaAnswersAlone  Bug = "replica-answers-alone"
 	OldAnswersCount      Bug = "old-answers-count"
+	AppliedBeforeSync    Bug = "applied-before-sync"
+	CommitSentBeforeSync Bug = "commit-sent-before-sync"
 )
 
 // Bugs of the guard.

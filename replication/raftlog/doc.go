@@ -2,8 +2,8 @@
 // and the term, and the record of the newest snapshot.
 //
 // Everything is a record in one log (keys.go), so there is one order. What is
-// stored in one step is one frame (frame.go): one write and one sync, on the
-// caller's goroutine, into a file whose blocks were written before (segment.go,
+// stored in one step is one frame (frame.go): one synced write (write.go,
+// direct.go) into a file whose blocks were written before (segment.go,
 // keeper.go). Nothing is written twice and nothing is compacted; files without
 // live entries are reused, or removed by [Log.Purge]. docs/formats/raftlog.md
 // describes the format, and how an incomplete last write differs from damage.
@@ -33,6 +33,8 @@
 // # What is durable on return
 //
 //   - StoreLogs: all the entries, in one synced write.
+//   - StoreInBackground: nothing. The entries are durable when WaitSynced or any
+//     later write has returned.
 //   - DeleteRange: the removal, synced.
 //   - SetUint64 and Set: the value, synced, with one exception. Raft writes a
 //     vote in two steps, first the term and then the candidate. After a crash

@@ -1,12 +1,14 @@
 package raftlog
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/planted"
 )
 
 // FirstIndex returns the index of the first entry, or 0 if there is none.
@@ -27,6 +29,9 @@ func (l *Log) bounds() (first, last uint64, err error) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if p := l.pending.Load(); p != nil {
+		return cmp.Or(l.state.first, p.first()), p.last(), nil
+	}
 	return l.state.first, l.state.last, nil
 }
 
@@ -45,21 +50,39 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 	if len(entries) == 0 {
 		return nil
 	}
-	if err := l.begin(); err != nil {
+	p, err := l.beginEntries(entries)
+	if err != nil {
 		return err
 	}
 	defer l.end()
+	p.unsynced = planted.Is(planted.MembersUnsynced) && entries[0].Type == raft.LogConfiguration // it is synced with the next command
+	return l.writeEntries(p, entries)
+}
+
+// beginEntries waits until nobody else writes, checks the entries, and begins
+// their frame. If it returns nil, the caller must call end.
+func (l *Log) beginEntries(entries []*raft.Log) (_ place, err error) {
+	if err := l.begin(); err != nil {
+		return place{}, err
+	}
+	defer func() {
+		if err != nil {
+			l.end()
+		}
+	}()
 	if err := l.state.mayChange(l.dir); err != nil {
-		return err
+		return place{}, err
 	}
 	bytes, err := l.follows(entries)
 	if err != nil {
-		return err
+		return place{}, err
 	}
-	p, err := l.beginFrame(bytes)
-	if err != nil {
-		return err
-	}
+	return l.beginFrame(bytes)
+}
+
+// writeEntries completes, writes and syncs the frame. After an error the log has
+// failed.
+func (l *Log) writeEntries(p place, entries []*raft.Log) error {
 	begin := p.at + int64(len(l.frame.b))
 	for _, e := range entries {
 		l.frame.entry(e)
@@ -148,6 +171,11 @@ func (l *Log) read(index uint64, entry *raft.Log) error {
 	if err := l.usable(); err != nil {
 		l.mu.Unlock()
 		return err
+	}
+	if p := l.pending.Load(); p != nil && p.first() <= index && index <= p.last() {
+		l.mu.Unlock()
+		*entry = kept(p.entries[index-p.first()])
+		return nil
 	}
 	if index == 0 || index < l.state.first || index > l.state.last {
 		l.mu.Unlock()

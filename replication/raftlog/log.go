@@ -40,6 +40,9 @@ type Log struct {
 	// may hang, and others must be able to stop waiting. It is taken before mu.
 	writing chan struct{}
 
+	// Changed only by the goroutine that writes. nil: all entries are synced.
+	pending atomic.Pointer[pendingWrite]
+
 	// Used only by the goroutine that writes.
 	frame     frame
 	number    uint64 // of the last frame

@@ -9,7 +9,7 @@ import (
 	"github.com/firndb/firn/internal/planted"
 )
 
-// Each caller writes in its own goroutine: one write and one sync. Passing the
+// A caller that waits for its write makes it in its own goroutine. Passing the
 // data to another goroutine would cost as much as the sync of a fast disk. A
 // disk may hang, and a goroutine that waits for it cannot be interrupted. So no
 // lock is held during a write: reads continue, and other writers stop waiting
@@ -70,6 +70,8 @@ type place struct {
 	segment *segment
 	at      int64
 	first   bool // it is the first frame of the segment
+
+	unsynced bool // only set by planted bugs
 }
 
 // beginFrame begins a frame of approximately the given size. If the frame does
@@ -95,6 +97,10 @@ func (l *Log) write(p place) error {
 	l.frame.finish(p.segment.mark, l.number+1)
 	if _, err := p.segment.file.WriteAt(l.frame.padded(p.at), p.at); err != nil {
 		return l.fail(fmt.Errorf("write %s: %w", segmentName(p.segment.number), err))
+	}
+	if p.unsynced {
+		l.number++
+		return nil
 	}
 	if !planted.Is(planted.RaftLogUnsynced) && !planted.Is(planted.ShortLogVotes) { // a power failure removes acknowledged writes
 		if err := diskfs.SyncData(p.segment.file); err != nil {

@@ -21,6 +21,7 @@ const (
 	Pause     Kind = "pause"      // a node stands still: it was to write
 	Crash     Kind = "crash"      // a node loses power
 	PowerCut  Kind = "power cut"  // all do
+	LateSync  Kind = "late sync"  // a node loses power after its followers have synced, and before it has: it was to write
 	SlowDisk  Kind = "slow disk"  // a node's log is slow: it was to write
 	SlowApply Kind = "slow apply" // the same for applying
 	Hang      Kind = "hang"       // a node's disk or its apply stands still: it was used
@@ -45,7 +46,7 @@ const (
 func Kinds() []Kind {
 	return []Kind{
 		Partition, OneWay, Partial, Delay, Reset, Pause, Crash, PowerCut, SlowDisk, SlowApply, Hang, NoSpace, FullDisk,
-		Hidden, Transfer, Members, LostDisk, Clock, Rot,
+		Hidden, Transfer, Members, LostDisk, Clock, Rot, LateSync,
 	}
 }
 
@@ -137,6 +138,8 @@ func (c *cluster) strike(kind Kind, random *rand.Rand) (mend func()) {
 		return c.crash([]*seat{victim}, kind, random)
 	case PowerCut:
 		return c.crash(seats, kind, random)
+	case LateSync:
+		return c.lateSync(victim, random)
 	case SlowDisk:
 		return c.delayed(kind, victim, &victim.write, random)
 	case SlowApply:
