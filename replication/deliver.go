@@ -18,8 +18,21 @@ import (
 
 // inbox has the requests of other nodes that Raft has not taken yet.
 type inbox struct {
-	waiting []*letter                                 // owned by deliver
-	handled atomic.Pointer[raft.AppendEntriesRequest] // the one that Raft is handling, if it may take long
+	waiting  []*letter                                 // owned by deliver
+	handled  atomic.Pointer[raft.AppendEntriesRequest] // the one that Raft is handling, if it may take long
+	occupied atomic.Bool                               // a request may be waiting; set before handled is read for it
+	recheck  chan struct{}                             // wakes deliver to answer the heartbeats that wait
+}
+
+// noteHandled notes that Raft has taken a request that did not pass the inbox.
+func (in *inbox) noteHandled(request *raft.AppendEntriesRequest) {
+	in.handled.Store(request)
+	if in.occupied.Load() {
+		select {
+		case in.recheck <- struct{}{}:
+		default:
+		}
+	}
 }
 
 // letter is a request in the inbox.
@@ -42,8 +55,12 @@ func (t *transport) deliver() {
 		if len(in.waiting) > 0 {
 			to, next = t.rpcs, in.waiting[0].RPC
 		}
+		in.occupied.Store(to != nil)
 		select {
+		case <-in.recheck:
+			in.waiting = slices.DeleteFunc(in.waiting, t.answerBeat)
 		case rpc := <-from:
+			in.occupied.Store(true)
 			if l := (&letter{RPC: rpc, answer: rpc.RespChan}); !t.answerBeat(l) {
 				in.waiting = append(in.waiting, l)
 			}

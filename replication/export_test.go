@@ -19,7 +19,7 @@ func NewRules(change func(*TestRules)) Rules {
 		fastHeartbeats: t.FastHeartbeats, pipelining: t.Pipelining, largeRequests: t.LargeRequests,
 		noWatchdogs: t.NoWatchdogs, verifyLeader: t.VerifyLeader, anyDisk: t.AnyDisk, unchecked: t.Unchecked,
 		uncovered: t.Uncovered, toldEarly: t.ToldEarly, addressVotes: t.AddressVotes, unfilled: t.Unfilled, beatsWait: t.BeatsWait,
-		wrapLog: t.WrapLog, hold: t.Hold,
+		wrapLog: t.WrapLog, hold: t.Hold, noFrames: t.NoFrames,
 	}
 }
 
@@ -27,7 +27,7 @@ func NewRules(change func(*TestRules)) Rules {
 type TestRules struct {
 	FastHeartbeats, Pipelining, LargeRequests, NoWatchdogs bool
 	VerifyLeader, AnyDisk, Unchecked, Uncovered, ToldEarly bool
-	AddressVotes, BeatsWait, Unfilled                      bool
+	AddressVotes, BeatsWait, Unfilled, NoFrames            bool
 
 	WrapLog func(raft.LogStore) raft.LogStore
 	Hold    func(raft.ServerID)
@@ -82,4 +82,9 @@ func (n *Node) Forget() {
 // over, and returns whether it has answered.
 func (n *Node) AskVote(id, address string) error {
 	return n.transport.RequestVote(raft.ServerID(id), raft.ServerAddress(address), &raft.RequestVoteRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: 3}}, new(raft.RequestVoteResponse))
+}
+
+// SendsFrames reports whether this leader sends entries to a node in frames.
+func (n *Node) SendsFrames(id string) bool {
+	return n.transport.refusedFramesIn(raft.ServerID(id)) != n.raft.CurrentTerm()
 }

@@ -143,10 +143,10 @@ func (n *Node) openRaft() error {
 	if err := n.fsm.configurations.collect(o.Log, done); err != nil {
 		return err
 	}
-	n.transport = newTransport(o.Port.Raft(), o)
+	n.transport = newTransport(o)
 	n.transport.mute, n.transport.where = o.Lost != nil, n.addresses.of
-	if !n.admission.admitted.Load() && !o.rules.anyDisk {
-		n.transport.bar(gateAdmission)
+	if n.admission.admitted.Load() || o.rules.anyDisk {
+		n.transport.admit(gateAdmission)
 	}
 	n.images = &images{log: o.Log, machine: o.Machine, configurations: &n.fsm.configurations, damaged: n.damaged, askOffer: n.askOffer, spare: n.spareBytes}
 	config, snapshots := o.config(), raftlog.NewSnapshots(o.Log, n.images)

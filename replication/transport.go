@@ -3,10 +3,8 @@ package replication
 import (
 	"errors"
 	"io"
-	"net"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -32,7 +30,7 @@ import (
 //     election.
 //
 // Incoming requests are also shortened to begin where this node's log can check
-// them: see cover.
+// them: see cover. Entries travel in frames of our own: see frames.go.
 //
 // transport embeds *raft.NetworkTransport, not only the interface, so that
 // pre-vote (a second interface) remains available.
@@ -40,15 +38,17 @@ type transport struct {
 	*raft.NetworkTransport
 
 	// Set at creation, then only read.
-	rules  rules
-	timing Timing
-	log    *raftlog.Log
-	mute   bool                             // never ask for votes, so that this node never leads
-	where  func(id, recorded string) string // the address of a member that has moved
-	id     raft.ServerID
-	rpcs   chan raft.RPC
-	done   chan struct{}
-	over   sync.Once
+	rules   rules
+	timing  Timing
+	timeout time.Duration // of a request
+	streams *peer.Streams
+	log     *raftlog.Log
+	mute    bool                             // never ask for votes, so that this node never leads
+	where   func(id, recorded string) string // the address of a member that has moved
+	id      raft.ServerID
+	rpcs    chan raft.RPC
+	done    chan struct{}
+	over    sync.Once
 
 	raft atomic.Pointer[raft.Raft] // nil until Raft is created
 
@@ -59,6 +59,7 @@ type transport struct {
 	mu       sync.Mutex
 	sent     uint64 // number of the last AppendEntries
 	answered map[raft.ServerID]answer
+	refused  map[raft.ServerID]uint64 // the term in which a peer has refused frames
 	pulses   map[raft.ServerID]pulse
 	busy     map[raft.ServerID]chan struct{} // receives an image; closed when that ends
 	news     chan struct{}                   // if somebody waits: closed and replaced at each answer
@@ -84,19 +85,14 @@ var (
 	errUncommitted = errors.New("it hears that it is removed once that is committed")
 )
 
-func newTransport(stream raft.StreamLayer, o *Options) *transport {
+func newTransport(o *Options) *transport {
 	inFlight := 1 // no pipelining: it cut a follower off permanently after a short error of its log
 	if o.rules.pipelining {
 		inFlight = 0
 	}
 	t := &transport{
-		NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-			Stream:          stream,
-			MaxPool:         keptConnections,
-			MaxRPCsInFlight: inFlight,
-			Timeout:         max(2*time.Second, 4*o.Timing.Heartbeat),
-			Logger:          newLogger(o.Logger.With("part", "raft-transport")),
-		}),
+		timeout:  max(2*time.Second, 4*o.Timing.Heartbeat),
+		refused:  make(map[raft.ServerID]uint64),
 		rules:    o.rules,
 		timing:   o.Timing,
 		log:      o.Log,
@@ -107,6 +103,20 @@ func newTransport(stream raft.StreamLayer, o *Options) *transport {
 		busy:     make(map[raft.ServerID]chan struct{}),
 	}
 	t.id = raft.ServerID(o.ID)
+	t.bar(gateAdmission) // before the first request can arrive
+	t.inbox.recheck = make(chan struct{}, 1)
+	if o.rules.noFrames {
+		t.streams = o.Port.Raft()
+	} else {
+		t.streams = o.Port.RaftWithEntries(t.takeEntries)
+	}
+	t.NetworkTransport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+		Stream:          t.streams,
+		MaxPool:         keptConnections,
+		MaxRPCsInFlight: inFlight,
+		Timeout:         t.timeout,
+		Logger:          newLogger(o.Logger.With("part", "raft-transport")),
+	})
 	go t.deliver()
 	return t
 }
@@ -184,7 +194,7 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 	t.sent++
 	number := t.sent
 	t.mu.Unlock()
-	err := t.NetworkTransport.AppendEntries(id, t.place(id, target), args, resp)
+	err := t.send(id, t.place(id, target), args, resp)
 	if t.rules.hold != nil {
 		t.rules.hold(id)
 	}
@@ -254,33 +264,6 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 		return errGate
 	}
 	return afresh(func() error { return t.NetworkTransport.RequestPreVote(id, t.place(id, target), args, resp) })
-}
-
-// keptConnections is the number of idle connections that are kept to each node.
-const keptConnections = 3
-
-// afresh repeats a request for each kept connection that has ended.
-func afresh(ask func() error) (err error) {
-	for range keptConnections + 1 {
-		if err = ask(); !hasEnded(err) {
-			return err
-		}
-	}
-	return err
-}
-
-// hasEnded reports whether an error means that the connection has ended. A
-// timeout or an error from the other node does not.
-func hasEnded(err error) bool {
-	if decoding, ok := err.(interface{ Cause() error }); ok {
-		err = decoding.Cause()
-	}
-	for _, end := range []error{io.EOF, io.ErrUnexpectedEOF, net.ErrClosed, syscall.ECONNRESET, syscall.EPIPE} {
-		if errors.Is(err, end) {
-			return true
-		}
-	}
-	return false
 }
 
 func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {

@@ -32,15 +32,22 @@ const (
 
 func callFrame(tag byte, timeLeft uint32, body []byte) []byte {
 	b := make([]byte, 0, callHeaderBytes+len(body)+crcBytes)
-	b = append(b, version, tag)
-	b = binary.BigEndian.AppendUint32(b, timeLeft)
-	b = binary.BigEndian.AppendUint32(b, uint32(len(body)))
-	b = append(b, body...)
+	return endCall(append(beginCall(b, tag, timeLeft), body...))
+}
+
+// beginCall appends a header to an empty buffer. The body and endCall follow.
+func beginCall(b []byte, tag byte, timeLeft uint32) []byte {
+	b = binary.BigEndian.AppendUint32(append(b, version, tag), timeLeft)
+	return append(b, 0, 0, 0, 0)
+}
+
+func endCall(b []byte) []byte {
+	binary.BigEndian.PutUint32(b[6:], uint32(len(b)-callHeaderBytes))
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
 }
 
 // readCall reads one of the two messages. It calls begun after the first byte.
-func readCall(r io.Reader, begun func()) (tag byte, timeLeft uint32, body []byte, err error) {
+func readCall(r io.Reader, bytesMax uint32, begun func()) (tag byte, timeLeft uint32, body []byte, err error) {
 	var header [callHeaderBytes]byte
 	if _, err := io.ReadFull(r, header[:1]); err != nil {
 		return 0, 0, nil, err
@@ -53,11 +60,11 @@ func readCall(r io.Reader, begun func()) (tag byte, timeLeft uint32, body []byte
 		return 0, 0, nil, firn.Errorf(firn.ErrUnsupported, "a call of version %d; known is %d", header[0], version)
 	}
 	length := binary.BigEndian.Uint32(header[6:])
-	if length > bodyBytesMax {
-		return 0, 0, nil, firn.Errorf(firn.ErrTooLarge, "a call with %d bytes; the limit is %d", length, bodyBytesMax)
+	if length > bytesMax {
+		return 0, 0, nil, firn.Errorf(firn.ErrTooLarge, "a call with %d bytes; the limit is %d", length, bytesMax)
 	}
-	rest := make([]byte, length+crcBytes)
-	if _, err := io.ReadFull(r, rest); err != nil {
+	rest, err := readGrowing(r, int(length)+crcBytes)
+	if err != nil {
 		return 0, 0, nil, errors.Join(io.ErrUnexpectedEOF, err)
 	}
 	body = rest[:length:length]
@@ -66,6 +73,20 @@ func readCall(r io.Reader, begun func()) (tag byte, timeLeft uint32, body []byte
 		return 0, 0, nil, firn.Errorf(firn.ErrInvalid, "a call's checksum does not fit its bytes")
 	}
 	return header[1], binary.BigEndian.Uint32(header[2:]), body, nil
+}
+
+// readGrowing reads n bytes. Beyond the size of a call, it allocates at most four
+// times what has arrived.
+func readGrowing(r io.Reader, n int) ([]byte, error) {
+	var b []byte
+	for len(b) < n {
+		grown := make([]byte, min(n, max(bodyBytesMax+crcBytes, 4*len(b))))
+		if _, err := io.ReadFull(r, grown[copy(grown, b):]); err != nil {
+			return nil, err
+		}
+		b = grown
+	}
+	return b, nil
 }
 
 // idleMax is how long an accepted connection may be idle between calls. The
@@ -81,7 +102,7 @@ const (
 func (p *Port) answer(conn net.Conn, from string) {
 	for {
 		_ = conn.SetReadDeadline(time.Now().Add(idleMax))
-		kind, timeLeft, body, err := readCall(conn, func() {
+		kind, timeLeft, body, err := readCall(conn, bodyBytesMax, func() {
 			_ = conn.SetReadDeadline(time.Now().Add(p.opts.StallMax))
 		})
 		var bad *firn.Error
@@ -167,7 +188,7 @@ func (p *Port) exchange(ctx context.Context, conn *idleConn, kind uint8, body []
 	ended := context.AfterFunc(p.ctx, func() { _ = conn.Close() })
 	_, err = conn.Write(callFrame(kind, timeLeft(ctx), body))
 	if err == nil {
-		status, _, answer, err = readCall(conn, func() { begun = true })
+		status, _, answer, err = readCall(conn, bodyBytesMax, func() { begun = true })
 	}
 	if reusable := stop() && ended() && err == nil; reusable {
 		p.pool(conn)

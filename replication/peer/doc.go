@@ -42,6 +42,9 @@
 // Requests must not be pipelined (MaxRPCsInFlight: 1), because the port could
 // not see where one ends.
 //
+// Entries have connections and frames of their own (entries.go), under the same
+// rules. An older node refuses them in the handshake: see [ErrNoFrames].
+//
 // # Calls
 //
 // A call has one request and one answer of at most 1 MiB each, with a CRC.

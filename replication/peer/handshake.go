@@ -94,9 +94,13 @@ func (p *Port) judge(conn net.Conn, sender string) (hello, error) {
 	}
 	switch h.purpose {
 	case purposeCall, purposeTunnel:
-	case purposeRaft:
-		if p.current() == nil {
+	case purposeRaft, purposeEntries:
+		streams := p.current()
+		if streams == nil {
 			return h, firn.Errorf(firn.ErrUnavailable, "the replica of node %s is not running at the moment", p.opts.Node)
+		}
+		if h.purpose == purposeEntries && streams.entries == nil {
+			return h, firn.Errorf(firn.ErrUnsupported, "node %s does not take entries in frames", p.opts.Node)
 		}
 	default:
 		return h, firn.Errorf(firn.ErrUnsupported, "node %s does not know the connection purpose %d; it may be of an older version", p.opts.Node, h.purpose)

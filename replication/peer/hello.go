@@ -41,9 +41,10 @@ type purpose uint8
 
 // The purposes. New ones are only added at the end.
 const (
-	purposeRaft   purpose = 1
-	purposeCall   purpose = 2
-	purposeTunnel purpose = 3
+	purposeRaft    purpose = 1
+	purposeCall    purpose = 2
+	purposeTunnel  purpose = 3
+	purposeEntries purpose = 4
 )
 
 type hello struct {

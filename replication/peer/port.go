@@ -157,8 +157,8 @@ func (p *Port) serve(raw net.Conn) {
 		p.dismiss(raw)
 		return
 	}
-	if h.purpose == purposeRaft {
-		if streams := p.current(); streams == nil || !streams.hand(raw, conn) {
+	if h.purpose == purposeRaft || h.purpose == purposeEntries {
+		if streams := p.current(); streams == nil || !streams.hand(raw, conn, h.purpose) {
 			p.dismiss(raw)
 		}
 		return

@@ -17,6 +17,7 @@ import (
 // Streams is the raft.StreamLayer of one replica on a port.
 type Streams struct {
 	port     *Port
+	entries  EntriesHandler // nil: connections for entries are refused
 	incoming chan net.Conn
 	ctx      context.Context // ends when the stream layer is closed
 	cancel   context.CancelFunc
@@ -24,14 +25,18 @@ type Streams struct {
 	// Guarded by mu.
 	mu   sync.Mutex
 	open map[net.Conn]struct{}
+	idle map[raft.ServerAddress]*entriesConn
 }
 
 var _ raft.StreamLayer = (*Streams)(nil)
 
 // Raft returns a new stream layer, which gets Raft's connections from now on.
 // It closes the previous one.
-func (p *Port) Raft() *Streams {
-	s := &Streams{port: p, incoming: make(chan net.Conn), open: map[net.Conn]struct{}{}}
+func (p *Port) Raft() *Streams { return p.RaftWithEntries(nil) }
+
+// RaftWithEntries is like Raft, and also accepts what [Streams.SendEntries] sends.
+func (p *Port) RaftWithEntries(entries EntriesHandler) *Streams {
+	s := &Streams{port: p, entries: entries, incoming: make(chan net.Conn), open: map[net.Conn]struct{}{}, idle: map[raft.ServerAddress]*entriesConn{}}
 	s.ctx, s.cancel = context.WithCancel(p.ctx)
 	p.mu.Lock()
 	before := p.streams
@@ -66,6 +71,14 @@ func At(node, addr string) string { return node + "@" + addr }
 
 // Dial connects to another node's Raft. to is a plain address, or comes from At.
 func (s *Streams) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
+	out, err := s.dial(to, timeout, purposeRaft)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (s *Streams) dial(to raft.ServerAddress, timeout time.Duration, what purpose) (*outgoing, error) {
 	ctx := s.ctx
 	if timeout > 0 {
 		var cancel context.CancelFunc
@@ -76,7 +89,7 @@ func (s *Streams) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn, 
 	if !known {
 		node, addr = "", string(to)
 	}
-	conn, err := s.port.dial(ctx, node, addr, purposeRaft)
+	conn, err := s.port.dial(ctx, node, addr, what)
 	if err != nil {
 		return nil, err
 	}
@@ -89,16 +102,20 @@ func (s *Streams) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn, 
 	return out, nil
 }
 
-// hand passes an accepted connection to Raft. It returns false if the stream
-// layer is closed.
-func (s *Streams) hand(raw, conn net.Conn) bool {
+// hand passes an accepted connection to Raft, or serves one for entries. It returns
+// false if the stream layer does not take it.
+func (s *Streams) hand(raw, conn net.Conn, what purpose) bool {
 	in := &incoming{Conn: conn, stallMax: s.port.opts.StallMax, resting: true}
 	in.closed = func() {
 		s.untrack(in)
 		s.port.dismiss(raw)
 	}
-	if !s.track(in) {
+	if what == purposeEntries && s.entries == nil || !s.track(in) {
 		return false
+	}
+	if what == purposeEntries {
+		s.answerEntries(in)
+		return true
 	}
 	select {
 	case s.incoming <- in:

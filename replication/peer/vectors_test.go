@@ -52,8 +52,12 @@ func (v vector) read() (says string, err error) {
 		if w.refusal != nil {
 			says += fmt.Sprintf(" refused=%v reason=%s", w.refusal.Kind, w.refusal.Message)
 		}
+	case "entries", "stored":
+		if says, err = describeEntries(v.what, r); err != nil {
+			return "", err
+		}
 	default:
-		tag, left, body, err := readCall(r, func() {})
+		tag, left, body, err := readCall(r, bodyBytesMax, func() {})
 		if err != nil {
 			return "", err
 		}
@@ -106,7 +110,7 @@ func vectors() []vector {
 // The bytes on the wire are those of the vectors, which any language can read.
 func TestVectors(t *testing.T) {
 	var b strings.Builder
-	for _, v := range vectors() {
+	for _, v := range append(vectors(), entriesVectors()...) {
 		fmt.Fprintf(&b, "name: %s\nwhat: %s\nbytes: %x\n", v.name, v.what, v.bytes)
 		if says, err := v.read(); err != nil {
 			fmt.Fprintf(&b, "refused: %s\n\n", strings.ReplaceAll(err.Error(), "\n", "; "))
