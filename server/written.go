@@ -5,6 +5,8 @@ import (
 	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/firndb/firn/internal/diskfs"
 )
 
 // writtenFS counts the bytes that the disk gets: for each stretch that is
@@ -31,6 +33,26 @@ func (w writtenFS) OpenReadWrite(name string, category vfs.DiskWriteCategory, op
 
 func (w writtenFS) ReuseForWrite(old, name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	return w.counted(w.FS.ReuseForWrite(old, name, category))
+}
+
+func (w writtenFS) OpenDirect(name string) (diskfs.DirectFile, error) {
+	f, err := diskfs.OpenDirect(w.FS, name)
+	if err != nil {
+		return nil, err
+	}
+	return writtenDirect{f, w.bytes}, nil
+}
+
+// writtenDirect counts direct writes, which are whole pages.
+type writtenDirect struct {
+	diskfs.DirectFile
+	bytes *atomic.Uint64
+}
+
+func (f writtenDirect) WriteAt(p []byte, at int64) (int, error) {
+	n, err := f.DirectFile.WriteAt(p, at)
+	f.bytes.Add(uint64(n))
+	return n, err
 }
 
 // Unwrap returns the underlying file system.

@@ -40,7 +40,6 @@ func (l *Log) StoreInBackground(entries []*raft.Log, before func(), after func(e
 	go func() {
 		defer l.end()
 		before()
-		p.unsynced = planted.Is(planted.TwoWritesUnsynced) // the next write does not wait for the sync
 		err := l.writeEntries(p, entries)
 		if err == nil {
 			l.pending.Store(nil)

@@ -8,7 +8,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/planted"
 )
 
 // FirstIndex returns the index of the first entry, or 0 if there is none.
@@ -55,7 +54,7 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 		return err
 	}
 	defer l.end()
-	p.unsynced = planted.Is(planted.MembersUnsynced) && entries[0].Type == raft.LogConfiguration // it is synced with the next command
+	p.members = entries[0].Type == raft.LogConfiguration
 	return l.writeEntries(p, entries)
 }
 

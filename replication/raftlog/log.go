@@ -48,6 +48,7 @@ type Log struct {
 	number    uint64 // of the last frame
 	lastFrame int64  // offset of the last frame that Open has read
 	tail      tail
+	direct    direct
 
 	// Guarded by mu, which is never held during access to the disk.
 	mu       sync.Mutex
@@ -156,7 +157,7 @@ func (l *Log) Close() error {
 
 // shut closes all files that are not being read, and unlocks the directory.
 func (l *Log) shut() error {
-	err := l.tail.close()
+	err := errors.Join(l.tail.close(), l.direct.close())
 	l.mu.Lock()
 	l.closed = true
 	var files []io.Closer

@@ -44,6 +44,9 @@ func (l *Log) Purge() (last uint64, err error) {
 	} else if err != nil {
 		return 0, l.fail(err)
 	}
+	if err := l.direct.close(); err != nil { // an open file would keep its data
+		return 0, l.fail(err)
+	}
 	return l.state.last, nil
 }
 

@@ -70,8 +70,7 @@ type place struct {
 	segment *segment
 	at      int64
 	first   bool // it is the first frame of the segment
-
-	unsynced bool // only set by planted bugs
+	members bool // it changes the members; only a planted bug asks
 }
 
 // beginFrame begins a frame of approximately the given size. If the frame does
@@ -95,17 +94,17 @@ func (l *Log) write(p place) error {
 		start = time.Now()
 	}
 	l.frame.finish(p.segment.mark, l.number+1)
-	if _, err := p.segment.file.WriteAt(l.frame.padded(p.at), p.at); err != nil {
-		return l.fail(fmt.Errorf("write %s: %w", segmentName(p.segment.number), err))
-	}
-	if p.unsynced {
+	if planted.Is(planted.TwoWritesUnsynced) && l.pending.Load() != nil || planted.Is(planted.MembersUnsynced) && p.members { // a later sync covers the frame
 		l.number++
-		return nil
+		_, err := p.segment.file.WriteAt(l.frame.b, p.at)
+		return err
 	}
-	if !planted.Is(planted.RaftLogUnsynced) && !planted.Is(planted.ShortLogVotes) { // a power failure removes acknowledged writes
-		if err := diskfs.SyncData(p.segment.file); err != nil {
-			return l.fail(fmt.Errorf("sync %s: %w", segmentName(p.segment.number), err))
-		}
+	done, err := l.writeDirect(p)
+	if err == nil && !done {
+		err = l.writeBuffered(p)
+	}
+	if err != nil {
+		return l.fail(fmt.Errorf("write %s: %w", segmentName(p.segment.number), err))
 	}
 	l.number++
 	if err := l.tail.write(l.number); err != nil {
@@ -113,6 +112,20 @@ func (l *Log) write(p place) error {
 	}
 	if l.opts.ObserveSync != nil {
 		l.opts.ObserveSync(time.Since(start))
+	}
+	return nil
+}
+
+// writeBuffered writes the frame through the page cache, and syncs it.
+func (l *Log) writeBuffered(p place) error {
+	if _, err := p.segment.file.WriteAt(l.frame.padded(p.at), p.at); err != nil {
+		return err
+	}
+	if planted.Is(planted.RaftLogUnsynced) || planted.Is(planted.ShortLogVotes) { // a power failure removes acknowledged writes
+		return nil
+	}
+	if err := diskfs.SyncData(p.segment.file); err != nil {
+		return fmt.Errorf("sync: %w", err)
 	}
 	return nil
 }
