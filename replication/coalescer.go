@@ -12,6 +12,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/burst"
 )
 
 // Limits for combining items into entries.
@@ -292,7 +293,12 @@ func (c *coalescer) land(f *flight, start time.Time, future raft.ApplyFuture) {
 		err = c.fail(err)
 	}
 	c.landed(f)
+	var answers burst.Burst
+	defer answers.Write()
 	for i, it := range f.items {
+		if it.ctx != nil {
+			answers.Add(it.ctx)
+		}
 		if err != nil {
 			it.answer(command.Result{}, err)
 		} else {

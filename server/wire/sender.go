@@ -28,7 +28,7 @@ type Sender struct {
 	mu      sync.Mutex
 	prompt  lane          // written first, completely
 	long    lane          // frames of long answers
-	busy    bool          // a flush is running, and will write what is queued
+	busy    bool          // a goroutine will write what is queued
 	drained chan struct{} // made by a goroutine that waits; closed when frames leave the queue or it is empty
 	err     error
 }
@@ -135,13 +135,28 @@ func (l *lane) next(taken []*Buffer, bytes int) []*Buffer {
 	return taken
 }
 
-// flush writes until the queue is empty.
+// Claim holds back the frames that are queued from now on, so that one write sends
+// them. If it returns true, the caller must call WriteClaimed, and must not wait for
+// anything before. Otherwise another goroutine is going to write them.
+func (s *Sender) Claim() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	idle := !s.busy
+	s.busy = true
+	return idle
+}
+
+// flush first lets goroutines that are about to send do so. Frames come in bursts,
+// and they are cheap only if one write sends many.
 func (s *Sender) flush() {
+	runtime.Gosched()
+	s.WriteClaimed()
+}
+
+// WriteClaimed writes until the queue is empty, however long that takes.
+func (s *Sender) WriteClaimed() {
 	var taken []*Buffer
 	for {
-		// Let goroutines that are about to send do so. Answers come in bursts, and
-		// they are cheap only if one write sends many.
-		runtime.Gosched()
 		s.mu.Lock()
 		if s.drained != nil {
 			close(s.drained)
@@ -169,6 +184,9 @@ func (s *Sender) flush() {
 		}
 		if err != nil {
 			s.Fail(err)
+		}
+		if s.held.Load() > 0 {
+			runtime.Gosched() // as in flush
 		}
 	}
 }

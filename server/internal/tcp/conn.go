@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/burst"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -51,7 +52,7 @@ func newConn(s *Server, nc net.Conn) *conn {
 		nc = tls.Server(nc, s.o.TLS)
 	}
 	c := &conn{server: s, nc: nc, out: wire.NewCountingSender(nc, &s.sending.used), limits: s.o.Limits, batches: make(chan struct{}, batchesMax)}
-	c.ctx, c.cancel = context.WithCancel(s.ctx)
+	c.ctx, c.cancel = context.WithCancel(burst.WithWriter(s.ctx, c.out))
 	c.heard.Store(time.Now().UnixNano())
 	return c
 }
