@@ -36,7 +36,7 @@ func (c *Client) append(ctx context.Context, kind wire.Kind, body *wire.Buffer, 
 	if err != nil {
 		return firn.Appended{}, err
 	}
-	r := &request{kind: kind, body: body.B, changes: true, ids: ids}
+	r := &request{kind: kind, body: body.B, changes: true, ids: ids, needs: needsTags(usesTags(writes))}
 	for i := range writes {
 		if r.stream == "" || len(writes[i].Drafts) > 0 {
 			r.stream = writes[i].Stream
@@ -61,6 +61,9 @@ func estimate(writes []firn.Write) int {
 		for j := range writes[i].Drafts {
 			d := &writes[i].Drafts[j]
 			bytes += 128 + len(d.Type) + len(d.Data) + len(d.Metadata)
+			for _, tag := range d.Tags {
+				bytes += 2 + len(tag)
+			}
 		}
 	}
 	return bytes
@@ -77,8 +80,17 @@ func (c *Client) encodeAppend(ctx context.Context, w wire.AppendWriter, body *wi
 		return nil, firn.Errorf(firn.ErrTooLarge, "an append of %d events; at most %d are allowed", events, firn.AppendEventsMax)
 	}
 	ids := make([]firn.ID, 0, events)
+	var conditions []*firn.Condition
 	bytes := 0
 	for i := range writes {
+		if err := writes[i].Check(); err != nil {
+			return nil, err
+		}
+		if condition := writes[i].Condition; condition != nil {
+			conditions = append(conditions, condition)
+			w.Condition(condition)
+			continue
+		}
 		if err := firn.CheckStreamName(writes[i].Stream); err != nil {
 			return nil, err
 		}
@@ -98,7 +110,7 @@ func (c *Client) encodeAppend(ctx context.Context, w wire.AppendWriter, body *wi
 		}
 	}
 	body.B = w.Buf
-	return ids, nil
+	return ids, firn.CheckConditions(conditions...)
 }
 
 // appended combines the answer of the node with what is known from the request.

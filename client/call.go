@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -19,6 +20,7 @@ type request struct {
 	lasting bool      // the node may take any time to answer
 	stream  string    // for an error about an unknown outcome
 	ids     []firn.ID // likewise
+	needs   []string  // features of the node
 }
 
 // waiter waits for the one frame that answers a request.
@@ -100,7 +102,7 @@ func (c *Client) once(ctx context.Context, t *tries, r *request) (m wire.Message
 	if err != nil {
 		return nil, false, err
 	}
-	if err := conn.fits(len(r.body)); err != nil {
+	if err := cmp.Or(conn.supports(r.needs), conn.fits(len(r.body))); err != nil {
 		return nil, false, err
 	}
 	w := &waiter{answer: make(chan answer, 1), deadline: t.deadline, leader: !t.local && t.pinned == ""}

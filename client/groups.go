@@ -28,6 +28,11 @@ func (c *Client) defineGroup(ctx context.Context, k wire.Kind, g firn.Group) (fi
 	if err := wire.CheckSelection(g.Types, g.TypePrefixes, g.StreamPrefixes); err != nil {
 		return 0, err
 	}
+	if g.Match != nil {
+		if err := g.Match.Check(); err != nil {
+			return 0, err
+		}
+	}
 	for _, span := range []struct {
 		name string
 		is   time.Duration
@@ -36,7 +41,7 @@ func (c *Client) defineGroup(ctx context.Context, k wire.Kind, g firn.Group) (fi
 			return 0, firn.Errorf(firn.ErrInvalid, "the group's %s is %v; give a time of 0 (the default) or more", span.name, span.is)
 		}
 	}
-	m, err := ask[*wire.Changed](ctx, c, &request{changes: true}, &wire.DefineGroup{Is: k, ID: firn.NewID(), Group: g})
+	m, err := ask[*wire.Changed](ctx, c, &request{changes: true, needs: needsTags(g.Match != nil)}, &wire.DefineGroup{Is: k, ID: firn.NewID(), Group: g})
 	if err != nil {
 		return 0, err
 	}

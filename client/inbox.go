@@ -185,9 +185,13 @@ func (o *Options) reach(answer time.Duration) int {
 	return min(o.WindowBytes, max(nearBytes, int(far)))
 }
 
-// begin starts a call whose message grants the credit for its kind.
-func (t *tries) begin(ctx context.Context, k wire.Kind, body []byte) (*flow, error) {
+// begin starts a call whose message grants the credit for its kind, on a node that has
+// the features that it needs.
+func (t *tries) begin(ctx context.Context, k wire.Kind, body []byte, needs ...string) (*flow, error) {
 	conn, err := t.connect(ctx)
+	if err == nil {
+		err = conn.supports(needs)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -92,7 +92,7 @@ func NewProducer(store firn.Store, o ProducerOptions) *Producer {
 }
 
 // Append passes drafts to the producer. Either all of them are appended to the
-// stream or none. It blocks only while too much is pending. The bytes of the
+// stream or none. It blocks only while too much is pending. The bytes and tags of the
 // drafts must not change until there is a result.
 func (p *Producer) Append(ctx context.Context, stream string, drafts ...firn.Draft) (*Pending, error) {
 	if err := firn.CheckStreamName(stream); err != nil {

@@ -127,7 +127,7 @@ func (d *decoder) decode(stream string, record []byte) (firn.Event, error) {
 // read is finished.
 func (r *reading) attempt(ctx context.Context, t *tries) (over bool, err error) {
 	m := wire.Read{Query: r.query, Credit: t.client.o.credit(wire.KindRead)}
-	f, err := t.begin(ctx, wire.KindRead, m.AppendBody(nil))
+	f, err := t.begin(ctx, wire.KindRead, m.AppendBody(nil), needsTags(r.query.Match != nil || r.query.Mark != nil)...)
 	if err != nil {
 		return false, err
 	}
@@ -152,6 +152,10 @@ func (r *reading) frames(ctx context.Context, t *tries, f *flow) (over bool, err
 				return over, err
 			}
 			t.progress()
+		case wire.KindMarks:
+			if err := r.mark(got.body); err != nil {
+				return false, err
+			}
 		case wire.KindFaults:
 			if err := d.fault(got.body); err != nil {
 				return false, err
@@ -160,6 +164,22 @@ func (r *reading) frames(ctx context.Context, t *tries, f *flow) (over bool, err
 			return false, firn.Errorf(firn.ErrInternal, "among the events came %v", got.kind)
 		}
 	}
+}
+
+// mark stores the mark that an attempt begins with.
+func (r *reading) mark(body []byte) error {
+	var m wire.Marks
+	if err := wire.ParseInto(&m, body); err != nil {
+		return err
+	}
+	if len(m.Marks) != 1 || r.query.Mark == nil {
+		return unexpected(wire.KindRead, &m)
+	}
+	// A backward read that continues does not see what was appended since its first attempt.
+	if !r.query.Backwards || r.position == 0 {
+		*r.query.Mark = m.Marks[0]
+	}
+	return nil
 }
 
 // events yields the events of one frame.
@@ -185,6 +205,9 @@ func (r *reading) events(ctx context.Context, d *decoder, body []byte) (over boo
 		}
 		r.count++
 		r.position, r.revision = e.Position, e.Revision
+		if q := &r.query; q.Mark != nil && !q.Backwards && r.count == q.Limit {
+			q.Mark.Kind, q.Mark.At = firn.Checkpoint, e.Position
+		}
 		if !r.yield(e, nil) {
 			return true, nil
 		}
@@ -196,6 +219,9 @@ func (r *reading) resume(t *tries) {
 	q := &r.query
 	if t.local && t.pinned == "" {
 		t.pinned = t.address // another node may lag behind this one
+	}
+	if q.Mark != nil {
+		q.History = q.Mark.History
 	}
 	if q.ByID() {
 		// Few events have the same id, so all are read again, and those already

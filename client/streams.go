@@ -47,7 +47,7 @@ func (c *Client) Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[firn
 // listing makes one attempt. It changes q to select the rest.
 func listing(ctx context.Context, t *tries, q *firn.StreamQuery, yield func(firn.StreamInfo, error) bool) (over bool, err error) {
 	m := wire.Streams{Query: *q, Credit: t.client.o.credit(wire.KindStreams)}
-	f, err := t.begin(ctx, wire.KindStreams, m.AppendBody(nil))
+	f, err := t.begin(ctx, wire.KindStreams, m.AppendBody(nil), needsTags(q.Match != nil)...)
 	if err != nil {
 		return false, err
 	}

@@ -2,6 +2,7 @@ package tracing
 
 import (
 	"context"
+	"slices"
 
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/codes"
@@ -51,13 +52,14 @@ func (s *Store) Append(ctx context.Context, writes ...firn.Write) (firn.Appended
 		events += len(writes[i].Drafts)
 	}
 	attributes := []attribute.KeyValue{attribute.Int("firn.events", events)}
-	if len(writes) > 0 {
-		attributes = append(attributes, attribute.String("firn.stream", writes[0].Stream))
+	if i := slices.IndexFunc(writes, func(w firn.Write) bool { return w.Stream != "" }); i >= 0 {
+		attributes = append(attributes, attribute.String("firn.stream", writes[i].Stream))
 	}
 	ctx, span := s.o.Tracer.Start(ctx, "firn append", trace.WithSpanKind(trace.SpanKindProducer), trace.WithAttributes(attributes...))
 	traced := make([]firn.Write, len(writes))
 	for i, w := range writes {
-		traced[i] = firn.Write{Stream: w.Stream, Expect: w.Expect, Drafts: make([]firn.Draft, len(w.Drafts))}
+		traced[i] = w
+		traced[i].Drafts = slices.Clone(w.Drafts)
 		for j, d := range w.Drafts {
 			d.Metadata = inject(ctx, d.Metadata)
 			traced[i].Drafts[j] = d

@@ -6,7 +6,7 @@ import (
 	"github.com/firndb/firn"
 )
 
-// Append gathers lines into one write for each stream.
+// Append gathers lines into one write for each stream, and one for each [firn.Condition].
 type Append struct {
 	Writes []firn.Write
 
@@ -16,6 +16,10 @@ type Append struct {
 
 // Add adds a line, unless an earlier one expects something else of its stream.
 func (a *Append) Add(l *Line) error {
+	if l.Write.Condition != nil {
+		a.Writes, a.expected = append(a.Writes, l.Write), append(a.expected, false)
+		return nil
+	}
 	i, ok := a.place[l.Write.Stream]
 	if !ok {
 		if a.place == nil {

@@ -11,9 +11,10 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/cloudevents"
 	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/tagjson"
 )
 
-// Line is a new event, or a condition on a stream.
+// Line is a new event, a condition on a stream, or a [firn.Condition].
 type Line struct {
 	Write       firn.Write // without drafts
 	ExpectGiven bool
@@ -26,6 +27,9 @@ var (
 	ErrNoStream = errors.New(`no "stream"`)
 	ErrNoType   = errors.New(`no "type"`)
 )
+
+// ErrMark is the error for a mark, such as the last line of firn read --tag.
+var ErrMark = errors.New("this is the mark of a read, not an event; leave it out")
 
 // membersMax is more than a line has.
 const membersMax = 64
@@ -41,6 +45,13 @@ func Parse(text []byte, l Line) (Line, error) {
 	}
 	if isStored(members) {
 		return copyStored(members, l)
+	}
+	if has(members, "mark") && has(members, "at") && !has(members, tagjson.ConditionKey) {
+		return l, ErrMark
+	}
+	if has(members, tagjson.ConditionKey) || has(members, "after") && !has(members, "data") {
+		c, err := tagjson.ParseCondition(members)
+		return Line{Write: firn.Write{Condition: c}, Check: true}, err
 	}
 	return parseMembers(members, l)
 }
@@ -86,6 +97,8 @@ func parseMembers(members []jsonline.Member, l Line) (_ Line, err error) {
 				err = fmt.Errorf("schema is %.40s; it must be a number from 0 to %d", m.Value, uint32(1<<32-1))
 			}
 			l.Draft.Schema = uint32(n)
+		case "tags":
+			l.Draft.Tags, err = tagjson.Tags(m)
 		case "correlation_id":
 			l.Draft.CorrelationID, err = m.String()
 		case "causation_id":
@@ -100,7 +113,7 @@ func parseMembers(members []jsonline.Member, l Line) (_ Line, err error) {
 		case "specversion":
 			err = errors.New("this is a CloudEvent, as firn export writes it; firn import takes it")
 		default:
-			err = fmt.Errorf("unknown key %.64q; known are stream, type, data, data_base64, content_type, metadata, id, schema, occurred, expect, correlation_id, causation_id and check", m.Name)
+			err = fmt.Errorf("unknown key %.64q; known are stream, type, data, data_base64, content_type, metadata, tags, id, schema, occurred, expect, correlation_id, causation_id and check, or in a condition failIfEventsMatch, after and history", m.Name)
 		}
 		if err != nil {
 			return l, err
@@ -109,6 +122,8 @@ func parseMembers(members []jsonline.Member, l Line) (_ Line, err error) {
 	switch {
 	case l.Write.Stream == "":
 		return l, ErrNoStream
+	case l.Check && has(members, "tags"):
+		return l, errors.New(`a check of a stream has no "tags"; a condition on tags is {"failIfEventsMatch":{"items":[{"tags":[…]}]}}`)
 	case l.Check:
 		return l, nil
 	case l.Draft.Type == "":

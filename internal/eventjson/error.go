@@ -1,6 +1,7 @@
 package eventjson
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -32,6 +33,10 @@ func Error(err error, more ...jsonline.Member) []byte {
 			o.Bool("deleted", true)
 		}
 	}
+	if e.Condition != nil {
+		text, _ := json.Marshal(FailedCondition(*e.Condition)) // strings and numbers
+		o.JSON("condition", text)
+	}
 	if e.Leader != "" {
 		o.String("leader", e.Leader)
 	}
@@ -47,6 +52,17 @@ func Error(err error, more ...jsonline.Member) []byte {
 	var whole jsonline.Object
 	whole.JSON("error", o.Bytes())
 	return whole.Bytes()
+}
+
+// FailedCondition is [firn.ConditionError].
+type FailedCondition struct {
+	Index    int           `json:"index"`
+	Head     firn.Position `json:"head"`
+	Position firn.Position `json:"position"`
+	Stream   string        `json:"stream"`
+	Revision firn.Revision `json:"revision"`
+	Type     string        `json:"type"`
+	ID       firn.ID       `json:"id"`
 }
 
 // Expectation returns a number for an exact revision, else a string.

@@ -32,6 +32,9 @@ func Event(o *jsonline.Object, e *firn.Event) {
 	case !o.TryJSON("metadata", e.Metadata):
 		o.Base64("metadata_base64", e.Metadata)
 	}
+	if len(e.Tags) > 0 {
+		o.Strings("tags", e.Tags)
+	}
 	if e.ContentType != firn.JSON {
 		o.String("content_type", e.ContentType)
 	}

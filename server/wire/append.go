@@ -13,7 +13,7 @@ import (
 // Append appends events atomically; the answer is Appended. Each record is the
 // client part of a record, as package record encodes it.
 //
-//	[writes: array of [stream str, expectation, records: array of bin]]
+//	[writes: array of [stream str, expectation, records: array of bin (, condition or nil)]]
 type Append struct{ Writes []Write }
 
 // Write is the part of an append for one stream. Without records it is only a
@@ -22,6 +22,8 @@ type Write struct {
 	Stream  string
 	Expect  firn.Expectation
 	Records [][]byte
+
+	Condition *firn.Condition // instead of the other fields; needs FeatureTags
 }
 
 const (
@@ -45,13 +47,17 @@ func (m *Append) fields(c *codec) {
 }
 
 func (c *codec) writes(writes *[]Write) {
-	room := recordsMax
+	room, names := recordsMax, namesMax
 	list(c, writes, writesMax, func(w *Write) {
-		later := c.begin(3)
+		later := c.beginWith(3, oneIf(w.Condition != nil))
 		c.string(&w.Stream)
 		c.expectation(&w.Expect)
 		list(c, &w.Records, room, c.bin)
 		room -= len(w.Records)
+		if later > 0 {
+			orNil(c, &w.Condition, func(v *firn.Condition) { c.condition(v, &names) })
+			later--
+		}
 		c.end(later)
 	})
 }
@@ -124,6 +130,14 @@ func (w *AppendWriter) Write(stream string, expect firn.Expectation, records int
 	w.Buf = appendString(appendArray(w.Buf, 3), stream)
 	w.Buf = appendExpectation(w.Buf, expect)
 	w.Buf = appendArray(w.Buf, records)
+}
+
+// Condition adds a write that is a condition.
+func (w *AppendWriter) Condition(v *firn.Condition) {
+	c := codec{out: appendString(appendArray(w.Buf, 4), "")}
+	c.out = appendArray(appendExpectation(c.out, firn.Any), 0)
+	c.condition(v, new(namesMax))
+	w.Buf = c.out
 }
 
 // Record adds a draft as a record, and returns the size of the record. The

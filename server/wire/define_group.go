@@ -10,7 +10,7 @@ import "github.com/firndb/firn"
 //
 //	group = [name str, stream str, category str, all bool, types array of str, type prefixes array of str,
 //	         stream prefixes array of str, from point, unordered bool, on park uint, max attempts uint,
-//	         lease duration, in flight uint, retry min duration, retry max duration]
+//	         lease duration, in flight uint, retry min duration, retry max duration (, match)]
 type DefineGroup struct {
 	Is    Kind
 	ID    firn.ID
@@ -29,7 +29,7 @@ func (m *DefineGroup) fields(c *codec) {
 }
 
 func (c *codec) group(g *firn.Group) {
-	later := c.begin(15)
+	later := c.beginWith(15, oneIf(g.Match != nil))
 	c.string(&g.Name)
 	c.string(&g.Stream)
 	c.string(&g.Category)
@@ -45,6 +45,10 @@ func (c *codec) group(g *firn.Group) {
 	c.uint32(&g.InFlight)
 	c.duration(&g.RetryMin)
 	c.duration(&g.RetryMax)
+	if later > 0 {
+		c.match(&g.Match, new(namesMax))
+		later--
+	}
 	c.end(later)
 }
 

@@ -12,9 +12,10 @@ import (
 // *firn.Error are sent, so the other side gets the same value.
 //
 //	[kind uint, message str, stream str, conflict or nil, leader str,
-//	 positions: array of uint, ids: array of id]
+//	 positions: array of uint, ids: array of id (, failed condition or nil)]
 //
 //	conflict = [stream str, expected expectation, actual expectation, deleted bool]
+//	failed condition = [index uint, head uint, position uint, stream str, revision uint, type str, id]
 type Error struct{ Err *firn.Error }
 
 func (*Error) Kind() Kind { return KindError }
@@ -26,7 +27,7 @@ func (m *Error) fields(c *codec) {
 		m.Err = new(firn.Error)
 	}
 	e := m.Err
-	later := c.begin(7)
+	later := c.beginWith(7, oneIf(e.Condition != nil))
 	oneOf(c, &e.Kind, 1, math.MaxUint8, "error's kind")
 	c.string(&e.Message)
 	c.string(&e.Stream)
@@ -41,6 +42,22 @@ func (m *Error) fields(c *codec) {
 	c.string(&e.Leader)
 	list(c, &e.Positions, writesMax, c.position)
 	list(c, &e.IDs, writesMax, c.id)
+	if later > 0 {
+		orNil(c, &e.Condition, c.failedCondition)
+		later--
+	}
+	c.end(later)
+}
+
+func (c *codec) failedCondition(f *firn.ConditionError) {
+	later := c.begin(7)
+	c.int(&f.Index)
+	c.position(&f.Head)
+	c.position(&f.Position)
+	c.string(&f.Stream)
+	c.revision(&f.Revision)
+	c.string(&f.Type)
+	c.id(&f.ID)
 	c.end(later)
 }
 

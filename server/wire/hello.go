@@ -35,6 +35,13 @@ func (m *Hello) fields(c *codec) {
 	c.end(later)
 }
 
+// FeatureTags says that a node knows tags, matches, the mark of a read, and conditions.
+const FeatureTags = "tags"
+
+// Features returns the features of this release, for Welcome. A node skips the fields of a
+// feature that it lacks, so a client must not send them to it.
+func Features() []string { return []string{FeatureTags} }
+
 // Welcome answers Hello.
 //
 //	[version uint, limits, node str, cluster id, history id, leader str,

@@ -10,9 +10,10 @@ import "github.com/firndb/firn"
 //	query = [stream str, category str, all bool, id, types array of str, from point, bound point,
 //	         backwards bool, limit uint, raw bool, system bool, consistency
 //	         (, type prefixes array of str, stream prefixes array of str, history id,
-//	         correlation str, causation str)]
+//	         correlation str, causation str (, match, mark bool))]
 //
-// The last five are left out if none of them is set.
+// The fields in parentheses are left out if none of them is set. The last two need
+// FeatureTags. With mark, the answer to Read begins with Marks; see [firn.Query].Mark.
 type Read struct {
 	Query  firn.Query
 	Credit uint64 // bytes; see Credit
@@ -34,6 +35,10 @@ func (c *codec) query(q *firn.Query) {
 	if len(q.TypePrefixes) > 0 || len(q.StreamPrefixes) > 0 || !q.History.IsZero() || q.Correlation != "" || q.Causation != "" {
 		optional = 5
 	}
+	marked := q.Mark != nil
+	if q.Match != nil || marked {
+		optional = 7
+	}
 	later := c.beginWith(12, optional)
 	c.string(&q.Stream)
 	c.string(&q.Category)
@@ -54,6 +59,16 @@ func (c *codec) query(q *firn.Query) {
 		c.string(&q.Correlation)
 		c.string(&q.Causation)
 		later -= 5
+		if later > 0 {
+			c.match(&q.Match, new(namesMax))
+			later--
+		}
+		if later > 0 {
+			if c.bool(&marked); marked && c.reading {
+				q.Mark = new(firn.Mark)
+			}
+			later--
+		}
 	}
 	c.end(later)
 }

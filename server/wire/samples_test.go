@@ -56,6 +56,8 @@ func someRecord(stream string, p firn.Position, r firn.Revision) []byte {
 	})
 }
 
+var someMatch = firn.Match{{Types: []string{"Booked", "Cancelled"}, Tags: []string{"room:1", "day:3"}}, {All: true}}
+
 func samples() []sample {
 	limits := wire.DefaultLimits()
 	info := firn.StreamInfo{
@@ -68,6 +70,17 @@ func samples() []sample {
 		RetryMin: time.Second, RetryMax: 5 * time.Minute,
 	}
 	return []sample{
+		{"append-condition", 1, &wire.Append{Writes: []wire.Write{
+			{Stream: "booking-7", Records: [][]byte{record.AppendDraft(nil, &firn.Draft{ID: someID, Type: "Booked", Tags: []string{"room:1", "day:3"}})}},
+			{Condition: &firn.Condition{FailIfEventsMatch: someMatch, After: 41, History: otherID}},
+		}}},
+		{"error-condition", 1, &wire.Error{Err: &firn.Error{Kind: firn.ErrConflict, Message: "an event matches", Stream: "booking-6", Condition: &firn.ConditionError{
+			Index: 1, Head: 44, Position: 42, Stream: "booking-6", Revision: 2, Type: "Booked", ID: someID,
+		}}}},
+		{"read-match", 2, &wire.Read{Query: firn.Query{Match: someMatch, Mark: new(firn.Mark)}, Credit: 1024}},
+		{"read-empty-match", 2, &wire.Read{Query: firn.Query{All: true, Match: firn.Match{}}, Credit: 1024}},
+		{"streams-match", 3, &wire.Streams{Query: firn.StreamQuery{Match: &someMatch}, Credit: 1024}},
+		{"create-group-match", 4, &wire.DefineGroup{Is: wire.KindCreateGroup, ID: someID, Group: firn.Group{Name: "cleaning", Match: someMatch}}},
 		{"hello", 0, &wire.Hello{VersionMin: 1, VersionMax: 3, Token: "secret", Limits: wire.Limits{FrameBytes: 1 << 20}, Client: "shop/1.4"}},
 		{"hello-bare", 0, &wire.Hello{VersionMin: 1, VersionMax: 1}},
 		{"welcome", 0, &wire.Welcome{

@@ -18,3 +18,35 @@ func CheckSelection(types, typePrefixes, streamPrefixes []string) error {
 	}
 	return nil
 }
+
+// namesMax limits the memory that is allocated for the items, types and tags in a request.
+// It is higher than the limit of a query, so that a slightly larger one gets a proper error.
+const namesMax = 4 * firn.MatchNamesMax
+
+// match is nil, or an array of [types array of str, tags array of str, all bool]. It takes its
+// items, types and tags from room.
+func (c *codec) match(m *firn.Match, room *int) {
+	if c.isNil(*m == nil) {
+		return
+	}
+	if c.reading {
+		*m = firn.Match{} // an empty query is invalid, whereas nil selects everything
+	}
+	list(c, (*[]firn.MatchItem)(m), *room, func(item *firn.MatchItem) {
+		later := c.begin(3)
+		c.strings(&item.Types, *room)
+		c.strings(&item.Tags, *room)
+		c.bool(&item.All)
+		*room -= 1 + len(item.Types) + len(item.Tags)
+		c.end(later)
+	})
+}
+
+// condition is [match, after uint, history id].
+func (c *codec) condition(v *firn.Condition, room *int) {
+	later := c.begin(3)
+	c.match(&v.FailIfEventsMatch, room)
+	c.position(&v.After)
+	c.id(&v.History)
+	c.end(later)
+}

@@ -5,7 +5,7 @@ import "github.com/firndb/firn"
 // Streams asks for a list of streams. The node answers with StreamList frames
 // as far as the credit allows, then End.
 //
-//	[prefix str, category str, after str, limit uint, bound point, system bool, consistency, credit uint, bytes bool]; the last may be left out
+//	[prefix str, category str, after str, limit uint, bound point, system bool, consistency, credit uint, bytes bool, match]; the last two may be left out
 type Streams struct {
 	Query  firn.StreamQuery
 	Credit uint64 // bytes; see Credit
@@ -17,7 +17,7 @@ func (m *Streams) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Streams) fields(c *codec) {
 	q := &m.Query
-	later := c.beginWith(8, oneIf(q.Bytes))
+	later := c.beginWith(8, max(oneIf(q.Bytes), 2*oneIf(q.Match != nil)))
 	c.string(&q.Prefix)
 	c.string(&q.Category)
 	c.string(&q.After)
@@ -28,6 +28,10 @@ func (m *Streams) fields(c *codec) {
 	c.uint(&m.Credit)
 	if later > 0 {
 		c.bool(&q.Bytes)
+		later--
+	}
+	if later > 0 {
+		orNil(c, &q.Match, func(m *firn.Match) { c.match(m, new(namesMax)) })
 		later--
 	}
 	c.end(later)

@@ -117,7 +117,7 @@ func commandWrites(writes []wire.Write) []command.Write {
 	own := make([]command.Write, len(writes))
 	for i := range writes {
 		w := &writes[i]
-		own[i] = command.Write{Stream: []byte(w.Stream), Expect: w.Expect, Records: w.Records}
+		own[i] = command.Write{Stream: []byte(w.Stream), Expect: w.Expect, Records: w.Records, Condition: w.Condition}
 	}
 	return own
 }

@@ -167,7 +167,11 @@ func (j job) readEvents() (wire.Message, error) {
 		return nil, err
 	}
 	j.call.grant(m.Credit)
-	return j.send(j.conn.server.backend.Records(j.call.ctx, m.Query))
+	records := j.conn.server.backend.Records(j.call.ctx, m.Query)
+	if m.Query.Mark != nil {
+		records = j.markFirst(m.Query.Mark, records)
+	}
+	return j.send(records)
 }
 
 // send answers with events, then End.

@@ -55,7 +55,12 @@ func yieldAll[T any](all []T, yield func(T, error) bool) {
 
 func groupBytes(g *firn.Group) int {
 	bytes := len(g.Name) + len(g.Stream) + len(g.Category)
-	for _, names := range [][]string{g.Types, g.TypePrefixes, g.StreamPrefixes} {
+	lists := [][]string{g.Types, g.TypePrefixes, g.StreamPrefixes}
+	for _, item := range g.Match {
+		lists = append(lists, item.Types, item.Tags)
+	}
+	for _, names := range lists {
+		bytes += 5
 		for _, name := range names {
 			bytes += len(name) + 5
 		}

@@ -41,7 +41,7 @@ func (c *conn) handshake(state *tls.ConnectionState) error {
 	c.answer(0, &wire.Welcome{
 		Version: wire.ProtocolVersion, Limits: c.limits,
 		Node: who.Node, Cluster: who.Cluster, History: who.History,
-		Leader: who.Leader, Release: who.Release,
+		Leader: who.Leader, Release: who.Release, Features: wire.Features(),
 		KeepAlive: o.KeepAlive,
 	})
 	c.nc.SetDeadline(time.Time{})

@@ -62,10 +62,7 @@ func (j job) pass(ctx context.Context, q firn.Query) error {
 			}
 		}
 		if step.Mark != nil {
-			if err := j.beginBatch(); err != nil {
-				return err
-			}
-			if err := j.endBatch(wire.FrameOf(j.header.Call, &wire.Marks{Marks: []firn.Mark{*step.Mark}})); err != nil {
+			if err := j.sendMark(step.Mark); err != nil {
 				return err
 			}
 		}

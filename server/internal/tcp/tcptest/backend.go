@@ -118,7 +118,7 @@ func (b *Backend) AppendRecords(ctx context.Context, writes []command.Write) (fi
 func drafts(writes []command.Write) ([]firn.Write, error) {
 	parsed := make([]firn.Write, len(writes))
 	for i, w := range writes {
-		parsed[i] = firn.Write{Stream: string(w.Stream), Expect: w.Expect}
+		parsed[i] = firn.Write{Stream: string(w.Stream), Expect: w.Expect, Condition: w.Condition}
 		for _, r := range w.Records {
 			c, err := record.ParseDraft(bytes.Clone(r))
 			if err != nil {
@@ -126,7 +126,7 @@ func drafts(writes []command.Write) ([]firn.Write, error) {
 			}
 			d := firn.Draft{
 				ID: c.ID, Type: string(c.Type), Schema: c.Schema, ContentType: string(c.ContentType),
-				Data: c.Data, Metadata: c.Metadata,
+				Data: c.Data, Metadata: c.Metadata, Tags: c.Tags.Strings(),
 				CorrelationID: string(c.CorrelationID), CausationID: string(c.CausationID),
 			}
 			if c.HasOccurred {

@@ -166,6 +166,9 @@ func (one *memoryGroup) wants(e *firn.Event) bool {
 	prefixed := func(name string, prefixes []string) bool {
 		return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(name, p) })
 	}
+	if one.is.Match != nil && !one.is.Match.Matches(e) {
+		return false
+	}
 	types := len(one.is.Types)+len(one.is.TypePrefixes) == 0 || slices.Contains(one.is.Types, e.Type) || prefixed(e.Type, one.is.TypePrefixes)
 	return types && (len(one.is.StreamPrefixes) == 0 || prefixed(e.Stream, one.is.StreamPrefixes))
 }

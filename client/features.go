@@ -1,0 +1,43 @@
+package client
+
+import (
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/wire"
+)
+
+// supports returns an error if the node lacks one of the features. It would skip their fields,
+// and so do something else than was asked.
+func (c *conn) supports(features []string) error {
+	for _, feature := range features {
+		if !slices.Contains(c.welcome.Features, feature) {
+			return firn.Errorf(firn.ErrUnsupported, "node %s at %s runs release %s, which does not support %s; nothing was done. Upgrade all nodes first",
+				c.welcome.Node, c.address, c.welcome.Release, feature)
+		}
+	}
+	return nil
+}
+
+// needsTags returns the features that a call needs, given whether it uses tags, a match, the
+// mark of a read or a condition.
+func needsTags(used bool) []string {
+	if used {
+		return []string{wire.FeatureTags}
+	}
+	return nil
+}
+
+func usesTags(writes []firn.Write) bool {
+	for i := range writes {
+		if writes[i].Condition != nil {
+			return true
+		}
+		for j := range writes[i].Drafts {
+			if len(writes[i].Drafts[j].Tags) > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}

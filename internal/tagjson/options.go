@@ -1,0 +1,76 @@
+package tagjson
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/firndb/firn"
+)
+
+// Options are a query or a condition as the flags of a command or the parameters of a URL give it.
+type Options struct {
+	Dashes string // before the names of options in errors
+
+	Types, Tags    []string // one item
+	Queries        []string // further items, as JSON
+	After, History string   // of a condition
+}
+
+// Match returns the query of the options tag and query; nil if neither is given.
+func (o *Options) Match() (firn.Match, error) { return o.match("tag", "query") }
+
+func (o *Options) match(simple, query string) (match firn.Match, _ error) {
+	if len(o.Types)+len(o.Tags) > 0 {
+		if len(o.Queries) > 0 {
+			return nil, firn.Errorf(firn.ErrInvalid, "both %s and %s are given; put everything into the items of %[2]s", o.Dashes+simple, o.Dashes+query)
+		}
+		match = firn.Match{{Types: o.Types, Tags: o.Tags}}
+	}
+	for _, text := range o.Queries {
+		items, err := ParseQuery([]byte(text))
+		if err != nil {
+			return nil, Refusal(o.Dashes+query, err)
+		}
+		match = append(match, items...)
+	}
+	if match == nil {
+		return nil, nil
+	}
+	return match, match.Check()
+}
+
+// Condition returns the condition of the options unless-type, unless-tag, unless, after and
+// history; nil if none is given.
+func (o *Options) Condition() (_ *firn.Condition, err error) {
+	var c firn.Condition
+	simple := fmt.Sprintf("unless-type or %sunless-tag", o.Dashes)
+	if c.FailIfEventsMatch, err = o.match(simple, "unless"); err != nil {
+		return nil, err
+	}
+	if c.FailIfEventsMatch == nil {
+		if o.After+o.History != "" {
+			err = firn.Errorf(firn.ErrInvalid, "%safter and %[1]shistory belong to a condition, whose query is empty; give at least 1 %[1]s%s", o.Dashes, simple)
+		}
+		return nil, err
+	}
+	if o.After != "" {
+		if c.After, err = parseAfter(o.After); err != nil {
+			return nil, Refusal(o.Dashes+"after", err)
+		}
+	}
+	if o.History != "" {
+		if c.History, err = parseHistory(o.History); err != nil {
+			return nil, Refusal(o.Dashes+"history", err)
+		}
+	}
+	return &c, nil
+}
+
+// Refusal returns an error of parsing as an *firn.Error that names its place in the input.
+func Refusal(place string, err error) error {
+	kind := firn.ErrInvalid
+	if errors.Is(err, firn.ErrTooLarge) {
+		kind = firn.ErrTooLarge
+	}
+	return firn.Errorf(kind, "%s: %.1000v", place, err)
+}
