@@ -31,6 +31,8 @@ type appendOptions struct {
 	causation      string
 	actor          string
 	occurred       string
+	tags           []string
+	unless         flags.Unless
 	stdin, each    bool
 }
 
@@ -42,17 +44,23 @@ func newAppendCommand(c *console) *cobra.Command {
 		Long: `Append one event, or with --stdin those of many lines, each a JSON object:
 
   {"stream"?, "type"?, "data", "metadata"?, "id"?, "schema"?, "occurred"?,
-   "expect"?, "correlation_id"?, "causation_id"?}
+   "tags"?, "expect"?, "correlation_id"?, "causation_id"?}
 
 STREAM and the flags are what a line does not say. All lines are one atomic
 append; "check":true makes a line a condition without an event. With --each,
 every line is an append of its own. Data that is no JSON goes into "data_base64",
 with its "content_type".
 
+A condition makes the append fail if an event after a position matches a query.
+Give it with --unless-type, --unless-tag and --after, or as a line:
+
+  {"failIfEventsMatch": {"items": [{"types"?, "tags"?}, …]}, "after"?, "history"?}
+
 Events that firn read -o json has printed can be appended as they are: copies, in
 STREAM if it is given. "time" becomes "occurred" where there is none. In another stream
 they have other ids, always the same, so that copying again appends nothing.`,
 		Example: `  firn append order-42 --type OrderPlaced --data '{"total":100.10}' --expect none
+  firn append booking-7 --type Booked --tag room:1 --unless-tag room:1 --after 41
   firn append --stdin < events.ndjson
   firn read order-42 | firn append order-43 --stdin --expect none`,
 		Args:              cmdline.Args("[STREAM]"),
@@ -66,6 +74,9 @@ they have other ids, always the same, so that copying again appends nothing.`,
 			}
 			defaults, err := o.line(cmd.Flags().Changed("expect"))
 			if err != nil {
+				return err
+			}
+			if defaults.unless, err = o.unless.Condition(cmd.Flags()); err != nil {
 				return err
 			}
 			if o.occurred != "" {
@@ -96,6 +107,8 @@ they have other ids, always the same, so that copying again appends nothing.`,
 	f.StringVar(&o.occurred, "occurred", "", "when it happened, a moment, where that is not now")
 	f.StringVar(&o.correlation, "correlation", "", "the conversation that the event belongs to")
 	f.StringVar(&o.causation, "causation", "", "the id of the event or command that caused it")
+	f.StringArrayVar(&o.tags, "tag", nil, "a tag of the event, like course:c1; may be repeated. With --stdin, beside those of each line")
+	o.unless.Add(f)
 	c.actorFlag(f, &o.actor)
 	f.BoolVar(&o.stdin, "stdin", false, "read events as JSON lines from standard input")
 	f.BoolVar(&o.each, "each", false, "with --stdin: each line is an append of its own")
@@ -109,6 +122,10 @@ func (o *appendOptions) line(expectGiven bool) (l appendLine, err error) {
 	if l.Write.Expect, err = firn.ParseExpectation(o.expect); err != nil {
 		return l, usage("--expect: %v", err)
 	}
+	if err := firn.CheckTags(o.tags); err != nil {
+		return l, fmt.Errorf("--tag: %w", err)
+	}
+	l.Draft.Tags = o.tags
 	l.ExpectGiven, l.actor = expectGiven, o.actor
 	if o.id != "" {
 		if l.Draft.ID, err = flags.ParseNewID(o.id); err != nil {
@@ -138,7 +155,11 @@ func runAppend(s *session, l appendLine) error {
 		l.Draft.ID = firn.NewID() // made here, so that an unknown outcome can be repeated
 	}
 	s.claimActor(&l)
-	done, err := s.db.Append(s.ctx, firn.To(l.Write.Stream, l.Write.Expect, l.Draft))
+	writes := []firn.Write{firn.To(l.Write.Stream, l.Write.Expect, l.Draft)}
+	if l.unless != nil {
+		writes = append(writes, firn.Write{Condition: l.unless})
+	}
+	done, err := s.db.Append(s.ctx, writes...)
 	if err != nil {
 		return unknownOutcome(err, []firn.ID{l.Draft.ID}, func() string { return l.command() })
 	}
@@ -173,6 +194,12 @@ func (l *appendLine) command() string {
 	}
 	if l.Draft.CausationID != "" {
 		words = append(words, "--causation", l.Draft.CausationID)
+	}
+	for _, tag := range l.Draft.Tags {
+		words = append(words, "--tag", tag)
+	}
+	if l.unless != nil {
+		words = append(words, flags.OfCondition(l.unless)...)
 	}
 	words = append(words, "--expect", l.Write.Expect.String(), "--id", l.Draft.ID.String())
 	return shell.Command(words)

@@ -13,12 +13,14 @@ import (
 	"github.com/firndb/firn/internal/eventjson"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/internal/shell"
+	"github.com/firndb/firn/internal/tagjson"
 )
 
 // appendLine is one line of append --stdin.
 type appendLine struct {
 	appendline.Line
-	actor string
+	actor  string
+	unless *firn.Condition // of the flags; nil: none
 }
 
 // runAppendLines appends the lines of standard input: all in one atomic step,
@@ -31,8 +33,13 @@ func runAppendLines(s *session, defaults appendLine, separately bool) error {
 			return usage("line %d has more than %d MiB; an event holds at most %d MiB", number, appendLineBytesMax>>20, firn.EventBytesMax>>20)
 		}
 		l, err := parseAppendLine(text, defaults)
-		if err != nil {
-			return usage("line %d: %v", number, err)
+		switch {
+		case errors.Is(err, appendline.ErrMark):
+			return nil
+		case err != nil:
+			return tagjson.Refusal(fmt.Sprint("line ", number), err)
+		case separately && l.Write.Condition != nil:
+			return usage("line %d is a condition, which with --each would guard no other line; leave out --each", number)
 		}
 		if !l.Check {
 			s.claimActor(&l)
@@ -62,6 +69,9 @@ func runAppendLines(s *session, defaults appendLine, separately bool) error {
 }
 
 func (s *session) appendAll(lines []appendLine) error {
+	if unless := lines[0].unless; unless != nil {
+		lines = append(lines, appendLine{Line: appendline.Line{Write: firn.Write{Condition: unless}, Check: true}})
+	}
 	var all appendline.Append
 	for i := range lines {
 		if err := all.Add(&lines[i].Line); err != nil {
@@ -105,6 +115,10 @@ func keepLines(lines []appendLine) string {
 	var b bytes.Buffer
 	for i := range lines {
 		l := &lines[i]
+		if l.Write.Condition != nil {
+			b.Write(append(tagjson.Condition(l.Write.Condition), '\n'))
+			continue
+		}
 		var o jsonline.Object
 		o.String("stream", l.Write.Stream)
 		if l.ExpectGiven {
@@ -126,6 +140,9 @@ func keepLines(lines []appendLine) string {
 				o.String("occurred", l.Draft.Occurred.Format(time.RFC3339Nano))
 			}
 			o.JSON("metadata", orNull(l.Draft.Metadata))
+			if len(l.Draft.Tags) > 0 {
+				o.Strings("tags", l.Draft.Tags)
+			}
 			o.String("id", l.Draft.ID.String())
 			o.Uint("schema", uint64(l.Draft.Schema))
 			if l.Draft.CorrelationID != "" {

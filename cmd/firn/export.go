@@ -59,11 +59,10 @@ it is stored and named on standard error; the exit status is then 1 at the end.`
 
 func (o *exportOptions) query(c *console) (firn.Query, error) {
 	target := flags.Target{Stream: o.stream, Category: o.category, All: o.stream == "" && o.category == ""}
-	q, err := target.Query()
+	q, err := o.Select(target)
 	if err != nil {
 		return q, err
 	}
-	o.Filter.Apply(&q)
 	q.Raw, q.Consistency = !o.upcast, o.Consistency()
 	if q.From, err = points.Parse("--from", o.from, q.Stream != "", c.now()); err != nil {
 		return q, err
@@ -101,7 +100,7 @@ func runExport(s *session, q firn.Query) error {
 		line = cloudevents.Append(line[:0], e)
 		return s.print.Line(line)
 	})
-	if err == nil && q.All && len(q.StreamPrefixes)+len(q.Types)+len(q.TypePrefixes) == 0 {
+	if err == nil && q.All && len(q.StreamPrefixes)+len(q.Types)+len(q.TypePrefixes)+len(q.Match) == 0 {
 		hide()
 		_, err = fmt.Fprintln(s.err, "firn: these are the events. Limits, tombstones, folds, upcasters, schemas, groups and users are not among them; firn backup takes everything")
 	}

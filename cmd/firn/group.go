@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/tagjson"
 )
 
 // newConsumerGroupCommand is firn group; newGroupCommand is for commands that
@@ -34,7 +35,7 @@ answered. An event that fails too often is parked, and holds up its stream only.
 func newGroupCreateCommand(c *console) *cobra.Command {
 	var o flags.Group
 	cmd := &cobra.Command{
-		Use:   "create NAME [--all | --category C | --stream S]",
+		Use:   "create NAME [--all | --category C | --stream S | --tag T]",
 		Short: "Create a consumer group",
 		Example: `  firn group create billing --category order --types OrderPlaced,OrderPaid
   firn group create mirror --all --from end --unordered --lease 2m`,
@@ -82,7 +83,7 @@ the group follows cannot change: create another one.`,
 		},
 	}
 	o.AddSettings(cmd.Flags())
-	for _, fixed := range []string{"types", "type-prefix", "stream-prefix"} {
+	for _, fixed := range []string{"types", "tag", "query", "type-prefix", "stream-prefix"} {
 		cmd.Flags().MarkHidden(fixed) // they are refused, unless they say what is so
 	}
 	return cmd
@@ -176,17 +177,30 @@ func (c *console) completeGroups(cmd *cobra.Command, args []string, _ string) (n
 	return names, cobra.ShellCompDirectiveNoFileComp
 }
 
-// groupFields are a group's settings. In JSON, what it follows is the one of
-// stream, category and all that is set.
-func groupFields(g *firn.Group) []output.Field {
-	follows := output.Value("follows", "all", []byte(`{"all":true}`))
-	for _, target := range []struct{ kind, name string }{{"stream", g.Stream}, {"category", g.Category}} {
-		if target.name != "" {
-			var o jsonline.Object
-			o.String(target.kind, target.name)
-			follows = output.Value("follows", target.kind+" "+target.name, o.Bytes())
-		}
+// followsField is the one of stream, category and all that is set, and the group's query.
+func followsField(g *firn.Group) output.Field {
+	var o jsonline.Object
+	text := "all"
+	switch {
+	case g.Stream != "":
+		text = "stream " + g.Stream
+		o.String("stream", g.Stream)
+	case g.Category != "":
+		text = "category " + g.Category
+		o.String("category", g.Category)
+	default:
+		o.Bool("all", true)
 	}
+	if g.Match != nil {
+		query := tagjson.Query(g.Match)
+		text += " matching " + string(query)
+		o.JSON("query", query)
+	}
+	return output.Value("follows", text, o.Bytes())
+}
+
+// groupFields are a group's settings.
+func groupFields(g *firn.Group) []output.Field {
 	onPark := "stop"
 	if g.OnPark == firn.ParkContinues {
 		onPark = "continue"
@@ -196,18 +210,14 @@ func groupFields(g *firn.Group) []output.Field {
 		from = "start"
 	}
 	return []output.Field{
-		output.Text("group", g.Name), follows, list("types", g.Types), list("type_prefixes", g.TypePrefixes), list("stream_prefixes", g.StreamPrefixes),
+		output.Text("group", g.Name), followsField(g), list("types", g.Types), list("type_prefixes", g.TypePrefixes), list("stream_prefixes", g.StreamPrefixes),
 		output.Text("from", from), output.Bool("ordered", !g.Unordered), output.Text("on_park", onPark), output.Number("max_attempts", g.MaxAttempts),
 		output.Text("lease", g.Lease.String()), output.Number("in_flight_max", g.InFlight), output.Text("retry_min", g.RetryMin.String()), output.Text("retry_max", g.RetryMax.String()),
 	}
 }
 
 func list(name string, all []string) output.Field {
-	quoted := make([][]byte, len(all))
-	for i, one := range all {
-		quoted[i] = jsonline.AppendString(nil, one)
-	}
-	return output.Value(name, strings.Join(all, ","), jsonline.List(quoted))
+	return output.Value(name, strings.Join(all, ","), tagjson.List(all))
 }
 
 // groupInfoFields are a group's settings and where it stands.

@@ -18,6 +18,8 @@ import (
 
 type logOptions struct {
 	flags.Past
+	tags            flags.Tags
+	match           firn.Match
 	from            string
 	limit           uint64
 	patch, occurred bool
@@ -37,6 +39,12 @@ Patch (RFC 6902).`
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
 		o.stream = words[0]
 		var err error
+		if o.match, err = o.tags.Match(); err != nil {
+			return err
+		}
+		if o.match != nil && o.patch {
+			return usage("--patch follows the state through all events of the stream; leave it out, or --tag and --query")
+		}
 		if o.start, err = points.Parse("--from", o.from, true, c.now()); err != nil {
 			return err
 		}
@@ -50,6 +58,7 @@ Patch (RFC 6902).`
 	f.StringVar(&o.from, "from", "", "first event, a point in time (default: start)")
 	f.Uint64Var(&o.limit, "limit", 0, "at most so many events (default: no limit)")
 	f.BoolVar(&o.occurred, "occurred", false, "show when events occurred, where that is not when they were recorded")
+	o.tags.Add(f, "only events")
 	o.Add(f)
 	return cmd
 }
@@ -58,7 +67,7 @@ func runLog(s *session, o logOptions) error {
 	if err := s.noteMoment(o.end, o.Consistency()); err != nil {
 		return err
 	}
-	q := firn.Query{Stream: o.stream, From: o.start, Bound: o.end, Limit: o.limit, Consistency: o.Consistency()}
+	q := firn.Query{Stream: o.stream, Match: o.match, From: o.start, Bound: o.end, Limit: o.limit, Consistency: o.Consistency()}
 	if err := q.Check(); err != nil {
 		return err
 	}

@@ -30,10 +30,13 @@ type readOptions struct {
 func newReadCommand(c *console) *cobra.Command {
 	var o readOptions
 	cmd := &cobra.Command{
-		Use:   "read [STREAM | --all | --category C | --id UUID]",
+		Use:   "read [STREAM | --all | --category C | --tag T | --id UUID]",
 		Short: "Read events",
+		Long: `Read events. A read by --tag or --query, or by --types alone, ends with a mark: its
+position and history are the --after and --history for firn append.`,
 		Example: `  firn read order-42
   firn read --all --from @1000 --limit 100
+  firn read --tag room:1 --types Booked,Cancelled
   firn read --category order --types OrderPlaced,OrderPaid --at 2026-03-01
   firn read order-42 --occurred --from 2026-01-01 --at 2026-03-01`,
 		Args:              cmdline.Args("[STREAM]"),
@@ -71,11 +74,10 @@ func newReadCommand(c *console) *cobra.Command {
 
 // query turns the flags into a query.
 func (o *readOptions) query(c *console) (firn.Query, error) {
-	q, err := o.Target.Query()
+	q, err := o.Select(o.Target)
 	if err != nil {
 		return q, err
 	}
-	o.Filter.Apply(&q)
 	q.Limit, q.Backwards, q.Raw, q.System = o.limit, o.backwards, o.raw, o.system
 	q.Consistency = o.Consistency()
 	if q.From, err = points.Parse("--from", o.from, q.Stream != "", c.now()); err != nil {
@@ -96,6 +98,10 @@ func runRead(s *session, q firn.Query, wanted func(*firn.Event) bool) error {
 	if wanted != nil {
 		q.Limit = 0 // it counts those that are wanted
 	}
+	if q.Match != nil {
+		q.Mark = new(firn.Mark)
+		s.print.MinWidths = markWidths
+	}
 	found := uint64(0)
 	err := patience.Each(s.patience, s.db.Read(s.ctx, q), func(e *firn.Event) error {
 		if wanted != nil && !wanted(e) {
@@ -105,12 +111,18 @@ func runRead(s *session, q firn.Query, wanted func(*firn.Event) bool) error {
 			return err
 		}
 		if found++; found == limit {
+			if q.Mark != nil && !q.Backwards {
+				q.Mark.Kind, q.Mark.At = firn.Checkpoint, e.Position
+			}
 			return errStopped
 		}
 		return nil
 	})
 	if err == errStopped {
-		return nil
+		err = nil
+	}
+	if err == nil && q.Mark != nil {
+		err = printMark(s.print, q.Mark, "history "+q.Mark.History.String())
 	}
 	if err != nil || found > 0 {
 		return err

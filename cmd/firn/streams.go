@@ -15,6 +15,7 @@ import (
 
 type streamsOptions struct {
 	flags.Freshness
+	tags                        flags.Tags
 	category, prefix, after, at string
 	limit                       uint64
 	system, bytes               bool
@@ -31,7 +32,13 @@ func newStreamsCommand(c *console) *cobra.Command {
 				Category: o.category, Prefix: o.prefix, After: o.after,
 				Limit: o.limit, System: o.system, Bytes: o.bytes, Consistency: o.Consistency(),
 			}
-			var err error
+			match, err := o.tags.Match()
+			if err != nil {
+				return err
+			}
+			if match != nil {
+				q.Match = &match
+			}
 			if q.Bound, err = points.Parse("--at", o.at, false, c.now()); err != nil {
 				return err
 			}
@@ -49,6 +56,7 @@ func newStreamsCommand(c *console) *cobra.Command {
 	f.Uint64Var(&o.limit, "limit", 0, "at most so many streams (default: no limit)")
 	f.BoolVar(&o.system, "system", false, "also the system's streams, whose names begin with $")
 	f.BoolVar(&o.bytes, "bytes", false, "also how much their events take; reads all of them")
+	o.tags.Add(f, "only streams that have events")
 	o.Freshness.Add(f)
 	return cmd
 }

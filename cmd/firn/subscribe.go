@@ -31,7 +31,7 @@ type subscribeOptions struct {
 func newSubscribeCommand(c *console) *cobra.Command {
 	var o subscribeOptions
 	cmd := &cobra.Command{
-		Use:   "subscribe [STREAM | --all | --category C]",
+		Use:   "subscribe [STREAM | --all | --category C | --tag T]",
 		Short: "Follow events as they are appended",
 		Long: `Print events, first those that are there, then those that are appended, until
 Ctrl-C. If a node is lost it continues at another one; no event is missed or
@@ -71,11 +71,10 @@ a mark, give its position as --from @POSITION+1, and --history.`,
 }
 
 func (o *subscribeOptions) query(c *console) (firn.Query, error) {
-	q, err := o.Target.Query()
+	q, err := o.Select(o.Target)
 	if err != nil {
 		return q, err
 	}
-	o.Filter.Apply(&q)
 	q.Raw, q.System, q.Consistency = o.raw, o.system, o.Consistency()
 	if o.history != "" {
 		if q.History, err = firn.ParseID(o.history); err != nil {
@@ -113,7 +112,7 @@ func runSubscribe(s *session, q firn.Query, o *subscribeOptions) error {
 		}
 	}()
 	if o.marks {
-		s.print.MinWidths = map[string]int{"type": len("(checkpoint)")} // the table is settled before they come
+		s.print.MinWidths = markWidths
 	}
 	caughtUp := false
 	for {
@@ -127,7 +126,7 @@ func runSubscribe(s *session, q firn.Query, o *subscribeOptions) error {
 		if m.Mark == nil {
 			err = s.event(&m.Event)
 		} else if o.marks {
-			err = printMark(s.print, m.Mark)
+			err = printMark(s.print, m.Mark, eventjson.Change(m.Mark.Life))
 		}
 		if err != nil {
 			return err
@@ -174,8 +173,11 @@ func (s *session) followed(err error) error {
 	return err
 }
 
-// printMark prints a mark among events.
-func printMark(p *output.Printer, m *firn.Mark) error {
+// markWidths leave room for marks in a table, whose columns are settled before they come.
+var markWidths = map[string]int{"type": len("(checkpoint)")}
+
+// printMark prints a mark among events. In a table, note is in the place of the data.
+func printMark(p *output.Printer, m *firn.Mark, note string) error {
 	if p.Format == "json" {
 		var o jsonline.Object
 		eventjson.Mark(&o, m)
@@ -185,5 +187,5 @@ func printMark(p *output.Printer, m *firn.Mark) error {
 	if !m.Time.IsZero() {
 		when = jsonline.FormatTime(m.Time)
 	}
-	return p.Cells(output.EventColumns, []string{fmt.Sprint(m.At), m.Stream, "", when, "(" + m.Kind.String() + ")", eventjson.Change(m.Life)})
+	return p.Cells(output.EventColumns, []string{fmt.Sprint(m.At), m.Stream, "", when, "(" + m.Kind.String() + ")", note})
 }

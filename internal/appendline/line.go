@@ -34,7 +34,7 @@ var ErrMark = errors.New("this is the mark of a read, not an event; leave it out
 // membersMax is more than a line has.
 const membersMax = 64
 
-// Parse reads a line. What it does not say is as in l.
+// Parse reads a line. What it does not say is as in l, whose tags it gets beside its own.
 func Parse(text []byte, l Line) (Line, error) {
 	members, err := jsonline.MembersUpTo(text, membersMax)
 	if err != nil && listing.Match(text) {
@@ -98,7 +98,9 @@ func parseMembers(members []jsonline.Member, l Line) (_ Line, err error) {
 			}
 			l.Draft.Schema = uint32(n)
 		case "tags":
-			l.Draft.Tags, err = tagjson.Tags(m)
+			var own []string
+			own, err = tagjson.Tags(m)
+			l.Draft.Tags = tagjson.Union(own, l.Draft.Tags)
 		case "correlation_id":
 			l.Draft.CorrelationID, err = m.String()
 		case "causation_id":

@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/tagjson"
 )
 
 // Append appends an event as a CloudEvent on one line, without the line end.
@@ -38,6 +39,9 @@ func Append(dst []byte, e *firn.Event) []byte {
 	}
 	if e.StoredType != "" {
 		o.String("firnstoredtype", e.StoredType)
+	}
+	if len(e.Tags) > 0 {
+		o.String("firntags", string(tagjson.List(e.Tags)))
 	}
 	o.String("firntime", formatTime(e.Time))
 	if e.CorrelationID != "" {

@@ -16,6 +16,8 @@
 //	firnrevision, firnposition   revision and position in the store where the event was first recorded
 //	firnschema                   the schema version, if it is not 0
 //	firnstoredtype               the type under which a renamed event is stored
+//	firntags                     the tags, as a JSON list in a string; in: also separated by commas
+//	tags                         in: the tags, if it is a list
 //	firntime                     out: when this store recorded it; in: ignored
 //	correlationid, causationid   the same
 //	traceparent, tracestate      members of the metadata

@@ -12,6 +12,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/tagjson"
 )
 
 // sourceDefault is the source of events that came from no other.
@@ -134,6 +135,8 @@ func (p *parser) member(m *jsonline.Member) (err error) {
 	case "firntime", "firnstoredtype":
 	case "firnschema":
 		p.draft.Schema, err = schema(m)
+	case "firntags":
+		err = p.tags(m)
 	case "correlationid":
 		p.draft.CorrelationID, err = m.String()
 	case "causationid":
@@ -151,6 +154,12 @@ func (p *parser) member(m *jsonline.Member) (err error) {
 	case "traceparent", "tracestate":
 		p.trace = append(p.trace, *m)
 	default:
+		if m.Name == "tags" && m.Value[0] == '[' {
+			// In a file the list may mean something else, so there it is kept and never refused.
+			if err := p.tags(m); p.strict {
+				return err
+			}
+		}
 		if p.strict {
 			err = checkExtension(m)
 		}
@@ -159,9 +168,17 @@ func (p *parser) member(m *jsonline.Member) (err error) {
 	return err
 }
 
+func (p *parser) tags(m *jsonline.Member) error {
+	tags, err := tagjson.TagsOrText(m)
+	if err == nil {
+		p.draft.Tags = tagjson.Union(p.draft.Tags, tags)
+	}
+	return err
+}
+
 // isPayload has the members whose strings may hold any character: the data, and what
-// Append writes of metadata.
-var isPayload = map[string]bool{"data": true, "data_base64": true, "firnmetadata": true, oddName: true}
+// Append writes of metadata and tags.
+var isPayload = map[string]bool{"data": true, "data_base64": true, "firnmetadata": true, "firntags": true, oddName: true}
 
 // odd reads what Append has written under oddName.
 func (p *parser) odd(from *jsonline.Member) error {

@@ -25,6 +25,7 @@ func (e *Event) UnmarshalJSON(text []byte) error {
 		Revision            firn.Revision
 		Position            firn.Position
 		ID                  firn.ID
+		Tags                []string
 		Schema              uint32
 		Time, Occurred      time.Time
 		Data, Metadata      json.RawMessage
@@ -42,7 +43,7 @@ func (e *Event) UnmarshalJSON(text []byte) error {
 	e.Event = firn.Event{
 		Stream: j.Stream, Revision: j.Revision, Position: j.Position, Time: j.Time, ID: j.ID, Type: j.Type, Schema: j.Schema,
 		ContentType: cmp.Or(j.ContentType, firn.JSON), Data: either(j.Data, j.DataBase64), Metadata: either(j.Metadata, j.MetadataBase64),
-		CorrelationID: j.CorrelationID, CausationID: j.CausationID, Occurred: j.Occurred, Actor: j.Actor, StoredType: j.StoredType,
+		CorrelationID: j.CorrelationID, CausationID: j.CausationID, Occurred: j.Occurred, Actor: j.Actor, StoredType: j.StoredType, Tags: j.Tags,
 	}
 	if j.Fault != nil {
 		e.Fault = &firn.Error{Kind: kindNamed(j.Fault.Kind), Message: j.Fault.Message}
@@ -63,6 +64,8 @@ type EventPage struct {
 	Next    string  `json:"next"`
 	More    bool    `json:"more"`
 	History firn.ID `json:"history"`
+
+	After *firn.Position `json:"after,omitzero"` // of a read by types or tags
 }
 
 // FollowPage answers GET /v1/follow.
@@ -72,6 +75,8 @@ type FollowPage struct {
 	Next     string         `json:"next"`
 	CaughtUp bool           `json:"caught_up"`
 	History  firn.ID        `json:"history"`
+
+	After *firn.Position `json:"after,omitzero"` // as in EventPage
 }
 
 // StreamChange says that a followed stream was changed as a whole.

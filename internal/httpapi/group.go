@@ -15,6 +15,7 @@ type Group struct {
 	Types          []string `json:"types,omitzero"`
 	TypePrefixes   []string `json:"type_prefixes,omitzero"`
 	StreamPrefixes []string `json:"stream_prefixes,omitzero"`
+	Query          Query    `json:"query,omitzero"`
 	From           string   `json:"from,omitzero"`
 	GroupSettings
 }

@@ -1,6 +1,9 @@
 package httpapi
 
-import "github.com/firndb/firn"
+import (
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/eventjson"
+)
 
 // Problem is an error as a problem document (RFC 9457).
 type Problem struct {
@@ -17,11 +20,14 @@ type Problem struct {
 	Deleted   bool            `json:"deleted,omitempty"`
 	Positions []firn.Position `json:"positions,omitempty"`
 	IDs       []firn.ID       `json:"ids,omitempty"`
+
+	Condition *eventjson.FailedCondition `json:"condition,omitempty"`
 }
 
 // Err returns the error that the document describes.
 func (p *Problem) Err() *firn.Error {
 	e := &firn.Error{Kind: kindNamed(p.Kind), Message: p.Detail, Stream: p.Stream, Positions: p.Positions, IDs: p.IDs}
+	e.Condition = (*firn.ConditionError)(p.Condition)
 	if p.Expected != nil && p.Actual != nil {
 		e.Conflict = &firn.ConflictError{Stream: p.Stream, Expected: p.Expected.Expectation, Actual: p.Actual.Expectation, Deleted: p.Deleted}
 	}

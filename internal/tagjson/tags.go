@@ -6,6 +6,7 @@ package tagjson
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -41,6 +42,17 @@ func TagsOrText(m *jsonline.Member) ([]string, error) {
 	}
 	tags := lists.Split(text)
 	return tags, firn.CheckTags(tags)
+}
+
+// Union appends those of more to tags that are not there yet.
+func Union(tags, more []string) []string {
+	for _, tag := range more {
+		// A list that is too long is refused anyway, and searching it would take quadratic time.
+		if len(tags) > firn.EventTagsMax || !slices.Contains(tags, tag) {
+			tags = append(tags, tag)
+		}
+	}
+	return tags
 }
 
 // List returns tags as a JSON list.

@@ -3,6 +3,7 @@ package web
 import (
 	"errors"
 	"net/http"
+	"strconv"
 	"time"
 
 	"github.com/firndb/firn"
@@ -51,6 +52,14 @@ func (a *answer) arrived() {
 
 // uncached says that the answer must not be cached.
 func (a *answer) uncached() { a.Header().Set("Cache-Control", "no-store") }
+
+// setMark tells the client of a read what to put into a condition.
+func setMark(h http.Header, m *firn.Mark) {
+	if m != nil {
+		h.Set("Firn-After", strconv.FormatUint(uint64(m.At), 10))
+		h.Set("Firn-History", m.History.String())
+	}
+}
 
 // statusOf has the HTTP status for each kind of error. 503 and 507 mean that
 // nothing was done, 504 that it may have been done.

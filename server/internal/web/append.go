@@ -32,31 +32,34 @@ func (d *Door) append(a *answer, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	drafts, timeout, free, err := d.drafts(a, r, stream)
+	in, free, err := d.readPosted(a, r, stream)
 	defer free()
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), timeout)
+	ctx, cancel := context.WithTimeout(r.Context(), in.timeout)
 	defer cancel()
-	a.patient(timeout + d.o.StallTimeout)
-	if len(drafts) == 0 { // an empty batch
-		if expect != firn.Any {
-			return firn.Errorf(firn.ErrInvalid, "the batch has no events, so it cannot have a condition (If-Match, If-None-Match)")
+	a.patient(in.timeout + d.o.StallTimeout)
+	if len(in.drafts) == 0 { // an empty batch
+		if expect != firn.Any || in.condition != nil {
+			return firn.Errorf(firn.ErrInvalid, "the batch has no events, so it cannot have a condition (If-Match, If-None-Match, unless)")
 		}
 		a.WriteHeader(http.StatusNoContent)
 		return nil
 	}
-	write := firn.To(stream, expect, drafts...)
-	done, err := d.guard.AppendDrafts(ctx, write)
-	if cloudevents.Separate(ctx, d.guard.Read, []firn.Write{write}, err) {
-		done, err = d.guard.AppendDrafts(ctx, write)
+	writes := []firn.Write{firn.To(stream, expect, in.drafts...)}
+	if in.condition != nil {
+		writes = append(writes, firn.Write{Condition: in.condition})
+	}
+	done, err := d.guard.AppendDrafts(ctx, writes...)
+	if cloudevents.Separate(ctx, d.guard.Read, writes, err) {
+		done, err = d.guard.AppendDrafts(ctx, writes...)
 	}
 	if err != nil {
 		if moved := d.elsewhere(a, r, err); moved != nil {
 			return moved
 		}
-		return inTime(err, timeout)
+		return inTime(err, in.timeout)
 	}
 	return a.appended(proxied.Of(r).Prefix, stream, &done)
 }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -60,7 +61,7 @@ func (d *Door) modeOf(a *answer, r *http.Request, stream string) (mode, error) {
 			return one(cloudevents.ParseBinary(stream, attributes, contentType, body))
 		}}, nil
 	case media == firn.JSON:
-		return mode{d.o.EventBytes, []string{"type", "id", "schema", "metadata", "correlation", "causation"}, func(p *query.Params, body []byte) ([]firn.Draft, error) {
+		return mode{d.o.EventBytes, []string{"type", "id", "schema", "metadata", "tag", "correlation", "causation"}, func(p *query.Params, body []byte) ([]firn.Draft, error) {
 			draft, err := plain(p, body)
 			if err == nil && draft.ID.IsZero() {
 				draft.ID, err = idOf(r.Header.Values("Idempotency-Key"))
@@ -71,27 +72,33 @@ func (d *Door) modeOf(a *answer, r *http.Request, stream string) (mode, error) {
 	return mode{}, unsupported(a, contentType)
 }
 
-// drafts reads the events to append, and how long the caller waits. The drafts
-// refer to the body until free is called.
-func (d *Door) drafts(a *answer, r *http.Request, stream string) (drafts []firn.Draft, timeout time.Duration, free func(), err error) {
+// posted is what a request asks to append, and how long its caller waits.
+type posted struct {
+	drafts    []firn.Draft
+	condition *firn.Condition // nil: none
+	timeout   time.Duration
+}
+
+// readPosted reads a request. The drafts refer to the body until free is called.
+func (d *Door) readPosted(a *answer, r *http.Request, stream string) (in posted, free func(), err error) {
 	free = func() {}
 	m, err := d.modeOf(a, r, stream)
 	if err != nil {
-		return nil, 0, free, err
+		return in, free, err
 	}
-	p := query.Of(r, append(m.params, "timeout")...)
-	if timeout = p.Timeout(); p.Err != nil {
-		return nil, 0, free, p.Err
+	p := query.Of(r, slices.Concat(m.params, query.ConditionParams, []string{"timeout"})...)
+	if in.timeout, in.condition = p.Timeout(), p.Condition(); p.Err != nil {
+		return in, free, p.Err
 	}
 	body, free, err := d.body(a, r, m.bytesMax)
 	if err != nil {
-		return nil, 0, free, err
+		return in, free, err
 	}
 	if contentType := r.Header.Get("Content-Type"); contentType != "" && cloudevents.IsJSON(contentType) {
 		body = bytes.TrimPrefix(body, []byte("\uFEFF")) // which RFC 8259 lets a reader pass over
 	}
-	drafts, err = m.parse(p, body)
-	return drafts, timeout, free, err
+	in.drafts, err = m.parse(p, body)
+	return in, free, err
 }
 
 func one(d firn.Draft, err error) ([]firn.Draft, error) { return []firn.Draft{d}, err }
@@ -137,7 +144,7 @@ func idOf(keys []string) (firn.ID, error) {
 // plain returns an event with JSON data whose type is in the query. This mode
 // is for people who type requests by hand.
 func plain(p *query.Params, body []byte) (firn.Draft, error) {
-	d := firn.Draft{Type: p.Text("type"), Data: body, CorrelationID: p.Text("correlation"), CausationID: p.Text("causation")}
+	d := firn.Draft{Type: p.Text("type"), Data: body, Tags: p.Values["tag"], CorrelationID: p.Text("correlation"), CausationID: p.Text("causation")}
 	if d.Type == "" && p.Err == nil {
 		return d, firn.Errorf(firn.ErrInvalid, "the event has no type; give it in the query (?type=OrderPlaced), or send a CloudEvent (%s)", typeEvent)
 	}

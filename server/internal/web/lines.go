@@ -19,7 +19,8 @@ type lines struct {
 	a     *answer
 	form  form
 	stall time.Duration
-	head  bool // only headers are requested
+	head  bool       // only headers are requested
+	mark  *firn.Mark // for the headers; nil: none
 
 	buf   []byte
 	count int
@@ -52,6 +53,7 @@ func (l *lines) flush() error {
 	if l.a.began.IsZero() {
 		l.a.Header().Set("Content-Type", forms[l.form])
 		l.a.Header().Set("X-Content-Type-Options", "nosniff")
+		setMark(l.a.Header(), l.mark)
 		l.a.WriteHeader(http.StatusOK)
 	}
 	l.a.patient(l.stall)

@@ -37,7 +37,7 @@ paths:
       summary: Append events to one or more streams, all or none
       description: |
         An event's `expect` is about its stream before the append. If an expectation or a condition is not met, the answer is a
-        problem of the kind `conflict`, with `stream`, `expected` and `actual`.
+        problem of the kind `conflict`, with `stream`, `expected` and `actual`, or with `condition`.
 
         With the content type application/x-ndjson, the body is the lines that `firn append --stdin` takes.
       parameters:
@@ -66,6 +66,8 @@ paths:
         - $ref: "#/components/parameters/page-limit"
         - $ref: "#/components/parameters/backwards"
         - $ref: "#/components/parameters/types"
+        - $ref: "#/components/parameters/tag"
+        - $ref: "#/components/parameters/query"
         - $ref: "#/components/parameters/type-prefix"
         - $ref: "#/components/parameters/stream-prefix"
         - $ref: "#/components/parameters/raw"
@@ -74,7 +76,12 @@ paths:
         - $ref: "#/components/parameters/wait-for"
         - $ref: "#/components/parameters/timeout"
       responses:
-        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/EventPage"}}}}
+        "200":
+          description: OK
+          headers:
+            Firn-After: {$ref: "#/components/headers/Firn-After"}
+            Firn-History: {$ref: "#/components/headers/Firn-History"}
+          content: {application/json: {schema: {$ref: "#/components/schemas/EventPage"}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/follow:
     get:
@@ -92,6 +99,8 @@ paths:
         - $ref: "#/components/parameters/wait"
         - $ref: "#/components/parameters/page-limit"
         - $ref: "#/components/parameters/types"
+        - $ref: "#/components/parameters/tag"
+        - $ref: "#/components/parameters/query"
         - $ref: "#/components/parameters/type-prefix"
         - $ref: "#/components/parameters/stream-prefix"
         - $ref: "#/components/parameters/raw"
@@ -100,7 +109,12 @@ paths:
         - $ref: "#/components/parameters/wait-for"
         - $ref: "#/components/parameters/timeout"
       responses:
-        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/FollowPage"}}}}
+        "200":
+          description: OK
+          headers:
+            Firn-After: {$ref: "#/components/headers/Firn-After"}
+            Firn-History: {$ref: "#/components/headers/Firn-History"}
+          content: {application/json: {schema: {$ref: "#/components/schemas/FollowPage"}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/head:
     get:
@@ -125,6 +139,8 @@ paths:
         - {name: category, in: query, schema: {type: string}, description: Only the streams of this category}
         - {name: after, in: query, schema: {type: string}, description: Only names after this one}
         - {name: bytes, in: query, schema: {type: boolean}, description: Also their sizes. This reads all their events}
+        - $ref: "#/components/parameters/tag"
+        - $ref: "#/components/parameters/query"
         - $ref: "#/components/parameters/at"
         - $ref: "#/components/parameters/page-limit"
         - $ref: "#/components/parameters/system"
@@ -631,6 +647,12 @@ paths:
           in: query
           description: The id of the event or command that caused it. With application/json only.
           schema: {type: string, maxLength: 255}
+        - {name: tag, in: query, schema: {type: array, items: {type: string}}, description: The event's tags. With application/json only}
+        - {name: unless-type, in: query, schema: {type: array, items: {type: string}}, description: Fail if an event has one of these types and all of unless-tag}
+        - {name: unless-tag, in: query, schema: {type: array, items: {type: string}}, description: Fail if an event has all of these tags and one of unless-type}
+        - {name: unless, in: query, schema: {type: string}, description: "Fail if an event matches this Query, as JSON"}
+        - {name: after, in: query, schema: {type: integer, minimum: 0}, description: The condition ignores events up to this position}
+        - {name: history, in: query, schema: {type: string, format: uuid}, description: The history that `after` comes from}
         - name: Idempotency-Key
           in: header
           description: Gives the event an id, so that the request can be sent again. With application/json and without id only.
@@ -691,7 +713,7 @@ paths:
         "400": {$ref: "#/components/responses/Error"}
         "408": {$ref: "#/components/responses/Error"}
         "409":
-          description: The expectation is not met; expected and actual say how. Or an id is stored with other content.
+          description: The expectation is not met; expected and actual say how. Or an event matches the condition. Or an id is stored with other content.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Error"}
@@ -718,6 +740,8 @@ paths:
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/backwards"
         - $ref: "#/components/parameters/types"
+        - $ref: "#/components/parameters/tag"
+        - $ref: "#/components/parameters/query"
         - $ref: "#/components/parameters/type-prefix"
         - $ref: "#/components/parameters/raw"
         - $ref: "#/components/parameters/system"
@@ -732,6 +756,8 @@ paths:
             ETag: {$ref: "#/components/headers/ETag"}
             Firn-Position: {$ref: "#/components/headers/Firn-Position"}
             Firn-Open: {$ref: "#/components/headers/Firn-Open"}
+            Firn-After: {$ref: "#/components/headers/Firn-After"}
+            Firn-History: {$ref: "#/components/headers/Firn-History"}
           content: &events
             application/x-ndjson:
               schema: {$ref: "#/components/schemas/Event"}
@@ -764,6 +790,8 @@ paths:
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/backwards"
         - $ref: "#/components/parameters/types"
+        - $ref: "#/components/parameters/tag"
+        - $ref: "#/components/parameters/query"
         - $ref: "#/components/parameters/type-prefix"
         - $ref: "#/components/parameters/raw"
         - $ref: "#/components/parameters/system"
@@ -777,6 +805,8 @@ paths:
           headers:
             Firn-Position: {$ref: "#/components/headers/Firn-Position"}
             Firn-Open: {$ref: "#/components/headers/Firn-Open"}
+            Firn-After: {$ref: "#/components/headers/Firn-After"}
+            Firn-History: {$ref: "#/components/headers/Firn-History"}
           content: *events
         default: {$ref: "#/components/responses/Error"}
   /categories/{category}:
@@ -925,6 +955,17 @@ components:
       explode: false
       description: Only events of these types; one with a comma in double quotes. May be repeated, too.
       schema: {type: array, items: {type: string}}
+    tag:
+      name: tag
+      in: query
+      description: Only events that have all of these tags. May be repeated. In a list of streams, only those with such an event.
+      schema: {type: array, items: {type: string, minLength: 1}}
+    query:
+      name: query
+      in: query
+      description: Instead of `tag`, a Query as JSON.
+      schema: {type: string}
+      example: '{"items":[{"types":["Booked"],"tags":["room:1"]},{"tags":["guest:7"]}]}'
     type-prefix:
       name: type-prefix
       in: query
@@ -972,6 +1013,12 @@ components:
     Firn-Position:
       description: The position that `at` was.
       schema: {type: integer}
+    Firn-After:
+      description: With `tag`, `query` or `types`, the position for the `after` of a condition.
+      schema: {type: integer}
+    Firn-History:
+      description: The history that Firn-After belongs to.
+      schema: {type: string, format: uuid}
     Firn-Open:
       description: Whether later events could still fall into the moment that was asked about.
       schema: {type: boolean}
@@ -1019,6 +1066,7 @@ components:
         invalid: {type: boolean, description: The data is said to be JSON and is not}
         metadata: {description: "The metadata, or null"}
         metadata_base64: {type: string, contentEncoding: base64, description: Metadata that is not JSON}
+        tags: {type: array, items: {type: string}, description: Left out if there are none}
         content_type: {type: string, description: "Where it is not application/json"}
         correlation_id: {type: string}
         causation_id: {type: string}
@@ -1048,6 +1096,7 @@ components:
         data_base64: {type: [string, "null"], contentEncoding: base64}
         firnschema: {type: integer, minimum: 0, description: Version of the type's shape}
         firnmetadata: {type: string, description: "Metadata, as JSON in a string"}
+        firntags: {type: string, description: "The tags, as a JSON list in a string, or separated by commas"}
         correlationid: {type: string}
         causationid: {type: string}
         traceparent: {type: string}
@@ -1081,6 +1130,7 @@ components:
             expected: {type: [string, integer]}
             actual: {type: [string, integer], description: "The stream's last revision, or none"}
             deleted: {type: boolean}
+            condition: {$ref: "#/components/schemas/FailedCondition"}
             leader: {type: string, description: The leader's address for clients over TCP}
             positions: {type: array, items: {type: integer}}
             ids: {type: array, items: {type: string, format: uuid}}
@@ -1114,6 +1164,7 @@ components:
         next: {type: string, description: Send it as `from` for the next page}
         more: {type: boolean, description: There are further events already}
         history: {type: string, format: uuid, description: "Keep it with a checkpoint, and send it with `from`"}
+        after: {type: integer, description: "With `tag`, `query` or `types`: the position for a condition. Use that of the last page, or backwards of the first"}
     FollowPage:
       type: object
       required: [events, changes, next, caught_up, history]
@@ -1123,6 +1174,7 @@ components:
         next: {type: string, description: Send it as `from` to continue. It is never inside an append}
         caught_up: {type: boolean, description: Nothing more was there}
         history: {type: string, format: uuid, description: "Keep it with a checkpoint, and send it with `from`"}
+        after: {type: integer, description: "With `tag`, `query` or `types`: the position for a condition. Use that of the last page, or backwards of the first"}
     StreamChange:
       type: object
       required: [stream, change, position, time]
@@ -1143,7 +1195,7 @@ components:
       required: [events]
       properties:
         events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}}
-        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: On streams that need not be written}
+        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: "On streams that need not be written, and on types and tags"}
     NewEvent:
       type: object
       required: [stream, type]
@@ -1154,6 +1206,7 @@ components:
         data_base64: {type: string}
         content_type: {type: string}
         metadata: {}
+        tags: {type: array, items: {type: string}, maxItems: 128, description: "Each of 1 to 255 bytes, like `course:c1`"}
         expect: {$ref: "#/components/schemas/Expectation"}
         id: {type: string, format: uuid, description: Not together with an Idempotency-Key}
         schema: {type: integer, description: Version of the type's shape}
@@ -1162,10 +1215,37 @@ components:
         occurred: {type: string, format: date-time}
     Condition:
       type: object
-      required: [stream, expect]
+      description: Either `stream` and `expect`, or `failIfEventsMatch` and optionally `after` and `history`.
       properties:
         stream: {type: string}
         expect: {$ref: "#/components/schemas/Expectation"}
+        failIfEventsMatch: {$ref: "#/components/schemas/Query"}
+        after: {type: integer, description: "Events up to this position are ignored. A read by `tag`, `query` or `types` returns it"}
+        history: {type: string, format: uuid, description: From the same read}
+    Query:
+      type: object
+      description: Selects the events that match at least one item.
+      required: [items]
+      properties:
+        items: {type: array, minItems: 1, maxItems: 256, items: {$ref: "#/components/schemas/QueryItem"}}
+    QueryItem:
+      type: object
+      properties:
+        types: {type: array, items: {type: string}, description: The event has one of these}
+        tags: {type: array, items: {type: string}, description: The event has all of these}
+        all: {type: boolean, description: "Instead of `types` and `tags`: every event matches"}
+    FailedCondition:
+      type: object
+      description: The first event that matches a `failIfEventsMatch`.
+      required: [index, head, position, stream, revision, type, id]
+      properties:
+        index: {type: integer, description: "Which `failIfEventsMatch` of the append, from 0"}
+        head: {type: integer, description: The last position of the store at that moment}
+        position: {type: integer}
+        stream: {type: string}
+        revision: {type: integer}
+        type: {type: string, description: As stored}
+        id: {type: string, format: uuid}
     AppendResult:
       type: object
       required: [writes, position, repeated]
@@ -1201,6 +1281,7 @@ components:
         deleted: {type: boolean}
         positions: {type: array, items: {type: integer}}
         ids: {type: array, items: {type: string, format: uuid}}
+        condition: {$ref: "#/components/schemas/FailedCondition"}
     Stream:
       type: object
       required: [stream, category, life, revision, first_revision, events]
@@ -1340,12 +1421,13 @@ components:
       required: [name]
       properties:
         name: {type: string}
-        stream: {type: string, description: "A group follows exactly one of `stream`, `category` and `all`"}
+        stream: {type: string, description: "A group follows exactly one of `stream`, `category` and `all`; `query` alone implies `all`"}
         category: {type: string}
         all: {type: boolean}
         types: {type: array, items: {type: string}}
         type_prefixes: {type: array, items: {type: string}}
         stream_prefixes: {type: array, items: {type: string}}
+        query: {$ref: "#/components/schemas/Query"}
         from: {type: string, description: "The first event, a point in time. The default is `start`"}
         ordered: {type: boolean, description: A stream's next event waits for the answer to the one before. The default is true}
         on_park: {$ref: "#/components/schemas/OnPark"}

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/firndb/firn/internal/eventjson"
 	"github.com/firndb/firn/internal/httpapi"
 )
 
@@ -27,7 +28,7 @@ func problem(err error, status int) []byte {
 	p := httpapi.Problem{
 		Type: "https://github.com/firndb/firn/blob/main/docs/errors.md#" + kind, Title: strings.ReplaceAll(kind, "-", " "),
 		Status: status, Detail: err.Error(), Kind: kind, Retry: e.Retry().String(),
-		Stream: e.Stream, Positions: e.Positions, IDs: e.IDs,
+		Stream: e.Stream, Positions: e.Positions, IDs: e.IDs, Condition: (*eventjson.FailedCondition)(e.Condition),
 	}
 	if c := e.Conflict; c != nil {
 		p.Expected, p.Actual, p.Deleted = &httpapi.Expectation{Expectation: c.Expected}, &httpapi.Expectation{Expectation: c.Actual}, c.Deleted

@@ -31,7 +31,7 @@ func (d *Door) read(a *answer, r *http.Request, q firn.Query) error {
 	if err != nil {
 		return err
 	}
-	p := query.Of(r, "from", "history", "limit", "backwards", "at", "types", "type-prefix", "stream-prefix", "raw", "system", "local", "wait-for", "timeout")
+	p := query.Of(r, "from", "history", "limit", "backwards", "at", "types", "tag", "query", "type-prefix", "stream-prefix", "raw", "system", "local", "wait-for", "timeout")
 	p.Selection(&q)
 	q.Limit = p.Number("limit")
 	timeout := p.Timeout()
@@ -53,8 +53,8 @@ func (d *Door) read(a *answer, r *http.Request, q firn.Query) error {
 		return inTime(cause(ctx, err), timeout)
 	}
 	l := &lines{a: a, form: form, stall: d.o.StallTimeout, head: r.Method == http.MethodHead}
-	if l.head {
-		q.Limit = 1 // enough to notice an error
+	if l.mark, err = d.markOf(ctx, &q); err != nil {
+		return inTime(cause(ctx, err), timeout)
 	}
 	empty := true
 	for e, err := range d.guard.Read(ctx, q) {
@@ -66,6 +66,9 @@ func (d *Door) read(a *answer, r *http.Request, q firn.Query) error {
 		if err != nil {
 			return l.broken(inTime(cause(ctx, err), timeout))
 		}
+		if l.head {
+			break // one event is enough to notice an error
+		}
 	}
 	if empty && !local {
 		if err := rest.CheckBeginning(ctx, d.guard, &q); err != nil {
@@ -73,6 +76,28 @@ func (d *Door) read(a *answer, r *http.Request, q firn.Query) error {
 		}
 	}
 	return l.end()
+}
+
+// markOf returns the mark for the headers of a read; nil if they have none. It is set by the time
+// that q yields its first event.
+func (d *Door) markOf(ctx context.Context, q *firn.Query) (*firn.Mark, error) {
+	if !rest.HasMark(q) {
+		return nil, nil
+	}
+	if q.Limit == 0 || q.Backwards {
+		q.Mark = new(firn.Mark)
+		return q.Mark, nil
+	}
+	// A limit lowers the mark at the last event, which is too late for a header. So the events are
+	// read twice. The second read reaches at least as far as the first.
+	first := *q
+	first.Mark = new(firn.Mark)
+	for _, err := range d.guard.Records(ctx, first) {
+		if err != nil {
+			return nil, err
+		}
+	}
+	return first.Mark, nil
 }
 
 // limited returns a context that ends with ctx, or with other (and its cause),

@@ -113,6 +113,7 @@ func (d *Door) send(a *answer, c *rest.Call) error {
 	h.Set("Content-Type", firn.JSON)
 	h.Set("Content-Length", strconv.Itoa(c.Out.Len()))
 	h.Set("X-Content-Type-Options", "nosniff")
+	setMark(h, c.Mark)
 	a.uncached()
 	a.patient(d.o.StallTimeout + time.Duration(c.Out.Len()>>16)*time.Second)
 	_, err := a.Write(c.Out.Bytes())

@@ -43,7 +43,7 @@ func (o *Group) AddSettings(f *pflag.FlagSet) {
 
 // Group makes a group of the flags.
 func (o *Group) Group(now time.Time, name string) (g firn.Group, err error) {
-	q, err := o.Target.Query()
+	q, err := o.Select(o.Target)
 	if err != nil {
 		return g, firn.Errorf(firn.ErrInvalid, "%s", strings.Replace(err.Error(), "STREAM,", "--stream S,", 1))
 	}
@@ -51,12 +51,17 @@ func (o *Group) Group(now time.Time, name string) (g firn.Group, err error) {
 	if g.From, err = points.Parse("--from", o.from, g.Stream != "", now); err != nil {
 		return g, err
 	}
-	return g, o.Settings(&g)
+	err = o.Settings(&g)
+	g.Match, g.Types = q.Match, q.Types
+	return g, err
 }
 
 // Settings puts the flags of AddSettings into a group.
 func (o *Group) Settings(g *firn.Group) (err error) {
 	g.Types, g.TypePrefixes, g.StreamPrefixes = o.types, o.typePrefixes, o.streamPrefixes
+	if g.Match, err = o.tags.Match(); err != nil {
+		return err
+	}
 	g.Unordered = o.unordered
 	switch o.onPark {
 	case "stop":
@@ -106,6 +111,8 @@ func parseSpan(flag, text string) (time.Duration, error) {
 func (o *Group) Change(f *pflag.FlagSet, g, given *firn.Group) {
 	for flag, change := range map[string]func(){
 		"types":         func() { g.Types = given.Types },
+		"tag":           func() { g.Match = given.Match },
+		"query":         func() { g.Match = given.Match },
 		"type-prefix":   func() { g.TypePrefixes = given.TypePrefixes },
 		"stream-prefix": func() { g.StreamPrefixes = given.StreamPrefixes },
 		"unordered":     func() { g.Unordered = given.Unordered },

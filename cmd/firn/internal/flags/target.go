@@ -32,16 +32,20 @@ func (o *Target) AddFollowed(f *pflag.FlagSet) {
 	f.StringVar(&o.Category, "category", "", "every stream of this category (order for order-42)")
 }
 
+// given counts the targets.
+func (o *Target) given() (n int) {
+	for _, set := range []bool{o.Stream != "", o.All, o.Category != "", o.id != ""} {
+		if set {
+			n++
+		}
+	}
+	return n
+}
+
 // Query returns what the target selects.
 func (o *Target) Query() (q firn.Query, err error) {
 	q = firn.Query{Stream: o.Stream, All: o.All, Category: o.Category}
-	given := 0
-	for _, set := range []bool{o.Stream != "", o.All, o.Category != "", o.id != ""} {
-		if set {
-			given++
-		}
-	}
-	if given != 1 {
+	if given := o.given(); given != 1 {
 		targets := "STREAM, --all, --category C"
 		if o.byID {
 			targets += ", --id UUID"

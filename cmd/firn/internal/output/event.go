@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/internal/cloudevents"
 	"github.com/firndb/firn/internal/eventjson"
 	"github.com/firndb/firn/internal/jsonline"
@@ -27,6 +28,9 @@ func (p *Printer) Event(e *firn.Event) error {
 		data = string(jsonline.Compact(nil, e.Data))
 	} else if printable(e.Data) {
 		data = string(e.Data)
+	}
+	if p.Format == "table" && len(e.Tags) > 0 { // scripts rely on the columns of text
+		data = strings.TrimSpace("[" + escape.Invisible(strings.Join(e.Tags, ", ")) + "] " + data)
 	}
 	return p.Cells(EventColumns, []string{
 		fmt.Sprint(e.Position), e.Stream, fmt.Sprint(e.Revision), jsonline.FormatTime(e.Time), e.Type, data,

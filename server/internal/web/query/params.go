@@ -144,6 +144,7 @@ func (p *Params) Selection(q *firn.Query) {
 	q.Backwards = p.Flag("backwards")
 	q.History = p.ID("history")
 	q.Types, q.TypePrefixes, q.StreamPrefixes = p.List("types"), p.Values["type-prefix"], p.Values["stream-prefix"]
+	q.Match = p.Match()
 	q.Raw, q.System = p.Flag("raw"), p.Flag("system")
 	q.Consistency = p.Consistency()
 }

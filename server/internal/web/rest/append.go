@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/appendline"
 	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/tagjson"
 )
 
 const appendPattern = "POST /v1/append"
@@ -81,7 +82,7 @@ func (c *Call) readObject(all *appendline.Append) error {
 		}
 		for i, text := range texts {
 			if err := addLine(all, text, m.Name == "conditions"); err != nil {
-				return invalid("%s[%d]: %.1000v", m.Name, i, err)
+				return tagjson.Refusal(fmt.Sprintf("%s[%d]", m.Name, i), err)
 			}
 		}
 	}
@@ -98,7 +99,7 @@ func (c *Call) readLines(all *appendline.Append) error {
 			return firn.Errorf(firn.ErrTooLarge, "the body has more than %d lines; split the append", firn.AppendEventsMax)
 		}
 		if err := addLine(all, text, false); err != nil {
-			return invalid("line %d: %.1000v", number, err)
+			return tagjson.Refusal(fmt.Sprint("line ", number), err)
 		}
 	}
 	return nil
@@ -111,8 +112,8 @@ func addLine(all *appendline.Append, text []byte, condition bool) error {
 		return fmt.Errorf("%w; add it", err)
 	case err != nil:
 		return err
-	case condition && (!l.ExpectGiven || l.Draft.Type != "" || l.Draft.Data != nil):
-		return errors.New(`a condition has a "stream" and an "expect"; events belong in "events"`)
+	case condition && l.Write.Condition == nil && (!l.ExpectGiven || l.Draft.Type != "" || l.Draft.Data != nil):
+		return errors.New(`a condition has a "stream" and an "expect", or a "failIfEventsMatch"; events belong in "events"`)
 	}
 	return all.Add(&l)
 }

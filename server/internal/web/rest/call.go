@@ -29,6 +29,7 @@ type Call struct {
 	Seed firn.ID
 
 	Out  *bytes.Buffer // the answer
+	Mark *firn.Mark    // set by a route, for the headers
 	Undo func()        // set by a route; called if the answer cannot be sent
 }
 

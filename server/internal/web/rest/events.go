@@ -31,6 +31,9 @@ func readEvents(ctx context.Context, c *Call) (any, error) {
 		return nil, c.Err
 	}
 	q.Limit = uint64(limit) + 1 // the last one says whether there are more
+	if HasMark(&q) {
+		q.Mark = new(firn.Mark)
+	}
 	page, next, more := c.beginList("events"), q.From, false
 	for stored, err := range c.Guard.Records(ctx, q) {
 		if err != nil {
@@ -60,7 +63,10 @@ func readEvents(ctx context.Context, c *Call) (any, error) {
 		}
 		next = after(head)
 	}
-	return nil, page.end(map[string]any{"next": next.String(), "more": more, "history": c.Guard.History()})
+	if q.Mark != nil && more && !q.Backwards {
+		q.Mark.At = next.Position() - 1
+	}
+	return nil, page.end(c.withMark(&q, q.Mark, map[string]any{"next": next.String(), "more": more, "history": c.Guard.History()}))
 }
 
 func getHead(ctx context.Context, c *Call) (any, error) {

@@ -38,7 +38,8 @@ func followEvents(ctx context.Context, c *Call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return nil, p.end(map[string]any{"changes": p.changes, "next": p.next.String(), "caught_up": caughtUp, "history": s.History()})
+	mark := &firn.Mark{At: p.next.Position() - 1, History: s.History()}
+	return nil, p.end(c.withMark(&q, mark, map[string]any{"changes": p.changes, "next": p.next.String(), "caught_up": caughtUp, "history": s.History()}))
 }
 
 // collect takes steps until the page is complete, or the wait is over. The first step that

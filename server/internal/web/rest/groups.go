@@ -20,6 +20,7 @@ func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) httpapi.Group
 		Group: httpapi.Group{
 			Name: g.Name, Stream: g.Stream, Category: g.Category, All: g.All,
 			Types: g.Types, TypePrefixes: g.TypePrefixes, StreamPrefixes: g.StreamPrefixes, From: g.From.String(),
+			Query: httpapi.Query(g.Match),
 			GroupSettings: httpapi.GroupSettings{
 				Ordered: new(!g.Unordered), OnPark: onPark[g.OnPark], MaxAttempts: g.MaxAttempts, InFlightMax: g.InFlight,
 				Lease: httpapi.Duration(g.Lease), RetryMin: httpapi.Duration(g.RetryMin), RetryMax: httpapi.Duration(g.RetryMax),
@@ -69,10 +70,10 @@ func createGroup(ctx context.Context, c *Call, r *httpapi.Group) (any, error) {
 	from, err := points.Parse("from", r.From, r.Stream != "", time.Now())
 	g := firn.Group{
 		Name: r.Name, Stream: r.Stream, Category: r.Category, All: r.All,
-		Types: r.Types, TypePrefixes: r.TypePrefixes, StreamPrefixes: r.StreamPrefixes, From: from,
+		Types: r.Types, TypePrefixes: r.TypePrefixes, StreamPrefixes: r.StreamPrefixes, From: from, Match: firn.Match(r.Query),
 	}
-	if g.Stream == "" && g.Category == "" && !g.All {
-		return nil, invalid(`the group %.128q follows nothing; give "stream", "category" or "all"`, g.Name)
+	if g.Stream == "" && g.Category == "" && !g.All && g.Match == nil {
+		return nil, invalid(`the group %.128q follows nothing; give "stream", "category", "query" or "all"`, g.Name)
 	}
 	if err := cmp.Or(err, applySettings(&g, &r.GroupSettings)); err != nil {
 		return nil, err

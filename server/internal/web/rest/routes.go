@@ -41,7 +41,7 @@ func (r *Route) BodyBytes(most int) int {
 
 const (
 	fresh     = " local wait-for"
-	selection = "stream category from history limit types type-prefix stream-prefix raw system" + fresh
+	selection = "stream category from history limit types tag query type-prefix stream-prefix raw system" + fresh
 	past      = "stream fold at" + fresh
 )
 
@@ -52,7 +52,7 @@ var Routes = []Route{
 	{"GET /v1/follow", selection + " wait", Waits, followEvents},
 	{"GET /v1/head", "at" + fresh, 0, getHead},
 
-	{"GET /v1/streams", "prefix category after bytes at limit system" + fresh, 0, listStreams},
+	{"GET /v1/streams", "prefix category tag query after bytes at limit system" + fresh, 0, listStreams},
 	{"GET /v1/stream", "stream at" + fresh, 0, getStream},
 	{"POST /v1/stream/delete", "", Leader, withBody(deleteStream)},
 	{"POST /v1/stream/tombstone", "", Leader, withBody(tombstoneStream)},

@@ -25,6 +25,9 @@ func listStreams(ctx context.Context, c *Call) (any, error) {
 		Category: c.Text("category"), Limit: uint64(limit) + 1, Bound: c.Point("at", false),
 		System: c.Flag("system"), Bytes: c.Flag("bytes"), Consistency: c.Consistency(),
 	}
+	if match := c.Match(); match != nil {
+		q.Match = &match
+	}
 	if c.Err != nil {
 		return nil, c.Err
 	}

@@ -1,0 +1,31 @@
+package query
+
+import (
+	"cmp"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/tagjson"
+)
+
+// Match returns the query of the parameters tag and query; nil if there is none.
+func (p *Params) Match() firn.Match {
+	o := tagjson.Options{Tags: p.Values["tag"], Queries: p.Values["query"]}
+	match, err := o.Match()
+	p.Err = cmp.Or(p.Err, err)
+	return match
+}
+
+// ConditionParams are the parameters that [Params.Condition] reads. They are not headers, because
+// an older node refuses an unknown parameter but ignores an unknown header.
+var ConditionParams = []string{"unless-type", "unless-tag", "unless", "after", "history"}
+
+// Condition returns the condition of an append; nil if there is none.
+func (p *Params) Condition() *firn.Condition {
+	o := tagjson.Options{
+		Types: p.List("unless-type"), Tags: p.Values["unless-tag"], Queries: p.Values["unless"],
+		After: p.Text("after"), History: p.Text("history"),
+	}
+	c, err := o.Condition()
+	p.Err = cmp.Or(p.Err, err)
+	return c
+}
