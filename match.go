@@ -20,9 +20,9 @@ type Match []MatchItem
 // MatchItem matches the events that have one of its types and all of its tags. One of
 // the two lists may be empty.
 type MatchItem struct {
-	Types []string
-	Tags  []string
-	All   bool // instead of types and tags: every event matches
+	Types []string `json:"types,omitempty"`
+	Tags  []string `json:"tags,omitempty"`
+	All   bool     `json:"all,omitempty"` // instead of types and tags: every event matches
 }
 
 // Matches reports whether the event matches, by any of its [Event.Types].

@@ -18,7 +18,7 @@ func (m *memory) repetition(writes []Write) (done Appended, repeated bool, err e
 	inOrder := true
 	window := m.window
 	if len(conditionsOf(writes)) > 0 {
-		window = uint64(m.head()) // the whole log
+		window = uint64(m.head()) // the whole log, unless the first draft is new
 	}
 	next := map[string]Revision{} // the revision after a stream's earlier writes
 	var deletedSince *Error
@@ -29,6 +29,9 @@ func (m *memory) repetition(writes []Write) (done Appended, repeated bool, err e
 			drafts++
 			e, ok := m.earlier(w, i, window)
 			if !ok {
+				if found == 0 {
+					window = m.window
+				}
 				continue
 			}
 			found++

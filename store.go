@@ -21,7 +21,7 @@ type Store interface {
 	// recognised while its events are among the latest 4 Mi positions, and later
 	// where the first attempt is at an expected revision, at the start of a stream
 	// that is expected to be new, or at the end of its stream. The retry of an
-	// append with a [Condition] is always recognised.
+	// append with a [Condition] is recognised until its events are scavenged.
 	//
 	// A write without drafts is only a condition. A stream may be in several
 	// writes if all of them expect [Any]; this is ErrInvalid while a cluster is

@@ -22,6 +22,7 @@ type applier struct {
 	db       *pebble.DB
 	writer   *ingest.Writer
 	settings keys.Settings
+	engine   *Engine // for its indexes
 
 	// The store after the last applied item.
 	progress keys.Progress
@@ -56,6 +57,9 @@ type applier struct {
 	drafts []record.Draft
 	hashes []uint64
 	writes []*streamState
+
+	conditions  []*firn.Condition // of the current append
+	searchesAll bool              // for its first attempt; see repetition
 
 	// Buffers that are reused.
 	key, node, value, hashBuf []byte

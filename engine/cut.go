@@ -112,6 +112,9 @@ func (c *cutter) log() error {
 	if err := c.layers(); err != nil {
 		return err
 	}
+	if err := c.applier.engine.tagIndex.Cut(c.progress.First - 1); err != nil {
+		return err
+	}
 	if err := c.scavenges(l); err != nil {
 		return err
 	}

@@ -7,7 +7,6 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
-	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -132,19 +131,7 @@ func (a *applier) nextVersion(class command.Class, name string) (uint64, error) 
 }
 
 // loadDefinitions reads the definitions that are in force.
-func (a *applier) loadDefinitions() error {
-	it, err := pebbledb.PrefixIter(a.db, keys.PrefixDefined)
-	if err != nil {
-		return err
-	}
-	defer it.Close()
-	d := new(lookup.Definitions)
-	a.definitions = d
-	return lookup.EachDefinition(it, 0, keys.MaxPosition, func(v Definition) {
-		d.At = max(d.At, v.Position)
-		if len(v.Body) > 0 {
-			d.Bytes += v.Size()
-			d.List = append(d.List, v)
-		}
-	})
+func (a *applier) loadDefinitions() (err error) {
+	a.definitions, err = lookup.ReadDefinitions(a.db)
+	return err
 }

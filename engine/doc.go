@@ -41,7 +41,9 @@
 //	pebbledb  Pebble's options, and the workarounds for its behaviour
 //	layers    a layer in memory, and the cache of layers
 //	hashindex which layers may have an id
+//	match     whether an event matches a query by types and tags
 //	lookup    single questions: the event at a position, what is visible
+//	tagindex  which events may match such a query
 //	verify    the checks of the invariants
 //	image     full copies of a store
 //	dumper    keys and commands as text
@@ -86,4 +88,5 @@
 //     that it holds. No other group has keys.
 //  16. The remnants of removed events are intact. System events are never
 //     removed, except those of the audit stream.
+//  18. t has exactly the types and tags of the events up to the position in u.
 package engine

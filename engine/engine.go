@@ -20,6 +20,7 @@ import (
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/tagindex"
 )
 
 // Engine is an open store. Only one goroutine may call Apply. All other methods
@@ -37,6 +38,8 @@ type Engine struct {
 	writer       *ingest.Writer
 	layers       *layers.Cache
 	idIndex      *hashindex.Index
+	tagIndex     *tagindex.Index
+	tagsDue      chan struct{}
 	layerPermits chan struct{} // has one element for each layer that followers hold outside the cache
 	closed       chan struct{} // closed by Close
 
@@ -72,7 +75,7 @@ func (e *Engine) publish() {
 	}
 	clear(a.pending)
 	a.pending = a.pending[:0]
-	e.published.Store(a.readerState())
+	e.signalTagsDue(e.published.Swap(a.readerState()))
 	e.waiting.Lock()
 	defer e.waiting.Unlock()
 	e.wake()

@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/match"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/planted"
@@ -25,6 +26,8 @@ type Follower struct {
 	engine    *Engine
 	stream    string // "": scan selects the streams
 	types     typeFilter
+	match     firn.Match
+	raw       bool
 	floor     firn.Position // events below are not wanted, even if they are committed later
 	floorTime int64         // µs; the same for times
 	revision  uint64        // the first wanted revision of stream
@@ -33,8 +36,10 @@ type Follower struct {
 	state *lookup.State // the store as the current pass sees it; nil: no pass is running
 	end   firn.Position // of the pass: the end of a layer, or the head
 	src   source        // of the pass
-	scan  scanSource    // used as src, except for the sealed layers of a single stream
+	scan  scanSource    // used as src, except for the sealed layers of a single stream or a match
 	out   []Followed
+
+	matching *match.Query // match, by the upcasters of the pass
 }
 
 // Followed is one event that a [Follower] returns.
@@ -57,7 +62,7 @@ type Batch struct {
 // and consistency.
 func (e *Engine) Follow(q firn.Query) (*Follower, error) {
 	f := &Follower{
-		engine: e, stream: q.Stream, types: typesOf(&q), floorTime: math.MinInt64,
+		engine: e, stream: q.Stream, types: typesOf(&q), match: q.Match, raw: q.Raw, floorTime: math.MinInt64,
 		scan: scanSource{engine: e, types: typesOf(&q), follows: true},
 	}
 	if q.Stream == "" {
@@ -77,6 +82,10 @@ func (f *Follower) begin(q *firn.Query) error {
 	defer f.engine.leave()
 	l := f.engine.reader()
 	defer l.Close()
+	var err error
+	if f.matching, err = compile(l.State, f.match, f.raw); err != nil {
+		return err
+	}
 	from, head := q.From, l.State.Progress.Head
 	if planted.Is(planted.ResumedTooEarly) && from.Kind() == firn.PointPosition && from.Position() > 2 {
 		from = firn.PositionPoint(from.Position() - 2) // the last two come again
@@ -155,7 +164,7 @@ func (f *Follower) beginPass() bool {
 	f.state, f.end = s, s.Progress.Head
 	if f.at+1 >= s.Tail.First {
 		f.src = &f.scan
-	} else if f.stream != "" {
+	} else if f.stream != "" || f.matching != nil {
 		f.src, f.end = nil, s.Tail.First-1
 	} else if layer, ok := layers.Find(s.Sealed, f.at+1); ok {
 		f.src, f.end = &f.scan, layer.Last
@@ -173,6 +182,11 @@ func (f *Follower) endPass() {
 
 // fill returns the next events of the pass, or none at its end.
 func (f *Follower) fill(ctx context.Context, now time.Time) ([]lookup.Event, error) {
+	matching, err := compile(f.state, f.match, f.raw)
+	if err != nil {
+		return nil, err
+	}
+	f.matching = matching
 	b := lookup.Bound{Position: f.state.Progress.Head, Time: record.Micros(now)}
 	if f.src == nil {
 		src, err := f.past(b)
@@ -213,7 +227,7 @@ func (f *Follower) appendWanted(out []Followed, found *lookup.Event) ([]Followed
 		return out, nil
 	}
 	change := f.scan.scope.isChange(found.Stream)
-	if !change && (!f.types.wants(d.Type) || f.stream != "" && uint64(n.Revision) < f.revision) {
+	if !change && (!f.types.wants(d.Type) || !f.matching.Matches(found.Stream, &d) || f.stream != "" && uint64(n.Revision) < f.revision) {
 		return out, nil
 	}
 	return append(out, Followed{

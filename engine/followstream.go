@@ -16,9 +16,12 @@ type pastSource struct {
 	out     []lookup.Event
 }
 
-// past returns the source from which a follower of one stream reads the sealed
-// layers.
+// past returns the source from which a follower of one stream, or of a match, reads
+// the sealed layers.
 func (f *Follower) past(b lookup.Bound) (source, error) {
+	if f.stream == "" {
+		return newTagSource(f.engine, f.matching, f.scan.scope, b, lookup.Positions{From: f.at + 1, To: f.end}, false), nil
+	}
 	if err := f.engine.enter(); err != nil {
 		return nil, err
 	}

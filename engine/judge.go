@@ -15,7 +15,7 @@ import (
 // a.hashes.
 func (a *applier) check(item *command.Append) error {
 	a.drafts, a.hashes = a.drafts[:0], a.hashes[:0]
-	if len(item.Writes) == 0 {
+	if len(item.Writes) == 0 && a.conditions == nil {
 		return firn.Errorf(firn.ErrInvalid, "an append without writes; give it at least one draft or condition")
 	}
 	if err := checkActor(item.Actor); err != nil {
@@ -45,7 +45,7 @@ func (a *applier) check(item *command.Append) error {
 	if bytes > firn.AppendBytesMax {
 		return firn.Errorf(firn.ErrTooLarge, "an append of %d bytes; at most %d are allowed, send several appends", bytes, firn.AppendBytesMax)
 	}
-	return nil
+	return a.checkConditions()
 }
 
 func checkActor(actor []byte) error {
@@ -94,6 +94,9 @@ func (a *applier) checkDrafts(w *command.Write) error {
 			err = d.CheckAnyType()
 		} else if err = d.Check(); err == nil && d.Type[0] == '$' {
 			err = a.needVersion3("a link")
+		}
+		if err == nil && a.version >= command.Version3 {
+			err = d.Tags.Check()
 		}
 		if err != nil {
 			return err

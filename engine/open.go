@@ -17,6 +17,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/tagindex"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/planted"
 )
@@ -77,6 +78,7 @@ func open(dir string, o Options) (*Engine, error) {
 		fs: o.FS, data: data, readOnly: o.ReadOnly, knows: o.Knows, log: o.Logger,
 		failure:      pebbledb.NewFailure(o.Logger, o.OnFatal, o.OnDamage, closed),
 		layers:       layers.NewCache(o.CacheBytes / layersShare),
+		tagsDue:      make(chan struct{}, 1),
 		layerPermits: make(chan struct{}, cmp.Or(o.FollowerLayers, layerPermitsMax)),
 		closed:       closed,
 	}
@@ -105,6 +107,7 @@ func (e *Engine) begin(dir string, o Options) error {
 		db: e.db, writer: e.writer, settings: keys.Settings(o.Settings),
 		progress: keys.Progress{First: 1},
 		states:   newStates(o.CacheBytes / statesShare),
+		engine:   e,
 		sum:      xxhash.New(),
 		ids:      make(map[firn.ID]struct{}),
 		names:    make(map[string]struct{}),
@@ -126,6 +129,9 @@ func (e *Engine) begin(dir string, o Options) error {
 	}
 	if err == nil {
 		err = e.loadSwept()
+	}
+	if err == nil {
+		e.tagIndex, err = tagindex.Open(e.db, e.layers, e.commitBeside)
 	}
 	if err == nil && !o.ReadOnly {
 		err = diskfs.SyncDir(o.FS, dir)

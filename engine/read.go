@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/match"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
@@ -87,15 +88,15 @@ func (e *Engine) read(ctx context.Context, q firn.Query, now time.Time) iter.Seq
 	}
 }
 
-// drain returns the remaining events of a source that have the query's types,
-// up to the query's limit. src may be nil.
+// drain returns the remaining events of a source that have the query's types and
+// tags, up to the query's limit. src may be nil.
 func (e *Engine) drain(ctx context.Context, s *lookup.State, src source, q *firn.Query) iter.Seq2[*lookup.Event, error] {
 	return func(yield func(*lookup.Event, error) bool) {
-		var err error
+		matching, err := compile(s, q.Match, q.Raw)
 		left, types := q.Limit, typesOf(q)
 		for err == nil && src != nil {
 			want := batchEvents
-			if q.Limit > 0 && left < uint64(want) && types.all() {
+			if q.Limit > 0 && left < uint64(want) && types.all() && (matching == nil || q.Stream == "") {
 				want = int(left)
 			}
 			var batch []lookup.Event
@@ -104,11 +105,14 @@ func (e *Engine) drain(ctx context.Context, s *lookup.State, src source, q *firn
 			}
 			for i := range batch {
 				ok := true
-				if ok, err = ofTypes(&batch[i], &types); err != nil {
+				if ok, err = isWanted(&batch[i], &types, matching); err != nil {
 					break
 				}
 				if !ok {
 					continue
+				}
+				if left == 1 && q.Mark != nil && !q.Backwards {
+					q.Mark.Kind, q.Mark.At = firn.Checkpoint, batch[i].Node.Position
 				}
 				if !yield(&batch[i], nil) {
 					return
@@ -155,6 +159,9 @@ func (e *Engine) source(s *lookup.State, q *firn.Query, now time.Time) (source, 
 	if err != nil {
 		return nil, err
 	}
+	if q.Mark != nil {
+		*q.Mark = firn.Mark{Kind: firn.CaughtUp, At: b.Position, History: s.Identity.History}
+	}
 	if q.Stream != "" {
 		return newStreamSource(&l, q, b)
 	}
@@ -165,19 +172,23 @@ func (e *Engine) source(s *lookup.State, q *firn.Query, now time.Time) (source, 
 	if q.ByID() {
 		return newIDSource(e.idIndex, s, q, b, left), nil
 	}
-	return newScanSource(e, q, b, left), nil
+	matching, err := compile(s, q.Match, q.Raw)
+	if matching != nil {
+		return newTagSource(e, matching, scope{category: q.Category, prefixes: q.StreamPrefixes, system: q.System}, b, left, q.Backwards), nil
+	}
+	return newScanSource(e, q, b, left), err
 }
 
-// ofTypes reports whether the event has a wanted type.
-func ofTypes(found *lookup.Event, types *typeFilter) (bool, error) {
-	if types.all() {
+// isWanted reports whether the event has a wanted type, and matches.
+func isWanted(found *lookup.Event, types *typeFilter, matching *match.Query) (bool, error) {
+	if types.all() && matching == nil {
 		return true, nil
 	}
 	d, err := record.ParseDraft(found.Client)
 	if err != nil {
 		return false, keys.DamagedRecord(&found.Node, found.Stream, err)
 	}
-	return types.wants(d.Type), nil
+	return types.wants(d.Type) && matching.Matches(found.Stream, &d), nil
 }
 
 // Resolve returns the position of a point, and whether later events may still

@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
+	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
@@ -19,6 +20,7 @@ type removal struct {
 	sealed   *keys.Layer
 	inWindow bool
 	places   map[uint32]bool // of all removed events; true: the hash of the id is kept
+	events   []lookup.Event  // the same, for the index of tags
 
 	name     string
 	remnants *keys.Removed // what r keeps of the current stream
@@ -70,6 +72,7 @@ func (m *removal) add(revision uint64, stored []byte) error {
 	}
 	m.remnants.Bytes += uint64(len(stored))
 	m.bytes += uint64(len(stored))
+	m.events = append(m.events, lookup.Event{Stream: m.name, Node: record.Node{Position: n.Position}, Stored: bytes.Clone(stored)})
 	m.places[uint32(n.Position-m.sealed.First)] = m.remnants.Hashes != nil
 	return nil
 }

@@ -16,8 +16,12 @@ import (
 // the first append. If only some are stored, or an id belongs to an event with
 // other content, it is an error. Expectations are not checked: they held the
 // first time, and may no longer hold now.
+//
+// An append with a condition often expects nothing of its streams, so its first attempt may
+// be anywhere. Its first draft is looked for in the whole store, and the others if it is found.
 func (a *applier) repetition(micros int64, item *command.Append) (firn.Appended, bool, error) {
 	n := 0
+	a.searchesAll = a.conditions != nil
 	for i := range item.Writes {
 		for j := range item.Writes[i].Records {
 			h, err := a.findOriginal(&item.Writes[i], a.writes[i], n, j)
@@ -27,6 +31,7 @@ func (a *applier) repetition(micros int64, item *command.Append) (firn.Appended,
 			if h != nil {
 				return a.repeated(micros, item)
 			}
+			a.searchesAll = false
 			n++
 		}
 	}
@@ -126,6 +131,9 @@ func (a *applier) findOriginal(w *command.Write, s *streamState, n, j int) (*sto
 		return nil, nil
 	}
 	h, err := a.inWindow(a.hashes[n], s.name, id)
+	if h == nil && err == nil && a.searchesAll {
+		return a.beforeWindow(s, id)
+	}
 	if h != nil || err != nil {
 		return h, err
 	}

@@ -92,10 +92,13 @@ func (f *typeFilter) wants(typ []byte) bool {
 		slices.ContainsFunc(f.prefixes, func(p string) bool { return bytes.HasPrefix(typ, []byte(p)) })
 }
 
+// lifeTypes are the types of the events that record changes of life.
+var lifeTypes = []string{firn.TypeDeleted, firn.TypeTombstoned, firn.TypeTruncated, firn.TypeLimits, firn.TypeMetadata}
+
 // mayHold reports whether a layer with this summary may contain events that
 // match the scope and the types.
 func mayHold(sum *keys.Summary, s *scope, f *typeFilter) bool {
-	if s.changes && sum.Types.HasAny(firn.TypeDeleted, firn.TypeTombstoned, firn.TypeTruncated, firn.TypeLimits, firn.TypeMetadata) {
+	if s.changes && sum.Types.HasAny(lifeTypes...) {
 		if s.category == "" || sum.Types.Has(firn.TypeLimits) || sum.Categories.Has(firn.LifeStream(s.category)) {
 			return true
 		}

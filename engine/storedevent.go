@@ -171,5 +171,5 @@ func (a *applier) sameContent(s *streamState, h *storedEvent, n int, draft []byt
 	return stored.Schema == d.Schema && stored.HasOccurred == d.HasOccurred && stored.Occurred == d.Occurred &&
 		bytes.Equal(stored.Type, d.Type) && bytes.Equal(stored.ContentType, d.ContentType) &&
 		bytes.Equal(stored.CorrelationID, d.CorrelationID) && bytes.Equal(stored.CausationID, d.CausationID) &&
-		bytes.Equal(stored.Data, d.Data) && firn.SameMetadata(stored.Metadata, d.Metadata), nil
+		bytes.Equal(stored.Tags, d.Tags) && bytes.Equal(stored.Data, d.Data) && firn.SameMetadata(stored.Metadata, d.Metadata), nil
 }

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"context"
 	"iter"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -114,6 +116,10 @@ func readMetadata(l *lookup.Reader, stream string, life *keys.Life) ([]byte, err
 func (e *Engine) Streams(ctx context.Context, q firn.StreamQuery, now time.Time) iter.Seq2[firn.StreamInfo, error] {
 	return func(yield func(firn.StreamInfo, error) bool) {
 		list := streamList{engine: e, query: &q, state: e.published.Load(), now: now, after: q.After}
+		if err := list.findMatching(ctx); err != nil {
+			yield(firn.StreamInfo{}, pebbledb.WrapDamage(err))
+			return
+		}
 		for left := q.Limit; ; {
 			infos, err := list.fill(ctx)
 			for _, info := range infos {
@@ -142,6 +148,8 @@ type streamList struct {
 	now    time.Time
 	after  string // the last name that was checked
 	done   bool
+
+	matching []string // for a query with a match: the names that are left
 }
 
 // streamsBatch is the number of names in a batch.
@@ -183,8 +191,41 @@ func (s *streamList) fill(ctx context.Context) ([]firn.StreamInfo, error) {
 	return infos, nil
 }
 
+// findMatching collects the names of the streams with a matching event.
+func (s *streamList) findMatching(ctx context.Context) error {
+	if s.query.Match == nil {
+		return nil
+	}
+	q := firn.Query{Match: *s.query.Match, Category: s.query.Category, StreamPrefixes: []string{s.query.Prefix}, System: s.query.System, Bound: s.query.Bound}
+	src, err := s.engine.source(s.state, &q, s.now)
+	if err != nil {
+		return err
+	}
+	names := map[string]bool{}
+	for found, err := range s.engine.drain(ctx, s.state, src, &q) {
+		if err != nil {
+			return err
+		}
+		if found.Stream > s.after {
+			names[found.Stream] = true
+		}
+		if limit := s.query.Limit; limit > 0 && uint64(len(names))/2 > limit {
+			for _, name := range slices.Sorted(maps.Keys(names))[limit:] {
+				delete(names, name)
+			}
+		}
+	}
+	s.matching = slices.Sorted(maps.Keys(names))
+	return nil
+}
+
 // names returns the next names that the query selects.
 func (s *streamList) names(l *lookup.Reader) ([]string, error) {
+	if s.query.Match != nil {
+		names := s.matching[:min(len(s.matching), streamsBatch)]
+		s.matching, s.done = s.matching[len(names):], len(names) < streamsBatch
+		return names, nil
+	}
 	it, err := l.Iterator()
 	if err != nil {
 		return nil, err

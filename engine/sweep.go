@@ -192,10 +192,7 @@ func (w *sweep) layer(ctx context.Context, s *keys.Layer) (read uint64, err erro
 	if err := m.ids(); err != nil {
 		return read, err
 	}
-	if err := w.engine.writer.WaitForRoom(m.batch); err != nil {
-		return read, err
-	}
-	if err := m.batch.Commit(pebble.NoSync); err != nil {
+	if err := w.engine.commitRemoval(m); err != nil {
 		return read, err
 	}
 	w.engine.layers.Forget(s.Number)

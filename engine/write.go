@@ -10,11 +10,12 @@ import (
 
 // append judges an append and writes it. It checks in this order: whether the
 // append is valid; whether it was made before; for each write, whether the
-// stream is tombstoned and whether the expectation holds. Everything is judged
+// stream is tombstoned and whether the expectation holds; the conditions. All is judged
 // before anything is written, so an append that fails changes nothing. own is
 // the time that the caller wants each write to have, or nil for the time of the
 // clock; it is judged last.
 func (a *applier) append(micros int64, own []int64, item *command.Append) (command.Result, error) {
+	own, item = a.takeConditions(own, item)
 	if err := a.check(item); err != nil {
 		return command.Result{}, err
 	}
@@ -36,6 +37,9 @@ func (a *applier) append(micros int64, own []int64, item *command.Append) (comma
 		if err := a.writes[i].judge(&item.Writes[i]); err != nil {
 			return command.Result{}, err
 		}
+	}
+	if err := a.judgeConditions(micros); err != nil {
+		return command.Result{}, err
 	}
 	if len(a.drafts) == 0 {
 		return command.Result{Appended: firn.Appended{Position: a.progress.Head}}, nil

@@ -51,12 +51,14 @@ type Node struct {
 
 	// Used only by runExchange.
 	committedBefore uint64
-	looked          look // reading of the clock before the others were asked
-	removalLogged   bool
-	clockWarned     bool
-	reachWarned     string
-	catchUp         catchUp // used only by runExchange
-	copiesLogged    map[copyID]copyLine
+
+	indexed       atomic.Uint64 // see SetIndexed
+	looked        look          // reading of the clock before the others were asked
+	removalLogged bool
+	clockWarned   bool
+	reachWarned   string
+	catchUp       catchUp // used only by runExchange
+	copiesLogged  map[copyID]copyLine
 
 	closeOnce sync.Once
 	closed    error

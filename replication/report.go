@@ -39,6 +39,8 @@ type report struct {
 	Commit  uint64 `json:"commit"`
 	Chain   uint64 `json:"chain"` // newest index at which it has its hash
 
+	Indexed uint64 `json:"indexed,omitempty"` // see SetIndexed
+
 	Clock    int64  `json:"clock"` // µs since 1970
 	DiskFree uint64 `json:"disk_free"`
 	Full     bool   `json:"full,omitempty"`   // it has too little space to take part

@@ -22,6 +22,7 @@ const (
 type Definition struct {
 	Name     string
 	Category string // the category whose events it applies to; "": all except system events
+	Tags     []TagRule
 
 	steps []*step
 }
@@ -32,6 +33,9 @@ func (d *Definition) Types() []string {
 	var types []string
 	for _, s := range d.steps {
 		types = append(types, s.typ, s.becomes())
+	}
+	for _, t := range d.Tags {
+		types = append(types, t.Type)
 	}
 	slices.Sort(types)
 	return slices.Compact(types)

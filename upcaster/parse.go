@@ -16,14 +16,19 @@ import (
 // reports every fault with its line: unknown or repeated keys, steps that do
 // not lead forward, chains with gaps or circles, overlapping paths, invalid jq
 // programs. The error is an ErrInvalid or ErrTooLarge.
-func Parse(text []byte) (*Definition, error) {
+func Parse(text []byte) (*Definition, error) { return new(reader).definition(text) }
+
+// ParseOutline is like Parse, but leaves out what the steps do to the data. So the types,
+// versions and tags of a definition are known whatever this release makes of its programs.
+func ParseOutline(text []byte) (*Definition, error) { return (&reader{outline: true}).definition(text) }
+
+func (r *reader) definition(text []byte) (*Definition, error) {
 	root, err := strictyaml.Document(text, "upcaster")
 	if err != nil {
 		return nil, err
 	}
-	r := &reader{}
 	d := &Definition{}
-	var steps *yaml.Node
+	var steps, tags *yaml.Node
 	for _, e := range r.Entries(root, "the definition") {
 		switch e.Key {
 		case "upcaster":
@@ -37,12 +42,19 @@ func Parse(text []byte) (*Definition, error) {
 			}
 		case "steps":
 			steps = e.Value
+		case "tags":
+			tags = e.Value
 		default:
-			r.Fault(e.At, "unknown key %q; a definition has upcaster, category and steps", clip(e.Key))
+			r.Fault(e.At, "unknown key %q; a definition has upcaster, category, steps and tags", clip(e.Key))
 		}
 	}
 	if why := checkName(d.Name); why != "" {
 		r.Fault(root, "upcaster: %q: %s", clip(d.Name), why)
+	}
+	if tags != nil {
+		if d.Tags = r.tagRules(tags, d.Category); steps == nil {
+			return d, r.Err()
+		}
 	}
 	if steps == nil {
 		r.Fault(root, "steps are missing")
@@ -113,7 +125,9 @@ func (r *reader) step(n *yaml.Node) *step {
 	if why := s.goesForward(); why != "" && r.Count() == before {
 		r.Fault(n, "%s: %s", s, why)
 	}
-	r.operations(s, values)
+	if !r.outline {
+		r.operations(s, values)
+	}
 	if len(s.operations) > OperationsMax {
 		r.Fault(n, "%s: it has %d operations; at most %d are allowed", s, len(s.operations), OperationsMax)
 	}

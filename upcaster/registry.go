@@ -100,3 +100,15 @@ func (r *Registry) StoredTypes(types, prefixes []string) []string {
 	}
 	return union(lists...)
 }
+
+// Names returns the [firn.Event.Types] that a stored event has after upcasting. It does not
+// run the steps.
+func (r *Registry) Names(stream, typ string, schema uint32) []string {
+	rules := r.For(firn.Category(stream))
+	first := rules.chains[typ].at(version(schema))
+	if first == nil || firn.IsSystem(stream) {
+		return []string{typ}
+	}
+	e := firn.Event{Type: first.today(), StoredType: rules.storedName(typ, first.today()), TypesBetween: rules.namesBetween(typ, schema)}
+	return slices.Collect(e.Types())
+}

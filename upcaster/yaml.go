@@ -11,7 +11,10 @@ import (
 )
 
 // reader reads a definition and collects every fault.
-type reader struct{ strictyaml.Reader }
+type reader struct {
+	strictyaml.Reader
+	outline bool // see ParseOutline
+}
 
 // number reads a schema version.
 func (r *reader) number(n *yaml.Node, what string) uint32 {

@@ -39,9 +39,10 @@ const (
 	// Since Version3.
 	ClassRole    Class = 6
 	ClassRemoval Class = 7 // named after a node that was removed from the cluster
+	ClassTags    Class = 8 // named after the key of derived tags whose rules are in force
 )
 
-var classNames = [...]string{ClassGroup: "group", ClassFold: "fold", ClassUpcaster: "upcaster", ClassSchema: "schema", ClassUser: "user", ClassRole: "role", ClassRemoval: "removal"}
+var classNames = [...]string{ClassGroup: "group", ClassFold: "fold", ClassUpcaster: "upcaster", ClassSchema: "schema", ClassUser: "user", ClassRole: "role", ClassRemoval: "removal", ClassTags: "tags"}
 
 // Classes returns all classes, in order of number.
 func Classes() []Class {

@@ -105,6 +105,9 @@ func (s *Store) open() {
 	if err := e.UpdateIndexes(context.Background(), func(int) error { return nil }); err != nil {
 		s.t.Fatalf("updating the indexes: %v", err)
 	}
+	if _, err := e.IndexTags(context.Background()); err != nil {
+		s.t.Fatalf("indexing tags: %v", err)
+	}
 }
 
 // compareChain compares the hash chain with the one that was seen the first

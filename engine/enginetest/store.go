@@ -66,7 +66,7 @@ func (s *Store) AppendAt(ctx context.Context, at time.Time, writes ...firn.Write
 func encode(ctx context.Context, writes []firn.Write) *command.Append {
 	item := &command.Append{Writes: make([]command.Write, len(writes))}
 	for i, w := range writes {
-		item.Writes[i] = command.Write{Stream: []byte(w.Stream), Expect: w.Expect}
+		item.Writes[i] = command.Write{Stream: []byte(w.Stream), Expect: w.Expect, Condition: w.Condition}
 		for _, d := range w.Drafts {
 			d.Complete(ctx)
 			item.Writes[i].Records = append(item.Writes[i].Records, record.AppendDraft(nil, &d))

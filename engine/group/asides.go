@@ -127,7 +127,7 @@ func (c *Coordinator) catchUp(l *lane) error {
 	l.more = false
 	settings := c.settings()
 	wanted := query(&settings)
-	q := firn.Query{Stream: l.stream, From: firn.RevisionPoint(firn.Revision(l.next)), Limit: catchUpRead}
+	q := firn.Query{Stream: l.stream, From: firn.RevisionPoint(firn.Revision(l.next)), Limit: catchUpRead, Match: wanted.Match}
 	read := 0
 	for r, err := range c.o.Engine.Records(c.ctx, q, c.o.Now()) {
 		if gone(err) {

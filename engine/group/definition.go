@@ -24,6 +24,7 @@ const (
 
 // WithDefaults returns the group with defaults for settings that are not set.
 func WithDefaults(g firn.Group) firn.Group {
+	g.All = g.All || g.Match != nil && g.Stream == "" && g.Category == ""
 	orDefault(&g.MaxAttempts, maxAttemptsDefault)
 	orDefault(&g.Lease, leaseDefault)
 	orDefault(&g.InFlight, inFlightDefault)
@@ -72,14 +73,14 @@ func Check(g *firn.Group) error {
 // SameTarget reports whether two groups select the same events.
 func SameTarget(a, b *firn.Group) bool {
 	return a.Stream == b.Stream && a.Category == b.Category && a.All == b.All && slices.Equal(a.Types, b.Types) &&
-		slices.Equal(a.TypePrefixes, b.TypePrefixes) && slices.Equal(a.StreamPrefixes, b.StreamPrefixes)
+		slices.Equal(a.TypePrefixes, b.TypePrefixes) && slices.Equal(a.StreamPrefixes, b.StreamPrefixes) && a.Match.Equal(b.Match)
 }
 
 // query returns the query for the events that a group selects.
 func query(g *firn.Group) firn.Query {
 	return firn.Query{
 		Stream: g.Stream, Category: g.Category, All: g.All,
-		Types: g.Types, TypePrefixes: g.TypePrefixes, StreamPrefixes: g.StreamPrefixes,
+		Types: g.Types, TypePrefixes: g.TypePrefixes, StreamPrefixes: g.StreamPrefixes, Match: g.Match,
 	}
 }
 
@@ -101,6 +102,7 @@ type definition struct {
 	RetryMax       int64         `json:"retry_max_us"`
 	Extra          string        `json:"extra,omitempty"`
 	Strategy       string        `json:"strategy,omitempty"`
+	Match          firn.Match    `json:"match,omitempty"`
 }
 
 var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}
@@ -112,7 +114,7 @@ var strategies = []string{firn.Balanced: "", firn.ToSingle: "single", firn.Pinne
 func Encode(g *firn.Group, after firn.Position) []byte {
 	body, err := json.Marshal(definition{
 		g.Stream, g.Category, g.All, g.Types, g.TypePrefixes, g.StreamPrefixes, after, g.Unordered, onPark[g.OnPark],
-		g.MaxAttempts, g.Lease.Microseconds(), g.InFlight, g.RetryMin.Microseconds(), g.RetryMax.Microseconds(), g.Extra, strategies[g.Strategy],
+		g.MaxAttempts, g.Lease.Microseconds(), g.InFlight, g.RetryMin.Microseconds(), g.RetryMax.Microseconds(), g.Extra, strategies[g.Strategy], g.Match,
 	})
 	if err != nil {
 		panic(err) // strings and numbers
@@ -129,7 +131,7 @@ func Decode(name string, body []byte) (g firn.Group, after firn.Position, err er
 	}
 	g = WithDefaults(firn.Group{
 		Name: name, Stream: d.Stream, Category: d.Category, All: d.All,
-		Types: d.Types, TypePrefixes: d.TypePrefixes, StreamPrefixes: d.StreamPrefixes,
+		Types: d.Types, TypePrefixes: d.TypePrefixes, StreamPrefixes: d.StreamPrefixes, Match: d.Match,
 		From: firn.PositionPoint(d.After + 1), Unordered: d.Unordered, OnPark: firn.OnPark(max(0, slices.Index(onPark, d.OnPark))),
 		MaxAttempts: d.MaxAttempts, InFlight: d.InFlight, Extra: d.Extra, Strategy: firn.Strategy(max(0, slices.Index(strategies, d.Strategy))),
 		Lease: micros(d.Lease), RetryMin: micros(d.RetryMin), RetryMax: micros(d.RetryMax),

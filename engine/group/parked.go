@@ -69,7 +69,7 @@ func parkedEvent(e *engine.Engine, a *command.Aside) (firn.Event, error) {
 // waiting counts the events of a stream after one event that the group selects.
 func waiting(ctx context.Context, e *engine.Engine, g *firn.Group, event *firn.Event) (n uint64, err error) {
 	wanted := query(g)
-	q := firn.Query{Stream: event.Stream, From: firn.RevisionPoint(event.Revision + 1)}
+	q := firn.Query{Stream: event.Stream, From: firn.RevisionPoint(event.Revision + 1), Match: g.Match}
 	for r, err := range e.Records(ctx, q, event.Time) {
 		if gone(err) {
 			return 0, nil

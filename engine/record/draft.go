@@ -200,7 +200,13 @@ func checkText[T string | []byte](name string, value T, bytesMax int) error {
 // accepts exactly the format of AppendDraft, plus further fields. The error is
 // ErrInvalid. If the bytes come from the disk, the caller converts it to
 // ErrDamaged.
-func ParseDraft(b []byte) (Draft, error) {
+func ParseDraft(b []byte) (Draft, error) { return parseDraft(b, true) }
+
+// PeekDraft parses the client part of a whole record, and verifies no checksum. It is for
+// indexes, whose readers verify the records that they find.
+func PeekDraft(stored []byte) (Draft, error) { return parseDraft(skipNode(stored), false) }
+
+func parseDraft(b []byte, verify bool) (Draft, error) {
 	var d Draft
 	if len(b) < draftBytesMin {
 		return d, firn.Errorf(firn.ErrInvalid, "a record of %d bytes is cut short; the least is %d", len(b), draftBytesMin)
@@ -212,9 +218,11 @@ func ParseDraft(b []byte) (Draft, error) {
 	if flags&^flagsKnown != 0 {
 		return d, firn.Errorf(firn.ErrUnsupported, "a record with unknown flags 0x%02x", flags&^flagsKnown)
 	}
-	body, sum := b[:len(b)-checksumBytes], binary.LittleEndian.Uint32(b[len(b)-checksumBytes:])
-	if actual := crc32.Checksum(body, castagnoli); actual != sum {
-		return d, firn.Errorf(firn.ErrInvalid, "a record's checksum is %08x, its bytes give %08x", sum, actual)
+	body := b[:len(b)-checksumBytes]
+	if verify {
+		if sum, actual := binary.LittleEndian.Uint32(b[len(body):]), crc32.Checksum(body, castagnoli); actual != sum {
+			return d, firn.Errorf(firn.ErrInvalid, "a record's checksum is %08x, its bytes give %08x", sum, actual)
+		}
 	}
 	copy(d.ID[:], b[2:18])
 	r := codec.Reader{Rest: body[18:]}

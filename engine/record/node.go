@@ -125,3 +125,20 @@ func ParseNode[T string | []byte](stream T, b []byte) (n Node, draft []byte, err
 	}
 	return n, b[covered+checksumBytes:], nil
 }
+
+// skipNode returns the client part of a record; nil if the node part is malformed.
+func skipNode(stored []byte) []byte {
+	r := codec.Reader{Rest: stored}
+	flags, numbers := r.Byte(), 3
+	if flags&flagPlaced != 0 {
+		numbers += 2
+	}
+	for range numbers {
+		r.Uvarint()
+	}
+	if flags&flagActor != 0 {
+		r.Bytes()
+	}
+	r.Take(len(Digest{}) + checksumBytes)
+	return r.Rest
+}

@@ -157,6 +157,9 @@ func (s *side) failure(err error) answer {
 	if c := e.Conflict; c != nil {
 		line += fmt.Sprintf(", %q expected %s, actual %s, deleted %t", c.Stream, c.Expected, c.Actual, c.Deleted)
 	}
+	if c := e.Condition; c != nil {
+		line += fmt.Sprintf(", condition %d at head %d meets %d: %q@%d %q %s", c.Index, c.Head, c.Position, c.Stream, c.Revision, c.Type, s.id(c.ID))
+	}
 	ids := slices.Clone(e.IDs)
 	positions := e.Positions
 	switch e.Kind {
@@ -178,8 +181,8 @@ func eventLine(e firn.Event) string {
 	if !e.Occurred.IsZero() {
 		occurred = e.Occurred.UTC().Format(time.RFC3339Nano)
 	}
-	return fmt.Sprintf("%d: %q@%d %s %q schema %d, %q %q, metadata %q, correlation %q, causation %q, occurred %s, actor %q, %d of %d",
-		e.Position, e.Stream, e.Revision, e.ID, e.Type, e.Schema, e.ContentType, shorten(data), shorten(e.Metadata),
+	return fmt.Sprintf("%d: %q@%d %s %q schema %d, %q %q, metadata %q, tags %q, correlation %q, causation %q, occurred %s, actor %q, %d of %d",
+		e.Position, e.Stream, e.Revision, e.ID, e.Type, e.Schema, e.ContentType, shorten(data), shorten(e.Metadata), e.Tags,
 		e.CorrelationID, e.CausationID, occurred, e.Actor, e.Index, e.Count)
 }
 

@@ -142,7 +142,7 @@ func (g *generator) append(ctx context.Context) operation {
 		all = append(all, firn.To(all[0].Stream, firn.Any, g.draft()))
 	}
 	g.past = append(g.past, all)
-	return appendOf(all...)
+	return appendOf(g.withConditions(ctx, all)...)
 }
 
 // draft is a new one mostly, else one that may be there already. Its content
@@ -171,6 +171,7 @@ func content(n, twist uint64) firn.Draft {
 		ID:   firn.DeriveID(firn.ID{1}, int(n)),
 		Type: []string{"Placed", "Paid", "Shipped"}[n%3],
 		Data: fmt.Appendf(nil, `{"n":%d}`, n),
+		Tags: tagsOf(n),
 	}
 	if n%4 == 1 {
 		d.Schema, d.Metadata = uint32(n), []byte(`{"by":"test"}`)
@@ -185,7 +186,7 @@ func content(n, twist uint64) firn.Draft {
 	if twist == 0 {
 		return d
 	}
-	switch n % 5 {
+	switch n % 6 {
 	case 0:
 		d.Data = append(d.Data, ' ')
 	case 1:
@@ -196,6 +197,8 @@ func content(n, twist uint64) firn.Draft {
 		d.Metadata = []byte(`{"by":"another"}`)
 	case 4:
 		d.Occurred = d.Occurred.Add(time.Microsecond)
+	case 5:
+		d.Tags = append(d.Tags, "other")
 	}
 	return d
 }

@@ -47,7 +47,7 @@ func (g *generator) repeat(ctx context.Context) operation {
 			w.Stream = g.stream()
 		}
 	}
-	return appendOf(writes...)
+	return appendOf(g.withConditions(ctx, writes)...)
 }
 
 func (g *generator) change(ctx context.Context) operation {
@@ -138,8 +138,11 @@ func (g *generator) read(ctx context.Context) operation {
 	return readOf(q, from, bound)
 }
 
-// prefixes sometimes gives the query prefixes.
+// prefixes sometimes gives the query prefixes, or a match.
 func (g *generator) prefixes(q *firn.Query) {
+	if g.chance(3) {
+		q.Match, q.All = g.match(), false
+	}
 	if g.chance(6) {
 		q.TypePrefixes = append(q.TypePrefixes, []string{"P", "Pa", "Made", "$", "$t"}[g.IntN(5)])
 	}
@@ -198,6 +201,9 @@ func (g *generator) list(ctx context.Context) operation {
 	}
 	if g.chance(3) {
 		q.Limit = 1 + g.Uint64N(5)
+	}
+	if g.chance(3) {
+		q.Match = new(g.match())
 	}
 	var bound place
 	if g.chance(2) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"strings"
 
 	"github.com/firndb/firn"
 )
@@ -46,6 +47,10 @@ func (p place) resolve(ctx context.Context, s *side) firn.Point {
 func appendOf(writes ...firn.Write) operation {
 	name := "append"
 	for _, w := range writes {
+		if w.Condition != nil {
+			name += fmt.Sprintf(" [unless %v after %d]", w.Condition.FailIfEventsMatch, w.Condition.After)
+			continue
+		}
 		name += fmt.Sprintf(" [%q expect %s:", w.Stream, w.Expect)
 		for _, d := range w.Drafts {
 			name += fmt.Sprintf(" %s %.8s", d.Type, d.ID)
@@ -75,7 +80,15 @@ func readOf(q firn.Query, from, bound place) operation {
 	return operation{name, func(ctx context.Context, s *side) answer {
 		q := q
 		q.From, q.Bound = from.resolve(ctx, s), bound.resolve(ctx, s)
-		return s.events(s.Read(ctx, q))
+		if q.Match == nil {
+			return s.events(s.Read(ctx, q))
+		}
+		q.Mark = new(firn.Mark)
+		lines := s.events(s.Read(ctx, q))
+		if len(lines) > 0 && strings.HasPrefix(lines[len(lines)-1], "error") {
+			return lines
+		}
+		return append(lines, s.mark(q.Mark))
 	}}
 }
 
@@ -91,6 +104,9 @@ func subscriptionOf(q firn.Query, from place) operation {
 // target says what the query asks about.
 func target(q firn.Query) string {
 	text := subject(q)
+	if q.Match != nil {
+		text += fmt.Sprint(" match ", q.Match)
+	}
 	for i, list := range [][]string{q.Types, q.TypePrefixes, q.StreamPrefixes} {
 		if len(list) > 0 {
 			text += fmt.Sprintf(" %s %q", []string{"types", "type prefixes", "stream prefixes"}[i], list)
@@ -105,7 +121,7 @@ func subject(q firn.Query) string {
 		return fmt.Sprintf("stream %q", q.Stream)
 	case q.Category != "":
 		return fmt.Sprintf("category %q", q.Category)
-	case q.All:
+	case !q.ByID():
 		return "all"
 	case q.Correlation != "":
 		return fmt.Sprintf("correlation %q", q.Correlation)
@@ -127,6 +143,9 @@ func infoOf(stream string, at place) operation {
 
 func listOf(q firn.StreamQuery, bound place) operation {
 	name := fmt.Sprintf("streams prefix %q category %q after %q limit %d bound %q system %t bytes %t", q.Prefix, q.Category, q.After, q.Limit, bound, q.System, q.Bytes)
+	if q.Match != nil {
+		name += fmt.Sprint(" match ", *q.Match)
+	}
 	return operation{name, func(ctx context.Context, s *side) answer {
 		q := q
 		q.Bound = bound.resolve(ctx, s)

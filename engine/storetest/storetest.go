@@ -30,6 +30,8 @@ func Run(t *testing.T, open func(t *testing.T) firn.Store) {
 		{"streams", testStreams},
 		{"fields", testFields},
 		{"causes", testCauses},
+		{"tags", testTags},
+		{"conditions", testConditions},
 		{"sizes", testSizes},
 		{"errors", testErrors},
 		{"iterators", testIterators},

@@ -34,6 +34,8 @@ var dumpedUnder = map[string]struct {
 	"group-aside":            {keys.AppendAsideKey(nil, "mail", command.AsideParked, 90, "order-1"), `group-aside group="mail" state="parked" position=90 stream="order-1" revision=300 holds=true attempts=10 `},
 	"group-held":             {keys.AppendHolderKey(nil, "mail", "order-1"), `group-held group="mail" stream="order-1" state=2 position=90 `},
 	"definition":             {keys.AppendDefinedKey(nil, command.ClassGroup, "mail", 90), `definition class="group" name="mail" position=90 version=3 `},
+	"postings":               {keys.AppendTermKey(nil, keys.Term{Hash: 1}, 300), `tag_hash="0000000000000001" last_position=300 events=2 `},
+	"indexed":                {keys.AppendSetKey(nil, keys.PrefixIndexed, 0), `indexed set="0" through=300 `},
 	"chunk":                  {keys.AppendChunkKey(nil, 2, 101), `order layer=2 first=101 events=3 streams=2 `},
 	"snapshots":              {keys.AppendSnapshotsKey(nil, "order-1"), `snapshots stream="order-1" folds=["cart"] `},
 	"snapshot":               {keys.AppendSnapshotKey(nil, "order-1", firn.FoldVersion{0xab, 15: 0xcd}, 99), `revision=99 partial=true state={"items":[]} `},

@@ -143,6 +143,12 @@ func (d *printer) item(l *dump.Line, item command.Item) {
 // writes prints the events of an append, or its conditions.
 func (d *printer) writes(writes []command.Write, of func(kind string) *dump.Line, print func(*dump.Line) error) error {
 	for i := range writes {
+		if c := writes[i].Condition; c != nil {
+			if err := print(d.condition(of("condition"), c)); err != nil {
+				return err
+			}
+			continue
+		}
 		w := &writes[i]
 		begin := func(kind string) *dump.Line {
 			l := of(kind)
@@ -228,6 +234,7 @@ func (d *printer) draft(l *dump.Line, draft *record.Draft) {
 	if len(draft.CausationID) > 0 {
 		l.Text("causation_id", string(draft.CausationID))
 	}
+	d.tags(l, draft.Tags.Strings())
 	if draft.HasOccurred {
 		l.Time("occurred", record.Time(draft.Occurred))
 	}

@@ -38,6 +38,7 @@ func (d *printer) event(l *dump.Line, key, value []byte) error {
 	if e.CorrelationID != "" {
 		l.Text("correlation_id", e.CorrelationID)
 	}
+	d.tags(l, e.Tags)
 	if e.CausationID != "" {
 		l.Text("causation_id", e.CausationID)
 	}

@@ -99,6 +99,8 @@ func newPrinter(max int) *printer {
 		keys.PrefixLife:      {"life", d.life},
 		keys.PrefixChunk:     {"order", d.chunk},
 		keys.PrefixIDs:       {"ids", d.ids},
+		keys.PrefixTerm:      {"postings", d.postings},
+		keys.PrefixIndexed:   {"indexed", d.indexed},
 		keys.PrefixRemoved:   {"removed", d.removed},
 		keys.PrefixMeta:      {"meta", d.meta},
 		keys.PrefixDefined:   {"definition", d.definition},

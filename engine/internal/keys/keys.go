@@ -25,9 +25,11 @@ import (
 //	g | name | 0x00 | what | …                       a consumer group; see groupkeys.go
 //	n | stream | 0x00                                which snapshots of the stream are kept
 //	v | stream | 0x00 | fold version 16 B | revision u64   a snapshot: a fold's state
+//	t | set u64 | hash u64 | 0x00 | position u64     events with a type or a tag; see terms.go
+//	u | set u64                                      how far this node has written t
 //	m | name                                         what the store knows of itself
 //
-// Only m, g, n and v keys are ever overwritten or removed, with one exception:
+// Only m, g, n, t, u and v keys are ever overwritten or removed, with one exception:
 // when a node removes scavenged events from a layer, it removes their e keys,
 // takes their entries out of c, and writes r. The list of prefixes only grows;
 // a prefix is never reused. docs/formats/keys.md describes the values.
@@ -44,6 +46,8 @@ const (
 	PrefixGroup     = 'g'
 	PrefixSnapshots = 'n'
 	PrefixSnapshot  = 'v'
+	PrefixTerm      = 't'
+	PrefixIndexed   = 'u'
 	NameEnd         = 0x00
 	CategoryLimit   = firn.CategoriesStream + "-" // + category: where s keeps the limits of a category
 )

@@ -3,8 +3,8 @@ package keys
 import "bytes"
 
 // Split returns the length of a key's prefix. In e, i, s and v keys the prefix
-// ends with the 0x00 after the stream's name. In all others it is the whole
-// key.
+// ends with the 0x00 after the stream's name, in t keys with the one after the
+// hash. In all others it is the whole key.
 func Split(key []byte) int {
 	if len(key) == 0 {
 		return 0
@@ -15,6 +15,8 @@ func Split(key []byte) int {
 		name = 1 + 4
 	case PrefixIndex, PrefixLife, PrefixSnapshot:
 		name = 1
+	case PrefixTerm:
+		name = termPrefixBytes - 1
 	default:
 		return len(key)
 	}

@@ -27,6 +27,8 @@ func TestKeyVectors(t *testing.T) {
 		v("life", AppendLifeKey(nil, stream, 65537), vector.F("stream", stream), position),
 		v("chunk", AppendChunkKey(nil, 258, 65537), layer, position),
 		v("ids", AppendIDsKey(nil, 258, 3), layer, vector.F("part", 3)),
+		v("tag", AppendTermKey(nil, Term{258, HashTag([]byte("room:1"))}, 65537), vector.F("set", 258), vector.F("tag", "room:1"), position),
+		v("type", AppendTermKey(nil, Term{0, HashType([]byte("Booked"))}, 65537), vector.F("set", 0), vector.F("type", "Booked"), position),
 		v("removed", AppendRemovedKey(nil, 258, stream), layer, vector.F("stream", stream)),
 		v("defined", AppendDefinedKey(nil, command.ClassFold, "cart", 65537), vector.F("class", int(command.ClassFold)), vector.F("name", "cart"), position),
 		v("snapshots", AppendSnapshotsKey(nil, stream), vector.F("stream", stream)),
@@ -150,6 +152,13 @@ func values() []struct {
 		{"snapshot", AppendSnapshotValue(nil, snapshotKey, []byte(`{"items":[]}`), true), func(b []byte) (any, error) {
 			state, partial, err := ParseSnapshotValue(snapshotKey, b)
 			return fmt.Sprintf("state %s, partial %t", state, partial), err
+		}},
+		{"postings", AppendPostings(nil, Term{Hash: 1}, []Posting{{7, 258, 0, "order-1"}, {300, 258, 9, "order-2"}}), func(b []byte) (any, error) {
+			return ParsePostings(nil, AppendTermKey(nil, Term{Hash: 1}, 300), b)
+		}},
+		{"indexed", Indexed{300, 7}.Append(nil), func(b []byte) (any, error) {
+			_, indexed, err := ParseIndexed(AppendSetKey(nil, PrefixIndexed, 0), b)
+			return indexed, err
 		}},
 		{"ids", AppendIDs(nil, []IDEntry{{7, 0}, {7, 4}, {1 << 63, 9}}), func(b []byte) (any, error) {
 			entries, err := ParseIDs(nil, AppendIDsKey(nil, 0, 0), b)

@@ -3,12 +3,15 @@ package lookup
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/match"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // Definitions are all definitions in force. Readers share them, so they are
@@ -17,6 +20,30 @@ type Definitions struct {
 	At    firn.Position     // position of the newest change
 	Bytes int               // size of the names and bodies
 	List  []keys.Definition // sorted by class and name
+
+	Rules func() *match.Rules // made at the first call
+}
+
+// ReadDefinitions reads the definitions that are in force.
+func ReadDefinitions(db pebble.Reader) (*Definitions, error) {
+	it, err := pebbledb.PrefixIter(db, keys.PrefixDefined)
+	if err != nil {
+		return nil, err
+	}
+	defer it.Close()
+	d := new(Definitions)
+	d.Rules = sync.OnceValue(d.newRules)
+	return d, EachDefinition(it, 0, keys.MaxPosition, func(v keys.Definition) {
+		d.At = max(d.At, v.Position)
+		if len(v.Body) > 0 {
+			d.Bytes += v.Size()
+			d.List = append(d.List, v)
+		}
+	})
+}
+
+func (d *Definitions) newRules() *match.Rules {
+	return match.NewRules(d.At, d.Of(command.ClassUpcaster), d.Of(command.ClassTags))
 }
 
 func (d *Definitions) Find(class command.Class, name string) (int, bool) {
@@ -34,7 +61,10 @@ func (d *Definitions) Of(class command.Class) []keys.Definition {
 
 // With returns the definitions after a change.
 func (d *Definitions) With(v keys.Definition) *Definitions {
-	next := &Definitions{At: v.Position, Bytes: d.Bytes, List: slices.Clone(d.List)}
+	next := &Definitions{At: v.Position, Bytes: d.Bytes, List: slices.Clone(d.List), Rules: d.Rules}
+	if v.Class == command.ClassUpcaster || v.Class == command.ClassTags {
+		next.Rules = sync.OnceValue(next.newRules)
+	}
 	i, found := d.Find(v.Class, v.Name)
 	if found {
 		next.Bytes -= d.List[i].Size()

@@ -86,6 +86,9 @@ func (v *verifier) layer(ctx context.Context, s *keys.Layer, stated []byte) erro
 	if len(v.report.Faults) > known {
 		return nil // after damaged records, further faults would mean nothing
 	}
+	if err := v.tagIndex.Layer(view); err != nil {
+		return err
+	}
 	if len(left) > 0 {
 		return v.partial(ctx, s, view, left, stated)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/tagindex"
 )
 
 // Report is the result of Verify.
@@ -54,6 +55,7 @@ type verifier struct {
 	within      *keys.Layer   // the layer whose records are being read; nil: none
 	report      Report
 	counted     keys.Totals // what was found, for comparison with m|applied
+	tagIndex    *tagindex.Checker
 	lastTime    int64
 	progress    func(done, total uint64)
 }
@@ -67,7 +69,7 @@ func Store(ctx context.Context, db pebble.Reader, crashed bool, interrupted func
 	v := &verifier{interrupted: interrupted, db: db, crashed: crashed, progress: progress}
 	err := v.meta()
 	if err == nil {
-		for _, pass := range []func(context.Context) error{v.prefixes, v.layers, v.streams, v.lives, v.definitions, v.groups, v.snapshots} {
+		for _, pass := range []func(context.Context) error{v.prefixes, v.beginTags, v.layers, v.streams, v.lives, v.definitions, v.groups, v.snapshots, v.tags} {
 			if err = pass(ctx); err != nil {
 				break
 			}

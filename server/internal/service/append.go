@@ -59,6 +59,12 @@ func (s *Service) appendAt(ctx context.Context, actor string, at time.Time, writ
 func (s *Service) appendItem(ctx context.Context, actor string, at time.Time, writes []command.Write) (item []byte, events int, err error) {
 	events, err = s.checkWrites(writes)
 	if err == nil {
+		err = s.checkConditions(ctx, writes)
+	}
+	if err == nil && !s.Upgraded() && hasTags(writes) {
+		err = s.requireUpgraded(ctx, "an event with tags")
+	}
+	if err == nil {
 		err = s.checkSchemas(writes)
 	}
 	if err == nil && slices.ContainsFunc(writes, func(w command.Write) bool { return w.Lenient }) && !s.Upgraded() {
@@ -108,6 +114,9 @@ func (s *Service) checkWrites(writes []command.Write) (events int, err error) {
 	size := 0
 	for i := range writes {
 		w := &writes[i]
+		if w.Condition != nil {
+			continue
+		}
 		events += len(w.Records)
 		if events > s.options.AppendEventsMax {
 			return events, firn.Errorf(firn.ErrTooLarge, "an append of more than %d events; split it", s.options.AppendEventsMax)
@@ -151,7 +160,7 @@ func (s *Service) checkRecord(b []byte, anyType bool) error {
 	if err != nil {
 		return err
 	}
-	return cmp.Or(s.checkBlanks("type", d.Type), s.checkBlanks("correlation id", d.CorrelationID), s.checkBlanks("causation id", d.CausationID))
+	return cmp.Or(d.Tags.Check(), s.checkBlanks("type", d.Type), s.checkBlanks("correlation id", d.CorrelationID), s.checkBlanks("causation id", d.CausationID))
 }
 
 // checkSchemas validates drafts with the schemas of their types and versions. A

@@ -43,5 +43,8 @@ func (s *Service) historyItem(ctx context.Context, actor string, times []time.Ti
 	if events, err = s.checkWrites(writes); err != nil {
 		return nil, events, err
 	}
+	if err := s.checkConditions(ctx, writes); err != nil {
+		return nil, events, err
+	}
 	return command.AppendItem(nil, &history), events, s.checkSchemas(writes)
 }

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -154,5 +155,5 @@ func (k *keyed) compare(ctx context.Context, old *firn.Event) (firn.Appended, er
 func isStoredAs(d *firn.Draft, e *firn.Event) bool {
 	return d.Type == e.Type && d.Schema == e.Schema && cmp.Or(d.ContentType, firn.JSON) == e.ContentType &&
 		d.CorrelationID == e.CorrelationID && d.CausationID == e.CausationID && d.Occurred.UnixMicro() == e.Occurred.UnixMicro() &&
-		bytes.Equal(d.Data, e.Data) && firn.SameMetadata(d.Metadata, e.Metadata)
+		slices.Equal(d.Tags, e.Tags) && bytes.Equal(d.Data, e.Data) && firn.SameMetadata(d.Metadata, e.Metadata)
 }

@@ -60,6 +60,9 @@ func (s *Service) defineAuthorized(ctx context.Context, id firn.ID, class firn.D
 		if err := checkDefinition(r.Engine, class, name, text); err != nil {
 			return none, err
 		}
+		if err := s.checkTagRules(ctx, class, text); err != nil {
+			return none, err
+		}
 		if item.Body, err = json.Marshal(source{string(text)}); err != nil {
 			return none, err
 		}

@@ -41,6 +41,11 @@ func (s *Service) CreateGroup(ctx context.Context, actor string, id firn.ID, g f
 }
 
 func (s *Service) checkGroup(ctx context.Context, g *firn.Group) error {
+	if g.Match != nil {
+		if err := s.requireUpgraded(ctx, "a group with a query by types and tags"); err != nil {
+			return err
+		}
+	}
 	if g.Extra != "" || g.Strategy != firn.Balanced {
 		if err := s.requireUpgraded(ctx, "a group with KurrentDB's settings"); err != nil {
 			return err

@@ -99,9 +99,9 @@ func readVisible[T any](ctx context.Context, g Guard, q firn.Query, read func(co
 		case err != nil:
 			failed[T](err)(yield)
 		case who.needsFilter(&q) && !planted.Is(planted.ExceptionRead):
-			limit := q.Limit
+			wanted := q
 			q.Limit = 0
-			shown(limit, true, whileAllowed(g, who, read(ctx, q)), func(one *T) (bool, error) { return sees(who, one), nil })(yield)
+			shown(&wanted, true, whileAllowed(g, who, read(ctx, q)), func(one *T) (bool, error) { return sees(who, one), nil })(yield)
 		default:
 			whileAllowed(g, who, read(ctx, q))(yield)
 		}

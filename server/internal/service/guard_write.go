@@ -45,6 +45,13 @@ func (g Guard) requireAppend(ctx context.Context, writes []command.Write) (princ
 		return who, err
 	}
 	for i := range writes {
+		if writes[i].Condition != nil {
+			// On fewer streams it would guard less than it seems to, and on all it would reveal events.
+			if err := who.RequireAll(firn.RightRead, "append with a condition, which looks at all streams", ""); err != nil {
+				return who, g.refused(who, err)
+			}
+			continue
+		}
 		stream := string(writes[i].Stream)
 		if len(writes[i].Records) == 0 && who.Covers(firn.RightRead, stream) || i > 0 && planted.Is(planted.FirstWriteChecked) {
 			continue

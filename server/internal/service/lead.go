@@ -53,6 +53,8 @@ func (s *Service) startLead(r *Replica) *lead {
 	l.running.Go(l.keeper.run)
 	l.running.Go(l.sweeper.run)
 	l.running.Go(l.updateIndexes)
+	l.running.Go(l.indexTags)
+	l.running.Go(l.enforceTagRules)
 	return l
 }
 

@@ -44,7 +44,7 @@ func (s *Service) load(ctx context.Context, e *engine.Engine, sh *shapes, q firn
 		return found, err
 	}
 	p := shaper{sh: sh}
-	found.Records = shown(0, false, found.Records, func(stored *record.Stored) (wanted bool, err error) {
+	found.Records = shown(&firn.Query{}, false, found.Records, func(stored *record.Stored) (wanted bool, err error) {
 		*stored, _, err = p.record(ctx, *stored)
 		return true, err
 	})

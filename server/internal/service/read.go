@@ -20,7 +20,7 @@ func (s *Service) Records(ctx context.Context, q firn.Query) iter.Seq2[record.St
 			return records
 		}
 		p := shaper{sh: sh}
-		return shown(q.Limit, again, records, func(stored *record.Stored) (wanted bool, err error) {
+		return shown(&q, again, records, func(stored *record.Stored) (wanted bool, err error) {
 			var typ string
 			*stored, typ, err = p.record(ctx, *stored)
 			return wantsStored(&q, typ, stored), err
@@ -42,7 +42,7 @@ func (s *Service) readAs(ctx context.Context, e *engine.Engine, sh *shapes, q *f
 	if q.Raw || !sh.any {
 		return events
 	}
-	return shown(q.Limit, again, events, func(e *firn.Event) (wanted bool, err error) {
+	return shown(q, again, events, func(e *firn.Event) (wanted bool, err error) {
 		err = sh.event(ctx, e)
 		return wants(q, e), err
 	})
@@ -50,9 +50,9 @@ func (s *Service) readAs(ctx context.Context, e *engine.Engine, sh *shapes, q *f
 
 // shown yields events after upcasting them with show. If the engine was asked
 // for more than q selects, it filters them, and applies the limit.
-func shown[T any](limit uint64, again bool, all iter.Seq2[T, error], show func(*T) (wanted bool, err error)) iter.Seq2[T, error] {
+func shown[T any](q *firn.Query, again bool, all iter.Seq2[T, error], show func(*T) (wanted bool, err error)) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
-		left := limit
+		left := q.Limit
 		for event, err := range all {
 			wanted := true
 			if err == nil {
@@ -61,14 +61,24 @@ func shown[T any](limit uint64, again bool, all iter.Seq2[T, error], show func(*
 			if err == nil && again && !wanted {
 				continue
 			}
+			if again && left == 1 && q.Mark != nil && !q.Backwards {
+				q.Mark.Kind, q.Mark.At = firn.Checkpoint, positionOf(&event)
+			}
 			if !yield(event, err) || err != nil {
 				return
 			}
-			if left--; again && left == 0 && limit > 0 {
+			if left--; again && left == 0 && q.Limit > 0 {
 				return
 			}
 		}
 	}
+}
+
+func positionOf(event any) firn.Position {
+	if stored, ok := event.(*record.Stored); ok {
+		return stored.Position
+	}
+	return event.(*firn.Event).Position
 }
 
 func read[T any](ctx context.Context, s *Service, q *firn.Query, from func(e *engine.Engine, sh *shapes, asked firn.Query, again bool) iter.Seq2[T, error]) iter.Seq2[T, error] {

@@ -21,6 +21,7 @@ import (
 type shapes struct {
 	at        firn.Position // of the latest change of a definition
 	upcasters *upcaster.Registry
+	tags      *engine.TagRules
 	any       bool // there are upcasters
 	schemas   map[schemaFor]*upcaster.Schema
 	folds     map[string]*snapshot.Declared
@@ -45,12 +46,13 @@ func (s *Service) shapes(e *engine.Engine) *shapes {
 	schemas, _ := e.Definitions(command.ClassSchema)
 	folds, _ := e.Definitions(command.ClassFold)
 	made := newShapes(at, upcasters, schemas, folds)
+	made.tags = e.TagRules()
 	s.shaped.Store(made)
 	return made
 }
 
 func newShapes(at firn.Position, upcasters, schemas, folds []engine.Definition) *shapes {
-	made := &shapes{at: at, schemas: map[schemaFor]*upcaster.Schema{}, folds: map[string]*snapshot.Declared{}}
+	made := &shapes{at: at, tags: new(engine.TagRules), schemas: map[schemaFor]*upcaster.Schema{}, folds: map[string]*snapshot.Declared{}}
 	var err error
 	if made.upcasters, made.unread, err = readUpcasters(upcasters, nil); err != nil { // each upcaster was checked together with the others
 		made.upcasters, _ = upcaster.NewRegistry()
@@ -204,8 +206,10 @@ func (sh *shapes) asked(q firn.Query) (_ firn.Query, again bool) {
 
 // wants reports whether a query selects an event after upcasting. An event that
 // could not be upcast is never dropped, because its type should perhaps be
-// another one.
-func wants(q *firn.Query, e *firn.Event) bool { return e.Fault != nil || q.WantsEvent(e) }
+// another one. The engine has applied q.Match already.
+func wants(q *firn.Query, e *firn.Event) bool {
+	return e.Fault != nil || (&firn.Query{Types: q.Types, TypePrefixes: q.TypePrefixes}).WantsEvent(e)
+}
 
 // wantsStored is like wants, for a record whose type is typ today.
 func wantsStored(q *firn.Query, typ string, stored *record.Stored) bool {
@@ -225,10 +229,10 @@ func (s *Service) Shape(stream string) string {
 	}
 	rules := sh.upcasters.For(category)
 	if rules.Empty() {
-		return ""
+		return sh.tags.Version()
 	}
 	hash := rules.Hash()
-	return hex.EncodeToString(hash[:8])
+	return hex.EncodeToString(hash[:8]) + sh.tags.Version()
 }
 
 // Upgraded reports whether every node of the cluster has a release that supports
@@ -242,6 +246,7 @@ func (s *Service) Upgraded() bool {
 // says why. An error is not the event's fault: the machine was too slow
 // (ErrUnavailable), or the context has ended.
 func (sh *shapes) event(ctx context.Context, e *firn.Event) error {
+	sh.tags.AddTags(e)
 	if u := touching(sh.unread, firn.Category(e.Stream)); u != nil && !firn.IsSystem(e.Stream) {
 		e.Fault = u.err()
 		e.Fault.Stream, e.Fault.Positions = e.Stream, []firn.Position{e.Position}
@@ -275,7 +280,7 @@ func (p *shaper) record(ctx context.Context, stored record.Stored) (_ record.Sto
 	}
 	typ = string(d.Type)
 	category := firn.Category(stored.Stream)
-	if firn.IsSystem(stored.Stream) || !p.sh.upcasters.For(category).Applies(typ, d.Schema) && touching(p.sh.unread, category) == nil {
+	if firn.IsSystem(stored.Stream) || !p.sh.upcasters.For(category).Applies(typ, d.Schema) && !p.sh.tags.Derives(typ) && touching(p.sh.unread, category) == nil {
 		return stored, typ, nil
 	}
 	e, err := p.decoder.Event(stored.Stream, stored.Bytes)
@@ -286,7 +291,7 @@ func (p *shaper) record(ctx context.Context, stored record.Stored) (_ record.Sto
 		return stored, "", err
 	}
 	stored.StoredType, stored.TypesBetween, stored.Fault = e.StoredType, e.TypesBetween, e.Fault
-	if e.Fault == nil {
+	if e.Fault == nil || len(e.Tags) > 0 {
 		stored.Bytes = record.Encode(&e)
 	}
 	return stored, e.Type, nil

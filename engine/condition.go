@@ -1,0 +1,170 @@
+package engine
+
+import (
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/match"
+	"github.com/firndb/firn/engine/internal/tagindex"
+	"github.com/firndb/firn/engine/record"
+)
+
+// takeConditions moves the conditions of an append to a.conditions. It returns the other
+// writes, and their times if they have their own.
+func (a *applier) takeConditions(own []int64, item *command.Append) (times []int64, rest *command.Append) {
+	if a.conditions = command.Conditions(item.Writes); a.conditions == nil {
+		return own, item
+	}
+	rest = new(*item)
+	rest.Writes = make([]command.Write, 0, len(item.Writes)-len(a.conditions))
+	for i, w := range item.Writes {
+		if w.Condition != nil {
+			continue
+		}
+		if rest.Writes = append(rest.Writes, w); own != nil {
+			times = append(times, own[i])
+		}
+	}
+	return times, rest
+}
+
+func (a *applier) checkConditions() error {
+	if a.conditions == nil {
+		return nil
+	}
+	if err := a.needVersion3("a condition"); err != nil {
+		return err
+	}
+	return firn.CheckConditions(a.conditions...)
+}
+
+// judgeConditions returns why a condition of the current item refuses it, or nil. It sees
+// the events of the items before it, also in the same batch.
+func (a *applier) judgeConditions(micros int64) error {
+	for _, c := range a.conditions {
+		if err := c.CheckAfter(a.progress.Head, a.identity.History); err != nil {
+			return err
+		}
+	}
+	for i, c := range a.conditions {
+		q, err := a.definitions.Rules().Compile(c.FailIfEventsMatch)
+		if err != nil {
+			return err
+		}
+		failed, err := a.firstMatch(q, c.After, micros)
+		if err != nil {
+			return err
+		}
+		if failed != nil {
+			failed.Index, failed.Head = i, a.progress.Head
+			return failed.Err()
+		}
+	}
+	return nil
+}
+
+// firstMatch describes the first event after a position that matches and is visible at a
+// time. It returns nil if there is none.
+func (a *applier) firstMatch(q *match.Query, after firn.Position, micros int64) (first *firn.ConditionError, err error) {
+	if after == a.progress.Head {
+		return nil, nil
+	}
+	index := a.engine.tagIndex
+	committed := a.engine.reader()
+	defer committed.Close()
+	if err := index.CatchUp(&committed, q, after+1); err != nil {
+		return nil, err
+	}
+	l := &lookup.Reader{DB: a.db, State: a.readerState(), Pending: a.pending}
+	defer l.Close()
+	search, fetcher := tagindex.Search{Index: index, Left: lookup.Positions{From: after + 1, To: a.progress.Head}}, tagindex.Fetcher{Index: index}
+	if q != nil {
+		search.Items = q.Items
+	}
+	for first == nil && err == nil && !search.Done() {
+		err = search.Next(l, func(p keys.Posting) (bool, error) {
+			found, err := fetcher.Event(l, p)
+			if err == nil {
+				first, err = a.confirm(q, &found, micros)
+			}
+			return first == nil, err
+		})
+	}
+	return first, err
+}
+
+// confirm describes a candidate if it matches and is visible. An event that this node has
+// removed is hidden on the nodes that still have it.
+func (a *applier) confirm(q *match.Query, found *lookup.Event, micros int64) (*firn.ConditionError, error) {
+	if found.Stored == nil || firn.IsSystem(found.Stream) {
+		return nil, nil
+	}
+	d, err := record.ParseDraft(found.Client)
+	if err != nil {
+		return nil, keys.DamagedRecord(&found.Node, found.Stream, err)
+	}
+	if !q.Matches(found.Stream, &d) {
+		return nil, nil
+	}
+	s, err := a.state([]byte(found.Stream))
+	if err != nil {
+		return nil, err
+	}
+	if hidden, err := a.hidden(s, firn.Any, &storedEvent{node: found.Node}, d.ID, micros); hidden || err != nil {
+		return nil, err
+	}
+	return &firn.ConditionError{Position: found.Node.Position, Stream: found.Stream, Revision: found.Node.Revision, Type: string(d.Type), ID: d.ID}, nil
+}
+
+// beforeWindow finds the event with an id in a stream among the positions before the
+// window, unless it is gone.
+func (a *applier) beforeWindow(s *streamState, id firn.ID) (*storedEvent, error) {
+	if s.next == 0 || uint64(a.progress.Head) <= a.settings.Window {
+		return nil, nil
+	}
+	l := &lookup.Reader{DB: a.db, State: a.readerState(), Pending: a.pending}
+	defer l.Close()
+	first, end := a.engine.tagIndex.FirstLayerFor(id, a.sealed), layerAt(l.State, a.progress.Head-firn.Position(a.settings.Window))+1
+	if first >= end {
+		return nil, nil
+	}
+	hash := keys.HashID(keys.IDAlone, id[:])
+	for _, layer := range a.engine.idIndex.Candidates(hash, first, end) {
+		positions, err := a.positionsOfID(layer, hash)
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range positions {
+			found, err := l.At(p)
+			if err != nil {
+				return nil, err
+			}
+			if found.Stream != s.name {
+				continue
+			}
+			if h, err := a.storedWithID(s, uint64(found.Node.Revision), id); h != nil || err != nil {
+				return h, err
+			}
+		}
+	}
+	return nil, nil
+}
+
+// positionsOfID returns where a layer may have an event's id, in ascending order.
+func (a *applier) positionsOfID(layer uint32, hash uint64) (positions []firn.Position, err error) {
+	first, entries := a.tail.First, a.tail.IDs
+	if i := int(layer) - (len(a.sealed) - len(a.pending)); i < 0 {
+		var buf [idsPartRoom]keys.IDEntry
+		first = a.sealed[layer].First
+		entries, err = readIDs(buf[:0], a.db, layer, keys.IDPart(hash, a.sealed[layer].Parts))
+	} else if i < len(a.pending) {
+		first, entries = a.pending[i].First, a.pending[i].IDs
+	}
+	for _, entry := range entries {
+		if entry.Hash == hash && entry.Kind() == keys.IDAlone {
+			positions = append(positions, first+firn.Position(entry.Place()))
+		}
+	}
+	return positions, err
+}

@@ -1,0 +1,121 @@
+package keys
+
+import (
+	"encoding/binary"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/codec"
+)
+
+// Term is a type or a tag in the index. Keys have only its hash, because Pebble copies
+// keys to places from which they cannot be erased.
+type Term struct {
+	Set  uint64 // 0: types and stored tags; else the id of the rules that derive the tag
+	Hash uint64 // the lowest bit is 1 for a tag
+}
+
+// HashType and HashTag return the hash of a term.
+func HashType(typ []byte) uint64 { return xxhash.Sum64(typ) &^ 1 }
+func HashTag(tag []byte) uint64  { return xxhash.Sum64(tag) | 1 }
+
+func (t Term) IsTag() bool { return t.Hash&1 == 1 }
+
+// termPrefixBytes is the length of a t key without its position.
+const termPrefixBytes = 1 + 8 + 8 + 1
+
+// AppendSetKey appends a prefix and a set: the u key, or the start of the set's t keys.
+func AppendSetKey(dst []byte, prefix byte, set uint64) []byte {
+	return binary.BigEndian.AppendUint64(append(dst, prefix), set)
+}
+
+// AppendTermKey appends the key of a block of postings. None of them is after last, and
+// all of the term's next block are.
+func AppendTermKey(dst []byte, t Term, last firn.Position) []byte {
+	dst = binary.BigEndian.AppendUint64(AppendSetKey(dst, PrefixTerm, t.Set), t.Hash)
+	return binary.BigEndian.AppendUint64(append(dst, NameEnd), uint64(last))
+}
+
+func ParseTermKey(key []byte) (t Term, last firn.Position, ok bool) {
+	if len(key) != termPrefixBytes+8 || key[0] != PrefixTerm || key[termPrefixBytes-1] != NameEnd {
+		return t, 0, false
+	}
+	t = Term{binary.BigEndian.Uint64(key[1:]), binary.BigEndian.Uint64(key[9:])}
+	return t, firn.Position(binary.BigEndian.Uint64(key[termPrefixBytes:])), true
+}
+
+// Posting is an event that has a term. That of a type has only the position.
+type Posting struct {
+	Position firn.Position
+	Type     uint32 // the low half of HashType
+	Revision uint64
+	Stream   string
+}
+
+// AppendPostings appends a t value:
+//
+//	version   1
+//	postings  uvarint count, then each: uvarint position less the one before it (the
+//	          first: less 0); for a tag also: type u32, uvarint revision, uvarint length
+//	          and bytes of the stream
+func AppendPostings(dst []byte, t Term, postings []Posting) []byte {
+	dst = binary.AppendUvarint(append(dst, ValueVersion), uint64(len(postings)))
+	before := firn.Position(0)
+	for _, p := range postings {
+		dst, before = binary.AppendUvarint(dst, uint64(p.Position-before)), p.Position
+		if t.IsTag() {
+			dst = binary.AppendUvarint(binary.BigEndian.AppendUint32(dst, p.Type), p.Revision)
+			dst = codec.AppendBytes(dst, p.Stream)
+		}
+	}
+	return dst
+}
+
+// ParsePostings appends the postings of a block.
+func ParsePostings(dst []Posting, key, value []byte) ([]Posting, error) {
+	t, last, ok := ParseTermKey(key)
+	r := readValue(value)
+	var p Posting
+	for n := r.Count(); n > 0 && r.Failed == ""; n-- {
+		step := firn.Position(r.Uvarint())
+		if step == 0 || step > last-p.Position {
+			r.Fail("positions")
+		}
+		p.Position += step
+		if t.IsTag() {
+			p.Type, p.Revision = uint32(r.Uint16())<<16|uint32(r.Uint16()), r.Uvarint()
+			if stream := r.Bytes(); string(stream) != p.Stream {
+				p.Stream = string(stream)
+			}
+		}
+		dst = append(dst, p)
+	}
+	if !ok || !r.Done() {
+		return nil, DamagedValue(key, value)
+	}
+	return dst, nil
+}
+
+// Indexed is the value of u: how far the t keys of a set are complete.
+//
+//	version  1
+//	through  uvarint
+//	id lead  uvarint
+type Indexed struct {
+	Through firn.Position // the end of a sealed layer, or 0
+	IDLead  int64         // µs by which the time in a UUIDv7 is at most ahead of its event's
+}
+
+func (x Indexed) Append(dst []byte) []byte {
+	return binary.AppendUvarint(binary.AppendUvarint(append(dst, ValueVersion), uint64(x.Through)), uint64(x.IDLead))
+}
+
+func ParseIndexed(key, value []byte) (set uint64, x Indexed, err error) {
+	r := readValue(value)
+	x = Indexed{firn.Position(r.Uvarint()), int64(r.Uvarint())}
+	if len(key) != 1+8 || !r.Done() {
+		return 0, x, DamagedValue(key, value)
+	}
+	return binary.BigEndian.Uint64(key[1:]), x, nil
+}

@@ -1,0 +1,98 @@
+// Package match decides whether a stored event matches a query by types and tags. Reads
+// and conditions both ask it, so they agree on the types that upcasters rename and on
+// the tags that they derive. Its answers depend only on the event and on the replicated
+// definitions.
+package match
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/upcaster"
+)
+
+// Rules are what the upcasters mean for queries. They do not change. The zero value has
+// none.
+type Rules struct {
+	At          firn.Position // a node that has applied this position knows the rules
+	Derivations []*Derivation // sorted by key
+
+	renames *upcaster.Registry // nil: none
+}
+
+// NewRules reads the definitions of upcasters and of tags. It leaves out upcasters that
+// it cannot read; readers get their events as stored.
+func NewRules(at firn.Position, upcasters, inForce []keys.Definition) *Rules {
+	var outlines []*upcaster.Definition
+	byKey := map[string][]upcaster.TagRule{}
+	for i := range upcasters {
+		var body struct{ Source string }
+		if json.Unmarshal(upcasters[i].Body, &body) != nil {
+			continue
+		}
+		if d, err := upcaster.ParseOutline([]byte(body.Source)); err == nil {
+			outlines = append(outlines, d)
+			for _, rule := range d.Tags {
+				byKey[rule.Key] = append(byKey[rule.Key], rule)
+			}
+		}
+	}
+	r := &Rules{At: at}
+	if len(outlines) > 0 {
+		r.renames, _ = upcaster.NewRegistry(outlines...) // nil if they do not fit together
+	}
+	for _, key := range slices.Sorted(maps.Keys(byKey)) {
+		d := newDerivation(key, byKey[key])
+		d.InForce = slices.ContainsFunc(inForce, func(v keys.Definition) bool { return v.Name == key && bytes.Equal(v.Body, d.Body()) })
+		r.Derivations = append(r.Derivations, d)
+	}
+	return r
+}
+
+// Derivation returns the rules for the tags with a key, or nil.
+func (r *Rules) Derivation(key string) *Derivation {
+	if i := slices.IndexFunc(r.Derivations, func(d *Derivation) bool { return d.Key == key }); i >= 0 {
+		return r.Derivations[i]
+	}
+	return nil
+}
+
+// Version identifies the rules for tags that are in force; "" if there are none.
+func (r *Rules) Version() string {
+	sum := uint64(0)
+	for _, d := range r.Derivations {
+		if d.InForce {
+			sum += d.ID
+		}
+	}
+	if sum == 0 {
+		return ""
+	}
+	return strconv.FormatUint(sum, 16)
+}
+
+// Derives reports whether events of a stored type may get tags.
+func (r *Rules) Derives(typ string) bool {
+	return slices.ContainsFunc(r.Derivations, func(d *Derivation) bool { return d.InForce && d.byType[typ] != nil })
+}
+
+// AddTags adds the derived tags to an event that is not upcast yet.
+func (r *Rules) AddTags(e *firn.Event) {
+	tags := slices.Clip(e.Tags)
+	for _, d := range r.Derivations {
+		if !d.InForce {
+			continue
+		}
+		for _, tag := range d.tags(e.Stream, upcaster.Shape{Type: e.Type, Schema: e.Schema, ContentType: e.ContentType, Data: e.Data}) {
+			if !slices.Contains(e.Tags, tag) {
+				tags = append(tags, tag)
+			}
+		}
+	}
+	e.Tags = tags
+}

@@ -1,0 +1,89 @@
+package tagindex
+
+import (
+	"fmt"
+
+	"github.com/cespare/xxhash/v2"
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/layers"
+	"github.com/firndb/firn/engine/internal/match"
+)
+
+// Checker compares the index with the events. The two are in different orders, so it
+// compares the sums of their postings' hashes.
+type Checker struct {
+	sets []*checkedSet
+	buf  []byte
+}
+
+type checkedSet struct {
+	set           *match.Derivation
+	stated, found keys.Indexed
+	balance       uint64 // what the events give, less what the blocks have
+}
+
+// NewChecker returns a checker for the sets that the rules need.
+func NewChecker(db pebble.Reader, rules *match.Rules) (*Checker, error) {
+	indexed, err := readIndexed(db)
+	c := new(Checker)
+	for _, set := range setsOf(rules) {
+		c.sets = append(c.sets, &checkedSet{set: set, stated: indexed[setID(set)]})
+	}
+	return c, err
+}
+
+// Layer takes the events of the next layer, with a record for each of its positions.
+func (c *Checker) Layer(v *layers.View) error {
+	last := v.First + firn.Position(len(v.Records)) - 1
+	for _, s := range c.sets {
+		if last > s.stated.Through {
+			continue
+		}
+		t := newTable(s.set, v.First)
+		for i := range v.Records {
+			if r := &v.Records[i]; r.Size != layers.WasRemoved {
+				if err := t.addRecord(v, r); err != nil {
+					return err
+				}
+			}
+		}
+		s.found = keys.Indexed{Through: last, IDLead: max(s.found.IDLead, t.idLead)}
+		for term, block := range t.blocks {
+			s.balance += c.sum(term, block)
+		}
+	}
+	return nil
+}
+
+// Block takes a t key and its value.
+func (c *Checker) Block(key, value []byte) error {
+	block, err := keys.ParsePostings(nil, key, value)
+	term, last, _ := keys.ParseTermKey(key)
+	for _, s := range c.sets {
+		if setID(s.set) == term.Set && last <= s.stated.Through {
+			s.balance -= c.sum(term, block)
+		}
+	}
+	return err
+}
+
+func (c *Checker) sum(term keys.Term, block []keys.Posting) (sum uint64) {
+	for i := range block {
+		c.buf = keys.AppendPostings(keys.AppendTermKey(c.buf[:0], term, 0), term, block[i:i+1])
+		sum += xxhash.Sum64(c.buf)
+	}
+	return sum
+}
+
+// Result returns what is wrong after all layers and blocks, or nil.
+func (c *Checker) Result() error {
+	for _, s := range c.sets {
+		if s.balance != 0 || s.found.Through != s.stated.Through || s.found.IDLead > s.stated.IDLead {
+			return fmt.Errorf("set %x of the index of types and tags does not agree with the events up to position %d", setID(s.set), s.stated.Through)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,72 @@
+package tagindex
+
+import (
+	"sort"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/layers"
+	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/record"
+)
+
+// A layer is read as a whole after denseRun candidates that were on average at most
+// denseGap positions apart.
+const (
+	denseRun = 1024
+	denseGap = 16
+)
+
+// Fetcher reads the events of a search's candidates. It holds no layer of its own.
+type Fetcher struct {
+	Index *Index
+
+	chunk *keys.Chunk
+	layer uint32
+	began firn.Position // the first candidate in the layer
+	count int           // of the candidates in the layer
+}
+
+// Event returns the event of a posting. Its Stored is nil if it was removed.
+func (f *Fetcher) Event(l *lookup.Reader, p keys.Posting) (e lookup.Event, err error) {
+	layer := layerAt(l.State, p.Position)
+	v := f.Index.inMemory(l, layer.Number)
+	if v == nil && f.becomesDense(layer.Number, p.Position) && f.Index.cache.ShouldPrefetch(&layer) {
+		if v, err = f.Index.cache.Get(layer.Number, func() (*layers.View, error) { return layers.ReadSealed(l.DB, &layer) }); err != nil {
+			return e, err
+		}
+	}
+	if v != nil {
+		return eventIn(v, p.Position)
+	}
+	if p.Stream == "" {
+		if f.chunk == nil || !f.chunk.Covers(p.Position) {
+			if f.chunk, err = layers.ReadChunk(l.DB, &layer, p.Position); err != nil {
+				return e, err
+			}
+		}
+		p.Stream, p.Revision = f.chunk.At(p.Position)
+	}
+	return l.Event(layer.Number, p.Stream, p.Revision, p.Position)
+}
+
+func (f *Fetcher) becomesDense(layer uint32, p firn.Position) bool {
+	if f.count == 0 || f.layer != layer {
+		f.layer, f.began, f.count = layer, p, 0
+	}
+	f.count++
+	return f.count == denseRun && max(p, f.began)-min(p, f.began) <= denseRun*denseGap
+}
+
+func eventIn(v *layers.View, p firn.Position) (e lookup.Event, err error) {
+	i := int(p - v.First)
+	if i >= len(v.Records) || v.Position(&v.Records[i]) != p { // events were removed
+		i = sort.Search(len(v.Records), func(i int) bool { return v.Position(&v.Records[i]) >= p })
+		if i == len(v.Records) || v.Position(&v.Records[i]) != p {
+			return e, nil
+		}
+	}
+	e.Stream, e.Stored = v.Streams[v.Records[i].Stream], v.BytesOf(&v.Records[i])
+	e.Node, e.Client, err = record.ParseNode(e.Stream, e.Stored)
+	return e, err
+}

@@ -1,0 +1,107 @@
+package tagindex
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/match"
+	"github.com/firndb/firn/engine/internal/pebbledb"
+)
+
+// CommitRemoval commits a batch that removes events from a layer, and removes their
+// postings in the same batch.
+func (x *Index) CommitRemoval(l *lookup.Reader, b *pebble.Batch, layer *keys.Layer, events []lookup.Event) error {
+	x.writing.Lock()
+	defer x.writing.Unlock()
+	sets := setsOf(l.State.Definitions.Rules())
+	if err := x.dropExcept(sets); err != nil { // their terms are not known
+		return err
+	}
+	sets = slices.DeleteFunc(sets, func(set *match.Derivation) bool {
+		indexed, begun := x.progress(set)
+		return !begun || indexed.Through+1 < layer.First
+	})
+	if err := x.addLayer(l, sets, layer); err != nil { // a crash may have left a part of it
+		return err
+	}
+	slices.SortFunc(events, func(a, b lookup.Event) int { return cmp.Compare(a.Node.Position, b.Node.Position) })
+	for _, set := range sets {
+		if err := x.removePostings(b, newTable(set, layer.First), events); err != nil {
+			return err
+		}
+	}
+	return x.commit(b)
+}
+
+// removePostings collects the terms of the events in an empty table, and rewrites their
+// blocks.
+func (x *Index) removePostings(b *pebble.Batch, t *table, events []lookup.Event) error {
+	removed := make(map[firn.Position]bool, len(events))
+	for i := range events {
+		e := &events[i]
+		removed[e.Node.Position] = true
+		if err := t.add(keys.Posting{Position: e.Node.Position, Stream: e.Stream}, e.Node.Time, e.Stored); err != nil {
+			return err
+		}
+	}
+	it, err := pebbledb.PrefixIter(x.db, keys.PrefixTerm)
+	if err != nil {
+		return err
+	}
+	defer it.Close()
+	var block []keys.Posting
+	for term, postings := range t.blocks {
+		done := firn.Position(0)
+		for _, p := range postings {
+			if p.Position <= done {
+				continue
+			}
+			if !it.SeekPrefixGE(keys.AppendTermKey(nil, term, p.Position)) {
+				if err := it.Error(); err != nil {
+					return err
+				}
+				break
+			}
+			if block, err = appendBlock(block[:0], it); err != nil {
+				return err
+			}
+			_, done, _ = keys.ParseTermKey(it.Key())
+			if block = slices.DeleteFunc(block, func(p keys.Posting) bool { return removed[p.Position] }); len(block) == 0 {
+				err = b.Delete(it.Key(), nil)
+			} else {
+				err = b.Set(it.Key(), keys.AppendPostings(nil, term, block), nil)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// Cut removes what is indexed after the end of a layer. Nothing else may use the index
+// meanwhile.
+func (x *Index) Cut(to firn.Position) error {
+	b := x.db.NewBatch()
+	defer b.Close()
+	err := eachKey(x.db, keys.PrefixTerm, func(key, _ []byte) error {
+		if _, last, _ := keys.ParseTermKey(key); last <= to {
+			return nil
+		}
+		return cmp.Or(b.Delete(key, nil), x.commitIfFull(b))
+	})
+	for set, indexed := range x.indexed {
+		indexed.Through = min(indexed.Through, to)
+		x.indexed[set] = indexed
+		err = cmp.Or(err, setIndexed(b, set, indexed))
+	}
+	if err != nil {
+		return err
+	}
+	return x.commit(b)
+}

@@ -1,0 +1,104 @@
+package tagindex
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/match"
+)
+
+// termCursor has the postings of one term.
+type termCursor struct {
+	search *Search
+	term   keys.Term
+	table  *table         // nil: the postings are in Pebble
+	loaded []keys.Posting // in the direction of the search
+	next   int
+}
+
+func (s *Search) term(set *match.Derivation, hash uint64) cursor {
+	return &termCursor{search: s, term: keys.Term{Set: setID(set), Hash: hash}, table: s.tables[slices.Index(s.sets, set)]}
+}
+
+func (c *termCursor) seek(p firn.Position) keys.Posting {
+	s := c.search
+	if !s.inSegment(p) || s.err != nil {
+		return keys.Posting{}
+	}
+	if !c.skipTo(p) {
+		s.err = c.load(p)
+	}
+	if !c.skipTo(p) || !s.inSegment(c.loaded[c.next].Position) {
+		return keys.Posting{}
+	}
+	return c.loaded[c.next]
+}
+
+// skipTo reports whether a loaded posting is at or after p.
+func (c *termCursor) skipTo(p firn.Position) bool {
+	for c.next < len(c.loaded) && c.search.before(c.loaded[c.next].Position, p) {
+		c.next++
+	}
+	return c.next < len(c.loaded)
+}
+
+// load loads consecutive postings, among them the first at or after p if there is one. It
+// begins with few, since a condition needs only one.
+func (c *termCursor) load(p firn.Position) (err error) {
+	s := c.search
+	want := min(max(8*len(c.loaded), 2), 2*tagBlock)
+	c.loaded, c.next = c.loaded[:0], 0
+	switch {
+	case c.table != nil:
+		c.loaded = c.table.appendPostings(c.loaded, c.term, p, s.Backwards, want)
+	case s.Backwards:
+		err = c.readUpTo(p)
+	default:
+		err = c.readFrom(p, want)
+	}
+	if s.Backwards {
+		slices.Reverse(c.loaded)
+	}
+	return err
+}
+
+func (c *termCursor) readFrom(p firn.Position, want int) (err error) {
+	s := c.search
+	s.key = keys.AppendTermKey(s.key[:0], c.term, p)
+	for ok := s.it.SeekPrefixGE(s.key); ok; ok = s.it.Next() {
+		// After a sweep, a block may end before the position in its key.
+		if c.loaded, err = appendBlock(c.loaded, s.it); err != nil || len(c.loaded) >= want && c.skipTo(p) {
+			break
+		}
+	}
+	return cmp.Or(err, s.it.Error())
+}
+
+func (c *termCursor) readUpTo(p firn.Position) (err error) {
+	s := c.search
+	s.key = keys.AppendTermKey(s.key[:0], c.term, p)
+	if s.it.SeekPrefixGE(s.key) {
+		if c.loaded, err = appendBlock(c.loaded, s.it); err != nil || len(c.loaded) > 0 && c.loaded[0].Position <= p {
+			return err
+		}
+	}
+	if s.it.Error() == nil && s.it.SeekLT(s.key) {
+		if term, _, _ := keys.ParseTermKey(s.it.Key()); term == c.term {
+			c.loaded, err = appendBlock(c.loaded[:0], s.it)
+		}
+	}
+	return cmp.Or(err, s.it.Error())
+}
+
+// appendBlock appends the postings at the iterator's position.
+func appendBlock(dst []keys.Posting, it *pebble.Iterator) ([]keys.Posting, error) {
+	value, err := it.ValueAndErr()
+	if err != nil {
+		return nil, err
+	}
+	return keys.ParsePostings(dst, it.Key(), value)
+}

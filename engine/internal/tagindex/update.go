@@ -1,0 +1,167 @@
+package tagindex
+
+import (
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/layers"
+	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/match"
+	"github.com/firndb/firn/engine/internal/pebbledb"
+)
+
+// batchBytes keeps the index's batches small, because Apply's next commit waits for them.
+const batchBytes = 64 << 10
+
+// Step removes the sets that no rule needs, and indexes one layer. It reports whether
+// there was one. The reader's state must be committed.
+func (x *Index) Step(l *lookup.Reader) (worked bool, err error) {
+	x.writing.Lock()
+	defer x.writing.Unlock()
+	sets := setsOf(l.State.Definitions.Rules())
+	if err := x.dropExcept(sets); err != nil {
+		return false, err
+	}
+	var next *keys.Layer // the newest that is due, so that new layers do not wait for a new rule
+	for _, set := range sets {
+		if layer := x.nextLayer(l.State, set); layer != nil && (next == nil || layer.Number > next.Number) {
+			next = layer
+		}
+	}
+	if next == nil {
+		return false, nil
+	}
+	return true, x.addLayer(l, sets, next)
+}
+
+// CatchUp indexes the layers that each search for the query from a position on would
+// otherwise read again. The reader's state must be committed.
+func (x *Index) CatchUp(l *lookup.Reader, q *match.Query, from firn.Position) error {
+	old := len(l.State.Sealed) - recentLayers
+	if q == nil || old <= 0 || from > l.State.Sealed[old-1].Last {
+		return nil
+	}
+	sets := setsIn(q.Items)
+	for _, set := range sets {
+		for next := x.nextLayer(l.State, set); next != nil && int(next.Number) < old; next = x.nextLayer(l.State, set) {
+			x.writing.Lock()
+			err := x.addLayer(l, sets, next)
+			x.writing.Unlock()
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// nextLayer returns the first sealed layer that a set lacks, or nil.
+func (x *Index) nextLayer(s *lookup.State, set *match.Derivation) *keys.Layer {
+	indexed, _ := x.progress(set)
+	layer, _ := layers.Find(s.Sealed, indexed.Through+1)
+	return layer
+}
+
+// addLayer adds a layer to those of the sets that need it next. writing is held.
+func (x *Index) addLayer(l *lookup.Reader, sets []*match.Derivation, layer *keys.Layer) error {
+	swept := false // then what is in memory may still have the removed events
+	err := layers.EachRemoved(l.DB, layer.Number, func(string, *keys.Removed) error { swept = true; return nil })
+	load := x.loader(l, layer)
+	if swept {
+		load = sync.OnceValues(func() (*layers.View, error) { return layers.ReadSealed(l.DB, layer) })
+	}
+	for _, set := range sets {
+		before, _ := x.progress(set)
+		if err != nil || before.Through+1 != layer.First {
+			continue
+		}
+		x.mu.Lock()
+		t := x.table(l.State, set, layer)
+		x.mu.Unlock()
+		if swept {
+			t = newTable(set, layer.First)
+		}
+		if err = t.extend(layer.Last, load); err == nil {
+			err = x.write(t, layer, before)
+		}
+	}
+	return err
+}
+
+// write stores a table. If a crash leaves only some of its blocks, searches ignore them,
+// and the next attempt writes the same keys again.
+func (x *Index) write(t *table, layer *keys.Layer, before keys.Indexed) error {
+	b := x.db.NewBatch()
+	defer b.Close()
+	set := setID(t.set)
+	if err := setIndexed(b, set, before); err != nil { // no block without its set
+		return err
+	}
+	var key, value []byte
+	for term, block := range t.blocks {
+		key, value = keys.AppendTermKey(key[:0], term, block[len(block)-1].Position), keys.AppendPostings(value[:0], term, block)
+		if err := b.Set(key, value, nil); err != nil {
+			return err
+		}
+		if err := x.commitIfFull(b); err != nil {
+			return err
+		}
+	}
+	after := keys.Indexed{Through: layer.Last, IDLead: max(before.IDLead, t.idLead)}
+	if err := setIndexed(b, set, after); err != nil {
+		return err
+	}
+	if err := x.commit(b); err != nil {
+		return err
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.indexed[set] = after
+	delete(x.tables, tableKey{set, layer.Number})
+	return nil
+}
+
+func setIndexed(b *pebble.Batch, set uint64, indexed keys.Indexed) error {
+	return b.Set(keys.AppendSetKey(nil, keys.PrefixIndexed, set), indexed.Append(nil), nil)
+}
+
+func (x *Index) commitIfFull(b *pebble.Batch) error {
+	if b.Len() < batchBytes {
+		return nil
+	}
+	defer pebbledb.Yield()
+	defer b.Reset()
+	return x.commit(b)
+}
+
+// dropExcept removes all other sets. writing is held.
+func (x *Index) dropExcept(sets []*match.Derivation) error {
+	for _, id := range slices.Sorted(maps.Keys(x.indexed)) {
+		if slices.ContainsFunc(sets, func(set *match.Derivation) bool { return setID(set) == id }) {
+			continue
+		}
+		if err := x.drop(id); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (x *Index) drop(set uint64) error {
+	x.mu.Lock()
+	delete(x.indexed, set)
+	x.mu.Unlock()
+	b := x.db.NewBatch()
+	defer b.Close()
+	for _, prefix := range []byte{keys.PrefixIndexed, keys.PrefixTerm} {
+		if err := b.DeleteRange(keys.AppendSetKey(nil, prefix, set), keys.AppendSetKey(nil, prefix, set+1), nil); err != nil {
+			return err
+		}
+	}
+	return x.commit(b)
+}

@@ -1,0 +1,145 @@
+package engine
+
+import (
+	"context"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/match"
+	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/tagindex"
+)
+
+// TagRules are what the upcasters mean for queries by types and tags.
+type TagRules = match.Rules
+
+// TagRules returns the current rules. The caller must not change them.
+func (e *Engine) TagRules() *TagRules { return e.published.Load().Definitions.Rules() }
+
+// IndexTags adds the sealed layers to the index of types and tags. It should be called
+// after each signal of TagsDue: queries find the same without it, but read more. It
+// returns the position of the newest definition that the index takes into account.
+func (e *Engine) IndexTags(ctx context.Context) (firn.Position, error) {
+	if e.ClusterVersion() < command.Version3 { // an earlier release may get an image of this store
+		return 0, nil
+	}
+	for ctx.Err() == nil {
+		if defined, worked, err := e.indexOneLayer(); !worked || err != nil {
+			return defined, pebbledb.WrapDamage(err)
+		}
+	}
+	return 0, ctx.Err()
+}
+
+func (e *Engine) indexOneLayer() (defined firn.Position, worked bool, err error) {
+	if err := e.enter(); err != nil {
+		return 0, false, err
+	}
+	defer e.leave()
+	l := e.reader()
+	defer l.Close()
+	worked, err = e.tagIndex.Step(&l)
+	return l.State.Definitions.At, worked, err
+}
+
+// TagsDue signals to one receiver that IndexTags may have work.
+func (e *Engine) TagsDue() <-chan struct{} { return e.tagsDue }
+
+// signalTagsDue is called with the state that publish has replaced.
+func (e *Engine) signalTagsDue(old *lookup.State) {
+	if a := e.applier; old == nil || old.Progress.Layer != a.progress.Layer || old.Definitions != a.definitions || old.Version != a.version {
+		select {
+		case e.tagsDue <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// TagsIndexed returns the position up to which types and stored tags are indexed.
+func (e *Engine) TagsIndexed() firn.Position { return e.tagIndex.Through() }
+
+// commitBeside commits a batch of a background task.
+func (e *Engine) commitBeside(b *pebble.Batch) error {
+	if err := e.writer.WaitForRoom(b); err != nil {
+		return err
+	}
+	e.applier.committing.Lock()
+	defer e.applier.committing.Unlock()
+	return b.Commit(pebble.NoSync)
+}
+
+// commitRemoval commits a sweep's batch, and takes its events out of the index.
+func (e *Engine) commitRemoval(m *removal) error {
+	l := e.reader()
+	defer l.Close()
+	return e.tagIndex.CommitRemoval(&l, m.batch, m.sealed, m.events)
+}
+
+// compile translates the match of a query. A raw one means the stored types and tags.
+func compile(s *lookup.State, m firn.Match, raw bool) (*match.Query, error) {
+	if raw || m == nil {
+		return new(match.Rules).Compile(m)
+	}
+	return s.Definitions.Rules().Compile(m)
+}
+
+// tagSource returns the events that the index names for a query. The reader checks
+// whether each really matches.
+type tagSource struct {
+	engine  *Engine
+	search  tagindex.Search
+	fetcher tagindex.Fetcher
+	scope   scope
+	bound   lookup.Bound
+	out     []lookup.Event
+}
+
+func newTagSource(e *Engine, q *match.Query, s scope, b lookup.Bound, left lookup.Positions, backwards bool) source {
+	items := q.Items
+	if s.changes {
+		items = append(slices.Clip(items), match.Item{StoredTypes: lifeTypes})
+	}
+	return &tagSource{
+		engine: e, scope: s, bound: b, fetcher: tagindex.Fetcher{Index: e.tagIndex},
+		search: tagindex.Search{Index: e.tagIndex, Items: items, Left: left, Backwards: backwards},
+	}
+}
+
+func (src *tagSource) fill(ctx context.Context, l *lookup.Reader, want int) (_ []lookup.Event, err error) {
+	src.out = src.out[:0]
+	for len(src.out) == 0 && err == nil && !src.search.Done() {
+		if err := src.engine.interrupted(ctx); err != nil {
+			return nil, err
+		}
+		ranks, looked, bytes := lookup.Ranks{Bound: src.bound}, 0, 0
+		err = src.search.Next(l, func(p keys.Posting) (bool, error) {
+			size, err := src.take(l, &ranks, p)
+			looked, bytes = looked+1, bytes+size
+			return len(src.out) < want && bytes < batchBytes && looked < 16*batchEvents, err
+		})
+	}
+	return src.out, err
+}
+
+// take adds a candidate to the batch if it is in scope and visible, and returns its size.
+func (src *tagSource) take(l *lookup.Reader, ranks *lookup.Ranks, p keys.Posting) (int, error) {
+	if p.Stream != "" && !src.scope.wants(p.Stream) {
+		return 0, nil
+	}
+	found, err := src.fetcher.Event(l, p)
+	if err != nil || found.Stored == nil || !src.scope.wants(found.Stream) {
+		return 0, err
+	}
+	if !src.scope.isChange(found.Stream) {
+		if first, err := ranks.OfName(l, found.Stream); err != nil || uint64(found.Node.Revision) < first {
+			return 0, err
+		}
+	}
+	src.out = append(src.out, found)
+	return len(found.Stored), nil
+}
