@@ -160,7 +160,7 @@ func examine(ctx context.Context, r *Registry, o CheckOptions, batch []firn.Even
 			f.failures = append(f.failures, newFailure(stored, err))
 			continue
 		}
-		if !changed {
+		if today.Tags = r.withDerivedTags(stored); !changed && len(today.Tags) == len(stored.Tags) {
 			continue
 		}
 		c.Changed++

@@ -17,8 +17,7 @@ func TestPage(t *testing.T) {
 	}
 	page := string(text)
 	for _, block := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(page, -1) {
-		mustParse(t, block[1])
-		if strings.TrimSpace(block[1]) != strings.TrimSpace(orders) {
+		if mustParse(t, block[1]).Tags == nil && strings.TrimSpace(block[1]) != strings.TrimSpace(orders) {
 			t.Errorf("the page's example is another than the tests':\n%s", block[1])
 		}
 	}

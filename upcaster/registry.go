@@ -13,6 +13,7 @@ import (
 type Registry struct {
 	categories map[string]*Rules // categories that a definition names
 	others     *Rules            // for every other category, and for streams without one
+	tags       []TagRule         // only for Check: a store adds tags once their rules are in force
 }
 
 // noRules are the rules for system streams.
@@ -25,6 +26,7 @@ func NewRegistry(definitions ...*Definition) (*Registry, error) {
 	r := &Registry{categories: map[string]*Rules{}}
 	for _, d := range definitions {
 		r.categories[d.Category] = nil
+		r.tags = append(r.tags, d.Tags...)
 	}
 	r.categories[""] = nil
 	var faults []string

@@ -2,6 +2,7 @@ package upcaster
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -80,6 +81,16 @@ func scalarText(v *rawjson.Value) string {
 		return string(v.Bytes())
 	}
 	return ""
+}
+
+// withDerivedTags returns the tags of a stored event, and those that the rules add.
+func (r *Registry) withDerivedTags(e *firn.Event) []string {
+	var derived []string
+	for i := range r.tags {
+		derived = r.tags[i].AppendTags(derived, e.Stream, Shape{Type: e.Type, Schema: e.Schema, ContentType: e.ContentType, Data: e.Data})
+	}
+	slices.Sort(derived)
+	return slices.Concat(e.Tags, slices.DeleteFunc(slices.Compact(derived), func(tag string) bool { return slices.Contains(e.Tags, tag) }))
 }
 
 func (r *reader) tagRules(n *yaml.Node, category string) (rules []TagRule) {

@@ -38,6 +38,9 @@ func items() map[string][]command.Item {
 			{Stream: []byte("order-42"), Expect: firn.None, Records: [][]byte{draft("A")}},
 		}}}},
 		"append-lenient": {&command.Append{Writes: []command.Write{{Stream: []byte("order-42"), Expect: firn.At(7), Lenient: true, Records: [][]byte{draft("$>")}}}}},
+		"append-condition": {&command.Append{Writes: []command.Write{{Condition: &firn.Condition{
+			FailIfEventsMatch: firn.Match{{Types: []string{"A", "B"}, Tags: []string{"room:1"}}, {All: true}}, After: 300, History: id,
+		}}}}},
 		"change-all": {&command.ChangeAll{Actor: []byte("ann"), Stream: []byte("order-42"), Unchanged: firn.At(3), Steps: []command.Step{
 			{ID: firn.ID{1}, Life: firn.Truncate{Before: 1000}, Metadata: []byte("{}")}, {ID: id, Life: firn.Delete{}},
 		}}},
@@ -165,6 +168,10 @@ func meaning(item command.Item) []vector.Field {
 	case *command.Append:
 		fields := []vector.Field{vector.F("item", "append"), vector.F("actor", item.Actor)}
 		for _, w := range item.Writes {
+			if w.Condition != nil {
+				fields = append(fields, vector.F("condition", fmt.Sprintf("%+v", *w.Condition)))
+				continue
+			}
 			fields = append(fields, vector.F("stream", w.Stream), vector.F("expect of stream", w.Expect))
 			if w.Lenient {
 				fields = append(fields, vector.F("lenient", true))

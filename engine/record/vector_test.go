@@ -21,6 +21,7 @@ func drafts() map[string]firn.Draft {
 		"usual":        {ID: id, Type: "OrderPlaced", Schema: 1, Data: []byte(`{"total":100.10}`)},
 		"metadata":     {ID: id, Type: "OrderPlaced", Data: []byte(`{}`), Metadata: []byte(`{"user":"ann"}`)},
 		"content-type": {ID: id, Type: "Scanned", ContentType: "image/png", Data: []byte{0x89, 'P', 'N', 'G', 0}},
+		"tags":         {ID: id, Type: "Booked", Tags: []string{"room:1", "größe:7"}},
 		"traced":       {ID: id, Type: "Paid", CorrelationID: "order-7", CausationID: "pay-7"},
 		"occurred":     {ID: id, Type: "Measured", Occurred: time.UnixMicro(1_772_000_000_123_456)},
 		"before-1970":  {ID: id, Type: "Born", Occurred: time.UnixMicro(-1)},
@@ -104,6 +105,9 @@ func draftVector(name string, d *record.Draft, b []byte) vector.Vector {
 		fields = append(fields, vector.F("occurred", d.Occurred))
 	}
 	fields = append(fields, vector.F("metadata", d.Metadata), vector.F("data", d.Data))
+	for tag := range d.Tags.All() {
+		fields = append(fields, vector.F("tag", tag))
+	}
 	return vector.Vector{Name: name, Fields: fields, Bytes: b}
 }
 
