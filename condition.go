@@ -5,6 +5,9 @@ import "fmt"
 // Condition makes an append fail if an event after a position matches a query. It sees
 // the events that a read of all streams would see at that moment: none that are
 // deleted, truncated or expired, and none of system streams.
+//
+// With History, After is taken for the position of a read. If rules that derive the query's
+// tags came into force after it, the read has missed events, and these count as well.
 type Condition struct {
 	FailIfEventsMatch Match
 	After             Position // events up to and including this one are ignored; 0: none is

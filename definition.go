@@ -17,6 +17,10 @@ const (
 	SchemaDefinition   DefinitionClass = 4
 	UserDefinition     DefinitionClass = 5 // for its source see [UserChange] and [ParseUser]
 	RoleDefinition     DefinitionClass = 6 // for its source see [Rules]
+
+	// TagsDefinition can only be listed. The cluster defines it, under the key of derived
+	// tags, when the upcasters' rules for that key come into force.
+	TagsDefinition DefinitionClass = 8
 )
 
 func (c DefinitionClass) String() string {
@@ -31,6 +35,8 @@ func (c DefinitionClass) String() string {
 		return "user"
 	case RoleDefinition:
 		return "role"
+	case TagsDefinition:
+		return "tags"
 	}
 	return "definition"
 }

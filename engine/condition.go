@@ -4,6 +4,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/match"
 	"github.com/firndb/firn/engine/internal/tagindex"
@@ -52,7 +53,11 @@ func (a *applier) judgeConditions(micros int64) error {
 		if err != nil {
 			return err
 		}
-		failed, err := a.firstMatch(q, c.After, micros)
+		g := guard{query: q, read: q, after: c.After}
+		if !c.History.IsZero() {
+			g.read = q.Before(c.After)
+		}
+		failed, err := a.firstMatch(g, micros)
 		if err != nil {
 			return err
 		}
@@ -64,9 +69,20 @@ func (a *applier) judgeConditions(micros int64) error {
 	return nil
 }
 
-// firstMatch describes the first event after a position that matches and is visible at a
-// time. It returns nil if there is none.
-func (a *applier) firstMatch(q *match.Query, after firn.Position, micros int64) (first *firn.ConditionError, err error) {
+// guard is a condition in terms of stored events. The caller knows the events up to after
+// that match read; all others that match query stand in its way.
+type guard struct {
+	query, read *match.Query
+	after       firn.Position
+}
+
+// firstMatch describes the first event that stands in the way and is visible at a time.
+// It returns nil if there is none.
+func (a *applier) firstMatch(g guard, micros int64) (first *firn.ConditionError, err error) {
+	q, after := g.query, g.after
+	if g.read != q {
+		after = 0
+	}
 	if after == a.progress.Head {
 		return nil, nil
 	}
@@ -84,9 +100,12 @@ func (a *applier) firstMatch(q *match.Query, after firn.Position, micros int64) 
 	}
 	for first == nil && err == nil && !search.Done() {
 		err = search.Next(l, func(p keys.Posting) (bool, error) {
+			if hidden, err := a.surelyHidden(p, micros); hidden || err != nil {
+				return true, err
+			}
 			found, err := fetcher.Event(l, p)
 			if err == nil {
-				first, err = a.confirm(q, &found, micros)
+				first, err = a.confirm(g, &found, micros)
 			}
 			return first == nil, err
 		})
@@ -94,9 +113,29 @@ func (a *applier) firstMatch(q *match.Query, after firn.Position, micros int64) 
 	return first, err
 }
 
+// surelyHidden reports whether a posting alone shows that its event is hidden.
+func (a *applier) surelyHidden(p keys.Posting, micros int64) (bool, error) {
+	layer, sealed := layers.Find(a.sealed, p.Position)
+	if !sealed || p.Stream == "" {
+		return false, nil
+	}
+	return a.hiddenAt(p.Stream, record.Node{Revision: firn.Revision(p.Revision), Time: layer.LastTime}, micros)
+}
+
+func (a *applier) hiddenAt(stream string, n record.Node, micros int64) (bool, error) {
+	if t := &a.progress.Totals; t.Changes == 0 && t.Shared == 0 {
+		return false, nil
+	}
+	s, err := a.state([]byte(stream))
+	if err != nil {
+		return false, err
+	}
+	return a.hidden(s, firn.Any, &storedEvent{node: n}, firn.ID{}, micros)
+}
+
 // confirm describes a candidate if it matches and is visible. An event that this node has
 // removed is hidden on the nodes that still have it.
-func (a *applier) confirm(q *match.Query, found *lookup.Event, micros int64) (*firn.ConditionError, error) {
+func (a *applier) confirm(g guard, found *lookup.Event, micros int64) (*firn.ConditionError, error) {
 	if found.Stored == nil || firn.IsSystem(found.Stream) {
 		return nil, nil
 	}
@@ -104,14 +143,10 @@ func (a *applier) confirm(q *match.Query, found *lookup.Event, micros int64) (*f
 	if err != nil {
 		return nil, keys.DamagedRecord(&found.Node, found.Stream, err)
 	}
-	if !q.Matches(found.Stream, &d) {
+	if !g.query.Matches(found.Stream, &d) || found.Node.Position <= g.after && g.read.Matches(found.Stream, &d) {
 		return nil, nil
 	}
-	s, err := a.state([]byte(found.Stream))
-	if err != nil {
-		return nil, err
-	}
-	if hidden, err := a.hidden(s, firn.Any, &storedEvent{node: found.Node}, d.ID, micros); hidden || err != nil {
+	if hidden, err := a.hiddenAt(found.Stream, found.Node, micros); hidden || err != nil {
 		return nil, err
 	}
 	return &firn.ConditionError{Position: found.Node.Position, Stream: found.Stream, Revision: found.Node.Revision, Type: string(d.Type), ID: d.ID}, nil
@@ -128,6 +163,17 @@ func (a *applier) beforeWindow(s *streamState, id firn.ID) (*storedEvent, error)
 	first, end := a.engine.tagIndex.FirstLayerFor(id, a.sealed), layerAt(l.State, a.progress.Head-firn.Position(a.settings.Window))+1
 	if first >= end {
 		return nil, nil
+	}
+	it, err := a.iterator()
+	if err != nil {
+		return nil, err
+	}
+	if began, err := lookup.FindRun(it, a.key, s.name, 0); err != nil {
+		return nil, err
+	} else if began != lookup.NoRun {
+		if first = max(first, began.Layer); first >= end {
+			return nil, nil
+		}
 	}
 	hash := keys.HashID(keys.IDAlone, id[:])
 	for _, layer := range a.engine.idIndex.Candidates(hash, first, end) {

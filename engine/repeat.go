@@ -18,7 +18,8 @@ import (
 // first time, and may no longer hold now.
 //
 // An append with a condition often expects nothing of its streams, so its first attempt may
-// be anywhere. Its first draft is looked for in the whole store, and the others if it is found.
+// be anywhere. Its first draft is looked for in the whole store, and the others if it is found
+// or may have been scavenged.
 func (a *applier) repetition(micros int64, item *command.Append) (firn.Appended, bool, error) {
 	n := 0
 	a.searchesAll = a.conditions != nil
@@ -31,7 +32,13 @@ func (a *applier) repetition(micros int64, item *command.Append) (firn.Appended,
 			if h != nil {
 				return a.repeated(micros, item)
 			}
-			a.searchesAll = false
+			if a.searchesAll && n+1 < len(a.drafts) {
+				gone, err := a.gone(a.writes[i].name)
+				if err != nil {
+					return firn.Appended{}, false, err
+				}
+				a.searchesAll = gone > 0
+			}
 			n++
 		}
 	}

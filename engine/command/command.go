@@ -45,6 +45,7 @@ const (
 	//     old it is and whatever it expects
 	//   - the audit stream accepts appends and limits
 	//   - there are links, lenient writes, ChangeAll, Copy and AppendHistory
+	//   - there are tags, conditions, and definitions of ClassTags
 	Version3 = 3
 
 	VersionNow = Version3 // the highest that this release supports

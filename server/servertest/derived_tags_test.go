@@ -23,6 +23,9 @@ func TestDerivedTags(t *testing.T) {
 		return err
 	}
 
+	var early firn.Mark
+	succeeds(eventStreams(db.Read(ctx, firn.Query{Match: room, Mark: &early})))(t)
+
 	// The rule waits for a node that is down. Other tags work meanwhile.
 	away := (c.Leader() + 1) % 3
 	c.Stop(away)
@@ -37,6 +40,10 @@ func TestDerivedTags(t *testing.T) {
 
 	c.Run(away)
 	until(t, "the rule is in force", func() bool { return errors.Is(book(db, room), firn.ErrConflict) })
+	_, err = db.Append(ctx, firn.UnlessSince(room, early))
+	wantKind(t, "a decision on a read from before the rule", err, firn.ErrConflict)
+	since := succeeds(db.Definitions(ctx, firn.TagsDefinition, firn.Point{}))(t)[0].Position
+	succeeds(db.Append(ctx, firn.UnlessSince(room, firn.Mark{At: since, History: early.History})))(t)
 	var found []firn.Event
 	for e, err := range db.Read(ctx, firn.Query{Match: room}) {
 		found = append(found, succeeds(e, err)(t))

@@ -27,7 +27,7 @@ func (d *printer) indexed(l *dump.Line, key, value []byte) error {
 	set, indexed, err := keys.ParseIndexed(key, value)
 	l.Text("set", fmt.Sprintf("%x", set))
 	l.Uint("through", uint64(indexed.Through))
-	l.Uint("id_lead_us", uint64(indexed.IDLead))
+	l.Uint("newest_id_us", uint64(indexed.NewestID))
 	return err
 }
 

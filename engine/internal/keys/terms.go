@@ -101,14 +101,14 @@ func ParsePostings(dst []Posting, key, value []byte) ([]Posting, error) {
 //
 //	version  1
 //	through  uvarint
-//	id lead  uvarint
+//	newest id uvarint
 type Indexed struct {
-	Through firn.Position // the end of a sealed layer, or 0
-	IDLead  int64         // µs by which the time in a UUIDv7 is at most ahead of its event's
+	Through  firn.Position // the end of a sealed layer, or 0
+	NewestID int64         // µs; the latest time in the events' ids that are UUIDv7
 }
 
 func (x Indexed) Append(dst []byte) []byte {
-	return binary.AppendUvarint(binary.AppendUvarint(append(dst, ValueVersion), uint64(x.Through)), uint64(x.IDLead))
+	return binary.AppendUvarint(binary.AppendUvarint(append(dst, ValueVersion), uint64(x.Through)), uint64(x.NewestID))
 }
 
 func ParseIndexed(key, value []byte) (set uint64, x Indexed, err error) {

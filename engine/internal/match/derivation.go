@@ -16,9 +16,9 @@ import (
 // Derivation is all rules for the tags with one key. Each key is indexed and comes into
 // force by itself, so a new rule does not interrupt the decisions by other keys.
 type Derivation struct {
-	Key     string
-	ID      uint64 // hash of the rules; never 0
-	InForce bool   // a definition of class command.ClassTags has its Body
+	Key   string
+	ID    uint64        // hash of the rules; never 0
+	Since firn.Position // of the definition with its Body; 0: it is not in force
 
 	byType map[string][]upcaster.TagRule
 }

@@ -46,7 +46,7 @@ func (r *Rules) Compile(m firn.Match) (*Query, error) {
 			if key, _, ok := strings.Cut(text, ":"); ok {
 				tag.Derived = r.Derivation(key)
 			}
-			if d := tag.Derived; d != nil && !d.InForce {
+			if d := tag.Derived; d != nil && d.Since == 0 {
 				return nil, firn.Errorf(firn.ErrUnavailable, "the rules that derive the tags %q are not in force until every node has indexed the history; try again later, and check that all nodes are up (firn cluster status)", d.Key+":…")
 			}
 			item.Tags[j] = tag
@@ -54,6 +54,26 @@ func (r *Rules) Compile(m firn.Match) (*Query, error) {
 		q.Items[i] = item
 	}
 	return q, nil
+}
+
+// Before returns the query without the rules for tags that came into force after a
+// position; q itself if there are none.
+func (q *Query) Before(p firn.Position) *Query {
+	later := func(tag Tag) bool { return tag.Derived != nil && tag.Derived.Since > p }
+	if q == nil || !slices.ContainsFunc(q.Items, func(item Item) bool { return slices.ContainsFunc(item.Tags, later) }) {
+		return q
+	}
+	old := &Query{renames: q.renames}
+	for _, item := range q.Items {
+		item.Tags = slices.Clone(item.Tags)
+		for i, tag := range item.Tags {
+			if later(tag) {
+				item.Tags[i].Derived = nil
+			}
+		}
+		old.Items = append(old.Items, item)
+	}
+	return old
 }
 
 // Matches reports whether a stored event matches.

@@ -48,7 +48,11 @@ func NewRules(at firn.Position, upcasters, inForce []keys.Definition) *Rules {
 	}
 	for _, key := range slices.Sorted(maps.Keys(byKey)) {
 		d := newDerivation(key, byKey[key])
-		d.InForce = slices.ContainsFunc(inForce, func(v keys.Definition) bool { return v.Name == key && bytes.Equal(v.Body, d.Body()) })
+		for _, v := range inForce {
+			if v.Name == key && bytes.Equal(v.Body, d.Body()) {
+				d.Since = v.Position
+			}
+		}
 		r.Derivations = append(r.Derivations, d)
 	}
 	return r
@@ -62,11 +66,17 @@ func (r *Rules) Derivation(key string) *Derivation {
 	return nil
 }
 
+// Outdates reports whether a definition of tags is for rules that have changed or ended.
+func (r *Rules) Outdates(v keys.Definition) bool {
+	d := r.Derivation(v.Name)
+	return d == nil || d.Since == 0
+}
+
 // Version identifies the rules for tags that are in force; "" if there are none.
 func (r *Rules) Version() string {
 	sum := uint64(0)
 	for _, d := range r.Derivations {
-		if d.InForce {
+		if d.Since > 0 {
 			sum += d.ID
 		}
 	}
@@ -78,14 +88,14 @@ func (r *Rules) Version() string {
 
 // Derives reports whether events of a stored type may get tags.
 func (r *Rules) Derives(typ string) bool {
-	return slices.ContainsFunc(r.Derivations, func(d *Derivation) bool { return d.InForce && d.byType[typ] != nil })
+	return slices.ContainsFunc(r.Derivations, func(d *Derivation) bool { return d.Since > 0 && d.byType[typ] != nil })
 }
 
 // AddTags adds the derived tags to an event that is not upcast yet.
 func (r *Rules) AddTags(e *firn.Event) {
 	tags := slices.Clip(e.Tags)
 	for _, d := range r.Derivations {
-		if !d.InForce {
+		if d.Since == 0 {
 			continue
 		}
 		for _, tag := range d.tags(e.Stream, upcaster.Shape{Type: e.Type, Schema: e.Schema, ContentType: e.ContentType, Data: e.Data}) {

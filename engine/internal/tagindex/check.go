@@ -50,7 +50,7 @@ func (c *Checker) Layer(v *layers.View) error {
 				}
 			}
 		}
-		s.found = keys.Indexed{Through: last, IDLead: max(s.found.IDLead, t.idLead)}
+		s.found = keys.Indexed{Through: last, NewestID: max(s.found.NewestID, t.newestID)}
 		for term, block := range t.blocks {
 			s.balance += c.sum(term, block)
 		}
@@ -81,7 +81,7 @@ func (c *Checker) sum(term keys.Term, block []keys.Posting) (sum uint64) {
 // Result returns what is wrong after all layers and blocks, or nil.
 func (c *Checker) Result() error {
 	for _, s := range c.sets {
-		if s.balance != 0 || s.found.Through != s.stated.Through || s.found.IDLead > s.stated.IDLead {
+		if s.balance != 0 || s.found.Through != s.stated.Through || s.found.NewestID > s.stated.NewestID {
 			return fmt.Errorf("set %x of the index of types and tags does not agree with the events up to position %d", setID(s.set), s.stated.Through)
 		}
 	}

@@ -94,14 +94,11 @@ func (x *Index) Through() firn.Position {
 // FirstLayerFor returns a layer before which no event has the id. For a new UUIDv7 that
 // is a recent one, which spares most appends the search for an earlier attempt.
 func (x *Index) FirstLayerFor(id firn.ID, sealed []keys.Layer) uint32 {
-	made, ok := idTime(id)
-	if !ok {
+	indexed, _ := x.progress(nil)
+	if made, ok := idTime(id); !ok || made <= indexed.NewestID {
 		return 0
 	}
-	indexed, _ := x.progress(nil)
-	return uint32(sort.Search(len(sealed), func(i int) bool {
-		return sealed[i].Last > indexed.Through || sealed[i].LastTime >= made-indexed.IDLead
-	}))
+	return uint32(sort.Search(len(sealed), func(i int) bool { return sealed[i].Last > indexed.Through }))
 }
 
 // table returns the table of a layer, which may have to be extended. mu is held.

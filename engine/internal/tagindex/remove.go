@@ -45,7 +45,7 @@ func (x *Index) removePostings(b *pebble.Batch, t *table, events []lookup.Event)
 	for i := range events {
 		e := &events[i]
 		removed[e.Node.Position] = true
-		if err := t.add(keys.Posting{Position: e.Node.Position, Stream: e.Stream}, e.Node.Time, e.Stored); err != nil {
+		if err := t.add(keys.Posting{Position: e.Node.Position, Stream: e.Stream}, e.Stored); err != nil {
 			return err
 		}
 	}

@@ -19,12 +19,12 @@ type table struct {
 	set   *match.Derivation // nil: types and stored tags
 	first firn.Position
 
-	mu      sync.Mutex
-	through firn.Position
-	idLead  int64             // see keys.Indexed
-	terms   map[uint64]uint32 // by hash: the only entry, or several plus an index in lists
-	lists   [][]uint32        // an entry of a type is a place in the layer; of a tag, an index in tagged
-	tagged  []keys.Posting
+	mu       sync.Mutex
+	through  firn.Position
+	newestID int64             // see keys.Indexed
+	terms    map[uint64]uint32 // by hash: the only entry, or several plus an index in lists
+	lists    [][]uint32        // an entry of a type is a place in the layer; of a tag, an index in tagged
+	tagged   []keys.Posting
 }
 
 // several marks a term with a list. Most tags occur once in a layer, and need none.
@@ -56,11 +56,11 @@ func (t *table) extend(to firn.Position, load func() (*layers.View, error)) erro
 }
 
 func (t *table) addRecord(v *layers.View, r *layers.Record) error {
-	return t.add(keys.Posting{Position: v.Position(r), Revision: r.Revision, Stream: v.Streams[r.Stream]}, r.Time, v.BytesOf(r))
+	return t.add(keys.Posting{Position: v.Position(r), Revision: r.Revision, Stream: v.Streams[r.Stream]}, v.BytesOf(r))
 }
 
 // add adds the next event.
-func (t *table) add(p keys.Posting, micros int64, stored []byte) error {
+func (t *table) add(p keys.Posting, stored []byte) error {
 	d, err := record.PeekDraft(stored)
 	if err != nil {
 		return keys.DamagedRecord(&record.Node{Position: p.Position, Revision: firn.Revision(p.Revision)}, p.Stream, err)
@@ -74,7 +74,7 @@ func (t *table) add(p keys.Posting, micros int64, stored []byte) error {
 		return nil
 	}
 	if made, ok := idTime(d.ID); ok {
-		t.idLead = max(t.idLead, made-micros)
+		t.newestID = max(t.newestID, made)
 	}
 	t.addEntry(typ, uint32(p.Position-t.first))
 	for tag := range d.Tags.All() {

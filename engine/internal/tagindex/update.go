@@ -112,7 +112,7 @@ func (x *Index) write(t *table, layer *keys.Layer, before keys.Indexed) error {
 			return err
 		}
 	}
-	after := keys.Indexed{Through: layer.Last, IDLead: max(before.IDLead, t.idLead)}
+	after := keys.Indexed{Through: layer.Last, NewestID: max(before.NewestID, t.newestID)}
 	if err := setIndexed(b, set, after); err != nil {
 		return err
 	}

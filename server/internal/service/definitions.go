@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"unicode/utf8"
 
 	"github.com/firndb/firn"
@@ -84,7 +85,7 @@ func (s *Service) defineAuthorized(ctx context.Context, id firn.ID, class firn.D
 
 // Definitions is [firn.Definitions.Definitions].
 func (s *Service) Definitions(ctx context.Context, class firn.DefinitionClass, at firn.Point, c firn.Consistency) ([]firn.Definition, error) {
-	if err := checkClass(class); err != nil {
+	if err := checkClass(class); err != nil && class != firn.TagsDefinition {
 		return nil, err
 	}
 	r, err := s.consistent(ctx, c)
@@ -93,6 +94,9 @@ func (s *Service) Definitions(ctx context.Context, class firn.DefinitionClass, a
 	}
 	if at.IsZero() {
 		found, _ := r.Engine.Definitions(command.Class(class))
+		if class == firn.TagsDefinition {
+			found = slices.DeleteFunc(slices.Clone(found), r.Engine.TagRules().Outdates)
+		}
 		return sources(found)
 	}
 	position, _, err := r.Engine.Resolve(at, s.options.Now())
@@ -152,7 +156,7 @@ func sourceOf(d *engine.Definition) ([]byte, error) {
 	if len(d.Body) == 0 {
 		return nil, nil
 	}
-	if d.Class == command.ClassRole {
+	if d.Class == command.ClassRole || d.Class == command.ClassTags {
 		return d.Body, nil
 	}
 	if d.Class == command.ClassUser {

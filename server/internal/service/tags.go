@@ -126,12 +126,12 @@ func (l *lead) enforceTagRules() {
 // must wait again if they return.
 func nextTagsChange(rules *engine.TagRules, inForce []engine.Definition) *command.Define {
 	for _, v := range inForce {
-		if d := rules.Derivation(v.Name); d == nil || !d.InForce {
+		if rules.Outdates(v) {
 			return &command.Define{ID: firn.NewID(), Class: command.ClassTags, Name: []byte(v.Name), Expect: firn.At(firn.Revision(v.Version))}
 		}
 	}
 	for _, d := range rules.Derivations {
-		if !d.InForce {
+		if d.Since == 0 {
 			return &command.Define{ID: firn.NewID(), Class: command.ClassTags, Name: []byte(d.Key), Expect: firn.None, Body: d.Body()}
 		}
 	}
