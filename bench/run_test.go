@@ -147,10 +147,6 @@ func TestErrorsAreCounted(t *testing.T) {
 			}
 			return done, err
 		},
-		"repeated": func(n int64, done firn.Appended, err error) (firn.Appended, error) {
-			done.Repeated = n%3 == 0
-			return done, err
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := tiny(t)
@@ -161,6 +157,18 @@ func TestErrorsAreCounted(t *testing.T) {
 				t.Errorf("%d errors (last: %v), %v events/s; want some of each", r.Errors, r.LastError, r.EventsPerS)
 			}
 		})
+	}
+}
+
+func TestRetriedAppendIsNoError(t *testing.T) {
+	o := tiny(t)
+	o.Workloads, o.Clients, o.Runs = []string{"append"}, []int{2}, 1
+	retried := func(n int64, done firn.Appended, err error) (firn.Appended, error) {
+		done.Repeated = true
+		return done, err
+	}
+	if r := collect(t, &faulty{Store: firn.Memory(), answer: retried}, o)[0]; r.Errors != 0 {
+		t.Errorf("%d errors, the last: %v", r.Errors, r.LastError)
 	}
 }
 

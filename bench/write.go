@@ -52,11 +52,12 @@ func (w *writer) append(ctx context.Context, lap func(events int) bool) error {
 
 func (w *writer) begin() { w.stream, w.next = w.pool.newName(), 0 }
 
-// check holds the answer against what was asked for.
+// check holds the answer against what was asked for. It may say Repeated: after a
+// change of leaders the client asks again, and the first attempt may have succeeded.
 func (w *writer) check(done firn.Appended, events int) error {
 	last := w.next + firn.Revision(events) - 1
-	if len(done.Writes) != 1 || done.Repeated {
-		return firn.Errorf(firn.ErrInternal, "an append to %q was answered with %d writes (repeated: %t)", w.stream, len(done.Writes), done.Repeated)
+	if len(done.Writes) != 1 {
+		return firn.Errorf(firn.ErrInternal, "an append to %q was answered with %d writes", w.stream, len(done.Writes))
 	}
 	if got := done.Writes[0]; got.FirstRevision != w.next || got.LastRevision != last {
 		return firn.Errorf(firn.ErrInternal, "an append to %q was answered with revisions %d to %d; it was to give %d to %d",

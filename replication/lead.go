@@ -132,7 +132,7 @@ func (n *Node) promoteLearners() {
 		}
 		// A voter counts for the leader's lease at once. So it must not be about to
 		// receive an image. The library must also not be pausing its heartbeats to
-		// it, which it does after a failed one for up to the length of the lease.
+		// it, which it does after a failed one for up to half of the lease.
 		if !n.transport.follows(s.ID, n.raft.CurrentTerm(), n.o.Timing.Heartbeat/4) {
 			continue
 		}

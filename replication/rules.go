@@ -35,7 +35,9 @@ func (o *Options) config() *raft.Config {
 	c.LocalID = raft.ServerID(o.ID)
 	c.HeartbeatTimeout = o.Timing.Heartbeat
 	c.ElectionTimeout = o.Timing.Heartbeat
-	c.LeaderLeaseTimeout = o.Timing.Heartbeat / 2
+	// The longest that the library allows. No read relies on the lease, and with a
+	// shorter one a leader on a busy machine steps down although nobody has missed it.
+	c.LeaderLeaseTimeout = o.Timing.Heartbeat
 	c.CommitTimeout = o.Timing.Heartbeat / 15 // the maximum delay after which a follower learns, while there are no appends, that an entry is committed
 	// Heartbeats wait for earlier requests, so requests are kept short.
 	c.MaxAppendEntries = requestEntries
