@@ -55,6 +55,7 @@ type conn struct {
 
 	in    *bufio.Reader // only for the reading goroutine
 	heard atomic.Int64  // when the last frame arrived, in Unix nanoseconds
+	alone atomic.Int64  // how many calls in a row began while no other was open
 
 	mu      sync.Mutex
 	calls   map[uint64]receiver
@@ -78,6 +79,11 @@ func (c *conn) start(r receiver) (uint64, error) {
 	defer c.mu.Unlock()
 	if c.failed != nil {
 		return 0, c.failed
+	}
+	if len(c.calls) == 0 {
+		c.alone.Add(1)
+	} else {
+		c.alone.Store(0)
 	}
 	c.last++
 	c.calls[c.last] = r
@@ -111,6 +117,9 @@ func (c *conn) send(ctx context.Context, k wire.Kind, id uint64, body []byte) er
 	frame := wire.NewBuffer(wire.HeaderBytes + len(body))
 	frame.B = append(wire.BeginFrame(frame.B, k, id), body...)
 	wire.EndFrame(frame.B, 0)
+	if c.alone.Load() > 1 { // the first call of a burst is alone too
+		return c.out.SendNow(ctx, frame)
+	}
 	return c.out.Send(ctx, frame)
 }
 

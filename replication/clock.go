@@ -159,10 +159,12 @@ func (c *clock) untilSteady() time.Duration {
 	return max(0, steadyTime-(c.elapsed()-c.jumped.at))
 }
 
+// isCompared reports whether the clock was compared with the others', or with its own
+// past because there are none.
 func (c *clock) isCompared() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.compared
+	return c.compared || c.alone
 }
 
 // SteadySince returns what this node's clock showed after it last jumped by more

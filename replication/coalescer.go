@@ -45,6 +45,7 @@ type coalescer struct {
 	held    int64     // size of all items that are queued or in flight
 	flights []*flight // the entries in flight
 	flying  int64     // size of their items
+	crowded bool      // the last entry had several items
 	stopped error
 	idle    chan struct{} // closed when nothing is in flight; set if drain waits
 }
@@ -111,14 +112,14 @@ func (c *coalescer) proposeThen(ctx context.Context, data []byte, done func(comm
 // submit adds an item to the queue and makes sure that it is sent as soon as
 // possible.
 func (c *coalescer) submit(it *item) error {
-	idle, err := c.enqueue(it)
+	room, lone, err := c.enqueue(it)
 	if err != nil {
 		return err
 	}
-	if idle && c.sending.TryLock() {
+	if lone && c.sending.TryLock() {
 		c.sendAll() // for a single caller, this saves a switch between goroutines
 		c.sending.Unlock()
-	} else {
+	} else if room { // otherwise stored or landed will
 		c.poke()
 	}
 	return nil
@@ -133,23 +134,31 @@ func unsent(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// enqueue adds an item to the queue. idle reports that nothing is in flight.
-func (c *coalescer) enqueue(it *item) (idle bool, err error) {
+// enqueue adds an item to the queue. room reports that an entry may be sent. lone
+// reports that no other item is likely to follow: nothing is in flight, and the last
+// entry had only one.
+func (c *coalescer) enqueue(it *item) (room, lone bool, err error) {
 	n := int64(len(it.data))
 	if n == 0 || n > itemBytesMax {
-		return false, firn.Errorf(firn.ErrTooLarge, "an item of %d bytes; it must have 1 to %d", n, itemBytesMax)
+		return false, false, firn.Errorf(firn.ErrTooLarge, "an item of %d bytes; it must have 1 to %d", n, itemBytesMax)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
 	case c.stopped != nil:
-		return false, c.stopped
+		return false, false, c.stopped
 	case c.held+n > c.limit:
-		return false, firn.Errorf(firn.ErrBusy, "%d bytes of appends are waiting on this node, the limit is %d; try again", c.held, c.limit)
+		return false, false, firn.Errorf(firn.ErrBusy, "%d bytes of appends are waiting on this node, the limit is %d; try again", c.held, c.limit)
 	}
 	c.queue = append(c.queue, it)
 	c.held += n
-	return len(c.flights) == 0, nil
+	return c.hasRoom(), len(c.flights) == 0 && !c.crowded, nil
+}
+
+// hasRoom reports whether another entry may be in flight. The caller holds mu.
+func (c *coalescer) hasRoom() bool {
+	n := len(c.flights)
+	return n == 0 || n < flightsMax && c.flights[n-1].stored
 }
 
 // withdraw removes an item from the queue. It reports whether the item was
@@ -222,10 +231,10 @@ func (c *coalescer) sendAll() {
 func (c *coalescer) next() (f *flight, given []*item) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if n := len(c.flights); n >= flightsMax || n > 0 && !c.flights[n-1].stored {
+	if len(c.queue) == 0 || !c.hasRoom() {
 		return nil, nil
 	}
-	f = new(flight)
+	f = &flight{items: make([]*item, 0, min(len(c.queue), 256))}
 	taken, givenBytes := 0, int64(0)
 	for _, it := range c.queue {
 		n := int64(len(it.data))
@@ -255,6 +264,7 @@ func (c *coalescer) next() (f *flight, given []*item) {
 	}
 	c.flights = append(c.flights, f)
 	c.flying += f.bytes
+	c.crowded = len(f.items) > 1
 	return f, given
 }
 

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/firndb/firn/internal/socket"
 )
 
 // Sender writes frames to a connection for many goroutines. Frames that arrive
@@ -77,6 +79,22 @@ func (s *Sender) Send(ctx context.Context, frame *Buffer) error {
 		}
 	}
 	return s.enqueue(frame)
+}
+
+// SendNow is like Send, for a frame that no other is about to follow. If the
+// connection takes it without waiting, the caller writes it, and no thread is woken.
+func (s *Sender) SendNow(ctx context.Context, frame *Buffer) error {
+	s.mu.Lock()
+	if s.busy || s.err != nil || frame.Long || len(frame.B) > gatherBytes {
+		s.mu.Unlock()
+		return s.Send(ctx, frame)
+	}
+	defer s.mu.Unlock()
+	if frame.B = slices.Delete(frame.B, 0, socket.TryWrite(s.w, frame.B)); len(frame.B) > 0 {
+		return s.enqueue(frame)
+	}
+	frame.Free()
+	return nil
 }
 
 // Offer is like Send, but never waits. If it returns false, the frame was not

@@ -1,0 +1,2 @@
+// Package socket writes to a TCP connection without ever waiting.
+package socket
