@@ -87,10 +87,11 @@ var clocksAllowed = map[string]string{
 	"replication/trim.go":      "how long a replica has not caught up further, before the log is no longer kept for it",
 	"replication/watch.go":     "the watchdog measures how long a leader refuses",
 
-	"replication/peer/call.go":      "a call's deadline, which travels as a duration",
-	"replication/peer/handshake.go": "a connection's deadline",
-	"replication/peer/secure.go":    "a connection's deadline",
-	"replication/peer/stall.go":     "measures how long a connection stands still, and sets deadlines",
+	"replication/peer/call.go":        "a call's deadline, which travels as a duration",
+	"replication/peer/handshake.go":   "a connection's deadline",
+	"replication/peer/secure.go":      "a connection's deadline",
+	"replication/peer/stall.go":       "measures how long a connection stands still, and sets deadlines",
+	"replication/peer/entriesconn.go": "measures how long a connection stands still, and sets deadlines",
 
 	"replication/raftlog/segment.go": "draws a segment's mark, which tells its frames from what an earlier use of the file has left",
 	"replication/raftlog/write.go":   "reports how long a sync took",
