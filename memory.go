@@ -25,9 +25,11 @@ type MemoryOptions struct {
 func Memory() Store { return NewMemory(MemoryOptions{}) }
 
 // NewMemory returns an empty [Store] in memory, like [Memory], with options
-// such as a clock for tests.
+// such as a clock for tests. It is also a [Scheduler]. With a clock of the caller,
+// schedules that have become due fire at the next call, such as one of Head.
 func NewMemory(o MemoryOptions) Store {
-	if o.Now == nil {
+	byHand := o.Now != nil
+	if !byHand {
 		o.Now = time.Now
 	}
 	if o.Window == 0 {
@@ -41,6 +43,8 @@ func NewMemory(o MemoryOptions) Store {
 		changes: map[string][]change{},
 		shared:  map[string][]change{},
 		moved:   make(chan struct{}),
+
+		schedules: schedules{latest: map[string]*ScheduleInfo{}, receipts: map[ID]receipt{}, byHand: byHand},
 	}
 }
 
@@ -60,6 +64,7 @@ type memory struct {
 	moved   chan struct{}       // closed and replaced whenever an event is appended
 
 	snapshots []Snapshot // in the order in which they were saved
+	schedules schedules
 }
 
 // change is a recorded [Life].
@@ -120,6 +125,7 @@ func (m *memory) lock(ctx context.Context, c Consistency) error {
 			return err
 		}
 		m.mu.Lock()
+		m.fireDue()
 		if m.head() >= c.AtLeast {
 			return nil
 		}

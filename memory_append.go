@@ -32,22 +32,38 @@ func (m *memory) append(ctx context.Context, at time.Time, writes []Write) (Appe
 	}
 	defer m.mu.Unlock()
 
+	ops := scheduleOps(writes)
+	if len(ops) == 0 {
+		return m.appendLocked(at, writes)
+	}
+	if !at.IsZero() {
+		return Appended{}, Errorf(ErrInvalid, "an append with a time of its own cannot change schedules; send them in another append")
+	}
+	return m.appendWithSchedules(writes, ops)
+}
+
+func (m *memory) appendLocked(at time.Time, writes []Write) (Appended, error) {
 	done, repeated, err := m.repetition(writes)
 	if repeated || err != nil {
 		return done, err
 	}
+	if err := m.judgeAll(writes); err != nil {
+		return Appended{}, err
+	}
+	return m.write(at, writes)
+}
+
+// judgeAll returns an error if a write cannot be accepted, or a condition fails.
+func (m *memory) judgeAll(writes []Write) error {
 	for _, w := range writes {
 		if w.Stream == "" {
 			continue
 		}
 		if err := m.judge(w); err != nil {
-			return Appended{}, err
+			return err
 		}
 	}
-	if err := m.judgeConditions(writes); err != nil {
-		return Appended{}, err
-	}
-	return m.write(at, writes)
+	return m.judgeConditions(writes)
 }
 
 // judge returns an error if a write cannot be accepted.
@@ -148,9 +164,20 @@ func eventOf(d Draft) Event {
 
 // complete returns a copy of the writes that shares no memory with the caller,
 // with the defaults of the drafts filled in.
-func complete(ctx context.Context, writes []Write) []Write {
-	writes = slices.Clone(writes)
+func complete(ctx context.Context, given []Write) []Write {
+	writes := slices.Clone(given)
 	for i := range writes {
+		if op := writes[i].Schedule; op != nil {
+			op = op.Completed(ctx, given)
+			op.Writes, writes[i].Schedule = complete(ctx, op.Writes), op
+		}
+		if c := writes[i].Condition; c != nil {
+			writes[i].Condition = &Condition{After: c.After, History: c.History}
+			for _, item := range c.FailIfEventsMatch {
+				item.Types, item.Tags = slices.Clone(item.Types), slices.Clone(item.Tags)
+				writes[i].Condition.FailIfEventsMatch = append(writes[i].Condition.FailIfEventsMatch, item)
+			}
+		}
 		drafts := slices.Clone(writes[i].Drafts)
 		for j := range drafts {
 			d := &drafts[j]

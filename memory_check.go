@@ -16,12 +16,11 @@ func checkWrites(writes []Write) error {
 		return Errorf(ErrInvalid, "an append without writes; give it at least one draft or condition")
 	}
 	expects, idsOf := map[string]Expectation{}, map[string]map[ID]bool{}
-	events, bytes := 0, 0
 	for _, w := range writes {
 		if err := w.Check(); err != nil {
 			return err
 		}
-		if w.Condition != nil {
+		if w.Condition != nil || w.Schedule != nil {
 			continue
 		}
 		check := CheckWritable
@@ -46,6 +45,29 @@ func checkWrites(writes []Write) error {
 			if err := checkDraft(d); err != nil {
 				return err
 			}
+		}
+	}
+	if err := checkScheduleOps(scheduleOps(writes)); err != nil {
+		return err
+	}
+	events, bytes := sizeOf(writes)
+	if events > AppendEventsMax {
+		return Errorf(ErrTooLarge, "an append of %d events; at most %d are allowed, send several appends", events, AppendEventsMax)
+	}
+	if bytes > AppendBytesMax {
+		return Errorf(ErrTooLarge, "an append of %d bytes; at most %d are allowed, send several appends", bytes, AppendBytesMax)
+	}
+	return CheckConditions(conditionsOf(writes)...)
+}
+
+// sizeOf measures the drafts of an append, including the scheduled ones.
+func sizeOf(writes []Write) (events, bytes int) {
+	for _, w := range writes {
+		if w.Schedule != nil {
+			n, size := sizeOf(w.Schedule.Writes)
+			events, bytes = events+n, bytes+size
+		}
+		for _, d := range w.Drafts {
 			events++
 			bytes += draftOverhead + len(d.Type) + len(d.ContentType) + len(d.Data) + len(d.Metadata) +
 				len(d.CorrelationID) + len(d.CausationID)
@@ -54,13 +76,7 @@ func checkWrites(writes []Write) error {
 			}
 		}
 	}
-	if events > AppendEventsMax {
-		return Errorf(ErrTooLarge, "an append of %d events; at most %d are allowed, send several appends", events, AppendEventsMax)
-	}
-	if bytes > AppendBytesMax {
-		return Errorf(ErrTooLarge, "an append of %d bytes; at most %d are allowed, send several appends", bytes, AppendBytesMax)
-	}
-	return CheckConditions(conditionsOf(writes)...)
+	return events, bytes
 }
 
 func checkDraft(d Draft) error {

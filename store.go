@@ -94,21 +94,32 @@ type Store interface {
 	Head(ctx context.Context, c Consistency) (Position, time.Time, error)
 }
 
-// Write is one part of an append: what concerns one stream, or a [Condition].
+// Write is one part of an append: what concerns one stream, a [Condition], or a
+// [ScheduleOp].
 type Write struct {
 	Stream string
 	Expect Expectation
 	Drafts []Draft // none: the write is only a condition
 
-	Condition *Condition // if set, all other fields are zero; see [Unless]
+	Condition *Condition  // if set, all other fields are zero; see [Unless]
+	Schedule  *ScheduleOp // likewise; see [ScheduleIn]
 }
 
-// Check returns an error if the write mixes fields that exclude each other.
+// Check returns an error if the write mixes fields that exclude each other, or is an
+// invalid operation on a schedule.
 func (w *Write) Check() error {
 	if w.Condition != nil && (w.Stream != "" || w.Expect != Any || len(w.Drafts) > 0) {
 		return Errorf(ErrInvalid, "the write to stream %.64q also has a condition; pass the condition as a write of its own, made by Unless or UnlessSince", w.Stream)
 	}
-	return nil
+	switch {
+	case w.Schedule == nil:
+		return nil
+	case w.Stream != "" || w.Expect != Any || len(w.Drafts) > 0 || w.Condition != nil:
+		return Errorf(ErrInvalid, "a write changes the schedule %.128q and also has a stream or a condition; pass the change as a write of its own", w.Schedule.Key)
+	case len(scheduleOps(w.Schedule.Writes)) > 0:
+		return Errorf(ErrInvalid, "the schedule %.128q changes another schedule; let the handler of its events do that", w.Schedule.Key)
+	}
+	return w.Schedule.Check()
 }
 
 // To returns a write that appends drafts to a stream.
@@ -129,6 +140,8 @@ type Appended struct {
 	Time     time.Time // when the events were recorded; zero for an append without drafts
 	Repeated bool      // an earlier append had stored the events; this is its result
 	Hidden   bool      // Repeated, and some of the events can no longer be read: some were truncated, have expired, or were deleted
+
+	Schedules []ScheduleResult // one for each operation on a schedule, in the order given
 }
 
 // Written is the part of [Appended] that concerns one write.

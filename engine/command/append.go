@@ -17,6 +17,7 @@ import (
 //	        records      uvarint count, then each: uvarint length, client part
 //	        or, since Version3, a part that is not about one stream:
 //	        0, 0x40      a condition follows, see record.AppendCondition
+//	        0, 0x41      a ScheduleOp follows
 type Append struct {
 	Actor  []byte
 	Writes []Write
@@ -34,11 +35,13 @@ type Write struct {
 	Lenient bool
 
 	Condition *firn.Condition // if set, all other fields are zero; since Version3
+	Schedule  *ScheduleOp     // likewise
 }
 
 const (
 	lenientBit    = 0x80
 	partCondition = 0x40 // in place of the expectation
+	partSchedule  = 0x41
 )
 
 // Conditions returns the conditions among the writes.
@@ -64,10 +67,18 @@ func (a *Append) appendBody(dst []byte) []byte {
 	if dst == nil {
 		dst = make([]byte, 0, size)
 	}
-	dst = codec.AppendBytes(dst, a.Actor)
-	dst = binary.AppendUvarint(dst, uint64(len(a.Writes)))
-	for i := range a.Writes {
-		w := &a.Writes[i]
+	return AppendWrites(codec.AppendBytes(dst, a.Actor), a.Writes)
+}
+
+// AppendWrites appends the writes of an Append or of a schedule.
+func AppendWrites(dst []byte, writes []Write) []byte {
+	dst = binary.AppendUvarint(dst, uint64(len(writes)))
+	for i := range writes {
+		w := &writes[i]
+		if w.Schedule != nil {
+			dst = w.Schedule.append(append(dst, 0, partSchedule))
+			continue
+		}
 		if w.Condition != nil {
 			dst = record.AppendCondition(append(dst, 0, partCondition), w.Condition)
 			continue
@@ -88,13 +99,21 @@ func (a *Append) appendBody(dst []byte) []byte {
 
 func (a *Append) parseBody(r *codec.Reader) {
 	a.Actor = r.Bytes()
-	a.Writes = make([]Write, r.Count())
-	for i := range a.Writes {
-		w := &a.Writes[i]
+	a.Writes = readWrites(r, true)
+}
+
+func readWrites(r *codec.Reader, withSchedules bool) []Write {
+	writes := make([]Write, r.Count())
+	for i := range writes {
+		w := &writes[i]
 		w.Stream = r.Bytes()
 		kind := r.Byte()
 		if len(w.Stream) == 0 && kind == partCondition {
 			*w = Write{Condition: record.ReadCondition(r)}
+			continue
+		}
+		if len(w.Stream) == 0 && kind == partSchedule && withSchedules {
+			*w = Write{Schedule: readScheduleOp(r)}
 			continue
 		}
 		w.Expect, w.Lenient = readExpectationOf(r, kind&^lenientBit), kind&lenientBit != 0
@@ -103,4 +122,5 @@ func (a *Append) parseBody(r *codec.Reader) {
 			w.Records[j] = r.Bytes()
 		}
 	}
+	return writes
 }

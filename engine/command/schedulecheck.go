@@ -1,0 +1,70 @@
+package command
+
+import (
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/record"
+)
+
+// SplitSchedules separates the operations on schedules from the other parts of an append.
+func SplitSchedules(writes []Write) (others []Write, ops []*ScheduleOp) {
+	for i := range writes {
+		if op := writes[i].Schedule; op != nil {
+			ops = append(ops, op)
+		} else {
+			others = append(others, writes[i])
+		}
+	}
+	return others, ops
+}
+
+// CheckScheduleOps returns an error if the operations of one append are invalid in
+// themselves. The caller checks the writes of each like those of an append. Operations
+// that fail here must not be encoded, because they might not be read again.
+func CheckScheduleOps(ops []*ScheduleOp) error {
+	if len(ops) > firn.ScheduleOpsMax {
+		return firn.Errorf(firn.ErrTooLarge, "an append that changes %d schedules; at most %d are allowed, send several appends", len(ops), firn.ScheduleOpsMax)
+	}
+	keys, ids := map[string]bool{}, map[firn.ID]bool{}
+	for _, op := range ops {
+		err := op.Check()
+		switch {
+		case err != nil:
+		case op.ID.IsZero():
+			err = firn.Errorf(firn.ErrInvalid, "a change of the schedule %.128q has no id", op.Key)
+		case keys[op.Key] || ids[op.ID]:
+			err = firn.Errorf(firn.ErrInvalid, "two parts of the append have the key %.128q or the id %s; change each schedule once", op.Key, op.ID)
+		case op.Action == firn.ScheduleSet:
+			err = op.checkScheduled()
+		case len(op.Writes) > 0:
+			err = firn.Errorf(firn.ErrInvalid, "the schedule %.128q is moved or cancelled with writes; to change its events, set it again", op.Key)
+		}
+		if err != nil {
+			return err
+		}
+		keys[op.Key], ids[op.ID] = true, true
+	}
+	return nil
+}
+
+func (op *ScheduleOp) checkScheduled() error {
+	n, cause := 0, op.ID.String()
+	for _, w := range op.Writes {
+		if w.Schedule != nil || w.Lenient {
+			return firn.Errorf(firn.ErrInvalid, "the schedule %.128q may hold only plain writes and conditions", op.Key)
+		}
+		for _, b := range w.Records {
+			d, err := record.ParseDraft(b)
+			if err != nil {
+				return firn.Errorf(firn.ErrInvalid, "a draft of the schedule %.128q: %v", op.Key, err)
+			}
+			if id := firn.DeriveID(op.ID, n); d.ID != id || string(d.CausationID) != cause {
+				return firn.Errorf(firn.ErrInvalid, "event %d of the schedule %.128q must have the id %s and the causation id %s", n, op.Key, id, op.ID)
+			}
+			n++
+		}
+	}
+	if n == 0 {
+		return firn.Errorf(firn.ErrInvalid, "the schedule %.128q has no events; give it at least one", op.Key)
+	}
+	return nil
+}

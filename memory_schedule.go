@@ -1,0 +1,241 @@
+package firn
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+)
+
+// schedules is the part of a memory that holds its schedules.
+type schedules struct {
+	latest   map[string]*ScheduleInfo // by key
+	receipts map[ID]receipt           // of every operation that was made
+	paused   bool
+	timer    *time.Timer // set to the next due time
+	byHand   bool        // the clock is the caller's, so no timer can follow it
+}
+
+// receipt is what is kept of an operation, to recognise it.
+type receipt struct {
+	op       *ScheduleOp
+	schedule *ScheduleInfo // that it set or found; nil: none
+	end      Position      // of its append
+}
+
+func scheduleOps(writes []Write) (ops []*ScheduleOp) {
+	for _, w := range writes {
+		if w.Schedule != nil {
+			ops = append(ops, w.Schedule)
+		}
+	}
+	return ops
+}
+
+// checkScheduleOps returns an error if the operations of one append are invalid in
+// themselves.
+func checkScheduleOps(ops []*ScheduleOp) error {
+	if len(ops) > ScheduleOpsMax {
+		return Errorf(ErrTooLarge, "an append that changes %d schedules; at most %d are allowed, send several appends", len(ops), ScheduleOpsMax)
+	}
+	for i, op := range ops {
+		switch err := op.Check(); {
+		case err != nil:
+			return err
+		case slices.ContainsFunc(ops[:i], func(o *ScheduleOp) bool { return o.Key == op.Key || o.ID == op.ID }):
+			return Errorf(ErrInvalid, "two parts of the append have the key %.128q or the id %s; change each schedule once", op.Key, op.ID)
+		case op.Action != ScheduleSet && len(op.Writes) > 0:
+			return Errorf(ErrInvalid, "the schedule %.128q is moved or cancelled with writes; to change its events, set it again", op.Key)
+		case op.Action != ScheduleSet:
+			continue
+		case !slices.ContainsFunc(op.Writes, hasDrafts):
+			return Errorf(ErrInvalid, "the schedule %.128q has no events; give it at least one", op.Key)
+		}
+		if err := checkWrites(op.Writes); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// appendWithSchedules checks in this order: does an id belong to another operation, is
+// the append a retry, are the writes refused, is an operation refused. The operations
+// are recorded before the events.
+func (m *memory) appendWithSchedules(writes []Write, ops []*ScheduleOp) (Appended, error) {
+	known, required, end := 0, false, Position(0)
+	for _, op := range ops {
+		r, found := m.schedules.receipts[op.ID]
+		if !found {
+			continue
+		}
+		if r.op.Key != op.Key || r.op.Action != op.Action {
+			return Appended{}, Errorf(ErrIDReused, "the id %s belongs to another change of a schedule; a new change needs a new id", op.ID)
+		}
+		known, required, end = known+1, required || op.RequirePending, max(end, r.end)
+	}
+	done, repeated, err := m.repetition(writes)
+	switch {
+	case err != nil:
+		return Appended{}, err
+	case known == len(ops) && !slices.ContainsFunc(writes, hasDrafts):
+		done = Appended{Position: end, Repeated: true}
+	case repeated && known < len(ops), !repeated && required:
+		return Appended{}, Errorf(ErrPartialRepeat, "only some of the append's events and changes of schedules were made before; repeat an append as it was, with all its ids")
+	case !repeated:
+		if err := cmp.Or(m.judgeAll(writes), m.judgeScheduleOps(ops)); err != nil {
+			return Appended{}, err
+		}
+	}
+	made := map[ID]receipt{}
+	var results []ScheduleResult
+	for _, op := range ops {
+		r, found := m.schedules.receipts[op.ID]
+		if !found {
+			r = receipt{op: op, schedule: m.applyScheduleOp(op)}
+			made[op.ID] = r
+		}
+		results = append(results, m.scheduleResult(op.Key, r.schedule, found))
+	}
+	if !done.Repeated {
+		done, err = m.write(time.Time{}, writes)
+	}
+	for id, r := range made {
+		r.end = m.head()
+		m.schedules.receipts[id] = r
+	}
+	done.Schedules = results
+	m.fireDue()
+	return done, err
+}
+
+// judgeScheduleOps refuses a new operation that requires a pending schedule and finds
+// none, or that sets what no append could ever accept.
+func (m *memory) judgeScheduleOps(ops []*ScheduleOp) error {
+	for _, op := range ops {
+		if _, found := m.schedules.receipts[op.ID]; found {
+			continue
+		}
+		if r := m.scheduleResult(op.Key, m.schedules.latest[op.Key], false); op.RequirePending && r.State != SchedulePending {
+			return r.NotPending()
+		}
+		for _, w := range op.Writes {
+			var err error
+			if w.Condition != nil {
+				err = w.Condition.CheckAfter(m.head(), m.history)
+			} else if hasDrafts(w) {
+				err = m.judge(To(w.Stream, Any, w.Drafts...))
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// applyScheduleOp returns the schedule that the operation has set or found, or nil.
+func (m *memory) applyScheduleOp(op *ScheduleOp) *ScheduleInfo {
+	s := m.schedules.latest[op.Key]
+	pending := s != nil && s.State == SchedulePending
+	own := Draft{ID: op.ID, CorrelationID: op.CorrelationID, CausationID: op.CausationID}
+	switch {
+	case op.Action == ScheduleSet:
+		if pending {
+			s.State, s.Position = ScheduleCancelled, m.head()+1
+		}
+		s = &ScheduleInfo{Key: op.Key, ID: op.ID, State: SchedulePending, Due: op.DueFrom(m.clock()), Writes: op.Writes}
+		for _, w := range s.Writes {
+			if w.Condition != nil {
+				w.Condition.History = ID{} // a restored store has another one
+			} else if hasDrafts(w) {
+				s.Streams, s.Events = append(s.Streams, w.Stream), s.Events+len(w.Drafts)
+			}
+		}
+		slices.Sort(s.Streams)
+		s.Streams = slices.Compact(s.Streams)
+		m.schedules.latest[op.Key], own.Type = s, TypeScheduleSet
+	case !pending:
+		return s
+	case op.Action == ScheduleMove:
+		s.Due, own.Type = op.DueFrom(m.clock()), TypeScheduleMoved
+	default:
+		s.State, own.Type = ScheduleCancelled, TypeScheduleCancelled
+	}
+	m.recordSchedule(s, own)
+	return s
+}
+
+// recordSchedule appends the event that records a change of a schedule.
+func (m *memory) recordSchedule(s *ScheduleInfo, own Draft) {
+	data := ScheduleEvent{Key: s.Key, ID: s.ID, Due: s.Due}
+	if s.Reason != nil {
+		data.Reason = s.Reason.Kind.String()
+	}
+	e := eventOf(own)
+	e.Stream, e.Time, e.Count, e.ContentType = SchedulesStream, m.nextTime(), 1, JSON
+	e.Data, _ = json.Marshal(data) // cannot fail: the year was checked
+	s.Position = m.accept(e).Position
+}
+
+func (m *memory) scheduleResult(key string, s *ScheduleInfo, repeated bool) ScheduleResult {
+	r := ScheduleResult{Key: key, Repeated: repeated}
+	if s != nil {
+		r.ID, r.State, r.Due, r.Position = s.ID, s.State, s.Due, s.Position
+		r.Overdue = s.State == SchedulePending && !s.Due.After(m.clock())
+	}
+	return r
+}
+
+// fireDue fires the schedules whose time has come by the clock. The time of the last
+// event does not count, because it stays ahead after a clock was ahead.
+func (m *memory) fireDue() {
+	if m.schedules.timer != nil {
+		m.schedules.timer.Stop()
+	}
+	if m.schedules.paused {
+		return
+	}
+	for _, s := range m.selectSchedules(ScheduleQuery{}) {
+		wait := s.Due.Sub(m.clock())
+		if wait <= 0 {
+			m.fire(s)
+			continue
+		}
+		if !m.schedules.byHand {
+			m.schedules.timer = time.AfterFunc(wait, func() {
+				m.mu.Lock()
+				defer m.mu.Unlock()
+				m.fireDue()
+			})
+		}
+		return
+	}
+}
+
+func (m *memory) fire(s *ScheduleInfo) {
+	var refused *Error
+	if !errors.As(m.appendScheduled(s), &refused) {
+		s.State, s.Position = ScheduleFired, m.head()
+		return
+	}
+	own := Draft{ID: DeriveID(s.ID, s.Events), Type: TypeScheduleFailed, CausationID: s.ID.String()}
+	s.State, s.Reason = ScheduleFailed, &Error{Kind: refused.Kind, Message: refused.Message}
+	if refused.Kind == ErrConflict {
+		s.State, own.Type = ScheduleSkipped, TypeScheduleSkipped
+	}
+	m.recordSchedule(s, own)
+}
+
+func (m *memory) appendScheduled(s *ScheduleInfo) error {
+	for _, stream := range s.Streams {
+		if err := m.judge(Check(stream, Any)); err != nil {
+			return err
+		}
+	}
+	done, err := m.appendLocked(time.Time{}, s.Writes)
+	if done.Repeated {
+		return Errorf(ErrIDReused, "another append has stored the schedule's events, up to position %d", done.Position)
+	}
+	return err
+}
