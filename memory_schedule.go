@@ -63,7 +63,7 @@ func checkScheduleOps(ops []*ScheduleOp) error {
 // the append a retry, are the writes refused, is an operation refused. The operations
 // are recorded before the events.
 func (m *memory) appendWithSchedules(writes []Write, ops []*ScheduleOp) (Appended, error) {
-	known, required, end := 0, false, Position(0)
+	known, end := 0, Position(0)
 	for _, op := range ops {
 		r, found := m.schedules.receipts[op.ID]
 		if !found {
@@ -72,7 +72,7 @@ func (m *memory) appendWithSchedules(writes []Write, ops []*ScheduleOp) (Appende
 		if r.op.Key != op.Key || r.op.Action != op.Action {
 			return Appended{}, Errorf(ErrIDReused, "the id %s belongs to another change of a schedule; a new change needs a new id", op.ID)
 		}
-		known, required, end = known+1, required || op.RequirePending, max(end, r.end)
+		known, end = known+1, max(end, r.end)
 	}
 	done, repeated, err := m.repetition(writes)
 	switch {
@@ -80,8 +80,8 @@ func (m *memory) appendWithSchedules(writes []Write, ops []*ScheduleOp) (Appende
 		return Appended{}, err
 	case known == len(ops) && !slices.ContainsFunc(writes, hasDrafts):
 		done = Appended{Position: end, Repeated: true}
-	case repeated && known < len(ops), !repeated && required:
-		return Appended{}, Errorf(ErrPartialRepeat, "only some of the append's events and changes of schedules were made before; repeat an append as it was, with all its ids")
+	case repeated && known < len(ops):
+		return Appended{}, errPartlyScheduled()
 	case !repeated:
 		if err := cmp.Or(m.judgeAll(writes), m.judgeScheduleOps(ops)); err != nil {
 			return Appended{}, err
@@ -109,11 +109,17 @@ func (m *memory) appendWithSchedules(writes []Write, ops []*ScheduleOp) (Appende
 	return done, err
 }
 
+func errPartlyScheduled() error {
+	return Errorf(ErrPartialRepeat, "only some of the append's events and changes of schedules were made before; repeat an append as it was, with all its ids")
+}
+
 // judgeScheduleOps refuses a new operation that requires a pending schedule and finds
 // none, or that sets what no append could ever accept.
 func (m *memory) judgeScheduleOps(ops []*ScheduleOp) error {
 	for _, op := range ops {
-		if _, found := m.schedules.receipts[op.ID]; found {
+		if _, found := m.schedules.receipts[op.ID]; found && op.RequirePending {
+			return errPartlyScheduled() // that held for another append than this one
+		} else if found {
 			continue
 		}
 		if r := m.scheduleResult(op.Key, m.schedules.latest[op.Key], false); op.RequirePending && r.State != SchedulePending {
@@ -155,12 +161,12 @@ func (m *memory) applyScheduleOp(op *ScheduleOp) *ScheduleInfo {
 		slices.Sort(s.Streams)
 		s.Streams = slices.Compact(s.Streams)
 		m.schedules.latest[op.Key], own.Type = s, TypeScheduleSet
-	case !pending:
-		return s
-	case op.Action == ScheduleMove:
+	case op.Action == ScheduleMove && pending:
 		s.Due, own.Type = op.DueFrom(m.clock()), TypeScheduleMoved
-	default:
+	case op.Action == ScheduleCancel && (pending || s != nil && s.State == ScheduleFailed):
 		s.State, own.Type = ScheduleCancelled, TypeScheduleCancelled
+	default:
+		return s
 	}
 	m.recordSchedule(s, own)
 	return s

@@ -85,11 +85,12 @@ func (m *memory) CancelSchedules(ctx context.Context, prefix string) (uint64, er
 		return 0, err
 	}
 	defer m.mu.Unlock()
-	pending := m.selectSchedules(ScheduleQuery{Prefix: prefix, ByKey: true})
-	for _, s := range pending {
+	open := m.selectSchedules(ScheduleQuery{Prefix: prefix, ByKey: true})
+	open = append(open, m.selectSchedules(ScheduleQuery{Prefix: prefix, ByKey: true, State: ScheduleFailed})...)
+	for _, s := range open {
 		m.applyScheduleOp(&ScheduleOp{Action: ScheduleCancel, Key: s.Key, ID: NewID()})
 	}
-	return uint64(len(pending)), nil
+	return uint64(len(open)), nil
 }
 
 // PauseSchedules is [Scheduler].PauseSchedules.

@@ -19,8 +19,8 @@ type Scheduler interface {
 	// its writes. One that changes during the call may be left out or come twice.
 	Schedules(ctx context.Context, q ScheduleQuery) iter.Seq2[ScheduleInfo, error]
 
-	// CancelSchedules cancels the pending schedules whose keys begin with a prefix,
-	// which must not be empty, and returns their number. It is not atomic.
+	// CancelSchedules cancels the pending and failed schedules whose keys begin with a
+	// prefix, which must not be empty, and returns their number. It is not atomic.
 	CancelSchedules(ctx context.Context, prefix string) (uint64, error)
 
 	// PauseSchedules keeps all schedules from firing until ResumeSchedules. They can
@@ -33,7 +33,7 @@ type Scheduler interface {
 }
 
 // ScheduleState says what has become of a schedule. All states after SchedulePending
-// are final.
+// are final, except that a failed schedule can be cancelled.
 type ScheduleState uint8
 
 // The values of [ScheduleState]. The numbers are stored on disk and sent over the wire.

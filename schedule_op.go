@@ -47,8 +47,8 @@ func RescheduleAt(key string, due time.Time) Write {
 	return Write{Schedule: &ScheduleOp{Action: ScheduleMove, Key: key, Due: due}}
 }
 
-// CancelSchedule returns the part of an append that cancels a pending schedule. If there
-// is none it does nothing; see [ScheduleResult].
+// CancelSchedule returns the part of an append that cancels a pending or failed schedule.
+// If there is none it does nothing; see [ScheduleResult].
 func CancelSchedule(key string) Write {
 	return Write{Schedule: &ScheduleOp{Action: ScheduleCancel, Key: key}}
 }

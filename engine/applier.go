@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/schedules"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -23,6 +24,9 @@ type applier struct {
 	writer   *ingest.Writer
 	settings keys.Settings
 	engine   *Engine // for its indexes
+
+	schedules *schedules.Applier
+	proposed  int64 // the time of the current entry, by the leader's clock
 
 	// The store after the last applied item.
 	progress keys.Progress
@@ -95,6 +99,7 @@ func (a *applier) release() {
 		a.it = nil
 	}
 	a.unsaved = nil
+	a.schedules.Release()
 	clear(a.snapshots)
 	clear(a.categoryLimits)
 	if a.batch != nil {

@@ -149,12 +149,13 @@ func (a *applier) entry(x *Entry, parsed *command.Entry) ([]command.Result, erro
 	if planted.Is(planted.TimeGoesBack) { // a leader's clock may be slower than that of the previous leader
 		micros = parsed.Micros
 	}
+	a.proposed = parsed.Micros
 	results := make([]command.Result, len(parsed.Items))
 	for i, item := range parsed.Items {
 		result, err := a.item(micros, item)
 		if err != nil {
 			var refused *firn.Error
-			if !errors.As(err, &refused) || refused.Kind == firn.ErrDamaged || refused.Kind == firn.ErrInternal || refused.Kind == firn.ErrUnsupported {
+			if !errors.As(err, &refused) || command.IsFatal(refused) {
 				return nil, err
 			}
 			result = command.Result{Err: refused}
@@ -189,6 +190,8 @@ func (a *applier) item(micros int64, item command.Item) (command.Result, error) 
 		return a.copyParts(micros, item)
 	case *command.Define:
 		return a.define(micros, item)
+	case *command.Fire, *command.PauseSchedules:
+		return a.applySchedules(micros, nil, nil, item)
 	case *command.Settle:
 		return a.settle(item)
 	case *command.SetIdentity:

@@ -15,6 +15,7 @@ import (
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/schedules"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -104,6 +105,9 @@ func (c *cutter) log() error {
 		first := c.to - firn.Position(last.Node.Index)
 		return firn.Errorf(firn.ErrInvalid, "position %d is inside of the append of positions %d to %d, which is there whole or not at all; give %d or %d",
 			c.to, first, first+firn.Position(last.Node.Count)-1, first-1, first+firn.Position(last.Node.Count)-1)
+	}
+	if err := schedules.Cut(c.db, c.to); err != nil {
+		return err
 	}
 	c.progress.Head, c.progress.Time = c.to, last.Node.Time
 	if err := c.events(); err != nil {

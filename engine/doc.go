@@ -43,6 +43,7 @@
 //	hashindex which layers may have an id
 //	match     whether an event matches a query by types and tags
 //	lookup    single questions: the event at a position, what is visible
+//	schedules events that are to be appended later
 //	tagindex  which events may match such a query
 //	verify    the checks of the invariants
 //	image     full copies of a store
@@ -88,5 +89,7 @@
 //     that it holds. No other group has keys.
 //  16. The remnants of removed events are intact. System events are never
 //     removed, except those of the audit stream.
+//  17. Each schedule has its receipt, its place in the order and, while it can fire, its
+//     writes. Nothing else is in w, and its totals are the ones that counting gives.
 //  18. t has exactly the types and tags of the events up to the position in u.
 package engine

@@ -75,6 +75,7 @@ func (e *Engine) publish() {
 	}
 	clear(a.pending)
 	a.pending = a.pending[:0]
+	a.schedules.Publish()
 	e.signalTagsDue(e.published.Swap(a.readerState()))
 	e.waiting.Lock()
 	defer e.waiting.Unlock()

@@ -17,6 +17,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/schedules"
 	"github.com/firndb/firn/engine/internal/tagindex"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/planted"
@@ -114,6 +115,9 @@ func (e *Engine) begin(dir string, o Options) error {
 		ended:    make(map[string]uint64),
 	}
 	err := e.applier.load()
+	if err == nil {
+		e.applier.schedules, err = schedules.Load(e.db)
+	}
 	if err == nil {
 		err = e.fillWindow()
 	}

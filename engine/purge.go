@@ -58,7 +58,7 @@ func (e *Engine) rewrite(ctx context.Context) error {
 }
 
 // rangesToPurge returns the ranges of keys whose tables may hold removed content. Content
-// is in events, snapshots, and the reasons of groups. Events and snapshots are
+// is in events, snapshots, schedules, and the reasons of groups. The first three are
 // deleted, so their tables have deletions, or are only a part of their file.
 // Reasons, and the blocks of the index of tags, are overwritten, which leaves no mark.
 func (e *Engine) rangesToPurge() (ranges []pebble.KeyRange, err error) {
@@ -76,7 +76,7 @@ func (e *Engine) rangesToPurge() (ranges []pebble.KeyRange, err error) {
 		return nil, err
 	}
 	for _, t := range slices.Concat(levels...) {
-		for _, prefix := range []byte{keys.PrefixEvent, keys.PrefixSnapshot, keys.PrefixGroup, keys.PrefixTerm} {
+		for _, prefix := range []byte{keys.PrefixEvent, keys.PrefixSnapshot, keys.PrefixSchedule, keys.PrefixGroup, keys.PrefixTerm} {
 			if prefix != keys.PrefixGroup && prefix != keys.PrefixTerm && !t.Virtual && t.Properties.NumDeletions == 0 {
 				continue
 			}

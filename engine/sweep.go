@@ -52,6 +52,9 @@ func (e *Engine) Sweep(ctx context.Context, pace func(ctx context.Context, done 
 	if err := e.forgetReasons(ctx); err != nil {
 		return w.done, pebbledb.WrapDamage(err)
 	}
+	if err := e.eraseSchedules(ctx); err != nil {
+		return w.done, err
+	}
 	return w.done, e.noteSwept(p)
 }
 

@@ -15,6 +15,15 @@ import (
 // the time that the caller wants each write to have, or nil for the time of the
 // clock; it is judged last.
 func (a *applier) append(micros int64, own []int64, item *command.Append) (command.Result, error) {
+	if command.HasSchedules(item.Writes) {
+		return a.applySchedules(micros, own, item.Actor, item)
+	}
+	return a.appendEvents(micros, own, item, nil)
+}
+
+// appendEvents is append without operations on schedules. accepted, unless it is nil,
+// is called between judging and writing. It may refuse the append, or write system events.
+func (a *applier) appendEvents(micros int64, own []int64, item *command.Append, accepted func() error) (command.Result, error) {
 	own, item = a.takeConditions(own, item)
 	if err := a.check(item); err != nil {
 		return command.Result{}, err
@@ -40,6 +49,11 @@ func (a *applier) append(micros int64, own []int64, item *command.Append) (comma
 	}
 	if err := a.judgeConditions(micros); err != nil {
 		return command.Result{}, err
+	}
+	if accepted != nil {
+		if err := accepted(); err != nil {
+			return command.Result{}, err
+		}
 	}
 	if len(a.drafts) == 0 {
 		return command.Result{Appended: firn.Appended{Position: a.progress.Head}}, nil

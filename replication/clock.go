@@ -3,6 +3,7 @@ package replication
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/firndb/firn"
@@ -45,6 +46,8 @@ func clockError(offsets []time.Duration, members int, believed time.Duration) (a
 type clock struct {
 	now     func() time.Time     // set by Open, then only read
 	elapsed func() time.Duration // the same; see Options
+
+	doubt atomic.Int64 // the last result of clockDoubt
 
 	mu       sync.Mutex
 	compared bool // it was compared with a majority at least once
@@ -203,9 +206,13 @@ func (n *Node) judgeClock() {
 		}
 	}
 	if len(others) == 0 {
+		n.clock.doubt.Store(0)
 		n.clock.compareAlone(n.looked)
 	} else {
 		ahead, ok := clockError(offsets, len(others)+1, n.looked.ahead)
+		if ok {
+			n.clock.doubt.Store(int64(clockDoubt(offsets, len(others)+1, ahead)))
+		}
 		n.clock.compare(n.looked, ahead, ok)
 	}
 	ahead := n.clock.look().ahead

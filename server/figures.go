@@ -37,6 +37,10 @@ func (n *Node) figures() (metrics.Figures, bool) {
 	f.ScavengeLayersLeft = stats.LayersToSweep
 	f.Caches = caches(&stats)
 	f.Groups = n.groups()
+	if f.Schedules, err = r.engine.ScheduleStatus(); err != nil {
+		return metrics.Figures{}, false
+	}
+	f.Schedules.Now, _ = r.raft.AgreedTime()
 	if n.secure != nil {
 		c := n.secure.Figures()
 		f.Certificates = []metrics.Certificate{{Name: "node", Days: c.Days}, {Name: "authority", Days: c.AuthorityDays}}

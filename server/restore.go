@@ -45,6 +45,10 @@ type Restored struct {
 	Events, Streams  uint64        // that it holds, including those of the system
 	Cluster, History firn.ID       // History is the new one
 	Before           firn.ID       // the history of the copy; the new one shares it up to Position
+
+	// If schedules are pending, they are paused until somebody resumes them.
+	SchedulesPending, SchedulesDue uint64
+	FirstDue                       []firn.ScheduleInfo // at most 20
 }
 
 // errTaken is the error for a directory that is not empty.
@@ -134,7 +138,10 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 	if err != nil {
 		return done, damaged("the store", err)
 	}
-	at, err := beginHistory(e, &done)
+	var at restoredStore
+	if err = pauseRestored(ctx, e, &done); err == nil {
+		at, err = beginHistory(e, &done)
+	}
 	if err == nil {
 		err = verifyRestored(ctx, e, o.Progress, &done)
 	}

@@ -30,6 +30,9 @@ const (
 	KindRemoveSnapshots Kind = 12 // RemoveSnapshots: of one stream and one version of a fold; since Version3
 	KindCopy            Kind = 13 // Copy: a part of another store's log; since Version3
 	KindAppendHistory   Kind = 14 // AppendHistory: an Append with a time for each write; since Version3
+
+	KindFire           Kind = 18 // Fire: schedules that are due; since Version3
+	KindPauseSchedules Kind = 19 // PauseSchedules: whether schedules fire; since Version3
 )
 
 // The cluster versions. All kinds belong to version 1, where they do not say otherwise.
@@ -46,6 +49,7 @@ const (
 	//   - the audit stream accepts appends and limits
 	//   - there are links, lenient writes, ChangeAll, Copy and AppendHistory
 	//   - there are tags, conditions, and definitions of ClassTags
+	//   - there are schedules: ScheduleOp, Fire and PauseSchedules
 	Version3 = 3
 
 	VersionNow = Version3 // the highest that this release supports
@@ -58,7 +62,7 @@ var ErrUnknownKind = errors.New("an item of a later release")
 
 // Item is one change: [*Append], [*Change], [*SetIdentity], [*Version], [*Define],
 // [*Settle], [*Snapshot], [*RemoveSnapshots], [*AppendAt], [*Scavenge], [*ScavengeAt],
-// [*ChangeAll] or [*Copy].
+// [*Fire], [*PauseSchedules], [*ChangeAll] or [*Copy].
 type Item interface {
 	kind() Kind
 	appendBody(dst []byte) []byte
@@ -71,6 +75,12 @@ type Result struct {
 	Appended firn.Appended // for an Append; for a Change or Define only Position, Time and Repeated; for a Settle nothing
 	Version  uint64        // for a Define: the new version of the definition
 	Err      *firn.Error
+}
+
+// IsFatal reports whether an error of applying an item is the fault of one replica, which
+// must stop, and so cannot be the item's result.
+func IsFatal(e *firn.Error) bool {
+	return e.Kind == firn.ErrDamaged || e.Kind == firn.ErrInternal || e.Kind == firn.ErrUnsupported
 }
 
 // FreesSpace reports whether an encoded item hides or removes events, or leads to
@@ -189,6 +199,10 @@ func readItem(r *codec.Reader) (Item, error) {
 		item = new(ScavengeAt)
 	case KindChangeAll:
 		item = new(ChangeAll)
+	case KindFire:
+		item = new(Fire)
+	case KindPauseSchedules:
+		item = new(PauseSchedules)
 	case KindCopy:
 		item = new(Copy)
 	default:

@@ -68,3 +68,24 @@ func (op *ScheduleOp) checkScheduled() error {
 	}
 	return nil
 }
+
+// CheckScheduledSize returns an error if the events of an append, together with those
+// that it schedules, are over a limit.
+func CheckScheduledSize(others []Write, ops []*ScheduleOp, eventsMax, bytesMax int) error {
+	events, bytes := 0, 0
+	count := func(writes []Write) {
+		for i := range writes {
+			for _, b := range writes[i].Records {
+				events, bytes = events+1, bytes+len(b)
+			}
+		}
+	}
+	count(others)
+	for _, op := range ops {
+		count(op.Writes)
+	}
+	if events > eventsMax || bytes > bytesMax {
+		return firn.Errorf(firn.ErrTooLarge, "an append of %d events and %d bytes, with those that it schedules; at most %d events and %d bytes are allowed, send several appends", events, bytes, eventsMax, bytesMax)
+	}
+	return nil
+}

@@ -17,6 +17,12 @@ const (
 	CheckpointUnflushed Bug = "checkpoint-unflushed"
 )
 
+// Bugs of schedules.
+const (
+	CancelledFires Bug = "cancelled-fires"
+	CancelsTwice   Bug = "cancels-twice"
+)
+
 // Bugs of subscriptions.
 const (
 	ResumedTooEarly        Bug = "resumed-too-early"

@@ -110,6 +110,11 @@ func (d *printer) item(l *dump.Line, item command.Item) {
 		l.Text("group", string(item.Group))
 		settlement(l, item.Created, item.Step, item.Through, item.Open, &item.Counts)
 		l.Flag("rewind", item.Rewind)
+	case *command.Fire:
+		fire(l, item)
+	case *command.PauseSchedules:
+		l.Text("command", "pause-schedules")
+		l.Flag("paused", item.Paused)
 	case *command.SetIdentity:
 		l.Text("command", "found")
 		l.Text("cluster", firn.ID(item.Cluster).String())
@@ -150,6 +155,12 @@ func (d *printer) writes(writes []command.Write, of func(kind string) *dump.Line
 			continue
 		}
 		w := &writes[i]
+		if w.Schedule != nil {
+			if err := d.scheduleOp(w.Schedule, of, print); err != nil {
+				return err
+			}
+			continue
+		}
 		begin := func(kind string) *dump.Line {
 			l := of(kind)
 			l.Text("stream", string(w.Stream))

@@ -104,6 +104,7 @@ func newPrinter(max int) *printer {
 		keys.PrefixRemoved:   {"removed", d.removed},
 		keys.PrefixMeta:      {"meta", d.meta},
 		keys.PrefixDefined:   {"definition", d.definition},
+		keys.PrefixSchedule:  {"schedule", d.schedule},
 		keys.PrefixGroup:     {"group", d.group},
 		keys.PrefixSnapshots: {"snapshots", d.snapshots},
 		keys.PrefixSnapshot:  {"snapshot", d.snapshot},

@@ -27,9 +27,10 @@ import (
 //	v | stream | 0x00 | fold version 16 B | revision u64   a snapshot: a fold's state
 //	t | set u64 | hash u64 | 0x00 | position u64     events with a type or a tag; see terms.go
 //	u | set u64                                      how far this node has written t
+//	w | what | …                                     schedules; see package schedules
 //	m | name                                         what the store knows of itself
 //
-// Only m, g, n, t, u and v keys are ever overwritten or removed, with one exception:
+// Only m, g, n, t, u, v and w keys are ever overwritten or removed, with one exception:
 // when a node removes scavenged events from a layer, it removes their e keys,
 // takes their entries out of c, and writes r. The list of prefixes only grows;
 // a prefix is never reused. docs/formats/keys.md describes the values.
@@ -48,6 +49,7 @@ const (
 	PrefixSnapshot  = 'v'
 	PrefixTerm      = 't'
 	PrefixIndexed   = 'u'
+	PrefixSchedule  = 'w'
 	NameEnd         = 0x00
 	CategoryLimit   = firn.CategoriesStream + "-" // + category: where s keeps the limits of a category
 )

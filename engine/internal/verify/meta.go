@@ -65,7 +65,7 @@ func (v *verifier) meta() error {
 // prefixes checks that there are no keys with unknown prefixes (11).
 func (v *verifier) prefixes(ctx context.Context) error {
 	var lower []byte
-	for _, known := range []byte{keys.PrefixIDs, keys.PrefixDefined, keys.PrefixEvent, keys.PrefixGroup, keys.PrefixIndex, keys.PrefixLayer, keys.PrefixMeta, keys.PrefixSnapshots, keys.PrefixChunk, keys.PrefixRemoved, keys.PrefixLife, keys.PrefixTerm, keys.PrefixIndexed, keys.PrefixSnapshot, 0} {
+	for _, known := range []byte{keys.PrefixIDs, keys.PrefixDefined, keys.PrefixEvent, keys.PrefixGroup, keys.PrefixIndex, keys.PrefixLayer, keys.PrefixMeta, keys.PrefixSnapshots, keys.PrefixChunk, keys.PrefixRemoved, keys.PrefixLife, keys.PrefixTerm, keys.PrefixIndexed, keys.PrefixSnapshot, keys.PrefixSchedule, 0} {
 		var upper []byte // nil after the last one: the end
 		if known != 0 {
 			upper = []byte{known}

@@ -69,7 +69,7 @@ func Store(ctx context.Context, db pebble.Reader, crashed bool, interrupted func
 	v := &verifier{interrupted: interrupted, db: db, crashed: crashed, progress: progress}
 	err := v.meta()
 	if err == nil {
-		for _, pass := range []func(context.Context) error{v.prefixes, v.beginTags, v.layers, v.streams, v.lives, v.definitions, v.groups, v.snapshots, v.tags} {
+		for _, pass := range []func(context.Context) error{v.prefixes, v.beginTags, v.layers, v.streams, v.lives, v.definitions, v.groups, v.snapshots, v.schedules, v.tags} {
 			if err = pass(ctx); err != nil {
 				break
 			}

@@ -26,6 +26,7 @@ type Figures struct {
 	Groups      []Group // only while the node leads
 
 	ScavengeLayersLeft uint64
+	Schedules          firn.ScheduleStatus
 
 	Certificates        []Certificate // none without TLS
 	CertificatesRefused bool
@@ -85,12 +86,23 @@ var (
 	groupTimeDesc   = describe("firn_group_lag_seconds", "Age of the oldest event that a consumer group has yet to settle. On the leader.", "group")
 	groupParkedDesc = describe("firn_group_parked_events", "Events that a consumer group has set aside for somebody to look at. On the leader.", "group")
 	groupFlightDesc = describe("firn_group_in_flight", "Deliveries of a consumer group that are not settled yet. On the leader.", "group")
+	pendingDesc     = describe("firn_schedules_pending", "Schedules that wait for their time.")
+	failedDesc      = describe("firn_schedules_failed", "Schedules that could not be appended, and were not set again.")
+	lateDesc        = describe("firn_schedules_late_seconds", "How long the oldest pending schedule has been due; 0 if none is.")
+	pausedDesc      = describe("firn_schedules_paused", "1 while schedules are paused, else 0.")
 	certDaysDesc    = describe("firn_certificate_days_left", "Days until a certificate of this node expires, rounded down; below 0: it has.", "certificate")
 	certRefusedDesc = describe("firn_certificates_refused", "1 where certificates were replaced by some that cannot be used, and the node goes on with the old ones.")
 	connectionsDesc = describe("firn_connections", "Client connections.")
 	callsDesc       = describe("firn_calls_running", "Client calls in flight.")
 	followDesc      = describe("firn_subscriptions", "Open subscriptions.")
 )
+
+func oneIf(b bool) float64 {
+	if b {
+		return 1
+	}
+	return 0
+}
 
 // Describe sends no descriptions, because there are no values while the node
 // has no replica. That makes this an unchecked collector.
@@ -109,11 +121,7 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 	gauge(streamsDesc, float64(f.Streams))
 	gauge(layersDesc, float64(f.Layers))
 	gauge(scavengeDesc, float64(f.ScavengeLayersLeft))
-	leader := 0.0
-	if f.Leader {
-		leader = 1
-	}
-	gauge(leaderDesc, leader)
+	gauge(leaderDesc, oneIf(f.Leader))
 	if f.Role != "" {
 		out <- prometheus.MustNewConstMetric(roleDesc, prometheus.GaugeValue, 1, f.Role)
 	}
@@ -137,15 +145,15 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 		of(groupParkedDesc, float64(group.Parked))
 		of(groupFlightDesc, float64(group.InFlight))
 	}
+	gauge(pendingDesc, float64(f.Schedules.Pending))
+	gauge(failedDesc, float64(f.Schedules.Failed))
+	gauge(pausedDesc, oneIf(f.Schedules.Paused))
+	gauge(lateDesc, oneIf(!f.Schedules.Next.IsZero())*max(0, f.Schedules.Now.Sub(f.Schedules.Next).Seconds()))
 	for _, c := range f.Certificates {
 		out <- prometheus.MustNewConstMetric(certDaysDesc, prometheus.GaugeValue, float64(c.Days), c.Name)
 	}
 	if len(f.Certificates) > 0 {
-		refused := 0.0
-		if f.CertificatesRefused {
-			refused = 1
-		}
-		gauge(certRefusedDesc, refused)
+		gauge(certRefusedDesc, oneIf(f.CertificatesRefused))
 	}
 	gauge(connectionsDesc, float64(f.Connections))
 	gauge(callsDesc, float64(f.CallsRunning))

@@ -11,8 +11,8 @@ import (
 // Covers reports whether the user has a right on a stream. The system stream that
 // records a stream's life is covered if that stream is. $categories is for users with
 // every stream. The progress of an import is for them too, for its own user, and for
-// users with a rule that names it. $audit needs such a rule. The other system streams are
-// for admins.
+// users with a rule that names it. $audit needs such a rule. $schedules is for users who may
+// also append to every stream. The other system streams are for admins.
 func (a *Account) Covers(right firn.Rights, stream string) bool {
 	for life := true; life; {
 		stream, life = strings.CutPrefix(stream, firn.LifeStream(""))
@@ -22,6 +22,8 @@ func (a *Account) Covers(right firn.Rights, stream string) bool {
 		return true
 	case !firn.IsSystem(stream):
 		return a.allows(right, stream) && !a.denies(right, stream)
+	case stream == firn.SchedulesStream:
+		return a.CoversAll(right, "") && a.CoversAll(firn.RightAppend, "")
 	case stream == firn.AuditStream:
 		return slices.Contains(a.rules.Allow, firn.Rule{Rights: right, Prefix: stream}) && !a.denies(right, stream)
 	case !strings.HasPrefix(stream, firn.ImportStreamPrefix):

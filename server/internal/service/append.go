@@ -57,6 +57,22 @@ func (s *Service) appendAt(ctx context.Context, actor string, at time.Time, writ
 
 // appendItem checks the writes and encodes them as an item.
 func (s *Service) appendItem(ctx context.Context, actor string, at time.Time, writes []command.Write) (item []byte, events int, err error) {
+	events, err = s.checkAppend(ctx, writes)
+	if err != nil {
+		return nil, events, err
+	}
+	whole := command.Append{Actor: []byte(actor), Writes: writes}
+	if at.IsZero() {
+		return command.AppendItem(nil, &whole), events, nil
+	}
+	return command.AppendItem(nil, &command.AppendAt{Micros: record.Micros(at), Append: whole}), events, nil
+}
+
+// checkAppend returns an error if an append must not be proposed.
+func (s *Service) checkAppend(ctx context.Context, writes []command.Write) (events int, err error) {
+	if command.HasSchedules(writes) {
+		return s.checkScheduling(ctx, writes)
+	}
 	events, err = s.checkWrites(writes)
 	if err == nil {
 		err = s.checkConditions(ctx, writes)
@@ -70,14 +86,7 @@ func (s *Service) appendItem(ctx context.Context, actor string, at time.Time, wr
 	if err == nil && slices.ContainsFunc(writes, func(w command.Write) bool { return w.Lenient }) && !s.Upgraded() {
 		err = s.requireUpgraded(ctx, "an append by KurrentDB's rules")
 	}
-	if err != nil {
-		return nil, events, err
-	}
-	whole := command.Append{Actor: []byte(actor), Writes: writes}
-	if at.IsZero() {
-		return command.AppendItem(nil, &whole), events, nil
-	}
-	return command.AppendItem(nil, &command.AppendAt{Micros: record.Micros(at), Append: whole}), events, nil
+	return events, err
 }
 
 // appended returns the result of an append that began at start.
@@ -170,7 +179,10 @@ func (s *Service) checkSchemas(writes []command.Write) error {
 	if err != nil {
 		return err
 	}
-	sh := s.shapes(r.Engine)
+	return s.shapes(r.Engine).fitAll(writes)
+}
+
+func (sh *shapes) fitAll(writes []command.Write) error {
 	if len(sh.schemas) == 0 {
 		return nil
 	}

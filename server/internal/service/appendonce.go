@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
 )
 
 // AppendOnce is like AppendDrafts, for ids that derive from one key, the stream and
@@ -17,7 +18,7 @@ import (
 // engine's window, as long as its events can be read. An append that has only some
 // of its ids in common with an earlier one is an ErrIDReused.
 func (g Guard) AppendOnce(ctx context.Context, writes ...firn.Write) (firn.Appended, error) {
-	encoded, err := encode(ctx, writes)
+	encoded, err := command.EncodeWrites(ctx, writes)
 	if err != nil {
 		return firn.Appended{}, err
 	}
@@ -36,13 +37,17 @@ func (g Guard) AppendOnce(ctx context.Context, writes ...firn.Write) (firn.Appen
 	if old, err := k.findOld(ctx); err != nil {
 		return firn.Appended{}, err
 	} else if old != nil {
-		return k.compare(ctx, old)
+		done, err := k.compare(ctx, old)
+		if err != nil {
+			return done, err
+		}
+		return k.withSchedules(done, encoded)
 	}
 	done, err := g.s.Append(ctx, who.Name, encoded)
 	if errors.Is(err, firn.ErrPartialRepeat) {
 		return done, keyReused(asError(err).Stream)
 	}
-	if done.Repeated && !done.Hidden { // the engine also takes a part of an append for its repetition
+	if done.Repeated && !done.Hidden && len(done.Writes) > 0 { // the engine also takes a part of an append for its repetition
 		w := &done.Writes[0]
 		first, err := k.find(ctx, firn.Query{Stream: w.Stream, From: firn.RevisionPoint(w.FirstRevision), Limit: 1}, w.Stream, w.IDs[0])
 		if err != nil || first != nil && int(first.Count) != k.events {
@@ -148,6 +153,19 @@ func (k *keyed) compare(ctx context.Context, old *firn.Event) (firn.Appended, er
 				FirstPosition: from.Position, LastPosition: to.Position, IDs: ids,
 			})
 		}
+	}
+	return done, nil
+}
+
+// withSchedules adds to the result of an old append those of its operations on schedules.
+func (k *keyed) withSchedules(done firn.Appended, writes []command.Write) (_ firn.Appended, err error) {
+	_, ops := command.SplitSchedules(writes)
+	if len(ops) == 0 {
+		return done, nil
+	}
+	done.Schedules, err = k.engine.RepeatedScheduleOps(ops, k.now)
+	if err != nil || slices.Contains(done.Schedules, firn.ScheduleResult{}) {
+		return firn.Appended{}, cmp.Or(err, keyReused(done.Writes[0].Stream))
 	}
 	return done, nil
 }

@@ -76,7 +76,7 @@ func (l *lead) appendAudit(ctx context.Context, drafts []firn.Draft) error {
 	if l.replica.Engine.ClusterVersion() < command.Version3 {
 		return errNotUpgraded("the audit stream")
 	}
-	writes, err := encode(ctx, []firn.Write{firn.To(firn.AuditStream, firn.Any, drafts...)})
+	writes, err := command.EncodeWrites(ctx, []firn.Write{firn.To(firn.AuditStream, firn.Any, drafts...)})
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest"
 )
 
@@ -34,7 +35,7 @@ func TestBlanksThatCannotBeSeen(t *testing.T) {
 		{"new-1", "T\u200B", true},
 		{"new-1", "\u00A0", true},
 	} {
-		writes, err := encode(t.Context(), []firn.Write{firn.To(test.stream, firn.Any, firn.Draft{Type: test.typ})})
+		writes, err := command.EncodeWrites(t.Context(), []firn.Write{firn.To(test.stream, firn.Any, firn.Draft{Type: test.typ})})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -52,7 +53,7 @@ func TestBlanksThatCannotBeSeen(t *testing.T) {
 		{"\u200Border 42", "", true},
 		{"", "order 42\u00A0", true},
 	} {
-		writes, err := encode(t.Context(), []firn.Write{firn.To("new-1", firn.Any, firn.Draft{Type: "T", CorrelationID: test.correlation, CausationID: test.causation})})
+		writes, err := command.EncodeWrites(t.Context(), []firn.Write{firn.To("new-1", firn.Any, firn.Draft{Type: "T", CorrelationID: test.correlation, CausationID: test.causation})})
 		if err != nil {
 			t.Fatal(err)
 		}

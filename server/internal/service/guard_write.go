@@ -44,11 +44,26 @@ func (g Guard) requireAppend(ctx context.Context, writes []command.Write) (princ
 	if err != nil || who.Admin() {
 		return who, err
 	}
+	if err = requireWrites(who.Account, writes); err == nil {
+		err = g.requireScheduleOps(who.Account, writes)
+	}
+	return who, g.refused(who, err)
+}
+
+// requireWrites returns an error unless a user may make the writes, and those that they
+// schedule.
+func requireWrites(who *security.Account, writes []command.Write) error {
 	for i := range writes {
+		if op := writes[i].Schedule; op != nil {
+			if err := requireWrites(who, op.Writes); err != nil {
+				return err
+			}
+			continue
+		}
 		if writes[i].Condition != nil {
 			// On fewer streams it would guard less than it seems to, and on all it would reveal events.
 			if err := who.RequireAll(firn.RightRead, "append with a condition, which looks at all streams", ""); err != nil {
-				return who, g.refused(who, err)
+				return err
 			}
 			continue
 		}
@@ -57,15 +72,15 @@ func (g Guard) requireAppend(ctx context.Context, writes []command.Write) (princ
 			continue
 		}
 		if err := who.Require(firn.RightAppend, "append to the stream", stream); err != nil {
-			return who, g.refused(who, err)
+			return err
 		}
 	}
-	return who, g.refused(who, who.Require(firn.RightAppend, "append", "")) // there may be only conditions
+	return who.Require(firn.RightAppend, "append", "") // there may be only conditions
 }
 
 // AppendDrafts is like Append, for drafts that are not encoded yet.
 func (g Guard) AppendDrafts(ctx context.Context, writes ...firn.Write) (firn.Appended, error) {
-	encoded, err := encode(ctx, writes)
+	encoded, err := command.EncodeWrites(ctx, writes)
 	if err != nil {
 		return firn.Appended{}, err
 	}

@@ -12,8 +12,8 @@ import (
 )
 
 // lead does the work of a leading node: it coordinates the consumer groups,
-// makes snapshots, and scavenges. Removing what was scavenged is done on every
-// node.
+// fires schedules, makes snapshots, and scavenges. Removing what was scavenged is
+// done on every node.
 type lead struct {
 	service *Service
 	replica *Replica
@@ -50,6 +50,7 @@ func (s *Service) startLead(r *Replica) *lead {
 	l.running.Go(l.followDefinitions)
 	l.running.Go(l.followUsers)
 	l.running.Go(l.writeAudit)
+	l.running.Go(l.fireSchedules)
 	l.running.Go(l.keeper.run)
 	l.running.Go(l.sweeper.run)
 	l.running.Go(l.updateIndexes)

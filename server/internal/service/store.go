@@ -21,7 +21,7 @@ type Store struct {
 func (s *Service) Store(actor string) Store { return Store{s, actor} }
 
 func (s Store) Append(ctx context.Context, writes ...firn.Write) (firn.Appended, error) {
-	encoded, err := encode(ctx, writes)
+	encoded, err := command.EncodeWrites(ctx, writes)
 	if err != nil {
 		return firn.Appended{}, err
 	}
@@ -29,32 +29,11 @@ func (s Store) Append(ctx context.Context, writes ...firn.Write) (firn.Appended,
 }
 
 func (s Store) AppendAt(ctx context.Context, at time.Time, writes ...firn.Write) (firn.Appended, error) {
-	encoded, err := encode(ctx, writes)
+	encoded, err := command.EncodeWrites(ctx, writes)
 	if err != nil {
 		return firn.Appended{}, err
 	}
 	return s.Service.AppendAt(ctx, s.actor, at, encoded)
-}
-
-// encode encodes each draft once.
-func encode(ctx context.Context, writes []firn.Write) ([]command.Write, error) {
-	encoded := make([]command.Write, len(writes))
-	for i := range writes {
-		w := &writes[i]
-		if err := w.Check(); err != nil {
-			return nil, err
-		}
-		encoded[i] = command.Write{Stream: []byte(w.Stream), Expect: w.Expect, Records: make([][]byte, len(w.Drafts)), Condition: w.Condition}
-		for j := range w.Drafts {
-			d := w.Drafts[j]
-			d.Complete(ctx)
-			if err := record.CheckDraft(&d); err != nil {
-				return nil, err
-			}
-			encoded[i].Records[j] = record.AppendDraft(nil, &d)
-		}
-	}
-	return encoded, nil
 }
 
 func (s Store) Stream(ctx context.Context, name string, at firn.Point) (firn.StreamInfo, error) {

@@ -1,0 +1,79 @@
+package command
+
+import (
+	"encoding/binary"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/codec"
+)
+
+// Fire fires schedules, each as an append of its own. It leaves alone those that are
+// not due by the time of the entry, or have changed since the leader saw them. Its result
+// lists the others in Appended.Schedules.
+//
+//	defined  uvarint
+//	firings  uvarint count, then each:
+//	         key       uvarint length, bytes
+//	         position  uvarint
+//	         refusal   1 byte, a kind of error; unless 0, its message: uvarint length, bytes
+type Fire struct {
+	// Defined is the position of the latest change of a definition when the leader checked
+	// rights and schemas. If there has been another one, nothing fires.
+	Defined firn.Position
+	Firings []Firing
+}
+
+// Firing names a schedule that is due.
+type Firing struct {
+	Key      string
+	Position firn.Position // at which it was set or last moved
+	Refusal  *firn.Error   // why its events must not be appended, by the leader's checks
+}
+
+func (*Fire) kind() Kind { return KindFire }
+
+func (f *Fire) appendBody(dst []byte) []byte {
+	dst = binary.AppendUvarint(dst, uint64(f.Defined))
+	dst = binary.AppendUvarint(dst, uint64(len(f.Firings)))
+	for _, x := range f.Firings {
+		dst = binary.AppendUvarint(codec.AppendBytes(dst, x.Key), uint64(x.Position))
+		if x.Refusal == nil {
+			dst = append(dst, 0)
+		} else {
+			dst = codec.AppendBytes(append(dst, byte(x.Refusal.Kind)), x.Refusal.Message)
+		}
+	}
+	return dst
+}
+
+func (f *Fire) parseBody(r *codec.Reader) {
+	f.Defined = firn.Position(r.Uvarint())
+	for n := r.Count(); n > 0 && r.Failed == ""; n-- {
+		x := Firing{Key: string(r.Bytes()), Position: firn.Position(r.Uvarint())}
+		if kind := firn.Kind(r.Byte()); kind != 0 {
+			x.Refusal = &firn.Error{Kind: kind, Message: string(r.Bytes())}
+		}
+		f.Firings = append(f.Firings, x)
+	}
+}
+
+// PauseSchedules pauses or resumes the firing of all schedules.
+//
+//	paused  1 byte, 0 or 1
+type PauseSchedules struct{ Paused bool }
+
+func (*PauseSchedules) kind() Kind { return KindPauseSchedules }
+
+func (p *PauseSchedules) appendBody(dst []byte) []byte {
+	if p.Paused {
+		return append(dst, 1)
+	}
+	return append(dst, 0)
+}
+
+func (p *PauseSchedules) parseBody(r *codec.Reader) {
+	paused := r.Byte()
+	if p.Paused = paused == 1; paused > 1 {
+		r.Fail("flag")
+	}
+}

@@ -1,0 +1,183 @@
+package schedules
+
+import (
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/planted"
+)
+
+// append applies an append with operations on schedules. They are recorded before its
+// events, so that the position that the caller gets includes all of it.
+func (a *Applier) append(item *command.Append) (done firn.Appended, err error) {
+	others, ops := command.SplitSchedules(item.Writes)
+	if err := a.check(item.Actor, others, ops); err != nil {
+		return done, err
+	}
+	results, end, err := a.w.Repetitions(ops, a.log.Clock())
+	if err != nil {
+		return done, err
+	}
+	allKnown := !slices.ContainsFunc(results, func(r firn.ScheduleResult) bool { return !r.Repeated })
+	if allKnown && !slices.ContainsFunc(others, func(w command.Write) bool { return len(w.Records) > 0 }) {
+		return firn.Appended{Position: end, Repeated: true, Schedules: results}, nil
+	}
+	var receipts []*receipt
+	begin := a.log.Head()
+	accepted := func() (err error) {
+		receipts, err = a.applyOps(item.Actor, ops, results)
+		return err
+	}
+	if len(others) > 0 {
+		done, err = a.log.Append(&command.Append{Actor: item.Actor, Writes: others}, accepted)
+	} else if err = accepted(); err == nil {
+		done.Position = a.log.Head()
+	}
+	if err != nil {
+		return firn.Appended{}, err
+	}
+	if done.Repeated && !allKnown {
+		return firn.Appended{}, errPartialRepeat()
+	}
+	for i, c := range receipts {
+		if c != nil && !(planted.Is(planted.CancelsTwice) && c.Action == firn.ScheduleCancel) {
+			c.Begin, c.End = begin, a.log.Head()
+			a.w.put(receiptKey(ops[i].ID), c.encode())
+		}
+	}
+	done.Schedules = results
+	return done, nil
+}
+
+func errPartialRepeat() error {
+	return firn.Errorf(firn.ErrPartialRepeat, "only some of the append's events and changes of schedules were made before; repeat an append as it was, with all its ids")
+}
+
+// check returns an error if the operations are invalid in themselves.
+func (a *Applier) check(actor []byte, others []command.Write, ops []*command.ScheduleOp) error {
+	if err := command.CheckScheduleOps(ops); err != nil {
+		return err
+	}
+	for _, op := range ops {
+		if op.Action == firn.ScheduleSet {
+			if err := a.log.Check(&command.Append{Actor: actor, Writes: op.Writes}); err != nil {
+				return err
+			}
+		}
+	}
+	return command.CheckScheduledSize(others, ops, firn.AppendEventsMax, firn.AppendBytesMax)
+}
+
+// applyOps judges all operations that have no result yet, and then applies them.
+func (a *Applier) applyOps(actor []byte, ops []*command.ScheduleOp, results []firn.ScheduleResult) (receipts []*receipt, err error) {
+	found := make([]*Schedule, len(ops))
+	for i, op := range ops {
+		if !results[i].Repeated {
+			found[i], err = a.judge(op)
+		} else if op.RequirePending { // that held for another append than this one
+			err = errPartialRepeat()
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	receipts = make([]*receipt, len(ops))
+	for i, op := range ops {
+		if results[i].Repeated {
+			continue
+		}
+		c := &receipt{Action: op.Action, Key: op.Key}
+		if op.Action == firn.ScheduleMove && found[i].pending() {
+			c.Moved, c.Due = found[i].Moved, found[i].Due
+		}
+		s, err := a.applyOp(actor, op, found[i])
+		if err != nil {
+			return nil, err
+		}
+		if s != nil {
+			c.Set = s.Set
+		}
+		receipts[i], results[i] = c, s.result(op.Key, a.log.Clock())
+	}
+	return receipts, nil
+}
+
+// judge returns the schedule that an operation finds, or why it is refused.
+func (a *Applier) judge(op *command.ScheduleOp) (*Schedule, error) {
+	s, err := a.w.Latest(op.Key)
+	if err != nil {
+		return nil, err
+	}
+	unchecked := func(stream string) bool {
+		_, allowed := slices.BinarySearch(op.Allowed, stream)
+		return !allowed
+	}
+	if op.Limited && s != nil && slices.ContainsFunc(s.Streams, unchecked) {
+		return nil, firn.Errorf(firn.ErrBusy, "the schedule %.128q was set while the rights for this call were checked; nothing was done, try again", op.Key)
+	}
+	if op.RequirePending && !s.pending() {
+		found := s.result(op.Key, a.log.Clock())
+		return nil, found.NotPending()
+	}
+	for _, w := range op.Writes {
+		if w.Condition != nil {
+			err = a.log.CheckCondition(w.Condition)
+		} else if len(w.Records) > 0 {
+			err = a.log.CheckOpen(string(w.Stream))
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return s, nil
+}
+
+// applyOp returns the latest schedule of the key after the operation, or nil.
+func (a *Applier) applyOp(actor []byte, op *command.ScheduleOp, before *Schedule) (*Schedule, error) {
+	var s Schedule
+	at, due := a.log.Head()+1, record.Micros(op.DueFrom(record.Time(a.log.Clock())))
+	own := firn.Draft{ID: op.ID, CorrelationID: op.CorrelationID, CausationID: op.CausationID}
+	switch {
+	case op.Action == firn.ScheduleSet:
+		s = Schedule{ID: op.ID, Key: op.Key, Actor: string(actor), Time: a.log.Time(), Due: due, State: firn.SchedulePending, Set: at, Moved: at}
+		own.Type = firn.TypeScheduleSet
+		a.keepWrites(&s, op.Writes)
+		if before != nil {
+			s.Previous = before.Set
+			a.keepReplaced(*before, at)
+		}
+	case op.Action == firn.ScheduleMove && before.pending():
+		s = *before
+		s.Due, s.Moved, own.Type = due, at, firn.TypeScheduleMoved
+	case op.Action == firn.ScheduleCancel && (before.pending() || before != nil && before.State == firn.ScheduleFailed):
+		s = *before
+		s.Failed = before.Ended
+		s.State, s.Ended, own.Type = firn.ScheduleCancelled, at, firn.TypeScheduleCancelled
+	default:
+		return before, nil
+	}
+	a.w.replace(before, &s)
+	return &s, a.record(actor, &s, own)
+}
+
+func (a *Applier) keepWrites(s *Schedule, writes []command.Write) {
+	for _, w := range writes {
+		if w.Condition != nil {
+			w.Condition.History = firn.ID{} // a restored store has another one, and the same events up to here
+		} else if len(w.Records) > 0 {
+			s.Streams, s.Events = append(s.Streams, string(w.Stream)), s.Events+len(w.Records)
+		}
+	}
+	slices.Sort(s.Streams)
+	s.Streams = slices.Compact(s.Streams)
+	a.w.put(writesKey(s.Set), encodeWrites(writes))
+}
+
+func (a *Applier) keepReplaced(s Schedule, at firn.Position) {
+	if s.pending() {
+		s.State, s.Ended = firn.ScheduleCancelled, at
+	}
+	a.w.put(replacedKey(s.Set), s.encode())
+}

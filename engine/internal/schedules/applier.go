@@ -1,0 +1,117 @@
+package schedules
+
+import (
+	"encoding/json"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/record"
+)
+
+// Log is the rest of the engine, while it applies one item.
+type Log interface {
+	Head() firn.Position
+
+	// Clock is the time that the leader has proposed for the entry, in µs. The time of
+	// events is no measure for what is due: it stays ahead after a clock was ahead.
+	Clock() int64
+
+	// Time is the time that events get, in µs.
+	Time() int64
+
+	// Defined is the position of the latest change of a definition.
+	Defined() firn.Position
+
+	// Check returns an error if an append is invalid in itself.
+	Check(*command.Append) error
+
+	// CheckCondition returns an error if a condition does not fit the store.
+	CheckCondition(*firn.Condition) error
+
+	// CheckOpen returns an error if a stream is tombstoned.
+	CheckOpen(stream string) error
+
+	// Append applies an append. Unless it is refused or a repetition, accepted is called
+	// before its events are written, and may still refuse it. accepted may be nil.
+	Append(item *command.Append, accepted func() error) (firn.Appended, error)
+
+	// Record appends an event to [firn.SchedulesStream].
+	Record(actor []byte, own firn.Draft) error
+}
+
+// Applier applies the commands that concern schedules. It belongs to the goroutine that
+// applies entries, except for its Queue.
+type Applier struct {
+	Queue *Queue
+
+	db      *pebble.DB
+	w       writer // has a Reader from the first use in a batch until Release
+	log     Log
+	changed bool // since Publish
+}
+
+// Load returns the applier of a store.
+func Load(db *pebble.DB) (*Applier, error) {
+	a := &Applier{db: db}
+	err := Read(db, func(r *Reader) (err error) {
+		a.w.totals, err = r.Totals()
+		return err
+	})
+	a.Queue = newQueue(db, a.w.totals)
+	return a, err
+}
+
+// Apply applies a Fire, a PauseSchedules, or an Append with operations on schedules.
+func (a *Applier) Apply(log Log, batch *pebble.Batch, item command.Item) (done firn.Appended, err error) {
+	if a.w.Reader == nil {
+		r, err := open(a.db)
+		if err != nil {
+			return done, err
+		}
+		r.written = map[string][]byte{}
+		a.w.Reader, a.w.batch = r, batch
+	}
+	a.log, a.changed = log, true
+	switch item := item.(type) {
+	case *command.Append:
+		done, err = a.append(item)
+	case *command.Fire:
+		done.Schedules, err = a.fireAll(item)
+	case *command.PauseSchedules:
+		a.w.totals.Paused = item.Paused
+	}
+	if err != nil || done.Repeated {
+		return done, err
+	}
+	return done, a.w.finish()
+}
+
+// Release ends the use of a batch.
+func (a *Applier) Release() {
+	if a.w.Reader != nil {
+		a.w.it.Close()
+		a.w.Reader, a.w.batch = nil, nil
+	}
+}
+
+// Publish tells the queue what was committed.
+func (a *Applier) Publish() {
+	if a.changed {
+		a.Queue.update(a.w.totals, a.w.lowest)
+		a.changed, a.w.lowest = false, nil
+	}
+}
+
+// record appends the event that records a change of a schedule.
+func (a *Applier) record(actor []byte, s *Schedule, own firn.Draft) (err error) {
+	data := firn.ScheduleEvent{Key: s.Key, ID: s.ID, Due: record.Time(s.Due)}
+	if s.Reason != 0 {
+		data.Reason = s.Reason.String()
+	}
+	if own.Data, err = json.Marshal(&data); err != nil {
+		return err
+	}
+	return a.log.Record(actor, own)
+}

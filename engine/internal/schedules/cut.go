@@ -1,0 +1,99 @@
+package schedules
+
+import (
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn"
+)
+
+// Cut takes the schedules back to when a position was the head. Whether they are paused
+// stays as it is. The error is ErrInvalid if the position is inside of an append.
+func Cut(db *pebble.DB, to firn.Position) error {
+	return Read(db, func(r *Reader) (err error) {
+		c := cutter{writer: writer{Reader: r, batch: db.NewBatch()}, to: to, moves: map[firn.Position]*receipt{}}
+		defer c.batch.Close()
+		if c.totals, err = r.Totals(); err != nil {
+			return err
+		}
+		if _, err := r.scan(prefix(kindReceipt), prefix(kindReceipt+1), c.cutReceipt); err != nil {
+			return err
+		}
+		if _, err := r.scan(prefix(kindLatest), prefix(kindLatest+1), c.cutKey); err != nil {
+			return err
+		}
+		if err := c.finish(); err != nil {
+			return err
+		}
+		return c.batch.Commit(pebble.NoSync)
+	})
+}
+
+// cutter reads the schedules as they were before the cut.
+type cutter struct {
+	writer
+	to    firn.Position
+	moves map[firn.Position]*receipt // by Set: the first move after the position
+}
+
+func (c *cutter) cutReceipt(key, value []byte) error {
+	made, err := parse(key, value, readReceipt)
+	if err != nil || made.End <= c.to {
+		return err
+	}
+	if made.Begin < c.to {
+		return firn.Errorf(firn.ErrInvalid, "position %d is inside of the append of positions %d to %d, which changes a schedule and is there whole or not at all; give %d or %d",
+			c.to, made.Begin+1, made.End, made.Begin, made.End)
+	}
+	if made.Moved > 0 && made.Moved <= c.to {
+		c.moves[made.Set] = made
+	}
+	c.put(key, nil)
+	return c.commitIfLarge()
+}
+
+func (c *cutter) cutKey(key, value []byte) error {
+	latest, err := parse(key, value, readSchedule)
+	if err != nil {
+		return err
+	}
+	s := new(*latest)
+	for s != nil && s.Set > c.to {
+		c.put(writesKey(s.Set), nil)
+		c.put(reasonKey(s.Set), nil)
+		c.put(replacedKey(s.Previous), nil)
+		if s, err = c.setAt(s.Key, s.Previous); err != nil {
+			return err
+		}
+	}
+	if s != nil && s.Failed > 0 && s.Ended > c.to {
+		s.State, s.Ended, s.Failed = firn.ScheduleFailed, s.Failed, 0
+	}
+	if s != nil && s.position() > c.to {
+		s.State, s.Reason, s.Ended = firn.SchedulePending, 0, 0
+		c.put(reasonKey(s.Set), nil)
+		if move := c.moves[s.Set]; move != nil {
+			s.Moved, s.Due = move.Moved, move.Due
+		}
+	}
+	if s.pending() { // the tombstone that had its writes erased may be after the position
+		writes, err := c.get(writesKey(s.Set))
+		if err != nil {
+			return err
+		}
+		s.Erased = writes == nil
+	}
+	if latest.position() > c.to || s.Erased {
+		c.replace(latest, s)
+	}
+	return c.commitIfLarge()
+}
+
+const cutBatchBytes = 4 << 20
+
+func (c *cutter) commitIfLarge() error {
+	if c.err != nil || c.batch.Len() < cutBatchBytes {
+		return c.err
+	}
+	defer c.batch.Reset()
+	return c.batch.Commit(pebble.NoSync)
+}

@@ -1,0 +1,79 @@
+package schedules
+
+import (
+	"errors"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/planted"
+)
+
+func (a *Applier) fireAll(item *command.Fire) (ended []firn.ScheduleResult, err error) {
+	if a.w.totals.Paused || item.Defined != a.log.Defined() {
+		return nil, nil
+	}
+	for _, f := range item.Firings {
+		s, err := a.w.Latest(f.Key)
+		if err != nil {
+			return nil, err
+		}
+		pending := s.pending() || s != nil && planted.Is(planted.CancelledFires)
+		if !pending || s.Moved != f.Position || s.Due > a.log.Clock() {
+			continue
+		}
+		if s, err = a.fire(s, f.Refusal); err != nil {
+			return nil, err
+		}
+		ended = append(ended, s.result(s.Key, a.log.Clock()))
+	}
+	return ended, nil
+}
+
+// fire ends a schedule: it appends its events, or records why not.
+func (a *Applier) fire(before *Schedule, refusal *firn.Error) (*Schedule, error) {
+	s := *before
+	s.State = firn.ScheduleFired
+	if refusal == nil {
+		err := a.appendScheduled(before)
+		if err != nil && (!errors.As(err, &refusal) || command.IsFatal(refusal)) {
+			return nil, err
+		}
+	}
+	if refusal != nil {
+		own := firn.Draft{ID: firn.DeriveID(s.ID, s.Events), Type: firn.TypeScheduleFailed, CausationID: s.ID.String()}
+		s.State, s.Reason = firn.ScheduleFailed, refusal.Kind
+		if refusal.Kind == firn.ErrConflict {
+			s.State, own.Type = firn.ScheduleSkipped, firn.TypeScheduleSkipped
+		}
+		a.w.put(reasonKey(s.Set), encodeText(refusal.Message))
+		if err := a.record([]byte(s.Actor), &s, own); err != nil {
+			return nil, err
+		}
+	}
+	s.Ended = a.log.Head()
+	a.w.replace(before, &s)
+	return &s, nil
+}
+
+func (a *Applier) appendScheduled(s *Schedule) error {
+	for _, stream := range s.Streams { // first, because this node may have erased the writes then
+		if err := a.log.CheckOpen(stream); err != nil {
+			return err
+		}
+	}
+	if s.Erased {
+		return firn.Errorf(firn.ErrDeleted, "a scavenge had erased the schedule's events from the backup that was restored; set it again")
+	}
+	writes, err := a.w.writes(s)
+	if err != nil {
+		return err
+	}
+	if writes == nil {
+		return missing(s.Key, writesKey(s.Set))
+	}
+	done, err := a.log.Append(&command.Append{Actor: []byte(s.Actor), Writes: writes}, nil)
+	if done.Repeated {
+		return firn.Errorf(firn.ErrIDReused, "another append has stored the schedule's events, up to position %d", done.Position)
+	}
+	return err
+}

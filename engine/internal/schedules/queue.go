@@ -1,0 +1,150 @@
+package schedules
+
+import (
+	"bytes"
+	"sync"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/record"
+)
+
+// Queue finds the pending schedules that are due first. Pebble steps over deleted keys one
+// by one, and every schedule that has fired leaves one before them, so Queue remembers
+// where to begin. It is safe for concurrent use.
+type Queue struct {
+	db      *pebble.DB
+	earlier chan struct{}
+
+	seeking sync.Mutex // held while floor is raised
+
+	mu     sync.Mutex
+	totals Totals
+	floor  []byte // no pending schedule that was published has a lower o key
+	added  []byte // the lowest one that was published since the last seek began
+}
+
+func newQueue(db *pebble.DB, totals Totals) *Queue {
+	return &Queue{db: db, earlier: make(chan struct{}, 1), totals: totals, floor: orderPrefix(firn.SchedulePending)}
+}
+
+// Earlier returns a channel, for one receiver, that gets a value when a schedule may fire
+// earlier than Status has said.
+func (q *Queue) Earlier() <-chan struct{} { return q.earlier }
+
+func (q *Queue) update(totals Totals, lowest []byte) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if lowest != nil && bytes.Compare(lowest, q.floor) <= 0 || q.totals.Paused && !totals.Paused {
+		q.wake()
+	}
+	q.totals, q.floor, q.added = totals, lower(q.floor, lowest), lower(q.added, lowest)
+}
+
+func (q *Queue) wake() {
+	select {
+	case q.earlier <- struct{}{}:
+	default:
+	}
+}
+
+// lower returns the lower of two keys. nil counts as none.
+func lower(a, b []byte) []byte {
+	if a == nil || b != nil && bytes.Compare(b, a) < 0 {
+		return b
+	}
+	return a
+}
+
+func (q *Queue) begin() []byte {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.floor
+}
+
+// Status describes the schedules, without the time.
+func (q *Queue) Status() (status firn.ScheduleStatus, err error) {
+	q.seeking.Lock()
+	defer q.seeking.Unlock()
+	q.mu.Lock()
+	from, totals := q.floor, q.totals
+	q.added = nil
+	q.mu.Unlock()
+
+	status = firn.ScheduleStatus{
+		Paused: totals.Paused, Pending: totals.Keys[firn.SchedulePending],
+		Skipped: totals.Keys[firn.ScheduleSkipped], Failed: totals.Keys[firn.ScheduleFailed],
+	}
+	first := orderPrefix(firn.SchedulePending + 1)
+	if status.Pending > 0 {
+		err = Read(q.db, func(r *Reader) error {
+			key, err := r.scan(from, first, func(_, _ []byte) error { return errEnough })
+			if key == nil {
+				return err
+			}
+			s, err := r.ordered(key)
+			if err == nil {
+				first, status.Next = key, record.Time(s.Due)
+			}
+			return err
+		})
+		if err != nil {
+			return status, err
+		}
+	}
+
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.floor = lower(first, q.added); !bytes.Equal(q.floor, first) {
+		q.wake()
+	}
+	return status, nil
+}
+
+// Due is a pending schedule whose time has come.
+type Due struct {
+	command.Firing
+	Actor  string
+	SetAt  time.Time
+	Writes []command.Write // nil: they were erased, and it will fail
+}
+
+// One Fire ends with the schedule that reaches one of these, so that other appends do not
+// wait long for it.
+const (
+	dueEventsMax = 512
+	dueBytesMax  = 1 << 20
+)
+
+// Due returns the first schedules that are due at a time, as many as one Fire should have.
+func (q *Queue) Due(now time.Time) (due []Due, err error) {
+	from, events, size := q.begin(), 0, 0
+	err = Read(q.db, func(r *Reader) error {
+		_, err := r.scan(from, dueEnd(now), func(key, _ []byte) error {
+			if events >= dueEventsMax || size >= dueBytesMax {
+				return errEnough
+			}
+			s, err := r.ordered(key)
+			if err != nil {
+				return err
+			}
+			d := Due{Firing: command.Firing{Key: s.Key, Position: s.Moved}, Actor: s.Actor, SetAt: record.Time(s.Time)}
+			value, err := r.get(writesKey(s.Set))
+			if value != nil && err == nil {
+				d.Writes, err = parse(writesKey(s.Set), value, command.ReadScheduled)
+			}
+			due, events, size = append(due, d), events+s.Events, size+len(value)
+			return err
+		})
+		return err
+	})
+	return due, err
+}
+
+// dueEnd returns the o key after those of the schedules that are due at a time.
+func dueEnd(t time.Time) []byte {
+	return orderKey(firn.SchedulePending, dueRank(record.Micros(t)+1), "")
+}

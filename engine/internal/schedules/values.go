@@ -1,0 +1,149 @@
+package schedules
+
+import (
+	"cmp"
+	"encoding/binary"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/codec"
+)
+
+// A value is keys.ValueVersion and then the fields of its type in their order: times as
+// varints, other numbers and flags as uvarints, texts and lists after their length.
+
+// Schedule is a schedule without its writes.
+type Schedule struct {
+	ID         firn.ID
+	Key, Actor string
+	Time, Due  int64 // µs; Time is when it was set
+	State      firn.ScheduleState
+	Reason     firn.Kind     // why it was skipped or has failed
+	Previous   firn.Position // Set of the schedule that had the key before; 0: none
+	Set, Moved firn.Position // Previous < Set <= Moved
+	Ended      firn.Position // 0 while it is pending, then after Moved
+	Failed     firn.Position // where it had failed, if it was cancelled after that
+	Events     int
+	Erased     bool // a cut has found it pending, but without its writes
+	Streams    []string
+}
+
+func (s *Schedule) encode() []byte {
+	b := append(append(make([]byte, 0, 128), keys.ValueVersion), s.ID[:]...)
+	b = codec.AppendBytes(codec.AppendBytes(b, s.Key), s.Actor)
+	b = binary.AppendVarint(binary.AppendVarint(b, s.Time), s.Due)
+	b = appendNumbers(b, uint64(s.State), uint64(s.Reason))
+	b = appendNumbers(b, s.Previous, s.Set, s.Moved, s.Ended, s.Failed)
+	b = appendNumbers(b, uint64(s.Events), flag(s.Erased), uint64(len(s.Streams)))
+	for _, stream := range s.Streams {
+		b = codec.AppendBytes(b, stream)
+	}
+	return b
+}
+
+func readSchedule(r *codec.Reader) *Schedule {
+	s := new(Schedule)
+	copy(s.ID[:], r.Take(len(s.ID)))
+	s.Key, s.Actor, s.Time, s.Due = string(r.Bytes()), string(r.Bytes()), r.Varint(), r.Varint()
+	s.State, s.Reason = firn.ScheduleState(r.Uvarint()), firn.Kind(r.Uvarint())
+	s.Previous, s.Set, s.Moved, s.Ended, s.Failed = position(r), position(r), position(r), position(r), position(r)
+	s.Events, s.Erased = int(r.Uvarint32()), r.Uvarint() == 1
+	for range r.Count() {
+		s.Streams = append(s.Streams, string(r.Bytes()))
+	}
+	if s.State == firn.ScheduleNone || s.State > firn.ScheduleFailed || s.Previous >= s.Set || s.Set > s.Moved || s.pending() != (s.Ended == 0) {
+		r.Fail("state")
+	}
+	return s
+}
+
+// pending reports whether s is a pending schedule. s may be nil.
+func (s *Schedule) pending() bool { return s != nil && s.State == firn.SchedulePending }
+
+func (s *Schedule) position() firn.Position { return cmp.Or(s.Ended, s.Moved) }
+
+// result is the answer to an operation that has left s at a time. s may be nil.
+func (s *Schedule) result(key string, now int64) firn.ScheduleResult {
+	if s == nil {
+		return firn.ScheduleResult{Key: key}
+	}
+	return firn.ScheduleResult{Key: key, ID: s.ID, State: s.State, Due: record.Time(s.Due), Position: s.position(), Overdue: s.pending() && s.Due <= now}
+}
+
+// receipt is kept for good of each operation, to recognise its repetition and to take it
+// back in a cut.
+type receipt struct {
+	Action     firn.ScheduleAction
+	Key        string
+	Set        firn.Position // of the schedule that it has set or found; 0: none
+	Begin, End firn.Position // the head before and after its append
+	Moved      firn.Position // if it has moved the schedule: Moved and Due before that
+	Due        int64
+}
+
+func (c *receipt) encode() []byte {
+	b := codec.AppendBytes(append(make([]byte, 0, 64), keys.ValueVersion, byte(c.Action)), c.Key)
+	return binary.AppendVarint(appendNumbers(b, c.Set, c.Begin, c.End, c.Moved), c.Due)
+}
+
+func readReceipt(r *codec.Reader) *receipt {
+	return &receipt{firn.ScheduleAction(r.Byte()), string(r.Bytes()), position(r), position(r), position(r), position(r), r.Varint()}
+}
+
+// Totals are about all schedules. The zero value is not stored.
+type Totals struct {
+	Paused bool
+	Keys   [firn.ScheduleFailed + 1]uint64 // by the state of their latest schedule; stored from SchedulePending on
+}
+
+func (t *Totals) encode() []byte {
+	if *t == (Totals{}) {
+		return nil
+	}
+	return appendNumbers(append(make([]byte, 0, 32), keys.ValueVersion, byte(flag(t.Paused))), t.Keys[firn.SchedulePending:]...)
+}
+
+func readTotals(r *codec.Reader) (t Totals) {
+	t.Paused = r.Uvarint() == 1
+	for s := firn.SchedulePending; s <= firn.ScheduleFailed; s++ {
+		t.Keys[s] = r.Uvarint()
+	}
+	return t
+}
+
+func encodeWrites(writes []command.Write) []byte {
+	return command.AppendWrites(append(make([]byte, 0, 256), keys.ValueVersion), writes)
+}
+
+func encodeText(text string) []byte { return codec.AppendBytes([]byte{keys.ValueVersion}, text) }
+
+func readText(r *codec.Reader) string { return string(r.Bytes()) }
+
+// parse parses a whole value.
+func parse[T any](key, value []byte, read func(*codec.Reader) T) (parsed T, err error) {
+	r := codec.Reader{Rest: value}
+	if r.Byte() == keys.ValueVersion {
+		if v := read(&r); r.Done() {
+			return v, nil
+		}
+	}
+	return parsed, keys.DamagedValue(key, value)
+}
+
+func position(r *codec.Reader) firn.Position { return firn.Position(r.Uvarint()) }
+
+func appendNumbers[T ~uint64](dst []byte, numbers ...T) []byte {
+	for _, n := range numbers {
+		dst = binary.AppendUvarint(dst, uint64(n))
+	}
+	return dst
+}
+
+func flag(set bool) uint64 {
+	if set {
+		return 1
+	}
+	return 0
+}

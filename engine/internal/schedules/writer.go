@@ -1,0 +1,55 @@
+package schedules
+
+import (
+	"cmp"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn/engine/internal/keys"
+)
+
+// writer changes schedules in a batch, and reads what it has written.
+type writer struct {
+	*Reader
+	batch  *pebble.Batch
+	totals Totals
+	lowest []byte // of the o keys of pending schedules that it has written
+	err    error  // the first of the batch
+}
+
+// put writes a value, or removes the key if value is nil.
+func (w *writer) put(key, value []byte) {
+	if w.written != nil && key[1] != kindOrder && key[1] != kindTotals { // these are never looked up
+		w.written[string(key)] = value
+	}
+	if value == nil {
+		w.err = cmp.Or(w.err, w.batch.Delete(key, nil))
+	} else {
+		w.err = cmp.Or(w.err, w.batch.Set(key, value, nil))
+	}
+}
+
+// replace changes the latest schedule of a key. One of the two may be nil.
+func (w *writer) replace(before, after *Schedule) {
+	if before != nil {
+		w.put(before.orderKey(), nil)
+		w.totals.Keys[before.State]--
+	}
+	if after == nil {
+		w.put(latestKey(before.Key), nil)
+		return
+	}
+	order := after.orderKey()
+	w.put(latestKey(after.Key), after.encode())
+	w.put(order, []byte{keys.ValueVersion})
+	w.totals.Keys[after.State]++
+	if after.pending() {
+		w.lowest = lower(w.lowest, order)
+	}
+}
+
+// finish ends a change.
+func (w *writer) finish() error {
+	w.put(prefix(kindTotals), w.totals.encode())
+	return w.err
+}

@@ -1,0 +1,27 @@
+package replication
+
+import (
+	"slices"
+	"time"
+)
+
+// AgreedTime returns a time that the clocks of a majority have reached, so that one clock
+// that is ahead cannot make anything happen early. It is not after the time that an entry
+// would get now. If the node may not propose because of its clock, the time is only an
+// estimate, and trusted is false.
+func (n *Node) AgreedTime() (now time.Time, trusted bool) {
+	trusted = n.clockTrouble() == nil // first: a comparison that ends in between must count below
+	l := n.clock.look()
+	ahead := max(0, l.ahead+time.Duration(n.clock.doubt.Load()))
+	return time.UnixMicro(l.micros - ahead.Microseconds()).UTC(), trusted
+}
+
+// clockDoubt returns how much more than ahead this node's clock is ahead of the latest
+// time that a majority has reached. The arguments are those and the result of a successful
+// clockError. The two differ while members are down. The doubt is limited, or a clock that
+// is years behind would stop all schedules then.
+func clockDoubt(offsets []time.Duration, members int, ahead time.Duration) time.Duration {
+	all := append([]time.Duration{0}, offsets...)
+	slices.Sort(all)
+	return min(max(0, -all[len(all)-(members/2+1)]-ahead), clockRefuse)
+}

@@ -1,0 +1,150 @@
+package service
+
+import (
+	"context"
+	"iter"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/server/internal/service/firing"
+)
+
+var _, _ firn.Scheduler = Store{}, Guard{}
+
+// checkScheduling is checkAppend for an append with operations on schedules. What it
+// schedules is checked like an append of its own.
+func (s *Service) checkScheduling(ctx context.Context, writes []command.Write) (events int, err error) {
+	others, ops := command.SplitSchedules(writes)
+	if err := command.CheckScheduledSize(others, ops, s.options.AppendEventsMax, s.options.AppendBytesMax); err != nil {
+		return 0, err
+	}
+	if err := command.CheckScheduleOps(ops); err != nil {
+		return 0, err
+	}
+	for _, op := range ops {
+		if op.Action == firn.ScheduleSet {
+			if _, err := s.checkAppend(ctx, op.Writes); err != nil {
+				return 0, err
+			}
+		}
+	}
+	if !s.Upgraded() {
+		err = s.requireUpgraded(ctx, "a schedule")
+	}
+	if err != nil || len(others) == 0 {
+		return 0, err
+	}
+	return s.checkAppend(ctx, others)
+}
+
+func (l *lead) fireSchedules() {
+	s, e := l.service, l.replica.Engine
+	refuse := func(due *engine.DueSchedule, now time.Time) *firn.Error {
+		account, err := s.table(e).ResolveActor(due.Actor, due.SetAt, now)
+		if err == nil {
+			err = requireWrites(account, due.Writes)
+		}
+		if err == nil {
+			err = s.shapes(e).fitAll(due.Writes)
+		}
+		if refused := asError(err); refused != nil {
+			return firn.Errorf(refused.Kind, "%.1024s", refused.Message) // many of them must fit into one entry
+		}
+		return nil
+	}
+	loop := firing.Loop{Engine: e, Log: l.replica.Log, Logger: s.options.Logger, Leading: l.leading, Refuse: refuse}
+	loop.Run(l.ctx)
+}
+
+// Schedule is [firn.Scheduler].Schedule.
+func (s *Service) Schedule(ctx context.Context, key string) (firn.ScheduleInfo, error) {
+	r, err := s.consistent(ctx, firn.Consistency{})
+	if err != nil {
+		return firn.ScheduleInfo{}, err
+	}
+	return r.Engine.Schedule(key)
+}
+
+// Schedules is [firn.Scheduler].Schedules.
+func (s *Service) Schedules(ctx context.Context, q firn.ScheduleQuery) iter.Seq2[firn.ScheduleInfo, error] {
+	return s.schedules(ctx, q, nil)
+}
+
+func (s *Service) schedules(ctx context.Context, q firn.ScheduleQuery, keep func(*firn.ScheduleInfo) bool) iter.Seq2[firn.ScheduleInfo, error] {
+	return func(yield func(firn.ScheduleInfo, error) bool) {
+		r, err := s.consistent(ctx, q.Consistency)
+		if err != nil {
+			yield(firn.ScheduleInfo{}, err)
+			return
+		}
+		r.Engine.Schedules(ctx, q, keep)(yield)
+	}
+}
+
+// ScheduleStatus is [firn.Scheduler].ScheduleStatus.
+func (s *Service) ScheduleStatus(ctx context.Context) (firn.ScheduleStatus, error) {
+	r, err := s.consistent(ctx, firn.Consistency{})
+	if err != nil {
+		return firn.ScheduleStatus{}, err
+	}
+	status, err := r.Engine.ScheduleStatus()
+	status.Now, _ = r.Log.AgreedTime()
+	return status, err
+}
+
+// PauseSchedules is [firn.Scheduler].PauseSchedules.
+func (s Store) PauseSchedules(ctx context.Context) error { return s.pauseSchedules(ctx, s.actor, true) }
+
+// ResumeSchedules is [firn.Scheduler].ResumeSchedules.
+func (s Store) ResumeSchedules(ctx context.Context) error {
+	return s.pauseSchedules(ctx, s.actor, false)
+}
+
+func (s *Service) pauseSchedules(ctx context.Context, actor string, paused bool) error {
+	if err := s.requireUpgraded(ctx, "a schedule"); err != nil {
+		return err
+	}
+	_, err := s.propose(ctx, command.AppendItem(nil, &command.PauseSchedules{Paused: paused}))
+	if err == nil {
+		s.options.Logger.Info("schedules were paused or resumed", "paused", paused, "user", actor)
+	}
+	return err
+}
+
+// CancelSchedules is [firn.Scheduler].CancelSchedules.
+func (s Store) CancelSchedules(ctx context.Context, prefix string) (uint64, error) {
+	return cancelSchedules(ctx, s, s.Append, prefix)
+}
+
+// cancelAtOnce is the number of schedules that one append of CancelSchedules cancels.
+const cancelAtOnce = 512
+
+// cancelSchedules cancels what a caller can list, with that caller's appends.
+func cancelSchedules(ctx context.Context, caller firn.Scheduler, send func(context.Context, ...firn.Write) (firn.Appended, error), prefix string) (cancelled uint64, err error) {
+	if err := firn.CheckCancelPrefix(prefix); err != nil {
+		return 0, err
+	}
+	for q := (firn.ScheduleQuery{Prefix: prefix, ByKey: true, Limit: cancelAtOnce}); ; {
+		var writes []firn.Write
+		for info, err := range caller.Schedules(ctx, q) {
+			if err != nil {
+				return cancelled, err
+			}
+			writes, q.After = append(writes, firn.CancelSchedule(info.Key)), info.Cursor()
+		}
+		if len(writes) == 0 {
+			return cancelled, nil
+		}
+		done, err := send(ctx, writes...)
+		for _, r := range done.Schedules {
+			if r.State == firn.ScheduleCancelled {
+				cancelled++
+			}
+		}
+		if err != nil || len(writes) < cancelAtOnce {
+			return cancelled, err
+		}
+	}
+}
