@@ -119,3 +119,11 @@ func ParseIndexed(key, value []byte) (set uint64, x Indexed, err error) {
 	}
 	return binary.BigEndian.Uint64(key[1:]), x, nil
 }
+
+// IDTime returns the time in a UUIDv7, in µs; 0 for other ids.
+func IDTime(id firn.ID) int64 {
+	if id[6]>>4 != 7 || id[8]>>6 != 2 {
+		return 0
+	}
+	return int64(binary.BigEndian.Uint64(id[:])>>16) * 1000
+}

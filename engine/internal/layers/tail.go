@@ -70,6 +70,10 @@ func (t *Tail) Add(stream uint32, n *record.Node, d *record.Draft, bytes []byte)
 	t.index.places[stream] = append(t.index.places[stream], place)
 	t.index.mu.Unlock()
 	t.Digest.Write(n.Digest[:])
+	if t.Untagged = append(t.Untagged, 0); d.Tags == nil {
+		t.Untagged[place] = keys.HashType(d.Type)
+	}
+	t.NewestID = max(t.NewestID, keys.IDTime(d.ID))
 	if _, known := t.types[string(d.Type)]; !known && !t.Summary.Types.More {
 		name := string(d.Type)
 		t.Summary.Types.Add(name)

@@ -21,6 +21,10 @@ type View struct {
 	Bytes   int            // size of the records
 	IDs     []keys.IDEntry // only for the open layer; others have their table in c
 	index   *streamIndex   // only in the views of a Tail
+
+	// Only in the views of a Tail, so that the index of tags need not touch most records.
+	Untagged []uint64 // by place: the hash of the type of an event without tags; else 0
+	NewestID int64    // the highest keys.IDTime
 }
 
 // Record is the place of one record. It has no pointers, so the garbage collector
@@ -104,7 +108,7 @@ func (v *View) Chunk(from, to int) *keys.Chunk {
 
 // memory returns approximately how many bytes the view takes.
 func (v *View) memory() int64 {
-	size := int64(len(v.Records)) * int64(unsafe.Sizeof(Record{}))
+	size := int64(len(v.Records))*int64(unsafe.Sizeof(Record{})) + 8*int64(len(v.Untagged))
 	for _, block := range v.blocks {
 		size += int64(len(block))
 	}

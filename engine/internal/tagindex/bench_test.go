@@ -30,8 +30,13 @@ func fill(b *testing.B, tags func(n int) []string) store {
 	return s
 }
 
+func BenchmarkUntagged(b *testing.B) {
+	for b.Loop() {
+		fill(b, func(int) []string { return nil })
+	}
+}
+
 func BenchmarkQueries(b *testing.B) {
-	fill(b, func(int) []string { return nil })
 	s := fill(b, func(n int) []string { return []string{"busy", fmt.Sprint("idle:", n%(benchEvents/100))} })
 	b.Run("read 100 events of a tag", func(b *testing.B) {
 		for n := 0; b.Loop(); n++ {

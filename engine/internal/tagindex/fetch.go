@@ -47,7 +47,7 @@ func (f *Fetcher) Event(l *lookup.Reader, p keys.Posting) (e lookup.Event, err e
 		}
 		p.Stream, p.Revision = f.chunk.At(p.Position)
 	}
-	return l.Event(layer.Number, p.Stream, p.Revision, p.Position)
+	return l.SeekEvent(layer.Number, p.Stream, p.Revision, p.Position)
 }
 
 func (f *Fetcher) becomesDense(layer uint32, p firn.Position) bool {

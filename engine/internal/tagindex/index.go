@@ -95,7 +95,7 @@ func (x *Index) Through() firn.Position {
 // is a recent one, which spares most appends the search for an earlier attempt.
 func (x *Index) FirstLayerFor(id firn.ID, sealed []keys.Layer) uint32 {
 	indexed, _ := x.progress(nil)
-	if made, ok := idTime(id); !ok || made <= indexed.NewestID {
+	if keys.IDTime(id) <= indexed.NewestID {
 		return 0
 	}
 	return uint32(sort.Search(len(sealed), func(i int) bool { return sealed[i].Last > indexed.Through }))

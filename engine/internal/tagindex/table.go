@@ -1,7 +1,6 @@
 package tagindex
 
 import (
-	"encoding/binary"
 	"maps"
 	"slices"
 	"sort"
@@ -47,11 +46,14 @@ func (t *table) extend(to firn.Position, load func() (*layers.View, error)) erro
 	}
 	from := sort.Search(len(v.Records), func(i int) bool { return v.Position(&v.Records[i]) > t.through })
 	for i := from; i < len(v.Records); i++ {
-		if err := t.addRecord(v, &v.Records[i]); err != nil {
+		if t.set == nil && v.Untagged != nil && v.Untagged[i] != 0 {
+			t.addEntry(v.Untagged[i], uint32(i))
+			t.through = t.first + firn.Position(i)
+		} else if err := t.addRecord(v, &v.Records[i]); err != nil {
 			return err
 		}
 	}
-	t.through = max(t.through, to)
+	t.through, t.newestID = max(t.through, to), max(t.newestID, v.NewestID)
 	return nil
 }
 
@@ -73,9 +75,7 @@ func (t *table) add(p keys.Posting, stored []byte) error {
 		}
 		return nil
 	}
-	if made, ok := idTime(d.ID); ok {
-		t.newestID = max(t.newestID, made)
-	}
+	t.newestID = max(t.newestID, keys.IDTime(d.ID))
 	t.addEntry(typ, uint32(p.Position-t.first))
 	for tag := range d.Tags.All() {
 		t.addTag(tag, p)
@@ -118,23 +118,24 @@ func (t *table) appendPostings(dst []keys.Posting, term keys.Term, p firn.Positi
 	if entry >= several {
 		list = t.lists[entry-several]
 	}
-	at := func(i int) keys.Posting {
-		if term.IsTag() {
-			return t.tagged[list[i]]
-		}
-		return keys.Posting{Position: t.first + firn.Position(list[i])}
-	}
 	if backwards {
 		p++
 	}
-	from := sort.Search(len(list), func(i int) bool { return at(i).Position >= p })
+	from := sort.Search(len(list), func(i int) bool { return t.posting(term, list[i]).Position >= p })
 	if backwards {
 		from -= most
 	}
 	for i := max(from, 0); i < min(from+most, len(list)); i++ {
-		dst = append(dst, at(i))
+		dst = append(dst, t.posting(term, list[i]))
 	}
 	return dst
+}
+
+func (t *table) posting(term keys.Term, entry uint32) keys.Posting {
+	if term.IsTag() {
+		return t.tagged[entry]
+	}
+	return keys.Posting{Position: t.first + firn.Position(entry)}
 }
 
 // The most postings in a block. A search decodes whole blocks.
@@ -162,9 +163,4 @@ func (t *table) blocks(yield func(keys.Term, []keys.Posting) bool) {
 			}
 		}
 	}
-}
-
-// idTime returns the time in a UUIDv7, in µs.
-func idTime(id firn.ID) (micros int64, ok bool) {
-	return int64(binary.BigEndian.Uint64(id[:])>>16) * 1000, id[6]>>4 == 7 && id[8]>>6 == 2
 }
