@@ -50,6 +50,12 @@
 //     again. The result is the 99th percentile of the latencies, compared with
 //     that of the same appends alone.
 //
+//   - cond-append, cond-batch: like append and batch, but the events have a tag,
+//     and the condition is that no other event with it has come since the
+//     client's last one. For a new tag that is a question about the whole log.
+//
+//   - tag-load: reads the events of a random tag; see [TagLayout].
+//
 //   - growth: fills the store to one size after another. At each size it
 //     measures the filling, append, load, and how long the nodes take to start.
 //     It only runs if it is asked for by name.

@@ -23,12 +23,15 @@ func (b *bench) newDraw(p *pool) draw {
 // which are drawn most do not lie side by side.
 const scatter = 2_654_435_761
 
-func (d *draw) one() string {
+func (d *draw) one() string { return d.from[d.below(len(d.from))] }
+
+// below draws a number from 0 to n-1.
+func (d *draw) below(n int) int {
 	if d.skew == 0 {
-		return d.from[d.random.IntN(len(d.from))]
+		return d.random.IntN(n)
 	}
-	rank := zipf(d.random.Float64(), float64(len(d.from)), d.skew)
-	return d.from[uint64(rank)*scatter%uint64(len(d.from))]
+	rank := zipf(d.random.Float64(), float64(n), d.skew)
+	return int(uint64(rank) * scatter % uint64(n))
 }
 
 // zipf turns u, uniform in [0, 1), into a rank in [0, n), of which rank r comes

@@ -31,7 +31,7 @@ const (
 
 // Workloads are the names of all workloads, in the order in which they run:
 // those that write fill the store for those that read.
-var Workloads = []string{"append", "batch", "load", "scan", "category", "subscribe", "group", "mixed", "interference"}
+var Workloads = []string{"append", "batch", "load", "scan", "category", "subscribe", "group", "mixed", "interference", "cond-append", "cond-batch", "tag-load"}
 
 // Growth is the name of a further workload, which takes millions of events and is
 // not one of all.
@@ -73,6 +73,10 @@ type Options struct {
 
 	// HTTP makes the calls of [HTTPWorkloads], the only ones then; nil: the store does.
 	HTTP *HTTPClient
+
+	// Driver makes the calls of append, batch, load, scan and the workloads with tags, the only
+	// ones then, and Run needs no store; nil: the store does.
+	Driver Driver
 
 	Dir   string // where the floor's file lies; it must be on the store's disk
 	Nodes int    // how many nodes the store has, for the result; 0: not known
@@ -142,6 +146,7 @@ func (o Options) withDefaults() (Options, error) {
 	}
 	for _, w := range o.Workloads {
 		fault(o.HTTP != nil && !slices.Contains(HTTPWorkloads, w), "the workload %.64q is not measured over HTTP; %s are", w, strings.Join(HTTPWorkloads, ", "))
+		fault(o.Driver != nil && !slices.Contains(driverWorkloads, w), "the workload %.64q is not measured by a driver; %s are", w, strings.Join(driverWorkloads, ", "))
 		fault(w != Growth && !slices.Contains(Workloads, w), "there is no workload %.64q; there are %s and %s", w, strings.Join(Workloads, ", "), Growth)
 	}
 	for _, c := range o.Clients {
@@ -163,7 +168,7 @@ func (o Options) withDefaults() (Options, error) {
 	fault(o.Arrivals < 0 || o.Arrivals > RateMax, "%d calls per second arrive; give 1 to %d", o.Arrivals, RateMax)
 	fault(o.Rate < 0 || o.Rate > RateMax, "%d appends per second; give 1 to %d", o.Rate, RateMax)
 	fault(o.Size < 0 || o.Size > SizeMax, "events of %d bytes; give 1 to %d", o.Size, SizeMax)
-	for workload, events := range map[string]int{"batch": BatchEvents, "load": slices.Max(o.Lengths)} {
+	for workload, events := range map[string]int{"batch": BatchEvents, "cond-batch": BatchEvents, "tag-load": StreamEvents, "load": slices.Max(o.Lengths)} {
 		if len(faults) > 0 || !slices.Contains(o.Workloads, workload) {
 			continue
 		}

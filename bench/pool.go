@@ -40,6 +40,7 @@ type sort struct {
 	length int    // events, when they are finished
 	shape  string // S or D; "": each was written at one go
 	grown  bool   // they are appended to when they are finished
+	tagged bool   // their events have a tag, and a condition on it takes the place of the expected revision
 }
 
 func newPool(s sort) *pool {
@@ -55,6 +56,9 @@ func (s sort) prefix(category string) string {
 	}
 	if s.grown {
 		name += "grown"
+	}
+	if s.tagged {
+		name += "t"
 	}
 	return name + "-"
 }

@@ -214,6 +214,9 @@ func clientsLabel(r Result) string {
 var about = map[string]string{
 	"append":        "One event a call, at the exact revision expected; each is synced before its answer.",
 	"batch":         "A hundred events a call, otherwise as append.",
+	"cond-append":   "One event with a tag a call, unless another event with that tag has come since the client’s last one.",
+	"cond-batch":    "A hundred events with a new tag a call, unless any event has that tag.",
+	"tag-load":      "The 100 events of a tag, drawn from all.",
 	"load":          "Whole streams of 100 events, drawn from all.",
 	"scan":          "Everything, in global order. A latency spans a thousand events.",
 	"category":      "A category that is nearly everything, from its beginning until caught up, against reading everything.",

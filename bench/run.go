@@ -25,6 +25,8 @@ type bench struct {
 	written *pool   // what append and batch write; one of them
 	draws   uint64  // made so far
 	groups  int     // likewise
+
+	driverFilled bool
 }
 
 func newBench(o Options, stores ...firn.Store) *bench {
@@ -55,7 +57,7 @@ func Run(ctx context.Context, store firn.Store, o Options, emit func(Result) err
 				w.clients = o.Clients
 			}
 			for _, clients := range w.clients {
-				f := figure{bench: b, workload: w, clients: clients}
+				f := figure{bench: b, workload: b.withDriver(w), clients: clients}
 				result, err := f.measure(ctx)
 				if err != nil {
 					return fmt.Errorf("%s, %d clients: %w", w.name, clients, err)
@@ -97,9 +99,9 @@ func (f *figure) measure(ctx context.Context) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	head, _, err := f.store(0).Head(ctx, firn.Consistency{})
-	if err != nil {
-		head = 0 // a store that can only be written to is measured too
+	var head firn.Position
+	if f.o.Driver == nil {
+		head, _, _ = f.store(0).Head(ctx, firn.Consistency{}) // a store that can only be written to is measured too
 	}
 	r := Result{
 		Workload: f.name, Nodes: f.o.Nodes, Clients: f.clients, Size: f.o.Size, Streams: len(f.streams.all()), Events: uint64(head),

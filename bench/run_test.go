@@ -62,11 +62,11 @@ func TestRun(t *testing.T) {
 		if slices.Contains([]string{"subscribe", "interference"}, r.Workload) != (r.FloorUs > 0) {
 			t.Errorf("%s has a floor of %v µs", r.Workload, r.FloorUs)
 		}
-		if !slices.Contains([]string{"append", "batch"}, r.Workload) && r.Streams < o.Streams {
+		if !slices.Contains([]string{"append", "batch", "cond-append", "cond-batch"}, r.Workload) && r.Streams < o.Streams {
 			t.Errorf("%s found %d streams, want at least %d", r.Workload, r.Streams, o.Streams)
 		}
 	}
-	if want := "append+ append+++ batch+ batch+++ load+ load+++ scan+ scan+++ category+ category+++ category-rare+ category-rare+++ catch-up+ subscribe+ subscribe+++ interference+ interference+++"; strings.Join(order, " ") != want {
+	if want := "append+ append+++ batch+ batch+++ load+ load+++ scan+ scan+++ category+ category+++ category-rare+ category-rare+++ catch-up+ subscribe+ subscribe+++ interference+ interference+++ cond-append+ cond-append+++ cond-batch+ cond-batch+++ tag-load+ tag-load+++"; strings.Join(order, " ") != want {
 		t.Errorf("figures came as %s, want %s", strings.Join(order, " "), want)
 	}
 	for _, want := range []string{"append 1 warm-up", "batch 3 floor", "load 1 run 1 of 2", "scan 3 run 2 of 2", "category-rare 3 run 1 of 2", "subscribe 3 floor"} {

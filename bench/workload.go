@@ -30,11 +30,18 @@ func calls(client func(client int) call) func(context.Context, stretch) measured
 // workloads returns what is measured under a name, which is known to be one.
 func (b *bench) workloads(name string) []workload {
 	read := b.readable(b.o.length())
+	tagged := b.pool(sort{size: b.o.Size, length: StreamEvents, tagged: true})
 	switch name {
 	case "append":
 		return []workload{b.writing(name, 1)}
 	case "batch":
 		return []workload{b.writing(name, BatchEvents)}
+	case "cond-append":
+		return []workload{b.writingTo(name, tagged, 1)}
+	case "cond-batch":
+		return []workload{b.writingTo(name, tagged, BatchEvents)}
+	case "tag-load":
+		return []workload{b.loadingTags(name)}
 	case "load":
 		return b.loading()
 	case "scan":
@@ -60,10 +67,14 @@ func (b *bench) workloads(name string) []workload {
 
 // writing is a workload of so many events a call, against the file.
 func (b *bench) writing(name string, events int) workload {
-	client := func(to appendReader) call { return newWriter(to, b.written, b.data, events).append }
+	return b.writingTo(name, b.written, events)
+}
+
+func (b *bench) writingTo(name string, p *pool, events int) workload {
+	client := func(to appendReader) call { return newWriter(to, p, b.data, events).append }
 	return b.overHTTP(b.arriving(workload{
 		name:    name,
-		streams: b.written,
+		streams: p,
 		drive:   calls(func(i int) call { return client(b.store(i)) }),
 		floor: func(ctx context.Context, f *figure) (float64, error) {
 			records := logged(b.written.newName(), b.data, events)

@@ -15,6 +15,7 @@ type writer struct {
 
 	stream string
 	next   firn.Revision
+	last   firn.Position // of the stream's last event
 }
 
 func newWriter(store appendReader, p *pool, data []byte, events int) *writer {
@@ -28,12 +29,8 @@ func newWriter(store appendReader, p *pool, data []byte, events int) *writer {
 // append is one call. After an error the client moves on to a new stream: where
 // the old one ends is not known to it any more.
 func (w *writer) append(ctx context.Context, lap func(events int) bool) error {
-	expect := firn.None
-	if w.next > 0 {
-		expect = firn.At(w.next - 1)
-	}
 	drafts := w.drafts[:min(len(w.drafts), w.pool.length-int(w.next))]
-	done, err := w.store.Append(ctx, firn.To(w.stream, expect, drafts...))
+	done, err := w.store.Append(ctx, w.writes(drafts)...)
 	if err == nil {
 		err = w.check(done, len(drafts))
 	}
@@ -42,6 +39,7 @@ func (w *writer) append(ctx context.Context, lap func(events int) bool) error {
 		return err
 	}
 	lap(len(drafts))
+	w.last = done.Position
 	w.next += firn.Revision(len(drafts))
 	if int(w.next) >= w.pool.length {
 		w.pool.finish(w.stream)
@@ -50,7 +48,22 @@ func (w *writer) append(ctx context.Context, lap func(events int) bool) error {
 	return nil
 }
 
-func (w *writer) begin() { w.stream, w.next = w.pool.newName(), 0 }
+// writes returns an append that fails if somebody else has continued the stream, or its tag.
+func (w *writer) writes(drafts []firn.Draft) []firn.Write {
+	switch {
+	case w.pool.tagged:
+		tags := []string{w.stream}
+		for i := range drafts {
+			drafts[i].Tags = tags
+		}
+		return []firn.Write{firn.To(w.stream, firn.Any, drafts...), firn.UnlessSince(firn.Match{{Tags: tags}}, firn.Mark{At: w.last})}
+	case w.next == 0:
+		return []firn.Write{firn.To(w.stream, firn.None, drafts...)}
+	}
+	return []firn.Write{firn.To(w.stream, firn.At(w.next-1), drafts...)}
+}
+
+func (w *writer) begin() { w.stream, w.next, w.last = w.pool.newName(), 0, 0 }
 
 // check holds the answer against what was asked for. It may say Repeated: after a
 // change of leaders the client asks again, and the first attempt may have succeeded.

@@ -15,6 +15,7 @@ import (
 // is checked by package bench, event by event.
 type checked struct {
 	firn.Store
+	program          *loadProgram // in place of Store; it keeps its own count
 	events, failures atomic.Int64
 	ids              atomic.Uint64 // sum of the acknowledged ids, folded to 64 bits
 }
@@ -37,6 +38,9 @@ func (c *checked) Append(ctx context.Context, writes ...firn.Write) (firn.Append
 // verify reads everything until all is there that was acknowledged: with three
 // nodes JetStream may read from one that is behind.
 func (c *checked) verify(ctx context.Context) error {
+	if c.program != nil {
+		return c.program.verify(ctx)
+	}
 	var wrong error
 	err := eventually(ctx, func(context.Context) error {
 		missing, err := c.scan(ctx)

@@ -11,8 +11,9 @@
 // Every figure has a store of its own, started for it and removed afterwards; once
 // it is measured everything is read and held against what was acknowledged
 // (check.go). All nodes are on this machine, all data in --dir. What the products
-// written in Go need of nodes runs in this process, as Firn's does; Redis and
-// PostgreSQL are processes of their own.
+// written in Go need of nodes runs in this process, as Firn's does; Redis,
+// PostgreSQL and UmaDB are processes of their own. UmaDB's calls are made by the Rust
+// program in umadb/.
 //
 // It is a module of its own, so that whoever uses Firn downloads none of this.
 package main

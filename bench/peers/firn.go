@@ -18,9 +18,14 @@ import (
 // one client that reaches them over TCP.
 func firnSystem() *system {
 	return &system{
-		name: "firn", about: "one connection, defaults", synced: true, nodes: []int{1, 3}, reads: true, follows: true, expected: true,
-		version: func(options) string { return commit() },
-		start:   startFirn,
+		name: "firn", about: "one connection, defaults", synced: true, nodes: []int{1, 3}, reads: true, follows: true, expected: true, tags: true,
+		version: func(o options) string {
+			if o.firn != "" {
+				return "processes of " + filepath.Base(o.firn)
+			}
+			return commit()
+		},
+		start: startFirn,
 	}
 }
 
@@ -45,6 +50,9 @@ func commit() string {
 }
 
 func startFirn(ctx context.Context, at place) (running, error) {
+	if at.firn != "" {
+		return startFirnProcesses(ctx, at)
+	}
 	_, c, stop, err := startFirnNodes(ctx, at)
 	return running{store: c, stop: stop}, err
 }

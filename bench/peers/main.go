@@ -24,6 +24,8 @@ type options struct {
 	streams   int           // of 100 events, that those which read find
 	shape     string        // how these are written: "", S or D
 	events    int           // in those of a shape
+	tagEvents int           // among which tag-load reads
+	firn      string        // the binary that runs Firn's nodes; "": they run in this process
 	rate      int           // appends a second that deliver delivers
 	dir       string        // where the stores lie
 	messageDB string        // the npm package
@@ -56,6 +58,8 @@ func run(ctx context.Context, args []string) (err error) {
 	f.IntVar(&o.streams, "streams", 1000, "of 100 events, that the rows which read find")
 	f.StringVar(&o.shape, "shape", "", "how those are written: S, 100 events each and 10,000 streams at once, or D, 16 events each and 500,000 at once (default: each in one go)")
 	f.IntVar(&o.events, "events", 8_000_000, "with --shape: in all of those streams")
+	f.IntVar(&o.tagEvents, "tag-events", 10_000_000, "among which tag-load reads the 100 of one tag")
+	f.StringVar(&o.firn, "firn", "", "run the nodes of the system firn as processes of this binary (default: in this process)")
 	f.IntVar(&o.rate, "rate", 1000, "appends a second that deliver delivers")
 	f.StringVar(&o.dir, "dir", ".", "where the stores lie; on a disk, and open to all users if PostgreSQL is to use it")
 	f.StringVar(&o.messageDB, "message-db", "node_modules/@eventide/message-db", "the npm package of Message DB")

@@ -5,11 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"os"
-	"os/exec"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -54,20 +51,13 @@ return n
 func redisSystem(synced bool) *system {
 	s := &system{
 		name: "redis", about: "appendfsync always", synced: true, nodes: []int{1}, reads: true, follows: true, expected: true,
-		version: func(options) string { return redisVersion() }, missing: redisMissing,
+		version: func(options) string { return redisVersion() }, missing: needs("redis-server"),
 	}
 	if !synced {
 		s.name, s.about, s.synced = "redis-default", "snapshots only", false
 	}
 	s.start = func(ctx context.Context, at place) (running, error) { return startRedis(ctx, at, synced) }
 	return s
-}
-
-func redisMissing(options) error {
-	if _, err := exec.LookPath("redis-server"); err != nil {
-		return errInstall("redis-server")
-	}
-	return nil
 }
 
 // redisVersion takes the number out of "Redis server v=7.0.15 sha=…".
@@ -91,16 +81,12 @@ func startRedis(ctx context.Context, at place, synced bool) (_ running, err erro
 	if synced {
 		args = append(args, "--appendonly", "yes", "--appendfsync", "always", "--save", "", "--auto-aof-rewrite-percentage", "0")
 	}
-	server := exec.Command("redis-server", args...)
-	server.Stderr = os.Stderr
-	if err := server.Start(); err != nil {
+	stopServer, err := startProcess("redis-server", args...)
+	if err != nil {
 		return running{}, err
 	}
 	c := redis.NewClient(&redis.Options{Addr: addresses[0], PoolSize: max(at.clients, redisMinimum)})
-	stop := func() error {
-		err := errors.Join(c.Close(), server.Process.Signal(syscall.SIGTERM))
-		return errors.Join(err, server.Wait())
-	}
+	stop := func() error { return errors.Join(c.Close(), stopServer()) }
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, stop())

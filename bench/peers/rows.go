@@ -13,6 +13,8 @@ type row struct {
 	clients  int
 }
 
+const tagLoad = "tag-load"
+
 // rows are all of them, in the order in which they run.
 var rows = []row{
 	{"append-1", "append", 1, 1},
@@ -23,6 +25,11 @@ var rows = []row{
 	{"load-64", "load", 1, 64},
 	{"scan", "scan", 1, 1},
 	{"deliver", "subscribe", 1, 1},
+	{"cond-append-1", "cond-append", 1, 1},
+	{"cond-append-64", "cond-append", 1, 64},
+	{"cond-append-256", "cond-append", 1, 256},
+	{"cond-batch-16", "cond-batch", 1, 16},
+	{tagLoad, tagLoad, 1, 64},
 	{"3-append-1", "append", 3, 1},
 	{"3-append-256", "append", 3, 256},
 	{"3-batch-64", "batch", 3, 64},
@@ -36,14 +43,25 @@ var titles = map[string]string{
 	"scan":      "read everything in the order of the appends",
 	"catch-up":  "subscribe from the beginning until caught up",
 	"subscribe": "from the append to the delivery",
+
+	"cond-append": "append singly, unless another event with the tag has come",
+	"cond-batch":  "append batches of 100, unless an event has their tag",
+	tagLoad:       "read the 100 events of one tag",
 }
 
 // can says why a system has no figure in the row, or "".
-func (r row) can(s *system) string {
+func (r row) can(s *system, o options) string {
 	switch r.workload {
 	case "load", "scan":
 		if !s.reads {
 			return "is not read"
+		}
+		if s.name == "umadb" && o.shape != "" && o.shape != "S" {
+			return "is only filled with 100 events a tag"
+		}
+	case "cond-append", "cond-batch", tagLoad:
+		if !s.tags {
+			return "is not used with tags"
 		}
 	case "subscribe":
 		if !s.follows {

@@ -69,7 +69,7 @@ func newFigure(o options, s *system, r row) figure {
 
 func measure(ctx context.Context, o options, s *system, r row) (figures []figure, err error) {
 	f := newFigure(o, s, r)
-	if f.Missing = r.can(s); f.Missing != "" {
+	if f.Missing = r.can(s, o); f.Missing != "" {
 		return []figure{f}, nil
 	}
 	if s.missing != nil {
@@ -85,11 +85,20 @@ func measure(ctx context.Context, o options, s *system, r row) (figures []figure
 		if o.shape != "" {
 			b.Shape, b.Streams, b.Events = o.shape, 0, o.events
 		}
+		if r.workload == tagLoad { // one store for both figures, because filling it takes minutes
+			b.Clients, b.Events = []int{1, r.clients}, o.tagEvents
+		}
+		if store.program != nil {
+			b.Driver = store.program
+		}
 		err := bench.Run(ctx, store, b, func(result bench.Result) error {
 			f := newFigure(o, s, r)
 			f.Result, f.SpreadShare = result, result.Spread
 			if result.Workload == "catch-up" { // which subscribe measures first
 				f.Row = result.Workload
+			}
+			if r.workload == tagLoad {
+				f.Row = fmt.Sprint(r.name, "-", result.Clients)
 			}
 			if result.LastError != nil {
 				fmt.Fprintf(os.Stderr, "%s, %s: %d calls failed; the last: %v\n", r.name, s.name, result.Errors, result.LastError)
@@ -97,7 +106,7 @@ func measure(ctx context.Context, o options, s *system, r row) (figures []figure
 			figures = append(figures, f)
 			return nil
 		})
-		if err == nil && s.reads {
+		if err == nil && s.reads && r.workload != tagLoad { // its reads check their events; a scan would take minutes
 			err = o.turn.Do(ctx, func() error { return store.verify(ctx) })
 		}
 		return err
@@ -130,5 +139,5 @@ func (o options) with(ctx context.Context, s *system, nodes, clients int, do fun
 		return fmt.Errorf("start %s: %w", s.name, err)
 	}
 	defer func() { err = errors.Join(err, at.stop()) }()
-	return do(&checked{Store: at.store}, dir)
+	return do(&checked{Store: at.store, program: at.program}, dir)
 }

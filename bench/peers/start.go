@@ -7,6 +7,7 @@ import (
 	"net"
 	"os/exec"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -83,4 +84,32 @@ func firstLine(program string, args ...string) string {
 // errInstall says how to get what is missing.
 func errInstall(what string) error {
 	return errors.New(what + " is not installed; bench/peers/run installs it")
+}
+
+// needs returns a system's check for the programs that it runs.
+func needs(programs ...string) func(options) error {
+	return func(options) error {
+		for _, program := range programs {
+			if _, err := exec.LookPath(program); err != nil {
+				return errInstall(program)
+			}
+		}
+		return nil
+	}
+}
+
+// startProcess starts a server. If it fails, the error of stop has its output.
+func startProcess(program string, args ...string) (stop func() error, err error) {
+	var printed strings.Builder
+	server := exec.Command(program, args...)
+	server.Stdout, server.Stderr = &printed, &printed
+	if err := server.Start(); err != nil {
+		return nil, err
+	}
+	return func() error {
+		if err := errors.Join(server.Process.Signal(syscall.SIGTERM), server.Wait()); err != nil {
+			return fmt.Errorf("%s: %w: %s", program, err, &printed)
+		}
+		return nil
+	}, nil
 }

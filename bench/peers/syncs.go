@@ -44,6 +44,10 @@ func (o options) probe(ctx context.Context, what string) error {
 		}
 	}
 	return o.with(ctx, chosen[0], nodes, 1, func(store *checked, _ string) error {
+		if store.program != nil {
+			_, err := store.program.run(ctx, []byte(`{"n":1}`), "probe", probeAppends, probeMark)
+			return err
+		}
 		append := func(stream string, expect firn.Expectation) error {
 			_, err := store.Append(ctx, firn.To(stream, expect, firn.Draft{Type: "Probed", Data: []byte(`{"n":1}`)}))
 			return err

@@ -18,6 +18,7 @@ type system struct {
 	nodes    []int  // of how many it can be made
 	reads    bool   // it can load a stream, and scan everything in the order of the appends
 	follows  bool   // it can tell a client what is appended
+	tags     bool   // it has tags, and appends on a condition
 	version  func(o options) string
 	missing  func(o options) error // why it cannot be started here; nil: it can
 	start    func(ctx context.Context, at place) (running, error)
@@ -34,8 +35,9 @@ type place struct {
 
 // running is a system that answers, and how it is ended.
 type running struct {
-	store firn.Store
-	stop  func() error
+	store   firn.Store
+	program *loadProgram // in place of store, if its client is not written in Go
+	stop    func() error
 }
 
 // systems are all that are compared, Firn first: the others' ratios are to it.
@@ -46,6 +48,7 @@ func systems() []*system {
 		etcdSystem(),
 		messageDBSystem(1), messageDBSystem(manyCategories),
 		redisSystem(true), redisSystem(false),
+		umaDBSystem(),
 		pebbleSystem(), raftSystem(),
 	}
 }

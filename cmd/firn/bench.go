@@ -43,7 +43,7 @@ type benchOptions struct {
 func newBenchCommand(c *console, start startCluster) *cobra.Command {
 	var o benchOptions
 	cmd := &cobra.Command{
-		Use:       "bench append|batch|load|scan|category|subscribe|group|mixed|interference|all|growth",
+		Use:       "bench append|batch|load|scan|category|subscribe|group|mixed|interference|cond-append|cond-batch|tag-load|all|growth",
 		Short:     "Measure a store, with the floor of this machine beside every figure",
 		Long:      benchHelp,
 		Args:      cmdline.Args("WORKLOAD"),
@@ -109,6 +109,9 @@ in the log and takes the next 100 events of a category; 5 look into the past of 
 stream: two of four a state, one a diff, one a blame. Its rates count calls, and
 each kind has percentiles of its own. interference: append, while one more client
 reads everything again and again; what counts is the 99th percentile of the latencies.
+cond-append, cond-batch: append and batch with a tag, on the condition that no other
+event with it has come. tag-load: the 100 events of one tag among --events; with --shape
+they are spread over many streams. Their floors are those of append, batch and load.
 growth, which is not one of all: fills the store to one of --sizes after another, in
 streams of 20 events; at each the filling itself (fill), append, load, and with --nodes
 how long the nodes take from their start until they answer (start).
@@ -132,7 +135,7 @@ With --arrivals calls are made at a rate, by whichever of the clients is free; w
 could not be begun in its run is counted, and its waiting is in the percentiles. What
 is held against the floor is then the median latency, under the same arrivals.
 
-The streams stay in the store, in the categories bench and benchrare; a later
+The streams stay in the store, in the categories bench, benchrare and benchtags; a later
 load uses them.`
 
 // check refuses what is wrong before anything is started.

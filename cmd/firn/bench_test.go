@@ -151,7 +151,8 @@ func TestBenchPrintsOneLineAFigure(t *testing.T) {
 		figures = append(figures, f.Workload+strings.Repeat("+", f.Clients))
 	}
 	want := []string{"append+", "append++", "batch+", "batch++", "load+", "load++", "scan+", "scan++",
-		"category+", "category++", "category-rare+", "category-rare++", "catch-up+", "subscribe+", "subscribe++", "group+", "group++", "mixed+", "mixed++", "interference+", "interference++"}
+		"category+", "category++", "category-rare+", "category-rare++", "catch-up+", "subscribe+", "subscribe++", "group+", "group++", "mixed+", "mixed++", "interference+", "interference++",
+		"cond-append+", "cond-append++", "cond-batch+", "cond-batch++", "tag-load+", "tag-load++"}
 	if !slices.Equal(figures, want) {
 		t.Errorf("figures %v, want %v", figures, want)
 	}
@@ -278,7 +279,7 @@ func TestBenchRefusesBadInput(t *testing.T) {
 		want  string
 	}{
 		{"", "WORKLOAD is missing"},
-		{"apend", `no workload "apend"; there are append, batch, load, scan, category, subscribe, group, mixed, interference and growth`},
+		{"apend", `no workload "apend"; there are append, batch, load, scan, category, subscribe, group, mixed, interference, cond-append, cond-batch, tag-load and growth`},
 		{"append --nodes 2", "want 1 or 3"},
 		{"append --nodes 1 --addr 127.0.0.1:7400", "give one of the two"},
 		{"append --clients 0", "0 clients"},

@@ -1,0 +1,97 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/firndb/firn/bench"
+)
+
+// umaDBCacheMB is as much as Firn's default. UmaDB's own default is no cache, with which it
+// reads at a third of the rate.
+const umaDBCacheMB = "256"
+
+// umaDBSystem is UmaDB with its own client, which is written in Rust: the program in umadb/
+// makes the calls.
+func umaDBSystem() *system {
+	return &system{
+		name: "umadb", about: "its Rust client, one connection, 256 MB of cache", synced: true, nodes: []int{1}, reads: true, tags: true,
+		version: func(options) string { return strings.TrimPrefix(firstLine("umadb", "--version"), "umadb ") },
+		missing: needs("umadb", "umadb-load"),
+		start:   startUmaDB,
+	}
+}
+
+func startUmaDB(ctx context.Context, at place) (running, error) {
+	addresses, err := freeAddresses(1)
+	if err != nil {
+		return running{}, err
+	}
+	stop, err := startProcess("umadb", "--listen", addresses[0], "--db-path", filepath.Join(at.dir, "uma.db"), "--page-cache-max-mb", umaDBCacheMB)
+	if err != nil {
+		return running{}, err
+	}
+	p := &loadProgram{url: "http://" + addresses[0]}
+	if err := eventually(ctx, p.verify); err != nil {
+		return running{}, errors.Join(err, stop())
+	}
+	return running{program: p, stop: stop}, nil
+}
+
+// loadProgram is the [bench.Driver] that runs umadb-load.
+type loadProgram struct {
+	url          string
+	acknowledged contents
+}
+
+// contents stand for a set of events: their number and the sum of their ids.
+type contents struct{ Stored, IDs uint64 }
+
+// tally is what the program prints.
+type tally struct {
+	bench.Driven
+	contents
+}
+
+func (p *loadProgram) Fill(ctx context.Context, job bench.Job) error {
+	t, err := p.run(ctx, job.Data, "fill", job.Layout.Tags, job.Layout.Interleaved)
+	p.acknowledge(t.contents)
+	return err
+}
+
+func (p *loadProgram) Drive(ctx context.Context, job bench.Job) (bench.Driven, error) {
+	t, err := p.run(ctx, job.Data, "run", job.Workload, job.Clients, job.Duration.Microseconds(), job.Layout.Tags)
+	p.acknowledge(t.contents)
+	return t.Driven, err
+}
+
+func (p *loadProgram) acknowledge(c contents) {
+	p.acknowledged.Stored += c.Stored
+	p.acknowledged.IDs += c.IDs
+}
+
+// verify reads everything and compares it with what was acknowledged.
+func (p *loadProgram) verify(ctx context.Context) error {
+	t, err := p.run(ctx, nil, "count")
+	if err == nil && t.contents != p.acknowledged {
+		return fmt.Errorf("%d events are there, and not those %d that were acknowledged", t.Stored, p.acknowledged.Stored)
+	}
+	return err
+}
+
+func (p *loadProgram) run(ctx context.Context, data []byte, command ...any) (t tally, err error) {
+	args := []string{p.url, string(data)}
+	for _, word := range command {
+		args = append(args, fmt.Sprint(word))
+	}
+	text, err := output(exec.CommandContext(ctx, "umadb-load", args...))
+	if err == nil {
+		err = json.Unmarshal([]byte(text), &t)
+	}
+	return t, err
+}
