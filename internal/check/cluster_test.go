@@ -99,6 +99,7 @@ func startFollowers(ctx context.Context, seed uint64, db *client.Client) *follow
 	for i, q := range []firn.Query{
 		{All: true}, {All: true, System: true}, {Category: "a"}, {Stream: "b-1"}, {All: true, Types: []string{"Rare"}},
 		{Category: "b", TypePrefixes: []string{"U"}}, {All: true, Consistency: firn.Consistency{Local: true}},
+		{Match: firn.Match{{Tags: []string{"all:4"}}, {Types: []string{"Rare"}}}},
 	} {
 		s := &subscriber{Listening: check.Listening{Heard: check.Heard{Query: q, Start: 1}}, rand: dice(seed, uint64(20+i)), leave: 300}
 		if i%3 == 2 {

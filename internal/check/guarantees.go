@@ -35,7 +35,8 @@ func (l *Log) differs(got, want *firn.Message) string {
 
 // eventDiffers says how an event is not what was appended.
 func eventDiffers(got, want *firn.Event) string {
-	if got.Stream != want.Stream || got.Revision != want.Revision || got.ID != want.ID || got.Type != want.Type || !slices.Equal(got.Tags, want.Tags) ||
+	storedTags := got.Tags[:min(len(got.Tags), len(want.Tags))] // derived ones follow them
+	if got.Stream != want.Stream || got.Revision != want.Revision || got.ID != want.ID || got.Type != want.Type || !slices.Equal(storedTags, want.Tags) ||
 		!got.Time.Equal(want.Time) || !bytes.Equal(got.Data, want.Data) || got.Index != want.Index || got.Count != want.Count {
 		return fmt.Sprintf("it is %+v, and was appended as %+v", got, want)
 	}

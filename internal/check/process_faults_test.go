@@ -20,7 +20,7 @@ import (
 )
 
 // TestProcessFaults lets three processes of "firn serve" be killed, paused, cut
-// off and run out of disk, while clients append at expected revisions and read,
+// off and run out of disk, while clients append at expected revisions or on conditions and read,
 // subscribers follow, and three groups are consumed. In the end all that any of
 // them was told is held against the log. It goes on until FIRN_FAULTS faults have
 // struck, with a new cluster every 60.
@@ -63,6 +63,7 @@ func hurtProcesses(t *testing.T, seed uint64, wanted int) {
 	users := make([]*user, 6)
 	for i := range users {
 		u := &user{t: t, number: i, db: patient, random: dice(seed, uint64(10+i)), history: &history, last: map[string]firn.Expectation{}}
+		u.decider = check.Decider{Random: u.random, Scope: "all", Client: i, Types: []string{"T", "U", "Rare"}}
 		if i%2 == 0 {
 			u.db = dial()
 		}
@@ -268,6 +269,7 @@ type user struct {
 	db      *client.Client
 	random  *rand.Rand
 	history *check.History
+	decider check.Decider
 	repeats atomic.Int64
 
 	last  map[string]firn.Expectation // what it believes of the streams
@@ -279,10 +281,15 @@ func (u *user) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		u.calls++
 		switch n := u.random.IntN(10); {
-		case n < 6:
-			u.append()
+		case n < 2:
+			room := u.decider.Room()
+			if shown, err := u.read(ctx, room); err == nil {
+				u.append(u.decider.Decide(room, shown))
+			}
+		case n < 7:
+			u.append(u.writes())
 		case n < 9:
-			u.read(ctx)
+			u.read(ctx, firn.Query{Stream: u.stream("a")})
 		default:
 			u.head(ctx)
 		}
@@ -294,9 +301,8 @@ func (u *user) stream(category string) string {
 	return fmt.Sprintf("%s-%d", category, u.random.IntN(6))
 }
 
-// append appends to one stream or atomically to two, and repeats what may have
-// been done until it is known.
-func (u *user) append() {
+// writes makes up an append to one stream or two, at times with conditions.
+func (u *user) writes() []firn.Write {
 	writes := []firn.Write{u.write(u.stream("a"))}
 	switch u.random.IntN(3) {
 	case 0:
@@ -304,6 +310,11 @@ func (u *user) append() {
 	case 1:
 		writes = []firn.Write{u.write(u.stream("b"))}
 	}
+	return append(writes, u.decider.Conditions(u.seen)...)
+}
+
+// append repeats what may have been done until it is known.
+func (u *user) append(writes []firn.Write) {
 	op := u.history.Append(u.number, writes)
 	told, err := u.db.Append(context.Background(), writes...)
 	for end := time.Now().Add(time.Minute); check.OutcomeOf(err) == check.Unknown && time.Now().Before(end); {
@@ -321,7 +332,7 @@ func (u *user) append() {
 	}
 	if conflict, ok := errors.AsType[*firn.ConflictError](err); ok {
 		u.last[conflict.Stream] = conflict.Actual
-	} else if err != nil && !passing(err) && check.OutcomeOf(err) != check.Unknown {
+	} else if err != nil && !errors.As(err, new(*firn.ConditionError)) && !passing(err) && check.OutcomeOf(err) != check.Unknown {
 		u.t.Errorf("an append of client %d: %v", u.number, err)
 	}
 }
@@ -333,7 +344,7 @@ func (u *user) write(stream string) firn.Write {
 	}
 	drafts := make([]firn.Draft, 1+u.random.IntN(3))
 	for i := range drafts {
-		drafts[i] = firn.Draft{ID: firn.NewID(), Type: []string{"T", "U", "Rare"}[min(u.random.IntN(21)/10, 2)], Data: fmt.Appendf(nil, `{"of":%d,"n":%d}`, u.number, u.calls)}
+		drafts[i] = firn.Draft{ID: firn.NewID(), Type: []string{"T", "U", "Rare"}[min(u.random.IntN(21)/10, 2)], Tags: u.decider.Tags(), Data: fmt.Appendf(nil, `{"of":%d,"n":%d}`, u.number, u.calls)}
 	}
 	return firn.To(stream, expect, drafts...)
 }
@@ -348,22 +359,21 @@ func (u *user) consistency() firn.Consistency {
 	return firn.Consistency{}
 }
 
-func (u *user) read(ctx context.Context) {
-	q := firn.Query{Stream: u.stream("a"), Consistency: u.consistency()}
+func (u *user) read(ctx context.Context, q firn.Query) (events []firn.Event, failed error) {
+	q.Consistency = u.consistency()
 	if last, exact := u.last[q.Stream].Exact(); exact {
 		q.From = firn.RevisionPoint(last - min(last, firn.Revision(u.random.IntN(20))))
 	}
 	op := u.history.Read(u.number, q)
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
-	var events []firn.Event
-	var failed error
 	for e, err := range u.db.Read(ctx, q) {
 		if failed = err; err == nil {
 			events = append(events, e)
 		}
 	}
 	op.Showed(events, failed)
+	return events, failed
 }
 
 func (u *user) head(ctx context.Context) {

@@ -21,6 +21,8 @@ type client struct {
 	number  int
 	node    *node
 	journal *journal
+	decider check.Decider
+	seen    firn.Position // the newest that was acknowledged
 
 	own map[string]firn.Revision // next revisions of the streams that nobody else writes
 	old []told                   // its acknowledged appends, to be repeated
@@ -32,6 +34,7 @@ func newClient(seed uint64, number int, n *node, j *journal) *client {
 		Rand: rand.New(rand.NewPCG(seed, uint64(number))), number: number, node: n, journal: j,
 		own: map[string]firn.Revision{}, now: map[string]uint64{},
 	}
+	c.decider = check.Decider{Random: c.Rand, Scope: orders, Client: number, Types: []string{"T0", "T1", "T2"}}
 	for _, t := range j.answers() {
 		c.learn(t)
 	}
@@ -45,6 +48,7 @@ func (c *client) learn(t told) {
 	}
 	switch d := t.deed.(type) {
 	case *appending:
+		c.seen = max(c.seen, t.appended.Position)
 		for _, w := range t.appended.Writes {
 			c.own[w.Stream] = max(c.own[w.Stream], w.LastRevision+1)
 		}
@@ -63,6 +67,8 @@ var errStop = errors.New("the outcome is unknown")
 // promise.
 func (c *client) step(ctx context.Context) error {
 	switch n := c.IntN(100); {
+	case n < 8:
+		return c.decide(ctx)
 	case n < 50:
 		return c.do(ctx, c.order())
 	case n < 60:
@@ -122,12 +128,25 @@ func (c *client) order() deed {
 		expect := []firn.Expectation{firn.Any, firn.Any, firn.Exists, firn.None, firn.At(c.own[stream] - min(1, c.own[stream]))}[c.IntN(5)]
 		writes[i] = firn.To(stream, expect, c.drafts(1+c.IntN(3))...)
 	}
-	return &appending{writes}
+	return &appending{append(writes, c.decider.Conditions(c.seen)...)}
+}
+
+// decide books or frees a room.
+func (c *client) decide(ctx context.Context) error {
+	room := c.decider.Room()
+	var shown []firn.Event
+	for e, err := range c.node.store.Read(ctx, room) {
+		if err != nil { // a disk fails, or the node does not lead yet
+			return c.do(ctx, c.order())
+		}
+		shown = append(shown, e)
+	}
+	return c.do(ctx, &appending{c.decider.Decide(room, shown)})
 }
 
 func (c *client) drafts(n int) (drafts []firn.Draft) {
 	for range n {
-		d := firn.Draft{ID: c.id(), Type: fmt.Sprint("T", c.IntN(3))}
+		d := firn.Draft{ID: c.id(), Type: c.decider.Type(), Tags: c.decider.Tags()}
 		size := c.IntN(120)
 		if c.IntN(20) == 0 {
 			size = c.IntN(9000) // over several blocks of the disk

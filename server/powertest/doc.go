@@ -22,6 +22,7 @@
 //   - The node has at least everything that the old one had applied, and its
 //     log is the beginning of the old one's final log, with the same ids,
 //     streams and times.
+//   - Conditions were judged correctly, and a read by tags agrees with the log.
 //   - The hash chain is the same at the same index.
 //   - Changes to streams, definitions and snapshots are there as they were
 //     acknowledged. The consumer group has passed what was acknowledged, and

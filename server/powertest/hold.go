@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/check"
@@ -29,7 +30,7 @@ func (l *life) hold(ctx context.Context, n *node) ([]firn.Event, error) {
 			ledger.Add(d.writes, firn.Appended{}, firn.Errorf(firn.ErrUnknown, "the power was lost"))
 		}
 	}
-	faults := []error{ledger.Check(events), changesHeld(told, events), definitionsHeld(ctx, n, told), snapshotsHeld(ctx, n, told), l.groupHeld(ctx, n, told, events)}
+	faults := []error{ledger.Check(events), tagsHeld(ctx, n, events), changesHeld(told, events), definitionsHeld(ctx, n, told), snapshotsHeld(ctx, n, told), l.groupHeld(ctx, n, told, events)}
 	report, err := n.Verify(ctx)
 	faults = append(faults, err)
 	for _, f := range report.Faults {
@@ -48,7 +49,7 @@ func readAll(ctx context.Context, n *node, all []told) (events []firn.Event, err
 			w, draft := t.appended.Writes[0], d.writes[0].Drafts[0]
 			hidden[w.FirstPosition] = firn.Event{
 				Stream: w.Stream, Revision: w.FirstRevision, Position: w.FirstPosition, Time: t.appended.Time,
-				ID: draft.ID, Type: draft.Type, Data: draft.Data, Count: 1,
+				ID: draft.ID, Type: draft.Type, Data: draft.Data, Tags: draft.Tags, Count: 1,
 			}
 		}
 	}
@@ -66,6 +67,27 @@ func readAll(ctx context.Context, n *node, all []told) (events []firn.Event, err
 		events = append(events, e)
 	}
 	return events, nil
+}
+
+// tagsHeld compares a read by the index of tags and types with the log.
+func tagsHeld(ctx context.Context, n *node, events []firn.Event) error {
+	match := firn.Match{{Tags: []string{orders + ":2"}}, {Types: []string{check.RoomBooked}}}
+	var got, want []firn.Position
+	for i, hidden := range check.Hidden(events) {
+		if !hidden && match.Matches(&events[i]) {
+			want = append(want, events[i].Position)
+		}
+	}
+	for e, err := range n.store.Read(ctx, firn.Query{Match: match}) {
+		if err != nil {
+			return fmt.Errorf("read by tags: %w", err)
+		}
+		got = append(got, e.Position)
+	}
+	if !slices.Equal(got, want) {
+		return &check.Fault{Check: check.Prefix, Text: fmt.Sprintf("a read by tags shows the positions %v; in the log %v match", got, want)}
+	}
+	return nil
 }
 
 // changesHeld looks for the changes of streams' lives where they were

@@ -65,6 +65,7 @@ func (c *cluster) compare() {
 		replicas = append(replicas, r)
 	}
 	log := replicas[0].Log
+	c.checkInvoices(log)
 	c.report.Events = len(log)
 	c.checkHeard(log)
 	for _, err := range []error{check.Same(replicas), c.history.Check(log)} {

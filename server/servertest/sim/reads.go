@@ -32,8 +32,8 @@ func level(c firn.Consistency) string {
 // errRotten is what a read has shown that has come upon a flipped bit: nothing.
 var errRotten = firn.Errorf(firn.ErrUnavailable, "what was to be read has rotted on this node")
 
-// read reads at any node: a stream from a revision on, or a category.
-func (u *user) read(q firn.Query) {
+// read reads at any node: a stream from a revision on, a category, or by tags.
+func (u *user) read(q firn.Query) (events []firn.Event, ok bool) {
 	c := u.g.c
 	q.Consistency = u.consistency()
 	if last, exact := u.last[q.Stream].Exact(); exact && q.Stream != "" {
@@ -42,7 +42,6 @@ func (u *user) read(q firn.Query) {
 	op := c.history.Read(u.number, q)
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
-	var events []firn.Event
 	s := u.anyone()
 	err := u.on(ctx, s, func(ctx context.Context, db firn.Store) error {
 		for e, err := range db.Read(ctx, q) {
@@ -58,12 +57,13 @@ func (u *user) read(q firn.Query) {
 	}
 	op.Showed(events, err)
 	if err != nil {
-		return
+		return nil, false
 	}
 	c.count(func(r *Report) { r.Reads[level(q.Consistency)]++ })
 	if n := len(events); n > 0 && q.Stream != "" {
 		u.last[q.Stream] = firn.At(events[n-1].Revision)
 	}
+	return events, true
 }
 
 func (u *user) head() {

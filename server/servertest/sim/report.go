@@ -29,6 +29,9 @@ type Report struct {
 	Ambiguous int                   // answers that left open whether an append was done, which had reached a leader; each was repeated
 	Repeated  int                   // repetitions that found the append done
 	Struck    map[Kind]int          // faults that truly struck; see Kind
+
+	ConditionsMet, ConditionsFailed int // appends
+	Invoices                        int // that were numbered by a derived tag
 }
 
 // Add adds another run's.
@@ -48,6 +51,9 @@ func (r *Report) Add(o Report) {
 	r.Images += o.Images
 	r.Ambiguous += o.Ambiguous
 	r.Repeated += o.Repeated
+	r.ConditionsMet += o.ConditionsMet
+	r.ConditionsFailed += o.ConditionsFailed
+	r.Invoices += o.Invoices
 	r.Outcomes = sum(r.Outcomes, o.Outcomes)
 	r.Reads = sum(r.Reads, o.Reads)
 	r.Struck = sum(r.Struck, o.Struck)
@@ -84,11 +90,13 @@ func (r *Report) String() string {
 	seconds := max(r.Simulated.Seconds(), 1)
 	return fmt.Sprintf(`%d runs from seed %d: %.2f simulated hours, of which %.2f count, %d histories, %d calls (%.1f a second), %d events
 appends: %d done, %d not done, %d unknown in the end; %d ambiguous results retried, of which %d had been done
+conditions: met by %d appends, failed by %d; %d invoices numbered by a derived tag
 reads: %s; %d messages to subscribers
 faults that struck: %d (%.1f a minute): %s
 %v to run, %v to check (wall time, added up)`,
 		max(r.Runs, 1), r.Seed, r.Simulated.Hours(), r.Counted.Hours(), r.Histories, r.Calls, float64(r.Calls)/seconds, r.Events,
 		r.Outcomes[check.Done], r.Outcomes[check.NotDone], r.Outcomes[check.Unknown], r.Ambiguous, r.Repeated,
+		r.ConditionsMet, r.ConditionsFailed, r.Invoices,
 		strings.Join(reads, ", "), r.Messages,
 		r.Faults(), float64(r.Faults())*60/seconds, strings.Join(kinds, ", "),
 		r.Wall.Round(time.Millisecond), r.Checked.Round(time.Millisecond))

@@ -57,6 +57,7 @@ func (c *cluster) run() {
 		users.Go(g.run)
 	}
 	c.follow()
+	users.Go(c.numberInvoices)
 	c.hurt(began.Add(c.o.For))
 	ran := time.Since(began)
 	c.count(func(r *Report) { r.Simulated, r.Counted = ran, c.counted(ran) })

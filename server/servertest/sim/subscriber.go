@@ -23,6 +23,7 @@ type subscriber struct {
 func (c *cluster) follow() {
 	for i, q := range []firn.Query{
 		{All: true}, {All: true, System: true}, {Category: "g0r0"}, {All: true, Consistency: firn.Consistency{Local: true}},
+		{Match: firn.Match{{Tags: []string{"g0r0:2"}}, {Types: []string{check.RoomBooked}}}},
 	} {
 		s := &subscriber{c: c, random: rand.New(rand.NewPCG(c.seed, uint64(50+i)))}
 		s.Heard = check.Heard{Query: q, Start: 1}

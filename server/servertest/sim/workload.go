@@ -39,6 +39,7 @@ func (g *group) run() {
 				g: g, number: g.number*g.c.o.Clients + i, random: rand.New(rand.NewPCG(g.random.Uint64(), 0)),
 				last: make(map[string]firn.Expectation), at: g.random.IntN(8),
 			}
+			u.decider = check.Decider{Random: u.random, Scope: g.category(), Client: i, Types: []string{g.category() + "T", g.category() + "U"}}
 			clients.Go(func() {
 				if u.run() > 0 {
 					busy.Add(1)
@@ -56,9 +57,10 @@ func (g *group) category() string { return fmt.Sprintf("g%dr%d", g.number, g.rou
 
 // user is one client. Its goroutine alone uses it.
 type user struct {
-	g      *group
-	number int
-	random *rand.Rand
+	g       *group
+	number  int
+	random  *rand.Rand
+	decider check.Decider
 
 	at    int                         // the node that it believes to lead
 	last  map[string]firn.Expectation // what it believes of the streams
@@ -107,12 +109,16 @@ func (u *user) think() {
 
 func (u *user) next() {
 	switch n := u.random.IntN(100); {
+	case n < 10:
+		u.decide()
 	case n < 45:
-		u.append(u.write(u.stream()))
+		u.append(append(u.decider.Conditions(u.seen), u.write(u.stream()))...)
 	case n < 55:
 		u.appendSeveral()
 	case n < 60:
 		u.change()
+	case n < 65:
+		u.read(firn.Query{Match: u.decider.Match(), Mark: new(firn.Mark)})
 	case n < 85:
 		u.read(firn.Query{Stream: u.stream()})
 	case n < 90:
@@ -150,7 +156,7 @@ func (u *user) drafts(n int) []firn.Draft {
 		if u.random.IntN(200) == 0 {
 			size = u.random.IntN(100 << 10)
 		}
-		drafts[i] = firn.Draft{ID: firn.NewID(), Type: "T", Data: fmt.Appendf(nil, `{"of":%d,"text":"%0*d"}`, u.number, size, u.calls)}
+		drafts[i] = firn.Draft{ID: firn.NewID(), Type: u.decider.Type(), Tags: u.decider.Tags(), Data: fmt.Appendf(nil, `{"of":%d,"text":"%0*d"}`, u.number, size, u.calls)}
 	}
 	return drafts
 }
@@ -166,7 +172,7 @@ func (u *user) appendSeveral() {
 		}
 		writes = append(writes, w)
 	}
-	u.append(writes...)
+	u.append(append(writes, u.decider.Conditions(u.seen)...)...)
 }
 
 // append appends, at whichever node leads, and repeats what may have been done
@@ -182,6 +188,7 @@ func (u *user) append(writes ...firn.Write) {
 		u.seen = max(u.seen, told.Position)
 		u.dated(&told)
 	}
+	u.g.c.countConditions(writes, err)
 	u.learn(err)
 }
 
