@@ -13,6 +13,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/importer"
 	importfile "github.com/firndb/firn/cmd/firn/internal/importer/file"
 	"github.com/firndb/firn/cmd/firn/internal/importer/kurrent"
@@ -121,6 +122,7 @@ func (o *importOptions) addFlags(f *pflag.FlagSet) {
 	f.StringVar(&m.ID, "id", "", "column with the event's id")
 	f.StringVar(&m.Metadata, "metadata", "", "column with the event's metadata")
 	f.StringVar(&m.Version, "version", "", "column with the event's number in its stream")
+	flags.AddList(f, &m.Tags, "tags", "column with a list of tags, or KEY=COLUMN for the tag KEY:VALUE; may be repeated (default: the column tags)")
 	f.StringVar(&m.Category, "category", "", "put this and '-' before stream names that are a GUID or have no '-'")
 	f.StringVar(&m.TimeZone, "time-zone", "", "zone of times that name none: UTC, Europe/Berlin, +01:00")
 	f.StringVar(&m.ContentType, "content-type", "", "content type of the data column, if it is not JSON")

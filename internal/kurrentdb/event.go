@@ -67,10 +67,10 @@ func traceID(value []byte) (id string) {
 	return id
 }
 
-// CustomMetadata returns an event's metadata for KurrentDB's clients. It adds the
+// CustomMetadata returns an event's metadata for KurrentDB's clients. It adds the tags and the
 // correlation and causation ids if the metadata is empty or an object without them.
 func CustomMetadata(e *firn.Event) []byte {
-	return withMember(withMember(e.Metadata, keyCorrelation, e.CorrelationID), keyCausation, e.CausationID)
+	return withMember(withMember(withTags(e.Metadata, e.Tags), keyCorrelation, e.CorrelationID), keyCausation, e.CausationID)
 }
 
 func withMember(object []byte, name, value string) []byte {

@@ -132,3 +132,24 @@ func TestAppendRecords(t *testing.T) {
 	s.equal(violations(java), map[int]int{0: 1, 2: -1, 3: -1, 4: -1})
 	s.equal(s.read(all(0, &pb.FilterOptions_Expression{Prefix: []string{a, b}})), "R0 R1 R2")
 }
+
+func TestTagsAreInTheMetadata(t *testing.T) {
+	s := newSession(t)
+	db := s.native()
+	for i, given := range []string{`{ "$tags": ["a:1", "b:2"] }`, `{"$tags":"a:1,b:2"}`} {
+		tagged := event("A", "1")
+		tagged.CustomMetadata = []byte(given)
+		s.equal(s.append(s.name, anyState, tagged), fmt.Sprint("at ", i))
+		s.equal(string(s.firstEvent(from(s.name, uint64(i))).Event.CustomMetadata), given)
+	}
+	for e, err := range db.Read(s.ctx, firn.Query{Stream: s.name}) {
+		s.equal(must(e, err).Tags, "[a:1 b:2]")
+	}
+	must(db.Append(s.ctx, firn.To(s.name, firn.Any, firn.Draft{Type: "B", Tags: []string{"c:3"}, Metadata: []byte(`{"by":"ann"}`)})))
+	s.equal(string(s.firstEvent(from(s.name, 2)).Event.CustomMetadata), `{"by":"ann","$tags":["c:3"]}`)
+
+	bad := event("A", "1")
+	bad.CustomMetadata = []byte(`{"$tags":[1]}`)
+	_, err := s.tryAppend(s.name, anyState, bad)
+	s.fails(err, codes.InvalidArgument, "$tags[0] is 1")
+}

@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/kurrentdb"
 )
 
 // transaction collects one atomic append from the messages of a call. It must be
@@ -45,11 +46,14 @@ func (t *transaction) begin(stream string, expect firn.Expectation) error {
 }
 
 // add adds an event to the latest write.
-func (t *transaction) add(d *firn.Draft) error {
+func (t *transaction) add(d *firn.Draft) (err error) {
 	w, limits := &t.writes[len(t.writes)-1], &t.door.o.Limits
 	size := len(d.Data) + len(d.Metadata)
 	if size > int(limits.EventBytes) {
 		return &sizeError{size, int(limits.EventBytes), "bytes of data and metadata", string(w.Stream), d.ID}
+	}
+	if d.Tags, err = kurrentdb.Tags(d.Metadata); err != nil {
+		return err
 	}
 	const otherFields = 96 // usually enough
 	r := record.AppendDraft(make([]byte, 0, size+otherFields), d)

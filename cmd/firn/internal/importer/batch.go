@@ -29,7 +29,11 @@ type entry struct {
 
 func (e *entry) bytes() int {
 	d := &e.draft
-	return draftOverheadBytes + len(d.Type) + len(d.ContentType) + len(d.Data) + len(d.Metadata) + len(d.CorrelationID) + len(d.CausationID)
+	tags := 0
+	for _, tag := range d.Tags {
+		tags += 2 + len(tag)
+	}
+	return draftOverheadBytes + tags + len(d.Type) + len(d.ContentType) + len(d.Data) + len(d.Metadata) + len(d.CorrelationID) + len(d.CausationID)
 }
 
 // batch is a run of entries that one append can hold.

@@ -44,6 +44,10 @@ func imported(t *testing.T, content string, args ...string) string {
 	} {
 		flags.StringVar(value, name, "", "")
 	}
+	flags.Func("tags", "", func(source string) error {
+		m.Tags = append(m.Tags, source)
+		return nil
+	})
 	flags.BoolVar(&run.AllowGaps, "allow-gaps", false, "")
 	flags.BoolVar(&run.IgnoreVersions, "ignore-versions", false, "")
 	flags.Parse(args)

@@ -40,6 +40,7 @@ func Listing(t *testing.T, db firn.Store) string {
 		for _, f := range [][3]string{
 			{"occurred", e.Occurred.Format(time.RFC3339Nano), "0001-01-01T00:00:00Z"},
 			{"content", e.ContentType, firn.JSON}, {"schema", fmt.Sprint(e.Schema), "0"},
+			{"tags", fmt.Sprintf("%q", e.Tags), "[]"},
 			{"correlation", e.CorrelationID}, {"causation", e.CausationID}, {"metadata", string(e.Metadata)},
 		} {
 			if name, value, unset := f[0], f[1], f[2]; value != unset {

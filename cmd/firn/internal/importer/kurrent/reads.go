@@ -43,6 +43,7 @@ func eventOf(m *pb.RecordedEvent) *event {
 		id = firn.NameID(firn.ID{}, e.String())
 	}
 	e.Draft = kurrentdb.Draft(id, m.Metadata[kurrentdb.KeyType], m.Metadata[kurrentdb.KeyContentType], m.CustomMetadata, m.Data)
+	e.Draft.Tags, _ = kurrentdb.Tags(m.CustomMetadata)                     // what is no list of tags stays in the metadata
 	ticks, _ := strconv.ParseInt(m.Metadata[kurrentdb.KeyCreated], 10, 64) // without a time, an event gets that of the one before
 	if ticks > 0 {
 		e.Occurred = time.UnixMicro(ticks / int64(time.Microsecond/kurrentdb.Tick))

@@ -17,7 +17,7 @@ var attributes = [...]string{
 
 // cloudEvent converts a CloudEvent, with the attributes replaced that o selects.
 func (m *Mapper) cloudEvent(text []byte, o *Options) (e importer.Event) {
-	if *o == (Options{}) {
+	if o.isEmpty() {
 		if e = parseCloudEvent(text); e.Err == nil {
 			return e
 		}
@@ -51,7 +51,10 @@ func (m *Mapper) cloudEvent(text []byte, o *Options) (e importer.Event) {
 	}
 	timeErr := m.toRFC3339(&values[fieldTime])
 	e = parseCloudEvent(withAttributes(members, values[:], o))
-	e.Err = cmp.Or(err, timeErr, e.Err)
+	if m.options.Tags != nil && !slices.Contains(row.Columns, "firntags") {
+		e.Draft.Tags = nil // those of an attribute "tags"
+	}
+	e.Err = cmp.Or(err, timeErr, e.Err, addTags(&e, o.Tags, &row))
 	return e
 }
 

@@ -71,7 +71,7 @@ func (c *conversion) convert() error {
 	if err := cmp.Or(c.decode(fieldData), c.decode(fieldMetadata), c.stream()); err != nil {
 		return err
 	}
-	if err := cmp.Or(c.version(), c.eventType(), c.data(), c.times()); err != nil {
+	if err := cmp.Or(c.version(), c.eventType(), c.data(), c.times(), c.tags()); err != nil {
 		return err
 	}
 	d := &c.event.Draft

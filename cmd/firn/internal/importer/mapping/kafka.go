@@ -25,6 +25,7 @@ func (c *conversion) kafkaMessage() (isCloudEvent bool) {
 		given.Type = "=" + c.text(fieldType)
 	}
 	c.event = c.cloudEvent([]byte(payload.Text), &given)
+	c.event.Err = cmp.Or(c.event.Err, addTags(&c.event, c.options.Tags, c.row))
 	sent, err := c.time(fieldTime)
 	c.event.Time, c.event.LooseTime, c.event.Err = cmp.Or(c.event.Time, sent), true, cmp.Or(c.event.Err, err)
 	return true

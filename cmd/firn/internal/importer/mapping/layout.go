@@ -57,11 +57,12 @@ type layout struct {
 	columns []string
 	fields  [fieldCount][]selector // the first one that finds a value counts
 	labels  [fieldCount]string     // for messages: "column 5 (data)"
+	tags    int                    // the column of that name; -1: none
 	others  []int                  // the columns that no field takes, sorted by name
 }
 
 func newLayout(s *system, o *Options, row *Row) *layout {
-	l := &layout{system: s, columns: row.Columns}
+	l := &layout{system: s, columns: row.Columns, tags: indexOf(row.Columns, tagsColumn)}
 	for f := range fieldCount {
 		if given := o.selector(f); given != "" {
 			l.add(f, given, row)

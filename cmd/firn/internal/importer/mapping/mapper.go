@@ -73,7 +73,7 @@ func (m *Mapper) KnowsFirstVersion() bool {
 // CheckHeader returns a *SetupError if rows with these columns cannot become events.
 func (m *Mapper) CheckHeader(columns []string) error {
 	_, err := m.newLayout(&Row{Columns: columns})
-	return err
+	return cmp.Or(err, checkTagColumns(m.options.Tags, columns))
 }
 
 func (m *Mapper) newLayout(row *Row) (*layout, error) {

@@ -25,6 +25,9 @@ func (m *Mapper) Object(text []byte) importer.Event {
 		m.cloudEvents = m.system == nil
 		return m.cloudEvent(text, &m.options)
 	}
+	if slices.Equal(row.Columns, []string{"mark", "at", "history"}) {
+		return importer.Event{Skip: "marks of firn read or firn subscribe"}
+	}
 	e := m.Row(withoutEnvelope(row))
 	if m.system == nil && len(row.Columns) <= ColumnsMax && indexOf(row.Columns, "type") < 0 {
 		for i, v := range row.Values {

@@ -3,6 +3,7 @@
 package mapping
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -14,6 +15,10 @@ type Options struct {
 	// Each of these is a column, a member of one ("payload.type"), the whole row ("."), or a
 	// constant ("=OrderPlaced").
 	Stream, Type, Data, Time, ID, Metadata, Version string
+
+	// Tags are the sources of tags: a list of them, selected as above, or KEY=COLUMN for the tag
+	// KEY:VALUE.
+	Tags []string
 
 	Category    string // put before streams that have none
 	TimeZone    string // of times that name none
@@ -27,6 +32,8 @@ var flagNames = []string{"stream", "type", "data", "time", "id", "metadata", "ve
 func (o *Options) values() []string {
 	return []string{o.Stream, o.Type, o.Data, o.Time, o.ID, o.Metadata, o.Version, o.Category, o.TimeZone, o.ContentType, o.Columns}
 }
+
+func (o *Options) isEmpty() bool { return o.Tags == nil && cmp.Or(o.values()...) == "" }
 
 // selector returns what the user has given for a field.
 func (o *Options) selector(f field) string {
@@ -43,6 +50,9 @@ func (o *Options) String() string {
 		if value != "" {
 			words = append(words, "--"+flagNames[i], shell.Quote(value))
 		}
+	}
+	for _, source := range o.Tags {
+		words = append(words, "--tags", shell.Quote(source))
 	}
 	return strings.Join(words, " ")
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/importer"
 	"github.com/firndb/firn/cmd/firn/internal/importer/mapping"
+	"github.com/firndb/firn/internal/tagjson"
 )
 
 // Pages grow while their rows are small.
@@ -45,6 +46,10 @@ func (s *source) readPage(ctx context.Context) (events []importer.Event, err err
 	if err := s.mapper.CheckHeader(rows[0].Columns); err != nil {
 		return nil, firn.Errorf(firn.ErrInvalid, "%s: %v", s.Name(), err)
 	}
+	tags, err := s.selectTags(ctx, rows[0].number, rows[len(rows)-1].number)
+	if err != nil {
+		return nil, err
+	}
 	for _, r := range rows {
 		if r.number-1 > max(s.passed, s.horizon.settled) {
 			s.horizon.await(s.roundEnd, s.table.reserves)
@@ -53,6 +58,7 @@ func (s *source) readPage(ctx context.Context) (events []importer.Event, err err
 		}
 		if s.passed = r.number; r.isEvent {
 			e := s.mapper.Row(r.Row)
+			e.Draft.Tags = tagjson.Union(e.Draft.Tags, tags[r.number])
 			e.Place, e.Cursor = fmt.Sprintf("%s, %s %d", s.table.qualified(), s.table.number, r.number), cursorOf(r.number, r.id)
 			e.Version.Sparse = s.table.hasLinks != "" // links take versions too
 			events = append(events, e)

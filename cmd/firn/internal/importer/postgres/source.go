@@ -30,6 +30,8 @@ type source struct {
 	table  *table
 	mapper *mapping.Mapper
 
+	takesTags bool // from the system's tables, because the user names no other source
+
 	passed   int64 // all rows up to this number were returned, and no more can appear
 	roundEnd int64 // the highest number when the round began; <= passed between rounds
 	pageRows int
@@ -46,7 +48,7 @@ func Open(ctx context.Context, o Options) (importer.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &source{db: db, mapper: mapper, pageRows: pageRowsMin}
+	s := &source{db: db, mapper: mapper, takesTags: o.Mapping.Tags == nil, pageRows: pageRowsMin}
 	if s.table, err = findTable(ctx, db, o.Table); err == nil {
 		err = s.noteLinks(ctx, o.Note)
 	}

@@ -4,6 +4,7 @@ package postgres_test
 
 import (
 	"bytes"
+	"fmt"
 	"os/exec"
 	"testing"
 
@@ -105,4 +106,19 @@ func TestWrongRowIsCorrectedAtTheSource(t *testing.T) {
 	_, err := db.importTo(t.Context(), store, func(o *importer.Options) { o.Again = true })
 	must(t, err)
 	wantTypes(t, store, "Other Placed Paid")
+}
+
+func TestTagsOfMarten(t *testing.T) {
+	t.Parallel()
+	db, store := newDatabase(t, "marten"), importtest.NewStore()
+	db.exec(`CREATE TABLE mt_event_tag_course (value text, seq_id bigint, PRIMARY KEY (value, seq_id));
+		CREATE TABLE mt_event_tag_student (value integer, seq_id bigint, PRIMARY KEY (value, seq_id));
+		INSERT INTO mt_event_tag_course VALUES ('c2', 1), ('c1', 1);
+		INSERT INTO mt_event_tag_student VALUES (7, 1)`)
+	_, err := db.importTo(t.Context(), store)
+	must(t, err)
+	events := importtest.Events(t, store)
+	if got := fmt.Sprint(events[0].Tags, events[1].Tags); got != "[course:c1 course:c2 student:7] []" {
+		t.Errorf("the first two events have the tags %s", got)
+	}
 }

@@ -13,6 +13,7 @@ type system struct {
 	join       string
 	isEvent    string // false for rows that only fill gaps
 	hasLinks   string // a query; "": an event is never in several streams
+	tagTables  string // the prefix of the tables with tags; "": there are none
 
 	// reserves is how long a writer is given between taking numbers outside a transaction and
 	// beginning the one that inserts them. Nothing shows such a writer. If it takes longer, the
@@ -23,10 +24,11 @@ type system struct {
 var systems = []*system{
 	{
 		name: "Marten", events: "mt_events", streams: "mt_streams", sequence: "mt_events_sequence", number: "seq_id", id: "id",
-		columns:  "e.*, s.type AS aggregate_type",
-		join:     "LEFT JOIN LATERAL (SELECT type FROM {streams} s WHERE s.id = e.stream_id {sameTenant} LIMIT 1) s ON true",
-		isEvent:  "e.type <> 'tombstone'",
-		reserves: 3 * time.Second,
+		columns:   "e.*, s.type AS aggregate_type",
+		join:      "LEFT JOIN LATERAL (SELECT type FROM {streams} s WHERE s.id = e.stream_id {sameTenant} LIMIT 1) s ON true",
+		isEvent:   "e.type <> 'tombstone'",
+		tagTables: "mt_event_tag_",
+		reserves:  3 * time.Second,
 	},
 	{name: "Message DB", events: "messages", number: "global_position", id: "id", columns: "e.*", isEvent: "true"},
 	{
