@@ -17,6 +17,7 @@ type eventView struct {
 	Effects       httpapi.EventPage
 	JSON          string // the whole event, to copy; "": it is too large
 	Commands      commands
+	AllTags       []string // stored and derived
 }
 
 const relatedEventsShown = 20
@@ -37,6 +38,7 @@ func showEvent(v *visit) (answer, error) {
 	if today.Fault != nil || today.Type != e.Type || today.Schema != e.Schema || !bytes.Equal(today.Data, e.Data) {
 		e.Upcast = &today
 	}
+	e.AllTags = today.Tags
 	var metadata struct{ Actor string }
 	if json.Unmarshal(e.Metadata, &metadata) == nil {
 		e.ClaimedActor = preview([]byte(metadata.Actor))

@@ -29,11 +29,11 @@ func testEvent(u user) {
 
 func testOddNames(u user) {
 	for _, name := range []string{".", "..", "a/b/../c", "%2F", "a+b &c=d#e?", `<x-odd a="'>-1`, "--all", "雪-\u202e1", strings.Repeat("n", 250)} {
-		u.append(name, firn.Draft{Type: name, CorrelationID: "of " + name, Data: []byte(`{"<x-odd>":"<x-odd>"}`)})
+		u.append(name, firn.Draft{Type: name, CorrelationID: "of " + name, Tags: []string{"t:" + name}, Data: []byte(`{"<x-odd>":"<x-odd>"}`)})
 		list := u.get("streams?order=name&name=" + url.QueryEscape(name))
 		stream := list.follow(name).has("State after " + name)
 		event := stream.follow("Open event")
-		for _, r := range []reply{list, stream, event, event.follow("of " + name), stream.follow("Follow live")} {
+		for _, r := range []reply{list, stream, event, event.follow("of " + name), event.follow("t:" + name), stream.follow("Follow live")} {
 			r.is(http.StatusOK).has(name).check(!strings.Contains(r.html, "<x-odd"), "no markup of users")
 		}
 	}
@@ -42,9 +42,10 @@ func testOddNames(u user) {
 
 func testSearch(u user) {
 	id := firn.NewID()
-	p := u.append("found-1", firn.Draft{ID: id, Type: "Sought", CorrelationID: "talk 7", CausationID: "command 7"})
+	p := u.append("found-1", firn.Draft{ID: id, Type: "Sought", CorrelationID: "talk 7", CausationID: "command 7", Tags: []string{"room:7"}})
 	for text, address := range map[string]string{
 		" found-1 ": "stream?name=found-1", id.String(): eventPage(p), fmt.Sprint(p): eventPage(p), fmt.Sprint("@", p): eventPage(p),
+		"room:7": "related?tag=room%3A7",
 		"talk 7": "related?correlation=talk+7", "command 7": "related?causation=command+7", "foun": "streams?name=foun", "Sought": "streams?type=Sought",
 	} {
 		u.get("search?q=" + url.QueryEscape(text)).leadsTo(address)

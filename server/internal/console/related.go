@@ -5,7 +5,7 @@ import (
 	"github.com/firndb/firn/internal/httpapi"
 )
 
-// relatedView lists the events that share an id, the oldest first.
+// relatedView lists the events that share an id or a tag, the oldest first.
 type relatedView struct {
 	Title, ID, Next string
 	Events          []httpapi.Event
@@ -15,6 +15,7 @@ func showRelated(v *visit) (answer, error) {
 	for _, by := range []struct{ param, title string }{
 		{"correlation", "Events with this correlation id"},
 		{"causation", "Events with this cause"},
+		{"tag", "Events with this tag"},
 		{"id", "Events with this id"},
 	} {
 		id := v.param(by.param)
@@ -28,5 +29,5 @@ func showRelated(v *visit) (answer, error) {
 		}
 		return page{template: "related", data: r, Title: by.title}, err
 	}
-	return nil, firn.Errorf(firn.ErrInvalid, "the address names no correlation, causation or id; use the search box")
+	return nil, firn.Errorf(firn.ErrInvalid, "the address names no correlation, causation, tag or id; use the search box")
 }

@@ -17,8 +17,8 @@ type finder func(v *visit, text string) (match, error)
 // finders are tried in rounds. The first round with a match decides.
 var finders = [][]finder{
 	{findID},
-	{findStream, findPosition, findRelated("correlation")},
-	{findRelated("causation"), findPrefix},
+	{findStream, findPosition, findRelated("correlation", "correlation id"), findRelated("tag", "tag")},
+	{findRelated("causation", "causation id"), findPrefix},
 	{findType},
 }
 
@@ -32,7 +32,7 @@ func showSearch(v *visit) (answer, error) {
 	for round := 0; round < len(finders) && len(matches) == 0; round++ {
 		for _, find := range finders[round] {
 			m, err := find(v, text)
-			if ignore(err, firn.ErrNotFound, firn.ErrInvalid, firn.ErrForbidden) != nil {
+			if ignore(err, firn.ErrNotFound, firn.ErrInvalid, firn.ErrTooLarge, firn.ErrForbidden, firn.ErrUnsupported) != nil {
 				return nil, err
 			}
 			if err == nil && m.Link != "" {
@@ -76,12 +76,12 @@ func findPosition(v *visit, text string) (match, error) {
 	return match{"The event at this position", link("event", params{"position": position})}, err
 }
 
-func findRelated(by string) finder {
+func findRelated(by, noun string) finder {
 	return func(v *visit, text string) (match, error) {
 		if found, err := v.events(params{by: text, "limit": 1}); len(found.Events) == 0 {
 			return match{}, err
 		}
-		return match{"The events with this " + by + " id", link("related", params{by: text})}, nil
+		return match{"The events with this " + noun, link("related", params{by: text})}, nil
 	}
 }
 
