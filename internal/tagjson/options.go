@@ -22,7 +22,7 @@ func (o *Options) Match() (firn.Match, error) { return o.match("tag", "query") }
 func (o *Options) match(simple, query string) (match firn.Match, _ error) {
 	if len(o.Types)+len(o.Tags) > 0 {
 		if len(o.Queries) > 0 {
-			return nil, firn.Errorf(firn.ErrInvalid, "both %s and %s are given; put everything into the items of %[2]s", o.Dashes+simple, o.Dashes+query)
+			return nil, firn.Errorf(firn.ErrInvalid, "%s cannot be combined with %s; put everything into its items", o.Dashes+query, o.Dashes+simple)
 		}
 		match = firn.Match{{Types: o.Types, Tags: o.Tags}}
 	}

@@ -281,3 +281,21 @@ func TestMixedReleases(t *testing.T) {
 		t.Errorf("the first message is %+v", m)
 	}
 }
+
+func TestMarkInHeaders(t *testing.T) {
+	d := newDoor(t, web.Options{})
+	large := `"` + strings.Repeat("x", 40<<10) + `"` // so that the headers leave with the first event
+	for _, tag := range []string{"x", "x", "x", "y"} {
+		d.do("POST", "/streams/a-1?type=T&tag="+tag, plainJSON, large).wants(t, 201)
+	}
+	for request, after := range map[string]string{
+		"GET /all?tag=x": "4", "HEAD /all?tag=x": "4", "GET /all?tag=none": "4", "GET /all?types=T": "4", "GET /streams/a-1?tag=x": "4",
+		"GET /all?tag=x&limit=2": "2", "GET /all?tag=x&limit=9": "4", "GET /all?tag=x&limit=1&backwards": "4", "GET /all?tag=y&at=@3": "3",
+		"GET /v1/events?tag=x&limit=2": "2", "GET /v1/events?tag=x&limit=3": "4",
+	} {
+		h := d.send(request, "").wants(t, 200).header
+		if h.Get("Firn-After") != after || h.Get("Firn-History") == "" {
+			t.Errorf("%s: got %v, want the position %s and a history", request, h, after)
+		}
+	}
+}

@@ -1,0 +1,95 @@
+package tcp_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"iter"
+	"net"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/server/internal/tcp"
+	"github.com/firndb/firn/server/internal/tcp/tcptest"
+	"github.com/firndb/firn/server/wire"
+)
+
+var (
+	room   = firn.Match{{Tags: []string{"room:1"}}}
+	booked = firn.To("booking-1", firn.Any, firn.Draft{Type: "Booked", Tags: []string{"room:1"}})
+)
+
+// The read of two events fails after the first, and a third is appended before it continues.
+func TestMarkOfAnInterruptedRead(t *testing.T) {
+	for _, c := range []struct {
+		query firn.Query
+		want  firn.Position
+	}{{firn.Query{}, 3}, {firn.Query{Limit: 2}, 2}, {firn.Query{Backwards: true}, 2}} {
+		b := tcptest.New(firn.Memory())
+		b.Store.Append(t.Context(), booked, booked)
+		b.OnRecords = func(ctx context.Context, q firn.Query) iter.Seq2[record.Stored, error] {
+			return func(yield func(record.Stored, error) bool) {
+				for stored, err := range b.ReadRecords(ctx, q) {
+					if yield(stored, err) && q.From.IsZero() {
+						b.Store.Append(ctx, booked)
+						yield(record.Stored{}, firn.Errorf(firn.ErrUnavailable, "the node stops"))
+						return
+					}
+				}
+			}
+		}
+		db := dial(t, tcptest.Serve(t, b, tcp.Options{}).Addr().String(), clientOptions())
+		var mark firn.Mark
+		c.query.Match, c.query.Mark = room, &mark
+		if err := firstError(db.Read(t.Context(), c.query)); err != nil || mark.At != c.want || mark.History != b.Is.History {
+			t.Errorf("%+v: got %+v, %v; want position %d", c.query, mark, err, c.want)
+		}
+	}
+}
+
+func firstError[T any](items iter.Seq2[T, error]) error {
+	for _, err := range items {
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// withoutTags is a connection to a node whose Welcome lacks the feature.
+type withoutTags struct{ net.Conn }
+
+func (c withoutTags) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	copy(b, bytes.ReplaceAll(b[:n], []byte(wire.FeatureTags), []byte("none")))
+	return n, err
+}
+
+func TestOlderNodesGetNoTags(t *testing.T) {
+	o := clientOptions()
+	o.Dial = func(ctx context.Context, address string) (net.Conn, error) {
+		nc, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+		return withoutTags{nc}, err
+	}
+	db := dial(t, tcptest.Serve(t, tcptest.New(firn.Memory()), tcp.Options{}).Addr().String(), o)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	second := func(_ any, err error) error { return err }
+	for name, err := range map[string]error{
+		"tags":      second(db.Append(ctx, booked)),
+		"condition": second(db.Append(ctx, firn.Unless(room))),
+		"group":     second(db.CreateGroup(ctx, firn.Group{Name: "g", All: true, Match: room})),
+		"read":      firstError(db.Read(ctx, firn.Query{All: true, Match: room})),
+		"mark":      firstError(db.Read(ctx, firn.Query{All: true, Mark: new(firn.Mark)})),
+		"streams":   firstError(db.Streams(ctx, firn.StreamQuery{Match: &room})),
+		"subscribe": firstError(db.Subscribe(ctx, firn.Query{All: true, Match: room})),
+	} {
+		if !errors.Is(err, firn.ErrUnsupported) {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
+	if _, err := db.Append(ctx, firn.To("a-1", firn.Any, firn.Draft{Type: "T"})); err != nil {
+		t.Error(err)
+	}
+}
