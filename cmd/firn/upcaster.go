@@ -21,7 +21,8 @@ can be in a file.
 
 A change makes a new version and takes effect at once, everywhere. Nothing that
 is stored changes. A JSON Schema can be put on a type and version, so that appends
-that do not fit are refused; it is listed here, too.`
+that do not fit are refused; it is listed here, too. Rules that derive tags take
+effect once all nodes have indexed the history: see firn upcaster tags.`
 	show := newOfEither(func(class func() firn.DefinitionClass, _ func() []string) *cobra.Command {
 		return newShowCommand(c, class)
 	})
@@ -34,7 +35,7 @@ that do not fit are refused; it is listed here, too.`
 		return newUndefineCommand(c, "upcaster", class, flags)
 	})
 	undefine.Short = "Delete an upcaster or a schema; its versions can still be shown, and rolled back to"
-	cmd.AddCommand(newUpcasterCreateCommand(c), newUpcasterCheckCommand(c),
+	cmd.AddCommand(newUpcasterCreateCommand(c), newUpcasterCheckCommand(c), newUpcasterTagsCommand(c),
 		newListCommand(c, "List the upcasters and the schemas", firn.UpcasterDefinition, firn.SchemaDefinition), show, rollback, undefine)
 	return cmd
 }

@@ -1141,8 +1141,9 @@ components:
       description: A length of time, like `500ms`, `30s` or `7d`.
       type: string
     DefinitionKind:
+      description: "`tags` can only be listed: the keys of derived tags whose rules are in force."
       type: string
-      enum: [folds, upcasters, schemas]
+      enum: [folds, upcasters, schemas, tags]
     OnPark:
       description: Whether the later events of a stream wait when one is parked. The default is `stop`.
       type: string

@@ -15,13 +15,21 @@ func Groups(groups []firn.Group, u *upcaster.Definition) []string {
 	var names []string
 	for i := range groups {
 		g := &groups[i]
-		q := firn.Query{Types: g.Types, TypePrefixes: g.TypePrefixes}
-		if u.Category != "" && !followsCategory(g, u.Category) || !slices.ContainsFunc(u.Types(), q.WantsType) {
+		wants := func(typ string) bool { return followsType(g, typ) }
+		if u.Category != "" && !followsCategory(g, u.Category) || !slices.ContainsFunc(u.Types(), wants) {
 			continue
 		}
 		names = append(names, g.Name)
 	}
 	return names
+}
+
+// followsType reports whether a group may get events of the type.
+func followsType(g *firn.Group, typ string) bool {
+	q := firn.Query{Types: g.Types, TypePrefixes: g.TypePrefixes}
+	return q.WantsType(typ) && (g.Match == nil || slices.ContainsFunc(g.Match, func(item firn.MatchItem) bool {
+		return len(item.Types) == 0 || slices.Contains(item.Types, typ)
+	}))
 }
 
 // followsCategory reports whether a group may get events of the category.

@@ -60,9 +60,12 @@ func (p *Printer) Sample(s *upcaster.Sample) {
 	}
 }
 
-// sampleLines are an event's type, version and data.
+// sampleLines are an event's type, version, tags and data.
 func sampleLines(e *firn.Event) []string {
 	lines := []string{fmt.Sprintf("%s %d", e.Type, max(e.Schema, 1))}
+	for _, tag := range e.Tags {
+		lines = append(lines, "tag "+tag)
+	}
 	var text bytes.Buffer
 	switch {
 	case json.Indent(&text, e.Data, "", "  ") == nil:

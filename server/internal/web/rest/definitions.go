@@ -8,12 +8,14 @@ import (
 	"github.com/firndb/firn/internal/httpapi"
 )
 
-var classes = map[string]firn.DefinitionClass{"folds": firn.FoldDefinition, "upcasters": firn.UpcasterDefinition, "schemas": firn.SchemaDefinition}
+var classes = map[string]firn.DefinitionClass{
+	"folds": firn.FoldDefinition, "upcasters": firn.UpcasterDefinition, "schemas": firn.SchemaDefinition, "tags": firn.TagsDefinition,
+}
 
 func (c *Call) class() firn.DefinitionClass {
 	kind := c.Request.PathValue("kind")
 	if classes[kind] == 0 {
-		c.Fail("there are no definitions of the kind %.40q; give folds, upcasters or schemas", kind)
+		c.Fail("there are no definitions of the kind %.40q; give folds, upcasters, schemas or tags", kind)
 	}
 	return classes[kind]
 }

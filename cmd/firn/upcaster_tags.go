@@ -1,0 +1,52 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/upcaster"
+)
+
+func newUpcasterTagsCommand(c *console) *cobra.Command {
+	return &cobra.Command{
+		Use: "tags", Short: "List the rules that derive tags, and whether they are in force", Args: cmdline.Args(),
+		Long: `List the rules that derive tags. The rules for a key are "indexing" until every node
+has indexed the history for them; queries and conditions with that key are refused
+meanwhile. Then they are "in-force", since the position that is shown.`,
+		RunE: func(cmd *cobra.Command, _ []string) error { return c.connected(cmd, runUpcasterTags) },
+	}
+}
+
+func runUpcasterTags(s *session) error {
+	upcasters, err := s.db.Definitions(s.ctx, firn.UpcasterDefinition, firn.Point{})
+	if err != nil {
+		return err
+	}
+	inForce, err := s.db.Definitions(s.ctx, firn.TagsDefinition, firn.Point{})
+	if err != nil {
+		return err
+	}
+	for _, d := range upcasters {
+		u, err := upcaster.ParseOutline(d.Source)
+		if err != nil {
+			fmt.Fprintf(s.err, "firn: the upcaster %s cannot be read, and is left out: %v\n", d.Name, err)
+			continue
+		}
+		for _, rule := range u.Tags {
+			state, since := "indexing", output.Value("since", "", []byte("null"))
+			if i := slices.IndexFunc(inForce, func(key firn.Definition) bool { return key.Name == rule.Key }); i >= 0 {
+				state, since = "in-force", output.Number("since", inForce[i].Position)
+			}
+			err := s.print.Row(output.Text("key", rule.Key), output.Text("type", rule.Type), output.Text("upcaster", u.Name), output.Text("state", state), since)
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
