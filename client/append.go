@@ -10,8 +10,12 @@ import (
 )
 
 // Append appends the writes atomically; see [firn.Store]. Drafts without an id
-// get one. The result, or an ErrUnknown, has the ids.
+// get one. The result, or an ErrUnknown, has the ids. In the error, those of the
+// operations on schedules follow those of the drafts.
 func (c *Client) Append(ctx context.Context, writes ...firn.Write) (firn.Appended, error) {
+	if hasSchedules(writes) {
+		return c.appendWithSchedules(ctx, writes)
+	}
 	body := wire.NewBuffer(estimate(writes))
 	defer body.Free()
 	return c.append(ctx, wire.KindAppend, body, wire.BeginAppend(body.B, len(writes)), writes)
@@ -85,6 +89,9 @@ func (c *Client) encodeAppend(ctx context.Context, w wire.AppendWriter, body *wi
 	for i := range writes {
 		if err := writes[i].Check(); err != nil {
 			return nil, err
+		}
+		if writes[i].Schedule != nil {
+			return nil, firn.Errorf(firn.ErrInvalid, "an append with a time of its own cannot change schedules; send them in another append")
 		}
 		if condition := writes[i].Condition; condition != nil {
 			conditions = append(conditions, condition)

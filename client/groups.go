@@ -98,8 +98,8 @@ func (c *Client) list(ctx context.Context, m wire.Message, take func(wire.Kind, 
 	}
 }
 
-func listOnce(ctx context.Context, t *tries, k wire.Kind, body []byte, take func(wire.Kind, []byte) error) error {
-	f, err := t.begin(ctx, k, body)
+func listOnce(ctx context.Context, t *tries, k wire.Kind, body []byte, take func(wire.Kind, []byte) error, needs ...string) error {
+	f, err := t.begin(ctx, k, body, needs...)
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"encoding/binary"
+	"iter"
 	"time"
 
 	"github.com/vmihailenco/msgpack/v5/msgpcode"
@@ -13,7 +14,7 @@ import (
 // Append appends events atomically; the answer is Appended. Each record is the
 // client part of a record, as package record encodes it.
 //
-//	[writes: array of [stream str, expectation, records: array of bin (, condition or nil)]]
+//	[writes: array of [stream str, expectation, records: array of bin (, condition or nil (, schedule op or nil))]]
 type Append struct{ Writes []Write }
 
 // Write is the part of an append for one stream. Without records it is only a
@@ -24,6 +25,7 @@ type Write struct {
 	Records [][]byte
 
 	Condition *firn.Condition // instead of the other fields; needs FeatureTags
+	Schedule  *ScheduleOp     // likewise; needs FeatureSchedules
 }
 
 const (
@@ -34,6 +36,10 @@ const (
 	// than the limit of an append, so that a slightly larger append gets a proper
 	// error.
 	recordsMax = 4 * firn.AppendEventsMax
+
+	// These are for an append together with its schedules, each of which may have conditions.
+	allWritesMax = writesMax + 4*firn.ScheduleOpsMax
+	allNamesMax  = namesMax + 8*firn.ScheduleOpsMax
 )
 
 func (*Append) Kind() Kind { return KindAppend }
@@ -46,20 +52,72 @@ func (m *Append) fields(c *codec) {
 	c.end(later)
 }
 
-func (c *codec) writes(writes *[]Write) {
-	room, names := recordsMax, namesMax
-	list(c, writes, writesMax, func(w *Write) {
-		later := c.beginWith(3, oneIf(w.Condition != nil))
+// appendRoom is how much more an append may hold, together with its schedules.
+type appendRoom struct{ writes, records, names int }
+
+func newAppendRoom() *appendRoom { return &appendRoom{allWritesMax, recordsMax, allNamesMax} }
+
+func (c *codec) writes(writes *[]Write) { c.writesIn(writes, newAppendRoom(), false) }
+
+// writesIn is the writes of an append, or if scheduled is set, of a schedule.
+func (c *codec) writesIn(writes *[]Write, room *appendRoom, scheduled bool) {
+	list(c, writes, min(room.writes, writesMax), func(w *Write) {
+		later := c.beginWith(3, max(oneIf(w.Condition != nil), 2*oneIf(w.Schedule != nil)))
 		c.string(&w.Stream)
 		c.expectation(&w.Expect)
-		list(c, &w.Records, room, c.bin)
-		room -= len(w.Records)
+		list(c, &w.Records, room.records, c.bin)
+		room.writes, room.records = room.writes-1, room.records-len(w.Records)
 		if later > 0 {
-			orNil(c, &w.Condition, func(v *firn.Condition) { c.condition(v, &names) })
+			orNil(c, &w.Condition, func(v *firn.Condition) { c.condition(v, &room.names) })
+			later--
+		}
+		if later > 0 {
+			orNil(c, &w.Schedule, func(op *ScheduleOp) {
+				if c.reading && (scheduled || w.Stream != "" || w.Expect != firn.Any || len(w.Records) > 0 || w.Condition != nil) {
+					c.fail("schedules: one is inside another, or shares its write")
+					return
+				}
+				c.scheduleOp(op, room)
+			})
 			later--
 		}
 		c.end(later)
 	})
+}
+
+// AllWrites yields the writes of an append, including those inside its schedules.
+func AllWrites(writes []Write) iter.Seq[*Write] {
+	return func(yield func(*Write) bool) {
+		for i := range writes {
+			w := &writes[i]
+			if !yield(w) {
+				return
+			}
+			for j := 0; w.Schedule != nil && j < len(w.Schedule.Writes); j++ {
+				if !yield(&w.Schedule.Writes[j]) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// CheckWrites returns an ErrTooLarge for writes that a node would refuse to parse for their number.
+func CheckWrites(writes []Write) error {
+	var used appendRoom
+	for w := range AllWrites(writes) {
+		used.writes, used.records = used.writes+1, used.records+len(w.Records)
+		if w.Condition != nil {
+			for _, item := range w.Condition.FailIfEventsMatch {
+				used.names += 1 + len(item.Types) + len(item.Tags)
+			}
+		}
+	}
+	if used.records > firn.AppendEventsMax || used.writes > allWritesMax || used.names > allNamesMax {
+		return firn.Errorf(firn.ErrTooLarge, "with its schedules the append has %d events, %d writes, and %d items, types and tags in conditions; at most %d, %d and %d are allowed, send several appends",
+			used.records, used.writes, used.names, firn.AppendEventsMax, allWritesMax, allNamesMax)
+	}
+	return nil
 }
 
 // Appended answers Append and AppendAt. Streams and ids are those of the
@@ -67,15 +125,17 @@ func (c *codec) writes(writes *[]Write) {
 // in order.
 //
 //	[writes: array of [first revision uint, last revision uint, first position uint, last position uint],
-//	 position uint, time, repeated bool, hidden bool]
+//	 position uint, time, repeated bool, hidden bool, schedules: array of result]
 //
-// The last field is left out if it is false.
+// The last two fields are left out if they are zero.
 type Appended struct {
 	Writes   []WrittenAt
 	Position firn.Position
 	Time     time.Time
 	Repeated bool
 	Hidden   bool
+
+	Schedules []firn.ScheduleResult // their keys are not sent
 }
 
 // WrittenAt says where the events of one write are.
@@ -89,7 +149,7 @@ func (*Appended) Kind() Kind { return KindAppended }
 func (m *Appended) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Appended) fields(c *codec) {
-	later := c.beginWith(4, oneIf(m.Hidden))
+	later := c.beginWith(4, max(oneIf(m.Hidden), 2*oneIf(len(m.Schedules) > 0)))
 	list(c, &m.Writes, writesMax, func(w *WrittenAt) {
 		later := c.begin(4)
 		c.revision(&w.FirstRevision)
@@ -103,6 +163,10 @@ func (m *Appended) fields(c *codec) {
 	c.bool(&m.Repeated)
 	if later > 0 {
 		c.bool(&m.Hidden)
+		later--
+	}
+	if later > 0 {
+		list(c, &m.Schedules, firn.ScheduleOpsMax, c.scheduleResult)
 		later--
 	}
 	c.end(later)

@@ -68,6 +68,16 @@ const (
 	KindSubscribe Kind = 64 // C  Events and Marks, any number of them; ended by Error
 	KindMarks     Kind = 65 // N
 
+	KindSchedule         Kind = 70 // C  ended by ScheduleIs
+	KindScheduleIs       Kind = 71 // N
+	KindSchedules        Kind = 72 // C  ScheduleList, any number of them, then End
+	KindScheduleList     Kind = 73 // N
+	KindCancelSchedules  Kind = 74 // C  ended by Counted
+	KindPauseSchedules   Kind = 75 // C  ended by Done
+	KindResumeSchedules  Kind = 76 // C  ended by Done
+	KindScheduleStatus   Kind = 77 // C  ended by ScheduleStatusIs
+	KindScheduleStatusIs Kind = 78 // N
+
 	KindCreateGroup Kind = 80 // C  ended by Changed
 	KindUpdateGroup Kind = 81 // C  ended by Changed
 	KindDeleteGroup Kind = 82 // C  ended by Changed
@@ -106,7 +116,7 @@ const (
 	KindBackupBegins Kind = 113 // N
 	KindBackupPart   Kind = 114 // N
 
-	// Reserved: 66–79 for subscriptions, 115–127 for images and backups.
+	// Reserved: 66–69 for subscriptions, 115–127 for images and backups.
 )
 
 // messages has the name of each kind, and a function that returns an empty
@@ -203,6 +213,16 @@ var messages = [...]struct {
 	KindSnapshots:       {"Snapshots", empty[Snapshots]},
 	KindSnapshotList:    {"SnapshotList", empty[SnapshotList]},
 	KindRemoveSnapshots: {"RemoveSnapshots", empty[RemoveSnapshots]},
+
+	KindSchedule:         {"Schedule", empty[Schedule]},
+	KindScheduleIs:       {"ScheduleIs", empty[ScheduleIs]},
+	KindSchedules:        {"Schedules", empty[Schedules]},
+	KindScheduleList:     {"ScheduleList", empty[ScheduleList]},
+	KindCancelSchedules:  {"CancelSchedules", empty[CancelSchedules]},
+	KindPauseSchedules:   {"PauseSchedules", plain},
+	KindResumeSchedules:  {"ResumeSchedules", plain},
+	KindScheduleStatus:   {"ScheduleStatus", plain},
+	KindScheduleStatusIs: {"ScheduleStatusIs", empty[ScheduleStatusIs]},
 }
 
 func empty[T any, M interface {

@@ -69,7 +69,30 @@ func samples() []sample {
 		From: firn.PositionPoint(17), OnPark: firn.ParkContinues, MaxAttempts: 10, Lease: 30 * time.Second, InFlight: 256,
 		RetryMin: time.Second, RetryMax: 5 * time.Minute,
 	}
+	scheduled := []wire.Write{{Stream: "order-42", Expect: firn.At(0), Records: [][]byte{
+		record.AppendDraft(nil, &firn.Draft{ID: firn.DeriveID(someID, 0), Type: "PaymentOverdue", CausationID: someID.String()}),
+	}}, {Condition: &firn.Condition{FailIfEventsMatch: someMatch}}}
+	schedule := firn.ScheduleInfo{
+		Key: "order-42/payment", ID: someID, State: firn.ScheduleFailed, Due: someTime, Position: 9, Actor: "ann",
+		Streams: []string{"order-42"}, Events: 1, Reason: firn.Errorf(firn.ErrTombstoned, "the stream is gone"),
+	}
 	return []sample{
+		{"append-schedules", 1, &wire.Append{Writes: []wire.Write{
+			{Schedule: &wire.ScheduleOp{ScheduleOp: firn.ScheduleOp{Action: firn.ScheduleSet, Key: "a", ID: someID, In: new(time.Hour)}, Writes: scheduled}},
+			{Schedule: &wire.ScheduleOp{ScheduleOp: firn.ScheduleOp{Action: firn.ScheduleMove, Key: "b", ID: otherID, Due: someTime, RequirePending: true, CorrelationID: "x", CausationID: "y"}}},
+		}}},
+		{"appended-schedules", 1, &wire.Appended{Position: 9, Schedules: []firn.ScheduleResult{
+			{ID: someID, State: firn.SchedulePending, Due: someTime, Position: 9, Overdue: true}, {Repeated: true},
+		}}},
+		{"schedule", 2, &wire.Schedule{Key: schedule.Key}},
+		{"schedule-is", 2, &wire.ScheduleIs{Info: schedule, Writes: scheduled}},
+		{"schedules", 3, &wire.Schedules{Query: firn.ScheduleQuery{State: firn.ScheduleFailed, Prefix: "order-", DueBy: someTime, ByKey: true, After: schedule.Cursor(), Limit: 5}, Credit: 1024}},
+		{"schedule-list", 3, &wire.ScheduleList{Schedules: []firn.ScheduleInfo{schedule}}},
+		{"cancel-schedules", 4, &wire.CancelSchedules{Prefix: "order-42/"}},
+		{"pause-schedules", 5, &wire.Plain{Is: wire.KindPauseSchedules}},
+		{"resume-schedules", 6, &wire.Plain{Is: wire.KindResumeSchedules}},
+		{"schedule-status", 7, &wire.Plain{Is: wire.KindScheduleStatus}},
+		{"schedule-status-is", 7, &wire.ScheduleStatusIs{Status: firn.ScheduleStatus{Paused: true, Now: someTime, Next: earlyTime, Pending: 3, Skipped: 2, Failed: 1}}},
 		{"append-condition", 1, &wire.Append{Writes: []wire.Write{
 			{Stream: "booking-7", Records: [][]byte{record.AppendDraft(nil, &firn.Draft{ID: someID, Type: "Booked", Tags: []string{"room:1", "day:3"}})}},
 			{Condition: &firn.Condition{FailIfEventsMatch: someMatch, After: 41, History: otherID}},

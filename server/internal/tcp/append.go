@@ -2,7 +2,6 @@ package tcp
 
 import (
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/server/wire"
 )
@@ -20,7 +19,7 @@ func (j job) append() {
 		j.end(nil, err, began)
 		return
 	}
-	j.conn.server.backend.AppendThen(j.conn.ctx, commandWrites(m.Writes), func(done firn.Appended, err error) {
+	j.conn.server.backend.AppendThen(j.conn.ctx, wire.CommandWrites(m.Writes), func(done firn.Appended, err error) {
 		if err != nil {
 			j.end(nil, err, began)
 			return
@@ -37,7 +36,7 @@ func (j job) appendAt() (wire.Message, error) {
 	if err := checkAppend(m.Writes, &j.conn.limits); err != nil {
 		return nil, err
 	}
-	done, err := j.conn.server.backend.AppendAt(j.conn.ctx, m.Time, commandWrites(m.Writes))
+	done, err := j.conn.server.backend.AppendAt(j.conn.ctx, m.Time, wire.CommandWrites(m.Writes))
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +51,7 @@ func (j job) appendHistory() (wire.Message, error) {
 	if err := checkAppend(m.Writes, &j.conn.limits); err != nil {
 		return nil, err
 	}
-	done, err := j.conn.server.backend.AppendHistory(j.conn.ctx, m.Times, commandWrites(m.Writes))
+	done, err := j.conn.server.backend.AppendHistory(j.conn.ctx, m.Times, wire.CommandWrites(m.Writes))
 	if err != nil {
 		return nil, err
 	}
@@ -60,7 +59,7 @@ func (j job) appendHistory() (wire.Message, error) {
 }
 
 func appended(done *firn.Appended) *wire.Appended {
-	answer := &wire.Appended{Position: done.Position, Time: done.Time, Repeated: done.Repeated, Hidden: done.Hidden}
+	answer := &wire.Appended{Position: done.Position, Time: done.Time, Repeated: done.Repeated, Hidden: done.Hidden, Schedules: done.Schedules}
 	answer.Writes = make([]wire.WrittenAt, len(done.Writes))
 	for i := range done.Writes {
 		w := &done.Writes[i]
@@ -76,8 +75,7 @@ func appended(done *firn.Appended) *wire.Appended {
 // makes all other checks.
 func checkAppend(writes []wire.Write, limits *wire.Limits) error {
 	var events, bytes uint64
-	for i := range writes {
-		w := &writes[i]
+	for w := range wire.AllWrites(writes) {
 		if uint64(len(w.Stream)) > limits.NameBytes {
 			return firn.Errorf(firn.ErrInvalid, "the stream's name has %d bytes (%.32q…); at most %d are allowed", len(w.Stream), w.Stream, limits.NameBytes)
 		}
@@ -111,13 +109,4 @@ func checkEvent(r []byte, bytesMax uint64) error {
 		return firn.Errorf(firn.ErrTooLarge, "an event of type %.64q has %d bytes of data and metadata; this node allows at most %d", d.Type, n, bytesMax)
 	}
 	return nil
-}
-
-func commandWrites(writes []wire.Write) []command.Write {
-	own := make([]command.Write, len(writes))
-	for i := range writes {
-		w := &writes[i]
-		own[i] = command.Write{Stream: []byte(w.Stream), Expect: w.Expect, Records: w.Records, Condition: w.Condition}
-	}
-	return own
 }

@@ -36,6 +36,8 @@ type Backend interface {
 	Head(ctx context.Context, c firn.Consistency) (firn.Position, time.Time, error)
 	Resolve(ctx context.Context, p firn.Point, c firn.Consistency) (pos firn.Position, open bool, err error)
 
+	firn.Scheduler
+
 	firn.History
 	Load(ctx context.Context, q firn.LoadQuery) (service.Loading, error)
 	SaveSnapshot(ctx context.Context, s firn.Snapshot) error

@@ -35,7 +35,8 @@ type call struct {
 func changes(k wire.Kind) bool {
 	switch k {
 	case wire.KindAppend, wire.KindAppendAt, wire.KindAppendHistory, wire.KindChange, wire.KindCreateGroup, wire.KindUpdateGroup, wire.KindDeleteGroup,
-		wire.KindSettle, wire.KindUnpark, wire.KindRewind, wire.KindCopy:
+		wire.KindSettle, wire.KindUnpark, wire.KindRewind, wire.KindCopy,
+		wire.KindCancelSchedules, wire.KindPauseSchedules, wire.KindResumeSchedules:
 		return true
 	}
 	return false

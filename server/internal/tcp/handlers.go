@@ -53,6 +53,12 @@ func init() {
 	handlers[wire.KindUnpark] = job.unpark
 	handlers[wire.KindRewind] = job.rewind
 	handlers[wire.KindWaitGroup] = job.waitGroup
+	handlers[wire.KindSchedule] = job.schedule
+	handlers[wire.KindSchedules] = job.schedules
+	handlers[wire.KindCancelSchedules] = job.cancelSchedules
+	handlers[wire.KindPauseSchedules] = job.pauseOrResumeSchedules
+	handlers[wire.KindResumeSchedules] = job.pauseOrResumeSchedules
+	handlers[wire.KindScheduleStatus] = job.scheduleStatus
 }
 
 func (j job) stream() (wire.Message, error) {

@@ -25,6 +25,7 @@ type Backend struct {
 	Is    service.Identity
 	Store firn.Store
 	*MemoryGroups
+	firn.Scheduler
 	unused
 
 	OnAppend       func(ctx context.Context, writes []command.Write) (firn.Appended, error)
@@ -52,8 +53,9 @@ func New(store firn.Store) *Backend {
 		is.History = m.Mark.History
 		break
 	}
+	scheduler, _ := store.(firn.Scheduler)
 	return &Backend{
-		Is: is, Store: store, MemoryGroups: NewMemoryGroups(store),
+		Is: is, Store: store, MemoryGroups: NewMemoryGroups(store), Scheduler: scheduler,
 		changes: make(map[firn.ID]firn.Position),
 	}
 }
@@ -119,6 +121,14 @@ func drafts(writes []command.Write) ([]firn.Write, error) {
 	parsed := make([]firn.Write, len(writes))
 	for i, w := range writes {
 		parsed[i] = firn.Write{Stream: string(w.Stream), Expect: w.Expect, Condition: w.Condition}
+		if w.Schedule != nil {
+			scheduled, err := drafts(w.Schedule.Writes)
+			if err != nil {
+				return nil, err
+			}
+			parsed[i].Schedule = new(w.Schedule.ScheduleOp)
+			parsed[i].Schedule.Writes = scheduled
+		}
 		for _, r := range w.Records {
 			c, err := record.ParseDraft(bytes.Clone(r))
 			if err != nil {

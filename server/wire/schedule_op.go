@@ -1,0 +1,95 @@
+package wire
+
+import (
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+)
+
+// FeatureSchedules says that a node knows writes that change schedules.
+const FeatureSchedules = "schedules"
+
+// ScheduleOp is the part of an Append that sets, moves or cancels a schedule.
+//
+//	[action uint, key str, id, due time, in int or nil, writes: array as in Append,
+//	 require pending bool, correlation str, causation str]
+type ScheduleOp struct {
+	firn.ScheduleOp // its Writes are nil
+	Writes          []Write
+}
+
+func (c *codec) scheduleOp(op *ScheduleOp, room *appendRoom) {
+	later := c.begin(9)
+	oneOf(c, &op.Action, firn.ScheduleSet, firn.ScheduleCancel, "action on a schedule")
+	c.string(&op.Key)
+	c.id(&op.ID)
+	c.dueTime(&op.Due)
+	orNil(c, &op.In, c.delay)
+	c.writesIn(&op.Writes, room, true)
+	c.bool(&op.RequirePending)
+	c.string(&op.CorrelationID)
+	c.string(&op.CausationID)
+	c.end(later)
+}
+
+// dueTime is a time that is rounded up, so that nothing fires early.
+func (c *codec) dueTime(t *time.Time) {
+	if !c.reading && !t.IsZero() {
+		t = new(t.Add(time.Microsecond - 1))
+	}
+	c.time(t)
+}
+
+// delay is µs, also below zero, and rounded up.
+func (c *codec) delay(d *time.Duration) {
+	const most = int64(microsMax)
+	if !c.reading {
+		c.out = appendInt(c.out, min(most, d.Microseconds()+int64(oneIf(*d%time.Microsecond > 0))))
+		return
+	}
+	micros := c.in.int()
+	if micros < -most || micros > most {
+		c.fail("durations: one is too long")
+	}
+	*d = time.Duration(micros) * time.Microsecond
+}
+
+// scheduleResult is [id, state uint, due time, position uint, overdue bool, repeated bool].
+// The key is that of the request.
+func (c *codec) scheduleResult(r *firn.ScheduleResult) {
+	later := c.begin(6)
+	c.id(&r.ID)
+	anyOf(c, &r.State)
+	c.time(&r.Due)
+	c.position(&r.Position)
+	c.bool(&r.Overdue)
+	c.bool(&r.Repeated)
+	c.end(later)
+}
+
+// CommandWrites returns writes as the log holds them. The records are shared.
+func CommandWrites(writes []Write) []command.Write {
+	own := make([]command.Write, len(writes))
+	for i := range writes {
+		w := &writes[i]
+		own[i] = command.Write{Stream: []byte(w.Stream), Expect: w.Expect, Records: w.Records, Condition: w.Condition}
+		if op := w.Schedule; op != nil {
+			own[i].Schedule = &command.ScheduleOp{ScheduleOp: op.ScheduleOp, Writes: CommandWrites(op.Writes)}
+		}
+	}
+	return own
+}
+
+// WritesOf is the inverse of [CommandWrites].
+func WritesOf(writes []command.Write) []Write {
+	own := make([]Write, len(writes))
+	for i := range writes {
+		w := &writes[i]
+		own[i] = Write{Stream: string(w.Stream), Expect: w.Expect, Records: w.Records, Condition: w.Condition}
+		if op := w.Schedule; op != nil {
+			own[i].Schedule = &ScheduleOp{ScheduleOp: op.ScheduleOp, Writes: WritesOf(op.Writes)}
+		}
+	}
+	return own
+}
