@@ -2,7 +2,7 @@ package aggregate
 
 import (
 	"context"
-	"errors"
+	"slices"
 
 	"github.com/firndb/firn"
 )
@@ -32,25 +32,10 @@ type Decision[S any] func(a Aggregate[S]) ([]firn.Draft, error)
 // Errors: those of decide, unchanged; those of Load and [firn.Store].Append;
 // ErrConflict after the last try.
 func (r *Repository[S]) Decide(ctx context.Context, id string, command firn.ID, decide Decision[S]) (Aggregate[S], firn.Appended, error) {
-	a, err := r.Load(ctx, id)
-	for try := 1; err == nil; try++ {
-		var drafts []firn.Draft
-		if drafts, err = decide(a); err != nil || len(drafts) == 0 {
-			return a, firn.Appended{}, err
-		}
-		derive(drafts, command)
-		var done firn.Appended
-		if a, done, err = r.Save(ctx, a, drafts...); err == nil {
-			return a, done, nil
-		}
-		if !errors.Is(err, firn.ErrConflict) || try == r.options.Tries {
-			return a, firn.Appended{}, err
-		}
-		// Many events may have come in between, or the stream may have been deleted
-		// and created again. So the aggregate is loaded from the start.
-		a, err = r.Load(ctx, id)
-	}
-	return a, firn.Appended{}, err
+	return r.DecidePlan(ctx, id, command, func(a Aggregate[S]) (Plan, error) {
+		drafts, err := decide(a)
+		return Plan{Drafts: drafts}, err
+	})
 }
 
 // derive gives ids to the drafts that have none.
@@ -71,13 +56,25 @@ func derive(drafts []firn.Draft, command firn.ID) {
 // returns the aggregate after the drafts. If enough events have come since the
 // last snapshot, it saves a new one; if that fails, Save still succeeds.
 func (r *Repository[S]) Save(ctx context.Context, a Aggregate[S], drafts ...firn.Draft) (Aggregate[S], firn.Appended, error) {
-	if len(drafts) == 0 {
+	return r.SavePlan(ctx, a, Plan{Drafts: drafts})
+}
+
+// SavePlan is like [Repository.Save], and changes schedules in the same append.
+func (r *Repository[S]) SavePlan(ctx context.Context, a Aggregate[S], plan Plan) (Aggregate[S], firn.Appended, error) {
+	if i := slices.IndexFunc(plan.Schedules, func(w firn.Write) bool { return w.Schedule == nil }); i >= 0 {
+		return a, firn.Appended{}, firn.Errorf(firn.ErrInvalid, "Schedules[%d] of the plan for %s changes no schedule; pass what is to be appended later to firn.ScheduleIn", i, a.Stream)
+	}
+	if plan.empty() {
 		return a, firn.Appended{}, nil
 	}
+	drafts := plan.Drafts
 	derive(drafts, firn.ID{})
-	done, err := r.store.Append(ctx, firn.To(a.Stream, a.expect, drafts...))
+	done, err := r.store.Append(ctx, append([]firn.Write{firn.To(a.Stream, a.expect, drafts...)}, plan.Schedules...)...)
 	if err != nil {
 		return a, firn.Appended{}, err
+	}
+	if len(drafts) == 0 {
+		return a, done, nil
 	}
 	w := done.Writes[0]
 	if done.Repeated {
@@ -101,7 +98,7 @@ func written(d *firn.Draft, done *firn.Appended, i int) firn.Event {
 	e := firn.Event{
 		Stream: w.Stream, Revision: w.FirstRevision + firn.Revision(i), Position: w.FirstPosition + firn.Position(i), Time: done.Time,
 		ID: d.ID, Type: d.Type, Schema: d.Schema, ContentType: d.ContentType, Data: d.Data, Metadata: d.Metadata,
-		CorrelationID: d.CorrelationID, CausationID: d.CausationID, Occurred: d.Occurred,
+		CorrelationID: d.CorrelationID, CausationID: d.CausationID, Occurred: d.Occurred, Tags: d.Tags,
 		Index: uint32(i), Count: uint32(w.LastRevision-w.FirstRevision) + 1,
 	}
 	if e.ContentType == "" {

@@ -52,5 +52,16 @@
 // [Type].Encode writes it. When you change Apply or the state, change
 // [Type].Version too: snapshots of another version are ignored.
 //
+// # Deadlines
+//
+// A decision that returns a [Plan] also sets, moves or cancels schedules, in the
+// same append; see [Repository.DecidePlan].
+//
+// # Rules across streams
+//
+// A rule that does not fit one stream takes a [Query].
+//
+// # Tests
+//
 // Package aggregatetest tests decisions in the form given, when, then.
 package aggregate

@@ -88,6 +88,7 @@ func (f *folded[S]) repeat(ctx context.Context, store firn.Store, command firn.I
 // withIDs returns a copy of the writes in which all drafts have ids. Drafts are numbered over
 // all writes, as Event.Index is.
 func withIDs(writes []firn.Write, command firn.ID) []firn.Write {
+	writes = withScheduleIDs(writes, command)
 	var drafts []firn.Draft
 	for _, w := range writes {
 		drafts = append(drafts, w.Drafts...)

@@ -8,7 +8,11 @@
 //	go run ./cmd/firn trace ID               # what the event with this id has led to
 //
 // When an order is paid, a shipment is created. What the warehouse reports
-// about the shipment ends the order. A second group plays the warehouse.
+// about the shipment ends the order. A second group plays the warehouse. An order
+// that is not paid within 14 days is cancelled by a schedule. To see that now:
+//
+//	go run ./cmd/firn schedule list
+//	go run ./cmd/firn schedule move KEY --due now
 //
 // A delivery may come twice, if the program crashed before its answer was
 // stored, or the answer was lost. So the ids of the appended events are derived

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
@@ -15,12 +16,12 @@ import (
 var processGroup = firn.Group{
 	Name:  "shipping",
 	All:   true,
-	Types: []string{"OrderPaid", "ShipmentHandedOver", "ShipmentRefused"},
+	Types: []string{"OrderPlaced", "OrderPaid", "ShipmentHandedOver", "ShipmentRefused"},
 }
 
 // process is the process manager. It keeps nothing itself: where a process
 // stands is in the streams.
-type process struct{ store store }
+type process struct{ store firn.Store }
 
 // handle appends what follows from an event, as its effect: "firn trace" shows
 // it below what caused it.
@@ -28,6 +29,8 @@ func (p *process) handle(ctx context.Context, d firn.Delivery) error {
 	e := &d.Event
 	ctx = firn.CausedBy(ctx, e)
 	switch e.Type {
+	case "OrderPlaced":
+		return p.awaitPayment(ctx, e)
 	case "OrderPaid":
 		return p.request(ctx, e)
 	case "ShipmentHandedOver":
@@ -36,6 +39,23 @@ func (p *process) handle(ctx context.Context, d firn.Delivery) error {
 		return p.finish(ctx, e, "OrderCancelled", e.Data)
 	}
 	return nil
+}
+
+// paymentTime is how long an order waits for its payment.
+const paymentTime = 14 * 24 * time.Hour
+
+func paymentKey(order string) string { return order + "/payment" }
+
+// awaitPayment has the store cancel the order when its time is up. The expectation is judged
+// then: if the order was paid, nothing is appended, even if this process was down and could
+// not cancel the schedule.
+func (p *process) awaitPayment(ctx context.Context, placed *firn.Event) error {
+	cancelled := firn.Draft{Type: "OrderCancelled", Data: []byte(`{"reason":"not paid in time"}`)}
+	deadline := firn.ScheduleAt(paymentKey(placed.Stream), placed.Time.Add(paymentTime),
+		firn.To(placed.Stream, firn.At(placed.Revision), cancelled))
+	deadline.Schedule.ID = firn.DeriveID(placed.ID, 0) // a second delivery changes nothing
+	_, err := p.store.Append(ctx, deadline)
+	return err
 }
 
 // request begins the order's shipment. That a stream of this name does not exist
@@ -55,7 +75,7 @@ func (p *process) request(ctx context.Context, paid *firn.Event) error {
 		return err
 	}
 	draft := firn.Draft{ID: firn.DeriveID(paid.ID, 0), Type: "ShipmentRequested", Data: data}
-	_, err = p.store.Append(ctx, firn.To(shipmentOf(paid.Stream), firn.None, draft))
+	_, err = p.store.Append(ctx, firn.To(shipmentOf(paid.Stream), firn.None, draft), firn.CancelSchedule(paymentKey(paid.Stream)))
 	return err
 }
 

@@ -85,7 +85,7 @@ func TestRedelivery(t *testing.T) {
 	}
 	mu.Lock()
 	defer mu.Unlock()
-	if deliveries["shipping"] != 3*2*orders || deliveries["warehouse"] != 3*orders {
+	if deliveries["shipping"] != 3*3*orders || deliveries["warehouse"] != 3*orders {
 		t.Errorf("deliveries %v; each event was to come three times", deliveries)
 	}
 }
@@ -120,7 +120,7 @@ func TestCauses(t *testing.T) {
 }
 
 // await returns the first event of one of these types.
-func await(t *testing.T, db store, stream string, types ...string) firn.Event {
+func await(t *testing.T, db firn.Store, stream string, types ...string) firn.Event {
 	t.Helper()
 	for m, err := range db.Subscribe(t.Context(), firn.Query{Stream: stream, Types: types}) {
 		if err != nil {
@@ -134,7 +134,7 @@ func await(t *testing.T, db store, stream string, types ...string) firn.Event {
 	return firn.Event{}
 }
 
-func types(t *testing.T, db store, stream string) string {
+func types(t *testing.T, db firn.Store, stream string) string {
 	t.Helper()
 	var all []string
 	for e, err := range db.Read(t.Context(), firn.Query{Stream: stream}) {

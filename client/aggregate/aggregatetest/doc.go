@@ -6,5 +6,6 @@
 //		When(AddItem("ink")).
 //		Then(draft("ItemAdded", `{"item":"ink"}`))
 //
-// Only the aggregate's type and the decision are used; there is no store.
+// Only the aggregate's type and the decision are used; there is no store. For
+// deadlines, a [Timeline] has one, and a clock that the test moves.
 package aggregatetest

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -28,7 +29,7 @@ func Given[S any](t testing.TB, kind aggregate.Type[S], happened ...firn.Draft) 
 		e := firn.Event{
 			Stream: p.aggregate.Stream, Revision: firn.Revision(i), Position: firn.Position(i + 1), Time: time.Date(2026, 1, 1, 0, 0, i, 0, time.UTC),
 			ID: d.ID, Type: d.Type, Schema: d.Schema, ContentType: d.ContentType, Data: d.Data, Metadata: d.Metadata,
-			CorrelationID: d.CorrelationID, CausationID: d.CausationID, Occurred: d.Occurred, Count: 1,
+			CorrelationID: d.CorrelationID, CausationID: d.CausationID, Occurred: d.Occurred, Tags: d.Tags, Count: 1,
 		}
 		state, err := kind.Apply(p.aggregate.State, e)
 		if err != nil {
@@ -56,8 +57,8 @@ type Outcome struct {
 }
 
 // Then expects these drafts in this order; without drafts it expects that
-// nothing is appended. It compares types, schemas and data, and metadata where
-// the expected draft has any. JSON is compared by its meaning.
+// nothing is appended. It compares types, schemas and data, and metadata and tags
+// where the expected draft has any. JSON is compared by its meaning.
 func (o Outcome) Then(want ...firn.Draft) {
 	o.t.Helper()
 	if o.err != nil {
@@ -67,12 +68,15 @@ func (o Outcome) Then(want ...firn.Draft) {
 	for i := 0; same && i < len(want); i++ {
 		got, want := &o.drafts[i], &want[i]
 		same = got.Type == want.Type && got.Schema == want.Schema && equal(got.Data, want.Data) &&
-			(want.Metadata == nil || equal(got.Metadata, want.Metadata))
+			(want.Metadata == nil || equal(got.Metadata, want.Metadata)) &&
+			(len(want.Tags) == 0 || slices.Equal(tagSet(got), tagSet(want)))
 	}
 	if !same {
 		o.t.Errorf("decided: %s\nwant:    %s", list(o.drafts), list(want))
 	}
 }
+
+func tagSet(d *firn.Draft) []string { return slices.Compact(slices.Sorted(slices.Values(d.Tags))) }
 
 // ThenError expects an error that matches target (see [errors.Is]).
 func (o Outcome) ThenError(target error) {
@@ -113,6 +117,9 @@ func list(drafts []firn.Draft) string {
 			b.WriteString(", ")
 		}
 		fmt.Fprintf(&b, "%s %s", drafts[i].Type, drafts[i].Data)
+		if len(drafts[i].Tags) > 0 {
+			fmt.Fprintf(&b, " %q", drafts[i].Tags)
+		}
 	}
 	return b.String()
 }

@@ -1,0 +1,60 @@
+package aggregate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/firndb/firn"
+)
+
+// Plan is the result of a decision that also has deadlines. All of it is one atomic append.
+type Plan struct {
+	Drafts    []firn.Draft // for the aggregate's stream
+	Schedules []firn.Write // made by [firn.ScheduleIn], [firn.RescheduleIn], [firn.CancelSchedule] and the like
+}
+
+func (p *Plan) empty() bool { return len(p.Drafts) == 0 && len(p.Schedules) == 0 }
+
+// Planner is a [Decision] that can also set, move and cancel schedules.
+type Planner[S any] func(a Aggregate[S]) (Plan, error)
+
+// DecidePlan is like [Repository.Decide], for a decision with deadlines. The ids of its
+// operations on schedules derive from command too, so a command that comes again does not
+// bring back a schedule that has fired or was cancelled.
+func (r *Repository[S]) DecidePlan(ctx context.Context, id string, command firn.ID, decide Planner[S]) (Aggregate[S], firn.Appended, error) {
+	a, err := r.Load(ctx, id)
+	for try := 1; err == nil; try++ {
+		var plan Plan
+		if plan, err = decide(a); err != nil || plan.empty() {
+			return a, firn.Appended{}, err
+		}
+		derive(plan.Drafts, command)
+		plan.Schedules = withScheduleIDs(plan.Schedules, command)
+		var done firn.Appended
+		if a, done, err = r.SavePlan(ctx, a, plan); err == nil {
+			return a, done, nil
+		}
+		if !errors.Is(err, firn.ErrConflict) || try == r.options.Tries {
+			return a, firn.Appended{}, err
+		}
+		// Many events may have come in between, or the stream may have been deleted
+		// and created again. So the aggregate is loaded from the start.
+		a, err = r.Load(ctx, id)
+	}
+	return a, firn.Appended{}, err
+}
+
+// withScheduleIDs returns a copy of the writes in which operations on schedules without an id
+// have one that derives from the command, unless that is zero.
+func withScheduleIDs(writes []firn.Write, command firn.ID) []firn.Write {
+	writes = slices.Clone(writes)
+	for i, w := range writes {
+		if op := w.Schedule; op != nil && op.ID.IsZero() && !command.IsZero() {
+			writes[i].Schedule = new(*op)
+			writes[i].Schedule.ID = firn.NameID(command, fmt.Sprintf("%d\x00%s", op.Action, op.Key))
+		}
+	}
+	return writes
+}
