@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
@@ -56,6 +57,13 @@ Give it with --unless-type, --unless-tag and --after, or as a line:
 
   {"failIfEventsMatch": {"items": [{"types"?, "tags"?}, …]}, "after"?, "history"?}
 
+These lines set, move and cancel schedules (see firn schedule). Each may also have an
+"id", and "require_pending":true, with which the append fails unless one is pending:
+
+  {"schedule": KEY, "due": "14d", "events": [LINE, …], "conditions"?: [LINE, …]}
+  {"reschedule": KEY, "due": "2027-03-01T09:00:00Z"}
+  {"cancel": KEY}
+
 Events that firn read -o json has printed can be appended as they are: copies, in
 STREAM if it is given. "time" becomes "occurred" where there is none. In another stream
 they have other ids, always the same, so that copying again appends nothing.`,
@@ -72,11 +80,8 @@ they have other ids, always the same, so that copying again appends nothing.`,
 			if o.each && !o.stdin {
 				return usage("--each is for --stdin")
 			}
-			defaults, err := o.line(cmd.Flags().Changed("expect"))
+			defaults, err := o.line(cmd.Flags())
 			if err != nil {
-				return err
-			}
-			if defaults.unless, err = o.unless.Condition(cmd.Flags()); err != nil {
 				return err
 			}
 			if o.occurred != "" {
@@ -98,25 +103,30 @@ they have other ids, always the same, so that copying again appends nothing.`,
 		},
 	}
 	f := cmd.Flags()
+	o.add(c, f)
+	f.StringVar(&o.id, "id", "", "the event's id, a UUID (default: a new one); the same id again appends nothing")
+	f.StringVar(&o.occurred, "occurred", "", "when it happened, a moment, where that is not now")
+	f.BoolVar(&o.each, "each", false, "with --stdin: each line is an append of its own")
+	return cmd
+}
+
+// add adds the flags that firn schedule set has too.
+func (o *appendOptions) add(c *console, f *pflag.FlagSet) {
 	f.StringVar(&o.typ, "type", "", "the event's type")
 	f.StringVar(&o.data, "data", "", "the event's data, as JSON")
 	f.StringVar(&o.metadata, "metadata", "", "the event's metadata, as JSON")
 	f.StringVar(&o.expect, "expect", "any", "what must be true of the stream: any, none, exists or its last revision")
-	f.StringVar(&o.id, "id", "", "the event's id, a UUID (default: a new one); the same id again appends nothing")
 	f.Uint32Var(&o.schema, "schema", 0, "version of the type's shape")
-	f.StringVar(&o.occurred, "occurred", "", "when it happened, a moment, where that is not now")
 	f.StringVar(&o.correlation, "correlation", "", "the conversation that the event belongs to")
 	f.StringVar(&o.causation, "causation", "", "the id of the event or command that caused it")
 	f.StringArrayVar(&o.tags, "tag", nil, "a tag of the event, like course:c1; may be repeated. With --stdin, beside those of each line")
 	o.unless.Add(f)
 	c.actorFlag(f, &o.actor)
 	f.BoolVar(&o.stdin, "stdin", false, "read events as JSON lines from standard input")
-	f.BoolVar(&o.each, "each", false, "with --stdin: each line is an append of its own")
-	return cmd
 }
 
 // line checks the flags and returns them as a line of --stdin would say it.
-func (o *appendOptions) line(expectGiven bool) (l appendLine, err error) {
+func (o *appendOptions) line(f *pflag.FlagSet) (l appendLine, err error) {
 	l.Write.Stream = o.stream
 	l.Draft = firn.Draft{Type: o.typ, Schema: o.schema, Data: []byte(o.data), Metadata: []byte(o.metadata), CorrelationID: o.correlation, CausationID: o.causation}
 	if l.Write.Expect, err = firn.ParseExpectation(o.expect); err != nil {
@@ -126,7 +136,10 @@ func (o *appendOptions) line(expectGiven bool) (l appendLine, err error) {
 		return l, fmt.Errorf("--tag: %w", err)
 	}
 	l.Draft.Tags = o.tags
-	l.ExpectGiven, l.actor = expectGiven, o.actor
+	l.ExpectGiven, l.actor = f.Changed("expect"), o.actor
+	if l.unless, err = o.unless.Condition(f); err != nil {
+		return l, err
+	}
 	if o.id != "" {
 		if l.Draft.ID, err = flags.ParseNewID(o.id); err != nil {
 			return l, usage("--id %v", err)
@@ -154,7 +167,7 @@ func runAppend(s *session, l appendLine) error {
 	if l.Draft.ID.IsZero() {
 		l.Draft.ID = firn.NewID() // made here, so that an unknown outcome can be repeated
 	}
-	s.claimActor(&l)
+	s.claimActor(&l.Draft, l.actor)
 	writes := []firn.Write{firn.To(l.Write.Stream, l.Write.Expect, l.Draft)}
 	if l.unless != nil {
 		writes = append(writes, firn.Write{Condition: l.unless})
@@ -167,10 +180,10 @@ func runAppend(s *session, l appendLine) error {
 }
 
 // claimActor puts --actor into the metadata, or says that it has no place there.
-func (s *session) claimActor(l *appendLine) {
-	l.Draft.SetActor(l.actor)
-	if metadata := bytes.TrimSpace(l.Draft.Metadata); l.actor != "" && metadata[0] != '{' {
-		fmt.Fprintf(s.err, "firn: the actor %s is left out: it is a member of the metadata, which is no object here\n", l.actor)
+func (s *session) claimActor(d *firn.Draft, actor string) {
+	d.SetActor(actor)
+	if metadata := bytes.TrimSpace(d.Metadata); actor != "" && metadata[0] != '{' {
+		fmt.Fprintf(s.err, "firn: the actor %s is left out: it is a member of the metadata, which is no object here\n", actor)
 	}
 }
 
@@ -228,7 +241,11 @@ func someIDs(ids []firn.ID) string {
 // printAppended prints what an append wrote.
 func printAppended(p *output.Printer, done *firn.Appended) error {
 	if p.Format == "json" {
-		p.Line(eventjson.Appended(done))
+		line := eventjson.Appended(done)
+		if len(done.Schedules) > 0 {
+			line = fmt.Appendf(line[:len(line)-1], `,"schedules":%s}`, output.Objects("", done.Schedules, output.ScheduleResult).Text)
+		}
+		p.Line(line)
 		return p.W.Flush()
 	}
 	show := p.Row
@@ -237,6 +254,14 @@ func printAppended(p *output.Printer, done *firn.Appended) error {
 	}
 	for i := range done.Writes {
 		if err := show(writtenFields(&done.Writes[i], done)...); err != nil {
+			return err
+		}
+	}
+	for i := range done.Schedules {
+		if p.Settle(); p.Format == "table" && i+len(done.Writes) > 0 {
+			p.W.WriteByte('\n')
+		}
+		if err := p.Object(output.ScheduleResult(&done.Schedules[i])...); err != nil {
 			return err
 		}
 	}

@@ -5,13 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/textfile"
 	"github.com/firndb/firn/internal/appendline"
-	"github.com/firndb/firn/internal/eventjson"
-	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/internal/shell"
 	"github.com/firndb/firn/internal/tagjson"
 )
@@ -26,9 +23,46 @@ type appendLine struct {
 // runAppendLines appends the lines of standard input: all in one atomic step,
 // or each by itself.
 func runAppendLines(s *session, defaults appendLine, separately bool) error {
-	var lines []appendLine
+	if !separately {
+		lines, err := s.readAllLines(defaults)
+		if err != nil {
+			return err
+		}
+		return s.appendAll(lines)
+	}
+	return s.readLines(defaults, func(number int, l appendLine) error {
+		if l.Write.Condition != nil {
+			return usage("line %d is a condition, which with --each would guard no other line; leave out --each", number)
+		}
+		s.patience.Moved()
+		defer s.patience.Rest()
+		if err := s.appendAll([]appendLine{l}); err != nil {
+			return fmt.Errorf("line %d: %w", number, err)
+		}
+		return nil
+	})
+}
+
+func (s *session) readAllLines(defaults appendLine) (lines []appendLine, err error) {
+	err = s.readLines(defaults, func(_ int, l appendLine) error {
+		switch lines = append(lines, l); {
+		case len(lines) <= firn.AppendEventsMax:
+			return nil
+		case defaults.Scheduled:
+			return usage("more than %d lines; one schedule holds no more, so set several", firn.AppendEventsMax)
+		}
+		return usage("more than %d lines; one atomic append holds no more. With --each every line is an append of its own", firn.AppendEventsMax)
+	})
+	if err == nil && len(lines) == 0 {
+		err = usage("standard input has no lines; give one JSON object a line")
+	}
+	return lines, err
+}
+
+func (s *session) readLines(defaults appendLine, take func(number int, l appendLine) error) error {
 	s.patience.Rest() // whoever writes the lines may take their time
-	err := textfile.Lines(s.in, appendLineBytesMax, func(number int, text []byte, tooLong bool) error {
+	defer s.patience.Moved()
+	return textfile.Lines(s.in, appendLineBytesMax, func(number int, text []byte, tooLong bool) error {
 		if tooLong {
 			return usage("line %d has more than %d MiB; an event holds at most %d MiB", number, appendLineBytesMax>>20, firn.EventBytesMax>>20)
 		}
@@ -38,70 +72,76 @@ func runAppendLines(s *session, defaults appendLine, separately bool) error {
 			return nil
 		case err != nil:
 			return tagjson.Refusal(fmt.Sprint("line ", number), err)
-		case separately && l.Write.Condition != nil:
-			return usage("line %d is a condition, which with --each would guard no other line; leave out --each", number)
-		}
-		if !l.Check {
-			s.claimActor(&l)
-		}
-		if !separately {
-			if len(lines) >= firn.AppendEventsMax {
-				return usage("more than %d lines; one atomic append holds no more. With --each every line is an append of its own", firn.AppendEventsMax)
+		case !l.Check:
+			s.claimActor(&l.Draft, l.actor)
+		case l.Write.Schedule != nil:
+			for _, w := range l.Write.Schedule.Writes {
+				for i := range w.Drafts {
+					s.claimActor(&w.Drafts[i], l.actor)
+				}
 			}
-			lines = append(lines, l)
-			return nil
 		}
-		s.patience.Moved()
-		defer s.patience.Rest()
-		if err := s.appendAll([]appendLine{l}); err != nil {
-			return fmt.Errorf("line %d: %w", number, err)
-		}
-		return nil
+		return take(number, l)
 	})
-	s.patience.Moved()
-	if err != nil || separately {
-		return err
-	}
-	if len(lines) == 0 {
-		return usage("standard input has no lines; give one JSON object a line")
-	}
-	return s.appendAll(lines)
 }
 
 func (s *session) appendAll(lines []appendLine) error {
-	if unless := lines[0].unless; unless != nil {
-		lines = append(lines, appendLine{Line: appendline.Line{Write: firn.Write{Condition: unless}, Check: true}})
-	}
-	var all appendline.Append
-	for i := range lines {
-		if err := all.Add(&lines[i].Line); err != nil {
-			return usage("%v", err)
-		}
-	}
-	writes := all.Writes
-	done, err := s.db.Append(s.ctx, writes...)
+	done, err := s.sendLines(withUnless(lines))
 	if err != nil {
-		var ids []firn.ID
-		for _, w := range writes {
-			for _, d := range w.Drafts {
-				ids = append(ids, d.ID)
-			}
-		}
-		return unknownOutcome(err, ids, func() string { return keepLines(lines) })
+		return err
 	}
 	return printAppended(s.print, &done)
 }
 
-// parseAppendLine gives an event its id here, so that an unknown outcome can be repeated.
+// withUnless adds the condition of the flags as a line.
+func withUnless(lines []appendLine) []appendLine {
+	if unless := lines[0].unless; unless != nil {
+		return append(lines, appendLine{Line: appendline.Line{Write: firn.Write{Condition: unless}, Check: true}})
+	}
+	return lines
+}
+
+func writesOf(lines []appendLine) ([]firn.Write, error) {
+	var all appendline.Append
+	for i := range lines {
+		if err := all.Add(&lines[i].Line); err != nil {
+			return nil, usage("%v", err)
+		}
+	}
+	return all.Writes, nil
+}
+
+// sendLines makes one append. It gives everything its id, so that an unknown outcome can be repeated.
+func (s *session) sendLines(lines []appendLine) (firn.Appended, error) {
+	for i := range lines {
+		lines[i].Draft.Complete(s.ctx)
+	}
+	writes, err := writesOf(lines)
+	if err != nil {
+		return firn.Appended{}, err
+	}
+	for _, w := range writes {
+		if w.Schedule != nil {
+			w.Schedule.ID = w.Schedule.Completed(s.ctx, writes).ID
+		}
+	}
+	done, err := s.db.Append(s.ctx, writes...)
+	if err != nil {
+		return done, unknownOutcome(err, appendline.IDs(writes), func() string { return keepLines(lines) })
+	}
+	s.noteSchedules(done.Schedules)
+	return done, nil
+}
+
 func parseAppendLine(text []byte, l appendLine) (_ appendLine, err error) {
 	l.Line, err = appendline.Parse(text, l.Line)
 	switch {
+	case errors.Is(err, appendline.ErrNoStream) && l.Scheduled:
+		err = fmt.Errorf("%w, and no --stream on the command line", err)
 	case errors.Is(err, appendline.ErrNoStream):
 		err = fmt.Errorf("%w, and no STREAM on the command line", err)
 	case errors.Is(err, appendline.ErrNoType):
 		err = fmt.Errorf("%w, and no --type on the command line", err)
-	case l.Draft.ID.IsZero():
-		l.Draft.ID = firn.NewID()
 	}
 	return l, err
 }
@@ -114,45 +154,7 @@ const appendLineBytesMax = 32 << 20
 func keepLines(lines []appendLine) string {
 	var b bytes.Buffer
 	for i := range lines {
-		l := &lines[i]
-		if l.Write.Condition != nil {
-			b.Write(append(tagjson.Condition(l.Write.Condition), '\n'))
-			continue
-		}
-		var o jsonline.Object
-		o.String("stream", l.Write.Stream)
-		if l.ExpectGiven {
-			o.JSON("expect", eventjson.Expectation(l.Write.Expect))
-		}
-		if l.Check {
-			o.Bool("check", true)
-		} else {
-			o.String("type", l.Draft.Type)
-			if data := orNull(l.Draft.Data); jsonline.Valid(data) {
-				o.JSON("data", data)
-			} else {
-				o.Base64("data_base64", data)
-			}
-			if l.Draft.ContentType != "" {
-				o.String("content_type", l.Draft.ContentType)
-			}
-			if !l.Draft.Occurred.IsZero() {
-				o.String("occurred", l.Draft.Occurred.Format(time.RFC3339Nano))
-			}
-			o.JSON("metadata", orNull(l.Draft.Metadata))
-			if len(l.Draft.Tags) > 0 {
-				o.Strings("tags", l.Draft.Tags)
-			}
-			o.String("id", l.Draft.ID.String())
-			o.Uint("schema", uint64(l.Draft.Schema))
-			if l.Draft.CorrelationID != "" {
-				o.String("correlation_id", l.Draft.CorrelationID)
-			}
-			if l.Draft.CausationID != "" {
-				o.String("causation_id", l.Draft.CausationID)
-			}
-		}
-		b.Write(append(o.Bytes(), '\n'))
+		b.Write(append(appendline.Format(&lines[i].Line), '\n'))
 	}
 	f, err := os.CreateTemp("", "firn-repeat-*.ndjson")
 	if err == nil {
@@ -163,11 +165,4 @@ func keepLines(lines []appendLine) string {
 		return "firn append --stdin <<'END'\n" + b.String() + "END"
 	}
 	return "firn append --stdin < " + shell.Quote(f.Name())
-}
-
-func orNull(b []byte) []byte {
-	if len(b) == 0 {
-		return []byte("null")
-	}
-	return b
 }

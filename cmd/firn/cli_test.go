@@ -27,6 +27,7 @@ func newCLI(t *testing.T) *cli {
 	t.Helper()
 	c := &cli{t: t, now: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC), env: map[string]string{}}
 	c.db = &memory{Store: firn.NewMemory(firn.MemoryOptions{Now: func() time.Time { return c.now }})}
+	c.db.Scheduler = c.db.Store.(firn.Scheduler)
 	return c
 }
 
@@ -86,6 +87,7 @@ type noBackups = backups
 // memory is a store in memory that answers what only running nodes are asked.
 type memory struct {
 	firn.Store
+	firn.Scheduler
 	noGroups
 	noDefinitions
 	noHistory

@@ -37,6 +37,9 @@ It has a new history: consumers that keep positions outside of the store, as rea
 models do, are told so (other-history) instead of continuing where events may be
 missing. Consumer groups stand where they stood in the backup.
 
+If schedules are pending, they are paused: they may have fired, or been cancelled,
+since the backup. Check firn schedule list, then run firn schedule resume.
+
 With --at, the store is restored as of a position (of the end of an append) or a
 moment, which may be long before the first backup: out of the first backup that
 holds all of it, whose later events, changes of streams' lives and definitions are
@@ -113,8 +116,24 @@ func runRestore(s *session, dir string, o *restoreOptions) error {
 		return err
 	}
 	fmt.Fprintf(s.err, "it begins a new history; start it with: firn serve --id n1 --dir %s --listen H:P --peer H:P --bootstrap n1=H:P (n1's peer address)\n", o.to)
-	return s.print.Object(
+	fields := []output.Field{
 		output.Text("dir", o.to), output.Text("backup", m.Name), output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams),
 		output.Text("cluster", done.Cluster.String()), output.Text("history", done.History.String()), output.Text("history_before", done.Before.String()),
-	)
+	}
+	if done.SchedulesPending > 0 {
+		s.notePausedSchedules(&done)
+		fields = append(fields, output.Number("schedules_paused", done.SchedulesPending), output.Number("schedules_due", done.SchedulesDue))
+	}
+	return s.print.Object(fields...)
+}
+
+func (s *session) notePausedSchedules(done *server.Restored) {
+	fmt.Fprintf(s.err, "schedules are paused, because they may have fired or been cancelled since: %d pending, %d of them due\n", done.SchedulesPending, done.SchedulesDue)
+	for _, due := range done.FirstDue {
+		fmt.Fprintf(s.err, "  %s  %q\n", output.Time("", due.Due).Text, due.Key)
+	}
+	if more := done.SchedulesDue - uint64(len(done.FirstDue)); more > 0 {
+		fmt.Fprintf(s.err, "  and %d more\n", more)
+	}
+	fmt.Fprintln(s.err, "once the node runs, check firn schedule list --due-by now, cancel what must not fire, and run firn schedule resume")
 }

@@ -20,6 +20,7 @@ type store interface {
 	firn.Groups
 	firn.Definitions
 	firn.History
+	firn.Scheduler
 
 	// DefineWithID is Define with an id by which it can be repeated.
 	DefineWithID(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation) (firn.Definition, error)

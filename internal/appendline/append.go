@@ -1,12 +1,14 @@
 package appendline
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/firndb/firn"
 )
 
-// Append gathers lines into one write for each stream, and one for each [firn.Condition].
+// Append gathers lines into one write for each stream, and one for each [firn.Condition] and
+// [firn.ScheduleOp].
 type Append struct {
 	Writes []firn.Write
 
@@ -16,7 +18,10 @@ type Append struct {
 
 // Add adds a line, unless an earlier one expects something else of its stream.
 func (a *Append) Add(l *Line) error {
-	if l.Write.Condition != nil {
+	if l.Scheduled && (!l.Draft.ID.IsZero() || l.Draft.CausationID != "") {
+		return errors.New(`a scheduled event has an "id" or a "causation_id"; both come from the id of the schedule, so leave them out`)
+	}
+	if l.Write.Condition != nil || l.Write.Schedule != nil {
 		a.Writes, a.expected = append(a.Writes, l.Write), append(a.expected, false)
 		return nil
 	}
@@ -40,4 +45,18 @@ func (a *Append) Add(l *Line) error {
 		w.Drafts = append(w.Drafts, l.Draft)
 	}
 	return nil
+}
+
+// IDs returns the ids of the events, write by write, and then those of the operations on schedules.
+func IDs(writes []firn.Write) []firn.ID {
+	var events, operations []firn.ID
+	for _, w := range writes {
+		for i := range w.Drafts {
+			events = append(events, w.Drafts[i].ID)
+		}
+		if w.Schedule != nil {
+			operations = append(operations, w.Schedule.ID)
+		}
+	}
+	return append(events, operations...)
 }

@@ -14,12 +14,13 @@ import (
 	"github.com/firndb/firn/internal/tagjson"
 )
 
-// Line is a new event, a condition on a stream, or a [firn.Condition].
+// Line is a new event, a condition on a stream, a [firn.Condition] or a [firn.ScheduleOp].
 type Line struct {
 	Write       firn.Write // without drafts
 	ExpectGiven bool
-	Check       bool       // a condition, no event
+	Check       bool       // no event
 	Draft       firn.Draft // its id is zero unless the line has one
+	Scheduled   bool       // it is a part of a schedule
 }
 
 // Errors of a line that lacks what the defaults do not have either.
@@ -42,6 +43,13 @@ func Parse(text []byte, l Line) (Line, error) {
 	}
 	if err != nil {
 		return l, err
+	}
+	if action := actionOf(members); action != 0 {
+		if l.Scheduled {
+			return l, errors.New("a schedule cannot change another one; let the handler of its events do that")
+		}
+		op, err := ParseSchedule(members, action, keyMembers[action], l)
+		return Line{Write: firn.Write{Schedule: op}, Check: true}, err
 	}
 	if isStored(members) {
 		return copyStored(members, l)
@@ -112,6 +120,8 @@ func parseMembers(members []jsonline.Member, l Line) (_ Line, err error) {
 			if l.Check = string(m.Value) == "true"; !l.Check && string(m.Value) != "false" {
 				err = fmt.Errorf("check is %.40s; it must be true or false", m.Value)
 			}
+		case "due":
+			err = errors.New(`"due" belongs to a schedule: {"schedule": KEY, "due": "14d", "events": […]}`)
 		case "specversion":
 			err = errors.New("this is a CloudEvent, as firn export writes it; firn import takes it")
 		default:

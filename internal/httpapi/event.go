@@ -101,6 +101,8 @@ type AppendResult struct {
 	Time     time.Time     `json:"time,omitzero"`
 	Repeated bool          `json:"repeated"`
 	Hidden   bool          `json:"hidden,omitempty"`
+
+	Schedules []ScheduleResult `json:"schedules,omitempty"`
 }
 
 // Written is [firn.Written].

@@ -52,7 +52,7 @@ var nodesOnly = []wire.Kind{
 	wire.KindStreamList, wire.KindChanged, wire.KindHeadAt, wire.KindResolved, wire.KindStatsAre, wire.KindStatusIs, wire.KindDone,
 	wire.KindProgress, wire.KindVerified, wire.KindCounted, wire.KindMarks, wire.KindGroupList, wire.KindGroupInfo, wire.KindDeliveries,
 	wire.KindParkedList, wire.KindRewound, wire.KindLoaded, wire.KindDefined, wire.KindDefinitionList, wire.KindFaults, wire.KindStateIs,
-	wire.KindDiffIs, wire.KindBlameIs, wire.KindBisected,
+	wire.KindDiffIs, wire.KindBlameIs, wire.KindBisected, wire.KindScheduleIs, wire.KindScheduleList, wire.KindScheduleStatusIs,
 }
 
 // spoiler makes bad frames of good ones.
@@ -135,7 +135,7 @@ func (s *spoiler) harmless(frame []byte) bool {
 			wire.KindPing, wire.KindPong, wire.KindCancel, wire.KindCredit, wire.KindRead, wire.KindStream, wire.KindStreams,
 			wire.KindHead, wire.KindResolve, wire.KindStats, wire.KindStatus, wire.KindSubscribe, wire.KindGroups, wire.KindGroup,
 			wire.KindConsume, wire.KindSettle, wire.KindParked, wire.KindWaitGroup, wire.KindLoad, wire.KindDefinitions,
-			wire.KindState, wire.KindDiff, wire.KindBlame, wire.KindBisect,
+			wire.KindState, wire.KindDiff, wire.KindBlame, wire.KindBisect, wire.KindSchedule, wire.KindSchedules, wire.KindScheduleStatus,
 		}, m.Kind())
 	}
 	for _, w := range writes {

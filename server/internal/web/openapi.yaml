@@ -24,6 +24,7 @@ security:
 tags:
   - name: events
   - name: streams
+  - name: schedules
   - name: states
   - name: groups
   - name: definitions
@@ -236,6 +237,122 @@ paths:
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Limits"}}}}
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Changed"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/schedule:
+    get:
+      operationId: getSchedule
+      tags: [schedules]
+      summary: The latest schedule with a key, with its events and conditions
+      parameters:
+        - {name: key, in: query, required: true, schema: {type: string}}
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: setSchedule
+      tags: [schedules]
+      summary: Set a schedule, or replace the pending one with this key
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/timeout"
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/SetScheduleRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ScheduleResult"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/schedule/move:
+    post:
+      operationId: moveSchedule
+      tags: [schedules]
+      summary: Give a pending schedule another due time. Any other `state` says why it was not moved
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/timeout"
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/MoveScheduleRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ScheduleResult"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/schedule/cancel:
+    post:
+      operationId: cancelSchedule
+      tags: [schedules]
+      summary: Cancel a schedule. `state` says whether it fired first
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/timeout"
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CancelScheduleRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ScheduleResult"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/schedule/retry:
+    post:
+      operationId: retrySchedule
+      tags: [schedules]
+      summary: Set a failed or skipped schedule again, by default for now
+      parameters:
+        - $ref: "#/components/parameters/timeout"
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RetryScheduleRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ScheduleResult"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/schedules:
+    get:
+      operationId: listSchedules
+      tags: [schedules]
+      summary: List pending schedules by due time, or others in the order in which they ended
+      parameters:
+        - {name: state, in: query, schema: {$ref: "#/components/schemas/ScheduleState"}, description: "By default pending"}
+        - {name: prefix, in: query, schema: {type: string}, description: "Only keys that begin with this"}
+        - {name: due-by, in: query, schema: {$ref: "#/components/schemas/Due"}, description: "Only those that are due by then"}
+        - {name: by-key, in: query, schema: {type: boolean}, description: "Sort by key"}
+        - {name: after, in: query, schema: {type: string}, description: "The `next` of the previous page"}
+        - $ref: "#/components/parameters/page-limit"
+        - $ref: "#/components/parameters/local"
+        - $ref: "#/components/parameters/wait-for"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/SchedulePage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/schedules/status:
+    get:
+      operationId: getScheduleStatus
+      tags: [schedules]
+      summary: Whether schedules are paused, and how many there are
+      parameters:
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ScheduleStatus"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/schedules/cancel:
+    post:
+      operationId: cancelSchedules
+      tags: [schedules]
+      summary: Cancel the pending schedules whose keys begin with a prefix. This is not atomic
+      parameters:
+        - $ref: "#/components/parameters/timeout"
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CancelSchedulesRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Count"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/schedules/pause:
+    post:
+      operationId: pauseSchedules
+      tags: [schedules]
+      summary: Keep all schedules from firing
+      parameters:
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Paused"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/schedules/resume:
+    post:
+      operationId: resumeSchedules
+      tags: [schedules]
+      summary: Let schedules fire again
+      parameters:
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Paused"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/state:
     get:
@@ -1197,6 +1314,7 @@ components:
       properties:
         events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}}
         conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: "On streams that need not be written, and on types and tags"}
+        schedules: {type: array, items: {$ref: "#/components/schemas/ScheduleChange"}}
     NewEvent:
       type: object
       required: [stream, type]
@@ -1207,6 +1325,7 @@ components:
         data_base64: {type: string}
         content_type: {type: string}
         metadata: {}
+        metadata_base64: {type: string}
         tags: {type: array, items: {type: string}, maxItems: 128, description: "Each of 1 to 255 bytes, like `course:c1`"}
         expect: {$ref: "#/components/schemas/Expectation"}
         id: {type: string, format: uuid, description: Not together with an Idempotency-Key}
@@ -1220,6 +1339,7 @@ components:
       properties:
         stream: {type: string}
         expect: {$ref: "#/components/schemas/Expectation"}
+        check: {type: boolean, description: "True in answers, which makes it a line for `firn append --stdin`"}
         failIfEventsMatch: {$ref: "#/components/schemas/Query"}
         after: {type: integer, description: "Events up to this position are ignored. A read by `tag`, `query` or `types` returns it"}
         history: {type: string, format: uuid, description: From the same read}
@@ -1256,6 +1376,7 @@ components:
         time: {type: string, format: date-time}
         repeated: {type: boolean, description: "An earlier attempt stored the events, and this is its result"}
         hidden: {type: boolean, description: Some events of that attempt can no longer be read}
+        schedules: {type: array, items: {$ref: "#/components/schemas/ScheduleResult"}, description: One for each in the request}
     Written:
       type: object
       required: [stream, first_revision, last_revision, first_position, last_position, ids]
@@ -1338,6 +1459,120 @@ components:
       required: [position]
       properties:
         position: {type: integer, description: Of the event that records the change}
+    Due:
+      type: string
+      description: A length of time from now (90s, 14d, P14D), a moment (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), or `now`
+    ScheduleState:
+      type: string
+      enum: [none, pending, fired, cancelled, skipped, failed]
+      description: With `none` there is no such schedule. It is `skipped` if a condition did not hold, and `failed` for any other reason
+    ScheduleChange:
+      type: object
+      description: The key is in `schedule` to set it (with `due` and `events`), in `reschedule` to move it (with `due`), or in `cancel`.
+      properties:
+        schedule: {type: string}
+        reschedule: {type: string}
+        cancel: {type: string}
+        due: {$ref: "#/components/schemas/Due"}
+        events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}, description: Without `id` and `causation_id`}
+        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: Judged when it fires}
+        id: {type: string, format: uuid, description: "Sent again, it changes nothing. Not together with an Idempotency-Key"}
+        require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
+        correlation_id: {type: string}
+        causation_id: {type: string}
+    SetScheduleRequest:
+      type: object
+      required: [key, due, events]
+      properties:
+        key: {type: string}
+        due: {$ref: "#/components/schemas/Due"}
+        events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}, description: Without `id` and `causation_id`}
+        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: Judged when it fires}
+        id: {type: string, format: uuid, description: "Sent again, it changes nothing. Not together with an Idempotency-Key"}
+        require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
+        correlation_id: {type: string}
+        causation_id: {type: string}
+    MoveScheduleRequest:
+      type: object
+      required: [key, due]
+      properties:
+        key: {type: string}
+        due: {$ref: "#/components/schemas/Due"}
+        id: {type: string, format: uuid, description: "Sent again, it changes nothing. Not together with an Idempotency-Key"}
+        require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
+        correlation_id: {type: string}
+        causation_id: {type: string}
+    CancelScheduleRequest:
+      type: object
+      required: [key]
+      properties:
+        key: {type: string}
+        id: {type: string, format: uuid, description: "Sent again, it changes nothing. Not together with an Idempotency-Key"}
+        require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
+        correlation_id: {type: string}
+        causation_id: {type: string}
+    RetryScheduleRequest:
+      type: object
+      required: [key]
+      properties:
+        key: {type: string}
+        due: {$ref: "#/components/schemas/Due"}
+    CancelSchedulesRequest:
+      type: object
+      required: [prefix]
+      properties:
+        prefix: {type: string}
+    ScheduleResult:
+      type: object
+      required: [key, state, overdue, repeated]
+      properties:
+        key: {type: string}
+        state: {$ref: "#/components/schemas/ScheduleState"}
+        due: {type: string, format: date-time}
+        position: {type: integer, description: "Of its last change, or of the last event that it has appended"}
+        id: {type: string, format: uuid, description: Of the setting. It is the causation id of its events}
+        overdue: {type: boolean, description: "Its time has come, so it fires at once unless schedules are paused"}
+        repeated: {type: boolean, description: An earlier attempt made the change}
+    Schedule:
+      type: object
+      description: Lists leave out `events` and `conditions`. Both are empty once a scavenge has erased them.
+      required: [key, state, due, streams, event_count, position, id]
+      properties:
+        key: {type: string}
+        state: {$ref: "#/components/schemas/ScheduleState"}
+        due: {type: string, format: date-time}
+        streams: {type: array, items: {type: string}}
+        event_count: {type: integer}
+        position: {type: integer, description: "Of its last change, or of the last event that it has appended"}
+        id: {type: string, format: uuid, description: Of the setting. It is the causation id of its events}
+        actor: {type: string, description: The user who set it}
+        reason_kind: {$ref: "#/components/schemas/Kind"}
+        reason: {type: string, description: Why it was skipped or has failed}
+        events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}, description: Without `id` and `causation_id`}
+        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: Judged when it fires}
+    SchedulePage:
+      type: object
+      required: [schedules, next, more]
+      properties:
+        schedules: {type: array, items: {$ref: "#/components/schemas/Schedule"}}
+        next: {type: string, description: "Send it as `after` for the next page, or later for those that have ended since"}
+        more: {type: boolean}
+    ScheduleStatus:
+      type: object
+      description: The counts are 0 unless the caller may see metrics or append to every stream.
+      required: [paused, time, pending, skipped, failed]
+      properties:
+        paused: {type: boolean}
+        time: {type: string, format: date-time, description: The clock of the node}
+        next_due: {type: string, format: date-time}
+        pending: {type: integer}
+        skipped: {type: integer}
+        failed: {type: integer}
+    Paused:
+      type: object
+      required: [paused]
+      properties:
+        paused: {type: boolean}
     State:
       type: object
       required: [stream, fold, as_of, open, partial]

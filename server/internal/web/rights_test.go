@@ -48,7 +48,41 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 		"GET /v1/head": "", "GET /v1/cluster": "", "GET /v1/whoami": `"name":"bob"`,
 		"GET /v1/groups": `"groups":[]`, "GET /v1/definitions/folds": `"definitions":[]`,
 	}
+	const schedule = `{"key":"k","due":"1h","events":[{"stream":"a-1","type":"T","data":1}]}`
+	// Schedules take the right to append, even to look at them.
+	schedules := map[string]struct {
+		query, body                string
+		reader, stranger, appender int
+		strangerSees               string
+	}{
+		"GET /v1/schedule":          {"?key=k", "", 403, 404, 200, ""},
+		"PUT /v1/schedule":          {"", schedule, 403, 403, 200, ""},
+		"POST /v1/schedule/move":    {"", `{"key":"k","due":"2h"}`, 403, 403, 200, ""},
+		"POST /v1/schedule/cancel":  {"", `{"key":"k"}`, 403, 403, 200, ""},
+		"POST /v1/schedule/retry":   {"", `{"key":"k"}`, 403, 404, 409, ""},
+		"GET /v1/schedules":         {"", "", 403, 200, 200, `"schedules":[]`},
+		"GET /v1/schedules/status":  {"", "", 200, 200, 200, `"pending":0`},
+		"POST /v1/schedules/cancel": {"", `{"prefix":"k"}`, 403, 200, 200, `"count":0`},
+		"POST /v1/schedules/pause":  {"", "", 403, 403, 403, ""},
+		"POST /v1/schedules/resume": {"", "", 403, 403, 403, ""},
+	}
 	for _, to := range rest.Routes {
+		if row, ok := schedules[to.Pattern]; ok {
+			t.Run(to.Pattern, func(t *testing.T) {
+				d.send("PUT /v1/schedule", schedule, admin).wants(t, 200)
+				request := to.Pattern + row.query
+				d.send(request, row.body).wants(t, 401)
+				d.send(request, row.body, suspended).wants(t, 401)
+				d.send(request, row.body, reader).wants(t, row.reader)
+				d.send(request, row.body, stranger).wants(t, row.stranger, row.strangerSees)
+				d.send(request, row.body, excepted).wants(t, row.stranger)
+				d.send(request, row.body, appender).wants(t, row.appender)
+				if !strings.HasPrefix(request, "GET") {
+					d.send(request, row.body, admin, "Sec-Fetch-Site: same-site").wants(t, 403, "--cors-origin")
+				}
+			})
+			continue
+		}
 		route := strings.NewReplacer("{name}", "g", "{kind}", "folds").Replace(to.Pattern)
 		query, body := url.Values{}, ""
 		for name := range strings.FieldsSeq(to.Params) {

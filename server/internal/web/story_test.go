@@ -135,7 +135,7 @@ func TestRoutesTakeWhatIsDescribed(t *testing.T) {
 	for _, body := range []any{
 		httpapi.DeleteRequest{}, httpapi.TruncateRequest{}, httpapi.MetadataRequest{}, httpapi.Limits{}, httpapi.Group{}, httpapi.GroupSettings{},
 		httpapi.ParkedSelection{}, httpapi.RewindRequest{}, httpapi.AnswerRequest{}, httpapi.Answer{}, httpapi.ExtendRequest{},
-		httpapi.DefineRequest{}, httpapi.CheckRequest{},
+		httpapi.DefineRequest{}, httpapi.CheckRequest{}, httpapi.RetryScheduleRequest{}, httpapi.CancelSchedulesRequest{},
 	} {
 		schema := description().Components.Schemas[reflect.TypeOf(body).Name()].Value
 		fields := slices.DeleteFunc(reflect.VisibleFields(reflect.TypeOf(body)), func(f reflect.StructField) bool { return f.Anonymous })

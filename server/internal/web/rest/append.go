@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/appendline"
@@ -34,10 +35,11 @@ func appendEvents(ctx context.Context, c *Call) (any, error) {
 	return httpapi.AppendResult{
 		Writes:   mapped(done.Writes, func(w *firn.Written) httpapi.Written { return httpapi.Written(*w) }),
 		Position: done.Position, Time: done.Time, Repeated: done.Repeated, Hidden: done.Hidden,
+		Schedules: mapped(done.Schedules, scheduleResultOf),
 	}, err
 }
 
-// writes returns what the body asks to append. Every draft has an id.
+// writes returns what the body asks to append. Every draft and operation on a schedule has an id.
 func (c *Call) writes() ([]firn.Write, error) {
 	var all appendline.Append
 	read := c.readObject
@@ -61,6 +63,18 @@ func (c *Call) writes() ([]firn.Write, error) {
 			}
 		}
 	}
+	hasEvents := slices.ContainsFunc(all.Writes, func(w firn.Write) bool { return len(w.Drafts) > 0 })
+	for _, w := range all.Writes {
+		if w.Schedule == nil {
+			continue
+		}
+		if hasEvents && c.Key.IsZero() { // the caller's ids of events then make the whole append safe to repeat
+			w.Schedule.ID = w.Schedule.Completed(c.Request.Context(), all.Writes).ID
+		}
+		if err := c.identify(w.Schedule); err != nil {
+			return nil, err
+		}
+	}
 	return all.Writes, nil
 }
 
@@ -70,8 +84,8 @@ func (c *Call) readObject(all *appendline.Append) error {
 		return err
 	}
 	for _, m := range members {
-		if m.Name != "events" && m.Name != "conditions" {
-			return invalid(`%.80q is not known here; send {"events":[…]}, and optionally "conditions"`, m.Name)
+		if m.Name != "events" && m.Name != "conditions" && m.Name != "schedules" {
+			return invalid(`%.80q is not known here; send {"events":[…]}, and optionally "conditions" and "schedules"`, m.Name)
 		}
 		if m.IsNull() {
 			continue
@@ -81,7 +95,7 @@ func (c *Call) readObject(all *appendline.Append) error {
 			return err
 		}
 		for i, text := range texts {
-			if err := addLine(all, text, m.Name == "conditions"); err != nil {
+			if err := addLine(all, text, m.Name); err != nil {
 				return tagjson.Refusal(fmt.Sprintf("%s[%d]", m.Name, i), err)
 			}
 		}
@@ -98,22 +112,27 @@ func (c *Call) readLines(all *appendline.Append) error {
 		if count++; count > firn.AppendEventsMax {
 			return firn.Errorf(firn.ErrTooLarge, "the body has more than %d lines; split the append", firn.AppendEventsMax)
 		}
-		if err := addLine(all, text, false); err != nil {
+		if err := addLine(all, text, ""); err != nil {
 			return tagjson.Refusal(fmt.Sprint("line ", number), err)
 		}
 	}
 	return nil
 }
 
-func addLine(all *appendline.Append, text []byte, condition bool) error {
-	l, err := appendline.Parse(text, appendline.Line{Check: condition})
+// addLine adds an element of a list in the body, or with the list "" a line of any kind.
+func addLine(all *appendline.Append, text []byte, list string) error {
+	l, err := appendline.Parse(text, appendline.Line{Check: list == "conditions"})
 	switch {
+	case list == "schedules" && !l.Check, list != "" && err == nil && (list == "schedules") != (l.Write.Schedule != nil):
+		return errors.New(`what has a "schedule", a "reschedule" or a "cancel" with its key belongs in "schedules", and nothing else does`)
 	case errors.Is(err, appendline.ErrNoStream), errors.Is(err, appendline.ErrNoType):
 		return fmt.Errorf("%w; add it", err)
 	case err != nil:
 		return err
-	case condition && l.Write.Condition == nil && (!l.ExpectGiven || l.Draft.Type != "" || l.Draft.Data != nil):
-		return errors.New(`a condition has a "stream" and an "expect", or a "failIfEventsMatch"; events belong in "events"`)
+	case list == "conditions":
+		if err := l.CheckCondition(); err != nil {
+			return err
+		}
 	}
 	return all.Add(&l)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/appendline"
 	"github.com/firndb/firn/internal/httpapi"
 	"github.com/firndb/firn/internal/points"
 	"github.com/firndb/firn/server/internal/service"
@@ -93,12 +94,8 @@ func (c *Call) Unknown() error {
 		if err != nil {
 			return err
 		}
-		for _, w := range writes {
-			for i := range w.Drafts {
-				ids = append(ids, w.Drafts[i].ID)
-			}
-		}
-		advice = "send it again with the ids in this answer, which are listed stream by stream"
+		ids = appendline.IDs(writes)
+		advice = "send it again with the ids in this answer, which are listed stream by stream, and then for schedules"
 	}
 	if !c.Key.IsZero() && !c.Route.Is(Once) {
 		advice = "send it again with the same Idempotency-Key"

@@ -64,7 +64,7 @@ func (l *list) end(members map[string]any) error {
 	return l.closeObject(members)
 }
 
-func (l *list) closeObject(members map[string]any) error {
+func (l *list) closeObject(members any) error {
 	brace := l.out.Len()
 	e := json.NewEncoder(l.out)
 	e.SetEscapeHTML(false)

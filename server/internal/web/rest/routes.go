@@ -6,7 +6,11 @@
 // would change names like ".." and "a/b".
 package rest
 
-import "context"
+import (
+	"context"
+
+	"github.com/firndb/firn"
+)
 
 // Route is one operation of openapi.yaml.
 type Route struct {
@@ -60,6 +64,17 @@ var Routes = []Route{
 	{"PUT /v1/stream/metadata", "", Leader | Large, withBody(setMetadata)},
 	{"GET /v1/limits", "stream category" + fresh, 0, getLimits},
 	{"PUT /v1/limits", "", Leader, withBody(setLimits)},
+
+	{"GET /v1/schedule", "key", 0, getSchedule},
+	{"PUT /v1/schedule", "", Leader | Large, changeSchedule(firn.ScheduleSet)},
+	{"POST /v1/schedule/move", "", Leader, changeSchedule(firn.ScheduleMove)},
+	{"POST /v1/schedule/cancel", "", Leader, changeSchedule(firn.ScheduleCancel)},
+	{"POST /v1/schedule/retry", "", Leader | Once, withBody(retrySchedule)},
+	{"GET /v1/schedules", "state prefix due-by by-key after limit" + fresh, 0, listSchedules},
+	{"GET /v1/schedules/status", "", 0, getScheduleStatus},
+	{"POST /v1/schedules/cancel", "", Leader | Once, withBody(cancelSchedules)},
+	{"POST /v1/schedules/pause", "", Leader, pauseSchedules},
+	{"POST /v1/schedules/resume", "", Leader, resumeSchedules},
 
 	{"GET /v1/state", past + " occurred", 0, getState},
 	{"GET /v1/log", past + " from limit", 0, getLog},

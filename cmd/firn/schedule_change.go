@@ -1,0 +1,118 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+)
+
+func newScheduleMoveCommand(c *console) *cobra.Command {
+	var o scheduleFlags
+	cmd := &cobra.Command{
+		Use:   "move KEY --due WHEN",
+		Short: "Give a pending schedule another due time",
+		Long:  "Give a pending schedule another due time. If none is pending, that is a conflict.",
+		Args:  cmdline.Args("KEY"),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			op, err := o.operation(firn.ScheduleMove, words[0])
+			if err != nil {
+				return err
+			}
+			op.RequirePending = true
+			return c.connected(cmd, func(s *session) error { return s.changeSchedules(op) })
+		},
+	}
+	o.add(cmd.Flags())
+	return cmd
+}
+
+func newScheduleCancelCommand(c *console) *cobra.Command {
+	var prefix string
+	var requirePending, yes bool
+	cmd := &cobra.Command{
+		Use:   "cancel KEY… | --prefix P",
+		Short: "Cancel schedules",
+		Long: `Cancel schedules. For each key the state says what the log has decided: cancelled;
+fired, skipped or failed, with the position, if that came first; or none, if there is
+no such schedule. None of these is an error, and cancelling again is safe.
+
+Keys are cancelled in one atomic step. --prefix is not atomic.`,
+		Example: `  firn schedule cancel order-42/payment order-42/reminder
+  firn schedule cancel --prefix order-42/`,
+		RunE: func(cmd *cobra.Command, keys []string) error {
+			switch {
+			case prefix == "" && len(keys) == 0:
+				return usage("KEY is missing; usage: %s", cmd.UseLine())
+			case prefix != "" && (len(keys) > 0 || requirePending):
+				return usage("--prefix takes neither keys nor --require-pending; give one or the other")
+			case prefix != "":
+				return c.connected(cmd, func(s *session) error { return runCancelPrefix(s, prefix, yes) })
+			}
+			var ops []*firn.ScheduleOp
+			seen := map[string]bool{}
+			for _, key := range keys {
+				if !seen[key] {
+					seen[key], ops = true, append(ops, &firn.ScheduleOp{Action: firn.ScheduleCancel, Key: key, RequirePending: requirePending})
+				}
+			}
+			return c.connected(cmd, func(s *session) error { return s.changeSchedules(ops...) })
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&prefix, "prefix", "", "all pending schedules whose keys begin with this")
+	f.BoolVar(&requirePending, "require-pending", false, "fail, and cancel none, unless all are pending")
+	f.BoolVarP(&yes, "yes", "y", false, "with --prefix: do not ask")
+	return cmd
+}
+
+func runCancelPrefix(s *session, prefix string, yes bool) error {
+	if err := s.confirm(yes, fmt.Sprintf("Cancel all pending schedules whose keys begin with %q?", prefix)); err != nil {
+		return err
+	}
+	s.patience.Rest() // there may be millions; the client notices if the cluster is lost
+	n, err := s.db.CancelSchedules(s.ctx, prefix)
+	if err != nil {
+		return err
+	}
+	return s.print.Object(output.Text("prefix", prefix), output.Number("cancelled", n))
+}
+
+// changeSchedules makes the operations in one append, and prints their results.
+func (s *session) changeSchedules(ops ...*firn.ScheduleOp) error {
+	lines := make([]appendLine, len(ops))
+	for i, op := range ops {
+		lines[i].Write.Schedule, lines[i].Check = op, true
+	}
+	done, err := s.sendLines(lines)
+	if err != nil {
+		return err
+	}
+	show := s.print.Row
+	if len(ops) == 1 {
+		show = s.print.Object
+	}
+	for i := range done.Schedules {
+		if err := show(output.ScheduleResult(&done.Schedules[i])...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// noteSchedules says on standard error which results the caller might not expect.
+func (s *session) noteSchedules(results []firn.ScheduleResult) {
+	for _, r := range results {
+		switch {
+		case r.Overdue:
+			fmt.Fprintf(s.err, "firn: %q: its due time is in the past; it fires at once, unless schedules are paused\n", r.Key)
+		case r.State == firn.ScheduleNone:
+			fmt.Fprintf(s.err, "firn: %q: no such schedule\n", r.Key)
+		case r.State != firn.SchedulePending && r.State != firn.ScheduleCancelled:
+			fmt.Fprintf(s.err, "firn: %q: already %s, at position %d\n", r.Key, r.State, r.Position)
+		}
+	}
+}

@@ -1,0 +1,116 @@
+package main
+
+import (
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/internal/deadline"
+)
+
+const dueHelp = `when: 90s, 14d or 2w from now; 2027-03-01T09:00:00Z; "2027-03-01 09:00 Europe/Zurich"; now`
+
+// scheduleFlags are those of setting and moving.
+type scheduleFlags struct{ due, id string }
+
+func (o *scheduleFlags) add(f *pflag.FlagSet) {
+	f.StringVar(&o.due, "due", "", dueHelp)
+	f.StringVar(&o.id, "id", "", "the id of the change, a UUID (default: a new one); the same id again changes nothing, ever")
+}
+
+func (o *scheduleFlags) operation(action firn.ScheduleAction, key string) (op *firn.ScheduleOp, err error) {
+	op = &firn.ScheduleOp{Action: action, Key: key}
+	if o.due == "" {
+		return nil, usage("--due is missing; say %s", dueHelp)
+	}
+	if o.id != "" {
+		if op.ID, err = flags.ParseNewID(o.id); err != nil {
+			return nil, usage("--id %v", err)
+		}
+	}
+	if err := deadline.ParseDue("--due", o.due, op); err != nil {
+		return nil, err
+	}
+	return op, op.Check()
+}
+
+func newScheduleSetCommand(c *console) *cobra.Command {
+	var o scheduleFlags
+	var event appendOptions
+	var requirePending bool
+	cmd := &cobra.Command{
+		Use:   "set KEY --due WHEN --stream S --type T [--data JSON]",
+		Short: "Set a schedule, or replace the one with this key",
+		Long: `Set a schedule: one event, or with --stdin the events and conditions of many lines,
+as firn append takes them. It replaces a pending schedule with the same key.
+
+--expect and the conditions are judged when it fires. If one does not hold, nothing
+is appended and the schedule is "skipped". A due time in the past fires at once.`,
+		Example: `  firn schedule set order-42/payment --due 14d --stream order-42 --type PaymentOverdue \
+      --unless-type OrderPaid --unless-tag order:42
+  firn schedule set offer-7/end --due 2027-03-01T09:00:00Z --stdin < events.ndjson`,
+		Args: cmdline.Args("KEY"),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			op, err := o.operation(firn.ScheduleSet, words[0])
+			if err != nil {
+				return err
+			}
+			if event.stream == "" && !event.stdin {
+				return usage("--stream is missing: where the event goes. To change only the due time, use firn schedule move")
+			}
+			defaults, err := event.line(cmd.Flags())
+			if err != nil {
+				return err
+			}
+			op.RequirePending, op.CorrelationID, op.CausationID = requirePending, event.correlation, event.causation
+			defaults.Scheduled, defaults.Draft.CausationID = true, ""
+			return c.connected(cmd, func(s *session) error { return runScheduleSet(s, op, defaults, event.stdin) })
+		},
+	}
+	f := cmd.Flags()
+	o.add(f)
+	f.StringVar(&event.stream, "stream", "", "the stream to append to")
+	event.add(c, f)
+	f.BoolVar(&requirePending, "require-pending", false, "fail unless it replaces a pending schedule")
+	return cmd
+}
+
+func runScheduleSet(s *session, op *firn.ScheduleOp, defaults appendLine, stdin bool) (err error) {
+	lines := []appendLine{defaults}
+	if !stdin {
+		s.claimActor(&lines[0].Draft, defaults.actor)
+	} else if lines, err = s.readAllLines(defaults); err != nil {
+		return err
+	}
+	if op.Writes, err = writesOf(withUnless(lines)); err != nil {
+		return err
+	}
+	return s.changeSchedules(op)
+}
+
+func newScheduleRetryCommand(c *console) *cobra.Command {
+	var o scheduleFlags
+	cmd := &cobra.Command{
+		Use:   "retry KEY [--due WHEN]",
+		Short: "Set a failed or skipped schedule again",
+		Long: `Set a failed or skipped schedule again, with the same events and conditions. They
+are appended in your name, not in that of the user who set it first.`,
+		Args: cmdline.Args("KEY"),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			op, err := o.operation(firn.ScheduleSet, words[0])
+			if err != nil {
+				return err
+			}
+			return c.connected(cmd, func(s *session) error {
+				if err := deadline.Retry(s.ctx, s.db, op); err != nil {
+					return err
+				}
+				return s.changeSchedules(op)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&o.due, "due", "now", dueHelp)
+	return cmd
+}

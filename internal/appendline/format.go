@@ -1,0 +1,108 @@
+package appendline
+
+import (
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deadline"
+	"github.com/firndb/firn/internal/eventjson"
+	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/tagjson"
+)
+
+// Format is the inverse of [Parse].
+func Format(l *Line) []byte {
+	switch {
+	case l.Write.Condition != nil:
+		return tagjson.Condition(l.Write.Condition)
+	case l.Write.Schedule != nil:
+		return formatSchedule(l.Write.Schedule)
+	}
+	var o jsonline.Object
+	o.String("stream", l.Write.Stream)
+	if l.ExpectGiven {
+		o.JSON("expect", eventjson.Expectation(l.Write.Expect))
+	}
+	if l.Check {
+		o.Bool("check", true)
+	} else {
+		formatDraft(&o, &l.Draft)
+	}
+	return o.Bytes()
+}
+
+// FormatScheduled returns the events and the conditions of a schedule as two lists of lines,
+// from which it can be set again.
+func FormatScheduled(writes []firn.Write) (events, conditions []byte) {
+	var drafts, checks [][]byte
+	for _, w := range writes {
+		if len(w.Drafts) == 0 || w.Expect != firn.Any {
+			checks = append(checks, Format(&Line{Write: w, ExpectGiven: true, Check: true}))
+		}
+		for _, d := range w.Drafts {
+			d.ID, d.CausationID = firn.ID{}, "" // they come from the setting
+			if d.ContentType == firn.JSON && (len(d.Data) == 0 || jsonline.Valid(d.Data)) {
+				d.ContentType = ""
+			}
+			drafts = append(drafts, Format(&Line{Write: w, Draft: d}))
+		}
+	}
+	return jsonline.List(drafts), jsonline.List(checks)
+}
+
+func formatSchedule(op *firn.ScheduleOp) []byte {
+	var o jsonline.Object
+	o.String(keyMembers[op.Action], op.Key)
+	if op.Action != firn.ScheduleCancel {
+		o.String("due", deadline.FormatDue(op))
+	}
+	if op.Action == firn.ScheduleSet {
+		events, conditions := FormatScheduled(op.Writes)
+		o.JSON("events", events)
+		o.JSON("conditions", conditions)
+	}
+	o.Bool("require_pending", op.RequirePending)
+	formatIDs(&o, op.ID, op.CorrelationID, op.CausationID)
+	return o.Bytes()
+}
+
+func formatDraft(o *jsonline.Object, d *firn.Draft) {
+	o.String("type", d.Type)
+	formatPayload(o, "data", d.Data)
+	if d.ContentType != "" {
+		o.String("content_type", d.ContentType)
+	}
+	if !d.Occurred.IsZero() {
+		o.String("occurred", d.Occurred.Format(time.RFC3339Nano))
+	}
+	if len(d.Metadata) > 0 {
+		formatPayload(o, "metadata", d.Metadata)
+	}
+	if len(d.Tags) > 0 {
+		o.Strings("tags", d.Tags)
+	}
+	if d.Schema != 0 {
+		o.Uint("schema", uint64(d.Schema))
+	}
+	formatIDs(o, d.ID, d.CorrelationID, d.CausationID)
+}
+
+func formatPayload(o *jsonline.Object, name string, value []byte) {
+	if len(value) == 0 {
+		o.Null(name)
+	} else if !o.TryJSON(name, value) {
+		o.Base64(name+"_base64", value)
+	}
+}
+
+func formatIDs(o *jsonline.Object, id firn.ID, correlation, causation string) {
+	if !id.IsZero() {
+		o.UUID("id", id)
+	}
+	if correlation != "" {
+		o.String("correlation_id", correlation)
+	}
+	if causation != "" {
+		o.String("causation_id", causation)
+	}
+}

@@ -1,0 +1,47 @@
+package deadline_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deadline"
+)
+
+func TestParseDue(t *testing.T) {
+	for want, texts := range map[string][]string{
+		"0s":       {"now", "0s"},
+		"500ms":    {"PT0.5S"},
+		"336h0m0s": {"14d", "+14d", "2w", "1w7d", "in 14 days", "2 Weeks", "P14D", "P2W", "P13DT24H"},
+		"1h30m0s":  {"90m", "1.5h", "1h 30m", "1 hour 30 minutes", "90min", "PT1H30M"},
+		"-5m0s":    {"-5m"},
+
+		"2027-03-01T00:00:00Z":   {"2027-03-01", "2027-03-01 01:00 Europe/Zurich", "2027-03-01T01:00+01:00", "2027-03-01 05:30:00 +0530", "2027-03-01 00:00 UTC"},
+		"2027-03-28T01:00:00.5Z": {"2027-03-28 03:00:00.5 Europe/Zurich"},
+	} {
+		for _, text := range append(texts, want) {
+			var op firn.ScheduleOp
+			if err := deadline.ParseDue("due", text, &op); err != nil || deadline.FormatDue(&op) != want {
+				t.Errorf("%q is %s (%v), want %s", text, deadline.FormatDue(&op), err, want)
+			}
+		}
+	}
+}
+
+func TestBadDue(t *testing.T) {
+	for want, texts := range map[string][]string{
+		"no due time":       {"", "14", "P", "P1M", "3M", "1 month", "1y", "99999w", "1 2h", "01.03.2027"},
+		"not in the":        {"2027-02-29", "2027-03-01T25:00Z"},
+		"no time zone":      {"2027-03-01 09:00", "2027-03-01T09:00:00"},
+		"unknown time zone": {"2027-03-01 09:00 Local", "2027-03-01 09:00 Zurich"},
+		"does not exist":    {"2027-03-28 02:30 Europe/Zurich"},
+		"comes twice":       {"2027-10-31 02:30 Europe/Zurich"},
+	} {
+		for _, text := range texts {
+			if err := deadline.ParseDue("due", text, new(firn.ScheduleOp)); !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), want) {
+				t.Errorf("%q: %v, want %q", text, err, want)
+			}
+		}
+	}
+}

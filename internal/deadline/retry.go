@@ -1,0 +1,24 @@
+package deadline
+
+import (
+	"context"
+
+	"github.com/firndb/firn"
+)
+
+// Retry completes an operation that has a key and a due time, so that it sets a skipped or
+// failed schedule again, with the same events and conditions. Its id derives from the old one:
+// if two people retry the same failure, the events are appended once.
+func Retry(ctx context.Context, store firn.Scheduler, op *firn.ScheduleOp) error {
+	old, err := store.Schedule(ctx, op.Key)
+	switch {
+	case err != nil:
+		return err
+	case old.State != firn.ScheduleFailed && old.State != firn.ScheduleSkipped:
+		return firn.Errorf(firn.ErrConflict, "the schedule %.128q has the state %s; only a failed or skipped one can be retried. Set a new one instead", op.Key, old.State)
+	case old.Writes == nil:
+		return firn.Errorf(firn.ErrNotFound, "a scavenge has erased the events of the schedule %.128q; set a new one", op.Key)
+	}
+	op.Action, op.ID, op.Writes, op.CausationID = firn.ScheduleSet, firn.NameID(old.ID, "retry"), old.Writes, old.ID.String()
+	return nil
+}

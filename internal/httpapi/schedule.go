@@ -1,0 +1,60 @@
+package httpapi
+
+import (
+	"time"
+
+	"github.com/firndb/firn"
+)
+
+// Schedule is [firn.ScheduleInfo] without its writes.
+type Schedule struct {
+	Key        string        `json:"key"`
+	State      string        `json:"state"`
+	Due        time.Time     `json:"due"`
+	Streams    []string      `json:"streams"`
+	EventCount int           `json:"event_count"`
+	Position   firn.Position `json:"position"`
+	ID         firn.ID       `json:"id"`
+	Actor      string        `json:"actor,omitzero"`
+	ReasonKind string        `json:"reason_kind,omitzero"`
+	Reason     string        `json:"reason,omitzero"`
+}
+
+// SchedulePage answers GET /v1/schedules.
+type SchedulePage struct {
+	Schedules []Schedule `json:"schedules"`
+	Next      string     `json:"next"`
+	More      bool       `json:"more"`
+}
+
+// ScheduleStatus is [firn.ScheduleStatus].
+type ScheduleStatus struct {
+	Paused  bool      `json:"paused"`
+	Now     time.Time `json:"time"`
+	Next    time.Time `json:"next_due,omitzero"`
+	Pending uint64    `json:"pending"`
+	Skipped uint64    `json:"skipped"`
+	Failed  uint64    `json:"failed"`
+}
+
+// ScheduleResult is [firn.ScheduleResult].
+type ScheduleResult struct {
+	Key      string        `json:"key"`
+	State    string        `json:"state"`
+	Due      time.Time     `json:"due,omitzero"`
+	Position firn.Position `json:"position,omitzero"`
+	ID       firn.ID       `json:"id,omitzero"`
+	Overdue  bool          `json:"overdue"`
+	Repeated bool          `json:"repeated"`
+}
+
+// RetryScheduleRequest is the body of POST /v1/schedule/retry.
+type RetryScheduleRequest struct {
+	Key string `json:"key"`
+	Due string `json:"due,omitzero"`
+}
+
+// CancelSchedulesRequest is the body of POST /v1/schedules/cancel.
+type CancelSchedulesRequest struct {
+	Prefix string `json:"prefix"`
+}

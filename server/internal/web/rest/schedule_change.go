@@ -1,0 +1,78 @@
+package rest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/appendline"
+	"github.com/firndb/firn/internal/deadline"
+	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/tagjson"
+)
+
+func scheduleResultOf(r *firn.ScheduleResult) httpapi.ScheduleResult {
+	return httpapi.ScheduleResult{Key: r.Key, State: r.State.String(), Due: r.Due, Position: r.Position, ID: r.ID, Overdue: r.Overdue, Repeated: r.Repeated}
+}
+
+// changeSchedule returns the handler that sets, moves or cancels one schedule.
+func changeSchedule(action firn.ScheduleAction) func(context.Context, *Call) (any, error) {
+	return func(ctx context.Context, c *Call) (any, error) {
+		members, err := c.members()
+		if err != nil {
+			return nil, err
+		}
+		op, err := appendline.ParseSchedule(members, action, "key", appendline.Line{})
+		if err != nil {
+			return nil, tagjson.Refusal("the body", err)
+		}
+		if err := c.identify(op); err != nil {
+			return nil, err
+		}
+		return c.appendScheduleOp(ctx, op)
+	}
+}
+
+// identify gives an operation the same id in every attempt.
+func (c *Call) identify(op *firn.ScheduleOp) error {
+	switch {
+	case op.ID.IsZero():
+		op.ID = firn.NameID(c.changeID(), fmt.Sprintf("schedule\x00%d\x00%s", op.Action, op.Key))
+	case !c.Key.IsZero():
+		return invalid("the request has an Idempotency-Key, and a schedule has the id %s; ids derive from the key, so leave out one or the other", op.ID)
+	}
+	return nil
+}
+
+func (c *Call) appendScheduleOp(ctx context.Context, op *firn.ScheduleOp) (any, error) {
+	done, err := c.Guard.AppendDrafts(ctx, firn.Write{Schedule: op})
+	if err != nil {
+		return nil, err
+	}
+	return scheduleResultOf(&done.Schedules[0]), nil
+}
+
+func retrySchedule(ctx context.Context, c *Call, r *httpapi.RetryScheduleRequest) (any, error) {
+	op := &firn.ScheduleOp{Key: r.Key}
+	if err := deadline.ParseDue("due", cmp.Or(r.Due, "now"), op); err != nil {
+		return nil, err
+	}
+	if err := deadline.Retry(ctx, c.Guard, op); err != nil {
+		return nil, err
+	}
+	return c.appendScheduleOp(ctx, op)
+}
+
+func cancelSchedules(ctx context.Context, c *Call, r *httpapi.CancelSchedulesRequest) (any, error) {
+	n, err := c.Guard.CancelSchedules(ctx, r.Prefix)
+	return httpapi.Count{Count: n}, err
+}
+
+func pauseSchedules(ctx context.Context, c *Call) (any, error) {
+	return map[string]bool{"paused": true}, c.Guard.PauseSchedules(ctx)
+}
+
+func resumeSchedules(ctx context.Context, c *Call) (any, error) {
+	return map[string]bool{"paused": false}, c.Guard.ResumeSchedules(ctx)
+}

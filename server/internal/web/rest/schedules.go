@@ -1,0 +1,86 @@
+package rest
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/appendline"
+	"github.com/firndb/firn/internal/deadline"
+	"github.com/firndb/firn/internal/httpapi"
+)
+
+func scheduleOf(s *firn.ScheduleInfo) httpapi.Schedule {
+	out := httpapi.Schedule{
+		Key: s.Key, State: s.State.String(), Due: s.Due, Streams: s.Streams, EventCount: s.Events, Position: s.Position, ID: s.ID, Actor: s.Actor,
+	}
+	if s.Reason != nil {
+		out.ReasonKind, out.Reason = s.Reason.Kind.String(), s.Reason.Message
+	}
+	return out
+}
+
+func listSchedules(ctx context.Context, c *Call) (any, error) {
+	limit := c.limit(pageItemsDefault)
+	q, err := c.scheduleQuery()
+	if err != nil {
+		return nil, err
+	}
+	q.Limit = uint64(limit) + 1
+	page, bytes := httpapi.SchedulePage{Schedules: []httpapi.Schedule{}}, 0
+	last := q.After
+	for info, err := range c.Guard.Schedules(ctx, q) {
+		if err != nil {
+			return nil, err
+		}
+		if page.More = len(page.Schedules) == limit || bytes >= pageBytes; page.More {
+			break
+		}
+		page.Schedules, last = append(page.Schedules, scheduleOf(&info)), info.Cursor()
+		bytes += len(info.Key)
+		for _, stream := range info.Streams {
+			bytes += len(stream)
+		}
+	}
+	cursor, err := json.Marshal(last)
+	page.Next = base64.RawURLEncoding.EncodeToString(cursor)
+	return page, err
+}
+
+func (c *Call) scheduleQuery() (q firn.ScheduleQuery, err error) {
+	q = firn.ScheduleQuery{Prefix: c.Values.Get("prefix"), ByKey: c.Flag("by-key"), Consistency: c.Consistency()}
+	if q.State, err = firn.ParseScheduleState(cmp.Or(c.Text("state"), "pending")); err != nil {
+		return q, err
+	}
+	if after := c.Values.Get("after"); after != "" {
+		if cursor, err := base64.RawURLEncoding.DecodeString(after); err != nil || json.Unmarshal(cursor, &q.After) != nil {
+			c.Fail("after=%.40s; send the next of the previous page unchanged", after)
+		}
+	}
+	q.DueBy, err = deadline.ParseDueBy("due-by", c.Text("due-by"), time.Now())
+	return q, cmp.Or(c.Err, err)
+}
+
+// getSchedule writes the events itself, for the reason that list does.
+func getSchedule(ctx context.Context, c *Call) (any, error) {
+	key := c.required("key")
+	if c.Err != nil {
+		return nil, c.Err
+	}
+	info, err := c.Guard.Schedule(ctx, key)
+	if err != nil {
+		return nil, err
+	}
+	events, conditions := appendline.FormatScheduled(info.Writes)
+	fmt.Fprintf(c.Out, `{"events":%s,"conditions":%s`, events, conditions)
+	return nil, (&list{out: c.Out}).closeObject(scheduleOf(&info))
+}
+
+func getScheduleStatus(ctx context.Context, c *Call) (any, error) {
+	status, err := c.Guard.ScheduleStatus(ctx)
+	return httpapi.ScheduleStatus(status), err
+}
