@@ -2,6 +2,7 @@ package console
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/dustin/go-humanize"
 
@@ -10,9 +11,10 @@ import (
 
 // concern is something that needs a person's attention.
 type concern struct {
-	Text   string
-	Urgent bool
-	Group  string // the group to look at, if any
+	Text      string
+	Urgent    bool
+	Group     string // the group to look at, if any
+	Schedules string // the state of the schedules to look at, if any
 }
 
 // Beyond these, the overview asks for attention.
@@ -20,6 +22,7 @@ const (
 	nodeLagMax         = 1000 // log entries
 	diskFreeBytesMin   = 2 << 30
 	groupLagSecondsMax = 60
+	scheduleLateMax    = time.Minute
 )
 
 func clusterConcerns(c *httpapi.Cluster) (all []concern) {
@@ -69,6 +72,18 @@ func groupConcerns(groups []httpapi.GroupInfo) (all []concern) {
 		default:
 			add("is " + lag + " behind. The oldest is from " + seconds(g.LagSeconds) + " ago.")
 		}
+	}
+	return all
+}
+
+func scheduleConcerns(s *httpapi.ScheduleStatus) (all []concern) {
+	if s.Paused {
+		all = append(all, concern{Text: "Schedules are paused, so none fires.", Schedules: "pending"})
+	} else if late := s.Now.Sub(s.Next); s.Pending > 0 && late > scheduleLateMax {
+		all = append(all, concern{Text: "The next schedule is " + span(late) + " overdue.", Schedules: "pending"})
+	}
+	if s.Failed > 0 {
+		all = append(all, concern{Text: count(s.Failed, "schedule") + " failed.", Schedules: "failed"})
 	}
 	return all
 }

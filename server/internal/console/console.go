@@ -23,6 +23,8 @@ var routes = map[string]handler{
 	"GET /console/group":       signedIn(showGroup),
 	"GET /console/parked":      signedIn(confirmParked),
 	"POST /console/parked":     signedIn(changeParked),
+	"GET /console/schedules":   signedIn(showSchedules),
+	"GET /console/schedule":    signedIn(showSchedule),
 	"GET /console/definitions": signedIn(showDefinitions),
 	"GET /console/definition":  signedIn(showDefinition),
 	"GET /console/check":       signedIn(showCheck),

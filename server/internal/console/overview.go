@@ -29,6 +29,11 @@ func showOverview(v *visit) (answer, error) {
 			o.Concerns = append(o.Concerns, groupConcerns(list.Groups)...)
 		}
 	}
+	if cluster.Leader != "" {
+		if status, err := get[httpapi.ScheduleStatus](v, "/v1/schedules/status", params{"timeout": "2s"}); o.loaded("Schedules", err) {
+			o.Concerns = append(o.Concerns, scheduleConcerns(&status)...)
+		}
+	}
 	// An idle store is not read again: the chart of reads would show only the console.
 	head, err := get[httpapi.Head](v, "/v1/head", local)
 	if o.loaded("Events", err) && !v.viewer.NoEvents && v.param("seen") != fmt.Sprint(head.Position) {

@@ -15,7 +15,7 @@ type viewer struct {
 	SeesFigures bool
 
 	// Negative, so that the page of an error before signing in has its navigation.
-	NoEvents, NoGroups bool
+	NoEvents, NoGroups, NoSchedules bool
 }
 
 func (v *visit) identify() error {
@@ -28,7 +28,7 @@ func (v *visit) identify() error {
 	}
 	v.viewer = viewer{
 		Name: c.Name, HasToken: v.token != "", Admin: c.Admin, ReadOnly: !may("append", "delete", "consume", "operate"),
-		SeesFigures: may("metrics"), NoEvents: !may("read"), NoGroups: !may("read", "consume"),
+		SeesFigures: may("metrics"), NoEvents: !may("read"), NoGroups: !may("read", "consume"), NoSchedules: !may("append"),
 	}
 	return nil
 }

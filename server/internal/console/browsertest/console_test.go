@@ -39,6 +39,7 @@ func TestConsole(t *testing.T) {
 	step("live", testLive)
 	step("groups", testGroups)
 	step("definitions", testDefinitions)
+	step("schedules", testSchedules)
 	step("hostile name", testHostileName)
 	step("sign in", testSignIn)
 }

@@ -1,0 +1,68 @@
+package console
+
+import (
+	"cmp"
+	"encoding/json"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/httpapi"
+)
+
+type schedulesView struct {
+	httpapi.SchedulePage
+	Status               httpapi.ScheduleStatus
+	States               []string
+	State, Prefix, Order string
+	NextPage             string
+}
+
+// Remaining says how long it is until a due time, or since it.
+func (s schedulesView) Remaining(due time.Time) string {
+	if due.After(s.Status.Now) {
+		return "in " + span(due.Sub(s.Status.Now))
+	}
+	return span(s.Status.Now.Sub(due)) + " overdue"
+}
+
+func showSchedules(v *visit) (_ answer, err error) {
+	s := schedulesView{
+		States: []string{"pending", "failed", "skipped", "fired", "cancelled"},
+		State:  cmp.Or(v.param("state"), "pending"), Prefix: v.param("prefix"), Order: v.param("order"),
+	}
+	if s.Status, err = get[httpapi.ScheduleStatus](v, "/v1/schedules/status"); err != nil {
+		return nil, err
+	}
+	filter, order := params{"state": s.State, "prefix": s.Prefix, "after": v.param("after")}, params{"order": s.Order}
+	if s.SchedulePage, err = get[httpapi.SchedulePage](v, "/v1/schedules", filter, params{"by-key": s.Order == "key", "limit": eventsPerPage}); err != nil {
+		return nil, err
+	}
+	s.NextPage = link("schedules", filter, order, params{"after": s.Next})
+	return page{template: "schedules", data: s, Title: "Schedules", Section: "schedules", Poll: link("schedules", filter, order)}, nil
+}
+
+type scheduleView struct {
+	httpapi.Schedule
+	Events, Conditions json.RawMessage
+	Commands           commands
+}
+
+func showSchedule(v *visit) (answer, error) {
+	key := v.param("key")
+	if key == "" {
+		return nil, firn.Errorf(firn.ErrInvalid, "the address names no schedule; choose one from the list of schedules")
+	}
+	route := link("/v1/schedule", params{"key": key})
+	s, err := get[scheduleView](v, route)
+	if err != nil {
+		return nil, err
+	}
+	lines := []string{streamCommand(key, "schedule", "show")}
+	if s.State == "pending" {
+		lines = append(lines, streamCommand(key, "schedule", "move", "--due", "1d"), streamCommand(key, "schedule", "cancel"))
+	} else if s.State == "failed" {
+		lines = append(lines, streamCommand(key, "schedule", "retry"))
+	}
+	s.Commands = v.commands(route, lines...)
+	return page{template: "schedule", data: s, Title: key, Section: "schedules"}, nil
+}
