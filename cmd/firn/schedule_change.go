@@ -65,7 +65,7 @@ Keys are cancelled in one atomic step. --prefix is not atomic.`,
 	f := cmd.Flags()
 	f.StringVar(&prefix, "prefix", "", "all pending schedules whose keys begin with this")
 	f.BoolVar(&requirePending, "require-pending", false, "fail, and cancel none, unless all are pending")
-	f.BoolVarP(&yes, "yes", "y", false, "with --prefix: do not ask")
+	f.BoolVar(&yes, "yes", false, "with --prefix: do not ask")
 	return cmd
 }
 

@@ -19,10 +19,17 @@ type schedulesView struct {
 
 // Remaining says how long it is until a due time, or since it.
 func (s schedulesView) Remaining(due time.Time) string {
-	if due.After(s.Status.Now) {
-		return "in " + span(due.Sub(s.Status.Now))
+	left := due.Sub(s.Status.Now)
+	if left <= 0 {
+		return span(left.Abs()) + " overdue"
 	}
-	return span(s.Status.Now.Sub(due)) + " overdue"
+	// span rounds down, and would show 13 days for what was just set to 14.
+	for _, unit := range []time.Duration{time.Minute, time.Hour, 24 * time.Hour} {
+		if left > 2*unit {
+			left = left.Round(unit)
+		}
+	}
+	return "in " + span(left)
 }
 
 func showSchedules(v *visit) (_ answer, err error) {

@@ -6,7 +6,7 @@ func testSchedules(b tab) {
 	shell(b.T, `
 		firn schedule set trial-7/end --due 1d --stream trial-7 --type TrialEnded --data '{"plan":"team"}'
 		firn append trial-7 --type TrialStarted --data {}
-		firn delete trial-7 --hard
+		firn delete trial-7 --tombstone
 		firn schedule move trial-7/end --due now`)
 	b.activate("#failed")
 	b.sees("#results", "trial-7/end")
