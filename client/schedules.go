@@ -69,7 +69,7 @@ func (c *Client) Schedules(ctx context.Context, q firn.ScheduleQuery) iter.Seq2[
 	}
 }
 
-// CancelSchedules cancels pending schedules by the beginning of their keys; see
+// CancelSchedules cancels schedules by the beginning of their keys; see
 // [firn.Scheduler]. It takes as long as their number requires. If the leader changes
 // meanwhile, it counts only those that the new leader cancels.
 func (c *Client) CancelSchedules(ctx context.Context, prefix string) (uint64, error) {

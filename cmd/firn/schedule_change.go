@@ -37,8 +37,9 @@ func newScheduleCancelCommand(c *console) *cobra.Command {
 		Use:   "cancel KEY… | --prefix P",
 		Short: "Cancel schedules",
 		Long: `Cancel schedules. For each key the state says what the log has decided: cancelled;
-fired, skipped or failed, with the position, if that came first; or none, if there is
+fired or skipped, with the position, if that came first; or none, if there is
 no such schedule. None of these is an error, and cancelling again is safe.
+A failed schedule can be cancelled too, to give it up.
 
 Keys are cancelled in one atomic step. --prefix is not atomic.`,
 		Example: `  firn schedule cancel order-42/payment order-42/reminder
@@ -63,14 +64,14 @@ Keys are cancelled in one atomic step. --prefix is not atomic.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&prefix, "prefix", "", "all pending schedules whose keys begin with this")
+	f.StringVar(&prefix, "prefix", "", "all pending and failed schedules whose keys begin with this")
 	f.BoolVar(&requirePending, "require-pending", false, "fail, and cancel none, unless all are pending")
 	f.BoolVar(&yes, "yes", false, "with --prefix: do not ask")
 	return cmd
 }
 
 func runCancelPrefix(s *session, prefix string, yes bool) error {
-	if err := s.confirm(yes, fmt.Sprintf("Cancel all pending schedules whose keys begin with %q?", prefix)); err != nil {
+	if err := s.confirm(yes, fmt.Sprintf("Cancel all pending and failed schedules whose keys begin with %q?", prefix)); err != nil {
 		return err
 	}
 	s.patience.Rest() // there may be millions; the client notices if the cluster is lost

@@ -103,7 +103,7 @@ func (m *ScheduleList) fields(c *codec) {
 	c.end(later)
 }
 
-// CancelSchedules cancels pending schedules by the beginning of their keys. The answer is Counted.
+// CancelSchedules cancels schedules by the beginning of their keys. The answer is Counted.
 //
 //	[prefix str]
 type CancelSchedules struct{ Prefix string }

@@ -68,7 +68,7 @@ func showSchedule(v *visit) (answer, error) {
 	if s.State == "pending" {
 		lines = append(lines, streamCommand(key, "schedule", "move", "--due", "1d"), streamCommand(key, "schedule", "cancel"))
 	} else if s.State == "failed" {
-		lines = append(lines, streamCommand(key, "schedule", "retry"))
+		lines = append(lines, streamCommand(key, "schedule", "retry"), streamCommand(key, "schedule", "cancel"))
 	}
 	s.Commands = v.commands(route, lines...)
 	return page{template: "schedule", data: s, Title: key, Section: "schedules"}, nil

@@ -327,7 +327,7 @@ paths:
     post:
       operationId: cancelSchedules
       tags: [schedules]
-      summary: Cancel the pending schedules whose keys begin with a prefix. This is not atomic
+      summary: Cancel the pending and failed schedules whose keys begin with a prefix. This is not atomic
       parameters:
         - $ref: "#/components/parameters/timeout"
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CancelSchedulesRequest"}}}}

@@ -8,12 +8,14 @@ import (
 // Schedule returns the fields of a schedule, without its events.
 func Schedule(s *firn.ScheduleInfo) []Field {
 	fields := []Field{Text("key", s.Key), Text("state", s.State.String()), Time("due", s.Due)}
-	if s.Reason != nil {
+	// Only some cancelled schedules have a reason, and all rows of a list need the same columns.
+	refused := s.Reason != nil && s.State != firn.ScheduleCancelled
+	if refused {
 		fields = append(fields, Text("reason_kind", s.Reason.Kind.String()))
 	}
 	fields = append(fields, List("streams", s.Streams), Number("event_count", s.Events), Number("position", s.Position),
 		TextOrNull("actor", s.Actor), Text("id", s.ID.String()))
-	if s.Reason != nil {
+	if refused {
 		fields = append(fields, Text("reason", s.Reason.Message))
 	}
 	return fields
