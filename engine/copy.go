@@ -71,7 +71,7 @@ func (a *applier) checkPart(p *command.Part) error {
 	if err != nil {
 		return firn.Errorf(firn.ErrInvalid, "a draft for stream %.64q: %v", stream, err)
 	}
-	return d.CheckAnyType()
+	return cmp.Or(d.CheckAnyType(), d.Tags.Check())
 }
 
 // judgeParts judges each part on the state that those before it would leave.
