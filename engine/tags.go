@@ -96,7 +96,8 @@ type tagSource struct {
 	fetcher tagindex.Fetcher
 	scope   scope
 	bound   lookup.Bound
-	out     []lookup.Event
+
+	candidates []keys.Posting // whose events are not read yet
 }
 
 func newTagSource(e *Engine, q *match.Query, s scope, b lookup.Bound, left lookup.Positions, backwards bool) source {
@@ -110,36 +111,40 @@ func newTagSource(e *Engine, q *match.Query, s scope, b lookup.Bound, left looku
 	}
 }
 
-func (src *tagSource) fill(ctx context.Context, l *lookup.Reader, want int) (_ []lookup.Event, err error) {
-	src.out = src.out[:0]
-	for len(src.out) == 0 && err == nil && !src.search.Done() {
+func (src *tagSource) fill(ctx context.Context, l *lookup.Reader, want int) (events []lookup.Event, err error) {
+	for len(events) == 0 && err == nil && (len(src.candidates) > 0 || !src.search.Done()) {
 		if err := src.engine.interrupted(ctx); err != nil {
 			return nil, err
 		}
-		ranks, looked, bytes := lookup.Ranks{Bound: src.bound}, 0, 0
-		err = src.search.Next(l, func(p keys.Posting) (bool, error) {
-			size, err := src.take(l, &ranks, p)
-			looked, bytes = looked+1, bytes+size
-			return len(src.out) < want && bytes < batchBytes && looked < 16*batchEvents, err
-		})
-	}
-	return src.out, err
-}
-
-// take adds a candidate to the batch if it is in scope and visible, and returns its size.
-func (src *tagSource) take(l *lookup.Reader, ranks *lookup.Ranks, p keys.Posting) (int, error) {
-	if p.Stream != "" && !src.scope.wants(p.Stream) {
-		return 0, nil
-	}
-	found, err := src.fetcher.Event(l, p)
-	if err != nil || found.Stored == nil || !src.scope.wants(found.Stream) {
-		return 0, err
-	}
-	if !src.scope.isChange(found.Stream) {
-		if first, err := ranks.OfName(l, found.Stream); err != nil || uint64(found.Node.Revision) < first {
-			return 0, err
+		if len(src.candidates) == 0 {
+			err = src.search.Next(l, func(p keys.Posting) (bool, error) {
+				src.candidates = append(src.candidates, p)
+				return len(src.candidates) < want, nil
+			})
+			src.candidates = slices.DeleteFunc(src.candidates, func(p keys.Posting) bool { return p.Stream != "" && !src.scope.wants(p.Stream) })
+			want = min(2*want, batchEvents) // if none of these is wanted
+		} else if events, err = src.fetcher.Events(l, src.candidates, batchBytes); err == nil {
+			src.candidates = slices.Delete(src.candidates, 0, len(events))
+			events, err = src.visible(l, events)
 		}
 	}
-	src.out = append(src.out, found)
-	return len(found.Stored), nil
+	return events, err
+}
+
+// visible keeps the events that are in scope and not hidden.
+func (src *tagSource) visible(l *lookup.Reader, events []lookup.Event) ([]lookup.Event, error) {
+	ranks, kept := lookup.Ranks{Bound: src.bound}, events[:0]
+	for _, found := range events {
+		if found.Stored == nil || !src.scope.wants(found.Stream) {
+			continue
+		}
+		first, err := ranks.OfName(l, found.Stream)
+		if err != nil {
+			return nil, err
+		}
+		if uint64(found.Node.Revision) >= first || src.scope.isChange(found.Stream) {
+			kept = append(kept, found)
+		}
+	}
+	return kept, nil
 }

@@ -1,7 +1,9 @@
 package tagindex
 
 import (
+	"runtime"
 	"sort"
+	"sync"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -21,10 +23,55 @@ const (
 type Fetcher struct {
 	Index *Index
 
+	alone bool // the events are so large that a helper's would be thrown away
 	chunk *keys.Chunk
 	layer uint32
 	began firn.Position // the first candidate in the layer
 	count int           // of the candidates in the layer
+}
+
+// splitMin is the number of scattered events for which another goroutine is worthwhile.
+const splitMin = 32
+
+// Events returns the events of the first postings, at least one. Scattered events cost a
+// block each, so idle cores share the work. Each stops after about bytesMax.
+func (f *Fetcher) Events(l *lookup.Reader, postings []keys.Posting, bytesMax int) ([]lookup.Event, error) {
+	events := make([]lookup.Event, len(postings))
+	n, err := f.fetch(l, postings, events, bytesMax)
+	f.alone = f.alone || n < len(postings)
+	return events[:n], err
+}
+
+func (f *Fetcher) fetch(l *lookup.Reader, postings []keys.Posting, events []lookup.Event, bytesMax int) (n int, err error) {
+	if !f.shouldSplit(l, postings) {
+		for bytes := 0; n < len(postings) && bytes < bytesMax && err == nil; n++ {
+			events[n], err = f.Event(l, postings[n])
+			bytes += len(events[n].Stored)
+		}
+		return n, err
+	}
+	half, later, laterErr := len(postings)/2, 0, error(nil)
+	var helper sync.WaitGroup
+	l.Readers.Add(1)
+	helper.Go(func() {
+		defer l.Readers.Add(-1)
+		own := lookup.Reader{DB: l.DB, State: l.State, Readers: l.Readers}
+		defer own.Close()
+		later, laterErr = (&Fetcher{Index: f.Index}).fetch(&own, postings[half:], events[half:], bytesMax)
+	})
+	n, err = f.fetch(l, postings[:half], events, bytesMax)
+	if helper.Wait(); n < half || err != nil {
+		return n, err
+	}
+	return half + later, laterErr
+}
+
+func (f *Fetcher) shouldSplit(l *lookup.Reader, postings []keys.Posting) bool {
+	if f.alone || len(postings) < splitMin || l.Readers == nil || int(l.Readers.Load()) >= runtime.GOMAXPROCS(0) {
+		return false
+	}
+	a, b := postings[0].Position, postings[len(postings)-1].Position
+	return a < l.State.Tail.First && int(max(a, b)-min(a, b)) > denseGap*len(postings)
 }
 
 // Event returns the event of a posting. Its Stored is nil if it was removed.
