@@ -60,8 +60,8 @@ node.`,
 	return cmd
 }
 
-// dumpKeys are the letters that keys begin with, in the order of docs/formats/keys.md.
-const dumpKeys = "eilsocrdgnvm"
+// dumpKeys are the letters that keys begin with; see docs/formats/keys.md.
+const dumpKeys = "eilsocrdgnvmtuw"
 
 var errDumpLimit = errors.New("enough")
 
