@@ -16,8 +16,10 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/engine/storetest"
 	"github.com/firndb/firn/internal/testenv"
 )
@@ -159,4 +161,21 @@ func TestReadsOfUnsavedLayers(t *testing.T) {
 		s.Engine().HoldSaving(t)
 		return newest(s)
 	}, testenv.Rounds(300, 1000))
+}
+
+func TestDamagedPartOfTheOpenLayerIsReplaced(t *testing.T) {
+	t.Parallel()
+	fs := vfs.NewMem()
+	e := openSmallLayers(t, fs, 100, false)
+	step := stepper{t: t, e: e}
+	noise := make([]byte, 20_000) // a block for each event
+	rand.NewChaCha8([32]byte{}).Read(noise)
+	for i, stream := range []string{"a", "c", "e", "c"} {
+		if i == 3 { // to choose a level for the next table, Pebble reads the block of c
+			flipInTable(t, e, fs, "e/data", 30_000)
+		}
+		draft := record.AppendDraft(nil, &firn.Draft{ID: firn.NewID(), Type: "T", Data: noise})
+		step.apply(1, command.AppendItem(nil, &command.Append{Writes: []command.Write{{Stream: []byte(stream), Expect: firn.Any, Records: [][]byte{draft}}}}))
+	}
+	applyAndVerify(t, e, nil)
 }

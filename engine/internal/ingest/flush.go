@@ -37,6 +37,7 @@ func (w *Writer) beforeFlushWrites() error {
 	needs := w.flush.needs
 	w.mu.Unlock()
 	if err := w.saveUpTo(needs); err != nil {
+		<-w.closed // the store has failed, and Pebble would retry at once and forever
 		return err
 	}
 	w.mu.Lock()

@@ -34,7 +34,7 @@ func (w *Writer) saveUpTo(last *layers.View) error {
 	if err := w.wait(w.saving); err != nil {
 		return err
 	}
-	return w.failure.Guard(func() error {
+	err := w.failure.Guard(func() error {
 		defer w.saving.release()
 		if err := w.failure.Err(); err != nil {
 			return err
@@ -43,12 +43,12 @@ func (w *Writer) saveUpTo(last *layers.View) error {
 		if err == nil && w.saved < last.End() {
 			err = w.saveOpen(last)
 		}
-		if err != nil {
-			err = fmt.Errorf("engine: writing the events from position %d on: %w", w.saved, pebbledb.WrapDamage(err))
-			w.failure.Set(err)
-		}
 		return err
 	})
+	if err != nil { // also a panic of Pebble
+		w.failure.Set(fmt.Errorf("engine: writing the events up to position %d: %w", last.End()-1, pebbledb.WrapDamage(err)))
+	}
+	return w.failure.Err()
 }
 
 // saveSealed saves the sealed layers up to a number.

@@ -9,7 +9,7 @@ import (
 	"github.com/firndb/firn/internal/diskfs"
 )
 
-// safeFS is the file system that Pebble gets. It changes two things.
+// safeFS is the file system that Pebble gets. Besides calling a hook, it changes two things.
 //
 // Pebble creates a new manifest, then a marker file that names it, removes the previous
 // marker, and only then syncs the directory. Some file systems do not keep the order of

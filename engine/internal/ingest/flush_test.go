@@ -1,0 +1,46 @@
+package ingest
+
+import (
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn/engine/internal/layers"
+)
+
+func TestBatchesWaitForTheDisk(t *testing.T) {
+	w := New(nil, "", nil)
+	large := &layers.View{Bytes: unsavedBytesMax + 1}
+	w.unsaved.Store(&[]*layers.View{large})
+	w.flushBegins(pebble.FlushInfo{Input: 1})
+	if w.reserve(backlogBytesMax+1) != nil {
+		t.Fatal("a single layer or batch waits")
+	}
+	room := w.reserve(1)
+	if room == nil {
+		t.Fatal("memtables grow without a limit during a flush")
+	}
+	w.flushEnds(pebble.FlushInfo{})
+	<-room
+	if w.reserve(1) != nil {
+		t.Fatal("a batch waits after the flush")
+	}
+	w.unsaved.Store(&[]*layers.View{large, large})
+	if w.reserve(1) == nil {
+		t.Fatal("unsaved layers grow without a limit")
+	}
+}
+
+func TestRestartedFlushNeedsTheEventsOfItsMemTables(t *testing.T) {
+	for memTables, want := range map[int]uint32{1: 1, 2: 2} {
+		w := New(nil, "", nil)
+		w.open = &layers.View{Layer: 1}
+		w.flushBegins(pebble.FlushInfo{Input: 1})
+		w.open = &layers.View{Layer: 2}
+		w.flushEnds(pebble.FlushInfo{Err: pebble.ErrCancelledCompaction})
+		w.flushBegins(pebble.FlushInfo{Input: memTables})
+		if got := w.flush.needs.Layer; got != want {
+			t.Errorf("with %d memtables the flush needs layer %d, want %d", memTables, got, want)
+		}
+	}
+}
