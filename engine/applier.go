@@ -11,8 +11,8 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/prepare"
 	"github.com/firndb/firn/engine/internal/schedules"
-	"github.com/firndb/firn/engine/record"
 )
 
 // applier holds everything that is needed to apply entries. It belongs to one
@@ -57,8 +57,10 @@ type applier struct {
 	categoryLimits map[string]*keys.Life         // the limits of categories that this batch has changed
 	snapshots      map[string]*keys.SnapshotList // snapshot lists of the streams for which this batch stores snapshots
 
+	preparer prepare.Preparer // has the drafts of the current entry
+
 	// State of the current item: all its drafts, and the hashes of their ids.
-	drafts []record.Draft
+	drafts []*prepare.Draft
 	hashes []uint64
 	writes []*streamState
 

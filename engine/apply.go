@@ -24,7 +24,7 @@ type Entry struct {
 // entry's items. Only one goroutine may call it. It skips entries at or below
 // the applied index; their results are nil.
 //
-// All entries of a call are written in one Pebble batch, except that an entry
+// All entries of a call are written in one batch, except that an entry
 // with a scavenge gets a batch of its own. How entries are divided into calls
 // does not change what is stored. Readers see the changes when Apply returns.
 // They are durable after the next Flush at the latest; until then the Raft log
@@ -135,6 +135,8 @@ func (a *applier) applyBatch(entries []Entry, parsed []command.Entry, results []
 // entry applies the items of one entry in order. Each item is judged on the
 // state that the items before it have left.
 func (a *applier) entry(x *Entry, parsed *command.Entry) ([]command.Result, error) {
+	a.preparer.Begin(parsed.Items)
+	defer a.preparer.End()
 	a.beginChain(x)
 	if !a.stored {
 		a.value = a.settings.Append(a.value[:0])

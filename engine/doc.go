@@ -27,7 +27,7 @@
 // # How events are stored
 //
 // A layer is a run of consecutive positions. Within a layer, events are sorted
-// by stream. The open layer is also in memory. A sealed layer is read in one
+// by stream. The open layer is read from memory. A sealed layer is read in one
 // scan and cached for other readers. Reading a stream takes one seek for each
 // layer that has events of it (readstream.go). Everything, and categories, are
 // read layer by layer (scan.go). Subscriptions read in the same way, position
@@ -40,6 +40,8 @@
 //	keys      the bytes of keys and values
 //	pebbledb  Pebble's options, and the workarounds for its behaviour
 //	layers    a layer in memory, and the cache of layers
+//	ingest    how events get from memory into Pebble, and what a crash leaves
+//	prepare   the work on drafts that needs no order
 //	hashindex which layers may have an id
 //	match     whether an event matches a query by types and tags
 //	lookup    single questions: the event at a position, what is visible

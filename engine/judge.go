@@ -3,9 +3,8 @@ package engine
 import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
-	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/engine/internal/prepare"
 )
 
 // check returns what is wrong with an append regardless of the store's state,
@@ -85,26 +84,24 @@ func (a *applier) isAudit(stream string) bool {
 
 func (a *applier) checkDrafts(w *command.Write) error {
 	first := len(a.drafts)
-	for _, r := range w.Records {
-		d, err := record.ParseDraft(r)
-		if err != nil {
-			return firn.Errorf(firn.ErrInvalid, "a draft for stream %.64q: %v", w.Stream, err)
+	drafts := a.preparer.Drafts(w)
+	for i := range drafts {
+		d := &drafts[i]
+		if d.Malformed != nil {
+			return firn.Errorf(firn.ErrInvalid, "a draft for stream %.64q: %v", w.Stream, d.Malformed)
 		}
-		if w.Lenient {
-			err = d.CheckAnyType()
-		} else if err = d.Check(); err == nil && d.Type[0] == '$' {
+		err := d.Invalid
+		if err == nil && !w.Lenient && d.Type[0] == '$' {
 			err = a.needVersion3("a link")
 		}
 		if err == nil && a.version >= command.Version3 {
-			err = d.Tags.Check()
+			err = d.InvalidTags
 		}
 		if err != nil {
 			return err
 		}
 		a.drafts = append(a.drafts, d)
-		var hash uint64
-		hash, a.hashBuf = keys.HashInStream(a.hashBuf, w.Stream, d.ID)
-		a.hashes = append(a.hashes, hash)
+		a.hashes = append(a.hashes, d.Hashes.InStream)
 	}
 	if id, twice := a.idTwice(a.drafts[first:]); twice {
 		return firn.Errorf(firn.ErrInvalid, "two drafts for stream %.64q have the id %s; an id names one event", w.Stream, id)
@@ -115,7 +112,7 @@ func (a *applier) checkDrafts(w *command.Write) error {
 // pairwiseMax is up to how many items are compared pairwise, without a map.
 const pairwiseMax = 16
 
-func (a *applier) idTwice(drafts []record.Draft) (firn.ID, bool) {
+func (a *applier) idTwice(drafts []*prepare.Draft) (firn.ID, bool) {
 	if len(drafts) <= pairwiseMax {
 		for i := range drafts {
 			for j := range i {

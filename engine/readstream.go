@@ -155,7 +155,8 @@ func (src *streamSource) fillForwards(l *lookup.Reader, it *pebble.Iterator, b *
 		if err := src.addEvent(it, b); err != nil {
 			return err
 		}
-		if src.done || b.full() {
+		// A step past the end of the run may read the next block.
+		if src.done || b.full() || len(src.runs) > 1 && src.next == src.runs[1].First {
 			return nil
 		}
 	}

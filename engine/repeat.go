@@ -54,7 +54,7 @@ func (a *applier) repeated(micros int64, item *command.Append) (done firn.Append
 	for i := range item.Writes {
 		stream := a.writes[i].name
 		var w firn.Written
-		for j, draft := range item.Writes[i].Records {
+		for j := range item.Writes[i].Records {
 			h, err := a.findOriginal(&item.Writes[i], a.writes[i], n, j)
 			id := a.drafts[n].ID
 			n++
@@ -69,7 +69,7 @@ func (a *applier) repeated(micros int64, item *command.Append) (done firn.Append
 			}
 			found++
 			partial.IDs = append(partial.IDs, id)
-			same, err := a.sameContent(a.writes[i], h, n-1, draft)
+			same, err := a.sameContent(a.writes[i], h, n-1)
 			if err != nil {
 				return firn.Appended{}, false, err
 			}

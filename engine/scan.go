@@ -216,6 +216,9 @@ func (src *scanSource) fromView(l *lookup.Reader, want int) error {
 		if src.full(want) {
 			return nil
 		}
+		if src.next%layers.PrefetchRecords == 0 && v.Sorted && !src.backwards && src.heads == nil {
+			v.Prefetch(v.Records[src.next:min(src.next+layers.PrefetchRecords, len(v.Records))])
+		}
 		if src.backwards {
 			src.next--
 		} else {

@@ -3,7 +3,6 @@ package engine
 import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
-	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/internal/planted"
 )
 
@@ -51,7 +50,7 @@ func (a *applier) sealIfFull() error {
 	a.pending = append(a.pending, t)
 	a.progress.Layer++
 	a.progress.First = a.progress.Head + 1
-	a.tail = layers.NewTail(a.progress.Layer, a.progress.First)
+	a.tail = t.Next()
 	if uint64(a.progress.Head) > a.settings.Window {
 		a.window.drop(a.progress.Head - firn.Position(a.settings.Window))
 	}

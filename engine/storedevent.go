@@ -152,14 +152,14 @@ func parseStored(stream string, stored []byte) (*storedEvent, error) {
 // has number n in the append. Trace context is not content. Of an event that is
 // gone only the digest counts, whether or not this node has removed it, so a
 // traced draft cannot be compared with it and passes.
-func (a *applier) sameContent(s *streamState, h *storedEvent, n int, draft []byte) (bool, error) {
-	if h.node.Digest == record.DigestOf(draft) {
+func (a *applier) sameContent(s *streamState, h *storedEvent, n int) (bool, error) {
+	if h.node.Digest == a.drafts[n].Digest {
 		return true, nil
 	}
 	if a.version < command.Version3 {
 		return false, nil
 	}
-	d := &a.drafts[n]
+	d := a.drafts[n]
 	gone, err := a.gone(s.name)
 	if err != nil || uint64(h.node.Revision) < gone {
 		return firn.HasTrace(d.Metadata), err

@@ -3,6 +3,7 @@ package engine
 import (
 	"errors"
 	"math/bits"
+	"runtime"
 	"sync"
 
 	"github.com/firndb/firn"
@@ -93,6 +94,18 @@ func (w *window) find(hash uint64, visit func(firn.Position) bool) {
 			}
 		}
 	}
+}
+
+// prefetch loads the slots of some hashes into the processor's cache. Each is a cache miss,
+// and in this loop the misses overlap.
+func (w *window) prefetch(hashes []uint64) {
+	var sum uint64
+	for _, g := range w.generations {
+		for _, hash := range hashes {
+			sum += g.slots[g.start(hash>>32)]
+		}
+	}
+	runtime.KeepAlive(sum)
 }
 
 // start returns the first slot for a fingerprint. The highest bits select it,

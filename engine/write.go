@@ -4,6 +4,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/prepare"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/planted"
 )
@@ -28,6 +29,7 @@ func (a *applier) appendEvents(micros int64, own []int64, item *command.Append, 
 	if err := a.check(item); err != nil {
 		return command.Result{}, err
 	}
+	a.window.prefetch(a.hashes)
 	a.writes = a.writes[:0]
 	for i := range item.Writes {
 		s, err := a.state(item.Writes[i].Stream)
@@ -92,7 +94,7 @@ func (a *applier) write(micros int64, own []int64, item *command.Append) (firn.A
 			done.Time = record.Time(n.Time)
 		}
 		for _, draft := range records {
-			d := &a.drafts[len(ids)]
+			d := a.drafts[len(ids)]
 			ids = append(ids, d.ID)
 			if err := a.event(s, &n, d, draft); err != nil {
 				return done, err
@@ -110,7 +112,7 @@ func (a *applier) write(micros int64, own []int64, item *command.Append) (firn.A
 // event writes one event at the end of the store. The caller has set the time,
 // the actor and the place within the append in n. draft is the client part, and
 // d is the same, parsed.
-func (a *applier) event(s *streamState, n *record.Node, d *record.Draft, draft []byte) error {
+func (a *applier) event(s *streamState, n *record.Node, d *prepare.Draft, draft []byte) error {
 	stream, touched := a.tail.Stream(s.name)
 	if !touched {
 		a.key = keys.AppendIndexKey(a.key[:0], s.name, s.next)
@@ -131,15 +133,16 @@ func (a *applier) event(s *streamState, n *record.Node, d *record.Draft, draft [
 	}
 
 	a.progress.Head++
-	n.Position, n.Revision, n.Digest = a.progress.Head, firn.Revision(s.next), record.DigestOf(draft)
-	a.node = append(record.AppendNode(a.node[:0], s.name, n), draft...)
+	n.Position, n.Revision, n.Digest = a.progress.Head, firn.Revision(s.next), d.Digest
+	a.node = record.AppendNode(a.node[:0], s.name, n)
 	a.key = keys.AppendEventKey(a.key[:0], a.tail.Layer, s.name, s.next)
-	a.hashEvent(a.key, a.node)
-	s.lastID = a.tail.Add(stream, n, d, a.node)
+	stored := a.tail.Add(stream, n, &d.Draft, d.Hashes, a.node, draft)
+	a.hashEvent(a.key, stored)
+	s.lastID = d.Hashes.InStream
 	s.next++
 	a.window.add(s.lastID, a.progress.Head)
 	a.progress.Time = n.Time
-	a.progress.Totals.Bytes += uint64(len(a.node))
+	a.progress.Totals.Bytes += uint64(len(stored))
 	if len(a.tail.Records)%keys.ChunkEvents == 0 {
 		return a.writeChunk(len(a.tail.Records) - keys.ChunkEvents)
 	}
@@ -157,5 +160,5 @@ func (a *applier) encodedEvent(s *streamState, n *record.Node, draft []byte) err
 	if err != nil {
 		return firn.Errorf(firn.ErrInternal, "an event in stream %q: %v", s.name, err)
 	}
-	return a.event(s, n, &d, draft)
+	return a.event(s, n, &prepare.Draft{Draft: d, Digest: record.DigestOf(draft), Hashes: a.tail.Hashes(s.name, &d)}, draft)
 }

@@ -2,6 +2,7 @@ package command
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
@@ -64,10 +65,7 @@ func (a *Append) appendBody(dst []byte) []byte {
 			size += 4 + len(r)
 		}
 	}
-	if dst == nil {
-		dst = make([]byte, 0, size)
-	}
-	return AppendWrites(codec.AppendBytes(dst, a.Actor), a.Writes)
+	return AppendWrites(codec.AppendBytes(slices.Grow(dst, size), a.Actor), a.Writes)
 }
 
 // AppendWrites appends the writes of an Append or of a schedule.

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/codec"
@@ -99,11 +98,16 @@ func FreesSpace(item []byte) bool {
 
 // AppendItem appends an encoded item.
 func AppendItem(dst []byte, item Item) []byte {
-	body := item.appendBody(nil)
-	dst = slices.Grow(dst, 1+binary.MaxVarintLen64+len(body))
-	dst = append(dst, byte(item.kind()))
-	dst = binary.AppendUvarint(dst, uint64(len(body)))
-	return append(dst, body...)
+	// The head is written last, into room before the body, so that records are copied once.
+	var buf [1 + binary.MaxVarintLen64]byte
+	b := item.appendBody(make([]byte, len(buf)))
+	head := binary.AppendUvarint(append(buf[:0], byte(item.kind())), uint64(len(b)-len(buf)))
+	b = b[len(buf)-len(head):]
+	copy(b, head)
+	if dst == nil {
+		return b
+	}
+	return append(dst, b...)
 }
 
 // AppendEntry appends a Raft entry of encoded items. micros is the time that

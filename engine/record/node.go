@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"hash/crc32"
 	"math"
+	"unsafe"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/codec"
@@ -80,7 +81,14 @@ func AppendNode(dst []byte, stream string, n *Node) []byte {
 }
 
 func nodeChecksum[T string | []byte](stream T, node []byte) uint32 {
-	return crc32.Update(crc32.Checksum([]byte(stream), castagnoli), castagnoli, node)
+	var name []byte
+	switch s := any(stream).(type) {
+	case string:
+		name = unsafe.Slice(unsafe.StringData(s), len(s)) // only read; a conversion would allocate for each event
+	case []byte:
+		name = s
+	}
+	return crc32.Update(crc32.Checksum(name, castagnoli), castagnoli, node)
 }
 
 // ParseNode parses the node part at the start of a record of the stream. It

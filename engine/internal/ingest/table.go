@@ -3,7 +3,9 @@ package ingest
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
+	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
@@ -20,13 +22,24 @@ func (w *Writer) writeTable(v *layers.View, from firn.Position) (path string, er
 		return "", err
 	}
 	table := pebbledb.NewTableWriter(w.db, pebbledb.SyncGradually(file))
+	return path, cmp.Or(writeEvents(table, v, from), table.Close())
+}
+
+func writeEvents(table *sstable.Writer, v *layers.View, from firn.Position) error {
 	var key []byte
-	for _, place := range v.KeyOrder(int(from - v.First)) {
-		r := &v.Records[place]
-		key = keys.AppendEventKey(key[:0], v.Layer, v.Streams[r.Stream], r.Revision)
-		if err = table.Set(key, v.BytesOf(r)); err != nil {
-			break
+	var records []layers.Record
+	for places := range slices.Chunk(v.KeyOrder(int(from-v.First)), layers.PrefetchRecords) {
+		records = records[:0]
+		for _, place := range places {
+			records = append(records, v.Records[place])
+		}
+		v.Prefetch(records)
+		for _, r := range records {
+			key = keys.AppendEventKey(key[:0], v.Layer, v.Streams[r.Stream], r.Revision)
+			if err := table.Set(key, v.BytesOf(&r)); err != nil {
+				return err
+			}
 		}
 	}
-	return path, cmp.Or(err, table.Close())
+	return nil
 }

@@ -28,6 +28,16 @@ func NewTail(layer uint32, first firn.Position) *Tail {
 	}
 }
 
+// Next returns the empty layer after t, with room for about as much as t has.
+func (t *Tail) Next() *Tail {
+	next := NewTail(t.Layer+1, t.End())
+	next.Records = make([]Record, 0, len(t.Records)+len(t.Records)/32)
+	next.Untagged = make([]uint64, 0, cap(next.Records))
+	next.IDs = make([]keys.IDEntry, 0, len(t.IDs)+len(t.IDs)/32)
+	next.index.numbers = make(map[string]uint32, len(t.Streams))
+	return next
+}
+
 // Snapshot returns the current view for readers.
 func (t *Tail) Snapshot() *View {
 	v := t.View
@@ -54,22 +64,23 @@ func (t *Tail) AddStream(name string) uint32 {
 	return s
 }
 
-// Add appends a record to the layer. n and d are its parsed parts. It returns
-// the hash that identifies the event.
-func (t *Tail) Add(stream uint32, n *record.Node, d *record.Draft, bytes []byte) uint64 {
+// Add appends a record to the layer, and returns its bytes there. n and d are node and
+// draft, parsed.
+func (t *Tail) Add(stream uint32, n *record.Node, d *record.Draft, h IDHashes, node, draft []byte) []byte {
 	place := uint32(len(t.Records))
 	if place == 0 {
 		t.FirstTime = n.Time
 	}
-	block, offset := t.Store(bytes)
+	block, offset := t.storeParts(node, draft)
 	t.Records = append(t.Records, Record{
 		Revision: uint64(n.Revision), Time: n.Time, Place: place, Stream: stream,
-		Block: block, Offset: offset, Size: uint32(len(bytes)),
+		Block: block, Offset: offset, Size: uint32(len(node) + len(draft)),
 	})
 	t.index.mu.Lock()
 	t.index.places[stream] = append(t.index.places[stream], place)
 	t.index.mu.Unlock()
-	t.Digest.Write(n.Digest[:])
+	t.hashBuf = append(t.hashBuf[:0], n.Digest[:]...) // passing n itself would move it to the heap
+	t.Digest.Write(t.hashBuf)
 	if t.Untagged = append(t.Untagged, 0); d.Tags == nil {
 		t.Untagged[place] = keys.HashType(d.Type)
 	}
@@ -79,22 +90,8 @@ func (t *Tail) Add(stream uint32, n *record.Node, d *record.Draft, bytes []byte)
 		t.Summary.Types.Add(name)
 		t.types[name] = struct{}{}
 	}
-	return t.AddIDs(t.Streams[stream], place, d)
-}
-
-// AddIDs adds the hashes of an event's ids to the table of ids. It returns
-// the hash that identifies the event.
-func (t *Tail) AddIDs(stream string, place uint32, d *record.Draft) uint64 {
-	var hash uint64
-	hash, t.hashBuf = keys.HashInStream(t.hashBuf, stream, d.ID)
-	t.IDs = append(t.IDs, keys.NewIDEntry(keys.IDInStream, hash, place), keys.NewIDEntry(keys.IDAlone, keys.HashID(keys.IDAlone, d.ID[:]), place))
-	if len(d.CorrelationID) > 0 {
-		t.IDs = append(t.IDs, keys.NewIDEntry(keys.IDCorrelation, keys.HashID(keys.IDCorrelation, d.CorrelationID), place))
-	}
-	if len(d.CausationID) > 0 {
-		t.IDs = append(t.IDs, keys.NewIDEntry(keys.IDCausation, keys.HashID(keys.IDCausation, d.CausationID), place))
-	}
-	return hash
+	t.addHashes(place, d, h)
+	return t.BytesOf(&t.Records[place])
 }
 
 // TailOf converts the records of the open layer into a tail.
@@ -115,7 +112,7 @@ func TailOf(v *View) (*Tail, error) {
 		if !ok {
 			stream = t.AddStream(name)
 		}
-		t.Add(stream, &n, &d, v.BytesOf(r))
+		t.Add(stream, &n, &d, t.Hashes(name, &d), v.BytesOf(r)[:int(r.Size)-len(draft)], draft)
 	}
 	return t, nil
 }

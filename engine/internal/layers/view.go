@@ -1,6 +1,7 @@
 package layers
 
 import (
+	"runtime"
 	"unsafe"
 
 	"github.com/firndb/firn"
@@ -46,6 +47,25 @@ func (v *View) BytesOf(r *Record) []byte {
 
 func (v *View) Position(r *Record) firn.Position { return v.First + firn.Position(r.Place) }
 
+// PrefetchRecords is a good number of records for one call of Prefetch.
+const PrefetchRecords = 32
+
+// Prefetch loads records into the processor's cache. They are stored in order of position
+// and written in order of stream, or the reverse, so each is a cache miss. In this loop the
+// misses overlap.
+func (v *View) Prefetch(records []Record) {
+	const line, bytesMax = 64, 512 // the processor continues by itself
+	var sum byte
+	for i := range records {
+		b := v.BytesOf(&records[i])
+		for at := 0; at < min(len(b), bytesMax); at += line {
+			sum += b[at]
+		}
+		sum += b[len(b)-1]
+	}
+	runtime.KeepAlive(sum)
+}
+
 // End returns the position after the last record of a view without gaps.
 func (v *View) End() firn.Position { return v.First + firn.Position(len(v.Records)) }
 
@@ -72,27 +92,30 @@ const (
 
 // Store copies a record into one of the view's blocks. A stored record is never
 // changed, because readers may hold it.
-func (v *View) Store(record []byte) (block, offset uint32) {
-	last := len(v.blocks) - 1
-	if last < 0 || v.used+len(record) > len(v.blocks[last]) {
+func (v *View) Store(record []byte) (block, offset uint32) { return v.storeParts(nil, record) }
+
+func (v *View) storeParts(head, rest []byte) (block, offset uint32) {
+	last, length := len(v.blocks)-1, len(head)+len(rest)
+	if last < 0 || v.used+length > len(v.blocks[last]) {
 		size := blockBytesMin
 		if last >= 0 {
 			size = min(2*len(v.blocks[last]), blockBytesMax)
 		}
-		v.blocks = append(v.blocks, make([]byte, max(size, len(record))))
+		v.blocks = append(v.blocks, make([]byte, max(size, length)))
 		v.used = 0
 		last++
 	}
 	offset = uint32(v.used)
-	v.used += copy(v.blocks[last][v.used:], record)
-	v.Bytes += len(record)
+	v.used += copy(v.blocks[last][v.used:], head)
+	v.used += copy(v.blocks[last][v.used:], rest)
+	v.Bytes += length
 	return uint32(last), offset
 }
 
 // Chunk lists the events at a range of places.
 func (v *View) Chunk(from, to int) *keys.Chunk {
 	c := &keys.Chunk{First: v.First + firn.Position(from), Events: make([]keys.ChunkEvent, 0, to-from)}
-	local := make(map[uint32]uint32, 64) // place in v.Streams → place in c.Names
+	local := make(map[uint32]uint32, min(to-from, len(v.Streams))) // place in v.Streams → place in c.Names
 	for i := from; i < to; i++ {
 		r := &v.Records[i]
 		name, ok := local[r.Stream]
