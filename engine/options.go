@@ -16,7 +16,7 @@ import (
 // of Apply. What does is in Settings.
 type Options struct {
 	FS         vfs.FS       // nil: vfs.Default
-	CacheBytes int64        // for Pebble's blocks, decoded layers and stream states together; 0: 256 MiB. Unflushed data takes up to 192 MiB in addition
+	CacheBytes int64        // for Pebble's blocks, decoded layers and stream states together; 0: 256 MiB. Unflushed data takes up to 96 MiB in addition
 	Logger     *slog.Logger // nil: slog.Default
 	OnFatal    func(error)  // called at most once, when the store has failed, for example after a disk write error; nil: only logged
 	OnDamage   func(error)  // called when damage is found in the store's files; the reader gets the error too. It may be called often and while locks are held, and must return at once; nil: only logged
@@ -32,7 +32,7 @@ type Options struct {
 // replica, and never changed by a node's configuration. Zero means the default.
 type Settings struct {
 	LayerEvents int    // a layer is sealed when it has this many events; 131,072
-	LayerBytes  int    // or this many bytes of records; 48 MiB
+	LayerBytes  int    // or this many bytes of records; 48 MiB. Both are doubled for long-lived streams
 	Window      uint64 // number of positions within which a repeated append is recognised by its ids; 4 Mi
 }
 

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/internal/planted"
 )
@@ -15,13 +16,29 @@ func (a *applier) writeChunk(from int) error {
 	return a.set(a.key, a.value)
 }
 
+// continuedMin is the number of long-lived streams from which seeks matter. With fewer, each
+// seek finds over a hundred events.
+const continuedMin = 1024
+
+// isFull reports whether the open layer has reached its size. A load takes a seek in each
+// layer of its stream, so a layer of long-lived streams gets twice the size. That saves
+// nothing if their events are so rare that they would still be in different layers.
+func (a *applier) isFull() bool {
+	t, events, bytes := a.tail, a.settings.LayerEvents, a.settings.LayerBytes
+	longLived := t.Continued >= continuedMin && 2*t.Continued >= len(t.Streams)
+	if a.version >= command.Version3 && longLived && len(t.Records) >= 2*len(t.Streams) {
+		events, bytes = min(2*events, keys.LayerEventsMax), min(2*bytes, keys.LayerBytesMax)
+	}
+	return len(t.Records) >= events || t.Bytes >= bytes
+}
+
 // sealIfFull seals the open layer if it is full, or if a scavenge wants it
 // sealed. It is called between two items, so that no append is divided between
 // layers. Its decision depends only on what was applied, so it is the same on
 // every replica.
 func (a *applier) sealIfFull() error {
 	t := a.tail
-	if len(t.Records) < a.settings.LayerEvents && t.Bytes < a.settings.LayerBytes && !a.sealNow {
+	if !a.isFull() && !a.sealNow {
 		return nil
 	}
 	a.sealNow = false

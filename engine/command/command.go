@@ -49,6 +49,7 @@ const (
 	//   - there are links, lenient writes, ChangeAll, Copy and AppendHistory
 	//   - there are tags, conditions, and definitions of ClassTags
 	//   - there are schedules: ScheduleOp, Fire and PauseSchedules
+	//   - a layer of long-lived streams is sealed at twice the size
 	Version3 = 3
 
 	VersionNow = Version3 // the highest that this release supports

@@ -34,3 +34,13 @@ func TestLayerCache(t *testing.T) {
 	}
 	get(5) // and is tried again
 }
+
+func TestLargeLayerIsCachedAlone(t *testing.T) {
+	c := NewCache(1000)
+	for layer, bytes := range []int{100, 2000, 100, 2001} {
+		c.Add(&Tail{View: View{Layer: uint32(layer), blocks: [][]byte{make([]byte, bytes)}}})
+		if want := []int64{100, 2000, 100, 0}[layer]; c.bytes != want {
+			t.Errorf("after a layer of %d bytes the cache has %d, want %d", bytes, c.bytes, want)
+		}
+	}
+}

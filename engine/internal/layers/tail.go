@@ -17,6 +17,7 @@ type Tail struct {
 	Summary   keys.Summary
 	types     map[string]struct{} // the names in Summary.Types
 	FirstTime int64
+	Continued int // number of streams that do not begin in this layer
 	hashBuf   []byte
 }
 
@@ -70,6 +71,9 @@ func (t *Tail) Add(stream uint32, n *record.Node, d *record.Draft, h IDHashes, n
 	place := uint32(len(t.Records))
 	if place == 0 {
 		t.FirstTime = n.Time
+	}
+	if n.Revision > 0 && len(t.index.places[stream]) == 0 {
+		t.Continued++
 	}
 	block, offset := t.storeParts(node, draft)
 	t.Records = append(t.Records, Record{

@@ -22,7 +22,7 @@ const format = pebble.FormatValueSeparation
 // Pebble counts this memory as part of its cache, so options adds it to
 // the cache's size. Otherwise there would be no room for blocks.
 const (
-	MemTableBytes = 64 << 20
+	MemTableBytes = 32 << 20
 	memTables     = 3
 )
 
