@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn/engine/internal/match"
 	"github.com/firndb/firn/engine/internal/tagindex"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/planted"
 )
 
 // takeConditions moves the conditions of an append to a.conditions. It returns the other
@@ -49,7 +50,13 @@ func (a *applier) judgeConditions(micros int64) error {
 		}
 	}
 	for i, c := range a.conditions {
+		if planted.Is(planted.OneConditionJudged) && i > 0 {
+			break
+		}
 		q, err := a.definitions.Rules().Compile(c.FailIfEventsMatch)
+		if planted.Is(planted.DerivedUnguarded) {
+			q, err = new(match.Rules).Compile(c.FailIfEventsMatch)
+		}
 		if err != nil {
 			return err
 		}
@@ -95,6 +102,12 @@ func (a *applier) firstMatch(g guard, micros int64) (first *firn.ConditionError,
 	l := &lookup.Reader{DB: a.db, State: a.readerState(), Pending: a.pending}
 	defer l.Close()
 	search, fetcher := tagindex.Search{Index: index, Left: lookup.Positions{From: after + 1, To: a.progress.Head}}, tagindex.Fetcher{Index: index}
+	if planted.Is(planted.SameBatchUnguarded) {
+		search.Left.To = committed.State.Progress.Head
+	}
+	if planted.Is(planted.NextEventUnguarded) {
+		search.Left.From++
+	}
 	if q != nil {
 		search.Items = q.Items
 	}
@@ -123,7 +136,7 @@ func (a *applier) surelyHidden(p keys.Posting, micros int64) (bool, error) {
 }
 
 func (a *applier) hiddenAt(stream string, n record.Node, micros int64) (bool, error) {
-	if t := &a.progress.Totals; t.Changes == 0 && t.Shared == 0 {
+	if t := &a.progress.Totals; t.Changes == 0 && t.Shared == 0 || planted.Is(planted.DeletedEventMatches) {
 		return false, nil
 	}
 	s, err := a.state([]byte(stream))

@@ -39,6 +39,9 @@ func (a *applier) appendEvents(micros int64, own []int64, item *command.Append, 
 		a.writes = append(a.writes, s)
 	}
 	if done, repeated, err := a.repetition(micros, item); repeated || err != nil {
+		if planted.Is(planted.RetryMeetsItself) && err == nil {
+			err = a.judgeConditions(micros)
+		}
 		return command.Result{Appended: done}, err
 	}
 	for i := range item.Writes {

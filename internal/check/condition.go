@@ -10,7 +10,7 @@ import (
 // The promises of conditions that [Ledger.Check] knows.
 const (
 	Condition = "condition" // where an append took effect, no visible event matched its conditions
-	Conflict  = "conflict"  // a refusal names the first condition that failed, and the first event that matched it
+	Culprit   = "culprit"   // a refusal names the first condition that failed, and the first event that matched it
 )
 
 // matcher answers queries by types and tags from a well-formed log.
@@ -85,9 +85,9 @@ func (m *matcher) judge(writes []firn.Write, head firn.Position) *firn.Condition
 func (n *entry) checkConditions(m *matcher, held map[firn.ID]firn.Position, faults *faults) {
 	if got, refused := errors.AsType[*firn.ConditionError](n.err); refused {
 		if int(got.Head) > len(m.log) {
-			faults.add(Conflict, "an append was refused at position %d, which the log does not have", got.Head)
+			faults.add(Culprit, "an append was refused at position %d, which the log does not have", got.Head)
 		} else if want := m.judge(n.writes, got.Head); want == nil || *want != *got {
-			faults.add(Conflict, "the append%s was refused at position %d with %q; by the log it is %v", writesText(n.writes), got.Head, got, want)
+			faults.add(Culprit, "the append%s was refused at position %d with %q; by the log it is %v", writesText(n.writes), got.Head, got, want)
 		}
 	} else if head, accepted := n.judgedAt(held); accepted && int(head) <= len(m.log) {
 		if failed := m.judge(n.writes, head); failed != nil {

@@ -32,8 +32,8 @@ func TestConditionChecks(t *testing.T) {
 		"nothing is wrong":                 {func(p *past) { do(p, 1, 1, truly); show(p, 2, 2) }, nil},
 		"a match is overlooked":            {func(p *past) { do(p, 1, 2, truly) }, []string{check.Condition}},
 		"the same, and the answer is lost": {func(p *past) { do(p, 1, 2, func(error) error { return firn.ErrUnknown }) }, []string{check.Condition}},
-		"a refusal without a match":        {func(p *past) { do(p, 2, 1, truly) }, []string{check.Conflict}},
-		"a refusal names the second match": {func(p *past) { do(p, 0, 1, truly) }, []string{check.Conflict}},
+		"a refusal without a match":        {func(p *past) { do(p, 2, 1, truly) }, []string{check.Culprit}},
+		"a refusal names the second match": {func(p *past) { do(p, 0, 1, truly) }, []string{check.Culprit}},
 		"a mark is ahead of its read":      {func(p *past) { show(p, 1, 2) }, []string{check.Prefix}},
 		"a read is stale":                  {func(p *past) { show(p, 1, 1) }, []string{check.Behind}},
 		"a refusal is stale": {func(p *past) {

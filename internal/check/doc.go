@@ -22,7 +22,7 @@
 //	time          never goes back from one position to the next
 //	content       an event is what was appended
 //	condition     where an append took effect, no visible event matched its conditions
-//	conflict      a refusal names the first condition that failed, and the first event that matched it
+//	culprit       a refusal names the first condition that failed, and the first event that matched it
 //	exclusive     of two decisions that exclude each other, at most one succeeds; see [Decider]
 //
 // [History] also records when each call began and ended, and reads.

@@ -37,6 +37,8 @@ var (
 	chaosTier         = &tier{name: "chaos", dir: "replication", test: "TestChaos", args: []string{"-seed", "SEED"}}
 )
 
+var conditionsTier = simTier("crash,slow apply")
+
 // simTier is half a minute of simulated clusters, with a few kinds of faults.
 func simTier(faults string) *tier {
 	return &tier{
@@ -68,6 +70,7 @@ var says = map[string]string{
 func init() {
 	for _, promise := range []string{
 		check.Order, check.Once, check.Gap, check.Torn, check.CaughtUp, check.Content,
+		check.Condition, check.Culprit, check.Exclusive, check.Repeat, check.Prefix,
 		check.Lost, check.Again, check.Attempts, check.Stale, check.Parked, check.Wait,
 		check.Acknowledged, check.Behind, "node",
 	} {
@@ -111,6 +114,14 @@ var plantedBugs = []plantedBug{
 	{planted.LayerSealedShort, "a layer is sealed with one event too few", nil, replayTier, []string{"apply", "damage", "verify"}},
 	{planted.FoldHashForgotten, "a snapshot that another version of a fold has made is loaded", nil, powerTier, []string{check.Content, check.Acknowledged}},
 	{planted.CheckpointUnflushed, "a copy of the store holds nothing of what lies in memory", at("Pebble", "cockroachdb/pebble", "issues/795"), backupsTier, []string{"backup"}},
+
+	{planted.SameBatchUnguarded, "a condition misses the appends that are applied in the same batch", nil, conditionsTier, []string{check.Condition, check.Exclusive}},
+	{planted.NextEventUnguarded, "a condition misses the event right after its position", nil, conditionsTier, []string{check.Condition, check.Exclusive}},
+	{planted.OneConditionJudged, "only the first of several conditions is judged", nil, conditionsTier, []string{check.Condition}},
+	{planted.DeletedEventMatches, "a condition fails for an event that no read shows", nil, conditionsTier, []string{check.Culprit}},
+	{planted.RetryMeetsItself, "a retry fails its condition because of its own first attempt", nil, conditionsTier, []string{check.Repeat}},
+	{planted.DerivedUnguarded, "reads see derived tags, and conditions do not", nil, conditionsTier, []string{check.Exclusive}},
+	{planted.TagIndexedShort, "the index lacks the tags of the last event of a sealed layer", nil, powerTier, []string{"verify", check.Prefix}},
 
 	{planted.ResumedTooEarly, "after a reconnection the last two events come again", at("eventstore", "YoEight/eventstore", "issues/62"), subscriptionsTier, []string{check.Once, check.Order}},
 	{planted.HandOverLosesOne, "at the hand-over from history to live, one event is lost", at("Occurrent", "johanhaleby/occurrent", "pull/1059"), subscriptionsTier, []string{check.Gap}},

@@ -23,6 +23,17 @@ const (
 	CancelsTwice   Bug = "cancels-twice"
 )
 
+// Bugs of tags and conditions.
+const (
+	SameBatchUnguarded  Bug = "same-batch-unguarded"
+	NextEventUnguarded  Bug = "next-event-unguarded"
+	OneConditionJudged  Bug = "one-condition-judged"
+	DeletedEventMatches Bug = "deleted-event-matches"
+	RetryMeetsItself    Bug = "retry-meets-itself"
+	DerivedUnguarded    Bug = "derived-unguarded"
+	TagIndexedShort     Bug = "tag-indexed-short"
+)
+
 // Bugs of subscriptions.
 const (
 	ResumedTooEarly        Bug = "resumed-too-early"

@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/match"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/internal/planted"
 )
 
 // batchBytes keeps the index's batches small, because Apply's next commit waits for them.
@@ -104,6 +105,9 @@ func (x *Index) write(t *table, layer *keys.Layer, before keys.Indexed) error {
 	}
 	var key, value []byte
 	for term, block := range t.blocks {
+		if planted.Is(planted.TagIndexedShort) && block[len(block)-1].Position == layer.Last {
+			continue
+		}
 		key, value = keys.AppendTermKey(key[:0], term, block[len(block)-1].Position), keys.AppendPostings(value[:0], term, block)
 		if err := b.Set(key, value, nil); err != nil {
 			return err
