@@ -74,6 +74,9 @@ func (n *Node) isNewest() bool {
 	return err == nil && r.engine.ClusterVersion() >= r.engine.Knows()
 }
 
+// Scheduler returns the schedules of the store.
+func (e *Embedded) Scheduler() firn.Scheduler { return e.node.Scheduler() }
+
 // Close flushes and closes the store.
 func (e *Embedded) Close() error { return e.node.Close() }
 

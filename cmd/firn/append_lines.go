@@ -120,9 +120,10 @@ func (s *session) sendLines(lines []appendLine) (firn.Appended, error) {
 	if err != nil {
 		return firn.Appended{}, err
 	}
+	appendline.DeriveScheduleIDs(writes)
 	for _, w := range writes {
-		if w.Schedule != nil {
-			w.Schedule.ID = w.Schedule.Completed(s.ctx, writes).ID
+		if w.Schedule != nil && w.Schedule.ID.IsZero() {
+			w.Schedule.ID = firn.NewID()
 		}
 	}
 	done, err := s.db.Append(s.ctx, writes...)

@@ -99,6 +99,7 @@ type memory struct {
 	lose   func(writes []firn.Write) error // its answer, after it was done
 	admin  []string                        // what was asked about the cluster
 	report wire.Report
+	caller *firn.Caller // nil: not known
 	mu     sync.Mutex
 }
 
@@ -172,7 +173,12 @@ func (m *memory) Status(context.Context, string) (wire.ClusterStatus, error) {
 	}, Warnings: []string{"the store's time is ahead"}}, nil
 }
 
-func (m *memory) WhoAmI(context.Context) (firn.Caller, error) { return firn.Caller{}, errNoDefinitions }
+func (m *memory) WhoAmI(context.Context) (firn.Caller, error) {
+	if m.caller == nil {
+		return firn.Caller{}, errNoDefinitions
+	}
+	return *m.caller, nil
+}
 
 // noDefinitions: what defines is tried on nodes.
 type noDefinitions struct{}

@@ -51,3 +51,14 @@ func TestRestoreListsWhatIsDue(t *testing.T) {
 		t.Errorf("%+v", last)
 	}
 }
+
+func TestTraceLeadsThroughSchedule(t *testing.T) {
+	t.Parallel()
+	c, placed := newCLI(t), firn.NewID().String()
+	c.db.caller = &firn.Caller{Admin: true}
+	c.ok("append", "order-1", "--type", "Placed", "--id", placed)
+	c.ok(words("schedule set k --due now --stream order-1 --type Overdue --causation " + placed)...)
+	if tree := c.ok("trace", placed, "-o", "table"); !strings.Contains(tree, "\n└─ $schedule-set") || !strings.Contains(tree, "\n   └─ Overdue") {
+		t.Error(tree)
+	}
+}

@@ -23,7 +23,8 @@ func newTraceCommand(c *console) *cobra.Command {
 		Long: `Show the tree of causes and effects of an event, from the first cause on, or
 of all events with a correlation id.
 
-An event's cause is the event whose id is its causation id.`,
+An event's cause is the event whose id is its causation id. The cause of a
+scheduled event is the setting of its schedule, which is shown to admins.`,
 		Example: `  firn trace 01890a5d-ac96-774b-bcce-b302099a8057
   firn trace "order 42"`,
 		Args: cmdline.Args("ID"),
@@ -43,10 +44,13 @@ type tracer struct {
 	*session
 	left int                    // events that may still be shown
 	seen map[firn.Position]bool // also against events that cause each other
+
+	schedules bool // also look at the events that record changes of schedules
 }
 
 func runTrace(s *session, id string, limit int) error {
-	t := &tracer{s, limit, map[firn.Position]bool{}}
+	who, _ := s.db.WhoAmI(s.ctx) // older nodes cannot say; any other error comes again with the read
+	t := &tracer{s, limit, map[firn.Position]bool{}, who.Admin}
 	if eventID, err := firn.ParseID(id); err == nil && !eventID.IsZero() {
 		found, err := t.find(firn.Query{ID: eventID})
 		if err != nil {
@@ -71,9 +75,11 @@ func runTrace(s *session, id string, limit int) error {
 
 // find reads the few events that carry an id.
 func (t *tracer) find(q firn.Query) (found []firn.Event, err error) {
-	q.Limit = uint64(t.left) + 1
+	q.Limit, q.System = uint64(t.left)+1, t.schedules
 	err = patience.Each(t.patience, t.db.Read(t.ctx, q), func(e *firn.Event) error {
-		found = append(found, *e)
+		if !firn.IsSystem(e.Stream) || e.Stream == firn.SchedulesStream {
+			found = append(found, *e)
+		}
 		return nil
 	})
 	return found, err

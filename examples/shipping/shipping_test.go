@@ -107,6 +107,9 @@ func TestCauses(t *testing.T) {
 		t.Fatal(err)
 	}
 	await(t, db, "order-1", "OrderShipped")
+	if deadline, err := db.Scheduler().Schedule(t.Context(), paymentKey("order-1")); err != nil || deadline.State != firn.ScheduleCancelled {
+		t.Errorf("the deadline of the paid order is %v (error: %v)", deadline.State, err)
+	}
 	var effects []string
 	for e, err := range db.Read(t.Context(), firn.Query{Correlation: done.Writes[0].IDs[1].String()}) {
 		if err != nil {

@@ -1,8 +1,10 @@
 package appendline
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/firndb/firn"
 )
@@ -59,4 +61,16 @@ func IDs(writes []firn.Write) []firn.ID {
 		}
 	}
 	return append(events, operations...)
+}
+
+// DeriveScheduleIDs gives operations on schedules the ids that a store would derive from the
+// first event. So a caller who repeats the ids of the events repeats the whole append. Without
+// an event it does nothing.
+func DeriveScheduleIDs(writes []firn.Write) {
+	first := slices.IndexFunc(writes, func(w firn.Write) bool { return len(w.Drafts) > 0 })
+	for _, w := range writes {
+		if w.Schedule != nil && first >= 0 {
+			w.Schedule.ID = w.Schedule.Completed(context.Background(), writes[first:]).ID
+		}
+	}
 }

@@ -58,13 +58,13 @@ func showEvent(v *visit) (answer, error) {
 
 func (e *eventView) trace(v *visit) (err error) {
 	if id, err := firn.ParseID(e.CausationID); err == nil && !id.IsZero() {
-		causes, err := v.events(local, params{"id": id, "limit": relatedEventsShown})
+		causes, err := v.events(local, params{"id": id, "system": v.viewer.Admin, "limit": relatedEventsShown})
 		if err != nil {
 			return err
 		}
 		e.Causes = causes.Events
 	}
-	e.Effects, err = v.events(local, params{"causation": e.ID, "limit": relatedEventsShown})
+	e.Effects, err = v.events(local, params{"causation": e.ID, "system": v.viewer.Admin, "limit": relatedEventsShown})
 	return err
 }
 

@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/appendline"
@@ -63,13 +62,12 @@ func (c *Call) writes() ([]firn.Write, error) {
 			}
 		}
 	}
-	hasEvents := slices.ContainsFunc(all.Writes, func(w firn.Write) bool { return len(w.Drafts) > 0 })
+	if c.Key.IsZero() {
+		appendline.DeriveScheduleIDs(all.Writes)
+	}
 	for _, w := range all.Writes {
 		if w.Schedule == nil {
 			continue
-		}
-		if hasEvents && c.Key.IsZero() { // the caller's ids of events then make the whole append safe to repeat
-			w.Schedule.ID = w.Schedule.Completed(c.Request.Context(), all.Writes).ID
 		}
 		if err := c.identify(w.Schedule); err != nil {
 			return nil, err
