@@ -72,6 +72,7 @@ func (o *exportOptions) query(c *console) (firn.Query, error) {
 }
 
 func runExport(s *session, q firn.Query) error {
+	s.noteDerivedTags(&q, "add --upcast")
 	show, hide := func(firn.Position) {}, func() {}
 	if s.terminalErr && !s.terminalOut {
 		head, _, err := s.db.Head(s.ctx, q.Consistency)

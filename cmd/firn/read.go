@@ -94,6 +94,7 @@ func runRead(s *session, q firn.Query, wanted func(*firn.Event) bool) error {
 	if err := s.noteMoment(q.Bound, q.Consistency); err != nil {
 		return err
 	}
+	s.noteDerivedTags(&q, "leave out --raw")
 	limit := q.Limit
 	if wanted != nil {
 		q.Limit = 0 // it counts those that are wanted

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -49,4 +50,18 @@ func runUpcasterTags(s *session) error {
 		}
 	}
 	return nil
+}
+
+// noteDerivedTags warns if a query of events as they are stored names a tag that upcasters derive.
+func (s *session) noteDerivedTags(q *firn.Query, advice string) {
+	if !q.Raw || q.Match == nil || q.Consistency != (firn.Consistency{}) { // a local read must not wait for a leader
+		return
+	}
+	keys, _ := s.db.Definitions(s.ctx, firn.TagsDefinition, firn.Point{}) // the read reports what is wrong
+	for _, key := range keys {
+		derived := func(tag string) bool { return strings.HasPrefix(tag, key.Name+":") }
+		if slices.ContainsFunc(q.Match, func(item firn.MatchItem) bool { return slices.ContainsFunc(item.Tags, derived) }) {
+			fmt.Fprintf(s.err, "firn: only stored tags are searched, but an upcaster derives %s:… too; %s\n", key.Name, advice)
+		}
+	}
 }

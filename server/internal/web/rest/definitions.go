@@ -79,6 +79,9 @@ func (c *Call) define(ctx context.Context, source []byte, expect firn.Expectatio
 	if c.Err != nil {
 		return nil, c.Err
 	}
+	if class == firn.TagsDefinition {
+		return nil, invalid("the rules for tags are part of upcasters; change the upcaster that derives %.128q", c.name())
+	}
 	d, err := c.Guard.Define(ctx, c.changeID(), class, c.name(), source, expect)
 	return definitionOf(&d), err
 }

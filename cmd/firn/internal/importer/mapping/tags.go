@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/importer"
+	"github.com/firndb/firn/internal/kurrentdb"
 	"github.com/firndb/firn/internal/tagjson"
 )
 
@@ -31,6 +32,10 @@ func (c *conversion) tags() error {
 		} else { // the column may mean something else
 			c.event.Note = "the column tags does not hold valid tags, so such events get none; --tags tags says why and refuses them, --tags = takes no tags"
 		}
+	}
+	if c.is(kurrentDB) {
+		given, _ := kurrentdb.Tags([]byte(c.get(fieldMetadata).Text)) // what is no list of tags stays in the metadata
+		c.event.Draft.Tags = tagjson.Union(c.event.Draft.Tags, given)
 	}
 	return addTags(&c.event, c.options.Tags, c.row)
 }
