@@ -14,6 +14,8 @@ tests:
       - {series: 'firn_leader{job="firn", instance="n1"}', values: 1x240 0x240}
       - {series: 'firn_leader{job="firn", instance="n2"}', values: 0x240 1x240}
       - {series: 'firn_leader{job="firn", instance="n3"}', values: 0x480}
+      - {series: 'firn_schedules_late_seconds{job="firn", instance="n1"}', values: 0x100 86400 0x379}
+      - {series: 'firn_schedules_failed{job="firn", instance="n1"}', values: 3x480}
       - {series: 'firn_raft_term{job="firn", instance="n1"}', values: 2x240 3x240}
       - {series: 'firn_raft_term{job="firn", instance="n2"}', values: 2x240 3x240}
       - {series: 'firn_raft_term{job="firn", instance="n3"}', values: 2x240 3x240}
@@ -151,6 +153,8 @@ tests:
       - {series: 'firn_sync_seconds_bucket{job="firn", instance="n1", le="0.5"}', values: 0+100x80}
       - {series: 'firn_sync_seconds_bucket{job="firn", instance="n1", le="+Inf"}', values: 0+100x80}
       - {series: 'firn_damaged{job="firn", instance="n1"}', values: 1x80}
+      - {series: 'firn_schedules_late_seconds{job="firn", instance="n1"}', values: 0+15x80}
+      - {series: 'firn_schedules_failed{job="firn", instance="n1"}', values: 3x40 4x40}
       - {series: 'firn_certificate_days_left{job="firn", instance="n1", certificate="node"}', values: 13x80}
       - {series: 'firn_certificates_refused{job="firn", instance="n1"}', values: 1x80}
     promql_expr_test:
@@ -161,5 +165,7 @@ tests:
           - {labels: '{alertname="FirnAppendsFail"}', value: 1}
           - {labels: '{alertname="FirnSlowSync"}', value: 1}
           - {labels: '{alertname="FirnDamaged"}', value: 1}
+          - {labels: '{alertname="FirnSchedulesLate"}', value: 1}
+          - {labels: '{alertname="FirnSchedulesFail"}', value: 1}
           - {labels: '{alertname="FirnCertificateExpires"}', value: 1}
           - {labels: '{alertname="FirnCertificatesRefused"}', value: 1}

@@ -70,6 +70,18 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "the group {{ $labels.group }} has set events aside; firn group parked {{ $labels.group }}"}
 
+      # min, because a node that lags has not seen them fire.
+      - alert: FirnSchedulesLate
+        expr: min by (job) (firn_schedules_late_seconds) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "a schedule has been due for minutes; if they are paused, as after a restore: firn schedule resume"}
+
+      - alert: FirnSchedulesFail
+        expr: max by (job) (firn_schedules_failed - min_over_time(firn_schedules_failed[1h])) > 0
+        labels: {severity: warning}
+        annotations: {summary: "schedules could not be appended within the last hour; firn schedule list --state failed"}
+
       - alert: FirnCertificateExpires
         expr: min by (job, instance, certificate) (firn_certificate_days_left) < 14
         labels: {severity: warning}

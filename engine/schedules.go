@@ -156,17 +156,21 @@ type DueSchedule = schedules.Due
 
 // Due returns the command that fires the first schedules that are due at a time, or nil
 // if there are none. refuse returns why one must not be appended under the definitions
-// in force, or nil.
+// in force, or nil. One that decides by derived tags waits until their rules are in force.
 func (e *Engine) Due(now time.Time, refuse func(*DueSchedule) *firn.Error) (*command.Fire, error) {
 	if err := e.enter(); err != nil {
 		return nil, err
 	}
-	due, err := e.applier.schedules.Queue.Due(now)
+	definitions := e.published.Load().Definitions
+	due, err := e.applier.schedules.Queue.Due(now, func(c *firn.Condition) bool {
+		_, err := definitions.Rules().Compile(c.FailIfEventsMatch)
+		return err != nil
+	})
 	e.leave()
 	if len(due) == 0 || err != nil {
 		return nil, err
 	}
-	fire := &command.Fire{Defined: e.published.Load().Definitions.At}
+	fire := &command.Fire{Defined: definitions.At}
 	for i := range due {
 		due[i].Refusal = refuse(&due[i])
 		fire.Firings = append(fire.Firings, due[i].Firing)

@@ -37,6 +37,7 @@ func Run(t *testing.T, open func(t *testing.T) firn.Store) {
 		{"iterators", testIterators},
 		{"subscriptions", testSubscriptions},
 		{"snapshots", testSnapshots},
+		{"schedules", testSchedules},
 		{"concurrency", testConcurrency},
 	} {
 		t.Run(noun.name, func(t *testing.T) { noun.test(&tester{t, open(t)}) })

@@ -34,6 +34,7 @@ var (
 	accessTier        = &tier{name: "access", dir: "server/servertest", test: "TestAccess"}
 	backgroundTier    = &tier{name: "crash during background writes", dir: "replication/raftlog", test: "TestCrashDuringBackgroundWrites", args: []string{"-raftlog.seed", "SEED"}}
 	membersTier       = &tier{name: "power loss while members change", dir: "replication", test: "TestLeaderLosesUnsyncedMembers"}
+	schedulesTier     = &tier{name: "schedules under faults", dir: "server/servertest/sim", test: "TestSchedulesUnderFaults", env: []string{"FIRN_SIM_FOR=1m"}}
 	chaosTier         = &tier{name: "chaos", dir: "replication", test: "TestChaos", args: []string{"-seed", "SEED"}}
 )
 
@@ -72,7 +73,7 @@ func init() {
 		check.Order, check.Once, check.Gap, check.Torn, check.CaughtUp, check.Content,
 		check.Condition, check.Culprit, check.Exclusive, check.Repeat, check.Prefix,
 		check.Lost, check.Again, check.Attempts, check.Stale, check.Parked, check.Wait,
-		check.Acknowledged, check.Behind, "node",
+		check.Acknowledged, check.Behind, "node", "deadline",
 	} {
 		says[promise] = promise + ": "
 	}
@@ -168,6 +169,9 @@ var plantedBugs = []plantedBug{
 	{planted.TwoWritesUnsynced, "a write to the log does not wait for the sync of the one before", nil, backgroundTier, []string{"unopened"}},
 	{planted.AppliedBeforeSync, "a leader applies and answers an entry that it has not synced", nil, simTier("late sync"), []string{check.Acknowledged, check.Content, check.Behind, "node"}},
 	{planted.CommitSentBeforeSync, "a leader calls an entry committed that it has not synced", nil, simTier("late sync"), []string{check.Acknowledged, check.Content, check.Behind, "node"}},
+
+	{planted.CancelledFires, "a schedule fires that was cancelled after the leader saw it due", nil, schedulesTier, []string{"deadline"}},
+	{planted.CancelsTwice, "a repeated cancellation hits the next schedule with the key", nil, schedulesTier, []string{"deadline"}},
 
 	{planted.FirstWriteChecked, "only the first stream of an append is checked", nil, rightsTier, []string{"rights"}},
 	{planted.AppendDeletes, "the right to append is enough to delete", nil, rightsTier, []string{"rights"}},

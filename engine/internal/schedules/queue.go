@@ -2,6 +2,7 @@ package schedules
 
 import (
 	"bytes"
+	"slices"
 	"sync"
 	"time"
 
@@ -120,7 +121,8 @@ const (
 )
 
 // Due returns the first schedules that are due at a time, as many as one Fire should have.
-func (q *Queue) Due(now time.Time) (due []Due, err error) {
+// It passes over those with a condition that has to wait.
+func (q *Queue) Due(now time.Time, waits func(*firn.Condition) bool) (due []Due, err error) {
 	from, events, size := q.begin(), 0, 0
 	err = Read(q.db, func(r *Reader) error {
 		_, err := r.scan(from, dueEnd(now), func(key, _ []byte) error {
@@ -136,7 +138,9 @@ func (q *Queue) Due(now time.Time) (due []Due, err error) {
 			if value != nil && err == nil {
 				d.Writes, err = parse(writesKey(s.Set), value, command.ReadScheduled)
 			}
-			due, events, size = append(due, d), events+s.Events, size+len(value)
+			if !slices.ContainsFunc(command.Conditions(d.Writes), waits) {
+				due, events, size = append(due, d), events+s.Events, size+len(value)
+			}
 			return err
 		})
 		return err

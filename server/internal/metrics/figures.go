@@ -87,7 +87,7 @@ var (
 	groupParkedDesc = describe("firn_group_parked_events", "Events that a consumer group has set aside for somebody to look at. On the leader.", "group")
 	groupFlightDesc = describe("firn_group_in_flight", "Deliveries of a consumer group that are not settled yet. On the leader.", "group")
 	pendingDesc     = describe("firn_schedules_pending", "Schedules that wait for their time.")
-	failedDesc      = describe("firn_schedules_failed", "Schedules that could not be appended, and were not set again.")
+	failedDesc      = describe("firn_schedules_failed", "Schedules that could not be appended, and were not set again or cancelled.")
 	lateDesc        = describe("firn_schedules_late_seconds", "How long the oldest pending schedule has been due; 0 if none is.")
 	pausedDesc      = describe("firn_schedules_paused", "1 while schedules are paused, else 0.")
 	certDaysDesc    = describe("firn_certificate_days_left", "Days until a certificate of this node expires, rounded down; below 0: it has.", "certificate")

@@ -126,25 +126,28 @@ func cancelSchedules(ctx context.Context, caller firn.Scheduler, send func(conte
 	if err := firn.CheckCancelPrefix(prefix); err != nil {
 		return 0, err
 	}
-	for q := (firn.ScheduleQuery{Prefix: prefix, ByKey: true, Limit: cancelAtOnce}); ; {
-		var writes []firn.Write
-		for info, err := range caller.Schedules(ctx, q) {
+	for _, state := range []firn.ScheduleState{firn.SchedulePending, firn.ScheduleFailed} {
+		for q := (firn.ScheduleQuery{State: state, Prefix: prefix, ByKey: true, Limit: cancelAtOnce}); ; {
+			var writes []firn.Write
+			for info, err := range caller.Schedules(ctx, q) {
+				if err != nil {
+					return cancelled, err
+				}
+				writes, q.After = append(writes, firn.CancelSchedule(info.Key)), info.Cursor()
+			}
+			if len(writes) == 0 {
+				break
+			}
+			done, err := send(ctx, writes...)
 			if err != nil {
 				return cancelled, err
 			}
-			writes, q.After = append(writes, firn.CancelSchedule(info.Key)), info.Cursor()
-		}
-		if len(writes) == 0 {
-			return cancelled, nil
-		}
-		done, err := send(ctx, writes...)
-		for _, r := range done.Schedules {
-			if r.State == firn.ScheduleCancelled {
-				cancelled++
+			for _, r := range done.Schedules {
+				if r.State == firn.ScheduleCancelled {
+					cancelled++
+				}
 			}
 		}
-		if err != nil || len(writes) < cancelAtOnce {
-			return cancelled, err
-		}
 	}
+	return cancelled, nil
 }

@@ -80,9 +80,10 @@ func (l *Loop) step(ctx context.Context) (wait time.Duration, err error) {
 	if !trusted { // replication reports that
 		return retryPause, nil
 	}
+	began := time.Now()
 	fire, err := l.Engine.Due(now, func(s *engine.DueSchedule) *firn.Error { return l.Refuse(s, now) })
-	if fire == nil {
-		return retryPause, err
+	if fire == nil { // all that are due have to wait, and they may be many
+		return max(retryPause, 4*time.Since(began)), err
 	}
 	result, err := l.Log.Propose(ctx, command.AppendItem(nil, fire))
 	if len(result.Appended.Schedules) == 0 {
