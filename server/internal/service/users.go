@@ -116,6 +116,11 @@ const upgradeWait = 3 * time.Second
 func (s *Service) requireUpgraded(ctx context.Context, what string) error {
 	ctx, cancel := context.WithTimeout(ctx, upgradeWait)
 	defer cancel()
+	if !s.Upgraded() { // the refusal is final, so it must not come from a node that only lags
+		if _, _, err := s.Head(ctx, firn.Consistency{}); err != nil {
+			return firn.Errorf(firn.ErrUnavailable, "this node has not caught up, and cannot tell whether the cluster supports %s: %v", what, err)
+		}
+	}
 	for !s.Upgraded() {
 		if sleep.For(ctx, upgradeWait/100) != nil {
 			return errNotUpgraded(what)
