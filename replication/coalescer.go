@@ -119,7 +119,7 @@ func (c *coalescer) submit(it *item) error {
 	if lone && c.sending.TryLock() {
 		c.sendAll() // for a single caller, this saves a switch between goroutines
 		c.sending.Unlock()
-	} else if room { // otherwise stored or landed will
+	} else if room { // otherwise stored or landed wakes run
 		c.poke()
 	}
 	return nil

@@ -17,14 +17,15 @@ import (
 type disk struct {
 	raft.LogStore
 
-	kept       *raftlog.Log // the log itself, without the layers above it
-	before     func()       // called before each write
-	stored     func()       // called after each write of commands
-	failed     func(error)
-	uncovered  bool // see rules
-	write      stopwatch
-	background stopwatch // of a write that Raft does not wait for
-	tail       tail
+	kept        *raftlog.Log // the log itself, without the layers above it
+	before      func()       // called before each write
+	beforeStore func()       // see Options
+	stored      func()       // called after each write of commands
+	failed      func(error)
+	uncovered   bool // see rules
+	write       stopwatch
+	background  stopwatch // of a write that Raft does not wait for
+	tail        tail
 
 	raft atomic.Pointer[raft.Raft] // nil: Raft waits for every write
 }
@@ -34,6 +35,9 @@ func (d *disk) StoreLog(entry *raft.Log) error { return d.StoreLogs([]*raft.Log{
 func (d *disk) StoreLogs(entries []*raft.Log) error {
 	d.write.start()
 	defer d.write.stop()
+	if d.beforeStore != nil {
+		d.beforeStore()
+	}
 	d.tail.add(entries)
 	if d.mayOverlap(entries) {
 		return d.storeInBackground(entries)

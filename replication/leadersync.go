@@ -16,8 +16,9 @@ import (
 //
 //  1. Only a leader's commands are written in the background ([disk.mayOverlap]).
 //  2. Every other write to the log waits for them (raftlog.Log.StoreInBackground).
-//     A node stores a later term before it follows, votes or stands in it, so no
-//     acknowledgement and no vote rests on an entry that is not synced.
+//     A node stores a later term before it follows a leader, votes or becomes a
+//     candidate in that term. So neither its acknowledgements nor its votes rest
+//     on an entry that is not synced.
 //  3. The machine applies only what this node has synced ([fsm.waitSynced]).
 //  4. A commit index leaves this node only as far as it has synced
 //     ([transport.limitCommit], [Node.commitIndex]).

@@ -133,7 +133,7 @@ func Open(o Options) (*Node, error) {
 
 func (n *Node) openRaft() error {
 	o := &n.o
-	n.disk = &disk{LogStore: o.Log, kept: o.Log, before: o.BeforeWrite, stored: n.queue.stored, failed: n.diskFailed, uncovered: o.rules.uncovered}
+	n.disk = &disk{LogStore: o.Log, kept: o.Log, before: o.BeforeWrite, beforeStore: o.BeforeStore, stored: n.queue.stored, failed: n.diskFailed, uncovered: o.rules.uncovered}
 	if o.rules.wrapLog != nil {
 		n.disk.LogStore = o.rules.wrapLog(o.Log)
 	}

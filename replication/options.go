@@ -66,6 +66,10 @@ type Options struct {
 	// disks. Default: nothing.
 	BeforeWrite func()
 
+	// BeforeStore is called on Raft's main goroutine before it stores entries, for
+	// tests that pause a node. A slow write does not pause a leader. It may be nil.
+	BeforeStore func()
+
 	// Now is the wall clock that gives proposals their time. Default: time.Now.
 	Now func() time.Time
 

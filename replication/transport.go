@@ -253,7 +253,7 @@ func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 	if t.barred() {
 		return errGate
 	}
-	return afresh(func() error { return t.NetworkTransport.RequestVote(id, t.place(id, target), args, resp) })
+	return retryOnClosedConn(func() error { return t.NetworkTransport.RequestVote(id, t.place(id, target), args, resp) })
 }
 
 func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
@@ -263,7 +263,7 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 	if t.barred() {
 		return errGate
 	}
-	return afresh(func() error { return t.NetworkTransport.RequestPreVote(id, t.place(id, target), args, resp) })
+	return retryOnClosedConn(func() error { return t.NetworkTransport.RequestPreVote(id, t.place(id, target), args, resp) })
 }
 
 func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
@@ -290,5 +290,5 @@ func (t *transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args
 	if t.barred() {
 		return errGate
 	}
-	return afresh(func() error { return t.NetworkTransport.TimeoutNow(id, t.place(id, target), args, resp) })
+	return retryOnClosedConn(func() error { return t.NetworkTransport.TimeoutNow(id, t.place(id, target), args, resp) })
 }

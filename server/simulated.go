@@ -37,6 +37,9 @@ type Surroundings struct {
 	// simulate a disk that is slow or hangs. (In virtual time a file system must
 	// not sleep: time stops while others wait for a lock that it holds.)
 	BeforeWrite, BeforeApply func()
+
+	// BeforeStore holds up Raft itself, which does not wait for a leader's writes.
+	BeforeStore func()
 }
 
 // withDefaults fills in the real disk, network and clock.

@@ -11,7 +11,7 @@ import (
 // BlockBytes is the unit of direct writes.
 const BlockBytes = 4096
 
-// DirectFile writes past the page cache. A write is durable when it returns. Its
+// DirectFile bypasses the page cache. A write is durable when it returns. Its
 // offset, length and memory address must be multiples of BlockBytes. EINVAL means
 // that the device or the file system does not take it.
 type DirectFile interface {

@@ -21,13 +21,13 @@ func (p *pendingWrite) first() uint64 { return p.entries[0].Index }
 func (p *pendingWrite) last() uint64  { return p.entries[len(p.entries)-1].Index }
 
 // StoreInBackground is like StoreLogs, but returns before the entries are written.
-// They can be read at once. The goroutine that writes them calls before first,
-// and after with the result; neither may write to the log.
+// They can be read at once. The goroutine that writes them calls onStart first,
+// and onDone with the result; neither may write to the log.
 //
 // Every other write waits for this one. So at most one frame is not synced, which
 // is how a torn end is told from damage. And once a later term or a vote is
 // stored, these entries are durable too.
-func (l *Log) StoreInBackground(entries []*raft.Log, before func(), after func(error)) error {
+func (l *Log) StoreInBackground(entries []*raft.Log, onStart func(), onDone func(error)) error {
 	if len(entries) == 0 {
 		return nil
 	}
@@ -39,13 +39,13 @@ func (l *Log) StoreInBackground(entries []*raft.Log, before func(), after func(e
 	l.pending.Store(pending)
 	go func() {
 		defer l.end()
-		before()
+		onStart()
 		err := l.writeEntries(p, entries)
 		if err == nil {
 			l.pending.Store(nil)
 			close(pending.synced)
 		}
-		after(err)
+		onDone(err)
 	}()
 	return nil
 }

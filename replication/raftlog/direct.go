@@ -7,7 +7,7 @@ import (
 	"github.com/firndb/firn/internal/diskfs"
 )
 
-// direct writes each frame with one system call that also syncs it, past the page
+// direct writes each frame with one system call that also syncs it, bypassing the page
 // cache. Such a write covers whole blocks:
 //
 //	| end of earlier frames | the frame …        | … zeros |

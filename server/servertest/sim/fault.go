@@ -21,7 +21,7 @@ const (
 	Pause     Kind = "pause"      // a node stands still: it was to write
 	Crash     Kind = "crash"      // a node loses power
 	PowerCut  Kind = "power cut"  // all do
-	LateSync  Kind = "late sync"  // a node loses power after its followers have synced, and before it has: it was to write
+	LateSync  Kind = "late sync"  // a leader loses power after its followers have synced, and before it has: it was to write
 	SlowDisk  Kind = "slow disk"  // a node's log is slow: it was to write
 	SlowApply Kind = "slow apply" // the same for applying
 	Hang      Kind = "hang"       // a node's disk or its apply stands still: it was used
@@ -139,7 +139,7 @@ func (c *cluster) strike(kind Kind, random *rand.Rand) (mend func()) {
 	case PowerCut:
 		return c.crash(seats, kind, random)
 	case LateSync:
-		return c.lateSync(victim, random)
+		return c.lateSync(random)
 	case SlowDisk:
 		return c.delayed(kind, victim, &victim.write, random)
 	case SlowApply:
@@ -246,15 +246,17 @@ func (c *cluster) victim(random *rand.Rand) *seat {
 // pause lets a node stand still at its disk and its network.
 func (c *cluster) pause(s *seat) (mend func()) {
 	s.excuse(time.Minute)
-	met := s.write.met.Load() + s.apply.met.Load()
+	met := s.store.met.Load() + s.write.met.Load() + s.apply.met.Load()
+	s.store.shut()
 	s.write.shut()
 	s.apply.shut()
 	c.isolate(s)
 	return func() {
+		s.store.open()
 		s.write.open()
 		s.apply.open()
 		c.net.Heal()
-		if s.write.met.Load()+s.apply.met.Load() > met {
+		if s.store.met.Load()+s.write.met.Load()+s.apply.met.Load() > met {
 			c.struck(Pause)
 		}
 	}

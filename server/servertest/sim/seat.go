@@ -32,6 +32,7 @@ type seat struct {
 	now   atomic.Pointer[life]
 	ahead atomic.Int64 // of its clock, ns
 	write gate         // what writes to its log
+	store gate         // Raft, when it stores entries
 	apply gate
 
 	excused atomic.Int64 // until when (in ns of the run) the node may give up: it was hurt so
@@ -116,7 +117,7 @@ func (s *seat) start() error {
 	node, err := server.StartIn(config, server.Surroundings{
 		FS: s.disk, Peers: host, Clients: host, Store: engine.Settings{LayerEvents: s.c.layerEvents}, LogFile: 64 << 10,
 		Now:         func() time.Time { return time.Now().Add(time.Duration(s.ahead.Load())) },
-		BeforeWrite: s.write.pass, BeforeApply: s.apply.pass,
+		BeforeWrite: s.write.pass, BeforeStore: s.store.pass, BeforeApply: s.apply.pass,
 	})
 	if err != nil {
 		l.cancel()
@@ -137,6 +138,7 @@ func (s *seat) unharm() {
 	s.write.slow.Store(0)
 	s.apply.slow.Store(0)
 	s.write.open()
+	s.store.open()
 	s.apply.open()
 	s.ahead.Store(0)
 	s.disk.left.Store(diskBytes)

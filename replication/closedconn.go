@@ -10,10 +10,10 @@ import (
 // keptConnections is the number of idle connections that are kept to each node.
 const keptConnections = 3
 
-// afresh repeats a request for each kept connection that has ended.
-func afresh(ask func() error) (err error) {
+// retryOnClosedConn repeats a request for each kept connection that has ended.
+func retryOnClosedConn(send func() error) (err error) {
 	for range keptConnections + 1 {
-		if err = ask(); !hasEnded(err) {
+		if err = send(); !hasEnded(err) {
 			return err
 		}
 	}
