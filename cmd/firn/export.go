@@ -103,7 +103,7 @@ func runExport(s *session, q firn.Query) error {
 	})
 	if err == nil && q.All && len(q.StreamPrefixes)+len(q.Types)+len(q.TypePrefixes)+len(q.Match) == 0 {
 		hide()
-		_, err = fmt.Fprintln(s.err, "firn: these are the events. Limits, tombstones, folds, upcasters, schemas, groups and users are not among them; firn backup takes everything")
+		_, err = fmt.Fprintln(s.err, "firn: these are the events. Limits, tombstones, folds, upcasters, schemas, groups, schedules and users are not among them; firn backup takes everything")
 	}
 	if err == nil && faults > 0 {
 		err = fmt.Errorf("%s could not be upcast and stand in the export as they are stored; each is named above", plural(faults, "event"))
