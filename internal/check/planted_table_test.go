@@ -35,6 +35,7 @@ var (
 	backgroundTier    = &tier{name: "crash during background writes", dir: "replication/raftlog", test: "TestCrashDuringBackgroundWrites", args: []string{"-raftlog.seed", "SEED"}}
 	membersTier       = &tier{name: "power loss while members change", dir: "replication", test: "TestLeaderLosesUnsyncedMembers"}
 	schedulesTier     = &tier{name: "schedules under faults", dir: "server/servertest/sim", test: "TestSchedulesUnderFaults", env: []string{"FIRN_SIM_FOR=1m"}}
+	deposedTier       = &tier{name: "deposed leaders", dir: "replication", test: "TestDeposedByHeartbeat"}
 	chaosTier         = &tier{name: "chaos", dir: "replication", test: "TestChaos", args: []string{"-seed", "SEED"}}
 )
 
@@ -64,6 +65,7 @@ var says = map[string]string{
 	"start":    "the node does not start",      // what a node has left does not fit together
 	"forgot":   "opens, and is another one",    // a Raft log has lost something, and does not say so
 	"refused":  "was refused and is there",     // what was not done was done
+	"term":     "the deposed leader wrote",     // in a term that it did not lead
 	"rights":   "rights: ",                     // a user could do what it may not
 	"replicas": "texts: not within",            // the replicas do not come to hold the same
 }
@@ -158,7 +160,7 @@ var plantedBugs = []plantedBug{
 	{planted.UnknownIsRefused, "what may have been done is said not to have been", nil, chaosTier, []string{"refused"}},
 	{planted.ReadBeforeApplied, "a read does not wait until what is committed is applied", nil, chaosTier, []string{"read"}},
 	{planted.CommitAhead, "to a heartbeat, a follower takes all of its log for committed", at("Copycat", "atomix/copycat", "issues/265"), simTier("partition,crash,transfer"), []string{check.Acknowledged, check.Content, "node"}},
-	{planted.HeartbeatsPassBy, "a leader that is deposed by a heartbeat does not know it, and writes under its successor's term", at("hashicorp/raft", "hashicorp/raft", "issues/695"), chaosTier, []string{"replicas"}},
+	{planted.HeartbeatsPassBy, "a leader that is deposed by a heartbeat does not know it, and writes under its successor's term", at("hashicorp/raft", "hashicorp/raft", "issues/695"), deposedTier, []string{"term"}},
 	{planted.EmptyDiskVotes, "a member that has lost its disk takes part as if nothing had happened", at("NATS", "nats-io/nats-server", "issues/7545"), simTier("lost disk"), []string{check.Acknowledged, check.Content, check.Order, "node"}},
 	{planted.ShortenedBeforeFlush, "the log is shortened before what it held is on the disk", nil, powerTier, []string{"start"}},
 	{planted.ImageNotInPlace, "the record of an image is believed, and the image was not put in place", at("rqlite", "rqlite/rqlite", "issues/2747"), simTier("members"), []string{"node", check.Acknowledged}},
