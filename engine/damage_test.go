@@ -114,6 +114,7 @@ func TestVerifyReadsFiles(t *testing.T) {
 // Pebble tries some of its work again for as long as the store is open, where damage
 // is in the way, and does nothing else.
 func TestDamageIsNotMetAllTheTime(t *testing.T) {
+	t.Parallel()
 	t.Run("statistics", func(t *testing.T) {
 		s := filled(t, 96) // sealed layers only, so that opening reads none
 		if _, _, err := s.Engine().Flush(); err != nil {

@@ -34,6 +34,7 @@ func newest(s *enginetest.Store) *enginetest.Store {
 }
 
 func TestStore(t *testing.T) {
+	t.Parallel()
 	for _, with := range small {
 		t.Run(with.name, func(t *testing.T) {
 			settings := with.settings
@@ -46,6 +47,7 @@ func TestStore(t *testing.T) {
 }
 
 func TestRandom(t *testing.T) {
+	t.Parallel()
 	for _, with := range small {
 		t.Run(with.name, func(t *testing.T) {
 			var s *enginetest.Store

@@ -22,6 +22,7 @@ import (
 // lies: to entries, whichever they are and however old what they repeat, and to
 // every read, of now and of every moment.
 func TestSweptAnswersLikeUnswept(t *testing.T) {
+	t.Parallel()
 	seed := testenv.Seed(t)
 	removed := uint64(0)
 	for round := range uint64(3) {

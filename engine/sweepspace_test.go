@@ -20,6 +20,7 @@ import (
 // half of it, at once: not when Pebble comes to compact it. What is left of an
 // event is about 22 bytes, and 18 more of those whose repetition is recognised.
 func TestSweepGivesBack(t *testing.T) {
+	t.Parallel()
 	const streams, each, layerEvents = 200, 100, 2500
 	rng := rand.New(rand.NewPCG(testenv.Seed(t), 0))
 	for _, c := range []struct {

@@ -26,6 +26,7 @@ var seedFlag = flag.Uint64("seed", 0, "run TestChaos with this seed only")
 // acknowledged is there once, what was refused is not, and a linearizable read
 // has shown everything that had been acknowledged before it began.
 func TestChaos(t *testing.T) {
+	t.Parallel()
 	seeds := []uint64{*seedFlag}
 	if *seedFlag == 0 {
 		seeds = nil

@@ -146,6 +146,7 @@ func TestLeaderDiskHangs(t *testing.T) {
 // goroutine. Who appends then gets an answer before the own time runs out. It is no
 // bubble, since Raft never answers the one who waits on behalf of the caller.
 func TestRaftEnds(t *testing.T) {
+	t.Parallel()
 	c, logs := faultyCluster(t, func(*replication.TestRules) {}, "alone")
 	c.start()
 	s := c.write("before")

@@ -24,6 +24,7 @@ import (
 // The log begins later than the store ends; without the check the node would
 // run, vote, and never hold what was in between.
 func TestStoreOlderThanLog(t *testing.T) {
+	t.Parallel()
 	for _, upstream := range []bool{true, false} {
 		t.Run(fmt.Sprint("upstream=", upstream), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

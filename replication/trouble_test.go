@@ -68,6 +68,7 @@ func TestClockOff(t *testing.T) {
 // node down, that comparison is of two clocks, and the leader still knows whose
 // has jumped.
 func TestClockJumps(t *testing.T) {
+	t.Parallel()
 	for _, jump := range []time.Duration{3 * 365 * 24 * time.Hour, 7 * time.Second, -24 * time.Hour} {
 		for _, down := range []bool{false, true} {
 			synctest.Test(t, func(t *testing.T) { clockJumps(t, jump, down) })
@@ -109,6 +110,7 @@ func clockJumps(t *testing.T, jump time.Duration, down bool) {
 // The moment of the jump does not matter, not even that between a question to the
 // others and their answer.
 func TestClockJumpsAtAnyMoment(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "n1", "n2", "n3")
 		for _, a := range c.names {

@@ -20,6 +20,7 @@ import (
 // them are up, one without a vote included, and not while one is down.
 // From then on a node of the old release is ended, and says why.
 func TestClusterVersion(t *testing.T) {
+	t.Parallel()
 	const next = command.VersionNow + 1
 	release := func(knows uint64) func(*replication.Options) {
 		return func(o *replication.Options) { o.Machine.(*replicationtest.Machine).SetKnows(knows) }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/storetest"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 func embed(t *testing.T, dir string) *Embedded {
@@ -22,6 +23,7 @@ func embed(t *testing.T, dir string) *Embedded {
 }
 
 func TestEmbeddedStore(t *testing.T) {
+	t.Parallel()
 	storetest.Run(t, func(t *testing.T) firn.Store {
 		t.Parallel() // each has a store of its own
 		return embed(t, t.TempDir())
@@ -30,6 +32,7 @@ func TestEmbeddedStore(t *testing.T) {
 
 // TestEmbeddedStoreRandom also closes the store and opens it again, at random.
 func TestEmbeddedStoreRandom(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	var e *Embedded
 	storetest.Random(t,
@@ -37,7 +40,7 @@ func TestEmbeddedStoreRandom(t *testing.T) {
 			e = embed(t, dir)
 			return e
 		},
-		600,
+		testenv.Rounds(300, 600),
 		storetest.Restart(150, func(t *testing.T) firn.Store {
 			if err := e.Close(); err != nil {
 				t.Fatal(err)

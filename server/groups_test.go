@@ -60,6 +60,7 @@ func join(t *testing.T, s firn.Groups, name string) firn.Consumer {
 // A group is made, consumed and changed; the node is closed and opened again in
 // the middle, and the group goes on where it was.
 func TestEmbeddedGroup(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	open := func() *Embedded {
 		t.Helper()

@@ -35,6 +35,7 @@ func (l *lines) String() string {
 // TestDamageIsLoggedInAWord: damage that a reader comes upon is logged with the
 // file and Pebble's message, and not with the stack that its errors carry.
 func TestDamageIsLoggedInAWord(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	db, err := Embed(dir, EmbedOptions{})
 	if err != nil {

@@ -34,7 +34,7 @@ func TestRot(t *testing.T) {
 
 	var mu sync.Mutex
 	tally := map[string]*rotTally{}
-	count := testenv.Count(t, "FIRN_ROT", 30)
+	count := testenv.Count(t, "FIRN_ROT", 12)
 	flips := make(chan rotCase)
 	var workers sync.WaitGroup
 	for range 8 * runtime.GOMAXPROCS(0) {

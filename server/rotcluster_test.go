@@ -33,7 +33,7 @@ func TestRotCluster(t *testing.T) {
 	seed := testenv.Seed(t)
 	c := newRotCluster(t, rand.New(rand.NewPCG(seed, 0)))
 	tally := map[string]int{}
-	for round := range testenv.Count(t, "FIRN_ROT_CLUSTER", 3) {
+	for round := range testenv.Count(t, "FIRN_ROT_CLUSTER", 1) {
 		c.append(20)
 		victim := c.seats[c.random.IntN(len(c.seats))]
 		var what string

@@ -64,6 +64,7 @@ func project(dsn string) error {
 // The process is killed at random, again and again, until one gets to the end:
 // then each event has been counted once.
 func TestCrashKilled(t *testing.T) {
+	t.Parallel()
 	dsn := database(t)
 	dice := rand.New(rand.NewPCG(draw(t), 2))
 	deaths := 0

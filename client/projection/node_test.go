@@ -15,6 +15,7 @@ import (
 // Over TCP, from three nodes, one of which is stopped on the way and its
 // leadership with it.
 func TestCluster(t *testing.T) {
+	t.Parallel()
 	cluster := servertest.Start(t, 3)
 	s, db := cluster.Dial(), connect(t, database(t))
 	q := firn.Query{Category: "order"}
@@ -47,6 +48,7 @@ func TestCluster(t *testing.T) {
 
 // In the process of the store itself, which is closed and opened between.
 func TestEmbedded(t *testing.T) {
+	t.Parallel()
 	dir, db := t.TempDir(), connect(t, database(t))
 	for i := range 3 {
 		s, err := server.Embed(dir, server.EmbedOptions{CacheBytes: 32 << 20})
@@ -70,6 +72,7 @@ func TestEmbedded(t *testing.T) {
 
 // A source that is away is asked again, for as long as it takes; Progress says so.
 func TestSourceAway(t *testing.T) {
+	t.Parallel()
 	cluster := servertest.Start(t, 1)
 	s, db := cluster.Dial(), connect(t, database(t))
 	impatient := servertest.Dial(t, cluster.Address(0), client.Options{Timeout: 200 * time.Millisecond})

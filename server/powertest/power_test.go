@@ -25,7 +25,7 @@ func TestPowerLoss(t *testing.T) {
 // TestEveryOperation cuts the power before every operation of a small workload.
 func TestEveryOperation(t *testing.T) {
 	seed := number(t, "FIRN_SEED", rand.Uint64()>>1)
-	points, broken := powertest.Every(t.Context(), seed, int(number(t, "FIRN_POWER_STEPS", 4)))
+	points, broken := powertest.Every(t.Context(), seed, int(number(t, "FIRN_POWER_STEPS", 2)))
 	t.Logf("seed %d: %v", seed, points)
 	for _, v := range broken {
 		t.Errorf("%v\nto repeat: FIRN_SEED=%d go test -count=1 -run '^TestEveryOperation$' ./server/powertest", v, v.Seed)

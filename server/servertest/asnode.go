@@ -31,7 +31,7 @@ func MainWith(m *testing.M, start func(server.Config) (*server.Node, error)) {
 	if text := os.Getenv(asNodeVariable); text != "" {
 		os.Exit(asNode(text, start))
 	}
-	if err := flag.Set("test.parallel", "6"); err != nil {
+	if err := flag.Set("test.parallel", "10"); err != nil {
 		panic(err) // there is no such flag
 	}
 	status := m.Run()

@@ -16,28 +16,25 @@ import (
 	"github.com/firndb/firn/server/servertest"
 )
 
-// TestCare measures what the care of a store costs, and prints each figure beside
+// BenchmarkCare measures what the care of a store costs, and prints each figure beside
 // its goal: how long a node takes to start after SIGKILL, what a scavenge gives
 // back and takes from writers, and what they notice of a node that was away. The
 // times are the machine's as much as Firn's, so they are not asserted.
 //
 // FIRN_CARE says how many events the smaller store has; the larger one has ten
 // times as many. FIRN_CARE_DIR keeps both for the next run.
-func TestCare(t *testing.T) {
-	if os.Getenv("FIRN_CARE") == "" {
-		t.Parallel() // nothing is measured
-	}
-	events := testenv.Count(t, "FIRN_CARE", 100)
-	t.Run("start", func(t *testing.T) { careStart(t, events) })
-	t.Run("scavenge", func(t *testing.T) { careScavenge(t, events) })
-	t.Run("rejoin", func(t *testing.T) { careRejoin(t, events) })
+func BenchmarkCare(b *testing.B) {
+	events := testenv.Count(b, "FIRN_CARE", 100)
+	careStart(b, events)
+	careScavenge(b, events)
+	careRejoin(b, events)
 }
 
 const careWriters = 16
 
 // careStart kills a node, and starts it again: with nothing in its Raft log that is
 // not in its store, and with what was appended in the last second.
-func careStart(t *testing.T, events int) {
+func careStart(t testing.TB, events int) {
 	var took [2]time.Duration // without a tail, by store
 	for i, n := range []int{events, 10 * events} {
 		p := servertest.Spawn(t, 1)
@@ -62,7 +59,7 @@ func careStart(t *testing.T, events int) {
 	t.Logf("care: start after SIGKILL, the larger store against the smaller one: %.2f times; wanted < 1.5 times", float64(took[1])/float64(took[0]))
 }
 
-func killAndStart(t *testing.T, p *servertest.Processes) time.Duration {
+func killAndStart(t testing.TB, p *servertest.Processes) time.Duration {
 	p.Kill(0)
 	began := time.Now()
 	p.Run(0)
@@ -72,7 +69,7 @@ func killAndStart(t *testing.T, p *servertest.Processes) time.Duration {
 
 // awaitReady returns once a node itself can answer all that its cluster has
 // acknowledged. A client would not tell: it asks another node meanwhile.
-func awaitReady(t *testing.T, p *servertest.Processes, node int, atMost time.Duration) {
+func awaitReady(t testing.TB, p *servertest.Processes, node int, atMost time.Duration) {
 	t.Helper()
 	for began := time.Now(); ; time.Sleep(2 * time.Millisecond) {
 		answer, err := http.Get("http://" + p.HTTP(node) + "/health/ready")
@@ -89,7 +86,7 @@ func awaitReady(t *testing.T, p *servertest.Processes, node int, atMost time.Dur
 }
 
 // careScavenge deletes every other stream, and scavenges while clients append.
-func careScavenge(t *testing.T, events int) {
+func careScavenge(t testing.TB, events int) {
 	p := servertest.Spawn(t, 1, "--scavenge", "off")
 	p.Kill(0)
 	lay(t, keptStore(t, events), p.Dir(0))
@@ -130,7 +127,7 @@ func careScavenge(t *testing.T, events int) {
 }
 
 // careRejoin has one of three nodes miss as much as the smaller store holds.
-func careRejoin(t *testing.T, events int) {
+func careRejoin(t testing.TB, events int) {
 	p := servertest.Spawn(t, 3)
 	db := p.Dial()
 	away := (p.Leader(t.Context(), db) + 1) % 3

@@ -42,7 +42,7 @@ func careDraft(r *rand.Rand) firn.Draft {
 
 // keptStore returns the data directory of a stopped node that holds so many events,
 // and makes it where it is not there.
-func keptStore(t *testing.T, events int) string {
+func keptStore(t testing.TB, events int) string {
 	dir := os.Getenv("FIRN_CARE_DIR")
 	if dir == "" {
 		dir = t.TempDir()
@@ -61,7 +61,7 @@ func keptStore(t *testing.T, events int) string {
 	return dir
 }
 
-func fillStore(t *testing.T, db *client.Client, events int) {
+func fillStore(t testing.TB, db *client.Client, events int) {
 	const streams = 5 // in one append
 	var filling sync.WaitGroup
 	var next atomic.Int64
@@ -95,7 +95,7 @@ func fillStore(t *testing.T, db *client.Client, events int) {
 
 // lay puts the files of a stopped node's directory into another one. Tables never
 // change, so they are linked where that is possible.
-func lay(t *testing.T, from, to string) {
+func lay(t testing.TB, from, to string) {
 	err := os.RemoveAll(to)
 	if err == nil {
 		err = filepath.WalkDir(from, func(path string, d fs.DirEntry, err error) error {
@@ -131,7 +131,7 @@ func copyFile(from, to string) error {
 	return errors.Join(err, out.Close())
 }
 
-func statsOf(t *testing.T, db *client.Client) wire.Stats {
+func statsOf(t testing.TB, db *client.Client) wire.Stats {
 	s, err := db.Stats(t.Context(), "")
 	if err != nil {
 		t.Fatal(err)
@@ -147,7 +147,7 @@ type written struct {
 }
 
 // appendFor appends with clients of their own for a time, or until something is done.
-func appendFor(t *testing.T, dial func() *client.Client, d time.Duration, do func()) written {
+func appendFor(t testing.TB, dial func() *client.Client, d time.Duration, do func()) written {
 	var over atomic.Bool
 	var writers sync.WaitGroup
 	took := make([][]time.Duration, careWriters)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/server"
 )
 
@@ -22,6 +23,7 @@ type Cluster struct {
 	t      testing.TB
 	places []server.Addresses
 	dir    string
+	store  engine.Settings
 	set    func(i int, c *server.Config)
 	nodes  []*server.Node // nil: stopped
 }
@@ -36,7 +38,18 @@ func Start(t testing.TB, n int) *Cluster {
 // that it is started.
 func StartWith(t testing.TB, n int, set func(i int, c *server.Config)) *Cluster {
 	t.Helper()
-	c := &Cluster{t: t, places: places(t, n), dir: t.TempDir(), set: set, nodes: make([]*server.Node, n)}
+	return start(t, n, engine.Settings{}, set)
+}
+
+// StartWithLayers is Start with layers of so many events.
+func StartWithLayers(t testing.TB, n, events int) *Cluster {
+	t.Helper()
+	return start(t, n, engine.Settings{LayerEvents: events}, func(int, *server.Config) {})
+}
+
+func start(t testing.TB, n int, store engine.Settings, set func(i int, c *server.Config)) *Cluster {
+	t.Helper()
+	c := &Cluster{t: t, places: places(t, n), dir: t.TempDir(), store: store, set: set, nodes: make([]*server.Node, n)}
 	c.Addresses = clientAddresses(c.places)
 	t.Cleanup(func() {
 		for i := range c.nodes {
@@ -58,7 +71,7 @@ func (c *Cluster) Run(i int) {
 		CacheBytes: 64 << 20, Logger: slog.New(slog.DiscardHandler),
 	}
 	c.set(i, &config)
-	n, err := server.Start(config)
+	n, err := server.StartIn(config, server.Surroundings{Store: c.store})
 	if err != nil {
 		c.t.Fatalf("node %s: %v", id(i), err)
 	}

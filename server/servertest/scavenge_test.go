@@ -15,12 +15,12 @@ import (
 // untouched, and revisions go on.
 func TestScavenge(t *testing.T) {
 	t.Parallel()
-	c := servertest.Start(t, 3)
+	c := servertest.StartWithLayers(t, 3, 160)
 	db := c.Dial()
-	const streams, each = 10, 90 // a layer, which closes at 48 MiB, and a piece
-	data := make([]byte, 64<<10)
+	const streams, each = 10, 20 // a layer and a piece
+	data := make([]byte, 1<<10)
 	for s := range streams {
-		for from := 0; from < each; from += 10 { // 640 KiB at once, which a slow machine takes in time
+		for from := 0; from < each; from += 10 {
 			w := firn.To(fmt.Sprintf("s-%d", s), firn.Any)
 			for i := range 10 {
 				copy(data, fmt.Sprintf("stream %d, event %d", s, from+i))

@@ -101,6 +101,7 @@ func seeded(t *testing.T) *rand.Rand {
 // is answered in the end, and each event stands once, in the order of one
 // writer.
 func TestCutAppends(t *testing.T) {
+	t.Parallel()
 	random := seeded(t)
 	for range 20 {
 		dials, repeated := cutAppends(t, random)
@@ -190,6 +191,7 @@ func (c *calm) Append(ctx context.Context, writes ...firn.Write) (firn.Appended,
 // TestStoreOverCutConnections holds the client against the store in memory, with
 // random operations over connections that break all the time.
 func TestStoreOverCutConnections(t *testing.T) {
+	t.Parallel()
 	random := seeded(t)
 	var mu sync.Mutex
 	cut := &cutter{budget: func() int {
@@ -210,6 +212,7 @@ func TestStoreOverCutConnections(t *testing.T) {
 // TestCutReads reads over connections that break all the time. A read yields
 // what it would have yielded over one.
 func TestCutReads(t *testing.T) {
+	t.Parallel()
 	random := seeded(t)
 	store := firn.Memory()
 	for i := range 300 {

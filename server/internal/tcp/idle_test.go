@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/internal/tcp"
 	"github.com/firndb/firn/server/wire"
 )
@@ -83,7 +84,8 @@ func beCrowd(text string) error {
 // the door keeps for each of them, goroutine and buffers included, against
 // 16 KiB. Where the limit of open files is lower, it is as many as there may be.
 func TestIdleConnections(t *testing.T) {
-	const want, perConnectionMax = 10_000, 16 << 10
+	const perConnectionMax = 16 << 10
+	want := testenv.Rounds(2000, 10_000)
 	n := min(want, raiseFiles()-200)
 	door := memoryDoor(t, tcp.Options{MaxConnections: n + 1})
 	own := connected(t, door)

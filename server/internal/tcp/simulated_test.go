@@ -57,6 +57,7 @@ func (p *pipes) dial(ctx context.Context, _ string) (net.Conn, error) {
 // an hour of silence is survived by asking, and a node that hangs costs a call
 // exactly its timeout.
 func TestSimulated(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		network := newPipes()
 		b := tcptest.New(firn.Memory())

@@ -42,6 +42,7 @@ func (s *tireless) Close()           { close(s.ended) }
 // what is held for it is let go, other calls go on, and so does it once it
 // grants some.
 func TestSubscriptionRests(t *testing.T) {
+	t.Parallel()
 	b, from := tcptest.New(firn.Memory()), newTireless()
 	b.OnSubscribe = func(context.Context, firn.Query) (service.Subscription, error) { return from, nil }
 	door := tcptest.Serve(t, b, tcp.Options{})
