@@ -84,8 +84,11 @@ func (src *idSource) fill(ctx context.Context, l *lookup.Reader, _ int) ([]looku
 func (src *idSource) layer(l *lookup.Reader) ([]firn.Position, error) {
 	layer := src.layers[0]
 	src.layers = src.layers[1:]
-	first, entries := l.State.Tail.First, l.State.Tail.IDs
-	if layer < l.State.Progress.Layer {
+	var first firn.Position
+	var entries []keys.IDEntry
+	if layer == l.State.Progress.Layer {
+		first, entries = l.State.Tail.First, l.State.Tail.IDsWith(src.hash)
+	} else {
 		s := &l.State.Sealed[layer]
 		var buf [idsPartRoom]keys.IDEntry
 		var err error

@@ -12,6 +12,8 @@ type streamIndex struct {
 	mu      sync.Mutex        // the applier, which is the only writer, reads without it
 	numbers map[string]uint32 // name → place in View.Streams
 	places  [][]uint32        // by stream; only appended to
+
+	ids idChains
 }
 
 // Indexed reports whether the view comes from a [Tail]. Only then Places and Find work.
