@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"runtime"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -46,7 +47,7 @@ func applyAndVerify(t *testing.T, e *engine.Engine, entries []engine.Entry) {
 	}
 }
 
-// The power fails before each sync, while layers are saved and Pebble flushes unasked.
+// The power fails before each sync, while layers are saved and Pebble flushes by itself.
 func TestCrashWhileEventsAreSaved(t *testing.T) {
 	t.Parallel()
 	var mu sync.Mutex
@@ -178,4 +179,23 @@ func TestDamagedPartOfTheOpenLayerIsReplaced(t *testing.T) {
 		step.apply(1, command.AppendItem(nil, &command.Append{Writes: []command.Write{{Stream: []byte(stream), Expect: firn.Any, Records: [][]byte{draft}}}}))
 	}
 	applyAndVerify(t, e, nil)
+}
+
+func TestSlowCheckpointDoesNotBlockSaving(t *testing.T) {
+	t.Parallel()
+	var e *engine.Engine
+	applied := false
+	e = openSmallLayers(t, errorfs.Wrap(vfs.NewMem(), errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if op.Kind == errorfs.OpCreate && strings.HasPrefix(op.Path, "copy/") && !applied {
+			applied = true
+			if _, err := e.Apply(entriesOf(1, 30)); err != nil {
+				return err
+			}
+			return e.FlushPebble()
+		}
+		return nil
+	})), 16, false)
+	if info, err := e.Checkpoint("copy"); err != nil || !applied || info.Index != 0 {
+		t.Errorf("the checkpoint is at index %d: %v; entries were applied meanwhile: %t", info.Index, err, applied)
+	}
 }

@@ -106,7 +106,7 @@ func (c *cutter) log() error {
 		return firn.Errorf(firn.ErrInvalid, "position %d is inside of the append of positions %d to %d, which is there whole or not at all; give %d or %d",
 			c.to, first, first+firn.Position(last.Node.Count)-1, first-1, first+firn.Position(last.Node.Count)-1)
 	}
-	if err := schedules.Cut(c.db, c.to); err != nil {
+	if err := schedules.Cut(c.db, c.to, c.applier.engine.commitBeside); err != nil {
 		return err
 	}
 	c.progress.Head, c.progress.Time = c.to, last.Node.Time
@@ -192,10 +192,7 @@ func (c *cutter) layer(s *keys.Layer) error {
 			return err
 		}
 	}
-	if err := c.applier.writer.WaitForRoom(b); err != nil {
-		return err
-	}
-	return b.Commit(pebble.NoSync)
+	return c.applier.engine.commitBeside(b)
 }
 
 // run removes a run from the index, and with a stream's first run the stream from the

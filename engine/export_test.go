@@ -23,7 +23,7 @@ func (e *Engine) FlushPebble() error { return e.db.Flush() }
 
 // HoldSaving keeps all new events in memory until the test ends.
 func (e *Engine) HoldSaving(t testing.TB) {
-	release, err := e.writer.Hold()
+	release, err := e.writer.Hold("")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -39,7 +39,7 @@ func (e *Engine) checkpoint(dir string) error {
 		return err
 	}
 	defer e.leave()
-	release, err := e.freezeFiles()
+	release, err := e.freezeFiles(dir)
 	if err != nil {
 		return err
 	}
@@ -52,18 +52,18 @@ func (e *Engine) checkpoint(dir string) error {
 	return nil
 }
 
-// freezeFiles flushes the store. Until release is called, its files have exactly the events
-// up to their applied index. Earlier releases refuse an image with more.
-func (e *Engine) freezeFiles() (release func(), err error) {
+// freezeFiles flushes the store. A checkpoint in dir then gets exactly the events
+// up to its applied index. Earlier releases refuse an image with more.
+func (e *Engine) freezeFiles(dir string) (release func(), err error) {
 	if planted.Is(planted.CheckpointUnflushed) { // the copy lacks what is in memory, because there is no other log
-		return e.writer.Hold()
+		return e.writer.Hold(dir)
 	}
 	resume, err := e.writer.Pause(e.flush)
 	if err != nil {
 		return nil, err
 	}
 	defer resume()
-	return e.writer.Hold()
+	return e.writer.Hold(dir)
 }
 
 // SaveTableSums saves the sums of this store's tables for the next start. It fails once

@@ -85,7 +85,7 @@ func open(dir string, o Options) (*Engine, error) {
 	}
 	e.writer = ingest.New(o.FS, o.FS.PathJoin(dir, ingestDir), e.failure)
 	err := e.failure.Guard(func() (err error) {
-		if e.db, err = pebbledb.Open(o.FS, data, o.CacheBytes/blocksShare, o.ReadOnly, e.failure, e.writer.FlushHooks()); err != nil {
+		if e.db, err = pebbledb.Open(o.FS, data, o.CacheBytes/blocksShare, o.ReadOnly, e.failure, e.writer.Hooks()); err != nil {
 			return err
 		}
 		if err = e.begin(dir, o); err != nil {

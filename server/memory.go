@@ -34,7 +34,7 @@ func (c *Config) engineCacheBytes() int64 { return c.CacheBytes * 15 / 16 }
 func (c *Config) answerBytes() int64 { return min(c.MemoryBytes/8, 512<<20) }
 
 // followerLayers limits the layers that subscriptions hold beside the cache; 0: the default.
-func (c *Config) followerLayers() int { return int(min(c.MemoryBytes/(512<<20), 8)) }
+func (c *Config) followerLayers() int { return int(min(c.MemoryBytes/(1<<30), 8)) }
 
 // heapBytes is what Config.MemoryBytes leaves to Go's heap, including garbage.
 func (c *Config) heapBytes(cgo bool) int64 {

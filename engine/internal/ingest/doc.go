@@ -18,6 +18,7 @@
 //     store and a checkpoint have none.
 //  4. Nobody writes or deletes an e key in a batch until its layer is sealed and saved.
 //     Pebble would queue an overlapping table after the memtable, which breaks rule 2.
+//     Only a cut may, because it saves nothing before it closes the store.
 //  5. A layer stays in [Writer.Unsaved] until Pebble has it. A reader takes that list
 //     before it creates an iterator, and finds each sealed layer in one of the two.
 //  6. Saving never waits for a flush, because flushes wait for it. So Pebble's limit on

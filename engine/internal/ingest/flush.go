@@ -17,9 +17,9 @@ type flush struct {
 	backlog   int          // bytes that went to the memtable since
 }
 
-// FlushHooks returns the hooks with which Pebble must be opened.
-func (w *Writer) FlushHooks() pebbledb.FlushHooks {
-	return pebbledb.FlushHooks{Begin: w.flushBegins, BeforeWrite: w.beforeFlushWrites, End: w.flushEnds}
+// Hooks returns the hooks with which Pebble must be opened.
+func (w *Writer) Hooks() pebbledb.Hooks {
+	return pebbledb.Hooks{Begin: w.flushBegins, BeforeWrite: w.beforeFlushWrites, End: w.flushEnds, Checkpoint: w.checkpointBegins}
 }
 
 func (w *Writer) flushBegins(info pebble.FlushInfo) {
@@ -57,7 +57,7 @@ func (w *Writer) flushEnds(info pebble.FlushInfo) {
 }
 
 const (
-	unsavedBytesMax = 48 << 20 // of the sealed layers; a single one may be larger
+	layerBytesMax   = 144 << 20 // of the open and the unsaved layers together
 	backlogBytesMax = pebbledb.MemTableBytes / 2
 	keyOverhead     = 64 // about what a key takes in a memtable besides its bytes
 )
@@ -81,10 +81,13 @@ func (w *Writer) reserve(bytes int) <-chan struct{} {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	unsaved, total := w.Unsaved(), 0
+	if w.open != nil {
+		total = w.open.Bytes
+	}
 	for _, v := range unsaved {
 		total += v.Bytes
 	}
-	if len(unsaved) > 1 && total > unsavedBytesMax || w.flush.backlog > backlogBytesMax {
+	if len(unsaved) > 0 && total > layerBytesMax || w.flush.backlog > backlogBytesMax {
 		return w.room
 	}
 	if w.flush.running {

@@ -10,8 +10,8 @@ import (
 
 func TestBatchesWaitForTheDisk(t *testing.T) {
 	w := New(nil, "", nil)
-	large := &layers.View{Bytes: unsavedBytesMax + 1}
-	w.unsaved.Store(&[]*layers.View{large})
+	large := &layers.View{Bytes: layerBytesMax + 1}
+	w.open = large
 	w.flushBegins(pebble.FlushInfo{Input: 1})
 	if w.reserve(backlogBytesMax+1) != nil {
 		t.Fatal("a single layer or batch waits")
@@ -25,7 +25,7 @@ func TestBatchesWaitForTheDisk(t *testing.T) {
 	if w.reserve(1) != nil {
 		t.Fatal("a batch waits after the flush")
 	}
-	w.unsaved.Store(&[]*layers.View{large, large})
+	w.unsaved.Store(&[]*layers.View{{Bytes: 1}})
 	if w.reserve(1) == nil {
 		t.Fatal("unsaved layers grow without a limit")
 	}

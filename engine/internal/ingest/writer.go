@@ -28,7 +28,8 @@ type Writer struct {
 	saving    lock // held while events are saved, and by Hold
 	ingesting lock // held by Commit, and while Pebble ingests
 
-	saved firn.Position // guarded by saving: Pebble has the events before this position
+	held  atomic.Pointer[hold] // the last call of Hold
+	saved firn.Position        // guarded by saving: Pebble has the events before this position
 
 	mu      sync.Mutex                     // never held during a call of Pebble
 	unsaved atomic.Pointer[[]*layers.View] // sealed layers, oldest first; replaced under mu
@@ -141,12 +142,26 @@ func (w *Writer) Pause(catchUp func() error) (resume func(), err error) {
 }
 
 // Hold keeps events from being saved, and so batches from being flushed, until release is
-// called.
-func (w *Writer) Hold() (release func(), err error) {
+// called or a checkpoint in dir has chosen its tables. Without hard links, the rest of a
+// checkpoint copies the whole store.
+func (w *Writer) Hold(dir string) (release func(), err error) {
 	if err := w.wait(w.saving); err != nil {
 		return nil, err
 	}
-	return w.saving.release, nil
+	h := &hold{dir: dir, release: sync.OnceFunc(w.saving.release)}
+	w.held.Store(h)
+	return h.release, nil
+}
+
+type hold struct {
+	dir     string
+	release func()
+}
+
+func (w *Writer) checkpointBegins(dir string) {
+	if h := w.held.Load(); h != nil && h.dir == dir {
+		h.release()
+	}
 }
 
 func (w *Writer) newest() *layers.View {

@@ -57,7 +57,7 @@ func (c *Cache) Peek(layer uint32) *View {
 func (c *Cache) ShouldPrefetch(s *keys.Layer) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.byNo[s.Number] == nil && int64(s.Bytes)+int64(s.Count())*int64(unsafe.Sizeof(Record{})) <= c.aloneMax()
+	return c.byNo[s.Number] == nil && int64(s.Bytes)+int64(s.Count())*int64(unsafe.Sizeof(Record{})) <= c.singleBytesMax()
 }
 
 // askedMax is the number of layers for which reads are counted at the same
@@ -140,14 +140,14 @@ func (c *Cache) remove(element *list.Element) {
 	c.bytes -= cached.bytes
 }
 
-// aloneMax is the size of the largest layer that is kept, without any other. So a cache that
+// singleBytesMax is the size of the largest layer that is kept, without any other. So a cache that
 // has room for an ordinary layer also takes one of long-lived streams.
-func (c *Cache) aloneMax() int64 { return 2 * c.bytesMax }
+func (c *Cache) singleBytesMax() int64 { return 2 * c.bytesMax }
 
 // shrink removes the layers that were not used for the longest time.
 func (c *Cache) shrink() {
 	for element := c.recent.Back(); element != nil && c.bytes > c.bytesMax; {
-		if element.Value.(*cachedLayer).bytes == c.bytes && c.bytes <= c.aloneMax() {
+		if element.Value.(*cachedLayer).bytes == c.bytes && c.bytes <= c.singleBytesMax() {
 			return
 		}
 		before := element.Prev()

@@ -32,7 +32,7 @@ type backoff struct {
 	jobErrors []error // damage that ended flushes and compactions, until onBackgroundError gets it
 }
 
-func (b *backoff) listener(hooks FlushHooks) *pebble.EventListener {
+func (b *backoff) listener(hooks Hooks) *pebble.EventListener {
 	return &pebble.EventListener{
 		FlushBegin: hooks.Begin,
 		FlushEnd: func(info pebble.FlushInfo) {

@@ -22,7 +22,7 @@ func TestCompactionsPauseAndResume(t *testing.T) {
 			}
 		}
 		fs, closing := vfs.NewMem(), make(chan struct{})
-		db, err := Open(fs, "d", 0, false, NewFailure(slog.New(slog.DiscardHandler), func(error) {}, func(error) {}, closing), FlushHooks{})
+		db, err := Open(fs, "d", 0, false, NewFailure(slog.New(slog.DiscardHandler), func(error) {}, func(error) {}, closing), Hooks{})
 		must(err)
 		defer db.Close()
 		defer close(closing)

@@ -29,7 +29,7 @@ func TestFlushCancelledByExcise(t *testing.T) {
 			}
 			return nil
 		}))
-		db, err := Open(fs, "d", 0, false, failure, FlushHooks{})
+		db, err := Open(fs, "d", 0, false, failure, Hooks{})
 		must(err)
 		layer := func(n uint32) []byte { return keys.AppendLayerKey(nil, keys.PrefixEvent, n) }
 		written := [][]byte{keys.AppendEventKey(nil, 0, "s", 0), keys.Meta(keys.MetaApplied)}
@@ -44,7 +44,7 @@ func TestFlushCancelledByExcise(t *testing.T) {
 		<-flushed
 		must(errors.Join(db.Close(), failure.Err()))
 
-		db, err = Open(fs, "d", 0, false, failure, FlushHooks{})
+		db, err = Open(fs, "d", 0, false, failure, Hooks{})
 		must(err)
 		defer db.Close()
 		for _, key := range written {

@@ -9,7 +9,7 @@ import (
 	"github.com/firndb/firn/internal/diskfs"
 )
 
-// safeFS is the file system that Pebble gets. Besides calling a hook, it changes two things.
+// safeFS is the file system that Pebble gets. Besides calling hooks, it changes two things.
 //
 // Pebble creates a new manifest, then a marker file that names it, removes the previous
 // marker, and only then syncs the directory. Some file systems do not keep the order of
@@ -25,7 +25,7 @@ type safeFS struct {
 	dir  string      // the store's directory; errors in others, like checkpoints, are returned
 	fail func(error) // does not return
 
-	beforeFlush func() error // see FlushHooks; may be nil
+	hooks Hooks
 }
 
 // OpenDir opens a directory. For the store's own, Sync succeeds or does not return.
@@ -53,8 +53,8 @@ func (d directory) Sync() error {
 // Create syncs the directory before it creates a marker. In the store's directory,
 // creating a marker or a manifest succeeds or does not return.
 func (d safeFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
-	if category == flushCategory && d.beforeFlush != nil {
-		if err := d.beforeFlush(); err != nil {
+	if category == flushCategory && d.hooks.BeforeWrite != nil {
+		if err := d.hooks.BeforeWrite(); err != nil {
 			return nil, err
 		}
 	}

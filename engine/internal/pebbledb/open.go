@@ -12,10 +12,10 @@ import (
 
 // Open opens the store in dir, with cacheBytes for blocks. The caller runs it in
 // [Failure.Guard].
-func Open(fs vfs.FS, dir string, cacheBytes int64, readOnly bool, f *Failure, hooks FlushHooks) (*pebble.DB, error) {
+func Open(fs vfs.FS, dir string, cacheBytes int64, readOnly bool, f *Failure, hooks Hooks) (*pebble.DB, error) {
 	o := options(fs, dir, cacheBytes, f)
 	o.ReadOnly = readOnly
-	o.FS.(*safeFS).beforeFlush = hooks.BeforeWrite
+	o.FS.(*safeFS).hooks = hooks
 	return open(dir, o, f, hooks)
 }
 
@@ -28,7 +28,7 @@ func OpenCopy(fs vfs.FS, dir string) (*pebble.DB, error) {
 	o.CacheSize = copyCacheBytes
 	var db *pebble.DB
 	err := f.Guard(func() (err error) {
-		db, err = open(dir, o, f, FlushHooks{})
+		db, err = open(dir, o, f, Hooks{})
 		return err
 	})
 	if err != nil {
@@ -44,7 +44,7 @@ const copyCacheBytes = 8 << 20
 
 // open opens Pebble, and returns an error where Pebble panics because of
 // a damaged file.
-func open(dir string, o *pebble.Options, f *Failure, hooks FlushHooks) (db *pebble.DB, err error) {
+func open(dir string, o *pebble.Options, f *Failure, hooks Hooks) (db *pebble.DB, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("%v", p)

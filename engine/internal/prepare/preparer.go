@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	chunkDrafts  = 32   // that a goroutine takes at once
-	helperDrafts = 128  // that are worth waking a goroutine
+	chunkDrafts  = 32   // a goroutine takes so many drafts at once
+	helperDrafts = 128  // so many drafts are worth waking a goroutine
 	helpersMax   = 3    // more would only wait for Apply
 	aheadMax     = 8192 // drafts of an entry that are prepared ahead; it limits memory
 )

@@ -8,9 +8,9 @@ import (
 
 // Cut takes the schedules back to when a position was the head. Whether they are paused
 // stays as it is. The error is ErrInvalid if the position is inside of an append.
-func Cut(db *pebble.DB, to firn.Position) error {
+func Cut(db *pebble.DB, to firn.Position, commit func(*pebble.Batch) error) error {
 	return Read(db, func(r *Reader) (err error) {
-		c := cutter{writer: writer{Reader: r, batch: db.NewBatch()}, to: to, moves: map[firn.Position]*receipt{}}
+		c := cutter{writer: writer{Reader: r, batch: db.NewBatch()}, to: to, commit: commit, moves: map[firn.Position]*receipt{}}
 		defer c.batch.Close()
 		if c.totals, err = r.Totals(); err != nil {
 			return err
@@ -24,15 +24,16 @@ func Cut(db *pebble.DB, to firn.Position) error {
 		if err := c.finish(); err != nil {
 			return err
 		}
-		return c.batch.Commit(pebble.NoSync)
+		return c.commit(c.batch)
 	})
 }
 
 // cutter reads the schedules as they were before the cut.
 type cutter struct {
 	writer
-	to    firn.Position
-	moves map[firn.Position]*receipt // by Set: the first move after the position
+	to     firn.Position
+	commit func(*pebble.Batch) error
+	moves  map[firn.Position]*receipt // by Set: the first move after the position
 }
 
 func (c *cutter) cutReceipt(key, value []byte) error {
@@ -95,5 +96,5 @@ func (c *cutter) commitIfLarge() error {
 		return c.err
 	}
 	defer c.batch.Reset()
-	return c.batch.Commit(pebble.NoSync)
+	return c.commit(c.batch)
 }

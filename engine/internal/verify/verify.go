@@ -50,7 +50,7 @@ const faultsMax = 100
 type verifier struct {
 	interrupted func(context.Context) error
 	db          pebble.Reader
-	crashed     bool          // events after the head are no fault
+	crashed     bool          // events after the head are not a fault
 	state       *lookup.State // built from the snapshot, not from the engine's memory
 	within      *keys.Layer   // the layer whose records are being read; nil: none
 	report      Report

@@ -1,12 +1,15 @@
 package pebbledb
 
 import (
+	"os"
+
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// FlushHooks follow every flush, also those that Pebble starts by itself. Each may be nil.
-type FlushHooks struct {
+// Hooks follow checkpoints and all flushes, also those that Pebble starts by itself.
+// Each may be nil.
+type Hooks struct {
 	// Begin is called when the memtables of the flush are chosen and complete. Begin and
 	// End run under Pebble's lock, and must not wait.
 	Begin, End func(pebble.FlushInfo)
@@ -14,8 +17,20 @@ type FlushHooks struct {
 	// BeforeWrite is called before the flush creates a file. It may wait, and ingest
 	// tables. An error fails the flush.
 	BeforeWrite func() error
+
+	// Checkpoint is called for each directory that Pebble creates. A checkpoint has chosen
+	// its tables by then.
+	Checkpoint func(dir string)
 }
 
 // flushCategory marks the files of a flush. Pebble has no callback that may delay a flush,
 // so BeforeWrite is called by the file system.
 const flushCategory vfs.DiskWriteCategory = "pebble-memtable-flush"
+
+// MkdirAll calls the hook for checkpoints.
+func (d safeFS) MkdirAll(dir string, perm os.FileMode) error {
+	if d.hooks.Checkpoint != nil {
+		d.hooks.Checkpoint(dir)
+	}
+	return d.FS.MkdirAll(dir, perm)
+}
