@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/prepare"
 	"github.com/firndb/firn/engine/internal/schedules"
+	"github.com/firndb/firn/engine/internal/window"
 )
 
 // applier holds everything that is needed to apply entries. It belongs to one
@@ -36,7 +37,7 @@ type applier struct {
 	sealed   []keys.Layer
 	tail     *layers.Tail
 	sealNow  bool // seal the open layer after this item, even if it is not full
-	window   *window
+	window   *window.Window
 	states   *states
 
 	definitions *lookup.Definitions

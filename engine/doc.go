@@ -29,7 +29,7 @@
 // A layer is a run of consecutive positions. Within a layer, events are sorted
 // by stream. The open layer is read from memory. A sealed layer is read in one
 // scan and cached for other readers. Reading a stream takes one seek for each
-// layer that has events of it (readstream.go). Everything, and categories, are
+// layer that has events of it (streamread). Everything, and categories, are
 // read layer by layer (scan.go). Subscriptions read in the same way, position
 // by position (follow.go).
 //
@@ -37,19 +37,22 @@
 //
 // Each imports only those before it, and none imports engine:
 //
-//	keys      the bytes of keys and values
-//	pebbledb  Pebble's options, and the workarounds for its behaviour
-//	layers    a layer in memory, and the cache of layers
-//	ingest    how events get from memory into Pebble, and what a crash leaves
-//	prepare   the work on drafts that needs no order
-//	hashindex which layers may have an id
-//	match     whether an event matches a query by types and tags
-//	lookup    single questions: the event at a position, what is visible
-//	schedules events that are to be appended later
-//	tagindex  which events may match such a query
-//	verify    the checks of the invariants
-//	image     full copies of a store
-//	dumper    keys and commands as text
+//	keys       the bytes of keys and values
+//	pebbledb   Pebble's options, and the workarounds for its behaviour
+//	layers     a layer in memory, and the cache of layers
+//	ingest     how events get from memory into Pebble, and what a crash leaves
+//	prepare    the work on drafts that needs no order
+//	hashindex  which layers may have an id
+//	match      whether an event matches a query by types and tags
+//	lookup     single questions: the event at a position, what is visible
+//	schedules  events that are to be appended later
+//	tagindex   which events may match such a query
+//	window     recent events by their ids
+//	streamread the events of one stream
+//	removal    the batch that removes events from a layer
+//	verify     the checks of the invariants
+//	image      full copies of a store
+//	dumper     keys and commands as text
 //
 // # Where to start reading
 //

@@ -5,13 +5,14 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/streamread"
 )
 
 // pastSource returns the events of a stream and the changes of its life from
 // the sealed layers, in order of position. It uses the index of both streams,
 // so it reads only layers that contain them.
 type pastSource struct {
-	src     [2]*streamSource // nil: no more events
+	src     [2]*streamread.Source // nil: no more events
 	pending [2][]lookup.Event
 	out     []lookup.Event
 }
@@ -42,7 +43,7 @@ func (f *Follower) past(b lookup.Bound) (source, error) {
 
 // between returns a source of a stream's events in this pass from a revision
 // on, or nil if there are none.
-func (f *Follower) between(l *lookup.Reader, stream string, first uint64) (*streamSource, error) {
+func (f *Follower) between(l *lookup.Reader, stream string, first uint64) (*streamread.Source, error) {
 	from, err := l.NextAt(stream, f.at)
 	if err != nil {
 		return nil, err
@@ -51,16 +52,16 @@ func (f *Follower) between(l *lookup.Reader, stream string, first uint64) (*stre
 	if err != nil || max(from, first) >= end {
 		return nil, err
 	}
-	return forwardSource(l, stream, max(from, first), end-1), nil
+	return streamread.Forward(l, stream, max(from, first), end-1), nil
 }
 
-func (p *pastSource) fill(ctx context.Context, l *lookup.Reader, want int) ([]lookup.Event, error) {
+func (p *pastSource) Fill(ctx context.Context, l *lookup.Reader, want int) ([]lookup.Event, error) {
 	for i, src := range p.src {
 		if src == nil || len(p.pending[i]) > 0 {
 			continue
 		}
 		var err error
-		if p.pending[i], err = src.fill(ctx, l, want); err != nil {
+		if p.pending[i], err = src.Fill(ctx, l, want); err != nil {
 			return nil, err
 		}
 		if len(p.pending[i]) == 0 {

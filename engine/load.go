@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/streamread"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -77,7 +78,7 @@ func (e *Engine) load(s *lookup.State, q *firn.LoadQuery, now time.Time, aliases
 		found.Partial = first > st.Begun()
 	}
 	if first < st.Next {
-		src = forwardSource(&l, q.Stream, first, st.Next-1)
+		src = streamread.Forward(&l, q.Stream, first, st.Next-1)
 	}
 	return found, src, nil
 }

@@ -66,6 +66,29 @@ func layerOfEvents(key []byte) uint64 {
 	return uint64(binary.BigEndian.Uint32(key[1:]))
 }
 
+// layerPageMax is the approximate maximum size of an answer, which must fit
+// into a call.
+const layerPageMax = 512 << 10
+
+// Layer answers another replica that asks for the events of a sealed layer, one
+// page at a time. Errors: ErrInvalid, ErrNotFound if the layer is not sealed
+// here, ErrDamaged.
+func (e *Engine) Layer(question []byte) (answer []byte, err error) {
+	return e.layerPage(question, layerPageMax)
+}
+
+func (e *Engine) layerPage(question []byte, most int) (answer []byte, err error) {
+	if err := e.enter(); err != nil {
+		return nil, err
+	}
+	defer e.leave()
+	open := e.published.Load().Progress.Layer
+	if err := e.writer.SaveSealed(); err != nil {
+		return nil, err
+	}
+	return layers.Page(e.db, open, question, most)
+}
+
 // Mend replaces the events of a sealed layer with those of another replica. ask
 // sends a question to that replica's [Engine.Layer] and returns the answer. The
 // events are written to a file at path, which must be on the store's disk. If
@@ -160,7 +183,7 @@ func (m *mend) write(ctx context.Context, path string, ask func(question []byte)
 		return err
 	}
 	w := pebbledb.NewTableWriter(m.engine.db, file)
-	err = fetchLayer(ctx, m.layer.Number, ask, func(key, stored []byte) error {
+	err = layers.Fetch(ctx, m.layer.Number, ask, func(key, stored []byte) error {
 		if wanted, err := m.accept(key, stored); err != nil || !wanted {
 			return err
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/schedules"
 	"github.com/firndb/firn/engine/internal/tagindex"
+	"github.com/firndb/firn/engine/internal/window"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/planted"
 )
@@ -119,7 +120,7 @@ func (e *Engine) begin(dir string, o Options) error {
 		e.applier.schedules, err = schedules.Load(e.db)
 	}
 	if err == nil {
-		err = e.fillWindow()
+		err = e.applier.window.Fill(e.db, e.failure, e.applier.sealed, e.applier.progress.Head)
 	}
 	ahead := false
 	if err == nil {
@@ -182,7 +183,7 @@ func (a *applier) load() error {
 	if planted.Is(planted.PositionReused) && a.progress.Head >= a.progress.First { // the last position is assigned again
 		a.progress.Head--
 	}
-	a.window = newWindow(a.settings.Window)
+	a.window = window.New(a.settings.Window)
 	if err := a.loadLayers(); err != nil {
 		return err
 	}
@@ -285,11 +286,11 @@ func (a *applier) loadTail() (ahead bool, err error) {
 	}
 	for _, entry := range a.tail.IDs {
 		if entry.Kind() == keys.IDInStream {
-			a.window.add(entry.Hash, a.tail.First+firn.Position(entry.Place()))
+			a.window.Add(entry.Hash, a.tail.First+firn.Position(entry.Place()))
 		}
 	}
 	if planted.Is(planted.DedupForgotten) { // appends from before the start are not recognised
-		a.window = newWindow(a.settings.Window)
+		a.window = window.New(a.settings.Window)
 	}
 	return ahead, nil
 }

@@ -11,24 +11,25 @@ import (
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/match"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/streamread"
 	"github.com/firndb/firn/engine/record"
 )
 
 // source returns the visible events for a query in the query's order, a batch
-// at a time. It does not filter by type. fill is called between enter and
+// at a time. It does not filter by type. Fill is called between enter and
 // leave. Between two calls, a source holds no resources of Pebble, so a slow or
 // lost consumer blocks nothing.
 type source interface {
-	// fill returns the next events, at most about want of them, or none at the
+	// Fill returns the next events, at most about want of them, or none at the
 	// end. The batch is valid until the next call. The bytes of the records never
 	// change.
-	fill(ctx context.Context, l *lookup.Reader, want int) ([]lookup.Event, error)
+	Fill(ctx context.Context, l *lookup.Reader, want int) ([]lookup.Event, error)
 }
 
 // batchEvents and batchBytes are the approximate maximum size of a batch.
 const (
 	batchEvents = 256
-	batchBytes  = 64 << 10
+	batchBytes  = streamread.BatchBytes
 )
 
 // Read returns the events that the query selects. now is the caller's clock,
@@ -144,7 +145,7 @@ func (e *Engine) fill(ctx context.Context, s *lookup.State, src source, want int
 	defer e.readers.Add(-1)
 	l := lookup.Reader{DB: e.db, State: s, Readers: &e.readers}
 	defer l.Close()
-	return src.fill(ctx, &l, want)
+	return src.Fill(ctx, &l, want)
 }
 
 // source returns the source for a query, or nil if the result is empty.
@@ -163,7 +164,11 @@ func (e *Engine) source(s *lookup.State, q *firn.Query, now time.Time) (source, 
 		*q.Mark = firn.Mark{Kind: firn.CaughtUp, At: b.Position, History: s.Identity.History}
 	}
 	if q.Stream != "" {
-		return newStreamSource(&l, q, b)
+		src, err := streamread.New(&l, q, b)
+		if src == nil { // not a nil pointer in the interface
+			return nil, err
+		}
+		return src, nil
 	}
 	left, err := l.RangeFrom(q.From, q.Backwards, b.Position)
 	if err != nil || left.From > left.To {

@@ -61,7 +61,7 @@ func (src *idSource) carries(d *record.Draft) bool {
 	return string(d.ID[:]) == src.id
 }
 
-func (src *idSource) fill(ctx context.Context, l *lookup.Reader, _ int) ([]lookup.Event, error) {
+func (src *idSource) Fill(ctx context.Context, l *lookup.Reader, _ int) ([]lookup.Event, error) {
 	var out []lookup.Event
 	for len(out) == 0 && len(src.layers) > 0 {
 		if err := ctx.Err(); err != nil {

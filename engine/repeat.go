@@ -185,7 +185,7 @@ func (a *applier) storedWithID(s *streamState, revision uint64, id firn.ID) (*st
 // The window in memory may hold more positions than the settings say. Those are
 // skipped, so that the result does not depend on when this node was started.
 func (a *applier) inWindow(hash uint64, stream string, id firn.ID) (h *storedEvent, err error) {
-	a.window.find(hash, func(p firn.Position) bool {
+	a.window.Find(hash, func(p firn.Position) bool {
 		if uint64(p)+a.settings.Window <= uint64(a.progress.Head) {
 			return true
 		}

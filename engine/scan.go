@@ -57,7 +57,7 @@ func newScanSource(e *Engine, q *firn.Query, b lookup.Bound, left lookup.Positio
 	return src
 }
 
-func (src *scanSource) fill(ctx context.Context, l *lookup.Reader, want int) ([]lookup.Event, error) {
+func (src *scanSource) Fill(ctx context.Context, l *lookup.Reader, want int) ([]lookup.Event, error) {
 	src.out, src.bytes = src.out[:0], 0
 	if src.follows {
 		src.account(l)

@@ -69,7 +69,7 @@ func (a *applier) sealIfFull() error {
 	a.progress.First = a.progress.Head + 1
 	a.tail = t.Next()
 	if uint64(a.progress.Head) > a.settings.Window {
-		a.window.drop(a.progress.Head - firn.Position(a.settings.Window))
+		a.window.Drop(a.progress.Head - firn.Position(a.settings.Window))
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/streamread"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -77,12 +78,12 @@ func (e *Engine) describe(ctx context.Context, l *lookup.Reader, name string, st
 
 // bytesOf returns the size of a stream's visible events. It reads all of them.
 func (e *Engine) bytesOf(ctx context.Context, l *lookup.Reader, name string, st *lookup.Status) (total uint64, err error) {
-	src := forwardSource(l, name, st.First, st.Next-1)
+	src := streamread.Forward(l, name, st.First, st.Next-1)
 	for {
 		if err := e.interrupted(ctx); err != nil {
 			return total, err
 		}
-		events, err := src.fill(ctx, l, batchEvents)
+		events, err := src.Fill(ctx, l, batchEvents)
 		if err != nil || len(events) == 0 {
 			return total, err
 		}
@@ -98,8 +99,8 @@ func readMetadata(l *lookup.Reader, stream string, life *keys.Life) ([]byte, err
 		return nil, nil
 	}
 	system, revision := keys.LifeStream(stream), life.Metadata-1
-	src := streamSource{stream: system, next: revision, last: revision}
-	events, err := src.fill(context.Background(), l, 1)
+	src := streamread.Forward(l, system, revision, revision)
+	events, err := src.Fill(context.Background(), l, 1)
 	if err != nil {
 		return nil, err
 	}

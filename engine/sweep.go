@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/removal"
 )
 
 // Swept is what a sweep has removed, or would remove.
@@ -151,12 +152,12 @@ func (w *sweep) layer(ctx context.Context, s *keys.Layer) (read uint64, err erro
 		return 0, err
 	}
 	defer it.Close()
-	m := &removal{db: w.engine.db, sealed: s, inWindow: uint64(s.Last)+state.Settings.Window > uint64(state.Progress.Head), places: map[uint32]bool{}}
+	m := removal.New(w.engine.db, s, uint64(s.Last)+state.Settings.Window > uint64(state.Progress.Head))
 	if !w.dry {
 		w.engine.rewriting.Lock()
 		defer w.engine.rewriting.Unlock()
-		m.batch = w.engine.db.NewBatch()
-		defer m.batch.Close()
+		m.Batch = w.engine.db.NewBatch()
+		defer m.Batch.Close()
 	}
 	for ok, streams := it.First(), 1; ok; streams++ {
 		if streams%pebbledb.YieldEvents == 0 {
@@ -178,7 +179,7 @@ func (w *sweep) layer(ctx context.Context, s *keys.Layer) (read uint64, err erro
 				if ok, err = w.stream(it, m, name, first, end); err != nil {
 					return read, err
 				}
-				read += m.bytes
+				read += m.Bytes
 				if !ok {
 					break
 				}
@@ -189,10 +190,10 @@ func (w *sweep) layer(ctx context.Context, s *keys.Layer) (read uint64, err erro
 		}
 		ok = it.NextPrefix()
 	}
-	if err := it.Error(); err != nil || w.dry || len(m.places) == 0 {
+	if err := it.Error(); err != nil || w.dry || len(m.Events) == 0 {
 		return read, err
 	}
-	if err := m.ids(); err != nil {
+	if err := m.RemoveIDs(); err != nil {
 		return read, err
 	}
 	if err := w.engine.commitRemoval(m); err != nil {
@@ -205,8 +206,8 @@ func (w *sweep) layer(ctx context.Context, s *keys.Layer) (read uint64, err erro
 // stream removes a stream's events below a revision from a layer. The iterator
 // is at the first of them. Afterwards it is at the key after the last one, or,
 // if ok is false, at the end.
-func (w *sweep) stream(it *pebble.Iterator, m *removal, name string, first, end uint64) (ok bool, err error) {
-	if err := m.begin(name, first); err != nil {
+func (w *sweep) stream(it *pebble.Iterator, m *removal.Removal, name string, first, end uint64) (ok bool, err error) {
+	if err := m.Begin(name, first); err != nil {
 		return false, err
 	}
 	for ok = true; ok; ok = it.Next() {
@@ -216,13 +217,13 @@ func (w *sweep) stream(it *pebble.Iterator, m *removal, name string, first, end 
 		}
 		if w.dry {
 			value := it.LazyValue()
-			m.bytes += uint64(value.Len())
+			m.Bytes += uint64(value.Len())
 			w.done.Events, w.done.Bytes = w.done.Events+1, w.done.Bytes+uint64(value.Len())
 			continue
 		}
 		value, err := it.ValueAndErr()
 		if err == nil {
-			err = m.add(revision, value)
+			err = m.Add(revision, value)
 		}
 		if err != nil {
 			return false, err
@@ -232,5 +233,5 @@ func (w *sweep) stream(it *pebble.Iterator, m *removal, name string, first, end 
 	if w.dry {
 		return ok, it.Error()
 	}
-	return ok, m.end()
+	return ok, m.End()
 }

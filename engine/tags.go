@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/match"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/removal"
 	"github.com/firndb/firn/engine/internal/tagindex"
 )
 
@@ -74,10 +75,10 @@ func (e *Engine) commitBeside(b *pebble.Batch) error {
 }
 
 // commitRemoval commits a sweep's batch, and takes its events out of the index.
-func (e *Engine) commitRemoval(m *removal) error {
+func (e *Engine) commitRemoval(m *removal.Removal) error {
 	l := e.reader()
 	defer l.Close()
-	return e.tagIndex.CommitRemoval(&l, m.batch, m.sealed, m.events)
+	return e.tagIndex.CommitRemoval(&l, m.Batch, m.Sealed, m.Events)
 }
 
 // compile translates the match of a query. A raw one means the stored types and tags.
@@ -111,7 +112,7 @@ func newTagSource(e *Engine, q *match.Query, s scope, b lookup.Bound, left looku
 	}
 }
 
-func (src *tagSource) fill(ctx context.Context, l *lookup.Reader, want int) (events []lookup.Event, err error) {
+func (src *tagSource) Fill(ctx context.Context, l *lookup.Reader, want int) (events []lookup.Event, err error) {
 	for len(events) == 0 && err == nil && (len(src.candidates) > 0 || !src.search.Done()) {
 		if err := src.engine.interrupted(ctx); err != nil {
 			return nil, err

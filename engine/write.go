@@ -29,7 +29,7 @@ func (a *applier) appendEvents(micros int64, own []int64, item *command.Append, 
 	if err := a.check(item); err != nil {
 		return command.Result{}, err
 	}
-	a.window.prefetch(a.hashes)
+	a.window.Prefetch(a.hashes)
 	a.writes = a.writes[:0]
 	for i := range item.Writes {
 		s, err := a.state(item.Writes[i].Stream)
@@ -143,7 +143,7 @@ func (a *applier) event(s *streamState, n *record.Node, d *prepare.Draft, draft 
 	a.hashEvent(a.key, stored)
 	s.lastID = d.Hashes.InStream
 	s.next++
-	a.window.add(s.lastID, a.progress.Head)
+	a.window.Add(s.lastID, a.progress.Head)
 	a.progress.Time = n.Time
 	a.progress.Totals.Bytes += uint64(len(stored))
 	if len(a.tail.Records)%keys.ChunkEvents == 0 {

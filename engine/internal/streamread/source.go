@@ -1,4 +1,4 @@
-package engine
+package streamread
 
 import (
 	"github.com/cockroachdb/pebble/v2"
@@ -10,21 +10,21 @@ import (
 	"github.com/firndb/firn/engine/record"
 )
 
-// streamSource returns the events of one stream. It needs one seek for each
+// Source returns the events of one stream. It needs one seek for each
 // layer that contains the stream; the stream's events in a layer are adjacent.
-type streamSource struct {
+type Source struct {
 	stream     string
 	backwards  bool
 	next, last uint64 // the remaining revisions: next … last, or backwards last … next; both included
 	done       bool
 
 	runs  []lookup.Run // only forwards: the layers of the next revisions; the last run only marks the end of the one before it
-	alone bool         // only one goroutine reads it; see readhalves.go
+	alone bool         // only one goroutine reads it; see halves.go
 }
 
-// newStreamSource returns nil if the stream can be read but the result is
+// New returns nil if the stream can be read but the result is
 // empty.
-func newStreamSource(l *lookup.Reader, q *firn.Query, b lookup.Bound) (source, error) {
+func New(l *lookup.Reader, q *firn.Query, b lookup.Bound) (*Source, error) {
 	st, err := l.Status(q.Stream, b)
 	if err != nil {
 		return nil, err
@@ -62,13 +62,13 @@ func newStreamSource(l *lookup.Reader, q *firn.Query, b lookup.Bound) (source, e
 		return nil, nil
 	}
 	if q.Backwards {
-		return &streamSource{stream: q.Stream, backwards: true, next: end - 1, last: first}, nil
+		return &Source{stream: q.Stream, backwards: true, next: end - 1, last: first}, nil
 	}
-	return forwardSource(l, q.Stream, first, end-1), nil
+	return Forward(l, q.Stream, first, end-1), nil
 }
 
 // read returns the next events, reading layer after layer.
-func (src *streamSource) read(l *lookup.Reader, want int) ([]lookup.Event, error) {
+func (src *Source) read(l *lookup.Reader, want int) ([]lookup.Event, error) {
 	it, err := l.Iterator()
 	if err != nil {
 		return nil, err
@@ -99,7 +99,7 @@ func (src *streamSource) read(l *lookup.Reader, want int) ([]lookup.Event, error
 }
 
 // run returns the run that contains the next revision.
-func (src *streamSource) run(l *lookup.Reader, it *pebble.Iterator) (lookup.Run, error) {
+func (src *Source) run(l *lookup.Reader, it *pebble.Iterator) (lookup.Run, error) {
 	for len(src.runs) > 1 && src.runs[1].First <= src.next {
 		src.runs = src.runs[1:]
 	}
@@ -117,7 +117,7 @@ func (src *streamSource) run(l *lookup.Reader, it *pebble.Iterator) (lookup.Run,
 }
 
 // lookAhead looks up the runs that follow one.
-func (src *streamSource) lookAhead(l *lookup.Reader, it *pebble.Iterator, at lookup.Run) error {
+func (src *Source) lookAhead(l *lookup.Reader, it *pebble.Iterator, at lookup.Run) error {
 	runs, err := lookup.RunsFrom(it, l.Buf, src.stream, src.next+1)
 	if err != nil {
 		return err
@@ -130,7 +130,7 @@ func (src *streamSource) lookAhead(l *lookup.Reader, it *pebble.Iterator, at loo
 }
 
 // fillFromMemory adds a layer's events from the next revision on, in either direction.
-func (src *streamSource) fillFromMemory(v *layers.View, b *batch) error {
+func (src *Source) fillFromMemory(v *layers.View, b *batch) error {
 	places, first := v.Places(src.stream)
 	hasNext := func() bool { return src.next >= first && src.next-first < uint64(len(places)) }
 	if !hasNext() {
@@ -145,7 +145,7 @@ func (src *streamSource) fillFromMemory(v *layers.View, b *batch) error {
 }
 
 // fillForwards adds a layer's events from the next revision on.
-func (src *streamSource) fillForwards(l *lookup.Reader, it *pebble.Iterator, b *batch, layer uint32) error {
+func (src *Source) fillForwards(l *lookup.Reader, it *pebble.Iterator, b *batch, layer uint32) error {
 	l.Buf = keys.AppendEventKey(l.Buf[:0], layer, src.stream, src.next)
 	start := src.next
 	for ok := it.SeekPrefixGE(l.Buf); ok; ok = it.Next() {
@@ -172,7 +172,7 @@ func (src *streamSource) fillForwards(l *lookup.Reader, it *pebble.Iterator, b *
 // skipRemoved skips events that were removed since the read began. Only hidden events
 // are removed, so all events before them are hidden too. If the next event is
 // missing for another reason, pass returns an error.
-func (src *streamSource) skipRemoved(l *lookup.Reader, layer uint32) error {
+func (src *Source) skipRemoved(l *lookup.Reader, layer uint32) error {
 	r, err := layers.ReadRemoved(l.DB, layer, src.stream)
 	if err == nil && !r.Has(src.next) {
 		err = keys.MissingEvent(src.stream, src.next, "its layer %d does not hold it", layer)
@@ -187,7 +187,7 @@ func (src *streamSource) skipRemoved(l *lookup.Reader, layer uint32) error {
 
 // fillBackwards adds a layer's events from the next revision down to the first
 // one in the layer.
-func (src *streamSource) fillBackwards(l *lookup.Reader, it *pebble.Iterator, b *batch, layer uint32, first uint64) error {
+func (src *Source) fillBackwards(l *lookup.Reader, it *pebble.Iterator, b *batch, layer uint32, first uint64) error {
 	l.Buf = keys.AppendEventKey(l.Buf[:0], layer, src.stream, src.next)
 	for ok := it.SeekLT(append(l.Buf, 0)); ; ok = it.Prev() {
 		if !ok || !src.isNext(it) {
@@ -207,14 +207,14 @@ func (src *streamSource) fillBackwards(l *lookup.Reader, it *pebble.Iterator, b 
 }
 
 // isNext reports whether the iterator is at the next event.
-func (src *streamSource) isNext(it *pebble.Iterator) bool {
+func (src *Source) isNext(it *pebble.Iterator) bool {
 	_, name, revision, ok := keys.ParseEventKey(it.Key())
 	return ok && string(name) == src.stream && revision == src.next
 }
 
 // addEvent adds the record at the iterator's position, which must be the next
 // event.
-func (src *streamSource) addEvent(it *pebble.Iterator, b *batch) error {
+func (src *Source) addEvent(it *pebble.Iterator, b *batch) error {
 	layer, name, revision, ok := keys.ParseEventKey(it.Key())
 	if !ok || string(name) != src.stream || revision != src.next {
 		return keys.MissingEvent(src.stream, src.next, "after its neighbour comes the key %q", it.Key())
@@ -234,7 +234,7 @@ func (src *streamSource) addEvent(it *pebble.Iterator, b *batch) error {
 	return nil
 }
 
-func (src *streamSource) advance() {
+func (src *Source) advance() {
 	switch {
 	case src.next == src.last:
 		src.done = true
@@ -245,6 +245,9 @@ func (src *streamSource) advance() {
 	}
 }
 
+// BatchBytes is about the most that one call of Fill returns.
+const BatchBytes = 64 << 10
+
 // batch collects events, with copies of their records.
 type batch struct {
 	events []lookup.Event
@@ -253,12 +256,12 @@ type batch struct {
 	arena  []byte // the unused rest
 }
 
-func (b *batch) full() bool { return len(b.events) >= b.want || b.bytes >= batchBytes }
+func (b *batch) full() bool { return len(b.events) >= b.want || b.bytes >= BatchBytes }
 
 func (b *batch) add(stream string, value []byte) error {
 	if len(value) > len(b.arena) {
 		// The size is an estimate for the remaining events, based on this record.
-		b.arena = make([]byte, max(len(value), min(batchBytes-b.bytes, (b.want-len(b.events))*(len(value)+16))))
+		b.arena = make([]byte, max(len(value), min(BatchBytes-b.bytes, (b.want-len(b.events))*(len(value)+16))))
 	}
 	stored := b.arena[:len(value):len(value)]
 	b.arena = b.arena[copy(stored, value):]
@@ -271,7 +274,7 @@ func (b *batch) add(stream string, value []byte) error {
 	return nil
 }
 
-// forwardSource returns a source for a stream's events between two revisions.
-func forwardSource(l *lookup.Reader, stream string, first, last uint64) *streamSource {
-	return &streamSource{stream: stream, next: first, last: last, runs: l.KnownRuns(stream, first, last)}
+// Forward returns a source for a stream's events between two revisions.
+func Forward(l *lookup.Reader, stream string, first, last uint64) *Source {
+	return &Source{stream: stream, next: first, last: last, runs: l.KnownRuns(stream, first, last)}
 }

@@ -1,4 +1,4 @@
-package engine
+package removal
 
 import (
 	"bytes"
@@ -13,19 +13,19 @@ import (
 	"github.com/firndb/firn/engine/record"
 )
 
-// removal builds the batch that removes events from one layer.
-type removal struct {
+// Removal builds the batch that removes events from one layer.
+type Removal struct {
 	db       *pebble.DB
-	batch    *pebble.Batch
-	sealed   *keys.Layer
+	Batch    *pebble.Batch
+	Sealed   *keys.Layer
 	inWindow bool
 	places   map[uint32]bool // of all removed events; true: the hash of the id is kept
-	events   []lookup.Event  // the same, for the index of tags
+	Events   []lookup.Event  // the same, for the index of tags
 
 	name     string
 	remnants *keys.Removed // what r keeps of the current stream
 	from     uint64        // the first revision that this sweep removes
-	bytes    uint64        // size of the stream's records
+	Bytes    uint64        // size of the stream's records
 
 	hashBuf []byte
 }
@@ -34,9 +34,16 @@ type removal struct {
 // one range.
 const rangeMin = 8
 
-func (m *removal) begin(name string, first uint64) (err error) {
-	m.name, m.from, m.bytes = name, first, 0
-	if m.remnants, err = layers.ReadRemoved(m.db, m.sealed.Number, name); err != nil {
+// New returns an empty removal. Without a Batch it only counts. inWindow says that a
+// repeated append must still be recognised.
+func New(db *pebble.DB, sealed *keys.Layer, inWindow bool) *Removal {
+	return &Removal{db: db, Sealed: sealed, inWindow: inWindow, places: map[uint32]bool{}}
+}
+
+// Begin starts with a stream, whose first remaining event has a revision.
+func (m *Removal) Begin(name string, first uint64) (err error) {
+	m.name, m.from, m.Bytes = name, first, 0
+	if m.remnants, err = layers.ReadRemoved(m.db, m.Sealed.Number, name); err != nil {
 		return err
 	}
 	if m.remnants == nil {
@@ -46,19 +53,19 @@ func (m *removal) begin(name string, first uint64) (err error) {
 		}
 	}
 	if m.remnants.End() != first {
-		return keys.MissingEvent(name, m.remnants.End(), "in layer %d what was removed ends before it, and the next event is of revision %d", m.sealed.Number, first)
+		return keys.MissingEvent(name, m.remnants.End(), "in layer %d what was removed ends before it, and the next event is of revision %d", m.Sealed.Number, first)
 	}
 	return nil
 }
 
-// add adds one event to the removal.
-func (m *removal) add(revision uint64, stored []byte) error {
+// Add adds one event to the removal.
+func (m *Removal) Add(revision uint64, stored []byte) error {
 	n, draft, err := record.ParseNode(m.name, stored)
 	if err != nil {
 		return err
 	}
 	if uint64(n.Revision) != revision || revision != m.remnants.End() {
-		return keys.MissingEvent(m.name, m.remnants.End(), "after its neighbour in layer %d comes revision %d", m.sealed.Number, revision)
+		return keys.MissingEvent(m.name, m.remnants.End(), "after its neighbour in layer %d comes revision %d", m.Sealed.Number, revision)
 	}
 	d, err := record.ParseDraft(draft)
 	if err != nil {
@@ -71,34 +78,34 @@ func (m *removal) add(revision uint64, stored []byte) error {
 		m.remnants.Hashes = append(m.remnants.Hashes, hash)
 	}
 	m.remnants.Bytes += uint64(len(stored))
-	m.bytes += uint64(len(stored))
-	m.events = append(m.events, lookup.Event{Stream: m.name, Node: record.Node{Position: n.Position}, Stored: bytes.Clone(stored)})
-	m.places[uint32(n.Position-m.sealed.First)] = m.remnants.Hashes != nil
+	m.Bytes += uint64(len(stored))
+	m.Events = append(m.Events, lookup.Event{Stream: m.name, Node: record.Node{Position: n.Position}, Stored: bytes.Clone(stored)})
+	m.places[uint32(n.Position-m.Sealed.First)] = m.remnants.Hashes != nil
 	return nil
 }
 
-// end removes the stream's keys and writes its r value.
-func (m *removal) end() error {
+// End removes the stream's keys and writes its r value.
+func (m *Removal) End() error {
 	end := m.remnants.End()
 	if end-m.from >= rangeMin {
-		if err := m.batch.DeleteRange(keys.AppendEventKey(nil, m.sealed.Number, m.name, m.from), keys.AppendEventKey(nil, m.sealed.Number, m.name, end), nil); err != nil {
+		if err := m.Batch.DeleteRange(keys.AppendEventKey(nil, m.Sealed.Number, m.name, m.from), keys.AppendEventKey(nil, m.Sealed.Number, m.name, end), nil); err != nil {
 			return err
 		}
 	} else {
 		for revision := m.from; revision < end; revision++ {
-			if err := m.batch.Delete(keys.AppendEventKey(nil, m.sealed.Number, m.name, revision), nil); err != nil {
+			if err := m.Batch.Delete(keys.AppendEventKey(nil, m.Sealed.Number, m.name, revision), nil); err != nil {
 				return err
 			}
 		}
 	}
-	key := keys.AppendRemovedKey(nil, m.sealed.Number, m.name)
-	return m.batch.Set(key, m.remnants.Append(nil, key), nil)
+	key := keys.AppendRemovedKey(nil, m.Sealed.Number, m.name)
+	return m.Batch.Set(key, m.remnants.Append(nil, key), nil)
 }
 
-// ids takes the removed events out of the layer's table of ids. Hashes that are
+// RemoveIDs takes the removed events out of the layer's table of ids. Hashes that are
 // needed to recognise a repeated append stay in the table if r keeps them too.
-func (m *removal) ids() error {
-	it, err := pebbledb.LayerIter(m.db, keys.PrefixIDs, m.sealed.Number)
+func (m *Removal) RemoveIDs() error {
+	it, err := pebbledb.LayerIter(m.db, keys.PrefixIDs, m.Sealed.Number)
 	if err != nil {
 		return err
 	}
@@ -119,7 +126,7 @@ func (m *removal) ids() error {
 		if len(kept) == len(entries) {
 			continue
 		}
-		if err := m.batch.Set(bytes.Clone(it.Key()), keys.AppendIDs(nil, kept), nil); err != nil {
+		if err := m.Batch.Set(bytes.Clone(it.Key()), keys.AppendIDs(nil, kept), nil); err != nil {
 			return err
 		}
 	}

@@ -1,9 +1,11 @@
-package engine
+package layers
 
 import (
 	"bytes"
 	"context"
 	"encoding/binary"
+
+	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -19,18 +21,8 @@ import (
 //
 // Integers of fixed size are big-endian. Only the last record may be cut off.
 
-// layerPageMax is the approximate maximum size of an answer, which must fit
-// into a call.
-const layerPageMax = 512 << 10
-
-// Layer answers another replica that asks for the events of a sealed layer, one
-// page at a time. Errors: ErrInvalid, ErrNotFound if the layer is not sealed
-// here, ErrDamaged.
-func (e *Engine) Layer(question []byte) (answer []byte, err error) {
-	return e.layerPage(question, layerPageMax)
-}
-
-func (e *Engine) layerPage(question []byte, most int) (answer []byte, err error) {
+// Page answers a question with about most bytes. db has the layers before open.
+func Page(db pebble.Reader, open uint32, question []byte, most int) (answer []byte, err error) {
 	if len(question) < 8 {
 		return nil, firn.Errorf(firn.ErrInvalid, "a question of %d bytes for a layer", len(question))
 	}
@@ -42,17 +34,10 @@ func (e *Engine) layerPage(question []byte, most int) (answer []byte, err error)
 	if !bytes.HasPrefix(from, lower) {
 		return nil, firn.Errorf(firn.ErrInvalid, "a question for layer %d that goes on at the key %q", layer, from)
 	}
-	if err := e.enter(); err != nil {
-		return nil, err
-	}
-	defer e.leave()
-	if open := e.published.Load().Progress.Layer; layer >= open {
+	if layer >= open {
 		return nil, firn.Errorf(firn.ErrNotFound, "layer %d is not sealed on this node, which is at layer %d", layer, open)
 	}
-	if err := e.writer.SaveSealed(); err != nil {
-		return nil, err
-	}
-	it, err := pebbledb.LayerIter(e.db, keys.PrefixEvent, layer)
+	it, err := pebbledb.LayerIter(db, keys.PrefixEvent, layer)
 	if err != nil {
 		return nil, pebbledb.WrapDamage(err)
 	}
@@ -78,9 +63,9 @@ func (e *Engine) layerPage(question []byte, most int) (answer []byte, err error)
 	return answer, pebbledb.WrapDamage(it.Error())
 }
 
-// fetchLayer asks for a layer's events, page after page, and calls visit for
+// Fetch asks for a layer's events, page after page, and calls visit for
 // each. The arguments of visit are valid until it returns.
-func fetchLayer(ctx context.Context, layer uint32, ask func(question []byte) ([]byte, error), visit func(key, stored []byte) error) error {
+func Fetch(ctx context.Context, layer uint32, ask func(question []byte) ([]byte, error), visit func(key, stored []byte) error) error {
 	var from, stored []byte // the key to continue with, and the part of its record that has arrived
 	for {
 		if err := ctx.Err(); err != nil {

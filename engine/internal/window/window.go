@@ -1,4 +1,4 @@
-package engine
+package window
 
 import (
 	"errors"
@@ -6,12 +6,14 @@ import (
 	"runtime"
 	"sync"
 
+	"github.com/cockroachdb/pebble/v2"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
-// window finds the events at the last positions by the hash of stream and id.
+// Window finds the events at the last positions by the hash of stream and id.
 // To need only about 16 bytes for each event, it stores 32 bits of the hash and
 // the position. So the caller must compare the result with the record itself.
 //
@@ -19,7 +21,8 @@ import (
 // generation is dropped only when all of it is outside the window, so find may
 // also return events just outside. Callers must ignore those by their position,
 // because otherwise results would depend on when a node was started.
-type window struct {
+type Window struct {
+	positions   uint64
 	size        uint64 // number of positions in a generation
 	generations []*generation
 }
@@ -33,20 +36,21 @@ type generation struct {
 // windowGenerations is the number of generations in a window.
 const windowGenerations = 4
 
-func newWindow(positions uint64) *window {
-	return &window{size: max(1, (positions+windowGenerations-1)/windowGenerations)}
+// New returns an empty window over a number of positions.
+func New(positions uint64) *Window {
+	return &Window{positions: positions, size: max(1, (positions+windowGenerations-1)/windowGenerations)}
 }
 
-// add notes that the event with this hash is at p. Positions must grow from
+// Add notes that the event with this hash is at p. Positions must grow from
 // generation to generation, but may come in any order within one.
-func (w *window) add(hash uint64, p firn.Position) {
+func (w *Window) Add(hash uint64, p firn.Position) {
 	w.of(p, 1).add(hash>>32, uint64(p)%w.size+1)
 }
 
 // reserve allocates memory for the events between two positions, which will be
 // added next. A starting node adds millions, and would otherwise move each of
 // them whenever its table grows.
-func (w *window) reserve(from, to firn.Position) {
+func (w *Window) reserve(from, to firn.Position) {
 	for ; from <= to; from = firn.Position((uint64(from)/w.size + 1) * w.size) {
 		w.of(from, int(min(uint64(to-from)+1, w.size-uint64(from)%w.size)))
 	}
@@ -54,7 +58,7 @@ func (w *window) reserve(from, to firn.Position) {
 
 // of returns the generation of a position. If it does not exist, of creates it
 // with space for a number of events.
-func (w *window) of(p firn.Position, events int) *generation {
+func (w *Window) of(p firn.Position, events int) *generation {
 	number := uint64(p) / w.size
 	for i := len(w.generations) - 1; i >= 0; i-- {
 		if w.generations[i].number == number {
@@ -70,8 +74,8 @@ func (w *window) of(p firn.Position, events int) *generation {
 	return g
 }
 
-// drop removes the generations without a position above p.
-func (w *window) drop(p firn.Position) {
+// Drop removes the generations without a position above p.
+func (w *Window) Drop(p firn.Position) {
 	kept := w.generations[:0]
 	for _, g := range w.generations {
 		if (g.number+1)*w.size > uint64(p) {
@@ -82,9 +86,9 @@ func (w *window) drop(p firn.Position) {
 	w.generations = kept
 }
 
-// find calls visit with each position whose event may have the hash, until
+// Find calls visit with each position whose event may have the hash, until
 // visit returns false.
-func (w *window) find(hash uint64, visit func(firn.Position) bool) {
+func (w *Window) Find(hash uint64, visit func(firn.Position) bool) {
 	for i := len(w.generations) - 1; i >= 0; i-- {
 		g := w.generations[i]
 		mask := uint64(len(g.slots) - 1)
@@ -96,9 +100,9 @@ func (w *window) find(hash uint64, visit func(firn.Position) bool) {
 	}
 }
 
-// prefetch loads the slots of some hashes into the processor's cache. Each is a cache miss,
+// Prefetch loads the slots of some hashes into the processor's cache. Each is a cache miss,
 // and in this loop the misses overlap.
-func (w *window) prefetch(hashes []uint64) {
+func (w *Window) Prefetch(hashes []uint64) {
 	var sum uint64
 	for _, g := range w.generations {
 		for _, hash := range hashes {
@@ -137,29 +141,28 @@ func (g *generation) put(slot uint64) {
 	g.count++
 }
 
-// fillWindow adds the events of sealed layers that the window covers. A start
+// Fill adds the events of sealed layers that the window covers. A start
 // spends most of its time here, with random access to tables of megabytes. So
 // each generation is filled by its own goroutine. There are at most five.
-func (e *Engine) fillWindow() error {
-	a := e.applier
-	reached := a.sealed
-	for len(reached) > 0 && uint64(reached[0].Last)+a.settings.Window <= uint64(a.progress.Head) {
+func (w *Window) Fill(db pebble.Reader, failure *pebbledb.Failure, sealed []keys.Layer, head firn.Position) error {
+	reached := sealed
+	for len(reached) > 0 && uint64(reached[0].Last)+w.positions <= uint64(head) {
 		reached = reached[1:]
 	}
 	if len(reached) == 0 {
 		return nil
 	}
-	a.window.reserve(reached[0].First, a.progress.Head)
-	faults := make([]error, len(a.window.generations))
+	w.reserve(reached[0].First, head)
+	faults := make([]error, len(w.generations))
 	var filling sync.WaitGroup
-	for i, g := range a.window.generations {
-		from := max(1, firn.Position(g.number*a.window.size))
-		to := firn.Position((g.number+1)*a.window.size - 1)
+	for i, g := range w.generations {
+		from := max(1, firn.Position(g.number*w.size))
+		to := firn.Position((g.number+1)*w.size - 1)
 		filling.Go(func() {
-			faults[i] = e.failure.Guard(func() error { // as for the goroutine that opens the store
+			faults[i] = failure.Guard(func() error { // as for the goroutine that opens the store
 				for j := range reached {
 					if s := &reached[j]; s.First <= to && s.Last >= from {
-						if err := a.loadWindow(s, from, to); err != nil {
+						if err := w.load(db, s, from, to); err != nil {
 							return err
 						}
 					}
@@ -172,10 +175,10 @@ func (e *Engine) fillWindow() error {
 	return errors.Join(faults...)
 }
 
-// loadWindow adds a sealed layer's events between two positions, both included,
+// load adds a sealed layer's events between two positions, both included,
 // to the window.
-func (a *applier) loadWindow(s *keys.Layer, from, to firn.Position) error {
-	it, err := pebbledb.LayerIter(a.db, keys.PrefixIDs, s.Number)
+func (w *Window) load(db pebble.Reader, s *keys.Layer, from, to firn.Position) error {
+	it, err := pebbledb.LayerIter(db, keys.PrefixIDs, s.Number)
 	if err != nil {
 		return err
 	}
@@ -196,7 +199,7 @@ func (a *applier) loadWindow(s *keys.Layer, from, to firn.Position) error {
 			}
 			found++
 			if p := s.First + firn.Position(entry.Place()); from <= p && p <= to {
-				a.window.add(entry.Hash, p)
+				w.Add(entry.Hash, p)
 			}
 		}
 	}

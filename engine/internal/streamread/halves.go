@@ -1,4 +1,4 @@
-package engine
+package streamread
 
 import (
 	"context"
@@ -16,8 +16,8 @@ import (
 // worthwhile.
 const runsHalved = 8
 
-// fill returns the next events.
-func (src *streamSource) fill(ctx context.Context, l *lookup.Reader, want int) ([]lookup.Event, error) {
+// Fill returns the next events.
+func (src *Source) Fill(ctx context.Context, l *lookup.Reader, want int) ([]lookup.Event, error) {
 	if src.done {
 		return nil, nil
 	}
@@ -38,9 +38,9 @@ func (src *streamSource) fill(ctx context.Context, l *lookup.Reader, want int) (
 		defer l.Readers.Add(-1)
 		own := lookup.Reader{DB: l.DB, State: l.State, Readers: l.Readers}
 		defer own.Close()
-		rest, late = later.fill(ctx, &own, want)
+		rest, late = later.Fill(ctx, &own, want)
 	}()
-	events, err := src.fill(ctx, l, want)
+	events, err := src.Fill(ctx, l, want)
 	<-read
 	if err == nil && src.done {
 		err = late
@@ -60,7 +60,7 @@ func (src *streamSource) fill(ctx context.Context, l *lookup.Reader, want int) (
 
 // halve moves the later half of the runs to a new source and returns it. It
 // returns nil if another goroutine would not help.
-func (src *streamSource) halve(l *lookup.Reader, want int) (*streamSource, error) {
+func (src *Source) halve(l *lookup.Reader, want int) (*Source, error) {
 	if src.backwards || src.alone || l.Readers == nil || src.last-src.next >= uint64(want) || int(l.Readers.Load()) >= runtime.GOMAXPROCS(0) {
 		return nil, nil
 	}
@@ -72,7 +72,7 @@ func (src *streamSource) halve(l *lookup.Reader, want int) (*streamSource, error
 	if err != nil || n < runsHalved || src.runs[n].First <= src.last {
 		return nil, err
 	}
-	later := &streamSource{stream: src.stream, next: src.runs[n/2].First, last: src.last, runs: src.runs[n/2:]}
+	later := &Source{stream: src.stream, next: src.runs[n/2].First, last: src.last, runs: src.runs[n/2:]}
 	src.last, src.runs = later.next-1, src.runs[:n/2+1]
 	return later, nil
 }

@@ -1,4 +1,4 @@
-package engine
+package window
 
 import (
 	"fmt"
@@ -15,7 +15,7 @@ import (
 func TestWindowFindsWhatIsWithin(t *testing.T) {
 	const positions = 1000
 	rng := rand.New(rand.NewPCG(testenv.Seed(t), 3))
-	w := newWindow(positions)
+	w := New(positions)
 	hashes := []uint64{0}
 	for p := firn.Position(1); p <= 5000; p++ {
 		h := rng.Uint64()
@@ -23,14 +23,14 @@ func TestWindowFindsWhatIsWithin(t *testing.T) {
 			h = hashes[rng.IntN(len(hashes))]&^0xffff | h&0xffff // a fingerprint that is there, or the zero one
 		}
 		hashes = append(hashes, h)
-		w.add(h, p)
+		w.Add(h, p)
 		if p > positions && p%37 == 0 {
-			w.drop(p - positions)
+			w.Drop(p - positions)
 		}
 	}
 	for p := firn.Position(4001); p <= 5000; p++ {
 		var found []firn.Position
-		w.find(hashes[p], func(at firn.Position) bool { found = append(found, at); return true })
+		w.Find(hashes[p], func(at firn.Position) bool { found = append(found, at); return true })
 		if !slices.Contains(found, p) {
 			t.Fatalf("the event at %d is not found, only %v", p, found)
 		}
@@ -41,7 +41,7 @@ func TestWindowFindsWhatIsWithin(t *testing.T) {
 		}
 	}
 	stopped := 0
-	w.find(hashes[4500], func(firn.Position) bool { stopped++; return false })
+	w.Find(hashes[4500], func(firn.Position) bool { stopped++; return false })
 	if stopped != 1 {
 		t.Errorf("find went on %d times after it was told to stop", stopped-1)
 	}
@@ -51,14 +51,14 @@ func TestWindowFindsWhatIsWithin(t *testing.T) {
 // or end with a generation.
 func TestWindowReserves(t *testing.T) {
 	for _, span := range [][2]firn.Position{{1, 1}, {1, 1000}, {1, 4000}, {777, 4321}, {999, 1000}, {3000, 3001}} {
-		w := newWindow(4000)
+		w := New(4000)
 		w.reserve(span[0], span[1])
 		var room []int
 		for _, g := range w.generations {
 			room = append(room, len(g.slots))
 		}
 		for p := span[0]; p <= span[1]; p++ {
-			w.add(uint64(p)<<40, p)
+			w.Add(uint64(p)<<40, p)
 		}
 		for i, g := range w.generations {
 			if i >= len(room) || len(g.slots) != room[i] || len(g.slots) > 64 && len(g.slots) >= 4*g.count {
@@ -70,9 +70,9 @@ func TestWindowReserves(t *testing.T) {
 
 // BenchmarkWindow fills a window as a start does: layer by layer, by hash.
 func BenchmarkWindow(b *testing.B) {
-	const layer = 65_536
+	const layer, positions = 65_536, 4 << 20
 	rng := rand.New(rand.NewPCG(1, 1))
-	hashes := make([]uint64, windowDefault)
+	hashes := make([]uint64, positions)
 	for i := range hashes {
 		hashes[i] = rng.Uint64()
 	}
@@ -82,12 +82,12 @@ func BenchmarkWindow(b *testing.B) {
 	for _, reserved := range []bool{false, true} {
 		b.Run(fmt.Sprintf("reserved=%v", reserved), func(b *testing.B) {
 			for b.Loop() {
-				w := newWindow(windowDefault)
+				w := New(positions)
 				if reserved {
-					w.reserve(1, windowDefault)
+					w.reserve(1, positions)
 				}
 				for i, hash := range hashes {
-					w.add(hash, firn.Position(i+1))
+					w.Add(hash, firn.Position(i+1))
 				}
 			}
 		})

@@ -1,4 +1,4 @@
-package engine
+package layers
 
 import (
 	"encoding/binary"
@@ -14,7 +14,7 @@ func FuzzLayerPage(f *testing.F) {
 	f.Add(append(binary.AppendUvarint(page, 500), "cut off"...))
 	f.Fuzz(func(t *testing.T, page []byte) {
 		pages, bytes := 0, 0
-		_ = fetchLayer(t.Context(), 1, func(question []byte) ([]byte, error) {
+		_ = Fetch(t.Context(), 1, func(question []byte) ([]byte, error) {
 			if pages++; pages > 3 {
 				return nil, nil
 			}

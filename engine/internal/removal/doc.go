@@ -1,0 +1,2 @@
+// Package removal builds the batch that removes scavenged events from a sealed layer.
+package removal
