@@ -31,10 +31,10 @@ type scheduleLog struct {
 	micros int64
 }
 
-func (l scheduleLog) Head() firn.Position    { return l.a.progress.Head }
-func (l scheduleLog) Clock() int64           { return l.a.proposed }
-func (l scheduleLog) Time() int64            { return l.micros }
-func (l scheduleLog) Defined() firn.Position { return l.a.definitions.At }
+func (l scheduleLog) Head() firn.Position { return l.a.progress.Head }
+func (l scheduleLog) Clock() int64        { return l.a.proposed }
+func (l scheduleLog) Time() int64         { return l.micros }
+func (l scheduleLog) Defined() uint64     { return schedules.Fingerprint(l.a.definitions) }
 
 func (l scheduleLog) Check(item *command.Append) error {
 	_, item = l.a.takeConditions(nil, item)
@@ -90,13 +90,12 @@ func (e *Engine) Schedule(key string) (info firn.ScheduleInfo, err error) {
 	return info, err
 }
 
-// ScheduleStreams returns the streams of the latest schedule with a key, if there is one.
-func (e *Engine) ScheduleStreams(key string) (streams []string, err error) {
+// ScheduleStreams returns the streams that an operation needs rights on because of the
+// schedule that it would find now.
+func (e *Engine) ScheduleStreams(op *command.ScheduleOp) (streams []string, err error) {
 	err = e.readSchedules(func(r *schedules.Reader) error {
-		s, err := r.Latest(key)
-		if s != nil {
-			streams = s.Streams
-		}
+		s, err := r.Latest(op.Key)
+		streams = s.Protected(op)
 		return err
 	})
 	return streams, err
@@ -170,7 +169,7 @@ func (e *Engine) Due(now time.Time, refuse func(*DueSchedule) *firn.Error) (*com
 	if len(due) == 0 || err != nil {
 		return nil, err
 	}
-	fire := &command.Fire{Defined: definitions.At}
+	fire := &command.Fire{Defined: schedules.Fingerprint(definitions)}
 	for i := range due {
 		due[i].Refusal = refuse(&due[i])
 		fire.Firings = append(fire.Firings, due[i].Firing)

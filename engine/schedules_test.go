@@ -116,6 +116,15 @@ func TestOutdatedFire(t *testing.T) {
 	}
 }
 
+func TestGroupsDoNotDelayFiring(t *testing.T) {
+	s := openScheduling(t)
+	s.Apply(s.item(firn.ScheduleIn("k", 0, dueEvent("a-1", ""))))
+	s.Apply(&command.Define{ID: firn.NewID(), Class: command.ClassGroup, Name: []byte("g"), Body: []byte("{}")}, s.due())
+	if info := s.show("k"); info.State != firn.ScheduleFired {
+		t.Errorf("the schedule is %+v", info)
+	}
+}
+
 func TestScheduleSetAfterRightsWereChecked(t *testing.T) {
 	s := openScheduling(t)
 	cancel := s.item(firn.CancelSchedule("k"))
@@ -156,7 +165,10 @@ func TestPurgeErasesSchedules(t *testing.T) {
 	set("failed", "b", 0, "person-1")
 	set("fired and deleted", "c", 0, "person-2")
 	set("kept", "d", time.Hour, "person-2")
+	set("kept to be set again", "e", 0, "log-1")
+	s.Apply(s.item(dueEvent("log-1", "")), &command.Change{ID: firn.NewID(), Stream: []byte("log-1"), Life: firn.Truncate{Before: 1}})
 	fire := s.due()
+	fire.Firings[2].Refusal = firn.Errorf(firn.ErrForbidden, "no")
 	fire.Firings[0].Refusal = firn.Errorf(firn.ErrInvalid, "%s", secrets["reason"])
 	s.Apply(fire)
 	_, _, err := s.Engine().Flush()
@@ -172,7 +184,7 @@ func TestPurgeErasesSchedules(t *testing.T) {
 	_, err = s.Engine().Sweep(t.Context(), func(context.Context, engine.Swept, uint64) error { return nil })
 	s.must(errors.Join(err, s.Engine().Purge(t.Context())))
 	for name, text := range secrets {
-		if found := held(t, s.FS(), text); found != (name == "kept") {
+		if found := held(t, s.FS(), text); found != strings.HasPrefix(name, "kept") {
 			t.Errorf("%s is in a file: %t", name, found)
 		}
 	}

@@ -3,6 +3,8 @@ package replication
 import (
 	"slices"
 	"time"
+
+	"github.com/firndb/firn"
 )
 
 // AgreedTime returns a time that the clocks of a majority have reached, so that one clock
@@ -24,4 +26,15 @@ func clockDoubt(offsets []time.Duration, members int, ahead time.Duration) time.
 	all := append([]time.Duration{0}, offsets...)
 	slices.Sort(all)
 	return min(max(0, -all[len(all)-(members/2+1)]-ahead), clockRefuse)
+}
+
+// CheckNotBehind returns an error while this node's clock is known to be behind. A node
+// without other members still appends then, but a duration that it counted from now
+// would end early once the clock is corrected.
+func (n *Node) CheckNotBehind() error {
+	if behind := -n.clock.look().ahead; behind > clockRefuse {
+		return firn.Errorf(firn.ErrUnavailable, "this node's clock is %v behind what it has shown before, or the other members', so it counts no duration from now; nothing was done. Give a moment, or set the clock. A single node believes it after %v without another jump",
+			behind.Round(time.Second), steadyTime)
+	}
+	return nil
 }

@@ -17,9 +17,9 @@ import (
 //	         position  uvarint
 //	         refusal   1 byte, a kind of error; unless 0, its message: uvarint length, bytes
 type Fire struct {
-	// Defined is the position of the latest change of a definition when the leader checked
-	// rights and schemas. If there has been another one, nothing fires.
-	Defined firn.Position
+	// Defined is a fingerprint of the definitions by which the leader has checked rights
+	// and schemas. If they have changed, nothing fires.
+	Defined uint64
 	Firings []Firing
 }
 
@@ -33,7 +33,7 @@ type Firing struct {
 func (*Fire) kind() Kind { return KindFire }
 
 func (f *Fire) appendBody(dst []byte) []byte {
-	dst = binary.AppendUvarint(dst, uint64(f.Defined))
+	dst = binary.AppendUvarint(dst, f.Defined)
 	dst = binary.AppendUvarint(dst, uint64(len(f.Firings)))
 	for _, x := range f.Firings {
 		dst = binary.AppendUvarint(codec.AppendBytes(dst, x.Key), uint64(x.Position))
@@ -47,7 +47,7 @@ func (f *Fire) appendBody(dst []byte) []byte {
 }
 
 func (f *Fire) parseBody(r *codec.Reader) {
-	f.Defined = firn.Position(r.Uvarint())
+	f.Defined = r.Uvarint()
 	for n := r.Count(); n > 0 && r.Failed == ""; n-- {
 		x := Firing{Key: string(r.Bytes()), Position: firn.Position(r.Uvarint())}
 		if kind := firn.Kind(r.Byte()); kind != 0 {

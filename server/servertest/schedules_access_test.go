@@ -56,6 +56,8 @@ func TestAccessToSchedules(t *testing.T) {
 		}
 	}
 	succeeds(ann.Append(ctx, firn.RescheduleIn("boss", 0).RequirePending()))(t)
+	succeeds(boss.Append(ctx, firn.CancelSchedule("both")))(t)
+	succeeds(ann.Append(ctx, firn.ScheduleIn("both", time.Hour, order)))(t)
 
 	gone := []string{"removed", "created-again", "narrowed", "suspended"}
 	for _, name := range gone {

@@ -40,7 +40,7 @@ func fire(l *dump.Line, item *command.Fire) {
 		}
 	}
 	l.Text("command", "fire")
-	l.Uint("defined", uint64(item.Defined))
+	l.Uint("defined", item.Defined)
 	l.Texts("schedules", due)
 	l.Texts("refused", refused)
 }

@@ -104,6 +104,15 @@ func (a *Applier) applyOps(actor []byte, ops []*command.ScheduleOp, results []fi
 	return receipts, nil
 }
 
+// Protected returns the streams on which an operation that finds s needs rights. Anybody
+// may use a key again once its schedule is done with. s may be nil.
+func (s *Schedule) Protected(op *command.ScheduleOp) []string {
+	if s == nil || !s.open() && op.Action == firn.ScheduleSet && !op.RequirePending {
+		return nil
+	}
+	return s.Streams
+}
+
 // judge returns the schedule that an operation finds, or why it is refused.
 func (a *Applier) judge(op *command.ScheduleOp) (*Schedule, error) {
 	s, err := a.w.Latest(op.Key)
@@ -114,7 +123,7 @@ func (a *Applier) judge(op *command.ScheduleOp) (*Schedule, error) {
 		_, allowed := slices.BinarySearch(op.Allowed, stream)
 		return !allowed
 	}
-	if op.Limited && s != nil && slices.ContainsFunc(s.Streams, unchecked) {
+	if op.Limited && slices.ContainsFunc(s.Protected(op), unchecked) {
 		return nil, firn.Errorf(firn.ErrBusy, "the schedule %.128q was set while the rights for this call were checked; nothing was done, try again", op.Key)
 	}
 	if op.RequirePending && !s.pending() {
@@ -151,7 +160,7 @@ func (a *Applier) applyOp(actor []byte, op *command.ScheduleOp, before *Schedule
 	case op.Action == firn.ScheduleMove && before.pending():
 		s = *before
 		s.Due, s.Moved, own.Type = due, at, firn.TypeScheduleMoved
-	case op.Action == firn.ScheduleCancel && (before.pending() || before != nil && before.State == firn.ScheduleFailed):
+	case op.Action == firn.ScheduleCancel && before.open():
 		s = *before
 		s.Failed = before.Ended
 		s.State, s.Ended, own.Type = firn.ScheduleCancelled, at, firn.TypeScheduleCancelled

@@ -21,8 +21,8 @@ type Log interface {
 	// Time is the time that events get, in µs.
 	Time() int64
 
-	// Defined is the position of the latest change of a definition.
-	Defined() firn.Position
+	// Defined is the [Fingerprint] of the definitions in force.
+	Defined() uint64
 
 	// Check returns an error if an append is invalid in itself.
 	Check(*command.Append) error

@@ -5,13 +5,15 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/lookup"
 )
 
 // Eraser removes the writes of schedules, and the reasons of their failures, together
 // with the events of their streams. As of the newest scavenge, it erases a schedule if
 // one of its streams was tombstoned, or if it had ended and one of its streams has lost
-// events. Neither can fire any more.
+// events. Neither can fire any more. A failed one is kept to be set again, unless the
+// stream was deleted since it was set.
 type Eraser struct{ ranges [][2][]byte }
 
 // NewEraser returns an eraser before its first step.
@@ -59,6 +61,9 @@ func erasable(l *lookup.Reader, s *Schedule) (bool, error) {
 		}
 		if life != nil && life.Tombstoned > 0 && life.Tombstoned < scavenged {
 			return true, nil
+		}
+		if s.State == firn.ScheduleFailed && (life == nil || life.DeletedAt < s.Set) {
+			continue
 		}
 		if !s.pending() && cmp.Or(s.Failed, s.Ended) < scavenged {
 			if gone, err := l.Gone(stream, life); gone > 0 || err != nil {

@@ -5,8 +5,19 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/internal/planted"
 )
+
+// Fingerprint identifies the definitions that can decide whether a schedule fires.
+func Fingerprint(all *lookup.Definitions) (sum uint64) {
+	for i := range all.List {
+		if d := &all.List[i]; d.Class != command.ClassGroup && d.Class != command.ClassFold {
+			sum = (sum + uint64(d.Position)) * 1099511628211
+		}
+	}
+	return sum
+}
 
 func (a *Applier) fireAll(item *command.Fire) (ended []firn.ScheduleResult, err error) {
 	if a.w.totals.Paused || item.Defined != a.log.Defined() {

@@ -62,6 +62,9 @@ func readSchedule(r *codec.Reader) *Schedule {
 // pending reports whether s is a pending schedule. s may be nil.
 func (s *Schedule) pending() bool { return s != nil && s.State == firn.SchedulePending }
 
+// open reports whether s is pending, or has failed and waits for somebody. s may be nil.
+func (s *Schedule) open() bool { return s.pending() || s != nil && s.State == firn.ScheduleFailed }
+
 func (s *Schedule) position() firn.Position { return cmp.Or(s.Ended, s.Moved) }
 
 // result is the answer to an operation that has left s at a time. s may be nil.

@@ -24,7 +24,7 @@ func (g Guard) requireScheduleOps(a *security.Account, writes []command.Write) e
 		if err != nil {
 			return err
 		}
-		streams, err := r.Engine.ScheduleStreams(op.Key)
+		streams, err := r.Engine.ScheduleStreams(op)
 		if err != nil {
 			return err
 		}

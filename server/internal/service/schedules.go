@@ -23,7 +23,16 @@ func (s *Service) checkScheduling(ctx context.Context, writes []command.Write) (
 	if err := command.CheckScheduleOps(ops); err != nil {
 		return 0, err
 	}
+	r, err := s.current()
+	if err != nil {
+		return 0, err
+	}
 	for _, op := range ops {
+		if op.In != nil {
+			if err := r.Log.CheckNotBehind(); err != nil {
+				return 0, err
+			}
+		}
 		if op.Action == firn.ScheduleSet {
 			if _, err := s.checkAppend(ctx, op.Writes); err != nil {
 				return 0, err

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -189,6 +190,11 @@ func TestSchedulesAndOutages(t *testing.T) {
 		d.wantPrompt(s)
 		if n := len(d.fired()); n != 3 {
 			d.t.Errorf("%d schedules have fired, want 3", n)
+		}
+
+		seat.ahead.Store(int64(-24 * time.Hour))
+		if _, err := seat.now.Load().node.Store().Append(d.over, firn.RescheduleIn("not due", time.Hour)); !errors.Is(err, firn.ErrUnavailable) {
+			d.t.Errorf("a duration on a single node whose clock has jumped back gives %v", err)
 		}
 	})
 }

@@ -81,12 +81,13 @@ func (l *Loop) step(ctx context.Context) (wait time.Duration, err error) {
 		return retryPause, nil
 	}
 	began := time.Now()
+	_, defined := l.Engine.Definitions(command.ClassUser)
 	fire, err := l.Engine.Due(now, func(s *engine.DueSchedule) *firn.Error { return l.Refuse(s, now) })
 	if fire == nil { // all that are due have to wait, and they may be many
 		return max(retryPause, 4*time.Since(began)), err
 	}
 	result, err := l.Log.Propose(ctx, command.AppendItem(nil, fire))
-	if len(result.Appended.Schedules) == 0 {
+	if _, since := l.Engine.Definitions(command.ClassUser); err != nil || len(result.Appended.Schedules) == 0 && since == defined {
 		return retryPause, err
 	}
 	l.logFailures(result.Appended.Schedules)
