@@ -163,6 +163,7 @@ func (a *applier) entry(x *Entry, parsed *command.Entry) ([]command.Result, erro
 			result = command.Result{Err: refused}
 		}
 		results[i] = result
+		a.engine.steps.Add(1)
 		if err := a.sealIfFull(); err != nil {
 			return nil, err
 		}

@@ -199,3 +199,18 @@ func TestSlowCheckpointDoesNotBlockSaving(t *testing.T) {
 		t.Errorf("the checkpoint is at index %d: %v; entries were applied meanwhile: %t", info.Index, err, applied)
 	}
 }
+
+func TestProgressCoversWhatApplyWaitsFor(t *testing.T) {
+	t.Parallel()
+	e := openSmallLayers(t, vfs.NewMem(), 1000, false)
+	for i, step := range []func() error{
+		func() error { _, err := e.Apply(entriesOf(1, 10)); return err },
+		func() error { e.DB(); return nil }, // saves the events
+		e.FlushPebble,
+	} {
+		before := e.Progress()
+		if err := step(); err != nil || e.Progress() == before {
+			t.Errorf("step %d shows no progress: %v", i, err)
+		}
+	}
+}

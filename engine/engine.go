@@ -51,6 +51,7 @@ type Engine struct {
 	published atomic.Pointer[lookup.State]
 	origin    atomic.Pointer[knownOrigin]
 
+	steps     atomic.Uint64              // see Progress
 	swept     atomic.Uint64              // position of the newest scavenge whose events are all removed
 	sweepLeft atomic.Uint64              // layers that the running sweep has not finished
 	readers   atomic.Int32               // number of goroutines that are reading a batch of events

@@ -84,9 +84,10 @@ func open(dir string, o Options) (*Engine, error) {
 		layerPermits: make(chan struct{}, cmp.Or(o.FollowerLayers, layerPermitsMax)),
 		closed:       closed,
 	}
-	e.writer = ingest.New(o.FS, o.FS.PathJoin(dir, ingestDir), e.failure)
+	counting := pebbledb.CountWrites(o.FS, &e.steps)
+	e.writer = ingest.New(counting, o.FS.PathJoin(dir, ingestDir), e.failure)
 	err := e.failure.Guard(func() (err error) {
-		if e.db, err = pebbledb.Open(o.FS, data, o.CacheBytes/blocksShare, o.ReadOnly, e.failure, e.writer.Hooks()); err != nil {
+		if e.db, err = pebbledb.Open(counting, data, o.CacheBytes/blocksShare, o.ReadOnly, e.failure, e.writer.Hooks()); err != nil {
 			return err
 		}
 		if err = e.begin(dir, o); err != nil {

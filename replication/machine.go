@@ -65,6 +65,12 @@ type Machine interface {
 	Receive(id string, index, term uint64) (raftlog.Receiver, error)
 }
 
+// ProgressReporter is a Machine whose Apply may take longer than Timing.Stall, as long as
+// the result of Progress keeps changing. Progress must not block.
+type ProgressReporter interface {
+	Progress() uint64
+}
+
 // Image is a copy that is sent to another replica.
 type Image struct {
 	Index, Term uint64 // of the last command that it contains

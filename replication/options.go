@@ -112,7 +112,7 @@ type Self struct {
 // Timing contains time limits and intervals. Zero means the default.
 type Timing struct {
 	Heartbeat time.Duration // a follower without a heartbeat for this long starts an election; 300 ms
-	Stall     time.Duration // a node stops if a write to the log or an apply takes longer; 4 s
+	Stall     time.Duration // a node stops if a write to the log takes longer, or an apply makes no progress for so long; 4 s
 	Refusal   time.Duration // a leader stops if it refuses appends for longer; 3 s
 	Exchange  time.Duration // interval at which nodes ask each other for their status; 1 s
 }

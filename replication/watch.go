@@ -38,12 +38,18 @@ type patience struct {
 	of    *stopwatch
 	since *time.Time
 	looks int
+
+	progress func() uint64 // a change starts the count again; may be nil
+	steps    uint64        // its last result
 }
 
 // look returns how many checks have found the current operation running.
 func (p *patience) look() int {
-	since := p.of.since.Load()
-	if since == nil || since != p.since {
+	since, before := p.of.since.Load(), p.steps
+	if p.progress != nil {
+		p.steps = p.progress()
+	}
+	if since == nil || since != p.since || p.steps != before {
 		p.since, p.looks = since, 0
 		return 0
 	}
@@ -63,6 +69,9 @@ func (n *Node) watch() {
 	tick := time.NewTicker(limit / looks)
 	defer tick.Stop()
 	write, background, apply := patience{of: &n.disk.write}, patience{of: &n.disk.background}, patience{of: &n.fsm.apply}
+	if m, ok := n.o.Machine.(ProgressReporter); ok {
+		apply.progress = m.Progress
+	}
 	for {
 		select {
 		case <-tick.C:

@@ -35,7 +35,10 @@ type machine struct {
 	distrusted atomic.Bool // see distrustTables
 }
 
-var _ replication.Machine = (*machine)(nil)
+var (
+	_ replication.Machine          = (*machine)(nil)
+	_ replication.ProgressReporter = (*machine)(nil)
+)
 
 // Apply is [engine.Engine.Apply].
 func (m *machine) Apply(entries []replication.Entry) ([][]command.Result, error) {
