@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/prepare"
 	"github.com/firndb/firn/engine/internal/schedules"
+	"github.com/firndb/firn/engine/internal/tagindex"
 	"github.com/firndb/firn/engine/internal/window"
 )
 
@@ -39,6 +40,7 @@ type applier struct {
 	sealNow  bool // seal the open layer after this item, even if it is not full
 	window   *window.Window
 	states   *states
+	misses   tagindex.Misses
 
 	definitions *lookup.Definitions
 	groups      lookup.Groups

@@ -76,6 +76,9 @@ func asError(err error) *firn.Error {
 // writeLife writes the new state of life. The limits of a category are stored
 // like those of a stream.
 func (a *applier) writeLife(s *streamState, life firn.Life, next, revision, gone uint64) error {
+	if _, limits := life.(firn.Limits); limits && (s.life != nil || a.progress.Totals.Shared > 0) {
+		a.misses.Forget() // they may replace stricter ones
+	}
 	if s.name == firn.CategoriesStream {
 		a.progress.Totals.Shared++
 		var none *keys.Life

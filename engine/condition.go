@@ -111,6 +111,7 @@ func (a *applier) firstMatch(g guard, micros int64) (first *firn.ConditionError,
 	if q != nil {
 		search.Items = q.Items
 	}
+	a.misses.Skip(&search, a.definitions.Rules(), micros)
 	for first == nil && err == nil && !search.Done() {
 		err = search.Next(l, func(p keys.Posting) (bool, error) {
 			if hidden, err := a.surelyHidden(p, micros); hidden || err != nil {
@@ -122,6 +123,13 @@ func (a *applier) firstMatch(g guard, micros int64) (first *firn.ConditionError,
 			}
 			return first == nil, err
 		})
+	}
+	if err == nil && g.read == q { // otherwise it has passed matches that the caller knows
+		to := search.Left.To
+		if first != nil {
+			to = first.Position - 1
+		}
+		a.misses.Add(&search, to, micros)
 	}
 	return first, err
 }

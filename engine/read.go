@@ -161,6 +161,9 @@ func (e *Engine) source(s *lookup.State, q *firn.Query, now time.Time) (source, 
 		return nil, err
 	}
 	if q.Mark != nil {
+		if err := checkMark(s, q); err != nil {
+			return nil, err
+		}
 		*q.Mark = firn.Mark{Kind: firn.CaughtUp, At: b.Position, History: s.Identity.History}
 	}
 	if q.Stream != "" {

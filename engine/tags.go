@@ -89,6 +89,20 @@ func compile(s *lookup.State, m firn.Match, raw bool) (*match.Query, error) {
 	return s.Definitions.Rules().Compile(m)
 }
 
+// checkMark refuses a mark to a raw read that would miss events which a condition on the
+// same query sees.
+func checkMark(s *lookup.State, q *firn.Query) error {
+	if !q.Raw {
+		return nil
+	}
+	for _, m := range []firn.Match{q.Match, {{Types: q.Types}}} {
+		if upcast, err := compile(s, m, false); err != nil || upcast.Before(0) != upcast {
+			return firn.Errorf(firn.ErrInvalid, "a raw read cannot give the position for a condition, because upcasters derive the query's tags or rename events to its types; read without Raw, or without Mark")
+		}
+	}
+	return nil
+}
+
 // tagSource returns the events that the index names for a query. The reader checks
 // whether each really matches.
 type tagSource struct {

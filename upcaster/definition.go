@@ -55,6 +55,16 @@ type step struct {
 	line       int // in the definition
 }
 
+// RenamesTo returns the types to which the steps rename events.
+func (d *Definition) RenamesTo() (types []string) {
+	for _, s := range d.steps {
+		if s.renameType != "" {
+			types = append(types, s.renameType)
+		}
+	}
+	return types
+}
+
 // becomes returns the type that events have after the step.
 func (s *step) becomes() string {
 	if s.renameType != "" {

@@ -99,7 +99,7 @@ func runRead(s *session, q firn.Query, wanted func(*firn.Event) bool) error {
 	if wanted != nil {
 		q.Limit = 0 // it counts those that are wanted
 	}
-	if q.Match != nil {
+	if q.Match != nil && !q.Raw {
 		q.Mark = new(firn.Mark)
 		s.print.MinWidths = markWidths
 	}

@@ -1,11 +1,13 @@
 package match
 
 import (
+	"crypto/sha256"
 	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/codec"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -21,7 +23,20 @@ type Item struct {
 	StoredTypes []string // a matching event is stored under one of these; none: any
 	Tags        []Tag
 
-	types []string // as asked for
+	types     []string      // as asked for
+	renamedAt firn.Position // of the newest upcaster that adds to StoredTypes; 0: none
+}
+
+// Digest identifies the item among those of the same rules.
+func (item *Item) Digest() [sha256.Size]byte {
+	b := make([]byte, 0, 256)
+	for _, typ := range item.types {
+		b = codec.AppendBytes(append(b, 0), typ)
+	}
+	for _, tag := range item.Tags {
+		b = codec.AppendBytes(append(b, 1), tag.Text)
+	}
+	return sha256.Sum256(b)
 }
 
 // Tag is a tag that an event must have, stored or derived.
@@ -40,6 +55,9 @@ func (r *Rules) Compile(m firn.Match) (*Query, error) {
 		item := Item{types: asked.Types, StoredTypes: asked.Types, Tags: make([]Tag, len(asked.Tags))}
 		if r.renames != nil && len(asked.Types) > 0 {
 			item.StoredTypes = slices.Concat(asked.Types, r.renames.StoredTypes(asked.Types, nil))
+			for _, typ := range item.StoredTypes {
+				item.renamedAt = max(item.renamedAt, r.renamedAt[typ])
+			}
 		}
 		for j, text := range asked.Tags {
 			tag := Tag{Text: text}
@@ -56,15 +74,18 @@ func (r *Rules) Compile(m firn.Match) (*Query, error) {
 	return q, nil
 }
 
-// Before returns the query without the rules for tags that came into force after a
-// position; q itself if there are none.
+// Before returns the query without the rules for tags, and without the renames of an item's
+// types, that have changed after a position; q itself if there are none.
 func (q *Query) Before(p firn.Position) *Query {
 	later := func(tag Tag) bool { return tag.Derived != nil && tag.Derived.Since > p }
-	if q == nil || !slices.ContainsFunc(q.Items, func(item Item) bool { return slices.ContainsFunc(item.Tags, later) }) {
+	if q == nil || !slices.ContainsFunc(q.Items, func(item Item) bool { return item.renamedAt > p || slices.ContainsFunc(item.Tags, later) }) {
 		return q
 	}
 	old := &Query{renames: q.renames}
 	for _, item := range q.Items {
+		if item.renamedAt > p {
+			item.StoredTypes = item.types
+		}
 		item.Tags = slices.Clone(item.Tags)
 		for i, tag := range item.Tags {
 			if later(tag) {

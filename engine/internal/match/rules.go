@@ -22,12 +22,14 @@ type Rules struct {
 	At          firn.Position // a node that has applied this position knows the rules
 	Derivations []*Derivation // sorted by key
 
-	renames *upcaster.Registry // nil: none
+	renames   *upcaster.Registry       // nil: none
+	renamedAt map[string]firn.Position // by type: of the newest upcaster that renames events to it
 }
 
 // NewRules reads the definitions of upcasters and of tags. It leaves out upcasters that
 // it cannot read; readers get their events as stored.
 func NewRules(at firn.Position, upcasters, inForce []keys.Definition) *Rules {
+	r := &Rules{At: at, renamedAt: map[string]firn.Position{}}
 	var outlines []*upcaster.Definition
 	byKey := map[string][]upcaster.TagRule{}
 	for i := range upcasters {
@@ -37,12 +39,14 @@ func NewRules(at firn.Position, upcasters, inForce []keys.Definition) *Rules {
 		}
 		if d, err := upcaster.ParseOutline([]byte(body.Source)); err == nil {
 			outlines = append(outlines, d)
+			for _, typ := range d.RenamesTo() {
+				r.renamedAt[typ] = max(r.renamedAt[typ], upcasters[i].Position)
+			}
 			for _, rule := range d.Tags {
 				byKey[rule.Key] = append(byKey[rule.Key], rule)
 			}
 		}
 	}
-	r := &Rules{At: at}
 	if len(outlines) > 0 {
 		r.renames, _ = upcaster.NewRegistry(outlines...) // nil if they do not fit together
 	}

@@ -21,7 +21,7 @@ func (s *Search) cursor() cursor {
 	for i := range s.Items {
 		item := &s.Items[i]
 		if len(item.Tags) == 0 {
-			items[i] = s.types(item)
+			items[i] = s.skipping(i, s.types(item))
 			continue
 		}
 		all := &allOf{search: s, item: item}
@@ -36,7 +36,7 @@ func (s *Search) cursor() cursor {
 		for _, typ := range item.StoredTypes {
 			all.typeHashes = append(all.typeHashes, uint32(keys.HashType([]byte(typ))))
 		}
-		items[i] = all
+		items[i] = s.skipping(i, all)
 	}
 	return s.anyOf(items)
 }
@@ -53,6 +53,7 @@ func (s *Search) types(item *match.Item) cursor {
 type everything struct{ search *Search }
 
 func (c everything) seek(p firn.Position) keys.Posting {
+	c.search.steps++
 	if !c.search.inSegment(p) {
 		p = 0
 	}

@@ -20,6 +20,9 @@ type Search struct {
 	Left      lookup.Positions
 	Backwards bool
 
+	skips []skipping // for each item, if [Misses] has prepared the search
+	steps int        // seeks so far
+
 	// The segment that is being searched: the indexed layers, or one other layer.
 	segment lookup.Positions
 	sets    []*match.Derivation
@@ -35,7 +38,7 @@ func (s *Search) Done() bool { return s.Left.From > s.Left.To }
 // Next visits the next candidates in order, until visit returns false or a segment ends.
 func (s *Search) Next(l *lookup.Reader, visit func(keys.Posting) (more bool, err error)) error {
 	defer s.closeIterator()
-	var root cursor = everything{s}
+	root := s.skipping(0, everything{s})
 	if s.segment = s.Left; len(s.Items) > 0 {
 		if err := s.openSegment(l); err != nil {
 			return err

@@ -34,10 +34,20 @@ func (s *Service) checkConditions(ctx context.Context, writes []command.Write) e
 	if err != nil {
 		return err
 	}
-	indexed := r.Engine.TagsIndexed()
-	head, _ := r.Engine.Head()
+	return checkIndexed(r.Engine, conditions, unindexedMax)
+}
+
+// checkIndexed refuses conditions that would search more than limit events without the index.
+func checkIndexed(e *engine.Engine, conditions []*firn.Condition, limit firn.Position) error {
+	indexed := e.TagsIndexed()
+	head, _ := e.Head()
+	if head <= indexed+limit {
+		return nil
+	}
 	for _, c := range conditions {
-		if c.After < head && head-max(indexed, c.After) > unindexedMax {
+		q, _ := e.TagRules().Compile(c.FailIfEventsMatch) // Apply reports the error
+		fromStart := !c.History.IsZero() && q.Before(c.After) != q
+		if fromStart || c.After < head-limit {
 			return firn.Errorf(firn.ErrUnavailable, "the condition needs the index of types and tags, which has reached position %d of %d; try again later", indexed, head)
 		}
 	}

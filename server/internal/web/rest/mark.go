@@ -3,7 +3,7 @@ package rest
 import "github.com/firndb/firn"
 
 // HasMark reports whether the answer to a read has the position and the history for a condition.
-func HasMark(q *firn.Query) bool { return q.Match != nil || len(q.Types) > 0 }
+func HasMark(q *firn.Query) bool { return !q.Raw && (q.Match != nil || len(q.Types) > 0) }
 
 // withMark adds the mark of a read to the members and the headers of its answer, if it has one.
 func (c *Call) withMark(q *firn.Query, m *firn.Mark, members map[string]any) map[string]any {
