@@ -60,7 +60,7 @@
 //	removal.go                a cluster stops if its leader is lost while it removes
 //	                          another node
 //	admission.go              a member that lost its disk votes twice
-//	coalescer.go, members.go  a caller waits forever for a lost future
+//	flight.go, members.go     a caller waits forever for a lost future
 //	package raftlog           a crash during a vote elects a stale leader
 //	package peer              a sender that stops during an image blocks votes
 //

@@ -71,6 +71,7 @@ var clocksAllowed = map[string]string{
 	"engine/subscription/subscription.go": "when it is time for a checkpoint at the head",
 
 	"replication/addresses.go": "how long a member has been found at a new address, before that is recorded",
+	"replication/flight.go":    "reports how long an entry took to commit",
 	"replication/coalescer.go": "reports how long an entry took to commit",
 	"replication/copies.go":    "says the same thing once in a while",
 	"replication/disk.go":      "the watchdog measures how long a write hangs",
