@@ -46,9 +46,7 @@ type Restored struct {
 	Cluster, History firn.ID       // History is the new one
 	Before           firn.ID       // the history of the copy; the new one shares it up to Position
 
-	// If schedules are pending, they are paused until somebody resumes them.
-	SchedulesPending, SchedulesDue uint64
-	FirstDue                       []firn.ScheduleInfo // at most 20
+	Paused *PausedSchedules // nil: no schedule is pending
 }
 
 // errTaken is the error for a directory that is not empty.

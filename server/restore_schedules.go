@@ -9,7 +9,12 @@ import (
 	"github.com/firndb/firn/engine/command"
 )
 
-// firstDueMax is the most schedules that [Restored] lists.
+// PausedSchedules are those of a restored store. None fires until somebody resumes them.
+type PausedSchedules struct {
+	Pending, Due uint64
+	FirstDue     []firn.ScheduleInfo // at most 20
+}
+
 const firstDueMax = 20
 
 // pauseRestored pauses the schedules of a restored store, if any are pending: they may
@@ -19,13 +24,14 @@ func pauseRestored(ctx context.Context, e *engine.Engine, done *Restored) error 
 	if status.Pending == 0 || err != nil {
 		return err
 	}
-	done.SchedulesPending = status.Pending
+	paused := &PausedSchedules{Pending: status.Pending}
+	done.Paused = paused
 	for info, err := range e.Schedules(ctx, firn.ScheduleQuery{DueBy: time.Now()}, nil) {
 		if err != nil {
 			return err
 		}
-		if done.SchedulesDue++; done.SchedulesDue <= firstDueMax {
-			done.FirstDue = append(done.FirstDue, info)
+		if paused.Due++; paused.Due <= firstDueMax {
+			paused.FirstDue = append(paused.FirstDue, info)
 		}
 	}
 	index, term := e.Applied()

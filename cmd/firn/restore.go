@@ -120,19 +120,19 @@ func runRestore(s *session, dir string, o *restoreOptions) error {
 		output.Text("dir", o.to), output.Text("backup", m.Name), output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams),
 		output.Text("cluster", done.Cluster.String()), output.Text("history", done.History.String()), output.Text("history_before", done.Before.String()),
 	}
-	if done.SchedulesPending > 0 {
-		s.notePausedSchedules(&done)
-		fields = append(fields, output.Number("schedules_paused", done.SchedulesPending), output.Number("schedules_due", done.SchedulesDue))
+	if paused := done.Paused; paused != nil {
+		s.notePausedSchedules(paused)
+		fields = append(fields, output.Number("schedules_paused", paused.Pending), output.Number("schedules_due", paused.Due))
 	}
 	return s.print.Object(fields...)
 }
 
-func (s *session) notePausedSchedules(done *server.Restored) {
-	fmt.Fprintf(s.err, "schedules are paused, because they may have fired or been cancelled since: %d pending, %d of them due\n", done.SchedulesPending, done.SchedulesDue)
-	for _, due := range done.FirstDue {
+func (s *session) notePausedSchedules(paused *server.PausedSchedules) {
+	fmt.Fprintf(s.err, "schedules are paused, because they may have fired or been cancelled since: %d pending, %d of them due\n", paused.Pending, paused.Due)
+	for _, due := range paused.FirstDue {
 		fmt.Fprintf(s.err, "  %s  %q\n", output.Time("", due.Due).Text, due.Key)
 	}
-	if more := done.SchedulesDue - uint64(len(done.FirstDue)); more > 0 {
+	if more := paused.Due - uint64(len(paused.FirstDue)); more > 0 {
 		fmt.Fprintf(s.err, "  and %d more\n", more)
 	}
 	fmt.Fprintln(s.err, "once the node runs, check firn schedule list --due-by now, cancel what must not fire, and run firn schedule resume")

@@ -84,6 +84,7 @@ func TestDumpValues(t *testing.T) {
 		check(under.key, v.Bytes, under.words)
 	}
 	check(keys.AppendIndexKey(nil, "order-1", 7), keys.AppendNumber(nil, 2), `index stream="order-1" first_revision=7 layer=2`)
+	check([]byte("wm"), []byte{keys.ValueVersion, 0, 1, 0, 0, 0, 0}, `schedule-totals pending=1 `)
 	check(keys.Chain(512), append([]byte{keys.ValueVersion}, "01234567"...), `index=512 chain="3031323334353637"`)
 	check(keys.AppendDueKey(nil, "mail", 1_772_000_000_000_000, 65537, "order-1"), nil, `group-due group="mail" due="2026-02-25T06:13:20.000000Z" position=65537 stream="order-1"`)
 	check(keys.AppendEventKey(nil, 2, "order-1", 3), record.Encode(&firn.Event{

@@ -177,7 +177,7 @@ func TestSchedulesAndOutages(t *testing.T) {
 		time.Sleep(time.Hour)
 		done, err := server.Restore(d.over, server.RestoreOptions{Dir: restored, Fill: fill, Progress: func(uint64, uint64) {}})
 		d.must(err)
-		if done.SchedulesPending != 2 || done.SchedulesDue != 1 || done.FirstDue[0].Key != s.Key {
+		if p := done.Paused; p == nil || p.Pending != 2 || p.Due != 1 || p.FirstDue[0].Key != s.Key {
 			d.t.Errorf("the restore reports %+v", done)
 		}
 		seat := d.add("restored")
