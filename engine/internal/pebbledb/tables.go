@@ -1,6 +1,8 @@
 package pebbledb
 
 import (
+	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/objstorage/objstorageprovider"
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -36,8 +37,30 @@ func NewTableWriter(db *pebble.DB, file vfs.File) *sstable.Writer {
 	o.EnsureDefaults()
 	settings := o.MakeWriterOptions(len(o.Levels)-1, db.TableFormat())
 	settings.DisableValueBlocks = true // for events, see options
-	return sstable.NewWriter(objstorageprovider.NewFileWritable(file), settings)
+	return sstable.NewWriter(bufferedTable{file, bufio.NewWriterSize(file, 256<<10)}, settings)
 }
+
+// bufferedTable writes a table in large pieces. Pebble's own buffer is smaller than a
+// block, which costs a system call for each.
+type bufferedTable struct {
+	file   vfs.File
+	buffer *bufio.Writer
+}
+
+func (t bufferedTable) Write(p []byte) error {
+	_, err := t.buffer.Write(p)
+	return err
+}
+
+func (t bufferedTable) Finish() error {
+	err := t.buffer.Flush()
+	if err == nil {
+		err = t.file.Sync()
+	}
+	return cmp.Or(err, t.file.Close())
+}
+
+func (t bufferedTable) Abort() { t.file.Close() }
 
 // IsTable reports whether a file is one of a store's tables, by its name.
 func IsTable(name string) bool { return strings.HasSuffix(name, ".sst") }
