@@ -43,10 +43,10 @@ func TestRun(t *testing.T) {
 	o.Nodes = 3
 	doing := map[string]bool{}
 	o.Progress = func(p Progress) { doing[fmt.Sprintf("%s %d %s", p.Workload, p.Clients, p.Doing)] = true }
-	o.Workloads = onMemory()[:2]
-	results := collect(t, firn.Memory(), o)
-	o.Workloads = onMemory()[2:] // of a store as small as they need it
-	results = append(results, collect(t, firn.Memory(), o)...)
+	var results []Result
+	for o.Workloads = range slices.Chunk(onMemory(), 2) { // Memory is slow in a large store
+		results = append(results, collect(t, firn.Memory(), o)...)
+	}
 	var order []string
 	for _, r := range results {
 		order = append(order, r.Workload+strings.Repeat("+", r.Clients))

@@ -36,6 +36,7 @@ var (
 	membersTier       = &tier{name: "power loss while members change", dir: "replication", test: "TestLeaderLosesUnsyncedMembers"}
 	schedulesTier     = &tier{name: "schedules under faults", dir: "server/servertest/sim", test: "TestSchedulesUnderFaults", env: []string{"FIRN_SIM_FOR=1m"}}
 	deposedTier       = &tier{name: "deposed leaders", dir: "replication", test: "TestDeposedByHeartbeat"}
+	entryTier         = &tier{name: "conditions in one entry", dir: "engine", test: "TestConditionSeesEarlierItemsOfItsEntry"}
 	chaosTier         = &tier{name: "chaos", dir: "replication", test: "TestChaos", args: []string{"-seed", "SEED"}}
 )
 
@@ -66,6 +67,7 @@ var says = map[string]string{
 	"forgot":   "opens, and is another one",    // a Raft log has lost something, and does not say so
 	"refused":  "was refused and is there",     // what was not done was done
 	"term":     "the deposed leader wrote",     // in a term that it did not lead
+	"conflict": "want a conflict at",           // a condition has missed an event
 	"rights":   "rights: ",                     // a user could do what it may not
 	"replicas": "texts: not within",            // the replicas do not come to hold the same
 }
@@ -118,7 +120,7 @@ var plantedBugs = []plantedBug{
 	{planted.FoldHashForgotten, "a snapshot that another version of a fold has made is loaded", nil, powerTier, []string{check.Content, check.Acknowledged}},
 	{planted.CheckpointUnflushed, "a copy of the store holds nothing of what lies in memory", at("Pebble", "cockroachdb/pebble", "issues/795"), backupsTier, []string{"backup"}},
 
-	{planted.SameBatchUnguarded, "a condition misses the appends that are applied in the same batch", nil, conditionsTier, []string{check.Condition, check.Exclusive}},
+	{planted.SameBatchUnguarded, "a condition misses the appends that are applied in the same batch", nil, entryTier, []string{"conflict"}},
 	{planted.NextEventUnguarded, "a condition misses the event right after its position", nil, conditionsTier, []string{check.Condition, check.Exclusive}},
 	{planted.OneConditionJudged, "only the first of several conditions is judged", nil, conditionsTier, []string{check.Condition}},
 	{planted.DeletedEventMatches, "a condition fails for an event that no read shows", nil, conditionsTier, []string{check.Culprit}},

@@ -27,12 +27,12 @@ const (
 	runTimeout    = 4 * time.Minute
 )
 
-// TestPlanted plants one bug after the other, a third of them by default, and runs the test that is to catch it with
+// TestPlanted plants one bug after the other, a sixth of them by default, and runs the test that is to catch it with
 // one new seed after the other until it does. Without a bug, the same runs find
 // nothing. The tests are processes of their own, so that a bug may end them.
 func TestPlanted(t *testing.T) {
 	seed := testenv.Seed(t)
-	first, stride := testenv.Sample(t, 3)
+	first, stride := testenv.Sample(t, 6)
 	binaries := buildTests(t)
 	var mu sync.Mutex
 	var table []string

@@ -63,7 +63,7 @@ func hurtProcesses(t *testing.T, seed uint64, wanted int) {
 	users := make([]*user, 6)
 	for i := range users {
 		u := &user{t: t, number: i, db: patient, random: dice(seed, uint64(10+i)), history: &history, last: map[string]firn.Expectation{}}
-		u.decider = check.Decider{Random: u.random, Scope: "all", Client: i, Types: []string{"T", "U", "Rare"}}
+		u.decider = &check.Decider{Random: u.random, Scope: "all", Client: i, Types: []string{"T", "U", "Rare"}}
 		if i%2 == 0 {
 			u.db = dial()
 		}
@@ -269,7 +269,7 @@ type user struct {
 	db      *client.Client
 	random  *rand.Rand
 	history *check.History
-	decider check.Decider
+	decider *check.Decider // nil: it uses no tags
 	repeats atomic.Int64
 
 	last  map[string]firn.Expectation // what it believes of the streams
@@ -281,7 +281,7 @@ func (u *user) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		u.calls++
 		switch n := u.random.IntN(10); {
-		case n < 2:
+		case n < 2 && u.decider != nil:
 			room := u.decider.Room()
 			if shown, err := u.read(ctx, room); err == nil {
 				u.append(u.decider.Decide(room, shown))
@@ -309,6 +309,9 @@ func (u *user) writes() []firn.Write {
 		writes = append(writes, u.write(u.stream("b")))
 	case 1:
 		writes = []firn.Write{u.write(u.stream("b"))}
+	}
+	if u.decider == nil {
+		return writes
 	}
 	return append(writes, u.decider.Conditions(u.seen)...)
 }
@@ -344,7 +347,10 @@ func (u *user) write(stream string) firn.Write {
 	}
 	drafts := make([]firn.Draft, 1+u.random.IntN(3))
 	for i := range drafts {
-		drafts[i] = firn.Draft{ID: firn.NewID(), Type: []string{"T", "U", "Rare"}[min(u.random.IntN(21)/10, 2)], Tags: u.decider.Tags(), Data: fmt.Appendf(nil, `{"of":%d,"n":%d}`, u.number, u.calls)}
+		drafts[i] = firn.Draft{ID: firn.NewID(), Type: []string{"T", "U", "Rare"}[min(u.random.IntN(21)/10, 2)], Data: fmt.Appendf(nil, `{"of":%d,"n":%d}`, u.number, u.calls)}
+		if u.decider != nil {
+			drafts[i].Tags = u.decider.Tags()
+		}
 	}
 	return firn.To(stream, expect, drafts...)
 }
