@@ -12,7 +12,7 @@ import (
 // Eraser removes the writes of schedules, and the reasons of their failures, together
 // with the events of their streams. As of the newest scavenge, it erases a schedule if
 // one of its streams was tombstoned, or if it had ended and one of its streams has lost
-// events. Neither can fire any more. A failed one is kept to be set again, unless the
+// events. Neither can fire again. A failed one is kept to be set again, unless the
 // stream was deleted since it was set.
 type Eraser struct{ ranges [][2][]byte }
 

@@ -34,8 +34,10 @@ func (s *Service) defineAuthorized(ctx context.Context, id firn.ID, class firn.D
 		return none, firn.Errorf(firn.ErrInvalid, "a change of the %s %.140q has no id", class, name)
 	}
 	// One at a time, so that each definition is compared with the previous ones.
-	s.defining.Lock()
-	defer s.defining.Unlock()
+	if err := s.defining.lock(ctx); err != nil {
+		return none, err
+	}
+	defer s.defining.unlock()
 	r, err := s.consistent(ctx, firn.Consistency{})
 	if err != nil {
 		return none, err

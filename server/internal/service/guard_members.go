@@ -18,8 +18,10 @@ import (
 // leader: other nodes return ErrNotLeader. A member gets all data, so the right to
 // operate is not enough.
 func (g Guard) AddNode(ctx context.Context, id, peer string) error {
-	g.s.changingMembers.Lock()
-	defer g.s.changingMembers.Unlock()
+	if err := g.s.changingMembers.lock(ctx); err != nil {
+		return err
+	}
+	defer g.s.changingMembers.unlock()
 	actor, err := g.requireAddNode(ctx, id)
 	if err != nil {
 		return err
@@ -64,8 +66,10 @@ func (g Guard) RemoveNode(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	g.s.changingMembers.Lock()
-	defer g.s.changingMembers.Unlock()
+	if err := g.s.changingMembers.lock(ctx); err != nil {
+		return err
+	}
+	defer g.s.changingMembers.unlock()
 	return g.s.changeMembers("remove", who.Name, id, func(r *replication.Node) error {
 		if err := r.CheckRemove(id); err != nil {
 			return err

@@ -3,7 +3,6 @@ package service
 import (
 	"context"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -59,8 +58,8 @@ type Service struct {
 	looks      chan struct{} // has an element for each running look
 	computings computings
 
-	defining        sync.Mutex // held while a definition is checked and proposed
-	changingMembers sync.Mutex // held while a node is added or removed
+	defining        callLock // held while a definition is checked and proposed
+	changingMembers callLock // held while a node is added or removed
 }
 
 // New returns a service without a replica; see [Service.Use].
@@ -83,7 +82,7 @@ func New(o Options) *Service {
 	if o.Appended == nil {
 		o.Appended = func(int, time.Duration, *firn.Error) {}
 	}
-	return &Service{options: o, looks: make(chan struct{}, looksMax)}
+	return &Service{options: o, looks: make(chan struct{}, looksMax), defining: newCallLock(), changingMembers: newCallLock()}
 }
 
 func limitOrMax(configured, most int) int {
