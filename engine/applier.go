@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"sync"
-
 	"github.com/cespare/xxhash/v2"
 	"github.com/cockroachdb/pebble/v2"
 
@@ -45,10 +43,6 @@ type applier struct {
 	definitions *lookup.Definitions
 	groups      lookup.Groups
 	scavenges   []keys.Scavenge // replaced, never changed
-
-	// committing is held while a batch is committed, and while a background task
-	// changes a key that Apply may change too.
-	committing sync.Mutex
 
 	// State of the current Apply call.
 	batch          *pebble.Batch

@@ -126,8 +126,6 @@ func (a *applier) applyBatch(entries []Entry, parsed []command.Entry, results []
 		return err
 	}
 	return a.writer.Commit(a.pending[sealed:], a.tail.Snapshot(), func() error {
-		a.committing.Lock()
-		defer a.committing.Unlock()
 		return a.batch.Commit(pebble.NoSync)
 	})
 }

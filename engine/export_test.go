@@ -54,3 +54,12 @@ func (e *Engine) LayerPage(question []byte, most int) ([]byte, error) {
 
 // ImageWaiting returns the info of the image that the next Open will put in place.
 var ImageWaiting = image.Waiting
+
+// CommitBeside commits a key as a background task does.
+func (e *Engine) CommitBeside(key []byte) error {
+	b := e.db.NewBatch()
+	if err := b.Set(key, nil, nil); err != nil {
+		return err
+	}
+	return e.commitBeside(b)
+}

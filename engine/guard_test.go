@@ -186,12 +186,15 @@ func TestReadersOutliveAManifest(t *testing.T) {
 	ended := make(chan struct{})
 	go func() {
 		_, _ = e.Verify(t.Context(), func(uint64, uint64) { once() })
+		if err := e.CommitBeside([]byte("u")); !errors.Is(err, syscall.EIO) {
+			t.Errorf("a commit after the failed ingestion says %v", err)
+		}
 		close(ended)
 	}()
 	select {
 	case <-ended:
 	case <-time.After(time.Minute):
-		t.Fatal("Verify does not come to an end")
+		t.Fatal("Verify or a commit does not come to an end")
 	}
 	if !f.hasFailed() {
 		t.Error("nothing has failed")

@@ -107,16 +107,16 @@ func (e *Engine) touch(key []byte) error {
 	defer e.leave()
 	e.rewriting.Lock()
 	defer e.rewriting.Unlock()
-	e.applier.committing.Lock()
-	defer e.applier.committing.Unlock()
-	value, err := pebbledb.Get(e.db, key)
-	if err != nil {
-		return err
-	}
-	if value == nil {
-		return e.db.Delete(key, pebble.NoSync)
-	}
-	return e.db.Set(key, value, pebble.NoSync)
+	return e.writer.Exclusively(func() error {
+		value, err := pebbledb.Get(e.db, key)
+		if err != nil {
+			return err
+		}
+		if value == nil {
+			return e.db.Delete(key, pebble.NoSync)
+		}
+		return e.db.Set(key, value, pebble.NoSync)
+	})
 }
 
 // awaitOldTables waits until the files of tables that were replaced are removed.
@@ -243,16 +243,16 @@ func (e *Engine) forgetSomeReasons(from, end []byte) (next []byte, err error) {
 // forgetReason removes the reason of an aside, unless Apply has just removed the
 // aside.
 func (e *Engine) forgetReason(key []byte) error {
-	e.applier.committing.Lock()
-	defer e.applier.committing.Unlock()
-	value, err := pebbledb.Get(e.db, key)
-	if err != nil || value == nil {
-		return err
-	}
-	a, err := keys.ParseAside(key, value)
-	if err != nil {
-		return err
-	}
-	a.Reason = nil
-	return e.db.Set(key, keys.AppendAside(nil, &a), pebble.NoSync)
+	return e.writer.Exclusively(func() error {
+		value, err := pebbledb.Get(e.db, key)
+		if err != nil || value == nil {
+			return err
+		}
+		a, err := keys.ParseAside(key, value)
+		if err != nil {
+			return err
+		}
+		a.Reason = nil
+		return e.db.Set(key, keys.AppendAside(nil, &a), pebble.NoSync)
+	})
 }

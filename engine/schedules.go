@@ -183,7 +183,7 @@ func (e *Engine) eraseSchedules(ctx context.Context) (err error) {
 		err = cmp.Or(e.interrupted(ctx), e.readSchedules(func(r *schedules.Reader) error {
 			l := e.reader()
 			defer l.Close()
-			return eraser.Step(e.db, r, &l)
+			return eraser.Step(e.deleteBeside, r, &l)
 		}))
 	}
 	return err

@@ -75,7 +75,9 @@ func (e *Engine) noteSwept(p firn.Position) error {
 		return err
 	}
 	defer e.leave()
-	if err := e.db.Set(keys.Meta(keys.MetaSwept), keys.AppendNumber(nil, uint64(p)), pebble.NoSync); err != nil {
+	if err := e.writer.Exclusively(func() error {
+		return e.db.Set(keys.Meta(keys.MetaSwept), keys.AppendNumber(nil, uint64(p)), pebble.NoSync)
+	}); err != nil {
 		return err
 	}
 	e.swept.Store(uint64(p))
@@ -234,4 +236,19 @@ func (w *sweep) stream(it *pebble.Iterator, m *removal.Removal, name string, fir
 		return ok, it.Error()
 	}
 	return ok, m.End()
+}
+
+// commitBeside commits a batch of a background task.
+func (e *Engine) commitBeside(b *pebble.Batch) error {
+	if err := e.writer.WaitForRoom(b); err != nil {
+		return err
+	}
+	return e.writer.Exclusively(func() error {
+		return b.Commit(pebble.NoSync)
+	})
+}
+
+// deleteBeside deletes a key for a background task.
+func (e *Engine) deleteBeside(key []byte) error {
+	return e.writer.Exclusively(func() error { return e.db.Delete(key, pebble.NoSync) })
 }

@@ -4,8 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -63,16 +61,6 @@ func (e *Engine) signalTagsDue(old *lookup.State) {
 
 // TagsIndexed returns the position up to which types and stored tags are indexed.
 func (e *Engine) TagsIndexed() firn.Position { return e.tagIndex.Through() }
-
-// commitBeside commits a batch of a background task.
-func (e *Engine) commitBeside(b *pebble.Batch) error {
-	if err := e.writer.WaitForRoom(b); err != nil {
-		return err
-	}
-	e.applier.committing.Lock()
-	defer e.applier.committing.Unlock()
-	return b.Commit(pebble.NoSync)
-}
 
 // commitRemoval commits a sweep's batch, and takes its events out of the index.
 func (e *Engine) commitRemoval(m *removal.Removal) error {

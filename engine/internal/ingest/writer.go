@@ -26,7 +26,7 @@ type Writer struct {
 	// Taken in this order.
 	applying  lock // held by Commit and by Pause
 	saving    lock // held while events are saved, and by Hold
-	ingesting lock // held by Commit, and while Pebble ingests
+	ingesting lock // held by Commit and Exclusively, and while Pebble ingests
 
 	held  atomic.Pointer[hold] // the last call of Hold
 	saved firn.Position        // guarded by saving: Pebble has the events before this position
@@ -116,6 +116,16 @@ func (w *Writer) Commit(sealed []*layers.Tail, open *layers.View, commit func() 
 	}
 	w.mu.Unlock()
 	return commit()
+}
+
+// Exclusively calls write while no batch is committed and no table is ingested. Every write
+// of a background task needs it: in Pebble it would wait forever for an ingestion that fails.
+func (w *Writer) Exclusively(write func() error) error {
+	if err := w.wait(w.ingesting); err != nil {
+		return err
+	}
+	defer w.ingesting.release()
+	return write()
 }
 
 // Pause makes Commit wait until resume is called. It calls catchUp so that the last call

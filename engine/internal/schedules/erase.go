@@ -3,8 +3,6 @@ package schedules
 import (
 	"cmp"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/lookup"
 )
@@ -26,7 +24,7 @@ func NewEraser() *Eraser {
 func (e *Eraser) More() bool { return len(e.ranges) > 0 }
 
 // Step looks at the next schedules.
-func (e *Eraser) Step(db *pebble.DB, r *Reader, l *lookup.Reader) error {
+func (e *Eraser) Step(remove func(key []byte) error, r *Reader, l *lookup.Reader) error {
 	next, err := r.page(e.ranges[0][0], e.ranges[0][1], func(key, value []byte) error {
 		s, err := parse(key, value, readSchedule)
 		if err != nil {
@@ -38,7 +36,7 @@ func (e *Eraser) Step(db *pebble.DB, r *Reader, l *lookup.Reader) error {
 		for _, key := range [][]byte{writesKey(s.Set), reasonKey(s.Set)} {
 			value, err := r.get(key)
 			if value != nil && err == nil {
-				err = db.Delete(key, pebble.NoSync)
+				err = remove(key)
 			}
 			if err != nil {
 				return err
