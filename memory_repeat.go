@@ -16,22 +16,17 @@ import (
 func (m *memory) repetition(writes []Write) (done Appended, repeated bool, err error) {
 	drafts, found := 0, 0
 	inOrder := true
-	window := m.window
-	if len(conditionsOf(writes)) > 0 {
-		window = uint64(m.head()) // the whole log, unless the first draft is new
-	}
-	next := map[string]Revision{} // the revision after a stream's earlier writes
+	wholeLog := len(conditionsOf(writes)) > 0 // unless the first draft is new
+	next := map[string]Revision{}             // the revision after a stream's earlier writes
 	var deletedSince *Error
 	partial, reused := &Error{Kind: ErrPartialRepeat}, &Error{Kind: ErrIDReused}
 	for _, w := range writes {
 		var events []Event
 		for i := range w.Drafts {
 			drafts++
-			e, ok := m.earlier(w, i, window)
+			e, ok := m.earlier(w, i, wholeLog)
 			if !ok {
-				if found == 0 {
-					window = m.window
-				}
+				wholeLog = wholeLog && found > 0
 				continue
 			}
 			found++
@@ -106,9 +101,9 @@ func (m *memory) deletedSince(e *Event) (since Position) {
 // revision is expected; and where the stream begins, if a new one is expected. A
 // caller who lost the answer may have asked for the current revision and sent
 // the same drafts again with it.
-func (m *memory) earlier(w Write, i int, window uint64) (Event, bool) {
+func (m *memory) earlier(w Write, i int, wholeLog bool) (Event, bool) {
 	events, id := m.streams[w.Stream], w.Drafts[i].ID
-	for j := len(events) - 1; j >= 0 && uint64(events[j].Position)+window > uint64(m.head()); j-- {
+	for j := len(events) - 1; j >= 0 && uint64(events[j].Position)+m.window > uint64(m.head()); j-- {
 		if events[j].ID == id {
 			return events[j], true
 		}
@@ -118,6 +113,9 @@ func (m *memory) earlier(w Write, i int, window uint64) (Event, bool) {
 			return Event{}, false
 		}
 		return events[n], true
+	}
+	if wholeLog { // the oldest, if a late retry has stored the id again
+		return at(slices.IndexFunc(events, func(e Event) bool { return e.ID == id }), id)
 	}
 	n, exact := w.Expect.Exact()
 	last := len(events) - 1
