@@ -32,7 +32,7 @@ import (
 // the intact data.
 
 const (
-	repairPause    = time.Second // between two requests for an image; it doubles
+	repairPause    = time.Second // between two requests for an image; it doubles while they are granted
 	repairPauseMax = time.Minute
 )
 
@@ -59,6 +59,9 @@ func (n *Node) repair(r *replica, damage error) {
 			ctx, cancel := context.WithTimeout(n.ctx, closeTimeout)
 			err := n.askForImage(ctx, r)
 			cancel()
+			if err != nil && !inLayers {
+				pause = repairPause // a refusal costs nothing, and an election is soon over
+			}
 			if text := fmt.Sprint(err); text != said && n.ctx.Err() == nil {
 				said = text
 				if err == nil {
