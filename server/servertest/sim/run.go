@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/firndb/firn/internal/check"
@@ -23,7 +22,7 @@ func Run(t *testing.T, seed uint64, o Options) (Report, error) {
 	t.Helper()
 	began := time.Now()
 	var c *cluster
-	synctest.Test(t, func(*testing.T) {
+	inBubble(t, func(*testing.T) {
 		c = newCluster(seed, o)
 		c.run()
 	})

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -32,7 +31,7 @@ type deadlines struct {
 func withDeadlines(t *testing.T, o Options, run func(deadlines)) {
 	t.Parallel()
 	seed := testenv.Seed(t)
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		d := deadlines{newCluster(seed, o), t}
 		defer d.stop()
 		d.must(d.start())

@@ -1,0 +1,12 @@
+package sim
+
+import "testing"
+
+func TestLeakedGoroutineIsNoticed(t *testing.T) {
+	defer func() {
+		if recover() == nil {
+			t.Error("no panic")
+		}
+	}()
+	inBubble(t, func(*testing.T) { go func() { select {} }() })
+}
