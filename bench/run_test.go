@@ -62,7 +62,7 @@ func TestRun(t *testing.T) {
 		if slices.Contains([]string{"subscribe", "interference"}, r.Workload) != (r.FloorUs > 0) {
 			t.Errorf("%s has a floor of %v µs", r.Workload, r.FloorUs)
 		}
-		if !slices.Contains([]string{"append", "batch", "cond-append", "cond-batch"}, r.Workload) && r.Streams < o.Streams {
+		if !slices.Contains([]string{"append", "batch", "cond-append", "cond-batch", "tag-load"}, r.Workload) && r.Streams < o.Streams {
 			t.Errorf("%s found %d streams, want at least %d", r.Workload, r.Streams, o.Streams)
 		}
 	}

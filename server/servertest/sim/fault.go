@@ -296,4 +296,8 @@ func (c *cluster) mend() {
 		s.unharm()
 		c.closing.Go(s.again)
 	}
+	// A change of members may still replace a node.
+	for limit := time.Now().Add(recovery); c.changing.Load() && time.Now().Before(limit); {
+		c.wait(100 * time.Millisecond)
+	}
 }

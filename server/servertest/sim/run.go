@@ -61,9 +61,6 @@ func (c *cluster) run() {
 	ran := time.Since(began)
 	c.count(func(r *Report) { r.Simulated, r.Counted = ran, c.counted(ran) })
 	c.mend()
-	for limit := time.Now().Add(recovery); c.changing.Load() && time.Now().Before(limit); {
-		c.wait(100 * time.Millisecond)
-	}
 	c.enough.Store(true)
 	if err := c.await(); err != nil {
 		c.fault(Alive, "%v", err)
