@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/firndb/firn/server"
 )
@@ -50,19 +51,34 @@ func port(t testing.TB) int {
 	return block.next - 1
 }
 
-// places returns addresses on loopback that nobody listens on just now. They
-// are all held until all are chosen, so that they differ.
+// places returns addresses on loopback that nobody listens on just now.
 func places(t testing.TB, n int) []server.Addresses {
 	t.Helper()
 	all := make([]server.Addresses, n)
 	for i := range all {
 		for _, address := range []*string{&all[i].Client, &all[i].Peer, &all[i].HTTP} {
 			l := listen(t)
-			defer l.Close()
 			*address = l.Addr().String()
+			l.Close()
 		}
+		awaitClosed(all[i])
 	}
 	return all
+}
+
+// awaitClosed waits until ports that this process has closed are free. A process that a
+// parallel test is starting keeps them open between fork and exec.
+func awaitClosed(a server.Addresses) {
+	deadline := time.Now().Add(5 * time.Second)
+	for _, address := range []string{a.Client, a.Peer, a.HTTP} {
+		for ; time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
+			conn, err := net.DialTimeout("tcp", address, time.Second)
+			if err != nil {
+				break
+			}
+			conn.Close()
+		}
+	}
 }
 
 func listen(t testing.TB) net.Listener {

@@ -102,6 +102,7 @@ func (c *Cluster) Stop(i int) {
 		c.t.Errorf("stopping node %s: %v", id(i), err)
 	}
 	c.nodes[i] = nil
+	awaitClosed(c.places[i])
 }
 
 // AwaitReady returns once every running node answers linearizable calls.
