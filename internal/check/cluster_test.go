@@ -40,7 +40,7 @@ func faulty(t *testing.T, seed uint64, d time.Duration) {
 	ctx, cancel := context.WithTimeout(t.Context(), d+8*time.Minute)
 	defer cancel()
 
-	followers := startFollowers(ctx, seed, dial())
+	followers := startFollowers(ctx, seed, dial(), byTags)
 	groups := startGroups(ctx, t, seed, dial)
 	appending, enough := context.WithCancel(ctx)
 	defer enough()
@@ -94,13 +94,15 @@ type followers struct {
 	running sync.WaitGroup
 }
 
-func startFollowers(ctx context.Context, seed uint64, db *client.Client) *followers {
+// byTags is a subscription that the first release does not support.
+var byTags = firn.Query{Match: firn.Match{{Tags: []string{"all:4"}}, {Types: []string{"Rare"}}}}
+
+func startFollowers(ctx context.Context, seed uint64, db *client.Client, more ...firn.Query) *followers {
 	f := &followers{}
-	for i, q := range []firn.Query{
+	for i, q := range append([]firn.Query{
 		{All: true}, {All: true, System: true}, {Category: "a"}, {Stream: "b-1"}, {All: true, Types: []string{"Rare"}},
 		{Category: "b", TypePrefixes: []string{"U"}}, {All: true, Consistency: firn.Consistency{Local: true}},
-		{Match: firn.Match{{Tags: []string{"all:4"}}, {Types: []string{"Rare"}}}},
-	} {
+	}, more...) {
 		s := &subscriber{Listening: check.Listening{Heard: check.Heard{Query: q, Start: 1}}, rand: dice(seed, uint64(20+i)), leave: 300}
 		if i%3 == 2 {
 			s.pause = 100 * time.Millisecond // slow

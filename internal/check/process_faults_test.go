@@ -53,7 +53,7 @@ func hurtProcesses(t *testing.T, seed uint64, wanted int) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Duration(wanted)*20*time.Second+8*time.Minute)
 	defer cancel()
 
-	followers := startFollowers(ctx, seed, dial())
+	followers := startFollowers(ctx, seed, dial(), byTags)
 	groups := startGroups(ctx, t, seed, dial)
 	var history check.History
 	appending, enough := context.WithCancel(ctx)
