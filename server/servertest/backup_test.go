@@ -175,7 +175,8 @@ func toAPoint(t *testing.T, db *client.Client, dir string, random *rand.Rand, be
 	e := &log[random.IntN(len(log))]
 	want := e.Position + firn.Position(e.Count-e.Index) - 1
 	at := firn.PositionPoint(want)
-	if random.IntN(2) == 0 {
+	// More events may have come at the backup's last moment, so a restore can refuse that one.
+	if random.IntN(2) == 0 && e.Time.Before(log[len(log)-1].Time) {
 		at = firn.MomentPoint(e.Time)
 		for i := range log {
 			if !log[i].Time.After(e.Time) {
