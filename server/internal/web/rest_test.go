@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -36,13 +37,15 @@ func TestLongPollsMissNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := newDoor(t, web.Options{})
 		sizes := []int{1, 3, 700, 2, 2, 1}
-		go func() {
+		var appending sync.WaitGroup
+		defer appending.Wait() // a poll may see the last append before its caller does
+		appending.Go(func() {
 			for i, n := range sizes {
 				time.Sleep(time.Duration(i%3) * 1100 * time.Millisecond)
 				d.fill("b-1", 1)
 				d.fillLarge("a-1", n, 1)
 			}
-		}()
+		})
 		for seen, from := 0, "start"; seen < 709; {
 			page := decoded[httpapi.FollowPage](t, d.get("/v1/follow?category=a&limit=2&wait=2s&from="+from))
 			for _, e := range page.Events {
