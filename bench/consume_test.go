@@ -12,6 +12,7 @@ import (
 
 // A run acknowledges each event once, and leaves no group behind.
 func TestGroup(t *testing.T) {
+	t.Parallel()
 	store, err := server.Embed(t.TempDir(), server.EmbedOptions{})
 	if err != nil {
 		t.Fatal(err)

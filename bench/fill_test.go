@@ -46,6 +46,7 @@ func TestShapes(t *testing.T) {
 
 // Streams of each length are written apart, and found again.
 func TestLengths(t *testing.T) {
+	t.Parallel()
 	store := firn.Memory()
 	o := tiny(t)
 	o.Workloads, o.Clients, o.Runs, o.Lengths, o.Skew = []string{"load"}, []int{2}, 1, []int{10, 100, 150}, 1.1

@@ -12,6 +12,7 @@ import (
 )
 
 func TestGrowth(t *testing.T) {
+	t.Parallel()
 	store := firn.Memory()
 	o := tiny(t)
 	restarts := 0

@@ -11,6 +11,7 @@ import (
 )
 
 func TestMixed(t *testing.T) {
+	t.Parallel()
 	store, err := server.Embed(t.TempDir(), server.EmbedOptions{})
 	if err != nil {
 		t.Fatal(err)

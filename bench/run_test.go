@@ -39,6 +39,7 @@ func collect(t *testing.T, store firn.Store, o Options) []Result {
 }
 
 func TestRun(t *testing.T) {
+	t.Parallel()
 	o := tiny(t)
 	o.Nodes = 3
 	doing := map[string]bool{}
@@ -134,6 +135,7 @@ func (f *faulty) Append(ctx context.Context, writes ...firn.Write) (firn.Appende
 }
 
 func TestErrorsAreCounted(t *testing.T) {
+	t.Parallel()
 	for name, answer := range map[string]func(n int64, done firn.Appended, err error) (firn.Appended, error){
 		"failed": func(n int64, done firn.Appended, err error) (firn.Appended, error) {
 			if n%3 == 0 {

@@ -26,6 +26,7 @@ func (s besides) Append(ctx context.Context, writes ...firn.Write) (firn.Appende
 
 // Two stores are measured at once, and never work at the same time.
 func TestTurns(t *testing.T) {
+	t.Parallel()
 	var calls [2]atomic.Int64
 	var met atomic.Int64
 	turn := NewTurn()

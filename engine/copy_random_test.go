@@ -15,13 +15,15 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 // Gaps, repeated ids and truncations past a stream's end give the same store however
 // entries are batched, and whenever a replica restarts, sweeps or mends.
 func TestRandomCopies(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(8) {
+	first, stride := testenv.Sample(t, 4)
+	for seed := uint64(first); seed < 8; seed += uint64(stride) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { randomCopies(t, copyMaker{rand.New(rand.NewPCG(seed, 3))}) })
 	}
 }

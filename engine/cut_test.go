@@ -121,6 +121,7 @@ func whole(t *testing.T, e *engine.Engine) {
 // A store that is cut at a position holds what a store does whose log has ended
 // there, and goes on as that one does.
 func TestRandomCuts(t *testing.T) {
+	t.Parallel()
 	settings := engine.Settings{LayerEvents: 40, Window: 120}
 	seed := testenv.Seed(t)
 	rng := rand.New(rand.NewPCG(seed, 12))
@@ -146,7 +147,7 @@ func TestRandomCuts(t *testing.T) {
 	later := dump(t, full.e, "")
 	ends := slices.Compact(slices.Clone(heads))[1:]
 	head := ends[len(ends)-1]
-	for range 12 {
+	for range testenv.Rounds(4, 12) {
 		to := ends[rng.IntN(len(ends))]
 		items := slices.Index(heads, to) // of the log that ends there
 

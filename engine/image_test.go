@@ -68,6 +68,7 @@ func all(t *testing.T, e *engine.Engine) string {
 // A store takes an image in at its next start, whole or not at all, whenever
 // the machine stops.
 func TestImageSurvivesACrashAtEveryStep(t *testing.T) {
+	t.Parallel()
 	source := filled(t, 100)
 	image, info := imageOf(t, source)
 	want := all(t, source.Engine())

@@ -18,6 +18,7 @@ import (
 // A checker counts only when it is shown to catch planted damage: each case
 // breaks the invariant whose number it has, and Verify must name it.
 func TestVerifyCatchesPlantedDamage(t *testing.T) {
+	t.Parallel()
 	for _, plant := range []struct {
 		invariant int
 		name      string

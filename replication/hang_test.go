@@ -98,6 +98,7 @@ func faultyCluster(t *testing.T, change func(*replication.TestRules), names ...s
 // The leader's disk hangs. Its heartbeats leave all the same, so nobody else
 // is elected, and nothing is written any more, unless somebody watches.
 func TestLeaderDiskHangs(t *testing.T) {
+	t.Parallel()
 	for _, upstream := range []bool{true, false} {
 		t.Run(fmt.Sprint("upstream=", upstream), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -246,6 +247,7 @@ func TestDiskFails(t *testing.T) {
 // A follower's log fails for some moments under load. With a second request
 // under way, the library never sends it anything any more.
 func TestFollowerDiskFailsBriefly(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		if cutOff(t, false) {
 			t.Error("the follower is cut off")

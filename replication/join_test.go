@@ -114,6 +114,7 @@ func TestJoinWhileMuchIsAppended(t *testing.T) {
 // The leader changes while a copy is on its way. The next leader has kept the log for
 // it as well, so the copy is still of use.
 func TestLeaderChangesDuringACopy(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "n1", "n2", "n3")
 		voters := slices.Clone(c.names)
@@ -166,6 +167,7 @@ func TestLeaderChangesDuringACopy(t *testing.T) {
 // The disk runs short while a copy is on its way: the copy is given up, the log
 // shortened, and both nodes say why. With room again, the node joins.
 func TestCopyIsGivenUpForSpace(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, leader, joins, end := joining(t)
 		c.await("the log grows for the copy", 10*time.Second, func() bool { return c.seats["n1"].log.Bytes() > 4<<20 })

@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/replication"
 )
 
@@ -15,6 +16,7 @@ import (
 // the leader falls; in short ones it stays. (5 MiB a second and 64 KiB an entry
 // are here what 50 MiB and 512 KiB are on a machine.)
 func TestCatchingUpKeepsTheLeader(t *testing.T) {
+	t.Parallel()
 	for _, upstream := range []bool{true, false} {
 		t.Run(fmt.Sprint("upstream=", upstream), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -55,6 +57,7 @@ func TestCatchingUpKeepsTheLeader(t *testing.T) {
 // Appends of 4 MiB keep each disk busy for a second, three times as long as a follower
 // waits for its leader. If heartbeats wait until entries are written, the leader falls.
 func TestLargeAppendsKeepTheLeader(t *testing.T) {
+	t.Parallel()
 	for _, upstream := range []bool{true, false} {
 		t.Run(fmt.Sprint("upstream=", upstream), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -67,7 +70,7 @@ func TestLargeAppendsKeepTheLeader(t *testing.T) {
 				}
 				node, _ := leader.now()
 				before := node.Raft().CurrentTerm()
-				for i := range 10 {
+				for i := range testenv.Rounds(4, 10) {
 					if err := leader.propose(fmt.Sprint("text ", i), 4<<20); err != nil {
 						if !upstream {
 							t.Errorf("append %d: %v", i, err)

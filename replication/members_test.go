@@ -244,6 +244,7 @@ func TestJoinsAgainAfterItWasRemoved(t *testing.T) {
 // Then the member catches up, maybe with an image, which does not tell it either that the
 // node was gone in between.
 func TestJoinsAgainWhereOneLags(t *testing.T) {
+	t.Parallel()
 	for _, image := range []bool{false, true} {
 		t.Run(fmt.Sprint("image=", image), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -67,6 +67,7 @@ func (l *late) releaseAll() {
 // answers reach it that were given before the cut. They prove nothing about the
 // time after the read arrived.
 func TestReadAtDeposedLeader(t *testing.T) {
+	t.Parallel()
 	for _, upstream := range []bool{true, false} {
 		t.Run(fmt.Sprint("upstream=", upstream), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

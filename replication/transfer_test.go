@@ -16,6 +16,7 @@ import (
 // it: when this node is elected again, it leads and refuses everything, for
 // ever. The transfer's goroutine never ends, so this runs outside a bubble.
 func TestTransferCutShort(t *testing.T) {
+	t.Parallel()
 	for _, upstream := range []bool{true, false} {
 		t.Run(fmt.Sprint("upstream=", upstream), func(t *testing.T) {
 			t.Parallel()

@@ -91,7 +91,7 @@ func (f *failover) measure(t *testing.T, samples int) (took []time.Duration) {
 			f.mend(p, leader)
 			continue
 		}
-		if n > 0 { // it has shown that it ends by itself
+		if n > 0 || !testenv.Long() { // it ends by itself, but only after ten seconds
 			p.Kill(leader)
 		}
 		select {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -163,14 +164,15 @@ func interrogate(ctx context.Context, n *Node) (all []reply) {
 		all = append(all, reply{question, text, err})
 	}
 	read := func(question string, q firn.Query) {
-		ask(question, func() (text string, err error) {
+		ask(question, func() (string, error) {
+			var text strings.Builder
 			for e, err := range s.Read(ctx, q) {
 				if err != nil {
 					return "", err
 				}
-				text += fmt.Sprintf("%+v\n", e)
+				text.WriteString(describeEvent(e))
 			}
-			return text, nil
+			return text.String(), nil
 		})
 	}
 	read("all", firn.Query{All: true, System: true})
@@ -202,7 +204,7 @@ func interrogate(ctx context.Context, n *Node) (all []reply) {
 				}
 				continue
 			}
-			text += fmt.Sprintf("%+v\n", m.Event)
+			text += describeEvent(m.Event)
 		}
 		return text, nil
 	})
@@ -367,4 +369,12 @@ func (r receiving) Receive(id string, meta raft.SnapshotMeta) (raftlog.Receiver,
 
 func (r receiving) Produce(context.Context) (*raftlog.Image, error) {
 	return nil, errors.New("it makes none")
+}
+
+// describeEvent prints every field of an event. The payload is printed apart,
+// because %v would format it number by number.
+func describeEvent(e firn.Event) string {
+	data, metadata := e.Data, e.Metadata
+	e.Data, e.Metadata = nil, nil
+	return fmt.Sprintf("%+v %x %x\n", e, data, metadata)
 }

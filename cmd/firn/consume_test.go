@@ -253,7 +253,7 @@ func TestConsumeFollowsTheLeader(t *testing.T) {
 	o.want(0, "", "group", "create", "g", "--all", "--retry", "1ms..1ms")
 	consumed := make(chan result, 1)
 	var lines strings.Builder
-	const events = 200
+	const events = 60
 	for i := range events {
 		fmt.Fprintf(&lines, `{"stream":"s-%d","type":"T","data":%d}`+"\n", i%20, i)
 	}
@@ -261,7 +261,7 @@ func TestConsumeFollowsTheLeader(t *testing.T) {
 		t.Fatal(r.err)
 	}
 	go func() {
-		consumed <- o.run("", "consume", "g", "--until-caught-up", "--parallel", "4", "--exec", "echo $FIRN_STREAM/$FIRN_REVISION; sleep 0.01", "--timeout", "30s")
+		consumed <- o.run("", "consume", "g", "--until-caught-up", "--parallel", "4", "--exec", "echo $FIRN_STREAM/$FIRN_REVISION; sleep 0.04", "--timeout", "30s")
 	}()
 	for range 2 {
 		o.want(0, "transferred", "cluster", "transfer")

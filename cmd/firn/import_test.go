@@ -128,6 +128,7 @@ func TestImportAgainDuplicatesNothing(t *testing.T) {
 // TestImportCutOff stops an import after every possible append, loses answers
 // on the way, and starts it again: the outcome is always the same.
 func TestImportCutOff(t *testing.T) {
+	t.Parallel()
 	whole := newCLI(t)
 	text := cloudEvents(60)
 	path := file(t, text)
@@ -216,6 +217,7 @@ func TestImportOfADamagedFile(t *testing.T) {
 }
 
 func TestImportWithoutALeaderGivesUp(t *testing.T) {
+	t.Parallel()
 	c := newCLI(t)
 	c.db.refuse = func(writes []firn.Write) error {
 		if len(writes) > 1 {

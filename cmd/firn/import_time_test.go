@@ -130,6 +130,7 @@ func TestImportThatKeepsTimesGoesOn(t *testing.T) {
 }
 
 func TestImportKeepsTimesOverTCP(t *testing.T) {
+	t.Parallel()
 	o := startNodes(t, 1)
 	path := file(t, datedEvents("2010-10-01T00:00:00Z", "2010-10-02T00:00:00Z", "2010-10-02T00:00:00Z"))
 	o.want(0, `"own_time":3}`, "import", path, "--keep-time")

@@ -38,6 +38,7 @@ func (c *cli) order(stream string) string {
 // TestImportNeverReorders imports files with wrong lines, then the corrected ones,
 // with and without a name, and cut off after each append.
 func TestImportNeverReorders(t *testing.T) {
+	t.Parallel()
 	good := []string{ce("1", "a-1"), ce("2", "b-1"), ce("3", "a-1"), ce("4", "b-1"), ce("5", "a-1"), ce("6", "c-1"), ce("7", "a-1")}
 	for _, test := range []struct {
 		name  string

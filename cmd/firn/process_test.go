@@ -1,13 +1,14 @@
 package main
 
 import (
-	"flag"
 	"os"
 	"os/exec"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/firndb/firn/internal/testenv"
 )
 
 // TestMain lets the test binary stand in for the command, so that a test can
@@ -20,10 +21,8 @@ func TestMain(m *testing.M) {
 	if err != nil {
 		panic(err)
 	}
-	os.Setenv("TMPDIR", dir)                               // for what commands leave there, such as lines to repeat
-	if err := flag.Set("test.parallel", "6"); err != nil { // most of their time they wait
-		panic(err) // there is no such flag
-	}
+	os.Setenv("TMPDIR", dir) // for what commands leave there, such as lines to repeat
+	testenv.Parallel(8)
 	status := m.Run()
 	os.RemoveAll(dir)
 	os.Exit(status)

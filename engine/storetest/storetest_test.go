@@ -5,13 +5,16 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/storetest"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 func openMemory(*testing.T) firn.Store { return firn.Memory() }
 
 func TestMemory(t *testing.T) { storetest.Run(t, openMemory) }
 
-func TestMemoryAgainstItself(t *testing.T) { storetest.Random(t, openMemory, 1000) }
+func TestMemoryAgainstItself(t *testing.T) {
+	storetest.Random(t, openMemory, testenv.Rounds(400, 1000))
+}
 
 // The model has nothing to close; what counts is that the test goes on with
 // the store that it is given.

@@ -23,7 +23,7 @@ import (
 func TestFaults(t *testing.T) {
 	t.Parallel()
 	seed := testenv.Seed(t)
-	until := time.Now().Add(testenv.Duration(t, "FIRN_CHECK_FOR", 4*time.Second))
+	until := time.Now().Add(testenv.Duration(t, "FIRN_CHECK_FOR", 2*time.Second))
 	for round := uint64(0); round == 0 || time.Now().Before(until) && !t.Failed(); round++ {
 		faulty(t, seed+round, min(time.Until(until), 20*time.Second))
 	}

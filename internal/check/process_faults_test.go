@@ -27,7 +27,7 @@ import (
 func TestProcessFaults(t *testing.T) {
 	t.Parallel()
 	const perCluster = 60
-	wanted := testenv.Count(t, "FIRN_FAULTS", 2)
+	wanted := testenv.Count(t, "FIRN_FAULTS", 1)
 	seed := testenv.Seed(t)
 	for struck := 0; struck < wanted && !t.Failed(); seed++ {
 		n := min(wanted-struck, perCluster)

@@ -25,7 +25,7 @@ func TestRandomGroups(t *testing.T) {
 	unordered.Unordered, continues.OnPark = true, firn.ParkContinues
 	for name, g := range map[string]firn.Group{"ordered": hasty, "unordered": unordered, "on park continue": continues} {
 		t.Run(name, func(t *testing.T) {
-			for i := range uint64(3) {
+			for i := range uint64(testenv.Rounds(1, 3)) {
 				synctest.Test(t, func(t *testing.T) {
 					if err := consumeOnce(t, seed+i, g); err != nil {
 						t.Error(err)

@@ -24,6 +24,7 @@ func TestPowerLoss(t *testing.T) {
 
 // TestEveryOperation cuts the power before every operation of a small workload.
 func TestEveryOperation(t *testing.T) {
+	t.Parallel()
 	seed := number(t, "FIRN_SEED", rand.Uint64()>>1)
 	points, broken := powertest.Every(t.Context(), seed, int(number(t, "FIRN_POWER_STEPS", 2)))
 	t.Logf("seed %d: %v", seed, points)
@@ -34,6 +35,7 @@ func TestEveryOperation(t *testing.T) {
 
 // TestFaults lets every operation on the disk fail once.
 func TestFaults(t *testing.T) {
+	t.Parallel()
 	seed, parts, stride := number(t, "FIRN_SEED", rand.Uint64()>>1), number(t, "FIRN_PARTS", 0), 1
 	if parts == 0 { // not every one of them
 		parts, stride = 1, 97

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"log/slog"
 	"os"
@@ -14,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 )
 
@@ -31,9 +31,7 @@ func MainWith(m *testing.M, start func(server.Config) (*server.Node, error)) {
 	if text := os.Getenv(asNodeVariable); text != "" {
 		os.Exit(asNode(text, start))
 	}
-	if err := flag.Set("test.parallel", "10"); err != nil {
-		panic(err) // there is no such flag
-	}
+	testenv.Parallel(14)
 	status := m.Run()
 	removeBinary()
 	os.Exit(status)

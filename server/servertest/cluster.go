@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/server"
@@ -23,7 +25,7 @@ type Cluster struct {
 	t      testing.TB
 	places []server.Addresses
 	dir    string
-	store  engine.Settings
+	in     server.Surroundings
 	set    func(i int, c *server.Config)
 	nodes  []*server.Node // nil: stopped
 }
@@ -38,18 +40,28 @@ func Start(t testing.TB, n int) *Cluster {
 // that it is started.
 func StartWith(t testing.TB, n int, set func(i int, c *server.Config)) *Cluster {
 	t.Helper()
-	return start(t, n, engine.Settings{}, set)
+	return start(t, n, server.Surroundings{}, set)
+}
+
+// StartInMemory is StartWith on a file system in memory, for tests that start many
+// clusters and look only at their answers.
+func StartInMemory(t testing.TB, n int, set func(i int, c *server.Config)) *Cluster {
+	t.Helper()
+	return start(t, n, server.Surroundings{FS: vfs.NewMem(), LogFile: 1 << 20}, func(i int, c *server.Config) {
+		c.DiskFree = func() (uint64, error) { return 1 << 40, nil }
+		set(i, c)
+	})
 }
 
 // StartWithLayers is Start with layers of so many events.
 func StartWithLayers(t testing.TB, n, events int) *Cluster {
 	t.Helper()
-	return start(t, n, engine.Settings{LayerEvents: events}, func(int, *server.Config) {})
+	return start(t, n, server.Surroundings{Store: engine.Settings{LayerEvents: events}}, func(int, *server.Config) {})
 }
 
-func start(t testing.TB, n int, store engine.Settings, set func(i int, c *server.Config)) *Cluster {
+func start(t testing.TB, n int, in server.Surroundings, set func(i int, c *server.Config)) *Cluster {
 	t.Helper()
-	c := &Cluster{t: t, places: places(t, n), dir: t.TempDir(), store: store, set: set, nodes: make([]*server.Node, n)}
+	c := &Cluster{t: t, places: places(t, n), dir: t.TempDir(), in: in, set: set, nodes: make([]*server.Node, n)}
 	c.Addresses = clientAddresses(c.places)
 	t.Cleanup(func() {
 		for i := range c.nodes {
@@ -71,7 +83,7 @@ func (c *Cluster) Run(i int) {
 		CacheBytes: 64 << 20, Logger: slog.New(slog.DiscardHandler),
 	}
 	c.set(i, &config)
-	n, err := server.StartIn(config, server.Surroundings{Store: c.store})
+	n, err := server.StartIn(config, c.in)
 	if err != nil {
 		c.t.Fatalf("node %s: %v", id(i), err)
 	}

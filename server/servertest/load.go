@@ -26,6 +26,7 @@ type Load struct {
 	seed    uint64
 	cancel  context.CancelFunc
 	running sync.WaitGroup
+	awaited atomic.Bool // the test waits for appends
 	repeats atomic.Int64
 	longest atomic.Int64 // time between two acknowledged appends of one client, ns
 }
@@ -53,6 +54,8 @@ func StartLoad(t testing.TB, clients int, stores ...firn.Store) *Load {
 // Await returns once n further appends are acknowledged.
 func (l *Load) Await(n int) {
 	l.t.Helper()
+	l.awaited.Store(true)
+	defer l.awaited.Store(false)
 	want, deadline := l.Ledger.Count(check.Done)+n, time.Now().Add(startTimeout)
 	for l.Ledger.Count(check.Done) < want {
 		if time.Now().After(deadline) {
@@ -105,9 +108,18 @@ func (c *loader) run(ctx context.Context) {
 			c.load.t.Errorf("an append is still unknown after %v: %v", repeatTimeout, err)
 			return
 		}
-		// What is tested is what goes on at once, not how much of it.
-		time.Sleep(time.Duration(c.random.IntN(24)) * time.Millisecond)
+		c.pause()
 	}
+}
+
+// pause waits between two appends. Clients hurry during Await, so that appends are
+// in flight when the test's next fault strikes. Otherwise they spare the processor.
+func (c *loader) pause() {
+	longest := 160 * time.Millisecond
+	if c.load.awaited.Load() || testenv.Long() {
+		longest = 24 * time.Millisecond
+	}
+	time.Sleep(time.Duration(c.random.Int64N(int64(longest))))
 }
 
 func (c *loader) acknowledged(now time.Time) {

@@ -62,6 +62,7 @@ func TestReadersWhileAnImageIsPutToUse(t *testing.T) {
 					if err := readOnce(t, own, i, before); err != nil && !errors.Is(err, firn.ErrUnavailable) {
 						t.Errorf("a reader was told: %v", err)
 					}
+					time.Sleep(time.Millisecond) // refusals come at once
 				}
 			})
 		}

@@ -49,7 +49,7 @@ func TestReadReplica(t *testing.T) {
 	// One voter and a replica are no majority. What the replica has, it answers.
 	p.Kill(0)
 	p.Kill(1)
-	if r := servertest.Firn(t, "", "append", "order-1", "--type", "Lost", "--addr", p.Addresses, "--timeout", "2s"); r.Status != 5 && r.Status != 6 {
+	if r := servertest.Firn(t, "", "append", "order-1", "--type", "Lost", "--addr", p.Addresses, "--timeout", "500ms"); r.Status != 5 && r.Status != 6 {
 		t.Errorf("an append without a majority: exit status %d\n%s", r.Status, r.Err)
 	}
 	p.Kill(2)

@@ -102,7 +102,7 @@ func TestAllDisksAreFull(t *testing.T) {
 		t.Helper()
 		var ran servertest.Ran
 		for end := time.Now().Add(time.Minute); ; { // leadership may still be moving
-			ran = servertest.Firn(t, "", append(words, "--addr", c.Address(1), "--timeout", "5s")...)
+			ran = servertest.Firn(t, "", append(words, "--addr", c.Address(1), "--timeout", "2s")...)
 			if ran.Status == status || time.Now().After(end) {
 				break
 			}

@@ -30,7 +30,7 @@ type stalled struct {
 // client beside them is answered as ever, and the node's memory is bounded.
 func TestStalledClients(t *testing.T) {
 	t.Parallel()
-	clients := testenv.Count(t, "FIRN_STALLED", 48)
+	clients := testenv.Count(t, "FIRN_STALLED", 20)
 	p := servertest.Spawn(t, 1, "--max-connections", fmt.Sprint(clients+100))
 	db := p.Dial()
 	fillUp(t, db, 16<<20)

@@ -43,7 +43,7 @@ func TestOneNodeOverTCP(t *testing.T) {
 // is tested is what answers say. Where a leader is lost, a call over HTTP is
 // refused, and a client repeats it and gets an answer that says so.
 func calm(t *testing.T) *servertest.Cluster {
-	return servertest.StartWith(t, 3, func(_ int, c *server.Config) { c.Heartbeat = time.Second })
+	return servertest.StartInMemory(t, 3, func(_ int, c *server.Config) { c.Heartbeat = time.Second })
 }
 
 func TestThreeNodesOverTCP(t *testing.T) {

@@ -43,9 +43,10 @@ func TestFollower(t *testing.T) {
 	cluster.Stop((follower + 2) % 3) // the leader
 	u.get("stream?name=bill-0").is(http.StatusOK)
 	cluster.Stop((follower + 1) % 3)
-	overview := u.get("")
-	for start := time.Now(); !strings.Contains(overview.text, "There is no leader") && time.Since(start) < time.Minute; overview = u.get("") {
-		time.Sleep(100 * time.Millisecond)
+	for start := time.Now(); status.Leader != "" && time.Since(start) < time.Minute; time.Sleep(50 * time.Millisecond) {
+		if status, err = db.Status(t.Context(), cluster.Address(follower)); err != nil {
+			t.Fatal(err)
+		}
 	}
-	overview.is(http.StatusOK).has("There is no leader", "does not answer", "bill-0")
+	u.get("").is(http.StatusOK).has("There is no leader", "does not answer", "bill-0")
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine/storetest"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/internal/tcp"
 	"github.com/firndb/firn/server/internal/tcp/tcptest"
 )
@@ -26,6 +27,12 @@ func overTCP(t *testing.T) firn.Store {
 	return dial(t, door.Addr().String(), client.Options{})
 }
 
-func TestStore(t *testing.T) { storetest.Run(t, overTCP) }
+func TestStore(t *testing.T) {
+	t.Parallel()
+	storetest.Run(t, overTCP)
+}
 
-func TestStoreRandomly(t *testing.T) { storetest.Random(t, overTCP, 1000) }
+func TestStoreRandomly(t *testing.T) {
+	t.Parallel()
+	storetest.Random(t, overTCP, testenv.Rounds(400, 1000))
+}

@@ -4,7 +4,6 @@ package tcp_test
 
 import (
 	"bufio"
-	"flag"
 	"fmt"
 	"io"
 	"net"
@@ -32,9 +31,7 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	if err := flag.Set("test.parallel", "6"); err != nil { // most of their time they wait
-		panic(err) // there is no such flag
-	}
+	testenv.Parallel(12)
 	os.Exit(m.Run())
 }
 

@@ -122,6 +122,7 @@ func TestLeader(t *testing.T) {
 // TestNoLeader: without a leader the caller learns, in time, that nothing was
 // done; a leader that comes up in time is found.
 func TestNoLeader(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	c.leader.Store(-1)
 	o := clientOptions()
@@ -164,6 +165,7 @@ func TestNoLeaderAndNobodyElse(t *testing.T) {
 // after it have done nothing. The caller reads why it is not known, and nowhere
 // that nothing was done.
 func TestAnOpenOutcomeIsNotContradicted(t *testing.T) {
+	t.Parallel()
 	for name, first := range map[string]struct {
 		err   error
 		words string

@@ -23,6 +23,7 @@ func memoryDoor(t testing.TB, o tcp.Options) *tcp.Server {
 // TestStrangers sends what is not Firn's protocol. Each stranger is told so and
 // let go; the next client is served.
 func TestStrangers(t *testing.T) {
+	t.Parallel()
 	door := memoryDoor(t, tcp.Options{HandshakeTimeout: time.Second})
 	hello := &wire.Hello{VersionMin: 1, VersionMax: 1}
 	frame := wire.AppendFrame(nil, 0, hello)

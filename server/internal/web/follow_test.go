@@ -87,6 +87,7 @@ func (f *followed) wants(name, id string, words ...string) {
 }
 
 func TestFollow(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.fill("a-1", 3)
 	address := d.serve()

@@ -104,6 +104,7 @@ func TestAClientThatGoesAway(t *testing.T) {
 }
 
 func TestABodyThatDoesNotArrive(t *testing.T) {
+	t.Parallel()
 	address := newDoor(t, web.Options{StallTimeout: time.Second}).serve()
 	const head = "POST /streams/a?type=T HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n"
 	answered(t, raw(t, address, head+"Content-Length: 100\r\n\r\n12345")).wants(t, 408, "5 bytes of it did", "Nothing was done", `"retry":"safe"`)

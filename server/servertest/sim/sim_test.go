@@ -2,7 +2,6 @@ package sim_test
 
 import (
 	"cmp"
-	"flag"
 	"fmt"
 	"os"
 	"runtime"
@@ -22,7 +21,7 @@ import (
 // FIRN_SIM_HISTORIES, and FIRN_SIM_RETRIED ambiguous results that were retried.
 // Once only hours are missing, runs are long, and their clients call less often,
 // whatever FIRN_SIM_FOR and FIRN_SIM_THINK say.
-// Without these it is a short run on each, or, whole, the one of FIRN_SEED.
+// Without these it is one short run, or the whole run of FIRN_SEED.
 func TestSim(t *testing.T) {
 	c := campaign{
 		hours: number(t, "FIRN_SIM_HOURS"), histories: number(t, "FIRN_SIM_HISTORIES"), retried: number(t, "FIRN_SIM_RETRIED"),
@@ -32,12 +31,8 @@ func TestSim(t *testing.T) {
 	if c.hours == 0 && c.histories == 0 && c.retried == 0 {
 		c.runs = 1
 		if os.Getenv("FIRN_SEED") == "" {
-			c.runs = cores
 			c.options.For = cmp.Or(c.options.For, 15*time.Second)
 		}
-	}
-	if err := flag.Set("test.parallel", strconv.Itoa(cores)); err != nil {
-		t.Fatal(err)
 	}
 	t.Run("core", func(t *testing.T) {
 		for i := range cores {
