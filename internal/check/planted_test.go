@@ -33,7 +33,7 @@ const (
 func TestPlanted(t *testing.T) {
 	seed := testenv.Seed(t)
 	first, stride := testenv.Sample(t, 6)
-	binaries := buildTests(t)
+	binaries := buildTests(t, first, stride)
 	var mu sync.Mutex
 	var table []string
 	silent := map[*tier]uint64{} // a seed by which a tier has caught a bug
@@ -154,10 +154,11 @@ func (tier *tier) run(t *testing.T, binaries string, bug planted.Bug, seed uint6
 func testName(dir string) string { return strings.ReplaceAll(dir, "/", "-") + ".test" }
 
 // buildTests builds the tests of all tiers with the bugs.
-func buildTests(t *testing.T) (binaries string) {
+func buildTests(t *testing.T, first, stride int) (binaries string) {
 	t.Helper()
 	binaries = t.TempDir()
-	for _, b := range plantedBugs {
+	for i := first; i < len(plantedBugs); i += stride {
+		b := &plantedBugs[i]
 		binary := filepath.Join(binaries, testName(b.by.dir))
 		if _, err := os.Stat(binary); err == nil {
 			continue
