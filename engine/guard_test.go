@@ -355,3 +355,39 @@ func TestFollowerLosesNothingToAnError(t *testing.T) {
 		}
 	}
 }
+
+// A repair ends with an error when the manifest cannot be written.
+func TestMendOutlivesAManifest(t *testing.T) {
+	t.Parallel()
+	other := filled(t, 40)
+	if _, _, err := other.Engine().Flush(); err != nil {
+		t.Fatal(err)
+	}
+	f := &failing{on: func(op errorfs.Op) bool {
+		return op.Kind == errorfs.OpFileWrite && strings.Contains(op.Path, "MANIFEST")
+	}}
+	f.left.Store(1 << 40)
+	disk := errorfs.Wrap(other.FS().CrashClone(vfs.CrashCloneCfg{}), f)
+	e, err := engine.Open("engine", engine.Options{FS: disk, Logger: slog.New(slog.DiscardHandler), OnFatal: func(error) {}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ended := make(chan error, 1)
+	go func() {
+		ended <- e.Mend(t.Context(), 0, "mend", func(question []byte) ([]byte, error) {
+			f.left.Store(0)
+			return other.Engine().Layer(question)
+		})
+	}()
+	select {
+	case err := <-ended:
+		if !errors.Is(err, syscall.EIO) {
+			t.Errorf("Mend says %v", err)
+		}
+	case <-time.After(time.Minute):
+		t.Fatal("Mend does not come to an end")
+	}
+	if err := e.Close(); !errors.Is(err, syscall.EIO) {
+		t.Errorf("Close says %v", err)
+	}
+}

@@ -237,12 +237,13 @@ func (m *mend) finish(ctx context.Context, path string) error {
 		return firn.Errorf(firn.ErrBusy, "events of layer %d were removed while it was written anew; try again", m.layer.Number)
 	}
 	span := pebble.KeyRange{Start: keys.AppendLayerKey(nil, keys.PrefixEvent, m.layer.Number), End: keys.AppendLayerKey(nil, keys.PrefixEvent, m.layer.Number+1)}
-	var err error
-	if gone == len(m.present) {
-		err = e.db.Excise(ctx, span)
-	} else {
-		_, err = e.db.IngestAndExcise(ctx, []string{path}, nil, nil, span)
-	}
+	err := e.failure.Guard(func() error {
+		if gone == len(m.present) {
+			return e.db.Excise(ctx, span)
+		}
+		_, err := e.db.IngestAndExcise(ctx, []string{path}, nil, nil, span)
+		return err
+	})
 	e.layers.Forget(m.layer.Number)
 	return pebbledb.WrapDamage(err)
 }

@@ -79,5 +79,5 @@ func (e *Engine) compact(ctx context.Context, lower, upper []byte) error {
 		return err
 	}
 	defer e.leave()
-	return e.db.Compact(ctx, lower, upper, false)
+	return e.failure.Guard(func() error { return e.db.Compact(ctx, lower, upper, false) })
 }

@@ -10,7 +10,7 @@ import (
 // not be opened.
 const releaseWaitMax = 2 * time.Second
 
-// Guard runs a step of opening or closing the store in its own goroutine, which
+// Guard runs a step that changes the store's files in its own goroutine, which
 // may end or hang without harm. It returns the result of the step, or, if the
 // step does not return, the reason why the store has failed. It also recovers
 // from a panic: Pebble panics where it cannot return an error.
