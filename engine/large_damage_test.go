@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"crypto/rand"
 	"errors"
 	"strings"
 	"testing"
@@ -11,6 +12,9 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 )
+
+// beforePebble is in the error for a damaged block that Pebble never got to see.
+const beforePebble = "checksum mismatch in block"
 
 // A damaged event of 4 MiB is reported without the search for the flipped bit, which
 // costs Pebble minutes, by a read and by scrubbing.
@@ -39,12 +43,39 @@ func TestLargeDamagedEvent(t *testing.T) {
 	}
 	defer e.Close()
 	for _, err := range e.Read(t.Context(), firn.Query{Stream: "large"}, time.Now()) {
-		if !errors.Is(err, firn.ErrDamaged) || strings.Contains(err.Error(), "bit flip") {
+		if !errors.Is(err, firn.ErrDamaged) || !strings.Contains(err.Error(), beforePebble) {
 			t.Errorf("reading it: %v", err)
 		}
 	}
 	report, err := e.Scrub(t.Context(), "scrub", nil)
 	if err != nil || len(report.Faults) == 0 {
 		t.Errorf("scrubbing: %v, %+v", err, report)
+	}
+}
+
+// A client that retries a read of a damaged block does not cause that search each time.
+func TestDamagedBlockIsSearchedOnce(t *testing.T) {
+	s := filled(t, 0)
+	for range 16 { // one layer, in one block of a few KiB
+		var text string
+		for range 10 {
+			text += rand.Text()
+		}
+		if _, err := s.Append(t.Context(), firn.To("s", firn.Any, firn.Draft{Type: "T", Data: []byte(`"` + text + `"`)})); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, _, err := s.Engine().Flush(); err != nil {
+		t.Fatal(err)
+	}
+	fs := s.FS().CrashClone(vfs.CrashCloneCfg{})
+	flipInTable(t, s.Engine(), fs, "engine/data", 2000)
+	e := reopened(t, fs)
+	for try := range 3 {
+		for _, err := range e.Read(t.Context(), firn.Query{Stream: "s"}, time.Now()) {
+			if !errors.Is(err, firn.ErrDamaged) || try > 0 && !strings.Contains(err.Error(), beforePebble) {
+				t.Errorf("read %d: %v", try, err)
+			}
+		}
 	}
 }

@@ -52,6 +52,7 @@ func (b *backoff) compactionsPaused() bool { return b.pauses.Load() > 0 }
 // onCorruption gets the damage that Pebble finds during a read. The reader gets the error
 // as well. Without this function Pebble would call Fatalf, and the reader would hang.
 func (b *backoff) onCorruption(info pebble.DataCorruptionInfo) {
+	b.failure.damaged.Store(true)
 	b.failure.onDamage(damagedFiles(describeDamage(&info)))
 }
 

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
+	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -15,34 +16,44 @@ func (d safeFS) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
 	if err != nil || !IsTable(name) {
 		return f, err
 	}
-	return checkedTable{f}, nil
+	return checkedTable{f, d.damaged}, nil
 }
 
 // checkedTable is a table's file that checks large blocks before Pebble does.
 //
 // Where a block's checksum is wrong, Pebble flips up to 327,680 bits in turn and
 // computes the checksum of the whole block after each, to say which bit it was
-// (sstable/block.ValidateChecksum). For a block of a few KiB that takes a moment;
-// for an event of a megabyte, which is one block, a minute of a core.
-type checkedTable struct{ vfs.File }
+// (sstable/block.ValidateChecksum). For an event of a megabyte, which is one block,
+// that takes a minute of a core. For an ordinary block it takes a tenth of a second,
+// but on every read. So those are checked too, once the store has met damage.
+type checkedTable struct {
+	vfs.File
+	damaged *atomic.Bool // nil: only large blocks are checked
+}
 
-// largeBlock is the size that blocks are aimed at: larger ones hold a large event.
-const largeBlock = 16 << 10
+const (
+	largeBlock = 16 << 10 // blocks are aimed at this size: larger ones hold a large event
+	smallBlock = 256      // a shorter read may be of the footer, which is no block
+)
+
+func (t checkedTable) checks(bytes int) bool {
+	return bytes > largeBlock || bytes > smallBlock && t.damaged != nil && t.damaged.Load()
+}
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// ReadAt fails with [pebble.ErrCorruption] where it has read a large block whose
+// ReadAt fails with [pebble.ErrCorruption] where it has checked a block whose
 // checksum is wrong. Pebble reads a block with one call, up to the end of its
 // trailer: a byte for the compression, and four for the checksum.
 func (t checkedTable) ReadAt(p []byte, at int64) (int, error) {
 	n, err := t.File.ReadAt(p, at)
-	if err != nil || n <= largeBlock {
+	if err != nil || !t.checks(n) {
 		return n, err
 	}
 	body, want := p[:n-4], binary.LittleEndian.Uint32(p[n-4:])
 	sum := crc32.Checksum(body, castagnoli)
 	if sum = (sum>>15 | sum<<17) + 0xa282ead8; sum != want { // as LevelDB masks it
-		return n, fmt.Errorf("block %d/%d: crc32c checksum mismatch %x != %x: %w", at, n-5, want, sum, pebble.ErrCorruption)
+		return n, fmt.Errorf("crc32c checksum mismatch in block %d/%d, %x != %x: %w", at, n-5, want, sum, pebble.ErrCorruption)
 	}
 	return n, nil
 }

@@ -13,6 +13,7 @@ type Failure struct {
 	onDamage func(error)     // called for damage
 	closing  <-chan struct{} // closed when the store is about to be closed
 	opened   atomic.Bool     // Open has succeeded: later failures are reported to onFatal
+	damaged  atomic.Bool     // Pebble has read a damaged block
 	once     sync.Once
 	err      error         // set before done is closed
 	done     chan struct{} // closed when the store has failed

@@ -3,6 +3,7 @@ package pebbledb
 import (
 	"fmt"
 	"strings"
+	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -25,7 +26,8 @@ type safeFS struct {
 	dir  string      // the store's directory; errors in others, like checkpoints, are returned
 	fail func(error) // does not return
 
-	hooks Hooks
+	damaged *atomic.Bool // see checkedTable
+	hooks   Hooks
 }
 
 // OpenDir opens a directory. For the store's own, Sync succeeds or does not return.

@@ -85,7 +85,7 @@ func CheckTable(fs vfs.FS, dir, name string, pace scrub.Pace) (err error) {
 	if pace != nil {
 		file = scrub.FromDisk(file, pace)
 	}
-	readable, err := sstable.NewSimpleReadable(checkedTable{yieldingFile{file}})
+	readable, err := sstable.NewSimpleReadable(checkedTable{File: yieldingFile{file}})
 	if err != nil {
 		return errors.Join(err, file.Close())
 	}
