@@ -83,7 +83,7 @@ type guard struct {
 	after       firn.Position
 }
 
-// firstMatch describes the first event that stands in the way and is visible at a time.
+// firstMatch describes the first conflicting event that is visible at a time.
 // It returns nil if there is none.
 func (a *applier) firstMatch(g guard, micros int64) (first *firn.ConditionError, err error) {
 	q, after := g.query, g.after

@@ -60,7 +60,7 @@ func (s *session) readAllLines(defaults appendLine) (lines []appendLine, err err
 }
 
 func (s *session) readLines(defaults appendLine, take func(number int, l appendLine) error) error {
-	s.patience.Rest() // whoever writes the lines may take their time
+	s.patience.Rest() // the writer of the lines may be slow
 	defer s.patience.Moved()
 	return textfile.Lines(s.in, appendLineBytesMax, func(number int, text []byte, tooLong bool) error {
 		if tooLong {

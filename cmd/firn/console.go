@@ -163,7 +163,7 @@ func (c *console) connected(cmd *cobra.Command, run func(*session) error) error 
 	})
 }
 
-// confirm asks on a terminal whether to go on. Where nobody sits at one, the
+// confirm asks on a terminal whether to continue. Without a terminal, the
 // command line was the answer.
 func (s *session) confirm(yes bool, question string) error {
 	if yes || !s.terminalIn {
