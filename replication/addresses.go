@@ -137,7 +137,7 @@ func (n *Node) askStatus(ctx context.Context, m member, q []byte) (a answerRepor
 			if body, r.err = n.o.Port.Call(ctx, m.ID, at, callStatus, q); r.err == nil {
 				r.err = decode(body, &r.a)
 			}
-			if disk := n.admission.recorded(m.ID); r.err == nil && at != m.Peer && disk != r.a.Report.Disk && !disk.IsZero() {
+			if disk := n.admission.disks.get(m.ID); r.err == nil && at != m.Peer && disk != r.a.Report.Disk && !disk.IsZero() {
 				r.err = firn.Errorf(firn.ErrInvalid, "at %s answers a node %s with another disk", at, m.ID)
 			}
 			replies <- r

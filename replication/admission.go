@@ -1,12 +1,7 @@
 package replication
 
 import (
-	"encoding/json"
-	"maps"
-	"sync"
 	"sync/atomic"
-
-	"github.com/hashicorp/raft"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/planted"
@@ -30,9 +25,7 @@ type admission struct {
 	disk firn.ID
 
 	admitted atomic.Bool
-
-	mu    sync.Mutex
-	disks map[string]firn.ID // the recorded ids, as they are on disk
+	disks    memberFacts[firn.ID]
 }
 
 // The names under which the log stores these records, next to Raft's own.
@@ -45,11 +38,8 @@ var (
 // load reads the records. A directory that is used for the first time gets its
 // id.
 func (a *admission) load() error {
-	a.disks = make(map[string]firn.ID)
-	if b, err := a.log.Get(nameDisks); err == nil {
-		if err := json.Unmarshal(b, &a.disks); err != nil {
-			return firn.Errorf(firn.ErrDamaged, "the members' disks in the Raft log cannot be read: %v", err)
-		}
+	if err := a.disks.load(a.log, nameDisks); err != nil {
+		return firn.Errorf(firn.ErrDamaged, "the members' disks in the Raft log cannot be read: %v", err)
 	}
 	if done, err := a.log.GetUint64(nameAdmitted); err != nil {
 		return err
@@ -69,49 +59,15 @@ func (a *admission) load() error {
 // disk if there is no record yet, if the member has no vote and so can do no
 // harm, or if a majority has admitted the disk.
 func (a *admission) judge(id string, disk firn.ID, admitted, votes bool) (recorded bool, refused string) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	known := a.disks[id]
-	if known == disk {
-		return true, ""
-	}
-	if !known.IsZero() && votes && !admitted && !planted.Is(planted.EmptyDiskVotes) { // it returns without its data
-		return false, "it is a member whose disk was another one (" + known.String() + ", now " + disk.String() + ")"
-	}
-	next := maps.Clone(a.disks)
-	next[id] = disk
-	return a.record(next), ""
-}
-
-// recorded returns the recorded disk of a member, or zero.
-func (a *admission) recorded(id string) firn.ID {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return a.disks[id]
-}
-
-// prune removes the records of nodes that are no longer members.
-func (a *admission) prune(members raft.Configuration) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	next := make(map[string]firn.ID)
-	for _, s := range members.Servers {
-		if disk, ok := a.disks[string(s.ID)]; ok {
-			next[string(s.ID)] = disk
+	stored := a.disks.update(func(disks map[string]firn.ID) {
+		known := disks[id]
+		if known != disk && !known.IsZero() && votes && !admitted && !planted.Is(planted.EmptyDiskVotes) { // it returns without its data
+			refused = "it is a member whose disk was another one (" + known.String() + ", now " + disk.String() + ")"
+		} else if known != disk {
+			disks[id] = disk
 		}
-	}
-	if len(next) < len(a.disks) {
-		a.record(next)
-	}
-}
-
-// record stores next as the new records. If that fails, the log stops the node.
-func (a *admission) record(next map[string]firn.ID) bool {
-	if err := a.log.Set(nameDisks, encode(next)); err != nil {
-		return false
-	}
-	a.disks = next
-	return true
+	})
+	return stored && refused == "", refused
 }
 
 // seekAdmission opens the gate once a majority of the voters has recorded this

@@ -90,8 +90,7 @@ func Open(o Options) (*Node, error) {
 	if err := n.admission.load(); err != nil {
 		return nil, fmt.Errorf("replication: %w", err)
 	}
-	n.replicas.log = o.Log
-	if err := n.replicas.load(); err != nil {
+	if err := n.replicas.load(o.Log); err != nil {
 		return nil, fmt.Errorf("replication: %w", err)
 	}
 	n.exchange.peers = make(map[string]*peerState)

@@ -74,7 +74,7 @@ func (n *Node) Status() Status {
 		}
 		if !m.Voter {
 			ns.Role = RoleLearner
-			if r.Replica || n.replicas.has(ns.ID) {
+			if r.Replica || n.replicas.get(ns.ID) {
 				ns.Role = RoleReplica
 			}
 		}

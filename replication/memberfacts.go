@@ -1,0 +1,66 @@
+package replication
+
+import (
+	"encoding/json"
+	"maps"
+	"sync/atomic"
+
+	"github.com/firndb/firn/replication/raftlog"
+)
+
+// memberFacts is a durable map from the ids of members to one fact about each.
+// Only a change waits for the disk, so a node with a slow disk still answers the
+// members that it knows.
+type memberFacts[V comparable] struct {
+	// Set by load, then only read.
+	log     *raftlog.Log
+	name    []byte        // under which the log stores the map
+	writing chan struct{} // held during a change; a mutex would stop virtual time
+
+	stored atomic.Pointer[map[string]V] // as on disk; replaced, never modified
+}
+
+func (f *memberFacts[V]) load(log *raftlog.Log, name []byte) error {
+	f.log, f.name, f.writing = log, name, make(chan struct{}, 1)
+	facts := make(map[string]V)
+	if b, err := log.Get(name); err == nil {
+		if err := json.Unmarshal(b, &facts); err != nil {
+			return err
+		}
+	}
+	f.stored.Store(&facts)
+	return nil
+}
+
+// get returns the fact about a member, or zero.
+func (f *memberFacts[V]) get(id string) V { return (*f.stored.Load())[id] }
+
+// update lets edit change a copy of the map, and reports whether the result is on
+// disk. It may call edit twice. If the write fails, the log stops the node.
+func (f *memberFacts[V]) update(edit func(map[string]V)) bool {
+	if _, changed := f.edited(edit); !changed {
+		return true
+	}
+	f.writing <- struct{}{}
+	defer func() { <-f.writing }()
+	next, changed := f.edited(edit)
+	if changed && f.log.Set(f.name, encode(next)) != nil {
+		return false
+	}
+	f.stored.Store(&next)
+	return true
+}
+
+func (f *memberFacts[V]) edited(edit func(map[string]V)) (next map[string]V, changed bool) {
+	stored := *f.stored.Load()
+	next = maps.Clone(stored)
+	edit(next)
+	return next, !maps.Equal(stored, next)
+}
+
+// forget removes the nodes that are no longer members.
+func (f *memberFacts[V]) forget(gone func(id string) bool) {
+	f.update(func(facts map[string]V) {
+		maps.DeleteFunc(facts, func(id string, _ V) bool { return gone(id) })
+	})
+}
