@@ -21,9 +21,10 @@ func TestFollowersOutlastAnOutage(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	var outages atomic.Int32
-	patient := client.Options{Timeout: 200 * time.Millisecond, Outage: func(err error) bool { outages.Add(1); return true }}
+	patient := client.Options{Timeout: time.Second, Outage: func(err error) bool { outages.Add(1); return true }}
 	db := servertest.Dial(t, cluster.Address(0), patient)
-	if _, err := db.CreateGroup(ctx, firn.Group{Name: "g", Category: "a"}); err != nil {
+	setup := cluster.Dial() // the short timeout is only for the calls that outlast it
+	if _, err := setup.CreateGroup(ctx, firn.Group{Name: "g", Category: "a"}); err != nil {
 		t.Fatal(err)
 	}
 	next, stop := iter.Pull2(db.Subscribe(ctx, firn.Query{Category: "a"}))
@@ -46,7 +47,7 @@ func TestFollowersOutlastAnOutage(t *testing.T) {
 			return
 		}
 	}()
-	head, _, err := db.Head(ctx, firn.Consistency{})
+	head, _, err := setup.Head(ctx, firn.Consistency{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 // Proxies stand between the processes of a cluster, and between clients and
@@ -62,7 +63,7 @@ func SpawnProxied(t testing.TB, n int, prepare func(p *Processes), flags ...stri
 
 func (x *Proxies) listen(t testing.TB, to *proxy) *proxy {
 	t.Helper()
-	to.Listener = listen(t)
+	to.Listener = testenv.Listen(t)
 	t.Cleanup(func() { to.Close() })
 	go func() {
 		for {

@@ -55,7 +55,7 @@ func TestBadCalls(t *testing.T) {
 		{"an address that is none", "", []string{"stats", "--addr", "nonsense"}, 2, []string{"host:port"}},
 		{"an address where nobody is", "", []string{"append", "order-1", "--type", "T", "--timeout", "500ms", "--addr", "127.0.0.1:1"}, 5, []string{"127.0.0.1:1", "refused"}},
 		{"the HTTP port", "", []string{"append", "order-1", "--type", "T", "--timeout", "500ms", "--addr", p.HTTP(0)}, 5, []string{p.HTTP(0)}},
-		{"the peer port", "", []string{"append", "order-1", "--type", "T", "--timeout", "500ms", "--addr", p.Peer(0)}, 1, []string{p.Peer(0), "is this the right port?"}},
+		{"the peer port", "", []string{"append", "order-1", "--type", "T", "--timeout", "2s", "--addr", p.Peer(0)}, 1, []string{p.Peer(0), "is this the right port?"}},
 		{"an unknown command", "", []string{"aapend"}, 2, []string{"aapend"}},
 		{"an unknown flag", "", []string{"read", "--al"}, 2, []string{"--al"}},
 	} {

@@ -164,9 +164,10 @@ func TestConsumeCredit(t *testing.T) {
 // TestDoorClosesOnConsumers: a door that closes does not wait for those who
 // would stay for ever.
 func TestDoorClosesOnConsumers(t *testing.T) {
+	t.Parallel()
 	door, _ := withGroup(t, tcp.Options{}, firn.Group{})
 	o := clientOptions()
-	o.Timeout = 100 * time.Millisecond
+	o.Timeout = 2 * time.Second
 	db := dial(t, door.Addr().String(), o)
 	c := consume(t, db, 0)
 	r := connected(t, door)

@@ -7,11 +7,14 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/replication/peer/peertest"
 	"github.com/firndb/firn/server/internal/tcp"
 	"github.com/firndb/firn/server/internal/tcp/tcptest"
 	"github.com/firndb/firn/server/wire"
@@ -28,6 +31,26 @@ type cluster struct {
 }
 
 func newCluster(t *testing.T) *cluster {
+	return clusterOn(t, func(string) net.Listener { return testenv.Listen(t) })
+}
+
+// inVirtualTime runs a test of timeouts. Its clients reach the cluster with the
+// given options.
+func inVirtualTime(t *testing.T, test func(*testing.T, *cluster, client.Options)) {
+	synctest.Test(t, func(t *testing.T) {
+		network := peertest.NewSim()
+		c := clusterOn(t, func(node string) net.Listener {
+			l, err := network.Host(node).Listen(node + ":7400")
+			if err != nil {
+				t.Fatal(err)
+			}
+			return l
+		})
+		test(t, c, client.Options{Dial: network.Host("client").Dial})
+	})
+}
+
+func clusterOn(t *testing.T, listen func(node string) net.Listener) *cluster {
 	store := firn.Memory()
 	c := &cluster{}
 	c.hints.Store(true)
@@ -63,7 +86,7 @@ func newCluster(t *testing.T) *cluster {
 		}
 	}
 	for _, b := range c.nodes {
-		c.doors = append(c.doors, tcptest.Serve(t, b, tcp.Options{}))
+		c.doors = append(c.doors, tcptest.ServeOn(t, listen(b.Is.Node), b, tcp.Options{}))
 	}
 	return c
 }
@@ -122,43 +145,38 @@ func TestLeader(t *testing.T) {
 // TestNoLeader: without a leader the caller learns, in time, that nothing was
 // done; a leader that comes up in time is found.
 func TestNoLeader(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t)
-	c.leader.Store(-1)
-	o := clientOptions()
-	o.Timeout = 100 * time.Millisecond
-	db := dial(t, c.addresses(), o)
-	_, err := db.Append(t.Context(), firn.To("s", firn.Any, firn.Draft{Type: "T"}))
-	var e *firn.Error
-	if !errors.As(err, &e) || e.Retry() != firn.RetrySafe {
-		t.Fatalf("got %v, want an error that says nothing was done", err)
-	}
-	patient := dial(t, c.addresses(), clientOptions())
-	c.elects.Store(7)
-	if _, err := patient.Append(t.Context(), firn.To("s", firn.Any, firn.Draft{Type: "T"})); err != nil {
-		t.Errorf("with a leader in the end: %v", err)
-	}
+	inVirtualTime(t, func(t *testing.T, c *cluster, o client.Options) {
+		c.leader.Store(-1)
+		db := dial(t, c.addresses(), o)
+		_, err := db.Append(t.Context(), firn.To("s", firn.Any, firn.Draft{Type: "T"}))
+		var e *firn.Error
+		if !errors.As(err, &e) || e.Retry() != firn.RetrySafe {
+			t.Fatalf("got %v, want an error that says nothing was done", err)
+		}
+		c.elects.Store(7)
+		if _, err := db.Append(t.Context(), firn.To("s", firn.Any, firn.Draft{Type: "T"})); err != nil {
+			t.Errorf("with a leader in the end: %v", err)
+		}
+	})
 }
 
 // TestNoLeaderAndNobodyElse: two of three nodes are gone, the third one knows
 // no leader. Whichever was asked last, the caller reads both.
 func TestNoLeaderAndNobodyElse(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t)
-	c.leader.Store(-1)
-	o := clientOptions()
-	o.Timeout, o.KeepAlive = 3*time.Second, patience
-	db := dial(t, c.addresses(), o)
-	for _, door := range c.doors[1:] {
-		if err := door.Close(t.Context()); err != nil {
-			t.Fatal(err)
+	inVirtualTime(t, func(t *testing.T, c *cluster, o client.Options) {
+		c.leader.Store(-1)
+		db := dial(t, c.addresses(), o)
+		for _, door := range c.doors[1:] {
+			if err := door.Close(t.Context()); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	_, err := db.Append(t.Context(), firn.To("s", firn.Any, firn.Draft{Type: "T"}))
-	var e *firn.Error
-	if !errors.As(err, &e) || e.Retry() != firn.RetrySafe || !strings.Contains(e.Message, "a does not lead") {
-		t.Fatalf("got %v, want also what the node that is there has said", err)
-	}
+		_, err := db.Append(t.Context(), firn.To("s", firn.Any, firn.Draft{Type: "T"}))
+		var e *firn.Error
+		if !errors.As(err, &e) || e.Retry() != firn.RetrySafe || !strings.Contains(e.Message, "a does not lead") {
+			t.Fatalf("got %v, want also what the node that is there has said", err)
+		}
+	})
 }
 
 // TestAnOpenOutcomeIsNotContradicted: one attempt may have done it, and those
@@ -174,32 +192,30 @@ func TestAnOpenOutcomeIsNotContradicted(t *testing.T) {
 		"no answer came":      {nil, "did not answer in time"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c := newCluster(t)
-			c.leader.Store(0)
-			c.nodes[0].OnAppend = func(ctx context.Context, _ []command.Write) (firn.Appended, error) {
-				c.leader.Store(-1)
-				if first.err == nil {
-					<-ctx.Done()
+			inVirtualTime(t, func(t *testing.T, c *cluster, o client.Options) {
+				c.leader.Store(0)
+				c.nodes[0].OnAppend = func(ctx context.Context, _ []command.Write) (firn.Appended, error) {
+					c.leader.Store(-1)
+					if first.err == nil {
+						<-ctx.Done()
+					}
+					return firn.Appended{}, first.err
 				}
-				return firn.Appended{}, first.err
-			}
-			for _, b := range c.nodes[1:] {
-				b.OnAppend = func(context.Context, []command.Write) (firn.Appended, error) {
-					return firn.Appended{}, firn.Errorf(firn.ErrUnavailable, "there is no leader at present; nothing was done, try again")
+				for _, b := range c.nodes[1:] {
+					b.OnAppend = func(context.Context, []command.Write) (firn.Appended, error) {
+						return firn.Appended{}, firn.Errorf(firn.ErrUnavailable, "there is no leader at present; nothing was done, try again")
+					}
 				}
-			}
-			o := clientOptions()
-			o.Timeout = 3 * time.Second
-			db := dial(t, c.addresses(), o)
-			_, err := db.Append(t.Context(), firn.To("s", firn.Any, firn.Draft{Type: "T", ID: firn.NewID()}))
-			var e *firn.Error
-			if !errors.As(err, &e) || e.Kind != firn.ErrUnknown || len(e.IDs) != 1 || e.Stream != "s" {
-				t.Fatalf("got %+v, want %v with the id", err, firn.ErrUnknown)
-			}
-			if !strings.Contains(e.Message, first.words) || !strings.Contains(e.Message, "with the same ids") || strings.Contains(e.Message, "nothing was done") {
-				t.Errorf("it says: %s", e.Message)
-			}
+				db := dial(t, c.addresses(), o)
+				_, err := db.Append(t.Context(), firn.To("s", firn.Any, firn.Draft{Type: "T", ID: firn.NewID()}))
+				var e *firn.Error
+				if !errors.As(err, &e) || e.Kind != firn.ErrUnknown || len(e.IDs) != 1 || e.Stream != "s" {
+					t.Fatalf("got %+v, want %v with the id", err, firn.ErrUnknown)
+				}
+				if !strings.Contains(e.Message, first.words) || !strings.Contains(e.Message, "with the same ids") || strings.Contains(e.Message, "nothing was done") {
+					t.Errorf("it says: %s", e.Message)
+				}
+			})
 		})
 	}
 }

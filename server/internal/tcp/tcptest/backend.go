@@ -14,6 +14,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/tcp"
 	"github.com/firndb/firn/server/wire"
@@ -64,10 +65,12 @@ func New(store firn.Store) *Backend {
 // ends.
 func Serve(t testing.TB, b tcp.Backend, o tcp.Options) *tcp.Server {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	return ServeOn(t, testenv.Listen(t), b, o)
+}
+
+// ServeOn is Serve on a given listener.
+func ServeOn(t testing.TB, l net.Listener, b tcp.Backend, o tcp.Options) *tcp.Server {
+	t.Helper()
 	door, err := tcp.Serve(l, b, o)
 	if err != nil {
 		t.Fatal(err)
