@@ -107,3 +107,14 @@ func (b *backoff) pause() {
 	case <-b.failure.done:
 	}
 }
+
+// pauseIfFailed slows down the flushes and compactions of a failed store, which Pebble
+// retries at once until it is closed. It is called when they create a table, because
+// they do not hold Pebble's lock then. The pause is short, since Close waits for it.
+func pauseIfFailed(failed <-chan struct{}) {
+	select {
+	case <-failed:
+		time.Sleep(100 * time.Millisecond)
+	default:
+	}
+}

@@ -26,7 +26,8 @@ type safeFS struct {
 	dir  string      // the store's directory; errors in others, like checkpoints, are returned
 	fail func(error) // does not return
 
-	damaged *atomic.Bool // see checkedTable
+	damaged *atomic.Bool    // see checkedTable
+	failed  <-chan struct{} // closed when the store has failed
 	hooks   Hooks
 }
 
@@ -55,6 +56,9 @@ func (d directory) Sync() error {
 // Create syncs the directory before it creates a marker. In the store's directory,
 // creating a marker or a manifest succeeds or does not return.
 func (d safeFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if IsTable(name) {
+		pauseIfFailed(d.failed)
+	}
 	if category == flushCategory && d.hooks.BeforeWrite != nil {
 		if err := d.hooks.BeforeWrite(); err != nil {
 			return nil, err

@@ -33,7 +33,7 @@ const UnflushedBytesMax = memTables * MemTableBytes
 // is off, because the Raft log holds every entry that is not flushed yet.
 func options(fs vfs.FS, dir string, cacheBytes int64, f *Failure) *pebble.Options {
 	o := &pebble.Options{
-		FS:                          &safeFS{FS: fs, dir: dir, fail: f.onDiskError, damaged: &f.damaged}, // a pointer, because Pebble compares file systems
+		FS:                          &safeFS{FS: fs, dir: dir, fail: f.onDiskError, damaged: &f.damaged, failed: f.done}, // a pointer, because Pebble compares file systems
 		Comparer:                    comparer,
 		FormatMajorVersion:          format,
 		DisableWAL:                  true,
