@@ -7,6 +7,8 @@ import (
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/firndb/firn/internal/planted"
 )
 
 // Raft handles one request after the other. While it writes the entries of one,
@@ -97,9 +99,7 @@ func (t *transport) prepare(l *letter) bool {
 		t.identify(request)
 	}
 	if request, ok := l.Command.(*raft.AppendEntriesRequest); ok {
-		if !t.rules.uncovered {
-			cover(t.log, request)
-		}
+		t.correct(request)
 		if !isBeat(request) && !t.rules.beatsWait {
 			l.raft = make(chan raft.RPCResponse, 1)
 			l.RespChan = l.raft
@@ -107,6 +107,16 @@ func (t *transport) prepare(l *letter) bool {
 	}
 	l.ready = true
 	return true
+}
+
+// correct changes a leader's request where the library would handle it wrongly.
+func (t *transport) correct(request *raft.AppendEntriesRequest) {
+	if !t.rules.uncovered {
+		cover(t.log, request)
+	}
+	if !planted.Is(planted.CommitAhead) {
+		limitToMatched(request)
+	}
 }
 
 // isBeat reports whether a request is a heartbeat, which names no entry.

@@ -53,6 +53,7 @@
 //	                          one whose transfer was interrupted refuses writes forever
 //	start.go                  a replica with a divergent log never recovers from an
 //	                          image; a log and a store that do not match go unnoticed
+//	matched.go                a follower commits an entry that the leader does not have
 //	cover.go                  a follower that started from an image hangs after a lost
 //	                          answer
 //	transport.go, identify    a node that has moved to another one's address is given

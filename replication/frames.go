@@ -45,9 +45,7 @@ func (t *transport) takeEntries(ctx context.Context, request *raft.AppendEntries
 	if t.barred() {
 		return nil, errGate
 	}
-	if !t.rules.uncovered {
-		cover(t.log, request)
-	}
+	t.correct(request)
 	answer := make(chan raft.RPCResponse, 1)
 	select {
 	case t.rpcs <- raft.RPC{Command: request, RespChan: answer}:

@@ -178,6 +178,7 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 	if err := t.withholdRemoval(id, args); err != nil {
 		return err
 	}
+	limitToMatched(args)
 	t.limitCommit(args)
 	if planted.Is(planted.AckBeforeMajority) && len(args.Entries) > 0 { // what is on its way counts as stored
 		early := *args
