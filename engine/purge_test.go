@@ -78,6 +78,7 @@ func TestPurge(t *testing.T) {
 // held reports whether a file of the engine holds a text.
 func held(t *testing.T, fs vfs.FS, text string) (found bool) {
 	t.Helper()
+	text = text[3 : len(text)-3] // compression may join its ends with the bytes around it
 	dir := engine.DataDir(fs, enginetest.Dir)
 	names, err := fs.List(dir)
 	if err != nil {

@@ -190,6 +190,9 @@ func reportRot(t testing.TB, seed uint64, tally map[string]*rotTally) {
 	}
 	share := 100 * all.reached / max(1, all.flips)
 	t.Logf("seed %d: %d flips, %d %% of them in bytes that a reader reaches; %d found, %d harmless\n%s", seed, all.flips, share, all.found, all.flips-all.found, b.String())
+	if all.flips < 100 {
+		return // too few for shares to mean anything
+	}
 	if share < 80 {
 		t.Errorf("only %d %% of the flips were in bytes that a reader reaches", share)
 	}

@@ -67,6 +67,7 @@ func TestSeparations(t *testing.T) {
 // apart from these files. What they learn from it gets into nothing that apply
 // decides by.
 var clocksAllowed = map[string]string{
+	"engine/internal/pebbledb/backoff.go": "slows the retries of a store that has failed",
 	"engine/subscription/messages.go":     "measures how long a consumer took",
 	"engine/subscription/subscription.go": "when it is time for a checkpoint at the head",
 

@@ -32,7 +32,7 @@ func TestFlippedBits(t *testing.T) {
 	}
 	want := contents(t, l)
 	newest := l.segments[len(l.segments)-1]
-	lastFrame, lastEnd := newest.run.offsets[len(newest.run.offsets)-1]-frameHeader, newest.end
+	lastFrame, lastEnd := l.lastFrame, newest.end
 	for kind, unsynced := range map[string]int{"killed": 100, "power cut": 0} {
 		crashed := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: unsynced, RNG: rand.New(rand.NewPCG(1, 1))})
 		names, err := crashed.List(dir)

@@ -147,6 +147,7 @@ func awaitApplied(t *testing.T, db *client.Client, address string) {
 // inFiles reports whether a file in a directory holds a text.
 func inFiles(t *testing.T, dir, text string) (found bool) {
 	t.Helper()
+	text = text[3 : len(text)-3] // compression may join its ends with the bytes around it
 	err := filepath.WalkDir(dir, func(path string, entry os.DirEntry, err error) error {
 		if err != nil || entry.IsDir() || entry.Name() == "ballast" {
 			return nil // just removed

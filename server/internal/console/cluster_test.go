@@ -48,5 +48,9 @@ func TestFollower(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	u.get("").is(http.StatusOK).has("There is no leader", "does not answer", "bill-0")
+	overview := u.get("")
+	for start := time.Now(); !strings.Contains(overview.text, "does not answer") && time.Since(start) < time.Minute; overview = u.get("") {
+		time.Sleep(100 * time.Millisecond)
+	}
+	overview.is(http.StatusOK).has("There is no leader", "does not answer", "bill-0")
 }
