@@ -1,7 +1,6 @@
 package engine_test
 
 import (
-	"bytes"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -14,6 +13,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 // After a purge no file holds what was removed: neither an event whose layer an
@@ -78,7 +78,6 @@ func TestPurge(t *testing.T) {
 // held reports whether a file of the engine holds a text.
 func held(t *testing.T, fs vfs.FS, text string) (found bool) {
 	t.Helper()
-	text = text[3 : len(text)-3] // compression may join its ends with the bytes around it
 	dir := engine.DataDir(fs, enginetest.Dir)
 	names, err := fs.List(dir)
 	if err != nil {
@@ -94,7 +93,7 @@ func held(t *testing.T, fs vfs.FS, text string) (found bool) {
 			t.Fatal(err)
 		}
 		f.Close()
-		found = found || bytes.Contains(b, []byte(text))
+		found = found || testenv.HasRemnant(b, text)
 	}
 	return found
 }

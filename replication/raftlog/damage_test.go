@@ -32,7 +32,10 @@ func TestFlippedBits(t *testing.T) {
 	}
 	want := contents(t, l)
 	newest := l.segments[len(l.segments)-1]
-	lastFrame, lastEnd := l.lastFrame, newest.end
+	lastFrame, lastEnd := newest.run.offsets[len(newest.run.offsets)-1]-frameHeader, newest.end
+	if len(newest.run.offsets) == 1 { // the entry shares its frame with the segment's first record
+		lastFrame = firstFrame
+	}
 	for kind, unsynced := range map[string]int{"killed": 100, "power cut": 0} {
 		crashed := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: unsynced, RNG: rand.New(rand.NewPCG(1, 1))})
 		names, err := crashed.List(dir)

@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/dump"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -147,13 +148,12 @@ func awaitApplied(t *testing.T, db *client.Client, address string) {
 // inFiles reports whether a file in a directory holds a text.
 func inFiles(t *testing.T, dir, text string) (found bool) {
 	t.Helper()
-	text = text[3 : len(text)-3] // compression may join its ends with the bytes around it
 	err := filepath.WalkDir(dir, func(path string, entry os.DirEntry, err error) error {
 		if err != nil || entry.IsDir() || entry.Name() == "ballast" {
 			return nil // just removed
 		}
 		b, err := os.ReadFile(path)
-		found = found || err == nil && bytes.Contains(b, []byte(text))
+		found = found || err == nil && testenv.HasRemnant(b, text)
 		return nil
 	})
 	if err != nil {
