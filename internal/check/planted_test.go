@@ -153,7 +153,7 @@ func (tier *tier) run(t *testing.T, binaries string, bug planted.Bug, seed uint6
 
 func testName(dir string) string { return strings.ReplaceAll(dir, "/", "-") + ".test" }
 
-// buildTests builds the tests of all tiers with the bugs.
+// buildTests builds the tests that are to catch a sample of the bugs.
 func buildTests(t *testing.T, first, stride int) (binaries string) {
 	t.Helper()
 	binaries = t.TempDir()

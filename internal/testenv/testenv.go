@@ -1,6 +1,6 @@
 // Package testenv reads the settings of tests from the environment: their
 // seeds, and how long they run. By default the seeds are random and the tests
-// short.
+// short. It also has small helpers that tests of several packages share.
 package testenv
 
 import (
