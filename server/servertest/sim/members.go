@@ -51,16 +51,26 @@ func (c *cluster) changeMembers(random *rand.Rand) {
 func (c *cluster) remove(s *seat) bool {
 	c.trace.add("%s is removed", s.id)
 	for limit := time.Now().Add(memberLimit); time.Now().Before(limit) && c.over.Err() == nil; c.wait(200 * time.Millisecond) {
-		ctx, cancel := context.WithTimeout(c.over, 5*time.Second)
-		err := c.operator.RemoveNode(ctx, s.id)
-		cancel()
-		c.trace.add("%s is removed: %v", s.id, err)
+		c.trace.add("%s is removed: %v", s.id, c.askToRemove(s))
 		if c.awaitRole(s, "") {
 			c.drop(s)
 			return true
 		}
 	}
 	return false
+}
+
+// askToRemove uses a new client, as the command line does. The operator's has the
+// addresses of the first nodes, which may all have been replaced.
+func (c *cluster) askToRemove(s *seat) error {
+	db, err := c.dial("operator")
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	ctx, cancel := context.WithTimeout(c.over, 5*time.Second)
+	defer cancel()
+	return db.RemoveNode(ctx, s.id)
 }
 
 // loseDisk gives a node an empty disk, with which it is started as ever, at the worst
