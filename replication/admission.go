@@ -1,7 +1,10 @@
 package replication
 
 import (
+	"slices"
 	"sync/atomic"
+
+	"github.com/hashicorp/raft"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/planted"
@@ -14,9 +17,9 @@ import (
 //
 // Every directory gets an id when it is first used. Members tell each other
 // their ids, and each permanently records the first id that it gets from a
-// member. A new directory takes no part in Raft (its gate is closed) until a
-// majority of the members has recorded its id, and no member refuses it because
-// it has recorded another id. A node that is still refused after some seconds
+// member. A new directory takes no part in Raft (its gate is closed) until
+// enough voters have recorded its id, and no member refuses it because it has
+// recorded another id. A node that is still refused after some seconds
 // stops with an error that explains this. When a member is removed, its record
 // is deleted, so that its name can join again.
 type admission struct {
@@ -70,28 +73,54 @@ func (a *admission) judge(id string, disk firn.ID, admitted, votes bool) (record
 	return stored && refused == "", refused
 }
 
-// seekAdmission opens the gate once a majority of the voters has recorded this
-// disk.
-func (n *Node) seekAdmission() {
-	a := &n.admission
-	if a.admitted.Load() {
-		return
+// forgetRemovedDisks deletes the records of nodes that an applied change of the
+// members does not name. After a crash old changes are applied again, so those
+// who are members now keep theirs.
+func (n *Node) forgetRemovedDisks(applied raft.Configuration) {
+	r := n.transport.raft.Load()
+	if r == nil {
+		return // Raft is being created
 	}
-	voters, knowing := 0, 0
+	keep := slices.Concat(applied.Servers, r.GetConfiguration().Configuration().Servers)
+	n.admission.disks.forget(func(id string) bool {
+		return !slices.ContainsFunc(keep, func(s raft.Server) bool { return string(s.ID) == id })
+	})
+}
+
+// hasWitnesses reports whether a majority of the voters has recorded this disk,
+// and none refuses it.
+//
+// Two majorities may have only this node in common, and it does not remember an
+// earlier disk. So once there has been an election, the other witnesses must be
+// half of the voters or more. Then one of them has also recorded the earlier disk.
+func (n *Node) hasWitnesses() bool {
+	voters, self, others, voted := 0, 0, 0, false
 	for _, m := range n.memberList() {
 		if !m.Voter {
 			continue
 		}
 		voters++
 		p := n.exchange.peer(m.ID)
-		if p.up && !p.refusedSince.IsZero() {
-			return // see heed
-		}
-		if m.ID == n.o.ID || p.up && p.knows {
-			knowing++
+		voted = voted || p.report.Term > 1
+		switch {
+		case m.ID == n.o.ID:
+			self = 1
+		case p.up && !p.refusedSince.IsZero():
+			return false // see heed
+		case p.up && p.knows:
+			others++
 		}
 	}
-	if voters == 0 || knowing < voters/2+1 {
+	if voted && 2*others < voters && !planted.Is(planted.EmptyDiskVotes) {
+		return false
+	}
+	return self+others > voters/2
+}
+
+// seekAdmission opens the gate once enough voters have recorded this disk.
+func (n *Node) seekAdmission() {
+	a := &n.admission
+	if a.admitted.Load() || !n.hasWitnesses() {
 		return
 	}
 	if err := a.log.SetUint64(nameAdmitted, 1); err != nil {

@@ -34,6 +34,7 @@ type peerState struct {
 	hash     *uint64       // at index hashAt
 	hashAt   uint64
 	knows    bool // it has recorded this node's disk
+	added    bool // it leads, and has this node as a member without a vote
 	disowns  bool // it last said that this node is not a member, and no leader was known since
 
 	refusedSince time.Time // zero: it does not refuse this node's disk; see heed
@@ -189,7 +190,7 @@ func (n *Node) ask(ctx context.Context, m member, q []byte) {
 		p.up, p.disowns = false, leaderless && (p.disowns || peer.IsNotMember(err))
 		return
 	}
-	p.disowns = leaderless && a.Disowns
+	p.added, p.disowns = a.Added, leaderless && a.Disowns
 	if a.Report.Applied > p.report.Applied {
 		p.advanced = time.Now()
 	}
@@ -203,12 +204,17 @@ func (n *Node) ask(ctx context.Context, m member, q []byte) {
 const refusalRounds = 5
 
 // heed records whether, and why, a peer refuses this node's disk because it has
-// recorded another one. It stops this node only if that continues, because a
-// lagging member also refuses a node that was removed and has joined again
-// under the same name. The caller holds the exchange's mu.
+// recorded another one. A lagging member also refuses a node that was removed and
+// has joined again under the same name. So a refusal does not count while the
+// leader says that this node has no vote, and it stops this node only if it
+// continues. The caller holds the exchange's mu.
 func (n *Node) heed(p *peerState, by, why string) {
+	added := false
+	for _, other := range n.exchange.peers {
+		added = added || other.up && other.added
+	}
 	switch {
-	case why == "" || n.admission.admitted.Load():
+	case why == "" || added || n.admission.admitted.Load():
 		p.refusedSince = time.Time{}
 	case p.refusedSince.IsZero():
 		p.refusedSince = time.Now()
@@ -246,6 +252,8 @@ func (n *Node) answerStatus(_ context.Context, from string, body []byte) ([]byte
 	a := answerReport{Report: n.report()}
 	if m, ok := n.member(from); ok { // a removed node may still be running when it joins again with another disk
 		a.Knows, a.Refused = n.admission.judge(from, q.Report.Disk, q.Report.Admitted, m.Suffrage == voter)
+		_, leads := n.leading()
+		a.Added = leads && m.Suffrage != voter
 	} else {
 		a.Disowns = n.knowsLeader() && len(n.members()) > 0
 	}

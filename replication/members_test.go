@@ -240,7 +240,7 @@ func TestJoinsAgainAfterItWasRemoved(t *testing.T) {
 }
 
 // A node is removed and joins again with an empty disk. A member that lags behind has
-// heard of neither and refuses it, and the node must not take that for the last word.
+// heard of neither and refuses it, but the node becomes a voter all the same.
 // Then the member catches up, maybe with an image, which does not tell it either that the
 // node was gone in between.
 func TestJoinsAgainWhereOneLags(t *testing.T) {
@@ -263,8 +263,8 @@ func TestJoinsAgainWhereOneLags(t *testing.T) {
 						last, _ := leader.log.LastIndex()
 						c.fill(&want, last, near...)
 					}
-					time.AfterFunc(3*time.Second, c.sim.Heal)
 				})
+				c.sim.Heal()
 				c.agree(want)
 			})
 		})

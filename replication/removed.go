@@ -52,7 +52,5 @@ func (n *Node) judgeMembership() {
 // membersChanged is called when a change of the members is applied.
 func (n *Node) membersChanged(members raft.Configuration) {
 	n.confirmed.Store(false)
-	n.admission.disks.forget(func(id string) bool {
-		return !slices.ContainsFunc(members.Servers, func(s raft.Server) bool { return string(s.ID) == id })
-	})
+	n.forgetRemovedDisks(members)
 }

@@ -93,6 +93,7 @@ type answerReport struct {
 	Refused string  `json:"refused,omitempty"` // why the asker's disk is not the one recorded here
 	Knows   bool    `json:"recorded"`          // the asker's disk is permanently recorded here
 
+	Added   bool `json:"added,omitempty"`   // this node leads, and the asker is a member without a vote
 	Disowns bool `json:"disowns,omitempty"` // this node follows a leader, and the asker is not a member
 }
 

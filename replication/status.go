@@ -120,7 +120,7 @@ func (n *Node) trouble() string {
 		return fmt.Sprintf("this node's clock is %v ahead of the other members'; above %v in either direction it does not append", ahead, clockRefuse)
 	}
 	if !n.admission.admitted.Load() && len(n.memberList()) > 0 {
-		return "this node waits until a majority of the members has answered it for the first time"
+		return "this node waits until a majority of the members has answered it for the first time; in a cluster that is in use, it does not count itself"
 	}
 	return ""
 }

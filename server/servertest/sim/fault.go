@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"sync/atomic"
 	"time"
+
+	"github.com/firndb/firn/client"
 )
 
 // Kind is a kind of fault. Each counts only where it has truly struck.
@@ -161,9 +163,7 @@ func (c *cluster) strike(kind Kind, random *rand.Rand) (mend func()) {
 		victim.excuse(time.Minute)
 		return c.fill(kind, victim.disk, &victim.disk.met, func(d *disk) { d.full.Store(true) })
 	case Transfer:
-		ctx, cancel := context.WithTimeout(c.over, 5*time.Second)
-		defer cancel()
-		if err := c.operator.Transfer(ctx, ""); err == nil {
+		if c.operate((*client.Client).Transfer, "") == nil {
 			c.struck(kind)
 		}
 	case Members:

@@ -7,6 +7,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"github.com/firndb/firn/client"
 )
 
 // memberLimit is how long a change of the members may take, in the midst of
@@ -51,7 +53,7 @@ func (c *cluster) changeMembers(random *rand.Rand) {
 func (c *cluster) remove(s *seat) bool {
 	c.trace.add("%s is removed", s.id)
 	for limit := time.Now().Add(memberLimit); time.Now().Before(limit) && c.over.Err() == nil; c.wait(200 * time.Millisecond) {
-		c.trace.add("%s is removed: %v", s.id, c.askToRemove(s))
+		c.trace.add("%s is removed: %v", s.id, c.operate((*client.Client).RemoveNode, s.id))
 		if c.awaitRole(s, "") {
 			c.drop(s)
 			return true
@@ -60,9 +62,9 @@ func (c *cluster) remove(s *seat) bool {
 	return false
 }
 
-// askToRemove uses a new client, as the command line does. The operator's has the
-// addresses of the first nodes, which may all have been replaced.
-func (c *cluster) askToRemove(s *seat) error {
+// operate makes a call with a new client, as the command line does. The operator's
+// has the addresses of the first nodes, which may all have been replaced.
+func (c *cluster) operate(call func(*client.Client, context.Context, string) error, id string) error {
 	db, err := c.dial("operator")
 	if err != nil {
 		return err
@@ -70,7 +72,7 @@ func (c *cluster) askToRemove(s *seat) error {
 	defer db.Close()
 	ctx, cancel := context.WithTimeout(c.over, 5*time.Second)
 	defer cancel()
-	return db.RemoveNode(ctx, s.id)
+	return call(db, ctx, id)
 }
 
 // loseDisk gives a node an empty disk, with which it is started as ever, at the worst
@@ -82,6 +84,10 @@ func (c *cluster) loseDisk(s *seat, random *rand.Rand) {
 	s.excuse(recovery + memberLimit)
 	others := slices.DeleteFunc(slices.Clone(c.nodes()), func(o *seat) bool { return o == s })
 	random.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
+	if random.IntN(2) == 0 && others[0].crash(0, random) { // it applies old changes of the members again
+		others[0].again()
+		c.wait(time.Duration(random.IntN(1000)) * time.Millisecond)
+	}
 	c.isolate(others[0])
 	c.wait(time.Duration(random.IntN(2000)) * time.Millisecond)
 	c.net.Heal()

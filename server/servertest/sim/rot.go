@@ -46,11 +46,11 @@ func (c *cluster) rot(s *seat, random *rand.Rand) (mend func()) {
 	return func() { c.closing.Go(s.again) }
 }
 
-// whole reports whether every node is up and has its vote, as a leader sees it.
+// whole reports whether every node is up and has its vote, and there is a leader.
 func (c *cluster) whole() bool {
 	ctx, cancel := context.WithTimeout(c.over, 500*time.Millisecond)
 	defer cancel()
-	status, err := c.operator.Status(ctx, "")
+	status, err := c.operator.Status(ctx, c.nodes()[0].address())
 	if err != nil || status.Leader == "" {
 		return false
 	}
