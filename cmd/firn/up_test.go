@@ -1,4 +1,4 @@
-package local
+package main
 
 import (
 	"log/slog"
@@ -6,11 +6,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
 
 func TestATakenPortLeavesKurrentDBOut(t *testing.T) {
+	t.Parallel()
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -18,7 +20,7 @@ func TestATakenPortLeavesKurrentDBOut(t *testing.T) {
 	defer taken.Close()
 	places := []server.Addresses{{Client: servertest.FreeAddress(t), Peer: servertest.FreeAddress(t)}}
 	var notes strings.Builder
-	l, err := StartWithKurrentDB(InProcess{}, t.TempDir(), places, slog.New(slog.DiscardHandler), taken.Addr().(*net.TCPAddr).Port, &notes)
+	l, err := local.StartWithKurrentDB(local.InProcess{}, t.TempDir(), places, slog.New(slog.DiscardHandler), taken.Addr().(*net.TCPAddr).Port, &notes)
 	if err != nil {
 		t.Fatal(err)
 	}
