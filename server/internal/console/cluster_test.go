@@ -43,13 +43,12 @@ func TestFollower(t *testing.T) {
 	cluster.Stop((follower + 2) % 3) // the leader
 	u.get("stream?name=bill-0").is(http.StatusOK)
 	cluster.Stop((follower + 1) % 3)
-	for start := time.Now(); status.Leader != "" && time.Since(start) < time.Minute; time.Sleep(50 * time.Millisecond) {
-		if status, err = db.Status(t.Context(), cluster.Address(follower)); err != nil {
-			t.Fatal(err)
-		}
-	}
+	// The last node may be handed the leadership, and keep it for a moment.
 	overview := u.get("")
-	for start := time.Now(); !strings.Contains(overview.text, "does not answer") && time.Since(start) < time.Minute; overview = u.get("") {
+	for start := time.Now(); time.Since(start) < time.Minute; overview = u.get("") {
+		if strings.Contains(overview.text, "There is no leader") && strings.Contains(overview.text, "does not answer") {
+			break
+		}
 		time.Sleep(100 * time.Millisecond)
 	}
 	overview.is(http.StatusOK).has("There is no leader", "does not answer", "bill-0")
