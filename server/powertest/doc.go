@@ -2,7 +2,7 @@
 // log, the vote, and every other file in the data directory. It is for tests.
 //
 //	report, broken := powertest.Run(ctx, seed, 20_000)
-//	points, broken := powertest.Every(ctx, seed, 4)
+//	points, broken := powertest.Every(ctx, seed, 4, 1)
 //	faults, broken := powertest.Faults(ctx, seed, 1, 1)
 //
 // A node is a cluster of one, built by package server, on a disk in memory

@@ -32,8 +32,8 @@ func (p Points) String() string {
 // Every cuts the power of a new node before every single operation that changes
 // its disk, from the first one on until it is closed, each time with none, half
 // and all of what was not synced, and recovers from each. The node does so many
-// steps.
-func Every(ctx context.Context, seed uint64, steps int) (Points, []Violation) {
+// steps. Of each stride recoveries only one is made.
+func Every(ctx context.Context, seed uint64, steps, stride int) (Points, []Violation) {
 	begun := time.Now()
 	r := new(run)
 	points := Points{Kinds: map[string]int{}}
@@ -57,8 +57,10 @@ func Every(ctx context.Context, seed uint64, steps int) (Points, []Violation) {
 			}
 		})
 	}
-	for _, m := range l.take() {
-		work <- m
+	for i, m := range l.take() {
+		if (seed+uint64(i))%uint64(stride) == 0 {
+			work <- m
+		}
 	}
 	close(work)
 	running.Wait()

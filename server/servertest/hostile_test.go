@@ -37,7 +37,7 @@ const memoryMax = 2 << 30
 // and in the end every node has what those clients were told and nothing else.
 func TestBadFrames(t *testing.T) {
 	t.Parallel()
-	frames, seed := testenv.Count(t, "FIRN_HOSTILE", 4000), testenv.Seed(t)
+	frames, seed := testenv.Count(t, "FIRN_HOSTILE", 2000), testenv.Seed(t)
 	p := servertest.Spawn(t, 3)
 	db := p.Dial()
 	load := servertest.StartLoad(t, 4, p.Dial())

@@ -3,6 +3,7 @@ package console_test
 import (
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
+	"github.com/firndb/firn/server/wire"
 )
 
 // TestFollower uses the console of a follower over TLS, until it is the only node left.
@@ -44,12 +46,11 @@ func TestFollower(t *testing.T) {
 	u.get("stream?name=bill-0").is(http.StatusOK)
 	cluster.Stop((follower + 1) % 3)
 	// The last node may be handed the leadership, and keep it for a moment.
-	overview := u.get("")
-	for start := time.Now(); time.Since(start) < time.Minute; overview = u.get("") {
-		if strings.Contains(overview.text, "There is no leader") && strings.Contains(overview.text, "does not answer") {
+	for start := time.Now(); time.Since(start) < time.Minute; time.Sleep(20 * time.Millisecond) {
+		status, err := db.Status(t.Context(), cluster.Address(follower))
+		if err == nil && status.Leader == "" && slices.ContainsFunc(status.Nodes, func(n wire.NodeStatus) bool { return !n.Up }) {
 			break
 		}
-		time.Sleep(100 * time.Millisecond)
 	}
-	overview.is(http.StatusOK).has("There is no leader", "does not answer", "bill-0")
+	u.get("").is(http.StatusOK).has("There is no leader", "does not answer", "bill-0")
 }

@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"errors"
+	"io"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/firndb/firn"
@@ -206,21 +209,29 @@ func TestBounds(t *testing.T) {
 // TestSilence: a client that gives no sign of life is asked, then let go; one
 // that answers stays.
 func TestSilence(t *testing.T) {
-	t.Parallel()
-	door := memoryDoor(t, tcp.Options{KeepAlive: 2 * time.Second})
-	dead, alive := connected(t, door), connected(t, door)
-	for range 2 {
-		if m := alive.receive(); m.Kind() != wire.KindPing {
-			t.Fatalf("got %v, want Ping", m.Kind())
+	synctest.Test(t, func(t *testing.T) {
+		network := newPipes()
+		tcptest.ServeOn(t, network, tcptest.New(firn.Memory()), tcp.Options{KeepAlive: 2 * time.Second})
+		connect := func() *raw {
+			nc, err := network.dial(t.Context(), "")
+			return newRaw(t, nc, err).greet()
 		}
-		alive.send(0, &wire.Plain{Is: wire.KindPong})
-	}
-	for {
-		if _, _, err := dead.frame(); err != nil {
-			break // the pings came, then the end
+		dead, alive := connect(), connect()
+		for range 2 {
+			if m := alive.receive(); m.Kind() != wire.KindPing {
+				t.Fatalf("got %v, want Ping", m.Kind())
+			}
+			alive.send(0, &wire.Plain{Is: wire.KindPong})
 		}
-	}
-	alive.works2()
+		var err error
+		for err == nil { // the pings, then the end
+			_, _, err = dead.frame()
+		}
+		if !errors.Is(err, io.EOF) {
+			t.Errorf("the silent connection ended with %v, want EOF", err)
+		}
+		alive.works2()
+	})
 }
 
 // works2 is works on a connection over which pings come too.

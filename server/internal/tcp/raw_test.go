@@ -26,6 +26,12 @@ const patience = time.Minute
 func rawDial(t testing.TB, door *tcp.Server) *raw {
 	t.Helper()
 	nc, err := net.Dial("tcp", door.Addr().String())
+	return newRaw(t, nc, err)
+}
+
+// newRaw takes the results of a dial.
+func newRaw(t testing.TB, nc net.Conn, err error) *raw {
+	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,11 +43,15 @@ func rawDial(t testing.TB, door *tcp.Server) *raw {
 // connected is rawDial with the handshake behind it.
 func connected(t testing.TB, door *tcp.Server) *raw {
 	t.Helper()
-	r := rawDial(t, door)
+	return rawDial(t, door).greet()
+}
+
+func (r *raw) greet() *raw {
+	r.t.Helper()
 	r.write([]byte(wire.Magic))
 	r.send(0, &wire.Hello{VersionMin: 1, VersionMax: 1})
 	if _, ok := r.receive().(*wire.Welcome); !ok {
-		t.Fatal("no Welcome")
+		r.t.Fatal("no Welcome")
 	}
 	return r
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/internal/tcp"
 	"github.com/firndb/firn/server/internal/tcp/tcptest"
 	"github.com/firndb/firn/server/wire"
@@ -82,7 +83,7 @@ func TestAnswersNotTaken(t *testing.T) {
 		}
 	}
 	door := tcptest.Serve(t, tcptest.New(store), tcp.Options{MaxBytesSending: budget})
-	for range 6 {
+	for range testenv.Rounds(3, 6) {
 		r := connected(t, door)
 		r.nc.(*net.TCPConn).SetReadBuffer(4 << 10)
 		for call := range uint64(8) {

@@ -1,0 +1,10 @@
+package testenv
+
+// Tests have small heaps and allocate much, so the collector would run every few
+// megabytes and take a fifth of their time. It counts this block as live, and runs
+// that much less often. Nothing touches the block, so it takes no real memory.
+//
+//lint:ignore U1000 only the collector looks at it
+var heapFloor []byte
+
+func init() { heapFloor = make([]byte, 32<<20) }
