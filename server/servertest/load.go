@@ -26,7 +26,8 @@ type Load struct {
 	seed    uint64
 	cancel  context.CancelFunc
 	running sync.WaitGroup
-	awaited atomic.Bool // the test waits for appends
+	awaited atomic.Bool   // the test waits for appends
+	wake    chan struct{} // ends the pause of a client
 	repeats atomic.Int64
 	longest atomic.Int64 // time between two acknowledged appends of one client, ns
 }
@@ -39,7 +40,7 @@ const repeatTimeout = time.Minute
 func StartLoad(t testing.TB, clients int, stores ...firn.Store) *Load {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
-	l := &Load{t: t, seed: testenv.Seed(t), cancel: cancel}
+	l := &Load{t: t, seed: testenv.Seed(t), cancel: cancel, wake: make(chan struct{}, clients)}
 	t.Cleanup(cancel)
 	for i := range clients {
 		c := &loader{
@@ -56,6 +57,9 @@ func (l *Load) Await(n int) {
 	l.t.Helper()
 	l.awaited.Store(true)
 	defer l.awaited.Store(false)
+	for len(l.wake) < cap(l.wake) {
+		l.wake <- struct{}{}
+	}
 	want, deadline := l.Ledger.Count(check.Done)+n, time.Now().Add(startTimeout)
 	for l.Ledger.Count(check.Done) < want {
 		if time.Now().After(deadline) {
@@ -108,18 +112,22 @@ func (c *loader) run(ctx context.Context) {
 			c.load.t.Errorf("an append is still unknown after %v: %v", repeatTimeout, err)
 			return
 		}
-		c.pause()
+		c.pause(ctx)
 	}
 }
 
 // pause waits between two appends. Clients hurry during Await, so that appends are
 // in flight when the test's next fault strikes. Otherwise they spare the processor.
-func (c *loader) pause() {
-	longest := 160 * time.Millisecond
+func (c *loader) pause(ctx context.Context) {
+	longest := 600 * time.Millisecond
 	if c.load.awaited.Load() || testenv.Long() {
 		longest = 24 * time.Millisecond
 	}
-	time.Sleep(time.Duration(c.random.Int64N(int64(longest))))
+	select {
+	case <-time.After(time.Duration(c.random.Int64N(int64(longest)))):
+	case <-c.load.wake:
+	case <-ctx.Done():
+	}
 }
 
 func (c *loader) acknowledged(now time.Time) {
