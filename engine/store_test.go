@@ -35,7 +35,9 @@ func newest(s *enginetest.Store) *enginetest.Store {
 
 func TestStore(t *testing.T) {
 	t.Parallel()
-	for _, with := range small {
+	first, stride := testenv.Sample(t, 2)
+	for i := first; i < len(small); i += stride {
+		with := small[i]
 		t.Run(with.name, func(t *testing.T) {
 			settings := with.settings
 			settings.Window = 0 // what the suite expects

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/client/projection"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 // projecting, set in the environment of this test binary, makes it a program
@@ -29,6 +30,7 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(0)
 	}
+	testenv.Parallel(4)
 	os.Exit(m.Run())
 }
 

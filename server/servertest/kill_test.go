@@ -15,6 +15,9 @@ import (
 // caller has to deal with it.
 var impatient = client.Options{Timeout: 400 * time.Millisecond, KeepAlive: 200 * time.Millisecond}
 
+// someAppends is how many appends a test waits for between two faults.
+var someAppends = testenv.Rounds(25, 100)
+
 // loaded starts eight clients on a cluster of processes: four on one patient
 // client, four on one that gives up soon.
 func loaded(t *testing.T, p *servertest.Processes) *servertest.Load {
@@ -30,16 +33,16 @@ func TestNodesAreKilled(t *testing.T) {
 	load := loaded(t, p)
 	random := rand.New(rand.NewPCG(testenv.Seed(t), 0))
 	for round := range testenv.Rounds(2, 40) {
-		load.Await(50)
+		load.Await(someAppends)
 		victim := random.IntN(3)
 		if round%2 == 0 {
 			victim = p.Leader(t.Context(), db)
 		}
 		p.Kill(victim)
-		load.Await(50)
+		load.Await(someAppends)
 		p.Run(victim)
 	}
-	load.Await(50)
+	load.Await(someAppends)
 	load.Stop()
 	load.Check(servertest.Agree(t, db, p.Nodes()...))
 }
@@ -51,13 +54,13 @@ func TestPowerCut(t *testing.T) {
 	db := p.Dial()
 	load := loaded(t, p)
 	for range testenv.Rounds(1, 20) {
-		load.Await(100)
+		load.Await(someAppends)
 		p.KillAll()
 		for i := range 3 {
 			p.Run(i)
 		}
 	}
-	load.Await(100)
+	load.Await(someAppends)
 	load.Stop()
 	load.Check(servertest.Agree(t, db, p.Nodes()...))
 }

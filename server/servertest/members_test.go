@@ -43,19 +43,19 @@ func TestMembersChange(t *testing.T) {
 	p := servertest.Spawn(t, 3)
 	db := p.Dial()
 	load := loaded(t, p)
-	load.Await(100)
+	load.Await(someAppends)
 	joined := p.Join()
 	awaitRole(t, db, "n4", "voter")
-	load.Await(50)
+	load.Await(someAppends)
 
 	leader := p.Leader(t.Context(), db)
 	old := fmt.Sprintf("n%d", leader+1)
 	servertest.Firn(t, "", "cluster", "remove", old, "--addr", p.Addresses).Want(t, 0, `"removed":true`)
-	load.Await(50)
+	load.Await(someAppends)
 	if status, log := p.Stop(leader); status != 0 {
 		t.Errorf("a node that was removed stops with exit status %d:\n%s", status, log)
 	}
-	load.Await(50)
+	load.Await(someAppends)
 	db = servertest.Dial(t, p.Address(joined), client.Options{})
 	awaitRole(t, db, old, "")
 	load.Stop()
@@ -71,7 +71,7 @@ func TestADeadNodeIsReplaced(t *testing.T) {
 	p := servertest.Spawn(t, 3)
 	db := p.Dial()
 	load := loaded(t, p)
-	load.Await(100)
+	load.Await(someAppends)
 	dead := (p.Leader(t.Context(), db) + 1) % 3
 	name := fmt.Sprintf("n%d", dead+1)
 	p.Kill(dead)
@@ -82,7 +82,7 @@ func TestADeadNodeIsReplaced(t *testing.T) {
 	p.Run(dead)
 	const words = "remove"
 	p.AwaitLog(dead, "that it may not take part", func(log string) bool { return strings.Contains(log, words) })
-	load.Await(50)
+	load.Await(someAppends)
 	t.Logf("%.2000s", p.Log(dead))
 	p.Kill(dead)
 
@@ -93,7 +93,7 @@ func TestADeadNodeIsReplaced(t *testing.T) {
 	}
 	p.Rejoin(dead, p.Address((dead+1)%3))
 	awaitRole(t, db, name, "voter")
-	load.Await(50)
+	load.Await(someAppends)
 	load.Stop()
 	load.Check(servertest.Agree(t, db, p.Nodes()...))
 }

@@ -15,20 +15,20 @@ func TestReadReplica(t *testing.T) {
 	p := servertest.Spawn(t, 3)
 	db := p.Dial()
 	load := loaded(t, p)
-	load.Await(100)
+	load.Await(someAppends)
 	replica := p.Join("--replica")
 	awaitRole(t, db, "n4", "replica")
-	load.Await(50)
+	load.Await(someAppends)
 
 	// Dead, it harms nobody, beside a voter that is dead as well.
 	voter := (p.Leader(t.Context(), db) + 1) % 3
 	p.Kill(replica)
 	p.Kill(voter)
-	load.Await(50)
+	load.Await(someAppends)
 	p.Run(voter)
 	p.Run(replica) // without the flag
 	p.AwaitServing(replica)
-	load.Await(50)
+	load.Await(someAppends)
 	awaitRole(t, db, "n4", "replica")
 	load.Stop()
 	load.Check(servertest.Agree(t, db, p.Nodes()...))

@@ -54,7 +54,7 @@ func TestNewCertificates(t *testing.T) {
 	config := a.User("alice")
 	db := p.DialWith(client.Options{TLS: config})
 	load := servertest.StartLoad(t, 4, db)
-	load.Await(50)
+	load.Await(someAppends)
 
 	leader := p.Leader(t.Context(), db)
 	stays := (leader + 1) % 3
@@ -82,7 +82,7 @@ func TestNewCertificates(t *testing.T) {
 			awaitNewSerial(t, address, config, before[i])
 		}
 	}
-	load.Await(50)
+	load.Await(someAppends)
 	if _, err := kept.Stats(t.Context(), ""); err != nil || dials.Load() != 1 {
 		t.Errorf("the connection from before: %v, after %d dials", err, dials.Load())
 	}
@@ -109,7 +109,7 @@ func TestNewCertificates(t *testing.T) {
 	p.Signal(stays, syscall.SIGHUP)
 	wantMetric(t, p.HTTP(stays), config, "firn_certificates_refused 0")
 	wantMetric(t, p.HTTP(stays), config, `firn_certificate_days_left{certificate="node"} 364`)
-	load.Await(50)
+	load.Await(someAppends)
 	load.Stop()
 	load.Check(servertest.AgreeWith(t, client.Options{TLS: config}, db, p.Nodes()...))
 

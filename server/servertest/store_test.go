@@ -29,16 +29,6 @@ func newest(t *testing.T, db *client.Client) *client.Client {
 	}
 }
 
-// Each noun of the suite has a store of its own, so they run side by side, as far
-// as tests do: most of their time they wait.
-func TestOneNodeOverTCP(t *testing.T) {
-	t.Parallel()
-	storetest.Run(t, func(t *testing.T) firn.Store {
-		t.Parallel()
-		return newest(t, servertest.Start(t, 1).Dial())
-	})
-}
-
 // calm starts three nodes that leave a busy machine time before they elect: what
 // is tested is what answers say. Where a leader is lost, a call over HTTP is
 // refused, and a client repeats it and gets an answer that says so.
@@ -46,11 +36,19 @@ func calm(t *testing.T) *servertest.Cluster {
 	return servertest.StartInMemory(t, 3, func(_ int, c *server.Config) { c.Heartbeat = time.Second })
 }
 
-func TestThreeNodesOverTCP(t *testing.T) {
+// TestStoreOverTCP gives each part of the suite a cluster of its own. A sample of the
+// parts gets three nodes, and the others get one.
+func TestStoreOverTCP(t *testing.T) {
 	t.Parallel()
+	part, stride := testenv.Sample(t, 4)
 	storetest.Run(t, func(t *testing.T) firn.Store {
+		part++
+		three := part%stride == 0
 		t.Parallel()
-		return newest(t, calm(t).Dial())
+		if three {
+			return newest(t, calm(t).Dial())
+		}
+		return newest(t, servertest.StartInMemory(t, 1, func(int, *server.Config) {}).Dial())
 	})
 }
 

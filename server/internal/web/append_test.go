@@ -25,6 +25,7 @@ const (
 // failing reads nothing but an error.
 
 func TestAppendInEveryMode(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	a := d.do("POST", "/streams/order-42", structured+"If-None-Match: *", placed).wants(t, 201)
 	want := regexp.MustCompile(`^\{"stream":"order-42","first_revision":0,"last_revision":0,"first_position":1,"last_position":1,"time":"[^"]+","ids":\["` + someID + `"\],"repeated":false\}\n$`)
@@ -59,6 +60,7 @@ func TestAppendInEveryMode(t *testing.T) {
 
 // TestNames holds that any name can be written in a path.
 func TestNames(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	for encoded, name := range map[string]string{"a%2Fb-1": "a/b-1", "a%20b-1": "a b-1", "%E2%98%83-1": "☃-1", "a+b": "a+b", "%2E%2E": "..", "a%25": "a%", "a&b=c:d@e": "a&b=c:d@e"} {
 		a := d.do("POST", "/streams/"+encoded+"?type=T", plainJSON, "1").wants(t, 201, `{"stream":"`+name+`"`)
@@ -73,6 +75,7 @@ func TestNames(t *testing.T) {
 }
 
 func TestUnmetExpectations(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.fill("a-1", 3)
 	post := func(path, head string) answer { return d.do("POST", path+"?type=T", plainJSON+head, "1") }
@@ -101,6 +104,7 @@ func TestUnmetExpectations(t *testing.T) {
 }
 
 func TestBadAppends(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{BodyBytes: 2000, EventBytes: 100, AppendEvents: 3})
 	long := strings.Repeat("x", 90)
 	for _, test := range []struct {
@@ -170,6 +174,7 @@ func TestBadAppends(t *testing.T) {
 }
 
 func TestAppendThatIsNotAnsweredInTime(t *testing.T) {
+	t.Parallel()
 	var disk sync.Mutex
 	d := doorTo(t, startNode(t, func(_ *server.Config, s *server.Surroundings) {
 		s.BeforeApply = func() {
@@ -190,6 +195,7 @@ func TestAppendThatIsNotAnsweredInTime(t *testing.T) {
 
 // TestAByteOrderMark is passed over before JSON, and is data where the body is not.
 func TestAByteOrderMark(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.do("POST", "/streams/a-1?type=T", plainJSON, "\uFEFF1").wants(t, 201)
 	d.do("POST", "/streams/order-42", structured, "\uFEFF"+placed).wants(t, 201)
@@ -200,6 +206,7 @@ func TestAByteOrderMark(t *testing.T) {
 
 // TestWhatOtherSendersWrite: CloudEvents as the specification allows them.
 func TestWhatOtherSendersWrite(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	post := func(head, body string) answer { return d.do("POST", "/streams/a-1", head, body) }
 	d.do("POST", "/streams/a-1", "ce-specversion: \"1.0\"\nce-type: \"Order \\\"Placed\\\"\"\nce-source: \"shop\"\nce-id: 1", "hello").wants(t, 201)
@@ -212,6 +219,7 @@ func TestWhatOtherSendersWrite(t *testing.T) {
 // TestSourceAndIDNameAnEvent: one UUID from two sources is two events, each of
 // which can be repeated. From one source it is one event.
 func TestSourceAndIDNameAnEvent(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	capitals := strings.Replace(placed, someID, strings.ToUpper(someID), 1)
 	for _, event := range []string{placed, strings.Replace(placed, "shop", "office", 1), strings.Replace(capitals, "shop", "mail", 1)} {
@@ -228,6 +236,7 @@ func TestSourceAndIDNameAnEvent(t *testing.T) {
 
 // TestIdempotencyKey: two requests with one key are one event.
 func TestIdempotencyKey(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	for _, key := range []string{someID, `"8e03978e-40d5-43e8-bc93-6894a57f9324"`, "order 42, paid"} {
 		head := plainJSON + "Idempotency-Key: " + key

@@ -127,6 +127,7 @@ func TestFollow(t *testing.T) {
 }
 
 func TestFollowRefused(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.fill("a-1", 1)
 	const sse = "Accept: text/event-stream\n"
@@ -158,6 +159,7 @@ func TestFollowRefused(t *testing.T) {
 // TestMessageIDs: an id tells position and history, and what it told is what a
 // client comes back with, also one that has an id of an earlier release.
 func TestMessageIDs(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.fill("a-1", 2)
 	history := firn.NewID()
@@ -174,6 +176,7 @@ func TestMessageIDs(t *testing.T) {
 // TestHeartbeat waits for comments while nothing happens, and for an error that
 // comes afterwards.
 func TestHeartbeat(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{Heartbeat: time.Millisecond})
 	d.fill("a-1", 1)
 	f := follow(t, "http://"+d.serve()+"/all?from=end", "")
@@ -189,6 +192,7 @@ func TestHeartbeat(t *testing.T) {
 
 // TestCloseEndsSubscriptions at once, with the reason and a whole answer.
 func TestCloseEndsSubscriptions(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.fill("a-1", 1)
 	address := d.serve()

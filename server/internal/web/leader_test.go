@@ -96,6 +96,7 @@ func (d *door) ack(token string) answer {
 }
 
 func TestWorkersOnAnyNode(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := startCluster(t, nil)
 		leader, follower, other := c.roles()
@@ -147,6 +148,7 @@ func TestWorkersOnAnyNode(t *testing.T) {
 
 // TestALostAnswerOfTheLeader is asked for again, and the events are stored once.
 func TestALostAnswerOfTheLeader(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := startCluster(t, nil)
 		leader, follower, other := c.roles()
@@ -168,6 +170,7 @@ func TestALostAnswerOfTheLeader(t *testing.T) {
 
 // TestCallersArePassedOn to a leader that has no HTTP port itself.
 func TestCallersArePassedOn(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		authority, operator := servertest.NewAuthority(t), firn.NewToken()
 		c := startCluster(t, func(config *server.Config) {
@@ -203,6 +206,7 @@ func TestCallersArePassedOn(t *testing.T) {
 // TestWaitingWorkersHoldUpNothing: their polls share a connection to the leader with each
 // other, and with large requests and answers.
 func TestWaitingWorkersHoldUpNothing(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := startCluster(t, nil)
 		_, follower, _ := c.roles()

@@ -17,6 +17,7 @@ import (
 )
 
 func TestHealthSaysWhyItIsNotReady(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	if a := d.get("/health/ready").wants(t, 200); a.body != "ready\n" {
 		t.Errorf("%q", a.body)
@@ -27,6 +28,7 @@ func TestHealthSaysWhyItIsNotReady(t *testing.T) {
 }
 
 func TestWarnings(t *testing.T) {
+	t.Parallel()
 	var back atomic.Int64
 	d := doorTo(t, startNode(t, func(_ *server.Config, s *server.Surroundings) {
 		s.Now = func() time.Time { return time.Now().Add(-time.Duration(back.Load())) }
@@ -49,6 +51,7 @@ func page(t *testing.T, name string) string {
 // TestMetricNamesAreDocumented holds the names that a node serves against the
 // list in docs/operations.md, both ways.
 func TestMetricNamesAreDocumented(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.metrics.Appended(1, time.Millisecond, nil)
 	d.metrics.Appended(1, time.Millisecond, firn.Errorf(firn.ErrConflict, "no"))
@@ -75,6 +78,7 @@ func TestMetricNamesAreDocumented(t *testing.T) {
 
 // TestStatusOfEveryKind holds the statuses against the list in docs/errors.md.
 func TestStatusOfEveryKind(t *testing.T) {
+	t.Parallel()
 	text := page(t, "errors.md")
 	for _, kind := range firn.Kinds() {
 		err := firn.Errorf(kind, "so it is")
@@ -97,6 +101,7 @@ func TestStatusOfEveryKind(t *testing.T) {
 
 // TestWhoCalls: a request needs a token that is known; health and the description are for everybody.
 func TestWhoCalls(t *testing.T) {
+	t.Parallel()
 	const secret, nobody = "0123456789abcdef0123456789abcdef", `{"error":{"kind":"unauthenticated",`
 	d := doorTo(t, startNode(t, func(c *server.Config, _ *server.Surroundings) { c.RequireUsers, c.AdminToken = true, secret }), web.Options{})
 	for _, path := range []string{"/all", "/streams/a", "/categories/a", "/metrics"} {

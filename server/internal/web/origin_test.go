@@ -10,6 +10,7 @@ import (
 )
 
 func TestOtherOrigins(t *testing.T) {
+	t.Parallel()
 	const shop, token, allow = "Origin: https://shop.example", "Authorization: Bearer any", "Access-Control-Allow-Origin"
 	d := newDoor(t, web.Options{CORSOrigins: []string{"https://shop.example"}, Console: func(api http.Handler) http.Handler { return api }})
 	for _, request := range []string{"POST /v1/append", "POST /streams/a?type=T"} {
@@ -41,6 +42,7 @@ func TestOtherOrigins(t *testing.T) {
 }
 
 func TestHosts(t *testing.T) {
+	t.Parallel()
 	n := startNode(t, nil)
 	check := func(o web.Options, answered, refused string) {
 		t.Helper()
@@ -65,6 +67,7 @@ func TestHosts(t *testing.T) {
 }
 
 func TestBehindAProxy(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	trusting := doorTo(t, d.node, web.Options{TrustProxy: true})
 	for _, c := range []struct {

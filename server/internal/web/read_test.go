@@ -25,6 +25,7 @@ func positions(body string) string {
 }
 
 func TestReadParameters(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.fill("a-1", 4)
 	d.fill("b-1", 2)
@@ -96,6 +97,7 @@ func TestReadParameters(t *testing.T) {
 // TestReadFromBeyondTheEnd: whoever polls with a checkpoint that the store does not
 // reach is told so, and whoever waits for the next event is not.
 func TestReadFromBeyondTheEnd(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.fill("a-1", 2)
 	d.fill("b-1", 1)
@@ -118,6 +120,7 @@ func TestReadFromBeyondTheEnd(t *testing.T) {
 }
 
 func TestTags(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.fill("a-1", 3)
 	a := d.get("/streams/a-1").wants(t, 200)
@@ -155,6 +158,7 @@ func TestTags(t *testing.T) {
 }
 
 func TestForms(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.fill("a-1", 2)
 	const lines, list = "application/x-ndjson", "application/json"
@@ -180,6 +184,7 @@ func TestForms(t *testing.T) {
 }
 
 func TestOtherPathsAndMethods(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.get("/").wants(t, 404, "there is nothing at /", "/openapi.json")
 	d.get("/streams/").wants(t, 404)
@@ -196,6 +201,7 @@ func TestOtherPathsAndMethods(t *testing.T) {
 // TestAnErrorInTheMiddle has a status as long as nothing has left, and cuts the
 // answer off afterwards.
 func TestAnErrorInTheMiddle(t *testing.T) {
+	t.Parallel()
 	damaged := firn.Errorf(firn.ErrDamaged, "layer 7 is damaged")
 	e := &firn.Event{Stream: "a-1", Position: 1, Type: "T", ContentType: firn.JSON, Data: []byte(`"` + strings.Repeat("x", 1000) + `"`)}
 	early := httptest.NewRecorder()
@@ -215,6 +221,7 @@ func TestAnErrorInTheMiddle(t *testing.T) {
 }
 
 func TestReadThatIsNotAnsweredInTime(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.get("/all?wait-for=9&timeout=10ms").wants(t, 503, `"kind":"timeout"`, "no answer within 10ms")
 }
@@ -222,6 +229,7 @@ func TestReadThatIsNotAnsweredInTime(t *testing.T) {
 // TestTagChangesWithTheBody: whoever has an old body never hears that it is the
 // newest, and what is sent back as If-Match is still understood.
 func TestTagChangesWithTheBody(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.fill("a-1", 4)
 	change := func(life firn.Life) func() {
@@ -270,6 +278,7 @@ func TestTagChangesWithTheBody(t *testing.T) {
 // TestMixedReleases: while nodes of an earlier release take only a revision as a
 // tag and only a position as an id, nothing else is given out.
 func TestMixedReleases(t *testing.T) {
+	t.Parallel()
 	d := doorTo(t, startNode(t, func(_ *server.Config, s *server.Surroundings) { s.Knows = 2 }), web.Options{})
 	d.fill("a-1", 4)
 	const array = "Accept: application/json\n"
@@ -283,6 +292,7 @@ func TestMixedReleases(t *testing.T) {
 }
 
 func TestMarkInHeaders(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	large := `"` + strings.Repeat("x", 40<<10) + `"` // so that the headers leave with the first event
 	for _, tag := range []string{"x", "x", "x", "y"} {

@@ -12,6 +12,7 @@ import (
 )
 
 func TestAppendOnAFollower(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, testAppendOnAFollower)
 }
 
@@ -45,6 +46,7 @@ func testAppendOnAFollower(t *testing.T) {
 // TestLeadershipLostWhileTheBodyArrives: the client is redirected if the new leader has an HTTP
 // port, and otherwise told to try again.
 func TestLeadershipLostWhileTheBodyArrives(t *testing.T) {
+	t.Parallel()
 	for _, hasPort := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {
 			c := startCluster(t, func(config *server.Config) {

@@ -15,6 +15,7 @@ import (
 
 // TestAKeyHoldsForGood: within the engine's window, and after it in a short and in a long stream.
 func TestAKeyHoldsForGood(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	const a, b = `{"stream":"a-1","type":"T","data":1}`, `{"stream":"b-1","type":"T","data":{"n": 1}}`
 	send := func(key string, events ...string) answer {
@@ -34,6 +35,7 @@ func TestAKeyHoldsForGood(t *testing.T) {
 
 // TestLongPollsMissNothing follows appends of several sizes while they are made.
 func TestLongPollsMissNothing(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		d := newDoor(t, web.Options{})
 		sizes := []int{1, 3, 700, 2, 2, 1}
@@ -61,6 +63,7 @@ func TestLongPollsMissNothing(t *testing.T) {
 }
 
 func TestPagesAreLimitedInBytes(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	for _, stream := range []string{"a-1", "a-2", "a-3"} {
 		d.fillLarge(stream, 1, 600_000)
@@ -77,6 +80,7 @@ func TestPagesAreLimitedInBytes(t *testing.T) {
 
 // TestBodiesOfManySmallParts are refused before each part has taken memory.
 func TestBodiesOfManySmallParts(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.send("POST /v1/append", `{"events":[`+strings.Repeat("{},", 5000)+`{}]}`).wants(t, 413, "more than 4096")
 	d.send("POST /v1/append", `{"events":[{`+strings.Repeat(`"":0,`, 5000)+`"":0}]}`).wants(t, 400, "more than 64 members")
@@ -85,6 +89,7 @@ func TestBodiesOfManySmallParts(t *testing.T) {
 }
 
 func TestCloudEventsOfManyMembers(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	members := func(n int) string {
 		all := make([]string, n)
@@ -104,5 +109,6 @@ func TestCloudEventsOfManyMembers(t *testing.T) {
 }
 
 func TestAMissingBodyIsNamed(t *testing.T) {
+	t.Parallel()
 	newDoor(t, web.Options{}).do("POST", "/v1/groups/g/replay", "", "").wants(t, 400, "has no body")
 }

@@ -25,6 +25,7 @@ func addUser(t *testing.T, store server.Store, name string, user firn.UserChange
 // TestWhoMayUseEachRoute asks every route under /v1 about the category a: without a
 // token, from another origin, and as each kind of user.
 func TestWhoMayUseEachRoute(t *testing.T) {
+	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.fill("a-1", 2)
 	d.send("POST /v1/groups", `{"name":"g","category":"a"}`).wants(t, 200)

@@ -1,0 +1,12 @@
+package web_test
+
+import (
+	"testing"
+
+	"github.com/firndb/firn/internal/testenv"
+)
+
+func TestMain(m *testing.M) {
+	testenv.Parallel(6)
+	m.Run()
+}
