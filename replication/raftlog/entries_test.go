@@ -178,6 +178,7 @@ func TestRemovedEntriesFreeTheDisk(t *testing.T) {
 		must(t, err)
 		for index := uint64(1); index <= 300; index++ {
 			must(t, l.StoreLog(&raft.Log{Index: index, Term: 1, Data: noise(64<<10, index)}))
+			synctest.Wait() // for the next segment; until it is ready, the current one grows
 		}
 		before := diskBytes(t, fs)
 		snapshotAt(t, l, 290, 1)
