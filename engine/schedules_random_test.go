@@ -40,7 +40,11 @@ func TestRandomSchedules(t *testing.T) {
 			if result.Err != nil {
 				got = outcome(nil, result.Err)
 			}
-			same(writes, got, outcome(store.Append(ctx, writes...)))
+			done, err := store.Append(ctx, writes...)
+			// An invalid append that also reuses the id of an operation may get either error.
+			if got != firn.ErrIDReused.String() || !errors.Is(err, firn.ErrInvalid) {
+				same(writes, got, outcome(done, err))
+			}
 		case n < 180:
 			s.now = s.now.Add(time.Duration(g.IntN(8)-2) * time.Second)
 		case n < 184:
