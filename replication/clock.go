@@ -21,18 +21,24 @@ const (
 // node's. believed is the result of the previous comparison. ok is false if
 // less than a majority has answered.
 func clockError(offsets []time.Duration, members int, believed time.Duration) (ahead time.Duration, ok bool) {
-	all := append([]time.Duration{0}, offsets...)
-	if len(all) < members/2+1 || len(all) < 2 {
+	if len(offsets) < max(1, members/2) {
 		return 0, false
 	}
-	slices.Sort(all)
-	// With an even number there are two medians. Of two clocks, nobody can say
-	// which one is wrong. But a node knows whether its own clock has jumped.
-	low, high := -all[(len(all)-1)/2], -all[len(all)/2]
+	// Of two clocks, nobody can say which one is wrong. But a node knows whether its
+	// own clock has jumped.
+	low, high := aheadOfMedians(offsets)
 	if (low - believed).Abs() < (high - believed).Abs() {
 		return low, true
 	}
 	return high, true
+}
+
+// aheadOfMedians returns how far this node's clock is ahead of the lower and the higher
+// median. They differ only for an even number of clocks.
+func aheadOfMedians(offsets []time.Duration) (low, high time.Duration) {
+	all := append([]time.Duration{0}, offsets...)
+	slices.Sort(all)
+	return -all[(len(all)-1)/2], -all[len(all)/2]
 }
 
 // clock is this node's wall clock, corrected by the other members' clocks. They
@@ -48,6 +54,7 @@ type clock struct {
 	elapsed func() time.Duration // the same; see Options
 
 	doubt atomic.Int64 // the last result of clockDoubt
+	sure  atomic.Bool  // look.ahead rests on clocks that agreed, here or at another member
 
 	mu       sync.Mutex
 	compared bool // it was compared with a majority at least once
@@ -107,6 +114,16 @@ func (c *clock) stamp() int64 {
 		return l.micros - l.ahead.Microseconds()
 	}
 	return l.micros
+}
+
+// report returns the wall clock and, if this node is sure of it, how far that is ahead.
+func (c *clock) report() (micros int64, ahead *time.Duration) {
+	sure := c.sure.Load() // first: it is set after the comparison that it speaks of
+	l := c.look()
+	if sure {
+		ahead = &l.ahead
+	}
+	return l.micros, ahead
 }
 
 // isOff reports whether the clock is too wrong to give entries their time. A
@@ -199,21 +216,29 @@ func (n *Node) isAlone() bool {
 // exchange with the other members' clocks.
 func (n *Node) judgeClock() {
 	var offsets []time.Duration
-	others := n.timekeepers()
+	others, believed, sure := n.timekeepers(), n.looked.ahead, n.clock.sure.Load()
 	for _, m := range others {
-		if p := n.exchange.peer(m.ID); p.up {
-			offsets = append(offsets, p.offset)
+		p := n.exchange.peer(m.ID)
+		if !p.up {
+			continue
+		}
+		offsets = append(offsets, p.offset)
+		if !sure && p.report.Ahead != nil { // this node's clock may have jumped while it was down
+			believed, sure = *p.report.Ahead-p.offset, true
 		}
 	}
 	if len(others) == 0 {
 		n.clock.doubt.Store(0)
 		n.clock.compareAlone(n.looked)
 	} else {
-		ahead, ok := clockError(offsets, len(others)+1, n.looked.ahead)
+		ahead, ok := clockError(offsets, len(others)+1, believed)
 		if ok {
 			n.clock.doubt.Store(int64(clockDoubt(offsets, len(others)+1, ahead)))
 		}
 		n.clock.compare(n.looked, ahead, ok)
+		if low, high := aheadOfMedians(offsets); ok && (sure || low-high <= clockRefuse) {
+			n.clock.sure.Store(true)
+		}
 	}
 	ahead := n.clock.look().ahead
 	if off := ahead.Abs() > clockWarn; off != n.clockWarned {

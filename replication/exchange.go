@@ -276,12 +276,13 @@ func (n *Node) mustKnow(r *report) {
 func (n *Node) report() report {
 	index, _ := n.o.Machine.Applied()
 	chain, _ := n.newestKept()
+	clock, ahead := n.clock.report()
 	return report{
 		ID: n.o.ID, Peer: n.o.Port.Addr(), Moved: n.addresses.moved(), Client: n.o.Self.Client, Version: n.o.Self.Version,
 		Doors: n.o.Self.Doors, FirstDoor: n.o.Self.Doors[firstDoor],
 		Knows: n.o.Machine.Knows(), Cluster: n.o.Machine.ClusterVersion(), Replica: n.o.Self.Replica,
 		Term: n.raft.CurrentTerm(), Applied: index, Commit: n.commitIndex(), Chain: chain, Indexed: n.indexed.Load(),
-		Clock: n.o.Now().UnixMicro(), DiskFree: n.space.free.Load(), Full: n.space.full.Load(), Damage: n.damaged(),
+		Clock: clock, Ahead: ahead, DiskFree: n.space.free.Load(), Full: n.space.full.Load(), Damage: n.damaged(),
 		Copies: n.images.copies(),
 		Disk:   n.admission.disk, Admitted: n.admission.admitted.Load(),
 	}

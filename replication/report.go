@@ -3,6 +3,7 @@ package replication
 import (
 	"encoding/json"
 	"fmt"
+	"time"
 
 	"github.com/firndb/firn"
 )
@@ -41,7 +42,9 @@ type report struct {
 
 	Indexed uint64 `json:"indexed,omitempty"` // see SetIndexed
 
-	Clock    int64  `json:"clock"` // µs since 1970
+	Clock int64          `json:"clock"`           // µs since 1970
+	Ahead *time.Duration `json:"ahead,omitempty"` // of the members' median, in ns; nil: it is not sure
+
 	DiskFree uint64 `json:"disk_free"`
 	Full     bool   `json:"full,omitempty"`   // it has too little space to take part
 	Damage   string `json:"damage,omitempty"` // describes the damage to its machine's data

@@ -156,6 +156,35 @@ func TestClockOffFromTheStart(t *testing.T) {
 	})
 }
 
+// A node starts while another one is down, and its clock differs from that of the third.
+// It does not know its own clock's past, but the third node knows which of them is wrong.
+func TestClockOffAfterARestart(t *testing.T) {
+	for _, wrong := range []string{"n1", "n2"} {
+		for _, jump := range []time.Duration{24 * time.Hour, -24 * time.Hour} {
+			synctest.Test(t, func(t *testing.T) {
+				c := newCluster(t, "n1", "n2", "n3").start()
+				c.write("first")
+				time.Sleep(3 * time.Second)
+				c.seats["n3"].stop(true)
+				c.seats["n1"].stop(true)
+				c.seats[wrong].ahead.Store(int64(jump))
+				c.seats["n1"].start(nil)
+				time.Sleep(5 * time.Second)
+				for _, id := range []string{"n1", "n2"} {
+					node, _ := c.seats[id].now()
+					if _, trusted := node.AgreedTime(); trusted == (id == wrong) {
+						t.Fatalf("the clock of %s is %v off, and %s trusts its own: %t", wrong, jump, id, trusted)
+					}
+				}
+				_, machine := c.write("second", "n1", "n2").now()
+				if d := time.Until(time.UnixMicro(machine.Times()[1])); d.Abs() > time.Second {
+					t.Errorf("the clock of %s is %v off, and a text is stamped %v ahead", wrong, jump, d)
+				}
+			})
+		}
+	}
+}
+
 // An entry of a later release stops the node before it.
 func TestUnknownCommand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
