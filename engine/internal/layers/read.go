@@ -70,7 +70,7 @@ func ReadOpen(db pebble.Reader, layer uint32, first firn.Position, count int) (v
 // readRecords reads the records of a layer, each to its place. Records after count are
 // damage, unless ahead is given: then they set it.
 func readRecords(db pebble.Reader, layer uint32, first firn.Position, count int, ahead *bool) (*View, error) {
-	v := &View{Layer: layer, First: first, Sorted: true, Records: make([]Record, count)}
+	v, placed := &View{Layer: layer, First: first, Sorted: true}, make([]Record, count)
 	it, err := pebbledb.LayerIter(db, keys.PrefixEvent, layer)
 	if err != nil {
 		return nil, err
@@ -81,11 +81,32 @@ func readRecords(db pebble.Reader, layer uint32, first firn.Position, count int,
 		if read++; read%pebbledb.YieldEvents == 0 {
 			pebbledb.Yield()
 		}
-		if err := v.addRecord(it, count, true, ahead); err != nil {
+		err := v.addRecord(it, count, ahead)
+		if err == nil && len(v.Records) == PrefetchRecords {
+			err = v.moveRecords(placed)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
-	return v, it.Error()
+	err = cmp.Or(it.Error(), v.moveRecords(placed))
+	v.Records = placed
+	return v, err
+}
+
+// moveRecords moves the view's records to their places in placed. Each is a cache miss
+// where streams are interleaved. In this loop the misses overlap.
+func (v *View) moveRecords(placed []Record) error {
+	for i := range v.Records {
+		r := &v.Records[i]
+		if placed[r.Place].Size > 0 {
+			return firn.Errorf(firn.ErrDamaged, "layer %d holds position %d twice (stream %q, revision %d); restore this node from another replica or a backup",
+				v.Layer, v.Position(r), v.Streams[r.Stream], r.Revision)
+		}
+		placed[r.Place] = *r
+	}
+	v.Records = v.Records[:0]
+	return nil
 }
 
 // ReadPart reads only the streams of a layer whose names begin with one of
@@ -102,7 +123,7 @@ func ReadPart(db pebble.Reader, s *keys.Layer, heads []string) (*View, error) {
 	for _, head := range heads {
 		prefix = append(keys.AppendLayerKey(prefix[:0], keys.PrefixEvent, s.Number), head...)
 		for ok := it.SeekGE(prefix); ok && bytes.HasPrefix(it.Key(), prefix); ok = it.Next() {
-			if err := v.addRecord(it, s.Count(), false, nil); err != nil {
+			if err := v.addRecord(it, s.Count(), nil); err != nil {
 				return nil, err
 			}
 		}
@@ -135,9 +156,8 @@ func byPlace(recs []Record, count int) []Record {
 	return sorted
 }
 
-// addRecord takes the record at the iterator's position. If the whole layer is read,
-// the record goes to its place, otherwise after the previous ones.
-func (v *View) addRecord(it *pebble.Iterator, count int, whole bool, ahead *bool) error {
+// addRecord appends the record at the iterator's position to the view's records.
+func (v *View) addRecord(it *pebble.Iterator, count int, ahead *bool) error {
 	stored, err := it.ValueAndErr()
 	if err != nil {
 		return err
@@ -166,13 +186,6 @@ func (v *View) addRecord(it *pebble.Iterator, count int, whole bool, ahead *bool
 	}
 	r := Record{Revision: revision, Time: n.Time, Place: uint32(place), Stream: uint32(last), Size: uint32(len(stored))}
 	r.Block, r.Offset = v.Store(stored)
-	if !whole {
-		v.Records = append(v.Records, r)
-		return nil
-	}
-	if v.Records[place].Size > 0 {
-		return firn.Errorf(firn.ErrDamaged, "layer %d holds position %d twice (stream %q, revision %d); restore this node from another replica or a backup", v.Layer, n.Position, name, revision)
-	}
-	v.Records[place] = r
+	v.Records = append(v.Records, r)
 	return nil
 }
