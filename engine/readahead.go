@@ -21,7 +21,7 @@ func (src *scanSource) readAhead(l *lookup.Reader, s *keys.Layer) {
 		next = int(s.Number) - 1
 	}
 	over := !src.follows && src.left.From > src.left.To // a follower sets its range layer by layer
-	if src.heads != nil || over || next < 0 || next >= len(l.State.Sealed) {
+	if !src.dense || over || next < 0 || next >= len(l.State.Sealed) {
 		return
 	}
 	e, wanted := src.engine, l.State.Sealed[next]

@@ -33,6 +33,9 @@ type scanSource struct {
 	until  lookup.Positions // positions of the current layer that remain
 	begun  bool             // a whole layer was read before
 
+	inScope int  // events of the current layer that were in scope so far
+	dense   bool // most events are in scope, as far as the previous layer tells
+
 	chunk   *keys.Chunk // when reading one by one: the chunk that covers the next position
 	fetched int         // number of events read one by one so far
 	out     []lookup.Event
@@ -89,6 +92,8 @@ func (src *scanSource) full(want int) bool {
 
 // enterLayer finds the layer with the next position and decides how to read it.
 func (src *scanSource) enterLayer(l *lookup.Reader) error {
+	src.dense = src.heads == nil || 2*src.inScope > int(src.until.To+1-src.until.From)
+	src.inScope = 0
 	p := src.left.From
 	if src.backwards {
 		p = src.left.To
@@ -165,17 +170,21 @@ func (src *scanSource) singleReads() int {
 	return int(n)
 }
 
-// load reads a sealed layer. A whole layer is cached for other readers.
+// load reads a sealed layer, or only the part that is in scope. A whole layer is cached
+// for other readers and can be read ahead, so it is preferred if most of it is wanted.
 func (src *scanSource) load(l *lookup.Reader, s *keys.Layer) (*layers.View, error) {
 	if v := l.InMemory(s.Number); v != nil {
 		return v, nil
 	}
-	if src.heads != nil {
-		return layers.ReadPart(l.DB, s, src.heads)
+	if src.dense {
+		v, err := src.engine.layers.Get(s.Number, func() (*layers.View, error) {
+			return layers.ReadSealed(l.DB, s)
+		})
+		if err == nil || src.heads == nil { // damage may be outside the scope
+			return v, err
+		}
 	}
-	return src.engine.layers.Get(s.Number, func() (*layers.View, error) {
-		return layers.ReadSealed(l.DB, s)
-	})
+	return layers.ReadPart(l.DB, s, src.heads)
 }
 
 // open starts to read a layer that is in memory.
@@ -216,7 +225,7 @@ func (src *scanSource) fromView(l *lookup.Reader, want int) error {
 		if src.full(want) {
 			return nil
 		}
-		if src.next%layers.PrefetchRecords == 0 && v.Sorted && !src.backwards && src.heads == nil {
+		if src.next%layers.PrefetchRecords == 0 && v.Sorted && !src.backwards && src.dense {
 			v.Prefetch(v.Records[src.next:min(src.next+layers.PrefetchRecords, len(v.Records))])
 		}
 		if src.backwards {
@@ -228,6 +237,7 @@ func (src *scanSource) fromView(l *lookup.Reader, want int) error {
 		if !src.scope.wants(name) {
 			continue
 		}
+		src.inScope++
 		if !src.scope.isChange(name) {
 			first, err := src.first(l, v, r.Stream)
 			if err != nil {
