@@ -52,7 +52,10 @@ const (
 	//   - a layer of long-lived streams is sealed at twice the size
 	Version3 = 3
 
-	VersionNow = Version3 // the highest that this release supports
+	// Version4 is the version after Version3. Each change that it brings has a name below.
+	Version4 = 4
+
+	VersionNow = Version4 // the highest that this release supports
 )
 
 const entryVersion = 1
