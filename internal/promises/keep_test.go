@@ -39,12 +39,14 @@ func TestReleaseIsKept(t *testing.T) {
 		})
 	}
 	program := filepath.Join(testenv.Released(t), "firn")
-	p := servertest.SpawnRelease(t, program, 1)
+	kurrent := servertest.FreeAddress(t)
+	p := servertest.SpawnRelease(t, program, 1, "--kurrentdb", kurrent)
 	fill(t, p.Dial())
 	asAdmin := client.Options{Token: adminToken}
 	db := p.DialWith(asAdmin)
 	fillMore(t, db)
-	write(t, filepath.Join(kept, "stopped.txt"), []byte(listing(t, db)))
+	fillVersion3(t, db, kurrent, "1")
+	write(t, filepath.Join(kept, "stopped.txt"), []byte(listing(t, db, db)))
 	place := t.TempDir()
 	servertest.Run(t, program, "", "backup", place, "--addr", p.Addresses, "--token", adminToken).Want(t, 0)
 	pack(t, place, filepath.Join(kept, "backup.tar.gz"))
@@ -53,11 +55,12 @@ func TestReleaseIsKept(t *testing.T) {
 	}
 	pack(t, p.Dir(0), filepath.Join(kept, "stopped.tar.gz"))
 
-	p.Run(0)
+	p.Run(0, "--kurrentdb", kurrent)
 	p.AwaitServing(0)
 	db = p.DialWith(asAdmin)
 	fillMore(t, db)
-	write(t, filepath.Join(kept, "killed.txt"), []byte(listing(t, db)))
+	fillVersion3(t, db, kurrent, "2")
+	write(t, filepath.Join(kept, "killed.txt"), []byte(listing(t, db, db)))
 	p.Kill(0)
 	pack(t, p.Dir(0), filepath.Join(kept, "killed.tar.gz"))
 	holdsEveryKind(t, servertest.Run(t, program, "", "dump", p.Dir(0)).Out)
@@ -78,6 +81,9 @@ func holdsEveryKind(t *testing.T, dump string) {
 		}
 		for _, row := range rows {
 			kind := strings.ReplaceAll(row[1], " ", "-")
+			if kind == "scavenge" { // since cluster version 3 nodes write "scavenge at"
+				continue
+			}
 			if !regexp.MustCompile(fmt.Sprintf(kinds.shown, kind)).MatchString(dump) {
 				t.Errorf("the node has stored no %q of docs/formats/%s; have fill make one", row[1], kinds.page)
 			}

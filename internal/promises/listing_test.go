@@ -15,7 +15,7 @@ import (
 // listing is what a store answers, as text: by a node of a release over the
 // network, and by these sources when they open what that node has stored. It names
 // each field, so that new ones change nothing.
-func listing(t *testing.T, db server.Store) string {
+func listing(t *testing.T, db server.Store, scheduler firn.Scheduler) string {
 	t.Helper()
 	l := &lister{db: db, ctx: t.Context(), t: t}
 	l.events()
@@ -23,6 +23,7 @@ func listing(t *testing.T, db server.Store) string {
 	l.definitions()
 	l.groups()
 	l.snapshot()
+	l.schedules(scheduler)
 	return l.text.String()
 }
 
@@ -49,6 +50,9 @@ func (l *lister) events() {
 		l.must(err)
 		l.line("%d %s@%d %s %s/%d, %d of %d, %s, occurred %s, actor %q, correlation %q, causation %q, %s %s, metadata %s", e.Position, e.Stream, e.Revision, e.ID, e.Type, e.Schema,
 			e.Index, e.Count, at(e.Time), at(e.Occurred), e.Actor, e.CorrelationID, e.CausationID, e.ContentType, e.Data, e.Metadata)
+		if len(e.Tags) > 0 {
+			l.line("  tags %q", e.Tags)
+		}
 	}
 	for e, err := range l.db.Read(l.ctx, firn.Query{All: true}) {
 		l.must(err)
@@ -107,6 +111,18 @@ func (l *lister) groups() {
 		for p, err := range l.db.Parked(l.ctx, g.Name) {
 			l.must(err)
 			l.line("  parked %s@%d @%d %s %s after %d attempts, %s: %s, %d behind", p.Stream, p.Revision, p.Position, p.ID, p.Type, p.Attempts, at(p.Time), p.Reason, p.Behind)
+		}
+	}
+}
+
+func (l *lister) schedules(scheduler firn.Scheduler) {
+	l.t.Helper()
+	for state := firn.SchedulePending; state <= firn.ScheduleFailed; state++ {
+		for listed, err := range scheduler.Schedules(l.ctx, firn.ScheduleQuery{State: state}) {
+			l.must(err)
+			s, err := scheduler.Schedule(l.ctx, listed.Key)
+			l.must(err)
+			l.line("schedule %s %s %v, due %s, @%d by %q, %d events for %q, %d writes, reason %v", s.Key, s.ID, s.State, at(s.Due), s.Position, s.Actor, s.Events, s.Streams, len(s.Writes), s.Reason)
 		}
 	}
 }

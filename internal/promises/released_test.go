@@ -116,7 +116,7 @@ func opens(t *testing.T, dir, listed string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, lines := strings.Split(listing(t, n.Store()), "\n"), strings.Split(string(want), "\n")
+	got, lines := strings.Split(listing(t, n.Store(), n.Scheduler()), "\n"), strings.Split(string(want), "\n")
 	for i := range max(len(got), len(lines)) {
 		if i >= min(len(got), len(lines)) || got[i] != lines[i] {
 			t.Errorf("%s has %d lines, and these sources list %d. From line %d on they differ:\n%s\nhere\n%s", listed, len(lines), len(got), i+1,
