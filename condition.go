@@ -1,6 +1,9 @@
 package firn
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // Condition makes an append fail if an event after a position matches a query. It sees
 // the events that a read of all streams would see at that moment: none that are
@@ -12,6 +15,28 @@ type Condition struct {
 	FailIfEventsMatch Match
 	After             Position // events up to and including this one are ignored; 0: none is
 	History           ID       // the history of the store that After comes from; zero: not checked
+
+	// At most one of these narrows the condition. It then sees only these streams, and needs
+	// the right to read only these. If all are empty, it sees all streams.
+	Stream   string
+	Category string
+	Prefix   string // of the streams' names
+}
+
+// Narrowed reports whether the condition names a stream, a category or a prefix.
+func (c *Condition) Narrowed() bool { return c.Stream != "" || c.Category != "" || c.Prefix != "" }
+
+// Covers reports whether the condition sees the events of a stream.
+func (c *Condition) Covers(stream string) bool {
+	switch {
+	case IsSystem(stream):
+		return false
+	case c.Stream != "":
+		return stream == c.Stream
+	case c.Category != "":
+		return Category(stream) == c.Category
+	}
+	return strings.HasPrefix(stream, c.Prefix)
 }
 
 // Unless returns the part of an append that makes it fail if any event matches.
@@ -27,6 +52,36 @@ func UnlessSince(m Match, read Mark) Write {
 	return Write{Condition: &Condition{FailIfEventsMatch: m, After: read.At, History: read.History}}
 }
 
+// UnlessHas returns the part of an append or a schedule that stops it if a stream has an
+// event of one of the types:
+//
+//	firn.UnlessHas("order-7", "OrderPaid", "OrderCancelled")
+func UnlessHas(stream string, types ...string) Write {
+	return Unless(Match{{Types: types}}).InStream(stream)
+}
+
+// InStream narrows the condition that [Unless] or [UnlessSince] has made to one stream.
+func (w Write) InStream(stream string) Write { return w.narrowed(stream, "", "") }
+
+// InCategory is like [Write.InStream], for the streams of a category.
+func (w Write) InCategory(category string) Write { return w.narrowed("", category, "") }
+
+// InPrefix is like [Write.InStream], for the streams whose names begin with prefix:
+//
+//	firn.UnlessSince(room, read).InPrefix("acme-")
+func (w Write) InPrefix(prefix string) Write { return w.narrowed("", "", prefix) }
+
+// narrowed gives a write without a condition an empty one, so that it is refused.
+func (w Write) narrowed(stream, category, prefix string) Write {
+	var c Condition
+	if w.Condition != nil {
+		c = *w.Condition
+	}
+	c.Stream, c.Category, c.Prefix = stream, category, prefix
+	w.Condition = &c
+	return w
+}
+
 // CheckConditions returns an error if the conditions of one append are invalid in
 // themselves.
 func CheckConditions(conditions ...*Condition) error {
@@ -35,10 +90,34 @@ func CheckConditions(conditions ...*Condition) error {
 		if err := c.FailIfEventsMatch.Check(); err != nil {
 			return err
 		}
+		if err := c.checkStreams(); err != nil {
+			return err
+		}
 		names += c.FailIfEventsMatch.names()
 	}
 	if names > MatchNamesMax {
 		return Errorf(ErrTooLarge, "the conditions of the append name %d types and tags; at most %d are allowed", names, MatchNamesMax)
+	}
+	return nil
+}
+
+func (c *Condition) checkStreams() (err error) {
+	name := c.Stream + c.Category + c.Prefix
+	switch {
+	case name == "":
+	case IsSystem(name):
+		return Errorf(ErrInvalid, "the condition is narrowed to %.64q, but conditions do not see system streams; name other streams", name)
+	case name == c.Stream:
+		err = CheckStreamName(name)
+	case name == c.Category:
+		err = CheckCategory(name)
+	case name == c.Prefix:
+		err = checkText("prefix", name, StreamNameBytesMax)
+	default:
+		return Errorf(ErrInvalid, "the condition has the stream %.64q, the category %.64q and the prefix %.64q; give at most one of them", c.Stream, c.Category, c.Prefix)
+	}
+	if err != nil {
+		return Errorf(ErrInvalid, "the streams of the condition: %v", err)
 	}
 	return nil
 }

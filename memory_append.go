@@ -172,7 +172,8 @@ func complete(ctx context.Context, given []Write) []Write {
 			op.Writes, writes[i].Schedule = complete(ctx, op.Writes), op
 		}
 		if c := writes[i].Condition; c != nil {
-			writes[i].Condition = &Condition{After: c.After, History: c.History}
+			writes[i].Condition = new(*c)
+			writes[i].Condition.FailIfEventsMatch = nil
 			for _, item := range c.FailIfEventsMatch {
 				item.Types, item.Tags = slices.Clone(item.Types), slices.Clone(item.Tags)
 				writes[i].Condition.FailIfEventsMatch = append(writes[i].Condition.FailIfEventsMatch, item)

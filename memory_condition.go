@@ -22,7 +22,7 @@ func (m *memory) judgeConditions(writes []Write) error {
 	for i, c := range conditions {
 		now := bound{position: m.head(), time: m.nextTime()}
 		for _, e := range m.log[c.After:] {
-			if !IsSystem(e.Stream) && c.FailIfEventsMatch.Matches(&e) && e.Revision >= m.status(e.Stream, now).first {
+			if c.Covers(e.Stream) && c.FailIfEventsMatch.Matches(&e) && e.Revision >= m.status(e.Stream, now).first {
 				failed := ConditionError{Index: i, Head: m.head(), Position: e.Position, Stream: e.Stream, Revision: e.Revision, Type: e.Type, ID: e.ID}
 				return failed.Err()
 			}

@@ -26,7 +26,7 @@ func (c *Client) appendWithSchedules(ctx context.Context, writes []firn.Write) (
 	if err := cmp.Or(command.CheckScheduleOps(ops), wire.CheckWrites(message.Writes)); err != nil {
 		return firn.Appended{}, err
 	}
-	r := &request{changes: true, needs: needsSchedules, stream: firn.SchedulesStream}
+	r := &request{changes: true, needs: withNarrowed(needsSchedules, writes), stream: firn.SchedulesStream}
 	for _, w := range others {
 		for _, b := range w.Records {
 			d, err := record.ParseDraft(b)

@@ -41,3 +41,18 @@ func usesTags(writes []firn.Write) bool {
 	}
 	return false
 }
+
+// withNarrowed adds the feature of narrowed conditions if the writes have one.
+func withNarrowed(features []string, writes []firn.Write) []string {
+	if slices.ContainsFunc(writes, isNarrowed) {
+		return append(slices.Clip(features), wire.FeatureNarrowed)
+	}
+	return features
+}
+
+func isNarrowed(w firn.Write) bool {
+	if w.Schedule != nil {
+		return slices.ContainsFunc(w.Schedule.Writes, isNarrowed)
+	}
+	return w.Condition != nil && w.Condition.Narrowed()
+}

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"slices"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -38,6 +40,9 @@ func (a *applier) checkConditions() error {
 	if err := a.needVersion3("a condition"); err != nil {
 		return err
 	}
+	if a.version < command.VersionNarrowed && slices.ContainsFunc(a.conditions, (*firn.Condition).Narrowed) {
+		return firn.Errorf(firn.ErrInvalid, "a condition on some streams needs cluster version %d; upgrade and start every node first", command.VersionNarrowed)
+	}
 	return firn.CheckConditions(a.conditions...)
 }
 
@@ -60,7 +65,7 @@ func (a *applier) judgeConditions(micros int64) error {
 		if err != nil {
 			return err
 		}
-		g := guard{query: q, read: q, after: c.After}
+		g := guard{query: q, read: q, after: c.After, streams: c}
 		if !c.History.IsZero() {
 			g.read = q.Before(c.After)
 		}
@@ -81,6 +86,7 @@ func (a *applier) judgeConditions(micros int64) error {
 type guard struct {
 	query, read *match.Query
 	after       firn.Position
+	streams     *firn.Condition // says which streams count
 }
 
 // firstMatch describes the first conflicting event that is visible at a time.
@@ -92,6 +98,13 @@ func (a *applier) firstMatch(g guard, micros int64) (first *firn.ConditionError,
 	}
 	if after == a.progress.Head {
 		return nil, nil
+	}
+	var only *streamCursor
+	if stream := g.streams.Stream; stream != "" {
+		only = &streamCursor{a: a, stream: stream, micros: micros}
+		if err := only.seek(after + 1); err != nil || only.ended() {
+			return nil, err
+		}
 	}
 	index := a.engine.tagIndex
 	committed := a.engine.reader()
@@ -111,9 +124,21 @@ func (a *applier) firstMatch(g guard, micros int64) (first *firn.ConditionError,
 	if q != nil {
 		search.Items = q.Items
 	}
+	search.Scope = [3]string{g.streams.Stream, g.streams.Category, g.streams.Prefix}
 	a.misses.Skip(&search, a.definitions.Rules(), micros)
+	if only != nil {
+		search.SkipTo(only.position)
+	}
 	for first == nil && err == nil && !search.Done() {
 		err = search.Next(l, func(p keys.Posting) (bool, error) {
+			if only != nil { // the stream and the index skip to each other, so the shorter one decides the cost
+				if err := only.seek(p.Position); err != nil || only.position != p.Position {
+					search.SkipTo(only.position)
+					return !search.Done(), err
+				}
+			} else if p.Stream != "" && !g.streams.Covers(p.Stream) {
+				return true, nil
+			}
 			if hidden, err := a.surelyHidden(p, micros); hidden || err != nil {
 				return true, err
 			}
@@ -157,7 +182,7 @@ func (a *applier) hiddenAt(stream string, n record.Node, micros int64) (bool, er
 // confirm describes a candidate if it matches and is visible. An event that this node has
 // removed is hidden on the nodes that still have it.
 func (a *applier) confirm(g guard, found *lookup.Event, micros int64) (*firn.ConditionError, error) {
-	if found.Stored == nil || firn.IsSystem(found.Stream) {
+	if found.Stored == nil || !g.streams.Covers(found.Stream) {
 		return nil, nil
 	}
 	d, err := record.ParseDraft(found.Client)

@@ -19,6 +19,8 @@ import (
 //	        or, since Version3, a part that is not about one stream:
 //	        0, 0x40      a condition follows, see record.AppendCondition
 //	        0, 0x41      a ScheduleOp follows
+//	        0, 0x42      a condition follows, then its stream, category and prefix, each as
+//	                     uvarint length, bytes; since VersionNarrowed
 type Append struct {
 	Actor  []byte
 	Writes []Write
@@ -43,6 +45,7 @@ const (
 	lenientBit    = 0x80
 	partCondition = 0x40 // in place of the expectation
 	partSchedule  = 0x41
+	partNarrowed  = 0x42
 )
 
 // Conditions returns the conditions among the writes.
@@ -75,6 +78,11 @@ func AppendWrites(dst []byte, writes []Write) []byte {
 		w := &writes[i]
 		if w.Schedule != nil {
 			dst = w.Schedule.append(append(dst, 0, partSchedule))
+			continue
+		}
+		if c := w.Condition; c != nil && c.Narrowed() {
+			dst = record.AppendCondition(append(dst, 0, partNarrowed), c)
+			dst = codec.AppendBytes(codec.AppendBytes(codec.AppendBytes(dst, c.Stream), c.Category), c.Prefix)
 			continue
 		}
 		if w.Condition != nil {
@@ -110,6 +118,10 @@ func readWrites(r *codec.Reader, withSchedules bool) []Write {
 			*w = Write{Condition: record.ReadCondition(r)}
 			continue
 		}
+		if len(w.Stream) == 0 && kind == partNarrowed {
+			*w = Write{Condition: readNarrowed(r)}
+			continue
+		}
 		if len(w.Stream) == 0 && kind == partSchedule && withSchedules {
 			*w = Write{Schedule: readScheduleOp(r)}
 			continue
@@ -121,4 +133,13 @@ func readWrites(r *codec.Reader, withSchedules bool) []Write {
 		}
 	}
 	return writes
+}
+
+func readNarrowed(r *codec.Reader) *firn.Condition {
+	c := record.ReadCondition(r)
+	c.Stream, c.Category, c.Prefix = string(r.Bytes()), string(r.Bytes()), string(r.Bytes())
+	if !c.Narrowed() {
+		r.Fail("narrowed condition")
+	}
+	return c
 }

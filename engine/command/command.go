@@ -55,6 +55,8 @@ const (
 	// Version4 is the version after Version3. Each change that it brings has a name below.
 	Version4 = 4
 
+	VersionNarrowed = Version4 // a condition may name a stream, a category or a prefix
+
 	VersionNow = Version4 // the highest that this release supports
 )
 

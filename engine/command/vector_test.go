@@ -41,6 +41,11 @@ func items() map[string][]command.Item {
 		"append-condition": {&command.Append{Writes: []command.Write{{Condition: &firn.Condition{
 			FailIfEventsMatch: firn.Match{{Types: []string{"A", "B"}, Tags: []string{"room:1"}}, {All: true}}, After: 300, History: id,
 		}}}}},
+		"append-narrowed": {&command.Append{Writes: []command.Write{
+			{Condition: firn.UnlessHas("order-42", "Paid").Condition},
+			{Condition: &firn.Condition{FailIfEventsMatch: firn.Match{{All: true}}, After: 7, Category: "order"}},
+			{Condition: &firn.Condition{FailIfEventsMatch: firn.Match{{Tags: []string{"room:1"}}}, Prefix: "acme-"}},
+		}}},
 		"change-all": {&command.ChangeAll{Actor: []byte("ann"), Stream: []byte("order-42"), Unchanged: firn.At(3), Steps: []command.Step{
 			{ID: firn.ID{1}, Life: firn.Truncate{Before: 1000}, Metadata: []byte("{}")}, {ID: id, Life: firn.Delete{}},
 		}}},
@@ -168,8 +173,11 @@ func meaning(item command.Item) []vector.Field {
 	case *command.Append:
 		fields := []vector.Field{vector.F("item", "append"), vector.F("actor", item.Actor)}
 		for _, w := range item.Writes {
-			if w.Condition != nil {
-				fields = append(fields, vector.F("condition", fmt.Sprintf("%+v", *w.Condition)))
+			if c := w.Condition; c != nil {
+				fields = append(fields, vector.F("condition", fmt.Sprintf("{FailIfEventsMatch:%+v After:%d History:%s}", c.FailIfEventsMatch, c.After, c.History)))
+				if c.Narrowed() {
+					fields = append(fields, vector.F("in stream", c.Stream), vector.F("in category", c.Category), vector.F("in prefix", c.Prefix))
+				}
 				continue
 			}
 			fields = append(fields, vector.F("stream", w.Stream), vector.F("expect of stream", w.Expect))

@@ -44,6 +44,17 @@ func testConditions(s *tester) {
 		s.append(other(), unless(3, "A/x"))
 		s.append(unless(0, "B/x"), other())
 	})
+	s.sub("a narrowed condition sees only its streams", func(s *tester) {
+		s.stoppedBy(2, unless(0, "*").InStream("b-1"))
+		s.stoppedBy(3, unless(0, "/y").InCategory("a"))
+		s.stoppedBy(3, unless(1, "A").InPrefix("a"))
+		s.stoppedBy(1, firn.UnlessHas("a-1", "B", "A"))
+		s.append(firn.UnlessHas("b-1", "A"), firn.UnlessHas("a-", "A"), unless(0, "B").InCategory("a"), unless(0, "/x").InPrefix("b"))
+		for _, c := range []firn.Condition{{Stream: "a-1", Prefix: "a"}, {Category: "a-1"}, {Prefix: "$"}, {Stream: " a"}} {
+			c.FailIfEventsMatch = matchOf("C")
+			s.fails(firn.ErrInvalid, other(), firn.Write{Condition: &c})
+		}
+	})
 	s.sub("the position must be one of this store", func(s *tester) {
 		s.fails(firn.ErrInvalid, other(), unless(s.head()+1, "A/x"))
 		s.fails(firn.ErrOtherHistory, other(), firn.UnlessSince(matchOf("C"), firn.Mark{At: 1, History: firn.NewID()}))
@@ -74,7 +85,7 @@ func testConditions(s *tester) {
 			done := s.append(firn.To(stream, firn.Any, tagged("T", "name:ann"), draft("T")), unless(0, "/name:ann"))
 			s.stoppedBy(done.Position-1, unless(0, "/name:ann"))
 			s.change(stream, life)
-			s.append(unless(0, "/name:ann"), unless(done.Position, "*"))
+			s.append(unless(0, "/name:ann"), unless(0, "/name:ann").InStream(stream), unless(done.Position, "*"))
 		}
 	})
 	s.sub("of decisions on the same read one wins, and others are not disturbed", func(s *tester) {

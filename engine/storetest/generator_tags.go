@@ -36,7 +36,20 @@ func (g *generator) withConditions(ctx context.Context, writes []firn.Write) []f
 			beyond := uint64(g.head(ctx)) + 1
 			read.At = firn.Position(beyond - min(beyond, g.Uint64N(12)))
 		}
-		writes = slices.Insert(slices.Clone(writes), g.IntN(len(writes)+1), firn.UnlessSince(g.match(), read))
+		writes = slices.Insert(slices.Clone(writes), g.IntN(len(writes)+1), g.narrowed(firn.UnlessSince(g.match(), read)))
 	}
 	return writes
+}
+
+// narrowed limits half of the conditions to some streams.
+func (g *generator) narrowed(condition firn.Write) firn.Write {
+	switch stream := g.stream(); g.IntN(8) {
+	case 0, 1:
+		return condition.InStream(stream)
+	case 2:
+		return condition.InCategory(firn.Category(stream))
+	case 3:
+		return condition.InPrefix(stream[:g.IntN(len(stream)+1)])
+	}
+	return condition
 }

@@ -48,7 +48,7 @@ func appendOf(writes ...firn.Write) operation {
 	name := "append"
 	for _, w := range writes {
 		if w.Condition != nil {
-			name += fmt.Sprintf(" [unless %v after %d]", w.Condition.FailIfEventsMatch, w.Condition.After)
+			name += fmt.Sprintf(" [unless %+v]", *w.Condition)
 			continue
 		}
 		name += fmt.Sprintf(" [%q expect %s:", w.Stream, w.Expect)

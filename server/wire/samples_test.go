@@ -97,6 +97,11 @@ func samples() []sample {
 			{Stream: "booking-7", Records: [][]byte{record.AppendDraft(nil, &firn.Draft{ID: someID, Type: "Booked", Tags: []string{"room:1", "day:3"}})}},
 			{Condition: &firn.Condition{FailIfEventsMatch: someMatch, After: 41, History: otherID}},
 		}}},
+		{"append-narrowed", 1, &wire.Append{Writes: []wire.Write{
+			{Condition: &firn.Condition{FailIfEventsMatch: someMatch, Stream: "order-42"}},
+			{Condition: &firn.Condition{FailIfEventsMatch: someMatch, After: 41, Category: "order"}},
+			{Condition: &firn.Condition{FailIfEventsMatch: someMatch, History: otherID, Prefix: "acme-"}},
+		}}},
 		{"error-condition", 1, &wire.Error{Err: &firn.Error{Kind: firn.ErrConflict, Message: "an event matches", Stream: "booking-6", Condition: &firn.ConditionError{
 			Index: 1, Head: 44, Position: 42, Stream: "booking-6", Revision: 2, Type: "Booked", ID: someID,
 		}}}},

@@ -42,11 +42,32 @@ func (c *codec) match(m *firn.Match, room *int) {
 	})
 }
 
-// condition is [match, after uint, history id].
+// FeatureNarrowed says that a node knows conditions on a stream, a category or a prefix.
+const FeatureNarrowed = "narrowed-conditions"
+
+// condition is [match, after uint, history id], or if it is narrowed
+//
+//	[nil, after uint, history id, match, stream str, category str, prefix str]
+//
+// An earlier release skips the last four. It is left with a condition without a query,
+// which it refuses, instead of one on all streams.
 func (c *codec) condition(v *firn.Condition, room *int) {
-	later := c.begin(3)
-	c.match(&v.FailIfEventsMatch, room)
+	const narrowedFields = 4
+	later := c.beginWith(3, narrowedFields*oneIf(v.Narrowed()))
+	narrowed := later >= narrowedFields
+	if narrowed {
+		c.match(new(firn.Match), room)
+	} else {
+		c.match(&v.FailIfEventsMatch, room)
+	}
 	c.position(&v.After)
 	c.id(&v.History)
+	if narrowed {
+		c.match(&v.FailIfEventsMatch, room)
+		c.string(&v.Stream)
+		c.string(&v.Category)
+		c.string(&v.Prefix)
+		later -= narrowedFields
+	}
 	c.end(later)
 }

@@ -42,6 +42,11 @@ func (d *printer) tags(l *dump.Line, tags []string) {
 func (d *printer) condition(l *dump.Line, c *firn.Condition) *dump.Line {
 	items, _ := json.Marshal(c.FailIfEventsMatch)
 	l.Payload("items", items, d.max)
+	for _, streams := range [][2]string{{"in_stream", c.Stream}, {"in_category", c.Category}, {"in_prefix", c.Prefix}} {
+		if streams[1] != "" {
+			l.Text(streams[0], streams[1])
+		}
+	}
 	l.Uint("after", uint64(c.After))
 	if !c.History.IsZero() {
 		l.Text("history", c.History.String())

@@ -22,7 +22,12 @@ const (
 // The zero value is ready for use, by one goroutine and for forward searches.
 type Misses struct {
 	rules  *match.Rules
-	byItem map[[sha256.Size]byte]miss
+	byItem map[missKey]miss
+}
+
+type missKey struct {
+	item  [sha256.Size]byte // zero: all events
+	scope [3]string
 }
 
 type miss struct {
@@ -48,7 +53,7 @@ func (m *Misses) Skip(s *Search, rules *match.Rules, micros int64) {
 		if len(m.byItem) == 0 {
 			continue
 		}
-		if known, ok := m.byItem[s.digest(i)]; ok && known.micros <= micros && known.From <= from && from <= known.To {
+		if known, ok := m.byItem[s.missKey(i)]; ok && known.micros <= micros && known.From <= from && from <= known.To {
 			s.skips[i].empty = known.Positions
 		}
 	}
@@ -60,13 +65,13 @@ func (m *Misses) Add(s *Search, to firn.Position, micros int64) {
 		if c.steps < longSteps || to <= c.empty.To {
 			continue
 		}
-		key := s.digest(i)
+		key := s.missKey(i)
 		known, ok := m.byItem[key]
 		if ok && known.micros <= micros && known.To-known.From > to-c.empty.From {
 			continue
 		}
 		if m.byItem == nil {
-			m.byItem = map[[sha256.Size]byte]miss{}
+			m.byItem = map[missKey]miss{}
 		} else if !ok && len(m.byItem) >= missesMax {
 			for other := range m.byItem {
 				delete(m.byItem, other)
@@ -77,11 +82,11 @@ func (m *Misses) Add(s *Search, to firn.Position, micros int64) {
 	}
 }
 
-func (s *Search) digest(item int) (all [sha256.Size]byte) {
+func (s *Search) missKey(item int) missKey {
 	if len(s.Items) == 0 {
-		return all
+		return missKey{scope: s.Scope}
 	}
-	return s.Items[item].Digest()
+	return missKey{s.Items[item].Digest(), s.Scope}
 }
 
 // skipping is the cursor of an item, without the positions that are known to have no match.

@@ -20,6 +20,10 @@ type Search struct {
 	Left      lookup.Positions
 	Backwards bool
 
+	// Scope names the stream, category or prefix that the caller wants. The search ignores
+	// it, but [Misses] keeps the searches of different scopes apart.
+	Scope [3]string
+
 	skips []skipping // for each item, if [Misses] has prepared the search
 	steps int        // seeks so far
 
@@ -34,6 +38,10 @@ type Search struct {
 
 // Done reports whether all positions were searched.
 func (s *Search) Done() bool { return s.Left.From > s.Left.To }
+
+// SkipTo makes a forward search continue at a position, unless it is further already.
+// The visit function of Next may call it.
+func (s *Search) SkipTo(p firn.Position) { s.Left.From = max(s.Left.From, p) }
 
 // Next visits the next candidates in order, until visit returns false or a segment ends.
 func (s *Search) Next(l *lookup.Reader, visit func(keys.Posting) (more bool, err error)) error {
@@ -146,7 +154,7 @@ func (s *Search) pass(p firn.Position) {
 	if s.Backwards {
 		s.Left.To = p - 1
 	} else {
-		s.Left.From = p + 1
+		s.SkipTo(p + 1)
 	}
 }
 

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/firndb/firn"
@@ -60,9 +61,8 @@ func requireWrites(who *security.Account, writes []command.Write) error {
 			}
 			continue
 		}
-		if writes[i].Condition != nil {
-			// On fewer streams it would guard less than it seems to, and on all it would reveal events.
-			if err := who.RequireAll(firn.RightRead, "append with a condition, which looks at all streams", ""); err != nil {
+		if c := writes[i].Condition; c != nil {
+			if err := requireCondition(who, c); err != nil {
 				return err
 			}
 			continue
@@ -76,6 +76,21 @@ func requireWrites(who *security.Account, writes []command.Write) error {
 		}
 	}
 	return who.Require(firn.RightAppend, "append", "") // there may be only conditions
+}
+
+// requireCondition returns an error unless a user may read every stream that a condition
+// sees. Its conflict would reveal events of the others, and without them it would guard
+// less than it seems to.
+func requireCondition(who *security.Account, c *firn.Condition) error {
+	switch {
+	case c.Stream != "":
+		return who.Require(firn.RightRead, "append with a condition on the stream", c.Stream)
+	case c.Category != "":
+		return who.RequireAll(firn.RightRead, fmt.Sprintf("append with a condition on the category %.64q", c.Category), c.Category+"-")
+	case c.Prefix != "":
+		return who.RequireAll(firn.RightRead, fmt.Sprintf("append with a condition on the streams that begin with %.64q", c.Prefix), c.Prefix)
+	}
+	return who.RequireAll(firn.RightRead, "append with a condition, which looks at all streams unless it names a stream, a category or a prefix", "")
 }
 
 // AppendDrafts is like Append, for drafts that are not encoded yet.

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -27,6 +28,11 @@ func (s *Service) checkConditions(ctx context.Context, writes []command.Write) e
 	}
 	if !s.Upgraded() {
 		if err := s.requireUpgraded(ctx, "an append with a condition"); err != nil {
+			return err
+		}
+	}
+	if slices.ContainsFunc(conditions, (*firn.Condition).Narrowed) {
+		if err := s.requireVersion(ctx, command.VersionNarrowed, "a condition on a stream, a category or a prefix"); err != nil {
 			return err
 		}
 	}

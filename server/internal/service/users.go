@@ -9,7 +9,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/server/internal/security"
 )
 
@@ -114,21 +113,7 @@ const upgradeWait = 3 * time.Second
 // requireUpgraded returns an error while a member may run a release that does not know
 // what is to be written.
 func (s *Service) requireUpgraded(ctx context.Context, what string) error {
-	ctx, cancel := context.WithTimeout(ctx, upgradeWait)
-	defer cancel()
-	if !s.Upgraded() { // the refusal is final, so it must not come from a node that only lags
-		if _, _, err := s.Head(ctx, firn.Consistency{}); err != nil {
-			return firn.Errorf(firn.ErrUnavailable, "this node has not caught up, and cannot tell whether the cluster supports %s: %v", what, err)
-		}
-	}
-	for !s.Upgraded() {
-		if sleep.For(ctx, upgradeWait/100) != nil {
-			return errNotUpgraded(what)
-		}
-	}
-	return nil
+	return s.requireVersion(ctx, command.Version3, what)
 }
 
-func errNotUpgraded(what string) error {
-	return firn.Errorf(firn.ErrUnsupported, "%s needs cluster version %d; upgrade and start every node first (firn cluster status)", what, command.Version3)
-}
+func errNotUpgraded(what string) error { return errNeedsVersion(what, command.Version3) }
