@@ -44,7 +44,7 @@ func newAppendCommand(c *console) *cobra.Command {
 		Short: "Append events",
 		Long: `Append one event, or with --stdin those of many lines, each a JSON object:
 
-  {"stream"?, "type"?, "data", "metadata"?, "id"?, "schema"?, "occurred"?,
+  {"stream"?, "type"?, "data"?, "metadata"?, "id"?, "schema"?, "occurred"?,
    "tags"?, "expect"?, "correlation_id"?, "causation_id"?}
 
 STREAM and the flags are what a line does not say. All lines are one atomic

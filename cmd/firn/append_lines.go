@@ -135,7 +135,7 @@ func (s *session) sendLines(lines []appendLine) (firn.Appended, error) {
 }
 
 func parseAppendLine(text []byte, l appendLine) (_ appendLine, err error) {
-	l.Line, err = appendline.Parse(text, l.Line)
+	l.Line, err = appendline.ParseLine(text, l.Line)
 	switch {
 	case errors.Is(err, appendline.ErrNoStream) && l.Scheduled:
 		err = fmt.Errorf("%w, and no --stream on the command line", err)

@@ -80,8 +80,8 @@ func TestLinesThatAreNotClear(t *testing.T) {
 		`{"type":"T","data":1,"data_base64":"AP8="}`:                   "both data and data_base64",
 		`{"type":"T","data":1,"metadata":{},"metadata_base64":"AP8="}`: "both metadata and metadata_base64",
 		`{"type":"T","data_base64":"AP8"}`:                             "data_base64 is not base64",
-		`{"type":"T","data":1,"occurred":"2026-03-01 09:00:00"}`:       `occurred is "2026-03-01 09:00:00"; it must be a moment like 2026-`,
-		`{"type":"T","data":1,"position":7,"time":"yesterday"}`:        `occurred is "yesterday"`,
+		`{"type":"T","data":1,"occurred":"2026-03-01 09:00:00"}`:       `occurred "2026-03-01 09:00:00" has no time zone`,
+		`{"type":"T","data":1,"position":7,"time":"yesterday"}`:        `occurred "yesterday" is no moment`,
 	} {
 		if r := c.run(line, "append", "a-1", "--stdin"); r.status != exitUsage || !strings.Contains(r.err, words) {
 			t.Errorf("%s: exit %d: %s", line, r.status, r.err)

@@ -33,7 +33,13 @@ func Format(l *Line) []byte {
 
 // FormatScheduled returns the events and the conditions of a schedule as two lists of lines,
 // from which it can be set again.
+// An event without data has "data":null, as it will when it is read.
 func FormatScheduled(writes []firn.Write) (events, conditions []byte) {
+	return formatScheduled(writes, []byte("null"))
+}
+
+// formatScheduled writes noData as the data of events that have none.
+func formatScheduled(writes []firn.Write, noData []byte) (events, conditions []byte) {
 	var drafts, checks [][]byte
 	for _, w := range writes {
 		if len(w.Drafts) == 0 || w.Expect != firn.Any {
@@ -41,6 +47,9 @@ func FormatScheduled(writes []firn.Write) (events, conditions []byte) {
 		}
 		for _, d := range w.Drafts {
 			d.ID, d.CausationID = firn.ID{}, "" // they come from the setting
+			if len(d.Data) == 0 {
+				d.Data = noData
+			}
 			if d.ContentType == firn.JSON && (len(d.Data) == 0 || jsonline.Valid(d.Data)) {
 				d.ContentType = ""
 			}
@@ -57,7 +66,7 @@ func formatSchedule(op *firn.ScheduleOp) []byte {
 		o.String("due", deadline.FormatDue(op))
 	}
 	if op.Action == firn.ScheduleSet {
-		events, conditions := FormatScheduled(op.Writes)
+		events, conditions := formatScheduled(op.Writes, nil)
 		o.JSON("events", events)
 		o.JSON("conditions", conditions)
 	}
@@ -75,9 +84,7 @@ func formatDraft(o *jsonline.Object, d *firn.Draft) {
 	if !d.Occurred.IsZero() {
 		o.String("occurred", d.Occurred.Format(time.RFC3339Nano))
 	}
-	if len(d.Metadata) > 0 {
-		formatPayload(o, "metadata", d.Metadata)
-	}
+	formatPayload(o, "metadata", d.Metadata)
 	if len(d.Tags) > 0 {
 		o.Strings("tags", d.Tags)
 	}
@@ -88,9 +95,7 @@ func formatDraft(o *jsonline.Object, d *firn.Draft) {
 }
 
 func formatPayload(o *jsonline.Object, name string, value []byte) {
-	if len(value) == 0 {
-		o.Null(name)
-	} else if !o.TryJSON(name, value) {
+	if len(value) > 0 && !o.TryJSON(name, value) {
 		o.Base64(name+"_base64", value)
 	}
 }

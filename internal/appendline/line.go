@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/cloudevents"
 	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/internal/tagjson"
 )
 
@@ -71,7 +73,6 @@ func parseMembers(members []jsonline.Member, l Line) (_ Line, err error) {
 			return l, fmt.Errorf("both %s and %s_base64 are given; only one can be the %s", name, name, name)
 		}
 	}
-	hasData := len(l.Draft.Data) > 0
 	for i := range members {
 		m := &members[i]
 		switch m.Name {
@@ -80,16 +81,15 @@ func parseMembers(members []jsonline.Member, l Line) (_ Line, err error) {
 		case "type":
 			l.Draft.Type, err = m.String()
 		case "data":
-			l.Draft.Data, hasData = jsonline.Compact(nil, m.Value), true
+			l.Draft.Data = jsonline.Compact(nil, m.Value)
 		case "data_base64":
 			l.Draft.Data, err = cloudevents.Base64(m)
-			hasData = true
 		case "metadata_base64":
 			l.Draft.Metadata, err = cloudevents.Base64(m)
 		case "content_type":
 			l.Draft.ContentType, err = m.String()
 		case "occurred":
-			l.Draft.Occurred, err = cloudevents.Moment(m)
+			l.Draft.Occurred, err = parseOccurred(m)
 		case "metadata":
 			if l.Draft.Metadata = jsonline.Compact(nil, m.Value); m.IsNull() {
 				l.Draft.Metadata = nil
@@ -140,13 +140,20 @@ func parseMembers(members []jsonline.Member, l Line) (_ Line, err error) {
 		return l, nil
 	case l.Draft.Type == "":
 		return l, ErrNoType
-	case !hasData:
-		return l, errors.New(`no "data"; write null where there is none`)
 	}
 	if l.Draft.ContentType == "" && has(members, "data_base64") {
 		l.Draft.ContentType = "application/octet-stream" // as in CloudEvents
 	}
 	return l, nil
+}
+
+func parseOccurred(m *jsonline.Member) (time.Time, error) {
+	text, err := m.String()
+	if err != nil {
+		return time.Time{}, err
+	}
+	t, err := moment.Parse(m.Name, text)
+	return t.Truncate(time.Microsecond), err
 }
 
 // ParseID reads the id of a new event.

@@ -8,10 +8,10 @@ import (
 	"github.com/firndb/firn/internal/jsonline"
 )
 
-// Moment reads a time of RFC 3339, with all that Go's parser leaves out: t and z
+// parseTime reads a time of RFC 3339, with all that Go's parser leaves out: t and z
 // in lower case, and leap seconds. A leap second becomes the second before it,
 // so that it stays in its day.
-func Moment(m *jsonline.Member) (time.Time, error) {
+func parseTime(m *jsonline.Member) (time.Time, error) {
 	text, err := m.String()
 	if err != nil {
 		return time.Time{}, err

@@ -123,7 +123,7 @@ func (p *parser) member(m *jsonline.Member) (err error) {
 	case "subject":
 		p.stream, err = m.String()
 	case "time":
-		p.draft.Occurred, err = Moment(m)
+		p.draft.Occurred, err = parseTime(m)
 	case "datacontenttype":
 		p.draft.ContentType, err = m.String()
 	case "data":

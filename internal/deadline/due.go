@@ -2,14 +2,13 @@
 package deadline
 
 import (
-	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
 	"time"
-	_ "time/tzdata" // names of zones also work in an image without zone files
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/internal/points"
 )
 
@@ -20,11 +19,12 @@ func ParseDue(name, text string, op *firn.ScheduleOp) error {
 		op.In = &delay
 		return nil
 	}
-	var problem string
-	if op.Due, problem = parseMoment(strings.TrimSpace(text)); problem != "" {
-		return firn.Errorf(firn.ErrInvalid, "%s %.64q %s", name, text, problem)
+	if !moment.HasDate(text) {
+		return firn.Errorf(firn.ErrInvalid, "%s %.64q is no due time; give a length of time (90s, 2h30m, 14d, 2w; under 292 years), a moment (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), or now", name, text)
 	}
-	return nil
+	var err error
+	op.Due, err = moment.Parse(name, text)
+	return err
 }
 
 // ParseDueBy is like ParseDue, for a list. Nothing is the zero time.
@@ -73,55 +73,4 @@ func parseDelay(text string) (time.Duration, bool) {
 		delay = -delay
 	}
 	return delay, err == nil
-}
-
-// moment matches a date, a time of day, its seconds, and a zone.
-var moment = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)(?:[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)?)? ?(.*)$`)
-
-// parseMoment refuses a time of day without a zone: whichever it assumed, some deadlines
-// would be hours off.
-func parseMoment(text string) (_ time.Time, problem string) {
-	m := moment.FindStringSubmatch(text)
-	if m == nil {
-		return time.Time{}, "is no due time; give a length of time (90s, 2h30m, 14d, 2w; under 292 years), a moment (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), or now"
-	}
-	clock, zone := m[1]+" "+cmp.Or(m[2], "00:00")+cmp.Or(m[3], ":00"), m[4]
-	wall, err := time.Parse(time.DateTime, clock)
-	switch {
-	case err != nil:
-		return time.Time{}, "is not in the calendar; check the month, the day and the time"
-	case zone == "" && m[2] == "":
-		return wall, ""
-	case zone == "":
-		return time.Time{}, "has no time zone; add Z for UTC, an offset like +01:00, or a name like Europe/Zurich"
-	}
-	for _, offset := range []string{"Z07:00", "Z0700", "Z07"} {
-		if t, err := time.Parse(time.DateTime+offset, clock+strings.ToUpper(zone)); err == nil {
-			return t.UTC(), ""
-		}
-	}
-	place, err := time.LoadLocation(zone)
-	if err != nil || place == time.Local {
-		return time.Time{}, "has an unknown time zone; give Z for UTC, an offset like +01:00, or a name like Europe/Zurich"
-	}
-	return inZone(wall, place)
-}
-
-// inZone returns the one moment at which the clocks of a place show a time.
-func inZone(wall time.Time, place *time.Location) (found time.Time, problem string) {
-	for _, days := range []int{-1, 1} {
-		_, offset := wall.AddDate(0, 0, days).In(place).Zone()
-		t := wall.Add(-time.Duration(offset) * time.Second)
-		if _, then := t.In(place).Zone(); then != offset {
-			continue
-		}
-		if !found.IsZero() && !found.Equal(t) {
-			return found, "comes twice, because the clocks are put back; give an offset like +01:00 instead of the zone's name"
-		}
-		found = t
-	}
-	if found.IsZero() {
-		return found, "does not exist, because the clocks are put forward; give another time"
-	}
-	return found, ""
 }

@@ -9,10 +9,11 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/moment"
 )
 
 // Parse reads a point in time: a revision (5), a position (@120), start, end, a
-// moment (2026-03-01T14:32:07Z; 2026-03-01 is its start in UTC) or how long ago
+// moment (see [moment.Parse]) or how long ago
 // (2h30m, 30d). Nothing is the zero point. oneStream says that a bare number is
 // a revision; elsewhere it is a position. name is what the caller has called the
 // point, for the error, an ErrInvalid.
@@ -38,28 +39,22 @@ func Parse(name, text string, oneStream bool, now time.Time) (firn.Point, error)
 	if n, ok := strings.CutPrefix(text, "r"); ok && isDigits(n) {
 		return firn.Point{}, firn.Errorf(firn.ErrInvalid, "%s %s: a revision is written as the bare number, and only where one stream is read", name, text)
 	}
-	moment, ok := parseMoment(text, now)
-	switch {
-	case !ok:
+	var t time.Time
+	if moment.HasDate(text) {
+		var err error
+		if t, err = moment.Parse(name, text); err != nil {
+			return firn.Point{}, err
+		}
+	} else if ago, err := ParseSpan(strings.TrimPrefix(text, "-")); err == nil {
+		t = now.Add(-ago)
+	} else {
 		return firn.Point{}, firn.Errorf(firn.ErrInvalid, "%s %q is no point in time; want %s, a position (@120), start, end, a moment (2026-03-01T14:32:07Z or 2026-03-01), or how long ago (2h30m)",
 			name, text, map[bool]string{true: "a revision (5)", false: "a position (120)"}[oneStream])
-	case moment.After(now):
+	}
+	if t.After(now) {
 		return firn.Point{}, firn.Errorf(firn.ErrInvalid, "%s %s is in the future: it is %s now", name, text, now.UTC().Format(time.RFC3339))
 	}
-	return firn.MomentPoint(moment), nil
-}
-
-func parseMoment(text string, now time.Time) (time.Time, bool) {
-	if t, err := time.Parse(time.RFC3339, strings.ToUpper(text)); err == nil {
-		return t, true
-	}
-	if t, err := time.Parse(time.DateOnly, text); err == nil {
-		return t, true
-	}
-	if d, err := ParseSpan(strings.TrimPrefix(text, "-")); err == nil {
-		return now.Add(-d), true
-	}
-	return time.Time{}, false
+	return firn.MomentPoint(t), nil
 }
 
 // maxDays is how many whole days a time.Duration holds: 292 years.

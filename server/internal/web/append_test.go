@@ -58,6 +58,13 @@ func TestAppendInEveryMode(t *testing.T) {
 		`"type":"OrderClosed","schema":0,`, `"data":null,"metadata":null}`)
 }
 
+func TestAppendWithoutData(t *testing.T) {
+	t.Parallel()
+	d := newDoor(t, web.Options{})
+	d.do("POST", "/streams/loan-1?type=Returned", plainJSON, "").wants(t, 201)
+	d.get("/streams/loan-1").wants(t, 200, `"type":"Returned"`, `"data":null,"metadata":null}`)
+}
+
 // TestNames holds that any name can be written in a path.
 func TestNames(t *testing.T) {
 	t.Parallel()
@@ -138,8 +145,6 @@ func TestBadAppends(t *testing.T) {
 		{"", "Content-Type: text/plain\n" + binary + "1\nce-time: noon", "x", 400, "ce-time is"},
 		{"", "Content-Type: text/plain\n" + binary + "1", long + long, 413, "more than 100 bytes"},
 		{"", plainJSON, `1`, 400, "the event has no type; give it in the query"},
-		{"?type=T", plainJSON, ``, 400, "the body is empty, which is no JSON"},
-		{"?type=T", plainJSON, "\uFEFF", 400, "the body is empty"},
 		{"?type=T", plainJSON, `{"a":1,}`, 400, "the body: not JSON at byte 8"},
 		{"?type=T", plainJSON, "\"\xff\"", 400, "the body: not UTF-8 at byte 1"},
 		{"?type=T&type=U", plainJSON, `1`, 400, "the parameter type is given 2 times"},

@@ -173,9 +173,6 @@ func plain(p *query.Params, body []byte) (firn.Draft, error) {
 	if p.Err != nil {
 		return d, p.Err
 	}
-	if len(body) == 0 {
-		return d, firn.Errorf(firn.ErrInvalid, "the body is empty, which is no JSON; send null for an event without data")
-	}
 	return d, checkData(firn.JSON, body)
 }
 

@@ -1321,7 +1321,7 @@ components:
       properties:
         stream: {type: string}
         type: {type: string}
-        data: {description: "Any JSON, null too. Give this or `data_base64`"}
+        data: {description: "Any JSON, null too. Without this and `data_base64`, the event has no data"}
         data_base64: {type: string}
         content_type: {type: string}
         metadata: {}

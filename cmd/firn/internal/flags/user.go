@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/internal/points"
 )
 
@@ -100,9 +101,9 @@ func parseEnd(flag, text string, now time.Time) (time.Time, error) {
 	if text == "never" {
 		return time.Time{}, nil
 	}
-	for _, layout := range []string{time.RFC3339, time.DateOnly} {
-		if t, err := time.Parse(layout, text); err == nil && !t.IsZero() {
-			return t, nil
+	if moment.HasDate(text) {
+		if t, err := moment.Parse(flag, text); err != nil || !t.IsZero() {
+			return t, err
 		}
 	}
 	if d, err := points.ParseSpan(text); err == nil {

@@ -119,7 +119,11 @@ func (c *Call) readLines(all *appendline.Append) error {
 
 // addLine adds an element of a list in the body, or with the list "" a line of any kind.
 func addLine(all *appendline.Append, text []byte, list string) error {
-	l, err := appendline.Parse(text, appendline.Line{Check: list == "conditions"})
+	parse := appendline.Parse
+	if list == "" {
+		parse = appendline.ParseLine
+	}
+	l, err := parse(text, appendline.Line{Check: list == "conditions"})
 	switch {
 	case list == "schedules" && !l.Check, list != "" && err == nil && (list == "schedules") != (l.Write.Schedule != nil):
 		return errors.New(`what has a "schedule", a "reschedule" or a "cancel" with its key belongs in "schedules", and nothing else does`)
