@@ -13,7 +13,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/client"
-	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
@@ -37,6 +36,9 @@ func newBackupCommand(c *console) *cobra.Command {
 one position, from one node (--addr names it; else that of the last backup in DIR,
 or one that does not lead), over its client port.
 
+DIR is a directory on this machine. To keep backups in object storage, copy DIR
+there afterwards.
+
 DIR holds any number of backups of one cluster, and each file of theirs once: a
 further backup copies only files that none before it has brought. What is copied
 is verified, and the backup is opened as a store once, before it counts. One that
@@ -48,7 +50,7 @@ of their files again; exit status 7 where something is damaged.`,
 		Example: `  firn backup /backups/shop
   firn backup /backups/shop --addr 10.0.0.2:7400 --keep 30
   firn backup /backups/shop --verify`,
-		Args: cmdline.Args("DIR"),
+		Args: flags.DirectoryArg,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			f := cmd.Flags()
 			takes := f.Changed("rate") || f.Changed("keep") || f.Changed("local") || f.Changed("addr")

@@ -16,6 +16,7 @@ import (
 	"github.com/firndb/firn/bench"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/cmd/firn/internal/measure"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
@@ -87,7 +88,7 @@ func newBenchCommand(c *console, start startCluster) *cobra.Command {
 	f.Float64Var(&o.Skew, "skew", 0, "of the draws among the streams: the exponent of a Zipf distribution; 0 is uniform")
 	f.IntVar(&o.Arrivals, "arrivals", 0, "calls a second of append, batch and mixed, due whether or not the ones before are answered; their latencies begin when they were due (default: each client waits for its answer)")
 	f.IntVar(&o.Rate, "rate", 1000, "appends a second that subscribe delivers, whether or not the ones before are answered")
-	f.StringVar(&o.dir, "dir", ".", "where the floor is measured, and a cluster of --nodes keeps its data; give a directory on the nodes' disk")
+	flags.AddDirectory(f, &o.dir, "dir", ".", "where the floor is measured, and a cluster of --nodes keeps its data; give a directory on the nodes' disk")
 	f.StringVar(&o.report, "report", "", "write a page with charts, which loads nothing from elsewhere, to this HTML file")
 	f.StringVar(&o.profile, "cpu-profile", "", "write a CPU profile of this process, which with --nodes is that of the nodes too, to this file")
 	return cmd

@@ -117,7 +117,7 @@ func newCertShowCommand(c *console) *cobra.Command {
 }
 
 func (o *certOptions) dirFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.dir, "dir", "firn-certs", "where the certificates lie")
+	flags.AddDirectory(cmd.Flags(), &o.dir, "dir", "firn-certs", "where the certificates lie")
 }
 
 func (o *certOptions) flags(cmd *cobra.Command, days int) {

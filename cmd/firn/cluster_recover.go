@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/server"
 )
@@ -41,7 +42,7 @@ node refuse to talk with each other. Have them join it with empty directories.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&dir, "dir", "", "the data directory of a stopped node")
+	flags.AddDirectory(f, &dir, "dir", "", "the data directory of a stopped node")
 	f.StringVar(&id, "id", "", "the node's name")
 	f.BoolVar(&lost, "yes-i-lost-the-majority", false, "do it: the other nodes are gone for good, and what only they had is lost")
 	return cmd

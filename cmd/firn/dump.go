@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/internal/dump"
@@ -45,7 +44,7 @@ node.`,
 		Example: `  firn dump /var/lib/firn/n1 --engine --keys l,m
   firn dump /var/lib/firn/n1 --raft --from 1234 --limit 20
   firn dump /var/lib/firn/n1 --engine --from 6500000000 --whole -o json`,
-		Args: cmdline.Args("DIR"),
+		Args: flags.DirectoryArg,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.local(cmd, func(s *session) error { return runDump(s, words[0], &o) })
 		},

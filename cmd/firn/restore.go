@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn/backup"
-	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/points"
@@ -49,7 +49,7 @@ they stand where they stood in the backup that is cut.`,
 		Example: `  firn restore /backups/shop --to /var/lib/firn/n1 --dry-run
   firn restore /backups/shop --to /var/lib/firn/n1 --backup 20260301T120000Z
   firn restore /backups/shop --to /var/lib/firn/n1 --at 2026-03-01T14:32:07Z`,
-		Args: cmdline.Args("DIR"),
+		Args: flags.DirectoryArg,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if o.to == "" {
 				return usage("--to is missing: the data directory to make")
@@ -58,7 +58,7 @@ they stand where they stood in the backup that is cut.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.to, "to", "", "the data directory to make")
+	flags.AddDirectory(f, &o.to, "to", "", "the data directory to make")
 	f.StringVar(&o.name, "backup", "", "the backup to restore (default: the newest)")
 	f.StringVar(&o.at, "at", "", "restore the store as of a position (120) or a moment (2026-03-01T14:32:07Z, 2h ago: 2h)")
 	f.BoolVar(&o.dryRun, "dry-run", false, "say what would be done, and do nothing")

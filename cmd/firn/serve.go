@@ -88,7 +88,7 @@ the certificate of a node that adds itself.`,
 	}
 	f := cmd.Flags()
 	f.StringVar(&o.ID, "id", "", "the node's name in its cluster, for good")
-	f.StringVar(&o.Dir, "dir", "", "its data directory")
+	flags.AddDirectory(f, &o.Dir, "dir", "", "its data directory")
 	f.StringVar(&o.Listen.Client, "listen", "", "where clients connect")
 	f.StringVar(&o.Listen.Peer, "peer", "", "where other nodes connect")
 	f.StringVar(&o.Listen.HTTP, "http", "", "the HTTP API, health and metrics (default: none)")
@@ -112,7 +112,7 @@ the certificate of a node that adds itself.`,
 	f.Var(&o.append, "max-append", "most bytes of one append's records (default 8MiB, which is also the most)")
 	f.IntVar(&o.Limits.AppendEvents, "max-append-events", firn.AppendEventsMax, "most events in one append, up to 4096")
 	f.IntVar(&o.Limits.NameBytes, "max-name", firn.StreamNameBytesMax, "longest stream name in bytes, up to 512")
-	f.StringVar(&o.TLS, "tls", "", "a directory with the node's certificate, its key and the authority's certificate (default: no TLS)")
+	flags.AddDirectory(f, &o.TLS, "tls", "", "a directory with the node's certificate, its key and the authority's certificate (default: no TLS)")
 	f.StringVar(&o.scavenge, "scavenge", "auto", "give back the space of what is hidden: auto (when it is worth it), off, or once a day between two times of day, UTC, as in 03:00-05:00")
 	f.StringVar(&o.scrub, "scrub", "8MiB/s", "read all of the node's data for damage once a week, at this rate at most, or off")
 	f.BoolVar(&o.Audit, "audit", false, "record sign-ins, refusals and reads by admins in the stream $audit")

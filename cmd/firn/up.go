@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/server"
@@ -48,7 +49,7 @@ these; the console, HTTP and metrics are 20 above.`,
 	}
 	f := cmd.Flags()
 	f.IntVar(&o.nodes, "nodes", 3, "how many nodes, 1 to 9")
-	f.StringVar(&o.dir, "dir", "firn-data", "where the data lies")
+	flags.AddDirectory(f, &o.dir, "dir", "firn-data", "where the data lies")
 	f.IntVar(&o.port, "port", 7400, "the first node's port for clients")
 	f.IntVar(&o.kurrentPort, "kurrentdb-port", 2113, "the first node's port for KurrentDB's clients; 0: none")
 	f.BoolVar(&o.temp, "temp", false, "keep the data in a temporary directory, which is gone afterwards")

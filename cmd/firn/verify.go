@@ -12,6 +12,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/jsonline"
@@ -51,7 +52,7 @@ it at its next start; with --repair it is told of what only a check finds.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.dir, "dir", "", "the data directory of a stopped node")
+	flags.AddDirectory(f, &o.dir, "dir", "", "the data directory of a stopped node")
 	f.BoolVar(&o.repair, "repair", false, "have what is damaged replaced from the other members")
 	return cmd
 }
