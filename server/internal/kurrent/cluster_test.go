@@ -18,6 +18,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/kurrentdb/pb/persistentpb"
 	"github.com/firndb/firn/internal/kurrentdb/pb/userspb"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
@@ -75,6 +76,8 @@ func TestSecureCluster(t *testing.T) {
 	checkForwarding(ada, configs[0].Listen.KurrentDB)
 	checkRights(root, ada)
 	checkHTTP(s, "https://"+configs[0].Listen.KurrentDB, anonymous)
+	checkTLS12(s, configs[0].Listen, anonymous)
+	checkListOnFollower(root, connect(t, configs[0].Listen.KurrentDB, credentials.NewTLS(certified)))
 	checkAdministration(root, ada)
 	s.equal(s.read(whole("ada-1")), codes.Unauthenticated)
 	s.equal(connect(t, configs[1].Listen.KurrentDB, credentials.NewTLS(certified)).read(whole("ada-1")), "A")
@@ -124,6 +127,23 @@ func checkHTTP(s *session, base string, config *tls.Config) {
 		s.equal(call("POST", "/admin/shutdown", user), want)
 	}
 	s.equal(call("GET", "/health/live", ""), 204)
+}
+
+func checkTLS12(s *session, node server.Addresses, config *tls.Config) {
+	config = config.Clone()
+	config.MaxVersion = tls.VersionTLS12
+	_, err := pb.NewGossipClient(connect(s.T, node.KurrentDB, credentials.NewTLS(config)).conn).Read(s.ctx, yes)
+	s.equal(err, nil)
+	_, err = tls.Dial("tcp", node.Client, config)
+	s.equal(err, "remote error: tls: protocol version not supported")
+}
+
+func checkListOnFollower(s, leader *session) {
+	leader.create("ada-1", &persistentpb.Settings{})
+	var trailer metadata.MD
+	_, err := persistentpb.NewPersistentSubscriptionsClient(s.conn).List(s.ctx, &persistentpb.ListReq{}, grpc.Trailer(&trailer))
+	s.fails(err, codes.Unavailable, "Server Is Not Ready")
+	s.equal(trailer["exception"], "[not-leader]")
 }
 
 func checkAdministration(s, ada *session) {

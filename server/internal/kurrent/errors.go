@@ -16,6 +16,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/kurrentdb/pb/persistentpb"
 )
 
 // exception is an error that clients recognise by its trailers. The Python client
@@ -48,6 +49,10 @@ func (d *Door) status(ctx context.Context, method string, err error) error {
 		return err
 	}
 	x := d.exceptionOf(err)
+	isInfo := method == persistentpb.PersistentSubscriptions_List_FullMethodName || method == persistentpb.PersistentSubscriptions_GetInfo_FullMethodName
+	if isInfo && errors.Is(err, firn.ErrNotLeader) {
+		x.code, x.message = codes.Unavailable, "Server Is Not Ready" // for Python, which takes NotFound as an empty list
+	}
 	var detailed error
 	if strings.HasPrefix(method, "/"+pb.StreamsService_ServiceDesc.ServiceName) {
 		// Clients move to the leader only on the trailers, also after these calls.
@@ -124,6 +129,10 @@ func endPoint(address string) *pb.EndPoint {
 }
 
 func invalid(format string, args ...any) error { return firn.Errorf(firn.ErrInvalid, format, args...) }
+
+func unsupported(format string, args ...any) error {
+	return firn.Errorf(firn.ErrUnsupported, format, args...)
+}
 
 // isMissing reports whether an error says that a stream was never written or is
 // deleted. KurrentDB's readers cannot tell the two apart.

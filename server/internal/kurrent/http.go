@@ -25,7 +25,7 @@ func (d *Door) newHTTP() *http.Server {
 		"GET /health/live":        d.httpReady,
 		"GET /health/readiness":   d.httpReady,
 		"GET /health/liveness":    func(*http.Request) (any, error) { return nil, nil },
-		"GET /ping":               func(*http.Request) (any, error) { return map[string]string{"text": "pong"}, nil },
+		"GET /ping":               httpPing,
 		"GET /info":               d.httpInfo,
 		"GET /gossip":             d.httpGossip,
 		"POST /admin/shutdown":    d.httpResign,
@@ -64,6 +64,11 @@ func (answer route) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", firn.JSON)
 		json.NewEncoder(w).Encode(body)
 	}
+}
+
+// httpPing answers with the text that clients compare.
+func httpPing(*http.Request) (any, error) {
+	return map[string]string{"text": "Ping request successfully handled"}, nil
 }
 
 func (d *Door) httpReady(r *http.Request) (any, error) { return nil, d.guard.Ready(r.Context()) }

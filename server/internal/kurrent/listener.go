@@ -64,14 +64,23 @@ func (d *Door) handshake(c *conn) error {
 }
 
 // tlsFor prefers HTTP/1.1: gRPC clients offer only h2, while curl and health probes
-// offer both.
+// offer both. Unlike the other ports it accepts TLS 1.2, because the .NET client uses
+// the system's TLS, which lacks 1.3 on macOS and older Windows.
 func (d *Door) tlsFor(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 	config, err := d.o.TLS.GetConfigForClient(hello)
 	if err == nil {
 		config = config.Clone()
 		config.NextProtos = []string{"http/1.1", "h2"}
+		config.MinVersion, config.CipherSuites = tls.VersionTLS12, tls12Ciphers
 	}
 	return config, err
+}
+
+// tls12Ciphers have forward secrecy and authenticated encryption, as HTTP/2 requires.
+var tls12Ciphers = []uint16{
+	tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,
+	tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384, tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,
+	tls.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256, tls.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256,
 }
 
 // conn is a connection after the handshake.
