@@ -58,13 +58,24 @@ func Draft(id firn.ID, typ, contentType string, metadata, data []byte) firn.Draf
 }
 
 // traceID returns "" for a value that Firn would refuse as an id. KurrentDB takes
-// any value, so it must not fail the append.
+// any value, so it must not fail the append. A number counts as it was written.
 func traceID(value []byte) (id string) {
-	if json.Unmarshal(value, &id) != nil || len(id) > firn.TraceBytesMax ||
-		firn.TrimBlanks(id) != id || strings.ContainsFunc(id, unicode.IsControl) {
+	if json.Unmarshal(value, &id) != nil {
+		var number json.Number
+		if json.Unmarshal(value, &number) != nil {
+			return ""
+		}
+		id = number.String()
+	}
+	if !IsTraceID(id) {
 		return ""
 	}
 	return id
+}
+
+// IsTraceID reports whether Firn takes a text as a correlation or causation id.
+func IsTraceID(id string) bool {
+	return id != "" && len(id) <= firn.TraceBytesMax && firn.TrimBlanks(id) == id && !strings.ContainsFunc(id, unicode.IsControl)
 }
 
 // CustomMetadata returns an event's metadata for KurrentDB's clients. It adds the tags and the

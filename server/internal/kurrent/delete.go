@@ -21,6 +21,9 @@ func (s streams) remove(ctx context.Context, o *pb.WriteOptions, life firn.Life)
 	if err != nil {
 		return nil, err
 	}
+	if _, soft := life.(firn.Delete); soft && isParked(stream) {
+		return s.dropParked(ctx, stream, expect)
+	}
 	p, err := s.guard.Change(ctx, firn.NewID(), stream, expect, life)
 	switch e, ok := errors.AsType[*firn.Error](err); {
 	case ok && e.Kind == firn.ErrDeleted: // KurrentDB lets a stream be deleted twice

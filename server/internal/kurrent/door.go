@@ -52,6 +52,7 @@ type Options struct {
 type Door struct {
 	// Set by Serve, then only read.
 	guard    service.Guard
+	lookup   // through guard
 	o        Options
 	listener net.Listener
 	grpc     *grpc.Server
@@ -67,7 +68,7 @@ type Door struct {
 
 // Serve answers on the listener until Close.
 func Serve(l net.Listener, guard service.Guard, o Options) *Door {
-	d := &Door{guard: guard, o: o, listener: l}
+	d := &Door{guard: guard, lookup: lookup{guard}, o: o, listener: l}
 	d.stopping, d.stop = context.WithCancel(context.Background())
 	d.grpc = grpc.NewServer(
 		grpc.Creds(handshaken{}), grpc.ForceServerCodecV2(newCodec()), grpc.InTapHandle(withAbort),

@@ -93,18 +93,6 @@ func (d *Door) mayRead(ctx context.Context, stream string) bool {
 	return d.guard.Allowed(ctx, firn.RightRead, stream)
 }
 
-func (d *Door) stateOf(ctx context.Context, stream string, at firn.Point) (streamState, error) {
-	info, err := d.guard.Stream(ctx, stream, at, local)
-	if !errors.Is(err, firn.ErrNotFound) {
-		return streamState{info.State, firn.At(info.Revision)}, err
-	}
-	// Only a read tells whether a name that was never written is tombstoned.
-	if _, err = d.first(ctx, firn.Query{Stream: stream}); errors.Is(err, firn.ErrTombstoned) {
-		return streamState{firn.Tombstoned, firn.None}, nil
-	}
-	return streamState{firn.Live, firn.None}, err
-}
-
 func (s streamState) exists() bool { return s.life == firn.Live && s.last != firn.None }
 
 func (s streamState) meets(expect firn.Expectation) bool {

@@ -4,19 +4,14 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
-
-	"github.com/dlclark/regexp2"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/kurrentdb/pb"
 )
 
 const (
-	regexBytesMax = 64 << 10
-	prefixesMax   = 1024
-	matchTimeout  = 2 * time.Second // for one name
-	verdictsMax   = 4096
+	prefixesMax = 1024
+	listedMax   = 256 // names of a regular expression that are given to the engine; a group takes no more
 )
 
 // filterOptions select events of $all. They are stored with a persistent subscription.
@@ -37,42 +32,38 @@ func parseFilter(m *pb.FilterOptions) filterOptions {
 
 // filter must be used by one goroutine at a time.
 type filter struct {
-	filterOptions
-
-	// Clients write .NET's dialect. Go's regexp lacks its lookahead, which the Python
-	// client uses in every read of $all.
-	regex    *regexp2.Regexp
-	verdicts map[string]bool
+	byStream bool
+	regex    *nameRegex // nil: it has prefixes
+	listed   nameList   // the prefixes, or the names that the expression lists
 }
 
 // newFilter returns nil for options that select everything.
 func newFilter(o filterOptions) (*filter, error) {
 	switch {
-	case len(o.Regex) > regexBytesMax:
-		return nil, invalid("a regular expression of %d bytes; at most %d are allowed", len(o.Regex), regexBytesMax)
 	case len(o.Prefixes) > prefixesMax:
 		return nil, invalid("a filter with %d prefixes; at most %d are allowed", len(o.Prefixes), prefixesMax)
 	case len(o.Prefixes) > 0:
-		return &filter{filterOptions: o}, nil
+		return &filter{byStream: o.ByStream, listed: nameList{prefixes: o.Prefixes}}, nil
 	case o.Regex == "":
 		return nil, nil
 	}
-	regex, err := regexp2.Compile(o.Regex, regexp2.None)
+	regex, err := compileRegex(o.Regex)
 	if err != nil {
-		return nil, invalid("the filter is no regular expression: %.200s", err.Error())
+		return nil, err
 	}
-	regex.MatchTimeout = matchTimeout
-	return &filter{o, regex, map[string]bool{}}, nil
+	return &filter{o.ByStream, regex, listOf(o.Regex)}, nil
 }
 
-// narrow gives the prefixes to the engine, which then skips layers without them.
+// narrow gives the listed names to the engine, which then skips layers without them. In
+// a group's definition they also tell rights and firn upcaster check what it follows.
 func (f *filter) narrow(q *firn.Query) {
-	switch {
-	case slices.ContainsFunc(f.Prefixes, firn.IsSystem): // such events are stored under other names
-	case !f.ByStream:
-		q.TypePrefixes = f.Prefixes
+	switch listed := f.listed.all(); {
+	case slices.ContainsFunc(listed, firn.IsSystem): // such events are stored under other names
+	case f.regex != nil && len(listed) > listedMax:
+	case !f.byStream:
+		q.Types, q.TypePrefixes = f.listed.names, f.listed.prefixes
 	default:
-		for _, prefix := range f.Prefixes {
+		for _, prefix := range listed {
 			q.StreamPrefixes = append(q.StreamPrefixes, prefix)
 			if q.System {
 				q.StreamPrefixes = append(q.StreamPrefixes, firn.LifeStream(prefix)) // for tombstones
@@ -81,31 +72,29 @@ func (f *filter) narrow(q *firn.Query) {
 	}
 }
 
-func (f *filter) matches(e *firn.Event) (bool, error) {
-	if f.ByStream {
-		return f.matchesName(e.Stream)
+// matches tries every name that upcasters have given the event's type, so that a rename
+// changes nothing for a filter: one name must be included, and none excluded.
+func (f *filter) matches(e *firn.Event) (matches bool, err error) {
+	if f.byStream {
+		v, err := f.judge(e.Stream)
+		return v == included, err
 	}
-	if f.regex != nil { // it may exclude types, so earlier names of the type do not count
-		return f.matchesName(e.Type)
+	for typ := range e.Types() {
+		v, err := f.judge(typ)
+		if err != nil || v == excluded {
+			return false, err
+		}
+		matches = matches || v == included
 	}
-	q := firn.Query{TypePrefixes: f.Prefixes}
-	return q.WantsEvent(e), nil
+	return matches, nil
 }
 
-func (f *filter) matchesName(name string) (bool, error) {
-	if f.regex == nil {
-		return slices.ContainsFunc(f.Prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) }), nil
+func (f *filter) judge(name string) (verdict, error) {
+	if f.regex != nil {
+		return f.regex.judge(name)
 	}
-	if verdict, known := f.verdicts[name]; known {
-		return verdict, nil
+	if slices.ContainsFunc(f.listed.prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) }) {
+		return included, nil
 	}
-	verdict, err := f.regex.MatchString(name)
-	if err != nil {
-		return false, invalid("the regular expression %.80q takes more than %v for the name %.64q; simplify it", f.Regex, matchTimeout, name)
-	}
-	if len(f.verdicts) == verdictsMax {
-		clear(f.verdicts)
-	}
-	f.verdicts[name] = verdict
-	return verdict, nil
+	return unmatched, nil
 }

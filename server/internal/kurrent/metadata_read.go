@@ -11,12 +11,12 @@ import (
 
 // metastreamAt returns the last record of a stream $$name up to a position, or nil,
 // and the state after it.
-func (d *Door) metastreamAt(ctx context.Context, name string, p firn.Position) (*firn.Event, kurrentdb.Metastream, error) {
-	last, err := d.first(ctx, firn.Query{Stream: name, Backwards: true, From: firn.PositionPoint(p)})
+func (l lookup) metastreamAt(ctx context.Context, name string, p firn.Position) (*firn.Event, kurrentdb.Metastream, error) {
+	last, err := l.first(ctx, firn.Query{Stream: name, Backwards: true, From: firn.PositionPoint(p)})
 	if last == nil {
 		return nil, kurrentdb.Metastream{}, err
 	}
-	state, err := metastreams{}.after(ctx, d, last)
+	state, err := metastreams{}.after(ctx, l, last)
 	return last, state, err
 }
 
@@ -32,7 +32,7 @@ type stateRun struct {
 	states []kurrentdb.Metastream
 }
 
-func (known metastreams) after(ctx context.Context, d *Door, record *firn.Event) (state kurrentdb.Metastream, err error) {
+func (known metastreams) after(ctx context.Context, l lookup, record *firn.Event) (state kurrentdb.Metastream, err error) {
 	if state, ok := kurrentdb.MetastreamAt(record); ok {
 		return state, nil
 	}
@@ -46,7 +46,7 @@ func (known metastreams) after(ctx context.Context, d *Door, record *firn.Event)
 		kept.Data = bytes.Clone(record.Data)
 		run = stateRun{end, []kurrentdb.Metastream{state.After(&kept)}}
 	case record.Revision < run.first || record.Revision > end:
-		if run, err = d.loadStates(ctx, record); err != nil {
+		if run, err = l.loadStates(ctx, record); err != nil {
 			return state, err
 		}
 	}
@@ -58,10 +58,10 @@ func (known metastreams) after(ctx context.Context, d *Door, record *firn.Event)
 }
 
 // loadStates reads back from a record to the nearest one that has the whole state.
-func (d *Door) loadStates(ctx context.Context, last *firn.Event) (run stateRun, err error) {
+func (l lookup) loadStates(ctx context.Context, last *firn.Event) (run stateRun, err error) {
 	var records []firn.Event
 	q := firn.Query{Stream: last.Stream, Backwards: true, From: firn.RevisionPoint(last.Revision), Consistency: local}
-	for record, err := range d.guard.Read(ctx, q) {
+	for record, err := range l.store.Read(ctx, q) {
 		if err != nil {
 			return run, err
 		}
@@ -97,13 +97,17 @@ func (p *presenter) showChange(ctx context.Context, e *firn.Event) (bool, error)
 	if p.metastreams == nil {
 		p.metastreams = metastreams{}
 	}
-	state, err := p.metastreams.after(ctx, p.door, e)
+	l, allowed, err := p.lookupFor(ctx, stream)
+	if !allowed {
+		return false, err
+	}
+	state, err := p.metastreams.after(ctx, l, e)
 	if err != nil {
 		return false, err
 	}
 	data := state.Data()
 	if state.TruncateBefore == kurrentdb.SoftDeleted {
-		if state.TruncateBefore, err = p.door.deletedBefore(ctx, stream, e.Position); state.TruncateBefore != kurrentdb.SoftDeleted {
+		if state.TruncateBefore, err = l.shownTruncation(ctx, stream, e.Position); state.TruncateBefore != kurrentdb.SoftDeleted {
 			data = state.Document()
 		}
 	}
@@ -111,20 +115,33 @@ func (p *presenter) showChange(ctx context.Context, e *firn.Event) (bool, error)
 	return err == nil, err
 }
 
-// deletedBefore returns the $tb for the last delete up to a position. Once the stream
-// is written again, that is its first new revision. Otherwise a client that reads the
-// metadata, changes it and writes it back would delete the stream again.
-func (d *Door) deletedBefore(ctx context.Context, stream string, p firn.Position) (firn.Revision, error) {
-	now, err := d.stateOf(ctx, stream, firn.Point{})
-	if err != nil || !now.exists() {
+// shownTruncation returns the $tb to show for a record of $$name that has the stream as
+// deleted. If no record says that the stream began again (see metadata_revive.go), the
+// last one must, or a client that writes it back would delete the stream once more.
+func (l lookup) shownTruncation(ctx context.Context, stream string, p firn.Position) (firn.Revision, error) {
+	later, err := l.first(ctx, firn.Query{Stream: firn.LifeStream(stream), From: firn.PositionPoint(p + 1)})
+	if err != nil {
+		return 0, err
+	}
+	var at firn.Point
+	if later != nil {
+		at = firn.PositionPoint(p)
+	}
+	state, err := l.stateOf(ctx, stream, at)
+	if err != nil || !state.exists() {
 		return kurrentdb.SoftDeleted, err
 	}
-	deletion, err := d.first(ctx, firn.Query{
+	return l.deletedBefore(ctx, stream, p)
+}
+
+// deletedBefore returns the first revision after the last delete up to a position.
+func (l lookup) deletedBefore(ctx context.Context, stream string, p firn.Position) (firn.Revision, error) {
+	deletion, err := l.first(ctx, firn.Query{
 		Stream: firn.LifeStream(stream), Types: []string{firn.TypeDeleted}, Backwards: true, From: firn.PositionPoint(p),
 	})
 	if deletion == nil {
 		return 0, err
 	}
-	then, err := d.guard.Stream(ctx, stream, firn.PositionPoint(deletion.Position), local)
+	then, err := l.store.Stream(ctx, stream, firn.PositionPoint(deletion.Position), local)
 	return then.Revision + 1, err
 }

@@ -61,13 +61,28 @@ func TestDeletesAreMetadata(t *testing.T) {
 	s.delete(s.name)
 	s.equal(s.read(whole("$$"+s.name)), "0"+deleted)
 	s.write(s.name, "C")
-	s.equal(s.read(whole("$$"+s.name)), `0{"$tb":2}`)
-	s.equal(s.read(all(0, &pb.FilterOptions_Expression{Regex: s.name})), `0{"$tb":2} C`)
-	s.equal(s.setMetadata(s.name, 0, deleted), "at 1")
+	s.equal(s.read(whole("$$"+s.name)), "0"+deleted+` 1{"$tb":2}`)
+	s.equal(s.read(all(0, &pb.FilterOptions_Expression{Regex: s.name})), "0"+deleted+` C 1{"$tb":2}`)
+	s.equal(s.setMetadata(s.name, 0, deleted), "conflict at 1")
+	s.equal(s.read(whole(s.name)), "C")
+	s.equal(s.setMetadata(s.name, 1, deleted), "at 2")
 	s.equal(s.read(whole(s.name)), "missing")
 	s.tombstone(s.name)
 	s.equal(s.read(whole("$$"+s.name)), codes.FailedPrecondition)
 	s.equal(s.read(all(0, &pb.FilterOptions_Expression{Prefix: []string{s.name}})), kurrentdb.TypeTombstone)
+}
+
+func TestOldMetadataDoesNotDeleteWhatAnotherDoorWrote(t *testing.T) {
+	s := newSession(t)
+	const deleted = `{"$tb":9223372036854775807}`
+	s.write(s.name, "A")
+	s.delete(s.name)
+	must(s.native().Append(s.ctx, firn.To(s.name, firn.Any, firn.Draft{Type: "B"})))
+	s.equal(s.read(whole("$$"+s.name)), `0{"$tb":1}`)
+	s.equal(s.setMetadata(s.name, 0, deleted), "conflict at 1")
+	s.equal(s.read(whole(s.name)), "B")
+	s.equal(s.setMetadata(s.name, 1, deleted), "at 2")
+	s.equal(s.read(whole(s.name)), "missing")
 }
 
 func TestOneOfSeveralWritersOfMetadataWins(t *testing.T) {

@@ -1,6 +1,7 @@
 package kurrent
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/kurrentdb"
 	"github.com/firndb/firn/internal/kurrentdb/pb"
 )
 
@@ -26,14 +28,19 @@ func (d *Door) setMetadata(ctx context.Context, w *command.Write) (*pb.Success, 
 	if err != nil {
 		return nil, err
 	}
-	p, err := d.tryMetadata(ctx, name, w.Expect, &draft)
+	stream, _ := describedBy(name)
+	m, err := d.metadataWriter(ctx, stream)
+	if err != nil {
+		return nil, err
+	}
+	p, err := m.try(ctx, w.Expect, &draft)
 	for errors.Is(err, errMetadataChanged) {
-		p, err = d.tryMetadata(ctx, name, w.Expect, &draft)
+		p, err = m.try(ctx, w.Expect, &draft)
 	}
 	if err != nil {
 		return nil, err
 	}
-	_, state, err := d.metastreamAt(ctx, name, p)
+	_, state, err := m.metastreamAt(ctx, name, p)
 	if err != nil {
 		return nil, err
 	}
@@ -42,39 +49,78 @@ func (d *Door) setMetadata(ctx context.Context, w *command.Write) (*pb.Success, 
 
 var errMetadataChanged = errors.New("the metadata has changed since it was read")
 
-// tryMetadata judges the expectation, which counts $metadata events, and makes the
-// change on the condition that $$name has got no further record meanwhile.
-func (d *Door) tryMetadata(ctx context.Context, name string, expect firn.Expectation, draft *record.Draft) (firn.Position, error) {
-	head, _, err := d.guard.Head(ctx, firn.Consistency{})
-	if err != nil {
+// metadataWriter changes the metadata of one stream. Its caller need not have the right
+// to read.
+type metadataWriter struct {
+	lookup
+	door   *Door
+	stream string
+
+	// Set by load.
+	head       firn.Position
+	last       *firn.Event // the last record of $$name; nil: none
+	metastream kurrentdb.Metastream
+	described  streamState
+}
+
+func (d *Door) metadataWriter(ctx context.Context, stream string) (*metadataWriter, error) {
+	if err := firn.CheckStreamName(stream); err != nil {
+		return nil, err
+	}
+	store, err := d.guard.LookUpToChange(ctx, stream)
+	return &metadataWriter{lookup: lookup{store}, door: d, stream: stream}, err
+}
+
+func (m *metadataWriter) load(ctx context.Context) (err error) {
+	if m.head, _, err = m.door.guard.Head(ctx, firn.Consistency{}); err != nil {
+		return err
+	}
+	if m.last, m.metastream, err = m.metastreamAt(ctx, firn.LifeStream(m.stream), m.head); err != nil {
+		return err
+	}
+	m.described, err = m.stateOf(ctx, m.stream, firn.PositionPoint(m.head))
+	return err
+}
+
+// try judges the expectation, which counts $metadata events, and makes the change.
+func (m *metadataWriter) try(ctx context.Context, expect firn.Expectation, draft *record.Draft) (firn.Position, error) {
+	if err := m.load(ctx); err != nil {
 		return 0, err
 	}
-	last, metastream, err := d.metastreamAt(ctx, name, head)
-	if err != nil {
-		return 0, err
-	}
-	stream, _ := describedBy(name)
-	described, err := d.stateOf(ctx, stream, firn.PositionPoint(head))
-	if err != nil {
-		return 0, err
-	}
-	shown, unchanged := streamState{firn.Live, firn.None}, firn.None
-	if last != nil {
-		shown.last, unchanged = firn.At(metastream.Next-1), firn.At(last.Revision)
+	shown := streamState{firn.Live, firn.None}
+	if m.last != nil {
+		shown.last = firn.At(m.metastream.Next - 1)
 	}
 	switch {
-	case described.life == firn.Tombstoned:
-		return 0, gone(firn.ErrTombstoned, stream)
-	case last != nil && last.ID == draft.ID:
-		return last.Position, nil
+	case m.described.life == firn.Tombstoned:
+		return 0, gone(firn.ErrTombstoned, m.stream)
+	case m.last != nil && m.last.ID == draft.ID:
+		return m.last.Position, nil
 	case !shown.meets(expect):
-		return 0, shown.conflict(name, expect)
+		return 0, shown.conflict(firn.LifeStream(m.stream), expect)
+	case m.missesRevival() && exact(expect) != nil && deletes(draft.Data):
+		// The client may have read this version while the stream was still deleted.
+		return 0, cmp.Or(m.recordRevival(ctx), errMetadataChanged)
 	}
-	steps, err := metastream.Steps(draft.ID, draft.Data, described.exists())
+	steps, err := m.metastream.Steps(draft.ID, draft.Data, m.described.exists())
 	if err != nil {
 		return 0, err
 	}
-	p, err := d.guard.ChangeAll(ctx, stream, unchanged, steps)
+	return m.commit(ctx, steps)
+}
+
+func deletes(document []byte) bool {
+	m, err := kurrentdb.ParseMetadata(document)
+	return err == nil && m.TruncateBefore == kurrentdb.SoftDeleted
+}
+
+// commit writes on the condition that $$name has got no further record since load.
+func (m *metadataWriter) commit(ctx context.Context, steps []command.Step) (firn.Position, error) {
+	unchanged := firn.None
+	if m.last != nil {
+		unchanged = firn.At(m.last.Revision)
+	}
+	p, err := m.door.guard.ChangeAll(ctx, m.stream, unchanged, steps)
 	if errors.Is(err, firn.ErrConflict) {
 		return 0, errMetadataChanged
 	}

@@ -24,6 +24,9 @@ func (s persistent) Create(ctx context.Context, m *persistentpb.CreateReq) (*pb.
 	if err != nil {
 		return nil, err
 	}
+	if err := source.checkReserved(); err != nil {
+		return nil, err
+	}
 	q := source.followQuery()
 	g := firn.Group{
 		Name: def.groupName(), Stream: q.Stream, Category: q.Category, All: q.All,

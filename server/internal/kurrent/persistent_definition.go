@@ -131,6 +131,9 @@ func (def *definition) source() (source, error) {
 	if def.Stream == allName {
 		return allSource(def.Filter, false)
 	}
+	if isParked(def.Stream) {
+		return source{}, errParkedFollowed
+	}
 	return streamSource(def.Stream)
 }
 

@@ -81,7 +81,9 @@ func (s persistent) describe(ctx context.Context, def *definition, info *firn.Gr
 // take the difference of two such places as the lag.
 func (s persistent) lastUpTo(ctx context.Context, def *definition, p firn.Position) (string, error) {
 	source, err := def.source()
-	if err != nil {
+	if errors.Is(err, firn.ErrUnsupported) { // an earlier release has created it, and it must still be listed
+		return "", nil
+	} else if err != nil {
 		return "", err
 	}
 	q := source.query

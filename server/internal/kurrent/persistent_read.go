@@ -32,7 +32,7 @@ func (s persistent) Read(call persistentpb.PersistentSubscriptions_ReadServer) e
 	if err != nil {
 		return err
 	}
-	p := presenter{door: s.Door, head: info.Head, resolveLinks: def.ResolveLinks, encoder: encoder{stringIDs: o.UuidOption.GetString_() != nil}}
+	p := presenter{door: s.Door, head: info.Head, consumes: true, resolveLinks: def.ResolveLinks, encoder: encoder{stringIDs: o.UuidOption.GetString_() != nil}}
 	if p.source, err = def.source(); err != nil {
 		return err
 	}

@@ -37,9 +37,13 @@ type consumer struct {
 }
 
 func (p subscription) join(window int32) *consumer {
+	var onAll *pb.Empty
+	if p.options.All != nil {
+		onAll = yes
+	}
 	call := must(p.service.Read(p.ctx))
 	call.Send(&persistentpb.ReadReq{Options: &persistentpb.ReadReq_Options{
-		StreamIdentifier: p.options.StreamIdentifier, GroupName: p.options.GroupName, BufferSize: window,
+		StreamIdentifier: p.options.StreamIdentifier, All: onAll, GroupName: p.options.GroupName, BufferSize: window,
 	}})
 	must(call.Recv())
 	return &consumer{PersistentSubscriptions_ReadClient: call}
@@ -87,6 +91,30 @@ func TestRetryParkAndReplay(t *testing.T) {
 	}}))
 	s.equal(c.next(), ">A0")
 	s.equal(p.info().ParkedMessageCount, 1)
+}
+
+func TestTheParkedStream(t *testing.T) {
+	s := newSession(t)
+	stream := s.name + "::1"
+	p := s.create(stream, &persistentpb.Settings{})
+	parked := "$persistentsubscription-" + stream + "::" + p.options.GroupName + "-parked"
+	s.equal(s.read(whole(parked)), "missing")
+	last := s.write(stream, "A", "B", "C")
+	c := p.join(1)
+	for range 2 {
+		c.next()
+		c.nack(persistentpb.ReadReq_Nack_Park)
+	}
+	c.next()
+	s.equal(p.info().ParkedMessageCount, 2)
+	s.equal(s.read(whole(parked)), "0@"+stream+" 1@"+stream)
+	s.equal(s.read(resolved(from(parked, last-1))), ">B")
+	s.equal(s.read(resolved(backwards(from(parked, math.MaxUint64)))), ">B >A")
+	s.setMetadata(stream, anyState, `{"$tb":1}`)
+	s.equal(s.read(resolved(whole(parked))), "> >B")
+	s.delete(parked)
+	s.equal(s.read(whole(parked)), "missing")
+	s.equal(p.info().ParkedMessageCount, 0)
 }
 
 func TestTheNextConsumerContinuesInOrder(t *testing.T) {

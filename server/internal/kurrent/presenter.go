@@ -17,6 +17,7 @@ type presenter struct {
 	encoder
 	door         *Door
 	resolveLinks bool
+	consumes     bool          // the right to consume a stream is enough to get its events
 	head         firn.Position // when the call began
 
 	decoder        record.Decoder
@@ -55,6 +56,8 @@ func (p *presenter) has(ctx context.Context, e *firn.Event) (bool, error) {
 	switch {
 	case p.filter != nil:
 		return p.filter.matches(e)
+	case p.index != nil:
+		return p.index.has(e), nil
 	case p.firstOnly:
 		return p.isFirst(ctx, e)
 	}
@@ -71,8 +74,12 @@ func (p *presenter) isFirst(ctx context.Context, e *firn.Event) (bool, error) {
 		return e.Revision == 0, nil
 	}
 	first, known := p.firstRevisions[e.Stream]
-	if !known && e.Revision > 0 && p.door.mayRead(ctx, e.Stream) {
-		info, err := p.door.guard.Stream(ctx, e.Stream, firn.Point{}, local)
+	if !known && e.Revision > 0 {
+		l, allowed, err := p.lookupFor(ctx, e.Stream)
+		if !allowed {
+			return false, err
+		}
+		info, err := l.store.Stream(ctx, e.Stream, firn.Point{}, local)
 		if err != nil {
 			return false, err
 		}
@@ -111,33 +118,36 @@ func (p *presenter) message(ctx context.Context, retries int) (*encoded, error) 
 	case p.stored.Type != firn.TypeLink:
 		return p.encode(&p.stored, p.shown, retries), nil
 	}
-	target, err := p.door.resolve(ctx, p.stored.Data)
+	target, err := p.resolve(ctx, p.stored.Data)
 	return p.encode(target, p.shown, retries), err
 }
 
 // resolve returns the target of a link, or nil if it is gone or the caller may not
-// read it.
-func (d *Door) resolve(ctx context.Context, link []byte) (*firn.Event, error) {
+// get it.
+func (p *presenter) resolve(ctx context.Context, link []byte) (*firn.Event, error) {
 	stream, revision, ok := kurrentdb.ParseLink(link)
 	if !ok || firn.IsSystem(stream) {
 		return nil, nil
 	}
-	e, err := d.first(ctx, firn.Query{Stream: stream, From: firn.RevisionPoint(revision)})
+	l, allowed, err := p.lookupFor(ctx, stream)
+	if !allowed {
+		return nil, err
+	}
+	e, err := l.first(ctx, firn.Query{Stream: stream, From: firn.RevisionPoint(revision)})
 	if errors.Is(err, firn.ErrTombstoned) || errors.Is(err, firn.ErrForbidden) || e != nil && e.Revision != revision {
 		return nil, nil
 	}
 	return e, err
 }
 
-// first returns the first event that a query selects on this node, or nil.
-func (d *Door) first(ctx context.Context, q firn.Query) (*firn.Event, error) {
-	q.Limit, q.Consistency = 1, local
-	for e, err := range d.guard.Read(ctx, q) {
-		if err == nil {
-			return &e, nil
-		} else if !isMissing(err) {
-			return nil, err
-		}
+// lookupFor returns the way to a stream that an event refers to, if the caller has one.
+func (p *presenter) lookupFor(ctx context.Context, stream string) (_ lookup, allowed bool, err error) {
+	switch {
+	case p.door.mayRead(ctx, stream):
+		return p.door.lookup, true, nil
+	case p.consumes && p.door.guard.Allowed(ctx, firn.RightConsume, stream):
+		store, err := p.door.guard.LookUpToConsume(ctx, stream)
+		return lookup{store}, err == nil, err
 	}
-	return nil, nil
+	return lookup{}, false, p.door.guard.Authenticate(ctx) // a caller that is no longer known gets an error
 }

@@ -30,7 +30,11 @@ func (s streams) Read(m *pb.ReadReq, call pb.Streams_ReadServer) error {
 	if o.Subscription != nil {
 		return r.subscribe(ctx)
 	}
-	err := r.read(ctx)
+	read := r.read
+	if r.kind == parkedView {
+		read = r.readParked
+	}
+	err := read(ctx)
 	if errors.Is(err, firn.ErrOtherHistory) && o.Filter != nil {
 		return &exception{code: codes.Unknown, message: "Unexpected FilteredReadAllResult: InvalidPosition: " + err.Error()} // for Python
 	}
@@ -69,10 +73,13 @@ func (r *reader) open(ctx context.Context) (err error) {
 		return r.checkMetadataStream(ctx)
 	}
 	caller, err := r.door.guard.WhoAmI(ctx)
-	if err == nil {
-		r.source, err = allSource(parseFilter(o.Filter), caller.Admin)
+	if err != nil {
+		return err
 	}
-	return err
+	if r.source, err = allSource(parseFilter(o.Filter), caller.Admin); err != nil {
+		return err
+	}
+	return r.checkReserved()
 }
 
 // startOf returns the place that the options for a stream, or those for $all, name.

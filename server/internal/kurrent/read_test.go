@@ -21,7 +21,7 @@ func TestEventsAreTheSameThroughEveryDoor(t *testing.T) {
 	s.append(s.name, noStream, sent)
 	got := s.firstEvent(whole(s.name)).Event
 	for e, err := range db.Read(s.ctx, firn.Query{Stream: s.name}) {
-		s.equal([]any{e.Data, e.Metadata, e.CorrelationID, e.CausationID, err}, []any{sent.Data, sent.CustomMetadata, "c", "", nil})
+		s.equal([]any{e.Data, e.Metadata, e.CorrelationID, e.CausationID, err}, []any{sent.Data, sent.CustomMetadata, "c", "7", nil})
 		s.equal(got, &pb.RecordedEvent{
 			Id: sent.Id, StreamIdentifier: named(s.name), CommitPosition: uint64(e.Position), PreparePosition: uint64(e.Position),
 			Metadata: map[string]string{"type": "Placed", "content-type": firn.JSON, "created": fmt.Sprint(e.Time.UnixNano() / 100)},

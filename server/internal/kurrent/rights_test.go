@@ -6,12 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/kurrentdb/pb/persistentpb"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -51,4 +53,21 @@ func TestSeparateRights(t *testing.T) {
 			t.Errorf("rights: %s: %s, want %s", user.name, got, user.want)
 		}
 	}
+
+	s.ctx = anonymous
+	as := func(name, rule string) *session {
+		must(store.Define(anonymous, firn.UserDefinition, name, fmt.Appendf(nil, `{"allow":[%q],"token_sha256":"%x"}`, rule, firn.TokenHash(name)), firn.None))
+		return s.as(name, name)
+	}
+	writer := as("writer", "append:pay-")
+	s.equal(writer.setMetadata("pay-1", noStream, `{"owner":"shop"}`), "at 0")
+	s.equal(writer.setMetadata("pay-1", 0, `{"$maxCount":1}`), codes.PermissionDenied)
+	s.equal(writer.read(whole("$$pay-1")), codes.PermissionDenied)
+
+	writer.append("pay-links", anyState, event(firn.TypeLink, "0@pay-1"), event(firn.TypeLink, "0@links-1"))
+	worker := as("worker", "consume:pay-")
+	c := worker.create("pay-links", &persistentpb.Settings{ResolveLinks: true}).join(2)
+	s.equal(c.next()+c.next(), ">Secret0>0")
+	_, err := worker.createOnAll(&pb.FilterOptions{StreamIdentifier: &pb.FilterOptions_Expression{Regex: "^pay-.*$"}})
+	s.equal(err, nil)
 }

@@ -1,9 +1,11 @@
 package kurrent
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/kurrentdb"
 )
 
 const allName = "$all"
@@ -16,6 +18,7 @@ type source struct {
 	// The query may select more than the source has. The other fields narrow it.
 	query       firn.Query
 	filter      *filter // of $all; nil: none
+	index       *index  // of $all; nil: none
 	firstOnly   bool    // only the first event of each stream
 	correlation string  // "": any
 }
@@ -32,10 +35,12 @@ const (
 	linkView      // of links to events
 	referenceView // of names of streams
 	userView      // of names of users
+	parkedView    // of links to what a persistent subscription has parked
 )
 
 func streamSource(name string) (source, error) {
 	s := source{name: name, kind: linkView}
+	described, isMetadata := describedBy(name)
 	switch prefix, key, _ := strings.Cut(name, "-"); {
 	case name == allName:
 		return s, invalid("$all is not read by its name; use the client's call for all events")
@@ -43,19 +48,27 @@ func streamSource(name string) (source, error) {
 		s.query.All, s.firstOnly = true, true
 	case name == "$users":
 		s.kind, s.query.Stream, s.query.Types = userView, firn.DefinitionsStream, []string{"$user-defined"}
-	case prefix == "$ce" && firn.CheckCategory(key) == nil:
+	case prefix == "$ce" && isCategory(key):
 		s.query.Category = key
-	case prefix == "$category" && firn.CheckCategory(key) == nil:
+	case prefix == "$category" && isCategory(key):
 		s.kind, s.query.Category, s.firstOnly = referenceView, key, true
-	case prefix == "$et" && key != "":
+	case prefix == "$et" && key != "" && !isServerType(key):
 		s.query.All, s.query.Types = true, []string{key}
-	case prefix == "$bc" && key != "" && len(key) <= firn.TraceBytesMax:
+	case prefix == "$bc" && kurrentdb.IsTraceID(key):
 		s.query.Correlation, s.correlation = key, key
+	case isParked(name):
+		s.kind = parkedView
+		return s, nil // the name may be longer than a stream's
+	case isMetadata:
+		s.kind, s.query.Stream = metadataStream, name
+		if firn.IsSystem(described) && described != allName {
+			if _, err := streamSource(described); err != nil {
+				return s, err
+			}
+		}
 	default:
 		s.kind, s.query.Stream = plainStream, name
-		if _, ok := describedBy(name); ok {
-			s.kind = metadataStream
-		}
+		return s, cmp.Or(firn.CheckStreamName(name), checkStored(name))
 	}
 	return s, firn.CheckStreamName(name)
 }
@@ -64,6 +77,12 @@ func streamSource(name string) (source, error) {
 // tombstones, which only an admin may read there.
 func allSource(o filterOptions, changes bool) (s source, err error) {
 	s = source{name: allName, kind: allStream, query: firn.Query{All: true, System: changes}}
+	if s.index, err = indexOf(o); err != nil {
+		return s, err
+	} else if s.index != nil {
+		s.query = s.index.query()
+		return s, nil
+	}
 	if s.filter, err = newFilter(o); s.filter != nil {
 		s.filter.narrow(&s.query)
 	}

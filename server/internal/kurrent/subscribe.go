@@ -25,6 +25,9 @@ type subscriber struct {
 }
 
 func (r *reader) subscribe(ctx context.Context) error {
+	if r.kind == parkedView {
+		return errParkedFollowed
+	}
 	ctx, cancel := r.door.untilStopping(ctx)
 	defer cancel()
 	s := subscriber{reader: r}

@@ -91,8 +91,12 @@ func (t *transaction) judge(ctx context.Context, done *firn.Appended, err error)
 		}
 		return state.conflict(e.Stream, t.expected(e.Stream))
 	}
-	if err != nil || !done.Repeated {
+	if err != nil {
 		return err
+	}
+	if !done.Repeated {
+		t.door.recordRevivals(ctx, done)
+		return nil
 	}
 	judged := map[string]bool{}
 	for _, w := range done.Writes {

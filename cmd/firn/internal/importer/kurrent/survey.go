@@ -17,7 +17,8 @@ const settingsStream = "$settings"
 // survey reads the metadata of all streams before anything is copied.
 func (r *run) survey(ctx context.Context) error {
 	settings, err := r.source.first(ctx, streamFrom(settingsStream, 0))
-	if err != nil && !errors.Is(err, firn.ErrTombstoned) {
+	isAbsent := errors.Is(err, firn.ErrTombstoned) || errors.Is(err, errRequestRefused) // Firn's own port refuses the name
+	if err != nil && !isAbsent {
 		return err
 	}
 	r.notef("reading the metadata of the streams at %s", r.source)

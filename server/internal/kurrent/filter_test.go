@@ -1,0 +1,99 @@
+package kurrent_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"google.golang.org/grpc/codes"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/kurrentdb"
+	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/kurrentdb/pb/persistentpb"
+)
+
+func prefixes(names ...string) *pb.FilterOptions_Expression {
+	return &pb.FilterOptions_Expression{Prefix: names}
+}
+
+func ofTypes(position uint64, types *pb.FilterOptions_Expression) *readOptions {
+	o := all(position, nil)
+	o.Filter.EventType = types
+	return o
+}
+
+// createOnAll creates a persistent subscription to $all, named like the session.
+func (s *session) createOnAll(filter *pb.FilterOptions) (subscription, error) {
+	p := subscription{s, persistentpb.NewPersistentSubscriptionsClient(s.conn), &persistentpb.CreateReq_Options{
+		All: &persistentpb.CreateReq_AllOptions{Start: yes, Filter: filter}, GroupName: s.name, Settings: &persistentpb.Settings{},
+	}}
+	_, err := p.service.Create(s.ctx, &persistentpb.CreateReq{Options: p.options})
+	return p, err
+}
+
+func TestExpressionsAcrossARename(t *testing.T) {
+	s := newSession(t)
+	old, renamed, other := s.name+"Shiped", s.name+"Shipped", s.name+"Paid"
+	first := s.write(s.name+"-1", old, other)
+	p := must(s.createOnAll(&pb.FilterOptions{EventType: &pb.FilterOptions_Expression{Regex: "^" + old + "$"}}))
+	db := s.native()
+	upcaster := fmt.Appendf(nil, `{"upcaster":%q,"category":%[1]q,"steps":[{"type":%q,"from":1,"to":1,"renameType":%q}]}`, s.name, old, renamed)
+	must(db.Define(s.ctx, firn.UpcasterDefinition, s.name, upcaster, firn.None))
+	for regex, want := range map[string]string{
+		"^@Shiped$": "Shipped", "^@Shipped$": "Shipped", "^@Sh.ped$": "Shipped", "^(@Shiped|@Pai)$": "Shipped",
+		"^@Paid|@Shiped$": "Shipped Paid", "^(?:@Shipe|@Pai).*": "Shipped Paid", `^(?!\$)@Shiped`: "Shipped",
+		"^(?!(@Shiped$))@": "Paid", "^(?!(@Shipped$))@": "Paid", "^@.*(?<!Shiped)$": "Paid", `^@[(?!]?Shiped$`: "Shipped",
+	} {
+		o := ofTypes(first-1, &pb.FilterOptions_Expression{Regex: strings.ReplaceAll(regex, "@", s.name)})
+		if got := strings.ReplaceAll(s.read(o), s.name, ""); got != want {
+			t.Errorf("%s: got %q, want %q", regex, got, want)
+		}
+	}
+	s.equal(p.join(1).next(), renamed+"0")
+	for _, g := range must(db.Groups(s.ctx)) {
+		if strings.HasPrefix(g.Name, s.name+".") {
+			s.equal(g.Types, []string{old})
+		}
+	}
+}
+
+func TestIndexes(t *testing.T) {
+	s := newSession(t)
+	category, typ := prefixes("$idx-ce-"+s.name), s.name+"T"
+	first := s.write(s.name+"-1", "A")
+	s.write(s.name+"x-1", typ, typ+"2")
+	s.write(s.name, "B", firn.TypeLink)
+	s.equal(s.read(all(0, category)), "A B")
+	s.equal(s.read(backwards(all(kurrentdb.End, category))), "B A")
+	s.equal(s.read(all(0, prefixes("$idx-et-"+typ))), typ)
+	s.equal(describe(s.firstEvent(all(first, prefixes("$idx-all")))), "A")
+	s.equal(next(s.subscribe(all(first, category)), 1), "B")
+	c := must(s.createOnAll(&pb.FilterOptions{StreamIdentifier: category})).join(2)
+	s.equal(c.next()+c.next(), "A0B0")
+	s.equal(s.read(all(0, prefixes("$idx-all", "a"))), codes.InvalidArgument)
+}
+
+func TestUnsupportedNamesAreRefused(t *testing.T) {
+	s := newSession(t)
+	persistent := persistentpb.NewPersistentSubscriptionsClient(s.conn)
+	for _, name := range []string{
+		"$settings", "$$$settings", "$stats-0.0.0.0:2113", "$mem-gossip", "$projections-p-result", "$idx-ce-a", "$user-ada",
+		"$ce-a-b", "$ce-", "$et-$metadata", "$bc-", "$persistentsubscription-a::b-checkpoint",
+	} {
+		s.equal(name+s.read(whole(name)), name+"Unimplemented")
+		_, err := persistent.Create(s.ctx, &persistentpb.CreateReq{Options: &persistentpb.CreateReq_Options{
+			StreamIdentifier: named(name), GroupName: "g", Settings: &persistentpb.Settings{},
+		}})
+		s.fails(err, codes.Unimplemented, "Firn")
+	}
+	for _, o := range []*readOptions{
+		all(0, prefixes("$idx-user-big")), all(0, prefixes("$idx-ce-a-b")), all(0, prefixes("a", "$ce-")),
+		all(0, &pb.FilterOptions_Expression{Regex: `^\$et-A$`}), ofTypes(0, prefixes("$statsCollected")),
+	} {
+		s.equal(s.read(o), codes.Unimplemented)
+	}
+	_, err := s.createOnAll(&pb.FilterOptions{EventType: prefixes(firn.TypeMetadata)})
+	s.fails(err, codes.Unimplemented, "persistent")
+	s.equal(s.read(whole("$$$ce-"+s.name)), "missing")
+}
