@@ -45,6 +45,8 @@ type treeState struct {
 	tree rawjson.Value
 	most int // upper bound for the size of the state, in bytes
 	last int // size in bytes when it was last written
+
+	value any // the tree as jq sees it; only ApplyValue keeps it
 }
 
 func (d *Declared) startTree(state []byte) (State, error) {
@@ -52,7 +54,7 @@ func (d *Declared) startTree(state []byte) (State, error) {
 	if err != nil {
 		return nil, firn.Errorf(firn.ErrDamaged, "a state of the fold %s cannot be read: %v", d.name, err)
 	}
-	return &treeState{d, tree, len(state), len(state)}, nil
+	return &treeState{fold: d, tree: tree, most: len(state), last: len(state)}, nil
 }
 
 func (s *treeState) Apply(ctx context.Context, e *firn.Event) error {

@@ -44,7 +44,10 @@ func (m *machine) spent() bool { return len(m.patterns) > patternsKept }
 
 var errNoOutput = errors.New("it gives no value; exactly one is wanted (`empty` and a `select` that does not hold give none)")
 
-func (m *machine) run(ctx context.Context, input any, values []any) (any, error) {
+// finisher makes of a program's one output what the caller gets.
+type finisher func(m *machine, output any) (any, error)
+
+func (m *machine) run(ctx context.Context, input any, values []any, finish finisher) (any, error) {
 	m.ctx, m.deadline, m.steps, m.unpaid, m.stopped = ctx, time.Now().Add(TimeMax), StepsMax, unpaidMax, nil
 	defer func() { m.ctx = nil }()
 	if err := ctx.Err(); err != nil {
@@ -72,10 +75,15 @@ func (m *machine) run(ctx context.Context, input any, values []any) (any, error)
 		return nil, fmt.Errorf("it gives several values, %s and %s; exactly one is wanted ([…] makes one of several)",
 			gojq.Preview(result), gojq.Preview(second))
 	}
+	return finish(m, result)
+}
+
+// settled checks the size of a result, and returns it as it would be read after it was written.
+func (m *machine) settled(result any) (any, error) {
 	if err := m.deep(result); err != nil {
 		return nil, err
 	}
-	if report, ok := ctx.Value(roundedKey{}).(func(string)); ok {
+	if report, ok := m.ctx.Value(roundedKey{}).(func(string)); ok {
 		reportRounded(result, report)
 	}
 	return settle(result, 0)

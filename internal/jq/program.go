@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"strings"
 	"sync"
 
@@ -68,7 +69,22 @@ func (p *Program) Uses(variable string) bool { return p.uses[variable] }
 // its one result; none and several are errors. The error is an ErrProgram that
 // names the expression, an ErrUnavailable where the machine was too slow, or the
 // context's own.
-func (p *Program) Run(ctx context.Context, input any, values ...any) (result any, err error) {
+func (p *Program) Run(ctx context.Context, input any, values ...any) (any, error) {
+	return p.run(ctx, input, values, (*machine).settled)
+}
+
+// Holds is like Run, and reports whether the result is neither false nor null. It does not
+// look into the result, so a large one costs no more than a small one.
+func (p *Program) Holds(ctx context.Context, input any, values ...any) (bool, error) {
+	holds, err := p.run(ctx, input, values, func(_ *machine, result any) (any, error) {
+		number, isNumber := result.(float64)
+		isNull := result == nil || isNumber && math.IsNaN(number) // as Run returns it
+		return !isNull && result != false, nil
+	})
+	return holds == true, err
+}
+
+func (p *Program) run(ctx context.Context, input any, values []any, finish finisher) (result any, err error) {
 	m, _ := p.machines.Get().(*machine)
 	if m == nil {
 		if m, err = newMachine(p); err != nil {
@@ -84,7 +100,7 @@ func (p *Program) Run(ctx context.Context, input any, values ...any) (result any
 			p.machines.Put(m)
 		}
 	}()
-	result, fault := m.run(ctx, input, values)
+	result, fault := m.run(ctx, input, values, finish)
 	switch {
 	case fault == nil:
 		return result, nil

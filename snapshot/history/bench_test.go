@@ -58,3 +58,22 @@ func BenchmarkBlame(b *testing.B) {
 		}
 	})
 }
+
+// BenchmarkScanOfAGrowingState lets each event add a member.
+func BenchmarkScanOfAGrowingState(b *testing.B) {
+	for _, n := range []int{500, 2000, 8000} {
+		b.Run(fmt.Sprint(n), func(b *testing.B) {
+			events := make([]firn.Event, n)
+			for i := range events {
+				events[i] = event(i, "T", fmt.Sprintf(`{"items":{"s%d":{"n":%d}}}`, i, i))
+			}
+			p, _ := past(snapshot.Merge, events...)
+			c := condition(b, fmt.Sprintf(".items.s%d != null", n-1))
+			for b.Loop() {
+				if got, err := p.Scan(context.Background(), c); err != nil || int(got.Event.Revision) != n-1 {
+					b.Fatal(got.Event, err)
+				}
+			}
+		})
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"math/bits"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
 )
 
 var errNoEvents = errors.New("there are no events to look at")
@@ -27,7 +28,11 @@ func (p *Past) Bisect(ctx context.Context, c *Condition) (firn.Bisected, error) 
 		if err != nil {
 			return false, err
 		}
-		return c.holds(ctx, revision, s.State, func() (firn.Event, error) { return p.event(ctx, revision) })
+		state, err := jq.Decode(s.State)
+		if err != nil {
+			return false, err
+		}
+		return c.holds(ctx, revision, state, func() (firn.Event, error) { return p.event(ctx, revision) })
 	}
 	looked, err := p.sample(holds, &b)
 	if err != nil {
@@ -121,33 +126,4 @@ func (p *Past) found(ctx context.Context, b *firn.Bisected, revision uint64) err
 		b.Loads++
 	}
 	return nil
-}
-
-// Scan checks every event. So it finds the first one after which the condition
-// holds, however often the condition changes.
-func (p *Past) Scan(ctx context.Context, c *Condition) (firn.Bisected, error) {
-	b := firn.Bisected{Exact: true, Loads: 1}
-	if p.Begin >= p.End {
-		return b, firn.Errorf(firn.ErrNotFound, "%v", errNoEvents)
-	}
-	held, seen := false, false
-	err := p.replay(ctx, p.Begin, p.End, func(s *step) error {
-		yes, err := c.holds(ctx, uint64(s.event.Revision), s.after.Bytes(), func() (firn.Event, error) { return *s.event, nil })
-		if err != nil {
-			return err
-		}
-		if seen && yes != held {
-			b.Changes++
-		}
-		if yes && !b.Found {
-			b.Found, b.Event, b.HasState = true, described(s.event), s.after.Bytes()
-			if b.AtStart = !seen; seen {
-				b.Had = s.before.Bytes()
-			}
-		}
-		held, seen = yes, true
-		return nil
-	})
-	b.AtEnd = held
-	return b, err
 }

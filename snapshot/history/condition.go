@@ -28,11 +28,7 @@ func (c *Condition) String() string { return c.program.String() }
 
 // holds evaluates the condition. It calls event only if the expression uses
 // $event.
-func (c *Condition) holds(ctx context.Context, revision uint64, state []byte, event func() (firn.Event, error)) (bool, error) {
-	input, err := jq.Decode(state)
-	if err != nil {
-		return false, err
-	}
+func (c *Condition) holds(ctx context.Context, revision uint64, state any, event func() (firn.Event, error)) (bool, error) {
 	var value any
 	if c.program.Uses("$event") {
 		e, err := event()
@@ -43,12 +39,12 @@ func (c *Condition) holds(ctx context.Context, revision uint64, state []byte, ev
 			return false, err
 		}
 	}
-	result, err := c.program.Run(ctx, input, value)
+	holds, err := c.program.Holds(ctx, state, value)
 	if err != nil {
 		if errors.Is(err, firn.ErrProgram) {
 			return false, firn.Errorf(firn.ErrProgram, "at revision %d: %v", revision, err)
 		}
 		return false, err
 	}
-	return result != nil && result != false, nil
+	return holds, nil
 }

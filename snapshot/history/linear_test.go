@@ -23,7 +23,7 @@ func allocated(call func()) float64 {
 // not be sixteen times the work.
 func TestWorkGrowsWithTheChanges(t *testing.T) {
 	ctx := context.Background()
-	work := func(n uint64) (blame, log float64) {
+	work := func(n uint64) (blame, log, scan float64) {
 		p, m := past(snapshot.Merge)
 		for i := range int(n) {
 			m.events = append(m.events, event(i, "T", fmt.Sprintf(`{"items":{"sku-%d":{"n":%d}}}`, i, i)))
@@ -44,11 +44,17 @@ func TestWorkGrowsWithTheChanges(t *testing.T) {
 				}
 			}
 		})
-		return blame, log
+		last := condition(t, fmt.Sprintf(`.items["sku-%d"] != null`, n-1))
+		scan = allocated(func() {
+			if b, err := p.Scan(ctx, last); err != nil || !b.Found || uint64(b.Event.Revision) != n-1 {
+				t.Errorf("%+v, %v", b.Event, err)
+			}
+		})
+		return blame, log, scan
 	}
-	blame, log := work(1000)
-	blame4, log4 := work(4000)
-	if blame4 > 8*blame || log4 > 8*log {
-		t.Errorf("for four times the events it takes %.1f times the work to blame, and %.1f times to log", blame4/blame, log4/log)
+	blame, log, scan := work(1000)
+	blame4, log4, scan4 := work(4000)
+	if blame4 > 8*blame || log4 > 8*log || scan4 > 8*scan {
+		t.Errorf("for four times the events it takes %.1f times the work to blame, %.1f times to log, and %.1f times to scan", blame4/blame, log4/log, scan4/scan)
 	}
 }
