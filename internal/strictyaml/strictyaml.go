@@ -87,7 +87,7 @@ func Document(text []byte, noun string) (*Node, error) {
 	}
 	switch {
 	case err != nil && err != io.EOF:
-		return nil, firn.Errorf(firn.ErrInvalid, "the definition is not YAML: %s", strings.TrimPrefix(err.Error(), "yaml: "))
+		return nil, firn.Errorf(firn.ErrInvalid, "the definition is not YAML: %s", explain(text, err))
 	case len(root.Content) != 1:
 		return nil, firn.Errorf(firn.ErrInvalid, "the definition is empty")
 	}

@@ -1,0 +1,47 @@
+package strictyaml
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// falseSpace matches what looks like a space, and is none to YAML: a tab in the indentation,
+// and the spaces of Unicode that text copied from a web page or a word processor has.
+var falseSpace = regexp.MustCompile(`(?m)^ *\t[ \t]*|[\x{a0}\x{2000}-\x{200b}\x{202f}\x{205f}\x{3000}]`)
+
+// explain returns the cause of a syntax error. The library's message names neither a false
+// space nor, often, its line. One is the cause if the error goes away or changes when it and
+// those before it are spaces; others may well be part of a quoted text.
+func explain(text []byte, syntax error) string {
+	found := falseSpace.FindAllIndex(text, -1)
+	i, _ := slices.BinarySearchFunc(found, syntax.Error(), func(at []int, message string) int {
+		mended := append(falseSpace.ReplaceAllFunc(text[:at[1]], asSpaces), text[at[1]:]...)
+		if err := yaml.Unmarshal(mended, new(Node)); err != nil && err.Error() == message {
+			return -1
+		}
+		return 1
+	})
+	if i == len(found) || yaml.Unmarshal(text, new(Node)) == nil { // the error may be in a second document
+		return strings.TrimPrefix(syntax.Error(), "yaml: ")
+	}
+	before := string(text[:found[i][1]])
+	line := strings.Count(before, "\n") + 1
+	if r, _ := utf8.DecodeLastRuneInString(before); r >= utf8.RuneSelf {
+		return fmt.Sprintf("line %d has the character %U, %s; replace it with a plain space", line, r, spaceName(r))
+	}
+	return fmt.Sprintf("line %d is indented with a tab; indent with spaces", line)
+}
+
+func asSpaces(b []byte) []byte { return []byte(strings.Repeat(" ", utf8.RuneCount(b))) }
+
+func spaceName(r rune) string {
+	if r == '\u00a0' || r == '\u202f' {
+		return "a no-break space"
+	}
+	return "an unusual space"
+}
