@@ -2,8 +2,10 @@ package cloudevents
 
 import (
 	"fmt"
+	"mime"
 	"regexp"
 	"strconv"
+	"strings"
 	"unicode"
 
 	"github.com/firndb/firn/internal/jsonline"
@@ -29,6 +31,34 @@ func checkExtension(m *jsonline.Member) error {
 		return fmt.Errorf("%s is %.64s; an attribute must be a string, a boolean or an integer from -2147483648 to 2147483647", m.Name, m.Value)
 	}
 	return nil
+}
+
+// checkAttribute refuses a value that CloudEvents does not allow (1.0.2, context attributes).
+func checkAttribute(m *jsonline.Member) error {
+	switch m.Name {
+	case "subject", "dataschema", "datacontenttype":
+		text, err := m.String()
+		switch {
+		case err != nil:
+			return err
+		case text == "":
+			return fmt.Errorf("%s is empty, which CloudEvents does not allow; give a value, or leave it out", m.Name)
+		case m.Name == "datacontenttype" && !isMediaType(text):
+			return fmt.Errorf("datacontenttype is %.64q; %s", text, wantMediaType)
+		}
+	}
+	if m.Value[0] == '"' {
+		return checkCharacters(m)
+	}
+	return nil
+}
+
+const wantMediaType = "it must be a media type, like application/json or text/plain"
+
+// isMediaType reports whether a text has a type and a subtype (RFC 2046). Its parameters may be anything.
+func isMediaType(text string) bool {
+	media, _, _ := mime.ParseMediaType(text)
+	return strings.Contains(media, "/")
 }
 
 // checkCharacters refuses characters that CloudEvents does not allow in a string

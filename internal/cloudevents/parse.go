@@ -66,6 +66,9 @@ func ParseBinary(stream string, attributes map[string]string, contentType string
 	if err := p.finish(); err != nil {
 		return firn.Draft{}, firn.Errorf(firn.ErrInvalid, "%v", err)
 	}
+	if contentType != "" && !isMediaType(contentType) {
+		return firn.Draft{}, firn.Errorf(firn.ErrInvalid, "Content-Type is %.64q; %s", contentType, wantMediaType)
+	}
 	p.draft.ContentType, p.draft.Data = contentType, data
 	p.untyped()
 	return p.draft, nil
@@ -106,8 +109,8 @@ func (p *parser) line(line []byte) error {
 }
 
 func (p *parser) member(m *jsonline.Member) (err error) {
-	if p.strict && m.Value[0] == '"' && !isPayload[m.Name] {
-		if err := checkCharacters(m); err != nil {
+	if p.strict && !isPayload[m.Name] {
+		if err := checkAttribute(m); err != nil {
 			return err
 		}
 	}
