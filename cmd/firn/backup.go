@@ -213,7 +213,7 @@ func runBackupVerify(s *session, dir string) error {
 	for i, text := range faults {
 		texts[i] = jsonline.AppendString(nil, text)
 	}
-	all := output.Value("faults", strings.Join(append([]string{fmt.Sprint(len(faults))}, faults...), "\n  "), jsonline.List(texts))
+	all := output.Lines("faults", append([]string{fmt.Sprint(len(faults))}, faults...), jsonline.List(texts))
 	err = s.print.Object(output.Bool("ok", len(faults) == 0), output.Number("backups", len(list)), all)
 	if err == nil && len(faults) > 0 {
 		err = firn.Errorf(firn.ErrDamaged, "%s in %s; the first: %s", plural(uint64(len(faults)), "fault"), dir, faults[0])

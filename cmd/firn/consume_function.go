@@ -96,7 +96,7 @@ func telling(errs *shared, handle func(context.Context, firn.Delivery) error) fu
 	return func(ctx context.Context, d firn.Delivery) error {
 		err := handle(ctx, d)
 		if err != nil {
-			fmt.Fprintf(errs, "firn: %s revision %d (position %d), attempt %d: %v\n", d.Event.Stream, d.Event.Revision, d.Event.Position, d.Attempt, err)
+			fmt.Fprintln(errs, escape.Line(fmt.Sprintf("firn: %s revision %d (position %d), attempt %d: %v", d.Event.Stream, d.Event.Revision, d.Event.Position, d.Attempt, err)))
 		}
 		return err
 	}

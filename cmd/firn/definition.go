@@ -156,6 +156,9 @@ func (s *session) showDefinition(d *firn.Definition) error {
 	if s.print.Format == "json" {
 		return s.print.Object(append(definitionFields(d), output.Text("source", string(d.Source)))...)
 	}
+	if !s.terminalOut { // a file must define the same again
+		s.print.W.Reset(s.out)
+	}
 	s.print.W.Write(d.Source)
 	if d.Source[len(d.Source)-1] != '\n' {
 		s.print.W.WriteByte('\n')

@@ -2,10 +2,12 @@ package main
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/points"
@@ -77,7 +79,11 @@ var colours = map[byte]string{'+': "\x1b[32m", '-': "\x1b[31m", '~': "\x1b[33m"}
 // printPatch prints what changed, a line each, indented. A bufio.Writer keeps its
 // first error.
 func printPatch(p *output.Printer, indent string, patch history.Patch) {
-	for _, line := range patch.Lines() {
+	shown := slices.Clone(patch)
+	for i := range shown {
+		shown[i].Path = escape.Invisible(shown[i].Path)
+	}
+	for _, line := range shown.Lines() {
 		if p.Colour {
 			p.W.WriteString(indent)
 			p.Coloured(colours[line[0]], line)

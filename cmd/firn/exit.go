@@ -90,12 +90,21 @@ func (c *console) finish(err error, args []string) int {
 	if c.output == "json" || wantsJSON(args) {
 		fmt.Fprintf(c.err, "%s\n", errorLine(err))
 	} else {
-		fmt.Fprintf(c.err, "firn: %s\n", err)
+		fmt.Fprintf(c.err, "firn: %s\n", errorText(err))
 		if errors.As(err, &f) && f.repeat != "" {
 			fmt.Fprintf(escape.Raw(c.err), "This repeats it safely:\n  %s\n", f.repeat)
 		}
 	}
 	return statusOf(err)
+}
+
+// errorText is the error as people see it. That of a fold or an upcaster may repeat an
+// event's data, which must not start a line of its own. Other errors may list faults by line.
+func errorText(err error) string {
+	if errors.Is(err, firn.ErrProgram) {
+		return escape.Line(err.Error())
+	}
+	return err.Error()
 }
 
 // wantsJSON looks for -o json where the flags could not be parsed.

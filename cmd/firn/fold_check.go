@@ -238,7 +238,7 @@ func (f *foldCheck) report() error {
 	err := f.print.Object(
 		output.Bool("ok", f.failed == 0), output.Text("fold", f.fold.Name()), output.Text("category", f.fold.Category()),
 		output.Number("streams", f.streams), output.Number("events", f.events), output.Number("failed", f.failed),
-		output.Value("failures", strings.Join(texts, "\n  "), jsonline.List(objects)),
+		output.Lines("failures", texts, jsonline.List(objects)),
 	)
 	switch {
 	case err != nil:

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/internal/eventjson"
 	"github.com/firndb/firn/internal/jsonline"
@@ -99,6 +100,7 @@ func (s *session) happened(e *firn.Event, occurred bool) error {
 		return s.event(e)
 	}
 	shown := *e
+	shown.Type = escape.Invisible(e.Type)
 	if occurred && !e.Occurred.IsZero() {
 		shown.Time = e.Occurred
 	}

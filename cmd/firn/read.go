@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/occurrence"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
@@ -204,6 +205,6 @@ func (s *session) event(e *firn.Event) error {
 }
 
 func (s *session) noteFault(e *firn.Event) error {
-	_, err := fmt.Fprintf(s.err, "firn: %s/%d @%d is shown as it is stored: %v\n", e.Stream, e.Revision, e.Position, e.Fault)
+	_, err := fmt.Fprintf(s.err, "firn: %s/%d @%d is shown as it is stored: %s\n", e.Stream, e.Revision, e.Position, escape.Line(e.Fault.Error()))
 	return err
 }

@@ -67,3 +67,24 @@ func TestFilesPutTogether(t *testing.T) {
 		t.Errorf("append --stdin: exit %d: %s", r.status, r.err)
 	}
 }
+
+// TestDataCannotImitateOutput prints events whose text reverses a line, or starts a new one.
+func TestDataCannotImitateOutput(t *testing.T) {
+	t.Parallel()
+	c := newCLI(t)
+	c.ok("append", "a-1", "--type", "T\u202e\u200bx", "--data", "{\"k\u202e\u200b\":\"v\u202e\",\"why\":\"no\\nok true\"}")
+	const fold = "fold: f # \u200f\ncategory: a\non: {\"*\": error($event.data.why)}\n"
+	shows := func(want string, args ...string) {
+		r := c.run(fold, append(args, "-o", "table")...)
+		if all := r.out + r.err; !strings.Contains(all, want) || strings.Contains(all, "\u202e") || strings.Contains(all, "\nok true") {
+			t.Errorf("firn %v prints %q, want %q in it", args, all, want)
+		}
+	}
+	shows(`T\u202e\u200b`, "log", "a-1")
+	shows(`+ /k\u202e\u200b: "v\u202e"`, "log", "a-1", "-p")
+	shows(`+ /k\u202e\u200b`, "diff", "a-1", "start", "end")
+	shows(`no\u000aok true`, "bisect", "a-1", "--where", "error(.why)")
+	shows(`no\u000aok true`, "fold", "check", "-")
+	c.ok("fold", "create", file(t, fold))
+	shows(fold, "fold", "show", "f")
+}

@@ -204,7 +204,7 @@ func countsField(r *upcaster.Report) output.Field {
 		texts = append(texts, fmt.Sprintf("further types: %s", plural(r.Uncounted, "event")))
 		objects = append(objects, output.ObjectLine([]output.Field{output.JSON("type", []byte("null")), output.JSON("schema", []byte("null")), output.Number("events", r.Uncounted)}))
 	}
-	return output.Value("types", strings.Join(texts, "\n  "), jsonline.List(objects))
+	return output.Lines("types", texts, jsonline.List(objects))
 }
 
 func failuresField(r *upcaster.Report) output.Field {
@@ -218,7 +218,7 @@ func failuresField(r *upcaster.Report) output.Field {
 			output.Text("upcaster", why.Upcaster), output.Text("step", why.Step), output.Text("action", why.Action), output.Text("path", why.Path), output.Text("reason", why.Reason),
 		})
 	}
-	return output.Value("failures", strings.Join(texts, "\n  "), jsonline.List(objects))
+	return output.Lines("failures", texts, jsonline.List(objects))
 }
 
 func groupsField(names []string) output.Field {

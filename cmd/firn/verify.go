@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -134,7 +133,7 @@ func (s *session) report(r wire.Report, err error) error {
 			texts[i] = fmt.Sprintf("invariant %d: %s", f.Invariant, f.Text)
 		}
 	}
-	list := output.Value("faults", strings.Join(append([]string{fmt.Sprint(len(r.Faults))}, texts...), "\n  "), jsonline.List(faults))
+	list := output.Lines("faults", append([]string{fmt.Sprint(len(r.Faults))}, texts...), jsonline.List(faults))
 	err = s.print.Object(
 		output.Bool("ok", len(r.Faults) == 0), output.Number("events", r.Events), output.Number("streams", r.Streams), output.Number("layers", r.Layers),
 		output.Number("chain_index", r.ChainIndex), output.Text("chain_hash", fmt.Sprintf("%016x", r.ChainHash)), list,

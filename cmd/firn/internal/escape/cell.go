@@ -18,11 +18,10 @@ func Invisible(s string) string {
 }
 
 // Cell spells out what would end a cell or a row, or reorder the cells after it.
-func Cell(s string) string {
-	return replace(s, func(r rune) bool {
-		return unicode.IsControl(r) || r >= utf8.RuneSelf && unicode.Is(unicode.Bidi_Control, r)
-	})
-}
+func Cell(s string) string { return replace(s, isControl) }
+
+// Line makes one line of a message that may repeat what others wrote.
+func Line(s string) string { return Invisible(Cell(s)) }
 
 // harmless matches what begins like a formula, but is a number, a position or a dash.
 var harmless = regexp.MustCompile(`^[-+@]([0-9.]+([eE][-+]?[0-9]+)?)?$`)

@@ -8,7 +8,7 @@ import (
 
 // TestControls writes the same text in pieces of every size.
 func TestControls(t *testing.T) {
-	const text, want = "é€\x1b[31m\a\u009b\x9b\rx\t\r\n", `é€\u001b[31m\u0007\u009b\x9b\u000dx` + "\t\r\n"
+	const text, want = "é€\x1b[31m\a\u009b\x9b\rx\u202e\u2067\u2028\t\r\n", `é€\u001b[31m\u0007\u009b\x9b\u000dx\u202e\u2067\u2028` + "\t\r\n"
 	for size := 1; size <= len(text); size++ {
 		var got strings.Builder
 		w := Controls(&got)

@@ -11,9 +11,9 @@ import (
 	"unicode/utf8"
 )
 
-// Controls returns a writer that spells out control characters, except tabs and line
-// ends, as JSON does (\u001b), and invalid UTF-8 as Go does (\x9b). So JSON keeps its
-// meaning. The writer is safe for concurrent use.
+// Controls returns a writer that spells out control characters and those that change the
+// direction of writing as JSON does (\u001b), and invalid UTF-8 as Go does (\x9b). So JSON
+// keeps its meaning. Tabs and line ends stay. The writer is safe for concurrent use.
 func Controls(w io.Writer) io.Writer { return &writer{to: Raw(w)} }
 
 // Raw returns the writer under [Controls], for colours and progress bars.
@@ -22,6 +22,11 @@ func Raw(w io.Writer) io.Writer {
 		return e.to
 	}
 	return w
+}
+
+// isControl reports whether a character acts on the text around it instead of showing itself.
+func isControl(r rune) bool {
+	return unicode.IsControl(r) || r >= utf8.RuneSelf && unicode.In(r, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
 }
 
 type writer struct {
@@ -41,7 +46,7 @@ func (w *writer) Write(b []byte) (int, error) {
 		switch {
 		case r == utf8.RuneError && size == 1:
 			out = fmt.Appendf(out, `\x%02x`, rest[0])
-		case unicode.IsControl(r) && r != '\n' && r != '\t' && !bytes.HasPrefix(rest, []byte("\r\n")):
+		case isControl(r) && r != '\n' && r != '\t' && !bytes.HasPrefix(rest, []byte("\r\n")):
 			out = appendEscaped(out, r)
 		default:
 			out = append(out, rest[:size]...)

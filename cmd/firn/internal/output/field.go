@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/internal/jsonline"
 )
 
@@ -19,7 +20,9 @@ type Field struct {
 // Value is a field with one form for people and another in JSON.
 func Value(name, text string, json []byte) Field { return Field{name, text, json} }
 
-func Text(name, v string) Field { return Field{name, v, jsonline.AppendString(nil, v)} }
+// Text is a string. For people it stays on one line, so that it cannot imitate another field.
+func Text(name, v string) Field { return Field{name, escape.Cell(v), jsonline.AppendString(nil, v)} }
+
 func Number[N ~uint64 | ~uint32 | ~int](name string, n N) Field {
 	text := fmt.Sprint(n)
 	return Field{name, text, []byte(text)}
@@ -51,7 +54,16 @@ func List[T any](name string, items []T) Field {
 		texts[i] = fmt.Sprint(item)
 		quoted[i] = jsonline.AppendString(nil, texts[i])
 	}
-	return Field{name, strings.Join(texts, " "), jsonline.List(quoted)}
+	return Field{name, escape.Cell(strings.Join(texts, " ")), jsonline.List(quoted)}
+}
+
+// Lines is a field that people see as a line for each text, all but the first indented.
+func Lines(name string, texts []string, json []byte) Field {
+	lines := make([]string, len(texts))
+	for i, text := range texts {
+		lines[i] = escape.Cell(text)
+	}
+	return Field{name, strings.Join(lines, "\n  "), json}
 }
 
 func ObjectLine(fields []Field) []byte {

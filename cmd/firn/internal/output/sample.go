@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/internal/eventjson"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/upcaster"
@@ -71,7 +72,7 @@ func sampleLines(e *firn.Event) []string {
 	case json.Indent(&text, e.Data, "", "  ") == nil:
 		return append(lines, strings.Split(text.String(), "\n")...)
 	case printable(e.Data):
-		return append(lines, string(e.Data))
+		return append(lines, escape.Cell(string(e.Data)))
 	}
 	return append(lines, fmt.Sprintf("(%d bytes of %s)", len(e.Data), e.ContentType))
 }
