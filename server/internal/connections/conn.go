@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/x509"
 	"net"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -20,6 +21,7 @@ type conn struct {
 	since    time.Time
 
 	user  atomic.Pointer[signedIn]            // nil: nobody yet
+	users sync.Map                            // has each signedIn so far as a key; no more than the cluster has users
 	chain atomic.Pointer[[]*x509.Certificate] // nil: none
 }
 

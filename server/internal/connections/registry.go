@@ -34,8 +34,8 @@ func (r *Registry) all() []*conn {
 	return slices.Collect(maps.Values(r.open))
 }
 
-// SignIn records who uses a connection, and reports whether that is news. Over HTTP
-// each request can come from another user.
+// SignIn records who uses a connection, and reports whether the user is new on it. Over
+// HTTP each request can come from another user, as behind a proxy.
 func (r *Registry) SignIn(local, remote, user, proof string) bool {
 	c := r.find(local, remote)
 	if c == nil {
@@ -45,7 +45,8 @@ func (r *Registry) SignIn(local, remote, user, proof string) bool {
 		return false
 	}
 	c.user.Store(&signedIn{user, proof})
-	return true
+	_, seen := c.users.LoadOrStore(signedIn{user, proof}, nil)
+	return !seen
 }
 
 // Door returns the name of the door that a connection came through; "" if it is not here.

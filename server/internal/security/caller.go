@@ -40,6 +40,9 @@ func (c Caller) WithoutNode() Caller {
 // Addresses returns the two ends of the caller's connection.
 func (c Caller) Addresses() (local, remote string) { return c.presented.Local, c.presented.Remote }
 
+// Door returns [Presented].Door.
+func (c Caller) Door() string { return c.presented.Door }
+
 // Presents reports whether the caller has presented a user's token or
 // certificate.
 func (c Caller) Presents() bool { return c.hasToken || c.presented.Certificate != "" }

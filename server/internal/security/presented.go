@@ -18,6 +18,9 @@ type Presented struct {
 
 	Issued, Expires time.Time // of the certificate
 	Local, Remote   string    // the addresses of the connection
+
+	// Door is set by a door whose calls can be answered by a node that does not have the connection.
+	Door string `json:"-"`
 }
 
 // FromConnection returns what a client presents on a connection. state is nil

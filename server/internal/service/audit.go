@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -22,7 +23,7 @@ func (g Guard) audit(who principal, typ, detail string) {
 		return
 	}
 	local, remote := who.caller.Addresses()
-	e := audit.Entry{Type: typ, Address: remote, Door: o.Connections.Door(local, remote), Detail: detail}
+	e := audit.Entry{Type: typ, Address: remote, Door: cmp.Or(who.caller.Door(), o.Connections.Door(local, remote)), Detail: detail}
 	if who.Account != nil {
 		e.User = who.Name
 	}

@@ -13,6 +13,7 @@ import (
 // of a bearer token (RFC 6750), or the user that a client certificate names.
 func (d *Door) authenticated(r *http.Request) (*http.Request, error) {
 	presented := connectionOf(r)
+	presented.Door = DoorName
 	if presented.Token = bearerToken(r); presented.Token == "" && r.Header.Get("Authorization") != "" {
 		return r, firn.Errorf(firn.ErrUnauthenticated, "the header Authorization is not of the form: Bearer TOKEN")
 	}
