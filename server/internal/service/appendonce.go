@@ -88,22 +88,27 @@ func (k *keyed) findOld(ctx context.Context) (*firn.Event, error) {
 		if len(w.Drafts) == 0 {
 			continue
 		}
-		info, err := k.engine.Stream(ctx, w.Stream, old, k.now)
-		if err != nil && !isGone(err) {
-			return nil, err
-		}
-		if info.Events == 0 {
-			continue
-		}
-		q := firn.Query{Stream: w.Stream, Bound: old}
-		if info.Events > scanEventsMax {
-			q = firn.Query{ID: w.Drafts[0].ID, Bound: old, System: true}
-		}
-		if e, err := k.find(ctx, q, w.Stream, w.Drafts[0].ID); e != nil || err != nil {
+		if e, err := k.findFirst(ctx, w, old); e != nil || err != nil {
 			return e, err
 		}
 	}
 	return nil, nil
+}
+
+// findFirst returns the event with the id of a write's first draft, as of a point, or nil.
+func (k *keyed) findFirst(ctx context.Context, w firn.Write, at firn.Point) (*firn.Event, error) {
+	info, err := k.engine.Stream(ctx, w.Stream, at, k.now)
+	if err != nil && !isGone(err) {
+		return nil, err
+	}
+	if info.Events == 0 {
+		return nil, nil
+	}
+	q := firn.Query{Stream: w.Stream, Bound: at}
+	if info.Events > scanEventsMax {
+		q = firn.Query{ID: w.Drafts[0].ID, Bound: at, System: true}
+	}
+	return k.find(ctx, q, w.Stream, w.Drafts[0].ID)
 }
 
 func isGone(err error) bool {

@@ -51,7 +51,12 @@ func (d *Door) append(a *answer, r *http.Request) error {
 	if in.condition != nil {
 		writes = append(writes, firn.Write{Condition: in.condition})
 	}
-	done, err := d.guard.AppendDrafts(ctx, writes...)
+	var done firn.Appended
+	if in.keyed {
+		done, err = d.guard.AppendWithKey(ctx, d.guard.AppendDrafts, writes...)
+	} else {
+		done, err = d.guard.AppendDrafts(ctx, writes...)
+	}
 	if cloudevents.Separate(ctx, d.guard.Read, writes, err) {
 		done, err = d.guard.AppendDrafts(ctx, writes...)
 	}

@@ -62,11 +62,7 @@ func (d *Door) modeOf(a *answer, r *http.Request, stream string) (mode, error) {
 		}}, nil
 	case media == firn.JSON:
 		return mode{d.o.EventBytes, []string{"type", "id", "schema", "metadata", "tag", "correlation", "causation"}, func(p *query.Params, body []byte) ([]firn.Draft, error) {
-			draft, err := plain(p, body)
-			if err == nil && draft.ID.IsZero() {
-				draft.ID, err = idOf(r.Header.Values("Idempotency-Key"))
-			}
-			return one(draft, err)
+			return one(plain(p, body))
 		}}, nil
 	}
 	return mode{}, unsupported(a, contentType)
@@ -77,6 +73,7 @@ type posted struct {
 	drafts    []firn.Draft
 	condition *firn.Condition // nil: none
 	timeout   time.Duration
+	keyed     bool // the id comes from the header Idempotency-Key
 }
 
 // readPosted reads a request. The drafts refer to the body until free is called.
@@ -98,6 +95,10 @@ func (d *Door) readPosted(a *answer, r *http.Request, stream string) (in posted,
 		body = bytes.TrimPrefix(body, []byte("\uFEFF")) // which RFC 8259 lets a reader pass over
 	}
 	in.drafts, err = m.parse(p, body)
+	if err == nil && len(in.drafts) == 1 && in.drafts[0].ID.IsZero() { // a CloudEvent always has an id
+		in.drafts[0].ID, err = idOf(r.Header.Values("Idempotency-Key"))
+		in.keyed = !in.drafts[0].ID.IsZero()
+	}
 	return in, free, err
 }
 

@@ -20,11 +20,12 @@ func appendEvents(ctx context.Context, c *Call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	store := c.Guard.AppendOnce
+	var done firn.Appended
 	if c.Key.IsZero() {
-		store = c.Guard.AppendDrafts
+		done, err = c.Guard.AppendDrafts(ctx, writes...)
+	} else {
+		done, err = c.Guard.AppendWithKey(ctx, c.Guard.AppendOnce, writes...)
 	}
-	done, err := store(ctx, writes...)
 	if e, ok := errors.AsType[*firn.Error](err); ok && e.Kind == firn.ErrIDReused && !c.Key.IsZero() {
 		reused := *e
 		reused.Message = fmt.Sprintf("the Idempotency-Key %.80q was used for another append to stream %q; repeat that one unchanged, or use a new key",
