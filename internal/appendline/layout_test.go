@@ -13,7 +13,7 @@ func TestLayoutIsNamed(t *testing.T) {
 	for text, want := range map[string]string{
 		`[`:                     "jq -c '.[]'",
 		`[{"data":1}]`:          "jq -c '.[]'",
-		"{\r\n":                "does not end on this line",
+		"{\r\n":                 "does not end on this line",
 		`{"type": "T",`:         "does not end on this line",
 		`{"data":1},`:           "without commas",
 		`{"data":1} {"data":2}`: "a second JSON object",

@@ -29,7 +29,7 @@ func TestMoments(t *testing.T) {
 			"2026-03-01 09:00:00Z", "2026-03-01T09:00:00+0000", "2026-03-01 10:00:00+01", "2026-03-01T9:00:00Z", "2026-03-01 03:30 -05:30",
 			"2026-03-01 09:00:00 UTC", "2026-03-01 10:00 Europe/Zurich", "2026-03-01T10:00+01:00[Europe/Zurich]", "2026-03-01T10:00[Europe/Zurich]",
 		},
-		time.Date(2026, 3, 1, 9, 0, 0, 5e8, time.UTC):     {"2026-03-01T09:00:00.5Z", "2026-03-01 09:00:00,500+00"},
+		time.Date(2026, 3, 1, 9, 0, 0, 5e8, time.UTC):    {"2026-03-01T09:00:00.5Z", "2026-03-01 09:00:00,500+00"},
 		time.Date(2016, 12, 31, 23, 59, 59, 0, time.UTC): {"2016-12-31T23:59:60Z", "2017-01-01T00:59:60+01:00"},
 	} {
 		for _, text := range texts {
@@ -39,13 +39,13 @@ func TestMoments(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"2026-03-01 09:00:00":     "no time zone",
-		"2026-03-01T09:00:60Z":    "not in the calendar",
-		"2026-02-30":              "not in the calendar",
-		"2026-03-01 09:00[]":      "unknown time zone",
-		"2026-03-01T09:00 01:00":  "unknown time zone", // a + that a URL has lost
-		"2026-03-02 09:00:00+01":  "in the future",
-		"01.03.2026":              "no point in time",
+		"2026-03-01 09:00:00":    "no time zone",
+		"2026-03-01T09:00:60Z":   "not in the calendar",
+		"2026-02-30":             "not in the calendar",
+		"2026-03-01 09:00[]":     "unknown time zone",
+		"2026-03-01T09:00 01:00": "unknown time zone", // a + that a URL has lost
+		"2026-03-02 09:00:00+01": "in the future",
+		"01.03.2026":             "no point in time",
 	} {
 		if _, err := points.Parse("--at", text, false, now); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
