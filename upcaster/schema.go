@@ -7,8 +7,10 @@ import (
 	"regexp"
 	"regexp/syntax"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
+	"unicode"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"golang.org/x/text/language"
@@ -234,6 +236,9 @@ func describe(err error) string {
 			for _, name := range e.InstanceLocation {
 				where += "/" + rawjson.EscapeToken(name)
 			}
+		}
+		if strings.ContainsFunc(where, unicode.IsControl) { // a member's name must not start a line
+			where = strconv.Quote(where)
 		}
 		reason := e.ErrorKind.LocalizedString(printer)
 		if len(reason) > 300 {

@@ -71,11 +71,11 @@ func TestFilesPutTogether(t *testing.T) {
 // TestDataCannotImitateOutput prints events whose text reverses a line, or starts a new one.
 func TestDataCannotImitateOutput(t *testing.T) {
 	t.Parallel()
-	c := newCLI(t)
-	c.ok("append", "a-1", "--type", "T\u202e\u200bx", "--data", "{\"k\u202e\u200b\":\"v\u202e\",\"why\":\"no\\nok true\"}")
+	o := startNodes(t, 1)
+	o.want(exitDone, "", "append", "a-1", "--type", "T\u202e\u200bx", "--data", "{\"k\u202e\u200b\":\"v\u202e\",\"why\":\"no\\nok true\"}")
 	const fold = "fold: f # \u200f\ncategory: a\non: {\"*\": error($event.data.why)}\n"
 	shows := func(want string, args ...string) {
-		r := c.run(fold, append(args, "-o", "table")...)
+		r := o.run(fold, append(args, "-o", "table")...)
 		if all := r.out + r.err; !strings.Contains(all, want) || strings.Contains(all, "\u202e") || strings.Contains(all, "\nok true") {
 			t.Errorf("firn %v prints %q, want %q in it", args, all, want)
 		}
@@ -85,6 +85,8 @@ func TestDataCannotImitateOutput(t *testing.T) {
 	shows(`+ /k\u202e\u200b`, "diff", "a-1", "start", "end")
 	shows(`no\u000aok true`, "bisect", "a-1", "--where", "error(.why)")
 	shows(`no\u000aok true`, "fold", "check", "-")
-	c.ok("fold", "create", file(t, fold))
+	o.want(exitDone, "", "fold", "create", file(t, fold))
 	shows(fold, "fold", "show", "f")
+	o.want(exitDone, "", "upcaster", "create", "--schema", file(t, `{"additionalProperties":{"type":"string"}}`), "--type", "S", "--version", "1")
+	shows(`"/a\nok true"`, "append", "s-1", "--type", "S", "--data", `{"a\nok true":1}`)
 }
