@@ -2,6 +2,7 @@ package aggregate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/firndb/firn"
@@ -23,6 +24,10 @@ type Query[S any] struct {
 	Initial func() S                       // as in [Type]
 	Apply   func(S, firn.Event) (S, error) // as in [Type]; events come in order of position
 
+	// At most one of these narrows the read and the condition, as in [firn.Condition]. A user
+	// who may not read all streams needs one.
+	Stream, Category, Prefix string
+
 	Last  bool // the state depends only on the last event that matches: read no others
 	Tries int  // how often to decide if others append in between; default 8
 }
@@ -35,12 +40,21 @@ func (q Query[S]) Load(ctx context.Context, store firn.Store) (S, firn.Mark, err
 	return f.state, f.mark, err
 }
 
+// unchangedSince returns the condition that no event after the mark belongs to the query.
+func (q Query[S]) unchangedSince(read firn.Mark) firn.Write {
+	w := firn.UnlessSince(q.Match, read)
+	w.Condition.Stream, w.Condition.Category, w.Condition.Prefix = q.Stream, q.Category, q.Prefix
+	return w
+}
+
 // folded is the state of a [Query] at one position.
 type folded[S any] struct {
 	state S
 	mark  firn.Mark
 	last  firn.Position // of the last event that was read
 	own   firn.Position // of an event that the command has appended earlier; state is that before it
+
+	ownStream string // of that event
 }
 
 // loadFor returns the state on which a command is decided: the present one, or, if the
@@ -55,19 +69,19 @@ func (q Query[S]) loadFor(ctx context.Context, store firn.Store, command firn.ID
 		if err != nil {
 			return f, err
 		}
-		f.own = e.Position
+		f.own, f.ownStream = e.Position, e.Stream
 	}
 	if f.own == 0 {
 		return f, nil
 	}
 	before, err := q.fold(ctx, store, command, firn.PositionPoint(max(1, f.own-1)))
-	before.own, before.last = f.own, f.last
+	before.own, before.ownStream, before.last = f.own, f.ownStream, f.last
 	return before, err
 }
 
 // fold applies the events that match, up to the first one that the command has appended.
 func (q Query[S]) fold(ctx context.Context, store firn.Store, command firn.ID, from firn.Point) (f folded[S], err error) {
-	if err := q.Match.Check(); err != nil {
+	if err := firn.CheckConditions(q.unchangedSince(firn.Mark{}).Condition); err != nil {
 		return f, err
 	}
 	if q.Apply == nil {
@@ -76,17 +90,25 @@ func (q Query[S]) fold(ctx context.Context, store firn.Store, command firn.ID, f
 	if q.Initial != nil {
 		f.state = q.Initial()
 	}
-	read := firn.Query{Match: q.Match, From: from, Mark: &f.mark}
+	read := firn.Query{Stream: q.Stream, Category: q.Category, Match: q.Match, From: from, Mark: &f.mark}
+	if q.Prefix != "" {
+		read.StreamPrefixes = []string{q.Prefix}
+	}
 	if q.Last {
 		read.Backwards, read.Limit = true, 1
 	}
 	for e, err := range store.Read(ctx, read) {
+		noStream := errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted)
+		if noStream && f.last == 0 {
+			f.mark = firn.Mark{} // the stream has no events, so any that matches is a conflict
+			break
+		}
 		if err != nil {
 			return folded[S]{}, err
 		}
 		f.last = e.Position
 		if !command.IsZero() && e.ID == firn.DeriveID(command, int(e.Index)) {
-			f.own = e.Position
+			f.own, f.ownStream = e.Position, e.Stream
 			break
 		}
 		if f.state, err = q.Apply(f.state, e); err != nil {

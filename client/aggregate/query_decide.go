@@ -35,14 +35,14 @@ func (q Query[S]) Decide(ctx context.Context, store firn.Store, command firn.ID,
 	f, err := q.loadFor(ctx, store, command)
 	for try := 1; err == nil; try++ {
 		if f.own > 0 {
-			return f.repeat(ctx, store, command, decide)
+			return q.repeat(ctx, store, &f, command, decide)
 		}
 		var writes []firn.Write
 		if writes, err = decide(f.state); err != nil || len(writes) == 0 {
 			break
 		}
 		began, read := time.Now(), f.mark
-		done, refusal := store.Append(ctx, append(withIDs(writes, command), firn.UnlessSince(q.Match, read))...)
+		done, refusal := store.Append(ctx, append(withIDs(writes, command), q.unchangedSince(read))...)
 		if !errors.Is(refusal, firn.ErrConflict) || try >= cmp.Or(max(q.Tries, 0), triesDefault) {
 			return done, refusal
 		}
@@ -71,10 +71,13 @@ func failedLast(refusal error, writes []firn.Write) bool {
 }
 
 // repeat returns the result of a command that was carried out earlier. It appends nothing.
-func (f *folded[S]) repeat(ctx context.Context, store firn.Store, command firn.ID, decide QueryDecision[S]) (firn.Appended, error) {
+func (q Query[S]) repeat(ctx context.Context, store firn.Store, f *folded[S], command firn.ID, decide QueryDecision[S]) (firn.Appended, error) {
 	if writes, err := decide(f.state); err == nil && len(writes) > 0 {
 		// The command's own event fails this condition, so the append succeeds only as a retry.
 		onlyRetry := firn.UnlessSince(firn.Match{{All: true}}, firn.Mark{At: f.own - 1})
+		if q.unchangedSince(firn.Mark{}).Condition.Narrowed() { // the caller may be unable to read other streams
+			onlyRetry = onlyRetry.InStream(f.ownStream)
+		}
 		done, err := store.Append(ctx, append(withIDs(writes, command), onlyRetry)...)
 		if !errors.Is(err, firn.ErrConflict) {
 			return done, err

@@ -45,7 +45,7 @@ func newAppendCommand(c *console) *cobra.Command {
 		Long: `Append one event, or with --stdin those of many lines, each a JSON object:
 
   {"stream"?, "type"?, "data"?, "metadata"?, "id"?, "schema"?, "occurred"?,
-   "tags"?, "expect"?, "correlation_id"?, "causation_id"?}
+   "tags"?, "expect"?, "unless_has"?, "correlation_id"?, "causation_id"?}
 
 STREAM and the flags are what a line does not say. All lines are one atomic
 append; "check":true makes a line a condition without an event. With --each,
@@ -53,9 +53,12 @@ every line is an append of its own. Data that is no JSON goes into "data_base64"
 with its "content_type".
 
 A condition makes the append fail if an event after a position matches a query.
-Give it with --unless-type, --unless-tag and --after, or as a line:
+It looks at all streams, unless you name a stream, a category or a prefix. Give it with
+the flags --unless-… and --after, or as a line:
 
-  {"failIfEventsMatch": {"items": [{"types"?, "tags"?}, …]}, "after"?, "history"?}
+  {"failIfEventsMatch": {"items": [{"types"?, "tags"?}, …]},
+   "stream"? | "category"? | "prefix"?, "after"?, "history"?}
+  {"unless_has": [TYPE, …], "stream"?}
 
 These lines set, move and cancel schedules (see firn schedule). Each may also have an
 "id", and "require_pending":true, with which the append fails unless one is pending:
@@ -68,6 +71,7 @@ Events that firn read -o json has printed can be appended as they are: copies, i
 STREAM if it is given. "time" becomes "occurred" where there is none. In another stream
 they have other ids, always the same, so that copying again appends nothing.`,
 		Example: `  firn append order-42 --type OrderPlaced --data '{"total":100.10}' --expect none
+  firn append order-42 --type OrderCancelled --unless-has OrderShipped
   firn append booking-7 --type Booked --tag room:1 --unless-tag room:1 --after 41
   firn append --stdin < events.ndjson
   firn read order-42 | firn append order-43 --stdin --expect none`,
@@ -139,6 +143,9 @@ func (o *appendOptions) line(f *pflag.FlagSet) (l appendLine, err error) {
 	l.ExpectGiven, l.actor = f.Changed("expect"), o.actor
 	if l.unless, err = o.unless.Condition(f); err != nil {
 		return l, err
+	}
+	if l.unlessOwn = o.unless.OnOwnStream(); l.unlessOwn {
+		l.unless.Stream = o.stream
 	}
 	if o.id != "" {
 		if l.Draft.ID, err = flags.ParseNewID(o.id); err != nil {

@@ -16,8 +16,9 @@ import (
 // appendLine is one line of append --stdin.
 type appendLine struct {
 	appendline.Line
-	actor  string
-	unless *firn.Condition // of the flags; nil: none
+	actor     string
+	unless    *firn.Condition // of the flags; nil: none
+	unlessOwn bool            // it applies to each stream that gets an event
 }
 
 // runAppendLines appends the lines of standard input: all in one atomic step,
@@ -86,19 +87,38 @@ func (s *session) readLines(defaults appendLine, take func(number int, l appendL
 }
 
 func (s *session) appendAll(lines []appendLine) error {
-	done, err := s.sendLines(withUnless(lines))
+	lines, err := withUnless(lines)
+	if err != nil {
+		return err
+	}
+	done, err := s.sendLines(lines)
 	if err != nil {
 		return err
 	}
 	return printAppended(s.print, &done)
 }
 
-// withUnless adds the condition of the flags as a line.
-func withUnless(lines []appendLine) []appendLine {
-	if unless := lines[0].unless; unless != nil {
-		return append(lines, appendLine{Line: appendline.Line{Write: firn.Write{Condition: unless}, Check: true}})
+// withUnless adds the condition of the flags as a line, or for --unless-has one for each
+// stream that gets an event.
+func withUnless(lines []appendLine) ([]appendLine, error) {
+	unless := firn.Write{Condition: lines[0].unless}
+	if unless.Condition == nil {
+		return lines, nil
 	}
-	return lines
+	if !lines[0].unlessOwn {
+		return append(lines, appendLine{Line: appendline.Line{Write: unless, Check: true}}), nil
+	}
+	written := map[string]bool{}
+	for _, l := range lines {
+		if stream := l.Write.Stream; !l.Check && !written[stream] {
+			written[stream] = true
+			lines = append(lines, appendLine{Line: appendline.Line{Write: unless.InStream(stream), Check: true}})
+		}
+	}
+	if len(written) == 0 {
+		return nil, usage(`--unless-has is about the streams that get an event, but no line is an event; give the line {"unless_has": […], "stream": …} instead`)
+	}
+	return lines, nil
 }
 
 func writesOf(lines []appendLine) ([]firn.Write, error) {

@@ -49,7 +49,7 @@ as firn append takes them. It replaces a pending schedule with the same key.
 --expect and the conditions are judged when it fires. If one does not hold, nothing
 is appended and the schedule is "skipped". A due time in the past fires at once.`,
 		Example: `  firn schedule set order-42/payment --due 14d --stream order-42 --type PaymentOverdue \
-      --unless-type OrderPaid --unless-tag order:42
+      --unless-has OrderPaid
   firn schedule set offer-7/end --due 2027-03-01T09:00:00Z --stdin < events.ndjson`,
 		Args: cmdline.Args("KEY"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -84,7 +84,10 @@ func runScheduleSet(s *session, op *firn.ScheduleOp, defaults appendLine, stdin 
 	} else if lines, err = s.readAllLines(defaults); err != nil {
 		return err
 	}
-	if op.Writes, err = writesOf(withUnless(lines)); err != nil {
+	if lines, err = withUnless(lines); err != nil {
+		return err
+	}
+	if op.Writes, err = writesOf(lines); err != nil {
 		return err
 	}
 	return s.changeSchedules(op)

@@ -88,6 +88,20 @@ func testConditions(s *tester) {
 			s.append(unless(0, "/name:ann"), unless(0, "/name:ann").InStream(stream), unless(done.Position, "*"))
 		}
 	})
+	s.sub("what a narrowed condition has passed still stops others", func(s *tester) {
+		var writes []firn.Write
+		for range 200 {
+			writes = append(writes, firn.To("mine-1", firn.Any, draft("Own")), firn.To("theirs-1", firn.Any, draft("Foreign")))
+		}
+		last := s.append(writes...).Position
+		for range 2 {
+			s.append(firn.UnlessHas("mine-1", "Foreign"), unless(0, "Foreign").InCategory("mine"))
+			s.stoppedBy(last-398, unless(0, "Foreign"))
+			s.stoppedBy(last-398, unless(0, "Foreign").InPrefix("t"))
+			s.stoppedBy(last-100, unless(last-102, "Foreign").InStream("theirs-1"))
+		}
+		s.stoppedBy(s.append(firn.To("mine-1", firn.Any, draft("Foreign"))).Position, firn.UnlessHas("mine-1", "Foreign"))
+	})
 	s.sub("of decisions on the same read one wins, and others are not disturbed", func(s *tester) {
 		room := matchOf("Booked/room:1")
 		read := s.finds(firn.Query{Match: room})

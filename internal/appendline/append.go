@@ -14,8 +14,9 @@ import (
 type Append struct {
 	Writes []firn.Write
 
-	place    map[string]int // of a stream in Writes
-	expected []bool         // for each write: a line has given its expectation
+	place     map[string]int  // of a stream in Writes
+	expected  []bool          // for each write: a line has given its expectation
+	unlessHas map[string]bool // the streams and types that have a condition already
 }
 
 // Add adds a line, unless an earlier one expects something else of its stream.
@@ -46,7 +47,24 @@ func (a *Append) Add(l *Line) error {
 	if !l.Check {
 		w.Drafts = append(w.Drafts, l.Draft)
 	}
+	a.addUnlessHas(l.Write.Stream, l.UnlessHas)
 	return nil
+}
+
+// addUnlessHas adds a condition once, however many lines of a stream repeat it.
+func (a *Append) addUnlessHas(stream string, types []string) {
+	if len(types) == 0 {
+		return
+	}
+	key := fmt.Sprintf("%q %q", stream, types)
+	if a.unlessHas[key] {
+		return
+	}
+	if a.unlessHas == nil {
+		a.unlessHas = map[string]bool{}
+	}
+	a.unlessHas[key] = true
+	a.Writes, a.expected = append(a.Writes, firn.UnlessHas(stream, types...)), append(a.expected, false)
 }
 
 // IDs returns the ids of the events, write by write, and then those of the operations on schedules.

@@ -23,6 +23,9 @@ func Format(l *Line) []byte {
 	if l.ExpectGiven {
 		o.JSON("expect", eventjson.Expectation(l.Write.Expect))
 	}
+	if len(l.UnlessHas) > 0 {
+		o.Strings(tagjson.UnlessHasKey, l.UnlessHas)
+	}
 	if l.Check {
 		o.Bool("check", true)
 	} else {

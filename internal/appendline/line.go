@@ -5,6 +5,7 @@ package appendline
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -22,6 +23,7 @@ type Line struct {
 	ExpectGiven bool
 	Check       bool       // no event
 	Draft       firn.Draft // its id is zero unless the line has one
+	UnlessHas   []string   // types that the event's stream must not have
 	Scheduled   bool       // it is a part of a schedule
 }
 
@@ -59,11 +61,20 @@ func Parse(text []byte, l Line) (Line, error) {
 	if has(members, "mark") && has(members, "at") && !has(members, tagjson.ConditionKey) {
 		return l, ErrMark
 	}
-	if has(members, tagjson.ConditionKey) || has(members, "after") && !has(members, "data") {
-		c, err := tagjson.ParseCondition(members)
+	if isCondition(members) {
+		c, err := tagjson.ParseCondition(members, l.Write.Stream)
 		return Line{Write: firn.Write{Condition: c}, Check: true}, err
 	}
 	return parseMembers(members, l)
+}
+
+// isCondition reports whether a line is a [firn.Condition] and nothing else.
+func isCondition(members []jsonline.Member) bool {
+	if has(members, tagjson.ConditionKey) || has(members, "after") && !has(members, "data") {
+		return true
+	}
+	aboutStream := slices.ContainsFunc([]string{"type", "data", "data_base64", "expect", "check"}, func(name string) bool { return has(members, name) })
+	return has(members, tagjson.UnlessHasKey) && !aboutStream
 }
 
 // parseMembers reads what is known of a new event.
@@ -116,6 +127,10 @@ func parseMembers(members []jsonline.Member, l Line) (_ Line, err error) {
 		case "expect":
 			l.Write.Expect, err = firn.ParseExpectation(strings.Trim(string(m.Value), `"`))
 			l.ExpectGiven = true
+		case tagjson.UnlessHasKey:
+			if !m.IsNull() {
+				l.UnlessHas, err = tagjson.UnlessHas(m)
+			}
 		case "check":
 			if l.Check = string(m.Value) == "true"; !l.Check && string(m.Value) != "false" {
 				err = fmt.Errorf("check is %.40s; it must be true or false", m.Value)
@@ -125,7 +140,7 @@ func parseMembers(members []jsonline.Member, l Line) (_ Line, err error) {
 		case "specversion":
 			err = errors.New("this is a CloudEvent, as firn export writes it; firn import takes it")
 		default:
-			err = fmt.Errorf("unknown key %.64q; known are stream, type, data, data_base64, content_type, metadata, tags, id, schema, occurred, expect, correlation_id, causation_id and check, or in a condition failIfEventsMatch, after and history", m.Name)
+			err = fmt.Errorf("unknown key %.64q; known are stream, type, data, data_base64, content_type, metadata, tags, id, schema, occurred, expect, unless_has, correlation_id, causation_id and check, or in a condition failIfEventsMatch, stream, category, prefix, after and history", m.Name)
 		}
 		if err != nil {
 			return l, err

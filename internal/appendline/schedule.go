@@ -113,7 +113,7 @@ func (a *Append) addScheduledList(m *jsonline.Member, stream string) error {
 // CheckCondition returns an error unless the line belongs in a list of conditions.
 func (l *Line) CheckCondition() error {
 	if l.Write.Condition == nil && (!l.ExpectGiven || l.Draft.Type != "" || l.Draft.Data != nil) {
-		return errors.New(`a condition has a "stream" and an "expect", or a "failIfEventsMatch"; events belong in "events"`)
+		return errors.New(`a condition has a "stream" and an "expect" or an "unless_has", or a "failIfEventsMatch"; events belong in "events"`)
 	}
 	return nil
 }

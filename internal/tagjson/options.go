@@ -14,6 +14,9 @@ type Options struct {
 	Types, Tags    []string // one item
 	Queries        []string // further items, as JSON
 	After, History string   // of a condition
+
+	Stream, Category, Prefix string   // narrow a condition
+	Has                      []string // types: the whole condition, on the stream that is written
 }
 
 // Match returns the query of the options tag and query; nil if neither is given.
@@ -39,17 +42,25 @@ func (o *Options) match(simple, query string) (match firn.Match, _ error) {
 	return match, match.Check()
 }
 
-// Condition returns the condition of the options unless-type, unless-tag, unless, after and
-// history; nil if none is given.
+// Condition returns the condition of the options unless, unless-…, after and history; nil if
+// none is given. For Has, the caller sets its Stream.
 func (o *Options) Condition() (_ *firn.Condition, err error) {
-	var c firn.Condition
+	c := firn.Condition{Stream: o.Stream, Category: o.Category, Prefix: o.Prefix}
 	simple := fmt.Sprintf("unless-type or %sunless-tag", o.Dashes)
 	if c.FailIfEventsMatch, err = o.match(simple, "unless"); err != nil {
 		return nil, err
 	}
+	if len(o.Has) > 0 {
+		if c.FailIfEventsMatch != nil || c.Narrowed() {
+			return nil, firn.Errorf(firn.ErrInvalid, "%sunless-has is a whole condition, on the stream that is written; for tags or other streams use %[1]sunless-type instead, and give several conditions as JSON", o.Dashes)
+		}
+		c.FailIfEventsMatch = firn.Match{{Types: o.Has}}
+	}
 	if c.FailIfEventsMatch == nil {
 		if o.After+o.History != "" {
 			err = firn.Errorf(firn.ErrInvalid, "%safter and %[1]shistory belong to a condition, whose query is empty; give at least 1 %[1]s%s", o.Dashes, simple)
+		} else if kind, _ := Narrowing(&c); c.Narrowed() {
+			err = firn.Errorf(firn.ErrInvalid, "%sunless-%s narrows a condition, whose query is empty; give at least 1 %[1]s%[3]s", o.Dashes, kind, simple)
 		}
 		return nil, err
 	}
@@ -63,7 +74,7 @@ func (o *Options) Condition() (_ *firn.Condition, err error) {
 			return nil, Refusal(o.Dashes+"history", err)
 		}
 	}
-	return &c, nil
+	return &c, firn.CheckConditions(&c)
 }
 
 // Refusal returns an error of parsing as an *firn.Error that names its place in the input.

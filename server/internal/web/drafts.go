@@ -84,7 +84,7 @@ func (d *Door) readPosted(a *answer, r *http.Request, stream string) (in posted,
 		return in, free, err
 	}
 	p := query.Of(r, slices.Concat(m.params, query.ConditionParams, []string{"timeout"})...)
-	if in.timeout, in.condition = p.Timeout(), p.Condition(); p.Err != nil {
+	if in.timeout, in.condition = p.Timeout(), p.Condition(stream); p.Err != nil {
 		return in, free, p.Err
 	}
 	body, free, err := d.body(a, r, m.bytesMax)

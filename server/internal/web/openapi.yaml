@@ -768,6 +768,10 @@ paths:
         - {name: unless-type, in: query, schema: {type: array, items: {type: string}}, description: Fail if an event has one of these types and all of unless-tag}
         - {name: unless-tag, in: query, schema: {type: array, items: {type: string}}, description: Fail if an event has all of these tags and one of unless-type}
         - {name: unless, in: query, schema: {type: string}, description: "Fail if an event matches this Query, as JSON"}
+        - {name: unless-has, in: query, schema: {type: array, items: {type: string}}, description: Fail if this stream has an event of one of these types}
+        - {name: unless-stream, in: query, schema: {type: string}, description: The condition looks only at this stream}
+        - {name: unless-category, in: query, schema: {type: string}, description: The condition looks only at this category}
+        - {name: unless-prefix, in: query, schema: {type: string}, description: The condition looks only at streams whose names begin so}
         - {name: after, in: query, schema: {type: integer, minimum: 0}, description: The condition ignores events up to this position}
         - {name: history, in: query, schema: {type: string, format: uuid}, description: The history that `after` comes from}
         - name: Idempotency-Key
@@ -1328,6 +1332,7 @@ components:
         metadata_base64: {type: string}
         tags: {type: array, items: {type: string}, maxItems: 128, description: "Each of 1 to 255 bytes, like `course:c1`"}
         expect: {$ref: "#/components/schemas/Expectation"}
+        unless_has: {type: array, items: {type: string}, description: Fail if the stream has an event of one of these types}
         id: {type: string, format: uuid, description: Not together with an Idempotency-Key}
         schema: {type: integer, description: Version of the type's shape}
         correlation_id: {type: string}
@@ -1335,9 +1340,14 @@ components:
         occurred: {type: string, format: date-time}
     Condition:
       type: object
-      description: Either `stream` and `expect`, or `failIfEventsMatch` and optionally `after` and `history`.
+      description: >-
+        `stream` with `expect` or `unless_has`. Or `failIfEventsMatch`, which looks at all streams unless it has one of
+        `stream`, `category` and `prefix`. `after` and `history` go with `failIfEventsMatch` and `unless_has`.
       properties:
         stream: {type: string}
+        category: {type: string}
+        prefix: {type: string, description: Of the streams' names}
+        unless_has: {type: array, items: {type: string}, description: Fail if the stream has an event of one of these types}
         expect: {$ref: "#/components/schemas/Expectation"}
         check: {type: boolean, description: "True in answers, which makes it a line for `firn append --stdin`"}
         failIfEventsMatch: {$ref: "#/components/schemas/Query"}
