@@ -196,9 +196,7 @@ func (a *applier) item(micros int64, item command.Item) (command.Result, error) 
 	case *command.Settle:
 		return a.settle(item)
 	case *command.SetIdentity:
-		a.identity = keys.Identity{Cluster: item.Cluster, History: item.History}
-		a.value = a.identity.Append(a.value[:0])
-		return command.Result{Appended: firn.Appended{Position: a.progress.Head}}, a.set(keys.Meta(keys.MetaIdentity), a.value)
+		return command.Result{Appended: firn.Appended{Position: a.progress.Head}}, a.setIdentity(item)
 	case *command.Version:
 		if item.To < a.version {
 			return command.Result{}, firn.Errorf(firn.ErrInvalid, "the cluster is at version %d; it never goes back to %d", a.version, item.To)

@@ -55,6 +55,7 @@ const (
 	// Version4 is the version after Version3. Each change that it brings has a name below.
 	Version4 = 4
 
+	VersionForks    = Version4 // a new history records where it left the one before
 	VersionNarrowed = Version4 // a condition may name a stream, a category or a prefix
 
 	VersionNow = Version4 // the highest that this release supports

@@ -44,6 +44,9 @@ func (d *printer) meta(l *dump.Line, key, value []byte) error {
 		}
 		l.Text("cluster", firn.ID(i.Cluster).String())
 		l.Text("history", firn.ID(i.History).String())
+		for _, f := range i.Forks {
+			l.Uint("forked_after", uint64(f.After))
+		}
 	case name == keys.MetaScavenged:
 		all, err := keys.ParseScavenges(key, value)
 		if err != nil {

@@ -2,8 +2,10 @@ package keys
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/codec"
 )
 
 // Progress is the state of the store, a single value that every batch rewrites.
@@ -104,18 +106,53 @@ func ParseSettings(value []byte) (Settings, error) {
 }
 
 // Identity is set by a SetIdentity command: version 1, cluster, history, 16 bytes
-// each.
-type Identity struct{ Cluster, History [16]byte }
+// each. In version 2 one or more forks follow: position, uvarint; history, 16 bytes.
+type Identity struct {
+	Cluster, History [16]byte
+	Forks            []Fork // by position; never changed in place
+}
+
+// Fork says that a restore or a recovery began a history after a position. The history
+// before may have had other events after it.
+type Fork struct {
+	After   firn.Position
+	History [16]byte
+}
+
+// Forked returns the forks of a history that begins after a position.
+func (i *Identity) Forked(after firn.Position, history [16]byte) []Fork {
+	earlier := slices.DeleteFunc(slices.Clone(i.Forks), func(f Fork) bool { return f.After >= after })
+	return append(earlier, Fork{after, history})
+}
+
+const identityVersionForks = 2
 
 func (i *Identity) Append(dst []byte) []byte {
-	dst = append(dst, ValueVersion)
-	return append(append(dst, i.Cluster[:]...), i.History[:]...)
+	version := byte(ValueVersion)
+	if len(i.Forks) > 0 {
+		version = identityVersionForks
+	}
+	dst = append(dst, version)
+	dst = append(append(dst, i.Cluster[:]...), i.History[:]...)
+	for _, f := range i.Forks {
+		dst = append(binary.AppendUvarint(dst, uint64(f.After)), f.History[:]...)
+	}
+	return dst
 }
 
 func ParseIdentity(value []byte) (i Identity, err error) {
 	r := readValue(value)
+	moreForks := len(value) > 0 && value[0] == identityVersionForks
+	if moreForks {
+		r = codec.Reader{Rest: value[1:]}
+	}
 	copy(i.Cluster[:], r.Take(len(i.Cluster)))
 	copy(i.History[:], r.Take(len(i.History)))
+	for ; moreForks; moreForks = len(r.Rest) > 0 && r.Failed == "" {
+		f := Fork{After: firn.Position(r.Uvarint())}
+		copy(f.History[:], r.Take(len(f.History)))
+		i.Forks = append(i.Forks, f)
+	}
 	if !r.Done() {
 		return Identity{}, DamagedValue(Meta(MetaIdentity), value)
 	}

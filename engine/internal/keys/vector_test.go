@@ -62,6 +62,8 @@ func values() []struct {
 	left.Hashes = []uint64{0x0123456789abcdef, 3}
 	settings := Settings{LayerEvents: 65536, LayerBytes: 32 << 20, Window: 4 << 20}
 	id := Identity{Cluster: [16]byte{1}, History: [16]byte{2}}
+	forked := Identity{Cluster: [16]byte{1}, History: [16]byte{4}, Forks: []Fork{{7, [16]byte{3}}, {900, [16]byte{9}}}}
+	forked.Forks = forked.Forked(300, forked.History)
 	defined := Definition{Version: 3, Time: record.Time(1_772_000_000_000_000), Actor: "ann", Body: []byte(`{"all":true}`)}
 	definedKey := AppendDefinedKey(nil, command.ClassGroup, "mail", 90)
 	progress := GroupProgress{Created: 3, Step: 300, Through: 1000, Reached: 1200, Open: []firn.Position{7, 900}, Counts: command.Counts{Due: 4, Retrying: 3, Parked: 2, Waiting: 1}}
@@ -79,7 +81,11 @@ func values() []struct {
 	}{
 		{"applied", p.Append(nil), func(b []byte) (any, error) { v, err := ParseProgress(b); return v, err }},
 		{"settings", settings.Append(nil), func(b []byte) (any, error) { v, err := ParseSettings(b); return v, err }},
-		{"identity", id.Append(nil), func(b []byte) (any, error) { v, err := ParseIdentity(b); return v, err }},
+		{"identity", id.Append(nil), func(b []byte) (any, error) {
+			v, err := ParseIdentity(b)
+			return struct{ Cluster, History [16]byte }{v.Cluster, v.History}, err
+		}},
+		{"identity-forks", forked.Append(nil), func(b []byte) (any, error) { v, err := ParseIdentity(b); return v, err }},
 		{"number", AppendNumber(nil, 300), func(b []byte) (any, error) { v, err := ParseNumber(Meta(MetaVersion), b); return v, err }},
 		{"layer", s.Append(nil, [32]byte{9}, &sum), func(b []byte) (any, error) {
 			s, digest, sum, err := ParseLayer(layerKey, b)

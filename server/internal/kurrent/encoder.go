@@ -16,7 +16,7 @@ import (
 // which costs more than reading it. The numbers are those of ReadEvent and
 // RecordedEvent in shared.proto.
 type encoder struct {
-	positions kurrentdb.Positions
+	positions positions
 	stringIDs bool
 
 	readEvent, recorded []byte // reused

@@ -54,7 +54,7 @@ func (s persistent) beginning(ctx context.Context, def *definition, source *sour
 		if err != nil {
 			return firn.Point{}, err
 		}
-		p, err := positions.Stored(uint64(def.Start))
+		p, err := positions.storedFrom(uint64(def.Start))
 		return firn.PositionPoint(p), err
 	}
 	if def.Floor = firn.Revision(def.Start); source.kind == metadataStream {

@@ -145,7 +145,7 @@ func (r *reader) firstPoint() (firn.Point, error) {
 	case r.kind == plainStream:
 		return firn.RevisionPoint(firn.Revision(r.from)), nil
 	}
-	p, err := r.positions.Stored(r.from)
+	p, err := r.positions.storedFrom(r.from)
 	if r.kind == allStream && p > r.head+1 {
 		return firn.Point{}, r.errAfterHead()
 	}

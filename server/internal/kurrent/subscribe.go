@@ -63,6 +63,9 @@ func (s *subscriber) begin(ctx context.Context) (_ firn.Point, err error) {
 	atEnd, afterHead := s.from == kurrentdb.End, firn.PositionPoint(s.head+1)
 	if !s.fromStart && !atEnd {
 		s.last = new(int64(s.from))
+		if err := s.checkRevision(ctx); err != nil {
+			return firn.Point{}, err
+		}
 	}
 	switch {
 	case s.fromStart || s.kind == metadataStream && !atEnd:
@@ -85,6 +88,31 @@ func (s *subscriber) begin(ctx context.Context) (_ firn.Point, err error) {
 		err = s.errAfterHead()
 	}
 	return firn.PositionPoint(s.checkpoint + 1), err
+}
+
+// checkRevision refuses a revision beyond the stream's end in a restored store, where it
+// is most likely the checkpoint of a lost event. Other stores wait for it, as KurrentDB does.
+func (s *subscriber) checkRevision(ctx context.Context) error {
+	if s.byPosition() || !s.positions.restored() {
+		return nil
+	}
+	var next firn.Revision
+	if s.kind == metadataStream {
+		_, state, err := s.door.metastreamAt(ctx, s.name, s.head)
+		if err != nil {
+			return err
+		}
+		next = state.Next
+	} else if state, err := s.door.stateOf(ctx, s.name, firn.PositionPoint(s.head)); err != nil || state.life == firn.Tombstoned {
+		return err
+	} else if last, written := state.last.Exact(); written {
+		next = last + 1
+	}
+	if s.from < uint64(next) {
+		return nil
+	}
+	return firn.Errorf(firn.ErrOtherHistory, "the stream %.64q has no revision %d, its next one is %d, and this store was restored; what was built from the lost events must be built again",
+		s.name, s.from, next)
 }
 
 // sendCorrelated sends the past of a view $bc-…. A read finds it by the index, while

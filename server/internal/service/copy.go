@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/server/wire"
@@ -53,4 +54,16 @@ func (g Guard) Origin(ctx context.Context) ([]byte, error) {
 		return nil, err
 	}
 	return r.Engine.Origin(ctx)
+}
+
+// Fork is [engine.Fork].
+type Fork = engine.Fork
+
+// Forks is [engine.Engine.Forks]. It needs no caller.
+func (g Guard) Forks() ([]Fork, error) {
+	r, err := g.s.current()
+	if err != nil {
+		return nil, err
+	}
+	return r.Engine.Forks(), nil
 }
