@@ -147,6 +147,7 @@ type GroupInfo struct {
 	Consumers uint32
 	Delivered float64 // events per second over the last minute
 	Settled   float64 // likewise, for answers
+	Hidden    uint64  // events that were deleted, truncated or expired before the group handled them
 }
 
 // ParkedEvent is an event that a group has set aside.

@@ -17,6 +17,8 @@ import (
 // If the connection or the leader is lost, the consumer continues at the new
 // leader. What was delivered and not settled is delivered again, to this
 // consumer or another one; answers to the old deliveries are ErrStale.
+// A delivery that has waited in the client is left out if its event was hidden, or its
+// lease has ended, meanwhile.
 // Deliveries ends with ErrUnavailable if no leader is found within
 // [Options].Timeout, unless [Options].Outage waits on.
 func (c *Client) Consume(ctx context.Context, name string, inFlight uint32) (firn.Consumer, error) {
@@ -45,9 +47,12 @@ type consumer struct {
 
 	taking sync.Mutex // held while the next delivery is taken
 	// Guarded by taking.
-	tries  tries
-	due    []wire.Delivery // received over flow, not yet yielded
-	events record.Decoder
+	tries   tries
+	due     []wire.Delivery // received over flow, not yet yielded
+	arrived time.Time       // when due did
+	events  record.Decoder
+
+	confirmed confirmation
 
 	mu    sync.Mutex
 	flow  *flow // the call that deliveries arrive on; nil: none
@@ -105,7 +110,7 @@ func (c *consumer) nextFrame(ctx context.Context, f *flow, deadline time.Time) e
 	if err := wire.ParseInto(&m, got.body); err != nil {
 		return err
 	}
-	c.due = m.Items
+	c.due, c.arrived = m.Items, got.arrived
 	return nil
 }
 
@@ -164,7 +169,16 @@ func (c *consumer) next(ctx context.Context) (d firn.Delivery, err error) {
 		}
 		if len(c.due) > 0 && !f.in.isOver() {
 			next := c.due[0]
-			c.due = c.due[1:]
+			due, err := c.stillDue(ctx, next.Token, c.arrived)
+			if ctx.Err() != nil {
+				return d, ctx.Err() // the delivery stays, to be given back
+			}
+			if c.due = c.due[1:]; err != nil {
+				c.lose(f) // the node delivers again what is still due
+			}
+			if !due {
+				continue
+			}
 			d.Event, err = c.events.Event(next.Stream, next.Record)
 			d.Event.StoredType, d.Event.TypesBetween = next.StoredType, next.TypesBetween
 			if f := next.Fault; f != nil {
@@ -217,33 +231,44 @@ func (c *consumer) settle(ctx context.Context, f *flow, answers []firn.Settlemen
 	if f == nil || f.in.isOver() {
 		return len(answers), nil // the deliveries ended with their connection
 	}
-	m := wire.Settle{Consume: f.id, Answers: answers}
+	answer, err := c.exchange(ctx, f, &wire.Settle{Consume: f.id, Answers: answers})
+	if err != nil {
+		return 0, err
+	}
+	if answer == nil {
+		return len(answers), nil
+	}
+	counted, ok := answer.(*wire.Counted)
+	if !ok {
+		return 0, unexpected(wire.KindSettle, answer)
+	}
+	return int(counted.Count), nil
+}
+
+// exchange sends a Settle and returns the answer, or nil if the connection has ended.
+func (c *consumer) exchange(ctx context.Context, f *flow, m *wire.Settle) (wire.Message, error) {
 	body := m.AppendBody(nil)
 	if err := f.conn.fits(len(body)); err != nil {
-		return 0, err
+		return nil, err
 	}
 	w := &waiter{answer: make(chan answer, 1), deadline: time.Now().Add(c.client.o.Timeout), leader: true}
 	id, err := f.conn.start(w)
 	if err != nil {
-		return len(answers), nil
+		return nil, nil
 	}
 	if err := f.conn.send(ctx, wire.KindSettle, id, body); err != nil {
 		f.conn.forget(id)
-		return 0, mayHaveCounted(ctx, err)
+		return nil, mayHaveCounted(ctx, err)
 	}
 	select {
 	case a := <-w.answer:
 		if a.err != nil {
-			return 0, mayHaveCounted(ctx, a.err)
+			return nil, mayHaveCounted(ctx, a.err)
 		}
-		counted, ok := a.message.(*wire.Counted)
-		if !ok {
-			return 0, unexpected(wire.KindSettle, a.message)
-		}
-		return int(counted.Count), nil
+		return a.message, nil
 	case <-ctx.Done():
 		f.conn.forget(id) // the node completes it nevertheless
-		return 0, ctx.Err()
+		return nil, ctx.Err()
 	}
 }
 

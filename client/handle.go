@@ -18,7 +18,8 @@ type HandleOptions struct {
 	// Batch is how many answers may be sent together. To have them at hand, Handle
 	// takes up to Batch-1 more deliveries than it handles at a time. Their leases
 	// already run while they wait. So raise Batch for handlers that take
-	// milliseconds, not seconds. Default 1.
+	// milliseconds, not seconds. A [Client] does not start one whose event was hidden
+	// while it waited. Default 1.
 	Batch int
 
 	Logger *slog.Logger // logs answers that did not count; nil: no logging
@@ -150,6 +151,7 @@ type handling struct {
 // little before the end of the lease, so that the answer arrives in time.
 type taken struct {
 	firn.Delivery
+	since time.Time // when it was taken
 	until time.Time
 	turn  <-chan struct{} // closed when its handler may run
 }
@@ -166,7 +168,7 @@ const (
 // only if a lease ended before its handler did.
 func (h *handling) start(d firn.Delivery) {
 	lease := h.group.Lease
-	t := taken{Delivery: d, until: time.Now().Add(lease - min(lease/leaseMargin, leaseMarginMax))}
+	t := taken{Delivery: d, since: time.Now(), until: time.Now().Add(lease - min(lease/leaseMargin, leaseMarginMax))}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.group.Unordered {
@@ -228,6 +230,9 @@ func (h *handling) work(t taken) {
 	}
 	ctx, cancel := context.WithDeadline(h.ctx, t.until)
 	defer cancel()
+	if !h.stillDue(ctx, t) {
+		return
+	}
 	err := h.handle(ctx, t.Delivery)
 	var stopped *stopError
 	if errors.As(err, &stopped) {
@@ -236,6 +241,21 @@ func (h *handling) work(t taken) {
 		return
 	}
 	h.answers <- answerTo(t.Token, err)
+}
+
+// stillDue reports whether a delivery that has waited may be handled. If not, it is
+// answered.
+func (h *handling) stillDue(ctx context.Context, t taken) bool {
+	remote, ok := h.consumer.(*consumer)
+	if !ok {
+		return true
+	}
+	due, err := remote.stillDue(ctx, t.Token, t.since)
+	if err != nil {
+		h.stop(errLate) // a new consumer gets what is still due
+		h.giveBack(t)
+	}
+	return due
 }
 
 // late returns a delivery that can no longer be handled within its lease.

@@ -27,8 +27,9 @@ type inbox struct {
 }
 
 type frame struct {
-	kind wire.Kind
-	body []byte
+	kind    wire.Kind
+	body    []byte
+	arrived time.Time // only of Deliveries
 }
 
 func newInbox(window int) *inbox {
@@ -49,7 +50,11 @@ func (b *inbox) receive(k wire.Kind, body []byte) (last bool) {
 		last = true
 		fallthrough
 	default:
-		b.frames = append(b.frames, frame{k, body})
+		f := frame{kind: k, body: body}
+		if k == wire.KindDeliveries {
+			f.arrived = time.Now()
+		}
+		b.frames = append(b.frames, f)
 		b.bytes += wire.HeaderBytes + len(body)
 		// The node may exceed its credit by one frame.
 		if before := b.bytes - wire.HeaderBytes - len(body); !last && before > b.window {

@@ -18,7 +18,8 @@ import (
 // Follower reads the events that a subscription selects, in order of position,
 // up to the head. It reads one layer after the other, and the open layer from
 // memory. Which events of a stream are visible is decided when it starts to
-// read a layer. Between two calls it holds no resources of Pebble, and at most
+// read a layer; see [Follower.StillVisible].
+// Between two calls it holds no resources of Pebble, and at most
 // one layer in memory, which [Follower.Rest] releases. It must be used by one
 // goroutine at a time.
 type Follower struct {
@@ -32,6 +33,10 @@ type Follower struct {
 	floorTime int64         // µs; the same for times
 	revision  uint64        // the first wanted revision of stream
 
+	// Set by FollowWithHidden, then only read.
+	withHidden bool
+	until      firn.Position // 0: there is no end
+
 	at    firn.Position // everything wanted up to here was returned
 	state *lookup.State // the store as the current pass sees it; nil: no pass is running
 	end   firn.Position // of the pass: the end of a layer, or the head
@@ -40,13 +45,18 @@ type Follower struct {
 	out   []Followed
 
 	matching *match.Query // match, by the upcasters of the pass
+
+	// What the newest pass has judged visibility by.
+	judgedBy hiding
+	judgedAt time.Time
 }
 
 // Followed is one event that a [Follower] returns.
 type Followed struct {
 	record.Stored
-	Change bool // it is returned because it records a change of life
-	End    bool // it is the last event of its append
+	Revision uint64
+	Change   bool // it is returned because it records a change of life
+	End      bool // it is the last event of its append
 }
 
 // Batch is the result of one call of [Follower.Next].
@@ -124,13 +134,17 @@ func (f *Follower) begin(q *firn.Query) error {
 // is used to calculate ages. After an error, the next call continues where the
 // last successful one ended.
 func (f *Follower) Next(ctx context.Context, now time.Time) (Batch, error) {
-	if f.state == nil && !f.beginPass() {
+	if f.state == nil && !f.beginPass(now) {
 		if err := f.engine.interrupted(ctx); err != nil {
 			return Batch{}, err
 		}
 		return Batch{Through: f.at, Whole: true, Head: true}, nil
 	}
 	found, err := f.fill(ctx, now)
+	through := f.reached(found)
+	if err == nil && f.wantsGone() && f.src == source(&f.scan) {
+		found, err = f.withGone(found, f.at, through)
+	}
 	if err != nil {
 		f.endPass()
 		return Batch{}, pebbledb.WrapDamage(err)
@@ -143,7 +157,9 @@ func (f *Follower) Next(ctx context.Context, now time.Time) (Batch, error) {
 		}
 	}
 	f.out = b.Events
-	f.advance(found)
+	if f.at = through; f.at >= f.end {
+		f.endPass()
+	}
 	b.Through, b.Whole = f.at, f.state == nil
 	if n := len(b.Events); n > 0 && !b.Whole {
 		b.Whole = b.Events[n-1].Position == f.at && b.Events[n-1].End
@@ -152,9 +168,13 @@ func (f *Follower) Next(ctx context.Context, now time.Time) (Batch, error) {
 }
 
 // beginPass begins a pass, unless the follower is at the head.
-func (f *Follower) beginPass() bool {
+func (f *Follower) beginPass(now time.Time) bool {
 	s := f.engine.published.Load()
-	if f.at >= s.Progress.Head {
+	last := s.Progress.Head
+	if f.until > 0 {
+		last = min(last, f.until)
+	}
+	if f.at >= last {
 		f.Rest()
 		return false
 	}
@@ -162,13 +182,17 @@ func (f *Follower) beginPass() bool {
 		f.at++
 	}
 	f.state, f.end = s, s.Progress.Head
-	if f.at+1 >= s.Tail.First {
+	f.judgedBy, f.judgedAt = hidingOf(s), now
+	if f.withHidden && f.stream != "" && last-f.at > shortRead {
+		f.src = nil // a group reads a stream that catches up in many small pieces
+	} else if f.at+1 >= s.Tail.First {
 		f.src = &f.scan
 	} else if f.stream != "" || f.matching != nil {
 		f.src, f.end = nil, s.Tail.First-1
 	} else if layer, ok := layers.Find(s.Sealed, f.at+1); ok {
 		f.src, f.end = &f.scan, layer.Last
 	}
+	f.end = min(f.end, last)
 	f.scan.restart(lookup.Positions{From: f.at + 1, To: f.end})
 	return true
 }
@@ -187,7 +211,7 @@ func (f *Follower) fill(ctx context.Context, now time.Time) ([]lookup.Event, err
 		return nil, err
 	}
 	f.matching = matching
-	b := lookup.Bound{Position: f.state.Progress.Head, Time: record.Micros(now)}
+	b := lookup.Bound{Position: f.state.Progress.Head, Time: record.Micros(now), WithHidden: f.withHidden}
 	if f.src == nil {
 		src, err := f.past(b)
 		if err != nil {
@@ -199,30 +223,33 @@ func (f *Follower) fill(ctx context.Context, now time.Time) ([]lookup.Event, err
 	return f.engine.fill(ctx, f.state, f.src, batchEvents)
 }
 
-// advance updates the follower's position after a call of fill.
-func (f *Follower) advance(found []lookup.Event) {
-	if len(found) == 0 {
-		f.at = f.end
-		if planted.Is(planted.HighWaterMark) { // what was committed during the pass counts as looked at
-			f.at = f.engine.published.Load().Progress.Head
-		}
-	} else if f.src == source(&f.scan) {
-		f.at = f.scan.reached()
-	} else {
-		f.at = found[len(found)-1].Node.Position
+// reached returns the position up to which a call of fill has read.
+func (f *Follower) reached(found []lookup.Event) firn.Position {
+	switch {
+	case len(found) == 0 && planted.Is(planted.HighWaterMark): // what was committed during the pass counts as looked at
+		return f.engine.published.Load().Progress.Head
+	case len(found) == 0:
+		return f.end
+	case f.src == source(&f.scan):
+		return f.scan.reached()
 	}
-	if f.at >= f.end {
-		f.endPass()
-	}
+	return found[len(found)-1].Node.Position
 }
 
 // appendWanted adds an event to the result if it is wanted.
 func (f *Follower) appendWanted(out []Followed, found *lookup.Event) ([]Followed, error) {
+	n := &found.Node
+	event := Followed{Stored: record.Stored{Stream: found.Stream, Position: n.Position, Bytes: found.Stored}, Revision: uint64(n.Revision)}
+	if found.Stored == nil {
+		if f.wantsGone() {
+			out = append(out, event)
+		}
+		return out, nil
+	}
 	d, err := record.ParseDraft(found.Client)
 	if err != nil {
 		return nil, keys.DamagedRecord(&found.Node, found.Stream, err)
 	}
-	n := &found.Node
 	if n.Position < f.floor || n.Time < f.floorTime {
 		return out, nil
 	}
@@ -230,10 +257,8 @@ func (f *Follower) appendWanted(out []Followed, found *lookup.Event) ([]Followed
 	if !change && (!f.types.wants(d.Type) || !f.matching.Matches(found.Stream, &d) || f.stream != "" && uint64(n.Revision) < f.revision) {
 		return out, nil
 	}
-	return append(out, Followed{
-		Stored: record.Stored{Stream: found.Stream, Position: n.Position, Bytes: found.Stored},
-		Change: change, End: n.Index+1 == n.Count,
-	}), nil
+	event.Change, event.End = change, n.Index+1 == n.Count
+	return append(out, event), nil
 }
 
 // Rest releases the memory that the follower holds, so that others may use it.

@@ -12,7 +12,7 @@ import (
 // the sealed layers, in order of position. It uses the index of both streams,
 // so it reads only layers that contain them.
 type pastSource struct {
-	src     [2]*streamread.Source // nil: no more events
+	src     [2]source // nil: no more events
 	pending [2][]lookup.Event
 	out     []lookup.Event
 }
@@ -29,6 +29,9 @@ func (f *Follower) past(b lookup.Bound) (source, error) {
 	defer f.engine.leave()
 	l := lookup.Reader{DB: f.engine.db, State: f.state}
 	defer l.Close()
+	if f.withHidden {
+		return f.stored(&l)
+	}
 	st, err := l.Status(f.stream, b)
 	if err != nil {
 		return nil, err
@@ -43,7 +46,7 @@ func (f *Follower) past(b lookup.Bound) (source, error) {
 
 // between returns a source of a stream's events in this pass from a revision
 // on, or nil if there are none.
-func (f *Follower) between(l *lookup.Reader, stream string, first uint64) (*streamread.Source, error) {
+func (f *Follower) between(l *lookup.Reader, stream string, first uint64) (source, error) {
 	from, err := l.NextAt(stream, f.at)
 	if err != nil {
 		return nil, err
@@ -53,6 +56,17 @@ func (f *Follower) between(l *lookup.Reader, stream string, first uint64) (*stre
 		return nil, err
 	}
 	return streamread.Forward(l, stream, max(from, first), end-1), nil
+}
+
+// stored returns a source of all the stream's events in this pass, without the changes
+// of its life.
+func (f *Follower) stored(l *lookup.Reader) (source, error) {
+	from, err := l.NextAt(f.stream, f.at)
+	if err != nil {
+		return nil, err
+	}
+	end, err := l.NextAt(f.stream, f.end)
+	return &storedSource{stream: f.stream, next: max(from, f.revision), end: end}, err
 }
 
 func (p *pastSource) Fill(ctx context.Context, l *lookup.Reader, want int) ([]lookup.Event, error) {

@@ -36,7 +36,7 @@ func (e *Engine) Load(ctx context.Context, q firn.LoadQuery, now time.Time, alia
 		return Loading{}, pebbledb.WrapDamage(err)
 	}
 	found.Records = func(yield func(record.Stored, error) bool) {
-		for located, err := range e.drain(ctx, s, src, &firn.Query{}) {
+		for located, err := range e.drain(ctx, s, src, &firn.Query{}, nil) {
 			stored, err := checkedRecord(located, err)
 			if !yield(stored, err) || err != nil {
 				return

@@ -80,18 +80,18 @@ func checkedRecord(found *lookup.Event, err error) (record.Stored, error) {
 func (e *Engine) read(ctx context.Context, q firn.Query, now time.Time) iter.Seq2[*lookup.Event, error] {
 	return func(yield func(*lookup.Event, error) bool) {
 		s := e.published.Load()
-		src, err := e.source(s, &q, now)
+		src, b, err := e.source(s, &q, now)
 		if err != nil {
 			yield(nil, pebbledb.WrapDamage(err))
 			return
 		}
-		e.drain(ctx, s, src, &q)(yield)
+		e.drain(ctx, s, src, &q, &readGuard{engine: e, began: hidingOf(s), bound: b, stream: q.Stream})(yield)
 	}
 }
 
 // drain returns the remaining events of a source that have the query's types and
-// tags, up to the query's limit. src may be nil.
-func (e *Engine) drain(ctx context.Context, s *lookup.State, src source, q *firn.Query) iter.Seq2[*lookup.Event, error] {
+// tags, up to the query's limit. src and guard may be nil.
+func (e *Engine) drain(ctx context.Context, s *lookup.State, src source, q *firn.Query, guard *readGuard) iter.Seq2[*lookup.Event, error] {
 	return func(yield func(*lookup.Event, error) bool) {
 		matching, err := compile(s, q.Match, q.Raw)
 		left, types := q.Limit, typesOf(q)
@@ -104,18 +104,21 @@ func (e *Engine) drain(ctx context.Context, s *lookup.State, src source, q *firn
 			if batch, err = e.fill(ctx, s, src, want); err != nil || len(batch) == 0 {
 				break
 			}
-			for i := range batch {
+			for i := 0; len(batch) > 0; i, batch = i+1, batch[1:] {
+				if batch, err = guard.keep(batch, i == 0); err != nil || len(batch) == 0 {
+					break
+				}
 				ok := true
-				if ok, err = isWanted(&batch[i], &types, matching); err != nil {
+				if ok, err = isWanted(&batch[0], &types, matching); err != nil {
 					break
 				}
 				if !ok {
 					continue
 				}
 				if left == 1 && q.Mark != nil && !q.Backwards {
-					q.Mark.Kind, q.Mark.At = firn.Checkpoint, batch[i].Node.Position
+					q.Mark.Kind, q.Mark.At = firn.Checkpoint, batch[0].Node.Position
 				}
-				if !yield(&batch[i], nil) {
+				if !yield(&batch[0], nil) {
 					return
 				}
 				if i%pebbledb.YieldEvents == pebbledb.YieldEvents-1 {
@@ -148,18 +151,25 @@ func (e *Engine) fill(ctx context.Context, s *lookup.State, src source, want int
 	return src.Fill(ctx, &l, want)
 }
 
-// source returns the source for a query, or nil if the result is empty.
-func (e *Engine) source(s *lookup.State, q *firn.Query, now time.Time) (source, error) {
+// source returns the source for a query, or nil if the result is empty, and the
+// query's bound.
+func (e *Engine) source(s *lookup.State, q *firn.Query, now time.Time) (source, lookup.Bound, error) {
 	if err := e.enter(); err != nil {
-		return nil, err
+		return nil, lookup.Bound{}, err
 	}
 	defer e.leave()
 	l := lookup.Reader{DB: e.db, State: s}
 	defer l.Close()
 	b, err := l.Bound(q.Bound, q.Stream, now)
 	if err != nil {
-		return nil, err
+		return nil, b, err
 	}
+	src, err := e.sourceAsOf(&l, q, b)
+	return src, b, err
+}
+
+func (e *Engine) sourceAsOf(l *lookup.Reader, q *firn.Query, b lookup.Bound) (source, error) {
+	s := l.State
 	if q.Mark != nil {
 		if err := checkMark(s, q); err != nil {
 			return nil, err
@@ -167,7 +177,7 @@ func (e *Engine) source(s *lookup.State, q *firn.Query, now time.Time) (source, 
 		*q.Mark = firn.Mark{Kind: firn.CaughtUp, At: b.Position, History: s.Identity.History}
 	}
 	if q.Stream != "" {
-		src, err := streamread.New(&l, q, b)
+		src, err := streamread.New(l, q, b)
 		if src == nil { // not a nil pointer in the interface
 			return nil, err
 		}

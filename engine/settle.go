@@ -93,7 +93,7 @@ func (a *applier) settle(item *command.Settle) (command.Result, error) {
 	}
 	return command.Result{}, a.putProgress(&GroupProgress{
 		Name: before.Name, Created: before.Created, Step: item.Step,
-		Through: item.Through, Reached: reached, Open: item.Open, Counts: item.Counts,
+		Through: item.Through, Reached: reached, Open: item.Open, Counts: item.Counts, Hidden: max(before.Hidden, item.Hidden),
 	})
 }
 
@@ -111,6 +111,8 @@ func (a *applier) checkSettle(before *GroupProgress, item *command.Settle) error
 		return bad("it rewinds the group and does something else, too")
 	case !item.Rewind && item.Through < before.Through:
 		return bad("it has looked at position %d, the step before it at %d", item.Through, before.Through)
+	case item.Hidden > 0 && a.version < command.VersionHiddenCount:
+		return bad("it counts hidden events, which needs cluster version %d", command.VersionHiddenCount)
 	case len(item.Open) > GroupOpenMax:
 		return bad("%d events are open; at most %d are allowed", len(item.Open), GroupOpenMax)
 	case len(item.Removed) > GroupAsidesMax || len(item.Added) > GroupAsidesMax:

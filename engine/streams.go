@@ -198,12 +198,12 @@ func (s *streamList) findMatching(ctx context.Context) error {
 		return nil
 	}
 	q := firn.Query{Match: *s.query.Match, Category: s.query.Category, StreamPrefixes: []string{s.query.Prefix}, System: s.query.System, Bound: s.query.Bound}
-	src, err := s.engine.source(s.state, &q, s.now)
+	src, _, err := s.engine.source(s.state, &q, s.now)
 	if err != nil {
 		return err
 	}
 	names := map[string]bool{}
-	for found, err := range s.engine.drain(ctx, s.state, src, &q) {
+	for found, err := range s.engine.drain(ctx, s.state, src, &q, nil) {
 		if err != nil {
 			return err
 		}

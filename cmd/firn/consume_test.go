@@ -278,3 +278,31 @@ func TestConsumeFollowsTheLeader(t *testing.T) {
 		t.Errorf("%d events were handled, of %d\n%s", len(handled), events, r.err)
 	}
 }
+
+// An event that was taken ahead, and erased while it waited, is not handed to the command.
+func TestConsumerLeavesOutErased(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	o.want(0, "", "group", "create", "g", "--all", "--lease", "1m")
+	for _, stream := range []string{"first", "person", "last"} {
+		o.want(0, "", "append", stream, "--type", "T")
+	}
+	dir := t.TempDir()
+	log, release := filepath.Join(dir, "log"), filepath.Join(dir, "release")
+	run := fmt.Sprintf(`echo $FIRN_STREAM >> %s; until [ -e %s ]; do sleep 0.05; done`, log, release)
+	cmd := o.consumer(nil, nil, "g", "--batch", "8", "--until-caught-up", "--exec", run)
+	until(t, "all are delivered", func() bool { return strings.Contains(o.run("", "group", "show", "g").out, `"in_flight":3`) })
+	until(t, "the first has begun", func() bool { _, err := os.Stat(log); return err == nil })
+	o.want(0, "", "delete", "person", "--tombstone", "--yes")
+	time.Sleep(50 * time.Millisecond) // for so long a client trusts a delivery
+	if err := os.WriteFile(release, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := cmd.Wait(); err != nil {
+		t.Fatal(err)
+	}
+	if handled, _ := os.ReadFile(log); string(handled) != "first\nlast\n" {
+		t.Errorf("the command was run for %q", handled)
+	}
+	o.want(0, `"hidden":1`, "group", "show", "g")
+}

@@ -225,7 +225,7 @@ func groupInfoFields(i *firn.GroupInfo) []output.Field {
 	return append(groupFields(&i.Group),
 		output.Number("passed", i.Passed), output.Number("head", i.Head), output.Number("lag", i.Lag), output.Bool("lag_exact", i.LagExact), decimal("lag_seconds", i.LagTime.Seconds()),
 		output.Number("in_flight", i.InFlight), output.Number("retrying", i.Retrying), output.Number("parked", i.Parked), output.Number("waiting_streams", i.Waiting), output.Number("consumers", i.Consumers),
-		decimal("delivered_per_s", i.Delivered), decimal("settled_per_s", i.Settled),
+		decimal("delivered_per_s", i.Delivered), decimal("settled_per_s", i.Settled), output.Number("hidden", i.Hidden),
 	)
 }
 

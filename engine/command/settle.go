@@ -21,6 +21,7 @@ import (
 //	counts    see Counts, uvarint each
 //	removed   uvarint count, then each: see Aside, only up to the flags
 //	added     uvarint count, then each: see Aside
+//	hidden    uvarint, only if above 0; since VersionHiddenCount
 type Settle struct {
 	Group   []byte
 	Created firn.Position
@@ -31,6 +32,7 @@ type Settle struct {
 	Counts  Counts
 	Removed []Aside // as they were before
 	Added   []Aside
+	Hidden  uint64 // events so far that were hidden before the group handled them
 }
 
 // Counts are the numbers of a group's asides.
@@ -109,7 +111,27 @@ func (s *Settle) appendBody(dst []byte) []byte {
 		dst = binary.AppendUvarint(dst, a.Parked)
 		dst = codec.AppendBytes(dst, a.Reason)
 	}
-	return dst
+	return AppendHidden(dst, s.Hidden)
+}
+
+// AppendHidden appends a group's count of hidden events as the last field. 0 is left
+// out, so that earlier releases can read what has no count.
+func AppendHidden(dst []byte, n uint64) []byte {
+	if n == 0 {
+		return dst
+	}
+	return binary.AppendUvarint(dst, n)
+}
+
+// ReadHidden is the inverse of AppendHidden.
+func ReadHidden(r *codec.Reader) (n uint64) {
+	if len(r.Rest) == 0 {
+		return 0
+	}
+	if n = r.Uvarint(); n == 0 {
+		r.Fail("hidden")
+	}
+	return n
 }
 
 // AppendOpen appends positions in ascending order, in the format described at
@@ -179,6 +201,7 @@ func (s *Settle) parseBody(r *codec.Reader) {
 		}
 		a.Attempts, a.Parked, a.Reason = uint32(attempts), r.Uvarint(), r.Bytes()
 	}
+	s.Hidden = ReadHidden(r)
 }
 
 func (a *Aside) parseHead(r *codec.Reader) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/planted"
@@ -104,7 +105,9 @@ func (c *Coordinator) resume(a *command.Aside) error {
 	}
 	r, err := c.o.Engine.RecordAt(a.Position)
 	if errors.Is(err, firn.ErrNotFound) {
-		c.remove(c.next, a) // the event was scavenged
+		it := &item{stream: string(a.Stream), position: a.Position, aside: a, hidden: true, weight: c.weight(a.Position)}
+		c.alone[keyOf(a)] = it
+		c.offer(it) // the event was scavenged
 		return nil
 	}
 	if err != nil {
@@ -124,47 +127,65 @@ func (c *Coordinator) resume(a *command.Aside) error {
 // position that the flow has reached. If the flow later skips events of this
 // stream, it sets the lane's more.
 func (c *Coordinator) catchUp(l *lane) error {
-	l.more = false
 	settings := c.settings()
 	wanted := query(&settings)
-	q := firn.Query{Stream: l.stream, From: firn.RevisionPoint(firn.Revision(l.next)), Limit: catchUpRead, Match: wanted.Match}
-	read := 0
-	for r, err := range c.o.Engine.Records(c.ctx, q, c.o.Now()) {
-		if gone(err) {
-			return nil
-		}
-		if err != nil {
-			l.more = true
-			return err
-		}
-		if r.Position > c.through {
-			return nil
-		}
-		read++
-		n, draft, err := record.ParseNode(r.Stream, r.Bytes)
-		if err != nil {
-			return err
-		}
-		l.next = uint64(n.Revision) + 1
-		d, err := record.ParseDraft(draft)
-		if err != nil {
-			return err
-		}
-		if !wanted.WantsType(string(d.Type)) {
-			continue
-		}
-		r.Bytes = bytes.Clone(r.Bytes)
-		it, err := c.newItem(r)
-		if err != nil {
-			return err
-		}
-		it.replay = it.replay || l.aside.Replay
-		if it.revision == l.aside.Revision && !planted.Is(planted.AttemptsForgotten) { // the attempts are counted from 0 again
-			it.attempts = l.aside.Attempts
-		}
-		c.line(it, l)
+	follower, err := c.o.Engine.FollowWithHidden(firn.Query{
+		Stream: l.stream, From: firn.RevisionPoint(firn.Revision(l.next)),
+		Types: wanted.Types, TypePrefixes: wanted.TypePrefixes, Match: wanted.Match,
+	}, max(c.through, 1))
+	if err != nil {
+		return err
 	}
-	l.more = read == catchUpRead
+	defer follower.Rest()
+	// One item stands for all hidden events, because each item takes a step.
+	skipped := &item{stream: l.stream, hidden: true}
+	var visible []engine.Followed
+	for len(visible) == 0 && follower.At() < c.through {
+		b, err := follower.Next(c.ctx, c.o.Now())
+		if err != nil {
+			return err
+		}
+		hidden, err := c.hiddenFollowed(b.Events)
+		if err != nil {
+			return err
+		}
+		for i, e := range b.Events {
+			switch {
+			case e.Change:
+			case hidden[i]:
+				skipped.position, skipped.revision = e.Position, e.Revision
+				skipped.weight += c.weight(e.Position)
+			default:
+				visible = append(visible, e)
+			}
+		}
+	}
+	if skipped.position > 0 {
+		l.next = skipped.revision + 1
+		c.line(skipped, l)
+	}
+	for i := range min(len(visible), catchUpRead) {
+		if err := c.takeLate(l, visible[i].Stored); err != nil {
+			return err
+		}
+	}
+	l.more = len(visible) > catchUpRead || follower.At() < c.through
+	return nil
+}
+
+// takeLate adds an event to a stream that catches up.
+func (c *Coordinator) takeLate(l *lane, r record.Stored) error {
+	r.Bytes = bytes.Clone(r.Bytes)
+	it, err := c.newItem(r)
+	if err != nil {
+		return err
+	}
+	it.replay = it.replay || l.aside.Replay
+	if it.revision == l.aside.Revision && !planted.Is(planted.AttemptsForgotten) { // the attempts are counted from 0 again
+		it.attempts = l.aside.Attempts
+	}
+	l.next = it.revision + 1
+	c.line(it, l)
 	return nil
 }
 

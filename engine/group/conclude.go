@@ -1,7 +1,6 @@
 package group
 
 import (
-	"errors"
 	"time"
 
 	"github.com/firndb/firn"
@@ -17,6 +16,11 @@ func (c *Coordinator) conclude(f *flight, it *item, settings *firn.Group) {
 	if l != nil && l.aside != nil {
 		c.reach = max(c.reach, it.position)
 	}
+	if c.isMissed(it) { // no reason is stored, which may quote the event
+		c.missed += it.weight
+		c.pass(f, it)
+		return
+	}
 	if answer.outcome == firn.Ack || answer.outcome == firn.Skip {
 		f.counts++
 		if planted.Is(planted.AckCoversEarlier) { // acknowledging an event also acknowledges those before it
@@ -30,9 +34,6 @@ func (c *Coordinator) conclude(f *flight, it *item, settings *firn.Group) {
 	set := command.Aside{
 		State: command.AsideParked, Position: it.position, Stream: []byte(it.stream), Replay: it.replay,
 		Revision: it.revision, Attempts: it.attempts + 1, Reason: []byte(answer.reason),
-	}
-	if _, err := c.o.Engine.RecordAt(it.position); errors.Is(err, firn.ErrNotFound) {
-		set.Reason = nil // the event was removed for good, and the reason may quote it
 	}
 	if answer.outcome == firn.RetryLater && (set.Attempts < settings.MaxAttempts || planted.Is(planted.OneAttemptMore)) { // the limit of attempts is never reached
 		delay := answer.delay
@@ -147,7 +148,7 @@ func (c *Coordinator) leave(f *flight, l *lane) {
 func (c *Coordinator) setAside(f *flight, l *lane) {
 	first := l.items[0]
 	l.overflow = false
-	if l.aside != nil || first.out {
+	if l.aside != nil || first.out || c.isMarked(first) {
 		return
 	}
 	set := command.Aside{

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
@@ -59,25 +60,51 @@ func (c *Coordinator) Consume(inFlight uint32) (*Consumer, error) {
 }
 
 // Next waits until there is a delivery, and returns at least one and at most
-// most of them. The error is that of the context, or the reason why the
-// coordinator has ended.
-func (u *Consumer) Next(ctx context.Context, most int) (deliveries []Delivery, err error) {
+// most of them. Their events are visible at that moment. The error is that of the
+// context, or the reason why the coordinator has ended.
+func (u *Consumer) Next(ctx context.Context, most int) ([]Delivery, error) {
+	deliveries, err := u.nextVisible(ctx, most)
+	if len(deliveries) > 0 || err != nil {
+		return deliveries, err
+	}
+	waiting := ctx
+	if ctx.Err() != nil { // a caller that does not wait still gets what follows hidden events
+		var cancel context.CancelFunc
+		waiting, cancel = context.WithTimeout(context.WithoutCancel(ctx), passingTime)
+		defer cancel()
+	}
 	for len(deliveries) == 0 && err == nil {
-		var items []*item
-		if items, err = u.next(ctx, most); err == nil {
-			deliveries, err = u.deliveries(items)
-		}
+		deliveries, err = u.nextVisible(waiting, most)
+	}
+	if err != nil && err == waiting.Err() {
+		err = ctx.Err()
 	}
 	return deliveries, err
 }
 
-func (u *Consumer) deliveries(items []*item) ([]Delivery, error) {
+// passingTime is enough for the loop to pass hidden events and offer the next ones.
+const passingTime = 100 * time.Millisecond
+
+// nextVisible waits for deliveries and returns the visible ones, which may be none.
+func (u *Consumer) nextVisible(ctx context.Context, most int) ([]Delivery, error) {
 	c := u.c
+	items, err := u.next(ctx, most)
+	if err != nil {
+		return nil, err
+	}
+	hidden, err := c.hiddenItems(items)
+	if err != nil {
+		return nil, err
+	}
 	deliveries, handed := make([]Delivery, 0, len(items)), make([]*item, 0, len(items))
 	c.mu.Lock()
-	for _, it := range items {
+	for i, it := range items {
 		if it.consumer != u {
 			continue // its lease has already ended
+		}
+		if hidden[i] || it.hidden {
+			c.withdraw(it, it.number)
+			continue
 		}
 		deliveries = append(deliveries, Delivery{
 			Stored: record.Stored{Stream: it.stream, Position: it.position, Bytes: it.stored},
@@ -94,8 +121,10 @@ func (u *Consumer) deliveries(items []*item) ([]Delivery, error) {
 		if d.Bytes == nil {
 			d.Stored, err = c.o.Engine.RecordAt(d.Position)
 		}
-		if errors.Is(err, firn.ErrNotFound) {
-			c.skip(handed[i], d.Token.Number)
+		if errors.Is(err, firn.ErrNotFound) { // scavenged just now
+			c.mu.Lock()
+			c.withdraw(handed[i], d.Token.Number)
+			c.mu.Unlock()
 			continue
 		}
 		if err != nil {
@@ -106,17 +135,13 @@ func (u *Consumer) deliveries(items []*item) ([]Delivery, error) {
 	return there, nil
 }
 
-// skip settles a delivery whose event was scavenged before the consumer got it.
-func (c *Coordinator) skip(it *item, number uint64) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if it.number != number {
-		return // its lease has already ended
+// withdraw ends a delivery whose event was hidden before the consumer got it, unless
+// the delivery has ended or is void. The caller holds mu.
+func (c *Coordinator) withdraw(it *item, number uint64) {
+	if c.delivered[number] == it {
+		c.undo(it)
+		c.answerHidden(it)
 	}
-	c.undo(it)
-	it.answer = answer{outcome: firn.Skip, at: c.o.Now()}
-	c.answered = append(c.answered, it)
-	c.poke()
 }
 
 func (u *Consumer) next(ctx context.Context, most int) ([]*item, error) {

@@ -49,9 +49,11 @@ type Coordinator struct {
 	loaded    bool
 	progress  engine.GroupProgress // after the last step that is known to be applied
 	counts    command.Counts       // after the newest step
+	missed    uint64               // hidden events that were passed, including those of the next step
+	reviewAt  time.Time            // of the next review; zero: none is needed
 	follower  *engine.Follower
 	through   firn.Position // the flow was read up to here
-	reach     firn.Position // the highest position that streams that catch up have settled
+	reach     firn.Position // the highest position that was settled without being in the flow
 	atHead    bool
 	watching  bool      // a goroutine waits for the head to move
 	fullSince time.Time // since when there has been no space for more of the flow; zero: there is space
@@ -179,6 +181,9 @@ func (c *Coordinator) run() {
 			c.expire()
 			busy, err = c.readFlow()
 		}
+		if err == nil {
+			err = c.review()
+		}
 		if err == nil && c.flight != nil {
 			c.gather()
 		}
@@ -232,7 +237,7 @@ func (c *Coordinator) await(trouble bool) {
 	}
 	now := c.o.Now()
 	c.mu.Lock()
-	soonest := c.leaseAt
+	soonest := sooner(c.leaseAt, c.reviewAt)
 	c.mu.Unlock()
 	if c.flight == nil {
 		soonest = sooner(soonest, c.dueAt)

@@ -37,6 +37,8 @@
 // So a failing stream never stops the flow, and memory use is limited by the
 // window.
 //
+// Hidden events are passed and counted; see hidden.go.
+//
 // # Goroutines
 //
 // The loop (coordinator.go) reads, decides and proposes. Fields that only it

@@ -36,6 +36,7 @@ func (c *Coordinator) load() error {
 	}
 	c.void()
 	c.progress, c.counts, c.through, c.reach = g, g.Counts, g.Through, 0
+	c.missed = g.Hidden
 	c.flow, c.stale, c.atHead, c.fullSince = nil, nil, false, time.Time{}
 	c.lanes, c.active = make(map[string]*lane), make(map[*lane]struct{})
 	c.alone, c.held = make(map[asideKey]*item), make(map[string]struct{})
@@ -44,7 +45,8 @@ func (c *Coordinator) load() error {
 	for _, p := range g.Open {
 		r, err := c.o.Engine.RecordAt(p)
 		if errors.Is(err, firn.ErrNotFound) {
-			continue // it was scavenged, so there is nothing to settle
+			c.missed += c.weight(p) // it was scavenged
+			continue
 		}
 		if err != nil {
 			return err
@@ -60,7 +62,7 @@ func (c *Coordinator) load() error {
 	}
 	c.rest()
 	var err error
-	if c.follower, err = c.o.Engine.Follow(q); err != nil {
+	if c.follower, err = c.o.Engine.FollowWithHidden(q, 0); err != nil {
 		return err
 	}
 	if err := c.findFirstDue(); err != nil {
@@ -80,6 +82,9 @@ func (c *Coordinator) void() {
 	c.next = c.newFlight()
 	for _, it := range c.answered {
 		it.answer.call.void()
+	}
+	for _, it := range c.delivered {
+		it.stored = nil // it no longer counts in bytes
 	}
 	for consumer := range c.consumers {
 		consumer.holds, consumer.got = 0, nil
@@ -104,13 +109,9 @@ func (c *Coordinator) readFlow() (busy bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		for i := range b.Events {
-			if e := &b.Events[i]; !e.Change {
-				if err := c.takeFollowed(e, &settings); err != nil {
-					c.loaded = false // otherwise the first part of the batch would be taken twice
-					return false, err
-				}
-			}
+		if err := c.takeBatch(b.Events, &settings); err != nil {
+			c.loaded = false // otherwise the rest of the batch would be lost
+			return false, err
 		}
 		c.through = b.Through
 		if c.atHead = b.Head; b.Head {
@@ -120,7 +121,17 @@ func (c *Coordinator) readFlow() (busy bool, err error) {
 	return true, nil
 }
 
-func (c *Coordinator) takeFollowed(e *engine.Followed, settings *firn.Group) error {
+func (c *Coordinator) takeBatch(events []engine.Followed, settings *firn.Group) error {
+	hidden, err := c.hiddenFollowed(events)
+	for i := 0; i < len(events) && err == nil; i++ {
+		if !events[i].Change {
+			err = c.takeFollowed(&events[i], hidden[i], settings)
+		}
+	}
+	return err
+}
+
+func (c *Coordinator) takeFollowed(e *engine.Followed, hidden bool, settings *firn.Group) error {
 	if l := c.lanes[e.Stream]; l != nil && l.aside != nil {
 		l.more = true
 		return nil
@@ -129,6 +140,10 @@ func (c *Coordinator) takeFollowed(e *engine.Followed, settings *firn.Group) err
 		if held || err != nil {
 			return err
 		}
+	}
+	if hidden {
+		c.passUnread(e)
+		return nil
 	}
 	r := e.Stored
 	r.Bytes = bytes.Clone(r.Bytes)
@@ -170,7 +185,7 @@ func (c *Coordinator) newItem(r record.Stored) (*item, error) {
 	if err != nil {
 		return nil, err
 	}
-	it := &item{stream: r.Stream, revision: uint64(n.Revision), position: n.Position, time: n.Time, replay: n.Position <= c.progress.Reached}
+	it := &item{stream: r.Stream, revision: uint64(n.Revision), position: n.Position, time: n.Time, weight: c.weight(n.Position), replay: n.Position <= c.progress.Reached}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if it.slot, err = c.slotOf(r.Stream, draft); err != nil {
@@ -199,6 +214,10 @@ func (c *Coordinator) line(it *item, l *lane) {
 func (c *Coordinator) offer(it *item) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if it.hidden {
+		c.answerHidden(it)
+		return
+	}
 	it.late = it.aside != nil || it.lane != nil && it.lane.aside != nil
 	if c.group.Unordered && it.attempts > 0 {
 		it.late = false // a retry comes before newer events

@@ -16,6 +16,7 @@ type view struct {
 	through firn.Position
 	open    int
 	counts  command.Counts
+	hidden  uint64
 	oldest  int64 // µs; time of the oldest unsettled event in the flow; 0: there is none
 	due     firn.Position
 	known   bool
@@ -26,7 +27,7 @@ func (c *Coordinator) publish() {
 	if !c.loaded {
 		return
 	}
-	v := view{passed: c.through, through: c.through, open: len(c.flow), counts: c.progress.Counts, due: c.firstDue, known: true}
+	v := view{passed: c.through, through: c.through, open: len(c.flow), counts: c.progress.Counts, hidden: c.missed, due: c.firstDue, known: true}
 	if len(c.flow) > 0 {
 		v.passed, v.oldest = c.flow[0].position-1, c.flow[0].time
 	}
@@ -102,7 +103,7 @@ func (c *Coordinator) Info(ctx context.Context) (firn.GroupInfo, error) {
 	info := firn.GroupInfo{
 		Group: c.group, Passed: v.passed, Head: head,
 		Lag: uint64(v.open) + v.counts.Due, LagExact: v.through >= head && v.counts.Due == 0,
-		InFlight: uint64(len(c.delivered)), Retrying: v.counts.Retrying, Parked: v.counts.Parked, Waiting: v.counts.Waiting,
+		InFlight: uint64(len(c.delivered)), Retrying: v.counts.Retrying, Parked: v.counts.Parked, Waiting: v.counts.Waiting, Hidden: v.hidden,
 		Consumers: uint32(len(c.consumers)), Delivered: c.rates.of(&c.rates.delivered, now), Settled: c.rates.of(&c.rates.settled, now),
 	}
 	c.mu.Unlock()

@@ -16,7 +16,8 @@ type item struct {
 	position firn.Position
 	time     int64 // µs
 	replay   bool
-	slot     *slot // in a pinned group; its fields are guarded by mu
+	weight   uint64 // what it adds to the count if it is hidden; a stream that catches up has one item for many
+	slot     *slot  // in a pinned group; its fields are guarded by mu
 
 	// Used only by the loop.
 	lane  *lane          // nil: it does not wait for other events
@@ -26,6 +27,7 @@ type item struct {
 
 	// Guarded by mu.
 	stored   []byte // the record; nil after it was delivered
+	hidden   bool   // it was found hidden, and is not delivered again
 	late     bool   // it, or its stream, was set aside when it became ready
 	attempts uint32 // number of failed ones
 	number   uint64 // of its delivery; 0: it is not delivered
@@ -40,6 +42,7 @@ type answer struct {
 	at      time.Time     // time of the answer
 	delay   time.Duration // for RetryLater
 	reason  string
+	hidden  bool  // the group itself has answered, because the event is hidden
 	urgent  bool  // see noPause
 	call    *call // the call that waits until the answer is stored; nil: none
 }

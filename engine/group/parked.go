@@ -3,6 +3,7 @@ package group
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -37,7 +38,7 @@ func EachParkedAfter(e *engine.Engine, group string, after firn.Position, visit 
 const asidePage = 256
 
 // Parked describes a parked event.
-func Parked(ctx context.Context, e *engine.Engine, g *firn.Group, a *command.Aside) (firn.ParkedEvent, error) {
+func Parked(ctx context.Context, e *engine.Engine, g *firn.Group, a *command.Aside, now time.Time) (firn.ParkedEvent, error) {
 	event, err := parkedEvent(e, a)
 	if err != nil {
 		return firn.ParkedEvent{}, err
@@ -46,8 +47,15 @@ func Parked(ctx context.Context, e *engine.Engine, g *firn.Group, a *command.Asi
 		Stream: event.Stream, Revision: event.Revision, Position: event.Position, ID: event.ID, Type: event.Type,
 		Attempts: a.Attempts, Reason: string(a.Reason), Time: record.Time(int64(a.Parked)),
 	}
+	hidden, err := e.Hidden([]engine.Place{{Stream: event.Stream, Revision: a.Revision}}, now)
+	if err != nil {
+		return firn.ParkedEvent{}, err
+	}
+	if hidden[0] {
+		parked.Reason = "" // it may quote the event
+	}
 	if a.Holds {
-		parked.Behind, err = waiting(ctx, e, g, &event)
+		parked.Behind, err = waiting(ctx, e, g, &event, now)
 	}
 	return parked, err
 }
@@ -67,10 +75,10 @@ func parkedEvent(e *engine.Engine, a *command.Aside) (firn.Event, error) {
 }
 
 // waiting counts the events of a stream after one event that the group selects.
-func waiting(ctx context.Context, e *engine.Engine, g *firn.Group, event *firn.Event) (n uint64, err error) {
+func waiting(ctx context.Context, e *engine.Engine, g *firn.Group, event *firn.Event, now time.Time) (n uint64, err error) {
 	wanted := query(g)
 	q := firn.Query{Stream: event.Stream, From: firn.RevisionPoint(event.Revision + 1), Match: g.Match}
-	for r, err := range e.Records(ctx, q, event.Time) {
+	for r, err := range e.Records(ctx, q, now) {
 		if gone(err) {
 			return 0, nil
 		}

@@ -1,6 +1,9 @@
 package group
 
-import "container/heap"
+import (
+	"container/heap"
+	"slices"
+)
 
 // queue has the items that can be delivered. Those of the flow come in order of
 // position. Items that were set aside, and those of streams that catch up, take
@@ -37,6 +40,19 @@ func (q *queue) giveBack(items []*item) {
 	if len(aside) > 0 {
 		q.aside = append(aside, q.aside...)
 	}
+}
+
+// takeHidden removes and returns the items that were found hidden.
+func (q *queue) takeHidden() (taken []*item) {
+	take := func(it *item) bool {
+		if it.hidden {
+			taken = append(taken, it)
+		}
+		return it.hidden
+	}
+	q.flow, q.aside = slices.DeleteFunc(q.flow, take), slices.DeleteFunc(q.aside, take)
+	heap.Init(&q.flow)
+	return taken
 }
 
 func (q *queue) flowIsNext() bool { return len(q.aside) == 0 || q.turn && len(q.flow) > 0 }

@@ -46,7 +46,7 @@ func TestScavenged(t *testing.T) {
 		}
 		var listed []firn.ParkedEvent
 		err = group.EachParked(w.s.Engine(), "g", func(a *command.Aside) bool {
-			p, err := group.Parked(t.Context(), w.s.Engine(), &w.group, a)
+			p, err := group.Parked(t.Context(), w.s.Engine(), &w.group, a, time.Now())
 			listed = append(listed, p)
 			return err == nil
 		})

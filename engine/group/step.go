@@ -81,7 +81,8 @@ func (c *Coordinator) begin() {
 		f.step.Removed = append(f.step.Removed, c.stale...)
 		c.stale = nil
 	}
-	if len(f.settled)+len(f.step.Removed)+len(f.step.Added) > 0 || c.checkpointDue() || !c.probeAt.IsZero() {
+	changes := len(f.settled)+len(f.step.Removed)+len(f.step.Added) > 0 || c.countToStore() > c.progress.Hidden
+	if changes || c.checkpointDue() || !c.probeAt.IsZero() {
 		c.next = c.newFlight()
 		if planted.Is(planted.SettledBeforeKept) { // callers are told that their answers are stored before that is true
 			for _, call := range f.calls {
@@ -138,6 +139,7 @@ func (c *Coordinator) checkpointDue() bool {
 func (c *Coordinator) propose(f *flight) {
 	if !f.step.Rewind {
 		f.step.Through, f.step.Open = c.extent()
+		f.step.Hidden = c.countToStore()
 		if planted.Is(planted.CheckpointAtHead) || planted.Is(planted.ReplayMovesCheckpoint) && f.op != nil {
 			f.step.Through, _ = c.o.Engine.Head() // after events that no consumer has got
 		}
@@ -160,8 +162,8 @@ func (c *Coordinator) propose(f *flight) {
 // extent returns the position up to which the step says that the group has
 // read, and the open events up to there. It leaves out events at the end that
 // were read ahead and are all open; they can be read again. But it must include
-// what streams that catch up have settled, because after their return to the
-// flow nothing else records that.
+// the hidden events that were counted, and what streams that catch up have settled,
+// because after their return to the flow nothing else records that.
 func (c *Coordinator) extent() (through firn.Position, open []firn.Position) {
 	last := -1
 	for i, it := range c.flow {
@@ -225,6 +227,7 @@ func (c *Coordinator) settle(f *flight, err error) {
 		return
 	}
 	c.progress.Step, c.progress.Through, c.progress.Open, c.progress.Counts = f.step.Step, f.step.Through, f.step.Open, f.step.Counts
+	c.progress.Hidden = max(c.progress.Hidden, f.step.Hidden)
 	for _, stream := range f.held {
 		delete(c.held, stream)
 	}

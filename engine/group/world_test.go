@@ -43,6 +43,7 @@ func newWorld(t *testing.T, g firn.Group) *world {
 	if err := group.Check(&w.group); err != nil {
 		t.Fatal(err)
 	}
+	w.s.Apply(&command.Version{To: command.VersionNow})
 	r := w.s.Apply(&command.Define{ID: firn.NewID(), Class: command.ClassGroup, Name: []byte(g.Name), Expect: firn.None, Body: group.Encode(&w.group, 0)})[0]
 	if r.Err != nil {
 		t.Fatal(r.Err)

@@ -99,6 +99,10 @@ func CheckHistory(e *engine.Engine, noted firn.ID) error {
 func (s *Subscription) Next(ctx context.Context) (Step, error) {
 	for {
 		if len(s.left) > 0 {
+			var err error
+			if s.left, err = s.f.StillVisible(s.left, s.o.Now()); err != nil {
+				return Step{}, err
+			}
 			step, err := s.step()
 			if err != nil || len(step.Events) > 0 || step.Mark != nil {
 				return step, err

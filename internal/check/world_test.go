@@ -112,7 +112,7 @@ func (w *world) Parked(ctx context.Context, _ string) iter.Seq2[firn.ParkedEvent
 	return func(yield func(firn.ParkedEvent, error) bool) {
 		e := w.store.Engine()
 		err := group.EachParked(e, w.group.Name, func(a *command.Aside) bool {
-			p, err := group.Parked(ctx, e, &w.group, a)
+			p, err := group.Parked(ctx, e, &w.group, a, time.Now())
 			return yield(p, err)
 		})
 		if err != nil {

@@ -52,6 +52,7 @@ type GroupInfo struct {
 	DeliveredPerSecond float64       `json:"delivered_per_second"`
 	SettledPerSecond   float64       `json:"settled_per_second"`
 	MayConsume         bool          `json:"may_consume"`
+	Hidden             uint64        `json:"hidden"`
 }
 
 // ParkedPage answers GET /v1/groups/{name}/parked.

@@ -83,6 +83,7 @@ func FuzzGroupInfo(f *testing.F)        { fuzzKind(f, wire.KindGroupInfo) }
 func FuzzConsume(f *testing.F)          { fuzzKind(f, wire.KindConsume) }
 func FuzzDeliveries(f *testing.F)       { fuzzKind(f, wire.KindDeliveries) }
 func FuzzSettle(f *testing.F)           { fuzzKind(f, wire.KindSettle) }
+func FuzzStillDue(f *testing.F)         { fuzzKind(f, wire.KindStillDue) }
 func FuzzCounted(f *testing.F)          { fuzzKind(f, wire.KindCounted) }
 func FuzzSchedule(f *testing.F)         { fuzzKind(f, wire.KindSchedule) }
 func FuzzScheduleIs(f *testing.F)       { fuzzKind(f, wire.KindScheduleIs) }

@@ -25,7 +25,8 @@ func (m *Group) fields(c *codec) {
 // are in events per 1,000 seconds.
 //
 //	[group, passed uint, head uint, lag uint, lag exact bool, lag time duration, in flight uint,
-//	 retrying uint, parked uint, waiting uint, consumers uint, delivered uint, settled uint]
+//	 retrying uint, parked uint, waiting uint, consumers uint, delivered uint, settled uint,
+//	 hidden uint if above 0]
 type GroupInfo struct{ Info firn.GroupInfo }
 
 func (*GroupInfo) Kind() Kind { return KindGroupInfo }
@@ -34,7 +35,7 @@ func (m *GroupInfo) AppendBody(dst []byte) []byte { return appendFields(dst, m) 
 
 func (m *GroupInfo) fields(c *codec) {
 	i := &m.Info
-	later := c.begin(13)
+	later := c.beginWith(13, oneIf(i.Hidden > 0))
 	c.group(&i.Group)
 	c.position(&i.Passed)
 	c.position(&i.Head)
@@ -48,6 +49,10 @@ func (m *GroupInfo) fields(c *codec) {
 	c.uint32(&i.Consumers)
 	c.rate(&i.Delivered)
 	c.rate(&i.Settled)
+	if later > 0 {
+		c.uint(&i.Hidden)
+		later--
+	}
 	c.end(later)
 }
 

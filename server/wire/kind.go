@@ -78,6 +78,8 @@ const (
 	KindScheduleStatus   Kind = 77 // C  ended by ScheduleStatusIs
 	KindScheduleStatusIs Kind = 78 // N
 
+	KindStillDue Kind = 69 // N  answers a Settle that asks for it
+
 	KindCreateGroup Kind = 80 // C  ended by Changed
 	KindUpdateGroup Kind = 81 // C  ended by Changed
 	KindDeleteGroup Kind = 82 // C  ended by Changed
@@ -116,7 +118,7 @@ const (
 	KindBackupBegins Kind = 113 // N
 	KindBackupPart   Kind = 114 // N
 
-	// Reserved: 66–69 for subscriptions, 115–127 for images and backups.
+	// Reserved: 66–68 for subscriptions, 115–127 for images and backups.
 )
 
 // messages has the name of each kind, and a function that returns an empty
@@ -182,6 +184,7 @@ var messages = [...]struct {
 	KindConsume:        {"Consume", empty[Consume]},
 	KindDeliveries:     {"Deliveries", empty[Deliveries]},
 	KindSettle:         {"Settle", empty[Settle]},
+	KindStillDue:       {"StillDue", empty[StillDue]},
 	KindParked:         {"Parked", empty[Parked]},
 	KindParkedList:     {"ParkedList", empty[ParkedList]},
 	KindUnpark:         {"Unpark", empty[Unpark]},

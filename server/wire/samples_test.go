@@ -269,6 +269,7 @@ func samples() []sample {
 		{"groups", 33, &wire.Groups{Credit: 4096}},
 		{"group-list", 33, &wire.GroupList{Groups: []firn.Group{{Name: "audit", All: true}, group}}},
 		{"group", 34, &wire.Group{Name: "billing"}},
+		{"group-info-hidden", 34, &wire.GroupInfo{Info: firn.GroupInfo{Group: group, Passed: 5, Head: 5, LagExact: true, Hidden: 3}}},
 		{"group-info", 34, &wire.GroupInfo{Info: firn.GroupInfo{
 			Group: group, Passed: 100, Head: 8577, Lag: 70000, LagExact: true, LagTime: 90 * time.Second,
 			InFlight: 12, Retrying: 3, Parked: 2, Waiting: 1, Consumers: 4, Delivered: 1234.5, Settled: 0.125,
@@ -293,6 +294,8 @@ func samples() []sample {
 			{Token: firn.Token{Epoch: 6, Number: 9}, Outcome: firn.Skip},
 			{Token: firn.Token{Epoch: 7, Number: 302}, Outcome: firn.GiveBack},
 		}}},
+		{"settle-asks-due", 36, &wire.Settle{Consume: 35, AsksDue: true}},
+		{"still-due", 36, &wire.StillDue{Tokens: []firn.Token{{Epoch: 7, Number: 300}}}},
 		{"counted", 36, &wire.Counted{Count: 1}},
 		{"parked", 37, &wire.Parked{Group: "billing", Credit: 4096}},
 		{"parked-list", 37, &wire.ParkedList{Events: []firn.ParkedEvent{

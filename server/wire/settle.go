@@ -6,10 +6,15 @@ import "github.com/firndb/firn"
 // answer is Counted, once a majority has synced the outcomes, with the number
 // of void tokens. Outcomes for void tokens change nothing.
 //
-//	[consume call uint, answers: array of [epoch uint, number uint, outcome uint, delay duration, reason str]]
+//	[consume call uint, answers: array of [epoch uint, number uint, outcome uint, delay duration, reason str],
+//	 asks due bool if true]
 type Settle struct {
 	Consume uint64 // id of the Consume call
 	Answers []firn.Settlement
+
+	// AsksDue, in a Settle without answers, asks for StillDue. Earlier releases
+	// answer with Counted.
+	AsksDue bool
 }
 
 // SettlementsMax is the most answers in one Settle.
@@ -20,7 +25,7 @@ func (*Settle) Kind() Kind { return KindSettle }
 func (m *Settle) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Settle) fields(c *codec) {
-	later := c.begin(2)
+	later := c.beginWith(2, oneIf(m.AsksDue))
 	c.uint(&m.Consume)
 	list(c, &m.Answers, SettlementsMax, func(a *firn.Settlement) {
 		later := c.begin(5)
@@ -28,6 +33,33 @@ func (m *Settle) fields(c *codec) {
 		oneOf(c, &a.Outcome, firn.Ack, firn.GiveBack, "outcomes")
 		c.duration(&a.Delay)
 		c.string(&a.Reason)
+		c.end(later)
+	})
+	if later > 0 {
+		c.bool(&m.AsksDue)
+		later--
+	}
+	c.end(later)
+}
+
+// StillDue has the unanswered deliveries of a consumer that it may still start: their
+// lease runs, and their event is visible.
+//
+//	[array of [epoch uint, number uint]]
+type StillDue struct{ Tokens []firn.Token }
+
+// dueMax is more than a group lets one consumer hold.
+const dueMax = 1 << 16
+
+func (*StillDue) Kind() Kind { return KindStillDue }
+
+func (m *StillDue) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
+
+func (m *StillDue) fields(c *codec) {
+	later := c.begin(1)
+	list(c, &m.Tokens, dueMax, func(t *firn.Token) {
+		later := c.begin(2)
+		c.token(t)
 		c.end(later)
 	})
 	c.end(later)

@@ -108,7 +108,7 @@ func (d *printer) item(l *dump.Line, item command.Item) {
 	case *command.Settle:
 		l.Text("command", "settle")
 		l.Text("group", string(item.Group))
-		settlement(l, item.Created, item.Step, item.Through, item.Open, &item.Counts)
+		settlement(l, item.Created, item.Step, item.Through, item.Open, &item.Counts, item.Hidden)
 		l.Flag("rewind", item.Rewind)
 	case *command.Fire:
 		fire(l, item)

@@ -23,7 +23,7 @@ func (d *printer) group(l *dump.Line, key, value []byte) error {
 		if err != nil {
 			return err
 		}
-		settlement(l, g.Created, g.Step, g.Through, g.Open, &g.Counts)
+		settlement(l, g.Created, g.Step, g.Through, g.Open, &g.Counts, g.Hidden)
 		l.Uint("reached", uint64(g.Reached))
 	case keys.GroupKindAside:
 		if !keys.ParseAsideKey(rest, &a) {
@@ -58,7 +58,7 @@ func (d *printer) group(l *dump.Line, key, value []byte) error {
 }
 
 // settlement shows the progress of a group.
-func settlement(l *dump.Line, created firn.Position, step uint64, through firn.Position, open []firn.Position, c *command.Counts) {
+func settlement(l *dump.Line, created firn.Position, step uint64, through firn.Position, open []firn.Position, c *command.Counts, hidden uint64) {
 	l.Uint("created", uint64(created))
 	l.Uint("step", step)
 	l.Uint("through", uint64(through))
@@ -71,6 +71,9 @@ func settlement(l *dump.Line, created firn.Position, step uint64, through firn.P
 	l.Uint("retrying", c.Retrying)
 	l.Uint("parked", c.Parked)
 	l.Uint("waiting", c.Waiting)
+	if hidden > 0 {
+		l.Uint("hidden", hidden)
+	}
 }
 
 func (d *printer) aside(l *dump.Line, a *command.Aside) {

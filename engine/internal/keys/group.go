@@ -27,6 +27,7 @@ type GroupProgress struct {
 	Reached firn.Position   // the highest Through before a rewind: events up to here were delivered before
 	Open    []firn.Position // at or below Through, in ascending order
 	Counts  command.Counts
+	Hidden  uint64 // events that were hidden before the group handled them
 }
 
 // Floor returns the position up to which no event is open.
@@ -43,12 +44,13 @@ func (g *GroupProgress) Floor() firn.Position {
 //	created, step, through, reached  uvarint each
 //	due, retrying, parked, waiting   uvarint each
 //	open     uvarint count, then each: uvarint, position less the one before
+//	hidden   uvarint, only if above 0
 func (g *GroupProgress) Append(dst []byte) []byte {
 	dst = append(dst, ValueVersion)
 	for _, n := range []uint64{uint64(g.Created), g.Step, uint64(g.Through), uint64(g.Reached), g.Counts.Due, g.Counts.Retrying, g.Counts.Parked, g.Counts.Waiting} {
 		dst = binary.AppendUvarint(dst, n)
 	}
-	return command.AppendOpen(dst, g.Open)
+	return command.AppendHidden(command.AppendOpen(dst, g.Open), g.Hidden)
 }
 
 func ParseGroupProgress(key, value []byte) (*GroupProgress, error) {
@@ -61,6 +63,7 @@ func ParseGroupProgress(key, value []byte) (*GroupProgress, error) {
 		before += firn.Position(r.Uvarint())
 		g.Open = append(g.Open, before)
 	}
+	g.Hidden = command.ReadHidden(&r)
 	if !ok || string(rest) != string(rune(GroupKindProgress)) || !r.Done() {
 		return nil, DamagedValue(key, value)
 	}

@@ -14,6 +14,8 @@ type Bound struct {
 	Position firn.Position
 	Time     int64 // µs
 	Open     bool  // the point is a moment to which later events may still belong
+
+	WithHidden bool // a scan leaves out only what is gone
 }
 
 // Bound converts a point into a bound. A point after the head means the head.

@@ -24,3 +24,27 @@ func (l *Reader) SkipGap(stream string, revision uint64) (uint64, error) {
 	}
 	return revision, err
 }
+
+// Stretch is consecutive revisions of a stream in one layer. End is not included.
+type Stretch struct {
+	Layer      uint32
+	First, End uint64
+}
+
+// Stretch returns the first stored revisions from one on, removed ones included. The
+// revision must be below the stream's next one.
+func (l *Reader) Stretch(stream string, revision uint64) (s Stretch, err error) {
+	if s.First, err = l.SkipGap(stream, revision); err != nil {
+		return s, err
+	}
+	at, err := l.RunOf(stream, s.First)
+	if err == nil && at == NoRun {
+		err = keys.MissingEvent(stream, s.First, "no layer is known to hold it")
+	}
+	if err != nil {
+		return s, err
+	}
+	s.Layer = at.Layer
+	s.End, err = l.nextWithin(stream, at, keys.MaxRevision, keys.MaxPosition)
+	return s, err
+}

@@ -38,6 +38,18 @@ func (l *Reader) Gone(stream string, newest *keys.Life) (gone uint64, err error)
 	return gone, nil
 }
 
+// FirstKept is Gone for a caller that has not looked up the stream's life.
+func (l *Reader) FirstKept(stream string) (uint64, error) {
+	if len(l.State.Scavenges) == 0 {
+		return 0, nil
+	}
+	_, newest, err := l.Life(stream, l.State.Progress.Head)
+	if err != nil {
+		return 0, err
+	}
+	return l.Gone(stream, newest)
+}
+
 // limitedByCategory reports whether the stream's category has or had limits.
 func (l *Reader) limitedByCategory(stream string) (bool, error) {
 	category := firn.Category(stream)

@@ -51,6 +51,9 @@ func (l *Reader) Status(stream string, b Bound) (Status, error) {
 // have no state of life. Bloom filters answer that without reading anything of
 // the stream.
 func (l *Reader) firstVisible(stream string, b Bound) (uint64, error) {
+	if b.WithHidden {
+		return l.FirstKept(stream)
+	}
 	limited, err := l.limitedByCategory(stream)
 	if err != nil {
 		return 0, err

@@ -55,6 +55,7 @@ type Group struct {
 	LagTime  time.Duration // age of the oldest unsettled event
 	Parked   uint64
 	InFlight uint64
+	Hidden   uint64
 }
 
 type gauges struct {
@@ -85,6 +86,7 @@ var (
 	groupLagDesc    = describe("firn_group_lag_events", "Events that a consumer group has yet to settle; an estimate while it is far behind. On the leader.", "group")
 	groupTimeDesc   = describe("firn_group_lag_seconds", "Age of the oldest event that a consumer group has yet to settle. On the leader.", "group")
 	groupParkedDesc = describe("firn_group_parked_events", "Events that a consumer group has set aside for somebody to look at. On the leader.", "group")
+	groupHiddenDesc = describe("firn_group_hidden_events_total", "Events that were deleted, truncated or expired before a consumer group handled them. On the leader.", "group")
 	groupFlightDesc = describe("firn_group_in_flight", "Deliveries of a consumer group that are not settled yet. On the leader.", "group")
 	pendingDesc     = describe("firn_schedules_pending", "Schedules that wait for their time.")
 	failedDesc      = describe("firn_schedules_failed", "Schedules that could not be appended, and were not set again or cancelled.")
@@ -144,6 +146,7 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 		of(groupTimeDesc, group.LagTime.Seconds())
 		of(groupParkedDesc, float64(group.Parked))
 		of(groupFlightDesc, float64(group.InFlight))
+		out <- prometheus.MustNewConstMetric(groupHiddenDesc, prometheus.CounterValue, float64(group.Hidden), group.Name)
 	}
 	gauge(pendingDesc, float64(f.Schedules.Pending))
 	gauge(failedDesc, float64(f.Schedules.Failed))

@@ -27,6 +27,9 @@ type GroupConsumer interface {
 	// returns the result.
 	Answer(answers []firn.Settlement) (wait func(context.Context) (void int, err error))
 
+	// StillDue returns the unanswered deliveries that may still be started.
+	StillDue() ([]firn.Token, error)
+
 	Close() error
 }
 

@@ -211,7 +211,7 @@ func (s *Service) ParkedAfter(ctx context.Context, name string, after firn.Posit
 		g, _, err := group.Decode(d.Name, d.Body)
 		if err == nil {
 			err = group.EachParkedAfter(r.Engine, name, after, func(a *command.Aside) bool {
-				parked, err := group.Parked(ctx, r.Engine, &g, a)
+				parked, err := group.Parked(ctx, r.Engine, &g, a, s.options.Now())
 				return yield(parked, err) && err == nil
 			})
 		}

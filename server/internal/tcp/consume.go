@@ -119,11 +119,22 @@ func (j job) settle() (wire.Message, error) {
 		return nil, err
 	}
 	consumer := j.conn.consumer(m.Consume)
+	if m.AsksDue && len(m.Answers) == 0 {
+		return stillDue(consumer)
+	}
 	if consumer == nil {
 		return &wire.Counted{Count: uint64(len(m.Answers))}, nil
 	}
 	void, err := consumer.Settle(j.conn.ctx, m.Answers)
 	return &wire.Counted{Count: uint64(void)}, err
+}
+
+func stillDue(consumer service.GroupConsumer) (wire.Message, error) {
+	if consumer == nil {
+		return &wire.StillDue{}, nil
+	}
+	tokens, err := consumer.StillDue()
+	return &wire.StillDue{Tokens: tokens}, err
 }
 
 func (c *conn) setConsumer(k *call, consumer service.GroupConsumer) {

@@ -1699,7 +1699,7 @@ components:
         groups: {type: array, items: {$ref: "#/components/schemas/GroupInfo"}}
     GroupInfo:
       type: object
-      required: [group, passed, head, lag, lag_exact, lag_seconds, in_flight, retrying, parked, waiting_streams, consumers, delivered_per_second, settled_per_second, may_consume]
+      required: [group, passed, head, lag, lag_exact, lag_seconds, in_flight, retrying, parked, waiting_streams, consumers, delivered_per_second, settled_per_second, may_consume, hidden]
       properties:
         group: {$ref: "#/components/schemas/Group"}
         passed: {type: integer, description: "Every event up to here is done or parked, or waits for a parked one"}
@@ -1715,6 +1715,7 @@ components:
         delivered_per_second: {type: number}
         settled_per_second: {type: number}
         may_consume: {type: boolean, description: "The caller may take deliveries, replay, drop and rewind"}
+        hidden: {type: integer, description: "Events that were deleted, truncated or expired before the group handled them"}
     ParkedPage:
       type: object
       required: [parked, next, more]

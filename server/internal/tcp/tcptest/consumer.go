@@ -105,6 +105,18 @@ func (c *consumer) Settle(ctx context.Context, answers []firn.Settlement) (void 
 	return void, err
 }
 
+func (c *consumer) StillDue() (due []firn.Token, err error) {
+	err = c.groups.look(context.Background(), c.name, func(one *memoryGroup) error {
+		for _, e := range one.entries {
+			if e.held == c {
+				due = append(due, e.token)
+			}
+		}
+		return nil
+	})
+	return due, err
+}
+
 func (c *consumer) Close() error {
 	c.groups.mu.Lock()
 	defer c.groups.mu.Unlock()

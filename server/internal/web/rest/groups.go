@@ -27,7 +27,7 @@ func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) httpapi.Group
 			},
 		},
 		Passed: i.Passed, Head: i.Head, Lag: i.Lag, LagExact: i.LagExact, LagSeconds: i.LagTime.Seconds(),
-		InFlight: i.InFlight, Retrying: i.Retrying, Parked: i.Parked, WaitingStreams: i.Waiting, Consumers: i.Consumers,
+		InFlight: i.InFlight, Retrying: i.Retrying, Parked: i.Parked, WaitingStreams: i.Waiting, Consumers: i.Consumers, Hidden: i.Hidden,
 		DeliveredPerSecond: i.Delivered, SettledPerSecond: i.Settled, MayConsume: c.Guard.MayConsume(ctx, g),
 	}
 }

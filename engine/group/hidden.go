@@ -1,0 +1,191 @@
+package group
+
+import (
+	"slices"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+)
+
+// A hidden event is never delivered. The group passes and counts it when it finds it
+// hidden: as it reads it, as it hands it out, after an attempt has failed, or in a
+// review of what waits in memory. The count is stored with the step that passes the
+// event, so each event is counted once, whichever leader finds it.
+//
+// The hidden events of a stream are always its oldest.
+
+// hidden reports for each event whether the group's consumers may no longer see it. It
+// is the only place that decides this.
+func (c *Coordinator) hidden(events []engine.Place) ([]bool, error) {
+	return c.o.Engine.Hidden(events, c.o.Now())
+}
+
+func (c *Coordinator) hiddenItems(items []*item) ([]bool, error) {
+	places := make([]engine.Place, len(items))
+	for i, it := range items {
+		places[i] = engine.Place{Stream: it.stream, Revision: it.revision}
+	}
+	return c.hidden(places)
+}
+
+func (c *Coordinator) hiddenFollowed(events []engine.Followed) ([]bool, error) {
+	places := make([]engine.Place, len(events))
+	for i := range events {
+		places[i] = engine.Place{Stream: events[i].Stream, Revision: events[i].Revision}
+	}
+	return c.hidden(places)
+}
+
+// weight returns what a hidden event adds to the count: nothing if the group had
+// reached it before a rewind, because it was handled or counted then.
+func (c *Coordinator) weight(p firn.Position) uint64 {
+	if p <= c.progress.Reached {
+		return 0
+	}
+	return 1
+}
+
+// passUnread passes a hidden event of the flow without making an item of it.
+func (c *Coordinator) passUnread(e *engine.Followed) {
+	c.missed += c.weight(e.Position)
+	c.reach = max(c.reach, e.Position)
+	l := c.lanes[e.Stream]
+	if l == nil {
+		return
+	}
+	// The earlier events are hidden too. They must not set the stream aside, or this
+	// event would be counted again when the stream catches up.
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, it := range slices.Backward(l.items) {
+		if it.hidden {
+			break
+		}
+		c.markHidden(it)
+	}
+}
+
+// markHidden makes sure that an item is not delivered again. The caller holds mu.
+func (c *Coordinator) markHidden(it *item) {
+	it.hidden = true
+	c.drop(it)
+}
+
+// answerHidden answers a hidden item in the place of a consumer. The caller holds mu.
+func (c *Coordinator) answerHidden(it *item) {
+	c.markHidden(it)
+	it.answer = answer{outcome: firn.Ack, at: c.o.Now(), hidden: true}
+	c.answered = append(c.answered, it)
+	c.poke()
+}
+
+// isMissed reports whether an answered item is hidden and was not handled. After an
+// error of the engine it counts as visible, and is judged again before its next attempt.
+func (c *Coordinator) isMissed(it *item) bool {
+	if it.answer.outcome == firn.Ack {
+		return it.answer.hidden
+	}
+	if marked := c.isMarked(it); marked || it.answer.outcome == firn.Skip {
+		return marked
+	}
+	hidden, err := c.hiddenItems([]*item{it})
+	return err == nil && hidden[0]
+}
+
+func (c *Coordinator) isMarked(it *item) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return it.hidden
+}
+
+// countToStore returns the count for a step. Earlier releases cannot read it.
+func (c *Coordinator) countToStore() uint64 {
+	if c.o.Engine.ClusterVersion() < command.VersionHiddenCount {
+		return 0
+	}
+	return c.missed
+}
+
+// The pause between two reviews. It grows with the number of items, so that many
+// groups without consumers take little of the processor.
+const (
+	reviewPauseMin     = time.Second
+	reviewPausePerItem = 2 * time.Millisecond
+)
+
+// review passes the hidden events that wait in memory, also while nobody consumes.
+func (c *Coordinator) review() error {
+	if len(c.flow)+len(c.alone)+len(c.active) == 0 || !c.o.Engine.MayHide() {
+		c.reviewAt = time.Time{}
+		return nil
+	}
+	now := c.o.Now()
+	pause := max(reviewPauseMin, time.Duration(len(c.flow))*reviewPausePerItem)
+	if wait := c.reviewAt.Sub(now); c.reviewAt.IsZero() || wait > pause { // longer if the clock was set back
+		c.reviewAt = now.Add(pause)
+	}
+	if now.Before(c.reviewAt) {
+		return nil
+	}
+	c.reviewAt = now.Add(pause)
+	items := slices.Clone(c.flow)
+	for _, it := range c.alone {
+		items = append(items, it)
+	}
+	for l := range c.active {
+		items = append(items, l.items...)
+	}
+	hidden, err := c.hiddenItems(items)
+	if err != nil {
+		return err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for i, it := range items {
+		if hidden[i] {
+			c.markHidden(it)
+		}
+	}
+	taken := c.ready.takeHidden()
+	for u := range c.consumers {
+		taken = append(taken, u.pinned.takeHidden()...)
+	}
+	for _, it := range taken {
+		c.answerHidden(it)
+	}
+	return nil
+}
+
+// StillDue returns the tokens of the consumer's deliveries that it may still start:
+// their lease runs, and their event is visible. If it skips one of the others, the
+// group counts it as hidden.
+func (u *Consumer) StillDue() ([]firn.Token, error) {
+	c, now := u.c, u.c.o.Now()
+	var items []*item
+	var tokens []firn.Token
+	c.mu.Lock()
+	for _, it := range c.delivered {
+		if it.consumer == u && now.Before(it.deadline) {
+			items, tokens = append(items, it), append(tokens, firn.Token{Epoch: c.o.Epoch, Number: it.number})
+		}
+	}
+	c.mu.Unlock()
+	hidden, err := c.hiddenItems(items)
+	if err != nil {
+		return nil, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	due := tokens[:0]
+	for i, it := range items {
+		if hidden[i] && it.number == tokens[i].Number {
+			c.markHidden(it)
+		}
+		if !it.hidden {
+			due = append(due, tokens[i])
+		}
+	}
+	return due, nil
+}

@@ -1,0 +1,142 @@
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/record"
+)
+
+// An event may become hidden while it waits in memory for a slow reader. So whoever
+// keeps events asks again before it hands them out.
+
+// Place names an event.
+type Place struct {
+	Stream   string
+	Revision uint64
+}
+
+// MayHide reports whether any stream was ever changed, or any category limited. If
+// not, all events are visible.
+func (e *Engine) MayHide() bool { return e.published.Load().MayHide() }
+
+// Hidden reports for each event whether it is hidden now. now is the caller's clock,
+// from which ages are calculated.
+func (e *Engine) Hidden(events []Place, now time.Time) ([]bool, error) {
+	s := e.published.Load()
+	return e.hiddenAsOf(s, lookup.Bound{Position: s.Progress.Head, Time: record.Micros(now)}, events)
+}
+
+func (e *Engine) hiddenAsOf(s *lookup.State, b lookup.Bound, events []Place) ([]bool, error) {
+	hidden := make([]bool, len(events))
+	if !s.MayHide() {
+		return hidden, nil
+	}
+	if err := e.enter(); err != nil {
+		return nil, err
+	}
+	defer e.leave()
+	l := lookup.Reader{DB: e.db, State: s}
+	defer l.Close()
+	ranks := lookup.Ranks{Bound: b}
+	for i, event := range events {
+		first, err := ranks.OfName(&l, event.Stream)
+		if err != nil {
+			return nil, pebbledb.WrapDamage(err)
+		}
+		hidden[i] = event.Revision < first
+	}
+	return hidden, nil
+}
+
+// hiding changes when a stream is changed, a category limited, or the store scavenged.
+type hiding struct {
+	changes, shared uint64
+	scavenged       firn.Position
+}
+
+func hidingOf(s *lookup.State) hiding {
+	return hiding{s.Progress.Totals.Changes, s.Progress.Totals.Shared, s.ScavengedAt()}
+}
+
+// judgementLasts is how long a follower trusts what it has found out about limits,
+// which hide events as time passes and streams grow. A fast subscriber reads a layer
+// within this time, and so looks up each stream once.
+const judgementLasts = 100 * time.Millisecond
+
+// StillVisible removes from events, which are the rest of the last batch, those that
+// were hidden since the follower judged them.
+func (f *Follower) StillVisible(events []Followed, now time.Time) ([]Followed, error) {
+	s := f.engine.published.Load()
+	recent := now.Sub(f.judgedAt).Abs() < judgementLasts && f.judgedBy == hidingOf(s)
+	if recent || !s.MayHide() {
+		return events, nil
+	}
+	places := make([]Place, len(events))
+	for i := range events {
+		places[i] = Place{events[i].Stream, events[i].Revision}
+	}
+	hidden, err := f.engine.Hidden(places, now)
+	if err != nil {
+		return events, err
+	}
+	visible := events[:0]
+	for i := range events {
+		if events[i].Change || !hidden[i] {
+			visible = append(visible, events[i])
+		}
+	}
+	return visible, nil
+}
+
+// readGuard keeps from a long read what was tombstoned, truncated or scavenged after
+// the read began. These hide events as of every point in time. Deletes and limits do
+// not, so they leave a read that has begun as it is.
+type readGuard struct {
+	engine *Engine
+	began  hiding
+	bound  lookup.Bound
+	stream string // that is read; "": several
+
+	judgedBy hiding // of the rest of the batch
+}
+
+// keep returns those of the remaining events of a batch that may be handed out. fresh
+// says that the batch was just read. The read of a stream that is tombstoned ends with
+// an error, so that nobody takes a part of it for the whole.
+func (g *readGuard) keep(rest []lookup.Event, fresh bool) ([]lookup.Event, error) {
+	if g == nil {
+		return rest, nil
+	}
+	if fresh {
+		g.judgedBy = g.began
+	}
+	s := g.engine.published.Load()
+	if g.judgedBy == hidingOf(s) {
+		return rest, nil
+	}
+	g.judgedBy = hidingOf(s)
+	places := make([]Place, len(rest))
+	for i := range rest {
+		places[i] = Place{rest[i].Stream, uint64(rest[i].Node.Revision)}
+	}
+	hidden, err := g.engine.hiddenAsOf(s, g.bound, places)
+	if err != nil || !slices.Contains(hidden, true) {
+		return rest, err
+	}
+	if g.stream != "" {
+		if err := g.engine.Tombstoned(g.stream); err != nil {
+			return nil, err
+		}
+	}
+	visible := rest[:0]
+	for i := range rest {
+		if !hidden[i] {
+			visible = append(visible, rest[i])
+		}
+	}
+	return visible, nil
+}
