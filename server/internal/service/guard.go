@@ -60,11 +60,40 @@ func (g Guard) identifyAt(ctx context.Context, c *firn.Consistency) (principal, 
 // require returns the caller, and an error if it does not have a right; see
 // [security.Account.Require].
 func (g Guard) require(ctx context.Context, right firn.Rights, doing, stream string) (principal, error) {
+	return g.authorize(ctx, func(who principal) error { return who.Require(right, doing, stream) })
+}
+
+// authorize returns the caller, and the error of a check of its rights. A follower may not know
+// of a right that was just granted, so it catches up before it refuses. If it cannot, the
+// refusal stands.
+func (g Guard) authorize(ctx context.Context, check func(principal) error) (principal, error) {
 	who, err := g.identify(ctx)
-	if err == nil {
-		err = g.refused(who, who.Require(right, doing, stream))
+	if err != nil {
+		return who, err
 	}
-	return who, err
+	if err = check(who); err != nil && g.learnsOfOtherRights(ctx, who) {
+		if who, err = g.identify(ctx); err != nil {
+			return who, err
+		}
+		err = check(who)
+	}
+	return who, g.refused(who, err)
+}
+
+// learnsOfOtherRights lets a follower catch up, and reports whether the users have changed.
+func (g Guard) learnsOfOtherRights(ctx context.Context, who principal) bool {
+	if l := g.s.lead.Load(); l != nil {
+		if term, _ := l.leading(); term > 0 {
+			return false
+		}
+	}
+	limited, cancel := context.WithTimeout(ctx, authenticateTime)
+	defer cancel()
+	if _, err := g.s.consistent(limited, firn.Consistency{}); err != nil {
+		return false
+	}
+	table, err := g.s.currentTable()
+	return err == nil && table != who.table
 }
 
 // failed returns a sequence that has only an error.

@@ -45,23 +45,26 @@ func (who principal) seesGroup(g *firn.Group) bool {
 // requireGroup returns the caller, and an error if it may not look at a group
 // (firn.RightRead) or use it (firn.RightConsume).
 func (g Guard) requireGroup(ctx context.Context, right firn.Rights, doing, name string) (principal, error) {
-	who, err := g.identify(ctx)
-	if err == nil && !who.CoversSome(firn.RightConsume, "") {
-		err = g.refused(who, who.Require(right, doing, ""))
-	}
-	if err != nil || who.Admin() {
-		return who, err
-	}
-	found, err := g.s.definedGroup(ctx, name)
-	switch {
-	case found == nil:
-		return who, err // or the service will say that there is no such group
-	case !who.seesGroup(found):
-		return who, noGroup(name)
-	case right == firn.RightConsume:
-		return who, g.refused(who, requireStreams(who.Account, right, doing, found))
-	}
-	return who, nil
+	return g.authorize(ctx, func(who principal) error {
+		if who.Admin() {
+			return nil
+		}
+		if !who.CoversSome(firn.RightConsume, "") {
+			if err := who.Require(right, doing, ""); err != nil {
+				return err
+			}
+		}
+		found, err := g.s.definedGroup(ctx, name)
+		switch {
+		case found == nil:
+			return err // or the service will say that there is no such group
+		case !who.seesGroup(found):
+			return noGroup(name)
+		case right == firn.RightConsume:
+			return requireStreams(who.Account, right, doing, found)
+		}
+		return nil
+	})
 }
 
 // definedGroup returns the settings of a group; nil if there is none, and this node
@@ -113,11 +116,7 @@ func (g Guard) UpdateGroup(ctx context.Context, id firn.ID, is firn.Group) (firn
 }
 
 func (g Guard) requireNewSettings(ctx context.Context, doing string, is *firn.Group) (principal, error) {
-	who, err := g.identify(ctx)
-	if err == nil {
-		err = g.refused(who, requireStreams(who.Account, firn.RightConsume, doing, is))
-	}
-	return who, err
+	return g.authorize(ctx, func(who principal) error { return requireStreams(who.Account, firn.RightConsume, doing, is) })
 }
 
 // DeleteGroup is [Service.DeleteGroup].

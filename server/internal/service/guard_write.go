@@ -41,14 +41,16 @@ func (g Guard) AppendAt(ctx context.Context, at time.Time, writes []command.Writ
 }
 
 func (g Guard) requireAppend(ctx context.Context, writes []command.Write) (principal, error) {
-	who, err := g.identify(ctx)
+	who, err := g.authorize(ctx, func(who principal) error {
+		if who.Admin() {
+			return nil
+		}
+		return requireWrites(who.Account, writes)
+	})
 	if err != nil || who.Admin() {
 		return who, err
 	}
-	if err = requireWrites(who.Account, writes); err == nil {
-		err = g.requireScheduleOps(who.Account, writes)
-	}
-	return who, g.refused(who, err)
+	return who, g.refused(who, g.requireScheduleOps(who.Account, writes))
 }
 
 // requireWrites returns an error unless a user may make the writes, and those that they
@@ -105,10 +107,7 @@ func (g Guard) AppendDrafts(ctx context.Context, writes ...firn.Write) (firn.App
 // Change is [Service.Change]. To set the limits of a category, the caller needs
 // rights for all of its streams.
 func (g Guard) Change(ctx context.Context, id firn.ID, stream string, expect firn.Expectation, life firn.Life) (firn.Position, error) {
-	who, err := g.identify(ctx)
-	if err == nil {
-		err = g.refused(who, requireChange(who.Account, stream, life))
-	}
+	who, err := g.authorize(ctx, func(who principal) error { return requireChange(who.Account, stream, life) })
 	if err != nil {
 		return 0, err
 	}
