@@ -57,7 +57,6 @@ const (
 
 	VersionForks       = Version4 // a new history records where it left the one before
 	VersionNarrowed    = Version4 // a condition may name a stream, a category or a prefix
-	VersionNarrowed    = Version4 // a condition may name a stream, a category or a prefix
 	VersionHiddenCount = Version4 // a group stores how many events were hidden before it handled them
 
 	VersionNow = Version4 // the highest that this release supports
