@@ -30,8 +30,9 @@ const TypeScavenged = "$scavenged"
 // gaps.
 type Revision uint64
 
-// Position is the number of an event in the whole store. It starts at 1 and has
-// no gaps. Position 0 is before the first event.
+// Position is the number of an event in the whole store. It starts at 1 and the
+// store skips none, but a reader sees gaps where events are hidden from it, such as those
+// of the system. Position 0 is before the first event.
 type Position uint64
 
 // CheckStreamName returns an error if name is no valid name of a stream: 1 to

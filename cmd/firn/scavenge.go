@@ -23,8 +23,9 @@ func newScavengeCommand(c *console) *cobra.Command {
 		Use:   "scavenge [--dry-run | --purge]",
 		Short: "Give back the space of what is hidden",
 		Long: `Give back the space of events that are hidden: deleted, truncated, tombstoned or
-past a limit. They could still be seen in the past; from here on they are gone
-from every point in time. Positions and revisions stay as they are.
+past a limit. Until then, a read of the past still shows those that were deleted
+or passed a limit later. Afterwards they are gone from every point in time.
+Positions and revisions stay as they are.
 
 It returns once the leader has removed them; the other nodes do so by themselves,
 slowly, without disturbing anybody.

@@ -802,7 +802,7 @@ paths:
               maxItems: 4096
               items: {$ref: "#/components/schemas/CloudEvent"}
           application/json:
-            schema: {description: The event's data}
+            schema: {description: The event's data. An empty body is an event without data}
           application/octet-stream:
             schema: {type: string, format: binary, description: The event's data in binary mode. Any other content type is taken too}
       responses:
@@ -1030,7 +1030,7 @@ components:
     Idempotency-Key:
       name: Idempotency-Key
       in: header
-      description: Any text that identifies this change. Sent again with the same key, the request is done once and gets its first result.
+      description: Any text that identifies this change. Sent again with the same key, the request is done once and gets its first result. Other events under a used key get 409 (id-reused), which must not be retried.
       schema: {type: string}
     name:
       name: name

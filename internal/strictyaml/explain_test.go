@@ -5,8 +5,9 @@ import (
 	"testing"
 )
 
-func TestFalseSpaceIsNamed(t *testing.T) {
+func TestCauseIsNamed(t *testing.T) {
 	for text, want := range map[string]string{
+		"```yaml\na: 1\n```\n":                 "a block of Markdown",
 		"a: 1\nb:\n\tc: 2\n\td: 3\n":           "line 3 is indented with a tab",
 		"b:\r\n  c: 2\r\n\td: 3\r\n":           "line 3 is indented with a tab",
 		"a:\u00a01\nb:\u00a02\nc: 3\n":         "line 1 has the character U+00A0, a no-break space",

@@ -1,6 +1,7 @@
 package strictyaml
 
 import (
+	"bytes"
 	"fmt"
 	"regexp"
 	"slices"
@@ -18,6 +19,9 @@ var falseSpace = regexp.MustCompile(`(?m)^ *\t[ \t]*|[\x{a0}\x{2000}-\x{200b}\x{
 // space nor, often, its line. One is the cause if the error goes away or changes when it and
 // those before it are spaces; others may well be part of a quoted text.
 func explain(text []byte, syntax error) string {
+	if bytes.HasPrefix(text, []byte("```")) {
+		return "line 1 begins a block of Markdown (```); remove that line and the one that ends the block"
+	}
 	found := falseSpace.FindAllIndex(text, -1)
 	i, _ := slices.BinarySearchFunc(found, syntax.Error(), func(at []int, message string) int {
 		mended := append(falseSpace.ReplaceAllFunc(text[:at[1]], asSpaces), text[at[1]:]...)
