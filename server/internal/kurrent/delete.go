@@ -30,9 +30,11 @@ func (s streams) remove(ctx context.Context, o *pb.WriteOptions, life firn.Life)
 		p = e.Positions[0]
 	case ok && e.Kind == firn.ErrNotFound:
 		// A stream with metadata counts as existing, though there is nothing to hide.
-		record, err := s.first(ctx, firn.Query{Stream: firn.LifeStream(stream), Backwards: true})
-		if err != nil && !errors.Is(err, firn.ErrForbidden) {
-			return nil, err
+		var record *firn.Event
+		if life := firn.LifeStream(stream); s.mayRead(ctx, life) { // else the audit would record a refusal
+			if record, err = s.first(ctx, firn.Query{Stream: life, Backwards: true}); err != nil {
+				return nil, err
+			}
 		}
 		if record == nil {
 			conflict := (&firn.ConflictError{Stream: stream, Expected: expect, Actual: firn.None}).Err()

@@ -87,6 +87,9 @@ func (s persistent) lastUpTo(ctx context.Context, def *definition, p firn.Positi
 		return "", err
 	}
 	q := source.query
+	if !s.mayRead(ctx, q.Stream) { // else the audit would record a refusal for a call that succeeds
+		return "", nil
+	}
 	q.Backwards, q.From = true, firn.PositionPoint(p)
 	e, err := s.first(ctx, q)
 	switch {
