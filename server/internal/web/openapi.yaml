@@ -1180,7 +1180,7 @@ components:
         position: {type: integer, minimum: 1, description: "Place in the whole store, from 1"}
         id: {type: string, format: uuid}
         type: {type: string}
-        schema: {type: integer, minimum: 0}
+        schema: {type: integer, minimum: 0, description: "0: appended without a version, which counts as 1"}
         time: {type: string, format: date-time, description: When it was recorded}
         data: {description: The data where the content type is JSON}
         data_base64: {type: string, contentEncoding: base64, description: "The data of any other content type, or of JSON that does not parse"}
