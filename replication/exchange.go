@@ -82,6 +82,7 @@ func (n *Node) runExchange() {
 		n.judgeMembership()
 		n.logCopies()
 		n.logCatchUp()
+		n.judgeProgress()
 		n.judgeChain()
 		n.judgeClock()
 		n.leadOn()

@@ -42,3 +42,18 @@ func (t *transport) fill(args *raft.AppendEntriesRequest) {
 		args.Entries = entries
 	}
 }
+
+// requestBytes limits the data of a request that has more than one entry. A follower
+// stores nothing of a request that is interrupted.
+const requestBytes = 4 << 20
+
+// limitBytes shortens a request to requestBytes, or to its first entry.
+func limitBytes(args *raft.AppendEntriesRequest) {
+	bytes := 0
+	for i, e := range args.Entries {
+		if bytes += len(e.Data); bytes > requestBytes && i > 0 {
+			args.Entries = args.Entries[:i]
+			return
+		}
+	}
+}

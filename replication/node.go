@@ -40,6 +40,7 @@ type Node struct {
 	refusal    refusal
 	leadership leadership
 	clock      clock
+	progress   progress
 	wanted     chan raft.Server       // members that have asked for an image
 	damage     atomic.Pointer[string] // to the machine's data; nil: none is known
 	purge      atomic.Uint64          // the index through which PurgeLog wants the log removed; 0: it does not run

@@ -93,9 +93,13 @@ func (n *Node) answerImage(_ context.Context, from string, _ []byte) ([]byte, er
 
 // AskLayer sends a question of this node's machine to another member's machine
 // and returns the answer. Errors are those of the other machine or of
-// [peer.Port.Call].
+// [peer.Port.Fetch].
 func (n *Node) AskLayer(ctx context.Context, id string, question []byte) ([]byte, error) {
-	return n.askMember(ctx, id, callLayer, question)
+	s, ok := n.member(id)
+	if !ok {
+		return nil, firn.Errorf(firn.ErrUnavailable, "node %s is not a member", id)
+	}
+	return n.o.Port.Fetch(ctx, id, n.addresses.of(id, string(s.Address)), callLayer, question)
 }
 
 // answerLayer handles callLayer on the peer port. Every member answers, even a

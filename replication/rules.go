@@ -13,7 +13,7 @@ import (
 type rules struct {
 	fastHeartbeats bool // heartbeats bypass Raft's main goroutine
 	pipelining     bool // a second request is sent before the first is answered
-	largeRequests  bool // 64 entries per request
+	largeRequests  bool // 64 entries per request, of any size
 	noWatchdogs    bool // nobody checks how long a write takes, or whether it fails
 	verifyLeader   bool // reads rely on VerifyLeader's result
 	anyDisk        bool // a member may return with an empty disk

@@ -2,6 +2,7 @@ package replication
 
 import (
 	"fmt"
+	"time"
 )
 
 // Status is the cluster as one node sees it. The node's data about itself is
@@ -32,6 +33,10 @@ type NodeStatus struct {
 	Damage   string // describes the damage to its data; "": none is known
 
 	Copy Copy // the copy of the store that it is being sent
+
+	// Stuck is for how long a member that is up and lags has neither applied an entry
+	// nor been sent a part of a copy. It is 0 for the first ten exchanges.
+	Stuck time.Duration
 
 	ClockAhead float64 // seconds by which its clock is ahead of this node's
 }
@@ -84,6 +89,7 @@ func (n *Node) Status() Status {
 				ns.Copy = Copy{c.Sent, c.Bytes, c.GivenUp}
 			}
 		}
+		ns.Stuck = n.stuckFor(ns)
 		furthest = max(furthest, ns.Applied)
 		s.Nodes = append(s.Nodes, ns)
 	}

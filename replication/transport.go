@@ -40,7 +40,7 @@ type transport struct {
 	// Set at creation, then only read.
 	rules   rules
 	timing  Timing
-	timeout time.Duration // of a request
+	timeout time.Duration // of a request that makes no progress
 	streams *peer.Streams
 	log     *raftlog.Log
 	mute    bool                             // never ask for votes, so that this node never leads
@@ -174,6 +174,9 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 	t.awaitImage(id)
 	if !t.rules.unfilled {
 		t.fill(args)
+	}
+	if !t.rules.largeRequests {
+		limitBytes(args)
 	}
 	if err := t.withholdRemoval(id, args); err != nil {
 		return err

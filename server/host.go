@@ -44,6 +44,9 @@ func (h host) Status() (wire.ClusterStatus, error) {
 	}
 	out.Access, out.Warnings = string(access), h.Warnings()
 	for _, n := range s.Nodes {
+		if n.Stuck > 0 {
+			out.Warnings = append(out.Warnings, stuckWarning(n))
+		}
 		out.Nodes = append(out.Nodes, wire.NodeStatus{
 			ID: n.ID, Role: string(n.Role), Up: n.Up,
 			Address: n.Client, Peer: n.Peer, HTTP: n.Doors[web.DoorName],

@@ -1,9 +1,6 @@
 package server
 
 import (
-	"context"
-	"time"
-
 	"github.com/firndb/firn"
 )
 
@@ -12,9 +9,6 @@ const (
 	mendFile  = "mend"  // a layer that is being received
 	mendCheck = "check" // a copy of the store that is being checked
 )
-
-// mendAnswers is how long another member may take to answer.
-const mendAnswers = 10 * time.Second
 
 // mend replaces the damaged layers of a replica's store with those of other
 // members. After an error the whole store must be replaced; again says whether
@@ -56,9 +50,7 @@ func (n *Node) mendLayer(r *replica, layer uint32) error {
 			continue
 		}
 		err = r.engine.Mend(n.ctx, layer, path, func(question []byte) ([]byte, error) {
-			ctx, cancel := context.WithTimeout(n.ctx, mendAnswers)
-			defer cancel()
-			return r.raft.AskLayer(ctx, member.ID, question)
+			return r.raft.AskLayer(n.ctx, member.ID, question)
 		})
 		if err == nil {
 			return nil

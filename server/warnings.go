@@ -3,6 +3,8 @@ package server
 import (
 	"fmt"
 	"time"
+
+	"github.com/firndb/firn/replication"
 )
 
 // aheadMax is how far the store's time may be ahead of this node's clock: the clock of
@@ -23,6 +25,11 @@ func (h host) Warnings() (all []string) {
 			ahead.Round(time.Second), h.env.Now().Add(ahead).UTC().Format(time.RFC3339)))
 	}
 	return all
+}
+
+func stuckWarning(n replication.NodeStatus) string {
+	return fmt.Sprintf("member %s makes no progress: it has applied nothing for %v, and its lag is %d; check its link to the leader, its disk and its log",
+		n.ID, n.Stuck.Round(time.Second), n.Lag)
 }
 
 // storeAhead returns how far the time of the last event is ahead of this node's clock.

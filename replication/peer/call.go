@@ -102,9 +102,8 @@ const (
 func (p *Port) answer(conn net.Conn, from string) {
 	for {
 		_ = conn.SetReadDeadline(time.Now().Add(idleMax))
-		kind, timeLeft, body, err := readCall(conn, bodyBytesMax, func() {
-			_ = conn.SetReadDeadline(time.Now().Add(p.opts.StallMax))
-		})
+		request := &watchedReader{Reader: conn, progress: func() { _ = conn.SetReadDeadline(time.Now().Add(p.opts.StallMax)) }}
+		kind, timeLeft, body, err := readCall(request, bodyBytesMax, request.progress)
 		var bad *firn.Error
 		if err != nil && !errors.As(err, &bad) {
 			return // closed or stalled: nobody can receive an answer
@@ -120,7 +119,7 @@ func (p *Port) answer(conn net.Conn, from string) {
 		if err != nil {
 			status, reply = statusError, appendError(nil, err)
 		}
-		_, err = writeSteadily(conn, callFrame(status, 0, reply), p.opts.StallMax, time.Time{})
+		_, err = writeSteadily(conn, callFrame(status, 0, reply), p.opts.StallMax)
 		if err != nil || bad != nil {
 			return // after a bad request, the start of the next one is unknown
 		}
@@ -149,6 +148,24 @@ func (p *Port) handle(from string, kind byte, timeLeft uint32, body []byte) ([]b
 // [firn.ErrUnavailable] if the call was not sent, [firn.ErrUnknown] if the
 // answer was lost, or the reason of a refused handshake.
 func (p *Port) Call(ctx context.Context, to, addr string, kind uint8, body []byte) ([]byte, error) {
+	return p.call(ctx, to, addr, kind, body, func() {})
+}
+
+// Fetch is like Call, for large answers. It needs no deadline: it gives up when less
+// than 64 KiB have arrived within Options.StallMax.
+func (p *Port) Fetch(ctx context.Context, to, addr string, kind uint8, body []byte) ([]byte, error) {
+	watched, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stall := time.AfterFunc(p.opts.StallMax, cancel)
+	defer stall.Stop()
+	answer, err := p.call(watched, to, addr, kind, body, func() { stall.Reset(p.opts.StallMax) })
+	if err != nil && watched.Err() != nil && ctx.Err() == nil {
+		err = firn.Errorf(firn.ErrUnknown, "the answer of node %s at %s stalled: less than %d KiB within %v", orAny(to), addr, stallBytes>>10, p.opts.StallMax)
+	}
+	return answer, err
+}
+
+func (p *Port) call(ctx context.Context, to, addr string, kind uint8, body []byte, progress func()) ([]byte, error) {
 	if len(body) > bodyBytesMax {
 		return nil, firn.Errorf(firn.ErrTooLarge, "a call with %d bytes; the limit is %d", len(body), bodyBytesMax)
 	}
@@ -157,7 +174,7 @@ func (p *Port) Call(ctx context.Context, to, addr string, kind uint8, body []byt
 		if err != nil {
 			return nil, contextOr(ctx, err)
 		}
-		status, answer, begun, err := p.exchange(ctx, conn, kind, body)
+		status, answer, begun, err := p.exchange(ctx, conn, kind, body, progress)
 		switch {
 		case err == nil && status == statusDone:
 			return answer, nil
@@ -182,13 +199,13 @@ func contextOr(ctx context.Context, err error) error {
 
 // exchange sends a call and reads its answer. begun reports that a part of the
 // answer has arrived.
-func (p *Port) exchange(ctx context.Context, conn *idleConn, kind uint8, body []byte) (status byte, answer []byte, begun bool, err error) {
+func (p *Port) exchange(ctx context.Context, conn *idleConn, kind uint8, body []byte, progress func()) (status byte, answer []byte, begun bool, err error) {
 	_ = conn.SetDeadline(time.Time{})
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
 	ended := context.AfterFunc(p.ctx, func() { _ = conn.Close() })
 	_, err = conn.Write(callFrame(kind, timeLeft(ctx), body))
 	if err == nil {
-		status, _, answer, err = readCall(conn, bodyBytesMax, func() { begun = true })
+		status, _, answer, err = readCall(&watchedReader{Reader: conn, progress: progress}, bodyBytesMax, func() { begun = true })
 	}
 	if reusable := stop() && ended() && err == nil; reusable {
 		p.pool(conn)

@@ -42,6 +42,9 @@
 // Requests must not be pipelined (MaxRPCsInFlight: 1), because the port could
 // not see where one ends.
 //
+// The receiver reports its progress to the sender, whose deadline then starts
+// again. So a slow link delays a request, but does not fail it (outgoing.go).
+//
 // Entries have connections and frames of their own (entries.go), under the same
 // rules. An older node refuses them in the handshake: see [ErrNoFrames].
 //

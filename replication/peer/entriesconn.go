@@ -30,7 +30,8 @@ type entriesConn struct {
 // frameKept is the largest buffer that a connection keeps for its next request.
 const frameKept = 4 << 20
 
-// SendEntries sends a request and waits for its answer. to is as for Dial.
+// SendEntries sends a request and waits for its answer. to is as for Dial. The timeout
+// starts again whenever the receiver reports progress.
 func (s *Streams) SendEntries(to raft.ServerAddress, timeout time.Duration, request *raft.AppendEntriesRequest, answer *raft.AppendEntriesResponse) error {
 	c := s.swapIdle(to, nil)
 	if c == nil {
@@ -70,9 +71,8 @@ func (c *entriesConn) exchange(timeout time.Duration, request *raft.AppendEntrie
 	if cap(frame) <= frameKept {
 		c.frame = frame
 	}
-	// The deadline is short, so the frame need not be written in pieces.
-	_ = c.Conn.SetDeadline(time.Now().Add(timeout))
-	if _, err := c.Conn.Write(frame); err != nil {
+	_ = c.SetDeadline(time.Now().Add(timeout))
+	if _, err := c.Write(frame); err != nil {
 		return 0, nil, err
 	}
 	status, _, body, err = readCall(c.in, bodyBytesMax, func() {})

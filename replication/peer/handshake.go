@@ -92,14 +92,14 @@ func (p *Port) judge(conn net.Conn, sender string) (hello, error) {
 	if h.to != "" && h.to != p.opts.Node {
 		return h, firn.Errorf(firn.ErrInvalid, "this is node %s, not %.80q; check the addresses", p.opts.Node, h.to)
 	}
-	switch h.purpose {
-	case purposeCall, purposeTunnel:
-	case purposeRaft, purposeEntries:
+	switch {
+	case h.purpose == purposeCall, h.purpose == purposeTunnel:
+	case h.purpose.carriesRaft():
 		streams := p.current()
 		if streams == nil {
 			return h, firn.Errorf(firn.ErrUnavailable, "the replica of node %s is not running at the moment", p.opts.Node)
 		}
-		if h.purpose == purposeEntries && streams.entries == nil {
+		if h.purpose.carriesEntries() && streams.entries == nil {
 			return h, firn.Errorf(firn.ErrUnsupported, "node %s does not take entries in frames", p.opts.Node)
 		}
 	default:

@@ -45,7 +45,15 @@ const (
 	purposeCall    purpose = 2
 	purposeTunnel  purpose = 3
 	purposeEntries purpose = 4
+
+	// withNotes is added to purposeRaft or purposeEntries to ask for progress notes.
+	withNotes purpose = 128
 )
+
+// carriesRaft reports whether a connection belongs to the stream layer.
+func (p purpose) carriesRaft() bool { return p&^withNotes == purposeRaft || p.carriesEntries() }
+
+func (p purpose) carriesEntries() bool { return p&^withNotes == purposeEntries }
 
 type hello struct {
 	purpose  purpose

@@ -157,7 +157,7 @@ func (p *Port) serve(raw net.Conn) {
 		p.dismiss(raw)
 		return
 	}
-	if h.purpose == purposeRaft || h.purpose == purposeEntries {
+	if h.purpose.carriesRaft() {
 		if streams := p.current(); streams == nil || !streams.hand(raw, conn, h.purpose) {
 			p.dismiss(raw)
 		}

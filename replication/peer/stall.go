@@ -3,6 +3,7 @@ package peer
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"sync"
@@ -11,6 +12,13 @@ import (
 
 // stallBytes is the number of bytes that must arrive or leave within StallMax.
 const stallBytes = 64 << 10
+
+// A receiver sends progressNote every noteEvery while a request arrives; see outgoing.
+// No answer begins with this byte: msgpack does not use it, and frames begin with 1.
+const (
+	progressNote = 0xc1
+	noteEvery    = 250 * time.Millisecond
+)
 
 // incoming is an accepted connection of Raft. It receives requests and sends
 // one answer for each.
@@ -25,6 +33,7 @@ const stallBytes = 64 << 10
 type incoming struct {
 	net.Conn
 	stallMax time.Duration
+	noted    bool // the sender wants progress notes
 	closed   func()
 	once     sync.Once
 
@@ -34,6 +43,7 @@ type incoming struct {
 	resting bool
 	left    time.Duration // remaining waiting time
 	bytes   int           // number read since left was last reset
+	noteDue time.Time
 	broken  error
 }
 
@@ -48,10 +58,17 @@ func (c *incoming) Read(p []byte) (int, error) {
 		n, err := c.Conn.Read(p)
 		if n > 0 {
 			c.resting, c.left, c.bytes = false, c.stallMax, n
+			c.noteDue = time.Now().Add(noteEvery)
 		}
 		return n, err
 	}
 	start := time.Now()
+	if c.noted && !start.Before(c.noteDue) { // the previous Read has brought bytes
+		c.noteDue = start.Add(noteEvery)
+		if _, err := writeSteadily(c.Conn, []byte{progressNote}, c.stallMax); err != nil {
+			return 0, err
+		}
+	}
 	if err := c.Conn.SetReadDeadline(start.Add(c.left)); err != nil {
 		return 0, err
 	}
@@ -70,7 +87,7 @@ func (c *incoming) Read(p []byte) (int, error) {
 
 func (c *incoming) Write(p []byte) (int, error) {
 	c.resting = true
-	return writeSteadily(c.Conn, p, c.stallMax, time.Time{})
+	return writeSteadily(c.Conn, p, c.stallMax)
 }
 
 func (c *incoming) Close() error {
@@ -78,56 +95,35 @@ func (c *incoming) Close() error {
 	return c.Conn.Close()
 }
 
-// outgoing is a connection that Raft has dialled. Raft sets deadlines, but the
-// deadline for a large snapshot may be hours away. So each 64 KiB must also be
-// sent within StallMax.
-type outgoing struct {
-	net.Conn
-	stallMax time.Duration
-	closed   func()
-	once     sync.Once
-
-	mu       sync.Mutex
-	deadline time.Time // Raft's deadline for writing
+// watchedReader calls progress after each 64 KiB.
+type watchedReader struct {
+	io.Reader
+	progress func()
+	bytes    int
 }
 
-func (c *outgoing) SetDeadline(t time.Time) error {
-	return errors.Join(c.SetReadDeadline(t), c.SetWriteDeadline(t))
+func (r *watchedReader) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
+	if r.bytes += n; r.bytes >= stallBytes {
+		r.bytes %= stallBytes
+		r.progress()
+	}
+	return n, err
 }
 
-func (c *outgoing) SetWriteDeadline(t time.Time) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.deadline = t
-	return c.Conn.SetWriteDeadline(t)
+// writeSteadily writes p in pieces, each within stallMax.
+func writeSteadily(conn net.Conn, p []byte, stallMax time.Duration) (int, error) {
+	return writeInPieces(conn, p, func() error { return conn.SetWriteDeadline(time.Now().Add(stallMax)) })
 }
 
-func (c *outgoing) Write(p []byte) (int, error) {
-	c.mu.Lock()
-	until := c.deadline
-	c.mu.Unlock()
-	return writeSteadily(c.Conn, p, c.stallMax, until)
-}
-
-func (c *outgoing) Close() error {
-	c.once.Do(func() { c.closed() })
-	return c.Conn.Close()
-}
-
-// writeSteadily writes p in pieces, each within stallMax and all before until.
-// A zero until means no limit.
-func writeSteadily(conn net.Conn, p []byte, stallMax time.Duration, until time.Time) (int, error) {
+// writeInPieces calls setDeadline before each piece.
+func writeInPieces(conn net.Conn, p []byte, setDeadline func() error) (int, error) {
 	written := 0
 	for {
-		piece := p[written:min(len(p), written+stallBytes)]
-		deadline := time.Now().Add(stallMax)
-		if !until.IsZero() && until.Before(deadline) {
-			deadline = until
-		}
-		if err := conn.SetWriteDeadline(deadline); err != nil {
+		if err := setDeadline(); err != nil {
 			return written, err
 		}
-		n, err := conn.Write(piece)
+		n, err := conn.Write(p[written:min(len(p), written+stallBytes)])
 		written += n
 		if err != nil || written == len(p) {
 			return written, err

@@ -2,6 +2,7 @@ package peer
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"net"
 	"slices"
@@ -89,11 +90,15 @@ func (s *Streams) dial(to raft.ServerAddress, timeout time.Duration, what purpos
 	if !known {
 		node, addr = "", string(to)
 	}
-	conn, err := s.port.dial(ctx, node, addr, what)
+	conn, err := s.port.dial(ctx, node, addr, what|withNotes)
+	noted := err == nil
+	if errors.Is(err, firn.ErrUnsupported) { // an older release
+		conn, err = s.port.dial(ctx, node, addr, what)
+	}
 	if err != nil {
 		return nil, err
 	}
-	out := &outgoing{Conn: conn, stallMax: s.port.opts.StallMax}
+	out := &outgoing{Conn: conn, stallMax: s.port.opts.StallMax, noted: noted}
 	out.closed = func() { s.untrack(out) }
 	if !s.track(out) {
 		_ = conn.Close()
@@ -105,15 +110,15 @@ func (s *Streams) dial(to raft.ServerAddress, timeout time.Duration, what purpos
 // hand passes an accepted connection to Raft, or serves one for entries. It returns
 // false if the stream layer does not take it.
 func (s *Streams) hand(raw, conn net.Conn, what purpose) bool {
-	in := &incoming{Conn: conn, stallMax: s.port.opts.StallMax, resting: true}
+	in := &incoming{Conn: conn, stallMax: s.port.opts.StallMax, noted: what&withNotes != 0, resting: true}
 	in.closed = func() {
 		s.untrack(in)
 		s.port.dismiss(raw)
 	}
-	if what == purposeEntries && s.entries == nil || !s.track(in) {
+	if what.carriesEntries() && s.entries == nil || !s.track(in) {
 		return false
 	}
-	if what == purposeEntries {
+	if what.carriesEntries() {
 		s.answerEntries(in)
 		return true
 	}

@@ -13,6 +13,9 @@ import (
 // windowBytes is how much may be under way on a pipe.
 const windowBytes = 256 << 10
 
+// packetBytes is how much arrives at once on a throttled pipe.
+const packetBytes = 4 << 10
+
 // pipe is one direction of a connection.
 type pipe struct {
 	sim  *Sim
@@ -24,6 +27,8 @@ type pipe struct {
 	bytes  int  // in queue
 	ended  bool // the writer has closed; the end is the last segment
 	broken bool // the reader has closed, or the connection was reset
+
+	busyUntil time.Time // when a throttled pipe has sent all of queue
 
 	readUntil, writeUntil limit
 }
@@ -125,8 +130,14 @@ func (p *pipe) write(b []byte) (int, error) {
 			continue
 		}
 		n := min(len(b)-written, windowBytes-p.bytes)
+		sent := time.Now()
+		if rate := p.sim.rateOf(p.link); rate > 0 {
+			n = min(n, packetBytes)
+			sent = sent.Add(max(time.Until(p.busyUntil), 0) + time.Duration(n)*time.Second/time.Duration(rate))
+			p.busyUntil = sent
+		}
 		data := append(make([]byte, 0, n), b[written:written+n]...)
-		p.queue = append(p.queue, segment{time.Now().Add(p.sim.delayOf(p.link)), data})
+		p.queue = append(p.queue, segment{sent.Add(p.sim.delayOf(p.link)), data})
 		p.bytes += n
 		written += n
 		p.cond.Broadcast()

@@ -19,6 +19,7 @@ type Sim struct {
 	changed   chan struct{} // closed and replaced when links or listeners change
 	cut       map[link]bool
 	delay     map[link]time.Duration
+	rate      map[link]int // bytes per second and connection; 0: no limit
 	listeners map[string]*listener
 	pipes     map[*pipe]struct{}
 	lives     map[string]int // how often a host has crashed
@@ -35,6 +36,7 @@ func NewSim() *Sim {
 		changed:   make(chan struct{}),
 		cut:       map[link]bool{},
 		delay:     map[link]time.Duration{},
+		rate:      map[link]int{},
 		listeners: map[string]*listener{},
 		pipes:     map[*pipe]struct{}{},
 		lives:     map[string]int{},
@@ -111,6 +113,12 @@ func (s *Sim) Delay(from, to string, d time.Duration) {
 	s.change(func() { s.delay[link{from, to}] = d })
 }
 
+// Throttle limits how many bytes per second each connection carries from one host to
+// another. Writers notice that only once the connection's buffer is full.
+func (s *Sim) Throttle(from, to string, bytesPerSecond int) {
+	s.change(func() { s.rate[link{from, to}] = bytesPerSecond })
+}
+
 // Break ends every connection between two hosts, as a reset does: what was
 // under way is lost. It returns how many there were.
 func (s *Sim) Break(a, b string) int {
@@ -163,6 +171,12 @@ func (s *Sim) delayOf(l link) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.delay[l]
+}
+
+func (s *Sim) rateOf(l link) int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.rate[l]
 }
 
 func (s *Sim) forget(p *pipe) {
