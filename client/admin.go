@@ -60,7 +60,9 @@ func (c *Client) named(ctx context.Context, k wire.Kind, node string) error {
 // that answers. While it runs it calls progress, which may be nil. Faults are
 // in the report; an error means that the check did not finish.
 func (c *Client) Verify(ctx context.Context, address string, progress func(done, total uint64)) (wire.Report, error) {
-	report, err := long[*wire.Report](ctx, c.newTries(true, address), &wire.Plain{Is: wire.KindVerify}, progress)
+	t := c.newTries(true, address)
+	t.given = !c.givenAreDown() // if the node dies meanwhile, the report of a standby would mislead
+	report, err := long[*wire.Report](ctx, t, &wire.Plain{Is: wire.KindVerify}, progress)
 	if err != nil {
 		return wire.Report{}, err
 	}

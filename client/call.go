@@ -71,7 +71,7 @@ func (c *Client) call(ctx context.Context, r *request) (wire.Message, error) {
 		m, sent, err := c.once(ctx, &t, r)
 		if err == nil {
 			if r.changes {
-				c.leaderIs(t.address)
+				c.leaderIs(target{t.address, t.store})
 			}
 			return m, nil
 		}
@@ -109,12 +109,17 @@ func (c *Client) once(ctx context.Context, t *tries, r *request) (m wire.Message
 	if r.lasting {
 		w.deadline = time.Time{}
 	}
-	id, err := conn.start(w)
+	return conn.roundTrip(ctx, r, w)
+}
+
+// roundTrip sends a request and waits for its answer.
+func (c *conn) roundTrip(ctx context.Context, r *request, w *waiter) (m wire.Message, sent bool, err error) {
+	id, err := c.start(w)
 	if err != nil {
 		return nil, false, err
 	}
-	if err := conn.send(ctx, r.kind, id, r.body); err != nil {
-		conn.forget(id)
+	if err := c.send(ctx, r.kind, id, r.body); err != nil {
+		c.forget(id)
 		return nil, false, err
 	}
 	select {
@@ -122,9 +127,9 @@ func (c *Client) once(ctx context.Context, t *tries, r *request) (m wire.Message
 		return a.message, true, a.err
 	case <-ctx.Done():
 		if r.changes {
-			conn.forget(id) // the node completes it nevertheless
+			c.forget(id) // the node completes it nevertheless
 		} else {
-			conn.abandon(id)
+			c.abandon(id)
 		}
 		return nil, true, ctx.Err()
 	}

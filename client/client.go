@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -22,13 +23,17 @@ type Client struct {
 	ctx       context.Context // ends when the client is closed
 	cancel    context.CancelFunc
 
-	leader atomic.Pointer[string] // last known address of the leader; nil: unknown
+	leader atomic.Pointer[target] // where the leader was last known to be; nil: unknown
 	turn   atomic.Uint32          // which address to ask first while the leader is unknown
+
+	members atomic.Pointer[[]member] // see members.go
+	recheck chan struct{}            // asks for the members now
 
 	followed atomic.Uint32 // number of subscriptions that were started; they go to the nodes in turn
 
-	mu    sync.Mutex
-	nodes map[string]*node // by address; includes addresses that only other nodes have named
+	mu      sync.Mutex
+	nodes   map[string]*node // by address; includes addresses that only other nodes have named
+	leaders []target         // the newest last
 }
 
 var _ firn.Store = (*Client)(nil)
@@ -38,6 +43,8 @@ var _ firn.Store = (*Client)(nil)
 // completed the handshake. Otherwise the error says what each address answered.
 // Its kind is ErrUnavailable, or that of the nodes' answers if they all have
 // the same. With [Options].Outage, Dial can wait until a node answers.
+//
+// The client learns the other members, and uses them when these addresses fail.
 func Dial(ctx context.Context, addresses string, o Options) (*Client, error) {
 	o, err := o.withDefaults()
 	if err != nil {
@@ -47,12 +54,13 @@ func Dial(ctx context.Context, addresses string, o Options) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{o: o, addresses: list, nodes: make(map[string]*node)}
+	c := &Client{o: o, addresses: list, nodes: make(map[string]*node), recheck: make(chan struct{}, 1)}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	if err := c.reach(ctx); err != nil {
 		c.Close()
 		return nil, err
 	}
+	go c.watchMembers()
 	return c, nil
 }
 
@@ -224,10 +232,6 @@ func (c *Client) Close() error {
 func (c *Client) node(address string) *node {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.nodeLocked(address)
-}
-
-func (c *Client) nodeLocked(address string) *node {
 	n := c.nodes[address]
 	if n == nil {
 		n = &node{client: c, address: address}
@@ -236,30 +240,38 @@ func (c *Client) nodeLocked(address string) *node {
 	return n
 }
 
-// others returns all known addresses except this one.
-func (c *Client) others(address string) (all []string) {
+// others returns the nodes to ask about the one at this address: those at given
+// addresses, the last known leaders, and the standbys.
+func (c *Client) others(address string) (all []target) {
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, known := range c.addresses {
-		c.nodeLocked(known)
-	}
-	for known := range c.nodes {
-		if known != address {
-			all = append(all, known)
-		}
-	}
-	return all
+	all = append(c.given(), c.leaders...)
+	c.mu.Unlock()
+	all = append(all, c.standbys()...)
+	seen := map[string]bool{address: true}
+	return slices.DeleteFunc(all, func(p target) bool {
+		repeated := seen[p.address]
+		seen[p.address] = true
+		return repeated
+	})
 }
 
-func (c *Client) leaderIs(address string) {
-	if known := c.leader.Load(); address != "" && (known == nil || *known != address) {
-		c.leader.Store(&address)
+// leadersKept is how many former leaders the client remembers.
+const leadersKept = 8
+
+func (c *Client) leaderIs(leader target) {
+	if known := c.leader.Load(); leader.address == "" || known != nil && *known == leader {
+		return
 	}
+	c.leader.Store(new(leader))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	earlier := slices.DeleteFunc(c.leaders, func(p target) bool { return p.address == leader.address })
+	c.leaders = append(earlier[max(0, len(earlier)-leadersKept):], leader)
 }
 
 // leaderIsNot forgets the leader if its address is this one.
 func (c *Client) leaderIsNot(address string) {
-	if known := c.leader.Load(); known != nil && *known == address {
+	if known := c.leader.Load(); known != nil && known.address == address {
 		if c.leader.CompareAndSwap(known, nil) {
 			c.turn.Add(1)
 		}

@@ -53,9 +53,10 @@ type conn struct {
 	reach   int           // most bytes that the node may send ahead of a consumer
 	done    chan struct{} // closed by fail
 
-	in    *bufio.Reader // only for the reading goroutine
-	heard atomic.Int64  // when the last frame arrived, in Unix nanoseconds
-	alone atomic.Int64  // how many calls in a row began while no other was open
+	in    *bufio.Reader         // only for the reading goroutine
+	heard atomic.Int64          // when the last bytes arrived, in Unix nanoseconds
+	alone atomic.Int64          // how many calls in a row began while no other was open
+	store atomic.Pointer[store] // as the node last said
 
 	mu      sync.Mutex
 	calls   map[uint64]receiver
@@ -102,6 +103,17 @@ func (c *conn) forget(id uint64) bool {
 		go c.fail(errLeft)
 	}
 	return open
+}
+
+// retire ends the connection once its calls are finished.
+func (c *conn) retire() {
+	c.mu.Lock()
+	c.leaving = true
+	idle := len(c.calls) == 0
+	c.mu.Unlock()
+	if idle {
+		c.fail(errLeft)
+	}
 }
 
 var errLeft = firn.Errorf(firn.ErrUnavailable, "the node is stopping")
@@ -154,7 +166,6 @@ func (c *conn) read() {
 			c.fail(&lostError{c.address, err})
 			return
 		}
-		c.heard.Store(time.Now().UnixNano())
 		if h.Call == 0 {
 			if err := c.control(h.Kind, body); err != nil {
 				c.fail(&lostError{c.address, err})
@@ -217,6 +228,7 @@ func (c *conn) fail(err error) {
 	for _, r := range calls {
 		r.lost(err)
 	}
+	c.changed()
 }
 
 // keepAlive pings the node when it is silent, and fails calls that have waited

@@ -19,6 +19,16 @@
 // list given to [Dial], so put a node near the reader first, such as a read
 // replica. Subscriptions go to the followers in turn; see [Client.Subscribe].
 //
+// # Members
+//
+// The client asks a node for the members of the cluster once a second, also while
+// it is idle, so it keeps working after all nodes were replaced. The addresses
+// given to [Dial] come first, because those that the members advertise may be
+// unreachable behind a proxy. When the given ones fail, the client connects to
+// the members in the background, and calls use those that answer. It sends no call
+// to a learned address, or to a leader, that belongs to another cluster or
+// history than the node that named it.
+//
 // # Retries
 //
 // The client retries a call that failed without effect, or whose connection was
@@ -45,7 +55,8 @@
 // # Goroutines
 //
 // Each connection has two goroutines. One reads; the other keeps the connection
-// alive and fails calls that have waited too long. [Client.Close] ends them.
+// alive and fails calls that have waited too long. One more for each client learns
+// the members. [Client.Close] ends them.
 //
 // # Dependencies
 //

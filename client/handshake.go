@@ -33,7 +33,6 @@ func open(ctx context.Context, client *Client, address string) (*conn, error) {
 		nc.Close()
 		return nil, err
 	}
-	c.heard.Store(time.Now().UnixNano())
 	go c.read()
 	go c.keepAlive()
 	return c, nil
@@ -41,13 +40,25 @@ func open(ctx context.Context, client *Client, address string) (*conn, error) {
 
 const readBytes = 64 << 10
 
+// hearing notes when bytes arrive. A node that sends a large frame over a slow link is
+// not silent.
+type hearing struct{ *conn }
+
+func (h hearing) Read(p []byte) (int, error) {
+	n, err := h.nc.Read(p)
+	if n > 0 {
+		h.heard.Store(time.Now().UnixNano())
+	}
+	return n, err
+}
+
 func (c *conn) handshake(ctx context.Context) error {
 	o := &c.client.o
 	if err := c.secure(ctx); err != nil {
 		return err
 	}
 	c.out = wire.NewSender(c.nc)
-	c.in = bufio.NewReaderSize(c.nc, readBytes)
+	c.in = bufio.NewReaderSize(hearing{c}, readBytes)
 	hello := wire.AppendFrame([]byte(wire.Magic), 0, &wire.Hello{
 		VersionMin: wire.ProtocolVersion, VersionMax: wire.ProtocolVersion,
 		Token: o.Token, Client: o.Name,
@@ -85,6 +96,7 @@ func (c *conn) handshake(ctx context.Context) error {
 			return firn.Errorf(firn.ErrUnsupported, "the node chose protocol version %d; this client speaks %d", m.Version, wire.ProtocolVersion)
 		}
 		c.welcome, c.reach = *m, o.reach(time.Since(asked))
+		c.store.Store(&store{m.Cluster, m.History})
 		return nil
 	}
 	return firn.Errorf(firn.ErrUnsupported, "the node answered the handshake with %v", h.Kind)

@@ -82,6 +82,23 @@ func (n *node) connect(ctx context.Context) (*conn, error) {
 	}
 }
 
+// connectSoon starts to connect, if that is needed, and does not wait.
+func (n *node) connectSoon() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.usableLocked() == nil && n.dialing == nil && !time.Now().Before(n.rest) {
+		n.dialing = make(chan struct{})
+		go n.dial()
+	}
+}
+
+// isDown reports whether the last attempt to connect has failed.
+func (n *node) isDown() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.failed != nil
+}
+
 // dial makes one attempt, for all callers that wait for it.
 func (n *node) dial() {
 	ctx, cancel := context.WithTimeout(n.client.ctx, n.client.o.DialTimeout)
@@ -106,8 +123,9 @@ func (n *node) dial() {
 		return
 	}
 	n.conn, n.failed, n.pause = c, nil, 0
-	if n.client.leader.Load() == nil {
-		n.client.leaderIs(c.welcome.Leader)
+	c.changed()
+	if n.client.leader.Load() == nil && n.client.isGiven(n.address) {
+		n.client.leaderIs(target{c.welcome.Leader, *c.store.Load()})
 	}
 }
 

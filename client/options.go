@@ -41,7 +41,7 @@ type Options struct {
 	// the client pings it. After twice that time the client gives up the
 	// connection. It does so earlier if only the leader can answer a call and,
 	// after a quarter of KeepAlive, another node says that this one no longer
-	// leads. Default 2 s.
+	// leads. The client asks for the members twice in this time. Default 2 s.
 	KeepAlive time.Duration
 
 	// WindowBytes limits how many bytes a read receives before its consumer takes

@@ -72,8 +72,8 @@ func (c Certificates) own() (*tls.Certificate, error) {
 	return &pair, nil
 }
 
-// untrusted says that a node's certificate cannot be trusted. It says nothing
-// about other nodes.
+// untrusted says that a node's certificate cannot be trusted, or that it belongs to
+// another cluster. It says nothing about other nodes.
 type untrusted struct{ why *firn.Error }
 
 func (u *untrusted) Error() string { return u.why.Message }

@@ -53,10 +53,10 @@ func (c *conn) look() {
 	defer cancel()
 	others := c.client.others(c.address)
 	answers := make(chan wire.ClusterStatus, len(others))
-	for _, address := range others {
+	for _, other := range others {
 		go func() {
-			status, err := c.client.Status(ctx, address)
-			if err != nil {
+			status, err := c.client.Status(ctx, other.address)
+			if err != nil || !c.store.Load().admits(store{status.Cluster, status.History}) {
 				status = wire.ClusterStatus{}
 			}
 			answers <- status
@@ -69,7 +69,7 @@ func (c *conn) look() {
 		}
 		for _, n := range s.Nodes {
 			if n.ID == s.Leader && n.Address != "" && n.Address != c.address {
-				c.client.leaderIs(n.Address)
+				c.client.leaderIs(target{n.Address, store{s.Cluster, s.History}})
 				c.fail(&lostError{c.address, fmt.Errorf("it is silent, and node %s leads", s.Leader)})
 				return
 			}

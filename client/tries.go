@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,13 +18,16 @@ type tries struct {
 	spread   bool   // any node can answer, preferably not the leader
 	pinned   string // the only address to ask; "": any
 	follows  bool   // Options.Outage decides when to give up
+	given    bool   // no standby may answer
 	deadline time.Time
 
-	address string // of the current or the last attempt
-	count   int    // which address is next, while the leader is unknown
-	hops    int    // redirections since the last pause
-	pause   time.Duration
-	last    error // the error of the last attempt, unless the context ended it
+	address  string // of the current or the last attempt
+	store    store  // of the last node that was reached
+	failures int    // attempts that have failed since the last progress
+	count    int    // which address is next, while the leader is unknown
+	hops     int    // redirections since the last pause
+	pause    time.Duration
+	last     error // the error of the last attempt, unless the context ended it
 
 	// open is the error of the latest attempt that may have had an effect, and
 	// openAt its address; nil: there is none. since is the error of the last
@@ -49,7 +53,7 @@ func (c *Client) newTries(local bool, pinned string) tries {
 // progress restarts the time limit of the call.
 func (t *tries) progress() {
 	t.deadline = time.Now().Add(t.client.o.Timeout)
-	t.pause, t.hops = 0, 0
+	t.pause, t.hops, t.failures = 0, 0, 0
 }
 
 // elsewhereAfter is how long a call waits for a new connection before it tries
@@ -67,27 +71,69 @@ func (t *tries) stood(began time.Time) {
 	}
 }
 
+// choose returns the node for the next attempt.
+func (t *tries) choose() target {
+	c := t.client
+	leader := c.leader.Load()
+	switch {
+	case t.pinned != "":
+		return target{t.pinned, cmp.Or(t.store, c.storeAt(t.pinned))}
+	case !t.local && !t.spread && leader != nil:
+		return *leader
+	}
+	targets := t.candidates()
+	if t.spread && t.last == nil && leader != nil && targets[t.count%len(targets)].address == leader.address {
+		t.count++
+	}
+	return targets[t.count%len(targets)]
+}
+
+// candidates returns the given addresses, and the standbys once those have failed.
+func (t *tries) candidates() []target {
+	c := t.client
+	down := c.givenAreDown()
+	if t.given || !down && t.failures < len(c.addresses) {
+		return c.given()
+	}
+	standbys := c.standbys()
+	if len(standbys) == 0 {
+		c.recheckMembers()
+		return c.given()
+	}
+	if !down {
+		return append(c.given(), standbys...)
+	}
+	for _, address := range c.addresses { // for later calls
+		c.node(address).connectSoon()
+	}
+	return standbys
+}
+
 // connect chooses the next node and returns its connection.
 func (t *tries) connect(ctx context.Context) (*conn, error) {
-	c := t.client
-	switch leader := c.leader.Load(); {
-	case t.pinned != "":
-		t.address = t.pinned
-	case !t.local && !t.spread && leader != nil:
-		t.address = *leader
-	default:
-		t.address = c.addresses[t.count%len(c.addresses)]
-		if t.spread && t.last == nil && leader != nil && t.address == *leader {
-			t.count++
-			t.address = c.addresses[t.count%len(c.addresses)]
-		}
+	next := t.choose()
+	t.address = next.address
+	conn, err := t.dial(ctx)
+	if err == nil {
+		err = conn.verify(next.store)
 	}
+	if err != nil {
+		return nil, err
+	}
+	t.store = *conn.store.Load()
+	return conn, nil
+}
+
+// dial returns the connection to the chosen node.
+func (t *tries) dial(ctx context.Context) (*conn, error) {
+	c := t.client
 	n := c.node(t.address)
 	if conn := n.usable(); conn != nil {
 		return conn, nil
 	}
 	until := t.deadline
-	if soon := time.Now().Add(elsewhereAfter); t.pinned == "" && len(c.addresses) > 1 && soon.Before(until) {
+	hasChoice := t.pinned == "" && (len(c.addresses) > 1 || len(c.standbys()) > 0)
+	if soon := time.Now().Add(elsewhereAfter); hasChoice && soon.Before(until) {
 		until = soon
 	}
 	limited, cancel := context.WithDeadline(ctx, until)
@@ -113,7 +159,7 @@ func (t *tries) again(ctx context.Context, err error) bool {
 		t.said, t.saidBy = e, t.address
 		switch {
 		case e.Kind == firn.ErrNotLeader && e.Leader != "" && e.Leader != t.address && t.hops < 4:
-			t.client.leaderIs(e.Leader)
+			t.client.leaderIs(target{e.Leader, t.store})
 			t.hops++
 			return true
 		case e.Kind == firn.ErrBusy && !t.local && !t.spread:
@@ -129,6 +175,7 @@ func (t *tries) again(ctx context.Context, err error) bool {
 		t.count++
 	}
 	t.hops = 0
+	t.failures++
 	t.pause = min(max(2*t.pause, pauseMin), pauseMax)
 	pause := jittered(t.pause)
 	if time.Until(t.deadline) < 2*pause && !t.waitsOn(err) {

@@ -34,6 +34,7 @@ type Backend struct {
 	OnSubscribe    func(ctx context.Context, q firn.Query) (service.Subscription, error)
 	OnChange       func(ctx context.Context, id firn.ID) (firn.Position, error)
 	OnHead         func(ctx context.Context, c firn.Consistency) (firn.Position, time.Time, error)
+	OnStatus       func() wire.ClusterStatus
 	OnAdmin        func(what, node, peer string) error
 	OnAuthenticate func(ctx context.Context) error
 	Image          []byte                        // what Backup gives
@@ -229,6 +230,9 @@ func (b *Backend) Stats(ctx context.Context) (wire.Stats, error) {
 }
 
 func (b *Backend) Status(ctx context.Context) (wire.ClusterStatus, error) {
+	if b.OnStatus != nil {
+		return b.OnStatus(), nil
+	}
 	return wire.ClusterStatus{
 		Leader: b.Is.Node, Term: 1, Cluster: b.Is.Cluster, History: b.Is.History, Version: 1,
 		Nodes: []wire.NodeStatus{{ID: b.Is.Node, Role: "voter", Up: true, Version: b.Is.Release}},
