@@ -28,7 +28,7 @@ type release struct {
 }
 
 func helmTemplate(name string, args ...string) (string, error) {
-	cmd := exec.Command("helm", append([]string{"template", name, "../firn", "--namespace=firn"}, args...)...)
+	cmd := exec.Command("helm", append([]string{"template", name, "../firn", "--namespace=firn", "--kube-version=v1.34.3"}, args...)...)
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()

@@ -12,8 +12,12 @@ replicas: 3
 # cluster runs. A node with an empty volume then joins it, and replicas can change.
 bootstrap: 3
 
+# RollingUpdate restarts the pods after a change, and refuses the change while a node is down.
+# With OnDelete you restart them yourself.
+updateStrategy: RollingUpdate
+
 storage:
-  size: 20Gi
+  size: 20Gi # to raise it later, see "Grow the volumes" in docs/kubernetes.md
   className: "" # default: that of the Kubernetes cluster
 
 cache: 512MiB # give a node 1.5 GiB of memory more than this

@@ -1,19 +1,37 @@
 {{- if not .Values.restore.enabled }}
 {{- $name := include "firn.name" . }}
-{{- $host := print "$(POD_NAME)." (include "firn.domain" .) }}
-{{- $nodes := dict "matchLabels" (include "firn.nodeLabels" . | fromYaml) -}}
+{{- $nodes := dict "matchLabels" (include "firn.nodeLabels" . | fromYaml) }}
+{{- $strategy := .Values.updateStrategy | default "RollingUpdate" }}
+{{- $checksum := print $strategy (include "firn.nodePod" .) | sha256sum }}
+{{- include "firn.refuseUnsafeRestart" (dict "root" . "checksum" $checksum) -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
   {{- include "firn.metadata" . | nindent 2 }}
+  annotations:
+    checksum/pods: {{ $checksum }}
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-nodes
   podManagementPolicy: Parallel # no node is ready before a majority runs
+  updateStrategy:
+    type: {{ $strategy }}
+    rollingUpdate: null # removes a default, with which Kubernetes refuses OnDelete
   minReadySeconds: 30 # CoreDNS may answer with a pod's old address for so long
   selector: {{- toYaml $nodes | nindent 4 }}
   template:
+    {{- include "firn.nodePod" . }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec: {{- include "firn.dataClaim" . | nindent 8 }}
+{{- end }}
+
+{{- define "firn.nodePod" }}
+{{- $name := include "firn.name" . }}
+{{- $host := print "$(POD_NAME)." (include "firn.domain" .) }}
+{{- $nodes := dict "matchLabels" (include "firn.nodeLabels" . | fromYaml) }}
     metadata:
       labels: {{- include "firn.nodeLabels" . | nindent 8 }}
       {{- with .Values.podAnnotations }}
@@ -96,6 +114,9 @@ spec:
             failureThreshold: 6
           readinessProbe:
             httpGet: {scheme: HTTPS, port: https, path: /health/ready}
+            {{- if semverCompare "<1.34.3-0" .Capabilities.KubeVersion.Version }}
+            initialDelaySeconds: 30 # this Kubernetes may ignore minReadySeconds
+            {{- end }}
             periodSeconds: 5
             timeoutSeconds: 5
           resources: {{- toYaml .Values.resources | nindent 12 }}
@@ -124,8 +145,4 @@ spec:
                     - {key: tls.key, path: node-{{ $name }}-{{ . }}.key}
               {{- end }}
               {{- end }}
-  volumeClaimTemplates:
-    - metadata:
-        name: data
-      spec: {{- include "firn.dataClaim" . | nindent 8 }}
 {{- end }}
