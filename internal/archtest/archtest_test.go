@@ -83,6 +83,7 @@ var clocksAllowed = map[string]string{
 	"replication/logger.go":    "says the same thing once in a while",
 	"replication/options.go":   "the default of Options.Now, which stamps proposals",
 	"replication/propose.go":   "how long the leader has been silent, which is no part of a proposal",
+	"replication/progress.go":  "how long a member has not advanced, for the status",
 	"replication/pulse.go":     "how long a learner has been silent, before it gets a vote",
 	"replication/reads.go":     "reports how long a round of reads took",
 	"replication/sentimage.go": "measures how long sending an image takes, and how fast the log grows meanwhile",
@@ -93,6 +94,7 @@ var clocksAllowed = map[string]string{
 	"replication/peer/handshake.go":   "a connection's deadline",
 	"replication/peer/secure.go":      "a connection's deadline",
 	"replication/peer/stall.go":       "measures how long a connection stands still, and sets deadlines",
+	"replication/peer/outgoing.go":    "postpones deadlines while a request makes progress",
 	"replication/peer/entriesconn.go": "measures how long a connection stands still, and sets deadlines",
 
 	"replication/raftlog/segment.go": "draws a segment's mark, which tells its frames from what an earlier use of the file has left",
