@@ -44,7 +44,7 @@ func NewMemory(o MemoryOptions) Store {
 		shared:  map[string][]change{},
 		moved:   make(chan struct{}),
 
-		schedules: schedules{latest: map[string]*ScheduleInfo{}, receipts: map[ID]receipt{}, byHand: byHand},
+		schedules: schedules{latest: map[string]*ScheduleInfo{}, receipts: map[ID]receipt{}, watches: map[ID]*watch{}, byHand: byHand},
 	}
 }
 

@@ -53,6 +53,9 @@ func (m *memory) Change(ctx context.Context, stream string, expect Expectation, 
 	} else {
 		m.changes[stream] = append(m.changes[stream], c)
 	}
+	if _, limits := life.(Limits); limits {
+		m.noteVisibleMatches()
+	}
 	return e.Position, nil
 }
 

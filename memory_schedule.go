@@ -12,6 +12,7 @@ import (
 type schedules struct {
 	latest   map[string]*ScheduleInfo // by key
 	receipts map[ID]receipt           // of every operation that was made
+	watches  map[ID]*watch            // by the id of the setting
 	paused   bool
 	timer    *time.Timer // set to the next due time
 	byHand   bool        // the clock is the caller's, so no timer can follow it
@@ -69,8 +70,8 @@ func (m *memory) appendWithSchedules(writes []Write, ops []*ScheduleOp) (Appende
 		if !found {
 			continue
 		}
-		if r.op.Key != op.Key || r.op.Action != op.Action {
-			return Appended{}, Errorf(ErrIDReused, "the id %s belongs to another change of a schedule; a new change needs a new id", op.ID)
+		if !m.repeatsOp(op, r) {
+			return Appended{}, ScheduleIDReused(op.ID)
 		}
 		known, end = known+1, max(end, r.end)
 	}
@@ -122,7 +123,7 @@ func (m *memory) judgeScheduleOps(ops []*ScheduleOp) error {
 		} else if found {
 			continue
 		}
-		if r := m.scheduleResult(op.Key, m.schedules.latest[op.Key], false); op.RequirePending && r.State != SchedulePending {
+		if r := m.scheduleResult(op.Key, m.scheduleOf(op), false); op.RequirePending && r.State != SchedulePending {
 			return r.NotPending()
 		}
 		for _, w := range op.Writes {
@@ -140,13 +141,43 @@ func (m *memory) judgeScheduleOps(ops []*ScheduleOp) error {
 	return nil
 }
 
+// scheduleOf returns the latest schedule that an operation names by its key or id, or nil.
+func (m *memory) scheduleOf(op *ScheduleOp) *ScheduleInfo {
+	if s := m.schedules.latest[op.Key]; s != nil || op.Action == ScheduleSet {
+		return s
+	}
+	id, _ := ParseID(op.Key)
+	if s := m.schedules.receipts[id].schedule; s != nil && s.ID == id && m.schedules.latest[s.Key] == s {
+		return s
+	}
+	return nil
+}
+
+// repeatsOp reports whether an operation has the content of the one that has left a
+// receipt. Writes for a tombstoned stream are not compared, since a store may have erased them.
+func (m *memory) repeatsOp(op *ScheduleOp, r receipt) bool {
+	epoch, first := time.Unix(0, 0), r.op
+	sameKey := op.Key == first.Key || r.schedule != nil && (op.Key == r.schedule.Key || op.Key == r.schedule.ID.String())
+	sameDue := (op.In == nil) == (first.In == nil) && op.DueFrom(epoch).Equal(first.DueFrom(epoch))
+	erasable := slices.ContainsFunc(first.Writes, func(w Write) bool { return hasDrafts(w) && m.judge(Check(w.Stream, Any)) != nil })
+	return op.Action == first.Action && sameKey && sameDue && (erasable || slices.EqualFunc(op.Writes, first.Writes, sameWrite))
+}
+
+func sameWrite(a, b Write) bool {
+	if x, y := a.Condition, b.Condition; x != nil && y != nil {
+		return x.FailIfEventsMatch.Equal(y.FailIfEventsMatch) && x.Stream == y.Stream && x.Category == y.Category && x.Prefix == y.Prefix
+	}
+	return a.Stream == b.Stream && a.Expect == b.Expect && slices.EqualFunc(a.Drafts, b.Drafts, func(x, y Draft) bool { return sameContent(eventOf(x), y) })
+}
+
 // applyScheduleOp returns the schedule that the operation has set or found, or nil.
 func (m *memory) applyScheduleOp(op *ScheduleOp) *ScheduleInfo {
-	s := m.schedules.latest[op.Key]
+	s := m.scheduleOf(op)
 	pending := s != nil && s.State == SchedulePending
 	own := Draft{ID: op.ID, CorrelationID: op.CorrelationID, CausationID: op.CausationID}
 	switch {
 	case op.Action == ScheduleSet:
+		m.beginWatch(op, s)
 		if pending {
 			s.State, s.Position = ScheduleCancelled, m.head()+1
 		}
@@ -239,9 +270,13 @@ func (m *memory) appendScheduled(s *ScheduleInfo) error {
 			return err
 		}
 	}
-	done, err := m.appendLocked(time.Time{}, s.Writes)
-	if done.Repeated {
+	done, repeated, err := m.repetition(s.Writes)
+	if repeated {
 		return Errorf(ErrIDReused, "another append has stored the schedule's events, up to position %d", done.Position)
 	}
+	if err := cmp.Or(err, m.judgeAll(s.Writes), m.whyStopped(s)); err != nil {
+		return err
+	}
+	_, err = m.write(time.Time{}, s.Writes)
 	return err
 }

@@ -19,7 +19,7 @@ func (m *memory) Schedule(ctx context.Context, key string) (ScheduleInfo, error)
 		return ScheduleInfo{}, err
 	}
 	defer m.mu.Unlock()
-	s := m.schedules.latest[key]
+	s := m.scheduleOf(&ScheduleOp{Key: key})
 	if s == nil {
 		return ScheduleInfo{}, ScheduleNotFound(key)
 	}

@@ -9,7 +9,9 @@ import (
 
 // Scheduler is implemented by stores that append events when their time has come. A
 // schedule is set, moved and cancelled as a part of [Store].Append; see [ScheduleIn].
-// Only callers who may append to all streams of a schedule can see or change it.
+// Only callers who may append to all streams of a schedule can see or change it. For
+// others its key is free, so several schedules may have one key. Except to set a schedule,
+// its [ScheduleInfo].ID, as text, can be given instead of its key.
 type Scheduler interface {
 	// Schedule returns the latest schedule with a key, in whatever state it is, with
 	// its writes. The error is ErrNotFound if the key was never used.
@@ -42,7 +44,7 @@ const (
 	SchedulePending   ScheduleState = 1
 	ScheduleFired     ScheduleState = 2 // its events were appended
 	ScheduleCancelled ScheduleState = 3 // or replaced by another one with its key
-	ScheduleSkipped   ScheduleState = 4 // not appended: a condition or an expectation did not hold
+	ScheduleSkipped   ScheduleState = 4 // not appended: a condition or an expectation did not hold, or a stream was deleted
 	ScheduleFailed    ScheduleState = 5 // not appended, for another reason
 )
 
@@ -78,6 +80,28 @@ type ScheduleInfo struct {
 	Events   int      // the number that it appends
 	Reason   *Error   // why it was skipped or has failed: Kind and Message
 	Writes   []Write  // nil in lists, and once a scavenge has erased them
+
+	// Withheld says that Writes lacks events or conditions that the caller may not read. Such
+	// writes must not be used to set the schedule again.
+	Withheld bool
+}
+
+// DeletedSinceSet returns the reason of a schedule that is skipped because one of its
+// streams was deleted at a position.
+func DeletedSinceSet(stream string, at Position) *Error {
+	return Errorf(ErrConflict, "the stream %q was deleted at position %d, after the schedule was set", stream, at)
+}
+
+// MatchedSinceSet returns the reason of a schedule that is skipped because its condition
+// with an index has matched an event that no longer does.
+func MatchedSinceSet(index int, event Position) *Error {
+	return Errorf(ErrConflict, "condition %d failed: the event at position %d has matched it since the schedule was set", index+1, event)
+}
+
+// ScheduleWithheld returns the error for setting a schedule again that the caller sees only
+// in part.
+func ScheduleWithheld(key string) *Error {
+	return Errorf(ErrForbidden, "the schedule %.128q has events or conditions that you may not read, so you cannot set it again; ask a user who may, or set a new one", key)
 }
 
 // ScheduleStatus describes the schedules of a store as a whole. The counts, and Next,

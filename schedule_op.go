@@ -17,8 +17,9 @@ const (
 
 // ScheduleIn returns the part of an append that sets a schedule: after d, by the
 // leader's clock, the writes are appended as one append, once and never early. Their
-// expectations and conditions are judged then. A pending schedule with the same key is
-// replaced.
+// expectations and conditions are judged then. The schedule is also skipped if one of its
+// streams was deleted in between, or if a condition had a match at any time in between. A
+// pending schedule with the same key is replaced.
 //
 //	db.Append(ctx,
 //		firn.To("order-42", firn.None, placed),
@@ -78,8 +79,8 @@ type ScheduleOp struct {
 	Key    string // 1 to 1024 bytes of UTF-8
 
 	// ID is recognised for good: an operation with a known id changes nothing, whatever
-	// has happened to the schedule since. If ID is zero, it derives from the id of the
-	// append's first draft, or is new if the caller gave none.
+	// has happened to the schedule since. With other content it is an ErrIDReused. If ID is
+	// zero, it derives from the id of the append's first draft, or is new if the caller gave none.
 	ID ID
 
 	// To set or move, exactly one of them is given. Both are rounded up to the microsecond.
@@ -89,7 +90,10 @@ type ScheduleOp struct {
 	Writes         []Write // to set: at least one draft, and any conditions
 	RequirePending bool
 
-	CorrelationID, CausationID string // of the event in [SchedulesStream]; "": as for a draft
+	// These are for the event in [SchedulesStream], which is never erased; "": as for a draft.
+	// A setting whose CausationID is the id of the pending or failed schedule that it replaces
+	// continues that one: what has happened since the first setting still stops it.
+	CorrelationID, CausationID string
 }
 
 // Check returns an error if the operation is invalid. It does not look at Writes.
@@ -165,6 +169,11 @@ type ScheduleResult struct {
 	Position Position // of its last change; if it has fired, of its last event
 	Overdue  bool     // it is pending and its time has come, so it fires at once unless schedules are paused
 	Repeated bool     // the operation was made before; the result is about the schedule that it found then
+}
+
+// ScheduleIDReused returns the error for an operation with the id of a different one.
+func ScheduleIDReused(id ID) *Error {
+	return Errorf(ErrIDReused, "the id %s belongs to another change of a schedule; a new change needs a new id", id)
 }
 
 // NotPending returns the error for an append that required the schedule to be pending.

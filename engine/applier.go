@@ -27,6 +27,7 @@ type applier struct {
 
 	schedules *schedules.Applier
 	proposed  int64 // the time of the current entry, by the leader's clock
+	revealed  bool  // by the current item; see reviewRevealed
 
 	// The store after the last applied item.
 	progress keys.Progress

@@ -161,6 +161,9 @@ func (a *applier) entry(x *Entry, parsed *command.Entry) ([]command.Result, erro
 			result = command.Result{Err: refused}
 		}
 		results[i] = result
+		if err := a.reviewRevealed(micros); err != nil {
+			return nil, err
+		}
 		a.engine.steps.Add(1)
 		if err := a.sealIfFull(); err != nil {
 			return nil, err
@@ -191,7 +194,7 @@ func (a *applier) item(micros int64, item command.Item) (command.Result, error) 
 		return a.copyParts(micros, item)
 	case *command.Define:
 		return a.define(micros, item)
-	case *command.Fire, *command.PauseSchedules:
+	case *command.Fire, *command.PauseSchedules, *command.ReviewSchedules:
 		return a.applySchedules(micros, nil, nil, item)
 	case *command.Settle:
 		return a.settle(item)
@@ -201,6 +204,7 @@ func (a *applier) item(micros int64, item command.Item) (command.Result, error) 
 		if item.To < a.version {
 			return command.Result{}, firn.Errorf(firn.ErrInvalid, "the cluster is at version %d; it never goes back to %d", a.version, item.To)
 		}
+		a.revealed = a.version < command.VersionDeadlines // earlier settings have noted no match
 		a.version = item.To
 		a.value = keys.AppendNumber(a.value[:0], a.version)
 		return command.Result{Appended: firn.Appended{Position: a.progress.Head}}, a.set(keys.Meta(keys.MetaVersion), a.value)

@@ -79,6 +79,13 @@ func (a *applier) writeLife(s *streamState, life firn.Life, next, revision, gone
 	if _, limits := life.(firn.Limits); limits && (s.life != nil || a.progress.Totals.Shared > 0) {
 		a.misses.Forget() // they may replace stricter ones
 	}
+	if limits, ok := life.(firn.Limits); ok {
+		looser, err := a.loosens(s, limits)
+		if err != nil {
+			return err
+		}
+		a.revealed = a.revealed || looser
+	}
 	if s.name == firn.CategoriesStream {
 		a.progress.Totals.Shared++
 		var none *keys.Life

@@ -87,6 +87,7 @@ type guard struct {
 	query, read *match.Query
 	after       firn.Position
 	streams     *firn.Condition // says which streams count
+	hiddenToo   bool            // hidden events count, also those that are gone; no node has swept any after after
 }
 
 // firstMatch describes the first conflicting event that is visible at a time.
@@ -101,7 +102,7 @@ func (a *applier) firstMatch(g guard, micros int64) (first *firn.ConditionError,
 	}
 	var only *streamCursor
 	if stream := g.streams.Stream; stream != "" {
-		only = &streamCursor{a: a, stream: stream, micros: micros}
+		only = &streamCursor{a: a, stream: stream, micros: micros, hiddenToo: g.hiddenToo}
 		if err := only.seek(after + 1); err != nil || only.ended() {
 			return nil, err
 		}
@@ -125,7 +126,9 @@ func (a *applier) firstMatch(g guard, micros int64) (first *firn.ConditionError,
 		search.Items = q.Items
 	}
 	search.Scope = [3]string{g.streams.Stream, g.streams.Category, g.streams.Prefix}
-	a.misses.Skip(&search, a.definitions.Rules(), micros)
+	if !g.hiddenToo { // a miss is only about visible events
+		a.misses.Skip(&search, a.definitions.Rules(), micros)
+	}
 	if only != nil {
 		search.SkipTo(only.position)
 	}
@@ -139,7 +142,7 @@ func (a *applier) firstMatch(g guard, micros int64) (first *firn.ConditionError,
 			} else if p.Stream != "" && !g.streams.Covers(p.Stream) {
 				return true, nil
 			}
-			if hidden, err := a.surelyHidden(p, micros); hidden || err != nil {
+			if hidden, err := a.surelyHidden(p, micros); hidden && !g.hiddenToo || err != nil {
 				return true, err
 			}
 			found, err := fetcher.Event(l, p)
@@ -192,7 +195,7 @@ func (a *applier) confirm(g guard, found *lookup.Event, micros int64) (*firn.Con
 	if !g.query.Matches(found.Stream, &d) || found.Node.Position <= g.after && g.read.Matches(found.Stream, &d) {
 		return nil, nil
 	}
-	if hidden, err := a.hiddenAt(found.Stream, found.Node, micros); hidden || err != nil {
+	if hidden, err := a.hiddenAt(found.Stream, found.Node, micros); hidden && !g.hiddenToo || err != nil {
 		return nil, err
 	}
 	return &firn.ConditionError{Position: found.Node.Position, Stream: found.Stream, Revision: found.Node.Revision, Type: string(d.Type), ID: d.ID}, nil

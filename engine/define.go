@@ -39,6 +39,10 @@ func (a *applier) define(micros int64, item *command.Define) (command.Result, er
 	if v.Version, err = a.nextVersion(v.Class, v.Name); err != nil {
 		return command.Result{}, err
 	}
+	definitions := a.definitions.With(v)
+	if err := a.reviewBeforeRules(micros, v.Class, definitions); err != nil {
+		return command.Result{}, err
+	}
 	typ, data := v.Event()
 	if err := a.systemEvent(system, micros, item.Actor, firn.Draft{ID: item.ID, Type: typ, ContentType: firn.JSON, Data: data}); err != nil {
 		return command.Result{}, err
@@ -48,7 +52,7 @@ func (a *applier) define(micros int64, item *command.Define) (command.Result, er
 			return command.Result{}, err
 		}
 	}
-	a.definitions = a.definitions.With(v)
+	a.definitions = definitions
 	if len(v.Body) == 0 {
 		a.ended[string(keys.AppendDefinedPrefix(nil, v.Class, v.Name))] = v.Version
 	}

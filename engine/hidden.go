@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"cmp"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -53,6 +55,11 @@ func (a *applier) limits(s *streamState) (age, count uint64, err error) {
 	if a.progress.Totals.Shared == 0 || category == "" || age > 0 && count > 0 {
 		return age, count, nil
 	}
+	return a.orCategoryLimits(category, age, count)
+}
+
+// orCategoryLimits fills in the limits of a category for those that are 0.
+func (a *applier) orCategoryLimits(category string, age, count uint64) (uint64, uint64, error) {
 	shared := a.categoryLimits[category]
 	if shared == nil {
 		it, err := a.iterator()
@@ -63,11 +70,15 @@ func (a *applier) limits(s *streamState) (age, count uint64, err error) {
 			return age, count, err
 		}
 	}
-	if age == 0 {
-		age = shared.MaxAge
+	return cmp.Or(age, shared.MaxAge), cmp.Or(count, shared.MaxCount), nil
+}
+
+// loosens reports whether new limits, of a stream or of a category, may bring events back.
+func (a *applier) loosens(s *streamState, next firn.Limits) (bool, error) {
+	age, count, err := a.limits(s)
+	if next.Category != "" {
+		age, count, err = a.orCategoryLimits(next.Category, 0, 0)
 	}
-	if count == 0 {
-		count = shared.MaxCount
-	}
-	return age, count, nil
+	looser := func(before, after uint64) bool { return before > 0 && (after == 0 || after > before) }
+	return s.next > 0 && (looser(age, uint64(next.MaxAge.Microseconds())) || looser(count, next.MaxCount)), err
 }

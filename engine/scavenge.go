@@ -48,6 +48,9 @@ func (a *applier) scavenge(micros, own int64, item *command.Scavenge) (command.R
 	if last := len(a.scavenges) - 1; last >= 0 {
 		ages = max(ages, a.scavenges[last].Time) // what is gone stays gone
 	}
+	if err := a.beginReview(micros, a.progress.Head+1); err != nil {
+		return command.Result{}, err
+	}
 	if err := a.systemEvent(system, micros, item.Actor, firn.Draft{ID: item.ID, Type: firn.TypeScavenged, ContentType: firn.JSON, Data: scavengedData(micros, ages)}); err != nil {
 		return command.Result{}, err
 	}

@@ -8,67 +8,9 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/schedules"
 	"github.com/firndb/firn/engine/record"
 )
-
-// applySchedules applies an item that concerns schedules. own is as in append.
-func (a *applier) applySchedules(micros int64, own []int64, actor []byte, item command.Item) (command.Result, error) {
-	if err := cmp.Or(a.needVersion3("a schedule"), checkActor(actor)); err != nil {
-		return command.Result{}, err
-	}
-	if own != nil {
-		return command.Result{}, firn.Errorf(firn.ErrInvalid, "an append with a time of its own cannot change schedules; send them in another append")
-	}
-	done, err := a.schedules.Apply(scheduleLog{a, micros}, a.batch, item)
-	return command.Result{Appended: done}, err
-}
-
-// scheduleLog is the [schedules.Log] of an item whose events get the time micros.
-type scheduleLog struct {
-	a      *applier
-	micros int64
-}
-
-func (l scheduleLog) Head() firn.Position { return l.a.progress.Head }
-func (l scheduleLog) Clock() int64        { return l.a.proposed }
-func (l scheduleLog) Time() int64         { return l.micros }
-func (l scheduleLog) Defined() uint64     { return schedules.Fingerprint(l.a.definitions) }
-
-func (l scheduleLog) Check(item *command.Append) error {
-	_, item = l.a.takeConditions(nil, item)
-	return l.a.check(item)
-}
-
-func (l scheduleLog) CheckCondition(c *firn.Condition) error {
-	_, err := l.a.definitions.Rules().Compile(c.FailIfEventsMatch)
-	return cmp.Or(c.CheckAfter(l.Head(), l.a.identity.History), err)
-}
-
-func (l scheduleLog) CheckOpen(stream string) error {
-	if l.a.progress.Totals.Changes == 0 {
-		return nil
-	}
-	s, err := l.a.state([]byte(stream))
-	if err == nil && s.tombstoned() {
-		return lookup.TombstonedError(stream, s.life.Tombstoned)
-	}
-	return err
-}
-
-func (l scheduleLog) Append(item *command.Append, accepted func() error) (firn.Appended, error) {
-	result, err := l.a.appendEvents(l.micros, nil, item, accepted)
-	return result.Appended, err
-}
-
-func (l scheduleLog) Record(actor []byte, own firn.Draft) error {
-	system, err := l.a.state([]byte(firn.SchedulesStream))
-	if err != nil {
-		return err
-	}
-	return l.a.systemEvent(system, l.micros, actor, own)
-}
 
 func (e *Engine) readSchedules(use func(*schedules.Reader) error) error {
 	if err := e.enter(); err != nil {
@@ -78,34 +20,38 @@ func (e *Engine) readSchedules(use func(*schedules.Reader) error) error {
 	return schedules.Read(e.db, use)
 }
 
+// ScheduleCaller is the user who names a schedule. The zero value sees all schedules.
+type ScheduleCaller = schedules.Caller
+
 // Schedule is [firn.Scheduler].Schedule.
-func (e *Engine) Schedule(key string) (info firn.ScheduleInfo, err error) {
+func (e *Engine) Schedule(key string) (firn.ScheduleInfo, error) {
+	return e.ScheduleFor(ScheduleCaller{}, key)
+}
+
+// ScheduleFor is like Schedule, among the schedules that a caller sees.
+func (e *Engine) ScheduleFor(c ScheduleCaller, key string) (info firn.ScheduleInfo, err error) {
 	if err := firn.CheckScheduleKey(key); err != nil {
 		return info, err
 	}
 	err = e.readSchedules(func(r *schedules.Reader) (err error) {
-		info, err = r.Show(key)
+		info, err = r.Show(c, key)
 		return err
 	})
 	return info, err
 }
 
-// ScheduleStreams returns the streams that an operation needs rights on because of the
-// schedule that it would find now.
-func (e *Engine) ScheduleStreams(op *command.ScheduleOp) (streams []string, err error) {
-	err = e.readSchedules(func(r *schedules.Reader) error {
-		s, err := r.Latest(op.Key)
-		streams = s.Protected(op)
-		return err
-	})
-	return streams, err
+// FindSchedules notes in each operation among the writes which schedule the caller means.
+// Another schedule may be in its place when the operation is applied, so for a caller who
+// does not see all of them it also notes the streams for which that was checked.
+func (e *Engine) FindSchedules(c ScheduleCaller, writes []command.Write) error {
+	return e.readSchedules(func(r *schedules.Reader) error { return r.Address(c, writes, e.ClusterVersion()) })
 }
 
 // RepeatedScheduleOps returns what a repetition of the operations answers at a time. The
 // result of one that was never made is zero.
 func (e *Engine) RepeatedScheduleOps(ops []*command.ScheduleOp, now time.Time) (results []firn.ScheduleResult, err error) {
 	err = e.readSchedules(func(r *schedules.Reader) (err error) {
-		results, _, err = r.Repetitions(ops, record.Micros(now))
+		results, _, err = r.Repetitions(ops, record.Micros(now), func(*schedules.Schedule) (bool, error) { return true, nil })
 		return err
 	})
 	return results, err
@@ -175,6 +121,23 @@ func (e *Engine) Due(now time.Time, refuse func(*DueSchedule) *firn.Error) (*com
 		fire.Firings = append(fire.Firings, due[i].Firing)
 	}
 	return fire, nil
+}
+
+// ReviewingSchedules reports whether the leader is to propose a [command.ReviewSchedules].
+// ScheduledEarlier signals when that becomes true.
+func (e *Engine) ReviewingSchedules() bool { return e.applier.schedules.Queue.Reviewing() }
+
+// awaitReview waits until the events that are gone by a scavenge have been noted in the
+// schedules that they stop.
+func (e *Engine) awaitReview(ctx context.Context, scavenge firn.Position) error {
+	return e.poll(ctx, func() (done bool, err error) {
+		err = e.readSchedules(func(r *schedules.Reader) error {
+			review, err := r.Review()
+			done = review == nil || review.Sweepable >= scavenge
+			return err
+		})
+		return done, err
+	})
 }
 
 // eraseSchedules is the part of a sweep that concerns schedules.

@@ -7,6 +7,8 @@ import (
 	"iter"
 	"maps"
 	"math/rand/v2"
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -33,6 +35,10 @@ func TestRandomSchedules(t *testing.T) {
 	before := map[firn.Position]map[string]string{}
 	for step := range steps {
 		switch n := g.IntN(200); {
+		case n < 12:
+			stream := g.stream()
+			life := []firn.Life{firn.Delete{}, firn.Truncate{Before: 1}, firn.Limits{MaxCount: g.Uint64N(3)}}[g.IntN(3)]
+			same(stream, outcome(s.Change(ctx, stream, firn.Any, life)), outcome(store.Change(ctx, stream, firn.Any, life)))
 		case n < 150:
 			writes := g.append(s.now)
 			result := s.Apply(s.item(writes...))[0]
@@ -84,11 +90,19 @@ func TestRandomSchedules(t *testing.T) {
 		s.must(err)
 		got := dump(t, e, "")
 		maps.DeleteFunc(got, func(key, _ string) bool { return key[0] != 'w' })
+		for key, value := range want { // a cut keeps a match that came before it, also if it was noted later
+			if strings.HasPrefix(key, "wk") && strings.HasPrefix(got[key], value) {
+				got[key] = value
+			}
+		}
 		if want["wm"] = got["wm"]; !maps.Equal(got, want) { // verify has checked the totals, and a pause stays
 			t.Errorf("cut at %d:\n%q\nwant\n%q", head, got, want)
 		}
 	}
 }
+
+// whichMatch is the part of a reason that depends on when a store has looked for matches.
+var whichMatch = regexp.MustCompile(`condition \d+ failed: the event at position \d+ has matched`)
 
 // outcome describes a result, or the kind of an error.
 func outcome(result any, err error) string {
@@ -96,7 +110,7 @@ func outcome(result any, err error) string {
 		return e.Kind.String()
 	}
 	text, failed := json.Marshal(result)
-	return fmt.Sprint(string(text), errors.Join(err, failed))
+	return fmt.Sprint(whichMatch.ReplaceAllString(string(text), "matched"), errors.Join(err, failed))
 }
 
 func outcomes[T any](all iter.Seq2[T, error]) string {

@@ -23,11 +23,11 @@ import (
 // scheduling is an engine with a clock that is moved by hand. The test is its leader.
 type scheduling struct {
 	*enginetest.Store
-	t   *testing.T
+	t   testing.TB
 	now time.Time
 }
 
-func openScheduling(t *testing.T) *scheduling {
+func openScheduling(t testing.TB) *scheduling {
 	s := &scheduling{t: t, now: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)}
 	s.Store = newest(enginetest.Open(t, enginetest.Options{Settings: engine.Settings{LayerEvents: 32}, Now: func() time.Time { return s.now }}))
 	return s
@@ -191,7 +191,7 @@ func TestPurgeErasesSchedules(t *testing.T) {
 	s.now = s.now.Add(time.Hour)
 	fire = s.due()
 	s.Apply(fire)
-	if a, d := s.show("a"), s.show("d"); a.Reason.Kind != firn.ErrTombstoned || a.Writes != nil || d.State != firn.ScheduleFired {
+	if a, d := s.show("a"), s.show("d"); a.Reason.Kind != firn.ErrTombstoned || a.Writes != nil || d.State != firn.ScheduleSkipped || d.Writes == nil {
 		t.Errorf("the schedules are %+v and %+v", a, d)
 	}
 
@@ -214,7 +214,9 @@ func TestCutDoesNotSeparateScheduleAndEvents(t *testing.T) {
 
 // The keys never change, and verify notices if one is damaged, or missing where it counts.
 func TestScheduleKeys(t *testing.T) {
-	s := openScheduling(t)
+	s := &scheduling{t: t, now: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)}
+	s.Store = enginetest.Open(t, enginetest.Options{Now: func() time.Time { return s.now }})
+	s.Apply(&command.Version{To: command.Version3})
 	for i, w := range []firn.Write{
 		firn.ScheduleIn("k", 0, dueEvent("a-1", "1")), firn.ScheduleIn("k", time.Hour, dueEvent("a-1", "2")), firn.RescheduleIn("k", time.Minute),
 	} {
@@ -238,5 +240,28 @@ func TestScheduleKeys(t *testing.T) {
 		}
 		s.must(db.Set([]byte(key), []byte(all[key]), pebble.NoSync))
 	}
-	vector.Check(t, "internal/schedules/testdata", made)
+	vector.Check(t, "internal/schedules/testdata", append(made, version4ScheduleVectors(t)...))
+}
+
+func version4ScheduleVectors(t *testing.T) (made []vector.Vector) {
+	s := openScheduling(t)
+	s.do(s.item(dueEvent("a-1", "")))
+	for i, target := range []string{"", "k\x00\x00\x00\x00\x01"} {
+		set := firn.ScheduleIn("k", time.Hour, dueEvent("a-1", ""), firn.UnlessHas("a-1", "Due"))
+		set.Schedule.ID = firn.ID{byte(1 + i)}
+		item := s.item(set)
+		item.Writes[0].Schedule.Target = target
+		s.do(item)
+	}
+	var many []firn.Write
+	for i := range 300 {
+		many = append(many, firn.ScheduleIn(fmt.Sprintf("%03d", i), time.Hour, dueEvent("a-1", "")))
+	}
+	s.do(s.item(many...))
+	s.do(&command.Scavenge{ID: firn.NewID()})
+	all, second := s.keys(), firn.ID{2}
+	for name, key := range map[string]string{"stopped-in-second-slot": "wkk\x00\x00\x00\x00\x01", "receipt-with-duration": "wi" + string(second[:]), "review": "wr"} {
+		made = append(made, vector.Vector{Name: name, Fields: []vector.Field{vector.Expect("ok"), vector.F("key", fmt.Sprintf("%x", key))}, Bytes: []byte(all[key])})
+	}
+	return made
 }

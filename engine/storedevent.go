@@ -41,15 +41,25 @@ func (h *storedEvent) repetition() command.Result {
 // is gone. The result does not depend on whether this node has already removed
 // it.
 func (a *applier) storedAtRevision(s *streamState, revision uint64) (*storedEvent, error) {
+	return a.unsweptAtRevision(s, revision, false)
+}
+
+// unsweptAtRevision is storedAtRevision, and with goneToo also returns an event that is
+// gone, if this node still has it.
+func (a *applier) unsweptAtRevision(s *streamState, revision uint64, goneToo bool) (*storedEvent, error) {
 	stream := s.name
+	gone, err := a.gone(stream)
+	if err != nil || revision < gone && !goneToo {
+		return nil, err
+	}
 	missing := func(why string, args ...any) error {
+		if revision < gone {
+			return nil
+		}
 		if a.version >= command.Version3 && s.life != nil && revision < s.life.Truncated {
 			return nil // a gap; see skipTo
 		}
 		return keys.MissingEvent(stream, revision, why, args...)
-	}
-	if gone, err := a.gone(stream); err != nil || revision < gone {
-		return nil, err
 	}
 	if stored := a.tail.Find(stream, revision); stored != nil {
 		return parseStored(stream, stored)
@@ -168,8 +178,5 @@ func (a *applier) sameContent(s *streamState, h *storedEvent, n int) (bool, erro
 	if err != nil {
 		return false, keys.DamagedRecord(&h.node, s.name, err)
 	}
-	return stored.Schema == d.Schema && stored.HasOccurred == d.HasOccurred && stored.Occurred == d.Occurred &&
-		bytes.Equal(stored.Type, d.Type) && bytes.Equal(stored.ContentType, d.ContentType) &&
-		bytes.Equal(stored.CorrelationID, d.CorrelationID) && bytes.Equal(stored.CausationID, d.CausationID) &&
-		bytes.Equal(stored.Tags, d.Tags) && bytes.Equal(stored.Data, d.Data) && firn.SameMetadata(stored.Metadata, d.Metadata), nil
+	return stored.SameContent(&d.Draft), nil
 }

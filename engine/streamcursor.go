@@ -8,6 +8,8 @@ type streamCursor struct {
 	stream string
 	micros int64
 
+	hiddenToo bool // as in guard
+
 	revision uint64
 	position firn.Position // of that revision; 0 before the first seek, beyond the head at the end
 }
@@ -31,9 +33,9 @@ func (c *streamCursor) seek(p firn.Position) error {
 	c.revision, c.position = high, c.a.progress.Head+1
 	for step := uint64(0); low < high; step = min(2*step+1, high) {
 		probe := low + min(step, (high-low)/2)
-		e, err := c.a.storedAtRevision(s, probe)
+		e, err := c.a.unsweptAtRevision(s, probe, c.hiddenToo)
 		passed := e == nil || e.node.Position < p
-		if err == nil && !passed {
+		if err == nil && !passed && !c.hiddenToo {
 			passed, err = c.a.hiddenAt(c.stream, e.node, c.micros)
 		}
 		if err != nil {

@@ -39,6 +39,9 @@ func (e *Engine) Sweep(ctx context.Context, pace func(ctx context.Context, done 
 	if swept {
 		return Swept{}, nil
 	}
+	if err := e.awaitReview(ctx, p); err != nil {
+		return Swept{}, err
+	}
 	w := &sweep{engine: e, pace: pace, gone: func(l *lookup.Reader, name string) (uint64, error) {
 		_, newest, err := l.Life(name, l.State.Progress.Head)
 		if err != nil {
@@ -47,7 +50,7 @@ func (e *Engine) Sweep(ctx context.Context, pace func(ctx context.Context, done 
 		return l.Gone(name, newest)
 	}}
 	defer e.sweepLeft.Store(0)
-	if err := w.remove(ctx); err != nil {
+	if err := w.remove(ctx, p); err != nil {
 		return w.done, pebbledb.WrapDamage(err)
 	}
 	if err := e.forgetReasons(ctx); err != nil {
@@ -95,8 +98,13 @@ type sweep struct {
 	changedEvents, changedIDs []uint32 // layers whose files are to be rewritten
 }
 
-func (w *sweep) remove(ctx context.Context) error {
+// remove leaves the layers after the scavenge alone. A later one may have made events gone
+// there that schedules still need to see.
+func (w *sweep) remove(ctx context.Context, scavenge firn.Position) error {
 	layers := w.engine.published.Load().Sealed
+	for len(layers) > 0 && layers[len(layers)-1].First > scavenge {
+		layers = layers[:len(layers)-1]
+	}
 	if err := w.engine.writer.SaveSealed(); err != nil { // rule 4 of package ingest
 		return err
 	}

@@ -80,12 +80,16 @@ func newScheduleShowCommand(c *console) *cobra.Command {
 	return &cobra.Command{
 		Use:   "show KEY",
 		Short: "Show a schedule with its events and conditions, and what has become of it",
+		Long:  "Show a schedule with its events and conditions, and what has become of it. Here and in\nmove, cancel and retry, the schedule's id can be given instead of KEY.",
 		Args:  cmdline.Args("KEY"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.connected(cmd, func(s *session) error {
 				info, err := s.db.Schedule(s.ctx, words[0])
 				if err != nil {
 					return err
+				}
+				if info.Withheld {
+					fmt.Fprintln(s.err, "firn: events or conditions that you may not read are left out")
 				}
 				events, conditions := appendline.FormatScheduled(info.Writes)
 				return s.print.Object(append(output.Schedule(&info), output.JSON("events", events), output.JSON("conditions", conditions))...)

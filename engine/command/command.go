@@ -32,6 +32,8 @@ const (
 
 	KindFire           Kind = 18 // Fire: schedules that are due; since Version3
 	KindPauseSchedules Kind = 19 // PauseSchedules: whether schedules fire; since Version3
+
+	KindReviewSchedules Kind = 20 // ReviewSchedules: the next step of a review; since VersionDeadlines
 )
 
 // The cluster versions. All kinds belong to version 1, where they do not say otherwise.
@@ -59,6 +61,11 @@ const (
 	VersionNarrowed    = Version4 // a condition may name a stream, a category or a prefix
 	VersionHiddenCount = Version4 // a group stores how many events were hidden before it handled them
 
+	// VersionDeadlines: deletes and matches since its setting stop a schedule, and the
+	// repetition of an operation on a schedule must have the same content.
+	VersionDeadlines  = Version4
+	VersionSharedKeys = Version4 // several schedules may have one key: ScheduleOp.Target
+
 	VersionNow = Version4 // the highest that this release supports
 )
 
@@ -69,7 +76,7 @@ var ErrUnknownKind = errors.New("an item of a later release")
 
 // Item is one change: [*Append], [*Change], [*SetIdentity], [*Version], [*Define],
 // [*Settle], [*Snapshot], [*RemoveSnapshots], [*AppendAt], [*Scavenge], [*ScavengeAt],
-// [*Fire], [*PauseSchedules], [*ChangeAll] or [*Copy].
+// [*Fire], [*PauseSchedules], [*ReviewSchedules], [*ChangeAll] or [*Copy].
 type Item interface {
 	kind() Kind
 	appendBody(dst []byte) []byte
@@ -98,7 +105,7 @@ func FreesSpace(item []byte) bool {
 		return false
 	}
 	switch Kind(item[0]) {
-	case KindChange, KindChangeAll, KindScavenge, KindScavengeAt, KindVersion:
+	case KindChange, KindChangeAll, KindScavenge, KindScavengeAt, KindReviewSchedules, KindVersion:
 		return true
 	}
 	return false
@@ -215,6 +222,8 @@ func readItem(r *codec.Reader) (Item, error) {
 		item = new(Fire)
 	case KindPauseSchedules:
 		item = new(PauseSchedules)
+	case KindReviewSchedules:
+		item = new(ReviewSchedules)
 	case KindCopy:
 		item = new(Copy)
 	default:

@@ -25,7 +25,7 @@ type Fire struct {
 
 // Firing names a schedule that is due.
 type Firing struct {
-	Key      string
+	Key      string        // as it is stored; see [ScheduleOp]
 	Position firn.Position // at which it was set or last moved
 	Refusal  *firn.Error   // why its events must not be appended, by the leader's checks
 }
@@ -77,3 +77,11 @@ func (p *PauseSchedules) parseBody(r *codec.Reader) {
 		r.Fail("flag")
 	}
 }
+
+// ReviewSchedules takes the next step of the review of schedules that is under way, if
+// there is one. It has no body.
+type ReviewSchedules struct{}
+
+func (*ReviewSchedules) kind() Kind                   { return KindReviewSchedules }
+func (*ReviewSchedules) appendBody(dst []byte) []byte { return dst }
+func (*ReviewSchedules) parseBody(*codec.Reader)      {}

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"time"
@@ -13,9 +14,11 @@ import (
 // ScheduleOp is the part of an Append that sets, moves or cancels a schedule.
 //
 //	action       1 byte
-//	flags        1 byte: 1 has a moment, 2 has a duration, 4 requires pending, 8 limited
+//	flags        1 byte: 1 has a moment, 2 has a duration, 4 requires pending, 8 limited,
+//	             16 has a target
 //	id           16 bytes
 //	key          uvarint length, bytes
+//	target       if flagged: uvarint length, bytes
 //	moment       if flagged: varint, µs since 1970
 //	duration     if flagged: varint, ns
 //	correlation  uvarint length, bytes
@@ -31,13 +34,21 @@ type ScheduleOp struct {
 	// it checks the caller's rights.
 	Limited bool
 	Allowed []string
+
+	// Target is the key under which the schedule is stored, if that is not Key: because
+	// several schedules have Key, or Key is the schedule's id. The service sets it.
+	Target string
 }
+
+// StoredKey returns the key under which the operation's schedule is stored.
+func (op *ScheduleOp) StoredKey() string { return cmp.Or(op.Target, op.Key) }
 
 const (
 	flagMoment = 1 << iota
 	flagDuration
 	flagPending
 	flagLimited
+	flagTarget
 )
 
 // HasSchedules reports whether one of the writes is an operation on a schedule.
@@ -110,13 +121,16 @@ func DecodeScheduled(writes []Write) (decoded []firn.Write, err error) {
 
 func (op *ScheduleOp) append(dst []byte) []byte {
 	flags := byte(0)
-	for i, set := range []bool{!op.Due.IsZero(), op.In != nil, op.RequirePending, op.Limited} {
+	for i, set := range []bool{!op.Due.IsZero(), op.In != nil, op.RequirePending, op.Limited, op.Target != ""} {
 		if set {
 			flags |= 1 << i
 		}
 	}
 	dst = append(append(dst, byte(op.Action), flags), op.ID[:]...)
 	dst = codec.AppendBytes(dst, op.Key)
+	if flags&flagTarget != 0 {
+		dst = codec.AppendBytes(dst, op.Target)
+	}
 	if flags&flagMoment != 0 {
 		dst = binary.AppendVarint(dst, record.Micros(op.Due.Add(time.Microsecond-1)))
 	}
@@ -138,13 +152,18 @@ func readScheduleOp(r *codec.Reader) *ScheduleOp {
 	op.RequirePending, op.Limited = flags&flagPending != 0, flags&flagLimited != 0
 	copy(op.ID[:], r.Take(len(op.ID)))
 	op.Key = string(r.Bytes())
+	if flags&flagTarget != 0 {
+		if op.Target = string(r.Bytes()); op.Target == "" {
+			r.Fail("target")
+		}
+	}
 	if flags&flagMoment != 0 {
 		op.Due = record.Time(r.Varint())
 	}
 	if flags&flagDuration != 0 {
 		op.In = new(time.Duration(r.Varint()))
 	}
-	if flags >= flagLimited<<1 || flags&flagMoment != 0 && op.Due.IsZero() {
+	if flags >= flagTarget<<1 || flags&flagMoment != 0 && op.Due.IsZero() {
 		r.Fail("schedule")
 	}
 	op.CorrelationID, op.CausationID = string(r.Bytes()), string(r.Bytes())

@@ -21,11 +21,15 @@ func TestScheduleVectors(t *testing.T) {
 		return &command.Append{Actor: []byte("ann"), Writes: writes}
 	}
 	overdue, paid := firn.To("order-42", firn.At(0), firn.Draft{Type: "Overdue"}), firn.Match{{Types: []string{"Paid"}}}
+	shared := appending(firn.CancelSchedule("k"))
+	shared.(*command.Append).Writes[0].Schedule.Target = "k\x00\x00\x00\x00\x01"
 	var made []vector.Vector
 	for name, item := range map[string]command.Item{
 		"set-in-an-hour": appending(firn.ScheduleIn("k", time.Hour, overdue, firn.Unless(paid))),
 		"move":           appending(firn.RescheduleAt("k", time.UnixMicro(micros).UTC())),
 		"cancel-pending": appending(firn.CancelSchedule("k").RequirePending(), "order-42"),
+		"cancel-target":  shared,
+		"review":         &command.ReviewSchedules{},
 		"pause":          &command.PauseSchedules{Paused: true},
 		"fire": &command.Fire{Defined: 3, Firings: []command.Firing{
 			{Key: "k", Position: 300}, {Key: "l", Position: 7, Refusal: firn.Errorf(firn.ErrForbidden, "no")},

@@ -31,7 +31,7 @@ func CheckScheduleOps(ops []*ScheduleOp) error {
 		case err != nil:
 		case op.ID.IsZero():
 			err = firn.Errorf(firn.ErrInvalid, "a change of the schedule %.128q has no id", op.Key)
-		case keys[op.Key] || ids[op.ID]:
+		case keys[op.StoredKey()] || ids[op.ID]:
 			err = firn.Errorf(firn.ErrInvalid, "two parts of the append have the key %.128q or the id %s; change each schedule once", op.Key, op.ID)
 		case op.Action == firn.ScheduleSet:
 			err = op.checkScheduled()
@@ -41,7 +41,7 @@ func CheckScheduleOps(ops []*ScheduleOp) error {
 		if err != nil {
 			return err
 		}
-		keys[op.Key], ids[op.ID] = true, true
+		keys[op.StoredKey()], ids[op.ID] = true, true
 	}
 	return nil
 }

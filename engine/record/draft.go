@@ -1,6 +1,7 @@
 package record
 
 import (
+	"bytes"
 	"encoding/binary"
 	"hash/crc32"
 	"time"
@@ -65,6 +66,14 @@ type Draft struct {
 	Metadata      []byte
 	Data          []byte
 	Tags          Tags
+}
+
+// SameContent reports whether two drafts differ in nothing but their ids and trace context.
+func (d *Draft) SameContent(other *Draft) bool {
+	return d.Schema == other.Schema && d.HasOccurred == other.HasOccurred && d.Occurred == other.Occurred &&
+		bytes.Equal(d.Type, other.Type) && bytes.Equal(d.ContentType, other.ContentType) &&
+		bytes.Equal(d.CorrelationID, other.CorrelationID) && bytes.Equal(d.CausationID, other.CausationID) &&
+		bytes.Equal(d.Tags, other.Tags) && bytes.Equal(d.Data, other.Data) && firn.SameMetadata(d.Metadata, other.Metadata)
 }
 
 // AppendDraft appends the client part of a record for d. The draft must have an

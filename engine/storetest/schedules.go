@@ -28,6 +28,8 @@ func testSchedules(s *tester) {
 	sub("fire", scheduleTester.testFire)
 	sub("cancel", scheduleTester.testCancel)
 	sub("not appended", scheduleTester.testNotAppended)
+	sub("stopped meanwhile", scheduleTester.testStopped)
+	sub("same id", scheduleTester.testSameID)
 	sub("list", scheduleTester.testList)
 	sub("refused", scheduleTester.testRefused)
 }
@@ -144,6 +146,53 @@ func (s scheduleTester) testNotAppended() {
 	if n, err := s.CancelSchedules(s.t.Context(), "c"); n != 1 || err != nil {
 		s.t.Errorf("%d were cancelled (%v), want the failed one", n, err)
 	}
+}
+
+func (s scheduleTester) testStopped() {
+	s.append(firn.To("f-1", firn.Any, draft("Placed")), firn.To("f-2", firn.Any, draft("Placed")), firn.To("f-4", firn.Any, draft("Paid")))
+	s.append(
+		firn.ScheduleIn("deleted", day, firn.To("f-1", firn.At(0), draft("Overdue"))),
+		firn.ScheduleIn("truncated", day, remind("f-2"), firn.UnlessHas("f-2", "Paid")),
+		firn.ScheduleIn("came and went", day, remind("f-2"), firn.Check("f-3", firn.None)),
+		firn.ScheduleIn("paid before", day, remind("f-2"), firn.UnlessHas("f-4", "Paid")),
+		firn.ScheduleIn("untouched", day, remind("f-2"), firn.UnlessHas("f-2", "Cancelled")))
+	s.append(firn.To("f-2", firn.Any, draft("Paid"), draft("Closed")), firn.To("f-3", firn.Any, draft("Paid")))
+	s.change("f-1", firn.Delete{})
+	s.change("f-2", firn.Truncate{Before: 2})
+	s.change("f-3", firn.Delete{})
+	s.change("f-4", firn.Tombstone{})
+	for _, key := range []string{"deleted", "truncated", "came and went", "paid before"} {
+		s.append(firn.RescheduleIn(key, -day))
+		s.want(firn.ErrConflict, s.ends(firn.ScheduleSkipped, key).Reason)
+	}
+	s.append(firn.RescheduleIn("untouched", -day))
+	s.ends(firn.ScheduleFired, "untouched")
+}
+
+func (s scheduleTester) testSameID() {
+	withID := func(id firn.ID, w firn.Write) firn.Write {
+		w.Schedule.ID = id
+		return w
+	}
+	set, move := firn.NewID(), firn.NewID()
+	for range 2 {
+		s.answers(firn.SchedulePending, withID(set, firn.ScheduleIn("g", day, remind("g-1"))))
+		s.answers(firn.SchedulePending, withID(move, firn.RescheduleIn(set.String(), 2*day)))
+	}
+	for _, w := range []firn.Write{
+		withID(set, firn.ScheduleIn("g", 2*day, remind("g-1"))),
+		withID(set, firn.ScheduleAt("g", time.Unix(0, 0).Add(day), remind("g-1"))),
+		withID(set, firn.ScheduleIn("g", day, remind("g-2"))),
+		withID(set, firn.ScheduleIn("g", day, firn.To("g-1", firn.Any, draft("Other")))),
+		withID(set, firn.ScheduleIn("g", day, remind("g-1"), firn.UnlessHas("g-1", "Paid"))),
+		withID(move, firn.RescheduleIn("g", day)),
+	} {
+		s.fails(firn.ErrIDReused, w)
+	}
+	if info, err := s.Schedule(s.t.Context(), set.String()); info.Key != "g" {
+		s.t.Errorf("its id shows %+v (%v)", info, err)
+	}
+	s.answers(firn.ScheduleCancelled, firn.CancelSchedule(set.String()))
 }
 
 func (s scheduleTester) testList() {

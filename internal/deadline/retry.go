@@ -16,9 +16,12 @@ func Retry(ctx context.Context, store firn.Scheduler, op *firn.ScheduleOp) error
 		return err
 	case old.State != firn.ScheduleFailed && old.State != firn.ScheduleSkipped:
 		return firn.Errorf(firn.ErrConflict, "the schedule %.128q has the state %s; only a failed or skipped one can be retried. Set a new one instead", op.Key, old.State)
+	case old.Withheld:
+		return firn.ScheduleWithheld(op.Key)
 	case old.Writes == nil:
 		return firn.Errorf(firn.ErrNotFound, "a scavenge has erased the events of the schedule %.128q; set a new one", op.Key)
 	}
+	op.Key = old.Key // its id may have been given instead
 	op.Action, op.ID, op.Writes, op.CausationID = firn.ScheduleSet, firn.NameID(old.ID, "retry"), old.Writes, old.ID.String()
 	return nil
 }

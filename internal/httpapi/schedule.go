@@ -18,6 +18,7 @@ type Schedule struct {
 	Actor      string        `json:"actor,omitzero"`
 	ReasonKind string        `json:"reason_kind,omitzero"`
 	Reason     string        `json:"reason,omitzero"`
+	Withheld   bool          `json:"withheld,omitzero"`
 }
 
 // SchedulePage answers GET /v1/schedules.

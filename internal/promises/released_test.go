@@ -125,6 +125,32 @@ func opens(t *testing.T, dir, listed string) {
 		}
 	}
 	uses(t, n.Store(), place.Client)
+	firesDeadlines(t, n.Store(), n.Scheduler())
+}
+
+// firesDeadlines shows that a payment stops a deadline of the release, if it has some, even
+// when it is truncated after the upgrade.
+func firesDeadlines(t *testing.T, db server.Store, scheduler firn.Scheduler) {
+	t.Helper()
+	ctx := t.Context()
+	if _, err := scheduler.Schedule(ctx, "paid/1"); errors.Is(err, firn.ErrNotFound) {
+		return
+	}
+	_, upgraded := db.Append(ctx, firn.UnlessHas("unpaid-1", "Paid")) // waits for the cluster version
+	_, truncated := db.Change(ctx, "paid-1", firn.Any, firn.Truncate{Before: 2})
+	_, moved := db.Append(ctx, firn.RescheduleIn("paid/1", 0), firn.RescheduleIn("unpaid/1", 0))
+	if err := errors.Join(upgraded, truncated, moved, scheduler.ResumeSchedules(ctx)); err != nil {
+		t.Fatal(err)
+	}
+	for key, want := range map[string]firn.ScheduleState{"paid/1": firn.ScheduleSkipped, "unpaid/1": firn.ScheduleFired} {
+		info, err := scheduler.Schedule(ctx, key)
+		for ; info.State == firn.SchedulePending; info, err = scheduler.Schedule(ctx, key) {
+			time.Sleep(5 * time.Millisecond)
+		}
+		if info.State != want {
+			t.Errorf("the schedule %s is %v (%v), want %v", key, info.State, err, want)
+		}
+	}
 }
 
 // uses has a store that a release has filled do what that release would have done.

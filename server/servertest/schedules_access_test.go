@@ -33,12 +33,14 @@ func TestAccessToSchedules(t *testing.T) {
 		"set for another stream": firn.ScheduleIn("new", 0, order, pay),
 		"check another stream":   firn.ScheduleIn("new", 0, order, firn.Check("pay-1", firn.None)),
 		"a condition on all":     firn.ScheduleIn("new", 0, order, firn.Unless(firn.Match{{All: true}})),
-		"replace":                firn.ScheduleIn("both", 0, order),
-		"move":                   firn.RescheduleIn("both", 0),
-		"cancel":                 firn.CancelSchedule("both"),
 	} {
 		_, err := ann.Append(ctx, w)
 		wantKind(t, what, err, firn.ErrForbidden)
+	}
+	for _, w := range []firn.Write{firn.RescheduleIn("both", 0), firn.CancelSchedule("both")} {
+		if r := succeeds(ann.Append(ctx, w))(t).Schedules[0]; r.State != firn.ScheduleNone {
+			t.Errorf("ann changes a schedule that she may not see: %+v", r)
+		}
 	}
 	_, err := ann.Schedule(ctx, "both")
 	wantKind(t, "show", err, firn.ErrNotFound)

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -145,5 +146,30 @@ func BenchmarkScheduleIdle(b *testing.B) {
 			after, _ := c.Node(0).Chain()
 			b.ReportMetric(float64(after-before), "entries")
 		})
+	}
+}
+
+// The leader takes the steps of a review, also while schedules are paused, so a scavenge ends.
+func TestScavengeWithManyDeadlines(t *testing.T) {
+	t.Parallel()
+	ctx, db := t.Context(), servertest.Start(t, 1).Dial()
+	if err := db.PauseSchedules(ctx); err != nil {
+		t.Fatal(err)
+	}
+	var sets []firn.Write
+	for i := range 600 {
+		sets = append(sets, firn.ScheduleIn(fmt.Sprintf("%03d", i), time.Hour, firn.To("due-1", firn.Any, firn.Draft{Type: "Due"}), firn.UnlessHas(fmt.Sprint("pay-", i), "Paid")))
+	}
+	succeeds(db.Append(ctx, append(sets, firn.To("pay-599", firn.Any, firn.Draft{Type: "Paid"}))...))(t)
+	succeeds(db.Change(ctx, "pay-599", firn.Any, firn.Tombstone{}))(t)
+	succeeds(db.Scavenge(ctx, firn.NewID(), nil))(t)
+
+	skips := follow(t, db, firn.Query{Stream: firn.SchedulesStream, Types: []string{firn.TypeScheduleSkipped}})
+	succeeds(db.Append(ctx, firn.RescheduleIn("599", 0)))(t)
+	if err := db.ResumeSchedules(ctx); err != nil {
+		t.Fatal(err)
+	}
+	if e := skips.event(t); !strings.Contains(string(e.Data), `"599"`) {
+		t.Errorf("skipped is %s", e.Data)
 	}
 }

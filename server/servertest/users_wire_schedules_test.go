@@ -29,14 +29,17 @@ func scheduleOperations() []operation {
 	}
 	change := func(name string, write func(key string) firn.Write) operation {
 		return row(name, wire.KindAppend, func(d *doing, key string) (bool, error) {
-			_, err := d.db.Append(d.ctx, write(key))
-			return true, err
+			done, err := d.db.Append(d.ctx, write(key))
+			return err == nil && done.Schedules[0].State != firn.ScheduleNone, err
 		})
 	}
 	return []operation{
 		change("set a schedule", func(key string) firn.Write { return set(key + "new") }),
-		change("replace a schedule", func(key string) firn.Write {
-			return firn.ScheduleIn(key, time.Hour, firn.To("order-1", firn.Any, firn.Draft{Type: "Put"}))
+		row("replace a schedule", wire.KindAppend, func(d *doing, key string) (replaced bool, err error) {
+			before, _ := d.boss.Schedule(d.ctx, key)
+			_, err = d.db.Append(d.ctx, firn.ScheduleIn(key, time.Hour, firn.To("order-1", firn.Any, firn.Draft{Type: "Put"})))
+			_, gone := d.boss.Schedule(d.ctx, before.ID.String())
+			return errors.Is(gone, firn.ErrNotFound), err
 		}),
 		change("move a schedule", func(key string) firn.Write { return firn.RescheduleIn(key, 2*time.Hour) }),
 		change("cancel a schedule", firn.CancelSchedule),

@@ -76,6 +76,8 @@ func samples() []sample {
 		Key: "order-42/payment", ID: someID, State: firn.ScheduleFailed, Due: someTime, Position: 9, Actor: "ann",
 		Streams: []string{"order-42"}, Events: 1, Reason: firn.Errorf(firn.ErrTombstoned, "the stream is gone"),
 	}
+	withheld := schedule
+	withheld.Withheld = true
 	return []sample{
 		{"append-schedules", 1, &wire.Append{Writes: []wire.Write{
 			{Schedule: &wire.ScheduleOp{ScheduleOp: firn.ScheduleOp{Action: firn.ScheduleSet, Key: "a", ID: someID, In: new(time.Hour)}, Writes: scheduled}},
@@ -86,6 +88,7 @@ func samples() []sample {
 		}}},
 		{"schedule", 2, &wire.Schedule{Key: schedule.Key}},
 		{"schedule-is", 2, &wire.ScheduleIs{Info: schedule, Writes: scheduled}},
+		{"schedule-is-withheld", 2, &wire.ScheduleIs{Info: withheld, Writes: scheduled}},
 		{"schedules", 3, &wire.Schedules{Query: firn.ScheduleQuery{State: firn.ScheduleFailed, Prefix: "order-", DueBy: someTime, ByKey: true, After: schedule.Cursor(), Limit: 5}, Credit: 1024}},
 		{"schedule-list", 3, &wire.ScheduleList{Schedules: []firn.ScheduleInfo{schedule}}},
 		{"cancel-schedules", 4, &wire.CancelSchedules{Prefix: "order-42/"}},

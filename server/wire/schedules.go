@@ -19,7 +19,7 @@ func (m *Schedule) fields(c *codec) {
 
 // ScheduleIs answers Schedule.
 //
-//	[schedule, writes: array as in Append]
+//	[schedule, writes: array as in Append, optional: withheld bool]
 type ScheduleIs struct {
 	Info   firn.ScheduleInfo // its Writes are not sent
 	Writes []Write
@@ -30,9 +30,13 @@ func (*ScheduleIs) Kind() Kind { return KindScheduleIs }
 func (m *ScheduleIs) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *ScheduleIs) fields(c *codec) {
-	later := c.begin(2)
+	later := c.beginWith(2, oneIf(m.Info.Withheld))
 	c.scheduleInfo(&m.Info)
 	c.writesIn(&m.Writes, newAppendRoom(), true)
+	if later > 0 {
+		c.bool(&m.Info.Withheld)
+		later--
+	}
 	c.end(later)
 }
 

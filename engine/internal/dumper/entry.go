@@ -115,6 +115,8 @@ func (d *printer) item(l *dump.Line, item command.Item) {
 	case *command.PauseSchedules:
 		l.Text("command", "pause-schedules")
 		l.Flag("paused", item.Paused)
+	case *command.ReviewSchedules:
+		l.Text("command", "review-schedules")
 	case *command.SetIdentity:
 		l.Text("command", "found")
 		l.Text("cluster", firn.ID(item.Cluster).String())

@@ -20,6 +20,9 @@ func (d *printer) scheduleOp(op *command.ScheduleOp, of func(kind string) *dump.
 	l := ofSchedule("schedule")
 	l.Text("action", schedules.ActionName(op.Action))
 	l.Text("id", op.ID.String())
+	if op.Target != "" {
+		l.Text("target", op.Target)
+	}
 	if op.In != nil {
 		l.Text("in", op.In.String())
 	} else if !op.Due.IsZero() {

@@ -70,6 +70,22 @@ func (r *Rules) Derivation(key string) *Derivation {
 	return nil
 }
 
+// KeptBy reports whether every event that matches a query under r surely does so under
+// other rules. Any change of a rename can take a name from some events.
+func (r *Rules) KeptBy(other *Rules) bool {
+	lost := func(d *Derivation) bool {
+		then := other.Derivation(d.Key)
+		return d.Since > 0 && (then == nil || then.Since != d.Since)
+	}
+	return maps.Equal(r.renamedAt, other.renamedAt) && !slices.ContainsFunc(r.Derivations, lost)
+}
+
+// Concern reports whether a match names a type that events are renamed to, or a derived tag.
+func (r *Rules) Concern(m firn.Match) bool {
+	q := r.CompileInForce(m)
+	return q.Before(0) != q
+}
+
 // Outdates reports whether a definition of tags is for rules that have changed or ended.
 func (r *Rules) Outdates(v keys.Definition) bool {
 	d := r.Derivation(v.Name)

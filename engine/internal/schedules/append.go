@@ -16,7 +16,11 @@ func (a *Applier) append(item *command.Append) (done firn.Appended, err error) {
 	if err := a.check(item.Actor, others, ops); err != nil {
 		return done, err
 	}
-	results, end, err := a.w.Repetitions(ops, a.log.Clock())
+	intact := a.keptEverywhere
+	if a.log.Version() < command.VersionDeadlines {
+		intact = nil
+	}
+	results, end, err := a.w.Repetitions(ops, a.log.Clock(), intact)
 	if err != nil {
 		return done, err
 	}
@@ -61,6 +65,9 @@ func (a *Applier) check(actor []byte, others []command.Write, ops []*command.Sch
 		return err
 	}
 	for _, op := range ops {
+		if op.Target != "" && a.log.Version() < command.VersionSharedKeys {
+			return firn.Errorf(firn.ErrInvalid, "a shared key of a schedule needs cluster version %d; upgrade and start every node first", command.VersionSharedKeys)
+		}
 		if op.Action == firn.ScheduleSet {
 			if err := a.log.Check(&command.Append{Actor: actor, Writes: op.Writes}); err != nil {
 				return err
@@ -88,7 +95,10 @@ func (a *Applier) applyOps(actor []byte, ops []*command.ScheduleOp, results []fi
 		if results[i].Repeated {
 			continue
 		}
-		c := &receipt{Action: op.Action, Key: op.Key}
+		c := &receipt{Action: op.Action, Key: op.StoredKey()}
+		if a.log.Version() >= command.VersionDeadlines {
+			c.Given = dueGiven(op)
+		}
 		if op.Action == firn.ScheduleMove && found[i].pending() {
 			c.Moved, c.Due = found[i].Moved, found[i].Due
 		}
@@ -104,9 +114,9 @@ func (a *Applier) applyOps(actor []byte, ops []*command.ScheduleOp, results []fi
 	return receipts, nil
 }
 
-// Protected returns the streams on which an operation that finds s needs rights. Anybody
-// may use a key again once its schedule is done with. s may be nil.
-func (s *Schedule) Protected(op *command.ScheduleOp) []string {
+// protected returns the streams on which an operation that finds s needs rights. Anybody
+// may use a slot again once its schedule is done with. s may be nil.
+func (s *Schedule) protected(op *command.ScheduleOp) []string {
 	if s == nil || !s.open() && op.Action == firn.ScheduleSet && !op.RequirePending {
 		return nil
 	}
@@ -115,15 +125,12 @@ func (s *Schedule) Protected(op *command.ScheduleOp) []string {
 
 // judge returns the schedule that an operation finds, or why it is refused.
 func (a *Applier) judge(op *command.ScheduleOp) (*Schedule, error) {
-	s, err := a.w.Latest(op.Key)
+	s, err := a.w.Latest(op.StoredKey())
 	if err != nil {
 		return nil, err
 	}
-	unchecked := func(stream string) bool {
-		_, allowed := slices.BinarySearch(op.Allowed, stream)
-		return !allowed
-	}
-	if op.Limited && slices.ContainsFunc(s.Protected(op), unchecked) {
+	unchecked := func(stream string) bool { return !contains(op.Allowed, stream) }
+	if op.Limited && slices.ContainsFunc(s.protected(op), unchecked) {
 		return nil, firn.Errorf(firn.ErrBusy, "the schedule %.128q was set while the rights for this call were checked; nothing was done, try again", op.Key)
 	}
 	if op.RequirePending && !s.pending() {
@@ -150,9 +157,12 @@ func (a *Applier) applyOp(actor []byte, op *command.ScheduleOp, before *Schedule
 	own := firn.Draft{ID: op.ID, CorrelationID: op.CorrelationID, CausationID: op.CausationID}
 	switch {
 	case op.Action == firn.ScheduleSet:
-		s = Schedule{ID: op.ID, Key: op.Key, Actor: string(actor), Time: a.log.Time(), Due: due, State: firn.SchedulePending, Set: at, Moved: at}
+		s = Schedule{ID: op.ID, Key: op.StoredKey(), Actor: string(actor), Time: a.log.Time(), Due: due, State: firn.SchedulePending, Set: at, Moved: at}
 		own.Type = firn.TypeScheduleSet
 		a.keepWrites(&s, op.Writes)
+		if err := a.beginWatch(&s, op, before); err != nil {
+			return nil, err
+		}
 		if before != nil {
 			s.Previous = before.Set
 			a.keepReplaced(*before, at)
@@ -175,12 +185,10 @@ func (a *Applier) keepWrites(s *Schedule, writes []command.Write) {
 	for _, w := range writes {
 		if w.Condition != nil {
 			w.Condition.History = firn.ID{} // a restored store has another one, and the same events up to here
-		} else if len(w.Records) > 0 {
-			s.Streams, s.Events = append(s.Streams, string(w.Stream)), s.Events+len(w.Records)
 		}
+		s.Events += len(w.Records)
 	}
-	slices.Sort(s.Streams)
-	s.Streams = slices.Compact(s.Streams)
+	s.Streams = streamsOf(writes)
 	a.w.put(writesKey(s.Set), encodeWrites(writes))
 }
 

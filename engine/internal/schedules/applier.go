@@ -21,6 +21,12 @@ type Log interface {
 	// Time is the time that events get, in µs.
 	Time() int64
 
+	// Version is the cluster version.
+	Version() uint64
+
+	// Scavenged is the position of the newest scavenge, or 0.
+	Scavenged() firn.Position
+
 	// Defined is the [Fingerprint] of the definitions in force.
 	Defined() uint64
 
@@ -32,6 +38,23 @@ type Log interface {
 
 	// CheckOpen returns an error if a stream is tombstoned.
 	CheckOpen(stream string) error
+
+	// DeletedAt returns where a stream last lost its events by a delete or a tombstone, or 0.
+	DeletedAt(stream string) (firn.Position, error)
+
+	// EndedSince reports whether a stream is tombstoned, or was deleted after a position.
+	EndedSince(stream string, p firn.Position) (bool, error)
+
+	// MayBeErased reports whether a stream is tombstoned or has lost events to a scavenge.
+	// Only then may a node have erased the writes of a schedule for it.
+	MayBeErased(stream string) (bool, error)
+
+	// FirstVisibleMatch returns the position of the first event that fails a condition, or 0.
+	FirstVisibleMatch(*firn.Condition) (firn.Position, error)
+
+	// FirstAppendedMatch is the same for all events after a position, visible or not. No node
+	// must have swept any of them.
+	FirstAppendedMatch(c *firn.Condition, after firn.Position) (firn.Position, error)
 
 	// Append applies an append. Unless it is refused or a repetition, accepted is called
 	// before its events are written, and may still refuse it. accepted may be nil.
@@ -49,31 +72,43 @@ type Applier struct {
 	db      *pebble.DB
 	w       writer // has a Reader from the first use in a batch until Release
 	log     Log
-	changed bool // since Publish
+	review  *Review // nil: none is under way
+	changed bool    // since Publish
 }
 
 // Load returns the applier of a store.
 func Load(db *pebble.DB) (*Applier, error) {
 	a := &Applier{db: db}
 	err := Read(db, func(r *Reader) (err error) {
-		a.w.totals, err = r.Totals()
+		if a.w.totals, err = r.Totals(); err == nil {
+			a.review, err = r.Review()
+		}
 		return err
 	})
-	a.Queue = newQueue(db, a.w.totals)
+	a.Queue = newQueue(db, a.w.totals, a.review != nil)
 	return a, err
 }
 
-// Apply applies a Fire, a PauseSchedules, or an Append with operations on schedules.
-func (a *Applier) Apply(log Log, batch *pebble.Batch, item command.Item) (done firn.Appended, err error) {
+// use prepares the applier for an item.
+func (a *Applier) use(log Log, batch *pebble.Batch) error {
 	if a.w.Reader == nil {
 		r, err := open(a.db)
 		if err != nil {
-			return done, err
+			return err
 		}
 		r.written = map[string][]byte{}
 		a.w.Reader, a.w.batch = r, batch
 	}
 	a.log, a.changed = log, true
+	return nil
+}
+
+// Apply applies a Fire, a PauseSchedules, a ReviewSchedules, or an Append with operations
+// on schedules.
+func (a *Applier) Apply(log Log, batch *pebble.Batch, item command.Item) (done firn.Appended, err error) {
+	if err := a.use(log, batch); err != nil {
+		return done, err
+	}
 	switch item := item.(type) {
 	case *command.Append:
 		done, err = a.append(item)
@@ -81,6 +116,8 @@ func (a *Applier) Apply(log Log, batch *pebble.Batch, item command.Item) (done f
 		done.Schedules, err = a.fireAll(item)
 	case *command.PauseSchedules:
 		a.w.totals.Paused = item.Paused
+	case *command.ReviewSchedules:
+		err = a.stepReview()
 	}
 	if err != nil || done.Repeated {
 		return done, err
@@ -92,21 +129,21 @@ func (a *Applier) Apply(log Log, batch *pebble.Batch, item command.Item) (done f
 func (a *Applier) Release() {
 	if a.w.Reader != nil {
 		a.w.it.Close()
-		a.w.Reader, a.w.batch = nil, nil
+		a.w.Reader, a.w.batch, a.w.added = nil, nil, nil
 	}
 }
 
 // Publish tells the queue what was committed.
 func (a *Applier) Publish() {
 	if a.changed {
-		a.Queue.update(a.w.totals, a.w.lowest)
+		a.Queue.update(a.w.totals, a.w.lowest, a.review != nil)
 		a.changed, a.w.lowest = false, nil
 	}
 }
 
 // record appends the event that records a change of a schedule.
 func (a *Applier) record(actor []byte, s *Schedule, own firn.Draft) (err error) {
-	data := firn.ScheduleEvent{Key: s.Key, ID: s.ID, Due: record.Time(s.Due)}
+	data := firn.ScheduleEvent{Key: givenKey(s.Key), ID: s.ID, Due: record.Time(s.Due)}
 	if s.Reason != 0 {
 		data.Reason = s.Reason.String()
 	}

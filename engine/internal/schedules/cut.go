@@ -21,6 +21,9 @@ func Cut(db *pebble.DB, to firn.Position, commit func(*pebble.Batch) error) erro
 		if _, err := r.scan(prefix(kindLatest), prefix(kindLatest+1), c.cutKey); err != nil {
 			return err
 		}
+		if err := c.cutReview(); err != nil {
+			return err
+		}
 		if err := c.finish(); err != nil {
 			return err
 		}
@@ -83,10 +86,23 @@ func (c *cutter) cutKey(key, value []byte) error {
 		}
 		s.Erased = writes == nil
 	}
-	if latest.position() > c.to || s.Erased {
+	if s != nil && s.Stop.Since > c.to {
+		s.Stop = Stop{}
+	}
+	if latest.position() > c.to || s.Erased || s.Stop != latest.Stop {
 		c.replace(latest, s)
 	}
 	return c.commitIfLarge()
+}
+
+// cutReview makes a review that was under way start again.
+func (c *cutter) cutReview() error {
+	r, err := c.Review()
+	if r != nil {
+		*r = Review{Sweepable: min(r.Sweepable, c.to), Goal: min(r.Goal, c.to), Again: r.Again}
+		c.put(prefix(kindReview), r.encode())
+	}
+	return err
 }
 
 const cutBatchBytes = 4 << 20

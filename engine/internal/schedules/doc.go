@@ -5,6 +5,8 @@
 // and a schedule that waits costs no memory and no work. [Applier] applies the commands.
 // [Reader] answers questions, and [Queue] remembers where the next due schedule is.
 //
+// verdict.go says when a schedule is skipped, and shared_key.go which one a key means.
+//
 // The events of a schedule and the reason of its failure have keys of their own, which
 // each node removes by itself after a scavenge (erase.go). Applier reads the events only
 // where no node can have done that, and never reads a reason.

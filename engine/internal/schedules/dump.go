@@ -33,6 +33,12 @@ func Dump(l *dump.Line, key, value []byte, max int) error {
 		for s := firn.SchedulePending; s <= firn.ScheduleFailed; s++ {
 			l.Uint(s.String(), v.Keys[s])
 		}
+	case *Review:
+		l.Kind += "-review"
+		l.Uint("sweepable", uint64(v.Sweepable))
+		l.Uint("goal", uint64(v.Goal))
+		l.Text("next", v.Next)
+		l.Flag("again", v.Again)
 	case orderEntry:
 		l.Kind += "-order"
 		l.Text("state", v.state.String())
@@ -63,6 +69,12 @@ func (s *Schedule) dump(l *dump.Line) {
 	l.Uint("moved", uint64(s.Moved))
 	l.Uint("ended", uint64(s.Ended))
 	l.Flag("erased", s.Erased)
+	if s.FirstSet > 0 {
+		l.Uint("first_set", uint64(s.FirstSet))
+	}
+	if s.Stop.Since > 0 {
+		l.Uint("stopped_by", uint64(s.Stop.Event))
+	}
 	if s.Reason != 0 {
 		l.Text("reason", s.Reason.String())
 	}

@@ -35,7 +35,7 @@ func (a *Applier) fireAll(item *command.Fire) (ended []firn.ScheduleResult, err 
 		if s, err = a.fire(s, f.Refusal); err != nil {
 			return nil, err
 		}
-		ended = append(ended, s.result(s.Key, a.log.Clock()))
+		ended = append(ended, s.result(givenKey(s.Key), a.log.Clock()))
 	}
 	return ended, nil
 }
@@ -82,7 +82,7 @@ func (a *Applier) appendScheduled(s *Schedule) error {
 	if writes == nil {
 		return missing(s.Key, writesKey(s.Set))
 	}
-	done, err := a.log.Append(&command.Append{Actor: []byte(s.Actor), Writes: writes}, nil)
+	done, err := a.log.Append(&command.Append{Actor: []byte(s.Actor), Writes: writes}, func() error { return a.whyStopped(s, writes) })
 	if done.Repeated {
 		return firn.Errorf(firn.ErrIDReused, "another append has stored the schedule's events, up to position %d", done.Position)
 	}

@@ -16,6 +16,9 @@ import (
 //	w o | state u8 | rank u64 | key   the order of those in k: by due time if pending, else by position
 //	w p | set u64 | 0                 the writes of a schedule
 //	w p | set u64 | 1                 the message that says why they were not appended
+//	w r                               the Review that is under way
+//
+// "key" is the stored key of a schedule; see shared_key.go.
 const (
 	kindReplaced = 'h'
 	kindReceipt  = 'i'
@@ -23,6 +26,7 @@ const (
 	kindTotals   = 'm'
 	kindOrder    = 'o'
 	kindPayload  = 'p'
+	kindReview   = 'r'
 
 	kindBytes    = 2
 	orderBytes   = kindBytes + 1 + 8 // before the key

@@ -28,29 +28,41 @@ func (r *Reader) page(from, end []byte, visit func(key, value []byte) error) (ne
 type List struct {
 	query     firn.ScheduleQuery
 	from, end []byte // from is nil at the end
+	begun     bool
 }
 
 // List begins a list for a valid query.
 func (q *Queue) List(query firn.ScheduleQuery) *List {
 	query.State = cmp.Or(query.State, firn.SchedulePending)
 	l := &List{query: query, from: orderPrefix(query.State), end: orderPrefix(query.State + 1)}
-	var after []byte
-	switch c := query.After; {
+	switch {
 	case query.ByKey:
-		l.from, after = latestKey(query.Prefix), latestKey(c.Key+"\x00")
+		l.from = latestKey(query.Prefix)
 		l.end = keys.PrefixEnd(l.from)
-	case query.State != firn.SchedulePending:
-		after = orderKey(query.State, uint64(c.Position), "\xff") // no UTF-8 has this byte
-	default:
-		l.from, after = q.begin(), orderKey(query.State, dueRank(record.Micros(c.Due)), c.Key+"\x00")
+	case query.State == firn.SchedulePending:
+		l.from = q.begin()
 		if !query.DueBy.IsZero() {
 			l.end = dueEnd(query.DueBy)
 		}
 	}
+	return l
+}
+
+// skipToCursor moves the beginning of the list after the query's cursor.
+func (l *List) skipToCursor(r *Reader) error {
+	c := l.query.After
+	stored, err := r.storedAfter(c)
+	after := orderKey(l.query.State, uint64(c.Position), "\xff") // no UTF-8 has this byte
+	if l.query.ByKey {
+		after = latestKey(stored)
+	} else if l.query.State == firn.SchedulePending {
+		after = orderKey(l.query.State, dueRank(record.Micros(c.Due)), stored)
+	}
 	if bytes.Compare(after, l.from) > 0 {
 		l.from = after
 	}
-	return l
+	l.begun = true
+	return err
 }
 
 // More reports whether there is another page.
@@ -58,6 +70,11 @@ func (l *List) More() bool { return l.from != nil }
 
 // Next returns the next page, which may be empty.
 func (l *List) Next(r *Reader) (page []firn.ScheduleInfo, err error) {
+	if !l.begun {
+		if err := l.skipToCursor(r); err != nil {
+			return nil, err
+		}
+	}
 	q := &l.query
 	l.from, err = r.page(l.from, l.end, func(key, value []byte) (err error) {
 		var s *Schedule

@@ -24,25 +24,36 @@ type Queue struct {
 
 	mu     sync.Mutex
 	totals Totals
+	review bool   // one is under way
 	floor  []byte // no pending schedule that was published has a lower o key
 	added  []byte // the lowest one that was published since the last seek began
 }
 
-func newQueue(db *pebble.DB, totals Totals) *Queue {
-	return &Queue{db: db, earlier: make(chan struct{}, 1), totals: totals, floor: orderPrefix(firn.SchedulePending)}
+func newQueue(db *pebble.DB, totals Totals, review bool) *Queue {
+	return &Queue{db: db, earlier: make(chan struct{}, 1), totals: totals, review: review, floor: orderPrefix(firn.SchedulePending)}
 }
 
 // Earlier returns a channel, for one receiver, that gets a value when a schedule may fire
-// earlier than Status has said.
+// earlier than Status has said, or a review needs its next step.
 func (q *Queue) Earlier() <-chan struct{} { return q.earlier }
 
-func (q *Queue) update(totals Totals, lowest []byte) {
+func (q *Queue) update(totals Totals, lowest []byte, review bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if lowest != nil && bytes.Compare(lowest, q.floor) <= 0 || q.totals.Paused && !totals.Paused {
+	earlier := lowest != nil && bytes.Compare(lowest, q.floor) <= 0
+	resumed := q.totals.Paused && !totals.Paused
+	if earlier || resumed || review {
 		q.wake()
 	}
+	q.review = review
 	q.totals, q.floor, q.added = totals, lower(q.floor, lowest), lower(q.added, lowest)
+}
+
+// Reviewing reports whether a review is under way.
+func (q *Queue) Reviewing() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.review
 }
 
 func (q *Queue) wake() {

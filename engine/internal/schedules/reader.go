@@ -90,7 +90,7 @@ func (r *Reader) scan(from, end []byte, visit func(key, value []byte) error) (ne
 // Totals returns the totals.
 func (r *Reader) Totals() (Totals, error) { return load(r, prefix(kindTotals), readTotals) }
 
-// Latest returns the latest schedule with a key, or nil.
+// Latest returns the latest schedule with a stored key, or nil.
 func (r *Reader) Latest(key string) (*Schedule, error) { return load(r, latestKey(key), readSchedule) }
 
 // setAt returns the schedule with a key that was set at a position; nil for position 0.
@@ -129,11 +129,12 @@ func (r *Reader) writes(s *Schedule) ([]command.Write, error) {
 }
 
 // Show is [firn.Scheduler].Schedule.
-func (r *Reader) Show(key string) (firn.ScheduleInfo, error) {
-	s, err := r.Latest(key)
+func (r *Reader) Show(c Caller, key string) (firn.ScheduleInfo, error) {
+	found, err := r.find(c, &firn.ScheduleOp{Key: key}, func(string) bool { return false })
 	if err != nil {
 		return firn.ScheduleInfo{}, err
 	}
+	s := found.Schedule
 	if s == nil {
 		return firn.ScheduleInfo{}, firn.ScheduleNotFound(key)
 	}
@@ -150,7 +151,7 @@ func (r *Reader) Show(key string) (firn.ScheduleInfo, error) {
 
 func (r *Reader) info(s *Schedule) (firn.ScheduleInfo, error) {
 	info := firn.ScheduleInfo{
-		Key: s.Key, ID: s.ID, State: s.State, Due: record.Time(s.Due), Position: s.position(),
+		Key: givenKey(s.Key), ID: s.ID, State: s.State, Due: record.Time(s.Due), Position: s.position(),
 		Actor: s.Actor, Streams: s.Streams, Events: s.Events,
 	}
 	if s.Reason == 0 {
@@ -162,29 +163,4 @@ func (r *Reader) info(s *Schedule) (firn.ScheduleInfo, error) {
 	}
 	info.Reason = &firn.Error{Kind: s.Reason, Message: message}
 	return info, err
-}
-
-// Repetitions returns the results of the operations that were made before, with zero
-// values for the others, and the position at which the last of their appends has ended.
-func (r *Reader) Repetitions(ops []*command.ScheduleOp, now int64) (results []firn.ScheduleResult, end firn.Position, err error) {
-	results = make([]firn.ScheduleResult, len(ops))
-	for i, op := range ops {
-		c, err := load(r, receiptKey(op.ID), readReceipt)
-		if err != nil {
-			return nil, 0, err
-		}
-		if c == nil {
-			continue
-		}
-		if c.Key != op.Key || c.Action != op.Action {
-			return nil, 0, firn.Errorf(firn.ErrIDReused, "the id %s belongs to another change of a schedule; a new change needs a new id", op.ID)
-		}
-		s, err := r.setAt(c.Key, c.Set)
-		if err != nil {
-			return nil, 0, err
-		}
-		results[i] = s.result(op.Key, now)
-		results[i].Repeated, end = true, max(end, c.End)
-	}
-	return results, end, nil
 }

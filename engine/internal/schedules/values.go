@@ -12,13 +12,14 @@ import (
 )
 
 // A value is keys.ValueVersion and then the fields of its type in their order: times as
-// varints, other numbers and flags as uvarints, texts and lists after their length.
+// varints, other numbers and flags as uvarints, texts and lists after their length. Fields
+// that cluster version 4 has added are at the end, and are left out if they are all zero.
 
 // Schedule is a schedule without its writes.
 type Schedule struct {
 	ID         firn.ID
-	Key, Actor string
-	Time, Due  int64 // µs; Time is when it was set
+	Key, Actor string // Key is the stored one
+	Time, Due  int64  // µs; Time is when it was set
 	State      firn.ScheduleState
 	Reason     firn.Kind     // why it was skipped or has failed
 	Previous   firn.Position // Set of the schedule that had the key before; 0: none
@@ -28,6 +29,9 @@ type Schedule struct {
 	Events     int
 	Erased     bool // a cut has found it pending, but without its writes
 	Streams    []string
+
+	FirstSet firn.Position // Set of the first of the schedules that this one continues; 0: none
+	Stop     Stop
 }
 
 func (s *Schedule) encode() []byte {
@@ -39,6 +43,9 @@ func (s *Schedule) encode() []byte {
 	b = appendNumbers(b, uint64(s.Events), flag(s.Erased), uint64(len(s.Streams)))
 	for _, stream := range s.Streams {
 		b = codec.AppendBytes(b, stream)
+	}
+	if s.FirstSet > 0 || s.Stop.Since > 0 {
+		b = appendNumbers(b, s.FirstSet, s.Stop.Since, s.Stop.Event, firn.Position(s.Stop.Condition))
 	}
 	return b
 }
@@ -52,6 +59,9 @@ func readSchedule(r *codec.Reader) *Schedule {
 	s.Events, s.Erased = int(r.Uvarint32()), r.Uvarint() == 1
 	for range r.Count() {
 		s.Streams = append(s.Streams, string(r.Bytes()))
+	}
+	if len(r.Rest) > 0 {
+		s.FirstSet, s.Stop = position(r), Stop{Since: position(r), Event: position(r), Condition: int(r.Uvarint32())}
 	}
 	if s.State == firn.ScheduleNone || s.State > firn.ScheduleFailed || s.Previous >= s.Set || s.Set > s.Moved || s.pending() != (s.Ended == 0) {
 		r.Fail("state")
@@ -84,15 +94,37 @@ type receipt struct {
 	Begin, End firn.Position // the head before and after its append
 	Moved      firn.Position // if it has moved the schedule: Moved and Due before that
 	Due        int64
+	Given      given
 }
 
 func (c *receipt) encode() []byte {
 	b := codec.AppendBytes(append(make([]byte, 0, 64), keys.ValueVersion, byte(c.Action)), c.Key)
-	return binary.AppendVarint(appendNumbers(b, c.Set, c.Begin, c.End, c.Moved), c.Due)
+	b = binary.AppendVarint(appendNumbers(b, c.Set, c.Begin, c.End, c.Moved), c.Due)
+	if c.Given.Kind != givenNothing {
+		b = binary.AppendVarint(append(b, c.Given.Kind), c.Given.Value)
+	}
+	return b
 }
 
 func readReceipt(r *codec.Reader) *receipt {
-	return &receipt{firn.ScheduleAction(r.Byte()), string(r.Bytes()), position(r), position(r), position(r), position(r), r.Varint()}
+	c := &receipt{firn.ScheduleAction(r.Byte()), string(r.Bytes()), position(r), position(r), position(r), position(r), r.Varint(), given{}}
+	if len(r.Rest) > 0 {
+		c.Given = given{r.Byte(), r.Varint()}
+	}
+	return c
+}
+
+// encode returns nil for a nil review.
+func (v *Review) encode() []byte {
+	if v == nil {
+		return nil
+	}
+	b := appendNumbers([]byte{keys.ValueVersion}, v.Sweepable, v.Goal)
+	return appendNumbers(codec.AppendBytes(b, v.Next), flag(v.Again))
+}
+
+func readReview(r *codec.Reader) *Review {
+	return &Review{Sweepable: position(r), Goal: position(r), Next: string(r.Bytes()), Again: r.Uvarint() == 1}
 }
 
 // Totals are about all schedules. The zero value is not stored.
@@ -100,6 +132,8 @@ type Totals struct {
 	Paused bool
 	Keys   [firn.ScheduleFailed + 1]uint64 // by the state of their latest schedule; stored from SchedulePending on
 }
+
+func (t *Totals) open() uint64 { return t.Keys[firn.SchedulePending] + t.Keys[firn.ScheduleFailed] }
 
 func (t *Totals) encode() []byte {
 	if *t == (Totals{}) {

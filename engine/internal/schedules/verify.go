@@ -33,6 +33,10 @@ func (c *Checker) Check(key, value []byte) error {
 			return keys.DamagedValue(key, value)
 		}
 		_, err = c.Reader.setAt(v.Key, v.Set)
+	case *Review:
+		if v.Sweepable > v.Goal || v.Goal > c.Head {
+			return keys.DamagedValue(key, value)
+		}
 	case orderEntry:
 		_, err = c.Reader.ordered(key)
 	case []command.Write:
@@ -109,6 +113,8 @@ func parseAny(key, value []byte) (any, error) {
 		return parse(key, value, readReceipt)
 	case is(kindTotals) && len(key) == kindBytes:
 		return parse(key, value, readTotals)
+	case is(kindReview) && len(key) == kindBytes:
+		return parse(key, value, readReview)
 	case is(kindOrder) && len(key) > orderBytes:
 		return orderEntry{firn.ScheduleState(key[kindBytes]), binary.BigEndian.Uint64(key[kindBytes+1:]), string(key[orderBytes:])}, nil
 	case is(kindPayload) && len(key) == payloadBytes && key[payloadBytes-1] == 0:

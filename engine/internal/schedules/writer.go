@@ -13,8 +13,9 @@ type writer struct {
 	*Reader
 	batch  *pebble.Batch
 	totals Totals
-	lowest []byte // of the o keys of pending schedules that it has written
-	err    error  // the first of the batch
+	lowest []byte   // of the o keys of pending schedules that it has written
+	added  []string // the stored keys that it has used for the first time
+	err    error    // the first of the batch
 }
 
 // put writes a value, or removes the key if value is nil.
@@ -34,6 +35,8 @@ func (w *writer) replace(before, after *Schedule) {
 	if before != nil {
 		w.put(before.orderKey(), nil)
 		w.totals.Keys[before.State]--
+	} else {
+		w.added = append(w.added, after.Key)
 	}
 	if after == nil {
 		w.put(latestKey(before.Key), nil)

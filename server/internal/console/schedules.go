@@ -61,6 +61,12 @@ func showSchedule(v *visit) (answer, error) {
 	}
 	route := link("/v1/schedule", params{"key": key})
 	s, err := get[scheduleView](v, route)
+	if id := v.param("id"); id != "" && id != s.ID.String() { // several teams may have the key
+		byID := link("/v1/schedule", params{"key": id})
+		if listed, missing := get[scheduleView](v, byID); missing == nil {
+			s, key, route, err = listed, id, byID, nil
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -71,5 +77,5 @@ func showSchedule(v *visit) (answer, error) {
 		lines = append(lines, streamCommand(key, "schedule", "retry"), streamCommand(key, "schedule", "cancel"))
 	}
 	s.Commands = v.commands(route, lines...)
-	return page{template: "schedule", data: s, Title: key, Section: "schedules"}, nil
+	return page{template: "schedule", data: s, Title: s.Key, Section: "schedules"}, nil
 }

@@ -57,6 +57,9 @@ func (s *Service) appendAt(ctx context.Context, actor string, at time.Time, writ
 
 // appendItem checks the writes and encodes them as an item.
 func (s *Service) appendItem(ctx context.Context, actor string, at time.Time, writes []command.Write) (item []byte, events int, err error) {
+	if err := s.findSchedules(actor, writes); err != nil {
+		return nil, 0, err
+	}
 	events, err = s.checkAppend(ctx, writes)
 	if err != nil {
 		return nil, events, err

@@ -7,52 +7,89 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/server/internal/security"
 )
 
-// requireScheduleOps checks that a user may append to the streams of the schedules that
-// the operations find. Another schedule may have the key when they are applied, so it
-// notes in each operation which streams it has checked.
-func (g Guard) requireScheduleOps(a *security.Account, writes []command.Write) error {
-	for i := range writes {
-		op := writes[i].Schedule
-		if op == nil {
-			continue
-		}
-		r, err := g.s.current()
-		if err != nil {
-			return err
-		}
-		streams, err := r.Engine.ScheduleStreams(op)
-		if err != nil {
-			return err
-		}
-		if !mayAppendToAll(a, streams) {
-			return firn.Errorf(firn.ErrForbidden, "the user %s may not change the schedule %.128q: that needs the right append on all its streams", a.Name, op.Key)
-		}
-		for _, w := range op.Writes {
-			if len(w.Records) > 0 {
-				streams = append(streams, string(w.Stream))
-			}
-		}
-		slices.Sort(streams)
-		op.Limited, op.Allowed = true, slices.Compact(streams)
+// scheduleCaller returns a user as the engine needs it to tell schedules with one key apart.
+func scheduleCaller(a *security.Account) engine.ScheduleCaller {
+	if a.Admin() {
+		return engine.ScheduleCaller{Name: a.Name}
 	}
-	return nil
+	return engine.ScheduleCaller{Name: a.Name, Sees: func(streams []string) bool { return mayAppendToAll(a, streams) }}
 }
 
 func mayAppendToAll(a *security.Account, streams []string) bool {
 	return !slices.ContainsFunc(streams, func(stream string) bool { return !a.Covers(firn.RightAppend, stream) })
 }
 
-// seesSchedule reports whether the caller may see a schedule. It removes the details of a
-// conflict if they may be about a stream that the caller must not read.
-func (who principal) seesSchedule(info *firn.ScheduleInfo) bool {
-	if info.State == firn.ScheduleSkipped && !who.CoversAll(firn.RightRead, "") {
-		info.Reason.Message = "a condition or an expectation did not hold; users who may read every stream see which"
+// requireScheduleOps finds the schedules that a user with limited rights means. It refuses
+// to set a schedule again that the user has seen only in part, which would drop the rest.
+func (g Guard) requireScheduleOps(a *security.Account, writes []command.Write) error {
+	if !command.HasSchedules(writes) {
+		return nil
 	}
-	return mayAppendToAll(who.Account, info.Streams)
+	r, err := g.s.current()
+	if err != nil {
+		return err
+	}
+	_, ops := command.SplitSchedules(writes)
+	for _, op := range ops {
+		if _, err := firn.ParseID(op.CausationID); err != nil || op.Action != firn.ScheduleSet {
+			continue
+		}
+		if old, err := r.Engine.ScheduleFor(scheduleCaller(a), op.CausationID); err == nil && old.Key == op.Key {
+			if withhold(a, &old); old.Withheld {
+				return firn.ScheduleWithheld(op.Key)
+			}
+		}
+	}
+	return r.Engine.FindSchedules(scheduleCaller(a), writes)
+}
+
+// withhold removes from a schedule what a user may not read, unless the user has set it:
+// conditions on other streams, events, and a reason that could quote either.
+func withhold(a *security.Account, info *firn.ScheduleInfo) {
+	mayJudge := func(w firn.Write) bool {
+		if w.Condition != nil {
+			return requireCondition(a, w.Condition) == nil
+		}
+		return a.Covers(firn.RightRead, w.Stream) || a.Covers(firn.RightAppend, w.Stream)
+	}
+	hidesConditions := slices.ContainsFunc(info.Writes, func(w firn.Write) bool { return !mayJudge(w) })
+	if info.Actor != a.Name {
+		all := len(info.Writes)
+		info.Writes = slices.DeleteFunc(info.Writes, func(w firn.Write) bool {
+			return !mayJudge(w) || len(w.Drafts) > 0 && !a.Covers(firn.RightRead, w.Stream)
+		})
+		info.Withheld = len(info.Writes) < all
+	}
+	switch {
+	case info.State == firn.ScheduleSkipped && hidesConditions:
+		info.Reason.Message = "a condition or an expectation did not hold; users who may read the streams of all its conditions see which"
+	case info.Reason != nil && info.Reason.Kind != firn.ErrConflict && info.Withheld:
+		info.Reason.Message = info.Reason.Kind.String() + "; users who may read all of the schedule see the details"
+	}
+}
+
+// seesListed reports whether a user may see a schedule of a list, and withholds its reason
+// as Schedule would.
+func seesListed(e *engine.Engine, a *security.Account, info *firn.ScheduleInfo) bool {
+	if !mayAppendToAll(a, info.Streams) {
+		return false
+	}
+	if info.Reason == nil || a.CoversAll(firn.RightRead, "") {
+		return true
+	}
+	whole, err := e.ScheduleFor(scheduleCaller(a), info.ID.String())
+	if err != nil || whole.ID != info.ID { // it was replaced meanwhile
+		info.Reason.Message = info.Reason.Kind.String()
+		return true
+	}
+	withhold(a, &whole)
+	info.Reason = whole.Reason
+	return true
 }
 
 func (g Guard) requireSchedules(ctx context.Context, c *firn.Consistency) (principal, error) {
@@ -73,10 +110,8 @@ func (g Guard) Schedule(ctx context.Context, key string) (firn.ScheduleInfo, err
 	if err != nil {
 		return firn.ScheduleInfo{}, err
 	}
-	info, err := r.Engine.Schedule(key)
-	if err == nil && !who.seesSchedule(&info) {
-		return firn.ScheduleInfo{}, firn.ScheduleNotFound(key)
-	}
+	info, err := r.Engine.ScheduleFor(scheduleCaller(who.Account), key)
+	withhold(who.Account, &info)
 	return info, err
 }
 
@@ -86,7 +121,11 @@ func (g Guard) Schedules(ctx context.Context, q firn.ScheduleQuery) iter.Seq2[fi
 	if err != nil {
 		return failed[firn.ScheduleInfo](err)
 	}
-	return g.s.schedules(ctx, q, who.seesSchedule)
+	r, err := g.s.current()
+	if err != nil {
+		return failed[firn.ScheduleInfo](err)
+	}
+	return g.s.schedules(ctx, q, func(info *firn.ScheduleInfo) bool { return seesListed(r.Engine, who.Account, info) })
 }
 
 // CancelSchedules is [Store.CancelSchedules], for those that the caller may see.

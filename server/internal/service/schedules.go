@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -12,6 +13,20 @@ import (
 )
 
 var _, _ firn.Scheduler = Store{}, Guard{}
+
+// findSchedules notes which schedules an actor with all rights means by the keys of its
+// operations. For other users the guard has done that.
+func (s *Service) findSchedules(actor string, writes []command.Write) error {
+	i := slices.IndexFunc(writes, func(w command.Write) bool { return w.Schedule != nil })
+	if i < 0 || writes[i].Schedule.Limited {
+		return nil
+	}
+	r, err := s.current()
+	if err != nil {
+		return err
+	}
+	return r.Engine.FindSchedules(engine.ScheduleCaller{Name: actor}, writes)
+}
 
 // checkScheduling is checkAppend for an append with operations on schedules. What it
 // schedules is checked like an append of its own.
@@ -142,7 +157,7 @@ func cancelSchedules(ctx context.Context, caller firn.Scheduler, send func(conte
 				if err != nil {
 					return cancelled, err
 				}
-				writes, q.After = append(writes, firn.CancelSchedule(info.Key)), info.Cursor()
+				writes, q.After = append(writes, firn.CancelSchedule(info.ID.String())), info.Cursor() // others may have its key
 			}
 			if len(writes) == 0 {
 				break

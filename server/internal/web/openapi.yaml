@@ -1484,6 +1484,7 @@ components:
         reschedule: {type: string}
         cancel: {type: string}
         due: {$ref: "#/components/schemas/Due"}
+        withheld: {type: boolean, description: Events or conditions that the caller may not read are left out}
         events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}, description: Without `id` and `causation_id`}
         conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: Judged when it fires}
         id: {type: string, format: uuid, description: "Sent again, it changes nothing. Not together with an Idempotency-Key"}

@@ -58,8 +58,8 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 	}{
 		"GET /v1/schedule":          {"?key=k", "", 403, 404, 200, ""},
 		"PUT /v1/schedule":          {"", schedule, 403, 403, 200, ""},
-		"POST /v1/schedule/move":    {"", `{"key":"k","due":"2h"}`, 403, 403, 200, ""},
-		"POST /v1/schedule/cancel":  {"", `{"key":"k"}`, 403, 403, 200, ""},
+		"POST /v1/schedule/move":    {"", `{"key":"k","due":"2h"}`, 403, 200, 200, `"state":"none"`},
+		"POST /v1/schedule/cancel":  {"", `{"key":"k"}`, 403, 200, 200, `"state":"none"`},
 		"POST /v1/schedule/retry":   {"", `{"key":"k"}`, 403, 404, 409, ""},
 		"GET /v1/schedules":         {"", "", 403, 200, 200, `"schedules":[]`},
 		"GET /v1/schedules/status":  {"", "", 200, 200, 200, `"pending":0`},

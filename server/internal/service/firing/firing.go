@@ -64,8 +64,14 @@ func (l *Loop) Run(ctx context.Context) {
 	}
 }
 
-// step fires the first schedules that are due, and returns when to look again.
+// step continues a review, fires the first schedules that are due, and returns when to
+// look again.
 func (l *Loop) step(ctx context.Context) (wait time.Duration, err error) {
+	if l.Engine.ReviewingSchedules() { // applying this step signals if another is needed
+		if _, err := l.Log.Propose(ctx, command.AppendItem(nil, &command.ReviewSchedules{})); err != nil {
+			return retryPause, err
+		}
+	}
 	status, err := l.Engine.ScheduleStatus()
 	if err != nil {
 		return waitMax, err

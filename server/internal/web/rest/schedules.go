@@ -17,6 +17,7 @@ import (
 func scheduleOf(s *firn.ScheduleInfo) httpapi.Schedule {
 	out := httpapi.Schedule{
 		Key: s.Key, State: s.State.String(), Due: s.Due, Streams: s.Streams, EventCount: s.Events, Position: s.Position, ID: s.ID, Actor: s.Actor,
+		Withheld: s.Withheld,
 	}
 	if s.Reason != nil {
 		out.ReasonKind, out.Reason = s.Reason.Kind.String(), s.Reason.Message

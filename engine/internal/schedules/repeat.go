@@ -1,0 +1,113 @@
+package schedules
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/record"
+)
+
+// Repetitions returns the results of the operations that were made before, with zero
+// values for the others, and the position at which the last of their appends has ended.
+// An id that was used with another due time or other writes is an ErrIDReused. intact
+// reports whether the writes of a schedule are to be compared; nil: neither they nor the time.
+func (r *Reader) Repetitions(ops []*command.ScheduleOp, now int64, intact func(*Schedule) (bool, error)) (results []firn.ScheduleResult, end firn.Position, err error) {
+	results = make([]firn.ScheduleResult, len(ops))
+	for i, op := range ops {
+		made, err := load(r, receiptKey(op.ID), readReceipt)
+		if err != nil {
+			return nil, 0, err
+		}
+		if made == nil {
+			continue
+		}
+		s, err := r.setAt(made.Key, made.Set)
+		if err != nil {
+			return nil, 0, err
+		}
+		same := made.Action == op.Action && (givenKey(made.Key) == op.Key || s.hasID(op.Key))
+		if same && intact != nil {
+			same, err = r.sameContent(op, made, s, intact)
+		}
+		if err != nil {
+			return nil, 0, err
+		}
+		if !same {
+			return nil, 0, firn.ScheduleIDReused(op.ID)
+		}
+		results[i] = s.result(op.Key, now)
+		results[i].Repeated, end = true, max(end, made.End)
+	}
+	return results, end, nil
+}
+
+// hasID reports whether a text is the id of s. s may be nil.
+func (s *Schedule) hasID(text string) bool {
+	id, err := firn.ParseID(text)
+	return s != nil && err == nil && id == s.ID
+}
+
+// sameContent compares an operation with the one that has left a receipt. A receipt is kept
+// for good, so it has no hash of the writes, by which erased content could be guessed.
+func (r *Reader) sameContent(op *command.ScheduleOp, made *receipt, s *Schedule, intact func(*Schedule) (bool, error)) (bool, error) {
+	if made.Given.Kind != givenNothing && made.Given != dueGiven(op) {
+		return false, nil
+	}
+	if op.Action != firn.ScheduleSet {
+		return true, nil
+	}
+	if ok, err := intact(s); !ok {
+		return true, err
+	}
+	stored, err := r.writes(s)
+	return stored == nil || slices.EqualFunc(stored, op.Writes, sameWrite), err
+}
+
+// sameWrite ignores what a condition has from a read, because a retry may have read again.
+func sameWrite(a, b command.Write) bool {
+	if x, y := a.Condition, b.Condition; x != nil && y != nil {
+		return x.FailIfEventsMatch.Equal(y.FailIfEventsMatch) && x.Stream == y.Stream && x.Category == y.Category && x.Prefix == y.Prefix
+	}
+	return bytes.Equal(a.Stream, b.Stream) && a.Expect == b.Expect && slices.EqualFunc(a.Records, b.Records, sameRecord)
+}
+
+func sameRecord(a, b []byte) bool {
+	x, errA := record.ParseDraft(a)
+	y, errB := record.ParseDraft(b)
+	return errA == nil && errB == nil && x.SameContent(&y)
+}
+
+// keptEverywhere reports whether no node can have erased the writes of a schedule.
+func (a *Applier) keptEverywhere(s *Schedule) (bool, error) {
+	for _, stream := range s.Streams {
+		if lost, err := a.log.MayBeErased(stream); lost || err != nil {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// given is the due time as an operation has given it.
+type given struct {
+	Kind  byte
+	Value int64
+}
+
+const (
+	givenNothing  = 0 // a cancellation, or an operation before command.VersionDeadlines
+	givenMoment   = 1 // µs since 1970
+	givenDuration = 2 // µs, rounded up as the TCP protocol does
+)
+
+func dueGiven(op *command.ScheduleOp) given {
+	due := record.Micros(op.DueFrom(record.Time(0)))
+	switch {
+	case op.In != nil:
+		return given{givenDuration, due}
+	case !op.Due.IsZero():
+		return given{givenMoment, due}
+	}
+	return given{}
+}
