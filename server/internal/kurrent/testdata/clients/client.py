@@ -91,6 +91,8 @@ class ClientTest(unittest.TestCase):
             subscription.nack(first := next(subscription), action="park")
             subscription.ack(second := next(subscription))
             self.assertEqual(client.get_subscription_info(group).parked_message_count, 1)
+            parked = client.get_stream(f"$persistentsubscription-$all::{group}-parked", resolve_links=True)
+            self.assertEqual(types(parked), "A")
             client.replay_parked_events(group)
             self.assertEqual(types([first, second, next(subscription)]), "ABA")
         client.update_subscription_to_all(group, max_retry_count=3)
@@ -111,6 +113,25 @@ class ClientTest(unittest.TestCase):
         client.tombstone_stream(stream, current_version=3)
         self.assertRaises(exceptions.StreamIsDeletedError, client.get_stream, stream)
         self.assertRaises(exceptions.StreamIsDeletedError, self.append, "E")
+
+    def test_outdated_metadata_deletes_nothing(self) -> None:
+        client, stream = self.client, self.stream
+        self.append("A")
+        client.delete_stream(stream, current_version=0)
+        metadata, version = client.get_stream_metadata(stream)
+        self.append("B")
+        with self.assertRaises(exceptions.WrongCurrentVersionError):
+            client.set_stream_metadata(stream, metadata=metadata, current_version=version)
+        self.assertEqual(types(client.get_stream(stream)), "B")
+
+    def test_indexes(self) -> None:
+        position = self.append("A")
+        self.append("B")
+        self.assertEqual(types(self.client.read_index("$idx-ce-order", commit_position=position)), "AB")
+        with self.client.subscribe_to_index("$idx-et-B", commit_position=position) as subscription:
+            self.assertEqual(next(subscription).type, "B")
+        with self.assertRaisesRegex(exceptions.GrpcError, "has no index"):
+            list(self.client.read_index("$idx-user-large"))
 
     def test_gossip_and_projections(self) -> None:
         self.assertEqual([m.state for m in self.client.read_gossip()].count("NODE_STATE_LEADER"), 1)
