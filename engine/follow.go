@@ -33,6 +33,8 @@ type Follower struct {
 	floorTime int64         // µs; the same for times
 	revision  uint64        // the first wanted revision of stream
 
+	withDeleted bool // set by FollowWithDeleted, then only read
+
 	// Set by FollowWithHidden, then only read.
 	withHidden bool
 	until      firn.Position // 0: there is no end
@@ -211,7 +213,7 @@ func (f *Follower) fill(ctx context.Context, now time.Time) ([]lookup.Event, err
 		return nil, err
 	}
 	f.matching = matching
-	b := lookup.Bound{Position: f.state.Progress.Head, Time: record.Micros(now), WithHidden: f.withHidden}
+	b := lookup.Bound{Position: f.state.Progress.Head, Time: record.Micros(now), WithHidden: f.withHidden, WithDeleted: f.withDeleted}
 	if f.src == nil {
 		src, err := f.past(b)
 		if err != nil {

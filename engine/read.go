@@ -38,7 +38,7 @@ const (
 func (e *Engine) Read(ctx context.Context, q firn.Query, now time.Time) iter.Seq2[firn.Event, error] {
 	return func(yield func(firn.Event, error) bool) {
 		var decoder record.Decoder
-		for found, err := range e.read(ctx, q, now) {
+		for found, err := range e.read(ctx, q, now, false) {
 			var event firn.Event
 			if err == nil {
 				event, err = decoder.Join(found.Stream, &found.Node, bytes.Clone(found.Client))
@@ -53,8 +53,12 @@ func (e *Engine) Read(ctx context.Context, q firn.Query, now time.Time) iter.Seq
 // Records returns the same events as Read, in their stored form. The bytes are
 // valid until the next step.
 func (e *Engine) Records(ctx context.Context, q firn.Query, now time.Time) iter.Seq2[record.Stored, error] {
+	return e.records(ctx, q, now, false)
+}
+
+func (e *Engine) records(ctx context.Context, q firn.Query, now time.Time, withDeleted bool) iter.Seq2[record.Stored, error] {
 	return func(yield func(record.Stored, error) bool) {
-		for found, err := range e.read(ctx, q, now) {
+		for found, err := range e.read(ctx, q, now, withDeleted) {
 			stored, err := checkedRecord(found, err)
 			if !yield(stored, err) || err != nil {
 				return
@@ -77,10 +81,10 @@ func checkedRecord(found *lookup.Event, err error) (record.Stored, error) {
 
 // read returns the events that the query selects. It verifies the node part of
 // each, but not the client part.
-func (e *Engine) read(ctx context.Context, q firn.Query, now time.Time) iter.Seq2[*lookup.Event, error] {
+func (e *Engine) read(ctx context.Context, q firn.Query, now time.Time, withDeleted bool) iter.Seq2[*lookup.Event, error] {
 	return func(yield func(*lookup.Event, error) bool) {
 		s := e.published.Load()
-		src, b, err := e.source(s, &q, now)
+		src, b, err := e.source(s, &q, now, withDeleted)
 		if err != nil {
 			yield(nil, pebbledb.WrapDamage(err))
 			return
@@ -153,7 +157,7 @@ func (e *Engine) fill(ctx context.Context, s *lookup.State, src source, want int
 
 // source returns the source for a query, or nil if the result is empty, and the
 // query's bound.
-func (e *Engine) source(s *lookup.State, q *firn.Query, now time.Time) (source, lookup.Bound, error) {
+func (e *Engine) source(s *lookup.State, q *firn.Query, now time.Time, withDeleted bool) (source, lookup.Bound, error) {
 	if err := e.enter(); err != nil {
 		return nil, lookup.Bound{}, err
 	}
@@ -164,6 +168,7 @@ func (e *Engine) source(s *lookup.State, q *firn.Query, now time.Time) (source, 
 	if err != nil {
 		return nil, b, err
 	}
+	b.WithDeleted = withDeleted
 	src, err := e.sourceAsOf(&l, q, b)
 	return src, b, err
 }

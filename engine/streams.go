@@ -198,7 +198,7 @@ func (s *streamList) findMatching(ctx context.Context) error {
 		return nil
 	}
 	q := firn.Query{Match: *s.query.Match, Category: s.query.Category, StreamPrefixes: []string{s.query.Prefix}, System: s.query.System, Bound: s.query.Bound}
-	src, _, err := s.engine.source(s.state, &q, s.now)
+	src, _, err := s.engine.source(s.state, &q, s.now, false)
 	if err != nil {
 		return err
 	}

@@ -79,7 +79,7 @@ func (f *Follower) StillVisible(events []Followed, now time.Time) ([]Followed, e
 	for i := range events {
 		places[i] = Place{events[i].Stream, events[i].Revision}
 	}
-	hidden, err := f.engine.Hidden(places, now)
+	hidden, err := f.engine.hiddenAsOf(s, lookup.Bound{Position: s.Progress.Head, Time: record.Micros(now), WithDeleted: f.withDeleted}, places)
 	if err != nil {
 		return events, err
 	}

@@ -45,6 +45,11 @@ type Config struct {
 
 	HTTP HTTPConfig // which hosts, web pages and proxies the HTTP port trusts
 
+	// KurrentDBShowDeleted keeps soft-deleted and expired events in $all and its
+	// subscriptions until a scavenge, as KurrentDB does. It needs Listen.KurrentDB, and
+	// should be the same on all nodes.
+	KurrentDBShowDeleted bool
+
 	// RequireUsers refuses every call without the AdminToken until there is a
 	// user.
 	RequireUsers bool
@@ -187,6 +192,9 @@ func (c *Config) check() error {
 	}
 	if c.Dir == "" {
 		fault("there is no data directory; name one")
+	}
+	if c.KurrentDBShowDeleted && c.Listen.KurrentDB == "" {
+		fault("deleted events are to be shown to KurrentDB's clients, but they have no port; give --kurrentdb host:port")
 	}
 	for _, port := range []struct {
 		name               string

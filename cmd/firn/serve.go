@@ -97,6 +97,7 @@ the certificate of a node that adds itself.`,
 	f.StringVar(&o.Advertise.HTTP, "advertise-http", "", "where its HTTP is reached (default: --http)")
 	f.StringVar(&o.Listen.KurrentDB, "kurrentdb", "", "where KurrentDB's clients connect (default: none)")
 	f.StringVar(&o.Advertise.KurrentDB, "advertise-kurrentdb", "", "where KurrentDB's clients reach it (default: --kurrentdb)")
+	f.BoolVar(&o.KurrentDBShowDeleted, "kurrentdb-show-deleted", false, "as in KurrentDB, $all and its subscriptions have soft-deleted and expired events until a scavenge")
 	local.AddHTTPFlags(f, &o.HTTP)
 	flags.AddList(f, &o.bootstrap, "bootstrap", "the first nodes of a new cluster, id=peer-address")
 	f.StringVar(&o.Join, "join", "", "the client address of a node of the cluster to join")

@@ -28,6 +28,8 @@ type Options struct {
 	Epoch   uint64 // identifies the leadership: the Raft term
 	Now     func() time.Time
 	Logger  *slog.Logger
+
+	WithDeleted bool // soft-deleted and expired events are delivered until a scavenge
 }
 
 // Coordinator delivers a group's events to its consumers while this node is the

@@ -19,8 +19,14 @@ import (
 // hidden reports for each event whether the group's consumers may no longer see it. It
 // is the only place that decides this.
 func (c *Coordinator) hidden(events []engine.Place) ([]bool, error) {
+	if c.o.WithDeleted {
+		return c.o.Engine.HiddenWithDeleted(events)
+	}
 	return c.o.Engine.Hidden(events, c.o.Now())
 }
+
+// WithDeleted returns [Options.WithDeleted].
+func (c *Coordinator) WithDeleted() bool { return c.o.WithDeleted }
 
 func (c *Coordinator) hiddenItems(items []*item) ([]bool, error) {
 	places := make([]engine.Place, len(items))

@@ -24,6 +24,8 @@ type Options struct {
 	// When Cut is closed, Next stops waiting and returns ErrCut. nil: never.
 	Cut <-chan struct{}
 
+	WithDeleted bool // see [engine.Engine.FollowWithDeleted]
+
 	Closed func() // called once by Close; default nothing
 }
 
@@ -76,8 +78,12 @@ func Open(e *engine.Engine, q firn.Query, o Options) (*Subscription, error) {
 	if err := CheckHistory(e, q.History); err != nil {
 		return nil, err
 	}
+	follow := e.Follow
+	if o.WithDeleted {
+		follow = e.FollowWithDeleted
+	}
 	var err error
-	if s.f, err = e.Follow(q); err != nil {
+	if s.f, err = follow(q); err != nil {
 		return nil, err
 	}
 	s.sent = s.f.At()

@@ -15,7 +15,8 @@ type Bound struct {
 	Time     int64 // µs
 	Open     bool  // the point is a moment to which later events may still belong
 
-	WithHidden bool // a scan leaves out only what is gone
+	WithHidden  bool // a scan leaves out only what is gone
+	WithDeleted bool // deletes and limits hide nothing until a scavenge
 }
 
 // Bound converts a point into a bound. A point after the head means the head.

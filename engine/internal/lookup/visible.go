@@ -54,6 +54,9 @@ func (l *Reader) firstVisible(stream string, b Bound) (uint64, error) {
 	if b.WithHidden {
 		return l.FirstKept(stream)
 	}
+	if b.WithDeleted {
+		return l.firstRecoverable(stream)
+	}
 	limited, err := l.limitedByCategory(stream)
 	if err != nil {
 		return 0, err
@@ -65,6 +68,24 @@ func (l *Reader) firstVisible(stream string, b Bound) (uint64, error) {
 	}
 	st, err := l.Status(stream, b)
 	return st.First, err
+}
+
+// firstRecoverable returns the first revision that no tombstone, truncation or
+// scavenge hides. It does not depend on whether this node has swept.
+func (l *Reader) firstRecoverable(stream string) (uint64, error) {
+	head := l.State.Progress.Head
+	_, newest, err := l.Life(stream, head)
+	if err != nil {
+		return 0, err
+	}
+	if newest != nil && newest.Tombstoned > 0 {
+		return l.NextAt(stream, head)
+	}
+	first, err := l.Gone(stream, newest)
+	if newest != nil {
+		first = max(first, newest.Truncated)
+	}
+	return first, err
 }
 
 // statusAsOf returns the state of a stream as it was at the bound, without later

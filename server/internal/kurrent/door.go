@@ -36,12 +36,14 @@ const (
 	workers = 256
 )
 
-// Options configure a door. Only the TLS fields may be left out.
+// Options configure a door. Only the TLS fields and ShowDeleted may be left out.
 type Options struct {
 	Limits         wire.Limits
 	MaxConnections int
 	TLS            *tls.Config // with GetConfigForClient; nil: no TLS
 	Logger         *slog.Logger
+
+	ShowDeleted bool // $all has soft-deleted and expired events until a scavenge; see also FollowsAll
 
 	// How this node reaches the leader's door, and verifies that it is a node's.
 	Dial    func(ctx context.Context, address string) (net.Conn, error)

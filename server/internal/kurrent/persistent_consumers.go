@@ -27,7 +27,7 @@ func (s persistent) join(ctx context.Context, c *consumer) error {
 	if err := s.consumers.add(c); err != nil {
 		return err
 	}
-	if c.group, err = s.guard.Consume(ctx, c.def.groupName(), uint32(c.window)); err != nil {
+	if c.group, err = s.guard.ConsumeWithDeleted(ctx, c.def.groupName(), uint32(c.window)); err != nil {
 		s.consumers.remove(c)
 	}
 	return c.def.translate(err)

@@ -127,6 +127,12 @@ func definitionOf(g *firn.Group) (def definition, ok bool) {
 	return def, ok
 }
 
+// FollowsAll reports whether a group is a persistent subscription to $all.
+func FollowsAll(g *firn.Group) bool {
+	def, ok := definitionOf(g)
+	return ok && def.Stream == allName
+}
+
 func (def *definition) source() (source, error) {
 	if def.Stream == allName {
 		return allSource(def.Filter, false)

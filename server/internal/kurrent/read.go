@@ -103,6 +103,8 @@ func (r *reader) checkMetadataStream(ctx context.Context) error {
 	return err
 }
 
+func (r *reader) showsDeleted() bool { return r.kind == allStream && r.door.o.ShowDeleted }
+
 func (r *reader) backwards() bool { return r.options.ReadDirection == pb.ReadReq_Backwards }
 
 func (r *reader) read(ctx context.Context) (err error) {
@@ -115,7 +117,11 @@ func (r *reader) read(ctx context.Context) (err error) {
 		q.Limit = min(count, kurrentdb.End)
 	}
 	sent := uint64(0)
-	for record, err := range r.door.guard.Records(ctx, q) {
+	records := r.door.guard.Records
+	if r.showsDeleted() {
+		records = r.door.guard.RecordsWithDeleted
+	}
+	for record, err := range records(ctx, q) {
 		if err != nil {
 			return err
 		}

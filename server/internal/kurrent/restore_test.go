@@ -34,11 +34,12 @@ func (s *session) restored(lose func()) *session {
 		Dir: dir, Progress: func(uint64, uint64) {},
 		Fill: func(data string) error { return place.Copy(s.ctx, m, vfs.Default, data, func(int64) {}) },
 	}))
-	return startNode(s.T, server.Config{Dir: dir})
+	restored, _ := startNode(s.T, server.Config{Dir: dir})
+	return restored
 }
 
 // startNode starts a cluster of one, and connects to its door.
-func startNode(t *testing.T, c server.Config) *session {
+func startNode(t *testing.T, c server.Config) (*session, *server.Node) {
 	c.Listen = server.Addresses{Client: servertest.FreeAddress(t), Peer: servertest.FreeAddress(t), KurrentDB: servertest.FreeAddress(t)}
 	c.ID, c.Bootstrap = "n1", []server.Member{{ID: "n1", Peer: c.Listen.Peer}}
 	c.DiskReserve, c.Logger = 16<<20, slog.New(slog.DiscardHandler)
@@ -49,7 +50,7 @@ func startNode(t *testing.T, c server.Config) *session {
 		must(0, s.ctx.Err())
 		time.Sleep(10 * time.Millisecond)
 	}
-	return s
+	return s, node
 }
 
 func TestCheckpointsAfterARestore(t *testing.T) {

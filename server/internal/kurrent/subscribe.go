@@ -43,7 +43,11 @@ func (r *reader) subscribe(ctx context.Context) error {
 	if s.correlation != "" {
 		q.From = firn.PositionPoint(s.head + 1) // see sendCorrelated
 	}
-	following, err := s.door.guard.Follow(ctx, q)
+	follow := s.door.guard.Follow
+	if s.showsDeleted() {
+		follow = s.door.guard.FollowWithDeleted
+	}
+	following, err := follow(ctx, q)
 	if err != nil {
 		return err
 	}

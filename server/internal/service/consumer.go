@@ -35,6 +35,11 @@ type GroupConsumer interface {
 
 // Consume joins a group; see [firn.Groups.Consume].
 func (s *Service) Consume(ctx context.Context, name string, inFlight uint32) (*Consumer, error) {
+	return s.consume(ctx, name, inFlight, false)
+}
+
+// takesDeleted says that the consumer may be given deleted events, if the group has them.
+func (s *Service) consume(ctx context.Context, name string, inFlight uint32, takesDeleted bool) (*Consumer, error) {
 	r, err := s.current()
 	if err != nil {
 		return nil, err
@@ -42,6 +47,9 @@ func (s *Service) Consume(ctx context.Context, name string, inFlight uint32) (*C
 	c, err := s.coordinator(ctx, name)
 	if err != nil {
 		return nil, err
+	}
+	if c.WithDeleted() && !takesDeleted {
+		return nil, firn.Errorf(firn.ErrInvalid, "the group %s is a persistent subscription that delivers deleted events (--kurrentdb-show-deleted); consume it with a KurrentDB client", name)
 	}
 	u, err := c.Consume(inFlight)
 	if err != nil {

@@ -11,11 +11,15 @@ import (
 // Consume is [Service.Consume]. The consumer ends with an error when the rights
 // of the caller change; its unsettled events go to other consumers.
 func (g Guard) Consume(ctx context.Context, name string, inFlight uint32) (GroupConsumer, error) {
+	return g.consume(ctx, name, inFlight, false)
+}
+
+func (g Guard) consume(ctx context.Context, name string, inFlight uint32, takesDeleted bool) (GroupConsumer, error) {
 	const doing = "consume from a group"
 	if _, err := g.requireGroup(ctx, firn.RightConsume, doing, name); err != nil {
 		return nil, err
 	}
-	u, err := g.s.Consume(ctx, name, inFlight)
+	u, err := g.s.consume(ctx, name, inFlight, takesDeleted)
 	if err != nil {
 		return nil, err
 	}

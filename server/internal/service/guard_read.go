@@ -111,6 +111,10 @@ func readVisible[T any](ctx context.Context, g Guard, q firn.Query, read func(co
 // Follow is [Service.Follow]. The subscription ends with an error when the
 // rights of the caller change.
 func (g Guard) Follow(ctx context.Context, q firn.Query) (Subscription, error) {
+	return g.follow(ctx, q, false)
+}
+
+func (g Guard) follow(ctx context.Context, q firn.Query, withDeleted bool) (Subscription, error) {
 	if err := q.CheckSubscribe(); err != nil {
 		return nil, err
 	}
@@ -119,7 +123,7 @@ func (g Guard) Follow(ctx context.Context, q firn.Query) (Subscription, error) {
 		return nil, err
 	}
 	w := g.s.watch(who, nil)
-	f, err := g.s.follow(ctx, q, w)
+	f, err := g.s.follow(ctx, q, w, withDeleted)
 	if err != nil {
 		g.s.unwatch(w)
 		return nil, err

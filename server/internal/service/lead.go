@@ -176,7 +176,7 @@ func (l *lead) coordinateAll() (ended []*coordinated) {
 		if g == nil {
 			g = &coordinated{created: progress.Created, Coordinator: group.Start(group.Options{
 				Engine: l.replica.Engine, Log: l.replica.Log, Group: settings, Created: progress.Created, Epoch: l.term,
-				Now: l.service.options.Now, Logger: l.service.options.Logger,
+				Now: l.service.options.Now, Logger: l.service.options.Logger, WithDeleted: l.service.groupWithDeleted(&settings),
 			})}
 			l.groups[d.Name] = g
 		} else if g.version != d.Version || !slices.Equal(g.types, settings.Types) || !slices.Equal(g.prefixes, settings.TypePrefixes) {

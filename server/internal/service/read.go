@@ -14,8 +14,15 @@ import (
 // Records yields the selected events as encoded records. The bytes of a record
 // are valid until the next step.
 func (s *Service) Records(ctx context.Context, q firn.Query) iter.Seq2[record.Stored, error] {
+	return s.records(ctx, q, (*engine.Engine).Records)
+}
+
+// recordReader is a method of the engine.
+type recordReader func(*engine.Engine, context.Context, firn.Query, time.Time) iter.Seq2[record.Stored, error]
+
+func (s *Service) records(ctx context.Context, q firn.Query, from recordReader) iter.Seq2[record.Stored, error] {
 	return read(ctx, s, &q, func(e *engine.Engine, sh *shapes, asked firn.Query, again bool) iter.Seq2[record.Stored, error] {
-		records := e.Records(ctx, asked, s.options.Now())
+		records := from(e, ctx, asked, s.options.Now())
 		if q.Raw || !sh.any {
 			return records
 		}

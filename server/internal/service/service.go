@@ -32,6 +32,9 @@ type Options struct {
 	Refused  func(firn.Kind)                                       // called for each refused call; default nothing
 	Access   security.Rules                                        // who may call; by default everybody, while there are no users
 
+	// GroupWithDeleted selects the groups that deliver soft-deleted and expired events; nil: none.
+	GroupWithDeleted func(*firn.Group) bool
+
 	Connections *connections.Registry // of the doors; default: an empty one
 	Audit       *audit.Recorder       // nil: no audit
 }

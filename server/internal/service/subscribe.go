@@ -37,10 +37,11 @@ type Following struct {
 	*subscription.Subscription
 
 	// Set by Follow, then only read.
-	service *Service
-	engine  *engine.Engine
-	q       firn.Query // restricted to what the caller may see
-	watch   *watch     // nil: there is no caller to check
+	service     *Service
+	engine      *engine.Engine
+	q           firn.Query // restricted to what the caller may see
+	watch       *watch     // nil: there is no caller to check
+	withDeleted bool
 
 	p       shaper
 	again   bool          // events must be filtered after upcasting
@@ -56,10 +57,10 @@ func (s *Service) Follow(ctx context.Context, q firn.Query) (*Following, error) 
 	if err := q.CheckSubscribe(); err != nil {
 		return nil, err
 	}
-	return s.follow(ctx, q, nil)
+	return s.follow(ctx, q, nil, false)
 }
 
-func (s *Service) follow(ctx context.Context, q firn.Query, w *watch) (*Following, error) {
+func (s *Service) follow(ctx context.Context, q firn.Query, w *watch, withDeleted bool) (*Following, error) {
 	if planted.Is(planted.LagsCaughtUp) { // a replica's own end counts as the end
 		q.Consistency = firn.Consistency{Local: true}
 	}
@@ -67,7 +68,7 @@ func (s *Service) follow(ctx context.Context, q firn.Query, w *watch) (*Followin
 	if err != nil {
 		return nil, err
 	}
-	f := &Following{service: s, engine: r.Engine, q: q, watch: w}
+	f := &Following{service: s, engine: r.Engine, q: q, watch: w, withDeleted: withDeleted}
 	err = f.open()
 	if (q.Consistency.Local || q.Consistency.AtLeast > 0) && errors.Is(err, firn.ErrOtherHistory) && subscription.CheckHistory(r.Engine, q.History) == nil {
 		// What was noted may be ahead of this node only, and not of the cluster.
@@ -95,7 +96,7 @@ func (f *Following) open() error {
 	f.again = again
 	f.close()
 	open := &f.service.subscriptions
-	o := subscription.Options{Now: f.service.options.Now, Closed: func() { open.Add(-1) }}
+	o := subscription.Options{Now: f.service.options.Now, WithDeleted: f.withDeleted, Closed: func() { open.Add(-1) }}
 	if f.watch != nil {
 		o.Cut = f.watch.gone
 	}

@@ -28,6 +28,7 @@ func (r *run) report(end outcome) (_ *importer.Result, err error) {
 	r.result.Name, r.result.Lines, r.result.Events, r.result.Refused = r.Name, p.Read, p.Events, p.Refused
 	r.showSkipped()
 	r.showDifferences(end)
+	r.notef("start every node with --kurrentdb-show-deleted, so that subscribers of $all get soft-deleted and expired events until a scavenge, as they did")
 	switch {
 	case len(end.differences) > 0:
 		err = fmt.Errorf("this store and %s differ in %s; if both are meant to be the same, import into an empty store", r.source, count(len(end.differences), "stream"))
