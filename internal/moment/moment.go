@@ -67,11 +67,37 @@ func parse(text string) (_ time.Time, problem string) {
 	return t, problem
 }
 
-// resolve returns the moment at which the clocks of a zone show a time. Where the zone is
-// an offset and a name in brackets, the offset decides.
+// bracketed matches an optional offset and a zone in brackets, as in RFC 9557. Java puts UTC
+// or GMT before a zone that is itself an offset.
+var bracketed = regexp.MustCompile(`^([^\[]*)\[!?(?:(?:UTC|GMT)([+-]\d\d:\d\d)|([^\[\]]+))\](?:\[!?u-ca=(?:iso8601|gregory)\])?$`)
+
+// resolveBoth is resolve for an offset together with a zone, which must have that offset then.
+func resolveBoth(wall time.Time, offset, zone string) (_ time.Time, problem string) {
+	t, problem := resolve(wall, offset)
+	if problem != "" {
+		return t, problem
+	}
+	var agrees bool
+	if place, err := time.LoadLocation(zone); err == nil && place != time.Local {
+		_, seconds := t.In(place).Zone()
+		agrees = wall.Sub(t) == time.Duration(seconds)*time.Second
+	} else if byZone, problem := resolve(wall, zone); problem == "" {
+		agrees = byZone.Equal(t)
+	} else {
+		return time.Time{}, problem
+	}
+	if !agrees {
+		return time.Time{}, "has an offset that disagrees with its zone at that time; correct one of the two, or leave it out"
+	}
+	return t, ""
+}
+
+// resolve returns the moment at which the clocks of a zone show a time.
 func resolve(wall time.Time, zone string) (_ time.Time, problem string) {
-	if offset, name, ok := strings.Cut(zone, "["); ok && strings.HasSuffix(name, "]") {
-		zone = cmp.Or(offset, strings.TrimSuffix(name, "]"))
+	if m := bracketed.FindStringSubmatch(zone); m != nil {
+		if zone = m[2] + m[3]; m[1] != "" {
+			return resolveBoth(wall, m[1], zone)
+		}
 	}
 	for _, layout := range []string{"Z07:00", "Z0700", "Z07"} {
 		if t, err := time.Parse(layout, strings.ToUpper(zone)); err == nil {
