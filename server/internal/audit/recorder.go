@@ -18,7 +18,8 @@ const (
 	SignedIn = "SignedIn"
 	Refused  = "Refused"
 	Read     = "Read"
-	Dropped  = "Dropped" // entries of the type in Detail exceeded the limit
+	Operated = "Operated" // a change that no other stream records with its user
+	Dropped  = "Dropped"  // entries of the type in Detail exceeded the limit
 )
 
 // entriesMax is how many different entries of one type a batch takes. Each type has its

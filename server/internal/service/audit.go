@@ -37,6 +37,17 @@ func (g Guard) auditRead(who principal, what, name string) {
 	}
 }
 
+// auditAction records an operator's action, and returns its error. One that failed is
+// recorded too, since it may have been done in part.
+func (g Guard) auditAction(who principal, action string, err error) error {
+	if failed := asError(err); failed == nil {
+		g.audit(who, audit.Operated, action)
+	} else if failed.Kind != firn.ErrNotLeader { // the leader records it
+		g.audit(who, audit.Operated, fmt.Sprintf("%s (error: %s)", action, failed.Kind.String()))
+	}
+	return err
+}
+
 // target describes what a query selects, for auditRead.
 func target(q *firn.Query) (what, name string) {
 	switch {

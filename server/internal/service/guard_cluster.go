@@ -2,6 +2,8 @@ package service
 
 import (
 	"context"
+	"fmt"
+	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/replication"
@@ -55,16 +57,16 @@ func (g Guard) changeMembers(ctx context.Context, what, id string, change func(*
 	if err != nil {
 		return err
 	}
-	return g.s.changeMembers(what, who.Name, id, change)
+	return g.applyToMembers(who, what, id, change)
 }
 
-// changeMembers makes a change, and logs who asked for it.
-func (s *Service) changeMembers(what, actor, id string, change func(*replication.Node) error) error {
-	r, err := s.options.Node.Raft()
+// applyToMembers makes a change, and logs and audits who asked for it.
+func (g Guard) applyToMembers(who principal, what, id string, change func(*replication.Node) error) error {
+	r, err := g.s.options.Node.Raft()
 	if err != nil {
 		return err
 	}
 	err = change(r)
-	s.options.Logger.Info("cluster: "+what, "member", id, "actor", actor, "error", err)
-	return err
+	g.s.options.Logger.Info("cluster: "+what, "member", id, "actor", who.Name, "error", err)
+	return g.auditAction(who, strings.TrimSpace(fmt.Sprintf("%s node %.128s", what, id)), err)
 }

@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"errors"
+	"fmt"
 	"iter"
 	"slices"
 	"strings"
@@ -163,26 +164,35 @@ func (g Guard) ParkedAfter(ctx context.Context, name string, after firn.Position
 
 // Replay is [Service.Replay].
 func (g Guard) Replay(ctx context.Context, name string, which firn.ParkedSelection) (uint64, error) {
-	if _, err := g.requireGroup(ctx, firn.RightConsume, "replay what a group has parked", name); err != nil {
+	who, err := g.requireGroup(ctx, firn.RightConsume, "replay what a group has parked", name)
+	if err != nil {
 		return 0, err
 	}
-	return g.s.Replay(ctx, name, which)
+	n, err := g.s.Replay(ctx, name, which)
+	return n, g.auditAction(who, fmt.Sprintf("replay %d parked events of the group %.128s", n, name), err)
 }
 
 // Drop is [Service.Drop].
 func (g Guard) Drop(ctx context.Context, name string, which firn.ParkedSelection) (uint64, error) {
-	if _, err := g.requireGroup(ctx, firn.RightConsume, "drop what a group has parked", name); err != nil {
+	who, err := g.requireGroup(ctx, firn.RightConsume, "drop what a group has parked", name)
+	if err != nil {
 		return 0, err
 	}
-	return g.s.Drop(ctx, name, which)
+	n, err := g.s.Drop(ctx, name, which)
+	return n, g.auditAction(who, fmt.Sprintf("drop %d parked events of the group %.128s", n, name), err)
 }
 
 // Rewind is [Service.Rewind].
 func (g Guard) Rewind(ctx context.Context, name string, to firn.Point, dryRun bool) (firn.Rewound, error) {
-	if _, err := g.requireGroup(ctx, firn.RightConsume, "rewind a group", name); err != nil {
+	who, err := g.requireGroup(ctx, firn.RightConsume, "rewind a group", name)
+	if err != nil {
 		return firn.Rewound{}, err
 	}
-	return g.s.Rewind(ctx, name, to, dryRun)
+	done, err := g.s.Rewind(ctx, name, to, dryRun)
+	if dryRun {
+		return done, err
+	}
+	return done, g.auditAction(who, fmt.Sprintf("rewind the group %.128s to %s", name, to), err)
 }
 
 // WaitGroup is [Service.WaitGroup].

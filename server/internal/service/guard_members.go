@@ -29,7 +29,9 @@ func (g Guard) AddNode(ctx context.Context, id, peer string) error {
 	if err := g.s.options.Node.CheckMember(id, peer); err != nil {
 		return err
 	}
-	return g.s.changeMembers("add", actor, id, func(r *replication.Node) error {
+	caller, _ := security.CallerOf(ctx)
+	who := principal{caller: caller, Account: &security.Account{User: &security.User{Name: actor}}} // it may be a node, which is no user
+	return g.applyToMembers(who, "add", id, func(r *replication.Node) error {
 		if err := r.AddNonvoter(ctx, id, peer); err != nil {
 			return err
 		}
@@ -70,7 +72,7 @@ func (g Guard) RemoveNode(ctx context.Context, id string) error {
 		return err
 	}
 	defer g.s.changingMembers.unlock()
-	return g.s.changeMembers("remove", who.Name, id, func(r *replication.Node) error {
+	return g.applyToMembers(who, "remove", id, func(r *replication.Node) error {
 		if err := r.CheckRemove(id); err != nil {
 			return err
 		}

@@ -72,7 +72,8 @@ func (g Guard) Scavenge(ctx context.Context, id firn.ID, dry bool, progress func
 	if err != nil {
 		return wire.Scavenged{}, err
 	}
-	return g.s.Scavenge(ctx, who.Name, id, progress)
+	done, err := g.s.Scavenge(ctx, who.Name, id, progress)
+	return done, g.auditAction(who, "scavenge", err)
 }
 
 // Purge scavenges, and then returns once every member has purged, except for those
@@ -83,6 +84,10 @@ func (g Guard) Purge(ctx context.Context, id firn.ID, progress func(done, total 
 	if err != nil {
 		return wire.Purged{}, err
 	}
+	who, err := g.identify(ctx)
+	if err != nil {
+		return wire.Purged{}, err
+	}
 	members, err := g.s.options.Node.Purge(ctx, done.Position, progress)
-	return wire.Purged{Scavenged: done, Members: members}, err
+	return wire.Purged{Scavenged: done, Members: members}, g.auditAction(who, "purge", err)
 }

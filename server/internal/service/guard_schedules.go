@@ -144,7 +144,11 @@ func (g Guard) pauseSchedules(ctx context.Context, paused bool) error {
 	if err != nil {
 		return err
 	}
-	return g.s.pauseSchedules(ctx, who.Name, paused)
+	action := "resume schedules"
+	if paused {
+		action = "pause schedules"
+	}
+	return g.auditAction(who, action, g.s.pauseSchedules(ctx, who.Name, paused))
 }
 
 // ScheduleStatus is [Service.ScheduleStatus]. Every user may know whether schedules fire.

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"fmt"
 	"iter"
 
 	"github.com/firndb/firn"
@@ -48,6 +49,9 @@ func (g Guard) RemoveSnapshots(ctx context.Context, which wire.RemoveSnapshots) 
 	if err != nil {
 		return 0, err
 	}
+	defer func() {
+		err = g.auditAction(who, fmt.Sprintf("remove %d snapshots of the stream %s", removed, which.Stream), err)
+	}()
 	var last *command.RemoveSnapshots
 	for s, err := range r.Engine.Snapshots(ctx, which.Stream, g.s.options.Now()) {
 		if err != nil {
