@@ -2,6 +2,7 @@ package server
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/firndb/firn/replication"
@@ -24,12 +25,36 @@ func (h host) Warnings() (all []string) {
 		all = append(all, fmt.Sprintf("the store's time is %v ahead of this node's clock, since an event was appended with a clock that was wrong: new events carry the time %s until then",
 			ahead.Round(time.Second), h.env.Now().Add(ahead).UTC().Format(time.RFC3339)))
 	}
+	if status, err := r.engine.ScheduleStatus(); err == nil && status.Paused {
+		all = append(all, "schedules are paused: none fires until firn schedule resume")
+	}
+	if down := tagRulesWaitFor(r); down != nil {
+		all = append(all, fmt.Sprintf("rules for tags wait for nodes that are down (%s): queries and conditions with their keys are refused until these are back or removed; see firn upcaster tags",
+			strings.Join(down, ", ")))
+	}
 	return all
 }
 
 func stuckWarning(n replication.NodeStatus) string {
 	return fmt.Sprintf("member %s makes no progress: it has applied nothing for %v, and its lag is %d; check its link to the leader, its disk and its log",
 		n.ID, n.Stuck.Round(time.Second), n.Lag)
+}
+
+// tagRulesWaitFor returns the members that are down while a rule for tags is not in force.
+func tagRulesWaitFor(r *replica) (down []string) {
+	waiting := false
+	for _, rules := range r.engine.TagRules().Derivations {
+		waiting = waiting || rules.Since == 0
+	}
+	if !waiting {
+		return nil
+	}
+	for _, n := range r.raft.Status().Nodes {
+		if !n.Up {
+			down = append(down, n.ID)
+		}
+	}
+	return down
 }
 
 // storeAhead returns how far the time of the last event is ahead of this node's clock.

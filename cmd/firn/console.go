@@ -102,6 +102,8 @@ type session struct {
 	db       store
 	print    *output.Printer
 	patience *patience.Timer
+
+	askedPaused bool // see notePaused
 }
 
 func (c *console) newPrinter() (*output.Printer, error) {

@@ -68,6 +68,7 @@ func (s *session) create(d *definitionChange, o *changeFlags) error {
 
 // define makes the change and prints what is defined then.
 func (s *session) define(d *definitionChange) error {
+	tellDependents := s.watchDependents(d)
 	done, err := s.db.DefineWithID(s.ctx, d.id, d.class, d.name, d.source, d.expect)
 	if err != nil {
 		return unknownOutcome(err, []firn.ID{d.id}, func() string {
@@ -77,6 +78,7 @@ func (s *session) define(d *definitionChange) error {
 			return shell.Command(append(d.words, "--expect", d.expect.String(), "--id", d.id.String()))
 		})
 	}
+	defer tellDependents()
 	return s.defined(&done)
 }
 

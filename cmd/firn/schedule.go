@@ -20,7 +20,7 @@ func newScheduleCommand(c *console) *cobra.Command {
 early, and only if its conditions still hold. To set, move or cancel one in the
 same atomic step as other events, see firn append --help.`
 	cmd.AddCommand(
-		newScheduleSetCommand(c), newScheduleMoveCommand(c), newScheduleCancelCommand(c), newScheduleRetryCommand(c),
+		newScheduleSetCommand(c), newScheduleMoveCommand(c), newScheduleCancelCommand(c), newScheduleRetryCommand(c), newScheduleTakeOverCommand(c),
 		newScheduleListCommand(c), newScheduleShowCommand(c), newScheduleStatusCommand(c),
 		newSchedulePauseCommand(c, "pause", "Keep all schedules from firing; they can still be changed", store.PauseSchedules),
 		newSchedulePauseCommand(c, "resume", "Let schedules fire again, first those that are overdue", store.ResumeSchedules),

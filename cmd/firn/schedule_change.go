@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -115,5 +116,20 @@ func (s *session) noteSchedules(results []firn.ScheduleResult) {
 		case r.State != firn.SchedulePending && r.State != firn.ScheduleCancelled:
 			fmt.Fprintf(s.err, "firn: %q: already %s, at position %d\n", r.Key, r.State, r.Position)
 		}
+	}
+	if slices.ContainsFunc(results, func(r firn.ScheduleResult) bool { return r.State == firn.SchedulePending }) {
+		s.notePaused()
+	}
+}
+
+// notePaused says once that schedules are paused. The change is made, so a failure to find
+// out is no error.
+func (s *session) notePaused() {
+	if s.askedPaused {
+		return
+	}
+	s.askedPaused = true
+	if status, err := s.db.ScheduleStatus(s.ctx); err == nil && status.Paused {
+		fmt.Fprintln(s.err, "firn: schedules are paused: none fires until firn schedule resume")
 	}
 }

@@ -92,28 +92,3 @@ func runScheduleSet(s *session, op *firn.ScheduleOp, defaults appendLine, stdin 
 	}
 	return s.changeSchedules(op)
 }
-
-func newScheduleRetryCommand(c *console) *cobra.Command {
-	var o scheduleFlags
-	cmd := &cobra.Command{
-		Use:   "retry KEY [--due WHEN]",
-		Short: "Set a failed or skipped schedule again",
-		Long: `Set a failed or skipped schedule again, with the same events and conditions. They
-are appended in your name, not in that of the user who set it first.`,
-		Args: cmdline.Args("KEY"),
-		RunE: func(cmd *cobra.Command, words []string) error {
-			op, err := o.operation(firn.ScheduleSet, words[0])
-			if err != nil {
-				return err
-			}
-			return c.connected(cmd, func(s *session) error {
-				if err := deadline.Retry(s.ctx, s.db, op); err != nil {
-					return err
-				}
-				return s.changeSchedules(op)
-			})
-		},
-	}
-	cmd.Flags().StringVar(&o.due, "due", "now", dueHelp)
-	return cmd
-}

@@ -35,6 +35,8 @@ the place of the one that has its name now. Each failure is listed with its even
 and reason, and what became of each type and version is counted; --sample shows
 events before and after. groups are the consumer groups that get such events;
 filters still match the type under which an event is stored. Nothing is changed.
+Standard error names the conditions, schedules and groups that a change of tags or
+renames would affect, and stored forms that would lack a rule for their tags.
 The exit status is 0 only where nothing fails, else 1.`,
 		Example: `  firn upcaster check order-shape.yaml --sample 2`,
 		Args:    cmdline.Args("FILE"),
@@ -51,7 +53,7 @@ The exit status is 0 only where nothing fails, else 1.`,
 			if err != nil {
 				return err
 			}
-			return c.connected(cmd, func(s *session) error { return runUpcasterCheck(s, o, u) })
+			return c.connected(cmd, func(s *session) error { return runUpcasterCheck(s, o, u, text) })
 		},
 	}
 	cmd.Flags().IntVar(&o.failures, "failures", 100, "list at most so many failures, the first in the store; all are counted")
@@ -59,7 +61,7 @@ The exit status is 0 only where nothing fails, else 1.`,
 	return cmd
 }
 
-func runUpcasterCheck(s *session, o upcasterCheckOptions, u *upcaster.Definition) error {
+func runUpcasterCheck(s *session, o upcasterCheckOptions, u *upcaster.Definition, source []byte) error {
 	registry, scope, err := s.registryWith(u)
 	if err != nil {
 		return err
@@ -87,6 +89,7 @@ func runUpcasterCheck(s *session, o upcasterCheckOptions, u *upcaster.Definition
 	if err != nil {
 		return err
 	}
+	defer s.watchDependents(&definitionChange{class: firn.UpcasterDefinition, name: u.Name, source: source})()
 	return s.upcasterReport(u, report, affected.Groups(groups, u))
 }
 

@@ -141,7 +141,7 @@ func (o *userFlags) run(c *console, cmd *cobra.Command, words []string, expect f
 			return err
 		}
 		d.words = append([]string{"user", cmd.Name(), d.name}, o.Words(&change)...)
-		return s.changeUser(&d, token)
+		return s.changeUser(&d, token, expect != firn.None && change.Token == nil)
 	})
 }
 
@@ -158,9 +158,13 @@ func (s *session) userOrSelf(words []string) (string, error) {
 
 // changeUser makes a change of a user. Where its outcome is unknown the token is
 // shown all the same: the command that repeats the change does not know it.
-func (s *session) changeUser(d *definitionChange, token string) error {
+func (s *session) changeUser(d *definitionChange, token string, changesRights bool) error {
 	if token != "" {
 		s.protectOutput()
+	}
+	tellDependents := func() {}
+	if changesRights {
+		tellDependents = s.watchDependents(d)
 	}
 	done, err := s.db.DefineWithID(s.ctx, d.id, d.class, d.name, d.source, d.expect)
 	if err != nil {
@@ -170,6 +174,7 @@ func (s *session) changeUser(d *definitionChange, token string) error {
 		}
 		return err
 	}
+	defer tellDependents()
 	u, err := firn.ParseUser(&done)
 	if err != nil {
 		return err

@@ -16,6 +16,13 @@ func Retry(ctx context.Context, store firn.Scheduler, op *firn.ScheduleOp) error
 		return err
 	case old.State != firn.ScheduleFailed && old.State != firn.ScheduleSkipped:
 		return firn.Errorf(firn.ErrConflict, "the schedule %.128q has the state %s; only a failed or skipped one can be retried. Set a new one instead", op.Key, old.State)
+	}
+	return replace(&old, op)
+}
+
+// replace completes an operation so that it sets old again.
+func replace(old *firn.ScheduleInfo, op *firn.ScheduleOp) error {
+	switch {
 	case old.Withheld:
 		return firn.ScheduleWithheld(op.Key)
 	case old.Writes == nil:

@@ -14,6 +14,29 @@ type Definition struct {
 	Time     time.Time     `json:"time"`
 	Actor    string        `json:"actor,omitzero"`
 	Source   string        `json:"source"`
+
+	Affected *Affected `json:"affected,omitzero"` // in the answer to a change of an upcaster
+}
+
+// Affected is what depends on a change of an upcaster.
+type Affected struct {
+	TagKeys            []string       `json:"tag_keys"`
+	Types              []string       `json:"types"`
+	Untagged           []UntaggedForm `json:"untagged"`
+	Schedules          []string       `json:"schedules"`
+	ScheduleCount      uint64         `json:"schedule_count"`
+	SchedulesUnchecked uint64         `json:"schedules_unchecked"`
+	Groups             []string       `json:"groups"`
+	NodesDown          []string       `json:"nodes_down"`
+	Notes              []string       `json:"notes"`
+}
+
+// UntaggedForm is a stored type and version that lacks a rule for the tags with a key.
+type UntaggedForm struct {
+	Key    string `json:"key"`
+	Type   string `json:"type"`
+	Schema uint32 `json:"schema"`
+	Like   string `json:"like"`
 }
 
 // DefinitionList is the definitions of a kind, or the versions of one.
@@ -57,6 +80,7 @@ type UpcasterCheck struct {
 	Types    []TypeCount    `json:"types"`
 	Failures []CheckFailure `json:"failures"`
 	Samples  []Sample       `json:"samples"`
+	Affected *Affected      `json:"affected,omitzero"`
 }
 
 // TypeCount says what an upcaster does to the events of one type and version.

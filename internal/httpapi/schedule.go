@@ -55,6 +55,31 @@ type RetryScheduleRequest struct {
 	Due string `json:"due,omitzero"`
 }
 
+// RetrySchedulesRequest is the body of POST /v1/schedules/retry.
+type RetrySchedulesRequest struct {
+	Prefix string `json:"prefix"`
+}
+
+// TakeOverSchedulesRequest is the body of POST /v1/schedules/take-over.
+type TakeOverSchedulesRequest struct {
+	Prefix string `json:"prefix,omitzero"`
+	User   string `json:"user,omitzero"`
+}
+
+// SetAgain says how many schedules were retried or taken over, and why others were not.
+type SetAgain struct {
+	Set     uint64         `json:"set"`
+	Left    uint64         `json:"left"`
+	Reasons []LeftSchedule `json:"reasons"`
+}
+
+// LeftSchedule is a schedule that was not set again.
+type LeftSchedule struct {
+	Key        string `json:"key"`
+	ReasonKind string `json:"reason_kind"`
+	Reason     string `json:"reason"`
+}
+
 // CancelSchedulesRequest is the body of POST /v1/schedules/cancel.
 type CancelSchedulesRequest struct {
 	Prefix string `json:"prefix"`

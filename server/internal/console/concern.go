@@ -2,6 +2,7 @@ package console
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -48,6 +49,9 @@ func clusterConcerns(c *httpapi.Cluster) (all []concern) {
 		}
 	}
 	for _, warning := range c.Warnings {
+		if strings.HasPrefix(warning, "schedules are paused") {
+			continue // scheduleConcerns says it, with a link
+		}
 		add(false, "Node %s reports: %s.", c.Node, warning)
 	}
 	return all

@@ -334,6 +334,30 @@ paths:
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Count"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/schedules/retry:
+    post:
+      operationId: retrySchedules
+      tags: [schedules]
+      summary: Set the failed schedules again whose keys begin with a prefix
+      description: They keep their events, conditions and due times. This is not atomic; after an error, send it again to continue.
+      parameters:
+        - $ref: "#/components/parameters/timeout"
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RetrySchedulesRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/SetAgain"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/schedules/take-over:
+    post:
+      operationId: takeOverSchedules
+      tags: [schedules]
+      summary: Set pending and failed schedules again in the caller's name
+      description: They keep their events, conditions and due times. This is not atomic; after an error, send it again to continue.
+      parameters:
+        - $ref: "#/components/parameters/timeout"
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TakeOverSchedulesRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/SetAgain"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/schedules/pause:
     post:
       operationId: pauseSchedules
@@ -1528,6 +1552,31 @@ components:
       properties:
         key: {type: string}
         due: {$ref: "#/components/schemas/Due"}
+    RetrySchedulesRequest:
+      type: object
+      required: [prefix]
+      properties:
+        prefix: {type: string}
+    TakeOverSchedulesRequest:
+      type: object
+      description: Give one of the two, or both.
+      properties:
+        prefix: {type: string}
+        user: {type: string, description: Only schedules that this user has set}
+    SetAgain:
+      type: object
+      required: [set, left, reasons]
+      properties:
+        set: {type: integer}
+        left: {type: integer, description: How many stay as they were}
+        reasons: {type: array, items: {$ref: "#/components/schemas/LeftSchedule"}, description: For the first 100 that were left}
+    LeftSchedule:
+      type: object
+      required: [key, reason_kind, reason]
+      properties:
+        key: {type: string}
+        reason_kind: {type: string}
+        reason: {type: string}
     CancelSchedulesRequest:
       type: object
       required: [prefix]
@@ -1815,6 +1864,30 @@ components:
         time: {type: string, format: date-time}
         actor: {type: string}
         source: {type: string, description: Empty if this version deleted the definition}
+        affected: {$ref: "#/components/schemas/Affected"}
+    Affected:
+      type: object
+      description: What depends on a change or a check of an upcaster, as far as the caller may see it. Left out if nothing does.
+      required: [tag_keys, types, untagged, schedules, schedule_count, schedules_unchecked, groups, nodes_down, notes]
+      properties:
+        tag_keys: {type: array, items: {type: string}, description: Whose rules change}
+        types: {type: array, items: {type: string}, description: That match other events because renames change}
+        untagged: {type: array, items: {$ref: "#/components/schemas/UntaggedForm"}}
+        schedules: {type: array, items: {type: string}, description: The keys of the first 100 pending schedules with a condition on these}
+        schedule_count: {type: integer}
+        schedules_unchecked: {type: integer, description: "Pending schedules after the first 10,000, which were not looked at"}
+        groups: {type: array, items: {type: string}}
+        nodes_down: {type: array, items: {type: string}, description: They keep the rules from coming into force}
+        notes: {type: array, items: {type: string}, description: All of it in sentences}
+    UntaggedForm:
+      type: object
+      description: A stored type and version that gets no tag with the key, although steps connect it with the type `like`, which does.
+      required: [key, type, schema, like]
+      properties:
+        key: {type: string}
+        type: {type: string}
+        schema: {type: integer}
+        like: {type: string}
     DefinitionList:
       type: object
       required: [definitions]
@@ -1858,6 +1931,7 @@ components:
         types: {type: array, items: {$ref: "#/components/schemas/TypeCount"}}
         failures: {type: array, items: {$ref: "#/components/schemas/CheckFailure"}, description: The first 100}
         samples: {type: array, items: {$ref: "#/components/schemas/Sample"}, description: "An event of each type and version that changes, up to 1 MiB in all"}
+        affected: {$ref: "#/components/schemas/Affected"}
     TypeCount:
       type: object
       required: [type, schema, events, changed, failed]

@@ -56,16 +56,18 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 		reader, stranger, appender int
 		strangerSees               string
 	}{
-		"GET /v1/schedule":          {"?key=k", "", 403, 404, 200, ""},
-		"PUT /v1/schedule":          {"", schedule, 403, 403, 200, ""},
-		"POST /v1/schedule/move":    {"", `{"key":"k","due":"2h"}`, 403, 200, 200, `"state":"none"`},
-		"POST /v1/schedule/cancel":  {"", `{"key":"k"}`, 403, 200, 200, `"state":"none"`},
-		"POST /v1/schedule/retry":   {"", `{"key":"k"}`, 403, 404, 409, ""},
-		"GET /v1/schedules":         {"", "", 403, 200, 200, `"schedules":[]`},
-		"GET /v1/schedules/status":  {"", "", 200, 200, 200, `"pending":0`},
-		"POST /v1/schedules/cancel": {"", `{"prefix":"k"}`, 403, 200, 200, `"count":0`},
-		"POST /v1/schedules/pause":  {"", "", 403, 403, 403, ""},
-		"POST /v1/schedules/resume": {"", "", 403, 403, 403, ""},
+		"GET /v1/schedule":             {"?key=k", "", 403, 404, 200, ""},
+		"PUT /v1/schedule":             {"", schedule, 403, 403, 200, ""},
+		"POST /v1/schedule/move":       {"", `{"key":"k","due":"2h"}`, 403, 200, 200, `"state":"none"`},
+		"POST /v1/schedule/cancel":     {"", `{"key":"k"}`, 403, 200, 200, `"state":"none"`},
+		"POST /v1/schedule/retry":      {"", `{"key":"k"}`, 403, 404, 409, ""},
+		"GET /v1/schedules":            {"", "", 403, 200, 200, `"schedules":[]`},
+		"GET /v1/schedules/status":     {"", "", 200, 200, 200, `"pending":0`},
+		"POST /v1/schedules/retry":     {"", `{"prefix":"none"}`, 403, 200, 200, `"set":0`},
+		"POST /v1/schedules/take-over": {"", `{"prefix":"none"}`, 403, 200, 200, `"set":0`},
+		"POST /v1/schedules/cancel":    {"", `{"prefix":"k"}`, 403, 200, 200, `"count":0`},
+		"POST /v1/schedules/pause":     {"", "", 403, 403, 403, ""},
+		"POST /v1/schedules/resume":    {"", "", 403, 403, 403, ""},
 	}
 	for _, to := range rest.Routes {
 		if row, ok := schedules[to.Pattern]; ok {

@@ -136,6 +136,7 @@ func TestRoutesTakeWhatIsDescribed(t *testing.T) {
 		httpapi.DeleteRequest{}, httpapi.TruncateRequest{}, httpapi.MetadataRequest{}, httpapi.Limits{}, httpapi.Group{}, httpapi.GroupSettings{},
 		httpapi.ParkedSelection{}, httpapi.RewindRequest{}, httpapi.AnswerRequest{}, httpapi.Answer{}, httpapi.ExtendRequest{},
 		httpapi.DefineRequest{}, httpapi.CheckRequest{}, httpapi.RetryScheduleRequest{}, httpapi.CancelSchedulesRequest{},
+		httpapi.RetrySchedulesRequest{}, httpapi.TakeOverSchedulesRequest{}, httpapi.SetAgain{},
 	} {
 		schema := description().Components.Schemas[reflect.TypeOf(body).Name()].Value
 		fields := slices.DeleteFunc(reflect.VisibleFields(reflect.TypeOf(body)), func(f reflect.StructField) bool { return f.Anonymous })

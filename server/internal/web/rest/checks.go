@@ -48,7 +48,15 @@ func checkUpcaster(ctx context.Context, c *Call, r *httpapi.CheckRequest) (any, 
 		return nil, err
 	}
 	defer end()
-	registry, category, err := c.registryWith(ctx, r.Source)
+	u, err := upcaster.Parse([]byte(r.Source))
+	if err != nil {
+		return nil, err
+	}
+	change, err := c.upcasterChange(ctx, u.Name, []byte(r.Source))
+	if err != nil {
+		return nil, err
+	}
+	registry, category, err := registryWith(change.InForce, u)
 	if err != nil {
 		return nil, err
 	}
@@ -63,7 +71,7 @@ func checkUpcaster(ctx context.Context, c *Call, r *httpapi.CheckRequest) (any, 
 		return size > pageBytes
 	})
 	return httpapi.UpcasterCheck{
-		Events: report.Events, Changed: report.Changed, Failed: report.Failed,
+		Events: report.Events, Changed: report.Changed, Failed: report.Failed, Affected: c.affectedBy(ctx, change),
 		Types:    mapped(report.Counts, func(n *upcaster.Count) httpapi.TypeCount { return httpapi.TypeCount(*n) }),
 		Failures: mapped(report.Failures, func(f *upcaster.Failure) httpapi.CheckFailure { return failureAt(&f.Event, f.Err.Error()) }),
 		Samples: mapped(samples, func(s *upcaster.Sample) httpapi.Sample {
@@ -74,15 +82,7 @@ func checkUpcaster(ctx context.Context, c *Call, r *httpapi.CheckRequest) (any, 
 
 // registryWith returns the upcasters that would be in force with one more, and the
 // category whose events that can change; "": all.
-func (c *Call) registryWith(ctx context.Context, source string) (_ *upcaster.Registry, category string, err error) {
-	u, err := upcaster.Parse([]byte(source))
-	if err != nil {
-		return nil, "", err
-	}
-	defined, err := c.Guard.Definitions(ctx, firn.UpcasterDefinition, firn.Point{}, firn.Consistency{Local: true})
-	if err != nil {
-		return nil, "", err
-	}
+func registryWith(defined []firn.Definition, u *upcaster.Definition) (_ *upcaster.Registry, category string, err error) {
 	all, category := []*upcaster.Definition{u}, u.Category
 	for _, d := range defined {
 		switch other, err := upcaster.Parse(d.Source); {

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/dependents"
 	"github.com/firndb/firn/internal/httpapi"
 )
 
@@ -82,6 +83,17 @@ func (c *Call) define(ctx context.Context, source []byte, expect firn.Expectatio
 	if class == firn.TagsDefinition {
 		return nil, invalid("the rules for tags are part of upcasters; change the upcaster that derives %.128q", c.name())
 	}
+	var change *dependents.UpcasterChange
+	if class == firn.UpcasterDefinition {
+		var err error
+		if change, err = c.upcasterChange(ctx, c.name(), source); err != nil {
+			return nil, err
+		}
+	}
 	d, err := c.Guard.Define(ctx, c.changeID(), class, c.name(), source, expect)
-	return definitionOf(&d), err
+	done := definitionOf(&d)
+	if err == nil && change != nil {
+		done.Affected = c.affectedBy(ctx, change)
+	}
+	return done, err
 }

@@ -73,6 +73,8 @@ var Routes = []Route{
 	{"GET /v1/schedules", "state prefix due-by by-key after limit" + fresh, 0, listSchedules},
 	{"GET /v1/schedules/status", "", 0, getScheduleStatus},
 	{"POST /v1/schedules/cancel", "", Leader | Once, withBody(cancelSchedules)},
+	{"POST /v1/schedules/retry", "", Leader | Once, withBody(retrySchedules)},
+	{"POST /v1/schedules/take-over", "", Leader | Once, withBody(takeOverSchedules)},
 	{"POST /v1/schedules/pause", "", Leader, pauseSchedules},
 	{"POST /v1/schedules/resume", "", Leader, resumeSchedules},
 

@@ -64,6 +64,21 @@ func retrySchedule(ctx context.Context, c *Call, r *httpapi.RetryScheduleRequest
 	return c.appendScheduleOp(ctx, op)
 }
 
+func retrySchedules(ctx context.Context, c *Call, r *httpapi.RetrySchedulesRequest) (any, error) {
+	return setAgainOf(deadline.Store{Scheduler: c.Guard, Append: c.Guard.AppendDrafts}.RetryAll(ctx, r.Prefix))
+}
+
+func takeOverSchedules(ctx context.Context, c *Call, r *httpapi.TakeOverSchedulesRequest) (any, error) {
+	return setAgainOf(deadline.Store{Scheduler: c.Guard, Append: c.Guard.AppendDrafts}.TakeOver(ctx, r.Prefix, r.User))
+}
+
+func setAgainOf(done deadline.Outcome, err error) (any, error) {
+	reasons := mapped(done.Reasons, func(r *deadline.Reason) httpapi.LeftSchedule {
+		return httpapi.LeftSchedule{Key: r.Key, ReasonKind: r.Err.Kind.String(), Reason: r.Err.Message}
+	})
+	return httpapi.SetAgain{Set: done.Set, Left: done.Left, Reasons: reasons}, err
+}
+
 func cancelSchedules(ctx context.Context, c *Call, r *httpapi.CancelSchedulesRequest) (any, error) {
 	n, err := c.Guard.CancelSchedules(ctx, r.Prefix)
 	return httpapi.Count{Count: n}, err

@@ -1,0 +1,95 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deadline"
+)
+
+func newScheduleRetryCommand(c *console) *cobra.Command {
+	var o scheduleFlags
+	var prefix string
+	cmd := &cobra.Command{
+		Use:   "retry KEY [--due WHEN] | --prefix P",
+		Short: "Set a failed or skipped schedule again",
+		Long: `Set a failed or skipped schedule again, with the same events and conditions. They
+are appended in your name, not in that of the user who set it first.
+
+--prefix retries all failed schedules whose keys begin so. They keep their due times, and
+so fire at once and in their order. It is not atomic; run it again to continue.`,
+		Args: cmdline.Args("[KEY]"),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			switch {
+			case prefix == "" && len(words) == 0:
+				return usage("KEY is missing; usage: %s", cmd.UseLine())
+			case prefix != "" && (len(words) > 0 || cmd.Flags().Changed("due")):
+				return usage("--prefix takes neither a key nor --due; give one or the other")
+			case prefix != "":
+				return c.connected(cmd, func(s *session) error {
+					return s.setAgain(func(db deadline.Store) (deadline.Outcome, error) { return db.RetryAll(s.ctx, prefix) })
+				})
+			}
+			op, err := o.operation(firn.ScheduleSet, words[0])
+			if err != nil {
+				return err
+			}
+			return c.connected(cmd, func(s *session) error {
+				if err := deadline.Retry(s.ctx, s.db, op); err != nil {
+					return err
+				}
+				return s.changeSchedules(op)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&o.due, "due", "now", dueHelp)
+	cmd.Flags().StringVar(&prefix, "prefix", "", "all failed schedules whose keys begin with this")
+	return cmd
+}
+
+func newScheduleTakeOverCommand(c *console) *cobra.Command {
+	var prefix, user string
+	cmd := &cobra.Command{
+		Use:   "take-over [--prefix P] [--user NAME]",
+		Short: "Set pending and failed schedules again in your own name",
+		Long: `Set pending and failed schedules again in your own name, so that they do not depend on
+the user who set them. They keep their events, conditions and due times; failed ones fire
+at once. It is not atomic; run it again to continue.`,
+		Example: `  firn schedule take-over --user shop
+  firn schedule take-over --prefix order-`,
+		Args: cmdline.Args(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			// An empty --prefix beside --user would take more than was meant.
+			if prefix == "" && (user == "" || cmd.Flags().Changed("prefix")) {
+				return usage("say which schedules to take over: give a --prefix that is not empty, --user, or both")
+			}
+			return c.connected(cmd, func(s *session) error {
+				return s.setAgain(func(db deadline.Store) (deadline.Outcome, error) { return db.TakeOver(s.ctx, prefix, user) })
+			})
+		},
+	}
+	cmd.Flags().StringVar(&prefix, "prefix", "", "only keys that begin with this")
+	cmd.Flags().StringVar(&user, "user", "", "only schedules that this user has set")
+	return cmd
+}
+
+// setAgain prints how many schedules were set again, and why others were left.
+func (s *session) setAgain(run func(deadline.Store) (deadline.Outcome, error)) error {
+	s.patience.Rest() // there may be many; the client notices if the cluster is lost
+	done, err := run(deadline.Store{Scheduler: s.db, Append: s.db.Append})
+	s.patience.Moved()
+	for _, left := range done.Reasons {
+		fmt.Fprintf(s.err, "firn: %q is left as it is: %v\n", left.Key, left.Err)
+	}
+	if err != nil {
+		return fmt.Errorf("%w; %d were set again before that, run the command again to continue", err, done.Set)
+	}
+	if done.Set > 0 {
+		s.notePaused()
+	}
+	return s.print.Object(output.Number("set", done.Set), output.Number("left", done.Left))
+}

@@ -1,0 +1,80 @@
+package dependents
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/shell"
+)
+
+// ofUser is what depends on a change of one user.
+type ofUser struct {
+	before, after access
+
+	failing Schedules
+	failed  uint64 // of its schedules, so far
+}
+
+// UserNotes says which schedules and groups are affected when users change from one state to
+// another.
+func UserNotes(ctx context.Context, store Store, before, after Users) (notes []string, err error) {
+	changed := map[string]*ofUser{}
+	for name, was := range before {
+		if is := after[name]; was.active != is.active || !was.until.Equal(is.until) || !was.sameRules(is) {
+			changed[name] = &ofUser{before: was, after: is}
+		}
+	}
+	if len(changed) == 0 || len(after) == 0 { // without users, everything is allowed
+		return nil, nil
+	}
+	for _, state := range []firn.ScheduleState{firn.SchedulePending, firn.ScheduleFailed} {
+		for info, err := range store.Schedules(ctx, firn.ScheduleQuery{State: state}) {
+			if u := changed[info.Actor]; err == nil && u != nil {
+				err = u.add(ctx, store, &info)
+			}
+			if err != nil {
+				return nil, err
+			}
+		}
+	}
+	groups, err := store.Groups(ctx)
+	for _, name := range slices.Sorted(maps.Keys(changed)) {
+		notes = append(notes, changed[name].notes(name, groups)...)
+	}
+	return notes, err
+}
+
+func (u *ofUser) add(ctx context.Context, store Store, s *firn.ScheduleInfo) error {
+	switch {
+	case s.State == firn.ScheduleFailed:
+		u.failed++
+	case !u.after.mayAppend(s):
+		u.failing.add(s.Key)
+	case !u.before.sameRules(u.after):
+		return u.failing.addIf(ctx, store, s.Key, func(w *firn.Write) bool { return !u.after.mayCheck(w) })
+	}
+	return nil
+}
+
+func (u *ofUser) notes(name string, groups []firn.Group) []string {
+	notes := u.failing.notes(fmt.Sprintf("of %s that will fail when they are due", name))
+	if u.failed > 0 {
+		notes = append(notes, fmt.Sprintf("schedules of %s that have failed, and stay so until they are set again: %d", name, u.failed))
+	}
+	if u.failing.Count+u.failed > 0 {
+		notes = append(notes, "to set them again, run as the user who is to have them: "+shell.Command([]string{"schedule", "take-over", "--user", name}))
+	}
+	var lost []string
+	for i := range groups {
+		if g := &groups[i]; u.before.mayConsume(g) && !u.after.mayConsume(g) {
+			lost = append(lost, g.Name)
+		}
+	}
+	if lost != nil {
+		notes = append(notes, fmt.Sprintf("groups that %s can no longer consume: %d (%s)", name, len(lost), some(lost)))
+	}
+	return notes
+}
