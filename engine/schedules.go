@@ -47,6 +47,12 @@ func (e *Engine) FindSchedules(c ScheduleCaller, writes []command.Write) error {
 	return e.readSchedules(func(r *schedules.Reader) error { return r.Address(c, writes, e.ClusterVersion()) })
 }
 
+// CheckScheduleID returns an ErrIDReused for the id of an operation on a schedule that the
+// caller does not see.
+func (e *Engine) CheckScheduleID(c ScheduleCaller, id firn.ID) error {
+	return e.readSchedules(func(r *schedules.Reader) error { return r.CheckOwnID(c, id) })
+}
+
 // RepeatedScheduleOps returns what a repetition of the operations answers at a time. The
 // result of one that was never made is zero.
 func (e *Engine) RepeatedScheduleOps(ops []*command.ScheduleOp, now time.Time) (results []firn.ScheduleResult, err error) {

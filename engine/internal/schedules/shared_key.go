@@ -115,19 +115,19 @@ func (r *Reader) latestWithID(text string) (*Schedule, error) {
 	return s, nil
 }
 
-// checkOwnID returns an error if an operation has the id of an earlier one about a schedule
-// that the caller does not see. It would be answered with that schedule.
-func (r *Reader) checkOwnID(c Caller, op *command.ScheduleOp) error {
+// CheckOwnID returns an ErrIDReused for the id of an operation on a schedule that the caller
+// does not see. A repetition would be answered with that schedule.
+func (r *Reader) CheckOwnID(c Caller, id firn.ID) error {
 	if c.Sees == nil {
 		return nil
 	}
-	made, err := load(r, receiptKey(op.ID), readReceipt)
+	made, err := load(r, receiptKey(id), readReceipt)
 	if made == nil {
 		return err
 	}
 	s, err := r.setAt(made.Key, made.Set)
 	if s != nil && !c.sees(s) {
-		return firn.ScheduleIDReused(op.ID)
+		return firn.ScheduleIDReused(id)
 	}
 	return err
 }
@@ -155,7 +155,7 @@ func (r *Reader) Address(c Caller, writes []command.Write, version uint64) error
 	for _, op := range ops {
 		own := streamsOf(op.Writes)
 		found, err := r.find(c, &op.ScheduleOp, func(stream string) bool { return contains(inAppend, stream) || contains(own, stream) })
-		if err = cmp.Or(err, r.checkOwnID(c, op)); err != nil {
+		if err = cmp.Or(err, r.CheckOwnID(c, op.ID)); err != nil {
 			return err
 		}
 		if version >= command.VersionSharedKeys {

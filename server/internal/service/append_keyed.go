@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 )
 
 // AppendFunc is [Guard.AppendOnce] or [Guard.AppendDrafts].
@@ -34,7 +35,7 @@ func (g Guard) AppendWithKey(ctx context.Context, store AppendFunc, writes ...fi
 	// stored again under the shared ids.
 	if retried, err := own.isStored(ctx, who); err != nil {
 		return firn.Appended{}, err
-	} else if retried {
+	} else if retried || usedByAnotherTeam(r.Engine, who, writes) {
 		return store(ctx, own.writes...)
 	}
 	done, err := store(ctx, writes...)
@@ -47,6 +48,14 @@ func (g Guard) AppendWithKey(ctx context.Context, store AppendFunc, writes ...fi
 		return store(ctx, own.writes...)
 	}
 	return done, err
+}
+
+// usedByAnotherTeam reports whether an operation has the id of one about a schedule that the
+// user may not see.
+func usedByAnotherTeam(e *engine.Engine, who principal, writes []firn.Write) bool {
+	return slices.ContainsFunc(writes, func(w firn.Write) bool {
+		return w.Schedule != nil && errors.Is(e.CheckScheduleID(scheduleCaller(who.Account), w.Schedule.ID), firn.ErrIDReused)
+	})
 }
 
 func withIDsOfUser(writes []firn.Write, user string) []firn.Write {

@@ -49,6 +49,23 @@ func TestUsersWithTheSameIdempotencyKey(t *testing.T) {
 	plain(bob, "b-1").wants(t, 200, repeated, `"first_revision":1`)
 }
 
+func TestIdempotencyKeyOfSchedules(t *testing.T) {
+	t.Parallel()
+	d := newDoor(t, web.Options{})
+	addUser(t, d.store, "boss", firn.UserChange{Role: firn.RoleAdmin})
+	ann := addUser(t, d.store, "ann", firn.UserChange{Role: firn.RoleWrite, Streams: &[]string{"a-"}})
+	bob := addUser(t, d.store, "bob", firn.UserChange{Role: firn.RoleWrite, Streams: &[]string{"b-"}})
+	set := func(user, due, stream string) answer {
+		return d.send("PUT /v1/schedule", `{"key":"k","due":"`+due+`","events":[{"stream":"`+stream+`","type":"T"}]}`, "Idempotency-Key: 1\n"+user)
+	}
+	for _, repeated := range []string{`"repeated":false`, `"repeated":true`} {
+		set(ann, "14d", "a-1").wants(t, 200, repeated)
+		set(bob, "14d", "b-1").wants(t, 200, repeated)
+	}
+	set(ann, "1d", "a-1").wants(t, 409, `"kind":"id-reused"`)
+	set(bob, "14d", "b-2").wants(t, 409, `"kind":"id-reused"`)
+}
+
 // TestAuditBehindAProxy lets two users alternate on one connection to a follower, which
 // passes their requests on.
 func TestAuditBehindAProxy(t *testing.T) {

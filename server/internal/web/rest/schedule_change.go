@@ -30,7 +30,10 @@ func changeSchedule(action firn.ScheduleAction) func(context.Context, *Call) (an
 		if err := c.identify(op); err != nil {
 			return nil, err
 		}
-		return c.appendScheduleOp(ctx, op)
+		if c.Key.IsZero() {
+			return c.appendScheduleOp(ctx, op)
+		}
+		return firstScheduleResult(c.Guard.AppendWithKey(ctx, c.Guard.AppendDrafts, firn.Write{Schedule: op}))
 	}
 }
 
@@ -46,7 +49,10 @@ func (c *Call) identify(op *firn.ScheduleOp) error {
 }
 
 func (c *Call) appendScheduleOp(ctx context.Context, op *firn.ScheduleOp) (any, error) {
-	done, err := c.Guard.AppendDrafts(ctx, firn.Write{Schedule: op})
+	return firstScheduleResult(c.Guard.AppendDrafts(ctx, firn.Write{Schedule: op}))
+}
+
+func firstScheduleResult(done firn.Appended, err error) (any, error) {
 	if err != nil {
 		return nil, err
 	}
