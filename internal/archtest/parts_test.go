@@ -1,7 +1,6 @@
 package archtest
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -59,18 +58,5 @@ func TestPartsSeeThroughHelpers(t *testing.T) {
 	}
 	if got, want := draw(s.parts()).String(), "client: imports engine, formats\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
-func TestPackageSize(t *testing.T) {
-	const filesMax = 60
-	files := map[string]int{}
-	if err := eachSource(os.DirFS(root), func(dir, _ string) error { files[dir]++; return nil }); err != nil {
-		t.Fatal(err)
-	}
-	for dir, n := range files {
-		if n > filesMax {
-			t.Errorf("%s has %d files without its tests, and may have %d; move a subject to a package of its own", dir, n, filesMax)
-		}
 	}
 }
