@@ -50,6 +50,7 @@ type applier struct {
 	it             *pebble.Iterator              // over what was committed before; created when first needed
 	pending        []*layers.Tail                // layers that this batch has sealed, and whose keys are not readable yet; publish empties it
 	unsaved        []*layers.View                // sealed layers that Pebble lacked when the batch began
+	salted         bool                          // the current entry has a scavenge with a salt
 	hashed         int                           // bytes of the batch that the hash chain has passed
 	ended          map[string]uint64             // d prefixes of the definitions that this batch has deleted → their last versions
 	categoryLimits map[string]*keys.Life         // the limits of categories that this batch has changed

@@ -215,6 +215,7 @@ func (a *applier) item(micros int64, item command.Item) (command.Result, error) 
 	case *command.Scavenge:
 		return a.scavenge(micros, 0, item)
 	case *command.ScavengeAt:
+		a.salted = a.salted || !item.Salt.IsZero()
 		return a.scavenge(micros, item.Micros, &item.Scavenge)
 	}
 	return command.Result{}, fmt.Errorf("an item of type %T: %w", item, command.ErrUnknownKind)

@@ -20,7 +20,8 @@ import (
 // m|applied and m|chain are not covered, because they contain the chain.
 //
 // The store keeps the chain at every 256th index, the newest 4,096 of them, so
-// that replicas can compare it.
+// that replicas can compare it. A salted scavenge removes them: with two of them, and
+// the other entries between them, a guess of a purged event could be tested.
 const (
 	chainEvery = 256
 	chainKept  = 4096
@@ -61,6 +62,12 @@ func (a *applier) extendChain(x *Entry) error {
 			return err
 		}
 	}
+	if a.salted {
+		a.salted = false
+		if err := a.batch.DeleteRange(keys.Chain(0), keys.Chain(x.Index), nil); err != nil {
+			return err
+		}
+	}
 	a.hashBatch() // before keepChain below adds keys that are not covered
 	a.progress.Chain = a.sum.Sum64()
 	a.progress.Index, a.progress.Term = x.Index, x.Term
@@ -96,7 +103,7 @@ func (e *Engine) Chain() (index, hash uint64) {
 }
 
 // ChainAt returns the hash chain after the last entry at or below an index. It
-// knows the newest 4,096 multiples of 256.
+// knows the newest 4,096 multiples of 256 since the last scavenge.
 func (e *Engine) ChainAt(index uint64) (hash uint64, ok bool) {
 	if e.enter() != nil {
 		return 0, false

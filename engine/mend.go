@@ -123,6 +123,11 @@ func (e *Engine) beginMend(layer uint32) (*mend, error) {
 		return nil, err
 	}
 	defer e.leave()
+	if err := e.writer.SaveSealed(); err != nil {
+		return nil, err
+	}
+	e.rewriting.Lock() // a sweep changes the digest together with the remnants
+	defer e.rewriting.Unlock()
 	key := keys.AppendLayerKey(nil, keys.PrefixLayer, layer)
 	value, err := pebbledb.Get(e.db, key)
 	if err != nil {
@@ -130,9 +135,6 @@ func (e *Engine) beginMend(layer uint32) (*mend, error) {
 	}
 	m := &mend{engine: e}
 	if m.layer, m.digest, _, err = keys.ParseLayer(key, value); err != nil {
-		return nil, err
-	}
-	if err := e.writer.SaveSealed(); err != nil {
 		return nil, err
 	}
 	if m.remnants, err = m.removed(); err != nil {

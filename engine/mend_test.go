@@ -97,7 +97,7 @@ func TestMend(t *testing.T) {
 // What one replica has removed, and another has not yet, is not there again.
 func TestMendWhatWasSwept(t *testing.T) {
 	for _, sweptHere := range []bool{true, false} {
-		s := filled(t, 60)
+		s := newest(filled(t, 60)) // so that the sweep changes the layer's digest
 		if _, err := s.Change(t.Context(), "s-1", firn.Any, firn.Truncate{Before: 6}); err != nil {
 			t.Fatal(err)
 		}

@@ -60,7 +60,8 @@ func (e *Engine) rewrite(ctx context.Context) error {
 // rangesToPurge returns the ranges of keys whose tables may hold removed content. Content
 // is in events, snapshots, schedules, and the reasons of groups. The first three are
 // deleted, so their tables have deletions, or are only a part of their file.
-// Reasons, and the blocks of the index of tags, are overwritten, which leaves no mark.
+// The rest is overwritten, which leaves no mark: reasons, and the hashes of content in
+// the indexes, in remnants, in the digests of layers and in the chain.
 func (e *Engine) rangesToPurge() (ranges []pebble.KeyRange, err error) {
 	if err := e.enter(); err != nil {
 		return nil, err
@@ -75,9 +76,11 @@ func (e *Engine) rangesToPurge() (ranges []pebble.KeyRange, err error) {
 	if err != nil {
 		return nil, err
 	}
+	deleted := []byte{keys.PrefixEvent, keys.PrefixSnapshot, keys.PrefixSchedule}
+	overwritten := []byte{keys.PrefixGroup, keys.PrefixTerm, keys.PrefixIDs, keys.PrefixRemoved, keys.PrefixLayer, keys.PrefixMeta}
 	for _, t := range slices.Concat(levels...) {
-		for _, prefix := range []byte{keys.PrefixEvent, keys.PrefixSnapshot, keys.PrefixSchedule, keys.PrefixGroup, keys.PrefixTerm} {
-			if prefix != keys.PrefixGroup && prefix != keys.PrefixTerm && !t.Virtual && t.Properties.NumDeletions == 0 {
+		for _, prefix := range slices.Concat(deleted, overwritten) {
+			if slices.Contains(deleted, prefix) && !t.Virtual && t.Properties.NumDeletions == 0 {
 				continue
 			}
 			r := pebble.KeyRange{Start: []byte{prefix}, End: []byte{prefix + 1}}

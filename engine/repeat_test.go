@@ -47,9 +47,11 @@ func TestRepetitionByVersion(t *testing.T) {
 }
 
 // TestRepetitionOfWhatIsGone: whether a node has removed a scavenged event yet
-// changes nothing about how its repetition is answered.
+// changes nothing about how its repetition is answered. This is the last version
+// that compares digests; TestPurgeLeavesNoDigest has the later ones.
 func TestRepetitionOfWhatIsGone(t *testing.T) {
-	s := newest(enginetest.Open(t, enginetest.Options{}))
+	s := enginetest.Open(t, enginetest.Options{})
+	s.Apply(&command.Version{To: command.Version3})
 	id, ctx := firn.NewID(), t.Context()
 	plain := firn.Draft{ID: firn.NewID(), Type: "T", Data: []byte("1")}
 	if _, err := s.Append(ctx, firn.To("a-1", firn.None, traced(id, "1"), plain)); err != nil {

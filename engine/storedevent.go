@@ -159,9 +159,9 @@ func parseStored(stream string, stored []byte) (*storedEvent, error) {
 }
 
 // sameContent reports whether a stored event has the content of a draft, which
-// has number n in the append. Trace context is not content. Of an event that is
-// gone only the digest counts, whether or not this node has removed it, so a
-// traced draft cannot be compared with it and passes.
+// has number n in the append. Trace context is not content. An event that is gone
+// has no content to compare, whether or not this node has removed it, so every draft
+// passes. Before VersionNoDigests its digest counted, except for a traced draft.
 func (a *applier) sameContent(s *streamState, h *storedEvent, n int) (bool, error) {
 	if h.node.Digest == a.drafts[n].Digest {
 		return true, nil
@@ -172,7 +172,7 @@ func (a *applier) sameContent(s *streamState, h *storedEvent, n int) (bool, erro
 	d := a.drafts[n]
 	gone, err := a.gone(s.name)
 	if err != nil || uint64(h.node.Revision) < gone {
-		return firn.HasTrace(d.Metadata), err
+		return a.version >= command.VersionNoDigests || firn.HasTrace(d.Metadata), err
 	}
 	stored, err := record.ParseDraft(h.draft)
 	if err != nil {

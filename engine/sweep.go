@@ -7,6 +7,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -168,6 +169,7 @@ func (w *sweep) layer(ctx context.Context, s *keys.Layer) (read uint64, err erro
 		defer w.engine.rewriting.Unlock()
 		m.Batch = w.engine.db.NewBatch()
 		defer m.Batch.Close()
+		m.NoDigests = state.Version >= command.VersionNoDigests
 	}
 	for ok, streams := it.First(), 1; ok; streams++ {
 		if streams%pebbledb.YieldEvents == 0 {
@@ -200,8 +202,14 @@ func (w *sweep) layer(ctx context.Context, s *keys.Layer) (read uint64, err erro
 		}
 		ok = it.NextPrefix()
 	}
-	if err := it.Error(); err != nil || w.dry || len(m.Events) == 0 {
+	if err := it.Error(); err != nil || w.dry {
 		return read, err
+	}
+	if err := m.ForgetDigests(); err != nil || m.Batch.Empty() {
+		return read, err
+	}
+	if len(m.Events) == 0 {
+		return read, w.engine.commitBeside(m.Batch)
 	}
 	if err := m.RemoveIDs(); err != nil {
 		return read, err

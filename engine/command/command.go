@@ -66,6 +66,10 @@ const (
 	VersionDeadlines  = Version4
 	VersionSharedKeys = Version4 // several schedules may have one key: ScheduleOp.Target
 
+	// VersionNoDigests leaves no hash by which a purged event could be guessed: the id of a
+	// gone event alone makes a repetition, sweeps drop digests, and a scavenge salts the chain.
+	VersionNoDigests = Version4
+
 	VersionNow = Version4 // the highest that this release supports
 )
 

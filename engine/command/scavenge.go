@@ -34,15 +34,24 @@ func (s *Scavenge) parseBody(r *codec.Reader) {
 //
 //	time  uvarint, µs since 1970, at least 1
 //	then as Scavenge
+//	salt  16 bytes, unless they are all 0; since VersionNoDigests
 type ScavengeAt struct {
 	Micros int64
 	Scavenge
+
+	// Salt is random, and stored nowhere but in the Raft log. The hash chain covers it, so
+	// once the entry is purged nobody can compute the chain from guesses of earlier events.
+	Salt firn.ID
 }
 
 func (*ScavengeAt) kind() Kind { return KindScavengeAt }
 
 func (s *ScavengeAt) appendBody(dst []byte) []byte {
-	return s.Scavenge.appendBody(binary.AppendUvarint(dst, uint64(s.Micros)))
+	dst = s.Scavenge.appendBody(binary.AppendUvarint(dst, uint64(s.Micros)))
+	if s.Salt.IsZero() {
+		return dst
+	}
+	return append(dst, s.Salt[:]...)
 }
 
 func (s *ScavengeAt) parseBody(r *codec.Reader) {
@@ -52,4 +61,9 @@ func (s *ScavengeAt) parseBody(r *codec.Reader) {
 	}
 	s.Micros = int64(micros)
 	s.Scavenge.parseBody(r)
+	if len(r.Rest) > 0 {
+		if copy(s.Salt[:], r.Take(len(s.Salt))); s.Salt.IsZero() {
+			r.Fail("salt")
+		}
+	}
 }

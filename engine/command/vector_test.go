@@ -79,7 +79,9 @@ func items() map[string][]command.Item {
 
 		"remove-snapshots": {&command.RemoveSnapshots{Actor: []byte("ann"), Stream: []byte("order-1"), Version: firn.FoldVersion{1, 2}, From: 300}},
 
-		"scavenge-at": {&command.ScavengeAt{Micros: 981_166_245_000_006, Scavenge: command.Scavenge{Actor: []byte("ann"), ID: id}}},
+		"scavenge-salted": {&command.ScavengeAt{Micros: 981_166_245_000_006, Scavenge: command.Scavenge{Actor: []byte("ann"), ID: id}, Salt: firn.ID{1, 15: 2}}},
+		"settle-hidden":   {&command.Settle{Group: []byte("mail"), Created: 7, Step: 301, Through: 1000, Open: []firn.Position{}, Removed: []command.Aside{}, Added: []command.Aside{}, Hidden: 300}},
+		"scavenge-at":     {&command.ScavengeAt{Micros: 981_166_245_000_006, Scavenge: command.Scavenge{Actor: []byte("ann"), ID: id}}},
 		"several": {
 			&command.SetIdentity{Cluster: [16]byte{1}, History: [16]byte{2}},
 			&command.Append{Writes: []command.Write{{Stream: []byte("a"), Expect: firn.Exists}}},

@@ -24,8 +24,8 @@ import (
 //	                  all of the above
 //
 // The checksum covers the stream's name, which is only in the key, so a record
-// under the wrong stream's key is detected. The digest is kept when an event is
-// removed, so that a copy of it can still be verified.
+// under the wrong stream's key is detected. The digest recognises a repeated
+// append, and is part of the layer's digest.
 const (
 	nodeVersion = 1 << 4
 

@@ -157,6 +157,9 @@ func (d *printer) removed(l *dump.Line, key, value []byte) error {
 	l.Uint("first", uint64(r.Events[0].Position))
 	l.Uint("last", uint64(r.Events[len(r.Events)-1].Position))
 	l.Flag("hashes", r.Hashes != nil)
+	if !r.HasDigests() {
+		l.Flag("no_digests", true)
+	}
 	return nil
 }
 

@@ -63,7 +63,8 @@ func (n *Names) HasPrefix(prefix string) bool {
 //	first, last time  uvarint each, µs since 1970
 //	bytes             uvarint, of the records
 //	parts             uvarint, of the table of ids
-//	digest            32 bytes: SHA-256 of the records' digests, in order of position
+//	digest            32 bytes: SHA-256 of the records' digests, in order of position; of a removed
+//	                  event as in [Removed]
 //	categories        1 byte 1 if there are more, uvarint count, then each: uvarint length, bytes
 //	types             likewise
 func (s *Layer) Append(dst []byte, digest [32]byte, sum *Summary) []byte {

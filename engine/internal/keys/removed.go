@@ -3,6 +3,7 @@ package keys
 import (
 	"encoding/binary"
 	"hash/crc32"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
@@ -14,19 +15,19 @@ import (
 //
 //   - their positions and times, so that positions, revisions and moments can
 //     still be resolved;
-//   - their digests, so that a copy of the events elsewhere can be verified;
+//   - before command.VersionNoDigests their digests; since then these are zero;
 //   - the hashes of their ids, if the window covered the layer at that time, so
 //     that a repeated append is still recognised.
 //
 // The value of r:
 //
 //	version  1
-//	flags    1 byte: 1 hashes are kept
+//	flags    1 byte: 1 hashes are kept · 2 digests are not
 //	first    uvarint, the first one's revision
 //	bytes    uvarint, of their records
 //	events   uvarint count, then each: uvarint position less the one before, uvarint
 //	         time less the one before (of the first: less 0)
-//	digests  16 bytes each
+//	digests  16 bytes each, unless flagged
 //	hashes   8 bytes each, of stream and id, if flagged
 //	crc      4 bytes, CRC32C of the key and all of the above
 type Removed struct {
@@ -42,7 +43,22 @@ type RemovedEvent struct {
 	Digest   record.Digest
 }
 
-const removedHashes = 1
+const (
+	removedHashes    = 1
+	removedNoDigests = 2
+)
+
+// HasDigests reports whether the digest of any event is kept.
+func (r *Removed) HasDigests() bool {
+	return slices.ContainsFunc(r.Events, func(e RemovedEvent) bool { return e.Digest != record.Digest{} })
+}
+
+// ForgetDigests sets all digests to zero.
+func (r *Removed) ForgetDigests() {
+	for i := range r.Events {
+		r.Events[i].Digest = record.Digest{}
+	}
+}
 
 // End returns the revision after the last removed one.
 func (r *Removed) End() uint64 { return r.First + uint64(len(r.Events)) }
@@ -63,6 +79,9 @@ func (r *Removed) Append(dst, key []byte) []byte {
 	if r.Hashes != nil {
 		flags = removedHashes
 	}
+	if !r.HasDigests() {
+		flags |= removedNoDigests
+	}
 	dst = binary.AppendUvarint(append(dst, ValueVersion, flags), r.First)
 	dst = binary.AppendUvarint(dst, r.Bytes)
 	dst = binary.AppendUvarint(dst, uint64(len(r.Events)))
@@ -72,8 +91,10 @@ func (r *Removed) Append(dst, key []byte) []byte {
 		dst = binary.AppendUvarint(dst, uint64(e.Time-before.Time))
 		before = e
 	}
-	for i := range r.Events {
-		dst = append(dst, r.Events[i].Digest[:]...)
+	if flags&removedNoDigests == 0 {
+		for i := range r.Events {
+			dst = append(dst, r.Events[i].Digest[:]...)
+		}
 	}
 	for _, hash := range r.Hashes {
 		dst = binary.BigEndian.AppendUint64(dst, hash)
@@ -91,7 +112,10 @@ func ParseRemoved(key, value []byte) (*Removed, error) {
 		return nil, DamagedValue(key, value)
 	}
 	r := readValue(value[:body])
-	flags := r.Take(1)
+	flags := r.Byte()
+	if flags&^(removedHashes|removedNoDigests) != 0 {
+		r.Fail("flags")
+	}
 	g := &Removed{First: r.Uvarint(), Bytes: r.Uvarint()}
 	g.Events = make([]RemovedEvent, r.Count())
 	var e RemovedEvent
@@ -103,16 +127,16 @@ func ParseRemoved(key, value []byte) (*Removed, error) {
 		e.Position, e.Time = e.Position+step, e.Time+int64(r.Uvarint())
 		g.Events[i] = e
 	}
-	for i := range g.Events {
-		copy(g.Events[i].Digest[:], r.Take(len(record.Digest{})))
+	if flags&removedNoDigests == 0 {
+		for i := range g.Events {
+			copy(g.Events[i].Digest[:], r.Take(len(record.Digest{})))
+		}
 	}
-	if len(flags) == 1 && flags[0] == removedHashes {
+	if flags&removedHashes != 0 {
 		g.Hashes = make([]uint64, len(g.Events))
 		for i := range g.Hashes {
 			g.Hashes[i] = r.Uint64()
 		}
-	} else if len(flags) != 1 || flags[0] != 0 {
-		r.Fail("flags")
 	}
 	if !r.Done() || len(g.Events) == 0 {
 		return nil, DamagedValue(key, value)

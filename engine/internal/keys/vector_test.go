@@ -60,6 +60,7 @@ func values() []struct {
 	bare := Removed{First: 300, Bytes: 700, Events: []RemovedEvent{{101, 1_772_000_000_000_000, record.Digest{1}}, {300, 1_772_000_000_000_300, record.Digest{2}}}}
 	left := bare
 	left.Hashes = []uint64{0x0123456789abcdef, 3}
+	blank := Removed{First: 300, Bytes: 700, Events: []RemovedEvent{{Position: 101, Time: 1_772_000_000_000_000}}, Hashes: []uint64{3}}
 	settings := Settings{LayerEvents: 65536, LayerBytes: 32 << 20, Window: 4 << 20}
 	id := Identity{Cluster: [16]byte{1}, History: [16]byte{2}}
 	forked := Identity{Cluster: [16]byte{1}, History: [16]byte{4}, Forks: []Fork{{7, [16]byte{3}}, {900, [16]byte{9}}}}
@@ -113,6 +114,13 @@ func values() []struct {
 			return *r, nil
 		}},
 		{"removed-without-hashes", bare.Append(nil, removedKey), func(b []byte) (any, error) {
+			r, err := ParseRemoved(removedKey, b)
+			if err != nil {
+				return nil, err
+			}
+			return *r, nil
+		}},
+		{"removed-without-digests", blank.Append(nil, removedKey), func(b []byte) (any, error) {
 			r, err := ParseRemoved(removedKey, b)
 			if err != nil {
 				return nil, err

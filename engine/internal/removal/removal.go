@@ -22,6 +22,10 @@ type Removal struct {
 	places   map[uint32]bool // of all removed events; true: the hash of the id is kept
 	Events   []lookup.Event  // the same, for the index of tags
 
+	// NoDigests says that no digest of a removed event stays; see ForgetDigests.
+	NoDigests bool
+	written   map[string]bool // streams whose r value is in the batch
+
 	name     string
 	remnants *keys.Removed // what r keeps of the current stream
 	from     uint64        // the first revision that this sweep removes
@@ -37,7 +41,7 @@ const rangeMin = 8
 // New returns an empty removal. Without a Batch it only counts. inWindow says that a
 // repeated append must still be recognised.
 func New(db *pebble.DB, sealed *keys.Layer, inWindow bool) *Removal {
-	return &Removal{db: db, Sealed: sealed, inWindow: inWindow, places: map[uint32]bool{}}
+	return &Removal{db: db, Sealed: sealed, inWindow: inWindow, places: map[uint32]bool{}, written: map[string]bool{}}
 }
 
 // Begin starts with a stream, whose first remaining event has a revision.
@@ -98,8 +102,16 @@ func (m *Removal) End() error {
 			}
 		}
 	}
-	key := keys.AppendRemovedKey(nil, m.Sealed.Number, m.name)
-	return m.Batch.Set(key, m.remnants.Append(nil, key), nil)
+	return m.write(m.name, m.remnants)
+}
+
+func (m *Removal) write(stream string, r *keys.Removed) error {
+	if m.NoDigests {
+		r.ForgetDigests()
+	}
+	m.written[stream] = true
+	key := keys.AppendRemovedKey(nil, m.Sealed.Number, stream)
+	return m.Batch.Set(key, r.Append(nil, key), nil)
 }
 
 // RemoveIDs takes the removed events out of the layer's table of ids. Hashes that are

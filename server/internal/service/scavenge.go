@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"crypto/rand"
 	"sync"
 	"time"
 
@@ -208,7 +209,11 @@ func (s *Service) scavengeItem(scavenge command.Scavenge) (command.Item, error) 
 		return nil, err
 	}
 	if r.Engine.ClusterVersion() >= command.Version3 {
-		return &command.ScavengeAt{Micros: record.Micros(ages), Scavenge: scavenge}, nil
+		item := &command.ScavengeAt{Micros: record.Micros(ages), Scavenge: scavenge}
+		if r.Engine.ClusterVersion() >= command.VersionNoDigests {
+			rand.Read(item.Salt[:])
+		}
+		return item, nil
 	}
 	_, last := r.Engine.Head()
 	if last.Before(now) {
