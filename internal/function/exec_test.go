@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	_ "github.com/firndb/firn/internal/testenv" // for the commands on PATH
 )
 
 // ran is what a command did.
