@@ -44,18 +44,21 @@ func (s *Schedules) add(key string) {
 }
 
 // addIf reads a schedule, and adds it if one of its writes is affected.
-func (s *Schedules) addIf(ctx context.Context, store Store, key string, affected func(*firn.Write) bool) error {
+func (s *Schedules) addIf(ctx context.Context, store Store, listed *firn.ScheduleInfo, affected func(*firn.Write) bool) error {
 	if s.opened++; s.opened > openedMax {
 		s.Unchecked++
 		return nil
 	}
-	info, err := store.Schedule(ctx, key)
+	info, err := store.Schedule(ctx, listed.ID.String()) // several teams may use its key
+	if errors.Is(err, firn.ErrNotFound) {                // nodes of an earlier release know only keys
+		info, err = store.Schedule(ctx, listed.Key)
+	}
 	if errors.Is(err, firn.ErrNotFound) {
-		return nil // it was replaced by one that the caller may not see
+		return nil // it was replaced meanwhile
 	}
 	for i := range info.Writes {
 		if affected(&info.Writes[i]) {
-			s.add(key)
+			s.add(listed.Key)
 			break
 		}
 	}

@@ -160,7 +160,7 @@ func (d *OfUpcaster) findSchedules(ctx context.Context, store Store) error {
 			return nil // the caller may see no schedules
 		}
 		if err == nil {
-			err = d.Schedules.addIf(ctx, store, info.Key, guards)
+			err = d.Schedules.addIf(ctx, store, &info, guards)
 		}
 		if err != nil {
 			return err

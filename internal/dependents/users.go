@@ -54,7 +54,7 @@ func (u *ofUser) add(ctx context.Context, store Store, s *firn.ScheduleInfo) err
 	case !u.after.mayAppend(s):
 		u.failing.add(s.Key)
 	case !u.before.sameRules(u.after):
-		return u.failing.addIf(ctx, store, s.Key, func(w *firn.Write) bool { return !u.after.mayCheck(w) })
+		return u.failing.addIf(ctx, store, s, func(w *firn.Write) bool { return !u.after.mayCheck(w) })
 	}
 	return nil
 }

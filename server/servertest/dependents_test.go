@@ -61,3 +61,29 @@ func TestSchedulesOfAChangedUser(t *testing.T) {
 		t.Errorf("the schedules appended %+v and %+v", first, second)
 	}
 }
+
+func TestTakingOverRevivesNothing(t *testing.T) {
+	t.Parallel()
+	ctx, c := t.Context(), servertest.Start(t, 1)
+	boss := as(t, c.Address(0), defineUser(t, c.Dial(), "boss", firn.RoleAdmin))
+	if err := boss.PauseSchedules(ctx); err != nil {
+		t.Fatal(err)
+	}
+	for i, team := range []string{"paid", "open"} { // both use one key
+		db, stream := as(t, c.Address(0), defineUser(t, boss, team, firn.RoleWrite, team+"-")), team+"-1"
+		overdue := firn.To(stream, firn.Any, firn.Draft{Type: "Overdue"})
+		succeeds(db.Append(ctx, firn.ScheduleIn("k", time.Duration(i-2)*time.Hour, overdue, firn.UnlessHas(stream, "Paid"))))(t)
+	}
+	succeeds(boss.Append(ctx, firn.To("paid-1", firn.Any, firn.Draft{Type: "Paid"}, firn.Draft{Type: "Closed"})))(t)
+	succeeds(boss.Change(ctx, "paid-1", firn.Any, firn.Truncate{Before: 1}))(t)
+	if done := succeeds(boss.TakeOverSchedules(ctx, "k", ""))(t); done.Set != 2 {
+		t.Fatalf("taking over gave %+v", done)
+	}
+	if err := boss.ResumeSchedules(ctx); err != nil {
+		t.Fatal(err)
+	}
+	first := follow(t, boss, firn.Query{All: true, Types: []string{"Overdue"}}).event(t)
+	if first.Stream != "open-1" || first.Actor != "boss" {
+		t.Errorf("the first overdue event is %+v", first)
+	}
+}

@@ -3,6 +3,7 @@ package servertest_test
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/firndb/firn"
@@ -37,6 +38,9 @@ func TestDerivedTags(t *testing.T) {
 	_, err := eventStreams(leader.Read(ctx, firn.Query{Match: room}))
 	wantKind(t, "a read before the rule is in force", err, firn.ErrUnavailable)
 	wantKind(t, "a condition before the rule is in force", book(leader, room), firn.ErrUnavailable)
+	until(t, "the status warns", func() bool {
+		return strings.Contains(strings.Join(succeeds(db.Status(ctx, c.Address(c.Leader())))(t).Warnings, "\n"), "rules for tags wait")
+	})
 
 	c.Run(away)
 	until(t, "the rule is in force", func() bool { return errors.Is(book(db, room), firn.ErrConflict) })

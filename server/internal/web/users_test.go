@@ -74,7 +74,7 @@ func TestAuditBehindAProxy(t *testing.T) {
 		c := startCluster(t, func(config *server.Config) { config.Audit = true })
 		leader, follower, _ := c.roles()
 		store := c.nodes[leader].Store()
-		addUser(t, store, "boss", firn.UserChange{Role: firn.RoleAdmin})
+		boss := addUser(t, store, "boss", firn.UserChange{Role: firn.RoleAdmin})
 		ann := addUser(t, store, "ann", firn.UserChange{Role: firn.RoleRead})
 		bob := addUser(t, store, "bob", firn.UserChange{Role: firn.RoleRead})
 		proxy := c.client(follower, nil, 0)
@@ -84,6 +84,7 @@ func TestAuditBehindAProxy(t *testing.T) {
 		for _, user := range []string{ann, bob, ann, bob} {
 			proxy.send("POST /v1/append", eventFor("a-1"), user).wants(t, 403)
 		}
+		proxy.send("POST /v1/schedules/pause", "", boss).wants(t, 200)
 		time.Sleep(3 * time.Second)
 
 		got := map[string]int{}
@@ -97,7 +98,8 @@ func TestAuditBehindAProxy(t *testing.T) {
 			}
 			got[e.Type+" "+entry.User+" "+entry.Door] += entry.Count
 		}
-		want := map[string]int{"SignedIn ann http": 1, "SignedIn bob http": 1, "Refused ann http": 2, "Refused bob http": 2}
+		want := map[string]int{"SignedIn ann http": 1, "SignedIn bob http": 1, "Refused ann http": 2, "Refused bob http": 2,
+			"SignedIn boss http": 1, "Operated boss http": 1}
 		if !maps.Equal(got, want) {
 			t.Errorf("the audit has %v, want %v", got, want)
 		}
