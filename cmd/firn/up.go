@@ -26,6 +26,7 @@ type upOptions struct {
 	temp  bool
 
 	kurrentPort int
+	showDeleted bool
 	http        server.HTTPConfig
 }
 
@@ -52,6 +53,7 @@ these; the console, HTTP and metrics are 20 above.`,
 	flags.AddDirectory(f, &o.dir, "dir", "firn-data", "where the data lies")
 	f.IntVar(&o.port, "port", 7400, "the first node's port for clients")
 	f.IntVar(&o.kurrentPort, "kurrentdb-port", 2113, "the first node's port for KurrentDB's clients; 0: none")
+	f.BoolVar(&o.showDeleted, "kurrentdb-show-deleted", false, "as for firn serve")
 	f.BoolVar(&o.temp, "temp", false, "keep the data in a temporary directory, which is gone afterwards")
 	local.AddHTTPFlags(f, &o.http)
 	return cmd
@@ -115,7 +117,11 @@ func runUp(s *session, o upOptions) (err error) {
 	var level slog.LevelVar
 	level.Set(slog.LevelWarn)
 	log := slog.New(slog.NewTextHandler(s.err, &slog.HandlerOptions{Level: &level}))
-	l, err := local.StartWithKurrentDB(local.WithHTTP{Launcher: s.launch, HTTP: o.http}, o.dir, places, log, o.kurrentPort, s.err)
+	var launch local.Launcher = local.WithHTTP{Launcher: s.launch, HTTP: o.http}
+	if o.showDeleted {
+		launch = local.ShowingDeleted{Launcher: launch}
+	}
+	l, err := local.StartWithKurrentDB(launch, o.dir, places, log, o.kurrentPort, s.err)
 	if err != nil {
 		return err
 	}

@@ -33,6 +33,15 @@ func StartWithKurrentDB(launch Launcher, dir string, places []server.Addresses, 
 	return l, err
 }
 
+// ShowingDeleted is a launcher that sets [server.Config].KurrentDBShowDeleted on each node
+// with a port for KurrentDB's clients.
+type ShowingDeleted struct{ Launcher }
+
+func (s ShowingDeleted) Start(c server.Config) (Node, error) {
+	c.KurrentDBShowDeleted = c.Listen.KurrentDB != ""
+	return s.Launcher.Start(c)
+}
+
 // OfferKurrentDB prints the connection string for KurrentDB's clients, if the cluster
 // has ports for them. It tries to make the first node the leader, because their examples
 // name only that node's port, and some of them do not follow a redirect by themselves.
