@@ -18,8 +18,8 @@ type HandleOptions struct {
 	// Batch is how many answers may be sent together. To have them at hand, Handle
 	// takes up to Batch-1 more deliveries than it handles at a time. Their leases
 	// already run while they wait. So raise Batch for handlers that take
-	// milliseconds, not seconds. A [Client] does not start one whose event was hidden
-	// while it waited. Default 1.
+	// milliseconds, not seconds. One whose event was hidden while it waited is not
+	// started. Default 1.
 	Batch int
 
 	Logger *slog.Logger // logs answers that did not count; nil: no logging
@@ -246,11 +246,13 @@ func (h *handling) work(t taken) {
 // stillDue reports whether a delivery that has waited may be handled. If not, it is
 // answered.
 func (h *handling) stillDue(ctx context.Context, t taken) bool {
-	remote, ok := h.consumer.(*consumer)
-	if !ok {
-		return true
+	due, err := true, error(nil)
+	switch c := h.consumer.(type) {
+	case *consumer:
+		due, err = c.stillDue(ctx, t.Token, t.since)
+	case embeddedConsumer:
+		due, err = stillDueEmbedded(ctx, c, t.Token, t.since)
 	}
-	due, err := remote.stillDue(ctx, t.Token, t.since)
 	if err != nil {
 		h.stop(errLate) // a new consumer gets what is still due
 		h.giveBack(t)

@@ -2,6 +2,8 @@ package client
 
 import (
 	"context"
+	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -41,6 +43,27 @@ func (c *consumer) stillDue(ctx context.Context, token firn.Token, since time.Ti
 	}
 	_, err = c.settle(ctx, f, []firn.Settlement{{Token: token, Outcome: firn.Skip}})
 	return false, err
+}
+
+// embeddedConsumer is the consumer of a node in this process.
+type embeddedConsumer interface {
+	firn.Consumer
+	StillDue() ([]firn.Token, error)
+}
+
+// stillDueEmbedded is like [consumer.stillDue].
+func stillDueEmbedded(ctx context.Context, c embeddedConsumer, token firn.Token, since time.Time) (bool, error) {
+	if time.Since(since) < trustedFor {
+		return true, nil
+	}
+	due, err := c.StillDue()
+	if err != nil || slices.Contains(due, token) {
+		return err == nil, err
+	}
+	if err := c.Settle(ctx, firn.Settlement{Token: token, Outcome: firn.Skip}); !errors.Is(err, firn.ErrStale) {
+		return false, err
+	}
+	return false, nil
 }
 
 // has reports whether the node has confirmed a delivery that the client has had since a time.

@@ -1,9 +1,14 @@
 package server
 
 import (
+	"context"
+	"errors"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine/storetest"
 	"github.com/firndb/firn/internal/testenv"
 )
@@ -48,4 +53,36 @@ func TestEmbeddedStoreRandom(t *testing.T) {
 			e = embed(t, dir)
 			return e
 		}))
+}
+
+func TestHandleLeavesOutErased(t *testing.T) {
+	t.Parallel()
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	db := embed(t, t.TempDir())
+	_, created := db.CreateGroup(ctx, firn.Group{Name: "g", All: true, Lease: time.Minute})
+	event := firn.Draft{Type: "T"}
+	_, appended := db.Append(ctx, firn.To("first", firn.Any, event), firn.To("person", firn.Any, event), firn.To("last", firn.Any, event))
+	if err := errors.Join(created, appended); err != nil {
+		t.Fatal(err)
+	}
+	var handled []string
+	err := client.Handle(ctx, db, "g", client.HandleOptions{Batch: 8}, func(ctx context.Context, d firn.Delivery) (err error) {
+		handled = append(handled, d.Event.Stream)
+		if d.Event.Stream == "last" {
+			stop()
+		}
+		if d.Event.Stream != "first" {
+			return nil
+		}
+		for info := (firn.GroupInfo{}); info.InFlight < 3 && err == nil; time.Sleep(time.Millisecond) {
+			info, err = db.GroupInfo(ctx, "g")
+		}
+		_, err = db.Change(ctx, "person", firn.Any, firn.Tombstone{})
+		time.Sleep(50 * time.Millisecond) // for so long a delivery is trusted
+		return err
+	})
+	if !slices.Equal(handled, []string{"first", "last"}) {
+		t.Errorf("handled are %q (%v)", handled, err)
+	}
 }

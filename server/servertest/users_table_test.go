@@ -104,7 +104,7 @@ func complete(t *testing.T, rows []operation, address string) {
 		wire.KindGroupList: true, wire.KindGroupInfo: true, wire.KindDeliveries: true, wire.KindParkedList: true, wire.KindRewound: true,
 		wire.KindLoaded: true, wire.KindDefined: true, wire.KindDefinitionList: true, wire.KindFaults: true, wire.KindStateIs: true,
 		wire.KindBackupBegins: true, wire.KindScavenged: true, wire.KindPurged: true, wire.KindBackupPart: true, wire.KindDiffIs: true, wire.KindBlameIs: true, wire.KindBisected: true,
-		wire.KindScheduleIs: true, wire.KindScheduleList: true, wire.KindScheduleStatusIs: true,
+		wire.KindStillDue: true, wire.KindScheduleIs: true, wire.KindScheduleList: true, wire.KindScheduleStatusIs: true,
 	}
 	routes := map[string]bool{}
 	for i := range rows {

@@ -23,6 +23,7 @@ var dumpedUnder = map[string]struct {
 	"applied":                 {keys.Meta(keys.MetaApplied), `meta name="applied" index=300 term=2 chain="0123456789abcdef" head=103 `},
 	"settings":                {keys.Meta(keys.MetaSettings), `layer_events=65536`},
 	"identity":                {keys.Meta(keys.MetaIdentity), `cluster="01000000-`},
+	"identity-forks":          {keys.Meta(keys.MetaIdentity), `forked_after=7`},
 	"number":                  {keys.Meta(keys.MetaVersion), `meta name="version" value=300 key="6d76657273696f6e"`},
 	"layer":                   {keys.AppendLayerKey(nil, keys.PrefixLayer, 1), `layer layer=1 first=1 last=100 `},
 	"life":                    {keys.AppendLifeKey(nil, "order-1", 90), `life stream="order-1" position=90 next=5 deleted=4 deleted_at=77 tombstoned=78 truncated=2 `},
