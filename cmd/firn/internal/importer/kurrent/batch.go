@@ -20,19 +20,12 @@ const (
 type batch struct {
 	parts []wire.CopyPart
 	bytes int
-	next  map[string]firn.Revision // of the streams that get events
-	sent  bool                     // it ends with the progress, and may be stored
+	sent  bool // it ends with the progress, and may be stored
 }
 
 func (b *batch) add(p wire.CopyPart) {
 	b.parts = append(b.parts, p)
 	b.bytes += len(p.Record) + stepBytes(p.Steps)
-	if len(p.Record) > 0 {
-		if b.next == nil {
-			b.next = map[string]firn.Revision{}
-		}
-		b.next[p.Stream] = p.Revision + 1
-	}
 }
 
 func stepBytes(steps []wire.CopyStep) (n int) {

@@ -23,6 +23,7 @@ const (
 type verdict struct {
 	difference string          // "": none
 	from       firn.Revision   // both sides are the same before it
+	certain    bool            // no later event or metadata at the source can explain the difference
 	repairs    []wire.CopyPart // what $all did not tell; valid if the source has not changed since the last copy
 }
 
@@ -90,7 +91,7 @@ func (c *comparison) isOld(created time.Time, margin time.Duration) bool {
 func (c *comparison) nextStored() (*firn.Event, error) {
 	for {
 		switch e, err, ok := c.pull(); {
-		case errors.Is(err, firn.ErrNotFound), errors.Is(err, firn.ErrDeleted), errors.Is(err, firn.ErrTombstoned):
+		case isAbsent(err):
 			c.ending = err
 			return nil, nil
 		case !ok || err != nil:
@@ -113,7 +114,9 @@ func (c *comparison) match(theirs *event) (verdict, error) {
 	case ours.Revision < theirs.revision:
 		return differs(ours.Revision, "only Firn shows revision %d"), nil
 	case ours.ID != theirs.ID || ours.Type != theirs.Type || !bytes.Equal(ours.Data, theirs.Data) || !bytes.Equal(ours.Metadata, theirs.Metadata):
-		return differs(ours.Revision, "revision %d is another event"), nil
+		v := differs(ours.Revision, "revision %d is another event")
+		v.certain = true
+		return v, nil
 	}
 	return verdict{}, nil
 }
@@ -150,6 +153,8 @@ func (r *run) nextOfDeleted(ctx context.Context, stream string) (firn.Revision, 
 	for m, err := range r.source.read(waiting, subscriptionAtEnd(stream)) {
 		if errors.Is(err, firn.ErrTombstoned) || m.GetEvent() != nil { // it has changed, and is compared again
 			return 0, nil
+		} else if errors.Is(err, errRequestRefused) {
+			break
 		} else if err != nil && waiting.Err() == nil {
 			return 0, err
 		} else if c := m.GetCaughtUp(); c != nil && c.StreamRevision != nil {

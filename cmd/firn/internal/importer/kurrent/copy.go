@@ -1,6 +1,7 @@
 package kurrent
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -27,9 +28,13 @@ func (r *run) catchUp(ctx context.Context) error {
 		head, err = r.source.first(ctx, allFromEnd())
 		return err
 	})
-	for read := -1; err == nil && head != nil && !r.progress.hasRead(head) && r.progress.Read > read; {
-		read = r.progress.Read
+	// A head before the cursor takes a page too, which checks the source.
+	done := r.progress.isCursor(head) || head == nil && r.progress.Read == 0
+	head = cmp.Or(head, &event{})
+	for err == nil && !done {
+		read := r.progress.Read
 		err = r.retry(ctx, func(ctx context.Context) error { return r.copyPage(ctx, head) })
+		done = r.progress.hasRead(head) || r.progress.Read == read
 	}
 	if err != nil {
 		return err
@@ -41,14 +46,9 @@ func (r *run) copyPage(ctx context.Context, head *event) error {
 	if err := r.flush(ctx); err != nil {
 		return err
 	}
-	page := allFrom(r.progress.Cursor)
-	page.Count = new(uint64(pageEvents))
-	for e, err := range r.source.events(ctx, page) {
+	for e, err := range r.afterCursor(ctx, pageEvents) {
 		if err != nil {
 			return err
-		}
-		if r.progress.hasRead(e) {
-			continue
 		}
 		if r.progress.Read == 0 && len(r.batch.parts) == 0 {
 			if err := r.begin(ctx, e, head); err != nil {
@@ -58,7 +58,7 @@ func (r *run) copyPage(ctx context.Context, head *event) error {
 		if err := r.take(ctx, e); err != nil {
 			return err
 		}
-		r.progress.Cursor, r.progress.CursorID = e.position, e.ID
+		r.progress.Cursor, r.progress.CursorID, r.progress.CursorEvent = e.position, e.ID, e.String()
 		r.progress.Read++
 		if err := r.flushIfFull(ctx); err != nil {
 			return err
@@ -82,51 +82,79 @@ func (r *run) begin(ctx context.Context, first, head *event) error {
 	})
 }
 
-// take adds an event of $all to the batch, unless it is not to be copied.
-func (r *run) take(ctx context.Context, e *event) (err error) {
+// take adds an event of $all to the batch, unless it is not to be copied. After an error it
+// may be called again.
+func (r *run) take(ctx context.Context, e *event) error {
 	stream, isMetadata := strings.CutPrefix(e.stream, firn.LifeStream(""))
 	switch {
 	case firn.IsSystem(stream):
-		kind, _, _ := strings.Cut(stream, "-")
-		r.skipped[kind]++
-		return nil
+		return r.skipSystemEvent(ctx, stream, e)
 	case r.foreign[stream]:
 		return errOnBothSides(stream)
-	case slices.Contains(r.progress.LeftOut, stream):
+	case r.isLeftOut(stream):
 		r.progress.Refused++
 		return nil
+	}
+	if isNew, err := r.isNew(ctx, stream, e); !isNew {
+		return err
 	}
 	if e.Occurred.After(r.latest) && e.Occurred.Before(r.Now().Add(skewMax)) {
 		r.latest = e.Occurred
 	}
 	part := wire.CopyPart{Stream: stream, Time: r.partTime()}
+	var err error
 	wrong := firn.CheckStreamName(stream)
 	switch {
 	case wrong != nil:
 	case isMetadata:
-		if part.Steps, err = r.metadataSteps(ctx, stream, e); err != nil {
-			return err
-		} else if stepBytes(part.Steps) > firn.EventBytesMax {
+		if part.Steps, err = r.metadataSteps(ctx, stream, e); stepBytes(part.Steps) > firn.EventBytesMax {
 			wrong = fmt.Errorf("metadata of %d bytes is too large", len(e.Data))
 		}
 	case e.isTombstone():
 		part.Steps = []wire.CopyStep{{ID: e.ID, Life: firn.Tombstone{}}}
 	default:
-		part.Revision, part.Record = e.revision, record.AppendDraft(nil, &e.Draft)
-		var d record.Draft
-		if d, wrong = record.ParseDraft(part.Record); wrong == nil {
-			wrong = d.CheckAnyType()
+		err = r.takePredecessors(ctx, e)
+		part, wrong = r.eventPart(e)
+	}
+	if err == nil && wrong != nil && !r.isLeftOut(stream) {
+		err = r.leaveOut(stream, e, wrong)
+	}
+	switch {
+	case err != nil:
+	case r.isLeftOut(stream):
+		r.progress.Refused++
+	default:
+		r.add(part, e)
+	}
+	return err
+}
+
+func (r *run) skipSystemEvent(ctx context.Context, stream string, e *event) error {
+	if slices.Contains(rightsStreams, stream) { // it may be newer than the survey
+		restricted, err := r.changedRights(ctx)
+		if err = cmp.Or(err, r.checkACLs(restricted...)); err != nil {
+			return err
 		}
 	}
-	if wrong != nil {
-		return r.leaveOut(stream, e, wrong)
-	}
-	r.add(part, e)
+	kind, _, _ := strings.Cut(stream, "-")
+	skipped := r.skipped[kind]
+	skipped.add(e)
+	r.skipped[kind] = skipped
 	return nil
 }
 
+// eventPart fails for an event that no store of Firn can hold.
+func (r *run) eventPart(e *event) (wire.CopyPart, error) {
+	part := wire.CopyPart{Stream: e.stream, Time: r.partTime(), Revision: e.revision, Record: record.AppendDraft(nil, &e.Draft)}
+	d, err := record.ParseDraft(part.Record)
+	if err != nil {
+		return part, err
+	}
+	return part, d.CheckAnyType()
+}
+
 func (r *run) add(part wire.CopyPart, e *event) {
-	r.batch.add(part)
+	r.addPart(part)
 	r.taken++
 	r.progress.Last, r.progress.LastAt = e.position.Commit, 0
 	if r.unchecked != nil {
@@ -141,6 +169,21 @@ func (r *run) add(part wire.CopyPart, e *event) {
 	}
 }
 
+// addPart adds a part for one of the source's streams to the batch.
+func (r *run) addPart(part wire.CopyPart) {
+	r.batch.add(part)
+	s := r.streams[part.Stream]
+	switch {
+	case part.Record != nil:
+		s.next = part.Revision + 1
+	case part.Steps == nil:
+		s.next = part.Revision
+	default:
+		_, s.tombstoned = part.Steps[0].Life.(firn.Tombstone)
+	}
+	r.streams[part.Stream] = s
+}
+
 // leaveOut ends a stream before an event that no store of Firn can hold.
 func (r *run) leaveOut(stream string, e *event, why error) error {
 	if r.Strict || len(r.progress.LeftOut) == leftOutMax {
@@ -148,6 +191,5 @@ func (r *run) leaveOut(stream string, e *event, why error) error {
 	}
 	r.notef("%.100q and the rest of its stream are left out: %v", e, why)
 	r.progress.LeftOut = append(r.progress.LeftOut, stream)
-	r.progress.Refused++
 	return nil
 }

@@ -11,7 +11,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/kurrentdb"
 	"github.com/firndb/firn/internal/sleep"
 )
@@ -26,10 +25,7 @@ type outcome struct {
 
 // finish is what follows the first copy.
 func (r *run) finish(ctx context.Context) (outcome, error) {
-	if err := r.retry(ctx, r.uncheckAll); err != nil {
-		return outcome{}, err
-	}
-	r.notef("comparing %s", count(len(r.unchecked), "stream"))
+	r.compareAll = true
 	end, err := r.check(ctx)
 	if err == nil && r.Follow {
 		r.showDifferences(end)
@@ -53,7 +49,11 @@ func (r *run) finish(ctx context.Context) (outcome, error) {
 func (r *run) follow(ctx context.Context) error {
 	r.notef("caught up with %s at %s, and following; to cut over, stop its writers, then press Ctrl-C or send SIGTERM", r.source, count(r.progress.Events, "event"))
 	for sleep.For(ctx, pollInterval) == nil {
-		if err := r.catchUp(ctx); err != nil && !errors.Is(err, context.Canceled) {
+		err := r.catchUp(ctx)
+		if err == nil {
+			err = r.retry(ctx, r.uncheckWritten)
+		}
+		if err != nil && !errors.Is(err, context.Canceled) {
 			return err
 		}
 	}
@@ -67,36 +67,23 @@ func (r *run) cutOver(ctx context.Context) (outcome, error) {
 			return outcome{}, err
 		}
 		time.Sleep(min(quietWait, r.Timeout))
+		if err := r.retry(ctx, r.uncheckWritten); err != nil {
+			return outcome{}, err
+		}
 		if end, err := r.check(ctx); err != nil || !end.busy || time.Now().After(deadline) {
 			return end, err
 		}
 	}
 }
 
-func (r *run) uncheckAll(ctx context.Context) error {
-	r.unchecked = map[string]firn.Revision{}
-	for stream := range r.metadata { // some have no events here
-		r.uncheck(stream, 0)
-	}
-	for info, err := range r.db.Streams(ctx, firn.StreamQuery{}) {
-		if err != nil {
-			return err
-		}
-		r.uncheck(info.Name, 0)
-	}
-	return nil
-}
-
-// uncheck notes that a stream must be compared from a revision on.
-func (r *run) uncheck(stream string, from firn.Revision) {
-	if before, ok := r.unchecked[stream]; (!ok || from < before) && !r.foreign[stream] && !slices.Contains(r.progress.LeftOut, stream) {
-		r.unchecked[stream] = from
-	}
-}
-
-// check compares the unchecked streams, then copies what has come meanwhile. A verdict counts
-// only if nothing has come for its stream.
+// check compares the unchecked streams, then copies what has come meanwhile. That also shows
+// that the comparison has read the same log. A verdict counts unless what has come explains it.
 func (r *run) check(ctx context.Context) (outcome, error) {
+	if r.compareAll {
+		if err := r.uncheckAll(ctx); err != nil {
+			return outcome{}, err
+		}
+	}
 	verdicts, err := r.compareUnchecked(ctx)
 	taken := r.taken
 	if clear(r.unchecked); err == nil {
@@ -105,18 +92,24 @@ func (r *run) check(ctx context.Context) (outcome, error) {
 	if err != nil {
 		return outcome{}, err
 	}
+	if r.compareAll {
+		return r.check(ctx)
+	}
 	end := outcome{differences: map[string]string{}, busy: r.taken > taken}
 	for _, stream := range slices.Sorted(maps.Keys(verdicts)) {
 		v := verdicts[stream]
-		if _, changed := r.unchecked[stream]; changed || v.difference != "" {
-			if r.uncheck(stream, v.from); !changed {
-				end.differences[stream] = v.difference
-			}
+		changedFrom, changed := r.unchecked[stream]
+		explained := changed && !v.certain && (v.from >= changedFrom || r.metadata[stream] != nil)
+		if v.difference != "" && !explained {
+			end.differences[stream] = v.difference
+		}
+		if changed || v.difference != "" {
+			r.uncheck(stream, v.from)
 			continue
 		}
 		for _, part := range v.repairs {
 			part.Time = r.partTime()
-			r.batch.add(part)
+			r.addPart(part)
 		}
 		if err := r.retry(ctx, r.flushIfFull); err != nil {
 			return end, err

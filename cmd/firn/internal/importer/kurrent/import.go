@@ -3,6 +3,7 @@
 // It surveys the streams' metadata (survey.go), copies $all in atomic batches that end with
 // the import's progress (copy.go, progress.go), and reads each stream on both sides to
 // compare them (compare.go). The cut-over compares only what has changed since (cutover.go).
+// Each page of $all shows that the source still has the same log (identity.go).
 package kurrent
 
 import (
@@ -57,13 +58,18 @@ type run struct {
 	origin   kurrentdb.Positions
 	foreign  map[string]bool // the streams that the store had before the import
 	metadata map[string]*streamMetadata
+	streams  map[string]copiedStream
 
-	batch     batch
-	latest    time.Time                // of the events read so far
-	taken     int                      // events and changes in this run
-	unchecked map[string]firn.Revision // streams to compare, and from where; nil: all
-	skipped   map[string]int           // events of system streams, by kind
-	result    importer.Result
+	batch   batch
+	latest  time.Time        // of the events read so far
+	taken   int              // events and changes in this run
+	skipped map[string]tally // events of system streams, by kind
+	result  importer.Result
+
+	unchecked     map[string]firn.Revision // streams to compare, and from where; nil: all
+	compareAll    bool                     // the next check lists all streams again
+	watched       firn.Position            // what was written in Firn up to here is compared, or in unchecked
+	removedCursor position                 // the last one at which the source had no event
 
 	// Comparisons run at the same time, and change only these.
 	showing    sync.Mutex
@@ -83,14 +89,14 @@ func Import(ctx context.Context, db firn.Store, o Options) (*importer.Result, er
 	}
 	a.password, o.Name = cmp.Or(a.password, o.Password), cmp.Or(o.Name, "kurrentdb")
 	r := &run{
-		Options: o, db: db, metadata: map[string]*streamMetadata{}, skipped: map[string]int{},
+		Options: o, db: db, metadata: map[string]*streamMetadata{}, streams: map[string]copiedStream{}, skipped: map[string]tally{},
 		source: &source{address: a, timeout: o.Timeout, host: a.hosts[0], connections: map[string]*grpc.ClientConn{}},
 	}
 	defer r.source.close()
 	if r.copier, _ = db.(copier); r.copier == nil && !o.DryRun {
 		return nil, firn.Errorf(firn.ErrUnsupported, "this store cannot keep another store's revisions")
 	}
-	for _, step := range []func(context.Context) error{r.readProgress, r.checkSource, r.checkForeign, r.survey} {
+	for _, step := range []func(context.Context) error{r.readProgress, r.checkSource, r.checkForeign, r.readStreams, r.survey} {
 		if err := r.retry(ctx, step); err != nil {
 			return nil, err
 		}

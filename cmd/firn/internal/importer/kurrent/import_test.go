@@ -27,6 +27,8 @@ func TestFromFirnsDoor(t *testing.T) {
 	old.write("reborn", 3, firn.Delete{})
 	old.write("reborn", 1)
 	old.write("ended", 2, firn.Tombstone{})
+	old.write("lenient", 3)
+	old.setMetadata("lenient", `{"$maxCount":2.0,"$maxAge":null}`) // KurrentDB would ignore it
 	db.importFrom(ctx, from, nil).has(`"plain" has an ACL`, "add --ignore-acl")
 	db.importFrom(ctx, from, func(o *Options) { o.IgnoreACL, o.DryRun = true, true }).has("error: <nil>")
 	head, _, _ := db.Head(ctx, firn.Consistency{})
@@ -53,7 +55,7 @@ func TestFromFirnsDoor(t *testing.T) {
 		return fmt.Sprintln(e, e.ID, e.Type, e.Occurred, string(e.Data), string(e.Metadata))
 	}
 	equal(t, db.shows(allFrom(position{}), (*event).String), old.shows(allFrom(position{}), (*event).String))
-	for _, stream := range []string{"plain", "truncated", "emptied", "limited", "deleted", "reborn"} {
+	for _, stream := range []string{"plain", "truncated", "emptied", "limited", "deleted", "reborn", "lenient"} {
 		equal(t, db.shows(streamFrom(stream, 0), whole), old.shows(streamFrom(stream, 0), whole))
 		equal(t, db.shows(streamFrom("$$"+stream, 0), whole), old.shows(streamFrom("$$"+stream, 0), whole))
 		got, want := must(db.Stream(ctx, stream, firn.Point{})), must(old.Stream(ctx, stream, firn.Point{}))
@@ -96,7 +98,7 @@ func TestFromOldServer(t *testing.T) {
 	follower.leader.Store(old)
 
 	db.importFrom(ctx, old.host, func(o *Options) { o.Password = "wrong" }).has("needs an admin's name and password")
-	db.importFrom(ctx, follower.host, nil).has(same, `2 of "$stats"`, `"2@$$back" is copied as empty metadata`)
+	db.importFrom(ctx, follower.host, nil).has(same, `2 of "$stats" (first "0@$stats-node")`, `"2@$$back" is copied as empty metadata`)
 	var visible []string
 	for e, err := range db.Read(ctx, firn.Query{All: true}) {
 		equal(t, must(e, err).Time, e.Occurred)
@@ -113,10 +115,12 @@ func TestFromOldServer(t *testing.T) {
 	other := startOldServer(t, "0@aged T", `0@$$aged $metadata {"$maxAge":3600}`, "0@long "+strings.Repeat("T", 300), "1@long T")
 	db.importFrom(ctx, other.host, nil).has("has another log")
 	db.importFrom(ctx, other.host, func(o *Options) { o.Name, o.Strict = "other", true }).has(`"0@long" cannot be stored`, "time of the import")
-	db.importFrom(ctx, other.host, func(o *Options) { o.Name = "other" }).has("error: 2 events left out")
+	db.importFrom(ctx, other.host, named("other")).has("error: 2 events left out")
 	equal(t, must(db.Stream(ctx, "aged", firn.Point{})).Events, 0)
 
-	db.importFrom(ctx, startOldServer(t, "0@$settings update {}").host, func(o *Options) { o.Name = "third" }).has(`"$settings" has an ACL`)
+	for stream, has := range map[string]string{"$settings": "an ACL", "$authorization-policy-settings": "access policies", "$policies": "access policies"} {
+		db.importFrom(ctx, startOldServer(t, "0@"+stream+" update {}").host, named("third")).has(fmt.Sprintf("%q has %s", stream, has), "add --ignore-acl")
+	}
 }
 
 func TestParseAddress(t *testing.T) {

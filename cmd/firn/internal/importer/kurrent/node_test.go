@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/cmd/firn/internal/importer"
+	"github.com/firndb/firn/internal/kurrentdb"
 	"github.com/firndb/firn/internal/kurrentdb/pb"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
@@ -62,6 +63,22 @@ func (n *node) write(stream string, events int, changes ...firn.Life) {
 	}
 }
 
+// setMetadata writes to $$name through the door.
+func (n *node) setMetadata(stream, document string) {
+	_, c, _ := n.door.connection()
+	call := must(pb.NewStreamsClient(c).Append(n.t.Context()))
+	call.Send(&pb.AppendReq{Options: &pb.WriteOptions{StreamIdentifier: &pb.StreamIdentifier{StreamName: []byte("$$" + stream)}, Any: &pb.Empty{}}})
+	call.Send(&pb.AppendReq{ProposedMessage: &pb.ProposedMessage{
+		Id: kurrentdb.UUID(firn.NewID()), Metadata: map[string]string{"type": firn.TypeMetadata, "content-type": firn.JSON}, Data: []byte(document),
+	}})
+	must(call.CloseAndRecv())
+}
+
+// revisions returns those of a stream's visible events.
+func (n *node) revisions(stream string) string {
+	return n.shows(streamFrom(stream, 0), func(e *event) string { return fmt.Sprint(e.revision) })
+}
+
 // shows describes what a read through the door gets.
 func (n *node) shows(o *pb.ReadReq_Options, describe func(*event) string) string {
 	var events []string
@@ -102,6 +119,8 @@ func (s *transcript) has(texts ...string) {
 		}
 	}
 }
+
+func named(name string) func(*Options) { return func(o *Options) { o.Name = name } }
 
 // onNote calls do whenever a note contains a text.
 func (o *Options) onNote(text string, do func()) {

@@ -26,12 +26,21 @@ type progress struct {
 	Began  firn.Position `json:"began"` // the store's head before the import
 	Dated  bool          `json:"dated"` // events are recorded under their own times
 
-	Cursor   position `json:"cursor"` // of the last event that was read
-	CursorID firn.ID  `json:"cursor_id,omitzero"`
-	Read     int      `json:"read"`
-	Events   int      `json:"events"`
-	Refused  int      `json:"refused,omitempty"`
-	LeftOut  []string `json:"left_out,omitempty"` // streams that end before an event that cannot be stored
+	Cursor      position `json:"cursor"` // of the last event that was read
+	CursorID    firn.ID  `json:"cursor_id,omitzero"`
+	CursorEvent string   `json:"cursor_event,omitempty"` // REVISION@STREAM
+	Read        int      `json:"read"`
+	Events      int      `json:"events"`
+	Refused     int      `json:"refused,omitempty"`
+	LeftOut     []string `json:"left_out,omitempty"` // streams that end before an event that cannot be stored
+
+	Repeated  tally `json:"repeated,omitzero"`  // records that their stream does not show, and that are skipped
+	Reordered tally `json:"reordered,omitzero"` // events that are copied before their place in $all
+	Rewritten tally `json:"rewritten,omitzero"` // metadata whose data is changed to keep its meaning
+
+	// SourceRules says that all copied metadata has the meaning that it has at the source.
+	// Earlier releases read it by the rules of Firn's port.
+	SourceRules bool `json:"source_rules,omitempty"`
 
 	// The last event or change that was copied: there, and here. 0: just before this event.
 	Last   uint64        `json:"last"`
@@ -39,6 +48,10 @@ type progress struct {
 }
 
 func (p *progress) hasRead(e *event) bool { return p.Read > 0 && !e.position.after(p.Cursor) }
+
+func (p *progress) isCursor(e *event) bool {
+	return p.Read > 0 && e != nil && e.position == p.Cursor && e.ID == p.CursorID
+}
 
 func (r *run) progressStream() string { return firn.ImportStreamPrefix + r.Name }
 
@@ -119,26 +132,4 @@ func (r *run) partTime() time.Time {
 		return time.Time{}
 	}
 	return r.latest
-}
-
-// checkSource makes sure that an import continues with the log that it began with. If the
-// event at the cursor was removed since, the address decides.
-func (r *run) checkSource(ctx context.Context) error {
-	if r.progress.Read == 0 {
-		return nil
-	}
-	e, err := r.source.first(ctx, allFrom(r.progress.Cursor))
-	if err != nil && !errors.Is(err, errRequestRefused) {
-		return err
-	}
-	same := err == nil && r.progress.Source == r.source.String()
-	if e != nil && e.position == r.progress.Cursor {
-		same = e.ID == r.progress.CursorID
-	}
-	if !same {
-		return errors.Join(firn.Errorf(firn.ErrConflict, "the import %s has read %s up to position %d, and %s has another log; for a second server give another --name",
-			r.Name, r.progress.Source, r.progress.Cursor.Commit, r.source), err)
-	}
-	r.progress.Source = r.source.String()
-	return nil
 }

@@ -3,6 +3,7 @@ package kurrent
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"math"
@@ -77,6 +78,35 @@ func (s *source) first(ctx context.Context, o *pb.ReadReq_Options) (first *event
 	for first, err = range s.events(ctx, o) { // to the end: a server may punish many cancelled calls
 	}
 	return first, err
+}
+
+// glimpse is what a read of a stream tells from a revision on.
+type glimpse struct {
+	first                *event        // nil: none
+	next                 firn.Revision // after the stream's last event; 0: not known
+	notFound, tombstoned bool          // a soft-deleted stream is not found
+}
+
+func (g glimpse) shows(r firn.Revision) bool { return g.first != nil && g.first.revision == r }
+
+func (s *source) look(ctx context.Context, stream string, from firn.Revision) (g glimpse, _ error) {
+	o := streamFrom(stream, from)
+	o.Count = new(uint64(1))
+	for m, err := range s.read(ctx, o) {
+		switch {
+		case errors.Is(err, firn.ErrTombstoned):
+			g.tombstoned = true
+		case err != nil:
+			return g, err
+		case m.StreamNotFound != nil:
+			g.notFound = true
+		case m.LastStreamPosition != nil:
+			g.next = firn.Revision(*m.LastStreamPosition + 1)
+		case m.Event.GetEvent() != nil:
+			g.first = eventOf(m.Event.Event)
+		}
+	}
+	return g, nil
 }
 
 // allFrom includes the event at the position.

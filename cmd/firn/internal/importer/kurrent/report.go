@@ -9,7 +9,21 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/importer"
 )
 
-const shownMax = 20 // differences, and kinds of system streams
+const shownMax = 20 // differences, kinds of system streams, and rewritten metadata
+
+// tally counts events of one kind.
+type tally struct {
+	Count int    `json:"count"`
+	First string `json:"first"`
+}
+
+func (t *tally) add(e *event) {
+	if t.Count++; t.Count == 1 {
+		t.First = fmt.Sprintf("%.100s", e)
+	}
+}
+
+func (t tally) String() string { return fmt.Sprintf("%d, the first is %q", t.Count, t.First) }
 
 func (r *run) notef(format string, args ...any) {
 	r.showing.Lock()
@@ -31,7 +45,8 @@ func (r *run) report(end outcome) (_ *importer.Result, err error) {
 	r.notef("start every node with --kurrentdb-show-deleted, so that subscribers of $all get soft-deleted and expired events until a scavenge, as they did")
 	switch {
 	case len(end.differences) > 0:
-		err = fmt.Errorf("this store and %s differ in %s; if both are meant to be the same, import into an empty store", r.source, count(len(end.differences), "stream"))
+		err = fmt.Errorf("this store and %s differ in %s: %.80q; if they were changed since they were copied, import into an empty store; "+
+			"if the source lacks a revision between two events, truncate the stream there after that gap", r.source, count(len(end.differences), "stream"), firstKeys(end.differences))
 	case end.busy && r.Follow:
 		err = importer.Stopped{Where: "no cut-over", Err: fmt.Errorf("%s is still written to; stop its writers first", r.source)}
 	case p.Refused > 0:
@@ -47,10 +62,22 @@ func (r *run) report(end outcome) (_ *importer.Result, err error) {
 func (r *run) showSkipped() {
 	var kinds []string
 	for _, kind := range firstKeys(r.skipped) {
-		kinds = append(kinds, fmt.Sprintf("%d of %q", r.skipped[kind], kind))
+		kinds = append(kinds, fmt.Sprintf("%d of %q (first %q)", r.skipped[kind].Count, kind, r.skipped[kind].First))
+	}
+	if more := len(r.skipped) - len(kinds); more > 0 {
+		kinds = append(kinds, "and those of "+count(more, "other name"))
 	}
 	if len(kinds) > 0 {
 		r.notef("events of system streams are not copied: %s", strings.Join(kinds, ", "))
+	}
+	if t := r.progress.Repeated; t.Count > 0 {
+		r.notef("records that are skipped, since their stream had passed their revision: %s", t)
+	}
+	if t := r.progress.Reordered; t.Count > 0 {
+		r.notef("events that are copied in their stream's order, earlier than in $all: %s", t)
+	}
+	if t := r.progress.Rewritten; t.Count > 0 {
+		r.notef("metadata events that are rewritten to keep their meaning: %s", t)
 	}
 }
 

@@ -1,6 +1,7 @@
 package kurrent
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -41,6 +43,8 @@ type source struct {
 	mu          sync.Mutex
 	host        string // gets the next call
 	connections map[string]*grpc.ClientConn
+
+	firn atomic.Pointer[bool] // the answer of isFirn; nil: not asked yet
 }
 
 func (s *source) String() string { return strings.Join(s.hosts, ",") }
@@ -113,6 +117,28 @@ func (s *source) read(ctx context.Context, o *pb.ReadReq_Options) iter.Seq2[*pb.
 			yield(nil, s.explain(host, err, call.Trailer()))
 		}
 	}
+}
+
+// isFirn reports whether the source is Firn's own port for this protocol. That passes for
+// KurrentDB, except when it refuses a method that it lacks.
+func (s *source) isFirn(ctx context.Context) (bool, error) {
+	if known := s.firn.Load(); known != nil {
+		return *known, nil
+	}
+	host, c, err := s.connection()
+	if err != nil {
+		return false, err
+	}
+	calling, cancel := context.WithTimeout(s.withHeaders(ctx, host), s.timeout)
+	defer cancel()
+	err = c.Invoke(calling, "/firn.Import/Identify", &pb.Empty{}, &pb.Empty{})
+	switch status.Code(err) {
+	case codes.Canceled, codes.Unavailable, codes.DeadlineExceeded:
+		return false, cmp.Or(ctx.Err(), s.explain(host, err, nil))
+	}
+	answer := strings.Contains(status.Convert(err).Message(), "this server is Firn")
+	s.firn.Store(&answer)
+	return answer, nil
 }
 
 func (s *source) withHeaders(ctx context.Context, host string) context.Context {

@@ -8,17 +8,21 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/kurrentdb"
 	"github.com/firndb/firn/internal/kurrentdb/pb"
 )
 
 // settingsStream has the default ACLs, if they were changed. Only an admin may read it.
 const settingsStream = "$settings"
 
+// rightsStreams restrict access to other streams. $policies alone does so if the server's
+// configuration chooses policies.
+var rightsStreams = []string{settingsStream, "$authorization-policy-settings", "$policies"}
+
 // survey reads the metadata of all streams before anything is copied.
 func (r *run) survey(ctx context.Context) error {
-	settings, err := r.source.first(ctx, streamFrom(settingsStream, 0))
-	isAbsent := errors.Is(err, firn.ErrTombstoned) || errors.Is(err, errRequestRefused) // Firn's own port refuses the name
-	if err != nil && !isAbsent {
+	restricted, err := r.changedRights(ctx)
+	if err != nil {
 		return err
 	}
 	r.notef("reading the metadata of the streams at %s", r.source)
@@ -33,10 +37,7 @@ func (r *run) survey(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var restricted []string
-	if settings != nil {
-		restricted = append(restricted, settingsStream)
-	}
+	r.progress.SourceRules = true
 	for stream, m := range r.metadata {
 		if m.hasACL {
 			restricted = append(restricted, stream)
@@ -45,14 +46,59 @@ func (r *run) survey(ctx context.Context) error {
 	return r.checkACLs(restricted...)
 }
 
+// changedRights returns those of rightsStreams that have an event.
+func (r *run) changedRights(ctx context.Context) (streams []string, _ error) {
+	for _, stream := range rightsStreams {
+		at, err := r.source.look(ctx, stream, 0)
+		if err != nil && !errors.Is(err, errRequestRefused) { // Firn's own port refuses these names
+			return nil, err
+		}
+		if at.first != nil {
+			streams = append(streams, stream)
+		}
+	}
+	return streams, nil
+}
+
 func (r *run) readMetadata(ctx context.Context, o *pb.ReadReq_Options) error {
+	clear(r.metadata)
 	for e, err := range r.source.events(ctx, o) {
 		if err != nil {
 			return err
 		}
 		if stream, ok := strings.CutPrefix(e.stream, firn.LifeStream("")); ok && !firn.IsSystem(stream) {
-			r.metadataOf(stream).setNewest(e)
+			if err := r.surveyEvent(ctx, stream, e); err != nil {
+				return err
+			}
 		}
+	}
+	return nil
+}
+
+// surveyEvent takes an event of $$name. It fails if an earlier release has copied the event
+// with another meaning, since a truncation cannot be taken back.
+func (r *run) surveyEvent(ctx context.Context, stream string, e *event) (err error) {
+	m := r.metadataOf(stream)
+	inOrder := e.revision >= m.sourceNext
+	var d document
+	if inOrder {
+		if d, err = r.understand(ctx, stream, e); err != nil {
+			return err
+		}
+	}
+	if !r.progress.hasRead(e) {
+		return nil
+	}
+	m.next = m.sourceNext
+	if r.progress.SourceRules || r.isLeftOut(stream) {
+		return nil
+	}
+	copied, err := kurrentdb.ParseMetadata(e.Data)
+	if err != nil {
+		copied = kurrentdb.Metadata{}
+	}
+	if !inOrder || !d.hidesLike(copied) {
+		return firn.Errorf(firn.ErrConflict, "an earlier release of Firn has copied the metadata %.100q with another meaning than it has in KurrentDB; import into an empty store", e)
 	}
 	return nil
 }
@@ -64,9 +110,13 @@ func (r *run) checkACLs(streams ...string) error {
 	}
 	slices.Sort(streams)
 	for _, stream := range streams {
-		r.Note(fmt.Sprintf("%q has an ACL", stream))
+		what := "an ACL"
+		if firn.IsSystem(stream) && stream != settingsStream {
+			what = "access policies"
+		}
+		r.Note(fmt.Sprintf("%q has %s", stream, what))
 	}
-	return fmt.Errorf("%s with an ACL, which Firn does not enforce; give Firn's users the same rights (firn user), then add --ignore-acl", count(len(streams), "stream"))
+	return fmt.Errorf("%s with an ACL or policies, which Firn does not enforce; give Firn's users the same rights (firn user), then add --ignore-acl", count(len(streams), "stream"))
 }
 
 // checkForeign finds the streams that the store had before. None may be at the source too.
