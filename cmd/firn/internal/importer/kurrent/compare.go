@@ -77,10 +77,36 @@ func (r *run) compare(ctx context.Context, stream string, from firn.Revision) (v
 	case extra != nil:
 		return differs(extra.Revision, "only Firn shows revision %d"), nil
 	case !tombstoned && r.metadata[stream] != nil:
+		if c.Events == 0 {
+			if v, err = r.compareTruncation(ctx, stream, max(next, c.next)); err != nil || v.difference != "" {
+				return v, err
+			}
+		}
 		v.repairs, err = r.repairs(ctx, stream, &c, next)
 		return v, err
 	}
 	return v, nil
+}
+
+// compareTruncation finds a $tb beyond a stream's end that the source has lowered since it was
+// copied. No read shows that difference, but Firn would hide the next appends.
+func (r *run) compareTruncation(ctx context.Context, stream string, next firn.Revision) (verdict, error) {
+	shownFrom := next
+	if before := r.metadata[stream].truncateBefore; before != kurrentdb.SoftDeleted {
+		shownFrom = max(next, before)
+	}
+	for e, err := range r.db.Read(ctx, firn.Query{Stream: firn.LifeStream(stream), Types: []string{firn.TypeTruncated}, Raw: true}) {
+		if isAbsent(err) {
+			break
+		} else if err != nil {
+			return verdict{}, err
+		}
+		_, life, _ := firn.LifeOf(&e)
+		if t, _ := life.(firn.Truncate); t.Before > shownFrom {
+			return verdict{difference: fmt.Sprintf("only Firn hides future events before revision %d", t.Before)}, nil
+		}
+	}
+	return verdict{}, nil
 }
 
 func (c *comparison) isOld(created time.Time, margin time.Duration) bool {

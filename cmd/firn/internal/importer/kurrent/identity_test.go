@@ -57,7 +57,7 @@ func TestAnotherLogStopsTheImport(t *testing.T) {
 	}
 	head := db.head()
 	for name, other := range others {
-		t.Log(name)
+		t.Log("the log is:", name)
 		old.setLog(log...)
 		db.cutOverAfter(old, func() { old.setLog(other...) }).has(otherLog, `"1@lost"`)
 		db.importFrom(ctx, old.host, nil).has(otherLog)
@@ -69,7 +69,7 @@ func TestAnotherLogStopsTheImport(t *testing.T) {
 
 	db.forgetNewProgress("kurrentdb")
 	for name, other := range others {
-		t.Log(name)
+		t.Log("after an earlier release, the log is:", name)
 		old.setLog(other...)
 		db.importFrom(ctx, old.host, nil).has(otherLog)
 	}

@@ -51,8 +51,12 @@ func TestMetadataKeepsItsMeaning(t *testing.T) {
 	equal(t, db.shows(streamFrom("$$null", 0), func(e *event) string { return string(e.Data) }), `{"owner":"ann"}`)
 	equal(t, must(db.Stream(ctx, "old-delete", firn.Point{})).State, firn.Deleted)
 
-	old.setLog(append(log, `0@$$negative $metadata {"$tb":3}`)...)
+	log = append(log, `0@$$negative $metadata {"$tb":3}`)
+	old.setLog(log...)
 	db.importFrom(ctx, old.host, nil).has(same, "their revision: 3,")
+	log = append(log, `1@$$far-ahead $metadata {"$tb":3}`)
+	old.setLog(log...)
+	db.importFrom(ctx, old.host, nil).has(`"far-ahead" differs: only Firn hides future events before revision 2147483647`)
 	for _, c := range cases {
 		db.write(c.stream, 1)
 		equal(t, c.stream+": "+db.revisions(c.stream), c.stream+": "+c.shown)
@@ -60,7 +64,7 @@ func TestMetadataKeepsItsMeaning(t *testing.T) {
 
 	db.forgetNewProgress("kurrentdb")
 	head := db.head()
-	old.setLog(append(log, `0@$$negative $metadata {"$tb":3}`, "0@new T")...)
+	old.setLog(append(log, "0@new T")...)
 	db.importFrom(ctx, old.host, nil).has(`an earlier release of Firn has copied the metadata "0@$$old-delete"`)
 	equal(t, db.head(), head)
 }
