@@ -30,7 +30,8 @@ func TestFollowerAcceptsARightThatWasJustGranted(t *testing.T) {
 		db, stream := as(t, c.Addresses, token), fmt.Sprint("order-", i)
 		succeeds(db.Groups(ctx))(t)
 		until(t, "the client's node is a follower", func() bool { return admin.Transfer(ctx, "") == nil })
-		changeUser(t, admin, "team", firn.UserChange{Allow: &[]firn.Rule{{Rights: firn.StreamRights, Prefix: stream}}})
+		changeUser(t, admin, "team", firn.UserChange{Suspended: new(i == 0)}) // the first call comes after a resumption
+		changeUser(t, admin, "team", firn.UserChange{Suspended: new(false), Allow: &[]firn.Rule{{Rights: firn.StreamRights, Prefix: stream}}})
 		if _, err := call(db, stream); err != nil {
 			t.Errorf("call %d: %v", i, err)
 		}

@@ -31,7 +31,13 @@ type principal struct {
 }
 
 // identify returns the caller of a call.
-func (g Guard) identify(ctx context.Context) (who principal, err error) {
+func (g Guard) identify(ctx context.Context) (principal, error) {
+	who, err := g.resolve(ctx)
+	return who, g.refused(who, err)
+}
+
+// resolve is like identify, but records no refusal.
+func (g Guard) resolve(ctx context.Context) (who principal, err error) {
 	caller, ok := security.CallerOf(ctx)
 	if !ok {
 		return who, firn.Errorf(firn.ErrInternal, "a call that does not say on whose behalf it is made")
@@ -44,7 +50,7 @@ func (g Guard) identify(ctx context.Context) (who principal, err error) {
 		return who, err
 	}
 	who.Account, err = who.table.Resolve(caller, g.s.options.Now())
-	return who, g.refused(who, err)
+	return who, err
 }
 
 // identifyAt is like identify, once the requested consistency is reached. It changes
@@ -67,15 +73,16 @@ func (g Guard) require(ctx context.Context, right firn.Rights, doing, stream str
 // of a right that was just granted, so it catches up before it refuses. If it cannot, the
 // refusal stands.
 func (g Guard) authorize(ctx context.Context, check func(principal) error) (principal, error) {
-	who, err := g.identify(ctx)
-	if err != nil {
+	judge := func() (principal, error) {
+		who, err := g.resolve(ctx)
+		if err == nil {
+			err = check(who)
+		}
 		return who, err
 	}
-	if err = check(who); err != nil && g.learnsOfOtherRights(ctx, who) {
-		if who, err = g.identify(ctx); err != nil {
-			return who, err
-		}
-		err = check(who)
+	who, err := judge()
+	if err != nil && who.table != nil && g.learnsOfOtherRights(ctx, who) {
+		who, err = judge()
 	}
 	return who, g.refused(who, err)
 }
