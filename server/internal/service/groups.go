@@ -69,7 +69,7 @@ func (s *Service) beginning(ctx context.Context, r *Replica, g *firn.Group) (fir
 		}
 		return g.From.Position() - min(g.From.Position(), 1), nil
 	case firn.PointMoment, firn.PointRevision:
-		follower, err := r.Engine.Follow(firn.Query{Stream: g.Stream, Category: g.Category, All: g.All, From: g.From})
+		follower, err := r.Engine.FollowWithHidden(firn.Query{Stream: g.Stream, Category: g.Category, All: g.All, From: g.From}, 0)
 		if err != nil {
 			return 0, err
 		}
