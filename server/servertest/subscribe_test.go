@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/server/servertest"
 )
 
 // TestSubscriptionsOutliveNodes stops and starts every node in turn, the leader
@@ -110,4 +111,27 @@ func (f *follower) compare() {
 		f.t.Errorf("the subscription to %s yielded %d events, a read shows %d", f.what, len(f.events), n)
 	}
 	f.t.Logf("%d events came to the subscription to %s", n, f.what)
+}
+
+// A subscription by type starts again after the last whole append when definitions change. The Go
+// client would hide a repetition, so this asks the node itself.
+func TestSubscriptionRepeatsNothingAfterADefinition(t *testing.T) {
+	t.Parallel()
+	c, ctx := servertest.Start(t, 1), t.Context()
+	db := c.Dial()
+	succeeds(db.Append(ctx, firn.To("order-1", firn.Any, firn.Draft{Type: "Paid"}, firn.Draft{Type: "Sent"})))(t)
+	last := firn.Position(0)
+	for m, err := range c.Node(0).Store().Subscribe(ctx, firn.Query{All: true, Types: []string{"Paid"}}) {
+		switch {
+		case succeeds(m, err)(t).Mark != nil:
+		case last == 0:
+			last = m.Event.Position
+			defineUser(t, db, "root", firn.RoleAdmin)
+			succeeds(c.Node(0).Store().Append(ctx, firn.To("order-2", firn.Any, firn.Draft{Type: "Paid"})))(t)
+		case m.Event.Position == last:
+			t.Fatal("the event has come twice")
+		default:
+			return
+		}
+	}
 }

@@ -182,12 +182,13 @@ func (f *Following) next(ctx context.Context) (subscription.Step, error) {
 				continue
 			}
 		}
-		if f.q.Raw || !f.p.sh.any {
-			f.pass(&step)
-			return step, nil
+		for len(step.Events) > 0 && step.Events[0].Position <= f.last {
+			step.Events = step.Events[1:] // already sent, before the subscription was opened again
 		}
-		if err := f.show(ctx, &step); err != nil {
-			return step, err
+		if !f.q.Raw && f.p.sh.any {
+			if err := f.show(ctx, &step); err != nil {
+				return step, err
+			}
 		}
 		f.pass(&step)
 		if len(step.Events) > 0 || step.Mark != nil || !step.More {
@@ -201,9 +202,6 @@ func (f *Following) next(ctx context.Context) (subscription.Step, error) {
 func (f *Following) show(ctx context.Context, step *subscription.Step) error {
 	f.events = f.events[:0]
 	for i := range step.Events {
-		if step.Events[i].Position <= f.last {
-			continue // already sent, before the subscription was opened again
-		}
 		stored, typ, err := f.p.record(ctx, step.Events[i])
 		if err != nil {
 			return err
