@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/planted"
 )
 
 // Consumer is one consumer of a group. Only one goroutine may call Next. The
@@ -102,7 +103,7 @@ func (u *Consumer) nextVisible(ctx context.Context, most int) ([]Delivery, error
 		if it.consumer != u {
 			continue // its lease has already ended
 		}
-		if hidden[i] || it.hidden {
+		if hidden[i] && !planted.Is(planted.HiddenHandedOut) || it.hidden {
 			c.withdraw(it, it.number)
 			continue
 		}

@@ -37,6 +37,7 @@ var (
 	schedulesTier     = &tier{name: "schedules under faults", dir: "server/servertest/sim", test: "TestSchedulesUnderFaults", env: []string{"FIRN_SIM_FOR=1m"}}
 	deposedTier       = &tier{name: "deposed leaders", dir: "replication", test: "TestDeposedByHeartbeat"}
 	entryTier         = &tier{name: "conditions in one entry", dir: "engine", test: "TestConditionSeesEarlierItemsOfItsEntry"}
+	crossingsTier     = &tier{name: "crossings", dir: "server/servertest", test: "TestCrossings", env: []string{"FIRN_CROSSINGS=1"}}
 	chaosTier         = &tier{name: "chaos", dir: "replication", test: "TestChaos", args: []string{"-seed", "SEED"}}
 )
 
@@ -69,6 +70,9 @@ var says = map[string]string{
 	"term":     "the deposed leader wrote",     // in a term that it did not lead
 	"conflict": "want a conflict at",           // a condition has missed an event
 	"rights":   "rights: ",                     // a user could do what it may not
+	"hidden":   "was given a hidden event",     // by a read, a subscription or a group
+	"missing":  "was not given the event",      // likewise
+	"verdict":  "but must end as skipped",      // a schedule has fired
 	"replicas": "texts: not within",            // the replicas do not come to hold the same
 }
 
@@ -176,6 +180,11 @@ var plantedBugs = []plantedBug{
 
 	{planted.CancelledFires, "a schedule fires that was cancelled after the leader saw it due", nil, schedulesTier, []string{"deadline"}},
 	{planted.CancelsTwice, "a repeated cancellation hits the next schedule with the key", nil, schedulesTier, []string{"deadline"}},
+
+	{planted.HiddenHandedOut, "a group delivers what was hidden after it had read ahead", nil, crossingsTier, []string{"hidden"}},
+	{planted.DeadlineForgets, "a schedule fires because the match of its condition is hidden by now", nil, crossingsTier, []string{"verdict"}},
+	{planted.DeadlineRevives, "a schedule fires into a stream that was deleted since it was set", nil, crossingsTier, []string{"verdict"}},
+	{planted.RegexKnowsOneName, "a regular expression is tried only on today's name of a type", nil, crossingsTier, []string{"missing"}},
 
 	{planted.FirstWriteChecked, "only the first stream of an append is checked", nil, rightsTier, []string{"rights"}},
 	{planted.AppendDeletes, "the right to append is enough to delete", nil, rightsTier, []string{"rights"}},

@@ -63,6 +63,14 @@ const (
 	TakenUpAtEnd          Bug = "taken-up-at-end"
 )
 
+// Bugs where two features meet.
+const (
+	HiddenHandedOut   Bug = "hidden-handed-out"
+	DeadlineForgets   Bug = "deadline-forgets"
+	DeadlineRevives   Bug = "deadline-revives"
+	RegexKnowsOneName Bug = "regex-knows-one-name"
+)
+
 // Bugs of the Raft log.
 const (
 	RaftLogUnsynced     Bug = "raft-log-unsynced"

@@ -5,6 +5,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/planted"
 )
 
 // Weeks may lie between the setting of a schedule and its firing, so the rules of an
@@ -61,9 +62,12 @@ func (a *Applier) whyStopped(s *Schedule, writes []command.Write) error {
 		if err != nil {
 			return err
 		}
-		if deleted > s.watchedFrom() {
+		if deleted > s.watchedFrom() && !planted.Is(planted.DeadlineRevives) {
 			return firn.DeletedSinceSet(string(w.Stream), deleted)
 		}
+	}
+	if planted.Is(planted.DeadlineForgets) {
+		return nil
 	}
 	stop := s.Stop
 	if stop.Since == 0 {

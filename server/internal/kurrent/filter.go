@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/planted"
 )
 
 const (
@@ -80,6 +81,9 @@ func (f *filter) matches(e *firn.Event) (matches bool, err error) {
 		return v == included, err
 	}
 	for typ := range e.Types() {
+		if planted.Is(planted.RegexKnowsOneName) && f.regex != nil && typ != e.Type {
+			continue
+		}
 		v, err := f.judge(typ)
 		if err != nil || v == excluded {
 			return false, err
