@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/kurrentdb"
 )
 
@@ -60,6 +61,14 @@ func (m *metadataWriter) recordRevival(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	_, err = m.commit(ctx, steps)
+	// The document rounds a max age to seconds, and lacks metadata that is no object. An
+	// append must change neither, so only the event is stored, with the metadata as it is.
+	info, err := m.store.Stream(ctx, m.stream, firn.PositionPoint(m.head), local)
+	if err != nil {
+		return err
+	}
+	event := steps[len(steps)-1]
+	event.Life = firn.Metadata{Data: info.Metadata}
+	_, err = m.commit(ctx, []command.Step{event})
 	return err
 }

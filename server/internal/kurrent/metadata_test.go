@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"google.golang.org/grpc/codes"
 
@@ -96,4 +97,18 @@ func TestOneOfSeveralWritersOfMetadataWins(t *testing.T) {
 	writers.Wait()
 	s.equal(strings.Count(fmt.Sprint(results), "conflict at 0"), 7)
 	s.equal(must(s.native().Stream(s.ctx, s.name, firn.Point{})).MaxCount, slices.Index(results, "at 0")+1)
+}
+
+func TestBeginningAgainKeepsWhatOtherDoorsHaveSet(t *testing.T) {
+	s := newSession(t)
+	db := s.native()
+	s.write(s.name, "A")
+	must(db.Change(s.ctx, s.name, firn.Any, firn.Limits{MaxAge: time.Hour + time.Millisecond}))
+	must(db.Change(s.ctx, s.name, firn.Any, firn.Metadata{Data: []byte(`[1]`)}))
+	for range 2 {
+		s.delete(s.name)
+		s.write(s.name, "B")
+		info := must(db.Stream(s.ctx, s.name, firn.Point{}))
+		s.equal([]any{info.MaxAge, string(info.Metadata)}, "[1h0m0.001s [1]]")
+	}
 }
