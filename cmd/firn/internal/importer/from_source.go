@@ -40,6 +40,9 @@ func FromSource(ctx context.Context, db Store, source Source, o Options) (*Resul
 		return nil, firn.Errorf(firn.ErrConflict, "the name %s belongs to the import of a file (%s); give another --name", c.result.Name, textfile.ShownPath(c.progress.File))
 	}
 	c.read, c.hintTimes = mark{Line: c.progress.Line, Cursor: c.progress.Cursor}, false
+	if c.progress.isLegacy() {
+		source.UseLegacyRules()
+	}
 	if err := source.StartAfter(ctx, c.progress.Cursor); err != nil {
 		return nil, err
 	}

@@ -28,7 +28,15 @@ type progress struct {
 	Cursor  string   `json:"cursor,omitempty"`   // where a Source continues
 	Mapping string   `json:"mapping,omitempty"`  // see Options
 	Dated   bool     `json:"dated,omitempty"`    // this step was recorded under the source's times
+	Rules   int      `json:"rules,omitempty"`    // see currentRules
 }
+
+// currentRules numbers the rules by which rows become events. Progress without a number was
+// written under the legacy rules, which derive other names, data and ids from some rows. An import
+// keeps the rules that it began with, also with --again.
+const currentRules = 2
+
+func (p *progress) isLegacy() bool { return p.Rules < currentRules }
 
 // write returns the progress as part of an append. The exact expectation lets only one of two
 // simultaneous imports continue, and has a retry recognised however late it comes.
@@ -70,6 +78,9 @@ func (im *importer) openProgress(file string) error {
 	if err := im.retry(im.readState); err != nil {
 		return fmt.Errorf("reading how far the import has come: %w", err)
 	}
+	if im.progress.Line == 0 || im.progress.Mapping != im.Mapping {
+		im.progress.Rules = currentRules
+	}
 	if im.expect != firn.None && !im.Again {
 		if im.first = im.progress; im.progress.Mapping != im.Mapping && im.progress.Line > 0 {
 			return firn.Errorf(firn.ErrConflict, "the import %s began with %s, and now has %s; give the same flags, or --again to start from the beginning",
@@ -91,7 +102,7 @@ func (im *importer) openProgress(file string) error {
 
 // restart forgets what earlier runs did after p.
 func (im *importer) restart(p progress) {
-	p.Mapping = im.Mapping
+	p.Mapping, p.Rules = im.Mapping, im.progress.Rules
 	im.first, im.progress, im.read = p, p, mark{}
 	im.clock = clock{keeping: im.KeepTime, head: im.clock.head}
 	clear(im.blocked)

@@ -8,6 +8,9 @@ type Source interface {
 	// Name tells the source from others. It is stored and shown, so it has no password.
 	Name() string
 
+	// UseLegacyRules is called before StartAfter if the import began under them; see currentRules.
+	UseLegacyRules()
+
 	// StartAfter is called once, before Next, with the cursor of the last event that was
 	// imported; "": none. It fails if the cursor belongs to another store.
 	StartAfter(ctx context.Context, cursor string) error

@@ -22,6 +22,7 @@ const (
 type Mapper struct {
 	options Options
 	zone    *time.Location // nil: not given
+	legacy  bool           // see UseLegacyRules
 
 	system      *system // of the first row that had all columns
 	cloudEvents bool    // the input has CloudEvents
@@ -49,6 +50,10 @@ func New(o Options) (*Mapper, error) {
 	}
 	return m, nil
 }
+
+// UseLegacyRules makes rows give the same events as in releases whose progress names no rules,
+// so that an import which one of them began can continue.
+func (m *Mapper) UseLegacyRules() { m.legacy = true }
 
 // Rewind prepares for the same input once more. What was learned about its versions stays.
 func (m *Mapper) Rewind() {

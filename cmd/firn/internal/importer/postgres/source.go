@@ -71,6 +71,8 @@ func (s *source) noteLinks(ctx context.Context, note func(string)) error {
 	return err
 }
 
+func (s *source) UseLegacyRules() { s.mapper.UseLegacyRules() }
+
 func (s *source) Name() string { return s.table.database + "." + s.table.qualified() }
 func (s *source) Close() error { return s.db.close() }
 
