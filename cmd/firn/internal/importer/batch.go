@@ -25,6 +25,8 @@ type entry struct {
 	old    bool      // the store has it, see markOld
 	time   time.Time // under which it is recorded if times are kept
 	late   bool      // that is the time of the event before it, because its own does not fit
+
+	redelivered bool // see Identity
 }
 
 func (e *entry) bytes() int {

@@ -21,6 +21,10 @@ type Event struct {
 	Err  error  // why the record cannot be imported
 	Skip string // the record is no application's event, but one of these: "tombstones of Marten"
 	Note string // a warning about the input; only the first one is shown
+	// Warnings say what was guessed, changed or left out. Each text is shown once, with a count.
+	Warnings []string
+
+	Identity Identity
 
 	Place  string // for messages: "events.csv:17"
 	Number int    // in a [File]: rises from record to record
@@ -34,4 +38,13 @@ type Version struct {
 	Number int64
 	First  int64 // of a stream's first event: 0 or 1
 	Sparse bool  // numbers may be skipped
+}
+
+// Identity says how an event can be recognised among those that are stored.
+type Identity struct {
+	Derived      bool   // its id comes from its content, or did under the legacy rules
+	InTable      bool   // it is a row that a spreadsheet may have rewritten
+	Redelivered  bool   // its source can deliver it again, with other metadata
+	FormerStream string // its stream without --category, or under the legacy rules; "": the same
+	Stored       bool   // an earlier import has stored it
 }

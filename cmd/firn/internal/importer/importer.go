@@ -62,7 +62,8 @@ type importer struct {
 
 	result    Result
 	wrong     int // records in this run
-	skipped   map[string]int
+	skipped   tallies
+	warnings  tallies
 	noted     map[string]bool // the Notes of events that were shown
 	hintTimes bool            // --keep-time is still to be suggested
 }
@@ -76,7 +77,6 @@ func newImporter(ctx context.Context, db Store, o Options, name, input, unit str
 		clock:    clock{keeping: o.KeepTime},
 		versions: map[string]lastVersion{},
 		result:   Result{Name: name},
-		skipped:  map[string]int{},
 	}
 }
 
@@ -86,7 +86,7 @@ func (im *importer) notef(format string, args ...any) { im.Note(fmt.Sprintf(form
 // first if the event does not fit.
 func (im *importer) take(before mark, e *Event) error {
 	if e.Skip != "" {
-		im.skipped[e.Skip]++
+		im.skipped.add(e.Skip, e.Place)
 		return nil
 	}
 	if err := im.checkVersion(e); err != nil {
@@ -110,7 +110,7 @@ func (im *importer) take(before mark, e *Event) error {
 	next := entry{mark: im.read, place: e.Place, stream: e.Stream, wrong: e.Err != nil}
 	if !next.wrong {
 		im.advise(e)
-		next.draft = e.Draft
+		next.draft, next.old, next.redelivered = e.Draft, e.Identity.Stored, e.Identity.Redelivered
 		next.time, next.late = im.clock.timeFor(e, im.Now())
 	}
 	if !im.batch.fits(&next, im.batchEvents()) {
@@ -124,6 +124,9 @@ func (im *importer) take(before mark, e *Event) error {
 
 // advise shows the warnings that an event gives rise to, each once.
 func (im *importer) advise(e *Event) {
+	for _, warning := range e.Warnings {
+		im.warnings.add(warning, e.Place)
+	}
 	if e.Note != "" && !im.noted[e.Note] {
 		im.noted[e.Note] = true
 		im.notef("%s: %s", e.Place, e.Note)

@@ -60,3 +60,15 @@ func (im *importer) lookUp(entries []entry, stride int) error {
 	}
 	return nil
 }
+
+// markRedelivery marks an entry as stored if the store has refused it only because it is a second
+// delivery of a message, which has another offset.
+func (im *importer) markRedelivery(e *entry, refusal error) bool {
+	if !e.redelivered || !errors.Is(refusal, firn.ErrIDReused) {
+		return false
+	}
+	one, found := []entry{*e}, im.old.found
+	err := im.lookUp(one, 1) // if it fails, the refusal stands
+	e.old, im.old.found = err == nil && one[0].old, found
+	return e.old
+}

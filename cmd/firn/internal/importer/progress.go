@@ -105,6 +105,7 @@ func (im *importer) restart(p progress) {
 	p.Mapping, p.Rules = im.Mapping, im.progress.Rules
 	im.first, im.progress, im.read = p, p, mark{}
 	im.clock = clock{keeping: im.KeepTime, head: im.clock.head}
+	im.skipped, im.warnings = nil, nil
 	clear(im.blocked)
 	clear(im.versions)
 }

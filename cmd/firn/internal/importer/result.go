@@ -2,8 +2,6 @@ package importer
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonline"
@@ -111,9 +109,7 @@ func (im *importer) noteOutcome() {
 		}
 		im.notef("firn: dry run, nothing was stored: %s would be stored, %d refused", count(im.result.Appended, "event"), im.result.Refused)
 	}
-	for _, what := range slices.Sorted(maps.Keys(im.skipped)) {
-		im.notef("firn: %s are skipped: %d", what, im.skipped[what])
-	}
+	im.noteTallies()
 	if im.clock.late > 0 {
 		im.notef("firn: %s out of time order: each gets the time of the event before it, and keeps its own as occurred", count(im.clock.late, "event"))
 	}

@@ -38,6 +38,9 @@ func (im *importer) store(entries []entry, upTo mark, done bool) error {
 		}
 	}
 	if len(entries) == 1 {
+		if im.markRedelivery(&entries[0], err) {
+			return im.commit(im.sift(entries), upTo, done)
+		}
 		if err := im.refuse(entries[0].mark.Line, entries[0].place, err); err != nil {
 			return err
 		}
