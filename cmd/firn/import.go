@@ -36,8 +36,8 @@ columns, --stream, --type and the like each take a column, a member of one
 (payload.type), the whole row (.), or a constant ('=OrderPlaced').
 
 --from postgres://… reads the tables of Marten, Message DB or Rails Event Store.
-With --follow it copies new events until Ctrl-C, then copies the rest and checks
-that both sides have the same number of events.
+With --follow it copies new events until Ctrl-C, then copies the rest. At the end
+it compares the ids of each stream's events on both sides.
 
 --from kurrentdb://… takes the connection string of KurrentDB's or EventStoreDB's
 clients, with an admin; the password may be in KURRENTDB_PASSWORD. Events keep
@@ -107,7 +107,7 @@ func (o *importOptions) addFlags(f *pflag.FlagSet) {
 	f.BoolVar(&o.Again, "again", false, "import from the first line, whatever was imported before")
 	f.BoolVar(&o.DryRun, "dry-run", false, "say what would be stored and refused, and store nothing")
 	f.BoolVar(&o.AllowGaps, "allow-gaps", false, "accept streams of which versions are missing")
-	f.BoolVar(&o.IgnoreVersions, "ignore-versions", false, "do not check the order of events against their versions")
+	f.BoolVar(&o.IgnoreVersions, "ignore-versions", false, "accept any versions; a column of your own then does not decide the order")
 
 	f.StringVar(&o.from, "from", "", "read a running store instead of a file: postgres://user@host/database, kurrentdb://user@host:2113")
 	f.StringVar(&o.table, "table", "", "with --from: the event table, as schema.table, if the database has several")

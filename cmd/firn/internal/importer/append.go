@@ -44,7 +44,14 @@ func (im *importer) appendWithProgress(entries []entry, p progress) error {
 	if p.Dated {
 		times = append(times, last)
 	}
-	done, err := im.append(times, append(writes, p.write(im.stream, im.expect)))
+	all := append(writes, p.write(im.stream, im.expect))
+	var done firn.Appended
+	var err error
+	if len(entries) == 1 && entries[0].skipsAhead && !im.DryRun {
+		done, err = im.appendAhead(&entries[0], times, all)
+	} else {
+		done, err = im.append(times, all)
+	}
 	if p.Dated && isTimeConflict(err) {
 		if differ(times) {
 			return errSplitByTime

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/firndb/firn"
@@ -27,6 +28,12 @@ type entry struct {
 	late   bool      // that is the time of the event before it, because its own does not fit
 
 	redelivered bool // see Identity
+
+	revision   int64 // that it is to get; -1: not known
+	compacted  bool  // see Version
+	standIn    bool  // it is not counted; see Event.StandsFor
+	mayCollide bool  // with a stored event; see checkPlaces
+	skipsAhead bool  // its revision is beyond the end of its stream
 }
 
 func (e *entry) bytes() int {
@@ -45,7 +52,11 @@ type batch struct {
 }
 
 func (b *batch) fits(e *entry, eventsMax int) bool {
-	return len(b.entries) == 0 || len(b.entries) < eventsMax && b.bytes+e.bytes() <= batchBytesMax
+	if len(b.entries) == 0 {
+		return true
+	}
+	mustBeAlone := e.compacted || b.entries[0].compacted // see appendAhead
+	return !mustBeAlone && len(b.entries) < eventsMax && b.bytes+e.bytes() <= batchBytesMax
 }
 
 func (b *batch) add(e entry) {
@@ -76,7 +87,14 @@ func (im *importer) flush(upTo mark, done bool) error {
 	if err := im.markOld(entries); err != nil {
 		return err
 	}
-	return im.store(entries, upTo, done)
+	checked, err := im.checkPlaces(entries)
+	if err == nil {
+		return im.store(entries, upTo, done)
+	}
+	if checked > 0 {
+		return cmp.Or(im.store(entries[:checked], entries[checked-1].mark, false), err)
+	}
+	return err
 }
 
 // flushPending appends the batch, if there is one.

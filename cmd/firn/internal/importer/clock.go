@@ -22,6 +22,7 @@ type clock struct {
 	head    time.Time // of the store's last event
 	stored  time.Time // of this import's last append with kept times; zero: none yet
 	latest  time.Time // given to the last event that was read
+	first   time.Time // the input's first that is an event's own, if it was looked for
 
 	own, late int // events recorded under their own time, and under that of the event before
 }
@@ -29,10 +30,26 @@ type clock struct {
 // waitsForFirst reports whether times are to be kept and none was stored yet.
 func (c *clock) waitsForFirst() bool { return c.keeping && c.stored.IsZero() }
 
+// see looks for the input's first time.
+func (c *clock) see(e *Event) {
+	if c.first.IsZero() && e.Err == nil && !e.Version.Compacted && firn.CheckAppendTime(e.Time) == nil {
+		c.first = e.Time
+	}
+}
+
 // timeFor returns the time for the next event, and whether it replaces the event's own.
 func (c *clock) timeFor(e *Event, now time.Time) (at time.Time, late bool) {
 	if e.Time.IsZero() {
 		return c.latest, false
+	}
+	if e.Version.Compacted {
+		if c.latest.IsZero() {
+			c.latest = e.Time
+			if !c.first.IsZero() && c.first.Before(e.Time) {
+				c.latest = c.first
+			}
+		}
+		return c.latest, true
 	}
 	if e.LooseTime && (e.Time.Before(c.latest) || e.Time.After(now.Add(skewMax)) || firn.CheckAppendTime(e.Time) != nil) {
 		return c.latest, true
@@ -44,9 +61,11 @@ func (c *clock) timeFor(e *Event, now time.Time) (at time.Time, late bool) {
 func (c *clock) recorded(entries []entry, last time.Time) {
 	c.stored, c.head = last, last
 	for i := range entries {
-		if entries[i].late {
+		switch e := &entries[i]; {
+		case e.standIn:
+		case e.late:
 			c.late++
-		} else {
+		default:
 			c.own++
 		}
 	}

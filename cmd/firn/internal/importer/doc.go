@@ -4,6 +4,9 @@
 // interrupted continues exactly where it stopped. After an event that is refused, later events
 // of its stream are left out, so that no stream ends up in another order than its source.
 //
+// A stream's own order wins over the input's: see sequence.go. An import from a running store ends
+// with a comparison of both sides: see compare.go.
+//
 // The packages below this one supply the events:
 //
 //	file      recognises a file's compression, encoding and format, and splits it into rows

@@ -26,8 +26,14 @@ type Event struct {
 
 	Identity Identity
 
+	// StandsFor says that the event is empty, and only keeps the revision of one that is left out:
+	// "events that Marten has marked".
+	StandsFor string
+	// LegacyFault says what the legacy rules do wrong with the record: "stores skipped events".
+	LegacyFault string
+
 	Place  string // for messages: "events.csv:17"
-	Number int    // in a [File]: rises from record to record
+	Number int    // rises from record to record
 	Text   []byte // in a [File]: the record as written; valid until the next one is read
 	Cursor string // in a [Source]: where to continue after this event
 }
@@ -38,6 +44,10 @@ type Version struct {
 	Number int64
 	First  int64 // of a stream's first event: 0 or 1
 	Sparse bool  // numbers may be skipped
+
+	Guessed bool // the column may count something else
+	// Compacted says that the event has replaced all before it. Its time is that of the replacing.
+	Compacted bool
 }
 
 // Identity says how an event can be recognised among those that are stored.

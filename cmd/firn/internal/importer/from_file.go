@@ -19,6 +19,8 @@ type File struct {
 	Unit   string // what the events' numbers count: "line" or "record"
 	Once   bool   // Events can be used only once
 
+	Versioned bool // its events can have versions
+
 	// Events yields the records from the first on. An error ends it.
 	Events iter.Seq2[*Event, error]
 	// Progress returns how many bytes were read, and how many there are; -1: not known.
@@ -32,6 +34,7 @@ type readError struct{ error }
 // result, even together with an error about records that are missing.
 func FromFile(ctx context.Context, db Store, f *File, o Options) (*Result, error) {
 	im := newImporter(ctx, db, o, nameOf(f, &o), f.Path, f.Unit)
+	defer im.queues.clear()
 	if err := im.begin(filepath.Base(f.Path)); err != nil {
 		return nil, err
 	}
@@ -77,11 +80,14 @@ func (im *importer) hasNothingNew() bool { return im.first.Done && im.read.Line 
 
 // readFile imports the records after the stored progress.
 func (im *importer) readFile(f *File) error {
+	if err := im.surveyFile(f); err != nil {
+		return err
+	}
 	err := im.takeRecords(f)
 	switch err.(type) {
 	case nil:
 		if im.unread == 0 && !im.hasNothingNew() {
-			return im.flush(im.read, true)
+			return im.flush(im.read, im.read.Held == 0)
 		}
 	case strictStop, readError:
 		if err := im.flushPending(); err != nil {
@@ -104,11 +110,8 @@ func (im *importer) takeRecords(f *File) error {
 			return err
 		}
 		im.Progress(f.Progress())
-		before := mark{Line: e.Number - 1, Sum: im.read.Sum}
-		im.read = mark{Line: e.Number, Sum: sumWith(before.Sum, e.Text)}
-		if e.Number <= im.first.Line {
-			im.rememberVersion(e)
-		} else if err := im.take(before, e); err != nil {
+		im.read.Line = e.Number - 1
+		if err := im.arrive(mark{Line: e.Number, Sum: sumWith(im.read.Sum, e.Text)}, e); err != nil {
 			return err
 		}
 	}

@@ -20,70 +20,120 @@ const (
 // copier imports from a source.
 type copier struct {
 	*importer
-	source  Source
-	patient bool // wait for the source without a time limit
+	source    Source
+	patient   bool // wait for the source without a time limit
+	surveyDue bool
 }
 
-// FromSource imports the events of a source that are not imported yet, and compares the numbers
-// of events on both sides. If it gets that far, there is a result, even together with an error.
+// FromSource imports the events of a source that are not imported yet, and compares both sides.
+// If it gets that far, there is a result, even together with an error.
 //
 // With o.Follow, it follows the source until ctx ends. Then it cuts over: it copies the rest, and
 // fails if the source is still written to.
 func FromSource(ctx context.Context, db Store, source Source, o Options) (*Result, error) {
 	// An append is never interrupted, so the cut-over knows what is stored.
 	im := newImporter(context.WithoutCancel(ctx), db, o, cmp.Or(o.Name, source.Name()), source.Name(), "event")
+	defer im.queues.clear()
+	im.isLive = true
 	c := &copier{importer: im, source: source, patient: o.Follow}
-	if err := c.begin(source.Name()); err != nil {
+	if err := c.start(ctx); err != nil {
 		return nil, err
 	}
-	if c.progress.Line > 0 && c.progress.Cursor == "" {
-		return nil, firn.Errorf(firn.ErrConflict, "the name %s belongs to the import of a file (%s); give another --name", c.result.Name, textfile.ShownPath(c.progress.File))
-	}
-	c.read, c.hintTimes = mark{Line: c.progress.Line, Cursor: c.progress.Cursor}, false
-	if c.progress.isLegacy() {
-		source.UseLegacyRules()
-	}
-	if err := source.StartAfter(ctx, c.progress.Cursor); err != nil {
-		return nil, err
+	if c.lost > 0 {
+		if _, err := c.bringMissing(ctx); err != nil {
+			return nil, c.stopped(err)
+		}
 	}
 	if err := c.catchUp(ctx); err != nil {
 		return nil, c.stopped(err)
 	}
 	if !o.Follow {
-		return c.compare(ctx)
+		return c.finish(ctx)
 	}
 	if err := c.follow(ctx); err != nil {
 		return nil, c.stopped(err)
 	}
 	c.patient = false
-	return c.compare(c.ctx)
+	return c.finish(c.ctx)
+}
+
+// start finds out where the import continues, and whether it may.
+func (c *copier) start(ctx context.Context) error {
+	lastTime, err := c.checkEarlierImports()
+	if err != nil {
+		return err
+	}
+	if err := c.begin(c.input); err != nil {
+		return err
+	}
+	p := &c.progress
+	if p.Line > 0 && p.Cursor == "" {
+		return firn.Errorf(firn.ErrConflict, "the name %s belongs to the import of a file (%s); give another --name", c.result.Name, textfile.ShownPath(p.File))
+	}
+	c.read, c.lost, c.hintTimes = mark{Line: p.Line, Cursor: p.Cursor, Held: p.Held}, p.Held, false
+	if c.Again && c.KeepTime && lastTime.Equal(c.clock.head) { // the store's time still is the source's
+		c.clock.stored, c.clock.latest = lastTime, lastTime
+	}
+	if p.Line == 0 {
+		if p.Overlaps, err = c.storeHasEvents(); err != nil {
+			return err
+		}
+	}
+	c.overlaps = p.Overlaps
+	if p.isLegacy() {
+		c.source.UseLegacyRules()
+	}
+	if err := c.source.StartAfter(ctx, p.Cursor); err != nil || !p.isLegacy() {
+		return err
+	}
+	return c.source.Scan(ctx, Whole, c.checkRules)
 }
 
 // follow copies new events until ctx ends.
 func (c *copier) follow(ctx context.Context) error {
 	c.notef("firn: caught up with %s at %s, and following; to cut over, stop its writers, then press Ctrl-C or send SIGTERM", c.input, count(c.progress.Events, "event"))
+	waiting := map[string]time.Time{}
 	for c.unread == 0 && sleep.For(ctx, pollInterval) == nil {
 		if err := c.catchUp(ctx); err != nil && !errors.Is(err, context.Canceled) {
 			return err
 		}
+		c.noteWaiting(waiting)
 	}
 	return nil
+}
+
+// noteWaiting names the streams whose events have been held for a while, each once. since has the
+// time at which a stream was first seen waiting; zero: it was named.
+func (c *copier) noteWaiting(since map[string]time.Time) {
+	for stream := range since {
+		if c.queues.streams[stream] == nil {
+			delete(since, stream)
+		}
+	}
+	for stream := range c.queues.streams {
+		if at, seen := since[stream]; !seen {
+			since[stream] = time.Now()
+		} else if !at.IsZero() && time.Since(at) > quietWait {
+			since[stream] = time.Time{}
+			c.notef("firn: events of stream %q are held back until an earlier version of it comes", stream)
+		}
+	}
 }
 
 // catchUp copies one round of the source's events.
 func (c *copier) catchUp(ctx context.Context) error {
 	moved, explained := time.Now(), false
 	for {
-		page, err := c.source.Next(ctx)
+		page, err := c.next(ctx)
 		switch {
 		case err == nil:
-			if err := c.takePage(&page); err != nil || page.CaughtUp {
+			if err := c.takePage(ctx, &page); err != nil || page.CaughtUp {
 				return err
 			}
 		case ctx.Err() != nil:
 			return ctx.Err()
 		case errors.Is(err, firn.ErrUnavailable):
-			page.Blocker = fmt.Sprintf("a connection (%v)", err)
+			page = Page{Blocker: fmt.Sprintf("a connection (%v)", err)}
 		default:
 			return err
 		}
@@ -96,63 +146,104 @@ func (c *copier) catchUp(ctx context.Context) error {
 			explained = true
 			c.notef("firn: waiting for %s", page.Blocker)
 		}
-		if len(page.Events) == 0 && sleep.For(ctx, pollInterval) != nil {
+		if len(page.Events) == 0 && !page.Fresh && sleep.For(ctx, pollInterval) != nil {
 			return ctx.Err()
 		}
 	}
 }
 
-func (c *copier) takePage(page *Page) error {
-	for i := range page.Events {
-		before := c.read
-		c.read = mark{Line: before.Line + 1, Cursor: page.Events[i].Cursor}
-		if err := c.take(before, &page.Events[i]); err != nil {
-			return cmp.Or(c.flushPending(), err)
+func (c *copier) next(ctx context.Context) (Page, error) {
+	if c.surveyDue {
+		if err := c.survey(ctx); err != nil {
+			return Page{}, err
 		}
+	}
+	page, err := c.source.Next(ctx)
+	c.surveyDue = page.Fresh
+	return page, err
+}
+
+// survey announces the late events that are ahead, unless the gaps in versions show them anyway.
+func (c *copier) survey(ctx context.Context) error {
+	if !c.AllowGaps && !c.IgnoreVersions && !c.source.HasSparseVersions() {
+		return nil
+	}
+	s := c.newSurvey()
+	return c.source.Scan(ctx, Ahead, func(e *Event) error {
+		if !c.isOrdered(e) {
+			return nil
+		}
+		return s.see(e)
+	})
+}
+
+func (c *copier) takePage(ctx context.Context, page *Page) error {
+	if err := c.findFirstTime(ctx, page.Events); err != nil {
+		return err
+	}
+	err := c.takeAll(page.Events)
+	if err == nil && page.CaughtUp {
+		err = c.stopWaitingFor(int(page.Done))
 	}
 	c.Progress(page.Done, page.Total)
-	return c.flushPending()
+	return cmp.Or(c.flushPending(), err)
 }
 
-// drain copies until the source stays quiet for a moment, or the timeout has passed.
-func (c *copier) drain(ctx context.Context) (Count, error) {
-	for end := time.Now().Add(c.Timeout); ; {
-		if err := c.catchUp(ctx); err != nil {
-			return Count{}, err
+func (c *copier) takeAll(events []Event) error {
+	for i := range events {
+		at := mark{Line: c.read.Line + 1, Cursor: cmp.Or(events[i].Cursor, c.read.Cursor)}
+		if c.lost > 0 { // an earlier run has counted it
+			c.lost--
+			at.Line--
 		}
-		if sleep.For(ctx, min(quietWait, c.Timeout)) != nil {
-			return Count{}, ctx.Err()
-		}
-		if n, err := c.source.Count(ctx); err != nil || n.isQuiet() || time.Now().After(end) {
-			return n, err
+		if err := c.arrive(at, &events[i]); err != nil {
+			return err
 		}
 	}
+	return nil
 }
 
-// compare counts the source's events and reports the outcome.
-func (c *copier) compare(ctx context.Context) (*Result, error) {
-	countEvents := c.source.Count
-	if c.Follow {
-		countEvents = c.drain
+// stopWaitingFor gives up the announced events up to a number: they were deleted or moved since.
+func (c *copier) stopWaitingFor(number int) error {
+	for _, stream := range c.heldStreams() {
+		if c.queues.streams[stream].announced == 0 {
+			continue
+		}
+		if err := c.queues.retract(stream, number); err != nil {
+			return err
+		}
+		if err := c.release(stream, nil); err != nil {
+			return err
+		}
 	}
-	n, err := countEvents(ctx)
-	if err != nil {
-		return nil, c.stopped(err)
+	return nil
+}
+
+// findFirstTime reads ahead if the import begins with events whose times are not their own.
+func (c *copier) findFirstTime(ctx context.Context, events []Event) error {
+	if !c.clock.latest.IsZero() || !c.clock.first.IsZero() || !c.clock.keeping {
+		return nil
 	}
-	result, err := c.report("correct them at the source, and import with --again")
-	busy := fmt.Sprintf("%s is still written to (%s)", c.input, cmp.Or(n.Writer, count(n.Ahead, "new event")))
-	switch {
-	case err != nil, c.DryRun:
-	case n.Passed > c.read.Line:
-		err = fmt.Errorf("%s has %d events up to where the import has come, but %d were read: the others were inserted later under earlier numbers; --again brings them, and stores nothing twice", c.input, n.Passed, c.read.Line)
-	case !n.isQuiet() && c.Follow:
-		err = Stopped{"no cut-over", fmt.Errorf("%s; stop its writers first", busy)}
-	case !n.isQuiet():
-		c.notef("firn: %s; the same command brings what is new, and --follow keeps doing so", busy)
-	case n.Passed < c.read.Line:
-		c.notef("firn: Firn has the %s of %s, and %d more that were deleted there after they were copied", count(n.Passed, "event"), c.input, c.read.Line-n.Passed)
-	default:
-		c.notef("firn: Firn and %s have the same %s", c.input, count(c.progress.Events, "event"))
+	errFound := errors.New("found")
+	see := func(e *Event) error {
+		if c.clock.see(e); !c.clock.first.IsZero() {
+			return errFound
+		}
+		return nil
 	}
-	return result, err
+	isCompacted := false
+	for i := range events {
+		if see(&events[i]) != nil {
+			return nil
+		}
+		isCompacted = isCompacted || events[i].Version.Compacted
+	}
+	if !isCompacted {
+		return nil
+	}
+	// The page is read, so Ctrl-C must not come between it and the batch.
+	if err := c.source.Scan(context.WithoutCancel(ctx), Ahead, see); err != errFound {
+		return err
+	}
+	return nil
 }

@@ -44,6 +44,10 @@ type importer struct {
 	unit  string // what the input's numbers count: "line"
 	began time.Time
 
+	isLive     bool          // the input is a Source
+	overlaps   bool          // see progress
+	headBefore firn.Position // of the store, when this run began
+
 	stream   string           // holds the progress
 	expect   firn.Expectation // of that stream
 	first    progress         // when this run began
@@ -57,6 +61,10 @@ type importer struct {
 	singleTimes bool // the cluster has refused several times in one append of this batch
 	old         oldEvents
 	versions    map[string]lastVersion
+	renamed     map[string]string // the earlier names of streams
+	queues      queues
+	lost        int  // events that an earlier run held back, and this one has not found yet
+	heldBack    int  // events that were taken later than they were read
 	read        mark // after the last record that was read
 	unread      int  // records since one whose stream is not known
 
@@ -76,6 +84,8 @@ func newImporter(ctx context.Context, db Store, o Options, name, input, unit str
 		noted:    map[string]bool{},
 		clock:    clock{keeping: o.KeepTime},
 		versions: map[string]lastVersion{},
+		renamed:  map[string]string{},
+		queues:   queues{streams: map[string]*queue{}},
 		result:   Result{Name: name},
 	}
 }
@@ -88,6 +98,11 @@ func (im *importer) take(before mark, e *Event) error {
 	if e.Skip != "" {
 		im.skipped.add(e.Skip, e.Place)
 		return nil
+	}
+	last, seen := im.versions[e.Stream]
+	isFirstOfStream := !seen || last.isStored
+	if err := im.checkRules(e); err != nil {
+		return err
 	}
 	if err := im.checkVersion(e); err != nil {
 		return err
@@ -102,7 +117,7 @@ func (im *importer) take(before mark, e *Event) error {
 		}
 	}
 	if im.unread > 0 || e.Stream == "" {
-		if im.unread++; im.unread > 1 || before.Line <= im.progress.Line {
+		if im.unread++; im.unread > 1 || before.Line <= im.progress.Line && len(im.batch.entries) == 0 {
 			return nil
 		}
 		return im.flush(before, false)
@@ -112,6 +127,12 @@ func (im *importer) take(before mark, e *Event) error {
 		im.advise(e)
 		next.draft, next.old, next.redelivered = e.Draft, e.Identity.Stored, e.Identity.Redelivered
 		next.time, next.late = im.clock.timeFor(e, im.Now())
+		next.revision, next.compacted, next.standIn = im.revisionOf(e), e.Version.Compacted, e.StandsFor != ""
+		mayBeTaken := im.isLive && isFirstOfStream && im.headBefore > 0 // its revision
+		next.mayCollide = im.overlaps || mayBeTaken || next.compacted || next.standIn
+		if next.standIn {
+			im.skipped.add(e.StandsFor, e.Place)
+		}
 	}
 	if !im.batch.fits(&next, im.batchEvents()) {
 		if err := im.flush(before, false); err != nil {

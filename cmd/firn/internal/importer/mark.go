@@ -14,6 +14,7 @@ type mark struct {
 	Events int    `json:"events,omitempty"` // imported up to here
 	Sum    []byte `json:"sum,omitempty"`    // nil: before the first line, or not known
 	Cursor string `json:"-"`                // in a Source, instead of the sum
+	Held   int    `json:"-"`                // records up to here that wait for an earlier event of their stream
 }
 
 // sumWith is the sum after one more line. Blanks around it and the line's end do

@@ -29,6 +29,9 @@ type progress struct {
 	Mapping string   `json:"mapping,omitempty"`  // see Options
 	Dated   bool     `json:"dated,omitempty"`    // this step was recorded under the source's times
 	Rules   int      `json:"rules,omitempty"`    // see currentRules
+
+	Held     int  `json:"held,omitempty"`     // see mark
+	Overlaps bool `json:"overlaps,omitempty"` // the store had events when the import from a Source began
 }
 
 // currentRules numbers the rules by which rows become events. Progress without a number was
@@ -117,6 +120,7 @@ func (im *importer) readState(ctx context.Context) error {
 		return err
 	}
 	im.clock.head, im.hintTimes = at, err == nil && head == 0 && !im.KeepTime
+	im.headBefore = head
 	im.old.possible = head >= largeStore
 	return im.readProgress(ctx)
 }

@@ -25,7 +25,7 @@ type Result struct {
 }
 
 func (r *Result) add(s step) {
-	r.Appended += len(s.entries)
+	r.Appended += s.events()
 	r.AlreadyStored += s.known
 	r.samples = append(r.samples, s.entries[:min(len(s.entries), sampleCount-len(r.samples))]...)
 }
@@ -81,7 +81,7 @@ func (im *importer) stopped(err error) error {
 func (im *importer) report(remedy string) (*Result, error) {
 	r := &im.result
 	r.Lines, r.Events = max(im.read.Line, im.progress.Line), im.progress.Events
-	r.Refused, r.OwnTime = im.progress.Refused+im.unread, im.clock.own
+	r.Refused, r.OwnTime = im.progress.Refused+im.unread+im.queues.held, im.clock.own
 	im.noteOutcome()
 	if r.Refused == 0 {
 		return r, nil
@@ -110,6 +110,9 @@ func (im *importer) noteOutcome() {
 		im.notef("firn: dry run, nothing was stored: %s would be stored, %d refused", count(im.result.Appended, "event"), im.result.Refused)
 	}
 	im.noteTallies()
+	if im.heldBack > 0 {
+		im.notef("firn: %s came before an earlier one of the same stream; each stream is stored in its own order", count(im.heldBack, im.unit))
+	}
 	if im.clock.late > 0 {
 		im.notef("firn: %s out of time order: each gets the time of the event before it, and keeps its own as occurred", count(im.clock.late, "event"))
 	}

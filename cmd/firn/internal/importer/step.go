@@ -15,6 +15,16 @@ type step struct {
 	sound   *mark    // before the first event that is left out
 }
 
+// events counts the entries to append, without those that only keep a revision.
+func (s *step) events() (n int) {
+	for i := range s.entries {
+		if !s.entries[i].standIn {
+			n++
+		}
+	}
+	return n
+}
+
 // store appends entries. If the store refuses them because of one event, it finds that event by
 // halving. Halves are also what a cluster takes that is being upgraded, and does not accept a
 // stream in several writes, or several times in one append.
@@ -30,7 +40,7 @@ func (im *importer) store(entries []entry, upTo mark, done bool) error {
 		known, err := im.append(nil, writes)
 		if err == nil {
 			im.order.known(known.Writes)
-			s.known, s.entries = s.known+len(s.entries), nil
+			s.known, s.entries = s.known+s.events(), nil
 			return im.commit(s, upTo, done)
 		}
 		if !blamesEvents(err) {
@@ -57,7 +67,7 @@ func (im *importer) store(entries []entry, upTo mark, done bool) error {
 // sift leaves out wrong entries, and those that follow them in the same stream.
 func (im *importer) sift(entries []entry) step {
 	s := step{entries: make([]entry, 0, len(entries))}
-	before := mark{Line: im.progress.Line, Sum: im.progress.Sum}
+	before := mark{Line: im.progress.Line, Sum: im.progress.Sum, Held: im.progress.Held}
 	blocked := map[string]bool{}
 	for _, e := range entries {
 		stream := firn.TrimBlanks(e.stream) // if it has blanks, this stream is probably meant
@@ -68,9 +78,13 @@ func (im *importer) sift(entries []entry) step {
 		switch {
 		case blocked[stream] || im.blocked[stream]:
 			if s.leftOut++; s.leftOut == 1 {
-				before.Events = im.progress.Events + len(s.entries) + s.known
+				before.Events = im.progress.Events + s.events() + s.known
+				if before.Held > 0 { // a correction can change what was held
+					before = mark{}
+				}
 				s.sound = &before
 			}
+		case e.old && e.standIn:
 		case e.old:
 			s.known++
 		default:
@@ -87,7 +101,8 @@ func (im *importer) sift(entries []entry) step {
 func (im *importer) commit(s step, upTo mark, done bool) error {
 	next := im.progress
 	next.Line, next.Sum, next.Cursor, next.Done = upTo.Line, upTo.Sum, upTo.Cursor, done
-	next.Events += len(s.entries) + s.known
+	next.Held = upTo.Held
+	next.Events += s.events() + s.known
 	next.Refused += s.leftOut
 	next.LeftOut = append(im.unsaved, s.streams...)
 	if next.Sound == nil {

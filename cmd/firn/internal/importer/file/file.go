@@ -72,6 +72,7 @@ func Open(ctx context.Context, o Options) (*File, error) {
 			f.Close()
 			return nil, cmp.Or(ctx.Err(), f.explain(err))
 		}
+		f.Versioned = mapper.HasVersions()
 	}
 	return f, nil
 }

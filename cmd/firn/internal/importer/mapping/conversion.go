@@ -82,6 +82,11 @@ func (c *conversion) convert() error {
 	if d.ID.IsZero() {
 		d.ID = c.contentID()
 	}
+	if c.is(marten) {
+		c.martenState()
+	} else if c.is(rails) {
+		c.orderByLink()
+	}
 	return nil
 }
 
@@ -135,6 +140,7 @@ func (c *conversion) version() error {
 		return c.wrong(fieldVersion, needs("--version =", "%.40q is no whole number, so it cannot be the event's version in its stream", text))
 	}
 	c.event.Version = importer.Version{Column: c.layout.labels[fieldVersion], Number: int64(n), First: c.layout.system.first}
+	c.event.Version.Guessed = c.is(generic) || c.options.Version != "" || c.options.Stream != ""
 	if c.fromZero = c.fromZero || n == 0; c.fromZero && c.is(generic) {
 		c.event.Version.First = 0
 	}

@@ -30,6 +30,7 @@ type Mapper struct {
 	layouts     map[string]*layout
 	fromZero    bool // a version 0 was seen
 	runs        map[string]run
+	marten      martenFile
 }
 
 // New returns a mapper, or an ErrInvalid if an option is wrong.
@@ -72,7 +73,15 @@ func (m *Mapper) System() string {
 
 // KnowsFirstVersion reports whether further rows cannot change whether versions count from 0 or 1.
 func (m *Mapper) KnowsFirstVersion() bool {
+	if m.marten.uses != nil { // they can use the id of an archived stream again
+		return false
+	}
 	return m.fromZero || m.system != generic || len(m.layout.fields[fieldVersion]) == 0
+}
+
+// HasVersions reports whether the input can say where in its stream an event belongs.
+func (m *Mapper) HasVersions() bool {
+	return m.system == rails || m.system == marten || m.layout != nil && len(m.layout.fields[fieldVersion]) > 0
 }
 
 // CheckHeader returns a *SetupError if rows with these columns cannot become events.

@@ -11,7 +11,15 @@ import (
 type Row struct {
 	Columns   []string // must not change once the row was mapped
 	Values    []Value
-	Delimited bool // the row is a line of a table in a file; messages give a column's number beside its name
+	Related   *Related // nil: the row is from a file
+	Delimited bool     // the row is a line of a table in a file; messages give a column's number beside its name
+}
+
+// Related is what the other tables of a database say about a row.
+type Related struct {
+	Tags     []string
+	IsReused bool   // its stream is archived, and a live one has the same id
+	LinkID   string // of the link that has put it into its stream; "": none
 }
 
 // Value is the content of one column. The zero Value is null.

@@ -8,10 +8,7 @@ import (
 	"github.com/firndb/firn"
 )
 
-const (
-	martenDefaultTenant = "*DEFAULT*"
-	bareGUIDNote        = "the stream's name is a bare GUID, so reads by category will not find it; --category NAME puts NAME- in front of such names"
-)
+const bareGUIDNote = "the stream's name is a bare GUID, so reads by category will not find it; --category NAME puts NAME- in front of such names"
 
 // stream sets the event's stream.
 func (c *conversion) stream() error {
@@ -30,9 +27,14 @@ func (c *conversion) stream() error {
 	if name = c.withCategory(name); isGUID(name) && !c.is(firnRead) {
 		c.event.Note = bareGUIDNote
 	}
-	if tenant := c.text(fieldTenant); tenant != "" && tenant != martenDefaultTenant {
-		name += "@" + tenant // two tenants can have streams with the same id
+	if tenant := c.tenant(); tenant != "" {
+		name += tenant // two tenants can have streams with the same id
 		c.keep(fieldTenant)
+	}
+	if c.is(marten) && c.isArchivedAndReused() {
+		name += archivedSuffix
+		c.event.LegacyFault = "gives one name to an archived and a live stream with the same id"
+		c.event.Warnings = append(c.event.Warnings, "an archived stream has the id of a live one, so its name ends with "+archivedSuffix)
 	}
 	c.event.Stream = name
 	if firn.IsSystem(name) {

@@ -72,7 +72,7 @@ var messageDB = &system{
 }
 
 var rails = &system{
-	name: "Rails Event Store", utc: true,
+	name: "Rails Event Store", utc: true, ignored: linkIDColumn,
 	signatures: []string{"event_id event_type created_at valid_at", "event_id event_type data metadata created_at stream position"},
 	columns: [fieldCount]string{
 		fieldStream: "stream stream_name", fieldType: "event_type", fieldData: "data", fieldTime: "created_at", fieldID: "event_id",

@@ -37,7 +37,13 @@ func (c *conversion) tags() error {
 		given, _ := kurrentdb.Tags([]byte(c.get(fieldMetadata).Text)) // what is no list of tags stays in the metadata
 		c.event.Draft.Tags = tagjson.Union(c.event.Draft.Tags, given)
 	}
-	return addTags(&c.event, c.options.Tags, c.row)
+	if c.row.Related != nil {
+		c.event.Draft.Tags = tagjson.Union(c.event.Draft.Tags, c.row.Related.Tags)
+	}
+	if err := addTags(&c.event, c.options.Tags, c.row); err != nil {
+		return err
+	}
+	return c.tenantTags()
 }
 
 // addTags adds the tags of the sources, which are as in [Options].

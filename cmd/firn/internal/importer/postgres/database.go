@@ -14,10 +14,14 @@ import (
 	"github.com/firndb/firn"
 )
 
-// settings make values look the same on every server. Without row_security, a policy that would
-// hide events is an error.
-const settings = `SET client_encoding = 'UTF8'; SET DateStyle = 'ISO'; SET TimeZone = 'UTC'; SET bytea_output = 'hex';
-	SET row_security = off; SET jit = off`
+// begin starts a transaction. Its settings make values look the same on every server. Without
+// row_security, a policy that would hide events is an error.
+//
+// Every query runs in such a transaction. A pooler gives the server's connection to other clients
+// between two transactions, so no setting and no prepared statement may outlast one.
+const begin = `BEGIN ISOLATION LEVEL READ COMMITTED READ ONLY;
+	SET LOCAL DateStyle = 'ISO'; SET LOCAL TimeZone = 'UTC'; SET LOCAL bytea_output = 'hex';
+	SET LOCAL row_security = off; SET LOCAL jit = off`
 
 // database is a connection that is opened again after it was lost.
 type database struct {
@@ -34,17 +38,30 @@ func newDatabase(url string, timeout time.Duration) (*database, error) {
 	config.ConnectTimeout = cmp.Or(config.ConnectTimeout, timeout)
 	config.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec // a table may get columns while it is followed
 	config.RuntimeParams["application_name"] = cmp.Or(config.RuntimeParams["application_name"], "firn import")
-	config.AfterConnect = func(ctx context.Context, c *pgconn.PgConn) error { return c.Exec(ctx, settings).Close() }
+	config.RuntimeParams["client_encoding"] = "UTF8"
 	return &database{config: config}, nil
 }
 
-// each calls do for each row of a query.
-func (db *database) each(ctx context.Context, query string, args []any, do func(pgx.Rows) error) (err error) {
+// transaction runs the queries of do on one server. Each of them sees what was committed before it.
+func (db *database) transaction(ctx context.Context, do func() error) (err error) {
 	if db.isLost() {
 		if db.conn, err = pgx.ConnectConfig(ctx, db.config); err != nil {
 			return db.explain(ctx, err)
 		}
 	}
+	defer func() {
+		if !db.isLost() && db.conn.PgConn().Exec(ctx, "ROLLBACK").Close() != nil {
+			db.close() // which ends the transaction too
+		}
+	}()
+	if err := db.conn.PgConn().Exec(ctx, begin).Close(); err != nil {
+		return db.explain(ctx, err)
+	}
+	return do()
+}
+
+// each calls do for each row of a query. It must be called within a transaction.
+func (db *database) each(ctx context.Context, query string, args []any, do func(pgx.Rows) error) error {
 	rows, err := db.conn.Query(ctx, query, args...)
 	for err == nil && rows.Next() {
 		err = do(rows)

@@ -5,6 +5,7 @@ package postgres_test
 import (
 	"context"
 	"crypto/rand"
+	"fmt"
 	"net/url"
 	"os"
 	"strings"
@@ -13,8 +14,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/importer"
 	"github.com/firndb/firn/cmd/firn/internal/importer/importtest"
+	"github.com/firndb/firn/cmd/firn/internal/importer/mapping"
 	"github.com/firndb/firn/cmd/firn/internal/importer/postgres"
 )
 
@@ -23,6 +26,9 @@ type database struct {
 	t    *testing.T
 	url  string
 	conn *pgx.Conn
+
+	mapping mapping.Options // for its imports
+	notes   string          // of its last import, once that has ended
 }
 
 // newDatabase creates a database with the tables of testdata/NAME.sql, on the server that
@@ -55,7 +61,7 @@ func connect(t *testing.T, url string) *database {
 	conn, err := pgx.Connect(t.Context(), url)
 	must(t, err)
 	t.Cleanup(func() { conn.Close(context.Background()) })
-	return &database{t, url, conn}
+	return &database{t: t, url: url, conn: conn}
 }
 
 func (db *database) exec(sql string) {
@@ -65,8 +71,16 @@ func (db *database) exec(sql string) {
 	}
 }
 
+// importURL leads through the PgBouncer on the port FIRN_POOLER_PORT, if that is set.
+func (db *database) importURL() string {
+	if port := os.Getenv("FIRN_POOLER_PORT"); port != "" {
+		return db.url + "&port=" + port
+	}
+	return db.url
+}
+
 func (db *database) open(table string) (importer.Source, error) {
-	s, err := postgres.Open(db.t.Context(), postgres.Options{URL: db.url, Table: table, Timeout: time.Minute, Note: func(string) {}})
+	s, err := postgres.Open(db.t.Context(), postgres.Options{URL: db.importURL(), Table: table, Mapping: db.mapping, Timeout: time.Minute, Note: func(string) {}})
 	if err == nil {
 		db.t.Cleanup(func() { s.Close() })
 	}
@@ -79,12 +93,67 @@ func (db *database) importTo(ctx context.Context, store importer.Store, changes 
 	if err != nil {
 		return nil, err
 	}
-	o := importtest.Options(func(line string) { db.t.Log(line) })
-	o.KeepTime = true
+	defer source.Close()
+	notes := ""
+	defer func() { db.notes = notes }()
+	o := importtest.Options(func(line string) { notes += line + "\n" })
+	o.KeepTime, o.Mapping = true, db.mapping.String()
 	for _, change := range changes {
 		change(&o)
 	}
 	return importer.FromSource(ctx, store, source, o)
+}
+
+// mustImport runs an import that must succeed.
+func (db *database) mustImport(store importer.Store, changes ...func(*importer.Options)) *importer.Result {
+	db.t.Helper()
+	result, err := db.importTo(db.t.Context(), store, changes...)
+	if err != nil {
+		db.t.Fatalf("%s%v", db.notes, err)
+	}
+	return result
+}
+
+// importFails runs an import whose notes or error must have these words.
+func (db *database) importFails(store importer.Store, words string, changes ...func(*importer.Options)) {
+	db.t.Helper()
+	if _, err := db.importTo(db.t.Context(), store, changes...); err == nil || !strings.Contains(db.notes+err.Error(), words) {
+		db.t.Fatalf("%sthe error is %v; want one with %q", db.notes, err, words)
+	}
+}
+
+func (db *database) wantNote(words string) {
+	db.t.Helper()
+	if !strings.Contains(db.notes, words) {
+		db.t.Errorf("no note has %q:\n%s", words, db.notes)
+	}
+}
+
+func again(o *importer.Options) { o.Again = true }
+
+// wantStreams compares a store's events with a list like "cart-1/0:Opened cart-1/1:Closed".
+func wantStreams(t *testing.T, store firn.Store, want string) {
+	t.Helper()
+	if got := streamsOf(t, store); got != want {
+		t.Fatalf("the store has\n%s\nwant\n%s", got, want)
+	}
+}
+
+func streamsOf(t *testing.T, store firn.Store) string {
+	var all []string
+	for _, e := range importtest.Events(t, store) {
+		all = append(all, fmt.Sprintf("%s/%d:%s", e.Stream, e.Revision, e.Type))
+	}
+	return strings.Join(all, " ")
+}
+
+// awaitStreams waits until an import that follows has stored these events.
+func awaitStreams(t *testing.T, store firn.Store, want string) {
+	t.Helper()
+	for end := time.Now().Add(time.Minute); streamsOf(t, store) != want && time.Now().Before(end); {
+		time.Sleep(20 * time.Millisecond)
+	}
+	wantStreams(t, store, want)
 }
 
 func must(t *testing.T, err error) {

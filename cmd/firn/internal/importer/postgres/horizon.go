@@ -52,8 +52,28 @@ func (s *source) advanceHorizon(ctx context.Context) (blocker string, err error)
 	if len(running) > 0 {
 		return fmt.Sprintf("%s, which can still commit %s %d", running[0], s.table.number, s.passed+1), nil
 	}
-	h.settled = h.next
+	h.settled, s.isFresh = h.next, true
 	return "", nil
+}
+
+// outwaitWriters gives the running writers a moment to end. In Rails, one of them can hold a link
+// that comes before that of a visible event, and no gap in the events' numbers shows it. The
+// second wait does the same for the events that the first one has made visible.
+func (s *source) outwaitWriters(ctx context.Context) error {
+	end := time.Now().Add(time.Second)
+	for range 2 {
+		awaited, err := s.writers(ctx)
+		for err == nil && len(awaited) > 0 && time.Now().Before(end) {
+			time.Sleep(5 * time.Millisecond)
+			var running []writer
+			running, err = s.writers(ctx)
+			awaited = slices.DeleteFunc(awaited, func(w writer) bool { return !slices.Contains(running, w) })
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // writer is a running transaction that writes to the event tables, or has taken a number.

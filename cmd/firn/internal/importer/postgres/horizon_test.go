@@ -63,25 +63,15 @@ func TestCommitsOutOfOrder(t *testing.T) {
 	}
 }
 
-func TestCountFindsARowThatCameTooLate(t *testing.T) {
-	t.Parallel()
-	db, store := newDatabase(t, "messagedb"), importtest.NewStore()
-	db.exec(takeNumber + insert("Quick"))
-	_, err := db.importTo(t.Context(), store)
-	must(t, err)
-	db.exec(insertNumber)
-	_, err = db.importTo(t.Context(), store)
-	wantError(t, err, "inserted later under earlier numbers")
-}
-
 // follow returns once an import has caught up. cutOver ends it.
 func (db *database) follow(store importer.Store, changes ...func(*importer.Options)) (cutOver func() error) {
 	ctx, cancel := context.WithCancel(db.t.Context())
 	caughtUp, ended := make(chan struct{}), make(chan error, 1)
 	go func() {
 		_, err := db.importTo(ctx, store, append(changes, func(o *importer.Options) {
+			note := o.Note
 			o.Follow, o.Note = true, func(line string) {
-				if strings.Contains(line, "caught up") {
+				if note(line); strings.Contains(line, "caught up") {
 					close(caughtUp)
 				}
 			}

@@ -46,7 +46,7 @@ func TestManual(t *testing.T) {
 			must(t, os.CopyFS(dir, os.DirFS("../file/testdata/samples")))
 			node := servertest.Start(t, 1)
 			for _, block := range blocks {
-				runShell(t, block[1], dir, "DB="+db.url, "FIRN_ADDR="+node.Address(0), "PATH="+bin+string(filepath.ListSeparator)+os.Getenv("PATH"))
+				runShell(t, block[1], dir, "DB="+db.importURL(), "FIRN_ADDR="+node.Address(0), "PATH="+bin+string(filepath.ListSeparator)+os.Getenv("PATH"))
 			}
 			if events := importtest.Events(t, node.Dial()); len(events) != want.events {
 				t.Errorf("%d events, want %d", len(events), want.events)

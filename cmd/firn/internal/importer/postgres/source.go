@@ -4,12 +4,8 @@ package postgres
 
 import (
 	"context"
-	"fmt"
-	"strconv"
-	"strings"
 	"time"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/importer"
 	"github.com/firndb/firn/cmd/firn/internal/importer/mapping"
 )
@@ -26,16 +22,21 @@ type Options struct {
 // source implements [importer.Source]. Rows are identified by the number that their table's
 // sequence gave them.
 type source struct {
-	db     *database
-	table  *table
-	mapper *mapping.Mapper
+	db      *database
+	table   *table
+	options mapping.Options
+	mapper  *mapping.Mapper
+	legacy  bool
 
-	takesTags bool // from the system's tables, because the user names no other source
-
-	passed   int64 // all rows up to this number were returned, and no more can appear
+	identity identity
+	passed   int64 // all rows up to this number were returned, and no more are expected
 	roundEnd int64 // the highest number when the round began; <= passed between rounds
 	pageRows int
 	horizon  horizon
+	gaps     gaps
+
+	isFresh   bool  // the next page says so
+	unscanned int64 // rows from this number on can have appeared since the scan ahead; 0: none
 }
 
 // Open connects, and finds the table with the events.
@@ -48,10 +49,13 @@ func Open(ctx context.Context, o Options) (importer.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &source{db: db, mapper: mapper, takesTags: o.Mapping.Tags == nil, pageRows: pageRowsMin}
-	if s.table, err = findTable(ctx, db, o.Table); err == nil {
-		err = s.noteLinks(ctx, o.Note)
-	}
+	s := &source{db: db, options: o.Mapping, mapper: mapper, pageRows: pageRowsMin}
+	err = db.transaction(ctx, func() (err error) {
+		if s.table, err = findTable(ctx, db, o.Table); err != nil {
+			return err
+		}
+		return s.noteLinks(ctx, o.Note)
+	})
 	if err != nil {
 		s.Close()
 		return nil, err
@@ -71,55 +75,65 @@ func (s *source) noteLinks(ctx context.Context, note func(string)) error {
 	return err
 }
 
-func (s *source) UseLegacyRules() { s.mapper.UseLegacyRules() }
-
 func (s *source) Name() string { return s.table.database + "." + s.table.qualified() }
 func (s *source) Close() error { return s.db.close() }
 
-// cursorOf returns a row's number and its id. The id shows whether a table is the same later.
-func cursorOf(number int64, id string) string { return strconv.FormatInt(number, 10) + " " + id }
+func (s *source) HasSparseVersions() bool { return s.table.hasLinks != "" } // links take versions too
 
-func (s *source) StartAfter(ctx context.Context, cursor string) error {
-	if cursor == "" {
-		return nil
-	}
-	number, id, _ := strings.Cut(cursor, " ")
-	var err error
-	if s.passed, err = strconv.ParseInt(number, 10, 64); err != nil {
-		return firn.Errorf(firn.ErrConflict, "the import's name belongs to a source that is not PostgreSQL; give another --name")
-	}
-	var isSame bool // the row may have been deleted since
-	const query = `SELECT coalesce((SELECT {number} > $1 OR {id}::text = $2 FROM {events} e WHERE {number} >= $1 ORDER BY {number} LIMIT 1), false)`
-	if err := s.db.scan(ctx, s.table.sql(query), []any{s.passed, id}, &isSame); err != nil || isSame {
-		return err
-	}
-	return firn.Errorf(firn.ErrConflict, "%s does not have the event %s as number %d, where the last import ended; if it is another database, give this import a --name of its own; --again reads it from the beginning", s.Name(), id, s.passed)
+func (s *source) UseLegacyRules() {
+	s.legacy = true
+	s.mapper.UseLegacyRules()
+}
+
+// read runs queries in a transaction, if the table still is the one that was read so far.
+func (s *source) read(ctx context.Context, do func() error) error {
+	return s.db.transaction(ctx, func() error {
+		if err := s.checkIdentity(ctx); err != nil {
+			return err
+		}
+		return do()
+	})
 }
 
 func (s *source) Next(ctx context.Context) (page importer.Page, err error) {
-	if s.passed >= s.roundEnd {
-		if err := s.db.scan(ctx, s.table.sql(`SELECT coalesce(max({number}), 0) FROM {events} e`), nil, &s.roundEnd); err != nil {
-			return page, err
+	err = s.read(ctx, func() (err error) {
+		if s.passed >= s.roundEnd {
+			if page.Events, err = s.lookIntoGaps(ctx); err != nil || len(page.Events) > 0 {
+				return err
+			}
+			if err := s.db.scan(ctx, s.table.sql(`SELECT coalesce(max({number}), 0) FROM {events} e`), nil, &s.roundEnd); err != nil {
+				return err
+			}
+			s.isFresh = true
 		}
-	}
-	if page.Blocker, err = s.advanceHorizon(ctx); err == nil && s.passed < s.roundEnd {
-		page.Events, err = s.readPage(ctx)
-	}
-	page.CaughtUp, page.Done, page.Total = s.passed >= s.roundEnd, s.passed, s.roundEnd
+		page.Blocker, err = s.advanceHorizon(ctx)
+		switch {
+		case err != nil, s.passed >= s.roundEnd:
+		case s.isFresh:
+			if s.table.order != "" {
+				err = s.outwaitWriters(ctx)
+			}
+			page.Fresh, s.isFresh, s.unscanned = err == nil, err != nil, 0
+		default:
+			page.Events, err = s.readPage(ctx)
+		}
+		page.CaughtUp = s.passed >= s.roundEnd
+		return err
+	})
+	page.Done, page.Total = s.passed, s.roundEnd
 	return page, err
 }
 
-func (s *source) Count(ctx context.Context) (n importer.Count, err error) {
-	writers, err := s.writers(ctx) // first, so that whoever commits in between is counted
-	if err != nil {
-		return n, err
-	}
-	if len(writers) > 0 {
-		n.Writer = writers[0].String()
-	}
-	const query = `SELECT count(*) FILTER (WHERE {number} <= $1), count(*) FILTER (WHERE {number} > $1) FROM {events} e WHERE {isEvent}`
-	if err := s.db.scan(ctx, s.table.sql(query), []any{s.passed}, &n.Passed, &n.Ahead); err != nil {
-		return n, fmt.Errorf("counting the events: %w", err)
-	}
-	return n, nil
+func (s *source) Activity(ctx context.Context) (a importer.Activity, err error) {
+	err = s.read(ctx, func() error {
+		writers, err := s.writers(ctx) // first, so that whoever commits in between is counted
+		if err != nil {
+			return err
+		}
+		if len(writers) > 0 {
+			a.Writer = writers[0].String()
+		}
+		return s.db.scan(ctx, s.table.sql(`SELECT count(*) FROM {events} e WHERE {number} > $1 AND {isEvent}`), []any{s.passed}, &a.Ahead)
+	})
+	return a, err
 }

@@ -72,8 +72,8 @@ func TestChoiceOfTheTable(t *testing.T) {
 	wantError(t, err, `public.mt_events (Marten), odd "{id}.messages (Message DB)`)
 	source, err := db.open("messages")
 	must(t, err)
-	if page, err := source.Next(t.Context()); err != nil || len(page.Events) != 2 {
-		t.Errorf("%d events, %v", len(page.Events), err)
+	if activity, err := source.Activity(t.Context()); err != nil || activity.Ahead != 2 {
+		t.Errorf("%d events, %v", activity.Ahead, err)
 	}
 
 	db.exec("CREATE SEQUENCE mt_events_sequence_acme")

@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -17,7 +18,9 @@ type table struct {
 	*system
 	database, schema string
 	hasTenants       bool     // streams are identified by tenant and id
+	hasArchive       bool     // the table of streams says which are archived
 	relations        []uint32 // that a writer locks
+	own              []string // the names of its columns
 }
 
 func (t *table) qualified() string { return t.schema + "." + t.events }
@@ -25,15 +28,39 @@ func (t *table) qualified() string { return t.schema + "." + t.events }
 func (t *table) quote(name string) string { return pgx.Identifier{t.schema, name}.Sanitize() }
 
 // sql fills in a query's placeholders.
-func (t *table) sql(query string) string {
-	sameTenant := ""
+func (t *table) sql(query string) string { return t.sqlSelecting("e.*", query) }
+
+// sqlSelecting is sql with a list of the table's own columns.
+func (t *table) sqlSelecting(own, query string) string {
+	sameTenant, sameArchive, isReused := "", "", "false"
 	if t.hasTenants {
 		sameTenant = "AND s.tenant_id = e.tenant_id"
 	}
+	if t.hasArchive {
+		sameArchive = "ORDER BY s.is_archived <> e.is_archived"
+		isReused = "e.is_archived AND (SELECT count(*) > 1 FROM {streams} s WHERE s.id = e.stream_id {sameTenant})"
+	}
+	parts := strings.NewReplacer("{join}", t.join, "{columns}", t.columns, "{isReused}", isReused, "{order}", cmp.Or(t.order, "NULL"))
 	return strings.NewReplacer(
 		"{events}", t.quote(t.events), "{streams}", t.quote(t.streams), "{number}", "e."+t.number, "{id}", "e."+t.id,
-		"{columns}", t.columns, "{isEvent}", t.isEvent, "{sameTenant}", sameTenant,
-	).Replace(strings.Replace(query, "{join}", t.join, 1))
+		"{own}", own, "{isEvent}", t.isEvent, "{sameTenant}", sameTenant, "{sameArchive}", sameArchive,
+	).Replace(parts.Replace(query))
+}
+
+// withoutPayloads lists the table's columns, with constants for those that can be large.
+func (t *table) withoutPayloads() string {
+	list := make([]string, len(t.own))
+	for i, name := range t.own {
+		switch name {
+		case "data":
+			list[i] = "'{}' AS data"
+		case "bdata", "headers", "metadata":
+			list[i] = "NULL AS " + name
+		default:
+			list[i] = pgx.Identifier{"e", name}.Sanitize()
+		}
+	}
+	return strings.Join(list, ", ")
 }
 
 // findTable returns the event table with the wanted name or schema; "": the only one.
@@ -73,12 +100,14 @@ func (t *table) inspect(ctx context.Context, db *database) error {
 		SELECT array(SELECT oid FROM locked),
 			EXISTS (SELECT FROM schema c JOIN pg_index i ON i.indrelid = c.oid JOIN pg_attribute a ON a.attrelid = c.oid
 				WHERE c.relname = $3 AND i.indisprimary AND a.attnum = ANY(i.indkey) AND a.attname = 'tenant_id'),
+			(SELECT count(*) = 2 FROM schema c JOIN pg_attribute a ON a.attrelid = c.oid WHERE c.relname IN ($2, $3) AND a.attname = 'is_archived'),
+			array(SELECT attname::text FROM pg_attribute WHERE attrelid = $5::text::regclass AND attnum > 0 AND NOT attisdropped ORDER BY attnum),
 			pg_is_in_recovery(),
 			EXISTS (SELECT FROM pg_sequence JOIN locked ON locked.oid = seqrelid WHERE seqcache > 1),
 			EXISTS (SELECT FROM schema WHERE relkind = 'S' AND $4 <> '' AND starts_with(relname, $4 || '_'))`
 	var isStandby, isCached, isPerTenant bool
 	args := []any{t.schema, t.events, t.streams, t.sequence, t.quote(t.events), t.number}
-	switch err := db.scan(ctx, query, args, &t.relations, &t.hasTenants, &isStandby, &isCached, &isPerTenant); {
+	switch err := db.scan(ctx, query, args, &t.relations, &t.hasTenants, &t.hasArchive, &t.own, &isStandby, &isCached, &isPerTenant); {
 	case err != nil:
 		return err
 	case isStandby:

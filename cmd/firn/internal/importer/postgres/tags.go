@@ -12,7 +12,7 @@ import (
 // while the import follows.
 func (s *source) selectTags(ctx context.Context, first, last int64) (map[int64][]string, error) {
 	prefix := s.table.tagTables
-	if prefix == "" || !s.takesTags {
+	if prefix == "" || s.options.Tags != nil { // the user names other sources
 		return nil, nil
 	}
 	const query = `SELECT array(SELECT c.relname::text FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace

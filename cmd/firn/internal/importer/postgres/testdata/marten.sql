@@ -1,14 +1,15 @@
 CREATE SEQUENCE mt_events_sequence START 7;
-CREATE TABLE mt_streams (tenant_id varchar DEFAULT '*DEFAULT*', id uuid, type varchar, PRIMARY KEY (tenant_id, id));
+CREATE TABLE mt_streams (tenant_id varchar DEFAULT '*DEFAULT*', id uuid, type varchar, is_archived bool DEFAULT false, PRIMARY KEY (tenant_id, id));
 CREATE TABLE mt_events (
     seq_id bigint PRIMARY KEY, id uuid DEFAULT gen_random_uuid(), stream_id uuid, version bigint,
     data jsonb DEFAULT '{}', bdata bytea, type varchar, timestamp timestamptz DEFAULT now(),
     tenant_id varchar DEFAULT '*DEFAULT*', mt_dotnet_type varchar, correlation_id varchar,
     headers jsonb, is_archived bool DEFAULT false
 );
-INSERT INTO mt_streams VALUES
+INSERT INTO mt_streams (tenant_id, id, type) VALUES
     (DEFAULT, md5('a')::uuid, 'order'), ('acme', md5('a')::uuid, 'bank_account'),
     (DEFAULT, md5('b')::uuid, NULL), (DEFAULT, md5('t')::uuid, NULL);
+UPDATE mt_streams SET is_archived = true WHERE tenant_id = 'acme';
 INSERT INTO mt_events VALUES
     (1, md5('1')::uuid, md5('a')::uuid, 1, '{"name": "Zoë \"Z\"", "path": "C:\\new\tdir", "total": 100.10}', NULL,
         'order_placed', '2020-03-01 10:00:00.123456+01', DEFAULT, 'Shop.OrderPlaced, Shop', 'c-1', '{"user": "ann"}', false),

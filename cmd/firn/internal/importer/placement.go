@@ -1,0 +1,135 @@
+package importer
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/firndb/firn"
+)
+
+// lookUpsMax is how many entries are looked up in the store at once.
+const lookUpsMax = 32
+
+// placement is what the store says about an entry before it is appended.
+type placement struct {
+	stream    streamInfo
+	isStored  bool   // in its own stream
+	elsewhere string // the other stream that has it
+	refusal   error
+}
+
+// checkPlaces marks the entries that the store has already, under whatever name, and refuses
+// those whose revision belongs to another event. The store itself recognises a repetition only
+// within a stream, and a stream's name can change from one import to the next. With an error,
+// it returns how many entries may still be appended.
+func (im *importer) checkPlaces(entries []entry) (int, error) {
+	places := make([]placement, len(entries))
+	var group errgroup.Group
+	group.SetLimit(lookUpsMax)
+	for i := range entries {
+		if e := &entries[i]; e.mayCollide && !e.wrong && !im.blocked[e.stream] {
+			group.Go(func() (err error) {
+				if places[i], err = im.placeOf(e); errors.Is(err, firn.ErrForbidden) && !im.overlaps {
+					return nil // a user may append without reading
+				}
+				return err
+			})
+		}
+	}
+	if err := group.Wait(); err != nil {
+		return 0, fmt.Errorf("looking for events that are stored already: %w", err)
+	}
+	refused := map[string]bool{}
+	for i := range entries {
+		e, p := &entries[i], &places[i]
+		e.old = e.old || p.isStored || p.elsewhere != ""
+		if p.elsewhere != "" && e.revision >= 0 {
+			im.renamed[e.stream] = p.elsewhere
+		}
+		if before := im.renamed[e.stream]; before != "" && !e.old && !e.wrong {
+			p.refusal = fmt.Errorf("the earlier events of stream %q are in Firn as %q, and names cannot change; restore the name or the flags that gave it, or import into a new store", e.stream, before)
+		}
+		if p.refusal != nil && !refused[e.stream] && !im.blocked[e.stream] {
+			refused[e.stream], e.wrong = true, true
+			if err := im.refuse(e.mark.Line, e.place, p.refusal); err != nil {
+				return i, err
+			}
+		}
+		e.skipsAhead = e.compacted && e.revision > p.stream.next
+	}
+	return len(entries), nil
+}
+
+func (im *importer) placeOf(e *entry) (p placement, err error) {
+	if im.overlaps || e.compacted || e.standIn {
+		if p, err = im.findByID(e); err != nil || p.isStored || p.elsewhere != "" || p.refusal != nil {
+			return p, err
+		}
+	}
+	if e.revision < 0 {
+		return p, nil
+	}
+	stream, err := im.streamInfo(e.stream)
+	if err == nil && e.compacted && e.revision > stream.next && stream.next > stream.hidden {
+		p.refusal, err = im.checkTruncation(e.stream)
+	}
+	switch {
+	case err != nil, e.revision >= stream.next:
+		return placement{stream: stream, refusal: p.refusal}, err
+	case e.compacted, e.revision < stream.hidden: // Firn has the events that it replaces, or has removed it
+		return placement{isStored: true}, nil
+	}
+	if p, err = im.findByID(e); err != nil || p.isStored {
+		return p, err
+	}
+	cause := "the stream was written in Firn too, or the source has used its name again or was restored"
+	if e.standIn {
+		cause = "the source has marked it as skipped after it was imported"
+	}
+	return placement{refusal: fmt.Errorf("stream %q has another event as revision %d: %s; only a new store can take it", e.stream, e.revision, cause)}, nil
+}
+
+// checkTruncation refuses a compacted event that would hide an event written in Firn.
+func (im *importer) checkTruncation(stream string) (refusal, err error) {
+	err = im.retry(func(ctx context.Context) error {
+		for last, err := range im.db.Read(ctx, firn.Query{Stream: stream, Backwards: true, Limit: 1, Raw: true}) {
+			if err != nil {
+				return err
+			}
+			if !isImported(&last) {
+				refusal = fmt.Errorf("stream %q was compacted at the source, but written in Firn too; only a new store can take it", stream)
+			}
+		}
+		return nil
+	})
+	return refusal, err
+}
+
+// findByID looks for an entry among the events that the store had before this run.
+func (im *importer) findByID(e *entry) (p placement, err error) {
+	err = im.retry(func(ctx context.Context) error {
+		for stored, err := range im.db.Read(ctx, firn.Query{ID: e.draft.ID, Raw: true}) {
+			switch {
+			case err != nil:
+				return err
+			case stored.Stream == e.stream:
+				p = placement{isStored: true}
+				return nil
+			case stored.Position > im.headBefore, !im.overlaps:
+			case stored.Type == e.draft.Type && bytes.Equal(stored.Data, e.draft.Data):
+				p = placement{elsewhere: stored.Stream}
+			case p.elsewhere == "":
+				p.refusal = fmt.Errorf("Firn has its id %s in stream %q, with other content; give the flags of that import, or import into a new store", stored.ID, stored.Stream)
+			}
+		}
+		return nil
+	})
+	if errors.Is(err, firn.ErrNotFound) {
+		err = nil
+	}
+	return p, err
+}

@@ -1,0 +1,94 @@
+package importer
+
+import (
+	"encoding/binary"
+	"fmt"
+	"os"
+
+	"github.com/cockroachdb/pebble/v2"
+)
+
+// scratch is a sorted map in a temporary directory, for what grows with the number of rows. The
+// directory is created at the first write. Nothing in it is needed after the run.
+type scratch struct {
+	dir string
+	db  *pebble.DB
+}
+
+// streamKey returns the prefix of a stream's keys. It is no prefix of another stream's.
+func streamKey(stream string) []byte {
+	return append(binary.AppendUvarint(nil, uint64(len(stream))), stream...)
+}
+
+type silentLogger struct{ pebble.Logger }
+
+func (silentLogger) Infof(string, ...any) {}
+
+func (s *scratch) open() (err error) {
+	if s.dir, err = os.MkdirTemp("", "firn-import-"); err != nil {
+		return err
+	}
+	s.db, err = pebble.Open(s.dir, &pebble.Options{DisableWAL: true, Logger: silentLogger{pebble.DefaultLogger}})
+	return err
+}
+
+func (s *scratch) set(key, value []byte) (err error) {
+	if s.db == nil {
+		err = s.open()
+	}
+	if err == nil {
+		err = s.db.Set(key, value, pebble.NoSync)
+	}
+	if err != nil {
+		return fmt.Errorf("the import needs temporary files (TMPDIR says where): %w", err)
+	}
+	return nil
+}
+
+// get returns a key's value, or nil if there is no such key.
+func (s *scratch) get(key []byte) ([]byte, error) {
+	if s.db == nil {
+		return nil, nil
+	}
+	value, closer, err := s.db.Get(key)
+	if err == pebble.ErrNotFound {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	defer closer.Close()
+	return append([]byte{}, value...), nil
+}
+
+func (s *scratch) delete(key []byte) error { return s.db.Delete(key, pebble.NoSync) }
+
+// each calls do for the keys with a prefix, from a key on, as long as it returns true. The keys
+// after a prefix must not begin with 0xff twice. do may change the map, but must not keep its
+// arguments.
+func (s *scratch) each(prefix, from []byte, do func(key, value []byte) (bool, error)) error {
+	if s.db == nil {
+		return nil
+	}
+	end := append(prefix[:len(prefix):len(prefix)], 0xff, 0xff)
+	keys, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: end})
+	if err != nil {
+		return err
+	}
+	defer keys.Close()
+	for keys.First(); keys.Valid(); keys.Next() {
+		if more, err := do(keys.Key(), keys.Value()); !more || err != nil {
+			return err
+		}
+	}
+	return keys.Error()
+}
+
+func (s *scratch) close() {
+	if s.db != nil {
+		s.db.Close()
+	}
+	if s.dir != "" {
+		os.RemoveAll(s.dir)
+	}
+	*s = scratch{}
+}

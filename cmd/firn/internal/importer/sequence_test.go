@@ -1,0 +1,96 @@
+package importer_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/importer"
+	"github.com/firndb/firn/cmd/firn/internal/importer/file"
+	"github.com/firndb/firn/cmd/firn/internal/importer/importtest"
+)
+
+// table returns a file with a row for each word of "a0 a1 b0": a stream and a version.
+func table(words string) string {
+	text := "stream,version,type,data\n"
+	for word := range strings.FieldsSeq(words) {
+		text += fmt.Sprintf("%s-1,%s,%s,1\n", word[:1], word[1:], word)
+	}
+	return text
+}
+
+func typesOf(t *testing.T, db firn.Store) string {
+	var types []string
+	for _, e := range importtest.Events(t, db) {
+		types = append(types, e.Type)
+	}
+	return strings.Join(types, " ")
+}
+
+func TestAStreamsOwnOrderWins(t *testing.T) {
+	for _, test := range []struct {
+		rows, want, note string
+		allowGaps        bool
+	}{
+		{rows: "a0 a2 b0 a1 a3", want: "a0 b0 a1 a2 a3", note: "1 line came before an earlier one"},
+		{rows: "a0 a3 b0 a1", want: "a0 b0 a1", note: "-:3: column 2 (version): version 3 of stream \"a-1\" comes after version 1, so 2 is missing"},
+		{rows: "a5 b3 a9 a7 b4 a12", want: "a5 b3 a7 a9 b4 a12", allowGaps: true},
+		{rows: "a0 a1 a0", want: "a0 a1", note: "give --ignore-versions"},
+		{rows: "a1 a0 a1 a1", want: "a0 a1", note: "two streams may have got the same name"},
+	} {
+		db := importtest.NewStore()
+		_, notes := run(t, db, table(test.rows), func(o *importer.Options) { o.AllowGaps = test.allowGaps })
+		if got := typesOf(t, db); got != test.want || !strings.Contains(notes, test.note) {
+			t.Errorf("%s gives %s; want %s\n%s", test.rows, got, test.want, notes)
+		}
+	}
+}
+
+// interruptedStore fails after some appends.
+type interruptedStore struct {
+	importer.Store
+	appends int
+}
+
+func (s *interruptedStore) Append(ctx context.Context, writes ...firn.Write) (firn.Appended, error) {
+	if s.appends--; s.appends < 0 {
+		return firn.Appended{}, errors.New("interrupted")
+	}
+	return s.Store.Append(ctx, writes...)
+}
+
+func TestHeldEventsSurviveAnInterruption(t *testing.T) {
+	text := table("a2 b1 a1 c0 a0 c1 b0")
+	single := func(o *importer.Options) { o.Batch = 1 }
+	for appends := 2; appends < 8; appends++ {
+		db := importtest.NewStore()
+		f, err := file.Open(t.Context(), file.Options{Path: "-", Stdin: strings.NewReader(text)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		o := importtest.Options(func(string) {})
+		single(&o)
+		if _, err := importer.FromFile(t.Context(), &interruptedStore{db, appends}, &f.File, o); err == nil {
+			t.Fatalf("%d appends were enough", appends)
+		}
+		f.Close()
+		r, notes := run(t, db, text, single)
+		if got := typesOf(t, db); got != "c0 a0 a1 a2 c1 b0 b1" || r.Events != 7 || r.AlreadyStored != 0 {
+			t.Errorf("after %d appends: %s, %+v\n%s", appends, got, r, notes)
+		}
+	}
+}
+
+func TestACorrectedRowReleasesItsSuccessors(t *testing.T) {
+	db, text := importtest.NewStore(), table("b0 a1 b1 a0 b2")
+	named := func(o *importer.Options) { o.Name = "feed" }
+	if r, notes := run(t, db, strings.Replace(text, "a0,1", "a0,{", 1), named); r.Refused != 2 {
+		t.Errorf("%+v\n%s", r, notes)
+	}
+	if r, notes := run(t, db, text, named); typesOf(t, db) != "b0 b1 b2 a0 a1" || r.Events != 5 {
+		t.Errorf("%s, %+v\n%s", typesOf(t, db), r, notes)
+	}
+}
