@@ -8,7 +8,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/deadline"
+	"github.com/firndb/firn/internal/setagain"
 )
 
 func newScheduleRetryCommand(c *console) *cobra.Command {
@@ -31,7 +31,7 @@ so fire at once and in their order. It is not atomic; run it again to continue.`
 				return usage("--prefix takes neither a key nor --due; give one or the other")
 			case prefix != "":
 				return c.connected(cmd, func(s *session) error {
-					return s.setAgain(func(db deadline.Store) (deadline.Outcome, error) { return db.RetryAll(s.ctx, prefix) })
+					return s.setAgain(func(db setagain.Store) (setagain.Outcome, error) { return db.RetryAll(s.ctx, prefix) })
 				})
 			}
 			op, err := o.operation(firn.ScheduleSet, words[0])
@@ -39,7 +39,7 @@ so fire at once and in their order. It is not atomic; run it again to continue.`
 				return err
 			}
 			return c.connected(cmd, func(s *session) error {
-				if err := deadline.Retry(s.ctx, s.db, op); err != nil {
+				if err := setagain.Retry(s.ctx, s.db, op); err != nil {
 					return err
 				}
 				return s.changeSchedules(op)
@@ -68,7 +68,7 @@ at once. It is not atomic; run it again to continue.`,
 				return usage("say which schedules to take over: give a --prefix that is not empty, --user, or both")
 			}
 			return c.connected(cmd, func(s *session) error {
-				return s.setAgain(func(db deadline.Store) (deadline.Outcome, error) { return db.TakeOver(s.ctx, prefix, user) })
+				return s.setAgain(func(db setagain.Store) (setagain.Outcome, error) { return db.TakeOver(s.ctx, prefix, user) })
 			})
 		},
 	}
@@ -78,9 +78,9 @@ at once. It is not atomic; run it again to continue.`,
 }
 
 // setAgain prints how many schedules were set again, and why others were left.
-func (s *session) setAgain(run func(deadline.Store) (deadline.Outcome, error)) error {
+func (s *session) setAgain(run func(setagain.Store) (setagain.Outcome, error)) error {
 	s.patience.Rest() // there may be many; the client notices if the cluster is lost
-	done, err := run(deadline.Store{Scheduler: s.db, Append: s.db.Append})
+	done, err := run(setagain.Store{Scheduler: s.db, Append: s.db.Append})
 	s.patience.Moved()
 	for _, left := range done.Reasons {
 		fmt.Fprintf(s.err, "firn: %q is left as it is: %v\n", left.Key, left.Err)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
-	"github.com/firndb/firn/internal/deadline"
+	"github.com/firndb/firn/internal/setagain"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -117,7 +117,7 @@ func TestScheduleShowsOnlyWhatMayBeRead(t *testing.T) {
 		}
 	}
 
-	wantKind(t, "retry what is seen in part", deadline.Retry(ctx, shop, &firn.ScheduleOp{Key: "boss"}), firn.ErrForbidden)
+	wantKind(t, "retry what is seen in part", setagain.Retry(ctx, shop, &firn.ScheduleOp{Key: "boss"}), firn.ErrForbidden)
 	seen := succeeds(shop.Schedule(ctx, "boss"))(t)
 	again := firn.ScheduleIn("boss", 0, seen.Writes...)
 	again.Schedule.CausationID = seen.ID.String()

@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn/internal/appendline"
 	"github.com/firndb/firn/internal/deadline"
 	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/setagain"
 	"github.com/firndb/firn/internal/tagjson"
 )
 
@@ -64,22 +65,22 @@ func retrySchedule(ctx context.Context, c *Call, r *httpapi.RetryScheduleRequest
 	if err := deadline.ParseDue("due", cmp.Or(r.Due, "now"), op); err != nil {
 		return nil, err
 	}
-	if err := deadline.Retry(ctx, c.Guard, op); err != nil {
+	if err := setagain.Retry(ctx, c.Guard, op); err != nil {
 		return nil, err
 	}
 	return c.appendScheduleOp(ctx, op)
 }
 
 func retrySchedules(ctx context.Context, c *Call, r *httpapi.RetrySchedulesRequest) (any, error) {
-	return setAgainOf(deadline.Store{Scheduler: c.Guard, Append: c.Guard.AppendDrafts}.RetryAll(ctx, r.Prefix))
+	return setAgainOf(setagain.Store{Scheduler: c.Guard, Append: c.Guard.AppendDrafts}.RetryAll(ctx, r.Prefix))
 }
 
 func takeOverSchedules(ctx context.Context, c *Call, r *httpapi.TakeOverSchedulesRequest) (any, error) {
-	return setAgainOf(deadline.Store{Scheduler: c.Guard, Append: c.Guard.AppendDrafts}.TakeOver(ctx, r.Prefix, r.User))
+	return setAgainOf(setagain.Store{Scheduler: c.Guard, Append: c.Guard.AppendDrafts}.TakeOver(ctx, r.Prefix, r.User))
 }
 
-func setAgainOf(done deadline.Outcome, err error) (any, error) {
-	reasons := mapped(done.Reasons, func(r *deadline.Reason) httpapi.LeftSchedule {
+func setAgainOf(done setagain.Outcome, err error) (any, error) {
+	reasons := mapped(done.Reasons, func(r *setagain.Reason) httpapi.LeftSchedule {
 		return httpapi.LeftSchedule{Key: r.Key, ReasonKind: r.Err.Kind.String(), Reason: r.Err.Message}
 	})
 	return httpapi.SetAgain{Set: done.Set, Left: done.Left, Reasons: reasons}, err

@@ -1,4 +1,5 @@
-package deadline
+// Package setagain retries schedules and takes them over, by setting them again.
+package setagain
 
 import (
 	"context"

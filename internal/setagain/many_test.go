@@ -1,4 +1,4 @@
-package deadline_test
+package setagain_test
 
 import (
 	"errors"
@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/deadline"
+	"github.com/firndb/firn/internal/setagain"
 )
 
 func TestTakeOverKeepsDueTimesAndPassesRefusals(t *testing.T) {
 	ctx, db, due := t.Context(), firn.Memory(), time.Date(2999, 1, 1, 0, 0, 0, 0, time.UTC)
-	store := deadline.Store{Scheduler: db.(firn.Scheduler), Append: db.Append}
+	store := setagain.Store{Scheduler: db.(firn.Scheduler), Append: db.Append}
 	set := func(key, stream string, at time.Time) firn.ID {
 		done, err := db.Append(ctx, firn.ScheduleAt(key, at, firn.To(stream, firn.Any, firn.Draft{Type: "Due"}), firn.UnlessHas(stream, "Paid")))
 		if err != nil {
