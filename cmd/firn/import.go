@@ -54,7 +54,12 @@ event's own time is kept as occurred.
 
 If a file's format, encoding or columns are wrong, nothing is stored. A single wrong
 line is left out, and so are later lines for the same stream. The exit status is 1
-as long as lines are missing; importing the corrected file brings them.`
+as long as lines are missing; importing the corrected file brings them.
+
+A file that has its newest event first is refused; --reverse takes it. Rows that an
+earlier import has stored are recognised, also after a spreadsheet has rewritten
+100.10 as 100.1. If rows without an id are only similar to stored events, the import
+stops before it stores anything, and --similar says what they are.`
 
 type importOptions struct {
 	importer.Options
@@ -62,6 +67,8 @@ type importOptions struct {
 	path        string
 	from, table string
 	ignoreACL   bool
+	reverse     bool
+	anyOrder    bool   // --reverse=false was given
 	command     string // that continues this import
 }
 
@@ -108,6 +115,8 @@ func (o *importOptions) addFlags(f *pflag.FlagSet) {
 	f.BoolVar(&o.DryRun, "dry-run", false, "say what would be stored and refused, and store nothing")
 	f.BoolVar(&o.AllowGaps, "allow-gaps", false, "accept streams of which versions are missing")
 	f.BoolVar(&o.IgnoreVersions, "ignore-versions", false, "accept any versions; a column of your own then does not decide the order")
+	f.BoolVar(&o.reverse, "reverse", false, "read a file that has its newest event first from its end; --reverse=false keeps its order whatever the times say")
+	f.StringVar(&o.Similar, "similar", "", "rows that are similar to stored events, but not the same: skip or append (default: stop before anything is stored)")
 
 	f.StringVar(&o.from, "from", "", "read a running store instead of a file: postgres://user@host/database, kurrentdb://user@host:2113")
 	f.StringVar(&o.table, "table", "", "with --from: the event table, as schema.table, if the database has several")
@@ -123,8 +132,9 @@ func (o *importOptions) addFlags(f *pflag.FlagSet) {
 	f.StringVar(&m.Metadata, "metadata", "", "column with the event's metadata")
 	f.StringVar(&m.Version, "version", "", "column with the event's number in its stream")
 	flags.AddList(f, &m.Tags, "tags", "column with a list of tags, or KEY=COLUMN for the tag KEY:VALUE; may be repeated (default: the column tags)")
-	f.StringVar(&m.Category, "category", "", "put this and '-' before stream names that are a GUID or have no '-'")
+	f.StringVar(&m.Category, "category", "", "put this and '-' before the names that --stream gives; without --stream, before those that are a GUID or have no '-'")
 	f.StringVar(&m.TimeZone, "time-zone", "", "zone of times that name none: UTC, Europe/Berlin, +01:00")
+	f.StringVar(&m.TimeFormat, "time-format", "", "format of times that begin with the day or the month, as for strptime: '%d.%m.%Y %H:%M'")
 	f.StringVar(&m.ContentType, "content-type", "", "content type of the data column, if it is not JSON")
 	f.StringVar(&m.Columns, "columns", "", "names of the columns of a table without a header, separated by commas")
 }
@@ -141,6 +151,10 @@ func (o *importOptions) complete(cmd *cobra.Command, words []string) error {
 		return usage("a URL is no file; a running store is read with --from URL")
 	case o.from == "" && (o.Follow || o.table != ""):
 		return usage("--follow and --table need --from; a file that grows is imported again with the same --name")
+	case o.from != "" && (o.reverse || o.Similar != ""):
+		return usage("--reverse and --similar are for files; leave them out with --from")
+	case !slices.Contains([]string{"", importer.SkipSimilar, importer.AppendSimilar}, o.Similar):
+		return usage("--similar %.64q; want skip or append", o.Similar)
 	case o.ignoreACL && !kurrent.IsURL(o.from):
 		return usage("--ignore-acl needs --from kurrentdb://…")
 	case kurrent.IsURL(o.from) && (o.Again || o.table != "" || o.Mapping != ""):
@@ -149,6 +163,9 @@ func (o *importOptions) complete(cmd *cobra.Command, words []string) error {
 		return usage("a dry run cannot follow; leave out --follow or --dry-run")
 	case o.Batch < 1 || o.Batch > importer.BatchMax:
 		return usage("--batch %d; want 1 to %d", o.Batch, importer.BatchMax)
+	}
+	if o.anyOrder = cmd.Flags().Changed("reverse") && !o.reverse; o.reverse {
+		o.Mapping = strings.TrimSpace(o.Mapping + " --reverse")
 	}
 	o.KeepTime = o.KeepTime || o.from != "" && !cmd.Flags().Changed("keep-time")
 	words = append([]string{"import"}, words...)
@@ -199,13 +216,18 @@ func runImport(s *session, db importer.Store, o importOptions) error {
 }
 
 func importFile(s *session, db importer.Store, o *importOptions) (*importer.Result, error) {
-	f, err := importfile.Open(s.ctx, importfile.Options{Path: o.path, Stdin: s.in, Named: o.Name != "", Mapping: o.columns, Command: o.command})
+	f, err := importfile.Open(s.ctx, importfile.Options{
+		Path: o.path, Stdin: s.in, Named: o.Name != "", Mapping: o.columns, Command: o.command, Reverse: o.reverse, AnyOrder: o.anyOrder,
+	})
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	if o.DryRun {
-		o.Note(fmt.Sprintf("firn: %s is %s", textfile.ShownPath(o.path), f.Format()))
+	if prepare := f.Prepare; o.DryRun {
+		f.Prepare = func(legacy bool) ([]string, error) {
+			notes, err := prepare(legacy) // which finds the system that wrote the file
+			return slices.Insert(notes, 0, fmt.Sprintf("firn: %s is %s", textfile.ShownPath(o.path), f.Format())), err
+		}
 	}
 	return importer.FromFile(s.ctx, db, &f.File, o.Options)
 }

@@ -20,7 +20,7 @@ func (c *copier) finish(ctx context.Context) (*Result, error) {
 	if err != nil {
 		return nil, c.stopped(err)
 	}
-	result, err := c.report("correct them at the source, and import with --again")
+	result, err := c.report("correct them at the source, and import with --again; nothing is stored twice")
 	busy := fmt.Sprintf("%s is still written to (%s)", c.input, cmp.Or(activity.Writer, count(activity.Ahead, "new event")))
 	switch {
 	case err != nil, c.DryRun:

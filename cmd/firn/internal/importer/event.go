@@ -15,8 +15,9 @@ type Event struct {
 	Time time.Time
 	// LooseTime says that the source's times can go back although its events are in order, as
 	// they do where transactions overlap.
-	LooseTime bool
-	Version   Version
+	LooseTime  bool
+	UnsureTime bool // a change of the clocks makes it ambiguous
+	Version    Version
 
 	Err  error  // why the record cannot be imported
 	Skip string // the record is no application's event, but one of these: "tombstones of Marten"

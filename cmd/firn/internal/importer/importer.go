@@ -29,6 +29,7 @@ type Options struct {
 	DryRun         bool
 	AllowGaps      bool
 	IgnoreVersions bool
+	Similar        string // what becomes of a file's rows that may be stored: SkipSimilar, AppendSimilar; "": the import stops
 
 	Now      func() time.Time
 	Note     func(line string)       // shows a line to the user

@@ -95,7 +95,7 @@ func TestTimesOfRowsMayGoBack(t *testing.T) {
 func TestAdviceWhenTimesCannotBeKept(t *testing.T) {
 	const event = `{"specversion":"1.0","source":"s","subject":"a-1","type":"T","id":"%d","time":"%[1]d-01-01T00:00:00Z"}` + "\n"
 	db := importtest.NewStore()
-	if r, notes := run(t, db, fmt.Sprintf(event, 2002)+fmt.Sprintf(event, 2001), keepTime); r.OwnTime != 1 || strings.Contains(notes, "new store") {
+	if r, notes := run(t, db, fmt.Sprintf(event, 2000)+fmt.Sprintf(event, 2002)+fmt.Sprintf(event, 2001), keepTime); r.OwnTime != 2 || strings.Contains(notes, "new store") {
 		t.Errorf("the file goes back in time: %s", notes)
 	}
 	for _, dry := range []bool{true, false} {

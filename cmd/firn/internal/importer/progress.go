@@ -59,7 +59,13 @@ type identifier interface {
 // begin opens the import's progress. A user who may not use the stream that all users share has
 // one of their own.
 func (im *importer) begin(file string) error {
-	err := im.openProgress(file)
+	return im.beginAfter(file, func(*progress) error { return nil })
+}
+
+// beginAfter is like begin, but calls check before it stores anything. own is the progress that
+// --again has set aside, or nil.
+func (im *importer) beginAfter(file string, check func(own *progress) error) error {
+	err := im.openProgress(file, check)
 	db, ok := im.db.(identifier)
 	if !ok || !errors.Is(err, firn.ErrForbidden) {
 		return err
@@ -69,18 +75,19 @@ func (im *importer) begin(file string) error {
 		return err
 	}
 	im.stream = who.ImportStream(im.result.Name)
-	return im.openProgress(file)
+	return im.openProgress(file, check)
 }
 
 // openProgress finds out how far the import has come. A new import first stores that it has
 // begun: a store that refuses this would refuse every event.
-func (im *importer) openProgress(file string) error {
+func (im *importer) openProgress(file string, check func(own *progress) error) error {
 	if err := firn.CheckStreamName(im.stream); err != nil {
 		return firn.Errorf(firn.ErrInvalid, "--name %.64q: %v", im.Name, err)
 	}
 	if err := im.retry(im.readState); err != nil {
 		return fmt.Errorf("reading how far the import has come: %w", err)
 	}
+	own := im.progress
 	if im.progress.Line == 0 || im.progress.Mapping != im.Mapping {
 		im.progress.Rules = currentRules
 	}
@@ -90,9 +97,12 @@ func (im *importer) openProgress(file string) error {
 				im.result.Name, cmp.Or(im.progress.Mapping, "no flags for columns"), cmp.Or(im.Mapping, "none"))
 		}
 		im.progress.Mapping = im.Mapping
-		return nil
+		return check(nil)
 	}
 	im.restart(progress{File: file, Anew: im.Again})
+	if err := check(&own); err != nil {
+		return err
+	}
 	err := im.commit(step{}, mark{}, false)
 	if err == nil && im.clock.waitsForFirst() { // nothing was stored, so ask whether it could be
 		_, err = im.rehearse(im.ctx, nil, []firn.Write{im.progress.write(im.stream, im.expect)})

@@ -98,7 +98,7 @@ func (im *importer) report(remedy string) (*Result, error) {
 	if im.DryRun {
 		return r, fmt.Errorf("%s of %d would not be imported: %s", count(r.Refused, im.unit), r.Lines, which)
 	}
-	return r, fmt.Errorf("%s of %d not imported: %s; %s; nothing is stored twice", count(r.Refused, im.unit), r.Lines, which, remedy)
+	return r, fmt.Errorf("%s of %d not imported: %s; %s", count(r.Refused, im.unit), r.Lines, which, remedy)
 }
 
 // noteOutcome shows what the numbers of the result do not say.

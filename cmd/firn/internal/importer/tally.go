@@ -7,6 +7,12 @@ type tally struct {
 	count int
 }
 
+func (t *tally) add(place string) {
+	if t.count++; t.count == 1 {
+		t.first = place
+	}
+}
+
 // tallies are in the order of their first records. There are few kinds of them.
 type tallies []tally
 

@@ -5,6 +5,7 @@ import (
 	"bufio"
 	"compress/bzip2"
 	"compress/gzip"
+	"errors"
 	"io"
 	"path"
 	"strings"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 	"github.com/ulikunitz/xz"
+	"github.com/ulikunitz/xz/lzma"
 
 	"github.com/firndb/firn/internal/shell"
 )
@@ -44,6 +46,14 @@ func (in *input) decompress() (io.ReadCloser, error) {
 		return in.unzip()
 	}
 	return io.NopCloser(stored), nil
+}
+
+// unpackers are the commands that unpack a file whatever memory that takes.
+var unpackers = map[string]string{"zstd": "zstd -dc --long=31", "xz": "xz -dc"}
+
+func needsMoreMemory(err error) bool {
+	_, isDictionary := errors.AsType[*lzma.ErrDictSize](err)
+	return isDictionary || errors.Is(err, zstd.ErrWindowSizeExceeded)
 }
 
 // unzip opens the only file of an archive.

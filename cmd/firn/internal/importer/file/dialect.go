@@ -29,7 +29,9 @@ func (t *table) findDialect(text io.Reader) error {
 		}
 		for cell := range strings.SplitSeq(string(r.text), string(t.separator)) {
 			d, isCertain := dialectOf(cell)
-			hasBareQuotes = hasBareQuotes || d != quoted && strings.Contains(cell, `"`)
+			if !hasBareQuotes && d != quoted && strings.Contains(cell, `"`) {
+				hasBareQuotes, t.bareQuoteLine = true, r.line
+			}
 			switch {
 			case d == quoted && hasBareQuotes, d == copyText && t.separator != '\t':
 			case isCertain && (d != verbatim || hasBareQuotes):

@@ -28,6 +28,9 @@ type Options struct {
 	Named   bool // the import has a name, so the file's SHA-256 is not needed
 	Mapping mapping.Options
 	Command string // the user's command, which advice adds flags to
+
+	Reverse  bool // the file has its newest event first
+	AnyOrder bool // the file's order is right, even if its times fall throughout
 }
 
 // File is an open file whose format is known.
@@ -37,6 +40,9 @@ type File struct {
 	input   *input
 	format  format
 	mapper  *mapping.Mapper
+
+	table    *table    // nil: the format is another
+	reversal *reversal // nil: the records are read in the file's order
 }
 
 // format splits a text into records.
@@ -52,6 +58,7 @@ type record struct {
 	text         []byte      // a JSON object, unless there is a row
 	row          mapping.Row // without columns: there is none
 	note         string      // a warning
+	caution      string      // how it was read, which can be why it is wrong
 	err          error
 }
 
@@ -66,13 +73,12 @@ func Open(ctx context.Context, o Options) (*File, error) {
 		return nil, cmp.Or[error](ctx.Err(), firn.Errorf(firn.ErrInvalid, "import: %v", err))
 	}
 	f := &File{options: o, input: in, mapper: mapper, format: jsonLines}
-	f.File = importer.File{Path: o.Path, SHA256: in.sha256, Unit: "line", Once: in.pipe != nil, Events: f.events, Progress: in.progress}
+	f.File = importer.File{Path: o.Path, SHA256: in.sha256, Unit: "line", Once: in.pipe != nil, Prepare: f.prepare, Events: f.events, Progress: in.progress}
 	if !f.Once {
 		if err := f.check(); err != nil {
 			f.Close()
 			return nil, cmp.Or(ctx.Err(), f.explain(err))
 		}
-		f.Versioned = mapper.HasVersions()
 	}
 	return f, nil
 }
@@ -94,6 +100,9 @@ var errEnough = errors.New("enough was read")
 // records calls do for each record, until it returns an error or errEnough.
 func (f *File) records(do func(*record) error) error {
 	f.mapper.Rewind()
+	if f.reversal != nil {
+		return f.reversal.records(do)
+	}
 	return f.input.readText(func(text io.Reader) error { return f.format.split(text, do) })
 }
 
@@ -102,7 +111,13 @@ func (f *File) events(yield func(*importer.Event, error) bool) {
 		if f.Once {
 			f.input.position.Add(int64(len(r.text)))
 		}
-		if e := f.event(r); !yield(&e, nil) {
+		e := f.event(r)
+		if f.Once && e.Err == nil { // it cannot be read ahead, so its first event decides
+			if err := f.mapper.CheckPaths(false); err != nil {
+				return err
+			}
+		}
+		if !yield(&e, nil) {
 			return errEnough
 		}
 		return nil
@@ -123,6 +138,11 @@ func (f *File) event(r *record) (e importer.Event) {
 	}
 	e.Number, e.Text, e.Place = r.number, r.text, f.place(r.line, r.column)
 	e.Note = cmp.Or(r.note, e.Note)
+	if r.caution != "" && e.Err != nil {
+		e.Err = fmt.Errorf("%w; %s", e.Err, r.caution)
+	} else if r.caution != "" {
+		e.Warnings = append(e.Warnings, r.caution)
+	}
 	return e
 }
 

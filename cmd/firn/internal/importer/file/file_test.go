@@ -63,7 +63,8 @@ func TestEncodings(t *testing.T) {
 		"UTF-16LE": utf16(text, unicode.LittleEndian, unicode.UseBOM),
 		"UTF-16BE": utf16(text, unicode.BigEndian, unicode.UseBOM),
 	} {
-		if got := imported(t, content); got != want || strings.Count(got, "Zoë😀") != 2 {
+		got := strings.TrimPrefix(imported(t, content), "! firn: repeated headers and footers are skipped: 1, the first at -:3\n")
+		if got != want || strings.Count(got, "Zoë😀") != 2 {
 			t.Errorf("%s:\n%swant\n%s", name, got, want)
 		}
 	}

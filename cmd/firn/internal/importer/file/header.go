@@ -19,7 +19,7 @@ var jsonStart = regexp.MustCompile(`^(\[?\s*\{\s*"|[{[]\s*$)`)
 func (f *File) recogniseTable(head string) (format, error) {
 	t, err := f.findHeader(head)
 	if err == nil {
-		err = f.input.readText(t.findDialect)
+		f.table, err = t, f.input.readText(t.findDialect)
 		return format{t.name(), t.split}, err
 	}
 	return f.format, err
@@ -27,13 +27,16 @@ func (f *File) recogniseTable(head string) (format, error) {
 
 func (f *File) findHeader(head string) (*table, error) {
 	var why error // the widest line is not the header
-	widest, number := 1, 0
+	widest, number, titleLines := 1, 0, -1
 	for line := range strings.Lines(head) {
 		if number++; number > titleLinesMax+1 {
 			break
 		}
 		if number > 1 && why == nil && jsonStart.MatchString(line) {
 			return nil, faultAt(1, 0, "this is JSON with other text above it; try: tail -n +%d FILE | firn import -", number)
+		}
+		if strings.Trim(line, " \t\r\n,;|\"") != "" {
+			titleLines++ // all but the last are titles
 		}
 		t := &table{separator: separatorOf(line), headerLine: number}
 		if t.columns = cellsOf(line, t.separator); len(t.columns) < 2 && f.options.Mapping.Data == "" || strings.Join(t.columns, "") == "" {
@@ -44,6 +47,7 @@ func (f *File) findHeader(head string) (*table, error) {
 		}
 		err := f.mapper.CheckHeader(t.columns)
 		if err == nil {
+			t.titleLines = titleLines
 			return t, nil
 		}
 		guess := mapping.GuessColumns(t.columns[:min(len(t.columns), mapping.ColumnsMax)])

@@ -47,7 +47,7 @@ func openInput(ctx context.Context, o *Options) (*input, error) {
 
 func (in *input) open(o *Options) error {
 	if o.Path == "-" {
-		return in.openPipe(o.Stdin, o.Named)
+		return in.openPipe(o.Stdin, o.Named && !o.Reverse)
 	}
 	f, err := os.Open(o.Path)
 	if err != nil {
@@ -63,31 +63,40 @@ func (in *input) open(o *Options) error {
 		in.file, in.size = f, info.Size()
 		return nil
 	}
-	return in.openPipe(f, o.Named)
+	return in.openPipe(f, o.Named && !o.Reverse)
 }
 
 // openPipe copies a pipe to a temporary file. Only lines of CloudEvents for a named import are
 // read as they come: such a pipe may never end.
-func (in *input) openPipe(pipe io.Reader, named bool) (err error) {
+func (in *input) openPipe(pipe io.Reader, mayStream bool) (err error) {
 	buffered := bufio.NewReaderSize(pipe, headBytes)
 	first, err := buffered.ReadSlice('\n')
 	if err != nil && err != io.EOF && err != bufio.ErrBufferFull {
 		return err
 	}
 	pipe = io.MultiReader(bytes.NewReader(bytes.Clone(first)), buffered)
-	if named && bytes.HasPrefix(first, []byte("{")) && bytes.Contains(first, []byte(`"specversion"`)) && jsonline.Valid(first) {
+	if mayStream && bytes.HasPrefix(first, []byte("{")) && bytes.Contains(first, []byte(`"specversion"`)) && jsonline.Valid(first) {
 		in.pipe = pipe
 		return nil
 	}
-	if in.file, err = os.CreateTemp("", "firn-import-*"); err != nil {
+	if in.file, err = in.createTemp(); err != nil {
 		return err
-	}
-	in.closers = append(in.closers, in.file.Close)
-	if remove := func() error { return os.Remove(in.file.Name()) }; remove() != nil {
-		in.closers = append(in.closers, remove) // Windows does not remove a file that is open
 	}
 	in.size, err = io.Copy(in.file, pipe)
 	return err
+}
+
+// createTemp returns a file that is gone when the input is closed.
+func (in *input) createTemp() (*os.File, error) {
+	f, err := os.CreateTemp("", "firn-import-*")
+	if err != nil {
+		return nil, err
+	}
+	in.closers = append(in.closers, f.Close)
+	if remove := func() error { return os.Remove(f.Name()) }; remove() != nil {
+		in.closers = append(in.closers, remove) // Windows does not remove a file that is open
+	}
+	return f, nil
 }
 
 func (in *input) close() {

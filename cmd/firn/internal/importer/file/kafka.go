@@ -21,7 +21,7 @@ var (
 	kafkaLabels  = map[string]int{"CreateTime": 0, "LogAppendTime": 0, "Partition": 1, "Offset": 2}
 
 	kafkaLabel  = regexp.MustCompile(`^(?:(CreateTime|LogAppendTime|Partition|Offset|Delivery|Epoch):(-?\d+|NOT_PRESENT)|NO_TIMESTAMP)(\t| ?[-:|,;] ?| )`)
-	kafkaKey    = regexp.MustCompile(`^((?:(?:NO_HEADERS|[^\t\d][^\t]*:[^\t]*)\t)?[^\t{,;|]*?)(\t| ?[-:|,;=] ?| )(?:\{|null$|NULL$)`)
+	kafkaKey    = regexp.MustCompile(`^((?:(?:NO_HEADERS|[^\t\d][^\t]*:[^\t]*)\t)?[^\t{,;|]*?)(\t| ?[-:|,;=] ?| )(?:\{|"\{|null$|NULL$)`)
 	kafkaRemark = regexp.MustCompile(`^(% |Processed a total of \d+ messages)`) // from standard error
 )
 

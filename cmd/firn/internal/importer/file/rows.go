@@ -2,14 +2,15 @@ package file
 
 import (
 	"bufio"
-	"encoding/csv"
 	"errors"
 	"io"
 	"strings"
+
+	"github.com/firndb/firn/cmd/firn/internal/importer/mapping"
 )
 
 // rows calls do with the cells of each row after the header, and the line where it begins.
-func (t *table) rows(text io.Reader, do func(line int, cells []string) error) error {
+func (t *table) rows(text io.Reader, do func(line int, cells []cell) error) error {
 	limited := &rowLimiter{r: text}
 	in := bufio.NewReaderSize(limited, bufferBytes)
 	for range t.headerLine {
@@ -19,7 +20,7 @@ func (t *table) rows(text io.Reader, do func(line int, cells []string) error) er
 	}
 	next := t.lineRows(in)
 	if t.dialect == quoted {
-		next = t.quotedRows(in)
+		next = (&csvReader{table: t, in: in}).row
 	}
 	for last := t.headerLine; ; limited.read = 0 {
 		line, cells, err := next()
@@ -39,42 +40,26 @@ func (t *table) rows(text io.Reader, do func(line int, cells []string) error) er
 }
 
 // rowReader returns the next row. Lines count from the one after the header.
-type rowReader func() (line int, cells []string, err error)
-
-func (t *table) quotedRows(in *bufio.Reader) rowReader {
-	r := csv.NewReader(in)
-	r.Comma, r.FieldsPerRecord, r.ReuseRecord, r.TrimLeadingSpace = rune(t.separator), -1, true, t.separator != '\t'
-	return func() (int, []string, error) {
-		cells, err := r.Read()
-		if e, ok := errors.AsType[*csv.ParseError](err); ok {
-			if _, err := in.Peek(1); err != nil && err != io.EOF {
-				return 0, nil, err // the row is incomplete because of that
-			}
-			return 0, nil, faultAt(t.headerLine+e.Line, e.Column, `this is %s, but column %d of the row from line %d has a quote too many or too few; a cell with quotes is written like "{""a"":1}"`,
-				t.name(), len(cells)+1, t.headerLine+e.StartLine)
-		}
-		if err != nil {
-			return 0, nil, err
-		}
-		line, _ := r.FieldPos(0)
-		return line, cells, nil
-	}
-}
+type rowReader func() (line int, cells []cell, err error)
 
 func (t *table) lineRows(in *bufio.Reader) rowReader {
 	line := 0
-	return func() (int, []string, error) {
+	return func() (int, []cell, error) {
 		text, err := in.ReadString('\n')
 		if err != nil && (err != io.EOF || text == "") {
 			return 0, nil, err
 		}
-		cells := strings.Split(strings.TrimRight(text, "\r\n"), string(t.separator))
-		for i, cell := range cells {
-			if t.dialect == copyText && strings.Contains(cell, `\`) {
-				cells[i] = unescapeCopy(cell)
-			}
-		}
 		line++
+		if strings.Count(text, string(t.separator)) >= mapping.ColumnsMax {
+			return 0, nil, t.tooManyColumns(line)
+		}
+		var cells []cell
+		for part := range strings.SplitSeq(strings.TrimRight(text, "\r\n"), string(t.separator)) {
+			if t.dialect == copyText && strings.Contains(part, `\`) {
+				part = unescapeCopy(part)
+			}
+			cells = append(cells, cell{text: part})
+		}
 		return line, cells, nil
 	}
 }

@@ -41,6 +41,7 @@ func imported(t *testing.T, content string, args ...string) string {
 	for name, value := range map[string]*string{
 		"stream": &m.Stream, "type": &m.Type, "data": &m.Data, "time": &m.Time, "id": &m.ID, "metadata": &m.Metadata,
 		"version": &m.Version, "category": &m.Category, "time-zone": &m.TimeZone, "content-type": &m.ContentType, "columns": &m.Columns,
+		"time-format": &m.TimeFormat,
 	} {
 		flags.StringVar(value, name, "", "")
 	}
@@ -50,6 +51,7 @@ func imported(t *testing.T, content string, args ...string) string {
 	})
 	flags.BoolVar(&run.AllowGaps, "allow-gaps", false, "")
 	flags.BoolVar(&run.IgnoreVersions, "ignore-versions", false, "")
+	flags.BoolVar(&o.Reverse, "reverse", false, "")
 	flags.Parse(args)
 
 	store := importtest.NewStore()

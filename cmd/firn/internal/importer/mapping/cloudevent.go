@@ -44,13 +44,24 @@ func (m *Mapper) cloudEvent(text []byte, o *Options) (e importer.Event) {
 			err = needs("", "--%s names the attribute %q, which is not among %s; write a constant as '=%[2]s'", flagNames[f], given, list(row.Columns))
 		}
 	}
+	subject := values[fieldStream].Text
 	if stream := &values[fieldStream]; stream.Text == "" {
+		if o == &m.options {
+			m.followPaths(&row, &e)
+		}
 		return importer.Event{Err: cmp.Or(err, needs("--stream data.MEMBER", "the attribute subject is missing or empty (it names the stream, as another attribute or a member of the data can)"))}
 	} else if stream.Kind == String {
-		stream.Text = m.withCategory(stream.Text)
+		stream.Text = m.withCategory(subject)
 	}
-	timeErr := m.toRFC3339(&values[fieldTime])
+	warning, timeErr := m.toRFC3339(&values[fieldTime])
 	e = parseCloudEvent(withAttributes(members, values[:], o))
+	if e.UnsureTime = warning != ""; e.UnsureTime {
+		e.Warnings = append(e.Warnings, warning)
+	}
+	m.noteCategory(subject, e.Stream, &e)
+	if o == &m.options { // else the flags name the parts of a Kafka message
+		m.followPaths(&row, &e)
+	}
 	if m.options.Tags != nil && !slices.Contains(row.Columns, "firntags") {
 		e.Draft.Tags = nil // those of an attribute "tags"
 	}
@@ -60,14 +71,14 @@ func (m *Mapper) cloudEvent(text []byte, o *Options) (e importer.Event) {
 
 // toRFC3339 rewrites a time that is clear, but not written as CloudEvents demands. It leaves
 // what is no time at all to the parser of CloudEvents.
-func (m *Mapper) toRFC3339(v *Value) error {
-	t, err := parseTime(v.Text, m.zone)
+func (m *Mapper) toRFC3339(v *Value) (warning string, _ error) {
+	t, warning, err := m.reader.read(v.Text)
 	if err == nil {
 		*v = Value{t.Format(time.RFC3339Nano), String}
-	} else if _, inUTC := parseTime(v.Text, time.UTC); inUTC == nil {
-		return err
+	} else if setup, ok := err.(*SetupError); !ok || setup.Flags != "" {
+		return "", err
 	}
-	return nil
+	return warning, nil
 }
 
 // withAttributes returns a CloudEvent with other values for [attributes].

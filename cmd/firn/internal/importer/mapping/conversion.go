@@ -19,11 +19,19 @@ type conversion struct {
 	row    *Row
 	event  importer.Event
 	kept   []jsonline.Member // values that have no place in an event but its metadata
+
+	sentKey string // of a Kafka message, with its quotes
 }
 
 func (c *conversion) get(f field) Value   { return c.layout.get(f, c.row) }
 func (c *conversion) text(f field) string { return c.scalar(f).Text }
-func (c *conversion) is(s *system) bool   { return c.layout.system == s }
+
+// is reports whether the row is of a system, in any of its versions.
+func (c *conversion) is(s *system) bool {
+	return c.layout.system == s || s == axon && c.layout.system == axon5
+}
+
+func (c *conversion) warn(warning string) { c.event.Warnings = append(c.event.Warnings, warning) }
 
 // scalar returns a field that is a name, a number or a time. In a file's table, spaces around it
 // are padding.
@@ -31,6 +39,9 @@ func (c *conversion) scalar(f field) Value {
 	v := c.get(f).scalar()
 	if c.row.Delimited {
 		v.Text = strings.TrimSpace(v.Text)
+	}
+	if c.is(kafka) && !c.legacy {
+		v.Text = unquote(v.Text)
 	}
 	return v
 }
@@ -51,9 +62,9 @@ func (c *conversion) keep(f field) {
 }
 
 func (c *conversion) keepColumn(i int) {
-	name := c.row.Columns[i]
+	name := c.row.name(i)
 	if !slices.ContainsFunc(c.kept, func(m jsonline.Member) bool { return m.Name == name }) {
-		c.kept = append(c.kept, jsonline.Member{Name: name, Value: c.row.Values[i].json()})
+		c.kept = append(c.kept, jsonline.Member{Name: name, Value: c.row.json(i)})
 	}
 }
 
@@ -79,9 +90,15 @@ func (c *conversion) convert() error {
 	if err := cmp.Or(c.givenID(), c.metadata()); err != nil {
 		return err
 	}
-	if d.ID.IsZero() {
-		d.ID = c.contentID()
+	identity := &c.event.Identity
+	identity.InTable, identity.Redelivered = c.row.Delimited, c.is(kafka)
+	if d.ID.IsZero() && c.is(kafka) && !c.legacy {
+		identity.Derived, d.ID = true, c.outboxID()
 	}
+	if d.ID.IsZero() {
+		identity.Derived, d.ID = true, c.contentID()
+	}
+	c.warnOfColumns()
 	if c.is(marten) {
 		c.martenState()
 	} else if c.is(rails) {
@@ -158,7 +175,7 @@ func (c *conversion) times() (err error) {
 }
 
 func (c *conversion) time(f field) (time.Time, error) {
-	text, zone := c.text(f), c.zone
+	text, reader := c.text(f), c.reader
 	if text == "" {
 		return time.Time{}, nil
 	}
@@ -169,12 +186,16 @@ func (c *conversion) time(f field) (time.Time, error) {
 			return time.Time{}, nil // the message has no time
 		}
 	}
-	if zone == nil && c.layout.system.utc {
-		zone = time.UTC
+	if reader.zone == nil && c.layout.system.utc {
+		reader.zone = time.UTC
 	}
-	t, err := parseTime(text, zone)
+	t, warning, err := reader.read(text)
 	if err != nil {
 		return t, c.wrong(f, err)
+	}
+	if warning != "" {
+		c.warn(c.layout.labels[f] + ": " + warning)
+		c.event.UnsureTime = true
 	}
 	return t, nil
 }

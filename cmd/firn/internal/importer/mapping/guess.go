@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 )
 
 // GuessColumns proposes names for the columns of a row without a header. It returns "" if the
@@ -38,7 +37,7 @@ func GuessColumns(cells []string) string {
 // kindOfCell returns j for JSON, t for a time, n for a number, u for a UUID, s for any other
 // text, and - for null.
 func kindOfCell(cell string) byte {
-	_, notTime := parseTime(cell, time.UTC)
+	_, _, notTime := timeReader{legacy: true}.parse(cell)
 	switch {
 	case cell == "" || cell == `\N`:
 		return '-'

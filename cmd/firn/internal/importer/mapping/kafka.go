@@ -12,6 +12,10 @@ func (c *conversion) kafkaMessage() (isCloudEvent bool) {
 	if i := indexOf(c.row.Columns, "headers"); i >= 0 {
 		c.row.Values[i] = headersObject(c.row.Values[i])
 	}
+	c.sentKey = c.get(fieldStream).Text
+	if !c.legacy {
+		c.unwrapConnect()
+	}
 	payload := c.row.value("payload")
 	if c.options.Data != "" || !strings.Contains(payload.Text, `"specversion"`) || payload.member("specversion").Kind == Null {
 		return false

@@ -59,10 +59,14 @@ type layout struct {
 	labels  [fieldCount]string     // for messages: "column 5 (data)"
 	tags    int                    // the column of that name; -1: none
 	others  []int                  // the columns that no field takes, sorted by name
+	names   []string               // under which the columns are kept
 }
 
-func newLayout(s *system, o *Options, row *Row) *layout {
-	l := &layout{system: s, columns: row.Columns, tags: indexOf(row.Columns, tagsColumn)}
+// processLogTime is the column of the time in the logs of process mining (XES).
+const processLogTime = "time:timestamp"
+
+func newLayout(s *system, o *Options, row *Row, legacy bool) *layout {
+	l := &layout{system: s, columns: row.Columns, names: row.Columns, tags: indexOf(row.Columns, tagsColumn)}
 	for f := range fieldCount {
 		if given := o.selector(f); given != "" {
 			l.add(f, given, row)
@@ -75,14 +79,37 @@ func newLayout(s *system, o *Options, row *Row) *layout {
 			}
 		}
 	}
+	if !legacy && s == generic && o.Time == "" && l.column(fieldTime) < 0 {
+		l.add(fieldTime, processLogTime, row)
+	}
+	if !legacy && s != rails { // Rails' two tables share names
+		l.names = uniqueNames(row.Columns)
+	}
 	ignored := strings.Fields(s.ignored)
-	for i, name := range row.Columns {
-		if !slices.Contains(ignored, name) && o.Data != "." && name != "" && !l.takes(i) && slices.Index(row.Columns, name) == i {
+	for i, name := range l.names {
+		if !slices.Contains(ignored, name) && o.Data != "." && name != "" && !l.takes(i) && slices.Index(l.names, name) == i {
 			l.others = append(l.others, i)
 		}
 	}
-	slices.SortFunc(l.others, func(a, b int) int { return cmp.Compare(row.Columns[a], row.Columns[b]) })
+	slices.SortFunc(l.others, func(a, b int) int { return cmp.Compare(l.names[a], l.names[b]) })
 	return l
+}
+
+// uniqueNames calls the fifth column column5 if it has no name, and note_5 if its name is taken.
+func uniqueNames(columns []string) []string {
+	names := slices.Clone(columns)
+	for i, name := range columns {
+		if name != "" && slices.Index(columns, name) == i {
+			continue
+		}
+		if names[i] = fmt.Sprintf("%s_%d", name, i+1); name == "" {
+			names[i] = fmt.Sprintf("column%d", i+1)
+		}
+		for slices.Contains(columns, names[i]) {
+			names[i] += "_"
+		}
+	}
+	return names
 }
 
 func (l *layout) add(f field, text string, row *Row) {
@@ -115,7 +142,11 @@ func (l *layout) takes(column int) bool {
 
 func (l *layout) get(f field, row *Row) Value {
 	for i := range l.fields[f] {
-		if v := l.fields[f][i].get(row); v.Text != "" || v.Kind == String {
+		v := l.fields[f][i].get(row)
+		if v.Kind == Quoted && f > fieldData { // no time, id or version is called NULL
+			continue
+		}
+		if v.Text != "" || v.Kind == String {
 			return v
 		}
 	}

@@ -21,8 +21,9 @@ const (
 // Mapper turns the rows of one input into events, in order.
 type Mapper struct {
 	options Options
-	zone    *time.Location // nil: not given
-	legacy  bool           // see UseLegacyRules
+	reader  timeReader
+	legacy  bool // see UseLegacyRules
+	paths   []path
 
 	system      *system // of the first row that had all columns
 	cloudEvents bool    // the input has CloudEvents
@@ -35,7 +36,7 @@ type Mapper struct {
 
 // New returns a mapper, or an ErrInvalid if an option is wrong.
 func New(o Options) (*Mapper, error) {
-	m := &Mapper{options: o, layouts: map[string]*layout{}, runs: map[string]run{}}
+	m := &Mapper{options: o, paths: pathsOf(&o), layouts: map[string]*layout{}, runs: map[string]run{}}
 	if o.Category != "" {
 		if err := firn.CheckCategory(o.Category); err != nil {
 			return nil, err
@@ -43,10 +44,16 @@ func New(o Options) (*Mapper, error) {
 	}
 	if offset, err := time.Parse("Z07:00", o.TimeZone); err == nil {
 		_, seconds := offset.Zone()
-		m.zone = time.FixedZone(o.TimeZone, seconds)
+		m.reader.zone = time.FixedZone(o.TimeZone, seconds)
 	} else if o.TimeZone != "" {
-		if m.zone, err = time.LoadLocation(o.TimeZone); err != nil {
+		if m.reader.zone, err = time.LoadLocation(o.TimeZone); err != nil {
 			return nil, firn.Errorf(firn.ErrInvalid, "--time-zone %.64q is not known; give one like UTC, Europe/Berlin or +01:00", o.TimeZone)
+		}
+	}
+	if o.TimeFormat != "" {
+		var err error
+		if m.reader.format, err = newTimeFormat(o.TimeFormat); err != nil {
+			return nil, err
 		}
 	}
 	return m, nil
@@ -54,7 +61,7 @@ func New(o Options) (*Mapper, error) {
 
 // UseLegacyRules makes rows give the same events as in releases whose progress names no rules,
 // so that an import which one of them began can continue.
-func (m *Mapper) UseLegacyRules() { m.legacy = true }
+func (m *Mapper) UseLegacyRules() { m.legacy, m.reader.legacy = true, true }
 
 // Rewind prepares for the same input once more. What was learned about its versions stays.
 func (m *Mapper) Rewind() {
@@ -98,7 +105,10 @@ func (m *Mapper) newLayout(row *Row) (*layout, error) {
 	if s == nil {
 		s = recognise(row.Columns)
 	}
-	l := newLayout(s, &m.options, row)
+	if m.legacy && s == axon5 {
+		s = generic
+	}
+	l := newLayout(s, &m.options, row, m.legacy)
 	return l, l.check(&m.options, m.system == nil)
 }
 
@@ -126,6 +136,7 @@ func (m *Mapper) Row(row Row) importer.Event {
 	if l == nil {
 		return importer.Event{Err: err}
 	}
+	row.names = l.names
 	c := conversion{Mapper: m, layout: l, row: &row}
 	if have, want := len(row.Values), len(row.Columns); have != want {
 		err = fmt.Errorf("column %d: the row has %d columns and the header %d (%s)", min(have, want)+1, have, want, list(row.Columns))
@@ -140,6 +151,8 @@ func (m *Mapper) Row(row Row) importer.Event {
 		c.stream() // if it fails, the stream is not known
 		return importer.Event{Stream: c.event.Stream, Err: err}
 	}
-	c.event.Err = c.convert()
+	if c.event.Err = c.convert(); c.event.Skip == "" {
+		m.followPaths(&row, &c.event)
+	}
 	return c.event
 }

@@ -22,15 +22,16 @@ type Options struct {
 
 	Category    string // put before streams that have none
 	TimeZone    string // of times that name none
+	TimeFormat  string // of times that are not read without it, as for strptime
 	ContentType string // of data that is not JSON
 	Columns     string // the header of a table that has none, separated by commas
 }
 
 // flagNames are in the order of the fields, and of [Options.values].
-var flagNames = []string{"stream", "type", "data", "time", "id", "metadata", "version", "category", "time-zone", "content-type", "columns"}
+var flagNames = []string{"stream", "type", "data", "time", "id", "metadata", "version", "category", "time-zone", "content-type", "columns", "time-format"}
 
 func (o *Options) values() []string {
-	return []string{o.Stream, o.Type, o.Data, o.Time, o.ID, o.Metadata, o.Version, o.Category, o.TimeZone, o.ContentType, o.Columns}
+	return []string{o.Stream, o.Type, o.Data, o.Time, o.ID, o.Metadata, o.Version, o.Category, o.TimeZone, o.ContentType, o.Columns, o.TimeFormat}
 }
 
 func (o *Options) isEmpty() bool { return o.Tags == nil && cmp.Or(o.values()...) == "" }

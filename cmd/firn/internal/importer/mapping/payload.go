@@ -18,7 +18,7 @@ const binaryType = "application/octet-stream"
 // JSON within strings, in hex and in base64, and Rails Event Store writes YAML.
 func (c *conversion) decode(f field) error {
 	i := c.layout.column(f)
-	if i < 0 || c.is(firnRead) || c.row.Values[i].Kind == Null {
+	if i < 0 || c.is(firnRead) || c.row.Values[i].Kind == Null || c.row.Values[i].Kind == Quoted {
 		return nil
 	}
 	v := &c.row.Values[i]
@@ -43,7 +43,7 @@ func (c *conversion) decode(f field) error {
 	case v.Text == "":
 		*v = Value{}
 	case c.is(rails) && strings.HasPrefix(v.Text, "---"), c.options.ContentType == "" && strings.HasPrefix(v.Text, "---\n:"):
-		b, err := rubyYAMLToJSON(v.Text)
+		b, err := rubyYAML{c.legacy}.toJSON(v.Text)
 		if err != nil {
 			return c.wrong(f, err)
 		}
@@ -114,7 +114,7 @@ func (c *conversion) data() (err error) {
 	switch {
 	case isBinary:
 		d.Data, err = c.binary(fieldBinaryData)
-	case v.Kind == Null:
+	case v.Kind == Null, v.Kind == Quoted && cloudevents.IsJSON(d.ContentType):
 	case d.ContentType == binaryType && v.Kind == JSON && (v.member("0").Kind != Null || v.member("type").Text == "Buffer"):
 		return c.wrong(fieldData, needs("", "this is how JavaScript prints bytes; write them in base64, as data_base64"))
 	case !cloudevents.IsJSON(d.ContentType):

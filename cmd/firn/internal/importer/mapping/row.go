@@ -11,8 +11,11 @@ import (
 type Row struct {
 	Columns   []string // must not change once the row was mapped
 	Values    []Value
-	Related   *Related // nil: the row is from a file
-	Delimited bool     // the row is a line of a table in a file; messages give a column's number beside its name
+	Related   *Related     // nil: the row is from a file
+	Delimited bool         // the row is a line of a table in a file; messages give a column's number beside its name
+	Types     []ColumnType // nil: each cell has its own type
+
+	names []string // in JSON, if they differ from Columns
 }
 
 // Related is what the other tables of a database say about a row.
@@ -20,6 +23,30 @@ type Related struct {
 	Tags     []string
 	IsReused bool   // its stream is archived, and a live one has the same id
 	LinkID   string // of the link that has put it into its stream; "": none
+}
+
+// ColumnType says what all cells of a table's column have in common.
+type ColumnType uint8
+
+// The types of columns. Only the cells of Integers become JSON numbers.
+const (
+	Integers ColumnType = 1 << iota
+	Texts
+	Mixed = Integers | Texts
+)
+
+// TypeOf returns the type of a cell that is not null. An integer has no zero in front, and is
+// small enough for every reader of JSON.
+func TypeOf(cell string) ColumnType {
+	cell = strings.TrimSpace(cell)
+	if digits := strings.TrimPrefix(cell, "-"); isPlainNumber(digits) && cell != "-0" {
+		return Integers
+	}
+	return Texts
+}
+
+func isPlainNumber(text string) bool {
+	return isDigits(text) && len(text) < 16 && (text[0] != '0' || text == "0")
 }
 
 // Value is the content of one column. The zero Value is null.
@@ -38,6 +65,7 @@ const (
 	String      // the content of a JSON string
 	JSON        // any other JSON value; it is valid
 	Bytes       // a payload that was written as bytes, which may be JSON
+	Quoted      // a cell that would be null without its quotes
 )
 
 func (v Value) isObject() bool { return strings.HasPrefix(v.Text, "{") }
@@ -47,7 +75,7 @@ func (v Value) json() []byte {
 	switch {
 	case v.Kind == Null:
 		return []byte("null")
-	case v.Kind == JSON, v.Kind == Cell && isDigits(v.Text) && len(v.Text) < 16 && (v.Text[0] != '0' || v.Text == "0"):
+	case v.Kind == JSON, v.Kind == Cell && isPlainNumber(v.Text):
 		return []byte(v.Text)
 	}
 	return jsonline.AppendString(nil, v.Text)
@@ -110,12 +138,31 @@ func (r *Row) value(column string) Value {
 // object returns the whole row as a JSON object.
 func (r *Row) object() Value {
 	var o jsonline.Object
-	for i, name := range r.Columns {
-		if name != "" {
-			o.JSON(name, r.Values[i].json())
+	for i, given := range r.Columns {
+		if name := r.name(i); name != "" && (given != "" || r.Values[i].Text != "") {
+			o.JSON(name, r.json(i))
 		}
 	}
 	return Value{string(o.Bytes()), JSON}
+}
+
+func (r *Row) name(column int) string {
+	if r.names == nil {
+		return r.Columns[column]
+	}
+	return r.names[column]
+}
+
+// json returns a column's value as JSON.
+func (r *Row) json(column int) []byte {
+	switch v := r.Values[column]; {
+	case r.Types == nil || v.Kind != Cell:
+		return v.json()
+	case r.Types[column] == Integers && TypeOf(v.Text) == Integers:
+		return []byte(strings.TrimSpace(v.Text))
+	default:
+		return jsonline.AppendString(nil, v.Text)
+	}
 }
 
 // normalize makes stream_id, streamId and "Stream ID" the same name.

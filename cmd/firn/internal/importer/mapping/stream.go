@@ -8,11 +8,19 @@ import (
 	"github.com/firndb/firn"
 )
 
-const bareGUIDNote = "the stream's name is a bare GUID, so reads by category will not find it; --category NAME puts NAME- in front of such names"
+const (
+	streamOfNone = "all" // for events that have no stream at their source
+	bareGUIDNote = "the stream's name is a bare GUID, so reads by category will not find it; --category NAME puts NAME- in front of such names"
+)
 
 // stream sets the event's stream.
 func (c *conversion) stream() error {
 	name, err := c.name(fieldStream)
+	if c.layout.system == axon5 && c.text(fieldStream) == "" {
+		c.warn("the event belongs to no aggregate; it goes into the stream " + streamOfNone)
+		c.event.Stream = streamOfNone
+		return nil
+	}
 	if err != nil {
 		return err
 	}
@@ -23,8 +31,10 @@ func (c *conversion) stream() error {
 	// In a table of one's own, order 1 and customer 1 are different streams.
 	if aggregate != "" && (isGUID(name) || c.is(generic) && firn.Category(name) == "") {
 		name = cmp.Or(categoryOf(aggregate), "stream") + "-" + name
+	} else {
+		name = c.categorise(name, aggregate)
 	}
-	if name = c.withCategory(name); isGUID(name) && !c.is(firnRead) {
+	if isGUID(name) && !c.is(firnRead) {
 		c.event.Note = bareGUIDNote
 	}
 	if tenant := c.tenant(); tenant != "" {
@@ -45,14 +55,6 @@ func (c *conversion) stream() error {
 		return c.wrong(fieldStream, err)
 	}
 	return nil
-}
-
-// withCategory puts the user's category before a name that has none.
-func (m *Mapper) withCategory(name string) string {
-	if m.options.Category != "" && (isGUID(name) || firn.Category(name) == "") {
-		return m.options.Category + "-" + name
-	}
-	return name
 }
 
 func isGUID(name string) bool {

@@ -40,7 +40,7 @@ type system struct {
 	ignored    string             // columns that describe the export and not the event; all others are kept
 }
 
-var systems = []*system{firnRead, marten, messageDB, axon, kurrentDB, rails, kafka}
+var systems = []*system{firnRead, marten, messageDB, axon, axon5, kurrentDB, rails, kafka}
 
 var firnRead = &system{
 	name: "firn read", signatures: []string{"stream revision position id type schema time"},
@@ -89,6 +89,16 @@ var axon = &system{
 		fieldVersion: "sequence_number", fieldAggregate: "type aggregate_type", fieldSchema: "payload_revision",
 		// Axon's trace id names the conversation, and its correlation id the message before.
 		fieldCorrelation: "meta_data.traceId", fieldCausation: "meta_data.correlationId",
+	},
+}
+
+// axon5 is the table aggregate_event_entry. Its version is that of the event's type.
+var axon5 = &system{
+	name: "Axon 5", signatures: []string{"identifier aggregate_identifier aggregate_sequence_number type payload"}, utc: true,
+	columns: [fieldCount]string{
+		fieldStream: "aggregate_identifier", fieldType: "type", fieldData: "payload", fieldTime: "timestamp", fieldID: "identifier",
+		fieldMetadata: "metadata", fieldVersion: "aggregate_sequence_number", fieldAggregate: "aggregate_type", fieldSchema: "version",
+		fieldCorrelation: "metadata.correlationId", fieldCausation: "metadata.causationId",
 	},
 }
 

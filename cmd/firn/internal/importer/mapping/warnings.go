@@ -1,0 +1,44 @@
+package mapping
+
+import (
+	"fmt"
+	"strings"
+)
+
+// warnOfColumns says what becomes of the row's columns, where the user would expect otherwise.
+func (c *conversion) warnOfColumns() {
+	lacksTime := len(c.layout.fields[fieldTime]) == 0 && c.options.Time == ""
+	if c.event.Time.IsZero() && c.layout.column(fieldTime) >= 0 && !c.is(kafka) {
+		c.warn(c.layout.labels[fieldTime] + " is empty, so the event has no time of its own")
+	}
+	for i, v := range c.row.Values {
+		if v.Text == "" {
+			continue
+		}
+		given, name := c.row.Columns[i], c.row.name(i)
+		switch {
+		case name == given:
+		case given == "":
+			c.warn(fmt.Sprintf("column %d has no name; it is kept as %q", i+1, name))
+		default:
+			c.warn(fmt.Sprintf("column %d has the name of an earlier one; it is kept as %.80q", i+1, name))
+		}
+		if c.options.Data == "." && c.row.Types != nil && c.row.Types[i] == Mixed && TypeOf(v.Text) == Texts {
+			c.warn(fmt.Sprintf("column %d (%.80s) is no plain integer here, so all its cells are strings", i+1, name))
+		}
+		if lacksTime && looksLikeTime(v.Text) {
+			c.warn(fmt.Sprintf("no column is taken as the event's time; --time %.80q would take that one, and --time = none", name))
+			lacksTime = false
+		}
+	}
+}
+
+// looksLikeTime reports whether a text is a date, with or without a time of day.
+func looksLikeTime(text string) bool {
+	separators := strings.Count(text, "-") + strings.Count(text, "/") + strings.Count(text, ".") + strings.Count(text, " ")
+	if len(text) > 64 || separators < 2 { // spares most cells the patterns
+		return false
+	}
+	_, _, isISO := parseISO(text)
+	return isISO || yearLast.MatchString(text) || toISO(text) != ""
+}

@@ -1,0 +1,193 @@
+package importer
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+)
+
+// The values of Options.Similar.
+const (
+	SkipSimilar   = "skip"
+	AppendSimilar = "append"
+)
+
+// aheadEvents is about how many stored events all cursors together keep in memory, unless there
+// are so many streams that each has only a few.
+const aheadEvents = 1 << 16
+
+// overlap finds the rows of a file that are stored already, before anything is appended.
+//
+// The store knows an event by its id. A row without an id gets one from its content, which changes
+// with the flags, and when a spreadsheet rewrites 100.10 as 100.1. So each stream's rows are
+// compared with its stored events, in order. Where that leaves a doubt, the import stops.
+type overlap struct {
+	im      *importer
+	earlier []earlierImport
+	cursors map[string]*cursor // nil: the stream has no events
+	read    mark               // after the last record
+
+	stored   bitset // the numbers of the records that are left out as stored
+	echoRows bitset // and of those that are echoes
+
+	found      int   // records that are stored
+	withID     int   // records that are not compared: if they are stored, their ids show it
+	similar    tally // see verdict
+	echoes     tally
+	unreadable tally // records without an id whose streams the user may not read
+}
+
+// bitset is a set of small numbers.
+type bitset []uint64
+
+func (s *bitset) add(n int) {
+	for len(*s) <= n/64 {
+		*s = append(*s, 0)
+	}
+	(*s)[n/64] |= 1 << (n % 64)
+}
+
+func (s bitset) has(n int) bool { return n/64 < len(s) && s[n/64]>>(n%64)&1 == 1 }
+
+// findStored returns the numbers of the records that earlier imports have stored. own is this
+// import's earlier progress, if it starts again.
+func (im *importer) findStored(f *File, own *progress) (bitset, error) {
+	earlier, err := im.earlierImports()
+	if err != nil {
+		return nil, fmt.Errorf("reading what was imported before: %w", err)
+	}
+	if own != nil && own.Events > 0 {
+		earlier = append(earlier, earlierImport{progress: *own, name: im.result.Name, at: math.MaxInt64})
+	}
+	// A user with progress of their own does not see what others have imported.
+	seesAll := im.stream == firn.ImportStreamPrefix+im.result.Name
+	if len(earlier) == 0 && (seesAll || im.progress.Events > 0) {
+		return nil, nil
+	}
+	o := overlap{im: im, earlier: earlier, cursors: map[string]*cursor{}}
+	if err := o.compare(f); err != nil {
+		return nil, fmt.Errorf("comparing %s with what was imported before: %w", f.Path, err)
+	}
+	if o.continuesLegacy(f) {
+		return nil, errLegacyFile
+	}
+	if err := o.decide(f); err != nil {
+		return nil, err
+	}
+	return o.stored, nil
+}
+
+// errLegacyFile says that a file must be read again, under the legacy rules.
+var errLegacyFile = errors.New("the file continues an import under the legacy rules")
+
+// continuesLegacy reports whether the file is a corrected or longer one of an import under the
+// legacy rules. Its other rows must get names and data like those that are stored.
+func (o *overlap) continuesLegacy(f *File) bool {
+	if o.im.progress.isLegacy() || o.im.progress.Line > 0 {
+		return false
+	}
+	return slices.ContainsFunc(o.earlier, func(p earlierImport) bool {
+		isRelated := p.shared > 0 || o.found+o.similar.count > 0 && p.mayBeMendedAs(filepath.Base(f.Path), o.read.Line)
+		return isRelated && p.isLegacy() && p.Mapping == o.im.Mapping
+	})
+}
+
+// compare judges the file's rows.
+func (o *overlap) compare(f *File) error {
+	marks := map[int][]*earlierImport{} // by the lines at which their sums are known
+	for i := range o.earlier {
+		p := &o.earlier[i]
+		if marks[p.Line] = append(marks[p.Line], p); p.Sound != nil {
+			marks[p.Sound.Line] = append(marks[p.Sound.Line], p)
+		}
+		if f.SHA256 != "" && strings.HasPrefix(p.name, f.SHA256) {
+			p.shared = p.Events
+		}
+	}
+	for e, err := range f.Events {
+		if err != nil { // the import reports it when it gets there
+			return o.im.ctx.Err()
+		}
+		o.read = mark{Line: e.Number, Sum: sumWith(o.read.Sum, e.Text)}
+		for _, p := range marks[e.Number] {
+			p.passed(o.read)
+		}
+		if e.Err != nil || e.Skip != "" {
+			continue
+		}
+		if id := &e.Identity; !id.Derived && !id.InTable && id.FormerStream == "" {
+			o.withID++
+			continue
+		}
+		if err := o.judge(e); errors.Is(err, firn.ErrForbidden) {
+			if e.Identity.Derived {
+				o.unreadable.add(e.Place)
+			}
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (o *overlap) judge(e *Event) error {
+	d := &e.Draft
+	row := likenessOf(d.ID, d.Type, d.Data, d.Metadata, d.Tags, d.Occurred)
+	c, v, err := o.locate(e, &row)
+	if err != nil || v == isNew {
+		return err
+	}
+	isDoubtful, isRenamed := v == isSimilar || v == isEcho, c.stream != e.Stream
+	isNextVersion := e.Version.Column != "" && e.Version.Number-e.Version.First > int64(c.last.revision)
+	switch {
+	case isDoubtful && !e.Identity.Derived: // its own id says that it is another event
+		return nil
+	case (isDoubtful || isRenamed) && (isNextVersion || e.Number <= o.im.first.Line):
+		return nil
+	case isRenamed && v != isEcho: // the user may want it under the new name too
+		v = isSimilar
+		o.similar.add(e.Place)
+	case v == isSimilar:
+		same, err := o.im.readEvents(firn.Query{ID: d.ID, Limit: 1}) // the file may be sorted otherwise
+		if err != nil || len(same) > 0 {
+			o.found++
+			return err
+		}
+		o.similar.add(e.Place)
+	case v == isEcho:
+		o.echoes.add(e.Place)
+		o.echoRows.add(e.Number)
+		return nil
+	default:
+		o.found++
+	}
+	if v == isStored || o.im.Similar == SkipSimilar {
+		o.stored.add(e.Number)
+	}
+	return nil
+}
+
+// locate looks for a row in its stream, or under the name that other flags have given the stream.
+func (o *overlap) locate(e *Event, row *likeness) (c *cursor, v verdict, err error) {
+	c, seen := o.cursors[e.Stream]
+	switch {
+	case !seen:
+		stream := strings.Clone(e.Stream)
+		c, v, err = o.im.find(stream, row)
+		if former := e.Identity.FormerStream; c == nil && err == nil && former != "" {
+			c, v, err = o.im.find(strings.Clone(former), row)
+		}
+		o.cursors[stream] = c
+	case c != nil:
+		window := min(max(4, aheadEvents/len(o.cursors)), pageEvents)
+		if v, err = o.im.follow(c, row, window); v == isSimilar && o.im.Similar != AppendSimilar {
+			c.pass()
+		}
+	}
+	return c, v, err
+}
