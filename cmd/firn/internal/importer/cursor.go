@@ -71,15 +71,18 @@ func (im *importer) find(stream string, row *likeness) (*cursor, verdict, error)
 			case row.mayBe(&stored) && result != isStored:
 				result = isSimilar
 			case stored.micros != 0 && stored.micros < row.micros:
-				if result == isNew && row.eventType == stored.eventType && row.data == stored.data {
+				if result == isNew && row.isEchoOf(&stored) {
 					result = isEcho
 				}
 				c.passed = &stored
 				return c, result, nil
 			default:
+				if c.aligned && c.passed == nil {
+					c.passed = &stored
+				}
 				continue
 			}
-			c.aligned, c.next = true, stored.revision+1
+			c.aligned, c.next, c.passed = true, stored.revision+1, nil
 		}
 		if err != nil || len(page) < int(q.Limit) || page[len(page)-1].revision == 0 {
 			return c, result, err
@@ -122,7 +125,7 @@ func (im *importer) follow(c *cursor, row *likeness, window int) (verdict, error
 	}
 	if len(c.ahead) > 0 {
 		next := &c.ahead[0]
-		if isDerived(next.id) && (row.mayBe(next) || row.eventType == next.eventType && row.data == next.data) {
+		if isDerived(next.id) && (row.mayBe(next) || row.isEchoOf(next)) {
 			return isSimilar, nil
 		}
 	}

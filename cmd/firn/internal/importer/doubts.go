@@ -15,11 +15,15 @@ func (o *overlap) decide(f *File) error {
 	if o.im.Similar == AppendSimilar {
 		return nil
 	}
-	if o.repeatsEarlierRows(filepath.Base(f.Path)) {
-		o.countEchoesAsSimilar()
-	}
-	if err := cmp.Or(o.checkOtherFlags(f.Path), o.checkMended(f.Path)); err != nil || o.similar.count == 0 {
+	o.weighEchoes(filepath.Base(f.Path))
+	if err := cmp.Or(o.checkOtherFlags(f.Path), o.checkMended(f.Path)); err != nil {
 		return err
+	}
+	if o.misplaced.count > 0 {
+		o.im.notef("%s: this row is stored already, but at another place in its stream, and stays there (%s like this)", o.misplaced.first, count(o.misplaced.count, "row"))
+	}
+	if o.similar.count == 0 {
+		return nil
 	}
 	if o.im.Similar == SkipSimilar {
 		o.im.notef("firn: rows that are similar to stored events are skipped: %d, the first at %s", o.similar.count, o.similar.first)
@@ -34,20 +38,22 @@ func (o *overlap) decide(f *File) error {
 		o.similar.first, cause, count(o.similar.count, "row"))
 }
 
-// repeatsEarlierRows reports whether there is a sign that the file does not only have new rows.
-func (o *overlap) repeatsEarlierRows(file string) bool {
-	return o.found > 0 || o.similar.count > 0 || slices.ContainsFunc(o.earlier, func(p earlierImport) bool {
+// weighEchoes counts an echo as similar if the file repeats earlier rows, and the stored event
+// would belong into it. Other echoes are new: the same thing has happened again.
+func (o *overlap) weighEchoes(file string) {
+	repeatsRows := o.found > 0 || o.similar.count > 0
+	hasOtherFlags, hasSameLength := false, false
+	for _, p := range o.earlier {
 		isRelated := p.shared > 0 || p.File == file || p.mayBeMendedAs(file, o.read.Line)
-		return isRelated && p.Mapping != o.im.Mapping
-	})
-}
-
-func (o *overlap) countEchoesAsSimilar() {
-	o.similar.count += o.echoes.count
-	o.similar.first = cmp.Or(o.similar.first, o.echoes.first)
-	for number := range 64 * len(o.echoRows) {
-		if o.im.Similar == SkipSimilar && o.echoRows.has(number) {
-			o.stored.add(number)
+		hasOtherFlags = hasOtherFlags || isRelated && p.Mapping != o.im.Mapping
+		hasSameLength = hasSameLength || p.Line == o.read.Line
+	}
+	for _, e := range o.echoes {
+		belongsIntoFile := hasSameLength || e.storedMicros >= o.earliest
+		if hasOtherFlags || repeatsRows && belongsIntoFile {
+			if o.similar.add(e.place); o.im.Similar == SkipSimilar {
+				o.stored.add(e.number)
+			}
 		}
 	}
 }

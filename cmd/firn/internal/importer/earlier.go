@@ -20,13 +20,21 @@ type earlierImport struct {
 	shared int           // events that it has stored of the records in the file at hand, as far as is known
 }
 
-// earlierImports returns the imports that keep their progress beside this one's, without this one.
-func (im *importer) earlierImports() (all []earlierImport, _ error) {
-	prefix := strings.TrimSuffix(im.stream, im.result.Name)
-	var streams []string
+// listName is the name under which users who are no admins keep a list of their imports, because
+// they may not list the streams of the system. Its events have the name of an import as their data.
+const (
+	listName   = "(list)"
+	listedType = "ImportListed"
+)
+
+// progressPrefix begins the names of the streams that are beside this import's progress.
+func (im *importer) progressPrefix() string { return strings.TrimSuffix(im.stream, im.result.Name) }
+
+// progressStreams returns the streams with the progress of imports, and whether these are all.
+func (im *importer) progressStreams() (streams []string, isComplete bool, _ error) {
 	err := im.retry(func(ctx context.Context) error {
 		streams = nil
-		for info, err := range im.db.Streams(ctx, firn.StreamQuery{Prefix: prefix, System: true}) {
+		for info, err := range im.db.Streams(ctx, firn.StreamQuery{Prefix: im.progressPrefix(), System: true}) {
 			if err != nil {
 				return err
 			}
@@ -34,21 +42,52 @@ func (im *importer) earlierImports() (all []earlierImport, _ error) {
 		}
 		return nil
 	})
-	if err != nil && !errors.Is(err, firn.ErrForbidden) {
-		return nil, err
+	if !errors.Is(err, firn.ErrForbidden) {
+		return streams, true, err
+	}
+	listed, err := im.readEvents(firn.Query{Stream: im.progressPrefix() + listName})
+	if errors.Is(err, firn.ErrForbidden) {
+		return nil, false, nil
+	}
+	for _, e := range listed {
+		var name string
+		if json.Unmarshal(e.Data, &name) == nil {
+			streams = append(streams, im.progressPrefix()+name)
+		}
+	}
+	return streams, false, err
+}
+
+// addToList adds this import to the list of a user who is no admin. Its id lets it in only once.
+func (im *importer) addToList() error {
+	name, _ := json.Marshal(im.result.Name) // a string cannot fail
+	draft := firn.Draft{ID: firn.NameID(firn.ID{}, im.stream), Type: listedType, Data: name}
+	_, err := im.append(nil, []firn.Write{firn.To(im.progressPrefix()+listName, firn.Any, draft)})
+	if errors.Is(err, firn.ErrForbidden) { // the user's rules name only this import's stream
+		return nil
+	}
+	return err
+}
+
+// earlierImports returns the imports that have stored events, without this one, and whether these
+// are all.
+func (im *importer) earlierImports() (all []earlierImport, isComplete bool, _ error) {
+	streams, isComplete, err := im.progressStreams()
+	if err != nil {
+		return nil, false, err
 	}
 	for _, stream := range streams {
 		last, err := im.readEvents(firn.Query{Stream: stream, Backwards: true, Limit: 1})
 		if err != nil && !errors.Is(err, firn.ErrForbidden) {
-			return nil, err
+			return nil, false, err
 		}
-		p := earlierImport{name: strings.TrimPrefix(stream, prefix)}
+		p := earlierImport{name: strings.TrimPrefix(stream, im.progressPrefix())}
 		if stream != im.stream && len(last) > 0 && json.Unmarshal(last[0].Data, &p.progress) == nil && p.Events > 0 {
 			p.at = last[0].Position
 			all = append(all, p)
 		}
 	}
-	return all, nil
+	return all, isComplete, nil
 }
 
 // readEvents returns the events of a query as they are stored. What is deleted has none.

@@ -18,6 +18,7 @@ import (
 type likeness struct {
 	id                       firn.ID
 	eventType, data, details uint64 // hashes; details: the metadata and the tags; data 0: none
+	undated                  uint64 // a hash of the data without the times in it
 	micros                   int64  // when it occurred; 0: not known
 	revision                 firn.Revision
 }
@@ -27,13 +28,31 @@ var likenessSeed = maphash.MakeSeed()
 func likenessOf(id firn.ID, eventType string, data, metadata []byte, tags []string, occurred time.Time) likeness {
 	l := likeness{id: id, eventType: maphash.String(likenessSeed, eventType)}
 	if len(data) > 0 && string(data) != "{}" {
-		l.data = maphash.Bytes(likenessSeed, canonical(data))
+		text := canonical(data)
+		l.data, l.undated = maphash.Bytes(likenessSeed, text), maphash.Bytes(likenessSeed, withoutTimes(text))
 	}
 	l.details = maphash.String(likenessSeed, string(canonical(metadata))+"\n"+strings.Join(slices.Sorted(slices.Values(tags)), "\n"))
 	if !occurred.IsZero() {
 		l.micros = occurred.UnixMicro()
 	}
 	return l
+}
+
+// timeText matches a string in canonical JSON that has a date or a count since 1970.
+var timeText = regexp.MustCompile(`^(\d{1,4}[-./ ]\w+[-./ ]\d{1,4}|\w+ \d\d?,? \d{4}|\d{10,19}\.)`)
+
+func withoutTimes(canonical []byte) (rest []byte) {
+	for part := range bytes.SplitSeq(canonical, []byte(`"`)) {
+		if len(part) < len("1/2/26") || !timeText.Match(part) {
+			rest = append(rest, part...)
+		}
+	}
+	return rest
+}
+
+// isEchoOf reports whether nothing but the time can differ.
+func (l *likeness) isEchoOf(stored *likeness) bool {
+	return l.eventType == stored.eventType && l.undated == stored.undated
 }
 
 // sameContent reports whether only what a spreadsheet rewrites can differ.

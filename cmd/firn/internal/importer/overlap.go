@@ -33,13 +33,21 @@ type overlap struct {
 	read    mark               // after the last record
 
 	stored   bitset // the numbers of the records that are left out as stored
-	echoRows bitset // and of those that are echoes
+	echoes   []echo // at most one for each stream
+	earliest int64  // of the rows' times, in microseconds
 
 	found      int   // records that are stored
 	withID     int   // records that are not compared: if they are stored, their ids show it
 	similar    tally // see verdict
-	echoes     tally
+	misplaced  tally // records that are stored, but in another order
 	unreadable tally // records without an id whose streams the user may not read
+}
+
+// echo is a record that differs from a stored event only by its later time.
+type echo struct {
+	number       int
+	place        string
+	storedMicros int64
 }
 
 // bitset is a set of small numbers.
@@ -57,19 +65,17 @@ func (s bitset) has(n int) bool { return n/64 < len(s) && s[n/64]>>(n%64)&1 == 1
 // findStored returns the numbers of the records that earlier imports have stored. own is this
 // import's earlier progress, if it starts again.
 func (im *importer) findStored(f *File, own *progress) (bitset, error) {
-	earlier, err := im.earlierImports()
+	earlier, isComplete, err := im.earlierImports()
 	if err != nil {
 		return nil, fmt.Errorf("reading what was imported before: %w", err)
 	}
 	if own != nil && own.Events > 0 {
 		earlier = append(earlier, earlierImport{progress: *own, name: im.result.Name, at: math.MaxInt64})
 	}
-	// A user with progress of their own does not see what others have imported.
-	seesAll := im.stream == firn.ImportStreamPrefix+im.result.Name
-	if len(earlier) == 0 && (seesAll || im.progress.Events > 0) {
+	if len(earlier) == 0 && isComplete {
 		return nil, nil
 	}
-	o := overlap{im: im, earlier: earlier, cursors: map[string]*cursor{}}
+	o := overlap{im: im, earlier: earlier, cursors: map[string]*cursor{}, earliest: math.MaxInt64}
 	if err := o.compare(f); err != nil {
 		return nil, fmt.Errorf("comparing %s with what was imported before: %w", f.Path, err)
 	}
@@ -78,6 +84,9 @@ func (im *importer) findStored(f *File, own *progress) (bitset, error) {
 	}
 	if err := o.decide(f); err != nil {
 		return nil, err
+	}
+	if !isComplete && !im.DryRun {
+		return o.stored, im.addToList()
 	}
 	return o.stored, nil
 }
@@ -138,6 +147,9 @@ func (o *overlap) compare(f *File) error {
 func (o *overlap) judge(e *Event) error {
 	d := &e.Draft
 	row := likenessOf(d.ID, d.Type, d.Data, d.Metadata, d.Tags, d.Occurred)
+	if row.micros != 0 {
+		o.earliest = min(o.earliest, row.micros)
+	}
 	c, v, err := o.locate(e, &row)
 	if err != nil || v == isNew {
 		return err
@@ -155,13 +167,14 @@ func (o *overlap) judge(e *Event) error {
 	case v == isSimilar:
 		same, err := o.im.readEvents(firn.Query{ID: d.ID, Limit: 1}) // the file may be sorted otherwise
 		if err != nil || len(same) > 0 {
-			o.found++
+			if o.found++; !e.Identity.Redelivered {
+				o.misplaced.add(e.Place)
+			}
 			return err
 		}
 		o.similar.add(e.Place)
 	case v == isEcho:
-		o.echoes.add(e.Place)
-		o.echoRows.add(e.Number)
+		o.echoes = append(o.echoes, echo{e.Number, e.Place, c.passed.micros})
 		return nil
 	default:
 		o.found++

@@ -93,3 +93,16 @@ func FuzzFile(f *testing.F) {
 	f.Add("CreateTime:1\ttype:T\tk\t{}\n")
 	f.Fuzz(func(t *testing.T, content string) { imported(t, content) })
 }
+
+func TestLargeWindows(t *testing.T) {
+	wantRefused(t, sample(t, "long.csv.zst"), "try: zstd -dc --long=31 FILE | firn import -")
+	wantRefused(t, sample(t, "long.csv.xz"), "try: xz -dc FILE | firn import -")
+}
+
+func TestTimeFormatsThatAreRefused(t *testing.T) {
+	for _, format := range []string{"dd.MM.yyyy", "%d.%m", "%F %I:%M", "%F %T %Z", "%F %T:%f"} {
+		if got := imported(t, "stream,type,data\n", "--time-format", format); !strings.Contains(got, "cannot be read; write it like") {
+			t.Errorf("%s: %s", format, got)
+		}
+	}
+}
