@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/importer/scratch"
 )
 
 // digest sums up a list of ids, with their order.
@@ -32,9 +33,9 @@ type streamDigests struct {
 type comparison struct {
 	*copier
 	streams map[string]*streamDigests
-	events  int     // of the source
-	rows    scratch // of the streams that differ: [stream] 0 [id] → sourceRow
-	missing scratch // events that can still be appended: [number] → nothing
+	events  int         // of the source
+	rows    scratch.Map // of the streams that differ: [stream] 0 [id] → sourceRow
+	missing scratch.Map // events that can still be appended: [number] → nothing
 
 	absent  int // events in missing
 	wrong   findings
@@ -87,8 +88,8 @@ func (c *copier) compare(ctx context.Context) (*comparison, error) {
 }
 
 func (c *comparison) close() {
-	c.rows.close()
-	c.missing.close()
+	c.rows.Clear()
+	c.missing.Clear()
 }
 
 func (c *comparison) digestSource(ctx context.Context) error {

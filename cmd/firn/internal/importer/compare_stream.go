@@ -41,7 +41,7 @@ func (c *comparison) compareDiffering(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		return c.rows.set(rowKey(e.Stream, e.Draft.ID), value)
+		return c.rows.Set(rowKey(e.Stream, e.Draft.ID), value)
 	})
 	for _, stream := range slices.Sorted(maps.Keys(c.streams)) {
 		if err == nil {
@@ -88,7 +88,7 @@ func (c *comparison) compareStream(ctx context.Context, stream string) error {
 // matchStored takes the next event of a stream in Firn, and removes its row.
 func (c *comparison) matchStored(s *streamComparison, e *firn.Event) error {
 	key := rowKey(s.name, e.ID)
-	value, err := c.rows.get(key)
+	value, err := c.rows.Get(key)
 	if err != nil {
 		return err
 	}
@@ -110,7 +110,7 @@ func (c *comparison) matchStored(s *streamComparison, e *firn.Event) error {
 		s.fail("Firn has events before revision %d that the source does not have", e.Revision)
 	}
 	s.first, s.last = min(s.first, r.Rank), max(s.last, r.Rank)
-	return c.rows.delete(key)
+	return c.rows.Delete(key)
 }
 
 // explainUnmatched judges the source's events that are not visible in their stream in Firn.
@@ -118,7 +118,7 @@ func (c *comparison) explainUnmatched(s *streamComparison) error {
 	var info *streamInfo
 	removed := int64(0)
 	prefix := streamKey(s.name)
-	return c.rows.each(prefix, prefix, func(key, value []byte) (bool, error) {
+	return c.rows.Each(prefix, prefix, func(key, value []byte) (bool, error) {
 		r, err := decodeRow(value)
 		if info == nil && err == nil {
 			info = new(streamInfo)
@@ -172,5 +172,5 @@ func (c *comparison) addMissing(stream string, r *sourceRow) error {
 	if err := c.queues.announce(stream, r.Version, number); err != nil {
 		return err
 	}
-	return c.missing.set(binary.BigEndian.AppendUint64(nil, uint64(number)), nil)
+	return c.missing.Set(binary.BigEndian.AppendUint64(nil, uint64(number)), nil)
 }

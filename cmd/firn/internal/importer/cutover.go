@@ -98,7 +98,7 @@ func (c *copier) bringMissing(ctx context.Context) (*comparison, error) {
 	const numbersMax = 64 // events in memory
 	var numbers []int
 	left, last := found.absent, 0
-	err = found.missing.each(nil, nil, func(key, _ []byte) (bool, error) {
+	err = found.missing.Each(nil, nil, func(key, _ []byte) (bool, error) {
 		last, left = numberOfKey(key), left-1
 		if numbers = append(numbers, last); len(numbers) < numbersMax && left > 0 {
 			return true, nil

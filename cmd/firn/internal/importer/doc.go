@@ -7,9 +7,10 @@
 // A stream's own order wins over the input's: see sequence.go. An import from a running store ends
 // with a comparison of both sides: see compare.go.
 //
-// The packages below this one supply the events:
+// The packages below this one:
 //
 //	file      recognises a file's compression, encoding and format, and splits it into rows
 //	postgres  reads rows from the event tables of a running PostgreSQL
+//	scratch   keeps on disk what grows with the number of rows
 //	mapping   turns a row into an event, by the columns of a known system or by flags
 package importer

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"strings"
 	"time"
 
@@ -65,5 +64,5 @@ func (im *importer) checkRules(e *Event) error {
 	if e.LegacyFault == "" || !im.progress.isLegacy() {
 		return nil
 	}
-	return fmt.Errorf("%s: %w", e.Place, firn.Errorf(firn.ErrConflict, "this import was begun by an earlier release of Firn, which %s; it cannot be continued, so import into a new store", e.LegacyFault))
+	return deadEnd{firn.Errorf(firn.ErrConflict, "%s: this import was begun by an earlier release of Firn, which %s; it cannot be continued, so import into a new store", e.Place, e.LegacyFault)}
 }

@@ -6,6 +6,8 @@ import (
 	"encoding/gob"
 	"errors"
 	"strings"
+
+	"github.com/firndb/firn/cmd/firn/internal/importer/scratch"
 )
 
 // queues holds the events that wait for an earlier event of their stream, on disk.
@@ -13,7 +15,7 @@ import (
 //	key    [stream][version, 8 bytes][the record's number, 8 bytes]
 //	value  the event; empty: it is announced, and has not come yet
 type queues struct {
-	disk    scratch
+	disk    scratch.Map
 	streams map[string]*queue // only those with keys
 	held    int               // events in all queues
 }
@@ -23,6 +25,11 @@ type queue struct {
 	held, announced int
 	head            []byte // the lowest key; seeking from here skips the deleted ones
 	highest         int64  // of the versions that were held
+}
+
+// streamKey returns the prefix of a stream's keys. It is no prefix of another stream's.
+func streamKey(stream string) []byte {
+	return append(binary.AppendUvarint(nil, uint64(len(stream))), stream...)
 }
 
 func queueKey(stream string, version int64, number int) []byte {
@@ -45,13 +52,13 @@ func (qs *queues) set(stream string, key, value []byte) (*queue, error) {
 	} else if bytes.Compare(key, q.head) < 0 {
 		q.head = key
 	}
-	return q, qs.disk.set(key, value)
+	return q, qs.disk.Set(key, value)
 }
 
 // announce makes higher versions of the stream wait for a record that is still to come.
 func (qs *queues) announce(stream string, version int64, number int) error {
 	key := queueKey(stream, version, number)
-	if before, err := qs.disk.get(key); before != nil || err != nil {
+	if before, err := qs.disk.Get(key); before != nil || err != nil {
 		return err
 	}
 	q, err := qs.set(stream, key, nil)
@@ -62,7 +69,7 @@ func (qs *queues) announce(stream string, version int64, number int) error {
 
 // holds reports whether a record is in its queue.
 func (qs *queues) holds(e *Event) (bool, error) {
-	value, err := qs.disk.get(queueKey(e.Stream, e.Version.Number, e.Number))
+	value, err := qs.disk.Get(queueKey(e.Stream, e.Version.Number, e.Number))
 	return len(value) > 0, err
 }
 
@@ -77,7 +84,7 @@ func (qs *queues) hold(e *Event) (isFirst bool, err error) {
 		return false, err
 	}
 	key := queueKey(e.Stream, e.Version.Number, e.Number)
-	before, err := qs.disk.get(key)
+	before, err := qs.disk.Get(key)
 	if err != nil {
 		return false, err
 	}
@@ -104,7 +111,7 @@ func decodeHeld(value []byte) (*Event, error) {
 // announced, or that mustWait keeps.
 func (qs *queues) release(stream string, mustWait func(*Event) (bool, error), do func(*Event) error) error {
 	q := qs.streams[stream]
-	err := qs.disk.each(streamKey(stream), q.head, func(key, value []byte) (bool, error) {
+	err := qs.disk.Each(streamKey(stream), q.head, func(key, value []byte) (bool, error) {
 		if q.head = bytes.Clone(key); len(value) == 0 {
 			return false, nil
 		}
@@ -117,7 +124,7 @@ func (qs *queues) release(stream string, mustWait func(*Event) (bool, error), do
 		}
 		q.held--
 		qs.held--
-		if err := qs.disk.delete(key); err != nil {
+		if err := qs.disk.Delete(key); err != nil {
 			return false, err
 		}
 		return true, do(e)
@@ -130,7 +137,7 @@ func (qs *queues) release(stream string, mustWait func(*Event) (bool, error), do
 
 // first returns the first event that a stream's queue holds; nil: none.
 func (qs *queues) first(stream string) (e *Event, err error) {
-	err = qs.disk.each(streamKey(stream), qs.streams[stream].head, func(_, value []byte) (more bool, err error) {
+	err = qs.disk.Each(streamKey(stream), qs.streams[stream].head, func(_, value []byte) (more bool, err error) {
 		if len(value) > 0 {
 			e, err = decodeHeld(value)
 		}
@@ -142,16 +149,16 @@ func (qs *queues) first(stream string) (e *Event, err error) {
 // retract removes the announcements of a stream's records up to a number.
 func (qs *queues) retract(stream string, upTo int) error {
 	q := qs.streams[stream]
-	return qs.disk.each(streamKey(stream), q.head, func(key, value []byte) (bool, error) {
+	return qs.disk.Each(streamKey(stream), q.head, func(key, value []byte) (bool, error) {
 		if len(value) > 0 || numberOfKey(key) > upTo {
 			return true, nil
 		}
 		q.announced--
-		return q.announced > 0, qs.disk.delete(key)
+		return q.announced > 0, qs.disk.Delete(key)
 	})
 }
 
 func (qs *queues) clear() {
-	qs.disk.close()
+	qs.disk.Clear()
 	*qs = queues{streams: map[string]*queue{}}
 }

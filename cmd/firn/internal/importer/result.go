@@ -39,6 +39,11 @@ type Stopped struct {
 func (s Stopped) Error() string { return s.Where + ": " + s.Err.Error() }
 func (s Stopped) Unwrap() error { return s.Err }
 
+// deadEnd is an error that the same command would only meet again.
+type deadEnd struct{ error }
+
+func (d deadEnd) Unwrap() error { return d.error }
+
 // strictStop ends a strict import. It is the number of the wrong record.
 type strictStop int
 
@@ -68,9 +73,12 @@ func (im *importer) wrongShown() int {
 // stopped returns the error for an import that ends early because of err.
 func (im *importer) stopped(err error) error {
 	wrong, isStrict := err.(strictStop)
+	_, isDeadEnd := err.(deadEnd)
 	switch {
 	case im.DryRun:
 		return fmt.Errorf("the dry run stopped: %w", err)
+	case isDeadEnd:
+		return err
 	case isStrict:
 		return fmt.Errorf("stopped at %s %d, which is wrong; the %[1]ss up to %[3]d are imported", im.unit, int(wrong), im.progress.Line)
 	}

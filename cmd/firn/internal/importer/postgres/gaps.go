@@ -69,7 +69,7 @@ func (s *source) fetch(ctx context.Context, numbers []int) (events []importer.Ev
 		} else if len(rows) == 0 {
 			break
 		}
-		if err := s.addTags(ctx, rows); err != nil {
+		if err := s.addTags(ctx, rows, 0); err != nil {
 			return nil, err
 		}
 		all = append(all, rows...)

@@ -71,6 +71,7 @@ func (s *source) checkIdentity(ctx context.Context) error {
 			return err
 		}
 		s.horizon, s.roundEnd = horizon{}, s.passed
+		s.tagsAhead.clear()
 	}
 	i.server, i.wasGone = server, isGone
 	return nil

@@ -142,6 +142,24 @@ func TestTagsOfTenants(t *testing.T) {
 	db.bothWays(func(store importer.Store) { wantTags(store, "[n:1@acme] [n:2]") })
 }
 
+func TestTagsOfManyRows(t *testing.T) {
+	t.Parallel()
+	db, store := newDatabase(t, "marten_keys"), importtest.NewStore()
+	db.exec(`INSERT INTO mt_events (seq_id, stream_id, version, data, type, timestamp)
+			SELECT n, 'a-1', n, '{}', 'T', '2020-01-01' FROM generate_series(1, 5000) n;
+		CREATE TABLE mt_event_tag_n AS SELECT seq_id AS value, seq_id FROM mt_events WHERE seq_id % 3 > 0`)
+	db.mustImport(store)
+	for i, e := range importtest.Events(t, store) {
+		want := fmt.Sprintf("[n:%d]", i+1)
+		if (i+1)%3 == 0 {
+			want = "[]"
+		}
+		if got := fmt.Sprint(e.Tags); got != want {
+			t.Fatalf("event %d has the tags %s", i+1, got)
+		}
+	}
+}
+
 func TestImportThatAnEarlierReleaseBegan(t *testing.T) {
 	t.Parallel()
 	for change, refusal := range map[string]string{

@@ -48,7 +48,7 @@ func (s *source) readPage(ctx context.Context) (events []importer.Event, err err
 	if err := s.mapper.CheckHeader(rows[0].Columns); err != nil {
 		return nil, firn.Errorf(firn.ErrInvalid, "%s: %v", s.Name(), err)
 	}
-	if err := s.addTags(ctx, rows); err != nil {
+	if err := s.addTags(ctx, rows, s.roundEnd); err != nil {
 		return nil, err
 	}
 	s.pageRows = pageRows
@@ -112,16 +112,4 @@ func (s *source) selectRows(ctx context.Context, own, condition string, limit in
 		return all, len(all), err
 	}
 	return all, min(2*limit, pageRowsMax), err
-}
-
-// addTags gives rows the tags that other tables have for them.
-func (s *source) addTags(ctx context.Context, rows []row) error {
-	if len(rows) == 0 {
-		return nil
-	}
-	tags, err := s.selectTags(ctx, rows[0].number, rows[len(rows)-1].number)
-	for i := range rows {
-		rows[i].Related.Tags = tags[rows[i].number]
-	}
-	return err
 }

@@ -38,7 +38,7 @@ func (s *source) Scan(ctx context.Context, part importer.Part, do func(*importer
 			if rows, limit, err = s.selectRows(ctx, own, inRange, asked, after, upTo); err != nil || part != importer.Whole {
 				return err
 			}
-			return s.addTags(ctx, rows)
+			return s.addTags(ctx, rows, upTo)
 		})
 		if err != nil {
 			return err

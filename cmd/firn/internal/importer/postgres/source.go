@@ -28,12 +28,13 @@ type source struct {
 	mapper  *mapping.Mapper
 	legacy  bool
 
-	identity identity
-	passed   int64 // all rows up to this number were returned, and no more are expected
-	roundEnd int64 // the highest number when the round began; <= passed between rounds
-	pageRows int
-	horizon  horizon
-	gaps     gaps
+	identity  identity
+	passed    int64 // all rows up to this number were returned, and no more are expected
+	roundEnd  int64 // the highest number when the round began; <= passed between rounds
+	pageRows  int
+	horizon   horizon
+	gaps      gaps
+	tagsAhead tagsAhead
 
 	isFresh   bool  // the next page says so
 	unscanned int64 // rows from this number on can have appeared since the scan ahead; 0: none
@@ -76,7 +77,11 @@ func (s *source) noteLinks(ctx context.Context, note func(string)) error {
 }
 
 func (s *source) Name() string { return s.table.database + "." + s.table.qualified() }
-func (s *source) Close() error { return s.db.close() }
+
+func (s *source) Close() error {
+	s.tagsAhead.clear()
+	return s.db.close()
+}
 
 func (s *source) HasSparseVersions() bool { return s.table.hasLinks != "" } // links take versions too
 

@@ -1,30 +1,25 @@
-package importer
+// Package scratch keeps on disk what grows with the number of an import's rows.
+package scratch
 
 import (
-	"encoding/binary"
 	"fmt"
 	"os"
 
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// scratch is a sorted map in a temporary directory, for what grows with the number of rows. The
-// directory is created at the first write. Nothing in it is needed after the run.
-type scratch struct {
+// Map is a sorted map in a temporary directory, which is created at the first write. The zero Map
+// is empty.
+type Map struct {
 	dir string
 	db  *pebble.DB
-}
-
-// streamKey returns the prefix of a stream's keys. It is no prefix of another stream's.
-func streamKey(stream string) []byte {
-	return append(binary.AppendUvarint(nil, uint64(len(stream))), stream...)
 }
 
 type silentLogger struct{ pebble.Logger }
 
 func (silentLogger) Infof(string, ...any) {}
 
-func (s *scratch) open() (err error) {
+func (s *Map) open() (err error) {
 	if s.dir, err = os.MkdirTemp("", "firn-import-"); err != nil {
 		return err
 	}
@@ -32,7 +27,7 @@ func (s *scratch) open() (err error) {
 	return err
 }
 
-func (s *scratch) set(key, value []byte) (err error) {
+func (s *Map) Set(key, value []byte) (err error) {
 	if s.db == nil {
 		err = s.open()
 	}
@@ -45,8 +40,8 @@ func (s *scratch) set(key, value []byte) (err error) {
 	return nil
 }
 
-// get returns a key's value, or nil if there is no such key.
-func (s *scratch) get(key []byte) ([]byte, error) {
+// Get returns a key's value, or nil if there is no such key.
+func (s *Map) Get(key []byte) ([]byte, error) {
 	if s.db == nil {
 		return nil, nil
 	}
@@ -60,12 +55,12 @@ func (s *scratch) get(key []byte) ([]byte, error) {
 	return append([]byte{}, value...), nil
 }
 
-func (s *scratch) delete(key []byte) error { return s.db.Delete(key, pebble.NoSync) }
+func (s *Map) Delete(key []byte) error { return s.db.Delete(key, pebble.NoSync) }
 
-// each calls do for the keys with a prefix, from a key on, as long as it returns true. The keys
+// Each calls do for the keys with a prefix, from a key on, as long as it returns true. The keys
 // after a prefix must not begin with 0xff twice. do may change the map, but must not keep its
 // arguments.
-func (s *scratch) each(prefix, from []byte, do func(key, value []byte) (bool, error)) error {
+func (s *Map) Each(prefix, from []byte, do func(key, value []byte) (bool, error)) error {
 	if s.db == nil {
 		return nil
 	}
@@ -83,12 +78,13 @@ func (s *scratch) each(prefix, from []byte, do func(key, value []byte) (bool, er
 	return keys.Error()
 }
 
-func (s *scratch) close() {
+// Clear removes all keys, and the directory.
+func (s *Map) Clear() {
 	if s.db != nil {
 		s.db.Close()
 	}
 	if s.dir != "" {
 		os.RemoveAll(s.dir)
 	}
-	*s = scratch{}
+	*s = Map{}
 }
