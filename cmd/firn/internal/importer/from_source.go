@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/cmd/firn/internal/textfile"
 	"github.com/firndb/firn/internal/sleep"
 )
 
@@ -36,7 +35,7 @@ func FromSource(ctx context.Context, db Store, source Source, o Options) (*Resul
 	defer im.queues.clear()
 	im.isLive = true
 	c := &copier{importer: im, source: source, patient: o.Follow}
-	if err := c.start(ctx); err != nil {
+	if err := c.beginAfter(c.input, func(own *progress) error { return c.start(ctx, own) }); err != nil {
 		return nil, err
 	}
 	if c.lost > 0 {
@@ -55,38 +54,6 @@ func FromSource(ctx context.Context, db Store, source Source, o Options) (*Resul
 	}
 	c.patient = false
 	return c.finish(c.ctx)
-}
-
-// start finds out where the import continues, and whether it may.
-func (c *copier) start(ctx context.Context) error {
-	lastTime, err := c.checkEarlierImports()
-	if err != nil {
-		return err
-	}
-	if err := c.begin(c.input); err != nil {
-		return err
-	}
-	p := &c.progress
-	if p.Line > 0 && p.Cursor == "" {
-		return firn.Errorf(firn.ErrConflict, "the name %s belongs to the import of a file (%s); give another --name", c.result.Name, textfile.ShownPath(p.File))
-	}
-	c.read, c.lost, c.hintTimes = mark{Line: p.Line, Cursor: p.Cursor, Held: p.Held}, p.Held, false
-	if c.Again && c.KeepTime && lastTime.Equal(c.clock.head) { // the store's time still is the source's
-		c.clock.stored, c.clock.latest = lastTime, lastTime
-	}
-	if p.Line == 0 {
-		if p.Overlaps, err = c.storeHasEvents(); err != nil {
-			return err
-		}
-	}
-	c.overlaps = p.Overlaps
-	if p.isLegacy() {
-		c.source.UseLegacyRules()
-	}
-	if err := c.source.StartAfter(ctx, p.Cursor); err != nil || !p.isLegacy() {
-		return err
-	}
-	return c.source.Scan(ctx, Whole, c.checkRules)
 }
 
 // follow copies new events until ctx ends.

@@ -109,6 +109,7 @@ func TestRailsLinksAndDeletesBetweenImports(t *testing.T) {
 	}
 	db.mapping.ID = "="
 	db.importFails(store, "could be stored twice", again)
+	db.importFails(store, "could be stored twice", func(o *importer.Options) { o.Name = "third" })
 	wantStreams(t, store, "all/0:Paid Order-2/0:Placed")
 }
 

@@ -183,6 +183,7 @@ func TestImportThatAnEarlierReleaseBegan(t *testing.T) {
 		} else {
 			db.importFails(store, refusal)
 			db.importFails(store, refusal, again)
+			db.importFails(store, refusal, func(o *importer.Options) { o.Name = "other" })
 			wantTypes(t, store, "v1")
 		}
 	}
