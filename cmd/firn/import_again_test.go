@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"regexp"
@@ -55,6 +56,11 @@ func TestImportOfRowsAgain(t *testing.T) {
 			first: untimed + "a,A,1", second: untimed + "a,B,2", want: "a:A a:B"},
 		{name: "the next versions, without times",
 			first: "stream,type,version|a,A,1", second: "stream,type,version|a,A,2", want: "a:A a:A"},
+		{name: "rows that differ only by their versions",
+			first: "--data ={}|stream,type,time,version|a,A,@1,1", second: "--data ={}|stream,type,time,version|a,A,@1,2", want: "a:A a:A"},
+		{name: "rows that differ only by their UUIDs",
+			first:  "--data ={}|stream,type,time,id|a,A,@1,59286830-a0cd-5966-9801-a6ce7ecf77f3",
+			second: "--data ={}|stream,type,time,id|a,A,@1,59286830-a0cd-5966-9801-a6ce7ecf77f4", want: "a:A a:A"},
 		{name: "a stored row was changed",
 			first: timed + "a,A,@1,1|a,B,@2,2", second: timed + "a,A,@1,1|a,B,@2,20|a,C,@3,3",
 			stop: ":3: nothing was stored: this row may be", want: "a:A a:B a:C", appended: "a:A a:B a:B a:C"},
@@ -149,6 +155,33 @@ func TestImportOfALongMendedFile(t *testing.T) {
 	}
 	if want != rows+1 {
 		t.Errorf("a-1 ends before %d", want)
+	}
+}
+
+// TestImportInReverseCutOff stops after each append, and starts again.
+func TestImportInReverseCutOff(t *testing.T) {
+	c := newCLI(t)
+	path := file(t, "stream,type,data\na,C,1\nb,B,1\na,A,1\n")
+	for range 4 {
+		appends := 0
+		c.db.refuse = func([]firn.Write) error {
+			if appends++; appends > 1 {
+				return errors.New("killed")
+			}
+			return nil
+		}
+		c.run("", "import", path, "--reverse", "--batch", "1")
+	}
+	if got := c.streamsAndTypes(); got != "a:A b:B a:C" {
+		t.Errorf("stored is %s", got)
+	}
+}
+
+func TestImportOfAnEndlessPipeWithAWrongPath(t *testing.T) {
+	c := newCLI(t)
+	r := c.run(cloudEvents(3), "import", "-", "--name", "feed", "--data", "data.m")
+	if r.status != exitOther || !strings.Contains(r.err, `"data" has the members "n"`) || c.streamsAndTypes() != "" {
+		t.Errorf("exit %d: %s", r.status, r.err)
 	}
 }
 

@@ -10,11 +10,12 @@ import (
 type verdict int
 
 const (
-	isNew     verdict = iota
-	isStored          // with the same content
-	isChanged         // its id is stored, with other content
-	isSimilar         // it may be a stored event
-	isEcho            // it has the type and the data of a stored event, at a later time
+	isNew       verdict = iota
+	isStored            // with the same id and content
+	isRewritten         // with the same content, but another id
+	isChanged           // its id is stored, with other content
+	isSimilar           // it may be a stored event
+	isEcho              // it has the type and the data of a stored event, at a later time
 )
 
 // cursor follows a file's rows through the events that their stream had before the import.
@@ -64,11 +65,11 @@ func (im *importer) find(stream string, row *likeness) (*cursor, verdict, error)
 				return c, result, nil
 			case stored.id == row.id:
 				result, isExact = sameOrChanged(row, &stored), true
-			case !isDerived(stored.id) || !isDerived(row.id) && row.micros == 0:
+			case !isDerived(stored.id) || row.hasOwnUUID && row.micros == 0:
 				continue
-			case isSame && isDerived(row.id):
-				result = isStored
-			case row.mayBe(&stored) && result != isStored:
+			case isSame && !row.hasOwnUUID:
+				result = isRewritten
+			case row.mayBe(&stored) && result != isRewritten:
 				result = isSimilar
 			case stored.micros != 0 && stored.micros < row.micros:
 				if result == isNew && row.isEchoOf(&stored) {
@@ -92,10 +93,13 @@ func (im *importer) find(stream string, row *likeness) (*cursor, verdict, error)
 }
 
 func sameOrChanged(row, stored *likeness) verdict {
-	if row.sameContent(stored) {
-		return isStored
+	switch {
+	case !row.sameContent(stored):
+		return isChanged
+	case row.id != stored.id:
+		return isRewritten
 	}
-	return isChanged
+	return isStored
 }
 
 // follow compares a later row of a stream with the next stored events, of which it keeps so many
@@ -113,7 +117,7 @@ func (im *importer) follow(c *cursor, row *likeness, window int) (verdict, error
 		c.ahead = append(slices.Clip(c.ahead), page...)
 	}
 	for i, stored := range c.ahead {
-		isSame := row.sameContent(&stored) && isDerived(row.id) && isDerived(stored.id) && (row.micros != 0 || i == 0)
+		isSame := row.sameContent(&stored) && !row.hasOwnUUID && isDerived(stored.id) && (row.micros != 0 || i == 0)
 		if isSame || stored.id == row.id {
 			if i > 0 && isDerived(c.ahead[i-1].id) {
 				passed := c.ahead[i-1]

@@ -34,7 +34,7 @@ func (o *overlap) decide(f *File) error {
 		cause = fmt.Sprintf("the file was imported before (%s); ", o.earlier[i].describe())
 	}
 	return firn.Errorf(firn.ErrConflict, "%s: nothing was stored: %sthis row may be an event that an earlier import has stored with other content, at another time or under another name (%s like this). "+
-		"Give --similar skip if such rows are the stored events, which then stay as they are, or --similar append if they are new events",
+		"Give --similar skip if such rows are the stored events, which then stay as they are, or --similar append if they are new events that belong after the stored ones",
 		o.similar.first, cause, count(o.similar.count, "row"))
 }
 

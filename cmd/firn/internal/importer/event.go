@@ -54,6 +54,7 @@ type Version struct {
 // Identity says how an event can be recognised among those that are stored.
 type Identity struct {
 	Derived      bool   // its id comes from its content, or did under the legacy rules
+	HashedID     bool   // its id is a hash of a text, which is also in its metadata
 	InTable      bool   // it is a row that a spreadsheet may have rewritten
 	Redelivered  bool   // its source can deliver it again, with other metadata
 	FormerStream string // its stream without --category, or under the legacy rules; "": the same

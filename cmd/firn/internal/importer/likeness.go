@@ -20,6 +20,7 @@ type likeness struct {
 	eventType, data, details uint64 // hashes; details: the metadata and the tags; data 0: none
 	undated                  uint64 // a hash of the data without the times in it
 	micros                   int64  // when it occurred; 0: not known
+	hasOwnUUID               bool   // a row that is no other event, however equal
 	revision                 firn.Revision
 }
 

@@ -144,22 +144,36 @@ func (o *overlap) compare(f *File) error {
 	return nil
 }
 
+// judge counts a row as found, as similar or as an echo, unless it is new.
 func (o *overlap) judge(e *Event) error {
 	d := &e.Draft
-	row := likenessOf(d.ID, d.Type, d.Data, d.Metadata, d.Tags, d.Occurred)
-	if row.micros != 0 {
-		o.earliest = min(o.earliest, row.micros)
+	if !d.Occurred.IsZero() {
+		o.earliest = min(o.earliest, d.Occurred.UnixMicro())
 	}
+	if c, seen := o.cursors[e.Stream]; seen && c == nil {
+		return nil
+	}
+	row := likenessOf(d.ID, d.Type, d.Data, d.Metadata, d.Tags, d.Occurred)
+	row.hasOwnUUID = !e.Identity.Derived && !e.Identity.HashedID
 	c, v, err := o.locate(e, &row)
 	if err != nil || v == isNew {
 		return err
 	}
+	// Equal rows can differ only by their versions, which the stored events do not hold.
+	if version := &e.Version; version.Column != "" && v != isStored && v != isChanged {
+		isRevision := !version.Sparse && !o.im.AllowGaps && !o.im.IgnoreVersions
+		if isRevision && version.Number-version.First > int64(c.last.revision) {
+			return nil
+		}
+		if !isRevision && v == isRewritten && e.Identity.Derived {
+			v = isSimilar
+		}
+	}
 	isDoubtful, isRenamed := v == isSimilar || v == isEcho, c.stream != e.Stream
-	isNextVersion := e.Version.Column != "" && e.Version.Number-e.Version.First > int64(c.last.revision)
 	switch {
 	case isDoubtful && !e.Identity.Derived: // its own id says that it is another event
 		return nil
-	case (isDoubtful || isRenamed) && (isNextVersion || e.Number <= o.im.first.Line):
+	case (isDoubtful || isRenamed) && e.Number <= o.im.first.Line: // an earlier run has decided
 		return nil
 	case isRenamed && v != isEcho: // the user may want it under the new name too
 		v = isSimilar
@@ -179,7 +193,7 @@ func (o *overlap) judge(e *Event) error {
 	default:
 		o.found++
 	}
-	if v == isStored || o.im.Similar == SkipSimilar {
+	if v == isStored || v == isRewritten || o.im.Similar == SkipSimilar {
 		o.stored.add(e.Number)
 	}
 	return nil
@@ -188,19 +202,18 @@ func (o *overlap) judge(e *Event) error {
 // locate looks for a row in its stream, or under the name that other flags have given the stream.
 func (o *overlap) locate(e *Event, row *likeness) (c *cursor, v verdict, err error) {
 	c, seen := o.cursors[e.Stream]
-	switch {
-	case !seen:
+	if !seen {
 		stream := strings.Clone(e.Stream)
 		c, v, err = o.im.find(stream, row)
 		if former := e.Identity.FormerStream; c == nil && err == nil && former != "" {
 			c, v, err = o.im.find(strings.Clone(former), row)
 		}
 		o.cursors[stream] = c
-	case c != nil:
-		window := min(max(4, aheadEvents/len(o.cursors)), pageEvents)
-		if v, err = o.im.follow(c, row, window); v == isSimilar && o.im.Similar != AppendSimilar {
-			c.pass()
-		}
+		return c, v, err
+	}
+	window := min(max(4, aheadEvents/len(o.cursors)), pageEvents)
+	if v, err = o.im.follow(c, row, window); v == isSimilar && o.im.Similar != AppendSimilar {
+		c.pass()
 	}
 	return c, v, err
 }

@@ -37,6 +37,7 @@ func (c *conversion) givenID() error {
 	id, ok := parseGUID(text)
 	if !ok && text != "" {
 		id = firn.NameID(idNamespace, text)
+		c.event.Identity.HashedID = true
 		c.keep(fieldID)
 	}
 	c.event.Draft.ID = id

@@ -35,7 +35,7 @@ func (c *conversion) stream() error {
 		name = c.categorise(name, aggregate)
 	}
 	if isGUID(name) && !c.is(firnRead) {
-		c.event.Note = bareGUIDNote
+		c.warn(bareGUIDNote)
 	}
 	if tenant := c.tenant(); tenant != "" {
 		name += tenant // two tenants can have streams with the same id

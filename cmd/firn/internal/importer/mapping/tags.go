@@ -30,7 +30,7 @@ func (c *conversion) tags() error {
 		} else if c.is(firnRead) {
 			return fmt.Errorf("column tags: %w", err)
 		} else { // the column may mean something else
-			c.event.Note = "the column tags does not hold valid tags, so such events get none; --tags tags says why and refuses them, --tags = takes no tags"
+			c.warn("the column tags does not hold valid tags, so such events get none; --tags tags says why and refuses them, --tags = takes no tags")
 		}
 	}
 	if c.is(kurrentDB) {
@@ -55,9 +55,9 @@ func addTags(e *importer.Event, sources []string, row *Row) error {
 			return fmt.Errorf("--tags %s: %w", source, err)
 		}
 		if !found {
-			e.Note = fmt.Sprintf("--tags %s finds no value here; such events do not get that tag", source)
+			e.Warnings = append(e.Warnings, fmt.Sprintf("--tags %s finds no value here; such events do not get that tag", source))
 		} else if slices.ContainsFunc(tags, formattedNumber.MatchString) {
-			e.Note = fmt.Sprintf("--tags %s takes numbers as they are written: 1012.0 and 1,012 do not give the tag for 1012", source)
+			e.Warnings = append(e.Warnings, fmt.Sprintf("--tags %s takes numbers as they are written: 1012.0 and 1,012 do not give the tag for 1012", source))
 		}
 	}
 	return nil
