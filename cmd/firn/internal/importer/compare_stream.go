@@ -133,12 +133,16 @@ func (c *comparison) explainUnmatched(s *streamComparison) error {
 			s.remarks[remarkRemoved] = true
 			return true, nil
 		}
-		isElsewhere, err := c.isElsewhere(firn.ID(key[len(prefix)+1:]))
+		other, err := c.streamWith(firn.ID(key[len(prefix)+1:]))
 		switch {
 		case err != nil:
 			return false, err
-		case isElsewhere:
-			s.remarks[remarkElsewhere] = true
+		case other != "" && r.Revision >= 0 && s.last >= 0:
+			s.fail("some of its events are in Firn as %q", other)
+		case other != "":
+			if s.remarks[remarkElsewhere] = true; r.Revision >= 0 {
+				c.renamed[s.name] = other
+			}
 		case isTaken && r.Compacted:
 			s.remarks[remarkDeleted] = true
 		case isTaken && r.StandIn:
@@ -152,15 +156,16 @@ func (c *comparison) explainUnmatched(s *streamComparison) error {
 	})
 }
 
-func (c *comparison) isElsewhere(id firn.ID) (found bool, err error) {
+// streamWith returns a stream of Firn that has an id; "": none has.
+func (c *comparison) streamWith(id firn.ID) (stream string, err error) {
 	if id.IsZero() { // the row is wrong
-		return false, nil
+		return "", nil
 	}
-	err = c.readStore(c.ctx, firn.Query{ID: id}, func(*firn.Event) error {
-		found = true
+	err = c.readStore(c.ctx, firn.Query{ID: id}, func(e *firn.Event) error {
+		stream = e.Stream
 		return nil
 	})
-	return found, err
+	return stream, err
 }
 
 func (c *comparison) addMissing(stream string, r *sourceRow) error {

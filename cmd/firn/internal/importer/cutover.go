@@ -129,7 +129,7 @@ func (c *copier) refuseHeld() error {
 		if err != nil {
 			return err
 		}
-		gap = cmp.Or(gap, fmt.Errorf("stream %q has an earlier event that was written after the import had come to its end", stream))
+		gap = cmp.Or(c.wouldSplit(stream), gap, fmt.Errorf("stream %q has an earlier event that was written after the import had come to its end", stream))
 		c.refuse(c.read.Line, e.Place, gap) // a strict import ends here too
 	}
 	return nil

@@ -58,5 +58,6 @@ type Identity struct {
 	InTable      bool   // it is a row that a spreadsheet may have rewritten
 	Redelivered  bool   // its source can deliver it again, with other metadata
 	FormerStream string // its stream without --category, or under the legacy rules; "": the same
+	Unique       bool   // its source gives its id to no event of another stream
 	Stored       bool   // an earlier import has stored it
 }

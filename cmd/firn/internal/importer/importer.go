@@ -46,7 +46,6 @@ type importer struct {
 	began time.Time
 
 	isLive     bool          // the input is a Source
-	overlaps   bool          // see progress
 	headBefore firn.Position // of the store, when this run began
 
 	stream   string           // holds the progress
@@ -129,8 +128,7 @@ func (im *importer) take(before mark, e *Event) error {
 		next.draft, next.old, next.redelivered = e.Draft, e.Identity.Stored, e.Identity.Redelivered
 		next.time, next.late = im.clock.timeFor(e, im.Now())
 		next.revision, next.compacted, next.standIn = im.revisionOf(e), e.Version.Compacted, e.StandsFor != ""
-		mayBeTaken := im.isLive && isFirstOfStream && im.headBefore > 0 // its revision
-		next.mayCollide = im.overlaps || mayBeTaken || next.compacted || next.standIn
+		next.mayCollide = im.mayCollide(e, isFirstOfStream)
 		if next.standIn {
 			im.skipped.add(e.StandsFor, e.Place)
 		}

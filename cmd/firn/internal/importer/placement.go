@@ -22,6 +22,30 @@ type placement struct {
 	refusal   error
 }
 
+// findOverlap decides, when an import begins or starts again, whether it has to look for its events
+// in the store.
+func (im *importer) findOverlap() error {
+	p := &im.progress
+	if p.Line > 0 && !p.Anew {
+		return nil
+	}
+	found, err := im.readEvents(firn.Query{All: true, Limit: 1})
+	if p.Overlaps = len(found) > 0; errors.Is(err, firn.ErrForbidden) { // a user may append without reading
+		p.Overlaps, err = im.isLive && im.Again, nil
+	}
+	return err
+}
+
+// mayCollide reports whether the store can have an event, or another at its revision, without
+// refusing it.
+func (im *importer) mayCollide(e *Event, isFirstOfStream bool) bool {
+	if e.Version.Compacted || e.StandsFor != "" {
+		return true
+	}
+	isTraceable := im.isLive || e.Identity.Unique && im.Similar != AppendSimilar
+	return isTraceable && (im.progress.Overlaps || isFirstOfStream && im.headBefore > 0)
+}
+
 // checkPlaces marks the entries that the store has already, under whatever name, and refuses
 // those whose revision belongs to another event. The store itself recognises a repetition only
 // within a stream, and a stream's name can change from one import to the next. With an error,
@@ -33,7 +57,7 @@ func (im *importer) checkPlaces(entries []entry) (int, error) {
 	for i := range entries {
 		if e := &entries[i]; e.mayCollide && !e.wrong && !im.blocked[e.stream] {
 			group.Go(func() (err error) {
-				if places[i], err = im.placeOf(e); errors.Is(err, firn.ErrForbidden) && !im.overlaps {
+				if places[i], err = im.placeOf(e); errors.Is(err, firn.ErrForbidden) && !(im.isLive && im.Again) {
 					return nil // a user may append without reading
 				}
 				return err
@@ -47,11 +71,14 @@ func (im *importer) checkPlaces(entries []entry) (int, error) {
 	for i := range entries {
 		e, p := &entries[i], &places[i]
 		e.old = e.old || p.isStored || p.elsewhere != ""
+		if p.elsewhere != "" && !im.isLive { // the comparison says so for a source
+			im.warnings.add("the event is stored already, under the name that its stream had in an earlier import", e.place)
+		}
 		if p.elsewhere != "" && e.revision >= 0 {
 			im.renamed[e.stream] = p.elsewhere
 		}
-		if before := im.renamed[e.stream]; before != "" && !e.old && !e.wrong {
-			p.refusal = fmt.Errorf("the earlier events of stream %q are in Firn as %q, and names cannot change; restore the name or the flags that gave it, or import into a new store", e.stream, before)
+		if split := im.wouldSplit(e.stream); split != nil && !e.old && !e.wrong {
+			p.refusal = split
 		}
 		if p.refusal != nil && !refused[e.stream] && !im.blocked[e.stream] {
 			refused[e.stream], e.wrong = true, true
@@ -64,8 +91,17 @@ func (im *importer) checkPlaces(entries []entry) (int, error) {
 	return len(entries), nil
 }
 
+// wouldSplit refuses new events for a stream that Firn has under another name.
+func (im *importer) wouldSplit(stream string) error {
+	before := im.renamed[stream]
+	if before == "" {
+		return nil
+	}
+	return fmt.Errorf("the earlier events of stream %q are in Firn as %q, and names cannot change; restore the name or the flags that gave it, or import into a new store", stream, before)
+}
+
 func (im *importer) placeOf(e *entry) (p placement, err error) {
-	if im.overlaps || e.compacted || e.standIn {
+	if im.progress.Overlaps || e.compacted || e.standIn {
 		if p, err = im.findByID(e); err != nil || p.isStored || p.elsewhere != "" || p.refusal != nil {
 			return p, err
 		}
@@ -119,7 +155,7 @@ func (im *importer) findByID(e *entry) (p placement, err error) {
 			case stored.Stream == e.stream:
 				p = placement{isStored: true}
 				return nil
-			case stored.Position > im.headBefore, !im.overlaps:
+			case stored.Position > im.headBefore, !im.progress.Overlaps:
 			case stored.Type == e.draft.Type && bytes.Equal(stored.Data, e.draft.Data):
 				p = placement{elsewhere: stored.Stream}
 			case p.elsewhere == "":

@@ -31,7 +31,7 @@ type progress struct {
 	Rules   int      `json:"rules,omitempty"`    // see currentRules
 
 	Held     int  `json:"held,omitempty"`     // see mark
-	Overlaps bool `json:"overlaps,omitempty"` // the store had events when the import from a Source began
+	Overlaps bool `json:"overlaps,omitempty"` // the store had events when the import began; see findOverlap
 }
 
 // currentRules numbers the rules by which rows become events. Progress without a number was

@@ -3,8 +3,6 @@ package importer
 import (
 	"bytes"
 	"encoding/binary"
-	"encoding/gob"
-	"errors"
 	"strings"
 
 	"github.com/firndb/firn/cmd/firn/internal/importer/scratch"
@@ -16,6 +14,7 @@ import (
 //	value  the event; empty: it is announced, and has not come yet
 type queues struct {
 	disk    scratch.Map
+	codec   eventCodec
 	streams map[string]*queue // only those with keys
 	held    int               // events in all queues
 }
@@ -37,12 +36,6 @@ func queueKey(stream string, version int64, number int) []byte {
 }
 
 func numberOfKey(key []byte) int { return int(binary.BigEndian.Uint64(key[len(key)-8:])) }
-
-// heldEvent is an event on disk.
-type heldEvent struct {
-	Event Event
-	Err   string
-}
 
 func (qs *queues) set(stream string, key, value []byte) (*queue, error) {
 	q := qs.streams[stream]
@@ -75,12 +68,8 @@ func (qs *queues) holds(e *Event) (bool, error) {
 
 // hold puts an event into its queue, and reports whether it is the first there.
 func (qs *queues) hold(e *Event) (isFirst bool, err error) {
-	held := heldEvent{Event: *e}
-	if held.Event.Err, held.Event.Text = nil, nil; e.Err != nil {
-		held.Err = e.Err.Error()
-	}
-	var value bytes.Buffer
-	if err := gob.NewEncoder(&value).Encode(&held); err != nil {
+	value, err := qs.codec.encode(e)
+	if err != nil {
 		return false, err
 	}
 	key := queueKey(e.Stream, e.Version.Number, e.Number)
@@ -88,7 +77,7 @@ func (qs *queues) hold(e *Event) (isFirst bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	q, err := qs.set(e.Stream, key, value.Bytes())
+	q, err := qs.set(e.Stream, key, value)
 	if before != nil {
 		q.announced--
 	}
@@ -96,15 +85,6 @@ func (qs *queues) hold(e *Event) (isFirst bool, err error) {
 	qs.held++
 	q.highest = max(q.highest, e.Version.Number)
 	return bytes.Equal(key, q.head), err
-}
-
-func decodeHeld(value []byte) (*Event, error) {
-	var held heldEvent
-	err := gob.NewDecoder(bytes.NewReader(value)).Decode(&held)
-	if held.Err != "" {
-		held.Event.Err = errors.New(held.Err)
-	}
-	return &held.Event, err
 }
 
 // release removes a stream's events in order and passes each to do, up to one that is only
@@ -115,7 +95,7 @@ func (qs *queues) release(stream string, mustWait func(*Event) (bool, error), do
 		if q.head = bytes.Clone(key); len(value) == 0 {
 			return false, nil
 		}
-		e, err := decodeHeld(value)
+		e, err := qs.codec.decode(value)
 		if err != nil {
 			return false, err
 		}
@@ -139,7 +119,7 @@ func (qs *queues) release(stream string, mustWait func(*Event) (bool, error), do
 func (qs *queues) first(stream string) (e *Event, err error) {
 	err = qs.disk.Each(streamKey(stream), qs.streams[stream].head, func(_, value []byte) (more bool, err error) {
 		if len(value) > 0 {
-			e, err = decodeHeld(value)
+			e, err = qs.codec.decode(value)
 		}
 		return e == nil, err
 	})

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/firndb/firn"
@@ -39,10 +40,11 @@ type Stopped struct {
 func (s Stopped) Error() string { return s.Where + ": " + s.Err.Error() }
 func (s Stopped) Unwrap() error { return s.Err }
 
-// deadEnd is an error that the same command would only meet again.
-type deadEnd struct{ error }
+// DeadEnd is an error that the same command would only meet again.
+type DeadEnd struct{ Err error }
 
-func (d deadEnd) Unwrap() error { return d.error }
+func (d DeadEnd) Error() string { return d.Err.Error() }
+func (d DeadEnd) Unwrap() error { return d.Err }
 
 // strictStop ends a strict import. It is the number of the wrong record.
 type strictStop int
@@ -73,7 +75,7 @@ func (im *importer) wrongShown() int {
 // stopped returns the error for an import that ends early because of err.
 func (im *importer) stopped(err error) error {
 	wrong, isStrict := err.(strictStop)
-	_, isDeadEnd := err.(deadEnd)
+	_, isDeadEnd := errors.AsType[DeadEnd](err)
 	switch {
 	case im.DryRun:
 		return fmt.Errorf("the dry run stopped: %w", err)

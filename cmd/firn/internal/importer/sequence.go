@@ -122,6 +122,9 @@ func (im *importer) surveyFile(f *File) error {
 	if f.Once || !f.Versioned {
 		return nil
 	}
+	if err := im.findOverlap(); err != nil {
+		return err
+	}
 	s := im.newSurvey()
 	for e, err := range f.Events {
 		if im.ctx.Err() != nil {

@@ -94,3 +94,19 @@ func TestACorrectedRowReleasesItsSuccessors(t *testing.T) {
 		t.Errorf("%s, %+v\n%s", typesOf(t, db), r, notes)
 	}
 }
+
+func TestALaterExportHasRenamedAStream(t *testing.T) {
+	const rails = "event_id,event_type,data,metadata,created_at,stream,position\n%032d,Paid,{},,2020-01-01 09:00,%s,\n"
+	db := importtest.NewStore()
+	run(t, db, fmt.Sprintf(rails, 1, "all"), plain)
+	if r, notes := run(t, db, fmt.Sprintf(rails, 1, "Order-1"), plain); r.AlreadyStored != 1 || !strings.Contains(notes, "in an earlier import") {
+		t.Errorf("%+v\n%s", r, notes)
+	}
+
+	const marten = "seq_id,id,stream_id,version,type,data,is_archived\n1,%032d,a-1,1,Old,{},%s\n"
+	run(t, db, fmt.Sprintf(marten, 2, "f"), plain)
+	reused := fmt.Sprintf(marten+"2,%032d,a-1,1,New,{},f\n", 2, "t", 3)
+	if _, notes := run(t, db, reused, plain); typesOf(t, db) != "Paid Old" || !strings.Contains(notes, "has used its name again") {
+		t.Errorf("%s\n%s", typesOf(t, db), notes)
+	}
+}

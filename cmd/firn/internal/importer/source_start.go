@@ -2,7 +2,6 @@ package importer
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -11,7 +10,7 @@ import (
 
 // start finds out where the import continues, and whether it may. own is the progress that --again
 // has set aside, or nil.
-func (c *copier) start(ctx context.Context, own *progress) (err error) {
+func (c *copier) start(ctx context.Context, own *progress) error {
 	p := &c.progress
 	if p.Line > 0 && p.Cursor == "" {
 		return firn.Errorf(firn.ErrConflict, "the name %s belongs to the import of a file (%s); give another --name", c.result.Name, textfile.ShownPath(p.File))
@@ -21,11 +20,10 @@ func (c *copier) start(ctx context.Context, own *progress) (err error) {
 		if err := c.checkEarlierImports(own); err != nil {
 			return err
 		}
-		if p.Overlaps, err = c.storeHasEvents(); err != nil {
-			return err
-		}
 	}
-	c.overlaps = p.Overlaps
+	if err := c.findOverlap(); err != nil {
+		return err
+	}
 	if own != nil && own.Dated && c.KeepTime {
 		if err := c.resumeClock(); err != nil {
 			return err
@@ -72,25 +70,10 @@ func (c *copier) resumeClock() error {
 	return err
 }
 
-// storeHasEvents reports whether an import that begins has to look for its events in the store.
-func (c *copier) storeHasEvents() (has bool, err error) {
-	err = c.retry(func(ctx context.Context) error {
-		for _, err := range c.db.Read(ctx, firn.Query{All: true, Limit: 1, Raw: true}) {
-			has = err == nil
-			return err
-		}
-		return nil
-	})
-	if errors.Is(err, firn.ErrForbidden) { // a user may append without reading
-		return c.Again, nil
-	}
-	return has, err
-}
-
 // checkRules stops an import that began under the legacy rules, if these store an event wrongly.
 func (im *importer) checkRules(e *Event) error {
 	if e.LegacyFault == "" || !im.progress.isLegacy() {
 		return nil
 	}
-	return deadEnd{firn.Errorf(firn.ErrConflict, "%s: this import was begun by an earlier release of Firn, which %s; it cannot be continued, so import into a new store", e.Place, e.LegacyFault)}
+	return DeadEnd{firn.Errorf(firn.ErrConflict, "%s: this import was begun by an earlier release of Firn, which %s; it cannot be continued, so import into a new store", e.Place, e.LegacyFault)}
 }

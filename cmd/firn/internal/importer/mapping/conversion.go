@@ -99,6 +99,7 @@ func (c *conversion) convert() error {
 		identity.Derived, d.ID = true, c.contentID()
 	}
 	c.warnOfColumns()
+	identity.Unique = !identity.Derived && c.options.ID == "" && (c.is(marten) || c.is(rails) || c.is(messageDB))
 	if c.is(marten) {
 		c.martenState()
 	} else if c.is(rails) {

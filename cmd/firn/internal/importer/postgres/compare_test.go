@@ -121,7 +121,9 @@ func TestOtherFlagsDoNotSplitAStream(t *testing.T) {
 	db.mapping.Category = "cart"
 	db.mustImport(store, again)
 	db.put(3, "a:3")
-	db.importFails(store, `the earlier events of stream "cart-a" are in Firn as "a"`, again)
+	const split = `the earlier events of stream "cart-a" are in Firn as "a"`
+	db.importFails(store, split)
+	db.importFails(store, split, again)
 	wantStreams(t, store, "a/0:v1 a/1:v2")
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/importer"
 	"github.com/firndb/firn/cmd/firn/internal/importer/mapping"
 )
 
@@ -63,8 +64,8 @@ func (s *source) checkIdentity(ctx context.Context) error {
 		isSame = server == i.server || i.wasGone
 	}
 	if !isSame {
-		return firn.Errorf(firn.ErrConflict, "%s does not have the event %s as number %d, which was imported last: it was deleted, or the database was restored to an earlier state; "+
-			"--again reads it from the beginning and compares; if it is another database, give this import a --name of its own", s.Name(), i.id, i.number)
+		return importer.DeadEnd{Err: firn.Errorf(firn.ErrConflict, "%s does not have the event %s as number %d, which was imported last: it was deleted, or the database was restored to an earlier state; "+
+			"--again reads it from the beginning and compares; if it is another database, give this import a --name of its own", s.Name(), i.id, i.number)}
 	}
 	if i.server != "" && server != i.server {
 		if err := s.table.inspect(ctx, s.db); err != nil {
