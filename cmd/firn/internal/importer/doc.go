@@ -7,6 +7,9 @@
 // A stream's own order wins over the input's: see sequence.go. An import from a running store ends
 // with a comparison of both sides: see compare.go.
 //
+// Before a file is imported, its rows are compared with what earlier imports have stored, since a
+// row without an id gets another one when it is edited; see overlap.
+//
 // The packages below this one:
 //
 //	file      recognises a file's compression, encoding and format, and splits it into rows

@@ -52,6 +52,7 @@ func (s *source) readPage(ctx context.Context) (events []importer.Event, err err
 		return nil, err
 	}
 	s.pageRows = pageRows
+	isFirstPage := s.passed == 0
 	for i := range rows {
 		r := &rows[i]
 		isUnscanned := s.unscanned > 0 && r.number >= s.unscanned
@@ -69,6 +70,9 @@ func (s *source) readPage(ctx context.Context) (events []importer.Event, err err
 			e.Cursor = s.identity.cursor()
 			events = append(events, e)
 		}
+	}
+	if err := s.mapper.CheckPaths(false); isFirstPage && err != nil {
+		return nil, firn.Errorf(firn.ErrInvalid, "%s: in its first %d rows, %v", s.Name(), len(events), err)
 	}
 	return events, nil
 }

@@ -122,3 +122,12 @@ func TestTagsOfMarten(t *testing.T) {
 		t.Errorf("the first two events have the tags %s", got)
 	}
 }
+
+func TestAPathThatFindsNothing(t *testing.T) {
+	t.Parallel()
+	db, store := newDatabase(t, "marten_keys"), importtest.NewStore()
+	db.put(1, "a-1:1 a-1:2")
+	db.mapping.Data = "data.ordre"
+	db.importFails(store, `--data data.ordre finds nothing: "data" has the members`)
+	wantStreams(t, store, "")
+}
