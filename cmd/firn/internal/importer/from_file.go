@@ -40,7 +40,7 @@ func FromFile(ctx context.Context, db Store, f *File, o Options) (*Result, error
 	im := newImporter(ctx, db, o, nameOf(f, &o), f.Path, f.Unit)
 	defer im.queues.clear()
 	var stored bitset
-	err := im.beginAfter(filepath.Base(f.Path), func(own *progress) (err error) {
+	err := im.begin(filepath.Base(f.Path), func(own *progress) (err error) {
 		stored, err = im.prepare(f, own)
 		return err
 	})

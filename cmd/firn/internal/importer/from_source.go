@@ -35,7 +35,7 @@ func FromSource(ctx context.Context, db Store, source Source, o Options) (*Resul
 	defer im.queues.clear()
 	im.isLive = true
 	c := &copier{importer: im, source: source, patient: o.Follow}
-	if err := c.beginAfter(c.input, func(own *progress) error { return c.start(ctx, own) }); err != nil {
+	if err := c.begin(c.input, func(own *progress) error { return c.start(ctx, own) }); err != nil {
 		return nil, err
 	}
 	if c.lost > 0 {

@@ -57,14 +57,9 @@ type identifier interface {
 }
 
 // begin opens the import's progress. A user who may not use the stream that all users share has
-// one of their own.
-func (im *importer) begin(file string) error {
-	return im.beginAfter(file, func(*progress) error { return nil })
-}
-
-// beginAfter is like begin, but calls check before it stores anything. own is the progress that
-// --again has set aside, or nil.
-func (im *importer) beginAfter(file string, check func(own *progress) error) error {
+// one of their own. It calls check before it stores anything; own is the progress that --again has
+// set aside, or nil.
+func (im *importer) begin(file string, check func(own *progress) error) error {
 	err := im.openProgress(file, check)
 	db, ok := im.db.(identifier)
 	if !ok || !errors.Is(err, firn.ErrForbidden) {
