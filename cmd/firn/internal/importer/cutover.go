@@ -28,7 +28,7 @@ func (c *copier) finish(ctx context.Context) (*Result, error) {
 	case c.Follow && !activity.isQuiet():
 		return result, Stopped{"no cut-over", fmt.Errorf("%s; stop its writers first", busy)}
 	case found.wrong.count > 0:
-		return result, fmt.Errorf("Firn and %s differ in %s; stored events cannot be changed, so import into a new store", c.input, &found.wrong)
+		return result, fmt.Errorf("%s and Firn differ in %s; stored events cannot be changed, so import into a new store", c.input, &found.wrong)
 	case found.absent > 0:
 		return result, Stopped{"not complete", fmt.Errorf("%s keeps getting events under numbers that the import has passed", c.input)}
 	}

@@ -159,7 +159,7 @@ func (im *importer) findByID(e *entry) (p placement, err error) {
 			case stored.Type == e.draft.Type && bytes.Equal(stored.Data, e.draft.Data):
 				p = placement{elsewhere: stored.Stream}
 			case p.elsewhere == "":
-				p.refusal = fmt.Errorf("Firn has its id %s in stream %q, with other content; give the flags of that import, or import into a new store", stored.ID, stored.Stream)
+				p.refusal = fmt.Errorf("its id %s is in the stream %q of Firn, with other content; give the flags of that import, or import into a new store", stored.ID, stored.Stream)
 			}
 		}
 		return nil
