@@ -110,3 +110,12 @@ func TestALaterExportHasRenamedAStream(t *testing.T) {
 		t.Errorf("%s\n%s", typesOf(t, db), notes)
 	}
 }
+
+func TestLiveEventsContinueAnArchivedStream(t *testing.T) {
+	const marten = "seq_id,stream_id,version,type,data,is_archived\n1,a-1,1,Old,{},t\n2,a-1,2,New,{},f\n"
+	db := importtest.NewStore()
+	_, notes := run(t, db, marten, plain)
+	if events := importtest.Events(t, db); len(events) != 2 || events[0].Stream != "a-1" {
+		t.Errorf("%s%s", importtest.Listing(t, db), notes)
+	}
+}

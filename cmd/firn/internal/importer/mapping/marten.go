@@ -1,6 +1,7 @@
 package mapping
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -26,7 +27,7 @@ func IsCompacted(eventType string) bool {
 type martenFile struct {
 	layout                        *layout
 	archived, skipped, dotNetType int              // columns of that layout; -1: none
-	uses                          map[string]uint8 // by a stream's id and tenant; see usedLive
+	uses                          map[string]idUse // by a stream's id and tenant
 }
 
 func (c *conversion) martenColumns() *martenFile {
@@ -58,11 +59,9 @@ func (c *conversion) tenant() string {
 	return ""
 }
 
-// The ways in which a file uses a stream's id.
-const (
-	usedLive = 1 << iota
-	usedArchived
-)
+// idUse has the versions that a file gives a stream's id; 0: none. If live events only continue
+// the archived ones, they are one stream.
+type idUse struct{ lastArchived, firstLive int64 }
 
 // isArchivedAndReused reports whether the row's stream is archived, and a live one has the same
 // id. Marten allows that if archived streams have their own partition. For a file, the answer is
@@ -75,16 +74,18 @@ func (c *conversion) isArchivedAndReused() bool {
 	if m.archived < 0 {
 		return false
 	} else if m.uses == nil {
-		m.uses = map[string]uint8{}
+		m.uses = map[string]idUse{}
 	}
-	id, use := c.text(fieldStream)+c.tenant(), uint8(usedLive)
-	if c.isSet(m.archived) {
-		use = usedArchived
+	id, isArchived := c.text(fieldStream)+c.tenant(), c.isSet(m.archived)
+	version, _ := strconv.ParseInt(c.text(fieldVersion), 10, 64) // a wrong one is refused later
+	use := m.uses[id]
+	if isArchived {
+		use.lastArchived = max(use.lastArchived, version)
+	} else if use.firstLive == 0 || version < use.firstLive {
+		use.firstLive = version
 	}
-	if m.uses[id]&use == 0 {
-		m.uses[strings.Clone(id)] |= use
-	}
-	return use == usedArchived && m.uses[id]&usedLive != 0
+	m.uses[strings.Clone(id)] = use
+	return isArchived && 0 < use.firstLive && use.firstLive <= use.lastArchived
 }
 
 // martenState applies what Marten has done to a row since it was appended.
