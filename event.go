@@ -1,6 +1,9 @@
 package firn
 
 import (
+	"bytes"
+	"context"
+	"encoding/json"
 	"iter"
 	"time"
 )
@@ -98,3 +101,133 @@ func (e *Event) Types() iter.Seq[string] {
 // stop or save a checkpoint must do so only here, or they see a part of an
 // atomic append.
 func (e *Event) AppendEnd() bool { return e.Index+1 == e.Count }
+
+// The types of events that point elsewhere, as KurrentDB's clients write them. They
+// are the only types beginning with '$' that can be appended. They are stored and read
+// like any other event.
+const (
+	TypeLink       = "$>" // the data is revision@stream
+	TypeStreamLink = "$@" // the data is a stream's name
+)
+
+// cause holds the ids that a context gives to the drafts appended under it.
+type cause struct{ correlation, causation string }
+
+type causeKey struct{}
+
+// CausedBy returns a context for appending the effects of event e. A draft
+// without a causation id gets the id of e. A draft without a correlation id
+// gets the correlation id of e, or the id of e if it has none. "firn trace"
+// follows these ids.
+func CausedBy(ctx context.Context, e *Event) context.Context {
+	c := cause{correlation: e.CorrelationID, causation: e.ID.String()}
+	if c.correlation == "" {
+		c.correlation = c.causation
+	}
+	return context.WithValue(ctx, causeKey{}, c)
+}
+
+// Correlated returns a context under which drafts without a correlation id get
+// this one. It leaves the causation id as [CausedBy] set it.
+func Correlated(ctx context.Context, correlation string) context.Context {
+	c, _ := ctx.Value(causeKey{}).(cause)
+	c.correlation = correlation
+	return context.WithValue(ctx, causeKey{}, c)
+}
+
+// Complete fills in what a draft leaves out: a new id, and the correlation and
+// causation ids of the context (see [CausedBy]). Every [Store] calls it for
+// each draft that it appends.
+func (d *Draft) Complete(ctx context.Context) {
+	if d.ID.IsZero() {
+		d.ID = NewID()
+	}
+	c, ok := ctx.Value(causeKey{}).(cause)
+	if !ok {
+		return
+	}
+	if d.CausationID == "" {
+		d.CausationID = c.causation
+	}
+	if d.CorrelationID == "" {
+		d.CorrelationID = c.correlation
+	}
+}
+
+// SetActor records in the draft's metadata who caused the event, as the member
+// "actor". Empty metadata becomes an object. Metadata that already has the
+// member, or is not a JSON object, is left as it is. This is what the caller
+// claims; [Event.Actor] is the user that the store authenticated.
+func (d *Draft) SetActor(actor string) {
+	if actor == "" {
+		return
+	}
+	name, err := json.Marshal(actor)
+	if err != nil {
+		return // a string always has a JSON form
+	}
+	metadata := bytes.TrimSpace(d.Metadata)
+	if len(metadata) == 0 {
+		metadata = []byte("{}")
+	}
+	var members map[string]json.RawMessage
+	if json.Unmarshal(metadata, &members) != nil || members == nil {
+		return
+	}
+	if _, said := members["actor"]; said {
+		return
+	}
+	with := append([]byte(nil), metadata[:len(metadata)-1]...)
+	if len(members) > 0 {
+		with = append(with, ',')
+	}
+	with = append(with, `"actor":`...)
+	d.Metadata = append(append(with, name...), '}')
+}
+
+// SameMetadata reports whether two events have the same metadata, apart from
+// their trace context: the members traceparent and tracestate, which differ
+// each time that an append is sent.
+func SameMetadata(a, b []byte) bool {
+	if bytes.Equal(a, b) {
+		return true
+	}
+	restA, tracedA := withoutTrace(a)
+	restB, tracedB := withoutTrace(b)
+	return (tracedA || tracedB) && bytes.Equal(restA, restB)
+}
+
+// HasTrace reports whether metadata has a trace context.
+func HasTrace(metadata []byte) bool {
+	_, traced := withoutTrace(metadata)
+	return traced
+}
+
+// withoutTrace returns the other members of a JSON object, and whether there is
+// a trace context among them. It returns what is not an object as it is.
+func withoutTrace(metadata []byte) (rest []byte, traced bool) {
+	if !json.Valid(metadata) {
+		return metadata, false
+	}
+	d := json.NewDecoder(bytes.NewReader(metadata))
+	if start, err := d.Token(); err != nil || start != json.Delim('{') {
+		return metadata, false
+	}
+	for d.More() {
+		name, err := d.Token()
+		var value json.RawMessage
+		if err == nil {
+			err = d.Decode(&value)
+		}
+		if err != nil {
+			return metadata, false
+		}
+		if name == "traceparent" || name == "tracestate" {
+			traced = true
+			continue
+		}
+		quoted, _ := json.Marshal(name) // a string
+		rest = append(append(append(append(rest, quoted...), ':'), value...), ',')
+	}
+	return rest, traced
+}

@@ -3,7 +3,9 @@ package firn
 import (
 	"context"
 	"iter"
+	"maps"
 	"slices"
+	"strings"
 )
 
 // Read collects all selected events when the iteration starts, and yields them
@@ -93,4 +95,315 @@ func selects(q Query, e Event) bool {
 		return false
 	}
 	return begins(q.From, e, q.Backwards)
+}
+
+// Stream describes one stream.
+func (m *memory) Stream(ctx context.Context, name string, at Point) (StreamInfo, error) {
+	if err := CheckStreamName(name); err != nil {
+		return StreamInfo{}, err
+	}
+	if err := m.lock(ctx, Consistency{}); err != nil {
+		return StreamInfo{}, err
+	}
+	defer m.mu.Unlock()
+
+	b, err := m.bound(at, name)
+	if err != nil {
+		return StreamInfo{}, err
+	}
+	s := m.status(name, b)
+	if s.next == 0 {
+		return StreamInfo{}, status{}.refusal(name) // also if the name was tombstoned without ever being used
+	}
+	return m.describe(name, s, b, false), nil
+}
+
+// Streams collects the descriptions when the iteration starts.
+func (m *memory) Streams(ctx context.Context, q StreamQuery) iter.Seq2[StreamInfo, error] {
+	return func(yield func(StreamInfo, error) bool) {
+		infos, err := m.list(ctx, q)
+		for _, info := range infos {
+			if err = ctx.Err(); err != nil {
+				break
+			}
+			if !yield(info, nil) {
+				return
+			}
+		}
+		if err != nil {
+			yield(StreamInfo{}, err)
+		}
+	}
+}
+
+func (m *memory) list(ctx context.Context, q StreamQuery) ([]StreamInfo, error) {
+	if err := q.Check(); err != nil {
+		return nil, err
+	}
+	if err := m.lock(ctx, q.Consistency); err != nil {
+		return nil, err
+	}
+	defer m.mu.Unlock()
+
+	b, err := m.bound(q.Bound, "")
+	if err != nil {
+		return nil, err
+	}
+	var infos []StreamInfo
+	for _, name := range slices.Sorted(maps.Keys(m.streams)) {
+		if q.Limit > 0 && uint64(len(infos)) == q.Limit {
+			break
+		}
+		switch {
+		case IsSystem(name) && !q.System,
+			q.Category != "" && Category(name) != q.Category,
+			!strings.HasPrefix(name, q.Prefix),
+			name <= q.After:
+			continue
+		}
+		s := m.status(name, b)
+		matches := func(e Event) bool { return q.Match.Matches(&e) }
+		if s.next > 0 && (q.Match == nil || slices.ContainsFunc(m.streams[name][s.first:s.next], matches)) {
+			infos = append(infos, m.describe(name, s, b, q.Bytes))
+		}
+	}
+	return infos, nil
+}
+
+// describe returns the public form of a status. Bytes is the size of the
+// events' content; a store on disk returns the size that they have there.
+func (m *memory) describe(name string, s status, b bound, bytes bool) StreamInfo {
+	info := StreamInfo{
+		Name: name, State: s.state, Position: b.position, Open: b.open,
+		Revision: s.next - 1,
+		MaxAge:   s.limits.MaxAge, MaxCount: s.limits.MaxCount,
+		Metadata: slices.Clone(s.metadata),
+	}
+	visible := m.streams[name][s.first:s.next]
+	if len(visible) == 0 {
+		return info
+	}
+	info.FirstRevision = s.first
+	info.Events = uint64(len(visible))
+	info.FirstTime, info.LastTime = visible[0].Time, visible[len(visible)-1].Time
+	if bytes {
+		for _, e := range visible {
+			info.Bytes += uint64(len(e.Type) + len(e.Data) + len(e.Metadata))
+		}
+	}
+	return info
+}
+
+// Subscribe looks at each position once, in order, and then waits for new ones.
+// Whether an event is visible is decided when its position is reached.
+func (m *memory) Subscribe(ctx context.Context, q Query) iter.Seq2[Message, error] {
+	return func(yield func(Message, error) bool) {
+		at, err := m.beginning(ctx, q)
+		caughtUp := false
+		for err == nil {
+			var messages []Message
+			messages, at, err = m.after(ctx, q, at)
+			if err == nil && !caughtUp {
+				messages = append(messages, m.mark(CaughtUp, at))
+				caughtUp = true
+			} else if err == nil && sentThrough(messages) < at {
+				messages = append(messages, m.mark(Checkpoint, at))
+			}
+			for _, message := range messages {
+				if !yield(message, nil) {
+					return
+				}
+			}
+			if err == nil {
+				err = m.wait(ctx, at)
+			}
+		}
+		yield(Message{}, err)
+	}
+}
+
+// sentThrough returns the position up to which the messages show that everything was
+// sent.
+func sentThrough(messages []Message) Position {
+	if len(messages) == 0 {
+		return 0
+	}
+	last := &messages[len(messages)-1]
+	if last.Mark != nil {
+		return last.Mark.At
+	}
+	return last.Event.Position
+}
+
+func (m *memory) mark(kind MarkKind, at Position) Message {
+	return Message{Mark: &Mark{Kind: kind, At: at, History: m.history}}
+}
+
+// beginning returns the position after which the subscription starts. That is
+// the head if q.From is a moment in the future.
+func (m *memory) beginning(ctx context.Context, q Query) (Position, error) {
+	if err := q.CheckSubscribe(); err != nil {
+		return 0, err
+	}
+	if err := m.lock(ctx, q.Consistency); err != nil {
+		return 0, err
+	}
+	defer m.mu.Unlock()
+	if err := m.checkHistory(q); err != nil {
+		return 0, err
+	}
+	if err := q.CheckBeginning(m.head(), Revision(len(m.streams[q.Stream]))); err != nil {
+		return 0, err
+	}
+	at := Position(0)
+	for at < m.head() && !started(q, m.log[at]) {
+		at++
+	}
+	return at, nil
+}
+
+func (m *memory) checkHistory(q Query) error {
+	if !q.History.IsZero() && q.History != m.history {
+		return Errorf(ErrOtherHistory, "the position was noted in history %v, this store is in history %v; what was fed from the other one must be built anew", q.History, m.history)
+	}
+	return nil
+}
+
+// started reports whether the subscription includes the event. A revision only
+// counts in the stream that the query names.
+func started(q Query, e Event) bool {
+	if q.From.Kind() == PointRevision {
+		return e.Stream == q.Stream && e.Revision >= q.From.Revision()
+	}
+	return begins(q.From, e, false)
+}
+
+// after returns the messages for the positions after at, and the head that it
+// looked up to. If the stream that is followed is tombstoned, the error says
+// so.
+func (m *memory) after(ctx context.Context, q Query, at Position) ([]Message, Position, error) {
+	if err := m.lock(ctx, Consistency{}); err != nil {
+		return nil, at, err
+	}
+	defer m.mu.Unlock()
+	if q.From.Kind() == PointEnd {
+		q.From = StartPoint() // events that existed when the subscription started are not after at
+	}
+	var messages []Message
+	present := m.present()
+	ofAnyType := q
+	ofAnyType.Types, ofAnyType.TypePrefixes, ofAnyType.Match = nil, nil, nil
+	for _, e := range m.log[at:] {
+		stream, life, changed := LifeOf(&e)
+		switch {
+		case selects(ofAnyType, e) && (q.Stream == "" || q.Stream == e.Stream):
+			if s := m.status(e.Stream, present); q.WantsEvent(&e) && s.first <= e.Revision && e.Revision < s.next {
+				messages = append(messages, Message{Event: e})
+			}
+		case changed && follows(q, stream, life) && (q.From.Kind() == PointRevision || begins(q.From, e, false)):
+			messages = append(messages, Message{Mark: &Mark{Kind: LifeMark, At: e.Position, History: m.history, Stream: stream, Life: life, Time: e.Time, Actor: e.Actor}})
+		}
+	}
+	if q.Stream != "" {
+		if s := m.status(q.Stream, present); s.state == Tombstoned {
+			return messages, m.head(), s.refusal(q.Stream)
+		}
+	}
+	return messages, m.head(), nil
+}
+
+// follows reports whether the subscription gets a mark for a change to stream.
+func follows(q Query, stream string, life Life) bool {
+	limits, _ := life.(Limits)
+	switch {
+	case q.Stream != "":
+		return stream == q.Stream
+	case q.Category != "":
+		return Category(stream) == q.Category && anyPrefix(q.StreamPrefixes, stream) || limits.Category == q.Category
+	}
+	return stream == CategoriesStream || anyPrefix(q.StreamPrefixes, stream)
+}
+
+func (m *memory) wait(ctx context.Context, at Position) error {
+	if err := m.lock(ctx, Consistency{AtLeast: at + 1}); err != nil {
+		return err
+	}
+	m.mu.Unlock()
+	return nil
+}
+
+// SaveSnapshot keeps every snapshot; the model never removes one.
+func (m *memory) SaveSnapshot(ctx context.Context, s Snapshot) error {
+	if err := s.Check(); err != nil {
+		return err
+	}
+	if err := m.lock(ctx, Consistency{}); err != nil {
+		return err
+	}
+	defer m.mu.Unlock()
+	now := m.status(s.Stream, m.present())
+	if err := now.refusal(s.Stream); err != nil {
+		return err
+	}
+	if s.Revision < m.begun(s.Stream, m.head()) || s.Revision >= now.next {
+		return (&ConflictError{Stream: s.Stream, Expected: At(s.Revision), Actual: At(now.next - 1)}).Err()
+	}
+	s.State = slices.Clone(s.State)
+	m.snapshots = append(m.snapshots, s)
+	return nil
+}
+
+// begun returns the stream's first revision as of a position, or its first one
+// since it was last deleted.
+func (m *memory) begun(stream string, at Position) (first Revision) {
+	for _, c := range m.changes[stream] {
+		if _, deleted := c.life.(Delete); deleted && c.position <= at {
+			first = c.next
+		}
+	}
+	return first
+}
+
+// Load checks every snapshot. A snapshot fits if it is from before the bound,
+// not from before the stream was last deleted, and all events after it are
+// visible.
+func (m *memory) Load(ctx context.Context, q LoadQuery) (Loaded, error) {
+	if err := CheckStreamName(q.Stream); err != nil {
+		return Loaded{}, err
+	}
+	if err := m.lock(ctx, q.Consistency); err != nil {
+		return Loaded{}, err
+	}
+	defer m.mu.Unlock()
+	b, err := m.bound(q.Bound, q.Stream)
+	if err != nil {
+		return Loaded{}, err
+	}
+	s := m.status(q.Stream, b)
+	if err := s.refusal(q.Stream); err != nil {
+		return Loaded{}, err
+	}
+	begun := m.begun(q.Stream, b.position)
+	loaded := Loaded{Version: q.Version, Revision: s.next - 1, Position: b.position, Open: b.open, Partial: s.first > begun}
+	first := s.first
+	for _, kept := range m.snapshots {
+		fits := kept.Stream == q.Stream && kept.Version == q.Version &&
+			kept.Revision >= begun && kept.Revision+1 >= s.first && kept.Revision < s.next
+		if fits && (loaded.Snapshot == nil || kept.Revision >= loaded.Snapshot.Revision) {
+			loaded.Snapshot, loaded.Partial, first = &kept, kept.Partial, kept.Revision+1
+		}
+	}
+	tail := slices.Clone(m.streams[q.Stream][first:s.next])
+	loaded.Events = func(yield func(Event, error) bool) {
+		for _, e := range tail {
+			if err := ctx.Err(); err != nil {
+				yield(Event{}, err)
+				return
+			}
+			if !yield(e, nil) {
+				return
+			}
+		}
+	}
+	return loaded, nil
 }
