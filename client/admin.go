@@ -10,50 +10,36 @@ import (
 // Stats returns statistics of one node's store: of the node at address, or for
 // "" of the first one that answers.
 func (c *Client) Stats(ctx context.Context, address string) (wire.Stats, error) {
-	m, err := ask[*wire.Stats](ctx, c, &request{local: true, address: address}, &wire.Plain{Is: wire.KindStats})
-	if err != nil {
-		return wire.Stats{}, err
-	}
-	return *m, nil
+	return ask[wire.Stats](ctx, c, &request{local: true, address: address}, &wire.Plain{Is: wire.KindStats})
 }
 
 // Status returns the members of the cluster and the state of each, as seen by
 // the node at address, or for "" by the first one that answers.
 func (c *Client) Status(ctx context.Context, address string) (wire.ClusterStatus, error) {
-	m, err := ask[*wire.ClusterStatus](ctx, c, &request{local: true, address: address}, &wire.Plain{Is: wire.KindStatus})
-	if err != nil {
-		return wire.ClusterStatus{}, err
-	}
-	return *m, nil
+	return ask[wire.ClusterStatus](ctx, c, &request{local: true, address: address}, &wire.Plain{Is: wire.KindStatus})
 }
 
 // AddNode adds a node, with its id and its peer address (host:port), to the
 // cluster. It becomes a learner, and a voter once it has caught up. A node that
 // was started as a read replica gets no vote.
 func (c *Client) AddNode(ctx context.Context, node, peer string) error {
-	_, err := ask[*wire.Plain](ctx, c, &request{changes: true}, &wire.AddNode{Node: node, Peer: peer})
-	return err
+	return c.do(ctx, &request{}, &wire.AddNode{Node: node, Peer: peer})
 }
 
 // RemoveNode removes a node from the cluster.
 func (c *Client) RemoveNode(ctx context.Context, node string) error {
-	return c.named(ctx, wire.KindRemoveNode, node)
+	return c.do(ctx, &request{}, &wire.Named{Is: wire.KindRemoveNode, Node: node})
 }
 
 // PromoteNode makes a learner or a read replica a voter at once.
 func (c *Client) PromoteNode(ctx context.Context, node string) error {
-	return c.named(ctx, wire.KindPromoteNode, node)
+	return c.do(ctx, &request{}, &wire.Named{Is: wire.KindPromoteNode, Node: node})
 }
 
 // Transfer hands the leadership to a node, or for "" to one that the leader
 // chooses.
 func (c *Client) Transfer(ctx context.Context, node string) error {
-	return c.named(ctx, wire.KindTransfer, node)
-}
-
-func (c *Client) named(ctx context.Context, k wire.Kind, node string) error {
-	_, err := ask[*wire.Plain](ctx, c, &request{changes: true}, &wire.Named{Is: k, Node: node})
-	return err
+	return c.do(ctx, &request{}, &wire.Named{Is: wire.KindTransfer, Node: node})
 }
 
 // Verify checks the store of the node at address, or for "" of the first one
@@ -62,11 +48,7 @@ func (c *Client) named(ctx context.Context, k wire.Kind, node string) error {
 func (c *Client) Verify(ctx context.Context, address string, progress func(done, total uint64)) (wire.Report, error) {
 	t := c.newTries(true, address)
 	t.given = !c.givenAreDown() // if the node dies meanwhile, the report of a standby would mislead
-	report, err := long[*wire.Report](ctx, t, &wire.Plain{Is: wire.KindVerify}, progress)
-	if err != nil {
-		return wire.Report{}, err
-	}
-	return *report, nil
+	return long[wire.Report](ctx, t, &wire.Plain{Is: wire.KindVerify}, progress)
 }
 
 // Scavenge removes everything that is hidden (deleted, truncated, expired) for
@@ -78,7 +60,7 @@ func (c *Client) Scavenge(ctx context.Context, id firn.ID, progress func(done, t
 	if id.IsZero() {
 		id = firn.NewID()
 	}
-	return scavenge(ctx, c.newTries(false, ""), &wire.Scavenge{ID: id}, progress)
+	return long[wire.Scavenged](ctx, c.newTries(false, ""), &wire.Scavenge{ID: id}, progress)
 }
 
 // Purge is Scavenge, and then removes what is gone from every file of every member,
@@ -89,39 +71,24 @@ func (c *Client) Purge(ctx context.Context, id firn.ID, progress func(done, tota
 	if id.IsZero() {
 		id = firn.NewID()
 	}
-	done, err := long[*wire.Purged](ctx, c.newTries(false, ""), &wire.Purge{ID: id}, progress)
-	if err != nil {
-		return wire.Purged{}, err
-	}
-	return *done, nil
+	return long[wire.Purged](ctx, c.newTries(false, ""), &wire.Purge{ID: id}, progress)
 }
 
 // Scavengeable counts what a scavenge would remove from the node at address, or
 // for "" from the first one that answers.
 func (c *Client) Scavengeable(ctx context.Context, address string, progress func(done, total uint64)) (wire.Scavenged, error) {
-	return scavenge(ctx, c.newTries(true, address), &wire.Scavenge{Dry: true}, progress)
-}
-
-func scavenge(ctx context.Context, t tries, m *wire.Scavenge, progress func(done, total uint64)) (wire.Scavenged, error) {
-	done, err := long[*wire.Scavenged](ctx, t, m, progress)
-	if err != nil {
-		return wire.Scavenged{}, err
-	}
-	return *done, nil
+	return long[wire.Scavenged](ctx, c.newTries(true, address), &wire.Scavenge{Dry: true}, progress)
 }
 
 // long makes a call that takes long, with as many attempts as necessary.
-func long[M wire.Message](ctx context.Context, t tries, m wire.Message, progress func(done, total uint64)) (M, error) {
+func long[A any, P pointerTo[A]](ctx context.Context, t tries, m wire.Message, progress func(done, total uint64)) (A, error) {
 	for {
-		answer, err := withProgress(ctx, &t, m, progress)
+		got, err := withProgress(ctx, &t, m, progress)
 		if err == nil {
-			if done, ok := answer.(M); ok {
-				return done, nil
-			}
-			err = unexpected(m.Kind(), answer)
+			return answerOf[A, P](m.Kind(), got)
 		}
 		if !t.again(ctx, err) {
-			var none M
+			var none A
 			return none, t.failure(ctx, err, &request{})
 		}
 	}

@@ -26,7 +26,7 @@ func (c *Client) appendWithSchedules(ctx context.Context, writes []firn.Write) (
 	if err := cmp.Or(command.CheckScheduleOps(ops), wire.CheckWrites(message.Writes)); err != nil {
 		return firn.Appended{}, err
 	}
-	r := &request{changes: true, needs: withNarrowed(needsSchedules, writes), stream: firn.SchedulesStream}
+	r := &request{needs: withNarrowed([]string{wire.FeatureSchedules}, writes), stream: firn.SchedulesStream}
 	for _, w := range others {
 		for _, b := range w.Records {
 			d, err := record.ParseDraft(b)
@@ -40,14 +40,14 @@ func (c *Client) appendWithSchedules(ctx context.Context, writes []firn.Write) (
 	for _, op := range ops {
 		r.ids = append(r.ids, op.ID)
 	}
-	m, err := ask[*wire.Appended](ctx, c, r, message)
+	m, err := ask[wire.Appended](ctx, c, r, message)
 	if err != nil {
 		return firn.Appended{}, err
 	}
 	if len(m.Schedules) != len(ops) {
 		return firn.Appended{}, firn.Errorf(firn.ErrInternal, "the node answered for %d schedules of an append that has %d", len(m.Schedules), len(ops))
 	}
-	done, err := appended(m, writes, eventIDs)
+	done, err := appended(&m, writes, eventIDs)
 	done.Schedules = m.Schedules
 	for i, op := range ops {
 		done.Schedules[i].Key = op.Key

@@ -10,18 +10,24 @@ import (
 	"github.com/firndb/firn/server/wire"
 )
 
-// request is a call that is answered by one frame.
+// request is a call, with what the caller adds to the [wire.Operation] of its kind.
 type request struct {
 	kind    wire.Kind
 	body    []byte
 	local   bool      // for any node that answers, not only for the leader
 	address string    // only for the node at this address; "": any
-	changes bool      // it changes something: once it was sent, the outcome is unknown until a node answers
-	lasting bool      // the node may take any time to answer
+	dryRun  bool      // it changes nothing, although its kind does
 	stream  string    // for an error about an unknown outcome
 	ids     []firn.ID // likewise
-	needs   []string  // features of the node
+	needs   []string  // features of the node that its fields need
 }
+
+// changes reports whether the outcome is unknown from when the request is sent until a node
+// answers.
+func (r *request) changes() bool { return r.kind.Operation().Changes && !r.dryRun }
+
+// lasts reports whether the node may take any time to answer.
+func (r *request) lasts() bool { return r.kind.Operation().Lasts }
 
 // waiter waits for the one frame that answers a request.
 type waiter struct {
@@ -65,20 +71,20 @@ func (w *waiter) leaders() bool { return w.leader }
 // call sends a request until it is answered or another attempt is useless.
 func (c *Client) call(ctx context.Context, r *request) (wire.Message, error) {
 	t := c.newTries(r.local, r.address)
-	t.follows = r.lasting
+	t.follows = r.lasts()
 	for {
 		began := time.Now()
 		m, sent, err := c.once(ctx, &t, r)
 		if err == nil {
-			if r.changes {
+			if r.changes() {
 				c.leaderIs(target{t.address, t.store})
 			}
 			return m, nil
 		}
-		if r.changes {
+		if r.changes() {
 			t.note(err, sent)
 		}
-		if r.lasting {
+		if r.lasts() {
 			t.stood(began)
 		}
 		if !t.again(ctx, err) {
@@ -102,11 +108,11 @@ func (c *Client) once(ctx context.Context, t *tries, r *request) (m wire.Message
 	if err != nil {
 		return nil, false, err
 	}
-	if err := cmp.Or(conn.supports(r.needs), conn.fits(len(r.body))); err != nil {
+	if err := cmp.Or(conn.supports(r.kind, r.needs), conn.fits(len(r.body))); err != nil {
 		return nil, false, err
 	}
 	w := &waiter{answer: make(chan answer, 1), deadline: t.deadline, leader: !t.local && t.pinned == ""}
-	if r.lasting {
+	if r.lasts() {
 		w.deadline = time.Time{}
 	}
 	return conn.roundTrip(ctx, r, w)
@@ -126,7 +132,7 @@ func (c *conn) roundTrip(ctx context.Context, r *request, w *waiter) (m wire.Mes
 	case a := <-w.answer:
 		return a.message, true, a.err
 	case <-ctx.Done():
-		if r.changes {
+		if r.changes() {
 			c.forget(id) // the node completes it nevertheless
 		} else {
 			c.abandon(id)

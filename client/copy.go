@@ -13,9 +13,6 @@ func (c *Client) Copy(ctx context.Context, parts ...wire.CopyPart) (firn.Positio
 	if len(parts) == 0 || len(parts[len(parts)-1].Record) == 0 {
 		return 0, firn.Errorf(firn.ErrInvalid, "a copy must end with an event, so that it can be retried")
 	}
-	m, err := ask[*wire.Changed](ctx, c, &request{changes: true}, &wire.Copy{Parts: parts})
-	if err != nil {
-		return 0, err
-	}
-	return m.Position, nil
+	m, err := ask[wire.Changed](ctx, c, &request{}, &wire.Copy{Parts: parts})
+	return m.Position, err
 }

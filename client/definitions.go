@@ -22,12 +22,9 @@ func (c *Client) DefineWithID(ctx context.Context, id firn.ID, class firn.Defini
 	if id.IsZero() {
 		return firn.Definition{}, firn.Errorf(firn.ErrInvalid, "a definition needs an id; firn.NewID makes one")
 	}
-	r := &request{changes: true, stream: firn.DefinitionsStream, ids: []firn.ID{id}}
-	m, err := ask[*wire.Defined](ctx, c, r, &wire.Define{Class: class, Name: name, ID: id, Expect: expect, Source: source})
-	if err != nil {
-		return firn.Definition{}, err
-	}
-	return m.Definition, nil
+	r := &request{stream: firn.DefinitionsStream, ids: []firn.ID{id}}
+	m, err := ask[wire.Defined](ctx, c, r, &wire.Define{Class: class, Name: name, ID: id, Expect: expect, Source: source})
+	return m.Definition, err
 }
 
 // Definitions returns the definitions of a class that are in force at a point;
@@ -46,46 +43,9 @@ func (c *Client) DefinitionVersions(ctx context.Context, class firn.DefinitionCl
 }
 
 func (c *Client) definitions(ctx context.Context, m *wire.Definitions) ([]firn.Definition, error) {
-	if err := ctx.Err(); err != nil {
-		return nil, err
-	}
 	m.Credit = c.o.credit(wire.KindDefinitions)
-	t := c.newTries(false, "")
-	for {
-		found, err := listDefinitions(ctx, &t, m)
-		if err == nil {
-			return found, nil
-		}
-		if !t.again(ctx, err) {
-			return nil, t.failure(ctx, err, &request{})
-		}
-	}
-}
-
-// listDefinitions makes one attempt.
-func listDefinitions(ctx context.Context, t *tries, m *wire.Definitions) (found []firn.Definition, err error) {
-	f, err := t.begin(ctx, wire.KindDefinitions, m.AppendBody(nil))
-	if err != nil {
-		return nil, err
-	}
-	defer f.end()
-	for {
-		got, err := f.next(ctx, t.deadline)
-		if err != nil {
-			return nil, err
-		}
-		switch got.kind {
-		case wire.KindEnd:
-			return found, nil
-		case wire.KindDefinitionList:
-			var list wire.DefinitionList
-			if err := wire.ParseInto(&list, got.body); err != nil {
-				return nil, err
-			}
-			found = append(found, list.Definitions...)
-			t.progress()
-		default:
-			return nil, firn.Errorf(firn.ErrInternal, "the node answered a list of definitions with %v", got.kind)
-		}
-	}
+	return list[*wire.DefinitionList, firn.Definition]{
+		question: m,
+		items:    func(l *wire.DefinitionList) []firn.Definition { return l.Definitions },
+	}.all(ctx, c)
 }

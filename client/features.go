@@ -7,9 +7,12 @@ import (
 	"github.com/firndb/firn/server/wire"
 )
 
-// supports returns an error if the node lacks one of the features. It would skip their fields,
-// and so do something else than was asked.
-func (c *conn) supports(features []string) error {
+// supports returns an error if the node lacks the feature of a kind of request, or one of the
+// others. It would skip their fields, and so do something else than was asked.
+func (c *conn) supports(k wire.Kind, features []string) error {
+	if feature := k.Operation().Feature; feature != "" {
+		features = append([]string{feature}, features...)
+	}
 	for _, feature := range features {
 		if !slices.Contains(c.welcome.Features, feature) {
 			return firn.Errorf(firn.ErrUnsupported, "node %s at %s runs release %s, which does not support %s; nothing was done. Upgrade all nodes first",

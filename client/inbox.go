@@ -12,8 +12,9 @@ import (
 // inbox holds the frames of a call that is answered by several frames. The
 // credit that the client grants limits its size.
 type inbox struct {
-	window int  // read-only
-	leader bool // only the leader can answer; read-only
+	window int       // read-only
+	answer wire.Kind // ends the call; read-only
+	leader bool      // only the leader can answer; read-only
 
 	mu       sync.Mutex
 	frames   []frame
@@ -32,8 +33,8 @@ type frame struct {
 	arrived time.Time // only of Deliveries
 }
 
-func newInbox(window int) *inbox {
-	return &inbox{window: window, signal: make(chan struct{}, 1), ended: make(chan struct{})}
+func newInbox(window int, answer wire.Kind) *inbox {
+	return &inbox{window: window, answer: answer, signal: make(chan struct{}, 1), ended: make(chan struct{})}
 }
 
 func (b *inbox) receive(k wire.Kind, body []byte) (last bool) {
@@ -46,7 +47,7 @@ func (b *inbox) receive(k wire.Kind, body []byte) (last bool) {
 			b.err = m.Err
 		}
 		last = true
-	case wire.KindEnd, wire.KindVerified:
+	case wire.KindEnd, b.answer:
 		last = true
 		fallthrough
 	default:
@@ -195,12 +196,12 @@ func (o *Options) reach(answer time.Duration) int {
 func (t *tries) begin(ctx context.Context, k wire.Kind, body []byte, needs ...string) (*flow, error) {
 	conn, err := t.connect(ctx)
 	if err == nil {
-		err = conn.supports(needs)
+		err = conn.supports(k, needs)
 	}
 	if err != nil {
 		return nil, err
 	}
-	f := &flow{conn: conn, in: newInbox(t.client.o.WindowBytes), room: int(t.client.o.credit(k))}
+	f := &flow{conn: conn, in: newInbox(t.client.o.WindowBytes, k.Operation().Answer), room: int(t.client.o.credit(k))}
 	switch k { // not the calls that wait for future events
 	case wire.KindRead, wire.KindStreams, wire.KindLoad:
 		f.in.leader = !t.local && !t.spread && t.pinned == ""

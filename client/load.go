@@ -16,9 +16,7 @@ func (c *Client) SaveSnapshot(ctx context.Context, s firn.Snapshot) error {
 	if err := s.Check(); err != nil {
 		return err
 	}
-	r := &request{changes: true, stream: s.Stream}
-	_, err := ask[*wire.Plain](ctx, c, r, &wire.SaveSnapshot{Snapshot: s})
-	return err
+	return c.do(ctx, &request{stream: s.Stream}, &wire.SaveSnapshot{Snapshot: s})
 }
 
 // Load returns the newest snapshot that fits and the events after it, in one

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"context"
 	"iter"
 
@@ -12,14 +11,12 @@ import (
 
 var _ firn.Scheduler = (*Client)(nil)
 
-var needsSchedules = []string{wire.FeatureSchedules}
-
 // Schedule returns the latest schedule with a key; see [firn.Scheduler].
 func (c *Client) Schedule(ctx context.Context, key string) (firn.ScheduleInfo, error) {
 	if err := firn.CheckScheduleKey(key); err != nil {
 		return firn.ScheduleInfo{}, err
 	}
-	m, err := ask[*wire.ScheduleIs](ctx, c, &request{needs: needsSchedules}, &wire.Schedule{Key: key})
+	m, err := ask[wire.ScheduleIs](ctx, c, &request{}, &wire.Schedule{Key: key})
 	if err != nil {
 		return firn.ScheduleInfo{}, err
 	}
@@ -30,43 +27,26 @@ func (c *Client) Schedule(ctx context.Context, key string) (firn.ScheduleInfo, e
 // Schedules yields the schedules that the query selects; see [firn.Scheduler]. If the
 // connection is lost, it continues after the last one that it yielded.
 func (c *Client) Schedules(ctx context.Context, q firn.ScheduleQuery) iter.Seq2[firn.ScheduleInfo, error] {
-	return func(yield func(firn.ScheduleInfo, error) bool) {
-		if err := cmp.Or(q.Check(), ctx.Err()); err != nil {
-			yield(firn.ScheduleInfo{}, err)
-			return
-		}
-		rest := wire.Schedules{Query: q, Credit: c.o.credit(wire.KindSchedules)}
-		take := func(k wire.Kind, body []byte) error {
-			var some wire.ScheduleList
-			if k != wire.KindScheduleList {
-				return unexpected(rest.Kind(), &wire.Plain{Is: k})
-			}
-			if err := wire.ParseInto(&some, body); err != nil {
-				return err
-			}
-			for _, info := range some.Schedules {
-				if !yield(info, nil) || rest.Query.Limit == 1 {
-					return errEnough
-				}
-				rest.Query.After = info.Cursor()
-				if q.Limit > 0 {
-					rest.Query.Limit--
-				}
-			}
-			return nil
-		}
-		t := c.newTries(local(q.Consistency), "")
-		for {
-			err := listOnce(ctx, &t, rest.Kind(), rest.AppendBody(nil), take, needsSchedules...)
-			if err == nil || err == errEnough {
-				return
-			}
-			if !t.again(ctx, err) {
-				yield(firn.ScheduleInfo{}, t.failure(ctx, err, &request{}))
-				return
-			}
-		}
+	if err := q.Check(); err != nil {
+		return failed[firn.ScheduleInfo](err)
 	}
+	m := wire.Schedules{Query: q, Credit: c.o.credit(wire.KindSchedules)}
+	return list[*wire.ScheduleList, firn.ScheduleInfo]{
+		request:  request{local: local(q.Consistency)},
+		question: &m,
+		items:    func(l *wire.ScheduleList) []firn.ScheduleInfo { return l.Schedules },
+		rest: func(last firn.ScheduleInfo, n uint64) wire.Message {
+			rest := m
+			rest.Query.After = last.Cursor()
+			if q.Limit > 0 {
+				if n >= q.Limit {
+					return nil
+				}
+				rest.Query.Limit -= n
+			}
+			return &rest
+		},
+	}.each(ctx, c)
 }
 
 // CancelSchedules cancels schedules by the beginning of their keys; see
@@ -76,29 +56,21 @@ func (c *Client) CancelSchedules(ctx context.Context, prefix string) (uint64, er
 	if err := firn.CheckCancelPrefix(prefix); err != nil {
 		return 0, err
 	}
-	return c.counted(ctx, &request{changes: true, lasting: true, needs: needsSchedules}, &wire.CancelSchedules{Prefix: prefix})
+	return c.counted(ctx, &wire.CancelSchedules{Prefix: prefix})
 }
 
 // PauseSchedules keeps all schedules from firing; see [firn.Scheduler].
 func (c *Client) PauseSchedules(ctx context.Context) error {
-	return c.switchSchedules(ctx, wire.KindPauseSchedules)
+	return c.do(ctx, &request{}, &wire.Plain{Is: wire.KindPauseSchedules})
 }
 
 // ResumeSchedules lets schedules fire again; see [firn.Scheduler].
 func (c *Client) ResumeSchedules(ctx context.Context) error {
-	return c.switchSchedules(ctx, wire.KindResumeSchedules)
-}
-
-func (c *Client) switchSchedules(ctx context.Context, k wire.Kind) error {
-	_, err := ask[*wire.Plain](ctx, c, &request{changes: true, needs: needsSchedules}, &wire.Plain{Is: k})
-	return err
+	return c.do(ctx, &request{}, &wire.Plain{Is: wire.KindResumeSchedules})
 }
 
 // ScheduleStatus describes the schedules as a whole; see [firn.Scheduler].
 func (c *Client) ScheduleStatus(ctx context.Context) (firn.ScheduleStatus, error) {
-	m, err := ask[*wire.ScheduleStatusIs](ctx, c, &request{needs: needsSchedules}, &wire.Plain{Is: wire.KindScheduleStatus})
-	if err != nil {
-		return firn.ScheduleStatus{}, err
-	}
-	return m.Status, nil
+	m, err := ask[wire.ScheduleStatusIs](ctx, c, &request{}, &wire.Plain{Is: wire.KindScheduleStatus})
+	return m.Status, err
 }

@@ -95,17 +95,7 @@ func (o *operation) try(t *testing.T, d *doing, addresses string) (seen []string
 // complete fails where an operation of a door has no row.
 func complete(t *testing.T, rows []operation, address string) {
 	t.Helper()
-	// What the table does not try: the connection's own frames, and answers.
-	tried := map[wire.Kind]bool{
-		wire.KindHello: true, wire.KindPing: true, wire.KindPong: true, wire.KindGoodbye: true, wire.KindCancel: true, wire.KindCredit: true,
-		wire.KindWelcome: true, wire.KindError: true, wire.KindEnd: true, wire.KindAppended: true, wire.KindEvents: true, wire.KindStreamInfo: true,
-		wire.KindStreamList: true, wire.KindChanged: true, wire.KindHeadAt: true, wire.KindResolved: true, wire.KindStatsAre: true,
-		wire.KindCallerIs: true, wire.KindConnectionList: true, wire.KindSnapshotList: true, wire.KindStatusIs: true, wire.KindDone: true, wire.KindProgress: true, wire.KindVerified: true, wire.KindCounted: true, wire.KindMarks: true,
-		wire.KindGroupList: true, wire.KindGroupInfo: true, wire.KindDeliveries: true, wire.KindParkedList: true, wire.KindRewound: true,
-		wire.KindLoaded: true, wire.KindDefined: true, wire.KindDefinitionList: true, wire.KindFaults: true, wire.KindStateIs: true,
-		wire.KindBackupBegins: true, wire.KindScavenged: true, wire.KindPurged: true, wire.KindBackupPart: true, wire.KindDiffIs: true, wire.KindBlameIs: true, wire.KindBisected: true,
-		wire.KindStillDue: true, wire.KindScheduleIs: true, wire.KindScheduleList: true, wire.KindScheduleStatusIs: true,
-	}
+	tried := map[wire.Kind]bool{}
 	routes := map[string]bool{}
 	for i := range rows {
 		for _, k := range rows[i].is {
@@ -114,7 +104,7 @@ func complete(t *testing.T, rows []operation, address string) {
 		routes[rows[i].http] = true
 	}
 	for _, k := range wire.Kinds() {
-		if !tried[k] {
+		if isRequest := k.Operation().Answer != 0; isRequest && !tried[k] {
 			t.Errorf("the wire's %v has no row in the table of operations", k)
 		}
 	}

@@ -74,6 +74,32 @@ func TestMessagesPage(t *testing.T) {
 	}
 }
 
+// TestOperations fails for a request of docs/protocol.md that has no row among the operations,
+// and for a row that names other answers than the page does.
+func TestOperations(t *testing.T) {
+	startsNoCall := []wire.Kind{wire.KindHello, wire.KindCancel, wire.KindCredit}
+	for _, cells := range rows(section(t, page(t, "protocol.md"), "Messages")) {
+		var k wire.Kind
+		fmt.Sscan(cells[0], &k)
+		op := k.Operation()
+		if cells[2] != "C" || slices.Contains(startsNoCall, k) {
+			if op != (wire.Operation{}) {
+				t.Errorf("%v starts no call, but has a row among the operations", k)
+			}
+			continue
+		}
+		if op.Answer == 0 {
+			t.Errorf("the request %s has no row among the operations in kind.go", cells[1])
+			continue
+		}
+		answers := strings.Fields(strings.TrimSuffix(cells[4], ", or StillDue"))
+		isList := strings.HasSuffix(answers[0], "List")
+		if answers[len(answers)-1] != op.Answer.String() || isList != (answers[0] == op.List.String()) {
+			t.Errorf("docs/protocol.md answers %v with %q, the code with %+v", k, cells[4], op)
+		}
+	}
+}
+
 // count counts the fields of a body as the page draws it: the commas at its
 // first level.
 func count(body string) int {

@@ -6,9 +6,8 @@ import "fmt"
 // grows, and a message that is no longer used keeps its line.
 type Kind uint8
 
-// The messages. C: sent by the client; N: sent by the node. Each call of a
-// client is ended by exactly one frame with the same call id: the answer named
-// here, or an Error. Zero is no kind.
+// The messages. C: sent by the client; N: sent by the node. [Kind.Operation]
+// says how a request is answered. Zero is no kind.
 const (
 	KindHello   Kind = 1 // C  first frame; ended by Welcome
 	KindWelcome Kind = 2 // N
@@ -20,212 +19,226 @@ const (
 	KindCredit  Kind = 8 // C  how many more bytes the call may send
 	KindEnd     Kind = 9 // N  ends a call that answers with several frames
 
-	KindAppend     Kind = 16 // C  ended by Appended
+	KindAppend     Kind = 16 // C
 	KindAppended   Kind = 17 // N
-	KindRead       Kind = 18 // C  Events, any number of them, then End
+	KindRead       Kind = 18 // C
 	KindEvents     Kind = 19 // N
-	KindStream     Kind = 20 // C  ended by StreamInfo
+	KindStream     Kind = 20 // C
 	KindStreamInfo Kind = 21 // N
-	KindStreams    Kind = 22 // C  StreamList, any number of them, then End
+	KindStreams    Kind = 22 // C
 	KindStreamList Kind = 23 // N
-	KindChange     Kind = 24 // C  ended by Changed
+	KindChange     Kind = 24 // C
 	KindChanged    Kind = 25 // N
-	KindHead       Kind = 26 // C  ended by HeadAt
+	KindHead       Kind = 26 // C
 	KindHeadAt     Kind = 27 // N
-	KindResolve    Kind = 28 // C  ended by Resolved
+	KindResolve    Kind = 28 // C
 	KindResolved   Kind = 29 // N
-	KindStats      Kind = 30 // C  ended by StatsAre
+	KindStats      Kind = 30 // C
 	KindStatsAre   Kind = 31 // N
-	KindAppendAt   Kind = 32 // C  ended by Appended
-	KindCopy       Kind = 34 // C  ended by Changed
+	KindAppendAt   Kind = 32 // C
+	KindCopy       Kind = 34 // C
 
-	KindAppendHistory Kind = 33 // C  ended by Appended
+	KindAppendHistory Kind = 33 // C
 
-	KindWhoAmI          Kind = 40 // C  ended by CallerIs
+	KindWhoAmI          Kind = 40 // C
 	KindCallerIs        Kind = 41 // N
-	KindConnections     Kind = 42 // C  ConnectionList, any number of them, then End
+	KindConnections     Kind = 42 // C
 	KindConnectionList  Kind = 43 // N
-	KindSnapshots       Kind = 44 // C  SnapshotList, any number of them, then End
+	KindSnapshots       Kind = 44 // C
 	KindSnapshotList    Kind = 45 // N
-	KindRemoveSnapshots Kind = 46 // C  ended by Counted
+	KindRemoveSnapshots Kind = 46 // C
 
-	KindStatus      Kind = 48 // C  ended by StatusIs
+	KindStatus      Kind = 48 // C
 	KindStatusIs    Kind = 49 // N
-	KindAddNode     Kind = 50 // C  ended by Done
-	KindRemoveNode  Kind = 51 // C  ended by Done
-	KindPromoteNode Kind = 52 // C  ended by Done
-	KindTransfer    Kind = 53 // C  ended by Done
+	KindAddNode     Kind = 50 // C
+	KindRemoveNode  Kind = 51 // C
+	KindPromoteNode Kind = 52 // C
+	KindTransfer    Kind = 53 // C
 	KindDone        Kind = 54 // N
-	KindVerify      Kind = 55 // C  Progress, any number of them, then Verified
+	KindVerify      Kind = 55 // C
 	KindProgress    Kind = 56 // N
 	KindVerified    Kind = 57 // N
 	KindCounted     Kind = 58 // N
-	KindScavenge    Kind = 60 // C  Progress, any number of them, then Scavenged
+	KindScavenge    Kind = 60 // C
 	KindScavenged   Kind = 61 // N
-	KindPurge       Kind = 62 // C  Progress, any number of them, then Purged
+	KindPurge       Kind = 62 // C
 	KindPurged      Kind = 63 // N
 
-	KindSubscribe Kind = 64 // C  Events and Marks, any number of them; ended by Error
+	KindSubscribe Kind = 64 // C
 	KindMarks     Kind = 65 // N
 
-	KindSchedule         Kind = 70 // C  ended by ScheduleIs
+	KindSchedule         Kind = 70 // C
 	KindScheduleIs       Kind = 71 // N
-	KindSchedules        Kind = 72 // C  ScheduleList, any number of them, then End
+	KindSchedules        Kind = 72 // C
 	KindScheduleList     Kind = 73 // N
-	KindCancelSchedules  Kind = 74 // C  ended by Counted
-	KindPauseSchedules   Kind = 75 // C  ended by Done
-	KindResumeSchedules  Kind = 76 // C  ended by Done
-	KindScheduleStatus   Kind = 77 // C  ended by ScheduleStatusIs
+	KindCancelSchedules  Kind = 74 // C
+	KindPauseSchedules   Kind = 75 // C
+	KindResumeSchedules  Kind = 76 // C
+	KindScheduleStatus   Kind = 77 // C
 	KindScheduleStatusIs Kind = 78 // N
 
 	KindStillDue Kind = 69 // N  answers a Settle that asks for it
 
-	KindCreateGroup Kind = 80 // C  ended by Changed
-	KindUpdateGroup Kind = 81 // C  ended by Changed
-	KindDeleteGroup Kind = 82 // C  ended by Changed
-	KindGroups      Kind = 83 // C  GroupList, any number of them, then End
+	KindCreateGroup Kind = 80 // C
+	KindUpdateGroup Kind = 81 // C
+	KindDeleteGroup Kind = 82 // C
+	KindGroups      Kind = 83 // C
 	KindGroupList   Kind = 84 // N
-	KindGroup       Kind = 85 // C  ended by GroupInfo
+	KindGroup       Kind = 85 // C
 	KindGroupInfo   Kind = 86 // N
-	KindConsume     Kind = 87 // C  Deliveries, any number of them, then End
+	KindConsume     Kind = 87 // C
 	KindDeliveries  Kind = 88 // N
-	KindSettle      Kind = 89 // C  ended by Counted
-	KindParked      Kind = 90 // C  ParkedList, any number of them, then End
+	KindSettle      Kind = 89 // C
+	KindParked      Kind = 90 // C
 	KindParkedList  Kind = 91 // N
-	KindUnpark      Kind = 92 // C  ended by Counted
-	KindRewind      Kind = 93 // C  ended by Rewound
+	KindUnpark      Kind = 92 // C
+	KindRewind      Kind = 93 // C
 	KindRewound     Kind = 94 // N
-	KindWaitGroup   Kind = 95 // C  ended by Counted
+	KindWaitGroup   Kind = 95 // C
 
-	KindLoad           Kind = 96  // C  Loaded, then Events, any number of them, then End
+	KindLoad           Kind = 96  // C
 	KindLoaded         Kind = 97  // N
-	KindSaveSnapshot   Kind = 98  // C  ended by Done
-	KindDefine         Kind = 99  // C  ended by Defined
+	KindSaveSnapshot   Kind = 98  // C
+	KindDefine         Kind = 99  // C
 	KindDefined        Kind = 100 // N
-	KindDefinitions    Kind = 101 // C  DefinitionList, any number of them, then End
+	KindDefinitions    Kind = 101 // C
 	KindDefinitionList Kind = 102 // N
 	KindFaults         Kind = 103 // N  before the Events frame that it is about
-	KindState          Kind = 104 // C  ended by StateIs
+	KindState          Kind = 104 // C
 	KindStateIs        Kind = 105 // N
-	KindDiff           Kind = 106 // C  ended by DiffIs
+	KindDiff           Kind = 106 // C
 	KindDiffIs         Kind = 107 // N
-	KindBlame          Kind = 108 // C  ended by BlameIs
+	KindBlame          Kind = 108 // C
 	KindBlameIs        Kind = 109 // N
-	KindBisect         Kind = 110 // C  ended by Bisected
+	KindBisect         Kind = 110 // C
 	KindBisected       Kind = 111 // N
 
-	KindBackup       Kind = 112 // C  BackupBegins, then BackupPart, any number of them, then End
+	KindBackup       Kind = 112 // C
 	KindBackupBegins Kind = 113 // N
 	KindBackupPart   Kind = 114 // N
 
 	// Reserved: 66–68 for subscriptions, 115–127 for images and backups.
 )
 
-// messages has the name of each kind, and a function that returns an empty
-// message of it.
-var messages = [...]struct {
+// message is the name of a kind, and a function that returns an empty message of it.
+type message struct {
 	name  string
 	empty func(Kind) Message
+}
+
+// operations has a row for each request that starts a call. Nodes and the Go client both read it.
+var operations = [256]struct {
+	message
+	Operation
 }{
-	KindHello:          {"Hello", empty[Hello]},
-	KindWelcome:        {"Welcome", empty[Welcome]},
-	KindError:          {"Error", empty[Error]},
-	KindPing:           {"Ping", plain},
-	KindPong:           {"Pong", plain},
-	KindGoodbye:        {"Goodbye", plain},
-	KindCancel:         {"Cancel", plain},
-	KindCredit:         {"Credit", empty[Credit]},
-	KindEnd:            {"End", plain},
-	KindAppend:         {"Append", empty[Append]},
-	KindAppended:       {"Appended", empty[Appended]},
-	KindRead:           {"Read", empty[Read]},
-	KindEvents:         {"Events", empty[Events]},
-	KindStream:         {"Stream", empty[Stream]},
-	KindStreamInfo:     {"StreamInfo", empty[StreamInfo]},
-	KindStreams:        {"Streams", empty[Streams]},
-	KindStreamList:     {"StreamList", empty[StreamList]},
-	KindChange:         {"Change", empty[Change]},
-	KindChanged:        {"Changed", empty[Changed]},
-	KindHead:           {"Head", empty[Head]},
-	KindHeadAt:         {"HeadAt", empty[HeadAt]},
-	KindResolve:        {"Resolve", empty[Resolve]},
-	KindResolved:       {"Resolved", empty[Resolved]},
-	KindStats:          {"Stats", plain},
-	KindStatsAre:       {"StatsAre", empty[Stats]},
-	KindAppendAt:       {"AppendAt", empty[AppendAt]},
-	KindAppendHistory:  {"AppendHistory", empty[AppendHistory]},
-	KindCopy:           {"Copy", empty[Copy]},
-	KindWhoAmI:         {"WhoAmI", plain},
-	KindCallerIs:       {"CallerIs", empty[CallerIs]},
-	KindStatus:         {"Status", plain},
-	KindStatusIs:       {"StatusIs", empty[ClusterStatus]},
-	KindAddNode:        {"AddNode", empty[AddNode]},
-	KindRemoveNode:     {"RemoveNode", named},
-	KindPromoteNode:    {"PromoteNode", named},
-	KindTransfer:       {"Transfer", named},
-	KindDone:           {"Done", plain},
-	KindVerify:         {"Verify", plain},
-	KindProgress:       {"Progress", empty[Progress]},
-	KindVerified:       {"Verified", empty[Report]},
-	KindCounted:        {"Counted", empty[Counted]},
-	KindScavenge:       {"Scavenge", empty[Scavenge]},
-	KindScavenged:      {"Scavenged", empty[Scavenged]},
-	KindPurge:          {"Purge", empty[Purge]},
-	KindPurged:         {"Purged", empty[Purged]},
-	KindSubscribe:      {"Subscribe", empty[Subscribe]},
-	KindMarks:          {"Marks", empty[Marks]},
-	KindCreateGroup:    {"CreateGroup", defineGroup},
-	KindUpdateGroup:    {"UpdateGroup", defineGroup},
-	KindDeleteGroup:    {"DeleteGroup", empty[DeleteGroup]},
-	KindGroups:         {"Groups", empty[Groups]},
-	KindGroupList:      {"GroupList", empty[GroupList]},
-	KindGroup:          {"Group", empty[Group]},
-	KindGroupInfo:      {"GroupInfo", empty[GroupInfo]},
-	KindConsume:        {"Consume", empty[Consume]},
-	KindDeliveries:     {"Deliveries", empty[Deliveries]},
-	KindSettle:         {"Settle", empty[Settle]},
-	KindStillDue:       {"StillDue", empty[StillDue]},
-	KindParked:         {"Parked", empty[Parked]},
-	KindParkedList:     {"ParkedList", empty[ParkedList]},
-	KindUnpark:         {"Unpark", empty[Unpark]},
-	KindRewind:         {"Rewind", empty[Rewind]},
-	KindRewound:        {"Rewound", empty[Rewound]},
-	KindWaitGroup:      {"WaitGroup", empty[WaitGroup]},
-	KindLoad:           {"Load", empty[Load]},
-	KindLoaded:         {"Loaded", empty[Loaded]},
-	KindSaveSnapshot:   {"SaveSnapshot", empty[SaveSnapshot]},
-	KindDefine:         {"Define", empty[Define]},
-	KindDefined:        {"Defined", empty[Defined]},
-	KindDefinitions:    {"Definitions", empty[Definitions]},
-	KindDefinitionList: {"DefinitionList", empty[DefinitionList]},
-	KindFaults:         {"Faults", empty[Faults]},
-	KindState:          {"State", empty[State]},
-	KindStateIs:        {"StateIs", empty[StateIs]},
-	KindDiff:           {"Diff", empty[Diff]},
-	KindDiffIs:         {"DiffIs", empty[DiffIs]},
-	KindBlame:          {"Blame", empty[Blame]},
-	KindBlameIs:        {"BlameIs", empty[BlameIs]},
-	KindBisect:         {"Bisect", empty[Bisect]},
-	KindBisected:       {"Bisected", empty[Bisected]},
-	KindBackup:         {"Backup", empty[Backup]},
-	KindBackupBegins:   {"BackupBegins", empty[BackupBegins]},
-	KindBackupPart:     {"BackupPart", empty[BackupPart]},
+	KindAppend:        {message{"Append", empty[Append]}, Operation{Answer: KindAppended, Changes: true, IgnoresCancel: true}},
+	KindRead:          {message{"Read", empty[Read]}, Operation{Answer: KindEnd}},
+	KindStream:        {message{"Stream", empty[Stream]}, Operation{Answer: KindStreamInfo}},
+	KindStreams:       {message{"Streams", empty[Streams]}, Operation{Answer: KindEnd, List: KindStreamList}},
+	KindChange:        {message{"Change", empty[Change]}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true}},
+	KindHead:          {message{"Head", empty[Head]}, Operation{Answer: KindHeadAt}},
+	KindResolve:       {message{"Resolve", empty[Resolve]}, Operation{Answer: KindResolved}},
+	KindStats:         {message{"Stats", plain}, Operation{Answer: KindStatsAre}},
+	KindAppendAt:      {message{"AppendAt", empty[AppendAt]}, Operation{Answer: KindAppended, Changes: true, IgnoresCancel: true}},
+	KindAppendHistory: {message{"AppendHistory", empty[AppendHistory]}, Operation{Answer: KindAppended, Changes: true, IgnoresCancel: true}},
+	KindCopy:          {message{"Copy", empty[Copy]}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true}},
 
-	KindConnections:     {"Connections", empty[Connections]},
-	KindConnectionList:  {"ConnectionList", empty[ConnectionList]},
-	KindSnapshots:       {"Snapshots", empty[Snapshots]},
-	KindSnapshotList:    {"SnapshotList", empty[SnapshotList]},
-	KindRemoveSnapshots: {"RemoveSnapshots", empty[RemoveSnapshots]},
+	KindWhoAmI:          {message{"WhoAmI", plain}, Operation{Answer: KindCallerIs}},
+	KindConnections:     {message{"Connections", empty[Connections]}, Operation{Answer: KindEnd, List: KindConnectionList}},
+	KindSnapshots:       {message{"Snapshots", empty[Snapshots]}, Operation{Answer: KindEnd, List: KindSnapshotList}},
+	KindRemoveSnapshots: {message{"RemoveSnapshots", empty[RemoveSnapshots]}, Operation{Answer: KindCounted, Changes: true}},
 
-	KindSchedule:         {"Schedule", empty[Schedule]},
+	KindStatus:      {message{"Status", plain}, Operation{Answer: KindStatusIs}},
+	KindAddNode:     {message{"AddNode", empty[AddNode]}, Operation{Answer: KindDone, Changes: true}},
+	KindRemoveNode:  {message{"RemoveNode", named}, Operation{Answer: KindDone, Changes: true}},
+	KindPromoteNode: {message{"PromoteNode", named}, Operation{Answer: KindDone, Changes: true}},
+	KindTransfer:    {message{"Transfer", named}, Operation{Answer: KindDone, Changes: true}},
+	KindVerify:      {message{"Verify", plain}, Operation{Answer: KindVerified}},
+	KindScavenge:    {message{"Scavenge", empty[Scavenge]}, Operation{Answer: KindScavenged}},
+	KindPurge:       {message{"Purge", empty[Purge]}, Operation{Answer: KindPurged}},
+
+	KindSubscribe: {message{"Subscribe", empty[Subscribe]}, Operation{Answer: KindError, Lasts: true}},
+
+	KindSchedule:        {message{"Schedule", empty[Schedule]}, Operation{Answer: KindScheduleIs, Feature: FeatureSchedules}},
+	KindSchedules:       {message{"Schedules", empty[Schedules]}, Operation{Answer: KindEnd, List: KindScheduleList, Feature: FeatureSchedules}},
+	KindCancelSchedules: {message{"CancelSchedules", empty[CancelSchedules]}, Operation{Answer: KindCounted, Changes: true, Lasts: true, Feature: FeatureSchedules}},
+	KindPauseSchedules:  {message{"PauseSchedules", plain}, Operation{Answer: KindDone, Changes: true, IgnoresCancel: true, Feature: FeatureSchedules}},
+	KindResumeSchedules: {message{"ResumeSchedules", plain}, Operation{Answer: KindDone, Changes: true, IgnoresCancel: true, Feature: FeatureSchedules}},
+	KindScheduleStatus:  {message{"ScheduleStatus", plain}, Operation{Answer: KindScheduleStatusIs, Feature: FeatureSchedules}},
+
+	KindCreateGroup: {message{"CreateGroup", defineGroup}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true}},
+	KindUpdateGroup: {message{"UpdateGroup", defineGroup}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true}},
+	KindDeleteGroup: {message{"DeleteGroup", empty[DeleteGroup]}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true}},
+	KindGroups:      {message{"Groups", empty[Groups]}, Operation{Answer: KindEnd, List: KindGroupList}},
+	KindGroup:       {message{"Group", empty[Group]}, Operation{Answer: KindGroupInfo}},
+	KindConsume:     {message{"Consume", empty[Consume]}, Operation{Answer: KindEnd, Lasts: true}},
+	KindSettle:      {message{"Settle", empty[Settle]}, Operation{Answer: KindCounted, Changes: true, IgnoresCancel: true}},
+	KindParked:      {message{"Parked", empty[Parked]}, Operation{Answer: KindEnd, List: KindParkedList}},
+	KindUnpark:      {message{"Unpark", empty[Unpark]}, Operation{Answer: KindCounted, Changes: true, IgnoresCancel: true}},
+	KindRewind:      {message{"Rewind", empty[Rewind]}, Operation{Answer: KindRewound, Changes: true, IgnoresCancel: true}},
+	KindWaitGroup:   {message{"WaitGroup", empty[WaitGroup]}, Operation{Answer: KindCounted, Lasts: true}},
+
+	KindLoad:         {message{"Load", empty[Load]}, Operation{Answer: KindEnd}},
+	KindSaveSnapshot: {message{"SaveSnapshot", empty[SaveSnapshot]}, Operation{Answer: KindDone, Changes: true, IgnoresCancel: true}},
+	KindDefine:       {message{"Define", empty[Define]}, Operation{Answer: KindDefined, Changes: true, IgnoresCancel: true}},
+	KindDefinitions:  {message{"Definitions", empty[Definitions]}, Operation{Answer: KindEnd, List: KindDefinitionList}},
+	KindState:        {message{"State", empty[State]}, Operation{Answer: KindStateIs}},
+	KindDiff:         {message{"Diff", empty[Diff]}, Operation{Answer: KindDiffIs}},
+	KindBlame:        {message{"Blame", empty[Blame]}, Operation{Answer: KindBlameIs}},
+	KindBisect:       {message{"Bisect", empty[Bisect]}, Operation{Answer: KindBisected}},
+
+	KindBackup: {message{"Backup", empty[Backup]}, Operation{Answer: KindEnd, Lasts: true}},
+}
+
+// others has the kinds that start no call: answers, and the messages of the connection.
+var others = [256]message{
+	KindHello:            {"Hello", empty[Hello]},
+	KindWelcome:          {"Welcome", empty[Welcome]},
+	KindError:            {"Error", empty[Error]},
+	KindPing:             {"Ping", plain},
+	KindPong:             {"Pong", plain},
+	KindGoodbye:          {"Goodbye", plain},
+	KindCancel:           {"Cancel", plain},
+	KindCredit:           {"Credit", empty[Credit]},
+	KindEnd:              {"End", plain},
+	KindAppended:         {"Appended", empty[Appended]},
+	KindEvents:           {"Events", empty[Events]},
+	KindStreamInfo:       {"StreamInfo", empty[StreamInfo]},
+	KindStreamList:       {"StreamList", empty[StreamList]},
+	KindChanged:          {"Changed", empty[Changed]},
+	KindHeadAt:           {"HeadAt", empty[HeadAt]},
+	KindResolved:         {"Resolved", empty[Resolved]},
+	KindStatsAre:         {"StatsAre", empty[Stats]},
+	KindCallerIs:         {"CallerIs", empty[CallerIs]},
+	KindConnectionList:   {"ConnectionList", empty[ConnectionList]},
+	KindSnapshotList:     {"SnapshotList", empty[SnapshotList]},
+	KindStatusIs:         {"StatusIs", empty[ClusterStatus]},
+	KindDone:             {"Done", plain},
+	KindProgress:         {"Progress", empty[Progress]},
+	KindVerified:         {"Verified", empty[Report]},
+	KindCounted:          {"Counted", empty[Counted]},
+	KindScavenged:        {"Scavenged", empty[Scavenged]},
+	KindPurged:           {"Purged", empty[Purged]},
+	KindMarks:            {"Marks", empty[Marks]},
+	KindStillDue:         {"StillDue", empty[StillDue]},
 	KindScheduleIs:       {"ScheduleIs", empty[ScheduleIs]},
-	KindSchedules:        {"Schedules", empty[Schedules]},
 	KindScheduleList:     {"ScheduleList", empty[ScheduleList]},
-	KindCancelSchedules:  {"CancelSchedules", empty[CancelSchedules]},
-	KindPauseSchedules:   {"PauseSchedules", plain},
-	KindResumeSchedules:  {"ResumeSchedules", plain},
-	KindScheduleStatus:   {"ScheduleStatus", plain},
 	KindScheduleStatusIs: {"ScheduleStatusIs", empty[ScheduleStatusIs]},
+	KindGroupList:        {"GroupList", empty[GroupList]},
+	KindGroupInfo:        {"GroupInfo", empty[GroupInfo]},
+	KindDeliveries:       {"Deliveries", empty[Deliveries]},
+	KindParkedList:       {"ParkedList", empty[ParkedList]},
+	KindRewound:          {"Rewound", empty[Rewound]},
+	KindLoaded:           {"Loaded", empty[Loaded]},
+	KindDefined:          {"Defined", empty[Defined]},
+	KindDefinitionList:   {"DefinitionList", empty[DefinitionList]},
+	KindFaults:           {"Faults", empty[Faults]},
+	KindStateIs:          {"StateIs", empty[StateIs]},
+	KindDiffIs:           {"DiffIs", empty[DiffIs]},
+	KindBlameIs:          {"BlameIs", empty[BlameIs]},
+	KindBisected:         {"Bisected", empty[Bisected]},
+	KindBackupBegins:     {"BackupBegins", empty[BackupBegins]},
+	KindBackupPart:       {"BackupPart", empty[BackupPart]},
 }
 
 func empty[T any, M interface {
@@ -239,11 +252,19 @@ func plain(k Kind) Message       { return &Plain{Is: k} }
 func named(k Kind) Message       { return &Named{Is: k} }
 func defineGroup(k Kind) Message { return &DefineGroup{Is: k} }
 
+// message returns the zero value for an unknown kind.
+func (k Kind) message() message {
+	if request := operations[k].message; request.name != "" {
+		return request
+	}
+	return others[k]
+}
+
 // Kinds returns every kind, in order of number.
 func Kinds() []Kind {
 	var all []Kind
-	for k := range messages {
-		if messages[k].name != "" {
+	for k := range len(others) {
+		if Kind(k).message().name != "" {
 			all = append(all, Kind(k))
 		}
 	}
@@ -251,8 +272,8 @@ func Kinds() []Kind {
 }
 
 func (k Kind) String() string {
-	if int(k) < len(messages) && messages[k].name != "" {
-		return messages[k].name
+	if name := k.message().name; name != "" {
+		return name
 	}
 	return fmt.Sprintf("Kind(%d)", uint8(k))
 }

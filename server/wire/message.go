@@ -11,10 +11,11 @@ type Message interface {
 
 // New returns an empty message of a kind, or nil for an unknown kind.
 func New(k Kind) Message {
-	if int(k) >= len(messages) || messages[k].empty == nil {
+	empty := k.message().empty
+	if empty == nil {
 		return nil
 	}
-	return messages[k].empty(k)
+	return empty(k)
 }
 
 // Parse parses the body of a frame. The byte slices of the message point into

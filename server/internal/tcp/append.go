@@ -19,7 +19,7 @@ func (j job) append() {
 		j.end(nil, err, began)
 		return
 	}
-	j.conn.server.backend.AppendThen(j.conn.ctx, wire.CommandWrites(m.Writes), func(done firn.Appended, err error) {
+	j.conn.server.backend.AppendThen(j.ctx(), wire.CommandWrites(m.Writes), func(done firn.Appended, err error) {
 		if err != nil {
 			j.end(nil, err, began)
 			return
@@ -28,30 +28,22 @@ func (j job) append() {
 	})
 }
 
-func (j job) appendAt() (wire.Message, error) {
-	var m wire.AppendAt
-	if err := wire.ParseInto(&m, j.body.B); err != nil {
-		return nil, err
-	}
+func (j job) appendAt(m *wire.AppendAt) (wire.Message, error) {
 	if err := checkAppend(m.Writes, &j.conn.limits); err != nil {
 		return nil, err
 	}
-	done, err := j.conn.server.backend.AppendAt(j.conn.ctx, m.Time, wire.CommandWrites(m.Writes))
+	done, err := j.conn.server.backend.AppendAt(j.ctx(), m.Time, wire.CommandWrites(m.Writes))
 	if err != nil {
 		return nil, err
 	}
 	return appended(&done), nil
 }
 
-func (j job) appendHistory() (wire.Message, error) {
-	var m wire.AppendHistory
-	if err := wire.ParseInto(&m, j.body.B); err != nil {
-		return nil, err
-	}
+func (j job) appendHistory(m *wire.AppendHistory) (wire.Message, error) {
 	if err := checkAppend(m.Writes, &j.conn.limits); err != nil {
 		return nil, err
 	}
-	done, err := j.conn.server.backend.AppendHistory(j.conn.ctx, m.Times, wire.CommandWrites(m.Writes))
+	done, err := j.conn.server.backend.AppendHistory(j.ctx(), m.Times, wire.CommandWrites(m.Writes))
 	if err != nil {
 		return nil, err
 	}

@@ -10,15 +10,9 @@ import (
 
 // backup answers Backup: with BackupBegins, then BackupPart frames and from
 // time to time Progress, as far as the credit allows, then End.
-func (j job) backup() (_ wire.Message, err error) {
-	var m wire.Backup
-	if err := wire.ParseInto(&m, j.body.B); err != nil {
-		return nil, err
-	}
+func (j job) backup(m *wire.Backup) (wire.Message, error) {
 	j.call.grant(m.Credit)
-	ended := j.untilStopping()
-	defer func() { err = ended(err) }()
-	bytes, image, err := j.conn.server.backend.Backup(j.call.ctx, &m, j.reading())
+	bytes, image, err := j.conn.server.backend.Backup(j.call.ctx, m, j.reading())
 	if err != nil {
 		return nil, err
 	}

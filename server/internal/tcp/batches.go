@@ -158,11 +158,7 @@ func (b *batches) drop() { b.flush() }
 
 // readEvents answers Read: with Events frames as far as the credit allows, then
 // End.
-func (j job) readEvents() (wire.Message, error) {
-	var m wire.Read
-	if err := wire.ParseInto(&m, j.body.B); err != nil {
-		return nil, err
-	}
+func (j job) readEvents(m *wire.Read) (wire.Message, error) {
 	if err := m.Query.Check(); err != nil {
 		return nil, err
 	}

@@ -16,7 +16,7 @@ type job struct {
 	conn   *conn
 	header wire.Header
 	body   *wire.Buffer
-	call   *call // nil for an append, which cannot be cancelled once the backend has it
+	call   *call // nil if the operation ignores Cancel
 }
 
 // call is a request that can be cancelled and that can get credit.
@@ -28,18 +28,6 @@ type call struct {
 	wake   chan struct{} // signals new credit
 
 	consumer service.GroupConsumer // of a Consume call; guarded by the connection's mu
-}
-
-// changes reports whether a call of this kind may have had an effect although
-// it failed.
-func changes(k wire.Kind) bool {
-	switch k {
-	case wire.KindAppend, wire.KindAppendAt, wire.KindAppendHistory, wire.KindChange, wire.KindCreateGroup, wire.KindUpdateGroup, wire.KindDeleteGroup,
-		wire.KindSettle, wire.KindUnpark, wire.KindRewind, wire.KindCopy,
-		wire.KindCancelSchedules, wire.KindPauseSchedules, wire.KindResumeSchedules:
-		return true
-	}
-	return false
 }
 
 // creditMax prevents an overflow of the credit.
@@ -110,7 +98,7 @@ func (c *conn) dispatch(h wire.Header, body *wire.Buffer) {
 		j.append()
 		return
 	}
-	if h.Kind != wire.KindAppend && h.Kind != wire.KindAppendAt && h.Kind != wire.KindAppendHistory {
+	if !h.Kind.Operation().IgnoresCancel {
 		j.call = c.register(h.Call)
 	}
 	c.server.workers.run(j)
@@ -217,7 +205,7 @@ func (j job) do() {
 		return
 	}
 	began := j.conn.server.observed()
-	last, err := handlers[j.header.Kind](j)
+	last, err := j.handle()
 	j.end(last, err, began)
 }
 
@@ -226,7 +214,7 @@ func (j job) end(last wire.Message, err error, began time.Time) {
 	c := j.conn
 	if err != nil {
 		otherwise := firn.ErrUnavailable
-		if changes(j.header.Kind) {
+		if j.header.Kind.Operation().Changes {
 			otherwise = firn.ErrUnknown
 		}
 		last = wire.ErrorOf(err, otherwise)

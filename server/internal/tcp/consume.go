@@ -11,18 +11,13 @@ import (
 // consume answers Consume: with Deliveries frames as events become due, as far
 // as the credit allows, until the client cancels. However it ends, it closes
 // the consumer, which returns the unsettled deliveries.
-func (j job) consume() (wire.Message, error) {
-	var m wire.Consume
-	if err := wire.ParseInto(&m, j.body.B); err != nil {
-		return nil, err
-	}
+func (j job) consume(m *wire.Consume) (wire.Message, error) {
 	j.call.grant(m.Credit)
-	ended := j.untilStopping()
-	err := j.consumeFrom(&m)
+	err := j.consumeFrom(m)
 	if context.Cause(j.call.ctx) == context.Canceled && j.conn.ctx.Err() == nil {
 		err = nil // the client has cancelled
 	}
-	return &wire.Plain{Is: wire.KindEnd}, ended(err)
+	return &wire.Plain{Is: wire.KindEnd}, err
 }
 
 func (j job) consumeFrom(m *wire.Consume) (err error) {
@@ -113,11 +108,7 @@ func wireDelivery(d *service.Delivery) wire.Delivery {
 
 // settle answers Settle. If the consumer is gone, its deliveries were returned,
 // and every token is void.
-func (j job) settle() (wire.Message, error) {
-	var m wire.Settle
-	if err := wire.ParseInto(&m, j.body.B); err != nil {
-		return nil, err
-	}
+func (j job) settle(m *wire.Settle) (wire.Message, error) {
 	consumer := j.conn.consumer(m.Consume)
 	if m.AsksDue && len(m.Answers) == 0 {
 		return stillDue(consumer)
@@ -125,7 +116,7 @@ func (j job) settle() (wire.Message, error) {
 	if consumer == nil {
 		return &wire.Counted{Count: uint64(len(m.Answers))}, nil
 	}
-	void, err := consumer.Settle(j.conn.ctx, m.Answers)
+	void, err := consumer.Settle(j.ctx(), m.Answers)
 	return &wire.Counted{Count: uint64(void)}, err
 }
 

@@ -1,107 +1,180 @@
 package tcp
 
 import (
+	"bytes"
+	"context"
+
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/server/wire"
 )
 
-// handlers has a function for each kind of request, except Append. It returns
-// the frame that ends the call, or an error to end it with.
-var handlers [256]func(job) (wire.Message, error)
+// handlers connects each [wire.Operation] with the backend, except Append; see [job.append].
+var handlers = [256]handler{
+	// Events and streams.
+	wire.KindAppendAt:      byHand(job.appendAt),
+	wire.KindAppendHistory: byHand(job.appendHistory),
+	wire.KindCopy:          byHand(job.copy),
+	wire.KindRead:          byHand(job.readEvents),
+	wire.KindSubscribe:     byHand(job.subscribe),
+	wire.KindStreams:       listed(streams),
+	wire.KindStream: single(func(ctx context.Context, b Backend, m *wire.Stream) (wire.Message, error) {
+		info, err := b.Stream(ctx, m.Name, m.At, firn.Consistency{})
+		return &wire.StreamInfo{Info: info}, err
+	}),
+	wire.KindChange: single(func(ctx context.Context, b Backend, m *wire.Change) (wire.Message, error) {
+		p, err := b.Change(ctx, m.ID, m.Stream, m.Expect, m.Life)
+		return &wire.Changed{Position: p}, err
+	}),
+	wire.KindHead: single(func(ctx context.Context, b Backend, m *wire.Head) (wire.Message, error) {
+		p, at, err := b.Head(ctx, m.Consistency)
+		return &wire.HeadAt{Position: p, Time: at}, err
+	}),
+	wire.KindResolve: single(func(ctx context.Context, b Backend, m *wire.Resolve) (wire.Message, error) {
+		p, open, err := b.Resolve(ctx, m.Point, m.Consistency)
+		return &wire.Resolved{Position: p, Open: open}, err
+	}),
 
-func init() {
-	handlers[wire.KindAppendAt] = job.appendAt
-	handlers[wire.KindAppendHistory] = job.appendHistory
-	handlers[wire.KindRead] = job.readEvents
-	handlers[wire.KindStream] = job.stream
-	handlers[wire.KindStreams] = job.streams
-	handlers[wire.KindChange] = job.change
-	handlers[wire.KindCopy] = job.copy
-	handlers[wire.KindHead] = job.head
-	handlers[wire.KindResolve] = job.resolve
-	handlers[wire.KindStats] = job.stats
-	handlers[wire.KindStatus] = job.status
-	handlers[wire.KindWhoAmI] = job.whoAmI
-	handlers[wire.KindConnections] = job.connections
-	handlers[wire.KindAddNode] = job.addNode
-	handlers[wire.KindRemoveNode] = job.changeNode
-	handlers[wire.KindPromoteNode] = job.changeNode
-	handlers[wire.KindTransfer] = job.changeNode
-	handlers[wire.KindVerify] = job.verify
-	handlers[wire.KindBackup] = job.backup
-	handlers[wire.KindScavenge] = job.scavenge
-	handlers[wire.KindPurge] = job.purge
-	handlers[wire.KindLoad] = job.load
-	handlers[wire.KindSaveSnapshot] = job.saveSnapshot
-	handlers[wire.KindSnapshots] = job.snapshots
-	handlers[wire.KindRemoveSnapshots] = job.removeSnapshots
-	handlers[wire.KindDefine] = job.define
-	handlers[wire.KindDefinitions] = job.definitions
-	handlers[wire.KindState] = job.state
-	handlers[wire.KindDiff] = job.diff
-	handlers[wire.KindBlame] = job.blame
-	handlers[wire.KindBisect] = job.bisect
-	handlers[wire.KindSubscribe] = job.subscribe
-	handlers[wire.KindCreateGroup] = job.defineGroup
-	handlers[wire.KindUpdateGroup] = job.defineGroup
-	handlers[wire.KindDeleteGroup] = job.deleteGroup
-	handlers[wire.KindGroups] = job.groups
-	handlers[wire.KindGroup] = job.groupInfo
-	handlers[wire.KindConsume] = job.consume
-	handlers[wire.KindSettle] = job.settle
-	handlers[wire.KindParked] = job.parked
-	handlers[wire.KindUnpark] = job.unpark
-	handlers[wire.KindRewind] = job.rewind
-	handlers[wire.KindWaitGroup] = job.waitGroup
-	handlers[wire.KindSchedule] = job.schedule
-	handlers[wire.KindSchedules] = job.schedules
-	handlers[wire.KindCancelSchedules] = job.cancelSchedules
-	handlers[wire.KindPauseSchedules] = job.pauseOrResumeSchedules
-	handlers[wire.KindResumeSchedules] = job.pauseOrResumeSchedules
-	handlers[wire.KindScheduleStatus] = job.scheduleStatus
+	// The node and its cluster.
+	wire.KindVerify:      byHand(job.verify),
+	wire.KindScavenge:    byHand(job.scavenge),
+	wire.KindPurge:       byHand(job.purge),
+	wire.KindBackup:      byHand(job.backup),
+	wire.KindConnections: listed(connections),
+	wire.KindWhoAmI: single(func(ctx context.Context, b Backend, _ *wire.Plain) (wire.Message, error) {
+		who, err := b.WhoAmI(ctx)
+		return &wire.CallerIs{Caller: who}, err
+	}),
+	wire.KindStats: single(func(ctx context.Context, b Backend, _ *wire.Plain) (wire.Message, error) {
+		stats, err := b.Stats(ctx)
+		return &stats, err
+	}),
+	wire.KindStatus: single(func(ctx context.Context, b Backend, _ *wire.Plain) (wire.Message, error) {
+		status, err := b.Status(ctx)
+		return &status, err
+	}),
+	wire.KindAddNode: single(func(ctx context.Context, b Backend, m *wire.AddNode) (wire.Message, error) {
+		if m.Node == "" || m.Peer == "" {
+			return nil, firn.Errorf(firn.ErrInvalid, "to add a node takes its id and its peer address (got %q and %q)", m.Node, m.Peer)
+		}
+		return doneMessage, b.AddNode(ctx, m.Node, m.Peer)
+	}),
+	wire.KindRemoveNode: single(func(ctx context.Context, b Backend, m *wire.Named) (wire.Message, error) {
+		if m.Node == "" {
+			return nil, errNoNode(m.Is)
+		}
+		return doneMessage, b.RemoveNode(ctx, m.Node)
+	}),
+	wire.KindPromoteNode: single(func(ctx context.Context, b Backend, m *wire.Named) (wire.Message, error) {
+		if m.Node == "" {
+			return nil, errNoNode(m.Is)
+		}
+		return doneMessage, b.PromoteNode(ctx, m.Node)
+	}),
+	wire.KindTransfer: single(func(ctx context.Context, b Backend, m *wire.Named) (wire.Message, error) {
+		return doneMessage, b.Transfer(ctx, m.Node)
+	}),
+
+	// Schedules.
+	wire.KindSchedules: listed(schedules),
+	wire.KindSchedule: single(func(ctx context.Context, b Backend, m *wire.Schedule) (wire.Message, error) {
+		info, err := b.Schedule(ctx, m.Key)
+		if err != nil {
+			return nil, err
+		}
+		writes, err := command.EncodeWrites(ctx, info.Writes)
+		return &wire.ScheduleIs{Info: info, Writes: wire.WritesOf(writes)}, err
+	}),
+	wire.KindCancelSchedules: single(func(ctx context.Context, b Backend, m *wire.CancelSchedules) (wire.Message, error) {
+		n, err := b.CancelSchedules(ctx, m.Prefix)
+		return &wire.Counted{Count: n}, err
+	}),
+	wire.KindPauseSchedules: single(func(ctx context.Context, b Backend, _ *wire.Plain) (wire.Message, error) {
+		return doneMessage, b.PauseSchedules(ctx)
+	}),
+	wire.KindResumeSchedules: single(func(ctx context.Context, b Backend, _ *wire.Plain) (wire.Message, error) {
+		return doneMessage, b.ResumeSchedules(ctx)
+	}),
+	wire.KindScheduleStatus: single(func(ctx context.Context, b Backend, _ *wire.Plain) (wire.Message, error) {
+		status, err := b.ScheduleStatus(ctx)
+		return &wire.ScheduleStatusIs{Status: status}, err
+	}),
+
+	// Consumer groups.
+	wire.KindConsume: byHand(job.consume),
+	wire.KindSettle:  byHand(job.settle),
+	wire.KindGroups:  listed(groups),
+	wire.KindParked:  listed(parked),
+	wire.KindCreateGroup: single(func(ctx context.Context, b Backend, m *wire.DefineGroup) (wire.Message, error) {
+		p, err := b.CreateGroup(ctx, m.ID, m.Group)
+		return &wire.Changed{Position: p}, err
+	}),
+	wire.KindUpdateGroup: single(func(ctx context.Context, b Backend, m *wire.DefineGroup) (wire.Message, error) {
+		p, err := b.UpdateGroup(ctx, m.ID, m.Group)
+		return &wire.Changed{Position: p}, err
+	}),
+	wire.KindDeleteGroup: single(func(ctx context.Context, b Backend, m *wire.DeleteGroup) (wire.Message, error) {
+		p, err := b.DeleteGroup(ctx, m.ID, m.Name)
+		return &wire.Changed{Position: p}, err
+	}),
+	wire.KindGroup: single(func(ctx context.Context, b Backend, m *wire.Group) (wire.Message, error) {
+		info, err := b.GroupInfo(ctx, m.Name)
+		return &wire.GroupInfo{Info: info}, err
+	}),
+	wire.KindUnpark: single(func(ctx context.Context, b Backend, m *wire.Unpark) (wire.Message, error) {
+		unpark := b.Replay
+		if m.Drop {
+			unpark = b.Drop
+		}
+		n, err := unpark(ctx, m.Group, m.Which)
+		return &wire.Counted{Count: n}, err
+	}),
+	wire.KindRewind: single(func(ctx context.Context, b Backend, m *wire.Rewind) (wire.Message, error) {
+		rewound, err := b.Rewind(ctx, m.Group, m.To, m.DryRun)
+		return &wire.Rewound{Rewound: rewound}, err
+	}),
+	wire.KindWaitGroup: single(func(ctx context.Context, b Backend, m *wire.WaitGroup) (wire.Message, error) {
+		parked, err := b.WaitGroup(ctx, m.Group, m.Position)
+		return &wire.Counted{Count: parked}, err
+	}),
+
+	// Snapshots, definitions and the past.
+	wire.KindLoad:        byHand(job.load),
+	wire.KindSnapshots:   listed(snapshots),
+	wire.KindDefinitions: listed(definitions),
+	wire.KindSaveSnapshot: single(func(ctx context.Context, b Backend, m *wire.SaveSnapshot) (wire.Message, error) {
+		return doneMessage, b.SaveSnapshot(ctx, m.Snapshot)
+	}),
+	wire.KindRemoveSnapshots: single(func(ctx context.Context, b Backend, m *wire.RemoveSnapshots) (wire.Message, error) {
+		n, err := b.RemoveSnapshots(ctx, *m)
+		return &wire.Counted{Count: n}, err
+	}),
+	wire.KindDefine: single(func(ctx context.Context, b Backend, m *wire.Define) (wire.Message, error) {
+		// The answer has the source, and may be sent after the request's memory is reused.
+		defined, err := b.Define(ctx, m.ID, m.Class, m.Name, bytes.Clone(m.Source), m.Expect)
+		return &wire.Defined{Definition: defined}, err
+	}),
+	wire.KindState: fitting(single(func(ctx context.Context, b Backend, m *wire.State) (wire.Message, error) {
+		state, err := b.State(ctx, m.Query)
+		return &wire.StateIs{State: state}, err
+	})),
+	wire.KindDiff: fitting(single(func(ctx context.Context, b Backend, m *wire.Diff) (wire.Message, error) {
+		diff, err := b.Diff(ctx, m.Query)
+		return &wire.DiffIs{Diff: diff}, err
+	})),
+	wire.KindBlame: fitting(single(func(ctx context.Context, b Backend, m *wire.Blame) (wire.Message, error) {
+		blame, err := b.Blame(ctx, m.Query)
+		return &wire.BlameIs{Blame: blame}, err
+	})),
+	wire.KindBisect: fitting(single(func(ctx context.Context, b Backend, m *wire.Bisect) (wire.Message, error) {
+		found, err := b.Bisect(ctx, m.Query)
+		return &wire.Bisected{Bisected: found}, err
+	})),
 }
 
-func (j job) stream() (wire.Message, error) {
-	var m wire.Stream
-	if err := wire.ParseInto(&m, j.body.B); err != nil {
-		return nil, err
-	}
-	info, err := j.conn.server.backend.Stream(j.call.ctx, m.Name, m.At, firn.Consistency{})
-	return &wire.StreamInfo{Info: info}, err
-}
+// doneMessage is shared by all calls, which only read it.
+var doneMessage = &wire.Plain{Is: wire.KindDone}
 
-func (j job) change() (wire.Message, error) {
-	var m wire.Change
-	if err := wire.ParseInto(&m, j.body.B); err != nil {
-		return nil, err
-	}
-	// Like an append, a change cannot be cancelled once the backend has it.
-	p, err := j.conn.server.backend.Change(j.conn.ctx, m.ID, m.Stream, m.Expect, m.Life)
-	return &wire.Changed{Position: p}, err
-}
-
-func (j job) head() (wire.Message, error) {
-	var m wire.Head
-	if err := wire.ParseInto(&m, j.body.B); err != nil {
-		return nil, err
-	}
-	p, at, err := j.conn.server.backend.Head(j.call.ctx, m.Consistency)
-	return &wire.HeadAt{Position: p, Time: at}, err
-}
-
-func (j job) resolve() (wire.Message, error) {
-	var m wire.Resolve
-	if err := wire.ParseInto(&m, j.body.B); err != nil {
-		return nil, err
-	}
-	p, open, err := j.conn.server.backend.Resolve(j.call.ctx, m.Point, m.Consistency)
-	return &wire.Resolved{Position: p, Open: open}, err
-}
-
-func (j job) stats() (wire.Message, error) {
-	if err := wire.ParseInto(&wire.Plain{Is: j.header.Kind}, j.body.B); err != nil {
-		return nil, err
-	}
-	stats, err := j.conn.server.backend.Stats(j.call.ctx)
-	return &stats, err
+func errNoNode(k wire.Kind) error {
+	return firn.Errorf(firn.ErrInvalid, "%v takes the id of a node", k)
 }

@@ -1,75 +1,107 @@
 package tcp
 
 import (
-	"iter"
+	"context"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/wire"
 )
 
-// list answers a call with a list: with frames that have some items each, as
-// far as the credit allows, then End.
-type list[T any] struct {
-	items   iter.Seq2[T, error]
-	size    func(*T) int // bytes of the item's strings; numbers are added by list
-	message func([]T) wire.Message
-}
-
-const (
-	itemsMax   = 512 // in one frame
-	itemAround = 128 // bytes for the numbers of one item
-)
-
-func (l list[T]) answer(j job, credit uint64) (wire.Message, error) {
-	j.call.grant(credit)
-	var some []T
-	bytes := 0
-	flush := func() error {
-		if len(some) == 0 {
-			return nil
-		}
-		if err := j.beginBatch(); err != nil {
-			return err
-		}
-		frame := wire.FrameOf(j.header.Call, l.message(some))
-		some, bytes = some[:0], 0
-		return j.endBatch(frame)
-	}
-	for item, err := range l.items {
-		if err != nil {
-			// The client still gets what was listed before the error.
-			if flushErr := flush(); flushErr != nil {
-				return nil, flushErr
-			}
-			return nil, err
-		}
-		size := l.size(&item) + itemAround
-		if len(some) == itemsMax || bytes+size > min(batchBytes, int(j.conn.limits.FrameBytes)-itemAround) {
-			if err := flush(); err != nil {
-				return nil, err
-			}
-		}
-		some = append(some, item)
-		bytes += size
-	}
-	if err := flush(); err != nil {
-		return nil, err
-	}
-	return &wire.Plain{Is: wire.KindEnd}, nil
-}
-
-// streams answers Streams.
-func (j job) streams() (wire.Message, error) {
-	var m wire.Streams
-	if err := wire.ParseInto(&m, j.body.B); err != nil {
-		return nil, err
-	}
+func streams(ctx context.Context, b Backend, m *wire.Streams) list[firn.StreamInfo] {
 	if err := m.Query.Check(); err != nil {
-		return nil, err
+		return list[firn.StreamInfo]{items: each[firn.StreamInfo](nil, err)}
 	}
 	return list[firn.StreamInfo]{
-		items:   j.conn.server.backend.Streams(j.call.ctx, m.Query),
+		items:   b.Streams(ctx, m.Query),
+		credit:  m.Credit,
 		size:    func(i *firn.StreamInfo) int { return len(i.Name) + len(i.Metadata) },
 		message: func(some []firn.StreamInfo) wire.Message { return &wire.StreamList{Infos: some} },
-	}.answer(j, m.Credit)
+	}
+}
+
+func connections(ctx context.Context, b Backend, m *wire.Connections) list[wire.Connection] {
+	return list[wire.Connection]{
+		items:   b.Connections(ctx),
+		credit:  m.Credit,
+		size:    func(c *wire.Connection) int { return len(c.Remote) + len(c.User) + len(c.Serial) },
+		message: func(some []wire.Connection) wire.Message { return &wire.ConnectionList{Connections: some} },
+	}
+}
+
+func schedules(ctx context.Context, b Backend, m *wire.Schedules) list[firn.ScheduleInfo] {
+	return list[firn.ScheduleInfo]{
+		items:   b.Schedules(ctx, m.Query),
+		credit:  m.Credit,
+		size:    scheduleBytes,
+		message: func(some []firn.ScheduleInfo) wire.Message { return &wire.ScheduleList{Schedules: some} },
+	}
+}
+
+func scheduleBytes(s *firn.ScheduleInfo) int {
+	bytes := len(s.Key) + len(s.Actor)
+	for _, stream := range s.Streams {
+		bytes += len(stream) + 5
+	}
+	if s.Reason != nil {
+		bytes += len(s.Reason.Message)
+	}
+	return bytes
+}
+
+func groups(ctx context.Context, b Backend, m *wire.Groups) list[firn.Group] {
+	return list[firn.Group]{
+		items:   each(b.Groups(ctx)),
+		credit:  m.Credit,
+		size:    groupBytes,
+		message: func(some []firn.Group) wire.Message { return &wire.GroupList{Groups: some} },
+	}
+}
+
+func groupBytes(g *firn.Group) int {
+	bytes := len(g.Name) + len(g.Stream) + len(g.Category)
+	lists := [][]string{g.Types, g.TypePrefixes, g.StreamPrefixes}
+	for _, item := range g.Match {
+		lists = append(lists, item.Types, item.Tags)
+	}
+	for _, names := range lists {
+		bytes += 5
+		for _, name := range names {
+			bytes += len(name) + 5
+		}
+	}
+	return bytes
+}
+
+func parked(ctx context.Context, b Backend, m *wire.Parked) list[firn.ParkedEvent] {
+	return list[firn.ParkedEvent]{
+		items:   b.Parked(ctx, m.Group),
+		credit:  m.Credit,
+		size:    func(e *firn.ParkedEvent) int { return len(e.Stream) + len(e.Type) + len(e.Reason) },
+		message: func(some []firn.ParkedEvent) wire.Message { return &wire.ParkedList{Events: some} },
+	}
+}
+
+func snapshots(ctx context.Context, b Backend, m *wire.Snapshots) list[wire.SnapshotInfo] {
+	return list[wire.SnapshotInfo]{
+		items:   b.Snapshots(ctx, m.Stream),
+		credit:  m.Credit,
+		size:    func(s *wire.SnapshotInfo) int { return len(s.Stream) + len(s.Fold) },
+		message: func(some []wire.SnapshotInfo) wire.Message { return &wire.SnapshotList{Snapshots: some} },
+	}
+}
+
+func definitions(ctx context.Context, b Backend, m *wire.Definitions) list[firn.Definition] {
+	return list[firn.Definition]{
+		items:   each(askedDefinitions(ctx, b, m)),
+		credit:  m.Credit,
+		size:    func(d *firn.Definition) int { return len(d.Name) + len(d.Source) },
+		message: func(some []firn.Definition) wire.Message { return &wire.DefinitionList{Definitions: some} },
+	}
+}
+
+func askedDefinitions(ctx context.Context, b Backend, m *wire.Definitions) ([]firn.Definition, error) {
+	if m.VersionsOf != "" {
+		return b.DefinitionVersions(ctx, m.Class, m.VersionsOf, m.Consistency)
+	}
+	return b.Definitions(ctx, m.Class, m.At, m.Consistency)
 }

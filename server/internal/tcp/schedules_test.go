@@ -2,7 +2,6 @@ package tcp_test
 
 import (
 	"context"
-	"iter"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -15,27 +14,9 @@ import (
 	"github.com/firndb/firn/server/internal/tcp/tcptest"
 )
 
-// brokenLists ends every list with an error after two schedules.
-type brokenLists struct{ firn.Scheduler }
-
-func (b brokenLists) Schedules(ctx context.Context, q firn.ScheduleQuery) iter.Seq2[firn.ScheduleInfo, error] {
-	return func(yield func(firn.ScheduleInfo, error) bool) {
-		n := 0
-		for info, err := range b.Scheduler.Schedules(ctx, q) {
-			if n++; n > 2 {
-				err = firn.Errorf(firn.ErrUnavailable, "the node stops")
-			}
-			if !yield(info, err) {
-				return
-			}
-		}
-	}
-}
-
 func TestSchedulesAfterFaults(t *testing.T) {
 	t.Parallel()
 	backend := tcptest.New(firn.Memory())
-	backend.Scheduler = brokenLists{backend.Scheduler}
 	var attempts atomic.Int32
 	backend.OnAppend = func(ctx context.Context, writes []command.Write) (firn.Appended, error) {
 		done, err := backend.AppendRecords(ctx, writes)
@@ -44,7 +25,7 @@ func TestSchedulesAfterFaults(t *testing.T) {
 		}
 		return done, err
 	}
-	db, err := client.Dial(t.Context(), tcptest.Serve(t, backend, tcp.Options{}).Addr().String(), client.Options{Actor: "ann"})
+	db, err := client.Dial(t.Context(), tcptest.Serve(t, brokenNode{backend}, tcp.Options{}).Addr().String(), client.Options{Actor: "ann"})
 	if err != nil {
 		t.Fatal(err)
 	}

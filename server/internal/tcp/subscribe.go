@@ -15,17 +15,12 @@ const followBytes = 64 << 10
 
 // subscribe answers Subscribe: with Events and Marks as far as the credit
 // allows, until the client cancels or the node stops.
-func (j job) subscribe() (wire.Message, error) {
-	var m wire.Subscribe
-	if err := wire.ParseInto(&m, j.body.B); err != nil {
-		return nil, err
-	}
+func (j job) subscribe(m *wire.Subscribe) (wire.Message, error) {
 	if err := m.Query.CheckSubscribe(); err != nil {
 		return nil, err
 	}
 	j.call.grant(m.Credit)
-	ended := j.untilStopping()
-	return nil, ended(j.pass(j.call.ctx, m.Query))
+	return nil, j.pass(j.call.ctx, m.Query)
 }
 
 // pass forwards what the subscription yields until an error ends it.
