@@ -11,15 +11,14 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/tcp"
-	"github.com/firndb/firn/server/internal/tcp/tcptest"
 	"github.com/firndb/firn/server/wire"
 )
 
 // TestConsume: a consumer gets a stream's events in order, one at a time, and no
 // more than it said; each answer has its effect.
 func TestConsume(t *testing.T) {
+	t.Parallel()
 	_, db := withGroup(t, tcp.Options{}, firn.Group{MaxAttempts: 2})
 	appendTo(t, db, "a", "a", "b", "c", "d")
 	c := consume(t, db, 2)
@@ -48,7 +47,7 @@ func TestConsume(t *testing.T) {
 	if got := places(ofA); !reflect.DeepEqual(got, []string{"a/0", "a/1"}) || ofA[0].Attempt != 2 || ofA[0].Replay {
 		t.Fatalf("the event to be retried and the one behind it are %+v", ofA)
 	}
-	if parked, err := db.WaitFor(t.Context(), "g", 5); err != nil || parked != 1 {
+	if parked, err := db.WaitFor(t.Context(), "g", 6); err != nil || parked != 1 {
 		t.Errorf("waited for with %d parked (%v)", parked, err)
 	}
 	for p, err := range db.Parked(t.Context(), "g") {
@@ -72,6 +71,7 @@ func TestConsume(t *testing.T) {
 // TestStaleAnswers: a token is good for one answer; the others of the same call
 // count.
 func TestStaleAnswers(t *testing.T) {
+	t.Parallel()
 	_, db := withGroup(t, tcp.Options{}, firn.Group{})
 	appendTo(t, db, "a", "b")
 	c := consume(t, db, 0)
@@ -81,7 +81,7 @@ func TestStaleAnswers(t *testing.T) {
 	if !errors.Is(err, firn.ErrStale) || !strings.Contains(err.Error(), "1 of 2") {
 		t.Errorf("answered again: %v", err)
 	}
-	if _, err := db.WaitFor(t.Context(), "g", 2); err != nil {
+	if _, err := db.WaitFor(t.Context(), "g", 3); err != nil {
 		t.Error(err)
 	}
 	if err := c.Settle(t.Context(), firn.Settlement{Token: two[0].Token}); !errors.Is(err, firn.ErrInvalid) {
@@ -92,6 +92,7 @@ func TestStaleAnswers(t *testing.T) {
 // TestGivenBack: what a consumer holds goes to another at once when it is
 // closed, or its connection ends.
 func TestGivenBack(t *testing.T) {
+	t.Parallel()
 	door, db := withGroup(t, tcp.Options{}, firn.Group{Lease: time.Hour})
 	appendTo(t, db, "a")
 	first := consume(t, db, 0)
@@ -111,8 +112,9 @@ func TestGivenBack(t *testing.T) {
 	if m := r.receive().(*wire.Deliveries); len(m.Items) > 0 {
 		t.Fatalf("the first frame has %d deliveries", len(m.Items))
 	}
-	if m := r.receive().(*wire.Deliveries); len(m.Items) != 1 || m.Items[0].Attempt < 2 {
-		t.Fatalf("given back: %+v", m)
+	back := r.receive().(*wire.Deliveries)
+	if len(back.Items) != 1 || back.Items[0].Attempt < 2 {
+		t.Fatalf("given back: %+v", back)
 	}
 	// Another connection knows nothing of the call, and the call ends with End.
 	other := connected(t, door)
@@ -120,7 +122,7 @@ func TestGivenBack(t *testing.T) {
 	if m := other.receive().(*wire.Counted); m.Count != 0 {
 		t.Errorf("%d of no answers are void", m.Count)
 	}
-	other.send(3, &wire.Settle{Consume: 1, Answers: []firn.Settlement{{Token: firn.Token{Epoch: 1, Number: 2}, Outcome: firn.Ack}}})
+	other.send(3, &wire.Settle{Consume: 1, Answers: []firn.Settlement{{Token: back.Items[0].Token, Outcome: firn.Ack}}})
 	if m := other.receive().(*wire.Counted); m.Count != 1 {
 		t.Errorf("an answer over another connection counts: %d are void", m.Count)
 	}
@@ -140,6 +142,7 @@ func TestGivenBack(t *testing.T) {
 // TestConsumeCredit: deliveries wait for credit, and large ones come in frames
 // of their own.
 func TestConsumeCredit(t *testing.T) {
+	t.Parallel()
 	door, db := withGroup(t, tcp.Options{}, firn.Group{})
 	for _, stream := range []string{"a", "b"} {
 		d := firn.Draft{Type: "T", Data: make([]byte, 200<<10)}
@@ -202,12 +205,12 @@ func TestWaitLongerThanTimeout(t *testing.T) {
 	hasty := dial(t, door.Addr().String(), o)
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
-	if _, err := hasty.WaitFor(ctx, "g", 1); !errors.Is(err, context.DeadlineExceeded) {
+	if _, err := hasty.WaitFor(ctx, "g", 2); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("ended with %v, not with its context", err)
 	}
 	waited := make(chan error, 1)
 	go func() {
-		_, err := hasty.WaitFor(t.Context(), "g", 1)
+		_, err := hasty.WaitFor(t.Context(), "g", 2)
 		waited <- err
 	}()
 	appendTo(t, db, "a")
@@ -218,48 +221,23 @@ func TestWaitLongerThanTimeout(t *testing.T) {
 	}
 }
 
-// member is a node that answers for groups only while it leads.
-type member struct {
-	*tcptest.Backend
-	refuse func() error
-}
-
-func (m member) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, error) {
-	if err := m.refuse(); err != nil {
-		return firn.GroupInfo{}, err
-	}
-	return m.Backend.GroupInfo(ctx, name)
-}
-
-func (m member) Consume(ctx context.Context, name string, inFlight uint32) (service.GroupConsumer, error) {
-	if err := m.refuse(); err != nil {
-		return nil, err
-	}
-	return m.Backend.Consume(ctx, name, inFlight)
-}
-
 // TestConsumerFollowsTheLeader: a consumer goes on at the next leader, unseen by
 // its user but for answers to what it held.
 func TestConsumerFollowsTheLeader(t *testing.T) {
-	store := firn.Memory()
-	groups := tcptest.NewMemoryGroups(store)
-	var leader atomic.Int32
-	var addresses []string
-	var doors []*tcp.Server
-	for i := range 3 {
-		b := tcptest.New(store)
-		b.MemoryGroups = groups
-		m := member{b, func() error {
-			if at := int(leader.Load()); at != i {
-				return &firn.Error{Kind: firn.ErrNotLeader, Message: "another one leads", Leader: addresses[at]}
-			}
-			return nil
-		}}
-		door := tcptest.Serve(t, m, tcp.Options{})
-		doors, addresses = append(doors, door), append(addresses, door.Addr().String())
+	t.Parallel()
+	cluster := realNodes(t, 3)
+	connected, cut := context.WithCancel(t.Context())
+	defer cut()
+	o := patientOptions()
+	o.Dial = func(ctx context.Context, address string) (net.Conn, error) {
+		nc, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+		if err == nil && connected.Err() == nil {
+			context.AfterFunc(connected, func() { nc.Close() })
+		}
+		return nc, err
 	}
-	db := dial(t, strings.Join(addresses, ","), clientOptions())
-	if _, err := groups.CreateGroup(t.Context(), firn.NewID(), firn.Group{Name: "g", All: true, RetryMin: time.Millisecond}); err != nil {
+	db := dial(t, cluster.Addresses, o)
+	if _, err := db.CreateGroup(t.Context(), firn.Group{Name: "g", All: true, RetryMin: time.Millisecond}); err != nil {
 		t.Fatal(err)
 	}
 	appendTo(t, db, "a", "b")
@@ -267,10 +245,11 @@ func TestConsumerFollowsTheLeader(t *testing.T) {
 	held := deliveries(t, c, 2)
 	settle(t, c, firn.Ack, held[1])
 
-	leader.Store(2)
-	groups.Elect()
+	if err := db.Transfer(t.Context(), ""); err != nil {
+		t.Fatal(err)
+	}
 	again := deliveries(t, c, 1)
-	if again[0].Event.Stream != "a" || again[0].Attempt != 2 || again[0].Token.Epoch != held[0].Token.Epoch+1 {
+	if again[0].Event.Stream != "a" || again[0].Attempt != 1 || again[0].Token.Epoch <= held[0].Token.Epoch {
 		t.Errorf("at the next leader comes %+v", again)
 	}
 	if err := c.Settle(t.Context(), firn.Settlement{Token: held[0].Token, Outcome: firn.Ack}); !errors.Is(err, firn.ErrStale) {
@@ -280,10 +259,7 @@ func TestConsumerFollowsTheLeader(t *testing.T) {
 
 	appendTo(t, db, "c")
 	lost := deliveries(t, c, 1)
-	leader.Store(1)
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	doors[2].Close(ctx) // cut off
+	cut()
 	if got := deliveries(t, c, 1); got[0].Event.Stream != "c" || got[0].Attempt != 2 {
 		t.Errorf("after the connection was cut comes %+v, before it %+v", got, lost)
 	}

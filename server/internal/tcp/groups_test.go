@@ -11,15 +11,53 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/tcp"
+	"github.com/firndb/firn/server/internal/tcp/tcptest"
+	"github.com/firndb/firn/server/servertest"
+	"github.com/firndb/firn/server/wire"
 )
 
-// withGroup is a client of a door over a store that has a group, "g" on
-// everything.
+// realNodes starts a cluster on a file system in memory.
+func realNodes(t *testing.T, n int) *servertest.Cluster {
+	t.Helper()
+	return servertest.StartInMemory(t, n, func(_ int, c *server.Config) {
+		c.Listen.HTTP = ""
+		if n == 1 { // it waits this long before it elects itself, and has nobody to lose touch with
+			c.Heartbeat = 20 * time.Millisecond
+		}
+	})
+}
+
+// patientOptions keep a client from giving up a connection on a busy machine, which would void
+// its deliveries.
+func patientOptions() client.Options {
+	return client.Options{Timeout: patience, KeepAlive: patience}
+}
+
+// unlisted is a node that does not tell its own address, so clients stay at the test's door.
+type unlisted struct{ service.Guard }
+
+func (u unlisted) Identity() service.Identity {
+	is := u.Guard.Identity()
+	is.Leader = ""
+	return is
+}
+
+func (u unlisted) Status(ctx context.Context) (wire.ClusterStatus, error) {
+	status, err := u.Guard.Status(ctx)
+	status.Nodes = nil
+	return status, err
+}
+
+// withGroup is a client of a door over a real node that has a group, "g" on
+// everything. The event that defines the group has position 1.
 func withGroup(t *testing.T, o tcp.Options, g firn.Group) (*tcp.Server, *client.Client) {
 	t.Helper()
-	door := memoryDoor(t, o)
-	db := dial(t, door.Addr().String(), clientOptions())
+	guard := realNodes(t, 1).Node(0).Store().(service.Store).Guard()
+	door := tcptest.Serve(t, unlisted{guard}, o)
+	db := dial(t, door.Addr().String(), patientOptions())
 	g.Name, g.All = "g", true
 	if _, err := db.CreateGroup(t.Context(), g); err != nil {
 		t.Fatal(err)
@@ -84,7 +122,9 @@ func settle(t *testing.T, c firn.Consumer, outcome firn.Outcome, all ...firn.Del
 
 // TestGroupCalls: what is asked of groups comes back as it went.
 func TestGroupCalls(t *testing.T) {
+	t.Parallel()
 	_, db := withGroup(t, tcp.Options{}, firn.Group{})
+	appendTo(t, db, "order-1", "order-4")
 	g := firn.Group{
 		Name: "billing", Category: "order", Types: []string{"A"}, TypePrefixes: []string{"B"}, StreamPrefixes: []string{"order-4"},
 		From: firn.PositionPoint(3), Unordered: true, OnPark: firn.ParkContinues, MaxAttempts: 3, Lease: time.Minute, InFlight: 7,
@@ -107,12 +147,16 @@ func TestGroupCalls(t *testing.T) {
 	if err != nil || len(all) != 2 || all[1].Name != "g" || !reflect.DeepEqual(all[0], g) {
 		t.Errorf("the groups are %+v (%v)", all, err)
 	}
-	appendTo(t, db, "order-1", "order-4")
 	info, err := db.GroupInfo(t.Context(), "g")
-	if err != nil || info.Lag != 2 || !info.LagExact || info.Head != 2 || info.Passed != 0 {
+	if err != nil || info.Lag != 2 || !info.LagExact || info.Head != 5 || info.Passed != 1 {
 		t.Errorf("the group stands at %+v (%v)", info, err)
 	}
-	if r, err := db.Rewind(t.Context(), "g", firn.PositionPoint(1), true); err != nil || r != (firn.Rewound{From: 0, To: 1, Redelivered: 1}) {
+	c := consume(t, db, 0)
+	settle(t, c, firn.Ack, deliveries(t, c, 2)...)
+	if _, err := db.WaitFor(t.Context(), "g", 5); err != nil {
+		t.Fatal(err)
+	}
+	if r, err := db.Rewind(t.Context(), "g", firn.PositionPoint(2), true); err != nil || r != (firn.Rewound{From: 5, To: 2, Redelivered: 1}) {
 		t.Errorf("rewinding would do %+v (%v)", r, err)
 	}
 	if _, err := db.DeleteGroup(t.Context(), "billing"); err != nil {

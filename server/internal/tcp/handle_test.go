@@ -37,6 +37,7 @@ func handled(t *testing.T, db *client.Client, o client.HandleOptions, handle fun
 // TestHandle: what a handler returns decides what becomes of the event, and a
 // stream's events are handled in order, also beside others.
 func TestHandle(t *testing.T) {
+	t.Parallel()
 	for _, o := range []client.HandleOptions{{}, {Parallel: 4}, {Parallel: 3, Batch: 16}} {
 		t.Run(fmt.Sprint(o.Parallel, o.Batch), func(t *testing.T) {
 			_, db := withGroup(t, tcp.Options{}, firn.Group{MaxAttempts: 3, RetryMin: time.Millisecond})
@@ -103,6 +104,7 @@ func TestHandle(t *testing.T) {
 // TestHandleStops: when its context ends, Handle waits for what has begun, and
 // its answers count; what has not begun is left to others.
 func TestHandleStops(t *testing.T) {
+	t.Parallel()
 	_, db := withGroup(t, tcp.Options{}, firn.Group{Lease: time.Hour})
 	appendTo(t, db, "a", "b", "c", "d")
 	ctx, stop := context.WithCancel(t.Context())
@@ -165,6 +167,7 @@ func TestHandlerOutlivesItsLease(t *testing.T) {
 // TestHandlerStops: a handler that cannot work ends Handle and leaves its event
 // to others.
 func TestHandlerStops(t *testing.T) {
+	t.Parallel()
 	_, db := withGroup(t, tcp.Options{}, firn.Group{Lease: time.Hour})
 	appendTo(t, db, "a", "b")
 	broken := errors.New("the database is gone")
@@ -181,6 +184,7 @@ func TestHandlerStops(t *testing.T) {
 
 // TestHandleEnds: a group that is not there, or goes away, ends Handle.
 func TestHandleEnds(t *testing.T) {
+	t.Parallel()
 	_, db := withGroup(t, tcp.Options{}, firn.Group{})
 	handle := func(context.Context, firn.Delivery) error { return nil }
 	if err := client.Handle(t.Context(), db, "none", client.HandleOptions{}, handle); !errors.Is(err, firn.ErrNotFound) {

@@ -25,7 +25,6 @@ import (
 type Backend struct {
 	Is    service.Identity
 	Store firn.Store
-	*MemoryGroups
 	firn.Scheduler
 	unused
 
@@ -44,8 +43,8 @@ type Backend struct {
 	changes map[firn.ID]firn.Position // what each change has answered
 }
 
-// unused supplies the methods that no test of the door calls; they panic. Tests with real
-// nodes cover them.
+// unused supplies the methods that only tests with a real node call, such as those of consumer
+// groups. They panic.
 type unused struct{ tcp.Backend }
 
 // New returns a node n1 over the store.
@@ -57,7 +56,7 @@ func New(store firn.Store) *Backend {
 	}
 	scheduler, _ := store.(firn.Scheduler)
 	return &Backend{
-		Is: is, Store: store, MemoryGroups: NewMemoryGroups(store), Scheduler: scheduler,
+		Is: is, Store: store, Scheduler: scheduler,
 		changes: make(map[firn.ID]firn.Position),
 	}
 }
