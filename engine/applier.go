@@ -5,12 +5,14 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/ingest"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/prepare"
 	"github.com/firndb/firn/engine/internal/schedules"
+	"github.com/firndb/firn/engine/internal/snapshots"
 	"github.com/firndb/firn/engine/internal/tagindex"
 	"github.com/firndb/firn/engine/internal/window"
 )
@@ -42,19 +44,19 @@ type applier struct {
 	misses   tagindex.Misses
 
 	definitions *lookup.Definitions
-	groups      lookup.Groups
+	groups      groups.Applier
 	scavenges   []keys.Scavenge // replaced, never changed
 
 	// State of the current Apply call.
 	batch          *pebble.Batch
-	it             *pebble.Iterator              // over what was committed before; created when first needed
-	pending        []*layers.Tail                // layers that this batch has sealed, and whose keys are not readable yet; publish empties it
-	unsaved        []*layers.View                // sealed layers that Pebble lacked when the batch began
-	salted         bool                          // the current entry has a scavenge with a salt
-	hashed         int                           // bytes of the batch that the hash chain has passed
-	ended          map[string]uint64             // d prefixes of the definitions that this batch has deleted → their last versions
-	categoryLimits map[string]*keys.Life         // the limits of categories that this batch has changed
-	snapshots      map[string]*keys.SnapshotList // snapshot lists of the streams for which this batch stores snapshots
+	it             *pebble.Iterator      // over what was committed before; created when first needed
+	pending        []*layers.Tail        // layers that this batch has sealed, and whose keys are not readable yet; publish empties it
+	unsaved        []*layers.View        // sealed layers that Pebble lacked when the batch began
+	salted         bool                  // the current entry has a scavenge with a salt
+	hashed         int                   // bytes of the batch that the hash chain has passed
+	ended          map[string]uint64     // d prefixes of the definitions that this batch has deleted → their last versions
+	categoryLimits map[string]*keys.Life // the limits of categories that this batch has changed
+	snapshots      snapshots.Writer
 
 	preparer prepare.Preparer // has the drafts of the current entry
 
@@ -101,7 +103,7 @@ func (a *applier) release() {
 	}
 	a.unsaved = nil
 	a.schedules.Release()
-	clear(a.snapshots)
+	a.snapshots = snapshots.Writer{}
 	clear(a.categoryLimits)
 	if a.batch != nil {
 		a.batch.Close()

@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/snapshots"
 	"github.com/firndb/firn/internal/planted"
 )
 
@@ -105,6 +106,7 @@ func (a *applier) applyBatch(entries []Entry, parsed []command.Entry, results []
 	a.states.trim()
 	clear(a.ended)
 	a.batch, a.unsaved = a.db.NewBatch(), a.writer.Unsaved()
+	a.snapshots = snapshots.Writer{DB: a.db, Batch: a.batch, Progress: &a.progress}
 	defer a.release()
 	for i := range entries {
 		if entries[i].Index <= a.progress.Index {
@@ -197,7 +199,7 @@ func (a *applier) item(micros int64, item command.Item) (command.Result, error) 
 	case *command.Fire, *command.PauseSchedules, *command.ReviewSchedules:
 		return a.applySchedules(micros, nil, nil, item)
 	case *command.Settle:
-		return a.settle(item)
+		return command.Result{}, a.groups.Settle(a.batch, item, a.progress.Head, a.version)
 	case *command.SetIdentity:
 		return command.Result{Appended: firn.Appended{Position: a.progress.Head}}, a.setIdentity(item)
 	case *command.Version:
@@ -209,7 +211,7 @@ func (a *applier) item(micros int64, item command.Item) (command.Result, error) 
 		a.value = keys.AppendNumber(a.value[:0], a.version)
 		return command.Result{Appended: firn.Appended{Position: a.progress.Head}}, a.set(keys.Meta(keys.MetaVersion), a.value)
 	case *command.RemoveSnapshots:
-		return command.Result{}, a.removeSnapshots(item)
+		return command.Result{}, a.snapshots.Remove(item)
 	case *command.Snapshot:
 		return a.snapshot(item)
 	case *command.Scavenge:

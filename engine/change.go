@@ -104,5 +104,5 @@ func (a *applier) writeLife(s *streamState, life firn.Life, next, revision, gone
 	if err := a.set(a.key, s.life.Append(nil)); err != nil {
 		return err
 	}
-	return a.dropStaleSnapshots(s, life)
+	return a.snapshots.DropStale(s.name, life)
 }

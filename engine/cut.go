@@ -16,6 +16,7 @@ import (
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/schedules"
+	"github.com/firndb/firn/engine/internal/snapshots"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -122,7 +123,8 @@ func (c *cutter) log() error {
 	if err := c.scavenges(l); err != nil {
 		return err
 	}
-	return c.snapshots(l)
+	w := snapshots.Writer{DB: c.db, Batch: c.applier.batch, Progress: &c.progress}
+	return w.Cut(l, c.to)
 }
 
 // events removes, layer by layer, what follows from each event after the
@@ -278,13 +280,16 @@ func (c *cutter) layers() error {
 	if c.progress.First > c.to {
 		after-- // the open layer has no events
 	}
-	for _, prefix := range []byte{keys.PrefixEvent, keys.PrefixLayer, keys.PrefixChunk, keys.PrefixIDs, keys.PrefixRemoved} {
-		if end := c.before.Progress.Layer + 1; after < end { // not the end of the prefix, because each layer in a range gets a table
-			remove(keys.AppendLayerKey(nil, prefix, after), keys.AppendLayerKey(nil, prefix, end))
+	end := c.before.Progress.Layer + 1 // not the end of the prefix, because each layer in a range gets a table
+	for _, p := range keys.Prefixes {
+		if p.Layer != keys.NotByLayer && after < end {
+			remove(keys.AppendLayerKey(nil, p.Byte, after), keys.AppendLayerKey(nil, p.Byte, end))
 		}
 	}
-	for _, prefix := range []byte{keys.PrefixLayer, keys.PrefixIDs} {
-		remove(keys.AppendLayerKey(nil, prefix, c.progress.Layer), keys.AppendLayerKey(nil, prefix, c.progress.Layer+1))
+	for _, p := range keys.Prefixes {
+		if p.Layer == keys.LayerSealing { // a layer that was swept is not opened again; see removedSince
+			remove(keys.AppendLayerKey(nil, p.Byte, c.progress.Layer), keys.AppendLayerKey(nil, p.Byte, c.progress.Layer+1))
+		}
 	}
 	whole := firn.Position(keys.ChunkEvents) * ((c.to + 1 - c.progress.First) / keys.ChunkEvents) // number of events in its complete o values
 	remove(keys.AppendChunkKey(nil, c.progress.Layer, c.progress.First+whole), keys.AppendLayerKey(nil, keys.PrefixChunk, c.progress.Layer+1))

@@ -48,7 +48,7 @@ func (a *applier) define(micros int64, item *command.Define) (command.Result, er
 		return command.Result{}, err
 	}
 	if v.Class == command.ClassGroup {
-		if err := a.defineGroup(&v); err != nil {
+		if err := a.groups.Define(a.batch, &v); err != nil {
 			return command.Result{}, err
 		}
 	}
@@ -79,11 +79,8 @@ func (a *applier) judgeDefine(expect firn.Expectation, v *Definition) error {
 		}
 	}
 	if v.Class == command.ClassGroup && !ends {
-		if _, err := groupBeginning(v.Body); err != nil {
+		if err := a.groups.CheckDefinition(v.Body, found); err != nil {
 			return err
-		}
-		if !found && len(a.groups) >= GroupsMax {
-			return firn.Errorf(firn.ErrTooLarge, "there are %d groups, which is the most; delete those that are not needed", len(a.groups))
 		}
 	}
 	if v.Class == command.ClassUser {

@@ -37,14 +37,16 @@
 //
 // Each imports only those before it, and none imports engine:
 //
-//	keys       the bytes of keys and values
+//	keys       the table of prefixes, and the bytes of keys and values
 //	pebbledb   Pebble's options, and the workarounds for its behaviour
 //	layers     a layer in memory, and the cache of layers
 //	ingest     how events get from memory into Pebble, and what a crash leaves
 //	prepare    the work on drafts that needs no order
 //	hashindex  which layers may have an id
 //	match      whether an event matches a query by types and tags
+//	groups     what consumer groups have settled
 //	lookup     single questions: the event at a position, what is visible
+//	snapshots  the stored states of folds
 //	schedules  events that are to be appended later
 //	tagindex   which events may match such a query
 //	window     recent events by their ids
@@ -53,6 +55,11 @@
 //	verify     the checks of the invariants
 //	image      full copies of a store
 //	dumper     keys and commands as text
+//
+// Each key prefix has one row in internal/keys/prefixes.go, which purge, restore,
+// verify and dump read. The packages groups, snapshots and schedules each own their
+// keys: how they are written, cut, erased, verified and dumped. The switch in apply.go
+// hands them their commands.
 //
 // # Where to start reading
 //
@@ -88,7 +95,7 @@
 //     position and with the same content. The versions of a definition count
 //     from 1.
 //  14. n lists the snapshots in v. Each of them is intact, is of a revision that
-//     its stream has, and is one that keys.ThinSnapshots keeps.
+//     its stream has, and is one that internal/snapshots/thin.go keeps.
 //  15. Every defined group has its progress, within the store. Its counts match
 //     its asides, and each aside can be found by its time and by the stream
 //     that it holds. No other group has keys.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn/engine/internal/dumper"
 	"github.com/firndb/firn/engine/internal/hashindex"
+	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/internal/dump"
 )
 
@@ -26,4 +27,13 @@ func Dump(ctx context.Context, dir string, o DumpOptions, print func(*dump.Line)
 // DumpEntry prints the content of a Raft entry. See [dumper.Entry].
 func DumpEntry(data []byte, max int, head func(kind string) *dump.Line, print func(*dump.Line) error) error {
 	return dumper.Entry(data, max, head, print)
+}
+
+// KeyPrefixes returns the letters that keys begin with, for [DumpOptions].
+func KeyPrefixes() string {
+	var letters []byte
+	for _, p := range keys.Prefixes {
+		letters = append(letters, p.Byte)
+	}
+	return string(letters)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/snapshots"
 	"github.com/firndb/firn/engine/internal/streamread"
 	"github.com/firndb/firn/engine/record"
 )
@@ -68,7 +69,7 @@ func (e *Engine) load(s *lookup.State, q *firn.LoadQuery, now time.Time, aliases
 	found.Begun, found.First, found.Revision = firn.Revision(st.Begun()), firn.Revision(st.First), firn.Revision(st.Next-1)
 	found.Version = q.Version
 	first := st.First
-	if found.Snapshot, err = l.Snapshot(q, &st, aliases); err != nil {
+	if found.Snapshot, err = snapshots.Newest(&l, q, &st, aliases); err != nil {
 		return found, nil, err
 	}
 	if found.Snapshot != nil {

@@ -11,6 +11,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/hashindex"
 	"github.com/firndb/firn/engine/internal/image"
 	"github.com/firndb/firn/engine/internal/ingest"
@@ -191,7 +193,9 @@ func (a *applier) load() error {
 	if err := a.loadDefinitions(); err != nil {
 		return err
 	}
-	return a.loadGroups()
+	all, err := groups.Load(a.db, a.definitions.Of(command.ClassGroup))
+	a.groups.All = all
+	return err
 }
 
 // loadSwept reads up to which scavenge this node has removed events.

@@ -3,14 +3,12 @@ package engine
 import (
 	"bytes"
 	"context"
-	"errors"
 	"slices"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/firndb/firn/engine/internal/keys"
-	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
@@ -57,11 +55,9 @@ func (e *Engine) rewrite(ctx context.Context) error {
 	return nil
 }
 
-// rangesToPurge returns the ranges of keys whose tables may hold removed content. Content
-// is in events, snapshots, schedules, and the reasons of groups. The first three are
-// deleted, so their tables have deletions, or are only a part of their file.
-// The rest is overwritten, which leaves no mark: reasons, and the hashes of content in
-// the indexes, in remnants, in the digests of layers and in the chain.
+// rangesToPurge returns the ranges of keys whose tables may hold removed content. Where
+// content was deleted, a table has deletions, or is only a part of its file. Where it was
+// overwritten, there is no mark. See [keys.Content].
 func (e *Engine) rangesToPurge() (ranges []pebble.KeyRange, err error) {
 	if err := e.enter(); err != nil {
 		return nil, err
@@ -76,15 +72,17 @@ func (e *Engine) rangesToPurge() (ranges []pebble.KeyRange, err error) {
 	if err != nil {
 		return nil, err
 	}
-	deleted := []byte{keys.PrefixEvent, keys.PrefixSnapshot, keys.PrefixSchedule}
-	overwritten := []byte{keys.PrefixGroup, keys.PrefixTerm, keys.PrefixIDs, keys.PrefixRemoved, keys.PrefixLayer, keys.PrefixMeta}
 	for _, t := range slices.Concat(levels...) {
-		for _, prefix := range slices.Concat(deleted, overwritten) {
-			if slices.Contains(deleted, prefix) && !t.Virtual && t.Properties.NumDeletions == 0 {
+		hasDeletions := t.Virtual || t.Properties.NumDeletions > 0
+		for _, p := range keys.Prefixes {
+			if p.Content == keys.NoContent {
 				continue
 			}
-			r := pebble.KeyRange{Start: []byte{prefix}, End: []byte{prefix + 1}}
-			if prefix == keys.PrefixEvent {
+			if p.Content == keys.ContentDeleted && !hasDeletions {
+				continue
+			}
+			r := pebble.KeyRange{Start: []byte{p.Byte}, End: []byte{p.Byte + 1}}
+			if p.Byte == keys.PrefixEvent {
 				r.End = open
 			}
 			if bytes.Compare(t.Smallest.UserKey, r.Start) > 0 {
@@ -170,92 +168,4 @@ func (e *Engine) poll(ctx context.Context, done func() (bool, error)) error {
 			return ctx.Err()
 		}
 	}
-}
-
-// forgetReasons removes the reasons that consumers gave for failures with events
-// that are gone, because a reason often quotes the event. Apply never reads them.
-func (e *Engine) forgetReasons(ctx context.Context) error {
-	for _, g := range e.published.Load().Groups {
-		prefix := keys.AppendGroupPrefix(nil, g.Name)
-		for from := prefix; from != nil; {
-			if err := e.interrupted(ctx); err != nil {
-				return err
-			}
-			var err error
-			if from, err = e.forgetSomeReasons(from, keys.PrefixEnd(prefix)); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// reasonsAtOnce is the number of keys that forgetSomeReasons looks at, since an
-// iterator keeps old tables.
-const reasonsAtOnce = 256
-
-// forgetSomeReasons returns where to continue, nil at the end.
-func (e *Engine) forgetSomeReasons(from, end []byte) (next []byte, err error) {
-	if err := e.enter(); err != nil {
-		return nil, err
-	}
-	defer e.leave()
-	it, err := e.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: end})
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, it.Close()) }()
-	l := &lookup.Reader{DB: e.db, State: e.published.Load()}
-	defer l.Close()
-	left := reasonsAtOnce
-	for ok := it.First(); ok; ok = it.Next() {
-		if left--; left < 0 {
-			return bytes.Clone(it.Key()), nil
-		}
-		if _, rest, ok := keys.ParseGroupKey(it.Key()); !ok || len(rest) == 0 || rest[0] != keys.GroupKindAside {
-			continue
-		}
-		value, err := it.ValueAndErr()
-		if err != nil {
-			return nil, err
-		}
-		a, err := keys.ParseAside(it.Key(), value)
-		if err != nil {
-			return nil, err
-		}
-		if len(a.Reason) == 0 {
-			continue
-		}
-		stream := string(a.Stream)
-		_, newest, err := l.Life(stream, l.State.Progress.Head)
-		if err != nil {
-			return nil, err
-		}
-		if end, err := l.Gone(stream, newest); err != nil {
-			return nil, err
-		} else if a.Revision >= end {
-			continue
-		}
-		if err := e.forgetReason(it.Key()); err != nil {
-			return nil, err
-		}
-	}
-	return nil, it.Error()
-}
-
-// forgetReason removes the reason of an aside, unless Apply has just removed the
-// aside.
-func (e *Engine) forgetReason(key []byte) error {
-	return e.writer.Exclusively(func() error {
-		value, err := pebbledb.Get(e.db, key)
-		if err != nil || value == nil {
-			return err
-		}
-		a, err := keys.ParseAside(key, value)
-		if err != nil {
-			return err
-		}
-		a.Reason = nil
-		return e.db.Set(key, keys.AppendAside(nil, &a), pebble.NoSync)
-	})
 }

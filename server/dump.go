@@ -21,6 +21,9 @@ type DumpOptions struct {
 	PayloadMax   int    // bytes to print of each payload
 }
 
+// DumpKeys returns the prefixes that [DumpOptions.Keys] can name, one letter each.
+func DumpKeys() string { return engine.KeyPrefixes() }
+
 // DumpDir prints the content of the data directory of a stopped node. It
 // changes nothing. If the store or the log cannot be opened, it still prints
 // the other one, and the error says why (ErrDamaged). Other errors: ErrInvalid

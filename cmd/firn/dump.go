@@ -59,9 +59,6 @@ node.`,
 	return cmd
 }
 
-// dumpKeys are the letters that keys begin with; see docs/formats/keys.md.
-const dumpKeys = "eilsocrdgnvmtuw"
-
 var errDumpLimit = errors.New("enough")
 
 func runDump(s *session, dir string, o *dumpOptions) error {
@@ -124,8 +121,8 @@ func (o *dumpOptions) parse() (d server.DumpOptions, err error) {
 		d.Engine, d.Raft = true, len(o.keys) == 0
 	}
 	for _, k := range o.keys {
-		if len(k) != 1 || !strings.Contains(dumpKeys, k) {
-			return d, usage("--keys %.80q; give single letters of %s, as in e,l", strings.Join(o.keys, ","), dumpKeys)
+		if len(k) != 1 || !strings.Contains(server.DumpKeys(), k) {
+			return d, usage("--keys %.80q; give single letters of %s, as in e,l", strings.Join(o.keys, ","), server.DumpKeys())
 		}
 		d.Keys = append(d.Keys, k[0])
 	}

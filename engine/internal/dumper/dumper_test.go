@@ -9,7 +9,9 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest/vector"
+	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/snapshots"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/dump"
 )
@@ -32,15 +34,15 @@ var dumpedUnder = map[string]struct {
 	"removed-without-digests": {keys.AppendRemovedKey(nil, 2, "order-1"), `hashes=true no_digests=true`},
 	"removed-without-hashes":  {keys.AppendRemovedKey(nil, 2, "order-1"), `last=300 key=`},
 	"scavenged":               {keys.Meta(keys.MetaScavenged), `position=300 `},
-	"group-progress":          {keys.GroupProgressKey("mail"), `group group="mail" created=3 step=300 through=1000 open=[7,900] due=4 retrying=3 parked=2 waiting=1 reached=1200 `},
-	"group-aside":             {keys.AppendAsideKey(nil, "mail", command.AsideParked, 90, "order-1"), `group-aside group="mail" state="parked" position=90 stream="order-1" revision=300 holds=true attempts=10 `},
-	"group-held":              {keys.AppendHolderKey(nil, "mail", "order-1"), `group-held group="mail" stream="order-1" state=2 position=90 `},
+	"group-progress":          {groups.ProgressKey("mail"), `group group="mail" created=3 step=300 through=1000 open=[7,900] due=4 retrying=3 parked=2 waiting=1 reached=1200 `},
+	"group-aside":             {groups.AppendAsideKey(nil, "mail", command.AsideParked, 90, "order-1"), `group-aside group="mail" state="parked" position=90 stream="order-1" revision=300 holds=true attempts=10 `},
+	"group-held":              {groups.AppendHolderKey(nil, "mail", "order-1"), `group-held group="mail" stream="order-1" state=2 position=90 `},
 	"definition":              {keys.AppendDefinedKey(nil, command.ClassGroup, "mail", 90), `definition class="group" name="mail" position=90 version=3 `},
 	"postings":                {keys.AppendTermKey(nil, keys.Term{Hash: 1}, 300), `tag_hash="0000000000000001" last_position=300 events=2 `},
 	"indexed":                 {keys.AppendSetKey(nil, keys.PrefixIndexed, 0), `indexed set="0" through=300 `},
 	"chunk":                   {keys.AppendChunkKey(nil, 2, 101), `order layer=2 first=101 events=3 streams=2 `},
-	"snapshots":               {keys.AppendSnapshotsKey(nil, "order-1"), `snapshots stream="order-1" folds=["cart"] `},
-	"snapshot":                {keys.AppendSnapshotKey(nil, "order-1", firn.FoldVersion{0xab, 15: 0xcd}, 99), `revision=99 partial=true state={"items":[]} `},
+	"snapshots":               {snapshots.AppendListKey(nil, "order-1"), `snapshots stream="order-1" folds=["cart"] `},
+	"snapshot":                {snapshots.AppendKey(nil, "order-1", firn.FoldVersion{0xab, 15: 0xcd}, 99), `revision=99 partial=true state={"items":[]} `},
 	"ids":                     {keys.AppendIDsKey(nil, 0, 0), `ids layer=0 part=0 hashes=3 `},
 }
 
@@ -88,13 +90,13 @@ func TestDumpValues(t *testing.T) {
 	check(keys.AppendIndexKey(nil, "order-1", 7), keys.AppendNumber(nil, 2), `index stream="order-1" first_revision=7 layer=2`)
 	check([]byte("wm"), []byte{keys.ValueVersion, 0, 1, 0, 0, 0, 0}, `schedule-totals pending=1 `)
 	check(keys.Chain(512), append([]byte{keys.ValueVersion}, "01234567"...), `index=512 chain="3031323334353637"`)
-	check(keys.AppendDueKey(nil, "mail", 1_772_000_000_000_000, 65537, "order-1"), nil, `group-due group="mail" due="2026-02-25T06:13:20.000000Z" position=65537 stream="order-1"`)
+	check(groups.AppendDueKey(nil, "mail", 1_772_000_000_000_000, 65537, "order-1"), nil, `group-due group="mail" due="2026-02-25T06:13:20.000000Z" position=65537 stream="order-1"`)
 	check(keys.AppendEventKey(nil, 2, "order-1", 3), record.Encode(&firn.Event{
 		Stream: "order-1", Revision: 3, Position: 9, Count: 1, ID: firn.ID{1}, Type: "Placed", Data: []byte(`{"n":1}`), ContentType: firn.JSON, Actor: "ann",
 	}), `event layer=2 stream="order-1" revision=3 position=9 `)
-	for prefix := range d.kinds {
-		if !shown[prefix] {
-			t.Errorf("nothing under %c was shown", prefix)
+	for _, p := range keys.Prefixes {
+		if d.shows[p.Byte] == nil || !shown[p.Byte] {
+			t.Errorf("nothing under %c was shown", p.Byte)
 		}
 	}
 	if l := d.line([]byte("x1"), nil); l.Damage == "" {

@@ -2,10 +2,13 @@ package dumper
 
 import (
 	"errors"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/snapshots"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/dump"
 )
@@ -28,7 +31,7 @@ func Entry(data []byte, max int, head func(kind string) *dump.Line, print func(*
 			return l
 		}
 		l := of("item")
-		l.Time("proposed", moment(uint64(entry.Micros)))
+		l.Time("proposed", proposed(entry.Micros))
 		d.item(l, item)
 		err := print(l)
 		switch item := item.(type) {
@@ -50,7 +53,7 @@ func Entry(data []byte, max int, head func(kind string) *dump.Line, print func(*
 				for i := range list.asides {
 					l := of("")
 					l.Text("change", list.change)
-					d.aside(l, &list.asides[i])
+					groups.DumpAside(l, &list.asides[i])
 					err = errors.Join(err, print(l))
 				}
 			}
@@ -108,7 +111,7 @@ func (d *printer) item(l *dump.Line, item command.Item) {
 	case *command.Settle:
 		l.Text("command", "settle")
 		l.Text("group", string(item.Group))
-		settlement(l, item.Created, item.Step, item.Through, item.Open, &item.Counts, item.Hidden)
+		groups.DumpProgress(l, item.Created, item.Step, item.Through, item.Open, &item.Counts, item.Hidden)
 		l.Flag("rewind", item.Rewind)
 	case *command.Fire:
 		fire(l, item)
@@ -128,7 +131,7 @@ func (d *printer) item(l *dump.Line, item command.Item) {
 		l.Text("command", "snapshot")
 		l.Text("actor", string(item.Actor))
 		l.Text("fold", string(item.Fold))
-		d.foldState(l, string(item.Stream), item.Version, uint64(item.Revision), item.Partial, item.State)
+		snapshots.DumpState(l, string(item.Stream), item.Version, uint64(item.Revision), item.Partial, item.State, d.max)
 	case *command.RemoveSnapshots:
 		l.Text("command", "remove-snapshots")
 		l.Text("actor", string(item.Actor))
@@ -251,4 +254,12 @@ func (d *printer) draft(l *dump.Line, draft *record.Draft) {
 	if draft.HasOccurred {
 		l.Time("occurred", record.Time(draft.Occurred))
 	}
+}
+
+// proposed returns the time of an entry, or the zero time if it has none.
+func proposed(micros int64) time.Time {
+	if micros == 0 {
+		return time.Time{}
+	}
+	return record.Time(micros)
 }

@@ -1,7 +1,6 @@
 package dumper
 
 import (
-	"bytes"
 	"encoding/binary"
 	"strings"
 
@@ -184,52 +183,4 @@ func (d *printer) body(l *dump.Line, class command.Class, body []byte) {
 		body = dump.HideHashes(body)
 	}
 	l.Payload("body", body, d.max)
-}
-
-func (d *printer) snapshots(l *dump.Line, key, value []byte) error {
-	if len(key) < 3 || key[len(key)-1] != keys.NameEnd {
-		return keys.DamagedKey(key)
-	}
-	list, err := keys.ParseSnapshotList(key, value)
-	if err != nil {
-		return err
-	}
-	l.Text("stream", string(key[1:len(key)-1]))
-	var folds, versions []string
-	var kept []uint64
-	for i := range list.Folds {
-		folds = append(folds, list.Folds[i].Name)
-		versions = append(versions, list.Folds[i].Version.String())
-		kept = append(kept, uint64(len(list.Folds[i].Kept)))
-	}
-	l.Texts("folds", folds)
-	l.Texts("versions", versions)
-	l.Uints("kept", kept)
-	return nil
-}
-
-func (d *printer) snapshot(l *dump.Line, key, value []byte) error {
-	stream, rest, ok := bytes.Cut(key[1:], []byte{keys.NameEnd})
-	var version firn.FoldVersion
-	if !ok || len(rest) != len(version)+8 {
-		return keys.DamagedKey(key)
-	}
-	state, partial, err := keys.ParseSnapshotValue(key, value)
-	if err != nil {
-		return err
-	}
-	copy(version[:], rest)
-	d.foldState(l, string(stream), version, binary.BigEndian.Uint64(rest[len(version):]), partial, state)
-	return nil
-}
-
-func (d *printer) foldState(l *dump.Line, stream string, version firn.FoldVersion, revision uint64, partial bool, state []byte) {
-	l.Text("stream", stream)
-	l.Text("version", version.String())
-	l.Uint("revision", revision)
-	l.Flag("partial", partial)
-	if stream == firn.DefinitionsStream {
-		state = dump.HideHashes(state)
-	}
-	l.Payload("state", state, d.max)
 }

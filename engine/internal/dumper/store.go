@@ -10,9 +10,11 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/image"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/snapshots"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/dump"
 )
@@ -65,7 +67,7 @@ const dumpPart = "engine"
 // printer converts keys and values to lines.
 type printer struct {
 	max     int
-	kinds   map[byte]keyKind // by the first byte of the key
+	shows   map[byte]show // by the first byte of the key
 	decoder record.Decoder
 }
 
@@ -73,41 +75,43 @@ type printer struct {
 // line has only the key and the reason.
 func (d *printer) line(key, value []byte) *dump.Line {
 	l := &dump.Line{Part: dumpPart, Key: bytes.Clone(key)}
-	show, ok := d.kinds[key[0]]
+	prefix, ok := keys.FindPrefix(key[0])
 	if !ok {
 		l.Kind, l.Damage = "unknown", "no key of this release begins so"
 		return l
 	}
-	l.Kind = show.kind
-	if err := show.show(l, key, value); err != nil {
-		return &dump.Line{Part: dumpPart, Kind: show.kind, Key: l.Key, Damage: err.Error()}
+	l.Kind = prefix.Name
+	if err := d.shows[prefix.Byte](l, key, value); err != nil {
+		return &dump.Line{Part: dumpPart, Kind: prefix.Name, Key: l.Key, Damage: err.Error()}
 	}
 	return l
 }
 
-type keyKind struct {
-	kind string
-	show func(l *dump.Line, key, value []byte) error
-}
+// show adds the fields of a key and its value to a line.
+type show func(l *dump.Line, key, value []byte) error
 
 func newPrinter(max int) *printer {
 	d := &printer{max: max}
-	d.kinds = map[byte]keyKind{
-		keys.PrefixEvent:     {"event", d.event},
-		keys.PrefixIndex:     {"index", d.index},
-		keys.PrefixLayer:     {"layer", d.layer},
-		keys.PrefixLife:      {"life", d.life},
-		keys.PrefixChunk:     {"order", d.chunk},
-		keys.PrefixIDs:       {"ids", d.ids},
-		keys.PrefixTerm:      {"postings", d.postings},
-		keys.PrefixIndexed:   {"indexed", d.indexed},
-		keys.PrefixRemoved:   {"removed", d.removed},
-		keys.PrefixMeta:      {"meta", d.meta},
-		keys.PrefixDefined:   {"definition", d.definition},
-		keys.PrefixSchedule:  {"schedule", d.schedule},
-		keys.PrefixGroup:     {"group", d.group},
-		keys.PrefixSnapshots: {"snapshots", d.snapshots},
-		keys.PrefixSnapshot:  {"snapshot", d.snapshot},
+	d.shows = map[byte]show{
+		keys.PrefixEvent:     d.event,
+		keys.PrefixIndex:     d.index,
+		keys.PrefixLayer:     d.layer,
+		keys.PrefixLife:      d.life,
+		keys.PrefixChunk:     d.chunk,
+		keys.PrefixIDs:       d.ids,
+		keys.PrefixTerm:      d.postings,
+		keys.PrefixIndexed:   d.indexed,
+		keys.PrefixRemoved:   d.removed,
+		keys.PrefixMeta:      d.meta,
+		keys.PrefixDefined:   d.definition,
+		keys.PrefixSchedule:  d.schedule,
+		keys.PrefixGroup:     groups.Dump,
+		keys.PrefixSnapshots: snapshots.DumpList,
+		keys.PrefixSnapshot:  d.snapshot,
 	}
 	return d
+}
+
+func (d *printer) snapshot(l *dump.Line, key, value []byte) error {
+	return snapshots.Dump(l, key, value, d.max)
 }

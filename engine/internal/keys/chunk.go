@@ -42,7 +42,7 @@ func (c *Chunk) Append(dst []byte) []byte {
 }
 
 func ParseChunk(key, value []byte) (*Chunk, error) {
-	r := readValue(value)
+	r := ReadValue(value)
 	c := &Chunk{Names: make([]string, r.Count())}
 	for i := range c.Names {
 		c.Names[i] = string(r.Bytes())

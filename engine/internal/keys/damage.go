@@ -38,12 +38,12 @@ func Describe(key []byte) string {
 		return fmt.Sprintf("%s@%d of layer %d", name, revision, layer)
 	}
 	rest := key[1:]
-	switch key[0] {
-	case PrefixIDs, PrefixLayer, PrefixChunk:
+	switch p := byByte[key[0]]; {
+	case p.Layer != NotByLayer && p.NameAt == 0:
 		if len(rest) >= 4 {
 			return fmt.Sprintf("%c of layer %d", key[0], binary.BigEndian.Uint32(rest))
 		}
-	case PrefixIndex, PrefixLife, PrefixSnapshots, PrefixSnapshot, PrefixGroup:
+	case p.NameAt == 1:
 		if name, _, ok := bytes.Cut(rest, []byte{0}); ok {
 			return fmt.Sprintf("%c of %s", key[0], name)
 		}

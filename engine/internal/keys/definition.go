@@ -50,7 +50,7 @@ func (d *Definition) Append(dst []byte) []byte {
 func ParseDefinition(key, value []byte) (d Definition, err error) {
 	var ok bool
 	d.Class, d.Name, d.Position, ok = ParseDefinedKey(key)
-	r := readValue(value)
+	r := ReadValue(value)
 	d.Version, d.Time = r.Uvarint(), record.Time(int64(r.Uvarint()))
 	d.Actor, d.Body = string(r.Bytes()), slices.Clone(r.Bytes())
 	if !ok || !r.Done() || d.Version == 0 {

@@ -132,7 +132,7 @@ func AppendIDs(dst []byte, entries []IDEntry) []byte {
 }
 
 func ParseIDs(dst []IDEntry, key, value []byte) ([]IDEntry, error) {
-	r := readValue(value)
+	r := ReadValue(value)
 	last := uint64(0)
 	for n := r.Count(); n > 0 && r.Failed == ""; n-- {
 		step := r.Uvarint()

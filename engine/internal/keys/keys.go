@@ -22,8 +22,8 @@ import (
 //	c | layer u32 | part u16                         hashes of ids → places in the layer
 //	r | layer u32 | stream | 0x00                    what is still known of the events of the stream that were removed from the layer
 //	d | class u8 | name | 0x00 | position u64        a version of a definition
-//	g | name | 0x00 | what | …                       a consumer group; see groupkeys.go
-//	n | stream | 0x00                                which snapshots of the stream are kept
+//	g | name | 0x00 | what | …                       a consumer group; see package groups
+//	n | stream | 0x00                                which snapshots of the stream are kept; see package snapshots
 //	v | stream | 0x00 | fold version 16 B | revision u64   a snapshot: a fold's state
 //	t | set u64 | hash u64 | 0x00 | position u64     events with a type or a tag; see terms.go
 //	u | set u64                                      how far this node has written t
@@ -33,7 +33,8 @@ import (
 // Only m, g, n, t, u, v and w keys are ever overwritten or removed, with one exception:
 // when a node removes scavenged events from a layer, it removes their e keys,
 // takes their entries out of c, and writes r. The list of prefixes only grows;
-// a prefix is never reused. docs/formats/keys.md describes the values.
+// a prefix is never reused. Each has a row in [Prefixes]. docs/formats/keys.md
+// describes the values.
 const (
 	PrefixEvent     = 'e'
 	PrefixIndex     = 'i'
@@ -123,18 +124,6 @@ func AppendDefinedPrefix[T codec.Text](dst []byte, class command.Class, name T) 
 
 func AppendDefinedKey[T codec.Text](dst []byte, class command.Class, name T, position firn.Position) []byte {
 	return binary.BigEndian.AppendUint64(AppendDefinedPrefix(dst, class, name), uint64(position))
-}
-
-func AppendSnapshotsKey[T codec.Text](dst []byte, stream T) []byte {
-	return append(append(append(dst, PrefixSnapshots), stream...), NameEnd)
-}
-
-func appendSnapshotPrefix[T codec.Text](dst []byte, stream T) []byte {
-	return append(append(append(dst, PrefixSnapshot), stream...), NameEnd)
-}
-
-func AppendSnapshotKey[T codec.Text](dst []byte, stream T, version firn.FoldVersion, revision uint64) []byte {
-	return binary.BigEndian.AppendUint64(append(appendSnapshotPrefix(dst, stream), version[:]...), revision)
 }
 
 // Meta returns the m key with a name.

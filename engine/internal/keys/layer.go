@@ -89,7 +89,7 @@ func (n *Names) append(dst []byte) []byte {
 }
 
 func ParseLayer(key, value []byte) (s Layer, digest [32]byte, sum Summary, err error) {
-	r := readValue(value)
+	r := ReadValue(value)
 	s.First, s.Last = firn.Position(r.Uvarint()), firn.Position(r.Uvarint())
 	s.FirstTime, s.LastTime = int64(r.Uvarint()), int64(r.Uvarint())
 	s.Bytes = r.Uvarint()

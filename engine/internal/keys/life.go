@@ -58,7 +58,7 @@ func ParseLife(key, value []byte) (*Life, error) {
 	if len(key) < 1+1+1+8 {
 		return nil, DamagedValue(key, value)
 	}
-	r := readValue(value)
+	r := ReadValue(value)
 	withGone := len(value) > 0 && value[0] == lifeVersionGone
 	if withGone {
 		r = codec.Reader{Rest: value[1:]}

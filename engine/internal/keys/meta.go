@@ -59,7 +59,7 @@ func (p *Progress) Append(dst []byte) []byte {
 }
 
 func ParseProgress(value []byte) (Progress, error) {
-	r := readValue(value)
+	r := ReadValue(value)
 	p := Progress{Index: r.Uvarint(), Term: r.Uvarint(), Chain: r.Uint64()}
 	p.Head, p.Time = firn.Position(r.Uvarint()), int64(r.Uvarint())
 	p.Layer, p.First = r.Uvarint32(), firn.Position(r.Uvarint())
@@ -97,7 +97,7 @@ func (s *Settings) Append(dst []byte) []byte {
 }
 
 func ParseSettings(value []byte) (Settings, error) {
-	r := readValue(value)
+	r := ReadValue(value)
 	events, size, window := r.Uvarint(), r.Uvarint(), r.Uvarint()
 	if !r.Done() || events == 0 || events > LayerEventsMax || size == 0 || size > LayerBytesMax || window == 0 || window > WindowMax {
 		return Settings{}, DamagedValue(Meta(MetaSettings), value)
@@ -141,7 +141,7 @@ func (i *Identity) Append(dst []byte) []byte {
 }
 
 func ParseIdentity(value []byte) (i Identity, err error) {
-	r := readValue(value)
+	r := ReadValue(value)
 	moreForks := len(value) > 0 && value[0] == identityVersionForks
 	if moreForks {
 		r = codec.Reader{Rest: value[1:]}
@@ -165,7 +165,7 @@ func AppendChain(dst []byte, hash uint64) []byte {
 }
 
 func ParseChain(key, value []byte) (uint64, error) {
-	r := readValue(value)
+	r := ReadValue(value)
 	hash := r.Uint64()
 	if !r.Done() {
 		return 0, DamagedValue(key, value)

@@ -111,7 +111,7 @@ func ParseRemoved(key, value []byte) (*Removed, error) {
 	if body < 2 || removedSum(key, value[:body]) != binary.BigEndian.Uint32(value[body:]) {
 		return nil, DamagedValue(key, value)
 	}
-	r := readValue(value[:body])
+	r := ReadValue(value[:body])
 	flags := r.Byte()
 	if flags&^(removedHashes|removedNoDigests) != 0 {
 		r.Fail("flags")

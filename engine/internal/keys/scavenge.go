@@ -29,7 +29,7 @@ func AppendScavenges(dst []byte, all []Scavenge) []byte {
 }
 
 func ParseScavenges(key, value []byte) ([]Scavenge, error) {
-	r := readValue(value)
+	r := ReadValue(value)
 	all := make([]Scavenge, r.Count())
 	for i := range all {
 		all[i] = Scavenge{firn.Position(r.Uvarint()), int64(r.Uvarint()), r.Uvarint()}

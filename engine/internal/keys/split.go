@@ -2,25 +2,13 @@ package keys
 
 import "bytes"
 
-// Split returns the length of a key's prefix. In e, i, s and v keys the prefix
-// ends with the 0x00 after the stream's name, in t keys with the one after the
-// hash. In all others it is the whole key.
+// Split returns the length of a key's prefix for bloom filters. It ends with the 0x00
+// after a name or a hash, or is the whole key; see [Prefix.SplitFrom].
 func Split(key []byte) int {
 	if len(key) == 0 {
 		return 0
 	}
-	name := 0
-	switch key[0] {
-	case PrefixEvent:
-		name = 1 + 4
-	case PrefixIndex, PrefixLife, PrefixSnapshot:
-		name = 1
-	case PrefixTerm:
-		name = termPrefixBytes - 1
-	default:
-		return len(key)
-	}
-	if name < len(key) {
+	if name := int(byByte[key[0]].SplitFrom); name > 0 && name < len(key) {
 		if end := bytes.IndexByte(key[name:], NameEnd); end >= 0 {
 			return name + end + 1
 		}

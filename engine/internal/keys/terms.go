@@ -75,7 +75,7 @@ func AppendPostings(dst []byte, t Term, postings []Posting) []byte {
 // ParsePostings appends the postings of a block.
 func ParsePostings(dst []Posting, key, value []byte) ([]Posting, error) {
 	t, last, ok := ParseTermKey(key)
-	r := readValue(value)
+	r := ReadValue(value)
 	var p Posting
 	for n := r.Count(); n > 0 && r.Failed == ""; n-- {
 		step := firn.Position(r.Uvarint())
@@ -112,7 +112,7 @@ func (x Indexed) Append(dst []byte) []byte {
 }
 
 func ParseIndexed(key, value []byte) (set uint64, x Indexed, err error) {
-	r := readValue(value)
+	r := ReadValue(value)
 	x = Indexed{firn.Position(r.Uvarint()), int64(r.Uvarint())}
 	if len(key) != 1+8 || !r.Done() {
 		return 0, x, DamagedValue(key, value)

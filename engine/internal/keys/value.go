@@ -7,8 +7,8 @@ import (
 	"github.com/firndb/firn/internal/codec"
 )
 
-// readValue starts to read a value. Its first byte must be ValueVersion.
-func readValue(value []byte) codec.Reader {
+// ReadValue starts to read a value. Its first byte must be ValueVersion.
+func ReadValue(value []byte) codec.Reader {
 	if len(value) == 0 || value[0] != ValueVersion {
 		return codec.Reader{Failed: "version"}
 	}
@@ -23,7 +23,7 @@ func AppendNumber(dst []byte, n uint64) []byte {
 }
 
 func ParseNumber(key, value []byte) (uint64, error) {
-	r := readValue(value)
+	r := ReadValue(value)
 	n := r.Uvarint()
 	if !r.Done() {
 		return 0, DamagedValue(key, value)

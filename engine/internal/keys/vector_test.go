@@ -1,4 +1,4 @@
-package keys
+package keys_test
 
 import (
 	"bytes"
@@ -10,35 +10,38 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest/vector"
+	"github.com/firndb/firn/engine/internal/groups"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/snapshots"
 	"github.com/firndb/firn/engine/record"
 )
 
 func TestKeyVectors(t *testing.T) {
 	const stream = "order-42"
 	v := func(name string, key []byte, fields ...vector.Field) vector.Vector {
-		return vector.Vector{Name: name, Fields: append(fields, vector.F("prefix of", Split(key))), Bytes: key}
+		return vector.Vector{Name: name, Fields: append(fields, vector.F("prefix of", keys.Split(key))), Bytes: key}
 	}
 	layer, position := vector.F("layer", 258), vector.F("position", 65537)
 	vector.Check(t, "../../testdata/keys", []vector.Vector{
-		v("event", AppendEventKey(nil, 258, stream, 7), layer, vector.F("stream", stream), vector.F("revision", 7)),
-		v("event-utf8", AppendEventKey(nil, 0, "größe-ß", 1<<40), vector.F("layer", 0), vector.F("stream", "größe-ß"), vector.F("revision", 1<<40)),
-		v("index", AppendIndexKey(nil, stream, 7), vector.F("stream", stream), vector.F("first revision", 7)),
-		v("layer", AppendLayerKey(nil, PrefixLayer, 258), layer),
-		v("life", AppendLifeKey(nil, stream, 65537), vector.F("stream", stream), position),
-		v("chunk", AppendChunkKey(nil, 258, 65537), layer, position),
-		v("ids", AppendIDsKey(nil, 258, 3), layer, vector.F("part", 3)),
-		v("tag", AppendTermKey(nil, Term{258, HashTag([]byte("room:1"))}, 65537), vector.F("set", 258), vector.F("tag", "room:1"), position),
-		v("type", AppendTermKey(nil, Term{0, HashType([]byte("Booked"))}, 65537), vector.F("set", 0), vector.F("type", "Booked"), position),
-		v("removed", AppendRemovedKey(nil, 258, stream), layer, vector.F("stream", stream)),
-		v("defined", AppendDefinedKey(nil, command.ClassFold, "cart", 65537), vector.F("class", int(command.ClassFold)), vector.F("name", "cart"), position),
-		v("snapshots", AppendSnapshotsKey(nil, stream), vector.F("stream", stream)),
-		v("snapshot", AppendSnapshotKey(nil, stream, firn.FoldVersion{0xab, 15: 0xcd}, 7), vector.F("stream", stream), vector.F("version", firn.FoldVersion{0xab, 15: 0xcd}), vector.F("revision", 7)),
-		v("group-progress", GroupProgressKey("mail"), vector.F("group", "mail")),
-		v("group-aside", AppendAsideKey(nil, "mail", command.AsideParked, 65537, stream), vector.F("group", "mail"), vector.F("state", command.AsideParked), position, vector.F("stream", stream)),
-		v("group-held", AppendHolderKey(nil, "mail", stream), vector.F("group", "mail"), vector.F("stream", stream)),
-		v("group-due", AppendDueKey(nil, "mail", 1_772_000_000_000_000, 65537, stream), vector.F("group", "mail"), vector.F("due", 1_772_000_000_000_000), position, vector.F("stream", stream)),
-		v("meta", Meta(MetaApplied), vector.F("name", MetaApplied)),
-		v("chain", Chain(512), vector.F("name", MetaChain), vector.F("index", 512)),
+		v("event", keys.AppendEventKey(nil, 258, stream, 7), layer, vector.F("stream", stream), vector.F("revision", 7)),
+		v("event-utf8", keys.AppendEventKey(nil, 0, "größe-ß", 1<<40), vector.F("layer", 0), vector.F("stream", "größe-ß"), vector.F("revision", 1<<40)),
+		v("index", keys.AppendIndexKey(nil, stream, 7), vector.F("stream", stream), vector.F("first revision", 7)),
+		v("layer", keys.AppendLayerKey(nil, keys.PrefixLayer, 258), layer),
+		v("life", keys.AppendLifeKey(nil, stream, 65537), vector.F("stream", stream), position),
+		v("chunk", keys.AppendChunkKey(nil, 258, 65537), layer, position),
+		v("ids", keys.AppendIDsKey(nil, 258, 3), layer, vector.F("part", 3)),
+		v("tag", keys.AppendTermKey(nil, keys.Term{258, keys.HashTag([]byte("room:1"))}, 65537), vector.F("set", 258), vector.F("tag", "room:1"), position),
+		v("type", keys.AppendTermKey(nil, keys.Term{0, keys.HashType([]byte("Booked"))}, 65537), vector.F("set", 0), vector.F("type", "Booked"), position),
+		v("removed", keys.AppendRemovedKey(nil, 258, stream), layer, vector.F("stream", stream)),
+		v("defined", keys.AppendDefinedKey(nil, command.ClassFold, "cart", 65537), vector.F("class", int(command.ClassFold)), vector.F("name", "cart"), position),
+		v("snapshots", snapshots.AppendListKey(nil, stream), vector.F("stream", stream)),
+		v("snapshot", snapshots.AppendKey(nil, stream, firn.FoldVersion{0xab, 15: 0xcd}, 7), vector.F("stream", stream), vector.F("version", firn.FoldVersion{0xab, 15: 0xcd}), vector.F("revision", 7)),
+		v("group-progress", groups.ProgressKey("mail"), vector.F("group", "mail")),
+		v("group-aside", groups.AppendAsideKey(nil, "mail", command.AsideParked, 65537, stream), vector.F("group", "mail"), vector.F("state", command.AsideParked), position, vector.F("stream", stream)),
+		v("group-held", groups.AppendHolderKey(nil, "mail", stream), vector.F("group", "mail"), vector.F("stream", stream)),
+		v("group-due", groups.AppendDueKey(nil, "mail", 1_772_000_000_000_000, 65537, stream), vector.F("group", "mail"), vector.F("due", 1_772_000_000_000_000), position, vector.F("stream", stream)),
+		v("meta", keys.Meta(keys.MetaApplied), vector.F("name", keys.MetaApplied)),
+		v("chain", keys.Chain(512), vector.F("name", keys.MetaChain), vector.F("index", 512)),
 	})
 }
 
@@ -48,137 +51,137 @@ func values() []struct {
 	made []byte
 	read func(value []byte) (any, error)
 } {
-	listed := Chunk{Names: []string{"order-0", "order-1"}, Events: []ChunkEvent{{0, 10}, {1, 11}, {0, 12}}}
-	p := Progress{Index: 300, Term: 2, Chain: 0x0123456789abcdef, Head: 103, Time: 1_772_000_000_000_000, Layer: 2, First: 101,
-		Totals: Totals{SystemEvents: 1, Streams: 2, SystemStreams: 3, Bytes: 4444, Changes: 5, Shared: 6, Snapshots: 7}}
-	s := Layer{Number: 1, First: 1, Last: 100, FirstTime: 10, LastTime: 20, Bytes: 5000, Parts: 4}
-	sum := Summary{Categories: Names{List: []string{"order"}}, Types: Names{List: []string{"A", "B"}, More: true}}
-	life := Life{Next: 5, Deleted: 4, DeletedAt: 77, Tombstoned: 78, Truncated: 2, MaxAge: 3_600_000_000, MaxCount: 10, Metadata: 3}
+	listed := keys.Chunk{Names: []string{"order-0", "order-1"}, Events: []keys.ChunkEvent{{0, 10}, {1, 11}, {0, 12}}}
+	p := keys.Progress{Index: 300, Term: 2, Chain: 0x0123456789abcdef, Head: 103, Time: 1_772_000_000_000_000, Layer: 2, First: 101,
+		Totals: keys.Totals{SystemEvents: 1, Streams: 2, SystemStreams: 3, Bytes: 4444, Changes: 5, Shared: 6, Snapshots: 7}}
+	s := keys.Layer{Number: 1, First: 1, Last: 100, FirstTime: 10, LastTime: 20, Bytes: 5000, Parts: 4}
+	sum := keys.Summary{Categories: keys.Names{List: []string{"order"}}, Types: keys.Names{List: []string{"A", "B"}, More: true}}
+	life := keys.Life{Next: 5, Deleted: 4, DeletedAt: 77, Tombstoned: 78, Truncated: 2, MaxAge: 3_600_000_000, MaxCount: 10, Metadata: 3}
 	scavengedLife := life
 	scavengedLife.Gone = 3
-	removedKey := AppendRemovedKey(nil, 2, "order-1")
-	bare := Removed{First: 300, Bytes: 700, Events: []RemovedEvent{{101, 1_772_000_000_000_000, record.Digest{1}}, {300, 1_772_000_000_000_300, record.Digest{2}}}}
+	removedKey := keys.AppendRemovedKey(nil, 2, "order-1")
+	bare := keys.Removed{First: 300, Bytes: 700, Events: []keys.RemovedEvent{{101, 1_772_000_000_000_000, record.Digest{1}}, {300, 1_772_000_000_000_300, record.Digest{2}}}}
 	left := bare
 	left.Hashes = []uint64{0x0123456789abcdef, 3}
-	blank := Removed{First: 300, Bytes: 700, Events: []RemovedEvent{{Position: 101, Time: 1_772_000_000_000_000}}, Hashes: []uint64{3}}
-	settings := Settings{LayerEvents: 65536, LayerBytes: 32 << 20, Window: 4 << 20}
-	id := Identity{Cluster: [16]byte{1}, History: [16]byte{2}}
-	forked := Identity{Cluster: [16]byte{1}, History: [16]byte{4}, Forks: []Fork{{7, [16]byte{3}}, {900, [16]byte{9}}}}
+	blank := keys.Removed{First: 300, Bytes: 700, Events: []keys.RemovedEvent{{Position: 101, Time: 1_772_000_000_000_000}}, Hashes: []uint64{3}}
+	settings := keys.Settings{LayerEvents: 65536, LayerBytes: 32 << 20, Window: 4 << 20}
+	id := keys.Identity{Cluster: [16]byte{1}, History: [16]byte{2}}
+	forked := keys.Identity{Cluster: [16]byte{1}, History: [16]byte{4}, Forks: []keys.Fork{{7, [16]byte{3}}, {900, [16]byte{9}}}}
 	forked.Forks = forked.Forked(300, forked.History)
-	defined := Definition{Version: 3, Time: record.Time(1_772_000_000_000_000), Actor: "ann", Body: []byte(`{"all":true}`)}
-	definedKey := AppendDefinedKey(nil, command.ClassGroup, "mail", 90)
-	progress := GroupProgress{Created: 3, Step: 300, Through: 1000, Reached: 1200, Open: []firn.Position{7, 900}, Counts: command.Counts{Due: 4, Retrying: 3, Parked: 2, Waiting: 1}}
+	defined := keys.Definition{Version: 3, Time: record.Time(1_772_000_000_000_000), Actor: "ann", Body: []byte(`{"all":true}`)}
+	definedKey := keys.AppendDefinedKey(nil, command.ClassGroup, "mail", 90)
+	progress := groups.Progress{Created: 3, Step: 300, Through: 1000, Reached: 1200, Open: []firn.Position{7, 900}, Counts: command.Counts{Due: 4, Retrying: 3, Parked: 2, Waiting: 1}}
 	set := command.Aside{State: command.AsideParked, Position: 90, Stream: []byte("order-1"), Holds: true, Revision: 300, Attempts: 10, Parked: 1_772_000_000_000_000, Reason: []byte("no such address")}
-	layerKey := AppendLayerKey(nil, PrefixLayer, 1)
+	layerKey := keys.AppendLayerKey(nil, keys.PrefixLayer, 1)
 	version := firn.FoldVersion{0xab, 15: 0xcd}
-	snapshots := SnapshotList{Folds: []FoldSnapshots{{Name: "cart", Version: version, Saved: 90, Kept: []KeptSnapshot{{0, 2}, {99, 300}}}}}
-	snapshotsKey, snapshotKey := AppendSnapshotsKey(nil, "order-1"), AppendSnapshotKey(nil, "order-1", version, 99)
-	chunkKey := AppendChunkKey(nil, 2, 101)
-	lifeKey := AppendLifeKey(nil, "order-1", 90)
+	list := snapshots.List{Folds: []snapshots.Fold{{Name: "cart", Version: version, Saved: 90, Kept: []snapshots.Kept{{Revision: 0, Bytes: 2}, {Revision: 99, Bytes: 300}}}}}
+	snapshotsKey, snapshotKey := snapshots.AppendListKey(nil, "order-1"), snapshots.AppendKey(nil, "order-1", version, 99)
+	chunkKey := keys.AppendChunkKey(nil, 2, 101)
+	lifeKey := keys.AppendLifeKey(nil, "order-1", 90)
 	return []struct {
 		name string
 		made []byte
 		read func(value []byte) (any, error)
 	}{
-		{"applied", p.Append(nil), func(b []byte) (any, error) { v, err := ParseProgress(b); return v, err }},
-		{"settings", settings.Append(nil), func(b []byte) (any, error) { v, err := ParseSettings(b); return v, err }},
+		{"applied", p.Append(nil), func(b []byte) (any, error) { v, err := keys.ParseProgress(b); return v, err }},
+		{"settings", settings.Append(nil), func(b []byte) (any, error) { v, err := keys.ParseSettings(b); return v, err }},
 		{"identity", id.Append(nil), func(b []byte) (any, error) {
-			v, err := ParseIdentity(b)
+			v, err := keys.ParseIdentity(b)
 			return struct{ Cluster, History [16]byte }{v.Cluster, v.History}, err
 		}},
-		{"identity-forks", forked.Append(nil), func(b []byte) (any, error) { v, err := ParseIdentity(b); return v, err }},
-		{"number", AppendNumber(nil, 300), func(b []byte) (any, error) { v, err := ParseNumber(Meta(MetaVersion), b); return v, err }},
+		{"identity-forks", forked.Append(nil), func(b []byte) (any, error) { v, err := keys.ParseIdentity(b); return v, err }},
+		{"number", keys.AppendNumber(nil, 300), func(b []byte) (any, error) { v, err := keys.ParseNumber(keys.Meta(keys.MetaVersion), b); return v, err }},
 		{"layer", s.Append(nil, [32]byte{9}, &sum), func(b []byte) (any, error) {
-			s, digest, sum, err := ParseLayer(layerKey, b)
+			s, digest, sum, err := keys.ParseLayer(layerKey, b)
 			return fmt.Sprintf("%s digest %x %s", describe(s), digest, describe(sum)), err
 		}},
 		{"life", life.Append(nil), func(b []byte) (any, error) {
-			l, err := ParseLife(lifeKey, b)
+			l, err := keys.ParseLife(lifeKey, b)
 			if err != nil {
 				return nil, err
 			}
 			return *l, nil
 		}},
 		{"life-gone", scavengedLife.Append(nil), func(b []byte) (any, error) {
-			l, err := ParseLife(lifeKey, b)
+			l, err := keys.ParseLife(lifeKey, b)
 			if err != nil {
 				return nil, err
 			}
 			return *l, nil
 		}},
 		{"removed", left.Append(nil, removedKey), func(b []byte) (any, error) {
-			r, err := ParseRemoved(removedKey, b)
+			r, err := keys.ParseRemoved(removedKey, b)
 			if err != nil {
 				return nil, err
 			}
 			return *r, nil
 		}},
 		{"removed-without-hashes", bare.Append(nil, removedKey), func(b []byte) (any, error) {
-			r, err := ParseRemoved(removedKey, b)
+			r, err := keys.ParseRemoved(removedKey, b)
 			if err != nil {
 				return nil, err
 			}
 			return *r, nil
 		}},
 		{"removed-without-digests", blank.Append(nil, removedKey), func(b []byte) (any, error) {
-			r, err := ParseRemoved(removedKey, b)
+			r, err := keys.ParseRemoved(removedKey, b)
 			if err != nil {
 				return nil, err
 			}
 			return *r, nil
 		}},
-		{"scavenged", AppendScavenges(nil, []Scavenge{{77, 1_772_000_000_000_000, 0}, {300, 1_772_000_000_000_001, 2}}), func(b []byte) (any, error) {
-			return ParseScavenges(Meta(MetaScavenged), b)
+		{"scavenged", keys.AppendScavenges(nil, []keys.Scavenge{{77, 1_772_000_000_000_000, 0}, {300, 1_772_000_000_000_001, 2}}), func(b []byte) (any, error) {
+			return keys.ParseScavenges(keys.Meta(keys.MetaScavenged), b)
 		}},
 		{"group-progress", progress.Append(nil), func(b []byte) (any, error) {
-			g, err := ParseGroupProgress(GroupProgressKey("mail"), b)
+			g, err := groups.ParseProgress(groups.ProgressKey("mail"), b)
 			if err != nil {
 				return nil, err
 			}
 			return *g, nil
 		}},
-		{"group-aside", AppendAside(nil, &set), func(b []byte) (any, error) {
-			a, err := ParseAside(AppendAsideKey(nil, "mail", command.AsideParked, 90, "order-1"), b)
+		{"group-aside", groups.AppendAside(nil, &set), func(b []byte) (any, error) {
+			a, err := groups.ParseAside(groups.AppendAsideKey(nil, "mail", command.AsideParked, 90, "order-1"), b)
 			return fmt.Sprintf("state %d position %d %s/%d attempts %d due %d parked %d flags %d: %s", a.State, a.Position, a.Stream, a.Revision, a.Attempts, a.Due, a.Parked, a.Flags(), a.Reason), err
 		}},
-		{"group-held", AppendHolder(nil, &set), func(b []byte) (any, error) {
-			state, p, err := ParseHolder(AppendHolderKey(nil, "mail", "order-1"), b)
+		{"group-held", groups.AppendHolder(nil, &set), func(b []byte) (any, error) {
+			state, p, err := groups.ParseHolder(groups.AppendHolderKey(nil, "mail", "order-1"), b)
 			return fmt.Sprintf("state %d position %d", state, p), err
 		}},
 		{"definition", defined.Append(nil), func(b []byte) (any, error) {
-			d, err := ParseDefinition(definedKey, b)
+			d, err := keys.ParseDefinition(definedKey, b)
 			return fmt.Sprintf("%s %s %d @%d %s by %q: %s", d.Class, d.Name, d.Version, d.Position, d.Time, d.Actor, d.Body), err
 		}},
 		{"chunk", listed.Append(nil), func(b []byte) (any, error) {
-			c, err := ParseChunk(chunkKey, b)
+			c, err := keys.ParseChunk(chunkKey, b)
 			if err != nil {
 				return nil, err
 			}
 			return *c, nil
 		}},
-		{"snapshots", snapshots.Append(nil), func(b []byte) (any, error) {
-			l, err := ParseSnapshotList(snapshotsKey, b)
+		{"snapshots", list.Append(nil), func(b []byte) (any, error) {
+			l, err := snapshots.ParseList(snapshotsKey, b)
 			if err != nil {
 				return nil, err
 			}
 			return *l, nil
 		}},
-		{"snapshot", AppendSnapshotValue(nil, snapshotKey, []byte(`{"items":[]}`), true), func(b []byte) (any, error) {
-			state, partial, err := ParseSnapshotValue(snapshotKey, b)
+		{"snapshot", snapshots.AppendValue(nil, snapshotKey, []byte(`{"items":[]}`), true), func(b []byte) (any, error) {
+			state, partial, err := snapshots.ParseValue(snapshotKey, b)
 			return fmt.Sprintf("state %s, partial %t", state, partial), err
 		}},
-		{"postings", AppendPostings(nil, Term{Hash: 1}, []Posting{{7, 258, 0, "order-1"}, {300, 258, 9, "order-2"}}), func(b []byte) (any, error) {
-			return ParsePostings(nil, AppendTermKey(nil, Term{Hash: 1}, 300), b)
+		{"postings", keys.AppendPostings(nil, keys.Term{Hash: 1}, []keys.Posting{{7, 258, 0, "order-1"}, {300, 258, 9, "order-2"}}), func(b []byte) (any, error) {
+			return keys.ParsePostings(nil, keys.AppendTermKey(nil, keys.Term{Hash: 1}, 300), b)
 		}},
-		{"indexed", Indexed{300, 7}.Append(nil), func(b []byte) (any, error) {
-			_, indexed, err := ParseIndexed(AppendSetKey(nil, PrefixIndexed, 0), b)
+		{"indexed", keys.Indexed{300, 7}.Append(nil), func(b []byte) (any, error) {
+			_, indexed, err := keys.ParseIndexed(keys.AppendSetKey(nil, keys.PrefixIndexed, 0), b)
 			return indexed, err
 		}},
-		{"ids", AppendIDs(nil, []IDEntry{{7, 0}, {7, 4}, {1 << 63, 9}}), func(b []byte) (any, error) {
-			entries, err := ParseIDs(nil, AppendIDsKey(nil, 0, 0), b)
+		{"ids", keys.AppendIDs(nil, []keys.IDEntry{keys.RawIDEntry(7, 0), keys.RawIDEntry(7, 4), keys.RawIDEntry(1<<63, 9)}), func(b []byte) (any, error) {
+			entries, err := keys.ParseIDs(nil, keys.AppendIDsKey(nil, 0, 0), b)
 			var means []string
 			for _, e := range entries {
-				means = append(means, fmt.Sprintf("{hash:%d place:%d}", e.Hash, e.at))
+				means = append(means, fmt.Sprintf("{hash:%d place:%d}", e.Hash, e.Raw()))
 			}
 			return means, err
 		}},
@@ -217,18 +220,18 @@ func FuzzValues(f *testing.F) {
 }
 
 func FuzzKeys(f *testing.F) {
-	f.Add(AppendEventKey(nil, 1, "order-1", 3), AppendLifeKey(nil, "order-1", 3))
-	f.Add(AppendSnapshotsKey(nil, "order-1"), AppendSnapshotKey(nil, "order-1", firn.FoldVersion{}, 3))
+	f.Add(keys.AppendEventKey(nil, 1, "order-1", 3), keys.AppendLifeKey(nil, "order-1", 3))
+	f.Add(snapshots.AppendListKey(nil, "order-1"), snapshots.AppendKey(nil, "order-1", firn.FoldVersion{}, 3))
 	f.Fuzz(func(t *testing.T, a, b []byte) {
 		// Split and the order must agree, whatever the keys.
-		pa, pb := a[:Split(a)], b[:Split(b)]
+		pa, pb := a[:keys.Split(a)], b[:keys.Split(b)]
 		if c := bytes.Compare(pa, pb); c != 0 && c != bytes.Compare(a, b) {
 			t.Errorf("%q and %q: the prefixes %q and %q are in another order", a, b, pa, pb)
 		}
-		if next := ImmediateSuccessor(nil, pa); Split(next) != len(next) || bytes.Compare(next, pa) <= 0 {
-			t.Errorf("the prefix after %q is %q, whose prefix is %q", pa, next, next[:Split(next)])
+		if next := keys.ImmediateSuccessor(nil, pa); keys.Split(next) != len(next) || bytes.Compare(next, pa) <= 0 {
+			t.Errorf("the prefix after %q is %q, whose prefix is %q", pa, next, next[:keys.Split(next)])
 		}
-		if layer, stream, revision, ok := ParseEventKey(a); ok && !bytes.Equal(AppendEventKey(nil, layer, stream, revision), a) {
+		if layer, stream, revision, ok := keys.ParseEventKey(a); ok && !bytes.Equal(keys.AppendEventKey(nil, layer, stream, revision), a) {
 			t.Errorf("%q is taken for another key's parts", a)
 		}
 	})
@@ -238,7 +241,7 @@ func FuzzKeys(f *testing.F) {
 // names of fields in lower case, except for two types.
 func describe(value any) string {
 	switch value.(type) {
-	case Settings, GroupProgress, string:
+	case keys.Settings, groups.Progress, string:
 		return fmt.Sprintf("%+v", value)
 	}
 	text := fmt.Sprintf("%+v", struct{ v any }{value}) // fmt calls no methods of an unexported field

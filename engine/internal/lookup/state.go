@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/record"
@@ -22,7 +23,7 @@ type State struct {
 	Unsaved  func() []*layers.View // the sealed layers that Pebble lacks at the time of the call; nil: none
 
 	Definitions *Definitions
-	Groups      Groups
+	Groups      groups.List
 	Scavenges   []keys.Scavenge
 
 	StateHits, StateMisses uint64 // of the applier's cache of stream states

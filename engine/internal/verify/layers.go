@@ -44,12 +44,18 @@ func (v *verifier) layers(ctx context.Context) error {
 	}
 	// Keys of unknown layers are a fault, because no reader would find their
 	// events.
-	after := keys.AppendLayerKey(nil, keys.PrefixEvent, p.Layer+1)
-	for _, lower := range [][]byte{after, keys.AppendLayerKey(nil, keys.PrefixChunk, p.Layer+1), keys.AppendLayerKey(nil, keys.PrefixIDs, p.Layer), keys.AppendLayerKey(nil, keys.PrefixRemoved, p.Layer)} {
-		if v.crashed && lower[0] == keys.PrefixEvent {
+	for _, prefix := range keys.Prefixes {
+		if prefix.Layer == keys.NotByLayer || prefix.Byte == keys.PrefixLayer { // all l keys were read above
 			continue
 		}
-		err := v.each(ctx, lower, []byte{lower[0] + 1}, func(key, _ []byte) error {
+		if v.crashed && prefix.Byte == keys.PrefixEvent {
+			continue
+		}
+		first := p.Layer // the first layer that must have no such key
+		if prefix.Layer == keys.LayerFilling {
+			first++
+		}
+		err := v.each(ctx, keys.AppendLayerKey(nil, prefix.Byte, first), []byte{prefix.Byte + 1}, func(key, _ []byte) error {
 			return v.fault(11, key, "", 0, "a key of a layer that is not sealed, or behind the open layer %d", p.Layer)
 		})
 		if err != nil {

@@ -3,6 +3,7 @@ package verify
 import (
 	"context"
 	"encoding/binary"
+	"math"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -64,23 +65,20 @@ func (v *verifier) meta() error {
 
 // prefixes checks that there are no keys with unknown prefixes (11).
 func (v *verifier) prefixes(ctx context.Context) error {
-	var lower []byte
-	for _, known := range []byte{keys.PrefixIDs, keys.PrefixDefined, keys.PrefixEvent, keys.PrefixGroup, keys.PrefixIndex, keys.PrefixLayer, keys.PrefixMeta, keys.PrefixSnapshots, keys.PrefixChunk, keys.PrefixRemoved, keys.PrefixLife, keys.PrefixTerm, keys.PrefixIndexed, keys.PrefixSnapshot, keys.PrefixSchedule, 0} {
-		var upper []byte // nil after the last one: the end
-		if known != 0 {
-			upper = []byte{known}
+	unknown := func(key, _ []byte) error { return v.fault(11, key, "", 0, "a key of no known prefix") }
+	var lower []byte // the end of the last known prefix
+	for first := range byte(math.MaxUint8) {
+		if _, known := keys.FindPrefix(first); !known {
+			continue
 		}
-		if lower == nil || known == 0 || lower[0] < known {
-			err := v.each(ctx, lower, upper, func(key, _ []byte) error {
-				return v.fault(11, key, "", 0, "a key of no known prefix")
-			})
-			if err != nil {
+		if lower == nil || lower[0] < first {
+			if err := v.each(ctx, lower, []byte{first}, unknown); err != nil {
 				return err
 			}
 		}
-		lower = []byte{known + 1}
+		lower = []byte{first + 1}
 	}
-	return nil
+	return v.each(ctx, lower, nil, unknown)
 }
 
 // totals compares the stored totals with the counted ones (9).

@@ -1,10 +1,10 @@
-package keys
+package snapshots
 
 import "slices"
 
 // This is the rule for which snapshots of a stream are kept, for each version
-// of a fold. All are kept until there are SnapshotsMax of them, or their states
-// take SnapshotBytesMax. After that, each new one replaces those that are
+// of a fold. All are kept until there are keptMax of them, or their states
+// take keptBytesMax. After that, each new one replaces those that are
 // needed least. So snapshots always cover the whole past of a stream evenly,
 // with wider gaps as the stream grows, and their number and size stay limited:
 //
@@ -19,14 +19,14 @@ import "slices"
 // All replicas must use the same rule, so changing it needs a new cluster
 // version.
 const (
-	SnapshotsMax     = 1024
-	SnapshotBytesMax = 16 << 20
-	OldFoldVersions  = 1 // number of other versions of a fold that are kept besides the newest
+	keptMax         = 1024
+	keptBytesMax    = 16 << 20
+	oldFoldVersions = 1 // number of other versions of a fold that are kept besides the newest
 )
 
-// ThinSnapshots removes snapshots from kept according to the rule, and returns the
+// thin removes snapshots from kept according to the rule, and returns the
 // remaining and the removed ones. It reuses the slice.
-func ThinSnapshots(kept []KeptSnapshot, most int, bytesMost uint64) (stay, gone []KeptSnapshot) {
+func thin(kept []Kept, most int, bytesMost uint64) (stay, gone []Kept) {
 	bytes := uint64(0)
 	for _, k := range kept {
 		bytes += k.Bytes

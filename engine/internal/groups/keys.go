@@ -1,4 +1,4 @@
-package keys
+package groups
 
 import (
 	"bytes"
@@ -6,12 +6,13 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/internal/codec"
 )
 
 // The keys of a consumer group, after g, its name and 0x00:
 //
-//	p                                        where it stands: see GroupProgress
+//	p                                        where it stands: see Progress
 //	a | state u8 | position u64 | stream     an aside
 //	h | stream                               which aside holds the stream: its state and position
 //	t | due u64 | position u64 | stream      an aside of state due, by its time
@@ -20,53 +21,53 @@ import (
 // group removes many a keys at once but leaves their h and t keys, which then
 // have no meaning.
 const (
-	GroupKindProgress = 'p'
-	GroupKindAside    = 'a'
-	GroupKindHolder   = 'h'
-	GroupKindDue      = 't'
+	kindProgress = 'p'
+	kindAside    = 'a'
+	kindHolder   = 'h'
+	kindDue      = 't'
 )
 
-func AppendGroupPrefix[T codec.Text](dst []byte, group T) []byte {
-	return append(append(append(dst, PrefixGroup), group...), NameEnd)
+func appendPrefix[T codec.Text](dst []byte, group T) []byte {
+	return append(append(append(dst, keys.PrefixGroup), group...), keys.NameEnd)
 }
 
-func GroupProgressKey[T codec.Text](group T) []byte {
-	return append(AppendGroupPrefix(nil, group), GroupKindProgress)
+func ProgressKey[T codec.Text](group T) []byte {
+	return append(appendPrefix(nil, group), kindProgress)
 }
 
-func AppendAsidePrefix[T codec.Text](dst []byte, group T, state command.AsideState) []byte {
-	return append(AppendGroupPrefix(dst, group), GroupKindAside, byte(state))
+func appendAsidePrefix[T codec.Text](dst []byte, group T, state command.AsideState) []byte {
+	return append(appendPrefix(dst, group), kindAside, byte(state))
 }
 
 func AppendAsideKey[T, U codec.Text](dst []byte, group T, state command.AsideState, p firn.Position, stream U) []byte {
-	return append(binary.BigEndian.AppendUint64(AppendAsidePrefix(dst, group, state), uint64(p)), stream...)
+	return append(binary.BigEndian.AppendUint64(appendAsidePrefix(dst, group, state), uint64(p)), stream...)
 }
 
 func AppendHolderKey[T, U codec.Text](dst []byte, group T, stream U) []byte {
-	return append(append(AppendGroupPrefix(dst, group), GroupKindHolder), stream...)
+	return append(append(appendPrefix(dst, group), kindHolder), stream...)
 }
 
 func AppendDueKey[T, U codec.Text](dst []byte, group T, due uint64, p firn.Position, stream U) []byte {
-	dst = binary.BigEndian.AppendUint64(append(AppendGroupPrefix(dst, group), GroupKindDue), due)
+	dst = binary.BigEndian.AppendUint64(append(appendPrefix(dst, group), kindDue), due)
 	return append(binary.BigEndian.AppendUint64(dst, uint64(p)), stream...)
 }
 
-// ParseGroupKey splits a g key into the group's name and what follows it.
-func ParseGroupKey(key []byte) (group string, rest []byte, ok bool) {
-	if len(key) < 1+1+1+1 || key[0] != PrefixGroup {
+// parseKey splits a g key into the group's name and what follows it.
+func parseKey(key []byte) (group string, rest []byte, ok bool) {
+	if len(key) < 1+1+1+1 || key[0] != keys.PrefixGroup {
 		return "", nil, false
 	}
-	end := bytes.IndexByte(key[1:], NameEnd)
+	end := bytes.IndexByte(key[1:], keys.NameEnd)
 	if end < 1 || 1+end+1 == len(key) {
 		return "", nil, false
 	}
 	return string(key[1 : 1+end]), key[1+end+1:], true
 }
 
-// ParseAsideKey sets the fields that an a key contains. rest is what follows
+// parseAsideKey sets the fields that an a key contains. rest is what follows
 // the group's name.
-func ParseAsideKey(rest []byte, a *command.Aside) bool {
-	if len(rest) < 1+1+8+1 || rest[0] != GroupKindAside {
+func parseAsideKey(rest []byte, a *command.Aside) bool {
+	if len(rest) < 1+1+8+1 || rest[0] != kindAside {
 		return false
 	}
 	a.State = command.AsideState(rest[1])
@@ -75,9 +76,9 @@ func ParseAsideKey(rest []byte, a *command.Aside) bool {
 	return a.State == command.AsideDue || a.State == command.AsideParked
 }
 
-// ParseDueKey sets the fields that a t key contains.
-func ParseDueKey(rest []byte, a *command.Aside) bool {
-	if len(rest) < 1+8+8+1 || rest[0] != GroupKindDue {
+// parseDueKey sets the fields that a t key contains.
+func parseDueKey(rest []byte, a *command.Aside) bool {
+	if len(rest) < 1+8+8+1 || rest[0] != kindDue {
 		return false
 	}
 	a.State, a.Due = command.AsideDue, binary.BigEndian.Uint64(rest[1:])

@@ -1,4 +1,4 @@
-package dumper
+package groups
 
 import (
 	"time"
@@ -10,32 +10,33 @@ import (
 	"github.com/firndb/firn/internal/dump"
 )
 
-func (d *printer) group(l *dump.Line, key, value []byte) error {
-	name, rest, ok := keys.ParseGroupKey(key)
+// Dump describes a g key and its value.
+func Dump(l *dump.Line, key, value []byte) error {
+	name, rest, ok := parseKey(key)
 	if !ok {
 		return keys.DamagedKey(key)
 	}
 	l.Text("group", name)
 	var a command.Aside
 	switch rest[0] {
-	case keys.GroupKindProgress:
-		g, err := keys.ParseGroupProgress(key, value)
+	case kindProgress:
+		g, err := ParseProgress(key, value)
 		if err != nil {
 			return err
 		}
-		settlement(l, g.Created, g.Step, g.Through, g.Open, &g.Counts, g.Hidden)
+		DumpProgress(l, g.Created, g.Step, g.Through, g.Open, &g.Counts, g.Hidden)
 		l.Uint("reached", uint64(g.Reached))
-	case keys.GroupKindAside:
-		if !keys.ParseAsideKey(rest, &a) {
+	case kindAside:
+		if !parseAsideKey(rest, &a) {
 			return keys.DamagedKey(key)
 		}
-		v, err := keys.ParseAside(key, value)
+		v, err := ParseAside(key, value)
 		if err != nil {
 			return err
 		}
-		d.aside(l, &v)
-	case keys.GroupKindHolder:
-		state, position, err := keys.ParseHolder(key, value)
+		DumpAside(l, &v)
+	case kindHolder:
+		state, position, err := ParseHolder(key, value)
 		if err != nil {
 			return err
 		}
@@ -43,8 +44,8 @@ func (d *printer) group(l *dump.Line, key, value []byte) error {
 		l.Text("stream", string(rest[1:]))
 		l.Uint("state", uint64(state))
 		l.Uint("position", uint64(position))
-	case keys.GroupKindDue:
-		if !keys.ParseDueKey(rest, &a) {
+	case kindDue:
+		if !parseDueKey(rest, &a) {
 			return keys.DamagedKey(key)
 		}
 		l.Kind = "group-due"
@@ -57,8 +58,8 @@ func (d *printer) group(l *dump.Line, key, value []byte) error {
 	return nil
 }
 
-// settlement shows the progress of a group.
-func settlement(l *dump.Line, created firn.Position, step uint64, through firn.Position, open []firn.Position, c *command.Counts, hidden uint64) {
+// DumpProgress shows the progress of a group.
+func DumpProgress(l *dump.Line, created firn.Position, step uint64, through firn.Position, open []firn.Position, c *command.Counts, hidden uint64) {
 	l.Uint("created", uint64(created))
 	l.Uint("step", step)
 	l.Uint("through", uint64(through))
@@ -76,7 +77,8 @@ func settlement(l *dump.Line, created firn.Position, step uint64, through firn.P
 	}
 }
 
-func (d *printer) aside(l *dump.Line, a *command.Aside) {
+// DumpAside shows an aside.
+func DumpAside(l *dump.Line, a *command.Aside) {
 	l.Kind = "group-aside"
 	state := "due"
 	if a.State == command.AsideParked {

@@ -1,14 +1,15 @@
-package keys
+package snapshots
 
 import (
 	"encoding/binary"
 	"hash/crc32"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/internal/codec"
 )
 
-// SnapshotList lists the stored snapshots of one stream. It is a single value,
+// List lists the stored snapshots of one stream. It is a single value,
 // so Apply can decide which snapshots to remove without reading their states.
 //
 //	version    1
@@ -19,25 +20,25 @@ import (
 //	           snapshots   uvarint count, then each, by revision:
 //	                       revision less the one before it (the first: less 0),
 //	                       uvarint; bytes of the state, uvarint
-type SnapshotList struct {
-	Folds []FoldSnapshots // in the order in which they were added
+type List struct {
+	Folds []Fold // in the order in which they were added
 }
 
-// FoldSnapshots are the snapshots of one version of a fold.
-type FoldSnapshots struct {
+// Fold has the snapshots of one version of a fold.
+type Fold struct {
 	Name    string
 	Version firn.FoldVersion
 	Saved   firn.Position
-	Kept    []KeptSnapshot // sorted by revision
+	Kept    []Kept // sorted by revision
 }
 
-type KeptSnapshot struct {
+type Kept struct {
 	Revision uint64
 	Bytes    uint64
 }
 
-func (l *SnapshotList) Append(dst []byte) []byte {
-	dst = binary.AppendUvarint(append(dst, ValueVersion), uint64(len(l.Folds)))
+func (l *List) Append(dst []byte) []byte {
+	dst = binary.AppendUvarint(append(dst, keys.ValueVersion), uint64(len(l.Folds)))
 	for i := range l.Folds {
 		f := &l.Folds[i]
 		dst = append(codec.AppendBytes(dst, f.Name), f.Version[:]...)
@@ -53,18 +54,18 @@ func (l *SnapshotList) Append(dst []byte) []byte {
 	return dst
 }
 
-func ParseSnapshotList(key, value []byte) (*SnapshotList, error) {
-	r := readValue(value)
-	l := &SnapshotList{Folds: make([]FoldSnapshots, min(r.Count(), firn.StreamFoldsMax))}
+func ParseList(key, value []byte) (*List, error) {
+	r := keys.ReadValue(value)
+	l := &List{Folds: make([]Fold, min(r.Count(), firn.StreamFoldsMax))}
 	for i := range l.Folds {
 		f := &l.Folds[i]
 		f.Name = string(r.Bytes())
 		copy(f.Version[:], r.Take(len(f.Version)))
 		f.Saved = firn.Position(r.Uvarint())
-		f.Kept = make([]KeptSnapshot, r.Count())
+		f.Kept = make([]Kept, r.Count())
 		before := uint64(0)
 		for j := range f.Kept {
-			f.Kept[j] = KeptSnapshot{Revision: before + r.Uvarint(), Bytes: r.Uvarint()}
+			f.Kept[j] = Kept{Revision: before + r.Uvarint(), Bytes: r.Uvarint()}
 			if j > 0 && f.Kept[j].Revision <= before {
 				r.Fail("revisions")
 			}
@@ -72,12 +73,12 @@ func ParseSnapshotList(key, value []byte) (*SnapshotList, error) {
 		}
 	}
 	if !r.Done() {
-		return nil, DamagedValue(key, value)
+		return nil, keys.DamagedValue(key, value)
 	}
 	return l, nil
 }
 
-func (l *SnapshotList) Find(version firn.FoldVersion) *FoldSnapshots {
+func (l *List) Find(version firn.FoldVersion) *Fold {
 	for i := range l.Folds {
 		if l.Folds[i].Version == version {
 			return &l.Folds[i]
@@ -86,6 +87,8 @@ func (l *SnapshotList) Find(version firn.FoldVersion) *FoldSnapshots {
 	return nil
 }
 
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
 // The value of a single snapshot. Its checksum makes readers skip a damaged
 // state instead of using it.
 //
@@ -93,26 +96,26 @@ func (l *SnapshotList) Find(version firn.FoldVersion) *FoldSnapshots {
 //	partial  1 byte
 //	state    uvarint length, bytes
 //	crc      4 bytes, CRC-32C of the key and of everything before it
-func AppendSnapshotValue(dst, key, state []byte, partial bool) []byte {
+func AppendValue(dst, key, state []byte, partial bool) []byte {
 	start := len(dst)
 	flag := byte(0)
 	if partial {
 		flag = 1
 	}
-	dst = codec.AppendBytes(append(dst, ValueVersion, flag), state)
+	dst = codec.AppendBytes(append(dst, keys.ValueVersion, flag), state)
 	return binary.BigEndian.AppendUint32(dst, crc32.Update(crc32.Checksum(key, castagnoli), castagnoli, dst[start:]))
 }
 
-func ParseSnapshotValue(key, value []byte) (state []byte, partial bool, err error) {
+func ParseValue(key, value []byte) (state []byte, partial bool, err error) {
 	end := len(value) - 4
 	if end < 0 || crc32.Update(crc32.Checksum(key, castagnoli), castagnoli, value[:end]) != binary.BigEndian.Uint32(value[end:]) {
-		return nil, false, DamagedValue(key, value)
+		return nil, false, keys.DamagedValue(key, value)
 	}
-	r := readValue(value[:end])
+	r := keys.ReadValue(value[:end])
 	flag := r.Take(1)
 	state = r.Bytes()
 	if !r.Done() || flag[0] > 1 {
-		return nil, false, DamagedValue(key, value)
+		return nil, false, keys.DamagedValue(key, value)
 	}
 	return state, flag[0] == 1, nil
 }

@@ -1,33 +1,35 @@
-package lookup
+package snapshots
 
 import (
 	"sort"
 
+	"github.com/cockroachdb/pebble/v2"
+
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/internal/planted"
 )
 
-// Snapshot returns the newest usable snapshot, or nil. A usable one is not after
+// Newest returns the newest usable snapshot, or nil. A usable one is not after
 // the read's bound, covers all hidden events, and was made of the stream as it
 // began again after the last delete.
-func (l *Reader) Snapshot(q *firn.LoadQuery, st *Status, aliases []firn.FoldVersion) (*firn.Snapshot, error) {
+func Newest(l *lookup.Reader, q *firn.LoadQuery, st *lookup.Status, aliases []firn.FoldVersion) (*firn.Snapshot, error) {
 	if l.State.Progress.Totals.Snapshots == 0 {
 		return nil, nil
 	}
-	key := keys.AppendSnapshotsKey(nil, q.Stream)
+	key := AppendListKey(nil, q.Stream)
 	value, err := pebbledb.Get(l.DB, key)
 	if err != nil || value == nil {
 		return nil, err
 	}
-	list, err := keys.ParseSnapshotList(key, value)
+	list, err := ParseList(key, value)
 	if err != nil {
 		return nil, err
 	}
-	newest, err := l.newestIn(list, *q, st)
+	newest, err := newestIn(l.DB, list, *q, st)
 	for _, alias := range aliases {
-		other, err := l.newestIn(list, firn.LoadQuery{Stream: q.Stream, Version: alias}, st)
+		other, err := newestIn(l.DB, list, firn.LoadQuery{Stream: q.Stream, Version: alias}, st)
 		if err != nil {
 			return nil, err
 		}
@@ -38,7 +40,7 @@ func (l *Reader) Snapshot(q *firn.LoadQuery, st *Status, aliases []firn.FoldVers
 	return newest, err
 }
 
-func (l *Reader) newestIn(list *keys.SnapshotList, q firn.LoadQuery, st *Status) (*firn.Snapshot, error) {
+func newestIn(db pebble.Reader, list *List, q firn.LoadQuery, st *lookup.Status) (*firn.Snapshot, error) {
 	fold := list.Find(q.Version)
 	if planted.Is(planted.FoldHashForgotten) && len(list.Folds) > 0 { // the version that made a snapshot is not checked
 		fold, q.Version = &list.Folds[0], list.Folds[0].Version
@@ -48,12 +50,12 @@ func (l *Reader) newestIn(list *keys.SnapshotList, q firn.LoadQuery, st *Status)
 	}
 	kept := fold.Kept[:sort.Search(len(fold.Kept), func(i int) bool { return fold.Kept[i].Revision >= st.Next })]
 	for i := len(kept) - 1; i >= 0 && kept[i].Revision+1 >= max(st.First, 1) && kept[i].Revision >= st.Begun(); i-- {
-		key := keys.AppendSnapshotKey(nil, q.Stream, q.Version, kept[i].Revision)
-		value, err := pebbledb.Get(l.DB, key)
+		key := AppendKey(nil, q.Stream, q.Version, kept[i].Revision)
+		value, err := pebbledb.Get(db, key)
 		if err != nil {
 			return nil, err
 		}
-		state, partial, err := keys.ParseSnapshotValue(key, value)
+		state, partial, err := ParseValue(key, value)
 		if err != nil {
 			continue // damaged, or removed just now
 		}

@@ -1,4 +1,4 @@
-package keys
+package snapshots
 
 import (
 	"testing"
@@ -10,10 +10,10 @@ import (
 func TestThinning(t *testing.T) {
 	const most = 64
 	for _, every := range []uint64{1, 7, 100} {
-		var kept []KeptSnapshot
+		var kept []Kept
 		for n := range uint64(5000) {
-			newest := KeptSnapshot{Revision: (n+1)*every - 1, Bytes: 10}
-			kept, _ = ThinSnapshots(append(kept, newest), most, 1<<30)
+			newest := Kept{Revision: (n+1)*every - 1, Bytes: 10}
+			kept, _ = thin(append(kept, newest), most, 1<<30)
 			if len(kept) > most || kept[len(kept)-1] != newest {
 				t.Fatalf("after %d snapshots %d are kept, the last at %d", n+1, len(kept), kept[len(kept)-1].Revision)
 			}
@@ -32,17 +32,17 @@ func TestThinning(t *testing.T) {
 // what goes and what stays is what there was.
 func TestThinningAnything(t *testing.T) {
 	check := func(gaps []uint8, sizes []uint16) bool {
-		var kept, all []KeptSnapshot
+		var kept, all []Kept
 		revision, dropped := uint64(0), 0
 		for i, gap := range gaps {
 			revision += 1 + uint64(gap)
-			k := KeptSnapshot{Revision: revision}
+			k := Kept{Revision: revision}
 			if i < len(sizes) {
 				k.Bytes = uint64(sizes[i])
 			}
 			all = append(all, k)
-			var gone []KeptSnapshot
-			kept, gone = ThinSnapshots(append(kept, k), 8, 100_000)
+			var gone []Kept
+			kept, gone = thin(append(kept, k), 8, 100_000)
 			dropped += len(gone)
 			bytes := uint64(0)
 			for _, k := range kept {

@@ -1,4 +1,4 @@
-package keys
+package groups
 
 import (
 	"encoding/binary"
@@ -6,10 +6,11 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/internal/codec"
 )
 
-// GroupProgress is the progress of a group. The caller must not change what it
+// Progress is the progress of a group. The caller must not change what it
 // points to.
 //
 // Every matching event is in one of these cases:
@@ -19,7 +20,7 @@ import (
 //   - it is set aside, or waits for an earlier event of its stream that is set
 //     aside and holds the stream;
 //   - it is settled.
-type GroupProgress struct {
+type Progress struct {
 	Name    string
 	Created firn.Position // position of the group's first definition; differs if a group is deleted and created again
 	Step    uint64        // number of steps applied since
@@ -31,7 +32,7 @@ type GroupProgress struct {
 }
 
 // Floor returns the position up to which no event is open.
-func (g *GroupProgress) Floor() firn.Position {
+func (g *Progress) Floor() firn.Position {
 	if len(g.Open) > 0 {
 		return g.Open[0] - 1
 	}
@@ -45,18 +46,18 @@ func (g *GroupProgress) Floor() firn.Position {
 //	due, retrying, parked, waiting   uvarint each
 //	open     uvarint count, then each: uvarint, position less the one before
 //	hidden   uvarint, only if above 0
-func (g *GroupProgress) Append(dst []byte) []byte {
-	dst = append(dst, ValueVersion)
+func (g *Progress) Append(dst []byte) []byte {
+	dst = append(dst, keys.ValueVersion)
 	for _, n := range []uint64{uint64(g.Created), g.Step, uint64(g.Through), uint64(g.Reached), g.Counts.Due, g.Counts.Retrying, g.Counts.Parked, g.Counts.Waiting} {
 		dst = binary.AppendUvarint(dst, n)
 	}
 	return command.AppendHidden(command.AppendOpen(dst, g.Open), g.Hidden)
 }
 
-func ParseGroupProgress(key, value []byte) (*GroupProgress, error) {
-	name, rest, ok := ParseGroupKey(key)
-	r := readValue(value)
-	g := &GroupProgress{Name: name, Created: firn.Position(r.Uvarint()), Step: r.Uvarint(), Through: firn.Position(r.Uvarint()), Reached: firn.Position(r.Uvarint())}
+func ParseProgress(key, value []byte) (*Progress, error) {
+	name, rest, ok := parseKey(key)
+	r := keys.ReadValue(value)
+	g := &Progress{Name: name, Created: firn.Position(r.Uvarint()), Step: r.Uvarint(), Through: firn.Position(r.Uvarint()), Reached: firn.Position(r.Uvarint())}
 	g.Counts = command.Counts{Due: r.Uvarint(), Retrying: r.Uvarint(), Parked: r.Uvarint(), Waiting: r.Uvarint()}
 	before := firn.Position(0)
 	for n := r.Count(); n > 0 && r.Failed == ""; n-- {
@@ -64,8 +65,8 @@ func ParseGroupProgress(key, value []byte) (*GroupProgress, error) {
 		g.Open = append(g.Open, before)
 	}
 	g.Hidden = command.ReadHidden(&r)
-	if !ok || string(rest) != string(rune(GroupKindProgress)) || !r.Done() {
-		return nil, DamagedValue(key, value)
+	if !ok || string(rest) != string(rune(kindProgress)) || !r.Done() {
+		return nil, keys.DamagedValue(key, value)
 	}
 	return g, nil
 }
@@ -78,7 +79,7 @@ func ParseGroupProgress(key, value []byte) (*GroupProgress, error) {
 //	due, parked         uvarint each, µs since 1970
 //	reason    uvarint length, bytes
 func AppendAside(dst []byte, a *command.Aside) []byte {
-	dst = append(dst, ValueVersion, a.Flags())
+	dst = append(dst, keys.ValueVersion, a.Flags())
 	for _, n := range []uint64{a.Revision, uint64(a.Attempts), a.Due, a.Parked} {
 		dst = binary.AppendUvarint(dst, n)
 	}
@@ -86,31 +87,31 @@ func AppendAside(dst []byte, a *command.Aside) []byte {
 }
 
 func ParseAside(key, value []byte) (a command.Aside, err error) {
-	_, rest, ok := ParseGroupKey(key)
-	ok = ok && ParseAsideKey(rest, &a)
-	r := readValue(value)
+	_, rest, ok := parseKey(key)
+	ok = ok && parseAsideKey(rest, &a)
+	r := keys.ReadValue(value)
 	if flags := r.Take(1); flags != nil {
 		ok = ok && a.SetFlags(flags[0])
 	}
 	a.Revision, a.Attempts, a.Due, a.Parked = r.Uvarint(), r.Uvarint32(), r.Uvarint(), r.Uvarint()
 	a.Reason = slices.Clone(r.Bytes())
 	if !ok || !r.Done() {
-		return command.Aside{}, DamagedValue(key, value)
+		return command.Aside{}, keys.DamagedValue(key, value)
 	}
 	return a, nil
 }
 
 // The value of g … h: version 1, state, position, uvarint each.
 func AppendHolder(dst []byte, a *command.Aside) []byte {
-	dst = binary.AppendUvarint(append(dst, ValueVersion), uint64(a.State))
+	dst = binary.AppendUvarint(append(dst, keys.ValueVersion), uint64(a.State))
 	return binary.AppendUvarint(dst, uint64(a.Position))
 }
 
 func ParseHolder(key, value []byte) (state command.AsideState, p firn.Position, err error) {
-	r := readValue(value)
+	r := keys.ReadValue(value)
 	number, p := r.Uvarint(), firn.Position(r.Uvarint())
 	if !r.Done() || number == 0 || number > uint64(command.AsideParked) {
-		return 0, 0, DamagedValue(key, value)
+		return 0, 0, keys.DamagedValue(key, value)
 	}
 	return command.AsideState(number), p, nil
 }

@@ -1,0 +1,221 @@
+package groups
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/keys"
+)
+
+// Limits for a Settle command.
+const (
+	Max           = 1024      // groups that exist at the same time
+	OpenMax       = 16 << 10  // events that one group has neither settled nor set aside
+	AsidesMax     = 4096      // removed by one step, and added by one step
+	ReasonMax     = 1024      // bytes
+	stepBytesMax  = 512 << 10 // size of the names of streams and the reasons in one step
+	asideOverhead = 64
+)
+
+// Applier applies the commands that concern groups. It belongs to the goroutine that
+// applies entries.
+type Applier struct {
+	All List // after the last applied item
+
+	key, value []byte // buffers that are reused
+}
+
+// CheckDefinition returns why the definition of a group is refused, or nil.
+func (a *Applier) CheckDefinition(body []byte, exists bool) error {
+	if _, err := beginning(body); err != nil {
+		return err
+	}
+	if !exists && len(a.All) >= Max {
+		return firn.Errorf(firn.ErrTooLarge, "there are %d groups, which is the most; delete those that are not needed", len(a.All))
+	}
+	return nil
+}
+
+// Define creates the progress of a new group, and removes everything of a
+// deleted one.
+func (a *Applier) Define(b *pebble.Batch, v *keys.Definition) error {
+	if len(v.Body) == 0 {
+		a.All = a.All.Without(v.Name)
+		from := appendPrefix(nil, v.Name)
+		return b.DeleteRange(from, keys.PrefixEnd(from), nil)
+	}
+	if _, found := a.All.Find(v.Name); found {
+		return nil
+	}
+	g, err := initial(v)
+	if err != nil {
+		return err
+	}
+	return a.putProgress(b, g)
+}
+
+// initial returns the progress of a group that a definition has just created.
+func initial(v *keys.Definition) (*Progress, error) {
+	after, err := beginning(v.Body)
+	if err != nil {
+		return nil, err
+	}
+	return &Progress{Name: v.Name, Created: v.Position, Through: min(after, v.Position)}, nil
+}
+
+// beginning returns the position after which a group begins, which is
+// "after" in its definition. Apply ignores the rest of the definition.
+func beginning(body []byte) (firn.Position, error) {
+	var fields struct {
+		After firn.Position `json:"after"`
+	}
+	if err := json.Unmarshal(body, &fields); err != nil {
+		return 0, firn.Errorf(firn.ErrInvalid, `the definition of a group must be a JSON object, "after" in it a position`)
+	}
+	return fields.After, nil
+}
+
+func (a *Applier) putProgress(b *pebble.Batch, g *Progress) error {
+	a.All = a.All.With(g)
+	a.value = g.Append(a.value[:0])
+	return b.Set(ProgressKey(g.Name), a.value, nil)
+}
+
+// Settle judges a step of a group and writes it. It reads no keys, because the
+// step contains everything that it removes.
+func (a *Applier) Settle(b *pebble.Batch, item *command.Settle, head firn.Position, version uint64) error {
+	i, found := a.All.Find(string(item.Group))
+	if !found {
+		return firn.Errorf(firn.ErrNotFound, "there is no group %.128q", item.Group)
+	}
+	before := a.All[i]
+	if item.Created != before.Created || item.Step != before.Step+1 {
+		return firn.Errorf(firn.ErrStale, "a step %d of the group %s made at position %d; it was made at %d and is at step %d",
+			item.Step, before.Name, item.Created, before.Created, before.Step)
+	}
+	if err := checkSettle(before, item, head, version); err != nil {
+		return err
+	}
+	if item.Rewind {
+		if err := rewind(b, before.Name, item.Through); err != nil {
+			return err
+		}
+	}
+	for i := range item.Removed {
+		if err := a.removeAside(b, before.Name, &item.Removed[i]); err != nil {
+			return err
+		}
+	}
+	for i := range item.Added {
+		if err := a.addAside(b, before.Name, &item.Added[i]); err != nil {
+			return err
+		}
+	}
+	reached := before.Reached
+	if item.Rewind {
+		reached = max(reached, before.Through)
+	}
+	return a.putProgress(b, &Progress{
+		Name: before.Name, Created: before.Created, Step: item.Step,
+		Through: item.Through, Reached: reached, Open: item.Open, Counts: item.Counts, Hidden: max(before.Hidden, item.Hidden),
+	})
+}
+
+// checkSettle returns what is wrong with a step, or nil. Even a faulty
+// coordinator can neither open a settled event again, except by a rewind, nor
+// settle events that do not exist yet.
+func checkSettle(before *Progress, item *command.Settle, head firn.Position, version uint64) error {
+	bad := func(text string, args ...any) error {
+		return firn.Errorf(firn.ErrInvalid, "step %d of the group %s: %s", item.Step, before.Name, fmt.Sprintf(text, args...))
+	}
+	switch {
+	case item.Through > head:
+		return bad("it has looked at position %d; the head is %d", item.Through, head)
+	case item.Rewind && len(item.Open)+len(item.Removed)+len(item.Added) > 0:
+		return bad("it rewinds the group and does something else, too")
+	case !item.Rewind && item.Through < before.Through:
+		return bad("it has looked at position %d, the step before it at %d", item.Through, before.Through)
+	case item.Hidden > 0 && version < command.VersionHiddenCount:
+		return bad("it counts hidden events, which needs cluster version %d", command.VersionHiddenCount)
+	case len(item.Open) > OpenMax:
+		return bad("%d events are open; at most %d are allowed", len(item.Open), OpenMax)
+	case len(item.Removed) > AsidesMax || len(item.Added) > AsidesMax:
+		return bad("%d asides removed and %d added; at most %d each are allowed", len(item.Removed), len(item.Added), AsidesMax)
+	}
+	last := firn.Position(0)
+	for _, p := range item.Open {
+		if p <= last || p > item.Through {
+			return bad("position %d is open, after %d, and it has looked at %d", p, last, item.Through)
+		}
+		last = p
+		if p > before.Through {
+			continue
+		}
+		if _, open := slices.BinarySearch(before.Open, p); !open {
+			return bad("position %d is open again", p)
+		}
+	}
+	size := 0
+	for _, asides := range [][]command.Aside{item.Removed, item.Added} {
+		for i := range asides {
+			s := &asides[i]
+			size += len(s.Stream) + len(s.Reason) + asideOverhead
+			if s.State != command.AsideDue && s.State != command.AsideParked || s.Position == 0 || s.Position > head+1 || len(s.Reason) > ReasonMax {
+				return bad("an aside of state %d at position %d with a reason of %d bytes", s.State, s.Position, len(s.Reason))
+			}
+			if err := firn.CheckStreamName(string(s.Stream)); err != nil {
+				return err
+			}
+		}
+	}
+	if size > 2*stepBytesMax {
+		return bad("%d bytes of asides; at most %d are allowed", size, 2*stepBytesMax)
+	}
+	return nil
+}
+
+// rewind removes all asides except those parked at or below a position. Their h
+// and t keys remain, see keys.go.
+func rewind(b *pebble.Batch, group string, to firn.Position) error {
+	due := appendAsidePrefix(nil, group, command.AsideDue)
+	if err := b.DeleteRange(due, keys.PrefixEnd(due), nil); err != nil {
+		return err
+	}
+	after := AppendAsideKey(nil, group, command.AsideParked, to+1, "")
+	return b.DeleteRange(after, keys.PrefixEnd(appendAsidePrefix(nil, group, command.AsideParked)), nil)
+}
+
+func (a *Applier) removeAside(b *pebble.Batch, group string, s *command.Aside) error {
+	a.key = AppendAsideKey(a.key[:0], group, s.State, s.Position, s.Stream)
+	err := b.Delete(a.key, nil)
+	if err == nil && s.State == command.AsideDue {
+		a.key = AppendDueKey(a.key[:0], group, s.Due, s.Position, s.Stream)
+		err = b.Delete(a.key, nil)
+	}
+	if err == nil && s.Holds {
+		a.key = AppendHolderKey(a.key[:0], group, s.Stream)
+		err = b.Delete(a.key, nil)
+	}
+	return err
+}
+
+func (a *Applier) addAside(b *pebble.Batch, group string, s *command.Aside) error {
+	a.key = AppendAsideKey(a.key[:0], group, s.State, s.Position, s.Stream)
+	a.value = AppendAside(a.value[:0], s)
+	err := b.Set(a.key, a.value, nil)
+	if err == nil && s.State == command.AsideDue {
+		a.key = AppendDueKey(a.key[:0], group, s.Due, s.Position, s.Stream)
+		err = b.Set(a.key, []byte{keys.ValueVersion}, nil)
+	}
+	if err == nil && s.Holds {
+		a.key = AppendHolderKey(a.key[:0], group, s.Stream)
+		a.value = AppendHolder(a.value[:0], s)
+		err = b.Set(a.key, a.value, nil)
+	}
+	return err
+}
