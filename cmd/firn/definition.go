@@ -256,13 +256,3 @@ func newUndefineCommand(c *console, group string, class func() firn.DefinitionCl
 	o.add(cmd.Flags(), "any")
 	return cmd
 }
-
-// noteNoEvents says that a check has checked nothing: the category may be misspelt.
-func (s *session) noteNoEvents(noun, category string) error {
-	where := "the store has none"
-	if category != "" {
-		where = fmt.Sprintf("the category %s has none; is it spelt like the streams' names?", category)
-	}
-	_, err := fmt.Fprintf(s.err, "firn: the %s was tried on no event: %s\n", noun, where)
-	return err
-}

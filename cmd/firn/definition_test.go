@@ -5,10 +5,8 @@ import (
 	"context"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/firndb/firn"
 )
@@ -65,42 +63,6 @@ func TestAnUnknownDefinitionCanBeRepeated(t *testing.T) {
 	}
 	if got := strings.Count(o.run("", "fold", "show", "cart", "--versions").out, "\n"); got != 4 {
 		t.Errorf("there are %d versions of the fold, want 4", got)
-	}
-}
-
-// TestRanges holds that ranges of positions, read one by one, are the whole
-// history, of everything and of a category with gaps in it.
-func TestRanges(t *testing.T) {
-	t.Parallel()
-	c := newCLI(t)
-	for i := range 100 {
-		stream := "a-1"
-		if i%7 == 0 || i > 60 && i < 80 {
-			stream = "b-1"
-		}
-		c.ok("append", stream, "--type", "T")
-	}
-	con := c.console("", new(bytes.Buffer), new(bytes.Buffer))
-	con.timeout = time.Minute
-	for _, query := range []firn.Query{{All: true}, {Category: "a"}, {Category: "none"}} {
-		r := &rangeReader{session: &session{console: con, ctx: t.Context(), db: c.db}, query: query, head: 100}
-		var got []firn.Position
-		ranges := r.ranges(9, 2)
-		for _, events := range ranges {
-			for e, err := range events {
-				if err != nil {
-					t.Fatal(err)
-				}
-				got = append(got, e.Position)
-			}
-		}
-		var want []firn.Position
-		for e := range c.db.Read(t.Context(), query) {
-			want = append(want, e.Position)
-		}
-		if len(ranges) != 8 || !slices.Equal(got, want) || r.done.Load() != 100 {
-			t.Errorf("%+v: %d ranges gave %v, want %v; %d positions are done", query, len(ranges), got, want, r.done.Load())
-		}
 	}
 }
 

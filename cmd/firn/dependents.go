@@ -43,11 +43,15 @@ func (s *session) noteDependents(find func() ([]string, error)) {
 	s.patience.Rest() // there may be many schedules
 	defer s.patience.Moved()
 	notes, err := find()
-	for _, note := range notes {
-		fmt.Fprintln(s.err, "firn:", note)
-	}
+	s.printNotes(notes)
 	if err != nil {
 		fmt.Fprintf(s.err, "firn: could not find all schedules and groups that this affects: %v\n", err)
+	}
+}
+
+func (s *session) printNotes(notes []string) {
+	for _, note := range notes {
+		fmt.Fprintln(s.err, "firn:", note)
 	}
 }
 

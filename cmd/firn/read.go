@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"iter"
 	"time"
@@ -208,3 +209,6 @@ func (s *session) noteFault(e *firn.Event) error {
 	_, err := fmt.Fprintf(s.err, "firn: %s/%d @%d is shown as it is stored: %s\n", e.Stream, e.Revision, e.Position, escape.Line(e.Fault.Error()))
 	return err
 }
+
+// errStopped ends a loop over events that are no longer needed.
+var errStopped = errors.New("stopped")

@@ -2,19 +2,14 @@ package main
 
 import (
 	"fmt"
-	"iter"
-	"runtime"
 	"strings"
-	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/cmd/firn/internal/affected"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
-	"github.com/firndb/firn/cmd/firn/internal/meter"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/internal/dryrun"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/upcaster"
 )
@@ -62,117 +57,31 @@ The exit status is 0 only where nothing fails, else 1.`,
 }
 
 func runUpcasterCheck(s *session, o upcasterCheckOptions, u *upcaster.Definition, source []byte) error {
-	registry, scope, err := s.registryWith(u)
+	inForce, err := s.db.Definitions(s.ctx, firn.UpcasterDefinition, firn.Point{})
 	if err != nil {
 		return err
 	}
-	head, _, err := s.db.Head(s.ctx, firn.Consistency{})
-	if err != nil {
+	var report *dryrun.UpcasterReport
+	err = s.dryRun(func(db dryrun.Store, options dryrun.Options) (err error) {
+		options.Failures, options.Samples = o.failures, o.samples
+		report, err = dryrun.Upcaster(s.ctx, db, u, inForce, options)
 		return err
-	}
-	r := &rangeReader{session: s, query: scope, head: head}
-	options := upcaster.CheckOptions{Failures: o.failures, Samples: o.samples, Workers: runtime.GOMAXPROCS(0)}
-	if s.terminalErr {
-		bar := meter.NewBar(s.err, "check", int64(head))
-		defer bar.Finish()
-		options.Progress = func(uint64) { bar.Set64(int64(r.done.Load())) }
-	}
-	s.patience.Rest() // each range has its own
-	report, err := upcaster.Check(s.ctx, registry, options, r.ranges(rangeLeast, options.Workers)...)
+	})
 	if err != nil {
 		return err
 	}
 	if o.samples == 0 {
 		report.Samples = nil
 	}
-	groups, err := s.db.Groups(s.ctx)
-	if err != nil {
-		return err
-	}
 	defer s.watchDependents(&definitionChange{class: firn.UpcasterDefinition, name: u.Name, source: source})()
-	return s.upcasterReport(u, report, affected.Groups(groups, u))
+	return s.upcasterReport(u, report)
 }
 
-// registryWith is what would be in force with a definition, and whose events it
-// can touch.
-func (s *session) registryWith(u *upcaster.Definition) (*upcaster.Registry, firn.Query, error) {
-	scope := firn.Query{All: true, Raw: true}
-	if u.Category != "" {
-		scope = firn.Query{Category: u.Category, Raw: true}
-	}
-	defined, err := s.db.Definitions(s.ctx, firn.UpcasterDefinition, firn.Point{})
-	if err != nil {
-		return nil, scope, err
-	}
-	all := []*upcaster.Definition{u}
-	for i := range defined {
-		other, err := upcaster.Parse(defined[i].Source)
-		switch same := defined[i].Name == u.Name; {
-		case err != nil && !same:
-			fmt.Fprintf(s.err, "firn: the upcaster %s, which is in force, cannot be read, and is left out here: %v\n", defined[i].Name, err)
-		case !same:
-			all = append(all, other)
-		case err != nil || other.Category != u.Category: // its events lose it
-			scope = firn.Query{All: true, Raw: true}
-		}
-	}
-	registry, err := upcaster.NewRegistry(all...)
-	return registry, scope, err
-}
-
-// rangeReader reads the history in ranges of positions, several at once, all of
-// one past.
-type rangeReader struct {
-	*session
-	query firn.Query
-	head  firn.Position
-	done  atomic.Uint64 // positions behind which nothing is left, of all ranges
-}
-
-// rangeLeast is about a layer: no range is read for a few events.
-const rangeLeast = 65_536
-
-// ranges returns a few for each reader: enough that none is left alone with a
-// long one, and few enough for what is read beyond their ends not to count.
-func (r *rangeReader) ranges(least firn.Position, readers int) (all []iter.Seq2[firn.Event, error]) {
-	size := max(least, r.head/firn.Position(4*readers)+1)
-	for from := firn.Position(1); from <= r.head; from += size {
-		all = append(all, r.events(from, min(from+size-1, r.head)))
-	}
-	return all
-}
-
-// events yields what is from a position to another.
-func (r *rangeReader) events(from, to firn.Position) iter.Seq2[firn.Event, error] {
-	return func(yield func(firn.Event, error) bool) {
-		p := patience.New(r.ctx, r.timeout+r.timeout/timeoutMargin)
-		defer p.Stop()
-		q := r.query
-		q.From, q.Bound, q.Limit = firn.PositionPoint(from), firn.PositionPoint(r.head), uint64(to-from+1)
-		behind := from - 1
-		passed := func(at firn.Position) {
-			r.done.Add(uint64(at - behind))
-			behind = at
-		}
-		err := patience.Each(p, r.db.Read(p.Context(), q), func(e *firn.Event) error {
-			if e.Position > to || !yield(*e, nil) {
-				return errStopped
-			}
-			passed(e.Position)
-			return nil
-		})
-		passed(to)
-		if err != nil && err != errStopped {
-			yield(firn.Event{}, p.Explain(err))
-		}
-	}
-}
-
-func (s *session) upcasterReport(u *upcaster.Definition, r *upcaster.Report, groups []string) error {
+func (s *session) upcasterReport(u *upcaster.Definition, r *dryrun.UpcasterReport) error {
 	fields := []output.Field{
 		output.Bool("ok", r.Failed == 0), output.Text("upcaster", u.Name), output.Text("category", u.Category),
 		output.Number("events", r.Events), output.Number("changed", r.Changed), output.Number("failed", r.Failed),
-		countsField(r), failuresField(r), groupsField(groups),
+		countsField(r.Report), failuresField(r.Report), groupsField(r.Groups),
 	}
 	if len(r.Samples) > 0 && s.print.Format == "json" {
 		fields = append(fields, output.Samples(r.Samples))
@@ -184,13 +93,7 @@ func (s *session) upcasterReport(u *upcaster.Definition, r *upcaster.Report, gro
 		}
 		err = s.print.W.Flush()
 	}
-	switch {
-	case err != nil:
-	case r.Events == 0:
-		err = s.noteNoEvents("upcaster", u.Category)
-	case r.Changed == 0 && r.Failed == 0:
-		_, err = fmt.Fprintf(s.err, "firn: the upcaster changes none of %s; are its types and versions those of the events?\n", plural(r.Events, "event"))
-	}
+	s.printNotes(r.Notes)
 	if err == nil && r.Failed > 0 {
 		err = fmt.Errorf("%d of %s cannot be shown in today's shape", r.Failed, plural(r.Events, "event"))
 	}

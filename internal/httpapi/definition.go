@@ -70,6 +70,7 @@ type FoldCheck struct {
 	Events   uint64         `json:"events"`
 	Failed   uint64         `json:"failed"`
 	Failures []CheckFailure `json:"failures"`
+	Notes    []string       `json:"notes,omitempty"`
 }
 
 // UpcasterCheck answers POST /v1/checks/upcaster.
@@ -80,6 +81,8 @@ type UpcasterCheck struct {
 	Types    []TypeCount    `json:"types"`
 	Failures []CheckFailure `json:"failures"`
 	Samples  []Sample       `json:"samples"`
+	Groups   []string       `json:"groups,omitempty"`
+	Notes    []string       `json:"notes,omitempty"`
 	Affected *Affected      `json:"affected,omitzero"`
 }
 

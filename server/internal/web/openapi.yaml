@@ -1921,6 +1921,7 @@ components:
         events: {type: integer}
         failed: {type: integer, description: Streams in which the fold fails}
         failures: {type: array, items: {$ref: "#/components/schemas/CheckFailure"}, description: The first 100}
+        notes: {type: array, items: {type: string}, description: "What looks like a mistake: rounded decimals, rules for types that no event has, or no events at all"}
     UpcasterCheck:
       type: object
       required: [events, changed, failed, types, failures, samples]
@@ -1931,6 +1932,8 @@ components:
         types: {type: array, items: {$ref: "#/components/schemas/TypeCount"}}
         failures: {type: array, items: {$ref: "#/components/schemas/CheckFailure"}, description: The first 100}
         samples: {type: array, items: {$ref: "#/components/schemas/Sample"}, description: "An event of each type and version that changes, up to 1 MiB in all"}
+        groups: {type: array, items: {type: string}, description: The consumer groups that get events which the upcaster is about}
+        notes: {type: array, items: {type: string}, description: "What looks like a mistake: no event changes, or an upcaster in force cannot be read and was left out"}
         affected: {$ref: "#/components/schemas/Affected"}
     TypeCount:
       type: object

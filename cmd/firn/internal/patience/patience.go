@@ -85,6 +85,21 @@ func Each[T any](p *Timer, seq iter.Seq2[T, error], do func(*T) error) error {
 	return nil
 }
 
+// Timed yields what list yields for a query, under a timer of its own.
+func Timed[Q, T any](ctx context.Context, timeout time.Duration, q Q, list func(context.Context, Q) iter.Seq2[T, error]) iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
+		p := New(ctx, timeout)
+		defer p.Stop()
+		for item, err := range list(p.ctx, q) {
+			p.Rest()
+			if !yield(item, p.Explain(err)) {
+				return
+			}
+			p.Moved()
+		}
+	}
+}
+
 // IsCut reports whether a call ended because its time did, and did nothing.
 func IsCut(err error) bool {
 	return errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)

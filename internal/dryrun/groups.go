@@ -1,5 +1,4 @@
-// Package affected says who would notice a new upcaster.
-package affected
+package dryrun
 
 import (
 	"slices"
@@ -9,9 +8,9 @@ import (
 	"github.com/firndb/firn/upcaster"
 )
 
-// Groups returns the names of the groups to which an upcaster would show
+// affectedGroups returns the names of the groups to which an upcaster would show
 // events in another way, or under another type.
-func Groups(groups []firn.Group, u *upcaster.Definition) []string {
+func affectedGroups(groups []firn.Group, u *upcaster.Definition) []string {
 	var names []string
 	for i := range groups {
 		g := &groups[i]

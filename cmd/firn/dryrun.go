@@ -1,0 +1,48 @@
+package main
+
+import (
+	"context"
+	"iter"
+	"runtime"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/meter"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/internal/dryrun"
+)
+
+// dryRun calls run with what fold check and upcaster check have in common: all processors,
+// a bar on a terminal, and --timeout for each read.
+func (s *session) dryRun(run func(dryrun.Store, dryrun.Options) error) error {
+	head, _, err := s.db.Head(s.ctx, firn.Consistency{})
+	if err != nil {
+		return err
+	}
+	o := dryrun.Options{Head: head, Workers: runtime.GOMAXPROCS(0)}
+	if s.terminalErr {
+		bar := meter.NewBar(s.err, "check", 1)
+		defer bar.Finish()
+		o.Progress = func(done, total uint64) {
+			bar.ChangeMax64(int64(total))
+			bar.Set64(int64(done))
+		}
+	}
+	s.patience.Rest()
+	defer s.patience.Moved()
+	return run(timedReads{s.db, s.timeout + s.timeout/timeoutMargin}, o)
+}
+
+// timedReads gives each read its own timer, because several run at once.
+type timedReads struct {
+	dryrun.Store
+	timeout time.Duration
+}
+
+func (t timedReads) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
+	return patience.Timed(ctx, t.timeout, q, t.Store.Read)
+}
+
+func (t timedReads) Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[firn.StreamInfo, error] {
+	return patience.Timed(ctx, t.timeout, q, t.Store.Streams)
+}

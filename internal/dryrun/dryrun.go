@@ -1,0 +1,46 @@
+// Package dryrun tries a fold or an upcaster on the stored history, and changes nothing.
+// The command line and HTTP both call it. It reads through the caller's own store, so it
+// sees only what the caller may see.
+package dryrun
+
+import (
+	"context"
+	"fmt"
+	"iter"
+
+	"github.com/firndb/firn"
+)
+
+// Store is where the history is. Its methods are called concurrently.
+type Store interface {
+	Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error]
+	Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[firn.StreamInfo, error]
+	Groups(ctx context.Context) ([]firn.Group, error)
+}
+
+// Options configure a dry run.
+type Options struct {
+	Head     firn.Position // later events are left out, so that all reads see the same history
+	OneNode  bool          // the store is one node that has reached Head: reads need not ask the leader
+	Workers  int           // at least 1
+	Failures int           // how many are listed, at least 1; all are counted
+	Samples  int           // of each type and version that an upcaster changes; 0: one
+
+	// Progress is called by one goroutine at a time, if it is not nil.
+	Progress func(done, total uint64)
+}
+
+// query limits a read to the history that the dry run is about.
+func (o *Options) query(q firn.Query) firn.Query {
+	q.Bound, q.Consistency = firn.PositionPoint(o.Head), firn.Consistency{Local: o.OneNode}
+	return q
+}
+
+// noEventsNote is the note for a fold or an upcaster that met no event.
+func noEventsNote(noun, category string) string {
+	where := "the store has none"
+	if category != "" {
+		where = fmt.Sprintf("the category %s has none; is it spelt like the streams' names?", category)
+	}
+	return fmt.Sprintf("the %s was tried on no event: %s", noun, where)
+}

@@ -1,0 +1,201 @@
+package dryrun
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/snapshot"
+)
+
+// FoldReport is the result of [Fold].
+type FoldReport struct {
+	Streams  uint64
+	Events   uint64
+	Failed   uint64    // streams in which the fold fails
+	Failures []Failure // of the first streams by name
+	Notes    []string  // what looks like a mistake, and is no failure
+}
+
+// Failure is the first event of a stream at which a fold fails.
+type Failure struct {
+	Stream   string
+	Revision firn.Revision
+	Position firn.Position
+	Type     string
+	Reason   string
+}
+
+// foldRun is one call of [Fold].
+type foldRun struct {
+	Options
+	store Store
+	fold  *snapshot.Declared
+	total uint64 // streams; only counted for Progress
+
+	mu        sync.Mutex
+	report    FoldReport
+	unmet     map[string]bool // types of rules that no event has had
+	rounded   string          // a computed number that is not exact
+	roundedIn string          // the first stream by name that has one
+}
+
+// Fold tries a fold on every stream of its category, each up to its first failure. The
+// error is never the fold's.
+func Fold(ctx context.Context, store Store, fold *snapshot.Declared, o Options) (*FoldReport, error) {
+	r := &foldRun{Options: o, store: store, fold: fold, unmet: map[string]bool{}}
+	for _, typ := range fold.Types() {
+		r.unmet[typ] = true
+	}
+	if o.Progress != nil {
+		if err := r.eachStream(ctx, func(string) { r.total++ }); err != nil {
+			return nil, err
+		}
+	}
+	if err := r.tryAll(ctx); err != nil {
+		return nil, err
+	}
+	r.trimFailures()
+	r.report.Notes = r.notes()
+	return &r.report, nil
+}
+
+// eachStream calls do for each stream of the category that has events.
+func (r *foldRun) eachStream(ctx context.Context, do func(name string)) error {
+	if r.Head == 0 {
+		return nil
+	}
+	for info, err := range r.store.Streams(ctx, firn.StreamQuery{Category: r.fold.Category(), Bound: firn.PositionPoint(r.Head)}) {
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return err
+		}
+		if info.State == firn.Live && info.Events > 0 {
+			do(info.Name)
+		}
+	}
+	return nil
+}
+
+// tryAll hands the streams to the workers, until the first error.
+func (r *foldRun) tryAll(ctx context.Context) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	names := make(chan string)
+	var workers sync.WaitGroup
+	for range r.Workers {
+		workers.Go(func() {
+			for name := range names {
+				if err := r.try(ctx, name); err != nil {
+					cancel(err)
+				}
+			}
+		})
+	}
+	if err := r.eachStream(ctx, func(name string) { names <- name }); err != nil {
+		cancel(err)
+	}
+	close(names)
+	workers.Wait()
+	return context.Cause(ctx)
+}
+
+// try adds one stream to the report.
+func (r *foldRun) try(ctx context.Context, stream string) error {
+	var last firn.Event
+	var readErr error
+	var events uint64
+	met := map[string]bool{}
+	watched := jq.WithRounded(ctx, func(number string) { r.addRounded(stream, number) })
+	_, foldErr := snapshot.Compute(watched, r.fold, nil, func(yield func(firn.Event, error) bool) {
+		for e, err := range r.store.Read(ctx, r.query(firn.Query{Stream: stream})) {
+			if readErr = err; err != nil {
+				return
+			}
+			events++
+			last = e
+			for typ := range e.Types() {
+				met[typ] = true
+			}
+			if e.Fault != nil {
+				err = e.Fault
+			}
+			if !yield(e, err) {
+				return
+			}
+		}
+	})
+	switch {
+	case errors.Is(readErr, firn.ErrTombstoned), errors.Is(readErr, firn.ErrNotFound):
+		return nil // gone since it was listed
+	case readErr != nil, ctx.Err() != nil:
+		return cmp.Or(readErr, ctx.Err())
+	case errors.Is(foldErr, firn.ErrUnavailable):
+		return foldErr
+	}
+	r.add(&last, events, met, foldErr)
+	return nil
+}
+
+func (r *foldRun) add(last *firn.Event, events uint64, met map[string]bool, foldErr error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.report.Streams++
+	r.report.Events += events
+	maps.DeleteFunc(r.unmet, func(typ string, _ bool) bool { return met[typ] })
+	if r.Progress != nil {
+		r.Progress(r.report.Streams, max(r.total, r.report.Streams))
+	}
+	if foldErr == nil {
+		return
+	}
+	r.report.Failed++
+	r.report.Failures = append(r.report.Failures, Failure{last.Stream, last.Revision, last.Position, last.Type, snapshot.Reason(r.fold, last, foldErr)})
+	if len(r.report.Failures) >= 2*r.Failures {
+		r.trimFailures()
+	}
+}
+
+func (r *foldRun) addRounded(stream, number string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.roundedIn == "" || stream < r.roundedIn {
+		r.rounded, r.roundedIn = number, stream
+	}
+}
+
+// trimFailures keeps the failures that will be listed.
+func (r *foldRun) trimFailures() {
+	all := r.report.Failures
+	slices.SortFunc(all, func(a, b Failure) int { return cmp.Compare(a.Stream, b.Stream) })
+	r.report.Failures = all[:min(len(all), r.Failures)]
+}
+
+func (r *foldRun) notes() (notes []string) {
+	switch {
+	case r.report.Events == 0:
+		notes = append(notes, noEventsNote("fold", r.fold.Category()))
+	case r.report.Failed == 0 && len(r.unmet) > 0: // after a failure there may be events of any type
+		notes = append(notes, unmetNote(slices.Sorted(maps.Keys(r.unmet))))
+	}
+	if r.rounded != "" {
+		notes = append(notes, fmt.Sprintf("the fold computes with decimals, which are rounded: %s has %s. Amounts that are integers in the smallest unit are exact", r.roundedIn, r.rounded))
+	}
+	return notes
+}
+
+// unmetNote names the types that have a rule and no events: they may be misspelt.
+func unmetNote(types []string) string {
+	const most = 5
+	more := ""
+	if len(types) > most {
+		types, more = types[:most], fmt.Sprintf(" and %d more", len(types)-most)
+	}
+	return fmt.Sprintf("the fold has rules for types that no event has: %s%s; are they spelt like those of the events?", strings.Trim(fmt.Sprintf("%q", types), "[]"), more)
+}
