@@ -37,8 +37,8 @@ func StartIn(c Config, s Surroundings) (*Node, error) {
 	return start(c, s)
 }
 
-// start starts a node whose configuration was checked. The steps are in the
-// order of this file. [Node.Close] undoes those that were done.
+// start starts a node whose configuration was checked. [Node.Close] undoes the
+// steps that were done.
 func start(c Config, s Surroundings) (*Node, error) {
 	n := newNode(c, s)
 	for _, step := range []func() error{
@@ -212,20 +212,4 @@ func (n *Node) serveTCP(l net.Listener) (_ doorServer, err error) {
 		TLS: n.clientTLS(wire.ALPN), Logger: n.log,
 	})
 	return n.tcp, err
-}
-
-// startTasks starts what runs in the background until the node is closed.
-func (n *Node) startTasks() error {
-	n.running.Go(n.expireKeptTables)
-	switch {
-	case !n.wasMember:
-		n.running.Go(n.join)
-	case n.config.Join != "":
-		n.running.Go(n.findMembers)
-	}
-	n.running.Go(n.watchTime)
-	if n.config.Scrub.Rate > 0 {
-		n.running.Go(n.scrub)
-	}
-	return nil
 }

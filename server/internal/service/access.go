@@ -82,10 +82,10 @@ func (s *Service) currentTable() (*security.Table, error) {
 // end date takes away their callers' rights. It also makes the engine
 // flush changed users, so that a restarted node does not use older ones until
 // it has caught up with the log.
-func (l *lead) followUsers() {
+func (l *lead) followUsers(ctx context.Context) {
 	var before *security.Table
 	flushed := newestUser(l.replica.Engine)
-	for l.ctx.Err() == nil {
+	for ctx.Err() == nil {
 		t := l.service.table(l.replica.Engine)
 		now := l.service.options.Now()
 		l.service.recheck(t, now)
@@ -98,12 +98,12 @@ func (l *lead) followUsers() {
 			l.service.options.Logger.Info("access: "+t.Access.Words(), "position", t.At)
 		}
 		before = t
-		ctx, cancel := l.ctx, context.CancelFunc(func() {})
+		waiting, cancel := ctx, context.CancelFunc(func() {})
 		if end := t.NextEnd(now); !end.IsZero() {
-			ctx, cancel = context.WithTimeout(l.ctx, end.Sub(now))
+			waiting, cancel = context.WithTimeout(ctx, end.Sub(now))
 		}
-		err := l.replica.Engine.WaitDefined(ctx, t.At)
-		ended := ctx.Err() != nil
+		err := l.replica.Engine.WaitDefined(waiting, t.At)
+		ended := waiting.Err() != nil
 		cancel()
 		if err != nil && !ended {
 			return // the engine is closed

@@ -68,14 +68,14 @@ func target(q *firn.Query) (what, name string) {
 }
 
 // writeAudit writes this node's batches until the replica is closed, and a last one then.
-func (l *lead) writeAudit() {
+func (l *lead) writeAudit(ctx context.Context) {
 	o := &l.service.options
 	for open, failing := o.Audit != nil, false; open; {
-		if open = sleep.For(l.ctx, auditEvery) == nil; !open {
+		if open = sleep.For(ctx, auditEvery) == nil; !open {
 			o.Audit.Drain()
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), auditEvery)
-		err := o.Audit.Flush(ctx, l.appendAudit)
+		flushing, cancel := context.WithTimeout(context.Background(), auditEvery)
+		err := o.Audit.Flush(flushing, l.appendAudit)
 		cancel()
 		if err != nil && !failing {
 			o.Logger.Warn("the audit stream cannot be written for now", "error", err)

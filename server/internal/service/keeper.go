@@ -95,26 +95,26 @@ func (k *keeper) take() (s firn.Snapshot, ok bool) {
 	return s, true
 }
 
-// run works until the lead is closed.
-func (k *keeper) run() {
-	for k.lead.ctx.Err() == nil {
+// run works until ctx ends.
+func (k *keeper) run(ctx context.Context) {
+	for ctx.Err() == nil {
 		term, changed := k.lead.leading()
 		if term > 0 {
-			k.work(changed)
+			k.work(ctx, changed)
 		}
 		for ok := true; ok; { // this node does not lead, so it will not save them
 			_, ok = k.take()
 		}
 		select {
 		case <-changed:
-		case <-k.lead.ctx.Done():
+		case <-ctx.Done():
 		}
 	}
 }
 
 // work runs while this node leads.
-func (k *keeper) work(changed <-chan struct{}) {
-	ctx, cancel := context.WithCancel(k.lead.ctx)
+func (k *keeper) work(ctx context.Context, changed <-chan struct{}) {
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
 		select {

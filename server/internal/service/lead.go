@@ -11,13 +11,12 @@ import (
 	"github.com/firndb/firn/engine/group"
 )
 
-// lead does the work of a leading node: it coordinates the consumer groups,
-// fires schedules, makes snapshots, and scavenges. Removing what was scavenged is
-// done on every node.
+// lead follows the leadership of a replica, and coordinates the consumer groups while this
+// node leads. It lives as long as the replica's background tasks; see [lead.tasks].
 type lead struct {
 	service *Service
 	replica *Replica
-	ctx     context.Context // ends when lead is closed
+	stopped <-chan struct{} // closed when the tasks are to end
 	cancel  context.CancelFunc
 	keeper  *keeper
 	sweeper *sweeper
@@ -42,32 +41,9 @@ type coordinated struct {
 // what earlier leaders have acknowledged.
 const takeUpPause = 50 * time.Millisecond
 
-func (s *Service) startLead(r *Replica) *lead {
-	l := &lead{service: s, replica: r, groups: make(map[string]*coordinated), changed: make(chan struct{})}
-	l.ctx, l.cancel = context.WithCancel(context.Background())
-	l.keeper, l.sweeper = newKeeper(l), newSweeper(l)
-	l.running.Go(l.follow)
-	l.running.Go(l.followDefinitions)
-	l.running.Go(l.followUsers)
-	l.running.Go(l.writeAudit)
-	l.running.Go(l.fireSchedules)
-	l.running.Go(l.keeper.run)
-	l.running.Go(l.sweeper.run)
-	l.running.Go(l.updateIndexes)
-	l.running.Go(l.indexTags)
-	l.running.Go(l.enforceTagRules)
-	return l
-}
-
-func (l *lead) close() {
-	l.cancel()
-	l.running.Wait()
-	l.lay(firn.Errorf(firn.ErrUnavailable, "this node is stopping, or being set up from an image; ask another node"))
-}
-
 // follow begins and ends the work of a leader as leadership changes.
-func (l *lead) follow() {
-	for l.ctx.Err() == nil {
+func (l *lead) follow(ctx context.Context) {
+	for ctx.Err() == nil {
 		term, changed, err := l.replica.Log.Leadership()
 		l.mu.Lock()
 		current := l.term
@@ -77,7 +53,7 @@ func (l *lead) follow() {
 			l.lay(err)
 		} else if term != current {
 			l.lay(firn.Errorf(firn.ErrUnavailable, "leadership has changed; try again"))
-			if l.replica.Log.ReadIndex(l.ctx) == nil {
+			if l.replica.Log.ReadIndex(ctx) == nil {
 				l.begin(term)
 			}
 			again = time.After(takeUpPause) // check again: ReadIndex may have answered in another term
@@ -85,7 +61,7 @@ func (l *lead) follow() {
 		select {
 		case <-changed:
 		case <-again:
-		case <-l.ctx.Done():
+		case <-ctx.Done():
 		}
 	}
 }
@@ -132,9 +108,9 @@ func (l *lead) turn() {
 	l.changed = make(chan struct{})
 }
 
-func (l *lead) followDefinitions() {
+func (l *lead) followDefinitions(ctx context.Context) {
 	at := firn.Position(0)
-	for l.replica.Engine.WaitDefined(l.ctx, at) == nil {
+	for l.replica.Engine.WaitDefined(ctx, at) == nil {
 		_, at = l.replica.Engine.Definitions(command.ClassGroup)
 		l.coordinate()
 	}
@@ -213,7 +189,7 @@ func (l *lead) coordinator(ctx context.Context, name string) (*group.Coordinator
 		case <-turned:
 		case <-ctx.Done():
 			return nil, ctx.Err()
-		case <-l.ctx.Done():
+		case <-l.stopped:
 			return nil, firn.Errorf(firn.ErrUnavailable, "this node is stopping; ask another node")
 		}
 	}

@@ -57,9 +57,9 @@ const (
 
 func newSweeper(l *lead) *sweeper { return &sweeper{lead: l} }
 
-// run works until the lead is closed.
-func (w *sweeper) run() {
-	e, ctx := w.lead.replica.Engine, w.lead.ctx
+// run works until ctx ends.
+func (w *sweeper) run(ctx context.Context) {
+	e := w.lead.replica.Engine
 	log := w.lead.service.options.Logger
 	w.passed = w.clock().Add(scavengeFirst - scavengeLook)
 	look := time.NewTicker(sweepLook)

@@ -9,7 +9,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/server/internal/service/firing"
 )
 
 var _, _ firn.Scheduler = Store{}, Guard{}
@@ -63,23 +62,20 @@ func (s *Service) checkScheduling(ctx context.Context, writes []command.Write) (
 	return s.checkAppend(ctx, others)
 }
 
-func (l *lead) fireSchedules() {
+// refuseSchedule returns why the events of a schedule must not be appended now, or nil.
+func (l *lead) refuseSchedule(due *engine.DueSchedule, now time.Time) *firn.Error {
 	s, e := l.service, l.replica.Engine
-	refuse := func(due *engine.DueSchedule, now time.Time) *firn.Error {
-		account, err := s.table(e).ResolveActor(due.Actor, due.SetAt, now)
-		if err == nil {
-			err = requireWrites(account, due.Writes)
-		}
-		if err == nil {
-			err = s.shapes(e).fitAll(due.Writes)
-		}
-		if refused := asError(err); refused != nil {
-			return firn.Errorf(refused.Kind, "%.1024s", refused.Message) // many of them must fit into one entry
-		}
-		return nil
+	account, err := s.table(e).ResolveActor(due.Actor, due.SetAt, now)
+	if err == nil {
+		err = requireWrites(account, due.Writes)
 	}
-	loop := firing.Loop{Engine: e, Log: l.replica.Log, Logger: s.options.Logger, Leading: l.leading, Refuse: refuse}
-	loop.Run(l.ctx)
+	if err == nil {
+		err = s.shapes(e).fitAll(due.Writes)
+	}
+	if refused := asError(err); refused != nil {
+		return firn.Errorf(refused.Kind, "%.1024s", refused.Message) // many of them must fit into one entry
+	}
+	return nil
 }
 
 // Schedule is [firn.Scheduler].Schedule.

@@ -3,13 +3,11 @@ package service
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
-	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -80,76 +78,4 @@ func (s *Service) checkTagRules(ctx context.Context, class firn.DefinitionClass,
 		return err
 	}
 	return s.requireUpgraded(ctx, "an upcaster that derives tags")
-}
-
-// indexTags keeps this node's index of types and tags up to date until the lead is closed.
-// It is not paced: Apply has to do what it leaves undone.
-func (l *lead) indexTags() {
-	e := l.replica.Engine
-	for l.ctx.Err() == nil {
-		defined, err := e.IndexTags(l.ctx)
-		if err == nil {
-			l.replica.Log.SetIndexed(defined)
-			select {
-			case <-e.TagsDue():
-			case <-l.ctx.Done():
-			}
-		} else if l.ctx.Err() == nil {
-			l.service.options.Logger.Warn("the index of types and tags was not updated; queries are slower until it is", "error", err)
-			_ = sleep.For(l.ctx, indexRetry)
-		}
-	}
-}
-
-// The pause between two looks at rules that are not in force yet doubles within these.
-const (
-	tagRulesPauseMin = 2 * time.Millisecond
-	tagRulesPauseMax = time.Second
-)
-
-// enforceTagRules puts rules for tags into force while this node leads, once every member
-// has indexed the history for them.
-func (l *lead) enforceTagRules() {
-	e, log := l.replica.Engine, l.service.options.Logger
-	for pause := tagRulesPauseMin; ; {
-		inForce, defined := e.Definitions(command.ClassTags)
-		rules := e.TagRules()
-		change := nextTagsChange(rules, inForce)
-		if change == nil {
-			if pause = tagRulesPauseMin; e.WaitDefined(l.ctx, defined) != nil {
-				return
-			}
-			continue
-		}
-		if term, _ := l.leading(); term > 0 {
-			if waiting := l.replica.Log.Unindexed(rules.At); waiting == nil || change.Body == nil {
-				if _, err := l.service.propose(l.ctx, command.AppendItem(nil, change)); err == nil {
-					continue
-				}
-			} else if pause < tagRulesPauseMax && 2*pause >= tagRulesPauseMax {
-				log.Info("rules for tags wait until all nodes have indexed the history", "key", string(change.Name), "nodes", waiting)
-			}
-		}
-		if sleep.For(l.ctx, pause) != nil {
-			return
-		}
-		pause = min(2*pause, tagRulesPauseMax)
-	}
-}
-
-// nextTagsChange returns a change that brings the definitions of tags in line with the
-// upcasters, or nil. Outdated ones end first: their index is dropped, so the same rules
-// must wait again if they return.
-func nextTagsChange(rules *engine.TagRules, inForce []engine.Definition) *command.Define {
-	for _, v := range inForce {
-		if rules.Outdates(v) {
-			return &command.Define{ID: firn.NewID(), Class: command.ClassTags, Name: []byte(v.Name), Expect: firn.At(firn.Revision(v.Version))}
-		}
-	}
-	for _, d := range rules.Derivations {
-		if d.Since == 0 {
-			return &command.Define{ID: firn.NewID(), Class: command.ClassTags, Name: []byte(d.Key), Expect: firn.None, Body: d.Body()}
-		}
-	}
-	return nil
 }

@@ -1,0 +1,96 @@
+package tasks
+
+import (
+	"context"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+)
+
+const (
+	// waitMax is how long the loop trusts a timer while schedules are pending. Timers do
+	// not notice that a clock was set, or that the machine has slept.
+	waitMax = time.Second
+
+	retryPause = 100 * time.Millisecond
+	forever    = time.Duration(1<<63 - 1)
+)
+
+// FireSchedules proposes to fire the schedules that are due, while this node leads. It keeps
+// no state: what is pending is in the store, and the log decides about each proposal, so one
+// that is lost, repeated or outdated does no harm. Only one is under way at a time, so that
+// other appends get their turn when many schedules are due.
+func (r *Replica) FireSchedules(ctx context.Context) {
+	for failing := false; ctx.Err() == nil; {
+		term, changed := r.Leading()
+		wait := forever
+		var earlier <-chan struct{}
+		if term > 0 {
+			var err error
+			if wait, err = r.fireDue(ctx); err != nil && !failing && ctx.Err() == nil {
+				r.Logger.Info("schedules that are due have to wait", "reason", err)
+			}
+			failing, earlier = err != nil, r.Engine.ScheduledEarlier()
+		}
+		var elapsed <-chan time.Time
+		if wait != forever {
+			elapsed = time.After(wait)
+		}
+		select {
+		case <-elapsed:
+		case <-earlier:
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// fireDue continues a review, fires the first schedules that are due, and returns when to
+// look again.
+func (r *Replica) fireDue(ctx context.Context) (wait time.Duration, err error) {
+	if r.Engine.ReviewingSchedules() { // applying this step signals if another is needed
+		if _, err := r.Log.Propose(ctx, command.AppendItem(nil, &command.ReviewSchedules{})); err != nil {
+			return retryPause, err
+		}
+	}
+	status, err := r.Engine.ScheduleStatus()
+	if err != nil {
+		return waitMax, err
+	}
+	if status.Paused || status.Pending == 0 {
+		return forever, nil
+	}
+	now, trusted := r.Log.AgreedTime()
+	if status.Next.After(now) {
+		return min(status.Next.Sub(now), waitMax), nil
+	}
+	if !trusted { // replication reports that
+		return retryPause, nil
+	}
+	began := time.Now()
+	_, defined := r.Engine.Definitions(command.ClassUser)
+	fire, err := r.Engine.Due(now, func(s *engine.DueSchedule) *firn.Error { return r.Refuse(s, now) })
+	if fire == nil { // all that are due have to wait, and they may be many
+		return max(retryPause, 4*time.Since(began)), err
+	}
+	result, err := r.Log.Propose(ctx, command.AppendItem(nil, fire))
+	if _, since := r.Engine.Definitions(command.ClassUser); err != nil || len(result.Appended.Schedules) == 0 && since == defined {
+		return retryPause, err
+	}
+	r.logFailedSchedules(result.Appended.Schedules)
+	return 0, nil
+}
+
+func (r *Replica) logFailedSchedules(ended []firn.ScheduleResult) {
+	var failed []string
+	for _, s := range ended {
+		if s.State == firn.ScheduleFailed {
+			failed = append(failed, s.Key)
+		}
+	}
+	if len(failed) > 0 {
+		r.Logger.Warn("schedules have failed; firn schedule list --state failed says why", "count", len(failed), "first", failed[0])
+	}
+}
