@@ -6,18 +6,18 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/access"
 )
 
-// access is what one user may do with ordinary streams. It only predicts what a node
-// decides; the node's own check is in its package security.
-type access struct {
+// account is what one user may do with ordinary streams.
+type account struct {
 	active bool // it exists and is not suspended
 	until  time.Time
-	rules  firn.Rules
+	rules  access.Rules
 }
 
 // Users is what each user may do at one time.
-type Users map[string]access
+type Users map[string]account
 
 // UsersOf reads the definitions of users and of roles.
 func UsersOf(users, roles []firn.Definition) (Users, error) {
@@ -35,24 +35,16 @@ func UsersOf(users, roles []firn.Definition) (Users, error) {
 		if err != nil {
 			return nil, err
 		}
-		all[u.Name] = access{active: !u.Suspended, until: u.Until, rules: rulesOf(&u, byRole)}
+		all[u.Name] = account{active: !u.Suspended, until: u.Until, rules: rulesOf(&u, byRole)}
 	}
 	return all, nil
 }
 
-func rulesOf(u *firn.User, roles map[string]firn.Rules) firn.Rules {
+func rulesOf(u *firn.User, roles map[string]firn.Rules) access.Rules {
 	if u.Role == firn.RoleAdmin {
-		return firn.Rules{Allow: []firn.Rule{{Rights: firn.StreamRights}}}
+		return access.Rules{Allow: []firn.Rule{{Rights: firn.StreamRights}}}
 	}
-	rules := u.Rules
-	for _, name := range u.Roles {
-		rules.Allow, rules.Deny = append(rules.Allow, roles[name].Allow...), append(rules.Deny, roles[name].Deny...)
-	}
-	builtIn := map[firn.Role]firn.Rights{firn.RoleRead: firn.RightRead, firn.RoleWrite: firn.StreamRights}[u.Role]
-	for _, prefix := range orEvery(u.Streams) {
-		rules.Allow = append(rules.Allow, firn.Rule{Rights: builtIn, Prefix: prefix})
-	}
-	return rules
+	return access.RulesOf(u, roles)
 }
 
 // orEvery returns the prefixes, or for none the one that every name has.
@@ -63,54 +55,43 @@ func orEvery(prefixes []string) []string {
 	return prefixes
 }
 
-func (a access) sameRules(b access) bool {
-	return slices.Equal(a.rules.Allow, b.rules.Allow) && slices.Equal(a.rules.Deny, b.rules.Deny)
+func (a account) covers(right firn.Rights, stream string) bool {
+	return a.active && a.rules.Covers(right, stream)
 }
 
-// has reports whether the user has a right on a stream or, if isPrefix, on all streams whose
-// names begin with name.
-func (a access) has(right firn.Rights, name string, isPrefix bool) bool {
-	denying := right
-	if right == firn.RightConsume {
-		denying |= firn.RightRead
-	}
-	allows := func(r firn.Rule) bool { return r.Rights&right != 0 && strings.HasPrefix(name, r.Prefix) }
-	denies := func(r firn.Rule) bool {
-		overlaps := strings.HasPrefix(name, r.Prefix) || isPrefix && strings.HasPrefix(r.Prefix, name)
-		return r.Rights&denying != 0 && overlaps
-	}
-	return a.active && slices.ContainsFunc(a.rules.Allow, allows) && !slices.ContainsFunc(a.rules.Deny, denies)
+func (a account) coversAll(right firn.Rights, prefix string) bool {
+	return a.active && a.rules.CoversAll(right, prefix)
 }
 
 // mayAppend reports whether the user may append to the streams of a schedule when it is due.
-func (a access) mayAppend(s *firn.ScheduleInfo) bool {
+func (a account) mayAppend(s *firn.ScheduleInfo) bool {
 	expired := !a.until.IsZero() && !s.Due.Before(a.until)
-	return a.active && !expired && !slices.ContainsFunc(s.Streams, func(stream string) bool { return !a.has(firn.RightAppend, stream, false) })
+	return a.active && !expired && !slices.ContainsFunc(s.Streams, func(stream string) bool { return !a.covers(firn.RightAppend, stream) })
 }
 
 // mayCheck reports whether the user may make the condition or the expectation of a write.
-func (a access) mayCheck(w *firn.Write) bool {
+func (a account) mayCheck(w *firn.Write) bool {
 	switch c := w.Condition; {
 	case c == nil:
-		return a.has(firn.RightRead, w.Stream, false) || a.has(firn.RightAppend, w.Stream, false)
+		return a.covers(firn.RightRead, w.Stream) || a.covers(firn.RightAppend, w.Stream)
 	case c.Stream != "":
-		return a.has(firn.RightRead, c.Stream, false)
+		return a.covers(firn.RightRead, c.Stream)
 	case c.Category != "":
-		return a.has(firn.RightRead, c.Category+"-", true)
+		return a.coversAll(firn.RightRead, c.Category+"-")
 	default:
-		return a.has(firn.RightRead, c.Prefix, true)
+		return a.coversAll(firn.RightRead, c.Prefix)
 	}
 }
 
-func (a access) mayConsume(g *firn.Group) bool {
+func (a account) mayConsume(g *firn.Group) bool {
 	if g.Stream != "" {
-		return a.has(firn.RightConsume, g.Stream, false)
+		return a.covers(firn.RightConsume, g.Stream)
 	}
 	for _, prefix := range orEvery(g.StreamPrefixes) {
 		if all := g.Category + "-"; g.Category != "" && !strings.HasPrefix(prefix, all) {
 			prefix = all
 		}
-		if !a.has(firn.RightConsume, prefix, true) {
+		if !a.coversAll(firn.RightConsume, prefix) {
 			return false
 		}
 	}

@@ -12,7 +12,7 @@ import (
 
 // ofUser is what depends on a change of one user.
 type ofUser struct {
-	before, after access
+	before, after account
 
 	failing Schedules
 	failed  uint64 // of its schedules, so far
@@ -23,7 +23,7 @@ type ofUser struct {
 func UserNotes(ctx context.Context, store Store, before, after Users) (notes []string, err error) {
 	changed := map[string]*ofUser{}
 	for name, was := range before {
-		if is := after[name]; was.active != is.active || !was.until.Equal(is.until) || !was.sameRules(is) {
+		if is := after[name]; was.active != is.active || !was.until.Equal(is.until) || !was.rules.Equal(is.rules) {
 			changed[name] = &ofUser{before: was, after: is}
 		}
 	}
@@ -53,7 +53,7 @@ func (u *ofUser) add(ctx context.Context, store Store, s *firn.ScheduleInfo) err
 		u.failed++
 	case !u.after.mayAppend(s):
 		u.failing.add(s.Key)
-	case !u.before.sameRules(u.after):
+	case !u.before.rules.Equal(u.after.rules):
 		return u.failing.addIf(ctx, store, s, func(w *firn.Write) bool { return !u.after.mayCheck(w) })
 	}
 	return nil

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/access"
 )
 
 // Covers reports whether the user has a right on a stream. The system stream that
@@ -21,11 +21,11 @@ func (a *Account) Covers(right firn.Rights, stream string) bool {
 	case a.Admin():
 		return true
 	case !firn.IsSystem(stream):
-		return a.allows(right, stream) && !a.denies(right, stream)
+		return a.rules.Covers(right, stream)
 	case stream == firn.SchedulesStream:
 		return a.CoversAll(right, "") && a.CoversAll(firn.RightAppend, "")
 	case stream == firn.AuditStream:
-		return slices.Contains(a.rules.Allow, firn.Rule{Rights: right, Prefix: stream}) && !a.denies(right, stream)
+		return slices.Contains(a.rules.Allow, firn.Rule{Rights: right, Prefix: stream}) && !a.rules.Denies(right, stream)
 	case !strings.HasPrefix(stream, firn.ImportStreamPrefix):
 		return stream == firn.CategoriesStream && a.CoversAll(right, "")
 	case a.ownsImport(stream) && right&(firn.RightRead|firn.RightAppend) != 0:
@@ -34,7 +34,7 @@ func (a *Account) Covers(right firn.Rights, stream string) bool {
 	named := slices.ContainsFunc(a.rules.Allow, func(r firn.Rule) bool {
 		return r.Rights&right != 0 && r.Prefix != "" && strings.HasPrefix(stream, r.Prefix)
 	})
-	return a.CoversAll(right, "") || named && !a.denies(right, stream)
+	return a.CoversAll(right, "") || named && !a.rules.Denies(right, stream)
 }
 
 func (a *Account) ownsImport(stream string) bool {
@@ -44,15 +44,15 @@ func (a *Account) ownsImport(stream string) bool {
 // CoversAll reports whether the user has a right on all streams whose names begin
 // with prefix, except system streams.
 func (a *Account) CoversAll(right firn.Rights, prefix string) bool {
-	return a.Admin() || a.allows(right, prefix) && !a.HasExceptions(right, prefix)
+	return a.Admin() || a.rules.CoversAll(right, prefix)
 }
 
 // CoversSome reports whether the user has a right on at least some streams whose names
 // begin with prefix.
 func (a *Account) CoversSome(right firn.Rights, prefix string) bool {
 	return a.Admin() || slices.ContainsFunc(a.rules.Allow, func(r firn.Rule) bool {
-		both, ok := intersect(r.Prefix, prefix)
-		return ok && r.Rights&right != 0 && !a.denies(right, both)
+		both, ok := access.Intersect(r.Prefix, prefix)
+		return ok && r.Rights&right != 0 && !a.rules.Denies(right, both)
 	})
 }
 
@@ -73,10 +73,7 @@ func (a *Account) UsesCategory(category string) bool {
 // HasExceptions reports whether a rule denies a right on any stream whose name begins
 // with prefix.
 func (a *Account) HasExceptions(right firn.Rights, prefix string) bool {
-	return slices.ContainsFunc(a.rules.Deny, func(r firn.Rule) bool {
-		_, ok := intersect(r.Prefix, prefix)
-		return ok && denied(r)&right != 0
-	})
+	return a.rules.HasExceptions(right, prefix)
 }
 
 // Narrow returns the parts of the wanted prefixes that the user may read, or an error if
@@ -93,7 +90,7 @@ func (a *Account) Narrow(doing string, wanted []string) ([]string, error) {
 	var all, kept []string
 	for _, prefix := range wanted {
 		for _, r := range a.rules.Allow {
-			if both, ok := intersect(r.Prefix, prefix); ok && r.Rights&firn.RightRead != 0 && !a.denies(firn.RightRead, both) {
+			if both, ok := access.Intersect(r.Prefix, prefix); ok && r.Rights&firn.RightRead != 0 && !a.rules.Denies(firn.RightRead, both) {
 				all = append(all, both)
 			}
 		}
@@ -110,29 +107,4 @@ func (a *Account) Narrow(doing string, wanted []string) ([]string, error) {
 		}
 	}
 	return kept, nil
-}
-
-func (a *Account) allows(right firn.Rights, name string) bool {
-	return slices.ContainsFunc(a.rules.Allow, func(r firn.Rule) bool { return r.Rights&right != 0 && strings.HasPrefix(name, r.Prefix) })
-}
-
-func (a *Account) denies(right firn.Rights, name string) bool {
-	return slices.ContainsFunc(a.rules.Deny, func(r firn.Rule) bool { return denied(r)&right != 0 && strings.HasPrefix(name, r.Prefix) })
-}
-
-// denied returns the rights that a rule in Deny takes away. A consumer gets events, so
-// it must not get those that it may not read.
-func denied(r firn.Rule) firn.Rights {
-	if r.Rights&firn.RightRead != 0 && !planted.Is(planted.ConsumesUnreadable) {
-		return r.Rights | firn.RightConsume
-	}
-	return r.Rights
-}
-
-// intersect returns the prefix of the names that begin with both a and b.
-func intersect(a, b string) (both string, ok bool) {
-	if len(a) < len(b) {
-		a, b = b, a
-	}
-	return a, strings.HasPrefix(a, b)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/access"
 )
 
 // Require returns an error unless the user has a right on a stream; "": on any stream,
@@ -48,7 +49,7 @@ func (a *Account) lacks(right firn.Rights, doing, stream string) error {
 		}
 	}
 	for _, r := range a.rules.Deny {
-		if denied(r)&right != 0 {
+		if access.Denied(r)&right != 0 {
 			excepted = append(excepted, r.Prefix)
 		}
 	}
