@@ -7,13 +7,13 @@ import (
 	"strconv"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 )
 
 // decodePage yields the events of an answer to GET /v1/events, and returns its other
 // members. It checks the syntax of all of it.
-func decodePage(text []byte, yield func(firn.Event, error) bool) (page httpapi.EventPage, err error) {
+func decodePage(text []byte, yield func(firn.Event, error) bool) (page jsonapi.EventPage, err error) {
 	text = bytes.TrimPrefix(text, []byte(`{"events":[`))
 	for !bytes.HasPrefix(text, []byte("],")) {
 		var e firn.Event

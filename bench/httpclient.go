@@ -15,7 +15,7 @@ import (
 	"sync"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 )
 
@@ -59,7 +59,7 @@ func (c *HTTPClient) Append(ctx context.Context, writes ...firn.Write) (firn.App
 // Read reads the whole stream that the query names. An event's data is valid until the next.
 func (c *HTTPClient) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
 	return func(yield func(firn.Event, error) bool) {
-		for page := (httpapi.EventPage{Next: "start", More: true}); page.More; {
+		for page := (jsonapi.EventPage{Next: "start", More: true}); page.More; {
 			err := c.do(ctx, "GET /v1/events?stream="+url.QueryEscape(q.Stream)+"&from="+page.Next, nil, func(answer []byte) (err error) {
 				page, err = decodePage(answer, yield)
 				return err

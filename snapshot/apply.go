@@ -8,8 +8,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/cloudevents"
-	"github.com/firndb/firn/internal/eventjson"
 	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/internal/rawjson"
 )
@@ -179,6 +179,6 @@ func (s *valueState) JSON() ([]byte, error) {
 // as `firn read -o json` prints it.
 func EventValue(e *firn.Event) (any, error) {
 	var o jsonline.Object
-	eventjson.Event(&o, e)
+	jsonapi.AddEvent(&o, e)
 	return jq.Decode(o.Bytes())
 }

@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/eventjson"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/snapshot"
 )
@@ -208,7 +208,7 @@ func TestEventInPrograms(t *testing.T) {
 	binary.ContentType, binary.CorrelationID, binary.Metadata, binary.Occurred = "image/png", "c-1", []byte(`{"actor":"ann"}`), binary.Time
 	for _, e := range []firn.Event{event(1, "T", `{"a":100.10}`), event(2, "T", ``), binary, event(4, "T", `{`)} {
 		var o jsonline.Object
-		eventjson.Event(&o, &e)
+		jsonapi.AddEvent(&o, &e)
 		got := compute(t, f, nil, e)
 		var a, b any
 		if err := errors.Join(json.Unmarshal(got.State, &a), json.Unmarshal(o.Bytes(), &b)); err != nil || fmt.Sprint(a) != fmt.Sprint(b) {

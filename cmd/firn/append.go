@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,7 +16,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/eventjson"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/internal/points"
 	"github.com/firndb/firn/internal/shell"
@@ -240,15 +241,15 @@ func unknownOutcome(err error, ids []firn.ID, repeat func() string) error {
 func someIDs(ids []firn.ID) string {
 	const most = 4
 	if len(ids) <= most {
-		return "ids " + strings.Join(eventjson.IDs(ids), ", ")
+		return "ids " + strings.Join(jsonapi.IDs(ids), ", ")
 	}
-	return fmt.Sprintf("ids %s and %d more", strings.Join(eventjson.IDs(ids[:most]), ", "), len(ids)-most)
+	return fmt.Sprintf("ids %s and %d more", strings.Join(jsonapi.IDs(ids[:most]), ", "), len(ids)-most)
 }
 
 // printAppended prints what an append wrote.
 func printAppended(p *output.Printer, done *firn.Appended) error {
 	if p.Format == "json" {
-		line := eventjson.Appended(done)
+		line := jsonapi.Appended(done)
 		if len(done.Schedules) > 0 {
 			line = fmt.Appendf(line[:len(line)-1], `,"schedules":%s}`, output.Objects("", done.Schedules, output.ScheduleResult).Text)
 		}
@@ -276,14 +277,9 @@ func printAppended(p *output.Printer, done *firn.Appended) error {
 }
 
 func writtenFields(w *firn.Written, done *firn.Appended) []output.Field {
-	fields := []output.Field{
-		output.Text("stream", w.Stream),
-		output.Number("first_revision", w.FirstRevision), output.Number("last_revision", w.LastRevision),
-		output.Number("first_position", w.FirstPosition), output.Number("last_position", w.LastPosition),
-		output.Time("time", done.Time),
-		output.Text("ids", strings.Join(eventjson.IDs(w.IDs), " ")),
-		output.Bool("repeated", done.Repeated),
-	}
+	fields := output.Fields(jsonapi.Written(*w))
+	fields = slices.Insert(fields, len(fields)-1, output.Time("time", done.Time)) // before the ids
+	fields = append(fields, output.Bool("repeated", done.Repeated))
 	if done.Hidden {
 		fields = append(fields, output.Bool("hidden", true))
 	}

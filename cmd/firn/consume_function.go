@@ -12,8 +12,8 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/textfile"
-	"github.com/firndb/firn/internal/eventjson"
 	"github.com/firndb/firn/internal/function"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/server"
 )
@@ -108,7 +108,7 @@ func printDelivery(p *output.Printer, d *firn.Delivery) error {
 		return p.Event(&d.Event)
 	}
 	var o jsonline.Object
-	eventjson.Event(&o, &d.Event)
+	jsonapi.AddEvent(&o, &d.Event)
 	o.Uint("attempt", uint64(d.Attempt))
 	o.Bool("replay", d.Replay)
 	return p.Line(o.Bytes())

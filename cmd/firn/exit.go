@@ -8,7 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
-	"github.com/firndb/firn/internal/eventjson"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/internal/shell"
 )
@@ -121,7 +121,7 @@ func wantsJSON(args []string) bool {
 func errorLine(err error) []byte {
 	var f *failure
 	if errors.As(err, &f) && f.repeat != "" {
-		return eventjson.Error(err, jsonline.Member{Name: "repeat", Value: jsonline.AppendString(nil, f.repeat)})
+		return jsonapi.Error(err, jsonline.Member{Name: "repeat", Value: jsonline.AppendString(nil, f.repeat)})
 	}
-	return eventjson.Error(err)
+	return jsonapi.Error(err)
 }

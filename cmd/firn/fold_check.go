@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/snapshot"
 )
@@ -51,9 +52,7 @@ func runFoldCheck(s *session, fold *snapshot.Declared, failures int) error {
 	texts, objects := []string{fmt.Sprint(r.Failed)}, make([][]byte, len(r.Failures))
 	for i, at := range r.Failures {
 		texts = append(texts, fmt.Sprintf("%s/%d @%d %s: %s", at.Stream, at.Revision, at.Position, at.Type, at.Reason))
-		objects[i] = output.ObjectLine([]output.Field{
-			output.Text("stream", at.Stream), output.Number("revision", at.Revision), output.Number("position", at.Position), output.Text("type", at.Type), output.Text("reason", at.Reason),
-		})
+		objects[i] = output.ObjectLine(output.Fields(jsonapi.CheckFailure(at)))
 	}
 	err = s.print.Object(
 		output.Bool("ok", r.Failed == 0), output.Text("fold", fold.Name()), output.Text("category", fold.Category()),

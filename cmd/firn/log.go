@@ -10,7 +10,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
-	"github.com/firndb/firn/internal/eventjson"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/internal/points"
 	"github.com/firndb/firn/snapshot"
@@ -82,7 +82,7 @@ func runLog(s *session, o logOptions) error {
 	return eachFound(s, &q, entries, func(e *history.Entry) error {
 		if s.print.Format == "json" {
 			var line jsonline.Object
-			eventjson.Event(&line, &e.Event)
+			jsonapi.AddEvent(&line, &e.Event)
 			line.JSON("change", e.Change.JSON())
 			return s.print.Line(line.Bytes())
 		}

@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+	_ "time/tzdata" // names of zones in moments also work in an image without zone files
 
 	"github.com/spf13/cobra"
 

@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 func newParkedCommand(c *console) *cobra.Command {
@@ -19,10 +20,7 @@ func newParkedCommand(c *console) *cobra.Command {
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.connected(cmd, func(s *session) error {
 				return patience.Each(s.patience, s.db.Parked(s.ctx, words[0]), func(e *firn.ParkedEvent) error {
-					return s.print.Row(
-						output.Text("stream", e.Stream), output.Number("revision", e.Revision), output.Number("position", e.Position), output.Text("id", e.ID.String()), output.Text("type", e.Type),
-						output.Number("attempts", e.Attempts), output.Text("reason", e.Reason), output.Time("time", e.Time), output.Number("behind", e.Behind),
-					)
+					return s.print.Row(output.Fields(jsonapi.ParkedEvent(*e))...)
 				})
 			})
 		},

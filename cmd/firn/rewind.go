@@ -5,6 +5,7 @@ import (
 
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/points"
 )
 
@@ -34,7 +35,8 @@ delivered again, and later ones that it has parked are forgotten.
 				if err != nil {
 					return err
 				}
-				return s.print.Object(output.Text("group", words[0]), output.Number("from", r.From), output.Number("to", r.To), output.Number("redelivered", r.Redelivered), output.Bool("dry_run", dryRun))
+				fields := append([]output.Field{output.Text("group", words[0])}, output.Fields(jsonapi.Rewound(r))...)
+				return s.print.Object(append(fields, output.Bool("dry_run", dryRun))...)
 			})
 		},
 	}

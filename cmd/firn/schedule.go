@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/appendline"
 	"github.com/firndb/firn/internal/deadline"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 func newScheduleCommand(c *console) *cobra.Command {
@@ -112,10 +113,7 @@ func runScheduleStatus(s *session) error {
 	if err != nil {
 		return err
 	}
-	return s.print.Object(
-		output.Bool("paused", status.Paused), output.Time("time", status.Now), output.Time("next_due", status.Next),
-		output.Number("pending", status.Pending), output.Number("skipped", status.Skipped), output.Number("failed", status.Failed),
-	)
+	return s.print.Object(output.Fields(jsonapi.ScheduleStatus(status))...)
 }
 
 func newSchedulePauseCommand(c *console, use, short string, do func(store, context.Context) error) *cobra.Command {

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/points"
 )
 
@@ -71,10 +72,7 @@ func runStreams(s *session, q firn.StreamQuery) error {
 }
 
 func streamFields(i *firn.StreamInfo, bytes bool) []output.Field {
-	fields := []output.Field{
-		output.Text("stream", i.Name), output.Text("category", firn.Category(i.Name)), output.Number("revision", i.Revision), output.Number("events", i.Events),
-		output.Time("first_time", i.FirstTime), output.Time("last_time", i.LastTime), output.Text("life", i.State.String()),
-	}
+	fields := output.Fields(jsonapi.StreamOf(i), "stream", "category", "revision", "events", "first_time", "last_time", "life")
 	if bytes {
 		fields = slices.Insert(fields, 4, output.Number("bytes", i.Bytes))
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
-	"github.com/firndb/firn/internal/eventjson"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/internal/points"
 )
@@ -126,7 +126,7 @@ func runSubscribe(s *session, q firn.Query, o *subscribeOptions) error {
 		if m.Mark == nil {
 			err = s.event(&m.Event)
 		} else if o.marks {
-			err = printMark(s.print, m.Mark, eventjson.Change(m.Mark.Life))
+			err = printMark(s.print, m.Mark, jsonapi.Change(m.Mark.Life))
 		}
 		if err != nil {
 			return err
@@ -180,7 +180,7 @@ var markWidths = map[string]int{"type": len("(checkpoint)")}
 func printMark(p *output.Printer, m *firn.Mark, note string) error {
 	if p.Format == "json" {
 		var o jsonline.Object
-		eventjson.Mark(&o, m)
+		jsonapi.AddMark(&o, m)
 		return p.Line(o.Bytes())
 	}
 	when := ""

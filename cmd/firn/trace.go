@@ -11,7 +11,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
-	"github.com/firndb/firn/internal/eventjson"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 )
 
@@ -187,7 +187,7 @@ func (t *tracer) tree(e *firn.Event, branch []bool, asked firn.ID, effects func(
 func printTraced(p *output.Printer, e *firn.Event, branch []bool, asked bool) error {
 	if p.Format == "json" {
 		var event, o jsonline.Object
-		eventjson.Event(&event, e)
+		jsonapi.AddEvent(&event, e)
 		o.Uint("depth", uint64(len(branch)))
 		o.Bool("asked", asked)
 		o.JSON("event", event.Bytes())

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/upcaster"
 )
@@ -104,7 +105,7 @@ func countsField(r *upcaster.Report) output.Field {
 	texts, objects := []string{fmt.Sprint(len(r.Counts))}, make([][]byte, len(r.Counts))
 	for i, n := range r.Counts {
 		texts = append(texts, fmt.Sprintf("%s %d: %s, %d changed, %d failed", n.Type, n.Schema, plural(n.Events, "event"), n.Changed, n.Failed))
-		objects[i] = output.ObjectLine([]output.Field{output.Text("type", n.Type), output.Number("schema", n.Schema), output.Number("events", n.Events), output.Number("changed", n.Changed), output.Number("failed", n.Failed)})
+		objects[i] = output.ObjectLine(output.Fields(jsonapi.TypeCount(n)))
 	}
 	if r.Uncounted > 0 {
 		texts = append(texts, fmt.Sprintf("further types: %s", plural(r.Uncounted, "event")))

@@ -5,7 +5,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deadline"
-	"github.com/firndb/firn/internal/eventjson"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/internal/tagjson"
 )
@@ -21,7 +21,7 @@ func Format(l *Line) []byte {
 	var o jsonline.Object
 	o.String("stream", l.Write.Stream)
 	if l.ExpectGiven {
-		o.JSON("expect", eventjson.Expectation(l.Write.Expect))
+		o.JSON("expect", jsonapi.ExpectationJSON(l.Write.Expect))
 	}
 	if len(l.UnlessHas) > 0 {
 		o.Strings(tagjson.UnlessHasKey, l.UnlessHas)

@@ -15,7 +15,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
-	"github.com/firndb/firn/internal/eventjson"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 )
 
@@ -48,7 +48,7 @@ func (x *Exec) Handle(ctx context.Context, d firn.Delivery) error {
 	cmd := shell(ctx, x.Command)
 	cmd.Env = append(os.Environ(), environment(x.Group, &d)...)
 	var event jsonline.Object
-	eventjson.Event(&event, &d.Event)
+	jsonapi.AddEvent(&event, &d.Event)
 	cmd.Stdin = bytes.NewReader(append(event.Bytes(), '\n'))
 	out := &lines{to: x.Stdout, mu: &x.mu}
 	errs := &lines{to: x.Stderr, mu: &x.mu}

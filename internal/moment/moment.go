@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"strings"
 	"time"
-	_ "time/tzdata" // names of zones also work in an image without zone files
 
 	"github.com/firndb/firn"
 )

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 	"time"
+	_ "time/tzdata"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/points"

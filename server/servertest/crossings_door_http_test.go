@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // httpDoor subscribes with server-sent events, and uses /v1 for everything else.
@@ -56,7 +56,7 @@ func (d httpDoor) send(ctx context.Context, route string, body any, headers ...s
 // decodeHTTPError reads a problem document, or the error of a route outside /v1.
 func decodeHTTPError(from *json.Decoder) error {
 	var document struct {
-		httpapi.Problem
+		jsonapi.Problem
 		Error *struct{ Kind, Message string }
 	}
 	if err := from.Decode(&document); err != nil {
@@ -162,7 +162,7 @@ func encodeParameters(pairs ...string) string {
 }
 
 func (d httpDoor) read(ctx context.Context, s eventSelection) (got []givenEvent, err error) {
-	var page httpapi.EventPage
+	var page jsonapi.EventPage
 	query := encodeParameters("stream", s.stream, "category", s.category, "stream-prefix", s.prefix, "types", s.typ, "tag", s.tag)
 	err = d.do(ctx, "GET /v1/events?"+query, nil, &page) // a run has fewer events than fit a page
 	for _, e := range page.Events {
@@ -207,7 +207,7 @@ func (d httpDoor) subscribe(ctx context.Context, s eventSelection, after doorChe
 				return err
 			}
 		case field == "data" && kind == "":
-			var e httpapi.Event
+			var e jsonapi.Event
 			if err := json.Unmarshal([]byte(value), &e); err != nil || !yield(givenOfEvent(e.Event)) {
 				return err
 			}
@@ -247,15 +247,15 @@ func (d httpDoor) consume(ctx context.Context, name string, _ eventSelection, an
 	// An abandoned poll could take an event of a later step, and hold it for a whole lease.
 	whole := context.WithoutCancel(ctx)
 	for leaving := false; !leaving && ctx.Err() == nil; {
-		var taken httpapi.Deliveries
+		var taken jsonapi.Deliveries
 		if err := d.do(whole, "POST /v1/groups/"+name+"/take?limit=100&wait=2ms", nil, &taken); err != nil {
 			return err
 		}
-		var request httpapi.AnswerRequest
+		var request jsonapi.AnswerRequest
 		for _, delivery := range taken.Deliveries {
 			outcome := answer(givenOfEvent(delivery.Event.Event))
 			leaving = leaving || outcome == firn.GiveBack
-			request.Answers = append(request.Answers, httpapi.Answer{Token: delivery.Token, Outcome: outcomes[outcome]})
+			request.Answers = append(request.Answers, jsonapi.Answer{Token: delivery.Token, Outcome: outcomes[outcome]})
 		}
 		if request.Answers == nil {
 			continue

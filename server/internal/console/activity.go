@@ -4,12 +4,12 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // activity is what was appended last, and how the history is spread over time.
 type activity struct {
-	Latest   []httpapi.Event
+	Latest   []jsonapi.Event
 	Oldest   string // the stream of the first event
 	From, To time.Time
 	Bars     []bar
@@ -58,7 +58,7 @@ func (a *activity) countBars(v *visit, first, last *firn.Event) error {
 	for i := range time.Duration(historyBars) {
 		from, end := a.From.Add(i*a.BarSpan), last.Position
 		if i < historyBars-1 {
-			head, err := get[httpapi.Head](v, "/v1/head", local, params{"at": firnTime(from.Add(a.BarSpan))})
+			head, err := get[jsonapi.Head](v, "/v1/head", local, params{"at": firnTime(from.Add(a.BarSpan))})
 			if err != nil {
 				return err
 			}

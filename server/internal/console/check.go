@@ -4,13 +4,13 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // checkView is the dry run of an upcaster.
 type checkView struct {
 	Source  string
-	Report  *httpapi.UpcasterCheck
+	Report  *jsonapi.UpcasterCheck
 	Problem error
 }
 
@@ -38,7 +38,7 @@ func showCheck(v *visit) (answer, error) {
 
 func runCheck(v *visit) (answer, error) {
 	c := checkView{Source: strings.ReplaceAll(v.param("source"), "\r\n", "\n")}
-	report, err := post[httpapi.UpcasterCheck](v, link("/v1/checks/upcaster", params{"timeout": workTimeout}), httpapi.CheckRequest{Source: c.Source})
+	report, err := post[jsonapi.UpcasterCheck](v, link("/v1/checks/upcaster", params{"timeout": workTimeout}), jsonapi.CheckRequest{Source: c.Source})
 	if isAny(err, firn.ErrUnauthenticated, firn.ErrForbidden) {
 		return nil, err
 	}

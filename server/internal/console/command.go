@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/shell"
 	"github.com/firndb/firn/server/internal/proxied"
 )
@@ -37,7 +37,7 @@ func streamCommand(stream string, words ...string) string {
 
 // addrFlag returns the flag that leads a command to this cluster, or "" if the
 // default does.
-func addrFlag(c *httpapi.Cluster) string {
+func addrFlag(c *jsonapi.Cluster) string {
 	var addresses []string
 	for _, n := range c.Nodes {
 		addresses = append(addresses, n.Address)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // concern is something that needs a person's attention.
@@ -26,7 +26,7 @@ const (
 	scheduleLateMax    = time.Minute
 )
 
-func clusterConcerns(c *httpapi.Cluster) (all []concern) {
+func clusterConcerns(c *jsonapi.Cluster) (all []concern) {
 	add := func(urgent bool, format string, args ...any) {
 		all = append(all, concern{Text: fmt.Sprintf(format, args...), Urgent: urgent})
 	}
@@ -57,7 +57,7 @@ func clusterConcerns(c *httpapi.Cluster) (all []concern) {
 	return all
 }
 
-func groupConcerns(groups []httpapi.GroupInfo) (all []concern) {
+func groupConcerns(groups []jsonapi.GroupInfo) (all []concern) {
 	for _, g := range groups {
 		add := func(text string) {
 			all = append(all, concern{Text: "Group " + g.Group.Name + " " + text, Group: g.Group.Name})
@@ -80,7 +80,7 @@ func groupConcerns(groups []httpapi.GroupInfo) (all []concern) {
 	return all
 }
 
-func scheduleConcerns(s *httpapi.ScheduleStatus) (all []concern) {
+func scheduleConcerns(s *jsonapi.ScheduleStatus) (all []concern) {
 	if s.Paused {
 		all = append(all, concern{Text: "Schedules are paused, so none fires.", Schedules: "pending"})
 	} else if late := s.Now.Sub(s.Next); s.Pending > 0 && late > scheduleLateMax {

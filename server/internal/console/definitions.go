@@ -7,7 +7,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 type definitionKind struct {
@@ -25,12 +25,12 @@ var definitionKinds = []definitionKind{
 }
 
 type definition struct {
-	httpapi.Definition
+	jsonapi.Definition
 	Category string // "": all
 }
 
 func (v *visit) definitions(kind string) (all []definition, err error) {
-	list, err := get[httpapi.DefinitionList](v, "/v1/definitions/"+kind)
+	list, err := get[jsonapi.DefinitionList](v, "/v1/definitions/"+kind)
 	for _, d := range list.Definitions {
 		var source struct{ Category string }
 		if yaml.Unmarshal([]byte(d.Source), &source) != nil {
@@ -53,9 +53,9 @@ func showDefinitions(v *visit) (_ answer, err error) {
 
 // definitionView is one version of a definition.
 type definitionView struct {
-	httpapi.Definition
+	jsonapi.Definition
 	Kind     string
-	Versions []httpapi.Definition // the newest first
+	Versions []jsonapi.Definition // the newest first
 }
 
 func (d definitionView) InForce() bool { return d.Version == d.Versions[0].Version && d.Source != "" }
@@ -68,7 +68,7 @@ func (v *visit) definition(kind string) (d definitionView, err error) {
 	if kind == "" || name == "" {
 		return d, firn.Errorf(firn.ErrInvalid, "the address needs a kind and a name; choose from the list of definitions")
 	}
-	list, err := get[httpapi.DefinitionList](v, "/v1/definitions/"+segment(kind)+"/"+segment(name)+"/versions")
+	list, err := get[jsonapi.DefinitionList](v, "/v1/definitions/"+segment(kind)+"/"+segment(name)+"/versions")
 	if err != nil {
 		return d, err
 	}

@@ -6,15 +6,15 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 type eventView struct {
-	httpapi.Event                // as stored
-	Upcast        *httpapi.Event // nil: upcasters leave it alone
+	jsonapi.Event                // as stored
+	Upcast        *jsonapi.Event // nil: upcasters leave it alone
 	ClaimedActor  string
-	Causes        []httpapi.Event
-	Effects       httpapi.EventPage
+	Causes        []jsonapi.Event
+	Effects       jsonapi.EventPage
 	JSON          string // the whole event, to copy; "": it is too large
 	Commands      commands
 	AllTags       []string // stored and derived
@@ -70,14 +70,14 @@ func (e *eventView) trace(v *visit) (err error) {
 
 // eventAt reads as of the event's own position, so that a link to it stays valid
 // when its stream is deleted.
-func (v *visit) eventAt(position firn.Position, raw bool) (httpapi.Event, error) {
+func (v *visit) eventAt(position firn.Position, raw bool) (jsonapi.Event, error) {
 	at := firn.PositionPoint(position)
 	found, err := v.events(params{"from": at, "at": at, "limit": 1, "raw": raw, "system": v.viewer.Admin})
 	if ignore(err, firn.ErrInvalid, firn.ErrOtherHistory) != nil {
-		return httpapi.Event{}, err
+		return jsonapi.Event{}, err
 	}
 	if len(found.Events) == 0 {
-		return httpapi.Event{}, firn.Errorf(firn.ErrNotFound,
+		return jsonapi.Event{}, firn.Errorf(firn.ErrNotFound,
 			"there is no event to show at position %d: it is not written yet, was truncated or has expired, or you may not read it", position)
 	}
 	return found.Events[0], nil

@@ -7,14 +7,14 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/rawjson"
 	"github.com/firndb/firn/snapshot/history"
 )
 
 // field is a leaf of a state.
 type field struct {
-	httpapi.BlamedField
+	jsonapi.BlamedField
 	Change string // "added", "changed", "removed" or ""
 	Was    []byte
 	Link   string // the view at the event that set it
@@ -30,7 +30,7 @@ func fieldName(pointer string) string {
 const fieldOverheadBytes = 96
 
 // leaves returns the fields below a JSON Pointer as blame does, but without their events.
-func leaves(state []byte, within string) (fields []httpapi.BlamedField, err error) {
+func leaves(state []byte, within string) (fields []jsonapi.BlamedField, err error) {
 	pointer, err := rawjson.ParsePointer(within)
 	if err != nil {
 		return nil, firn.Errorf(firn.ErrInvalid, "%v", err)
@@ -48,7 +48,7 @@ func leaves(state []byte, within string) (fields []httpapi.BlamedField, err erro
 		switch path := parent + step; {
 		case v.Len() == 0:
 			room -= len(path) + fieldOverheadBytes
-			fields = append(fields, httpapi.BlamedField{Path: path, Value: v.Bytes()})
+			fields = append(fields, jsonapi.BlamedField{Path: path, Value: v.Bytes()})
 		case v.Kind() == rawjson.Array:
 			for i := range v.Len() {
 				add(path, "/"+strconv.Itoa(i), v.Item(i))
@@ -66,7 +66,7 @@ func leaves(state []byte, within string) (fields []httpapi.BlamedField, err erro
 }
 
 // compareFields returns the fields of is, and after them those that only was has.
-func compareFields(was, is []httpapi.BlamedField) (fields []field) {
+func compareFields(was, is []jsonapi.BlamedField) (fields []field) {
 	before := make(map[string][]byte, len(was))
 	for _, f := range was {
 		before[f.Path] = f.Value
@@ -89,7 +89,7 @@ func compareFields(was, is []httpapi.BlamedField) (fields []field) {
 	}
 	for _, f := range was {
 		if _, removed := before[f.Path]; removed {
-			fields = append(fields, field{BlamedField: httpapi.BlamedField{Path: f.Path}, Change: "removed", Was: f.Value})
+			fields = append(fields, field{BlamedField: jsonapi.BlamedField{Path: f.Path}, Change: "removed", Was: f.Value})
 		}
 	}
 	return fields

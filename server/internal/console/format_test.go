@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 func TestIndentJSON(t *testing.T) {
@@ -45,7 +45,7 @@ func TestMonthBefore(t *testing.T) {
 }
 
 func TestClusterConcerns(t *testing.T) {
-	got := clusterConcerns(&httpapi.Cluster{Node: "n1", Warnings: []string{"clock"}, Nodes: []httpapi.Node{
+	got := clusterConcerns(&jsonapi.Cluster{Node: "n1", Warnings: []string{"clock"}, Nodes: []jsonapi.Node{
 		{ID: "n1", Up: true, DiskFree: 1 << 40}, {ID: "n2"}, {ID: "n3", Up: true, Lag: 5000, DiskFree: 1 << 20, Damage: "log"},
 	}})
 	want := []string{"no leader", "n2 does not answer", "n3 has damaged", "n3 is 5,000", "only 1.0 MiB", "n1 reports: clock"}

@@ -4,17 +4,17 @@ import (
 	"strconv"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 func showGroups(v *visit) (answer, error) {
-	list, err := get[httpapi.GroupList](v, "/v1/groups")
+	list, err := get[jsonapi.GroupList](v, "/v1/groups")
 	return page{template: "groups", data: list.Groups, Title: "Consumer groups", Section: "groups", Poll: "groups"}, err
 }
 
 type groupView struct {
-	httpapi.GroupInfo
-	Page httpapi.ParkedPage
+	jsonapi.GroupInfo
+	Page jsonapi.ParkedPage
 	Done string // what the viewer has just replayed or dropped
 }
 
@@ -34,10 +34,10 @@ func showGroup(v *visit) (answer, error) {
 		return nil, err
 	}
 	var g groupView
-	if g.GroupInfo, err = get[httpapi.GroupInfo](v, route); err != nil {
+	if g.GroupInfo, err = get[jsonapi.GroupInfo](v, route); err != nil {
 		return nil, err
 	}
-	if g.Page, err = get[httpapi.ParkedPage](v, route+"/parked", after, params{"limit": eventsPerPage}); err != nil {
+	if g.Page, err = get[jsonapi.ParkedPage](v, route+"/parked", after, params{"limit": eventsPerPage}); err != nil {
 		return nil, err
 	}
 	for name, action := range parkedActions {

@@ -2,7 +2,7 @@ package console
 
 import (
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // liveView is the newest events up to a point. Without Until it follows the
@@ -11,7 +11,7 @@ type liveView struct {
 	Stream, Category, Type, Until string // the filter; Stream and Type are prefixes
 	Only                          string // one stream, instead of Stream and Category
 
-	Events  []httpapi.Event
+	Events  []jsonapi.Event
 	Head    firn.Position
 	Skipped int // at least so many events were appended since the last update, and do not fit
 	Older   string
@@ -41,14 +41,14 @@ func (l *liveView) read(v *visit) error {
 		return err
 	}
 	filter := params{"stream": l.Only, "stream-prefix": l.Stream, "category": l.Category, "type-prefix": l.Type}
-	var arrived httpapi.FollowPage
+	var arrived jsonapi.FollowPage
 	if next := v.param("await"); next != "" {
-		arrived, err = get[httpapi.FollowPage](v, "/v1/follow", filter, params{"from": "@" + next, "wait": "20s"})
+		arrived, err = get[jsonapi.FollowPage](v, "/v1/follow", filter, params{"from": "@" + next, "wait": "20s"})
 		if ignore(err, firn.ErrOtherHistory) != nil { // after a restore, start again at the head
 			return err
 		}
 	}
-	head, err := get[httpapi.Head](v, "/v1/head", params{"at": until})
+	head, err := get[jsonapi.Head](v, "/v1/head", params{"at": until})
 	if l.Head = head.Position; err != nil || l.Head == 0 {
 		return err
 	}

@@ -4,13 +4,13 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 type overview struct {
-	Cluster  httpapi.Cluster
-	Stats    *httpapi.Stats // nil: the viewer may not see them
-	Groups   []httpapi.GroupInfo
+	Cluster  jsonapi.Cluster
+	Stats    *jsonapi.Stats // nil: the viewer may not see them
+	Groups   []jsonapi.GroupInfo
 	Concerns []concern
 	AddrFlag string
 	Activity *activity // nil: the browser has it already, or the viewer may not read
@@ -18,31 +18,31 @@ type overview struct {
 
 // showOverview also works without a leader, when it is needed most.
 func showOverview(v *visit) (answer, error) {
-	cluster, err := get[httpapi.Cluster](v, "/v1/cluster")
+	cluster, err := get[jsonapi.Cluster](v, "/v1/cluster")
 	if err != nil {
 		return nil, err
 	}
 	o := overview{Cluster: cluster, Concerns: clusterConcerns(&cluster), AddrFlag: addrFlag(&cluster)}
 	if cluster.Leader != "" && !v.viewer.NoGroups {
-		if list, err := get[httpapi.GroupList](v, "/v1/groups", params{"timeout": "2s"}); o.loaded("Consumer groups", err) {
+		if list, err := get[jsonapi.GroupList](v, "/v1/groups", params{"timeout": "2s"}); o.loaded("Consumer groups", err) {
 			o.Groups = list.Groups
 			o.Concerns = append(o.Concerns, groupConcerns(list.Groups)...)
 		}
 	}
 	if cluster.Leader != "" {
-		if status, err := get[httpapi.ScheduleStatus](v, "/v1/schedules/status", params{"timeout": "2s"}); o.loaded("Schedules", err) {
+		if status, err := get[jsonapi.ScheduleStatus](v, "/v1/schedules/status", params{"timeout": "2s"}); o.loaded("Schedules", err) {
 			o.Concerns = append(o.Concerns, scheduleConcerns(&status)...)
 		}
 	}
 	// An idle store is not read again: the chart of reads would show only the console.
-	head, err := get[httpapi.Head](v, "/v1/head", local)
+	head, err := get[jsonapi.Head](v, "/v1/head", local)
 	if o.loaded("Events", err) && !v.viewer.NoEvents && v.param("seen") != fmt.Sprint(head.Position) {
 		if a, err := v.activity(); o.loaded("Events", err) {
 			o.Activity = &a
 		}
 	}
 	if v.viewer.SeesFigures {
-		if stats, err := get[httpapi.Stats](v, "/v1/stats"); o.loaded("This node's figures", err) {
+		if stats, err := get[jsonapi.Stats](v, "/v1/stats"); o.loaded("This node's figures", err) {
 			o.Stats = &stats
 		}
 	}

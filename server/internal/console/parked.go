@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 type parkedAction struct{ Verb, Done, Effect string }
@@ -28,7 +28,7 @@ type parkedChange struct {
 	Grown         bool // more events are concerned than the viewer has confirmed
 
 	route      string
-	selections []httpapi.ParkedSelection
+	selections []jsonapi.ParkedSelection
 }
 
 // countParked reads the form, and counts the events that it selects.
@@ -46,14 +46,14 @@ func countParked(v *visit) (*parkedChange, error) {
 	case len(c.IDs) > eventsPerPage:
 		return nil, firn.Errorf(firn.ErrInvalid, "%d events are selected; select at most %d, or all", len(c.IDs), eventsPerPage)
 	case c.All:
-		c.IDs, c.selections = nil, []httpapi.ParkedSelection{{All: true}}
+		c.IDs, c.selections = nil, []jsonapi.ParkedSelection{{All: true}}
 	}
 	for _, text := range c.IDs {
 		id, err := firn.ParseID(text)
 		if err != nil {
 			return nil, err
 		}
-		c.selections = append(c.selections, httpapi.ParkedSelection{ID: id})
+		c.selections = append(c.selections, jsonapi.ParkedSelection{ID: id})
 	}
 	c.Count, err = c.run(v, true)
 	return c, err
@@ -62,7 +62,7 @@ func countParked(v *visit) (*parkedChange, error) {
 func (c *parkedChange) run(v *visit, dry bool) (total uint64, err error) {
 	for _, selection := range c.selections {
 		selection.DryRun = dry
-		n, err := post[httpapi.Count](v, c.route, selection)
+		n, err := post[jsonapi.Count](v, c.route, selection)
 		if err != nil {
 			return total, err
 		}

@@ -2,13 +2,13 @@ package console
 
 import (
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // relatedView lists the events that share an id or a tag, the oldest first.
 type relatedView struct {
 	Title, ID, Next string
-	Events          []httpapi.Event
+	Events          []jsonapi.Event
 }
 
 func showRelated(v *visit) (answer, error) {

@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 type schedulesView struct {
-	httpapi.SchedulePage
-	Status               httpapi.ScheduleStatus
+	jsonapi.SchedulePage
+	Status               jsonapi.ScheduleStatus
 	States               []string
 	State, Prefix, Order string
 	NextPage             string
@@ -37,11 +37,11 @@ func showSchedules(v *visit) (_ answer, err error) {
 		States: []string{"pending", "failed", "skipped", "fired", "cancelled"},
 		State:  cmp.Or(v.param("state"), "pending"), Prefix: v.param("prefix"), Order: v.param("order"),
 	}
-	if s.Status, err = get[httpapi.ScheduleStatus](v, "/v1/schedules/status"); err != nil {
+	if s.Status, err = get[jsonapi.ScheduleStatus](v, "/v1/schedules/status"); err != nil {
 		return nil, err
 	}
 	filter, order := params{"state": s.State, "prefix": s.Prefix, "after": v.param("after")}, params{"order": s.Order}
-	if s.SchedulePage, err = get[httpapi.SchedulePage](v, "/v1/schedules", filter, params{"by-key": s.Order == "key", "limit": eventsPerPage}); err != nil {
+	if s.SchedulePage, err = get[jsonapi.SchedulePage](v, "/v1/schedules", filter, params{"by-key": s.Order == "key", "limit": eventsPerPage}); err != nil {
 		return nil, err
 	}
 	s.NextPage = link("schedules", filter, order, params{"after": s.Next})
@@ -49,7 +49,7 @@ func showSchedules(v *visit) (_ answer, err error) {
 }
 
 type scheduleView struct {
-	httpapi.Schedule
+	jsonapi.Schedule
 	Events, Conditions json.RawMessage
 	Commands           commands
 }

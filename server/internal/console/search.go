@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // match is one meaning of a search text.
@@ -64,7 +64,7 @@ func findID(v *visit, text string) (match, error) {
 }
 
 func findStream(v *visit, text string) (match, error) {
-	_, err := get[httpapi.Stream](v, "/v1/stream", params{"stream": text})
+	_, err := get[jsonapi.Stream](v, "/v1/stream", params{"stream": text})
 	return match{"The stream of this name", link("stream", params{"name": text})}, err
 }
 
@@ -86,7 +86,7 @@ func findRelated(by, noun string) finder {
 }
 
 func findPrefix(v *visit, text string) (match, error) {
-	if found, err := get[httpapi.StreamPage](v, "/v1/streams", params{"prefix": text, "limit": 1}); len(found.Streams) == 0 {
+	if found, err := get[jsonapi.StreamPage](v, "/v1/streams", params{"prefix": text, "limit": 1}); len(found.Streams) == 0 {
 		return match{}, err
 	}
 	return match{"The streams whose names start with this", link("streams", params{"name": text})}, nil

@@ -6,18 +6,18 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // stateTable is a state, field by field, compared with an earlier or later one.
 type stateTable struct {
-	httpapi.State
+	jsonapi.State
 	Fields   []field
 	Folded   []field // unchanged fields of a large state
 	Omitted  int     // fields beyond fieldsMax
 	Changes  int
 	Unblamed bool          // finding the events that set the fields took too long
-	Base     httpapi.State // what it is compared with
+	Base     jsonapi.State // what it is compared with
 	Example  string        // a condition that holds for this state
 	Problem  error         // why there is no state
 }
@@ -35,12 +35,12 @@ func (s *streamView) readState(v *visit) error {
 	if !s.Moment.IsZero() {
 		at = firn.MomentPoint(s.Moment) // the answer says whether it is still open
 	}
-	is, err := get[httpapi.Blame](v, "/v1/blame", s.folded(), params{"at": at, "path": s.pointer(), "timeout": "5s"})
+	is, err := get[jsonapi.Blame](v, "/v1/blame", s.folded(), params{"at": at, "path": s.pointer(), "timeout": "5s"})
 	unblamed := isAny(err, firn.ErrTimeout)
 	if unblamed {
 		is, err = s.fieldsAt(v, at)
 	}
-	var was httpapi.Blame
+	var was jsonapi.Blame
 	if err == nil {
 		was, err = s.readBase(v)
 	}
@@ -68,15 +68,15 @@ func (s *streamView) pointer() string {
 }
 
 // fieldsAt starts from a snapshot, where blame may have to read the whole stream.
-func (s *streamView) fieldsAt(v *visit, at firn.Point) (b httpapi.Blame, err error) {
-	if b.At, err = get[httpapi.State](v, "/v1/state", s.folded(), params{"at": at}); err == nil {
+func (s *streamView) fieldsAt(v *visit, at firn.Point) (b jsonapi.Blame, err error) {
+	if b.At, err = get[jsonapi.State](v, "/v1/state", s.folded(), params{"at": at}); err == nil {
 		b.Fields, err = leaves(b.At.State, s.pointer())
 	}
 	return b, err
 }
 
 // readBase returns the fields at Compare, or else before the current event.
-func (s *streamView) readBase(v *visit) (base httpapi.Blame, err error) {
+func (s *streamView) readBase(v *visit) (base jsonapi.Blame, err error) {
 	at, err := s.parse(s.Compare)
 	if err == nil && at.IsZero() {
 		if at = firn.StartPoint(); s.Revision > s.First {

@@ -6,15 +6,15 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // streamView is a stream at one point of its history.
 type streamView struct {
 	Name, At, Compare, Fold, Path, Since string // the address
 
-	Now    httpapi.Stream
-	Latest httpapi.Stream // Now, or the stream as it was before it was deleted
+	Now    jsonapi.Stream
+	Latest jsonapi.Stream // Now, or the stream as it was before it was deleted
 	Folds  []string       // the default first
 
 	Moment      time.Time     // At, if it is a time
@@ -25,7 +25,7 @@ type streamView struct {
 
 	Timeline timeline
 	State    stateTable
-	Found    *httpapi.Bisection
+	Found    *jsonapi.Bisection
 	Problems []error // with what the viewer has typed
 	Commands commands
 }
@@ -54,8 +54,8 @@ func showStream(v *visit) (answer, error) {
 	return page{template: "stream", data: s, Title: s.Name, Section: "streams"}, nil
 }
 
-func (s *streamView) asOf(v *visit, at any) (httpapi.Stream, error) {
-	return get[httpapi.Stream](v, "/v1/stream", params{"stream": s.Name, "at": at})
+func (s *streamView) asOf(v *visit, at any) (jsonapi.Stream, error) {
+	return get[jsonapi.Stream](v, "/v1/stream", params{"stream": s.Name, "at": at})
 }
 
 func (s *streamView) describe(v *visit) (err error) {
@@ -92,7 +92,7 @@ func (s *streamView) bisect(v *visit) error {
 		return nil
 	}
 	scan := v.param("scan") != "" || s.Latest.Events <= exactSearchEventsMax
-	found, err := get[httpapi.Bisection](v, "/v1/bisect", s.folded(), params{"where": s.Since, "scan": scan, "at": s.Now.Revision, "timeout": "1m"})
+	found, err := get[jsonapi.Bisection](v, "/v1/bisect", s.folded(), params{"where": s.Since, "scan": scan, "at": s.Now.Revision, "timeout": "1m"})
 	if err != nil {
 		return s.note(err)
 	}

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // streamList is a page of streams. Nothing on it needs a pass over all streams.
@@ -21,8 +21,8 @@ type streamList struct {
 }
 
 type streamRow struct {
-	httpapi.Stream
-	Last *httpapi.Event // the latest event that the filter matches; nil: not read
+	jsonapi.Stream
+	Last *jsonapi.Event // the latest event that the filter matches; nil: not read
 }
 
 const (
@@ -69,7 +69,7 @@ func (l *streamList) readLog(v *visit) error {
 				return nil
 			}
 			seen[e.Stream] = true
-			s, err := get[httpapi.Stream](v, "/v1/stream", local, params{"stream": e.Stream})
+			s, err := get[jsonapi.Stream](v, "/v1/stream", local, params{"stream": e.Stream})
 			if err != nil {
 				return err
 			}
@@ -92,7 +92,7 @@ func (l *streamList) readNames(v *visit) error {
 	if newestFirst {
 		limit = sortedStreamsMax
 	}
-	found, err := get[httpapi.StreamPage](v, "/v1/streams", params{
+	found, err := get[jsonapi.StreamPage](v, "/v1/streams", params{
 		"prefix": l.Name, "category": l.Category, "after": v.param("after"), "limit": limit, "system": firn.IsSystem(l.Name),
 	})
 	if err != nil {
@@ -102,7 +102,7 @@ func (l *streamList) readNames(v *visit) error {
 	if found.More {
 		l.TooMany, l.Next = newestFirst, l.link(params{"order": "name", "after": shown[len(shown)-1].Stream})
 	} else if newestFirst {
-		slices.SortStableFunc(found.Streams, func(a, b httpapi.Stream) int { return b.LastTime.Compare(a.LastTime) })
+		slices.SortStableFunc(found.Streams, func(a, b jsonapi.Stream) int { return b.LastTime.Compare(a.LastTime) })
 		skip, err := strconv.ParseUint(cmp.Or(v.param("skip"), "0"), 10, 16)
 		if err != nil {
 			return firn.Errorf(firn.ErrInvalid, "skip=%.20s is not a number of streams; leave it out", v.param("skip"))
@@ -114,7 +114,7 @@ func (l *streamList) readNames(v *visit) error {
 	return l.addRows(v, shown)
 }
 
-func (l *streamList) addRows(v *visit, streams []httpapi.Stream) error {
+func (l *streamList) addRows(v *visit, streams []jsonapi.Stream) error {
 	bytes := 0
 	for _, s := range streams {
 		row := streamRow{Stream: s}
@@ -136,7 +136,7 @@ func (l *streamList) addRows(v *visit, streams []httpapi.Stream) error {
 func (l *streamList) readCategories(v *visit) error {
 	after := ""
 	for range categoryStepsMax {
-		found, err := get[httpapi.StreamPage](v, "/v1/streams", local, params{"after": after, "limit": 1})
+		found, err := get[jsonapi.StreamPage](v, "/v1/streams", local, params{"after": after, "limit": 1})
 		if err != nil {
 			return err
 		}

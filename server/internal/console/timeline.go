@@ -6,18 +6,18 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // timeline is the events around the one that is shown.
 type timeline struct {
 	Entries        []timelineEntry
-	Current        *httpapi.Event // nil: the stream has no state at this point
+	Current        *jsonapi.Event // nil: the stream has no state at this point
 	Earlier, Later string         // addresses; "": there are none
 }
 
 type timelineEntry struct {
-	httpapi.Event
+	jsonapi.Event
 	Gap             time.Duration // since the event before
 	Changed         string        // the fields that it changed
 	Current, Future bool
@@ -62,24 +62,24 @@ func (s *streamView) readTimeline(v *visit) error {
 }
 
 // readLog returns events with their changes, or without if the fold fails.
-func (s *streamView) readLog(v *visit, from firn.Revision) ([]httpapi.LogEntry, error) {
+func (s *streamView) readLog(v *visit, from firn.Revision) ([]jsonapi.LogEntry, error) {
 	block := params{"stream": s.Name, "from": from, "at": s.Now.Revision, "limit": timelineEvents}
 	if s.Revision < s.Latest.FirstRevision { // a later deletion hides these events
 		block["at"] = s.Revision
 	}
-	log, err := get[httpapi.LogPage](v, "/v1/log", block, s.folded())
+	log, err := get[jsonapi.LogPage](v, "/v1/log", block, s.folded())
 	if !isAny(err, firn.ErrProgram, firn.ErrTooLarge) {
 		return log.Entries, err
 	}
 	plain, err := v.events(block)
 	for _, e := range plain.Events {
-		log.Entries = append(log.Entries, httpapi.LogEntry{Event: e})
+		log.Entries = append(log.Entries, jsonapi.LogEntry{Event: e})
 	}
 	return log.Entries, err
 }
 
 // changedFields names the first top-level fields that a patch touches.
-func changedFields(patch []httpapi.PatchOperation) string {
+func changedFields(patch []jsonapi.PatchOperation) string {
 	var names []string
 	for _, op := range patch {
 		name, _, _ := strings.Cut(fieldName(op.Path), "/")

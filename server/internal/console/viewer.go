@@ -3,7 +3,7 @@ package console
 import (
 	"slices"
 
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // viewer decides only what pages offer. The API decides what is allowed.
@@ -19,7 +19,7 @@ type viewer struct {
 }
 
 func (v *visit) identify() error {
-	c, err := get[httpapi.Caller](v, "/v1/whoami")
+	c, err := get[jsonapi.Caller](v, "/v1/whoami")
 	if err != nil {
 		return err
 	}

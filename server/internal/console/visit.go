@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/sleep"
 )
 
@@ -75,8 +75,8 @@ func post[T any](v *visit, target string, request any) (result T, err error) {
 	return call[T](v, http.MethodPost, target, body)
 }
 
-func (v *visit) events(p ...params) (httpapi.EventPage, error) {
-	return get[httpapi.EventPage](v, "/v1/events", p...)
+func (v *visit) events(p ...params) (jsonapi.EventPage, error) {
+	return get[jsonapi.EventPage](v, "/v1/events", p...)
 }
 
 // call asks the API as the viewer. It ends when the browser cancels its request.
@@ -98,7 +98,7 @@ func call[T any](v *visit, method, target string, body []byte) (result T, err er
 		err = json.Unmarshal(w.Bytes(), &result)
 		return result, err
 	}
-	var problem httpapi.Problem
+	var problem jsonapi.Problem
 	if json.Unmarshal(w.Bytes(), &problem) != nil || problem.Detail == "" {
 		return result, firn.Errorf(firn.ErrInternal, "%s %s was answered with status %d", method, r.URL.Path, w.status)
 	}

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 func TestReadsOutlastAnElection(t *testing.T) {
@@ -22,7 +22,7 @@ func TestReadsOutlastAnElection(t *testing.T) {
 				}
 				io.WriteString(w, "{}")
 			})
-			_, err := get[httpapi.Head](&visit{api: api, r: httptest.NewRequest("GET", "/", nil)}, "/v1/head")
+			_, err := get[jsonapi.Head](&visit{api: api, r: httptest.NewRequest("GET", "/", nil)}, "/v1/head")
 			if (err == nil) != answered {
 				t.Errorf("after an outage of %v: %v", outage, err)
 			}

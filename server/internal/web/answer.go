@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/eventjson"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // answer is the answer to one request. It remembers its status and when it
@@ -127,7 +127,7 @@ func (a *answer) fail(err error) {
 		h.Set("WWW-Authenticate", "Bearer")
 	}
 	h.Del("ETag")
-	body, contentType := eventjson.Error(err), firn.JSON
+	body, contentType := jsonapi.Error(err), firn.JSON
 	if a.problems {
 		body, contentType = problem(err, status), typeProblem
 	}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/cloudevents"
-	"github.com/firndb/firn/internal/eventjson"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/server/internal/proxied"
 	"github.com/firndb/firn/server/internal/web/query"
 )
@@ -81,7 +81,7 @@ func (a *answer) appended(prefix, stream string, done *firn.Appended) error {
 		status = http.StatusOK
 	}
 	a.WriteHeader(status)
-	_, err := a.Write(append(eventjson.Appended(done), '\n'))
+	_, err := a.Write(append(jsonapi.Appended(done), '\n'))
 	return err
 }
 

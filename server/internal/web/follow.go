@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/eventjson"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/server/internal/service"
 )
@@ -80,14 +80,14 @@ func (m *messages) step(s *service.Step, history firn.ID) error {
 			return err
 		}
 		var o jsonline.Object
-		eventjson.Event(&o, &e)
+		jsonapi.AddEvent(&o, &e)
 		if err := m.message("", s.Events[i].Position, o.Bytes()); err != nil {
 			return err
 		}
 	}
 	if s.Mark != nil {
 		var o jsonline.Object
-		eventjson.Mark(&o, s.Mark)
+		jsonapi.AddMark(&o, s.Mark)
 		if err := m.message(s.Mark.Kind.String(), s.Mark.At, o.Bytes()); err != nil {
 			return err
 		}
@@ -110,7 +110,7 @@ func (m *messages) failed(err error) error {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if err := m.message("failure", 0, eventjson.Error(err)); err != nil {
+	if err := m.message("failure", 0, jsonapi.Error(err)); err != nil {
 		return err
 	}
 	return m.flush()

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/server/internal/web/rest"
 )
 
@@ -78,7 +78,7 @@ func (d *Door) pass(ctx context.Context, a *answer, c *rest.Call, leader string)
 			_, err = io.Copy(a, in.Body)
 			return err
 		}
-		var p httpapi.Problem
+		var p jsonapi.Problem
 		if err = json.NewDecoder(in.Body).Decode(&p); err == nil {
 			return &refusal{p.Err(), in.StatusCode}
 		}

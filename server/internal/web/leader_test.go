@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/replication/peer/peertest"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/internal/security"
@@ -157,7 +157,7 @@ func TestALostAnswerOfTheLeader(t *testing.T) {
 		c.network.Cut(leader, follower)
 		patient, hasty := a.inBackground("POST /v1/append", eventFor("a-2")), a.inBackground("POST /v1/append?timeout=100ms", eventFor("a-3"))
 		unknown := <-hasty
-		stored := decoded[httpapi.EventPage](t, c.client(other, nil, 0).get("/v1/events?stream=a-3"))
+		stored := decoded[jsonapi.EventPage](t, c.client(other, nil, 0).get("/v1/events?stream=a-3"))
 		unknown.wants(t, 504, `"ids":["`+stored.Events[0].ID.String())
 		c.network.Part(leader, other)
 		c.network.Part(leader, follower)

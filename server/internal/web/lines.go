@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/eventjson"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 const (
@@ -36,7 +36,7 @@ func (l *lines) event(e *firn.Event) error {
 	case l.form == array:
 		l.buf = append(l.buf, ',', '\n')
 	}
-	l.buf = append(l.buf, eventjson.EventIn(l.buf[len(l.buf):], e)...)
+	l.buf = append(l.buf, jsonapi.EventIn(l.buf[len(l.buf):], e)...)
 	if l.form == ndjson {
 		l.buf = append(l.buf, '\n')
 	}
@@ -84,7 +84,7 @@ func (l *lines) broken(err error) error {
 		return err
 	}
 	if l.form == ndjson {
-		l.buf = append(append(l.buf, eventjson.Error(err)...), '\n')
+		l.buf = append(append(l.buf, jsonapi.Error(err)...), '\n')
 	}
 	if l.flush() == nil {
 		http.NewResponseController(l.a).Flush()

@@ -5,8 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/firndb/firn/internal/eventjson"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 const typeProblem = "application/problem+json"
@@ -25,13 +24,13 @@ func namesProblems(accept []string) bool {
 func problem(err error, status int) []byte {
 	e := asError(err)
 	kind := e.Kind.String()
-	p := httpapi.Problem{
+	p := jsonapi.Problem{
 		Type: "https://github.com/firndb/firn/blob/main/docs/errors.md#" + kind, Title: strings.ReplaceAll(kind, "-", " "),
 		Status: status, Detail: err.Error(), Kind: kind, Retry: e.Retry().String(),
-		Stream: e.Stream, Positions: e.Positions, IDs: e.IDs, Condition: (*eventjson.FailedCondition)(e.Condition),
+		Stream: e.Stream, Positions: e.Positions, IDs: e.IDs, Condition: (*jsonapi.FailedCondition)(e.Condition),
 	}
 	if c := e.Conflict; c != nil {
-		p.Expected, p.Actual, p.Deleted = &httpapi.Expectation{Expectation: c.Expected}, &httpapi.Expectation{Expectation: c.Actual}, c.Deleted
+		p.Expected, p.Actual, p.Deleted = &jsonapi.Expectation{Expectation: c.Expected}, &jsonapi.Expectation{Expectation: c.Actual}, c.Deleted
 	}
 	text, _ := json.Marshal(p) // strings and numbers
 	return text

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/server/internal/web"
 )
 
@@ -49,7 +49,7 @@ func TestLongPollsMissNothing(t *testing.T) {
 			}
 		})
 		for seen, from := 0, "start"; seen < 709; {
-			page := decoded[httpapi.FollowPage](t, d.get("/v1/follow?category=a&limit=2&wait=2s&from="+from))
+			page := decoded[jsonapi.FollowPage](t, d.get("/v1/follow?category=a&limit=2&wait=2s&from="+from))
 			for _, e := range page.Events {
 				if seen++; int(e.Revision) != seen-1 {
 					t.Fatalf("event %d has the revision %d", seen, e.Revision)

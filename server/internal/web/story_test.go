@@ -15,7 +15,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"github.com/getkin/kin-openapi/openapi3"
 
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/server/internal/web"
 	"github.com/firndb/firn/server/internal/web/rest"
 )
@@ -133,10 +133,10 @@ func TestRoutesTakeWhatIsDescribed(t *testing.T) {
 		}
 	}
 	for _, body := range []any{
-		httpapi.DeleteRequest{}, httpapi.TruncateRequest{}, httpapi.MetadataRequest{}, httpapi.Limits{}, httpapi.Group{}, httpapi.GroupSettings{},
-		httpapi.ParkedSelection{}, httpapi.RewindRequest{}, httpapi.AnswerRequest{}, httpapi.Answer{}, httpapi.ExtendRequest{},
-		httpapi.DefineRequest{}, httpapi.CheckRequest{}, httpapi.RetryScheduleRequest{}, httpapi.CancelSchedulesRequest{},
-		httpapi.RetrySchedulesRequest{}, httpapi.TakeOverSchedulesRequest{}, httpapi.SetAgain{},
+		jsonapi.DeleteRequest{}, jsonapi.TruncateRequest{}, jsonapi.MetadataRequest{}, jsonapi.Limits{}, jsonapi.Group{}, jsonapi.GroupSettings{},
+		jsonapi.ParkedSelection{}, jsonapi.RewindRequest{}, jsonapi.AnswerRequest{}, jsonapi.Answer{}, jsonapi.ExtendRequest{},
+		jsonapi.DefineRequest{}, jsonapi.CheckRequest{}, jsonapi.RetryScheduleRequest{}, jsonapi.CancelSchedulesRequest{},
+		jsonapi.RetrySchedulesRequest{}, jsonapi.TakeOverSchedulesRequest{}, jsonapi.SetAgain{},
 	} {
 		schema := description().Components.Schemas[reflect.TypeOf(body).Name()].Value
 		fields := slices.DeleteFunc(reflect.VisibleFields(reflect.TypeOf(body)), func(f reflect.StructField) bool { return f.Anonymous })

@@ -7,7 +7,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/internal/cloudevents"
-	"github.com/firndb/firn/internal/eventjson"
 	"github.com/firndb/firn/internal/jsonline"
 )
 
@@ -17,9 +16,7 @@ var EventColumns = []string{"position", "stream", "revision", "time", "type", "d
 // Event prints one event of a list.
 func (p *Printer) Event(e *firn.Event) error {
 	if p.Format == "json" {
-		var o jsonline.Object
-		eventjson.Event(&o, e)
-		return p.Line(o.Bytes())
+		return p.Line(EventObject(e))
 	}
 	data := fmt.Sprintf("(%d bytes of %s)", len(e.Data), e.ContentType)
 	if len(e.Data) == 0 {

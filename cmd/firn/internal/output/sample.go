@@ -9,7 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
-	"github.com/firndb/firn/internal/eventjson"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/upcaster"
 )
@@ -23,9 +23,7 @@ func Samples(samples []upcaster.Sample) Field {
 }
 
 func EventObject(e *firn.Event) []byte {
-	var o jsonline.Object
-	eventjson.Event(&o, e)
-	return o.Bytes()
+	return jsonapi.EventIn(nil, e)
 }
 
 // leftColumnMax is how wide the older side of a sample may be where the width

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	_ "time/tzdata" // names of zones in moments also work in an image without zone files
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/lists"

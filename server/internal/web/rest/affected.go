@@ -7,7 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/dependents"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -29,7 +29,7 @@ func (c *Call) upcasterChange(ctx context.Context, name string, source []byte) (
 
 // affectedBy returns what depends on a change; nil if nothing does. The change may be made
 // already, so an error becomes a note, and the search leaves time to answer.
-func (c *Call) affectedBy(ctx context.Context, change *dependents.UpcasterChange) *httpapi.Affected {
+func (c *Call) affectedBy(ctx context.Context, change *dependents.UpcasterChange) *jsonapi.Affected {
 	if end, limited := ctx.Deadline(); limited {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, time.Until(end)/2)
@@ -44,9 +44,9 @@ func (c *Call) affectedBy(ctx context.Context, change *dependents.UpcasterChange
 		return nil
 	}
 	list := func(names []string) []string { return append([]string{}, names...) }
-	return &httpapi.Affected{
+	return &jsonapi.Affected{
 		TagKeys: list(d.TagKeys), Types: list(d.Types), Groups: list(d.Groups), NodesDown: list(d.NodesDown), Notes: notes,
 		Schedules: list(d.Schedules.Keys), ScheduleCount: d.Schedules.Count, SchedulesUnchecked: d.Schedules.Unchecked,
-		Untagged: mapped(d.Untagged, func(f *upcaster.UntaggedForm) httpapi.UntaggedForm { return httpapi.UntaggedForm(*f) }),
+		Untagged: mapped(d.Untagged, func(f *upcaster.UntaggedForm) jsonapi.UntaggedForm { return jsonapi.UntaggedForm(*f) }),
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/appendline"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/tagjson"
 )
 
@@ -32,11 +32,7 @@ func appendEvents(ctx context.Context, c *Call) (any, error) {
 			c.Request.Header.Get("Idempotency-Key"), e.Stream)
 		return nil, &reused
 	}
-	return httpapi.AppendResult{
-		Writes:   mapped(done.Writes, func(w *firn.Written) httpapi.Written { return httpapi.Written(*w) }),
-		Position: done.Position, Time: done.Time, Repeated: done.Repeated, Hidden: done.Hidden,
-		Schedules: mapped(done.Schedules, scheduleResultOf),
-	}, err
+	return jsonapi.AppendResultOf(&done), err
 }
 
 // writes returns what the body asks to append. Every draft and operation on a schedule has an id.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/appendline"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/points"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/web/query"
@@ -83,7 +83,7 @@ func (c *Call) name() string { return c.Request.PathValue("name") }
 // changeID returns the id of the event that records a change.
 func (c *Call) changeID() firn.ID { return cmp.Or(c.Key, c.Seed) }
 
-func changed(at firn.Position, err error) (any, error) { return httpapi.Changed{Position: at}, err }
+func changed(at firn.Position, err error) (any, error) { return jsonapi.Changed{Position: at}, err }
 
 // Unknown returns the error for a call that may have been done.
 func (c *Call) Unknown() error {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/dryrun"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -32,11 +32,11 @@ func (c *Call) beginCheck(ctx context.Context) (o dryrun.Options, end func(), er
 	}
 }
 
-func failureAt(e *firn.Event, reason string) httpapi.CheckFailure {
-	return httpapi.CheckFailure{Stream: e.Stream, Revision: e.Revision, Position: e.Position, Type: e.Type, Reason: reason}
+func failureAt(e *firn.Event, reason string) jsonapi.CheckFailure {
+	return jsonapi.CheckFailure{Stream: e.Stream, Revision: e.Revision, Position: e.Position, Type: e.Type, Reason: reason}
 }
 
-func checkUpcaster(ctx context.Context, c *Call, r *httpapi.CheckRequest) (any, error) {
+func checkUpcaster(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (any, error) {
 	options, end, err := c.beginCheck(ctx)
 	if err != nil {
 		return nil, err
@@ -59,18 +59,18 @@ func checkUpcaster(ctx context.Context, c *Call, r *httpapi.CheckRequest) (any, 
 		size += len(s.Before.Data) + len(s.After.Data) + 2*len(s.Before.Metadata)
 		return size > pageBytes
 	})
-	return httpapi.UpcasterCheck{
+	return jsonapi.UpcasterCheck{
 		Events: report.Events, Changed: report.Changed, Failed: report.Failed, Affected: c.affectedBy(ctx, change),
 		Groups: report.Groups, Notes: report.Notes,
-		Types:    mapped(report.Counts, func(n *upcaster.Count) httpapi.TypeCount { return httpapi.TypeCount(*n) }),
-		Failures: mapped(report.Failures, func(f *upcaster.Failure) httpapi.CheckFailure { return failureAt(&f.Event, f.Err.Error()) }),
-		Samples: mapped(samples, func(s *upcaster.Sample) httpapi.Sample {
-			return httpapi.Sample{Before: httpapi.Event{Event: s.Before}, After: httpapi.Event{Event: s.After}}
+		Types:    mapped(report.Counts, func(n *upcaster.Count) jsonapi.TypeCount { return jsonapi.TypeCount(*n) }),
+		Failures: mapped(report.Failures, func(f *upcaster.Failure) jsonapi.CheckFailure { return failureAt(&f.Event, f.Err.Error()) }),
+		Samples: mapped(samples, func(s *upcaster.Sample) jsonapi.Sample {
+			return jsonapi.Sample{Before: jsonapi.Event{Event: s.Before}, After: jsonapi.Event{Event: s.After}}
 		}),
 	}, nil
 }
 
-func checkFold(ctx context.Context, c *Call, r *httpapi.CheckRequest) (any, error) {
+func checkFold(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (any, error) {
 	options, end, err := c.beginCheck(ctx)
 	if err != nil {
 		return nil, err
@@ -84,8 +84,8 @@ func checkFold(ctx context.Context, c *Call, r *httpapi.CheckRequest) (any, erro
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
-	return httpapi.FoldCheck{
+	return jsonapi.FoldCheck{
 		Streams: report.Streams, Events: report.Events, Failed: report.Failed, Notes: report.Notes,
-		Failures: mapped(report.Failures, func(f *dryrun.Failure) httpapi.CheckFailure { return httpapi.CheckFailure(*f) }),
+		Failures: mapped(report.Failures, func(f *dryrun.Failure) jsonapi.CheckFailure { return jsonapi.CheckFailure(*f) }),
 	}, nil
 }

@@ -5,17 +5,17 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/server/wire"
 )
 
 func getCluster(ctx context.Context, c *Call) (any, error) {
 	s, err := c.Guard.Status(ctx)
-	return httpapi.Cluster{
+	return jsonapi.Cluster{
 		ID: s.Cluster, History: s.History, Node: c.Guard.Identity().Node, Leader: s.Leader, Term: s.Term, Version: s.Version,
 		Access: s.Access, Warnings: append([]string{}, s.Warnings...),
-		Nodes: mapped(s.Nodes, func(n *wire.NodeStatus) httpapi.Node {
-			return httpapi.Node{
+		Nodes: mapped(s.Nodes, func(n *wire.NodeStatus) jsonapi.Node {
+			return jsonapi.Node{
 				ID: n.ID, Role: n.Role, Up: n.Up, Address: n.Address, Peer: n.Peer, HTTP: n.HTTP,
 				Applied: n.Applied, Lag: n.Lag, Version: n.Version, DiskFree: n.DiskFree, Damage: n.Damage,
 			}
@@ -25,7 +25,7 @@ func getCluster(ctx context.Context, c *Call) (any, error) {
 
 func getStats(ctx context.Context, c *Call) (any, error) {
 	a, err := c.Guard.Activity(ctx)
-	return httpapi.Stats{
+	return jsonapi.Stats{
 		Node: c.Guard.Identity().Node, Time: time.Now().UTC(), Head: a.Head, Events: a.Events, Streams: a.Streams,
 		Layers: a.Layers, DiskBytes: a.DiskBytes, Reads: a.Reads, Subscriptions: a.Subscriptions,
 	}, err
@@ -33,7 +33,7 @@ func getStats(ctx context.Context, c *Call) (any, error) {
 
 func whoAmI(ctx context.Context, c *Call) (any, error) {
 	who, err := c.Guard.WhoAmI(ctx)
-	return httpapi.Caller{
+	return jsonapi.Caller{
 		Name: who.Name, Proof: who.Proof, Admin: who.Admin, Until: who.Until,
 		Roles: append([]string{}, who.Roles...), Rights: append([]string{}, who.Rights.Names()...),
 		Allow: append([]firn.Rule{}, who.Rules.Allow...), Deny: append([]firn.Rule{}, who.Rules.Deny...),

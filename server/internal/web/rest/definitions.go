@@ -6,7 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/dependents"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 var classes = map[string]firn.DefinitionClass{
@@ -21,8 +21,8 @@ func (c *Call) class() firn.DefinitionClass {
 	return classes[kind]
 }
 
-func definitionOf(d *firn.Definition) httpapi.Definition {
-	return httpapi.Definition{Name: d.Name, Version: d.Version, Position: d.Position, Time: d.Time, Actor: d.Actor, Source: string(d.Source)}
+func definitionOf(d *firn.Definition) jsonapi.Definition {
+	return jsonapi.Definition{Name: d.Name, Version: d.Version, Position: d.Position, Time: d.Time, Actor: d.Actor, Source: string(d.Source)}
 }
 
 func listDefinitions(ctx context.Context, c *Call) (any, error) {
@@ -31,7 +31,7 @@ func listDefinitions(ctx context.Context, c *Call) (any, error) {
 		return nil, c.Err
 	}
 	all, err := c.Guard.Definitions(ctx, class, at, consistency)
-	return httpapi.DefinitionList{Definitions: mapped(all, definitionOf)}, err
+	return jsonapi.DefinitionList{Definitions: mapped(all, definitionOf)}, err
 }
 
 func (c *Call) versions(ctx context.Context) ([]firn.Definition, error) {
@@ -44,7 +44,7 @@ func (c *Call) versions(ctx context.Context) ([]firn.Definition, error) {
 
 func listVersions(ctx context.Context, c *Call) (any, error) {
 	all, err := c.versions(ctx)
-	return httpapi.DefinitionList{Definitions: mapped(all, definitionOf)}, err
+	return jsonapi.DefinitionList{Definitions: mapped(all, definitionOf)}, err
 }
 
 func getDefinition(ctx context.Context, c *Call) (any, error) {
@@ -61,7 +61,7 @@ func getDefinition(ctx context.Context, c *Call) (any, error) {
 	return nil, firn.Errorf(firn.ErrNotFound, "the %s %s has no version %s; add /versions to the path to see those that it has", c.class(), c.name(), cmp.Or(c.Text("version"), "in force"))
 }
 
-func putDefinition(ctx context.Context, c *Call, r *httpapi.DefineRequest) (any, error) {
+func putDefinition(ctx context.Context, c *Call, r *jsonapi.DefineRequest) (any, error) {
 	if r.Source == "" {
 		return nil, invalid("source is empty; give the definition's text, or use DELETE to end it")
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/server/internal/service"
 )
 
@@ -32,7 +32,7 @@ func takeDeliveries(ctx context.Context, c *Call) (any, error) {
 	for _, d := range taken {
 		e, err := page.decoder.Stored(&d.Stored)
 		if err == nil {
-			err = page.eventIn(&e, map[string]any{"token": httpapi.Token(d.Token), "attempt": d.Attempt, "replay": d.Replay})
+			err = page.eventIn(&e, map[string]any{"token": jsonapi.Token(d.Token), "attempt": d.Attempt, "replay": d.Replay})
 		}
 		if err != nil {
 			return nil, err
@@ -43,7 +43,7 @@ func takeDeliveries(ctx context.Context, c *Call) (any, error) {
 
 var outcomes = map[string]firn.Outcome{"ack": firn.Ack, "retry": firn.RetryLater, "park": firn.Park, "skip": firn.Skip, "release": firn.GiveBack}
 
-func answerDeliveries(ctx context.Context, c *Call, r *httpapi.AnswerRequest) (any, error) {
+func answerDeliveries(ctx context.Context, c *Call, r *jsonapi.AnswerRequest) (any, error) {
 	answers := make([]firn.Settlement, len(r.Answers))
 	for i, a := range r.Answers {
 		outcome, ok := outcomes[a.Outcome]
@@ -53,13 +53,13 @@ func answerDeliveries(ctx context.Context, c *Call, r *httpapi.AnswerRequest) (a
 		answers[i] = firn.Settlement{Token: firn.Token(a.Token), Outcome: outcome, Delay: time.Duration(a.Delay), Reason: a.Reason}
 	}
 	void, err := c.Guard.Answer(ctx, c.name(), answers)
-	return httpapi.Count{Count: uint64(len(answers))}, cmp.Or(err, stale(void, len(answers)))
+	return jsonapi.Count{Count: uint64(len(answers))}, cmp.Or(err, stale(void, len(answers)))
 }
 
-func extendLeases(ctx context.Context, c *Call, r *httpapi.ExtendRequest) (any, error) {
-	tokens := mapped(r.Tokens, func(t *httpapi.Token) firn.Token { return firn.Token(*t) })
+func extendLeases(ctx context.Context, c *Call, r *jsonapi.ExtendRequest) (any, error) {
+	tokens := mapped(r.Tokens, func(t *jsonapi.Token) firn.Token { return firn.Token(*t) })
 	void, lease, err := c.Guard.Extend(ctx, c.name(), tokens)
-	return httpapi.Extended{LeaseSeconds: lease.Seconds()}, cmp.Or(err, stale(void, len(tokens)))
+	return jsonapi.Extended{LeaseSeconds: lease.Seconds()}, cmp.Or(err, stale(void, len(tokens)))
 }
 
 func stale(void, of int) error {

@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // selected returns the events that the parameters ask for.
@@ -75,5 +75,5 @@ func getHead(ctx context.Context, c *Call) (any, error) {
 		return nil, c.Err
 	}
 	position, open, err := c.Guard.Resolve(ctx, at, consistency)
-	return httpapi.Head{Position: position, Open: open, History: c.Guard.History()}, err
+	return jsonapi.Head{Position: position, Open: open, History: c.Guard.History()}, err
 }

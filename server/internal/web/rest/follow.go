@@ -6,8 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
-	"github.com/firndb/firn/internal/eventjson"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/server/internal/service"
 )
 
@@ -16,7 +15,7 @@ type poll struct {
 	*list
 	limit      int
 	lastAppend firn.Position // where the append of the last event ends
-	changes    []httpapi.StreamChange
+	changes    []jsonapi.StreamChange
 	next       firn.Point
 }
 
@@ -33,7 +32,7 @@ func followEvents(ctx context.Context, c *Call) (any, error) {
 	if q.From.Kind() == firn.PointEnd {
 		wait = 0 // if the request failed while it waits, the client would not know where the end was
 	}
-	p := poll{list: c.beginList("events"), limit: limit, changes: []httpapi.StreamChange{}}
+	p := poll{list: c.beginList("events"), limit: limit, changes: []jsonapi.StreamChange{}}
 	caughtUp, err := p.collect(ctx, s, wait)
 	if err != nil {
 		return nil, err
@@ -67,7 +66,7 @@ func (p *poll) collect(ctx context.Context, s service.Subscription, wait time.Du
 		if m := step.Mark; m != nil {
 			p.next, live = after(m.At), live || m.Kind == firn.CaughtUp
 			if m.Kind == firn.LifeMark {
-				p.changes = append(p.changes, httpapi.StreamChange{Stream: m.Stream, Change: eventjson.Change(m.Life), Position: m.At, Time: m.Time})
+				p.changes = append(p.changes, jsonapi.StreamChange{Stream: m.Stream, Change: jsonapi.Change(m.Life), Position: m.At, Time: m.Time})
 			}
 			if p.items > 0 || len(p.changes) > 0 || waiting.Err() != nil {
 				return m.Kind == firn.CaughtUp || !step.More, nil

@@ -8,22 +8,22 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/points"
 )
 
 var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}
 
-func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) httpapi.GroupInfo {
+func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.GroupInfo {
 	g := &i.Group
-	return httpapi.GroupInfo{
-		Group: httpapi.Group{
+	return jsonapi.GroupInfo{
+		Group: jsonapi.Group{
 			Name: g.Name, Stream: g.Stream, Category: g.Category, All: g.All,
 			Types: g.Types, TypePrefixes: g.TypePrefixes, StreamPrefixes: g.StreamPrefixes, From: g.From.String(),
-			Query: httpapi.Query(g.Match),
-			GroupSettings: httpapi.GroupSettings{
+			Query: jsonapi.Query(g.Match),
+			GroupSettings: jsonapi.GroupSettings{
 				Ordered: new(!g.Unordered), OnPark: onPark[g.OnPark], MaxAttempts: g.MaxAttempts, InFlightMax: g.InFlight,
-				Lease: httpapi.Duration(g.Lease), RetryMin: httpapi.Duration(g.RetryMin), RetryMax: httpapi.Duration(g.RetryMax),
+				Lease: jsonapi.Duration(g.Lease), RetryMin: jsonapi.Duration(g.RetryMin), RetryMax: jsonapi.Duration(g.RetryMax),
 			},
 		},
 		Passed: i.Passed, Head: i.Head, Lag: i.Lag, LagExact: i.LagExact, LagSeconds: i.LagTime.Seconds(),
@@ -33,7 +33,7 @@ func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) httpapi.Group
 }
 
 // applySettings changes those settings of a group that are given.
-func applySettings(g *firn.Group, s *httpapi.GroupSettings) error {
+func applySettings(g *firn.Group, s *jsonapi.GroupSettings) error {
 	if s.Ordered != nil {
 		g.Unordered = !*s.Ordered
 	}
@@ -50,7 +50,7 @@ func applySettings(g *firn.Group, s *httpapi.GroupSettings) error {
 
 func listGroups(ctx context.Context, c *Call) (any, error) {
 	groups, err := c.Guard.Groups(ctx)
-	all := httpapi.GroupList{Groups: []httpapi.GroupInfo{}}
+	all := jsonapi.GroupList{Groups: []jsonapi.GroupInfo{}}
 	for i := range groups {
 		if info, err := c.Guard.GroupInfo(ctx, groups[i].Name); err == nil {
 			all.Groups = append(all.Groups, c.groupInfoOf(ctx, &info))
@@ -66,7 +66,7 @@ func getGroup(ctx context.Context, c *Call) (any, error) {
 	return c.groupInfoOf(ctx, &info), err
 }
 
-func createGroup(ctx context.Context, c *Call, r *httpapi.Group) (any, error) {
+func createGroup(ctx context.Context, c *Call, r *jsonapi.Group) (any, error) {
 	from, err := points.Parse("from", r.From, r.Stream != "", time.Now())
 	g := firn.Group{
 		Name: r.Name, Stream: r.Stream, Category: r.Category, All: r.All,
@@ -81,7 +81,7 @@ func createGroup(ctx context.Context, c *Call, r *httpapi.Group) (any, error) {
 	return changed(c.Guard.CreateGroup(ctx, c.changeID(), g))
 }
 
-func updateGroup(ctx context.Context, c *Call, s *httpapi.GroupSettings) (any, error) {
+func updateGroup(ctx context.Context, c *Call, s *jsonapi.GroupSettings) (any, error) {
 	info, err := c.Guard.GroupInfo(ctx, c.name())
 	if err := cmp.Or(err, applySettings(&info.Group, s)); err != nil {
 		return nil, err
@@ -93,17 +93,17 @@ func deleteGroup(ctx context.Context, c *Call) (any, error) {
 	return changed(c.Guard.DeleteGroup(ctx, c.changeID(), c.name()))
 }
 
-func rewindGroup(ctx context.Context, c *Call, r *httpapi.RewindRequest) (any, error) {
+func rewindGroup(ctx context.Context, c *Call, r *jsonapi.RewindRequest) (any, error) {
 	to, err := points.Parse("to", r.To, false, time.Now())
 	if err != nil {
 		return nil, err
 	}
 	done, err := c.Guard.Rewind(ctx, c.name(), to, r.DryRun)
-	return httpapi.Rewound(done), err
+	return jsonapi.Rewound(done), err
 }
 
 func waitForGroup(ctx context.Context, c *Call) (any, error) {
-	w := httpapi.Waited{Position: firn.Position(c.Number("position"))}
+	w := jsonapi.Waited{Position: firn.Position(c.Number("position"))}
 	err := c.Err
 	if !c.Values.Has("position") {
 		w.Position, _, err = c.Guard.Head(ctx, firn.Consistency{})

@@ -6,7 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
-	"github.com/firndb/firn/internal/eventjson"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // mapped converts a list. The result is never nil, which JSON would show as null.
@@ -44,7 +44,7 @@ func (l *list) record(r *record.Stored) (appendEnd firn.Position, err error) {
 	e, err := l.decoder.Event(r.Stream, r.Bytes)
 	e.StoredType, e.Fault = r.StoredType, r.Fault
 	l.nextItem()
-	l.out.Write(eventjson.EventIn(l.out.AvailableBuffer(), &e))
+	l.out.Write(jsonapi.EventIn(l.out.AvailableBuffer(), &e))
 	return e.Position + firn.Position(e.Count-1-e.Index), err
 }
 
@@ -52,7 +52,7 @@ func (l *list) record(r *record.Stored) (appendEnd firn.Position, err error) {
 func (l *list) eventIn(e *firn.Event, members map[string]any) error {
 	l.nextItem()
 	l.out.WriteString(`{"event":`)
-	l.out.Write(eventjson.EventIn(l.out.AvailableBuffer(), e))
+	l.out.Write(jsonapi.EventIn(l.out.AvailableBuffer(), e))
 	err := l.closeObject(members)
 	l.out.Truncate(l.out.Len() - 1) // the end of the line
 	return err

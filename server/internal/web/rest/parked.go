@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 func listParked(ctx context.Context, c *Call) (any, error) {
@@ -13,7 +13,7 @@ func listParked(ctx context.Context, c *Call) (any, error) {
 	if c.Err != nil {
 		return nil, c.Err
 	}
-	page := httpapi.ParkedPage{Parked: []httpapi.ParkedEvent{}, Next: start}
+	page := jsonapi.ParkedPage{Parked: []jsonapi.ParkedEvent{}, Next: start}
 	for e, err := range c.Guard.ParkedAfter(ctx, c.name(), start) {
 		if err != nil {
 			return nil, err
@@ -24,25 +24,25 @@ func listParked(ctx context.Context, c *Call) (any, error) {
 		if page.More = len(page.Parked) == limit; page.More {
 			break
 		}
-		page.Parked, page.Next = append(page.Parked, httpapi.ParkedEvent(e)), e.Position
+		page.Parked, page.Next = append(page.Parked, jsonapi.ParkedEvent(e)), e.Position
 	}
 	return page, nil
 }
 
-func replayParked(ctx context.Context, c *Call, s *httpapi.ParkedSelection) (any, error) {
+func replayParked(ctx context.Context, c *Call, s *jsonapi.ParkedSelection) (any, error) {
 	return c.unpark(ctx, s, c.Guard.Replay)
 }
 
-func dropParked(ctx context.Context, c *Call, s *httpapi.ParkedSelection) (any, error) {
+func dropParked(ctx context.Context, c *Call, s *jsonapi.ParkedSelection) (any, error) {
 	return c.unpark(ctx, s, c.Guard.Drop)
 }
 
-func (c *Call) unpark(ctx context.Context, s *httpapi.ParkedSelection, do func(context.Context, string, firn.ParkedSelection) (uint64, error)) (any, error) {
+func (c *Call) unpark(ctx context.Context, s *jsonapi.ParkedSelection, do func(context.Context, string, firn.ParkedSelection) (uint64, error)) (any, error) {
 	if s.DryRun {
 		do = c.countParked
 	}
 	n, err := do(ctx, c.name(), firn.ParkedSelection{Stream: s.Stream, ID: s.ID, All: s.All})
-	return httpapi.Count{Count: n}, err
+	return jsonapi.Count{Count: n}, err
 }
 
 func (c *Call) countParked(ctx context.Context, group string, s firn.ParkedSelection) (n uint64, err error) {

@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/snapshot/history"
 )
 
@@ -13,8 +13,8 @@ func (c *Call) stateQuery() firn.StateQuery {
 	return firn.StateQuery{Stream: c.required("stream"), Fold: c.Text("fold"), At: c.Point("at", true), Consistency: c.Consistency()}
 }
 
-func stateOf(s *firn.StreamState) httpapi.State {
-	state := httpapi.State{
+func stateOf(s *firn.StreamState) jsonapi.State {
+	state := jsonapi.State{
 		Stream: s.Stream, Fold: s.Fold, State: s.State, Position: s.Position, Time: s.Time,
 		AsOf: s.Past, Open: s.Open, Partial: s.Partial,
 	}
@@ -24,15 +24,15 @@ func stateOf(s *firn.StreamState) httpapi.State {
 	return state
 }
 
-func operationOf(o *firn.PatchOperation) httpapi.PatchOperation {
-	return httpapi.PatchOperation{Op: o.Op, Path: o.Path, Value: o.Is, Was: o.Was}
+func operationOf(o *firn.PatchOperation) jsonapi.PatchOperation {
+	return jsonapi.PatchOperation{Op: o.Op, Path: o.Path, Value: o.Is, Was: o.Was}
 }
 
-func eventInfoOf(e *firn.EventInfo) *httpapi.EventInfo {
+func eventInfoOf(e *firn.EventInfo) *jsonapi.EventInfo {
 	if e == nil {
 		return nil
 	}
-	info := &httpapi.EventInfo{Revision: e.Revision, Position: e.Position, Time: e.Time, ID: e.ID, Type: e.Type, ClaimedActor: e.ClaimedActor}
+	info := &jsonapi.EventInfo{Revision: e.Revision, Position: e.Position, Time: e.Time, ID: e.ID, Type: e.Type, ClaimedActor: e.ClaimedActor}
 	if e.Actor != e.ClaimedActor { // else nobody was authenticated
 		info.Actor = e.Actor
 	}
@@ -94,7 +94,7 @@ func getDiff(ctx context.Context, c *Call) (any, error) {
 		return nil, c.Err
 	}
 	d, err := c.Guard.Diff(ctx, q)
-	return httpapi.Diff{From: stateOf(&d.From), To: stateOf(&d.To), Patch: mapped(d.Patch, operationOf)}, err
+	return jsonapi.Diff{From: stateOf(&d.From), To: stateOf(&d.To), Patch: mapped(d.Patch, operationOf)}, err
 }
 
 func getBlame(ctx context.Context, c *Call) (any, error) {
@@ -103,8 +103,8 @@ func getBlame(ctx context.Context, c *Call) (any, error) {
 		return nil, c.Err
 	}
 	b, err := c.Guard.Blame(ctx, q)
-	return httpapi.Blame{At: stateOf(&b.State), Fields: mapped(b.Fields, func(f *firn.BlamedField) httpapi.BlamedField {
-		return httpapi.BlamedField{Path: f.Path, Value: f.Value, Event: eventInfoOf(f.Event)}
+	return jsonapi.Blame{At: stateOf(&b.State), Fields: mapped(b.Fields, func(f *firn.BlamedField) jsonapi.BlamedField {
+		return jsonapi.BlamedField{Path: f.Path, Value: f.Value, Event: eventInfoOf(f.Event)}
 	})}, err
 }
 
@@ -114,7 +114,7 @@ func bisect(ctx context.Context, c *Call) (any, error) {
 		return nil, c.Err
 	}
 	b, err := c.Guard.Bisect(ctx, q)
-	return httpapi.Bisection{
+	return jsonapi.Bisection{
 		At: stateOf(&b.State), Found: b.Found, Event: eventInfoOf(b.Event), State: b.HasState, Had: b.Had,
 		AtStart: b.AtStart, AtEnd: b.AtEnd, Doubtful: b.Doubtful(), Exact: b.Exact,
 	}, err

@@ -8,14 +8,10 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/appendline"
 	"github.com/firndb/firn/internal/deadline"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/setagain"
 	"github.com/firndb/firn/internal/tagjson"
 )
-
-func scheduleResultOf(r *firn.ScheduleResult) httpapi.ScheduleResult {
-	return httpapi.ScheduleResult{Key: r.Key, State: r.State.String(), Due: r.Due, Position: r.Position, ID: r.ID, Overdue: r.Overdue, Repeated: r.Repeated}
-}
 
 // changeSchedule returns the handler that sets, moves or cancels one schedule.
 func changeSchedule(action firn.ScheduleAction) func(context.Context, *Call) (any, error) {
@@ -57,10 +53,10 @@ func firstScheduleResult(done firn.Appended, err error) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return scheduleResultOf(&done.Schedules[0]), nil
+	return jsonapi.ScheduleResultOf(&done.Schedules[0]), nil
 }
 
-func retrySchedule(ctx context.Context, c *Call, r *httpapi.RetryScheduleRequest) (any, error) {
+func retrySchedule(ctx context.Context, c *Call, r *jsonapi.RetryScheduleRequest) (any, error) {
 	op := &firn.ScheduleOp{Key: r.Key}
 	if err := deadline.ParseDue("due", cmp.Or(r.Due, "now"), op); err != nil {
 		return nil, err
@@ -71,24 +67,24 @@ func retrySchedule(ctx context.Context, c *Call, r *httpapi.RetryScheduleRequest
 	return c.appendScheduleOp(ctx, op)
 }
 
-func retrySchedules(ctx context.Context, c *Call, r *httpapi.RetrySchedulesRequest) (any, error) {
+func retrySchedules(ctx context.Context, c *Call, r *jsonapi.RetrySchedulesRequest) (any, error) {
 	return setAgainOf(setagain.Store{Scheduler: c.Guard, Append: c.Guard.AppendDrafts}.RetryAll(ctx, r.Prefix))
 }
 
-func takeOverSchedules(ctx context.Context, c *Call, r *httpapi.TakeOverSchedulesRequest) (any, error) {
+func takeOverSchedules(ctx context.Context, c *Call, r *jsonapi.TakeOverSchedulesRequest) (any, error) {
 	return setAgainOf(setagain.Store{Scheduler: c.Guard, Append: c.Guard.AppendDrafts}.TakeOver(ctx, r.Prefix, r.User))
 }
 
 func setAgainOf(done setagain.Outcome, err error) (any, error) {
-	reasons := mapped(done.Reasons, func(r *setagain.Reason) httpapi.LeftSchedule {
-		return httpapi.LeftSchedule{Key: r.Key, ReasonKind: r.Err.Kind.String(), Reason: r.Err.Message}
+	reasons := mapped(done.Reasons, func(r *setagain.Reason) jsonapi.LeftSchedule {
+		return jsonapi.LeftSchedule{Key: r.Key, ReasonKind: r.Err.Kind.String(), Reason: r.Err.Message}
 	})
-	return httpapi.SetAgain{Set: done.Set, Left: done.Left, Reasons: reasons}, err
+	return jsonapi.SetAgain{Set: done.Set, Left: done.Left, Reasons: reasons}, err
 }
 
-func cancelSchedules(ctx context.Context, c *Call, r *httpapi.CancelSchedulesRequest) (any, error) {
+func cancelSchedules(ctx context.Context, c *Call, r *jsonapi.CancelSchedulesRequest) (any, error) {
 	n, err := c.Guard.CancelSchedules(ctx, r.Prefix)
-	return httpapi.Count{Count: n}, err
+	return jsonapi.Count{Count: n}, err
 }
 
 func pauseSchedules(ctx context.Context, c *Call) (any, error) {

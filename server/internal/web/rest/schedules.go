@@ -11,19 +11,8 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/appendline"
 	"github.com/firndb/firn/internal/deadline"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 )
-
-func scheduleOf(s *firn.ScheduleInfo) httpapi.Schedule {
-	out := httpapi.Schedule{
-		Key: s.Key, State: s.State.String(), Due: s.Due, Streams: s.Streams, EventCount: s.Events, Position: s.Position, ID: s.ID, Actor: s.Actor,
-		Withheld: s.Withheld,
-	}
-	if s.Reason != nil {
-		out.ReasonKind, out.Reason = s.Reason.Kind.String(), s.Reason.Message
-	}
-	return out
-}
 
 func listSchedules(ctx context.Context, c *Call) (any, error) {
 	limit := c.limit(pageItemsDefault)
@@ -32,7 +21,7 @@ func listSchedules(ctx context.Context, c *Call) (any, error) {
 		return nil, err
 	}
 	q.Limit = uint64(limit) + 1
-	page, bytes := httpapi.SchedulePage{Schedules: []httpapi.Schedule{}}, 0
+	page, bytes := jsonapi.SchedulePage{Schedules: []jsonapi.Schedule{}}, 0
 	last := q.After
 	for info, err := range c.Guard.Schedules(ctx, q) {
 		if err != nil {
@@ -41,7 +30,7 @@ func listSchedules(ctx context.Context, c *Call) (any, error) {
 		if page.More = len(page.Schedules) == limit || bytes >= pageBytes; page.More {
 			break
 		}
-		page.Schedules, last = append(page.Schedules, scheduleOf(&info)), info.Cursor()
+		page.Schedules, last = append(page.Schedules, jsonapi.ScheduleOf(&info)), info.Cursor()
 		bytes += len(info.Key)
 		for _, stream := range info.Streams {
 			bytes += len(stream)
@@ -78,10 +67,10 @@ func getSchedule(ctx context.Context, c *Call) (any, error) {
 	}
 	events, conditions := appendline.FormatScheduled(info.Writes)
 	fmt.Fprintf(c.Out, `{"events":%s,"conditions":%s`, events, conditions)
-	return nil, (&list{out: c.Out}).closeObject(scheduleOf(&info))
+	return nil, (&list{out: c.Out}).closeObject(jsonapi.ScheduleOf(&info))
 }
 
 func getScheduleStatus(ctx context.Context, c *Call) (any, error) {
 	status, err := c.Guard.ScheduleStatus(ctx)
-	return httpapi.ScheduleStatus(status), err
+	return jsonapi.ScheduleStatus(status), err
 }

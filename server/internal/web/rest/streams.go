@@ -6,17 +6,9 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/httpapi"
+	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 )
-
-func streamOf(i *firn.StreamInfo) httpapi.Stream {
-	return httpapi.Stream{
-		Stream: i.Name, Category: firn.Category(i.Name), Life: i.State.String(),
-		Revision: i.Revision, FirstRevision: i.FirstRevision, Events: i.Events, Bytes: i.Bytes,
-		FirstTime: i.FirstTime, LastTime: i.LastTime, MaxAge: httpapi.Duration(i.MaxAge), MaxCount: i.MaxCount,
-	}
-}
 
 func listStreams(ctx context.Context, c *Call) (any, error) {
 	limit := c.limit(pageItemsDefault)
@@ -31,12 +23,12 @@ func listStreams(ctx context.Context, c *Call) (any, error) {
 	if c.Err != nil {
 		return nil, c.Err
 	}
-	page := httpapi.StreamPage{Streams: []httpapi.Stream{}, Next: q.After}
+	page := jsonapi.StreamPage{Streams: []jsonapi.Stream{}, Next: q.After}
 	for info, err := range c.Guard.Streams(ctx, q) {
 		if page.More = len(page.Streams) == limit; page.More || err != nil {
 			return page, err
 		}
-		page.Streams, page.Next = append(page.Streams, streamOf(&info)), info.Name
+		page.Streams, page.Next = append(page.Streams, jsonapi.StreamOf(&info)), info.Name
 	}
 	return page, nil
 }
@@ -47,7 +39,7 @@ func getStream(ctx context.Context, c *Call) (any, error) {
 		return nil, c.Err
 	}
 	info, err := c.Guard.Stream(ctx, name, at, consistency)
-	stream := streamOf(&info)
+	stream := jsonapi.StreamOf(&info)
 	if jsonline.Valid(info.Metadata) {
 		stream.Metadata = info.Metadata
 	} else if len(info.Metadata) > 0 {
@@ -56,23 +48,23 @@ func getStream(ctx context.Context, c *Call) (any, error) {
 	return stream, err
 }
 
-func (c *Call) change(ctx context.Context, stream string, expect httpapi.Expectation, life firn.Life) (any, error) {
+func (c *Call) change(ctx context.Context, stream string, expect jsonapi.Expectation, life firn.Life) (any, error) {
 	return changed(c.Guard.Change(ctx, c.changeID(), stream, expect.Expectation, life))
 }
 
-func deleteStream(ctx context.Context, c *Call, r *httpapi.DeleteRequest) (any, error) {
+func deleteStream(ctx context.Context, c *Call, r *jsonapi.DeleteRequest) (any, error) {
 	return c.change(ctx, r.Stream, r.Expect, firn.Delete{})
 }
 
-func tombstoneStream(ctx context.Context, c *Call, r *httpapi.DeleteRequest) (any, error) {
+func tombstoneStream(ctx context.Context, c *Call, r *jsonapi.DeleteRequest) (any, error) {
 	return c.change(ctx, r.Stream, r.Expect, firn.Tombstone{})
 }
 
-func truncateStream(ctx context.Context, c *Call, r *httpapi.TruncateRequest) (any, error) {
+func truncateStream(ctx context.Context, c *Call, r *jsonapi.TruncateRequest) (any, error) {
 	return c.change(ctx, r.Stream, r.Expect, firn.Truncate{Before: r.Before})
 }
 
-func setMetadata(ctx context.Context, c *Call, r *httpapi.MetadataRequest) (any, error) {
+func setMetadata(ctx context.Context, c *Call, r *jsonapi.MetadataRequest) (any, error) {
 	var m firn.Metadata
 	if string(r.Metadata) != "null" {
 		m.Data = jsonline.Compact(nil, r.Metadata)
@@ -80,7 +72,7 @@ func setMetadata(ctx context.Context, c *Call, r *httpapi.MetadataRequest) (any,
 	return c.change(ctx, r.Stream, r.Expect, m)
 }
 
-func checkLimited(l *httpapi.Limits) error {
+func checkLimited(l *jsonapi.Limits) error {
 	if (l.Stream == "") == (l.Category == "") {
 		return invalid("stream is %.64q and category is %.64q; give exactly one of them", l.Stream, l.Category)
 	}
@@ -88,24 +80,24 @@ func checkLimited(l *httpapi.Limits) error {
 }
 
 func getLimits(ctx context.Context, c *Call) (any, error) {
-	l, consistency := httpapi.Limits{Stream: c.Text("stream"), Category: c.Text("category")}, c.Consistency()
+	l, consistency := jsonapi.Limits{Stream: c.Text("stream"), Category: c.Text("category")}, c.Consistency()
 	if err := cmp.Or(c.Err, checkLimited(&l)); err != nil {
 		return nil, err
 	}
 	if l.Stream != "" {
 		info, err := c.Guard.Stream(ctx, l.Stream, firn.Point{}, consistency)
-		l.MaxAge, l.MaxCount = httpapi.Duration(info.MaxAge), info.MaxCount
+		l.MaxAge, l.MaxCount = jsonapi.Duration(info.MaxAge), info.MaxCount
 		return l, err
 	}
 	limits, err := c.Guard.CategoryLimits(ctx, l.Category, consistency)
-	l.MaxAge, l.MaxCount = httpapi.Duration(limits.MaxAge), limits.MaxCount
+	l.MaxAge, l.MaxCount = jsonapi.Duration(limits.MaxAge), limits.MaxCount
 	return l, err
 }
 
-func setLimits(ctx context.Context, c *Call, l *httpapi.Limits) (any, error) {
+func setLimits(ctx context.Context, c *Call, l *jsonapi.Limits) (any, error) {
 	if err := checkLimited(l); err != nil {
 		return nil, err
 	}
 	limits := firn.Limits{Category: l.Category, MaxAge: time.Duration(l.MaxAge), MaxCount: l.MaxCount}
-	return c.change(ctx, cmp.Or(l.Stream, firn.CategoriesStream), httpapi.Expectation{}, limits)
+	return c.change(ctx, cmp.Or(l.Stream, firn.CategoriesStream), jsonapi.Expectation{}, limits)
 }

@@ -1,4 +1,4 @@
-package httpapi
+package jsonapi
 
 import (
 	"encoding/json"

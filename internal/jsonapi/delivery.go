@@ -1,4 +1,4 @@
-package httpapi
+package jsonapi
 
 // Deliveries answers POST /v1/groups/{name}/take.
 type Deliveries struct {

@@ -1,14 +1,14 @@
-package eventjson
+package jsonapi
 
 import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonline"
 )
 
-// Mark adds the members of a subscription's mark: what sort it is, the position
+// AddMark adds the members of a subscription's mark: what sort it is, the position
 // that it speaks of, and the history which that counts in; for a change of life
 // also the stream and which change it was.
-func Mark(o *jsonline.Object, m *firn.Mark) {
+func AddMark(o *jsonline.Object, m *firn.Mark) {
 	o.String("mark", m.Kind.String())
 	o.Uint("at", uint64(m.At))
 	if !m.History.IsZero() {

@@ -1,4 +1,4 @@
-package eventjson
+package jsonapi
 
 import (
 	"encoding/json"
@@ -27,8 +27,8 @@ func Error(err error, more ...jsonline.Member) []byte {
 		o.String("stream", e.Stream)
 	}
 	if e.Conflict != nil {
-		o.JSON("expected", Expectation(e.Conflict.Expected))
-		o.JSON("actual", Expectation(e.Conflict.Actual))
+		o.JSON("expected", ExpectationJSON(e.Conflict.Expected))
+		o.JSON("actual", ExpectationJSON(e.Conflict.Actual))
 		if e.Conflict.Deleted {
 			o.Bool("deleted", true)
 		}
@@ -65,10 +65,48 @@ type FailedCondition struct {
 	ID       firn.ID       `json:"id"`
 }
 
-// Expectation returns a number for an exact revision, else a string.
-func Expectation(e firn.Expectation) []byte {
+// ExpectationJSON returns a number for an exact revision, else a string.
+func ExpectationJSON(e firn.Expectation) []byte {
 	if _, exact := e.Exact(); exact {
 		return []byte(e.String())
 	}
 	return jsonline.AppendString(nil, e.String())
+}
+
+// Problem is an error as a problem document (RFC 9457).
+type Problem struct {
+	Type   string `json:"type"`
+	Title  string `json:"title"`
+	Status int    `json:"status"`
+	Detail string `json:"detail"`
+
+	Kind      string          `json:"kind"`
+	Retry     string          `json:"retry"`
+	Stream    string          `json:"stream,omitempty"`
+	Expected  *Expectation    `json:"expected,omitempty"`
+	Actual    *Expectation    `json:"actual,omitempty"`
+	Deleted   bool            `json:"deleted,omitempty"`
+	Positions []firn.Position `json:"positions,omitempty"`
+	IDs       []firn.ID       `json:"ids,omitempty"`
+
+	Condition *FailedCondition `json:"condition,omitempty"`
+}
+
+// Err returns the error that the document describes.
+func (p *Problem) Err() *firn.Error {
+	e := &firn.Error{Kind: kindNamed(p.Kind), Message: p.Detail, Stream: p.Stream, Positions: p.Positions, IDs: p.IDs}
+	e.Condition = (*firn.ConditionError)(p.Condition)
+	if p.Expected != nil && p.Actual != nil {
+		e.Conflict = &firn.ConflictError{Stream: p.Stream, Expected: p.Expected.Expectation, Actual: p.Actual.Expectation, Deleted: p.Deleted}
+	}
+	return e
+}
+
+func kindNamed(name string) firn.Kind {
+	for kind := range firn.Kind(255) {
+		if kind.String() == name {
+			return kind
+		}
+	}
+	return firn.ErrInternal
 }

@@ -1,4 +1,4 @@
-package httpapi
+package jsonapi
 
 import (
 	"fmt"
@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/eventjson"
 	"github.com/firndb/firn/internal/points"
+	"github.com/firndb/firn/internal/tagjson"
 )
 
 // Expectation is a revision as a number, or "any", "none" or "exists".
 type Expectation struct{ firn.Expectation }
 
-func (e Expectation) MarshalJSON() ([]byte, error) { return eventjson.Expectation(e.Expectation), nil }
+func (e Expectation) MarshalJSON() ([]byte, error) { return ExpectationJSON(e.Expectation), nil }
 
 func (e *Expectation) UnmarshalJSON(text []byte) (err error) {
 	e.Expectation, err = firn.ParseExpectation(strings.Trim(string(text), `"`))
@@ -48,4 +48,15 @@ func (t *Token) UnmarshalText(text []byte) error {
 		return fmt.Errorf("%.60q is not a token; send the token of a delivery unchanged", text)
 	}
 	return nil
+}
+
+// Query is [firn.Match].
+type Query firn.Match
+
+func (q Query) MarshalJSON() ([]byte, error) { return tagjson.Query(firn.Match(q)), nil }
+
+func (q *Query) UnmarshalJSON(text []byte) error {
+	match, err := tagjson.ParseQuery(text)
+	*q = Query(match)
+	return err
 }

@@ -1,4 +1,4 @@
-package httpapi
+package jsonapi
 
 import (
 	"encoding/json"
@@ -61,4 +61,13 @@ type Limits struct {
 // Changed answers a change that is recorded as an event.
 type Changed struct {
 	Position firn.Position `json:"position"`
+}
+
+// StreamOf describes a stream, without its metadata.
+func StreamOf(i *firn.StreamInfo) Stream {
+	return Stream{
+		Stream: i.Name, Category: firn.Category(i.Name), Life: i.State.String(),
+		Revision: i.Revision, FirstRevision: i.FirstRevision, Events: i.Events, Bytes: i.Bytes,
+		FirstTime: i.FirstTime, LastTime: i.LastTime, MaxAge: Duration(i.MaxAge), MaxCount: i.MaxCount,
+	}
 }

@@ -1,4 +1,4 @@
-package httpapi
+package jsonapi
 
 import (
 	"time"
@@ -83,4 +83,21 @@ type LeftSchedule struct {
 // CancelSchedulesRequest is the body of POST /v1/schedules/cancel.
 type CancelSchedulesRequest struct {
 	Prefix string `json:"prefix"`
+}
+
+// ScheduleResultOf describes what an operation on a schedule has answered.
+func ScheduleResultOf(r *firn.ScheduleResult) ScheduleResult {
+	return ScheduleResult{Key: r.Key, State: r.State.String(), Due: r.Due, Position: r.Position, ID: r.ID, Overdue: r.Overdue, Repeated: r.Repeated}
+}
+
+// ScheduleOf describes a schedule.
+func ScheduleOf(s *firn.ScheduleInfo) Schedule {
+	out := Schedule{
+		Key: s.Key, State: s.State.String(), Due: s.Due, Streams: s.Streams, EventCount: s.Events, Position: s.Position, ID: s.ID, Actor: s.Actor,
+		Withheld: s.Withheld,
+	}
+	if s.Reason != nil {
+		out.ReasonKind, out.Reason = s.Reason.Kind.String(), s.Reason.Message
+	}
+	return out
 }
