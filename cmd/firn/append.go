@@ -18,7 +18,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
-	"github.com/firndb/firn/internal/points"
+	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/internal/shell"
 )
 
@@ -90,7 +90,7 @@ they have other ids, always the same, so that copying again appends nothing.`,
 				return err
 			}
 			if o.occurred != "" {
-				at, err := points.Parse("--occurred", o.occurred, false, c.now())
+				at, err := moment.ParsePoint("--occurred", o.occurred, false, c.now())
 				if err == nil && at.Kind() != firn.PointMoment {
 					err = usage("--occurred %s: want a moment, like 2026-03-01T14:32:07Z", o.occurred)
 				}

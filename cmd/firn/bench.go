@@ -18,7 +18,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/local"
-	"github.com/firndb/firn/cmd/firn/internal/measure"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 )
 
@@ -203,7 +202,7 @@ func (o *benchOptions) run(s *session, db store, addrs string) error {
 	if bench.InMemory(o.dir) {
 		fmt.Fprintf(s.err, "firn: %s is in memory: its syncs cost nothing, and the floor says nothing about a disk (--dir takes another directory)\n", o.dir)
 	}
-	o.Usage = func(ctx context.Context) (bench.Usage, error) { return measure.NodesUsage(ctx, db) }
+	o.Usage = func(ctx context.Context) (bench.Usage, error) { return nodesUsage(ctx, db) }
 	if _, err := o.Usage(s.ctx); err != nil {
 		fmt.Fprintf(s.err, "firn: the nodes' CPU, memory and written bytes are left out: %v\n", err)
 		o.Usage = nil
@@ -212,7 +211,7 @@ func (o *benchOptions) run(s *session, db store, addrs string) error {
 	if s.terminalErr {
 		o.Progress = progress.show
 	}
-	report, err := measure.NewReport(o.report)
+	report, err := newBenchReport(o.report)
 	if err != nil {
 		return usage("--report %s: %v", o.report, err)
 	}

@@ -17,7 +17,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/bench"
 	"github.com/firndb/firn/cmd/firn/internal/local"
-	"github.com/firndb/firn/cmd/firn/internal/measure"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/wire"
 )
@@ -60,7 +59,7 @@ func (s benchStore) Stats(_ context.Context, address string) (wire.Stats, error)
 
 func TestBenchUsage(t *testing.T) {
 	t.Parallel()
-	got, err := measure.NodesUsage(t.Context(), benchStore{})
+	got, err := nodesUsage(t.Context(), benchStore{})
 	if want := (bench.Usage{CPU: 10 * time.Microsecond, Memory: 14, Written: 33, Stored: 300}); err != nil || got != want {
 		t.Errorf("got %+v (error: %v), want %+v", got, err, want)
 	}

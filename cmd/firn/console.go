@@ -21,7 +21,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/meter"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
-	"github.com/firndb/firn/cmd/firn/internal/spelling"
 )
 
 // addrDefault is where firn up puts its three nodes.
@@ -161,7 +160,7 @@ func (c *console) connected(cmd *cobra.Command, run func(*session) error) error 
 		defer db.Close()
 		s.patience.Moved() // the client's own time begins with the call, and is to end first
 		s.db = db
-		return importer.ExplainBeforeStore(spelling.Explain(s.ctx, db, s.patience.Explain(run(s))))
+		return importer.ExplainBeforeStore(explainSpelling(s.ctx, db, s.patience.Explain(run(s))))
 	})
 }
 

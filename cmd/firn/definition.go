@@ -14,7 +14,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/textfile"
-	"github.com/firndb/firn/internal/points"
+	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -56,7 +56,7 @@ func newListCommand(c *console, short string, classes ...firn.DefinitionClass) *
 	cmd := &cobra.Command{
 		Use: "list", Short: short, Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			bound, err := points.Parse("--at", at, false, c.now())
+			bound, err := moment.ParsePoint("--at", at, false, c.now())
 			if err != nil {
 				return err
 			}

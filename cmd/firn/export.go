@@ -11,7 +11,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/meter"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/cloudevents"
-	"github.com/firndb/firn/internal/points"
+	"github.com/firndb/firn/internal/moment"
 )
 
 type exportOptions struct {
@@ -64,10 +64,10 @@ func (o *exportOptions) query(c *console) (firn.Query, error) {
 		return q, err
 	}
 	q.Raw, q.Consistency = !o.upcast, o.Consistency()
-	if q.From, err = points.Parse("--from", o.from, q.Stream != "", c.now()); err != nil {
+	if q.From, err = moment.ParsePoint("--from", o.from, q.Stream != "", c.now()); err != nil {
 		return q, err
 	}
-	q.Bound, err = points.Parse("--at", o.at, q.Stream != "", c.now())
+	q.Bound, err = moment.ParsePoint("--at", o.at, q.Stream != "", c.now())
 	return q, err
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
-	"github.com/firndb/firn/internal/points"
+	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/snapshot/history"
 )
@@ -46,10 +46,10 @@ Patch (RFC 6902).`
 		if o.match != nil && o.patch {
 			return usage("--patch follows the state through all events of the stream; leave it out, or --tag and --query")
 		}
-		if o.start, err = points.Parse("--from", o.from, true, c.now()); err != nil {
+		if o.start, err = moment.ParsePoint("--from", o.from, true, c.now()); err != nil {
 			return err
 		}
-		if o.end, err = points.Parse("--at", o.At, true, c.now()); err != nil {
+		if o.end, err = moment.ParsePoint("--at", o.At, true, c.now()); err != nil {
 			return err
 		}
 		return c.connected(cmd, func(s *session) error { return runLog(s, o) })

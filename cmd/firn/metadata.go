@@ -11,7 +11,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/jsonline"
-	"github.com/firndb/firn/internal/points"
+	"github.com/firndb/firn/internal/moment"
 )
 
 type metadataOptions struct {
@@ -93,7 +93,7 @@ func runMetadata(s *session, o metadataOptions) error {
 func (o *metadataOptions) apply(l *firn.Limits) error {
 	if o.maxAge != nil {
 		if l.MaxAge = 0; *o.maxAge != "none" {
-			d, err := points.ParseSpan(*o.maxAge)
+			d, err := moment.ParseSpan(*o.maxAge)
 			if err != nil || d == 0 {
 				return usage("--max-age %q; want a length of time like 36h or 30d, or none", *o.maxAge)
 			}

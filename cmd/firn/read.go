@@ -12,9 +12,8 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
-	"github.com/firndb/firn/cmd/firn/internal/occurrence"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
-	"github.com/firndb/firn/internal/points"
+	"github.com/firndb/firn/internal/moment"
 )
 
 type readOptions struct {
@@ -53,7 +52,7 @@ position and history are the --after and --history for firn append.`,
 			}
 			var wanted func(*firn.Event) bool
 			if o.occurred {
-				if wanted, err = occurrence.Filter(&q); err != nil {
+				if wanted, err = occurredFilter(&q); err != nil {
 					return err
 				}
 			}
@@ -82,10 +81,10 @@ func (o *readOptions) query(c *console) (firn.Query, error) {
 	}
 	q.Limit, q.Backwards, q.Raw, q.System = o.limit, o.backwards, o.raw, o.system
 	q.Consistency = o.Consistency()
-	if q.From, err = points.Parse("--from", o.from, q.Stream != "", c.now()); err != nil {
+	if q.From, err = moment.ParsePoint("--from", o.from, q.Stream != "", c.now()); err != nil {
 		return q, err
 	}
-	if q.Bound, err = points.Parse("--at", o.at, q.Stream != "", c.now()); err != nil {
+	if q.Bound, err = moment.ParsePoint("--at", o.at, q.Stream != "", c.now()); err != nil {
 		return q, err
 	}
 	return q, nil
@@ -212,3 +211,37 @@ func (s *session) noteFault(e *firn.Event) error {
 
 // errStopped ends a loop over events that are no longer needed.
 var errStopped = errors.New("stopped")
+
+// occurredFilter takes the moments out of a query, and returns which events occurred
+// within them. The store finds events only by the time at which they were recorded.
+func occurredFilter(q *firn.Query) (wanted func(*firn.Event) bool, err error) {
+	from, at := q.From, q.Bound
+	if from.Kind() != firn.PointMoment && at.Kind() != firn.PointMoment {
+		return nil, firn.Errorf(firn.ErrInvalid, "--occurred is for --from or --at with a moment, like 2026-03-01; revisions and positions do not need it")
+	}
+	var since, until time.Time
+	if at.Kind() == firn.PointMoment {
+		until, q.Bound = at.Moment(), firn.Point{}
+	}
+	if from.Kind() == firn.PointMoment {
+		q.From = firn.Point{}
+		if !q.Backwards {
+			since = from.Moment()
+		} else if until.IsZero() || from.Moment().Before(until) {
+			until = from.Moment()
+		}
+	}
+	return func(e *firn.Event) bool {
+		when := occurredAt(e)
+		return !when.Before(since) && (until.IsZero() || !when.After(until))
+	}, nil
+}
+
+// occurredAt is when an event occurred, which is when it was recorded unless it
+// says otherwise.
+func occurredAt(e *firn.Event) time.Time {
+	if e.Occurred.IsZero() {
+		return e.Time
+	}
+	return e.Occurred
+}

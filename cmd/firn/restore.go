@@ -9,7 +9,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/diskfs"
-	"github.com/firndb/firn/internal/points"
+	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/server"
 )
 
@@ -70,7 +70,7 @@ func runRestore(s *session, dir string, o *restoreOptions) error {
 	if err != nil {
 		return err
 	}
-	at, err := points.Parse("--at", o.at, false, s.now())
+	at, err := moment.ParsePoint("--at", o.at, false, s.now())
 	if err != nil {
 		return err
 	}

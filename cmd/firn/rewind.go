@@ -6,7 +6,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/jsonapi"
-	"github.com/firndb/firn/internal/points"
+	"github.com/firndb/firn/internal/moment"
 )
 
 func newRewindCommand(c *console) *cobra.Command {
@@ -26,7 +26,7 @@ delivered again, and later ones that it has parked are forgotten.
 			if to == "" {
 				return usage("--to is missing: a position, a moment, start or end")
 			}
-			p, err := points.Parse("--to", to, false, c.now())
+			p, err := moment.ParsePoint("--to", to, false, c.now())
 			if err != nil {
 				return err
 			}

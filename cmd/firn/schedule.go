@@ -11,8 +11,8 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/appendline"
-	"github.com/firndb/firn/internal/deadline"
 	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/moment"
 )
 
 func newScheduleCommand(c *console) *cobra.Command {
@@ -66,7 +66,7 @@ func runScheduleList(s *session, q firn.ScheduleQuery, dueBy string) error {
 	if err != nil {
 		return err
 	}
-	if q.DueBy, err = deadline.ParseDueBy("--due-by", dueBy, status.Now); err != nil {
+	if q.DueBy, err = moment.ParseDueBy("--due-by", dueBy, status.Now); err != nil {
 		return err
 	}
 	if status.Paused {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
-	"github.com/firndb/firn/cmd/firn/internal/occurrence"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 )
 
@@ -67,7 +66,7 @@ func (s *session) byOccurrence(q *firn.StateQuery) error {
 	var later, between uint64 // events that occurred afterwards: since the one found, and before it
 	read := firn.Query{Stream: q.Stream, Raw: true, Consistency: q.Consistency}
 	err := patience.Each(s.patience, s.db.Read(s.ctx, read), func(e *firn.Event) error {
-		if occurrence.Time(e).After(moment) {
+		if occurredAt(e).After(moment) {
 			later++
 			return nil
 		}

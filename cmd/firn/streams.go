@@ -1,9 +1,15 @@
 package main
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
@@ -11,7 +17,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/jsonapi"
-	"github.com/firndb/firn/internal/points"
+	"github.com/firndb/firn/internal/moment"
 )
 
 type streamsOptions struct {
@@ -40,7 +46,7 @@ func newStreamsCommand(c *console) *cobra.Command {
 			if match != nil {
 				q.Match = &match
 			}
-			if q.Bound, err = points.Parse("--at", o.at, false, c.now()); err != nil {
+			if q.Bound, err = moment.ParsePoint("--at", o.at, false, c.now()); err != nil {
 				return err
 			}
 			if err := q.Check(); err != nil {
@@ -99,4 +105,27 @@ func (c *console) completeStreams(cmd *cobra.Command, args []string, typed strin
 		names = append(names, info.Name)
 	}
 	return names, cobra.ShellCompDirectiveNoFileComp
+}
+
+// explainSpelling names the stream that was probably meant where one was not found:
+// é can be one character or two (files from macOS), and both look the same.
+func explainSpelling(ctx context.Context, db firn.Store, err error) error {
+	var missing *firn.Error
+	if !errors.Is(err, firn.ErrNotFound) || !errors.As(err, &missing) {
+		return err
+	}
+	for _, form := range []norm.Form{norm.NFC, norm.NFD} {
+		name := form.String(missing.Stream)
+		if name == missing.Stream {
+			continue
+		}
+		if info, lookErr := db.Stream(ctx, name, firn.Point{}); lookErr != nil || info.State != firn.Live {
+			continue
+		}
+		named := *missing
+		quoted := strings.ReplaceAll(strings.Trim(strconv.QuoteToASCII(name), `"`), "'", `\'`)
+		named.Message += fmt.Sprintf(" (one that looks the same exists, with accents written as other characters: in bash $'%s')", quoted)
+		return &named
+	}
+	return err
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
-	"github.com/firndb/firn/internal/points"
+	"github.com/firndb/firn/internal/moment"
 )
 
 type subscribeOptions struct {
@@ -81,7 +81,7 @@ func (o *subscribeOptions) query(c *console) (firn.Query, error) {
 			return q, usage("--history %v", err)
 		}
 	}
-	if q.From, err = points.Parse("--from", o.from, q.Stream != "", c.now()); err != nil {
+	if q.From, err = moment.ParsePoint("--from", o.from, q.Stream != "", c.now()); err != nil {
 		return q, err
 	}
 	return q, q.CheckSubscribe()

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/deadline"
 	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/internal/tagjson"
 )
 
@@ -66,7 +66,7 @@ func formatSchedule(op *firn.ScheduleOp) []byte {
 	var o jsonline.Object
 	o.String(keyMembers[op.Action], op.Key)
 	if op.Action != firn.ScheduleCancel {
-		o.String("due", deadline.FormatDue(op))
+		o.String("due", moment.FormatDue(op))
 	}
 	if op.Action == firn.ScheduleSet {
 		events, conditions := formatScheduled(op.Writes, nil)

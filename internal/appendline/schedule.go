@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/deadline"
 	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/internal/tagjson"
 )
 
@@ -75,7 +75,7 @@ func parseScheduleMember(m *jsonline.Member, op *firn.ScheduleOp) error {
 	}
 	switch m.Name {
 	case "due":
-		err = deadline.ParseDue("due", text, op)
+		err = moment.ParseDue("due", text, op)
 	case "id":
 		op.ID, err = ParseID(text)
 	case "correlation_id":

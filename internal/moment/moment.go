@@ -1,5 +1,7 @@
-// Package moment reads a date and a time as people and programs write them. Flags, lines
-// and HTTP parameters all use it, so that a spelling that works in one place works in all.
+// Package moment reads times as people and programs write them: moments, points in the log,
+// lengths of time and due times. Flags, lines and HTTP parameters all use it, so that a
+// spelling that works in one place works in all. It does not import time/tzdata, because
+// programs that use package snapshot compile it; the command line and the node do.
 package moment
 
 import (

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/points"
+	"github.com/firndb/firn/internal/moment"
 )
 
 // parsePoint reads a point as the command line takes it, or a time as the
@@ -24,5 +24,5 @@ func parsePoint(text string, oneStream bool) (firn.Point, error) {
 		}
 		text = firnTime(t)
 	}
-	return points.Parse("the value", text, oneStream, time.Now())
+	return moment.ParsePoint("the value", text, oneStream, time.Now())
 }

@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/firndb/firn/internal/points"
+	"github.com/firndb/firn/internal/moment"
 )
 
 // AcceptDays lets every duration flag of a command take days: 7d, 1d12h.
@@ -25,7 +25,7 @@ func AcceptDays(cmd *cobra.Command) {
 type withDays struct{ pflag.Value }
 
 func (v withDays) Set(text string) error {
-	if d, err := points.ParseSpan(text); err == nil {
+	if d, err := moment.ParseSpan(text); err == nil {
 		text = d.String()
 	}
 	return v.Value.Set(text)

@@ -10,7 +10,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/moment"
-	"github.com/firndb/firn/internal/points"
 )
 
 // User has the flags of the commands that change a user.
@@ -106,7 +105,7 @@ func parseEnd(flag, text string, now time.Time) (time.Time, error) {
 			return t, err
 		}
 	}
-	if d, err := points.ParseSpan(text); err == nil {
+	if d, err := moment.ParseSpan(text); err == nil {
 		return now.Add(d), nil
 	}
 	return time.Time{}, firn.Errorf(firn.ErrInvalid, "%s %.80q; want a date (2030-03-01), a moment (2030-03-01T14:00:00Z), a time from now (90d), or never", flag, text)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/lists"
-	"github.com/firndb/firn/internal/points"
+	"github.com/firndb/firn/internal/moment"
 )
 
 // Params parses a request's query. It keeps the first error, so it is enough to
@@ -108,7 +108,7 @@ func (p *Params) Flag(name string) bool {
 }
 
 func (p *Params) Point(name string, oneStream bool) firn.Point {
-	at, err := points.Parse(name, p.Text(name), oneStream, time.Now())
+	at, err := moment.ParsePoint(name, p.Text(name), oneStream, time.Now())
 	if err != nil {
 		p.Fail("%v", err)
 	}
@@ -126,7 +126,7 @@ func (p *Params) Timeout() time.Duration {
 	if text == "" {
 		return timeoutDefault
 	}
-	d, err := points.ParseSpan(text)
+	d, err := moment.ParseSpan(text)
 	if err != nil || d <= 0 || d > TimeoutMax {
 		p.Fail("timeout=%.40s; give a time like 30s, at most %v", text, TimeoutMax)
 	}

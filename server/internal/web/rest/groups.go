@@ -9,7 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonapi"
-	"github.com/firndb/firn/internal/points"
+	"github.com/firndb/firn/internal/moment"
 )
 
 var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}
@@ -67,7 +67,7 @@ func getGroup(ctx context.Context, c *Call) (any, error) {
 }
 
 func createGroup(ctx context.Context, c *Call, r *jsonapi.Group) (any, error) {
-	from, err := points.Parse("from", r.From, r.Stream != "", time.Now())
+	from, err := moment.ParsePoint("from", r.From, r.Stream != "", time.Now())
 	g := firn.Group{
 		Name: r.Name, Stream: r.Stream, Category: r.Category, All: r.All,
 		Types: r.Types, TypePrefixes: r.TypePrefixes, StreamPrefixes: r.StreamPrefixes, From: from, Match: firn.Match(r.Query),
@@ -94,7 +94,7 @@ func deleteGroup(ctx context.Context, c *Call) (any, error) {
 }
 
 func rewindGroup(ctx context.Context, c *Call, r *jsonapi.RewindRequest) (any, error) {
-	to, err := points.Parse("to", r.To, false, time.Now())
+	to, err := moment.ParsePoint("to", r.To, false, time.Now())
 	if err != nil {
 		return nil, err
 	}

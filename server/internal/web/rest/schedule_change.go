@@ -7,8 +7,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/appendline"
-	"github.com/firndb/firn/internal/deadline"
 	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/internal/setagain"
 	"github.com/firndb/firn/internal/tagjson"
 )
@@ -58,7 +58,7 @@ func firstScheduleResult(done firn.Appended, err error) (any, error) {
 
 func retrySchedule(ctx context.Context, c *Call, r *jsonapi.RetryScheduleRequest) (any, error) {
 	op := &firn.ScheduleOp{Key: r.Key}
-	if err := deadline.ParseDue("due", cmp.Or(r.Due, "now"), op); err != nil {
+	if err := moment.ParseDue("due", cmp.Or(r.Due, "now"), op); err != nil {
 		return nil, err
 	}
 	if err := setagain.Retry(ctx, c.Guard, op); err != nil {

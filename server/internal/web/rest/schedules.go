@@ -10,8 +10,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/appendline"
-	"github.com/firndb/firn/internal/deadline"
 	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/moment"
 )
 
 func listSchedules(ctx context.Context, c *Call) (any, error) {
@@ -51,7 +51,7 @@ func (c *Call) scheduleQuery() (q firn.ScheduleQuery, err error) {
 			c.Fail("after=%.40s; send the next of the previous page unchanged", after)
 		}
 	}
-	q.DueBy, err = deadline.ParseDueBy("due-by", c.Text("due-by"), time.Now())
+	q.DueBy, err = moment.ParseDueBy("due-by", c.Text("due-by"), time.Now())
 	return q, cmp.Or(c.Err, err)
 }
 

@@ -1,5 +1,4 @@
-// Package deadline has what the command line and HTTP share about schedules.
-package deadline
+package moment
 
 import (
 	"regexp"
@@ -8,8 +7,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/moment"
-	"github.com/firndb/firn/internal/points"
 )
 
 // ParseDue reads a due time into an operation: a moment, or a length of time, which the
@@ -19,11 +16,11 @@ func ParseDue(name, text string, op *firn.ScheduleOp) error {
 		op.In = &delay
 		return nil
 	}
-	if !moment.HasDate(text) {
+	if !HasDate(text) {
 		return firn.Errorf(firn.ErrInvalid, "%s %.64q is no due time; give a length of time (90s, 2h30m, 14d, 2w; under 292 years), a moment (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), or now", name, text)
 	}
 	var err error
-	op.Due, err = moment.Parse(name, text)
+	op.Due, err = Parse(name, text)
 	return err
 }
 
@@ -68,7 +65,7 @@ func parseDelay(text string) (time.Duration, bool) {
 		days, _ := strconv.Atoi(m[2]) // 0 if there are none
 		text = strconv.Itoa(7*weeks+days) + "d" + m[3]
 	}
-	delay, err := points.ParseSpan(text)
+	delay, err := ParseSpan(text)
 	if past {
 		delay = -delay
 	}

@@ -1,6 +1,4 @@
-// Package points parses points in time and durations as people write them, on
-// the command line and in HTTP queries.
-package points
+package moment
 
 import (
 	"math"
@@ -9,15 +7,14 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/moment"
 )
 
-// Parse reads a point in time: a revision (5), a position (@120), start, end, a
-// moment (see [moment.Parse]) or how long ago
+// ParsePoint reads a point in time: a revision (5), a position (@120), start, end, a
+// moment (see [Parse]) or how long ago
 // (2h30m, 30d). Nothing is the zero point. oneStream says that a bare number is
 // a revision; elsewhere it is a position. name is what the caller has called the
 // point, for the error, an ErrInvalid.
-func Parse(name, text string, oneStream bool, now time.Time) (firn.Point, error) {
+func ParsePoint(name, text string, oneStream bool, now time.Time) (firn.Point, error) {
 	switch text {
 	case "":
 		return firn.Point{}, nil
@@ -40,9 +37,9 @@ func Parse(name, text string, oneStream bool, now time.Time) (firn.Point, error)
 		return firn.Point{}, firn.Errorf(firn.ErrInvalid, "%s %s: a revision is written as the bare number, and only where one stream is read", name, text)
 	}
 	var t time.Time
-	if moment.HasDate(text) {
+	if HasDate(text) {
 		var err error
-		if t, err = moment.Parse(name, text); err != nil {
+		if t, err = Parse(name, text); err != nil {
 			return firn.Point{}, err
 		}
 	} else if ago, err := ParseSpan(strings.TrimPrefix(text, "-")); err == nil {
