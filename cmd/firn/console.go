@@ -18,7 +18,6 @@ import (
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/cmd/firn/internal/importer"
 	"github.com/firndb/firn/cmd/firn/internal/local"
-	"github.com/firndb/firn/cmd/firn/internal/meter"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 )
@@ -183,7 +182,7 @@ func (s *session) confirm(yes bool, question string) error {
 
 // progress returns a function that shows progress on standard error, and calls moved.
 func (s *session) progress(what string, moved func()) func(done, total uint64) {
-	return meter.Show(s.err, s.terminalErr, s.now, what, moved)
+	return output.Progress(s.err, s.terminalErr, s.now, what, moved)
 }
 
 // plural writes a count with its noun.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/cmd/firn/internal/meter"
+	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/dryrun"
 )
@@ -21,7 +21,7 @@ func (s *session) dryRun(run func(dryrun.Store, dryrun.Options) error) error {
 	}
 	o := dryrun.Options{Head: head, Workers: runtime.GOMAXPROCS(0)}
 	if s.terminalErr {
-		bar := meter.NewBar(s.err, "check", 1)
+		bar := output.NewBar(s.err, "check", 1)
 		defer bar.Finish()
 		o.Progress = func(done, total uint64) {
 			bar.ChangeMax64(int64(total))

@@ -8,7 +8,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
-	"github.com/firndb/firn/cmd/firn/internal/meter"
+	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/cloudevents"
 	"github.com/firndb/firn/internal/moment"
@@ -79,7 +79,7 @@ func runExport(s *session, q firn.Query) error {
 		if err != nil {
 			return err
 		}
-		bar := meter.NewBar(s.err, "export", int64(head))
+		bar := output.NewBar(s.err, "export", int64(head))
 		defer bar.Finish()
 		hide = func() { bar.Clear() }
 		show = func(p firn.Position) { bar.Set64(int64(min(p, head))) }

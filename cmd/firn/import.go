@@ -19,7 +19,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/importer/kurrent"
 	"github.com/firndb/firn/cmd/firn/internal/importer/mapping"
 	"github.com/firndb/firn/cmd/firn/internal/importer/postgres"
-	"github.com/firndb/firn/cmd/firn/internal/meter"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/cmd/firn/internal/textfile"
@@ -269,7 +268,7 @@ func (d *importDisplay) progress(done, total int64) {
 		return
 	}
 	if d.bar == nil || total != d.total {
-		d.bar = meter.NewBar(d.err, "import", total)
+		d.bar = output.NewBar(d.err, "import", total)
 	}
 	d.done, d.total = done, total
 	d.bar.Set64(done)

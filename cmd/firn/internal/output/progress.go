@@ -1,5 +1,4 @@
-// Package meter shows the progress of a long command.
-package meter
+package output
 
 import (
 	"fmt"
@@ -13,9 +12,9 @@ import (
 
 const lineEvery = 10 * time.Second
 
-// Show returns a function that shows how far something has come: as a bar
+// Progress returns a function that shows how far something has come: as a bar
 // on a terminal, otherwise as a line from time to time. moved is called each time.
-func Show(w io.Writer, terminal bool, clock func() time.Time, what string, moved func()) func(done, total uint64) {
+func Progress(w io.Writer, terminal bool, clock func() time.Time, what string, moved func()) func(done, total uint64) {
 	if !terminal {
 		shown := clock()
 		return func(done, total uint64) {
