@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -21,22 +22,24 @@ import (
 	"github.com/firndb/firn/server/servertest"
 )
 
-// failoverMax is when a failover counts as not having happened. How long it
-// should take is printed, not asserted: it is the machine's as much as Firn's.
+// failoverMax is when a failover counts as not having happened. How long it should take
+// depends on the machine, so only .ci/long, which runs this test alone, holds the bounds.
 const failoverMax = 2 * time.Minute
 
 // TestFailover measures how long a client waits when its leader is killed,
 // paused, or hangs: from the fault until the first append that was begun after it
 // is acknowledged, by a client with the default options that has used the leader
 // up to then. The nodes are processes. FIRN_FAILOVER says how often each happens.
+// With FIRN_FAILOVER_BOUND=1 it fails if a median or the slowest is over its bound.
 func TestFailover(t *testing.T) {
 	t.Parallel()
 	samples := testenv.Count(t, "FIRN_FAILOVER", 1)
+	bounded := os.Getenv("FIRN_FAILOVER_BOUND") == "1"
 	for _, f := range []failover{
-		{"the leader is killed", "p50 < 1 s, p99 < 2 s", func(p *servertest.Processes, i int) { p.Kill(i) }, nil},
-		{"the leader is paused", "p50 < 1 s, p99 < 2 s", signalled(syscall.SIGSTOP), signalled(syscall.SIGCONT)},
-		{"the leader's disk hangs", "< 6 s", hung(hangDisk), nil},
-		{"the leader's apply hangs", "< 6 s", hung(hangApply), nil},
+		{"the leader is killed", 1500 * time.Millisecond, 3 * time.Second, func(p *servertest.Processes, i int) { p.Kill(i) }, nil},
+		{"the leader is paused", 1500 * time.Millisecond, 3 * time.Second, signalled(syscall.SIGSTOP), signalled(syscall.SIGCONT)},
+		{"the leader's disk hangs", 6 * time.Second, 8 * time.Second, hung(hangDisk), nil},
+		{"the leader's apply hangs", 6 * time.Second, 8 * time.Second, hung(hangApply), nil},
 	} {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
@@ -45,16 +48,20 @@ func TestFailover(t *testing.T) {
 			at := func(part float64) time.Duration {
 				return took[int(math.Ceil(part*float64(len(took))))-1].Round(time.Millisecond)
 			}
-			t.Logf("failover: %s: n %d, p50 %v, p99 %v, max %v; wanted %s", f.name, len(took), at(0.5), at(0.99), at(1), f.wanted)
+			t.Logf("failover: %s: n %d, p50 %v, p99 %v, max %v", f.name, len(took), at(0.5), at(0.99), at(1))
+			if overBound := at(0.5) > f.median || at(1) > f.slowest; bounded && overBound {
+				t.Errorf("failover: %s: want a median of at most %v, and at most %v for the slowest", f.name, f.median, f.slowest)
+			}
 		})
 	}
 }
 
 // failover is one way for a leader to fail.
 type failover struct {
-	name, wanted string
-	strike       func(p *servertest.Processes, leader int)
-	mend         func(p *servertest.Processes, leader int) // nil: its process ends, and is started again
+	name            string
+	median, slowest time.Duration
+	strike          func(p *servertest.Processes, leader int)
+	mend            func(p *servertest.Processes, leader int) // nil: its process ends, and is started again
 }
 
 func signalled(s syscall.Signal) func(*servertest.Processes, int) {

@@ -8,7 +8,13 @@ permissions:
   contents: write
 
 jobs:
+  gate:
+    permissions:
+      contents: read
+    uses: ./.github/workflows/gate.yml
+
   release:
+    needs: gate
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -22,7 +28,6 @@ jobs:
           cache: false
       - name: Install the C compiler for arm64
         run: sudo apt-get update && sudo apt-get install -y gcc-aarch64-linux-gnu libc6-dev-arm64-cross
-      - run: go test ./...
       - name: Build # named targets are never left out
         run: deploy/release {linux,darwin,windows}/{amd64,arm64}
       - name: Check that the package installs and has the tag's version

@@ -1,0 +1,32 @@
+name: gate
+
+on:
+  push:
+    branches: ["**"] # a tag runs it through release.yml
+  pull_request:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  gate:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    # The gate installs PostgreSQL and Chromium with Debian's apt, as root.
+    container:
+      image: golang:1.26.8-bookworm
+      options: --init --shm-size 1g
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the gate compares with the last release
+          persist-credentials: false
+      - name: Install Python and Node.js
+        run: |
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          apt-get update && apt-get install -y --no-install-recommends python3-venv python3-pip
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - run: .ci/run

@@ -1,0 +1,23 @@
+# Short names for what CONTRIBUTING.md describes.
+.PHONY: build test demo lint gate long release
+
+build:
+	go build ./cmd/firn
+
+test:
+	go test ./...
+
+demo:
+	go run ./cmd/firn demo
+
+lint:
+	.ci/run format vet static lint shell
+
+gate:
+	.ci/run
+
+long:
+	.ci/long
+
+release:
+	deploy/release
