@@ -46,8 +46,9 @@ func newScheduleSetCommand(c *console) *cobra.Command {
 		Long: `Set a schedule: one event, or with --stdin the events and conditions of many lines,
 as firn append takes them. It replaces a pending schedule with the same key.
 
---expect and the conditions are judged when it fires. If one does not hold, nothing
-is appended and the schedule is "skipped". A due time in the past fires at once.`,
+Nothing is appended, and the schedule is "skipped", if --expect does not hold at the due
+time, if a condition has had a match since the setting, or if the stream was deleted
+since. A due time in the past fires at once.`,
 		Example: `  firn schedule set order-42/payment --due 14d --stream order-42 --type PaymentOverdue \
       --unless-has OrderPaid
   firn schedule set offer-7/end --due 2027-03-01T09:00:00Z --stdin < events.ndjson`,

@@ -1510,7 +1510,7 @@ components:
         due: {$ref: "#/components/schemas/Due"}
         withheld: {type: boolean, description: Events or conditions that the caller may not read are left out}
         events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}, description: Without `id` and `causation_id`}
-        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: Judged when it fires}
+        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: A match at any time since the setting stops it}
         id: {type: string, format: uuid, description: "Sent again, it changes nothing. Not together with an Idempotency-Key"}
         require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
         correlation_id: {type: string}
@@ -1522,7 +1522,7 @@ components:
         key: {type: string}
         due: {$ref: "#/components/schemas/Due"}
         events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}, description: Without `id` and `causation_id`}
-        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: Judged when it fires}
+        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: A match at any time since the setting stops it}
         id: {type: string, format: uuid, description: "Sent again, it changes nothing. Not together with an Idempotency-Key"}
         require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
         correlation_id: {type: string}
@@ -1609,7 +1609,7 @@ components:
         reason_kind: {$ref: "#/components/schemas/Kind"}
         reason: {type: string, description: Why it was skipped or has failed}
         events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}, description: Without `id` and `causation_id`}
-        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: Judged when it fires}
+        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: A match at any time since the setting stops it}
     SchedulePage:
       type: object
       required: [schedules, next, more]
