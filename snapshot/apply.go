@@ -121,12 +121,9 @@ func (s *valueState) apply(ctx context.Context, e *firn.Event) (any, error) {
 	r := s.fold.rule(e)
 	switch {
 	case r.program != nil:
-		var event any
-		if r.program.Uses("$event") {
-			var err error
-			if event, err = EventValue(e); err != nil {
-				return nil, err
-			}
+		event, err := EventFor(r.program, e)
+		if err != nil {
+			return nil, err
 		}
 		return r.program.Run(ctx, s.value, event)
 	case r.text == ignore:
@@ -181,4 +178,12 @@ func EventValue(e *firn.Event) (any, error) {
 	var o jsonline.Object
 	jsonapi.AddEvent(&o, e)
 	return jq.Decode(o.Bytes())
+}
+
+// EventFor returns the value of $event for one program; nil if it does not use it.
+func EventFor(p *jq.Program, e *firn.Event) (any, error) {
+	if !p.Uses("$event") {
+		return nil, nil
+	}
+	return EventValue(e)
 }
