@@ -21,6 +21,8 @@ const (
 	// TagsDefinition can only be listed. The cluster defines it, under the key of derived
 	// tags, when the upcasters' rules for that key come into force.
 	TagsDefinition DefinitionClass = 8
+
+	ViewDefinition DefinitionClass = 9 // see [Views]
 )
 
 func (c DefinitionClass) String() string {
@@ -37,6 +39,8 @@ func (c DefinitionClass) String() string {
 		return "role"
 	case TagsDefinition:
 		return "tags"
+	case ViewDefinition:
+		return "view"
 	}
 	return "definition"
 }
@@ -52,7 +56,7 @@ type Definition struct {
 	Source   []byte // the text as it was given; empty: this version ended the definition
 }
 
-// Definitions is implemented by stores that keep folds, upcasters, schemas, users
+// Definitions is implemented by stores that keep folds, views, upcasters, schemas, users
 // and roles. When a call returns without an error, the change is synced at a
 // majority.
 type Definitions interface {

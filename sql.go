@@ -1,0 +1,144 @@
+package firn
+
+import (
+	"encoding/json"
+	"math"
+	"reflect"
+	"strconv"
+	"time"
+	"unicode/utf8"
+)
+
+// The limits of one SQL query.
+const (
+	SQLBytesMax       = 64 << 10 // of the statement
+	SQLArgsMax        = 1000
+	SQLAnswerBytesMax = 12 << 20 // of the rows, as JSON
+	SQLTimeMax        = 10 * time.Second
+)
+
+// SQLQuery is a SELECT statement with its arguments.
+type SQLQuery struct {
+	SQL string
+
+	// Args are the values of the parameters ? and ?1, in order. Named are those of :name,
+	// @name and $name, by the name without its first character. A statement uses one or the
+	// other. See [SQLValue] for their types.
+	Args  []any
+	Named map[string]any
+
+	At     Point // a position or a moment; zero: now
+	Strict bool  // refuse to answer from a view with failed rows
+
+	Consistency Consistency
+}
+
+// SQLResult is the answer to a query.
+type SQLResult struct {
+	Columns []Column
+
+	// Rows has a value for each column: nil, int64, float64, string or []byte; or, by the
+	// column's type, bool, time.Time, json.Number for a decimal, or json.RawMessage.
+	Rows [][]any
+
+	Position Position   // at which all tables were read
+	Views    []ViewUsed // sorted by name
+}
+
+// ViewUsed names a view from which a query was answered.
+type ViewUsed struct {
+	Name    string
+	Version uint64 // of its definition
+	Failed  uint64 // rows that are missing at the answer's position, because they have failed
+}
+
+// Column is a column of a view or of an answer.
+type Column struct {
+	Name string
+	Type ColumnType // in an answer, "" if the column is computed and its values have no one type
+}
+
+// ColumnType is the type of a column, as a view's definition names it.
+type ColumnType string
+
+// The types of columns.
+const (
+	TextColumn    ColumnType = "text"
+	IntegerColumn ColumnType = "integer"
+	RealColumn    ColumnType = "real"
+	DecimalColumn ColumnType = "decimal"
+	BooleanColumn ColumnType = "boolean"
+	TimeColumn    ColumnType = "time"
+	JSONColumn    ColumnType = "json"
+	BlobColumn    ColumnType = "blob" // only in answers
+)
+
+// Check returns an error if the query itself is invalid. It does not parse the statement.
+func (q *SQLQuery) Check() error {
+	switch args := len(q.Args) + len(q.Named); {
+	case len(q.SQL) > SQLBytesMax:
+		return Errorf(ErrTooLarge, "the statement has %d bytes; at most %d are allowed, pass values as arguments", len(q.SQL), SQLBytesMax)
+	case !utf8.ValidString(q.SQL):
+		return Errorf(ErrInvalid, "the statement %.64q is not UTF-8", q.SQL)
+	case args > SQLArgsMax:
+		return Errorf(ErrTooLarge, "the query has %d arguments; at most %d are allowed, pass a list as one JSON array and use json_each", args, SQLArgsMax)
+	case len(q.Args) > 0 && len(q.Named) > 0:
+		return Errorf(ErrInvalid, "the query has arguments by place and by name; use one kind")
+	case q.At.kind == PointRevision:
+		return Errorf(ErrInvalid, "a revision is a place in one stream; ask as of a position or a moment")
+	}
+	for i, arg := range q.Args {
+		if _, err := SQLValue(arg); err != nil {
+			return Errorf(ErrInvalid, "argument %d: %v", i+1, err)
+		}
+	}
+	for name, arg := range q.Named {
+		if _, err := SQLValue(arg); err != nil {
+			return Errorf(ErrInvalid, "the argument %.64q: %v", name, err)
+		}
+	}
+	return nil
+}
+
+// SQLTimeLayout is how times are written in SQL: in UTC, and with a fixed width.
+const SQLTimeLayout = "2006-01-02T15:04:05.000000Z"
+
+// SQLValue returns an argument as the statement sees it: nil, int64, float64, string or
+// []byte. It takes these, and booleans, numbers and strings of any type, json.Number,
+// json.RawMessage, time.Time and [ID].
+func SQLValue(arg any) (any, error) {
+	switch arg := arg.(type) {
+	case nil, []byte:
+		return arg, nil
+	case time.Time:
+		return arg.UTC().Format(SQLTimeLayout), nil
+	case ID:
+		return arg.String(), nil
+	case json.RawMessage:
+		return string(arg), nil
+	case json.Number:
+		if n, err := arg.Int64(); err == nil {
+			return n, nil
+		}
+		f, err := strconv.ParseFloat(string(arg), 64)
+		if err != nil {
+			return nil, Errorf(ErrInvalid, "%.64q is no number that SQL can hold; pass it as text", arg)
+		}
+		return SQLValue(f)
+	}
+	switch v := reflect.ValueOf(arg); {
+	case v.Kind() == reflect.String:
+		return v.String(), nil
+	case v.Kind() == reflect.Bool && v.Bool():
+		return int64(1), nil
+	case v.Kind() == reflect.Bool:
+		return int64(0), nil
+	case v.CanInt():
+		return v.Int(), nil
+	case v.CanUint() && v.Uint() <= math.MaxInt64:
+		return int64(v.Uint()), nil
+	case v.CanFloat() && !math.IsNaN(v.Float()) && !math.IsInf(v.Float(), 0):
+		return v.Float(), nil
+	}
+	return nil, Errorf(ErrInvalid, "SQL cannot hold this %T; pass nil, a boolean, a finite number of 64 bits, a string, bytes or a time", arg)
+}
