@@ -9,7 +9,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/cloudevents"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/internal/rawjson"
 )
@@ -170,20 +169,4 @@ func (s *valueState) JSON() ([]byte, error) {
 		return nil, tooLarge(s.fold.name, len(text))
 	}
 	return text, nil
-}
-
-// EventValue returns an event in the form in which programs see it as $event:
-// as `firn read -o json` prints it.
-func EventValue(e *firn.Event) (any, error) {
-	var o jsonline.Object
-	jsonapi.AddEvent(&o, e)
-	return jq.Decode(o.Bytes())
-}
-
-// EventFor returns the value of $event for one program; nil if it does not use it.
-func EventFor(p *jq.Program, e *firn.Event) (any, error) {
-	if !p.Uses("$event") {
-		return nil, nil
-	}
-	return EventValue(e)
 }

@@ -18,6 +18,7 @@ import (
 // instruction, which is where steps are counted.
 type machine struct {
 	code     *gojq.Code
+	shortcut shortcut
 	patterns map[patternKey]*pattern
 
 	// of one run
@@ -33,7 +34,7 @@ var closed = make(chan struct{})
 func init() { close(closed) }
 
 func newMachine(p *Program) (*machine, error) {
-	m := &machine{patterns: map[patternKey]*pattern{}}
+	m := &machine{shortcut: p.shortcut, patterns: map[patternKey]*pattern{}}
 	code, err := gojq.Compile(p.query, append(m.functions(), gojq.WithVariables(p.variables))...)
 	m.code = code
 	return m, err
@@ -52,6 +53,14 @@ func (m *machine) run(ctx context.Context, input any, values []any, finish finis
 	defer func() { m.ctx = nil }()
 	if err := ctx.Err(); err != nil {
 		return nil, err
+	}
+	if m.shortcut != nil {
+		if result, ok := m.shortcut(m, input, values); ok {
+			if result, err := finish(m, result); err == nil {
+				return result, nil
+			}
+		}
+		m.steps, m.stopped = StepsMax, nil
 	}
 	outputs := m.code.RunWithContext(m, input, values...)
 	result, ok := outputs.Next()

@@ -25,6 +25,8 @@ type Program struct {
 	query     *gojq.Query // rewritten
 	variables []string
 	uses      map[string]bool
+	reach     map[string]*Reach // by variable
+	shortcut  shortcut          // nil if it has none
 
 	machines sync.Pool // of *machine: a gojq.Code is run by one goroutine at a time, see machine
 }
@@ -45,7 +47,11 @@ func Compile(text string, variables ...string) (*Program, error) {
 		}
 		return nil, p.invalid(err)
 	}
-	r := rewriter{uses: map[string]bool{}}
+	p.shortcut, p.reach = shorten(query, variables), map[string]*Reach{}
+	for _, name := range variables {
+		p.reach[name] = &Reach{}
+	}
+	r := rewriter{uses: map[string]bool{}, reach: p.reach}
 	if err := r.program(query); err != nil {
 		return nil, p.invalid(err)
 	}
@@ -64,6 +70,10 @@ func (p *Program) String() string { return p.text }
 // Uses reports whether the expression mentions a variable. Where it does not,
 // any value may be given for it.
 func (p *Program) Uses(variable string) bool { return p.uses[variable] }
+
+// Reach returns the part of a variable's value that the expression can see. It must not
+// be changed. It is nil for a name that Compile was not given.
+func (p *Program) Reach(variable string) *Reach { return p.reach[variable] }
 
 // Run runs the program on an input, with a value for each variable, and returns
 // its one result; none and several are errors. The error is an ErrProgram that

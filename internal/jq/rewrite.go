@@ -28,6 +28,8 @@ type rewriter struct {
 	uses    map[string]bool // names of variables, and of functions with __, by name/arity
 	parts   int             // of the function being rewritten, without those within it
 	depth   int
+	reach   map[string]*Reach // of the program's variables
+	inPath  bool              // the part being rewritten may be evaluated as a path
 }
 
 //go:embed prelude.jq
@@ -130,7 +132,9 @@ var operators = map[gojq.Operator]string{
 }
 
 func (r *rewriter) operator(q *gojq.Query, name string) error {
+	restore := r.path(r.inPath || takesPath[name])
 	left, err := r.closure(q.Left)
+	restore()
 	if err != nil {
 		return err
 	}
@@ -183,6 +187,7 @@ func (r *rewriter) def(def *gojq.FuncDef) error {
 	if !r.prelude && strings.HasPrefix(def.Name, "_") {
 		return fmt.Errorf("the function %s: names that begin with _ are the library's", def.Name)
 	}
+	defer r.path(true)()                                          // it may be called in one
 	r.scope = append(r.scope, signature(def.Name, len(def.Args))) // it may call itself
 	n, before := len(r.scope), r.parts
 	r.parts = 0

@@ -16,6 +16,9 @@ func (r *rewriter) term(t **gojq.Term) error {
 	defer func() { r.depth-- }()
 	suffixes := (*t).SuffixList
 	(*t).SuffixList = nil
+	if (*t).Type == gojq.TermTypeFunc {
+		r.reached((*t).Func.Name, suffixes)
+	}
 	if err := r.bare(t); err != nil {
 		return err
 	}
@@ -107,6 +110,7 @@ func (r *rewriter) loop(patterns []*gojq.Pattern, queries ...*gojq.Query) error 
 
 // index rewrites .a, .["a"], .[e] and .[e:e].
 func (r *rewriter) index(x *gojq.Index) (err error) {
+	defer r.path(false)() // gojq computes a key as a value, also in a path
 	if x.Str != nil && x.Str.Queries != nil {
 		x.Str, x.Start = nil, &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeString, Str: x.Str}}
 	}
@@ -136,6 +140,7 @@ func (r *rewriter) object(o *gojq.Object) error {
 	for _, kv := range o.KeyVals {
 		r.parts++
 		if strings.HasPrefix(kv.Key, "$") {
+			r.reached(kv.Key, nil)
 			if err := r.variable(kv.Key); err != nil {
 				return err
 			}
@@ -212,12 +217,18 @@ func (r *rewriter) function(t **gojq.Term) (err error) {
 	if strings.HasPrefix(f.Name, "$") {
 		return r.variable(f.Name)
 	}
+	called := signature(f.Name, len(f.Args))
+	switch {
+	case takesPath[f.Name] || slices.Contains(r.scope, called):
+		defer r.path(true)()
+	case f.Name == "select": // gojq computes a condition as a value, also in a path
+		defer r.path(false)()
+	}
 	for i, arg := range f.Args {
 		if f.Args[i], err = r.closure(arg); err != nil {
 			return err
 		}
 	}
-	called := signature(f.Name, len(f.Args))
 	if r.prelude {
 		r.uses[called] = true
 		return nil

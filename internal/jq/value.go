@@ -1,42 +1,18 @@
 package jq
 
 import (
-	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"math/big"
 	"slices"
+	"strconv"
 	"unicode/utf8"
 
 	"github.com/itchyny/gojq"
 
 	"github.com/firndb/firn"
 )
-
-// Decode reads one JSON value for a program. Numbers stay as they are written.
-// The error is an ErrInvalid where it is not JSON in UTF-8, and an ErrTooLarge
-// where it is larger or deeper than a program may look at.
-func Decode(text []byte) (any, error) {
-	if !utf8.Valid(text) {
-		return nil, firn.Errorf(firn.ErrInvalid, "the text is not UTF-8")
-	}
-	d := json.NewDecoder(bytes.NewReader(text))
-	d.UseNumber()
-	var v any
-	err := d.Decode(&v)
-	if err == nil {
-		if _, more := d.Token(); !errors.Is(more, io.EOF) {
-			err = errors.New("there is more behind the value")
-		}
-	}
-	if err != nil {
-		return nil, firn.Errorf(firn.ErrInvalid, "the text is not JSON: %v", err)
-	}
-	return v, Check(v)
-}
 
 // Check holds a value against the limits of what a program may look at. The
 // error is an ErrTooLarge.
@@ -65,8 +41,11 @@ func settle(v any, depth int) (any, error) {
 	if depth > DepthMax {
 		return nil, fmt.Errorf("a result nested deeper than %d", DepthMax)
 	}
+	given := v
 	switch v := v.(type) {
-	case int, *big.Int:
+	case int:
+		return json.Number(strconv.Itoa(v)), nil
+	case *big.Int:
 		return json.Number(Encode(v)), nil
 	case float64:
 		if v != v {
@@ -74,7 +53,9 @@ func settle(v any, depth int) (any, error) {
 		}
 		return json.Number(Encode(v)), nil
 	case string:
-		return settledText(v), nil
+		if !utf8.ValidString(v) {
+			return settledText(v), nil
+		}
 	case []any:
 		copied := false
 		for i, child := range v {
@@ -93,7 +74,7 @@ func settle(v any, depth int) (any, error) {
 	case map[string]any:
 		return settledObject(v, depth)
 	}
-	return v, nil
+	return given, nil
 }
 
 func settledObject(v map[string]any, depth int) (any, error) {

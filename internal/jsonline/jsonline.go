@@ -77,11 +77,16 @@ func (o *Object) Time(name string, value time.Time) {
 		return
 	}
 	o.name(name)
+	o.b = append(appendTime(append(o.b, '"'), value), '"')
+}
+
+func appendTime(dst []byte, t time.Time) []byte {
 	// Package time writes RFC 3339 much faster than other layouts.
-	o.b = value.UTC().AppendFormat(append(o.b, '"'), time.RFC3339)
-	zone := len(o.b) - 1
-	o.b = append(strconv.AppendInt(o.b[:zone], int64(1e6+value.Nanosecond()/1e3), 10), 'Z', '"')
-	o.b[zone] = '.' // in place of the 1 that kept the leading zeros
+	dst = t.UTC().AppendFormat(dst, time.RFC3339)
+	zone := len(dst) - 1
+	dst = append(strconv.AppendInt(dst[:zone], int64(1e6+t.Nanosecond()/1e3), 10), 'Z')
+	dst[zone] = '.' // in place of the 1 that kept the leading zeros
+	return dst
 }
 
 // UUID adds 16 bytes in the canonical form of a UUID, without making a string of them first.
@@ -151,7 +156,7 @@ func (o *Object) TryJSON(name string, value []byte) bool {
 
 // FormatTime writes a time in UTC with its microseconds, so that times sort as
 // text does.
-func FormatTime(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000000Z") }
+func FormatTime(t time.Time) string { return string(appendTime(make([]byte, 0, 32), t)) }
 
 // plain says which bytes need no closer look in a string.
 var plain = func() (is [256]bool) {

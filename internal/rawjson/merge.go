@@ -40,7 +40,7 @@ func (c *container) mergeText(b []byte) bool {
 			i++
 		}
 		s := span{name: i, value: textEnd(b, i) + 1}
-		s.end = valueEnd(b, s.value)
+		s.end = ValueEnd(b, s.value)
 		name := b[s.name : s.value-1]
 		if n == len(all) || bytes.IndexByte(name, '\\') >= 0 {
 			return false

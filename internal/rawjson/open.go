@@ -10,9 +10,9 @@ func textEnd(b []byte, i int) int {
 	return i + 1
 }
 
-// valueEnd returns where the value that begins at i ends, in valid and compact
+// ValueEnd returns where the value that begins at i ends, in valid and compact
 // JSON.
-func valueEnd(b []byte, i int) int {
+func ValueEnd(b []byte, i int) int {
 	depth := 0
 	for {
 		switch b[i] {
@@ -67,7 +67,7 @@ func (c *container) read(b []byte) {
 	for i := 1; b[i-1] != '}'; i++ { // b[i-1] is the brace or comma before
 		end := textEnd(b, i)
 		name := nameOf(b[i:end:end])
-		i = valueEnd(b, end+1)
+		i = ValueEnd(b, end+1)
 		c.add(name, Value{raw: b[end+1 : i : i]})
 	}
 }
@@ -88,7 +88,7 @@ func (v *Value) array() *container {
 	if b[1] != ']' {
 		for i := 1; b[i-1] != ']'; i++ {
 			start := i
-			i = valueEnd(b, start)
+			i = ValueEnd(b, start)
 			c.items = append(c.items, Value{raw: b[start:i:i]})
 		}
 	}

@@ -35,7 +35,7 @@ func (c *Condition) holds(ctx context.Context, revision uint64, state any, event
 		if err != nil {
 			return false, err
 		}
-		if value, err = snapshot.EventValue(&e); err != nil {
+		if value, err = snapshot.EventFor(c.program, &e); err != nil {
 			return false, err
 		}
 	}
