@@ -1,0 +1,104 @@
+package jsonapi
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"math"
+	"strconv"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jsonline"
+)
+
+// AppendSQLResult appends the answer to a query as an object, on one line.
+func AppendSQLResult(dst []byte, r *firn.SQLResult) []byte {
+	dst = appendList(append(dst, `{"columns":`...), r.Columns, func(dst []byte, c firn.Column) []byte {
+		return jsonline.AppendString(dst, c.Name)
+	})
+	dst = appendList(append(dst, `,"types":`...), r.Columns, func(dst []byte, c firn.Column) []byte {
+		if c.Type == "" {
+			return append(dst, "null"...)
+		}
+		return jsonline.AppendString(dst, string(c.Type))
+	})
+	dst = appendList(append(dst, `,"rows":`...), r.Rows, func(dst []byte, row []any) []byte {
+		return appendList(dst, row, AppendSQLValue)
+	})
+	dst = fmt.Appendf(dst, `,"position":%d,"views":{`, uint64(r.Position))
+	for i, v := range r.Views {
+		if i > 0 {
+			dst = append(dst, ',')
+		}
+		dst = fmt.Appendf(jsonline.AppendString(dst, v.Name), `:{"version":%d,"failed":%d}`, v.Version, v.Failed)
+	}
+	return append(dst, "}}"...)
+}
+
+func appendList[T any](dst []byte, all []T, appendOne func([]byte, T) []byte) []byte {
+	dst = append(dst, '[')
+	for i, one := range all {
+		if i > 0 {
+			dst = append(dst, ',')
+		}
+		dst = appendOne(dst, one)
+	}
+	return append(dst, ']')
+}
+
+// AppendSQLValue appends a value of [firn.SQLResult.Rows] as JSON, on one line. Integers and
+// decimals keep all their digits. A blob is a string in base64.
+func AppendSQLValue(dst []byte, value any) []byte {
+	switch v := value.(type) {
+	case nil:
+		return append(dst, "null"...)
+	case bool:
+		return strconv.AppendBool(dst, v)
+	case int64:
+		return strconv.AppendInt(dst, v, 10)
+	case float64:
+		return appendReal(dst, v)
+	case string:
+		return jsonline.AppendString(dst, v)
+	case time.Time:
+		return jsonline.AppendString(dst, jsonline.FormatTime(v))
+	case []byte:
+		return append(base64.StdEncoding.AppendEncode(append(dst, '"'), v), '"')
+	case json.Number:
+		return appendJSON(dst, []byte(v))
+	case json.RawMessage:
+		return appendJSON(dst, v)
+	}
+	return jsonline.AppendString(dst, fmt.Sprint(value))
+}
+
+// appendJSON appends text that should be JSON. If it is not, it becomes a string: a compound
+// SELECT can put any value into a column of any type.
+func appendJSON(dst, text []byte) []byte {
+	if !jsonline.Valid(text) {
+		return jsonline.AppendString(dst, string(text))
+	}
+	return jsonline.Compact(dst, text)
+}
+
+// appendReal writes a point or an exponent, so that a real never looks like an integer. JSON has
+// no infinite numbers, so these are strings that Python's float and JavaScript's Number read.
+func appendReal(dst []byte, f float64) []byte {
+	switch size := math.Abs(f); {
+	case math.IsNaN(f): // SQLite has NULL for it
+		return append(dst, "null"...)
+	case math.IsInf(f, 1):
+		return append(dst, `"Infinity"`...)
+	case math.IsInf(f, -1):
+		return append(dst, `"-Infinity"`...)
+	case size != 0 && (size < 1e-6 || size >= 1e21):
+		return strconv.AppendFloat(dst, f, 'e', -1, 64)
+	}
+	start := len(dst)
+	if dst = strconv.AppendFloat(dst, f, 'f', -1, 64); bytes.IndexByte(dst[start:], '.') < 0 {
+		dst = append(dst, ".0"...)
+	}
+	return dst
+}
