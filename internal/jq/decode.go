@@ -156,6 +156,6 @@ func unquoted(quoted []byte) []byte {
 		return quoted[1 : len(quoted)-1]
 	}
 	var s string
-	json.Unmarshal(quoted, &s) // it is valid
+	_ = json.Unmarshal(quoted, &s) // it is valid
 	return []byte(s)
 }

@@ -23,6 +23,7 @@ const partSteps = 200
 type shortener struct {
 	variables []string
 	parts     int
+	forks     int  // how many of the parts are if, and, or, or //
 	failed    bool // the expression has a part without a shortcut
 }
 
@@ -56,18 +57,38 @@ func (s *shortener) query(q *gojq.Query) shortcut {
 	}
 	switch q.Op {
 	case gojq.OpPipe:
-		return piped(s.query(q.Left), s.query(q.Right))
+		return s.pipe(q.Left, q.Right)
 	case gojq.OpAssign:
 		return updated(s.place(q.Left), s.query(q.Right), func(_ *machine, _, r any) (any, bool) { return r, true })
 	case gojq.OpUpdateAdd:
 		return updated(s.place(q.Left), s.query(q.Right), (*machine).plus)
 	case gojq.OpUpdateSub:
 		return updated(s.place(q.Left), s.query(q.Right), (*machine).minus)
+	case gojq.OpAnd, gojq.OpOr, gojq.OpAlt:
+		s.forks++
 	}
 	if op := operations[q.Op]; op != nil {
 		return combined(s.query(q.Left), s.query(q.Right), op)
 	}
 	return s.none()
+}
+
+// pipe avoids a fault of gojq's optimizeCodeOps: if a branch is followed by something that
+// ignores its input, a value can stay on the stack, and ((true or false) | 1) + 2 adds true.
+// Results must not change within a Version, so only an update or an if may follow a branch here.
+func (s *shortener) pipe(left, right *gojq.Query) shortcut {
+	before := s.forks
+	first := s.query(left)
+	next := right
+	if next.Op == gojq.OpPipe {
+		next = next.Left
+	}
+	isUpdate := takesPath[operators[next.Op]]
+	isIf := next.Term != nil && next.Term.Type == gojq.TermTypeIf
+	if s.forks > before && !isUpdate && !isIf {
+		return s.none()
+	}
+	return piped(first, s.query(right))
 }
 
 // term returns the shortcut for a term without its keys.
@@ -107,6 +128,7 @@ func (s *shortener) term(t *gojq.Term) shortcut {
 }
 
 func (s *shortener) branches(e *gojq.If) shortcut {
+	s.forks++
 	rest := shortcut(identity)
 	if e.Else != nil {
 		rest = s.query(e.Else)

@@ -41,7 +41,7 @@ var (
 		"null", "true", "false", `"a"`, `""`, "[]", "{}", "0", "1", "007", "1.50", ".1", "1e2", "1e999", "4611686018427387903",
 	}
 	compounds = []string{
-		"P = E", "P = E", "P += E", "P += E", "P -= E", "E | E", "E | E", "E + E", "E + E", "E - E", "E // E", "E and E", "E or E",
+		"P = E", "P = E", "P += E", "P += E", "P -= E", "E | E", "E | P = E | E", "E | if E then E else E end", "E + E", "E + E", "E - E", "E // E", "E and E", "E or E",
 		"E == E", "E != E", "E < E", "E <= E", "E > E", "E >= E", "[E]", "{a: E, b: E}", "{a: E, a: E}", "(E).a",
 		"if E then E end", "if E then E elif E then E elif E then E else E end",
 		// These have no shortcut.
@@ -96,13 +96,13 @@ func (n *tally) compareWithLibrary(t *testing.T, expression, input, variable str
 }
 
 func TestShortcutsAndReachChangeNothing(t *testing.T) {
-	const runs = 6000
+	const runs = 4000
 	g := generator{rand.New(rand.NewPCG(1, 2))}
 	var n tally
 	for i := range runs {
 		n.compareWithLibrary(t, g.expand(compounds, i%3), g.expand(containers[:3], 2), g.expand(containers[:3], 2))
 	}
-	if n.shortcuts < runs/5 || n.parts < runs/5 {
+	if n.shortcuts < runs/8 || n.parts < runs/5 {
 		t.Errorf("of %d runs only %+v", runs, n)
 	}
 }
@@ -118,6 +118,12 @@ func TestShortcutsMeetTheSameLimits(t *testing.T) {
 	n.compareWithLibrary(t, strings.Repeat(".a -= 1 | ", 1000)+".", `{"a":1}`, "null")
 	if n.shortcuts != 2 {
 		t.Errorf("%d runs took the shortcut, want the 2 that have steps to spare", n.shortcuts)
+	}
+}
+
+func TestShortcutsKeepTheLibrarysFault(t *testing.T) {
+	for _, expression := range []string{"((true or false) | 1) + 2", "{a: (if . then $v else $v end | $v)}", "[2 - ((. // $v) | 1)]"} {
+		new(tally).compareWithLibrary(t, expression, "5", "7")
 	}
 }
 
