@@ -15,6 +15,8 @@ import (
 func (a *applier) define(micros int64, item *command.Define) (command.Result, error) {
 	name := string(item.Name)
 	switch err := keys.CheckDefinition(item.Class, name, item.Body); {
+	case a.version < command.VersionViews && (item.Class == 0 || item.Class >= command.ClassView): // as earlier releases answer
+		return command.Result{}, firn.Errorf(firn.ErrInvalid, "a definition of class %d; the classes are 1 to %d", item.Class, command.ClassTags)
 	case err != nil:
 		return command.Result{}, err
 	case item.ID.IsZero():

@@ -54,6 +54,9 @@ type Config struct {
 	// user.
 	RequireUsers bool
 
+	// NoViews keeps no rows of views on this node, which then answers no SQL.
+	NoViews bool
+
 	// Audit records sign-ins, refusals and reads by admins in [firn.AuditStream].
 	Audit bool
 	// AdminToken makes every caller that presents it to this node an admin,

@@ -21,6 +21,7 @@ import (
 //	ballast     64 MiB without content, removed at each start so that a node can start on a full disk
 //	engine/     the events (package engine)
 //	raft/       the Raft log (package raftlog); raft.draft/ and raft.new/ will replace it (renew.go)
+//	views/      the rows of views, which are derived from the events (package views)
 //	damage      a description of known damage to the store, until it is repaired
 //	outbox/     images that are being sent to other nodes, and data that is being checked for damage
 const (
@@ -33,6 +34,7 @@ const (
 	engineDir    = "engine"
 	raftDir      = "raft"
 	outboxDir    = "outbox"
+	viewsDir     = "views"
 
 	draftSuffix = ".new" // suffix of a file that is being written
 

@@ -24,8 +24,14 @@ type EmbedOptions struct {
 // Embedded is a node in the caller's process, without ports.
 type Embedded struct {
 	Store
+	embeddedViews
 	node *Node
 }
+
+// embeddedViews gives an Embedded the methods of [firn.Views], one of which has that name.
+type embeddedViews = firn.Views
+
+var _ firn.Views = (*Embedded)(nil)
 
 // embeddedID is the id of the only member of an embedded node's cluster.
 const embeddedID = "embedded"
@@ -64,7 +70,7 @@ func Embed(dir string, o EmbedOptions) (*Embedded, error) {
 	for begun := time.Now(); !n.isNewest() && time.Since(begun) < time.Second; {
 		time.Sleep(time.Millisecond)
 	}
-	return &Embedded{n.Store(), n}, nil
+	return &Embedded{n.Store(), n.Views(), n}, nil
 }
 
 // isNewest reports whether the cluster has the newest version that this node

@@ -37,6 +37,7 @@ func (n *Node) figures() (metrics.Figures, bool) {
 	f.ScavengeLayersLeft = stats.LayersToSweep
 	f.Caches = caches(&stats)
 	f.Groups = n.groups()
+	f.Views = n.service.ViewStatus()
 	if f.Schedules, err = r.engine.ScheduleStatus(); err != nil {
 		return metrics.Figures{}, false
 	}

@@ -183,6 +183,10 @@ func (n *Node) purgeFiles(ctx context.Context, r *replica, through firn.Position
 	if err := r.engine.Purge(ctx); err != nil {
 		return err
 	}
+	say(replication.Purging{Left: "it rewrites the rows of its views"})
+	if err := n.service.PurgeViews(ctx, through); err != nil {
+		return err
+	}
 	say(replication.Purging{Left: "a backup or a new node is still reading a copy of its store"})
 	if err := n.awaitCopies(ctx); err != nil {
 		return err

@@ -88,6 +88,9 @@ func (h host) Verify(ctx context.Context, progress func(done, total uint64)) (wi
 	if err == nil && len(out.Faults) == 0 {
 		out.Faults, err = h.service.VerifySnapshots(ctx, r.engine, func() { progress(report.Events, report.Events) })
 	}
+	if err == nil && len(out.Faults) == 0 {
+		out.Faults, err = h.verifyViews(ctx)
+	}
 	return out, err
 }
 

@@ -32,7 +32,7 @@ func (h host) Warnings() (all []string) {
 		all = append(all, fmt.Sprintf("rules for tags wait for nodes that are down (%s): queries and conditions with their keys are refused until these are back or removed; see firn upcaster tags",
 			strings.Join(down, ", ")))
 	}
-	return all
+	return append(all, h.viewWarnings()...)
 }
 
 func stuckWarning(n replication.NodeStatus) string {

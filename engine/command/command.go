@@ -60,6 +60,7 @@ const (
 	VersionForks       = Version4 // a new history records where it left the one before
 	VersionNarrowed    = Version4 // a condition may name a stream, a category or a prefix
 	VersionHiddenCount = Version4 // a group stores how many events were hidden before it handled them
+	VersionViews       = Version4 // there are definitions of ClassView
 
 	// VersionDeadlines: deletes and matches since its setting stop a schedule, and the
 	// repetition of an operation on a schedule must have the same content.

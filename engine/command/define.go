@@ -40,9 +40,11 @@ const (
 	ClassRole    Class = 6
 	ClassRemoval Class = 7 // named after a node that was removed from the cluster
 	ClassTags    Class = 8 // named after the key of derived tags whose rules are in force
+
+	ClassView Class = 9 // since VersionViews
 )
 
-var classNames = [...]string{ClassGroup: "group", ClassFold: "fold", ClassUpcaster: "upcaster", ClassSchema: "schema", ClassUser: "user", ClassRole: "role", ClassRemoval: "removal", ClassTags: "tags"}
+var classNames = [...]string{ClassGroup: "group", ClassFold: "fold", ClassUpcaster: "upcaster", ClassSchema: "schema", ClassUser: "user", ClassRole: "role", ClassRemoval: "removal", ClassTags: "tags", ClassView: "view"}
 
 // Classes returns all classes, in order of number.
 func Classes() []Class {

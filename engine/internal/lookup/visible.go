@@ -20,6 +20,8 @@ type Status struct {
 	First uint64        // the first visible revision; equal to next if none is visible
 	Life  *keys.Life    // the state of life as of the bound; nil: none was recorded yet
 
+	MaxAge uint64 // the stream's own, or else its category's, in µs; 0: none
+
 	newest *keys.Life // the newest state of life, even if it is later than the bound
 }
 
@@ -57,17 +59,20 @@ func (l *Reader) firstVisible(stream string, b Bound) (uint64, error) {
 	if b.WithDeleted {
 		return l.firstRecoverable(stream)
 	}
-	limited, err := l.limitedByCategory(stream)
-	if err != nil {
+	if whole, err := l.NeverHidden(stream); whole || err != nil {
 		return 0, err
-	}
-	if !limited {
-		if _, newest, err := l.Life(stream, b.Position); err != nil || newest == nil {
-			return 0, err
-		}
 	}
 	st, err := l.Status(stream, b)
 	return st.First, err
+}
+
+// NeverHidden reports whether a stream was never changed, and its category never limited.
+func (l *Reader) NeverHidden(stream string) (bool, error) {
+	if limited, err := l.limitedByCategory(stream); limited || err != nil {
+		return false, err
+	}
+	_, newest, err := l.Life(stream, l.State.Progress.Head)
+	return newest == nil, err
 }
 
 // firstRecoverable returns the first revision that no tombstone, truncation or
@@ -153,6 +158,7 @@ func (l *Reader) limit(st *Status, stream string, b Bound) error {
 			count = shared.MaxCount
 		}
 	}
+	st.MaxAge = age
 	if count > 0 && count < st.Next {
 		st.First = max(st.First, st.Next-count)
 	}

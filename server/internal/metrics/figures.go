@@ -24,6 +24,7 @@ type Figures struct {
 	DiskUsed    uint64
 	Caches      []Cache
 	Groups      []Group // only while the node leads
+	Views       []firn.View
 
 	ScavengeLayersLeft uint64
 	Schedules          firn.ScheduleStatus
@@ -88,6 +89,11 @@ var (
 	groupParkedDesc = describe("firn_group_parked_events", "Events that a consumer group has set aside for somebody to look at. On the leader.", "group")
 	groupHiddenDesc = describe("firn_group_hidden_events_total", "Events that were deleted, truncated or expired before a consumer group handled them. On the leader.", "group")
 	groupFlightDesc = describe("firn_group_in_flight", "Deliveries of a consumer group that are not settled yet. On the leader.", "group")
+	viewLagDesc     = describe("firn_view_lag_positions", "Positions that a view has yet to fold on this node.", "view")
+	viewRowsDesc    = describe("firn_view_rows", "Rows of a view on this node.", "view")
+	viewFailedDesc  = describe("firn_view_failed_rows", "Rows that are missing from a view, because an event has failed.", "view")
+	viewBuildDesc   = describe("firn_view_build_positions_left", "Positions that the next version of a view has yet to fold; 0 if none is being built.", "view")
+	viewStuckDesc   = describe("firn_view_stuck", "1 while a view makes no progress on this node because of an error, else 0.", "view")
 	pendingDesc     = describe("firn_schedules_pending", "Schedules that wait for their time.")
 	failedDesc      = describe("firn_schedules_failed", "Schedules that could not be appended, and were not set again or cancelled.")
 	lateDesc        = describe("firn_schedules_late_seconds", "How long the oldest pending schedule has been due; 0 if none is.")
@@ -117,6 +123,18 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 	}
 	gauge := func(d *prometheus.Desc, v float64) {
 		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v)
+	}
+	for _, v := range f.Views {
+		var left firn.Position
+		if v.Building != nil {
+			left = v.Building.Head - v.Building.Position
+		}
+		for desc, value := range map[*prometheus.Desc]float64{
+			viewLagDesc: float64(v.Lag), viewRowsDesc: float64(v.Rows), viewFailedDesc: float64(v.Failed),
+			viewBuildDesc: float64(left), viewStuckDesc: oneIf(v.Trouble != ""),
+		} {
+			out <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, v.Name)
+		}
 	}
 	gauge(headDesc, float64(f.Head))
 	gauge(eventsDesc, float64(f.Events))

@@ -14,19 +14,30 @@ import (
 
 // source is the form of a definition's text in the log, where bodies are JSON.
 type source struct {
-	Source string `json:"source"`
+	Source  string `json:"source"`
+	Rebuild string `json:"rebuild,omitempty"` // of a view: the id of the last request to rebuild it
+}
+
+// definitionChange says which definition is to change.
+type definitionChange struct {
+	id     firn.ID
+	class  firn.DefinitionClass
+	name   string
+	expect firn.Expectation
+
+	rebuild bool // of a view
 }
 
 // Define is [firn.Definitions].Define for an actor. The event that records the
 // definition gets the id. A retry with the same id changes nothing more.
 func (s *Service) Define(ctx context.Context, actor string, id firn.ID, class firn.DefinitionClass, name string, text []byte, expect firn.Expectation) (firn.Definition, error) {
-	return s.defineAuthorized(ctx, id, class, name, expect, func() (string, []byte, error) { return actor, text, nil })
+	return s.defineAuthorized(ctx, definitionChange{id: id, class: class, name: name, expect: expect}, func() (string, []byte, error) { return actor, text, nil })
 }
 
 // defineAuthorized gets the actor and the text from authorize, once all earlier definitions are
 // applied. So of two callers who add the first user, the second finds the store closed.
-func (s *Service) defineAuthorized(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, expect firn.Expectation, authorize func() (actor string, text []byte, err error)) (firn.Definition, error) {
-	none := firn.Definition{}
+func (s *Service) defineAuthorized(ctx context.Context, change definitionChange, authorize func() (actor string, text []byte, err error)) (firn.Definition, error) {
+	none, id, class, name := firn.Definition{}, change.id, change.class, change.name
 	if err := checkClass(class); err != nil {
 		return none, err
 	}
@@ -49,7 +60,7 @@ func (s *Service) defineAuthorized(ctx context.Context, id firn.ID, class firn.D
 	if !utf8.Valid(text) {
 		return none, firn.Errorf(firn.ErrInvalid, "the definition of the %s %.140q is not UTF-8; save it as UTF-8 and define it again", class, name)
 	}
-	item := &command.Define{Actor: []byte(actor), ID: id, Class: command.Class(class), Name: []byte(name), Expect: expect}
+	item := &command.Define{Actor: []byte(actor), ID: id, Class: command.Class(class), Name: []byte(name), Expect: change.expect}
 	switch {
 	case class == firn.UserDefinition:
 		if text, err = s.changeUser(ctx, r.Engine, item, text); err != nil {
@@ -59,6 +70,18 @@ func (s *Service) defineAuthorized(ctx context.Context, id firn.ID, class firn.D
 		if text, err = s.changeRole(ctx, r.Engine, item, text); err != nil {
 			return none, err
 		}
+	case class == firn.ViewDefinition && len(text) > 0:
+		if item.Body, err = s.changeView(ctx, r.Engine, id, name, text, change.rebuild); err != nil {
+			return none, err
+		}
+	case class == firn.ViewDefinition:
+		if err := s.requireVersion(ctx, command.VersionViews, "a view"); err != nil {
+			return none, err
+		}
+	case class == firn.FoldDefinition && len(text) == 0:
+		if err := checkFoldUnused(r.Engine, name); err != nil {
+			return none, err
+		}
 	case len(text) > 0:
 		if err := checkDefinition(r.Engine, class, name, text); err != nil {
 			return none, err
@@ -66,7 +89,7 @@ func (s *Service) defineAuthorized(ctx context.Context, id firn.ID, class firn.D
 		if err := s.checkTagRules(ctx, class, text); err != nil {
 			return none, err
 		}
-		if item.Body, err = json.Marshal(source{string(text)}); err != nil {
+		if item.Body, err = json.Marshal(source{Source: string(text)}); err != nil {
 			return none, err
 		}
 	}
@@ -130,11 +153,11 @@ func (s *Service) DefinitionVersions(ctx context.Context, class firn.DefinitionC
 
 func checkClass(class firn.DefinitionClass) error {
 	switch class {
-	case firn.FoldDefinition, firn.UpcasterDefinition, firn.SchemaDefinition, firn.UserDefinition, firn.RoleDefinition:
+	case firn.FoldDefinition, firn.UpcasterDefinition, firn.SchemaDefinition, firn.UserDefinition, firn.RoleDefinition, firn.ViewDefinition:
 		return nil
 	}
-	return firn.Errorf(firn.ErrInvalid, "a definition of class %d; the classes are %d (fold), %d (upcaster), %d (schema), %d (user) and %d (role)",
-		class, firn.FoldDefinition, firn.UpcasterDefinition, firn.SchemaDefinition, firn.UserDefinition, firn.RoleDefinition)
+	return firn.Errorf(firn.ErrInvalid, "a definition of class %d; the classes are %d (fold), %d (upcaster), %d (schema), %d (user), %d (role) and %d (view)",
+		class, firn.FoldDefinition, firn.UpcasterDefinition, firn.SchemaDefinition, firn.UserDefinition, firn.RoleDefinition, firn.ViewDefinition)
 }
 
 func sources(found []engine.Definition) ([]firn.Definition, error) {

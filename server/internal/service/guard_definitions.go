@@ -6,6 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/security"
+	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -30,7 +31,7 @@ func (g Guard) Define(ctx context.Context, id firn.ID, class firn.DefinitionClas
 	if _, _, err := authorize(); err != nil { // before it waits for others
 		return firn.Definition{}, err
 	}
-	return g.s.defineAuthorized(ctx, id, class, name, expect, authorize)
+	return g.s.defineAuthorized(ctx, definitionChange{id: id, class: class, name: name, expect: expect}, authorize)
 }
 
 // Definitions is [Service.Definitions]. The caller sees the definitions that
@@ -75,6 +76,9 @@ func seesDefinition(u *security.Account, d *firn.Definition) bool {
 	case firn.FoldDefinition:
 		f, err := snapshot.Parse(d.Source)
 		return err == nil && u.UsesCategory(f.Category())
+	case firn.ViewDefinition:
+		v, err := views.Parse(d.Source)
+		return err == nil && sqlCaller{who: &principal{Account: u}}.MayRead(v.Follows)
 	case firn.UpcasterDefinition:
 		up, err := upcaster.Parse(d.Source)
 		return err == nil && u.UsesCategory(up.Category)

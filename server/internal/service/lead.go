@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/group"
+	"github.com/firndb/firn/server/internal/views"
 )
 
 // lead follows the leadership of a replica, and coordinates the consumer groups while this
@@ -20,6 +21,7 @@ type lead struct {
 	cancel  context.CancelFunc
 	keeper  *keeper
 	sweeper *sweeper
+	views   *views.Views // nil: they are off
 	running sync.WaitGroup
 
 	mu      sync.Mutex

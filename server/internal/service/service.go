@@ -35,6 +35,8 @@ type Options struct {
 	// GroupWithDeleted selects the groups that deliver soft-deleted and expired events; nil: none.
 	GroupWithDeleted func(*firn.Group) bool
 
+	Views ViewOptions
+
 	Connections *connections.Registry // of the doors; default: an empty one
 	Audit       *audit.Recorder       // nil: no audit
 }
@@ -62,6 +64,7 @@ type Service struct {
 	computings computings
 
 	defining        callLock // held while a definition is checked and proposed
+	keepingViews    callLock // held while the files of views are open
 	changingMembers callLock // held while a node is added or removed
 }
 
@@ -85,7 +88,7 @@ func New(o Options) *Service {
 	if o.Appended == nil {
 		o.Appended = func(int, time.Duration, *firn.Error) {}
 	}
-	return &Service{options: o, looks: make(chan struct{}, looksMax), defining: newCallLock(), changingMembers: newCallLock()}
+	return &Service{options: o, looks: make(chan struct{}, looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock()}
 }
 
 func limitOrMax(configured, most int) int {
@@ -113,7 +116,11 @@ func (s *Service) current() (*Replica, error) {
 	if r := s.replica.Load(); r != nil {
 		return r, nil
 	}
-	return nil, firn.Errorf(firn.ErrUnavailable, "this node is starting, stopping or being set up from an image; try again, or ask another node")
+	return nil, errNoReplica()
+}
+
+func errNoReplica() error {
+	return firn.Errorf(firn.ErrUnavailable, "this node is starting, stopping or being set up from an image; try again, or ask another node")
 }
 
 // serving returns the replica once the consistency that a query asks for is

@@ -21,6 +21,7 @@ func (l *lead) tasks() []func(context.Context) {
 		l.followUsers,
 		l.writeAudit,
 		l.sweeper.run,
+		l.keepViews,
 		r.IndexIDs,
 		r.IndexTags,
 
@@ -37,6 +38,7 @@ func (s *Service) startLead(r *Replica) *lead {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &lead{service: s, replica: r, stopped: ctx.Done(), cancel: cancel, groups: make(map[string]*coordinated), changed: make(chan struct{})}
 	l.keeper, l.sweeper = newKeeper(l), newSweeper(l)
+	l.views = s.newViews(r)
 	for _, task := range l.tasks() {
 		l.running.Go(func() { task(ctx) })
 	}

@@ -1,0 +1,137 @@
+package engine
+
+import (
+	"context"
+	"iter"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/match"
+	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/record"
+)
+
+// Sight is the store at one head and one time, for callers that keep something derived
+// from the visible events. Its answers agree with each other while the store moves on. It
+// holds no resources of Pebble.
+type Sight struct {
+	engine *Engine
+	state  *lookup.State
+	now    time.Time
+}
+
+// Sight returns the store as it is. now is the caller's clock, from which ages are calculated.
+func (e *Engine) Sight(now time.Time) Sight { return Sight{e, e.published.Load(), now} }
+
+// Head returns the last position.
+func (s Sight) Head() firn.Position { return s.state.Progress.Head }
+
+// Now returns the time from which ages are calculated.
+func (s Sight) Now() time.Time { return s.now }
+
+// MayHide is like [Engine.MayHide].
+func (s Sight) MayHide() bool { return s.state.MayHide() }
+
+// DefinedAt returns the position of the newest change of any definition.
+func (s Sight) DefinedAt() firn.Position { return s.state.Definitions.At }
+
+// TimeAt returns the time of the event at a position, which must not be after the head.
+func (s Sight) TimeAt(p firn.Position) (at time.Time, err error) {
+	if p == s.Head() {
+		return record.Time(s.state.Progress.Time), nil
+	}
+	err = s.withReader(func(l *lookup.Reader) error {
+		micros, err := l.TimeAt(p)
+		at = record.Time(micros)
+		return err
+	})
+	return at, err
+}
+
+// Visible says where the visible part of a stream begins, and for how long.
+type Visible struct {
+	First   firn.Revision // the first visible revision; the next one if none is visible
+	Expires time.Time     // when the first visible event gets too old; zero: never
+}
+
+// Visible returns the visible part of each stream.
+func (s Sight) Visible(streams []string) ([]Visible, error) {
+	all := make([]Visible, len(streams))
+	if !s.MayHide() {
+		return all, nil
+	}
+	return all, s.withReader(func(l *lookup.Reader) (err error) {
+		for i := 0; i < len(streams) && err == nil; i++ {
+			all[i], err = s.visible(l, streams[i])
+		}
+		return err
+	})
+}
+
+func (s Sight) visible(l *lookup.Reader, stream string) (v Visible, err error) {
+	b := lookup.Bound{Position: s.Head(), Time: record.Micros(s.now)}
+	if whole, err := l.NeverHidden(stream); whole || err != nil {
+		return v, err
+	}
+	st, err := l.Status(stream, b)
+	v.First = firn.Revision(st.First)
+	if err != nil || st.MaxAge == 0 || st.First >= st.Next {
+		return v, err
+	}
+	first, err := l.Node(stream, st.First)
+	if err != nil { // a scavenge after this sight may have removed it; the caller asks again
+		v.Expires = s.now
+		return v, nil
+	}
+	v.Expires = record.Time(first.Time).Add(duration(st.MaxAge))
+	return v, nil
+}
+
+// Kept yields the events of a stream from one revision to before another, and up to a
+// position, whether or not they are visible. It leaves out those that a scavenge has removed.
+func (s Sight) Kept(ctx context.Context, stream string, from, end firn.Revision, until firn.Position) iter.Seq2[record.Stored, error] {
+	return func(yield func(record.Stored, error) bool) {
+		src := &storedSource{stream: stream, next: uint64(from)}
+		err := s.withReader(func(l *lookup.Reader) error {
+			next, err := l.NextAt(stream, until)
+			src.end = min(next, uint64(end))
+			return err
+		})
+		for err == nil && src.next < src.end {
+			var batch []lookup.Event
+			if batch, err = s.engine.fill(ctx, s.state, src, batchEvents); len(batch) == 0 {
+				break
+			}
+			for i := range batch {
+				if batch[i].Stored != nil && !yield(record.Stored{Stream: stream, Position: batch[i].Node.Position, Bytes: batch[i].Stored}, nil) {
+					return
+				}
+			}
+		}
+		if err != nil {
+			yield(record.Stored{}, pebbledb.WrapDamage(err))
+		}
+	}
+}
+
+func (s Sight) withReader(use func(*lookup.Reader) error) error {
+	if err := s.engine.enter(); err != nil {
+		return err
+	}
+	defer s.engine.leave()
+	l := lookup.Reader{DB: s.engine.db, State: s.state}
+	defer l.Close()
+	return pebbledb.WrapDamage(use(&l))
+}
+
+// TagRulesAt returns the rules for tags as they were at a position.
+func (e *Engine) TagRulesAt(p firn.Position) (*TagRules, error) {
+	upcasters, err := e.DefinitionsAt(command.ClassUpcaster, p)
+	if err != nil {
+		return nil, err
+	}
+	inForce, err := e.DefinitionsAt(command.ClassTags, p)
+	return match.NewRules(p, upcasters, inForce), err
+}

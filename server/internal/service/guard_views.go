@@ -1,0 +1,206 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views"
+)
+
+// sqlCaller is [views.Caller]. Without a principal it is a caller in this process.
+type sqlCaller struct {
+	s   *Service
+	who *principal
+}
+
+func (c sqlCaller) MayRead(prefixes []string) bool {
+	return c.who == nil || !slices.ContainsFunc(prefixes, func(prefix string) bool { return !c.who.CoversAll(firn.RightRead, prefix) })
+}
+
+// Read gives no error for what the caller may not read: which reads a statement makes is for
+// SQLite to choose, and must not change the answer.
+func (c sqlCaller) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
+	q.Consistency = firn.Consistency{Local: true}
+	if c.who == nil {
+		return c.s.Read(ctx, q)
+	}
+	if narrow(c.who.Account, &q) != nil {
+		return func(func(firn.Event, error) bool) {}
+	}
+	return shown(&q, true, c.s.Read(ctx, q), func(e *firn.Event) (bool, error) { return c.who.seesEvent(e), nil })
+}
+
+// viewCalls answers the calls about views for a caller that admit returns, once the consistency
+// is reached.
+type viewCalls struct {
+	s     *Service
+	admit func(context.Context, firn.Consistency) (sqlCaller, error)
+}
+
+func (g Guard) viewCalls() viewCalls {
+	return viewCalls{g.s, func(ctx context.Context, c firn.Consistency) (sqlCaller, error) {
+		who, err := g.identifyAt(ctx, &c)
+		return sqlCaller{g.s, &who}, err
+	}}
+}
+
+func (s Store) viewCalls() viewCalls {
+	return viewCalls{s.Service, func(ctx context.Context, c firn.Consistency) (sqlCaller, error) {
+		_, err := s.consistent(ctx, c)
+		return sqlCaller{s: s.Service}, err
+	}}
+}
+
+func (c viewCalls) begin(ctx context.Context, consistency firn.Consistency) (*views.Views, sqlCaller, error) {
+	who, err := c.admit(ctx, consistency)
+	if err != nil {
+		return nil, who, err
+	}
+	v, err := c.s.currentViews()
+	return v, who, err
+}
+
+// refused records a refusal like those of other calls.
+func (c sqlCaller) refused(err error) error {
+	if e := asError(err); c.who != nil && e != nil && e.Kind == firn.ErrForbidden {
+		return c.s.Guard().refused(*c.who, err)
+	}
+	return err
+}
+
+func (c viewCalls) beginSQL(ctx context.Context, q *firn.SQLQuery) (*views.Views, sqlCaller, error) {
+	if err := q.Check(); err != nil {
+		return nil, sqlCaller{}, err
+	}
+	v, who, err := c.begin(ctx, q.Consistency)
+	if err != nil {
+		return nil, who, err
+	}
+	if c.s.reads.Add(1); who.who != nil {
+		// The statement may hold personal data, which must not get into the audit stream.
+		c.s.Guard().auditRead(*who.who, "SQL", fmt.Sprintf("of %d bytes", len(q.SQL)))
+		err = who.refused(who.who.Require(firn.RightRead, "ask in SQL", ""))
+	}
+	return v, who, err
+}
+
+func (c viewCalls) sql(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error) {
+	v, who, err := c.beginSQL(ctx, &q)
+	if err != nil {
+		return firn.SQLResult{}, err
+	}
+	result, err := v.Query(ctx, q, who)
+	return result, who.refused(err)
+}
+
+func (c viewCalls) watch(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
+	if !q.At.IsZero() {
+		return failed[firn.SQLResult](firn.Errorf(firn.ErrInvalid, "the past as of %v does not change; watch a query without at", q.At))
+	}
+	return func(yield func(firn.SQLResult, error) bool) {
+		v, _, err := c.beginSQL(ctx, &q)
+		if err != nil {
+			yield(firn.SQLResult{}, err)
+			return
+		}
+		v.Watch(ctx, q, func() (views.Caller, error) { return c.admit(ctx, q.Consistency) })(yield)
+	}
+}
+
+func (c viewCalls) list(ctx context.Context, consistency firn.Consistency) ([]firn.View, error) {
+	v, who, err := c.begin(ctx, consistency)
+	if err != nil {
+		return nil, err
+	}
+	return v.List(ctx, who)
+}
+
+func (c viewCalls) failures(ctx context.Context, q firn.ViewFailureQuery) ([]firn.ViewFailure, error) {
+	v, who, err := c.begin(ctx, q.Consistency)
+	if err != nil {
+		return nil, err
+	}
+	all, err := v.Failures(ctx, q, who)
+	return all, who.refused(err)
+}
+
+func (c viewCalls) check(ctx context.Context, text []byte) (none firn.ViewCheck, _ error) {
+	v, who, err := c.begin(ctx, firn.Consistency{})
+	if err == nil && who.who != nil {
+		err = who.refused(who.who.RequireAdmin("check a view"))
+	}
+	if err != nil {
+		return none, err
+	}
+	d, err := views.Parse(text)
+	if err != nil {
+		return none, err
+	}
+	return v.Check(ctx, d, viewShapes{c.s.shapes(v.Engine)})
+}
+
+func (c viewCalls) suggest(ctx context.Context, category string) ([]byte, error) {
+	if err := firn.CheckCategory(category); err != nil {
+		return nil, err
+	}
+	who, err := c.admit(ctx, firn.Consistency{})
+	if err == nil && who.who != nil {
+		err = who.refused(who.who.RequireAll(firn.RightRead, "have a view suggested for the category "+category, category+"-"))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return views.Suggest(ctx, category, who.Read)
+}
+
+// SQL is [firn.Views.SQL]. The caller needs the right to read all that its views follow. Of the
+// table events it sees what it may read.
+func (g Guard) SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error) {
+	return g.viewCalls().sql(ctx, q)
+}
+
+// WatchSQL is [firn.Views.WatchSQL]. The caller's rights are checked for each answer.
+func (g Guard) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
+	return g.viewCalls().watch(ctx, q)
+}
+
+// Views is [firn.Views.Views].
+func (g Guard) Views(ctx context.Context, c firn.Consistency) ([]firn.View, error) {
+	return g.viewCalls().list(ctx, c)
+}
+
+// ViewFailures is [firn.Views.ViewFailures], for a caller that may query the view.
+func (g Guard) ViewFailures(ctx context.Context, q firn.ViewFailureQuery) ([]firn.ViewFailure, error) {
+	return g.viewCalls().failures(ctx, q)
+}
+
+// CheckView is [firn.Views.CheckView], for an admin.
+func (g Guard) CheckView(ctx context.Context, source []byte) (firn.ViewCheck, error) {
+	return g.viewCalls().check(ctx, source)
+}
+
+// SuggestView is [firn.Views.SuggestView], for a caller that may read the whole category.
+func (g Guard) SuggestView(ctx context.Context, category string) ([]byte, error) {
+	return g.viewCalls().suggest(ctx, category)
+}
+
+// RebuildView is [firn.Views.RebuildView], for an admin. A retry with the same id changes nothing more.
+func (g Guard) RebuildView(ctx context.Context, id firn.ID, name string) (firn.Definition, error) {
+	authorize := func() (string, error) {
+		who, err := g.identify(ctx)
+		if err != nil {
+			return "", err
+		}
+		return who.Name, g.refused(who, who.RequireAdmin("rebuild a view"))
+	}
+	if _, err := authorize(); err != nil { // before it waits for others
+		return firn.Definition{}, err
+	}
+	return g.s.rebuildView(ctx, id, name, authorize)
+}
+
+// EventColumns returns the columns of the table events.
+func EventColumns() []firn.Column { return views.EventColumns() }

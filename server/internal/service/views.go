@@ -1,0 +1,222 @@
+package service
+
+import (
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"os"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/snapshot"
+)
+
+// ViewOptions say where a node keeps the rows of views.
+type ViewOptions struct {
+	Off     bool        // it keeps none, and answers no SQL
+	Dir     string      // "": a temporary directory
+	HasRoom func() bool // the disk has more free space than the node needs; default: always
+}
+
+// newViews returns the views of a replica; nil if they are off.
+func (s *Service) newViews(r *Replica) *views.Views {
+	o := s.options.Views
+	if o.Off {
+		return nil
+	}
+	if o.HasRoom == nil {
+		o.HasRoom = func() bool { return true }
+	}
+	return views.New(views.Options{
+		Engine: r.Engine, Dir: o.Dir, CatchUp: r.Log.ReadIndex, Cores: cores, HasRoom: o.HasRoom, Now: s.options.Now, Logger: s.options.Logger,
+		Definitions: func(at firn.Position) ([]views.Source, views.Shapes, error) { return s.viewsAt(r.Engine, at) },
+	})
+}
+
+// keepViews runs the views, once those of the previous replica have closed their files.
+func (l *lead) keepViews(ctx context.Context) {
+	s := l.service
+	if l.views == nil {
+		if err := s.PurgeViews(ctx, 0); err != nil {
+			s.options.Logger.Warn("the rows of views could not be removed", "error", err)
+		}
+		return
+	}
+	_ = s.keepingViews.lock(context.Background()) // it fails only when its context ends
+	defer s.keepingViews.unlock()
+	l.views.Run(ctx)
+}
+
+func (s *Service) currentViews() (*views.Views, error) {
+	if s.options.Views.Off {
+		return nil, firn.Errorf(firn.ErrUnavailable, "this node runs with --views=false, and answers no SQL; ask another node")
+	}
+	if l := s.lead.Load(); l != nil {
+		return l.views, nil
+	}
+	return nil, errNoReplica()
+}
+
+// ViewStatus describes the node's views as they are.
+func (s *Service) ViewStatus() []firn.View {
+	v, err := s.currentViews()
+	if err != nil {
+		return nil
+	}
+	return v.Status()
+}
+
+// PurgeViews is [views.Views.Purge]. A node without views removes those that it once had.
+func (s *Service) PurgeViews(ctx context.Context, through firn.Position) error {
+	if s.options.Views.Off {
+		return os.RemoveAll(s.options.Views.Dir)
+	}
+	v, err := s.currentViews()
+	if err != nil {
+		return err
+	}
+	return v.Purge(ctx, through)
+}
+
+// VerifyViews is [views.Views.Verify].
+func (s *Service) VerifyViews(ctx context.Context) (faults []string, err error) {
+	if s.options.Views.Off {
+		return nil, nil
+	}
+	v, err := s.currentViews()
+	if err != nil {
+		return nil, err
+	}
+	return v.Verify(ctx)
+}
+
+// viewsAt returns the views that were defined at a position, and what they depend on.
+func (s *Service) viewsAt(e *engine.Engine, at firn.Position) (sources []views.Source, _ views.Shapes, err error) {
+	defined, newest := e.Definitions(command.ClassView)
+	if newest != at {
+		defined, err = e.DefinitionsAt(command.ClassView, at)
+	}
+	if len(defined) == 0 || err != nil {
+		return nil, nil, err
+	}
+	for i := range defined {
+		body := viewBody(&defined[i])
+		sources = append(sources, views.Source{Name: defined[i].Name, Version: defined[i].Version, Text: []byte(body.Source), Rebuild: body.Rebuild})
+	}
+	sh, err := s.shapesAt(e, at)
+	return sources, viewShapes{sh}, err
+}
+
+// viewBody returns what a view's definition stores. If that is damaged the source is empty, which
+// the view then reports.
+func viewBody(d *engine.Definition) (body source) {
+	_ = json.Unmarshal(d.Body, &body)
+	return body
+}
+
+func (s *Service) shapesAt(e *engine.Engine, at firn.Position) (*shapes, error) {
+	if sh := s.shapes(e); sh.at == at {
+		return sh, nil
+	}
+	upcasters, err := e.DefinitionsAt(command.ClassUpcaster, at)
+	if err != nil {
+		return nil, err
+	}
+	folds, err := e.DefinitionsAt(command.ClassFold, at)
+	if err != nil {
+		return nil, err
+	}
+	sh := newShapes(at, upcasters, nil, folds)
+	sh.tags, err = e.TagRulesAt(at)
+	return sh, err
+}
+
+// viewShapes is [views.Shapes].
+type viewShapes struct{ *shapes }
+
+func (sh viewShapes) Fold(name string) (*snapshot.Declared, error) {
+	if f := sh.folds[name]; f != nil {
+		return f, nil
+	}
+	return sh.fold("", name) // says why there is none
+}
+
+func (sh viewShapes) Upcasters(category string) (string, error) {
+	if u := touching(sh.unread, category); u != nil {
+		return "", u.err()
+	}
+	rules := sh.upcasters.For(category)
+	if rules.Empty() {
+		return "", nil
+	}
+	hash := rules.Hash()
+	return hex.EncodeToString(hash[:]), nil
+}
+
+func (sh viewShapes) Tags() string { return sh.tags.Version() }
+
+func (sh viewShapes) Upcast(ctx context.Context, e *firn.Event) error {
+	if !sh.any {
+		return nil
+	}
+	return sh.event(ctx, e)
+}
+
+// changeView checks a view's definition, and returns its body. rebuild asks for a new build.
+func (s *Service) changeView(ctx context.Context, e *engine.Engine, id firn.ID, name string, text []byte, rebuild bool) ([]byte, error) {
+	if err := s.requireVersion(ctx, command.VersionViews, "a view"); err != nil {
+		return nil, err
+	}
+	d, err := views.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	if d.Name != name {
+		return nil, firn.Errorf(firn.ErrInvalid, "the definition is of the view %q, and is to be named %q; names must agree", d.Name, name)
+	}
+	if err := d.CheckBeside(viewShapes{s.shapes(e)}); err != nil {
+		return nil, err
+	}
+	before, exists := e.Definition(command.ClassView, name)
+	if all, _ := e.Definitions(command.ClassView); !exists && len(all) >= views.ViewsMax {
+		return nil, firn.Errorf(firn.ErrTooLarge, "there are %d views, and at most %d are allowed; delete one", len(all), views.ViewsMax)
+	}
+	body := source{Source: string(text), Rebuild: viewBody(&before).Rebuild}
+	if rebuild {
+		body.Rebuild = id.String()
+	}
+	return json.Marshal(body)
+}
+
+// checkFoldUnused returns an error if a view names a fold.
+func checkFoldUnused(e *engine.Engine, fold string) error {
+	defined, _ := e.Definitions(command.ClassView)
+	for i := range defined {
+		if d, err := views.Parse([]byte(viewBody(&defined[i]).Source)); err == nil && d.Fold == fold {
+			return firn.Errorf(firn.ErrConflict, "the view %s uses the fold %s; change or delete the view first", d.Name, fold)
+		}
+	}
+	return nil
+}
+
+// rebuildView defines a view again with its source, and the id as what tells the new build apart.
+func (s *Service) rebuildView(ctx context.Context, id firn.ID, name string, authorize func() (actor string, err error)) (firn.Definition, error) {
+	change := definitionChange{id: id, class: firn.ViewDefinition, name: name, expect: firn.Exists, rebuild: true}
+	return s.defineAuthorized(ctx, change, func() (string, []byte, error) {
+		actor, err := authorize()
+		if err != nil {
+			return "", nil, err
+		}
+		r, err := s.current()
+		if err != nil {
+			return "", nil, err
+		}
+		d, found := r.Engine.Definition(command.ClassView, name)
+		if !found {
+			return "", nil, firn.Errorf(firn.ErrNotFound, "there is no view %.64q; firn view list shows those that there are", name)
+		}
+		return actor, []byte(viewBody(&d).Source), nil
+	})
+}

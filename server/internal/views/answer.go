@@ -1,0 +1,153 @@
+package views
+
+import (
+	"encoding/json"
+	"math"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jsonline"
+)
+
+// jsonSubtype marks the results of SQLite's JSON functions.
+const jsonSubtype = 'J'
+
+// collect runs a statement to its end. A slow client then holds no snapshot.
+func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
+	r.longSums = map[float64]string{}
+	columns := make([]column, stmt.ColumnCount())
+	isJSON := make([]bool, len(columns))
+	for i := range columns {
+		columns[i] = columnDeclared(stmt.ColumnDeclType(i))
+		columns[i].name = stmt.ColumnName(i)
+	}
+	for bytes := 0; stmt.Step(); {
+		row := make([]any, len(columns))
+		for i := range row {
+			row[i] = plainValue(stmt, i)
+			if text, ok := row[i].(string); ok {
+				row[i] = strings.ToValidUTF8(text, "\uFFFD")
+				isJSON[i] = isJSON[i] || stmt.ColumnValue(i).Subtype() == jsonSubtype
+			}
+			bytes += jsonBytes(row[i]) + 1
+		}
+		if bytes += 2; bytes > firn.SQLAnswerBytesMax {
+			return result, firn.Errorf(firn.ErrTooLarge, "the answer has more than %d MiB after %d rows; add a LIMIT, and page by _key or position", firn.SQLAnswerBytesMax>>20, len(result.Rows))
+		}
+		result.Rows = append(result.Rows, row)
+	}
+	for i, c := range columns {
+		if c.typ == "" && isJSON[i] {
+			c.typ = firn.JSONColumn
+		}
+		result.Columns = append(result.Columns, firn.Column{Name: c.name, Type: r.convert(result.Rows, i, c)})
+	}
+	return result, stmt.Err()
+}
+
+// jsonBytes returns about how long a value is in JSON, and at least what it takes in memory.
+func jsonBytes(value any) int {
+	const least = 8
+	switch value := value.(type) {
+	case string:
+		n := len(value) + 2
+		for i := range len(value) {
+			if c := value[i]; c < ' ' {
+				n += 5
+			} else if c == '"' || c == '\\' {
+				n++
+			}
+		}
+		return max(least, n)
+	case []byte:
+		return least + len(value)*4/3
+	case int64:
+		return max(least, len(strconv.AppendInt(make([]byte, 0, 20), value, 10)))
+	case float64:
+		return 3 * least
+	}
+	return least
+}
+
+// convert gives the values of a column their Go type, and returns the column's. That is the
+// declared one or, for a computed column or a UNION, the first that fits all values.
+func (r *run) convert(rows [][]any, i int, declared column) firn.ColumnType {
+	candidates := []column{{typ: firn.IntegerColumn}, {typ: firn.RealColumn}, {typ: firn.TimeColumn}, {typ: firn.TextColumn}, {typ: firn.BlobColumn}}
+	if r.decimals {
+		candidates[1] = column{typ: firn.DecimalColumn, places: r.places}
+	}
+	var filled []int
+	for n := range rows {
+		if rows[n][i] != nil {
+			filled = append(filled, n)
+		}
+	}
+	if len(filled) == 0 {
+		return declared.typ
+	}
+	for _, c := range append([]column{declared}, candidates...) {
+		var converted []any
+		for _, n := range filled {
+			value := r.as(c, rows[n][i])
+			if value == nil {
+				break
+			}
+			converted = append(converted, value)
+		}
+		if len(converted) == len(filled) {
+			for k, n := range filled {
+				rows[n][i] = converted[k]
+			}
+			return c.typ
+		}
+	}
+	return ""
+}
+
+// as returns a value in a column's Go type; nil if it does not fit.
+func (r *run) as(c column, value any) any {
+	switch v := value.(type) {
+	case int64:
+		switch {
+		case c.typ == firn.IntegerColumn:
+			return value
+		case c.typ == firn.BooleanColumn && (v == 0 || v == 1):
+			return v == 1
+		case c.typ == firn.DecimalColumn:
+			return withPlaces(strconv.FormatInt(v, 10), c.places)
+		case c.typ == firn.RealColumn && int64(float64(v)) == v:
+			return float64(v)
+		}
+	case float64:
+		if c.typ == firn.RealColumn {
+			return value
+		} else if c.typ == firn.DecimalColumn && (v == 0 || math.Abs(v) > 1e-30 && math.Abs(v) < 1e45) {
+			return withPlaces(r.decimal(v), c.places)
+		}
+	case string:
+		return textAs(c.typ, v)
+	case []byte:
+		if c.typ == firn.BlobColumn {
+			return value
+		}
+	}
+	return nil
+}
+
+func textAs(typ firn.ColumnType, text string) any {
+	switch {
+	case typ == firn.TextColumn:
+		return text
+	case typ == firn.JSONColumn && jsonline.Valid([]byte(text)):
+		return json.RawMessage(text)
+	case typ == firn.TimeColumn && looksStored(text):
+		if t, err := time.Parse(firn.SQLTimeLayout, text); err == nil {
+			return t
+		}
+	}
+	return nil
+}

@@ -1,0 +1,98 @@
+package views
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+)
+
+// tableFunctions are the tables of SQLite that a statement may use.
+var tableFunctions = []string{"json_each", "json_tree", "generate_series"}
+
+// isSQLiteName reports whether SQLite has a table of this name, or may get one.
+func isSQLiteName(name string) bool {
+	return slices.Contains(tableFunctions, name) ||
+		slices.ContainsFunc([]string{"sqlite_", "pragma_", "json_", "jsonb_"}, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+}
+
+// authorize is asked by SQLite about each thing that a statement does, while it is prepared.
+func (r *reader) authorize(action sqlite3.AuthorizerActionCode, table, column, _, within string) sqlite3.AuthorizerReturnCode {
+	if r.run == nil {
+		return sqlite3.AUTH_OK
+	}
+	var refusal error
+	switch action {
+	case sqlite3.AUTH_SELECT, sqlite3.AUTH_RECURSIVE:
+	case sqlite3.AUTH_READ:
+		refusal = r.run.authorizeRead(strings.ToLower(table), column, within)
+	case sqlite3.AUTH_FUNCTION:
+		refusal = r.run.authorizeFunction(strings.ToLower(column), strings.ToLower(within))
+	default:
+		refusal = errOnlySelect()
+	}
+	if refusal == nil {
+		return sqlite3.AUTH_OK
+	}
+	r.run.fail(refusal)
+	return sqlite3.AUTH_DENY
+}
+
+func errOnlySelect() error {
+	return firn.Errorf(firn.ErrInvalid, "only SELECT is allowed; rows change by appending events, and firn view list shows the tables")
+}
+
+// authorizeRead judges the use of a column, or for "" of a table without any. Rights are about
+// whole tables: a filter on rows would leak through errors.
+func (r *run) authorizeRead(table, column, within string) error {
+	if table == eventsTable {
+		r.events = true
+		return nil
+	}
+	for _, t := range r.tables {
+		stored := t.statement("#").String()
+		isStored := table == stored+"rows" || table == stored+"past"
+		switch {
+		case table == t.Name || table == t.Name+historySuffix:
+			if i := t.columnNamed(column); i >= 0 && t.columns[i].typ == firn.DecimalColumn {
+				r.decimals, r.places = true, max(r.places, t.columns[i].places)
+			}
+			return nil
+		case isStored && (within != "" || column == ""):
+			return r.use(t)
+		}
+	}
+	mayBeOwn := column == "" && !isSQLiteName(table) && !strings.HasPrefix(table, tablePrefix) // a table of WITH
+	if mayBeOwn || slices.Contains(tableFunctions, table) {
+		return nil
+	}
+	return r.errNoTable(table)
+}
+
+func errMayNotRead(view string) error {
+	return firn.Errorf(firn.ErrForbidden, "you may not query the view %s: that needs the right to read all streams that it follows; ask an admin for it, or for a view with your prefix", view)
+}
+
+// use notes that the statement reads a view, if it may.
+func (r *run) use(t *table) error {
+	if !r.who.MayRead(t.Follows) {
+		return errMayNotRead(t.Name)
+	}
+	t.used = true
+	return nil
+}
+
+func (r *run) authorizeFunction(name, within string) error {
+	for _, t := range r.tables {
+		if name == unbuiltFunction && t.Name == strings.TrimSuffix(within, historySuffix) {
+			return r.use(t)
+		}
+	}
+	r.clock = r.clock || slices.Contains(clockFunctions, name)
+	if !slices.Contains(functions, name) && !slices.Contains(clockFunctions, name) {
+		return firn.Errorf(firn.ErrInvalid, "the function %.64s is not allowed in queries; docs/views.md lists those that are", name)
+	}
+	return nil
+}

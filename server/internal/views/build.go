@@ -1,0 +1,206 @@
+package views
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/record"
+)
+
+// progress is how far a build has come. It is stored with the rows.
+type progress struct {
+	serving  bool          // it answers the queries of its view
+	position firn.Position // up to which it has folded
+	refolds  bool          // rows are being folded again, so it cannot answer
+	due      int64         // when a limit may next hide events, in µs; 0: never
+	rows     int64
+	failed   int64
+
+	began  firn.Position // the head when it was made; it has judged no stream before that
+	review review
+}
+
+// build derives the rows of one version of a view. It belongs to the writer.
+type build struct {
+	*plan
+	progress
+	changes uint64 // grows when its rows change
+	folded  uint64 // events since it was opened
+
+	engine   *engine.Engine
+	cores    chan struct{}
+	follower *engine.Follower
+	decoder  record.Decoder
+	unread   []entry       // what the follower has returned after position
+	through  firn.Position // how far the follower has come
+	stride   int           // how many events one step folds
+
+	cacheBytesMax int
+
+	mu    sync.Mutex // for the rest, while rows are folded on several cores
+	db    *conn
+	sql   rowStatements
+	cache rowCache
+}
+
+// entry is an event on its way into a row, or a change of a stream's life.
+type entry struct {
+	firn.Event
+	change  bool // the event records such a change
+	gone    bool // a scavenge has removed it; only stream, revision and position are known
+	partial bool // its stream has hidden events
+}
+
+// The bounds of one step.
+const (
+	strideMin    = 8
+	strideMax    = 2048
+	stepBytesMax = 8 << 20
+	stepLasts    = 10 * time.Millisecond // the stride is adapted to this
+)
+
+func newBuild(p *plan, db *conn, o *Options) *build {
+	return &build{plan: p, db: db, sql: p.rowStatements(), engine: o.Engine, cores: o.Cores, stride: strideMin, cache: newRowCache(), cacheBytesMax: cacheBytes}
+}
+
+// close releases what the build holds of the engine.
+func (b *build) close() {
+	if b.follower != nil {
+		b.follower.Rest()
+	}
+}
+
+// hasWork reports whether the build has work to do.
+func (b *build) hasWork(s engine.Sight) bool {
+	return b.refolds || b.position < s.Head() || b.isDue(s)
+}
+
+// advance works towards the sight's head while it has time, and writes all rows.
+func (b *build) advance(ctx context.Context, s engine.Sight, hasTime func() bool) error {
+	// Queries cannot use a build while it folds rows again, so that gets more time.
+	const refoldGrace = 100 * time.Millisecond
+	var over time.Time
+	for first, lookedAtLimits := true, false; b.hasWork(s); first = false {
+		if !first && over.IsZero() && !hasTime() {
+			over = time.Now()
+		}
+		if !over.IsZero() && (!b.refolds || time.Since(over) > refoldGrace) {
+			break
+		}
+		err := ctx.Err()
+		switch {
+		case err != nil:
+		case b.refolds:
+			err = b.refold(ctx, s)
+		case b.isDue(s) && (!lookedAtLimits || b.position >= s.Head()):
+			err, lookedAtLimits = b.applyLimits(ctx, s), true
+		default:
+			err = b.follow(ctx, s)
+		}
+		if err == nil && b.cache.bytes > b.cacheBytesMax {
+			err = b.flush()
+			b.cache = newRowCache()
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return b.flush()
+}
+
+// follow folds the next events, unless rows must be folded again first.
+func (b *build) follow(ctx context.Context, s engine.Sight) error {
+	if err := b.read(ctx, s); err != nil {
+		return err
+	}
+	n := 0
+	for n < min(len(b.unread), b.stride) && b.unread[n].Position <= s.Head() {
+		n++
+	}
+	entries, err := b.visible(ctx, s, b.unread[:n])
+	if err != nil || b.refolds {
+		return err
+	}
+	if err := b.timed(len(entries), func() error { return b.foldNew(ctx, entries) }); err != nil {
+		return err
+	}
+	b.folded += uint64(len(entries))
+	b.position = min(b.through, s.Head())
+	if b.unread = b.unread[n:]; len(b.unread) > 0 {
+		b.position = min(b.position, b.unread[0].Position-1)
+	} else {
+		b.unread = nil
+	}
+	return nil
+}
+
+// timed runs a step of n events, and adapts the stride, so that slow rules hold up nobody for long.
+func (b *build) timed(n int, step func() error) error {
+	begun := time.Now()
+	err := step()
+	if took := time.Since(begun); took > 2*stepLasts {
+		b.stride = max(strideMin, b.stride/2)
+	} else if took < stepLasts && n > b.stride/2 {
+		b.stride = min(strideMax, b.stride*2)
+	}
+	return err
+}
+
+// read fills unread. It includes hidden events: which of them count is decided by the cuts.
+func (b *build) read(ctx context.Context, s engine.Sight) (err error) {
+	if b.follower == nil {
+		q := firn.Query{All: true, StreamPrefixes: b.Follows, From: firn.PositionPoint(b.position + 1)}
+		if b.follower, err = b.engine.FollowWithHidden(q, 0); err != nil {
+			return err
+		}
+		b.through = b.position
+	}
+	if len(b.unread) > 0 {
+		return nil
+	}
+	for begun, bytes := time.Now(), 0; b.through < s.Head() && len(b.unread) < b.stride && bytes < stepBytesMax; {
+		batch, err := b.follower.Next(ctx, s.Now())
+		if err != nil {
+			return err
+		}
+		for i := range batch.Events {
+			f := &batch.Events[i]
+			e := entry{change: f.Change, gone: f.Bytes == nil}
+			if e.gone {
+				e.Stream, e.Revision, e.Position = f.Stream, firn.Revision(f.Revision), f.Position
+			} else if e.Event, err = b.decoder.Stored(&f.Stored); err != nil {
+				return err
+			}
+			b.unread, bytes = append(b.unread, e), bytes+len(f.Bytes)
+		}
+		if b.through = batch.Through; time.Since(begun) > stepLasts {
+			break
+		}
+	}
+	return nil
+}
+
+// foldNew folds events that no row has seen yet.
+func (b *build) foldNew(ctx context.Context, entries []*entry) error {
+	keys, err := b.keysOf(ctx, entries)
+	if err != nil {
+		return err
+	}
+	var work []rowWork
+	places := make(map[string]int, len(entries))
+	for i, e := range entries {
+		if keys[i].skip {
+			continue
+		}
+		place, found := places[keys[i].text]
+		if !found {
+			place, places[keys[i].text] = len(work), len(work)
+			work = append(work, rowWork{key: keys[i].text, isNew: b.key == nil && e.Revision == 0})
+		}
+		work[place].entries = append(work[place].entries, e)
+	}
+	return b.foldRows(ctx, work)
+}

@@ -1,0 +1,138 @@
+package views
+
+import (
+	"encoding/json"
+	"fmt"
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jsonline"
+)
+
+// column is a member of a view's states that SQL can see.
+type column struct {
+	name   string
+	typ    firn.ColumnType
+	places int // of a decimal: the digits after the point that are always shown
+}
+
+// builtInColumns has the columns of every view, and their names in a build's tables.
+var builtInColumns = map[string]string{"_key": "key", "_position": "since", "_partial": "partial"}
+
+// storedName returns the name of a view's i-th column in a build's tables.
+func storedName(i int) string { return "c" + strconv.Itoa(i) }
+
+// sqlTypes has the declared type for each type of column. SQLite takes a column's affinity from
+// the words in it, and reports it with each answer.
+var sqlTypes = map[firn.ColumnType]string{
+	firn.TextColumn: "TEXT", firn.IntegerColumn: "INTEGER", firn.RealColumn: "REAL", firn.DecimalColumn: "DECIMAL_REAL",
+	firn.BooleanColumn: "BOOLEAN", firn.TimeColumn: "TIME_TEXT", firn.JSONColumn: "JSON_TEXT", firn.BlobColumn: "BLOB",
+}
+
+var decimalWithPlaces = regexp.MustCompile(`^decimal\(([0-9])\)$`)
+
+const columnNameBytesMax = 128
+
+func newColumn(name, typ string) (column, error) {
+	c := column{name: name, typ: firn.ColumnType(typ), places: 2}
+	if m := decimalWithPlaces.FindStringSubmatch(typ); m != nil {
+		c.typ, c.places = firn.DecimalColumn, int(m[1][0]-'0')
+	}
+	switch {
+	case name == "" || len(name) > columnNameBytesMax || strings.ContainsFunc(name, unicode.IsControl):
+		return c, fmt.Errorf("the column %.64q needs a name of 1 to %d bytes without control characters", name, columnNameBytesMax)
+	case name[0] == '_':
+		return c, fmt.Errorf("the column %q begins with '_', as Firn's own columns do; copy the member to another name in a rule", name)
+	case sqlTypes[c.typ] == "" || c.typ == firn.BlobColumn:
+		return c, fmt.Errorf("the column %q has the type %.40q; give text, integer, real, decimal, decimal(PLACES), boolean, time or json", name, typ)
+	}
+	return c, nil
+}
+
+// declared returns the column's type in CREATE TABLE.
+func (c column) declared() string {
+	switch c.typ {
+	case firn.DecimalColumn:
+		return fmt.Sprintf("%s(%d)", sqlTypes[c.typ], c.places)
+	case firn.TimeColumn:
+		return sqlTypes[c.typ] + " COLLATE " + timeCollation
+	}
+	return sqlTypes[c.typ]
+}
+
+// columnDeclared returns the column, without a name, that SQLite has reported with a type.
+func columnDeclared(declared string) (c column) {
+	declared, places, _ := strings.Cut(declared, "(")
+	for typ, name := range sqlTypes {
+		if name == declared {
+			c.typ = typ
+		}
+	}
+	c.places, _ = strconv.Atoi(strings.TrimSuffix(places, ")"))
+	return c
+}
+
+// value turns a member of a state into what SQLite stores: nil, int64, float64 or string.
+func (c *column) value(member any) (any, error) {
+	if member == nil {
+		return nil, nil
+	}
+	text, isText := member.(string)
+	number, isNumber := member.(json.Number)
+	advice := "correct the rule, or give the column another type"
+	switch c.typ {
+	case firn.TextColumn:
+		if isText {
+			return member, nil
+		}
+	case firn.IntegerColumn:
+		if n, ok := wholeNumber(number); isNumber && ok {
+			return n, nil
+		}
+	case firn.RealColumn:
+		if f, err := number.Float64(); isNumber && err == nil {
+			return f, nil
+		}
+	case firn.DecimalColumn:
+		if f, ok := parseDecimal(text + string(number)); ok {
+			return f, nil
+		}
+		advice = fmt.Sprintf("a decimal has at most %d digits; round what a rule computes, or use real or text", decimalDigits)
+	case firn.BooleanColumn:
+		if truth, ok := member.(bool); ok {
+			return firn.SQLValue(truth)
+		}
+	case firn.TimeColumn:
+		if instant, ok := sqlTime(text); ok {
+			return instant, nil
+		}
+		advice = "a time is text like 2026-03-01T14:30:00Z or 2026-03-01"
+	case firn.JSONColumn:
+		return memberJSON(member), nil
+	}
+	return nil, fmt.Errorf("the column %s is of type %s, and the state has %.60s; %s", c.name, c.typ, memberJSON(member), advice)
+}
+
+// wholeNumber also accepts numbers such as 3.0 and 1e3.
+func wholeNumber(number json.Number) (int64, bool) {
+	if n, err := number.Int64(); err == nil {
+		return n, true
+	}
+	f, exact := parseDecimal(string(number))
+	return int64(f), exact && f == math.Trunc(f) && math.Abs(f) < 1<<53
+}
+
+// memberJSON returns a member of a state as JSON.
+func memberJSON(member any) string {
+	switch member := member.(type) {
+	case string:
+		return string(jsonline.AppendString(nil, member))
+	case json.RawMessage:
+		return string(member)
+	}
+	return fmt.Sprint(member)
+}

@@ -1,0 +1,164 @@
+package views
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+)
+
+// cut is where a build takes a stream to begin.
+type cut struct {
+	first firn.Revision
+	due   int64 // when to look at the stream again, in µs; 0: when its life changes
+}
+
+// visible returns the events that are to be folded. First it moves the cuts of streams whose
+// life changes among the entries, or that have hidden events among them.
+func (b *build) visible(ctx context.Context, s engine.Sight, entries []entry) (events []*entry, err error) {
+	var cuts map[string]cut
+	if s.MayHide() {
+		if cuts, err = b.judge(ctx, s, entries); err != nil {
+			return nil, err
+		}
+	}
+	events = make([]*entry, 0, len(entries))
+	for i := range entries {
+		// An event after the cut is gone only if it was hidden and scavenged after this sight
+		// was taken. Its row is folded again when the build learns of that.
+		if e, c := &entries[i], cuts[entries[i].Stream]; !e.change && !e.gone && e.Revision >= c.first {
+			e.partial = c.first > 0
+			events = append(events, e)
+		}
+	}
+	return events, nil
+}
+
+// judge returns the cuts of the entries' streams.
+func (b *build) judge(ctx context.Context, s engine.Sight, entries []entry) (map[string]cut, error) {
+	var streams []string
+	revisions, changed := map[string][]firn.Revision{}, map[string]bool{}
+	for i := range entries {
+		e := &entries[i]
+		stream := e.Stream
+		if e.change {
+			var life firn.Life
+			stream, life, _ = firn.LifeOf(&e.Event)
+			if limits, ok := life.(firn.Limits); ok && e.Position > b.began && slices.Contains(b.categories, limits.Category) {
+				b.beginReview(s)
+			}
+			if !b.follows(stream) {
+				continue
+			}
+		}
+		if revisions[stream] == nil && !changed[stream] {
+			streams = append(streams, stream)
+		}
+		if e.change {
+			changed[stream] = true
+		} else {
+			revisions[stream] = append(revisions[stream], e.Revision)
+		}
+	}
+	return b.examine(ctx, s, streams, func(stream string, held cut, now engine.Visible) bool {
+		hidden := func(r firn.Revision) bool { return r >= held.first && r < now.First }
+		return changed[stream] || slices.ContainsFunc(revisions[stream], hidden)
+	})
+}
+
+// examine compares the cuts of streams with what is visible. It moves those that cannot wait,
+// notes when to look at each stream again, and returns the cuts.
+func (b *build) examine(ctx context.Context, s engine.Sight, streams []string, urgent func(string, cut, engine.Visible) bool) (map[string]cut, error) {
+	visible, err := s.Visible(streams)
+	if err != nil {
+		return nil, err
+	}
+	cuts := make(map[string]cut, len(streams))
+	for i, stream := range streams {
+		held, err := b.cutOf(stream)
+		if err != nil {
+			return nil, err
+		}
+		next := held
+		if urgent(stream, held, visible[i]) {
+			next = cut{first: visible[i].First}
+		}
+		next.due = earlier(next.due, nextLook(s, next, visible[i]))
+		if next.first != held.first {
+			err = b.moveCut(ctx, s, stream, held.first, next.first)
+		}
+		if err == nil && next != held {
+			b.due = earlier(b.due, next.due)
+			err = b.db.exec(b.statement("REPLACE INTO #cuts VALUES (?, ?, ?)"), stream, next.first, next.due)
+		}
+		if err != nil {
+			return nil, err
+		}
+		cuts[stream] = next
+	}
+	return cuts, nil
+}
+
+func (b *build) cutOf(stream string) (c cut, err error) {
+	err = b.db.each(b.statement("SELECT first, due FROM #cuts WHERE stream = ?"), func(stmt *sqlite3.Stmt) {
+		c = cut{firn.Revision(stmt.ColumnInt64(0)), stmt.ColumnInt64(1)}
+	}, stream)
+	return c, err
+}
+
+// moveCut removes the rows that a stream's new beginning changes, and has them folded again.
+func (b *build) moveCut(ctx context.Context, s engine.Sight, stream string, from, to firn.Revision) error {
+	if b.key == nil {
+		return b.reset(stream, int64(to))
+	}
+	if to < from {
+		if err := b.addSources(ctx, s, stream, to, from); err != nil {
+			return err
+		}
+	}
+	end := int64(max(from, to))
+	if from == 0 || to == 0 { // _partial changes for all of them
+		end = math.MaxInt64
+	}
+	var keys []string
+	err := b.db.each(b.statement("SELECT DISTINCT key FROM #sources WHERE stream = ? AND revision < ?"),
+		func(stmt *sqlite3.Stmt) { keys = append(keys, stmt.ColumnText(0)) }, stream, end)
+	for i := 0; i < len(keys) && err == nil; i++ {
+		err = b.reset(keys[i], 0)
+	}
+	if err == nil {
+		err = b.db.exec(b.statement("DELETE FROM #sources WHERE stream = ? AND revision < ?"), stream, to)
+	}
+	if err != nil {
+		return err
+	}
+	return b.dropFailures("DELETE FROM #failures WHERE key IS NULL AND stream = ? AND revision < ?", stream, to)
+}
+
+// addSources records the keys of events that a raised limit has brought back.
+func (b *build) addSources(ctx context.Context, s engine.Sight, stream string, from, end firn.Revision) error {
+	for stored, err := range s.Kept(ctx, stream, from, end, b.position) {
+		var e entry
+		if err == nil {
+			e.Event, err = b.decoder.Stored(&stored)
+		}
+		if err == nil {
+			_, err = b.keysOf(ctx, []*entry{&e})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (b *build) dropFailures(sql string, args ...any) error {
+	err := b.db.exec(b.statement(sql), args...)
+	b.failed -= b.db.Changes()
+	b.changes++
+	return err
+}

@@ -1,0 +1,275 @@
+package views
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/snapshot"
+)
+
+// The limits of definitions.
+const (
+	ViewsMax   = 100
+	columnsMax = 200
+	indexesMax = 16
+	followsMax = 100
+)
+
+const (
+	eventsTable   = "events"
+	historySuffix = "_history"
+)
+
+// Definition is a parsed definition of a view.
+type Definition struct {
+	Name    string
+	Follows []string // prefixes of streams, sorted; none begins with another
+	Fold    string   // the declared fold that it names; "": it has rules of its own
+
+	categories []string
+	rules      *snapshot.Declared // nil if it names a fold
+	key        *jq.Program        // nil: the stream is the key
+	columns    []column
+	indexes    [][]string // of columns in the build's tables
+	history    bool
+}
+
+var viewName = regexp.MustCompile(`^[a-z][a-z0-9_]{0,63}$`)
+
+// Parse parses a definition, in YAML or JSON. The error is an ErrInvalid that names all
+// faults with their lines.
+func Parse(text []byte) (*Definition, error) {
+	root, err := strictyaml.Document(text, "view")
+	if err != nil {
+		return nil, err
+	}
+	var r strictyaml.Reader
+	given := map[string]*strictyaml.Node{}
+	known := []string{"view", "category", "prefix", "key", "fold", "initial", "on", "columns", "indexes", "history"}
+	for _, e := range r.Entries(root, "the definition") {
+		if given[e.Key] = e.Value; !slices.Contains(known, e.Key) {
+			r.Fault(e.At, "%q is not known; a view has %s", strictyaml.Clip(e.Key), strings.Join(known, ", "))
+		}
+	}
+	for _, key := range []string{"view", "category", "columns"} {
+		if given[key] == nil {
+			r.Fault(root, "%s is missing", key)
+		}
+	}
+	d := &Definition{history: true}
+	for _, part := range []struct {
+		key   string
+		parse func(*strictyaml.Reader, *strictyaml.Node)
+	}{
+		{"view", d.parseName}, {"category", d.parseCategories}, {"prefix", d.parsePrefixes}, {"key", d.parseKey},
+		{"fold", d.parseFold}, {"columns", d.parseColumns}, {"indexes", d.parseIndexes}, {"history", d.parseHistory},
+	} {
+		if n := given[part.key]; n != nil {
+			part.parse(&r, n)
+		}
+	}
+	switch {
+	case given["fold"] == nil:
+		d.rules = snapshot.ParseRules(&r, d.Name, given["initial"], given["on"])
+	case given["initial"] != nil || given["on"] != nil:
+		r.Fault(given["fold"], "the view names a fold, and also has initial or on; give one or the other")
+	}
+	return d, r.Err()
+}
+
+func (d *Definition) parseName(r *strictyaml.Reader, n *strictyaml.Node) {
+	name, ok := r.Text(n, "view")
+	switch d.Name = name; {
+	case !ok:
+	case !viewName.MatchString(name):
+		r.Fault(n, "the name %q is no plain name in SQL; give up to 64 small letters, digits and '_', beginning with a letter", strictyaml.Clip(name))
+	case name == eventsTable || strings.HasSuffix(name, historySuffix) || isSQLiteName(name):
+		r.Fault(n, "SQL has a table %q already, or may get one; choose a name that is not %s, does not end with %s, and does not begin with sqlite_, pragma_ or json_", name, eventsTable, historySuffix)
+	}
+}
+
+// texts returns one text, or the texts of a list.
+func texts(r *strictyaml.Reader, n *strictyaml.Node, what string) (all []string) {
+	items := []*strictyaml.Node{n}
+	if n.Tag == "!!seq" {
+		if items = r.Items(n, what); len(items) == 0 || len(items) > followsMax {
+			r.Fault(n, "%s is a list of %d; give 1 to %d", what, len(items), followsMax)
+			return nil
+		}
+	}
+	for _, item := range items {
+		if text, ok := r.Text(item, what); ok {
+			all = append(all, text)
+		}
+	}
+	return all
+}
+
+func (d *Definition) parseCategories(r *strictyaml.Reader, n *strictyaml.Node) {
+	d.categories = slices.Compact(slices.Sorted(slices.Values(texts(r, n, "category"))))
+	for _, category := range d.categories {
+		if err := firn.CheckCategory(category); err != nil {
+			r.Fault(n, "%v", err)
+		} else if firn.IsSystem(category) {
+			r.Fault(n, "the category %q belongs to the system; a view follows users' streams", strictyaml.Clip(category))
+		}
+		d.Follows = append(d.Follows, category+"-")
+	}
+	slices.Sort(d.Follows)
+}
+
+// parsePrefixes narrows the categories that the prefixes are in.
+func (d *Definition) parsePrefixes(r *strictyaml.Reader, n *strictyaml.Node) {
+	var narrowed []string
+	for _, prefix := range slices.Sorted(slices.Values(texts(r, n, "prefix"))) {
+		category := firn.Category(prefix)
+		if !slices.Contains(d.categories, category) {
+			r.Fault(n, "the prefix %q is in none of the view's categories; begin it with a category and '-', as the streams' names begin", strictyaml.Clip(prefix))
+		}
+		d.Follows = slices.DeleteFunc(d.Follows, func(whole string) bool { return whole == category+"-" })
+		if len(narrowed) == 0 || !strings.HasPrefix(prefix, narrowed[len(narrowed)-1]) {
+			narrowed = append(narrowed, prefix)
+		}
+	}
+	d.Follows = slices.Sorted(slices.Values(append(d.Follows, narrowed...)))
+}
+
+func (d *Definition) parseKey(r *strictyaml.Reader, n *strictyaml.Node) {
+	text, ok := r.Text(n, "key")
+	if !ok {
+		return
+	}
+	var err error
+	if d.key, err = jq.Compile(strings.TrimSpace(text), "$event"); err != nil {
+		r.Fault(n, "key: %v", err)
+	} else if !d.key.Uses("$event") {
+		r.Fault(n, "the key %q does not use the event; write it like $event.data.customer", strictyaml.Clip(text))
+	}
+}
+
+func (d *Definition) parseFold(r *strictyaml.Reader, n *strictyaml.Node) {
+	name, ok := r.Text(n, "fold")
+	if err := firn.CheckFoldName(name); ok && err != nil {
+		r.Fault(n, "%v", err)
+	}
+	if d.Fold = name; name == firn.MergeFold {
+		d.Fold, d.rules = "", snapshot.Merge
+	}
+}
+
+func (d *Definition) parseColumns(r *strictyaml.Reader, n *strictyaml.Node) {
+	faults := r.Count()
+	entries := r.Entries(n, "columns")
+	if r.Count() == faults && (len(entries) == 0 || len(entries) > columnsMax) {
+		r.Fault(n, "the view has %d columns; give it 1 to %d", len(entries), columnsMax)
+		return
+	}
+	for _, e := range entries {
+		if other := d.columnNamed(e.Key); other >= 0 {
+			r.Fault(e.At, "the columns %q and %q have one name in SQL, which ignores the case of letters; rename one", d.columns[other].name, e.Key)
+		}
+		typ, ok := r.Text(e.Value, "the type of "+strictyaml.Clip(e.Key))
+		c, err := newColumn(e.Key, typ)
+		if ok && err != nil {
+			r.Fault(e.At, "%v", err)
+		}
+		d.columns = append(d.columns, c)
+	}
+}
+
+// columnNamed returns the number of a column, or -1.
+func (d *Definition) columnNamed(name string) int {
+	return slices.IndexFunc(d.columns, func(c column) bool { return strings.EqualFold(c.name, name) })
+}
+
+func (d *Definition) parseIndexes(r *strictyaml.Reader, n *strictyaml.Node) {
+	items := r.Items(n, "indexes")
+	if len(items) > indexesMax {
+		r.Fault(n, "the view has %d indexes; at most %d are allowed", len(items), indexesMax)
+	}
+	for _, item := range items {
+		var index []string
+		for _, name := range texts(r, item, "an index") {
+			if i := d.columnNamed(name); i >= 0 {
+				index = append(index, storedName(i))
+			} else if stored, ok := builtInColumns[name]; ok {
+				index = append(index, stored)
+			} else {
+				r.Fault(item, "an index names %q, which is none of the columns", strictyaml.Clip(name))
+			}
+		}
+		d.indexes = append(d.indexes, index)
+	}
+}
+
+func (d *Definition) parseHistory(r *strictyaml.Reader, n *strictyaml.Node) {
+	value, _ := r.JSON(n, 1)
+	if d.history = string(value) == "true"; !d.history && string(value) != "false" {
+		r.Fault(n, "history is %s; give true or false", strictyaml.Words(n))
+	}
+}
+
+// follows reports whether the view folds a stream's events.
+func (d *Definition) follows(stream string) bool {
+	return slices.ContainsFunc(d.Follows, func(prefix string) bool { return strings.HasPrefix(stream, prefix) })
+}
+
+// plan is a definition with everything else that its rows depend on.
+type plan struct {
+	*Definition
+	id      string // a hash of all that
+	fold    *snapshot.Declared
+	members []snapshot.MemberName // of the columns
+	shapes  Shapes
+
+	version   uint64        // of the definition
+	definedAt firn.Position // as of which the definitions were read
+}
+
+// wholeEvent matches programs that may see an event's tags.
+var wholeEvent = regexp.MustCompile(`tags|\$event($|[^.]|\.[^a-z])`)
+
+// newPlan joins a definition with the fold and the upcasters that it needs.
+func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) {
+	p = &plan{Definition: d, fold: d.rules, shapes: shapes}
+	if d.Fold != "" {
+		if p.fold, err = shapes.Fold(d.Fold); err != nil {
+			return nil, err
+		}
+	}
+	key := ""
+	if d.key != nil {
+		key = jq.Version + " " + d.key.String()
+	}
+	h := sha256.New()
+	fmt.Fprintf(h, "%q %q %x %q %q %t %q", d.Name, d.Follows, p.fold.Version(nil), key, d.indexes, d.history, rebuild)
+	for _, c := range d.columns {
+		fmt.Fprintf(h, " %q %s", c.name, c.declared())
+		p.members = append(p.members, snapshot.NewMemberName(c.name))
+	}
+	for _, category := range d.categories {
+		upcasters, err := shapes.Upcasters(category)
+		if err != nil {
+			return nil, err
+		}
+		fmt.Fprintf(h, " %q", upcasters)
+	}
+	if wholeEvent.MatchString(key) || wholeEvent.Match(p.fold.JSON()) {
+		fmt.Fprintf(h, " %q", shapes.Tags())
+	}
+	p.id = hex.EncodeToString(h.Sum(nil)[:12])
+	return p, nil
+}
+
+// CheckBeside returns an error if a definition does not fit the folds and upcasters in force.
+func (d *Definition) CheckBeside(shapes Shapes) error {
+	_, err := newPlan(d, shapes, "")
+	return err
+}

@@ -1,0 +1,32 @@
+// Package views keeps the rows of views on one node, and answers SQL about them.
+//
+// A view at a position is the fold of those events up to the position that are visible
+// now. Definitions are replicated; rows are not. Each node derives them into one SQLite
+// file, which can be removed at any time and is then built again.
+//
+// # Writing
+//
+// One goroutine, the writer, works in rounds. A round is one transaction: it advances each
+// build towards the same head, and stores the rows with the positions. A build is one version
+// of a view, named by a hash of all that its rows depend on. A view has a build that
+// answers queries, and at times another one that will replace it.
+//
+// The visible part of a stream is always its end. A build records where that part began when
+// it last looked, the stream's cut, and has folded exactly the events from the cut up to its
+// position. When a cut moves, the rows that the stream has touched are removed with their
+// past, and folded again in steps. Meanwhile the build answers no query.
+//
+// # Reading
+//
+// A query has a connection of its own, with bounded memory. In one snapshot of the file it
+// reads the positions of the builds and their rows. Users' names exist only as temporary SQL
+// views over the builds' tables, which is also how the past is selected. An authorizer decides
+// which tables and functions a statement may use.
+//
+// # Where to start reading
+//
+//	definition.go, column.go   what users write
+//	build.go, row.go, cut.go   how events become rows
+//	writer.go, catalog.go      rounds, versions, and what queries learn of them
+//	query.go, reader.go        one query, and its limits
+package views

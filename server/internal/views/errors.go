@@ -1,0 +1,117 @@
+package views
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+)
+
+// explain turns the error of a query into one that names the limit, or the place in the
+// statement. limited is the caller's context with the time limit.
+func (v *Views) explain(caller, limited context.Context, sql string, err error) error {
+	var known *firn.Error
+	switch {
+	case caller.Err() != nil:
+		return caller.Err()
+	case v.running.Err() != nil:
+		return errStopped()
+	case errors.As(err, &known):
+		return known
+	case errors.Is(err, errBusy):
+		return firn.Errorf(firn.ErrBusy, "this node runs %d queries at once, and none has ended for %v; try again, or ask another node", queriesMax, v.timeMax)
+	case limited.Err() != nil:
+		return firn.Errorf(firn.ErrTimeout, "the query has met its time limit of %v; narrow it, or give the view an index", v.timeMax)
+	case errors.Is(err, errMemory):
+		return firn.Errorf(firn.ErrTooLarge, "the query needs more than its %d MiB of memory; narrow it, or use smaller values", queryMemoryBytes>>20)
+	case errors.Is(err, sqlite3.FULL):
+		return firn.Errorf(firn.ErrTooLarge, "the node's queries need more than their %d MiB of temporary files, or than its disk can spare; sort or group fewer rows", v.temp.max>>20)
+	case errors.Is(err, sqlite3.TOOBIG):
+		return firn.Errorf(firn.ErrTooLarge, "a value or row of the query has more than %d MiB; make it smaller", valueBytesMax>>20)
+	case strings.Contains(err.Error(), "pattern too complex"):
+		return firn.Errorf(firn.ErrTooLarge, "a pattern of LIKE or GLOB has more than %d bytes; use instr", likeBytesMax)
+	case errors.Is(err, sqlite3.ERROR) || errors.Is(err, sqlite3.MISMATCH) || errors.Is(err, sqlite3.RANGE):
+		return firn.Errorf(firn.ErrInvalid, "%s", describe(sql, err))
+	}
+	return firn.Errorf(firn.ErrUnavailable, "this node cannot answer the query: %v; try again, or ask another node", err)
+}
+
+// describe returns SQLite's message, with the place that it is about.
+func describe(sql string, err error) string {
+	text := fmt.Sprintf("%.300s", strings.TrimPrefix(strings.TrimPrefix(err.Error(), "sqlite3: "), "SQL logic error: "))
+	var detail *sqlite3.Error
+	if errors.As(err, &detail) && detail.SQL() != "" {
+		return fmt.Sprintf("%s, %s", text, placeIn(sql, detail.SQL()))
+	}
+	if text == "incomplete input" {
+		return "the statement ends too early, " + placeIn(sql, "")
+	}
+	return text
+}
+
+// placeIn says where the rest of a statement begins.
+func placeIn(sql, rest string) string {
+	before := sql[:max(0, len(sql)-len(rest))]
+	line := before[strings.LastIndexByte(before, '\n')+1:]
+	return fmt.Sprintf("at line %d, column %d", strings.Count(before, "\n")+1, utf8.RuneCountInString(line)+1)
+}
+
+func (r *run) prepareError(err error) error {
+	if _, name, found := strings.Cut(err.Error(), "no such table: "); found {
+		return r.errNoTable(name)
+	}
+	if strings.Contains(err.Error(), "cannot modify") { // a view; SQLite says so before it asks the authorizer
+		return errOnlySelect()
+	}
+	return err
+}
+
+func (r *run) errNoTable(name string) error {
+	view, isHistory := strings.CutSuffix(strings.ToLower(name), historySuffix)
+	l := r.catalog.find(view)
+	switch {
+	case l == nil:
+	case !r.who.MayRead(l.follows()):
+		return errMayNotRead(view)
+	case l.shown() == nil:
+		return firn.Errorf(firn.ErrProgram, "the view %s has no rows: %s", view, l.trouble)
+	case isHistory && !l.shown().history:
+		return firn.Errorf(firn.ErrNotFound, "the view %s keeps no history; define it with history: true", view)
+	}
+	return errNoView(r.catalog, r.who, "table", name, eventsTable)
+}
+
+func errNoView(c *catalog, who Caller, noun, name string, others ...string) error {
+	for i := range c.views {
+		if who.MayRead(c.views[i].follows()) {
+			others = append(others, c.views[i].name)
+		}
+	}
+	if len(others) == 0 {
+		return firn.Errorf(firn.ErrNotFound, "there is no %s %.64q; firn view suggest CATEGORY prints a definition", noun, name)
+	}
+	return firn.Errorf(firn.ErrNotFound, "there is no %s %.64q; there are: %s", noun, name, strings.Join(others, ", "))
+}
+
+func (v *Views) errUnbuilt(l *listed) error {
+	head, _ := v.Engine.Head()
+	if build := l.describe(head).Building; l.trouble == "" && build != nil {
+		return firn.Errorf(firn.ErrUnavailable, "the view %s is being built on this node: %d %%, position %d of %d; try again later, or ask another node",
+			l.name, 100*build.Position/max(1, build.Head), build.Position, build.Head)
+	}
+	return firn.Errorf(firn.ErrUnavailable, "the view %s has no rows on this node: %s", l.name, l.trouble)
+}
+
+func errLags(l *listed, needs firn.Position, waited time.Duration) error {
+	if l.serving.position >= needs || l.serving.refolds {
+		return firn.Errorf(firn.ErrTimeout, "after %v the view %s is still folding rows again whose events were hidden; try again later", waited, l.name)
+	}
+	return firn.Errorf(firn.ErrTimeout, "after %v the view %s has reached position %d, and the query needs %d; try again later, or ask with local for what it has",
+		waited, l.name, l.serving.position, needs)
+}

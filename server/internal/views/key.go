@@ -1,0 +1,73 @@
+package views
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/snapshot"
+)
+
+const keyBytesMax = 1024
+
+// rowKey says into which row an event goes.
+type rowKey struct {
+	text    string
+	skip    bool  // into none
+	failure error // why not, unless the key is null
+}
+
+// keysOf upcasts events and returns their keys. For a view with a key it records them, so that
+// hiding an event costs only its row.
+func (b *build) keysOf(ctx context.Context, entries []*entry) ([]rowKey, error) {
+	keys := make([]rowKey, len(entries))
+	err := inParallel(b.cores, len(entries), func(i int) (err error) {
+		if err = b.shapes.Upcast(ctx, &entries[i].Event); err == nil {
+			keys[i], err = b.keyOf(ctx, &entries[i].Event)
+		}
+		return err
+	})
+	for i := 0; i < len(entries) && err == nil && b.key != nil; i++ {
+		if e := &entries[i].Event; keys[i].failure != nil {
+			err = b.recordFailure(nil, e, keys[i].failure)
+		} else if !keys[i].skip {
+			err = b.db.exec(b.statement("INSERT INTO #sources VALUES (?, ?, ?, ?)"), keys[i].text, e.Position, e.Stream, int64(e.Revision))
+		}
+	}
+	return keys, err
+}
+
+func (p *plan) keyOf(ctx context.Context, e *firn.Event) (rowKey, error) {
+	if p.key == nil {
+		return rowKey{text: e.Stream}, nil
+	}
+	if e.Fault != nil {
+		return rowKey{skip: true, failure: e.Fault}, nil
+	}
+	value, err := snapshot.EventFor(p.key, e)
+	if err == nil {
+		value, err = p.key.Run(ctx, nil, value)
+	}
+	text, isText := value.(string)
+	if err == nil && !isText {
+		text = string(jq.Encode(value))
+	}
+	if len(text) > keyBytesMax {
+		err = fmt.Errorf("it has %d bytes; at most %d are allowed", len(text), keyBytesMax)
+	}
+	switch {
+	case err == nil:
+		return rowKey{text: text, skip: value == nil}, nil
+	case isPassing(ctx, err):
+		return rowKey{}, err
+	}
+	return rowKey{skip: true, failure: fmt.Errorf("the key: %w", err)}, nil
+}
+
+// isPassing reports whether an error of a program is this node's and not the event's. Recording
+// it would make the nodes differ.
+func isPassing(ctx context.Context, err error) bool {
+	return ctx.Err() != nil || errors.Is(err, firn.ErrUnavailable)
+}

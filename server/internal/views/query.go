@@ -1,0 +1,326 @@
+package views
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+)
+
+// Caller is what the author of a query may read.
+type Caller interface {
+	// MayRead reports whether the caller may read every stream that has one of the prefixes.
+	MayRead(prefixes []string) bool
+
+	// Read yields the selected events that the caller may read, from this node.
+	Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error]
+}
+
+// firstBuildWait is how long a query waits for a view that was never built, so that a small one
+// can be used as soon as it is defined.
+const firstBuildWait = 2 * time.Second
+
+// run is one attempt to answer a query.
+type run struct {
+	*firn.SQLQuery
+	who     Caller
+	ctx     context.Context
+	catalog *catalog
+	sight   firn.Position // the head when the query came
+	needs   firn.Position // which its views must have reached
+	at      firn.Position // of the answer; present until it is known
+	now     time.Time
+
+	// What preparing the statement has found.
+	tables   []*table // the views whose names occur in it
+	events   bool
+	clock    bool
+	decimals bool
+	places   int // the most that its decimal columns have
+
+	longSums map[float64]string
+	cursors  []*eventsCursor
+	failure  error // of this package, which SQLite reports only as a code
+}
+
+// table is a view that a statement may use.
+type table struct {
+	*plan
+	progress
+	used bool
+}
+
+// errNotReady says that a view of the statement cannot answer yet.
+var errNotReady = errors.New("a view is not ready")
+
+func (r *run) fail(err error) {
+	if r.failure == nil {
+		r.failure = err
+	}
+}
+
+// Query answers a query. The engine must have reached the query's consistency.
+func (v *Views) Query(ctx context.Context, q firn.SQLQuery, who Caller) (firn.SQLResult, error) {
+	result, _, err := v.query(ctx, &q, who)
+	return result, err
+}
+
+func (v *Views) query(caller context.Context, q *firn.SQLQuery, who Caller) (result firn.SQLResult, _ *run, err error) {
+	ctx, cancel := v.limited(caller)
+	defer cancel()
+	first, err := v.newRun(q, who)
+	if err != nil {
+		return result, nil, err
+	}
+	r := first
+	for _, err = v.current(ctx); err == nil; err = v.awaitViews(ctx, &r) {
+		r = first
+		err = v.read(ctx, func(ctx context.Context, reader *reader, c *catalog) (err error) {
+			r.ctx, r.catalog = ctx, c
+			result, err = r.answer(reader, v.Now())
+			return err
+		})
+		if !errors.Is(err, errNotReady) {
+			break
+		}
+	}
+	if err != nil {
+		return firn.SQLResult{}, nil, v.explain(caller, ctx, q.SQL, cmp.Or(r.failure, err))
+	}
+	return result, &r, nil
+}
+
+// limited returns a context that ends at the time limit, or when the node stops.
+func (v *Views) limited(caller context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithTimeout(caller, v.timeMax)
+	stop := context.AfterFunc(v.running, cancel)
+	return ctx, func() { stop(); cancel() }
+}
+
+func (v *Views) newRun(q *firn.SQLQuery, who Caller) (r run, err error) {
+	if strings.ContainsRune(q.SQL, 0) {
+		return r, firn.Errorf(firn.ErrInvalid, "the statement has a NUL character; save it as UTF-8, and pass such values as arguments")
+	}
+	s := v.Engine.Sight(v.Now())
+	r = run{SQLQuery: q, who: who, sight: s.Head(), needs: s.Head(), at: present, now: s.Now()}
+	if c := q.Consistency; c.Local || c.AtLeast > 0 {
+		r.needs = c.AtLeast
+	}
+	if q.At.IsZero() || q.At.Kind() == firn.PointEnd {
+		return r, nil
+	}
+	if r.at, _, err = v.Engine.Resolve(q.At, r.now); err != nil {
+		return r, err
+	}
+	r.at = min(r.at, s.Head())
+	r.needs, r.now = max(r.needs, r.at), q.At.Moment()
+	if q.At.Kind() != firn.PointMoment && r.at > 0 {
+		r.now, err = s.TimeAt(r.at)
+	}
+	return r, err
+}
+
+// awaitViews waits until the views that a statement uses may be able to answer it.
+func (v *Views) awaitViews(ctx context.Context, r *run) error {
+	waitsFor := func(c *catalog, ready func(*listed) bool) *listed {
+		for _, t := range r.tables {
+			if l := c.find(t.Name); t.used && l != nil && !ready(l) {
+				return l
+			}
+		}
+		return nil
+	}
+	built := func(l *listed) bool { return l.serving != nil }
+	c, err := v.awaitFor(ctx, firstBuildWait, func(c *catalog) bool { return waitsFor(c, built) == nil })
+	if l := waitsFor(c, built); l != nil && err == nil {
+		return v.errUnbuilt(l)
+	}
+	// If it loses its rows meanwhile, the next attempt says so.
+	ready := func(l *listed) bool { return l.serving == nil || l.serving.answers(r.needs, v.Now()) }
+	c, err = v.await(ctx, func(c *catalog) bool { return c != r.catalog && waitsFor(c, ready) == nil })
+	if l := waitsFor(c, ready); l != nil && errors.Is(err, context.DeadlineExceeded) {
+		return errLags(l, r.needs, v.timeMax)
+	}
+	return err
+}
+
+// answer runs the statement in the reader's snapshot.
+func (r *run) answer(reader *reader, now time.Time) (result firn.SQLResult, err error) {
+	if err := r.findTables(reader); err != nil {
+		return result, err
+	}
+	defer func() { // SQLite closes no cursor if it runs out of memory
+		for _, cursor := range r.cursors {
+			cursor.Close()
+		}
+	}()
+	stmt, err := r.prepare(reader)
+	again := false
+	if err == nil {
+		again, err = r.choosePosition(now)
+	}
+	if again && err == nil {
+		stmt.Close()
+		stmt, err = r.prepare(reader)
+	}
+	if err == nil {
+		err = r.bind(stmt)
+	}
+	if err == nil {
+		result, err = r.collect(stmt)
+	}
+	stmt.Close() // it only repeats the error of the last step
+	if reader.run = nil; err != nil {
+		return result, err
+	}
+	result.Position = r.at
+	result.Views, err = r.viewsUsed(reader)
+	return result, err
+}
+
+// findTables notes the views whose names occur anywhere in the statement's text. Which of them
+// it uses is for SQLite to say.
+func (r *run) findTables(reader *reader) error {
+	progress, err := reader.progress()
+	text := strings.ToLower(r.SQL)
+	for i := range r.catalog.views {
+		if p := r.catalog.views[i].shown(); p != nil && strings.Contains(text, p.Name) {
+			r.tables = append(r.tables, &table{plan: p, progress: progress[p.id]})
+		}
+	}
+	return err
+}
+
+// prepare defines the tables as of r.at, and compiles the statement.
+func (r *run) prepare(reader *reader) (*sqlite3.Stmt, error) {
+	reader.run = nil
+	if err := r.defineTables(reader); err != nil {
+		return nil, err
+	}
+	reader.run = r
+	stmt, tail, err := reader.Prepare(r.SQL)
+	switch {
+	case err != nil:
+		return nil, r.prepareError(err)
+	case stmt == nil:
+		return nil, firn.Errorf(firn.ErrInvalid, "the query is empty; give one SELECT, such as SELECT * FROM events LIMIT 10")
+	case !stmt.ReadOnly():
+		return stmt, errOnlySelect()
+	}
+	next, _, err := reader.Prepare(tail)
+	if next.Close(); next != nil || err != nil {
+		r.failure = nil
+		return stmt, firn.Errorf(firn.ErrInvalid, "a query is one statement, and another begins %s; send them one by one", placeIn(r.SQL, strings.TrimLeft(tail, " \t\r\n")))
+	}
+	return stmt, nil
+}
+
+func (r *run) defineTables(reader *reader) error {
+	wanted := map[string]string{}
+	for _, t := range r.tables {
+		at := r.at
+		if at >= t.position {
+			at = present
+		}
+		maps.Copy(wanted, t.selects(at, t.serving))
+	}
+	text := strings.ToLower(r.SQL)
+	for name := range reader.defined {
+		if wanted[name] == "" && strings.Contains(text, name) {
+			wanted[name] = ""
+		}
+	}
+	for name, selects := range wanted {
+		if err := reader.define(name, selects); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// choosePosition sets the one position at which all tables are read. It reports whether that is in
+// the past of a view for which the present was prepared.
+func (r *run) choosePosition(now time.Time) (again bool, err error) {
+	asked, lowest := r.at, present
+	for _, t := range r.tables {
+		switch {
+		case !t.used:
+		case asked != present && !t.history:
+			return false, firn.Errorf(firn.ErrInvalid, "the view %s keeps no history, so it cannot be asked about the past; leave out at, or define it with history: true", t.Name)
+		case !t.answers(r.needs, now):
+			return false, errNotReady
+		default:
+			lowest = min(lowest, t.position)
+		}
+	}
+	if r.at = min(asked, lowest); r.at == present {
+		r.at = r.sight
+	}
+	for _, t := range r.tables {
+		if t.used && t.position > r.at && !t.history {
+			return false, errNotReady
+		}
+		again = again || t.used && t.position > r.at && asked == present
+	}
+	return again, nil
+}
+
+func (r *run) bind(stmt *sqlite3.Stmt) error {
+	count, named := stmt.BindCount(), 0
+	for i := 1; i <= count; i++ {
+		name := stmt.BindName(i)
+		byName := name != "" && strings.Trim(name[1:], "0123456789") != ""
+		var arg any
+		switch {
+		case byName:
+			var found bool
+			if arg, found = r.Named[name[1:]]; !found {
+				return firn.Errorf(firn.ErrInvalid, "the statement has the parameter %.64s, and no argument has the name %.64q; pass one", name, name[1:])
+			}
+			named++
+		case len(r.Args) != count:
+			return errArgs(count, len(r.Args))
+		case strings.HasPrefix(name, "$") || strings.HasPrefix(name, ":"): // SQLite numbers $2 by its place, not by its name
+			return firn.Errorf(firn.ErrInvalid, "the statement has the parameter %.20s; write ?%.20s", name, name[1:])
+		default:
+			arg = r.Args[i-1]
+		}
+		if err := bind(stmt, i, arg); err != nil {
+			return err
+		}
+	}
+	if count == 0 && len(r.Args) > 0 || named < len(r.Named) {
+		return errArgs(count, len(r.Args)+len(r.Named))
+	}
+	return nil
+}
+
+func errArgs(parameters, args int) error {
+	return firn.Errorf(firn.ErrInvalid, "the number of parameters in the statement is %d, and of arguments %d; give one for each ? or :name, and put no quotes around these", parameters, args)
+}
+
+// viewsUsed returns the views of the answer with their failed rows.
+func (r *run) viewsUsed(reader *reader) (all []firn.ViewUsed, err error) {
+	for _, t := range slices.DeleteFunc(slices.Clone(r.tables), func(t *table) bool { return !t.used }) {
+		failed := t.failed
+		if failed > 0 && r.at < t.position {
+			err = reader.each(t.statement("SELECT count(*) FROM #failures WHERE position <= ?"), func(stmt *sqlite3.Stmt) { failed = stmt.ColumnInt64(0) }, r.at)
+		}
+		if err == nil && failed > 0 && r.Strict {
+			err = firn.Errorf(firn.ErrProgram, "the view %s has failed rows (%d), and the query is strict; firn view failures %s names the events", t.Name, failed, t.Name)
+		}
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, firn.ViewUsed{Name: t.Name, Version: t.version, Failed: uint64(failed)})
+	}
+	return all, nil
+}

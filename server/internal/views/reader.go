@@ -1,0 +1,141 @@
+package views
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+)
+
+// The limits of one query, beside those in package firn.
+const (
+	queryMemoryBytes = 64 << 20
+	valueBytesMax    = 2 * firn.EventBytesMax
+	likeBytesMax     = 256
+)
+
+var sqliteLimits = map[sqlite3.LimitCategory]int{
+	sqlite3.LIMIT_LENGTH:              valueBytesMax,
+	sqlite3.LIMIT_COLUMN:              500,
+	sqlite3.LIMIT_EXPR_DEPTH:          200,
+	sqlite3.LIMIT_COMPOUND_SELECT:     100,
+	sqlite3.LIMIT_ATTACHED:            0,
+	sqlite3.LIMIT_LIKE_PATTERN_LENGTH: likeBytesMax,
+	sqlite3.LIMIT_VARIABLE_NUMBER:     firn.SQLArgsMax,
+}
+
+// reader is a connection for queries.
+type reader struct {
+	*conn
+	path    string
+	defined map[string]string // the SELECT of each temporary view
+	run     *run              // the user's statement that is being prepared or run; nil: none
+}
+
+func openReader(path string, temp *tempFiles) (r *reader, err error) {
+	r = &reader{path: path, defined: map[string]string{}}
+	if r.conn, err = connect(path, temp, sqlite3.OPEN_READONLY, queryMemoryBytes); err != nil {
+		return nil, err
+	}
+	for limit, value := range sqliteLimits {
+		r.Limit(limit, value)
+	}
+	err = errors.Join(r.registerFunctions(), r.registerEvents(), r.SetAuthorizer(r.authorize))
+	if err == nil { // a virtual table declares itself when it is first used, which a user's statement may not
+		err = r.Exec(`PRAGMA cache_size = -8192; PRAGMA busy_timeout = 1000; PRAGMA temp_store = FILE;
+			SELECT 1 FROM events, json_each('1'), json_tree('1'), generate_series(1, 1) WHERE 0`)
+	}
+	if err != nil {
+		r.close()
+		return nil, err
+	}
+	return r, nil
+}
+
+// read calls use with a snapshot of the file, a catalog that is at most as new, and a core.
+func (v *Views) read(ctx context.Context, use func(context.Context, *reader, *catalog) error) error {
+	if v.readers.slots.Acquire(ctx, 1) != nil {
+		return errBusy
+	}
+	defer v.readers.slots.Release(1)
+	if v.running.Err() != nil {
+		return errStopped()
+	}
+	turn, err := takeTurn(ctx, v.Cores)
+	defer turn.end()
+	if err != nil {
+		return err
+	}
+	c, r, begun := v.catalog.Load(), v.readers.pop(), time.Now()
+	if r != nil && r.path != c.path {
+		r.close()
+		r = nil
+	}
+	sound := false
+	err = guarded(func() (err error) {
+		if r == nil {
+			if r, err = openReader(c.path, v.temp); err != nil {
+				return err
+			}
+		}
+		if err := r.exec(statement{sql: "BEGIN"}); err != nil {
+			return err
+		}
+		r.SetInterrupt(turn)
+		err = use(turn, r, c)
+		r.SetInterrupt(context.Background())
+		sound = r.exec(statement{sql: "COMMIT"}) == nil && !errors.As(err, new(sqlite3.ErrorCode))
+		return err
+	})
+	// A connection never gives memory back, and a long query may have taken much.
+	if sound && time.Since(begun) < 100*time.Millisecond {
+		v.readers.push(r)
+	} else if r != nil {
+		r.close()
+	}
+	if needsNewFile(err) {
+		go v.reportDamage(c, err)
+		return firn.Errorf(firn.ErrUnavailable, "this node's file of views is damaged, and is built again from the events; try again, or ask another node")
+	}
+	return err
+}
+
+var errBusy = errors.New("all connections are in use")
+
+// reportDamage has the file removed in which a reader has found damage, unless that was done.
+func (v *Views) reportDamage(found *catalog, damage error) {
+	_ = v.do(context.Background(), func(w *writer) error { // it fails only if the node stops
+		if w.db != nil && w.opened == found.opened {
+			w.failed(damage)
+		}
+		return nil
+	})
+}
+
+// progress returns how far the builds have come in the reader's snapshot.
+func (r *reader) progress() (map[string]progress, error) {
+	all := map[string]progress{}
+	if r.path == "" {
+		return all, nil
+	}
+	return all, r.each(statement{sql: "SELECT * FROM _firn_builds"}, func(stmt *sqlite3.Stmt) { all[stmt.ColumnText(0)] = progressIn(stmt) })
+}
+
+// define makes a name mean a SELECT; "" removes it.
+func (r *reader) define(name, selects string) error {
+	if r.defined[name] == selects {
+		return nil
+	}
+	sql := "DROP VIEW IF EXISTS temp." + quoted(name)
+	if selects != "" {
+		sql += fmt.Sprintf("; CREATE TEMP VIEW %s AS %s", quoted(name), selects)
+	}
+	if r.defined[name] = selects; selects == "" {
+		delete(r.defined, name)
+	}
+	return r.Exec(sql)
+}

@@ -1,0 +1,264 @@
+package views
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/snapshot"
+)
+
+const (
+	rowBytesMax = 256 << 10 // of the columns of one row, which are stored for each version
+
+	// cacheBytes bounds the rows that all builds keep in memory, counted as JSON. As Go
+	// values they take several times as much.
+	cacheBytes  = 16 << 20
+	rowOverhead = 256
+)
+
+// row is the state of one key.
+type row struct {
+	key     string
+	state   snapshot.Row // nil: it has failed
+	partial bool         // one of its streams has hidden events
+	version version
+
+	stored      place
+	storedSince firn.Position
+	dirty       bool
+	bytes       int // about those of the state
+}
+
+// version is the values of a row's columns from a position on.
+type version struct {
+	values  []any // nil: the view has no such row
+	partial bool
+	since   firn.Position
+}
+
+// place is the table that has a key.
+type place uint8
+
+const (
+	nowhere place = iota
+	inRows
+	inAbsent
+)
+
+// rowCache has the rows that were used last. Their states need not be decoded again.
+type rowCache struct {
+	rows  map[string]*row
+	dirty []*row
+	bytes int
+}
+
+func newRowCache() rowCache { return rowCache{rows: map[string]*row{}} }
+
+// rowWork is events for one row, in order.
+type rowWork struct {
+	key     string
+	isNew   bool // the key is known to be in no table
+	entries []*entry
+}
+
+// foldRows folds rows, on several cores if there are many.
+func (b *build) foldRows(ctx context.Context, work []rowWork) error {
+	return inParallel(b.cores, len(work), func(i int) error {
+		r, err := b.changeRow(&work[i])
+		for _, e := range work[i].entries {
+			if err == nil && r.state != nil {
+				err = b.foldEvent(ctx, r, e)
+			}
+		}
+		return err
+	})
+}
+
+// changeRow returns the row for some work, which the next flush will write.
+func (b *build) changeRow(w *rowWork) (r *row, err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if r = b.cache.rows[w.key]; r == nil {
+		if r, err = b.loadRow(w.key, w.isNew); err != nil {
+			return nil, err
+		}
+		b.cache.rows[w.key] = r
+		b.cache.bytes += rowOverhead + r.bytes
+	}
+	if !r.dirty && r.state != nil {
+		r.dirty, b.cache.dirty = true, append(b.cache.dirty, r)
+	}
+	for _, e := range w.entries { // the state may keep their data, until storeRow measures it
+		r.bytes += len(e.Data)
+		b.cache.bytes += len(e.Data)
+	}
+	return r, nil
+}
+
+func (b *build) loadRow(key string, isNew bool) (r *row, err error) {
+	r = &row{key: key}
+	var state []byte
+	failed := false
+	if !isNew {
+		err = b.db.each(b.sql.load, func(stmt *sqlite3.Stmt) {
+			r.version = version{since: firn.Position(stmt.ColumnInt64(1)), partial: stmt.ColumnBool(2), values: make([]any, len(b.columns))}
+			for i := range b.columns {
+				r.version.values[i] = plainValue(stmt, 3+i)
+			}
+			state = stmt.ColumnBlob(3+len(b.columns), nil)
+			r.stored, r.storedSince, r.partial, r.bytes = inRows, r.version.since, r.version.partial, len(state)
+		}, key)
+	}
+	if !isNew && err == nil && r.stored == nowhere {
+		err = b.db.each(b.statement("SELECT failed, partial FROM #absent WHERE key = ?"), func(stmt *sqlite3.Stmt) {
+			state, r.stored, failed, r.partial = []byte("null"), inAbsent, stmt.ColumnBool(0), stmt.ColumnBool(1)
+		}, key)
+	}
+	if err != nil || failed {
+		return r, err
+	}
+	if r.state, err = b.fold.StartRow(state); err != nil {
+		return nil, fmt.Errorf("%w: %w", errStale, err)
+	}
+	return r, nil
+}
+
+// foldEvent applies one event to a row. If the event is at fault, the row fails, not the call.
+func (b *build) foldEvent(ctx context.Context, r *row, e *entry) error {
+	values, failure := b.valuesAfter(ctx, r.state, &e.Event)
+	if failure != nil && isPassing(ctx, failure) {
+		return failure
+	}
+	r.partial = r.partial || e.partial
+	before := r.version
+	same := slices.Equal(values, before.values) && (values == nil || r.partial == before.partial)
+	if !same {
+		r.version = version{values, r.partial, e.Position}
+	}
+	endsVersion := !same && before.values != nil && b.history
+	if !endsVersion && failure == nil {
+		return nil
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if endsVersion {
+		if err := b.db.exec(b.sql.putPast, append([]any{r.key, e.Position, before.since, sqlBool(before.partial)}, before.values...)...); err != nil {
+			return err
+		}
+	}
+	if failure == nil {
+		return nil
+	}
+	r.state = nil
+	return b.recordFailure(r.key, &e.Event, failure)
+}
+
+func sqlBool(truth bool) int64 {
+	if truth {
+		return 1
+	}
+	return 0
+}
+
+var errNoObject = errors.New("the state is neither an object nor null; a rule gives the whole new state, as .total += 1 does")
+
+// valuesAfter applies an event, and returns the columns; nil if the state is null.
+func (p *plan) valuesAfter(ctx context.Context, state snapshot.Row, e *firn.Event) (values []any, err error) {
+	if e.Fault != nil {
+		return nil, e.Fault
+	}
+	if err := state.Step(ctx, e); err != nil {
+		return nil, err
+	}
+	values = make([]any, len(p.columns))
+	if object, null := state.Members(p.members, values); null {
+		return nil, nil
+	} else if !object {
+		return nil, errNoObject
+	}
+	bytes := 0
+	for i := range values {
+		if values[i], err = p.columns[i].value(values[i]); err != nil {
+			return nil, err
+		}
+		text, _ := values[i].(string)
+		bytes += len(text)
+	}
+	if bytes > rowBytesMax {
+		return nil, fmt.Errorf("its columns have %d bytes; at most %d are allowed, so keep long lists as rows of a view with a key", bytes, rowBytesMax)
+	}
+	return values, nil
+}
+
+// recordFailure stores why an event has failed. key is nil if computing it has failed.
+func (b *build) recordFailure(key any, e *firn.Event, why error) error {
+	b.failed++
+	b.changes++
+	return b.db.exec(b.statement("INSERT INTO #failures VALUES (?, ?, ?, ?, ?, ?)"), e.Position, key, e.Stream, e.Revision, e.Type, fmt.Sprintf("%.1000s", why))
+}
+
+// flush writes the rows that have changed, in the order of the table.
+func (b *build) flush() error {
+	slices.SortFunc(b.cache.dirty, func(x, y *row) int { return strings.Compare(x.key, y.key) })
+	for _, r := range b.cache.dirty {
+		if !r.dirty { // it was reset
+			continue
+		}
+		if err := b.storeRow(r); err != nil {
+			return err
+		}
+		r.dirty = false
+	}
+	b.cache.dirty = nil
+	return nil
+}
+
+func (b *build) storeRow(r *row) error {
+	to := inRows
+	if r.version.values == nil {
+		to = inAbsent
+	}
+	if r.stored != to {
+		if err := b.unstore(r.key, r.stored); err != nil {
+			return err
+		}
+	}
+	from := r.stored
+	if r.stored = to; to == inAbsent {
+		b.changes++ // its past may have grown
+		return b.db.exec(b.statement("REPLACE INTO #absent VALUES (?, ?, ?)"), r.key, r.state == nil, r.partial)
+	}
+	state := r.state.Text()
+	b.cache.bytes += len(state) - r.bytes
+	r.bytes = len(state)
+	if from == inRows && r.storedSince == r.version.since { // the indexes stay as they are
+		return b.db.exec(b.statement("UPDATE #rows SET state = ? WHERE key = ?"), state, r.key)
+	}
+	if from != inRows {
+		b.rows++
+	}
+	b.changes++
+	r.storedSince = r.version.since
+	args := append(make([]any, 0, 4+len(b.columns)), r.key, r.version.since, sqlBool(r.version.partial))
+	return b.db.exec(b.sql.put, append(append(args, r.version.values...), state)...)
+}
+
+// unstore removes a key from a table, if it is there.
+func (b *build) unstore(key string, from place) error {
+	switch from {
+	case inAbsent:
+		return b.db.exec(b.statement("DELETE FROM #absent WHERE key = ?"), key)
+	case inRows:
+		err := b.db.exec(b.statement("DELETE FROM #rows WHERE key = ?"), key)
+		b.rows -= b.db.Changes()
+		b.changes++
+		return err
+	}
+	return nil
+}

@@ -1,0 +1,99 @@
+package views
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/firndb/firn"
+)
+
+// The tables of a build. Users' columns are c0, c1 and so on.
+//
+//	rows      the view now; the columns have had their values since a position
+//	past      earlier values of the columns, from since to before until
+//	absent    keys that have no row, because their state is null or has failed
+//	failures  the events at which rows or keys have failed
+//	cuts      streams with hidden events or limits; due says when to look at the stream again
+//	refolds   keys that are being folded again, and the revision or position to continue from
+//	sources   which events went into which row; only for a view with a key
+const createTables = `
+CREATE TABLE #rows (key TEXT PRIMARY KEY, since INTEGER, partial BOOLEAN, %[1]s, state BLOB) WITHOUT ROWID;
+CREATE TABLE #past (key TEXT, until INTEGER, since INTEGER, partial BOOLEAN, %[1]s, PRIMARY KEY (key, since)) WITHOUT ROWID;
+CREATE TABLE #absent (key TEXT PRIMARY KEY, failed BOOLEAN, partial BOOLEAN) WITHOUT ROWID;
+CREATE TABLE #failures (position INTEGER PRIMARY KEY, key TEXT, stream TEXT, revision INTEGER, type TEXT, reason TEXT);
+CREATE INDEX #failures_key ON #failures (key, stream);
+CREATE TABLE #cuts (stream TEXT PRIMARY KEY, first INTEGER, due INTEGER) WITHOUT ROWID;
+CREATE INDEX #cuts_due ON #cuts (due) WHERE due > 0;
+CREATE TABLE #refolds (key TEXT PRIMARY KEY, next INTEGER) WITHOUT ROWID;
+CREATE TABLE #sources (key TEXT, position INTEGER, stream TEXT, revision INTEGER, PRIMARY KEY (key, position)) WITHOUT ROWID;
+CREATE INDEX #sources_stream ON #sources (stream, revision);
+`
+
+const dropTables = `DROP TABLE #rows; DROP TABLE #past; DROP TABLE #absent; DROP TABLE #failures;
+DROP TABLE #cuts; DROP TABLE #refolds; DROP TABLE #sources;`
+
+// unbuiltFunction tells the authorizer that a statement uses a view without tables.
+const unbuiltFunction = tablePrefix + "unbuilt"
+
+func (p *plan) statement(sql string) statement { return statement{p.id, sql} }
+
+// eachColumn joins what format makes of the view's columns.
+func (p *plan) eachColumn(format func(stored string, c column) string) string {
+	all := make([]string, len(p.columns))
+	for i, c := range p.columns {
+		all[i] = format(storedName(i), c)
+	}
+	return strings.Join(all, ", ")
+}
+
+func (p *plan) createTables(db *conn) error {
+	sql := fmt.Sprintf(createTables, p.eachColumn(func(stored string, c column) string { return stored + " " + c.declared() }))
+	for i, index := range p.indexes {
+		sql += fmt.Sprintf("CREATE INDEX #index%d ON #rows (%s);", i, strings.Join(index, ", "))
+	}
+	return db.Exec(p.statement(sql).String())
+}
+
+// rowStatements read and write whole rows.
+type rowStatements struct{ load, put, putPast statement }
+
+func (p *plan) rowStatements() rowStatements {
+	marks := strings.Repeat(", ?", len(p.columns))
+	return rowStatements{
+		load:    p.statement("SELECT * FROM #rows WHERE key = ?"),
+		put:     p.statement("REPLACE INTO #rows VALUES (?, ?, ?" + marks + ", ?)"),
+		putPast: p.statement("INSERT INTO #past VALUES (?, ?, ?, ?" + marks + ")"),
+	}
+}
+
+// present is the position that selects a build's rows as they are.
+const present = ^firn.Position(0)
+
+// selects returns the SELECT for each table under which users see the build, as of a position.
+// For a build whose tables may not exist they have no rows, and serve to check a statement.
+func (p *plan) selects(at firn.Position, exists bool) map[string]string {
+	columns := "SELECT key AS _key, " + p.eachColumn(func(stored string, c column) string { return stored + " AS " + quoted(c.name) })
+	rows, past := "main."+p.statement("#rows").String(), "main."+p.statement("#past").String()
+	if !exists {
+		rows = "(SELECT 0 AS key, 0 AS since, 0 AS until, 0 AS partial, " + p.eachColumn(func(stored string, _ column) string { return "0 AS " + stored }) + " WHERE " + unbuiltFunction + "())"
+		past = rows
+	}
+	begun, until := "", "until"
+	if at != present {
+		begun, until = fmt.Sprintf(" WHERE since <= %d", at), fmt.Sprintf("iif(until <= %d, until, NULL)", at)
+	}
+	view := columns + ", since AS _position, partial AS _partial FROM "
+	all := map[string]string{p.Name: view + rows}
+	if !p.history {
+		return all
+	}
+	if at != present {
+		all[p.Name] += fmt.Sprintf("%s UNION ALL %s%s%s AND until > %d", begun, view, past, begun, at)
+	}
+	versions := columns + ", partial AS _partial, since AS _from, "
+	all[p.Name+historySuffix] = versions + "CAST(" + until + " AS INTEGER) AS _until FROM " + past + begun +
+		" UNION ALL " + versions + "CAST(NULL AS INTEGER) FROM " + rows + begun
+	return all
+}
+
+func quoted(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }

@@ -1,0 +1,103 @@
+package views
+
+import (
+	"errors"
+	"io"
+	"os"
+	"strconv"
+	"sync/atomic"
+
+	"github.com/ncruces/go-sqlite3"
+	"github.com/ncruces/go-sqlite3/vfs"
+)
+
+// tempBytesMax bounds the temporary files of all queries on a node together.
+const tempBytesMax = 1 << 30
+
+// tempFiles is SQLite's access to files. It keeps temporary ones in the node's directory,
+// without a name, and within a limit.
+type tempFiles struct {
+	vfs.VFSFilename
+	name    string // under which SQLite finds it
+	dir     func() (string, error)
+	hasRoom func() bool
+	max     int64
+	used    atomic.Int64
+}
+
+var tempFilesMade atomic.Uint64
+
+func registerTempFiles(dir func() (string, error), hasRoom func() bool) *tempFiles {
+	t := &tempFiles{VFSFilename: vfs.Find("").(vfs.VFSFilename), dir: dir, hasRoom: hasRoom, max: tempBytesMax}
+	t.name = "firn" + strconv.FormatUint(tempFilesMade.Add(1), 10)
+	vfs.Register(t.name, t)
+	return t
+}
+
+func (t *tempFiles) unregister() { vfs.Unregister(t.name) }
+
+func (t *tempFiles) OpenFilename(name *vfs.Filename, flags vfs.OpenFlag) (vfs.File, vfs.OpenFlag, error) {
+	if name.String() != "" {
+		return t.VFSFilename.OpenFilename(name, flags)
+	}
+	dir, err := t.dir()
+	if err != nil {
+		return nil, flags, err
+	}
+	f, err := os.CreateTemp(dir, "temp-*")
+	if err != nil {
+		return nil, flags, err
+	}
+	return &tempFile{File: f, all: t, named: os.Remove(f.Name()) != nil}, flags, nil
+}
+
+// tempFile belongs to one connection, so it needs no locks, and no syncs.
+type tempFile struct {
+	*os.File
+	all   *tempFiles
+	size  int64
+	named bool // the system cannot remove a file that is open
+}
+
+func (f *tempFile) WriteAt(p []byte, offset int64) (int, error) {
+	const lookEvery = 16 << 20 // bytes between two looks at the disk
+	if end := offset + int64(len(p)); end > f.size {
+		noRoom := end/lookEvery != f.size/lookEvery && !f.all.hasRoom()
+		if f.resize(end) > f.all.max || noRoom {
+			return 0, sqlite3.FULL
+		}
+	}
+	return f.File.WriteAt(p, offset)
+}
+
+// resize returns the size of all temporary files.
+func (f *tempFile) resize(size int64) int64 {
+	grown := size - f.size
+	f.size = size
+	return f.all.used.Add(grown)
+}
+
+func (f *tempFile) Truncate(size int64) error {
+	if size >= f.size {
+		return nil
+	}
+	f.resize(size)
+	return f.File.Truncate(size)
+}
+
+func (f *tempFile) Close() error {
+	f.resize(0)
+	err := f.File.Close()
+	if f.named {
+		err = errors.Join(err, os.Remove(f.Name()))
+	}
+	return err
+}
+
+func (f *tempFile) Size() (int64, error)                          { return f.Seek(0, io.SeekEnd) }
+func (*tempFile) Sync(vfs.SyncFlag) error                         { return nil }
+func (*tempFile) Lock(vfs.LockLevel) error                        { return nil }
+func (*tempFile) Unlock(vfs.LockLevel) error                      { return nil }
+func (*tempFile) CheckReservedLock() (bool, error)                { return false, nil }
+func (*tempFile) SectorSize() int                                 { return 0 }
+func (*tempFile) DeviceCharacteristics() vfs.DeviceCharacteristic { return 0 }

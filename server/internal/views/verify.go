@@ -1,0 +1,118 @@
+package views
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn/engine"
+)
+
+const (
+	verifiedRows = 100 // of each view
+	verifyLasts  = 2 * time.Second
+)
+
+// Verify reads the file for as long as a query may take, and folds random rows again. It returns
+// what was wrong; the views are then built again.
+func (v *Views) Verify(ctx context.Context) (faults []string, err error) {
+	limited, cancel := v.limited(ctx)
+	defer cancel()
+	var damage error
+	_ = v.read(limited, func(_ context.Context, r *reader, _ *catalog) error { // a busy node is no fault
+		damage = r.each(statement{sql: "PRAGMA quick_check(1)"}, func(stmt *sqlite3.Stmt) {
+			if text := stmt.ColumnText(0); text != "ok" {
+				faults = append(faults, "the file of views is damaged, and is built again: "+text)
+			}
+		})
+		if len(faults) > 0 {
+			return errStale
+		}
+		return damage
+	})
+	if len(faults) == 0 && needsNewFile(damage) {
+		faults = append(faults, "the file of views is damaged, and is built again: "+damage.Error())
+	}
+	if len(faults) > 0 {
+		return faults, nil
+	}
+	err = v.do(ctx, func(w *writer) error {
+		if err := guarded(func() error { return w.verifyRows(ctx) }); err != nil {
+			if w.failed(err); needsNewFile(err) {
+				faults = append(faults, "the views are built again: "+err.Error())
+			}
+		}
+		return nil
+	})
+	return faults, errors.Join(err, ctx.Err())
+}
+
+func (w *writer) verifyRows(ctx context.Context) error {
+	if w.db == nil {
+		return nil
+	}
+	s, begun := w.Engine.Sight(w.Now()), time.Now()
+	scavenged, _ := w.Engine.Scavenged()
+	hasTime := func() bool { return time.Since(begun) < verifyLasts && ctx.Err() == nil }
+	return w.transact(s, func() error {
+		for _, b := range w.builds {
+			// A build that lags may still have rows of events that are gone.
+			if mayDiffer := b.refolds || scavenged > b.position || scavenged > 0 && b.due != 0; mayDiffer {
+				continue
+			}
+			var keys []string
+			err := b.db.each(b.statement("SELECT key FROM (SELECT key FROM #rows LIMIT 1000000) ORDER BY random() LIMIT ?"),
+				func(stmt *sqlite3.Stmt) { keys = append(keys, stmt.ColumnText(0)) }, verifiedRows)
+			for i := 0; i < len(keys) && err == nil && hasTime(); i++ {
+				err = b.verifyRow(context.WithoutCancel(ctx), s, keys[i], hasTime)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// describeRow returns all that is stored about a row.
+func (b *build) describeRow(key string) (text string, err error) {
+	add := func(stmt *sqlite3.Stmt) {
+		for i := range stmt.ColumnCount() {
+			text += fmt.Sprintf("%q,", stmt.ColumnText(i))
+		}
+	}
+	if err := b.db.each(b.sql.load, add, key); err != nil {
+		return "", err
+	}
+	err = b.db.each(b.statement("SELECT count(*), total(since), total(until) FROM #past WHERE key = ?"), add, key)
+	return text, err
+}
+
+// verifyRow folds a row again, and compares. If the time ends first, the next rounds finish the row.
+func (b *build) verifyRow(ctx context.Context, s engine.Sight, key string, hasTime func() bool) error {
+	before, err := b.describeRow(key)
+	var start cut
+	if err == nil && b.key == nil {
+		start, err = b.cutOf(key)
+	}
+	if err == nil {
+		err = b.reset(key, int64(start.first))
+	}
+	for err == nil && b.refolds && hasTime() {
+		err = b.refold(ctx, s)
+	}
+	if err == nil {
+		err = b.flush()
+	}
+	if err != nil || b.refolds {
+		return err
+	}
+	after, err := b.describeRow(key)
+	if err == nil && after != before {
+		err = fmt.Errorf("%w: the row %.64q of the view %s is not what its events give", errStale, key, b.Name)
+	}
+	return err
+}

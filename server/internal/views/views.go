@@ -1,0 +1,143 @@
+package views
+
+import (
+	"context"
+	"log/slog"
+	"os"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/snapshot"
+)
+
+// Options connect the views with their node. All are required.
+type Options struct {
+	Engine *engine.Engine
+	Dir    string // for the files; "": a temporary directory
+
+	// Definitions returns the views, and what they depend on, as of a position.
+	Definitions func(at firn.Position) ([]Source, Shapes, error)
+
+	// CatchUp returns once the engine has applied all that the cluster has committed.
+	CatchUp func(context.Context) error
+
+	Cores   chan struct{} // has an element for each computation that is running
+	HasRoom func() bool   // the disk has more free space than the node needs
+	Now     func() time.Time
+	Logger  *slog.Logger
+}
+
+// Source is the definition of a view as the cluster stores it.
+type Source struct {
+	Name    string
+	Version uint64
+	Text    []byte
+	Rebuild string // identifies the last request to rebuild it
+}
+
+// Shapes has the folds and upcasters as of one position.
+type Shapes interface {
+	Fold(name string) (*snapshot.Declared, error)
+
+	// Upcasters and Tags identify what Upcast does to the events of a category, and to tags.
+	Upcasters(category string) (string, error)
+	Tags() string
+
+	// Upcast gives an event its shape, or sets its Fault. An error is not the event's fault.
+	Upcast(ctx context.Context, e *firn.Event) error
+}
+
+// Views is the views of one replica. Its methods are safe for concurrent use, and need
+// [Views.Run] to be running.
+type Views struct {
+	Options
+	temp    *tempFiles
+	readers readers
+
+	catalog atomic.Pointer[catalog]
+	nudged  chan struct{} // somebody waits for the writer
+	jobs    chan func(*writer)
+
+	running context.Context // ends before Run returns
+	stop    context.CancelFunc
+	timeMax time.Duration // of a query
+
+	making  sync.Mutex
+	tempDir string // used if Dir is empty; guarded by making
+}
+
+// New returns the views of a replica. It touches no file.
+func New(o Options) *Views {
+	v := &Views{Options: o, nudged: make(chan struct{}, 1), jobs: make(chan func(*writer)), timeMax: firn.SQLTimeMax}
+	v.running, v.stop = context.WithCancel(context.Background())
+	v.temp = registerTempFiles(v.makeDir, o.HasRoom)
+	v.readers = newReaders()
+	v.catalog.Store(&catalog{replaced: make(chan struct{})})
+	return v
+}
+
+// Run keeps the rows up to date until ctx ends. It then ends the queries, and closes the files.
+func (v *Views) Run(ctx context.Context) {
+	context.AfterFunc(ctx, v.stop) // the writer may be waiting for queries
+	w := &writer{Views: v}
+	w.run(ctx)
+	v.stop()
+	v.readers.exclusively(w.closeFile)
+	v.temp.unregister()
+	if dir := v.dir(); v.Dir == "" && dir != "" {
+		if err := os.RemoveAll(dir); err != nil {
+			v.Logger.Warn("the temporary directory of views could not be removed", "error", err)
+		}
+	}
+}
+
+// dir returns the directory of the files; "" if none was needed yet.
+func (v *Views) dir() string {
+	if v.Dir != "" {
+		return v.Dir
+	}
+	v.making.Lock()
+	defer v.making.Unlock()
+	return v.tempDir
+}
+
+func (v *Views) makeDir() (_ string, err error) {
+	if v.Dir != "" {
+		return v.Dir, os.MkdirAll(v.Dir, 0o700)
+	}
+	v.making.Lock()
+	defer v.making.Unlock()
+	if v.tempDir == "" {
+		v.tempDir, err = os.MkdirTemp("", "firn-views-")
+	}
+	return v.tempDir, err
+}
+
+// nudge makes the writer begin a round at once.
+func (v *Views) nudge() {
+	select {
+	case v.nudged <- struct{}{}:
+	default:
+	}
+}
+
+// do runs a job between two rounds of the writer.
+func (v *Views) do(ctx context.Context, job func(*writer) error) error {
+	done := make(chan error, 1)
+	v.nudge()
+	select {
+	case v.jobs <- func(w *writer) { done <- guarded(func() error { return job(w) }) }:
+		return <-done
+	case <-v.running.Done():
+		return errStopped()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func errStopped() error {
+	return firn.Errorf(firn.ErrUnavailable, "this node is stopping, or being set up from an image; ask another node")
+}

@@ -1,0 +1,337 @@
+package views
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+)
+
+// The pace of the writer.
+const (
+	roundPause = 20 * time.Millisecond // collects appends into one round, unless a query waits
+	idlePause  = time.Second           // until it looks at definitions, limits and the disk again
+
+	sliceMin = 5 * time.Millisecond // of work for a build in one round
+	sliceMax = 250 * time.Millisecond
+)
+
+// writer is the one goroutine that changes the file.
+type writer struct {
+	*Views
+	db     *conn // nil: the file is not open
+	path   string
+	opened int
+	builds []*build
+
+	known      bool
+	definedAt  firn.Position
+	wanted     []listed // what the definitions ask for, without builds
+	reconciled bool     // the builds are those
+
+	trouble   string
+	distance  firn.Position // of the unfinished builds from the head, after their last slice
+	restUntil time.Time     // of the unfinished builds
+	walLooked time.Time
+}
+
+func (w *writer) run(ctx context.Context) {
+	for ctx.Err() == nil {
+		select {
+		case <-w.nudged:
+		default:
+		}
+		s := w.Engine.Sight(w.Now())
+		var pause time.Duration
+		err := guarded(func() (err error) { pause, err = w.round(ctx, s); return err })
+		if err != nil && ctx.Err() == nil {
+			w.failed(err)
+			pause = idlePause
+		}
+		w.wait(ctx, s, pause)
+	}
+}
+
+// wait returns when the next round is to begin. A store without views is not watched, so that
+// its appends wake nobody.
+func (w *writer) wait(ctx context.Context, s engine.Sight, pause time.Duration) {
+	woken := func(after time.Duration, moved <-chan struct{}) bool {
+		timer := time.NewTimer(after)
+		defer timer.Stop()
+		select {
+		case job := <-w.jobs:
+			job(w)
+		case <-w.nudged:
+			w.doJob()
+		case <-ctx.Done():
+		case <-moved:
+		case <-timer.C:
+			return false
+		}
+		return true
+	}
+	switch {
+	case pause == 0:
+		w.doJob()
+	case pause < idlePause || w.db == nil:
+		woken(pause, nil)
+	case !woken(roundPause, nil):
+		woken(pause, w.Engine.Moved(s.Head()))
+	}
+}
+
+// doJob does a job if one is waiting.
+func (w *writer) doJob() {
+	select {
+	case job := <-w.jobs:
+		job(w)
+	default:
+	}
+}
+
+// round does some work, and returns how long there is no more.
+func (w *writer) round(ctx context.Context, s engine.Sight) (pause time.Duration, err error) {
+	if !w.known || w.definedAt != s.DefinedAt() {
+		if w.wanted, err = w.readDefinitions(s.DefinedAt()); err != nil {
+			return 0, err
+		}
+		w.known, w.definedAt, w.reconciled = true, s.DefinedAt(), false
+	}
+	if w.db == nil {
+		if err := w.openFile(ctx, s); errors.Is(err, errAhead) {
+			w.publish()
+			return roundPause, nil
+		} else if err != nil {
+			return 0, err
+		}
+	}
+	if w.db != nil && len(w.wanted) == 0 {
+		err = w.removeFile()
+	}
+	if w.db == nil {
+		w.trouble = ""
+		w.publish()
+		return idlePause, err
+	}
+	if !w.reconciled {
+		if err := w.transact(s, func() error { return w.reconcile(s) }); err != nil {
+			return 0, err
+		}
+	}
+	if err := w.advance(ctx, s, true); err != nil {
+		return 0, err
+	}
+	if err := w.advanceUnfinished(ctx, s); err != nil {
+		return 0, err
+	}
+	return w.pause(s), w.limitWAL()
+}
+
+func (w *writer) pause(s engine.Sight) time.Duration {
+	pause := idlePause
+	for _, b := range w.builds {
+		if b.serving && b.hasWork(s) {
+			return 0
+		} else if !b.serving {
+			pause = min(pause, max(0, time.Until(w.restUntil)))
+		}
+	}
+	return pause
+}
+
+// readDefinitions returns the views as they are defined at a position.
+func (w *writer) readDefinitions(at firn.Position) (all []listed, err error) {
+	sources, shapes, err := w.Definitions(at)
+	for _, source := range sources {
+		l := listed{name: source.Name}
+		d, err := Parse(source.Text)
+		if err == nil {
+			l.wanted, err = newPlan(d, shapes, source.Rebuild)
+		}
+		if err != nil {
+			l.trouble = "this node cannot use its definition: " + err.Error()
+		} else {
+			l.wanted.version, l.wanted.definedAt = source.Version, at
+		}
+		all = append(all, l)
+	}
+	return all, err
+}
+
+// reconcile drops the builds that no definition needs, and begins the missing ones.
+func (w *writer) reconcile(s engine.Sight) error {
+	for _, b := range slices.Clone(w.builds) {
+		l := (&catalog{views: w.wanted}).find(b.Name)
+		if l != nil && l.wanted != nil && l.wanted.id == b.id {
+			b.plan = l.wanted
+		} else if l == nil || !b.serving {
+			if err := w.drop(b); err != nil {
+				return err
+			}
+		}
+	}
+	for _, l := range w.wanted {
+		if l.wanted == nil || slices.ContainsFunc(w.builds, func(b *build) bool { return b.id == l.wanted.id }) {
+			continue
+		}
+		if err := l.wanted.createTables(w.db); err != nil {
+			return err
+		}
+		b := newBuild(l.wanted, w.db, &w.Options)
+		b.began = s.Head()
+		w.builds = append(w.builds, b)
+	}
+	w.reconciled, w.restUntil = true, time.Time{}
+	return nil
+}
+
+func (w *writer) drop(b *build) error {
+	b.close()
+	w.builds = slices.DeleteFunc(w.builds, func(other *build) bool { return other == b })
+	w.db.forget()
+	if err := w.db.Exec(b.statement(dropTables).String()); err != nil {
+		return err
+	}
+	return w.db.exec(statement{sql: "DELETE FROM _firn_builds WHERE id = ?"}, b.id)
+}
+
+// advance gives a slice of time to the builds that serve, or to the others, in one transaction.
+// Those that keep up end at the same position, and a slow one holds up only its own queries.
+func (w *writer) advance(ctx context.Context, s engine.Sight, serving bool) error {
+	var busy []*build
+	for _, b := range w.builds {
+		if b.serving == serving && (b.hasWork(s) || !serving) {
+			busy = append(busy, b)
+		}
+	}
+	if len(busy) == 0 {
+		return nil
+	}
+	turn, err := takeTurn(ctx, w.Cores)
+	defer turn.end()
+	if err != nil {
+		return err
+	}
+	return w.transact(s, func() error {
+		for _, b := range busy {
+			b.cacheBytesMax = cacheBytes / len(w.builds)
+			begun := time.Now()
+			hasTime := func() bool {
+				took := time.Since(begun)
+				return took < sliceMin || took < sliceMax/time.Duration(len(busy)) && len(w.nudged) == 0
+			}
+			if err := b.advance(turn, s, hasTime); err != nil {
+				return err
+			}
+			if err := w.promote(b, s); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// promote lets a build that has caught up replace the one that served.
+func (w *writer) promote(b *build, s engine.Sight) error {
+	if b.serving || b.position < s.Head() || b.refolds || b.overdue(s.Now()) {
+		return nil
+	}
+	if i := slices.IndexFunc(w.builds, func(old *build) bool { return old.Name == b.Name && old.serving }); i >= 0 {
+		if err := w.drop(w.builds[i]); err != nil {
+			return err
+		}
+	}
+	b.serving = true
+	w.Logger.Info("view built", "view", b.Name, "version", b.version, "rows", b.rows, "failed", b.failed)
+	return nil
+}
+
+// advanceUnfinished works on the builds that do not serve yet. While appends arrive they rest as
+// long as they have worked, as far as they still catch up.
+func (w *writer) advanceUnfinished(ctx context.Context, s engine.Sight) error {
+	unfinished := func(b *build) bool { return !b.serving }
+	if !slices.ContainsFunc(w.builds, unfinished) || time.Now().Before(w.restUntil) {
+		return nil
+	}
+	if !w.HasRoom() {
+		for _, b := range w.builds {
+			b.close()
+		}
+		w.trouble, w.restUntil = "the disk is too full to build it; make room", time.Now().Add(idlePause)
+		w.publish()
+		return nil
+	}
+	begun := time.Now()
+	w.trouble = ""
+	err := w.advance(ctx, s, false)
+	head, _ := w.Engine.Head()
+	before := w.distance
+	w.distance = 0
+	for _, b := range w.builds {
+		if unfinished(b) {
+			w.distance += head - min(head, b.position)
+		}
+	}
+	if head > s.Head() && w.distance < before {
+		w.restUntil = time.Now().Add(time.Since(begun))
+	}
+	return err
+}
+
+// transact commits a change together with the progress of all builds, and publishes it.
+func (w *writer) transact(s engine.Sight, change func() error) error {
+	if err := w.db.exec(statement{sql: "BEGIN IMMEDIATE"}); err != nil {
+		return err
+	}
+	if err := change(); err != nil {
+		return err // closing the file rolls it back
+	}
+	if err := w.saveProgress(s); err != nil {
+		return err
+	}
+	if err := w.db.exec(statement{sql: "COMMIT"}); err != nil {
+		return err
+	}
+	w.publish()
+	return nil
+}
+
+// publish tells queries what is committed.
+func (w *writer) publish() {
+	c := &catalog{known: w.known, definedAt: w.definedAt, path: w.path, opened: w.opened, views: slices.Clone(w.wanted), replaced: make(chan struct{})}
+	for _, b := range w.builds {
+		l, now := c.find(b.Name), &status{b.plan, b.progress, b.changes}
+		if l != nil && b.serving {
+			l.serving = now
+		} else if l != nil {
+			l.next = now
+		}
+	}
+	for i := range c.views {
+		if l := &c.views[i]; l.serving == nil || l.next != nil {
+			l.trouble = cmp.Or(l.trouble, w.trouble)
+		}
+	}
+	close(w.catalog.Swap(c).replaced)
+}
+
+// failed closes the file after an error. The next round continues with what was committed, or
+// begins a new file.
+func (w *writer) failed(err error) {
+	if needsNewFile(err) {
+		w.Logger.Warn("the views are built again", "reason", err)
+		if err = w.removeFile(); err == nil {
+			w.nudge()
+			return
+		}
+	}
+	if trouble := "writing its rows has failed: " + err.Error(); trouble != w.trouble {
+		w.trouble = trouble
+		w.Logger.Error("views make no progress", "error", err)
+	}
+	w.readers.exclusively(w.closeFile)
+}

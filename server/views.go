@@ -1,0 +1,63 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/service"
+	"github.com/firndb/firn/server/wire"
+)
+
+// viewLagMax is how many positions a view may lag before the node's status warns.
+const viewLagMax = 100_000
+
+// Views returns the views of the node's store, for callers in this process.
+func (n *Node) Views() firn.Views { return n.service.Store("") }
+
+// viewOptions puts the rows of views into the data directory. SQLite cannot use a simulated disk,
+// so a node on one builds them again at each start.
+func (n *Node) viewOptions(realDisk bool) service.ViewOptions {
+	o := service.ViewOptions{Off: n.config.NoViews, HasRoom: n.hasRoomForViews}
+	if realDisk {
+		o.Dir = filepath.Join(n.config.Dir, viewsDir)
+	}
+	return o
+}
+
+// hasRoomForViews keeps builds and queries from bringing the node to its reserve, where it stops.
+func (n *Node) hasRoomForViews() bool {
+	const margin = 64 << 20
+	free, err := n.diskFree()
+	return err != nil || free > n.config.DiskReserve+margin
+}
+
+// viewWarnings names no view, because callers without rights see warnings too.
+func (n *Node) viewWarnings() (all []string) {
+	var stuck, lagging, failed uint64
+	for _, v := range n.service.ViewStatus() {
+		if v.Trouble != "" {
+			stuck++
+		}
+		lagging, failed = max(lagging, v.Lag), failed+v.Failed
+	}
+	if stuck > 0 {
+		all = append(all, fmt.Sprintf("views make no progress on this node (%d); firn view list says why", stuck))
+	}
+	if lagging > viewLagMax {
+		all = append(all, fmt.Sprintf("a view lags by %d positions, and its queries wait for it; see firn view list", lagging))
+	}
+	if failed > 0 {
+		all = append(all, fmt.Sprintf("views have failed rows (%d); see firn view list, and firn view failures", failed))
+	}
+	return all
+}
+
+func (n *Node) verifyViews(ctx context.Context) (faults []wire.Fault, err error) {
+	found, err := n.service.VerifyViews(ctx)
+	for _, text := range found {
+		faults = append(faults, wire.Fault{Text: text})
+	}
+	return faults, err
+}
