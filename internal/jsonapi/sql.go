@@ -13,6 +13,31 @@ import (
 	"github.com/firndb/firn/internal/jsonline"
 )
 
+// SQLRequest is the body of POST /v1/sql.
+type SQLRequest struct {
+	SQL     string          `json:"sql"`
+	Args    json.RawMessage `json:"args,omitzero"`
+	At      json.RawMessage `json:"at,omitzero"`
+	WaitFor firn.Position   `json:"wait_for,omitzero"`
+	Local   bool            `json:"local,omitzero"`
+	Strict  bool            `json:"strict,omitzero"`
+}
+
+// SQLResult is for reading what [AppendSQLResult] has written.
+type SQLResult struct {
+	Columns  []string            `json:"columns"`
+	Types    []firn.ColumnType   `json:"types"`
+	Rows     [][]json.RawMessage `json:"rows"`
+	Position firn.Position       `json:"position"`
+	Views    map[string]ViewUsed `json:"views"`
+}
+
+// ViewUsed is a view from which a query was answered.
+type ViewUsed struct {
+	Version uint64 `json:"version"`
+	Failed  uint64 `json:"failed"`
+}
+
 // AppendSQLResult appends the answer to a query as an object, on one line.
 func AppendSQLResult(dst []byte, r *firn.SQLResult) []byte {
 	dst = appendList(append(dst, `{"columns":`...), r.Columns, func(dst []byte, c firn.Column) []byte {

@@ -28,6 +28,7 @@ tags:
   - name: states
   - name: groups
   - name: definitions
+  - name: views
   - name: node
     description: What concerns one node
 paths:
@@ -625,7 +626,7 @@ paths:
     get:
       operationId: listDefinitions
       tags: [definitions]
-      summary: List the folds, upcasters or schemas in force
+      summary: List the folds, views, upcasters or schemas in force
       parameters:
         - $ref: "#/components/parameters/kind"
         - $ref: "#/components/parameters/at"
@@ -711,6 +712,105 @@ paths:
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CheckRequest"}}}}
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/UpcasterCheck"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/checks/view:
+    post:
+      operationId: checkView
+      tags: [definitions]
+      summary: Try a view on the stored events for a few seconds. Nothing is changed
+      parameters:
+        - $ref: "#/components/parameters/query-timeout"
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CheckRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ViewCheck"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/sql:
+    post:
+      operationId: querySql
+      tags: [views]
+      summary: Answer one SELECT, now or as of a point in time
+      description: The dialect is SQLite's. The tables are the views, NAME_history for each view, and events. Any node answers, and nothing is changed.
+      parameters:
+        - $ref: "#/components/parameters/query-timeout"
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/SQLRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/SQLResult"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/sql/watch:
+    get:
+      operationId: watchSqlByGet
+      tags: [views]
+      summary: Watch a query, from a browser's EventSource
+      parameters:
+        - {name: sql, in: query, required: true, schema: {type: string}, description: One SELECT}
+        - {name: args, in: query, schema: {type: string}, description: "As in SQLRequest, as JSON"}
+        - {name: strict, in: query, schema: {type: boolean}, description: Refuse to answer from a view with failed rows}
+        - $ref: "#/components/parameters/local"
+        - $ref: "#/components/parameters/wait-for"
+        - $ref: "#/components/parameters/query-timeout"
+      responses:
+        "200": {$ref: "#/components/responses/Watched"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: watchSql
+      tags: [views]
+      summary: Send the answer to a query, and again whenever it has changed
+      description: The request cannot have `at`.
+      parameters:
+        - $ref: "#/components/parameters/query-timeout"
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/SQLRequest"}}}}
+      responses:
+        "200": {$ref: "#/components/responses/Watched"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/views:
+    get:
+      operationId: listViews
+      tags: [views]
+      summary: The views that you may query, as this node has them
+      parameters:
+        - $ref: "#/components/parameters/local"
+        - $ref: "#/components/parameters/wait-for"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ViewList"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/views/suggestion:
+    get:
+      operationId: suggestView
+      tags: [views]
+      summary: Make a definition from a sample of a category. Nothing is changed
+      parameters:
+        - {name: category, in: query, required: true, schema: {type: string}}
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ViewSuggestion"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/views/{name}/failures:
+    get:
+      operationId: listViewFailures
+      tags: [views]
+      summary: The events at which a view's rows have failed, by position
+      parameters:
+        - $ref: "#/components/parameters/definition"
+        - {name: after, in: query, schema: {type: integer, minimum: 0}, description: The `next` of the page before}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}, description: The default is 1000}
+        - $ref: "#/components/parameters/local"
+        - $ref: "#/components/parameters/wait-for"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ViewFailurePage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/views/{name}/rebuild:
+    post:
+      operationId: rebuildView
+      tags: [views]
+      summary: Make every node build a view again. This adds a version with the same source
+      parameters:
+        - $ref: "#/components/parameters/definition"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Definition"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/cluster:
     get:
@@ -1150,6 +1250,11 @@ components:
       description: How long to wait until the answer begins, at most 5 minutes.
       schema: {type: string, default: 10s}
       example: 30s
+    query-timeout:
+      name: timeout
+      in: query
+      description: How long to wait until the answer begins, at most 5 minutes. The query itself never runs for more than 10 seconds.
+      schema: {type: string, default: 20s}
   headers:
     ETag:
       description: In double quotes, the stream's last revision, followed by what else the answer depends on. If-Match takes it, or the revision alone.
@@ -1168,6 +1273,11 @@ components:
       description: Whether later events could still fall into the moment that was asked about.
       schema: {type: boolean}
   responses:
+    Watched:
+      description: Server-sent events, at most five a second. A message without a name is a whole SQLResult. One named failure is an Error, and the last.
+      content:
+        text/event-stream:
+          schema: {type: string}
     Problem:
       description: The request was refused or failed (RFC 9457).
       content:
@@ -1288,7 +1398,7 @@ components:
     DefinitionKind:
       description: "`tags` can only be listed: the keys of derived tags whose rules are in force."
       type: string
-      enum: [folds, upcasters, schemas, tags]
+      enum: [folds, views, upcasters, schemas, tags]
     OnPark:
       description: Whether the later events of a stream wait when one is parked. The default is `stop`.
       type: string
@@ -1950,6 +2060,106 @@ components:
       properties:
         before: {$ref: "#/components/schemas/Event"}
         after: {$ref: "#/components/schemas/Event"}
+    SQLRequest:
+      type: object
+      required: [sql]
+      properties:
+        sql: {type: string, description: "One SELECT, of at most 64 KiB"}
+        args: {description: "A list with the values of `?`, or an object with those of `:name`. A value that is a list or an object is passed as JSON text"}
+        at: {type: [integer, string], description: "A position, or a moment like `2026-03-01`. The default is now"}
+        wait_for: {type: integer, description: Let this node answer once its views have reached this position}
+        local: {type: boolean, description: Let this node answer without asking the leader; it may lag}
+        strict: {type: boolean, description: Refuse to answer from a view with failed rows}
+    SQLResult:
+      type: object
+      required: [columns, types, rows, position, views]
+      properties:
+        columns: {type: array, items: {type: string}}
+        types:
+          type: array
+          items: {type: [string, "null"]}
+          description: For each column `text`, `integer`, `real`, `decimal`, `boolean`, `time`, `json` or `blob`; null if its values have no one type
+        rows:
+          type: array
+          items: {type: array, items: {}}
+          description: Integers and decimals are numbers with all their digits. A time is RFC 3339, a blob base64, an infinite real `"Infinity"` or `"-Infinity"`
+        position: {type: integer, description: At which all tables were read}
+        views: {type: object, additionalProperties: {$ref: "#/components/schemas/ViewUsed"}, description: "The views that were read, by name"}
+    ViewUsed:
+      type: object
+      required: [version, failed]
+      properties:
+        version: {type: integer}
+        failed: {type: integer, description: Rows that are missing because they have failed}
+    ViewList:
+      type: object
+      required: [views]
+      properties:
+        views: {type: array, items: {$ref: "#/components/schemas/View"}}
+    View:
+      type: object
+      required: [name, follows, columns, history, version, position, lag, rows, failed]
+      properties:
+        name: {type: string}
+        follows: {type: array, items: {type: string}, description: The prefixes of the streams that it folds}
+        columns: {type: array, items: {$ref: "#/components/schemas/Column"}}
+        history: {type: boolean, description: It keeps the earlier versions of its rows}
+        version: {type: integer, description: "Of the definition that answers queries; 0: none does yet"}
+        position: {type: integer, description: Up to which that version has folded}
+        lag: {type: integer, description: Positions from there to this node's head}
+        rows: {type: integer}
+        failed: {type: integer, description: "Rows that a failing event has removed, and events whose key has failed"}
+        building: {$ref: "#/components/schemas/ViewBuild"}
+        trouble: {type: string, description: Why the view makes no progress on this node}
+    Column:
+      type: object
+      required: [name, type]
+      properties:
+        name: {type: string}
+        type: {type: string}
+    ViewBuild:
+      description: The version that will answer next, once its position has reached the head.
+      type: object
+      required: [version, position, head]
+      properties:
+        version: {type: integer}
+        position: {type: integer}
+        head: {type: integer}
+    ViewFailurePage:
+      type: object
+      required: [failures]
+      properties:
+        failures: {type: array, items: {$ref: "#/components/schemas/ViewFailure"}}
+        next: {type: integer, description: "If the page is full, the `after` of the next one"}
+    ViewFailure:
+      type: object
+      required: [stream, revision, position, type, reason]
+      properties:
+        key: {type: string, description: Of the row; missing if computing the key has failed}
+        stream: {type: string}
+        revision: {type: integer}
+        position: {type: integer}
+        type: {type: string}
+        reason: {type: string}
+    ViewCheck:
+      type: object
+      required: [name, events, complete, rows, failed, failures, largest_bytes, events_per_second, warnings]
+      properties:
+        name: {type: string}
+        events: {type: integer}
+        complete: {type: boolean, description: All events were folded before the time was over}
+        rows: {type: integer}
+        failed: {type: integer}
+        failures: {type: array, items: {$ref: "#/components/schemas/ViewFailure"}, description: The first ten}
+        largest_key: {type: string, description: Of the row with the largest state}
+        largest_bytes: {type: integer}
+        events_per_second: {type: integer}
+        warnings: {type: array, items: {type: string}}
+    ViewSuggestion:
+      type: object
+      required: [source]
+      properties:
+        source: {type: string, description: "A definition in YAML, for PUT /v1/definitions/views/{name}"}
     Cluster:
       type: object
       required: [id, history, node, leader, term, version, access, warnings, nodes]

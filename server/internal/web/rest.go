@@ -33,6 +33,9 @@ func restRoutes() (all []route) {
 func (d *Door) call(a *answer, c *rest.Call) (err error) {
 	r := c.Request
 	timeout, wait := c.Timeout(), c.Wait()
+	if c.Route.Is(rest.Query) {
+		timeout = c.QueryTimeout()
+	}
 	if c.Err != nil {
 		return c.Err
 	}
@@ -66,11 +69,16 @@ func (d *Door) call(a *answer, c *rest.Call) (err error) {
 	default:
 		err = d.answerHere(ctx, a, c)
 	}
-	switch {
-	case errors.Is(err, rest.ErrContentType):
-		return refused(http.StatusUnsupportedMediaType, firn.ErrUnsupported, "the body has the content type %.80q; send Content-Type: application/json", r.Header.Get("Content-Type"))
-	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
+	if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
 		return inTime(cause(ctx, err), timeout)
+	}
+	return refusedBody(r, err)
+}
+
+// refusedBody gives a wrong content type its status. Other errors stay as they are.
+func refusedBody(r *http.Request, err error) error {
+	if errors.Is(err, rest.ErrContentType) {
+		return refused(http.StatusUnsupportedMediaType, firn.ErrUnsupported, "the body has the content type %.80q; send Content-Type: application/json", r.Header.Get("Content-Type"))
 	}
 	return err
 }
@@ -100,13 +108,23 @@ func (d *Door) answerHere(ctx context.Context, a *answer, c *rest.Call) error {
 	return err
 }
 
-// send writes an answer. Large ones share a budget, because slow clients keep them in
-// memory; the answer to a change that stands is always sent.
+// holdPage counts a large answer until free is called. Large answers share a budget, because
+// slow clients keep them in memory.
+func (d *Door) holdPage(size int64) (free func(), err error) {
+	if d.pageBytes.Add(size) > d.o.MaxBytesInFlight {
+		err = firn.Errorf(firn.ErrBusy, "the answers that wait for their clients take %d bytes, which is this node's limit; try again in a moment, or with a lower limit", d.o.MaxBytesInFlight)
+	}
+	return func() { d.pageBytes.Add(-size) }, err
+}
+
+// send writes an answer. The answer to a change that stands is always sent, however large.
 func (d *Door) send(a *answer, c *rest.Call) error {
-	if size := int64(c.Out.Cap()); c.Out.Len() > linesBytes && (c.Request.Method == http.MethodGet || c.Undo != nil) {
-		defer d.pageBytes.Add(-size)
-		if d.pageBytes.Add(size) > d.o.MaxBytesInFlight {
-			return firn.Errorf(firn.ErrBusy, "the answers that wait for their clients take %d bytes, which is this node's limit; try again in a moment, or with a lower limit", d.o.MaxBytesInFlight)
+	refusable := c.Request.Method == http.MethodGet || c.Route.Is(rest.Query) || c.Undo != nil
+	if refusable && c.Out.Len() > linesBytes {
+		free, err := d.holdPage(int64(c.Out.Cap()))
+		defer free()
+		if err != nil {
+			return err
 		}
 	}
 	h := a.Header()

@@ -31,6 +31,8 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 	d.send("POST /v1/groups", `{"name":"g","category":"a"}`).wants(t, 200)
 	fold := source(`{fold: g, category: a, on: {"*": merge}}`)
 	d.send("PUT /v1/definitions/folds/g", fold).wants(t, 200)
+	view := source(`{view: g, category: a, on: {"*": .n += 1}, columns: {n: integer}}`)
+	d.defineView("g", view)
 	admin := addUser(t, d.store, "boss", firn.UserChange{Role: firn.RoleAdmin})
 	reader := addUser(t, d.store, "ann", firn.UserChange{Role: firn.RoleRead})
 	stranger := addUser(t, d.store, "bob", firn.UserChange{Role: firn.RoleWrite, Streams: &[]string{"b-"}})
@@ -43,11 +45,12 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 		"metadata": `{"stream":"a-1","metadata":1}`, "limits": `{"category":"a"}`, "groups": `{"name":"h","category":"a"}`,
 		"groups/g": "{}", "answer": `{"answers":[]}`, "extend": `{"tokens":[]}`, "replay": stream, "drop": stream,
 		"rewind": `{"to":"start"}`, "folds/g": fold, "fold": fold, "upcaster": source(upcasterSource),
+		"view": view, "sql": `{"sql":"SELECT * FROM g"}`,
 	}
 	params := map[string]string{"stream": "a-1", "category": "a", "from": "start", "where": "true", "wait": "0s", "position": "0"}
 	forEverybody := map[string]string{
 		"GET /v1/head": "", "GET /v1/cluster": "", "GET /v1/whoami": `"name":"bob"`,
-		"GET /v1/groups": `"groups":[]`, "GET /v1/definitions/folds": `"definitions":[]`,
+		"GET /v1/groups": `"groups":[]`, "GET /v1/definitions/folds": `"definitions":[]`, "GET /v1/views": `"views":[]`,
 	}
 	const schedule = `{"key":"k","due":"1h","events":[{"stream":"a-1","type":"T","data":1}]}`
 	// Schedules take the right to append, even to look at them.
@@ -114,7 +117,8 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 			} else if a.status != 200 && !strings.HasPrefix(route, "GET /v1/definitions") {
 				d.send(request, body, appender).wants(t, 403)
 			}
-			if strings.HasPrefix(route, "GET") || strings.Contains(route, "/checks/") {
+			onlyReads := strings.HasPrefix(route, "GET") || strings.Contains(route, "/checks/") || route == "POST /v1/sql"
+			if onlyReads && route != "POST /v1/checks/view" { // which is for admins
 				d.send(request, body, reader).wants(t, 200).isAsDescribed(t, to.Pattern)
 				return
 			}
@@ -122,4 +126,21 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 			d.send(request, body, admin, "Sec-Fetch-Site: same-site").wants(t, 403, "--cors-origin")
 		})
 	}
+	t.Run("views", func(t *testing.T) {
+		const streams = `{"sql":"SELECT DISTINCT stream FROM events"}`
+		d.send("POST /v1/append", eventFor("b-1"), stranger).wants(t, 200)
+		d.send("POST /v1/sql", streams, stranger).wants(t, 200, `"rows":[["b-1"]]`)
+		d.send("POST /v1/sql", streams, excepted).wants(t, 200, `"rows":[["b-1"]]`)
+		d.send("PUT /v1/definitions/views/g", view, reader).wants(t, 403)
+		d.send("DELETE /v1/definitions/views/g", "", reader).wants(t, 403)
+		d.send("GET /v1/definitions/views", "", stranger).wants(t, 200, `"definitions":[]`)
+		d.send("POST /v1/checks/view", view, admin).wants(t, 200)
+		d.send("POST /v1/views/g/rebuild", "", admin).wants(t, 200)
+		refused := d.send("POST /v1/sql", bodies["sql"], stranger).status
+		for request, body := range map[string]string{"GET /v1/sql/watch?sql=SELECT+*+FROM+g": "", "POST /v1/sql/watch": bodies["sql"]} {
+			d.send(request, body).wants(t, 401)
+			d.send(request, body, suspended).wants(t, 401)
+			d.send(request, body, stranger).wants(t, refused)
+		}
+	})
 }

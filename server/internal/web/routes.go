@@ -27,6 +27,8 @@ var routes = []route{
 	{"GET", "/streams/{name}", false, false, (*Door).readStream},
 	{"GET", "/all", false, false, (*Door).readAll},
 	{"GET", "/categories/{category}", false, false, (*Door).readCategory},
+	{"GET", "/v1/sql/watch", false, false, (*Door).watchByParams},
+	{"POST", "/v1/sql/watch", false, false, (*Door).watchByBody},
 	{"GET", "/openapi.json", false, true, (*Door).openAPIJSON},
 	{"GET", "/openapi.yaml", false, true, (*Door).openAPIYAML},
 	{"GET", "/health/live", true, true, (*Door).live},

@@ -110,10 +110,11 @@ func withoutNulls(t *testing.T, value any, schema *openapi3.Schema) any {
 		}
 	case map[string]any:
 		for name := range v {
-			if schema.Properties[name] == nil {
+			member := cmp.Or(schema.Properties[name], schema.AdditionalProperties.Schema)
+			if member == nil {
 				t.Fatalf("the member %s of %v is not described", name, v)
 			}
-			v[name] = withoutNulls(t, v[name], schema.Properties[name].Value)
+			v[name] = withoutNulls(t, v[name], member.Value)
 		}
 	}
 	return value
@@ -136,7 +137,7 @@ func TestRoutesTakeWhatIsDescribed(t *testing.T) {
 		jsonapi.DeleteRequest{}, jsonapi.TruncateRequest{}, jsonapi.MetadataRequest{}, jsonapi.Limits{}, jsonapi.Group{}, jsonapi.GroupSettings{},
 		jsonapi.ParkedSelection{}, jsonapi.RewindRequest{}, jsonapi.AnswerRequest{}, jsonapi.Answer{}, jsonapi.ExtendRequest{},
 		jsonapi.DefineRequest{}, jsonapi.CheckRequest{}, jsonapi.RetryScheduleRequest{}, jsonapi.CancelSchedulesRequest{},
-		jsonapi.RetrySchedulesRequest{}, jsonapi.TakeOverSchedulesRequest{}, jsonapi.SetAgain{},
+		jsonapi.RetrySchedulesRequest{}, jsonapi.TakeOverSchedulesRequest{}, jsonapi.SetAgain{}, jsonapi.SQLRequest{},
 	} {
 		schema := description().Components.Schemas[reflect.TypeOf(body).Name()].Value
 		fields := slices.DeleteFunc(reflect.VisibleFields(reflect.TypeOf(body)), func(f reflect.StructField) bool { return f.Anonymous })

@@ -46,16 +46,21 @@ func (c *Call) members() ([]jsonline.Member, error) {
 // withBody decodes the body for a route.
 func withBody[T any](handle func(context.Context, *Call, *T) (any, error)) func(context.Context, *Call) (any, error) {
 	return func(ctx context.Context, c *Call) (any, error) {
-		members, err := c.members()
+		body, err := decodeBody[T](c)
 		if err != nil {
-			return nil, err
-		}
-		body := new(T)
-		if err := decodeObject("", members, reflect.ValueOf(body).Elem()); err != nil {
 			return nil, err
 		}
 		return handle(ctx, c, body)
 	}
+}
+
+func decodeBody[T any](c *Call) (*T, error) {
+	members, err := c.members()
+	if err != nil {
+		return nil, err
+	}
+	body := new(T)
+	return body, decodeObject("", members, reflect.ValueOf(body).Elem())
 }
 
 // decodeObject fills a struct. Unlike encoding/json it refuses members that are missing,

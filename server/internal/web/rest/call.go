@@ -59,6 +59,15 @@ func (c *Call) Wait() time.Duration {
 	return wait
 }
 
+// QueryTimeout is Timeout for SQL. Its default leaves a query its whole time, so that an endless
+// one is refused with that limit, and not with the advice to wait longer.
+func (c *Call) QueryTimeout() time.Duration {
+	if c.Values.Has("timeout") {
+		return c.Timeout()
+	}
+	return c.Timeout() + firn.SQLTimeMax
+}
+
 func (c *Call) limit(otherwise int) int {
 	if !c.Values.Has("limit") {
 		return otherwise

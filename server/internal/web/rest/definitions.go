@@ -10,13 +10,14 @@ import (
 )
 
 var classes = map[string]firn.DefinitionClass{
-	"folds": firn.FoldDefinition, "upcasters": firn.UpcasterDefinition, "schemas": firn.SchemaDefinition, "tags": firn.TagsDefinition,
+	"folds": firn.FoldDefinition, "views": firn.ViewDefinition,
+	"upcasters": firn.UpcasterDefinition, "schemas": firn.SchemaDefinition, "tags": firn.TagsDefinition,
 }
 
 func (c *Call) class() firn.DefinitionClass {
 	kind := c.Request.PathValue("kind")
 	if classes[kind] == 0 {
-		c.Fail("there are no definitions of the kind %.40q; give folds, upcasters, schemas or tags", kind)
+		c.Fail("there are no definitions of the kind %.40q; give folds, views, upcasters, schemas or tags", kind)
 	}
 	return classes[kind]
 }

@@ -30,7 +30,11 @@ const (
 	Once                     // must not be repeated if its outcome is unknown
 	Waits                    // a long poll, which changes nothing for good and ends when the node stops
 	Large                    // its body may be as large as an append
+	Query                    // a POST that only reads, with a time limit of its own and a large answer
 )
+
+// SmallBodyBytes limits the bodies of routes that are not Large.
+const SmallBodyBytes = 512 << 10
 
 // Is reports whether the route has a trait.
 func (r *Route) Is(t Trait) bool { return r.Traits&t != 0 }
@@ -40,7 +44,7 @@ func (r *Route) BodyBytes(most int) int {
 	if r.Is(Large) {
 		return most
 	}
-	return min(most, 512<<10)
+	return min(most, SmallBodyBytes)
 }
 
 const (
@@ -105,6 +109,13 @@ var Routes = []Route{
 	{"GET /v1/definitions/{kind}/{name}/versions", fresh, 0, listVersions},
 	{"POST /v1/checks/fold", "", 0, withBody(checkFold)},
 	{"POST /v1/checks/upcaster", "", 0, withBody(checkUpcaster)},
+	{"POST /v1/checks/view", "", Query, withBody(checkView)},
+
+	{"POST /v1/sql", "", Query, querySQL},
+	{"GET /v1/views", fresh, 0, listViews},
+	{"GET /v1/views/suggestion", "category", 0, suggestView},
+	{"GET /v1/views/{name}/failures", "after limit" + fresh, 0, listViewFailures},
+	{"POST /v1/views/{name}/rebuild", "", Leader, rebuildView},
 
 	{"GET /v1/cluster", "", 0, getCluster},
 	{"GET /v1/stats", "", 0, getStats},

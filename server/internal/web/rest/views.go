@@ -1,0 +1,50 @@
+package rest
+
+import (
+	"context"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jsonapi"
+)
+
+func listViews(ctx context.Context, c *Call) (any, error) {
+	consistency := c.Consistency()
+	if c.Err != nil {
+		return nil, c.Err
+	}
+	all, err := c.Guard.Views(ctx, consistency)
+	return jsonapi.ViewList{Views: mapped(all, jsonapi.ViewOf)}, err
+}
+
+func listViewFailures(ctx context.Context, c *Call) (any, error) {
+	limit := min(c.limit(firn.ViewFailuresMax), firn.ViewFailuresMax)
+	q := firn.ViewFailureQuery{View: c.name(), After: firn.Position(c.Number("after")), Limit: uint64(limit), Consistency: c.Consistency()}
+	if c.Err != nil {
+		return nil, c.Err
+	}
+	all, err := c.Guard.ViewFailures(ctx, q)
+	page := jsonapi.ViewFailurePage{Failures: jsonapi.ViewFailuresOf(all)}
+	if len(all) == limit {
+		page.Next = all[limit-1].Position
+	}
+	return page, err
+}
+
+func rebuildView(ctx context.Context, c *Call) (any, error) {
+	d, err := c.Guard.RebuildView(ctx, c.changeID(), c.name())
+	return definitionOf(&d), err
+}
+
+func checkView(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (any, error) {
+	check, err := c.Guard.CheckView(ctx, []byte(r.Source))
+	return jsonapi.ViewCheckOf(&check), err
+}
+
+func suggestView(ctx context.Context, c *Call) (any, error) {
+	category := c.required("category")
+	if c.Err != nil {
+		return nil, c.Err
+	}
+	source, err := c.Guard.SuggestView(ctx, category)
+	return jsonapi.ViewSuggestion{Source: string(source)}, err
+}

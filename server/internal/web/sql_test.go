@@ -1,0 +1,78 @@
+package web_test
+
+import (
+	"bufio"
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn/server/internal/web"
+)
+
+// defineView returns once the view answers queries.
+func (d *door) defineView(name, body string) {
+	d.t.Helper()
+	d.send("PUT /v1/definitions/views/"+name, body)
+	eventually(d.t, "the view answers", func() bool {
+		return d.send("POST /v1/sql", `{"sql":"SELECT * FROM `+name+`"}`).status == http.StatusOK
+	})
+}
+
+func TestWatchSQL(t *testing.T) {
+	t.Parallel()
+	d := newDoor(t, web.Options{Heartbeat: 20 * time.Millisecond})
+	server := httptest.NewServer(d.handler)
+	t.Cleanup(server.Close)
+	d.fill("a-1", 2)
+	d.defineView("counts", source(`{view: counts, category: a, on: {"*": .n += 1}, columns: {n: integer}}`))
+
+	byGet := follow(t, server.URL+"/v1/sql/watch?"+url.Values{"sql": {"SELECT n FROM counts WHERE _key = :key"}, "args": {`{"key": "a-1"}`}}.Encode(), "")
+	ctx, cancel := context.WithTimeout(t.Context(), soon)
+	defer cancel()
+	r, err := http.NewRequestWithContext(ctx, "POST", server.URL+"/v1/sql/watch", strings.NewReader(`{"sql":"SELECT n FROM counts WHERE n > ?","args":[1]}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Header.Set("Content-Type", "application/json")
+	posted, err := http.DefaultClient.Do(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer posted.Body.Close()
+	both := []*followed{byGet, {t: t, answer: posted, lines: bufio.NewScanner(posted.Body)}}
+	want := func(name, data string) {
+		t.Helper()
+		for _, f := range both {
+			if m := f.next(); m.name != name || !strings.Contains(m.data, data) {
+				t.Fatalf("got %+v, want %s %s", m, name, data)
+			}
+		}
+	}
+	want("", `"rows":[[2]]`)
+	for byGet.lines.Scan() && byGet.lines.Text() != ":" { // a keep-alive
+	}
+	d.send("POST /v1/append", eventFor("a-1")).wants(t, 200)
+	want("", `"rows":[[3]]`)
+	d.send("DELETE /v1/definitions/views/counts", "").wants(t, 200)
+	want("failure", `"kind":"not-found"`)
+
+	d.get("/v1/sql/watch").wants(t, 400, "the parameter sql is missing")
+	d.get("/v1/sql/watch?sql=SELEC").wants(t, 400, "syntax")
+	d.get("/v1/sql/watch?sql=SELECT+1&args=[1").wants(t, 400, "args is [1")
+	d.send("POST /v1/sql/watch", `{"sql":"SELECT 1","at":1}`).wants(t, 400)
+	d.send("POST /v1/sql/watch", "").wants(t, 400, "no body")
+	d.do("POST", "/v1/sql/watch", "Content-Type: text/plain", "SELECT 1").wants(t, 415)
+}
+
+func TestLargeSQLAnswersShareTheBudget(t *testing.T) {
+	t.Parallel()
+	d := newDoor(t, web.Options{MaxBytesInFlight: 200 << 10})
+	const large = `{"sql":"WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 50000) SELECT i FROM n"}`
+	d.send("POST /v1/sql", large).wants(t, 503, "answers that wait")
+	d.send("POST /v1/sql/watch", large).wants(t, 503, "answers that wait")
+	d.send("POST /v1/sql", `{"sql":"SELECT 1"}`).wants(t, 200)
+}
