@@ -16,6 +16,7 @@ type commands struct {
 	// The curl command is Curl 'Base+Route'. The script corrects Base behind a
 	// proxy that the node does not know of.
 	Curl, Base, Route string
+	Body              string // of a POST, quoted for the shell
 }
 
 func (v *visit) commands(route string, firn ...string) commands {
@@ -27,7 +28,7 @@ func (v *visit) commands(route string, firn ...string) commands {
 	return c
 }
 
-// streamCommand ends a firn command with a stream's name, which must not be read as a flag.
+// streamCommand ends a firn command with a stream's name or a query, which must not be read as a flag.
 func streamCommand(stream string, words ...string) string {
 	if strings.HasPrefix(stream, "-") {
 		words = append(words, "--")

@@ -16,6 +16,7 @@ type concern struct {
 	Urgent    bool
 	Group     string // the group to look at, if any
 	Schedules string // the state of the schedules to look at, if any
+	Query     string // that shows the view to look at, if any
 }
 
 // Beyond these, the overview asks for attention.
@@ -23,6 +24,7 @@ const (
 	nodeLagMax         = 1000 // log entries
 	diskFreeBytesMin   = 2 << 30
 	groupLagSecondsMax = 60
+	viewLagMax         = 10_000 // positions
 	scheduleLateMax    = time.Minute
 )
 
@@ -88,6 +90,24 @@ func scheduleConcerns(s *jsonapi.ScheduleStatus) (all []concern) {
 	}
 	if s.Failed > 0 {
 		all = append(all, concern{Text: count(s.Failed, "schedule") + " failed.", Schedules: "failed"})
+	}
+	return all
+}
+
+func viewConcerns(views []jsonapi.View) (all []concern) {
+	for _, v := range views {
+		add := func(urgent bool, text string) {
+			all = append(all, concern{Text: "View " + v.Name + " " + text, Urgent: urgent, Query: selectFrom(v.Name)})
+		}
+		switch {
+		case v.Trouble != "":
+			add(true, "makes no progress on this node: "+v.Trouble+".")
+		case v.Version > 0 && v.Lag > viewLagMax:
+			add(false, "lags by "+count(v.Lag, "event")+" on this node, so its queries wait.")
+		}
+		if v.Failed > 0 {
+			add(false, "has "+count(v.Failed, "failed row")+".")
+		}
 	}
 	return all
 }

@@ -19,6 +19,8 @@ var routes = map[string]handler{
 	"GET /console/payload":     signedIn(sendPayload),
 	"GET /console/related":     signedIn(showRelated),
 	"GET /console/live":        signedIn(showLive),
+	"GET /console/sql":         signedIn(showSQL),
+	"GET /console/tables":      signedIn(showTables),
 	"GET /console/groups":      signedIn(showGroups),
 	"GET /console/group":       signedIn(showGroup),
 	"GET /console/parked":      signedIn(confirmParked),

@@ -18,6 +18,8 @@ type definitionKind struct {
 var definitionKinds = []definitionKind{
 	{Kind: "folds", Title: "Folds", Purpose: "Compute a stream's state from its events. Without one, the events' data is merged.",
 		Command: "firn fold create cart.yaml"},
+	{Kind: "views", Title: "Views", Purpose: "Keep a table of states, which SQL can query as of any moment.",
+		Command: "firn view suggest order > orders.yaml && firn view create orders.yaml"},
 	{Kind: "upcasters", Title: "Upcasters", Purpose: "Show old events in today's shape, without changing what is stored.",
 		Command: "firn upcaster create order-shape.yaml"},
 	{Kind: "schemas", Title: "Schemas", Purpose: "Refuse new events that do not fit a JSON Schema.",
@@ -26,15 +28,26 @@ var definitionKinds = []definitionKind{
 
 type definition struct {
 	jsonapi.Definition
-	Category string // "": all
+	Categories names // none: all
+}
+
+// names is one name in YAML, or a list.
+type names []string
+
+func (n *names) UnmarshalYAML(node *yaml.Node) error {
+	if node.Kind == yaml.ScalarNode {
+		*n = names{node.Value}
+		return nil
+	}
+	return node.Decode((*[]string)(n))
 }
 
 func (v *visit) definitions(kind string) (all []definition, err error) {
 	list, err := get[jsonapi.DefinitionList](v, "/v1/definitions/"+kind)
 	for _, d := range list.Definitions {
-		var source struct{ Category string }
+		var source struct{ Category names }
 		if yaml.Unmarshal([]byte(d.Source), &source) != nil {
-			source.Category = "unknown"
+			source.Category = names{"unknown"}
 		}
 		all = append(all, definition{d, source.Category})
 	}
@@ -59,6 +72,9 @@ type definitionView struct {
 }
 
 func (d definitionView) InForce() bool { return d.Version == d.Versions[0].Version && d.Source != "" }
+
+// Select is the first query of a view.
+func (d definitionView) Select() string { return selectFrom(d.Name) }
 
 // Text is the source, indented if it is JSON.
 func (d definitionView) Text() []token { return textTokens([]byte(d.Source), d.Source) }

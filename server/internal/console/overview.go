@@ -2,6 +2,7 @@ package console
 
 import (
 	"fmt"
+	"net/http"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonapi"
@@ -32,6 +33,13 @@ func showOverview(v *visit) (answer, error) {
 	if cluster.Leader != "" {
 		if status, err := get[jsonapi.ScheduleStatus](v, "/v1/schedules/status", params{"timeout": "2s"}); o.loaded("Schedules", err) {
 			o.Concerns = append(o.Concerns, scheduleConcerns(&status)...)
+		}
+	}
+	if !v.viewer.NoEvents {
+		// Views are unavailable on a node that runs without them, so this is not tried again.
+		list, err := call[jsonapi.ViewList](v, http.MethodGet, link("/v1/views", local), nil)
+		if o.loaded("Views", ignore(err, firn.ErrUnavailable)) {
+			o.Concerns = append(o.Concerns, viewConcerns(list.Views)...)
 		}
 	}
 	// An idle store is not read again: the chart of reads would show only the console.

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -70,7 +71,7 @@ func (s *streamView) describe(v *visit) (err error) {
 func (s *streamView) findFolds(v *visit) error {
 	folds, err := v.definitions("folds")
 	for _, f := range folds {
-		if f.Category == s.Now.Category {
+		if slices.Contains(f.Categories, s.Now.Category) {
 			s.Folds = append(s.Folds, f.Name)
 		}
 	}

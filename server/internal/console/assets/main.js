@@ -3,4 +3,5 @@ import "./copy.js";
 import "./navigate.js";
 import "./poll.js";
 import "./slider.js";
+import "./sql.js";
 import "./time.js";

@@ -1,8 +1,9 @@
-// The slider of a stream. One step is one event.
+// The slider. A step is one event of a stream, or data-step-millis of the whole store's time.
 
 import { all, onUpdate, setText } from "./dom.js";
 import { goAtRest } from "./navigate.js";
 import { fetchPage } from "./regions.js";
+import { formatTime } from "./time.js";
 
 const keepMillis = 30_000;
 
@@ -41,19 +42,36 @@ function revealCurrent() {
 
 const [moment, slider] = all("#moment, #slider");
 
+/** @param {string} revision */
+function slideToRevision(revision) {
+  slider.ariaValueText = `Revision ${revision}`;
+  setText("#as-of", `As of revision ${revision}`);
+  goAtRest(`${moment.dataset.link}&at=${revision}`, fetchOnce);
+}
+
+/** @param {string} step */
+function slideToTime(step) {
+  const url = new URL(moment.dataset.link ?? "", location.href);
+  const isNow = step === moment.dataset.last;
+  const time = new Date(Number(step) * Number(moment.dataset.stepMillis));
+  if (!isNow) url.searchParams.set("at", time.toISOString());
+  slider.ariaValueText = isNow ? "Now" : `As of ${formatTime(time)}`;
+  setText("#as-of", slider.ariaValueText);
+  goAtRest(url.href, isNow ? fetchPage : fetchOnce);
+}
+
 if (slider instanceof HTMLInputElement) {
   slider.addEventListener("input", () => {
     fill(slider);
-    slider.ariaValueText = `Revision ${slider.value}`;
-    setText("#as-of", `As of revision ${slider.value}`);
-    goAtRest(`${moment.dataset.link}&at=${slider.value}`, fetchOnce);
+    if (moment.dataset.stepMillis) slideToTime(slider.value);
+    else slideToRevision(slider.value);
   });
 
   onUpdate(() => {
-    const { first = "", last = "", revision = "", announce = "" } = moment.dataset;
+    const { first = "", last = "", value = "", announce = "" } = moment.dataset;
     slider.min = first;
     slider.max = last;
-    slider.value = revision;
+    slider.value = value;
     slider.ariaValueText = announce;
     fill(slider);
     revealCurrent();

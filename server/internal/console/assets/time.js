@@ -40,6 +40,14 @@ function showTimes(style) {
 
 const choice = document.getElementById("times");
 
+/**
+ * @param {Date} date
+ * @returns {string}
+ */
+export function formatTime(date) {
+  return format(date, choice instanceof HTMLSelectElement ? choice.value : "utc");
+}
+
 if (choice instanceof HTMLSelectElement) {
   choice.value = localStorage.getItem("firn-times") ?? "utc";
   choice.addEventListener("change", () => {

@@ -40,6 +40,7 @@ func TestConsole(t *testing.T) {
 	step("groups", testGroups)
 	step("definitions", testDefinitions)
 	step("schedules", testSchedules)
+	step("sql", testSQL)
 	step("hostile name", testHostileName)
 	step("sign in", testSignIn)
 }

@@ -1,0 +1,31 @@
+// The editor of the SQL page. It is no region, so that no update loses what is being typed.
+
+import { all, onUpdate } from "./dom.js";
+
+const [editor, kept] = all("#editor, #kept");
+
+if (editor instanceof HTMLTextAreaElement) {
+  let asked = kept.dataset.query;
+
+  editor.addEventListener("keydown", (event) => {
+    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
+    event.preventDefault();
+    editor.form?.requestSubmit();
+  });
+
+  editor.form?.addEventListener("submit", () => {
+    asked = editor.value;
+  });
+
+  // A link or the browser's history has brought another query.
+  onUpdate(() => {
+    if (kept.dataset.query === asked) return;
+    asked = kept.dataset.query;
+    editor.value = asked ?? "";
+  });
+
+  // The link of a table also replaces edits to its own query.
+  document.getElementById("tables")?.addEventListener("click", (event) => {
+    if (event.target instanceof Element && event.target.matches("[data-swap]")) asked = undefined;
+  });
+}

@@ -1,0 +1,48 @@
+package browsertest
+
+import (
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+)
+
+func testSQL(b tab) {
+	b.open("sql")
+	b.sees("#results", "firn view suggest")
+	b.audit("sql-empty")
+	shell(b.T, "firn view suggest order | firn view create - --wait")
+	run(b, chromedp.Reload())
+	b.activate("#tables .name")
+	b.sees("#grid", "order-1042")
+	b.until(`editor.value.startsWith("SELECT * FROM")`)
+	b.wantCommandsToPrint("order-1042")
+	b.audit("sql")
+
+	ask := func(query string) {
+		eval[bool](b, `editor.value = %q; editor.dispatchEvent(new KeyboardEvent("keydown", {key: "Enter", ctrlKey: true}))`, query)
+	}
+	ask("SELECT type FROM FROM")
+	b.sees("#notices mark", "FROM")
+	b.audit("sql-error")
+	ask("SELECT type FROM events WHERE stream = 'order-1042' ORDER BY position DESC LIMIT 1")
+	b.sees("#grid", "RefundIssued")
+	b.press("#at", "2025-03-07"+kb.Enter)
+	b.sees("#grid", "OrderShipped")
+	run(b, chromedp.Reload())
+	b.sees("#grid", "OrderShipped")
+	b.press("#slider", kb.ArrowRight)
+	b.until(`location.search.includes("at=2025-03-08")`)
+	b.press("#slider", kb.End)
+	b.sees("#grid", "RefundIssued")
+	b.until(`!location.search.includes("at=")`)
+
+	ask("SELECT count(*) || ' bells' FROM events WHERE category = 'bell'")
+	b.sees("#grid", "0 bells")
+	b.activate("#live")
+	b.sees("#mode", "Pause")
+	b.press("#editor", " -- unfinished")
+	shell(b.T, "firn append bell-1 --type Rang --data {}")
+	b.sees("#grid", "1 bells")
+	b.until(`editor.value.includes("unfinished")`)
+	eval[bool](b, "history.go(-2); true")
+	b.until(`editor.value.startsWith("SELECT type")`)
+}

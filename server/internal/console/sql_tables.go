@@ -1,0 +1,94 @@
+package console
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jsonapi"
+)
+
+// tableList is what a query can read.
+type tableList struct {
+	At      string // which the links keep
+	Views   []jsonapi.View
+	Tables  []table
+	Suggest string // the command that makes a first view
+}
+
+type table struct {
+	Name    string
+	View    *jsonapi.View // nil: events, or a history
+	Purpose string
+	Columns []jsonapi.Column
+	Open    bool // its columns are shown at first
+}
+
+// Select is the first query of a table. Quotes allow names like "order".
+func (t table) Select() string { return selectFrom(t.Name) }
+
+func selectFrom(name string) string {
+	return `SELECT * FROM "` + strings.ReplaceAll(name, `"`, `""`) + `" LIMIT 100`
+}
+
+// Lags reports whether the view is further from the head than usual work explains.
+func (t table) Lags() bool { return t.View.Lag > viewLagMax }
+
+// Built is the progress of the view's build in percent.
+func (t table) Built() uint64 {
+	return 100 * uint64(t.View.Building.Position) / uint64(max(1, t.View.Building.Head, t.View.Building.Position))
+}
+
+// The columns that no definition names. A test compares them with what queries return.
+var (
+	keyColumn      = []jsonapi.Column{{Name: "_key", Type: firn.TextColumn}}
+	rowColumns     = []jsonapi.Column{{Name: "_position", Type: firn.IntegerColumn}, {Name: "_partial", Type: firn.BooleanColumn}}
+	historyColumns = []jsonapi.Column{{Name: "_partial", Type: firn.BooleanColumn}, {Name: "_from", Type: firn.IntegerColumn}, {Name: "_until", Type: firn.IntegerColumn}}
+	eventColumns   = []jsonapi.Column{
+		{Name: "position", Type: firn.IntegerColumn}, {Name: "stream", Type: firn.TextColumn}, {Name: "category", Type: firn.TextColumn},
+		{Name: "revision", Type: firn.IntegerColumn}, {Name: "type", Type: firn.TextColumn}, {Name: "time", Type: firn.TimeColumn},
+		{Name: "data", Type: firn.JSONColumn}, {Name: "metadata", Type: firn.JSONColumn}, {Name: "tags", Type: firn.JSONColumn},
+		{Name: "id", Type: firn.TextColumn}, {Name: "schema", Type: firn.IntegerColumn}, {Name: "occurred", Type: firn.TimeColumn},
+		{Name: "correlation_id", Type: firn.TextColumn}, {Name: "causation_id", Type: firn.TextColumn}, {Name: "actor", Type: firn.TextColumn},
+		{Name: "content_type", Type: firn.TextColumn}, {Name: "data_bytes", Type: firn.BlobColumn}, {Name: "fault", Type: firn.TextColumn},
+	}
+)
+
+func (v *visit) tables(at string) (l tableList, err error) {
+	list, err := get[jsonapi.ViewList](v, "/v1/views")
+	if err != nil {
+		return l, err
+	}
+	l = tableList{At: at, Views: list.Views}
+	for i, view := range l.Views {
+		l.Tables = append(l.Tables, table{Name: view.Name, View: &l.Views[i], Open: i == 0, Columns: slices.Concat(keyColumn, view.Columns, rowColumns)})
+		if view.History {
+			l.Tables = append(l.Tables, table{Name: view.Name + "_history", Purpose: "Every version of a row", Columns: slices.Concat(keyColumn, view.Columns, historyColumns)})
+		}
+	}
+	l.Tables = append(l.Tables, table{Name: "events", Purpose: "The events that you may read", Open: len(l.Views) == 0, Columns: eventColumns})
+	if len(l.Views) > 0 {
+		return l, nil
+	}
+	latest, err := v.events(local, params{"backwards": true, "limit": 1})
+	category := "CATEGORY"
+	if len(latest.Events) > 0 {
+		category = firn.Category(latest.Events[0].Stream)
+	}
+	l.Suggest = streamCommand(category, "view", "suggest") + " > view.yaml"
+	return l, ignore(err, firn.ErrForbidden)
+}
+
+// poll returns the address that refreshes the list, while there is progress to show.
+func (l tableList) poll() string {
+	if !slices.ContainsFunc(l.Views, func(v jsonapi.View) bool { return v.Building != nil || v.Lag > viewLagMax }) {
+		return ""
+	}
+	return link("tables", params{"at": l.At})
+}
+
+// showTables is the list alone, so that following a build does not repeat a query.
+func showTables(v *visit) (answer, error) {
+	l, err := v.tables(v.param("at"))
+	return page{template: "tables", data: l, Title: "Tables", Section: "sql", Poll: l.poll()}, err
+}

@@ -1,0 +1,75 @@
+package console_test
+
+import (
+	"html"
+	"net/url"
+	"regexp"
+	"strings"
+
+	"github.com/firndb/firn"
+)
+
+func sqlPage(query string, more ...string) string {
+	return "sql?q=" + url.QueryEscape(query) + strings.Join(more, "")
+}
+
+var pollAddress = regexp.MustCompile(`data-poll="([^"]*)"`)
+
+// poll asks for what the page's script would.
+func (r reply) poll() reply {
+	r.user.Helper()
+	address := html.UnescapeString(pollAddress.FindStringSubmatch(r.html)[1])
+	r.check(address != "", "an address to poll")
+	return r.user.get(address)
+}
+
+func testSQL(u user) {
+	const odd = `loan-<b>&at=#`
+	first := u.write("loan-1", `{"sum":100.10,"note":"<script>"}`)
+	u.write(odd, `{"sum":5}`)
+	u.write("loan-1", `{"sum":200.20}`)
+	u.define(firn.ViewDefinition, "loans", `{view: loans, category: loan, on: {"*": merge}, columns: {sum: decimal, note: text}}`)
+	list := u.get(sqlPage("SELECT 1 FROM loans"))
+	for list.StatusCode == 200 && strings.Contains(list.html, `warn" role="alert"`) { // the first build
+		list = list.poll()
+	}
+	list.has("up to date", "sum decimal", "loans_history", "_until integer").lacks("No views yet")
+	all := list.follow("loans").has("2 rows", "loan-1 200.20 <script>", odd+" 5.00 NULL", `firn sql 'SELECT * FROM "loans" LIMIT 100'`)
+	all.check(!strings.Contains(all.html, "<script>") && strings.Contains(all.html, `<th class="number">sum</th>`), "text as text, numbers at the right")
+	all.follow(odd).has(odd, "1 event")
+
+	// The list must name the columns that queries get.
+	for _, name := range []string{"loans", "loans_history", "events"} {
+		page := list.follow(name).html
+		_, listed, _ := strings.Cut(page, `id="table-`+name+`"`)
+		listed, _, _ = strings.Cut(listed, "</details>")
+		headers := regexp.MustCompile(`<th(?: [^>]*)?>([^<]*)</th>`).FindAllStringSubmatch(page, -1)
+		list.check(len(headers) == strings.Count(listed, "<li>"), "as many columns listed as "+name+" has")
+		for _, header := range headers {
+			list.check(strings.Contains(listed, "<code>"+header[1]+"</code>"), name+" with the column "+header[1])
+		}
+	}
+
+	past := u.get(sqlPage("SELECT _key, sum FROM loans", "&at=", firn.PositionPoint(first).String())).has("1 row", "loan-1 100.10")
+	past.follow("loan-1").has("As of revision 0")
+	past.follow("Back to now").has("loan-1 200.20")
+	u.get(sqlPage("SELECT 1", "&at=soon")).has("no point in time")
+
+	broken := u.get(sqlPage("SELECT 'ä',\n  'ü' FROM FROM loans")).has("line 2")
+	broken.check(strings.Contains(broken.html, "FROM <mark>FROM</mark> loans"), "the place marked")
+	u.get(sqlPage("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 1200) SELECT 'row' || i FROM n")).
+		has("1,200 rows", "The first 500", "row500").lacks("row501")
+
+	live := u.get(sqlPage("SELECT count(*) || ' loans' FROM loans", "&live=1")).has("2 loans")
+	u.write("loan-2", `{"sum":1}`)
+	u.write("loan-3", `{"sum":"much"}`)
+	live.poll().has("3 loans", "lacks 1 failed row of loans", "loan-3 Noted")
+	u.get("").has("View loans has 1 failed row").follow("Open view").has("lacks 1 failed row")
+	u.get("definitions").follow("loans").has("sum: decimal").follow("Query it").has("200.20")
+
+	other := u.addUser("no-loans", firn.UserChange{Role: firn.RoleRead, Streams: &[]string{"rent-"}})
+	u.write("rent-1", "{}")
+	other.get("sql").has("No views yet", "firn view suggest rent").lacks("loans_history")
+	other.get(sqlPage("SELECT * FROM loans")).lacks("200.20")
+	other.get(sqlPage("SELECT stream FROM events")).has("1 row", "rent-1")
+}
