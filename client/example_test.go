@@ -8,6 +8,7 @@ import (
 	"log"
 	"os"
 	"os/signal"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
@@ -71,6 +72,35 @@ func ExampleHandle() {
 	if err != nil {
 		log.Fatal(err)
 	}
+}
+
+// A query that sees the caller's own append, and the same query as of a month ago.
+func ExampleClient_SQL() {
+	ctx := context.Background()
+	db, err := client.Dial(ctx, "127.0.0.1:7400", client.Options{})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer db.Close()
+
+	if _, err := db.Append(ctx, firn.To("loan-7", firn.Any, firn.Draft{Type: "Returned"})); err != nil {
+		log.Fatal(err)
+	}
+	q := firn.SQLQuery{SQL: "SELECT _key, due FROM loans WHERE returned IS NULL AND due < ?", Args: []any{time.Now()}}
+	overdue, err := db.SQL(ctx, q)
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, row := range overdue.Rows {
+		fmt.Println(row[0].(string), "was due on", row[1].(time.Time).Format(time.DateOnly))
+	}
+
+	earlier := time.Now().AddDate(0, -1, 0)
+	q.Args, q.At = []any{earlier}, firn.MomentPoint(earlier)
+	if overdue, err = db.SQL(ctx, q); err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(len(overdue.Rows), "loans were overdue at position", overdue.Position)
 }
 
 // A producer that does not wait for each answer.

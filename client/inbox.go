@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -184,6 +185,15 @@ func (o *Options) credit(k wire.Kind) uint64 {
 	return uint64(min(o.WindowBytes, nearBytes))
 }
 
+// window returns how many bytes of a call may wait in its inbox.
+func (o *Options) window(k wire.Kind) int {
+	if k == wire.KindSQL || k == wire.KindWatchSQL {
+		// An answer is sent whole, and its frames can be longer than its JSON.
+		return o.WindowBytes + 8*firn.SQLAnswerBytesMax
+	}
+	return o.WindowBytes
+}
+
 // reach returns how many bytes a node may send ahead, given how long it takes
 // to answer.
 func (o *Options) reach(answer time.Duration) int {
@@ -196,14 +206,14 @@ func (o *Options) reach(answer time.Duration) int {
 func (t *tries) begin(ctx context.Context, k wire.Kind, body []byte, needs ...string) (*flow, error) {
 	conn, err := t.connect(ctx)
 	if err == nil {
-		err = conn.supports(k, needs)
+		err = cmp.Or(conn.supports(k, needs), conn.fits(len(body)))
 	}
 	if err != nil {
 		return nil, err
 	}
-	f := &flow{conn: conn, in: newInbox(t.client.o.WindowBytes, k.Operation().Answer), room: int(t.client.o.credit(k))}
+	f := &flow{conn: conn, in: newInbox(t.client.o.window(k), k.Operation().Answer), room: int(t.client.o.credit(k))}
 	switch k { // not the calls that wait for future events
-	case wire.KindRead, wire.KindStreams, wire.KindLoad:
+	case wire.KindRead, wire.KindStreams, wire.KindLoad, wire.KindSQL:
 		f.in.leader = !t.local && !t.spread && t.pinned == ""
 	}
 	if f.id, err = conn.start(f.in); err != nil {

@@ -27,11 +27,7 @@ func (l list[L, T]) all(ctx context.Context, c *Client) ([]T, error) {
 	}
 	t := c.newTries(l.local, l.address)
 	for {
-		var all []T
-		err := l.once(ctx, &t, l.question, func(item T) bool {
-			all = append(all, item)
-			return true
-		})
+		all, err := l.collect(ctx, &t)
 		if err == nil {
 			return all, nil
 		}
@@ -39,6 +35,15 @@ func (l list[L, T]) all(ctx context.Context, c *Client) ([]T, error) {
 			return nil, t.failure(ctx, err, &l.request)
 		}
 	}
+}
+
+// collect makes one attempt at the whole list.
+func (l list[L, T]) collect(ctx context.Context, t *tries) (all []T, err error) {
+	err = l.once(ctx, t, l.question, func(item T) bool {
+		all = append(all, item)
+		return true
+	})
+	return all, err
 }
 
 // each yields the items as they arrive, each one once, even if a connection is lost.

@@ -20,10 +20,10 @@ type Options struct {
 	TLS   *tls.Config // nil: no TLS; without a ServerName, that of the address is used
 
 	// Timeout limits how long a call takes, with all retries, and how long a read
-	// waits without progress. Default 10 s.
+	// waits without progress. A query may take [firn.SQLTimeMax] longer. Default 10 s.
 	Timeout time.Duration
 
-	// Outage is called when a subscription, a consumer or WaitGroup has had no
+	// Outage is called when a subscription, a consumer, WatchSQL or WaitGroup has had no
 	// answer for Timeout. err says why. If it returns true, the call waits on, and
 	// Outage is called again after as long. nil: the call gives up. Outage may be
 	// called by several goroutines.

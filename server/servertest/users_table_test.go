@@ -41,7 +41,7 @@ func TestOperationsByRoleAndRule(t *testing.T) {
 			who.token = userWith(t, boss, who.name, who.rules)
 		}
 	}
-	rows := slices.Concat(wireOperations(), httpOperations(), scheduleOperations())
+	rows := slices.Concat(wireOperations(), httpOperations(), scheduleOperations(), viewOperations())
 	complete(t, rows, c.HTTP(0))
 	for i := range rows {
 		o := &rows[i]

@@ -34,8 +34,8 @@ func appendFields(dst []byte, m Message) []byte {
 	return dst
 }
 
-// ParseInto is like Parse, but parses into m, which must be empty and of the
-// frame's kind.
+// ParseInto is like Parse, but parses into m, which must be of the frame's kind,
+// and empty but for lists, which are extended.
 func ParseInto(m Message, body []byte) error {
 	c := codecs.Get().(*codec)
 	c.reading, c.in.body = true, body

@@ -117,6 +117,20 @@ const (
 	KindBackupBegins Kind = 113 // N
 	KindBackupPart   Kind = 114 // N
 
+	KindSQL           Kind = 128 // C
+	KindWatchSQL      Kind = 129 // C
+	KindSQLRows       Kind = 130 // N
+	KindSQLAnswer     Kind = 131 // N
+	KindViews         Kind = 132 // C
+	KindViewList      Kind = 133 // N
+	KindViewFailures  Kind = 134 // C
+	KindFailureList   Kind = 135 // N
+	KindRebuildView   Kind = 136 // C
+	KindCheckView     Kind = 137 // C
+	KindViewChecked   Kind = 138 // N
+	KindSuggestView   Kind = 139 // C
+	KindViewSuggested Kind = 140 // N
+
 	// Reserved: 66–68 for subscriptions, 115–127 for images and backups.
 )
 
@@ -188,6 +202,14 @@ var operations = [256]struct {
 	KindBisect:       {message{"Bisect", empty[Bisect]}, Operation{Answer: KindBisected}},
 
 	KindBackup: {message{"Backup", empty[Backup]}, Operation{Answer: KindEnd, Lasts: true}},
+
+	KindSQL:          {message{"SQL", empty[SQL]}, Operation{Answer: KindSQLAnswer, Feature: FeatureViews}},
+	KindWatchSQL:     {message{"WatchSQL", empty[WatchSQL]}, Operation{Answer: KindError, Lasts: true, Feature: FeatureViews}},
+	KindViews:        {message{"Views", empty[Views]}, Operation{Answer: KindEnd, List: KindViewList, Feature: FeatureViews}},
+	KindViewFailures: {message{"ViewFailures", empty[ViewFailures]}, Operation{Answer: KindEnd, List: KindFailureList, Feature: FeatureViews}},
+	KindRebuildView:  {message{"RebuildView", empty[RebuildView]}, Operation{Answer: KindDefined, Changes: true, IgnoresCancel: true, Feature: FeatureViews}},
+	KindCheckView:    {message{"CheckView", empty[CheckView]}, Operation{Answer: KindViewChecked, Feature: FeatureViews}},
+	KindSuggestView:  {message{"SuggestView", empty[SuggestView]}, Operation{Answer: KindViewSuggested, Feature: FeatureViews}},
 }
 
 // others has the kinds that start no call: answers, and the messages of the connection.
@@ -239,6 +261,12 @@ var others = [256]message{
 	KindBisected:         {"Bisected", empty[Bisected]},
 	KindBackupBegins:     {"BackupBegins", empty[BackupBegins]},
 	KindBackupPart:       {"BackupPart", empty[BackupPart]},
+	KindSQLRows:          {"SQLRows", empty[SQLRows]},
+	KindSQLAnswer:        {"SQLAnswer", empty[SQLAnswer]},
+	KindViewList:         {"ViewList", empty[ViewList]},
+	KindFailureList:      {"FailureList", empty[FailureList]},
+	KindViewChecked:      {"ViewChecked", empty[ViewChecked]},
+	KindViewSuggested:    {"ViewSuggested", empty[ViewSuggested]},
 }
 
 func empty[T any, M interface {

@@ -2,6 +2,8 @@ package wire_test
 
 import (
 	"bytes"
+	"encoding/json"
+	"math"
 	"time"
 
 	"github.com/firndb/firn"
@@ -310,8 +312,39 @@ func samples() []sample {
 		{"rewind", 39, &wire.Rewind{Group: "billing", To: firn.MomentPoint(someTime), DryRun: true}},
 		{"rewound", 39, &wire.Rewound{Rewound: firn.Rewound{From: 8577, To: 16, Redelivered: 1434}}},
 		{"wait-group", 40, &wire.WaitGroup{Group: "billing", Position: 8577}},
+		{"sql", 41, &wire.SQL{Query: firn.SQLQuery{
+			SQL: "SELECT ?, ?, ?", Args: []any{int64(-5), "open", 0.1}, At: firn.MomentPoint(someTime), Strict: true, Consistency: firn.Consistency{AtLeast: 8577},
+		}}},
+		{"watch-sql", 41, &wire.WatchSQL{Query: firn.SQLQuery{SQL: "SELECT :a, :b", Named: map[string]any{"b": nil, "a": []byte{0, 255}}}, Credit: 4096}},
+		{"sql-rows", 41, &wire.SQLRows{Rows: [][]any{
+			{nil, true, int64(math.MinInt64), int64(math.MaxInt64), "", []byte{}},
+			{2.0, -math.MaxFloat64, math.Inf(1), earlyTime, json.Number("100.10"), json.RawMessage(`{"a":1.0}`)},
+		}}},
+		{"sql-answer", 41, &wire.SQLAnswer{Result: firn.SQLResult{
+			Columns: someColumns, Rows: [][]any{{someTime, int64(65)}}, Position: 8577, Views: []firn.ViewUsed{{Name: "permits", Version: 2, Failed: 1}},
+		}}},
+		{"views", 42, &wire.Views{Consistency: firn.Consistency{Local: true}, Credit: 4096}},
+		{"view-list", 42, &wire.ViewList{Views: []firn.View{
+			{Name: "permits", Follows: []string{"permit-"}, Columns: someColumns, History: true, Version: 2, Position: 8570, Lag: 7, Rows: 1434, Failed: 1},
+			{Name: "workload", Building: &firn.ViewBuild{Version: 1, Position: 400, Head: 8577}, Trouble: "the disk is full"},
+		}}},
+		{"view-failures", 43, &wire.ViewFailures{Query: firn.ViewFailureQuery{View: "permits", After: 16, Limit: 100}, Credit: 4096}},
+		{"failure-list", 43, &wire.FailureList{Failures: someFailures}},
+		{"rebuild-view", 44, &wire.RebuildView{ID: someID, View: "permits"}},
+		{"check-view", 45, &wire.CheckView{Source: []byte("view: permits\n")}},
+		{"view-checked", 45, &wire.ViewChecked{Check: firn.ViewCheck{
+			Name: "permits", Events: 8577, Complete: true, Rows: 1433, Failed: 1, Failures: someFailures,
+			LargestKey: "permit-9", LargestBytes: 120, EventsPerSecond: 25000, Warnings: []string{"the column sent is always null"},
+		}}},
+		{"suggest-view", 46, &wire.SuggestView{Category: "permit"}},
+		{"view-suggested", 46, &wire.ViewSuggested{Source: []byte("view: permit\n")}},
 	}
 }
+
+var (
+	someColumns  = []firn.Column{{Name: "opened", Type: firn.TimeColumn}, {Name: "steps", Type: firn.IntegerColumn}}
+	someFailures = []firn.ViewFailure{{Key: "ann", Stream: "permit-7", Revision: 3, Position: 17, Type: "Sent", Reason: "steps is no integer"}}
+)
 
 // bad is what a reader must refuse.
 type bad struct {
@@ -352,6 +385,8 @@ func bads() []bad {
 		{"bad-backup-sum", firn.ErrInvalid, "a SHA-256 of one byte", "00000014 01 70 0000000000000007 94 91 92 01 c401ab 00 c2 01"},
 		{"bad-deliveries-count", firn.ErrInvalid, "4 Gi deliveries in 5 bytes", "00000010 01 58 0000000000000007 91 ddffffffff"},
 		{"bad-unpark", firn.ErrInvalid, "something to do with parked events that is neither to replay nor to drop", "00000011 01 5c 0000000000000007 95 a161 03 a0 c0 c3"},
+		{"bad-sql-value", firn.ErrInvalid, "a value with the tag 9", "00000010 01 82 0000000000000007 91 91 91 92 09 a0"},
+		{"bad-sql-names", firn.ErrInvalid, "two arguments of one name", "0000001d 01 80 0000000000000007 91 96 a0 90 92 92a16101 92a16102 9100 c2 92c200"},
 		{"bad-error-kind", firn.ErrInvalid, "an error of kind 0", "00000012 01 03 0000000000000007 97 00 a0 a0 c0 a0 90 90"},
 	}
 }

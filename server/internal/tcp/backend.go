@@ -48,6 +48,14 @@ type Backend interface {
 	Definitions(ctx context.Context, class firn.DefinitionClass, at firn.Point, c firn.Consistency) ([]firn.Definition, error)
 	DefinitionVersions(ctx context.Context, class firn.DefinitionClass, name string, c firn.Consistency) ([]firn.Definition, error)
 
+	SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error)
+	WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error]
+	Views(ctx context.Context, c firn.Consistency) ([]firn.View, error)
+	ViewFailures(ctx context.Context, q firn.ViewFailureQuery) ([]firn.ViewFailure, error)
+	RebuildView(ctx context.Context, id firn.ID, name string) (firn.Definition, error)
+	CheckView(ctx context.Context, source []byte) (firn.ViewCheck, error)
+	SuggestView(ctx context.Context, category string) ([]byte, error)
+
 	CreateGroup(ctx context.Context, id firn.ID, g firn.Group) (firn.Position, error)
 	UpdateGroup(ctx context.Context, id firn.ID, g firn.Group) (firn.Position, error)
 	DeleteGroup(ctx context.Context, id firn.ID, name string) (firn.Position, error)

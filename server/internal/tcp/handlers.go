@@ -170,6 +170,24 @@ var handlers = [256]handler{
 		found, err := b.Bisect(ctx, m.Query)
 		return &wire.Bisected{Bisected: found}, err
 	})),
+
+	// Views.
+	wire.KindSQL:          byHand(job.sql),
+	wire.KindWatchSQL:     byHand(job.watchSQL),
+	wire.KindViews:        listed(views),
+	wire.KindViewFailures: listed(viewFailures),
+	wire.KindRebuildView: single(func(ctx context.Context, b Backend, m *wire.RebuildView) (wire.Message, error) {
+		defined, err := b.RebuildView(ctx, m.ID, m.View)
+		return &wire.Defined{Definition: defined}, err
+	}),
+	wire.KindCheckView: single(func(ctx context.Context, b Backend, m *wire.CheckView) (wire.Message, error) {
+		check, err := b.CheckView(ctx, m.Source)
+		return &wire.ViewChecked{Check: check}, err
+	}),
+	wire.KindSuggestView: single(func(ctx context.Context, b Backend, m *wire.SuggestView) (wire.Message, error) {
+		source, err := b.SuggestView(ctx, m.Category)
+		return &wire.ViewSuggested{Source: source}, err
+	}),
 }
 
 // doneMessage is shared by all calls, which only read it.

@@ -105,3 +105,29 @@ func askedDefinitions(ctx context.Context, b Backend, m *wire.Definitions) ([]fi
 	}
 	return b.Definitions(ctx, m.Class, m.At, m.Consistency)
 }
+
+func views(ctx context.Context, b Backend, m *wire.Views) list[firn.View] {
+	return list[firn.View]{
+		items:   each(b.Views(ctx, m.Consistency)),
+		credit:  m.Credit,
+		size:    viewBytes,
+		message: func(some []firn.View) wire.Message { return &wire.ViewList{Views: some} },
+	}
+}
+
+func viewBytes(v *firn.View) int {
+	bytes := len(v.Trouble) + namesBytes(v.Name, v.Follows)
+	for _, c := range v.Columns {
+		bytes += len(c.Name) + len(c.Type) + 5
+	}
+	return bytes
+}
+
+func viewFailures(ctx context.Context, b Backend, m *wire.ViewFailures) list[firn.ViewFailure] {
+	return list[firn.ViewFailure]{
+		items:   each(b.ViewFailures(ctx, m.Query)),
+		credit:  m.Credit,
+		size:    func(f *firn.ViewFailure) int { return len(f.Key) + len(f.Stream) + len(f.Type) + len(f.Reason) },
+		message: func(some []firn.ViewFailure) wire.Message { return &wire.FailureList{Failures: some} },
+	}
+}

@@ -1,0 +1,129 @@
+package client
+
+import (
+	"context"
+	"crypto/sha256"
+	"iter"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/wire"
+)
+
+// SQL answers one SELECT; see [firn.Views]. A query that has met its time limit is not run
+// again. While a view is first built, each node is asked, and if none can answer, the error
+// with the progress is returned without further waiting.
+func (c *Client) SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error) {
+	if err := q.Check(); err != nil {
+		return firn.SQLResult{}, err
+	}
+	body := (&wire.SQL{Query: q}).AppendBody(nil)
+	return askViews(ctx, c.newViewTries(q.Consistency, ""), func(t *tries) (firn.SQLResult, error) {
+		f, err := t.begin(ctx, wire.KindSQL, body)
+		if err != nil {
+			return firn.SQLResult{}, err
+		}
+		defer f.end()
+		return f.nextAnswer(ctx, t.deadline.Add(firn.SQLTimeMax))
+	})
+}
+
+// nextAnswer joins the frames of one answer. The deadline is for the first of them.
+func (f *flow) nextAnswer(ctx context.Context, deadline time.Time) (none firn.SQLResult, _ error) {
+	var first wire.SQLRows // parsing appends to its rows
+	for {
+		got, err := f.next(ctx, deadline)
+		if err != nil {
+			return none, err
+		}
+		switch got.kind {
+		case wire.KindSQLRows:
+			if err := wire.ParseInto(&first, got.body); err != nil {
+				return none, err
+			}
+			deadline = time.Now().Add(f.conn.client.o.Timeout)
+		case wire.KindSQLAnswer:
+			last := wire.SQLAnswer{Result: firn.SQLResult{Rows: first.Rows}}
+			if err := wire.ParseInto(&last, got.body); err != nil {
+				return none, err
+			}
+			return last.Result, nil
+		default:
+			return none, unexpected(wire.KindSQL, &wire.Plain{Is: got.kind})
+		}
+	}
+}
+
+// WatchSQL yields the answer to a query, and yields it again whenever it has changed; see
+// [firn.Views]. If the connection is lost, it continues on another node. Positions never
+// decrease, and no answer equals the one before it. It ends with ErrOtherHistory if the store
+// was restored meanwhile. Like subscriptions, watches go to the followers in turn.
+func (c *Client) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
+	if err := q.Check(); err != nil {
+		return failed[firn.SQLResult](err)
+	}
+	return func(yield func(firn.SQLResult, error) bool) {
+		t := c.newViewTries(q.Consistency, "")
+		t.follows, t.spread = true, !t.local
+		if t.spread {
+			t.count = int(c.followed.Add(1))
+		}
+		w := watching{query: q, tries: t, yield: yield}
+		if _, err := askViews(ctx, t, func(*tries) (struct{}, error) { return struct{}{}, w.attempt(ctx) }); err != nil {
+			yield(firn.SQLResult{}, err)
+		}
+	}
+}
+
+// watching is a running WatchSQL. It may use several connections, one after the other.
+type watching struct {
+	query firn.SQLQuery
+	tries *viewTries
+	yield func(firn.SQLResult, error) bool
+
+	// Of the last answer. A sum is kept, because the caller may change the answer.
+	sum      [sha256.Size]byte
+	position firn.Position
+	history  firn.ID
+}
+
+// attempt watches until the connection fails. It returns nil if the caller wants no more.
+func (w *watching) attempt(ctx context.Context) error {
+	t := w.tries
+	if t.local {
+		t.consistency.AtLeast = max(t.consistency.AtLeast, w.position)
+	}
+	m := wire.WatchSQL{Query: w.query, Credit: t.client.o.credit(wire.KindWatchSQL)}
+	m.Query.Consistency = t.consistency
+	f, err := t.begin(ctx, wire.KindWatchSQL, m.AppendBody(nil))
+	if err != nil {
+		return err
+	}
+	defer f.end()
+	if now := t.store.history; !w.history.IsZero() && !now.IsZero() && now != w.history {
+		return firn.Errorf(firn.ErrOtherHistory, "the store has history %s, and the last answer was from history %s; it was restored, so start again", now, w.history)
+	}
+	result, err := f.nextAnswer(ctx, t.deadline.Add(firn.SQLTimeMax))
+	if err != nil {
+		return err
+	}
+	t.patient, w.history = true, t.store.history
+	defer t.progress() // the wait for a change does not count
+	for ; err == nil; result, err = f.nextAnswer(ctx, time.Time{}) {
+		if w.advance(result) && !w.yield(result, nil) {
+			return nil
+		}
+	}
+	return err
+}
+
+// advance notes an answer, and reports whether it is news to the caller.
+func (w *watching) advance(result firn.SQLResult) bool {
+	if result.Position < w.position {
+		return false
+	}
+	w.position, result.Position = result.Position, 0
+	before := w.sum
+	w.sum = sha256.Sum256((&wire.SQLAnswer{Result: result}).AppendBody(nil))
+	return w.sum != before
+}

@@ -1,0 +1,200 @@
+package tcp_test
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"net"
+	"reflect"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/server/internal/tcp"
+	"github.com/firndb/firn/server/internal/tcp/tcptest"
+	"github.com/firndb/firn/server/wire"
+)
+
+// sqlNode is a node whose queries a test answers.
+type sqlNode struct {
+	*tcptest.Backend
+	sql   func(firn.SQLQuery) (firn.SQLResult, error)
+	watch func(ctx context.Context, q firn.SQLQuery, yield func(firn.SQLResult, error) bool)
+}
+
+func (n *sqlNode) SQL(_ context.Context, q firn.SQLQuery) (firn.SQLResult, error) { return n.sql(q) }
+
+func (n *sqlNode) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
+	return func(yield func(firn.SQLResult, error) bool) { n.watch(ctx, q, yield) }
+}
+
+// dialSQL starts the nodes, and connects a client that knows them in this order.
+func dialSQL(t *testing.T, o tcp.Options, nodes ...*sqlNode) *client.Client {
+	store, network := firn.Memory(), map[string]*pipes{}
+	var addresses []string
+	for i, n := range nodes {
+		if n.Backend == nil {
+			n.Backend = tcptest.New(store)
+		}
+		addresses = append(addresses, string(rune('a'+i))+":7400")
+		network[addresses[i]] = newPipes()
+		tcptest.ServeOn(t, network[addresses[i]], n, o)
+	}
+	return dial(t, strings.Join(addresses, ","), client.Options{
+		Dial: func(ctx context.Context, address string) (net.Conn, error) {
+			return network[address].dial(ctx, address)
+		},
+	})
+}
+
+func answering(result firn.SQLResult, err error) *sqlNode {
+	return &sqlNode{sql: func(firn.SQLQuery) (firn.SQLResult, error) { return result, err }}
+}
+
+func counting(n int64, at firn.Position) firn.SQLResult {
+	return firn.SQLResult{Columns: []firn.Column{{Name: "n"}}, Rows: [][]any{{n}}, Position: at}
+}
+
+func TestLongAnswersArrive(t *testing.T) {
+	many := counting(0, 7)
+	for i := range int64(12_000) {
+		many.Rows = append(many.Rows, []any{i, strings.Repeat("x", 1024)})
+	}
+	one := counting(0, 7)
+	one.Rows[0][0] = strings.Repeat("x", firn.SQLAnswerBytesMax)
+	for name, want := range map[string]firn.SQLResult{"many rows": many, "one row": one} {
+		got, err := dialSQL(t, tcp.Options{}, answering(want, nil)).SQL(t.Context(), firn.SQLQuery{})
+		if err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: got %d rows of %d, or other ones: %v", name, len(got.Rows), len(want.Rows), err)
+		}
+	}
+
+	db := dialSQL(t, tcp.Options{Limits: wire.Limits{FrameBytes: 4096}}, answering(one, nil))
+	for _, q := range []firn.SQLQuery{{}, {Args: []any{make([]byte, 5000)}}} {
+		if _, err := db.SQL(t.Context(), q); !errors.Is(err, firn.ErrTooLarge) {
+			t.Errorf("with small frames and %d arguments: got %v, want %v", len(q.Args), err, firn.ErrTooLarge)
+		}
+	}
+}
+
+func TestSlowQueryRunsOnce(t *testing.T) {
+	for _, takes := range []time.Duration{time.Second, firn.SQLTimeMax + time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			var runs atomic.Int32
+			slow := func(firn.SQLQuery) (firn.SQLResult, error) {
+				runs.Add(1)
+				time.Sleep(takes)
+				return firn.SQLResult{}, firn.Errorf(firn.ErrTimeout, "the limit")
+			}
+			_, err := dialSQL(t, tcp.Options{}, &sqlNode{sql: slow}, &sqlNode{sql: slow}).SQL(t.Context(), firn.SQLQuery{})
+			if !errors.Is(err, firn.ErrTimeout) || err.Error() != "the limit" || runs.Load() != 1 {
+				t.Errorf("a query of %v ran %d times: %v", takes, runs.Load(), err)
+			}
+		})
+	}
+}
+
+func TestUnavailableViews(t *testing.T) {
+	building := func() *sqlNode { return answering(firn.SQLResult{}, firn.Errorf(firn.ErrUnavailable, "40 %% built")) }
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		_, err := dialSQL(t, tcp.Options{}, building(), building(), building()).SQL(t.Context(), firn.SQLQuery{})
+		if took := time.Since(began); err == nil || err.Error() != "40 % built" || took > time.Second {
+			t.Errorf("all nodes build: after %v: %v", took, err)
+		}
+		if _, err := dialSQL(t, tcp.Options{}, building(), building(), answering(counting(1, 1), nil)).SQL(t.Context(), firn.SQLQuery{}); err != nil {
+			t.Errorf("the last node has the view: %v", err)
+		}
+
+		elected := time.Now().Add(3 * time.Second)
+		leaderless := func() error {
+			if time.Now().Before(elected) {
+				return firn.Errorf(firn.ErrUnavailable, "no leader")
+			}
+			return nil
+		}
+		electing := &sqlNode{Backend: tcptest.New(firn.Memory()), sql: func(firn.SQLQuery) (firn.SQLResult, error) { return counting(1, 1), leaderless() }}
+		electing.OnHead = func(context.Context, firn.Consistency) (firn.Position, time.Time, error) {
+			return 1, time.Time{}, leaderless()
+		}
+		if _, err := dialSQL(t, tcp.Options{}, electing).SQL(t.Context(), firn.SQLQuery{}); err != nil {
+			t.Errorf("during an election: %v", err)
+		}
+	})
+}
+
+// stopsAfter is a node that sends these answers, stays silent for long, and then stops.
+func stopsAfter(answers ...firn.SQLResult) *sqlNode {
+	return &sqlNode{watch: func(ctx context.Context, _ firn.SQLQuery, yield func(firn.SQLResult, error) bool) {
+		for _, answer := range answers {
+			if !yield(answer, nil) {
+				return
+			}
+		}
+		select {
+		case <-time.After(time.Minute):
+		case <-ctx.Done():
+		}
+		yield(firn.SQLResult{}, firn.Errorf(firn.ErrUnavailable, "the node stops"))
+	}}
+}
+
+func TestWatchContinuesElsewhere(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		second := stopsAfter(counting(1, 5), counting(2, 9), counting(3, 10))
+		send := second.watch
+		second.watch = func(ctx context.Context, q firn.SQLQuery, yield func(firn.SQLResult, error) bool) {
+			if q.Consistency.AtLeast != 8 {
+				t.Errorf("the second node is asked for position %d, want 8", q.Consistency.AtLeast)
+			}
+			send(ctx, q, yield)
+		}
+		restored := stopsAfter(counting(4, 11))
+		restored.Backend = tcptest.New(firn.Memory())
+		restored.Is.History[0] ^= 1
+		db := dialSQL(t, tcp.Options{}, stopsAfter(counting(1, 5), counting(2, 8)), second, restored)
+
+		var got []firn.Position
+		var last error
+		for result, err := range db.WatchSQL(t.Context(), firn.SQLQuery{Consistency: firn.Consistency{Local: true}}) {
+			if last = err; err == nil {
+				got = append(got, result.Position)
+				result.Rows[0][0] = nil // the answer belongs to the caller
+			}
+			if len(got) > 3 {
+				break
+			}
+		}
+		if want := []firn.Position{5, 8, 10}; !slices.Equal(got, want) || !errors.Is(last, firn.ErrOtherHistory) {
+			t.Errorf("got answers at %v and %v, want %v and %v", got, last, want, firn.ErrOtherHistory)
+		}
+	})
+}
+
+func TestWatchWaitsForItsReader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var computed atomic.Int64
+		db := dialSQL(t, tcp.Options{}, &sqlNode{watch: func(_ context.Context, _ firn.SQLQuery, yield func(firn.SQLResult, error) bool) {
+			for more := true; more; {
+				answer := counting(computed.Add(1), 1)
+				answer.Rows = append(answer.Rows, []any{make([]byte, 3<<20)})
+				more = yield(answer, nil)
+			}
+		}})
+		var read int64
+		for _, err := range db.WatchSQL(t.Context(), firn.SQLQuery{}) {
+			time.Sleep(time.Second)
+			if read++; err != nil || computed.Load() > read+2 {
+				t.Fatalf("%d answers were computed, and %d read: %v", computed.Load(), read, err)
+			}
+			if read == 3 {
+				break
+			}
+		}
+	})
+}
