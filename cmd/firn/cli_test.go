@@ -94,6 +94,7 @@ type memory struct {
 	noBackups
 	accessCalls // nil: only nodes have users
 	snapshotCalls
+	viewCalls
 
 	refuse func(writes []firn.Write) error // before an append
 	lose   func(writes []firn.Write) error // its answer, after it was done

@@ -21,6 +21,10 @@ type changeFlags struct {
 
 func (o *changeFlags) add(f *pflag.FlagSet, expect string) {
 	f.StringVar(&o.expect, "expect", "", "what must be true of the definition: any, none, exists or its version (default: "+expect+")")
+	o.addID(f)
+}
+
+func (o *changeFlags) addID(f *pflag.FlagSet) {
 	f.StringVar(&o.id, "id", "", "the id of the change, a UUID (default: a new one); the same id again changes nothing more")
 }
 

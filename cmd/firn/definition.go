@@ -15,6 +15,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/textfile"
 	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/strictyaml"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -39,7 +40,7 @@ func (c *console) readDefinition(path string) (text, stdin []byte, err error) {
 		return nil, nil, usage("%s cannot be read: %v", path, err)
 	}
 	if len(text) == 0 {
-		return nil, nil, usage("%s is empty; docs/folds.md and docs/upcasters.md say what is to be in it", textfile.ShownPath(path))
+		return nil, nil, usage("%s is empty; docs/folds.md, docs/upcasters.md and docs/views.md say what is to be in it", textfile.ShownPath(path))
 	}
 	if bytes.IndexByte(text, 0) >= 0 {
 		return nil, nil, usage("%s holds zero bytes, as UTF-16 and UTF-32 do; save it as UTF-8", textfile.ShownPath(path))
@@ -99,6 +100,8 @@ func categoryOf(d *firn.Definition) string {
 		if u, err := upcaster.Parse(d.Source); err == nil {
 			return u.Category
 		}
+	case firn.ViewDefinition:
+		return strictyaml.Category(d.Source)
 	case firn.SchemaDefinition:
 		var fields struct{ Category string }
 		if json.Unmarshal(d.Source, &fields) == nil {
@@ -132,6 +135,9 @@ func newShowCommand(c *console, class func() firn.DefinitionClass) *cobra.Comman
 				if err != nil {
 					return err
 				}
+				if d.Class == firn.ViewDefinition && version == 0 {
+					return s.showView(d)
+				}
 				return s.showDefinition(d)
 			})
 		},
@@ -156,11 +162,15 @@ func (s *session) showDefinition(d *firn.Definition) error {
 	if s.print.Format == "json" {
 		return s.print.Object(append(definitionFields(d), output.Text("source", string(d.Source)))...)
 	}
+	return s.printSource(d.Source)
+}
+
+func (s *session) printSource(source []byte) error {
 	if !s.terminalOut { // a file must define the same again
 		s.print.W.Reset(s.out)
 	}
-	s.print.W.Write(d.Source)
-	if d.Source[len(d.Source)-1] != '\n' {
+	s.print.W.Write(source)
+	if !bytes.HasSuffix(source, []byte("\n")) {
 		s.print.W.WriteByte('\n')
 	}
 	return s.print.W.Flush()

@@ -38,7 +38,7 @@ func main() {
 func run(ctx context.Context, args []string, c *console) int {
 	c.err = escape.Controls(c.err)
 	root := newRootCommand(c)
-	root.SetArgs(args)
+	root.SetArgs(cmdline.Separate(root, args))
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return cmdline.FlagError(cmd, err, args) })
 	return c.finish(root.ExecuteContext(ctx), args)
 }
@@ -59,6 +59,7 @@ func newRootCommand(c *console) *cobra.Command {
 		{"Run a store:", []*cobra.Command{newDemoCommand(c), newUpCommand(c), newServeCommand(c)}},
 		{"Write and read:", []*cobra.Command{newAppendCommand(c), newReadCommand(c), newTraceCommand(c), newSubscribeCommand(c), newScheduleCommand(c), newStreamsCommand(c), newStatsCommand(c)}},
 		{"Time travel:", []*cobra.Command{newLogCommand(c), newStateCommand(c), newDiffCommand(c), newBlameCommand(c), newBisectCommand(c)}},
+		{"Views:", []*cobra.Command{newViewCommand(c), newSQLCommand(c)}},
 		{"A stream's life:", []*cobra.Command{newDeleteCommand(c), newTruncateCommand(c), newMetadataCommand(c)}},
 		{"Consumers:", []*cobra.Command{newConsumerGroupCommand(c), newConsumeCommand(c), newWaitCommand(c)}},
 		{"Declared programs:", []*cobra.Command{newFoldCommand(c), newSnapshotCommand(c), newUpcasterCommand(c)}},

@@ -37,6 +37,7 @@ type store interface {
 	backups
 	accessCalls
 	snapshotCalls
+	viewCalls
 
 	Scavengeable(ctx context.Context, address string, progress func(done, total uint64)) (wire.Scavenged, error)
 	Scavenge(ctx context.Context, id firn.ID, progress func(done, total uint64)) (wire.Scavenged, error)

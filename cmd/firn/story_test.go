@@ -62,7 +62,7 @@ func TestStories(t *testing.T) {
 var madeID = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}`)
 
 // moving is what is not the same each time that a node is asked.
-var moving = regexp.MustCompile(`("(time|lag_seconds|delivered_per_s|settled_per_s)":)("[^"]*"|[0-9.]+)`)
+var moving = regexp.MustCompile(`("(time|lag_seconds|delivered_per_s|settled_per_s|events_per_second)":)("[^"]*"|[0-9.]+)`)
 
 // anyTime is a time beside those that moving knows by name.
 var anyTime = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z`)

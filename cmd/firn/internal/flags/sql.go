@@ -1,0 +1,80 @@
+package flags
+
+import (
+	"encoding/json"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/moment"
+)
+
+// SQL says how a statement is to be answered.
+type SQL struct {
+	Freshness
+	at     string
+	named  []string
+	strict bool
+}
+
+// Add adds the flags to a command.
+func (o *SQL) Add(f *pflag.FlagSet) {
+	f.StringArrayVar(&o.named, "arg", nil, "`NAME=VALUE` for the parameter :NAME; may be repeated")
+	f.StringVar(&o.at, "at", "", "as of this point in time (default: now)")
+	f.BoolVar(&o.strict, "strict", false, "refuse to answer from a view that has failed rows")
+	o.Freshness.Add(f)
+}
+
+// Query turns the flags, a statement and its arguments into a query.
+func (o *SQL) Query(now time.Time, statement string, args []string) (q firn.SQLQuery, err error) {
+	q = firn.SQLQuery{SQL: statement, Strict: o.strict, Consistency: o.Consistency(), Named: map[string]any{}}
+	if q.At, err = moment.ParsePoint("--at", o.at, false, now); err != nil {
+		return q, err
+	}
+	for _, word := range args {
+		value, err := parseArg(word)
+		if err != nil {
+			return q, err
+		}
+		q.Args = append(q.Args, value)
+	}
+	for _, pair := range o.named {
+		name, word, ok := strings.Cut(pair, "=")
+		if name = strings.TrimLeft(name, ":@$"); !ok || name == "" {
+			return q, firn.Errorf(firn.ErrInvalid, "--arg %.64q; want NAME=VALUE", pair)
+		}
+		if _, twice := q.Named[name]; twice {
+			return q, firn.Errorf(firn.ErrInvalid, "--arg %.64q is given twice; give each name once", name)
+		}
+		if q.Named[name], err = parseArg(word); err != nil {
+			return q, err
+		}
+	}
+	return q, q.Check()
+}
+
+// parseArg returns the value of a JSON number, string, boolean or null. Any other word is text.
+func parseArg(word string) (any, error) {
+	if !json.Valid([]byte(word)) || word != strings.TrimSpace(word) {
+		return word, nil
+	}
+	var value any
+	var err error
+	switch {
+	case word[0] == '[' || word[0] == '{':
+		return word, nil
+	case strings.Contains(`"tfn`, word[:1]):
+		err = json.Unmarshal([]byte(word), &value)
+	case strings.ContainsAny(word, ".eE"):
+		value, err = strconv.ParseFloat(word, 64)
+	default:
+		value, err = strconv.ParseInt(word, 10, 64)
+	}
+	if err != nil {
+		return nil, firn.Errorf(firn.ErrInvalid, `the argument %.64s is too large for a number of SQL; to pass it as text, write '"%.64s"'`, word, word)
+	}
+	return value, nil
+}

@@ -1,0 +1,195 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/textfile"
+	"github.com/firndb/firn/internal/jsonapi"
+)
+
+func newSQLCommand(c *console) *cobra.Command {
+	var o flags.SQL
+	var file string
+	var watch bool
+	cmd := &cobra.Command{
+		Use:   "sql QUERY|- [ARG…]",
+		Short: "Query views and events with SQL",
+		Long: `Answer one SELECT, in SQLite's dialect. Its tables are the views, NAME_history for
+each view, and events; docs/views.md describes them.
+
+The ARGs are the values of the parameters ?. A JSON number, true, false or null is
+that value, a JSON string is its text, and anything else is text: 42 is a number,
+'"42"' and 007 are text. Text that looks like a flag goes after --.
+
+It prints a table on a terminal, else a JSON object for each row; -o csv prints CSV
+with a header. Rows that a failing event has removed from a view are counted on
+standard error.
+
+With --watch a terminal shows the newest answer, and a pipe gets a line of JSON for
+each answer, until Ctrl-C. If a node is lost it continues at another one.`,
+		Example: `  firn sql 'SELECT _key, opened FROM permits WHERE steps > ? ORDER BY opened' 5
+  firn sql 'SELECT count(*) FROM permits WHERE sent IS NULL' --at 2011-06-01
+  firn sql --file overdue.sql --arg days=30 -o csv > overdue.csv
+  firn sql 'SELECT type, count(*) FROM events GROUP BY 1' --watch`,
+		Annotations:       map[string]string{cmdline.Dashed: "yes"},
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE: func(cmd *cobra.Command, words []string) error {
+			statement, args, err := c.statement(file, words)
+			if err != nil {
+				return err
+			}
+			q, err := o.Query(c.now(), statement, args)
+			if err != nil {
+				return err
+			}
+			csv := c.output == "csv"
+			switch {
+			case watch && !q.At.IsZero():
+				return usage("--watch follows the present; give it without --at")
+			case watch && csv:
+				return usage("--watch prints many answers, and CSV holds one; use -o json")
+			case watch:
+				c.outlast(cmd)
+				return stopped(c.connected(cmd, func(s *session) error { return runWatch(s, q) }))
+			case csv:
+				c.output = "text"
+			}
+			return c.connected(cmd, func(s *session) error {
+				if !cmd.Flags().Changed("timeout") {
+					s.patience.Rest() // the node has a limit, which its answer names
+				}
+				return runSQL(s, q, csv)
+			})
+		},
+	}
+	o.Add(cmd.Flags())
+	cmd.Flags().StringVar(&file, "file", "", "read the query from this file; all words are then ARGs")
+	cmd.Flags().BoolVar(&watch, "watch", false, "print the answer again whenever it changes")
+	return cmd
+}
+
+// statement returns the query, and the words that are its arguments.
+func (c *console) statement(file string, words []string) (statement string, args []string, err error) {
+	switch {
+	case file != "":
+		statement, err = c.readStatement(file)
+		return statement, words, err
+	case len(words) == 0 || strings.TrimSpace(words[0]) == "":
+		return "", nil, usage("QUERY is missing; usage: firn sql 'SELECT …' [ARG…], or firn sql --file FILE")
+	case words[0] == "-":
+		statement, err = c.readStatement("-")
+		return statement, words[1:], err
+	case len(words) > 1 && strings.EqualFold(words[0], "select"):
+		return "", nil, usage("the query is split into %d words; put it in quotes: firn sql 'SELECT …'", len(words))
+	case strings.HasSuffix(words[0], ".sql") && !strings.ContainsAny(words[0], " \t\n"):
+		return "", nil, usage("%.64q looks like a file, not a query; give it as --file", words[0])
+	}
+	return words[0], words[1:], nil
+}
+
+// readStatement reads a file, or standard input for "-".
+func (c *console) readStatement(path string) (string, error) {
+	in := c.in
+	if path != "-" {
+		f, err := os.Open(path)
+		if err != nil {
+			return "", usage("%v", err)
+		}
+		defer f.Close()
+		in = f
+	}
+	text, err := io.ReadAll(io.LimitReader(textfile.NewReader(in), firn.SQLBytesMax+1))
+	switch shown := textfile.ShownPath(path); {
+	case err != nil:
+		return "", usage("%s cannot be read: %v", shown, err)
+	case len(text) > firn.SQLBytesMax:
+		return "", usage("%s has more than the %d bytes that a query may have; pass values as arguments", shown, firn.SQLBytesMax)
+	case len(bytes.TrimSpace(text)) == 0:
+		return "", usage("%s is empty; it is to hold one SELECT", shown)
+	case bytes.IndexByte(text, 0) >= 0:
+		return "", usage("%s holds zero bytes, as UTF-16 and UTF-32 do; save it as UTF-8", shown)
+	}
+	return string(text), nil
+}
+
+func runSQL(s *session, q firn.SQLQuery, csv bool) error {
+	result, err := s.db.SQL(s.ctx, q)
+	if err != nil {
+		return err
+	}
+	s.patience.Rest()
+	if q.At.Kind() == firn.PointMoment && s.print.Format != "json" {
+		fmt.Fprintf(s.err, "firn: as of %s, position %d\n", q.At, result.Position)
+	}
+	if csv {
+		if !s.terminalOut { // a file keeps the bytes of its values
+			s.print.W.Reset(s.out)
+		}
+		err = output.CSV(s.print.W, &result)
+	} else {
+		err = s.print.Answer(&result)
+	}
+	if err != nil {
+		return err
+	}
+	if err := s.print.Flush(); err != nil {
+		return err
+	}
+	if len(result.Rows) == 0 && s.print.Format == "table" {
+		fmt.Fprintln(s.err, "firn: no rows")
+	}
+	for _, v := range result.Views {
+		s.warnFailed(v.Name, v.Failed)
+	}
+	return nil
+}
+
+// clearScreen moves a terminal's cursor to the top, and erases what is shown.
+const clearScreen = "\x1b[H\x1b[2J"
+
+func runWatch(s *session, q firn.SQLQuery) error {
+	s.patience.Rest() // the client says when the cluster is lost
+	redraw := s.terminalOut && s.print.Format == "table"
+	warned := map[string]uint64{} // by view, the failed rows of the last answer
+	for result, err := range s.db.WatchSQL(s.ctx, q) {
+		if err != nil {
+			return s.followed(err)
+		}
+		if redraw {
+			clear(warned)
+			fmt.Fprint(s.out, clearScreen)
+		}
+		if err := printWatched(s.print, &result); err != nil {
+			return err
+		}
+		for _, v := range result.Views {
+			if v.Failed != warned[v.Name] {
+				s.warnFailed(v.Name, v.Failed)
+			}
+			warned[v.Name] = v.Failed
+		}
+	}
+	return nil
+}
+
+func printWatched(p *output.Printer, result *firn.SQLResult) (err error) {
+	if p.Format == "json" {
+		err = p.Line(jsonapi.AppendSQLResult(nil, result))
+	} else if err = p.Answer(result); err == nil {
+		_, err = fmt.Fprintf(p.W, "(%s at position %d)\n", plural(uint64(len(result.Rows)), "row"), result.Position)
+	}
+	if err != nil {
+		return err
+	}
+	return p.Flush()
+}

@@ -1,0 +1,151 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/jsonapi"
+)
+
+func newViewListCommand(c *console) *cobra.Command {
+	var o flags.Freshness
+	cmd := &cobra.Command{
+		Use:   "list",
+		Short: "List the views, with their state",
+		Long: `List the views that you may query, as one node has them; --addr chooses it. VERSION is
+that of the definition that answers queries, 0 during the first build. LAG is how many
+positions it has yet to fold.`,
+		Args: cmdline.Args(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return c.connected(cmd, func(s *session) error { return runViewList(s, o.Consistency()) })
+		},
+	}
+	o.Add(cmd.Flags())
+	return cmd
+}
+
+func runViewList(s *session, consistency firn.Consistency) error {
+	all, err := s.views(consistency)
+	if err != nil {
+		return err
+	}
+	for i := range all {
+		fields := output.Fields(jsonapi.ViewOf(&all[i]))
+		if s.print.Format != "json" {
+			fields = viewFields(&all[i], "name", "follows", "version", "rows", "failed", "lag")
+		}
+		if err := s.print.Row(fields...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// views asks the node that --addr names, or any if it names several.
+func (s *session) views(consistency firn.Consistency) ([]firn.View, error) {
+	return s.db.NodeViews(s.ctx, s.address(), consistency)
+}
+
+// viewFields are some members of a view, and its build and trouble in words.
+func viewFields(v *firn.View, names ...string) []output.Field {
+	building := ""
+	if b := v.Building; b != nil {
+		building = fmt.Sprintf("version %d: %d of %d", b.Version, b.Position, b.Head)
+	}
+	return append(output.Fields(jsonapi.ViewOf(v), names...), output.TextOrNull("building", building), output.TextOrNull("trouble", v.Trouble))
+}
+
+// showView prints the definition in force with the view's state. If the node cannot tell the
+// state, the definition is still of use.
+func (s *session) showView(d *firn.Definition) error {
+	if s.print.Format == "text" && !s.terminalOut {
+		return s.showDefinition(d)
+	}
+	all, err := s.views(firn.Consistency{})
+	v := findView(all, d.Name)
+	if err != nil {
+		fmt.Fprintf(s.err, "firn: the state of the view is not known: %v\n", err)
+	}
+	if v == nil {
+		return s.showDefinition(d)
+	}
+	if s.print.Format == "json" {
+		state := output.JSON("state", output.ObjectLine(output.Fields(jsonapi.ViewOf(v))))
+		return s.print.Object(append(definitionFields(d), state, output.Text("source", string(d.Source)))...)
+	}
+	columns := make([]string, len(v.Columns))
+	for i, c := range v.Columns {
+		columns[i] = c.Name + " " + string(c.Type)
+	}
+	fields := viewFields(v, "name", "follows", "history", "version", "position", "lag", "rows", "failed")
+	if err := s.print.Object(append(fields, output.Text("columns", strings.Join(columns, ", ")))...); err != nil {
+		return err
+	}
+	fmt.Fprintf(s.print.W, "\n# version %d\n", d.Version)
+	if err := s.print.Flush(); err != nil {
+		return err
+	}
+	return s.printSource(d.Source)
+}
+
+// findView returns nil if no view has the name.
+func findView(all []firn.View, name string) *firn.View {
+	if i := slices.IndexFunc(all, func(v firn.View) bool { return v.Name == name }); i >= 0 {
+		return &all[i]
+	}
+	return nil
+}
+
+func newViewFailuresCommand(c *console) *cobra.Command {
+	var o flags.Freshness
+	var limit uint64
+	cmd := &cobra.Command{
+		Use:   "failures NAME",
+		Short: "List the events at which rows of a view have failed",
+		Long: `List the events at which rows of a view have failed, by position. Such a row is missing
+from the view from that event on. Without a KEY, computing the key has failed.`,
+		Args: cmdline.Args("NAME"),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			q := firn.ViewFailureQuery{View: words[0], Consistency: o.Consistency()}
+			return c.connected(cmd, func(s *session) error { return runViewFailures(s, q, limit) })
+		},
+	}
+	cmd.Flags().Uint64Var(&limit, "limit", 0, "list at most so many")
+	o.Add(cmd.Flags())
+	return cmd
+}
+
+func runViewFailures(s *session, q firn.ViewFailureQuery, limit uint64) error {
+	for q.Limit = limit; ; q.Limit -= min(q.Limit, firn.ViewFailuresMax) {
+		page, err := s.db.ViewFailures(s.ctx, q)
+		if err != nil {
+			return err
+		}
+		s.patience.Rest()
+		for _, f := range page {
+			if err := s.print.Row(output.Fields(jsonapi.ViewFailure(f))...); err != nil {
+				return err
+			}
+			q.After = f.Position
+		}
+		if len(page) < firn.ViewFailuresMax || q.Limit == firn.ViewFailuresMax {
+			return nil
+		}
+		s.patience.Moved()
+	}
+}
+
+// warnFailed says on standard error how many rows a view lacks, if any.
+func (s *session) warnFailed(view string, failed uint64) {
+	if view = escape.Line(view); failed > 0 {
+		fmt.Fprintf(s.err, "firn: warning: the view %s lacks %s; firn view failures %s says why\n", view, plural(failed, "failed row"), view)
+	}
+}

@@ -1,0 +1,201 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
+)
+
+const viewWaitHelp = `--wait waits until every node that can be reached answers queries from the new version,
+and names the others. It waits as long as that takes; with --timeout, it gives up after
+so long without progress. Ctrl-C ends the waiting, not the build.`
+
+// viewWait is the flag --wait of the commands that make nodes build a view.
+type viewWait struct{ wanted bool }
+
+func (o *viewWait) add(f *pflag.FlagSet) {
+	f.BoolVar(&o.wanted, "wait", false, "wait until the nodes have built the view")
+}
+
+// after runs a command that changes a view, and then waits if that is wanted.
+func (o *viewWait) after(c *console, cmd *cobra.Command, view string, change func(*session) error) error {
+	return c.connected(cmd, func(s *session) error {
+		if err := change(s); err != nil || !o.wanted {
+			return err
+		}
+		if err := s.print.Flush(); err != nil {
+			return err
+		}
+		s.patience.Moved()
+		b, err := s.newViewBuild(view)
+		if err != nil {
+			return err
+		}
+		s.patience.Rest()
+		return b.await(cmd.Flags().Changed("timeout"))
+	})
+}
+
+// viewBuild follows the nodes that build a version of a view.
+type viewBuild struct {
+	*session
+	definition *firn.Definition
+	nodes      []*buildingNode
+}
+
+// buildingNode is what one node has last said.
+type buildingNode struct {
+	name, address string
+
+	done, total uint64 // positions
+	ready       bool
+	failed      uint64 // rows, once it is ready
+	trouble     string
+	stuck       bool  // it has named trouble twice: the first may have been about the old version
+	skipped     error // why it is not waited for
+}
+
+func (n *buildingNode) settled() bool { return n.ready || n.skipped != nil }
+
+func (s *session) newViewBuild(view string) (*viewBuild, error) {
+	all, err := s.db.DefinitionVersions(s.ctx, firn.ViewDefinition, view)
+	if err != nil {
+		return nil, err
+	}
+	b := &viewBuild{session: s}
+	if b.definition, err = pickVersion(all, 0); err != nil {
+		return nil, err
+	}
+	status, err := s.db.Status(s.ctx, "")
+	for _, member := range status.Nodes {
+		n := &buildingNode{name: "node " + member.ID, address: member.Address}
+		if !member.Up || member.Address == "" {
+			n.skipped = errors.New("it is down")
+		}
+		b.nodes = append(b.nodes, n)
+	}
+	return b, err
+}
+
+// await returns once no node is left to wait for. If timed, --timeout limits the time without
+// progress.
+func (b *viewBuild) await(timed bool) error {
+	err := b.follow(timed)
+	if err == nil && !b.anyReady() {
+		// The members' own addresses may be unreachable from here, unlike that of --addr.
+		b.nodes = append(b.nodes, &buildingNode{name: "the node at --addr"})
+		err = b.follow(timed)
+	}
+	var failed uint64
+	for _, n := range b.nodes {
+		if failed = max(failed, n.failed); n.skipped != nil {
+			fmt.Fprintf(b.err, "firn: did not wait for %s: %v\n", n.name, n.skipped)
+		}
+	}
+	if err == nil && !b.anyReady() {
+		err = firn.Errorf(firn.ErrUnavailable, "the view %s is defined, but no node that keeps views has answered", b.definition.Name)
+	}
+	b.warnFailed(b.definition.Name, failed)
+	return err
+}
+
+func (b *viewBuild) anyReady() bool {
+	return slices.ContainsFunc(b.nodes, func(n *buildingNode) bool { return n.ready })
+}
+
+// The pause between two rounds of questions grows from the first to the second.
+const (
+	buildPauseMin = 10 * time.Millisecond
+	buildPauseMax = 250 * time.Millisecond
+)
+
+// follow asks the nodes in rounds, and shows the progress of the slowest.
+func (b *viewBuild) follow(timed bool) error {
+	show := b.progress("building "+b.definition.Name, func() {})
+	if b.terminalErr {
+		defer fmt.Fprint(escape.Raw(b.err), "\r\x1b[K") // erases the bar
+	}
+	moved, before := time.Now(), uint64(0)
+	for pause := buildPauseMin; ; pause = min(2*pause, buildPauseMax) {
+		if err := b.askAll(); err != nil {
+			return err
+		}
+		var slowest *buildingNode
+		var sum uint64
+		for _, n := range b.nodes {
+			if n.stuck {
+				return fmt.Errorf("%s cannot build the view %s: %s", n.name, b.definition.Name, escape.Line(n.trouble))
+			}
+			if sum += n.done; !n.settled() && (slowest == nil || n.done < slowest.done) {
+				slowest = n
+			}
+		}
+		switch {
+		case slowest == nil:
+			return nil
+		case sum != before:
+			moved, before = time.Now(), sum
+		case timed && time.Since(moved) > b.timeout:
+			return firn.Errorf(firn.ErrTimeout, "the view %s is defined, but %s has made no progress with it within %s; firn view list shows the build", b.definition.Name, slowest.name, b.timeout)
+		}
+		if slowest.done < slowest.total { // a full bar would end
+			show(slowest.done, slowest.total)
+		}
+		select {
+		case <-time.After(pause):
+		case <-b.ctx.Done():
+			return b.ctx.Err()
+		}
+	}
+}
+
+// askAll asks each node that is still waited for, all at once.
+func (b *viewBuild) askAll() error {
+	errs := make([]error, len(b.nodes))
+	var asking sync.WaitGroup
+	for i, n := range b.nodes {
+		if !n.settled() {
+			asking.Go(func() { errs[i] = b.ask(n) })
+		}
+	}
+	asking.Wait()
+	return cmp.Or(b.ctx.Err(), cmp.Or(errs...))
+}
+
+func (b *viewBuild) ask(n *buildingNode) error {
+	ctx, d := b.ctx, b.definition
+	all, err := b.db.NodeViews(ctx, n.address, firn.Consistency{Local: true, AtLeast: d.Position})
+	switch {
+	case ctx.Err() != nil || errors.Is(err, firn.ErrTimeout): // it does not have the definition yet
+		return nil
+	case err != nil:
+		n.skipped = err
+		return nil
+	}
+	v := findView(all, d.Name)
+	if v == nil {
+		versions, err := b.db.DefinitionVersions(ctx, d.Class, d.Name)
+		if err == nil {
+			_, err = pickVersion(versions, 0) // fails if the view was deleted meanwhile
+		}
+		return err
+	}
+	if n.ready = v.Version >= d.Version && v.Building == nil; n.ready {
+		n.failed = v.Failed
+		return nil
+	}
+	if v.Building != nil {
+		n.done, n.total = uint64(v.Building.Position), uint64(v.Building.Head)
+	}
+	n.stuck, n.trouble = n.trouble != "" && v.Trouble != "", v.Trouble
+	return nil
+}
