@@ -80,6 +80,9 @@
 // stream among those in progress. Streams are drawn uniformly, or with a skew
 // by Zipf's law.
 //
+// [RunViews] measures views and SQL. It compares them with PostgreSQL, not with
+// a floor.
+//
 // # Floors
 //
 // A result by itself says more about the disk than about the store. So durable

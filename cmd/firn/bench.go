@@ -90,6 +90,7 @@ func newBenchCommand(c *console, start startCluster) *cobra.Command {
 	flags.AddDirectory(f, &o.dir, "dir", ".", "where the floor is measured, and a cluster of --nodes keeps its data; give a directory on the nodes' disk")
 	f.StringVar(&o.report, "report", "", "write a page with charts, which loads nothing from elsewhere, to this HTML file")
 	f.StringVar(&o.profile, "cpu-profile", "", "write a CPU profile of this process, which with --nodes is that of the nodes too, to this file")
+	cmd.AddCommand(newBenchViewsCommand(c))
 	return cmd
 }
 
@@ -115,6 +116,7 @@ they are spread over many streams. Their floors are those of append, batch and l
 growth, which is not one of all: fills the store to one of --sizes after another, in
 streams of 20 events; at each the filling itself (fill), append, load, and with --nodes
 how long the nodes take from their start until they answer (start).
+Views and SQL have a command of their own: firn bench views.
 
 A figure is the median of several runs. Directly before and after each run the
 floor is measured with as many clients: for append and batch one preallocated

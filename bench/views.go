@@ -1,0 +1,167 @@
+package bench
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/client/projection"
+)
+
+// ViewParts are the parts of [RunViews], in the order in which they run.
+var ViewParts = []string{"build", "see", "query", "interference"}
+
+// ViewStore is a store that keeps views.
+type ViewStore interface {
+	firn.Store
+	firn.Definitions
+	firn.Views
+}
+
+// ViewCluster is a running cluster with an empty store.
+type ViewCluster struct {
+	Store ViewStore
+	Usage func(context.Context) (Usage, error)
+	Term  func(context.Context) (uint64, error) // Raft's, which each election raises
+	Stop  func() error
+}
+
+// ViewOptions say what [RunViews] runs. There are no defaults.
+type ViewOptions struct {
+	Parts    []string      // of ViewParts
+	Duration time.Duration // of one run
+	Runs     int
+	Permits  int // streams of 20 events from which views are built
+	Rows     int // of the view that is queried
+	Arrivals int // appends a second beside the endless queries
+
+	Start    func(context.Context) (ViewCluster, error) // called for each part
+	Postgres *sql.DB                                    // an empty schema for the same read models; nil: none
+}
+
+// Check says all that is wrong with the options at once, or nil.
+func (o *ViewOptions) Check() error {
+	var faults []string
+	fault := func(wrong bool, format string, args ...any) {
+		if wrong {
+			faults = append(faults, fmt.Sprintf(format, args...))
+		}
+	}
+	for _, part := range o.Parts {
+		fault(!slices.Contains(ViewParts, part), "there is no part %.64q; there are %s", part, strings.Join(ViewParts, ", "))
+	}
+	fault(len(o.Parts) == 0, "no part is named; there are %s", strings.Join(ViewParts, ", "))
+	fault(o.Duration <= 0, "runs of %s; give a time above 0", o.Duration)
+	fault(o.Runs < 1, "%d runs; give 1 or more", o.Runs)
+	fault(o.Permits < 1, "%d permits; give 1 or more", o.Permits)
+	fault(o.Rows < 1, "%d rows; give 1 or more", o.Rows)
+	fault(o.Arrivals < 1 || o.Arrivals > RateMax, "%d appends per second; give 1 to %d", o.Arrivals, RateMax)
+	if len(faults) > 0 {
+		return firn.Errorf(firn.ErrInvalid, "%s", strings.Join(faults, "; "))
+	}
+	return nil
+}
+
+// RunViews measures views, and in turns with them the same read models in PostgreSQL. It gives
+// each figure to emit as soon as it is there. A failed call or a wrong answer ends it.
+func RunViews(ctx context.Context, o ViewOptions, emit func(ViewResult) error) error {
+	if err := o.Check(); err != nil {
+		return err
+	}
+	b := &viewBench{o: o, emit: emit}
+	parts := map[string]func(context.Context) error{"build": b.builds, "see": b.seeing, "query": b.queries, "interference": b.interference}
+	for _, part := range ViewParts {
+		if !slices.Contains(o.Parts, part) {
+			continue
+		}
+		var err error
+		if b.ViewCluster, err = o.Start(ctx); err != nil {
+			return err
+		}
+		b.systems = []system{firnViews{b.Store}}
+		if o.Postgres != nil {
+			b.systems = append(b.systems, postgres{o.Postgres, b.Store, map[string]*projection.Runner{}})
+		}
+		if err := errors.Join(parts[part](ctx), b.Stop()); err != nil {
+			return fmt.Errorf("%s: %w", part, err)
+		}
+	}
+	return nil
+}
+
+// viewBench is one call of RunViews.
+type viewBench struct {
+	o      ViewOptions
+	emit   func(ViewResult) error
+	tables int // built so far
+
+	// Of the current part.
+	ViewCluster
+	systems []system // Firn is the first
+}
+
+// withTable builds a model from all events, and drops it after use.
+func (b *viewBench) withTable(ctx context.Context, s system, m *model, use func(*table) error) error {
+	head, _, err := b.Store.Head(ctx, firn.Consistency{})
+	if err != nil {
+		return err
+	}
+	b.tables++ // a new name, so that nothing of an earlier build is reused
+	t := &table{system: s, name: fmt.Sprint("bench", b.tables)}
+	drop, err := s.build(ctx, t.name, m, head)
+	if err != nil {
+		return fmt.Errorf("%s: %w", s.name(), err)
+	}
+	return errors.Join(use(t), drop())
+}
+
+// add includes another run.
+func (m *measured) add(run measured) {
+	if m.latencies == nil {
+		m.latencies = newLatencies()
+	}
+	m.events += run.events
+	m.latencies.Merge(run.latencies)
+}
+
+// timeCalls warms up, and adds one run of a single client to sum.
+func (b *viewBench) timeCalls(ctx context.Context, sum *measured, do func(context.Context) error) error {
+	one := func(int) call {
+		return func(ctx context.Context, lap func(int) bool) error {
+			err := do(ctx)
+			if err == nil {
+				lap(1)
+			}
+			return err
+		}
+	}
+	if err := drive(ctx, stretch{duration: b.o.Duration / 5, clients: 1}, one).lastError; err != nil {
+		return err
+	}
+	run := drive(ctx, stretch{duration: b.o.Duration, clients: 1}, one)
+	sum.add(run)
+	return errors.Join(run.lastError, ctx.Err())
+}
+
+// inTurns measures a latency of each system, one run after the other.
+func (b *viewBench) inTurns(workload string, systems []system, run func(system int, sum *measured) error) error {
+	sums := make([]measured, len(systems))
+	for range b.o.Runs {
+		for i := range systems {
+			if err := run(i, &sums[i]); err != nil {
+				return err
+			}
+		}
+	}
+	for i, s := range systems {
+		if err := b.emit(latencyResult(workload, s, &sums[i])); err != nil {
+			return err
+		}
+	}
+	return nil
+}
