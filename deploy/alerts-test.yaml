@@ -155,6 +155,9 @@ tests:
       - {series: 'firn_damaged{job="firn", instance="n1"}', values: 1x80}
       - {series: 'firn_schedules_late_seconds{job="firn", instance="n1"}', values: 0+15x80}
       - {series: 'firn_schedules_failed{job="firn", instance="n1"}', values: 3x40 4x40}
+      - {series: 'firn_view_lag_positions{job="firn", instance="n1", view="loans"}', values: 0+10000x80}
+      - {series: 'firn_view_stuck{job="firn", instance="n1", view="members"}', values: 1x80}
+      - {series: 'firn_view_failed_rows{job="firn", instance="n1", view="loans"}', values: 2x80}
       - {series: 'firn_certificate_days_left{job="firn", instance="n1", certificate="node"}', values: 13x80}
       - {series: 'firn_certificates_refused{job="firn", instance="n1"}', values: 1x80}
     promql_expr_test:
@@ -167,5 +170,7 @@ tests:
           - {labels: '{alertname="FirnDamaged"}', value: 1}
           - {labels: '{alertname="FirnSchedulesLate"}', value: 1}
           - {labels: '{alertname="FirnSchedulesFail"}', value: 1}
+          - {labels: '{alertname="FirnViewLags"}', value: 2}
+          - {labels: '{alertname="FirnViewFails"}', value: 1}
           - {labels: '{alertname="FirnCertificateExpires"}', value: 1}
           - {labels: '{alertname="FirnCertificatesRefused"}', value: 1}

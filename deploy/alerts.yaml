@@ -82,6 +82,18 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "schedules could not be appended within the last hour; firn schedule list --state failed"}
 
+      - alert: FirnViewLags
+        expr: firn_view_lag_positions > 100000 or firn_view_stuck == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "the view {{ $labels.view }} does not keep up on {{ $labels.instance }}, and its queries wait; firn view list"}
+
+      - alert: FirnViewFails
+        expr: max by (job, view) (firn_view_failed_rows) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "rows are missing from the view {{ $labels.view }}; firn view failures {{ $labels.view }}"}
+
       - alert: FirnCertificateExpires
         expr: min by (job, instance, certificate) (firn_certificate_days_left) < 14
         labels: {severity: warning}

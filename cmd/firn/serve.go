@@ -35,6 +35,7 @@ type serveOptions struct {
 	append      flags.ByteSize
 	scavenge    string
 	scrub       string
+	views       bool
 }
 
 func newServeCommand(c *console) *cobra.Command {
@@ -116,6 +117,7 @@ the certificate of a node that adds itself.`,
 	flags.AddDirectory(f, &o.TLS, "tls", "", "a directory with the node's certificate, its key and the authority's certificate (default: no TLS)")
 	f.StringVar(&o.scavenge, "scavenge", "auto", "give back the space of what is hidden: auto (when it is worth it), off, or once a day between two times of day, UTC, as in 03:00-05:00")
 	f.StringVar(&o.scrub, "scrub", "8MiB/s", "read all of the node's data for damage once a week, at this rate at most, or off")
+	f.BoolVar(&o.views, "views", true, "keep the rows of views, and answer SQL; --views=false saves this node the work")
 	f.BoolVar(&o.Audit, "audit", false, "record sign-ins, refusals and reads by admins in the stream $audit")
 	f.BoolVar(&o.RequireUsers, "require-users", false, "let nobody in before there is a user")
 	f.StringVar(&o.adminToken, "admin-token-file", "", "a file that holds a token: whoever presents it to this node is an admin, to add the first user, or when the last admin's token is lost")
@@ -163,6 +165,7 @@ func (o *serveOptions) config() (server.Config, error) {
 	if len(o.bootstrap) > 0 && o.Join != "" {
 		return config, usage("both --bootstrap and --join are given; a node either begins a cluster or joins one")
 	}
+	config.NoViews = !o.views
 	var err error
 	if config.Scavenge, err = server.ParseScavenge(o.scavenge); err != nil {
 		return config, usage("--%v", err)

@@ -62,6 +62,23 @@ func TestSeparations(t *testing.T) {
 	}
 }
 
+// A program that embeds a node may have a SQLite driver of its own, so none is registered.
+func TestOnlyViewsKnowSQLite(t *testing.T) {
+	s, err := readSources(os.DirFS(root))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const library = "github.com/ncruces/go-sqlite3"
+	for name := range s.reach("cmd/firn") {
+		for _, imported := range s[name].foreign {
+			allowed := name == "server/internal/views" && (imported == library || imported == library+"/vfs")
+			if strings.Contains(imported, "sqlite") && !allowed {
+				t.Errorf("%s imports %s", name, imported)
+			}
+		}
+	}
+}
+
 // Apply is deterministic and time is given to it; whole clusters run on a clock
 // of the test's own. The folders here may look at no clock and roll no die,
 // apart from these files. What they learn from it gets into nothing that apply

@@ -50,6 +50,7 @@ var crossingSteps = []struct {
 
 	{50, (*crossing).read},
 	{30, (*crossing).advanceSubscriber},
+	{20, (*crossing).askSQL},
 
 	{10, (*crossing).createGroup},
 	{30, (*crossing).consume},
@@ -100,7 +101,7 @@ func cross(t *testing.T, seed uint64) {
 		}
 	}
 	rand.New(rand.NewPCG(seed, 0)).Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
-	steps = slices.Insert(steps, 0, (*crossing).addUsers, (*crossing).protectSentinels)
+	steps = slices.Insert(steps, 0, (*crossing).addUsers, (*crossing).protectSentinels, (*crossing).defineViews)
 
 	for i, take := range steps {
 		ctx, cancel := context.WithTimeout(t.Context(), hangs)
