@@ -20,7 +20,7 @@ type Options struct {
 	TLS   *tls.Config // nil: no TLS; without a ServerName, that of the address is used
 
 	// Timeout limits how long a call takes, with all retries, and how long a read
-	// waits without progress. A query may take [firn.SQLTimeMax] longer. Default 10 s.
+	// waits without progress. A query always gets [firn.SQLTimeMax]. Default 10 s.
 	Timeout time.Duration
 
 	// Outage is called when a subscription, a consumer, WatchSQL or WaitGroup has had no

@@ -24,8 +24,14 @@ func (c *Client) SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, erro
 			return firn.SQLResult{}, err
 		}
 		defer f.end()
-		return f.nextAnswer(ctx, t.deadline.Add(firn.SQLTimeMax))
+		return f.nextAnswer(ctx, t.queryDeadline())
 	})
+}
+
+// queryDeadline leaves a query that starts now the time to meet the node's limit, whose error
+// says more than a missing answer.
+func (t *tries) queryDeadline() time.Time {
+	return time.Now().Add(max(time.Until(t.deadline), firn.SQLTimeMax+t.client.o.KeepAlive))
 }
 
 // nextAnswer joins the frames of one answer. The deadline is for the first of them.
@@ -103,7 +109,7 @@ func (w *watching) attempt(ctx context.Context) error {
 	if now := t.store.history; !w.history.IsZero() && !now.IsZero() && now != w.history {
 		return firn.Errorf(firn.ErrOtherHistory, "the store has history %s, and the last answer was from history %s; it was restored, so start again", now, w.history)
 	}
-	result, err := f.nextAnswer(ctx, t.deadline.Add(firn.SQLTimeMax))
+	result, err := f.nextAnswer(ctx, t.queryDeadline())
 	if err != nil {
 		return err
 	}

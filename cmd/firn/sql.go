@@ -119,6 +119,9 @@ func (c *console) readStatement(path string) (string, error) {
 	case bytes.IndexByte(text, 0) >= 0:
 		return "", usage("%s holds zero bytes, as UTF-16 and UTF-32 do; save it as UTF-8", shown)
 	}
+	if bytes.IndexByte(text, '\n') < 0 { // SQLite ends a comment only at a line feed
+		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
+	}
 	return string(text), nil
 }
 
