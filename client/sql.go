@@ -11,8 +11,8 @@ import (
 )
 
 // SQL answers one SELECT; see [firn.Views]. A query that has met its time limit is not run
-// again. While a view is first built, each node is asked, and if none can answer, the error
-// with the progress is returned without further waiting.
+// again. While a view is first built, other nodes are asked, and the error with the progress is
+// returned within a few seconds.
 func (c *Client) SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error) {
 	if err := q.Check(); err != nil {
 		return firn.SQLResult{}, err
@@ -113,7 +113,7 @@ func (w *watching) attempt(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	t.patient, w.history = true, t.store.history
+	t.patient, t.refusals, w.history = true, nil, t.store.history
 	defer t.progress() // the wait for a change does not count
 	for ; err == nil; result, err = f.nextAnswer(ctx, time.Time{}) {
 		if w.advance(result) && !w.yield(result, nil) {

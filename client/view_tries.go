@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/wire"
@@ -16,12 +17,13 @@ import (
 type viewTries struct {
 	tries
 	consistency firn.Consistency
+	began       time.Time
 	patient     bool     // wait for views that are unavailable, as for a node that is down
 	refusals    []string // for each time that views were unavailable, the node's address
 }
 
 func (c *Client) newViewTries(consistency firn.Consistency, pinned string) *viewTries {
-	return &viewTries{tries: c.newTries(local(consistency), pinned), consistency: consistency}
+	return &viewTries{tries: c.newTries(local(consistency), pinned), consistency: consistency, began: time.Now()}
 }
 
 // askViews makes attempts until one succeeds or another is useless.
@@ -40,6 +42,7 @@ func askViews[T any](ctx context.Context, t *viewTries, attempt func(*tries) (T,
 		if !t.again(ctx, err) {
 			return none, t.failure(ctx, err, &request{})
 		}
+		t.avoidRefusers()
 	}
 }
 
@@ -52,10 +55,24 @@ func (t *viewTries) isFinal(ctx context.Context, err error) bool {
 		return t.nodeReads(ctx)
 	case errors.Is(err, firn.ErrUnavailable) && !t.patient && t.nodeReads(ctx):
 		t.refusals = append(t.refusals, t.address)
-		// One refusal alone may be from the last moment of an election.
-		return len(t.refusals) > 1 && (t.pinned != "" || !slices.ContainsFunc(t.candidates(), t.mayAnswer))
+		if len(t.refusals) == 1 { // it may be from the last moment of an election
+			return false
+		}
+		// A node that builds the view waits a little before it refuses, which adds up.
+		slow := time.Since(t.began) > t.client.o.KeepAlive
+		return slow || t.pinned != "" || !slices.ContainsFunc(t.candidates(), t.mayAnswer)
 	}
 	return false
+}
+
+// avoidRefusers makes the next attempt go to a node that may answer, if there is one.
+func (t *viewTries) avoidRefusers() {
+	if len(t.refusals) == 0 {
+		return
+	}
+	if i := slices.IndexFunc(t.candidates(), t.mayAnswer); i >= 0 {
+		t.count = i
+	}
 }
 
 func (t *viewTries) mayAnswer(n target) bool {

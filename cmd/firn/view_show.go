@@ -146,6 +146,6 @@ func runViewFailures(s *session, q firn.ViewFailureQuery, limit uint64) error {
 // warnFailed says on standard error how many rows a view lacks, if any.
 func (s *session) warnFailed(view string, failed uint64) {
 	if view = escape.Line(view); failed > 0 {
-		fmt.Fprintf(s.err, "firn: warning: the view %s lacks %s; firn view failures %s says why\n", view, plural(failed, "failed row"), view)
+		fmt.Fprintf(s.err, "firn: warning: the view %s leaves out %s; firn view failures %s says why\n", view, plural(failed, "failed row"), view)
 	}
 }

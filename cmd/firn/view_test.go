@@ -76,7 +76,7 @@ func TestWaitForViews(t *testing.T) {
 		status  int
 		says    string
 	}{
-		{"the slowest counts", map[string][]firn.View{"a": {ready}, "b": {old, building, {Name: "v", Version: 2, Failed: 3}}}, "1m", exitDone, "lacks 3 failed rows"},
+		{"the slowest counts", map[string][]firn.View{"a": {ready}, "b": {old, building, {Name: "v", Version: 2, Failed: 3}}}, "1m", exitDone, "leaves out 3 failed rows"},
 		{"a node is down", map[string][]firn.View{"a": {ready}, "b": {ready}}, "1m", exitDone, "did not wait for node n3: it is down"},
 		{"views are off", map[string][]firn.View{"a": {ready}}, "1m", exitDone, "did not wait for node n2: views are off"},
 		{"only --addr can be reached", map[string][]firn.View{"": {building, ready}}, "1m", exitDone, "did not wait for node n1"},

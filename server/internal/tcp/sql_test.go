@@ -111,6 +111,18 @@ func TestUnavailableViews(t *testing.T) {
 			t.Errorf("the last node has the view: %v", err)
 		}
 
+		var asked atomic.Int32
+		hesitating := func() *sqlNode {
+			return &sqlNode{sql: func(q firn.SQLQuery) (firn.SQLResult, error) {
+				asked.Add(1)
+				time.Sleep(2 * time.Second)
+				return building().sql(q)
+			}}
+		}
+		if _, err := dialSQL(t, tcp.Options{}, hesitating(), hesitating(), hesitating()).SQL(t.Context(), firn.SQLQuery{}); asked.Load() != 2 {
+			t.Errorf("%d nodes that wait for their builds were asked, want 2: %v", asked.Load(), err)
+		}
+
 		elected := time.Now().Add(3 * time.Second)
 		leaderless := func() error {
 			if time.Now().Before(elected) {
