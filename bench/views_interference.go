@@ -16,7 +16,7 @@ const (
 
 // eventCounts follows what the workload append writes.
 var eventCounts = model{
-	category: category,
+	category: "[" + category + ", " + rareCategory + "]",
 	view: `initial: {events: 0}
 on: {"*": .customer = $event.data.customer | .changed = $event.time | .events += 1}
 columns: {customer: text, changed: time, events: integer}`,
