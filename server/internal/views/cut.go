@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -42,14 +43,18 @@ func (b *build) visible(ctx context.Context, s engine.Sight, entries []entry) (e
 func (b *build) judge(ctx context.Context, s engine.Sight, entries []entry) (map[string]cut, error) {
 	var streams []string
 	revisions, changed := map[string][]firn.Revision{}, map[string]bool{}
+	since := s.Now()
 	for i := range entries {
 		e := &entries[i]
+		if !e.gone && e.Time.Before(since) {
+			since = e.Time
+		}
 		stream := e.Stream
 		if e.change {
 			var life firn.Life
 			stream, life, _ = firn.LifeOf(&e.Event)
 			if limits, ok := life.(firn.Limits); ok && e.Position > b.began && slices.Contains(b.categories, limits.Category) {
-				b.beginReview(s)
+				b.beginReview(s, e.Time)
 			}
 			if !b.follows(stream) {
 				continue
@@ -64,15 +69,16 @@ func (b *build) judge(ctx context.Context, s engine.Sight, entries []entry) (map
 			revisions[stream] = append(revisions[stream], e.Revision)
 		}
 	}
-	return b.examine(ctx, s, streams, func(stream string, held cut, now engine.Visible) bool {
+	return b.examine(ctx, s, streams, since, func(stream string, held cut, now engine.Visible) bool {
 		hidden := func(r firn.Revision) bool { return r >= held.first && r < now.First }
 		return changed[stream] || slices.ContainsFunc(revisions[stream], hidden)
 	})
 }
 
 // examine compares the cuts of streams with what is visible. It moves those that cannot wait,
-// notes when to look at each stream again, and returns the cuts.
-func (b *build) examine(ctx context.Context, s engine.Sight, streams []string, urgent func(string, cut, engine.Visible) bool) (map[string]cut, error) {
+// notes when to look at each stream again, and returns the cuts. since is the time of the oldest
+// event that is new to the build.
+func (b *build) examine(ctx context.Context, s engine.Sight, streams []string, since time.Time, urgent func(string, cut, engine.Visible) bool) (map[string]cut, error) {
 	visible, err := s.Visible(streams)
 	if err != nil {
 		return nil, err
@@ -87,7 +93,7 @@ func (b *build) examine(ctx context.Context, s engine.Sight, streams []string, u
 		if urgent(stream, held, visible[i]) {
 			next = cut{first: visible[i].First}
 		}
-		next.due = earlier(next.due, nextLook(s, next, visible[i]))
+		next.due = earlier(next.due, nextLook(s, next, visible[i], since))
 		if next.first != held.first {
 			err = b.moveCut(ctx, s, stream, held.first, next.first)
 		}

@@ -35,16 +35,16 @@ func earlier(a, b int64) int64 {
 	return min(a, b)
 }
 
-// nextLook returns when a stream's cut may be out of date; 0: not before its next event.
-func nextLook(s engine.Sight, c cut, v engine.Visible) int64 {
-	soon := s.Now().Add(limitsPause).UnixMicro()
+// nextLook returns when to look at a stream's cut again; 0: at its next event. If the cut is out of
+// date, it has been since at the earliest.
+func nextLook(s engine.Sight, c cut, v engine.Visible, since time.Time) int64 {
 	switch {
 	case c.first != v.First:
-		return soon
+		return min(since.UnixMicro(), s.Now().UnixMicro()) + limitsPause.Microseconds()
 	case v.Expires.IsZero():
 		return 0
 	}
-	return max(soon, v.Expires.UnixMicro())
+	return max(s.Now().Add(limitsPause).UnixMicro(), v.Expires.UnixMicro())
 }
 
 func (b *build) isDue(s engine.Sight) bool { return b.due != 0 && b.due <= s.Now().UnixMicro() }
@@ -54,8 +54,8 @@ func (p *progress) overdue(now time.Time) bool {
 	return p.due != 0 && p.due < now.Add(-limitsGrace).UnixMicro()
 }
 
-func (b *build) beginReview(s engine.Sight) {
-	b.review = review{due: earlier(b.review.due, s.Now().UnixMicro())}
+func (b *build) beginReview(s engine.Sight, changed time.Time) {
+	b.review = review{due: earlier(b.review.due, min(changed.UnixMicro(), s.Now().UnixMicro()))}
 	b.due = earlier(b.due, b.review.due)
 }
 
@@ -69,7 +69,7 @@ func (b *build) applyLimits(ctx context.Context, s engine.Sight) (err error) {
 			func(stmt *sqlite3.Stmt) { streams = append(streams, stmt.ColumnText(0)) }, s.Now().UnixMicro(), streamsAtOnce)
 	}
 	if err == nil {
-		_, err = b.examine(ctx, s, streams, func(string, cut, engine.Visible) bool { return true })
+		_, err = b.examine(ctx, s, streams, s.Now(), func(string, cut, engine.Visible) bool { return true })
 	}
 	if err != nil {
 		return err

@@ -92,6 +92,10 @@ func plainFold(events []firn.Event, byOwner bool, at firn.Position) (string, uin
 	return rowsText(all), failures
 }
 
+// tick is the step of the clock. Events expire in the middle of one, so at its end the ten
+// seconds are over which limits may take.
+const tick = 20 * time.Second
+
 // randomLife does random things to a node with views.
 type randomLife struct {
 	*node
@@ -135,7 +139,7 @@ func (x *randomLife) step() {
 	stream := x.streams[i]
 	info, err := x.store.Stream(ctx, stream, firn.Point{})
 	live := err == nil && info.Events > 0
-	limits := firn.Limits{MaxCount: uint64(x.random.IntN(3) * 3), MaxAge: time.Duration(x.random.IntN(2)) * 90 * time.Second}
+	limits := firn.Limits{MaxCount: uint64(x.random.IntN(3) * 3), MaxAge: time.Duration(x.random.IntN(2)) * (6*tick + tick/2)}
 	switch dice := x.random.IntN(100); {
 	case dice < 3 && live:
 		x.change(stream, firn.Delete{})
@@ -158,7 +162,7 @@ func (x *randomLife) step() {
 	case dice < 32:
 		x.restartWith(x.saved) // as after a crash that has lost the last commits
 	case dice < 36:
-		x.pass(time.Duration(x.random.IntN(40)) * time.Second)
+		x.pass(time.Duration(x.random.IntN(3)) * tick)
 	default:
 		x.appendSome(stream)
 	}
@@ -194,8 +198,7 @@ func (x *randomLife) rename() {
 func (x *randomLife) compare(everyPosition bool) {
 	x.t.Helper()
 	x.awaitBuilds()
-	x.pass(10 * time.Second) // limits may take this long
-	x.ask(firn.SQLQuery{SQL: "SELECT 1 FROM by_stream, by_owner LIMIT 1"})
+	x.pass(tick)
 	var events []firn.Event
 	for e, err := range x.store.Read(x.t.Context(), firn.Query{All: true, StreamPrefixes: []string{"a-", "b-"}}) {
 		events = append(events, must(e, err))
