@@ -26,7 +26,7 @@ type Caller interface {
 
 // firstBuildWait is how long a query waits for a view that was never built, so that a small one
 // can be used as soon as it is defined.
-const firstBuildWait = 2 * time.Second
+const firstBuildWait = time.Second
 
 // run is one attempt to answer a query.
 type run struct {
