@@ -3,14 +3,17 @@ package web_test
 import (
 	"bufio"
 	"context"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
 	"net/url"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/firndb/firn/server/internal/web"
+	"github.com/firndb/firn/server/servertest"
 )
 
 // defineView returns once the view answers queries.
@@ -75,4 +78,19 @@ func TestLargeSQLAnswersShareTheBudget(t *testing.T) {
 	d.send("POST /v1/sql", large).wants(t, 503, "answers that wait")
 	d.send("POST /v1/sql/watch", large).wants(t, 503, "answers that wait")
 	d.send("POST /v1/sql", `{"sql":"SELECT 1"}`).wants(t, 200)
+}
+
+func TestSQLOnFollowers(t *testing.T) {
+	t.Parallel()
+	cluster := servertest.Start(t, 3)
+	to := func(i int) *door {
+		return &door{t: t, handler: httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: cluster.HTTP(i)})}
+	}
+	for i := range 3 {
+		d := to(i)
+		d.defineView("counts", source(`{view: counts, category: a, on: {"*": .n += 1}, columns: {n: integer}}`))
+		d.send("POST /v1/views/counts/rebuild", "").wants(t, 200)
+		to((i+1)%3).send("POST /v1/append", eventFor("a-1")).wants(t, 200)
+		d.send("POST /v1/sql", `{"sql":"SELECT n FROM counts"}`).wants(t, 200, fmt.Sprintf(`"rows":[[%d]]`, i+1))
+	}
 }

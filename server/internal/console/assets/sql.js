@@ -1,6 +1,6 @@
 // The editor of the SQL page. It is no region, so that no update loses what is being typed.
 
-import { all, onUpdate } from "./dom.js";
+import { all, around, onUpdate } from "./dom.js";
 
 const [editor, kept] = all("#editor, #kept");
 
@@ -25,7 +25,20 @@ if (editor instanceof HTMLTextAreaElement) {
   });
 
   // The link of a table also replaces edits to its own query.
-  document.getElementById("tables")?.addEventListener("click", (event) => {
-    if (event.target instanceof Element && event.target.matches("[data-swap]")) asked = undefined;
+  document.addEventListener("click", (event) => {
+    if (around(event, "#tables [data-swap]")) asked = undefined;
+  });
+
+  /**
+   * The lists of columns stay as the viewer has left them.
+   * @type {Map<string, boolean>}
+   */
+  const open = new Map();
+  document.addEventListener("click", (event) => {
+    const list = around(event, "#tables summary")?.parentElement;
+    if (list) open.set(list.id, !list.hasAttribute("open"));
+  });
+  onUpdate(() => {
+    for (const [id, isOpen] of open) document.getElementById(id)?.toggleAttribute("open", isOpen);
   });
 }
