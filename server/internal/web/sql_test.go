@@ -19,7 +19,9 @@ import (
 // defineView returns once the view answers queries.
 func (d *door) defineView(name, body string) {
 	d.t.Helper()
-	d.send("PUT /v1/definitions/views/"+name, body)
+	if a := d.send("PUT /v1/definitions/views/"+name, body); a.status != http.StatusOK {
+		d.t.Fatal(a.body)
+	}
 	eventually(d.t, "the view answers", func() bool {
 		return d.send("POST /v1/sql", `{"sql":"SELECT * FROM `+name+`"}`).status == http.StatusOK
 	})
@@ -84,7 +86,8 @@ func TestSQLOnFollowers(t *testing.T) {
 	t.Parallel()
 	cluster := servertest.Start(t, 3)
 	to := func(i int) *door {
-		return &door{t: t, handler: httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: cluster.HTTP(i)})}
+		node := &url.URL{Scheme: "http", Host: cluster.HTTP(i)}
+		return &door{t: t, handler: &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(node) }}}
 	}
 	for i := range 3 {
 		d := to(i)

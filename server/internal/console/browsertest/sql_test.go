@@ -31,7 +31,7 @@ func testSQL(b tab) {
 	b.sees("#grid", "OrderShipped")
 	b.activate("#columns-events summary")
 	b.press("#slider", kb.ArrowRight)
-	b.until(`location.search.includes("at=2025-03-08") && document.querySelector("#columns-events").open`)
+	b.until(`location.search.includes("at=2025-03-07T06") && document.querySelector("#columns-events").open`)
 	b.press("#slider", kb.End)
 	b.sees("#grid", "RefundIssued")
 	b.until(`!location.search.includes("at=")`)
