@@ -87,7 +87,10 @@ func newDoor(t testing.TB, o web.Options) *door { return doorTo(t, startNode(t, 
 func doorTo(t testing.TB, n *server.Node, o web.Options) *door {
 	d := &door{t: t, node: n, store: n.Store()}
 	d.metrics = metrics.New(func() (metrics.Figures, bool) {
-		return metrics.Figures{Role: "voter", Caches: []metrics.Cache{{Name: "blocks"}}, Groups: []metrics.Group{{Name: "mail"}}, Certificates: []metrics.Certificate{{Name: "node", Days: 3}}}, true
+		return metrics.Figures{
+			Role: "voter", Caches: []metrics.Cache{{Name: "blocks"}}, Groups: []metrics.Group{{Name: "mail"}},
+			Views: []firn.View{{Name: "orders", Building: &firn.ViewBuild{}}}, Certificates: []metrics.Certificate{{Name: "node", Days: 3}},
+		}, true
 	})
 	d.Door = web.New(guardOf(d.node), d.metrics, o)
 	d.handler = d.Handler()
