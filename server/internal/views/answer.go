@@ -21,24 +21,32 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 	r.longSums = map[float64]string{}
 	columns := make([]column, stmt.ColumnCount())
 	isJSON := make([]bool, len(columns))
-	for i := range columns {
+	bytes := 0
+	for i := 0; i < len(columns) && bytes <= firn.SQLAnswerBytesMax; i++ {
 		columns[i] = columnDeclared(stmt.ColumnDeclType(i))
-		columns[i].name = stmt.ColumnName(i)
+		if columns[i].name = stmt.ColumnName(i); columns[i].name == "_until" && columns[i].typ == "" {
+			columns[i].typ = firn.IntegerColumn // it is computed, and often all NULL
+		}
+		bytes += jsonBytes(columns[i].name)
 	}
-	for bytes := 0; stmt.Step(); {
+	for bytes <= firn.SQLAnswerBytesMax && stmt.Step() {
 		row := make([]any, len(columns))
-		for i := range row {
+		bytes += len("[],")
+		for i := 0; i < len(row) && bytes <= firn.SQLAnswerBytesMax; i++ { // one row can have gigabytes
 			row[i] = plainValue(stmt, i)
 			if text, ok := row[i].(string); ok {
 				row[i] = strings.ToValidUTF8(text, "\uFFFD")
 				isJSON[i] = isJSON[i] || stmt.ColumnValue(i).Subtype() == jsonSubtype
 			}
-			bytes += jsonBytes(row[i]) + 1
-		}
-		if bytes += 2; bytes > firn.SQLAnswerBytesMax {
-			return result, firn.Errorf(firn.ErrTooLarge, "the answer has more than %d MiB after %d rows; add a LIMIT, and page by _key or position", firn.SQLAnswerBytesMax>>20, len(result.Rows))
+			bytes += jsonBytes(row[i]) + len(",")
 		}
 		result.Rows = append(result.Rows, row)
+	}
+	if bytes > firn.SQLAnswerBytesMax {
+		return result, firn.Errorf(firn.ErrTooLarge, "the answer has more than %d MiB at row %d; add a LIMIT, and page by _key or position", firn.SQLAnswerBytesMax>>20, len(result.Rows))
+	}
+	if err := stmt.Err(); err != nil {
+		return result, err
 	}
 	for i, c := range columns {
 		if c.typ == "" && isJSON[i] {
@@ -46,7 +54,7 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 		}
 		result.Columns = append(result.Columns, firn.Column{Name: c.name, Type: r.convert(result.Rows, i, c)})
 	}
-	return result, stmt.Err()
+	return result, nil
 }
 
 // jsonBytes returns about how long a value is in JSON, and at least what it takes in memory.

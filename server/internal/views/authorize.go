@@ -10,7 +10,7 @@ import (
 )
 
 // tableFunctions are the tables of SQLite that a statement may use.
-var tableFunctions = []string{"json_each", "json_tree", "generate_series"}
+var tableFunctions = []string{"json_each", "json_tree", "jsonb_each", "jsonb_tree", "generate_series"}
 
 // isSQLiteName reports whether SQLite has a table of this name, or may get one.
 func isSQLiteName(name string) bool {
@@ -27,7 +27,7 @@ func (r *reader) authorize(action sqlite3.AuthorizerActionCode, table, column, _
 	switch action {
 	case sqlite3.AUTH_SELECT, sqlite3.AUTH_RECURSIVE:
 	case sqlite3.AUTH_READ:
-		refusal = r.run.authorizeRead(strings.ToLower(table), column, within)
+		refusal = r.run.authorizeRead(strings.ToLower(table), column)
 	case sqlite3.AUTH_FUNCTION:
 		refusal = r.run.authorizeFunction(strings.ToLower(column), strings.ToLower(within))
 	default:
@@ -46,26 +46,21 @@ func errOnlySelect() error {
 
 // authorizeRead judges the use of a column, or for "" of a table without any. Rights are about
 // whole tables: a filter on rows would leak through errors.
-func (r *run) authorizeRead(table, column, within string) error {
-	if table == eventsTable {
-		r.events = true
-		return nil
-	}
+func (r *run) authorizeRead(table, column string) error {
 	for _, t := range r.tables {
-		stored := t.statement("#").String()
-		isStored := table == stored+"rows" || table == stored+"past"
-		switch {
-		case table == t.Name || table == t.Name+historySuffix:
+		switch table {
+		case t.Name, t.Name + historySuffix:
 			if i := t.columnNamed(column); i >= 0 && t.columns[i].typ == firn.DecimalColumn {
 				r.decimals, r.places = true, max(r.places, t.columns[i].places)
 			}
 			return nil
-		case isStored && (within != "" || column == ""):
-			return r.use(t)
+		case t.statement("#rows").String(), t.statement("#past").String(): // only its SQL views can name these
+			t.used = true
+			return nil
 		}
 	}
 	mayBeOwn := column == "" && !isSQLiteName(table) && !strings.HasPrefix(table, tablePrefix) // a table of WITH
-	if mayBeOwn || slices.Contains(tableFunctions, table) {
+	if mayBeOwn || table == eventsTable || slices.Contains(tableFunctions, table) {
 		return nil
 	}
 	return r.errNoTable(table)
@@ -75,19 +70,11 @@ func errMayNotRead(view string) error {
 	return firn.Errorf(firn.ErrForbidden, "you may not query the view %s: that needs the right to read all streams that it follows; ask an admin for it, or for a view with your prefix", view)
 }
 
-// use notes that the statement reads a view, if it may.
-func (r *run) use(t *table) error {
-	if !r.who.MayRead(t.Follows) {
-		return errMayNotRead(t.Name)
-	}
-	t.used = true
-	return nil
-}
-
 func (r *run) authorizeFunction(name, within string) error {
 	for _, t := range r.tables {
 		if name == unbuiltFunction && t.Name == strings.TrimSuffix(within, historySuffix) {
-			return r.use(t)
+			t.used = true
+			return nil
 		}
 	}
 	r.clock = r.clock || slices.Contains(clockFunctions, name)

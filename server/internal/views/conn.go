@@ -29,6 +29,9 @@ func (s statement) String() string { return strings.ReplaceAll(s.sql, "#", table
 
 // connect opens a file; for "", a temporary one. The connection has its own, bounded memory.
 func connect(path string, files *tempFiles, flags sqlite3.OpenFlag, memoryBytes int64) (*conn, error) {
+	if flags != sqlite3.OPEN_READONLY {
+		files = files.writing
+	}
 	name := url.URL{Scheme: "file", OmitHost: true, Path: filepath.ToSlash(path), RawQuery: "vfs=" + files.name}
 	if flags == sqlite3.OPEN_READONLY && path != "" {
 		name.RawQuery += "&mode=ro"

@@ -2,13 +2,9 @@ package views
 
 import (
 	"encoding/json"
-	"errors"
 	"math"
-	"math/big"
 	"strconv"
 	"strings"
-
-	"github.com/ncruces/go-sqlite3"
 )
 
 // SQLite has no decimals. As text they would keep any digit, but `HAVING max(total) > 5` would
@@ -41,129 +37,4 @@ func withPlaces(text string, places int) json.Number {
 		return json.Number(text)
 	}
 	return json.Number(whole + "." + fraction + strings.Repeat("0", places-len(fraction)))
-}
-
-// sum replaces SQLite's aggregate. In a statement that uses a decimal column it adds exactly.
-type sum struct {
-	run     *run
-	values  int
-	inexact int // how many of them are not integers
-
-	integer int64
-	units   int64    // ten-thousandths, in which most amounts can be counted
-	rest    *big.Rat // what fits neither; nil: 0
-
-	float, lost float64 // without decimals: the sum, and what rounding has taken from it
-}
-
-const (
-	unitsInOne   = 10_000
-	longSumsMax  = 100_000 // with more than decimalDigits digits, in one statement
-	sumPlacesMax = 45
-)
-
-func (s *sum) Step(_ sqlite3.Context, arg ...sqlite3.Value)    { s.add(arg[0], 1) }
-func (s *sum) Inverse(_ sqlite3.Context, arg ...sqlite3.Value) { s.add(arg[0], -1) }
-
-func (s *sum) add(v sqlite3.Value, sign int) {
-	switch v.NumericType() {
-	case sqlite3.NULL:
-		return
-	case sqlite3.INTEGER:
-		s.addWhole(&s.integer, v.Int64(), sign, 1)
-	default:
-		s.inexact += sign
-		s.addFloat(v.Float() * float64(sign))
-	}
-	s.values += sign
-}
-
-// addWhole adds n/per to a counter, or to the rest if the counter would overflow.
-func (s *sum) addWhole(counter *int64, n int64, sign int, per int64) {
-	const safe = 1 << 62
-	if n > -safe && n < safe && *counter > -safe && *counter < safe {
-		*counter += n * int64(sign)
-		return
-	}
-	part := big.NewRat(n, per)
-	s.addRest(part.Mul(part, big.NewRat(int64(sign), 1)))
-}
-
-func (s *sum) addRest(part *big.Rat) {
-	if s.rest != nil {
-		part.Add(part, s.rest)
-	}
-	s.rest = part
-}
-
-func (s *sum) addFloat(f float64) {
-	if !s.run.decimals || math.IsInf(f, 0) {
-		next := s.float + f // Neumaier's summation, as SQLite has it
-		if math.Abs(s.float) > math.Abs(f) {
-			s.lost += s.float - next + f
-		} else {
-			s.lost += f - next + s.float
-		}
-		s.float = next
-	} else if units := math.Round(f * unitsInOne); units/unitsInOne == f && math.Abs(units) < 1e15 {
-		s.addWhole(&s.units, int64(units), 1, unitsInOne)
-	} else if part, ok := new(big.Rat).SetString(s.run.decimal(f)); ok {
-		s.addRest(part)
-	}
-}
-
-func (s *sum) Value(ctx sqlite3.Context) {
-	switch {
-	case s.values == 0:
-		ctx.ResultNull()
-	case math.IsInf(s.float, 0) || math.IsNaN(s.float):
-		ctx.ResultFloat(s.float)
-	case s.rest == nil && s.inexact == 0:
-		ctx.ResultInt64(s.integer)
-	case s.rest == nil && !s.run.decimals:
-		ctx.ResultFloat(s.float + s.lost + float64(s.integer))
-	case s.rest == nil && s.integer == 0 && max(s.units, -s.units) < 1e15:
-		ctx.ResultFloat(float64(s.units) / unitsInOne)
-	default:
-		s.exactValue(ctx)
-	}
-}
-
-func (s *sum) exactValue(ctx sqlite3.Context) {
-	total := big.NewRat(s.units, unitsInOne)
-	if total.Add(total, big.NewRat(s.integer, 1)); s.rest != nil {
-		total.Add(total, s.rest)
-	}
-	f, _ := total.Float64()
-	switch {
-	case s.inexact == 0 && total.Num().IsInt64():
-		ctx.ResultInt64(total.Num().Int64())
-	case s.inexact == 0:
-		ctx.ResultError(errors.New("integer overflow in sum; use total, which gives a real"))
-	case !s.run.decimals:
-		ctx.ResultFloat(f + s.float + s.lost)
-	default:
-		ctx.ResultFloat(f)
-		ctx.ResultError(s.run.rememberSum(f, strings.TrimSuffix(strings.TrimRight(total.FloatString(sumPlacesMax), "0"), ".")))
-	}
-}
-
-// rememberSum keeps the digits of a sum that its float64 has lost, for the answer.
-func (r *run) rememberSum(f float64, exact string) error {
-	known, found := r.longSums[f]
-	switch {
-	case found && known != exact || len(r.longSums) >= longSumsMax:
-		return errors.New("sums of more than 15 digits cannot be told apart here; add fewer rows, or round the values")
-	case decimalText(f) != exact:
-		r.longSums[f] = exact
-	}
-	return nil
-}
-
-// decimal returns the decimal that a value in this statement represents.
-func (r *run) decimal(f float64) string {
-	if exact, ok := r.longSums[f]; ok {
-		return exact
-	}
-	return decimalText(f)
 }

@@ -20,8 +20,8 @@
 //
 // A query has a connection of its own, with bounded memory. In one snapshot of the file it
 // reads the positions of the builds and their rows. Users' names exist only as temporary SQL
-// views over the builds' tables, which is also how the past is selected. An authorizer decides
-// which tables and functions a statement may use.
+// views over the builds' tables, which is also how the past is selected. Only those that the caller
+// may read are defined, and an authorizer refuses everything but SELECT and the listed functions.
 //
 // # Where to start reading
 //
@@ -29,4 +29,5 @@
 //	build.go, row.go, cut.go   how events become rows
 //	writer.go, catalog.go      rounds, versions, and what queries learn of them
 //	query.go, reader.go        one query, and its limits
+//	machine.go                 how a query is stopped in the middle of a step
 package views

@@ -30,21 +30,54 @@ func (v *Views) explain(caller, limited context.Context, sql string, err error) 
 		return firn.Errorf(firn.ErrTimeout, "the query has met its time limit of %v; narrow it, or give the view an index", v.timeMax)
 	case errors.Is(err, errMemory):
 		return firn.Errorf(firn.ErrTooLarge, "the query needs more than its %d MiB of memory; narrow it, or use smaller values", queryMemoryBytes>>20)
+	case errors.Is(err, errStack):
+		return firn.Errorf(firn.ErrTooLarge, "the statement, or a JSON value in it, is nested too deeply for the %d KiB of SQLite's stack; make it flatter", stackBytes>>10)
 	case errors.Is(err, sqlite3.FULL):
 		return firn.Errorf(firn.ErrTooLarge, "the node's queries need more than their %d MiB of temporary files, or than its disk can spare; sort or group fewer rows", v.temp.max>>20)
 	case errors.Is(err, sqlite3.TOOBIG):
 		return firn.Errorf(firn.ErrTooLarge, "a value or row of the query has more than %d MiB; make it smaller", valueBytesMax>>20)
-	case strings.Contains(err.Error(), "pattern too complex"):
-		return firn.Errorf(firn.ErrTooLarge, "a pattern of LIKE or GLOB has more than %d bytes; use instr", likeBytesMax)
 	case errors.Is(err, sqlite3.ERROR) || errors.Is(err, sqlite3.MISMATCH) || errors.Is(err, sqlite3.RANGE):
+		if refusal := errOverLimit(err); refusal != nil {
+			return refusal
+		}
 		return firn.Errorf(firn.ErrInvalid, "%s", describe(sql, err))
 	}
 	return firn.Errorf(firn.ErrUnavailable, "this node cannot answer the query: %v; try again, or ask another node", err)
 }
 
+// limitMessages has how SQLite begins its messages about limits, most of which lack the number.
+var limitMessages = []struct {
+	begins  string
+	limit   sqlite3.LimitCategory
+	refusal string
+}{
+	{"LIKE or GLOB pattern too complex", sqlite3.LIMIT_LIKE_PATTERN_LENGTH, "a pattern of LIKE or GLOB has more than %d bytes; use instr"},
+	{"too many columns", sqlite3.LIMIT_COLUMN, "a table or answer has more than %d columns; select fewer"},
+	{"too many terms in ORDER BY", sqlite3.LIMIT_COLUMN, "an ORDER BY has more than %d terms; give fewer"},
+	{"too many terms in GROUP BY", sqlite3.LIMIT_COLUMN, "a GROUP BY has more than %d terms; give fewer"},
+	{"Recursion limit", sqlite3.LIMIT_PARSER_DEPTH, "the statement has more than %d parentheses and clauses open at once; make it flatter"},
+	{"too many terms in compound", sqlite3.LIMIT_COMPOUND_SELECT, "a UNION, INTERSECT or EXCEPT has more than %d parts; use VALUES or json_each for a list"},
+	{"Expression tree is too large", sqlite3.LIMIT_EXPR_DEPTH, "an expression has more than %d levels; use IN for a long chain of OR"},
+	{"VIEWs and/or subqueries nested", sqlite3.LIMIT_EXPR_DEPTH, "subqueries are nested more than %d levels deep; make the statement flatter"},
+}
+
+// errOverLimit returns nil unless the error is about one of sqliteLimits.
+func errOverLimit(err error) error {
+	for _, m := range limitMessages {
+		if strings.HasPrefix(messageOf(err), m.begins) {
+			return firn.Errorf(firn.ErrTooLarge, m.refusal, sqliteLimits[m.limit])
+		}
+	}
+	return nil
+}
+
+func messageOf(err error) string {
+	return strings.TrimPrefix(strings.TrimPrefix(err.Error(), "sqlite3: "), "SQL logic error: ")
+}
+
 // describe returns SQLite's message, with the place that it is about.
 func describe(sql string, err error) string {
-	text := fmt.Sprintf("%.300s", strings.TrimPrefix(strings.TrimPrefix(err.Error(), "sqlite3: "), "SQL logic error: "))
+	text := fmt.Sprintf("%.300s", messageOf(err))
 	var detail *sqlite3.Error
 	if errors.As(err, &detail) && detail.SQL() != "" {
 		return fmt.Sprintf("%s, %s", text, placeIn(sql, detail.SQL()))
@@ -66,14 +99,15 @@ func (r *run) prepareError(err error) error {
 	if _, name, found := strings.Cut(err.Error(), "no such table: "); found {
 		return r.errNoTable(name)
 	}
-	if strings.Contains(err.Error(), "cannot modify") { // a view; SQLite says so before it asks the authorizer
+	// SQLite says these before it asks the authorizer.
+	if strings.Contains(err.Error(), "cannot modify") || strings.Contains(err.Error(), "may not be modified") {
 		return errOnlySelect()
 	}
 	return err
 }
 
 func (r *run) errNoTable(name string) error {
-	view, isHistory := strings.CutSuffix(strings.ToLower(name), historySuffix)
+	view, isHistory := strings.CutSuffix(strings.TrimPrefix(strings.ToLower(name), "temp."), historySuffix)
 	l := r.catalog.find(view)
 	switch {
 	case l == nil:

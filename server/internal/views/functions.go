@@ -11,8 +11,8 @@ import (
 	"github.com/firndb/firn"
 )
 
-// A call of a function cannot be interrupted. So a statement may only use those whose time grows
-// no faster than their arguments.
+// functions are those that a statement may use, with clockFunctions. None tells of the node or the
+// connection, and a new release of SQLite adds none unseen.
 var functions = strings.Fields(`
 	abs char coalesce concat concat_ws format glob hex if ifnull iif instr length like likelihood likely lower ltrim
 	max min nullif octet_length printf quote random replace round rtrim sign substr substring trim typeof unicode
@@ -39,7 +39,7 @@ func (r *reader) registerFunctions() error {
 		r.CreateFunction(unbuiltFunction, 0, flags, func(sqlite3.Context, ...sqlite3.Value) {}),
 		r.CreateWindowFunction("sum", 1, flags, func() sqlite3.AggregateFunction { return &sum{run: r.run} }),
 		r.CreateFunction("instr", 2, flags, unlessNull(instr)),
-		r.CreateFunction("replace", 3, flags, unlessNull(replace)),
+		r.CreateFunction("replace", 3, flags, replace),
 		r.CreateFunction("trim", 2, flags, unlessNull(trim(strings.TrimFunc))),
 		r.CreateFunction("ltrim", 2, flags, unlessNull(trim(strings.TrimLeftFunc))),
 		r.CreateFunction("rtrim", 2, flags, unlessNull(trim(strings.TrimRightFunc))),
@@ -69,14 +69,16 @@ func instr(ctx sqlite3.Context, args ...sqlite3.Value) {
 }
 
 func replace(ctx sqlite3.Context, args ...sqlite3.Value) {
-	text, old, with := args[0].Text(), args[1].Text(), args[2].Text()
+	text, old, with := args[0].RawText(), args[1].RawText(), args[2].RawText()
 	switch {
-	case old == "":
-		ctx.ResultText(text)
-	case len(text)+strings.Count(text, old)*(len(with)-len(old)) > valueBytesMax:
+	case text == nil || old == nil: // NULL
+	case len(old) == 0:
+		ctx.ResultText(string(text))
+	case with == nil:
+	case len(text)+bytes.Count(text, old)*(len(with)-len(old)) > valueBytesMax:
 		ctx.ResultError(sqlite3.TOOBIG)
 	default:
-		ctx.ResultText(strings.ReplaceAll(text, old, with))
+		ctx.ResultText(string(bytes.ReplaceAll(text, old, with)))
 	}
 }
 

@@ -5,9 +5,7 @@ import (
 	"context"
 	"errors"
 	"iter"
-	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
@@ -23,6 +21,9 @@ type Caller interface {
 	// Read yields the selected events that the caller may read, from this node.
 	Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error]
 }
+
+// queryTimeMax is a variable for tests.
+var queryTimeMax = firn.SQLTimeMax
 
 // firstBuildWait is how long a query waits for a view that was never built, so that a small one
 // can be used as soon as it is defined.
@@ -47,7 +48,7 @@ type run struct {
 	places   int // the most that its decimal columns have
 
 	longSums map[float64]string
-	cursors  []*eventsCursor
+	reads    int   // of events, in progress
 	failure  error // of this package, which SQLite reports only as a code
 }
 
@@ -106,8 +107,8 @@ func (v *Views) limited(caller context.Context) (context.Context, context.Cancel
 }
 
 func (v *Views) newRun(q *firn.SQLQuery, who Caller) (r run, err error) {
-	if strings.ContainsRune(q.SQL, 0) {
-		return r, firn.Errorf(firn.ErrInvalid, "the statement has a NUL character; save it as UTF-8, and pass such values as arguments")
+	if err := checkText(q.SQL); err != nil {
+		return r, err
 	}
 	s := v.Engine.Sight(v.Now())
 	r = run{SQLQuery: q, who: who, sight: s.Head(), needs: s.Head(), at: present, now: s.Now()}
@@ -157,11 +158,6 @@ func (r *run) answer(reader *reader, now time.Time) (result firn.SQLResult, err 
 	if err := r.findTables(reader); err != nil {
 		return result, err
 	}
-	defer func() { // SQLite closes no cursor if it runs out of memory
-		for _, cursor := range r.cursors {
-			cursor.Close()
-		}
-	}()
 	stmt, err := r.prepare(reader)
 	again := false
 	if err == nil {
@@ -182,68 +178,9 @@ func (r *run) answer(reader *reader, now time.Time) (result firn.SQLResult, err 
 		return result, err
 	}
 	result.Position = r.at
+	r.translatePlan(&result)
 	result.Views, err = r.viewsUsed(reader)
 	return result, err
-}
-
-// findTables notes the views whose names occur anywhere in the statement's text. Which of them
-// it uses is for SQLite to say.
-func (r *run) findTables(reader *reader) error {
-	progress, err := reader.progress()
-	text := strings.ToLower(r.SQL)
-	for i := range r.catalog.views {
-		if p := r.catalog.views[i].shown(); p != nil && strings.Contains(text, p.Name) {
-			r.tables = append(r.tables, &table{plan: p, progress: progress[p.id]})
-		}
-	}
-	return err
-}
-
-// prepare defines the tables as of r.at, and compiles the statement.
-func (r *run) prepare(reader *reader) (*sqlite3.Stmt, error) {
-	reader.run = nil
-	if err := r.defineTables(reader); err != nil {
-		return nil, err
-	}
-	reader.run = r
-	stmt, tail, err := reader.Prepare(r.SQL)
-	switch {
-	case err != nil:
-		return nil, r.prepareError(err)
-	case stmt == nil:
-		return nil, firn.Errorf(firn.ErrInvalid, "the query is empty; give one SELECT, such as SELECT * FROM events LIMIT 10")
-	case !stmt.ReadOnly():
-		return stmt, errOnlySelect()
-	}
-	next, _, err := reader.Prepare(tail)
-	if next.Close(); next != nil || err != nil {
-		r.failure = nil
-		return stmt, firn.Errorf(firn.ErrInvalid, "a query is one statement, and another begins %s; send them one by one", placeIn(r.SQL, strings.TrimLeft(tail, " \t\r\n")))
-	}
-	return stmt, nil
-}
-
-func (r *run) defineTables(reader *reader) error {
-	wanted := map[string]string{}
-	for _, t := range r.tables {
-		at := r.at
-		if at >= t.position {
-			at = present
-		}
-		maps.Copy(wanted, t.selects(at, t.serving))
-	}
-	text := strings.ToLower(r.SQL)
-	for name := range reader.defined {
-		if wanted[name] == "" && strings.Contains(text, name) {
-			wanted[name] = ""
-		}
-	}
-	for name, selects := range wanted {
-		if err := reader.define(name, selects); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // choosePosition sets the one position at which all tables are read. It reports whether that is in
@@ -271,40 +208,6 @@ func (r *run) choosePosition(now time.Time) (again bool, err error) {
 		again = again || t.used && t.position > r.at && asked == present
 	}
 	return again, nil
-}
-
-func (r *run) bind(stmt *sqlite3.Stmt) error {
-	count, named := stmt.BindCount(), 0
-	for i := 1; i <= count; i++ {
-		name := stmt.BindName(i)
-		byName := name != "" && strings.Trim(name[1:], "0123456789") != ""
-		var arg any
-		switch {
-		case byName:
-			var found bool
-			if arg, found = r.Named[name[1:]]; !found {
-				return firn.Errorf(firn.ErrInvalid, "the statement has the parameter %.64s, and no argument has the name %.64q; pass one", name, name[1:])
-			}
-			named++
-		case len(r.Args) != count:
-			return errArgs(count, len(r.Args))
-		case strings.HasPrefix(name, "$") || strings.HasPrefix(name, ":"): // SQLite numbers $2 by its place, not by its name
-			return firn.Errorf(firn.ErrInvalid, "the statement has the parameter %.20s; write ?%.20s", name, name[1:])
-		default:
-			arg = r.Args[i-1]
-		}
-		if err := bind(stmt, i, arg); err != nil {
-			return err
-		}
-	}
-	if count == 0 && len(r.Args) > 0 || named < len(r.Named) {
-		return errArgs(count, len(r.Args)+len(r.Named))
-	}
-	return nil
-}
-
-func errArgs(parameters, args int) error {
-	return firn.Errorf(firn.ErrInvalid, "the number of parameters in the statement is %d, and of arguments %d; give one for each ? or :name, and put no quotes around these", parameters, args)
 }
 
 // viewsUsed returns the views of the answer with their failed rows.

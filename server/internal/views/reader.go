@@ -15,31 +15,35 @@ import (
 const (
 	queryMemoryBytes = 64 << 20
 	valueBytesMax    = 2 * firn.EventBytesMax
-	likeBytesMax     = 256
 )
 
 var sqliteLimits = map[sqlite3.LimitCategory]int{
 	sqlite3.LIMIT_LENGTH:              valueBytesMax,
 	sqlite3.LIMIT_COLUMN:              500,
 	sqlite3.LIMIT_EXPR_DEPTH:          200,
+	sqlite3.LIMIT_PARSER_DEPTH:        2500,
 	sqlite3.LIMIT_COMPOUND_SELECT:     100,
 	sqlite3.LIMIT_ATTACHED:            0,
-	sqlite3.LIMIT_LIKE_PATTERN_LENGTH: likeBytesMax,
+	sqlite3.LIMIT_LIKE_PATTERN_LENGTH: 256,
 	sqlite3.LIMIT_VARIABLE_NUMBER:     firn.SQLArgsMax,
 }
 
 // reader is a connection for queries.
 type reader struct {
 	*conn
+	machine *machine
 	path    string
 	defined map[string]string // the SELECT of each temporary view
 	run     *run              // the user's statement that is being prepared or run; nil: none
 }
 
-func openReader(path string, temp *tempFiles) (r *reader, err error) {
-	r = &reader{path: path, defined: map[string]string{}}
-	if r.conn, err = connect(path, temp, sqlite3.OPEN_READONLY, queryMemoryBytes); err != nil {
-		return nil, err
+// open connects to the file. Even if it fails, the reader must be closed.
+func (r *reader) open(temp *tempFiles) (err error) {
+	if r.conn, err = connect(r.path, temp, sqlite3.OPEN_READONLY, queryMemoryBytes); err != nil {
+		return err
+	}
+	if r.machine, err = machineOf(r.Conn); err != nil {
+		return err
 	}
 	for limit, value := range sqliteLimits {
 		r.Limit(limit, value)
@@ -47,13 +51,18 @@ func openReader(path string, temp *tempFiles) (r *reader, err error) {
 	err = errors.Join(r.registerFunctions(), r.registerEvents(), r.SetAuthorizer(r.authorize))
 	if err == nil { // a virtual table declares itself when it is first used, which a user's statement may not
 		err = r.Exec(`PRAGMA cache_size = -8192; PRAGMA busy_timeout = 1000; PRAGMA temp_store = FILE;
-			SELECT 1 FROM events, json_each('1'), json_tree('1'), generate_series(1, 1) WHERE 0`)
+			SELECT 1 FROM events, json_each('1'), json_tree('1'), jsonb_each('1'), jsonb_tree('1'), generate_series(1, 1) WHERE 0`)
 	}
-	if err != nil {
-		r.close()
-		return nil, err
+	return err
+}
+
+// close works in any state of SQLite, also in the middle of a statement.
+func (r *reader) close() {
+	if r.machine == nil {
+		r.conn.close()
+		return
 	}
-	return r, nil
+	r.machine.discard()
 }
 
 // read calls use with a snapshot of the file, a catalog that is at most as new, and a core.
@@ -75,26 +84,30 @@ func (v *Views) read(ctx context.Context, use func(context.Context, *reader, *ca
 		r.close()
 		r = nil
 	}
+	if r == nil {
+		r = &reader{path: c.path, defined: map[string]string{}}
+		err = guarded(func() error { return r.open(v.temp) })
+	}
 	sound := false
-	err = guarded(func() (err error) {
-		if r == nil {
-			if r, err = openReader(c.path, v.temp); err != nil {
+	if err == nil {
+		turn.lendWhenStalled()
+		var halted bool
+		halted, err = r.machine.run(ctx, func() error {
+			if err := r.exec(statement{sql: "BEGIN"}); err != nil {
 				return err
 			}
-		}
-		if err := r.exec(statement{sql: "BEGIN"}); err != nil {
+			r.SetInterrupt(turn)
+			err := use(turn, r, c)
+			r.SetInterrupt(context.Background())
+			sound = r.exec(statement{sql: "COMMIT"}) == nil && !errors.As(err, new(sqlite3.ErrorCode))
 			return err
-		}
-		r.SetInterrupt(turn)
-		err = use(turn, r, c)
-		r.SetInterrupt(context.Background())
-		sound = r.exec(statement{sql: "COMMIT"}) == nil && !errors.As(err, new(sqlite3.ErrorCode))
-		return err
-	})
+		})
+		sound = sound && !halted
+	}
 	// A connection never gives memory back, and a long query may have taken much.
 	if sound && time.Since(begun) < 100*time.Millisecond {
 		v.readers.push(r)
-	} else if r != nil {
+	} else {
 		r.close()
 	}
 	if needsNewFile(err) {

@@ -11,8 +11,8 @@ import (
 	"github.com/ncruces/go-sqlite3/vfs"
 )
 
-// tempBytesMax bounds the temporary files of all queries on a node together.
-const tempBytesMax = 1 << 30
+// tempBytesMax bounds the temporary files of all queries on a node together. It is a variable for tests.
+var tempBytesMax int64 = 1 << 30
 
 // tempFiles is SQLite's access to files. It keeps temporary ones in the node's directory,
 // without a name, and within a limit.
@@ -23,18 +23,27 @@ type tempFiles struct {
 	hasRoom func() bool
 	max     int64
 	used    atomic.Int64
+
+	// writing is for connections that write. It has a limit of its own, which queries cannot use up.
+	writing *tempFiles
 }
 
 var tempFilesMade atomic.Uint64
 
 func registerTempFiles(dir func() (string, error), hasRoom func() bool) *tempFiles {
-	t := &tempFiles{VFSFilename: vfs.Find("").(vfs.VFSFilename), dir: dir, hasRoom: hasRoom, max: tempBytesMax}
-	t.name = "firn" + strconv.FormatUint(tempFilesMade.Add(1), 10)
-	vfs.Register(t.name, t)
-	return t
+	register := func(writing *tempFiles) *tempFiles {
+		t := &tempFiles{VFSFilename: vfs.Find("").(vfs.VFSFilename), dir: dir, hasRoom: hasRoom, max: tempBytesMax, writing: writing}
+		t.name = "firn" + strconv.FormatUint(tempFilesMade.Add(1), 10)
+		vfs.Register(t.name, t)
+		return t
+	}
+	return register(register(nil))
 }
 
-func (t *tempFiles) unregister() { vfs.Unregister(t.name) }
+func (t *tempFiles) unregister() {
+	vfs.Unregister(t.name)
+	vfs.Unregister(t.writing.name)
+}
 
 func (t *tempFiles) OpenFilename(name *vfs.Filename, flags vfs.OpenFlag) (vfs.File, vfs.OpenFlag, error) {
 	if name.String() != "" {

@@ -11,10 +11,12 @@ import (
 // compared with is written in many ways, so their collation brings both sides into that form.
 const timeCollation = "instant"
 
+const timeBytesMax = 64 // longer text is no time
+
 // parseTime reads RFC 3339, and the shorter forms of SQLite. Without a zone a time is in UTC.
 func parseTime(text string) (time.Time, bool) {
 	const date = len(time.DateOnly)
-	if len(text) < date || text[4] != '-' {
+	if len(text) < date || len(text) > timeBytesMax || text[4] != '-' {
 		return time.Time{}, false
 	}
 	if len(text) > date && text[date] == ' ' {
@@ -46,8 +48,7 @@ func looksStored[T string | []byte](text T) bool {
 func compareTimes(a, b []byte) int { return bytes.Compare(asStored(a), asStored(b)) }
 
 func asStored(text []byte) []byte {
-	const longest = 64
-	if looksStored(text) || len(text) > longest {
+	if looksStored(text) || len(text) > timeBytesMax {
 		return text
 	}
 	stored, _ := sqlTime(string(text))

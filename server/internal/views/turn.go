@@ -9,6 +9,9 @@ import (
 // turnLasts is how long a computation keeps a core that others wait for.
 const turnLasts = 5 * time.Millisecond
 
+// stallMax is how long others wait for the core of a query that does not call Err.
+const stallMax = 100 * time.Millisecond
+
 // turn is a context whose user takes turns on the node's cores. SQLite and the engine call Err
 // while they work, which is where the core is handed on.
 type turn struct {
@@ -18,6 +21,7 @@ type turn struct {
 	mu    sync.Mutex
 	since time.Time // zero: it has no core
 	ended bool
+	stall *time.Timer // nil: it never lends its core
 }
 
 // takeTurn waits for a core. The caller must call end.
@@ -35,10 +39,27 @@ func (t *turn) Err() error {
 	t.release()
 	select {
 	case t.cores <- struct{}{}:
-		t.since = time.Now()
+		if t.since = time.Now(); t.stall != nil {
+			t.stall.Reset(stallMax)
+		}
 	case <-t.Done():
 	}
 	return t.Context.Err()
+}
+
+// lendWhenStalled hands the core on if Err is not called for long, as in one slow step of SQLite.
+// That step then runs beside the next computation. Otherwise one query could keep the writer and
+// all other queries waiting until its time limit.
+func (t *turn) lendWhenStalled() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.stall = time.AfterFunc(stallMax, func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		if time.Since(t.since) >= stallMax {
+			t.release()
+		}
+	})
 }
 
 func (t *turn) release() {
@@ -52,7 +73,9 @@ func (t *turn) end() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.release()
-	t.ended = true
+	if t.ended = true; t.stall != nil {
+		t.stall.Stop()
+	}
 }
 
 // inParallel calls work for 0 to n-1: on the caller's core, and on others that are idle. It

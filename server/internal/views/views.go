@@ -71,7 +71,7 @@ type Views struct {
 
 // New returns the views of a replica. It touches no file.
 func New(o Options) *Views {
-	v := &Views{Options: o, nudged: make(chan struct{}, 1), jobs: make(chan func(*writer)), timeMax: firn.SQLTimeMax}
+	v := &Views{Options: o, nudged: make(chan struct{}, 1), jobs: make(chan func(*writer)), timeMax: queryTimeMax}
 	v.running, v.stop = context.WithCancel(context.Background())
 	v.temp = registerTempFiles(v.makeDir, o.HasRoom)
 	v.readers = newReaders()

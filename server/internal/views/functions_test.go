@@ -1,0 +1,48 @@
+package views_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views"
+)
+
+func TestListedFunctions(t *testing.T) {
+	n := start(t)
+	missing := slices.DeleteFunc(views.Functions(), func(name string) bool { return name == "now" })
+	for _, row := range plainSQLite(t, `SELECT name, type = 'w', max(narg, 2 * (narg < 0)) FROM pragma_function_list`) {
+		name, args := row[0].(string), strings.TrimSuffix(strings.Repeat("1,", int(row[2].(int64))), ",")
+		missing = slices.DeleteFunc(missing, func(listed string) bool { return listed == name })
+		sql := fmt.Sprintf(`SELECT "%s"(%s)`, name, args)
+		if row[1] == int64(1) {
+			sql += " OVER ()"
+		}
+		_, err := n.views.SQL(t.Context(), firn.SQLQuery{SQL: sql})
+		if refused := strings.Contains(fmt.Sprint(err), "is not allowed in queries"); refused == slices.Contains(views.Functions(), name) && (refused || err == nil) {
+			t.Errorf("%s gave %v", sql, err)
+		}
+	}
+	if len(missing) > 0 {
+		t.Errorf("this build of SQLite lacks %v", missing)
+	}
+}
+
+func TestReplacedFunctionsAnswerLikeSQLite(t *testing.T) {
+	n := start(t)
+	const values = `WITH v(x) AS (VALUES (NULL), (''), ('a'), ('aab a'), (' ä€aä'), ('ä'), ('€ä '), (121), (1), (1.5), (x''), (x'61'), (x'c3a461')) `
+	for _, call := range []string{`instr(a.x, b.x)`, `trim(a.x, b.x)`, `ltrim(a.x, b.x)`, `rtrim(a.x, b.x)`, `replace(a.x, b.x, c.x)`} {
+		sql := values + `SELECT DISTINCT quote(a.x), quote(b.x), quote(` + call + `) FROM v a, v b, v c`
+		got, want := n.ask(firn.SQLQuery{SQL: sql}).Rows, plainSQLite(t, sql)
+		if !slices.EqualFunc(got, want, slices.Equal) {
+			for i := range min(len(got), len(want)) {
+				if !slices.Equal(got[i], want[i]) {
+					t.Fatalf("%s gave %v, and in SQLite %v", call, got[i], want[i])
+				}
+			}
+			t.Errorf("%s gave %d rows, and in SQLite %d", call, len(got), len(want))
+		}
+	}
+}

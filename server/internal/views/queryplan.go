@@ -1,0 +1,70 @@
+package views
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/firndb/firn"
+)
+
+// The steps of EXPLAIN QUERY PLAN that read events, and the names in those that read a view.
+var (
+	eventsStep = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX \w+:` + planPrefix + `((?:[a-f][=<>])*)(.*)$`)
+	storedWord = regexp.MustCompile(`(main\.)?\w+`)
+)
+
+// translatePlan puts users' names into the answer to EXPLAIN QUERY PLAN. It leaves other answers alone.
+func (r *run) translatePlan(result *firn.SQLResult) {
+	const detail = 3
+	if c := result.Columns; len(c) != detail+1 || c[detail-1].Name != "notused" || c[detail].Name != "detail" {
+		return
+	}
+	for _, row := range result.Rows {
+		if step, ok := row[detail].(string); ok && len(step) < firn.SQLBytesMax {
+			row[detail] = r.translateStep(step)
+		}
+	}
+}
+
+func (r *run) translateStep(step string) string {
+	if m := eventsStep.FindStringSubmatch(step); m != nil {
+		var conditions []string
+		for plan := m[2]; plan != ""; plan = plan[2:] {
+			conditions = append(conditions, eventColumns[plan[0]-'a'].name+plan[1:2]+"?")
+		}
+		if len(conditions) == 0 {
+			return "SCAN " + m[1] + m[3]
+		}
+		return "SEARCH " + m[1] + " (" + strings.Join(conditions, " AND ") + ")" + m[3]
+	}
+	for _, t := range r.tables {
+		if strings.Contains(step, t.statement("#").String()) {
+			names := t.usersNames()
+			return storedWord.ReplaceAllStringFunc(step, func(word string) string {
+				if name, ok := names[strings.TrimPrefix(word, "main.")]; ok {
+					return name
+				}
+				return word
+			})
+		}
+	}
+	return step
+}
+
+// usersNames returns how users know a build's tables, columns and indexes, by their stored names.
+func (p *plan) usersNames() map[string]string {
+	prefix := p.statement("#").String()
+	names := map[string]string{prefix + "rows": p.Name, prefix + "past": p.Name + historySuffix, "until": "_until"}
+	for name, stored := range builtInColumns {
+		names[stored] = name
+	}
+	for i, c := range p.columns {
+		names[storedName(i)] = c.name
+	}
+	for i, index := range p.indexes {
+		columns := storedWord.ReplaceAllStringFunc(strings.Join(index, ", "), func(stored string) string { return names[stored] })
+		names[prefix+"index"+strconv.Itoa(i)] = "[" + columns + "]"
+	}
+	return names
+}

@@ -1,0 +1,105 @@
+package views
+
+import (
+	"math"
+	"time"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+)
+
+// selection is what the conditions of a statement say about the events that it wants.
+type selection struct {
+	query               firn.Query
+	positions, revision span
+	micros              span
+	nothing             bool
+}
+
+// span is a range of numbers with both ends.
+type span struct{ from, to int64 }
+
+var everything = span{math.MinInt64, math.MaxInt64}
+
+func (s *span) narrow(how byte, n int64) {
+	if how != atMost {
+		s.from = max(s.from, n)
+	}
+	if how != atLeast {
+		s.to = min(s.to, n)
+	}
+}
+
+// add narrows the selection. It ignores a value of another type, which SQLite may convert.
+func (s *selection) add(column int, how byte, value sqlite3.Value) {
+	isText, isInteger := value.Type() == sqlite3.TEXT, value.Type() == sqlite3.INTEGER
+	switch {
+	case value.Type() == sqlite3.NULL:
+		s.nothing = true
+	case column == positionColumn && isInteger:
+		s.positions.narrow(how, value.Int64())
+	case column == revisionColumn && isInteger:
+		s.revision.narrow(how, value.Int64())
+	case column == timeColumn && isText:
+		if t, ok := parseTime(value.Text()); ok {
+			s.micros.narrow(how, t.UnixMicro())
+		}
+	case column == streamColumn && isText:
+		s.query.Stream = value.Text()
+		s.nothing = s.nothing || firn.CheckStreamName(s.query.Stream) != nil || firn.IsSystem(s.query.Stream)
+	case column == categoryColumn && isText:
+		s.query.Category = value.Text()
+		s.nothing = s.nothing || firn.CheckCategory(s.query.Category) != nil
+	case column == typeColumn && isText:
+		s.query.Types = []string{value.Text()}
+	}
+}
+
+func (s *selection) isEmpty() bool {
+	return s.nothing || s.positions.from > s.positions.to || s.revision.from > s.revision.to || s.micros.from > s.micros.to
+}
+
+// read returns the query that begins at the selection's near end. It has no bound, as of which
+// it would show streams that were deleted later.
+func (s *selection) read(backwards bool) firn.Query {
+	q := s.query
+	if q.Backwards = backwards; q.Stream != "" {
+		q.Category = ""
+	}
+	q.All = q.Stream == "" && q.Category == ""
+	near := func(s span) (int64, bool) {
+		if backwards {
+			return s.to, s.to != everything.to
+		}
+		return s.from, s.from > 0
+	}
+	position, _ := near(s.positions)
+	q.From = firn.PositionPoint(firn.Position(position))
+	if s.positions.from == s.positions.to { // a filter would search on after that position
+		q.Types = nil
+		return q
+	}
+	if revision, given := near(s.revision); given && q.Stream != "" {
+		q.From = firn.RevisionPoint(firn.Revision(revision))
+	} else if micros, given := near(s.micros); given {
+		q.From = firn.MomentPoint(time.UnixMicro(micros))
+	}
+	return q
+}
+
+// passed reports whether a read has left the selection at its far end.
+func (s *selection) passed(e *firn.Event) bool {
+	beyond := func(s2 span, n int64) bool {
+		return s.query.Backwards && n < s2.from || !s.query.Backwards && n > s2.to
+	}
+	return beyond(s.positions, int64(e.Position)) || beyond(s.micros, e.Time.UnixMicro()) || s.query.Stream != "" && beyond(s.revision, int64(e.Revision))
+}
+
+// isLast reports whether an event is at the far end of the positions, so that no other need be read.
+func (s *selection) isLast(e *firn.Event) bool {
+	if s.query.Backwards {
+		return int64(e.Position) == s.positions.from
+	}
+	return int64(e.Position) == s.positions.to
+}

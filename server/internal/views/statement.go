@@ -1,0 +1,103 @@
+package views
+
+import (
+	"maps"
+	"regexp"
+	"strings"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+)
+
+var (
+	// otherStatement matches the beginning of a statement that is no SELECT. The authorizer would
+	// refuse it too, but often after SQLite has found a fault that matters less.
+	otherStatement = regexp.MustCompile(`(?i)^(\s|;|--.*\n|/\*([^*]|\*+[^*/])*\*+/)*` +
+		`(alter|analyze|attach|begin|commit|create|delete|detach|drop|end|insert|pragma|reindex|release|replace|rollback|savepoint|update|vacuum)\b`)
+
+	// storedTable matches the name of a table in the file. The authorizer cannot protect these:
+	// SQLite does not ask it about the columns of USING and NATURAL JOIN. Even a string can name
+	// a table, so the whole text counts.
+	storedTable = regexp.MustCompile(`(?i)\b(` + tablePrefix + `|sqlite_(schema|master|temp_|stat\d|sequence))\w*`)
+)
+
+// checkText refuses what SQLite must not see.
+func checkText(sql string) error {
+	if strings.ContainsRune(sql, 0) {
+		return firn.Errorf(firn.ErrInvalid, "the statement has a NUL character; save it as UTF-8, and pass such values as arguments")
+	}
+	if otherStatement.MatchString(sql) {
+		return errOnlySelect()
+	}
+	if lower := strings.ToLower(sql); !strings.Contains(lower, tablePrefix) && !strings.Contains(lower, "sqlite_") {
+		return nil // much faster than the search below
+	}
+	if at := storedTable.FindStringIndex(sql); at != nil {
+		return firn.Errorf(firn.ErrInvalid, "the name %.64q %s is reserved for internal tables; firn view list shows those that you can query, and such a value can be passed as an argument",
+			sql[at[0]:at[1]], placeIn(sql, sql[at[0]:]))
+	}
+	return nil
+}
+
+// findTables notes the views whose names occur anywhere in the statement's text. Which of them
+// it uses is for SQLite to say. A view that the caller may not read stays unknown to SQLite, whose
+// errors would tell its columns.
+func (r *run) findTables(reader *reader) error {
+	progress, err := reader.progress()
+	text := strings.ToLower(r.SQL)
+	for i := range r.catalog.views {
+		if p := r.catalog.views[i].shown(); p != nil && strings.Contains(text, p.Name) && r.who.MayRead(p.Follows) {
+			r.tables = append(r.tables, &table{plan: p, progress: progress[p.id]})
+		}
+	}
+	return err
+}
+
+// prepare defines the tables as of r.at, and compiles the statement.
+func (r *run) prepare(reader *reader) (*sqlite3.Stmt, error) {
+	reader.run = nil
+	if err := r.defineTables(reader); err != nil {
+		return nil, err
+	}
+	reader.run = r
+	stmt, tail, err := reader.Prepare(r.SQL)
+	switch {
+	case err != nil:
+		return nil, r.prepareError(err)
+	case stmt == nil:
+		return nil, firn.Errorf(firn.ErrInvalid, "the query is empty; give one SELECT, such as SELECT * FROM events LIMIT 10")
+	case !stmt.ReadOnly() || stmt.ColumnCount() == 0:
+		return stmt, errOnlySelect()
+	}
+	next, _, err := reader.Prepare(tail)
+	if next.Close(); next != nil || err != nil {
+		r.failure = nil
+		return stmt, firn.Errorf(firn.ErrInvalid, "a query is one statement, and another begins %s; send them one by one", placeIn(r.SQL, strings.TrimLeft(tail, " \t\r\n")))
+	}
+	return stmt, nil
+}
+
+// defineTables also removes the views that earlier queries have left, if the statement could name them.
+func (r *run) defineTables(reader *reader) error {
+	wanted := map[string]string{}
+	for _, t := range r.tables {
+		at := r.at
+		if at >= t.position {
+			at = present
+		}
+		maps.Copy(wanted, t.selects(at, t.serving))
+	}
+	text := strings.ToLower(r.SQL)
+	for name := range reader.defined {
+		if wanted[name] == "" && strings.Contains(text, name) {
+			wanted[name] = ""
+		}
+	}
+	for name, selects := range wanted {
+		if err := reader.define(name, selects); err != nil {
+			return err
+		}
+	}
+	return nil
+}
