@@ -155,7 +155,6 @@ func TestJoinOfEventsByPosition(t *testing.T) {
 	for i := range 5 {
 		n.append(fmt.Sprint("a-", i), slices.Repeat([]string{"T {}"}, 1000)...)
 	}
-	for _, c := range [][2]string{{"", "4999"}, {" AND b.type = 'None'", "0"}} {
-		n.want(`SELECT count(*) FROM events a CROSS JOIN events b ON b.position = a.position + 1`+c[0], "[["+c[1]+"]]")
-	}
+	n.want(`SELECT count(*) FROM events a CROSS JOIN events b ON b.position = CAST(a.position + 1 AS TEXT)`, `[[4999]]`)
+	n.want(`SELECT count(*) FROM events a CROSS JOIN events b ON b.position = a.position AND b.type = 'None'`, `[[0]]`)
 }

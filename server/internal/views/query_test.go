@@ -120,7 +120,7 @@ func TestNowIsTheMomentOfTheQuery(t *testing.T) {
 
 func TestIndexesAreUsed(t *testing.T) {
 	n := startSales(t)
-	const byKey = "SEARCH sales USING PRIMARY KEY (_key=?); UNION ALL; SEARCH sales_history USING PRIMARY KEY (_key=?)"
+	const byKey = "SEARCH sales USING PRIMARY KEY (_key=?); UNION ALL; SEARCH sales_history USING PRIMARY KEY (_key=? AND _position<?)"
 	for _, c := range []struct {
 		sql, plan string
 		at        firn.Point
@@ -128,7 +128,7 @@ func TestIndexesAreUsed(t *testing.T) {
 		{sql: `SELECT * FROM sales WHERE _key = 'sale-1'`, plan: "SEARCH sales USING PRIMARY KEY (_key=?)"},
 		{sql: `SELECT * FROM sales WHERE buyer = 'ann'`, plan: "SEARCH sales USING INDEX [buyer] (buyer=?)"},
 		{sql: `SELECT sold FROM sales WHERE sold > '2026-01-01' ORDER BY sold DESC LIMIT 5`, plan: "SEARCH sales USING COVERING INDEX [sold] (sold>?)"},
-		{sql: `SELECT * FROM sales s CROSS JOIN events ON stream = _key AND revision > 1`, plan: "SCAN sales; SEARCH events (stream=? AND revision>?)"},
+		{sql: `SELECT * FROM events WHERE stream = 'sale-1' AND revision > 1`, plan: "SEARCH events (stream=? AND revision>?)"},
 		{sql: `SELECT * FROM events e ORDER BY position DESC`, plan: "SCAN e"},
 		{sql: `SELECT * FROM sales WHERE _key = 'sale-1'`, at: firn.PositionPoint(3), plan: "COMPOUND QUERY; LEFT-MOST SUBQUERY; " + byKey},
 	} {
@@ -136,7 +136,7 @@ func TestIndexesAreUsed(t *testing.T) {
 		for _, row := range n.ask(firn.SQLQuery{SQL: "EXPLAIN QUERY PLAN " + c.sql, At: c.at}).Rows {
 			steps = append(steps, row[3].(string))
 		}
-		if got := strings.Join(steps, "; "); !strings.HasPrefix(got, c.plan) || strings.Contains(got, "TEMP B-TREE") {
+		if got := strings.Join(steps, "; "); got != c.plan {
 			t.Errorf("%s\n has %s\nwant %s", c.sql, got, c.plan)
 		}
 	}

@@ -2,12 +2,14 @@ package views
 
 import (
 	"math"
+	"strconv"
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
 )
+
 
 // selection is what the conditions of a statement say about the events that it wants.
 type selection struct {
@@ -33,14 +35,15 @@ func (s *span) narrow(how byte, n int64) {
 
 // add narrows the selection. It ignores a value of another type, which SQLite may convert.
 func (s *selection) add(column int, how byte, value sqlite3.Value) {
-	isText, isInteger := value.Type() == sqlite3.TEXT, value.Type() == sqlite3.INTEGER
+	isText := value.Type() == sqlite3.TEXT
+	n, isInteger := integerIn(value)
 	switch {
 	case value.Type() == sqlite3.NULL:
 		s.nothing = true
 	case column == positionColumn && isInteger:
-		s.positions.narrow(how, value.Int64())
+		s.positions.narrow(how, n)
 	case column == revisionColumn && isInteger:
-		s.revision.narrow(how, value.Int64())
+		s.revision.narrow(how, n)
 	case column == timeColumn && isText:
 		if t, ok := parseTime(value.Text()); ok {
 			s.micros.narrow(how, t.UnixMicro())
@@ -54,6 +57,21 @@ func (s *selection) add(column int, how byte, value sqlite3.Value) {
 	case column == typeColumn && isText:
 		s.query.Types = []string{value.Text()}
 	}
+}
+
+// integerIn returns the integer as which a value compares with a column of integers. Text counts
+// too, because the _key of a view is text even if it is a position.
+func integerIn(value sqlite3.Value) (int64, bool) {
+	switch value.Type() {
+	case sqlite3.INTEGER:
+		return value.Int64(), true
+	case sqlite3.FLOAT:
+		return value.Int64(), float64(value.Int64()) == value.Float()
+	case sqlite3.TEXT:
+		n, err := strconv.ParseInt(value.Text(), 10, 64)
+		return n, err == nil
+	}
+	return 0, false
 }
 
 func (s *selection) isEmpty() bool {
