@@ -152,9 +152,9 @@ func TestColumnsOfEvents(t *testing.T) {
 // If each look-up were a scan, this would meet the time limit.
 func TestJoinOfEventsByPosition(t *testing.T) {
 	n := start(t)
-	for i := range 5 {
+	for i := range 15 {
 		n.append(fmt.Sprint("a-", i), slices.Repeat([]string{"T {}"}, 1000)...)
 	}
-	n.want(`SELECT count(*) FROM events a CROSS JOIN events b ON b.position = CAST(a.position + 1 AS TEXT)`, `[[4999]]`)
-	n.want(`SELECT count(*) FROM events a CROSS JOIN events b ON b.position = a.position AND b.type = 'None'`, `[[0]]`)
+	n.want(`SELECT count(*) FROM generate_series(1, 1500) CROSS JOIN events ON position = CAST(value + 13000 AS TEXT)`, `[[1500]]`)
+	n.want(`SELECT count(*) FROM generate_series(1, 1500) CROSS JOIN events ON position = value AND type = 'None'`, `[[0]]`)
 }

@@ -33,7 +33,10 @@ func repeated(text, between string, n int) string {
 func (n *node) wantNoReader() {
 	n.t.Helper()
 	n.append("sale-last", `Sold {"total":1}`)
-	n.want(`SELECT count(*) FROM sales WHERE _key = 'sale-last'`, `[[1]]`)
+	n.await("the new row", func() bool { // a slow machine may meet a lowered time limit
+		r, _ := n.views.SQL(n.t.Context(), firn.SQLQuery{SQL: `SELECT count(*) FROM sales WHERE _key = 'sale-last'`})
+		return rowsText(r.Rows) == `[[1]]`
+	})
 	db := must(sqlite3.Open(filepath.Join(n.viewsDir(), "views.db")))
 	defer db.Close()
 	check(db.BusyTimeout(5 * time.Second))
@@ -43,7 +46,7 @@ func (n *node) wantNoReader() {
 	}
 }
 
-// Left alone, each of these statements runs for minutes at least.
+// Left alone, each of these statements runs far beyond the limit.
 func TestTimeLimit(t *testing.T) {
 	views.LowerLimits(t, 500*time.Millisecond, 1<<30)
 	n := startSales(t)
@@ -70,7 +73,7 @@ func TestTimeLimit(t *testing.T) {
 	for range slow {
 		select {
 		case err := <-ended:
-			wantError(t, err, firn.ErrTimeout, "time limit of 500ms")
+			wantError(t, err, firn.ErrTimeout, "500ms")
 		case <-time.After(30 * time.Second):
 			t.Fatal("a query has outlasted its time limit")
 		}

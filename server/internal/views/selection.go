@@ -10,7 +10,6 @@ import (
 	"github.com/firndb/firn"
 )
 
-
 // selection is what the conditions of a statement say about the events that it wants.
 type selection struct {
 	query               firn.Query
