@@ -13,7 +13,7 @@ import (
 const (
 	SQLBytesMax       = 64 << 10 // of the statement
 	SQLArgsMax        = 1000
-	SQLAnswerBytesMax = 12 << 20 // of the rows, as JSON
+	SQLAnswerBytesMax = 12 << 20 // of the rows as JSON; a number counts as 8 to 24 bytes
 	SQLTimeMax        = 10 * time.Second
 )
 

@@ -201,6 +201,3 @@ func (g Guard) RebuildView(ctx context.Context, id firn.ID, name string) (firn.D
 	}
 	return g.s.rebuildView(ctx, id, name, authorize)
 }
-
-// EventColumns returns the columns of the table events.
-func EventColumns() []firn.Column { return views.EventColumns() }

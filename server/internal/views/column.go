@@ -101,7 +101,7 @@ func (c *column) value(member any) (any, error) {
 		if f, ok := parseDecimal(text + string(number)); ok {
 			return f, nil
 		}
-		advice = fmt.Sprintf("a decimal has at most %d digits; round what a rule computes, or use real or text", decimalDigits)
+		advice = fmt.Sprintf("a decimal is a number of at most %d digits; round what a rule computes, or give the column another type", decimalDigits)
 	case firn.BooleanColumn:
 		if truth, ok := member.(bool); ok {
 			return firn.SQLValue(truth)

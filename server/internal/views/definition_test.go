@@ -103,4 +103,5 @@ func TestSuggestionsWork(t *testing.T) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	n.want("SELECT total, last_type_2, order_paid_at IS NULL FROM orders ORDER BY _key", `[[100.10,"OrderPaid",0],[5.00,"*",1]]`)
+	n.refuses("SELECT group FROM orders", firn.ErrInvalid, "column 8", `write "group"`)
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -75,12 +77,20 @@ func messageOf(err error) string {
 	return strings.TrimPrefix(strings.TrimPrefix(err.Error(), "sqlite3: "), "SQL logic error: ")
 }
 
+var (
+	nearWord            = regexp.MustCompile(`^near "(\w+)": syntax error`)
+	keywordsUsedAsNames = strings.Fields("check default from group index limit order references table to transaction update values when")
+)
+
 // describe returns SQLite's message, with the place that it is about.
 func describe(sql string, err error) string {
 	text := fmt.Sprintf("%.300s", messageOf(err))
 	var detail *sqlite3.Error
 	if errors.As(err, &detail) && detail.SQL() != "" {
-		return fmt.Sprintf("%s, %s", text, placeIn(sql, detail.SQL()))
+		text += ", " + placeIn(sql, detail.SQL())
+	}
+	if m := nearWord.FindStringSubmatch(text); m != nil && slices.Contains(keywordsUsedAsNames, strings.ToLower(m[1])) {
+		text += fmt.Sprintf("; if that is a name, write %q", m[1])
 	}
 	if text == "incomplete input" {
 		return "the statement ends too early, " + placeIn(sql, "")

@@ -60,14 +60,6 @@ var eventColumns = []eventColumn{
 	}),
 }
 
-// EventColumns returns the columns of the table events.
-func EventColumns() (all []firn.Column) {
-	for _, c := range eventColumns {
-		all = append(all, firn.Column{Name: c.name, Type: c.typ})
-	}
-	return all
-}
-
 func orNull(text string) any {
 	if text == "" {
 		return nil
