@@ -13,7 +13,7 @@ import (
 )
 
 func defined(class command.Class, name, text string) engine.Definition {
-	body, err := json.Marshal(source{text})
+	body, err := json.Marshal(source{Source: text})
 	if err != nil {
 		panic(err)
 	}
