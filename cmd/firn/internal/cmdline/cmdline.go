@@ -58,7 +58,7 @@ func Args(names ...string) cobra.PositionalArgs {
 // FlagError says which flag was probably meant. A group of commands is only
 // asked to parse flags of others where the word before them is no command.
 func FlagError(cmd *cobra.Command, err error, line []string) error {
-	if cmd.HasSubCommands() {
+	if cmd.HasSubCommands() && len(cmd.ValidArgs) == 0 {
 		if word := firstWord(cmd, line); word != "" {
 			return unknownCommand(cmd, word)
 		}
