@@ -79,7 +79,7 @@ func messageOf(err error) string {
 
 var (
 	nearWord            = regexp.MustCompile(`^near "(\w+)": syntax error`)
-	keywordsUsedAsNames = strings.Fields("check default from group index limit order references table to transaction update values when")
+	keywordsUsedAsNames = strings.Fields("check default group index limit order references table to transaction update values when")
 )
 
 // describe returns SQLite's message, with the place that it is about.
