@@ -169,7 +169,9 @@ func (s *session) printSource(source []byte) error {
 	if !s.terminalOut { // a file must define the same again
 		s.print.W.Reset(s.out)
 	}
-	s.print.W.Write(source)
+	if _, err := s.print.W.Write(source); err != nil {
+		return err
+	}
 	if !bytes.HasSuffix(source, []byte("\n")) {
 		s.print.W.WriteByte('\n')
 	}

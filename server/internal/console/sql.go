@@ -45,7 +45,7 @@ func showSQL(v *visit) (answer, error) {
 	s.Live = v.param("live") != "" && s.At == ""
 	if next := v.param("await"); next != "" {
 		// Whatever ends the wait, the query is asked again: limits on age change views without an event.
-		call[jsonapi.Head](v, http.MethodGet, link("/v1/head", params{"wait-for": next, "timeout": "10s"}), nil)
+		_, _ = call[jsonapi.Head](v, http.MethodGet, link("/v1/head", params{"wait-for": next, "timeout": "10s"}), nil)
 	}
 	var result *jsonapi.SQLResult
 	if s.Point, s.Problem = parsePoint(s.At, false); s.Problem != nil {

@@ -35,6 +35,7 @@ func machineOf(c *sqlite3.Conn) (*machine, error) {
 		m.env, m.memory = env, env.Buf[:cap(env.Buf)]
 		return noExtension{}
 	}
+	//lint:ignore SA1019 its successor needs Go 1.27
 	return m, sqlite3.ExtensionInit(c, load, func() (_, _, _, _ int64) { return 0, 0, 0, 0 })
 }
 
