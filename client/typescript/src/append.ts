@@ -1,0 +1,114 @@
+import { InvalidError } from "./errors.js";
+import { commandUuid, deriveId, nameId, newId } from "./ids.js";
+import { formatDue } from "./time.js";
+import type { Transport } from "./transport.js";
+import type {
+  Appended,
+  CallOptions,
+  Condition,
+  Expectation,
+  NewEvent,
+  ScheduleChange,
+  Write,
+} from "./types.js";
+import { decode, snakeCase, toBase64, type Wire } from "./wire.js";
+
+export interface AppendOptions extends CallOptions {
+  /** The ids of events and schedule changes derive from it, so that it can be sent again. */
+  commandId?: string;
+}
+
+/** The default stream of an append, and what is expected of it. */
+export interface Target {
+  stream?: string;
+  expect?: Expectation;
+}
+
+export async function append(
+  transport: Transport,
+  writes: readonly Write[],
+  { stream, expect, commandId, ...options }: AppendOptions & Target,
+): Promise<Appended> {
+  const command = commandId === undefined ? undefined : await commandUuid(commandId);
+  const byStream = new Map<unknown, Wire[]>();
+  const schedules: Wire[] = [];
+  const conditions: Wire[] = [];
+  for (const write of writes) {
+    if (isEvent(write)) {
+      const event = encodeEvent(write, stream);
+      const others = byStream.get(event.stream);
+      if (others) others.push(event);
+      else byStream.set(event.stream, [event]);
+    } else if (isScheduleChange(write)) {
+      const id = write.id ?? (command ? await nameId(command, actionAndKey(write)) : newId());
+      schedules.push({ ...encodeScheduleChange(write, stream), id });
+    } else {
+      conditions.push(encodeCondition(write));
+    }
+  }
+  if (expect !== undefined) {
+    const first = byStream.get(stream)?.[0];
+    if (first && first.expect === undefined) first.expect = expect;
+    else if (first?.expect !== expect) conditions.push({ stream, expect });
+  }
+
+  // Events are numbered in the order in which they are stored: stream by stream.
+  const events = [...byStream.values()].flat();
+  for (const [n, event] of events.entries()) {
+    if (command && event.id !== undefined) {
+      throw new InvalidError(
+        `the event ${event.id} has an id beside the command id; leave one out`,
+      );
+    }
+    event.id ??= command ? await deriveId(command, n) : newId();
+  }
+  const ids = [...events, ...schedules].map((write) => String(write.id));
+  const body = { events, conditions, schedules };
+  const answer = await transport.send<Wire>({ method: "POST", path: "append", body, ids }, options);
+  return decode({ schedules: [], ...answer });
+}
+
+function isEvent(write: Write): write is NewEvent {
+  return "type" in write;
+}
+
+function isScheduleChange(write: Write): write is ScheduleChange {
+  return "schedule" in write || "reschedule" in write || "cancel" in write;
+}
+
+/** The numbers are those of Go's `firn.ScheduleAction`. */
+function actionAndKey(change: ScheduleChange): string {
+  if ("schedule" in change) return `1\0${change.schedule}`;
+  return "reschedule" in change ? `2\0${change.reschedule}` : `3\0${change.cancel}`;
+}
+
+function encodeEvent(event: NewEvent, defaultStream: string | undefined): Wire {
+  const wire: Wire = { ...snakeCase(event), stream: event.stream ?? defaultStream };
+  if (wire.stream === undefined) {
+    throw new InvalidError(`the event ${JSON.stringify(event.type)} has no stream; give it one`);
+  }
+  if (event.data instanceof Uint8Array) wire.content_type ??= "application/octet-stream";
+  for (const member of ["data", "metadata"] as const) {
+    const value = event[member];
+    if (value instanceof Uint8Array) {
+      wire[`${member}_base64`] = toBase64(value);
+      wire[member] = undefined;
+    }
+  }
+  return wire;
+}
+
+function encodeCondition(condition: Condition): Wire {
+  if (!("failIfEventsMatch" in condition)) return snakeCase(condition);
+  return { ...condition, failIfEventsMatch: { items: condition.failIfEventsMatch } };
+}
+
+function encodeScheduleChange(change: ScheduleChange, defaultStream: string | undefined): Wire {
+  const wire = snakeCase(change);
+  if ("due" in change) wire.due = formatDue(change.due);
+  if ("schedule" in change) {
+    wire.events = change.events.map((event) => encodeEvent(event, defaultStream));
+    wire.conditions = change.conditions?.map(encodeCondition);
+  }
+  return wire;
+}

@@ -1,0 +1,231 @@
+import type { Expectation, Position, Revision } from "./types.js";
+
+/** `safe`: nothing was done. `same-ids`: it may have been done. `no`: it would fail again. */
+export type Retry = "safe" | "same-ids" | "no";
+
+/** The first event that matches a condition. */
+export interface FailedCondition {
+  /** Which query among the append's conditions, from 0. */
+  index: number;
+  head: Position;
+  position: Position;
+  stream: string;
+  revision: Revision;
+  type: string;
+  id: string;
+}
+
+export interface ErrorDetails {
+  kind?: string;
+  retry?: Retry;
+  status?: number;
+  stream?: string;
+  expected?: Expectation;
+  actual?: Revision | "none";
+  deleted?: boolean;
+  condition?: FailedCondition;
+  positions?: Position[];
+  ids?: string[];
+  cause?: unknown;
+}
+
+/** The base of all errors. A kind that this package does not know has this class itself. */
+export class FirnError extends Error {
+  static readonly kind: string = "internal";
+  static readonly retry: Retry = "no";
+
+  readonly kind: string;
+  readonly retry: Retry;
+  /** The HTTP status, if there was an answer. */
+  readonly status: number | undefined;
+  readonly stream: string | undefined;
+  readonly positions: Position[];
+  readonly ids: string[];
+
+  constructor(message: string, details: ErrorDetails = {}) {
+    super(message, details.cause === undefined ? undefined : { cause: details.cause });
+    this.name = new.target.name;
+    this.kind = details.kind ?? new.target.kind;
+    this.retry = details.retry ?? new.target.retry;
+    this.status = details.status;
+    this.stream = details.stream;
+    this.positions = details.positions ?? [];
+    this.ids = details.ids ?? [];
+  }
+}
+
+/** An expectation or a condition is not met. Nothing was done. */
+export class ConflictError extends FirnError {
+  static override readonly kind = "conflict";
+
+  readonly expected: Expectation | undefined;
+  readonly actual: Revision | "none" | undefined;
+  readonly deleted: boolean;
+  readonly condition: FailedCondition | undefined;
+
+  constructor(message: string, details: ErrorDetails = {}) {
+    super(message, details);
+    this.expected = details.expected;
+    this.actual = details.actual;
+    this.deleted = details.deleted ?? false;
+    this.condition = details.condition;
+  }
+}
+
+export class InternalError extends FirnError {
+  static override readonly kind = "internal";
+}
+
+export class InvalidError extends FirnError {
+  static override readonly kind = "invalid";
+}
+
+export class TooLargeError extends FirnError {
+  static override readonly kind = "too-large";
+}
+
+export class TombstonedError extends FirnError {
+  static override readonly kind = "tombstoned";
+}
+
+export class IdReusedError extends FirnError {
+  static override readonly kind = "id-reused";
+}
+
+export class PartialRepeatError extends FirnError {
+  static override readonly kind = "partial-repeat";
+}
+
+export class NotFoundError extends FirnError {
+  static override readonly kind = "not-found";
+}
+
+export class DeletedError extends FirnError {
+  static override readonly kind = "deleted";
+}
+
+export class UnavailableError extends FirnError {
+  static override readonly kind = "unavailable";
+  static override readonly retry = "safe";
+}
+
+export class NotLeaderError extends FirnError {
+  static override readonly kind = "not-leader";
+  static override readonly retry = "safe";
+}
+
+export class NoSpaceError extends FirnError {
+  static override readonly kind = "no-space";
+  static override readonly retry = "safe";
+}
+
+/** The change may have been made. Repeat it with `ids`, or with the same command id. */
+export class UnknownError extends FirnError {
+  static override readonly kind = "unknown";
+  static override readonly retry = "same-ids";
+}
+
+export class DamagedError extends FirnError {
+  static override readonly kind = "damaged";
+}
+
+export class UnauthenticatedError extends FirnError {
+  static override readonly kind = "unauthenticated";
+}
+
+export class ForbiddenError extends FirnError {
+  static override readonly kind = "forbidden";
+}
+
+export class OtherHistoryError extends FirnError {
+  static override readonly kind = "other-history";
+}
+
+export class UnsupportedError extends FirnError {
+  static override readonly kind = "unsupported";
+}
+
+export class BusyError extends FirnError {
+  static override readonly kind = "busy";
+  static override readonly retry = "safe";
+}
+
+export class BeforeStoreError extends FirnError {
+  static override readonly kind = "before-store";
+}
+
+export class AlreadyExistsError extends FirnError {
+  static override readonly kind = "already-exists";
+}
+
+export class TimeoutError extends FirnError {
+  static override readonly kind = "timeout";
+  static override readonly retry = "safe";
+}
+
+export class StaleError extends FirnError {
+  static override readonly kind = "stale";
+}
+
+export class ProgramError extends FirnError {
+  static override readonly kind = "program";
+}
+
+export class DeletedSinceError extends FirnError {
+  static override readonly kind = "deleted-since";
+}
+
+const classes: (typeof FirnError)[] = [
+  InternalError,
+  InvalidError,
+  TooLargeError,
+  ConflictError,
+  TombstonedError,
+  IdReusedError,
+  PartialRepeatError,
+  NotFoundError,
+  DeletedError,
+  UnavailableError,
+  NotLeaderError,
+  NoSpaceError,
+  UnknownError,
+  DamagedError,
+  UnauthenticatedError,
+  ForbiddenError,
+  OtherHistoryError,
+  UnsupportedError,
+  BusyError,
+  BeforeStoreError,
+  AlreadyExistsError,
+  TimeoutError,
+  StaleError,
+  ProgramError,
+  DeletedSinceError,
+];
+
+/** Returns the error of a problem document or a `failure` message. Other text is a proxy's. */
+export function errorOf(body: string, status?: number): FirnError {
+  let problem: (ErrorDetails & { detail?: string; message?: string }) | undefined;
+  try {
+    const parsed = JSON.parse(body);
+    problem = parsed.error ?? parsed;
+  } catch {
+    // Not JSON, so not from Firn.
+  }
+  if (typeof problem?.kind === "string") {
+    const { kind } = problem;
+    const Class = classes.find((c) => c.kind === kind) ?? FirnError;
+    return new Class(problem.detail ?? problem.message ?? kind, { ...problem, status });
+  }
+  const text = JSON.stringify(body.slice(0, 200));
+  const message = `HTTP ${status} is not from Firn's API: ${text}; check the address and any proxy`;
+  if (status === 401) return new UnauthenticatedError(message, { status });
+  if (status === 403) return new ForbiddenError(message, { status });
+  if (status === 413) return new TooLargeError(message, { status });
+  if (status === 429) return new BusyError(message, { status });
+  // A proxy may have passed the request on before it failed.
+  if (status === undefined || status === 408 || status >= 500) {
+    return new UnknownError(message, { status });
+  }
+  return new UnsupportedError(message, { status });
+}

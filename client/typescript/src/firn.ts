@@ -1,0 +1,206 @@
+import { type AppendOptions, append } from "./append.js";
+import { type DecideOptions, type Decider, type Decision, decide } from "./decide.js";
+import {
+  awaitView,
+  type Declared,
+  declare,
+  declareGroup,
+  type Group,
+  type Schema,
+  type Source,
+} from "./declare.js";
+import { type Followed, type FollowOptions, follow } from "./follow.js";
+import { stringifyJson } from "./json.js";
+import {
+  type Head,
+  head,
+  type ReadOptions,
+  read,
+  type State,
+  type StreamInfo,
+  type StreamsOptions,
+  streamInfo,
+  streams,
+} from "./read.js";
+import { type Schedule, type SchedulesOptions, schedules } from "./schedules.js";
+import { type Row, type Rows, type SqlArgs, type SqlOptions, sql, watch } from "./sql.js";
+import { formatDuration } from "./time.js";
+import { type FirnOptions, Transport } from "./transport.js";
+import type {
+  Appended,
+  AsOf,
+  CallOptions,
+  Duration,
+  EventShape,
+  Expectation,
+  Position,
+  Recorded,
+  Revision,
+  Write,
+} from "./types.js";
+import { asOfParams, decode } from "./wire.js";
+import { type Handler, Worker, type WorkOptions } from "./work.js";
+
+type Expecting = CallOptions & { expect?: Expectation };
+type Changed = Promise<{ position: Position }>;
+type Limits = ({ stream: string } | { category: string }) & {
+  maxAge?: Duration;
+  maxCount?: number;
+};
+
+/**
+ * A client of a cluster. `E` is the union of your events; it is not checked at run time.
+ * The client has nothing to close.
+ */
+export class Firn<E extends EventShape = EventShape> {
+  readonly #transport: Transport;
+
+  /** Without addresses it uses FIRN_URL, or else the three nodes of `firn up`. */
+  constructor(addresses?: string | readonly string[], options: FirnOptions = {}) {
+    this.#transport = new Transport(addresses, options);
+  }
+
+  /** Stores events, checks conditions and changes schedules: all of it, or nothing. */
+  append(writes: readonly Write<E>[], options?: AppendOptions): Promise<Appended>;
+  append(
+    stream: string,
+    writes: readonly Write<E>[],
+    options?: AppendOptions & Expecting,
+  ): Promise<Appended>;
+  append(
+    first: string | readonly Write<E>[],
+    second?: readonly Write<E>[] | AppendOptions,
+    options?: AppendOptions & Expecting,
+  ): Promise<Appended> {
+    return typeof first === "string"
+      ? append(this.#transport, second as Write[], { ...options, stream: first })
+      : append(this.#transport, first, { ...(second as AppendOptions) });
+  }
+
+  /**
+   * Loads a state, calls the decision and appends what it returns, again after a conflict.
+   * A command whose events are stored returns its first result without a decision.
+   */
+  decide<S>(
+    decider: Decider<S, E>,
+    options: DecideOptions,
+    decision: Decision<S, E>,
+  ): Promise<Appended> {
+    return decide(this.#transport, decider, options, decision);
+  }
+
+  /** Yields the selected events. All pages are read as of one position. */
+  read(options: ReadOptions = {}): AsyncGenerator<Recorded<E>, void> {
+    return read<E>(this.#transport, options);
+  }
+
+  /** Yields stored events and then new ones, until the signal is aborted or the loop is left. */
+  follow(options: FollowOptions = {}): AsyncGenerator<Followed<E>, void> {
+    return follow<E>(this.#transport, options);
+  }
+
+  /** Handles a group's events until the signal is aborted. A handler that throws is retried. */
+  async work(group: string, handler: Handler<E>, options: WorkOptions = {}): Promise<void> {
+    await new Worker(this.#transport, group, handler, options).run();
+  }
+
+  /** Returns the state that the node folds for a stream. */
+  async state<S = unknown>(
+    stream: string,
+    options: AsOf & { fold?: string } = {},
+  ): Promise<State<S>> {
+    const params = { stream, fold: options.fold, ...asOfParams(options) };
+    return decode(await this.#transport.send({ path: "state", params }, options));
+  }
+
+  /** Returns the last position, now or at a moment. */
+  async head(options: AsOf = {}): Promise<Head> {
+    return head(this.#transport, options);
+  }
+
+  stream(stream: string, options: AsOf = {}): Promise<StreamInfo> {
+    return streamInfo(this.#transport, stream, options);
+  }
+
+  streams(options: StreamsOptions = {}): AsyncGenerator<StreamInfo, void> {
+    return streams(this.#transport, options);
+  }
+
+  /** Answers one SELECT over views and events. */
+  sql<R = Row>(text: string, args: SqlArgs = [], options: SqlOptions = {}): Promise<Rows<R>> {
+    return sql<R>(this.#transport, text, args, options);
+  }
+
+  /** Yields the answer to a SELECT, and again whenever it changes. */
+  watch<R = Row>(
+    text: string,
+    args: SqlArgs = [],
+    options: Omit<SqlOptions, "at"> = {},
+  ): AsyncGenerator<Rows<R>, void> {
+    return watch<R>(this.#transport, text, args, options);
+  }
+
+  /** Hides a stream's events. The stream can begin again. */
+  delete(stream: string, { expect, ...options }: Expecting = {}): Changed {
+    return this.#transport.change({ path: "stream/delete", body: { stream, expect } }, options);
+  }
+
+  /** Retires a stream's name for good. */
+  tombstone(stream: string, { expect, ...options }: Expecting = {}): Changed {
+    return this.#transport.change({ path: "stream/tombstone", body: { stream, expect } }, options);
+  }
+
+  /** Hides the events before a revision. */
+  truncate(
+    stream: string,
+    { before, expect, ...options }: Expecting & { before: Revision },
+  ): Changed {
+    const body = { stream, before, expect };
+    return this.#transport.change({ path: "stream/truncate", body }, options);
+  }
+
+  /** Replaces the limits of a stream or a category. */
+  setLimits({ maxAge, maxCount, ...target }: Limits, options: CallOptions = {}): Changed {
+    const body = { ...target, max_age: formatDuration(maxAge), max_count: maxCount };
+    return this.#transport.change({ method: "PUT", path: "limits", body }, options);
+  }
+
+  /** Shows a schedule. To set, move or cancel one, use `append`. */
+  async schedule(key: string, options: CallOptions = {}): Promise<Schedule> {
+    return decode(await this.#transport.send({ path: "schedule", params: { key } }, options));
+  }
+
+  schedules(options: SchedulesOptions = {}): AsyncGenerator<Schedule, void> {
+    return schedules(this.#transport, options);
+  }
+
+  /** Creates a group, or updates the settings that are given. */
+  declareGroup(name: string, group: Group, options: CallOptions = {}): Promise<void> {
+    return declareGroup(this.#transport, name, group, options);
+  }
+
+  /** With `wait`, it returns when all reachable nodes answer from this version. */
+  async declareView(
+    name: string,
+    source: Source,
+    options: CallOptions & { wait?: boolean } = {},
+  ): Promise<Declared> {
+    const view = await declare(this.#transport, "view", name, source, options);
+    if (options.wait) await awaitView(this.#transport, view, options);
+    return view;
+  }
+
+  declareFold(name: string, source: Source, options: CallOptions = {}): Promise<Declared> {
+    return declare(this.#transport, "fold", name, source, options);
+  }
+
+  declareUpcaster(name: string, source: Source, options: CallOptions = {}): Promise<Declared> {
+    return declare(this.#transport, "upcaster", name, source, options);
+  }
+
+  /** Declares a JSON Schema, under the name that the command line would give it. */
+  async declareSchema(schema: Schema, options: CallOptions = {}): Promise<Declared> {
+    const name = [schema.category, schema.type, schema.version].filter(Boolean).join(".");
+    return declare(this.#transport, "schema", name, stringifyJson(schema), options);
+  }
+}

@@ -1,0 +1,80 @@
+import { InvalidError } from "./errors.js";
+import { refuseRevision } from "./read.js";
+import { formatPoint } from "./time.js";
+import type { Transport } from "./transport.js";
+import type { CallOptions, EventShape, Point, Position, Recorded, Selection } from "./types.js";
+import { decode, decodeEvent, selectionParams, type Wire } from "./wire.js";
+
+export interface FollowOptions extends Selection, CallOptions {
+  /** Continue after this checkpoint. It takes precedence over `from`. */
+  checkpoint?: string;
+  from?: Point;
+  pageSize?: number;
+}
+
+interface StreamChange {
+  stream: string;
+  change: "delete" | "tombstone" | "truncate" | "limits" | "metadata";
+  position: Position;
+  time: Date;
+}
+
+/** A checkpoint covers everything that was yielded before it, and is never inside an append. */
+export type Followed<E extends EventShape = EventShape> =
+  | { kind: "event"; event: Recorded<E> }
+  | ({ kind: "change" } & StreamChange)
+  | { kind: "checkpoint"; checkpoint: string; position: Position; caughtUp: boolean };
+
+interface FollowPage {
+  events: Wire[];
+  changes: Wire[];
+  next: string;
+  caught_up: boolean;
+  history: string;
+}
+
+const pollMs = 5000; // also bounds how long a hanging node goes unnoticed
+
+export async function* follow<E extends EventShape>(
+  transport: Transport,
+  options: FollowOptions,
+): AsyncGenerator<Followed<E>, void> {
+  const { signal, checkpoint, pageSize, timeout = Number.POSITIVE_INFINITY } = options;
+  refuseRevision(options.from, options.stream);
+  const params: Wire = {
+    ...selectionParams(options),
+    ...(checkpoint === undefined
+      ? { from: formatPoint(options.from, "lower") }
+      : after(checkpoint)),
+    limit: pageSize,
+  };
+  let caughtUp = false;
+  try {
+    for (;;) {
+      const call = { path: "follow", params, waitMs: caughtUp ? pollMs : 0 };
+      const page: FollowPage = await transport.send(call, { signal, timeout });
+      for (const event of page.events) {
+        yield { kind: "event", event: decodeEvent<E>(event) };
+        if (signal?.aborted) return;
+      }
+      for (const change of page.changes) yield { kind: "change", ...decode<StreamChange>(change) };
+      if (page.next !== params.from || page.caught_up !== caughtUp) {
+        caughtUp = page.caught_up;
+        const position = Number(page.next.slice(1)) - 1;
+        yield { kind: "checkpoint", checkpoint: `${position}-${page.history}`, position, caughtUp };
+      }
+      Object.assign(params, { from: page.next, history: page.history });
+    }
+  } catch (error) {
+    if (!signal?.aborted) throw error;
+  }
+}
+
+/** A checkpoint is written like the id of a server-sent event: POSITION-HISTORY. */
+function after(checkpoint: string): Wire {
+  const [, position, history] = /^(\d+)-([0-9a-f-]{36})$/.exec(checkpoint) ?? [];
+  if (history === undefined) {
+    throw new InvalidError(`the checkpoint ${JSON.stringify(checkpoint)}; give one from follow`);
+  }
+  return { from: `@${Number(position) + 1}`, history };
+}

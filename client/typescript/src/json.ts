@@ -1,0 +1,76 @@
+// JSON whose numbers keep their digits. Node.js 20 gives neither a reviver the source text nor a
+// replacer raw output, so such numbers pass through JSON as strings with a random prefix.
+
+import { InvalidError } from "./errors.js";
+import { newId } from "./ids.js";
+import { formatTime } from "./time.js";
+
+export type Json =
+  null | boolean | string | number | bigint | Decimal | Json[] | { [key: string]: Json };
+
+/** A number with exactly these digits, like `100.10`. Compute with a library for decimals. */
+export class Decimal {
+  readonly digits: string;
+
+  constructor(value: string | number | bigint | Decimal) {
+    this.digits = String(value);
+    if (!/^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/.test(this.digits)) {
+      throw new InvalidError(`${JSON.stringify(this.digits)} is no number; write it like 100.10`);
+    }
+  }
+
+  toString(): string {
+    return this.digits;
+  }
+
+  toJSON(): string {
+    return this.digits;
+  }
+
+  /** The nearest `number`. */
+  valueOf(): number {
+    return Number(this.digits);
+  }
+}
+
+const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+const integer = /^-?[1-9]\d*$/;
+
+/** Like `JSON.parse`, but a number that would change becomes a `bigint` or a `Decimal`. */
+export function parseJson(text: string): Json {
+  let prefix = "";
+  const quoted = text.replace(stringOrNumber, (token) => {
+    if (token.startsWith('"') || fitsNumber(token)) return token;
+    prefix ||= newId();
+    return `"${prefix}${token}"`;
+  });
+  if (!prefix) return JSON.parse(text);
+  return JSON.parse(quoted, (_key, value) => {
+    if (typeof value !== "string" || !value.startsWith(prefix)) return value;
+    const digits = value.slice(prefix.length);
+    return integer.test(digits) ? BigInt(digits) : new Decimal(digits);
+  });
+}
+
+function fitsNumber(digits: string): boolean {
+  const value = Number(digits);
+  return integer.test(digits) ? Number.isSafeInteger(value) : String(value) === digits;
+}
+
+/** Like `JSON.stringify`, with `bigint` and `Decimal`. It refuses what JSON would lose. */
+export function stringifyJson(value: unknown): string {
+  const prefix = newId();
+  const text = JSON.stringify(value, function (this: Record<string, unknown>, key, converted) {
+    const item = this[key];
+    if (typeof item === "bigint" || item instanceof Decimal) return `${prefix}${item}`;
+    if (item instanceof Date) return formatTime(item);
+    const notFinite = typeof converted === "number" && !Number.isFinite(converted);
+    if (notFinite || converted instanceof Map || converted instanceof Set) {
+      throw new InvalidError(
+        `${JSON.stringify(key)} is ${item}, which JSON cannot hold; give a finite number, an array or a plain object`,
+      );
+    }
+    return converted;
+  });
+  return text.replace(new RegExp(`"${prefix}([^"]+)"`, "g"), "$1");
+}

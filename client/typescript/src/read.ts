@@ -1,0 +1,157 @@
+import { InvalidError } from "./errors.js";
+import { formatPoint } from "./time.js";
+import type { Transport } from "./transport.js";
+import type { AsOf, EventShape, Point, Position, Query, Revision, Selection } from "./types.js";
+import { asOfParams, decode, decodeEvent, queryParam, selectionParams, type Wire } from "./wire.js";
+
+export interface ReadOptions extends Selection, AsOf {
+  id?: string;
+  correlation?: string;
+  causation?: string;
+  from?: Point;
+  backwards?: boolean;
+  /** At most so many events in all. */
+  limit?: number;
+  /** Events in one request. The default is 1,000. */
+  pageSize?: number;
+}
+
+export interface StreamsOptions extends AsOf {
+  prefix?: string;
+  category?: string;
+  tags?: readonly string[];
+  query?: Query;
+  system?: boolean;
+  pageSize?: number;
+}
+
+export interface StreamInfo {
+  stream: string;
+  category: string;
+  life: "live" | "deleted" | "tombstoned";
+  /** The last one, visible or not. */
+  revision: Revision;
+  firstRevision: Revision;
+  /** How many are visible. */
+  events: number;
+  firstTime?: Date;
+  lastTime?: Date;
+  maxAge?: string;
+  maxCount?: number;
+  metadata?: unknown;
+}
+
+export interface State<S> {
+  stream: string;
+  fold: string;
+  state: S;
+  revision?: Revision;
+  position?: Position;
+  time?: Date;
+  asOf: Position;
+  /** Later events could still fall into the moment that was asked about. */
+  open: boolean;
+  /** The stream's first events are hidden, and are not in the state. */
+  partial: boolean;
+}
+
+export interface Head {
+  position: Position;
+  open: boolean;
+  history: string;
+}
+
+interface Page {
+  next: string;
+  more: boolean;
+}
+
+export interface EventPage extends Page {
+  events: Wire[];
+  history: string;
+  after?: Position;
+}
+
+export function head(transport: Transport, options: AsOf): Promise<Head> {
+  refuseRevision(options.at, undefined);
+  return transport.send({ path: "head", params: asOfParams(options) }, options);
+}
+
+/** Outside a stream the API would take a bare number as a position. */
+export function refuseRevision(point: Point | undefined, stream: string | undefined): void {
+  if (stream === undefined && /^\d+$/.test(formatPoint(point, "lower") ?? "")) {
+    throw new InvalidError(`${JSON.stringify(point)} needs a stream; give { position } or a Date`);
+  }
+}
+
+/** Returns the parameters that keep all pages at one position, on whichever node. */
+async function pin(transport: Transport, options: AsOf): Promise<Wire> {
+  const { at } = options;
+  if (typeof at === "object" && !(at instanceof Date)) return {};
+  const { position } = await head(transport, options);
+  return { at: `@${position}`, "wait-for": position, local: undefined };
+}
+
+export async function* eventPages(transport: Transport, options: ReadOptions) {
+  const { id, correlation, causation, backwards, pageSize = 1000 } = options;
+  refuseRevision(options.at, options.stream);
+  refuseRevision(options.from, options.stream);
+  const from = formatPoint(options.from, backwards ? "upper" : "lower");
+  const params: Wire = {
+    ...selectionParams(options),
+    ...asOfParams(options),
+    ...{ id, correlation, causation, backwards, from },
+  };
+  let left = options.limit ?? Number.POSITIVE_INFINITY;
+  if (!(left >= 0 && pageSize >= 1)) {
+    throw new InvalidError(`limit is ${left} and pageSize ${pageSize}; give positive numbers`);
+  }
+  for (let pinned = false; left > 0; ) {
+    params.limit = Math.min(left, pageSize);
+    const page = await transport.send<EventPage>({ path: "events", params }, options);
+    // Most reads fit one page and need one request. The others start again at a fixed position.
+    if (!pinned && page.more && page.events.length < left) {
+      Object.assign(params, await pin(transport, options));
+      pinned = true;
+      continue;
+    }
+    yield page;
+    if (!page.more) return;
+    left -= page.events.length;
+    Object.assign(params, { from: page.next, history: page.history });
+  }
+}
+
+export async function* read<E extends EventShape>(transport: Transport, options: ReadOptions) {
+  for await (const page of eventPages(transport, options)) {
+    for (const event of page.events) {
+      options.signal?.throwIfAborted();
+      yield decodeEvent<E>(event);
+    }
+  }
+}
+
+export async function* streams(transport: Transport, options: StreamsOptions) {
+  const { prefix, category, tags, query, system, pageSize } = options;
+  refuseRevision(options.at, undefined);
+  const params: Wire = {
+    ...asOfParams(options),
+    ...{ prefix, category, system, tag: tags, query: queryParam(query), limit: pageSize },
+  };
+  for (let pinned = false; ; ) {
+    const page = await transport.send<Page & Wire>({ path: "streams", params }, options);
+    if (!pinned && page.more) {
+      Object.assign(params, await pin(transport, options));
+      pinned = true;
+      continue;
+    }
+    yield* decode<StreamInfo[]>(page.streams);
+    if (!page.more) return;
+    params.after = page.next;
+  }
+}
+
+export async function streamInfo(transport: Transport, stream: string, options: AsOf) {
+  const params = { stream, ...asOfParams(options) };
+  return decode<StreamInfo>(await transport.send({ path: "stream", params }, options));
+}

@@ -1,0 +1,144 @@
+import { errorOf, InvalidError } from "./errors.js";
+import { Decimal, parseJson, stringifyJson } from "./json.js";
+import { refuseRevision } from "./read.js";
+import { backOff, formatPoint, parseTime } from "./time.js";
+import type { Call, Transport } from "./transport.js";
+import type { AsOf, Position } from "./types.js";
+import { fromBase64, positionOf } from "./wire.js";
+
+/** Values for `?`, or for `:name`. */
+export type SqlArgs = readonly unknown[] | Record<string, unknown>;
+export type Row = Record<string, unknown>;
+
+export interface SqlOptions extends AsOf {
+  /** Refuse to answer from a view with failed rows. */
+  strict?: boolean;
+}
+
+interface About {
+  columns: string[];
+  types: (string | null)[];
+  /** At which all tables were read. */
+  position: Position;
+  /** `failed` counts the rows that are missing from a view. */
+  views: Record<string, { version: number; failed: number }>;
+}
+
+/** An array of rows that also describes the answer. */
+export type Rows<R = Row> = R[] & About;
+
+type Answer = About & { rows: unknown[][] };
+
+const queryPatienceMs = 11_000; // a query may run for 10 s
+const silenceMaxMs = 35_000; // a node sends a comment every 15 s
+
+function request(path: string, sql: string, args: SqlArgs, options: SqlOptions): Call {
+  const { at, local, strict, waitFor } = options;
+  refuseRevision(at, undefined);
+  const wait_for = positionOf(waitFor);
+  const body = { sql, args, local, strict, at: formatPoint(at, "upper"), wait_for };
+  return { method: "POST", path, body, patienceMs: queryPatienceMs };
+}
+
+export async function sql<R>(
+  transport: Transport,
+  text: string,
+  args: SqlArgs,
+  options: SqlOptions,
+) {
+  return rowsOf<R>(await transport.send(request("sql", text, args, options), options));
+}
+
+export async function* watch<R>(
+  transport: Transport,
+  text: string,
+  args: SqlArgs,
+  options: SqlOptions,
+): AsyncGenerator<Rows<R>, void> {
+  const { signal, timeout = Number.POSITIVE_INFINITY } = options;
+  let { waitFor, local } = options;
+  let previous: string | undefined;
+  try {
+    for (;;) {
+      const call = {
+        ...request("sql/watch", text, args, { ...options, waitFor, local }),
+        streaming: true,
+      };
+      const response = await transport.send<Response>(call, { signal, timeout });
+      for await (const { event, data } of messages(response, signal)) {
+        if (event === "failure") {
+          const error = errorOf(data);
+          if (error.retry === "no") throw error;
+          break;
+        }
+        // The next node must not answer from an earlier position, and may repeat this answer.
+        const answer = parseJson(data) as unknown as Answer;
+        if (waitFor || local) [waitFor, local] = [answer, undefined];
+        const current = stringifyJson(answer.rows);
+        if (current !== previous) yield rowsOf<R>(answer);
+        previous = current;
+      }
+      await backOff(5, signal);
+    }
+  } catch (error) {
+    if (!signal?.aborted) throw error;
+  }
+}
+
+/** Yields server-sent events until the connection ends, breaks or falls silent. */
+async function* messages(response: Response, signal: AbortSignal | undefined) {
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
+  if (!reader) return;
+  const close = () => void reader.cancel().catch(() => {});
+  signal?.addEventListener("abort", close);
+  try {
+    for (let rest = ""; !signal?.aborted; ) {
+      const timer = setTimeout(close, silenceMaxMs);
+      const chunk = await reader.read().catch(() => undefined);
+      clearTimeout(timer);
+      if (chunk?.value === undefined) return;
+      const blocks = (rest + chunk.value).split("\n\n");
+      rest = blocks.pop() ?? "";
+      for (const block of blocks) {
+        const lines = block.split("\n");
+        const field = (name: string) => lines.find((l) => l.startsWith(name))?.slice(name.length);
+        const data = field("data: ");
+        if (data !== undefined) yield { event: field("event: "), data };
+      }
+    }
+  } finally {
+    signal?.removeEventListener("abort", close);
+    close();
+  }
+}
+
+function rowsOf<R>({ rows, columns, types, position, views }: Answer): Rows<R> {
+  const twice = columns.find((name, i) => columns.indexOf(name) !== i);
+  if (twice !== undefined) {
+    throw new InvalidError(`two columns are named ${JSON.stringify(twice)}; rename one with AS`);
+  }
+  const objects = rows.map((row) =>
+    Object.fromEntries(columns.map((name, i) => [name, convert(row[i], types[i])])),
+  );
+  // Not enumerable, so that the rows print and compare as a plain array.
+  for (const [name, value] of Object.entries({ columns, types, position, views })) {
+    Object.defineProperty(objects, name, { value });
+  }
+  return objects as Rows<R>;
+}
+
+function convert(value: unknown, type: string | null | undefined): unknown {
+  if (value === null) return null;
+  switch (type) {
+    case "decimal":
+      return new Decimal(String(value));
+    case "real":
+      return Number(value);
+    case "time":
+      return parseTime(String(value));
+    case "blob":
+      return fromBase64(String(value));
+    default:
+      return value;
+  }
+}

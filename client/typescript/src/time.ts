@@ -1,0 +1,61 @@
+import { InvalidError } from "./errors.js";
+import type { Duration, Point } from "./types.js";
+
+// Firn's times have microseconds, and a Date has not. This keeps the text of each Date read.
+const exact = new WeakMap<Date, string>();
+
+export function parseTime(text: string): Date {
+  const date = new Date(text);
+  exact.set(date, text);
+  return date;
+}
+
+/** `micros` fills the last three digits of a Date that does not come from Firn. */
+export function formatTime(date: Date, micros = ""): string {
+  if (Number.isNaN(date.getTime())) throw new InvalidError("an Invalid Date; give a real moment");
+  const text = exact.get(date);
+  if (text !== undefined && Date.parse(text) === date.getTime()) return text;
+  return date.toISOString().replace("Z", `${micros}Z`);
+}
+
+/** As an upper bound a Date means its whole millisecond, so a copy of an event's time has it. */
+export function formatPoint(point: Point | undefined, bound: "lower" | "upper") {
+  if (point === undefined || point === "start" || point === "end") return point;
+  if (point instanceof Date) {
+    // The end of the current millisecond is in the future, which a node refuses.
+    return formatTime(point, bound === "upper" && point.getTime() < Date.now() ? "999" : "");
+  }
+  if (typeof point === "object" && point !== null) {
+    if ("position" in point) return point.position === 0 ? "start" : `@${point.position}`;
+    if ("revision" in point) return String(point.revision);
+  }
+  throw new InvalidError(
+    `the point in time ${JSON.stringify(point)}; give { position }, { revision }, a Date, "start" or "end"`,
+  );
+}
+
+export function formatDuration(duration: Duration | undefined): string | undefined {
+  return typeof duration === "number" ? `${Math.ceil(duration)}ms` : duration;
+}
+
+export function formatDue(due: Date | Duration | undefined): string | undefined {
+  return due instanceof Date ? formatTime(due) : formatDuration(due);
+}
+
+/** Resolves after the time, or as soon as the signal is aborted. */
+export function pause(ms: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = () => {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", end);
+      resolve();
+    };
+    const timer = setTimeout(end, signal?.aborted ? 0 : ms);
+    signal?.addEventListener("abort", end);
+  });
+}
+
+/** A random pause that grows with the tries, so that callers who have failed do not meet again. */
+export function backOff(tries: number, signal?: AbortSignal): Promise<void> {
+  return pause(Math.random() * Math.min(10 * 2 ** tries, 1000), signal);
+}

@@ -1,0 +1,200 @@
+import {
+  errorOf,
+  FirnError,
+  InvalidError,
+  UnauthenticatedError,
+  UnavailableError,
+  UnknownError,
+} from "./errors.js";
+import { newId } from "./ids.js";
+import { parseJson, stringifyJson } from "./json.js";
+import { type Cluster, Nodes } from "./nodes.js";
+import { backOff } from "./time.js";
+import type { CallOptions } from "./types.js";
+import type { Wire } from "./wire.js";
+
+export interface FirnOptions {
+  token?: string;
+  /** Your own `fetch`, such as one with a client certificate. */
+  fetch?: (url: string, init: RequestInit) => Promise<Response>;
+  /** Milliseconds for a request with all its retries. The default is 30,000. */
+  timeout?: number;
+  /** Is told of each failed attempt that will be repeated. */
+  onRetry?: (error: FirnError, address: string) => void;
+}
+
+export interface Call {
+  method?: string;
+  path: string;
+  params?: Wire;
+  body?: unknown;
+  /** Set for a change: the ids with which it can be repeated. */
+  ids?: string[];
+  idempotencyKey?: string;
+  /** How long the node may hold the request if it has nothing to answer yet. */
+  waitMs?: number;
+  /** How long the first attempt may take. Each that runs out of time doubles it. */
+  patienceMs?: number;
+  /** Resolve with the Response as soon as it begins. */
+  streaming?: boolean;
+}
+
+const patienceDefaultMs = 2000;
+const patienceMaxMs = 60_000;
+const graceMs = 500; // for the node's own answer that its time is over
+const neverSent = new Set(["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"]);
+
+/** Sends requests, and repeats them on other nodes while that is safe and there is time. */
+export class Transport {
+  readonly nodes: Nodes;
+  readonly timeout: number;
+  readonly #options: FirnOptions;
+
+  constructor(addresses: string | readonly string[] | undefined, options: FirnOptions) {
+    if (options.token && !/^[!-~]+$/.test(options.token)) {
+      throw new InvalidError("the token has blanks, a line break or non-ASCII text; trim it");
+    }
+    this.#options = options;
+    this.timeout = options.timeout ?? 30_000;
+    this.nodes = new Nodes(addresses, (address, withToken) => this.#probe(address, withToken));
+  }
+
+  /** Sends a change that has no ids of its own. */
+  change<T>(call: Call, options: CallOptions): Promise<T> {
+    return this.send({ method: "POST", ids: [], idempotencyKey: newId(), ...call }, options);
+  }
+
+  async send<T>(call: Call, { signal, timeout = this.timeout }: CallOptions): Promise<T> {
+    if (!(timeout > 0)) throw new InvalidError(`the timeout is ${timeout}; give milliseconds`);
+    signal?.throwIfAborted();
+    const body = call.body === undefined ? undefined : stringifyJson(call.body);
+    const deadline = performance.now() + timeout + (call.waitMs ?? 0);
+    const failures = new Map<string, string>();
+    let patience = call.patienceMs ?? patienceDefaultMs;
+    let mayBeDone = false;
+    const unknown = (cause: unknown) =>
+      new UnknownError(`the change may have been made; repeat it with the same ids (${cause})`, {
+        ids: call.ids,
+        cause,
+      });
+
+    for (let tries = 1; ; tries++) {
+      const address = this.nodes.current;
+      const began = performance.now();
+      const limit = Math.max(Math.min(patience, deadline - began), 50);
+      let error: FirnError;
+      try {
+        const answer = await this.attempt<T>(address, call, limit, signal, body);
+        this.nodes.answered(address);
+        return answer;
+      } catch (thrown) {
+        if (!(thrown instanceof FirnError)) throw thrown;
+        error = thrown;
+      }
+      if (error.retry === "no") {
+        if (error.status !== undefined) this.nodes.answered(address);
+        // These refusals come before the node looks for an earlier attempt.
+        const saysNothing = ["unauthenticated", "forbidden", "unsupported", "internal"];
+        throw mayBeDone && saysNothing.includes(error.kind) ? unknown(error) : error;
+      }
+      mayBeDone ||= call.ids !== undefined && error.retry === "same-ids";
+      failures.set(address, `${address}: ${error.message}`);
+      if (performance.now() - began >= limit) patience = Math.min(2 * patience, patienceMaxMs);
+      if (!signal?.aborted) {
+        await this.nodes.failed(address);
+        await backOff(tries, signal);
+      }
+      if (signal?.aborted) throw mayBeDone ? unknown(signal.reason) : signal.reason;
+      if (performance.now() >= deadline) {
+        if (error.status === undefined || error.retry !== "safe") {
+          const message = `no node answered in ${timeout} ms: ${[...failures.values()].join("; ")}`;
+          error = new UnavailableError(message, { cause: error });
+        }
+        throw mayBeDone ? unknown(error) : error;
+      }
+      this.#options.onRetry?.(error, address);
+    }
+  }
+
+  /** Asks one node once. */
+  async attempt<T>(
+    address: string,
+    call: Call,
+    limit: number,
+    signal?: AbortSignal,
+    body?: string,
+  ) {
+    const wait = call.waitMs === undefined ? undefined : `${call.waitMs}ms`;
+    const query = queryString({ ...call.params, wait, timeout: `${Math.ceil(limit)}ms` });
+    const headers = this.#headers(this.#options.token);
+    if (body !== undefined) headers["Content-Type"] = "application/json";
+    if (call.idempotencyKey) headers["Idempotency-Key"] = call.idempotencyKey;
+
+    // AbortSignal.any would leak on Node.js 20 while the caller's signal lives.
+    const attempt = new AbortController();
+    const abort = () => attempt.abort(new Error("no answer in time"));
+    const timer = setTimeout(abort, limit + (call.waitMs ?? 0) + graceMs);
+    signal?.addEventListener("abort", abort);
+    let response: Response;
+    let text: string;
+    try {
+      const init = { method: call.method, headers, body, signal: attempt.signal };
+      response = await this.#fetch(`${address}/v1/${call.path}?${query}`, init);
+      if (response.ok && call.streaming) return response as T;
+      text = await response.text();
+    } catch (thrown) {
+      throw networkError(thrown);
+    } finally {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", abort);
+    }
+    if (!response.ok) throw errorOf(text, response.status);
+    try {
+      return parseJson(text) as T;
+    } catch {
+      throw errorOf(text, response.status);
+    }
+  }
+
+  async #probe(address: string, withToken: boolean): Promise<Cluster | number> {
+    try {
+      // A page of another origin is admitted only with a token, and an open store takes any.
+      const headers = this.#headers(this.#options.token && (withToken ? this.#options.token : "x"));
+      const signal = AbortSignal.timeout(patienceDefaultMs);
+      const response = await this.#fetch(`${address}/v1/cluster?timeout=1s`, { headers, signal });
+      const cluster = (await response.json()) as Cluster;
+      return response.ok && Array.isArray(cluster.nodes) ? cluster : response.status;
+    } catch {
+      return 0;
+    }
+  }
+
+  #headers(token: string | undefined): Record<string, string> {
+    return token ? { Authorization: `Bearer ${token}` } : {};
+  }
+
+  #fetch(url: string, init: RequestInit): Promise<Response> {
+    return (this.#options.fetch ?? fetch)(url, { ...init, redirect: "manual" });
+  }
+}
+
+function queryString(params: Wire): string {
+  const query = new URLSearchParams();
+  for (const [name, values] of Object.entries(params)) {
+    for (const value of [values].flat()) {
+      if (value !== undefined && value !== false) query.append(name, String(value));
+    }
+  }
+  return query.toString();
+}
+
+/** Only Node.js says why `fetch` failed. In a browser any request may have arrived. */
+function networkError(thrown: unknown): FirnError {
+  const cause = thrown instanceof Error && thrown.cause instanceof Error ? thrown.cause : thrown;
+  const code = cause instanceof Error && "code" in cause ? String(cause.code) : "";
+  const message = (cause instanceof Error && cause.message) || code || String(cause);
+  if (/CERT|UNABLE_TO_VERIFY/.test(code)) {
+    return new UnauthenticatedError(`${message}; check the authority and the hosts`, { cause });
+  }
+  return new (neverSent.has(code) ? UnavailableError : UnknownError)(message, { cause });
+}

@@ -1,0 +1,157 @@
+/** A place in the whole store, from 1. The compiler refuses a revision in its place. */
+export type Position = number & { readonly __unit?: "position" };
+/** A place in one stream, from 0. The compiler refuses a position in its place. */
+export type Revision = number & { readonly __unit?: "revision" };
+export type Expectation = Revision | "none" | "exists" | "any";
+
+/** An inclusive point in time. An event or an append's result means its position. */
+export type Point = { position: Position } | { revision: Revision } | Date | "start" | "end";
+/** Milliseconds, or text like `"30s"` and `"14d"`. */
+export type Duration = number | string;
+
+/** What the members of your union of events have in common. */
+export interface EventShape {
+  type: string;
+  /** Any JSON, or a `Uint8Array`. */
+  data?: unknown;
+}
+
+/** A stored event. */
+export type Recorded<E extends EventShape = EventShape> = E & {
+  stream: string;
+  revision: Revision;
+  position: Position;
+  id: string;
+  schema: number;
+  time: Date;
+  tags: string[];
+  metadata: unknown;
+  contentType?: string;
+  correlationId?: string;
+  causationId?: string;
+  occurred?: Date;
+  actor?: string;
+  /** The type under which it is stored, if an upcaster has renamed it. */
+  storedType?: string;
+  /** Why it could not be upcast. It is then as stored. */
+  fault?: { kind?: string; message?: string };
+};
+
+export type NewEvent<E extends EventShape = EventShape> = E & {
+  /** The default is the stream that `append` or `decide` was given. */
+  stream?: string;
+  tags?: readonly string[];
+  /** About its stream before the append. */
+  expect?: Expectation;
+  /** Fail if its stream has an event of one of these types. */
+  unlessHas?: readonly string[];
+  id?: string;
+  schema?: number;
+  metadata?: unknown;
+  contentType?: string;
+  correlationId?: string;
+  causationId?: string;
+  occurred?: Date;
+};
+
+/** An event matches a query if it has one of the types and all of the tags of any item. */
+export type Query = readonly { types?: readonly string[]; tags?: readonly string[]; all?: true }[];
+
+/** The streams that a query looks at: at most one of these. The default is all streams. */
+export interface Scope {
+  stream?: string;
+  category?: string;
+  prefix?: string;
+}
+
+export type Condition = { type?: never } & (
+  | { stream: string; expect: Expectation }
+  | { stream: string; unlessHas: readonly string[] }
+  | (Scope & { failIfEventsMatch: Query; after?: Position; history?: string })
+);
+
+/** Sets, moves or cancels the schedule with a key. */
+export type ScheduleChange<E extends EventShape = EventShape> = {
+  id?: string;
+  /** Fail with a conflict unless the key has a pending schedule. */
+  requirePending?: boolean;
+  correlationId?: string;
+  causationId?: string;
+} & (
+  | {
+      schedule: string;
+      due: Date | Duration;
+      events: readonly NewEvent<E>[];
+      conditions?: readonly Condition[];
+    }
+  | { reschedule: string; due: Date | Duration }
+  | { cancel: string }
+);
+
+/** One part of an atomic append. */
+export type Write<E extends EventShape = EventShape> = NewEvent<E> | ScheduleChange<E> | Condition;
+
+export type ScheduleState = "none" | "pending" | "fired" | "cancelled" | "skipped" | "failed";
+
+export interface ScheduleResult {
+  key: string;
+  state: ScheduleState;
+  due?: Date;
+  position?: Position;
+  id?: string;
+  overdue: boolean;
+  repeated: boolean;
+}
+
+export interface Written {
+  stream: string;
+  firstRevision: Revision;
+  lastRevision: Revision;
+  firstPosition: Position;
+  lastPosition: Position;
+  ids: string[];
+}
+
+export interface Appended {
+  /** One for each stream that was written. */
+  writes: Written[];
+  /** Of the last event. If nothing was appended, a position at which that was decided. */
+  position: Position;
+  time?: Date;
+  /** An earlier attempt stored the events, and this is its result. */
+  repeated: boolean;
+  /** Some events of that attempt can no longer be read. */
+  hidden?: boolean;
+  schedules: ScheduleResult[];
+}
+
+export interface CallOptions {
+  signal?: AbortSignal;
+  /** Milliseconds for a request with all its retries. The default is the client's. */
+  timeout?: number;
+}
+
+/** Reads are linearizable unless you give one of these. */
+export interface Consistency extends CallOptions {
+  /** Let a node answer once it has this position, such as the result of an append. */
+  waitFor?: { position: Position };
+  /** Let a node answer with what it has, which may lag. */
+  local?: boolean;
+}
+
+export interface AsOf extends Consistency {
+  at?: Point;
+}
+
+/** Which events to read or follow. The default is all. */
+export interface Selection extends Scope {
+  types?: readonly string[];
+  typePrefixes?: readonly string[];
+  /** Only events with all of these. */
+  tags?: readonly string[];
+  query?: Query;
+  /** As stored, not upcast. */
+  raw?: boolean;
+  /** Also the streams whose names begin with `$`. */
+  system?: boolean;
+}

@@ -1,0 +1,89 @@
+// The API writes snake_case and text; this package has camelCase, Dates and bytes.
+
+import { InvalidError } from "./errors.js";
+import { formatPoint, parseTime } from "./time.js";
+import type { AsOf, EventShape, Query, Recorded, Selection } from "./types.js";
+
+export type Wire = Record<string, unknown>;
+
+const usersOwn = new Set(["data", "metadata", "state"]);
+const times = new Set(["time", "occurred", "due", "first_time", "last_time"]);
+
+/** Converts an answer. The user's own JSON in it stays as it is. */
+export function decode<T>(value: unknown): T {
+  if (Array.isArray(value)) return value.map(decode) as T;
+  if (typeof value !== "object" || value === null) return value as T;
+  const result: Wire = {};
+  for (const [key, item] of Object.entries(value)) {
+    if (usersOwn.has(key)) result[key] ??= item;
+    else if (times.has(key)) result[key] = parseTime(item);
+    else if (key.endsWith("_base64")) result[key.replace("_base64", "")] = fromBase64(item);
+    else if (key === "failIfEventsMatch") result[key] = item.items;
+    else result[key.replace(/_(.)/g, (_, letter) => letter.toUpperCase())] = decode(item);
+  }
+  return result as T;
+}
+
+export function decodeEvent<E extends EventShape>(event: Wire): Recorded<E> {
+  return decode({ tags: [], ...event });
+}
+
+/** Renames the members of an object. It keeps unknown ones, so that the node refuses them. */
+export function snakeCase(value: object): Wire {
+  return Object.fromEntries(
+    Object.entries(value).map(([key, item]) => [
+      key.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),
+      item,
+    ]),
+  );
+}
+
+export function fromBase64(text: string): Uint8Array {
+  return Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
+}
+
+export function toBase64(bytes: Uint8Array): string {
+  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+}
+
+export function asOfParams({ at, waitFor, local }: AsOf): Wire {
+  return { at: formatPoint(at, "upper"), "wait-for": positionOf(waitFor), local };
+}
+
+export function positionOf(waitFor: AsOf["waitFor"]): number | undefined {
+  if (waitFor !== undefined && typeof waitFor.position !== "number") {
+    throw new InvalidError(`waitFor is ${waitFor}; give an append's result, or { position }`);
+  }
+  return waitFor?.position || undefined;
+}
+
+export function queryParam(query: Query | undefined): string | undefined {
+  return query && JSON.stringify({ items: query });
+}
+
+export function selectionParams(selection: Selection): Wire {
+  const { stream, category, prefix, types, typePrefixes, tags, query, raw, system } = selection;
+  // An empty value would be left out of the URL, and so select everything.
+  for (const [name, value] of Object.entries({ stream, category, types, typePrefixes, tags })) {
+    if (value?.length === 0) throw new InvalidError(`${name} is empty; fill it, or leave it out`);
+  }
+  return {
+    stream,
+    category,
+    raw,
+    system,
+    "stream-prefix": prefix,
+    "type-prefix": typePrefixes,
+    types: types?.map((type) => (/[,"]/.test(type) ? `"${type.replaceAll('"', '""')}"` : type)),
+    tag: tags,
+    query: queryParam(query),
+  };
+}
+
+/** Returns a name as a part of a path. */
+export function segment(name: string): string {
+  if (/^\.{0,2}$/.test(name)) {
+    throw new InvalidError(`the name "${name}" cannot be part of a URL; choose another`);
+  }
+  return encodeURIComponent(name);
+}

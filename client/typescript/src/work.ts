@@ -1,0 +1,155 @@
+import { FirnError, InvalidError, StaleError } from "./errors.js";
+import { pause } from "./time.js";
+import type { Transport } from "./transport.js";
+import type { EventShape, Recorded } from "./types.js";
+import { decodeEvent, segment, type Wire } from "./wire.js";
+
+/** Throw it in a handler to set the event aside, with the message as the reason. */
+export class Park extends Error {
+  override name = "Park";
+}
+
+export interface Delivery {
+  /** From 1. */
+  attempt: number;
+  /** The event was parked before, or the group was rewound. */
+  replay: boolean;
+  /** Aborted if the lease is lost. The event is then delivered again. */
+  signal: AbortSignal;
+}
+
+export type Handler<E extends EventShape = EventShape> = (
+  event: Recorded<E>,
+  delivery: Delivery,
+) => unknown;
+
+export interface WorkOptions {
+  /** Handlers at once. The default is 1. */
+  concurrency?: number;
+  /** Stops the worker once its running handlers have finished. */
+  signal?: AbortSignal;
+  /** Is told what handlers throw, and of errors that the worker survives. Default: the console. */
+  onError?: (error: unknown, event?: Recorded) => void;
+}
+
+interface Taken {
+  deliveries: { token: string; attempt: number; replay: boolean; event: Wire }[];
+  lease_seconds: number;
+}
+
+// Aborting a take could lose deliveries until their lease ends, so a stop waits for it.
+const takeWaitMs = 1000;
+const takeTimeoutMs = 3000;
+const takeMax = 256;
+
+export class Worker<E extends EventShape> {
+  readonly #transport: Transport;
+  readonly #path: string;
+  readonly #handler: Handler<E>;
+  readonly #options: WorkOptions;
+  readonly #running = new Set<Promise<void>>();
+  /** The last delivery of each stream, or of each event if the group is unordered. */
+  readonly #lanes = new Map<string, Promise<void>>();
+  #ordered: boolean | undefined;
+  #failure: { error: unknown } | undefined;
+
+  constructor(transport: Transport, group: string, handler: Handler<E>, options: WorkOptions) {
+    this.#transport = transport;
+    this.#path = `groups/${segment(group)}`;
+    this.#handler = handler;
+    this.#options = options;
+  }
+
+  async run(): Promise<void> {
+    const { concurrency = 1 } = this.#options;
+    if (!Number.isInteger(concurrency) || concurrency < 1) {
+      throw new InvalidError(`concurrency is ${concurrency}; give a whole number from 1`);
+    }
+    while (!this.#stopping) {
+      const free = concurrency - this.#running.size;
+      if (free === 0) await Promise.race(this.#running);
+      else await this.#take(Math.min(free, takeMax)).catch((error) => this.#failed(error));
+    }
+    await Promise.all(this.#running);
+    if (this.#failure) throw this.#failure.error;
+  }
+
+  get #stopping(): boolean {
+    return this.#failure !== undefined || this.#options.signal?.aborted === true;
+  }
+
+  async #take(limit: number): Promise<void> {
+    const path = this.#path;
+    const options = { timeout: takeTimeoutMs };
+    type Info = { group: { ordered: boolean } };
+    this.#ordered ??= (await this.#transport.send<Info>({ path }, options)).group.ordered;
+    const call = { method: "POST", path: `${path}/take`, params: { limit }, waitMs: takeWaitMs };
+    const taken = await this.#transport.send<Taken>(call, options);
+    for (const { token, attempt, replay, event: wire } of taken.deliveries) {
+      const event = decodeEvent<E>(wire);
+      // After a change of leaders an event comes again while its first handler may still run.
+      const lane = this.#ordered ? event.stream : String(event.position);
+      const before = this.#lanes.get(lane);
+      const task: Promise<void> = this.#hold(token, taken.lease_seconds, async (signal) => {
+        await before;
+        if (this.#stopping || signal.aborted) return { outcome: "release" };
+        return this.#handle(event, { attempt, replay, signal });
+      })
+        .catch((error) => this.#failed(error))
+        .finally(() => {
+          this.#running.delete(task);
+          if (this.#lanes.get(lane) === task) this.#lanes.delete(lane);
+        });
+      this.#running.add(task);
+      this.#lanes.set(lane, task);
+    }
+  }
+
+  async #handle(event: Recorded<E>, delivery: Delivery): Promise<Wire> {
+    try {
+      await this.#handler(event, delivery);
+      return { outcome: "ack" };
+    } catch (error) {
+      this.#report(error, event);
+      const reason = (error instanceof Error ? error.message : String(error)).slice(0, 1024);
+      return { outcome: error instanceof Park ? "park" : "retry", reason };
+    }
+  }
+
+  /** Keeps the lease of a delivery while the job runs, and sends the job's answer. */
+  async #hold(token: string, leaseSeconds: number, job: (lost: AbortSignal) => Promise<Wire>) {
+    const done = new AbortController();
+    const lost = new AbortController();
+    const renewing = this.#renew(token, leaseSeconds, done.signal).catch((e) => lost.abort(e));
+    const answer = await job(lost.signal).finally(() => done.abort());
+    await renewing;
+    const body = { answers: [{ token, ...answer }] };
+    await this.#transport.send({ method: "POST", path: `${this.#path}/answer`, body }, {});
+  }
+
+  async #renew(token: string, leaseSeconds: number, signal: AbortSignal): Promise<void> {
+    const call = { method: "POST", path: `${this.#path}/extend`, body: { tokens: [token] } };
+    for (let seconds = leaseSeconds; ; ) {
+      await pause((seconds * 1000) / 3, signal);
+      try {
+        const options = { signal, timeout: seconds * 1000 };
+        seconds = (await this.#transport.send<Taken>(call, options)).lease_seconds;
+      } catch (error) {
+        if (signal.aborted) return;
+        throw error;
+      }
+    }
+  }
+
+  /** A stale delivery comes again, and an outage passes. Anything else ends the worker. */
+  #failed(error: unknown): void {
+    if (error instanceof StaleError) return;
+    if (error instanceof FirnError && error.retry !== "no") this.#report(error);
+    else this.#failure ??= { error };
+  }
+
+  #report(error: unknown, event?: Recorded): void {
+    if (this.#options.onError) this.#options.onError(error, event);
+    else console.error("firn: %s:", this.#path, error);
+  }
+}

@@ -1,0 +1,227 @@
+// Plays client/scenarios, whose README gives the format.
+
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { after, before, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import {
+  type Appended,
+  deriveId,
+  Firn,
+  nameId,
+  Park,
+  parseJson,
+  stringifyJson,
+} from "@firndb/client";
+import { Cluster } from "./cluster.js";
+import { all, inCheckout } from "./helpers.js";
+
+// biome-ignore lint/suspicious/noExplicitAny: scenarios are untyped data
+type Data = any;
+
+const cluster = new Cluster();
+const kept: Record<string, Data> = {};
+
+class Refused extends Error {
+  kind = "refused";
+}
+
+const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
+  async ids(_, { command: given, key }) {
+    const nil = "00000000-0000-0000-0000-000000000000";
+    const command = given.length === 36 ? given : await nameId(nil, given);
+    const events = [await deriveId(given, 0), await deriveId(given, 1)];
+
+    // The ids of schedule changes are taken from what the client sends.
+    const sent: string[] = [];
+    const fetch = async (_url: string, { body }: RequestInit) => {
+      if (body) sent.push(JSON.parse(String(body)).schedules[0].id);
+      return Response.json({});
+    };
+    const changes = [
+      { schedule: key, due: 0, events: [] },
+      { reschedule: key, due: 0 },
+      { cancel: key },
+    ];
+    const firn = new Firn(cluster.addresses, { fetch });
+    for (const change of changes) await firn.append([change], { commandId: given });
+    return { command, events, set: sent[0], move: sent[1], cancel: sent[2] };
+  },
+  append: async (firn, step) => summary(await firn.append(writes(step))),
+  async read(firn, step) {
+    const events = await all(firn.read(options(step)));
+    return {
+      count: events.length,
+      types: events.map((event) => event.type),
+      streams: events.map((event) => event.stream),
+      json: events.map((event) => stringifyJson(event.data)),
+    };
+  },
+  async copy(firn, { stream, to }) {
+    const events = await all(firn.read({ stream }));
+    await firn.append(
+      to,
+      events.map(({ type, data }) => ({ type, data })),
+    );
+  },
+  streams: async (firn, step) => (await all(firn.streams(options(step)))).map((s) => s.stream),
+  state: (firn, step) => firn.state(step.stream, options(step)),
+  delete: (firn, step) => firn.delete(step.stream),
+  tombstone: (firn, step) => firn.tombstone(step.stream),
+  schedule: (firn, step) => firn.schedule(step.key),
+  sql: (firn, step) =>
+    firn.sql(step.sql, step.args, { ...options(step), waitFor: kept[step.wait_for] }),
+  declare(firn, { kind, name, source }) {
+    if (kind === "view") return firn.declareView(name, source, { wait: true });
+    return kind === "fold" ? firn.declareFold(name, source) : firn.declareUpcaster(name, source);
+  },
+  group: (firn, { name, category, lease, retry_min }) =>
+    firn.declareGroup(name, { category, lease, retryMin: retry_min }),
+  async decide(firn, step) {
+    const counter = { initial: () => 0, evolve: (count: number) => count + 1 };
+    const done = await firn.decide(counter, options(step), (count) => {
+      if (count >= step.most) throw new Refused();
+      return writes(step);
+    });
+    return summary(done);
+  },
+  async follow(firn, step) {
+    const seen: string[] = [];
+    let last = 0;
+    for await (const item of firn.follow(options(step))) {
+      if (item.kind !== "checkpoint") {
+        const { position } = item.kind === "event" ? item.event : item;
+        assert.ok(position > last, `position ${position} after ${last}`);
+        last = position;
+        seen.push(item.kind === "event" ? item.event.type : item.change);
+      } else if (item.caughtUp && seen.length >= (step.count ?? 0)) {
+        return { seen, checkpoint: item.checkpoint };
+      }
+    }
+    assert.fail("follow has ended");
+  },
+  async work(firn, { group, concurrency, count }) {
+    const handled = new Set<number>();
+    const parked = new Set<number>();
+    const latest = new Map<string, number>();
+    const gaps: string[] = [];
+    const stop = new AbortController();
+    await firn.work(
+      group,
+      async ({ stream, revision, position, data }, { attempt }) => {
+        const previous = latest.get(stream) ?? -1;
+        if (revision > previous + 1) gaps.push(`${stream}: ${revision} after ${previous}`);
+        latest.set(stream, Math.max(previous, revision));
+        const job: Data = data ?? {};
+        if (attempt <= job.fail) throw new Error("failed");
+        await sleep(job.sleep_ms ?? 0);
+        (job.park ? parked : handled).add(position);
+        if (handled.size + parked.size >= count) stop.abort();
+        if (job.park) throw new Park("parked");
+      },
+      { concurrency, signal: stop.signal, onError: () => {} },
+    );
+    assert.deepEqual(gaps, []);
+    return { handled: handled.size, parked: parked.size };
+  },
+  async repeat(firn, { times, step }) {
+    for (let i = 0; i < times; i++) {
+      await play(firn, JSON.parse(JSON.stringify(step).replaceAll("{i}", String(i))));
+    }
+  },
+  async together(_, { steps }) {
+    const outcomes = await Promise.allSettled(
+      steps.map((step: Data) => play(new Firn(cluster.addresses), step)),
+    );
+    await cluster.revive();
+    const errors = outcomes.flatMap((o) => (o.status === "rejected" ? [o.reason] : []));
+    for (const error of errors) if (!(error instanceof Refused)) throw error;
+    return { ok: outcomes.length - errors.length, refused: errors.length };
+  },
+  async kill_leader(firn, { category, count }) {
+    while ((await all(firn.read({ category }))).length < count) await sleep(5);
+    await cluster.killLeader();
+  },
+};
+
+function options({ at, query, page_size, command_id, ...step }: Data): Data {
+  const point = typeof at === "number" ? { position: at } : at;
+  return { ...step, at: point, query: query?.items, pageSize: page_size, commandId: command_id };
+}
+
+function writes({ events = [], conditions = [], schedules = [] }: Data): Data[] {
+  return [
+    ...events.map(({ json, ...event }: Data) =>
+      json ? { ...event, data: parseJson(json) } : event,
+    ),
+    ...conditions.map((c: Data) =>
+      c.failIfEventsMatch ? { ...c, failIfEventsMatch: c.failIfEventsMatch.items } : c,
+    ),
+    ...schedules,
+  ];
+}
+
+function summary(done: Appended) {
+  const streams = Object.fromEntries(done.writes.map((w) => [w.stream, w.lastRevision]));
+  return { ...done, streams, schedules: done.schedules.map((schedule) => schedule.state) };
+}
+
+function assertMatches(got: Data, want: Data, path: string): void {
+  if (typeof want !== "object" || want === null || want instanceof Date) {
+    assert.deepEqual(got, want, `${path} is ${got}, want ${want}`);
+    return;
+  }
+  if (Array.isArray(want)) assertMatches(got?.length, want.length, `${path}.length`);
+  for (const key of Object.keys(want)) assertMatches(got?.[key], want[key], `${path}.${key}`);
+}
+
+async function play(firn: Firn, written: Data): Promise<void> {
+  const text = JSON.stringify(written);
+  const step = JSON.parse(text, (_, value) => {
+    const [, name, member] = (typeof value === "string" && /^\$(\w+)\.(\w+)$/.exec(value)) || [];
+    return name && member ? kept[name][member] : value;
+  });
+  const call = calls[step.do];
+  assert.ok(call, `the runner has no call ${step.do}`);
+  if (step.error) {
+    const error = await call(firn, step).then(
+      () => assert.fail(`${text} did not fail`),
+      (thrown) => thrown,
+    );
+    assertMatches(error, step.error, text);
+    return;
+  }
+  const result = await call(firn, step);
+  if ("want" in step) assertMatches(result, step.want, text);
+  if (step.as) kept[step.as] = result;
+}
+
+before(() => cluster.start());
+after(() => cluster.stop());
+
+const files = readdirSync(inCheckout("client/scenarios")).filter((file) => file.endsWith(".json"));
+assert.ok(files.length > 0);
+for (const file of files) {
+  test(file, { timeout: 60_000 }, async () => {
+    const { steps } = JSON.parse(readFileSync(inCheckout("client/scenarios", file), "utf8"));
+    const firn = new Firn(cluster.addresses);
+    for (const step of steps) await play(firn, step);
+  });
+}
+
+test("a client with one address learns the others, and its watch continues", {
+  timeout: 60_000,
+}, async () => {
+  const clients = cluster.addresses.map((address) => new Firn(address));
+  const watches = clients.map((firn) =>
+    firn.watch("SELECT count(*) AS n FROM events WHERE stream = 'learn-1'"),
+  );
+  for (const watch of watches) assert.deepEqual((await watch.next()).value, [{ n: 0 }]);
+  await sleep(300); // members are learned in the background
+  const dead = cluster.addresses.indexOf(await cluster.killLeader());
+  await clients[dead]?.append("learn-1", [{ type: "A" }]);
+  for (const watch of watches) {
+    assert.deepEqual((await watch.next()).value, [{ n: 1 }]);
+    await watch.return();
+  }
+});

@@ -1,0 +1,78 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import * as client from "@firndb/client";
+import { Firn, FirnError, UnavailableError, UnknownError } from "@firndb/client";
+import { inCheckout, serve } from "./helpers.js";
+
+// These names never reach the network: the tests answer in place of fetch.
+const first = "https://first.test";
+const answering = (answer: () => Response) =>
+  new Firn(first, { timeout: 50, fetch: async () => answer() });
+const refused = () =>
+  new TypeError("fetch failed", { cause: Object.assign(new Error(), { code: "ECONNREFUSED" }) });
+
+test("each kind of docs/errors.md has its class", async () => {
+  const page = readFileSync(inCheckout("docs/errors.md"), "utf8");
+  const rows = [...page.matchAll(/^\| \d+ \| \[([a-z-]+)\]\S+ \| (\S+) \|/gm)];
+  const classes = Object.values(client).filter(
+    (c) => "prototype" in c && c.prototype instanceof FirnError,
+  ) as (typeof FirnError)[];
+  assert.deepEqual(
+    classes.map((c) => `${c.kind} ${c.retry}`).sort(),
+    rows.map(([, kind, retry]) => `${kind} ${retry}`).sort(),
+  );
+  for (const Class of classes) {
+    const firn = answering(() => Response.json({ kind: Class.kind, detail: "" }, { status: 500 }));
+    await assert.rejects(firn.append("a", [{ type: "A" }]), Class);
+  }
+});
+
+test("new kinds and the pages of proxies become errors", async () => {
+  const novel = answering(() => Response.json({ kind: "novel", retry: "no" }, { status: 400 }));
+  await assert.rejects(novel.head(), { name: "FirnError", kind: "novel" });
+  const proxy = answering(() => new Response("<h1>Bad Gateway</h1>", { status: 502 }));
+  await assert.rejects(proxy.head(), UnavailableError);
+  await assert.rejects(proxy.append("a", [{ type: "A" }]), UnknownError);
+  await assert.rejects(answering(() => new Response("<html>")).head(), /not from Firn's API/);
+});
+
+test("an append is unknown only if an attempt may have arrived", async () => {
+  const id = client.newId();
+  let mayArrive = 0;
+  const firn = answering(() => {
+    throw mayArrive-- > 0 ? new TypeError("fetch failed") : refused();
+  });
+  await assert.rejects(firn.append("a", [{ type: "A", id }]), UnavailableError);
+  mayArrive = 1;
+  await assert.rejects(firn.append("a", [{ type: "A", id }]), { kind: "unknown", ids: [id] });
+});
+
+test("a hanging node is left", async (t) => {
+  const hanging = await serve(t, () => {});
+  const working = await serve(t, (_, response) => response.end('{"position":7}'));
+  assert.equal((await new Firn([hanging, working]).head()).position, 7);
+  const signal = AbortSignal.timeout(20);
+  await assert.rejects(new Firn(hanging).head({ signal }), (error) => error === signal.reason);
+});
+
+test("the token goes neither to plain http nor to another cluster", async () => {
+  const withToken = new Set<string>();
+  let up = true;
+  const fetch = async (url: string, init: RequestInit) => {
+    const { origin } = new URL(url);
+    if (new Headers(init.headers).get("Authorization") === "Bearer secret") withToken.add(origin);
+    if (origin === first && !up) throw refused();
+    const id = origin.includes("other") ? "other" : "ours";
+    return Response.json({
+      id,
+      history: "h",
+      nodes: [{ http: "other.test" }, { http: "second.test" }],
+    });
+  };
+  const firn = new Firn(first, { token: "secret", fetch });
+  await firn.head();
+  up = false;
+  await firn.head();
+  assert.deepEqual([...withToken], [first, "https://second.test"]);
+});
