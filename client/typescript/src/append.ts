@@ -99,8 +99,11 @@ function encodeEvent(event: NewEvent, defaultStream: string | undefined): Wire {
 }
 
 function encodeCondition(condition: Condition): Wire {
-  if (!("failIfEventsMatch" in condition)) return snakeCase(condition);
-  return { ...condition, failIfEventsMatch: { items: condition.failIfEventsMatch } };
+  if ("failIfEventsMatch" in condition) {
+    return { ...condition, failIfEventsMatch: { items: condition.failIfEventsMatch } };
+  }
+  if ("data" in condition) throw new InvalidError("an event has data but no type; give it one");
+  return snakeCase(condition);
 }
 
 function encodeScheduleChange(change: ScheduleChange, defaultStream: string | undefined): Wire {

@@ -63,7 +63,7 @@ export function queryParam(query: Query | undefined): string | undefined {
 
 export function selectionParams(selection: Selection): Wire {
   const { stream, category, prefix, types, typePrefixes, tags, query, raw, system } = selection;
-  // An empty value would be left out of the URL, and so select everything.
+  // An empty value must not come to mean everything.
   for (const [name, value] of Object.entries({ stream, category, types, typePrefixes, tags })) {
     if (value?.length === 0) throw new InvalidError(`${name} is empty; fill it, or leave it out`);
   }

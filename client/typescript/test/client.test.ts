@@ -118,6 +118,22 @@ test("decide continues after a truncation, and throws the decision's own conflic
   assert.equal((await firn.stream("cut-1")).maxCount, 5);
 });
 
+test("a decision by a query reads all pages, and notices an append in between", async () => {
+  const event = { stream: "many-1", type: "A", tags: ["many"] };
+  await firn.append(Array.from({ length: 1500 }, () => event));
+  const counts: number[] = [];
+  await firn.decide(counter, { query: [{ tags: ["many"] }] }, async (count) => {
+    if (counts.push(count) === 1) await firn.append([event]);
+    return [event];
+  });
+  assert.deepEqual(counts, [1500, 1501]);
+});
+
+test("an event without a type is refused as such", async () => {
+  // @ts-expect-error it has no type
+  await assert.rejects(firn.append("a-1", [{ data: 1 }]), /no type/);
+});
+
 test("follow refuses another history, and ends on its signal", async () => {
   await assert.rejects(
     all(firn.follow({ checkpoint: `1-${crypto.randomUUID()}` })),
