@@ -1,30 +1,16 @@
-"""Cleans the rooms that guests have left. Usage: cleaner.py URL"""
+"""Cleans the rooms that guests have left, until Ctrl-C. FIRN_URL names the cluster."""
 
-import sys
-import time
+from firn import Delivery, Firn, NewEvent, Query
 
-from firn_client import Client
-from firn_client import models as m
-from firn_client.api.events import append_events
-from firn_client.api.groups import answer_deliveries, take_deliveries
-from hotel import Refused, ok
-from httpx import Timeout, TransportError
-
-firn = Client(sys.argv[1], timeout=Timeout(60))
+db = Firn()
 
 
-def clean(left: m.Event) -> None:
-    cleaned = m.AppendRequest([m.NewEvent(left.stream, "RoomCleaned", data={"status": "free"})])
-    ok(append_events.sync(client=firn, body=cleaned, idempotency_key=str(left.id)))  # it may come twice
+def clean(delivery: Delivery) -> None:
+    left = delivery.event  # it may come twice, so its id is the command's
+    cleaned = NewEvent(left.stream, "RoomCleaned", {"status": "free"}, tags=[left.stream])
+    db.append(cleaned, command_id=left.id)
     print("cleaned", left.stream, flush=True)
 
 
-while True:
-    try:
-        for delivery in ok(take_deliveries.sync("cleaning", client=firn)).deliveries:
-            clean(delivery.event)
-            done = m.AnswerRequest([m.Answer(token=delivery.token, outcome=m.Outcome.ACK)])
-            ok(answer_deliveries.sync("cleaning", client=firn, body=done))
-    except (TransportError, Refused) as error:  # what was not answered is delivered again
-        print("trying again:", error, file=sys.stderr)
-        time.sleep(1)
+db.declare_group("cleaning", category="room", query=Query(types="RoomLeft"))
+db.work("cleaning", clean)

@@ -1,0 +1,105 @@
+"""Client for Firn, an event-sourcing database. docs/python.md is the guide."""
+
+from ._append import Appended, Written
+from ._async_client import AsyncFirn
+from ._client import Firn
+from ._decide import Decider
+from ._events import Event, Query
+from ._follow import CaughtUp, Checkpoint, StreamChange
+from ._ids import derive_id
+from ._json import dumps, loads
+from ._parts import CancelSchedule, Check, MoveSchedule, NewEvent, Part, SetSchedule, Unless
+from ._points import Expect, Point, Position, Revision
+from ._schedules import Schedule
+from ._sql import Rows
+from ._streams import State, Stream
+from ._work import Delivery, Park
+from .errors import (
+    AlreadyExistsError,
+    BeforeStoreError,
+    BusyError,
+    ConflictError,
+    DamagedError,
+    DeletedError,
+    DeletedSinceError,
+    FailedCondition,
+    FirnError,
+    ForbiddenError,
+    IdReusedError,
+    InternalError,
+    InvalidError,
+    NoSpaceError,
+    NotFoundError,
+    NotLeaderError,
+    OtherHistoryError,
+    PartialRepeatError,
+    ProgramError,
+    StaleError,
+    TimedOutError,
+    TombstonedError,
+    TooLargeError,
+    UnauthenticatedError,
+    UnavailableError,
+    UnknownError,
+    UnsupportedError,
+)
+
+__all__ = [
+    "AlreadyExistsError",
+    "Appended",
+    "AsyncFirn",
+    "BeforeStoreError",
+    "BusyError",
+    "CancelSchedule",
+    "CaughtUp",
+    "Check",
+    "Checkpoint",
+    "ConflictError",
+    "DamagedError",
+    "Decider",
+    "DeletedError",
+    "DeletedSinceError",
+    "Delivery",
+    "Event",
+    "Expect",
+    "FailedCondition",
+    "Firn",
+    "FirnError",
+    "ForbiddenError",
+    "IdReusedError",
+    "InternalError",
+    "InvalidError",
+    "MoveSchedule",
+    "NewEvent",
+    "NoSpaceError",
+    "NotFoundError",
+    "NotLeaderError",
+    "OtherHistoryError",
+    "Park",
+    "Part",
+    "PartialRepeatError",
+    "Point",
+    "Position",
+    "ProgramError",
+    "Query",
+    "Revision",
+    "Rows",
+    "Schedule",
+    "SetSchedule",
+    "StaleError",
+    "State",
+    "Stream",
+    "StreamChange",
+    "TimedOutError",
+    "TombstonedError",
+    "TooLargeError",
+    "UnauthenticatedError",
+    "UnavailableError",
+    "UnknownError",
+    "Unless",
+    "UnsupportedError",
+    "Written",
+    "derive_id",
+    "dumps",
+    "loads",
+]

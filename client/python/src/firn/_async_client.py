@@ -1,0 +1,169 @@
+"""The client for asyncio."""
+
+import asyncio
+from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Coroutine, Generator, Sequence
+from functools import wraps
+from typing import Any, Concatenate, ParamSpec, TypeVar
+
+import httpx
+
+from . import _append, _decide, _declare, _events, _follow, _schedules, _sql, _streams, _work
+from ._effects import Effect, Emit, Iteration, Operation, Receive, Send, Sleep
+from ._session import Session, tls_context
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+
+class _Driver:
+    """Carries out the effects of one operation."""
+
+    def __init__(self, http: httpx.AsyncClient) -> None:
+        self._http = http
+        self._response: httpx.Response | None = None
+        self._chunks: AsyncIterator[bytes] | None = None
+        self._value: Any = None  # an async generator cannot return it
+
+    async def drive(self, steps: Generator[Effect | Emit[T], Any, object]) -> AsyncGenerator[T, None]:
+        try:
+            step = next(steps)
+            while True:
+                try:
+                    result = (yield step.item) if isinstance(step, Emit) else await self._do(step)
+                except httpx.RequestError as error:
+                    step = steps.throw(error)
+                else:
+                    step = steps.send(result)
+        except StopIteration as end:
+            self._value = end.value
+        finally:
+            steps.close()
+            await self._close()
+
+    async def run(self, operation: Operation[T]) -> T:
+        nothing: object
+        async for nothing in self.drive(operation):
+            raise AssertionError(f"an operation emitted {nothing}")
+        value: T = self._value
+        return value
+
+    async def _do(self, effect: Effect) -> object:
+        if isinstance(effect, Send):
+            await self._close()
+            self._response = await self._http.send(effect.request, stream=True)
+            if effect.stream and self._response.is_success:
+                self._chunks = self._response.aiter_bytes()
+            else:
+                await self._response.aread()
+            return self._response
+        if isinstance(effect, Receive):
+            assert self._chunks is not None
+            return await anext(self._chunks, b"")
+        if isinstance(effect, Sleep):
+            await asyncio.sleep(effect.seconds)
+            return None
+        done, _ = await asyncio.wait([effect.job], timeout=effect.seconds)
+        return bool(done)
+
+    async def _close(self) -> None:
+        if self._response is not None:
+            await self._response.aclose()
+
+
+def _method(
+    operation: Callable[Concatenate[Session, P], Operation[T]],
+) -> Callable[Concatenate["AsyncFirn", P], Coroutine[Any, Any, T]]:
+    @wraps(operation)
+    async def method(self: "AsyncFirn", /, *args: P.args, **kwargs: P.kwargs) -> T:
+        return await _Driver(self._http).run(operation(self._session, *args, **kwargs))
+
+    return method
+
+
+def _iterator(
+    iteration: Callable[Concatenate[Session, P], Iteration[T]],
+) -> Callable[Concatenate["AsyncFirn", P], AsyncGenerator[T, None]]:
+    @wraps(iteration)
+    def method(self: "AsyncFirn", /, *args: P.args, **kwargs: P.kwargs) -> AsyncGenerator[T, None]:
+        return _Driver(self._http).drive(iteration(self._session, *args, **kwargs))
+
+    return method
+
+
+class AsyncFirn:
+    """Like Firn, for the tasks of one event loop. Decisions and `evolve` stay plain functions."""
+
+    def __init__(
+        self,
+        addresses: str | Sequence[str] | None = None,
+        *,
+        token: str | None = None,
+        tls_ca: str | None = None,
+        tls_cert: str | None = None,
+        tls_key: str | None = None,
+        timeout: float = 30,
+    ) -> None:
+        self._session = Session(addresses, token, timeout)
+        verify = tls_context(tls_ca, tls_cert, tls_key)
+        self._http = httpx.AsyncClient(verify=verify, limits=httpx.Limits(max_connections=None))
+
+    append = _method(_append.append)
+    decide = _method(_decide.decide)
+    head = _method(_events.head)
+    read = _iterator(_events.read)
+    follow = _iterator(_follow.follow)
+    state = _method(_streams.state)
+    streams = _iterator(_streams.streams)
+    delete = _method(_streams.delete)
+    tombstone = _method(_streams.tombstone)
+    truncate = _method(_streams.truncate)
+    set_limits = _method(_streams.set_limits)
+    schedule = _method(_schedules.schedule)
+    schedules = _iterator(_schedules.schedules)
+    sql = _method(_sql.sql)
+    watch = _iterator(_sql.watch)
+    declare_group = _method(_declare.declare_group)
+    declare_view = _method(_declare.declare_view)
+    declare_fold = _method(_declare.declare_fold)
+    declare_upcaster = _method(_declare.declare_upcaster)
+    declare_schema = _method(_declare.declare_schema)
+    wait_for_group = _method(_work.wait_for_group)
+
+    async def work(
+        self,
+        group: str,
+        handler: Callable[[_work.Delivery], Awaitable[object]],
+        *,
+        concurrency: int = 1,
+        stop: asyncio.Event | None = None,
+    ) -> None:
+        """Like Firn.work, until `stop` is set or the task is cancelled. Running handlers finish first."""
+
+        async def handle(delivery: _work.Delivery) -> None:
+            await handler(delivery)
+
+        ended = asyncio.Event()
+        worker = _work.Worker(
+            self._session,
+            group,
+            concurrency,
+            start=lambda delivery: asyncio.create_task(handle(delivery)),
+            stopping=lambda: ended.is_set() or (stop is not None and stop.is_set()),
+        )
+        slots = [asyncio.create_task(_Driver(self._http).run(worker.slot())) for _ in range(concurrency)]
+        try:
+            await asyncio.wait(slots, return_when=asyncio.FIRST_EXCEPTION)
+        finally:
+            ended.set()
+            await asyncio.gather(*slots, return_exceptions=True)
+        for slot in slots:
+            slot.result()
+
+    async def aclose(self) -> None:
+        await self._http.aclose()
+
+    async def __aenter__(self) -> "AsyncFirn":
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.aclose()

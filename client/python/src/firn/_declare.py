@@ -1,0 +1,116 @@
+"""Declarations, which a program repeats at each start."""
+
+from collections.abc import Mapping
+from datetime import timedelta
+from time import monotonic
+from typing import Any, Literal
+from uuid import uuid4
+
+from . import errors
+from ._effects import Operation, Sleep
+from ._events import Query
+from ._json import Json, dumps, format_duration, parse_duration, present
+from ._points import Point, format_point
+from ._session import Call, Session, segment
+
+Source = str | Mapping[str, Any]
+"""A definition as YAML or JSON, or as a mapping."""
+
+_SELECTION = ("stream", "category", "query", "types", "type_prefixes", "stream_prefixes")
+
+
+def declare_fold(session: Session, name: str, source: Source) -> Operation[int]:
+    """Returns the fold's version, which is new only if the source has changed."""
+    return _declare(session, "folds", name, source)
+
+
+def declare_upcaster(session: Session, name: str, source: Source) -> Operation[int]:
+    """Returns the upcaster's version, which is new only if the source has changed."""
+    return _declare(session, "upcasters", name, source)
+
+
+def declare_schema(session: Session, name: str, source: Source) -> Operation[int]:
+    """Like declare_fold. The source is JSON with type, version, schema and optionally category."""
+    return _declare(session, "schemas", name, source)
+
+
+def declare_view(session: Session, name: str, source: Source, *, wait: float = 60) -> Operation[int]:
+    """Like declare_fold, and waits up to `wait` seconds until this version answers; 0 does not wait."""
+    version = yield from _declare(session, "views", name, source)
+    end = monotonic() + wait
+    while wait:
+        views = (yield from session.get("views"))["views"]
+        view: Json = next((view for view in views if view["name"] == name), {})
+        if view.get("version", 0) >= version:
+            break
+        if monotonic() > end:
+            progress = view.get("trouble") or view.get("building")
+            raise errors.TimedOutError(f"the view {name} is declared, but not built yet: {progress}")
+        yield Sleep(0.1)
+    return version
+
+
+def _declare(session: Session, kind: str, name: str, source: Source) -> Operation[int]:
+    path = f"definitions/{kind}/{segment(name)}"
+    text = source if isinstance(source, str) else dumps(source)
+    refused: tuple[int | str, errors.FirnError] | None = None
+    while True:
+        try:
+            current = yield from session.get(path)
+            if current["source"] == text:
+                return int(current["version"])
+            expect = current["version"] if current["source"] else "none"
+        except (errors.NotFoundError, errors.DeletedError):
+            expect = "none"
+        if refused and refused[0] == expect:  # not because another process was faster
+            raise refused[1]
+        put = Call("PUT", path, body={"source": text, "expect": expect}, key=str(uuid4()), changes=True)
+        try:
+            return int((yield from session.call(put))["version"])
+        except (errors.ConflictError, errors.AlreadyExistsError) as error:
+            refused = expect, error
+
+
+def declare_group(
+    session: Session,
+    name: str,
+    *,
+    stream: str | None = None,
+    category: str | None = None,
+    query: Query | None = None,
+    start: Point | None = None,
+    ordered: bool | None = None,
+    on_park: Literal["stop", "continue"] | None = None,
+    max_attempts: int | None = None,
+    lease: timedelta | None = None,
+    retry_min: timedelta | None = None,
+    retry_max: timedelta | None = None,
+) -> Operation[None]:
+    """Creates a consumer group, or updates the settings that are given. `start` counts only at creation.
+
+    What a group follows is fixed: if that differs, the error is AlreadyExistsError.
+    """
+    path = f"groups/{segment(name)}"
+    follows = present(stream=stream, category=category, query=query and {"items": query.items})
+    plain = present(ordered=ordered, on_park=on_park, max_attempts=max_attempts)
+    durations = present(lease=lease, retry_min=retry_min, retry_max=retry_max)
+    settings = plain | {key: format_duration(value) for key, value in durations.items()}
+    try:
+        group = (yield from session.get(path))["group"]
+    except errors.NotFoundError:
+        body = (
+            follows | settings | present(name=name, all=not follows or None, **{"from": format_point(start)})
+        )
+        try:
+            yield from session.call(Call("POST", "groups", body=body, key=str(uuid4()), changes=True))
+            return
+        except errors.AlreadyExistsError:
+            group = (yield from session.get(path))["group"]
+    actual = {key: group[key] for key in _SELECTION if group.get(key)}
+    if actual != follows:
+        raise errors.AlreadyExistsError(
+            f"the group {name} follows {actual or 'all'}, not {follows or 'all'}; choose another name"
+        )
+    same = all(group[key] == value for key, value in plain.items())
+    if not (same and all(parse_duration(group[key]) == value for key, value in durations.items())):
+        yield from session.call(Call("PATCH", path, body=settings, changes=True))

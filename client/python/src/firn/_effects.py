@@ -1,0 +1,49 @@
+"""Operations are generators that do no I/O: they yield what is to be done, and get its result.
+
+Firn and AsyncFirn only carry out these effects, so both share all other logic.
+"""
+
+from collections.abc import Generator
+from dataclasses import dataclass
+from typing import Any, Generic, TypeVar
+
+import httpx
+
+T = TypeVar("T")
+
+
+@dataclass
+class Send:
+    """Gives the response, or raises httpx's error. With `stream`, Receive reads a successful body."""
+
+    request: httpx.Request
+    stream: bool = False
+
+
+class Receive:
+    """Gives the next bytes of the streamed response, and none at its end."""
+
+
+@dataclass
+class Sleep:
+    seconds: float
+
+
+@dataclass
+class Wait:
+    """Gives whether a job, which is a future of the client's kind, has ended within the time."""
+
+    job: Any
+    seconds: float
+
+
+@dataclass
+class Emit(Generic[T]):
+    """Hands an item to the caller's loop."""
+
+    item: T
+
+
+Effect = Send | Receive | Sleep | Wait
+Operation = Generator[Effect, Any, T]
+Iteration = Generator[Effect | Emit[T], Any, None]

@@ -1,0 +1,154 @@
+"""Stored events, queries that select them, and reading."""
+
+from base64 import b64decode
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+from uuid import UUID
+
+from ._effects import Emit, Iteration, Operation
+from ._json import Json, dumps, parse_time, present
+from ._points import HasPosition, Point, Position, Revision, format_point, position_of
+from ._session import Session
+
+
+@dataclass(frozen=True)
+class Event:
+    """A stored event. `data` is parsed JSON, or bytes if it has another content type."""
+
+    stream: str
+    type: str
+    data: Any
+    revision: Revision
+    position: Position
+    id: UUID
+    time: datetime
+    tags: tuple[str, ...] = ()
+    metadata: Any = None
+    schema: int = 0
+    content_type: str = "application/json"
+    correlation_id: str | None = None
+    causation_id: str | None = None
+    occurred: datetime | None = None
+    actor: str | None = None
+    fault: str | None = None  # why it could not be upcast; it is then as stored
+
+
+def parse_event(event: Json) -> Event:
+    def content(name: str) -> Any:
+        return b64decode(event[f"{name}_base64"]) if f"{name}_base64" in event else event.get(name)
+
+    plain = ("stream", "type", "schema", "content_type", "correlation_id", "causation_id", "actor")
+    return Event(
+        data=content("data"),
+        metadata=content("metadata"),
+        revision=Revision(event["revision"]),
+        position=Position(event["position"]),
+        id=UUID(event["id"]),
+        time=parse_time(event["time"]),
+        tags=tuple(event.get("tags", ())),
+        occurred=parse_time(event["occurred"]) if "occurred" in event else None,
+        fault=event.get("fault", {}).get("message"),
+        **{name: event[name] for name in plain if name in event},
+    )
+
+
+def names(value: str | Sequence[str]) -> list[str]:
+    """A single string is one name, not a sequence of letters."""
+    return [value] if isinstance(value, str) else list(value)
+
+
+class Query:
+    """Selects events with one of the types and all of the tags. `a | b` selects those of both."""
+
+    def __init__(self, *, types: str | Sequence[str] = (), tags: str | Sequence[str] = ()) -> None:
+        self.items = [present(types=names(types) or None, tags=names(tags) or None)]
+        if not self.items[0]:
+            raise ValueError("the query is empty; give it types or tags")
+
+    def __or__(self, other: "Query") -> "Query":
+        either = object.__new__(Query)
+        either.items = self.items + other.items
+        return either
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Query) and self.items == other.items
+
+    def __repr__(self) -> str:
+        return f"Query({self.items})"
+
+
+def selection(stream: str | None, category: str | None, prefix: str | None, query: Query | None) -> Json:
+    if "" in (stream, category):  # it must not select everything
+        raise ValueError("the name of the stream or category is empty")
+    text = query and dumps({"items": query.items})
+    return present(stream=stream, category=category, query=text, **{"stream-prefix": prefix})
+
+
+def freshness(local: bool, wait_for: Position | HasPosition | None) -> Json:
+    return present(local=local or None, **{"wait-for": position_of(wait_for)})
+
+
+def head(
+    session: Session,
+    *,
+    at: Point | None = None,
+    local: bool = False,
+    wait_for: Position | HasPosition | None = None,
+) -> Operation[Position]:
+    """Returns the last position of the store, now or at a moment."""
+    answer = yield from session.get("head", at=format_point(at), **freshness(local, wait_for))
+    return Position(answer["position"])
+
+
+def first_page(session: Session, path: str, params: Json) -> Operation[Json]:
+    """If more pages follow, fixes `at` in params, so that all are read as of one position."""
+    page: Json = yield from session.get(path, **params)
+    at = params.get("at") or ""
+    if page["more"] and not (at.startswith("@") or at.isdigit()):
+        fresh = {name: params.get(name) for name in ("at", "local", "wait-for")}
+        now = yield from session.get("head", **fresh)
+        params["at"] = format_point(Position(now["position"]))
+        page = yield from session.get(path, **params)
+    return page
+
+
+def read(
+    session: Session,
+    stream: str | None = None,
+    *,
+    category: str | None = None,
+    prefix: str | None = None,
+    query: Query | None = None,
+    correlation_id: str | None = None,
+    start: Point | Revision | None = None,
+    at: Point | Revision | None = None,
+    backwards: bool = False,
+    limit: int | None = None,
+    raw: bool = False,
+    local: bool = False,
+    wait_for: Position | HasPosition | None = None,
+    page_size: int = 1000,
+) -> Iteration[Event]:
+    """Iterates over the events of a stream, a category or the store, all as of one position."""
+    if limit is not None and limit < 1:
+        raise ValueError(f"the limit is {limit}; give at least 1, or None")
+    params = selection(stream, category, prefix, query) | freshness(local, wait_for)
+    params |= {"from": format_point(start, stream), "at": format_point(at, stream)}
+    params |= present(correlation=correlation_id, backwards=backwards or None, raw=raw or None)
+    params["limit"] = min(page_size, limit or page_size)
+    single = limit is not None and limit <= page_size  # one page will do, unless its events are large
+    page = yield from (session.get("events", **params) if single else first_page(session, "events", params))
+    if single and page["more"] and len(page["events"]) != limit:
+        page = yield from first_page(session, "events", params)
+    count = 0
+    while True:
+        for event in page["events"]:
+            yield Emit(parse_event(event))
+            count += 1
+            if count == limit:
+                return
+        if not page["more"]:
+            return
+        page = yield from session.get("events", **params | {"from": page["next"], "history": page["history"]})

@@ -1,0 +1,70 @@
+"""Following the store as it grows."""
+
+import re
+from dataclasses import dataclass
+from datetime import datetime
+
+from ._effects import Emit, Iteration
+from ._events import Event, Query, parse_event, selection
+from ._json import parse_time
+from ._points import Point, Position, Revision, format_point
+from ._session import Call, Session
+
+_WAIT_SECONDS = 10
+
+
+@dataclass(frozen=True)
+class StreamChange:
+    """`change` is delete, tombstone, truncate, limits or metadata."""
+
+    stream: str
+    change: str
+    position: Position
+    time: datetime
+
+
+@dataclass(frozen=True)
+class Checkpoint:
+    """Everything up to here was yielded. Store `token`, and give it to `follow` to continue."""
+
+    token: str
+
+
+class CaughtUp(Checkpoint):
+    """A checkpoint after which there is nothing yet."""
+
+
+def follow(
+    session: Session,
+    stream: str | None = None,
+    *,
+    category: str | None = None,
+    prefix: str | None = None,
+    query: Query | None = None,
+    start: Point | Revision | None = None,
+    checkpoint: str | None = None,
+) -> Iteration[Event | StreamChange | Checkpoint]:
+    """Yields stored events and then new ones, without gap or repetition, through any outage.
+
+    It begins after `checkpoint`, or without one at `start`. If the store was restored since the
+    checkpoint, it raises OtherHistoryError.
+    """
+    params = selection(stream, category, prefix, query) | {"from": format_point(start, stream)}
+    if checkpoint is not None:
+        if not (saved := re.fullmatch(r"(\d+)-([0-9a-f-]{36})", checkpoint)):
+            raise ValueError(f"{checkpoint!r} is not the token of a Checkpoint")
+        params |= {"from": f"@{int(saved[1]) + 1}", "history": saved[2]}
+    mark: Checkpoint | None = None
+    while True:
+        wait = _WAIT_SECONDS if isinstance(mark, CaughtUp) else 0
+        page = yield from session.persist(Call("GET", "follow", params | {"wait": f"{wait}s"}, wait=wait))
+        for event in page["events"]:
+            yield Emit(parse_event(event))
+        for change in page["changes"]:
+            position, time = Position(change["position"]), parse_time(change["time"])
+            yield Emit(StreamChange(change["stream"], change["change"], position, time))
+        params |= {"from": page["next"], "history": page["history"]}
+        token = f"{int(page['next'].removeprefix('@')) - 1}-{page['history']}"
+        previous, mark = mark, CaughtUp(token) if page["caught_up"] else Checkpoint(token)
+        if mark != previous:
+            yield Emit(mark)

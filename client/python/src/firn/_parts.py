@@ -1,0 +1,149 @@
+"""The parts of an atomic append: events, conditions, and changes of schedules."""
+
+from base64 import b64encode
+from collections.abc import Iterable, Sequence
+from dataclasses import KW_ONLY, dataclass
+from datetime import datetime, timedelta
+from typing import Any
+from uuid import UUID
+
+from ._events import Query, names
+from ._ids import derive_id, schedule_id
+from ._json import Json, format_duration, format_time, present
+from ._points import Expect, Position, checked_expect, position_of
+
+Due = datetime | timedelta | str
+"""A moment, or a time from now by the leader's clock. A string is as on the command line: "14d"."""
+
+
+@dataclass(frozen=True)
+class NewEvent:
+    """An event to append. `expect` and `unless_has` (types) are about its stream before the append."""
+
+    stream: str
+    type: str
+    data: Any = None
+    _: KW_ONLY
+    tags: Sequence[str] = ()
+    expect: Expect | None = None
+    unless_has: Sequence[str] = ()
+    metadata: Any = None
+    id: UUID | None = None
+    schema: int | None = None
+    content_type: str | None = None
+    correlation_id: str | None = None
+    causation_id: str | None = None
+    occurred: datetime | None = None
+
+
+@dataclass(frozen=True)
+class Check:
+    """An expectation of a stream that is not written."""
+
+    stream: str
+    expect: Expect
+
+
+@dataclass(frozen=True)
+class Unless:
+    """Fails the append if an event after `after` matches, in any stream or in those named."""
+
+    query: Query
+    _: KW_ONLY
+    after: Position | None = None
+    history: str | None = None
+    stream: str | None = None
+    category: str | None = None
+    prefix: str | None = None
+
+
+@dataclass(frozen=True)
+class SetSchedule:
+    """Appends `parts` when they are due. It replaces a pending schedule with the key."""
+
+    key: str
+    due: Due
+    parts: Sequence[NewEvent | Check | Unless]
+    require_pending: bool = False
+
+
+@dataclass(frozen=True)
+class MoveSchedule:
+    key: str
+    due: Due
+    require_pending: bool = False
+
+
+@dataclass(frozen=True)
+class CancelSchedule:
+    """With `require_pending`, the append is a conflict if the schedule has fired."""
+
+    key: str
+    require_pending: bool = False
+
+
+Part = NewEvent | Check | Unless | SetSchedule | MoveSchedule | CancelSchedule
+
+
+def encode(parts: Iterable[Part], command: UUID | None) -> Json:
+    """Returns the body of an append. Ids derive from the command; scheduled events have none."""
+    events: list[Json] = []
+    conditions: list[Json] = []
+    schedules: list[Json] = []
+    for part in parts:
+        if isinstance(part, NewEvent):
+            events.append(_event(part, part.id or (command and derive_id(command, len(events)))))
+        elif isinstance(part, Check):
+            conditions.append({"stream": part.stream, "expect": checked_expect(part.expect)})
+        elif isinstance(part, Unless):
+            scope = present(stream=part.stream, category=part.category, prefix=part.prefix)
+            since = present(after=position_of(part.after), history=part.history)
+            conditions.append({"failIfEventsMatch": {"items": part.query.items}} | scope | since)
+        elif command and isinstance(part, SetSchedule | MoveSchedule | CancelSchedule):
+            schedules.append(_schedule(part, command))
+        else:
+            raise TypeError(f"{part!r} cannot be appended here; give a NewEvent, a Check or an Unless")
+    return present(events=events, conditions=conditions or None, schedules=schedules or None)
+
+
+def _event(event: NewEvent, id: UUID | None) -> Json:
+    encoded = present(
+        stream=event.stream,
+        type=event.type,
+        id=id,
+        tags=names(event.tags) or None,
+        expect=checked_expect(event.expect),
+        unless_has=names(event.unless_has) or None,
+        schema=event.schema,
+        content_type=event.content_type,
+        correlation_id=event.correlation_id,
+        causation_id=event.causation_id,
+        occurred=event.occurred,
+    )
+    for name, content in present(data=event.data, metadata=event.metadata).items():
+        if isinstance(content, bytes):
+            encoded[f"{name}_base64"] = b64encode(content).decode()
+        else:
+            encoded[name] = content
+    if isinstance(event.data, bytes):
+        encoded.setdefault("content_type", "application/octet-stream")
+    return encoded
+
+
+def _schedule(change: SetSchedule | MoveSchedule | CancelSchedule, command: UUID) -> Json:
+    encoded: Json
+    if isinstance(change, SetSchedule):
+        action, encoded = 1, {"schedule": change.key, "due": format_due(change.due)}
+        encoded |= encode(change.parts, None)
+    elif isinstance(change, MoveSchedule):
+        action, encoded = 2, {"reschedule": change.key, "due": format_due(change.due)}
+    else:
+        action, encoded = 3, {"cancel": change.key}
+    id = schedule_id(command, action, change.key)
+    return encoded | present(id=id, require_pending=change.require_pending or None)
+
+
+def format_due(due: Due | None) -> str | None:
+    if isinstance(due, timedelta):
+        return format_duration(due) if due > timedelta(0) else "now"
+    return format_time(due) if isinstance(due, datetime) else due

@@ -1,0 +1,52 @@
+"""Places in the store and in a stream."""
+
+from datetime import datetime
+from typing import Literal, Protocol
+
+from ._json import format_time
+
+
+class Position(int):
+    """A place in the whole store, from 1."""
+
+
+class Revision(int):
+    """A place in one stream, from 0."""
+
+
+class HasPosition(Protocol):
+    """An event, or the result of an append or a query."""
+
+    @property
+    def position(self) -> Position: ...
+
+
+Point = Position | HasPosition | datetime | str
+"""A point in time, inclusive. A string is as on the command line: "2026-03-01", "2h", "end"."""
+
+Expect = Revision | Literal["any", "none", "exists"]
+
+
+def position_of(point: Position | HasPosition | None) -> Position | None:
+    if point is None or isinstance(point, Position):
+        return point
+    if isinstance(point, int):
+        raise TypeError(f"{point} is not a position; write firn.Position({point}) if it is one")
+    return point.position
+
+
+def format_point(point: Point | Revision | None, stream: str | None = None) -> str | None:
+    if point is None or isinstance(point, str):
+        return point
+    if isinstance(point, datetime):
+        return format_time(point)
+    if isinstance(point, Revision) and stream is not None:
+        return str(point)
+    position = position_of(point)  # type: ignore[arg-type]  # it refuses a revision
+    return f"@{position}" if position else "start"
+
+
+def checked_expect(expect: Expect | None) -> Expect | None:
+    if isinstance(expect, Position):
+        raise TypeError(f"expect got the position {expect}; it takes the stream's last revision")
+    return expect

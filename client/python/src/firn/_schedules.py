@@ -1,0 +1,44 @@
+"""Looking at schedules. They are changed by parts of an append."""
+
+from dataclasses import dataclass
+from datetime import datetime
+
+from ._effects import Emit, Iteration, Operation
+from ._json import Json, parse_time
+from ._parts import Due, format_due
+from ._session import Session
+
+
+@dataclass(frozen=True)
+class Schedule:
+    """`state` is pending, fired, cancelled, skipped or failed. The last two have a `reason`."""
+
+    key: str
+    state: str
+    due: datetime
+    streams: tuple[str, ...]
+    reason: str | None
+
+
+def schedule(session: Session, key: str) -> Operation[Schedule]:
+    """Returns the latest schedule with the key."""
+    return _parse((yield from session.get("schedule", key=key)))
+
+
+def schedules(
+    session: Session, *, prefix: str | None = None, state: str = "pending", due_by: Due | None = None
+) -> Iteration[Schedule]:
+    """Iterates over pending schedules by due time, or others in the order in which they ended."""
+    params = {"prefix": prefix, "state": state, "due-by": format_due(due_by)}
+    while True:
+        page = yield from session.get("schedules", **params)
+        for item in page["schedules"]:
+            yield Emit(_parse(item))
+        if not page["more"]:
+            return
+        params["after"] = page["next"]
+
+
+def _parse(item: Json) -> Schedule:
+    due = parse_time(item["due"])
+    return Schedule(item["key"], item["state"], due, tuple(item["streams"]), item.get("reason"))

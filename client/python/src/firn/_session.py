@@ -1,0 +1,220 @@
+"""Finds a node that answers, and repeats requests as far as that is safe."""
+
+import logging
+import os
+import random
+import ssl
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from time import monotonic
+from typing import Any
+from urllib.parse import quote
+
+import httpx
+
+from . import errors
+from ._effects import Operation, Send, Sleep
+from ._json import Json, dumps, loads, present
+
+log = logging.getLogger("firn")
+
+_FIRN_UP = "http://127.0.0.1:7420,http://127.0.0.1:7421,http://127.0.0.1:7422"
+_MEMBERS_AGE_MAX = 5.0
+_NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.ProxyError)
+
+# These are answered without a look at the ids, so they say nothing about an earlier attempt.
+_INCONCLUSIVE = (errors.UnauthenticatedError, errors.ForbiddenError, errors.InternalError)
+
+
+@dataclass
+class Call:
+    method: str
+    path: str
+    params: Json | None = None
+    body: Json | None = None
+    key: str | None = None  # the Idempotency-Key
+    changes: bool = False  # a lost answer leaves the outcome unknown
+    wait: float = 0  # how long a node may hold the request on purpose
+    patience: float = 3  # for the first attempt, besides `wait`
+    timeout: float | None = None  # for all attempts, instead of the client's
+    stream: bool = False
+    anonymous: bool = False
+
+
+def segment(name: str) -> str:
+    """Escapes a name for a path. Dots too, because ".." would leave it."""
+    if not name:
+        raise ValueError("the name is empty")
+    return quote(name, safe="").replace(".", "%2E")
+
+
+class Session:
+    """Threads share a session without a lock: each field is replaced whole, and is only a hint."""
+
+    def __init__(self, addresses: str | Sequence[str] | None, token: str | None, timeout: float) -> None:
+        if addresses is None:
+            addresses = os.environ.get("FIRN_URL") or _FIRN_UP
+        if isinstance(addresses, str):
+            addresses = addresses.split(",")
+        self._given = [address.strip().rstrip("/") for address in addresses]
+        if not self._given or not all(url.startswith(("http://", "https://")) for url in self._given):
+            raise ValueError(f"the addresses are {self._given}; give URLs like http://127.0.0.1:7420")
+        if token is not None and not (token and token.isascii() and token.isprintable()):
+            raise ValueError("the token is empty or has a line break or another odd character")
+        if timeout <= 0:
+            raise ValueError(f"the timeout is {timeout}; give a positive number of seconds")
+        self.timeout = timeout
+        self._headers = {"Authorization": f"Bearer {token.strip()}"} if token else {}
+        self._current = self._given[0]
+        self._learned: list[str] = []
+        self._cluster: tuple[str, str] | None = None  # its id and history
+        self._checked = ("", 0.0)  # the node that last gave the members, and when
+
+    def get(self, path: str, **params: object) -> Operation[Any]:
+        return self.call(Call("GET", path, params))
+
+    def call(self, call: Call) -> Operation[Any]:
+        """Returns the answer of the first node that has one."""
+        body = None if call.body is None else dumps(call.body).encode()
+        end = monotonic() + (call.timeout or self.timeout) + call.wait
+        patience, pause, uncertain = call.patience, 0.02, False
+        failures: dict[str, errors.FirnError] = {}
+        while True:
+            url, began, sent = self._current, monotonic(), False
+            limit = max(min(patience, end - began - call.wait, 300), 0.05)
+            try:
+                yield from self._check(url, min(limit, 2))
+                sent = True
+                return (yield from self._send(url, call, body, limit))
+            except httpx.RequestError as lost:
+                error = _from_transport(url, lost)
+            except errors.FirnError as refusal:
+                error = refusal
+            if error.retry == "no":
+                if not (uncertain and (not sent or isinstance(error, _INCONCLUSIVE))):
+                    raise error
+                raise errors.UnknownError(f"an earlier attempt may have succeeded; then: {error}") from error
+            uncertain |= call.changes and sent and error.retry == "same-ids"
+            failures[url] = error
+            self._leave(url)
+            if monotonic() + pause >= end:
+                summary = "; ".join(f"{url}: {failure}" for url, failure in failures.items())
+                if uncertain:
+                    raise errors.UnknownError(f"it may have been done: {summary}") from error
+                if error.retry == "safe" and type(error) is not errors.UnavailableError:
+                    raise error
+                raise errors.UnavailableError(f"no node answered in time: {summary}") from error
+            if monotonic() - began >= limit:  # the request may be slow on every node
+                patience *= 2
+            yield Sleep(random.uniform(pause / 2, pause))
+            pause = min(2 * pause, 0.5)
+
+    def persist(self, call: Call) -> Operation[Any]:
+        """Like call, but outlasts an outage of any length."""
+        while True:
+            try:
+                return (yield from self.call(call))
+            except errors.FirnError as error:
+                if error.retry == "no":
+                    raise
+                log.warning("still trying: %s", error)
+                yield Sleep(0.5)
+
+    def _send(self, url: str, call: Call, body: bytes | None, limit: float) -> Operation[Any]:
+        headers = ({} if call.anonymous else self._headers) | present(**{"Idempotency-Key": call.key})
+        if body is not None:
+            headers["Content-Type"] = "application/json"
+        timeout = httpx.Timeout(call.wait + limit + 0.5, connect=min(limit, 2))
+        request = httpx.Request(
+            call.method,
+            f"{url}/v1/{call.path}",
+            params=present(**call.params or {}, timeout=f"{limit:.3f}s"),
+            headers=headers,
+            content=body,
+            extensions={"timeout": timeout.as_dict()},
+        )
+        response: httpx.Response = yield Send(request, call.stream)
+        if call.stream and response.is_success:
+            return None
+        try:
+            answer = loads(response.content)
+        except ValueError:
+            answer = None
+        if isinstance(answer, dict):
+            if response.is_success:
+                return answer
+            if isinstance(answer.get("kind"), str):
+                raise errors.from_problem(answer)
+        raise _from_proxy(url, response)
+
+    def _check(self, url: str, limit: float) -> Operation[None]:
+        """Learns the members, and makes sure that a learned address still belongs to the cluster."""
+        checked, when = self._checked
+        if checked == url and monotonic() - when < _MEMBERS_AGE_MAX:
+            return
+        given = url in self._given
+        try:
+            cluster = yield from self._ask_cluster(url, limit, trusted=given)
+        except (errors.FirnError, httpx.RequestError) as error:
+            if not given:  # whatever answers there now, the other nodes may still do
+                raise errors.UnavailableError(str(error) or type(error).__name__) from error
+            if isinstance(error, httpx.RequestError):
+                raise
+            cluster = {}  # a proxy may hide this route; the request itself will tell
+        identity = (cluster.get("id"), cluster.get("history"))
+        if not given and identity != self._cluster:
+            raise errors.UnavailableError("it belongs to another cluster")
+        if "nodes" in cluster:
+            scheme = "https" if any(own.startswith("https:") for own in self._given) else "http"
+            self._learned = [f"{scheme}://{node['http']}" for node in cluster["nodes"] if node["http"]]
+            self._cluster = identity
+        self._checked = (url, monotonic())
+
+    def _ask_cluster(self, url: str, limit: float, trusted: bool) -> Operation[Any]:
+        """A learned address gets the token only if it does not say who it is without."""
+        if self._headers and not trusted:
+            with suppress(errors.UnauthenticatedError):
+                return (yield from self._send(url, Call("GET", "cluster", anonymous=True), None, limit))
+        return (yield from self._send(url, Call("GET", "cluster"), None, limit))
+
+    def _leave(self, url: str) -> None:
+        self._checked = ("", 0.0)
+        if self._current == url:  # otherwise another call has moved on already
+            urls = list(dict.fromkeys(self._given + self._learned))
+            self._current = urls[(urls.index(url) + 1) % len(urls)] if url in urls else urls[0]
+
+
+def _from_transport(url: str, lost: httpx.RequestError) -> errors.FirnError:
+    message = str(lost) or type(lost).__name__
+    cause: BaseException | None = lost
+    while cause is not None:
+        if isinstance(cause, ssl.SSLCertVerificationError):
+            return errors.UnauthenticatedError(f"{url} is not trusted; check tls_ca: {message}")
+        cause = cause.__cause__ or cause.__context__
+    return errors.UnavailableError(message) if isinstance(lost, _NOT_SENT) else errors.UnknownError(message)
+
+
+def _from_proxy(url: str, response: httpx.Response) -> errors.FirnError:
+    """Judges an answer that is not Firn's. After a 5xx, a proxy may have passed the request on."""
+    status = response.status_code
+    message = f"{url} answered with status {status}, but not as Firn does: {response.text[:200]!r}"
+    if status >= 500:
+        return errors.UnknownError(message)
+    known: dict[int, type[errors.FirnError]] = {
+        401: errors.UnauthenticatedError,
+        403: errors.ForbiddenError,
+        408: errors.TimedOutError,
+        413: errors.TooLargeError,
+        429: errors.BusyError,
+    }
+    return known.get(status, errors.UnsupportedError)(message)
+
+
+def tls_context(ca: str | None, cert: str | None, key: str | None) -> ssl.SSLContext:
+    if key and not cert:
+        raise ValueError("tls_key needs tls_cert")
+    context = ssl.create_default_context(cafile=ca) if ca else httpx.create_ssl_context()
+    if cert:
+        context.load_cert_chain(cert, key)
+    return context

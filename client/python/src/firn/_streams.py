@@ -1,0 +1,107 @@
+"""Streams as a whole: their states, lists of them, deletion and limits."""
+
+from dataclasses import dataclass
+from datetime import timedelta
+from typing import Any
+from uuid import uuid4
+
+from ._effects import Emit, Iteration, Operation
+from ._events import Query, first_page, freshness, selection
+from ._json import format_duration, present
+from ._points import Expect, HasPosition, Point, Position, Revision, checked_expect, format_point
+from ._session import Call, Session
+
+
+@dataclass(frozen=True)
+class State:
+    """What a fold on the server makes of a stream. With `partial`, its first events are hidden."""
+
+    state: Any
+    revision: Revision | None
+    position: Position
+    partial: bool
+
+
+@dataclass(frozen=True)
+class Stream:
+    """`life` is live, deleted or tombstoned. `events` counts the visible ones."""
+
+    name: str
+    life: str
+    revision: Revision
+    events: int
+
+
+def state(
+    session: Session,
+    stream: str,
+    *,
+    fold: str | None = None,
+    at: Point | Revision | None = None,
+    local: bool = False,
+    wait_for: Position | HasPosition | None = None,
+) -> Operation[State]:
+    """Returns the state of a stream by its declared fold, or else its merged data."""
+    params = freshness(local, wait_for)
+    answer = yield from session.get("state", stream=stream, fold=fold, at=format_point(at, stream), **params)
+    revision = Revision(answer["revision"]) if "revision" in answer else None
+    return State(answer.get("state"), revision, Position(answer["as_of"]), answer["partial"])
+
+
+def streams(
+    session: Session,
+    *,
+    category: str | None = None,
+    prefix: str | None = None,
+    query: Query | None = None,
+    at: Point | None = None,
+    page_size: int = 1000,
+) -> Iteration[Stream]:
+    """Iterates over streams by name, all as of one position."""
+    params = selection(None, category, None, query)
+    params |= present(prefix=prefix, at=format_point(at), limit=page_size)
+    page = yield from first_page(session, "streams", params)
+    while True:
+        for info in page["streams"]:
+            yield Emit(Stream(info["stream"], info["life"], Revision(info["revision"]), info["events"]))
+        if not page["more"]:
+            return
+        page = yield from session.get("streams", **params, after=page["next"])
+
+
+def delete(session: Session, stream: str, *, expect: Expect = "any") -> Operation[Position]:
+    """Deletes a stream. Its past stays readable, and it can be written again."""
+    return _change(session, "POST", "stream/delete", stream=stream, expect=checked_expect(expect))
+
+
+def tombstone(session: Session, stream: str, *, expect: Expect = "any") -> Operation[Position]:
+    """Deletes a stream, and retires its name for good."""
+    return _change(session, "POST", "stream/tombstone", stream=stream, expect=checked_expect(expect))
+
+
+def truncate(
+    session: Session, stream: str, *, before: Revision, expect: Expect = "any"
+) -> Operation[Position]:
+    """Hides the events before a revision, also from reads of the past."""
+    if isinstance(before, Position):
+        raise TypeError(f"before got the position {before}; it takes the first revision to keep")
+    body = {"stream": stream, "before": before, "expect": checked_expect(expect)}
+    return _change(session, "POST", "stream/truncate", **body)
+
+
+def set_limits(
+    session: Session,
+    stream: str | None = None,
+    *,
+    category: str | None = None,
+    max_age: timedelta | None = None,
+    max_count: int | None = None,
+) -> Operation[Position]:
+    """Replaces the limits of a stream or a category. One that is left out is removed."""
+    limits = present(max_age=format_duration(max_age), max_count=max_count)
+    return _change(session, "PUT", "limits", stream=stream, category=category, **limits)
+
+
+def _change(session: Session, method: str, path: str, **body: object) -> Operation[Position]:
+    answer = yield from session.call(Call(method, path, body=present(**body), key=str(uuid4()), changes=True))
+    return Position(answer["position"])

@@ -1,0 +1,110 @@
+"""A worker of a consumer group."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+from . import errors
+from ._effects import Operation, Sleep, Wait
+from ._events import Event, head, parse_event
+from ._json import Json
+from ._points import HasPosition, Position, position_of
+from ._session import Call, Session, log, segment
+
+_POLL_SECONDS = 1  # an idle worker notices within this time that it is to stop
+_REASON_CHARACTERS_MAX = 256  # which fit into the 1,024 bytes that are kept
+
+
+@dataclass(frozen=True)
+class Delivery:
+    """An event for a handler. It may come again, with the same id. `attempt` counts from 1."""
+
+    event: Event
+    attempt: int
+    replay: bool
+
+
+class Park(Exception):
+    """Raised by a handler to set its event aside for a person, with the message as the reason."""
+
+
+class Worker:
+    """Runs in several slots at once. Each holds one delivery, so none waits while its lease runs."""
+
+    def __init__(
+        self,
+        session: Session,
+        group: str,
+        concurrency: int,
+        start: Callable[[Delivery], Any],
+        stopping: Callable[[], bool],
+    ) -> None:
+        if concurrency < 1:
+            raise ValueError(f"the concurrency is {concurrency}; give at least 1")
+        self._session, self._path = session, f"groups/{segment(group)}"
+        self._start, self._stopping = start, stopping
+        self._jobs: dict[Position, Any] = {}
+
+    def slot(self) -> Operation[None]:
+        params = {"wait": f"{_POLL_SECONDS}s"}
+        take = Call("POST", f"{self._path}/take", params, wait=_POLL_SECONDS, timeout=3)
+        while not self._stopping():
+            try:
+                taken = yield from self._session.call(take)
+            except errors.FirnError as error:
+                if error.retry == "no":
+                    raise
+                log.warning("still trying: %s", error)
+                yield Sleep(0.2)
+                continue
+            for delivery in taken["deliveries"]:
+                answer = {"outcome": "release"}
+                if not self._stopping():
+                    answer = yield from self._handle(delivery, float(taken["lease_seconds"]))
+                yield from self._tell("answer", {"answers": [answer | {"token": delivery["token"]}]})
+
+    def _handle(self, delivery: Json, lease: float) -> Operation[Json]:
+        event = parse_event(delivery["event"])
+        # A new leader delivers again what is still running here. A second run could end first, and
+        # let the stream's next event overtake, so this delivery shares the outcome of the first.
+        job: Any = self._jobs.get(event.position)
+        if job is None:
+            job = self._start(Delivery(event, delivery["attempt"], delivery["replay"]))
+            self._jobs[event.position] = job
+        held = True
+        while not (yield Wait(job, lease / 3)):
+            held = held and (yield from self._tell("extend", {"tokens": [delivery["token"]]}, lease / 3))
+        if self._jobs.get(event.position) is job:
+            self._jobs.pop(event.position, None)
+        failure = RuntimeError("the handler was cancelled") if job.cancelled() else job.exception()
+        if failure is None:
+            return {"outcome": "ack"}
+        if isinstance(failure, Park):
+            return {"outcome": "park", "reason": _reason(str(failure))}
+        log.warning("the handler failed at position %d of %r", event.position, event.stream, exc_info=failure)
+        return {"outcome": "retry", "reason": _reason(repr(failure))}
+
+    def _tell(self, what: str, body: Json, timeout: float | None = None) -> Operation[bool]:
+        """Returns whether the token may still be valid. If not, the event is delivered again."""
+        try:
+            yield from self._session.call(Call("POST", f"{self._path}/{what}", body=body, timeout=timeout))
+        except errors.StaleError:
+            return False
+        except errors.FirnError as error:
+            if error.retry == "no":
+                raise
+            log.warning("could not %s a delivery: %s", what, error)
+        return True
+
+
+def _reason(text: str) -> str:
+    return text[:_REASON_CHARACTERS_MAX].encode(errors="replace").decode()
+
+
+def wait_for_group(
+    session: Session, group: str, position: Position | HasPosition | None = None, *, timeout: float = 60
+) -> Operation[int]:
+    """Waits until a group has passed a position, by default the head. Returns how many events are parked."""
+    params = {"position": position_of(position) if position is not None else (yield from head(session))}
+    answer = yield from session.call(Call("GET", f"groups/{segment(group)}/wait", params, timeout=timeout))
+    return int(answer["parked"])

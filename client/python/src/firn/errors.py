@@ -1,0 +1,218 @@
+"""One exception for each kind of error. docs/errors.md explains them."""
+
+from dataclasses import dataclass
+from typing import Literal
+from uuid import UUID
+
+from ._json import Json
+from ._points import Position, Revision
+
+
+@dataclass(frozen=True)
+class FailedCondition:
+    """The first event that matches a condition. `index` counts the append's conditions on queries."""
+
+    index: int
+    stream: str
+    revision: Revision
+    position: Position
+    type: str
+    id: UUID
+
+
+class FirnError(Exception):
+    """Any error of Firn. A kind that this package does not know has this type itself."""
+
+    kind: str = ""
+    retry: Literal["no", "safe", "same-ids"] = "no"
+
+    def __init__(self, message: str, problem: Json | None = None) -> None:
+        super().__init__(message)
+        problem = problem or {}
+        self.kind = problem.get("kind", self.kind)
+        self.retry = problem.get("retry", self.retry)
+        self.stream: str | None = problem.get("stream")
+        self.positions = [Position(position) for position in problem.get("positions", ())]
+        self.ids = [UUID(text) for text in problem.get("ids", ())]
+
+
+class ConflictError(FirnError):
+    """An expectation (`stream`, `expected`, `actual`) or a `condition` does not hold."""
+
+    kind = "conflict"
+
+    def __init__(self, message: str, problem: Json | None = None) -> None:
+        super().__init__(message, problem)
+        problem = problem or {}
+        self.expected = _expectation(problem.get("expected"))
+        self.actual = _expectation(problem.get("actual"))
+        self.deleted: bool = problem.get("deleted", False)
+        self.condition: FailedCondition | None = None
+        if match := problem.get("condition"):
+            revision, position = Revision(match["revision"]), Position(match["position"])
+            self.condition = FailedCondition(
+                match["index"], match["stream"], revision, position, match["type"], UUID(match["id"])
+            )
+
+
+def _expectation(value: int | str | None) -> Revision | str | None:
+    return Revision(value) if isinstance(value, int) else value
+
+
+class UnknownError(FirnError):
+    """It may have been done. Repeat an append or a decision with this `command_id`."""
+
+    kind = "unknown"
+    retry = "same-ids"
+    command_id: UUID | None = None
+
+
+class InternalError(FirnError):
+    """A bug in Firn."""
+
+    kind = "internal"
+
+
+class InvalidError(FirnError):
+    """The call itself is wrong."""
+
+    kind = "invalid"
+
+
+class TooLargeError(FirnError):
+    """The call is over a limit."""
+
+    kind = "too-large"
+
+
+class TombstonedError(FirnError):
+    """The stream's name is retired for good."""
+
+    kind = "tombstoned"
+
+
+class IdReusedError(FirnError):
+    """The stream has an event with this id and other content."""
+
+    kind = "id-reused"
+
+
+class PartialRepeatError(FirnError):
+    """Only some of the append's events are stored already: those in `ids`."""
+
+    kind = "partial-repeat"
+
+
+class NotFoundError(FirnError):
+    """There is no such stream, group, schedule or definition."""
+
+    kind = "not-found"
+
+
+class DeletedError(FirnError):
+    """The stream was deleted. It can be written again."""
+
+    kind = "deleted"
+
+
+class UnavailableError(FirnError):
+    """No node could answer in time. Nothing was done."""
+
+    kind = "unavailable"
+    retry = "safe"
+
+
+class NotLeaderError(FirnError):
+    """No leader was found in time. Nothing was done."""
+
+    kind = "not-leader"
+    retry = "safe"
+
+
+class NoSpaceError(FirnError):
+    """The leader's disk is full. Nothing was done."""
+
+    kind = "no-space"
+    retry = "safe"
+
+
+class DamagedError(FirnError):
+    """Stored bytes are not what was written."""
+
+    kind = "damaged"
+
+
+class UnauthenticatedError(FirnError):
+    """The token or a certificate is missing or not accepted."""
+
+    kind = "unauthenticated"
+
+
+class ForbiddenError(FirnError):
+    """The user may not do this."""
+
+    kind = "forbidden"
+
+
+class OtherHistoryError(FirnError):
+    """The store was restored since the checkpoint was saved."""
+
+    kind = "other-history"
+
+
+class UnsupportedError(FirnError):
+    """The node is too old for this, or is not Firn."""
+
+    kind = "unsupported"
+
+
+class BusyError(FirnError):
+    """The node has too much to do. Nothing was done."""
+
+    kind = "busy"
+    retry = "safe"
+
+
+class BeforeStoreError(FirnError):
+    """The moment is before the first event."""
+
+    kind = "before-store"
+
+
+class AlreadyExistsError(FirnError):
+    """What was to be created exists."""
+
+    kind = "already-exists"
+
+
+class TimedOutError(FirnError):
+    """Time ran out. Nothing was done."""
+
+    kind = "timeout"
+    retry = "safe"
+
+
+class StaleError(FirnError):
+    """The answer to a delivery came too late."""
+
+    kind = "stale"
+
+
+class ProgramError(FirnError):
+    """A fold or an upcaster failed."""
+
+    kind = "program"
+
+
+class DeletedSinceError(FirnError):
+    """The append is stored already, and its stream was deleted since."""
+
+    kind = "deleted-since"
+
+
+_BY_KIND = {error.kind: error for error in FirnError.__subclasses__()}
+
+
+def from_problem(problem: Json) -> FirnError:
+    message = problem.get("detail") or problem.get("message", "")
+    return _BY_KIND.get(problem["kind"], FirnError)(message, problem)

@@ -1,0 +1,68 @@
+"""Three nodes, each a process of its own."""
+
+import socket
+import subprocess
+import time
+from collections.abc import Callable
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Any
+
+import httpx
+
+from firn import Firn
+from firn.testing import binary
+
+
+def until(holds: Callable[[], object]) -> None:
+    end = time.monotonic() + 60
+    while not holds():
+        assert time.monotonic() < end, "waited in vain"
+        time.sleep(0.02)
+
+
+def free_addresses(count: int) -> list[str]:
+    with ExitStack() as stack:
+        listeners = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(count)]
+        return [f"127.0.0.1:{listener.getsockname()[1]}" for listener in listeners]
+
+
+class Cluster:
+    def __init__(self, directory: Path) -> None:
+        addresses = free_addresses(9)
+        self.directory = directory
+        self.clients, self.peers, self.https = addresses[:3], addresses[3:6], addresses[6:]
+        self.urls = [f"http://{address}" for address in self.https]
+        self.nodes: dict[int, subprocess.Popen[bytes]] = {}
+
+    def start(self) -> None:
+        """Starts the nodes that are not running."""
+        members = ",".join(f"n{i}={peer}" for i, peer in enumerate(self.peers))
+        for i in {0, 1, 2} - set(self.nodes):
+            command = [
+                binary(),
+                "serve",
+                f"--id=n{i}",
+                f"--dir={self.directory}/n{i}",
+                f"--bootstrap={members}",
+            ]
+            command += [f"--listen={self.clients[i]}", f"--peer={self.peers[i]}", f"--http={self.https[i]}"]
+            with (self.directory / f"n{i}.log").open("ab") as log:
+                self.nodes[i] = subprocess.Popen(command, stdout=log, stderr=log)
+        for url in self.urls:
+            with Firn(url) as db:
+                db.head()
+        until(lambda: all(node["http"] for node in self.status()["nodes"]) and self.status()["version"] >= 4)
+
+    def status(self) -> Any:
+        return httpx.get(f"{self.urls[0]}/v1/cluster", timeout=30).json()
+
+    def leader(self) -> int:
+        while not (name := self.status()["leader"]):
+            time.sleep(0.02)
+        return int(name[1:])
+
+    def kill(self, *nodes: int) -> None:
+        for i in nodes:
+            self.nodes[i].kill()
+            self.nodes.pop(i).wait()

@@ -1,0 +1,147 @@
+"""Nodes that die or hang, proxies, users and TLS."""
+
+import json
+import re
+import signal
+import ssl
+import subprocess
+from collections.abc import Callable
+from pathlib import Path
+
+import httpx
+import pytest
+from cluster import Cluster, free_addresses
+
+import firn
+from firn import Firn, NewEvent
+from firn.testing import binary
+
+EVENT = NewEvent("a-1", "A")
+
+
+def mocked(
+    answer: Callable[[httpx.Request], httpx.Response], url: str = "http://given", timeout: float = 0.3
+) -> Firn:
+    db = Firn(url, token="secret", timeout=timeout)
+    db._http = httpx.Client(transport=httpx.MockTransport(answer))
+    return db
+
+
+def command(*arguments: str) -> str:
+    return subprocess.run([binary(), *arguments], check=True, capture_output=True, text=True).stdout
+
+
+def test_every_kind_has_its_error() -> None:
+    page = (Path(__file__).parents[3] / "docs/errors.md").read_text()
+    documented = dict(re.findall(r"^\| \d+ \| \[(.+?)\]\S+ \| (\S+) ", page, re.MULTILINE))
+    exported = [error for error in firn.FirnError.__subclasses__() if error.__name__ in firn.__all__]
+    assert {error.kind: error.retry for error in exported} == documented
+
+
+def test_a_later_kind_keeps_its_name() -> None:
+    problem = {"kind": "novel", "detail": "what", "retry": "no"}
+    with pytest.raises(firn.FirnError, match="what") as raised:
+        mocked(lambda _: httpx.Response(400, json=problem)).head()
+    assert raised.value.kind == "novel"
+
+
+def test_a_failing_proxy_leaves_an_append_unknown() -> None:
+    bodies = []
+
+    def proxy(request: httpx.Request) -> httpx.Response:
+        if request.method == "POST":
+            bodies.append(request.content)
+        return httpx.Response(502, text="<h1>Bad Gateway</h1>")
+
+    with pytest.raises(firn.UnknownError, match="Bad Gateway") as raised:
+        mocked(proxy).append(EVENT)
+    assert len(set(bodies)) == 1
+    assert raised.value.command_id and raised.value.ids == [firn.derive_id(raised.value.command_id, 0)]
+    assert str(raised.value.ids[0]).encode() in bodies[0]
+    with pytest.raises(firn.UnavailableError):
+        mocked(proxy).head()
+
+
+def test_an_append_that_was_never_sent_is_unavailable() -> None:
+    with pytest.raises(firn.UnavailableError):
+        Firn(f"http://{free_addresses(1)[0]}", timeout=0.2).append(EVENT)
+
+
+def test_another_cluster_at_a_learned_address_gets_no_token() -> None:
+    strays = []
+
+    def network(request: httpx.Request) -> httpx.Response:
+        if request.url.host == "learned":
+            strays.append((request.url.scheme, request.url.path, request.headers.get("Authorization")))
+        if request.url.path != "/v1/cluster":
+            raise httpx.ConnectError("down")
+        return httpx.Response(
+            200, json={"id": request.url.host, "history": "h", "nodes": [{"http": "learned"}]}
+        )
+
+    with pytest.raises(firn.UnavailableError, match="another cluster"):
+        mocked(network, "https://given").append(EVENT)
+    assert set(strays) == {("https", "/v1/cluster", None)}
+
+
+def test_a_learned_address_that_is_not_trusted_is_passed_over() -> None:
+    def network(request: httpx.Request) -> httpx.Response:
+        if request.url.host == "learned":
+            raise httpx.ConnectError("not trusted") from ssl.SSLCertVerificationError()
+        if request.url.path == "/v1/cluster":
+            return httpx.Response(200, json={"id": "c", "history": "h", "nodes": [{"http": "learned"}]})
+        return answers.pop()
+
+    answers = [httpx.Response(200, json={"position": 7}), httpx.Response(503)]
+    assert mocked(network, "https://given", timeout=30).head() == 7
+
+
+def test_a_hanging_node_is_left_for_a_learned_one(cluster: Cluster) -> None:
+    with Firn(cluster.urls[0]) as db:
+        db.head()
+        cluster.nodes[0].send_signal(signal.SIGSTOP)
+        db.append(EVENT)
+        assert len(list(db.read("a-1"))) == 1
+
+
+def test_a_tenant_decides_over_tls(tmp_path: Path) -> None:
+    client, peer, http = free_addresses(3)
+    certs = f"--dir={tmp_path}"
+    command("cert", "ca", certs)
+    command("cert", "node", "n1", "--host=127.0.0.1", certs)
+    command("cert", "user", "boss", certs)
+    ca, cert, key = (str(tmp_path / name) for name in ("ca.crt", "user-boss.crt", "user-boss.key"))
+    serve = [binary(), "serve", "--id=n1", f"--dir={tmp_path}/data", f"--tls={tmp_path}"]
+    serve += [f"--listen={client}", f"--peer={peer}", f"--http={http}", f"--bootstrap=n1={peer}"]
+    with subprocess.Popen(serve) as node:
+        try:
+            url = f"https://{http}"
+            Firn(url, tls_ca=ca, tls_cert=cert, tls_key=key).append(NewEvent("other-1", "A", tags=["seat"]))
+            with pytest.raises(firn.UnauthenticatedError, match="tls_ca"):
+                Firn(url).head()
+
+            add = (
+                "user",
+                "add",
+                f"--addr={client}",
+                f"--tls-ca={ca}",
+                f"--tls-cert={cert}",
+                f"--tls-key={key}",
+            )
+            command(*add, "boss", "--role=admin")
+            token = json.loads(command(*add, "acme", "--allow=read,append:acme-"))["token"]
+            db, counter = Firn(url, token=token, tls_ca=ca), firn.Decider(0, lambda n, _: n + 1)
+            for repeated in (False, True):
+                done = db.decide(
+                    firn.Query(tags="seat"),
+                    counter,
+                    lambda n: [NewEvent("acme-1", "A", n, tags=["seat"])] * 2,
+                    command_id="1",
+                    prefix="acme-",
+                )
+                assert done.repeated == repeated
+            assert [event.data for event in db.read("acme-1", page_size=1)] == [0, 0]
+            with pytest.raises(firn.ForbiddenError):
+                db.append(EVENT)
+        finally:
+            node.kill()

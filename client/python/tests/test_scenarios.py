@@ -1,0 +1,268 @@
+"""Plays client/scenarios with both clients."""
+
+import asyncio
+import json
+import threading
+import time
+from collections.abc import AsyncIterator, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from dataclasses import asdict, is_dataclass
+from functools import reduce
+from operator import or_
+from pathlib import Path
+from typing import Any
+
+import pytest
+from cluster import Cluster, until
+
+import firn
+from firn._ids import command_uuid, schedule_id
+from firn._json import parse_duration
+
+FILES = sorted((Path(__file__).parents[2] / "scenarios").glob("*.json"))
+assert FILES
+
+
+class Refused(Exception):
+    kind = "refused"
+
+
+class Bridged:
+    """Calls an AsyncFirn on a loop in another thread, so that one runner serves both clients."""
+
+    def __init__(self, urls: list[str]) -> None:
+        self.db, self.loop = firn.AsyncFirn(urls), asyncio.new_event_loop()
+        self.thread = threading.Thread(target=self.loop.run_forever, daemon=True)
+        self.thread.start()
+
+    def run(self, awaitable: Any) -> Any:
+        async def wait() -> Any:
+            return await awaitable
+
+        return asyncio.run_coroutine_threadsafe(wait(), self.loop).result()
+
+    def iterate(self, items: Any) -> Iterator[Any]:
+        try:
+            while (item := self.run(anext(items, None))) is not None:
+                yield item
+        finally:
+            self.run(items.aclose())
+
+    def __getattr__(self, name: str) -> Any:
+        def call(*args: Any, **kwargs: Any) -> Any:
+            result = getattr(self.db, name)(*args, **kwargs)
+            return self.iterate(result) if isinstance(result, AsyncIterator) else self.run(result)
+
+        return call
+
+    def work(self, group: str, handler: Any, **options: Any) -> None:
+        self.run(self.db.work(group, lambda delivery: asyncio.to_thread(handler, delivery), **options))
+
+    def close(self) -> None:
+        self.run(self.db.aclose())
+        self.loop.call_soon_threadsafe(self.loop.stop)
+        self.thread.join()
+        self.loop.close()
+
+
+def query(source: Any) -> Any:
+    return source and reduce(or_, (firn.Query(**item) for item in source["items"]))
+
+
+def parts(source: Any) -> list[Any]:
+    found: list[Any] = []
+    for event in map(dict, source.get("events", ())):
+        if "json" in event:
+            event["data"] = firn.loads(event.pop("json"))
+        found.append(firn.NewEvent(**event))
+    for condition in map(dict, source.get("conditions", ())):
+        match = query(condition.pop("failIfEventsMatch", None))
+        found.append(firn.Unless(match, **condition) if match else firn.Check(**condition))
+    for change in source.get("schedules", ()):
+        if "schedule" in change:
+            found.append(firn.SetSchedule(change["schedule"], change["due"], parts(change)))
+        elif "reschedule" in change:
+            found.append(firn.MoveSchedule(change["reschedule"], change["due"]))
+        else:
+            found.append(firn.CancelSchedule(change["cancel"]))
+    return found
+
+
+def appended(done: firn.Appended) -> Any:
+    streams = {name: written.revision for name, written in done.streams.items()}
+    return vars(done) | {"streams": streams, "schedules": list(done.schedules.values())}
+
+
+def assert_matches(got: Any, want: Any) -> None:
+    if is_dataclass(got) and not isinstance(got, type):
+        got = asdict(got)
+    if isinstance(want, dict):
+        for name, value in want.items():
+            assert_matches(got[name], value)
+    elif isinstance(want, list):
+        for pair in zip(got, want, strict=True):
+            assert_matches(*pair)
+    else:
+        assert got == want
+
+
+class Player:
+    """Has a method do_NAME for each kind of step."""
+
+    def __init__(self, cluster: Cluster, mode: str, kept: dict[str, Any]) -> None:
+        self.cluster, self.mode, self.kept = cluster, mode, kept
+        leader = cluster.leader()  # first, so that killing it cuts this client's connections
+        urls = cluster.urls[leader:] + cluster.urls[:leader]
+        self.db: Any = firn.Firn(urls) if mode == "sync" else Bridged(urls)
+
+    def close(self) -> None:
+        self.db.close()
+
+    def resolve(self, value: Any) -> Any:
+        if isinstance(value, str) and value.startswith("$"):
+            name, member = value[1:].split(".")
+            return self.kept[name][member]
+        if isinstance(value, dict):
+            return {name: self.resolve(item) for name, item in value.items()}
+        return value
+
+    def play(self, step: Any) -> None:
+        step = self.resolve(step)
+        do = getattr(self, "do_" + step.pop("do"))
+        want, error, name = step.pop("want", None), step.pop("error", None), step.pop("as", None)
+        if type(step.get("at")) is int:
+            step["at"] = firn.Position(step["at"])
+        if "query" in step:
+            step["query"] = query(step["query"])
+        if error:
+            with pytest.raises((firn.FirnError, Refused)) as raised:
+                do(**step)
+            assert_matches({field: getattr(raised.value, field) for field in error}, error)
+            return
+        self.kept[name] = result = do(**step)
+        if want is not None:
+            assert_matches(result, want)
+
+    def do_ids(self, command: str, key: str) -> Any:
+        uuid = command_uuid(command)
+        ids = {name: str(schedule_id(uuid, n, key)) for n, name in enumerate(("set", "move", "cancel"), 1)}
+        return {"command": str(uuid), "events": [str(firn.derive_id(command, n)) for n in (0, 1)], **ids}
+
+    def do_append(self, **source: Any) -> Any:
+        return appended(self.db.append(*parts(source)))
+
+    def do_read(self, **options: Any) -> Any:
+        events = list(self.db.read(**options))
+        return {
+            "count": len(events),
+            "types": [event.type for event in events],
+            "streams": [event.stream for event in events],
+            "json": [firn.dumps(event.data) for event in events],
+        }
+
+    def do_copy(self, stream: str, to: str) -> None:
+        self.db.append(*(firn.NewEvent(to, event.type, event.data) for event in self.db.read(stream)))
+
+    def do_streams(self, **options: Any) -> Any:
+        return [stream.name for stream in self.db.streams(**options)]
+
+    def do_state(self, **options: Any) -> Any:
+        return self.db.state(**options)
+
+    def do_delete(self, stream: str) -> None:
+        self.db.delete(stream)
+
+    def do_tombstone(self, stream: str) -> None:
+        self.db.tombstone(stream)
+
+    def do_schedule(self, key: str) -> Any:
+        return self.db.schedule(key)
+
+    def do_sql(self, sql: str, wait_for: str | None = None, **options: Any) -> Any:
+        return self.db.sql(sql, wait_for=wait_for and self.kept[wait_for]["position"], **options)
+
+    def do_declare(self, kind: str, name: str, source: str) -> Any:
+        return {"version": getattr(self.db, f"declare_{kind}")(name, source)}
+
+    def do_group(self, name: str, category: str, **durations: str) -> None:
+        self.db.declare_group(name, category=category, **{k: parse_duration(v) for k, v in durations.items()})
+
+    def do_decide(self, most: int, command_id: str, **source: Any) -> Any:
+        def decision(count: int) -> Any:
+            if count >= most:
+                raise Refused
+            return parts(source)
+
+        target, counter = source.get("stream") or source["query"], firn.Decider(0, lambda n, _: n + 1)
+        return appended(self.db.decide(target, counter, decision, command_id=command_id))
+
+    def do_follow(self, count: int = 0, **options: Any) -> Any:
+        seen: list[str] = []
+        last = 0
+        with closing(self.db.follow(**options)) as items:
+            for item in items:
+                if isinstance(item, firn.CaughtUp) and len(seen) >= count:
+                    return {"seen": seen, "checkpoint": item.token}
+                if not isinstance(item, firn.Checkpoint):
+                    assert item.position > last
+                    last = item.position
+                    seen.append(item.type if isinstance(item, firn.Event) else item.change)
+
+    def do_work(self, group: str, concurrency: int, count: int) -> Any:
+        handled: dict[int, firn.Event] = {}
+        parked: set[int] = set()
+        stop = threading.Event()
+
+        def handler(delivery: firn.Delivery) -> None:
+            event, data = delivery.event, delivery.event.data or {}
+            if delivery.attempt <= data.get("fail", 0):
+                raise RuntimeError("as the scenario says")
+            time.sleep(data.get("sleep_ms", 0) / 1000)
+            if data.get("park"):
+                parked.add(event.position)
+            else:
+                handled.setdefault(event.position, event)
+            if len(handled) + len(parked) >= count:
+                stop.set()
+            if data.get("park"):
+                raise firn.Park("as the scenario says")
+
+        self.db.work(group, handler, concurrency=concurrency, stop=stop)
+        for stream in {event.stream for event in handled.values()}:
+            revisions = [event.revision for event in handled.values() if event.stream == stream]
+            assert revisions == sorted(revisions)
+        last = firn.Position(max(*handled, *parked, 0))
+        return {"handled": len(handled), "parked": self.db.wait_for_group(group, last) if parked else 0}
+
+    def do_repeat(self, times: int, step: Any) -> None:
+        for i in range(times):
+            self.play(json.loads(json.dumps(step).replace("{i}", str(i))))
+
+    def do_together(self, steps: Any) -> Any:
+        players = [Player(self.cluster, self.mode, self.kept) for _ in steps]
+        with ThreadPoolExecutor(len(steps)) as threads:
+            runs = [threads.submit(player.play, step) for player, step in zip(players, steps, strict=True)]
+        for player in players:
+            player.close()
+        self.cluster.start()
+        ok = [run.result() for run in runs if not isinstance(run.exception(), Refused)]
+        return {"ok": len(ok), "refused": len(runs) - len(ok)}
+
+    def do_kill_leader(self, category: str, count: int) -> None:
+        leader = self.cluster.leader()
+        until(lambda: len(list(self.db.read(category=category))) >= count)
+        self.cluster.kill(leader)
+
+
+@pytest.fixture(scope="module", params=["sync", "asyncio"])
+def mode(request: pytest.FixtureRequest) -> str:
+    return str(request.param)
+
+
+@pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
+def test_scenario(cluster: Cluster, mode: str, file: Path) -> None:
+    with closing(Player(cluster, mode, {})) as player:
+        for step in json.loads(file.read_text(encoding="utf-8"))["steps"]:
+            print(step)
+            player.play(step)
