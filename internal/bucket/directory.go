@@ -1,0 +1,259 @@
+package bucket
+
+import (
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"iter"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/diskfs"
+)
+
+const (
+	uploadsDir    = ".uploads"
+	uploadAgeMax  = 24 * time.Hour // an older file in uploadsDir was left by a crash
+	renameRetries = 10
+)
+
+// directory keeps each object in a file. The root is made when needed, but its parent must exist:
+// a volume that is not mounted should be an error, not a backup on the node's own disk.
+type directory struct {
+	root  string
+	clean sync.Once
+}
+
+func (d *directory) String() string {
+	return "file:///" + strings.TrimPrefix(filepath.ToSlash(d.root), "/")
+}
+
+func (d *directory) path(name string) string { return filepath.Join(d.root, filepath.FromSlash(name)) }
+
+// ready is the check with which every call begins.
+func (d *directory) ready(ctx context.Context) error {
+	if err := ctx.Err(); err != nil {
+		return d.failed(err)
+	}
+	parent := filepath.Dir(d.root)
+	info, err := os.Stat(d.root)
+	if errors.Is(err, fs.ErrNotExist) {
+		info, err = os.Stat(parent)
+	}
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return firn.Errorf(firn.ErrInvalid, "%s: the directory %s does not exist; create or mount it", d, parent)
+	case errors.Is(err, syscall.ENOTDIR), err == nil && !info.IsDir():
+		return firn.Errorf(firn.ErrInvalid, "%s is not a directory; name one", d)
+	}
+	return d.failed(err)
+}
+
+func (d *directory) failed(err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):
+		return firn.Errorf(firn.ErrForbidden, "%s: %v; let the user who runs Firn read and write there", d, err)
+	}
+	return firn.Errorf(firn.ErrUnavailable, "%s: %v", d, err)
+}
+
+func (d *directory) Put(ctx context.Context, name string, body io.ReaderAt, size int64) error {
+	if err := CheckNames(name); err != nil {
+		return err
+	}
+	if err := d.ready(ctx); err != nil {
+		return err
+	}
+	d.clean.Do(d.removeOldUploads)
+	return d.failed(d.write(ctx, d.path(name), body, size))
+}
+
+func (d *directory) write(ctx context.Context, path string, body io.ReaderAt, size int64) error {
+	if err := diskfs.MakeDir(diskfs.Private, d.path(uploadsDir)); err != nil {
+		return err
+	}
+	f, err := os.CreateTemp(d.path(uploadsDir), "")
+	if err != nil {
+		return err
+	}
+	_, err = io.CopyN(f, &contextReader{ctx, io.NewSectionReader(body, 0, size)}, size)
+	if err == nil {
+		err = diskfs.RetryInterrupted(f.Sync)
+	}
+	if err = errors.Join(err, f.Close()); err == nil {
+		err = moveInto(f.Name(), path)
+	}
+	if err != nil {
+		_ = os.Remove(f.Name()) // or removeOldUploads will
+	}
+	return err
+}
+
+// moveInto renames durably. It tries again if a Delete has just removed the empty folder.
+func moveInto(from, to string) (err error) {
+	for range renameRetries {
+		if err = diskfs.MakeDir(diskfs.Private, filepath.Dir(to)); err == nil {
+			err = os.Rename(from, to)
+		}
+		if !errors.Is(err, fs.ErrNotExist) {
+			break
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return diskfs.SyncDir(diskfs.Private, filepath.Dir(to))
+}
+
+// removeOldUploads only frees space, so its errors do not fail a Put.
+func (d *directory) removeOldUploads() {
+	entries, _ := os.ReadDir(d.path(uploadsDir))
+	for _, entry := range entries {
+		if info, err := entry.Info(); err == nil && time.Since(info.ModTime()) > uploadAgeMax {
+			_ = os.Remove(d.path(uploadsDir + "/" + entry.Name()))
+		}
+	}
+}
+
+func (d *directory) Get(ctx context.Context, name string) (io.ReadCloser, error) {
+	if err := CheckNames(name); err != nil {
+		return nil, err
+	}
+	if err := d.ready(ctx); err != nil {
+		return nil, err
+	}
+	if info, err := os.Stat(d.path(name)); err == nil && info.IsDir() {
+		return nil, notFound(d, name)
+	}
+	f, err := os.Open(d.path(name))
+	if missing(err) {
+		return nil, notFound(d, name)
+	}
+	if err != nil {
+		return nil, d.failed(err)
+	}
+	return &objectReader{&contextReader{ctx, f}, f, d.failed}, nil
+}
+
+func missing(err error) bool {
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
+}
+
+func (d *directory) List(ctx context.Context, prefix, after string) iter.Seq2[Object, error] {
+	return func(yield func(Object, error) bool) {
+		err := CheckPrefix(prefix)
+		if err == nil {
+			err = d.ready(ctx)
+		}
+		if err != nil {
+			yield(Object{}, err)
+			return
+		}
+		d.walk(ctx, prefix, after, yield)
+	}
+}
+
+// walk reports whether the listing continues.
+func (d *directory) walk(ctx context.Context, folder, after string, yield func(Object, error) bool) bool {
+	fail := func(err error) bool {
+		yield(Object{}, d.failed(err))
+		return false
+	}
+	names, err := d.namesAfter(folder, after)
+	if err != nil && !missing(err) {
+		return fail(err)
+	}
+	for _, name := range names {
+		if err := ctx.Err(); err != nil {
+			return fail(err)
+		}
+		if strings.HasSuffix(name, "/") {
+			if !d.walk(ctx, name, after, yield) {
+				return false
+			}
+			continue
+		}
+		switch info, err := os.Stat(d.path(name)); {
+		case missing(err): // deleted meanwhile
+		case err != nil:
+			return fail(err)
+		case !yield(Object{Name: name, Bytes: info.Size(), Modified: info.ModTime()}, nil):
+			return false
+		}
+	}
+	return true
+}
+
+// namesAfter returns in order the objects of a folder that sort after a name, and its folders
+// that can hold such objects; these end with '/'. A directory cannot be read from a name on, but
+// the earlier names are neither kept, nor sorted, nor looked up.
+func (d *directory) namesAfter(folder, after string) ([]string, error) {
+	f, err := os.Open(d.path(folder))
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	var names []string
+	for {
+		entries, err := f.ReadDir(1024)
+		if errors.Is(err, io.EOF) {
+			slices.Sort(names)
+			return names, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		for _, entry := range entries {
+			name := folder + entry.Name()
+			if entry.IsDir() {
+				name += "/"
+			}
+			holdsAfter := entry.IsDir() && strings.HasPrefix(after, name)
+			if name <= after && !holdsAfter {
+				continue
+			}
+			if validName(entry.Name()) && name != "lost+found/" { // only root may read that one
+				names = append(names, name)
+			}
+		}
+	}
+}
+
+func (d *directory) Delete(ctx context.Context, names ...string) error {
+	if err := CheckNames(names...); err != nil {
+		return err
+	}
+	if err := d.ready(ctx); err != nil {
+		return err
+	}
+	folders := map[string]bool{}
+	for _, name := range names {
+		if err := ctx.Err(); err != nil {
+			return d.failed(err)
+		}
+		if err := os.Remove(d.path(name)); err != nil && !missing(err) {
+			return d.failed(err)
+		}
+		folders[filepath.Dir(d.path(name))] = true
+	}
+	for folder := range folders {
+		if err := diskfs.SyncDir(diskfs.Private, folder); err != nil && !missing(err) {
+			return d.failed(err)
+		}
+		for folder != d.root && syscall.Rmdir(folder) == nil {
+			folder = filepath.Dir(folder)
+		}
+	}
+	return nil
+}
+
+func (d *directory) Rules(ctx context.Context) (Rules, error) { return Rules{}, d.ready(ctx) }

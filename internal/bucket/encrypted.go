@@ -1,0 +1,102 @@
+package bucket
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"io"
+
+	"filippo.io/age"
+
+	"github.com/firndb/firn"
+)
+
+// ageIntro begins every encrypted object.
+const ageIntro = "age-encryption.org/v1\n"
+
+// WithKey returns b with every object encrypted for the first key in a file. With "" objects are
+// plain. Either way an object of the other sort is refused.
+func WithKey(b Bucket, keyFile string) (Bucket, error) {
+	k := &keyed{Bucket: b, keyFile: keyFile}
+	if keyFile == "" {
+		return k, nil
+	}
+	var err error
+	if k.identities, k.recipient, err = readKeys(keyFile); err != nil {
+		return nil, err
+	}
+	return k, nil
+}
+
+type keyed struct {
+	Bucket
+	keyFile    string
+	identities []age.Identity
+	recipient  age.Recipient // nil: no encryption
+}
+
+func (k *keyed) Put(ctx context.Context, name string, body io.ReaderAt, size int64) error {
+	if k.recipient == nil {
+		return k.Bucket.Put(ctx, name, body, size)
+	}
+	sealed, err := seal(body, size, k.recipient)
+	if err != nil {
+		return firn.Errorf(firn.ErrInternal, "cannot encrypt %s: %v", name, err)
+	}
+	return k.Bucket.Put(ctx, name, sealed, sealed.size())
+}
+
+func (k *keyed) Get(ctx context.Context, name string) (io.ReadCloser, error) {
+	object, err := k.Bucket.Get(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	source := &sourceReader{from: object}
+	explain := func(err error) error {
+		if source.err != nil {
+			return source.err
+		}
+		if known, ok := errors.AsType[*firn.Error](err); ok {
+			return known
+		}
+		return firn.Errorf(firn.ErrDamaged, "%s/%s is damaged: it cannot be decrypted to its end", k, name)
+	}
+	content, err := k.content(name, bufio.NewReader(source))
+	if err != nil {
+		_ = object.Close()
+		return nil, explain(err)
+	}
+	return &objectReader{content, object, explain}, nil
+}
+
+// content returns what was put, given what is stored.
+func (k *keyed) content(name string, stored *bufio.Reader) (io.Reader, error) {
+	start, err := stored.Peek(len(ageIntro))
+	switch {
+	case err != nil && !errors.Is(err, io.EOF):
+		return nil, err
+	case k.recipient == nil && string(start) == ageIntro:
+		return nil, firn.Errorf(firn.ErrInvalid, "%s/%s is encrypted; give its key with --bucket-key FILE", k, name)
+	case k.recipient == nil:
+		return stored, nil
+	case !resemblesIntro(start):
+		return nil, firn.Errorf(firn.ErrInvalid, "%s/%s is not encrypted, but a key was given; read it without --bucket-key, and use a new prefix for encrypted backups", k, name)
+	}
+	plain, err := age.Decrypt(stored, k.identities...)
+	if _, ok := errors.AsType[*age.NoIdentityMatchError](err); ok {
+		return nil, firn.Errorf(firn.ErrInvalid, "%s/%s is encrypted for another key, or its header is damaged; add the key that wrote it to %s", k, name, k.keyFile)
+	}
+	return plain, err
+}
+
+// resemblesIntro tells an encrypted object whose first line is cut or has a few wrong bytes from
+// a plain object.
+func resemblesIntro(start []byte) bool {
+	wrong := 0
+	for i, b := range start {
+		if b != ageIntro[i] {
+			wrong++
+		}
+	}
+	return wrong <= len(start)/4
+}
