@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	keyFileBytesMax = 1 << 20
-	makeKey         = "make one with `age-keygen -o FILE`"
+	textBytesMax = 1 << 20
+	makeKey      = "make one with `age-keygen -o FILE`"
 )
 
 // readKeys returns the identities of a key file, and the recipient of the first. It takes what
@@ -54,7 +54,7 @@ func readText(file string) (string, error) {
 		return "", err
 	}
 	defer f.Close()
-	text, err := io.ReadAll(transform.NewReader(io.LimitReader(f, keyFileBytesMax), unicode.BOMOverride(transform.Nop)))
+	text, err := io.ReadAll(transform.NewReader(io.LimitReader(f, textBytesMax), unicode.BOMOverride(transform.Nop)))
 	return string(text), err
 }
 

@@ -1,4 +1,4 @@
-// Package buckettest has a bucket in memory, with faults, for tests.
+// Package buckettest has buckets for tests: one in memory, with faults, and S3 servers on loopback.
 package buckettest
 
 import (
