@@ -72,7 +72,7 @@ func (p *Place) manifest(name string) (*Manifest, error) {
 	if err != nil {
 		return nil, err
 	}
-	m, err := parseManifest(b)
+	m, err := ParseManifest(b)
 	if err == nil && m.Name != name {
 		err = firn.Errorf(firn.ErrDamaged, "the manifest says that it is %q", m.Name)
 	}

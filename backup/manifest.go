@@ -109,6 +109,9 @@ type manifestEnd struct {
 	Sum Sum `json:"sha256"`
 }
 
+// Text returns the content of the manifest's file.
+func (m *Manifest) Text() []byte { return m.append(nil) }
+
 // append appends the content of the manifest's file to dst.
 func (m *Manifest) append(dst []byte) []byte {
 	start := len(dst)
@@ -136,8 +139,8 @@ func appendLine(dst []byte, v any) []byte {
 	return append(append(dst, line...), '\n')
 }
 
-// parseManifest parses a manifest's file. Errors: ErrDamaged, ErrUnsupported.
-func parseManifest(b []byte) (*Manifest, error) {
+// ParseManifest parses a manifest's file. Errors: ErrDamaged, ErrUnsupported.
+func ParseManifest(b []byte) (*Manifest, error) {
 	bad := func(format string, args ...any) (*Manifest, error) {
 		return nil, firn.Errorf(firn.ErrDamaged, "the manifest is damaged: "+format, args...)
 	}

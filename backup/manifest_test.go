@@ -31,7 +31,7 @@ func TestManifestVectors(t *testing.T) {
 	var made []vector.Vector
 	for name, m := range map[string]*Manifest{"two-files": whole, "no-events": empty, "local": local} {
 		b := m.append(nil)
-		if again, err := parseManifest(b); err != nil || !reflect.DeepEqual(again, m) {
+		if again, err := ParseManifest(b); err != nil || !reflect.DeepEqual(again, m) {
 			t.Errorf("%s: read as %+v (%v), written was %+v", name, again, err, m)
 		}
 		made = append(made, vector.Vector{Name: name, Bytes: b, Fields: []vector.Field{
@@ -58,7 +58,7 @@ func TestManifestVectors(t *testing.T) {
 	sealed("bad-order", func(m *Manifest) { m.Files[0], m.Files[1] = m.Files[1], m.Files[0] })
 	for i := range made {
 		if v := &made[i]; v.Fields == nil {
-			_, err := parseManifest(v.Bytes)
+			_, err := ParseManifest(v.Bytes)
 			if err == nil {
 				t.Errorf("%s was taken", v.Name)
 				continue
@@ -73,7 +73,7 @@ func FuzzManifest(f *testing.F) {
 	f.Add(testManifest().append(nil))
 	f.Add([]byte("{}\n{}\n"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		m, err := parseManifest(b)
+		m, err := ParseManifest(b)
 		if err != nil {
 			return
 		}

@@ -2,8 +2,11 @@ package engine
 
 import (
 	"encoding/binary"
+	"time"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/codec"
 )
 
@@ -116,4 +119,17 @@ func (e *Engine) ChainAt(index uint64) (hash uint64, ok bool) {
 	defer closer.Close()
 	hash, err = keys.ParseChain(keys.Chain(index), value)
 	return hash, err == nil
+}
+
+// Mark is the state of the store after an entry.
+type Mark struct {
+	Index, Chain uint64
+	Position     firn.Position // of the last event
+	Time         time.Time     // of that event
+}
+
+// Mark returns the state after the last applied entry.
+func (e *Engine) Mark() Mark {
+	p := &e.published.Load().Progress
+	return Mark{p.Index, p.Chain, p.Head, record.Time(p.Time)}
 }

@@ -284,8 +284,8 @@ func (n *Node) report() report {
 		Knows: n.o.Machine.Knows(), Cluster: n.o.Machine.ClusterVersion(), Replica: n.o.Self.Replica,
 		Term: n.raft.CurrentTerm(), Applied: index, Commit: n.commitIndex(), Chain: chain, Indexed: n.indexed.Load(),
 		Clock: clock, Ahead: ahead, DiskFree: n.space.free.Load(), Full: n.space.full.Load(), Damage: n.damaged(),
-		Copies: n.images.copies(),
-		Disk:   n.admission.disk, Admitted: n.admission.admitted.Load(),
+		Copies: n.images.copies(), Backup: n.backupReport(), LastBackup: n.lastBackup.Load(),
+		Disk: n.admission.disk, Admitted: n.admission.admitted.Load(),
 	}
 }
 

@@ -59,6 +59,8 @@ type Options struct {
 	// that the machine's data must not be used for it. Default: it has none.
 	AnswerOffer func(offer []byte, damaged bool) ([]byte, error)
 
+	Backup Backup // nil: there is none
+
 	Timing Timing
 	Limits Limits
 

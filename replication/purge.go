@@ -53,6 +53,7 @@ func (n *Node) PurgeLog(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	n.purgeBegun.Store(new(time.Now()))
 	n.purge.Store(last)
 	defer n.purge.CompareAndSwap(last, 0)
 	look := time.NewTicker(purgeLook)

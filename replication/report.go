@@ -42,6 +42,9 @@ type report struct {
 
 	Indexed uint64 `json:"indexed,omitempty"` // see SetIndexed
 
+	Backup     json.RawMessage `json:"backup,omitempty"`      // see Backup.Report
+	LastBackup int64           `json:"last_backup,omitempty"` // see NoteBackup; µs since 1970
+
 	Clock int64          `json:"clock"`           // µs since 1970
 	Ahead *time.Duration `json:"ahead,omitempty"` // of the members' median, in ns; nil: it is not sure
 

@@ -46,7 +46,8 @@ func (n *Node) trim() error {
 	from := min(n.keepFrom(), newest.Index+1)
 	least := n.o.Limits.SnapshotBytes
 	if purge := n.purge.Load(); purge >= first {
-		from, least = max(from, min(purge+1, n.neededFrom(), newest.Index+1)), 0
+		_, backup := n.backupFrom()
+		from, least = max(from, min(purge+1, n.neededFrom(), backup, newest.Index+1)), 0
 	}
 	if from <= first || log.BytesFrom(first)-log.BytesFrom(from) < least {
 		return nil
@@ -76,13 +77,14 @@ func (n *Node) snapshot() error {
 }
 
 // keepFrom returns the first entry to keep. That is decided by size, unless a
-// replica that is behind needs earlier ones. While the disk is short of space,
-// such a replica has to wait.
+// replica that is behind or the backup needs earlier ones. While the disk is short
+// of space, such a replica has to wait, and the backup gets a gap.
 func (n *Node) keepFrom() uint64 {
 	usual := n.o.Log.IndexForBytes(n.o.Limits.TrailingBytes)
 	if n.space.ample() {
 		n.images.resume()
-		return min(usual, n.neededFrom())
+		backup, _ := n.backupFrom()
+		return min(usual, n.neededFrom(), backup)
 	}
 	n.images.giveUp(usual, firn.Errorf(firn.ErrNoSpace, "node %s has %d bytes free, and below %d, twice its reserve, it does not keep the log that a copy on its way needs; make room there",
 		n.o.ID, n.space.free.Load(), 2*n.space.reserve))

@@ -4,6 +4,8 @@ import (
 	"context"
 	"crypto/sha256"
 	"io"
+	"strings"
+	"time"
 
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/sleep"
@@ -20,9 +22,29 @@ func (h host) Backup(ctx context.Context, actor string, m *wire.Backup, read fun
 	for _, file := range m.Held {
 		held[file.Sum] = int64(file.Bytes)
 	}
+	taken := h.env.Now()
+	out, err := r.images.pacedImage(ctx, held, m.Rate, read)
+	if err != nil {
+		return 0, nil, err
+	}
+	out.sent = func() { h.noteBackup(r, taken) }
+	h.log.Info("a backup is taken", "position", out.info.Head, "index", out.info.Index, "bytes", out.size, "actor", actor)
+	return uint64(out.size), out, nil
+}
+
+// pacedImage is an image that can be closed while a read waits for its rate
+// limit.
+type pacedImage struct {
+	*outgoing
+	cancel context.CancelFunc
+	sent   func() // called once it is read to its end; may be nil
+}
+
+// pacedImage returns an image without the files that are held. It reads at most rate bytes a second.
+func (m *machine) pacedImage(ctx context.Context, held map[[sha256.Size]byte]int64, rate uint64, read func(bytes uint64)) (*pacedImage, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	pace, total := sleep.Pace{Context: ctx, Rate: m.Rate}, uint64(0)
-	out, err := r.images.image(ctx, engine.ImageOptions{
+	pace, total := sleep.Pace{Context: ctx, Rate: rate}, uint64(0)
+	out, err := m.image(ctx, engine.ImageOptions{
 		Held: held,
 		Read: func(bytes int) error {
 			total += uint64(bytes)
@@ -32,20 +54,43 @@ func (h host) Backup(ctx context.Context, actor string, m *wire.Backup, read fun
 	})
 	if err != nil {
 		cancel()
-		return 0, nil, err
+		return nil, err
 	}
-	h.log.Info("a backup is taken", "position", out.info.Head, "index", out.info.Index, "bytes", out.size, "actor", actor)
-	return uint64(out.size), &pacedImage{out, cancel}, nil
+	return &pacedImage{outgoing: out, cancel: cancel}, nil
 }
 
-// pacedImage is an image that can be closed while a read waits for its rate
-// limit.
-type pacedImage struct {
-	io.ReadCloser
-	cancel context.CancelFunc
+func (i *pacedImage) Read(p []byte) (int, error) {
+	n, err := i.outgoing.Read(p)
+	if err == io.EOF && i.sent != nil {
+		i.sent()
+		i.sent = nil
+	}
+	return n, err
 }
 
 func (i *pacedImage) Close() error {
 	i.cancel()
-	return i.ReadCloser.Close()
+	return i.outgoing.Close()
+}
+
+// noteBackup remembers that a whole backup was sent. Whether its receiver has kept it, no node knows.
+func (n *Node) noteBackup(r *replica, taken time.Time) {
+	r.raft.NoteBackup(taken)
+	n.notingBackup.Lock()
+	defer n.notingBackup.Unlock()
+	if err := n.dir.replace(lastBackupFile, []byte(taken.UTC().Format(time.RFC3339Nano)+"\n")); err != nil {
+		n.log.Warn("the time of the backup could not be saved", "error", err)
+	}
+}
+
+// lastBackup returns the time that noteBackup has saved; zero if there is none that can be read.
+func (d *dataDir) lastBackup() (taken time.Time) {
+	f, err := d.fs.Open(d.sub(lastBackupFile))
+	if err != nil {
+		return taken
+	}
+	defer f.Close()
+	text, _ := io.ReadAll(io.LimitReader(f, 64))
+	taken, _ = time.Parse(time.RFC3339Nano, strings.TrimSpace(string(text)))
+	return taken
 }

@@ -69,6 +69,8 @@ type Config struct {
 	// ms.
 	Heartbeat time.Duration
 
+	Bucket Bucket // the continuous backup; default: there is none
+
 	Scavenge Scavenge               // when the leader scavenges by itself; default: when it is worth it
 	RaftLog  RaftLog                // how much of the Raft log is kept
 	Scrub    Scrub                  // how the node checks its data for damage in the background; default: not at all

@@ -22,6 +22,7 @@ import (
 //	engine/     the events (package engine)
 //	raft/       the Raft log (package raftlog); raft.draft/ and raft.new/ will replace it (renew.go)
 //	views/      the rows of views, which are derived from the events (package views)
+//	last-backup when the node has last sent a whole backup
 //	damage      a description of known damage to the store, until it is repaired
 //	outbox/     images that are being sent to other nodes, and data that is being checked for damage
 const (
@@ -35,6 +36,8 @@ const (
 	raftDir      = "raft"
 	outboxDir    = "outbox"
 	viewsDir     = "views"
+
+	lastBackupFile = "last-backup"
 
 	draftSuffix = ".new" // suffix of a file that is being written
 

@@ -21,6 +21,7 @@ type Node struct {
 	// Set by start, then only read.
 	config    Config
 	env       Surroundings // the disk, the network and the clock
+	realDisk  bool         // the disk is not simulated
 	dir       *dataDir
 	log       *slog.Logger
 	metrics   *metrics.Metrics
@@ -38,6 +39,8 @@ type Node struct {
 	opening   chan struct{}  // holds one element while a replica is being opened
 
 	connections connections.Registry
+
+	notingBackup sync.Mutex // held while the time of a backup is saved
 
 	stopScrub atomic.Pointer[context.CancelFunc] // gives up the check for damage that runs, or has run last
 

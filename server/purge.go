@@ -188,7 +188,7 @@ func (n *Node) purgeFiles(ctx context.Context, r *replica, through firn.Position
 		return err
 	}
 	say(replication.Purging{Left: "a backup or a new node is still reading a copy of its store"})
-	if err := n.awaitCopies(ctx); err != nil {
+	if err := n.awaitCopies(ctx, r); err != nil {
 		return err
 	}
 	say(replication.Purging{Left: "it removes old entries from its Raft log, which other members may still need", Later: true})
@@ -196,8 +196,8 @@ func (n *Node) purgeFiles(ctx context.Context, r *replica, through firn.Position
 }
 
 // awaitCopies waits until the copies of the store that exist now are removed. The one
-// that is read in search of damage is given up, since that takes long.
-func (n *Node) awaitCopies(ctx context.Context) error {
+// that is read in search of damage is given up, since that takes long; so is one for the bucket.
+func (n *Node) awaitCopies(ctx context.Context, r *replica) error {
 	list := func() []string {
 		names, _ := n.dir.fs.List(n.dir.sub(outboxDir)) // there may be none
 		return names
@@ -205,6 +205,9 @@ func (n *Node) awaitCopies(ctx context.Context) error {
 	old := list()
 	if stop := n.stopScrub.Load(); stop != nil {
 		(*stop)()
+	}
+	if r.backer != nil {
+		r.backer.Hurry()
 	}
 	return until(ctx, func() bool {
 		now := list()

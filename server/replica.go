@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/bucketbackup"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/replication/raftlog"
 	"github.com/firndb/firn/server/internal/service"
@@ -28,7 +29,8 @@ type replica struct {
 	engine *engine.Engine
 	images *machine // the engine, as replication sees it
 	raft   *replication.Node
-	lost   error // why an empty engine in memory replaces the node's own; nil: it does not
+	backer *bucketbackup.Backer // nil: there is no continuous backup
+	lost   error                // why an empty engine in memory replaces the node's own; nil: it does not
 
 	reopening atomic.Bool // it is about to be closed and opened again
 	damage    error       // known damage to its data; guarded by the node's mu
@@ -107,6 +109,7 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 		Engine: r.engine, fs: n.dir.fs, before: n.env.BeforeApply, found: func(err error) { n.damaged(r, err) },
 		engine: n.dir.sub(engineDir), outbox: n.dir.sub(outboxDir),
 	}
+	r.backer = n.newBacker(r)
 	r.raft, err = replication.Open(replication.Options{
 		ID: n.config.ID, Log: r.log, Port: n.peer, Machine: r.images,
 		Bootstrap: n.firstMembers(), Lost: lost,
@@ -120,6 +123,7 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 		OnRestart:   func(reason string) { n.reopen(r, partNone, errors.New(reason)) },
 		Purge:       func(through firn.Position) replication.Purging { return n.purge(r, through) },
 		AnswerOffer: r.images.answerOffer,
+		Backup:      r.backupHooks(),
 		Timing:      replication.Timing{Heartbeat: n.config.Heartbeat},
 		Limits: replication.Limits{
 			SnapshotBytes: n.config.RaftLog.SnapshotBytes, TrailingBytes: n.config.RaftLog.TrailingBytes,
@@ -129,6 +133,10 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 	})
 	if err != nil {
 		return nil, damagedPart(err), fmt.Errorf("the Raft group: %w", err)
+	}
+	r.raft.NoteBackup(n.dir.lastBackup())
+	if r.backer != nil {
+		r.backer.Start(backedUp{r.raft, r.log, r.images})
 	}
 	return r, partNone, n.resumeRepair(r, received)
 }
@@ -178,6 +186,9 @@ func (r *replica) service() *service.Replica {
 // its leadership.
 func (r *replica) close() error {
 	r.purging.stop()
+	if r.backer != nil {
+		r.backer.Close()
+	}
 	var errs []error
 	if r.raft != nil {
 		errs = append(errs, r.raft.Close())

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -23,6 +24,9 @@ type RestoreOptions struct {
 	// Fill writes the files of a store into an existing directory, and makes them
 	// durable.
 	Fill func(dir string) error
+
+	// Replay, which may be nil, applies further entries of the log to those files.
+	Replay func(*engine.Engine) error
 
 	// At cuts the store back to a moment, or to a position, which must be the end
 	// of an append. The zero point restores all of it.
@@ -126,6 +130,11 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 	if err := errors.Join(diskfs.SyncDir(fs, d.sub(engineDir)), diskfs.SyncDir(fs, work)); err != nil {
 		return done, err
 	}
+	if o.Replay != nil {
+		if err := replay(fs, d, o.Replay); err != nil {
+			return done, damaged("the store", err)
+		}
+	}
 	if !o.At.IsZero() {
 		if err := cutBack(fs, d, o); err != nil {
 			return done, damaged("the store", err)
@@ -154,6 +163,17 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 		return done, err
 	}
 	return done, d.sync()
+}
+
+func replay(fs vfs.FS, d *dataDir, apply func(*engine.Engine) error) error {
+	e, err := engine.Open(d.sub(engineDir), engine.Options{FS: fs})
+	if err != nil {
+		return err
+	}
+	if err = apply(e); err == nil {
+		_, _, err = e.Flush()
+	}
+	return cmp.Or(err, e.Close())
 }
 
 // cutBack cuts the store back to the point o.At.

@@ -6,6 +6,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/bucket"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/replication/peer"
 )
@@ -22,6 +23,8 @@ type Surroundings struct {
 	// Elapsed measures time, from any beginning; see [replication.Options]. A jump of
 	// the wall clock is noticed by it.
 	Elapsed func() time.Duration
+
+	Bucket bucket.Bucket // of the continuous backup; default: the one of Config.Bucket
 
 	Store engine.Settings // settings for a store that is created here; the same on all nodes
 

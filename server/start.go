@@ -43,6 +43,7 @@ func start(c Config, s Surroundings) (*Node, error) {
 	n := newNode(c, s)
 	for _, step := range []func() error{
 		n.limitMemory,
+		n.openBucket,
 		n.openDir,
 		n.openCertificates,
 		n.openPeerPort,
@@ -64,7 +65,7 @@ func newNode(c Config, s Surroundings) *Node {
 	c.Logger = plainlog.Logger(c.Logger)
 	n := &Node{
 		config: c, env: s.withDefaults(&c), log: c.Logger.With("node", c.ID),
-		failed: make(chan struct{}), opening: make(chan struct{}, 1),
+		realDisk: s.FS == nil, failed: make(chan struct{}), opening: make(chan struct{}, 1),
 	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.metrics = metrics.New(n.figures)
@@ -73,7 +74,7 @@ func newNode(c Config, s Surroundings) *Node {
 		Node: host{n}, Access: c.access(), Scavenge: service.Schedule(c.Scavenge), Now: n.env.Now,
 		Connections: &n.connections, Audit: c.auditRecorder(), GroupWithDeleted: c.groupWithDeleted,
 		Appended: n.metrics.Appended, Refused: n.metrics.Refused, Logger: n.log,
-		Views: n.viewOptions(s.FS == nil),
+		Views: n.viewOptions(),
 	})
 	return n
 }

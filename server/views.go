@@ -18,9 +18,9 @@ func (n *Node) Views() firn.Views { return n.service.Store("") }
 
 // viewOptions puts the rows of views into the data directory. SQLite cannot use a simulated disk,
 // so a node on one builds them again at each start.
-func (n *Node) viewOptions(realDisk bool) service.ViewOptions {
+func (n *Node) viewOptions() service.ViewOptions {
 	o := service.ViewOptions{Off: n.config.NoViews, HasRoom: n.hasRoomForViews}
-	if realDisk {
+	if n.realDisk {
 		o.Dir = filepath.Join(n.config.Dir, viewsDir)
 	}
 	return o

@@ -32,6 +32,9 @@ func (h host) Warnings() (all []string) {
 		all = append(all, fmt.Sprintf("rules for tags wait for nodes that are down (%s): queries and conditions with their keys are refused until these are back or removed; see firn upcaster tags",
 			strings.Join(down, ", ")))
 	}
+	if r.backer != nil {
+		all = append(all, r.backer.Warnings()...)
+	}
 	return append(all, h.viewWarnings()...)
 }
 

@@ -1,0 +1,27 @@
+// Package bucketbackup keeps a store's backups in a bucket: bases, which are full copies, and the
+// entries of the Raft log after them. docs/formats/bucket.md has the layout and the bytes.
+//
+// A restore takes a base, applies the entries after it, and compares the hash chain after each
+// object of the log. So it ends with the bytes that the cluster had.
+//
+//	store, err := bucketbackup.Open(ctx, b, "")
+//	plan, err := store.Plan(ctx, at, "")
+//	server.Restore(ctx, server.RestoreOptions{Fill: …plan.Fill…, Replay: …plan.Replay…, At: plan.At})
+//
+// # Why it needs no lock
+//
+// A cluster writes only under its own history, and a restored one has a new history. Only the
+// leader writes. Committed entries are the same on all nodes, so the late upload of a deposed
+// leader only overlaps with its successor's. A base counts once its manifest is there, which is
+// written after its files, and removed before them.
+//
+// Copies of one node's disk share a history. So a leader compares the newest object with its own log
+// before it continues, and before it removes anything.
+//
+// # Where to start reading
+//
+//	store.go, log.go, base.go   what is in the bucket
+//	survey.go, plan.go          what can be restored, and how
+//	backer.go, ship.go          what each node does, and how the leader uploads the log
+//	maintain.go, expire.go      when it takes bases, and what it removes
+package bucketbackup

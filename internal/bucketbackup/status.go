@@ -1,0 +1,111 @@
+package bucketbackup
+
+import (
+	"encoding/json"
+	"fmt"
+	"time"
+)
+
+// Status is the state of a cluster's continuous backup. Other nodes have it from the leader, up to
+// two seconds later.
+type Status struct {
+	URL      string        `json:"url"`
+	Endpoint string        `json:"-"`
+	Keep     time.Duration `json:"-"`
+
+	// Lag is for how long this node has had entries that the bucket does not have.
+	Lag time.Duration `json:"-"`
+
+	Upload time.Time `json:"upload,omitzero"` // of the newest object
+	Base   time.Time `json:"base,omitzero"`   // when the newest base was taken; zero: there is none yet
+	Spans  []Span    `json:"spans,omitempty"` // the newest ten
+
+	// Stranded says that the newest entries cannot be restored before a base is finished.
+	Stranded bool `json:"stranded,omitempty"`
+
+	Trouble string `json:"trouble,omitempty"` // why the backup does not advance, and what to do
+	Advice  string `json:"advice,omitempty"`  // about settings of the bucket that harm backups
+}
+
+const spansShown = 10
+
+// report is what the nodes tell each other, as JSON. Its members never change their meaning.
+type report struct {
+	Status
+	Term     uint64 `json:"term"`     // of the leader that has made it
+	Serial   uint64 `json:"serial"`   // grows within a term
+	Uploaded uint64 `json:"uploaded"` // no entry up to this index needs to be kept
+	Leads    bool   `json:"leads,omitempty"`
+}
+
+// Report returns what this node tells the others.
+func (b *Backer) Report() json.RawMessage {
+	b.mu.Lock()
+	r := b.report
+	r.Leads = b.lead != nil
+	b.mu.Unlock()
+	text, _ := json.Marshal(r) // nil for a time after the year 9999, which no clock has
+	return text
+}
+
+// learn takes over a newer report about the same bucket.
+func (b *Backer) learn() {
+	reports := b.replica.BackupReports()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.lead != nil {
+		b.heard = b.Now()
+		return
+	}
+	for _, text := range reports {
+		var r report
+		if json.Unmarshal(text, &r) != nil || r.URL != b.report.URL {
+			continue
+		}
+		if r.Leads {
+			b.heard = b.Now()
+		}
+		if r.Term > b.report.Term || r.Term == b.report.Term && r.Serial > b.report.Serial {
+			b.report = r
+		}
+	}
+	b.forgetUploaded()
+}
+
+// unheardMax is how long a node may hear of no leader that uploads, before it says so.
+const unheardMax = 15 * time.Second
+
+// Status returns the state of the backup.
+func (b *Backer) Status() Status {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	s, now := b.report.Status, b.Now()
+	if s.Endpoint, s.Keep = b.Endpoint, b.Keep; len(b.marks) > 0 {
+		s.Lag = max(0, now.Sub(b.marks[0].since))
+	}
+	if b.lead == nil && now.Sub(b.heard) > unheardMax {
+		s.Trouble = "no leader uploads to this bucket: there is none, or it has another --bucket; give all nodes the same"
+	}
+	return s
+}
+
+// lagMax is how far the backup may lag, beyond its interval, before the status warns.
+const lagMax = time.Minute
+
+// Warnings says what is wrong, without the bucket's name or its errors: everybody may see it.
+func (b *Backer) Warnings() (all []string) {
+	s := b.Status()
+	switch {
+	case s.Trouble != "":
+		all = append(all, fmt.Sprintf("the backup to the bucket has trouble, and lags by %v; firn bucket status says what to do", s.Lag.Round(time.Second)))
+	case s.Lag > b.Every+lagMax:
+		all = append(all, fmt.Sprintf("the backup to the bucket lags by %v; see firn bucket status", s.Lag.Round(time.Second)))
+	}
+	if s.Stranded {
+		all = append(all, "the newest events cannot be restored from the bucket until its next base is finished")
+	}
+	if s.Advice != "" {
+		all = append(all, "a setting of the bucket endangers its backups; see firn bucket status")
+	}
+	return all
+}

@@ -1,0 +1,71 @@
+package replication
+
+import (
+	"encoding/json"
+	"math"
+	"time"
+)
+
+// Backup is something that copies the log elsewhere, from whichever node leads. Its methods must
+// not block.
+type Backup interface {
+	// KeepFrom returns the first entry that it needs, and whether it is making progress. The log
+	// keeps these entries unless the disk is short of space, or for a purge.
+	KeepFrom() (index uint64, soon bool)
+
+	// Report returns what the other members get from [Node.BackupReports].
+	Report() json.RawMessage
+}
+
+// purgeBackupWait is how long a purge leaves entries in the log that a backup is about to copy.
+const purgeBackupWait = 10 * time.Second
+
+// backupFrom returns the first entry to keep for the backup: usually, and during a purge.
+func (n *Node) backupFrom() (usually, purging uint64) {
+	if n.o.Backup == nil {
+		return math.MaxUint64, math.MaxUint64
+	}
+	from, soon := n.o.Backup.KeepFrom()
+	if begun := n.purgeBegun.Load(); soon && begun != nil && time.Since(*begun) < purgeBackupWait {
+		return from, from + 1
+	}
+	return from, math.MaxUint64
+}
+
+func (n *Node) backupReport() json.RawMessage {
+	if n.o.Backup == nil {
+		return nil
+	}
+	return n.o.Backup.Report()
+}
+
+// BackupReports returns the reports of the other members that are up and have a [Backup].
+func (n *Node) BackupReports() (all []json.RawMessage) {
+	for _, m := range n.others() {
+		if p := n.exchange.peer(m.ID); p.up && p.report.Backup != nil {
+			all = append(all, p.report.Backup)
+		}
+	}
+	return all
+}
+
+// NoteBackup tells the members that this node has sent a full backup, taken at some time.
+func (n *Node) NoteBackup(taken time.Time) {
+	for {
+		known := n.lastBackup.Load()
+		if taken.UnixMicro() <= known || n.lastBackup.CompareAndSwap(known, taken.UnixMicro()) {
+			return
+		}
+	}
+}
+
+// LastBackup returns the latest time that any member has noted; zero if there is none.
+func (n *Node) LastBackup() time.Time {
+	for _, m := range n.others() {
+		n.NoteBackup(time.UnixMicro(n.exchange.peer(m.ID).report.LastBackup))
+	}
+	if micros := n.lastBackup.Load(); micros > 0 {
+		return time.UnixMicro(micros).UTC()
+	}
+	return time.Time{}
+}

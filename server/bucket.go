@@ -1,0 +1,129 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/bucket"
+	"github.com/firndb/firn/internal/bucketbackup"
+	"github.com/firndb/firn/replication"
+	"github.com/firndb/firn/replication/raftlog"
+)
+
+// Bucket configures the continuous backup to object storage. It should be the same on all nodes.
+// Credentials come from the usual variables, files and roles of AWS.
+type Bucket struct {
+	URL      string // s3://BUCKET/PREFIX or file:///DIRECTORY; "": there is no such backup
+	Endpoint string // the URL of a provider other than AWS
+	KeyFile  string // of age identities, with which every object is encrypted; "": none is
+
+	Every time.Duration // between two uploads of the log; default 1 s
+	Keep  time.Duration // how far back a restore can reach; default 30 days
+}
+
+const (
+	bucketEveryDefault = time.Second
+	bucketEveryMin     = 10 * time.Millisecond
+	bucketEveryMax     = time.Hour
+	bucketKeepDefault  = 30 * 24 * time.Hour
+	bucketKeepMin      = time.Minute
+
+	baseRate = 64 << 20 // bytes a second that a base reads from the disk
+)
+
+// openBucket checks the bucket's settings. It does not use the network, so a node starts without it.
+func (n *Node) openBucket() (err error) {
+	c := &n.config.Bucket
+	if c.URL == "" && *c != (Bucket{}) {
+		return firn.Errorf(firn.ErrInvalid, "there are settings for a bucket, but no bucket; give its URL")
+	}
+	c.Every, c.Keep = cmp.Or(c.Every, bucketEveryDefault), cmp.Or(c.Keep, bucketKeepDefault)
+	switch {
+	case c.Every < bucketEveryMin || c.Every > bucketEveryMax:
+		return firn.Errorf(firn.ErrInvalid, "the log is to be uploaded every %v; give %v to %v", c.Every, bucketEveryMin, bucketEveryMax)
+	case c.Keep < bucketKeepMin:
+		return firn.Errorf(firn.ErrInvalid, "backups are to be kept for %v; give at least %v", c.Keep, bucketKeepMin)
+	case c.URL != "" && n.env.Bucket == nil:
+		n.env.Bucket, err = bucket.Open(bucket.Options{URL: c.URL, Endpoint: c.Endpoint, KeyFile: c.KeyFile})
+	}
+	return err
+}
+
+// newBacker returns the replica's part in the continuous backup; nil if it has none.
+func (n *Node) newBacker(r *replica) *bucketbackup.Backer {
+	if n.env.Bucket == nil || r.lost != nil {
+		return nil
+	}
+	c := &n.config
+	o := bucketbackup.Options{
+		Bucket: n.env.Bucket, Endpoint: c.Bucket.Endpoint, Every: c.Bucket.Every, Keep: c.Bucket.Keep,
+		Node: c.ID, Release: Version(), Engine: r.engine, Now: n.env.Now, Logger: n.log,
+	}
+	if n.realDisk {
+		o.TempDir = c.Dir
+	}
+	return bucketbackup.New(o)
+}
+
+// backupHooks returns the backer for replication, which must not get a nil pointer in its interface.
+func (r *replica) backupHooks() replication.Backup {
+	if r.backer == nil {
+		return nil
+	}
+	return r.backer
+}
+
+// backedUp is [bucketbackup.Replica].
+type backedUp struct {
+	*replication.Node
+	log    *raftlog.Log
+	images *machine
+}
+
+func (r backedUp) Command(index uint64) (engine.Entry, bool, error) {
+	e, err := r.log.Entry(index)
+	if errors.Is(err, raft.ErrLogNotFound) {
+		return engine.Entry{}, false, firn.Errorf(firn.ErrNotFound, "the Raft log does not have entry %d", index)
+	} else if err != nil {
+		return engine.Entry{}, false, err
+	}
+	return engine.Entry{Index: e.Index, Term: e.Term, Data: e.Data}, e.Type == raft.LogCommand, nil
+}
+
+func (r backedUp) Image(ctx context.Context, held map[backup.Sum]int64) (io.ReadCloser, error) {
+	sums := make(map[[len(backup.Sum{})]byte]int64, len(held))
+	for sum, bytes := range held {
+		sums[sum] = bytes
+	}
+	return r.images.pacedImage(ctx, sums, baseRate, func(uint64) {})
+}
+
+// backupStatus returns the state of the continuous backup, nil if there is none, and when any
+// member has last sent a whole backup to firn backup.
+func (n *Node) backupStatus() (continuous *bucketbackup.Status, single time.Time) {
+	r, err := n.current()
+	if err != nil {
+		return nil, single
+	}
+	if r.backer != nil {
+		continuous = new(r.backer.Status())
+	}
+	return continuous, r.raft.LastBackup()
+}
+
+// purgeBucket is [bucketbackup.Backer.Purged]; nil if there is no bucket.
+func (n *Node) purgeBucket(ctx context.Context, drop bool, alive func()) (*bucketbackup.Purged, error) {
+	r, err := n.current()
+	if err != nil || r.backer == nil {
+		return nil, err
+	}
+	return new(r.backer.Purged(ctx, drop, alive)), nil
+}
