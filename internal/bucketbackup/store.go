@@ -94,6 +94,9 @@ func Open(ctx context.Context, b bucket.Bucket, id string) (*Store, error) {
 // Create opens a history for writing, and begins it if it is not there. The error is an ErrInvalid
 // if another cluster was there first.
 func Create(ctx context.Context, b bucket.Bucket, cluster, history firn.ID) (*Store, error) {
+	if cluster.IsZero() || history.IsZero() {
+		return nil, firn.Errorf(firn.ErrUnavailable, "the node has just started, and does not know its cluster yet; try again")
+	}
 	own := History{Cluster: cluster, ID: history}
 	for written := false; ; written = true {
 		all, err := Histories(ctx, b)
