@@ -26,7 +26,7 @@ func (n *Node) backupFrom() (usually, purging uint64) {
 		return math.MaxUint64, math.MaxUint64
 	}
 	from, soon := n.o.Backup.KeepFrom()
-	if begun := n.purgeBegun.Load(); soon && begun != nil && time.Since(*begun) < purgeBackupWait {
+	if soon && n.o.Elapsed()-time.Duration(n.purgeBegun.Load()) < purgeBackupWait {
 		return from, from + 1
 	}
 	return from, math.MaxUint64

@@ -44,8 +44,8 @@ type Node struct {
 	wanted     chan raft.Server       // members that have asked for an image
 	damage     atomic.Pointer[string] // to the machine's data; nil: none is known
 	purge      atomic.Uint64          // the index through which PurgeLog wants the log removed; 0: it does not run
-	purgeBegun atomic.Pointer[time.Time]
-	lastBackup atomic.Int64 // see NoteBackup; µs since 1970
+	purgeBegun atomic.Int64           // by Options.Elapsed
+	lastBackup atomic.Int64           // see NoteBackup; µs since 1970
 
 	confirmed atomic.Bool // this node was a member at the last check, and the members have not changed
 	stopping  atomic.Bool // Close was called

@@ -53,7 +53,7 @@ func (n *Node) PurgeLog(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.purgeBegun.Store(new(time.Now()))
+	n.purgeBegun.Store(int64(n.o.Elapsed()))
 	n.purge.Store(last)
 	defer n.purge.CompareAndSwap(last, 0)
 	look := time.NewTicker(purgeLook)
