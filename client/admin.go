@@ -74,6 +74,16 @@ func (c *Client) Purge(ctx context.Context, id firn.ID, progress func(done, tota
 	return long[wire.Purged](ctx, c.newTries(false, ""), &wire.Purge{ID: id}, progress)
 }
 
+// PurgeAndDropBackups is Purge, and then replaces the cluster's backups in its bucket by a
+// new one. No earlier point can be restored from them afterwards. The answer's Bucket says
+// whether that succeeded; if not, call it again.
+func (c *Client) PurgeAndDropBackups(ctx context.Context, id firn.ID, progress func(done, total uint64)) (wire.Purged, error) {
+	if id.IsZero() {
+		id = firn.NewID()
+	}
+	return long[wire.Purged](ctx, c.newTries(false, ""), &wire.Purge{ID: id, DropBackups: true}, progress, wire.FeatureDropBackups)
+}
+
 // Scavengeable counts what a scavenge would remove from the node at address, or
 // for "" from the first one that answers.
 func (c *Client) Scavengeable(ctx context.Context, address string, progress func(done, total uint64)) (wire.Scavenged, error) {
@@ -81,9 +91,9 @@ func (c *Client) Scavengeable(ctx context.Context, address string, progress func
 }
 
 // long makes a call that takes long, with as many attempts as necessary.
-func long[A any, P pointerTo[A]](ctx context.Context, t tries, m wire.Message, progress func(done, total uint64)) (A, error) {
+func long[A any, P pointerTo[A]](ctx context.Context, t tries, m wire.Message, progress func(done, total uint64), needs ...string) (A, error) {
 	for {
-		got, err := withProgress(ctx, &t, m, progress)
+		got, err := withProgress(ctx, &t, m, progress, needs...)
 		if err == nil {
 			return answerOf[A, P](m.Kind(), got)
 		}
@@ -96,8 +106,8 @@ func long[A any, P pointerTo[A]](ctx context.Context, t tries, m wire.Message, p
 
 // withProgress makes one attempt at a long call. It returns the first message
 // that is not a Progress.
-func withProgress(ctx context.Context, t *tries, m wire.Message, progress func(done, total uint64)) (wire.Message, error) {
-	f, err := t.begin(ctx, m.Kind(), m.AppendBody(nil))
+func withProgress(ctx context.Context, t *tries, m wire.Message, progress func(done, total uint64), needs ...string) (wire.Message, error) {
+	f, err := t.begin(ctx, m.Kind(), m.AppendBody(nil), needs...)
 	if err != nil {
 		return nil, err
 	}

@@ -36,6 +36,7 @@ func (n *Node) figures() (metrics.Figures, bool) {
 	f.DiskReserve = n.config.DiskReserve
 	f.ScavengeLayersLeft = stats.LayersToSweep
 	f.Caches = caches(&stats)
+	n.backupFigures(&f)
 	f.Groups = n.groups()
 	f.Views = n.service.ViewStatus()
 	if f.Schedules, err = r.engine.ScheduleStatus(); err != nil {

@@ -43,6 +43,8 @@ func (h host) Status() (wire.ClusterStatus, error) {
 		return wire.ClusterStatus{}, err
 	}
 	out.Access, out.Warnings = string(access), h.Warnings()
+	continuous, single := h.backupStatus()
+	out.Bucket, out.LastBackup = wireBucket(continuous), single
 	for _, n := range s.Nodes {
 		if n.Stuck > 0 {
 			out.Warnings = append(out.Warnings, stuckWarning(n))

@@ -168,6 +168,12 @@ func (m *memory) Purge(ctx context.Context, id firn.ID, progress func(done, tota
 	return wire.Purged{Scavenged: done, Members: []wire.PurgedMember{{ID: "n1"}, {ID: "n2", Left: "it does not answer"}}}, err
 }
 
+func (m *memory) PurgeAndDropBackups(ctx context.Context, id firn.ID, progress func(done, total uint64)) (wire.Purged, error) {
+	done, err := m.Scavenge(ctx, id, progress)
+	held := wire.PurgedBucket{Until: done.Time.AddDate(0, 0, 30), Others: []firn.ID{{1}}, NotDropped: "the bucket does not answer"}
+	return wire.Purged{Scavenged: done, Members: []wire.PurgedMember{{ID: "n1"}}, Bucket: &held}, err
+}
+
 func (m *memory) Status(context.Context, string) (wire.ClusterStatus, error) {
 	return wire.ClusterStatus{Leader: "n1", Term: 7, Access: "users", Nodes: []wire.NodeStatus{
 		{ID: "n1", Role: "voter", Up: true, Address: "127.0.0.1:7400", Peer: "127.0.0.1:7410", HTTP: "127.0.0.1:7420", Applied: 12, Version: "v1", DiskFree: 99},

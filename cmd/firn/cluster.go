@@ -2,10 +2,13 @@ package main
 
 import (
 	"fmt"
+	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/server/wire"
@@ -98,6 +101,12 @@ func runClusterStatus(s *session) error {
 	if len(status.Warnings) > 0 {
 		o.Strings("warnings", status.Warnings)
 	}
+	if status.Bucket != nil {
+		o.JSON("bucket", output.ObjectLine(bucketFields(status.Bucket, s.now())))
+	}
+	if !status.LastBackup.IsZero() {
+		o.String("last_backup", jsonline.FormatTime(status.LastBackup))
+	}
 	return s.print.Line(o.Bytes())
 }
 
@@ -114,6 +123,13 @@ func (s *session) clusterTable(status *wire.ClusterStatus) error {
 	}
 	if err := s.print.Settle(); err != nil {
 		return err
+	}
+	if b := status.Bucket; b != nil {
+		spans := spanTexts(b.Spans)
+		fmt.Fprintf(s.print.W, "%s: lag %v, %s\n", escape.Cell(strings.TrimSpace("bucket "+b.URL)), b.Lag.Round(time.Millisecond), spans[len(spans)-1])
+	}
+	if !status.LastBackup.IsZero() {
+		fmt.Fprintln(s.print.W, "last single backup:", status.LastBackup.UTC().Format(time.RFC3339))
 	}
 	for _, warning := range status.Warnings {
 		fmt.Fprintln(s.print.W, "warning:", warning)

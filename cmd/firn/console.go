@@ -169,8 +169,10 @@ func (s *session) confirm(yes bool, question string) error {
 	if yes || !s.terminalIn {
 		return nil
 	}
-	s.patience.Rest()
-	defer s.patience.Moved()
+	if s.patience != nil { // a command without a cluster has none
+		s.patience.Rest()
+		defer s.patience.Moved()
+	}
 	fmt.Fprintf(s.err, "%s [y/N] ", question)
 	line, _ := bufio.NewReader(s.in).ReadString('\n')
 	switch strings.ToLower(strings.TrimSpace(line)) {

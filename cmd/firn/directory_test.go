@@ -10,11 +10,16 @@ func TestURLIsNoDirectory(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)
 	for _, line := range []string{
-		"backup %", "backup % --list", "backup % --verify", "restore % --to new", "restore old --to %", "dump %",
+		"bucket verify file:///nowhere --temp-dir %", "restore old --to %", "dump %",
 		"serve --dir %", "serve --tls %", "up --dir %", "verify --dir %", "bench --dir %", "cluster recover --dir %",
 		"cert ca --dir %", "cert node n1 --dir %", "cert user ann --dir %", "cert revoke 1 --dir %", "cert show --dir %",
 	} {
 		for name, want := range map[string]string{"s3://library/nightly": "s3:// begins a URL", "-": "not standard input or output"} {
+			c.fails(exitUsage, want, strings.Fields(strings.Replace(line, "%", name, 1))...)
+		}
+	}
+	for _, line := range []string{"backup %", "backup % --list", "backup % --verify", "restore % --to new"} {
+		for name, want := range map[string]string{"gs://library/nightly": "not the URL of a bucket", "s3:/library": "not the URL of a bucket", "-": "not standard input or output"} {
 			c.fails(exitUsage, want, strings.Fields(strings.Replace(line, "%", name, 1))...)
 		}
 	}

@@ -64,7 +64,7 @@ func newRootCommand(c *console) *cobra.Command {
 		{"Consumers:", []*cobra.Command{newConsumerGroupCommand(c), newConsumeCommand(c), newWaitCommand(c)}},
 		{"Declared programs:", []*cobra.Command{newFoldCommand(c), newSnapshotCommand(c), newUpcasterCommand(c)}},
 		{"Files:", []*cobra.Command{newImportCommand(c), newExportCommand(c)}},
-		{"Backups:", []*cobra.Command{newBackupCommand(c), newRestoreCommand(c)}},
+		{"Backups:", []*cobra.Command{newBackupCommand(c), newRestoreCommand(c), newBucketCommand(c)}},
 		{"Access:", []*cobra.Command{newWhoAmICommand(c), newUserCommand(c), newRoleCommand(c), newCertCommand(c)}},
 		{"Care:", []*cobra.Command{newClusterCommand(c), newVerifyCommand(c), newDumpCommand(c), newScavengeCommand(c), newBenchCommand(c, c.startForBench), newHealthCommand(c), newVersionCommand(c)}},
 	} {

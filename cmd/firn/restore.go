@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/bucket"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/server"
@@ -16,17 +17,23 @@ import (
 type restoreOptions struct {
 	to, name, at string
 	dryRun       bool
+	from         bucketHistory
 }
 
 func newRestoreCommand(c *console) *cobra.Command {
 	var o restoreOptions
 	cmd := &cobra.Command{
-		Use:   "restore DIR --to NEWDIR [--backup NAME] [--at POSITION|MOMENT]",
+		Use:   "restore DIR|URL --to NEWDIR [--backup NAME] [--at POSITION|MOMENT]",
 		Short: "Make a node's data directory out of a backup",
 		Long: `Make a node's data directory out of a backup in DIR: the newest, or the one that
 --backup names (firn backup DIR --list). Every file and every invariant of the
 store is verified. It overwrites nothing: NEWDIR is empty, or does not exist, and
 is there once all of it is durable.
+
+A URL, s3://BUCKET/PREFIX or file:///DIRECTORY, names a bucket. The restore then
+takes a base and applies the log after it, to its end or up to --at. --backup takes
+only that base, or with --at begins there. If the bucket has several histories, the
+command lists them and asks for --history.
 
 The restored store begins a cluster of one node, and others join it:
 
@@ -41,18 +48,23 @@ If schedules are pending, they are paused: they may have fired, or been cancelle
 since the backup. Check firn schedule list, then run firn schedule resume.
 
 With --at, the store is restored as of a position (of the end of an append) or a
-moment, which may be long before the first backup: out of the first backup that
+moment. In DIR that may be long before the first backup: it takes the first one that
 holds all of it, whose later events, changes of streams' lives and definitions are
 cut off. Consumer groups begin where they stood in the newest backup from before,
 so that some events may be delivered again, and none is passed over; without one,
 they stand where they stood in the backup that is cut.`,
 		Example: `  firn restore /backups/shop --to /var/lib/firn/n1 --dry-run
   firn restore /backups/shop --to /var/lib/firn/n1 --backup 20260301T120000Z
-  firn restore /backups/shop --to /var/lib/firn/n1 --at 2026-03-01T14:32:07Z`,
-		Args: flags.DirectoryArg,
+  firn restore /backups/shop --to /var/lib/firn/n1 --at 2026-03-01T14:32:07Z
+  firn restore s3://firn/shop --to /var/lib/firn/n1 --bucket-key bucket.key`,
+		Args: flags.DirectoryOrURLArg,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if o.to == "" {
 				return usage("--to is missing: the data directory to make")
+			}
+			if bucket.IsURL(words[0]) {
+				o.from.URL = words[0]
+				return c.local(cmd, func(s *session) error { return runRestoreBucket(s, &o) })
 			}
 			return c.local(cmd, func(s *session) error { return runRestore(s, words[0], &o) })
 		},
@@ -62,6 +74,7 @@ they stand where they stood in the backup that is cut.`,
 	f.StringVar(&o.name, "backup", "", "the backup to restore (default: the newest)")
 	f.StringVar(&o.at, "at", "", "restore the store as of a position (120) or a moment (2026-03-01T14:32:07Z, 2h ago: 2h)")
 	f.BoolVar(&o.dryRun, "dry-run", false, "say what would be done, and do nothing")
+	o.from.addFlags(f)
 	return cmd
 }
 
@@ -115,9 +128,13 @@ func runRestore(s *session, dir string, o *restoreOptions) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(s.err, "it begins a new history; start it with: firn serve --id n1 --dir %s --listen H:P --peer H:P --bootstrap n1=H:P (n1's peer address)\n", o.to)
+	return s.printRestored(o.to, m.Name, &done)
+}
+
+func (s *session) printRestored(dir, name string, done *server.Restored) error {
+	fmt.Fprintf(s.err, "it begins a new history; start it with: firn serve --id n1 --dir %s --listen H:P --peer H:P --bootstrap n1=H:P (n1's peer address)\n", dir)
 	fields := []output.Field{
-		output.Text("dir", o.to), output.Text("backup", m.Name), output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams),
+		output.Text("dir", dir), output.Text("backup", name), output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams),
 		output.Text("cluster", done.Cluster.String()), output.Text("history", done.History.String()), output.Text("history_before", done.Before.String()),
 	}
 	if paused := done.Paused; paused != nil {

@@ -19,7 +19,7 @@ func TestRunbookScript(t *testing.T) {
 		t.Fatal(err)
 	}
 	shown := map[string]bool{}
-	for _, name := range []string{"operations.md", "users.md", "access.md"} {
+	for _, name := range []string{"operations.md", "backups.md", "users.md", "access.md"} {
 		page, err := os.ReadFile("../../docs/" + name)
 		if err != nil {
 			t.Fatal(err)

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"fmt"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -13,8 +15,9 @@ import (
 )
 
 type scavengeOptions struct {
-	dryRun bool
-	purge  bool
+	dryRun      bool
+	purge       bool
+	dropBackups bool
 }
 
 func newScavengeCommand(c *console) *cobra.Command {
@@ -33,11 +36,18 @@ slowly, without disturbing anybody.
 Old files, the Raft log above all, hold them for longer. With --purge the command
 returns once no file of any node holds them: use it for personal data. It names the
 nodes that are down, and then ends with exit status 5; run it again when they are
-back.`,
+back.
+
+A bucket (firn serve --bucket) holds them until its backups expire, and the purge
+says when. --drop-backups takes a new backup and deletes the earlier ones, so that
+no point before the purge can be restored. Exit status 5 if that was not possible.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.dryRun && o.purge {
 				return usage("both --dry-run and --purge are given; count first, then purge")
+			}
+			if o.dropBackups && !o.purge {
+				return usage("--drop-backups is given without --purge; add --purge")
 			}
 			return c.connected(cmd, o.run)
 		},
@@ -45,12 +55,13 @@ back.`,
 	f := cmd.Flags()
 	f.BoolVar(&o.dryRun, "dry-run", false, "only count what would be removed, on the node addressed")
 	f.BoolVar(&o.purge, "purge", false, "wait until no file of any node holds what is removed")
+	f.BoolVar(&o.dropBackups, "drop-backups", false, "with --purge: replace all backups of the cluster in its bucket by a new one")
 	return cmd
 }
 
 func (o *scavengeOptions) run(s *session) error {
 	if o.purge {
-		return runPurge(s)
+		return runPurge(s, o.dropBackups)
 	}
 	progress := s.progress("layers", s.patience.Moved)
 	if o.dryRun {
@@ -75,9 +86,13 @@ func recorded(s *wire.Scavenged) []output.Field {
 	return append([]output.Field{output.Number("position", s.Position), output.Time("time", s.Time)}, removed(s)...)
 }
 
-// runPurge fails if a node has something left.
-func runPurge(s *session) error {
-	done, err := s.db.Purge(s.ctx, firn.NewID(), s.progress("layers, then nodes", s.patience.Moved))
+// runPurge fails if a node has something left, or if backups were to be dropped and are not.
+func runPurge(s *session, dropBackups bool) error {
+	purge := s.db.Purge
+	if dropBackups {
+		purge = s.db.PurgeAndDropBackups
+	}
+	done, err := purge(s.ctx, firn.NewID(), s.progress("layers, then nodes", s.patience.Moved))
 	if err != nil {
 		return err
 	}
@@ -92,10 +107,35 @@ func runPurge(s *session) error {
 		nodes = append(nodes, output.ObjectLine([]output.Field{output.Text("id", m.ID), output.Bool("purged", m.Left == ""), output.Text("left", m.Left)}))
 		texts = append(texts, m.ID+" "+state)
 	}
-	err = s.print.Object(append(recorded(&done.Scavenged), output.Value("nodes", strings.Join(texts, "; "), jsonline.List(nodes)))...)
+	fields := append(recorded(&done.Scavenged), output.Value("nodes", strings.Join(texts, "; "), jsonline.List(nodes)))
+	if b := done.Bucket; b != nil {
+		fields = append(fields, output.Time("bucket_holds_until", b.Until), output.Bool("backups_dropped", b.Dropped), output.List("other_histories", b.Others))
+		s.noteBucketAfterPurge(b, dropBackups)
+	}
+	err = s.print.Object(fields...)
 	if err == nil && len(left) > 0 {
 		err = firn.Errorf(firn.ErrUnavailable, "the purge is not complete: files may still hold what was removed on %s. Run firn scavenge --purge again when these nodes are back; for one that never comes back, use firn cluster remove, and wipe its disk",
 			strings.Join(left, ", "))
 	}
+	if err == nil && dropBackups && (done.Bucket == nil || !done.Bucket.Dropped) {
+		why := "the leader has no --bucket"
+		if done.Bucket != nil {
+			why = done.Bucket.NotDropped
+		}
+		err = firn.Errorf(firn.ErrUnavailable, "the nodes are purged, but the backups were not dropped: %s. Check firn bucket status, and run this again", why)
+	}
 	return err
+}
+
+func (s *session) noteBucketAfterPurge(b *wire.PurgedBucket, dropBackups bool) {
+	if !b.Until.IsZero() {
+		hint := "; --drop-backups deletes those backups now"
+		if dropBackups {
+			hint = ""
+		}
+		fmt.Fprintf(s.err, "the bucket holds what was removed until about %s%s\n", b.Until.UTC().Format(time.RFC3339), hint)
+	}
+	for _, other := range b.Others {
+		fmt.Fprintf(s.err, "the bucket also has the history %v, which may hold what was removed; firn bucket remove deletes it\n", other)
+	}
 }

@@ -62,6 +62,9 @@ with the new list, or --join, says where to look for those that do not answer.
 nodes one of a member. D holds ca.crt, node-ID.crt and node-ID.key (firn cert makes
 them). New files there are taken up within seconds, and on SIGHUP at once.
 
+--bucket URL backs the cluster up continuously to object storage; give all nodes
+the same. Credentials come from the usual variables, files and roles of AWS.
+
 Every flag can be set in the
 environment: FIRN_SERVE_ and the flag's name, as in FIRN_SERVE_ADVERTISE_PEER.
 
@@ -73,6 +76,9 @@ the certificate of a node that adds itself.`,
 				return err
 			}
 			if err := o.checkLimits(cmd.Flags()); err != nil {
+				return err
+			}
+			if err := local.CheckBucketFlags(cmd.Flags(), &o.Bucket); err != nil {
 				return err
 			}
 			config, err := o.config()
@@ -100,6 +106,7 @@ the certificate of a node that adds itself.`,
 	f.StringVar(&o.Advertise.KurrentDB, "advertise-kurrentdb", "", "where KurrentDB's clients reach it (default: --kurrentdb)")
 	f.BoolVar(&o.KurrentDBShowDeleted, "kurrentdb-show-deleted", false, "as in KurrentDB, $all and its subscriptions have soft-deleted and expired events until a scavenge")
 	local.AddHTTPFlags(f, &o.HTTP)
+	local.AddBucketFlags(f, &o.Bucket)
 	flags.AddList(f, &o.bootstrap, "bootstrap", "the first nodes of a new cluster, id=peer-address")
 	f.StringVar(&o.Join, "join", "", "the client address of a node of the cluster to join")
 	f.BoolVar(&o.Replica, "replica", false, "join as a read replica, which has no vote until firn cluster promote gives it one")

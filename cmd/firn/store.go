@@ -42,6 +42,7 @@ type store interface {
 	Scavengeable(ctx context.Context, address string, progress func(done, total uint64)) (wire.Scavenged, error)
 	Scavenge(ctx context.Context, id firn.ID, progress func(done, total uint64)) (wire.Scavenged, error)
 	Purge(ctx context.Context, id firn.ID, progress func(done, total uint64)) (wire.Purged, error)
+	PurgeAndDropBackups(ctx context.Context, id firn.ID, progress func(done, total uint64)) (wire.Purged, error)
 
 	AddNode(ctx context.Context, id, peer string) error
 	RemoveNode(ctx context.Context, id string) error

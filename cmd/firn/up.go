@@ -28,6 +28,7 @@ type upOptions struct {
 	kurrentPort int
 	showDeleted bool
 	http        server.HTTPConfig
+	bucket      server.Bucket
 }
 
 func newUpCommand(c *console) *cobra.Command {
@@ -45,6 +46,9 @@ these; the console, HTTP and metrics are 20 above.`,
 			if err := o.check(cmd.Flags().Changed("dir")); err != nil {
 				return err
 			}
+			if err := local.CheckBucketFlags(cmd.Flags(), &o.bucket); err != nil {
+				return err
+			}
 			return c.local(cmd, func(s *session) error { return runUp(s, o) })
 		},
 	}
@@ -56,6 +60,7 @@ these; the console, HTTP and metrics are 20 above.`,
 	f.BoolVar(&o.showDeleted, "kurrentdb-show-deleted", false, "as for firn serve")
 	f.BoolVar(&o.temp, "temp", false, "keep the data in a temporary directory, which is gone afterwards")
 	local.AddHTTPFlags(f, &o.http)
+	local.AddBucketFlags(f, &o.bucket)
 	return cmd
 }
 
@@ -118,6 +123,7 @@ func runUp(s *session, o upOptions) (err error) {
 	level.Set(slog.LevelWarn)
 	log := slog.New(slog.NewTextHandler(s.err, &slog.HandlerOptions{Level: &level}))
 	var launch local.Launcher = local.WithHTTP{Launcher: s.launch, HTTP: o.http}
+	launch = local.WithBucket{Launcher: launch, Bucket: o.bucket}
 	if o.showDeleted {
 		launch = local.ShowingDeleted{Launcher: launch}
 	}

@@ -17,6 +17,9 @@ type Cluster struct {
 	Access   string   `json:"access"`
 	Warnings []string `json:"warnings"`
 	Nodes    []Node   `json:"nodes"`
+
+	Bucket     *Bucket   `json:"bucket,omitzero"`
+	LastBackup time.Time `json:"last_backup,omitzero"`
 }
 
 // Node is a member of the cluster.

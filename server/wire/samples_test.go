@@ -190,6 +190,11 @@ func samples() []sample {
 			{ID: "n2", Role: "voter", Up: true, Applied: 1000, Damage: "layer 7 is damaged"}, {ID: "n3", Role: "voter"},
 		}}},
 		{"status-is-warned", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, Access: "open", Warnings: []string{"the store's time is ahead", "the disk is full"}}},
+		{"status-is-backed-up", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, LastBackup: someTime}},
+		{"status-is-bucket", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, Bucket: &wire.BucketStatus{
+			URL: "s3://firn/shop", Endpoint: "https://s3.example.com", Keep: time.Hour, Lag: time.Second, Upload: someTime, Base: earlyTime,
+			Spans: []wire.BucketSpan{{From: 3, To: 70003, FromTime: earlyTime, ToTime: someTime}}, Stranded: true, Trouble: "no answer", Advice: "a rule expires objects",
+		}}},
 		{"status-is-copying", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, Nodes: []wire.NodeStatus{
 			{ID: "n2", Role: "learner", Up: true, Copied: 700, CopyBytes: 1000}, {ID: "n3", Role: "learner", CopyBytes: 1000, CopyGivenUp: "the disk of n1 is full"},
 		}}},
@@ -220,6 +225,11 @@ func samples() []sample {
 		{"remove-snapshots", 29, &wire.RemoveSnapshots{Stream: "order-42", Fold: "cart", Force: true}},
 		{"bisected-claimed", 30, &wire.Bisected{Bisected: firn.Bisected{State: someState, Found: true, Event: &firn.EventInfo{ID: someID, Type: "Refunded", Actor: "shop", ClaimedActor: "boss"}}}},
 		{"purge", 25, &wire.Purge{ID: someID}},
+		{"purge-dropping", 25, &wire.Purge{ID: someID, DropBackups: true}},
+		{"purged-bucket", 25, &wire.Purged{
+			Scavenged: wire.Scavenged{Position: 70003, Time: someTime},
+			Bucket:    &wire.PurgedBucket{Until: someTime, Others: []firn.ID{otherID}, NotDropped: "the bucket does not answer"},
+		}},
 		{"purged", 25, &wire.Purged{
 			Scavenged: wire.Scavenged{Position: 70003, Time: someTime, Layers: 3, Events: 1200, Bytes: 400_000},
 			Members:   []wire.PurgedMember{{ID: "n1"}, {ID: "n2", Left: "it does not answer"}},

@@ -1,6 +1,10 @@
 package wire
 
-import "github.com/firndb/firn"
+import (
+	"time"
+
+	"github.com/firndb/firn"
+)
 
 // ClusterStatus answers Status with the members of the cluster and the state of
 // each, as the answering node sees them.
@@ -11,7 +15,8 @@ import "github.com/firndb/firn"
 //	                  damage str, only where there is any,
 //	                  copied uint, copy bytes uint, copy given up str, only
 //	                  where there is a copy; damage is then there too],
-//	 access str]
+//	 access str, warnings array of str, only if there are any or a backup follows,
+//	 bucket or nil, last backup time, only if either is there]
 type ClusterStatus struct {
 	Leader  string // id of the leader; "": there is none
 	Term    uint64
@@ -23,6 +28,9 @@ type ClusterStatus struct {
 
 	// Warnings say what is wrong with the node that answers, and with its store.
 	Warnings []string
+
+	Bucket     *BucketStatus // nil: the node has no continuous backup
+	LastBackup time.Time     // when a member last sent a single backup; zero: none is known
 }
 
 // NodeStatus describes one node.
@@ -51,7 +59,7 @@ func (*ClusterStatus) Kind() Kind { return KindStatusIs }
 func (m *ClusterStatus) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *ClusterStatus) fields(c *codec) {
-	later := c.beginWith(7, oneIf(len(m.Warnings) > 0))
+	later := c.beginWith(7, m.optional())
 	c.string(&m.Leader)
 	c.uint(&m.Term)
 	c.id((*firn.ID)(&m.Cluster))
@@ -63,7 +71,20 @@ func (m *ClusterStatus) fields(c *codec) {
 		c.strings(&m.Warnings, 1024)
 		later--
 	}
+	if later >= 2 {
+		orNil(c, &m.Bucket, c.bucketStatus)
+		c.time(&m.LastBackup)
+		later -= 2
+	}
 	c.end(later)
+}
+
+// optional returns how many of the optional fields are written.
+func (m *ClusterStatus) optional() int {
+	if m.Bucket != nil || !m.LastBackup.IsZero() {
+		return 3
+	}
+	return oneIf(len(m.Warnings) > 0)
 }
 
 func (c *codec) nodeStatus(n *NodeStatus) {

@@ -29,6 +29,9 @@ type Figures struct {
 	ScavengeLayersLeft uint64
 	Schedules          firn.ScheduleStatus
 
+	Bucket    *Bucket        // nil: there is none
+	BackupAge *time.Duration // nil: no backup is known
+
 	Certificates        []Certificate // none without TLS
 	CertificatesRefused bool
 
@@ -41,6 +44,12 @@ type Figures struct {
 type Cache struct {
 	Name         string
 	Hits, Misses uint64
+}
+
+// Bucket has the metrics of the continuous backup.
+type Bucket struct {
+	Lag     time.Duration
+	Trouble bool
 }
 
 // Certificate says when one of the node's certificates expires.
@@ -98,6 +107,9 @@ var (
 	failedDesc      = describe("firn_schedules_failed", "Schedules that could not be appended, and were not set again or cancelled.")
 	lateDesc        = describe("firn_schedules_late_seconds", "How long the oldest pending schedule has been due; 0 if none is.")
 	pausedDesc      = describe("firn_schedules_paused", "1 while schedules are paused, else 0.")
+	bucketLagDesc   = describe("firn_bucket_lag_seconds", "How long the oldest change that is not in the bucket has waited; 0 if it has all.")
+	troubleDesc     = describe("firn_bucket_trouble", "1 while the continuous backup has a problem, else 0.")
+	backupAgeDesc   = describe("firn_backup_age_seconds", "Age of the last backup of either kind; 0 while the bucket has everything.")
 	certDaysDesc    = describe("firn_certificate_days_left", "Days until a certificate of this node expires, rounded down; below 0: it has.", "certificate")
 	certRefusedDesc = describe("firn_certificates_refused", "1 where certificates were replaced by some that cannot be used, and the node goes on with the old ones.")
 	connectionsDesc = describe("firn_connections", "Client connections.")
@@ -170,6 +182,13 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 	gauge(failedDesc, float64(f.Schedules.Failed))
 	gauge(pausedDesc, oneIf(f.Schedules.Paused))
 	gauge(lateDesc, oneIf(!f.Schedules.Next.IsZero())*max(0, f.Schedules.Now.Sub(f.Schedules.Next).Seconds()))
+	if f.Bucket != nil {
+		gauge(bucketLagDesc, f.Bucket.Lag.Seconds())
+		gauge(troubleDesc, oneIf(f.Bucket.Trouble))
+	}
+	if f.BackupAge != nil {
+		gauge(backupAgeDesc, f.BackupAge.Seconds())
+	}
 	for _, c := range f.Certificates {
 		out <- prometheus.MustNewConstMetric(certDaysDesc, prometheus.GaugeValue, float64(c.Days), c.Name)
 	}

@@ -15,7 +15,22 @@ func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
 	if err := g.Authenticate(ctx); err != nil {
 		return wire.ClusterStatus{}, err
 	}
-	return g.s.options.Node.Status()
+	status, err := g.s.options.Node.Status()
+	if b := status.Bucket; b != nil && !g.seesBucket(ctx) {
+		b.URL, b.Endpoint = "", ""
+		for _, text := range []*string{&b.Trouble, &b.Advice} {
+			if *text != "" {
+				*text = "the details need the right backup or operate"
+			}
+		}
+	}
+	return status, err
+}
+
+// seesBucket reports whether the caller may know where the backups are.
+func (g Guard) seesBucket(ctx context.Context) bool {
+	who, err := g.resolve(ctx)
+	return err == nil && (who.CoversSome(firn.RightBackup, "") || who.CoversSome(firn.RightOperate, ""))
 }
 
 // LeaderAddress returns the address of one of the leader's doors. It returns "" if

@@ -79,7 +79,12 @@ func (g Guard) Scavenge(ctx context.Context, id firn.ID, dry bool, progress func
 // Purge scavenges, and then returns once every member has purged, except for those
 // that it names. It calls progress with numbers of layers, then of members. A retry
 // with the same id continues.
-func (g Guard) Purge(ctx context.Context, id firn.ID, progress func(done, total uint64)) (wire.Purged, error) {
+func (g Guard) Purge(ctx context.Context, id firn.ID, dropBackups bool, progress func(done, total uint64)) (wire.Purged, error) {
+	if dropBackups {
+		if err := g.checkHasBucket(ctx); err != nil {
+			return wire.Purged{}, err
+		}
+	}
 	done, err := g.Scavenge(ctx, id, false, progress)
 	if err != nil {
 		return wire.Purged{}, err
@@ -88,6 +93,24 @@ func (g Guard) Purge(ctx context.Context, id firn.ID, progress func(done, total 
 	if err != nil {
 		return wire.Purged{}, err
 	}
-	members, err := g.s.options.Node.Purge(ctx, done.Position, progress)
-	return wire.Purged{Scavenged: done, Members: members}, g.auditAction(who, "purge", err)
+	purged, action := wire.Purged{Scavenged: done}, "purge"
+	if dropBackups {
+		action = "purge and drop backups"
+	}
+	if purged.Members, err = g.s.options.Node.Purge(ctx, done.Position, progress); err == nil {
+		members := uint64(len(purged.Members))
+		purged.Bucket, err = g.s.options.Node.PurgeBucket(ctx, dropBackups, func() { progress(members, members) })
+	}
+	return purged, g.auditAction(who, action, err)
+}
+
+func (g Guard) checkHasBucket(ctx context.Context) error {
+	if _, err := g.require(ctx, firn.RightOperate, "drop backups", ""); err != nil {
+		return err
+	}
+	status, err := g.s.options.Node.Status()
+	if err == nil && status.Bucket == nil {
+		return firn.Errorf(firn.ErrInvalid, "there are no backups to drop, because the cluster has no --bucket; nothing was done. Purge without dropping, and remove backups that firn backup took with its --keep 1")
+	}
+	return err
 }

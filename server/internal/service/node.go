@@ -21,6 +21,10 @@ type Node interface {
 	Backup(ctx context.Context, actor string, m *wire.Backup, read func(bytes uint64)) (size uint64, image io.ReadCloser, err error)
 	Purge(ctx context.Context, through firn.Position, progress func(done, total uint64)) ([]wire.PurgedMember, error)
 
+	// PurgeBucket says what the bucket still holds after a purge, nil if there is no bucket.
+	// While it drops the backups, it calls alive about once a second.
+	PurgeBucket(ctx context.Context, drop bool, alive func()) (*wire.PurgedBucket, error)
+
 	// Raft returns the Raft node, which knows and changes the members.
 	Raft() (*replication.Node, error)
 

@@ -32,6 +32,6 @@ func (j job) scavenge(m *wire.Scavenge) (wire.Message, error) {
 }
 
 func (j job) purge(m *wire.Purge) (wire.Message, error) {
-	done, err := j.conn.server.backend.Purge(j.call.ctx, m.ID, j.progress())
+	done, err := j.conn.server.backend.Purge(j.call.ctx, m.ID, m.DropBackups, j.progress())
 	return &done, err
 }

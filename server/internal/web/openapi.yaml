@@ -2173,6 +2173,34 @@ components:
         access: {type: string, description: What callers have to present}
         warnings: {type: array, items: {type: string}, description: What needs attention}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
+        bucket: {$ref: "#/components/schemas/Bucket"}
+        last_backup: {type: string, format: date-time, description: When a member last sent a single backup}
+    Bucket:
+      type: object
+      description: >-
+        The continuous backup. The URL, the endpoint and the details of trouble and advice need the
+        right backup or operate.
+      required: [keep, lag_seconds, spans, stranded]
+      properties:
+        url: {type: string}
+        endpoint: {type: string}
+        keep: {type: string, description: How far back a restore can reach}
+        lag_seconds: {type: number, description: For how long this node has had changes that the bucket lacks}
+        upload: {type: string, format: date-time, description: Of the newest object}
+        base: {type: string, format: date-time, description: When the newest full copy was taken}
+        spans: {type: array, items: {$ref: "#/components/schemas/BucketSpan"}, description: The oldest first; between two is a gap}
+        stranded: {type: boolean, description: The newest events cannot be restored until a base is finished}
+        trouble: {type: string, description: Why the backup does not advance}
+        advice: {type: string, description: About settings of the bucket that harm backups}
+    BucketSpan:
+      type: object
+      description: Positions between which every point can be restored
+      required: [from, to]
+      properties:
+        from: {type: integer}
+        to: {type: integer}
+        from_time: {type: string, format: date-time}
+        to_time: {type: string, format: date-time}
     Node:
       type: object
       required: [id, role, up, address, peer, http, applied, lag, version, disk_free]

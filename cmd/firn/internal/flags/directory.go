@@ -21,7 +21,7 @@ func checkDirectory(path string) error {
 		return errors.New("a directory is needed, not standard input or output; give its path (./- for one that is called -)")
 	}
 	if scheme := urlScheme.FindString(path); scheme != "" {
-		return fmt.Errorf("a directory on this machine is needed, and %s begins a URL; give a local path, and copy the directory to or from other storage with that storage's own tool", scheme)
+		return fmt.Errorf("a directory on this machine is needed, and %s begins a URL; give a local path", scheme)
 	}
 	return nil
 }

@@ -265,7 +265,7 @@ func (b *Backend) Scavenge(ctx context.Context, id firn.ID, dry bool, progress f
 	return wire.Scavenged{}, b.admin("scavenge", "", "")
 }
 
-func (b *Backend) Purge(ctx context.Context, id firn.ID, progress func(done, total uint64)) (wire.Purged, error) {
+func (b *Backend) Purge(ctx context.Context, id firn.ID, dropBackups bool, progress func(done, total uint64)) (wire.Purged, error) {
 	return wire.Purged{}, b.admin("purge", "", "")
 }
 

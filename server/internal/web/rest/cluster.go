@@ -13,7 +13,7 @@ func getCluster(ctx context.Context, c *Call) (any, error) {
 	s, err := c.Guard.Status(ctx)
 	return jsonapi.Cluster{
 		ID: s.Cluster, History: s.History, Node: c.Guard.Identity().Node, Leader: s.Leader, Term: s.Term, Version: s.Version,
-		Access: s.Access, Warnings: append([]string{}, s.Warnings...),
+		Access: s.Access, Warnings: append([]string{}, s.Warnings...), Bucket: bucketOf(s.Bucket), LastBackup: s.LastBackup.UTC(),
 		Nodes: mapped(s.Nodes, func(n *wire.NodeStatus) jsonapi.Node {
 			return jsonapi.Node{
 				ID: n.ID, Role: n.Role, Up: n.Up, Address: n.Address, Peer: n.Peer, HTTP: n.HTTP,
@@ -21,6 +21,17 @@ func getCluster(ctx context.Context, c *Call) (any, error) {
 			}
 		}),
 	}, err
+}
+
+func bucketOf(b *wire.BucketStatus) *jsonapi.Bucket {
+	if b == nil {
+		return nil
+	}
+	return &jsonapi.Bucket{
+		URL: b.URL, Endpoint: b.Endpoint, Keep: jsonapi.Duration(b.Keep), LagSeconds: b.Lag.Seconds(), Upload: b.Upload.UTC(), Base: b.Base.UTC(),
+		Spans:    mapped(b.Spans, func(s *wire.BucketSpan) jsonapi.BucketSpan { return jsonapi.BucketSpan(*s) }),
+		Stranded: b.Stranded, Trouble: b.Trouble, Advice: b.Advice,
+	}
 }
 
 func getStats(ctx context.Context, c *Call) (any, error) {

@@ -1,0 +1,77 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/internal/bucket"
+	"github.com/firndb/firn/internal/bucketbackup"
+)
+
+func newBucketCommand(c *console) *cobra.Command {
+	cmd := cmdline.Parent("bucket", "See, check and remove backups in object storage")
+	cmd.AddCommand(newBucketStatusCommand(c), newBucketVerifyCommand(c), newBucketRemoveCommand(c))
+	return cmd
+}
+
+// bucketHistory names the backups of one history in a bucket.
+type bucketHistory struct {
+	bucket.Options
+	id string // or its beginning; "": the only one
+}
+
+func (h *bucketHistory) addFlags(f *pflag.FlagSet) {
+	flags.AddBucketAccess(f, &h.Endpoint, &h.KeyFile)
+	f.StringVar(&h.id, "history", "", "the history, or the beginning of its id, where the bucket has several")
+}
+
+// open opens the history. If there is a choice, the error lists what each can restore.
+func (h *bucketHistory) open(s *session) (*bucketbackup.Store, error) {
+	b, err := bucket.Open(h.Options)
+	if err != nil {
+		return nil, err
+	}
+	if h.id != "" {
+		return bucketbackup.Open(s.ctx, b, h.id)
+	}
+	stores, err := openHistories(s, b)
+	if err != nil {
+		return nil, err
+	}
+	if len(stores) == 1 {
+		return stores[0], nil
+	}
+	var list strings.Builder
+	for _, store := range stores {
+		survey, err := store.Survey(s.ctx)
+		if err != nil {
+			return nil, err
+		}
+		fmt.Fprintf(&list, "\n  %v  %s", store.ID, strings.Join(spanTexts(surveySpans(&survey)), "; "))
+	}
+	return nil, usage("%s holds several histories, because each restore begins a new one; choose one with --history (the newest is last):%s", b, &list)
+}
+
+// openHistories opens all histories of a bucket, the oldest first. There is at least one.
+func openHistories(s *session, b bucket.Bucket) ([]*bucketbackup.Store, error) {
+	all, err := bucketbackup.Histories(s.ctx, b)
+	if err != nil {
+		return nil, err
+	}
+	if len(all) == 0 {
+		only, err := bucketbackup.Open(s.ctx, b, "") // which says that there is none
+		return []*bucketbackup.Store{only}, err
+	}
+	stores := make([]*bucketbackup.Store, len(all))
+	for i, h := range all {
+		if stores[i], err = bucketbackup.Open(s.ctx, b, h.ID.String()); err != nil {
+			return nil, err
+		}
+	}
+	return stores, nil
+}

@@ -1,0 +1,139 @@
+package main
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/bucket"
+	"github.com/firndb/firn/internal/bucketbackup"
+	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/server/wire"
+)
+
+func newBucketStatusCommand(c *console) *cobra.Command {
+	var o bucket.Options
+	cmd := &cobra.Command{
+		Use:   "status [URL]",
+		Short: "Show what can be restored, and how far the backup lags",
+		Long: `Show what can be restored, and how old the newest upload is. Every point within a
+span can be restored; between two spans is a gap. An idle store uploads nothing, so
+an old upload is no fault while the lag is 0.
+
+Without URL it asks the cluster, which also knows the lag and any trouble. With URL
+it lists the bucket, needs no cluster, and shows each history that is there.`,
+		Example: `  firn bucket status
+  firn bucket status s3://firn/shop --bucket-key bucket.key`,
+		Args: cmdline.Args("[URL]"),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			if len(words) > 0 {
+				o.URL = words[0]
+				return c.local(cmd, func(s *session) error { return runBucketSurvey(s, o) })
+			}
+			if err := flags.RefuseBucketFlags(cmd.Flags(), "the URL of a bucket"); err != nil {
+				return err
+			}
+			return c.connected(cmd, runBucketStatus)
+		},
+	}
+	flags.AddBucketAccess(cmd.Flags(), &o.Endpoint, &o.KeyFile)
+	return cmd
+}
+
+// statusWithBucket returns the status of a cluster that has a bucket.
+func (s *session) statusWithBucket() (wire.ClusterStatus, error) {
+	status, err := s.db.Status(s.ctx, s.address())
+	if err == nil && status.Bucket == nil {
+		err = firn.Errorf(firn.ErrNotFound, "the node has no continuous backup; start all nodes with firn serve --bucket URL, or give this command a URL")
+	}
+	return status, err
+}
+
+func runBucketStatus(s *session) error {
+	status, err := s.statusWithBucket()
+	if err != nil {
+		return err
+	}
+	return s.print.Object(append([]output.Field{output.Text("history", firn.ID(status.History).String())}, bucketFields(status.Bucket, s.now())...)...)
+}
+
+func bucketFields(b *wire.BucketStatus, now time.Time) []output.Field {
+	fields := []output.Field{output.TextOrNull("url", b.URL), output.TextOrNull("endpoint", b.Endpoint), output.Text("keep", b.Keep.String()), secondsField("lag_seconds", b.Lag)}
+	fields = append(fields, contentFields(b, now)...)
+	return append(fields, output.TextOrNull("trouble", b.Trouble), output.TextOrNull("advice", b.Advice))
+}
+
+// contentFields are the part of a status that a listing of the bucket also gives.
+func contentFields(b *wire.BucketStatus, now time.Time) []output.Field {
+	age := output.TextOrNull("upload_age_seconds", "")
+	if !b.Upload.IsZero() {
+		age = secondsField("upload_age_seconds", max(0, now.Sub(b.Upload)))
+	}
+	spans := make([][]byte, len(b.Spans))
+	for i, span := range b.Spans {
+		spans[i] = output.ObjectLine([]output.Field{
+			output.Number("from", span.From), output.Number("to", span.To), output.Time("from_time", span.FromTime), output.Time("to_time", span.ToTime),
+		})
+	}
+	return []output.Field{
+		output.Time("upload", b.Upload), age, output.Time("base", b.Base), output.Lines("spans", spanTexts(b.Spans), jsonline.List(spans)),
+		output.Number("gaps", max(0, len(b.Spans)-1)), output.Bool("stranded", b.Stranded),
+	}
+}
+
+func secondsField(name string, d time.Duration) output.Field {
+	return output.JSON(name, fmt.Appendf(nil, "%.3f", d.Seconds()))
+}
+
+func spanTexts(spans []wire.BucketSpan) []string {
+	if len(spans) == 0 {
+		return []string{"nothing can be restored"}
+	}
+	texts := make([]string, len(spans))
+	for i, s := range spans {
+		texts[i] = fmt.Sprintf("%v to %v", bucketbackup.Point{Position: s.From, Time: s.FromTime}, bucketbackup.Point{Position: s.To, Time: s.ToTime})
+	}
+	return texts
+}
+
+func surveySpans(survey *bucketbackup.Survey) []wire.BucketSpan {
+	spans := make([]wire.BucketSpan, len(survey.Spans))
+	for i, s := range survey.Spans {
+		spans[i] = wire.BucketSpan{From: s.From.Position, FromTime: s.From.Time, To: s.To.Position, ToTime: s.To.Time}
+	}
+	return spans
+}
+
+func runBucketSurvey(s *session, o bucket.Options) error {
+	b, err := bucket.Open(o)
+	if err != nil {
+		return err
+	}
+	stores, err := openHistories(s, b)
+	if err != nil {
+		return err
+	}
+	for i, store := range stores {
+		survey, err := store.Survey(s.ctx)
+		if err != nil {
+			return err
+		}
+		content := wire.BucketStatus{Upload: survey.Upload, Spans: surveySpans(&survey), Stranded: survey.Stranded}
+		if n := len(survey.Bases); n > 0 {
+			content.Base = survey.Bases[n-1].Taken
+		}
+		if i > 0 && s.print.Format != "json" {
+			fmt.Fprintln(s.print.W)
+		}
+		fields := []output.Field{output.Text("history", store.ID.String()), output.Text("cluster", store.Cluster.String()), output.Number("bases", len(survey.Bases))}
+		if err := s.print.Object(append(fields, contentFields(&content, s.now())...)...); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,87 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+)
+
+type bucketVerifyOptions struct {
+	restoreOptions
+	tempDir string
+}
+
+func newBucketVerifyCommand(c *console) *cobra.Command {
+	var o bucketVerifyOptions
+	cmd := &cobra.Command{
+		Use:   "verify [URL]",
+		Short: "Prove that a bucket can be restored",
+		Long: `Restore the newest state in a bucket into a temporary directory, check it as firn
+restore does, and remove it. That needs as much disk space as a node has. --at
+checks the way to an earlier point. Exit status 7 if an object is damaged or missing.
+
+Without URL it asks the cluster for its bucket and its history. The credentials and
+--bucket-key are always those of this command.`,
+		Example: `  firn bucket verify
+  firn bucket verify s3://firn/shop --bucket-key bucket.key --temp-dir /var/tmp`,
+		Args: cmdline.Args("[URL]"),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			if len(words) > 0 {
+				o.from.URL = words[0]
+			} else if err := c.connected(cmd, o.askCluster); err != nil {
+				return err
+			}
+			return c.local(cmd, o.run)
+		},
+	}
+	f := cmd.Flags()
+	o.from.addFlags(f)
+	f.StringVar(&o.at, "at", "", "check a restore as of a position or a moment (default: the newest state)")
+	flags.AddDirectory(f, &o.tempDir, "temp-dir", "", "where the temporary directory is made (default: the system's place for them)")
+	return cmd
+}
+
+func (o *bucketVerifyOptions) askCluster(s *session) error {
+	status, err := s.statusWithBucket()
+	if err != nil {
+		return err
+	}
+	if status.Bucket.URL == "" {
+		return firn.Errorf(firn.ErrForbidden, "only a user with the right backup or operate is told where the bucket is; give its URL")
+	}
+	o.from.URL, o.from.Endpoint = status.Bucket.URL, cmp.Or(o.from.Endpoint, status.Bucket.Endpoint)
+	o.from.id = cmp.Or(o.from.id, firn.ID(status.History).String())
+	return nil
+}
+
+func (o *bucketVerifyOptions) run(s *session) (err error) {
+	dir, err := os.MkdirTemp(o.tempDir, "firn-verify-*")
+	if err != nil {
+		return usage("cannot make a temporary directory (%v); name another place with --temp-dir", err)
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	plan, err := o.plan(s)
+	if err != nil {
+		return err
+	}
+	done, err := s.restorePlan(plan, filepath.Join(dir, "store"))
+	if err != nil {
+		return err
+	}
+	err = s.print.Object(
+		output.Bool("ok", len(plan.Faults) == 0), output.Text("history", done.Before.String()), output.Text("backup", plan.Base.Name), output.Number("log_objects", plan.LogObjects),
+		output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams), faultsField(plan.Faults),
+	)
+	if err == nil && len(plan.Faults) > 0 {
+		err = firn.Errorf(firn.ErrDamaged, "%s; the restore succeeded from an older base", plan.Faults[0])
+	}
+	return err
+}

@@ -1,0 +1,38 @@
+package flags
+
+import (
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/internal/bucket"
+)
+
+// AddBucketAccess adds the flags that say how a bucket is reached.
+func AddBucketAccess(f *pflag.FlagSet, endpoint, keyFile *string) {
+	f.StringVar(endpoint, "bucket-endpoint", "", "the URL of the bucket's provider (default: AWS)")
+	f.StringVar(keyFile, "bucket-key", "", "a file from age-keygen, with which the bucket's objects are encrypted (default: no encryption)")
+}
+
+// RefuseBucketFlags returns an error if a flag is given that means nothing without a bucket.
+// Ignoring --bucket-key, for example, would let a user believe in an encrypted backup.
+func RefuseBucketFlags(f *pflag.FlagSet, missing string) error {
+	for _, name := range []string{"bucket-endpoint", "bucket-key", "bucket-every", "bucket-keep", "history"} {
+		if f.Changed(name) && f.Lookup(name).Value.String() != "" {
+			return firn.Errorf(firn.ErrInvalid, "--%s is given without %s, such as s3://BUCKET/PREFIX or file:///DIRECTORY", name, missing)
+		}
+	}
+	return nil
+}
+
+// DirectoryOrURLArg checks the words of a command that takes a directory or a bucket.
+func DirectoryOrURLArg(cmd *cobra.Command, words []string) error {
+	if err := cmdline.Args("DIR or URL")(cmd, words); err != nil || bucket.IsURL(words[0]) {
+		return err
+	}
+	if err := DirectoryArg(cmd, words); err != nil {
+		return err
+	}
+	return RefuseBucketFlags(cmd.Flags(), "the URL of a bucket")
+}

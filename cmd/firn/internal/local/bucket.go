@@ -1,0 +1,48 @@
+package local
+
+import (
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/server"
+)
+
+// AddBucketFlags adds the flags of the continuous backup.
+func AddBucketFlags(f *pflag.FlagSet, c *server.Bucket) {
+	f.StringVar(&c.URL, "bucket", "", "back up continuously to s3://BUCKET/PREFIX or file:///DIRECTORY; the same on all nodes (default: no backup)")
+	flags.AddBucketAccess(f, &c.Endpoint, &c.KeyFile)
+	f.DurationVar(&c.Every, "bucket-every", time.Second, "how often new appends are uploaded")
+	f.DurationVar(&c.Keep, "bucket-keep", 30*24*time.Hour, "how far back a restore from the bucket can reach")
+	f.Lookup("bucket-keep").DefValue = "30d"
+}
+
+// CheckBucketFlags checks what the flags have set. Without --bucket it clears their defaults.
+func CheckBucketFlags(f *pflag.FlagSet, c *server.Bucket) error {
+	switch {
+	case c.URL == "":
+		err := flags.RefuseBucketFlags(f, "--bucket")
+		*c = server.Bucket{}
+		return err
+	case c.Every <= 0:
+		return firn.Errorf(firn.ErrInvalid, "--bucket-every %v; give a time above 0, like 1s", c.Every)
+	case c.Keep <= 0:
+		return firn.Errorf(firn.ErrInvalid, "--bucket-keep %v; give a time above 0, like 30d", c.Keep)
+	case f.Changed("bucket-key") && c.KeyFile == "":
+		return firn.Errorf(firn.ErrInvalid, "--bucket-key is empty; name a file, or leave the flag out to back up without encryption")
+	}
+	return nil
+}
+
+// WithBucket is a launcher that gives each node the same bucket.
+type WithBucket struct {
+	Launcher
+	Bucket server.Bucket
+}
+
+func (w WithBucket) Start(c server.Config) (Node, error) {
+	c.Bucket = w.Bucket
+	return w.Launcher.Start(c)
+}

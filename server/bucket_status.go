@@ -1,0 +1,67 @@
+package server
+
+import (
+	"context"
+	"time"
+
+	"github.com/firndb/firn/internal/bucketbackup"
+	"github.com/firndb/firn/server/internal/metrics"
+	"github.com/firndb/firn/server/wire"
+)
+
+func wireBucket(s *bucketbackup.Status) *wire.BucketStatus {
+	if s == nil {
+		return nil
+	}
+	b := &wire.BucketStatus{
+		URL: s.URL, Endpoint: s.Endpoint, Keep: s.Keep, Lag: s.Lag, Upload: s.Upload, Base: s.Base,
+		Stranded: s.Stranded, Trouble: s.Trouble, Advice: s.Advice,
+	}
+	for _, span := range s.Spans {
+		b.Spans = append(b.Spans, wire.BucketSpan{From: span.From.Position, FromTime: span.From.Time, To: span.To.Position, ToTime: span.To.Time})
+	}
+	return b
+}
+
+// backupFigures sets the metrics of backups.
+func (n *Node) backupFigures(f *metrics.Figures) {
+	s, single := n.backupStatus()
+	if s != nil {
+		f.Bucket = &metrics.Bucket{Lag: s.Lag, Trouble: s.Trouble != "" || s.Advice != ""}
+	}
+	now := n.env.Now()
+	if last := lastBackup(s, single, now); !last.IsZero() {
+		f.BackupAge = new(max(0, now.Sub(last)))
+	}
+}
+
+// lastBackup returns the latest moment that a backup of either kind can restore; zero if
+// there is none.
+func lastBackup(s *bucketbackup.Status, single, now time.Time) time.Time {
+	var continuous time.Time
+	switch {
+	case s == nil || s.Base.IsZero():
+	case s.Stranded:
+		continuous = s.Base
+		if n := len(s.Spans); n > 0 && s.Spans[n-1].To.Time.After(continuous) {
+			continuous = s.Spans[n-1].To.Time
+		}
+	case s.Trouble != "" && s.Lag > 0: // the lag begins again when a node restarts
+		continuous = s.Upload
+	default:
+		continuous = now.Add(-s.Lag)
+	}
+	if single.After(continuous) {
+		return single
+	}
+	return continuous
+}
+
+// PurgeBucket says what the bucket still holds after a purge; see [service.Node].
+func (h host) PurgeBucket(ctx context.Context, drop bool, alive func()) (*wire.PurgedBucket, error) {
+	p, err := h.purgeBucket(ctx, drop, alive)
+	if p == nil {
+		return nil, err
+	}
+	return &wire.PurgedBucket{Until: p.Until, Others: p.Others, Dropped: drop && p.NotDropped == "", NotDropped: p.NotDropped}, nil
+}

@@ -1,0 +1,34 @@
+package server
+
+import (
+	"testing"
+	"time"
+
+	"github.com/firndb/firn/internal/bucketbackup"
+)
+
+func TestLastBackup(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	hourAgo, dayAgo, weekAgo := now.Add(-time.Hour), now.AddDate(0, 0, -1), now.AddDate(0, 0, -7)
+	for name, test := range map[string]struct {
+		bucket       *bucketbackup.Status
+		single, want time.Time
+	}{
+		"none":               {},
+		"only a single one":  {single: dayAgo, want: dayAgo},
+		"no base yet":        {bucket: &bucketbackup.Status{Upload: now}},
+		"idle":               {&bucketbackup.Status{Base: weekAgo, Upload: weekAgo}, dayAgo, now},
+		"lagging":            {&bucketbackup.Status{Base: weekAgo, Upload: weekAgo, Lag: time.Hour}, dayAgo, hourAgo},
+		"away and restarted": {bucket: &bucketbackup.Status{Base: weekAgo, Upload: dayAgo, Lag: time.Second, Trouble: "away"}, want: dayAgo},
+		"single is newer":    {&bucketbackup.Status{Base: weekAgo, Lag: 48 * time.Hour}, hourAgo, hourAgo},
+		"after a gap": {
+			bucket: &bucketbackup.Status{Base: weekAgo, Upload: now, Stranded: true, Spans: []bucketbackup.Span{{To: bucketbackup.Point{Time: dayAgo}}}},
+			want:   dayAgo,
+		},
+	} {
+		if got := lastBackup(test.bucket, test.single, now); !got.Equal(test.want) {
+			t.Errorf("%s: got %v, want %v", name, got, test.want)
+		}
+	}
+}

@@ -1,0 +1,57 @@
+package wire
+
+import (
+	"time"
+
+	"github.com/firndb/firn"
+)
+
+// BucketStatus is the state of a cluster's continuous backup.
+//
+//	[url str, endpoint str, keep duration, lag duration, upload time, base time,
+//	 spans: array of [from uint, from time, to uint, to time],
+//	 stranded bool, trouble str, advice str]
+type BucketStatus struct {
+	URL      string // "" for callers who may neither back up nor operate
+	Endpoint string
+	Keep     time.Duration
+
+	Lag    time.Duration // for how long the node has had entries that the bucket lacks
+	Upload time.Time     // of the newest object
+	Base   time.Time     // when the newest base was taken; zero: there is none yet
+	Spans  []BucketSpan  // the newest ones, the oldest first; between two is a gap
+
+	// Stranded says that the newest entries cannot be restored before a base is finished.
+	Stranded bool
+
+	Trouble string // why the backup does not advance; "": it does
+	Advice  string // about settings of the bucket that harm backups
+}
+
+// BucketSpan is a part of the history in which every point can be restored.
+type BucketSpan struct {
+	From, To         firn.Position
+	FromTime, ToTime time.Time // of these events; zero: not known
+}
+
+func (c *codec) bucketStatus(b *BucketStatus) {
+	later := c.begin(10)
+	c.string(&b.URL)
+	c.string(&b.Endpoint)
+	c.duration(&b.Keep)
+	c.duration(&b.Lag)
+	c.time(&b.Upload)
+	c.time(&b.Base)
+	list(c, &b.Spans, 1024, func(s *BucketSpan) {
+		later := c.begin(4)
+		c.position(&s.From)
+		c.time(&s.FromTime)
+		c.position(&s.To)
+		c.time(&s.ToTime)
+		c.end(later)
+	})
+	c.bool(&b.Stranded)
+	c.string(&b.Trouble)
+	c.string(&b.Advice)
+	c.end(later)
+}
