@@ -32,6 +32,11 @@ tests:
       - {series: 'firn_damaged{job="firn", instance="n1"}', values: 0x480}
       - {series: 'firn_group_lag_seconds{job="firn", instance="n1", group="billing"}', values: 200x480}
       - {series: 'firn_group_parked_events{job="firn", instance="n1", group="billing"}', values: 0x480}
+      - {series: 'firn_bucket_lag_seconds{job="firn", instance="n1"}', values: 1x100 0+15x6 0x372}
+      - {series: 'firn_bucket_lag_seconds{job="firn", instance="n2"}', values: 0+15x480}
+      - {series: 'firn_bucket_trouble{job="firn", instance="n1"}', values: 0x100 1x6 0x372}
+      - {series: 'firn_backup_age_seconds{job="firn", instance="n1"}', values: 80000+15x480}
+      - {series: 'firn_backup_age_seconds{job="firn", instance="n2"}', values: 900000+15x480}
       - {series: 'firn_certificate_days_left{job="firn", instance="n1", certificate="node"}', values: 300x480}
       - {series: 'firn_certificates_refused{job="firn", instance="n1"}', values: 0x480}
     promql_expr_test:
@@ -174,3 +179,32 @@ tests:
           - {labels: '{alertname="FirnViewFails"}', value: 1}
           - {labels: '{alertname="FirnCertificateExpires"}', value: 1}
           - {labels: '{alertname="FirnCertificatesRefused"}', value: 1}
+
+  - name: the bucket is away for more than a day
+    interval: 1m
+    input_series:
+      - {series: 'firn_bucket_lag_seconds{job="firn", instance="n1"}', values: 0+60x1620}
+      - {series: 'firn_bucket_trouble{job="firn", instance="n1"}', values: 1x1620}
+      - {series: 'firn_backup_age_seconds{job="firn", instance="n1"}', values: 0+60x1620}
+      - {series: 'up{job="firn", instance="n1"}', values: 1x1620}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~".*(Bucket|Backup).*"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="FirnBucketLags"}', value: 1}
+          - {labels: '{alertname="FirnBucketTrouble"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~".*Backup.*"})
+        eval_time: 27h
+        exp_samples:
+          - {labels: '{alertname="FirnBackupOld"}', value: 1}
+
+  - name: nobody takes backups
+    interval: 1m
+    input_series:
+      - {series: 'up{job="firn", instance="n1"}', values: 1x1620}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing", alertname=~".*Backup.*"}', eval_time: 25h, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~".*Backup.*"})
+        eval_time: 27h
+        exp_samples:
+          - {labels: '{alertname="FirnNoBackup"}', value: 1}

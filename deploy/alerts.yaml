@@ -94,6 +94,31 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "rows are missing from the view {{ $labels.view }}; firn view failures {{ $labels.view }}"}
 
+      # min, because a node that is cut off hears of no uploads.
+      - alert: FirnBucketLags
+        expr: min by (job) (firn_bucket_lag_seconds) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "appends of the last {{ $value | humanizeDuration }} are not in the bucket, and would be lost with the nodes; firn bucket status"}
+
+      - alert: FirnBucketTrouble
+        expr: max by (job) (firn_bucket_trouble) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "the continuous backup needs attention; firn bucket status"}
+
+      - alert: FirnBackupOld
+        expr: min by (job) (firn_backup_age_seconds) > 26 * 3600
+        for: 5m
+        labels: {severity: critical}
+        annotations: {summary: "the last backup is {{ $value | humanizeDuration }} old; docs/backups.md"}
+
+      - alert: FirnNoBackup
+        expr: count by (job) (up{job="firn"}) unless on (job) firn_backup_age_seconds
+        for: 26h
+        labels: {severity: critical}
+        annotations: {summary: "for more than a day, no node has known of any backup; docs/backups.md"}
+
       - alert: FirnCertificateExpires
         expr: min by (job, instance, certificate) (firn_certificate_days_left) < 14
         labels: {severity: warning}

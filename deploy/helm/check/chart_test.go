@@ -98,6 +98,8 @@ func TestBadValues(t *testing.T) {
 		"replicas=5":                        "set bootstrap=0",
 		"replicas=0,bootstrap=0":            "replicas",
 		"backup.kep=3":                      "kep",
+		"bucket.url=file:///tmp":            "url",
+		"bucket.keySecret=key":              "without bucket.url",
 		"cache=1Gi":                         "cache",
 		"tls.certManager=true,tls.secret=a": "choose one",
 		"fullnameOverride=shop.events":      "shop.events",

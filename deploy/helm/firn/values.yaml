@@ -41,7 +41,19 @@ kurrentdb:
 extraArgs: [] # for firn serve, such as --audit or --heartbeat=1s
 extraEnv: []
 
-backup:
+bucket: # continuous backup to object storage; see docs/backups.md
+  url: "" # s3://BUCKET/PREFIX
+  endpoint: "" # the URL of a provider other than AWS
+  every: "" # default: 1s
+  keep: "" # default: 30d
+  # Has AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and perhaps AWS_REGION. Default: the role of
+  # serviceAccountName
+  credentialsSecret: ""
+  keySecret: "" # its key "key" is a file from age-keygen; default: no encryption
+
+serviceAccountName: "" # one of yours for the nodes and the restore, with a role that may use the bucket
+
+backup: # to a volume
   enabled: true
   schedule: "17 * * * *" # in UTC
   keep: 48
@@ -53,7 +65,8 @@ backup:
     requests: {cpu: 100m, memory: 512Mi}
 
 restore:
-  enabled: false # run no nodes, but a Job that fills the first node's volume from backup.claim
+  enabled: false # run no nodes, but a Job that fills the first node's volume
+  from: claim # backup.claim, or "bucket" for bucket.url
   extraArgs: [] # for firn restore, such as --at=2026-03-01T14:32:07Z
 
 podMonitor: # for the Prometheus Operator

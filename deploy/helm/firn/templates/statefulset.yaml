@@ -1,4 +1,9 @@
 {{- if not .Values.restore.enabled }}
+{{- range $key, $value := .Values.bucket }}
+{{- if and $value (not $.Values.bucket.url) }}
+{{- fail (printf "bucket.%s is set without bucket.url, so nothing would be backed up" $key) }}
+{{- end }}
+{{- end }}
 {{- $name := include "firn.name" . }}
 {{- $nodes := dict "matchLabels" (include "firn.nodeLabels" . | fromYaml) }}
 {{- $strategy := .Values.updateStrategy | default "RollingUpdate" }}
@@ -39,6 +44,7 @@ spec:
       {{- end }}
     spec:
       {{- include "firn.pod" . | nindent 6 }}
+      {{- include "firn.serviceAccount" . }}
       terminationGracePeriodSeconds: 60
       affinity:
         podAntiAffinity:
@@ -82,11 +88,24 @@ spec:
             - --require-users
             - --admin-token-file=/secrets/token
             - --cache={{ .Values.cache }}
+            {{- with (.Values.bucket).url }}
+            - {{ print "--bucket=" . | quote }}
+            {{- end }}
+            {{- with (.Values.bucket).every }}
+            - --bucket-every={{ . }}
+            {{- end }}
+            {{- with (.Values.bucket).keep }}
+            - --bucket-keep={{ . }}
+            {{- end }}
+            {{- include "firn.bucketArgs" . }}
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}
           envFrom:
             - configMapRef: {name: {{ $name }}-membership}
+            {{- with (.Values.bucket).credentialsSecret }}
+            - secretRef: {name: {{ quote . }}}
+            {{- end }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             # For kubectl exec.
@@ -133,6 +152,7 @@ spec:
               - secret:
                   name: {{ .Values.operatorSecret | default (print $name "-operator") | quote }}
                   items: [{key: token, path: token}]
+              {{- include "firn.bucketKey" . }}
               - secret:
                   name: {{ include "firn.tlsSecret" . | quote }}
               {{- if .Values.tls.certManager }}
