@@ -181,6 +181,14 @@ func (p *Processes) Run(i int, flags ...string) {
 	p.start(i, cmd)
 }
 
+// RunAlone starts node i as the only member of a cluster, as after a restore.
+func (p *Processes) RunAlone(i int) {
+	p.t.Helper()
+	at := p.places[i]
+	p.start(i, exec.Command(p.command(), append([]string{"serve", "--id", id(i), "--dir", p.Dir(i), "--listen", at.Client, "--peer", at.Peer,
+		"--http", at.HTTP, "--bootstrap", id(i) + "=" + at.Peer, "--cache", "64MiB"}, p.tlsFlags(i)...)...))
+}
+
 // Join starts one more node, which joins the cluster through node 0, and
 // returns its number.
 func (p *Processes) Join(flags ...string) int {
