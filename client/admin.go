@@ -75,8 +75,7 @@ func (c *Client) Purge(ctx context.Context, id firn.ID, progress func(done, tota
 }
 
 // PurgeAndDropBackups is Purge, and then replaces the cluster's backups in its bucket by a
-// new one. No earlier point can be restored from them afterwards. The answer's Bucket says
-// whether that succeeded; if not, call it again.
+// new one. The answer's Bucket says whether that succeeded; if not, call it again.
 func (c *Client) PurgeAndDropBackups(ctx context.Context, id firn.ID, progress func(done, total uint64)) (wire.Purged, error) {
 	if id.IsZero() {
 		id = firn.NewID()

@@ -42,6 +42,7 @@ func TestBackup(t *testing.T) {
 	o.want(exitUsage, "keep at least 1", "backup", dir, "--keep", "0")
 	o.want(exitUsage, "is no size", "backup", dir, "--rate", "fast")
 	o.want(exitUsage, "DIR", "backup")
+	o.want(exitUsage, "without file://", "backup", "file://"+dir)
 	o.want(exitUsage, "--to is missing", "restore", dir)
 	o.want(exitNotFound, "holds no backup", "restore", dir, "--to", to, "--backup", "yesterday")
 	o.want(exitUsage, "overwrites nothing", "restore", dir, "--to", o.Configs[0].Dir)

@@ -133,6 +133,7 @@ func TestSingleBackupsInBucket(t *testing.T) {
 	want(0, `{"ok":true,"backups":1,"faults":[]}`, "backup", "--verify")
 	want(0, `"position":1,"events":1,`, "restore", "--to", filepath.Join(t.TempDir(), "n1"), "--at", "1")
 	o.want(exitUsage, "--bucket-key", "bucket", "verify", "file://"+dir)
+	o.want(exitUsage, "name it as file://"+dir, "backup", dir, "--list")
 
 	files, err := filepath.Glob(filepath.Join(dir, "*", "files", "*"))
 	if err != nil || len(files) == 0 {

@@ -39,8 +39,8 @@ nodes that are down, and then ends with exit status 5; run it again when they ar
 back.
 
 A bucket (firn serve --bucket) holds them until its backups expire, and the purge
-says when. --drop-backups takes a new backup and deletes the earlier ones, so that
-no point before the purge can be restored. Exit status 5 if that was not possible.`,
+says when. --drop-backups takes a new backup and deletes all earlier ones, for
+good. Exit status 5 if that was not possible.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.dryRun && o.purge {

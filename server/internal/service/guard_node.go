@@ -78,7 +78,7 @@ func (g Guard) Scavenge(ctx context.Context, id firn.ID, dry bool, progress func
 
 // Purge scavenges, and then returns once every member has purged, except for those
 // that it names. It calls progress with numbers of layers, then of members. A retry
-// with the same id continues.
+// with the same id continues. With dropBackups it then replaces the backups in the bucket.
 func (g Guard) Purge(ctx context.Context, id firn.ID, dropBackups bool, progress func(done, total uint64)) (wire.Purged, error) {
 	if dropBackups {
 		if err := g.checkHasBucket(ctx); err != nil {

@@ -1,6 +1,11 @@
 package flags
 
 import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"strings"
+
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -28,11 +33,32 @@ func RefuseBucketFlags(f *pflag.FlagSet, missing string) error {
 
 // DirectoryOrURLArg checks the words of a command that takes a directory or a bucket.
 func DirectoryOrURLArg(cmd *cobra.Command, words []string) error {
-	if err := cmdline.Args("DIR or URL")(cmd, words); err != nil || bucket.IsURL(words[0]) {
+	if err := cmdline.Args("DIR or URL")(cmd, words); err != nil {
+		return err
+	}
+	if err := checkLayout(words[0]); err != nil || bucket.IsURL(words[0]) {
 		return err
 	}
 	if err := DirectoryArg(cmd, words); err != nil {
 		return err
 	}
 	return RefuseBucketFlags(cmd.Flags(), "the URL of a bucket")
+}
+
+// checkLayout refuses the path of a file:// bucket, and the URL of a directory of backups. The two
+// have different layouts, so the command would say that there are no backups.
+func checkLayout(place string) error {
+	dir, isURL := strings.CutPrefix(place, "file://")
+	has := func(name string) bool {
+		_, err := os.Stat(filepath.Join(dir, name))
+		return err == nil
+	}
+	switch isBucket, isDirectory := has("histories"), has("FIRN-BACKUPS"); {
+	case isURL && isDirectory && !isBucket:
+		return firn.Errorf(firn.ErrInvalid, "%s is a directory of single backups, not a bucket; name it without file://", dir)
+	case !isURL && isBucket && !isDirectory:
+		path, err := filepath.Abs(dir)
+		return cmp.Or[error](err, firn.Errorf(firn.ErrInvalid, "%s is a bucket; name it as file://%s", dir, filepath.ToSlash(path)))
+	}
+	return nil
 }

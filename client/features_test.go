@@ -1,0 +1,33 @@
+package client_test
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"testing"
+	"testing/synctest"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/server/wire"
+)
+
+// An earlier release would skip the field, purge, and keep the backups.
+func TestDropBackupsNeedsFeature(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		db, err := client.Dial(t.Context(), "old:1", client.Options{Dial: func(context.Context, string) (net.Conn, error) {
+			near, far := net.Pipe()
+			go io.Copy(io.Discard, far)
+			go far.Write(wire.AppendFrame(nil, 0, &wire.Welcome{Version: 1, Limits: wire.DefaultLimits(), Node: "n1", Features: []string{wire.FeatureTags}}))
+			return near, nil
+		}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer db.Close()
+		if _, err := db.PurgeAndDropBackups(t.Context(), firn.NewID(), nil); !errors.Is(err, firn.ErrUnsupported) {
+			t.Errorf("got %v", err)
+		}
+	})
+}
