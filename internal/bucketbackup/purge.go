@@ -28,13 +28,8 @@ func (b *Backer) Purged(ctx context.Context, drop bool, alive func()) Purged {
 	l := b.leading()
 	var err error = errNotLeading
 	if l != nil {
-		l.change(func() {
-			if l.baseWanted = l.baseWanted || !drop; l.begun {
-				for _, h := range l.store.Others {
-					done.Others = append(done.Others, h.ID)
-				}
-			}
-		})
+		l.change(func() { l.baseWanted = l.baseWanted || !drop })
+		done.Others = l.otherHistories(ctx)
 	}
 	if l != nil && drop {
 		if err = l.awaitDrop(ctx, alive); err == nil {
@@ -45,6 +40,25 @@ func (b *Backer) Purged(ctx context.Context, drop bool, alive func()) Purged {
 		done.NotDropped = err.Error()
 	}
 	return done
+}
+
+// otherHistories asks the bucket briefly. If that fails, it returns those that the leader has seen.
+func (l *lead) otherHistories(ctx context.Context) (ids []firn.ID) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	all, err := Histories(ctx, l.Bucket)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if err != nil && l.begun {
+		all = l.store.Others
+	}
+	_, own := l.Engine.Identity()
+	for _, h := range all {
+		if h.ID != own {
+			ids = append(ids, h.ID)
+		}
+	}
+	return ids
 }
 
 // uploadWait is how long a bucket may take for the last entries before it counts as away.

@@ -149,8 +149,13 @@ func TestRestoredClusterHasItsOwnHistory(t *testing.T) {
 	parent.wantRestored(end, "", last)
 	child.wantRestored(end, "", own)
 
-	check(parent.store().Remove(t.Context()))
-	if left := w.names(parent.history().String()); left != nil {
+	if purged := must(parent.db.Purge(t.Context(), firn.ID{}, nil)); !slices.Equal(purged.Bucket.Others, []firn.ID{child.history()}) {
+		t.Errorf("a purge of the parent names the other histories %v", purged.Bucket.Others)
+	}
+	removed := parent.store()
+	parent.stopAll()
+	check(removed.Remove(t.Context()))
+	if left := w.names(removed.ID.String()); left != nil {
 		t.Errorf("of the removed history, %v are left", left)
 	}
 	child.wantRestored(end, "", own)
