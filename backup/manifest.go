@@ -20,7 +20,7 @@ import (
 //	{"file":…,"bytes":…,"sha256":…}      for each file, sorted by name
 //	{"sha256":…}                         of all bytes before this line
 //
-// docs/formats/backup.md describes each field.
+// docs/internals/formats/backup.md describes each field.
 type Manifest struct {
 	Name             string    // of the backup, unique in its place; names sort by time
 	Taken            time.Time // just before the node was asked, by the clock of the machine that took the backup

@@ -1,4 +1,4 @@
-# What to be woken for. docs/operations.md says what each metric means, and what to do. alerts-test.yaml has a test for each
+# What to be woken for. docs/guides/operations.md says what each metric means, and what to do. alerts-test.yaml has a test for each
 # rule. A node that is down has no metrics, and a rule that compares one with a limit is silent then: so ask for what is there
 # when all is well, and give the alert unless it is.
 groups:
@@ -111,13 +111,13 @@ groups:
         expr: min by (job) (firn_backup_age_seconds) > 26 * 3600
         for: 5m
         labels: {severity: critical}
-        annotations: {summary: "the last backup is {{ $value | humanizeDuration }} old; docs/backups.md"}
+        annotations: {summary: "the last backup is {{ $value | humanizeDuration }} old; docs/guides/backups.md"}
 
       - alert: FirnNoBackup
         expr: count by (job) (up{job="firn"}) unless on (job) firn_backup_age_seconds
         for: 26h
         labels: {severity: critical}
-        annotations: {summary: "for more than a day, no node has known of any backup; docs/backups.md"}
+        annotations: {summary: "for more than a day, no node has known of any backup; docs/guides/backups.md"}
 
       - alert: FirnCertificateExpires
         expr: min by (job, instance, certificate) (firn_certificate_days_left) < 14

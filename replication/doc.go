@@ -34,7 +34,7 @@
 //
 // Callers read the machine directly. To make a read linearizable, on any node,
 // call [Node.ReadIndex] first. Without it the read is local and may lag.
-// docs/consistency.md says what each call may see.
+// docs/reference/consistency.md says what each call may see.
 //
 // # The library's defects
 //

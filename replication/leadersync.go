@@ -23,7 +23,7 @@ import (
 //  4. A commit index leaves this node only as far as it has synced
 //     ([transport.limitCommit], [Node.commitIndex]).
 //
-// docs/decisions/replication-leader-sync.md says what is lost without each.
+// docs/internals/decisions/replication-leader-sync.md says what is lost without each.
 
 // mayOverlap reports whether entries may be sent before they are synced here.
 // Raft itself acts on the commit of a leader's first entry and of a change of the

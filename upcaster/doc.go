@@ -3,7 +3,7 @@
 // schema version to the next version, or to another type. Stored events never
 // change: when an upcaster is removed, readers see the stored shape again.
 //
-//	d, err := upcaster.Parse(yaml)        // declared steps; docs/upcasters.md
+//	d, err := upcaster.Parse(yaml)        // declared steps; docs/guides/upcasters.md
 //	r, err := upcaster.NewRegistry(d, …)  // all definitions that are in force
 //	changed, err := r.Upcast(ctx, &event) // at each read
 //

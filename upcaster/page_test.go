@@ -9,9 +9,9 @@ import (
 	"github.com/firndb/firn/upcaster"
 )
 
-// What docs/upcasters.md shows is so.
+// What docs/guides/upcasters.md shows is so.
 func TestPage(t *testing.T) {
-	text, err := os.ReadFile("../docs/upcasters.md")
+	text, err := os.ReadFile("../docs/guides/upcasters.md")
 	if err != nil {
 		t.Fatal(err)
 	}

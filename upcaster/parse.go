@@ -12,7 +12,7 @@ import (
 	"github.com/firndb/firn/internal/strictyaml"
 )
 
-// Parse parses a definition in YAML; see docs/upcasters.md. It is strict, and
+// Parse parses a definition in YAML; see docs/guides/upcasters.md. It is strict, and
 // reports every fault with its line: unknown or repeated keys, steps that do
 // not lead forward, chains with gaps or circles, overlapping paths, invalid jq
 // programs. The error is an ErrInvalid or ErrTooLarge.

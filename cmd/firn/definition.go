@@ -40,7 +40,7 @@ func (c *console) readDefinition(path string) (text, stdin []byte, err error) {
 		return nil, nil, usage("%s cannot be read: %v", path, err)
 	}
 	if len(text) == 0 {
-		return nil, nil, usage("%s is empty; docs/folds.md, docs/upcasters.md and docs/views.md say what is to be in it", textfile.ShownPath(path))
+		return nil, nil, usage("%s is empty; docs/guides/folds.md, docs/guides/upcasters.md and docs/guides/views.md say what is to be in it", textfile.ShownPath(path))
 	}
 	if bytes.IndexByte(text, 0) >= 0 {
 		return nil, nil, usage("%s holds zero bytes, as UTF-16 and UTF-32 do; save it as UTF-8", textfile.ShownPath(path))

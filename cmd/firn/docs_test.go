@@ -12,14 +12,14 @@ import (
 	"github.com/spf13/pflag"
 )
 
-var update = flag.Bool("update", false, "write docs/cli.md anew")
+var update = flag.Bool("update", false, "write docs/reference/cli.md anew")
 
 const (
-	cliPage   = "../../docs/cli.md"
+	cliPage   = "../../docs/reference/cli.md"
 	cliMarker = "<!-- Below: go test ./cmd/firn -run TestCLIPage -update -->\n"
 )
 
-// TestCLIPage holds docs/cli.md against the commands. What stands above the
+// TestCLIPage holds docs/reference/cli.md against the commands. What stands above the
 // marker is written by hand.
 func TestCLIPage(t *testing.T) {
 	t.Parallel()
@@ -29,7 +29,7 @@ func TestCLIPage(t *testing.T) {
 	}
 	above, _, found := strings.Cut(string(page), cliMarker)
 	if !found {
-		t.Fatalf("docs/cli.md has no line %s", cliMarker)
+		t.Fatalf("docs/reference/cli.md has no line %s", cliMarker)
 	}
 	want := above + cliMarker + reference()
 	if *update {
@@ -39,7 +39,7 @@ func TestCLIPage(t *testing.T) {
 		return
 	}
 	if want != string(page) {
-		t.Error("docs/cli.md is not what the commands say; run: go test ./cmd/firn -run TestCLIPage -update")
+		t.Error("docs/reference/cli.md is not what the commands say; run: go test ./cmd/firn -run TestCLIPage -update")
 	}
 }
 

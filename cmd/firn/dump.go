@@ -34,7 +34,7 @@ func newDumpCommand(c *console) *cobra.Command {
 		Long: `Print what is in the data directory of a node that does not run, and change
 nothing there: every key of its store, then its Raft log, each entry with the
 commands that it carries. One line an item: the part, the kind, name=value with
-each value in JSON, and the key in hexadecimal. The pages of docs/formats say what
+each value in JSON, and the key in hexadecimal. The pages of docs/internals/formats say what
 each is.
 
 What is damaged is a line with damage="…", and the next one follows; then the exit
@@ -52,7 +52,7 @@ node.`,
 	f := cmd.Flags()
 	f.BoolVar(&o.engine, "engine", false, "the store alone")
 	f.BoolVar(&o.raft, "raft", false, "the Raft log alone")
-	flags.AddList(f, &o.keys, "keys", "of the store only keys that begin with these letters, as docs/formats/keys.md has them")
+	flags.AddList(f, &o.keys, "keys", "of the store only keys that begin with these letters, as docs/internals/formats/keys.md has them")
 	f.StringVar(&o.from, "from", "", "begin here: with --engine at a key in hexadecimal (also one that verify names), with --raft at an index")
 	f.Uint64Var(&o.limit, "limit", 0, "print so many lines (default: all)")
 	f.BoolVar(&o.whole, "whole", false, "show payloads to their end")

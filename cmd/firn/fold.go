@@ -18,7 +18,7 @@ func newFoldCommand(c *console) *cobra.Command {
 	undefine := newUndefineCommand(c, "fold", class, none)
 	undefine.Short = "Delete a fold; its versions can still be shown, and rolled back to"
 	cmd := cmdline.Parent("fold", "Declare how events become state")
-	cmd.Long = `Declare how events become state. docs/folds.md says what can be in a file.
+	cmd.Long = `Declare how events become state. docs/guides/folds.md says what can be in a file.
 
 A change makes a new version and takes effect at once, everywhere. States and
 snapshots of the version before are no longer used.`

@@ -1,7 +1,7 @@
 // Command firn is the command line of the event-sourcing database Firn: it runs
 // nodes, and reads and writes a store.
 //
-// docs/cli.md lists what scripts can rely on: exit statuses, the JSON output,
+// docs/reference/cli.md lists what scripts can rely on: exit statuses, the JSON output,
 // and how points in time are written.
 //
 // Each subcommand has its own file, with its options, its flags, and a run

@@ -10,7 +10,7 @@ import (
 )
 
 // TestRunbookScript holds what .ci/namespaces types against the runbook: commands
-// and flags that docs/operations.md and docs/users.md show, and no others. What
+// and flags that docs/guides/operations.md and docs/guides/users.md show, and no others. What
 // the script appends and reads to see that all is well is not part of it.
 func TestRunbookScript(t *testing.T) {
 	t.Parallel()
@@ -19,7 +19,7 @@ func TestRunbookScript(t *testing.T) {
 		t.Fatal(err)
 	}
 	shown := map[string]bool{}
-	for _, name := range []string{"operations.md", "backups.md", "users.md", "access.md"} {
+	for _, name := range []string{"guides/operations.md", "guides/backups.md", "guides/users.md", "guides/access.md"} {
 		page, err := os.ReadFile("../../docs/" + name)
 		if err != nil {
 			t.Fatal(err)

@@ -25,7 +25,7 @@ func newSQLCommand(c *console) *cobra.Command {
 		Use:   "sql QUERY|- [ARG…]",
 		Short: "Query views and events with SQL",
 		Long: `Answer one SELECT, in SQLite's dialect. Its tables are the views, NAME_history for
-each view, and events; docs/views.md describes them.
+each view, and events; docs/guides/views.md describes them.
 
 The ARGs are the values of the parameters ?. A JSON number, true, false or null is
 that value, a JSON string is its text, and anything else is text: 42 is a number,

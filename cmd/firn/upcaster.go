@@ -16,7 +16,7 @@ import (
 
 func newUpcasterCommand(c *console) *cobra.Command {
 	cmd := cmdline.Parent("upcaster", "Declare how old events are shown in today's shape")
-	cmd.Long = `Declare how old events are shown in today's shape. docs/upcasters.md says what
+	cmd.Long = `Declare how old events are shown in today's shape. docs/guides/upcasters.md says what
 can be in a file.
 
 A change makes a new version and takes effect at once, everywhere. Nothing that

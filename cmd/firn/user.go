@@ -22,7 +22,7 @@ type accessCalls interface {
 
 func newUserCommand(c *console) *cobra.Command {
 	cmd := cmdline.Parent("user", "See and change who may do what")
-	cmd.Long = `See and change who may do what. docs/users.md says what the roles may do.
+	cmd.Long = `See and change who may do what. docs/guides/users.md says what the roles may do.
 
 Without users everybody who reaches the nodes may do everything. The first user
 must be an admin; from then on nobody else is let in.`

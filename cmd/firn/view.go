@@ -33,7 +33,7 @@ or a pipe it prints only the definition, which firn view create takes again.`
 	undefine := newUndefineCommand(c, "view", class, func() []string { return nil })
 	undefine.Short = "Delete a view and its rows; its versions can still be shown, and rolled back to"
 	cmd := cmdline.Parent("view", "Declare tables that firn sql can query")
-	cmd.Long = `Declare tables that firn sql can query. A view is a fold with columns; docs/views.md
+	cmd.Long = `Declare tables that firn sql can query. A view is a fold with columns; docs/guides/views.md
 says what can be in a file, and firn view suggest writes one.
 
 A change makes a new version. Each node builds it beside the old one, which answers

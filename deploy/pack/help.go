@@ -61,15 +61,15 @@ var (
 	tableRow            = regexp.MustCompile(`(?m)^\| (.+) \| (.+) \|$`)
 )
 
-// manual converts docs/cli.md. Its tables are too wide for a terminal, and become lists.
+// manual converts docs/reference/cli.md. Its tables are too wide for a terminal, and become lists.
 func manual(b *binary) ([]byte, error) {
-	reference, err := os.ReadFile("docs/cli.md")
+	reference, err := os.ReadFile("docs/reference/cli.md")
 	if err != nil {
 		return nil, err
 	}
 	parts := statusesAndCommands.FindStringSubmatch(string(reference))
 	if parts == nil {
-		return nil, fmt.Errorf("docs/cli.md lacks the sections for the manual page: %s", statusesAndCommands)
+		return nil, fmt.Errorf("docs/reference/cli.md lacks the sections for the manual page: %s", statusesAndCommands)
 	}
 	statuses, commands := parts[1], strings.ReplaceAll(parts[2], "\n## ", "\n### ")
 	text := fmt.Sprintf(manualFrame, b.committed.Format(time.DateOnly), b.version, commands, statuses)

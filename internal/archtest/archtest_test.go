@@ -11,11 +11,11 @@ import (
 	"testing/fstest"
 )
 
-var update = flag.Bool("update", false, "write the list of imports in docs/architecture.md anew")
+var update = flag.Bool("update", false, "write the list of imports in docs/internals/architecture.md anew")
 
 const (
 	root = "../.."
-	page = root + "/docs/architecture.md"
+	page = root + "/docs/internals/architecture.md"
 )
 
 func TestDrawing(t *testing.T) {
@@ -39,7 +39,7 @@ func TestDrawing(t *testing.T) {
 	}
 	drawn, err := parseDrawing(string(text))
 	if err != nil {
-		t.Fatal("docs/architecture.md: ", err)
+		t.Fatal("docs/internals/architecture.md: ", err)
 	}
 	for _, fault := range compare(drawn, draw(s.parts())) {
 		t.Error(fault)

@@ -1,5 +1,5 @@
 // Package archtest compares the sources with rules and pages: the list of
-// imports in docs/architecture.md, packages that must not import each other,
+// imports in docs/internals/architecture.md, packages that must not import each other,
 // code that must not use clocks or random numbers, and the tests that pages
 // name.
 //

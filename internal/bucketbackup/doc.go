@@ -1,5 +1,5 @@
 // Package bucketbackup keeps a store's backups in a bucket: bases, which are full copies, and the
-// entries of the Raft log after them. docs/formats/bucket.md has the layout and the bytes.
+// entries of the Raft log after them. docs/internals/formats/bucket.md has the layout and the bytes.
 //
 // A restore takes a base, applies the entries after it, and compares the hash chain after each
 // object of the log. So it ends with the bytes that the cluster had.

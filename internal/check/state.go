@@ -26,7 +26,7 @@ func (s state) String() string {
 	return fmt.Sprintf("next revision %d, hidden before %d, last event %s", s.next, s.before, s.last)
 }
 
-// meets is the table of expectations: see docs/consistency.md. written says
+// meets is the table of expectations: see docs/reference/consistency.md. written says
 // that there are drafts.
 func (s state) meets(e firn.Expectation, written bool) bool {
 	exact, isExact := e.Exact()

@@ -77,7 +77,7 @@ func holdsEveryKind(t *testing.T, dump string) {
 		page, err := os.ReadFile(filepath.Join(testenv.Released(t), "docs/formats", kinds.page))
 		rows := regexp.MustCompile(kinds.row).FindAllStringSubmatch(string(page), -1)
 		if err != nil || len(rows) == 0 {
-			t.Fatalf("docs/formats/%s lists no kinds: %v", kinds.page, err)
+			t.Fatalf("docs/internals/formats/%s lists no kinds: %v", kinds.page, err)
 		}
 		for _, row := range rows {
 			kind := strings.ReplaceAll(row[1], " ", "-")
@@ -85,7 +85,7 @@ func holdsEveryKind(t *testing.T, dump string) {
 				continue
 			}
 			if !regexp.MustCompile(fmt.Sprintf(kinds.shown, kind)).MatchString(dump) {
-				t.Errorf("the node has stored no %q of docs/formats/%s; have fill make one", row[1], kinds.page)
+				t.Errorf("the node has stored no %q of docs/internals/formats/%s; have fill make one", row[1], kinds.page)
 			}
 		}
 	}

@@ -18,7 +18,7 @@
 // history, its id, and the id of the node that it wants to reach, if it knows
 // it. The other side accepts, or refuses with a reason: another version,
 // cluster or history, or another node than the wanted one. The handshake must
-// end within Options.HandshakeMax. docs/formats/peer.md describes the bytes.
+// end within Options.HandshakeMax. docs/internals/formats/peer.md describes the bytes.
 //
 // With Options.Security every connection starts with TLS. The certificate must
 // belong to a member, and the ids in the handshake must be those in the

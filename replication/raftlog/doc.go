@@ -5,7 +5,7 @@
 // stored in one step is one frame (frame.go): one synced write (write.go,
 // direct.go) into a file whose blocks were written before (segment.go,
 // keeper.go). Nothing is written twice and nothing is compacted; files without
-// live entries are reused, or removed by [Log.Purge]. docs/formats/raftlog.md
+// live entries are reused, or removed by [Log.Purge]. docs/internals/formats/raftlog.md
 // describes the format, and how an incomplete last write differs from damage.
 //
 // # Opening

@@ -63,7 +63,7 @@ func (f *bucketFront) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	f.proxy.ServeHTTP(w, r)
 }
 
-// note reads the names of stored objects, as docs/formats/bucket.md has them.
+// note reads the names of stored objects, as docs/internals/formats/bucket.md has them.
 func (f *bucketFront) note(answer *http.Response) error {
 	if answer.Request.Method != http.MethodPut || answer.StatusCode != http.StatusOK {
 		return nil

@@ -78,7 +78,7 @@ func (x *Proxies) listen(t testing.TB, to *proxy) *proxy {
 }
 
 // caller reads the handshake between nodes as far as the caller's name; see
-// docs/formats/peer.md.
+// docs/internals/formats/peer.md.
 func (x *Proxies) caller(nc net.Conn) (who int, said []byte, err error) {
 	said = make([]byte, 3+1+16+16+1)
 	if _, err := io.ReadFull(nc, said); err != nil {

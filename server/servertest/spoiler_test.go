@@ -176,7 +176,7 @@ func (s *spoiler) garbage(n int) []byte {
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// Purposes of a connection between nodes; docs/formats/peer.md.
+// Purposes of a connection between nodes; docs/internals/formats/peer.md.
 const purposeRaft, purposeCall = 1, 2
 
 // helloFor makes a node's handshake, as package peer writes it.

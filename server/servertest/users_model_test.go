@@ -12,7 +12,7 @@ import (
 )
 
 // caller is one of those who call, with what it may do by the rules that
-// docs/users.md tells.
+// docs/guides/users.md tells.
 type caller struct {
 	name    string
 	known   bool

@@ -56,7 +56,7 @@ func (m *BackupBegins) fields(c *codec) {
 	c.end(later)
 }
 
-// BackupPart has the next bytes of the image; see docs/formats/image.md.
+// BackupPart has the next bytes of the image; see docs/internals/formats/image.md.
 //
 //	[part bin]
 type BackupPart struct{ Part []byte }

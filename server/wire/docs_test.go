@@ -47,12 +47,12 @@ func rows(text string) [][]string {
 	return all
 }
 
-// TestMessagesPage holds the list of messages of docs/protocol.md against the
+// TestMessagesPage holds the list of messages of docs/reference/protocol.md against the
 // code, and the number of each body's fields against a sample.
 func TestMessagesPage(t *testing.T) {
 	fields := fieldsOf(samples())
 	var got, want []string
-	text := page(t, "protocol.md")
+	text := page(t, "reference/protocol.md")
 	for _, cells := range rows(section(t, text, "Messages")) {
 		got = append(got, cells[0]+" "+cells[1])
 		body := strings.Trim(cells[3], "`")
@@ -63,22 +63,22 @@ func TestMessagesPage(t *testing.T) {
 		var k wire.Kind
 		fmt.Sscan(cells[0], &k)
 		if n := count(body); n != fields[k] {
-			t.Errorf("docs/protocol.md gives %v %d fields (%s), the code %d", k, n, body, fields[k])
+			t.Errorf("docs/reference/protocol.md gives %v %d fields (%s), the code %d", k, n, body, fields[k])
 		}
 	}
 	for _, k := range wire.Kinds() {
 		want = append(want, fmt.Sprintf("%d %v", k, k))
 	}
 	if !reflect.DeepEqual(got, want) {
-		t.Errorf("docs/protocol.md lists the messages\n%q\nthe code\n%q", got, want)
+		t.Errorf("docs/reference/protocol.md lists the messages\n%q\nthe code\n%q", got, want)
 	}
 }
 
-// TestOperations fails for a request of docs/protocol.md that has no row among the operations,
+// TestOperations fails for a request of docs/reference/protocol.md that has no row among the operations,
 // and for a row that names other answers than the page does.
 func TestOperations(t *testing.T) {
 	startsNoCall := []wire.Kind{wire.KindHello, wire.KindCancel, wire.KindCredit}
-	for _, cells := range rows(section(t, page(t, "protocol.md"), "Messages")) {
+	for _, cells := range rows(section(t, page(t, "reference/protocol.md"), "Messages")) {
 		var k wire.Kind
 		fmt.Sscan(cells[0], &k)
 		op := k.Operation()
@@ -95,7 +95,7 @@ func TestOperations(t *testing.T) {
 		answers := strings.Fields(strings.TrimSuffix(cells[4], ", or StillDue"))
 		isList := strings.HasSuffix(answers[0], "List")
 		if answers[len(answers)-1] != op.Answer.String() || isList != (answers[0] == op.List.String()) {
-			t.Errorf("docs/protocol.md answers %v with %q, the code with %+v", k, cells[4], op)
+			t.Errorf("docs/reference/protocol.md answers %v with %q, the code with %+v", k, cells[4], op)
 		}
 	}
 }
@@ -122,20 +122,20 @@ func count(body string) int {
 	return n
 }
 
-// TestLimitsPage holds the limits that docs/protocol.md gives against the code.
+// TestLimitsPage holds the limits that docs/reference/protocol.md gives against the code.
 func TestLimitsPage(t *testing.T) {
-	limits := section(t, page(t, "protocol.md"), "Handshake")
+	limits := section(t, page(t, "reference/protocol.md"), "Handshake")
 	l := wire.DefaultLimits()
 	for name, value := range map[string]uint64{
 		"frame bytes": l.FrameBytes, "event bytes": l.EventBytes, "append bytes": l.AppendBytes,
 		"append events": l.AppendEvents, "name bytes": l.NameBytes,
 	} {
 		if row := regexp.MustCompile(fmt.Sprintf(`\| %s[^|]*\| %d \|`, name, value)); !row.MatchString(limits) {
-			t.Errorf("docs/protocol.md does not give the limit of %s as %d", name, value)
+			t.Errorf("docs/reference/protocol.md does not give the limit of %s as %d", name, value)
 		}
 	}
 	if want := fmt.Sprintf("at most %d bytes", wire.HelloBytesMax); !strings.Contains(strings.Join(strings.Fields(limits), " "), want) {
-		t.Errorf("docs/protocol.md does not say that Hello has %s", want)
+		t.Errorf("docs/reference/protocol.md does not say that Hello has %s", want)
 	}
 }
 
@@ -144,7 +144,7 @@ func TestLimitsPage(t *testing.T) {
 func TestErrorPages(t *testing.T) {
 	errorsPage := page(t, "errors.md")
 	lists := map[string][][]string{
-		"docs/protocol.md": rows(section(t, page(t, "protocol.md"), "Errors")),
+		"docs/reference/protocol.md": rows(section(t, page(t, "reference/protocol.md"), "Errors")),
 		"docs/errors.md":   rows(errorsPage),
 	}
 	var want []string
@@ -169,10 +169,10 @@ func TestErrorPages(t *testing.T) {
 	}
 }
 
-// TestConversationPage holds the bytes of the connection that docs/protocol.md
+// TestConversationPage holds the bytes of the connection that docs/reference/protocol.md
 // shows against the code.
 func TestConversationPage(t *testing.T) {
-	text := section(t, page(t, "protocol.md"), "A connection, byte by byte")
+	text := section(t, page(t, "reference/protocol.md"), "A connection, byte by byte")
 	for _, m := range []struct {
 		call    uint64
 		message wire.Message
@@ -181,7 +181,7 @@ func TestConversationPage(t *testing.T) {
 	} {
 		b := wire.AppendFrame(nil, m.call, m.message)
 		if want := fmt.Sprintf("%x %x %x %x %x", b[:4], b[4:5], b[5:6], b[6:14], b[14:]); !strings.Contains(text, want) {
-			t.Errorf("docs/protocol.md does not show %v as %s", m.message.Kind(), want)
+			t.Errorf("docs/reference/protocol.md does not show %v as %s", m.message.Kind(), want)
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// TestLifecycle follows docs/kubernetes.md from the installation to a restore.
+// TestLifecycle follows docs/guides/kubernetes.md from the installation to a restore.
 func TestLifecycle(t *testing.T) {
 	c := newCluster(t)
 	events := 0

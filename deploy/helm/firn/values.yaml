@@ -17,7 +17,7 @@ bootstrap: 3
 updateStrategy: RollingUpdate
 
 storage:
-  size: 20Gi # to raise it later, see "Grow the volumes" in docs/kubernetes.md
+  size: 20Gi # to raise it later, see "Grow the volumes" in docs/guides/kubernetes.md
   className: "" # default: that of the Kubernetes cluster
 
 cache: 512MiB # give a node 1.5 GiB of memory more than this
@@ -41,7 +41,7 @@ kurrentdb:
 extraArgs: [] # for firn serve, such as --audit or --heartbeat=1s
 extraEnv: []
 
-bucket: # continuous backup to object storage; see docs/backups.md
+bucket: # continuous backup to object storage; see docs/guides/backups.md
   url: "" # s3://BUCKET/PREFIX
   endpoint: "" # the URL of a provider other than AWS
   every: "" # default: 1s

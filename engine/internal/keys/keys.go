@@ -33,7 +33,7 @@ import (
 // Only m, g, n, t, u, v and w keys are ever overwritten or removed, with one exception:
 // when a node removes scavenged events from a layer, it removes their e keys,
 // takes their entries out of c, and writes r. The list of prefixes only grows;
-// a prefix is never reused. Each has a row in [Prefixes]. docs/formats/keys.md
+// a prefix is never reused. Each has a row in [Prefixes]. docs/internals/formats/keys.md
 // describes the values.
 const (
 	PrefixEvent     = 'e'

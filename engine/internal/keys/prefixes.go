@@ -37,7 +37,7 @@ const (
 )
 
 // Prefixes has one row for each prefix. Purge, restore, verify and dump read it, and
-// tests compare it with them and with docs/formats/keys.md. A row's SplitFrom never
+// tests compare it with them and with docs/internals/formats/keys.md. A row's SplitFrom never
 // changes, because the bloom filters on disk were built with it.
 var Prefixes = []Prefix{
 	{Byte: PrefixEvent, Name: "event", Content: ContentDeleted, Layer: LayerFilling, NameAt: 1 + 4, SplitFrom: 1 + 4},

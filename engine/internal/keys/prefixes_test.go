@@ -46,17 +46,17 @@ func TestEveryPrefixHasOneRow(t *testing.T) {
 }
 
 func TestDocsKnowEveryPrefix(t *testing.T) {
-	page := readFile(t, "../../../docs/formats/keys.md")
+	page := readFile(t, "../../../docs/internals/formats/keys.md")
 	written := map[bool]string{false: "replicated", true: "local"}
 	content := map[Content]string{NoContent: "none", ContentDeleted: "deleted", ContentOverwritten: "overwritten"}
 	table := "|---|---|---|---|\n"
 	for _, p := range Prefixes {
 		table += fmt.Sprintf("| `%c` | %s | %s | %s |\n", p.Byte, p.Name, written[p.Local], content[p.Content])
 		if !regexp.MustCompile(fmt.Sprintf("(?m)^\\| `%c` [^|]", p.Byte)).MatchString(page) {
-			t.Errorf("docs/formats/keys.md does not show what follows %c in a key", p.Byte)
+			t.Errorf("docs/internals/formats/keys.md does not show what follows %c in a key", p.Byte)
 		}
 	}
 	if !strings.Contains(page, table+"\n") {
-		t.Errorf("the table of prefixes in docs/formats/keys.md should be\n%s", table)
+		t.Errorf("the table of prefixes in docs/internals/formats/keys.md should be\n%s", table)
 	}
 }

@@ -50,14 +50,14 @@ func (s features) GetSupportedMethods(context.Context, *pb.Empty) (*pb.Supported
 
 // alternatives says what to use in place of the missing methods of a service.
 var alternatives = map[string]string{
-	projectionspb.Projections_ServiceDesc.ServiceName: "the system projections always run, and Firn's folds and subscriptions do the work of custom ones: " + docs + "kurrentdb.md#projections",
+	projectionspb.Projections_ServiceDesc.ServiceName: "the system projections always run, and Firn's folds and subscriptions do the work of custom ones: " + docs + "guides/kurrentdb.md#projections",
 	userspb.Users_ServiceDesc.ServiceName:             "users have tokens, not chosen passwords; manage them with firn user, and give the token as the password",
 	pb.Operations_ServiceDesc.ServiceName:             "stop a node with SIGTERM, and choose the leader with firn cluster transfer",
 
 	persistentpb.PersistentSubscriptions_ServiceDesc.ServiceName: "give up parked events with firn group drop",
-	"kurrentdb.protocol.registry.v2.SchemaRegistryService":       "define JSON Schemas with firn upcaster create --schema: " + docs + "upcasters.md",
-	"kurrentdb.protocol.v2.indexes.IndexesService":               "read the views $ce-…, $et-… and $bc-…, or build a read model: " + docs + "read-models.md",
-	"kurrent.client.redaction.Redaction":                         "see how data is erased: " + docs + "erasing-data.md",
+	"kurrentdb.protocol.registry.v2.SchemaRegistryService":       "define JSON Schemas with firn upcaster create --schema: " + docs + "guides/upcasters.md",
+	"kurrentdb.protocol.v2.indexes.IndexesService":               "read the views $ce-…, $et-… and $bc-…, or build a read model: " + docs + "guides/read-models.md",
+	"kurrent.client.redaction.Redaction":                         "see how data is erased: " + docs + "guides/erasing-data.md",
 }
 
 func unimplemented(_ any, call grpc.ServerStream) error {
@@ -65,7 +65,7 @@ func unimplemented(_ any, call grpc.ServerStream) error {
 	service, _, _ := strings.Cut(strings.TrimPrefix(method, "/"), "/")
 	instead, ok := alternatives[service]
 	if !ok {
-		instead = "see what to use instead: " + docs + "kurrentdb.md#calls"
+		instead = "see what to use instead: " + docs + "guides/kurrentdb.md#calls"
 	}
 	return firn.Errorf(firn.ErrUnsupported, "this server is Firn, which does not have %.200s; %s", method, instead)
 }

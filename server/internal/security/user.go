@@ -47,7 +47,7 @@ func (u *User) hasRules() bool { return len(u.Roles)+len(u.Rules.Allow)+len(u.Ru
 // from counting an admin who expires or is suspended as the last admin.
 const extendedRole = "extended"
 
-// body is the body of a user's definition; see docs/formats/user.md.
+// body is the body of a user's definition; see docs/internals/formats/user.md.
 type body struct {
 	Role    string      `json:"role"`
 	Streams []string    `json:"streams,omitempty"`

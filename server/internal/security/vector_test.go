@@ -11,7 +11,7 @@ import (
 )
 
 // TestVectors holds the bodies of users' definitions against the files in
-// testdata/user, which docs/formats/user.md speaks of.
+// testdata/user, which docs/internals/formats/user.md speaks of.
 func TestVectors(t *testing.T) {
 	made := time.UnixMicro(1_772_000_000_000_000).UTC()
 	good := map[string]*security.User{

@@ -79,7 +79,7 @@ func (r *run) authorizeFunction(name, within string) error {
 	}
 	r.clock = r.clock || slices.Contains(clockFunctions, name)
 	if !slices.Contains(functions, name) && !slices.Contains(clockFunctions, name) {
-		return firn.Errorf(firn.ErrInvalid, "the function %.64s is not allowed in queries; docs/sql.md lists those that are", name)
+		return firn.Errorf(firn.ErrInvalid, "the function %.64s is not allowed in queries; docs/reference/sql.md lists those that are", name)
 	}
 	return nil
 }

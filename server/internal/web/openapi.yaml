@@ -4,7 +4,7 @@ info:
   version: "1"
   summary: Events, states and consumer groups of an event store.
   description: |
-    Firn is an event-sourcing database; docs/http.md is the manual of this API.
+    Firn is an event-sourcing database; docs/guides/http.md is the manual of this API.
 
     The routes under /v1 take and return plain JSON objects, on any node. They are the ones for generated clients. Their errors
     are problem documents (RFC 9457). With 503 and 507 nothing was done; with 504 the request may have been done.
@@ -1127,7 +1127,7 @@ components:
     token:
       type: http
       scheme: bearer
-      description: Asked for where there are users; docs/users.md says what they may do. Without one that is known the answer is 401, and 403 where its user may not do this.
+      description: Asked for where there are users; docs/guides/users.md says what they may do. Without one that is known the answer is 401, and 403 where its user may not do this.
     certificate:
       type: mutualTLS
       description: A client certificate that names a user.

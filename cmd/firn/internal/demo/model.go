@@ -15,7 +15,7 @@ import (
 
 // readModel is a read model in memory: the state of every order, fed by a
 // subscription. Other programs keep such tables in a database, together with the
-// checkpoint; see docs/read-models.md.
+// checkpoint; see docs/guides/read-models.md.
 type readModel struct {
 	mu         sync.Mutex
 	states     map[string]string // by order

@@ -18,7 +18,7 @@ var (
 	binary      = flag.String("firn", "", "the absolute path of the firn binary")
 	port        = flag.String("port", "23400", "the --port of firn up")
 	screenshots = flag.String("screenshots", "", "save every page in this directory")
-	update      = flag.Bool("update", false, "write docs/console.png")
+	update      = flag.Bool("update", false, "write docs/guides/console.png")
 )
 
 // TestConsole is one visit: the first step fills the store, and the last one adds users.

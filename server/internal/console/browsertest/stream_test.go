@@ -35,7 +35,7 @@ func testTimeTravel(b tab) {
 	b.open("stream?name=order-1042&at=4")
 	if *update {
 		run(b, chromedp.EmulateViewport(1440, 900, chromedp.EmulateScale(1.5)))
-		must(b.T, os.WriteFile("../../../../docs/console.png", run(b, chromedp.CaptureScreenshot()), 0o644))
+		must(b.T, os.WriteFile("../../../../docs/guides/console.png", run(b, chromedp.CaptureScreenshot()), 0o644))
 	}
 	b.audit("stream")
 }

@@ -1,4 +1,4 @@
-"""Generates clients, and runs docs/http.md with them.
+"""Generates clients, and runs docs/guides/http.md with them.
 
 .ci/http-clients starts this in a scratch directory that has the tools and the page.
 Usage: check.py FIRN_BINARY PORT
