@@ -2,9 +2,12 @@ package bucket
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"io"
+	"os"
+	"path/filepath"
 
 	"filippo.io/age"
 
@@ -39,11 +42,49 @@ func (k *keyed) Put(ctx context.Context, name string, body io.ReaderAt, size int
 	if k.recipient == nil {
 		return k.Bucket.Put(ctx, name, body, size)
 	}
-	sealed, err := seal(body, size, k.recipient)
-	if err != nil {
-		return firn.Errorf(firn.ErrInternal, "cannot encrypt %s: %v", name, err)
+	// An upload reads its body twice, and the library encrypts differently each time. So the result
+	// is kept: beside a body that is a file, and else in memory like the body.
+	from, isFile := body.(*os.File)
+	if !isFile {
+		var sealed bytes.Buffer
+		if err := k.encrypt(ctx, &sealed, name, body, size); err != nil {
+			return err
+		}
+		return k.Bucket.Put(ctx, name, bytes.NewReader(sealed.Bytes()), int64(sealed.Len()))
 	}
-	return k.Bucket.Put(ctx, name, sealed, sealed.size())
+	sealed, err := os.CreateTemp(filepath.Dir(from.Name()), "firn-sealed-*")
+	if err != nil {
+		return errEncrypting(name, err)
+	}
+	if os.Remove(sealed.Name()) != nil { // at once, so that a crash leaves nothing; not every system can
+		defer os.Remove(sealed.Name())
+	}
+	defer sealed.Close()
+	if err := k.encrypt(ctx, sealed, name, body, size); err != nil {
+		return err
+	}
+	if size, err = sealed.Seek(0, io.SeekCurrent); err != nil {
+		return errEncrypting(name, err)
+	}
+	return k.Bucket.Put(ctx, name, sealed, size)
+}
+
+func (k *keyed) encrypt(ctx context.Context, to io.Writer, name string, body io.ReaderAt, size int64) error {
+	w, err := age.Encrypt(to, k.recipient)
+	if err == nil {
+		_, err = io.CopyN(w, &contextReader{ctx, io.NewSectionReader(body, 0, size)}, size)
+	}
+	if err == nil {
+		err = w.Close()
+	}
+	if err != nil {
+		return errEncrypting(name, err)
+	}
+	return nil
+}
+
+func errEncrypting(name string, err error) error {
+	return firn.Errorf(firn.ErrUnavailable, "cannot encrypt %s: %v", name, err)
 }
 
 func (k *keyed) Get(ctx context.Context, name string) (io.ReadCloser, error) {

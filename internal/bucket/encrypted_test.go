@@ -101,11 +101,15 @@ func (sink) Put(_ context.Context, _ string, body io.ReaderAt, size int64) error
 	return err
 }
 
-func TestEncryptingTakesLittleMemory(t *testing.T) {
-	b, body := withKey(t, sink{}, buckettest.KeyFile(t)), strings.NewReader(strings.Repeat("x", 32<<20))
+func TestEncryptingAFileTakesLittleMemory(t *testing.T) {
+	const size = 32 << 20
+	b := withKey(t, sink{}, buckettest.KeyFile(t))
+	body, err := os.Open(write(t, strings.Repeat("x", size)))
+	must(t, err)
+	defer body.Close()
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	must(t, b.Put(t.Context(), "a", body, body.Size()))
+	must(t, b.Put(t.Context(), "a", body, size))
 	runtime.ReadMemStats(&after)
 	if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 1<<20 {
 		t.Errorf("%d bytes were allocated", allocated)

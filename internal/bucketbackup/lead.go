@@ -50,7 +50,7 @@ func (l *lead) run(ctx context.Context) {
 	l.learn()
 	l.change(func() { l.lead = l })
 	defer l.change(func() { l.lead = nil })
-	for pause := l.Every; ; pause = longer(pause, time.Minute) {
+	for pause := l.Every; ; pause = longer(pause, retryMax) {
 		if l.note(ctx, shipping, l.begin(ctx)) == nil {
 			break
 		}
