@@ -9,14 +9,17 @@ import (
 	"github.com/firndb/firn/upcaster"
 )
 
-// What docs/guides/upcasters.md shows is so.
+// What the guide and the reference on upcasters show is so.
 func TestPage(t *testing.T) {
-	text, err := os.ReadFile("../docs/guides/upcasters.md")
-	if err != nil {
-		t.Fatal(err)
+	var page string
+	for _, part := range []string{"guides", "reference"} {
+		text, err := os.ReadFile("../docs/" + part + "/upcasters.md")
+		if err != nil {
+			t.Fatal(err)
+		}
+		page += string(text)
 	}
-	page := string(text)
-	for _, block := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(page, -1) {
+	for _, block := range regexp.MustCompile("(?s)```yaml\n(?:# [^\n]*\n)?(.*?)```").FindAllStringSubmatch(page, -1) {
 		if mustParse(t, block[1]).Tags == nil && strings.TrimSpace(block[1]) != strings.TrimSpace(orders) {
 			t.Errorf("the page's example is another than the tests':\n%s", block[1])
 		}
@@ -30,7 +33,7 @@ func TestPage(t *testing.T) {
 			t.Errorf("%s on %s: got %s, %v; the page has %s", row[1], row[2], got, err, row[3])
 		}
 	}
-	_, err = upcaster.Parse([]byte("upcaster: u\nsteps: [{type: T, from: 1, to: 2, convert: {/a: none}}]"))
+	_, err := upcaster.Parse([]byte("upcaster: u\nsteps: [{type: T, from: 1, to: 2, convert: {/a: none}}]"))
 	_, list, _ := strings.Cut(errorText(err), "there are ")
 	for _, name := range regexp.MustCompile(`[a-z]+(-[a-z]+)*`).FindAllString(strings.NewReplacer("or", "", "{", "", "}", "").Replace(list), -1) {
 		if !strings.Contains(page, name) {

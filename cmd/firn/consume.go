@@ -48,7 +48,7 @@ status 0 acknowledges. A webhook gets a CloudEvent by POST; a status of 2xx
 acknowledges. With ` + secretVariable + ` (or --secret-file) requests are
 signed, and with ` + headersVariable + ` (or --header-file) they have headers such
 as Authorization. What fails comes again, and is parked after the group's last attempt; see
-docs/guides/functions.md.
+docs/reference/groups.md.
 
 By default one event is answered at a time. To catch up with many, --batch 256 is far
 faster, and --parallel where the work itself takes time.

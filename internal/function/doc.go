@@ -3,6 +3,6 @@
 // method of each is a handler for [client.Handle], which settles the event as
 // the result says.
 //
-// docs/guides/functions.md is the contract with the authors of such commands and
+// docs/reference/groups.md is the contract with the authors of such commands and
 // webhooks.
 package function

@@ -48,7 +48,7 @@ func TestRun(t *testing.T) {
 		{`.total = ($event.data.item.price | tonumber)`, `{}`, `{"total":100.10}`},
 		{`del(.a, .b[0], .b[0:2])`, `{"a":1,"b":[1,2,3]}`, `{"b":[3]}`},
 		{`nan`, `1`, `null`},
-		{`$event.time[:19] + "Z" | fromdate`, `1`, `1772375527`}, // as docs/guides/folds.md has it
+		{`$event.time[:19] + "Z" | fromdate`, `1`, `1772375527`}, // as docs/reference/folds.md has it
 	} {
 		got, err := run(t, c.expression, c.input, `{"time":"2026-03-01T14:32:07.652115Z","data":{"item":{"price":100.10}}}`)
 		if err != nil || got != c.want {

@@ -65,7 +65,7 @@ func unimplemented(_ any, call grpc.ServerStream) error {
 	service, _, _ := strings.Cut(strings.TrimPrefix(method, "/"), "/")
 	instead, ok := alternatives[service]
 	if !ok {
-		instead = "see what to use instead: " + docs + "guides/kurrentdb.md#calls"
+		instead = "see what to use instead: " + docs + "reference/kurrentdb.md#calls"
 	}
 	return firn.Errorf(firn.ErrUnsupported, "this server is Firn, which does not have %.200s; %s", method, instead)
 }

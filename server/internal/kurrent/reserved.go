@@ -53,7 +53,7 @@ func checkStored(name string) error {
 	case "$persistentsubscription":
 		instead = "of a persistent subscription only the stream …-parked can be read; its info has the checkpoint"
 	default:
-		instead = "see the streams named $… that it has: " + docs + "guides/kurrentdb.md#reserved-names"
+		instead = "see the streams named $… that it has: " + docs + "reference/kurrentdb.md#reserved-names"
 	}
 	return unsupported("this server is Firn, which has no stream %.80q; %s", name, instead)
 }
