@@ -10,7 +10,7 @@ import (
 )
 
 // TestRunbookScript holds what .ci/namespaces types against the runbook: commands
-// and flags that docs/guides/operations.md and docs/guides/users.md show, and no others. What
+// and flags that the operators' guides show, and no others. What
 // the script appends and reads to see that all is well is not part of it.
 func TestRunbookScript(t *testing.T) {
 	t.Parallel()
@@ -19,12 +19,12 @@ func TestRunbookScript(t *testing.T) {
 		t.Fatal(err)
 	}
 	shown := map[string]bool{}
-	for _, name := range []string{"guides/operations.md", "guides/backups.md", "guides/users.md", "guides/access.md"} {
+	for _, name := range []string{"guides/operations.md", "guides/backups.md", "guides/users.md", "guides/tls.md", "guides/upgrading.md"} {
 		page, err := os.ReadFile("../../docs/" + name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(string(page), -1) {
+		for _, block := range regexp.MustCompile("(?s)```(?:sh|console)\n(.*?)```").FindAllStringSubmatch(string(page), -1) {
 			for _, typed := range typedIn(t, strings.ReplaceAll(block[1], "\\\n", "")) {
 				shown[typed] = true
 			}

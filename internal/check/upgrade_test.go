@@ -18,7 +18,7 @@ import (
 )
 
 // TestReleaseIsUpgraded replaces the nodes of a cluster of the newest release one
-// after the other by nodes of these sources, as docs/guides/operations.md says, and takes
+// after the other by nodes of these sources, as docs/guides/upgrading.md says, and takes
 // the first of them back once. Meanwhile clients append and read, subscribers
 // follow, and groups are consumed. In the end all that any of them was told is held
 // against the log, the replicas against each other, and each is verified.

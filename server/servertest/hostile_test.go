@@ -27,7 +27,7 @@ import (
 const answerMax = 60 * time.Second
 
 // memoryMax is what a node of 64 MiB of caches may come to, whatever is sent to
-// it: see "Disk, memory and limits" in docs/guides/operations.md, twice for the garbage collector.
+// it: see "Memory" in docs/reference/limits.md, twice for the garbage collector.
 const memoryMax = 2 << 30
 
 // TestBadFrames sends bad frames to every port of the nodes of a cluster:

@@ -1,6 +1,6 @@
 // Package metrics has what a node tells Prometheus: what it counts as it happens
 // (metrics.go), and what it computes at each scrape (figures.go).
-// docs/guides/operations.md lists the names.
+// docs/reference/metrics.md lists the names.
 package metrics
 
 import (
