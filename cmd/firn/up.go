@@ -25,6 +25,7 @@ type upOptions struct {
 	port  int
 	temp  bool
 
+	example     bool
 	kurrentPort int
 	showDeleted bool
 	http        server.HTTPConfig
@@ -40,11 +41,20 @@ func newUpCommand(c *console) *cobra.Command {
 and is there again the next time.
 
 Clients connect to --port and the ports after it, nodes to each other 10 above
-these; the console, HTTP and metrics are 20 above.`,
+these; the console, HTTP and metrics are 20 above.
+
+With --example, the first start fills the store with a generated shop: six months of
+orders, a fold, a view, an upcaster, a group with a parked event, and deadlines. Its
+data is in ./firn-example, unless --dir or --temp is given. What you change there stays.`,
+		Example: `  firn up
+  firn up --example`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.check(cmd.Flags().Changed("dir")); err != nil {
 				return err
+			}
+			if o.example && !cmd.Flags().Changed("dir") {
+				o.dir = exampleDir
 			}
 			if err := local.CheckBucketFlags(cmd.Flags(), &o.bucket); err != nil {
 				return err
@@ -54,11 +64,12 @@ these; the console, HTTP and metrics are 20 above.`,
 	}
 	f := cmd.Flags()
 	f.IntVar(&o.nodes, "nodes", 3, "how many nodes, 1 to 9")
-	flags.AddDirectory(f, &o.dir, "dir", "firn-data", "where the data lies")
+	flags.AddDirectory(f, &o.dir, "dir", "firn-data", "the directory for the data")
 	f.IntVar(&o.port, "port", 7400, "the first node's port for clients")
 	f.IntVar(&o.kurrentPort, "kurrentdb-port", 2113, "the first node's port for KurrentDB's clients; 0: none")
 	f.BoolVar(&o.showDeleted, "kurrentdb-show-deleted", false, "as for firn serve")
 	f.BoolVar(&o.temp, "temp", false, "keep the data in a temporary directory, which is gone afterwards")
+	f.BoolVar(&o.example, "example", false, "start with a generated shop to look at, in ./"+exampleDir)
 	local.AddHTTPFlags(f, &o.http)
 	local.AddBucketFlags(f, &o.bucket)
 	return cmd
@@ -111,6 +122,12 @@ func runUp(s *session, o upOptions) (err error) {
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(o.dir)) }()
 	}
+	filled := false
+	if o.example {
+		if filled, err = claimExampleDir(o.dir); err != nil {
+			return err
+		}
+	}
 	if err := o.claimDir(); err != nil {
 		return err
 	}
@@ -147,7 +164,14 @@ func runUp(s *session, o upOptions) (err error) {
 	level.Set(slog.LevelError) // Raft warns of a change of leader, also of this intended one
 	l.OfferKurrentDB(s.ctx, s.err)
 	level.Set(slog.LevelWarn)
-	if err := s.printNodes(l); err != nil {
+	if o.example && !filled {
+		if err := s.fillExample(l, o.dir); s.ctx.Err() != nil {
+			return nil // the next start continues
+		} else if err != nil {
+			return err
+		}
+	}
+	if err := s.printNodes(l, o.example); err != nil {
 		return err
 	}
 	select {
@@ -159,7 +183,7 @@ func runUp(s *session, o upOptions) (err error) {
 }
 
 // printNodes says where everything is, and what to type next.
-func (s *session) printNodes(l *local.Cluster) error {
+func (s *session) printNodes(l *local.Cluster, example bool) error {
 	for _, c := range l.Configs {
 		err := s.print.Row(output.Text("id", c.ID), output.Text("address", c.Listen.Client), output.Text("peer", c.Listen.Peer), output.Text("http", c.Listen.HTTP), output.Text("dir", c.Dir))
 		if err != nil {
@@ -177,7 +201,10 @@ func (s *session) printNodes(l *local.Cluster) error {
 	if l.Nodes[0].Open() {
 		open = "It is open: there are no users, and every program on this machine may read and write everything. "
 	}
-	_, err := fmt.Fprintf(s.err, "ready; in another shell: firn append order-1 --type OrderPlaced --data '{\"total\":100.10}'%s\nconsole: http://%s/console/\n%sCtrl-C stops it\n",
-		hint, l.Configs[0].Listen.HTTP, open)
+	advice := `ready; in another shell: firn append order-1 --type OrderPlaced --data '{"total":100.10}'` + hint
+	if example {
+		advice = exampleAdvice(hint)
+	}
+	_, err := fmt.Fprintf(s.err, "%s\nconsole: http://%s/console/\n%sCtrl-C stops it\n", advice, l.Configs[0].Listen.HTTP, open)
 	return err
 }

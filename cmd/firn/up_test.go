@@ -3,6 +3,8 @@ package main
 import (
 	"log/slog"
 	"net"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -28,5 +30,28 @@ func TestATakenPortLeavesKurrentDBOut(t *testing.T) {
 	l.OfferKurrentDB(t.Context(), &notes)
 	if said := notes.String(); !strings.Contains(said, taken.Addr().String()+" is taken") || strings.Contains(said, "://") {
 		t.Errorf("it said: %s", said)
+	}
+}
+
+func TestTheExampleHasItsOwnDirectory(t *testing.T) {
+	t.Parallel()
+	c, dir := newCLI(t), t.TempDir()
+	if r := c.runUntilReady(&fakeLauncher{}, "up", "--dir", dir); r.status != exitDone {
+		t.Fatal(r.err)
+	}
+	c.fails(exitUsage, "the example needs a directory of its own", "up", "--example", "--dir", dir)
+
+	dir = t.TempDir()
+	for range 2 { // an interrupted start leaves the directory to the next one
+		if filled, err := claimExampleDir(dir); filled || err != nil {
+			t.Fatalf("filled: %v, %v", filled, err)
+		}
+	}
+	if err := os.WriteFile(filepath.Join(dir, exampleFile), []byte("filled\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	r := c.runUntilReady(&fakeLauncher{}, "up", "--example", "--dir", dir)
+	if r.status != exitDone || strings.Contains(r.err, "filling") || !strings.Contains(r.err, "firn log order-42") {
+		t.Errorf("exit %d: %s", r.status, r.err)
 	}
 }

@@ -1,0 +1,61 @@
+package shop
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/servertest"
+)
+
+// TestFillCompletesAnInterruptedFill stops after each step, and fills again an hour later.
+func TestFillCompletesAnInterruptedFill(t *testing.T) {
+	t.Parallel()
+	for steps := range 5 {
+		t.Run(fmt.Sprint(steps, " steps"), func(t *testing.T) {
+			t.Parallel()
+			db := servertest.StartInMemory(t, 1, func(int, *server.Config) {}).Dial()
+			ctx, now, p := t.Context(), time.Now(), generate()
+			opened := now.Add(-age - time.Hour)
+			for _, step := range []func() error{
+				func() error { _, err := p.record(ctx, db, opened); return err },
+				func() error { return define(ctx, db) },
+				func() error { return p.schedule(ctx, db, opened) },
+				func() error { return p.invoice(ctx, db) },
+			}[:steps] {
+				if err := step(); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if err := Fill(ctx, db, now); err != nil {
+				t.Fatal(err)
+			}
+
+			stored := 0
+			for e, err := range db.Read(ctx, firn.Query{All: true, Bound: firn.MomentPoint(now)}) {
+				if err != nil {
+					t.Fatal(err)
+				}
+				if stored++; stored == 1 && now.Sub(e.Time) < age {
+					t.Errorf("the first event was recorded at %s", e.Time)
+				}
+			}
+			if stored != len(p.events) {
+				t.Errorf("%d events are stored, want %d", stored, len(p.events))
+			}
+			// Old orders have a customer only through the upcaster, and a status through the fold.
+			rows, err := db.SQL(ctx, firn.SQLQuery{SQL: "SELECT count(*) FROM orders WHERE customer > 0 AND status != ''"})
+			if err != nil || fmt.Sprint(rows.Rows) != fmt.Sprintf("[[%d]]", orders) {
+				t.Errorf("the view has %v orders: %v", rows.Rows, err)
+			}
+			if info, err := db.GroupInfo(ctx, group); err != nil || info.Parked != 1 || info.Lag != 0 {
+				t.Errorf("the group is %+v: %v", info, err)
+			}
+			if status, err := db.ScheduleStatus(ctx); err != nil || status.Pending == 0 || int(status.Pending) != len(p.deadlines) {
+				t.Errorf("of %d deadlines: %+v, %v", len(p.deadlines), status, err)
+			}
+		})
+	}
+}

@@ -1,0 +1,62 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/cmd/firn/internal/local"
+	"github.com/firndb/firn/cmd/firn/internal/shop"
+)
+
+const (
+	exampleDir = "firn-example"
+
+	// exampleFile marks a directory as the example's. It is empty until the shop is complete.
+	exampleFile = "example"
+)
+
+// claimExampleDir marks a new directory as the example's, and refuses one with other data.
+func claimExampleDir(dir string) (filled bool, err error) {
+	path := filepath.Join(dir, exampleFile)
+	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
+		return info.Size() > 0, nil
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return false, err
+	}
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return false, err
+	}
+	for _, e := range entries {
+		if e.Name() != "lost+found" { // a new volume has it
+			return false, usage("%s holds other data (%s), and the example needs a directory of its own; choose another --dir, or --temp", dir, e.Name())
+		}
+	}
+	return false, os.WriteFile(path, nil, 0o600)
+}
+
+// fillExample fills a cluster with the shop, or completes what an earlier start began.
+func (s *session) fillExample(l *local.Cluster, dir string) error {
+	fmt.Fprintln(s.err, "filling the store with an example shop")
+	db, err := client.Dial(s.ctx, l.Addrs(), client.Options{Name: "firn up"})
+	if err == nil {
+		err = errors.Join(shop.Fill(s.ctx, db, s.now()), db.Close())
+	}
+	if err != nil {
+		return fmt.Errorf("the example is not complete: %w; start it again to continue, or remove %s to start over", err, dir)
+	}
+	return os.WriteFile(filepath.Join(dir, exampleFile), []byte("filled\n"), 0o600)
+}
+
+// exampleAdvice says what there is to see. addr is the flag by which commands find the cluster.
+func exampleAdvice(addr string) string {
+	return fmt.Sprintf(`ready, with an example shop: six months of orders, the fold order, the view orders,
+the upcaster order-shape, the group invoices with a parked event, and payment deadlines.
+In another shell:
+  firn log order-42%[1]s
+  firn sql 'SELECT status, count(*), sum(total) FROM orders GROUP BY status' --at 30d%[1]s`, addr)
+}
