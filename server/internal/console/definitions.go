@@ -3,6 +3,7 @@ package console
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"go.yaml.in/yaml/v3"
 
@@ -13,7 +14,10 @@ import (
 type definitionKind struct {
 	Kind, Title, Purpose, Command string
 	Definitions                   []definition
+	MayDefine                     bool
 }
+
+func (k definitionKind) Noun() string { return strings.TrimSuffix(k.Kind, "s") }
 
 var definitionKinds = []definitionKind{
 	{Kind: "folds", Title: "Folds", Purpose: "Compute a stream's state from its events. Without one, the events' data is merged.",
@@ -57,6 +61,7 @@ func (v *visit) definitions(kind string) (all []definition, err error) {
 func showDefinitions(v *visit) (_ answer, err error) {
 	kinds := slices.Clone(definitionKinds)
 	for i := range kinds {
+		kinds[i].MayDefine = v.viewer.Admin
 		if kinds[i].Definitions, err = v.definitions(kinds[i].Kind); err != nil {
 			return nil, err
 		}
@@ -67,8 +72,9 @@ func showDefinitions(v *visit) (_ answer, err error) {
 // definitionView is one version of a definition.
 type definitionView struct {
 	jsonapi.Definition
-	Kind     string
-	Versions []jsonapi.Definition // the newest first
+	Kind      string
+	Versions  []jsonapi.Definition // the newest first
+	MayDefine bool
 }
 
 func (d definitionView) InForce() bool { return d.Version == d.Versions[0].Version && d.Source != "" }
@@ -91,7 +97,7 @@ func (v *visit) definition(kind string) (d definitionView, err error) {
 	slices.Reverse(list.Definitions)
 	for _, found := range list.Definitions {
 		if version == "" || version == fmt.Sprint(found.Version) {
-			return definitionView{found, kind, list.Definitions}, nil
+			return definitionView{found, kind, list.Definitions, v.viewer.Admin}, nil
 		}
 	}
 	return d, firn.Errorf(firn.ErrNotFound, "%.128q has no version %.20q", name, version)

@@ -15,15 +15,25 @@ func errorPage(err error) page {
 		p.status, p.Title = http.StatusNotFound, "Not found"
 	case isAny(err, firn.ErrDeleted, firn.ErrTombstoned):
 		p.status, p.Title = http.StatusGone, "This stream was deleted"
+	case isAny(err, firn.ErrConflict, firn.ErrAlreadyExists):
+		p.status, p.Title = http.StatusConflict, "Something has changed in the meantime"
 	case isAny(err, firn.ErrForbidden):
 		p.status, p.Title = http.StatusForbidden, "You do not have access"
-	case isAny(err, firn.ErrInvalid, firn.ErrTooLarge, firn.ErrOtherHistory):
+	case isAny(err, firn.ErrInvalid, firn.ErrTooLarge, firn.ErrOtherHistory, firn.ErrProgram):
 		p.status, p.Title = http.StatusBadRequest, "This request is not valid"
 	case isAny(err, firn.ErrUnavailable, firn.ErrNotLeader, firn.ErrBusy, firn.ErrTimeout):
 		p.status, p.Title = http.StatusServiceUnavailable, "The cluster cannot answer right now"
 	}
 	p.data = struct{ Title, Detail string }{p.Title, err.Error()}
 	return p
+}
+
+// formStatus is the status of a form that is shown again, with what was typed and its problem.
+func formStatus(problem error) int {
+	if problem == nil {
+		return http.StatusOK
+	}
+	return errorPage(problem).status
 }
 
 func isAny(err error, kinds ...firn.Kind) bool {

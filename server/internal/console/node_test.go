@@ -29,6 +29,7 @@ func TestConsole(t *testing.T) {
 		"state": testState, "long stream": testLongStream, "large state": testLargeState, "lives": testLives, "folds": testFolds,
 		"event": testEvent, "odd names": testOddNames, "search": testSearch, "streams": testStreams, "live": testLive,
 		"parked": testParked, "schedules": testSchedules, "definitions": testDefinitions, "bad addresses": testBadAddresses,
+		"append": testAppend, "editor": testEditor, "trials": testTrials, "fold offer": testFoldOffer,
 		"sql": testSQL, "slow blame": testSlowBlame, "sign in": testSignIn, "rights": testRights, "other origins": testOtherOrigins,
 	} {
 		t.Run(name, func(t *testing.T) {

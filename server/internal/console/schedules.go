@@ -52,9 +52,24 @@ type scheduleView struct {
 	jsonapi.Schedule
 	Events, Conditions json.RawMessage
 	Commands           commands
+
+	NewDue  string // as the viewer has typed it
+	Problem error  // with the viewer's change
+}
+
+func (s *scheduleView) page() page {
+	return page{template: "schedule", data: s, status: formStatus(s.Problem), Title: s.Key, Section: "schedules"}
 }
 
 func showSchedule(v *visit) (answer, error) {
+	s, err := readSchedule(v)
+	if err != nil {
+		return nil, err
+	}
+	return s.page(), nil
+}
+
+func readSchedule(v *visit) (*scheduleView, error) {
 	key := v.param("key")
 	if key == "" {
 		return nil, firn.Errorf(firn.ErrInvalid, "the address names no schedule; choose one from the list of schedules")
@@ -77,5 +92,5 @@ func showSchedule(v *visit) (answer, error) {
 		lines = append(lines, streamCommand(key, "schedule", "retry"), streamCommand(key, "schedule", "cancel"))
 	}
 	s.Commands = v.commands(route, lines...)
-	return page{template: "schedule", data: s, Title: s.Key, Section: "schedules"}, nil
+	return &s, nil
 }

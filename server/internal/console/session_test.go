@@ -65,6 +65,9 @@ func testOtherOrigins(u user) {
 	for _, header := range []map[string]string{{"Sec-Fetch-Site": "cross-site"}, {"Sec-Fetch-Site": "same-site"}, {"Origin": "http://127.0.0.1:1"}} {
 		u.send("POST", "parked", dropAll("origin", "1"), header).is(http.StatusForbidden)
 		u.send("POST", "sign-in", url.Values{"token": {u.token}}, header).is(http.StatusForbidden)
+		for _, address := range []string{"append", "schedule", "editor"} {
+			u.send("POST", address, nil, header).is(http.StatusForbidden)
+		}
 		u.send("POST", "sign-out", nil, header).is(http.StatusForbidden)
 	}
 	u.wantParked("origin", 1)

@@ -60,6 +60,18 @@ func (s *streamView) readState(v *visit) error {
 	return nil
 }
 
+// NeedsFold reports whether merging hides what the current event means: it has changed
+// nothing, and the category has no fold that might say more.
+func (s *streamView) NeedsFold() bool {
+	wholeChange := s.Compare == "" && s.Path == "" && s.State.Problem == nil
+	return wholeChange && s.State.Changes == 0 && len(s.Folds) == 1 && s.Now.Category != ""
+}
+
+// ShowsLastEvent reports whether the table has a row for the event's type, which merge leaves out.
+func (s *streamView) ShowsLastEvent() bool {
+	return s.FoldInUse() == firn.MergeFold && s.Path == "" && s.State.Problem == nil
+}
+
 func (s *streamView) pointer() string {
 	if s.Path == "" {
 		return ""

@@ -29,6 +29,8 @@ type streamView struct {
 	Found    *jsonapi.Bisection
 	Problems []error // with what the viewer has typed
 	Commands commands
+
+	MayAppend, MayDefine bool
 }
 
 type absence string
@@ -44,7 +46,14 @@ func showStream(v *visit) (answer, error) {
 		Name: v.param("name"), At: v.param("at"), Compare: v.param("compare"),
 		Fold: v.param("fold"), Path: v.param("path"), Since: v.param("since"),
 	}
-	for _, step := range []func(*visit) error{s.describe, s.findFolds, s.bisect, s.locate, s.readTimeline, s.readState} {
+	if err := s.describe(v); err != nil {
+		return nil, err
+	}
+	if s.Now.Life == firn.Tombstoned.String() {
+		return showTombstone(v, s.Now)
+	}
+	s.MayAppend, s.MayDefine = v.viewer.mayAppend(s.Name), v.viewer.Admin
+	for _, step := range []func(*visit) error{s.findFolds, s.bisect, s.locate, s.readTimeline, s.readState} {
 		if err := step(v); err != nil {
 			return nil, err
 		}

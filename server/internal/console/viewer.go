@@ -2,7 +2,9 @@ package console
 
 import (
 	"slices"
+	"strings"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonapi"
 )
 
@@ -15,7 +17,18 @@ type viewer struct {
 	SeesFigures bool
 
 	// Negative, so that the page of an error before signing in has its navigation.
-	NoEvents, NoGroups, NoSchedules bool
+	NoEvents, NoGroups, NoSchedules, NoAppends bool
+
+	rules firn.Rules
+}
+
+func (w *viewer) may(right firn.Rights, stream string) bool {
+	covers := func(r firn.Rule) bool { return r.Rights&right != 0 && strings.HasPrefix(stream, r.Prefix) }
+	return w.Admin || slices.ContainsFunc(w.rules.Allow, covers) && !slices.ContainsFunc(w.rules.Deny, covers)
+}
+
+func (w *viewer) mayAppend(stream string) bool {
+	return !firn.IsSystem(stream) && w.may(firn.RightAppend, stream)
 }
 
 func (v *visit) identify() error {
@@ -29,6 +42,7 @@ func (v *visit) identify() error {
 	v.viewer = viewer{
 		Name: c.Name, HasToken: v.token != "", Admin: c.Admin, ReadOnly: !may("append", "delete", "consume", "operate"),
 		SeesFigures: may("metrics"), NoEvents: !may("read"), NoGroups: !may("read", "consume"), NoSchedules: !may("append"),
+		NoAppends: !may("append"), rules: firn.Rules{Allow: c.Allow, Deny: c.Deny},
 	}
 	return nil
 }

@@ -67,12 +67,18 @@ func get[T any](v *visit, path string, p ...params) (T, error) {
 	}
 }
 
-func post[T any](v *visit, target string, request any) (result T, err error) {
-	body, err := json.Marshal(request)
-	if err != nil {
+func post[T any](v *visit, target string, request any) (T, error) {
+	return send[T](v, http.MethodPost, target, request)
+}
+
+func send[T any](v *visit, method, target string, request any) (result T, err error) {
+	var body bytes.Buffer
+	encoder := json.NewEncoder(&body)
+	encoder.SetEscapeHTML(false) // an event's data is stored as it is sent
+	if err := encoder.Encode(request); err != nil {
 		return result, err
 	}
-	return call[T](v, http.MethodPost, target, body)
+	return call[T](v, method, target, body.Bytes())
 }
 
 func (v *visit) events(p ...params) (jsonapi.EventPage, error) {

@@ -35,8 +35,10 @@ function revealCurrent() {
   const [list, current] = all("#timeline, #timeline [aria-current]");
   if (!current) return;
   const top = current.offsetTop - list.scrollTop;
-  if (top < 0 || top + current.offsetHeight > list.clientHeight) {
-    list.scrollTop = current.offsetTop - (list.clientHeight - current.offsetHeight) / 2;
+  const inWindow = Math.max(innerHeight - list.getBoundingClientRect().top, current.offsetHeight);
+  const height = Math.min(list.clientHeight, inWindow);
+  if (top < 0 || top + current.offsetHeight > height) {
+    list.scrollTop = current.offsetTop - (height - current.offsetHeight) / 2;
   }
 }
 

@@ -27,8 +27,8 @@ type cluster struct {
 
 const pathPrefix = "/tools/firn"
 
-func startCluster(t *testing.T) *cluster {
-	up := exec.CommandContext(t.Context(), *binary, "up", "--temp", "--nodes", "1", "--port", *port, "--kurrentdb-port", "0")
+func startCluster(t *testing.T, flags ...string) *cluster {
+	up := exec.CommandContext(t.Context(), *binary, append([]string{"up", "--temp", "--nodes", "1", "--port", *port, "--kurrentdb-port", "0"}, flags...)...)
 	up.Cancel = func() error { return up.Process.Signal(os.Interrupt) }
 	output, err := up.StderrPipe()
 	must(t, err)

@@ -39,6 +39,7 @@ func TestConsole(t *testing.T) {
 	step("live", testLive)
 	step("groups", testGroups)
 	step("definitions", testDefinitions)
+	step("append", testAppend)
 	step("schedules", testSchedules)
 	step("sql", testSQL)
 	step("hostile name", testHostileName)

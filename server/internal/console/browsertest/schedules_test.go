@@ -15,6 +15,13 @@ func testSchedules(b tab) {
 	b.sees("#reason", "tombstoned")
 	b.sees("#scheduled", "TrialEnded")
 	b.audit("schedule")
+	b.activate("#retry")
+	b.sees("main > [role=alert]:not([hidden])", "tombstoned")
+	b.activate("#cancel")
+	b.sees("#confirm", "Cancel the schedule")
+	b.audit("schedule-cancel")
+	b.activate("#confirm")
+	b.sees(".heading .badge", "cancelled")
 
 	b.open("schedules")
 	shell(b.T, `

@@ -1,7 +1,6 @@
 package browsertest
 
 import (
-	"os"
 	"time"
 
 	"github.com/chromedp/chromedp"
@@ -33,11 +32,39 @@ func testTimeTravel(b tab) {
 	b.sees("#state", `"placed" → "paid"`)
 
 	b.open("stream?name=order-1042&at=4")
-	if *update {
-		run(b, chromedp.EmulateViewport(1440, 900, chromedp.EmulateScale(1.5)))
-		must(b.T, os.WriteFile("../../../../docs/guides/console.png", run(b, chromedp.CaptureScreenshot()), 0o644))
-	}
 	b.audit("stream")
+	b.use(display{390, "light"})
+	b.until(`(top => top("#state > *") < top("#questions") && top("#state > *") < 600)(s => document.querySelector(s).getBoundingClientRect().top + scrollY)`)
+	b.use(desktop)
+}
+
+func testAppend(b tab) {
+	shell(b.T, `for n in $(seq 30); do echo '{"type": "Assigned", "data": {"responsible_section": 4}}'; done | firn append ticket-7 --stdin`)
+	b.open("stream?name=ticket-7")
+	b.until(`timeline.scrollHeight > timeline.clientHeight && timeline.clientHeight %% timeline.querySelector("li").offsetHeight == 0`)
+	b.activate("#append")
+	b.sees("h1", "Append an event")
+	b.audit("append")
+	b.press("#type", "Closed"+kb.Enter)
+	b.sees("#last-event", "Closed")
+	b.audit("fold-offer")
+
+	b.activate("#needs-fold a")
+	b.activate("#try")
+	b.sees("#verdict", "31 events of 1 stream: 0 failed")
+	b.audit("editor")
+	b.activate("#save")
+	b.activate("#edit")
+	b.press("#source", "# mine\r")
+	shell(b.T, `echo '{fold: ticket-state, category: ticket, on: {"*": merge}}' | firn fold create -`)
+	b.activate("#save")
+	b.sees("#newer", "Version 2")
+	b.audit("editor-conflict")
+
+	shell(b.T, "firn delete ticket-7 --tombstone")
+	b.open("stream?name=ticket-7")
+	b.sees("#tombstone", "It was erased")
+	b.audit("tombstone")
 }
 
 func testSlider(b tab) {

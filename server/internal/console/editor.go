@@ -1,0 +1,186 @@
+package console
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jsonapi"
+)
+
+// editor is the form in which an admin writes a definition, tries it and saves it.
+type editor struct {
+	Kind, Source string
+	Name         string // of a new definition it is "", or what was typed for a schema
+	Expect       string // the version that saving replaces, or "none"
+
+	Trial    *trial
+	Upcaster *jsonapi.UpcasterCheck
+	Newer    *jsonapi.Definition // what somebody else has saved in the meantime
+	Saved    *jsonapi.Definition // if saving has brought warnings
+	Problem  error
+}
+
+// Noun is "fold" for the kind "folds".
+func (e *editor) Noun() string { return strings.TrimSuffix(e.Kind, "s") }
+
+func (e *editor) IsNew() bool { return e.Expect == "none" }
+
+func (e *editor) page() page {
+	title := "Edit " + e.Name
+	if e.IsNew() {
+		title = "New " + e.Noun()
+	}
+	return page{template: "editor", data: e, status: formStatus(e.Problem), Title: title, Section: "definitions"}
+}
+
+func newEditor(v *visit) (*editor, error) {
+	e := &editor{Kind: v.param("kind"), Name: v.param("name"), Expect: "none"}
+	if e.Source = exampleDefinitions[e.Kind]; e.Source == "" {
+		return nil, firn.Errorf(firn.ErrInvalid, "there are no definitions of the kind %.40q; choose folds, views, upcasters or schemas", e.Kind)
+	}
+	if !v.viewer.Admin {
+		return nil, firn.Errorf(firn.ErrForbidden, "only an admin may change %s", e.Kind)
+	}
+	return e, nil
+}
+
+func showEditor(v *visit) (answer, error) {
+	e, err := newEditor(v)
+	if err != nil {
+		return nil, err
+	}
+	if category := v.param("category"); category != "" && e.Kind == "folds" {
+		e.Source = firstFold(category)
+	}
+	if e.Name != "" {
+		d, err := v.definition(e.Kind)
+		if err != nil {
+			return nil, err
+		}
+		e.Source, e.Expect = d.Source, expectationOf(d.Versions[0])
+	}
+	return e.page(), nil
+}
+
+func expectationOf(latest jsonapi.Definition) string {
+	if latest.Source == "" { // deleted
+		return "none"
+	}
+	return fmt.Sprint(latest.Version)
+}
+
+func submitEditor(v *visit) (answer, error) {
+	e, err := newEditor(v)
+	if err != nil {
+		return nil, err
+	}
+	e.Source, e.Expect = strings.ReplaceAll(v.param("source"), "\r\n", "\n"), v.param("expect")
+	if v.param("do") != "save" {
+		e.Problem = e.try(v)
+		return e.page(), nil
+	}
+	saved, err := e.save(v)
+	switch {
+	case err != nil:
+		e.Problem = err
+	case saved.Affected != nil && len(saved.Affected.Notes) > 0:
+		e.Saved, e.Name, e.Expect = &saved, saved.Name, expectationOf(saved)
+	default:
+		return redirect(link("definition", params{"kind": e.Kind, "name": saved.Name})), nil
+	}
+	return e.page(), nil
+}
+
+func (e *editor) save(v *visit) (saved jsonapi.Definition, err error) {
+	name, err := e.nameToSave()
+	if err != nil {
+		return saved, err
+	}
+	expect := e.Expect
+	if name != e.Name { // another name makes a new definition
+		expect = "none"
+	}
+	route := "/v1/definitions/" + e.Kind + "/" + segment(name)
+	saved, err = send[jsonapi.Definition](v, http.MethodPut, route, map[string]string{"source": e.Source, "expect": expect})
+	if !isAny(err, firn.ErrConflict, firn.ErrAlreadyExists, firn.ErrNotFound) {
+		return saved, err
+	}
+	versions, readErr := get[jsonapi.DefinitionList](v, route+"/versions")
+	if readErr != nil || len(versions.Definitions) == 0 {
+		return saved, err
+	}
+	latest := versions.Definitions[len(versions.Definitions)-1]
+	switch {
+	case latest.Source == e.Source: // the form was sent twice
+		return latest, nil
+	case expectationOf(latest) == expect: // the conflict is with another definition
+		return saved, err
+	}
+	// The page shows the newer version, so the next save replaces it knowingly.
+	e.Newer, e.Name, e.Expect = &latest, name, expectationOf(latest)
+	return saved, firn.Errorf(firn.ErrConflict, "nothing was saved: the %s %s is at version %d, which you have not seen; compare it with your text, then save again", e.Noun(), name, latest.Version)
+}
+
+// nameToSave takes the name from the source. The source of a schema has none.
+func (e *editor) nameToSave() (string, error) {
+	if e.Kind == "schemas" {
+		s, err := parseSchemaSource(e.Source)
+		return cmp.Or(e.Name, strings.TrimPrefix(fmt.Sprintf("%s.%s.%d", s.Category, s.Type, s.Version), ".")), err
+	}
+	var members map[string]yaml.Node
+	if err := yaml.Unmarshal([]byte(e.Source), &members); err != nil {
+		return "", firn.Errorf(firn.ErrInvalid, "the %s cannot be read: %v", e.Noun(), err)
+	}
+	if name := members[e.Noun()].Value; name != "" {
+		return name, nil
+	}
+	return "", firn.Errorf(firn.ErrInvalid, `the %s has no name; begin it with the line "%[1]s: NAME"`, e.Noun())
+}
+
+// firstFold is a start for a category whose events mean more than their data says.
+func firstFold(category string) string {
+	quoted, _ := json.Marshal(category) // a string always can be; JSON is YAML
+	name := strings.Map(func(r rune) rune {
+		if strings.ContainsRune("abcdefghijklmnopqrstuvwxyz0123456789_", r) {
+			return r
+		}
+		return -1
+	}, strings.ToLower(category))
+	return fmt.Sprintf(`fold: %s-state
+category: %s
+on:
+  # Give a type its own jq rule like this:
+  # Closed: .open = false
+  "*": . + (($event.data | objects) // {}) | .last_event = $event.type
+`, cmp.Or(name, "stream"), quoted)
+}
+
+var exampleDefinitions = map[string]string{
+	"folds": `fold: cart
+category: order
+initial: {items: []}
+on:
+  ItemAdded: .items += [$event.data]
+  "*": merge
+`,
+	"views": `view: orders
+category: order
+on:
+  "*": .last_event = $event.type
+columns: {last_event: text}
+`,
+	"upcasters": exampleUpcaster,
+	"schemas": `{
+  "type": "OrderPlaced",
+  "version": 1,
+  "category": "order",
+  "schema": {"type": "object", "required": ["total"]}
+}
+`,
+}

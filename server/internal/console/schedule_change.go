@@ -1,0 +1,67 @@
+package console
+
+import (
+	"fmt"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jsonapi"
+)
+
+// Everybody who sees a schedule may move and cancel it. A retry needs all of its events.
+
+func (s *scheduleView) MayMove() bool { return s.State == "pending" }
+
+func (s *scheduleView) MayCancel() bool { return s.State == "pending" || s.State == "failed" }
+
+func (s *scheduleView) MayRetry() bool {
+	return (s.State == "failed" || s.State == "skipped") && !s.Withheld && string(s.Events) != "[]"
+}
+
+// Seen is what a form sends to name the schedule as the viewer saw it.
+func (s *scheduleView) Seen() params { return params{"key": s.Key, "id": s.ID, "seen": s.Position} }
+
+func confirmCancel(v *visit) (answer, error) {
+	s, err := readSchedule(v)
+	if err != nil {
+		return nil, err
+	}
+	p := s.page()
+	if s.MayCancel() {
+		p.template = "cancel"
+	}
+	return p, nil
+}
+
+func changeSchedule(v *visit) (answer, error) {
+	s, err := readSchedule(v)
+	if err != nil {
+		return nil, err
+	}
+	s.NewDue = v.param("due")
+	done, err := s.change(v)
+	if isAny(err, firn.ErrUnauthenticated) {
+		return nil, err
+	}
+	if s.Problem = err; err != nil {
+		return s.page(), nil
+	}
+	return redirect(link("schedule", params{"key": s.Key, "id": done.ID})), nil
+}
+
+func (s *scheduleView) change(v *visit) (none jsonapi.ScheduleResult, err error) {
+	action := v.param("do")
+	request := map[string]any{"key": s.ID} // several teams may have the key
+	switch action {
+	case "move":
+		request["due"], request["require_pending"] = s.NewDue, true
+	case "retry":
+		request["due"] = s.NewDue
+	case "cancel":
+	default:
+		return none, firn.Errorf(firn.ErrInvalid, "the action %.20q is unknown; choose retry, move or cancel", action)
+	}
+	if v.param("seen") != fmt.Sprint(s.Position) {
+		return none, firn.Errorf(firn.ErrConflict, "the schedule has changed since you opened it, so this request did nothing; check its new state below")
+	}
+	return post[jsonapi.ScheduleResult](v, "/v1/schedule/"+action, request)
+}

@@ -1,0 +1,44 @@
+package console_test
+
+import (
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/server/servertest"
+)
+
+// TestChangeSchedules has its own node, because TestConsole pauses schedules.
+func TestChangeSchedules(t *testing.T) {
+	t.Parallel()
+	cluster := servertest.Start(t, 1)
+	u := user{T: t, transport: http.DefaultTransport, db: cluster.Dial(), base: "http://" + cluster.HTTP(0) + "/console/"}
+	u = u.addUser("boss", firn.UserChange{Role: firn.RoleAdmin})
+	u.db = servertest.Dial(t, cluster.Addresses, client.Options{Token: u.token})
+	leaver := servertest.Dial(t, cluster.Addresses, client.Options{Token: u.addUser("leaver", firn.UserChange{Role: firn.RoleWrite}).token})
+	u.must(leaver.Append(u.Context(), firn.ScheduleIn("wake", time.Hour, firn.To("clock-1", firn.Any, firn.Draft{Type: "Rang"}))))
+	first := u.get("schedules").follow("wake").lacks("Retry")
+	first.submit("do", "move", "due", "soon").is(http.StatusBadRequest).has("no due time")
+	first.submit("do", "take").is(http.StatusBadRequest)
+	moved := first.submit("do", "move", "due", "2099-03-01 09:00:00 UTC").is(http.StatusOK).has("Due2099-03-01 09:00:00")
+	first.submit("do", "cancel").is(http.StatusConflict).has("has changed", "pending")
+
+	stranger := moved
+	stranger.user = u.addUser("stranger", firn.UserChange{Role: firn.RoleWrite, Streams: &[]string{"cart-"}})
+	stranger.submit("do", "cancel").is(http.StatusNotFound)
+
+	u.define(firn.UserDefinition, "leaver", "") // its schedule fails
+	moved.submit("do", "move", "due", "now").is(http.StatusOK)
+	for {
+		s, err := u.db.Schedule(u.Context(), "wake")
+		if u.must(nil, err); s.State != firn.SchedulePending {
+			break
+		}
+		time.Sleep(10 * time.Millisecond)
+	}
+	failed := u.get("schedule?key=wake").has("failed", "Retry").lacks("Move to")
+	retried := failed.submit("do", "retry", "due", "2098-01-01T00:00:00Z").is(http.StatusOK).has("pending", "Due2098-01-01", "Set byboss")
+	retried.follow("Cancel…").has("will not be appended").submit("do", "cancel").has("cancelled").lacks("Cancel…").lacks("Retry")
+}
