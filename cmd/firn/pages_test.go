@@ -17,6 +17,12 @@ import (
 // pagesRun lists the pages whose examples TestPages runs.
 var pagesRun = []string{
 	"README.md",
+	"docs/guides/backups.md",
+	"docs/guides/erasing-data.md",
+	"docs/guides/operations.md",
+	"docs/guides/tls.md",
+	"docs/guides/upgrading.md",
+	"docs/guides/users.md",
 }
 
 // TestPages runs the sh blocks of each page in order, in one shell, against a new node.
