@@ -23,6 +23,14 @@ var pagesRun = []string{
 	"docs/guides/tls.md",
 	"docs/guides/upgrading.md",
 	"docs/guides/users.md",
+	"docs/guides/tags.md",
+	"docs/guides/deadlines.md",
+	"docs/guides/groups.md",
+	"docs/guides/views.md",
+	"docs/guides/folds.md",
+	"docs/guides/time-travel.md",
+	"docs/guides/upcasters.md",
+	"docs/guides/tracing.md",
 }
 
 // TestPages runs the sh blocks of each page in order, in one shell, against a new node.
