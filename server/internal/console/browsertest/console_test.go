@@ -26,6 +26,9 @@ func TestConsole(t *testing.T) {
 	if *binary == "" {
 		t.Fatal("name the binary with -firn, or run .ci/console")
 	}
+	if *update {
+		t.Run("picture", writePicture)
+	}
 	b := tab{t, startCluster(t), startBrowser(t)}
 	b.use(desktop)
 	step := func(name string, test func(tab)) {
