@@ -152,7 +152,7 @@ func testGroups(b tab) {
 func testDefinitions(b tab) {
 	b.open("definitions")
 	b.audit("definitions")
-	b.activate(`a[href*="kind=upcasters"]`)
+	b.activate(`a.name[href*="kind=upcasters"]`)
 	b.sees("pre", "upcaster: order-shape")
 	b.audit("definition")
 	b.activate("#check")
