@@ -31,6 +31,9 @@ var pagesRun = []string{
 	"docs/guides/time-travel.md",
 	"docs/guides/upcasters.md",
 	"docs/guides/tracing.md",
+	"docs/learn/concepts.md",
+	"docs/learn/event-design.md",
+	"docs/learn/tutorial.md",
 }
 
 // TestPages runs the sh blocks of each page in order, in one shell, against a new node.
