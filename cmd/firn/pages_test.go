@@ -147,6 +147,9 @@ func isComplete(text string) bool {
 
 func lacksTool(e example) bool {
 	return slices.ContainsFunc(extraTool.FindAllStringSubmatch(e.text, -1), func(tool []string) bool {
+		if tool[1] == "curl" { // before version 7.82 it lacks --json
+			return exec.Command("curl", "--json", "{}", "--version").Run() != nil
+		}
 		_, err := exec.LookPath(tool[1])
 		return err != nil
 	})
