@@ -30,6 +30,12 @@ type Stats struct {
 	FlushedBytes, CompactedBytes     uint64 // written to disk
 }
 
+// Events returns [Stats].Events, without the cost of the other figures.
+func (e *Engine) Events() uint64 {
+	s := e.published.Load()
+	return uint64(s.Progress.Head) - s.Progress.Totals.SystemEvents
+}
+
 // Stats returns figures about the store.
 func (e *Engine) Stats() (Stats, error) {
 	if err := e.enter(); err != nil {

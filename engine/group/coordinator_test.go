@@ -332,3 +332,20 @@ func TestRetryOfAWrongClock(t *testing.T) {
 		})
 	}
 }
+
+// The estimate counts the positions that the group has not read, and records of the system have
+// positions too.
+func TestLagIsAtMostTheNumberOfEvents(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const events = 20_000 // more than a group reads ahead
+		w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true})
+		for range events / 1000 {
+			w.append("a", 1000)
+		}
+		w.change("a", firn.Metadata{Data: []byte("{}")})
+		synctest.Wait()
+		if i, err := w.c.Info(t.Context()); err != nil || i.Lag != events || i.LagExact {
+			t.Errorf("lag %d, exact %t, %v; want an estimate of %d", i.Lag, i.LagExact, err, events)
+		}
+	})
+}

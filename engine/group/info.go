@@ -110,6 +110,9 @@ func (c *Coordinator) Info(ctx context.Context) (firn.GroupInfo, error) {
 	if head > v.through {
 		info.Lag += uint64(head - v.through) // an upper limit: as if all of these events matched
 	}
+	if !firn.IsSystem(info.Group.Stream) && !firn.IsSystem(info.Group.Category) {
+		info.Lag = min(info.Lag, c.o.Engine.Events()) // records of the system have positions too
+	}
 	oldest, err := c.oldest(&v, head)
 	if oldest > 0 {
 		info.LagTime = max(0, now.Sub(record.Time(oldest)))
