@@ -170,7 +170,7 @@ func (s *streamList) fill(ctx context.Context) ([]firn.StreamInfo, error) {
 	if err != nil {
 		return nil, err
 	}
-	names, err := s.names(&l)
+	names, err := s.names(&l, streamsBatch)
 	if err != nil {
 		return nil, err
 	}
@@ -220,11 +220,11 @@ func (s *streamList) findMatching(ctx context.Context) error {
 	return nil
 }
 
-// names returns the next names that the query selects.
-func (s *streamList) names(l *lookup.Reader) ([]string, error) {
+// names returns the next names that the query selects, at most batch of them.
+func (s *streamList) names(l *lookup.Reader, batch int) ([]string, error) {
 	if s.query.Match != nil {
-		names := s.matching[:min(len(s.matching), streamsBatch)]
-		s.matching, s.done = s.matching[len(names):], len(names) < streamsBatch
+		names := s.matching[:min(len(s.matching), batch)]
+		s.matching, s.done = s.matching[len(names):], len(names) < batch
 		return names, nil
 	}
 	it, err := l.Iterator()
@@ -252,7 +252,7 @@ func (s *streamList) names(l *lookup.Reader) ([]string, error) {
 	var names []string
 	wanted := append([]byte{keys.PrefixIndex}, prefix...)
 	ok := it.SeekGE(from)
-	for ok && len(names) < streamsBatch {
+	for ok && len(names) < batch {
 		key := it.Key()
 		if !bytes.HasPrefix(key, wanted) {
 			s.done = true

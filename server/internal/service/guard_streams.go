@@ -29,11 +29,24 @@ func (g Guard) Stream(ctx context.Context, name string, at firn.Point, c firn.Co
 
 // Streams is [Service.Streams].
 func (g Guard) Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[firn.StreamInfo, error] {
-	return func(yield func(firn.StreamInfo, error) bool) {
+	return visibleStreams(ctx, g, q, g.s.Streams, func(info firn.StreamInfo) string { return info.Name })
+}
+
+// StreamNames is [Service.StreamNames].
+func (g Guard) StreamNames(ctx context.Context, q firn.StreamQuery) iter.Seq2[string, error] {
+	return visibleStreams(ctx, g, q, g.s.StreamNames, func(name string) string { return name })
+}
+
+// visibleStreams returns the part of a list of streams that the caller may read.
+func visibleStreams[T any](
+	ctx context.Context, g Guard, q firn.StreamQuery,
+	list func(context.Context, firn.StreamQuery) iter.Seq2[T, error], nameOf func(T) string,
+) iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
 		q := q
 		prefixes, who, err := g.visiblePrefixes(ctx, &q)
 		if err != nil {
-			yield(firn.StreamInfo{}, err)
+			failed[T](err)(yield)
 			return
 		}
 		limit, filtered := q.Limit, who.HasExceptions(firn.RightRead, q.Prefix)
@@ -42,8 +55,8 @@ func (g Guard) Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[firn.S
 		}
 		listed := uint64(0)
 		for _, q.Prefix = range prefixes {
-			for info, err := range whileAllowed(g, who, g.s.Streams(ctx, q)) {
-				if err == nil && filtered && !who.Covers(firn.RightRead, info.Name) {
+			for info, err := range whileAllowed(g, who, list(ctx, q)) {
+				if err == nil && filtered && !who.Covers(firn.RightRead, nameOf(info)) {
 					continue
 				}
 				if listed++; !yield(info, err) || err != nil || listed == limit {

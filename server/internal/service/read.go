@@ -143,6 +143,18 @@ func (s *Service) Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[fir
 	}
 }
 
+// StreamNames is [engine.Engine.StreamNames].
+func (s *Service) StreamNames(ctx context.Context, q firn.StreamQuery) iter.Seq2[string, error] {
+	return func(yield func(string, error) bool) {
+		r, err := s.consistent(ctx, q.Consistency)
+		if err != nil {
+			yield("", err)
+			return
+		}
+		r.Engine.StreamNames(ctx, q)(yield)
+	}
+}
+
 // Head is [firn.Store.Head].
 func (s *Service) Head(ctx context.Context, c firn.Consistency) (firn.Position, time.Time, error) {
 	r, err := s.consistent(ctx, c)

@@ -152,6 +152,58 @@ paths:
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/StreamPage"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/names:
+    get:
+      operationId: searchNames
+      tags: [streams]
+      summary: Find streams by a part of their name
+      description: Deleted streams are included. A page may be empty although `more` is true.
+      parameters:
+        - {name: contains, in: query, schema: {type: string}, description: "Only names that contain this, in any letter case"}
+        - {name: after, in: query, schema: {type: string}, description: The `next` of the previous page}
+        - {name: category, in: query, schema: {type: string}, description: Only the streams of this category}
+        - $ref: "#/components/parameters/budget"
+        - $ref: "#/components/parameters/page-limit"
+        - $ref: "#/components/parameters/local"
+        - $ref: "#/components/parameters/wait-for"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/NamePage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/categories:
+    get:
+      operationId: countCategories
+      tags: [streams]
+      summary: Count the streams of each category
+      description: Deleted streams are included. Streams without a category are counted under the empty name.
+      parameters:
+        - {name: after, in: query, schema: {type: string}, description: The `next` of the previous page}
+        - {name: category, in: query, schema: {type: string}, description: Only the streams of this category}
+        - $ref: "#/components/parameters/budget"
+        - $ref: "#/components/parameters/page-limit"
+        - $ref: "#/components/parameters/local"
+        - $ref: "#/components/parameters/wait-for"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/CountPage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/types:
+    get:
+      operationId: countTypes
+      tags: [streams]
+      summary: Count the events of each type
+      description: It reads the visible events, newest first, and counts their types after upcasting.
+      parameters:
+        - {name: from, in: query, schema: {type: string}, description: The `next` of the previous page}
+        - {name: category, in: query, schema: {type: string}, description: Only the streams of this category}
+        - $ref: "#/components/parameters/budget"
+        - $ref: "#/components/parameters/page-limit"
+        - $ref: "#/components/parameters/local"
+        - $ref: "#/components/parameters/wait-for"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/CountPage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/stream:
     get:
       operationId: getStream
@@ -1141,6 +1193,7 @@ components:
       in: query
       description: The default is the fold of the stream's category, or `merge` if it has none.
       schema: {type: string}
+    budget: {name: budget, in: query, schema: {type: string, default: 1s}, description: "How long to scan before answering with `more`; at most 5s"}
     page-limit:
       name: limit
       in: query
@@ -1571,6 +1624,30 @@ components:
         streams: {type: array, items: {$ref: "#/components/schemas/Stream"}}
         next: {type: string, description: Send it as `after` for the next page}
         more: {type: boolean}
+    NamePage:
+      type: object
+      required: [names, checked, next, more]
+      properties:
+        names: {type: array, items: {type: string}}
+        checked: {type: integer, description: How many names were compared}
+        next: {type: string, description: Send it as `after` for the next page}
+        more: {type: boolean, description: The search is not finished}
+    CountPage:
+      type: object
+      required: [counts, total, next, more]
+      properties:
+        counts:
+          type: array
+          description: Sorted by name
+          items:
+            type: object
+            required: [name, count]
+            properties:
+              name: {type: string}
+              count: {type: integer}
+        total: {type: integer, description: The sum of these counts}
+        next: {type: string, description: Where the next page begins}
+        more: {type: boolean, description: The counts are partial. Add those of the next pages}
     DeleteRequest:
       type: object
       required: [stream]

@@ -61,6 +61,9 @@ var Routes = []Route{
 	{"GET /v1/head", "at" + fresh, 0, getHead},
 
 	{"GET /v1/streams", "prefix category tag query after bytes at limit system" + fresh, 0, listStreams},
+	{"GET /v1/names", "contains category after limit budget" + fresh, 0, searchNames},
+	{"GET /v1/categories", "category after limit budget" + fresh, 0, countCategories},
+	{"GET /v1/types", "category from limit budget" + fresh, 0, countTypes},
 	{"GET /v1/stream", "stream at" + fresh, 0, getStream},
 	{"POST /v1/stream/delete", "", Leader, withBody(deleteStream)},
 	{"POST /v1/stream/tombstone", "", Leader, withBody(tombstoneStream)},
