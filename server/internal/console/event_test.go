@@ -46,14 +46,14 @@ func testSearch(u user) {
 	for text, address := range map[string]string{
 		" found-1 ": "stream?name=found-1", id.String(): eventPage(p), fmt.Sprint(p): eventPage(p), fmt.Sprint("@", p): eventPage(p),
 		"room:7": "related?tag=room%3A7",
-		"talk 7": "related?correlation=talk+7", "command 7": "related?causation=command+7", "foun": "streams?name=foun", "Sought": "streams?type=Sought",
+		"talk 7": "related?correlation=talk+7", "command 7": "related?causation=command+7",
 	} {
 		u.get("search?q=" + url.QueryEscape(text)).leadsTo(address)
 	}
 	u.write(fmt.Sprint(p), "{}")
 	u.get(fmt.Sprint("search?q=", p)).has("The stream of this name", "The event at this position")
 	for _, text := range []string{"missing", "99999999", "%00", firn.NewID().String(), strings.Repeat("y", 600)} {
-		u.get("search?q=" + text).has("Nothing matches")
+		u.get("search?budget=5s&q=" + text).has("Nothing matches")
 	}
 }
 

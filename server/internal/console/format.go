@@ -23,6 +23,7 @@ var templateFuncs = template.FuncMap{
 	"iso":     firnTime,
 	"preview": preview,
 	"payload": newPayload,
+	"excerpt": newExcerpt,
 	"join":    strings.Join,
 }
 

@@ -2,6 +2,7 @@ package console
 
 import (
 	"strconv"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonapi"
@@ -19,6 +20,36 @@ type groupView struct {
 }
 
 func (g groupView) Ordered() bool { return g.Group.Ordered == nil || *g.Group.Ordered }
+
+// Retries says what happens to an event that fails.
+func (g groupView) Retries() string {
+	retries, first, longest := g.Group.MaxAttempts-1, time.Duration(g.Group.RetryMin), time.Duration(g.Group.RetryMax)
+	if retries == 0 {
+		return "None. An event that fails is parked at once."
+	}
+	pauses := "after " + exactSpan(first)
+	if retries > 1 && longest > first {
+		pauses = "first " + pauses + ". The pause doubles each time, up to " + exactSpan(longest)
+	}
+	return "An event that fails is tried up to " + count(retries, "more time") + ", " + pauses + ". Then it is parked."
+}
+
+func (g groupView) Lease() string {
+	return "A consumer has " + exactSpan(time.Duration(g.Group.Lease)) + " for each attempt."
+}
+
+// exactSpan writes a length of time in the largest unit that needs no rounding.
+func exactSpan(d time.Duration) string {
+	for _, unit := range []struct {
+		length time.Duration
+		name   string
+	}{{time.Hour, "hour"}, {time.Minute, "minute"}, {time.Second, "second"}, {time.Millisecond, "millisecond"}} {
+		if d >= unit.length && d%unit.length == 0 {
+			return count(int64(d/unit.length), unit.name)
+		}
+	}
+	return d.String()
+}
 
 func groupRoute(name string) (string, error) {
 	if name == "" {

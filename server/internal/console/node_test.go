@@ -19,7 +19,7 @@ func TestConsole(t *testing.T) {
 	t.Parallel()
 	cluster := servertest.Start(t, 1)
 	admin := user{T: t, transport: http.DefaultTransport, db: cluster.Dial(), base: "http://" + cluster.HTTP(0) + "/console/"}
-	admin.get("").has("No events yet", "--keep-time --addr "+cluster.Address(0))
+	admin.get("").has("No events yet", "firn up --example", "--keep-time --addr "+cluster.Address(0))
 	admin.get("live").has("Waiting for events")
 	admin.get("streams").has("No streams to show")
 
@@ -28,6 +28,7 @@ func TestConsole(t *testing.T) {
 	for name, test := range map[string]func(user){
 		"state": testState, "long stream": testLongStream, "large state": testLargeState, "lives": testLives, "folds": testFolds,
 		"event": testEvent, "odd names": testOddNames, "search": testSearch, "streams": testStreams, "live": testLive,
+		"search names": testSearchNames, "counts": testCounts, "live data": testLiveData, "retries": testRetries,
 		"parked": testParked, "schedules": testSchedules, "definitions": testDefinitions, "bad addresses": testBadAddresses,
 		"append": testAppend, "editor": testEditor, "trials": testTrials, "fold offer": testFoldOffer,
 		"sql": testSQL, "slow blame": testSlowBlame, "sign in": testSignIn, "rights": testRights, "other origins": testOtherOrigins,

@@ -11,9 +11,10 @@ import (
 
 // How much of a payload a page shows.
 const (
-	textBytesMax   = 20 << 10
-	binaryBytesMax = 512
-	indentMax      = 16 // levels; deeper ones would make the page grow with the square of the data
+	textBytesMax    = 20 << 10
+	excerptBytesMax = 2 << 10
+	binaryBytesMax  = 512
+	indentMax       = 16 // levels; deeper ones would make the page grow with the square of the data
 )
 
 // payload is data or metadata, prepared for reading.
@@ -26,12 +27,17 @@ type payload struct {
 // token is a piece of text, and the CSS class that colours it.
 type token struct{ Class, Text string }
 
-func newPayload(data []byte) payload {
+func newPayload(data []byte) payload { return payloadUpTo(data, textBytesMax) }
+
+// newExcerpt is for a row in a list of events.
+func newExcerpt(data []byte) payload { return payloadUpTo(data, excerptBytesMax) }
+
+func payloadUpTo(data []byte, textBytes int) payload {
 	if isBinary(data) {
 		shown := data[:min(len(data), binaryBytesMax)]
 		return payload{Tokens: []token{{Text: hex.Dump(shown)}}, Size: uint64(len(data)), Shown: uint64(len(shown))}
 	}
-	shown := string(prefix(data, textBytesMax))
+	shown := string(prefix(data, textBytes))
 	p := payload{Tokens: textTokens(data, shown), Size: uint64(len(data)), Shown: uint64(len(shown))}
 	if p.Shown == p.Size {
 		p.Text = shown

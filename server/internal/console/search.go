@@ -1,6 +1,8 @@
 package console
 
 import (
+	"errors"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,39 +16,102 @@ type match struct{ Meaning, Link string }
 // finder returns the zero match if the text does not have its meaning.
 type finder func(v *visit, text string) (match, error)
 
-// finders are tried in rounds. The first round with a match decides.
-var finders = [][]finder{
+// exactFinders are tried in rounds. The first round with a match decides.
+var exactFinders = [][]finder{
 	{findID},
 	{findStream, findPosition, findRelated("correlation", "correlation id"), findRelated("tag", "tag")},
-	{findRelated("causation", "causation id"), findPrefix},
-	{findType},
+	{findRelated("causation", "causation id")},
 }
 
-// showSearch leads to what the text names, or lets the viewer choose.
+// prefixFinders use indexes, so they also reach what an unfinished scan has not.
+var prefixFinders = []finder{findPrefix, findType}
+
+type searchView struct {
+	Text     string
+	Matches  []match
+	Sections []section
+	Further  string // continues the unfinished sections; "": there are none
+	Resumed  bool
+}
+
+// Found reports whether the page has anything to open.
+func (s *searchView) Found() bool {
+	return len(s.Matches) > 0 || slices.ContainsFunc(s.Sections, func(s section) bool { return len(s.Hits) > 0 })
+}
+
+// showSearch leads to the one thing that the text names, or lists the names that contain it.
 func showSearch(v *visit) (answer, error) {
-	text := strings.TrimSpace(v.param("q"))
-	if text == "" {
+	s := &searchView{Text: strings.TrimSpace(v.param("q")), Resumed: v.param("further") != ""}
+	if s.Text == "" {
 		return redirect("streams"), nil
 	}
-	var matches []match
-	for round := 0; round < len(finders) && len(matches) == 0; round++ {
-		for _, find := range finders[round] {
-			m, err := find(v, text)
-			if ignore(err, firn.ErrNotFound, firn.ErrInvalid, firn.ErrTooLarge, firn.ErrForbidden, firn.ErrUnsupported) != nil {
+	if !s.Resumed {
+		for round := 0; round < len(exactFinders) && len(s.Matches) == 0; round++ {
+			if err := s.find(v, exactFinders[round]); err != nil {
 				return nil, err
 			}
-			if err == nil && m.Link != "" {
-				matches = append(matches, m)
-			}
+		}
+		if err := s.scan(v, shortLists); err != nil {
+			return nil, err
+		}
+		if len(s.Matches) == 1 && !s.hasNamesake() {
+			return redirect(s.Matches[0].Link), nil
+		}
+		if err := s.find(v, prefixFinders); err != nil {
+			return nil, err
 		}
 	}
-	if len(matches) == 1 {
-		return redirect(matches[0].Link), nil
+	listed := s.Sections
+	s.Sections = nil
+	err := s.scan(v, longLists)
+	s.Sections = append(s.Sections, listed...)
+	return page{template: "search", Title: "Search", data: s}, err
+}
+
+// hasNamesake reports whether a group or a definition has the text as its whole name.
+func (s *searchView) hasNamesake() bool {
+	return slices.ContainsFunc(s.Sections, func(found section) bool {
+		return slices.ContainsFunc(found.Hits, func(h hit) bool { return h.Name == s.Text })
+	})
+}
+
+func (s *searchView) find(v *visit, finders []finder) error {
+	for _, find := range finders {
+		m, err := find(v, s.Text)
+		if ignore(err, firn.ErrNotFound, firn.ErrInvalid, firn.ErrTooLarge, firn.ErrForbidden, firn.ErrUnsupported) != nil {
+			return err
+		}
+		if err == nil && m.Link != "" {
+			s.Matches = append(s.Matches, m)
+		}
 	}
-	return page{template: "search", Title: "Search", data: struct {
-		Text    string
-		Matches []match
-	}{text, matches}}, nil
+	return nil
+}
+
+// scan searches the lists. A resumed search skips those that have no cursor in its address.
+func (s *searchView) scan(v *visit, lists []nameList) error {
+	cursors := params{}
+	for _, list := range lists {
+		if s.Resumed && v.param(list.param) == "" {
+			continue
+		}
+		found := section{Title: list.title, text: strings.ToLower(s.Text), next: v.param(list.param)}
+		if err := list.search(v, &found); errors.Is(err, firn.ErrForbidden) {
+			continue
+		} else if err != nil {
+			return err
+		}
+		if found.Unfinished != "" {
+			cursors[list.param] = found.next
+		}
+		if len(found.Hits) > 0 || found.Unfinished != "" {
+			s.Sections = append(s.Sections, found)
+		}
+	}
+	if len(cursors) > 0 {
+		s.Further = link("search", cursors, params{"q": s.Text, "further": 1, "budget": v.param("budget")})
+	}
+	return nil
 }
 
 func findID(v *visit, text string) (match, error) {
@@ -58,9 +123,9 @@ func findID(v *visit, text string) (match, error) {
 	case 0:
 		return match{}, err
 	case 1:
-		return match{Link: link("event", params{"position": found.Events[0].Position})}, nil
+		return match{"The event with this id", link("event", params{"position": found.Events[0].Position})}, nil
 	}
-	return match{Link: link("related", params{"id": text})}, nil
+	return match{"The events with this id", link("related", params{"id": text})}, nil
 }
 
 func findStream(v *visit, text string) (match, error) {
@@ -96,7 +161,7 @@ func findType(v *visit, text string) (match, error) {
 	if found, err := v.events(params{"type-prefix": text, "limit": 1}); len(found.Events) == 0 {
 		return match{}, err
 	}
-	return match{Link: link("streams", params{"type": text})}, nil
+	return match{"The streams with an event whose type starts with this", link("streams", params{"type": text})}, nil
 }
 
 func parsePosition(text string) (firn.Position, error) {

@@ -43,12 +43,12 @@ func testRights(u user) {
 	}
 	reader.get("live").follow("Noted").has("Data as stored")
 	reader.get("stream?name=payroll-1").is(http.StatusForbidden)
-	reader.get("search?q=payroll-1").has("Nothing matches")
+	reader.get("search?budget=5s&q=payroll-1").has("Nothing matches")
 	reader.get(eventPage(secret)).is(http.StatusNotFound)
 	reader.get(fmt.Sprint("payload?position=", secret)).is(http.StatusNotFound)
 
 	excepted := u.addUser("excepted", firn.UserChange{Role: firn.RoleWrite, Deny: &[]firn.Rule{{Rights: firn.RightRead, Prefix: "payroll-"}}})
-	excepted.get("search?q=payroll-1").has("Nothing matches")
+	excepted.get("search?budget=5s&q=payroll-1").has("Nothing matches")
 	excepted.get(eventPage(secret)).is(http.StatusNotFound)
 
 	for _, other := range []user{reader, allow("neighbour", read, firn.Rule{Rights: firn.RightConsume, Prefix: "other-"})} {

@@ -9,13 +9,14 @@ import (
 	"github.com/firndb/firn/internal/jsonapi"
 )
 
-// streamList is a page of streams. Nothing on it needs a pass over all streams.
+// streamList is a page of streams. Only its counts pass over all streams, for a limited time.
 type streamList struct {
 	Name, Category, Type, Order string // the filter
 
 	Rows       []streamRow
 	Categories []string
-	TooMany    bool // more than sortedStreamsMax names match, so they are in order of name
+	Counts     *counts // nil: not shown
+	TooMany    bool    // more than sortedStreamsMax names match, so they are in order of name
 	Next       string
 	Problem    error
 }
@@ -39,6 +40,10 @@ func showStreams(v *visit) (answer, error) {
 		l.Problem = l.readNames(v)
 	} else {
 		l.Problem = l.readLog(v)
+	}
+	firstPage := v.param("from") == "" && v.param("after") == ""
+	if l.Problem == nil && firstPage && l.Name+l.Type == "" {
+		l.Problem = l.readCounts(v)
 	}
 	if err := ignore(l.Problem, firn.ErrInvalid, firn.ErrForbidden); err != nil {
 		return nil, err

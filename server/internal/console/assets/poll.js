@@ -7,14 +7,14 @@ import { fetchPage, main, showRegions } from "./regions.js";
 const pauseMillis = 1000;
 
 /**
- * Reports whether replacing a region would lose a click, selected text or ticked boxes.
+ * Reports whether replacing a region would lose a click, selected text, ticked boxes or an open row.
  * @param {HTMLElement} region
  * @returns {boolean}
  */
 function inUse(region) {
   const selection = getSelection();
   if (selection && !selection.isCollapsed && selection.containsNode(region, true)) return true;
-  return region.matches(":active, :has(:checked)");
+  return region.matches(":active, :has(:checked), :has(.events [open])");
 }
 
 /** @param {string} url */

@@ -80,6 +80,9 @@ func testStreams(b tab) {
 	b.until(`document.querySelectorAll("tbody tr").length == 1 && location.search == "?name=order-1043"`)
 	b.press("#search", "missing"+kb.Enter)
 	b.sees("h1", "Nothing matches")
+	b.open("search?q=ORDER")
+	b.sees(".names", "order-1043")
+	b.audit("search")
 }
 
 // wantCommandsToPrint runs the commands that the page offers to copy.
@@ -118,6 +121,8 @@ func testEvent(b tab) {
 
 func testLive(b tab) {
 	b.open("live")
+	b.activate(".events summary")
+	b.until(`document.querySelector(".events [open] pre") != null`)
 	b.audit("live")
 	b.press("#category", "door")
 	b.sees("#results", "Waiting for events")
