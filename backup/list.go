@@ -54,9 +54,9 @@ func (p *Place) Find(name string) (*Manifest, error) {
 		}
 	}
 	if name == "" {
-		return nil, firn.Errorf(firn.ErrNotFound, "%s holds no finished backup; firn backup %s takes one", p.dir, p.dir)
+		return nil, firn.Errorf(firn.ErrNotFound, "%s holds no finished backup; firn backup create %s takes one", p.dir, p.dir)
 	}
-	return nil, firn.Errorf(firn.ErrNotFound, "%s holds no backup %.100q; firn backup %s --list shows those that it holds", p.dir, name, p.dir)
+	return nil, firn.Errorf(firn.ErrNotFound, "%s holds no backup %.100q; firn backup list %s shows those that it holds", p.dir, name, p.dir)
 }
 
 func (p *Place) manifest(name string) (*Manifest, error) {

@@ -35,7 +35,7 @@ func Open(fs vfs.FS, dir string) (*Place, error) {
 	p := &Place{fs, dir}
 	b, err := p.read(p.path(placeFile))
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, firn.Errorf(firn.ErrNotFound, "%s holds no backups; firn backup %s takes one", dir, dir)
+		return nil, firn.Errorf(firn.ErrNotFound, "%s holds no backups; firn backup create %s takes one", dir, dir)
 	}
 	if err != nil {
 		return nil, err

@@ -198,7 +198,7 @@ func (p *Place) tryOut(m *Manifest) (last time.Time, err error) {
 	}
 	info, last, err := engine.LookInto(p.fs, dir)
 	if err != nil {
-		return last, firn.Errorf(firn.ErrDamaged, "the files of the backup make no store (%v); firn backup %s --verify names those that are damaged: remove them, and take it again", err, p.dir)
+		return last, firn.Errorf(firn.ErrDamaged, "the files of the backup make no store (%v); firn backup verify %s names those that are damaged: remove them, and take it again", err, p.dir)
 	}
 	if info.Index != m.Index || info.Head != m.Position || info.Chain != m.Chain || firn.ID(info.Cluster) != m.Cluster || firn.ID(info.History) != m.History {
 		return last, firn.Errorf(firn.ErrDamaged, "the backup is said to go up to index %d (position %d, chain %016x), its files go up to %d (position %d, chain %016x); take it again",

@@ -39,7 +39,7 @@ groups:
         expr: firn_raft_applied_index < on (job) group_left () max by (job) (firn_raft_applied_index offset 5m)
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.instance }} has not applied yet what another node had applied five minutes ago; firn cluster status"}
+        annotations: {summary: "{{ $labels.instance }} has not applied yet what another node had applied five minutes ago; firn status"}
 
       - alert: FirnDamaged
         expr: firn_damaged > 0
@@ -123,7 +123,7 @@ groups:
       - alert: FirnCertificateExpires
         expr: min by (job, instance, certificate) (firn_certificate_days_left) < 14
         labels: {severity: warning}
-        annotations: {summary: "the certificate ({{ $labels.certificate }}) of {{ $labels.instance }} expires in {{ $value }} days; firn cert node ID --renew"}
+        annotations: {summary: "the certificate ({{ $labels.certificate }}) of {{ $labels.instance }} expires in {{ $value }} days; firn cert create node ID --renew"}
 
       - alert: FirnCertificatesRefused
         expr: firn_certificates_refused == 1

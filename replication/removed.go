@@ -41,7 +41,7 @@ func (n *Node) judgeMembership() {
 	err := n.CheckMembership()
 	removed := err != nil && !n.knowsLeader()
 	if removed && !n.removalLogged {
-		n.log.Error("this node was removed from the cluster, and answers no calls; if firn cluster status agrees, stop it")
+		n.log.Error("this node was removed from the cluster, and answers no calls; if firn status agrees, stop it")
 		if n.o.OnRemoved != nil {
 			n.o.OnRemoved(err)
 		}

@@ -115,7 +115,7 @@ they have other ids, always the same, so that copying again appends nothing.`,
 	return cmd
 }
 
-// add adds the flags that firn schedule set has too.
+// add adds the flags that firn schedule create has too.
 func (o *appendOptions) add(c *console, f *pflag.FlagSet) {
 	f.StringVar(&o.typ, "type", "", "the event's type")
 	f.StringVar(&o.data, "data", "", "the event's data, as JSON")

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
@@ -30,17 +33,25 @@ type backupOptions struct {
 }
 
 func newBackupCommand(c *console) *cobra.Command {
-	o := backupOptions{rate: flags.ByteRate{ByteSize: 64 << 20}}
 	cmd := &cobra.Command{
-		Use:   "backup DIR|URL [--list | --verify]",
-		Short: "Take one backup to a directory or a bucket, or look at the backups there",
-		Long: `Back a running store up: everything that was acknowledged before, consistent at
+		Use:   "backup",
+		Short: "Create, list and verify backups in a directory or a bucket",
+		Long: `Create, list and verify backups. They are in DIR, a directory on this machine, or in
+the bucket that a URL names: s3://BUCKET/PREFIX or file:///DIRECTORY. For a continuous
+backup, see firn serve --bucket.`,
+		Annotations: map[string]string{cmdline.TakesWords: "firn backup DIR is the older spelling"},
+		Args:        flags.DirectoryOrURLArg,
+	}
+	o := addBackupFlags(cmd)
+	cmdline.UnlistFlags(cmd, "local", "rate", "keep", "bucket-endpoint", "bucket-key")
+	cmd.RunE = func(cmd *cobra.Command, words []string) error { return o.run(c, cmd, words[0]) }
+	cmd.AddCommand(
+		completeBackupVerb(c, &cobra.Command{
+			Use:   "create DIR|URL",
+			Short: "Take one backup",
+			Long: `Back a running store up: everything that was acknowledged before, consistent at
 one position, from one node (--addr names it; else that of the last backup in DIR,
 or one that does not lead), over its client port.
-
-DIR is a directory on this machine. A URL, s3://BUCKET/PREFIX or file:///DIRECTORY,
-names a bucket instead. For a continuous backup, see firn serve --bucket; --keep
-never removes the bases of that one.
 
 DIR holds any number of backups of one cluster, and each file of theirs once: a
 further backup copies only files that none before it has brought. What is copied
@@ -48,32 +59,51 @@ is verified, and in a directory the backup is opened as a store once, before it
 counts. One that is cut off leaves nothing broken: take it again, and what had come
 whole is not copied again.
 
-With --list, prints the backups of DIR, the oldest first. With --verify, reads all
-of their files again; exit status 7 where something is damaged.`,
-		Example: `  firn backup /backups/shop
-  firn backup /backups/shop --addr 10.0.0.2:7400 --keep 30
-  firn backup /backups/shop --verify
-  firn backup s3://firn/nightly --bucket-key bucket.key --keep 30`,
-		Args: flags.DirectoryOrURLArg,
-		RunE: func(cmd *cobra.Command, words []string) error {
-			f := cmd.Flags()
-			takes := f.Changed("rate") || f.Changed("keep") || f.Changed("local") || f.Changed("addr")
-			switch {
-			case o.list && o.verify || takes && (o.list || o.verify):
-				return usage("--list and --verify look at what is in %s, without a node, and go with no other flag", words[0])
-			case f.Changed("keep") && o.keep < 1:
-				return usage("--keep %d; keep at least 1", o.keep)
-			case bucket.IsURL(words[0]):
-				o.bucket.URL = words[0]
-				return o.runOnBucket(c, cmd)
-			case o.list:
-				return c.local(cmd, func(s *session) error { return runBackupList(s, words[0]) })
-			case o.verify:
-				return c.local(cmd, func(s *session) error { return runBackupVerify(s, words[0]) })
-			}
-			return c.connected(cmd, func(s *session) error { return runBackup(s, words[0], &o) })
-		},
+--keep never removes the bases of a continuous backup.`,
+			Example: `  firn backup create /backups/shop
+  firn backup create /backups/shop --addr 10.0.0.2:7400 --keep 30
+  firn backup create s3://firn/nightly --bucket-key bucket.key --keep 30`,
+		}),
+		completeBackupVerb(c, &cobra.Command{Use: "list DIR|URL", Short: "List backups, the oldest first"}),
+		completeBackupVerb(c, &cobra.Command{
+			Use:   "verify DIR|URL",
+			Short: "Read all files of the backups again; exit status 7 if one is damaged",
+		}),
+	)
+	return cmd
+}
+
+// completeBackupVerb completes a subcommand of firn backup. Without DIR, the command line is
+// the older spelling firn backup DIR, for a directory that has the subcommand's name.
+func completeBackupVerb(c *console, cmd *cobra.Command) *cobra.Command {
+	o, verb := addBackupFlags(cmd), cmd.Name()
+	if verb != "create" {
+		cmdline.UnlistFlags(cmd, "local", "rate", "keep")
 	}
+	cmd.RunE = func(cmd *cobra.Command, words []string) error {
+		if len(words) == 0 {
+			if _, err := os.Stat(verb); err != nil {
+				fmt.Fprintf(c.err, "firn: no DIR follows, so %[1]s is the name of the directory; for the command, say firn backup %[1]s DIR\n", verb)
+			}
+			return o.run(c, cmd, verb)
+		}
+		if err := flags.DirectoryOrURLArg(cmd, words); err != nil {
+			return err
+		}
+		if o.list || o.verify {
+			return usage("firn backup %s takes neither --list nor --verify; say firn backup list DIR or firn backup verify DIR", verb)
+		}
+		if verb != "create" && takesBackup(cmd) {
+			return usage("firn backup %s looks at what is in %s, without a node; leave out --addr, --keep, --local and --rate", verb, words[0])
+		}
+		o.list, o.verify = verb == "list", verb == "verify"
+		return o.run(c, cmd, words[0])
+	}
+	return cmd
+}
+
+func addBackupFlags(cmd *cobra.Command) *backupOptions {
+	o := &backupOptions{rate: flags.ByteRate{ByteSize: 64 << 20}}
 	f := cmd.Flags()
 	f.BoolVar(&o.list, "list", false, "print the backups that DIR holds")
 	f.BoolVar(&o.verify, "verify", false, "verify the backups that DIR holds")
@@ -81,7 +111,30 @@ of their files again; exit status 7 where something is damaged.`,
 	f.Var(&o.rate, "rate", "bytes a second that the node reads from its disk at most, 0 for no limit")
 	f.IntVar(&o.keep, "keep", 0, "then remove all backups but so many of the newest (default: none)")
 	flags.AddBucketAccess(f, &o.bucket.Endpoint, &o.bucket.KeyFile)
-	return cmd
+	cmdline.UnlistFlags(cmd, "list", "verify")
+	return o
+}
+
+// takesBackup reports whether a flag is given that only makes sense for taking a backup.
+func takesBackup(cmd *cobra.Command) bool {
+	return slices.ContainsFunc([]string{"rate", "keep", "local", "addr"}, cmd.Flags().Changed)
+}
+
+func (o *backupOptions) run(c *console, cmd *cobra.Command, place string) error {
+	switch looks := o.list || o.verify; {
+	case o.list && o.verify || looks && takesBackup(cmd):
+		return usage("--list and --verify look at what is in %s, without a node, and go with no other flag", place)
+	case cmd.Flags().Changed("keep") && o.keep < 1:
+		return usage("--keep %d; keep at least 1", o.keep)
+	case bucket.IsURL(place):
+		o.bucket.URL = place
+		return o.runOnBucket(c, cmd)
+	case o.list:
+		return c.local(cmd, func(s *session) error { return runBackupList(s, place) })
+	case o.verify:
+		return c.local(cmd, func(s *session) error { return runBackupVerify(s, place) })
+	}
+	return c.connected(cmd, func(s *session) error { return runBackup(s, place, o) })
 }
 
 func runBackup(s *session, dir string, o *backupOptions) (err error) {

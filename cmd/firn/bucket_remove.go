@@ -23,9 +23,10 @@ type bucketRemoveOptions struct {
 func newBucketRemoveCommand(c *console) *cobra.Command {
 	var o bucketRemoveOptions
 	cmd := &cobra.Command{
-		Use:   "remove URL HISTORY --yes",
-		Short: "Remove all backups of one history from a bucket",
-		Long: `Remove all backups of one history from a bucket, for good. Use it for the history
+		Use:     "delete URL HISTORY --yes",
+		Aliases: []string{"remove"},
+		Short:   "Delete all backups of one history from a bucket",
+		Long: `Delete all backups of one history from a bucket, for good. Use it for the history
 from before a restore, which never expires. firn bucket status URL lists them.
 
 A history that was written in the last ten minutes is refused without --force. An

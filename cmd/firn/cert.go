@@ -24,7 +24,12 @@ signs, and which no node needs; node-ID.crt and node-ID.key; user-NAME.crt and
 user-NAME.key. A node gets ca.crt and its own two files (firn serve --tls DIR), a
 user ca.crt and the user's two (--tls-ca, --tls-cert, --tls-key). Files that are
 there are not overwritten.`
-	cmd.AddCommand(newCertCACommand(c), newCertNodeCommand(c), newCertUserCommand(c), newCertRevokeCommand(c), newCertShowCommand(c))
+	create := cmdline.Parent("create", "Make the certificate of the authority, of a node or of a user")
+	for _, kind := range []func(*console) *cobra.Command{newCertCACommand, newCertNodeCommand, newCertUserCommand} {
+		create.AddCommand(kind(c))
+		cmd.AddCommand(cmdline.Unlisted(kind(c)))
+	}
+	cmd.AddCommand(create, newCertRevokeCommand(c), newCertListCommand(c))
 	return cmd
 }
 
@@ -76,7 +81,7 @@ func newCertRevokeCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "revoke CERTIFICATE [--dir D]", Short: "Revoke one certificate", Args: cmdline.Args("CERTIFICATE"),
 		Long: `Put a certificate on the authority's revocation list, ca.crl. CERTIFICATE is its
-file, or its serial number as firn cert show and firn cluster connections print it.
+file, or its serial number as firn cert list and firn cluster connections print it.
 
 Copy ca.crl to the --tls directory of every node. Within seconds the nodes refuse
 the certificate, and close the connections that were made with it.`,
@@ -104,10 +109,10 @@ func runCertRevoke(s *session, dir, which string) error {
 	return s.print.Object(output.Text("serial", serial.Text(16)), output.Bool("revoked", true), output.Text("file", certificate.RevocationFile(dir)))
 }
 
-func newCertShowCommand(c *console) *cobra.Command {
+func newCertListCommand(c *console) *cobra.Command {
 	var o certOptions
 	cmd := &cobra.Command{
-		Use: "show [--dir D]", Short: "List certificates, whose they are, and when they expire", Args: cmdline.Args(),
+		Use: "list [--dir D]", Aliases: []string{"show"}, Short: "List certificates, whose they are, and when they expire", Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.local(cmd, func(s *session) error { return runCertShow(s, o.dir) })
 		},

@@ -12,7 +12,7 @@ func TestCert(t *testing.T) {
 	t.Parallel()
 	c, dir := newCLI(t), filepath.Join(t.TempDir(), "certs")
 	at := func(words ...string) []string { return append(append([]string{"cert"}, words...), "--dir", dir) }
-	c.fails(exitNotFound, "firn cert ca", at("node", "n1", "--host", "127.0.0.1")...)
+	c.fails(exitNotFound, "firn cert create ca", at("node", "n1", "--host", "127.0.0.1")...)
 	c.ok(at("ca")...)
 	c.fails(exitUsage, "has no host", at("node", "n1")...)
 	c.fails(exitUsage, `the name "../n1" of a node`, at("node", "../n1", "--host", "a")...)

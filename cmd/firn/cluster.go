@@ -15,12 +15,10 @@ import (
 )
 
 func newClusterCommand(c *console) *cobra.Command {
-	cmd := cmdline.Parent("cluster", "See and change who is in the cluster")
+	cmd := cmdline.Parent("cluster", "Add and remove nodes, and move the leadership")
+	cmd.Long = "Add and remove nodes, and move the leadership. firn status shows the nodes and the leader."
 	cmd.AddCommand(
-		&cobra.Command{
-			Use: "status", Short: "Show the nodes and the leader", Args: cmdline.Args(),
-			RunE: func(cmd *cobra.Command, _ []string) error { return c.connected(cmd, runClusterStatus) },
-		},
+		cmdline.Unlisted(newStatusCommand(c)),
 		&cobra.Command{
 			Use: "add ID PEER-ADDRESS", Short: "Add a node: a learner first, a voter once it has caught up; a read replica where it was started as one", Args: cmdline.Args("ID", "PEER-ADDRESS"),
 			RunE: func(cmd *cobra.Command, words []string) error {
@@ -30,7 +28,7 @@ func newClusterCommand(c *console) *cobra.Command {
 			},
 		},
 		&cobra.Command{
-			Use: "remove ID", Short: "Remove a node", Args: cmdline.Args("ID"),
+			Use: "remove ID", Aliases: []string{"delete"}, Short: "Remove a node", Args: cmdline.Args("ID"),
 			RunE: func(cmd *cobra.Command, words []string) error {
 				return c.connected(cmd, func(s *session) error {
 					return s.changeMembers("removed", words[0], s.db.RemoveNode(s.ctx, words[0]))
@@ -64,6 +62,13 @@ func newClusterCommand(c *console) *cobra.Command {
 		newClusterRecoverCommand(c),
 	)
 	return cmd
+}
+
+func newStatusCommand(c *console) *cobra.Command {
+	return &cobra.Command{
+		Use: "status", Short: "Show the nodes and the leader", Args: cmdline.Args(),
+		RunE: func(cmd *cobra.Command, _ []string) error { return c.connected(cmd, runClusterStatus) },
+	}
 }
 
 func (s *session) changeMembers(done, id string, err error) error {

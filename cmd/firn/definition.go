@@ -255,7 +255,7 @@ func parseVersion(word string) (uint64, error) {
 func newUndefineCommand(c *console, group string, class func() firn.DefinitionClass, flags func() []string) *cobra.Command {
 	var o changeFlags
 	cmd := &cobra.Command{
-		Use: "delete NAME", Args: cmdline.Args("NAME"),
+		Use: "delete NAME", Aliases: []string{"remove"}, Args: cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			d, err := o.change(class(), append([]string{group, "delete", words[0]}, flags()...)...)
 			if err != nil {

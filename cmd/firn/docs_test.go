@@ -54,6 +54,9 @@ func reference() string {
 			return
 		}
 		fmt.Fprintf(&b, "\n## %s\n\n%s.\n\n```\n%s\n```\n", cmd.CommandPath(), strings.TrimSuffix(cmd.Short, "."), cmd.UseLine())
+		if len(cmd.Aliases) > 0 {
+			fmt.Fprintf(&b, "\nAlso spelt `%s`.\n", strings.Join(cmd.Aliases, "`, `"))
+		}
 		if cmd.Long != "" {
 			fmt.Fprintf(&b, "\n```\n%s\n```\n", cmd.Long)
 		}

@@ -27,7 +27,7 @@ answered. An event that fails too often is parked, and holds up its stream only.
 	cmd.AddCommand(
 		newGroupCreateCommand(c), newGroupUpdateCommand(c), newGroupDeleteCommand(c),
 		newGroupListCommand(c), newGroupShowCommand(c),
-		newParkedCommand(c), newReplayCommand(c), newDropCommand(c), newRewindCommand(c),
+		newParkedCommand(c), newReplayCommand(c), newDropCommand(c), newRewindCommand(c), newWaitCommand(c),
 	)
 	return cmd
 }
@@ -93,6 +93,7 @@ func newGroupDeleteCommand(c *console) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use:               "delete NAME",
+		Aliases:           []string{"remove"},
 		Short:             "Delete a consumer group, with what it has parked and how far it has come",
 		Args:              cmdline.Args("NAME"),
 		ValidArgsFunction: c.completeGroups,

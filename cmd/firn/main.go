@@ -43,6 +43,8 @@ func run(ctx context.Context, args []string, c *console) int {
 	return c.finish(root.ExecuteContext(ctx), args)
 }
 
+const otherCommands = "Other commands:"
+
 func newRootCommand(c *console) *cobra.Command {
 	root := cmdline.Parent("firn", "An event-sourcing database")
 	root.Long = rootHelp
@@ -56,17 +58,18 @@ func newRootCommand(c *console) *cobra.Command {
 		title    string
 		commands []*cobra.Command
 	}{
-		{"Run a store:", []*cobra.Command{newDemoCommand(c), newUpCommand(c), newServeCommand(c)}},
-		{"Write and read:", []*cobra.Command{newAppendCommand(c), newReadCommand(c), newTraceCommand(c), newSubscribeCommand(c), newScheduleCommand(c), newStreamsCommand(c), newStatsCommand(c)}},
-		{"Time travel:", []*cobra.Command{newLogCommand(c), newStateCommand(c), newDiffCommand(c), newBlameCommand(c), newBisectCommand(c)}},
-		{"Views:", []*cobra.Command{newViewCommand(c), newSQLCommand(c)}},
-		{"A stream's life:", []*cobra.Command{newDeleteCommand(c), newTruncateCommand(c), newMetadataCommand(c)}},
-		{"Consumers:", []*cobra.Command{newConsumerGroupCommand(c), newConsumeCommand(c), newWaitCommand(c)}},
-		{"Declared programs:", []*cobra.Command{newFoldCommand(c), newSnapshotCommand(c), newUpcasterCommand(c)}},
-		{"Files:", []*cobra.Command{newImportCommand(c), newExportCommand(c)}},
-		{"Backups:", []*cobra.Command{newBackupCommand(c), newRestoreCommand(c), newBucketCommand(c)}},
-		{"Access:", []*cobra.Command{newWhoAmICommand(c), newUserCommand(c), newRoleCommand(c), newCertCommand(c)}},
-		{"Care:", []*cobra.Command{newClusterCommand(c), newVerifyCommand(c), newDumpCommand(c), newScavengeCommand(c), newBenchCommand(c, c.startForBench), newHealthCommand(c), newVersionCommand(c)}},
+		{"Start a cluster:", []*cobra.Command{newUpCommand(c), newServeCommand(c), newDemoCommand(c)}},
+		{"Write and read events:", []*cobra.Command{newAppendCommand(c), newReadCommand(c), newTraceCommand(c), newSubscribeCommand(c), newScheduleCommand(c), newStreamsCommand(c)}},
+		{"Look into the past:", []*cobra.Command{newLogCommand(c), newStateCommand(c), newDiffCommand(c), newBlameCommand(c), newBisectCommand(c)}},
+		{"Query with SQL:", []*cobra.Command{newViewCommand(c), newSQLCommand(c)}},
+		{"Process events:", []*cobra.Command{newConsumerGroupCommand(c), newConsumeCommand(c), cmdline.Unlisted(newWaitCommand(c))}},
+		{"Define state and event shapes:", []*cobra.Command{newFoldCommand(c), newSnapshotCommand(c), newUpcasterCommand(c), newSchemaCommand(c)}},
+		{"Manage streams:", []*cobra.Command{newDeleteCommand(c), newTruncateCommand(c), newLimitCommand(c), newMetadataCommand(c)}},
+		{"Import and export:", []*cobra.Command{newImportCommand(c), newExportCommand(c)}},
+		{"Back up and restore:", []*cobra.Command{newBackupCommand(c), newRestoreCommand(c), newBucketCommand(c)}},
+		{"Control access:", []*cobra.Command{newWhoAmICommand(c), newUserCommand(c), newRoleCommand(c), newCertCommand(c)}},
+		{"Operate a cluster:", []*cobra.Command{newStatusCommand(c), newHealthCommand(c), newStatsCommand(c), newClusterCommand(c), newVerifyCommand(c), newDumpCommand(c), newScavengeCommand(c), newBenchCommand(c, c.startForBench)}},
+		{otherCommands, []*cobra.Command{newVersionCommand(c)}},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
 		for _, cmd := range group.commands {
@@ -74,8 +77,8 @@ func newRootCommand(c *console) *cobra.Command {
 			root.AddCommand(cmd)
 		}
 	}
-	root.SetHelpCommandGroupID("Care:")
-	root.SetCompletionCommandGroupID("Care:")
+	root.SetHelpCommandGroupID(otherCommands)
+	root.SetCompletionCommandGroupID(otherCommands)
 	root.InitDefaultCompletionCmd()
 	eachCommand(root, func(cmd *cobra.Command) { cmd.DisableFlagsInUseLine = true })
 	eachCommand(root, flags.AcceptDays)

@@ -18,40 +18,58 @@ type metadataOptions struct {
 	stream, category string
 	maxAge, maxCount *string // nil: not given
 	set              *string
+	limitsOnly       bool // the free metadata is not printed
 }
 
 func newMetadataCommand(c *console) *cobra.Command {
 	var o metadataOptions
 	cmd := &cobra.Command{
-		Use:   "metadata [STREAM | --category C]",
-		Short: "Show or set the limits and the free metadata of a stream, or the limits of a category",
-		Long: `Show or set the limits and the free metadata of a stream. A category's limits
-hold where a stream has none of its own. What is not given stays as it is; none
-takes a limit away.`,
-		Example: `  firn metadata order-42 --max-count 100
-  firn metadata --category session --max-age 30d
-  firn metadata order-42 --set '{"owner":"shop"}'`,
-		Args:              cmdline.Args("[STREAM]"),
-		ValidArgsFunction: c.completeStreams,
-		RunE: func(cmd *cobra.Command, words []string) error {
-			if len(words) > 0 {
-				o.stream = words[0]
+		Use:     "metadata STREAM [--set JSON]",
+		Short:   "Show or set the free metadata of a stream",
+		Long:    "Show or set the free metadata of a stream. It also shows the limits, which firn limit sets.",
+		Example: `  firn metadata order-42 --set '{"owner":"shop"}'`,
+	}
+	o.complete(c, cmd)
+	cmd.Flags().String("set", "", "replace the free metadata by this JSON; an empty text removes it")
+	cmdline.UnlistFlags(cmd, "category", "max-age", "max-count")
+	return cmd
+}
+
+func newLimitCommand(c *console) *cobra.Command {
+	o := metadataOptions{limitsOnly: true}
+	cmd := &cobra.Command{
+		Use:        "limit [STREAM | --category C] [--max-age AGE] [--max-count N]",
+		SuggestFor: []string{"retention"},
+		Short:      "Show or set how long a stream or a category keeps its events",
+		Long: `Show or set the limits of a stream or a category. Events beyond a limit are hidden
+at once, and removed by a scavenge. A category's limits apply where a stream has none
+of its own. A limit that is not given stays as it is; none removes a limit.`,
+		Example: `  firn limit order-42 --max-count 100
+  firn limit --category session --max-age 30d
+  firn limit order-42 --max-count none`,
+	}
+	o.complete(c, cmd)
+	return cmd
+}
+
+// complete adds what firn metadata and firn limit share to a command.
+func (o *metadataOptions) complete(c *console, cmd *cobra.Command) {
+	cmd.Args, cmd.ValidArgsFunction = cmdline.Args("[STREAM]"), c.completeStreams
+	cmd.RunE = func(cmd *cobra.Command, words []string) error {
+		if len(words) > 0 {
+			o.stream = words[0]
+		}
+		for name, given := range map[string]**string{"max-age": &o.maxAge, "max-count": &o.maxCount, "set": &o.set} {
+			if cmd.Flags().Changed(name) {
+				*given = new(cmd.Flag(name).Value.String())
 			}
-			for name, given := range map[string]**string{"max-age": &o.maxAge, "max-count": &o.maxCount, "set": &o.set} {
-				if flag := cmd.Flags().Lookup(name); flag.Changed {
-					text := flag.Value.String()
-					*given = &text
-				}
-			}
-			return c.connected(cmd, func(s *session) error { return runMetadata(s, o) })
-		},
+		}
+		return c.connected(cmd, func(s *session) error { return runMetadata(s, *o) })
 	}
 	f := cmd.Flags()
 	f.StringVar(&o.category, "category", "", "the limits of this category")
 	f.String("max-age", "", "hide events older than this (36h, 30d), or none")
 	f.String("max-count", "", "hide all but the newest N events, or none")
-	f.String("set", "", "replace the free metadata by this JSON; an empty text removes it")
-	return cmd
 }
 
 func runMetadata(s *session, o metadataOptions) error {
@@ -154,6 +172,9 @@ func (o *metadataOptions) fields(l firn.Limits, metadata []byte) []output.Field 
 	}
 	if o.category != "" {
 		return []output.Field{output.Text("category", o.category), age, count}
+	}
+	if o.limitsOnly {
+		return []output.Field{output.Text("stream", o.stream), age, count}
 	}
 	free := output.JSON("metadata", []byte("null"))
 	if len(metadata) > 0 && jsonline.Valid(metadata) {

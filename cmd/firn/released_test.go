@@ -42,13 +42,13 @@ func TestReleasedCommands(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s --help: %v", heading[1], err)
 		}
-		cmd, _, err := root.Find(words[1:])
-		if err != nil || cmd.CommandPath() != heading[1] {
+		cmd, rest, err := root.Find(words[1:]) // also by an alias
+		if err != nil || len(rest) > 0 {
 			t.Errorf("%s is gone", heading[1])
 			continue
 		}
 		checkFlags(t, cmd, string(help))
-		checkArguments(t, cmd, string(help))
+		checkArguments(t, cmd, heading[1], string(help))
 	}
 }
 
@@ -81,9 +81,9 @@ func checkFlags(t *testing.T, cmd *cobra.Command, help string) {
 }
 
 // checkArguments tries as many arguments as the usage line of the help shows.
-func checkArguments(t *testing.T, cmd *cobra.Command, help string) {
+func checkArguments(t *testing.T, cmd *cobra.Command, path, help string) {
 	t.Helper()
-	_, usage, _ := strings.Cut(help, "\nUsage:\n  "+cmd.CommandPath())
+	_, usage, _ := strings.Cut(help, "\nUsage:\n  "+path)
 	usage, _, _ = strings.Cut(usage, "\n")
 	if cmd.Args == nil {
 		return

@@ -26,7 +26,7 @@ func newRestoreCommand(c *console) *cobra.Command {
 		Use:   "restore DIR|URL --to NEWDIR [--backup NAME] [--at POSITION|MOMENT]",
 		Short: "Make a node's data directory out of a backup",
 		Long: `Make a node's data directory out of a backup in DIR: the newest, or the one that
---backup names (firn backup DIR --list). Every file and every invariant of the
+--backup names (firn backup list DIR). Every file and every invariant of the
 store is verified. It overwrites nothing: NEWDIR is empty, or does not exist, and
 is there once all of it is durable.
 

@@ -20,18 +20,19 @@ is RIGHTS, or RIGHTS:PREFIX for the streams whose names begin so.
 Rights on streams: read, append, delete, consume; all:PREFIX means these four.
 Rights on the store: operate, metrics, backup.`
 	remove := newUndefineCommand(c, "role", func() firn.DefinitionClass { return firn.RoleDefinition }, func() []string { return nil })
-	remove.Use, remove.Aliases, remove.Short = "remove NAME", []string{"delete"}, "Remove a role that no user has"
-	cmd.AddCommand(newRoleSetCommand(c), remove, newRoleListCommand(c))
+	remove.Short = "Delete a role that no user has"
+	cmd.AddCommand(newRoleCreateCommand(c), remove, newRoleListCommand(c), newRoleShowCommand(c))
 	return cmd
 }
 
-func newRoleSetCommand(c *console) *cobra.Command {
+func newRoleCreateCommand(c *console) *cobra.Command {
 	var rules flags.Rules
 	var o changeFlags
 	cmd := &cobra.Command{
-		Use: "set NAME [--allow RULE …] [--deny RULE …]", Short: "Create a role, or replace all its rules", Args: cmdline.Args("NAME"),
-		Example: `  firn role set shop --allow read,append,consume:order- --allow read:invoice-
-  firn role set analyst --allow read --deny all:payroll-`,
+		Use: "create NAME [--allow RULE …] [--deny RULE …]", Aliases: []string{"set"},
+		Short: "Create a role, or replace all its rules", Args: cmdline.Args("NAME"),
+		Example: `  firn role create shop --allow read,append,consume:order- --allow read:invoice-
+  firn role create analyst --allow read --deny all:payroll-`,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			allow, deny, err := rules.Parse()
 			if err != nil {
@@ -40,7 +41,7 @@ func newRoleSetCommand(c *console) *cobra.Command {
 			if allow == nil && deny == nil {
 				return usage("the role has no rules; give --allow or --deny")
 			}
-			d, err := o.change(firn.RoleDefinition, slices.Concat([]string{"role", "set"}, words, rules.Words())...)
+			d, err := o.change(firn.RoleDefinition, slices.Concat([]string{"role", cmd.CalledAs()}, words, rules.Words())...)
 			if err != nil {
 				return err
 			}
@@ -66,14 +67,64 @@ func listRoles(s *session) error {
 	if err != nil {
 		return err
 	}
-	for _, d := range all {
-		rules, err := firn.ParseRules(d.Source)
+	return s.printRoles(all)
+}
+
+func (s *session) printRoles(all []firn.Definition) error {
+	for i := range all {
+		fields, err := roleFields(&all[i])
 		if err == nil {
-			err = s.print.Row(output.Text("role", d.Name), output.List("allow", rules.Allow), output.List("deny", rules.Deny), output.Number("version", d.Version), output.Time("time", d.Time), output.Text("actor", d.Actor))
+			err = s.print.Row(fields...)
 		}
 		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// roleFields describes a version of a role. One that deleted the role has no rules.
+func roleFields(d *firn.Definition) (_ []output.Field, err error) {
+	var rules firn.Rules
+	if len(d.Source) > 0 {
+		rules, err = firn.ParseRules(d.Source)
+	}
+	return []output.Field{
+		output.Text("role", d.Name), output.List("allow", rules.Allow), output.List("deny", rules.Deny),
+		output.Number("version", d.Version), output.Time("time", d.Time), output.Text("actor", d.Actor),
+	}, err
+}
+
+func newRoleShowCommand(c *console) *cobra.Command {
+	var versions bool
+	cmd := &cobra.Command{
+		Use: "show NAME [--versions]", Short: "Show a role's rules", Args: cmdline.Args("NAME"),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			return c.connected(cmd, func(s *session) error { return showRole(s, words[0], versions) })
+		},
+	}
+	cmd.Flags().BoolVar(&versions, "versions", false, "list all its versions, and who made them")
+	return cmd
+}
+
+func showRole(s *session, name string, versions bool) error {
+	if _, err := firn.ParseRole(name); err == nil {
+		return usage("the role %s is built in, and has no rules of its own; docs/guides/users.md says what it may do", name)
+	}
+	all, err := s.db.DefinitionVersions(s.ctx, firn.RoleDefinition, name)
+	if err != nil {
+		return err
+	}
+	if versions {
+		return s.printRoles(all)
+	}
+	d, err := pickVersion(all, 0)
+	if err != nil {
+		return err
+	}
+	fields, err := roleFields(d)
+	if err != nil {
+		return err
+	}
+	return s.print.Object(fields...)
 }

@@ -136,6 +136,6 @@ func (s *session) noteBucketAfterPurge(b *wire.PurgedBucket, dropBackups bool) {
 		fmt.Fprintf(s.err, "the bucket holds what was removed until about %s%s\n", b.Until.UTC().Format(time.RFC3339), hint)
 	}
 	for _, other := range b.Others {
-		fmt.Fprintf(s.err, "the bucket also has the history %v, which may hold what was removed; firn bucket remove deletes it\n", other)
+		fmt.Fprintf(s.err, "the bucket also has the history %v, which may hold what was removed; firn bucket delete removes it\n", other)
 	}
 }

@@ -16,7 +16,7 @@ import (
 )
 
 func newScheduleCommand(c *console) *cobra.Command {
-	cmd := cmdline.Parent("schedule", "Deadlines: append events when their time has come")
+	cmd := cmdline.Parent("schedule", "Append events when their time has come (deadlines)")
 	cmd.Long = `A schedule is a key, a due time, and an append that is made then: once, never
 early, and only if its conditions still hold. To set, move or cancel one in the
 same atomic step as other events, see firn append --help.`

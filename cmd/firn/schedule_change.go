@@ -35,16 +35,17 @@ func newScheduleCancelCommand(c *console) *cobra.Command {
 	var prefix string
 	var requirePending, yes bool
 	cmd := &cobra.Command{
-		Use:   "cancel KEY… | --prefix P",
-		Short: "Cancel schedules",
+		Use:     "delete KEY… | --prefix P",
+		Aliases: []string{"cancel", "remove"},
+		Short:   "Cancel schedules, so that they do not fire",
 		Long: `Cancel schedules. For each key the state says what the log has decided: cancelled;
 fired or skipped, with the position, if that came first; or none, if there is
 no such schedule. None of these is an error, and cancelling again is safe.
 A failed schedule can be cancelled too, to give it up.
 
 Keys are cancelled in one atomic step. --prefix is not atomic.`,
-		Example: `  firn schedule cancel order-42/payment order-42/reminder
-  firn schedule cancel --prefix order-42/`,
+		Example: `  firn schedule delete order-42/payment order-42/reminder
+  firn schedule delete --prefix order-42/`,
 		RunE: func(cmd *cobra.Command, keys []string) error {
 			switch {
 			case prefix == "" && len(keys) == 0:

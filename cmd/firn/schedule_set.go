@@ -41,17 +41,18 @@ func newScheduleSetCommand(c *console) *cobra.Command {
 	var event appendOptions
 	var requirePending bool
 	cmd := &cobra.Command{
-		Use:   "set KEY --due WHEN --stream S --type T [--data JSON]",
-		Short: "Set a schedule, or replace the one with this key",
-		Long: `Set a schedule: one event, or with --stdin the events and conditions of many lines,
-as firn append takes them. It replaces a pending schedule with the same key.
+		Use:     "create KEY --due WHEN --stream S --type T [--data JSON]",
+		Aliases: []string{"set"},
+		Short:   "Create a schedule, or replace the one with this key",
+		Long: `Create a schedule: one event, or with --stdin the events and conditions of many
+lines, as firn append takes them. It replaces a pending schedule with the same key.
 
 Nothing is appended, and the schedule is "skipped", if --expect does not hold at the due
 time, if a condition has had a match since the setting, or if the stream was deleted
 since. A due time in the past fires at once.`,
-		Example: `  firn schedule set order-42/payment --due 14d --stream order-42 --type PaymentOverdue \
+		Example: `  firn schedule create order-42/payment --due 14d --stream order-42 --type PaymentOverdue \
       --unless-has OrderPaid
-  firn schedule set offer-7/end --due 2027-03-01T09:00:00Z --stdin < events.ndjson`,
+  firn schedule create offer-7/end --due 2027-03-01T09:00:00Z --stdin < events.ndjson`,
 		Args: cmdline.Args("KEY"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			op, err := o.operation(firn.ScheduleSet, words[0])

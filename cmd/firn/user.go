@@ -27,9 +27,9 @@ func newUserCommand(c *console) *cobra.Command {
 Without users everybody who reaches the nodes may do everything. The first user
 must be an admin; from then on nobody else is let in.`
 	undefine := newUndefineCommand(c, "user", func() firn.DefinitionClass { return firn.UserDefinition }, func() []string { return nil })
-	undefine.Use, undefine.Aliases, undefine.Short = "remove NAME", []string{"delete"}, "Remove a user; its subscriptions and consumers are cut off"
+	undefine.Short = "Delete a user; its subscriptions and consumers are cut off"
 	cmd.AddCommand(
-		newUserAddCommand(c), newUserUpdateCommand(c), newUserRotateCommand(c), undefine,
+		newUserCreateCommand(c), newUserUpdateCommand(c), newUserRotateCommand(c), undefine,
 		newUserSuspendCommand(c, "suspend", "Lock a user out, and keep its rights and tokens", true),
 		newUserSuspendCommand(c, "resume", "Let a suspended user in again", false),
 		newUserListCommand(c), newUserShowCommand(c), newUserTokenCommand(c),
@@ -60,14 +60,15 @@ func (o *userFlags) command(c *console, cmd *cobra.Command, expect firn.Expectat
 	return cmd
 }
 
-func newUserAddCommand(c *console) *cobra.Command {
+func newUserCreateCommand(c *console) *cobra.Command {
 	var o userFlags
 	cmd := &cobra.Command{
-		Use: "add NAME [--role ROLE …] [--allow RULE …] [--deny RULE …]", Short: "Add a user, and show its token", Args: cmdline.Args("NAME"),
-		Example: `  firn user add boss --role admin
-  firn user add shop --role write --streams order- --streams cart-
-  firn user add billing --allow read:order- --allow read,append:invoice-
-  firn user add intern --role read --deny all:payroll- --until 90d`,
+		Use: "create NAME [--role ROLE …] [--allow RULE …] [--deny RULE …]", Aliases: []string{"add"},
+		Short: "Create a user, and show its token", Args: cmdline.Args("NAME"),
+		Example: `  firn user create boss --role admin
+  firn user create shop --role write --streams order- --streams cart-
+  firn user create billing --allow read:order- --allow read,append:invoice-
+  firn user create intern --role read --deny all:payroll- --until 90d`,
 	}
 	o.AddRights(cmd.Flags())
 	o.AddToken(cmd.Flags())
@@ -140,7 +141,7 @@ func (o *userFlags) run(c *console, cmd *cobra.Command, words []string, expect f
 		if d.name, err = s.userOrSelf(words); err != nil {
 			return err
 		}
-		d.words = append([]string{"user", cmd.Name(), d.name}, o.Words(&change)...)
+		d.words = append([]string{"user", cmd.CalledAs(), d.name}, o.Words(&change)...)
 		return s.changeUser(&d, token, expect != firn.None && change.Token == nil)
 	})
 }
@@ -197,7 +198,7 @@ func newUserTokenCommand(c *console) *cobra.Command {
 	return &cobra.Command{
 		Use: "token", Short: "Make a token, and nothing else", Args: cmdline.Args(),
 		Long: `Make a token of 256 random bits and print it. Nothing else knows it: it is for
-serve --admin-token-file, or for user add --token-sha256 with its SHA-256.`,
+serve --admin-token-file, or for user create --token-sha256 with its SHA-256.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.local(cmd, func(s *session) error {
 				s.protectOutput()

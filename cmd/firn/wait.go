@@ -22,7 +22,7 @@ func newWaitCommand(c *console) *cobra.Command {
 group follows is acknowledged, skipped or parked. P is the position that append has
 printed, or end for all there is now. It waits as long as it takes, and says so,
 unless --timeout is given.`,
-		Example:           `  firn wait orders-view end --timeout 1m`,
+		Example:           `  firn group wait orders-view end --timeout 1m`,
 		Args:              cmdline.Args("NAME", "P"),
 		ValidArgsFunction: c.completeGroups,
 		RunE: func(cmd *cobra.Command, words []string) error {

@@ -54,7 +54,7 @@ func (s *Store) Plan(ctx context.Context, at firn.Point, base string) (*Plan, er
 	}
 	i := slices.IndexFunc(bases, func(b Base) bool { return b.Name == base })
 	if i < 0 {
-		return nil, firn.Errorf(firn.ErrNotFound, "the history %v has no backup %.100q; firn backup %s --list shows those that it has", s.ID, base, s.bucket)
+		return nil, firn.Errorf(firn.ErrNotFound, "the history %v has no backup %.100q; firn backup list %s shows those that it has", s.ID, base, s.bucket)
 	}
 	plan, err := p.begin(ctx, i)
 	if err != nil || at.IsZero() {

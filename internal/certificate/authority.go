@@ -78,14 +78,14 @@ func OpenAuthority(dir string) (*Authority, error) {
 	certPath, keyPath := AuthorityFiles(dir)
 	certs, err := ReadCertificates(certPath)
 	if errors.Is(err, firn.ErrNotFound) {
-		return nil, firn.Errorf(firn.ErrNotFound, "there is no authority yet: %s is missing; firn cert ca makes one", certPath)
+		return nil, firn.Errorf(firn.ErrNotFound, "there is no authority yet: %s is missing; firn cert create ca makes one", certPath)
 	}
 	if err != nil {
 		return nil, err
 	}
 	text, err := os.ReadFile(keyPath)
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrNotFound, "there is no key to sign with: %v; it is made by firn cert ca, and lies where that was run", err)
+		return nil, firn.Errorf(firn.ErrNotFound, "there is no key to sign with: %v; it is made by firn cert create ca, and lies where that was run", err)
 	}
 	key, err := parseKey(text)
 	if err != nil {

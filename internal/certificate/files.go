@@ -131,7 +131,7 @@ func DaysLeft(until, now time.Time) int {
 func List(dir string, now time.Time) ([]Entry, error) {
 	names, err := os.ReadDir(dir)
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrNotFound, "there is no directory of certificates: %v; firn cert ca makes one", err)
+		return nil, firn.Errorf(firn.ErrNotFound, "there is no directory of certificates: %v; firn cert create ca makes one", err)
 	}
 	pool := x509.NewCertPool()
 	authorities, _ := AuthorityFiles(dir)

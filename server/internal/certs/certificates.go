@@ -91,7 +91,7 @@ func (c *Certificates) read() (*files, error) {
 			*file.text, err = os.ReadFile(file.path)
 		}
 		if err != nil {
-			return nil, firn.Errorf(firn.ErrInvalid, "node %s has no certificate: %v; it needs ca.crt, node-%s.crt and node-%s.key (firn cert node makes them)", c.node, err, c.node, c.node)
+			return nil, firn.Errorf(firn.ErrInvalid, "node %s has no certificate: %v; it needs ca.crt, node-%s.crt and node-%s.key (firn cert create node makes them)", c.node, err, c.node, c.node)
 		}
 		if file.path == key && info.Mode().Perm()&0o007 != 0 && runtime.GOOS != "windows" {
 			return nil, firn.Errorf(firn.ErrInvalid, "the key %s can be read by everybody on this machine (mode %04o); say chmod 600 %s", key, info.Mode().Perm(), key)
@@ -135,7 +135,7 @@ func (c *Certificates) parse(f *files, now time.Time) (*loaded, error) {
 		return nil, wrong("it is for %s", subject)
 	}
 	if now.After(own.Leaf.NotAfter) {
-		return nil, wrong("it has expired at %s; firn cert node %s --renew makes a new one", own.Leaf.NotAfter.UTC().Format(time.RFC3339), c.node)
+		return nil, wrong("it has expired at %s; firn cert create node %s --renew makes a new one", own.Leaf.NotAfter.UTC().Format(time.RFC3339), c.node)
 	}
 	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
 		chains, err := verify(own.Leaf, intermediates(&own), l.roots, usage, now)

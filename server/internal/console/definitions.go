@@ -27,7 +27,7 @@ var definitionKinds = []definitionKind{
 	{Kind: "upcasters", Title: "Upcasters", Purpose: "Show old events in today's shape, without changing what is stored.",
 		Command: "firn upcaster create order-shape.yaml"},
 	{Kind: "schemas", Title: "Schemas", Purpose: "Refuse new events that do not fit a JSON Schema.",
-		Command: "firn upcaster create --schema placed.json --type OrderPlaced --version 1"},
+		Command: "firn schema create placed.json --type OrderPlaced --version 1"},
 }
 
 type definition struct {

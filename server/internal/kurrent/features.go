@@ -55,7 +55,7 @@ var alternatives = map[string]string{
 	pb.Operations_ServiceDesc.ServiceName:             "stop a node with SIGTERM, and choose the leader with firn cluster transfer",
 
 	persistentpb.PersistentSubscriptions_ServiceDesc.ServiceName: "give up parked events with firn group drop",
-	"kurrentdb.protocol.registry.v2.SchemaRegistryService":       "define JSON Schemas with firn upcaster create --schema: " + docs + "guides/upcasters.md",
+	"kurrentdb.protocol.registry.v2.SchemaRegistryService":       "define JSON Schemas with firn schema create: " + docs + "guides/upcasters.md",
 	"kurrentdb.protocol.v2.indexes.IndexesService":               "read the views $ce-…, $et-… and $bc-…, or build a read model: " + docs + "guides/read-models.md",
 	"kurrent.client.redaction.Redaction":                         "see how data is erased: " + docs + "guides/erasing-data.md",
 }

@@ -8,7 +8,7 @@ import (
 
 // ErrNode is the error for a node that makes a call for users.
 func ErrNode(node string) *firn.Error {
-	return firn.Errorf(firn.ErrForbidden, "the certificate is of node %s, which may add that node to the cluster and do nothing else here; use a user's (firn cert user NAME makes one)", node)
+	return firn.Errorf(firn.ErrForbidden, "the certificate is of node %s, which may add that node to the cluster and do nothing else here; use a user's (firn cert create user NAME makes one)", node)
 }
 
 // Caller is who makes a call, as presented. It has only the hash of the token.

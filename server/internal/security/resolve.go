@@ -42,7 +42,7 @@ func (t *Table) find(c Caller, now time.Time) (*Account, error) {
 	case t.Access == Certificates && c.presented.Certificate != "":
 		return adminNamed(c.presented.Certificate), nil
 	case t.Access == Certificates:
-		return nil, unauthenticated("this node asks for a client's certificate; give one that its authority has signed (firn cert user NAME makes it, --tls-cert and --tls-key name the files)")
+		return nil, unauthenticated("this node asks for a client's certificate; give one that its authority has signed (firn cert create user NAME makes it, --tls-cert and --tls-key name the files)")
 	case c.hasToken:
 		return t.findByToken(c.token, now)
 	case c.presented.Certificate != "":
@@ -72,9 +72,9 @@ func (t *Table) findByToken(token Hash, now time.Time) (found *Account, err erro
 func (t *Table) findByCertificate(name string, issued time.Time) (*Account, error) {
 	switch a := t.accounts[name]; {
 	case a == nil:
-		return nil, unauthenticated("the certificate names the user %.64q, who is not known here; an admin adds users (firn user add)", name)
+		return nil, unauthenticated("the certificate names the user %.64q, who is not known here; an admin adds users (firn user create)", name)
 	case issued.Before(a.NameFreed.Truncate(time.Second)): // certificates count whole seconds
-		return nil, unauthenticated("the certificate was issued to an earlier user %s, who was removed at %s; make a new one (firn cert user %[1]s --renew)", name, a.NameFreed.Format(time.RFC3339))
+		return nil, unauthenticated("the certificate was issued to an earlier user %s, who was removed at %s; make a new one (firn cert create user %[1]s --renew)", name, a.NameFreed.Format(time.RFC3339))
 	default:
 		return a, nil
 	}

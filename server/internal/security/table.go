@@ -32,9 +32,9 @@ const (
 func (a Access) Words() string {
 	switch a {
 	case Open:
-		return "open; there are no users, and everybody who reaches the ports may do everything, until the first user is added (firn user add NAME --role admin)"
+		return "open; there are no users, and everybody who reaches the ports may do everything, until the first user is added (firn user create NAME --role admin)"
 	case Certificates:
-		return "there are no users, and everybody who has a user's certificate may do everything, until the first user is added (firn user add NAME --role admin)"
+		return "there are no users, and everybody who has a user's certificate may do everything, until the first user is added (firn user create NAME --role admin)"
 	}
 	return "nobody is let in who is not a user"
 }

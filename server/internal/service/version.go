@@ -32,5 +32,5 @@ func (s *Service) requireVersion(ctx context.Context, version uint64, what strin
 }
 
 func errNeedsVersion(what string, version uint64) error {
-	return firn.Errorf(firn.ErrUnsupported, "%s needs cluster version %d; upgrade and start every node first (firn cluster status)", what, version)
+	return firn.Errorf(firn.ErrUnsupported, "%s needs cluster version %d; upgrade and start every node first (firn status)", what, version)
 }

@@ -27,6 +27,23 @@ func Parent(use, short string) *cobra.Command {
 	return cmd
 }
 
+// Unlisted keeps an older spelling of a command working, and leaves it out of the help.
+func Unlisted(cmd *cobra.Command) *cobra.Command {
+	cmd.Hidden = true
+	return cmd
+}
+
+// UnlistFlags does for flags what [Unlisted] does for a command.
+func UnlistFlags(cmd *cobra.Command, names ...string) {
+	for _, name := range names {
+		cmd.Flags().Lookup(name).Hidden = true
+	}
+}
+
+// TakesWords is the annotation of a command that has subcommands, and also runs with words that
+// name none of them.
+const TakesWords = "takes-words"
+
 func unknownCommand(group *cobra.Command, word string) error {
 	hint := "; see " + group.CommandPath() + " --help"
 	if similar := group.SuggestionsFor(word); len(similar) > 0 {
@@ -58,7 +75,7 @@ func Args(names ...string) cobra.PositionalArgs {
 // FlagError says which flag was probably meant. A group of commands is only
 // asked to parse flags of others where the word before them is no command.
 func FlagError(cmd *cobra.Command, err error, line []string) error {
-	if cmd.HasSubCommands() && len(cmd.ValidArgs) == 0 {
+	if cmd.HasSubCommands() && len(cmd.ValidArgs) == 0 && cmd.Annotations[TakesWords] == "" {
 		if word := firstWord(cmd, line); word != "" {
 			return unknownCommand(cmd, word)
 		}

@@ -61,7 +61,7 @@ func (p *Timer) Explain(err error) error {
 		if stated := (*firn.Error)(nil); errors.As(err, &stated) && stated.Kind != firn.ErrTimeout {
 			before = "; before that: " + stated.Message
 		}
-		return firn.Errorf(firn.ErrTimeout, "no answer within %s; is the cluster up and has it a leader (firn cluster status)? A longer --timeout waits longer%s", p.timeout, before)
+		return firn.Errorf(firn.ErrTimeout, "no answer within %s; is the cluster up and has it a leader (firn status)? A longer --timeout waits longer%s", p.timeout, before)
 	}
 	if p.ctx.Err() != nil {
 		return ErrInterrupted

@@ -1,0 +1,126 @@
+package main
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"math"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/upcaster"
+)
+
+func newSchemaCommand(c *console) *cobra.Command {
+	class := func() firn.DefinitionClass { return firn.SchemaDefinition }
+	none := func() []string { return nil }
+	show := newShowCommand(c, class)
+	show.Short = "Print a schema, with the type and schema version that it is for"
+	rollback := newRollbackCommand(c, "schema", class, none)
+	rollback.Short = "Define the text of an older version again"
+	undefine := newUndefineCommand(c, "schema", class, none)
+	undefine.Short = "Delete a schema; its versions can still be shown, and rolled back to"
+	cmd := cmdline.Parent("schema", "Refuse new events that do not fit a JSON Schema")
+	cmd.Long = `Refuse new events that do not fit a JSON Schema. A schema is for one event type and
+schema version, in one category or in all. It is named after them, like
+order.OrderPlaced.3. An event names its schema version with firn append --schema N;
+without one it has version 1.
+
+Stored events stay as they are. firn schema check lists those that do not fit.`
+	cmd.AddCommand(newSchemaCreateCommand(c), newSchemaCheckCommand(c), newListCommand(c, "List the schemas", firn.SchemaDefinition), show, rollback, undefine)
+	return cmd
+}
+
+func newSchemaCreateCommand(c *console) *cobra.Command {
+	var target schemaTarget
+	var o changeFlags
+	cmd := &cobra.Command{
+		Use:     "create FILE|- --type T [--version N] [--category C]",
+		Short:   "Define a JSON Schema for an event type, or replace it",
+		Example: `  firn schema create placed.json --type OrderPlaced --version 3 --category order`,
+		Args:    cmdline.Args("FILE"),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			if err := target.check(); err != nil {
+				return err
+			}
+			d, err := target.definition(c, &o, words[0], "schema", "create")
+			if err != nil {
+				return err
+			}
+			return c.connected(cmd, func(s *session) error { return s.create(&d, &o) })
+		},
+	}
+	target.add(cmd.Flags(), 1)
+	o.add(cmd.Flags(), "any")
+	return cmd
+}
+
+// schemaTarget says which events a schema is for.
+type schemaTarget struct {
+	typ, category string
+	version       uint64
+}
+
+func (o *schemaTarget) add(f *pflag.FlagSet, version uint64) {
+	f.StringVar(&o.typ, "type", "", "the type of the events that must fit")
+	f.Uint64Var(&o.version, "version", version, "their schema version")
+	f.StringVar(&o.category, "category", "", "only in streams of this category (default: all)")
+}
+
+func (o *schemaTarget) check() error {
+	switch {
+	case o.typ == "":
+		return usage("--type is missing; give the type of the events that must fit, like --type OrderPlaced")
+	case o.version == 0 || o.version > math.MaxUint32:
+		return usage("--version %d; want 1 to %d", o.version, uint32(math.MaxUint32))
+	}
+	return nil
+}
+
+// definition reads a schema from a file. command is the words before the file's name.
+func (o *schemaTarget) definition(c *console, flags *changeFlags, path string, command ...string) (d definitionChange, err error) {
+	text, stdin, err := c.readDefinition(path)
+	if err != nil {
+		return d, err
+	}
+	if _, err := upcaster.NewSchema(text); err != nil {
+		return d, err
+	}
+	command = append(command, path, "--type", o.typ, "--version", fmt.Sprint(o.version))
+	var source jsonline.Object
+	source.String("type", o.typ)
+	source.Uint("version", o.version)
+	if o.category != "" {
+		source.String("category", o.category)
+		command = append(command, "--category", o.category)
+	}
+	source.JSON("schema", jsonline.Compact(nil, text))
+	d, err = flags.change(firn.SchemaDefinition, command...)
+	d.name, d.source, d.stdin = schemaName(o.category, o.typ, o.version), source.Bytes(), stdin
+	return d, err
+}
+
+// schemaName makes the name of a schema of what it is for: "order.OrderPlaced.3".
+// What a name may not hold is replaced; a hash then keeps two names apart.
+func schemaName(category, typ string, version uint64) string {
+	whole := fmt.Sprintf("%s.%d", typ, version)
+	if category != "" {
+		whole = category + "." + whole
+	}
+	name := strings.Map(func(r rune) rune {
+		if 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || strings.ContainsRune("._-", r) {
+			return r
+		}
+		return '_'
+	}, whole)
+	const hashed = "-0123456789abcdef"
+	if name == whole && len(name) <= upcaster.NameBytesMax {
+		return name
+	}
+	hash := sha256.Sum256([]byte(category + "\x00" + whole))
+	return fmt.Sprintf("%s-%x", name[:min(len(name), upcaster.NameBytesMax-len(hashed))], hash[:8])
+}

@@ -1,0 +1,91 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/upcaster"
+)
+
+type schemaCheckOptions struct {
+	schemaTarget
+	failures int
+}
+
+func newSchemaCheckCommand(c *console) *cobra.Command {
+	var o schemaCheckOptions
+	cmd := &cobra.Command{
+		Use:   "check FILE|- --type T [--version N] [--category C]",
+		Short: "Try a JSON Schema on the stored events",
+		Long: `Try a JSON Schema on the stored events of a type and schema version, to see whether
+it would refuse what your programs append. The events are checked as they are stored,
+without upcasters. Nothing is changed. The exit status is 0 if all fit, else 1.`,
+		Example: `  firn schema check placed.json --type OrderPlaced --version 3 --category order`,
+		Args:    cmdline.Args("FILE"),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			if err := o.check(); err != nil {
+				return err
+			}
+			if o.failures < 1 {
+				return usage("--failures %d; give at least 1", o.failures)
+			}
+			text, _, err := c.readDefinition(words[0])
+			if err != nil {
+				return err
+			}
+			schema, err := upcaster.NewSchema(text)
+			if err != nil {
+				return err
+			}
+			return c.connected(cmd, func(s *session) error { return runSchemaCheck(s, o, schema) })
+		},
+	}
+	o.add(cmd.Flags(), 1)
+	cmd.Flags().IntVar(&o.failures, "failures", 100, "list at most so many failures, the first in the store; all are counted")
+	return cmd
+}
+
+func runSchemaCheck(s *session, o schemaCheckOptions, schema *upcaster.Schema) error {
+	var events, failed uint64
+	var texts []string
+	var objects [][]byte
+	q := firn.Query{All: o.category == "", Category: o.category, Types: []string{o.typ}, Raw: true}
+	err := patience.Each(s.patience, s.db.Read(s.ctx, q), func(e *firn.Event) error {
+		if uint64(max(e.Schema, 1)) != o.version {
+			return nil
+		}
+		events++
+		why := schema.Validate(e.ContentType, e.Data)
+		if why == nil {
+			return nil
+		}
+		if failed++; len(texts) < o.failures {
+			texts = append(texts, fmt.Sprintf("%s/%d @%d %v", e.Stream, e.Revision, e.Position, why))
+			objects = append(objects, output.ObjectLine([]output.Field{
+				output.Text("stream", e.Stream), output.Number("revision", e.Revision), output.Number("position", e.Position),
+				output.Text("id", e.ID.String()), output.Text("reason", why.Error()),
+			}))
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if events == 0 {
+		fmt.Fprintf(s.err, "firn: the schema was tried on no event: none of type %q with schema version %d was found; check --type, --version and --category\n", o.typ, o.version)
+	}
+	err = s.print.Object(
+		output.Bool("ok", failed == 0), output.Text("schema", schemaName(o.category, o.typ, o.version)), output.Number("events", events), output.Number("failed", failed),
+		output.Lines("failures", append([]string{fmt.Sprint(failed)}, texts...), jsonline.List(objects)),
+	)
+	if err == nil && failed > 0 {
+		err = fmt.Errorf("the schema would refuse %d of %s", failed, plural(events, "event"))
+	}
+	return err
+}
