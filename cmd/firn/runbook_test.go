@@ -40,7 +40,7 @@ func TestRunbookScript(t *testing.T) {
 			t.Errorf("the script types %q, which no page shows", words)
 		}
 	}
-	for _, words := range []string{"firn serve --join", "firn serve --replica", "firn cluster remove", "firn backup", "firn restore --at", "firn user add --role"} {
+	for _, words := range []string{"firn serve --join", "firn serve --replica", "firn cluster remove", "firn backup create", "firn restore --at", "firn user create --role"} {
 		if !slices.Contains(typed, words) {
 			t.Errorf("the script does not type %q, or this test does not see it", words)
 		}

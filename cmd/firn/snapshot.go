@@ -18,7 +18,7 @@ type snapshotCalls interface {
 }
 
 func newSnapshotCommand(c *console) *cobra.Command {
-	cmd := cmdline.Parent("snapshot", "List and remove snapshots")
+	cmd := cmdline.Parent("snapshot", "List and delete snapshots")
 	cmd.AddCommand(newSnapshotListCommand(c), newSnapshotRemoveCommand(c))
 	return cmd
 }
@@ -52,7 +52,8 @@ func listSnapshots(s *session, stream string) error {
 
 func newSnapshotRemoveCommand(c *console) *cobra.Command {
 	var which wire.RemoveSnapshots
-	cmd := newPastCommand(c, "remove STREAM [--fold F] [--force]", "Remove the snapshots of a stream that can be computed again", "STREAM")
+	cmd := newPastCommand(c, "delete STREAM [--fold F] [--force]", "Delete the snapshots of a stream that can be computed again", "STREAM")
+	cmd.Aliases = []string{"remove"}
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
 		which.Stream = words[0]
 		return c.connected(cmd, func(s *session) error {

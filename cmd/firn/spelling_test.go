@@ -9,7 +9,7 @@ import (
 )
 
 // unequal is what differs between two clusters that were told the same.
-var unequal = regexp.MustCompile(`"(time|taken|due|id|token|backup|cluster|history|chain_hash|expires|address|peer|http)":"[^"]*"|"(disk_free|bytes|copied|index|applied|term)":\d+`)
+var unequal = regexp.MustCompile(`"(time|taken|due|id|token|backup|cluster|history|chain_hash|expires|address|peer|http|serial)":"[^"]*"|Firn CA \w+|"(disk_free|bytes|copied|index|applied|term)":\d+`)
 
 // TestOlderSpellings tells one cluster everything in today's words and another in older ones.
 func TestOlderSpellings(t *testing.T) {

@@ -46,7 +46,13 @@ const TakesWords = "takes-words"
 
 func unknownCommand(group *cobra.Command, word string) error {
 	hint := "; see " + group.CommandPath() + " --help"
-	if similar := group.SuggestionsFor(word); len(similar) > 0 {
+	similar := group.SuggestionsFor(word)
+	for _, sub := range group.Commands() { // cobra leaves out those that are unlisted
+		if len(similar) == 0 && sub.Hidden && editDistance(word, sub.Name()) == 1 {
+			similar = append(similar, sub.Name())
+		}
+	}
+	if len(similar) > 0 {
 		hint = "; did you mean " + strings.Join(similar, " or ") + "?"
 	}
 	return firn.Errorf(firn.ErrInvalid, "there is no command %q in %s%s", word, group.CommandPath(), hint)
