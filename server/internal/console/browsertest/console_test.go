@@ -60,7 +60,8 @@ func testFirstMinute(b tab) {
 	b.sees("[data-chart^=appends]", "Peak 0")
 	b.audit("empty")
 
-	shell(b.T, strings.Replace(b.text("#welcome code"), "events.ndjson.gz", "testdata/orders.ndjson", 1))
+	b.sees("#welcome code", "firn up --example")
+	shell(b.T, strings.Replace(b.text("#welcome .command ~ .command code"), "events.ndjson.gz", "testdata/orders.ndjson", 1))
 	b.sees("#latest", "order-1042")
 	b.until(`!document.querySelector("[data-chart^=appends]").textContent.includes("Peak 0 ")`)
 	shell(b.T, ". testdata/setup.sh")
