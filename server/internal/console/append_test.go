@@ -8,7 +8,7 @@ import (
 
 func testAppend(u user) {
 	const data = `{"n":90071992547409931234,"text":"<b>&"}`
-	u.get("append").submit("stream", "typed-1", "type", "Opened").has("As of revision 0", "Opened")
+	u.get("streams").follow("Append an event").submit("stream", "typed-1", "type", "Opened").has("As of revision 0", "Opened")
 	form := u.get("stream?name=typed-1").follow("Append an event")
 	for range 2 {
 		form.submit("type", "Typed", "data", data, "tags", "a:1 b:2", "version", "2", "metadata", `{"why":"repair"}`).
@@ -30,6 +30,7 @@ func testAppend(u user) {
 	neighbour.get("append?stream=typed-1").is(http.StatusForbidden)
 	neighbour.get("append?stream=typed-2").submit("stream", "typed-1", "type", "T", "expect", "any").is(http.StatusForbidden)
 	neighbour.get("append?stream=typed-2").submit("type", "T").has("Append an event", "As of revision 0")
+	u.addUser("onlooker", firn.UserChange{Role: firn.RoleRead}).get("streams").lacks("Append an event")
 	blind := u.addUser("blind", firn.UserChange{Allow: &[]firn.Rule{{Rights: firn.RightAppend, Prefix: "typed-"}}})
 	blind.get("append?stream=typed-2").submit("type", "T").has("Appended to typed-2", "revision 1")
 }

@@ -19,6 +19,7 @@ type streamList struct {
 	TooMany    bool    // more than sortedStreamsMax names match, so they are in order of name
 	Next       string
 	Problem    error
+	MayAppend  bool
 }
 
 type streamRow struct {
@@ -36,6 +37,7 @@ const (
 
 func showStreams(v *visit) (answer, error) {
 	l := &streamList{Name: v.param("name"), Category: v.param("category"), Type: v.param("type"), Order: v.param("order")}
+	l.MayAppend = !v.viewer.NoAppends
 	if l.Type == "" && (l.Name != "" || l.Order == "name") {
 		l.Problem = l.readNames(v)
 	} else {
