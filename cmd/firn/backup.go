@@ -34,7 +34,7 @@ type backupOptions struct {
 
 func newBackupCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "backup",
+		Use:   "backup create|list|verify DIR|URL",
 		Short: "Create, list and verify backups in a directory or a bucket",
 		Long: `Create, list and verify backups. They are in DIR, a directory on this machine, or in
 the bucket that a URL names: s3://BUCKET/PREFIX or file:///DIRECTORY. For a continuous

@@ -14,7 +14,7 @@ import (
 )
 
 func newBucketCommand(c *console) *cobra.Command {
-	cmd := cmdline.Parent("bucket", "See, check and remove backups in object storage")
+	cmd := cmdline.Parent("bucket", "See, check and delete backups in object storage")
 	cmd.AddCommand(newBucketStatusCommand(c), newBucketVerifyCommand(c), newBucketRemoveCommand(c))
 	return cmd
 }

@@ -137,7 +137,7 @@ func runUp(s *session, o upOptions) (err error) {
 		places[i] = server.Addresses{Client: at(o.port), Peer: at(o.port + 10), HTTP: at(o.port + 20)}
 	}
 	var level slog.LevelVar
-	level.Set(slog.LevelWarn)
+	level.Set(slog.LevelError) // nodes that start one by one miss each other, and say so
 	log := slog.New(slog.NewTextHandler(s.err, &slog.HandlerOptions{Level: &level}))
 	var launch local.Launcher = local.WithHTTP{Launcher: s.launch, HTTP: o.http}
 	launch = local.WithBucket{Launcher: launch, Bucket: o.bucket}
@@ -152,6 +152,7 @@ func runUp(s *session, o upOptions) (err error) {
 		level.Set(slog.LevelError) // nodes that stop one by one miss each other, and say so
 		err = errors.Join(err, l.Close())
 	}()
+	level.Set(slog.LevelWarn)
 	ctx, cancel := context.WithCancel(s.ctx)
 	defer cancel()
 	failed := l.Failed(ctx)

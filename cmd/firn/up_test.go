@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bytes"
+	"context"
 	"log/slog"
 	"net"
 	"os"
@@ -53,5 +55,27 @@ func TestTheExampleHasItsOwnDirectory(t *testing.T) {
 	r := c.runUntilReady(&fakeLauncher{}, "up", "--example", "--dir", dir)
 	if r.status != exitDone || strings.Contains(r.err, "filling") || !strings.Contains(r.err, "firn log order-42") {
 		t.Errorf("exit %d: %s", r.status, r.err)
+	}
+}
+
+// warningLauncher starts nodes that warn at once, as a node does whose peers are not there yet.
+type warningLauncher struct{ *fakeLauncher }
+
+func (l warningLauncher) Start(c server.Config) (local.Node, error) {
+	c.Logger.Warn("these members do not answer")
+	c.Logger.Error("the disk is damaged")
+	return l.fakeLauncher.Start(c)
+}
+
+func TestUpStartsWithoutFalseAlarms(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	c := newCLI(t)
+	c.launch = warningLauncher{&fakeLauncher{ready: cancel}}
+	var out, said bytes.Buffer
+	run(ctx, []string{"up", "--temp"}, c.console("", &out, &said))
+	if strings.Contains(said.String(), "do not answer") || !strings.Contains(said.String(), "damaged") {
+		t.Errorf("it said: %s", &said)
 	}
 }

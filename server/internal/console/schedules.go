@@ -87,9 +87,9 @@ func readSchedule(v *visit) (*scheduleView, error) {
 	}
 	lines := []string{streamCommand(key, "schedule", "show")}
 	if s.State == "pending" {
-		lines = append(lines, streamCommand(key, "schedule", "move", "--due", "1d"), streamCommand(key, "schedule", "cancel"))
+		lines = append(lines, streamCommand(key, "schedule", "move", "--due", "1d"), streamCommand(key, "schedule", "delete"))
 	} else if s.State == "failed" {
-		lines = append(lines, streamCommand(key, "schedule", "retry"), streamCommand(key, "schedule", "cancel"))
+		lines = append(lines, streamCommand(key, "schedule", "retry"), streamCommand(key, "schedule", "delete"))
 	}
 	s.Commands = v.commands(route, lines...)
 	return &s, nil
