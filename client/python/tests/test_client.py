@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Iterator
-from datetime import datetime, timedelta, timezone
+from datetime import date, datetime, timedelta, timezone
 from decimal import Decimal
 from typing import Any
 from uuid import uuid4
@@ -49,6 +49,21 @@ def test_ambiguous_values_are_refused(db: Firn) -> None:
         next(db.read(""))
     with pytest.raises(ValueError, match="repeat a name"):
         db.sql("SELECT 1 AS a, 2 AS a")
+
+
+def test_common_slips_say_what_to_do(db: Firn) -> None:
+    points: list[Any] = [timedelta(hours=2), date(2026, 3, 1)]
+    for point in points:
+        with pytest.raises(TypeError, match="give a datetime"):
+            db.sql("SELECT 1", at=point)
+        with pytest.raises(TypeError, match="give an event"):
+            db.sql("SELECT 1", wait_for=point)
+    with pytest.raises(TypeError, match="unpack it"):
+        db.append([NewEvent("slip-1", "A")])  # type: ignore[arg-type]
+    with pytest.raises(TypeError, match="return a list"):
+        db.decide("slip-1", COUNT, lambda _: NewEvent("slip-1", "A"))  # type: ignore[arg-type, return-value]
+    with pytest.raises(TypeError, match="return a list"):
+        db.decide("slip-1", COUNT, lambda _: None)  # type: ignore[arg-type, return-value]
 
 
 def test_values_come_back(db: Firn) -> None:

@@ -13,7 +13,7 @@ from ._append import Appended, Written, append
 from ._effects import Operation, Sleep
 from ._events import Event, Query, first_page, head, parse_event, selection
 from ._ids import command_uuid, derive_id
-from ._parts import Check, NewEvent, Part, Unless
+from ._parts import Check, NewEvent, Part, Unless, decided
 from ._points import Position, Revision
 from ._session import Session
 
@@ -69,7 +69,7 @@ def decide(
         unchanged = isinstance(conflict, errors.ConflictError) and loaded.last == previous
         if conflict and (attempt > tries or (unchanged and _is_foreign(conflict, loaded.guard))):
             raise conflict
-        parts = list(decision(loaded.state))
+        parts = decided(decision(loaded.state))
         if not parts:
             return Appended((yield from head(session)))
         if command_id is not None and any(isinstance(part, NewEvent) and part.id for part in parts):

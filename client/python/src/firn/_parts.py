@@ -85,6 +85,13 @@ class CancelSchedule:
 Part = NewEvent | Check | Unless | SetSchedule | MoveSchedule | CancelSchedule
 
 
+def decided(parts: Iterable[Part]) -> list[Part]:
+    """Returns what a decision returned or yielded, as a list."""
+    if parts is None or isinstance(parts, Part):
+        raise TypeError(f"the decision returned {parts!r}; return a list of parts, or [] to append nothing")
+    return list(parts)
+
+
 def encode(parts: Iterable[Part], command: UUID | None) -> Json:
     """Returns the body of an append. Ids derive from the command; scheduled events have none."""
     events: list[Json] = []
@@ -101,6 +108,8 @@ def encode(parts: Iterable[Part], command: UUID | None) -> Json:
             conditions.append({"failIfEventsMatch": {"items": part.query.items}} | scope | since)
         elif command and isinstance(part, SetSchedule | MoveSchedule | CancelSchedule):
             schedules.append(_schedule(part, command))
+        elif isinstance(part, list | tuple):
+            raise TypeError("a list is not a part of an append; unpack it, as in append(*events)")
         else:
             raise TypeError(f"{part!r} cannot be appended here; give a NewEvent, a Check or an Unless")
     return present(events=events, conditions=conditions or None, schedules=schedules or None)

@@ -1,6 +1,6 @@
 """Places in the store and in a stream."""
 
-from datetime import datetime
+from datetime import date, datetime, timedelta
 from typing import Literal, Protocol
 
 from ._json import format_time
@@ -32,6 +32,8 @@ def position_of(point: Position | HasPosition | None) -> Position | None:
         return point
     if isinstance(point, int):
         raise TypeError(f"{point} is not a position; write firn.Position({point}) if it is one")
+    if not hasattr(point, "position"):
+        raise TypeError(f"{point!r} is not a position; give an event, a result or a firn.Position")
     return point.position
 
 
@@ -40,6 +42,8 @@ def format_point(point: Point | Revision | None, stream: str | None = None) -> s
         return point
     if isinstance(point, datetime):
         return format_time(point)
+    if isinstance(point, date | timedelta):
+        raise TypeError(f'{point!r} is no point in time; give a datetime, or text like "2026-03-01" or "2h"')
     if isinstance(point, Revision) and stream is not None:
         return str(point)
     position = position_of(point)  # type: ignore[arg-type]  # it refuses a revision
