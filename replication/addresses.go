@@ -236,7 +236,10 @@ const movedRounds = 3
 // unreached says which members do not answer, if this node knows no leader and
 // hears from too few members to elect one.
 func (n *Node) unreached() string {
-	if _, leader := n.raft.LeaderWithID(); leader != "" || n.exchange.rounds.Load() < movedRounds {
+	// The others get time to start. Counting rounds is not enough: the first ones can
+	// follow each other without a pause.
+	starting := n.exchange.rounds.Load() < movedRounds || n.o.Elapsed()-n.opened < (movedRounds-1)*n.o.Timing.Exchange
+	if _, leader := n.raft.LeaderWithID(); leader != "" || starting {
 		return ""
 	}
 	var silent []raft.Server

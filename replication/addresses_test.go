@@ -224,3 +224,21 @@ func TestVoteIsNotForAnAddress(t *testing.T) {
 		})
 	}
 }
+
+// A node that starts just before the others asks them several times within a moment.
+func TestSilentMembersAreNotReportedAtTheStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, "n1", "n2", "n3")
+		c.seats["n1"].start(c.first())
+		node, _ := c.seats["n1"].now()
+		reported := func() bool { return strings.Contains(node.Status().Trouble, "do not answer") }
+		for range 5 {
+			node.Hint(c.first()) // starts a round
+			time.Sleep(10 * time.Millisecond)
+		}
+		if reported() {
+			t.Errorf("just after the start: %s", node.Status().Trouble)
+		}
+		c.await("n1 reports the silent members", 10*time.Second, reported)
+	})
+}

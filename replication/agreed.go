@@ -12,7 +12,7 @@ import (
 // would get now. If the node may not propose because of its clock, the time is only an
 // estimate, and trusted is false.
 func (n *Node) AgreedTime() (now time.Time, trusted bool) {
-	trusted = n.clockTrouble() == nil // first: a comparison that ends in between must count below
+	trusted = n.checkClock() == nil // first: a comparison that ends in between must count below
 	l := n.clock.look()
 	ahead := max(0, l.ahead+time.Duration(n.clock.doubt.Load()))
 	return time.UnixMicro(l.micros - ahead.Microseconds()).UTC(), trusted

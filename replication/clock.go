@@ -253,6 +253,16 @@ func (n *Node) clockOff() (ahead time.Duration, off bool) {
 	return ahead, n.clock.isOff(ahead)
 }
 
+// checkClock is clockTrouble for callers that need the clock: it also starts the first
+// comparison. Status must not, because each round of the exchange calls it.
+func (n *Node) checkClock() *firn.Error {
+	err := n.clockTrouble()
+	if err != nil && !n.clock.isCompared() {
+		n.exchange.now()
+	}
+	return err
+}
+
 // clockTrouble returns an error if this node's clock is too wrong to propose,
 // or was never compared although there are other members.
 func (n *Node) clockTrouble() *firn.Error {
@@ -263,7 +273,6 @@ func (n *Node) clockTrouble() *firn.Error {
 		return firn.Errorf(firn.ErrUnavailable, "this node's clock is %v ahead of the other members', more than %v in either direction keeps it from appending; nothing was done. Set the clock", ahead, clockRefuse)
 	}
 	if !n.clock.isCompared() && !n.isAlone() && len(n.timekeepers()) > 0 {
-		n.exchange.now()
 		return firn.Errorf(firn.ErrUnavailable, "this node was just started and has not compared its clock with the other members' yet; nothing was done, try again")
 	}
 	return nil

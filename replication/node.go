@@ -30,6 +30,7 @@ type Node struct {
 	ctx       context.Context // ends when Close starts to shut Raft down
 	cancel    context.CancelFunc
 	closing   chan struct{} // closed at the same time
+	opened    time.Duration // by Options.Elapsed
 
 	// Each of these is safe for concurrent use.
 	admission  admission
@@ -88,6 +89,7 @@ func Open(o Options) (*Node, error) {
 		n.Damaged(o.Lost)
 	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
+	n.opened = o.Elapsed()
 	n.admission.log = o.Log
 	n.clock.open(o.Now, o.Elapsed)
 	if err := n.admission.load(); err != nil {

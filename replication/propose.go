@@ -64,7 +64,7 @@ func (n *Node) mayPropose(item []byte) error {
 	if err := n.diverged.Load(); err != nil {
 		return err
 	}
-	if err := n.clockTrouble(); err != nil {
+	if err := n.checkClock(); err != nil {
 		return err
 	}
 	return nil
