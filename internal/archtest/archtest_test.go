@@ -11,7 +11,7 @@ import (
 	"testing/fstest"
 )
 
-var update = flag.Bool("update", false, "write the list of imports in docs/internals/architecture.md anew")
+var update = flag.Bool("update", false, "write the list of imports in docs/internals/architecture.md again")
 
 const (
 	root = "../.."

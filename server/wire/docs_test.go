@@ -145,7 +145,7 @@ func TestErrorPages(t *testing.T) {
 	errorsPage := page(t, "errors.md")
 	lists := map[string][][]string{
 		"docs/reference/protocol.md": rows(section(t, page(t, "reference/protocol.md"), "Errors")),
-		"docs/errors.md":   rows(errorsPage),
+		"docs/errors.md":             rows(errorsPage),
 	}
 	var want []string
 	for _, k := range firn.Kinds() {
