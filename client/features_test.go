@@ -18,8 +18,9 @@ func TestDropBackupsNeedsFeature(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		db, err := client.Dial(t.Context(), "old:1", client.Options{Dial: func(context.Context, string) (net.Conn, error) {
 			near, far := net.Pipe()
-			go io.Copy(io.Discard, far)
-			go far.Write(wire.AppendFrame(nil, 0, &wire.Welcome{Version: 1, Limits: wire.DefaultLimits(), Node: "n1", Features: []string{wire.FeatureTags}}))
+			go func() { _, _ = io.Copy(io.Discard, far) }()
+			welcome := &wire.Welcome{Version: 1, Limits: wire.DefaultLimits(), Node: "n1", Features: []string{wire.FeatureTags}}
+			go func() { _, _ = far.Write(wire.AppendFrame(nil, 0, welcome)) }() // a failure shows in Dial
 			return near, nil
 		}})
 		if err != nil {

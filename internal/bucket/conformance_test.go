@@ -98,7 +98,8 @@ func checkListing(t *testing.T, b bucket.Bucket) {
 			})...)
 		}
 	}
-	for range b.List(t.Context(), "", "") {
+	listing := b.List(t.Context(), "", "")
+	for range listing {
 		break // the runtime panics if the listing continues
 	}
 }
