@@ -98,8 +98,8 @@ func checkListing(t *testing.T, b bucket.Bucket) {
 			})...)
 		}
 	}
-	listing := b.List(t.Context(), "", "")
-	for range listing {
+	for _, err := range b.List(t.Context(), "", "") {
+		must(t, err)
 		break // the runtime panics if the listing continues
 	}
 }
