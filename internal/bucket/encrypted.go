@@ -12,6 +12,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/diskfs"
 )
 
 // ageIntro begins every encrypted object.
@@ -52,12 +53,9 @@ func (k *keyed) Put(ctx context.Context, name string, body io.ReaderAt, size int
 		}
 		return k.Bucket.Put(ctx, name, bytes.NewReader(sealed.Bytes()), int64(sealed.Len()))
 	}
-	sealed, err := os.CreateTemp(filepath.Dir(from.Name()), "firn-sealed-*")
+	sealed, err := diskfs.NewScratch(filepath.Dir(from.Name()))
 	if err != nil {
 		return errEncrypting(name, err)
-	}
-	if os.Remove(sealed.Name()) != nil { // at once, so that a crash leaves nothing; not every system can
-		defer os.Remove(sealed.Name())
 	}
 	defer sealed.Close()
 	if err := k.encrypt(ctx, sealed, name, body, size); err != nil {

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"io"
-	"os"
 	"slices"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/diskfs"
 )
 
 // Taking is a base that is being taken.
@@ -103,12 +103,9 @@ func (t *Taking) file(ctx context.Context, f *engine.ImageFile, progress func(do
 		t.Shared += f.Bytes
 		return nil
 	}
-	spool, err := os.CreateTemp(t.TempDir, "firn-upload-*")
+	spool, err := diskfs.NewScratch(t.TempDir)
 	if err != nil {
 		return err
-	}
-	if os.Remove(spool.Name()) != nil { // at once, so that a crash leaves nothing; not every system can
-		defer os.Remove(spool.Name())
 	}
 	defer spool.Close()
 	done := t.Copied + t.Shared
@@ -119,7 +116,7 @@ func (t *Taking) file(ctx context.Context, f *engine.ImageFile, progress func(do
 		t.Shared += f.Bytes
 		return nil
 	}
-	if err := t.store.bucket.Put(ctx, t.store.fileName(f.Sum), spool, f.Bytes); err != nil {
+	if err := t.store.bucket.Put(ctx, t.store.fileName(f.Sum), spool.File, f.Bytes); err != nil {
 		return err
 	}
 	t.Copied, t.there[f.Sum] = t.Copied+f.Bytes, true

@@ -1,14 +1,14 @@
 package views
 
 import (
-	"errors"
 	"io"
-	"os"
 	"strconv"
 	"sync/atomic"
 
 	"github.com/ncruces/go-sqlite3"
 	"github.com/ncruces/go-sqlite3/vfs"
+
+	"github.com/firndb/firn/internal/diskfs"
 )
 
 // tempBytesMax bounds the temporary files of all queries on a node together. It is a variable for tests.
@@ -53,19 +53,18 @@ func (t *tempFiles) OpenFilename(name *vfs.Filename, flags vfs.OpenFlag) (vfs.Fi
 	if err != nil {
 		return nil, flags, err
 	}
-	f, err := os.CreateTemp(dir, "temp-*")
+	f, err := diskfs.NewScratch(dir)
 	if err != nil {
 		return nil, flags, err
 	}
-	return &tempFile{File: f, all: t, named: os.Remove(f.Name()) != nil}, flags, nil
+	return &tempFile{Scratch: f, all: t}, flags, nil
 }
 
 // tempFile belongs to one connection, so it needs no locks, and no syncs.
 type tempFile struct {
-	*os.File
-	all   *tempFiles
-	size  int64
-	named bool // the system cannot remove a file that is open
+	*diskfs.Scratch
+	all  *tempFiles
+	size int64
 }
 
 func (f *tempFile) WriteAt(p []byte, offset int64) (int, error) {
@@ -96,11 +95,7 @@ func (f *tempFile) Truncate(size int64) error {
 
 func (f *tempFile) Close() error {
 	f.resize(0)
-	err := f.File.Close()
-	if f.named {
-		err = errors.Join(err, os.Remove(f.Name()))
-	}
-	return err
+	return f.Scratch.Close()
 }
 
 func (f *tempFile) Size() (int64, error)                          { return f.Seek(0, io.SeekEnd) }

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 
 	"github.com/firndb/firn/cmd/firn/internal/textfile"
+	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/jsonline"
 )
 
@@ -88,15 +89,12 @@ func (in *input) openPipe(pipe io.Reader, mayStream bool) (err error) {
 
 // createTemp returns a file that is gone when the input is closed.
 func (in *input) createTemp() (*os.File, error) {
-	f, err := os.CreateTemp("", "firn-import-*")
+	f, err := diskfs.NewScratch("")
 	if err != nil {
 		return nil, err
 	}
 	in.closers = append(in.closers, f.Close)
-	if remove := func() error { return os.Remove(f.Name()) }; remove() != nil {
-		in.closers = append(in.closers, remove) // Windows does not remove a file that is open
-	}
-	return f, nil
+	return f.File, nil
 }
 
 func (in *input) close() {
