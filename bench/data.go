@@ -1,8 +1,14 @@
 package bench
 
 import (
+	"encoding/binary"
 	"encoding/hex"
+	"fmt"
+	"hash/crc32"
 	"math/rand/v2"
+	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/firndb/firn"
@@ -12,47 +18,116 @@ import (
 // eventType is the type of every event written here.
 const eventType = "OrderPlaced"
 
-// eventData returns size bytes of JSON, half of them text that compresses as
-// real events do, half of them hexadecimal noise. Where size leaves no room for
-// an object it is a JSON string, and a single byte is a digit.
-func eventData(size int) []byte {
-	const head, middle, tail = `{"customer":"`, `","note":"`, `"}`
-	const text = "two boxes, ring twice, leave with the neighbour if nobody answers; "
-	room := size - len(head) - len(middle) - len(tail)
-	switch {
-	case size == 1:
-		return []byte("1")
-	case room < 2:
-		return append(append([]byte{'"'}, noise(size-2)...), '"')
-	}
-	b := make([]byte, 0, size)
-	b = append(append(b, head...), noise(room/2)...)
-	b = append(b, middle...)
-	for len(b) < size-len(tail) {
-		b = append(b, text[:min(len(text), size-len(tail)-len(b))]...)
-	}
-	return append(b, tail...)
+const (
+	samplesMax      = 1 << 16
+	samplesBytesMax = 16 << 20
+
+	noteStart    = `"note":"`
+	checkStart   = `","check":"`
+	checkBytes   = len(`01234567"}`)
+	objectMinLen = len(`{`+noteStart+checkStart) + checkBytes
+)
+
+// Samples is the data of the events: seeded orders in JSON, each with its own ids, names, amounts
+// and note. They are made in advance, so that making them is not measured, and are used in turn.
+// There are many more than a store compresses together.
+//
+// An order ends with the CRC-32 of what precedes it, as 8 hexadecimal digits and `"}`. A size
+// without room for that gives a number.
+type Samples struct {
+	size  int
+	all   func() []byte
+	taken atomic.Uint64
 }
 
-// noise returns n hexadecimal digits, the same at every start: figures of two
-// days are about the same bytes.
-func noise(n int) []byte {
-	random := rand.New(rand.NewPCG(2, 71))
-	raw := make([]byte, n/2+1)
-	for i := range raw {
-		raw[i] = byte(random.Uint32())
+// NewSamples returns the samples that have size bytes each.
+func NewSamples(size int) *Samples {
+	return &Samples{size: size, all: sync.OnceValue(func() []byte {
+		random := rand.New(rand.NewPCG(2, 71))
+		count := min(samplesMax, samplesBytesMax/size)
+		all := make([]byte, 0, count*size)
+		for range count {
+			all = appendOrder(all, random, size)
+		}
+		return all
+	})}
+}
+
+// Bytes returns all samples, one after the other. The caller must not change them.
+func (s *Samples) Bytes() []byte { return s.all() }
+
+// Next returns the next sample. The caller must not change it.
+func (s *Samples) Next() []byte {
+	all := s.all()
+	at := int((s.taken.Add(1)-1)%uint64(len(all)/s.size)) * s.size
+	return all[at : at+s.size : at+s.size]
+}
+
+// one returns the first sample without making the others.
+func (s *Samples) one() []byte { return appendOrder(nil, rand.New(rand.NewPCG(2, 71)), s.size) }
+
+// intact reports whether data has the size of a sample and the right checksum.
+func (s *Samples) intact(data []byte) bool {
+	if len(data) != s.size || s.size < objectMinLen {
+		return len(data) == s.size
 	}
-	return hex.AppendEncode(nil, raw)[:n]
+	var check [checkBytes]byte
+	body := len(data) - checkBytes
+	return string(appendCheck(check[:0], data[:body])) == string(data[body:])
+}
+
+func appendCheck(b, body []byte) []byte {
+	var sum [4]byte
+	binary.BigEndian.PutUint32(sum[:], crc32.ChecksumIEEE(body))
+	return append(hex.AppendEncode(b, sum[:]), `"}`...)
+}
+
+var (
+	givenNames = strings.Fields("Ada Amir Bea Carlos Chen Dana Elif Emma Femi Hana Ivan Jonas Lena Mateo Noor Priya")
+	surnames   = strings.Fields("Berg Costa Dubois Garcia Haddad Ito Kim Kowalski Meyer Novak Okafor Patel Rossi Silva Smith Wang")
+	cities     = strings.Fields("Austin Bergen Cork Denver Ghent Graz Kyoto Lagos Leeds Lille Lyon Malmo Osaka Perth Porto Turin")
+	noteWords  = strings.Fields(`after at back before bell box call deliver door evening floor fragile friday front garage gate
+		gift invoice leave monday neighbour noon office parcel please porch reception ring second the twice with`)
+)
+
+// appendOrder appends size bytes of JSON: the members that fit, and a note that fills the rest.
+func appendOrder(b []byte, random *rand.Rand, size int) []byte {
+	if size < objectMinLen {
+		for range size {
+			b = append(b, byte('1'+random.IntN(9)))
+		}
+		return b
+	}
+	oneOf := func(words []string) string { return words[random.IntN(len(words))] }
+	start := len(b)
+	noteEnd := start + size - len(checkStart) - checkBytes
+	b = append(b, '{')
+	for _, member := range []string{
+		fmt.Sprintf(`"order":"%016x%016x",`, random.Uint64(), random.Uint64()),
+		fmt.Sprintf(`"customer":%d,"name":"%s %s",`, random.IntN(10_000_000), oneOf(givenNames), oneOf(surnames)),
+		fmt.Sprintf(`"sku":"A-%05d","quantity":%d,"cents":%d,`, random.IntN(100_000), 1+random.IntN(9), random.IntN(50_000)),
+		fmt.Sprintf(`"city":"%s","due":"2026-%02d-%02d",`, oneOf(cities), 1+random.IntN(12), 1+random.IntN(28)),
+	} {
+		if len(b)+len(member)+len(noteStart) <= noteEnd {
+			b = append(b, member...)
+		}
+	}
+	for b = append(b, noteStart...); len(b) < noteEnd; {
+		b = append(append(b, oneOf(noteWords)...), ' ')
+	}
+	b = append(b[:noteEnd], checkStart...)
+	return appendCheck(b, b[start:])
 }
 
 // logged returns the records of so many events of one append, as Firn logs
 // them: what the floors move.
-func logged(stream string, data []byte, events int) []byte {
+func logged(stream string, data *Samples, events int) []byte {
 	var b []byte
+	one := data.one()
 	for i := range events {
 		b = append(b, record.Encode(&firn.Event{
 			Stream: stream, Revision: firn.Revision(i), Position: firn.Position(1_000_000 + i), Time: time.Now(),
-			ID: firn.NewID(), Type: eventType, ContentType: firn.JSON, Data: data,
+			ID: firn.NewID(), Type: eventType, ContentType: firn.JSON, Data: one,
 			Index: uint32(i), Count: uint32(events),
 		})...)
 	}

@@ -117,7 +117,7 @@ func (d *delivery) append(ctx context.Context, duration time.Duration) error {
 }
 
 func (d *delivery) appendOne(ctx context.Context, stream string, due time.Time) error {
-	_, err := d.store(0).Append(ctx, firn.To(stream, firn.Any, firn.Draft{Type: eventType, Data: d.data, Occurred: due}))
+	_, err := d.store(0).Append(ctx, firn.To(stream, firn.Any, firn.Draft{Type: eventType, Data: d.data.Next(), Occurred: due}))
 	return err
 }
 

@@ -56,6 +56,10 @@
 //
 //   - tag-load: reads the events of a random tag; see [TagLayout].
 //
+//   - decide: loads a whole stream, appends one event at the revision that was
+//     found, and tries again if another client was faster. The rates count
+//     calls. It only runs if it is asked for by name.
+//
 //   - growth: fills the store to one size after another. At each size it
 //     measures the filling, append, load, and how long the nodes take to start.
 //     It only runs if it is asked for by name.
@@ -68,7 +72,7 @@
 // their waiting time counts in the percentiles. The median latency is the one
 // that is compared.
 //
-// The data is JSON, about half of it compressible. A failed call counts as an
+// The events' data differ from each other; see [Samples]. A failed call counts as an
 // error, and so does an answer that the store should not give, such as another
 // revision or a missing event.
 //
@@ -78,7 +82,8 @@
 // streams, such as devices: 16 events each, 500,000 at once. Shape G is that of
 // growth: 20 events each, 10,000 at once. The next event goes to a random
 // stream among those in progress. Streams are drawn uniformly, or with a skew
-// by Zipf's law.
+// by Zipf's law. In a shape, load reads the streams that mixed and decide
+// append to.
 //
 // [RunViews] measures views and SQL. It compares them with PostgreSQL, not with
 // a floor.

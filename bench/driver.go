@@ -12,15 +12,16 @@ type Driver interface {
 	Drive(context.Context, Job) (Driven, error) // makes one run, or the warm-up
 }
 
-var driverWorkloads = []string{"append", "batch", "load", "scan", "cond-append", "cond-batch", "tag-load"}
+var driverWorkloads = []string{"append", "batch", "load", "scan", "cond-append", "cond-batch", "tag-load", Decide}
 
 // Job is what a [Driver] is asked to do.
 type Job struct {
 	Workload string
-	Data     []byte    // of every event
+	Data     []byte    // of one event; the others are the [Samples] of its size
 	Layout   TagLayout // of the events to read
 	Clients  int
 	Duration time.Duration
+	Arrivals int // as in [Options]
 }
 
 // Driven is the result of a [Job].
@@ -28,6 +29,7 @@ type Driven struct {
 	Events    int64
 	Elapsed   time.Duration
 	Latencies []time.Duration // of every call
+	Unmade    int64           // as in [Result]
 }
 
 // withDriver hands a workload's calls to Options.Driver, if there is one.
@@ -35,10 +37,10 @@ func (b *bench) withDriver(w workload) workload {
 	if b.o.Driver == nil {
 		return w
 	}
-	job := Job{Workload: w.name, Data: b.data, Layout: b.o.tagLayout()}
+	job := Job{Workload: w.name, Data: b.data.one(), Arrivals: w.arrivals, Layout: b.o.tagLayout()}
 	if w.prepare != nil {
 		w.prepare = func(ctx context.Context, _ func(string)) error {
-			if b.driverFilled {
+			if b.driverFilled || len(b.o.Filled) > 0 {
 				return nil
 			}
 			b.driverFilled = true
@@ -50,7 +52,7 @@ func (b *bench) withDriver(w workload) workload {
 		defer cancel()
 		job.Clients, job.Duration = s.clients, s.duration
 		done, err := b.o.Driver.Drive(ctx, job)
-		m := measured{events: done.Events, elapsed: done.Elapsed, latencies: newLatencies(), lastError: err}
+		m := measured{events: done.Events, elapsed: done.Elapsed, unmade: done.Unmade, latencies: newLatencies(), lastError: err}
 		if err != nil {
 			m.errors = 1
 		}

@@ -11,9 +11,15 @@ import (
 // fillClients write the streams that are to be read and are not there.
 const fillClients = 16
 
-// readable is the pool of streams that have so many events, for those who read.
+// readable is the pool of streams that have so many events, for those who read. Streams
+// in a shape take minutes to write, so readers share them with the workloads that append to them.
 func (b *bench) readable(length int) *pool {
-	return b.pool(sort{size: b.o.Size, length: length, shape: b.o.Shape})
+	return b.pool(sort{size: b.o.Size, length: length, shape: b.o.Shape, grown: b.o.Shape != ""})
+}
+
+// growable is the pool of streams that are loaded and appended to.
+func (b *bench) growable() *pool {
+	return b.pool(sort{size: b.o.Size, length: b.o.length(), shape: b.o.Shape, grown: true})
 }
 
 // pool is the one pool of its sort.
@@ -30,6 +36,10 @@ func (b *bench) pool(s sort) *pool {
 
 // fill sees to it that a pool has as many finished streams as were asked for.
 func (b *bench) fill(ctx context.Context, p *pool, doing func(string)) error {
+	if len(b.o.Filled) > 0 {
+		p.finished = slices.Clip(b.o.Filled)
+		return nil
+	}
 	if err := p.search(ctx, b.store(0)); err != nil {
 		return err
 	}

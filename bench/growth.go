@@ -13,7 +13,7 @@ const growthShape = "G"
 // four figures: the filling itself, with what it wrote to disk and the memory that
 // the nodes take; append and load as ever; and how long the nodes take to start.
 func (b *bench) growth() (all []workload) {
-	p := b.pool(sort{size: b.o.Size, length: shapes[growthShape].length, shape: growthShape})
+	p := b.pool(sort{size: b.o.Size, length: shapes[growthShape].length, shape: growthShape, grown: true})
 	for _, size := range b.o.Sizes {
 		at := "-" + magnitude(size)
 		fill := workload{name: "fill" + at, clients: []int{fillClients}, streams: p, once: b.filling(p, size)}

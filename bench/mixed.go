@@ -31,7 +31,7 @@ type mixer struct {
 	random     *rand.Rand
 	streams    draw
 	length     firn.Revision // events that every stream has at least
-	draft      firn.Draft
+	data       *Samples
 }
 
 // counted is the state of the aggregates.
@@ -40,7 +40,7 @@ type counted struct{ Events, Bytes int }
 // mixed is the workload. Its rates count calls, since these move very different
 // numbers of events.
 func (b *bench) mixed() workload {
-	p := b.pool(sort{size: b.o.Size, length: b.o.length(), shape: b.o.Shape, grown: true})
+	p := b.growable()
 	return b.arriving(workload{
 		name:    "mixed",
 		streams: p,
@@ -61,7 +61,7 @@ func (b *bench) mixed() workload {
 func (b *bench) newMixer(i int, p *pool) *mixer {
 	m := &mixer{
 		store: b.store(i), aggregates: map[string]*aggregate.Repository[counted]{},
-		streams: b.newDraw(p), length: firn.Revision(p.length), draft: firn.Draft{Type: eventType, Data: b.data},
+		streams: b.newDraw(p), length: firn.Revision(p.length), data: b.data,
 	}
 	m.history, m.random = m.store.(firn.History), m.streams.random
 	for _, c := range []string{category, rareCategory} {
@@ -101,7 +101,7 @@ func counting(do func(context.Context) error) call {
 func (m *mixer) decide(ctx context.Context) error {
 	category, id, _ := strings.Cut(m.streams.one(), "-")
 	a, _, err := m.aggregates[category].Decide(ctx, id, firn.ID{}, func(aggregate.Aggregate[counted]) ([]firn.Draft, error) {
-		return []firn.Draft{m.draft}, nil
+		return []firn.Draft{{Type: eventType, Data: m.data.Next()}}, nil
 	})
 	if err == nil && (a.State.Events != int(a.Revision)+1 || a.Revision < m.length) {
 		err = firn.Errorf(firn.ErrDamaged, "%q was folded from %d events to revision %d; %d were there before", a.Stream, a.State.Events, a.Revision, m.length)

@@ -37,6 +37,10 @@ var Workloads = []string{"append", "batch", "load", "scan", "category", "subscri
 // not one of all.
 const Growth = "growth"
 
+// Decide is the name of another workload that is not one of all: load a stream, and append an
+// event at the revision that was found.
+const Decide = "decide"
+
 // Options say what to run. Zero fields take the defaults given here.
 type Options struct {
 	Workloads []string      // all
@@ -56,13 +60,17 @@ type Options struct {
 	Shape   string  // S, D or G, see the package's comment; "": each stream is written at one go
 	Skew    float64 // of the draws: the exponent of a Zipf distribution; 0: uniform
 
+	// Filled names finished streams that the caller has written with [Samples]. Then the workloads
+	// that read draw from these, and neither they nor a Driver look for or write others.
+	Filled []string
+
 	// Sizes are the numbers of events at which growth measures: 1 and 20 million.
 	// Restart stops the nodes, starts them anew, and says how long they took until
 	// they answered; nil: nobody can, and growth leaves that out.
 	Sizes   []int
 	Restart func(context.Context) (time.Duration, error)
 
-	// Arrivals are calls per second of append, batch and mixed that are due
+	// Arrivals are calls per second of append, batch, mixed and decide that are due
 	// whether or not the ones before are answered; 0: each client waits for its
 	// answer.
 	Arrivals int
@@ -74,7 +82,7 @@ type Options struct {
 	// HTTP makes the calls of [HTTPWorkloads], the only ones then; nil: the store does.
 	HTTP *HTTPClient
 
-	// Driver makes the calls of append, batch, load, scan and the workloads with tags, the only
+	// Driver makes the calls of append, batch, load, scan, decide and the workloads with tags, the only
 	// ones then, and Run needs no store; nil: the store does.
 	Driver Driver
 
@@ -147,7 +155,7 @@ func (o Options) withDefaults() (Options, error) {
 	for _, w := range o.Workloads {
 		fault(o.HTTP != nil && !slices.Contains(HTTPWorkloads, w), "the workload %.64q is not measured over HTTP; %s are", w, strings.Join(HTTPWorkloads, ", "))
 		fault(o.Driver != nil && !slices.Contains(driverWorkloads, w), "the workload %.64q is not measured by a driver; %s are", w, strings.Join(driverWorkloads, ", "))
-		fault(w != Growth && !slices.Contains(Workloads, w), "there is no workload %.64q; there are %s and %s", w, strings.Join(Workloads, ", "), Growth)
+		fault(w != Growth && w != Decide && !slices.Contains(Workloads, w), "there is no workload %.64q; there are %s, %s and %s", w, strings.Join(Workloads, ", "), Decide, Growth)
 	}
 	for _, c := range o.Clients {
 		fault(c < 1 || c > ClientsMax, "%d clients; give 1 to %d", c, ClientsMax)

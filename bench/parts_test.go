@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"os"
 	"strings"
@@ -10,15 +9,6 @@ import (
 	"testing"
 	"time"
 )
-
-func TestEventData(t *testing.T) {
-	for size := 1; size <= 600; size++ {
-		b := eventData(size)
-		if len(b) != size || !json.Valid(b) {
-			t.Fatalf("%d bytes wanted, %d came (JSON: %t): %q", size, len(b), json.Valid(b), b)
-		}
-	}
-}
 
 func TestMedian(t *testing.T) {
 	for _, test := range []struct {

@@ -48,9 +48,15 @@ func newPool(s sort) *pool {
 	return &pool{sort: s, tag: id[len(id)-8:] + "-"}
 }
 
-// prefix returns how the names of a category's streams begin.
+// isFinished reports whether a stream with so many events is a finished one of this sort.
+func (s sort) isFinished(events uint64) bool {
+	return events == uint64(s.length) || s.grown && events > uint64(s.length)
+}
+
+// prefix returns how the names of a category's streams begin. The b after the size sets them
+// apart from the streams of releases whose data had no checksum.
 func (s sort) prefix(category string) string {
-	name := fmt.Sprintf("%s-%s%d", category, s.shape, s.size)
+	name := fmt.Sprintf("%s-%s%db", category, s.shape, s.size)
 	if s.length != StreamEvents {
 		name += fmt.Sprintf("x%d", s.length)
 	}
@@ -112,7 +118,7 @@ func (p *pool) find(ctx context.Context, store firn.Store) error {
 				return fmt.Errorf("list the streams that are there: %w", err)
 			}
 			own := strings.HasPrefix(info.Name, prefix+p.tag)
-			if info.State == firn.Live && !own && (info.Events == uint64(p.length) || p.grown && info.Events > uint64(p.length)) {
+			if info.State == firn.Live && !own && p.isFinished(info.Events) {
 				p.finish(info.Name)
 			}
 		}

@@ -1,7 +1,6 @@
 package bench
 
 import (
-	"bytes"
 	"context"
 
 	"github.com/firndb/firn"
@@ -10,35 +9,44 @@ import (
 // loader is one client that reads whole streams.
 type loader struct {
 	store   appendReader
-	length  int    // events of a stream
-	data    []byte // of every event
+	pool    *pool
+	data    *Samples
 	streams draw
 }
 
-// load is one call: a stream drawn from all of its sort, read to its end. Every
-// field that a program would use is looked at, so that none of the work of
-// getting it can be left out.
+func (b *bench) newLoader(store appendReader, p *pool) *loader {
+	return &loader{store: store, pool: p, data: b.data, streams: b.newDraw(p)}
+}
+
+// load is one call: a stream drawn from all of its sort, read to its end.
 func (l *loader) load(ctx context.Context, lap func(events int) bool) error {
-	stream := l.streams.one()
-	var events int
+	events, err := l.read(ctx, l.streams.one())
+	if err == nil {
+		lap(events)
+	}
+	return err
+}
+
+// read looks at every field that a program would use, so that none of the work of
+// getting it can be left out.
+func (l *loader) read(ctx context.Context, stream string) (events int, err error) {
 	var last firn.Position
 	for e, err := range l.store.Read(ctx, firn.Query{Stream: stream}) {
 		if err != nil {
-			return err
+			return 0, err
 		}
 		if e.Revision != firn.Revision(events) || e.Position <= last || e.ID.IsZero() || e.Type != eventType ||
-			e.Time.IsZero() || !bytes.Equal(e.Data, l.data) {
-			return firn.Errorf(firn.ErrDamaged, "event %d of %q came as revision %d, position %d after %d, type %.64q, %d bytes: not what was written",
+			e.Time.IsZero() || !l.data.intact(e.Data) {
+			return 0, firn.Errorf(firn.ErrDamaged, "event %d of %q came as revision %d, position %d after %d, type %.64q, %d bytes: not what was written",
 				events, stream, e.Revision, e.Position, last, e.Type, len(e.Data))
 		}
 		last = e.Position
 		events++
 	}
-	if events != l.length {
-		return firn.Errorf(firn.ErrDamaged, "%q came with %d events; %d were written", stream, events, l.length)
+	if !l.pool.isFinished(uint64(events)) {
+		return 0, firn.Errorf(firn.ErrDamaged, "%q came with %d events; %d were written", stream, events, l.pool.length)
 	}
-	lap(events)
-	return nil
+	return events, nil
 }
 
 // scanner is a client that reads everything in global order.

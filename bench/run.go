@@ -18,7 +18,7 @@ const (
 type bench struct {
 	o      Options
 	stores []firn.Store // the same one, by as many connections
-	data   []byte       // of every event
+	data   *Samples
 	file   *fileFloor
 
 	pools   []*pool // of the streams that are read or written
@@ -30,7 +30,7 @@ type bench struct {
 }
 
 func newBench(o Options, stores ...firn.Store) *bench {
-	b := &bench{o: o, stores: stores, data: eventData(o.Size)}
+	b := &bench{o: o, stores: stores, data: NewSamples(o.Size)}
 	b.written = b.pool(sort{size: o.Size, length: StreamEvents})
 	return b
 }
@@ -141,7 +141,8 @@ func (f *figure) allRuns(ctx context.Context) (runs []run, err error) {
 }
 
 // runs makes the runs of a figure, each between two floors; the floor after one is the
-// floor before the next, unless others have their turn between them.
+// floor before the next, unless others have their turn between them. A run in turns
+// is not repeated, because the stores would get out of step.
 func (f *figure) runs(ctx context.Context, floor func(context.Context) (float64, error)) ([]run, error) {
 	var runs []run
 	var last float64
@@ -168,7 +169,7 @@ func (f *figure) runs(ctx context.Context, floor func(context.Context) (float64,
 		if err != nil {
 			return nil, err
 		}
-		if r.steady || repeats == repeatsMax {
+		if r.steady || repeats == repeatsMax || f.o.Turn != nil {
 			runs = append(runs, r)
 			repeats = 0
 		} else {

@@ -285,7 +285,7 @@ func TestOptionsNameAllFaultsAtOnce(t *testing.T) {
 	if !errors.Is(err, firn.ErrInvalid) {
 		t.Fatalf("got %v, want ErrInvalid", err)
 	}
-	for _, part := range []string{`"sacn"`, "append, batch, load, scan, category, subscribe, group, mixed, interference, cond-append, cond-batch, tag-load and growth", "0 clients", "100000 clients", "negative", "-1 runs", "1048576 bytes", "-5 streams", "-7 appends",
+	for _, part := range []string{`"sacn"`, "append, batch, load, scan, category, subscribe, group, mixed, interference, cond-append, cond-batch, tag-load, decide and growth", "0 clients", "100000 clients", "negative", "-1 runs", "1048576 bytes", "-5 streams", "-7 appends",
 		"-3 events", "streams of 0 events", `both lengths and the shape "X"`, `no shape "X"`, "a skew of -1", "a store of 40 events", "-2 calls per second"} {
 		if !strings.Contains(err.Error(), part) {
 			t.Errorf("the error does not say %q: %v", part, err)

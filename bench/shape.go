@@ -52,7 +52,7 @@ func (f *filling) interleaved(ctx context.Context, b *bench, client int) error {
 			if alive[i].next > 0 {
 				expect = firn.At(alive[i].next - 1)
 			}
-			writes = append(writes, firn.To(alive[i].name, expect, firn.Draft{Type: eventType, Data: b.data}))
+			writes = append(writes, firn.To(alive[i].name, expect, firn.Draft{Type: eventType, Data: b.data.Next()}))
 		}
 		if _, err := b.store(client).Append(ctx, writes...); err != nil {
 			return err

@@ -1,7 +1,6 @@
 package bench
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -40,7 +39,7 @@ type taggedEvents struct {
 
 func (b *bench) loadingTags(name string) workload {
 	l := b.o.tagLayout()
-	t := &taggedEvents{b, l, fmt.Sprintf("%dx%dx%d", b.o.Size, l.Tags, l.Interleaved)}
+	t := &taggedEvents{b, l, fmt.Sprintf("%db%dx%d", b.o.Size, l.Tags, l.Interleaved)}
 	w := b.reading(name, b.readable(StreamEvents), StreamEvents, t.newLoader)
 	w.prepare = t.fill
 	return w
@@ -81,7 +80,7 @@ func (t *taggedEvents) fill(ctx context.Context, doing func(string)) error {
 func (t *taggedEvents) writeBatch(ctx context.Context, batch int) error {
 	drafts := make([]firn.Draft, BatchEvents)
 	for i := range drafts {
-		drafts[i] = firn.Draft{Type: eventType, Data: t.data, Tags: t.tag(t.tagOf(batch*BatchEvents + i))}
+		drafts[i] = firn.Draft{Type: eventType, Data: t.data.Next(), Tags: t.tag(t.tagOf(batch*BatchEvents + i))}
 	}
 	_, err := t.store(batch).Append(ctx, firn.To(t.stream(batch), firn.None, drafts...))
 	if err != nil && !errors.Is(err, firn.ErrConflict) { // a conflict: an interrupted run has written it
@@ -103,7 +102,7 @@ func (t *taggedEvents) newLoader(client int) call {
 			if err != nil {
 				return err
 			}
-			if e.Position <= last || e.ID.IsZero() || e.Type != eventType || !slices.Equal(e.Tags, tag) || !bytes.Equal(e.Data, t.data) {
+			if e.Position <= last || e.ID.IsZero() || e.Type != eventType || !slices.Equal(e.Tags, tag) || !t.data.intact(e.Data) {
 				return firn.Errorf(firn.ErrDamaged, "a read of %q returned position %d after %d, with tags %q: not what was written", tag, e.Position, last, e.Tags)
 			}
 			last = e.Position

@@ -24,7 +24,7 @@ func TestTagLayout(t *testing.T) {
 
 func TestConditionalWriterNoticesItsTag(t *testing.T) {
 	store := firn.Memory()
-	w := newWriter(store, newPool(sort{length: StreamEvents, tagged: true}), []byte("1"), 1)
+	w := newWriter(store, newPool(sort{length: StreamEvents, tagged: true}), NewSamples(1), 1)
 	lap := func(int) bool { return true }
 	if err := w.append(t.Context(), lap); err != nil {
 		t.Fatal(err)

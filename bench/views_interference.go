@@ -26,7 +26,7 @@ columns: {customer: text, changed: time, events: integer}`,
 // view and endless queries.
 func (b *viewBench) interference(ctx context.Context) error {
 	const size = 256
-	streams, data := newPool(sort{size: size, length: StreamEvents}), eventData(size)
+	streams, data := newPool(sort{size: size, length: StreamEvents}), NewSamples(size)
 	var appended int64
 	appends := func(sum *measured) error {
 		run := drive(ctx, stretch{duration: b.o.Duration, clients: arrivalClients, arrivals: b.o.Arrivals},

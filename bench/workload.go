@@ -54,6 +54,8 @@ func (b *bench) workloads(name string) []workload {
 		return []workload{b.mixed()}
 	case "interference":
 		return []workload{b.interference()}
+	case Decide:
+		return []workload{b.deciding()}
 	case Growth:
 		return b.growth()
 	default:
@@ -105,10 +107,7 @@ func (b *bench) loading() (all []workload) {
 }
 
 func (b *bench) loadingFrom(name string, p *pool) workload {
-	client := func(from appendReader) call {
-		l := &loader{store: from, length: p.length, data: b.data, streams: b.newDraw(p)}
-		return l.load
-	}
+	client := func(from appendReader) call { return b.newLoader(from, p).load }
 	return b.overHTTP(b.reading(name, p, p.length, func(i int) call { return client(b.store(i)) }), client)
 }
 

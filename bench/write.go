@@ -11,6 +11,7 @@ import (
 type writer struct {
 	store  appendReader
 	pool   *pool
+	data   *Samples
 	drafts []firn.Draft // of one call; without ids, so that new ones are made each time
 
 	stream string
@@ -18,18 +19,17 @@ type writer struct {
 	last   firn.Position // of the stream's last event
 }
 
-func newWriter(store appendReader, p *pool, data []byte, events int) *writer {
-	w := &writer{store: store, pool: p, drafts: make([]firn.Draft, events), stream: p.newName()}
-	for i := range w.drafts {
-		w.drafts[i] = firn.Draft{Type: eventType, Data: data}
-	}
-	return w
+func newWriter(store appendReader, p *pool, data *Samples, events int) *writer {
+	return &writer{store: store, pool: p, data: data, drafts: make([]firn.Draft, events), stream: p.newName()}
 }
 
 // append is one call. After an error the client moves on to a new stream: where
 // the old one ends is not known to it any more.
 func (w *writer) append(ctx context.Context, lap func(events int) bool) error {
 	drafts := w.drafts[:min(len(w.drafts), w.pool.length-int(w.next))]
+	for i := range drafts {
+		drafts[i] = firn.Draft{Type: eventType, Data: w.data.Next()}
+	}
 	done, err := w.store.Append(ctx, w.writes(drafts)...)
 	if err == nil {
 		err = w.check(done, len(drafts))

@@ -43,11 +43,11 @@ type benchOptions struct {
 func newBenchCommand(c *console, start startCluster) *cobra.Command {
 	var o benchOptions
 	cmd := &cobra.Command{
-		Use:       "bench append|batch|load|scan|category|subscribe|group|mixed|interference|cond-append|cond-batch|tag-load|all|growth",
+		Use:       "bench append|batch|load|scan|category|subscribe|group|mixed|interference|cond-append|cond-batch|tag-load|all|decide|growth",
 		Short:     "Measure a store, with the floor of this machine beside every figure",
 		Long:      benchHelp,
 		Args:      cmdline.Args("WORKLOAD"),
-		ValidArgs: append([]string{"all", bench.Growth}, bench.Workloads...),
+		ValidArgs: append([]string{"all", bench.Decide, bench.Growth}, bench.Workloads...),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if words[0] != "all" {
 				o.Workloads = strings.Split(words[0], ",")
@@ -85,7 +85,7 @@ func newBenchCommand(c *console, start startCluster) *cobra.Command {
 	f.StringVar(&o.Shape, "shape", "", "how the streams to be read are written: S, 100 events each and 10,000 streams at once, D, 16 events each and 500,000 at once, or G, 20 events each and 10,000 at once, interleaved at random (default: each in one go)")
 	f.IntSliceVar(&o.Sizes, "sizes", []int{1_000_000, 20_000_000}, "events in the store at which growth measures")
 	f.Float64Var(&o.Skew, "skew", 0, "of the draws among the streams: the exponent of a Zipf distribution; 0 is uniform")
-	f.IntVar(&o.Arrivals, "arrivals", 0, "calls a second of append, batch and mixed, due whether or not the ones before are answered; their latencies begin when they were due (default: each client waits for its answer)")
+	f.IntVar(&o.Arrivals, "arrivals", 0, "calls a second of append, batch, mixed and decide, due whether or not the ones before are answered; their latencies begin when they were due (default: each client waits for its answer)")
 	f.IntVar(&o.Rate, "rate", 1000, "appends a second that subscribe delivers, whether or not the ones before are answered")
 	flags.AddDirectory(f, &o.dir, "dir", ".", "where the floor is measured, and a cluster of --nodes keeps its data; give a directory on the nodes' disk")
 	f.StringVar(&o.report, "report", "", "write a page with charts, which loads nothing from elsewhere, to this HTML file")
@@ -113,6 +113,8 @@ reads everything again and again; what counts is the 99th percentile of the late
 cond-append, cond-batch: append and batch with a tag, on the condition that no other
 event with it has come. tag-load: the 100 events of one tag among --events; with --shape
 they are spread over many streams. Their floors are those of append, batch and load.
+decide, which is not one of all: load a whole stream, and append an event at the revision
+that was found. Its rates count calls, and its floor is a round trip and a synced write.
 growth, which is not one of all: fills the store to one of --sizes after another, in
 streams of 20 events; at each the filling itself (fill), append, load, and with --nodes
 how long the nodes take from their start until they answer (start).

@@ -278,7 +278,7 @@ func TestBenchRefusesBadInput(t *testing.T) {
 		want  string
 	}{
 		{"", "WORKLOAD is missing"},
-		{"apend", `no workload "apend"; there are append, batch, load, scan, category, subscribe, group, mixed, interference, cond-append, cond-batch, tag-load and growth`},
+		{"apend", `no workload "apend"; there are append, batch, load, scan, category, subscribe, group, mixed, interference, cond-append, cond-batch, tag-load, decide and growth`},
 		{"append --nodes 2", "want 1 or 3"},
 		{"append --nodes 1 --addr 127.0.0.1:7400", "give one of the two"},
 		{"append --clients 0", "0 clients"},

@@ -1,0 +1,56 @@
+package bench
+
+import (
+	"context"
+	"errors"
+
+	"github.com/firndb/firn"
+)
+
+// deciding is the workload of a service without snapshots. Its rates count calls.
+func (b *bench) deciding() workload {
+	p := b.growable()
+	return b.arriving(workload{
+		name:    Decide,
+		streams: p,
+		prepare: b.filled(p),
+		drive:   calls(func(i int) call { return counting(b.newLoader(b.store(i), p).decide) }),
+		floor:   b.decideFloor,
+	})
+}
+
+// decide loads a stream and appends an event at the revision that was found. If another client
+// was faster, it does both again.
+func (l *loader) decide(ctx context.Context) error {
+	stream := l.streams.one()
+	for {
+		events, err := l.read(ctx, stream)
+		if err != nil {
+			return err
+		}
+		_, err = l.store.Append(ctx, firn.To(stream, firn.At(firn.Revision(events-1)), firn.Draft{Type: eventType, Data: l.data.Next()}))
+		if !errors.Is(err, firn.ErrConflict) {
+			return err
+		}
+	}
+}
+
+// decideFloor is a round trip with a stream's events, and a synced write.
+func (b *bench) decideFloor(ctx context.Context, f *figure) (value float64, err error) {
+	one := logged(b.written.newName(), b.data, 1)
+	answer := logged(b.written.newName(), b.data, f.streams.length)
+	echo, err := openEchoFloor(answer)
+	if err != nil {
+		return 0, err
+	}
+	defer func() { err = errors.Join(err, echo.close()) }()
+	return f.driveFloor(ctx, func(int) call {
+		load, write := echo.client(len(answer), 1), b.file.client(one, 1)
+		return func(ctx context.Context, lap func(int) bool) error {
+			if err := load(ctx, func(int) bool { return true }); err != nil {
+				return err
+			}
+			return write(ctx, lap)
+		}
+	})
+}
