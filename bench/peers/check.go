@@ -16,6 +16,7 @@ import (
 type checked struct {
 	firn.Store
 	program          *loadProgram // in place of Store; it keeps its own count
+	bulk             bulkWriter
 	events, failures atomic.Int64
 	ids              atomic.Uint64 // sum of the acknowledged ids, folded to 64 bits
 }

@@ -5,14 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"net/url"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync/atomic"
+	"syscall"
 
 	mvcc "go.etcd.io/etcd/api/v3/mvccpb"
 	etcd "go.etcd.io/etcd/client/v3"
-	"go.etcd.io/etcd/server/v3/embed"
+	"go.uber.org/zap"
 
 	"github.com/firndb/firn"
 )
@@ -31,8 +32,9 @@ const (
 
 func etcdSystem() *system {
 	return &system{
-		name: "etcd", about: "16 connections to the leader", synced: true, nodes: []int{1, 3}, reads: true, follows: true, expected: true,
-		version: moduleVersion("go.etcd.io/etcd/server/v3"),
+		name: "etcd", column: "etcd", about: "16 connections to the leader", synced: true, nodes: []int{1, 3}, reads: true, follows: true, expected: true,
+		version: func(options) string { return strings.TrimPrefix(firstLine("etcd", "--version"), "etcd Version: ") },
+		missing: needs("etcd"),
 		start:   startEtcd,
 	}
 }
@@ -42,88 +44,69 @@ type etcdLog struct {
 	next    atomic.Uint64
 }
 
-func startEtcd(ctx context.Context, at place) (_ running, err error) {
-	var members []*embed.Etcd
-	l := &etcdLog{}
-	stop := func() error {
-		var errs []error
-		for _, c := range l.clients {
-			errs = append(errs, c.Close())
-		}
-		for _, m := range members {
-			m.Close()
-		}
-		return errors.Join(errs...)
-	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, stop())
-		}
-	}()
+func startEtcd(ctx context.Context, at place) (running, error) {
 	addresses, err := freeAddresses(2 * at.nodes)
 	if err != nil {
 		return running{}, err
 	}
-	var initial []string
-	for i := range at.nodes {
-		initial = append(initial, nodeName(i)+"=http://"+addresses[2*i+1])
+	clients, peers := addresses[:at.nodes], addresses[at.nodes:]
+	var members []string
+	for i, peer := range peers {
+		members = append(members, nodeName(i)+"=http://"+peer)
 	}
-	// All at once: a member is started only once it has found the others.
-	type started struct {
-		member *embed.Etcd
-		err    error
+	nodes := make([][]string, at.nodes)
+	for i := range nodes {
+		nodes[i] = []string{"--name", nodeName(i), "--data-dir", filepath.Join(at.dir, nodeName(i)), "--log-level", "error",
+			"--quota-backend-bytes", strconv.Itoa(etcdQuota), "--initial-cluster", strings.Join(members, ","),
+			"--listen-client-urls", "http://" + clients[i], "--advertise-client-urls", "http://" + clients[i],
+			"--listen-peer-urls", "http://" + peers[i], "--initial-advertise-peer-urls", "http://" + peers[i]}
 	}
-	starts := make(chan started, at.nodes)
-	for i := range at.nodes {
-		c := embed.NewConfig()
-		c.Name, c.Dir = nodeName(i), filepath.Join(at.dir, nodeName(i))
-		c.LogLevel = "fatal"
-		c.QuotaBackendBytes = etcdQuota
-		c.InitialCluster = strings.Join(initial, ",")
-		forClients, forPeers := url.URL{Scheme: "http", Host: addresses[2*i]}, url.URL{Scheme: "http", Host: addresses[2*i+1]}
-		c.ListenClientUrls, c.AdvertiseClientUrls = []url.URL{forClients}, []url.URL{forClients}
-		c.ListenPeerUrls, c.AdvertisePeerUrls = []url.URL{forPeers}, []url.URL{forPeers}
-		go func() {
-			m, err := embed.StartEtcd(c)
-			starts <- started{m, err}
-		}()
-	}
-	var errs []error
-	for range at.nodes {
-		s := <-starts
-		errs = append(errs, s.err)
-		if s.err == nil {
-			members = append(members, s.member)
-		}
-	}
-	if err := errors.Join(errs...); err != nil {
-		return running{}, err
-	}
-	var leader string
-	err = eventually(ctx, func(ctx context.Context) error {
-		for _, m := range members {
-			if lead := m.Server.Leader(); lead != 0 && lead == m.Server.MemberID() {
-				leader = m.Config().AdvertiseClientUrls[0].Host
-				return nil
-			}
-		}
-		return errors.New("there is no leader")
-	})
+	stopNodes, err := startProcesses(syscall.SIGKILL, "etcd", nodes) // its store is not kept
 	if err != nil {
 		return running{}, err
 	}
-	for range min(max(at.clients, 1), etcdConnections) {
-		c, err := etcd.New(etcd.Config{Endpoints: []string{leader}, DialTimeout: attemptTime})
-		if err != nil {
-			return running{}, err
+	l := &etcdLog{}
+	stop := func() (err error) {
+		for _, c := range l.clients {
+			err = errors.Join(err, c.Close())
 		}
-		l.clients = append(l.clients, c)
+		return errors.Join(err, stopNodes())
 	}
+	var leader string
+	tries := 0
 	err = eventually(ctx, func(ctx context.Context) error {
-		_, err := l.clients[0].Get(ctx, "ready")
-		return err
+		leader = clients[tries%len(clients)]
+		tries++
+		return etcdLeads(ctx, leader)
 	})
-	return running{store: asStore(l), stop: stop}, err
+	for err == nil && len(l.clients) < min(max(at.clients, 1), etcdConnections) {
+		var c *etcd.Client
+		if c, err = dialEtcd(leader); err == nil {
+			l.clients = append(l.clients, c)
+		}
+	}
+	if err != nil {
+		return running{}, errors.Join(err, stop())
+	}
+	return running{store: asStore(l), stop: stop}, nil
+}
+
+func dialEtcd(address string) (*etcd.Client, error) {
+	return etcd.New(etcd.Config{Endpoints: []string{address}, DialTimeout: attemptTime, Logger: zap.NewNop()})
+}
+
+// etcdLeads returns nil if the member at the address is the leader.
+func etcdLeads(ctx context.Context, address string) (err error) {
+	c, err := dialEtcd(address)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, c.Close()) }()
+	status, err := c.Status(ctx, address)
+	if err == nil && status.Leader != status.Header.MemberId {
+		return fmt.Errorf("%s is not the leader", address)
+	}
+	return err
 }
 
 func (l *etcdLog) client() *etcd.Client { return l.clients[l.next.Add(1)%uint64(len(l.clients))] }

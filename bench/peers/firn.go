@@ -2,112 +2,92 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strings"
+	"syscall"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
-	"github.com/firndb/firn/server"
 )
 
-// firnSystem is Firn as `firn bench --nodes` runs it: nodes in this process, and
-// one client that reaches them over TCP.
+// firnSystem is `firn serve` with its defaults, and one client.
 func firnSystem() *system {
 	return &system{
-		name: "firn", about: "one connection, defaults", synced: true, nodes: []int{1, 3}, reads: true, follows: true, expected: true, tags: true,
-		version: func(o options) string {
-			if o.firn != "" {
-				return "processes of " + filepath.Base(o.firn)
-			}
-			return commit()
+		name: "firn", column: "Firn", about: "one connection, defaults", synced: true, nodes: []int{1, 3},
+		reads: true, follows: true, expected: true, tags: true, large: true,
+		version: firnVersion,
+		missing: func(o options) error { return needs(o.firn)(o) },
+		start: func(ctx context.Context, at place) (running, error) {
+			r, _, err := startFirn(ctx, at, false)
+			return r, err
 		},
-		start: startFirn,
 	}
 }
 
-// commit is what the program was built from, where it says so.
-func commit() string {
-	info, _ := debug.ReadBuildInfo()
-	revision, dirty := "", ""
-	if info != nil {
-		for _, s := range info.Settings {
-			switch {
-			case s.Key == "vcs.revision":
-				revision = s.Value[:min(12, len(s.Value))]
-			case s.Key == "vcs.modified" && s.Value == "true":
-				dirty = " with changes"
-			}
-		}
+func firnVersion(o options) string {
+	var v struct{ Version, Commit string }
+	if err := json.Unmarshal([]byte(firstLine(o.firn, "version", "-o", "json")), &v); err != nil {
+		return "unknown"
 	}
-	if revision == "" {
-		return "this tree"
-	}
-	return revision + dirty
+	return strings.TrimSpace(v.Version + " " + v.Commit[:min(12, len(v.Commit))])
 }
 
-func startFirn(ctx context.Context, at place) (running, error) {
-	if at.firn != "" {
-		return startFirnProcesses(ctx, at)
-	}
-	_, c, stop, err := startFirnNodes(ctx, at)
-	return running{store: c, stop: stop}, err
-}
-
-// startFirnNodes returns the addresses of the leader, a client, and what ends it and the nodes.
-func startFirnNodes(ctx context.Context, at place) (leader server.Addresses, _ *client.Client, _ func() error, err error) {
-	var nodes []*server.Node
-	stop := func() error {
-		var errs []error
-		for _, n := range nodes {
-			errs = append(errs, n.Close())
-		}
-		return errors.Join(errs...)
-	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, stop())
-		}
-	}()
-	places := make([]server.Addresses, at.nodes)
-	var members []server.Member
-	var clients []string
-	addresses, err := freeAddresses(4 * at.nodes)
+// startFirn also returns where the leader speaks KurrentDB's protocol, if it is asked to.
+func startFirn(ctx context.Context, at place, kurrentDB bool) (_ running, door string, err error) {
+	addresses, err := freeAddresses(3 * at.nodes)
 	if err != nil {
-		return leader, nil, nil, err
+		return running{}, "", err
 	}
-	for i := range places {
-		a := addresses[4*i:]
-		places[i] = server.Addresses{Client: a[0], Peer: a[1], HTTP: a[2], KurrentDB: a[3]}
-		members = append(members, server.Member{ID: nodeName(i), Peer: a[1]})
-		clients = append(clients, a[0])
+	clients, peers, doors := addresses[:at.nodes], addresses[at.nodes:2*at.nodes], addresses[2*at.nodes:]
+	var names, members []string
+	for i, peer := range peers {
+		names, members = append(names, nodeName(i)), append(members, nodeName(i)+"="+peer)
 	}
-	for i, listen := range places {
-		n, err := server.Start(server.Config{
-			ID: nodeName(i), Dir: filepath.Join(at.dir, nodeName(i)), Listen: listen, Bootstrap: members,
-			Logger: slog.New(slog.DiscardHandler),
-		})
-		if err != nil {
-			return leader, nil, nil, fmt.Errorf("node %s: %w", nodeName(i), err)
-		}
-		nodes = append(nodes, n)
-	}
-	for _, n := range nodes {
-		if err := eventually(ctx, n.Ready); err != nil {
-			return leader, nil, nil, err
+	nodes := make([][]string, at.nodes)
+	for i, name := range names {
+		nodes[i] = []string{"serve", "--id", name, "--dir", filepath.Join(at.dir, name),
+			"--listen", clients[i], "--peer", peers[i], "--bootstrap", strings.Join(members, ",")}
+		if kurrentDB {
+			nodes[i] = append(nodes[i], "--kurrentdb", doors[i])
 		}
 	}
-	c, err := client.Dial(ctx, strings.Join(clients, ","), client.Options{Name: "peers"})
+	stop, err := startProcesses(syscall.SIGTERM, at.firn, nodes)
 	if err != nil {
-		return leader, nil, nil, err
+		return running{}, "", err
+	}
+	var c *client.Client
+	err = eventually(ctx, func(ctx context.Context) (err error) {
+		if c, err = client.Dial(ctx, strings.Join(clients, ","), client.Options{Name: "peers"}); err != nil {
+			return err
+		}
+		leader, err := firnLeader(ctx, c, names)
+		if err != nil {
+			return errors.Join(err, c.Close())
+		}
+		door = doors[leader]
+		return nil
+	})
+	if err != nil {
+		return running{}, "", errors.Join(err, stop())
+	}
+	return running{store: c, stop: func() error { return errors.Join(c.Close(), stop()) }}, door, nil
+}
+
+// firnLeader returns the index of the leader's name, once it answers.
+func firnLeader(ctx context.Context, c *client.Client, names []string) (int, error) {
+	if _, _, err := c.Head(ctx, firn.Consistency{}); err != nil {
+		return 0, err
 	}
 	status, err := c.Status(ctx, "")
 	if err != nil {
-		return leader, nil, nil, errors.Join(err, c.Close())
+		return 0, err
 	}
-	leader = places[max(0, slices.IndexFunc(members, func(m server.Member) bool { return m.ID == status.Leader }))]
-	return leader, c, func() error { return errors.Join(c.Close(), stop()) }, nil
+	if i := slices.Index(names, status.Leader); i >= 0 {
+		return i, nil
+	}
+	return 0, fmt.Errorf("the leader is %q, which is none of %q", status.Leader, names)
 }

@@ -5,14 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"net/url"
+	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/synadia-io/orbit.go/jetstreamext"
@@ -43,13 +44,30 @@ const (
 	headerOccurred = "Event-Occurred"
 )
 
+// max_file_store is set so that free disk space does not decide what is refused.
+const (
+	jsConfig = `server_name: %q
+listen: %q
+jetstream {
+	store_dir: %q
+	max_file_store: 1TB
+	sync_interval: %q
+	limits { batch { max_inflight_per_stream: %[5]d, max_inflight_total: %[5]d } }
+}
+`
+	jsClusterConfig = `cluster { name: peers, listen: %q, routes: ["nats://%s"] }`
+)
+
 func jetStreamSystem(synced bool) *system {
 	s := &system{
-		name: "jetstream", about: "sync_interval: always", synced: true, nodes: []int{1, 3}, reads: true, follows: true, expected: true,
-		version: moduleVersion("github.com/nats-io/nats-server/v2"),
+		name: "jetstream", column: "JetStream", about: "sync_interval: always", synced: true, nodes: []int{1, 3}, reads: true, follows: true, expected: true,
+		version: func(options) string {
+			return strings.TrimPrefix(firstLine("nats-server", "--version"), "nats-server: v")
+		},
+		missing: needs("nats-server"),
 	}
 	if !synced {
-		s.name, s.about, s.synced = "jetstream-default", "sync_interval: 2m", false
+		s.name, s.column, s.about, s.synced = "jetstream-default", "JetStream, default", "sync_interval: 2m", false
 	}
 	s.start = func(ctx context.Context, at place) (running, error) { return startJetStream(ctx, at, synced) }
 	return s
@@ -67,113 +85,85 @@ type streamEnd struct {
 	sequence uint64 // of the last message
 }
 
-func startJetStream(ctx context.Context, at place, synced bool) (_ running, err error) {
-	var servers []*server.Server
+func startJetStream(ctx context.Context, at place, synced bool) (running, error) {
+	addresses, err := freeAddresses(2 * at.nodes)
+	if err != nil {
+		return running{}, err
+	}
+	clients, peers := addresses[:at.nodes], addresses[at.nodes:]
+	nodes := make([][]string, at.nodes)
+	for i := range nodes {
+		interval := "2m"
+		if synced {
+			interval = "always"
+		}
+		config := fmt.Sprintf(jsConfig, nodeName(i), clients[i], filepath.Join(at.dir, nodeName(i)), interval, jsBatches)
+		if at.nodes > 1 {
+			config += fmt.Sprintf(jsClusterConfig, peers[i], strings.Join(peers, `", "nats://`))
+		}
+		file := filepath.Join(at.dir, nodeName(i)+".conf")
+		if err := os.WriteFile(file, []byte(config), 0o644); err != nil {
+			return running{}, err
+		}
+		nodes[i] = []string{"--config", file}
+	}
+	stopNodes, err := startProcesses(syscall.SIGKILL, "nats-server", nodes) // its store is not kept
+	if err != nil {
+		return running{}, err
+	}
 	l := &jetStreamLog{}
 	stop := func() error {
 		for _, js := range l.connections {
 			js.Conn().Close()
 		}
-		for _, s := range servers {
-			s.Shutdown()
-			s.WaitForShutdown()
-		}
-		return nil
+		return stopNodes()
 	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, stop())
-		}
-	}()
-	addresses, err := freeAddresses(2 * at.nodes)
-	if err != nil {
-		return running{}, err
-	}
-	var routes []*url.URL
-	for i := range at.nodes {
-		routes = append(routes, &url.URL{Scheme: "nats", Host: addresses[2*i+1]})
-	}
-	for i := range at.nodes {
-		o := &server.Options{
-			ServerName: nodeName(i), Host: "127.0.0.1", NoLog: true, NoSigs: true,
-			JetStream: true, StoreDir: filepath.Join(at.dir, nodeName(i)), SyncAlways: synced,
-			JetStreamMaxStore: 1 << 40, // so that free disk space does not decide what is refused
-		}
-		o.Port, _ = strconv.Atoi(port(addresses[2*i]))
-		o.JetStreamLimits.MaxBatchInflightPerStream = jsBatches
-		o.JetStreamLimits.MaxBatchInflightTotal = jsBatches
-		if at.nodes > 1 {
-			o.Cluster.Name, o.Cluster.Host = "peers", "127.0.0.1"
-			o.Cluster.Port, _ = strconv.Atoi(port(addresses[2*i+1]))
-			o.Routes = routes
-		}
-		s, err := server.NewServer(o)
-		if err != nil {
-			return running{}, err
-		}
-		servers = append(servers, s)
-		s.Start()
-	}
-	for _, s := range servers {
-		if !s.ReadyForConnections(startTimeout) {
-			return running{}, fmt.Errorf("%s does not take connections", s.Name())
-		}
-	}
-	return running{store: asStore(l), stop: stop}, l.connect(ctx, at, servers)
-}
-
-// connect makes the stream and the connections, to the node that leads it.
-func (l *jetStreamLog) connect(ctx context.Context, at place, servers []*server.Server) error {
-	dial := func(s *server.Server) error {
-		nc, err := nats.Connect(s.ClientURL())
-		if err != nil {
-			return err
-		}
-		js, err := jetstream.New(nc)
-		l.connections = append(l.connections, js)
-		return err
-	}
-	if err := dial(servers[0]); err != nil {
-		return err
-	}
-	var stream jetstream.Stream
-	err := eventually(ctx, func(ctx context.Context) (err error) {
-		stream, err = l.connections[0].CreateOrUpdateStream(ctx, jetstream.StreamConfig{
-			Name: jsStream, Subjects: []string{jsSubjects + ">"}, Storage: jetstream.FileStorage, Replicas: at.nodes,
-			AllowDirect: true, AllowAtomicPublish: true,
-		})
+	var leader string
+	err = eventually(ctx, func(ctx context.Context) (err error) {
+		leader, err = createJetStream(ctx, clients)
 		return err
 	})
+	for err == nil && len(l.connections) < min(max(at.clients, 1), jsConnections) {
+		var js jetstream.JetStream
+		if js, err = dialJetStream(leader); err == nil {
+			l.connections = append(l.connections, js)
+		}
+	}
 	if err != nil {
-		return err
+		return running{}, errors.Join(err, stop())
 	}
-	leader := servers[0]
-	if at.nodes > 1 {
-		err := eventually(ctx, func(ctx context.Context) error {
-			info, err := stream.Info(ctx)
-			if err != nil {
-				return err
-			}
-			for _, s := range servers {
-				if info.Cluster != nil && s.Name() == info.Cluster.Leader {
-					leader = s
-					return nil
-				}
-			}
-			return errors.New("the stream has no leader")
-		})
-		if err != nil {
-			return err
+	return running{store: asStore(l), stop: stop}, nil
+}
+
+func dialJetStream(address string) (jetstream.JetStream, error) {
+	nc, err := nats.Connect(address)
+	if err != nil {
+		return nil, err
+	}
+	return jetstream.New(nc)
+}
+
+// createJetStream makes the stream, and returns the address of the node that leads it.
+func createJetStream(ctx context.Context, addresses []string) (leader string, err error) {
+	js, err := dialJetStream(addresses[0])
+	if err != nil {
+		return "", err
+	}
+	defer js.Conn().Close()
+	stream, err := js.CreateOrUpdateStream(ctx, jetstream.StreamConfig{
+		Name: jsStream, Subjects: []string{jsSubjects + ">"}, Storage: jetstream.FileStorage, Replicas: len(addresses),
+		AllowDirect: true, AllowAtomicPublish: true,
+	})
+	if err != nil {
+		return "", err
+	}
+	cluster := stream.CachedInfo().Cluster
+	for i, address := range addresses {
+		if len(addresses) == 1 || cluster != nil && cluster.Leader == nodeName(i) {
+			return address, nil
 		}
-		l.connections[0].Conn().Close()
-		l.connections = nil
 	}
-	for len(l.connections) < min(max(at.clients, 1), jsConnections) {
-		if err := dial(leader); err != nil {
-			return err
-		}
-	}
-	return nil
+	return "", errors.New("the stream has no leader")
 }
 
 func (l *jetStreamLog) connection() jetstream.JetStream {

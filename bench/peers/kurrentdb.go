@@ -27,16 +27,17 @@ func kurrentDoorSystem(batched bool) *system {
 	if !batched {
 		s.name, s.about = "firn-kurrentdb-calls", "KurrentDB's protocol, one connection, a call for each append"
 	}
+	s.column, s.byName, s.large, s.tags = s.name, true, false, false
 	s.start = func(ctx context.Context, at place) (running, error) {
-		leader, _, stop, err := startFirnNodes(ctx, at)
+		nodes, leader, err := startFirn(ctx, at, true)
 		if err != nil {
 			return running{}, err
 		}
-		c, err := grpc.NewClient(leader.KurrentDB, grpc.WithTransportCredentials(insecure.NewCredentials()))
+		c, err := grpc.NewClient(leader, grpc.WithTransportCredentials(insecure.NewCredentials()))
 		if err != nil {
-			return running{}, errors.Join(err, stop())
+			return running{}, errors.Join(err, nodes.stop())
 		}
-		closeAll := func() error { return errors.Join(c.Close(), stop()) }
+		closeAll := func() error { return errors.Join(c.Close(), nodes.stop()) }
 		door := &kurrentDoor{streams: pb.NewStreamsClient(c)}
 		if batched {
 			if door.batches, err = startBatchAppend(ctx, door.streams); err != nil {

@@ -22,15 +22,15 @@ type options struct {
 	runs      int           // of which a figure is the median
 	size      int           // bytes of an event's data
 	streams   int           // of 100 events, that those which read find
-	shape     string        // how these are written: "", S or D
-	events    int           // in those of a shape
+	events    int           // in the large store
+	arrivals  int           // calls a second of decide-rate
 	tagEvents int           // among which tag-load reads
-	firn      string        // the binary that runs Firn's nodes; "": they run in this process
+	firn      string        // the binary that runs Firn's nodes
 	rate      int           // appends a second that deliver delivers
 	dir       string        // where the stores lie
 	messageDB string        // the npm package
 	format    string
-	turn      bench.Turn // of the systems that are measured in turns; nil: they are not
+	turn      bench.Turn // of the systems of a row
 }
 
 func main() {
@@ -48,23 +48,23 @@ func main() {
 func run(ctx context.Context, args []string) (err error) {
 	var o options
 	var systemNames, rowNames, probe string
-	var syncs, inTurns bool
+	var syncs, fill bool
 	f := flag.NewFlagSet("peers", flag.ContinueOnError)
-	f.StringVar(&systemNames, "systems", "", "which, with commas between them (default: all)")
-	f.StringVar(&rowNames, "rows", "", "which, with commas between them (default: all)")
-	f.IntVar(&o.runs, "runs", 5, "of which a figure is the median")
-	f.DurationVar(&o.duration, "duration", 5*time.Second, "of one run")
+	f.StringVar(&systemNames, "systems", "", "which, with commas between them (default: all but firn-kurrentdb, firn-kurrentdb-calls, pebble and raft)")
+	f.StringVar(&rowNames, "rows", "", "which, with commas between them (default: all but tag-load)")
+	f.IntVar(&o.runs, "runs", 3, "of which a figure is the median")
+	f.DurationVar(&o.duration, "duration", time.Second, "of one run")
 	f.IntVar(&o.size, "size", 256, "bytes of an event's data")
-	f.IntVar(&o.streams, "streams", 1000, "of 100 events, that the rows which read find")
-	f.StringVar(&o.shape, "shape", "", "how those are written: S, 100 events each and 10,000 streams at once, or D, 16 events each and 500,000 at once (default: each in one go)")
-	f.IntVar(&o.events, "events", 8_000_000, "with --shape: in all of those streams")
+	f.IntVar(&o.streams, "streams", 1000, "of 100 events, in the small store")
+	f.IntVar(&o.events, "events", 6_000_000, "in the large store, which is filled once and kept in --dir")
+	f.IntVar(&o.arrivals, "arrivals", 300, "calls a second of decide-rate")
 	f.IntVar(&o.tagEvents, "tag-events", 10_000_000, "among which tag-load reads the 100 of one tag")
-	f.StringVar(&o.firn, "firn", "", "run the nodes of the system firn as processes of this binary (default: in this process)")
+	f.StringVar(&o.firn, "firn", "firn", "the binary that runs Firn's nodes")
 	f.IntVar(&o.rate, "rate", 1000, "appends a second that deliver delivers")
 	f.StringVar(&o.dir, "dir", ".", "where the stores lie; on a disk, and open to all users if PostgreSQL is to use it")
 	f.StringVar(&o.messageDB, "message-db", "node_modules/@eventide/message-db", "the npm package of Message DB")
 	f.StringVar(&o.format, "o", "table", "table, or json: one line a figure, as soon as it is there")
-	f.BoolVar(&inTurns, "in-turns", false, "start all systems of a row together and let them make their runs in turns: for a machine that is faster in one minute than in the next")
+	f.BoolVar(&fill, "fill", false, "measure nothing; fill the large stores")
 	f.BoolVar(&syncs, "syncs", false, "measure nothing; show with strace that each acknowledged append was synced")
 	f.StringVar(&probe, "probe", "", "used by --syncs: append to this system, SYSTEM/NODES, and end")
 	if err := f.Parse(args); err != nil {
@@ -89,16 +89,20 @@ func run(ctx context.Context, args []string) (err error) {
 		return fmt.Errorf("%q is not a flag", f.Arg(0))
 	case o.format != "table" && o.format != "json":
 		return fmt.Errorf("-o %s; want table or json", o.format)
+	case o.events < bench.StreamEvents || o.streams < 1 || o.arrivals < 1:
+		return fmt.Errorf("--events %d, --streams %d, --arrivals %d; give at least %d, 1 and 1", o.events, o.streams, o.arrivals, bench.StreamEvents)
+	case o.size < 1 || o.size > bench.SizeMax:
+		return fmt.Errorf("--size %d; give 1 to %d", o.size, bench.SizeMax)
 	case probe != "":
 		return o.probe(ctx, probe)
 	case bench.InMemory(o.dir):
 		return fmt.Errorf("%s is in memory: its syncs cost nothing (--dir takes another directory)", o.dir)
+	case fill:
+		return o.fillLarge(ctx, chosen)
 	case syncs:
 		return o.showSyncs(ctx, os.Stdout, chosen)
 	}
-	if inTurns {
-		o.turn = bench.NewTurn()
-	}
+	o.turn = bench.NewTurn()
 	return o.print(ctx, chosen, chosenRows)
 }
 
@@ -107,7 +111,10 @@ func (o options) print(ctx context.Context, chosen []*system, chosenRows []row) 
 	var figures []figure
 	failed := 0
 	err := runAll(ctx, o, chosen, chosenRows, func(f figure) error {
-		if f.Failed {
+		if f.LastError != nil {
+			fmt.Fprintf(os.Stderr, "%s, %s: %d calls failed; the last: %v\n", f.Row, f.System, f.Errors, f.LastError)
+		}
+		if f.Missing != "" || f.Errors > 0 {
 			failed++
 		}
 		if o.format == "json" {
@@ -119,7 +126,7 @@ func (o options) print(ctx context.Context, chosen []*system, chosenRows []row) 
 			return err
 		}
 		figures = append(figures, f)
-		what := bench.Grouped(f.EventsPerS) + " events/s"
+		what := bench.Grouped(f.EventsPerS) + "/s"
 		if f.Missing != "" {
 			what = f.Missing
 		}
@@ -130,7 +137,7 @@ func (o options) print(ctx context.Context, chosen []*system, chosenRows []row) 
 		err = errors.Join(err, printTables(os.Stdout, o, figures))
 	}
 	if err == nil && failed > 0 {
-		err = fmt.Errorf("%s could not be measured", plural(failed, "figure"))
+		err = fmt.Errorf("%s could not be measured, or had failed calls", plural(failed, "figure"))
 	}
 	return err
 }

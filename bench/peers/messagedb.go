@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"hash/maphash"
+	"hash/crc32"
 	"iter"
 	"os"
 	"os/exec"
@@ -26,7 +26,7 @@ import (
 // get_stream_messages, and get_category_messages for everything in order. It promises
 // order within a category only, whose writers wait for each other until they are
 // synced, so there are two of it: one category, which can be read in order, and many,
-// whose writers share a sync, and which are only appended to. A batch is one
+// whose writers share a sync, and which are not read in order. A batch is one
 // transaction of pipelined calls. A consumer polls, here every millisecond.
 //
 // PostgreSQL syncs before it answers by default. What is set beside that is what its
@@ -46,12 +46,12 @@ var postgresSettings = []string{"shared_buffers=2GB", "max_wal_size=8GB", "check
 
 func messageDBSystem(categories int) *system {
 	s := &system{
-		name: "messagedb", about: "one category", synced: true, nodes: []int{1}, reads: true, follows: true, expected: true,
+		name: "messagedb", column: "Message DB", about: "one category", synced: true, nodes: []int{1}, reads: true, follows: true, expected: true,
 		version: messageDBVersion, missing: messageDBMissing,
 	}
 	if categories > 1 {
 		s.name, s.about = "messagedb-categories", fmt.Sprintf("%d categories", categories)
-		s.reads, s.follows = false, false
+		s.reads, s.follows, s.large = false, false, true
 	}
 	s.start = func(ctx context.Context, at place) (running, error) { return startMessageDB(ctx, at, categories) }
 	return s
@@ -80,13 +80,13 @@ func messageDBVersion(o options) string {
 	if b, err := os.ReadFile(filepath.Join(o.messageDB, "package.json")); err == nil {
 		_ = json.Unmarshal(b, &p) // then it is empty, and said so
 	}
-	return fmt.Sprintf("%s on %s", p.Version, firstLine(filepath.Join(postgresBin(), "postgres"), "--version"))
+	server := firstLine(filepath.Join(postgresBin(), "postgres"), "--version")
+	return fmt.Sprintf("%s on %s", p.Version, strings.Replace(server, "postgres (PostgreSQL)", "PostgreSQL", 1))
 }
 
 type messageDBLog struct {
 	pool       *pgxpool.Pool
 	categories int
-	seed       maphash.Seed
 }
 
 func startMessageDB(ctx context.Context, at place, categories int) (_ running, err error) {
@@ -105,8 +105,12 @@ func startMessageDB(ctx context.Context, at place, categories int) (_ running, e
 			return running{}, err
 		}
 	}
-	if _, err := output(as(filepath.Join(bin, "initdb"), "-D", data, "-A", "trust", "-U", postgresUser, "-E", "UTF8", "--locale", "C.UTF-8")); err != nil {
-		return running{}, err
+	_, err = os.Stat(data)
+	fresh := err != nil
+	if fresh {
+		if _, err := output(as(filepath.Join(bin, "initdb"), "-D", data, "-A", "trust", "-U", postgresUser, "-E", "UTF8", "--locale", "C.UTF-8")); err != nil {
+			return running{}, err
+		}
 	}
 	sockets, err := os.MkdirTemp("/tmp", "firn-peers-") // in /tmp, since the path of a socket must be short
 	if err != nil {
@@ -117,7 +121,7 @@ func startMessageDB(ctx context.Context, at place, categories int) (_ running, e
 			return running{}, err
 		}
 	}
-	l := &messageDBLog{categories: categories, seed: maphash.MakeSeed()}
+	l := &messageDBLog{categories: categories}
 	started := false
 	stop := func() error {
 		if l.pool != nil {
@@ -125,7 +129,7 @@ func startMessageDB(ctx context.Context, at place, categories int) (_ running, e
 		}
 		var err error
 		if started {
-			_, err = output(as(filepath.Join(bin, "pg_ctl"), "-D", data, "-m", "fast", "-w", "stop"))
+			_, err = output(as(filepath.Join(bin, "pg_ctl"), "-D", data, "-m", "fast", "-w", "-t", "600", "stop"))
 		}
 		return errors.Join(err, os.RemoveAll(sockets))
 	}
@@ -142,20 +146,29 @@ func startMessageDB(ctx context.Context, at place, categories int) (_ running, e
 	for _, s := range postgresSettings {
 		settings = append(settings, "-c "+s)
 	}
+	if at.filling {
+		settings = append(settings, postgresFilling)
+	}
 	if _, err := output(as(filepath.Join(bin, "pg_ctl"), "-D", data, "-l", filepath.Join(at.dir, "log"), "-o", strings.Join(settings, " "), "-w", "start")); err != nil {
 		return running{}, err
 	}
 	started = true
-	install := exec.Command("bash", filepath.Join(at.messageDB, "database", "install.sh"))
-	install.Env = append(os.Environ(), "PGHOST=127.0.0.1", "PGPORT="+port(addresses[0]), "PGUSER="+postgresUser)
-	if _, err := output(install); err != nil {
-		return running{}, err
+	if fresh {
+		install := exec.Command("bash", filepath.Join(at.messageDB, "database", "install.sh"))
+		install.Env = append(os.Environ(), "PGHOST=127.0.0.1", "PGPORT="+port(addresses[0]), "PGUSER="+postgresUser)
+		if _, err := output(install); err != nil {
+			return running{}, err
+		}
 	}
 	config, err := pgxpool.ParseConfig(fmt.Sprintf("postgres://%s@%s/message_store?search_path=message_store&pool_max_conns=%d", postgresUser, addresses[0], min(max(at.clients, 4), mdbPool)))
 	if err != nil {
 		return running{}, err
 	}
+	config.MinConns = config.MaxConns // so that no run pays for starting a connection's process
 	l.pool, err = pgxpool.NewWithConfig(ctx, config)
+	if at.filling {
+		return running{bulk: l.bulk, stop: stop}, err
+	}
 	return running{store: asStore(l), stop: stop}, err
 }
 
@@ -188,7 +201,7 @@ func (l *messageDBLog) name(stream string) string {
 	if l.categories == 1 {
 		return "all-" + stream
 	}
-	return fmt.Sprintf("c%d-%s", maphash.String(l.seed, stream)%uint64(l.categories), stream)
+	return fmt.Sprintf("c%d-%s", crc32.ChecksumIEEE([]byte(stream))%uint32(l.categories), stream)
 }
 
 type mdbMetadata struct {
@@ -215,6 +228,9 @@ func (l *messageDBLog) append(ctx context.Context, stream string, next int64, ev
 	}
 	if len(args) == 1 {
 		_, err := l.pool.Exec(ctx, mdbWrite, args[0]...)
+		if err != nil && strings.Contains(err.Error(), "Wrong expected version") {
+			return firn.Errorf(firn.ErrConflict, "%v", err)
+		}
 		return err
 	}
 	return pgx.BeginFunc(ctx, l.pool, func(tx pgx.Tx) error {

@@ -24,7 +24,7 @@ const pebbleMemTable = 64 << 20
 
 func pebbleSystem() *system {
 	return &system{
-		name: "pebble", about: "in this process, checks nothing", synced: true, nodes: []int{1}, reads: true,
+		name: "pebble", column: "Pebble", byName: true, about: "in this process, checks nothing", synced: true, nodes: []int{1}, reads: true,
 		version: moduleVersion("github.com/cockroachdb/pebble/v2"),
 		start: func(_ context.Context, at place) (running, error) {
 			db, err := pebble.Open(at.dir, &pebble.Options{Logger: quiet{}, MemTableSize: pebbleMemTable, FormatMajorVersion: pebble.FormatNewest})

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"testing"
@@ -15,15 +16,62 @@ const (
 	testTimeout = 2 * time.Minute
 )
 
-// Every system that is a Go module appends 100 events, gives them back as they were
+// Every system that is installed, or needs no server, appends 100 events, gives them back as they were
 // written, refuses a wrong revision where it can, and delivers what is appended.
 func TestSystems(t *testing.T) {
 	for _, s := range systems() {
-		if s.missing != nil { // a server of its own
-			continue
-		}
 		for _, nodes := range s.nodes {
 			t.Run(fmt.Sprint(s.name, "-", nodes), func(t *testing.T) { testSystem(t, s, nodes) })
+		}
+	}
+}
+
+// testOptions skips the test unless the system's server is on the PATH.
+func testOptions(t *testing.T, s *system) options {
+	o := options{dir: t.TempDir(), firn: "firn", size: 256}
+	if err := s.installed(o); err != nil {
+		t.Skip(err)
+	}
+	return o
+}
+
+// A large store has each stream in full, is filled once, and refuses a stale revision as a conflict.
+func TestLargeStore(t *testing.T) {
+	for _, s := range []*system{firnSystem(), redisSystem(true)} {
+		t.Run(s.name, func(t *testing.T) {
+			o := testOptions(t, s)
+			o.events = 300
+			for _, want := range []error{nil, firn.ErrConflict} {
+				err := o.withLarge(t.Context(), s, 1, func(store *checked, _ string) error {
+					_, err := store.Append(t.Context(), firn.To(streamName(2), firn.At(99), draft(0)))
+					return err
+				})
+				if !errors.Is(err, want) {
+					t.Fatalf("got %v, want %v", err, want)
+				}
+			}
+		})
+	}
+}
+
+func TestLayout(t *testing.T) {
+	for _, alive := range []int{1, 10} {
+		next, changes, last := map[int]firn.Revision{}, 0, -1
+		for stream, revision := range (layout{streams: 30, alive: alive}).order() {
+			if revision != next[stream] {
+				t.Fatalf("stream %d got revision %d, want %d", stream, revision, next[stream])
+			}
+			if next[stream]++; stream != last {
+				changes, last = changes+1, stream
+			}
+		}
+		for stream := range 30 {
+			if next[stream] != 100 {
+				t.Errorf("stream %d got %d events, want 100", stream, next[stream])
+			}
+		}
+		if alive == 1 && changes != 30 || alive > 1 && changes < 2000 {
+			t.Errorf("with %d streams alive, the stream changed %d times", alive, changes)
 		}
 	}
 }
@@ -31,7 +79,7 @@ func TestSystems(t *testing.T) {
 func testSystem(t *testing.T, s *system, nodes int) {
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
-	o := options{dir: t.TempDir()}
+	o := testOptions(t, s)
 	err := o.with(ctx, s, nodes, 2, func(store *checked, _ string) error {
 		written, err := write(ctx, store)
 		if err != nil || !s.reads {

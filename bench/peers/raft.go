@@ -29,7 +29,7 @@ const (
 
 func raftSystem() *system {
 	return &system{
-		name: "raft", about: "in this process, checks and keeps nothing", synced: true, nodes: []int{1, 3},
+		name: "raft", column: "Raft", byName: true, about: "in this process, checks and keeps nothing", synced: true, nodes: []int{1, 3},
 		version: func(o options) string {
 			return moduleVersion("github.com/hashicorp/raft")(o) + ", raft-wal " + moduleVersion("github.com/hashicorp/raft-wal")(o)
 		},

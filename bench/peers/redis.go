@@ -7,6 +7,7 @@ import (
 	"iter"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -23,7 +24,7 @@ import (
 // Each client has a connection; Redis syncs once for all whose commands it found
 // waiting (operate/oss_and_stack/management/persistence).
 //
-// Debian's default keeps snapshots and no append-only file. appendfsync always syncs that
+// The default keeps snapshots and no append-only file. appendfsync always syncs that
 // file before the answer; snapshots and rewrites, which would only take from it, are off then.
 const (
 	redisAll     = "$all"
@@ -50,11 +51,11 @@ return n
 
 func redisSystem(synced bool) *system {
 	s := &system{
-		name: "redis", about: "appendfsync always", synced: true, nodes: []int{1}, reads: true, follows: true, expected: true,
+		name: "redis", column: "Redis", large: synced, about: "appendfsync always", synced: true, nodes: []int{1}, reads: true, follows: true, expected: true,
 		version: func(options) string { return redisVersion() }, missing: needs("redis-server"),
 	}
 	if !synced {
-		s.name, s.about, s.synced = "redis-default", "snapshots only", false
+		s.name, s.column, s.about, s.synced = "redis-default", "Redis, default", "snapshots only", false
 	}
 	s.start = func(ctx context.Context, at place) (running, error) { return startRedis(ctx, at, synced) }
 	return s
@@ -78,24 +79,31 @@ func startRedis(ctx context.Context, at place, synced bool) (_ running, err erro
 		return running{}, err
 	}
 	args := []string{"--bind", "127.0.0.1", "--port", port(addresses[0]), "--dir", at.dir, "--logfile", "log", "--daemonize", "no"}
-	if synced {
+	switch {
+	case at.filling:
+		args = append(args, "--save", "", "--rdbcompression", "no")
+	case synced:
 		args = append(args, "--appendonly", "yes", "--appendfsync", "always", "--save", "", "--auto-aof-rewrite-percentage", "0")
 	}
-	stopServer, err := startProcess("redis-server", args...)
+	stopServer, err := startProcess(syscall.SIGTERM, "redis-server", args...)
 	if err != nil {
 		return running{}, err
 	}
-	c := redis.NewClient(&redis.Options{Addr: addresses[0], PoolSize: max(at.clients, redisMinimum)})
+	c := redis.NewClient(&redis.Options{Addr: addresses[0], PoolSize: max(at.clients, redisMinimum), ReadTimeout: time.Minute})
 	stop := func() error { return errors.Join(c.Close(), stopServer()) }
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, stop())
 		}
 	}()
-	if err := eventually(ctx, func(ctx context.Context) error { return c.Ping(ctx).Err() }); err != nil {
+	if err := eventually(ctx, func(ctx context.Context) error { return c.DBSize(ctx).Err() }); err != nil {
 		return running{}, err
 	}
-	return running{store: asStore(&redisLog{c}), stop: stop}, redisAppend.Load(ctx, c).Err()
+	l := &redisLog{c}
+	if at.filling {
+		return running{bulk: l.bulk, stop: stop}, nil
+	}
+	return running{store: asStore(l), stop: stop}, redisAppend.Load(ctx, c).Err()
 }
 
 func (l *redisLog) append(ctx context.Context, stream string, next int64, events []firn.Event) error {
@@ -105,7 +113,40 @@ func (l *redisLog) append(ctx context.Context, stream string, next int64, events
 		e := &events[i]
 		args = append(args, e.ID[:], e.Type, e.Data, micros(e.Time), micros(e.Occurred))
 	}
-	return redisAppend.EvalSha(ctx, l.c, []string{"s:" + stream, redisAll}, args...).Err()
+	err := redisAppend.EvalSha(ctx, l.c, []string{"s:" + stream, redisAll}, args...).Err()
+	if redis.HasErrorPrefix(err, "CONFLICT") {
+		return firn.Errorf(firn.ErrConflict, "%v", err)
+	}
+	return err
+}
+
+// bulk pipelines the commands of the script, and then has the append-only file written in one go.
+func (l *redisLog) bulk(ctx context.Context, events iter.Seq[firn.Event]) error {
+	pipe := l.c.Pipeline()
+	for e := range events {
+		id, at := e.ID[:], micros(e.Time)
+		pipe.Do(ctx, "XADD", "s:"+e.Stream, uint64(e.Revision)+1, "i", id, "t", e.Type, "d", e.Data, "a", at, "o", 0)
+		pipe.Do(ctx, "XADD", redisAll, "*", "s", e.Stream, "i", id, "t", e.Type, "d", e.Data, "a", at, "o", 0)
+		if pipe.Len() < redisPage {
+			continue
+		}
+		if _, err := pipe.Exec(ctx); err != nil {
+			return err
+		}
+	}
+	pipe.ConfigSet(ctx, "appendonly", "yes")
+	if _, err := pipe.Exec(ctx); err != nil {
+		return err
+	}
+	return eventually(ctx, func(ctx context.Context) error {
+		info, err := l.c.Info(ctx, "persistence").Result()
+		for _, want := range []string{"aof_rewrite_in_progress:0", "aof_rewrite_scheduled:0", "aof_last_bgrewrite_status:ok"} {
+			if err == nil && !strings.Contains(info, want) {
+				return fmt.Errorf("the append-only file is not written: INFO lacks %s", want)
+			}
+		}
+		return err
+	})
 }
 
 func (l *redisLog) load(ctx context.Context, stream string) iter.Seq2[firn.Event, error] {

@@ -7,12 +7,13 @@ import (
 	"net"
 	"os/exec"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 )
 
 const (
-	startTimeout = time.Minute
+	startTimeout = 3 * time.Minute // Redis reads its large store into memory
 	startPause   = 20 * time.Millisecond
 	attemptTime  = time.Second
 )
@@ -98,8 +99,9 @@ func needs(programs ...string) func(options) error {
 	}
 }
 
-// startProcess starts a server. If it fails, the error of stop has its output.
-func startProcess(program string, args ...string) (stop func() error, err error) {
+// startProcess starts a server, which stop ends with the signal. If it has failed, the error of
+// stop has its output.
+func startProcess(end syscall.Signal, program string, args ...string) (stop func() error, err error) {
 	var printed strings.Builder
 	server := exec.Command(program, args...)
 	server.Stdout, server.Stderr = &printed, &printed
@@ -107,9 +109,32 @@ func startProcess(program string, args ...string) (stop func() error, err error)
 		return nil, err
 	}
 	return func() error {
-		if err := errors.Join(server.Process.Signal(syscall.SIGTERM), server.Wait()); err != nil {
+		err := errors.Join(server.Process.Signal(end), server.Wait())
+		if status, _ := server.ProcessState.Sys().(syscall.WaitStatus); err != nil && status.Signal() != end {
 			return fmt.Errorf("%s: %w: %s", program, err, &printed)
 		}
 		return nil
 	}, nil
+}
+
+// startProcesses starts the nodes of a cluster, each with its arguments.
+func startProcesses(end syscall.Signal, program string, nodes [][]string) (stop func() error, err error) {
+	var stops []func() error
+	stop = func() error {
+		errs := make([]error, len(stops))
+		var all sync.WaitGroup
+		for i := range stops {
+			all.Go(func() { errs[i] = stops[i]() })
+		}
+		all.Wait()
+		return errors.Join(errs...)
+	}
+	for _, args := range nodes {
+		one, err := startProcess(end, program, args...)
+		if err != nil {
+			return nil, errors.Join(err, stop())
+		}
+		stops = append(stops, one)
+	}
+	return stop, nil
 }

@@ -20,20 +20,8 @@ type adapted struct{ log }
 // asStore makes a firn.Store of a log.
 func asStore(l log) firn.Store { return adapted{l} }
 
-// together is a log that can take appends to many streams as one: end is given what
-// became of them, makes them durable where nothing is wrong, and returns what is.
-type together interface {
-	together() (all log, end func(error) error)
-}
-
-// Append makes an append of each write, one after the other: streams that are written
-// to be read come many at once, which not every system can take.
-func (a adapted) Append(ctx context.Context, writes ...firn.Write) (_ firn.Appended, err error) {
-	if l, ok := a.log.(together); ok && len(writes) > 1 {
-		all, end := l.together()
-		a = adapted{all}
-		defer func() { err = end(err) }()
-	}
+// Append makes an append of each write, one after the other.
+func (a adapted) Append(ctx context.Context, writes ...firn.Write) (firn.Appended, error) {
 	var appended firn.Appended
 	for i := range writes {
 		written, err := a.write(ctx, &writes[i])
@@ -91,7 +79,7 @@ func (a adapted) Subscribe(ctx context.Context, q firn.Query) iter.Seq2[firn.Mes
 	}
 }
 
-// Streams yields none: every figure has a store of its own, which was empty.
+// Streams yields none: package bench is told which streams there are.
 func (a adapted) Streams(context.Context, firn.StreamQuery) iter.Seq2[firn.StreamInfo, error] {
 	return func(func(firn.StreamInfo, error) bool) {}
 }

@@ -45,7 +45,7 @@ func (o options) probe(ctx context.Context, what string) error {
 	}
 	return o.with(ctx, chosen[0], nodes, 1, func(store *checked, _ string) error {
 		if store.program != nil {
-			_, err := store.program.run(ctx, []byte(`{"n":1}`), "probe", probeAppends, probeMark)
+			_, err := store.program.run(ctx, nil, "probe", probeAppends, probeMark)
 			return err
 		}
 		append := func(stream string, expect firn.Expectation) error {
@@ -81,11 +81,9 @@ func (o options) showSyncs(ctx context.Context, w io.Writer, chosen []*system) e
 	lines := [][]string{{"system", "nodes", "to be synced", "answers after a sync at a majority", "syncs an append"}}
 	var faults []error
 	for _, s := range chosen {
-		if s.missing != nil {
-			if err := s.missing(o); err != nil {
-				faults = append(faults, fmt.Errorf("%s: %w", s.name, err))
-				continue
-			}
+		if err := s.installed(o); err != nil {
+			faults = append(faults, fmt.Errorf("%s: %w", s.name, err))
+			continue
 		}
 		for _, nodes := range s.nodes {
 			synced, perAppend, err := o.trace(ctx, self, s, nodes)
@@ -98,7 +96,7 @@ func (o options) showSyncs(ctx context.Context, w io.Writer, chosen []*system) e
 			}
 		}
 	}
-	printAligned(w, lines)
+	printAligned(w, lines, false)
 	return errors.Join(faults...)
 }
 
@@ -113,7 +111,7 @@ func (o options) trace(ctx context.Context, self string, s *system, nodes int) (
 	}
 	file := filepath.Join(dir, "trace")
 	cmd := exec.CommandContext(ctx, "strace", "-f", "-qq", "-y", "-s", "0", "-o", file, "-e", "trace="+probeCalls, "-e", "signal=none",
-		self, "-dir", dir, "-message-db", o.messageDB, "-probe", s.name+"/"+strconv.Itoa(nodes))
+		self, "-dir", dir, "-firn", o.firn, "-message-db", o.messageDB, "-probe", s.name+"/"+strconv.Itoa(nodes))
 	if _, err := output(cmd); err != nil {
 		return 0, 0, err
 	}

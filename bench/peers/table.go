@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -14,11 +15,12 @@ import (
 )
 
 // printTables prints all figures as Markdown that is aligned, so that it can be
-// read as it is: what was run where, and a table a row.
+// read as it is: what was run where, the summary, and the details of each row.
 func printTables(w io.Writer, o options, figures []figure) error {
 	b, m := bufio.NewWriter(w), bench.ThisMachine()
 	fmt.Fprintf(b, "%s, %d CPUs, %s, %s; events of %d bytes; the median of %s of %s\n\n",
 		cmp.Or(m.CPU, runtime.GOARCH), m.Cores, m.OS, m.Go, o.size, plural(o.runs, "run"), o.duration)
+	printSummary(b, o, figures)
 	printVersions(b, figures)
 	unsteady := false
 	for _, block := range blocks(figures) {
@@ -44,7 +46,7 @@ func printVersions(w io.Writer, figures []figure) {
 		}
 		lines = append(lines, []string{f.System, f.About, yes(f.Synced), version})
 	}
-	printAligned(w, lines)
+	printAligned(w, lines, false)
 }
 
 func yes(b bool) string {
@@ -74,15 +76,15 @@ func blocks(figures []figure) [][]figure {
 // Firn is: by events/s, for deliveries by the median latency.
 func printBlock(w io.Writer, block []figure) (unsteady bool) {
 	first := block[0]
-	fmt.Fprintf(w, "\n%s: %s; %s, %s\n\n", first.Row, titles[first.Workload], plural(first.Nodes, "node"), plural(first.Clients, "client"))
-	latency := first.Workload == "subscribe"
+	fmt.Fprintf(w, "\n%s: %s, %s\n\n", first.Row, plural(first.Nodes, "node"), plural(first.Clients, "client"))
+	latency := slices.ContainsFunc(block, figure.isLatency)
 	var firn *figure
 	for i := range block {
 		if f := &block[i]; f.System == "firn" && f.Missing == "" {
 			firn = f
 		}
 	}
-	lines := [][]string{{"system", "events/s", "spread", "p50", "p99", "floor", "÷ floor", "Firn is", "errors"}}
+	lines := [][]string{{"system", "a second", "spread", "p50", "p99", "floor", "÷ floor", "Firn is", "errors"}}
 	var absent []string
 	for _, f := range block {
 		if f.Missing != "" {
@@ -105,7 +107,7 @@ func printBlock(w io.Writer, block []figure) (unsteady bool) {
 			micro(f.P50us), micro(f.P99us), floor, ratio, f.against(firn, latency), fmt.Sprint(f.Errors)})
 	}
 	if len(lines) > 1 {
-		printAligned(w, lines)
+		printAligned(w, lines, true)
 	}
 	for _, a := range absent {
 		fmt.Fprintf(w, "\n- %s", a)
@@ -128,16 +130,16 @@ func (f *figure) against(firn *figure, latency bool) string {
 	return ""
 }
 
-// printAligned prints a Markdown table whose first line is its heading. Columns of
-// numbers are to the right.
-func printAligned(w io.Writer, lines [][]string) {
+// printAligned prints a Markdown table whose first line is its heading. With numbers,
+// all columns but the first are to the right.
+func printAligned(w io.Writer, lines [][]string, numbers bool) {
 	widths := make([]int, len(lines[0]))
 	right := make([]bool, len(lines[0]))
 	for i := range widths {
 		for _, l := range lines {
 			widths[i] = max(widths[i], utf8.RuneCountInString(l[i]))
 		}
-		right[i] = lines[0][i] == "events/s" || i > 1 && lines[0][1] == "events/s"
+		right[i] = i > 0 && numbers
 	}
 	for n, l := range lines {
 		for i, cell := range l {

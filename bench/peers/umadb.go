@@ -1,13 +1,18 @@
 package main
 
 import (
+	"bytes"
 	"context"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
+	"syscall"
 
 	"github.com/firndb/firn/bench"
 )
@@ -20,7 +25,7 @@ const umaDBCacheMB = "256"
 // makes the calls.
 func umaDBSystem() *system {
 	return &system{
-		name: "umadb", about: "its Rust client, one connection, 256 MB of cache", synced: true, nodes: []int{1}, reads: true, tags: true,
+		name: "umadb", column: "UmaDB", large: true, about: "its Rust client, one connection, 256 MB of cache", synced: true, nodes: []int{1}, reads: true, tags: true,
 		version: func(options) string { return strings.TrimPrefix(firstLine("umadb", "--version"), "umadb ") },
 		missing: needs("umadb", "umadb-load"),
 		start:   startUmaDB,
@@ -32,12 +37,19 @@ func startUmaDB(ctx context.Context, at place) (running, error) {
 	if err != nil {
 		return running{}, err
 	}
-	stop, err := startProcess("umadb", "--listen", addresses[0], "--db-path", filepath.Join(at.dir, "uma.db"), "--page-cache-max-mb", umaDBCacheMB)
+	p := &loadProgram{url: "http://" + addresses[0], samples: filepath.Join(at.dir, "samples"), size: at.size}
+	if err := os.WriteFile(p.samples, bench.NewSamples(at.size).Bytes(), 0o644); err != nil {
+		return running{}, err
+	}
+	stop, err := startProcess(syscall.SIGTERM, "umadb", "--listen", addresses[0], "--db-path", filepath.Join(at.dir, "uma.db"), "--page-cache-max-mb", umaDBCacheMB)
 	if err != nil {
 		return running{}, err
 	}
-	p := &loadProgram{url: "http://" + addresses[0]}
-	if err := eventually(ctx, p.verify); err != nil {
+	err = eventually(ctx, func(ctx context.Context) error {
+		_, err := p.run(ctx, nil, "ping")
+		return err
+	})
+	if err != nil {
 		return running{}, errors.Join(err, stop())
 	}
 	return running{program: p, stop: stop}, nil
@@ -46,6 +58,8 @@ func startUmaDB(ctx context.Context, at place) (running, error) {
 // loadProgram is the [bench.Driver] that runs umadb-load.
 type loadProgram struct {
 	url          string
+	samples      string // the file with the events' data
+	size         int    // of each
 	acknowledged contents
 }
 
@@ -59,13 +73,21 @@ type tally struct {
 }
 
 func (p *loadProgram) Fill(ctx context.Context, job bench.Job) error {
-	t, err := p.run(ctx, job.Data, "fill", job.Layout.Tags, job.Layout.Interleaved)
+	return p.fill(ctx, layout{streams: job.Layout.Tags, alive: job.Layout.Interleaved})
+}
+
+func (p *loadProgram) fill(ctx context.Context, l layout) error {
+	var tags []byte
+	for stream := range l.order() {
+		tags = binary.LittleEndian.AppendUint32(tags, uint32(stream))
+	}
+	t, err := p.run(ctx, tags, "fill")
 	p.acknowledge(t.contents)
 	return err
 }
 
 func (p *loadProgram) Drive(ctx context.Context, job bench.Job) (bench.Driven, error) {
-	t, err := p.run(ctx, job.Data, "run", job.Workload, job.Clients, job.Duration.Microseconds(), job.Layout.Tags)
+	t, err := p.run(ctx, nil, "run", job.Workload, job.Clients, job.Duration.Microseconds(), job.Layout.Tags, job.Arrivals)
 	p.acknowledge(t.contents)
 	return t.Driven, err
 }
@@ -84,12 +106,14 @@ func (p *loadProgram) verify(ctx context.Context) error {
 	return err
 }
 
-func (p *loadProgram) run(ctx context.Context, data []byte, command ...any) (t tally, err error) {
-	args := []string{p.url, string(data)}
+func (p *loadProgram) run(ctx context.Context, input []byte, command ...any) (t tally, err error) {
+	args := []string{p.url, p.samples, strconv.Itoa(p.size)}
 	for _, word := range command {
 		args = append(args, fmt.Sprint(word))
 	}
-	text, err := output(exec.CommandContext(ctx, "umadb-load", args...))
+	cmd := exec.CommandContext(ctx, "umadb-load", args...)
+	cmd.Stdin = bytes.NewReader(input)
+	text, err := output(cmd)
 	if err == nil {
 		err = json.Unmarshal([]byte(text), &t)
 	}

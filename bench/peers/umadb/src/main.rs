@@ -1,14 +1,16 @@
 //! Makes the calls of package bench on an UmaDB server, with UmaDB's own client.
 //!
-//!     umadb-load URL DATA run WORKLOAD CLIENTS MICROSECONDS TAGS
-//!     umadb-load URL DATA fill TAGS INTERLEAVED
-//!     umadb-load URL DATA count
-//!     umadb-load URL DATA probe APPENDS MARK
+//!     umadb-load URL SAMPLES SIZE run WORKLOAD CLIENTS MICROSECONDS TAGS ARRIVALS
+//!     umadb-load URL SAMPLES SIZE fill <TAGS
+//!     umadb-load URL SAMPLES SIZE count|ping
+//!     umadb-load URL SAMPLES SIZE probe APPENDS MARK
 //!
-//! DATA is the data of every event. Each command prints a [`Tally`] as JSON. A failed call or a
-//! wrong answer ends the program with an error. ../../umadb.go is its only caller.
+//! The file SAMPLES has the events' data, SIZE bytes each. Each command prints a [`Tally`] as JSON.
+//! A failed call or a wrong answer ends the program with an error. ../../umadb.go is its only caller.
 
+mod decide;
 mod read;
+mod samples;
 mod tally;
 mod write;
 
@@ -16,7 +18,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use umadb_client::{AsyncUmaDbClient, UmaDbClient};
+use umadb_dcb::DcbEventStoreAsync;
 
+use decide::Pace;
+use samples::Samples;
 use tally::Tally;
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
@@ -25,12 +30,11 @@ const EVENT_TYPE: &str = "OrderPlaced";
 const TAG_EVENTS: u64 = 100;
 const BATCH_EVENTS: u64 = 100;
 const SCAN_EVENTS: u32 = 1000;
-const FILL_CLIENTS: u64 = 16;
 
 /// What all clients share. They have one connection, as Firn's do.
 struct Store {
     client: AsyncUmaDbClient,
-    data: Vec<u8>,
+    data: Samples,
 }
 
 fn main() -> Result<()> {
@@ -40,27 +44,25 @@ fn main() -> Result<()> {
 }
 
 async fn execute(args: &[&str]) -> Result<()> {
-    let [url, data, command @ ..] = args else {
-        return Err("usage: umadb-load URL DATA COMMAND...".into());
+    let [url, samples, size, command @ ..] = args else {
+        return Err("usage: umadb-load URL SAMPLES SIZE COMMAND...".into());
     };
     let client = UmaDbClient::new(url.to_string()).batch_size(SCAN_EVENTS);
     let store = Arc::new(Store {
         client: client.connect_async().await?,
-        data: data.as_bytes().to_vec(),
+        data: Samples::new(std::fs::read(samples)?, size.parse()?),
     });
     let start = Instant::now();
     let tally = match *command {
-        ["run", workload, clients, micros, tags] => {
-            let stop = start + Duration::from_micros(micros.parse()?);
+        ["run", workload, clients, micros, tags, arrivals] => {
+            let duration = Duration::from_micros(micros.parse()?);
+            let pace = Arc::new(Pace::new(start, duration, arrivals.parse()?));
             let tags = tags.parse()?;
-            let client = |_| run(store.clone(), workload.to_string(), tags, stop);
+            let client = |_| run(store.clone(), workload.to_string(), tags, pace.clone());
             concurrently(clients.parse()?, client).await?
         }
-        ["fill", tags, interleaved] => {
-            let (tags, interleaved) = (tags.parse()?, interleaved.parse()?);
-            let client = |i| write::fill(store.clone(), i, tags, interleaved);
-            concurrently(FILL_CLIENTS, client).await?
-        }
+        ["fill"] => write::fill(&store).await?,
+        ["ping"] => store.client.head().await.map(|_| Tally::default())?,
         ["count"] => read::count(&store).await?,
         ["probe", appends, mark] => write::probe(&store, appends.parse()?, mark).await?,
         _ => return Err(format!("there is no command {command:?}").into()),
@@ -70,13 +72,15 @@ async fn execute(args: &[&str]) -> Result<()> {
 }
 
 /// One client. UmaDB has no streams: a tag stands for one, and `append` and `batch` check nothing.
-async fn run(store: Arc<Store>, workload: String, tags: u64, stop: Instant) -> Result<Tally> {
+async fn run(store: Arc<Store>, workload: String, tags: u64, pace: Arc<Pace>) -> Result<Tally> {
+    let stop = pace.stop;
     match workload.as_str() {
         "append" => write::append(&store, 1, false, stop).await,
         "batch" => write::append(&store, BATCH_EVENTS, false, stop).await,
         "cond-append" => write::append(&store, 1, true, stop).await,
         "cond-batch" => write::append(&store, BATCH_EVENTS, true, stop).await,
         "load" | "tag-load" => read::load(&store, tags, stop).await,
+        "decide" => decide::decide(&store, tags, &pace).await,
         "scan" => read::scan(&store, stop).await,
         _ => Err(format!("there is no workload {workload:?}").into()),
     }

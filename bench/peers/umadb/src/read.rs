@@ -14,26 +14,29 @@ pub async fn load(store: &Store, tags: u64, stop: Instant) -> Result<Tally> {
     let mut tally = Tally::default();
     while Instant::now() < stop {
         let began = Instant::now();
-        let tag = filled_tag(fastrand::u64(..tags));
-        let mut answer = store
-            .client
-            .read(Some(by_tag(&tag)), None, false, None)
-            .await?;
-        let (mut events, mut last) = (0, 0);
-        while let Some(found) = answer.try_next().await? {
-            let e = &found.event;
-            let intact = e.uuid.is_some() && e.event_type == EVENT_TYPE && e.data == store.data;
-            if found.position <= last || !intact || e.tags != [tag.as_str()] {
-                return Err(format!("a read of {tag} returned {found:?}").into());
-            }
-            (events, last) = (events + 1, found.position);
-        }
-        if events != TAG_EVENTS {
-            return Err(format!("{tag} came with {events} events of {TAG_EVENTS}").into());
-        }
+        let (events, _) = read_tag(store, &filled_tag(fastrand::u64(..tags))).await?;
         tally.add_call(events, began);
     }
     Ok(tally)
+}
+
+/// Returns the number of a tag's events, and the position of the last one.
+pub async fn read_tag(store: &Store, tag: &str) -> Result<(u64, u64)> {
+    let query = Some(by_tag(tag));
+    let mut answer = store.client.read(query, None, false, None).await?;
+    let (mut events, mut last) = (0, 0);
+    while let Some(found) = answer.try_next().await? {
+        let e = &found.event;
+        let intact = e.uuid.is_some() && e.event_type == EVENT_TYPE && store.data.intact(&e.data);
+        if found.position <= last || !intact || e.tags != [tag] {
+            return Err(format!("a read of {tag} returned {found:?}").into());
+        }
+        (events, last) = (events + 1, found.position);
+    }
+    if events < TAG_EVENTS {
+        return Err(format!("{tag} came with {events} events of {TAG_EVENTS}").into());
+    }
+    Ok((events, last))
 }
 
 /// Reads everything again and again. A latency is that of SCAN_EVENTS events.

@@ -8,6 +8,7 @@ use uuid::Uuid;
 pub struct Tally {
     events: u64,
     latencies_ns: Vec<u64>,
+    unmade: u64,
     /// The number of the events that were stored or counted, and the sum of their ids.
     stored: u64,
     ids: Wrapping<u64>,
@@ -19,6 +20,12 @@ impl Tally {
         self.latencies_ns.push(began.elapsed().as_nanos() as u64);
     }
 
+    /// Records a call that was due, and was not begun before its run ended.
+    pub fn add_unmade(&mut self, waited: Duration) {
+        self.unmade += 1;
+        self.latencies_ns.push(waited.as_nanos() as u64);
+    }
+
     pub fn add_id(&mut self, id: Uuid) {
         let (high, low) = id.as_u64_pair();
         self.stored += 1;
@@ -28,6 +35,7 @@ impl Tally {
     pub fn merge(&mut self, other: Tally) {
         self.events += other.events;
         self.latencies_ns.extend(other.latencies_ns);
+        self.unmade += other.unmade;
         self.stored += other.stored;
         self.ids += other.ids;
     }
@@ -37,6 +45,7 @@ impl Tally {
             "events": self.events,
             "elapsed": elapsed.as_nanos() as u64,
             "latencies": self.latencies_ns,
+            "unmade": self.unmade,
             "stored": self.stored,
             "ids": self.ids.0,
         })

@@ -1,11 +1,15 @@
-use std::sync::Arc;
+use std::io::Read;
 use std::time::Instant;
 
 use umadb_dcb::{DcbAppendCondition, DcbEvent, DcbEventStoreAsync};
 use uuid::Uuid;
 
 use crate::read::by_tag;
-use crate::{BATCH_EVENTS, EVENT_TYPE, FILL_CLIENTS, Result, Store, TAG_EVENTS, Tally, filled_tag};
+use crate::{EVENT_TYPE, Result, Store, TAG_EVENTS, Tally, filled_tag};
+
+/// Of one append of `fill`: gRPC's usual limit for a message.
+const FILL_BYTES: usize = 4 << 20;
+const EVENT_OVERHEAD_BYTES: usize = 96;
 
 /// Appends `events` events a call, and takes a new tag after each TAG_EVENTS. The condition is that
 /// no event with the tag has come after the client's own last one.
@@ -34,15 +38,16 @@ pub async fn append(store: &Store, events: u64, conditional: bool, stop: Instant
     }
 }
 
-/// Writes one client's share of the events to read, in the order of bench.TagLayout.
-pub async fn fill(store: Arc<Store>, client: u64, tags: u64, interleaved: u64) -> Result<Tally> {
+/// Writes the events to read. Standard input has the number of each one's tag, as a little-endian
+/// u32. A commit copies every page that it changes, so large appends are the fastest way.
+pub async fn fill(store: &Store) -> Result<Tally> {
     let mut tally = Tally::default();
-    for batch in (client..tags * TAG_EVENTS / BATCH_EVENTS).step_by(FILL_CLIENTS as usize) {
-        let drafts = (batch * BATCH_EVENTS..(batch + 1) * BATCH_EVENTS).map(|event| {
-            let first = event / (TAG_EVENTS * interleaved) * interleaved;
-            let tag = first + event % interleaved.min(tags - first);
-            draft(&store, filled_tag(tag), &mut tally)
-        });
+    let mut input = Vec::new();
+    std::io::stdin().read_to_end(&mut input)?;
+    let (tags, _) = input.as_chunks::<4>();
+    for batch in tags.chunks(FILL_BYTES / (store.data.size + EVENT_OVERHEAD_BYTES)) {
+        let tags = batch.iter().map(|n| u32::from_le_bytes(*n).into());
+        let drafts = tags.map(|n| draft(store, filled_tag(n), &mut tally));
         store.client.append(drafts.collect(), None, None).await?;
     }
     Ok(tally)
@@ -59,12 +64,12 @@ pub async fn probe(store: &Store, appends: u64, mark: &str) -> Result<Tally> {
     Ok(tally)
 }
 
-fn draft(store: &Store, tag: String, tally: &mut Tally) -> DcbEvent {
+pub fn draft(store: &Store, tag: String, tally: &mut Tally) -> DcbEvent {
     let id = Uuid::from_u64_pair(fastrand::u64(..), fastrand::u64(..));
     tally.add_id(id);
     DcbEvent::new()
         .event_type(EVENT_TYPE)
         .tags([tag])
-        .data(store.data.clone())
+        .data(store.data.next())
         .uuid(id)
 }
