@@ -2,6 +2,7 @@ package client
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -31,7 +32,7 @@ func (e *lostError) Unwrap() error { return e.cause }
 // receiver receives the frames that answer a call.
 type receiver interface {
 	// receive is called by the reading goroutine and must not block. The receiver may
-	// keep the body. last says that the call is finished.
+	// keep the body, except that of an Appended. last says that the call is finished.
 	receive(k wire.Kind, body []byte) (last bool)
 	// lost ends the call without an answer.
 	lost(err error)
@@ -161,8 +162,8 @@ func (c *conn) read() {
 			c.fail(&lostError{c.address, err})
 			return
 		}
-		body := make([]byte, h.BodyBytes)
-		if _, err := io.ReadFull(c.in, body); err != nil {
+		body, err := c.body(h)
+		if err != nil {
 			c.fail(&lostError{c.address, err})
 			return
 		}
@@ -180,6 +181,23 @@ func (c *conn) read() {
 			c.forget(h.Call)
 		}
 	}
+}
+
+// body reads the body of a frame. Events and most messages point into their body, and
+// callers keep them, so it gets memory of its own. An Appended is all numbers: it stays in
+// the read buffer, where it is valid until the next read.
+func (c *conn) body(h wire.Header) ([]byte, error) {
+	if h.BodyBytes > c.in.Size() {
+		body := make([]byte, h.BodyBytes)
+		_, err := io.ReadFull(c.in, body)
+		return body, err
+	}
+	body, err := c.in.Peek(h.BodyBytes)
+	_, _ = c.in.Discard(len(body)) // cannot fail: the bytes are in the buffer
+	if h.Kind != wire.KindAppended {
+		body = bytes.Clone(body) // unlike make, it does not clear the memory first
+	}
+	return body, err
 }
 
 // control handles a frame that concerns the connection, not a call.

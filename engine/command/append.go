@@ -105,11 +105,36 @@ func AppendWrites(dst []byte, writes []Write) []byte {
 
 func (a *Append) parseBody(r *codec.Reader) {
 	a.Actor = r.Bytes()
-	a.Writes = readWrites(r, true)
+	a.Writes = readWritesInto(a.Writes, r, true)
+}
+
+// newAppend returns an Append to parse into. One allocation holds it with room for one write
+// of one record, which is all that most appends have.
+func newAppend() *Append {
+	a := new(struct {
+		Append
+		write  [1]Write
+		record [1][]byte
+	})
+	a.write[0].Records = a.record[:]
+	a.Writes = a.write[:]
+	return &a.Append
+}
+
+// resized returns room if it has n elements, and otherwise a new slice.
+func resized[T any](room []T, n int) []T {
+	if n > 0 && len(room) == n {
+		return room
+	}
+	return make([]T, n)
 }
 
 func readWrites(r *codec.Reader, withSchedules bool) []Write {
-	writes := make([]Write, r.Count())
+	return readWritesInto(nil, r, withSchedules)
+}
+
+func readWritesInto(room []Write, r *codec.Reader, withSchedules bool) []Write {
+	writes := resized(room, r.Count())
 	for i := range writes {
 		w := &writes[i]
 		w.Stream = r.Bytes()
@@ -127,7 +152,7 @@ func readWrites(r *codec.Reader, withSchedules bool) []Write {
 			continue
 		}
 		w.Expect, w.Lenient = readExpectationOf(r, kind&^lenientBit), kind&lenientBit != 0
-		w.Records = make([][]byte, r.Count())
+		w.Records = resized(w.Records, r.Count())
 		for j := range w.Records {
 			w.Records[j] = r.Bytes()
 		}

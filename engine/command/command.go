@@ -163,8 +163,9 @@ func ParseEntry(b []byte) (Entry, error) {
 	if count == 0 || count > uint64(len(r.Rest)) {
 		r.Fail("count")
 	}
+	var body codec.Reader
 	for i := uint64(0); i < count && r.Failed == ""; i++ {
-		item, err := readItem(&r)
+		item, err := readItem(&r, &body)
 		if err != nil {
 			return Entry{}, fmt.Errorf("command: item %d of %d: %w", i, count, err)
 		}
@@ -179,7 +180,7 @@ func ParseEntry(b []byte) (Entry, error) {
 // ParseItem parses one item in the format of AppendItem.
 func ParseItem(b []byte) (Item, error) {
 	r := codec.Reader{Rest: b}
-	item, err := readItem(&r)
+	item, err := readItem(&r, new(codec.Reader))
 	if err == nil && !r.Done() {
 		err = fmt.Errorf("malformed at its %s", r.Failed)
 	}
@@ -189,16 +190,17 @@ func ParseItem(b []byte) (Item, error) {
 	return item, nil
 }
 
-func readItem(r *codec.Reader) (Item, error) {
+// readItem reads the next item of r. It overwrites body, which the items of an entry share.
+func readItem(r, body *codec.Reader) (Item, error) {
 	kind := Kind(r.Byte())
-	body := codec.Reader{Rest: r.Bytes()}
+	*body = codec.Reader{Rest: r.Bytes()}
 	if r.Failed != "" {
 		return nil, fmt.Errorf("malformed at its %s", r.Failed)
 	}
 	var item Item
 	switch kind {
 	case KindAppend:
-		item = new(Append)
+		item = newAppend()
 	case KindChange:
 		item = new(Change)
 	case KindSetIdentity:
@@ -234,7 +236,7 @@ func readItem(r *codec.Reader) (Item, error) {
 	default:
 		return nil, fmt.Errorf("kind %d: %w", kind, ErrUnknownKind)
 	}
-	item.parseBody(&body)
+	item.parseBody(body)
 	if !body.Done() {
 		return nil, fmt.Errorf("kind %d is malformed at its %s", kind, body.Failed)
 	}

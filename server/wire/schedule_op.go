@@ -70,15 +70,20 @@ func (c *codec) scheduleResult(r *firn.ScheduleResult) {
 
 // CommandWrites returns writes as the log holds them. The records are shared.
 func CommandWrites(writes []Write) []command.Write {
-	own := make([]command.Write, len(writes))
+	return AppendCommandWrites(make([]command.Write, 0, len(writes)), writes)
+}
+
+// AppendCommandWrites is like [CommandWrites], but appends to dst.
+func AppendCommandWrites(dst []command.Write, writes []Write) []command.Write {
 	for i := range writes {
 		w := &writes[i]
-		own[i] = command.Write{Stream: []byte(w.Stream), Expect: w.Expect, Records: w.Records, Condition: w.Condition}
+		own := command.Write{Stream: []byte(w.Stream), Expect: w.Expect, Records: w.Records, Condition: w.Condition}
 		if op := w.Schedule; op != nil {
-			own[i].Schedule = &command.ScheduleOp{ScheduleOp: op.ScheduleOp, Writes: CommandWrites(op.Writes)}
+			own.Schedule = &command.ScheduleOp{ScheduleOp: op.ScheduleOp, Writes: CommandWrites(op.Writes)}
 		}
+		dst = append(dst, own)
 	}
-	return own
+	return dst
 }
 
 // WritesOf is the inverse of [CommandWrites].

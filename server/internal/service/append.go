@@ -225,10 +225,11 @@ func withIDs(err error, writes []command.Write) error {
 // asError returns err as an *Error; nil for nil. The error of a context becomes
 // an ErrTimeout.
 func asError(err error) *firn.Error {
+	if err == nil {
+		return nil // before e, which is allocated
+	}
 	var e *firn.Error
 	switch {
-	case err == nil:
-		return nil
 	case errors.As(err, &e):
 		return e
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):

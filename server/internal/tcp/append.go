@@ -1,31 +1,64 @@
 package tcp
 
 import (
+	"sync"
+	"time"
+
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/server/wire"
 )
 
+// appending is an append that waits for its result. It is reused with its lists, because a
+// busy node would otherwise allocate all of this for each append.
+type appending struct {
+	job     job
+	began   time.Time
+	request wire.Append
+	writes  []command.Write
+	answer  wire.Appended
+	done    func(firn.Appended, error) // end, bound once
+}
+
+var appendings sync.Pool
+
+// writesKept is the most writes for which a reused appending keeps memory.
+const writesKept = 8
+
 // append passes an append to the backend and does not wait. The goroutine that
 // gets the result queues the answer.
 func (j job) append() {
-	began := j.conn.server.observed()
-	var m wire.Append
-	err := wire.ParseInto(&m, j.body.B)
+	a, ok := appendings.Get().(*appending)
+	if !ok {
+		a = new(appending)
+		a.done = a.end
+	}
+	a.job, a.began = j, j.conn.server.observed()
+	err := wire.ParseInto(&a.request, j.body.B)
 	if err == nil {
-		err = checkAppend(m.Writes, &j.conn.limits)
+		err = checkAppend(a.request.Writes, &j.conn.limits)
 	}
 	if err != nil {
-		j.end(nil, err, began)
+		a.end(firn.Appended{}, err)
 		return
 	}
-	j.conn.server.backend.AppendThen(j.ctx(), wire.CommandWrites(m.Writes), func(done firn.Appended, err error) {
-		if err != nil {
-			j.end(nil, err, began)
-			return
-		}
-		j.end(appended(&done), nil, began)
-	})
+	a.writes = wire.AppendCommandWrites(a.writes, a.request.Writes)
+	j.conn.server.backend.AppendThen(j.ctx(), a.writes, a.done)
+}
+
+// end answers the append, and gives a back.
+func (a *appending) end(done firn.Appended, err error) {
+	a.answer = appended(&done, a.answer.Writes)
+	a.job.end(&a.answer, err, a.began)
+	if len(a.request.Writes) > writesKept {
+		return
+	}
+	clear(a.request.Writes)
+	clear(a.writes)
+	a.job, a.request.Writes, a.writes = job{}, a.request.Writes[:0], a.writes[:0]
+	a.answer = wire.Appended{Writes: a.answer.Writes[:0]}
+	appendings.Put(a)
 }
 
 func (j job) appendAt(m *wire.AppendAt) (wire.Message, error) {
@@ -36,7 +69,7 @@ func (j job) appendAt(m *wire.AppendAt) (wire.Message, error) {
 	if err != nil {
 		return nil, err
 	}
-	return appended(&done), nil
+	return new(appended(&done, nil)), nil
 }
 
 func (j job) appendHistory(m *wire.AppendHistory) (wire.Message, error) {
@@ -47,20 +80,19 @@ func (j job) appendHistory(m *wire.AppendHistory) (wire.Message, error) {
 	if err != nil {
 		return nil, err
 	}
-	return appended(&done), nil
+	return new(appended(&done, nil)), nil
 }
 
-func appended(done *firn.Appended) *wire.Appended {
-	answer := &wire.Appended{Position: done.Position, Time: done.Time, Repeated: done.Repeated, Hidden: done.Hidden, Schedules: done.Schedules}
-	answer.Writes = make([]wire.WrittenAt, len(done.Writes))
+// appended returns the answer to an append. Its list of writes extends the given one.
+func appended(done *firn.Appended, writes []wire.WrittenAt) wire.Appended {
 	for i := range done.Writes {
 		w := &done.Writes[i]
-		answer.Writes[i] = wire.WrittenAt{
+		writes = append(writes, wire.WrittenAt{
 			FirstRevision: w.FirstRevision, LastRevision: w.LastRevision,
 			FirstPosition: w.FirstPosition, LastPosition: w.LastPosition,
-		}
+		})
 	}
-	return answer
+	return wire.Appended{Writes: writes, Position: done.Position, Time: done.Time, Repeated: done.Repeated, Hidden: done.Hidden, Schedules: done.Schedules}
 }
 
 // checkAppend checks an append against the connection's limits. The backend
