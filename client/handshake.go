@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/socket"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -18,6 +19,9 @@ func open(ctx context.Context, client *Client, address string) (*conn, error) {
 	nc, err := o.Dial(ctx, address)
 	if err != nil {
 		return nil, err
+	}
+	if _, plain := nc.(*net.TCPConn); !plain {
+		nc = struct{ net.Conn }{nc} // hides the socket, so that a wrapper sees every read and write
 	}
 	// Reads and writes know only deadlines, not contexts.
 	stop := context.AfterFunc(ctx, func() { nc.SetDeadline(time.Unix(1, 0)) })
@@ -42,10 +46,13 @@ const readBytes = 64 << 10
 
 // hearing notes when bytes arrive. A node that sends a large frame over a slow link is
 // not silent.
-type hearing struct{ *conn }
+type hearing struct {
+	*conn
+	from io.Reader
+}
 
 func (h hearing) Read(p []byte) (int, error) {
-	n, err := h.nc.Read(p)
+	n, err := h.from.Read(p)
 	if n > 0 {
 		h.heard.Store(time.Now().UnixNano())
 	}
@@ -58,7 +65,7 @@ func (c *conn) handshake(ctx context.Context) error {
 		return err
 	}
 	c.out = wire.NewSender(c.nc)
-	c.in = bufio.NewReaderSize(hearing{c}, readBytes)
+	c.in = bufio.NewReaderSize(hearing{c, socket.NewReader(c.nc)}, readBytes)
 	hello := wire.AppendFrame([]byte(wire.Magic), 0, &wire.Hello{
 		VersionMin: wire.ProtocolVersion, VersionMax: wire.ProtocolVersion,
 		Token: o.Token, Client: o.Name,

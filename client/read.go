@@ -81,12 +81,17 @@ type decoder struct {
 
 // eventsAtOnce is after how many events a reader yields the processor. A large
 // read would otherwise keep it for 10 ms at a time, while other callers wait
-// for answers that have already arrived.
-const eventsAtOnce = 64
+// for answers that have already arrived. A yield wakes a thread, so there is none
+// among the first shortEvents.
+const (
+	eventsAtOnce = 64
+	shortEvents  = 128
+)
 
 // release returns a decoder to the pool.
 func (d *decoder) release() {
 	d.frame, d.faults, d.names = wire.EventsReader{}, nil, nil // releases the memory of the last frame
+	d.events = 0
 	decoders.Put(d)
 }
 
@@ -109,7 +114,7 @@ func (d *decoder) fault(body []byte) error {
 
 // decode decodes an event from a record.
 func (d *decoder) decode(stream string, record []byte) (firn.Event, error) {
-	if d.events++; d.events%eventsAtOnce == 0 {
+	if d.events++; d.events%eventsAtOnce == 0 && d.events > shortEvents {
 		runtime.Gosched()
 	}
 	e, err := d.event.Event(stream, record)

@@ -32,6 +32,10 @@ const (
 	batchBytes  = streamread.BatchBytes
 )
 
+// shortEvents is how many events a read returns before it begins to yield the processor.
+// A yield wakes a thread, which costs a short read more than it helps the others.
+const shortEvents = 128
+
 // Read returns the events that the query selects. now is the caller's clock,
 // from which ages are calculated if the query has no bound. The caller may keep
 // the events' bytes.
@@ -98,7 +102,7 @@ func (e *Engine) read(ctx context.Context, q firn.Query, now time.Time, withDele
 func (e *Engine) drain(ctx context.Context, s *lookup.State, src source, q *firn.Query, guard *readGuard) iter.Seq2[*lookup.Event, error] {
 	return func(yield func(*lookup.Event, error) bool) {
 		matching, err := compile(s, q.Match, q.Raw)
-		left, types := q.Limit, typesOf(q)
+		left, types, returned := q.Limit, typesOf(q), 0
 		for err == nil && src != nil {
 			want := batchEvents
 			if q.Limit > 0 && left < uint64(want) && types.all() && (matching == nil || q.Stream == "") {
@@ -125,7 +129,7 @@ func (e *Engine) drain(ctx context.Context, s *lookup.State, src source, q *firn
 				if !yield(&batch[0], nil) {
 					return
 				}
-				if i%pebbledb.YieldEvents == pebbledb.YieldEvents-1 {
+				if returned++; i%pebbledb.YieldEvents == pebbledb.YieldEvents-1 && returned > shortEvents {
 					pebbledb.Yield()
 				}
 				if left--; left == 0 && q.Limit > 0 {

@@ -30,9 +30,10 @@ const (
 type coalescer struct {
 	// Set at creation, then only read.
 	limit int64
-	send  func(items [][]byte) raft.ApplyFuture // builds the entry and passes it to Raft
-	note  func(error)                           // called with the result of each entry
-	fail  func(error) error                     // converts an error of an entry to the error for its callers
+	build func(items [][]byte) (entry []byte)
+	send  func(entry []byte) raft.ApplyFuture // passes it to Raft
+	note  func(error)                         // called with the result of each entry
+	fail  func(error) error                   // converts an error of an entry to the error for its callers
 	entry func(items, bytes int, took time.Duration)
 	wake  chan struct{} // wakes run after a change
 
@@ -110,7 +111,7 @@ func (c *coalescer) submit(it *item) error {
 	if lone && c.sending.TryLock() {
 		c.sendAll() // for a single caller, this saves a switch between goroutines
 		c.sending.Unlock()
-	} else if room { // otherwise stored or landed wakes run
+	} else if room { // otherwise stored or remove wakes run
 		c.poke()
 	}
 	return nil
@@ -207,9 +208,14 @@ func (c *coalescer) sendAll() {
 		for i, it := range f.items {
 			data[i] = it.data
 		}
-		start := time.Now()
-		future := c.send(data)
-		go c.land(f, start, future)
+		f.start = time.Now()
+		entry := c.build(data)
+		if len(f.items) == 1 {
+			c.mu.Lock()
+			f.entry = entry
+			c.mu.Unlock()
+		}
+		go c.await(f, c.send(entry))
 	}
 }
 

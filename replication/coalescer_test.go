@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -21,6 +22,7 @@ import (
 type sender struct {
 	mu      sync.Mutex
 	entries [][]string
+	last    []byte // the entry that was built last
 	flying  int
 	most    int
 	writing time.Duration
@@ -41,7 +43,7 @@ func (f *sentEntry) Response() any {
 	return applied{results: make([]command.Result, f.items)}
 }
 
-func (s *sender) send(items [][]byte) raft.ApplyFuture {
+func (s *sender) build(items [][]byte) []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var texts []string
@@ -49,9 +51,16 @@ func (s *sender) send(items [][]byte) raft.ApplyFuture {
 		texts = append(texts, fmt.Sprintf("%.4s/%d", it, len(it)))
 	}
 	s.entries = append(s.entries, texts)
+	s.last = bytes.Join(items, nil)
+	return s.last
+}
+
+func (s *sender) send([]byte) raft.ApplyFuture {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	s.flying++
 	s.most = max(s.most, s.flying)
-	f := &sentEntry{done: make(chan struct{}), err: s.err, items: len(items)}
+	f := &sentEntry{done: make(chan struct{}), err: s.err, items: len(s.entries[len(s.entries)-1])}
 	writing, took := s.writing, s.took
 	go func() {
 		time.Sleep(writing)
@@ -66,7 +75,7 @@ func (s *sender) send(items [][]byte) raft.ApplyFuture {
 }
 
 func newTestCoalescer(t *testing.T, s *sender, limit int64) *coalescer {
-	c := &coalescer{limit: limit, send: s.send, note: func(error) {}, fail: func(err error) error { return err }, wake: make(chan struct{}, 1)}
+	c := &coalescer{limit: limit, build: s.build, send: s.send, note: func(error) {}, fail: func(err error) error { return err }, wake: make(chan struct{}, 1)}
 	s.stored = c.stored
 	done := make(chan struct{})
 	t.Cleanup(func() { close(done) })
@@ -251,5 +260,27 @@ func TestStopAndAbandon(t *testing.T) {
 			t.Errorf("after stop: %v", err)
 		}
 		time.Sleep(2 * time.Hour) // the late answers come, and find nobody
+	})
+}
+
+// The goroutine that applies a lone item answers it, once, and only with the result of its
+// own entry.
+func TestLoneItemIsAnsweredByTheApplier(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &sender{took: time.Second}
+		c := newTestCoalescer(t, s, 100)
+		answers := make(chan uint64, 3)
+		c.proposeThen(t.Context(), []byte("item"), func(r command.Result, _ error) { answers <- r.Version })
+		c.answerLone(bytes.Clone(s.last), []command.Result{{Version: 1}}) // of an earlier leader
+		c.answerLone(s.last, []command.Result{{Version: 2}})
+		if len(answers) != 1 || <-answers != 2 {
+			t.Error("the item did not get its own result at once")
+		}
+		time.Sleep(2 * s.took)
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if len(answers) != 0 || c.held != 0 || c.flying != 0 {
+			t.Errorf("after Raft's answer: %d more answers, %d bytes held, %d in flight", len(answers), c.held, c.flying)
+		}
 	})
 }

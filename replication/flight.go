@@ -13,9 +13,14 @@ import (
 
 // flight is an entry in flight.
 type flight struct {
-	items  []*item
-	bytes  int64
-	stored bool // guarded by coalescer.mu; the entry is in this node's log
+	// Set before the entry is passed to Raft, then only read.
+	items []*item
+	bytes int64
+	start time.Time
+
+	// Guarded by coalescer.mu.
+	entry  []byte // set if it has one item; see answerLone
+	stored bool   // the entry is in this node's log
 }
 
 // stored is called when commands were written to this node's log, so the next
@@ -32,27 +37,53 @@ func (c *coalescer) stored() {
 	}
 }
 
-// land waits for the result of an entry and answers its items. Raft may lose a
+// await waits for the result of an entry and answers its items. Raft may lose a
 // future when it shuts down. Then this goroutine never ends, and abandon
 // answers the callers.
-func (c *coalescer) land(f *flight, start time.Time, future raft.ApplyFuture) {
+func (c *coalescer) await(f *flight, future raft.ApplyFuture) {
 	err := future.Error()
 	c.note(err)
 	var got applied
 	if err == nil {
 		got, _ = future.Response().(applied)
 		err = got.err
-		if err == nil && len(got.results) != len(f.items) {
-			err = errNoResults
-		}
 	}
-	if err == nil && c.entry != nil {
-		c.entry(len(f.items), int(f.bytes), time.Since(start))
+	c.land(f, got.results, err)
+}
+
+// answerLone is called by the goroutine that has applied an entry. If that entry has one
+// item and nothing else waits, it answers the item, which saves the switch to await.
+// Otherwise the goroutine has more to apply, and leaves the answers to await.
+//
+// Raft passes on the slice that it was given, so its address identifies the flight.
+// Equal bytes would not: they could be those of an earlier leader's entry.
+func (c *coalescer) answerLone(entry []byte, results []command.Result) {
+	var lone *flight
+	c.mu.Lock()
+	if len(c.flights) == 1 && len(c.queue) == 0 && sameSlice(c.flights[0].entry, entry) {
+		lone = c.flights[0]
+	}
+	c.mu.Unlock()
+	if lone != nil {
+		c.land(lone, results, nil)
+	}
+}
+
+func sameSlice(a, b []byte) bool { return len(a) > 0 && len(a) == len(b) && &a[0] == &b[0] }
+
+// land answers the items of an entry, unless that was done. It never waits for a client.
+func (c *coalescer) land(f *flight, results []command.Result, err error) {
+	if !c.remove(f) {
+		return
+	}
+	if err == nil && len(results) != len(f.items) {
+		err = errNoResults
 	}
 	if err != nil {
 		err = c.fail(err)
+	} else if c.entry != nil {
+		c.entry(len(f.items), int(f.bytes), time.Since(f.start))
 	}
-	c.landed(f)
 	var answers burst.Burst
 	defer answers.Write()
 	for i, it := range f.items {
@@ -62,17 +93,21 @@ func (c *coalescer) land(f *flight, start time.Time, future raft.ApplyFuture) {
 		if err != nil {
 			it.answer(command.Result{}, err)
 		} else {
-			it.answer(got.results[i], nil)
+			it.answer(results[i], nil)
 		}
 	}
 }
 
-// landed removes an entry that has its result, which makes room for the next
-// one.
-func (c *coalescer) landed(f *flight) {
+// remove removes an entry that has its result, which makes room for the next
+// one. It reports whether the entry was still in flight.
+func (c *coalescer) remove(f *flight) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.flights = slices.DeleteFunc(c.flights, func(other *flight) bool { return other == f })
+	i := slices.Index(c.flights, f)
+	if i < 0 {
+		return false
+	}
+	c.flights = slices.Delete(c.flights, i, i+1)
 	c.flying -= f.bytes
 	c.held -= f.bytes
 	if len(c.flights) == 0 && c.idle != nil {
@@ -82,6 +117,7 @@ func (c *coalescer) landed(f *flight) {
 	if len(c.queue) > 0 {
 		c.poke()
 	}
+	return true
 }
 
 var errNoResults = errors.New("the entry was applied without results")

@@ -24,8 +24,9 @@ type fsm struct {
 	disk    *disk
 	fatal   func(error)
 	restart func(reason string)
-	joined  func(raft.Configuration) // called with the members of each committed change
-	start   uint64                   // the index applied when the node was opened; Raft passes entries up to it again
+	joined  func(raft.Configuration)                     // called with the members of each committed change
+	answer  func(entry []byte, results []command.Result) // may answer the callers before Raft does; does not block
+	start   uint64                                       // the index applied when the node was opened; Raft passes entries up to it again
 	apply   stopwatch
 
 	// Used only by Raft's goroutine for the FSM.
@@ -87,6 +88,9 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	if f.over == nil {
 		for k, i := range places {
 			answers[i] = applied{results: results[k]}
+		}
+		if len(entries) == 1 {
+			f.answer(entries[0].Data, results[0])
 		}
 	}
 	return answers

@@ -108,7 +108,7 @@ func Open(o Options) (*Node, error) {
 	n.space.probe, n.space.reserve = o.Self.DiskFree, o.Self.DiskReserve
 	n.reads = &reads{node: n, wake: make(chan struct{}, 1)}
 	n.queue = &coalescer{
-		limit: o.Limits.QueueBytes, send: n.send, entry: o.Metrics.Entry, wake: make(chan struct{}, 1),
+		limit: o.Limits.QueueBytes, build: n.buildEntry, send: n.send, entry: o.Metrics.Entry, wake: make(chan struct{}, 1),
 		note: n.refusal.note, fail: n.explain,
 	}
 	if err := n.openRaft(); err != nil {
@@ -142,7 +142,7 @@ func (n *Node) openRaft() error {
 		n.disk.LogStore = o.rules.wrapLog(o.Log)
 	}
 	done, _ := o.Machine.Applied()
-	n.fsm = &fsm{ctx: n.ctx, machine: o.Machine, disk: n.disk, fatal: n.applyFailed, restart: n.restart, joined: n.membersChanged, start: done}
+	n.fsm = &fsm{ctx: n.ctx, machine: o.Machine, disk: n.disk, fatal: n.applyFailed, restart: n.restart, joined: n.membersChanged, answer: n.queue.answerLone, start: done}
 	if o.Lost != nil {
 		n.fsm.over = errLost
 	}

@@ -137,17 +137,18 @@ func (n *Node) otherLeader() string {
 	return string(id)
 }
 
-// send builds one entry from the items and passes it to Raft. The entry
-// contains this node's time. If that is before the time of the last event,
-// apply uses the later one.
-func (n *Node) send(items [][]byte) raft.ApplyFuture {
+// buildEntry builds one entry from the items. It contains this node's time. If
+// that is before the time of the last event, apply uses the later one.
+func (n *Node) buildEntry(items [][]byte) []byte {
 	size := 1 + 10 + 10
 	for _, it := range items {
 		size += len(it)
 	}
-	entry := command.AppendEntry(make([]byte, 0, size), n.clock.stamp(), items...)
-	return n.raft.Apply(entry, n.o.Timing.Heartbeat)
+	return command.AppendEntry(make([]byte, 0, size), n.clock.stamp(), items...)
 }
+
+// send passes an entry to Raft.
+func (n *Node) send(entry []byte) raft.ApplyFuture { return n.raft.Apply(entry, n.o.Timing.Heartbeat) }
 
 // explain returns what an error of Raft means for the items of an entry.
 func (n *Node) explain(err error) error {

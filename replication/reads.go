@@ -22,7 +22,7 @@ import (
 // of members without a vote. Here it only triggers heartbeats at once.
 //
 // One round serves all reads that were waiting at its beginning. Later ones
-// wait for the next round.
+// wait for the next round. A leader that is the only voter needs no round.
 type reads struct {
 	node *Node
 	wake chan struct{}
@@ -57,6 +57,9 @@ func (r *reads) index(ctx context.Context) (uint64, error) {
 	if err := r.node.serving(); err != nil {
 		return 0, err
 	}
+	if commit, ok := r.node.soleCommit(); ok {
+		return r.node.lastCommand(commit)
+	}
 	end := make(chan roundEnd, 1)
 	r.mu.Lock()
 	r.waiting = append(r.waiting, end)
@@ -73,6 +76,21 @@ func (r *reads) index(ctx context.Context) (uint64, error) {
 	case <-r.node.closing:
 		return 0, errClosed
 	}
+}
+
+// soleCommit returns the commit index if this node leads and is the only voter. It makes
+// the checks of a round in the same order, but never waits. A second voter counts from when
+// it is in this node's log, which is before any other node can know of it.
+func (n *Node) soleCommit() (commit uint64, ok bool) {
+	term, ok := n.leading()
+	if !ok {
+		return 0, false
+	}
+	if commit, ok = n.termCommit(term); !ok {
+		return 0, false
+	}
+	_, needed := n.quorum()
+	return commit, needed == 0
 }
 
 // run performs one round after the other.
@@ -180,16 +198,21 @@ func (n *Node) quorum() (others []raft.ServerID, needed int) {
 	return others, needed
 }
 
-// ownCommit returns the commit index once it covers an entry of the leader's
-// own term. Before that, it may be lower than what earlier leaders have
-// acknowledged.
+// termCommit returns the commit index, and whether it covers an entry of the leader's
+// own term. Before that, it may be lower than what earlier leaders have acknowledged.
+func (n *Node) termCommit(term uint64) (commit uint64, ok bool) {
+	if commit = n.commitIndex(); commit == 0 {
+		return 0, false
+	}
+	t, _, err := n.disk.entry(commit)
+	return commit, err == nil && t == term
+}
+
+// ownCommit waits for termCommit.
 func (n *Node) ownCommit(ctx context.Context, term uint64) (uint64, error) {
 	for {
-		commit := n.commitIndex()
-		if commit > 0 {
-			if t, _, err := n.disk.entry(commit); err == nil && t == term {
-				return commit, nil
-			}
+		if commit, ok := n.termCommit(term); ok {
+			return commit, nil
 		}
 		select {
 		case <-time.After(n.o.Timing.Heartbeat / 100): // only in the first moments of a term

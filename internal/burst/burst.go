@@ -7,12 +7,15 @@ import "context"
 
 // Writer queues the answers for a connection.
 type Writer interface {
-	// Claim holds back what is queued from now on until WriteClaimed is called. It
-	// returns false if another goroutine is going to write it.
+	// Claim holds back what is queued from now on until WriteClaimed or Release is
+	// called. It returns false if another goroutine is going to write it.
 	Claim() bool
 
 	// WriteClaimed writes what is queued. It may wait for a slow client.
 	WriteClaimed()
+
+	// Release is like WriteClaimed, but leaves all waiting to another goroutine.
+	Release()
 }
 
 type key struct{}
@@ -24,25 +27,27 @@ func WithWriter(ctx context.Context, w Writer) context.Context {
 
 // Burst is a run of answers. The zero value is ready for use.
 type Burst struct {
-	last    Writer
-	claimed []Writer
+	last   Writer   // that was claimed
+	others []Writer // that were claimed before it
 }
 
 // Add is called before a call is answered.
 func (b *Burst) Add(ctx context.Context) {
 	if w, ok := ctx.Value(key{}).(Writer); ok && w != b.last && w.Claim() {
-		b.last, b.claimed = w, append(b.claimed, w)
+		if b.last != nil {
+			b.others = append(b.others, b.last)
+		}
+		b.last = w
 	}
 }
 
-// Write writes the answers. Each connection gets a goroutine, so that a slow client
-// delays no other. The last one gets the caller's, for which nobody may be waiting.
+// Write writes the answers, and never waits for a client. Each connection but the last
+// gets a goroutine, so that they are written in parallel.
 func (b *Burst) Write() {
-	for _, w := range b.claimed {
-		if w == b.last {
-			w.WriteClaimed()
-		} else {
-			go w.WriteClaimed()
-		}
+	for _, w := range b.others {
+		go w.WriteClaimed()
+	}
+	if b.last != nil {
+		b.last.Release()
 	}
 }

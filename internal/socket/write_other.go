@@ -4,5 +4,11 @@ package socket
 
 import "io"
 
-// TryWrite writes nothing on this system.
-func TryWrite(io.Writer, []byte) int { return 0 }
+// Writer writes nothing on this system.
+type Writer struct{}
+
+// NewWriter returns a Writer.
+func NewWriter(io.Writer) *Writer { return nil }
+
+// TryWrite returns 0.
+func (*Writer) TryWrite([]byte) int { return 0 }

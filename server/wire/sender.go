@@ -20,7 +20,8 @@ import (
 // overtake them: a client that reads everything does not delay others that
 // append over the same connection.
 type Sender struct {
-	w io.Writer
+	w      io.Writer
+	direct *socket.Writer // to the same connection; guarded by mu
 
 	total   *atomic.Int64 // bytes held by this and other Senders
 	held    atomic.Int64  // bytes of the frames that are queued or being written
@@ -44,6 +45,7 @@ type lane struct {
 const (
 	queuedMax   = 1 << 20   // Send waits while more bytes are queued in a lane
 	gatherBytes = 16 << 10  // smaller frames are copied together
+	atOnceBytes = 64 << 10  // Release writes at most so much, because it holds the lock
 	longBytes   = 256 << 10 // about how much of long answers is written at once
 )
 
@@ -63,7 +65,9 @@ func NewSender(w io.Writer) *Sender { return NewCountingSender(w, new(atomic.Int
 
 // NewCountingSender is like NewSender, but also adds the number of bytes that
 // the Sender holds to total, which several Senders can share.
-func NewCountingSender(w io.Writer, total *atomic.Int64) *Sender { return &Sender{w: w, total: total} }
+func NewCountingSender(w io.Writer, total *atomic.Int64) *Sender {
+	return &Sender{w: w, direct: socket.NewWriter(w), total: total}
+}
 
 // Send queues a complete frame, which then belongs to the Sender. It waits
 // while too much is queued. An error other than that of ctx means that the
@@ -84,17 +88,13 @@ func (s *Sender) Send(ctx context.Context, frame *Buffer) error {
 // SendNow is like Send, for a frame that no other is about to follow. If the
 // connection takes it without waiting, the caller writes it, and no thread is woken.
 func (s *Sender) SendNow(ctx context.Context, frame *Buffer) error {
-	s.mu.Lock()
-	if s.busy || s.err != nil || frame.Long || len(frame.B) > gatherBytes {
-		s.mu.Unlock()
+	if !s.Claim() {
 		return s.Send(ctx, frame)
 	}
+	defer s.Release()
+	s.mu.Lock()
 	defer s.mu.Unlock()
-	if frame.B = slices.Delete(frame.B, 0, socket.TryWrite(s.w, frame.B)); len(frame.B) > 0 {
-		return s.enqueue(frame)
-	}
-	frame.Free()
-	return nil
+	return s.enqueue(frame)
 }
 
 // Offer is like Send, but never waits. If it returns false, the frame was not
@@ -154,14 +154,46 @@ func (l *lane) next(taken []*Buffer, bytes int) []*Buffer {
 }
 
 // Claim holds back the frames that are queued from now on, so that one write sends
-// them. If it returns true, the caller must call WriteClaimed, and must not wait for
-// anything before. Otherwise another goroutine is going to write them.
+// them. If it returns true, the caller must call WriteClaimed or Release, and must not
+// wait for anything before. Otherwise another goroutine is going to write them.
 func (s *Sender) Claim() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	idle := !s.busy
 	s.busy = true
 	return idle
+}
+
+// Release is like WriteClaimed, but never waits. It writes what the connection takes at
+// once, and leaves the rest to another goroutine. Over TLS that is everything.
+func (s *Sender) Release() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if l := &s.prompt; len(l.frames) == 1 && l.bytes <= atOnceBytes && s.err == nil {
+		frame := l.frames[0]
+		n := s.direct.TryWrite(frame.B)
+		s.hold(-n)
+		if l.bytes -= n; l.bytes > 0 {
+			frame.B = frame.B[:copy(frame.B, frame.B[n:])]
+		} else {
+			l.frames = slices.Delete(l.frames, 0, 1)
+			frame.Free()
+		}
+	}
+	if s.prompt.bytes+s.long.bytes > 0 {
+		go s.WriteClaimed()
+		return
+	}
+	s.busy = false
+	s.wakeWaiting()
+}
+
+// wakeWaiting wakes the goroutines in wait. The caller holds mu.
+func (s *Sender) wakeWaiting() {
+	if s.drained != nil {
+		close(s.drained)
+		s.drained = nil
+	}
 }
 
 // flush first lets goroutines that are about to send do so. Frames come in bursts,
@@ -176,10 +208,7 @@ func (s *Sender) WriteClaimed() {
 	var taken []*Buffer
 	for {
 		s.mu.Lock()
-		if s.drained != nil {
-			close(s.drained)
-			s.drained = nil
-		}
+		s.wakeWaiting()
 		before := s.prompt.bytes + s.long.bytes
 		if before == 0 || s.err != nil {
 			s.hold(-before)
@@ -229,10 +258,7 @@ func (s *Sender) Fail(err error) {
 	if s.err == nil {
 		s.err = err
 	}
-	if s.drained != nil {
-		close(s.drained)
-		s.drained = nil
-	}
+	s.wakeWaiting()
 }
 
 // Flush waits until everything that was sent has been written.

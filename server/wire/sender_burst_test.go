@@ -10,6 +10,7 @@ import (
 )
 
 // A client gets the answers of a burst in one write, although the others do not read.
+// Write waits for none of them. As over TLS, nothing can be written to a pipe without waiting.
 func TestBurstWithStalledClients(t *testing.T) {
 	const clients, answers = 3, 5
 	pong := &wire.Plain{Is: wire.KindPong}
@@ -29,7 +30,7 @@ func TestBurstWithStalledClients(t *testing.T) {
 				s.Offer(wire.FrameOf(1, pong))
 				synctest.Wait()
 			}
-			go b.Write()
+			b.Write()
 			want := answers * len(wire.FrameOf(1, pong).B)
 			if n, err := ends[reader].Read(make([]byte, 1024)); n != want {
 				t.Errorf("the first write to client %d has %d bytes (%v), want %d", reader, n, err, want)

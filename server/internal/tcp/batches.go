@@ -127,11 +127,27 @@ func (b *batches) bytes() int {
 	return b.w.Bytes()
 }
 
-// flush sends the current frame, if there is one, after the faults of its
-// events.
+// flush sends the current frame, if there is one.
 func (b *batches) flush() error {
+	full, err := b.take()
+	if full == nil {
+		return err
+	}
+	return b.job.endBatch(full)
+}
+
+// finish leaves the current frame and its slot to [job.end], which sends it in one write with
+// the frame that ends the call.
+func (b *batches) finish() (err error) {
+	b.job.call.lastBatch, err = b.take()
+	return err
+}
+
+// take completes the current frame and returns it, after it has sent the faults of its events.
+// It returns nil if there is no frame, and with an error.
+func (b *batches) take() (*wire.Buffer, error) {
 	if b.frame == nil {
-		return nil
+		return nil, nil
 	}
 	b.w.End()
 	b.frame.B = b.w.Buf
@@ -146,10 +162,10 @@ func (b *batches) flush() error {
 		}
 		if err != nil {
 			b.job.giveBatch()
-			return err
+			return nil, err
 		}
 	}
-	return b.job.endBatch(full)
+	return full, nil
 }
 
 // drop must be called at the end: it sends the current frame if that is still
@@ -186,7 +202,7 @@ func (j job) send(records iter.Seq2[record.Stored, error]) (wire.Message, error)
 			return nil, err
 		}
 	}
-	if err := out.flush(); err != nil {
+	if err := out.finish(); err != nil {
 		return nil, err
 	}
 	return &wire.Plain{Is: wire.KindEnd}, nil

@@ -27,6 +27,8 @@ type call struct {
 	sent   atomic.Int64  // size of the answer so far
 	wake   chan struct{} // signals new credit
 
+	lastBatch *wire.Buffer // see [batches.finish]; only for the call's goroutine
+
 	consumer service.GroupConsumer // of a Consume call; guarded by the connection's mu
 }
 
@@ -225,10 +227,12 @@ func (j job) end(last wire.Message, err error, began time.Time) {
 	// Update the counters before the answer is sent, because the client may then
 	// call again.
 	c.free(j.body)
-	c.running.Add(-1)
+	lone := c.running.Add(-1) == 0 && j.call != nil // appends are answered in bursts
 	c.unsent.Add(1)
-	frame := wire.FrameOf(j.header.Call, last)
-	frame.Long = j.call != nil && j.call.long() // after the other frames of its answer
+	frame := j.lastFrames(last)
+	if lone && c.out.Claim() { // no other answer will share the write, so no thread is woken for it
+		defer c.out.Release()
+	}
 	if c.out.Offer(frame) {
 		j.ended(err, began)
 		return
@@ -239,9 +243,27 @@ func (j job) end(last wire.Message, err error, began time.Time) {
 	}()
 }
 
+// lastFrames returns the frame that ends the call, after the call's last batch if it has one.
+func (j job) lastFrames(last wire.Message) *wire.Buffer {
+	if j.call == nil {
+		return wire.FrameOf(j.header.Call, last)
+	}
+	frames := j.call.lastBatch
+	if frames == nil {
+		frames = wire.NewBuffer(wire.SmallBytes)
+	}
+	j.call.sent.Add(int64(len(frames.B)))
+	frames.B = wire.AppendFrame(frames.B, j.header.Call, last)
+	frames.Long = j.call.long() // after the other frames of its answer
+	return frames
+}
+
 // ended updates the counters for a call whose answer is queued.
 func (j job) ended(err error, began time.Time) {
 	s := j.conn.server
+	if j.call != nil && j.call.lastBatch != nil {
+		j.giveBatch()
+	}
 	j.conn.unsent.Add(-1)
 	if s.o.Observe != nil {
 		s.o.Observe(j.header.Kind, time.Since(began), err)

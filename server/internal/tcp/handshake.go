@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/socket"
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/wire"
 )
@@ -17,7 +18,7 @@ import (
 // secure, it must finish within Options.HandshakeTimeout.
 func (c *conn) handshake(state *tls.ConnectionState) error {
 	o := &c.server.o
-	c.in = bufio.NewReaderSize(c.nc, readBytes)
+	c.in = bufio.NewReaderSize(socket.NewReader(c.nc), readBytes)
 	hello, err := c.hello()
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return firn.Errorf(firn.ErrTimeout, "the handshake was not over after %v", o.HandshakeTimeout)
