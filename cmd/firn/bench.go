@@ -36,6 +36,7 @@ type benchOptions struct {
 	dir         string
 	profile     string // a file; "": none
 	report      string // likewise
+	names       string // likewise
 	http        bool
 	bench.Options
 }
@@ -61,6 +62,9 @@ func newBenchCommand(c *console, start startCluster) *cobra.Command {
 			if err := o.check(cmd); err != nil {
 				return err
 			}
+			if err := o.readNames(); err != nil {
+				return err
+			}
 			if !cmd.Flags().Changed("nodes") {
 				return c.connected(cmd, func(s *session) error {
 					s.patience.Rest() // a call that hangs is an error of the figure, not the end of all of them
@@ -81,6 +85,7 @@ func newBenchCommand(c *console, start startCluster) *cobra.Command {
 	f.IntVar(&o.Size, "size", 256, "bytes of an event's data")
 	f.IntVar(&o.Streams, "streams", 1000, fmt.Sprintf("streams of %d events that the workloads which read find at least", bench.StreamEvents))
 	f.IntVar(&o.Events, "events", 0, "events in those streams, instead of --streams")
+	f.StringVar(&o.names, "stream-names", "", "a file that names the streams to read, one a line, so that they need not be listed first; an earlier run with the same --size and --shape must have written them")
 	f.IntSliceVar(&o.Lengths, "lengths", []int{bench.StreamEvents}, "events of the streams that load reads; each number is a figure")
 	f.StringVar(&o.Shape, "shape", "", "how the streams to be read are written: S, 100 events each and 10,000 streams at once, D, 16 events each and 500,000 at once, or G, 20 events each and 10,000 at once, interleaved at random (default: each in one go)")
 	f.IntSliceVar(&o.Sizes, "sizes", []int{1_000_000, 20_000_000}, "events in the store at which growth measures")
@@ -155,6 +160,21 @@ func (o *benchOptions) check(cmd *cobra.Command) error {
 		return usage("--nodes starts a cluster and --addr names one; give one of the two")
 	case o.connections < 1 || o.connections > bench.ClientsMax:
 		return usage("--connections %d; give 1 to %d", o.connections, bench.ClientsMax)
+	}
+	return nil
+}
+
+// readNames reads the file of --stream-names.
+func (o *benchOptions) readNames() error {
+	if o.names == "" {
+		return nil
+	}
+	text, err := os.ReadFile(o.names)
+	if err != nil {
+		return usage("--stream-names %s: %v", o.names, err)
+	}
+	if o.Filled = strings.Fields(string(text)); len(o.Filled) == 0 {
+		return usage("--stream-names %s is empty; give a file with one stream's name a line", o.names)
 	}
 	return nil
 }
