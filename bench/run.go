@@ -46,7 +46,11 @@ func Run(ctx context.Context, store firn.Store, o Options, emit func(Result) err
 	}
 	b := newBench(o, append([]firn.Store{store}, o.Connections...)...)
 	inFlight := len(logged(b.written.newName(), b.data, BatchEvents)) * o.maxClients()
-	if b.file, err = openFileFloor(o.Dir, max(o.floorFileBytes, 2*int64(inFlight))); err != nil {
+	err = o.Turn.Do(ctx, func() (err error) { // it writes the whole file, which would slow another store's run
+		b.file, err = openFileFloor(o.Dir, max(o.floorFileBytes, 2*int64(inFlight)))
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, b.file.close()) }()

@@ -41,31 +41,41 @@ func (o options) largeStore(ctx context.Context, s *system) (dir string, err err
 	return dir, os.WriteFile(filled, nil, 0o644)
 }
 
-// withLarge starts a system on its large store. The files are read first, so that the operating
-// system's cache has those of every system, however long ago they were written.
+// withLarge starts a system on its large store.
 func (o options) withLarge(ctx context.Context, s *system, clients int, do func(store *checked, dir string) error) error {
 	dir, err := o.largeStore(ctx, s)
 	if err != nil {
 		return err
 	}
-	if err := o.turn.Do(ctx, func() error { return readFiles(dir) }); err != nil {
-		return err
-	}
 	return o.in(ctx, s, place{dir: dir, nodes: 1, clients: clients}, func(store *checked) error { return do(store, dir) })
 }
 
-func readFiles(dir string) error {
+// cacheFiles reads a store's files, so that the operating system's cache has those of every
+// system, however long ago they were written.
+func cacheFiles(dir string) error {
 	return filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || !entry.Type().IsRegular() {
-			return err
+		if err == nil && entry.Type().IsRegular() {
+			err = readFile(path)
 		}
-		f, err := os.Open(path)
-		if err != nil {
-			return err
+		if errors.Is(err, fs.ErrNotExist) { // the server has removed it meanwhile
+			return nil
 		}
-		_, err = io.Copy(io.Discard, f)
-		return errors.Join(err, f.Close())
+		return err
 	})
+}
+
+func readFile(path string) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	for buffer := make([]byte, 256<<10); err == nil; {
+		_, err = f.Read(buffer)
+	}
+	if errors.Is(err, io.EOF) {
+		err = nil
+	}
+	return errors.Join(err, f.Close())
 }
 
 // fillLarge fills the large stores that are not there.

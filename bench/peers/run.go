@@ -89,6 +89,11 @@ func (o options) measure(ctx context.Context, s *system, group []row, emit func(
 	}
 	runRows := func(store *checked, dir string, filled []string) error {
 		for _, r := range group {
+			if r.store == largeStore {
+				if err := o.turn.Do(ctx, func() error { return cacheFiles(dir) }); err != nil {
+					return err
+				}
+			}
 			err := bench.Run(ctx, store, o.benchOptions(r, store, dir, filled), func(result bench.Result) error {
 				emit(r, result)
 				return nil
