@@ -20,16 +20,16 @@ func (a *applier) writeChunk(from int) error {
 // seek finds over a hundred events.
 const continuedMin = 1024
 
-// isFull reports whether the open layer has reached its size. A load takes a seek in each
+// layerSize returns the size at which the open layer is full. A load takes a seek in each
 // layer of its stream, so a layer of long-lived streams gets twice the size. That saves
 // nothing if their events are so rare that they would still be in different layers.
-func (a *applier) isFull() bool {
+func (a *applier) layerSize() (events, bytes int) {
 	t, events, bytes := a.tail, a.settings.LayerEvents, a.settings.LayerBytes
 	longLived := t.Continued >= continuedMin && 2*t.Continued >= len(t.Streams)
 	if a.version >= command.Version3 && longLived && len(t.Records) >= 2*len(t.Streams) {
 		events, bytes = min(2*events, keys.LayerEventsMax), min(2*bytes, keys.LayerBytesMax)
 	}
-	return len(t.Records) >= events || t.Bytes >= bytes
+	return events, bytes
 }
 
 // sealIfFull seals the open layer if it is full, or if a scavenge wants it
@@ -38,7 +38,11 @@ func (a *applier) isFull() bool {
 // every replica.
 func (a *applier) sealIfFull() error {
 	t := a.tail
-	if !a.isFull() && !a.sealNow {
+	events, bytes := a.layerSize()
+	if len(t.Records) < events && t.Bytes < bytes && !a.sealNow {
+		if len(t.Records) >= events-events/8 || t.Bytes >= bytes-bytes/8 {
+			t.SortAhead()
+		}
 		return nil
 	}
 	a.sealNow = false
@@ -76,8 +80,8 @@ func (a *applier) sealIfFull() error {
 
 // writeIDs writes the layer's table of ids, part by part.
 func (a *applier) writeIDs(s *keys.Layer) error {
-	for part, entries := range keys.PartitionIDs(a.tail.IDs, s.Parts) {
-		a.key = keys.AppendIDsKey(a.key[:0], s.Number, uint16(part))
+	for part, entries := range a.tail.IDTable(s.Parts) {
+		a.key = keys.AppendIDsKey(a.key[:0], s.Number, part)
 		a.value = keys.AppendIDs(a.value[:0], entries)
 		if err := a.set(a.key, a.value); err != nil {
 			return err

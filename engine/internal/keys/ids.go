@@ -3,8 +3,10 @@ package keys
 import (
 	"cmp"
 	"encoding/binary"
+	"iter"
 	"math/bits"
 	"slices"
+	"sort"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -69,15 +71,48 @@ func IDPart(hash uint64, parts uint16) uint16 {
 	return uint16(hash >> 32 * uint64(parts) >> 32)
 }
 
-// idBuckets is the number of buckets into which the entries of a part are
-// distributed.
-const idBuckets = 256
-
 // PartitionIDs returns a table's parts, sorted by hash, then by place and kind.
-// Apply waits for it, so it must be fast: it first distributes the entries by
-// their highest bits into buckets of a few entries, which leaves little to sort.
 func PartitionIDs(entries []IDEntry, parts uint16) [][]IDEntry {
-	buckets := uint64(parts) * idBuckets
+	result, sorted := make([][]IDEntry, parts), SortIDs(entries)
+	for part := range parts {
+		result[part], sorted = cutPart(sorted, part, parts)
+	}
+	return result
+}
+
+// cutPart divides sorted entries into those up to a part, and the rest.
+func cutPart(sorted []IDEntry, part, parts uint16) (first, rest []IDEntry) {
+	n := sort.Search(len(sorted), func(i int) bool { return IDPart(sorted[i].Hash, parts) > part })
+	return sorted[:n:n], sorted[n:]
+}
+
+// MergeIDs returns the parts of the table that has the entries of two sorted lists. Each is
+// valid until the next step.
+func MergeIDs(a, b []IDEntry, parts uint16) iter.Seq2[uint16, []IDEntry] {
+	return func(yield func(uint16, []IDEntry) bool) {
+		var merged, many, few []IDEntry
+		for part := range parts {
+			many, a = cutPart(a, part, parts)
+			few, b = cutPart(b, part, parts)
+			merged = merged[:0]
+			for _, e := range few {
+				n := 0
+				for n < len(many) && many[n].compare(e) < 0 {
+					n++
+				}
+				merged, many = append(append(merged, many[:n]...), e), many[n:]
+			}
+			if merged = append(merged, many...); !yield(part, merged) {
+				return
+			}
+		}
+	}
+}
+
+// SortIDs returns a sorted copy of entries. It first distributes them by their highest bits
+// into buckets of about four, which leaves little to sort.
+func SortIDs(entries []IDEntry) []IDEntry {
+	buckets := uint64(len(entries)/4 + 1)
 	bucket := func(e IDEntry) uint64 { return e.Hash >> 32 * buckets >> 32 }
 	next := make([]uint32, buckets+1) // where the next entry of a bucket goes
 	for _, e := range entries {
@@ -92,19 +127,14 @@ func PartitionIDs(entries []IDEntry, parts uint16) [][]IDEntry {
 		sorted[*at] = e
 		*at++
 	}
-	result := make([][]IDEntry, parts)
-	begin, from := uint32(0), uint32(0) // of the part, of the bucket
-	for i, end := range next[:buckets] {
+	from := uint32(0)
+	for _, end := range next[:buckets] {
 		if end-from > 1 {
 			slices.SortFunc(sorted[from:end], IDEntry.compare)
 		}
 		from = end
-		if (i+1)%idBuckets == 0 {
-			result[i/idBuckets] = sorted[begin:end:end]
-			begin = end
-		}
 	}
-	return result
+	return sorted
 }
 
 func (e IDEntry) compare(other IDEntry) int {

@@ -29,6 +29,16 @@ func TestPartitionIDs(t *testing.T) {
 				}
 				all = append(all, dealt...)
 			}
+			var merged []IDEntry
+			early := rng.IntN(n + 1)
+			for part, dealt := range MergeIDs(SortIDs(entries[:early]), SortIDs(entries[early:]), parts) {
+				if merged = append(merged, dealt...); len(dealt) > 0 && IDPart(dealt[len(dealt)-1].Hash, parts) != part {
+					t.Fatalf("%d entries: merged part %d has those of another", n, part)
+				}
+			}
+			if !slices.Equal(merged, all) {
+				t.Errorf("%d entries of %d hashes: the table differs if the first %d are sorted ahead", n, hashes, early)
+			}
 			slices.SortFunc(entries, IDEntry.compare)
 			if !slices.Equal(all, entries) {
 				t.Errorf("%d entries of %d hashes: the parts, one after the other, are not the entries sorted", n, hashes)
@@ -37,7 +47,6 @@ func TestPartitionIDs(t *testing.T) {
 	}
 }
 
-// What apply stands still for when a layer is sealed.
 func BenchmarkPartitionIDs(b *testing.B) {
 	for _, n := range []int{1000, 2 * 131_072} {
 		entries := make([]IDEntry, n)

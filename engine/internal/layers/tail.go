@@ -19,6 +19,7 @@ type Tail struct {
 	FirstTime int64
 	Continued int // number of streams that do not begin in this layer
 	hashBuf   []byte
+	sorting   *sortingIDs // nil: not begun
 }
 
 func NewTail(layer uint32, first firn.Position) *Tail {
