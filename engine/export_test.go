@@ -47,6 +47,13 @@ func WriteUnchecked(fs vfs.FS, dir string, info image.Info, w io.Writer) error {
 // Cached reports whether a layer is in the cache.
 func (e *Engine) Cached(layer uint32) bool { return e.layers.Peek(layer) != nil }
 
+// ForgetLayers empties the cache of layers.
+func (e *Engine) ForgetLayers() {
+	for _, s := range e.published.Load().Sealed {
+		e.layers.Forget(s.Number)
+	}
+}
+
 // LayerPage is Layer with answers of another length.
 func (e *Engine) LayerPage(question []byte, most int) ([]byte, error) {
 	return e.layerPage(question, most)

@@ -185,7 +185,7 @@ func (f *Follower) beginPass(now time.Time) bool {
 	}
 	f.state, f.end = s, s.Progress.Head
 	f.judgedBy, f.judgedAt = hidingOf(s), now
-	if f.withHidden && f.stream != "" && last-f.at > shortRead {
+	if f.withHidden && f.stream != "" && last-f.at > batchEvents {
 		f.src = nil // a group reads a stream that catches up in many small pieces
 	} else if f.at+1 >= s.Tail.First {
 		f.src = &f.scan
@@ -268,7 +268,7 @@ func (f *Follower) appendWanted(out []Followed, found *lookup.Event) ([]Followed
 // the end. Callers also use it when they have to wait long for a consumer. The
 // next call of Next then continues in the same layer.
 func (f *Follower) Rest() {
-	f.scan.permit.rested = f.state != nil
+	f.scan.spent = 0 // a slow consumer needs a few events, not a layer
 	f.state, f.src = nil, nil
 	f.scan.rest()
 	f.scan.out, f.out = nil, nil

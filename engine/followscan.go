@@ -15,18 +15,12 @@ import (
 const layerPermitsMax = 8
 
 // layerPermit is a follower's permission to hold a layer that is not in the cache.
-type layerPermit struct {
-	acquired bool
-	rested   bool // its consumer is slow and needs only a few events, not a layer
-}
+type layerPermit struct{ acquired bool }
 
 // acquire asks for the permission.
 func (m *layerPermit) acquire(e *Engine) bool {
 	if m.acquired {
 		return true
-	}
-	if m.rested {
-		return false
 	}
 	select {
 	case e.layerPermits <- struct{}{}:
@@ -45,22 +39,15 @@ func (m *layerPermit) release(e *Engine) {
 
 // account is called before a follower continues. If the follower's layer has
 // left the cache, and it gets no permission to hold the layer, it releases it.
-// A follower that has read many events one by one no longer counts as slow, and
-// may get the whole layer.
 func (src *scanSource) account(l *lookup.Reader) {
-	if src.fetched > fetchedMax {
-		src.permit.rested = false
-	}
-	switch {
-	case src.view != nil && src.view.Layer != l.State.Tail.Layer && !src.permit.acquired:
-		if src.engine.layers.Peek(src.view.Layer) == src.view || src.permit.acquire(src.engine) {
-			return
-		}
-	case src.chunk == nil || src.fetched <= fetchedMax || !src.permit.acquire(src.engine):
+	v := src.view
+	if v == nil || v.Layer == l.State.Tail.Layer || src.permit.acquired {
 		return
 	}
-	src.left = lookup.Positions{From: src.reached() + 1, To: src.until.To}
-	src.view, src.chunk, src.ranks = nil, nil, nil
+	if src.engine.layers.Peek(v.Layer) != v && !src.permit.acquire(src.engine) {
+		src.left = lookup.Positions{From: src.reached() + 1, To: src.until.To}
+		src.view, src.ranks = nil, nil
+	}
 }
 
 // restart sets other positions to read, forwards.
@@ -71,17 +58,14 @@ func (src *scanSource) restart(left lookup.Positions) {
 
 // rest releases the layer that is being read.
 func (src *scanSource) rest() {
-	src.view, src.ranks, src.chunk, src.fetched = nil, nil, nil, 0
+	src.view, src.ranks, src.singles = nil, nil, nil
 	src.permit.release(src.engine)
 }
 
 // reached returns the position up to which everything was read. It is only for
 // reading one layer forwards.
 func (src *scanSource) reached() firn.Position {
-	switch {
-	case src.chunk != nil:
-		return src.until.From - 1
-	case src.view != nil && src.next < len(src.view.Records):
+	if src.view != nil && src.next < len(src.view.Records) {
 		return min(src.view.Position(&src.view.Records[src.next])-1, src.until.To)
 	}
 	return src.until.To

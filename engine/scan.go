@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"math"
 	"sort"
 
 	"github.com/firndb/firn"
@@ -13,8 +14,8 @@ import (
 )
 
 // scanSource returns the events of all streams, or of a category, in order of
-// position, layer by layer. It uses layers in memory, and reads others in one
-// scan. If only few of a layer's events are needed, it reads them one by one.
+// position, layer by layer. It uses layers in memory. Others it decodes, or it
+// reads their events singly; scansingly.go decides which.
 type scanSource struct {
 	engine    *Engine
 	scope     scope
@@ -36,19 +37,16 @@ type scanSource struct {
 	inScope int  // events of the current layer that were in scope so far
 	dense   bool // most events are in scope, as far as the previous layer tells
 
-	chunk   *keys.Chunk // when reading one by one: the chunk that covers the next position
-	fetched int         // number of events read one by one so far
+	singles *singles // of the layer that was read singly last
+	spent   int64    // on single reads; see scansingly.go
+
+	// The current batch.
 	out     []lookup.Event
 	bytes   int // size of out
+	fetched int // how many of them were read singly
 
 	permit layerPermit // of the Follower
 }
-
-// Reading a single event costs about as much as reading 16 adjacent ones.
-const (
-	shortRead  = 256
-	fetchedMax = 2048
-)
 
 func newScanSource(e *Engine, q *firn.Query, b lookup.Bound, left lookup.Positions) source {
 	src := &scanSource{
@@ -61,22 +59,19 @@ func newScanSource(e *Engine, q *firn.Query, b lookup.Bound, left lookup.Positio
 }
 
 func (src *scanSource) Fill(ctx context.Context, l *lookup.Reader, want int) ([]lookup.Event, error) {
-	src.out, src.bytes = src.out[:0], 0
+	src.out, src.bytes, src.fetched = src.out[:0], 0, 0
 	if src.follows {
 		src.account(l)
 	}
-	for !src.full(want) && (src.view != nil || src.chunk != nil || src.left.From <= src.left.To) {
+	for !src.full(want) && (src.view != nil || src.left.From <= src.left.To) {
 		if err := src.engine.interrupted(ctx); err != nil {
 			return nil, err
 		}
 		var err error
-		switch {
-		case src.view != nil:
+		if src.view != nil {
 			err = src.fromView(l, want)
-		case src.chunk != nil:
-			err = src.fromChunk(l, want)
-		default:
-			err = src.enterLayer(l)
+		} else {
+			err = src.enterLayer(l, want)
 		}
 		if err != nil {
 			return nil, err
@@ -87,62 +82,59 @@ func (src *scanSource) Fill(ctx context.Context, l *lookup.Reader, want int) ([]
 
 // full reports whether the batch is complete.
 func (src *scanSource) full(want int) bool {
-	return len(src.out) >= want || src.follows && src.bytes >= batchBytes
+	ownsBytes := src.follows || src.fetched > 0
+	return len(src.out) >= want || src.fetched >= src.pageSize() || ownsBytes && src.bytes >= batchBytes
 }
 
 // enterLayer finds the layer with the next position and decides how to read it.
-func (src *scanSource) enterLayer(l *lookup.Reader) error {
+func (src *scanSource) enterLayer(l *lookup.Reader, want int) error {
 	src.dense = src.heads == nil || 2*src.inScope > int(src.until.To+1-src.until.From)
 	src.inScope = 0
-	p := src.left.From
-	if src.backwards {
-		p = src.left.To
-	}
+	p := src.left.Start(src.backwards)
 	tail := l.State.Tail
 	if p >= tail.First {
-		src.claimRange(tail.First, l.State.Progress.Head)
+		src.claim(src.left.Within(tail.First, l.State.Progress.Head))
 		return src.open(l, tail)
 	}
 	s, ok := layers.Find(l.State.Sealed, p)
 	if !ok {
 		return firn.Errorf(firn.ErrDamaged, "no layer holds position %d; restore this node from another replica or a backup", p)
 	}
-	src.claimRange(s.First, s.Last)
+	left := src.left.Within(s.First, s.Last)
 	if skip, err := src.canSkip(l, s); skip || err != nil {
+		src.claim(left)
 		return err
 	}
-	if v := src.engine.layers.Peek(s.Number); v != nil {
-		src.readAhead(l, s)
-		return src.open(l, v)
+	v := src.engine.layers.Peek(s.Number)
+	if v == nil {
+		advanced, err := src.readSingly(l, s, left, want)
+		if advanced || err != nil {
+			return err
+		}
+		if v, err = src.load(l, s); err != nil {
+			return err
+		}
 	}
-	if n := src.singleReads(); n > 0 && !src.engine.layers.CountReads(s, n) || src.follows && !src.permit.acquire(src.engine) {
-		var err error
-		src.chunk, err = layers.ReadChunk(l.DB, s, p)
-		src.ranks = &lookup.Ranks{Bound: src.bound}
-		return err
-	}
-	v, err := src.load(l, s)
-	if err != nil {
-		return err
-	}
+	src.claim(left)
 	src.readAhead(l, s)
 	return src.open(l, v)
 }
 
-// claimRange moves the positions from first to last from left to until.
-func (src *scanSource) claimRange(first, last firn.Position) {
-	src.until = lookup.Positions{From: max(first, src.left.From), To: min(last, src.left.To)}
+// claim moves the next positions from left to until.
+func (src *scanSource) claim(next lookup.Positions) {
+	src.until = next
 	if src.backwards {
-		src.left.To = first - 1
+		src.left.To = next.From - 1
 	} else {
-		src.left.From = last + 1
+		src.left.From = next.To + 1
 	}
 }
 
 // canSkip reports whether the layer's summary shows that it contains nothing
 // wanted.
 func (src *scanSource) canSkip(l *lookup.Reader, s *keys.Layer) (bool, error) {
-	if src.heads == nil && src.types.all() {
+	entered := src.singles != nil && src.singles.layer == s.Number
+	if entered || src.heads == nil && src.types.all() {
 		return false, nil
 	}
 	key := keys.AppendLayerKey(nil, keys.PrefixLayer, s.Number)
@@ -155,19 +147,6 @@ func (src *scanSource) canSkip(l *lookup.Reader, s *keys.Layer) (bool, error) {
 		return false, err
 	}
 	return !mayHold(&sum, &src.scope, &src.types), nil
-}
-
-// singleReads returns the maximum number of events to read from the layer, if that is
-// small enough to read them one by one. Otherwise it returns 0.
-func (src *scanSource) singleReads() int {
-	n := uint64(src.until.To-src.until.From) + 1
-	if src.types.all() && src.limit > 0 {
-		n = min(n, src.limit)
-	}
-	if n > shortRead || src.fetched > fetchedMax {
-		return 0
-	}
-	return int(n)
 }
 
 // load reads a sealed layer, or only the part that is in scope. A whole layer is cached
@@ -184,12 +163,12 @@ func (src *scanSource) load(l *lookup.Reader, s *keys.Layer) (*layers.View, erro
 			return v, err
 		}
 	}
-	return layers.ReadPart(l.DB, s, src.heads)
+	return layers.ReadPart(l.DB, s, src.heads, math.MaxUint64)
 }
 
 // open starts to read a layer that is in memory.
 func (src *scanSource) open(l *lookup.Reader, v *layers.View) error {
-	src.view = v
+	src.view, src.singles = v, nil
 	at := src.until.From - v.First
 	if src.backwards {
 		at = src.until.To - v.First + 1
@@ -264,53 +243,4 @@ func (src *scanSource) first(l *lookup.Reader, v *layers.View, stream uint32) (u
 		return src.ranks.OfName(l, v.Streams[stream])
 	}
 	return src.ranks.OfPlace(l, v, stream)
-}
-
-// fromChunk reads the events that the chunk lists, one by one.
-func (src *scanSource) fromChunk(l *lookup.Reader, want int) error {
-	s, _ := layers.Find(l.State.Sealed, src.chunk.First)
-	for !src.full(want) && src.until.From <= src.until.To {
-		p := src.until.From
-		if src.backwards {
-			p = src.until.To
-		}
-		if !src.chunk.Covers(p) {
-			var err error
-			if src.chunk, err = layers.ReadChunk(l.DB, s, p); err != nil {
-				return err
-			}
-		}
-		if src.backwards {
-			src.until.To--
-		} else {
-			src.until.From++
-		}
-		name, revision := src.chunk.At(p)
-		if !src.scope.wants(name) {
-			continue
-		}
-		if !src.scope.isChange(name) {
-			first, err := src.ranks.OfName(l, name)
-			if err != nil {
-				return err
-			}
-			if revision < first {
-				continue
-			}
-		}
-		found, err := l.Event(s.Number, name, revision, p)
-		if err != nil {
-			return err
-		}
-		src.fetched++
-		if found.Stored == nil {
-			continue // removed since this read began
-		}
-		src.out = append(src.out, found)
-		src.bytes += len(found.Stored)
-	}
-	if src.until.From > src.until.To {
-		src.chunk = nil
-	}
-	return nil
 }

@@ -104,14 +104,18 @@ type tagSource struct {
 }
 
 func newTagSource(e *Engine, q *match.Query, s scope, b lookup.Bound, left lookup.Positions, backwards bool) source {
-	items := q.Items
-	if s.changes {
-		items = append(slices.Clip(items), match.Item{StoredTypes: lifeTypes})
-	}
 	return &tagSource{
 		engine: e, scope: s, bound: b, fetcher: tagindex.Fetcher{Index: e.tagIndex},
-		search: tagindex.Search{Index: e.tagIndex, Items: items, Left: left, Backwards: backwards},
+		search: tagindex.Search{Index: e.tagIndex, Items: withChanges(q.Items, &s), Left: left, Backwards: backwards},
 	}
+}
+
+// withChanges adds the changes of life to the items of a search, if the scope has them.
+func withChanges(items []match.Item, s *scope) []match.Item {
+	if !s.changes {
+		return items
+	}
+	return append(slices.Clip(items), match.Item{StoredTypes: lifeTypes})
 }
 
 func (src *tagSource) Fill(ctx context.Context, l *lookup.Reader, want int) (events []lookup.Event, err error) {

@@ -44,8 +44,12 @@ func (c *Chunk) Append(dst []byte) []byte {
 func ParseChunk(key, value []byte) (*Chunk, error) {
 	r := ReadValue(value)
 	c := &Chunk{Names: make([]string, r.Count())}
+	text := string(value) // one allocation for all names
 	for i := range c.Names {
-		c.Names[i] = string(r.Bytes())
+		size := len(r.Bytes())
+		if end := len(value) - len(r.Rest); r.Failed == "" {
+			c.Names[i] = text[end-size : end]
+		}
 	}
 	c.Events = make([]ChunkEvent, r.Count())
 	for i := range c.Events {
@@ -76,4 +80,15 @@ func (c *Chunk) Covers(p firn.Position) bool {
 func (c *Chunk) At(p firn.Position) (stream string, revision uint64) {
 	e := c.Events[p-c.First]
 	return c.Names[e.Name], e.Revision
+}
+
+// Share returns the share of the events whose streams are wanted.
+func (c *Chunk) Share(wanted func(stream string) bool) float64 {
+	n := 0
+	for _, e := range c.Events {
+		if wanted(c.Names[e.Name]) {
+			n++
+		}
+	}
+	return float64(n) / float64(len(c.Events))
 }

@@ -20,7 +20,8 @@ type Cache struct {
 	recent *list.List // of *cachedLayer, the last used one first
 	hits   uint64
 	misses uint64
-	asked  map[uint32]int // layer → number of its events that were read one by one; only for layers that are not cached
+	trails [trailsMax]trail
+	newest int // index in trails
 }
 
 type cachedLayer struct {
@@ -32,7 +33,7 @@ type cachedLayer struct {
 }
 
 func NewCache(bytesMax int64) *Cache {
-	return &Cache{bytesMax: bytesMax, byNo: make(map[uint32]*list.Element), recent: list.New(), asked: make(map[uint32]int)}
+	return &Cache{bytesMax: bytesMax, byNo: make(map[uint32]*list.Element), recent: list.New()}
 }
 
 // Peek returns a layer if it is in the cache.
@@ -57,32 +58,11 @@ func (c *Cache) Peek(layer uint32) *View {
 func (c *Cache) ShouldPrefetch(s *keys.Layer) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.byNo[s.Number] == nil && int64(s.Bytes)+int64(s.Count())*int64(unsafe.Sizeof(Record{})) <= c.singleBytesMax()
+	return c.byNo[s.Number] == nil && c.fits(s)
 }
 
-// askedMax is the number of layers for which reads are counted at the same
-// time. askedMin is the number of events that are read one by one even from a
-// small layer before the whole layer is read.
-const (
-	askedMax = 1024
-	askedMin = 32
-)
-
-// CountReads counts n events that a reader wants to read one by one from a layer.
-// It reports whether there were so many that it is better to read the whole
-// layer, as for a consumer that pages through the log.
-func (c *Cache) CountReads(s *keys.Layer, n int) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if len(c.asked) >= askedMax {
-		clear(c.asked)
-	}
-	c.asked[s.Number] += n
-	if c.asked[s.Number] <= max(s.Count()/16, askedMin) {
-		return false
-	}
-	delete(c.asked, s.Number)
-	return true
+func (c *Cache) fits(s *keys.Layer) bool {
+	return int64(s.Bytes)+int64(s.Count())*int64(unsafe.Sizeof(Record{})) <= c.singleBytesMax()
 }
 
 // Get returns a layer, and reads it if it is not in the cache. Concurrent calls

@@ -111,8 +111,8 @@ func (v *View) moveRecords(placed []Record) error {
 
 // ReadPart reads only the streams of a layer whose names begin with one of
 // heads. Each head is one range of keys, so heads must be sorted, and none may
-// begin with another.
-func ReadPart(db pebble.Reader, s *keys.Layer, heads []string) (*View, error) {
+// begin with another. It returns nil as soon as their records exceed bytesMax.
+func ReadPart(db pebble.Reader, s *keys.Layer, heads []string, bytesMax uint64) (*View, error) {
 	v := &View{Layer: s.Number, First: s.First, Sorted: true}
 	it, err := pebbledb.LayerIter(db, keys.PrefixEvent, s.Number)
 	if err != nil {
@@ -123,7 +123,7 @@ func ReadPart(db pebble.Reader, s *keys.Layer, heads []string) (*View, error) {
 	for _, head := range heads {
 		prefix = append(keys.AppendLayerKey(prefix[:0], keys.PrefixEvent, s.Number), head...)
 		for ok := it.SeekGE(prefix); ok && bytes.HasPrefix(it.Key(), prefix); ok = it.Next() {
-			if err := v.addRecord(it, s.Count(), nil); err != nil {
+			if err := v.addRecord(it, s.Count(), nil); err != nil || uint64(v.Bytes) > bytesMax {
 				return nil, err
 			}
 		}

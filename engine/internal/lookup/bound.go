@@ -70,10 +70,6 @@ func (l *Reader) PositionOf(stream string, revision uint64) (firn.Position, erro
 	return n.Position, err
 }
 
-// Positions is a range of positions, including both ends. It is empty if from >
-// to.
-type Positions struct{ From, To firn.Position }
-
 // RangeFrom returns the positions that a read from a point may show. to is the
 // position of the read's bound.
 func (l *Reader) RangeFrom(from firn.Point, backwards bool, to firn.Position) (Positions, error) {

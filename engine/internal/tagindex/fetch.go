@@ -22,6 +22,9 @@ const (
 // Fetcher reads the events of a search's candidates. It holds no layer of its own.
 type Fetcher struct {
 	Index *Index
+	// Singly says that the caller decides when to read a whole layer. Its postings name their
+	// streams, and may be in different blocks although their positions are adjacent.
+	Singly bool
 
 	alone bool // the events are so large that a helper's would be thrown away
 	chunk *keys.Chunk
@@ -57,7 +60,7 @@ func (f *Fetcher) fetch(l *lookup.Reader, postings []keys.Posting, events []look
 		defer l.Readers.Add(-1)
 		own := lookup.Reader{DB: l.DB, State: l.State, Readers: l.Readers}
 		defer own.Close()
-		later, laterErr = (&Fetcher{Index: f.Index}).fetch(&own, postings[half:], events[half:], bytesMax)
+		later, laterErr = (&Fetcher{Index: f.Index, Singly: f.Singly}).fetch(&own, postings[half:], events[half:], bytesMax)
 	})
 	n, err = f.fetch(l, postings[:half], events, bytesMax)
 	if helper.Wait(); n < half || err != nil {
@@ -70,6 +73,9 @@ func (f *Fetcher) shouldSplit(l *lookup.Reader, postings []keys.Posting) bool {
 	if f.alone || len(postings) < splitMin || l.Readers == nil || int(l.Readers.Load()) >= runtime.GOMAXPROCS(0) {
 		return false
 	}
+	if f.Singly {
+		return postings[0].Stream != postings[splitMin/2].Stream
+	}
 	a, b := postings[0].Position, postings[len(postings)-1].Position
 	return a < l.State.Tail.First && int(max(a, b)-min(a, b)) > denseGap*len(postings)
 }
@@ -78,7 +84,7 @@ func (f *Fetcher) shouldSplit(l *lookup.Reader, postings []keys.Posting) bool {
 func (f *Fetcher) Event(l *lookup.Reader, p keys.Posting) (e lookup.Event, err error) {
 	layer := layerAt(l.State, p.Position)
 	v := f.Index.inMemory(l, layer.Number)
-	if v == nil && f.becomesDense(layer.Number, p.Position) && f.Index.cache.ShouldPrefetch(&layer) {
+	if v == nil && !f.Singly && f.becomesDense(layer.Number, p.Position) && f.Index.cache.ShouldPrefetch(&layer) {
 		if v, err = f.Index.cache.Get(layer.Number, func() (*layers.View, error) { return layers.ReadSealed(l.DB, &layer) }); err != nil {
 			return e, err
 		}
