@@ -223,7 +223,7 @@ func (src *Source) addEvent(it *pebble.Iterator, b *batch) error {
 	if err != nil {
 		return err
 	}
-	if err := b.add(src.stream, value); err != nil {
+	if err := b.add(src.stream, b.copyOf(value)); err != nil {
 		return err
 	}
 	if n := &b.events[len(b.events)-1].Node; uint64(n.Revision) != revision {
@@ -248,7 +248,7 @@ func (src *Source) advance() {
 // BatchBytes is about the most that one call of Fill returns.
 const BatchBytes = 64 << 10
 
-// batch collects events, with copies of their records.
+// batch collects events, with records that stay valid.
 type batch struct {
 	events []lookup.Event
 	want   int
@@ -258,13 +258,18 @@ type batch struct {
 
 func (b *batch) full() bool { return len(b.events) >= b.want || b.bytes >= BatchBytes }
 
-func (b *batch) add(stream string, value []byte) error {
+// copyOf copies a record from Pebble. Those of a layer in memory never change, and need no copy.
+func (b *batch) copyOf(value []byte) []byte {
 	if len(value) > len(b.arena) {
 		// The size is an estimate for the remaining events, based on this record.
 		b.arena = make([]byte, max(len(value), min(BatchBytes-b.bytes, (b.want-len(b.events))*(len(value)+16))))
 	}
 	stored := b.arena[:len(value):len(value)]
 	b.arena = b.arena[copy(stored, value):]
+	return stored
+}
+
+func (b *batch) add(stream string, stored []byte) error {
 	n, client, err := record.ParseNode(stream, stored)
 	if err != nil {
 		return err
