@@ -3,7 +3,6 @@ package groups
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -147,7 +146,7 @@ func checkSettle(before *Progress, item *command.Settle, head firn.Position, ver
 	case len(item.Removed) > AsidesMax || len(item.Added) > AsidesMax:
 		return bad("%d asides removed and %d added; at most %d each are allowed", len(item.Removed), len(item.Added), AsidesMax)
 	}
-	last := firn.Position(0)
+	last, wasOpen := firn.Position(0), before.Open
 	for _, p := range item.Open {
 		if p <= last || p > item.Through {
 			return bad("position %d is open, after %d, and it has looked at %d", p, last, item.Through)
@@ -156,7 +155,10 @@ func checkSettle(before *Progress, item *command.Settle, head firn.Position, ver
 		if p > before.Through {
 			continue
 		}
-		if _, open := slices.BinarySearch(before.Open, p); !open {
+		for len(wasOpen) > 0 && wasOpen[0] < p {
+			wasOpen = wasOpen[1:]
+		}
+		if len(wasOpen) == 0 || wasOpen[0] != p {
 			return bad("position %d is open again", p)
 		}
 	}
