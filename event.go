@@ -64,6 +64,8 @@ type Event struct {
 	Index uint32 // index within its append, from 0
 	Count uint32 // number of events in its append
 
+	Erased bool // an erasure has replaced personal fields; see [Eraser]
+
 	// StoredType is the type under which the event is stored, if an upcaster has
 	// renamed it and no other events have that name today; else "". Filters, and
 	// handlers that are chosen by type, find the event by any of its [Event.Types].
@@ -95,6 +97,12 @@ func (e *Event) Types() iter.Seq[string] {
 			yield(e.StoredType)
 		}
 	}
+}
+
+// Blank erases all of the event's content. Its place, time, id, type and actor stay.
+func (e *Event) Blank() {
+	e.Data, e.Metadata, e.Tags, e.ContentType = []byte("null"), nil, nil, JSON
+	e.CorrelationID, e.CausationID, e.Occurred, e.Erased = "", "", time.Time{}, true
 }
 
 // AppendEnd reports whether the event is the last of its append. Readers that

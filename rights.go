@@ -21,12 +21,13 @@ const (
 	RightOperate                    // verify, scavenge, move leadership, promote and remove nodes, list connections
 	RightMetrics                    // see the statistics and metrics of the whole store
 	RightBackup                     // take backups, which contain every stream
+	RightErase                      // erase streams and subjects, and list the erasures
 
 	// StreamRights are the rights that a [Rule] can limit to some streams.
 	StreamRights = RightRead | RightAppend | RightDelete | RightConsume
 )
 
-var rightNames = []string{"read", "append", "delete", "consume", "operate", "metrics", "backup"}
+var rightNames = []string{"read", "append", "delete", "consume", "operate", "metrics", "backup", "erase"}
 
 // Names returns the name of each right in the set.
 func (r Rights) Names() []string {

@@ -29,6 +29,11 @@ type Snapshot struct {
 	Revision Revision // of the last event that is in the state
 	State    []byte   // the store does not interpret it
 	Partial  bool     // the stream's first events were hidden when the state was made
+
+	// ReadAt is [Loaded.Position] of the load with which the state began. If events of the stream
+	// were erased after it, the state may hold their values, and the snapshot is not kept. Only
+	// SaveSnapshot uses it.
+	ReadAt Position
 }
 
 // Check returns an error if the snapshot itself is invalid.

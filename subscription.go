@@ -16,9 +16,10 @@ type Mark struct {
 	At      Position
 	History ID // the history of the store that At belongs to
 
-	// Set where Kind is LifeMark.
-	Stream string // the stream that changed
-	Life   Life
+	// Set where Kind is LifeMark or ErasureMark.
+	Stream string  // the stream that changed
+	Life   Life    // only in a LifeMark
+	Erased *Erased // only in an ErasureMark
 	Time   time.Time
 	Actor  string
 }
@@ -28,9 +29,10 @@ type MarkKind uint8
 
 // The kinds of marks. The numbers are sent over the wire.
 const (
-	CaughtUp   MarkKind = 1 // everything up to At was sent, and nothing more was there
-	Checkpoint MarkKind = 2 // everything up to At was sent; more is coming
-	LifeMark   MarkKind = 3 // at At a stream that the subscription follows was changed as a whole
+	CaughtUp    MarkKind = 1 // everything up to At was sent, and nothing more was there
+	Checkpoint  MarkKind = 2 // everything up to At was sent; more is coming
+	LifeMark    MarkKind = 3 // at At a stream that the subscription follows was changed as a whole
+	ErasureMark MarkKind = 4 // at At events of a stream that the subscription follows were erased
 )
 
 // String returns the kind's name, as in JSON.
@@ -42,6 +44,8 @@ func (k MarkKind) String() string {
 		return "checkpoint"
 	case LifeMark:
 		return "life"
+	case ErasureMark:
+		return "erasure"
 	}
 	return ""
 }

@@ -46,16 +46,19 @@ type applier struct {
 	definitions *lookup.Definitions
 	groups      groups.Applier
 	scavenges   []keys.Scavenge // replaced, never changed
+	erased      lookup.PositionSet
+	erasedAt    firn.Position // see [Engine.ErasedAt]
 
 	// State of the current Apply call.
 	batch          *pebble.Batch
-	it             *pebble.Iterator      // over what was committed before; created when first needed
-	pending        []*layers.Tail        // layers that this batch has sealed, and whose keys are not readable yet; publish empties it
-	unsaved        []*layers.View        // sealed layers that Pebble lacked when the batch began
-	salted         bool                  // the current entry has a scavenge with a salt
-	hashed         int                   // bytes of the batch that the hash chain has passed
-	ended          map[string]uint64     // d prefixes of the definitions that this batch has deleted → their last versions
-	categoryLimits map[string]*keys.Life // the limits of categories that this batch has changed
+	it             *pebble.Iterator         // over what was committed before; created when first needed
+	pending        []*layers.Tail           // layers that this batch has sealed, and whose keys are not readable yet; publish empties it
+	unsaved        []*layers.View           // sealed layers that Pebble lacked when the batch began
+	salted         bool                     // the current entry has a scavenge with a salt
+	hashed         int                      // bytes of the batch that the hash chain has passed
+	ended          map[string]uint64        // d prefixes of the definitions that this batch has deleted → their last versions
+	categoryLimits map[string]*keys.Life    // the limits of categories that this batch has changed
+	replaced       map[firn.Position][]byte // the records of the events that this batch has erased
 	snapshots      snapshots.Writer
 
 	preparer prepare.Preparer // has the drafts of the current entry
@@ -105,6 +108,7 @@ func (a *applier) release() {
 	a.schedules.Release()
 	a.snapshots = snapshots.Writer{}
 	clear(a.categoryLimits)
+	a.replaced = nil
 	if a.batch != nil {
 		a.batch.Close()
 		a.batch = nil

@@ -196,6 +196,8 @@ func (a *applier) item(micros int64, item command.Item) (command.Result, error) 
 		return a.copyParts(micros, item)
 	case *command.Define:
 		return a.define(micros, item)
+	case *command.Erase:
+		return a.erase(micros, item)
 	case *command.Fire, *command.PauseSchedules, *command.ReviewSchedules:
 		return a.applySchedules(micros, nil, nil, item)
 	case *command.Settle:

@@ -188,6 +188,9 @@ func (a *applier) confirm(g guard, found *lookup.Event, micros int64) (*firn.Con
 	if found.Stored == nil || !g.streams.Covers(found.Stream) {
 		return nil, nil
 	}
+	if err := a.updateErased(found); err != nil {
+		return nil, err
+	}
 	d, err := record.ParseDraft(found.Client)
 	if err != nil {
 		return nil, keys.DamagedRecord(&found.Node, found.Stream, err)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/erased"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -31,6 +32,7 @@ import (
 //   - Consumer groups get the progress that saved contains, see [Groups].
 //   - Events that a later scavenge has removed from this copy do not come back.
 //     If they would be visible at the position, Cut refuses it.
+//   - Events that were erased after the position stay erased.
 //   - Snapshots of revisions that still exist stay, unless they may be
 //     incomplete. Snapshots that were removed since, alone or with their
 //     stream, do not come back.
@@ -109,6 +111,11 @@ func (c *cutter) log() error {
 	}
 	if err := schedules.Cut(c.db, c.to, c.applier.engine.commitBeside); err != nil {
 		return err
+	}
+	if len(c.before.Erased) > 0 {
+		if err := erased.Cut(c.applier.batch, c.to); err != nil {
+			return err
+		}
 	}
 	c.progress.Head, c.progress.Time = c.to, last.Node.Time
 	if err := c.events(); err != nil {

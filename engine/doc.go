@@ -104,4 +104,5 @@
 //  17. Each schedule has its receipt, its place in the order and, while it can fire, its
 //     writes. Nothing else is in w, and its totals are the ones that counting gives.
 //  18. t has exactly the types and tags of the events up to the position in u.
+//  19. Each replacement in x has the stream, revision, time, id and type of its event.
 package engine

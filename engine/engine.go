@@ -89,6 +89,7 @@ func (a *applier) readerState() *lookup.State {
 		Progress: a.progress, Identity: a.identity, Version: a.version, Settings: a.settings,
 		Sealed: a.sealed[:len(a.sealed):len(a.sealed)], Tail: a.tail.Snapshot(), Unsaved: a.writer.Unsaved,
 		Definitions: a.definitions, Groups: a.groups.All, Scavenges: a.scavenges,
+		Erased: a.erased, ErasedAt: a.erasedAt,
 		StateHits: a.states.hits, StateMisses: a.states.miss,
 	}
 }

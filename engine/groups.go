@@ -47,11 +47,7 @@ func (e *Engine) HeldBy(group, stream string) (holder command.Aside, found bool,
 // Asides returns at most limit of a group's asides in a state, in order of
 // position. from is nil, or the Next of an earlier page.
 func (e *Engine) Asides(group string, state command.AsideState, from []byte, limit int) (page AsidePage, err error) {
-	if err := e.enter(); err != nil {
-		return page, err
-	}
-	defer e.leave()
-	return groups.Asides(e.db, group, state, from, limit)
+	return e.readAsides(func() (AsidePage, error) { return groups.Asides(e.db, group, state, from, limit) })
 }
 
 // AsidesFrom returns the start of the page that begins at a position.
@@ -62,11 +58,23 @@ func AsidesFrom(group string, state command.AsideState, p firn.Position) []byte 
 // AsidesDue returns at most limit of a group's asides that are due at a moment,
 // in order of their time.
 func (e *Engine) AsidesDue(group string, at time.Time, from []byte, limit int) (page AsidePage, err error) {
+	return e.readAsides(func() (AsidePage, error) { return groups.AsidesDue(e.db, group, at, from, limit) })
+}
+
+func (e *Engine) readAsides(read func() (AsidePage, error)) (page AsidePage, err error) {
 	if err := e.enter(); err != nil {
 		return page, err
 	}
 	defer e.leave()
-	return groups.AsidesDue(e.db, group, at, from, limit)
+	l := e.reader()
+	defer l.Close()
+	if _, err := l.Iterator(); err != nil {
+		return page, err
+	}
+	if page, err = read(); err != nil {
+		return page, err
+	}
+	return page, hideReasons(&l, page.Asides)
 }
 
 // NextDue returns when the next aside after a moment is due. ok is false if
@@ -98,7 +106,8 @@ func (e *Engine) RecordAt(p firn.Position) (record.Stored, error) {
 	if found.Stored == nil {
 		return record.Stored{}, firn.Errorf(firn.ErrNotFound, "the event at position %d, of stream %q, was hidden and has been scavenged", p, found.Stream)
 	}
-	return record.Stored{Stream: found.Stream, Position: p, Bytes: found.Stored}, nil
+	stored, err := e.currentRecord(found.Stream, p, found.Stored)
+	return record.Stored{Stream: found.Stream, Position: p, Bytes: stored}, pebbledb.WrapDamage(err)
 }
 
 // TimeAt returns the time of the event at a position, even if the event was
@@ -114,7 +123,8 @@ func (e *Engine) TimeAt(p firn.Position) (time.Time, error) {
 	return record.Time(micros), pebbledb.WrapDamage(err)
 }
 
-// forgetReasons removes the reasons that consumers gave for failures with events that are gone.
+// forgetReasons removes the reasons that consumers gave for failures with events that are gone
+// or erased.
 func (e *Engine) forgetReasons(ctx context.Context) error {
 	for _, g := range e.published.Load().Groups {
 		var from []byte
@@ -138,13 +148,13 @@ func (e *Engine) forgetSomeReasons(group string, from []byte) (next []byte, err 
 	defer e.leave()
 	l := &lookup.Reader{DB: e.db, State: e.published.Load()}
 	defer l.Close()
-	gone := func(stream string) (uint64, error) {
-		_, newest, err := l.Life(stream, l.State.Progress.Head)
-		if err != nil {
-			return 0, err
+	lost := func(a *command.Aside) (bool, error) {
+		if pending, err := isPending(l, a.Position); pending || err != nil {
+			return pending, err
 		}
-		return l.Gone(stream, newest)
+		gone, err := l.FirstKept(string(a.Stream))
+		return a.Revision < gone, err
 	}
-	eraser := groups.Eraser{DB: e.db, Gone: gone, Exclusively: e.writer.Exclusively}
+	eraser := groups.Eraser{DB: e.db, Lost: lost, Exclusively: e.writer.Exclusively}
 	return eraser.Step(group, from)
 }

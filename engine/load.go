@@ -22,6 +22,8 @@ type Loading struct {
 	Begun    firn.Revision // the stream's first revision, or the first one after it was last deleted
 	First    firn.Revision // the first visible revision; greater than Revision if none is visible
 	Position firn.Position
+	Head     firn.Position // of the store when it was read
+	Erased   firn.Position // [Engine.ErasedAt] then
 	Open     bool
 	Partial  bool
 }
@@ -58,7 +60,7 @@ func (e *Engine) load(s *lookup.State, q *firn.LoadQuery, now time.Time, aliases
 	if err != nil {
 		return found, nil, err
 	}
-	found.Position, found.Open = b.Position, b.Open
+	found.Position, found.Open, found.Head, found.Erased = b.Position, b.Open, s.Progress.Head, s.ErasedAt
 	st, err := l.Status(q.Stream, b)
 	if err == nil {
 		err = st.Refusal(q.Stream)

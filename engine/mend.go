@@ -128,13 +128,9 @@ func (e *Engine) beginMend(layer uint32) (*mend, error) {
 	}
 	e.rewriting.Lock() // a sweep changes the digest together with the remnants
 	defer e.rewriting.Unlock()
-	key := keys.AppendLayerKey(nil, keys.PrefixLayer, layer)
-	value, err := pebbledb.Get(e.db, key)
-	if err != nil {
-		return nil, pebbledb.WrapDamage(err)
-	}
 	m := &mend{engine: e}
-	if m.layer, m.digest, _, err = keys.ParseLayer(key, value); err != nil {
+	var err error
+	if m.layer, m.digest, err = e.readLayer(layer); err != nil {
 		return nil, err
 	}
 	if m.remnants, err = m.removed(); err != nil {
@@ -149,6 +145,16 @@ func (e *Engine) beginMend(layer uint32) (*mend, error) {
 		}
 	}
 	return m, nil
+}
+
+// readLayer reads a sealed layer's l value.
+func (e *Engine) readLayer(number uint32) (layer keys.Layer, digest [32]byte, err error) {
+	key := keys.AppendLayerKey(nil, keys.PrefixLayer, number)
+	value, err := pebbledb.Get(e.db, key)
+	if err == nil {
+		layer, digest, _, err = keys.ParseLayer(key, value)
+	}
+	return layer, digest, pebbledb.WrapDamage(err)
 }
 
 // removed returns, by stream, what is still known of the layer's events that
@@ -237,6 +243,11 @@ func (m *mend) finish(ctx context.Context, path string) error {
 		return pebbledb.WrapDamage(err)
 	} else if countRemoved(left) != gone {
 		return firn.Errorf(firn.ErrBusy, "events of layer %d were removed while it was written anew; try again", m.layer.Number)
+	}
+	if _, digest, err := e.readLayer(m.layer.Number); err != nil {
+		return err
+	} else if digest != m.digest {
+		return firn.Errorf(firn.ErrBusy, "erased events of layer %d were rewritten while it was fetched; try again", m.layer.Number)
 	}
 	span := pebble.KeyRange{Start: keys.AppendLayerKey(nil, keys.PrefixEvent, m.layer.Number), End: keys.AppendLayerKey(nil, keys.PrefixEvent, m.layer.Number+1)}
 	err := e.failure.Guard(func() error {

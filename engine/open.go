@@ -12,6 +12,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/erased"
 	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/hashindex"
 	"github.com/firndb/firn/engine/internal/image"
@@ -139,7 +140,7 @@ func (e *Engine) begin(dir string, o Options) error {
 		err = e.loadSwept()
 	}
 	if err == nil {
-		e.tagIndex, err = tagindex.Open(e.db, e.layers, e.commitBeside)
+		e.tagIndex, err = tagindex.Open(e.db, e.layers, e.commitBeside, e.currentRecord)
 	}
 	if err == nil && !o.ReadOnly {
 		err = diskfs.SyncDir(o.FS, dir)
@@ -191,6 +192,10 @@ func (a *applier) load() error {
 		return err
 	}
 	if err := a.loadDefinitions(); err != nil {
+		return err
+	}
+	var err error
+	if a.erased, err = erased.Load(a.db, a.progress.Head); err != nil {
 		return err
 	}
 	all, err := groups.Load(a.db, a.definitions.Of(command.ClassGroup))

@@ -12,8 +12,8 @@ import (
 	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
-// Purge makes sure that no file of the store holds what Sweep has removed, so it
-// is called after it. A removed event stays in the files in these cases:
+// Purge makes sure that no file of the store holds what was erased, or what Sweep has
+// removed, so it is called after it. A removed event stays in the files in these cases:
 //
 //   - Sweep was interrupted before it compacted a layer, or removed too little for that.
 //   - Mend has cut a layer out of a table, which is a mark on its file.
@@ -23,6 +23,9 @@ import (
 func (e *Engine) Purge(ctx context.Context) error {
 	if err := DropKeptTables(e.fs, e.fs.PathDir(e.data)); err != nil {
 		return err
+	}
+	if err := e.clean(ctx); err != nil {
+		return pebbledb.WrapDamage(err)
 	}
 	if err := e.UpdateIndexes(ctx, func(int) error { pebbledb.Yield(); return nil }); err != nil {
 		return err

@@ -156,7 +156,11 @@ func (e *Engine) fill(ctx context.Context, s *lookup.State, src source, want int
 	defer e.readers.Add(-1)
 	l := lookup.Reader{DB: e.db, State: s, Readers: &e.readers}
 	defer l.Close()
-	return src.Fill(ctx, &l, want)
+	events, err := src.Fill(ctx, &l, want)
+	if err != nil {
+		return nil, err
+	}
+	return events, e.updateErased(events)
 }
 
 // source returns the source for a query, or nil if the result is empty, and the

@@ -93,7 +93,7 @@ func (f *typeFilter) wants(typ []byte) bool {
 }
 
 // lifeTypes are the types of the events that record changes of life.
-var lifeTypes = []string{firn.TypeDeleted, firn.TypeTombstoned, firn.TypeTruncated, firn.TypeLimits, firn.TypeMetadata}
+var lifeTypes = []string{firn.TypeDeleted, firn.TypeTombstoned, firn.TypeTruncated, firn.TypeLimits, firn.TypeMetadata, firn.TypeErased}
 
 // mayHold reports whether a layer with this summary may contain events that
 // match the scope and the types.

@@ -65,6 +65,9 @@ func (a *applier) snapshot(item *command.Snapshot) (command.Result, error) {
 	if err := stream.judgeSnapshot(uint64(item.Revision)); err != nil {
 		return command.Result{}, err
 	}
+	if stream.life != nil && stream.life.Erased > item.ReadAt {
+		return command.Result{}, firn.Errorf(firn.ErrConflict, "no snapshot is kept: events of stream %.64q were erased at position %d, after the state was computed", stream.name, stream.life.Erased)
+	}
 	return command.Result{Appended: firn.Appended{Position: a.progress.Head}}, a.snapshots.Save(stream.name, item)
 }
 

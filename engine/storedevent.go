@@ -160,7 +160,7 @@ func parseStored(stream string, stored []byte) (*storedEvent, error) {
 
 // sameContent reports whether a stored event has the content of a draft, which
 // has number n in the append. Trace context is not content. An event that is gone
-// has no content to compare, whether or not this node has removed it, so every draft
+// or erased has no content to compare, whether or not this node has removed it, so every draft
 // passes. Before VersionNoDigests its digest counted, except for a traced draft.
 func (a *applier) sameContent(s *streamState, h *storedEvent, n int) (bool, error) {
 	if h.node.Digest == a.drafts[n].Digest {
@@ -178,5 +178,6 @@ func (a *applier) sameContent(s *streamState, h *storedEvent, n int) (bool, erro
 	if err != nil {
 		return false, keys.DamagedRecord(&h.node, s.name, err)
 	}
-	return stored.SameContent(&d.Draft), nil
+	erased := a.version >= command.VersionErasure && (stored.Erased || a.erased.Has(h.node.Position))
+	return erased || stored.SameContent(&d.Draft), nil
 }

@@ -52,14 +52,15 @@ func (e *Engine) hiddenAsOf(s *lookup.State, b lookup.Bound, events []Place) ([]
 	return hidden, nil
 }
 
-// hiding changes when a stream is changed, a category limited, or the store scavenged.
+// hiding changes when a stream is changed, a category limited, the store scavenged, or an event
+// erased.
 type hiding struct {
-	changes, shared uint64
-	scavenged       firn.Position
+	changes, shared   uint64
+	scavenged, erased firn.Position
 }
 
 func hidingOf(s *lookup.State) hiding {
-	return hiding{s.Progress.Totals.Changes, s.Progress.Totals.Shared, s.ScavengedAt()}
+	return hiding{s.Progress.Totals.Changes, s.Progress.Totals.Shared, s.ScavengedAt(), s.ErasedAt}
 }
 
 // judgementLasts is how long a follower trusts what it has found out about limits,
@@ -85,6 +86,9 @@ func (f *Follower) StillVisible(events []Followed, now time.Time) ([]Followed, e
 	}
 	visible := events[:0]
 	for i := range events {
+		if err := f.engine.UpdateErased(&events[i].Stored); err != nil {
+			return nil, err
+		}
 		if events[i].Change || !hidden[i] {
 			visible = append(visible, events[i])
 		}
@@ -119,6 +123,9 @@ func (g *readGuard) keep(rest []lookup.Event, fresh bool) ([]lookup.Event, error
 		return rest, nil
 	}
 	g.judgedBy = hidingOf(s)
+	if err := g.engine.whileOpen(func() error { return g.engine.updateErased(rest) }); err != nil {
+		return nil, err
+	}
 	places := make([]Place, len(rest))
 	for i := range rest {
 		places[i] = Place{rest[i].Stream, uint64(rest[i].Node.Revision)}

@@ -71,11 +71,13 @@ type Config struct {
 
 	Bucket Bucket // the continuous backup; default: there is none
 
-	Scavenge Scavenge               // when the leader scavenges by itself; default: when it is worth it
-	RaftLog  RaftLog                // how much of the Raft log is kept
-	Scrub    Scrub                  // how the node checks its data for damage in the background; default: not at all
-	DiskFree func() (uint64, error) // free bytes on the disk; default: ask the file system
-	Peers    peer.Network           // how nodes reach each other; default [peer.TCP]; tests use a simulated network
+	Scavenge Scavenge // when the leader scavenges by itself; default: when it is worth it
+
+	PurgeWithin time.Duration          // within which the nodes clean their files after an erasure; default: 24 hours
+	RaftLog     RaftLog                // how much of the Raft log is kept
+	Scrub       Scrub                  // how the node checks its data for damage in the background; default: not at all
+	DiskFree    func() (uint64, error) // free bytes on the disk; default: ask the file system
+	Peers       peer.Network           // how nodes reach each other; default [peer.TCP]; tests use a simulated network
 
 	Logger  *slog.Logger // default slog.Default()
 	OnFatal func(error)  // called when the node cannot continue; see also [Node.Failed]

@@ -15,17 +15,18 @@ import (
 	"github.com/firndb/firn/server/wire"
 )
 
-// A purge makes sure that no file of any member holds what a scavenge has removed.
+// A purge makes sure that no file of any member holds what was scavenged or erased.
 // The leader asks every member again and again until it is done there. A member
 // that is down, or runs a release that cannot do it, has not purged, and is named.
-// Nothing about a purge is stored: the next one begins with a scavenge of its own,
-// and does all of it again.
+// A member stores nothing about a purge: the next one does all of it again.
 
 const (
 	purgePause    = 100 * time.Millisecond // between two rounds of questions; it doubles
 	purgePauseMax = time.Second
 	purgeAnswer   = 5 * time.Second // how long a member may take to say how far it is
 	purgeSilence  = 3               // rounds after which a member that does not answer, or has failed, is given up
+
+	purgeFailureLasts = 30 * time.Second // afterwards the same question starts the work again
 )
 
 func (h host) Purge(ctx context.Context, through firn.Position, progress func(done, total uint64)) ([]wire.PurgedMember, error) {
@@ -112,6 +113,7 @@ type purging struct {
 	mu      sync.Mutex
 	through firn.Position
 	now     replication.Purging
+	changed time.Time // when now was set
 	cancel  context.CancelFunc
 }
 
@@ -123,8 +125,8 @@ func (p *purging) stop() {
 	}
 }
 
-// purge starts to remove from this node's files what was scavenged at or before a
-// position, or continues, and returns how far it has come. A purge up to a later
+// purge starts to remove from this node's files what was scavenged or erased at or
+// before a position, or continues, and returns how far it has come. A purge up to a later
 // position includes the earlier ones, so two at the same time do not interrupt each
 // other again and again.
 func (n *Node) purge(r *replica, through firn.Position) replication.Purging {
@@ -140,10 +142,11 @@ func (n *Node) purge(r *replica, through firn.Position) replication.Purging {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.cancel != nil {
-		if through <= p.through {
+		if expired := p.now.Failed && time.Since(p.changed) > purgeFailureLasts; through <= p.through && !expired {
 			return p.now
 		}
 		p.cancel()
+		through = max(through, p.through)
 	}
 	ctx, cancel := context.WithCancel(n.ctx)
 	p.through, p.cancel, p.now = through, cancel, replication.Purging{Left: "it has just begun"}
@@ -153,7 +156,7 @@ func (n *Node) purge(r *replica, through firn.Position) replication.Purging {
 			p.mu.Lock()
 			defer p.mu.Unlock()
 			if p.through == through {
-				p.now = now
+				p.now, p.changed = now, time.Now()
 			}
 		}
 		err := n.purgeFiles(ctx, r, through, say)
@@ -174,8 +177,9 @@ func (n *Node) purge(r *replica, through firn.Position) replication.Purging {
 func (n *Node) purgeFiles(ctx context.Context, r *replica, through firn.Position, say func(replication.Purging)) error {
 	say(replication.Purging{Left: "it removes the events"})
 	if err := until(ctx, func() bool {
-		at, swept := r.engine.Scavenged()
-		return swept && at >= through
+		head, _ := r.engine.Head()
+		_, swept := r.engine.Scavenged()
+		return swept && head >= through
 	}); err != nil {
 		return err
 	}

@@ -71,7 +71,7 @@ func newNode(c Config, s Surroundings) *Node {
 	n.metrics = metrics.New(n.figures)
 	n.service = service.New(service.Options{
 		EventBytesMax: c.Limits.EventBytes, AppendBytesMax: c.Limits.AppendBytes, AppendEventsMax: c.Limits.AppendEvents,
-		Node: host{n}, Access: c.access(), Scavenge: service.Schedule(c.Scavenge), Now: n.env.Now,
+		Node: host{n}, Access: c.access(), Scavenge: service.Schedule(c.Scavenge), PurgeWithin: c.PurgeWithin, Now: n.env.Now,
 		Connections: &n.connections, Audit: c.auditRecorder(), GroupWithDeleted: c.groupWithDeleted,
 		Appended: n.metrics.Appended, Refused: n.metrics.Refused, Logger: n.log,
 		Views: n.viewOptions(),

@@ -23,6 +23,7 @@ type Definition struct {
 	Name     string
 	Category string // the category whose events it applies to; "": all except system events
 	Tags     []TagRule
+	Personal []PersonalRule
 
 	steps []*step
 }

@@ -28,7 +28,7 @@ func (r *reader) definition(text []byte) (*Definition, error) {
 		return nil, err
 	}
 	d := &Definition{}
-	var steps, tags *yaml.Node
+	var steps, tags, personal *yaml.Node
 	for _, e := range r.Entries(root, "the definition") {
 		switch e.Key {
 		case "upcaster":
@@ -44,17 +44,23 @@ func (r *reader) definition(text []byte) (*Definition, error) {
 			steps = e.Value
 		case "tags":
 			tags = e.Value
+		case "personal":
+			personal = e.Value
 		default:
-			r.Fault(e.At, "unknown key %q; a definition has upcaster, category, steps and tags", clip(e.Key))
+			r.Fault(e.At, "unknown key %q; a definition has upcaster, category, steps, tags and personal", clip(e.Key))
 		}
 	}
 	if why := checkName(d.Name); why != "" {
 		r.Fault(root, "upcaster: %q: %s", clip(d.Name), why)
 	}
 	if tags != nil {
-		if d.Tags = r.tagRules(tags, d.Category); steps == nil {
-			return d, r.Err()
-		}
+		d.Tags = r.tagRules(tags, d.Category)
+	}
+	if personal != nil {
+		d.Personal = r.personalRules(personal, d)
+	}
+	if steps == nil && (tags != nil || personal != nil) {
+		return d, r.Err()
 	}
 	if steps == nil {
 		r.Fault(root, "steps are missing")

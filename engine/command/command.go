@@ -34,6 +34,7 @@ const (
 	KindPauseSchedules Kind = 19 // PauseSchedules: whether schedules fire; since Version3
 
 	KindReviewSchedules Kind = 20 // ReviewSchedules: the next step of a review; since VersionDeadlines
+	KindErase           Kind = 21 // Erase: a step of an erasure; since VersionErasure
 )
 
 // The cluster versions. All kinds belong to version 1, where they do not say otherwise.
@@ -71,6 +72,9 @@ const (
 	// gone event alone makes a repetition, sweeps drop digests, and a scavenge salts the chain.
 	VersionNoDigests = Version4
 
+	// VersionErasure has Erase, and snapshots that say when their events were read.
+	VersionErasure = Version4
+
 	VersionNow = Version4 // the highest that this release supports
 )
 
@@ -81,7 +85,7 @@ var ErrUnknownKind = errors.New("an item of a later release")
 
 // Item is one change: [*Append], [*Change], [*SetIdentity], [*Version], [*Define],
 // [*Settle], [*Snapshot], [*RemoveSnapshots], [*AppendAt], [*Scavenge], [*ScavengeAt],
-// [*Fire], [*PauseSchedules], [*ReviewSchedules], [*ChangeAll] or [*Copy].
+// [*Fire], [*PauseSchedules], [*ReviewSchedules], [*ChangeAll], [*Copy] or [*Erase].
 type Item interface {
 	kind() Kind
 	appendBody(dst []byte) []byte
@@ -110,7 +114,7 @@ func FreesSpace(item []byte) bool {
 		return false
 	}
 	switch Kind(item[0]) {
-	case KindChange, KindChangeAll, KindScavenge, KindScavengeAt, KindReviewSchedules, KindVersion:
+	case KindChange, KindChangeAll, KindScavenge, KindScavengeAt, KindReviewSchedules, KindVersion, KindErase:
 		return true
 	}
 	return false
@@ -231,6 +235,8 @@ func readItem(r, body *codec.Reader) (Item, error) {
 		item = new(PauseSchedules)
 	case KindReviewSchedules:
 		item = new(ReviewSchedules)
+	case KindErase:
+		item = new(Erase)
 	case KindCopy:
 		item = new(Copy)
 	default:

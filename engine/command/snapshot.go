@@ -16,6 +16,7 @@ import (
 //	revision  uvarint
 //	partial   1 byte: 1 where the stream's beginning was hidden, else 0
 //	state     uvarint length, bytes
+//	read at   uvarint, only if above 0; since VersionErasure
 type Snapshot struct {
 	Actor    []byte
 	Stream   []byte
@@ -24,6 +25,7 @@ type Snapshot struct {
 	Revision firn.Revision
 	Partial  bool
 	State    []byte
+	ReadAt   firn.Position // see [firn.Snapshot]
 }
 
 func (*Snapshot) kind() Kind { return KindSnapshot }
@@ -38,7 +40,11 @@ func (s *Snapshot) appendBody(dst []byte) []byte {
 	if s.Partial {
 		partial = 1
 	}
-	return codec.AppendBytes(append(dst, partial), s.State)
+	dst = codec.AppendBytes(append(dst, partial), s.State)
+	if s.ReadAt == 0 {
+		return dst
+	}
+	return binary.AppendUvarint(dst, uint64(s.ReadAt))
 }
 
 func (s *Snapshot) parseBody(r *codec.Reader) {
@@ -52,5 +58,9 @@ func (s *Snapshot) parseBody(r *codec.Reader) {
 		r.Fail("partial")
 	}
 	s.Partial = partial == 1
-	s.State = r.Bytes()
+	if s.State = r.Bytes(); len(r.Rest) > 0 {
+		if s.ReadAt = firn.Position(r.Uvarint()); s.ReadAt == 0 {
+			r.Fail("read at")
+		}
+	}
 }

@@ -27,6 +27,7 @@ import (
 //	fields         uvarint count, then each   flag 0x20
 //	               uvarint number, uvarint length, bytes; numbers grow
 //	               1: the tags, see Tags
+//	               2: one byte, 1: the event was erased
 //	checksum       4 bytes, little endian, CRC32C of all of the above
 //
 // A present field is never empty, and occurred is never the zero time (the
@@ -66,6 +67,7 @@ type Draft struct {
 	Metadata      []byte
 	Data          []byte
 	Tags          Tags
+	Erased        bool
 }
 
 // SameContent reports whether two drafts differ in nothing but their ids and trace context.
@@ -78,7 +80,9 @@ func (d *Draft) SameContent(other *Draft) bool {
 
 // AppendDraft appends the client part of a record for d. The draft must have an
 // ID and pass [CheckDraft].
-func AppendDraft(dst []byte, d *firn.Draft) []byte {
+func AppendDraft(dst []byte, d *firn.Draft) []byte { return appendDraft(dst, d, false) }
+
+func appendDraft(dst []byte, d *firn.Draft, erased bool) []byte {
 	start := len(dst)
 	var flags byte
 	contentType := d.ContentType
@@ -94,7 +98,7 @@ func AppendDraft(dst []byte, d *firn.Draft) []byte {
 		{d.CausationID != "", flagCausation},
 		{!d.Occurred.IsZero(), flagOccurred},
 		{len(d.Metadata) > 0, flagMetadata},
-		{len(d.Tags) > 0, flagFields},
+		{len(d.Tags) > 0 || erased, flagFields},
 	} {
 		if part.given {
 			flags |= part.flag
@@ -121,7 +125,7 @@ func AppendDraft(dst []byte, d *firn.Draft) []byte {
 	}
 	dst = codec.AppendBytes(dst, d.Data)
 	if flags&flagFields != 0 {
-		dst = appendTagsField(dst, d.Tags)
+		dst = appendFields(dst, d.Tags, erased)
 	}
 	return binary.LittleEndian.AppendUint32(dst, crc32.Checksum(dst[start:], castagnoli))
 }
@@ -257,7 +261,7 @@ func parseDraft(b []byte, verify bool) (Draft, error) {
 	}
 	d.Data = r.Bytes()
 	if flags&flagFields != 0 {
-		d.Tags = readFields(&r)
+		d.Tags, d.Erased = readFields(&r)
 	}
 	if string(d.ContentType) == firn.JSON {
 		r.Fail("content type")
@@ -268,9 +272,32 @@ func parseDraft(b []byte, verify bool) (Draft, error) {
 	return d, nil
 }
 
+// The numbers of the fields.
+const (
+	fieldTags   = 1
+	fieldErased = 2
+)
+
+const erasedField = "\x01"
+
+// appendFields appends the numbered fields, of which there must be one.
+func appendFields(dst []byte, tags []string, erased bool) []byte {
+	count := len(dst)
+	dst = append(dst, 0)
+	if len(tags) > 0 {
+		dst[count]++
+		dst = appendTags(append(dst, fieldTags), tags)
+	}
+	if erased {
+		dst[count]++
+		dst = codec.AppendBytes(append(dst, fieldErased), erasedField)
+	}
+	return dst
+}
+
 // readFields reads the numbered fields. Their numbers must ascend. Unknown ones do not
 // change what the event means to this release.
-func readFields(r *codec.Reader) (tags Tags) {
+func readFields(r *codec.Reader) (tags Tags, erased bool) {
 	count := r.Uvarint()
 	if count == 0 || count > uint64(len(r.Rest)) {
 		r.Fail("fields")
@@ -283,9 +310,11 @@ func readFields(r *codec.Reader) (tags Tags) {
 		last = number
 		if field := r.Bytes(); number == fieldTags {
 			tags = field
+		} else if number == fieldErased {
+			erased = string(field) == erasedField
 		}
 	}
-	return tags
+	return tags, erased
 }
 
 // Micros returns a time as records store it: µs since 1970.

@@ -53,7 +53,7 @@ func (d *Decoder) Join(stream string, n *Node, draft []byte) (firn.Event, error)
 		Stream: stream, Revision: n.Revision, Position: n.Position, Time: Time(n.Time),
 		ID: c.ID, Type: d.intern(c.Type), Schema: c.Schema, ContentType: firn.JSON,
 		Data: c.Data, Metadata: c.Metadata, Tags: c.Tags.Strings(),
-		Actor: d.intern(n.Actor), Index: n.Index, Count: n.Count,
+		Actor: d.intern(n.Actor), Index: n.Index, Count: n.Count, Erased: c.Erased,
 	}
 	if len(c.ContentType) > 0 {
 		e.ContentType = d.intern(c.ContentType)
@@ -90,14 +90,19 @@ func (d *Decoder) Stored(s *Stored) (firn.Event, error) {
 	return e, err
 }
 
-// Encode returns the record of an event. It is the inverse of [Decoder.Event].
-func Encode(e *firn.Event) []byte {
+// EncodeDraft returns the client part of an event's record.
+func EncodeDraft(e *firn.Event) []byte {
 	d := firn.Draft{
 		ID: e.ID, Type: e.Type, Schema: e.Schema, ContentType: e.ContentType,
 		Data: e.Data, Metadata: e.Metadata, Tags: e.Tags,
 		CorrelationID: e.CorrelationID, CausationID: e.CausationID, Occurred: e.Occurred,
 	}
-	draft := AppendDraft(nil, &d)
+	return appendDraft(nil, &d, e.Erased)
+}
+
+// Encode returns the record of an event. It is the inverse of [Decoder.Event].
+func Encode(e *firn.Event) []byte {
+	draft := EncodeDraft(e)
 	n := Node{
 		Position: e.Position, Revision: e.Revision, Time: Micros(e.Time),
 		Index: e.Index, Count: e.Count, Actor: []byte(e.Actor), Digest: DigestOf(draft),

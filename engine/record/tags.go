@@ -1,28 +1,22 @@
 package record
 
 import (
-	"encoding/binary"
 	"iter"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/codec"
 )
 
-// fieldTags is the number of the field that holds an event's tags.
-const fieldTags = 1
-
 // Tags are the encoded tags of an event, in the order given: each a uvarint length and
 // bytes. It is nil if the record has no such field.
 type Tags []byte
 
-// appendTagsField appends the fields of a record that has tags.
-func appendTagsField(dst []byte, tags []string) []byte {
+// appendTags appends the length and the bytes of the field with the tags.
+func appendTags(dst []byte, tags []string) []byte {
 	field := make([]byte, 0, 256)
 	for _, tag := range tags {
 		field = codec.AppendBytes(field, tag)
 	}
-	dst = binary.AppendUvarint(dst, 1)
-	dst = binary.AppendUvarint(dst, fieldTags)
 	return codec.AppendBytes(dst, field)
 }
 

@@ -15,6 +15,12 @@ func (s *Subscription) change(e *engine.Followed) (*firn.Mark, error) {
 	if err != nil {
 		return nil, err
 	}
+	if stream, erased, ok := firn.ErasedOf(&event); ok {
+		return &firn.Mark{
+			Kind: firn.ErasureMark, At: event.Position, History: s.history,
+			Stream: stream, Erased: &erased, Time: event.Time, Actor: event.Actor,
+		}, nil
+	}
 	stream, life, ok := firn.LifeOf(&event)
 	if !ok || !s.follows(stream, life) {
 		return nil, nil

@@ -43,6 +43,8 @@ func Entry(data []byte, max int, head func(kind string) *dump.Line, print func(*
 			err = errors.Join(err, d.writes(item.Writes, of, print))
 		case *command.ChangeAll:
 			err = errors.Join(err, d.steps(item.Stream, item.Steps, of, print))
+		case *command.Erase:
+			err = errors.Join(err, d.replacements(item, of, print))
 		case *command.Copy:
 			err = errors.Join(err, d.parts(item.Parts, of, print))
 		case *command.Settle:
@@ -100,6 +102,8 @@ func (d *printer) item(l *dump.Line, item command.Item) {
 		l.Text("command", "copy")
 		l.Text("actor", string(item.Actor))
 		l.Uint("parts", uint64(len(item.Parts)))
+	case *command.Erase:
+		d.erase(l, item)
 	case *command.Define:
 		l.Text("command", "define")
 		l.Text("actor", string(item.Actor))

@@ -44,6 +44,9 @@ func (d *printer) event(l *dump.Line, key, value []byte) error {
 	if !e.Occurred.IsZero() {
 		l.Time("occurred", e.Occurred)
 	}
+	if e.Erased {
+		l.Flag("erased", true)
+	}
 	if e.Actor != "" {
 		l.Text("actor", e.Actor)
 	}
@@ -107,7 +110,7 @@ func (d *printer) life(l *dump.Line, key, value []byte) error {
 		value uint64
 	}{
 		{"deleted", s.Deleted}, {"deleted_at", uint64(s.DeletedAt)}, {"tombstoned", uint64(s.Tombstoned)}, {"truncated", s.Truncated},
-		{"max_age_us", s.MaxAge}, {"max_count", s.MaxCount}, {"metadata", s.Metadata}, {"gone", s.Gone},
+		{"max_age_us", s.MaxAge}, {"max_count", s.MaxCount}, {"metadata", s.Metadata}, {"gone", s.Gone}, {"erased", uint64(s.Erased)},
 	} {
 		if n.value > 0 {
 			l.Uint(n.name, n.value)

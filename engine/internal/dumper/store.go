@@ -105,6 +105,7 @@ func newPrinter(max int) *printer {
 		keys.PrefixMeta:      d.meta,
 		keys.PrefixDefined:   d.definition,
 		keys.PrefixSchedule:  d.schedule,
+		keys.PrefixErased:    d.erased,
 		keys.PrefixGroup:     groups.Dump,
 		keys.PrefixSnapshots: snapshots.DumpList,
 		keys.PrefixSnapshot:  d.snapshot,

@@ -6,17 +6,18 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
-// Eraser removes the reasons that consumers gave for failures with events that are gone,
+// Eraser removes the reasons that consumers gave for failures with events that are gone or erased,
 // because a reason often quotes the event. Each node does so by itself: Applier never
 // reads a reason.
 type Eraser struct {
 	DB          *pebble.DB
-	Gone        func(stream string) (uint64, error) // the revision below which a stream's events are gone
-	Exclusively func(func() error) error            // runs a function while no batch is committed
+	Lost        func(*command.Aside) (bool, error) // whether its event is gone or erased
+	Exclusively func(func() error) error           // runs a function while no batch is committed
 }
 
 // reasonsAtOnce is the number of keys that Step looks at, since an
@@ -54,9 +55,9 @@ func (e *Eraser) Step(group string, from []byte) (next []byte, err error) {
 		if len(a.Reason) == 0 {
 			continue
 		}
-		if end, err := e.Gone(string(a.Stream)); err != nil {
+		if lost, err := e.Lost(&a); err != nil {
 			return nil, err
-		} else if a.Revision >= end {
+		} else if !lost {
 			continue
 		}
 		if err := e.forgetReason(it.Key()); err != nil {

@@ -29,14 +29,10 @@ func runs(layers uint32) (all []run) {
 // after each small piece of work, with the bytes that were read; an error of pace ends it.
 // After a result of nil, no file has a hash that was lost in an earlier generation.
 func (x *Index) Update(ctx context.Context, pace func(bytes int) error) error {
-	select {
-	case x.updating <- struct{}{}:
-		defer func() { <-x.updating }()
-	case <-x.closed:
-		return firn.Errorf(firn.ErrUnavailable, "the index in %s is closed", x.dir)
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := x.beginUpdate(ctx); err != nil {
+		return err
 	}
+	defer func() { <-x.updating }()
 	generation := x.source.Generation()
 	for _, r := range slices.Backward(runs(x.source.Layers())) { // new layers do not wait for a long run
 		if slices.ContainsFunc(x.current(), func(t *table) bool { return t.run == r && t.generation == generation }) {
@@ -57,6 +53,27 @@ func (x *Index) Update(ctx context.Context, pace func(bytes int) error) error {
 	if !x.drop(func(t *table) bool { return t.generation != generation }) && x.tidy {
 		return nil
 	}
+	return x.removeUnused()
+}
+
+func (x *Index) beginUpdate(ctx context.Context) error {
+	select {
+	case x.updating <- struct{}{}:
+		return nil
+	case <-x.closed:
+		return firn.Errorf(firn.ErrUnavailable, "the index in %s is closed", x.dir)
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// Forget removes the file that covers a layer that has changed. Update builds it again.
+func (x *Index) Forget(ctx context.Context, layer uint32) error {
+	if err := x.beginUpdate(ctx); err != nil {
+		return err
+	}
+	defer func() { <-x.updating }()
+	x.drop(func(t *table) bool { return t.run.first <= layer && layer < t.run.end() })
 	return x.removeUnused()
 }
 

@@ -28,11 +28,13 @@ import (
 //	t | set u64 | hash u64 | 0x00 | position u64     events with a type or a tag; see terms.go
 //	u | set u64                                      how far this node has written t
 //	w | what | …                                     schedules; see package schedules
+//	x | position u64 | step u64                      the record that replaces an erased event; see package erased
 //	m | name                                         what the store knows of itself
 //
-// Only m, g, n, t, u, v and w keys are ever overwritten or removed, with one exception:
-// when a node removes scavenged events from a layer, it removes their e keys,
-// takes their entries out of c, and writes r. The list of prefixes only grows;
+// Only m, g, n, t, u, v, w and x keys are ever overwritten or removed, with two exceptions.
+// When a node removes scavenged events from a layer, it removes their e keys,
+// takes their entries out of c, and writes r. When it moves x into a layer, it overwrites e.
+// Both change the digest in l. The list of prefixes only grows;
 // a prefix is never reused. Each has a row in [Prefixes]. docs/internals/formats/keys.md
 // describes the values.
 const (
@@ -51,6 +53,7 @@ const (
 	PrefixTerm      = 't'
 	PrefixIndexed   = 'u'
 	PrefixSchedule  = 'w'
+	PrefixErased    = 'x'
 	NameEnd         = 0x00
 	CategoryLimit   = firn.CategoriesStream + "-" // + category: where s keeps the limits of a category
 )
@@ -64,6 +67,7 @@ const (
 	MetaVersion   = "version"   // the cluster version
 	MetaScavenged = "scavenged" // the scavenges that decide which hidden events are gone
 	MetaSwept     = "swept"     // the newest scavenge whose events this node has removed
+	MetaResized   = "resized"   // the bytes that records have gained where this node has rewritten erased events
 	MetaChain     = "chain"     // + 0x00 + index u64: the hash chain after the last entry at or below the index
 )
 

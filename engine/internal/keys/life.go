@@ -12,7 +12,7 @@ import (
 // gives the state as of that position. The last entry of all gives what counts
 // for every point in time: the tombstone and the truncation.
 //
-//	version      1; 2 where gone follows
+//	version      1; 2 where gone follows; 3 where gone and erased follow
 //	next         uvarint, the stream's next revision at that position
 //	deleted      uvarint, the revision below which the last delete hides all; 0: none
 //	deleted at   uvarint, position of that delete
@@ -24,6 +24,7 @@ import (
 //	             stream that holds the metadata; 0: none
 //	gone         uvarint, where it is not 0, in version 2: the revision below which
 //	             all was gone for good when the limits were changed last; see engine/scavenge.go
+//	erased       uvarint, in version 3: the position at which events were last erased
 type Life struct {
 	Position   firn.Position // from the key
 	Next       uint64
@@ -35,21 +36,30 @@ type Life struct {
 	MaxCount   uint64
 	Metadata   uint64
 	Gone       uint64
+	Erased     firn.Position
 }
 
-const lifeVersionGone = 2
+const (
+	lifeVersionGone   = 2
+	lifeVersionErased = 3
+)
 
 func (l *Life) Append(dst []byte) []byte {
 	version := byte(ValueVersion)
-	if l.Gone > 0 {
+	if l.Erased > 0 {
+		version = lifeVersionErased
+	} else if l.Gone > 0 {
 		version = lifeVersionGone
 	}
 	dst = append(dst, version)
 	for _, n := range []uint64{l.Next, l.Deleted, uint64(l.DeletedAt), uint64(l.Tombstoned), l.Truncated, l.MaxAge, l.MaxCount, l.Metadata} {
 		dst = binary.AppendUvarint(dst, n)
 	}
-	if l.Gone > 0 {
+	if version >= lifeVersionGone {
 		dst = binary.AppendUvarint(dst, l.Gone)
+	}
+	if version == lifeVersionErased {
+		dst = binary.AppendUvarint(dst, uint64(l.Erased))
 	}
 	return dst
 }
@@ -60,7 +70,8 @@ func ParseLife(key, value []byte) (*Life, error) {
 	}
 	r := ReadValue(value)
 	withGone := len(value) > 0 && value[0] == lifeVersionGone
-	if withGone {
+	withErased := len(value) > 0 && value[0] == lifeVersionErased
+	if withGone || withErased {
 		r = codec.Reader{Rest: value[1:]}
 	}
 	l := &Life{
@@ -71,6 +82,11 @@ func ParseLife(key, value []byte) (*Life, error) {
 	if withGone {
 		if l.Gone = r.Uvarint(); l.Gone == 0 {
 			r.Fail("gone")
+		}
+	}
+	if withErased {
+		if l.Gone, l.Erased = r.Uvarint(), firn.Position(r.Uvarint()); l.Erased == 0 {
+			r.Fail("erased")
 		}
 	}
 	if !r.Done() {
@@ -111,4 +127,11 @@ func (l *Life) Change(p firn.Position, next uint64, life firn.Life, revision, go
 		}
 	}
 	return &s
+}
+
+// Erase is Change for the event at position p, which records that events were erased.
+func (l *Life) Erase(p firn.Position, next uint64) *Life {
+	s := l.Change(p, next, nil, 0, 0)
+	s.Erased = p
+	return s
 }

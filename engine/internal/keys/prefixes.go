@@ -40,7 +40,7 @@ const (
 // tests compare it with them and with docs/internals/formats/keys.md. A row's SplitFrom never
 // changes, because the bloom filters on disk were built with it.
 var Prefixes = []Prefix{
-	{Byte: PrefixEvent, Name: "event", Content: ContentDeleted, Layer: LayerFilling, NameAt: 1 + 4, SplitFrom: 1 + 4},
+	{Byte: PrefixEvent, Name: "event", Content: ContentDeleted, Layer: LayerFilling, NameAt: 1 + 4, SplitFrom: 1 + 4}, // layers of erased events are compacted at once
 	{Byte: PrefixIndex, Name: "index", Content: NoContent, NameAt: 1, SplitFrom: 1},
 	{Byte: PrefixLayer, Name: "layer", Content: ContentOverwritten, Layer: LayerSealing}, // the digest
 	{Byte: PrefixLife, Name: "life", Content: NoContent, NameAt: 1, SplitFrom: 1},
@@ -54,7 +54,8 @@ var Prefixes = []Prefix{
 	{Byte: PrefixMeta, Name: "meta", Content: ContentOverwritten},                                                  // the hash chain
 	{Byte: PrefixTerm, Name: "postings", Local: true, Content: ContentOverwritten, SplitFrom: termPrefixBytes - 1}, // hashes of tags
 	{Byte: PrefixIndexed, Name: "indexed", Local: true, Content: NoContent},
-	{Byte: PrefixSchedule, Name: "schedule", Content: ContentDeleted},
+	{Byte: PrefixSchedule, Name: "schedule", Content: ContentOverwritten},
+	{Byte: PrefixErased, Name: "erased", Content: ContentDeleted},
 }
 
 // byByte has the rows by their byte, so that Split needs one load.

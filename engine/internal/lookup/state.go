@@ -26,6 +26,12 @@ type State struct {
 	Groups      groups.List
 	Scavenges   []keys.Scavenge
 
+	// Erased has the events whose records may be outdated somewhere in this process: all that had
+	// an x key since the store was opened. None is taken out, because a slow reader may hold a
+	// layer for any time.
+	Erased   PositionSet
+	ErasedAt firn.Position // of the last step that has added to it since the store was opened
+
 	StateHits, StateMisses uint64 // of the applier's cache of stream states
 }
 

@@ -3,6 +3,8 @@ package removal
 import (
 	"crypto/sha256"
 
+	"github.com/cockroachdb/pebble/v2"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
@@ -29,31 +31,57 @@ func (m *Removal) ForgetDigests() error {
 	if err != nil || m.Batch.Empty() {
 		return err
 	}
-	digests, err := m.storedDigests()
+	digests, err := storedDigests(m.db, m.Sealed)
 	if err != nil {
 		return err
 	}
 	before := append([]record.Digest(nil), digests...)
-	for _, e := range earlier {
-		if place := uint64(e.Position - m.Sealed.First); place < uint64(len(before)) {
-			before[place] = e.Digest
-		}
-	}
+	placeRemoved(before, m.Sealed, earlier)
 	for place := range m.places {
 		digests[place] = record.Digest{}
 	}
-	return m.replaceDigest(digestOf(before), digestOf(digests))
+	return replaceDigest(m.db, m.Batch, m.Sealed, digestOf(before), digestOf(digests), 0)
+}
+
+// ReplaceDigests writes the digest and the size that a layer has once some of its records are
+// replaced. replaced has their new digests by place.
+func ReplaceDigests(db *pebble.DB, b *pebble.Batch, sealed *keys.Layer, replaced map[uint32]record.Digest, growth int64) error {
+	digests, err := storedDigests(db, sealed)
+	if err != nil {
+		return err
+	}
+	err = layers.EachRemoved(db, sealed.Number, func(_ string, r *keys.Removed) error {
+		placeRemoved(digests, sealed, r.Events)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	before := digestOf(digests)
+	for place, digest := range replaced {
+		digests[place] = digest
+	}
+	return replaceDigest(db, b, sealed, before, digestOf(digests), growth)
+}
+
+// placeRemoved fills in the digests that remain of removed events.
+func placeRemoved(digests []record.Digest, sealed *keys.Layer, removed []keys.RemovedEvent) {
+	for _, e := range removed {
+		if place := uint64(e.Position - sealed.First); place < uint64(len(digests)) {
+			digests[place] = e.Digest
+		}
+	}
 }
 
 // storedDigests returns the digests of the layer's records by place, and zeros where an
 // earlier sweep has removed the record.
-func (m *Removal) storedDigests() ([]record.Digest, error) {
-	it, err := pebbledb.LayerIter(m.db, keys.PrefixEvent, m.Sealed.Number)
+func storedDigests(db *pebble.DB, sealed *keys.Layer) ([]record.Digest, error) {
+	it, err := pebbledb.LayerIter(db, keys.PrefixEvent, sealed.Number)
 	if err != nil {
 		return nil, err
 	}
 	defer it.Close()
-	digests := make([]record.Digest, m.Sealed.Count())
+	digests := make([]record.Digest, sealed.Count())
 	for ok, events := it.First(), 1; ok; ok, events = it.Next(), events+1 {
 		if events%pebbledb.YieldEvents == 0 {
 			pebbledb.Yield()
@@ -67,19 +95,19 @@ func (m *Removal) storedDigests() ([]record.Digest, error) {
 		if err != nil {
 			return nil, err
 		}
-		if n.Position < m.Sealed.First || n.Position > m.Sealed.Last {
+		if n.Position < sealed.First || n.Position > sealed.Last {
 			return nil, keys.DamagedKey(it.Key())
 		}
-		digests[n.Position-m.Sealed.First] = n.Digest
+		digests[n.Position-sealed.First] = n.Digest
 	}
 	return digests, it.Error()
 }
 
 // replaceDigest writes the layer's new digest. The old one must match, or the new one
 // would vouch for damaged events.
-func (m *Removal) replaceDigest(before, after [sha256.Size]byte) error {
-	key := keys.AppendLayerKey(nil, keys.PrefixLayer, m.Sealed.Number)
-	value, err := pebbledb.Get(m.db, key)
+func replaceDigest(db *pebble.DB, b *pebble.Batch, sealed *keys.Layer, before, after [sha256.Size]byte, growth int64) error {
+	key := keys.AppendLayerKey(nil, keys.PrefixLayer, sealed.Number)
+	value, err := pebbledb.Get(db, key)
 	if err != nil {
 		return err
 	}
@@ -90,7 +118,8 @@ func (m *Removal) replaceDigest(before, after [sha256.Size]byte) error {
 	if stated != before {
 		return firn.Errorf(firn.ErrDamaged, "the events of layer %d do not match its digest; restore this node from another replica or a backup", layer.Number)
 	}
-	return m.Batch.Set(key, layer.Append(nil, after, &summary), nil)
+	layer.Bytes += uint64(growth)
+	return b.Set(key, layer.Append(nil, after, &summary), nil)
 }
 
 func digestOf(digests []record.Digest) [sha256.Size]byte {

@@ -117,7 +117,15 @@ func (m *Removal) write(stream string, r *keys.Removed) error {
 // RemoveIDs takes the removed events out of the layer's table of ids. Hashes that are
 // needed to recognise a repeated append stay in the table if r keeps them too.
 func (m *Removal) RemoveIDs() error {
-	it, err := pebbledb.LayerIter(m.db, keys.PrefixIDs, m.Sealed.Number)
+	return DeleteIDs(m.db, m.Batch, m.Sealed, func(e keys.IDEntry) bool {
+		id, gone := m.places[e.Place()]
+		return gone && !(id && e.Kind() == keys.IDInStream)
+	})
+}
+
+// DeleteIDs takes some entries out of a layer's table of ids.
+func DeleteIDs(db *pebble.DB, b *pebble.Batch, sealed *keys.Layer, unwanted func(keys.IDEntry) bool) error {
+	it, err := pebbledb.LayerIter(db, keys.PrefixIDs, sealed.Number)
 	if err != nil {
 		return err
 	}
@@ -131,14 +139,11 @@ func (m *Removal) RemoveIDs() error {
 		if err != nil {
 			return err
 		}
-		kept := slices.DeleteFunc(slices.Clone(entries), func(e keys.IDEntry) bool {
-			id, gone := m.places[e.Place()]
-			return gone && !(id && e.Kind() == keys.IDInStream)
-		})
+		kept := slices.DeleteFunc(slices.Clone(entries), unwanted)
 		if len(kept) == len(entries) {
 			continue
 		}
-		if err := m.Batch.Set(bytes.Clone(it.Key()), keys.AppendIDs(nil, kept), nil); err != nil {
+		if err := b.Set(bytes.Clone(it.Key()), keys.AppendIDs(nil, kept), nil); err != nil {
 			return err
 		}
 	}

@@ -12,24 +12,14 @@ import (
 // one of its streams was tombstoned, or if it had ended and one of its streams has lost
 // events. Neither can fire again. A failed one is kept to be set again, unless the
 // stream was deleted since it was set.
-type Eraser struct{ ranges [][2][]byte }
+type Eraser struct{ *Walk }
 
 // NewEraser returns an eraser before its first step.
-func NewEraser() *Eraser {
-	// Schedules move from k to h, so in this order none is missed.
-	return &Eraser{[][2][]byte{{prefix(kindLatest), prefix(kindLatest + 1)}, {prefix(kindReplaced), prefix(kindReplaced + 1)}}}
-}
-
-// More reports whether there is another step.
-func (e *Eraser) More() bool { return len(e.ranges) > 0 }
+func NewEraser() Eraser { return Eraser{NewWalk()} }
 
 // Step looks at the next schedules.
-func (e *Eraser) Step(remove func(key []byte) error, r *Reader, l *lookup.Reader) error {
-	next, err := r.page(e.ranges[0][0], e.ranges[0][1], func(key, value []byte) error {
-		s, err := parse(key, value, readSchedule)
-		if err != nil {
-			return err
-		}
+func (e Eraser) Step(remove func(key []byte) error, r *Reader, l *lookup.Reader) error {
+	return e.page(r, func(s *Schedule) error {
 		if erase, err := erasable(l, s); !erase || err != nil {
 			return err
 		}
@@ -44,10 +34,6 @@ func (e *Eraser) Step(remove func(key []byte) error, r *Reader, l *lookup.Reader
 		}
 		return nil
 	})
-	if e.ranges[0][0] = next; next == nil {
-		e.ranges = e.ranges[1:]
-	}
-	return err
 }
 
 func erasable(l *lookup.Reader, s *Schedule) (bool, error) {

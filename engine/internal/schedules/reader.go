@@ -159,7 +159,7 @@ func (r *Reader) info(s *Schedule) (firn.ScheduleInfo, error) {
 	}
 	message, err := load(r, reasonKey(s.Set), readText)
 	if message == "" {
-		message = s.Reason.String() + "; a scavenge has erased the details"
+		message = s.Reason.String() + "; the details were removed with the events"
 	}
 	info.Reason = &firn.Error{Kind: s.Reason, Message: message}
 	return info, err

@@ -76,7 +76,7 @@ func sameWrite(a, b command.Write) bool {
 func sameRecord(a, b []byte) bool {
 	x, errA := record.ParseDraft(a)
 	y, errB := record.ParseDraft(b)
-	return errA == nil && errB == nil && x.SameContent(&y)
+	return errA == nil && errB == nil && (x.Erased || x.SameContent(&y))
 }
 
 // keptEverywhere reports whether no node can have erased the writes of a schedule.

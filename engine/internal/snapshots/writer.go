@@ -189,3 +189,20 @@ func (w *Writer) Remove(item *command.RemoveSnapshots) error {
 	list.Folds = slices.DeleteFunc(list.Folds, func(f Fold) bool { return len(f.Kept) == 0 })
 	return w.putList(stream, list)
 }
+
+// DropFrom removes a stream's snapshots of all folds from a revision on.
+func (w *Writer) DropFrom(stream string, from firn.Revision) error {
+	if w.Progress.Totals.Snapshots == 0 {
+		return nil
+	}
+	list, err := w.listOf(stream)
+	if err != nil {
+		return err
+	}
+	for _, f := range slices.Clone(list.Folds) {
+		if err := w.Remove(&command.RemoveSnapshots{Stream: []byte(stream), Version: f.Version, From: from}); err != nil {
+			return err
+		}
+	}
+	return nil
+}

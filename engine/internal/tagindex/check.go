@@ -15,6 +15,10 @@ import (
 // Checker compares the index with the events. The two are in different orders, so it
 // compares the sums of their postings' hashes.
 type Checker struct {
+	// Pending says which events are erased, but not rewritten. Their postings may be those of
+	// either version, and are not compared. It may be nil.
+	Pending func(firn.Position) bool
+
 	sets []*checkedSet
 	buf  []byte
 }
@@ -45,7 +49,7 @@ func (c *Checker) Layer(v *layers.View) error {
 		t := newTable(s.set, v.First)
 		for i := range v.Records {
 			if r := &v.Records[i]; r.Size != layers.WasRemoved {
-				if err := t.addRecord(v, r); err != nil {
+				if err := t.add(postingOf(v, r), v.BytesOf(r)); err != nil {
 					return err
 				}
 			}
@@ -72,6 +76,9 @@ func (c *Checker) Block(key, value []byte) error {
 
 func (c *Checker) sum(term keys.Term, block []keys.Posting) (sum uint64) {
 	for i := range block {
+		if c.Pending != nil && c.Pending(block[i].Position) {
+			continue
+		}
 		c.buf = keys.AppendPostings(keys.AppendTermKey(c.buf[:0], term, 0), term, block[i:i+1])
 		sum += xxhash.Sum64(c.buf)
 	}

@@ -21,9 +21,10 @@ const recentLayers = 4
 
 // Index is the index of one store. It is safe for concurrent use while the store is open.
 type Index struct {
-	db     *pebble.DB
-	cache  *layers.Cache
-	commit func(*pebble.Batch) error
+	db      *pebble.DB
+	cache   *layers.Cache
+	commit  func(*pebble.Batch) error
+	current Current
 
 	writing sync.Mutex // held while t and u keys change
 
@@ -37,10 +38,13 @@ type tableKey struct {
 	layer uint32
 }
 
+// Current returns the record of an event as it is after all erasures. held is any version of it.
+type Current func(stream string, p firn.Position, held []byte) ([]byte, error)
+
 // Open reads how far the store is indexed.
-func Open(db *pebble.DB, cache *layers.Cache, commit func(*pebble.Batch) error) (*Index, error) {
+func Open(db *pebble.DB, cache *layers.Cache, commit func(*pebble.Batch) error, current Current) (*Index, error) {
 	indexed, err := readIndexed(db)
-	return &Index{db: db, cache: cache, commit: commit, indexed: indexed, tables: map[tableKey]*table{}}, err
+	return &Index{db: db, cache: cache, commit: commit, current: current, indexed: indexed, tables: map[tableKey]*table{}}, err
 }
 
 func readIndexed(db pebble.Reader) (map[uint64]keys.Indexed, error) {

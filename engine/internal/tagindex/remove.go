@@ -2,6 +2,7 @@ package tagindex
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -16,6 +17,13 @@ import (
 // CommitRemoval commits a batch that removes events from a layer, and removes their
 // postings in the same batch.
 func (x *Index) CommitRemoval(l *lookup.Reader, b *pebble.Batch, layer *keys.Layer, events []lookup.Event) error {
+	return x.CommitReplacement(l, b, layer, events, nil)
+}
+
+// CommitReplacement commits a batch that changes events of a layer. The same batch removes the
+// postings of all versions in before, except those that the event's version in after has.
+// No event may gain a posting.
+func (x *Index) CommitReplacement(l *lookup.Reader, b *pebble.Batch, layer *keys.Layer, before, after []lookup.Event) error {
 	x.writing.Lock()
 	defer x.writing.Unlock()
 	sets := setsOf(l.State.Definitions.Rules())
@@ -29,36 +37,50 @@ func (x *Index) CommitRemoval(l *lookup.Reader, b *pebble.Batch, layer *keys.Lay
 	if err := x.addLayer(l, sets, layer); err != nil { // a crash may have left a part of it
 		return err
 	}
-	slices.SortFunc(events, func(a, b lookup.Event) int { return cmp.Compare(a.Node.Position, b.Node.Position) })
 	for _, set := range sets {
-		if err := x.removePostings(b, newTable(set, layer.First), events); err != nil {
+		lost, err := termsOf(set, layer, before)
+		if err != nil {
+			return err
+		}
+		kept, err := termsOf(set, layer, after)
+		if err != nil {
+			return err
+		}
+		if err := x.removePostings(b, lost, kept); err != nil {
 			return err
 		}
 	}
+	x.mu.Lock()
+	maps.DeleteFunc(x.tables, func(k tableKey, _ *table) bool { return k.layer == layer.Number })
+	x.mu.Unlock()
 	return x.commit(b)
 }
 
-// removePostings collects the terms of the events in an empty table, and rewrites their
-// blocks.
-func (x *Index) removePostings(b *pebble.Batch, t *table, events []lookup.Event) error {
-	removed := make(map[firn.Position]bool, len(events))
+// termsOf returns a table of some events.
+func termsOf(set *match.Derivation, layer *keys.Layer, events []lookup.Event) (*table, error) {
+	slices.SortFunc(events, func(a, b lookup.Event) int { return cmp.Compare(a.Node.Position, b.Node.Position) })
+	t := newTable(set, layer.First)
 	for i := range events {
-		e := &events[i]
-		removed[e.Node.Position] = true
-		if err := t.add(keys.Posting{Position: e.Node.Position, Stream: e.Stream}, e.Stored); err != nil {
-			return err
+		if err := t.add(keys.Posting{Position: events[i].Node.Position, Stream: events[i].Stream}, events[i].Stored); err != nil {
+			return nil, err
 		}
 	}
+	return t, nil
+}
+
+// removePostings rewrites the blocks that have postings of one table which the other lacks.
+func (x *Index) removePostings(b *pebble.Batch, lost, kept *table) error {
 	it, err := pebbledb.PrefixIter(x.db, keys.PrefixTerm)
 	if err != nil {
 		return err
 	}
 	defer it.Close()
 	var block []keys.Posting
-	for term, postings := range t.blocks {
+	for term, postings := range lost.blocks {
+		removed := func(p keys.Posting) bool { return lost.has(term, p.Position) && !kept.has(term, p.Position) }
 		done := firn.Position(0)
 		for _, p := range postings {
-			if p.Position <= done {
+			if p.Position <= done || !removed(p) {
 				continue
 			}
 			if !it.SeekPrefixGE(keys.AppendTermKey(nil, term, p.Position)) {
@@ -71,7 +93,7 @@ func (x *Index) removePostings(b *pebble.Batch, t *table, events []lookup.Event)
 				return err
 			}
 			_, done, _ = keys.ParseTermKey(it.Key())
-			if block = slices.DeleteFunc(block, func(p keys.Posting) bool { return removed[p.Position] }); len(block) == 0 {
+			if block = slices.DeleteFunc(block, removed); len(block) == 0 {
 				err = b.Delete(it.Key(), nil)
 			} else {
 				err = b.Set(it.Key(), keys.AppendPostings(nil, term, block), nil)

@@ -34,7 +34,7 @@ func newTable(set *match.Derivation, first firn.Position) *table {
 }
 
 // extend adds the events up to a position. It calls load only if some are missing.
-func (t *table) extend(to firn.Position, load func() (*layers.View, error)) error {
+func (t *table) extend(to firn.Position, load func() (*layers.View, error), current Current) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.through >= to {
@@ -49,7 +49,14 @@ func (t *table) extend(to firn.Position, load func() (*layers.View, error)) erro
 		if t.set == nil && v.Untagged != nil && v.Untagged[i] != 0 {
 			t.addEntry(v.Untagged[i], uint32(i))
 			t.through = t.first + firn.Position(i)
-		} else if err := t.addRecord(v, &v.Records[i]); err != nil {
+			continue
+		}
+		p := postingOf(v, &v.Records[i])
+		stored, err := current(p.Stream, p.Position, v.BytesOf(&v.Records[i]))
+		if err == nil {
+			err = t.add(p, stored)
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -57,8 +64,8 @@ func (t *table) extend(to firn.Position, load func() (*layers.View, error)) erro
 	return nil
 }
 
-func (t *table) addRecord(v *layers.View, r *layers.Record) error {
-	return t.add(keys.Posting{Position: v.Position(r), Revision: r.Revision, Stream: v.Streams[r.Stream]}, v.BytesOf(r))
+func postingOf(v *layers.View, r *layers.Record) keys.Posting {
+	return keys.Posting{Position: v.Position(r), Revision: r.Revision, Stream: v.Streams[r.Stream]}
 }
 
 // add adds the next event.
@@ -129,6 +136,13 @@ func (t *table) appendPostings(dst []keys.Posting, term keys.Term, p firn.Positi
 		dst = append(dst, t.posting(term, list[i]))
 	}
 	return dst
+}
+
+// has reports whether a term has a posting at a position.
+func (t *table) has(term keys.Term, p firn.Position) bool {
+	var buf [1]keys.Posting
+	next := t.appendPostings(buf[:0], term, p, false, 1)
+	return len(next) > 0 && next[0].Position == p
 }
 
 func (t *table) posting(term keys.Term, entry uint32) keys.Posting {

@@ -87,7 +87,7 @@ func (x *Index) addLayer(l *lookup.Reader, sets []*match.Derivation, layer *keys
 		if swept {
 			t = newTable(set, layer.First)
 		}
-		if err = t.extend(layer.Last, load); err == nil {
+		if err = t.extend(layer.Last, load, x.current); err == nil {
 			err = x.write(t, layer, before)
 		}
 	}

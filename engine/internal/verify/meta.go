@@ -29,6 +29,8 @@ func (v *verifier) meta() error {
 			v.state.Scavenges, err = keys.ParseScavenges(key, value)
 		case name == keys.MetaSwept:
 			_, err = keys.ParseNumber(key, value)
+		case name == keys.MetaResized:
+			v.resized, err = keys.ParseNumber(key, value)
 		case name == keys.MetaVersion:
 			v.state.Version, err = keys.ParseNumber(key, value)
 		case name == keys.MetaFormat:
@@ -84,6 +86,7 @@ func (v *verifier) prefixes(ctx context.Context) error {
 // totals compares the stored totals with the counted ones (9).
 func (v *verifier) totals() error {
 	stated := v.state.Progress.Totals
+	stated.Bytes += v.resized
 	if len(v.report.Faults) > 0 {
 		return nil // unreadable parts were not counted
 	}

@@ -132,6 +132,7 @@ func (v *verifier) life(l *lookup.Reader, key []byte, stream string, before, sta
 		return err
 	}
 	life, gone, category, ok := keys.ParseLifeEvent(string(d.Type), d.Data)
+	erased := string(d.Type) == firn.TypeErased
 	system, next := keys.LifeStream(stream), uint64(0)
 	if category != "" {
 		system, before = firn.CategoriesStream, nil
@@ -143,10 +144,13 @@ func (v *verifier) life(l *lookup.Reader, key []byte, stream string, before, sta
 			return v.unreadable(key, err)
 		}
 	}
-	if !ok || found.Stream != system {
+	if !ok && !erased || found.Stream != system {
 		return v.fault(7, key, stream, state.Position, "at the position is an event of type %q in stream %q, which records no change of this stream", d.Type, found.Stream)
 	}
 	want := before.Change(state.Position, next, life, uint64(found.Node.Revision), gone)
+	if erased {
+		want = before.Erase(state.Position, next)
+	}
 	if string(d.Type) == firn.TypeMetadata && string(d.Data) == "null" && state.Metadata > 0 {
 		want.Metadata = uint64(found.Node.Revision) + 1 // the metadata was set to null, which differs from no metadata
 	}

@@ -55,6 +55,7 @@ type verifier struct {
 	within      *keys.Layer   // the layer whose records are being read; nil: none
 	report      Report
 	counted     keys.Totals // what was found, for comparison with m|applied
+	resized     uint64      // the value of m|resized
 	tagIndex    *tagindex.Checker
 	lastTime    int64
 	progress    func(done, total uint64)
@@ -69,7 +70,7 @@ func Store(ctx context.Context, db pebble.Reader, crashed bool, interrupted func
 	v := &verifier{interrupted: interrupted, db: db, crashed: crashed, progress: progress}
 	err := v.meta()
 	if err == nil {
-		for _, pass := range []func(context.Context) error{v.prefixes, v.beginTags, v.layers, v.streams, v.lives, v.definitions, v.groups, v.snapshots, v.schedules, v.tags} {
+		for _, pass := range []func(context.Context) error{v.prefixes, v.beginTags, v.pendingErased, v.layers, v.streams, v.lives, v.replacements, v.definitions, v.groups, v.snapshots, v.schedules, v.tags} {
 			if err = pass(ctx); err != nil {
 				break
 			}

@@ -164,6 +164,9 @@ func (s *Service) checkRecord(b []byte, anyType bool) error {
 	if payload := len(d.Data) + len(d.Metadata); payload > s.options.EventBytesMax {
 		return firn.Errorf(firn.ErrTooLarge, "an event of type %.64q has %d bytes of data and metadata; at most %d are allowed", d.Type, payload, s.options.EventBytesMax)
 	}
+	if d.Erased {
+		return firn.Errorf(firn.ErrInvalid, "an event of type %.64q is marked as erased, which only an erasure may do", d.Type)
+	}
 	if anyType {
 		err = d.CheckAnyType()
 	} else {

@@ -95,6 +95,7 @@ type computation struct {
 	version         firn.FoldVersion
 	first, revision firn.Revision
 	partial         bool
+	erased          firn.Position
 }
 
 // computing is a computation that others wait for.

@@ -210,7 +210,7 @@ func (k *keeper) make(ctx context.Context, sh *shapes, stream string, f *snapsho
 	last := firn.Revision(0)
 	loaded := firn.Loaded{Snapshot: found.Snapshot, Events: events(found.Records), Partial: found.Partial}
 	c, err := snapshot.Policy{}.Keep(limited, f, found.Version, loaded, func(s firn.Snapshot) error {
-		saved, last = saved+1, s.Revision
+		saved, last, s.ReadAt = saved+1, s.Revision, found.Head
 		return k.collect(ctx, s)
 	})
 	if err := errors.Join(k.failed, k.save(ctx)); err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/group"
+	"github.com/firndb/firn/server/internal/erasure"
 	"github.com/firndb/firn/server/internal/views"
 )
 
@@ -21,6 +22,7 @@ type lead struct {
 	cancel  context.CancelFunc
 	keeper  *keeper
 	sweeper *sweeper
+	eraser  *erasure.Eraser
 	views   *views.Views // nil: they are off
 	running sync.WaitGroup
 

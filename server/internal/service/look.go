@@ -99,13 +99,14 @@ func (l *look) loadAs(ctx context.Context, q firn.LoadQuery) (engine.Loading, sn
 		c, err := snapshot.Compute(ctx, l.fold, found.Snapshot, records)
 		return found, c, err
 	}
-	key := computation{l.engine, l.stream, l.fold.Name(), found.Version, found.First, found.Revision, found.Partial}
+	key := computation{l.engine, l.stream, l.fold.Name(), found.Version, found.First, found.Revision, found.Partial, found.Erased}
 	c, err := l.once(ctx, key, func() (snapshot.Computed, error) {
 		if l.keeper == nil {
 			return snapshot.Compute(ctx, l.fold, found.Snapshot, records)
 		}
 		loaded := firn.Loaded{Snapshot: found.Snapshot, Events: records, Partial: found.Partial}
 		return snapshot.Policy{}.Keep(ctx, l.fold, found.Version, loaded, func(made firn.Snapshot) error {
+			made.ReadAt = found.Head
 			l.keeper.offer(made)
 			return nil
 		})

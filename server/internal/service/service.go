@@ -24,7 +24,8 @@ type Options struct {
 	AppendBytesMax  int // at most firn.AppendBytesMax, the default
 	AppendEventsMax int // at most firn.AppendEventsMax, the default
 
-	Scavenge Schedule // default: when it is worth it
+	Scavenge    Schedule      // default: when it is worth it
+	PurgeWithin time.Duration // after an erasure; default: PurgeWithinDefault
 
 	Now      func() time.Time                                      // default time.Now
 	Logger   *slog.Logger                                          // default: no logging

@@ -89,7 +89,7 @@ func (s *Service) computeSnapshot(ctx context.Context, stream, fold string, at f
 		}
 		// Not found.Version, which is another one if a damaged snapshot was skipped.
 		version := l.shapes.version(l.fold.Version(nil), stream)
-		made = &firn.Snapshot{Stream: stream, Fold: fold, Version: version, Revision: c.Revision, State: c.State, Partial: found.Partial}
+		made = &firn.Snapshot{Stream: stream, Fold: fold, Version: version, Revision: c.Revision, State: c.State, Partial: found.Partial, ReadAt: found.Head}
 		return nil
 	})
 	return made, err
@@ -100,8 +100,8 @@ func (s *Service) storeSnapshot(ctx context.Context, actor string, kept firn.Sna
 	if err := kept.Check(); err != nil {
 		return err
 	}
-	// A state that was computed before its stream was tombstoned would only be refused
-	// once it is in the Raft log, where a purge may have been already.
+	// A state that was computed before its stream was tombstoned or erased would only be
+	// refused once it is in the Raft log, where a purge may have been already.
 	r, err := s.current()
 	if err == nil {
 		err = r.Engine.Tombstoned(kept.Stream)
@@ -109,9 +109,15 @@ func (s *Service) storeSnapshot(ctx context.Context, actor string, kept firn.Sna
 	if err != nil {
 		return err
 	}
+	if erased, err := r.Engine.ErasedIn(kept.Stream); err != nil || erased > kept.ReadAt {
+		return err // without an error it is left out, as any snapshot may be
+	}
+	if r.Engine.ClusterVersion() < command.VersionErasure {
+		kept.ReadAt = 0 // earlier releases cannot read it
+	}
 	_, err = s.propose(ctx, command.AppendItem(nil, &command.Snapshot{
 		Actor: []byte(actor), Stream: []byte(kept.Stream), Fold: []byte(kept.Fold), Version: kept.Version,
-		Revision: kept.Revision, Partial: kept.Partial, State: kept.State,
+		Revision: kept.Revision, Partial: kept.Partial, State: kept.State, ReadAt: kept.ReadAt,
 	}))
 	return err
 }

@@ -69,13 +69,18 @@ func hasTags(writes []command.Write) bool {
 	return false
 }
 
-// checkTagRules refuses rules for tags while a node may be unable to read them.
+// checkTagRules refuses rules for tags or personal fields while a node may be unable to read them.
 func (s *Service) checkTagRules(ctx context.Context, class firn.DefinitionClass, text []byte) error {
 	if class != firn.UpcasterDefinition {
 		return nil
 	}
-	if d, err := upcaster.ParseOutline(text); err != nil || d.Tags == nil {
+	switch d, err := upcaster.ParseOutline(text); {
+	case err != nil:
 		return err
+	case d.Personal != nil:
+		return s.requireVersion(ctx, command.VersionErasure, "an upcaster that declares personal fields")
+	case d.Tags != nil:
+		return s.requireUpgraded(ctx, "an upcaster that derives tags")
 	}
-	return s.requireUpgraded(ctx, "an upcaster that derives tags")
+	return nil
 }

@@ -28,6 +28,7 @@ func (l *lead) tasks() []func(context.Context) {
 		// These act only while the node leads.
 		l.followDefinitions,
 		l.keeper.run,
+		l.finishErasures,
 		r.FireSchedules,
 		r.EnforceTagRules,
 	}
@@ -38,7 +39,7 @@ func (s *Service) startLead(r *Replica) *lead {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &lead{service: s, replica: r, stopped: ctx.Done(), cancel: cancel, groups: make(map[string]*coordinated), changed: make(chan struct{})}
 	l.keeper, l.sweeper = newKeeper(l), newSweeper(l)
-	l.views = s.newViews(r)
+	l.views, l.eraser = s.newViews(r), s.newEraser(r)
 	for _, task := range l.tasks() {
 		l.running.Go(func() { task(ctx) })
 	}

@@ -1,0 +1,101 @@
+package engine
+
+import (
+	"context"
+	"slices"
+
+	"github.com/firndb/firn/engine/internal/erased"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/pebbledb"
+)
+
+// clean moves the replacements of erased events into their sealed layers, and rewrites the files
+// of these layers. The x keys are removed last, so after an interruption the next call knows
+// what is left to do.
+func (e *Engine) clean(ctx context.Context) error {
+	s := e.published.Load()
+	var layers []*keys.Layer
+	err := e.whileOpen(func() error {
+		if err := e.writer.SaveSealed(); err != nil { // rule 4 of package ingest
+			return err
+		}
+		return erased.Each(e.db, 1, s.Tail.First-1, func(r erased.Replacement) error {
+			if n := len(layers); n == 0 || layers[n-1].Last < r.Node.Position {
+				layers = append(layers, &s.Sealed[layerAt(s, r.Node.Position)])
+			}
+			return nil
+		})
+	})
+	if err != nil || len(layers) == 0 {
+		return err
+	}
+	for some := range slices.Chunk(layers, compactLayers) {
+		if err := e.cleanLayers(ctx, some); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (e *Engine) cleanLayers(ctx context.Context, layers []*keys.Layer) error {
+	var moved [][]byte
+	for _, layer := range layers {
+		if err := e.interrupted(ctx); err != nil {
+			return err
+		}
+		w, err := e.rewriteLayer(layer)
+		if err != nil {
+			return err
+		}
+		moved = append(moved, w.Keys...)
+	}
+	for _, layer := range layers {
+		lower, upper := layerRange(keys.PrefixEvent, layer.Number, layer.Number)
+		if err := e.compact(ctx, lower, upper); err != nil {
+			return err
+		}
+		if err := e.idIndex.Forget(ctx, layer.Number); err != nil { // its files have a hash of the old digest
+			return err
+		}
+	}
+	if err := e.forgetReasons(ctx); err != nil {
+		return err
+	}
+	return e.whileOpen(func() error {
+		b := e.db.NewBatch()
+		defer b.Close()
+		for _, key := range moved {
+			if err := b.Delete(key, nil); err != nil {
+				return err
+			}
+		}
+		return e.commitBeside(b)
+	})
+}
+
+// rewriteLayer changes a layer's records, its digest and its indexes in one batch.
+func (e *Engine) rewriteLayer(layer *keys.Layer) (w *erased.Rewrite, err error) {
+	err = e.whileOpen(func() error {
+		e.rewriting.Lock()
+		defer e.rewriting.Unlock()
+		b := e.db.NewBatch()
+		defer b.Close()
+		if w, err = erased.NewRewrite(e.db, b, layer); err != nil {
+			return err
+		}
+		defer e.layers.Forget(layer.Number)
+		l := e.reader()
+		defer l.Close()
+		return e.tagIndex.CommitReplacement(&l, b, layer, w.Before, w.After)
+	})
+	return w, err
+}
+
+// whileOpen calls use between enter and leave.
+func (e *Engine) whileOpen(use func() error) error {
+	if err := e.enter(); err != nil {
+		return err
+	}
+	defer e.leave()
+	return pebbledb.WrapDamage(use())
+}

@@ -1,0 +1,56 @@
+package erased
+
+import (
+	"bytes"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/record"
+)
+
+// Load returns the positions up to head that have an x key.
+func Load(db pebble.Reader, head firn.Position) (lookup.PositionSet, error) {
+	var all []firn.Position
+	err := Each(db, 1, head, func(r Replacement) error {
+		all = append(all, r.Node.Position)
+		return nil
+	})
+	return lookup.PositionSet(nil).With(all), err
+}
+
+// Pending returns the newest replacement of an event, or nil if it has no x key. The iterator
+// must have no bounds.
+func Pending(it *pebble.Iterator, p firn.Position) ([]byte, error) {
+	if !it.SeekLT(appendPrefix(nil, p+1)) || !bytes.HasPrefix(it.Key(), appendPrefix(nil, p)) {
+		return nil, it.Error()
+	}
+	r, err := parseAt(it)
+	return r.Record, err
+}
+
+// Current returns the record of an erased event in a layer. held is any version of it. The
+// iterator must have no bounds, and must be newer than the erasure.
+func Current(it *pebble.Iterator, layer uint32, stream string, held []byte) ([]byte, error) {
+	n, _, err := record.ParseNode(stream, held)
+	if err != nil {
+		return nil, err
+	}
+	if pending, err := Pending(it, n.Position); pending != nil || err != nil {
+		return pending, err
+	}
+	key := keys.AppendEventKey(nil, layer, stream, uint64(n.Revision))
+	if it.SeekPrefixGE(key) && bytes.Equal(it.Key(), key) {
+		stored, err := it.ValueAndErr()
+		return bytes.Clone(stored), err
+	}
+	if err := it.Error(); err != nil {
+		return nil, err
+	}
+	// A scavenge has removed it since it was read, and its replacement too.
+	e, err := new(record.Decoder).Event(stream, held)
+	e.Blank()
+	return record.Encode(&e), err
+}

@@ -1,0 +1,101 @@
+package erased
+
+import (
+	"bytes"
+	"encoding/binary"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/codec"
+)
+
+// Replacement is an x key with its value. An event that is erased again gets another key, so
+// a node that removes the keys that it has moved cannot remove a newer one.
+//
+//	key    x | position of the event u64 | position of the step that has erased it u64
+//	value  version 1 | stream, uvarint length and bytes | the whole record
+type Replacement struct {
+	Stream string
+	Node   record.Node
+	Record []byte
+	Step   firn.Position
+}
+
+const keyBytes = 1 + 8 + 8
+
+func appendPrefix(dst []byte, event firn.Position) []byte {
+	return binary.BigEndian.AppendUint64(append(dst, keys.PrefixErased), uint64(event))
+}
+
+// Key returns the x key.
+func (r *Replacement) Key() []byte {
+	return binary.BigEndian.AppendUint64(appendPrefix(nil, r.Node.Position), uint64(r.Step))
+}
+
+// Value returns the value of the x key.
+func (r *Replacement) Value() []byte {
+	return append(codec.AppendBytes([]byte{keys.ValueVersion}, r.Stream), r.Record...)
+}
+
+// New checks a record, and returns it as a replacement.
+func New(stream string, stored []byte, step firn.Position) (Replacement, error) {
+	n, client, err := record.ParseNode(stream, stored)
+	if err != nil {
+		return Replacement{}, err
+	}
+	d, err := record.ParseDraft(client)
+	if err == nil && (!d.Erased || n.Digest != record.DigestOf(client) || n.Position == 0 || firn.IsSystem(stream)) {
+		err = firn.Errorf(firn.ErrInvalid, "the record for position %d of stream %.64q is not that of an erased event", n.Position, stream)
+	}
+	return Replacement{Stream: stream, Node: n, Record: stored, Step: step}, err
+}
+
+// Parse parses an x key and its value, and copies what it keeps.
+func Parse(key, value []byte) (Replacement, error) {
+	v := keys.ReadValue(value)
+	stream := v.Bytes()
+	if len(key) != keyBytes || v.Failed != "" {
+		return Replacement{}, keys.DamagedValue(key, value)
+	}
+	r, err := New(string(stream), bytes.Clone(v.Rest), firn.Position(binary.BigEndian.Uint64(key[9:])))
+	if err != nil || !bytes.Equal(r.Key(), key) {
+		return Replacement{}, keys.DamagedValue(key, value)
+	}
+	return r, nil
+}
+
+func parseAt(it *pebble.Iterator) (Replacement, error) {
+	value, err := it.ValueAndErr()
+	if err != nil {
+		return Replacement{}, err
+	}
+	return Parse(it.Key(), value)
+}
+
+// Each visits the replacements of the events from first to last, in order of position. Of
+// one event the oldest comes first.
+func Each(db pebble.Reader, first, last firn.Position, visit func(Replacement) error) error {
+	it, err := db.NewIter(&pebble.IterOptions{LowerBound: appendPrefix(nil, first), UpperBound: appendPrefix(nil, last+1)})
+	if err != nil {
+		return err
+	}
+	defer it.Close()
+	for ok := it.First(); ok; ok = it.Next() {
+		r, err := parseAt(it)
+		if err == nil {
+			err = visit(r)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return it.Error()
+}
+
+// Cut removes the replacements of the events after a position. Earlier events stay erased.
+func Cut(b *pebble.Batch, to firn.Position) error {
+	return b.DeleteRange(appendPrefix(nil, to+1), []byte{keys.PrefixErased + 1}, nil)
+}

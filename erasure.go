@@ -1,0 +1,151 @@
+package firn
+
+import (
+	"context"
+	"encoding/json"
+	"iter"
+	"strings"
+	"time"
+)
+
+// ErasuresStream is the system stream that records each erasure, and which nodes have
+// cleaned their files after it.
+const ErasuresStream = "$erasures"
+
+// TypeErased is the type of the event in a stream's [LifeStream] that records that events of
+// the stream were erased. Its data is an [Erased].
+const TypeErased = "$erased"
+
+// Eraser is implemented by stores that can erase personal data.
+type Eraser interface {
+	// Erase erases a stream, or the personal fields of a subject. Once it returns, no read
+	// that is not local shows the values. If it is interrupted after it has begun, the store
+	// finishes it by itself.
+	//
+	// Errors: ErrInvalid if no rule declares the subject's fields; ErrNotFound if nothing
+	// matches; ErrConflict if it needs Force. Nothing is changed then.
+	Erase(ctx context.Context, r EraseRequest) (Erasure, error)
+
+	// Erasures yields all erasures, the oldest first.
+	Erasures(ctx context.Context, c Consistency) iter.Seq2[Erasure, error]
+}
+
+// EraseRequest says what to erase. It has either a Stream or a Subject.
+type EraseRequest struct {
+	ID ID // zero: a new one. A request with a known id returns that erasure
+
+	// Stream is tombstoned, its events lose all their content, and the schedules that would
+	// append to it are cancelled.
+	Stream string
+
+	// Subject is a tag, such as "customer:78". In all events with this tag, the fields that
+	// upcasters declare as personal are replaced.
+	Subject string
+
+	DryRun bool // only say what would change
+	Purge  bool // clean the nodes' files at once, and wait for that
+
+	// Force also removes snapshots that cover hidden events. They cannot be computed again, so
+	// the stream's state loses those events.
+	Force bool
+}
+
+// Check returns an error if the request itself is invalid.
+func (r *EraseRequest) Check() error {
+	switch key, value, _ := strings.Cut(r.Subject, ":"); {
+	case (r.Stream == "") == (r.Subject == ""):
+		return Errorf(ErrInvalid, "an erasure needs a stream or a subject, and not both")
+	case r.DryRun && r.Purge:
+		return Errorf(ErrInvalid, "a dry run changes nothing, so there is nothing to purge; leave one of the two out")
+	case IsSystem(r.Stream):
+		return Errorf(ErrInvalid, "the stream %.64q belongs to the system and cannot be erased", r.Stream)
+	case r.Stream != "":
+		return CheckStreamName(r.Stream)
+	case key == "" || value == "":
+		return Errorf(ErrInvalid, "the subject %.64q is no tag of the form KEY:VALUE; write it as in customer:78", r.Subject)
+	}
+	return CheckTags([]string{r.Subject})
+}
+
+// Erasure is the record of one erasure. It has no personal data besides the name of the
+// stream or the subject.
+type Erasure struct {
+	ID      ID     `json:"id"`
+	Stream  string `json:"stream,omitempty"`
+	Subject string `json:"subject,omitempty"`
+
+	// Rules are those for the subject when it was erased. A restore erases by them again.
+	Rules json.RawMessage `json:"rules,omitempty"`
+
+	Actor     string    `json:"actor,omitempty"` // who asked
+	Requested time.Time `json:"requested,omitzero"`
+	Finished  time.Time `json:"finished,omitzero"` // zero: it is under way, or a dry run
+	Through   Position  `json:"through,omitempty"` // later events are not erased
+
+	Events    uint64        `json:"events"`    // that were changed
+	Schedules uint64        `json:"schedules"` // whose events were changed
+	Types     []ErasureType `json:"types,omitempty"`
+
+	// Unruled are the types of the subject's events that stay as they are, because no rule
+	// fits them.
+	Unruled []ErasureType `json:"unruled,omitempty"`
+
+	// NeedsForce names up to 100 streams whose snapshots cover hidden events; only in a dry run.
+	NeedsForce []string `json:"needs_force,omitempty"`
+
+	// Repeated says that this erasure was made before, and the request has changed nothing.
+	Repeated bool `json:"repeated,omitempty"`
+
+	Nodes []ErasureNode `json:"nodes,omitempty"` // today's members
+
+	// BackupsUntil is when the last continuous backup with the values expires. It is zero
+	// without a bucket, and before the nodes' files are cleaned.
+	BackupsUntil time.Time `json:"backups_until,omitzero"`
+
+	// OtherHistories were in the bucket then. They may hold the values, and never expire.
+	OtherHistories []ID `json:"other_histories,omitempty"`
+}
+
+// ErasureType counts the events of one stored type.
+type ErasureType struct {
+	Type   string   `json:"type"`
+	Events uint64   `json:"events"`
+	Fields []string `json:"fields,omitempty"` // that were replaced in any of them, as the rules name them
+}
+
+// ErasureNode says whether a node's files are clean.
+type ErasureNode struct {
+	ID     string    `json:"id"`
+	Purged time.Time `json:"purged,omitzero"` // when it confirmed that; zero: it has not
+}
+
+// Purged reports whether every node has confirmed that none of its files holds the values.
+func (e *Erasure) Purged() bool {
+	for _, n := range e.Nodes {
+		if n.Purged.IsZero() {
+			return false
+		}
+	}
+	return !e.Finished.IsZero()
+}
+
+// Erased tells followers that events of a stream were erased, so that their copies can go.
+// A large erasure may tell about one stream several times.
+type Erased struct {
+	Erasure ID     `json:"erasure"`
+	Subject string `json:"subject,omitempty"` // "": the whole stream was erased, and is tombstoned
+
+	// The changed events are among these revisions. Both are 0 for a whole stream.
+	First Revision `json:"first_revision"`
+	Last  Revision `json:"last_revision"`
+}
+
+// ErasedOf returns what an event of type [TypeErased] records, and of which stream. For other
+// events ok is false.
+func ErasedOf(e *Event) (stream string, erased Erased, ok bool) {
+	stream, ok = strings.CutPrefix(e.Stream, lifePrefix)
+	if !ok || e.Type != TypeErased || json.Unmarshal(e.Data, &erased) != nil {
+		return "", Erased{}, false
+	}
+	return stream, erased, true
+}

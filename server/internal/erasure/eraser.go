@@ -1,0 +1,175 @@
+package erasure
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+)
+
+// Eraser makes the erasures of one store, one at a time.
+type Eraser struct {
+	*Ledger
+	propose func(context.Context, command.Item) error
+	now     func() time.Time
+	turn    chan struct{} // has an element while steps are computed and proposed
+	purging chan struct{} // likewise, while nodes are asked to purge
+}
+
+// New returns an eraser. propose returns once the engine has applied an item, or says why not.
+func New(e *engine.Engine, propose func(context.Context, command.Item) error, now func() time.Time) *Eraser {
+	return &Eraser{Ledger: &Ledger{Engine: e}, propose: propose, now: now, turn: make(chan struct{}, 1), purging: make(chan struct{}, 1)}
+}
+
+// attemptsMax is how often work starts again because a definition has changed meanwhile.
+const attemptsMax = 8
+
+// inTurn calls work while no other step is proposed. It calls it again if a step is refused because
+// the store has changed.
+func (x *Eraser) inTurn(ctx context.Context, work func(*steps) error) error {
+	select {
+	case x.turn <- struct{}{}:
+		defer func() { <-x.turn }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	for range attemptsMax {
+		s := &steps{Eraser: x}
+		if err := x.look(ctx, func() { s.next = x.next }); err != nil {
+			return err
+		}
+		_, s.defined = x.Engine.Definitions(command.ClassUpcaster)
+		if err := work(s); !s.outdated {
+			return err
+		}
+	}
+	return firn.Errorf(firn.ErrBusy, "definitions keep changing during the erasure; try again")
+}
+
+// steps proposes the steps that follow from one look at the store.
+type steps struct {
+	*Eraser
+	next     firn.Revision // of firn.ErasuresStream
+	defined  firn.Position
+	outdated bool // a step was refused for one of the two
+}
+
+// take completes an item and proposes it.
+func (s *steps) take(ctx context.Context, typ string, data *step, item *command.Erase) (err error) {
+	item.ID, item.Type, item.Erasure, item.Defined, item.Unchanged = firn.NewID(), []byte(typ), data.Erasure, s.defined, firn.None
+	if s.next > 0 {
+		item.Unchanged = firn.At(s.next - 1)
+	}
+	if item.Data, err = json.Marshal(data); err != nil {
+		return err
+	}
+	if err = s.propose(ctx, item); err == nil {
+		s.next++
+	}
+	s.outdated = errors.Is(err, firn.ErrConflict)
+	return err
+}
+
+// Plan returns what a request would change, or why it would be refused.
+func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest) (firn.Erasure, error) {
+	e := firn.Erasure{Stream: r.Stream, Subject: r.Subject}
+	t, err := newTarget(x.Engine, &e)
+	if err == nil {
+		err = t.plan(ctx, &e, x.now())
+	}
+	if err != nil {
+		return firn.Erasure{}, err
+	}
+	earlier, err := x.lastOf(ctx, r.Stream, r.Subject)
+	if err != nil {
+		return firn.Erasure{}, err
+	}
+	if e.Events+e.Schedules == 0 && !earlier.IsZero() {
+		e.ID, e.Repeated = earlier, true
+		return e, nil
+	}
+	if work, err := t.hasWork(ctx, &e, x.now()); err != nil {
+		return firn.Erasure{}, err
+	} else if !work && !(r.DryRun && len(e.Unruled) > 0) {
+		return firn.Erasure{}, errNothingMatches(&e)
+	}
+	return e, nil
+}
+
+// Erase makes an erasure, and returns its id. repeated says that it was made before: under the same
+// id, or under another one that has left nothing to do.
+func (x *Eraser) Erase(ctx context.Context, actor string, r firn.EraseRequest) (id firn.ID, repeated bool, err error) {
+	err = x.inTurn(ctx, func(s *steps) error {
+		if id.IsZero() {
+			var err error
+			if id, repeated, err = s.begin(ctx, actor, r); err != nil {
+				return err
+			}
+		}
+		return s.finishAll(ctx)
+	})
+	return id, repeated, err
+}
+
+// begin records a request, unless it is a repetition.
+func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest) (id firn.ID, repeated bool, err error) {
+	known, err := s.Find(ctx, r.ID, nil)
+	if err == nil && !known.ID.IsZero() && (known.Stream != r.Stream || known.Subject != r.Subject) {
+		err = firn.Errorf(firn.ErrIDReused, "the erasure %s was of another stream or subject; a new erasure needs a new id", r.ID)
+	}
+	if err != nil || !known.ID.IsZero() {
+		return known.ID, true, err
+	}
+	e, err := s.Plan(ctx, r)
+	if err == nil && len(e.NeedsForce) > 0 && !r.Force {
+		err = errNeedsForce(&e)
+	}
+	if err != nil || e.Repeated {
+		return e.ID, e.Repeated, err
+	}
+	e.ID, e.Actor = r.ID, actor
+	if err := s.request(ctx, &e); err != nil {
+		return firn.ID{}, false, err
+	}
+	return e.ID, false, nil
+}
+
+func (s *steps) request(ctx context.Context, e *firn.Erasure) error {
+	data := step{Erasure: e.ID, Stream: e.Stream, Subject: e.Subject, Rules: e.Rules, Requested: e.Requested}
+	return s.take(ctx, typeRequested, &data, &command.Erase{Actor: []byte(e.Actor), Tombstone: []byte(e.Stream)})
+}
+
+// Again makes an erasure that another history of the store has made, by the rules that it had
+// there. It reports false if this store has recorded it already. Unlike Erase it also records one
+// that matches nothing, so that the list stays complete.
+func (x *Eraser) Again(ctx context.Context, e firn.Erasure) (made bool, err error) {
+	if err := (&firn.EraseRequest{Stream: e.Stream, Subject: e.Subject}).Check(); err != nil {
+		return false, err
+	}
+	if e.ID.IsZero() || e.Subject != "" && e.Rules == nil {
+		return false, firn.Errorf(firn.ErrInvalid, "the erasure of %q has no id or no rules; give it as firn erase list has written it", e.Stream+e.Subject)
+	}
+	if _, err := newTarget(x.Engine, &e); err != nil {
+		return false, err
+	}
+	err = x.inTurn(ctx, func(s *steps) error {
+		known, err := x.Find(ctx, e.ID, nil)
+		if err == nil && known.ID.IsZero() {
+			made, err = true, s.request(ctx, &e)
+		}
+		if err != nil {
+			return err
+		}
+		return s.finishAll(ctx)
+	})
+	return made, err
+}
+
+// Finish finishes the erasures that were interrupted.
+func (x *Eraser) Finish(ctx context.Context) error {
+	return x.inTurn(ctx, func(s *steps) error { return s.finishAll(ctx) })
+}

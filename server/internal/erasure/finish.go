@@ -1,0 +1,131 @@
+package erasure
+
+import (
+	"context"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/record"
+)
+
+// A step ends at the first of these limits. Other appends get their turn between two steps.
+const (
+	stepItemsMax = 256
+	stepBytesMax = 1 << 20
+)
+
+// finishAll finishes the erasures that are under way, the oldest first.
+func (s *steps) finishAll(ctx context.Context) error {
+	var open []firn.Erasure
+	err := s.look(ctx, func() {
+		for _, n := range s.open {
+			open = append(open, n.Erasure)
+		}
+	})
+	for i := 0; i < len(open) && err == nil; i++ {
+		err = s.finish(ctx, &open[i])
+	}
+	return err
+}
+
+// finish erases what is left. What earlier attempts have replaced does not change again, so it
+// starts from the beginning.
+func (s *steps) finish(ctx context.Context, e *firn.Erasure) error {
+	t, err := newTarget(s.Engine, e)
+	if err != nil {
+		return err
+	}
+	b := &batch{steps: s, of: e}
+	// Schedules come first, or one could fire with the values after the events were searched.
+	for r, err := range t.schedules(ctx) {
+		if err == nil {
+			err = b.addSchedule(ctx, r)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := b.flush(ctx); err != nil {
+		return err
+	}
+	through, _ := s.Engine.Head()
+	for c, err := range t.changes(ctx, through) {
+		if err == nil {
+			err = b.addEvent(ctx, &c)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := b.flush(ctx); err != nil {
+		return err
+	}
+	return s.take(ctx, typeFinished, &step{Erasure: e.ID, Through: through, Unruled: t.unruled}, &command.Erase{Actor: []byte(e.Actor)})
+}
+
+// batch collects the replacements of one step after the other.
+type batch struct {
+	*steps
+	of       *firn.Erasure
+	reviewed bool // the schedules have noted their matches
+
+	item  command.Erase
+	data  step
+	bytes int
+}
+
+func (b *batch) addSchedule(ctx context.Context, r command.ScheduleReplacement) error {
+	if err := b.makeRoom(ctx, len(command.AppendWrites(nil, r.Writes))); err != nil {
+		return err
+	}
+	b.item.Schedules = append(b.item.Schedules, r)
+	b.data.Schedules++
+	return nil
+}
+
+func (b *batch) addEvent(ctx context.Context, c *change) error {
+	if c.losesTags && !b.reviewed {
+		if err := b.review(ctx); err != nil {
+			return err
+		}
+	}
+	stored := record.Encode(&c.Event)
+	if err := b.makeRoom(ctx, len(stored)); err != nil {
+		return err
+	}
+	b.item.Events = append(b.item.Events, command.Replacement{Stream: []byte(c.Stream), Record: stored})
+	b.data.Types = tally(b.data.Types, firn.ErasureType{Type: c.Type, Events: 1, Fields: c.fields})
+	return nil
+}
+
+// review has all schedules note the events that stop them. Once an event has lost a tag, a
+// deadline "unless this tag occurs" could not find it, and would fire.
+func (b *batch) review(ctx context.Context) error {
+	status, err := b.Engine.ScheduleStatus()
+	if b.reviewed = true; err != nil || status.Pending+status.Failed == 0 {
+		return err
+	}
+	err = b.take(ctx, typeApplied, &step{Erasure: b.of.ID}, &command.Erase{Actor: []byte(b.of.Actor), Review: true})
+	for err == nil && b.Engine.ReviewingSchedules() {
+		err = b.propose(ctx, &command.ReviewSchedules{})
+	}
+	return err
+}
+
+func (b *batch) makeRoom(ctx context.Context, bytes int) (err error) {
+	if len(b.item.Events)+len(b.item.Schedules) == stepItemsMax || b.bytes+bytes > stepBytesMax {
+		err = b.flush(ctx)
+	}
+	b.bytes += bytes
+	return err
+}
+
+func (b *batch) flush(ctx context.Context) error {
+	item, data := b.item, b.data
+	if len(item.Events)+len(item.Schedules) == 0 {
+		return nil
+	}
+	b.item, b.data, b.bytes = command.Erase{}, step{}, 0
+	item.Actor, item.Subject, data.Erasure = []byte(b.of.Actor), []byte(b.of.Subject), b.of.ID
+	return b.take(ctx, typeApplied, &data, &item)
+}

@@ -1,0 +1,200 @@
+package erasure
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"sort"
+	"sync"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+)
+
+// The types of the events in [firn.ErasuresStream].
+const (
+	typeRequested = "$erasure-requested"
+	typeApplied   = "$erasure-applied"
+	typeFinished  = "$erasure-finished"
+	typePurging   = "$erasures-purging"
+	typePurged    = "$erasures-purged"
+)
+
+// step is the data of these events. Each has only the members that concern it.
+type step struct {
+	Erasure firn.ID `json:"erasure,omitzero"`
+
+	// requested
+	Stream    string          `json:"stream,omitempty"`
+	Subject   string          `json:"subject,omitempty"`
+	Rules     json.RawMessage `json:"rules,omitempty"`
+	Requested time.Time       `json:"requested,omitzero"` // if a restore repeats the erasure
+
+	// applied
+	Schedules uint64             `json:"schedules,omitempty"`
+	Types     []firn.ErasureType `json:"types,omitempty"`
+
+	// finished
+	Unruled []firn.ErasureType `json:"unruled,omitempty"`
+	Through firn.Position      `json:"through,omitempty"`
+
+	// purged
+	Purge          firn.Position `json:"purge,omitempty"` // of the purging event
+	Nodes          []string      `json:"nodes,omitempty"`
+	BackupsUntil   time.Time     `json:"backups_until,omitzero"`
+	OtherHistories []firn.ID     `json:"other_histories,omitempty"`
+}
+
+// entry is one erasure.
+type entry struct {
+	firn.Erasure
+	finishedAt firn.Position // 0: it is under way
+}
+
+// confirmation says that files hold nothing of the erasures that were finished before a purge.
+type confirmation struct {
+	step
+	at time.Time
+}
+
+// Ledger is what a store has recorded about erasures. It is safe for concurrent use.
+type Ledger struct {
+	Engine *engine.Engine
+
+	mu        sync.Mutex
+	next      firn.Revision // of the first event that is not read yet
+	entries   []*entry
+	byID      map[firn.ID]*entry
+	open      []*entry                  // those that are under way
+	unpurged  []*entry                  // those that were finished after the last purge began
+	purge     firn.Position             // where that was
+	confirmed map[string][]confirmation // by node, the oldest first; "": by any node
+}
+
+// look reads the new events, and calls see while the ledger does not change.
+func (l *Ledger) look(ctx context.Context, see func()) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	q := firn.Query{Stream: firn.ErasuresStream, From: firn.RevisionPoint(l.next)}
+	for e, err := range l.Engine.Read(ctx, q, time.Time{}) {
+		if errors.Is(err, firn.ErrNotFound) {
+			break
+		}
+		if err == nil {
+			err = l.add(&e)
+		}
+		if err != nil {
+			return err
+		}
+		l.next = e.Revision + 1
+	}
+	see()
+	return nil
+}
+
+func (l *Ledger) add(e *firn.Event) error {
+	var s step
+	err := json.Unmarshal(e.Data, &s)
+	known := l.byID[s.Erasure]
+	if needsEntry := e.Type == typeApplied || e.Type == typeFinished; err != nil || needsEntry && known == nil {
+		return firn.Errorf(firn.ErrDamaged, "the event at position %d of %s cannot be read; restore this node from another replica or a backup", e.Position, e.Stream)
+	}
+	if l.byID == nil {
+		l.byID, l.confirmed = map[firn.ID]*entry{}, map[string][]confirmation{}
+	}
+	switch e.Type {
+	case typeRequested:
+		if s.Requested.IsZero() {
+			s.Requested = e.Time
+		}
+		n := &entry{Erasure: firn.Erasure{ID: s.Erasure, Stream: s.Stream, Subject: s.Subject, Rules: s.Rules, Actor: e.Actor, Requested: s.Requested}}
+		l.entries, l.open, l.byID[n.ID] = append(l.entries, n), append(l.open, n), n
+	case typeApplied:
+		count(&known.Erasure, &s)
+	case typeFinished:
+		known.Finished, known.Through, known.Unruled, known.finishedAt = e.Time, s.Through, s.Unruled, e.Position
+		l.open, l.unpurged = slices.DeleteFunc(l.open, func(n *entry) bool { return n == known }), append(l.unpurged, known)
+	case typePurging:
+		l.purge, l.unpurged = e.Position, nil
+	case typePurged:
+		for _, node := range append(s.Nodes, "") {
+			l.confirmed[node] = append(l.confirmed[node], confirmation{s, e.Time})
+		}
+	}
+	return nil
+}
+
+// count adds what a step has changed to an erasure. Earlier copies of the erasure stay as they are.
+func count(e *firn.Erasure, s *step) {
+	e.Schedules += s.Schedules
+	e.Types = slices.Clone(e.Types)
+	for _, t := range s.Types {
+		e.Events += t.Events
+		e.Types = tally(e.Types, t)
+	}
+}
+
+// tally adds to a list that is sorted by type.
+func tally(all []firn.ErasureType, t firn.ErasureType) []firn.ErasureType {
+	i := sort.Search(len(all), func(i int) bool { return all[i].Type >= t.Type })
+	if i == len(all) || all[i].Type != t.Type {
+		all = slices.Insert(all, i, firn.ErasureType{Type: t.Type})
+	}
+	all[i].Events += t.Events
+	all[i].Fields = slices.Compact(slices.Sorted(slices.Values(slices.Concat(all[i].Fields, t.Fields))))
+	return all
+}
+
+// firstConfirmation returns a node's first confirmation of a purge at or after a position.
+func (l *Ledger) firstConfirmation(node string, from firn.Position) (c confirmation) {
+	all := l.confirmed[node]
+	if i := sort.Search(len(all), func(i int) bool { return all[i].Purge >= from }); from > 0 && i < len(all) {
+		return all[i]
+	}
+	return c
+}
+
+// describe returns an erasure with what the members have confirmed.
+func (l *Ledger) describe(n *entry, members []string) firn.Erasure {
+	e, first := n.Erasure, l.firstConfirmation("", n.finishedAt)
+	e.BackupsUntil, e.OtherHistories = first.BackupsUntil, first.OtherHistories
+	for _, id := range members {
+		e.Nodes = append(e.Nodes, firn.ErasureNode{ID: id, Purged: l.firstConfirmation(id, n.finishedAt).at})
+	}
+	return e
+}
+
+// All returns all erasures, the oldest first. members are the cluster's nodes.
+func (l *Ledger) All(ctx context.Context, members []string) (all []firn.Erasure, err error) {
+	err = l.look(ctx, func() {
+		for _, n := range l.entries {
+			all = append(all, l.describe(n, members))
+		}
+	})
+	return all, err
+}
+
+// Find returns one erasure. Its ID is zero if there is none.
+func (l *Ledger) Find(ctx context.Context, id firn.ID, members []string) (e firn.Erasure, err error) {
+	err = l.look(ctx, func() {
+		if n := l.byID[id]; n != nil {
+			e = l.describe(n, members)
+		}
+	})
+	return e, err
+}
+
+// lastOf returns the id of the newest erasure of a stream or a subject, or zero.
+func (l *Ledger) lastOf(ctx context.Context, stream, subject string) (id firn.ID, err error) {
+	err = l.look(ctx, func() {
+		for _, n := range slices.Backward(l.entries) {
+			if n.Stream == stream && n.Subject == subject {
+				id = n.ID
+				return
+			}
+		}
+	})
+	return id, err
+}

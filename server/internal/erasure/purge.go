@@ -1,0 +1,87 @@
+package erasure
+
+import (
+	"context"
+	"crypto/rand"
+	"slices"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+)
+
+// Purged is what a cluster's nodes have answered when they were asked to clean their files.
+type Purged struct {
+	Nodes          []string // that have confirmed
+	BackupsUntil   time.Time
+	OtherHistories []firn.ID
+}
+
+// Cluster asks all nodes to clean their files of what was erased before a position. first says that
+// none has confirmed this purge yet, so backups are to be looked at.
+type Cluster func(ctx context.Context, purge firn.Position, first bool) (Purged, error)
+
+// Work is what the leader has left to do.
+type Work struct {
+	Unfinished  bool      // an erasure is under way
+	Unpurged    time.Time // when the oldest erasure was finished that no purge covers; zero: there is none
+	Unconfirmed []string  // members that have not confirmed the last purge
+}
+
+// Work returns what is left to do.
+func (l *Ledger) Work(ctx context.Context, members []string) (w Work, err error) {
+	err = l.look(ctx, func() {
+		if w.Unfinished = len(l.open) > 0; len(l.unpurged) > 0 {
+			w.Unpurged = l.unpurged[0].Finished
+		}
+		if l.purge > 0 {
+			w.Unconfirmed = l.unconfirmed(members, l.purge)
+		}
+	})
+	return w, err
+}
+
+func (l *Ledger) unconfirmed(nodes []string, purge firn.Position) []string {
+	return slices.DeleteFunc(slices.Clone(nodes), func(id string) bool { return l.firstConfirmation(id, purge).Purge > 0 })
+}
+
+// BeginPurge records that files are to be cleaned of all finished erasures, unless that is recorded.
+func (x *Eraser) BeginPurge(ctx context.Context) error {
+	return x.inTurn(ctx, func(s *steps) error {
+		if w, err := x.Work(ctx, nil); err != nil || w.Unpurged.IsZero() {
+			return err
+		}
+		var item command.Erase
+		if _, err := rand.Read(item.Salt[:]); err != nil {
+			return err
+		}
+		return s.take(ctx, typePurging, new(step), &item)
+	})
+}
+
+// Confirm has the members make the last purge, unless all have, and records those that confirm it.
+// Erasures continue meanwhile.
+func (x *Eraser) Confirm(ctx context.Context, members []string, ask Cluster) error {
+	select {
+	case x.purging <- struct{}{}:
+		defer func() { <-x.purging }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	var data step
+	var before confirmation
+	var waiting []string
+	err := x.look(ctx, func() {
+		data.Purge, before, waiting = x.purge, x.firstConfirmation("", x.purge), x.unconfirmed(members, x.purge)
+	})
+	if err != nil || data.Purge == 0 || len(waiting) == 0 {
+		return err
+	}
+	purged, err := ask(ctx, data.Purge, before.Purge == 0)
+	data.Nodes = slices.DeleteFunc(waiting, func(id string) bool { return !slices.Contains(purged.Nodes, id) })
+	if err != nil || len(data.Nodes) == 0 {
+		return err
+	}
+	data.BackupsUntil, data.OtherHistories = purged.BackupsUntil, purged.OtherHistories
+	return x.inTurn(ctx, func(s *steps) error { return s.take(ctx, typePurged, &data, new(command.Erase)) })
+}

@@ -1,0 +1,192 @@
+package erasure
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"iter"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/upcaster"
+)
+
+// target finds what one erasure changes, and computes the replacements.
+type target struct {
+	engine  *engine.Engine
+	stream  string
+	subject string
+	rules   *upcaster.Personal // for the subject
+	defined firn.Position      // the newest definition that it takes into account
+	tags    *engine.TagRules
+	indexed bool // the index finds the subject's events by the same rules for tags
+
+	decoder record.Decoder
+	unruled []firn.ErasureType
+}
+
+// newTarget returns the target of an erasure. If that has no rules yet, it gets today's.
+func newTarget(e *engine.Engine, of *firn.Erasure) (*target, error) {
+	defined, at := e.Definitions(command.ClassUpcaster)
+	t := &target{engine: e, stream: of.Stream, subject: of.Subject, defined: at, tags: e.TagRules()}
+	if t.subject == "" {
+		return t, nil
+	}
+	upcasters, err := parseUpcasters(defined)
+	if err != nil {
+		return nil, err
+	}
+	if of.Rules == nil {
+		key, _, _ := strings.Cut(t.subject, ":")
+		if t.rules = upcaster.PersonalRules(key, upcasters); t.rules == nil {
+			return nil, firn.Errorf(firn.ErrInvalid, "no upcaster declares personal fields for the subject %q, so nothing was erased; add a rule such as  personal: [{type: TYPE, subject: %s, replace: {/name: \"\"}}]  to one, or erase a whole stream", key, key)
+		}
+		of.Rules, err = json.Marshal(t.rules)
+	} else {
+		t.rules, err = upcaster.ParsePersonal(of.Rules)
+	}
+	if err != nil {
+		return nil, err
+	}
+	_, notInForce := t.tags.Compile(t.match())
+	t.indexed = notInForce == nil && t.rules.DerivesAs(upcasters)
+	return t, nil
+}
+
+func parseUpcasters(defined []engine.Definition) (all []*upcaster.Definition, err error) {
+	for _, v := range defined {
+		var body struct{ Source string }
+		var d *upcaster.Definition
+		if err = json.Unmarshal(v.Body, &body); err == nil {
+			d, err = upcaster.ParseOutline([]byte(body.Source))
+		}
+		if err != nil {
+			return nil, firn.Errorf(firn.ErrProgram, "the upcaster %s cannot be read, and may declare personal fields; define it again, or delete it: %v", v.Name, err)
+		}
+		all = append(all, d)
+	}
+	return all, nil
+}
+
+func (t *target) match() firn.Match { return firn.Match{{Tags: []string{t.subject}}} }
+
+// candidates yields the stored events up to a position that may belong to the target. Hidden
+// ones are among them: they can be read in the past, or come back.
+func (t *target) candidates(ctx context.Context, through firn.Position) iter.Seq2[record.Stored, error] {
+	if t.stream != "" {
+		return t.engine.Sight(time.Time{}).Kept(ctx, t.stream, 0, ^firn.Revision(0), through)
+	}
+	q := firn.Query{All: true, Bound: firn.PositionPoint(through)}
+	if t.indexed {
+		q.Match = t.match()
+	} else {
+		q.Types = t.rules.Types()
+	}
+	return t.engine.RecordsWithHidden(ctx, q)
+}
+
+// change is an event as an erasure leaves it.
+type change struct {
+	firn.Event
+	fields    []string
+	losesTags bool
+}
+
+// changes yields the events up to a position that are not erased yet.
+func (t *target) changes(ctx context.Context, through firn.Position) iter.Seq2[change, error] {
+	return func(yield func(change, error) bool) {
+		if through == 0 {
+			return
+		}
+		for stored, err := range t.candidates(ctx, through) {
+			var e firn.Event
+			if err == nil {
+				e, err = t.decoder.Stored(&stored)
+			}
+			if err != nil {
+				yield(change{}, err)
+				return
+			}
+			if c, changed := t.erase(&e); changed && !yield(c, nil) {
+				return
+			}
+		}
+	}
+}
+
+// erase returns what becomes of an event, and whether that differs from it.
+func (t *target) erase(e *firn.Event) (c change, changed bool) {
+	c.Event = *e
+	ruled := true
+	switch {
+	case t.stream != "" && e.Stream == t.stream:
+		c.Blank()
+	case t.stream != "" || !t.rules.Concerns(e, t.subject):
+		return c, false
+	default:
+		c.fields, ruled = t.rules.Erase(&c.Event)
+		c.Erased = c.Erased || len(c.fields) > 0
+	}
+	before, after := t.tagsOf(e), t.tagsOf(&c.Event)
+	// The index of tags is not told of a replacement, so an event must not gain a tag by it.
+	gains := slices.ContainsFunc(after, func(tag string) bool { return !slices.Contains(before, tag) })
+	if !ruled || gains && t.stream == "" {
+		t.unruled = tally(t.unruled, firn.ErasureType{Type: e.Type, Events: 1})
+		return c, false
+	}
+	c.losesTags = len(after) < len(before)
+	return c, !bytes.Equal(record.EncodeDraft(e), record.EncodeDraft(&c.Event))
+}
+
+// tagsOf returns an event's stored tags, and those of all rules, whether or not these are in force.
+func (t *target) tagsOf(e *firn.Event) []string {
+	tags := slices.Clone(e.Tags)
+	d := record.Draft{Type: []byte(e.Type), Schema: e.Schema, ContentType: []byte(e.ContentType), Data: e.Data}
+	for _, derivation := range t.tags.Derivations {
+		for _, tag := range derivation.Tags(e.Stream, &d) {
+			tags = append(tags, "\x00"+tag) // the index has these apart from the stored ones
+		}
+	}
+	return tags
+}
+
+// schedules yields the schedules that have events of the target, with these erased.
+func (t *target) schedules(ctx context.Context) iter.Seq2[command.ScheduleReplacement, error] {
+	return func(yield func(command.ScheduleReplacement, error) bool) {
+		for s, err := range t.engine.KeptSchedules(ctx) {
+			changed := false
+			if err == nil {
+				changed, err = t.eraseWrites(s.Writes)
+			}
+			if err != nil {
+				yield(command.ScheduleReplacement{}, err)
+				return
+			}
+			appends := func(w command.Write) bool { return string(w.Stream) == t.stream && len(w.Records) > 0 }
+			cancel := s.Open && t.stream != "" && slices.ContainsFunc(s.Writes, appends)
+			if (changed || cancel) && !yield(command.ScheduleReplacement{Key: s.Key, Set: s.Set, Cancel: cancel, Writes: s.Writes}, nil) {
+				return
+			}
+		}
+	}
+}
+
+func (t *target) eraseWrites(writes []command.Write) (changed bool, err error) {
+	for _, w := range writes {
+		for i, draft := range w.Records {
+			e, err := t.decoder.Join(string(w.Stream), new(record.Node), draft)
+			if err != nil {
+				return false, err
+			}
+			if c, differs := t.erase(&e); differs {
+				w.Records[i], changed = record.EncodeDraft(&c.Event), true
+			}
+		}
+	}
+	return changed, nil
+}

@@ -1,0 +1,176 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/server/internal/erasure"
+)
+
+// PurgeWithinDefault is the time within which nodes clean their files after an erasure.
+const PurgeWithinDefault = 24 * time.Hour
+
+// How often a leader looks for erasures to finish and to purge, and how long it waits after a
+// node that is up has not confirmed.
+const (
+	erasureLook  = time.Second
+	erasureRetry = time.Minute
+)
+
+func (s *Service) newEraser(r *Replica) *erasure.Eraser {
+	return erasure.New(r.Engine, func(ctx context.Context, item command.Item) error {
+		_, err := s.propose(ctx, command.AppendItem(nil, item))
+		return err
+	}, s.options.Now)
+}
+
+// members returns the ids of the cluster's nodes, and of those that are up.
+func (l *lead) members() (all, up []string) {
+	for _, n := range l.replica.Log.Status().Nodes {
+		if all = append(all, n.ID); n.Up {
+			up = append(up, n.ID)
+		}
+	}
+	return all, up
+}
+
+// eraserAt returns the replica's tasks once a consistency is reached.
+func (s *Service) eraserAt(ctx context.Context, c firn.Consistency) (*lead, error) {
+	r, err := s.consistent(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	l := s.lead.Load()
+	if l == nil || l.replica != r {
+		return nil, firn.Errorf(firn.ErrUnavailable, "this node is starting or stopping; ask another node")
+	}
+	return l, nil
+}
+
+// Erase is [firn.Eraser.Erase], for an actor. During a purge it calls progress with numbers of nodes.
+func (s *Service) Erase(ctx context.Context, actor string, r firn.EraseRequest, progress func(done, total uint64)) (firn.Erasure, error) {
+	if err := r.Check(); err != nil {
+		return firn.Erasure{}, err
+	}
+	if err := s.requireVersion(ctx, command.VersionErasure, "an erasure"); err != nil {
+		return firn.Erasure{}, err
+	}
+	l, err := s.eraserAt(ctx, firn.Consistency{})
+	if err != nil {
+		return firn.Erasure{}, err
+	}
+	if r.DryRun {
+		return l.eraser.Plan(ctx, r)
+	}
+	if _, _, err := l.replica.Log.Leadership(); err != nil {
+		return firn.Erasure{}, err
+	}
+	if r.ID.IsZero() {
+		r.ID = firn.NewID()
+	}
+	id, repeated, err := l.eraser.Erase(ctx, actor, r)
+	if err == nil && r.Purge {
+		if err = l.eraser.BeginPurge(ctx); err == nil {
+			err = l.confirmPurge(ctx, progress)
+		}
+	}
+	if err != nil {
+		return firn.Erasure{}, err
+	}
+	members, _ := l.members()
+	e, err := l.eraser.Find(ctx, id, members)
+	e.Repeated = repeated
+	return e, err
+}
+
+// Erasures is [firn.Eraser.Erasures].
+func (s *Service) Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[firn.Erasure, error] {
+	return func(yield func(firn.Erasure, error) bool) {
+		var all []firn.Erasure
+		l, err := s.eraserAt(ctx, c)
+		if err == nil {
+			members, _ := l.members()
+			all, err = l.eraser.All(ctx, members)
+		}
+		if err != nil {
+			yield(firn.Erasure{}, err)
+			return
+		}
+		for _, e := range all {
+			if !yield(e, nil) {
+				return
+			}
+		}
+	}
+}
+
+// confirmPurge asks the nodes to clean their files.
+func (l *lead) confirmPurge(ctx context.Context, progress func(done, total uint64)) error {
+	members, _ := l.members()
+	node := l.service.options.Node
+	return l.eraser.Confirm(ctx, members, func(ctx context.Context, purge firn.Position, first bool) (purged erasure.Purged, err error) {
+		answers, err := node.Purge(ctx, purge, progress)
+		for _, m := range answers {
+			if m.Left == "" {
+				purged.Nodes = append(purged.Nodes, m.ID)
+			} else {
+				l.service.options.Logger.Warn("a node has not cleaned its files of erased data; it is asked again", "node", m.ID, "reason", m.Left)
+			}
+		}
+		if !slices.Contains(purged.Nodes, node.Identity().Node) { // it could still send the values to another one
+			return erasure.Purged{}, err
+		}
+		if !first {
+			return purged, nil
+		}
+		bucket, err := node.PurgeBucket(ctx, false, func() {})
+		if bucket != nil {
+			purged.BackupsUntil, purged.OtherHistories = bucket.Until, bucket.Others
+		}
+		return purged, err
+	})
+}
+
+// finishErasures finishes interrupted erasures while this node leads, and has files cleaned in time.
+func (l *lead) finishErasures(ctx context.Context) {
+	var asked []string // the nodes that were up and have not confirmed, until again
+	var again time.Time
+	for failing := false; sleep.For(ctx, erasureLook) == nil; {
+		if term, _ := l.leading(); term == 0 {
+			continue
+		}
+		if time.Now().After(again) {
+			asked, again = nil, time.Now().Add(erasureRetry)
+		}
+		err := l.continueErasures(ctx, &asked)
+		if err != nil && !failing && ctx.Err() == nil {
+			l.service.options.Logger.Warn("an erasure has to wait", "reason", err)
+		}
+		failing = err != nil
+	}
+}
+
+func (l *lead) continueErasures(ctx context.Context, asked *[]string) error {
+	o := &l.service.options
+	_, up := l.members()
+	work, err := l.eraser.Work(ctx, up)
+	switch {
+	case err != nil:
+		return err
+	case work.Unfinished:
+		return l.eraser.Finish(ctx)
+	case !work.Unpurged.IsZero() && o.Now().Sub(work.Unpurged).Abs() >= cmp.Or(o.PurgeWithin, PurgeWithinDefault)/2: // the other half is for the work
+		*asked = nil
+		return l.eraser.BeginPurge(ctx)
+	case slices.ContainsFunc(work.Unconfirmed, func(id string) bool { return !slices.Contains(*asked, id) }):
+		*asked = work.Unconfirmed
+		return l.confirmPurge(ctx, func(_, _ uint64) {})
+	}
+	return nil
+}

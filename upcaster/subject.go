@@ -1,0 +1,151 @@
+package upcaster
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/firndb/firn"
+)
+
+// Personal is all that is needed to erase the subjects with one key: the rules that derive their
+// tags, and those for their personal fields. An erasure stores it, so that it can be made again
+// in a store that was restored to before these were defined.
+type Personal struct{ parts []*Definition }
+
+// PersonalRules collects the rules for a key. It returns nil if none declares personal fields.
+func PersonalRules(key string, upcasters []*Definition) *Personal {
+	p := &Personal{}
+	for _, d := range upcasters {
+		part := &Definition{Name: d.Name, Category: d.Category}
+		part.Tags = slices.DeleteFunc(slices.Clone(d.Tags), func(t TagRule) bool { return t.Key != key })
+		part.Personal = slices.DeleteFunc(slices.Clone(d.Personal), func(r PersonalRule) bool { return r.Subject != key })
+		if len(part.Tags)+len(part.Personal) > 0 {
+			p.parts = append(p.parts, part)
+		}
+	}
+	if len(p.Types()) == 0 {
+		return nil
+	}
+	return p
+}
+
+// Types returns the stored types that have a rule for personal fields, sorted.
+func (p *Personal) Types() (types []string) {
+	for _, d := range p.parts {
+		for i := range d.Personal {
+			types = append(types, d.Personal[i].Type)
+		}
+	}
+	slices.Sort(types)
+	return slices.Compact(types)
+}
+
+// DerivesAs reports whether some upcasters have all of its rules for tags.
+func (p *Personal) DerivesAs(upcasters []*Definition) bool {
+	known := map[string]bool{}
+	for _, d := range upcasters {
+		for i := range d.Tags {
+			known[d.Tags[i].String()] = true
+		}
+	}
+	return !slices.ContainsFunc(p.parts, func(d *Definition) bool {
+		return slices.ContainsFunc(d.Tags, func(t TagRule) bool { return !known[t.String()] })
+	})
+}
+
+// Concerns reports whether a stored event has a subject's tag, stored or derived.
+func (p *Personal) Concerns(e *firn.Event, subject string) bool {
+	tags := slices.Clone(e.Tags)
+	for _, d := range p.parts {
+		for i := range d.Tags {
+			tags = d.Tags[i].AppendTags(tags, e.Stream, Shape{Type: e.Type, Schema: e.Schema, ContentType: e.ContentType, Data: e.Data})
+		}
+	}
+	return slices.Contains(tags, subject)
+}
+
+// Erase applies every rule that fits a stored event, and returns the names of the parts that have
+// changed. ruled is false if none could be applied.
+func (p *Personal) Erase(e *firn.Event) (changed []string, ruled bool) {
+	for _, d := range p.parts {
+		for i := range d.Personal {
+			if rule := &d.Personal[i]; rule.Fits(e) {
+				fields, ok := rule.Erase(e)
+				changed, ruled = append(changed, fields...), ruled || ok
+			}
+		}
+	}
+	return changed, ruled
+}
+
+// The rules as a definition has them. JSON is YAML, so [ParseOutline] reads them.
+type (
+	partText struct {
+		Upcaster string         `json:"upcaster"`
+		Category string         `json:"category,omitempty"`
+		Tags     []tagText      `json:"tags,omitempty"`
+		Personal []personalText `json:"personal,omitempty"`
+	}
+	tagText struct {
+		Type    string `json:"type"`
+		Version uint32 `json:"version,omitempty"`
+		Key     string `json:"key"`
+		Value   string `json:"value"`
+	}
+	personalText struct {
+		Type     string                     `json:"type"`
+		Version  uint32                     `json:"version,omitempty"`
+		Subject  string                     `json:"subject"`
+		Replace  map[string]json.RawMessage `json:"replace,omitempty"`
+		Metadata map[string]json.RawMessage `json:"metadata,omitempty"`
+		Data     string                     `json:"data,omitempty"`
+		Tags     []string                   `json:"tags,omitempty"`
+	}
+)
+
+// MarshalJSON returns an array of upcasters that have only these rules.
+func (p *Personal) MarshalJSON() ([]byte, error) {
+	parts := make([]partText, len(p.parts))
+	for i, d := range p.parts {
+		parts[i] = partText{Upcaster: d.Name, Category: d.Category}
+		for _, t := range d.Tags {
+			parts[i].Tags = append(parts[i].Tags, tagText{t.Type, t.version, t.Key, t.from})
+		}
+		for _, r := range d.Personal {
+			text := personalText{Type: r.Type, Version: r.version, Subject: r.Subject, Replace: byPath(r.data), Metadata: byPath(r.metadata), Tags: r.tagKeys}
+			if r.allData {
+				text.Data = allData
+			}
+			parts[i].Personal = append(parts[i].Personal, text)
+		}
+	}
+	return json.Marshal(parts)
+}
+
+func byPath(fields []field) map[string]json.RawMessage {
+	values := map[string]json.RawMessage{}
+	for _, f := range fields {
+		values[f.text] = f.value
+	}
+	return values
+}
+
+// ParsePersonal parses what [Personal.MarshalJSON] returns. The error is an ErrInvalid.
+func ParsePersonal(text []byte) (*Personal, error) {
+	var parts []json.RawMessage
+	if err := json.Unmarshal(text, &parts); err != nil {
+		return nil, firn.Errorf(firn.ErrInvalid, "the rules of an erasure are an array of upcasters: %v", err)
+	}
+	p := &Personal{}
+	for _, part := range parts {
+		d, err := ParseOutline(part)
+		if err != nil {
+			return nil, err
+		}
+		p.parts = append(p.parts, d)
+	}
+	if len(p.Types()) == 0 {
+		return nil, firn.Errorf(firn.ErrInvalid, "the rules of an erasure declare no personal fields")
+	}
+	return p, nil
+}
