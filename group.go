@@ -39,6 +39,10 @@ type Group struct {
 
 	// Match is part of what the group follows, as in [Query]. Alone it implies All.
 	Match Match
+
+	// Erasures also delivers the events of type [TypeErased] that concern the streams which the
+	// group follows, whatever its types and tags. [ErasedOf] reads them.
+	Erasures bool
 }
 
 // Strategy says which consumer of an unordered group gets an event.
