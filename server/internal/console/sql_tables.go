@@ -51,6 +51,7 @@ var (
 		{Name: "id", Type: firn.TextColumn}, {Name: "schema", Type: firn.IntegerColumn}, {Name: "occurred", Type: firn.TimeColumn},
 		{Name: "correlation_id", Type: firn.TextColumn}, {Name: "causation_id", Type: firn.TextColumn}, {Name: "actor", Type: firn.TextColumn},
 		{Name: "content_type", Type: firn.TextColumn}, {Name: "data_bytes", Type: firn.BlobColumn}, {Name: "fault", Type: firn.TextColumn},
+		{Name: "erased", Type: firn.BooleanColumn},
 	}
 )
 

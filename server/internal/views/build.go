@@ -46,7 +46,7 @@ type build struct {
 	cache rowCache
 }
 
-// entry is an event on its way into a row, or a change of a stream's life.
+// entry is an event on its way into a row, or a change of a stream's life, or an erasure.
 type entry struct {
 	firn.Event
 	change  bool // the event records such a change
@@ -129,12 +129,13 @@ func (b *build) follow(ctx context.Context, s engine.Sight) error {
 	}
 	b.folded += uint64(len(entries))
 	b.position = min(b.through, s.Head())
+	passed := b.unread[:n]
 	if b.unread = b.unread[n:]; len(b.unread) > 0 {
 		b.position = min(b.position, b.unread[0].Position-1)
 	} else {
 		b.unread = nil
 	}
-	return nil
+	return b.resetErased(ctx, s, passed)
 }
 
 // timed runs a step of n events, and adapts the stride, so that slow rules hold up nobody for long.

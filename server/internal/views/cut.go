@@ -52,11 +52,12 @@ func (b *build) judge(ctx context.Context, s engine.Sight, entries []entry) (map
 		stream := e.Stream
 		if e.change {
 			var life firn.Life
-			stream, life, _ = firn.LifeOf(&e.Event)
+			var isLife bool
+			stream, life, isLife = firn.LifeOf(&e.Event)
 			if limits, ok := life.(firn.Limits); ok && e.Position > b.began && slices.Contains(b.categories, limits.Category) {
 				b.beginReview(s, e.Time)
 			}
-			if !b.follows(stream) {
+			if !isLife || !b.follows(stream) {
 				continue
 			}
 		}

@@ -14,7 +14,8 @@
 // The visible part of a stream is always its end. A build records where that part began when
 // it last looked, the stream's cut, and has folded exactly the events from the cut up to its
 // position. When a cut moves, the rows that the stream has touched are removed with their
-// past, and folded again in steps. Meanwhile the build answers no query.
+// past, and folded again in steps. Meanwhile the build answers no query. The same happens to the
+// rows of erased events (erased.go).
 //
 // # Reading
 //

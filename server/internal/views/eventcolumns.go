@@ -58,6 +58,7 @@ var eventColumns = []eventColumn{
 		}
 		return e.Fault.Message
 	}),
+	eventColumnOf("erased", firn.BooleanColumn, func(e *firn.Event) any { return sqlBool(e.Erased) }),
 }
 
 func orNull(text string) any {

@@ -9,8 +9,8 @@ import (
 	"github.com/firndb/firn"
 )
 
-// Purge returns once no file of the views holds anything of the events that were scavenged at
-// or before a position, which the engine must have applied.
+// Purge returns once no file of the views holds anything of the events that were scavenged or
+// erased at or before a position, which the engine must have applied.
 func (v *Views) Purge(ctx context.Context, through firn.Position) error {
 	// settled waits until all builds are done. One that cannot continue loses its rows instead.
 	stuck := false

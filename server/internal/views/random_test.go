@@ -2,6 +2,7 @@ package views_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -29,6 +30,22 @@ var randomViews = map[string]string{
 	"by_stream": "view: by_stream\ncategory: [a, b]" + randomRules,
 	"by_owner":  "view: by_owner\ncategory: [a, b]\nkey: 'if $event.data.owner == \"nobody\" then error(\"no owner\") else $event.data.owner end'" + randomRules,
 }
+
+// An erasure moves an event to another key, to none, or to one that fails.
+const randomPersonal = `
+upcaster: people
+category: b
+tags:
+  - {type: Added, key: person, value: /person}
+  - {type: Closed, key: person, value: /person}
+  - {type: Noted, key: person, value: /person}
+  - {type: Broken, key: person, value: /person}
+personal:
+  - {type: Added, subject: person, replace: {/n: 7, /owner: ann}}
+  - {type: Closed, subject: person, replace: {/owner: null}}
+  - {type: Noted, subject: person, replace: {/owner: nobody}}
+  - {type: Broken, subject: person, replace: {/owner: bob}}
+`
 
 // plainRow is a row as a plain fold in Go gives it.
 type plainRow struct {
@@ -116,6 +133,7 @@ func TestRandomLife(t *testing.T) {
 			for _, source := range randomViews {
 				x.define(source)
 			}
+			must(x.store.Define(t.Context(), firn.UpcasterDefinition, "people", []byte(randomPersonal), firn.Any))
 			for step := 1; step <= 150 && !t.Failed(); step++ {
 				if x.step(); step%10 == 0 {
 					x.compare(step%75 == 0)
@@ -163,6 +181,13 @@ func (x *randomLife) step() {
 		x.restartWith(x.saved) // as after a crash that has lost the last commits
 	case dice < 36:
 		x.pass(time.Duration(x.random.IntN(3)) * tick)
+	case dice < 38 && live:
+		check(x.erase(firn.EraseRequest{Stream: stream, Force: true}))
+		x.streams[i] += "x"
+	case dice < 46:
+		if err := x.erase(firn.EraseRequest{Subject: fmt.Sprint("person:", x.random.IntN(3)), Force: true}); !errors.Is(err, firn.ErrNotFound) {
+			check(err)
+		}
 	default:
 		x.appendSome(stream)
 	}
@@ -178,7 +203,7 @@ func (x *randomLife) appendSome(stream string) {
 		case 1:
 			owner = "nobody"
 		}
-		events[i] = fmt.Sprintf(`%s {"n": %d, "owner": %q}`, typ, x.random.IntN(3), owner)
+		events[i] = fmt.Sprintf(`%s {"n": %d, "owner": %q, "person": %d}`, typ, x.random.IntN(3), owner, x.random.IntN(3))
 		if owner == "" {
 			events[i] = typ + ` {"n": 1}`
 		}

@@ -111,7 +111,8 @@ func (b *build) verifyRow(ctx context.Context, s engine.Sight, key string, hasTi
 		return err
 	}
 	after, err := b.describeRow(key)
-	if err == nil && after != before {
+	// The row has yet to change if the build has not reached the last erasure.
+	if err == nil && after != before && b.engine.ErasedAt() <= b.position {
 		err = fmt.Errorf("%w: the row %.64q of the view %s is not what its events give", errStale, key, b.Name)
 	}
 	return err

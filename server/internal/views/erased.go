@@ -1,0 +1,78 @@
+package views
+
+import (
+	"context"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+)
+
+// Until a build reaches the record of an erasure, it may fold either form of the erased events.
+// So it resets their rows after it has folded all that precedes the record.
+
+// resetErased has the rows folded again that erasures among the entries have changed. The build's
+// position must not be before the entries.
+func (b *build) resetErased(ctx context.Context, s engine.Sight, entries []entry) error {
+	for i := range entries {
+		e := &entries[i]
+		if !e.change || e.Position <= b.began { // then the build has read only replacements
+			continue
+		}
+		stream, erased, ok := firn.ErasedOf(&e.Event)
+		if !ok || erased.Subject == "" || !b.follows(stream) { // a whole stream goes with its tombstone
+			continue
+		}
+		c, err := b.cutOf(stream)
+		switch {
+		case err != nil || erased.Last < c.first:
+		case b.key == nil:
+			err = b.reset(stream, int64(c.first))
+		default:
+			err = b.rekeyErased(ctx, s, stream, max(erased.First, c.first), erased.Last+1)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// rekeyErased computes the keys of the erased events among some revisions again.
+func (b *build) rekeyErased(ctx context.Context, s engine.Sight, stream string, from, end firn.Revision) error {
+	for stored, err := range s.Kept(ctx, stream, from, end, b.position) {
+		var e entry
+		if err == nil {
+			e.Event, err = b.decoder.Stored(&stored)
+		}
+		if err == nil && e.Erased {
+			err = b.rekey(ctx, &e)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// rekey resets the row that an event went into, and the one that it goes into.
+func (b *build) rekey(ctx context.Context, e *entry) error {
+	var keys []string
+	err := b.db.each(b.statement("DELETE FROM #sources WHERE stream = ? AND revision = ? RETURNING key"),
+		func(stmt *sqlite3.Stmt) { keys = append(keys, stmt.ColumnText(0)) }, e.Stream, int64(e.Revision))
+	if err != nil {
+		return err
+	}
+	if err := b.dropFailures("DELETE FROM #failures WHERE position = ?", e.Position); err != nil {
+		return err
+	}
+	next, err := b.keysOf(ctx, []*entry{e})
+	if err == nil && !next[0].skip {
+		keys = append(keys, next[0].text)
+	}
+	for i := 0; i < len(keys) && err == nil; i++ {
+		err = b.reset(keys[i], 0)
+	}
+	return err
+}

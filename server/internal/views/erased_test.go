@@ -1,0 +1,63 @@
+package views_test
+
+import (
+	"bytes"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/service"
+)
+
+func (n *node) erase(r firn.EraseRequest) error {
+	_, err := n.store.(service.Store).Service.Erase(n.t.Context(), "", r, func(_, _ uint64) {})
+	return err
+}
+
+func TestErasure(t *testing.T) {
+	n := start(t)
+	must(n.store.Define(t.Context(), firn.UpcasterDefinition, "people", []byte(`
+upcaster: people
+category: order
+tags: [{type: Placed, key: customer, value: /customer}]
+personal: [{type: Placed, subject: customer, replace: {/mail: "", /name: ""}}]`), firn.Any))
+	const rules = `
+category: order
+on:
+  Placed: 'if $event.data.name == "secret-fault" then error($event.data.name) else {name: $event.data.name} end'
+  Renamed: '{name: "other"}'
+columns: {name: text}
+indexes: [name]
+`
+	n.define("view: orders" + rules)
+	n.define("view: mails\nkey: 'if $event.data.mail == \"secret-key\" then error($event.data.mail) else $event.data.mail end'" + rules)
+	placed := n.append("order-1", `Placed {"customer": 7, "mail": "secret@a", "name": "secret-ann"}`)
+	n.append("order-1", `Renamed {}`)
+	n.append("order-2", `Placed {"customer": 7, "mail": "secret@b", "name": "secret-fault"}`)
+	n.append("order-3", `Placed {"customer": 7, "mail": "secret-key", "name": "secret-ann"}`)
+	n.append("order-4", `Placed {"customer": 8, "mail": "bob@b", "name": "bob"}`)
+	n.append("order-5", `Placed {"customer": 9, "mail": "secret@c", "name": "secret-cy"}`)
+	n.want("SELECT _key FROM mails ORDER BY 1", `[["bob@b"],["secret@a"],["secret@c"]]`)
+	n.wantAt(placed, "SELECT name FROM orders", `[["secret-ann"]]`)
+	holdsSecret := func() bool {
+		files := n.viewFiles()
+		return bytes.Contains(files["views.db"], []byte("secret")) || bytes.Contains(files["views.db-wal"], []byte("secret"))
+	}
+	if !holdsSecret() {
+		t.Fatal("the search does not find the values before the erasure")
+	}
+
+	check(n.erase(firn.EraseRequest{Subject: "customer:7"}))
+	n.wantAt(placed, "SELECT name FROM orders", `[[""]]`)
+	n.wantAt(placed, "SELECT _key, name FROM mails", `[["",""]]`)
+	n.want("SELECT position - ?, erased FROM events WHERE stream = 'order-1'", `[[0,true],[1,false]]`, int64(placed))
+
+	check(n.erase(firn.EraseRequest{Stream: "order-5", Purge: true}))
+	n.want("SELECT _key, name FROM orders ORDER BY 1", `[["order-1","other"],["order-2",""],["order-3",""],["order-4","bob"]]`)
+	n.want("SELECT _key, name FROM mails ORDER BY 1", `[["",""],["bob@b","bob"]]`)
+	if failed := n.view("orders").Failed + n.view("mails").Failed; failed > 0 {
+		t.Errorf("%d failures of erased events are left", failed)
+	}
+	if holdsSecret() {
+		t.Error("the files hold erased values after the purge")
+	}
+}
