@@ -92,7 +92,7 @@ func (c *Client) Scavengeable(ctx context.Context, address string, progress func
 // long makes a call that takes long, with as many attempts as necessary.
 func long[A any, P pointerTo[A]](ctx context.Context, t tries, m wire.Message, progress func(done, total uint64), needs ...string) (A, error) {
 	for {
-		got, err := withProgress(ctx, &t, m, progress, needs...)
+		got, _, err := withProgress(ctx, &t, m, progress, needs...)
 		if err == nil {
 			return answerOf[A, P](m.Kind(), got)
 		}
@@ -104,25 +104,25 @@ func long[A any, P pointerTo[A]](ctx context.Context, t tries, m wire.Message, p
 }
 
 // withProgress makes one attempt at a long call. It returns the first message
-// that is not a Progress.
-func withProgress(ctx context.Context, t *tries, m wire.Message, progress func(done, total uint64), needs ...string) (wire.Message, error) {
+// that is not a Progress, and whether the request was sent.
+func withProgress(ctx context.Context, t *tries, m wire.Message, progress func(done, total uint64), needs ...string) (_ wire.Message, sent bool, err error) {
 	f, err := t.begin(ctx, m.Kind(), m.AppendBody(nil), needs...)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	defer f.end()
 	for {
 		got, err := f.in.next(ctx, t.deadline) // not f.next: progress uses no credit
 		if err != nil {
-			return nil, err
+			return nil, true, err
 		}
 		answer, err := wire.Parse(got.kind, got.body)
 		if err != nil {
-			return nil, err
+			return nil, true, err
 		}
 		p, ok := answer.(*wire.Progress)
 		if !ok {
-			return answer, nil
+			return answer, true, nil
 		}
 		t.progress()
 		if progress != nil {

@@ -73,7 +73,7 @@ type subscribing struct {
 // attempt follows the log until the connection fails. over says that the
 // subscription is finished.
 func (s *subscribing) attempt(ctx context.Context, t *tries) (over bool, err error) {
-	m := wire.Subscribe{Query: s.query, Credit: t.client.o.credit(wire.KindSubscribe)}
+	m := wire.Subscribe{Query: s.query, Credit: t.client.o.credit(wire.KindSubscribe), Erasures: true}
 	f, err := t.begin(ctx, wire.KindSubscribe, m.AppendBody(nil), needsTags(s.query.Match != nil)...)
 	if err != nil {
 		return false, err
@@ -181,7 +181,7 @@ func (s *subscribing) marks(body []byte) (over bool, err error) {
 
 // passed reports whether the caller already knows what the mark says.
 func (s *subscribing) passed(m *firn.Mark) bool {
-	if m.Kind != firn.LifeMark {
+	if m.Kind != firn.LifeMark && m.Kind != firn.ErasureMark {
 		return m.At < s.at
 	}
 	return m.At <= s.at || s.from.Kind() == firn.PointPosition && m.At < s.from.Position() ||

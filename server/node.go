@@ -74,6 +74,9 @@ func (n *Node) Store() Store { return n.service.Store("") }
 // Scheduler returns the schedules of the node's store, for callers in this process.
 func (n *Node) Scheduler() firn.Scheduler { return n.service.Store("") }
 
+// Eraser erases personal data from the node's store, for callers in this process.
+func (n *Node) Eraser() firn.Eraser { return n.service.Store("") }
+
 // Open reports whether anybody who reaches the node's ports may do everything,
 // because there are no users.
 func (n *Node) Open() bool {

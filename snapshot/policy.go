@@ -66,6 +66,6 @@ func (p Policy) Keep(ctx context.Context, f Fold, version firn.FoldVersion, load
 			return nil // the state has grown since it was last measured
 		}
 		since, bytes = 0, 0
-		return save(firn.Snapshot{Stream: e.Stream, Fold: f.Name(), Version: version, Revision: e.Revision, State: state, Partial: loaded.Partial})
+		return save(firn.Snapshot{Stream: e.Stream, Fold: f.Name(), Version: version, Revision: e.Revision, State: state, Partial: loaded.Partial, ReadAt: loaded.Position})
 	})
 }

@@ -52,6 +52,13 @@
 // [Type].Encode writes it. When you change Apply or the state, change
 // [Type].Version too: snapshots of another version are ignored.
 //
+// # Erasure
+//
+// An [Aggregate] that a program keeps in a cache is a copy outside Firn: it still has
+// the values that an erasure ([firn.Eraser]) has removed from its events. Drop it when
+// a subscription yields a [firn.ErasureMark] for its stream. It can still be saved, but
+// the store keeps no snapshot of it until it is loaded again.
+//
 // # Deadlines
 //
 // A decision that returns a [Plan] also sets, moves or cancels schedules, in the

@@ -21,6 +21,7 @@ type Aggregate[S any] struct {
 	tail    int              // number of events applied since the snapshot, or since the beginning
 	version firn.FoldVersion // the version to save a snapshot with
 	partial bool             // the stream's first events are hidden
+	readAt  firn.Position    // of the load with which State began; Position moves on with each save
 }
 
 // Load returns the present state of an aggregate. If its stream was never
@@ -63,7 +64,7 @@ func (r *Repository[S]) load(ctx context.Context, a *Aggregate[S], at firn.Point
 			return err
 		}
 		a.expect, a.Position, events = firn.At(loaded.Revision), loaded.Position, loaded.Events
-		a.version, a.partial = loaded.Version, loaded.Partial
+		a.version, a.partial, a.readAt = loaded.Version, loaded.Partial, loaded.Position
 		if s := loaded.Snapshot; s != nil {
 			state, err := r.kind.decode(s.State)
 			if err != nil {

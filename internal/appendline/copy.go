@@ -23,7 +23,7 @@ func copyStored(members []jsonline.Member, defaults Line) (Line, error) {
 	var kept []jsonline.Member
 	for _, m := range members {
 		switch m.Name {
-		case "revision", "position", "stored_type", "actor", "fault", "invalid":
+		case "revision", "position", "stored_type", "actor", "fault", "invalid", "erased":
 			continue // the store says these of each event itself
 		case "time":
 			if has(members, "occurred") {

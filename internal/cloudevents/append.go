@@ -40,6 +40,9 @@ func Append(dst []byte, e *firn.Event) []byte {
 	if e.StoredType != "" {
 		o.String("firnstoredtype", e.StoredType)
 	}
+	if e.Erased {
+		o.Bool("firnerased", true)
+	}
 	if len(e.Tags) > 0 {
 		o.String("firntags", string(tagjson.List(e.Tags)))
 	}

@@ -16,6 +16,7 @@
 //	firnrevision, firnposition   revision and position in the store where the event was first recorded
 //	firnschema                   the schema version, if it is not 0
 //	firnstoredtype               the type under which a renamed event is stored
+//	firnerased                   out: true if an erasure has changed the event; in: ignored
 //	firntags                     the tags, as a JSON list in a string; in: also separated by commas
 //	tags                         in: the tags, if it is a list
 //	firntime                     out: when this store recorded it; in: ignored
@@ -35,5 +36,5 @@
 // form, is never changed. Nothing can be kept with such an event.
 //
 // If [Parse] reads what [Append] has written, and a store appends it, Append
-// writes the same bytes again, apart from firntime.
+// writes the same bytes again, apart from firntime and firnerased.
 package cloudevents

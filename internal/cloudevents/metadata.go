@@ -144,7 +144,7 @@ var reserved = map[string]bool{
 	"specversion": true, "type": true, "subject": true, "time": true, "datacontenttype": true,
 	"data": true, "data_base64": true, "firntime": true, "firnschema": true, "firnstoredtype": true,
 	"correlationid": true, "causationid": true, "firnmetadata": true, "firnmetadatabase64": true, oddName: true,
-	"traceparent": true, "tracestate": true, "firntags": true,
+	"traceparent": true, "tracestate": true, "firntags": true, "firnerased": true,
 }
 
 // without cuts the last member out of an object.

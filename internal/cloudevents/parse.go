@@ -135,7 +135,7 @@ func (p *parser) member(m *jsonline.Member) (err error) {
 		var text string
 		text, err = m.String()
 		p.base64 = &text
-	case "firntime", "firnstoredtype":
+	case "firntime", "firnstoredtype", "firnerased":
 	case "firnschema":
 		p.draft.Schema, err = schema(m)
 	case "firntags":

@@ -54,6 +54,9 @@ func AddEvent(o *jsonline.Object, e *firn.Event) {
 	if e.Actor != "" {
 		o.String("actor", e.Actor)
 	}
+	if e.Erased {
+		o.Bool("erased", true)
+	}
 	if e.StoredType != "" {
 		o.String("stored_type", e.StoredType)
 	}
@@ -95,6 +98,7 @@ func (e *Event) UnmarshalJSON(text []byte) error {
 		CorrelationID       string `json:"correlation_id"`
 		CausationID         string `json:"causation_id"`
 		StoredType          string `json:"stored_type"`
+		Erased              bool
 		Fault               *struct{ Kind, Message string }
 	}
 	if err := json.Unmarshal(text, &j); err != nil {
@@ -104,6 +108,7 @@ func (e *Event) UnmarshalJSON(text []byte) error {
 		Stream: j.Stream, Revision: j.Revision, Position: j.Position, Time: j.Time, ID: j.ID, Type: j.Type, Schema: j.Schema,
 		ContentType: cmp.Or(j.ContentType, firn.JSON), Data: either(j.Data, j.DataBase64), Metadata: either(j.Metadata, j.MetadataBase64),
 		CorrelationID: j.CorrelationID, CausationID: j.CausationID, Occurred: j.Occurred, Actor: j.Actor, StoredType: j.StoredType, Tags: j.Tags,
+		Erased: j.Erased,
 	}
 	if j.Fault != nil {
 		e.Fault = &firn.Error{Kind: kindNamed(j.Fault.Kind), Message: j.Fault.Message}
@@ -139,12 +144,14 @@ type FollowPage struct {
 	After *firn.Position `json:"after,omitzero"` // as in EventPage
 }
 
-// StreamChange says that a followed stream was changed as a whole.
+// StreamChange says that a followed stream was changed as a whole, or that events of it were erased.
 type StreamChange struct {
 	Stream   string        `json:"stream"`
 	Change   string        `json:"change"`
 	Position firn.Position `json:"position"`
 	Time     time.Time     `json:"time"`
+
+	*firn.Erased // only for an erasure
 }
 
 // Head answers GET /v1/head.

@@ -7,18 +7,27 @@ import (
 
 // AddMark adds the members of a subscription's mark: what sort it is, the position
 // that it speaks of, and the history which that counts in; for a change of life
-// also the stream and which change it was.
+// also the stream and which change it was, and for an erasure what was erased.
 func AddMark(o *jsonline.Object, m *firn.Mark) {
 	o.String("mark", m.Kind.String())
 	o.Uint("at", uint64(m.At))
 	if !m.History.IsZero() {
 		o.String("history", m.History.String())
 	}
-	if m.Kind != firn.LifeMark {
+	if m.Kind != firn.LifeMark && m.Erased == nil {
 		return
 	}
 	o.String("stream", m.Stream)
-	o.String("change", Change(m.Life))
+	if e := m.Erased; e != nil {
+		o.UUID("erasure", e.Erasure)
+		if e.Subject != "" {
+			o.String("subject", e.Subject)
+		}
+		o.Uint("first_revision", uint64(e.First))
+		o.Uint("last_revision", uint64(e.Last))
+	} else {
+		o.String("change", Change(m.Life))
+	}
 	o.Time("time", m.Time)
 }
 

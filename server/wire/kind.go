@@ -131,6 +131,11 @@ const (
 	KindSuggestView   Kind = 139 // C
 	KindViewSuggested Kind = 140 // N
 
+	KindErase       Kind = 144 // C
+	KindErased      Kind = 145 // N
+	KindErasures    Kind = 146 // C
+	KindErasureList Kind = 147 // N
+
 	// Reserved: 66–68 for subscriptions, 115–127 for images and backups.
 )
 
@@ -210,6 +215,9 @@ var operations = [256]struct {
 	KindRebuildView:  {message{"RebuildView", empty[RebuildView]}, Operation{Answer: KindDefined, Changes: true, IgnoresCancel: true, Feature: FeatureViews}},
 	KindCheckView:    {message{"CheckView", empty[CheckView]}, Operation{Answer: KindViewChecked, Feature: FeatureViews}},
 	KindSuggestView:  {message{"SuggestView", empty[SuggestView]}, Operation{Answer: KindViewSuggested, Feature: FeatureViews}},
+
+	KindErase:    {message{"Erase", empty[Erase]}, Operation{Answer: KindErased, Changes: true, Lasts: true, Feature: FeatureErasure}},
+	KindErasures: {message{"Erasures", empty[Erasures]}, Operation{Answer: KindEnd, List: KindErasureList, Feature: FeatureErasure}},
 }
 
 // others has the kinds that start no call: answers, and the messages of the connection.
@@ -267,6 +275,8 @@ var others = [256]message{
 	KindFailureList:      {"FailureList", empty[FailureList]},
 	KindViewChecked:      {"ViewChecked", empty[ViewChecked]},
 	KindViewSuggested:    {"ViewSuggested", empty[ViewSuggested]},
+	KindErased:           {"Erased", empty[Erased]},
+	KindErasureList:      {"ErasureList", empty[ErasureList]},
 }
 
 func empty[T any, M interface {

@@ -7,9 +7,10 @@ import "github.com/firndb/firn"
 //
 //	[marks: array of mark]
 //
-//	mark = [kind uint, at uint, history id, stream str, life or nil, time, actor str]
+//	mark = [kind uint, at uint, history id, stream str, life or nil, time, actor str,
+//	        erased, only in a mark of an erasure]
 //
-// The last four are only set for a change to a stream; for life see Change.
+// Stream, time and actor are only set for a change to a stream or an erasure; for life see Change.
 type Marks struct{ Marks []firn.Mark }
 
 // marksMax is the most marks in one frame.
@@ -22,7 +23,7 @@ func (m *Marks) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 func (m *Marks) fields(c *codec) {
 	later := c.begin(1)
 	list(c, &m.Marks, marksMax, func(k *firn.Mark) {
-		later := c.begin(7)
+		later := c.beginWith(7, oneIf(k.Erased != nil))
 		anyOf(c, &k.Kind)
 		c.position(&k.At)
 		c.id(&k.History)
@@ -32,6 +33,10 @@ func (m *Marks) fields(c *codec) {
 		}
 		c.time(&k.Time)
 		c.string(&k.Actor)
+		if later > 0 {
+			orNil(c, &k.Erased, c.erased)
+			later--
+		}
 		c.end(later)
 	})
 	c.end(later)

@@ -348,6 +348,22 @@ func samples() []sample {
 		}}},
 		{"suggest-view", 46, &wire.SuggestView{Category: "permit"}},
 		{"view-suggested", 46, &wire.ViewSuggested{Source: []byte("view: permit\n")}},
+		{"erase", 47, &wire.Erase{Request: firn.EraseRequest{ID: someID, Subject: "customer:78", Purge: true, Force: true}}},
+		{"erase-dry", 47, &wire.Erase{Request: firn.EraseRequest{Stream: "person-78", DryRun: true}}},
+		{"erased", 47, &wire.Erased{Erasure: firn.Erasure{
+			ID: someID, Subject: "customer:78", Rules: []byte("[]"), Actor: "ann", Requested: earlyTime, Finished: someTime, Through: 8577, Events: 3, Schedules: 1,
+			Types: []firn.ErasureType{{Type: "OrderPlaced", Events: 3, Fields: []string{"/name"}}}, Unruled: []firn.ErasureType{{Type: "OrderPaid", Events: 2}},
+			NeedsForce: []string{"order-42"}, Repeated: true, Nodes: []firn.ErasureNode{{ID: "n1", Purged: someTime}, {ID: "n2"}},
+			BackupsUntil: someTime, OtherHistories: []firn.ID{otherID},
+		}}},
+		{"erasures", 48, &wire.Erasures{Consistency: firn.Consistency{Local: true}, Credit: 4096}},
+		{"erasure-list", 48, &wire.ErasureList{Erasures: []firn.Erasure{{ID: someID, Stream: "person-78", Requested: someTime}}}},
+		{"subscribe-erasures", 26, &wire.Subscribe{Credit: 4096, Query: firn.Query{Category: "order"}, Erasures: true}},
+		{"marks-erasure", 26, &wire.Marks{Marks: []firn.Mark{{
+			Kind: firn.ErasureMark, At: 8578, History: otherID, Stream: "order-42", Time: someTime, Actor: "ann",
+			Erased: &firn.Erased{Erasure: someID, Subject: "customer:78", First: 1, Last: 3},
+		}}}},
+		{"save-snapshot-read-at", 97, &wire.SaveSnapshot{Snapshot: firn.Snapshot{Stream: "cart-7", Fold: "cart", Version: someFold, Revision: 99, State: []byte("{}"), ReadAt: 8577}}},
 	}
 }
 

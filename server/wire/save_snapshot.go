@@ -4,7 +4,8 @@ import "github.com/firndb/firn"
 
 // SaveSnapshot saves a snapshot. The answer is Done.
 //
-//	[stream str, fold str, version bin of 16 bytes, revision uint, partial bool, state bin]
+//	[stream str, fold str, version bin of 16 bytes, revision uint, partial bool, state bin,
+//	 read at uint, only if not 0]
 type SaveSnapshot struct{ Snapshot firn.Snapshot }
 
 func (*SaveSnapshot) Kind() Kind { return KindSaveSnapshot }
@@ -13,12 +14,16 @@ func (m *SaveSnapshot) AppendBody(dst []byte) []byte { return appendFields(dst, 
 
 func (m *SaveSnapshot) fields(c *codec) {
 	s := &m.Snapshot
-	later := c.begin(6)
+	later := c.beginWith(6, oneIf(s.ReadAt != 0))
 	c.string(&s.Stream)
 	c.string(&s.Fold)
 	c.foldVersion(&s.Version)
 	c.revision(&s.Revision)
 	c.bool(&s.Partial)
 	c.bin(&s.State)
+	if later > 0 {
+		c.position(&s.ReadAt)
+		later--
+	}
 	c.end(later)
 }

@@ -32,3 +32,13 @@ func (g Guard) Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[firn.
 	}
 	return g.s.Erasures(ctx, c)
 }
+
+// ErasedIn returns the position at which events of a stream were last erased, or 0. It does not
+// check the caller, who must have read the stream.
+func (g Guard) ErasedIn(stream string) (firn.Position, error) {
+	r, err := g.s.current()
+	if err != nil {
+		return 0, err
+	}
+	return r.Engine.ErasedIn(stream)
+}

@@ -44,6 +44,11 @@ func (s Store) Change(ctx context.Context, stream string, expect firn.Expectatio
 	return s.Service.Change(ctx, s.actor, firn.NewID(), stream, expect, change)
 }
 
+// Erase is [firn.Eraser.Erase].
+func (s Store) Erase(ctx context.Context, r firn.EraseRequest) (firn.Erasure, error) {
+	return s.Service.Erase(ctx, s.actor, r, func(_, _ uint64) {})
+}
+
 // Load is [firn.Snapshots.Load].
 func (s Store) Load(ctx context.Context, q firn.LoadQuery) (firn.Loaded, error) {
 	found, err := s.Service.Load(ctx, q)

@@ -141,11 +141,22 @@ func (f *Following) Next(ctx context.Context) (subscription.Step, error) {
 	}
 }
 
+// HideErasure replaces an erasure's mark by a checkpoint, for a client that may not know it.
+func HideErasure(step *Step) {
+	if m := step.Mark; m != nil && m.Kind == firn.ErasureMark {
+		step.Mark = checkpointAt(m)
+	}
+}
+
+func checkpointAt(m *firn.Mark) *firn.Mark {
+	return &firn.Mark{Kind: firn.Checkpoint, At: m.At, History: m.History}
+}
+
 // hide takes out of a step what the caller may not see.
 func (f *Following) hide(step *subscription.Step) {
 	who := f.watch.who
-	if m := step.Mark; m != nil && m.Kind == firn.LifeMark && !who.seesChange(m.Stream, m.Life) {
-		step.Mark = &firn.Mark{Kind: firn.Checkpoint, At: m.At, History: m.History}
+	if m := step.Mark; m != nil && (m.Kind == firn.LifeMark || m.Kind == firn.ErasureMark) && !who.seesChange(m.Stream, m.Life) {
+		step.Mark = checkpointAt(m)
 	}
 	if !who.needsFilter(&f.q) || planted.Is(planted.ExceptionFollowed) {
 		return

@@ -38,6 +38,9 @@ type Backend interface {
 
 	firn.Scheduler
 
+	Erase(ctx context.Context, r firn.EraseRequest, progress func(done, total uint64)) (firn.Erasure, error)
+	Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[firn.Erasure, error]
+
 	firn.History
 	Load(ctx context.Context, q firn.LoadQuery) (service.Loading, error)
 	SaveSnapshot(ctx context.Context, s firn.Snapshot) error

@@ -35,6 +35,10 @@ var handlers = [256]handler{
 		return &wire.Resolved{Position: p, Open: open}, err
 	}),
 
+	// Erasure.
+	wire.KindErase:    byHand(job.erase),
+	wire.KindErasures: listed(erasures),
+
 	// The node and its cluster.
 	wire.KindVerify:      byHand(job.verify),
 	wire.KindScavenge:    byHand(job.scavenge),

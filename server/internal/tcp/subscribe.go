@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/wire"
 )
@@ -20,12 +19,12 @@ func (j job) subscribe(m *wire.Subscribe) (wire.Message, error) {
 		return nil, err
 	}
 	j.call.grant(m.Credit)
-	return nil, j.pass(j.call.ctx, m.Query)
+	return nil, j.pass(j.call.ctx, m)
 }
 
 // pass forwards what the subscription yields until an error ends it.
-func (j job) pass(ctx context.Context, q firn.Query) error {
-	from, err := j.conn.server.backend.Follow(ctx, q)
+func (j job) pass(ctx context.Context, m *wire.Subscribe) error {
+	from, err := j.conn.server.backend.Follow(ctx, m.Query)
 	if err != nil {
 		return err
 	}
@@ -45,6 +44,9 @@ func (j job) pass(ctx context.Context, q firn.Query) error {
 				return flushErr
 			}
 			return err
+		}
+		if !m.Erasures {
+			service.HideErasure(&step)
 		}
 		for i := range step.Events {
 			if err := out.add(&step.Events[i], step.More || len(step.Events) > 1); err != nil {

@@ -14,10 +14,11 @@ import (
 //
 //	"7"                               lines, from revision 0, as stored
 //	"7-from3-json-9a3f0c5de1b24c77"   an array that begins at revision 3, in another shape
+//	"7-erased912"                     events of the stream were last erased at position 912
 //
 // Events are only ever hidden from the start of a stream, so the first visible
 // revision stands for deletes, truncations and limits.
-func (d *Door) etagOf(info *firn.StreamInfo, q *firn.Query, f form) string {
+func (d *Door) etagOf(info *firn.StreamInfo, q *firn.Query, f form) (string, error) {
 	tag := strconv.FormatUint(uint64(info.Revision), 10)
 	first := info.FirstRevision
 	if info.Events == 0 {
@@ -26,13 +27,20 @@ func (d *Door) etagOf(info *firn.StreamInfo, q *firn.Query, f form) string {
 	if first > 0 {
 		tag += fmt.Sprintf("-from%d", first)
 	}
+	erased, err := d.guard.ErasedIn(q.Stream)
+	if err != nil {
+		return "", err
+	}
+	if erased > 0 {
+		tag += fmt.Sprintf("-erased%d", erased)
+	}
 	if f == array {
 		tag += "-json"
 	}
 	if shape := d.guard.Shape(q.Stream); shape != "" && !q.Raw {
 		tag += "-" + shape
 	}
-	return `"` + tag + `"`
+	return `"` + tag + `"`, nil
 }
 
 // etag returns the tag of a stream that is only known by its last revision.

@@ -18,7 +18,7 @@ const slow = 100 * time.Millisecond
 
 // follow answers a GET with the existing events and then new ones, until the
 // client disconnects or the node stops.
-func (d *Door) follow(a *answer, r *http.Request, q firn.Query, timeout time.Duration) error {
+func (d *Door) follow(a *answer, r *http.Request, q firn.Query, erasures bool, timeout time.Duration) error {
 	id := r.Header.Get("Last-Event-ID")
 	if id != "" {
 		seen, history, err := parseMessageID(id)
@@ -56,6 +56,9 @@ func (d *Door) follow(a *answer, r *http.Request, q firn.Query, timeout time.Dur
 			return out.failed(inTime(cause(ctx, err), timeout))
 		}
 		began() // until here, an error can have its own status
+		if !erasures {
+			service.HideErasure(&step)
+		}
 		start := time.Now()
 		if err := out.step(&step, s.History()); err != nil {
 			return out.failed(err)

@@ -24,6 +24,7 @@ security:
 tags:
   - name: events
   - name: streams
+  - name: erasures
   - name: schedules
   - name: states
   - name: groups
@@ -107,6 +108,7 @@ paths:
         - $ref: "#/components/parameters/stream-prefix"
         - $ref: "#/components/parameters/raw"
         - $ref: "#/components/parameters/system"
+        - $ref: "#/components/parameters/erasures"
         - $ref: "#/components/parameters/local"
         - $ref: "#/components/parameters/wait-for"
         - $ref: "#/components/parameters/timeout"
@@ -290,6 +292,35 @@ paths:
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Limits"}}}}
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Changed"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/erase:
+    post:
+      operationId: erase
+      tags: [erasures]
+      summary: Erase a stream, or the personal fields of a subject
+      description: |
+        Once it has answered, no read that is not local shows the values. An interrupted erasure finishes by itself, and repeating one is harmless.
+        With `purge` it also waits until the nodes have cleaned their files; `purged` is false if one has not.
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - {name: timeout, in: query, schema: {type: string}, description: "How long to wait for the answer, at most 5 minutes. Without it the work has no limit."}
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/EraseRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Erasure"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/erasures:
+    get:
+      operationId: listErasures
+      tags: [erasures]
+      summary: List erasures, the oldest first
+      parameters:
+        - {name: after, in: query, schema: {type: string, format: uuid}, description: Only those after the erasure with this id}
+        - $ref: "#/components/parameters/page-limit"
+        - $ref: "#/components/parameters/local"
+        - $ref: "#/components/parameters/wait-for"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ErasurePage"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/schedule:
     get:
@@ -1042,6 +1073,7 @@ paths:
         - $ref: "#/components/parameters/type-prefix"
         - $ref: "#/components/parameters/raw"
         - $ref: "#/components/parameters/system"
+        - $ref: "#/components/parameters/erasures"
         - $ref: "#/components/parameters/local"
         - $ref: "#/components/parameters/wait-for"
         - $ref: "#/components/parameters/timeout"
@@ -1067,9 +1099,9 @@ paths:
                 type: string
                 description: |
                   Server-sent events. A message without a name is an event, as firn read -o json prints it; its id is its position. Messages named
-                  caught-up, checkpoint and life are marks, as firn subscribe --marks prints them. One named failure is an Error, and the last.
+                  caught-up, checkpoint, life and erasure are marks, as firn subscribe --marks prints them. One named failure is an Error, and the last.
         "304":
-          description: The stream's last revision is the one in If-None-Match.
+          description: The stream's ETag is the one in If-None-Match.
         "404": {$ref: "#/components/responses/Error"}
         "410": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
@@ -1092,6 +1124,7 @@ paths:
         - $ref: "#/components/parameters/type-prefix"
         - $ref: "#/components/parameters/raw"
         - $ref: "#/components/parameters/system"
+        - $ref: "#/components/parameters/erasures"
         - $ref: "#/components/parameters/local"
         - $ref: "#/components/parameters/wait-for"
         - $ref: "#/components/parameters/timeout"
@@ -1280,6 +1313,12 @@ components:
       allowEmptyValue: true
       description: As stored, not upcast.
       schema: {type: boolean, default: false}
+    erasures:
+      name: erasures
+      in: query
+      allowEmptyValue: true
+      description: While following, also tell when events of a followed stream are erased.
+      schema: {type: boolean, default: false}
     system:
       name: system
       in: query
@@ -1378,6 +1417,7 @@ components:
         content_type: {type: string, description: "Where it is not application/json"}
         correlation_id: {type: string}
         causation_id: {type: string}
+        erased: {type: boolean, description: An erasure has replaced personal fields. Left out otherwise}
         stored_type: {type: string, description: "The type under which the event is stored, if an upcaster has renamed it"}
         fault:
           type: object
@@ -1489,9 +1529,13 @@ components:
       required: [stream, change, position, time]
       properties:
         stream: {type: string}
-        change: {type: string, enum: [delete, tombstone, truncate, limits, metadata]}
+        change: {type: string, enum: [delete, tombstone, truncate, limits, metadata, erasure], description: "`erasure` only with `erasures=true`. The members after `time` belong to it"}
         position: {type: integer}
         time: {type: string, format: date-time}
+        erasure: {type: string, format: uuid}
+        subject: {type: string, description: Left out if the whole stream was erased}
+        first_revision: {type: integer, description: The changed events are between the two revisions. Both are 0 for a whole stream}
+        last_revision: {type: integer}
     Head:
       type: object
       required: [position, open, history]
@@ -1680,6 +1724,58 @@ components:
       required: [position]
       properties:
         position: {type: integer, description: Of the event that records the change}
+    EraseRequest:
+      type: object
+      description: Give either a stream or a subject.
+      properties:
+        stream: {type: string, description: "It is tombstoned, its events lose their content, and its schedules are cancelled"}
+        subject: {type: string, description: "A tag, like `customer:78`. Its events lose the fields that upcasters declare as personal"}
+        id: {type: string, format: uuid, description: A request with a known id returns that erasure}
+        dry_run: {type: boolean, description: Only say what would change}
+        purge: {type: boolean, description: "Clean the nodes' files at once, and wait for that"}
+        force: {type: boolean, description: "Also remove snapshots that cover hidden events, and cannot be computed again"}
+    Erasure:
+      type: object
+      required: [id, events, schedules, purged]
+      properties:
+        id: {type: string, description: "A UUID; all zeros in a dry run"}
+        stream: {type: string}
+        subject: {type: string}
+        rules: {description: The rules for the subject when it was erased. A restore erases by them again}
+        actor: {type: string, description: Who asked}
+        requested: {type: string, format: date-time}
+        finished: {type: string, format: date-time, description: "Left out while it is under way, and in a dry run"}
+        through: {type: integer, description: Events after this position are not erased}
+        events: {type: integer, description: That were changed}
+        schedules: {type: integer, description: Whose events were changed}
+        types: {type: array, items: {$ref: "#/components/schemas/ErasureType"}}
+        unruled: {type: array, items: {$ref: "#/components/schemas/ErasureType"}, description: "Types of the subject's events that stay as they are, because no rule fits"}
+        needs_force: {type: array, items: {type: string}, description: "In a dry run: up to 100 streams that need `force`"}
+        repeated: {type: boolean, description: "The erasure was made before, and this request has changed nothing"}
+        nodes: {type: array, items: {$ref: "#/components/schemas/ErasureNode"}, description: Today's members}
+        purged: {type: boolean, description: Every node has confirmed that none of its files holds the values}
+        backups_until: {type: string, format: date-time, description: When the last continuous backup with the values expires}
+        other_histories: {type: array, items: {type: string, format: uuid}, description: "In the bucket. They may hold the values, and never expire"}
+    ErasureType:
+      type: object
+      required: [type, events]
+      properties:
+        type: {type: string}
+        events: {type: integer}
+        fields: {type: array, items: {type: string}, description: That were replaced in any of them}
+    ErasureNode:
+      type: object
+      required: [id]
+      properties:
+        id: {type: string}
+        purged: {type: string, format: date-time, description: When it confirmed that its files are clean. Left out if it has not}
+    ErasurePage:
+      type: object
+      required: [erasures, more]
+      properties:
+        erasures: {type: array, items: {$ref: "#/components/schemas/Erasure"}}
+        next: {type: string, format: uuid, description: Send it as `after` for the next page}
+        more: {type: boolean}
     Due:
       type: string
       description: A length of time from now (90s, 14d, P14D), a moment (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), or `now`

@@ -31,15 +31,18 @@ func (d *Door) read(a *answer, r *http.Request, q firn.Query) error {
 	if err != nil {
 		return err
 	}
-	p := query.Of(r, "from", "history", "limit", "backwards", "at", "types", "tag", "query", "type-prefix", "stream-prefix", "raw", "system", "local", "wait-for", "timeout")
+	p := query.Of(r, "from", "history", "limit", "backwards", "at", "types", "tag", "query", "type-prefix", "stream-prefix", "raw", "system", "erasures", "local", "wait-for", "timeout")
 	p.Selection(&q)
 	q.Limit = p.Number("limit")
-	timeout := p.Timeout()
+	timeout, erasures := p.Timeout(), p.Flag("erasures")
+	if erasures && form != sse {
+		p.Fail("erasures is for following; send Accept: text/event-stream, or leave it out")
+	}
 	if p.Err != nil {
 		return p.Err
 	}
 	if form == sse {
-		return d.follow(a, r, q, timeout)
+		return d.follow(a, r, q, erasures, timeout)
 	}
 	if err := q.Check(); err != nil {
 		return err
@@ -138,7 +141,10 @@ func (d *Door) describe(ctx context.Context, a *answer, r *http.Request, q *firn
 		}
 		at, open = info.Position, info.Open
 		if info.State == firn.Live {
-			tag := d.etagOf(&info, q, f)
+			tag, err := d.etagOf(&info, q, f)
+			if err != nil {
+				return false, err
+			}
 			if plain := etag(info.Revision); tag != plain && !d.guard.Upgraded() {
 				h.Set("ETag", plain) // which any node takes as If-Match, and which says too little for a 304
 				a.uncached()

@@ -29,6 +29,9 @@ func restRoutes() (all []route) {
 	return all
 }
 
+// noLimit is longer than any request takes.
+const noLimit = 365 * 24 * time.Hour
+
 // call reads the body of a request under /v1, and has it answered here or by the leader.
 func (d *Door) call(a *answer, c *rest.Call) (err error) {
 	r := c.Request
@@ -57,9 +60,13 @@ func (d *Door) call(a *answer, c *rest.Call) (err error) {
 	if c.Route.Is(rest.Waits) {
 		stopping = d.following
 	}
-	ctx, _, end := limited(r.Context(), stopping, timeout+wait)
+	limit := timeout + wait
+	if c.Route.Is(rest.Long) && !c.Values.Has("timeout") {
+		limit = noLimit
+	}
+	ctx, _, end := limited(r.Context(), stopping, limit)
 	defer end()
-	a.patient(timeout + wait + d.o.StallTimeout)
+	a.patient(limit + d.o.StallTimeout)
 	switch from := passedOf(r); {
 	case from != nil: // never passed on again
 		c.Seed = from.Seed

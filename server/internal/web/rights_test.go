@@ -38,6 +38,7 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 	stranger := addUser(t, d.store, "bob", firn.UserChange{Role: firn.RoleWrite, Streams: &[]string{"b-"}})
 	excepted := addUser(t, d.store, "eve", firn.UserChange{Role: firn.RoleWrite, Deny: &[]firn.Rule{{Rights: firn.StreamRights, Prefix: "a-"}}})
 	appender := addUser(t, d.store, "app", firn.UserChange{Allow: &[]firn.Rule{{Rights: firn.RightAppend}}})
+	eraser := addUser(t, d.store, "dpo", firn.UserChange{Allow: &[]firn.Rule{{Rights: firn.RightErase}}})
 	suspended := addUser(t, d.store, "sue", firn.UserChange{Role: firn.RoleAdmin, Suspended: new(true)})
 	const stream = `{"stream":"a-1"}`
 	bodies := map[string]string{
@@ -45,7 +46,7 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 		"metadata": `{"stream":"a-1","metadata":1}`, "limits": `{"category":"a"}`, "groups": `{"name":"h","category":"a"}`,
 		"groups/g": "{}", "answer": `{"answers":[]}`, "extend": `{"tokens":[]}`, "replay": stream, "drop": stream,
 		"rewind": `{"to":"start"}`, "folds/g": fold, "fold": fold, "upcaster": source(upcasterSource),
-		"view": view, "sql": `{"sql":"SELECT * FROM g"}`,
+		"view": view, "erase": stream, "sql": `{"sql":"SELECT * FROM g"}`,
 	}
 	params := map[string]string{"stream": "a-1", "category": "a", "from": "start", "where": "true", "wait": "0s", "position": "0"}
 	forEverybody := map[string]string{
@@ -118,6 +119,11 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 				d.send(request, body, appender).wants(t, 403)
 			}
 			onlyReads := strings.HasPrefix(route, "GET") || strings.Contains(route, "/checks/") || route == "POST /v1/sql"
+			if route == "GET /v1/erasures" {
+				d.send(request, body, reader).wants(t, 403, "needs the right erase")
+				d.send(request, body, eraser).wants(t, 200).isAsDescribed(t, to.Pattern)
+				return
+			}
 			if onlyReads && route != "POST /v1/checks/view" { // which is for admins
 				d.send(request, body, reader).wants(t, 200).isAsDescribed(t, to.Pattern)
 				return

@@ -137,7 +137,7 @@ func TestRoutesTakeWhatIsDescribed(t *testing.T) {
 		jsonapi.DeleteRequest{}, jsonapi.TruncateRequest{}, jsonapi.MetadataRequest{}, jsonapi.Limits{}, jsonapi.Group{}, jsonapi.GroupSettings{},
 		jsonapi.ParkedSelection{}, jsonapi.RewindRequest{}, jsonapi.AnswerRequest{}, jsonapi.Answer{}, jsonapi.ExtendRequest{},
 		jsonapi.DefineRequest{}, jsonapi.CheckRequest{}, jsonapi.RetryScheduleRequest{}, jsonapi.CancelSchedulesRequest{},
-		jsonapi.RetrySchedulesRequest{}, jsonapi.TakeOverSchedulesRequest{}, jsonapi.SetAgain{}, jsonapi.SQLRequest{},
+		jsonapi.RetrySchedulesRequest{}, jsonapi.TakeOverSchedulesRequest{}, jsonapi.SetAgain{}, jsonapi.SQLRequest{}, jsonapi.EraseRequest{},
 	} {
 		schema := description().Components.Schemas[reflect.TypeOf(body).Name()].Value
 		fields := slices.DeleteFunc(reflect.VisibleFields(reflect.TypeOf(body)), func(f reflect.StructField) bool { return f.Anonymous })

@@ -14,13 +14,14 @@ import (
 type poll struct {
 	*list
 	limit      int
+	erasures   bool          // the client has asked for them
 	lastAppend firn.Position // where the append of the last event ends
 	changes    []jsonapi.StreamChange
 	next       firn.Point
 }
 
 func followEvents(ctx context.Context, c *Call) (any, error) {
-	q, limit, wait := c.selected(), c.limit(pageItemsDefault), c.Wait()
+	q, limit, wait, erasures := c.selected(), c.limit(pageItemsDefault), c.Wait(), c.Flag("erasures")
 	if c.Err != nil {
 		return nil, c.Err
 	}
@@ -32,7 +33,7 @@ func followEvents(ctx context.Context, c *Call) (any, error) {
 	if q.From.Kind() == firn.PointEnd {
 		wait = 0 // if the request failed while it waits, the client would not know where the end was
 	}
-	p := poll{list: c.beginList("events"), limit: limit, changes: []jsonapi.StreamChange{}}
+	p := poll{list: c.beginList("events"), limit: limit, erasures: erasures, changes: []jsonapi.StreamChange{}}
 	caughtUp, err := p.collect(ctx, s, wait)
 	if err != nil {
 		return nil, err
@@ -67,6 +68,8 @@ func (p *poll) collect(ctx context.Context, s service.Subscription, wait time.Du
 			p.next, live = after(m.At), live || m.Kind == firn.CaughtUp
 			if m.Kind == firn.LifeMark {
 				p.changes = append(p.changes, jsonapi.StreamChange{Stream: m.Stream, Change: jsonapi.Change(m.Life), Position: m.At, Time: m.Time})
+			} else if m.Kind == firn.ErasureMark && p.erasures {
+				p.changes = append(p.changes, jsonapi.StreamChange{Stream: m.Stream, Change: m.Kind.String(), Position: m.At, Time: m.Time, Erased: m.Erased})
 			}
 			if p.items > 0 || len(p.changes) > 0 || waiting.Err() != nil {
 				return m.Kind == firn.CaughtUp || !step.More, nil

@@ -31,6 +31,7 @@ const (
 	Waits                    // a long poll, which changes nothing for good and ends when the node stops
 	Large                    // its body may be as large as an append
 	Query                    // a POST that only reads, with a time limit of its own and a large answer
+	Long                     // may take any time, unless the caller sets a timeout
 )
 
 // SmallBodyBytes limits the bodies of routes that are not Large.
@@ -57,7 +58,7 @@ const (
 var Routes = []Route{
 	{appendPattern, "", Leader | Large, appendEvents},
 	{"GET /v1/events", selection + " id correlation causation at backwards", 0, readEvents},
-	{"GET /v1/follow", selection + " wait", Waits, followEvents},
+	{"GET /v1/follow", selection + " wait erasures", Waits, followEvents},
 	{"GET /v1/head", "at" + fresh, 0, getHead},
 
 	{"GET /v1/streams", "prefix category tag query after bytes at limit system" + fresh, 0, listStreams},
@@ -71,6 +72,9 @@ var Routes = []Route{
 	{"PUT /v1/stream/metadata", "", Leader | Large, withBody(setMetadata)},
 	{"GET /v1/limits", "stream category" + fresh, 0, getLimits},
 	{"PUT /v1/limits", "", Leader, withBody(setLimits)},
+
+	{"POST /v1/erase", "", Leader | Long, withBody(erase)},
+	{"GET /v1/erasures", "after limit" + fresh, 0, listErasures},
 
 	{"GET /v1/schedule", "key", 0, getSchedule},
 	{"PUT /v1/schedule", "", Leader | Large, changeSchedule(firn.ScheduleSet)},

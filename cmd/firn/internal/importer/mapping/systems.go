@@ -44,7 +44,7 @@ var systems = []*system{firnRead, marten, messageDB, axon, axon5, kurrentDB, rai
 
 var firnRead = &system{
 	name: "firn read", signatures: []string{"stream revision position id type schema time"},
-	ignored: "position invalid stored_type fault tags",
+	ignored: "position invalid stored_type fault tags erased",
 	columns: [fieldCount]string{
 		fieldStream: "stream", fieldType: "type", fieldData: "data", fieldTime: "time", fieldID: "id",
 		fieldMetadata: "metadata", fieldVersion: "revision", fieldOccurred: "occurred", fieldSchema: "schema",

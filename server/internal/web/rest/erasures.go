@@ -1,0 +1,50 @@
+package rest
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jsonapi"
+)
+
+func erase(ctx context.Context, c *Call, body *jsonapi.EraseRequest) (any, error) {
+	// The work has no time limit, but the wait for a majority has.
+	waiting, stop := context.WithTimeout(ctx, c.Timeout())
+	defer stop()
+	if _, _, err := c.Guard.Head(waiting, firn.Consistency{}); err != nil {
+		return nil, err
+	}
+	r := firn.EraseRequest(*body)
+	r.ID = cmp.Or(r.ID, c.changeID())
+	e, err := c.Guard.Erase(ctx, r, func(_, _ uint64) {})
+	if err != nil && ctx.Err() != nil && !r.DryRun {
+		return nil, c.Unknown()
+	}
+	return jsonapi.ErasureOf(&e), err
+}
+
+func listErasures(ctx context.Context, c *Call) (any, error) {
+	start, limit, consistency := c.ID("after"), c.limit(pageItemsDefault), c.Consistency()
+	if c.Err != nil {
+		return nil, c.Err
+	}
+	page, begun := jsonapi.ErasurePage{Erasures: []jsonapi.Erasure{}, Next: start}, start.IsZero()
+	for e, err := range c.Guard.Erasures(ctx, consistency) {
+		if err != nil {
+			return nil, err
+		}
+		if !begun {
+			begun = e.ID == start
+			continue
+		}
+		if page.More = len(page.Erasures) == limit; page.More {
+			break
+		}
+		page.Erasures, page.Next = append(page.Erasures, jsonapi.ErasureOf(&e)), e.ID
+	}
+	if !begun {
+		return nil, firn.Errorf(firn.ErrNotFound, "after=%s is no erasure of this store; list them from the beginning", start)
+	}
+	return page, nil
+}
