@@ -86,6 +86,8 @@ func (f *feed) handle(ctx context.Context, t *Tx, it *item) (*itemError, error) 
 			}
 		} else if it.mark.Kind == firn.LifeMark && f.p.OnLife != nil {
 			return f.p.OnLife(ctx, t, *it.mark, info)
+		} else if it.mark.Kind == firn.ErasureMark && f.p.OnErasure != nil {
+			return f.p.OnErasure(ctx, t, *it.mark, info)
 		}
 		return nil
 	})

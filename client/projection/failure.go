@@ -23,10 +23,10 @@ const (
 type HandlerError struct {
 	Projection string
 	Stream     string
-	Revision   firn.Revision // of the event; 0 if the handler was OnLife
+	Revision   firn.Revision // of the event; 0 if the handler got a mark
 	Position   firn.Position
-	ID         firn.ID // of the event; zero if the handler was OnLife
-	Type       string  // of the event; "$deleted" and so on if the handler was OnLife
+	ID         firn.ID // of the event; zero if the handler got a mark
+	Type       string  // of the event; "$deleted" and so on if the handler got a mark
 	Attempts   int
 	Err        error // the error of the last attempt
 }
@@ -176,13 +176,16 @@ func storable(text string) string {
 	return strings.ReplaceAll(strings.ToValidUTF8(text, "\uFFFD"), "\x00", `\x00`)
 }
 
-// about returns the event of an item, or an event that describes a life mark.
+// about returns the event of an item, or an event that describes its mark.
 func (f *feed) about(it *item) firn.Event {
 	if it.mark == nil {
 		return it.event
 	}
 	types := map[firn.Life]string{firn.Delete{}: firn.TypeDeleted, firn.Tombstone{}: firn.TypeTombstoned}
 	e := firn.Event{Stream: it.mark.Stream}
+	if it.mark.Kind == firn.ErasureMark {
+		e.Type = firn.TypeErased
+	}
 	switch life := it.mark.Life.(type) {
 	case firn.Delete, firn.Tombstone:
 		e.Type = types[life]

@@ -39,7 +39,9 @@ func (i *item) position() firn.Position {
 }
 
 // forHandler reports whether a handler may be interested in the item.
-func (i *item) forHandler() bool { return i.mark == nil || i.mark.Kind == firn.LifeMark }
+func (i *item) forHandler() bool {
+	return i.mark == nil || i.mark.Kind == firn.LifeMark || i.mark.Kind == firn.ErasureMark
+}
 
 // inbox holds items that the subscription has sent and no transaction has
 // applied yet. It holds about two batches, so that one is received while the

@@ -52,6 +52,10 @@ type Projection struct {
 	// OnLife, if set, handles changes to a stream as a whole: delete, tombstone,
 	// truncate, limits, metadata.
 	OnLife func(ctx context.Context, tx *Tx, mark firn.Mark, info Info) error
+
+	// OnErasure, if set, is told that events of a stream were erased, so that it can remove
+	// what the tables hold of them. For a whole stream, OnLife then gets its tombstone.
+	OnErasure func(ctx context.Context, tx *Tx, mark firn.Mark, info Info) error
 }
 
 // Handler updates the tables for an event. What it does through tx becomes
@@ -89,8 +93,8 @@ func (p Projection) check() (Projection, []error) {
 	if p.Setup == nil {
 		faults = append(faults, errors.New("there is no Setup, which makes the tables"))
 	}
-	if len(p.On) == 0 && p.Otherwise == nil && p.OnLife == nil {
-		faults = append(faults, errors.New("there is no handler; set On, Otherwise or OnLife"))
+	if len(p.On) == 0 && p.Otherwise == nil && p.OnLife == nil && p.OnErasure == nil {
+		faults = append(faults, errors.New("there is no handler; set On, Otherwise, OnLife or OnErasure"))
 	}
 	if p.Query.From.Kind() == firn.PointEnd {
 		faults = append(faults, errors.New("the query's From is the end, which is another place after a crash; give the position behind what Head returns"))
