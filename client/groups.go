@@ -42,7 +42,11 @@ func (c *Client) defineGroup(ctx context.Context, k wire.Kind, g firn.Group) (fi
 			return 0, firn.Errorf(firn.ErrInvalid, "the group's %s is %v; give a time of 0 (the default) or more", span.name, span.is)
 		}
 	}
-	m, err := ask[wire.Changed](ctx, c, &request{needs: needsTags(g.Match != nil)}, &wire.DefineGroup{Is: k, ID: firn.NewID(), Group: g})
+	needs := needsTags(g.Match != nil)
+	if g.Erasures {
+		needs = append(needs, wire.FeatureGroupErasures)
+	}
+	m, err := ask[wire.Changed](ctx, c, &request{needs: needs}, &wire.DefineGroup{Is: k, ID: firn.NewID(), Group: g})
 	return m.Position, err
 }
 

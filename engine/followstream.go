@@ -58,7 +58,7 @@ func (f *Follower) between(l *lookup.Reader, stream string, first uint64) (sourc
 	return streamread.Forward(l, stream, max(from, first), end-1), nil
 }
 
-// stored returns a source of all the stream's events in this pass, without the changes
+// stored returns a source of all the stream's events in this pass, with the changes
 // of its life.
 func (f *Follower) stored(l *lookup.Reader) (source, error) {
 	from, err := l.NextAt(f.stream, f.at)
@@ -66,7 +66,15 @@ func (f *Follower) stored(l *lookup.Reader) (source, error) {
 		return nil, err
 	}
 	end, err := l.NextAt(f.stream, f.end)
-	return &storedSource{stream: f.stream, next: max(from, f.revision), end: end}, err
+	if err != nil {
+		return nil, err
+	}
+	events := &storedSource{stream: f.stream, next: max(from, f.revision), end: end}
+	changes, err := f.between(l, firn.LifeStream(f.stream), 0)
+	if changes == nil {
+		return events, err
+	}
+	return &pastSource{src: [2]source{events, changes}}, nil
 }
 
 func (p *pastSource) Fill(ctx context.Context, l *lookup.Reader, want int) ([]lookup.Event, error) {

@@ -37,11 +37,16 @@ func (e *Engine) GroupProgress(name string) (GroupProgress, bool) {
 
 // HeldBy returns the aside that holds a stream, if there is one.
 func (e *Engine) HeldBy(group, stream string) (holder command.Aside, found bool, err error) {
-	if err := e.enter(); err != nil {
-		return holder, false, err
+	page, err := e.readAsides(func() (page AsidePage, err error) {
+		if holder, found, err = groups.HeldBy(e.db, group, stream); found {
+			page.Asides = []command.Aside{holder}
+		}
+		return page, err
+	})
+	if err != nil || !found {
+		return command.Aside{}, false, err
 	}
-	defer e.leave()
-	return groups.HeldBy(e.db, group, stream)
+	return page.Asides[0], true, nil
 }
 
 // Asides returns at most limit of a group's asides in a state, in order of

@@ -214,6 +214,7 @@ func groupFields(g *firn.Group) []output.Field {
 		output.Text("group", g.Name), followsField(g), list("types", g.Types), list("type_prefixes", g.TypePrefixes), list("stream_prefixes", g.StreamPrefixes),
 		output.Text("from", from), output.Bool("ordered", !g.Unordered), output.Text("on_park", onPark), output.Number("max_attempts", g.MaxAttempts),
 		output.Text("lease", g.Lease.String()), output.Number("in_flight_max", g.InFlight), output.Text("retry_min", g.RetryMin.String()), output.Text("retry_max", g.RetryMax.String()),
+		output.Bool("erasures", g.Erasures),
 	}
 }
 

@@ -128,11 +128,7 @@ func (c *Coordinator) resume(a *command.Aside) error {
 // stream, it sets the lane's more.
 func (c *Coordinator) catchUp(l *lane) error {
 	settings := c.settings()
-	wanted := query(&settings)
-	follower, err := c.o.Engine.FollowWithHidden(firn.Query{
-		Stream: l.stream, From: firn.RevisionPoint(firn.Revision(l.next)),
-		Types: wanted.Types, TypePrefixes: wanted.TypePrefixes, Match: wanted.Match,
-	}, max(c.through, 1))
+	follower, err := c.o.Engine.FollowWithHidden(streamQuery(&settings, l.stream, l.next), max(c.through, 1))
 	if err != nil {
 		return err
 	}

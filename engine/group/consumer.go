@@ -98,7 +98,9 @@ func (u *Consumer) nextVisible(ctx context.Context, most int) ([]Delivery, error
 		return nil, err
 	}
 	deliveries, handed := make([]Delivery, 0, len(items)), make([]*item, 0, len(items))
+	erasedAt := c.o.Engine.ErasedAt() // before the records are brought up to date
 	c.mu.Lock()
+	settings := c.group
 	for i, it := range items {
 		if it.consumer != u {
 			continue // its lease has already ended
@@ -112,16 +114,14 @@ func (u *Consumer) nextVisible(ctx context.Context, most int) ([]Delivery, error
 			Token:  firn.Token{Epoch: c.o.Epoch, Number: it.number}, Attempt: it.attempts + 1, Replay: it.replay,
 		})
 		handed = append(handed, it)
+		it.erasedAt, it.outdated = erasedAt, false
 		c.drop(it)
 	}
 	c.mu.Unlock()
 	c.poke() // there is space for more events
 	there := deliveries[:0]
 	for i, d := range deliveries {
-		var err error
-		if d.Bytes == nil {
-			d.Stored, err = c.o.Engine.RecordAt(d.Position)
-		}
+		err := c.loadCurrent(&d)
 		if errors.Is(err, firn.ErrNotFound) { // scavenged just now
 			c.mu.Lock()
 			c.withdraw(handed[i], d.Token.Number)
@@ -131,7 +131,13 @@ func (u *Consumer) nextVisible(ctx context.Context, most int) ([]Delivery, error
 		if err != nil {
 			return nil, err
 		}
-		there = append(there, d)
+		if selected, err := c.stillSelects(&settings, &d.Stored); err != nil {
+			return nil, err
+		} else if selected {
+			there = append(there, d)
+		} else {
+			c.skip(handed[i], d.Token.Number)
+		}
 	}
 	return there, nil
 }

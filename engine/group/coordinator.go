@@ -64,6 +64,7 @@ type Coordinator struct {
 	active    map[*lane]struct{}  // lanes that catch up
 	alone     map[asideKey]*item  // asides in memory that hold no stream
 	held      map[string]struct{} // streams that the step in flight sets aside
+	erasures  []*item             // first in their lanes, and waiting for the erased stream
 	stale     []command.Aside
 	dueAt     time.Time     // when to look for asides that are due; zero: never
 	probeAt   time.Time     // while disks are full: when to try whether a step is stored
@@ -142,7 +143,8 @@ func (c *Coordinator) Stop(err error) {
 // must stay the same.
 func (c *Coordinator) Update(g firn.Group) {
 	c.mu.Lock()
-	c.anew = c.anew || c.group.Unordered != g.Unordered || c.group.Strategy != g.Strategy || !SameTarget(&c.group, &g)
+	reordered := c.group.Unordered != g.Unordered || c.group.Strategy != g.Strategy
+	c.anew = c.anew || reordered || c.group.Erasures != g.Erasures || !SameTarget(&c.group, &g)
 	c.group = g
 	c.dispatch()
 	c.mu.Unlock()
@@ -193,6 +195,9 @@ func (c *Coordinator) run() {
 			if err = c.readAsides(); err == nil {
 				c.begin()
 			}
+		}
+		if err == nil {
+			err = c.offerErasures()
 		}
 		if err != nil {
 			c.trouble(err)

@@ -103,6 +103,7 @@ type definition struct {
 	Extra          string        `json:"extra,omitempty"`
 	Strategy       string        `json:"strategy,omitempty"`
 	Match          firn.Match    `json:"match,omitempty"`
+	Erasures       bool          `json:"erasures,omitempty"`
 }
 
 var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}
@@ -114,7 +115,7 @@ var strategies = []string{firn.Balanced: "", firn.ToSingle: "single", firn.Pinne
 func Encode(g *firn.Group, after firn.Position) []byte {
 	body, err := json.Marshal(definition{
 		g.Stream, g.Category, g.All, g.Types, g.TypePrefixes, g.StreamPrefixes, after, g.Unordered, onPark[g.OnPark],
-		g.MaxAttempts, g.Lease.Microseconds(), g.InFlight, g.RetryMin.Microseconds(), g.RetryMax.Microseconds(), g.Extra, strategies[g.Strategy], g.Match,
+		g.MaxAttempts, g.Lease.Microseconds(), g.InFlight, g.RetryMin.Microseconds(), g.RetryMax.Microseconds(), g.Extra, strategies[g.Strategy], g.Match, g.Erasures,
 	})
 	if err != nil {
 		panic(err) // strings and numbers
@@ -131,7 +132,7 @@ func Decode(name string, body []byte) (g firn.Group, after firn.Position, err er
 	}
 	g = WithDefaults(firn.Group{
 		Name: name, Stream: d.Stream, Category: d.Category, All: d.All,
-		Types: d.Types, TypePrefixes: d.TypePrefixes, StreamPrefixes: d.StreamPrefixes, Match: d.Match,
+		Types: d.Types, TypePrefixes: d.TypePrefixes, StreamPrefixes: d.StreamPrefixes, Match: d.Match, Erasures: d.Erasures,
 		From: firn.PositionPoint(d.After + 1), Unordered: d.Unordered, OnPark: firn.OnPark(max(0, slices.Index(onPark, d.OnPark))),
 		MaxAttempts: d.MaxAttempts, InFlight: d.InFlight, Extra: d.Extra, Strategy: firn.Strategy(max(0, slices.Index(strategies, d.Strategy))),
 		Lease: micros(d.Lease), RetryMin: micros(d.RetryMin), RetryMax: micros(d.RetryMax),

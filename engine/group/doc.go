@@ -37,7 +37,8 @@
 // So a failing stream never stops the flow, and memory use is limited by the
 // window.
 //
-// Hidden events are passed and counted; see hidden.go.
+// Hidden events are passed and counted; see hidden.go. Erased events are in erased.go, and
+// the setting Erasures is in erasures.go.
 //
 // # Goroutines
 //

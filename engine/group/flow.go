@@ -36,7 +36,7 @@ func (c *Coordinator) load() error {
 	}
 	c.void()
 	c.progress, c.counts, c.through, c.reach = g, g.Counts, g.Through, 0
-	c.missed = g.Hidden
+	c.missed, c.erasures = g.Hidden, nil
 	c.flow, c.stale, c.atHead, c.fullSince = nil, nil, false, time.Time{}
 	c.lanes, c.active = make(map[string]*lane), make(map[*lane]struct{})
 	c.alone, c.held = make(map[asideKey]*item), make(map[string]struct{})
@@ -124,7 +124,7 @@ func (c *Coordinator) readFlow() (busy bool, err error) {
 func (c *Coordinator) takeBatch(events []engine.Followed, settings *firn.Group) error {
 	hidden, err := c.hiddenFollowed(events)
 	for i := 0; i < len(events) && err == nil; i++ {
-		if !events[i].Change {
+		if delivers(settings, &events[i]) {
 			err = c.takeFollowed(&events[i], hidden[i], settings)
 		}
 	}
@@ -214,6 +214,15 @@ func (c *Coordinator) line(it *item, l *lane) {
 func (c *Coordinator) offer(it *item) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if _, erasure := erasedStream(&c.group, it.stream); erasure && !c.group.Unordered {
+		c.erasures = append(c.erasures, it)
+	} else {
+		c.makeReady(it)
+	}
+}
+
+// makeReady is offer for an item that waits for no other. The caller holds mu.
+func (c *Coordinator) makeReady(it *item) {
 	if it.hidden {
 		c.answerHidden(it)
 		return

@@ -165,8 +165,8 @@ func (c *Coordinator) review() error {
 }
 
 // StillDue returns the tokens of the consumer's deliveries that it may still start:
-// their lease runs, and their event is visible. If it skips one of the others, the
-// group counts it as hidden.
+// their lease runs, and their event is visible and was not erased meanwhile. If it skips
+// one of the others, the group counts it as hidden, or delivers its replacement.
 func (u *Consumer) StillDue() ([]firn.Token, error) {
 	c, now := u.c, u.c.o.Now()
 	var items []*item
@@ -182,6 +182,10 @@ func (u *Consumer) StillDue() ([]firn.Token, error) {
 	if err != nil {
 		return nil, err
 	}
+	outdated := make([]bool, len(items))
+	for i, it := range items {
+		outdated[i] = !hidden[i] && c.isOutdated(it)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	due := tokens[:0]
@@ -189,7 +193,10 @@ func (u *Consumer) StillDue() ([]firn.Token, error) {
 		if hidden[i] && it.number == tokens[i].Number {
 			c.markHidden(it)
 		}
-		if !it.hidden {
+		if outdated[i] && it.number == tokens[i].Number {
+			it.outdated = true
+		}
+		if !it.hidden && !outdated[i] {
 			due = append(due, tokens[i])
 		}
 	}

@@ -34,6 +34,9 @@ type item struct {
 	consumer *Consumer
 	deadline time.Time
 	answer   answer
+
+	erasedAt firn.Position // that of the engine, when it was last handed out
+	outdated bool          // its consumer was told not to start it, because it was erased since
 }
 
 // answer is the result of a delivery.

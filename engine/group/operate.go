@@ -188,7 +188,7 @@ func (c *Coordinator) between(ctx context.Context, behind, to firn.Position) (n 
 			return n, err
 		}
 		for i := range b.Events {
-			if e := &b.Events[i]; !e.Change && e.Position <= to {
+			if e := &b.Events[i]; e.Position <= to && delivers(&settings, e) {
 				n++
 			}
 		}

@@ -76,8 +76,8 @@ func parkedEvent(e *engine.Engine, a *command.Aside) (firn.Event, error) {
 
 // waiting counts the events of a stream after one event that the group selects.
 func waiting(ctx context.Context, e *engine.Engine, g *firn.Group, event *firn.Event, now time.Time) (n uint64, err error) {
-	wanted := query(g)
-	q := firn.Query{Stream: event.Stream, From: firn.RevisionPoint(event.Revision + 1), Match: g.Match}
+	wanted := streamQuery(g, event.Stream, uint64(event.Revision)+1)
+	q := firn.Query{Stream: wanted.Stream, From: wanted.From, Match: wanted.Match}
 	for r, err := range e.Records(ctx, q, now) {
 		if gone(err) {
 			return 0, nil
@@ -85,11 +85,7 @@ func waiting(ctx context.Context, e *engine.Engine, g *firn.Group, event *firn.E
 		if err != nil {
 			return n, err
 		}
-		_, draft, err := record.ParseNode(r.Stream, r.Bytes)
-		if err != nil {
-			return n, err
-		}
-		d, err := record.ParseDraft(draft)
+		d, err := draftOf(&r)
 		if err != nil {
 			return n, err
 		}

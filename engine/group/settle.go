@@ -105,8 +105,8 @@ func (u *Consumer) answer(answers []firn.Settlement, w *call) (void int, waits b
 			continue
 		}
 		c.undo(it)
-		if a.Outcome == firn.GiveBack {
-			u.leaving = true
+		if notStarted := a.Outcome == firn.Skip && it.outdated; notStarted || a.Outcome == firn.GiveBack {
+			u.leaving = u.leaving || !notStarted
 			back = append(back, it)
 			continue
 		}

@@ -29,6 +29,7 @@ type GroupSettings struct {
 	InFlightMax uint32   `json:"in_flight_max,omitzero"`
 	RetryMin    Duration `json:"retry_min,omitzero"`
 	RetryMax    Duration `json:"retry_max,omitzero"`
+	Erasures    *bool    `json:"erasures,omitzero"`
 }
 
 // GroupList answers GET /v1/groups.

@@ -2,6 +2,9 @@ package wire
 
 import "github.com/firndb/firn"
 
+// FeatureGroupErasures says that a node knows the setting Erasures of a group.
+const FeatureGroupErasures = "group-erasures"
+
 // DefineGroup is the message for CreateGroup and UpdateGroup; the answer is
 // Changed. The id becomes that of the event that records the definition. A
 // retry with the same id changes nothing more.
@@ -10,7 +13,7 @@ import "github.com/firndb/firn"
 //
 //	group = [name str, stream str, category str, all bool, types array of str, type prefixes array of str,
 //	         stream prefixes array of str, from point, unordered bool, on park uint, max attempts uint,
-//	         lease duration, in flight uint, retry min duration, retry max duration (, match)]
+//	         lease duration, in flight uint, retry min duration, retry max duration (, match (, erasures bool))]
 type DefineGroup struct {
 	Is    Kind
 	ID    firn.ID
@@ -29,7 +32,7 @@ func (m *DefineGroup) fields(c *codec) {
 }
 
 func (c *codec) group(g *firn.Group) {
-	later := c.beginWith(15, oneIf(g.Match != nil))
+	later := c.beginWith(15, oneIf(g.Match != nil || g.Erasures)+oneIf(g.Erasures))
 	c.string(&g.Name)
 	c.string(&g.Stream)
 	c.string(&g.Category)
@@ -47,6 +50,10 @@ func (c *codec) group(g *firn.Group) {
 	c.duration(&g.RetryMax)
 	if later > 0 {
 		c.match(&g.Match, new(namesMax))
+		later--
+	}
+	if later > 0 {
+		c.bool(&g.Erasures)
 		later--
 	}
 	c.end(later)

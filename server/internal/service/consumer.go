@@ -90,7 +90,8 @@ func (u *Consumer) next(ctx, waiting context.Context, most int) ([]Delivery, err
 				u.giveBack(ctx, deliveries)
 				return nil, err
 			}
-			if wantsStored(&wanted, typ, &d.Stored) {
+			// No upcaster changes the system's events, so the group has selected them rightly.
+			if firn.IsSystem(d.Stream) || wantsStored(&wanted, typ, &d.Stored) {
 				shown = append(shown, d)
 			} else {
 				skipped = append(skipped, firn.Settlement{Token: d.Token, Outcome: firn.Skip})

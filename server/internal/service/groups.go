@@ -46,6 +46,11 @@ func (s *Service) checkGroup(ctx context.Context, g *firn.Group) error {
 			return err
 		}
 	}
+	if g.Erasures {
+		if err := s.requireVersion(ctx, command.VersionErasure, "a group that delivers erasures"); err != nil {
+			return err
+		}
+	}
 	if g.Extra != "" || g.Strategy != firn.Balanced {
 		if err := s.requireUpgraded(ctx, "a group with KurrentDB's settings"); err != nil {
 			return err

@@ -2015,6 +2015,7 @@ components:
         in_flight_max: {type: integer, description: Deliveries that one request can take. The default is 256}
         retry_min: {$ref: "#/components/schemas/Duration"}
         retry_max: {$ref: "#/components/schemas/Duration"}
+        erasures: {type: boolean, description: "Also deliver the `$erased` events of the streams that the group follows. The default is false"}
     GroupSettings:
       type: object
       properties:
@@ -2025,6 +2026,7 @@ components:
         in_flight_max: {type: integer, description: Deliveries that one request can take. The default is 256}
         retry_min: {$ref: "#/components/schemas/Duration"}
         retry_max: {$ref: "#/components/schemas/Duration"}
+        erasures: {type: boolean, description: "Also deliver the `$erased` events of the streams that the group follows. The default is false"}
     GroupList:
       type: object
       required: [groups]

@@ -16,6 +16,7 @@ type Group struct {
 	Filter
 	from        string
 	unordered   bool
+	erasures    bool
 	onPark      string
 	maxAttempts uint32
 	lease       string
@@ -34,6 +35,7 @@ func (o *Group) AddTarget(f *pflag.FlagSet) {
 func (o *Group) AddSettings(f *pflag.FlagSet) {
 	o.Filter.Add(f)
 	f.BoolVar(&o.unordered, "unordered", false, "deliver a stream's next event without waiting for the answer to the one before")
+	f.BoolVar(&o.erasures, "erasures", false, "also deliver an event of type $erased when events of a followed stream are erased")
 	f.StringVar(&o.onPark, "on-park", "stop", "what a parked event does to later ones of its stream: stop or continue")
 	f.Uint32Var(&o.maxAttempts, "max-attempts", 10, "deliveries of an event before it is parked")
 	f.StringVar(&o.lease, "lease", "30s", "how long a consumer may take for an event before it is delivered to another")
@@ -62,7 +64,7 @@ func (o *Group) Settings(g *firn.Group) (err error) {
 	if g.Match, err = o.tags.Match(); err != nil {
 		return err
 	}
-	g.Unordered = o.unordered
+	g.Unordered, g.Erasures = o.unordered, o.erasures
 	switch o.onPark {
 	case "stop":
 		g.OnPark = firn.ParkStops
@@ -116,6 +118,7 @@ func (o *Group) Change(f *pflag.FlagSet, g, given *firn.Group) {
 		"type-prefix":   func() { g.TypePrefixes = given.TypePrefixes },
 		"stream-prefix": func() { g.StreamPrefixes = given.StreamPrefixes },
 		"unordered":     func() { g.Unordered = given.Unordered },
+		"erasures":      func() { g.Erasures = given.Erasures },
 		"on-park":       func() { g.OnPark = given.OnPark },
 		"max-attempts":  func() { g.MaxAttempts = given.MaxAttempts },
 		"lease":         func() { g.Lease = given.Lease },

@@ -16,6 +16,10 @@ var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}
 
 func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.GroupInfo {
 	g := &i.Group
+	var erasures *bool
+	if g.Erasures {
+		erasures = &g.Erasures
+	}
 	return jsonapi.GroupInfo{
 		Group: jsonapi.Group{
 			Name: g.Name, Stream: g.Stream, Category: g.Category, All: g.All,
@@ -23,7 +27,7 @@ func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.Group
 			Query: jsonapi.Query(g.Match),
 			GroupSettings: jsonapi.GroupSettings{
 				Ordered: new(!g.Unordered), OnPark: onPark[g.OnPark], MaxAttempts: g.MaxAttempts, InFlightMax: g.InFlight,
-				Lease: jsonapi.Duration(g.Lease), RetryMin: jsonapi.Duration(g.RetryMin), RetryMax: jsonapi.Duration(g.RetryMax),
+				Lease: jsonapi.Duration(g.Lease), RetryMin: jsonapi.Duration(g.RetryMin), RetryMax: jsonapi.Duration(g.RetryMax), Erasures: erasures,
 			},
 		},
 		Passed: i.Passed, Head: i.Head, Lag: i.Lag, LagExact: i.LagExact, LagSeconds: i.LagTime.Seconds(),
@@ -36,6 +40,9 @@ func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.Group
 func applySettings(g *firn.Group, s *jsonapi.GroupSettings) error {
 	if s.Ordered != nil {
 		g.Unordered = !*s.Ordered
+	}
+	if s.Erasures != nil {
+		g.Erasures = *s.Erasures
 	}
 	if i := slices.Index(onPark, s.OnPark); i >= 0 {
 		g.OnPark = firn.OnPark(i)
