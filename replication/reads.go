@@ -57,7 +57,7 @@ func (r *reads) index(ctx context.Context) (uint64, error) {
 	if err := r.node.serving(); err != nil {
 		return 0, err
 	}
-	if commit, ok := r.node.soleCommit(); ok {
+	if commit, ok := r.node.soleCommit(); ok && ctx.Err() == nil {
 		return r.node.lastCommand(commit)
 	}
 	end := make(chan roundEnd, 1)
