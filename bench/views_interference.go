@@ -19,7 +19,7 @@ var eventCounts = model{
 	category: "[" + category + ", " + rareCategory + "]",
 	view: `initial: {events: 0}
 on: {"*": .customer = $event.data.customer | .changed = $event.time | .events += 1}
-columns: {customer: text, changed: time, events: integer}`,
+columns: {customer: integer, changed: time, events: integer}`,
 }
 
 // interference measures appends that arrive at a rate: alone, and in turns with that beside a
