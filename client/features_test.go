@@ -13,8 +13,8 @@ import (
 	"github.com/firndb/firn/server/wire"
 )
 
-// An earlier release would skip the field, purge, and keep the backups.
-func TestDropBackupsNeedsFeature(t *testing.T) {
+// An earlier release would skip the field, purge, and keep the backups. It cannot erase either.
+func TestCallsThatNeedFeatures(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		db, err := client.Dial(t.Context(), "old:1", client.Options{Dial: func(context.Context, string) (net.Conn, error) {
 			near, far := net.Pipe()
@@ -29,6 +29,9 @@ func TestDropBackupsNeedsFeature(t *testing.T) {
 		defer db.Close()
 		if _, err := db.PurgeAndDropBackups(t.Context(), firn.NewID(), nil); !errors.Is(err, firn.ErrUnsupported) {
 			t.Errorf("got %v", err)
+		}
+		if _, err := db.Erase(t.Context(), firn.EraseRequest{Stream: "person-1"}); !errors.Is(err, firn.ErrUnsupported) {
+			t.Errorf("an erasure: got %v", err)
 		}
 	})
 }

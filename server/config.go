@@ -252,6 +252,9 @@ func (c *Config) check() error {
 	if c.CacheBytes < 8<<20 {
 		fault("a cache of %d bytes; give at least 8 MiB", c.CacheBytes)
 	}
+	if c.PurgeWithin < 0 {
+		fault("a purge within %v; give a positive time", c.PurgeWithin)
+	}
 	if c.MaxConnections == 0 {
 		c.MaxConnections = 20_000
 	}

@@ -64,7 +64,7 @@ func newRootCommand(c *console) *cobra.Command {
 		{"Query with SQL:", []*cobra.Command{newViewCommand(c), newSQLCommand(c)}},
 		{"Process events:", []*cobra.Command{newConsumerGroupCommand(c), newConsumeCommand(c), cmdline.Unlisted(newWaitCommand(c))}},
 		{"Define state and event shapes:", []*cobra.Command{newFoldCommand(c), newSnapshotCommand(c), newUpcasterCommand(c), newSchemaCommand(c)}},
-		{"Manage streams:", []*cobra.Command{newDeleteCommand(c), newTruncateCommand(c), newLimitCommand(c), newMetadataCommand(c)}},
+		{"Manage streams:", []*cobra.Command{newDeleteCommand(c), newEraseCommand(c), newTruncateCommand(c), newLimitCommand(c), newMetadataCommand(c)}},
 		{"Import and export:", []*cobra.Command{newImportCommand(c), newExportCommand(c)}},
 		{"Back up and restore:", []*cobra.Command{newBackupCommand(c), newRestoreCommand(c), newBucketCommand(c)}},
 		{"Control access:", []*cobra.Command{newWhoAmICommand(c), newUserCommand(c), newRoleCommand(c), newCertCommand(c)}},

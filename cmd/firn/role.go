@@ -18,7 +18,7 @@ func newRoleCommand(c *console) *cobra.Command {
 is RIGHTS, or RIGHTS:PREFIX for the streams whose names begin so.
 
 Rights on streams: read, append, delete, consume; all:PREFIX means these four.
-Rights on the store: operate, metrics, backup.`
+Rights on the store: operate, metrics, backup, erase.`
 	remove := newUndefineCommand(c, "role", func() firn.DefinitionClass { return firn.RoleDefinition }, func() []string { return nil })
 	remove.Short = "Delete a role that no user has"
 	cmd.AddCommand(newRoleCreateCommand(c), remove, newRoleListCommand(c), newRoleShowCommand(c))

@@ -34,9 +34,9 @@ It returns once the leader has removed them; the other nodes do so by themselves
 slowly, without disturbing anybody.
 
 Old files, the Raft log above all, hold them for longer. With --purge the command
-returns once no file of any node holds them: use it for personal data. It names the
-nodes that are down, and then ends with exit status 5; run it again when they are
-back.
+returns once no file of any node holds them. It names the nodes that are down, and
+then ends with exit status 5; run it again when they are back. For personal data,
+use firn erase.
 
 A bucket (firn serve --bucket) holds them until its backups expire, and the purge
 says when. --drop-backups takes a new backup and deletes all earlier ones, for

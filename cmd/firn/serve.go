@@ -123,6 +123,7 @@ the certificate of a node that adds itself.`,
 	f.IntVar(&o.Limits.NameBytes, "max-name", firn.StreamNameBytesMax, "longest stream name in bytes, up to 512")
 	flags.AddDirectory(f, &o.TLS, "tls", "", "a directory with the node's certificate, its key and the authority's certificate (default: no TLS)")
 	f.StringVar(&o.scavenge, "scavenge", "auto", "give back the space of what is hidden: auto (when it is worth it), off, or once a day between two times of day, UTC, as in 03:00-05:00")
+	f.DurationVar(&o.PurgeWithin, "purge-within", 24*time.Hour, "how soon after an erasure the nodes have cleaned their files; the same on all nodes")
 	f.StringVar(&o.scrub, "scrub", "8MiB/s", "read all of the node's data for damage once a week, at this rate at most, or off")
 	f.BoolVar(&o.views, "views", true, "keep the rows of views, and answer SQL; --views=false saves this node the work")
 	f.BoolVar(&o.Audit, "audit", false, "record sign-ins, refusals and reads by admins in the stream $audit")
@@ -134,6 +135,9 @@ the certificate of a node that adds itself.`,
 
 // checkLimits refuses limits that the node would not keep.
 func (o *serveOptions) checkLimits(f *pflag.FlagSet) error {
+	if o.PurgeWithin < time.Second {
+		return usage("--purge-within %v; give at least 1s, as in 24h or 7d", o.PurgeWithin)
+	}
 	limits := wire.DefaultLimits()
 	for _, limit := range []struct {
 		flag               string

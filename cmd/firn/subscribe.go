@@ -63,7 +63,7 @@ a mark, give its position as --from @POSITION+1, and --history.`,
 	f.StringVar(&o.from, "from", "", "first event, a point in time (default: start)")
 	f.StringVar(&o.history, "history", "", "the history that the position in --from was noted in, as marks name it; it is an error if the store has another")
 	f.BoolVar(&o.untilCaughtUp, "until-caught-up", false, "end once everything was printed that was committed when the command began")
-	f.BoolVar(&o.marks, "marks", false, "also print how far it has come, and changes to streams as a whole")
+	f.BoolVar(&o.marks, "marks", false, "also print how far it has come, changes to streams as a whole, and erasures")
 	f.BoolVar(&o.raw, "raw", false, "as stored, not upcast")
 	f.BoolVar(&o.system, "system", false, "also the system's streams, whose names begin with $")
 	o.Freshness.Add(f)
@@ -126,7 +126,7 @@ func runSubscribe(s *session, q firn.Query, o *subscribeOptions) error {
 		if m.Mark == nil {
 			err = s.event(&m.Event)
 		} else if o.marks {
-			err = printMark(s.print, m.Mark, jsonapi.Change(m.Mark.Life))
+			err = printMark(s.print, m.Mark, markNote(m.Mark))
 		}
 		if err != nil {
 			return err
@@ -171,6 +171,18 @@ func (s *session) followed(err error) error {
 		return nil
 	}
 	return err
+}
+
+// markNote says what has happened to a mark's stream.
+func markNote(m *firn.Mark) string {
+	switch e := m.Erased; {
+	case e == nil:
+		return jsonapi.Change(m.Life)
+	case e.Subject == "":
+		return "the whole stream"
+	default:
+		return fmt.Sprintf("%s, revisions %d to %d", e.Subject, e.First, e.Last)
+	}
 }
 
 // markWidths leave room for marks in a table, whose columns are settled before they come.

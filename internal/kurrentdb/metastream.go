@@ -34,9 +34,9 @@ type Metastream struct {
 }
 
 // IsPart reports whether a record belongs to the $metadata event of a later one, or
-// to none.
+// to none, as that of an erasure does.
 func IsPart(record *firn.Event) bool {
-	return string(record.Metadata) == partNote || string(record.Metadata) == command.GapNote
+	return record.Type == firn.TypeErased || string(record.Metadata) == partNote || string(record.Metadata) == command.GapNote
 }
 
 // MetastreamAt returns the state after a record, if the record alone says it.

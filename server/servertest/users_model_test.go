@@ -40,6 +40,7 @@ func callers() []*caller {
 		{name: "consumer", known: true, rules: `{"allow":["consume:order-","backup"]}`, orders: firn.RightConsume, store: firn.RightBackup},
 		{name: "cleaner", known: true, rules: `{"allow":["read","delete:order-","metrics"]}`, orders: firn.RightRead | firn.RightDelete, others: firn.RightRead, store: firn.RightMetrics},
 		{name: "operator", known: true, rules: `{"allow":["operate"]}`, store: firn.RightOperate},
+		{name: "eraser", known: true, rules: `{"allow":["erase"]}`, store: firn.RightErase},
 		{name: "no-orders", known: true, rules: `{"role":"write","roles":["no-orders"]}`, others: firn.StreamRights},
 		{name: "suspended", rules: `{"role":"admin","suspended":true}`},
 		{name: "boss", known: true, role: firn.RoleAdmin},

@@ -187,6 +187,16 @@ func wireOperations() []operation {
 			_, err := d.db.Purge(d.ctx, firn.NewID(), nil)
 			return err
 		})},
+		{name: "erase", right: firn.RightErase, is: kinds(wire.KindErase), role: firn.RoleAdmin, do: only(func(d *doing) error {
+			_, err := d.db.Erase(d.ctx, firn.EraseRequest{Stream: "order-1", DryRun: true})
+			return err
+		})},
+		{name: "list erasures", right: firn.RightErase, is: kinds(wire.KindErasures), role: firn.RoleAdmin, do: only(func(d *doing) error {
+			for _, err := range d.db.Erasures(d.ctx, firn.Consistency{}) {
+				return err
+			}
+			return nil
+		})},
 		{name: "back up", right: firn.RightBackup, is: kinds(wire.KindBackup), role: firn.RoleAdmin, do: only(func(d *doing) error {
 			return d.db.Backup(d.ctx, "", client.BackupOptions{}, func(_ client.Node, _ uint64, image io.Reader) error {
 				_, err := io.Copy(io.Discard, image)

@@ -119,7 +119,10 @@ func (p *presenter) showChange(ctx context.Context, e *firn.Event) (bool, error)
 // deleted. If no record says that the stream began again (see metadata_revive.go), the
 // last one must, or a client that writes it back would delete the stream once more.
 func (l lookup) shownTruncation(ctx context.Context, stream string, p firn.Position) (firn.Revision, error) {
-	later, err := l.first(ctx, firn.Query{Stream: firn.LifeStream(stream), From: firn.PositionPoint(p + 1)})
+	later, err := l.first(ctx, firn.Query{
+		Stream: firn.LifeStream(stream), From: firn.PositionPoint(p + 1),
+		Types: []string{firn.TypeDeleted, firn.TypeTombstoned, firn.TypeTruncated, firn.TypeLimits, firn.TypeMetadata}, // not erasures
+	})
 	if err != nil {
 		return 0, err
 	}

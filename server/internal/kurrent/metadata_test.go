@@ -112,3 +112,25 @@ func TestBeginningAgainKeepsWhatOtherDoorsHaveSet(t *testing.T) {
 		s.equal([]any{info.MaxAge, string(info.Metadata)}, "[1h0m0.001s [1]]")
 	}
 }
+
+func TestAnErasureIsNoMetadata(t *testing.T) {
+	s := newSession(t)
+	db := s.native()
+	must(db.Define(s.ctx, firn.UpcasterDefinition, "p", []byte(`{upcaster: p, personal: [{type: Named, subject: customer, replace: {/name: ""}}]}`), firn.Any))
+	erase := func() {
+		tag := "customer:" + firn.NewID().String()
+		must(db.Append(s.ctx, firn.To(s.name, firn.Any, firn.Draft{Type: "Named", Tags: []string{tag}, Data: []byte(`{"name":"Ada"}`)})))
+		must(db.Erase(s.ctx, firn.EraseRequest{Subject: tag}))
+	}
+	erase()
+	s.equal(s.read(whole("$$"+s.name)), "missing")
+	s.equal(s.setMetadata(s.name, noStream, `{"a":1}`), "at 0")
+	erase()
+	s.equal(s.read(whole("$$"+s.name)), `0{"a":1}`)
+	s.equal(s.read(all(0, &pb.FilterOptions_Expression{Regex: s.name})), `Named 0{"a":1} Named`)
+	s.equal(s.setMetadata(s.name, 0, `{}`), "at 1")
+
+	s.delete(s.name)
+	erase() // its append begins the stream again
+	s.equal(s.read(from("$$"+s.name, 2)), `2{"$tb":2}`)
+}

@@ -88,7 +88,7 @@ func (m *metadataWriter) try(ctx context.Context, expect firn.Expectation, draft
 		return 0, err
 	}
 	shown := streamState{firn.Live, firn.None}
-	if m.last != nil {
+	if m.metastream.Next > 0 {
 		shown.last = firn.At(m.metastream.Next - 1)
 	}
 	switch {

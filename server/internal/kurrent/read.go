@@ -184,6 +184,13 @@ func (r *reader) send(ctx context.Context) error {
 
 // sendEnd ends a read that has found fewer events than it asked for.
 func (r *reader) sendEnd(ctx context.Context, sent uint64) error {
+	if sent == 0 && r.kind == metadataStream { // its only records may be of erasures
+		_, state, err := r.door.metastreamAt(ctx, r.name, r.head)
+		if err == nil && state.Next == 0 {
+			return firn.ErrNotFound
+		}
+		return err
+	}
 	if sent == 0 && r.isView() {
 		q := r.query
 		q.Backwards = true

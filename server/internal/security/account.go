@@ -30,7 +30,7 @@ func (a *Account) Describe(c Caller) firn.Caller {
 	if a.Role != 0 {
 		who.Roles = append([]string{a.Role.String()}, a.Roles...)
 	}
-	for right := firn.RightRead; right <= firn.RightBackup; right <<= 1 {
+	for right := firn.RightRead; right <= firn.RightErase; right <<= 1 {
 		if a.CoversSome(right, "") {
 			who.Rights |= right
 		}

@@ -73,7 +73,21 @@ func (s *Service) checkUser(ctx context.Context, e *engine.Engine, u *security.U
 	if err := t.CheckUser(u.Name, u, s.options.Now()); err != nil || !u.Extended() {
 		return err
 	}
-	return s.requireUpgraded(ctx, "a user with rules, named roles, an end date or a suspension")
+	if err := s.requireUpgraded(ctx, "a user with rules, named roles, an end date or a suspension"); err != nil {
+		return err
+	}
+	return s.requireKnownRights(ctx, u.Rules)
+}
+
+// requireKnownRights returns an error while a member may run a release that cannot parse the
+// rules. It would give their user no rights at all.
+func (s *Service) requireKnownRights(ctx context.Context, rules firn.Rules) error {
+	for _, r := range slices.Concat(rules.Allow, rules.Deny) {
+		if r.Rights&firn.RightErase != 0 {
+			return s.requireVersion(ctx, command.VersionErasure, "the right erase")
+		}
+	}
+	return nil
 }
 
 // removedAt returns when a user that does not exist was removed; zero if it never
@@ -102,6 +116,9 @@ func (s *Service) changeRole(ctx context.Context, e *engine.Engine, item *comman
 		return nil, s.table(e).CheckRoleUnused(name)
 	}
 	rules, err := firn.ParseRules(text)
+	if err == nil {
+		err = s.requireKnownRights(ctx, rules)
+	}
 	item.Body = rules.Source()
 	return item.Body, err
 }

@@ -29,6 +29,9 @@ func (p *Printer) Event(e *firn.Event) error {
 	if p.Format == "table" && len(e.Tags) > 0 { // scripts rely on the columns of text
 		data = strings.TrimSpace("[" + escape.Invisible(strings.Join(e.Tags, ", ")) + "] " + data)
 	}
+	if p.Format == "table" && e.Erased {
+		data = strings.TrimSpace("(erased) " + data)
+	}
 	return p.Cells(EventColumns, []string{
 		fmt.Sprint(e.Position), e.Stream, fmt.Sprint(e.Revision), jsonline.FormatTime(e.Time), e.Type, data,
 	})

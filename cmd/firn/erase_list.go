@@ -1,0 +1,67 @@
+package main
+
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+)
+
+func newEraseListCommand(c *console) *cobra.Command {
+	var fresh flags.Freshness
+	cmd := &cobra.Command{
+		Use:   "list",
+		Short: "List the erasures, for an auditor or a restore",
+		Long: `List all erasures, the oldest first: who asked and when, what was erased, which nodes
+have confirmed that their files are clean, and when the last backup in the bucket that
+has the values expires.
+
+With -o json it writes the file for firn restore --erasures.`,
+		Args: cmdline.Args(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return c.connected(cmd, func(s *session) error { return listErasures(s, fresh.Consistency()) })
+		},
+	}
+	fresh.Add(cmd.Flags())
+	return cmd
+}
+
+func listErasures(s *session, c firn.Consistency) error {
+	s.patience.Rest() // the client has its own timeout for each part of the list
+	s.print.Width = 0 // a record that is cut off would mislead
+	for e, err := range s.db.Erasures(s.ctx, c) {
+		switch {
+		case err != nil:
+		case s.print.Format == "json":
+			err = printJSON(s.print, &e)
+		default:
+			err = s.print.Row(erasureRow(&e)...)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func erasureRow(e *firn.Erasure) []output.Field {
+	what, state := "subject "+e.Subject, "erased"
+	if e.Stream != "" {
+		what = "stream " + e.Stream
+	}
+	if e.Finished.IsZero() {
+		state = "under way"
+	} else if e.Purged() {
+		state = "purged"
+	}
+	confirmed, waiting := confirmations(e)
+	return []output.Field{
+		output.Time("requested", e.Requested), output.TextOrNull("actor", e.Actor), output.Text("what", what), output.Number("events", e.Events),
+		output.Text("state", state), output.TextOrNull("confirmed", strings.Join(confirmed, ",")), output.TextOrNull("waiting", strings.Join(waiting, ",")),
+		output.Time("backups_until", e.BackupsUntil), output.Text("id", e.ID.String()),
+	}
+}
