@@ -1,14 +1,18 @@
 package engine
 
 import (
+	"errors"
+
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/record"
 )
 
 // Groups is the progress of all consumer groups of a store at one time. [Cut]
@@ -35,6 +39,22 @@ func ReadGroups(fs vfs.FS, dir string) (*Groups, error) {
 		err = closing
 	}
 	return g, pebbledb.WrapDamage(err)
+}
+
+// ForgetErasedReasons takes from the groups of an older copy what consumers said about events that
+// this store has erased or removed since. [Cut] would bring that back, and no purge would find it.
+func (e *Engine) ForgetErasedReasons(g *Groups) error {
+	var decoder record.Decoder
+	return g.ForgetReasons(func(p firn.Position) (bool, error) {
+		stored, err := e.RecordAt(p)
+		if errors.Is(err, firn.ErrNotFound) {
+			return true, nil
+		} else if err != nil {
+			return false, err
+		}
+		event, err := decoder.Stored(&stored)
+		return event.Erased, err
+	})
 }
 
 // groups writes the progress of the groups that are defined at the position,

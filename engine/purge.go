@@ -20,6 +20,7 @@ import (
 //   - A table was replaced, and a reader or Verify still uses it.
 //   - The index of ids was built before, and has a part of the hashes of its ids.
 //   - A table of an interrupted image was kept.
+//   - [Cut] has removed its layer, and Pebble has not compacted that yet.
 func (e *Engine) Purge(ctx context.Context) error {
 	if err := DropKeptTables(e.fs, e.fs.PathDir(e.data)); err != nil {
 		return err
@@ -33,7 +34,25 @@ func (e *Engine) Purge(ctx context.Context) error {
 	if err := e.rewrite(ctx); err != nil {
 		return pebbledb.WrapDamage(err)
 	}
+	if err := e.compactCutLayers(ctx); err != nil {
+		return pebbledb.WrapDamage(err)
+	}
 	return e.awaitOldTables(ctx)
+}
+
+// compactCutLayers removes the tables of the layers that a cut has deleted.
+func (e *Engine) compactCutLayers(ctx context.Context) error {
+	lower, upper := keys.AppendLayerKey(nil, keys.PrefixEvent, e.published.Load().Progress.Layer), []byte{keys.PrefixEvent + 1}
+	var levels [][]pebble.SSTableInfo
+	err := e.whileOpen(func() (err error) {
+		levels, err = e.db.SSTables(pebble.WithProperties(), pebble.WithKeyRangeFilter(lower, upper))
+		return err
+	})
+	hasDeletions := func(t pebble.SSTableInfo) bool { return t.Properties.NumDeletions > 0 }
+	if err != nil || !slices.ContainsFunc(slices.Concat(levels...), hasDeletions) {
+		return err
+	}
+	return e.compact(ctx, lower, upper)
 }
 
 // rewrite rewrites every table that may hold removed content.

@@ -65,6 +65,20 @@ func Save(db pebble.Reader) (*Saved, error) {
 	return found, it.Error()
 }
 
+// ForgetReasons removes the reasons that consumers gave for the events that are lost.
+func (s *Saved) ForgetReasons(lost func(firn.Position) (bool, error)) error {
+	for _, g := range s.groups {
+		for i := range g.asides {
+			if isLost, err := lost(g.asides[i].Position); err != nil {
+				return err
+			} else if isLost {
+				g.asides[i].Reason = nil
+			}
+		}
+	}
+	return nil
+}
+
 // Cut replaces the keys of all groups by those of the groups that exist at a position.
 // created has the definition that created each of them. A group gets its progress in
 // saved, or without saved its progress in db, limited to the position.
