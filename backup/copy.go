@@ -86,6 +86,11 @@ func (p *Place) Verify(ctx context.Context, progress func(done, total int64)) (l
 	if list, err = p.List(); err != nil {
 		return nil, nil, err
 	}
+	if _, _, err := p.Erasures(); err != nil && kindOf(err) != firn.ErrDamaged {
+		return nil, nil, err
+	} else if err != nil {
+		faults = append(faults, err.Error())
+	}
 	total := int64(0)
 	once := map[Sum]bool{}
 	for i := range list {

@@ -19,6 +19,7 @@ const (
 	manifestsDir  = "backups"
 	filesDir      = "files"
 	unfinishedDir = "unfinished"
+	erasuresFile  = "erasures"
 
 	placeFormat = 1
 )

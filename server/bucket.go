@@ -16,6 +16,7 @@ import (
 	"github.com/firndb/firn/internal/bucketbackup"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/replication/raftlog"
+	"github.com/firndb/firn/server/internal/erasure"
 )
 
 // Bucket configures the continuous backup to object storage. It should be the same on all nodes.
@@ -66,6 +67,7 @@ func (n *Node) newBacker(r *replica) *bucketbackup.Backer {
 	o := bucketbackup.Options{
 		Bucket: n.env.Bucket, Endpoint: c.Bucket.Endpoint, Every: c.Bucket.Every, Keep: c.Bucket.Keep,
 		Node: c.ID, Release: Version(), Engine: r.engine, Now: n.env.Now, Logger: n.log,
+		Erasures: (&erasure.Ledger{Engine: r.engine}).After,
 	}
 	if n.realDisk {
 		o.TempDir = c.Dir

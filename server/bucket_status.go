@@ -65,3 +65,10 @@ func (h host) PurgeBucket(ctx context.Context, drop bool, alive func()) (*wire.P
 	}
 	return &wire.PurgedBucket{Until: p.Until, Others: p.Others, Dropped: drop && p.NotDropped == "", NotDropped: p.NotDropped}, nil
 }
+
+// UploadErasures is [bucketbackup.Backer.AwaitErasures]; see [service.Node].
+func (h host) UploadErasures(ctx context.Context) {
+	if r, err := h.current(); err == nil && r.backer != nil {
+		r.backer.AwaitErasures(ctx)
+	}
+}

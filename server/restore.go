@@ -15,6 +15,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/server/internal/erasure"
 )
 
 // RestoreOptions configure [Restore]. Dir, Fill and Progress must be set.
@@ -38,6 +39,10 @@ type RestoreOptions struct {
 	// but not from after At.
 	Before func(dir string) error
 
+	// Erasures are made again, unless the restored store has recorded them. So are those that
+	// its files have recorded after At.
+	Erasures []firn.Erasure
+
 	// Progress is called with the number of events that were verified, and of all
 	// events.
 	Progress func(done, total uint64)
@@ -45,12 +50,14 @@ type RestoreOptions struct {
 
 // Restored describes a store that was restored.
 type Restored struct {
-	Position         firn.Position // of the last event
+	Position         firn.Position // of the last event from the copy; those that record erasures may follow
 	Events, Streams  uint64        // that it holds, including those of the system
 	Cluster, History firn.ID       // History is the new one
 	Before           firn.ID       // the history of the copy; the new one shares it up to Position
 
 	Paused *PausedSchedules // nil: no schedule is pending
+
+	ErasedAgain uint64 // erasures that the copy had not recorded up to Position
 }
 
 // errTaken is the error for a directory that is not empty.
@@ -79,17 +86,23 @@ func CheckRestore(dir string) error {
 }
 
 // Restore creates the data directory of a node from the files of a store. It
-// begins a new history, verifies every invariant and makes the result durable.
-// Only then does it give the directory its name. So a restore that was
-// interrupted leaves only a directory beside it, which the next restore
+// begins a new history, erases again, verifies every invariant and makes the
+// result durable. Only then does it give the directory its name. So a restore
+// that was interrupted leaves only a directory beside it, which the next restore
 // removes. Then start the node as the only member of its cluster.
 //
-// Errors: ErrInvalid if the directory is not empty; ErrDamaged if the files are
-// not those of a store, or an invariant is violated.
+// Errors: ErrInvalid if the directory is not empty, or [CheckErasure] refuses an
+// erasure; ErrDamaged if the files are not those of a store, or an invariant is
+// violated.
 func Restore(ctx context.Context, o RestoreOptions) (Restored, error) {
 	fs := diskfs.Private
 	if err := CheckRestore(o.Dir); err != nil {
 		return Restored{}, err
+	}
+	for i := range o.Erasures {
+		if err := CheckErasure(&o.Erasures[i]); err != nil {
+			return Restored{}, err
+		}
 	}
 	work := o.Dir + ".restoring"
 	if err := diskfs.MakeDir(fs, work); err != nil {
@@ -135,8 +148,9 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 			return done, damaged("the store", err)
 		}
 	}
+	var recorded []firn.Erasure
 	if !o.At.IsZero() {
-		if err := cutBack(fs, d, o); err != nil {
+		if recorded, err = cutBack(ctx, fs, d, o); err != nil {
 			return done, damaged("the store", err)
 		}
 	}
@@ -146,8 +160,15 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 		return done, damaged("the store", err)
 	}
 	var at restoredStore
-	if err = pauseRestored(ctx, e, &done); err == nil {
+	if err = pauseRestored(e, &done); err == nil {
 		at, err = beginHistory(e, &done)
+	}
+	if err == nil { // in the new history, because the old one has other events at these positions
+		err = eraseAgain(ctx, e, append(recorded, o.Erasures...), &done)
+		at.Index, _ = e.Applied()
+	}
+	if err == nil && done.Paused != nil { // only here, because an erasure cancels schedules
+		err = done.Paused.count(ctx, e)
 	}
 	if err == nil {
 		err = verifyRestored(ctx, e, o.Progress, &done)
@@ -176,34 +197,43 @@ func replay(fs vfs.FS, d *dataDir, apply func(*engine.Engine) error) error {
 	return cmp.Or(err, e.Close())
 }
 
-// cutBack cuts the store back to the point o.At.
-func cutBack(fs vfs.FS, d *dataDir, o *RestoreOptions) error {
+// cutBack cuts the store back to the point o.At. It returns the erasures that it had before.
+func cutBack(ctx context.Context, fs vfs.FS, d *dataDir, o *RestoreOptions) (recorded []firn.Erasure, err error) {
 	options := engine.Options{FS: fs}
 	e, err := engine.Open(d.sub(engineDir), options)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	to, _, err := e.Resolve(o.At, time.Now())
 	if head, _ := e.Head(); err == nil && o.At.Kind() == firn.PointPosition && o.At.Position() > head {
 		err = firn.Errorf(firn.ErrInvalid, "the store ends at position %d; it cannot be restored as of %d", head, o.At.Position())
 	}
-	if err = errors.Join(err, e.Close()); err != nil {
-		return err
+	if err == nil {
+		recorded, err = (&erasure.Ledger{Engine: e}).All(ctx, nil)
 	}
 	var then *engine.Groups
-	if o.Before != nil {
-		before := d.sub(beforeDir)
-		if err := o.Before(before); err != nil {
-			return err
-		}
-		if then, err = engine.ReadGroups(fs, before); err != nil {
-			return err
-		}
-		if err := fs.RemoveAll(before); err != nil {
-			return err
-		}
+	if err == nil && o.Before != nil {
+		then, err = groupsBefore(fs, d.sub(beforeDir), o.Before)
 	}
-	return engine.Cut(d.sub(engineDir), options, to, then)
+	if err == nil && then != nil && len(recorded) > 0 {
+		err = e.ForgetErasedReasons(then)
+	}
+	if err = errors.Join(err, e.Close()); err != nil {
+		return nil, err
+	}
+	return recorded, engine.Cut(d.sub(engineDir), options, to, then)
+}
+
+// groupsBefore reads the groups of the older copy, which fill writes into a directory.
+func groupsBefore(fs vfs.FS, dir string, fill func(dir string) error) (*engine.Groups, error) {
+	if err := fill(dir); err != nil {
+		return nil, err
+	}
+	then, err := engine.ReadGroups(fs, dir)
+	if err != nil {
+		return nil, err
+	}
+	return then, fs.RemoveAll(dir)
 }
 
 // beforeDir is the subdirectory for the older copy, while it is read.

@@ -18,24 +18,33 @@ type PausedSchedules struct {
 const firstDueMax = 20
 
 // pauseRestored pauses the schedules of a restored store, if any are pending: they may
-// have fired, or been cancelled, since the backup. It notes in done which are due.
-func pauseRestored(ctx context.Context, e *engine.Engine, done *Restored) error {
+// have fired, or been cancelled, since the backup.
+func pauseRestored(e *engine.Engine, done *Restored) error {
 	status, err := e.ScheduleStatus()
 	if status.Pending == 0 || err != nil {
 		return err
 	}
-	paused := &PausedSchedules{Pending: status.Pending}
-	done.Paused = paused
-	for info, err := range e.Schedules(ctx, firn.ScheduleQuery{DueBy: time.Now()}, nil) {
-		if err != nil {
-			return err
-		}
-		if paused.Due++; paused.Due <= firstDueMax {
-			paused.FirstDue = append(paused.FirstDue, info)
-		}
-	}
+	done.Paused = &PausedSchedules{}
 	index, term := e.Applied()
 	entry := command.AppendEntry(nil, 0, command.AppendItem(nil, &command.PauseSchedules{Paused: true}))
 	_, err = e.Apply([]engine.Entry{{Index: index + 1, Term: term, Data: entry}})
 	return err
+}
+
+// count notes how many schedules are pending, and which are due.
+func (p *PausedSchedules) count(ctx context.Context, e *engine.Engine) error {
+	status, err := e.ScheduleStatus()
+	if err != nil {
+		return err
+	}
+	p.Pending = status.Pending
+	for info, err := range e.Schedules(ctx, firn.ScheduleQuery{DueBy: time.Now()}, nil) {
+		if err != nil {
+			return err
+		}
+		if p.Due++; p.Due <= firstDueMax {
+			p.FirstDue = append(p.FirstDue, info)
+		}
+	}
+	return nil
 }

@@ -59,7 +59,8 @@ is verified, and in a directory the backup is opened as a store once, before it
 counts. One that is cut off leaves nothing broken: take it again, and what had come
 whole is not copied again.
 
---keep never removes the bases of a continuous backup.`,
+It also writes the list of erasures, which a restore of any backup there repeats.
+--keep never removes that list, nor the bases of a continuous backup.`,
 			Example: `  firn backup create /backups/shop
   firn backup create /backups/shop --addr 10.0.0.2:7400 --keep 30
   firn backup create s3://firn/nightly --bucket-key bucket.key --keep 30`,
@@ -141,6 +142,10 @@ func runBackup(s *session, dir string, o *backupOptions) (err error) {
 	if err := o.checkRight(s); err != nil {
 		return err
 	}
+	erasures, began, err := o.clusterErasures(s)
+	if err != nil {
+		return err
+	}
 	place, err := backup.Create(diskfs.Private, dir)
 	if err != nil {
 		return err
@@ -154,8 +159,11 @@ func runBackup(s *session, dir string, o *backupOptions) (err error) {
 	if list, err := place.List(); err == nil && len(list) > 0 {
 		node = list[len(list)-1].Node
 	}
-	m, err := o.receive(s, backupAddress(s, node), taking)
+	m, err := o.receive(s, backupAddress(s, node), began, taking)
 	if err != nil {
+		return err
+	}
+	if err := taking.AddErasures(m, erasures); err != nil {
 		return err
 	}
 	return o.finish(s, m, taking.Copied, taking.Shared, taking.Keep)
@@ -179,12 +187,11 @@ type imageReceiver interface {
 	Receive(ctx context.Context, image io.Reader, from backup.Source, progress func(done int64)) (*backup.Manifest, error)
 }
 
-func (o *backupOptions) receive(s *session, address string, taking imageReceiver) (m *backup.Manifest, err error) {
+func (o *backupOptions) receive(s *session, address string, began time.Time, taking imageReceiver) (m *backup.Manifest, err error) {
 	ask := client.BackupOptions{Rate: uint64(o.rate.ByteSize), Local: o.local, Progress: func(uint64) { s.patience.Moved() }}
 	for sum, size := range taking.Held() {
 		ask.Held = append(ask.Held, wire.HeldFile{Bytes: uint64(size), Sum: sum})
 	}
-	began := s.now()
 	err = s.db.Backup(s.ctx, address, ask, func(node client.Node, bytes uint64, image io.Reader) (err error) {
 		show := s.progress("backup", func() {})
 		from := backup.Source{Node: node.ID, Release: node.Release, Local: o.local, Taken: began}

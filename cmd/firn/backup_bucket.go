@@ -35,9 +35,16 @@ func runBackupToBucket(s *session, o *backupOptions) error {
 	if err != nil {
 		return err
 	}
+	erasures, began, err := o.clusterErasures(s)
+	if err != nil {
+		return err
+	}
 	s.patience.Rest() // the bucket has its own limits
 	store, err := bucketbackup.Create(s.ctx, b, status.Cluster, status.History)
 	if err != nil {
+		return err
+	}
+	if err := store.AddErasures(s.ctx, erasures); err != nil {
 		return err
 	}
 	taking, err := store.Take(s.ctx, "")
@@ -46,7 +53,7 @@ func runBackupToBucket(s *session, o *backupOptions) error {
 	}
 	node := lastNodeInBucket(s, store)
 	s.patience.Moved()
-	m, err := o.receive(s, backupAddress(s, node), taking)
+	m, err := o.receive(s, backupAddress(s, node), began, taking)
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"io"
+	"iter"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -138,6 +139,15 @@ func (b heldBackups) Backup(ctx context.Context, _ string, o client.BackupOption
 	}))
 }
 
+// beforeErasures is a node of a release that cannot erase.
+type beforeErasures struct{ eraseCalls }
+
+func (beforeErasures) Erasures(context.Context, firn.Consistency) iter.Seq2[firn.Erasure, error] {
+	return func(yield func(firn.Erasure, error) bool) {
+		yield(firn.Erasure{}, firn.Errorf(firn.ErrUnsupported, "the node does not know this call"))
+	}
+}
+
 type readerFunc func([]byte) (int, error)
 
 func (f readerFunc) Read(p []byte) (int, error) { return f(p) }
@@ -149,7 +159,7 @@ func TestBackupIsPatient(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
 		c := newCLI(t)
-		c.db.noBackups = heldBackups{}
+		c.db.noBackups, c.db.eraseCalls = heldBackups{}, beforeErasures{}
 		c.fails(exitNotFound, "nothing new", "backup", dir)
 		c.db.noBackups = heldBackups{silent: true}
 		c.fails(exitUnavailable, "no answer within 11s", "backup", dir)

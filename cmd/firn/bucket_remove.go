@@ -28,6 +28,7 @@ func newBucketRemoveCommand(c *console) *cobra.Command {
 		Short:   "Delete all backups of one history from a bucket",
 		Long: `Delete all backups of one history from a bucket, for good. Use it for the history
 from before a restore, which never expires. firn bucket status URL lists them.
+Its erasures stay, for restores of the other histories.
 
 A history that was written in the last ten minutes is refused without --force. An
 idle cluster writes nothing, so compare the id with that of firn bucket status.

@@ -68,11 +68,11 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 		return usage("cannot make a temporary directory (%v); name another place with --temp-dir", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	plan, err := o.plan(s)
+	plan, known, err := o.plan(s)
 	if err != nil {
 		return err
 	}
-	done, err := s.restorePlan(plan, filepath.Join(dir, "store"))
+	done, err := s.restorePlan(plan, known.all, filepath.Join(dir, "store"))
 	if err != nil {
 		return err
 	}

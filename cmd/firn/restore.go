@@ -18,6 +18,7 @@ type restoreOptions struct {
 	to, name, at string
 	dryRun       bool
 	from         bucketHistory
+	erasureFiles []string
 }
 
 func newRestoreCommand(c *console) *cobra.Command {
@@ -44,6 +45,10 @@ It has a new history: consumers that keep positions outside of the store, as rea
 models do, are told so (other-history) instead of continuing where events may be
 missing. Consumer groups stand where they stood in the backup.
 
+It erases again what was erased since, also with --at, and no file in NEWDIR holds
+the values. The list of erasures is kept beside the backups. The command prints the
+date up to which it knows them; --erasures gives it later ones.
+
 If schedules are pending, they are paused: they may have fired, or been cancelled,
 since the backup. Check firn schedule list, then run firn schedule resume.
 
@@ -56,6 +61,7 @@ they stand where they stood in the backup that is cut.`,
 		Example: `  firn restore /backups/shop --to /var/lib/firn/n1 --dry-run
   firn restore /backups/shop --to /var/lib/firn/n1 --backup 20260301T120000Z
   firn restore /backups/shop --to /var/lib/firn/n1 --at 2026-03-01T14:32:07Z
+  firn restore /backups/shop --to /var/lib/firn/n1 --erasures erasures.json
   firn restore s3://firn/shop --to /var/lib/firn/n1 --bucket-key bucket.key`,
 		Args: flags.DirectoryOrURLArg,
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -74,6 +80,7 @@ they stand where they stood in the backup that is cut.`,
 	f.StringVar(&o.name, "backup", "", "the backup to restore (default: the newest)")
 	f.StringVar(&o.at, "at", "", "restore the store as of a position (120) or a moment (2026-03-01T14:32:07Z, 2h ago: 2h)")
 	f.BoolVar(&o.dryRun, "dry-run", false, "say what would be done, and do nothing")
+	f.StringArrayVar(&o.erasureFiles, "erasures", nil, "a file with further erasures to make again, from firn erase list -o json (repeatable; -: standard input)")
 	o.from.addFlags(f)
 	return cmd
 }
@@ -100,6 +107,10 @@ func runRestore(s *session, dir string, o *restoreOptions) error {
 	if err := server.CheckRestore(o.to); err != nil {
 		return err
 	}
+	known, err := o.erasuresInDirectory(s, place, m)
+	if err != nil {
+		return err
+	}
 	fmt.Fprintf(s.err, "restoring backup %s, taken %s from node %s: up to position %d, %s in %s, to %s\n",
 		m.Name, output.Time("", m.Taken).Text, m.Node, m.Position, plural(uint64(m.Bytes()), "byte"), plural(uint64(len(m.Files)), "file"), o.to)
 	if !at.IsZero() {
@@ -110,7 +121,8 @@ func runRestore(s *session, dir string, o *restoreOptions) error {
 		fmt.Fprintf(s.err, "as of %v; consumer groups begin %s\n", at, groups)
 	}
 	if o.dryRun {
-		return s.print.Object(append([]output.Field{output.Bool("dry_run", true)}, manifestFields(m)...)...)
+		fields := append([]output.Field{output.Bool("dry_run", true)}, manifestFields(m)...)
+		return s.print.Object(append(fields, s.noteErasures(&known))...)
 	}
 	var before func(dir string) error
 	if chosen.Before != nil {
@@ -122,16 +134,20 @@ func runRestore(s *session, dir string, o *restoreOptions) error {
 		Fill: func(data string) error {
 			return place.Copy(s.ctx, m, diskfs.Private, data, func(done int64) { copying(uint64(done), uint64(m.Bytes())) })
 		},
-		At: at, Before: before,
+		At: at, Before: before, Erasures: known.all,
 		Progress: verifying,
 	})
 	if err != nil {
 		return err
 	}
-	return s.printRestored(o.to, m.Name, &done)
+	return s.printRestored(o.to, m.Name, &done, &known)
 }
 
-func (s *session) printRestored(dir, name string, done *server.Restored) error {
+func (s *session) printRestored(dir, name string, done *server.Restored, known *knownErasures) error {
+	if done.ErasedAgain > 0 {
+		fmt.Fprintf(s.err, "made %s again\n", plural(done.ErasedAgain, "erasure"))
+	}
+	knownUntil := s.noteErasures(known)
 	fmt.Fprintf(s.err, "it begins a new history; start it with: firn serve --id n1 --dir %s --listen H:P --peer H:P --bootstrap n1=H:P (n1's peer address)\n", dir)
 	fields := []output.Field{
 		output.Text("dir", dir), output.Text("backup", name), output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams),
@@ -141,7 +157,7 @@ func (s *session) printRestored(dir, name string, done *server.Restored) error {
 		s.notePausedSchedules(paused)
 		fields = append(fields, output.Number("schedules_paused", paused.Pending), output.Number("schedules_due", paused.Due))
 	}
-	return s.print.Object(fields...)
+	return s.print.Object(append(fields, output.Number("erased_again", done.ErasedAgain), knownUntil)...)
 }
 
 func (s *session) notePausedSchedules(paused *server.PausedSchedules) {

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/bucketbackup"
@@ -14,7 +15,7 @@ func runRestoreBucket(s *session, o *restoreOptions) error {
 	if err := server.CheckRestore(o.to); err != nil {
 		return err
 	}
-	plan, err := o.plan(s)
+	plan, known, err := o.plan(s)
 	if err != nil {
 		return err
 	}
@@ -30,34 +31,42 @@ func runRestoreBucket(s *session, o *restoreOptions) error {
 	if o.dryRun {
 		fields := append([]output.Field{output.Bool("dry_run", true)}, manifestFields(m)...)
 		return s.print.Object(append(fields, output.Number("log_objects", plan.LogObjects), output.Number("log_bytes", uint64(plan.LogBytes)),
-			output.Number("log_position", plan.To.Position), output.Time("log_time", plan.To.Time))...)
+			output.Number("log_position", plan.To.Position), output.Time("log_time", plan.To.Time), s.noteErasures(&known))...)
 	}
-	done, err := s.restorePlan(plan, o.to)
+	done, err := s.restorePlan(plan, known.all, o.to)
 	if err != nil {
 		return err
 	}
-	return s.printRestored(o.to, m.Name, &done)
+	return s.printRestored(o.to, m.Name, &done, &known)
 }
 
-// plan finds the base and the log that lead to the point.
-func (o *restoreOptions) plan(s *session) (*bucketbackup.Plan, error) {
+// plan finds the base and the log that lead to the point, and the erasures to make again.
+func (o *restoreOptions) plan(s *session) (plan *bucketbackup.Plan, known knownErasures, err error) {
 	at, err := moment.ParsePoint("--at", o.at, false, s.now())
 	if err != nil {
-		return nil, err
+		return nil, known, err
+	}
+	if known, err = o.givenErasures(s); err != nil {
+		return nil, known, err
 	}
 	store, err := o.from.open(s)
 	if err != nil {
-		return nil, err
+		return nil, known, err
 	}
-	return store.Plan(s.ctx, at, o.name)
+	if plan, err = store.Plan(s.ctx, at, o.name); err != nil {
+		return nil, known, err
+	}
+	known.all, known.until, err = store.Erasures(s.ctx, known.all)
+	return plan, known, err
 }
 
-func (s *session) restorePlan(plan *bucketbackup.Plan, dir string) (server.Restored, error) {
+func (s *session) restorePlan(plan *bucketbackup.Plan, erasures []firn.Erasure, dir string) (server.Restored, error) {
 	return server.Restore(s.ctx, server.RestoreOptions{
 		Dir:      dir,
 		Fill:     func(data string) error { return plan.Fill(s.ctx, data, s.progress("base", func() {})) },
 		Replay:   func(e *engine.Engine) error { return plan.Replay(s.ctx, e, s.progress("log", func() {})) },
 		At:       plan.At,
+		Erasures: erasures,
 		Progress: s.progress("verify", func() {}),
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/bucket"
@@ -27,6 +28,9 @@ type Options struct {
 	TempDir       string
 	Now           func() time.Time
 	Logger        *slog.Logger
+
+	// Erasures returns the store's erasures after the oldest n.
+	Erasures func(ctx context.Context, n int) ([]firn.Erasure, error)
 }
 
 // Replica is what a backup needs of Raft, and of the node's files.

@@ -6,7 +6,8 @@
 //
 //	store, err := bucketbackup.Open(ctx, b, "")
 //	plan, err := store.Plan(ctx, at, "")
-//	server.Restore(ctx, server.RestoreOptions{Fill: …plan.Fill…, Replay: …plan.Replay…, At: plan.At})
+//	erasures, until, err := store.Erasures(ctx, nil)
+//	server.Restore(ctx, server.RestoreOptions{Fill: …plan.Fill…, Replay: …plan.Replay…, At: plan.At, Erasures: erasures})
 //
 // # Why it needs no lock
 //
@@ -24,4 +25,5 @@
 //	survey.go, plan.go          what can be restored, and how
 //	backer.go, ship.go          what each node does, and how the leader uploads the log
 //	maintain.go, expire.go      when it takes bases, and what it removes
+//	erasures.go                 what a restore must erase again; ship_erasures.go uploads it
 package bucketbackup

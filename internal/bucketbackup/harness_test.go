@@ -198,9 +198,13 @@ func restore(t *testing.T, b bucket.Bucket, history string, at firn.Point, base 
 	if err != nil {
 		return "", done, err
 	}
+	erasures, _, err := s.Erasures(ctx, nil)
+	if err != nil {
+		return "", done, err
+	}
 	dir = filepath.Join(t.TempDir(), "restored")
 	done, err = server.Restore(ctx, server.RestoreOptions{
-		Dir: dir, At: plan.At, Progress: quiet,
+		Dir: dir, At: plan.At, Erasures: erasures, Progress: quiet,
 		Fill:   func(dir string) error { return plan.Fill(ctx, dir, quiet) },
 		Replay: func(e *engine.Engine) error { return plan.Replay(ctx, e, quiet) },
 	})

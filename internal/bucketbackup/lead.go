@@ -32,6 +32,7 @@ type lead struct {
 	troubles   [2]string
 	diverged   error // ends the uploads
 	baseWanted bool
+	recheck    bool               // the erasures in the bucket are to be listed again
 	abandon    context.CancelFunc // ends the base that is being taken
 }
 

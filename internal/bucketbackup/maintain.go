@@ -96,7 +96,7 @@ func (m *maintainer) check(ctx context.Context, withLog bool) error {
 		}
 		wanted = err != nil || newest.Release != m.Release
 	}
-	return m.setBases(ctx, bases, func() { m.listed, m.baseWanted = true, m.baseWanted || wanted })
+	return m.setBases(ctx, bases, func() { m.listed, m.recheck, m.baseWanted = true, true, m.baseWanted || wanted })
 }
 
 func (m *maintainer) checkAlone(ctx context.Context) error {

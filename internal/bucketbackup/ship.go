@@ -19,6 +19,7 @@ const (
 // ship uploads new entries until ctx ends.
 func (l *lead) ship(ctx context.Context) {
 	var body []byte
+	erasures := &erasureShipper{lead: l}
 	for pause := l.Every; ctx.Err() == nil; {
 		begun := time.Now()
 		l.sample()
@@ -26,6 +27,9 @@ func (l *lead) ship(ctx context.Context) {
 		marks, hurried, diverged := slices.Clone(l.marks), begun.Before(l.hurryUntil), l.diverged
 		l.mu.Unlock()
 		err := diverged
+		if err == nil { // first, so that the bucket has every erasure that is in its log
+			err = erasures.ship(ctx)
+		}
 		for err == nil && len(marks) > 0 {
 			body, marks, err = l.uploadNext(ctx, body[:0], marks)
 		}

@@ -1,8 +1,10 @@
 package bucketbackup
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"time"
 )
 
@@ -25,6 +27,9 @@ type Status struct {
 
 	Trouble string `json:"trouble,omitempty"` // why the backup does not advance, and what to do
 	Advice  string `json:"advice,omitempty"`  // about settings of the bucket that harm backups
+
+	// ErasuresMissing is the number of erasures that the bucket should have by this time, and has not.
+	ErasuresMissing int `json:"-"`
 }
 
 const spansShown = 10
@@ -32,9 +37,10 @@ const spansShown = 10
 // report is what the nodes tell each other, as JSON. Its members never change their meaning.
 type report struct {
 	Status
-	Term     uint64 `json:"term"`     // of the leader that has made it
-	Serial   uint64 `json:"serial"`   // grows within a term
-	Uploaded uint64 `json:"uploaded"` // no entry up to this index needs to be kept
+	Term     uint64 `json:"term"`               // of the leader that has made it
+	Serial   uint64 `json:"serial"`             // grows within a term
+	Uploaded uint64 `json:"uploaded"`           // no entry up to this index needs to be kept
+	Erasures int    `json:"erasures,omitempty"` // the bucket has so many of the oldest erasures
 	Leads    bool   `json:"leads,omitempty"`
 }
 
@@ -77,6 +83,23 @@ const unheardMax = 15 * time.Second
 
 // Status returns the state of the backup.
 func (b *Backer) Status() Status {
+	s, uploaded := b.reported()
+	if s.Trouble == "" && s.Lag < uploadWait {
+		return s
+	}
+	missing, _ := b.Erasures(context.Background(), uploaded) // the leader reports a store that cannot be read
+	if s.ErasuresMissing = len(missing); s.ErasuresMissing > 0 {
+		s.Trouble = strings.TrimPrefix(s.Trouble+"; "+s.erasuresWarning(), "; ")
+	}
+	return s
+}
+
+func (s *Status) erasuresWarning() string {
+	return fmt.Sprintf("erasures may be missing in the bucket (%d), and a restore would not repeat those: until it has caught up, save the output of firn erase list -o json", s.ErasuresMissing)
+}
+
+// reported returns the state by the newest report, and the number of erasures that are uploaded.
+func (b *Backer) reported() (_ Status, erasures int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s, now := b.report.Status, b.Now()
@@ -86,7 +109,7 @@ func (b *Backer) Status() Status {
 	if b.lead == nil && now.Sub(b.heard) > unheardMax {
 		s.Trouble = "no leader uploads to this bucket: there is none, or it has another --bucket; give all nodes the same"
 	}
-	return s
+	return s, b.report.Erasures
 }
 
 // lagMax is how far the backup may lag, beyond its interval, before the status warns.
@@ -100,6 +123,9 @@ func (b *Backer) Warnings() (all []string) {
 		all = append(all, fmt.Sprintf("the backup to the bucket has trouble, and lags by %v; firn bucket status says what to do", s.Lag.Round(time.Second)))
 	case s.Lag > b.Every+lagMax:
 		all = append(all, fmt.Sprintf("the backup to the bucket lags by %v; see firn bucket status", s.Lag.Round(time.Second)))
+	}
+	if s.ErasuresMissing > 0 {
+		all = append(all, s.erasuresWarning())
 	}
 	if s.Stranded {
 		all = append(all, "the newest events cannot be restored from the bucket until its next base is finished")

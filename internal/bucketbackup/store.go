@@ -22,6 +22,7 @@ const (
 	logDir       = "/log/"
 	basesDir     = "/bases/"
 	filesDir     = "/files/"
+	erasuresDir  = "/erasures/"
 
 	format = 1
 )
@@ -135,8 +136,12 @@ func (s *Store) checkMarker(ctx context.Context) error {
 	return nil
 }
 
-// Remove removes the history with all its backups. An interrupted removal can be repeated.
+// Remove removes the history with all its backups. Its erasures stay as long as another history
+// does. An interrupted removal can be repeated.
 func (s *Store) Remove(ctx context.Context) error {
+	if err := s.handOnErasures(ctx); err != nil {
+		return err
+	}
 	for _, dir := range []string{basesDir, "/"} {
 		if err := s.removeWhile(ctx, s.ID.String()+dir, func(bucket.Object) (remove, more bool) { return true, true }); err != nil {
 			return err

@@ -191,7 +191,7 @@ func wireOperations() []operation {
 			_, err := d.db.Erase(d.ctx, firn.EraseRequest{Stream: "order-1", DryRun: true})
 			return err
 		})},
-		{name: "list erasures", right: firn.RightErase, is: kinds(wire.KindErasures), role: firn.RoleAdmin, do: only(func(d *doing) error {
+		{name: "list erasures", right: firn.RightErase | firn.RightBackup, is: kinds(wire.KindErasures), role: firn.RoleAdmin, do: only(func(d *doing) error {
 			for _, err := range d.db.Erasures(d.ctx, firn.Consistency{}) {
 				return err
 			}

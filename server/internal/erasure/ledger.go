@@ -176,6 +176,16 @@ func (l *Ledger) All(ctx context.Context, members []string) (all []firn.Erasure,
 	return all, err
 }
 
+// After returns the erasures after the oldest n, without what nodes have confirmed.
+func (l *Ledger) After(ctx context.Context, n int) (later []firn.Erasure, err error) {
+	err = l.look(ctx, func() {
+		for _, e := range l.entries[min(n, len(l.entries)):] {
+			later = append(later, e.Erasure)
+		}
+	})
+	return later, err
+}
+
 // Find returns one erasure. Its ID is zero if there is none.
 func (l *Ledger) Find(ctx context.Context, id firn.ID, members []string) (e firn.Erasure, err error) {
 	err = l.look(ctx, func() {

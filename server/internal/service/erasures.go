@@ -75,6 +75,9 @@ func (s *Service) Erase(ctx context.Context, actor string, r firn.EraseRequest, 
 		r.ID = firn.NewID()
 	}
 	id, repeated, err := l.eraser.Erase(ctx, actor, r)
+	if err == nil {
+		s.options.Node.UploadErasures(ctx)
+	}
 	if err == nil && r.Purge {
 		if err = l.eraser.BeginPurge(ctx); err == nil {
 			err = l.confirmPurge(ctx, progress)

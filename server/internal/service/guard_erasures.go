@@ -21,10 +21,11 @@ func (g Guard) Erase(ctx context.Context, r firn.EraseRequest, progress func(don
 	return e, g.auditAction(who, "erase "+r.Stream+r.Subject, err)
 }
 
-// Erasures is [firn.Eraser.Erasures], for a caller with the right to erase.
+// Erasures is [firn.Eraser.Erasures], for a caller with the right to erase, or to take backups,
+// which need the list and contain it anyway.
 func (g Guard) Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[firn.Erasure, error] {
 	who, err := g.identifyAt(ctx, &c)
-	if err == nil {
+	if err == nil && !who.CoversSome(firn.RightBackup, "") {
 		err = g.refused(who, who.Require(firn.RightErase, "list erasures", ""))
 	}
 	if err != nil {

@@ -25,6 +25,9 @@ type Node interface {
 	// While it drops the backups, it calls alive about once a second.
 	PurgeBucket(ctx context.Context, drop bool, alive func()) (*wire.PurgedBucket, error)
 
+	// UploadErasures waits a few seconds at most until the bucket, if there is one, has all erasures.
+	UploadErasures(ctx context.Context)
+
 	// Raft returns the Raft node, which knows and changes the members.
 	Raft() (*replication.Node, error)
 

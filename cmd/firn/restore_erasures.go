@@ -1,0 +1,132 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+	"unicode/utf8"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/textfile"
+	"github.com/firndb/firn/server"
+)
+
+// knownErasures are those that a restore makes again, unless the store has them.
+type knownErasures struct {
+	all   []firn.Erasure
+	until time.Time // the backups know of every erasure before this; zero: not known
+	given string    // says how many of them came from files; "": there is no file
+}
+
+// noteErasures says how far the erasures are known, and returns that as a field.
+func (s *session) noteErasures(known *knownErasures) output.Field {
+	until := output.Time("erasures_known_until", known.until.Truncate(time.Microsecond))
+	if known.until.IsZero() {
+		fmt.Fprintf(s.err, "it may not know all erasures%s; ", known.given)
+	} else {
+		fmt.Fprintf(s.err, "it knows the erasures up to %s%s; ", until.Text, known.given)
+	}
+	fmt.Fprintln(s.err, "if there are later ones, restore with --erasures FILE, which firn erase list -o json writes")
+	return until
+}
+
+// erasuresInDirectory returns the erasures for a restore of one of a place's backups.
+func (o *restoreOptions) erasuresInDirectory(s *session, place *backup.Place, m *backup.Manifest) (knownErasures, error) {
+	known, err := o.givenErasures(s)
+	if err != nil {
+		return known, err
+	}
+	kept, until, err := place.Erasures()
+	known.all, known.until = append(kept, known.all...), until
+	own := m.Taken // the backup itself has those before it
+	if m.Local {
+		own = m.Time
+	}
+	if own.After(until) {
+		known.until = own
+	}
+	return known, err
+}
+
+// givenErasures reads the files of --erasures.
+func (o *restoreOptions) givenErasures(s *session) (known knownErasures, err error) {
+	for _, path := range o.erasureFiles {
+		var text []byte
+		if path == "-" {
+			text, err = io.ReadAll(textfile.NewReader(s.in))
+		} else {
+			text, err = textfile.Read(path)
+		}
+		if err != nil {
+			return known, usage("--erasures: %v", err)
+		}
+		more, err := parseErasures(text)
+		if err != nil {
+			return known, usage("--erasures: %s: %v; give what firn erase list -o json writes", textfile.ShownPath(path), err)
+		}
+		known.all = append(known.all, more...)
+		known.given += fmt.Sprintf(", and %d from %s", len(more), textfile.ShownPath(path))
+	}
+	return known, nil
+}
+
+// parseErasures parses a series of JSON values. Each is an erasure, an array of them, or an answer
+// of GET /v1/erasures.
+func parseErasures(text []byte) (all []firn.Erasure, _ error) {
+	if bytes.IndexByte(text, 0) >= 0 || !utf8.Valid(text) { // JSON's decoder would change the names
+		return nil, errors.New("it is neither UTF-8, nor UTF-16 with a byte-order mark")
+	}
+	var page erasurePage
+	for rest := text; ; {
+		if rest = bytes.TrimLeft(rest, " \t\r\n\uFEFF\x1a"); len(rest) == 0 { // joined files have several marks
+			break
+		}
+		decoder := json.NewDecoder(bytes.NewReader(rest))
+		var value json.RawMessage
+		err := decoder.Decode(&value)
+		if rest[0] != '{' && rest[0] != '[' {
+			first, _, _ := bytes.Cut(rest, []byte("\n"))
+			err = fmt.Errorf("%.60q is no JSON object", bytes.TrimSpace(first))
+		} else if errors.Is(err, io.ErrUnexpectedEOF) {
+			err = errors.New("the text ends inside of this value")
+		}
+		if err == nil {
+			page, err = parseErasurePage(value)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("line %d: %w", 1+bytes.Count(text[:len(text)-len(rest)], []byte("\n")), err)
+		}
+		all, rest = append(all, page.Erasures...), rest[decoder.InputOffset():]
+	}
+	if page.More {
+		return nil, fmt.Errorf("it ends with a page that is not the last; the next one is after %.60q", page.Next)
+	}
+	return all, nil
+}
+
+type erasurePage struct {
+	Erasures []firn.Erasure
+	Next     string
+	More     bool
+}
+
+func parseErasurePage(value []byte) (page erasurePage, err error) {
+	if value[0] == '[' {
+		err = json.Unmarshal(value, &page.Erasures)
+	} else if err = json.Unmarshal(value, &page); err == nil && page.Erasures == nil {
+		page.Erasures = make([]firn.Erasure, 1)
+		err = json.Unmarshal(value, &page.Erasures[0])
+	}
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return page, fmt.Errorf("an erasure cannot have a JSON %s in %q", wrong.Value, wrong.Field)
+	}
+	for i := 0; err == nil && i < len(page.Erasures); i++ {
+		err = server.CheckErasure(&page.Erasures[i])
+	}
+	return page, err
+}
