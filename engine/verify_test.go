@@ -41,7 +41,7 @@ func TestVerifyCatchesPlantedDamage(t *testing.T) {
 		{9, "a total is another", "mapplied", func(p *planter) { p.find(0); p.value[len(p.value)-3]++; p.set() }},
 		{10, "a bit of a record is another", "e\x00\x00\x00\x01order-3\x00", func(p *planter) { p.find(0); p.value[len(p.value)-6] ^= 1; p.set() }},
 		{10, "a record lies under another stream's key", "e\x00\x00\x00\x01order-3\x00", (*planter).swapStream},
-		{11, "a key of no known prefix", "m", func(p *planter) { p.put([]byte("x?"), nil) }},
+		{11, "a key of no known prefix", "m", func(p *planter) { p.put([]byte("z?"), nil) }},
 		{11, "a key of no known name", "m", func(p *planter) { p.put([]byte("mfoo"), nil) }},
 		{11, "an event in a layer that is not there", "m", func(p *planter) { p.put([]byte("e\x00\x00\xff\x00a\x00\x00\x00\x00\x00\x00\x00\x00\x00"), nil) }},
 		{12, "the settings are gone", "msettings", (*planter).remove},

@@ -79,9 +79,19 @@ func items() map[string][]command.Item {
 
 		"remove-snapshots": {&command.RemoveSnapshots{Actor: []byte("ann"), Stream: []byte("order-1"), Version: firn.FoldVersion{1, 2}, From: 300}},
 
-		"scavenge-salted": {&command.ScavengeAt{Micros: 981_166_245_000_006, Scavenge: command.Scavenge{Actor: []byte("ann"), ID: id}, Salt: firn.ID{1, 15: 2}}},
-		"settle-hidden":   {&command.Settle{Group: []byte("mail"), Created: 7, Step: 301, Through: 1000, Open: []firn.Position{}, Removed: []command.Aside{}, Added: []command.Aside{}, Hidden: 300}},
-		"scavenge-at":     {&command.ScavengeAt{Micros: 981_166_245_000_006, Scavenge: command.Scavenge{Actor: []byte("ann"), ID: id}}},
+		"scavenge-salted":  {&command.ScavengeAt{Micros: 981_166_245_000_006, Scavenge: command.Scavenge{Actor: []byte("ann"), ID: id}, Salt: firn.ID{1, 15: 2}}},
+		"settle-hidden":    {&command.Settle{Group: []byte("mail"), Created: 7, Step: 301, Through: 1000, Open: []firn.Position{}, Removed: []command.Aside{}, Added: []command.Aside{}, Hidden: 300}},
+		"scavenge-at":      {&command.ScavengeAt{Micros: 981_166_245_000_006, Scavenge: command.Scavenge{Actor: []byte("ann"), ID: id}}},
+		"snapshot-read-at": {&command.Snapshot{Stream: []byte("order-42"), Fold: []byte("cart"), Revision: 7, State: []byte(`{}`), ReadAt: 300}},
+		"erase-least":      {&command.Erase{ID: id, Unchanged: firn.None, Type: []byte("$erasure-finished")}},
+		"erase": {&command.Erase{
+			Actor: []byte("ann"), ID: id, Unchanged: firn.At(300), Defined: 129, Type: []byte("$erasure-applied"), Data: []byte(`{}`),
+			Erasure: firn.ID{1, 15: 2}, Subject: []byte("customer:78"), Tombstone: []byte("order-43"), Review: true, Salt: firn.ID{3, 15: 4},
+			Events: []command.Replacement{{Stream: []byte("order-42"), Record: record.Encode(&firn.Event{
+				Stream: "order-42", Revision: 3, Position: 9, Time: record.Time(micros), Count: 1, ID: id, Type: "A", Erased: true,
+			})}},
+			Schedules: []command.ScheduleReplacement{{Key: "remind", Set: 200, Cancel: true, Writes: []command.Write{{Stream: []byte("order-43"), Records: [][]byte{draft("B")}}}}},
+		}},
 		"several": {
 			&command.SetIdentity{Cluster: [16]byte{1}, History: [16]byte{2}},
 			&command.Append{Writes: []command.Write{{Stream: []byte("a"), Expect: firn.Exists}}},
@@ -106,7 +116,13 @@ func bad() map[string][]byte {
 		b[at] = to
 		return b
 	}
+	erase := command.AppendItem(nil, items()["erase-least"][0])
+	erase[len(erase)-len(id)-1] = 2 // review
+	snapshot := command.AppendItem(nil, &command.Snapshot{ReadAt: 1})
+	snapshot[len(snapshot)-1] = 0
 	return map[string][]byte{
+		"bad-erase-flag":          command.AppendEntry(nil, micros, erase),
+		"bad-snapshot-read-at":    command.AppendEntry(nil, micros, snapshot),
 		"bad-empty":               {},
 		"bad-version":             change(0, 2),
 		"bad-kind-of-later":       change(body, 200),
@@ -220,8 +236,24 @@ func meaning(item command.Item) []vector.Field {
 	case *command.SetIdentity:
 		return []vector.Field{vector.F("item", "found"), {Key: "cluster", Value: fmt.Sprintf("%x", item.Cluster)}, {Key: "history", Value: fmt.Sprintf("%x", item.History)}}
 	case *command.Snapshot:
-		return []vector.Field{vector.F("item", "snapshot"), vector.F("actor", item.Actor), vector.F("stream", item.Stream), vector.F("fold", item.Fold),
+		fields := []vector.Field{vector.F("item", "snapshot"), vector.F("actor", item.Actor), vector.F("stream", item.Stream), vector.F("fold", item.Fold),
 			vector.F("version", item.Version), vector.F("revision", item.Revision), vector.F("partial", item.Partial), vector.F("state", item.State)}
+		if item.ReadAt > 0 {
+			fields = append(fields, vector.F("read at", item.ReadAt))
+		}
+		return fields
+	case *command.Erase:
+		fields := []vector.Field{vector.F("item", "erase"), vector.F("actor", item.Actor), vector.F("id", item.ID), vector.F("unchanged", item.Unchanged),
+			vector.F("defined", item.Defined), vector.F("type", item.Type), vector.F("data", item.Data), vector.F("erasure", item.Erasure),
+			vector.F("subject", item.Subject), vector.F("tombstone", item.Tombstone)}
+		for _, r := range item.Events {
+			fields = append(fields, vector.F("stream", r.Stream), vector.F("replacement", fmt.Sprintf("%x", r.Record)))
+		}
+		for _, s := range item.Schedules {
+			fields = append(fields, vector.F("schedule", s.Key), vector.F("set", s.Set), vector.F("cancel", s.Cancel))
+			fields = append(fields, meaning(&command.Append{Writes: s.Writes})[2:]...)
+		}
+		return append(fields, vector.F("review", item.Review), vector.F("salt", item.Salt))
 	case *command.RemoveSnapshots:
 		return []vector.Field{vector.F("item", "remove-snapshots"), vector.F("actor", item.Actor), vector.F("stream", item.Stream), vector.F("version", item.Version), vector.F("from", item.From)}
 	case *command.ScavengeAt:

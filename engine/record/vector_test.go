@@ -31,6 +31,13 @@ func drafts() map[string]firn.Draft {
 	}
 }
 
+func erasedDrafts() map[string][]byte {
+	return map[string][]byte{
+		"erased":           record.EncodeDraft(&firn.Event{ID: id, Type: "Born", Data: []byte("null"), Erased: true}),
+		"erased-with-tags": record.EncodeDraft(&firn.Event{ID: id, Type: "Booked", Tags: []string{"room:1"}, Erased: true}),
+	}
+}
+
 // sealed puts the right checksum behind bytes, so that what else is wrong with
 // them is reached.
 func sealed(b []byte) []byte {
@@ -83,6 +90,13 @@ func TestDraftVectors(t *testing.T) {
 		}
 		made = append(made, draftVector(name, &parsed, b))
 	}
+	for name, b := range erasedDrafts() {
+		parsed, err := record.ParseDraft(b)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		made = append(made, draftVector(name, &parsed, b))
+	}
 	withFields := with(func(b []byte) []byte { b[1] = 0x20; return append(b, 2, 1, 1, 'x', 9, 0) })
 	parsed, err := record.ParseDraft(withFields)
 	if err != nil {
@@ -107,6 +121,9 @@ func draftVector(name string, d *record.Draft, b []byte) vector.Vector {
 	fields = append(fields, vector.F("metadata", d.Metadata), vector.F("data", d.Data))
 	for tag := range d.Tags.All() {
 		fields = append(fields, vector.F("tag", tag))
+	}
+	if d.Erased {
+		fields = append(fields, vector.F("erased", true))
 	}
 	return vector.Vector{Name: name, Fields: fields, Bytes: b}
 }
@@ -203,6 +220,9 @@ func TestOverheadIsAtMost64Bytes(t *testing.T) {
 func FuzzParseDraft(f *testing.F) {
 	for _, d := range drafts() {
 		f.Add(record.AppendDraft(nil, &d))
+	}
+	for _, b := range erasedDrafts() {
+		f.Add(b)
 	}
 	for _, b := range badDrafts() {
 		f.Add(b)

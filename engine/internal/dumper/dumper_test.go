@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest/vector"
+	"github.com/firndb/firn/engine/internal/erased"
 	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/snapshots"
@@ -30,6 +31,9 @@ var dumpedUnder = map[string]struct {
 	"layer":                   {keys.AppendLayerKey(nil, keys.PrefixLayer, 1), `layer layer=1 first=1 last=100 `},
 	"life":                    {keys.AppendLifeKey(nil, "order-1", 90), `life stream="order-1" position=90 next=5 deleted=4 deleted_at=77 tombstoned=78 truncated=2 `},
 	"life-gone":               {keys.AppendLifeKey(nil, "order-1", 90), `gone=3`},
+	"life-erased":             {keys.AppendLifeKey(nil, "order-1", 90), `erased=90`},
+	"erased":                  {(&erased.Replacement{Node: record.Node{Position: 9}, Step: 300}).Key(), `erased step=300 stream="order-1" revision=3 position=9 `},
+	"resized":                 {keys.Meta(keys.MetaResized), `meta name="resized" value=`},
 	"removed":                 {keys.AppendRemovedKey(nil, 2, "order-1"), `removed layer=2 stream="order-1" first_revision=300 events=2 bytes=700 first=101 last=300 hashes=true`},
 	"removed-without-digests": {keys.AppendRemovedKey(nil, 2, "order-1"), `hashes=true no_digests=true`},
 	"removed-without-hashes":  {keys.AppendRemovedKey(nil, 2, "order-1"), `last=300 key=`},
@@ -99,7 +103,7 @@ func TestDumpValues(t *testing.T) {
 			t.Errorf("nothing under %c was shown", p.Byte)
 		}
 	}
-	if l := d.line([]byte("x1"), nil); l.Damage == "" {
+	if l := d.line([]byte("z1"), nil); l.Damage == "" {
 		t.Errorf("%s", l.AppendText(nil))
 	}
 }
@@ -149,6 +153,10 @@ func TestDumpEntry(t *testing.T) {
 		{&command.Version{To: 2}, []string{`command="version" to=2`}},
 		{&command.Snapshot{Stream: []byte("order-1"), Fold: []byte("cart"), State: []byte(`{}`)}, []string{`command="snapshot" actor="" fold="cart" stream="order-1" `, `state={}`}},
 		{&command.Scavenge{ID: firn.ID{1}}, []string{`command="scavenge" `}},
+		{&command.Erase{
+			Type: []byte("$erasure-applied"), Tombstone: []byte("order-3"), Schedules: []command.ScheduleReplacement{{Key: "k", Writes: writes[:1]}},
+			Events: []command.Replacement{{Stream: []byte("order-2"), Record: record.Encode(&firn.Event{Stream: "order-2", Position: 9, Count: 1, Type: "Paid", Erased: true})}},
+		}, []string{`command="erase" `, `tombstone="order-3"`, `replacement item=0 stream="order-2" revision=0 position=9 `, `draft item=0 stream="order-1" `}},
 	} {
 		var text strings.Builder
 		err := Entry(command.AppendEntry(nil, 1, command.AppendItem(nil, c.item)), 100, func(kind string) *dump.Line { return &dump.Line{Kind: kind} }, func(l *dump.Line) error {

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest/vector"
+	"github.com/firndb/firn/engine/internal/erased"
 	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/snapshots"
@@ -41,6 +42,8 @@ func TestKeyVectors(t *testing.T) {
 		v("group-held", groups.AppendHolderKey(nil, "mail", stream), vector.F("group", "mail"), vector.F("stream", stream)),
 		v("group-due", groups.AppendDueKey(nil, "mail", 1_772_000_000_000_000, 65537, stream), vector.F("group", "mail"), vector.F("due", 1_772_000_000_000_000), position, vector.F("stream", stream)),
 		v("meta", keys.Meta(keys.MetaApplied), vector.F("name", keys.MetaApplied)),
+		v("resized", keys.Meta(keys.MetaResized), vector.F("name", keys.MetaResized)),
+		v("erased", (&erased.Replacement{Node: record.Node{Position: 65537}, Step: 70000}).Key(), position, vector.F("step", 70000)),
 		v("chain", keys.Chain(512), vector.F("name", keys.MetaChain), vector.F("index", 512)),
 	})
 }
@@ -59,6 +62,11 @@ func values() []struct {
 	life := keys.Life{Next: 5, Deleted: 4, DeletedAt: 77, Tombstoned: 78, Truncated: 2, MaxAge: 3_600_000_000, MaxCount: 10, Metadata: 3}
 	scavengedLife := life
 	scavengedLife.Gone = 3
+	erasedLife := life
+	erasedLife.Erased = 90
+	replacement := erased.Replacement{Stream: "order-1", Node: record.Node{Position: 9}, Step: 300, Record: record.Encode(&firn.Event{
+		Stream: "order-1", Revision: 3, Position: 9, Time: record.Time(1_772_000_000_000_000), Count: 1, ID: firn.ID{1}, Type: "Placed", Data: []byte(`{"name":""}`), Erased: true,
+	})}
 	removedKey := keys.AppendRemovedKey(nil, 2, "order-1")
 	bare := keys.Removed{First: 300, Bytes: 700, Events: []keys.RemovedEvent{{101, 1_772_000_000_000_000, record.Digest{1}}, {300, 1_772_000_000_000_300, record.Digest{2}}}}
 	left := bare
@@ -108,6 +116,21 @@ func values() []struct {
 				return nil, err
 			}
 			return *l, nil
+		}},
+		{"life-erased", erasedLife.Append(nil), func(b []byte) (any, error) {
+			l, err := keys.ParseLife(lifeKey, b)
+			if err != nil {
+				return nil, err
+			}
+			return *l, nil
+		}},
+		{"erased", replacement.Value(), func(b []byte) (any, error) {
+			r, err := erased.Parse(replacement.Key(), b)
+			return fmt.Sprintf("%s/%d position %d step %d record %x", r.Stream, r.Node.Revision, r.Node.Position, r.Step, r.Record), err
+		}},
+		{"resized", keys.AppendNumber(nil, 1<<64-300), func(b []byte) (any, error) {
+			v, err := keys.ParseNumber(keys.Meta(keys.MetaResized), b)
+			return int64(v), err
 		}},
 		{"removed", left.Append(nil, removedKey), func(b []byte) (any, error) {
 			r, err := keys.ParseRemoved(removedKey, b)
@@ -245,6 +268,7 @@ func describe(value any) string {
 		return fmt.Sprintf("%+v", value)
 	}
 	text := fmt.Sprintf("%+v", struct{ v any }{value}) // fmt calls no methods of an unexported field
+	text = strings.Replace(text, " Erased:0}", "}", 1) // the versions of a life before 3 have no such field
 	return regexp.MustCompile(`\w+:`).ReplaceAllStringFunc(text[len("{v:"):len(text)-1], func(name string) string {
 		return strings.ToLower(name[:1]) + name[1:]
 	})
