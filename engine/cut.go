@@ -113,7 +113,7 @@ func (c *cutter) log() error {
 		return err
 	}
 	if len(c.before.Erased) > 0 {
-		if err := erased.Cut(c.applier.batch, c.to); err != nil {
+		if err := erased.Cut(c.db, c.applier.batch, c.to); err != nil {
 			return err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/planted"
 )
 
 // erase judges a step of an erasure and writes it. Its event in $erasures comes last, so
@@ -43,6 +44,13 @@ func (a *applier) erase(micros int64, item *command.Erase) (command.Result, erro
 		a.salted, a.sealNow = true, true // only sealed layers are rewritten
 	}
 	return a.headResult(), err
+}
+
+func erasesEvents(x *command.Entry) bool {
+	return slices.ContainsFunc(x.Items, func(item command.Item) bool {
+		step, ok := item.(*command.Erase)
+		return ok && len(step.Events) > 0
+	})
 }
 
 // judgeErase returns why a step is refused, or else its replacements.
@@ -171,7 +179,7 @@ func (a *applier) replace(replacements []erased.Replacement) error {
 // updateErased gives an event its current record, if it was erased.
 func (a *applier) updateErased(found *lookup.Event) (err error) {
 	p := found.Node.Position
-	if found.Stored == nil || !a.erased.Has(p) {
+	if found.Stored == nil || !a.erased.Has(p) || planted.Is(planted.ConditionSeesErased) {
 		return nil
 	}
 	stored, inBatch := a.replaced[p]

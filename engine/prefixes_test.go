@@ -75,6 +75,7 @@ func writeEveryPrefix(s *scheduling, name string, scavenge bool) {
 	apply(&command.Snapshot{Stream: []byte(kept), Fold: []byte("sum"), Revision: 7, State: []byte("1")})
 	apply(s.item(firn.ScheduleIn(name, time.Hour, dueEvent(kept, "0"))))
 	apply(s.item(dueEvent(kept, "1")))
+	apply(s.eraseStep(withoutData(readAll(s.t, s.Engine(), firn.Query{Stream: kept})[20])))
 	if scavenge { // only after the position of a cut, which cannot bring events back
 		apply(&command.Change{ID: firn.NewID(), Stream: []byte(truncated), Life: firn.Truncate{Before: 5}})
 		apply(&command.Scavenge{ID: firn.NewID()})

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/snapshots"
+	"github.com/firndb/firn/internal/planted"
 )
 
 // SnapshotInfo describes a stored snapshot.
@@ -65,7 +66,7 @@ func (a *applier) snapshot(item *command.Snapshot) (command.Result, error) {
 	if err := stream.judgeSnapshot(uint64(item.Revision)); err != nil {
 		return command.Result{}, err
 	}
-	if stream.life != nil && stream.life.Erased > item.ReadAt {
+	if stream.life != nil && stream.life.Erased > item.ReadAt && !planted.Is(planted.StaleSnapshotKept) {
 		return command.Result{}, firn.Errorf(firn.ErrConflict, "no snapshot is kept: events of stream %.64q were erased at position %d, after the state was computed", stream.name, stream.life.Erased)
 	}
 	return command.Result{Appended: firn.Appended{Position: a.progress.Head}}, a.snapshots.Save(stream.name, item)

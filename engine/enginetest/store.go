@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -23,6 +24,23 @@ func (s *Store) Apply(items ...command.Item) []command.Result {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.apply(command.AppendEntry(nil, record.Micros(s.o.Now()), encoded...))
+}
+
+// ApplyEach applies an entry for each item, all in one call, as a replica does that catches up.
+func (s *Store) ApplyEach(items ...command.Item) []command.Result {
+	s.t.Helper()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, item := range items {
+		data := command.AppendEntry(nil, record.Micros(s.o.Now()), command.AppendItem(nil, item))
+		s.log, s.chain = append(s.log, engine.Entry{Index: uint64(len(s.log)) + 1, Term: 1, Data: data}), append(s.chain, 0)
+	}
+	results, err := s.engine.Apply(s.log[len(s.log)-len(items):])
+	if err != nil {
+		s.t.Fatalf("apply: %v", err)
+	}
+	s.compareChain()
+	return slices.Concat(results...)
 }
 
 func (s *Store) apply(data []byte) []command.Result {
@@ -151,7 +169,7 @@ func (s *Store) Head(ctx context.Context, c firn.Consistency) (firn.Position, ti
 func (s *Store) SaveSnapshot(ctx context.Context, kept firn.Snapshot) error {
 	_, err := s.one(ctx, &command.Snapshot{
 		Stream: []byte(kept.Stream), Fold: []byte(kept.Fold), Version: kept.Version,
-		Revision: kept.Revision, Partial: kept.Partial, State: kept.State,
+		Revision: kept.Revision, Partial: kept.Partial, State: kept.State, ReadAt: kept.ReadAt,
 	})
 	return err
 }

@@ -38,6 +38,8 @@ var (
 	deposedTier       = &tier{name: "deposed leaders", dir: "replication", test: "TestDeposedByHeartbeat"}
 	entryTier         = &tier{name: "conditions in one entry", dir: "engine", test: "TestConditionSeesEarlierItemsOfItsEntry"}
 	crossingsTier     = &tier{name: "crossings", dir: "server/servertest", test: "TestCrossings", env: []string{"FIRN_CROSSINGS=1"}}
+	erasedTier        = &tier{name: "erasures against the model", dir: "server/servertest/erasuremodel", test: "TestRandom", env: []string{"FIRN_LONG=1"}}
+	staleTier         = &tier{name: "snapshots around an erasure", dir: "engine", test: "TestStaleSnapshotIsRefused"}
 	chaosTier         = &tier{name: "chaos", dir: "replication", test: "TestChaos", args: []string{"-seed", "SEED"}}
 )
 
@@ -73,6 +75,7 @@ var says = map[string]string{
 	"hidden":   "was given a hidden event",     // by a read, a subscription or a group
 	"missing":  "was not given the event",      // likewise
 	"verdict":  "but must end as skipped",      // a schedule has fired
+	"erasure":  "erasure: ",                    // a step of an erasure has not had its effect
 	"replicas": "texts: not within",            // the replicas do not come to hold the same
 }
 
@@ -185,6 +188,9 @@ var plantedBugs = []plantedBug{
 	{planted.DeadlineForgets, "a schedule fires because the match of its condition is hidden by now", nil, crossingsTier, []string{"verdict"}},
 	{planted.DeadlineRevives, "a schedule fires into a stream that was deleted since it was set", nil, crossingsTier, []string{"verdict"}},
 	{planted.RegexKnowsOneName, "a regular expression is tried only on today's name of a type", nil, crossingsTier, []string{"missing"}},
+
+	{planted.ConditionSeesErased, "a condition judges by the record that an erasure has replaced", nil, erasedTier, []string{"model"}},
+	{planted.StaleSnapshotKept, "a snapshot is kept although it was computed before an erasure", nil, staleTier, []string{"erasure"}},
 
 	{planted.FirstWriteChecked, "only the first stream of an append is checked", nil, rightsTier, []string{"rights"}},
 	{planted.AppendDeletes, "the right to append is enough to delete", nil, rightsTier, []string{"rights"}},

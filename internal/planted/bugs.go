@@ -34,6 +34,12 @@ const (
 	TagIndexedShort     Bug = "tag-indexed-short"
 )
 
+// Bugs of erasure.
+const (
+	ConditionSeesErased Bug = "condition-sees-erased"
+	StaleSnapshotKept   Bug = "stale-snapshot-kept"
+)
+
 // Bugs of subscriptions.
 const (
 	ResumedTooEarly        Bug = "resumed-too-early"

@@ -95,7 +95,32 @@ func Each(db pebble.Reader, first, last firn.Position, visit func(Replacement) e
 	return it.Error()
 }
 
-// Cut removes the replacements of the events after a position. Earlier events stay erased.
-func Cut(b *pebble.Batch, to firn.Position) error {
-	return b.DeleteRange(appendPrefix(nil, to+1), []byte{keys.PrefixErased + 1}, nil)
+// Cut removes the replacements of the events after a position. Earlier events stay erased. The
+// positions after the cut are used again, so their replacements get steps up to it, in the
+// same order. Otherwise they would win over those of a later erasure.
+func Cut(db pebble.Reader, b *pebble.Batch, to firn.Position) error {
+	var versions []Replacement // of one event
+	renumber := func() (err error) {
+		for i := 0; i < len(versions) && err == nil; i++ {
+			r, newer := &versions[i], firn.Position(len(versions)-1-i)
+			r.Step = min(r.Step, to-min(to, newer))
+			err = b.Set(r.Key(), r.Value(), nil)
+		}
+		versions = versions[:0]
+		return err
+	}
+	if err := b.DeleteRange([]byte{keys.PrefixErased}, []byte{keys.PrefixErased + 1}, nil); err != nil {
+		return err
+	}
+	err := Each(db, 1, to, func(r Replacement) (err error) {
+		if len(versions) > 0 && versions[0].Node.Position != r.Node.Position {
+			err = renumber()
+		}
+		versions = append(versions, r)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return renumber()
 }
