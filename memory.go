@@ -13,21 +13,25 @@ import (
 type MemoryOptions struct {
 	Now    func() time.Time // the clock; nil: time.Now
 	Window uint64           // positions within which a retry is recognised by its ids; 0: 4 Mi, as in every Firn
+
+	// Personal has the rules by which subjects are erased, by the key of their tag. Without
+	// any, only streams can be erased.
+	Personal map[string]PersonalFields
 }
 
-// Memory returns an empty [Store] in memory, for unit tests. It never removes
-// anything, and an append searches its whole stream, so it suits thousands of
+// Memory returns an empty [Store] in memory, for unit tests. It never scavenges,
+// and an append searches its whole stream, so it suits thousands of
 // events, not millions.
 //
 // It is also the model that every other store is compared with. It consists of
 // slices, maps, one lock and loops over everything, so that it can be checked
 // by reading. To learn what a correct store does, read its files in this order:
-// memory_append.go, memory_life.go, memory_read.go, memory_schedule.go.
+// memory_append.go, memory_life.go, memory_read.go, memory_schedule.go, memory_erase.go.
 func Memory() Store { return NewMemory(MemoryOptions{}) }
 
 // NewMemory returns an empty [Store] in memory, like [Memory], with options
-// such as a clock for tests. It is also a [Scheduler]. With a clock of the caller,
-// schedules that have become due fire at the next call, such as one of Head.
+// such as a clock for tests. It is also a [Scheduler] and an [Eraser]. With a clock
+// of the caller, schedules that have become due fire at the next call, such as one of Head.
 func NewMemory(o MemoryOptions) Store {
 	byHand := o.Now != nil
 	if !byHand {
@@ -45,18 +49,21 @@ func NewMemory(o MemoryOptions) Store {
 		shared:  map[string][]change{},
 		moved:   make(chan struct{}),
 
+		personal: o.Personal, erasedAt: map[string]Position{}, erasedDrafts: map[draftName]bool{},
+
 		schedules: schedules{latest: map[string]*ScheduleInfo{}, receipts: map[ID]receipt{}, watches: map[ID]*watch{}, byHand: byHand},
 	}
 }
 
 type memory struct {
 	// Set by NewMemory, then only read.
-	now     func() time.Time
-	window  uint64
-	history ID
+	now      func() time.Time
+	window   uint64
+	history  ID
+	personal map[string]PersonalFields
 
-	// Guarded by mu. Elements of the slices never change, so a copy of a slice
-	// header stays valid without the lock.
+	// Guarded by mu. An erasure replaces events in the slices, but never changes the bytes
+	// that they refer to.
 	mu      sync.Mutex
 	log     []Event             // log[p-1] is the event at position p
 	streams map[string][]Event  // streams[s][r] is the event at revision r of s; includes system streams
@@ -66,6 +73,10 @@ type memory struct {
 
 	snapshots []Snapshot // in the order in which they were saved
 	schedules schedules
+
+	erasures     []Erasure
+	erasedAt     map[string]Position // where events of each stream were last erased
+	erasedDrafts map[draftName]bool  // scheduled events that were erased
 }
 
 // change is a recorded [Life].

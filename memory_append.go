@@ -204,8 +204,9 @@ func complete(ctx context.Context, given []Write) []Write {
 // the answer can safely send it again. An event is identified by its stream and
 // its id. If all drafts are stored, with the same content and one directly
 // after the other, the answer is that of the first append. If only some are, or
-// an id is stored with other content, it is an error. Conditions are not
-// checked: they held for the first append and need not hold later.
+// an id is stored with other content, it is an error. An erased event has no content
+// to compare. Conditions are not checked: they held for the first append and need
+// not hold later.
 func (m *memory) repetition(writes []Write) (done Appended, repeated bool, err error) {
 	drafts, found := 0, 0
 	inOrder := true
@@ -224,7 +225,7 @@ func (m *memory) repetition(writes []Write) (done Appended, repeated bool, err e
 			}
 			found++
 			partial.IDs = append(partial.IDs, e.ID)
-			if !sameContent(e, w.Drafts[i]) {
+			if !e.Erased && !sameContent(e, w.Drafts[i]) {
 				reused.Stream = cmp.Or(reused.Stream, w.Stream)
 				reused.IDs = append(reused.IDs, e.ID)
 				reused.Positions = append(reused.Positions, e.Position)

@@ -295,13 +295,17 @@ func (m *memory) after(ctx context.Context, q Query, at Position) ([]Message, Po
 	ofAnyType.Types, ofAnyType.TypePrefixes, ofAnyType.Match = nil, nil, nil
 	for _, e := range m.log[at:] {
 		stream, life, changed := LifeOf(&e)
+		erasedIn, erased, isErasure := ErasedOf(&e)
+		begun := q.From.Kind() == PointRevision || begins(q.From, e, false)
 		switch {
 		case selects(ofAnyType, e) && (q.Stream == "" || q.Stream == e.Stream):
 			if s := m.status(e.Stream, present); q.WantsEvent(&e) && s.first <= e.Revision && e.Revision < s.next {
 				messages = append(messages, Message{Event: e})
 			}
-		case changed && follows(q, stream, life) && (q.From.Kind() == PointRevision || begins(q.From, e, false)):
+		case changed && follows(q, stream, life) && begun:
 			messages = append(messages, Message{Mark: &Mark{Kind: LifeMark, At: e.Position, History: m.history, Stream: stream, Life: life, Time: e.Time, Actor: e.Actor}})
+		case isErasure && follows(q, erasedIn, nil) && begun:
+			messages = append(messages, Message{Mark: &Mark{Kind: ErasureMark, At: e.Position, History: m.history, Stream: erasedIn, Erased: &erased, Time: e.Time, Actor: e.Actor}})
 		}
 	}
 	if q.Stream != "" {
@@ -332,7 +336,7 @@ func (m *memory) wait(ctx context.Context, at Position) error {
 	return nil
 }
 
-// SaveSnapshot keeps every snapshot; the model never removes one.
+// SaveSnapshot keeps every snapshot; only an erasure removes one.
 func (m *memory) SaveSnapshot(ctx context.Context, s Snapshot) error {
 	if err := s.Check(); err != nil {
 		return err
@@ -348,6 +352,10 @@ func (m *memory) SaveSnapshot(ctx context.Context, s Snapshot) error {
 	if s.Revision < m.begun(s.Stream, m.head()) || s.Revision >= now.next {
 		return (&ConflictError{Stream: s.Stream, Expected: At(s.Revision), Actual: At(now.next - 1)}).Err()
 	}
+	if at := m.erasedAt[s.Stream]; at > s.ReadAt {
+		return Errorf(ErrConflict, "no snapshot is kept: events of stream %.64q were erased at position %d, after the state was computed", s.Stream, at)
+	}
+	s.ReadAt = 0
 	s.State = slices.Clone(s.State)
 	m.snapshots = append(m.snapshots, s)
 	return nil

@@ -163,14 +163,16 @@ func (m *memory) repeatsOp(op *ScheduleOp, r receipt) bool {
 	sameKey := op.Key == first.Key || r.schedule != nil && (op.Key == r.schedule.Key || op.Key == r.schedule.ID.String())
 	sameDue := (op.In == nil) == (first.In == nil) && op.DueFrom(epoch).Equal(first.DueFrom(epoch))
 	erasable := slices.ContainsFunc(first.Writes, func(w Write) bool { return hasDrafts(w) && m.judge(Check(w.Stream, Any)) != nil })
-	return op.Action == first.Action && sameKey && sameDue && (erasable || slices.EqualFunc(op.Writes, first.Writes, sameWrite))
+	return op.Action == first.Action && sameKey && sameDue && (erasable || slices.EqualFunc(op.Writes, first.Writes, m.sameWrite))
 }
 
-func sameWrite(a, b Write) bool {
+func (m *memory) sameWrite(a, b Write) bool {
 	if x, y := a.Condition, b.Condition; x != nil && y != nil {
 		return x.FailIfEventsMatch.Equal(y.FailIfEventsMatch) && x.Stream == y.Stream && x.Category == y.Category && x.Prefix == y.Prefix
 	}
-	return a.Stream == b.Stream && a.Expect == b.Expect && slices.EqualFunc(a.Drafts, b.Drafts, func(x, y Draft) bool { return sameContent(eventOf(x), y) })
+	return a.Stream == b.Stream && a.Expect == b.Expect && slices.EqualFunc(a.Drafts, b.Drafts, func(x, y Draft) bool {
+		return m.erasedDrafts[draftName{b.Stream, y.ID}] || sameContent(eventOf(x), y)
+	})
 }
 
 // applyScheduleOp returns the schedule that the operation has set or found, or nil.
@@ -280,7 +282,12 @@ func (m *memory) appendScheduled(s *ScheduleInfo) error {
 	if err := cmp.Or(err, m.judgeAll(s.Writes), m.whyStopped(s)); err != nil {
 		return err
 	}
+	before := m.head()
 	_, err = m.write(time.Time{}, s.Writes)
+	for _, e := range m.log[before:] {
+		e.Erased = m.erasedDrafts[draftName{e.Stream, e.ID}]
+		m.log[e.Position-1], m.streams[e.Stream][e.Revision] = e, e
+	}
 	return err
 }
 
@@ -440,10 +447,20 @@ func (m *memory) whyStopped(s *ScheduleInfo) error {
 			return DeletedSinceSet(write.Stream, at)
 		}
 	}
-	if w.matched != nil {
-		return w.matched
+	return cmp.Or(w.matched, m.appendedMatch(w, s.Writes))
+}
+
+// noteAllMatches is called before an erasure, after which a match may not be found again.
+func (m *memory) noteAllMatches() {
+	for _, s := range m.schedules.latest {
+		w := m.schedules.watches[s.ID]
+		w.matched = cmp.Or(w.matched, m.appendedMatch(w, s.Writes))
 	}
-	for i, c := range conditionsOf(s.Writes) {
+}
+
+// appendedMatch returns an error if a matching event was appended since the setting.
+func (m *memory) appendedMatch(w *watch, writes []Write) error {
+	for i, c := range conditionsOf(writes) {
 		for _, e := range m.log[max(w.from, c.After):] {
 			if c.Covers(e.Stream) && c.FailIfEventsMatch.Matches(&e) {
 				return MatchedSinceSet(i, e.Position)

@@ -116,7 +116,7 @@ func (s *side) messages(messages []firn.Message, err error) answer {
 }
 
 func (s *side) mark(m *firn.Mark) string {
-	return fmt.Sprintf("%v at %d: %q %T%+v, time of %s, actor %q", m.Kind, m.At, m.Stream, m.Life, m.Life, s.time(m.Time), m.Actor)
+	return fmt.Sprintf("%v at %d: %q %T%+v, erased %+v, time of %s, actor %q", m.Kind, m.At, m.Stream, m.Life, m.Life, m.Erased, s.time(m.Time), m.Actor)
 }
 
 func (s *side) infos(seq iter.Seq2[firn.StreamInfo, error]) answer {
@@ -181,9 +181,9 @@ func eventLine(e firn.Event) string {
 	if !e.Occurred.IsZero() {
 		occurred = e.Occurred.UTC().Format(time.RFC3339Nano)
 	}
-	return fmt.Sprintf("%d: %q@%d %s %q schema %d, %q %q, metadata %q, tags %q, correlation %q, causation %q, occurred %s, actor %q, %d of %d",
+	return fmt.Sprintf("%d: %q@%d %s %q schema %d, %q %q, metadata %q, tags %q, correlation %q, causation %q, occurred %s, actor %q, %d of %d, erased %t",
 		e.Position, e.Stream, e.Revision, e.ID, e.Type, e.Schema, e.ContentType, shorten(data), shorten(e.Metadata), e.Tags,
-		e.CorrelationID, e.CausationID, occurred, e.Actor, e.Index, e.Count)
+		e.CorrelationID, e.CausationID, occurred, e.Actor, e.Index, e.Count, e.Erased)
 }
 
 // canonical removes what two spellings of one JSON value may differ in.

@@ -22,6 +22,8 @@ type generator struct {
 	ids   map[firn.ID]bool // all that drafts were given
 	count uint64           // ids made so far
 	past  [][]firn.Write   // appends so far, whether they succeeded or not
+
+	erasing bool // see [Erasures]
 }
 
 func newGenerator(seed uint64, model firn.Store) *generator {
@@ -37,6 +39,9 @@ func newGenerator(seed uint64, model firn.Store) *generator {
 func (g *generator) foreign(id firn.ID) bool { return !g.ids[id] }
 
 func (g *generator) next(ctx context.Context) operation {
+	if g.erasing && g.chance(10) {
+		return g.erase()
+	}
 	switch n := g.IntN(100); {
 	case n < 32:
 		return g.append(ctx)

@@ -46,10 +46,17 @@ func Random(t *testing.T, open func(t *testing.T) firn.Store, steps int, with ..
 	c := newComparison(seed, open(t), firn.NewMemory(o.model))
 	c.retries = o.retries
 	defer c.dismiss()
+	if o.model.Personal != nil {
+		if err := c.beginErasing(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
 	restarts := rand.New(rand.NewPCG(seed, 1)) // apart, so that the operations are the same without
 	for range steps {
 		if o.restart != nil && restarts.IntN(o.every) == 0 {
-			c.store.Store = o.restart(t)
+			if c.store.Store = o.restart(t); c.erasing {
+				c.store.Store = withoutSystem{c.store.Store}
+			}
 		}
 		if err := c.step(t.Context(), c.next(t.Context())); err != nil {
 			t.Fatal(err)

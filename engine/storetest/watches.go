@@ -24,6 +24,9 @@ func newWatches(seed uint64) watches { return watches{rand: rand.New(rand.NewPCG
 // tend is called after each operation. It notes what has become of the log, and
 // now and then begins a watch, or leaves one and begins it again.
 func (c *comparison) tend(ctx context.Context) error {
+	if c.erasing { // the log that watches are held against cannot change
+		return nil
+	}
 	if err := c.note(ctx); err != nil {
 		return err
 	}
@@ -104,6 +107,9 @@ func look(ctx context.Context, model firn.Store, log *check.Log) error {
 // judge holds all watches against the guarantees, once they have been told of
 // everything.
 func (c *comparison) judge(ctx context.Context) error {
+	if c.erasing {
+		return nil
+	}
 	head := c.head(ctx)
 	if err := look(ctx, c.model, &c.log); err != nil {
 		return err

@@ -1,0 +1,287 @@
+package firn
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+// PersonalFields says which events belong to a subject, and what an erasure replaces in them.
+// The result of upcaster.PersonalRules is one.
+type PersonalFields interface {
+	// Concerns reports whether an event has the subject's tag.
+	Concerns(e *Event, subject string) bool
+
+	// Erase replaces fields of the event without changing their bytes, and names those that
+	// differ afterwards. ruled is false if no rule fits the event.
+	Erase(e *Event) (changed []string, ruled bool)
+}
+
+var _ Eraser = (*memory)(nil)
+
+// erasing is an erasure, and what it would change.
+type erasing struct {
+	Erasure
+	rules     PersonalFields // nil for a stream
+	events    []Event        // the replacements, in order of position
+	schedules []scheduleErasing
+}
+
+type scheduleErasing struct {
+	op     *ScheduleOp // the setting
+	info   *ScheduleInfo
+	writes []Write
+	erased []draftName
+	cancel bool
+}
+
+// draftName identifies a scheduled event.
+type draftName struct {
+	stream string
+	id     ID
+}
+
+// Erase checks in this order: is the request valid, is its id known, is there a rule, is there
+// something to do, does it need Force. A memory has no files, so each erasure counts as purged.
+func (m *memory) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
+	if err := r.Check(); err != nil {
+		return Erasure{}, err
+	}
+	if err := m.lock(ctx, Consistency{}); err != nil {
+		return Erasure{}, err
+	}
+	defer m.mu.Unlock()
+
+	var earlier Erasure
+	for _, e := range m.erasures {
+		e.Repeated = true
+		same := e.Stream == r.Stream && e.Subject == r.Subject
+		if same {
+			earlier = e
+		}
+		if e.ID != r.ID || r.DryRun {
+			continue
+		}
+		if !same {
+			return Erasure{}, Errorf(ErrIDReused, "the erasure %s was of another stream or subject; a new erasure needs a new id", r.ID)
+		}
+		return e, nil
+	}
+	x, err := m.planErasure(r)
+	if err != nil {
+		return Erasure{}, err
+	}
+	changes := x.Events+x.Schedules > 0
+	switch {
+	case !changes && earlier.Repeated && r.DryRun:
+		x.ID, x.Repeated = earlier.ID, true
+		return x.Erasure, nil
+	case !changes && earlier.Repeated:
+		return earlier, nil
+	case !changes && len(x.Unruled) == 0:
+		return Erasure{}, Errorf(ErrNotFound, "%q has no events or schedules with personal data, so nothing was erased; is the name right?", r.Stream+r.Subject)
+	case r.DryRun:
+		return x.Erasure, nil
+	case !changes:
+		return Erasure{}, Errorf(ErrInvalid, "no rule fits the events with the tag %q, so nothing was erased; declare the personal fields of %q", r.Subject, x.Unruled[0].Type)
+	case len(x.NeedsForce) > 0 && !r.Force:
+		err := Errorf(ErrConflict, "nothing was erased: the values are in a snapshot of %q that also covers hidden events. Force the erasure to lose those", slices.Min(x.NeedsForce))
+		err.Stream = slices.Min(x.NeedsForce)
+		return Erasure{}, err
+	}
+	x.ID, x.NeedsForce = cmp.Or(r.ID, NewID()), nil
+	m.erase(x, m.nextTime())
+	m.erasures = append(m.erasures, x.Erasure)
+	return x.Erasure, nil
+}
+
+// planErasure looks at all schedules and all events, hidden ones included.
+func (m *memory) planErasure(r EraseRequest) (*erasing, error) {
+	key, _, _ := strings.Cut(r.Subject, ":")
+	x := &erasing{Erasure: Erasure{Stream: r.Stream, Subject: r.Subject, Through: m.head()}}
+	if r.Subject != "" {
+		if x.rules = m.personal[key]; x.rules == nil {
+			return nil, Errorf(ErrInvalid, "no personal fields are declared for the subject %q, so nothing was erased; give them in MemoryOptions.Personal", key)
+		}
+	}
+	for _, made := range m.schedules.receipts {
+		if made.op.Action == ScheduleSet {
+			x.addSchedule(made.op, made.schedule, m.erasedDrafts)
+		}
+	}
+	slices.SortFunc(x.schedules, func(a, b scheduleErasing) int { return cmp.Compare(a.info.Key, b.info.Key) })
+	for _, e := range m.log {
+		fields, changed := x.replace(&e)
+		if !changed {
+			continue
+		}
+		x.events, x.Types = append(x.events, e), countType(x.Types, e.Type, fields)
+		if x.Stream == "" && !slices.Contains(x.NeedsForce, e.Stream) && m.inNeededSnapshot(&e) {
+			x.NeedsForce = append(x.NeedsForce, e.Stream)
+		}
+	}
+	x.Events, x.Schedules = uint64(len(x.events)), uint64(len(x.schedules))
+	return x, nil
+}
+
+func (x *erasing) addSchedule(op *ScheduleOp, info *ScheduleInfo, erased map[draftName]bool) {
+	s := scheduleErasing{op: op, info: info, writes: slices.Clone(op.Writes)}
+	for i := range s.writes {
+		w := &s.writes[i]
+		w.Drafts = slices.Clone(w.Drafts)
+		for j, d := range w.Drafts {
+			e, name := eventOf(d), draftName{w.Stream, d.ID}
+			e.Stream, e.Erased = w.Stream, erased[name]
+			if _, changed := x.replace(&e); changed {
+				w.Drafts[j], s.erased = draftOf(e), append(s.erased, name)
+			}
+		}
+	}
+	s.cancel = slices.Contains(info.Streams, x.Stream) && (info.State == SchedulePending || info.State == ScheduleFailed)
+	if len(s.erased) > 0 || s.cancel {
+		x.schedules = append(x.schedules, s)
+	}
+}
+
+// replace erases an event if it belongs to the stream or the subject.
+func (x *erasing) replace(e *Event) (fields []string, changed bool) {
+	before := *e
+	switch {
+	case x.Stream == e.Stream:
+		e.Blank()
+		return nil, !before.Erased || !sameContent(before, draftOf(*e))
+	case x.Stream != "" || !x.rules.Concerns(e, x.Subject):
+		return nil, false
+	}
+	fields, ruled := x.rules.Erase(e)
+	if !ruled {
+		x.Unruled = countType(x.Unruled, e.Type, nil)
+	}
+	if len(e.Tags) == 0 {
+		e.Tags = nil
+	}
+	e.Erased = true
+	return fields, len(fields) > 0
+}
+
+// draftOf is the inverse of eventOf.
+func draftOf(e Event) Draft {
+	return Draft{
+		ID: e.ID, Type: e.Type, Schema: e.Schema, ContentType: e.ContentType,
+		Data: e.Data, Metadata: e.Metadata, Tags: e.Tags,
+		CorrelationID: e.CorrelationID, CausationID: e.CausationID, Occurred: e.Occurred,
+	}
+}
+
+// countType counts an event in a list that is sorted by type.
+func countType(all []ErasureType, typ string, fields []string) []ErasureType {
+	i, found := slices.BinarySearchFunc(all, typ, func(t ErasureType, typ string) int { return cmp.Compare(t.Type, typ) })
+	if !found {
+		all = slices.Insert(all, i, ErasureType{Type: typ})
+	}
+	all[i].Events++
+	all[i].Fields = slices.Compact(slices.Sorted(slices.Values(slices.Concat(all[i].Fields, fields))))
+	return all
+}
+
+// inNeededSnapshot reports whether a fold would lose hidden events with the snapshots that
+// contain an event: it has no earlier one that covers them all.
+func (m *memory) inNeededSnapshot(e *Event) bool {
+	now, begun := m.status(e.Stream, m.present()), m.begun(e.Stream, m.head())
+	if now.state != Live || now.first <= begun {
+		return false
+	}
+	return slices.ContainsFunc(m.snapshots, func(lost Snapshot) bool {
+		replaces := func(s Snapshot) bool {
+			return s.Stream == e.Stream && s.Version == lost.Version && !s.Partial && s.Revision+1 >= now.first && s.Revision < e.Revision
+		}
+		return lost.Stream == e.Stream && lost.Revision >= max(e.Revision, begun) && !slices.ContainsFunc(m.snapshots, replaces)
+	})
+}
+
+// erase makes the changes, in the steps that a node takes for a small erasure.
+func (m *memory) erase(x *erasing, now time.Time) {
+	write := func(stream, typ string, data []byte) Position {
+		return m.accept(Event{Stream: stream, Time: now, Count: 1, ID: NewID(), Type: typ, ContentType: JSON, Data: data}).Position
+	}
+	step := func(typ string) { write(ErasuresStream, typ, []byte(`{"erasure":"`+x.ID.String()+`"}`)) }
+	tell := func(stream string, what Erased) {
+		data, _ := json.Marshal(what) // cannot fail: an id, a string and two numbers
+		m.erasedAt[stream] = write(LifeStream(stream), TypeErased, data)
+	}
+	isTombstoned := func(stream string) bool { return m.status(stream, m.present()).state == Tombstoned }
+
+	if x.Stream != "" {
+		if tell(x.Stream, Erased{Erasure: x.ID}); !isTombstoned(x.Stream) {
+			next := Revision(len(m.streams[x.Stream]))
+			typ, data := record(Tombstone{}, next)
+			m.changes[x.Stream] = append(m.changes[x.Stream], change{write(LifeStream(x.Stream), typ, data), next, Tombstone{}})
+		}
+	}
+	step("$erasure-requested")
+	for _, s := range x.schedules {
+		m.replaceSchedule(s)
+	}
+	if len(x.schedules) > 0 {
+		step("$erasure-applied")
+	}
+
+	x.Through = m.head()
+	m.noteAllMatches() // before their events lose tags
+	changed := map[string]Erased{}
+	for _, e := range x.events {
+		m.log[e.Position-1], m.streams[e.Stream][e.Revision] = e, e
+		what, known := changed[e.Stream]
+		if !known {
+			what = Erased{Erasure: x.ID, Subject: x.Subject, First: e.Revision}
+		}
+		what.Last = e.Revision
+		changed[e.Stream] = what
+		m.snapshots = slices.DeleteFunc(m.snapshots, func(s Snapshot) bool { return s.Stream == e.Stream && s.Revision >= e.Revision })
+	}
+	for _, stream := range slices.Sorted(maps.Keys(changed)) {
+		if !isTombstoned(stream) {
+			tell(stream, changed[stream])
+		}
+	}
+	if len(x.events) > 0 {
+		step("$erasure-applied")
+	}
+	step("$erasure-finished")
+	x.Requested, x.Finished = now, now
+}
+
+func (m *memory) replaceSchedule(s scheduleErasing) {
+	s.op.Writes, s.info.Writes = s.writes, s.writes
+	for _, name := range s.erased {
+		m.erasedDrafts[name] = true
+	}
+	if r := s.info.Reason; r != nil { // it may quote the events
+		s.info.Reason = Errorf(r.Kind, "%v; the details were removed with the events", r.Kind)
+	}
+	if s.cancel {
+		m.applyScheduleOp(&ScheduleOp{Action: ScheduleCancel, Key: s.info.Key, ID: NewID()})
+	}
+}
+
+// Erasures is [Eraser].Erasures.
+func (m *memory) Erasures(ctx context.Context, c Consistency) iter.Seq2[Erasure, error] {
+	return func(yield func(Erasure, error) bool) {
+		if err := m.lock(ctx, c); err != nil {
+			yield(Erasure{}, err)
+			return
+		}
+		all := m.erasures
+		m.mu.Unlock()
+		for _, e := range all {
+			if !yield(e, nil) {
+				return
+			}
+		}
+	}
+}
