@@ -26,7 +26,7 @@ type Entry struct {
 // the applied index; their results are nil.
 //
 // All entries of a call are written in one batch, except that an entry
-// with a scavenge gets a batch of its own, and one that erases events ends its batch.
+// that scavenges or erases events gets a batch of its own.
 // How entries are divided into calls does not change what is stored. Readers see
 // the changes when Apply returns, at the latest.
 // They are durable after the next Flush at the latest; until then the Raft log
@@ -90,21 +90,22 @@ func parseEntries(applied, knows uint64, entries []Entry) ([]command.Entry, erro
 func (a *applier) apply(entries []Entry, parsed []command.Entry, results [][]command.Result) error {
 	for len(entries) > 0 {
 		n := 1
-		for alone := hasScavenge(&parsed[0]); !alone && n < len(entries) && !hasScavenge(&parsed[n]) && !erasesEvents(&parsed[n-1]); {
+		for alone := needsOwnBatch(&parsed[0]); !alone && n < len(entries) && !needsOwnBatch(&parsed[n]); {
 			n++
 		}
-		if err := a.applyBatch(entries[:n], parsed, results); err != nil {
-			return err
+		apply := a.applyBatch
+		if erasesEvents(&parsed[0]) {
+			apply = a.applyErasure
 		}
-		if n < len(entries) && erasesEvents(&parsed[n-1]) {
-			// The index of tags takes replacements from the published state. A later entry
-			// may define a rule by which they have other tags than the old records.
-			a.engine.publish()
+		if err := apply(entries[:n], parsed, results); err != nil {
+			return err
 		}
 		entries, parsed, results = entries[n:], parsed[n:], results[n:]
 	}
 	return nil
 }
+
+func needsOwnBatch(x *command.Entry) bool { return hasScavenge(x) || erasesEvents(x) }
 
 // applyBatch applies entries in one batch.
 func (a *applier) applyBatch(entries []Entry, parsed []command.Entry, results [][]command.Result) error {

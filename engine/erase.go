@@ -53,6 +53,22 @@ func erasesEvents(x *command.Entry) bool {
 	})
 }
 
+// applyErasure is applyBatch for an entry that erases events. The leader sees to it that they gain
+// no tag by today's rules. A later entry may define a rule by which they do, and its index must then
+// be built from the replacements on every node. So these are published at once, and the index of a
+// deleted rule is dropped: before the entry, because a crash may keep it, and after it, because a
+// slow reader may have extended that index meanwhile.
+func (a *applier) applyErasure(entries []Entry, parsed []command.Entry, results [][]command.Result) error {
+	if err := a.engine.tagIndex.DropUnused(a.definitions.Rules()); err != nil {
+		return err
+	}
+	if err := a.applyBatch(entries, parsed, results); err != nil {
+		return err
+	}
+	a.engine.publish()
+	return a.engine.tagIndex.DropUnused(a.definitions.Rules())
+}
+
 // judgeErase returns why a step is refused, or else its replacements.
 func (a *applier) judgeErase(item *command.Erase) (all []erased.Replacement, err error) {
 	switch {

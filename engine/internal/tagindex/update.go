@@ -143,6 +143,25 @@ func (x *Index) commitIfFull(b *pebble.Batch) error {
 	return x.commit(b)
 }
 
+// DropUnused removes the sets that the rules do not need, also from memory. The rules must be
+// committed. It waits for a layer that is being indexed only if there is such a set.
+func (x *Index) DropUnused(rules *match.Rules) error {
+	sets := setsOf(rules)
+	unused := func(id uint64) bool {
+		return !slices.ContainsFunc(sets, func(set *match.Derivation) bool { return setID(set) == id })
+	}
+	x.mu.Lock()
+	maps.DeleteFunc(x.tables, func(k tableKey, _ *table) bool { return unused(k.set) })
+	stored := slices.ContainsFunc(slices.Collect(maps.Keys(x.indexed)), unused)
+	x.mu.Unlock()
+	if !stored {
+		return nil
+	}
+	x.writing.Lock()
+	defer x.writing.Unlock()
+	return x.dropExcept(sets)
+}
+
 // dropExcept removes all other sets. writing is held.
 func (x *Index) dropExcept(sets []*match.Derivation) error {
 	for _, id := range slices.Sorted(maps.Keys(x.indexed)) {
