@@ -128,6 +128,20 @@ func TestRestoreLeavesNothingOfWhatItCutsOff(t *testing.T) {
 	}
 }
 
+func TestRestoreCountsNoScheduleThatItCancels(t *testing.T) {
+	c := newWorld(t).start(1)
+	for _, stream := range []string{"person-7", "person-8"} {
+		must(c.db.Append(c.t.Context(), firn.ScheduleIn(stream, time.Hour, firn.To(stream, firn.Any, firn.Draft{Type: "Reminded"}))))
+	}
+	point := c.append(1, "").Position
+	c.erase(firn.EraseRequest{Stream: "person-7"})
+	c.awaitBackup()
+	_, done, err := restore(t, c.bucket, "", firn.PositionPoint(point), "")
+	if err != nil || done.Paused == nil || done.Paused.Pending != 1 {
+		t.Errorf("paused are %+v, want 1: %v", done.Paused, err)
+	}
+}
+
 func (w *world) bucketHolds(secret string) bool {
 	decoder := must(zstd.NewReader(nil))
 	defer decoder.Close()

@@ -43,6 +43,10 @@ func TestReleased(t *testing.T) {
 			t.Parallel()
 			opens(t, restore(t, filepath.Join(kept, "backup.tar.gz")), filepath.Join(kept, "stopped.txt"))
 		})
+		t.Run(release.Name()+"/backup with a later erasure", func(t *testing.T) {
+			t.Parallel()
+			restore(t, filepath.Join(kept, "backup.tar.gz"), firn.Erasure{ID: firn.ID{1}, Stream: "order-1"})
+		})
 	}
 }
 
@@ -61,7 +65,7 @@ func verify(t *testing.T, dir string) {
 }
 
 // restore verifies the one backup of an archive, and makes a data directory of it.
-func restore(t *testing.T, archive string) (dir string) {
+func restore(t *testing.T, archive string, erasures ...firn.Erasure) (dir string) {
 	t.Helper()
 	in, dir := t.TempDir(), filepath.Join(t.TempDir(), "restored")
 	unpack(t, archive, in)
@@ -77,13 +81,14 @@ func restore(t *testing.T, archive string) (dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = server.Restore(t.Context(), server.RestoreOptions{
+	done, err := server.Restore(t.Context(), server.RestoreOptions{
 		Dir:      dir,
 		Fill:     func(data string) error { return place.Copy(t.Context(), m, vfs.Default, data, func(int64) {}) },
+		Erasures: erasures,
 		Progress: func(done, total uint64) {},
 	})
-	if err != nil {
-		t.Fatal(err)
+	if err != nil || done.ErasedAgain != uint64(len(erasures)) {
+		t.Fatalf("%+v, %v", done, err)
 	}
 	return dir
 }
