@@ -9,8 +9,10 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/tcp"
 	"github.com/firndb/firn/server/internal/tcp/tcptest"
+	"github.com/firndb/firn/server/wire"
 )
 
 // slowEraser takes a minute for each erasure, and loses the outcome of the first.
@@ -40,4 +42,27 @@ func TestALongErasureIsRetriedWithItsID(t *testing.T) {
 			t.Errorf("an empty request: %v", err)
 		}
 	})
+}
+
+// erasing is a subscription whose every step is the mark of an erasure.
+type erasing struct{ service.Subscription }
+
+func (erasing) Next(context.Context) (service.Step, error) {
+	return service.Step{Mark: &firn.Mark{Kind: firn.ErasureMark, At: 7, Stream: "person-1", Erased: &firn.Erased{}}}, nil
+}
+func (erasing) Rest()  {}
+func (erasing) Close() {}
+
+func TestOnlyClientsThatAskGetErasureMarks(t *testing.T) {
+	network, b := newPipes(), tcptest.New(firn.Memory())
+	b.OnSubscribe = func(context.Context, firn.Query) (service.Subscription, error) { return erasing{}, nil }
+	tcptest.ServeOn(t, network, b, tcp.Options{})
+	for asks, want := range map[bool]firn.MarkKind{true: firn.ErasureMark, false: firn.Checkpoint} {
+		nc, err := network.dial(t.Context(), network.Addr().String())
+		r := newRaw(t, nc, err).greet()
+		r.send(1, &wire.Subscribe{Query: firn.Query{All: true}, Credit: 1, Erasures: asks})
+		if m := r.receive().(*wire.Marks).Marks[0]; m.Kind != want || m.At != 7 || (m.Erased != nil) != asks {
+			t.Errorf("asked: %t, got %+v", asks, m)
+		}
+	}
 }

@@ -1,0 +1,43 @@
+package servertest_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/replication/peer/peertest"
+	"github.com/firndb/firn/server"
+)
+
+// An older node cannot parse a rule with the right, and would give its user no rights at all.
+func TestTheRightToEraseWaitsForTheUpgrade(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		u := &upgraded{t: t, net: peertest.NewSim(), disks: map[string]*vfs.MemFS{}, nodes: map[string]*server.Node{}}
+		for _, id := range upgradedNames {
+			if _, err := u.start(id, "", command.Version3); err != nil {
+				t.Fatal(err)
+			}
+			defer u.stop(id)
+		}
+		u.awaitReady()
+		dial := func(token string) *client.Client {
+			return succeeds(client.Dial(t.Context(), "n1:7400", client.Options{Dial: u.net.Host("operator").Dial, Token: token}))(t)
+		}
+		open := dial("")
+		defer open.Close()
+		boss := dial(userWith(t, open, "boss", `{"role":"admin"}`))
+		defer boss.Close()
+		for class, source := range map[firn.DefinitionClass]string{firn.RoleDefinition: `{"deny":["erase"]}`, firn.UserDefinition: `{"allow":["erase"]}`} {
+			_, err := boss.Define(t.Context(), class, "dpo", []byte(source), firn.Any)
+			if !errors.Is(err, firn.ErrUnsupported) || !strings.Contains(err.Error(), "the right erase needs cluster version 4") {
+				t.Errorf("%s: %v", source, err)
+			}
+		}
+	})
+}
