@@ -5,11 +5,10 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/server/internal/service"
 )
 
 func (n *node) erase(r firn.EraseRequest) error {
-	_, err := n.store.(service.Store).Service.Erase(n.t.Context(), "", r, func(_, _ uint64) {})
+	_, err := n.store.(firn.Eraser).Erase(n.t.Context(), r)
 	return err
 }
 
