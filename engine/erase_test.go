@@ -127,7 +127,7 @@ func TestConditionSeesReplacement(t *testing.T) {
 	}
 	free := s.item(firn.Unless(firn.Match{{Tags: []string{"mail:ann"}}}))
 	if r := s.Apply(free, s.eraseStep(events...), free); r[0].Err == nil || r[1].Err != nil || r[2].Err != nil {
-		t.Fatalf("the tag must be taken before the step and free after it: %s", resultLines(r))
+		t.Fatalf("erasure: the tag must be taken before the step and free after it: %s", resultLines(r))
 	}
 	s.inEveryPhase(func(phase string) {
 		if err := s.Apply(free)[0].Err; err != nil {

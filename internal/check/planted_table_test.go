@@ -38,7 +38,7 @@ var (
 	deposedTier       = &tier{name: "deposed leaders", dir: "replication", test: "TestDeposedByHeartbeat"}
 	entryTier         = &tier{name: "conditions in one entry", dir: "engine", test: "TestConditionSeesEarlierItemsOfItsEntry"}
 	crossingsTier     = &tier{name: "crossings", dir: "server/servertest", test: "TestCrossings", env: []string{"FIRN_CROSSINGS=1"}}
-	erasedTier        = &tier{name: "erasures against the model", dir: "server/servertest/erasuremodel", test: "TestRandom", env: []string{"FIRN_LONG=1"}}
+	erasedTier        = &tier{name: "conditions around an erasure", dir: "engine", test: "TestConditionSeesReplacement"}
 	staleTier         = &tier{name: "snapshots around an erasure", dir: "engine", test: "TestStaleSnapshotIsRefused"}
 	chaosTier         = &tier{name: "chaos", dir: "replication", test: "TestChaos", args: []string{"-seed", "SEED"}}
 )
@@ -189,7 +189,7 @@ var plantedBugs = []plantedBug{
 	{planted.DeadlineRevives, "a schedule fires into a stream that was deleted since it was set", nil, crossingsTier, []string{"verdict"}},
 	{planted.RegexKnowsOneName, "a regular expression is tried only on today's name of a type", nil, crossingsTier, []string{"missing"}},
 
-	{planted.ConditionSeesErased, "a condition judges by the record that an erasure has replaced", nil, erasedTier, []string{"model"}},
+	{planted.ConditionSeesErased, "a condition judges by the record that an erasure has replaced", nil, erasedTier, []string{"erasure"}},
 	{planted.StaleSnapshotKept, "a snapshot is kept although it was computed before an erasure", nil, staleTier, []string{"erasure"}},
 
 	{planted.FirstWriteChecked, "only the first stream of an append is checked", nil, rightsTier, []string{"rights"}},
