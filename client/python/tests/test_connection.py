@@ -62,6 +62,20 @@ def test_a_failing_proxy_leaves_an_append_unknown() -> None:
         mocked(proxy).head()
 
 
+def test_an_erasure_has_no_time_limit_and_one_id() -> None:
+    sent = set()
+
+    def proxy(request: httpx.Request) -> httpx.Response:
+        if request.method == "POST":
+            limits = request.url.params.get("timeout"), request.extensions["timeout"]["read"]
+            sent.add((json.loads(request.content)["id"], *limits))
+        return httpx.Response(502)
+
+    with pytest.raises(firn.UnknownError) as raised:
+        mocked(proxy).erase(stream="a-1", purge=True)
+    assert sent == {(str(raised.value.command_id), None, None)}
+
+
 def test_an_append_that_was_never_sent_is_unavailable() -> None:
     with pytest.raises(firn.UnavailableError):
         Firn(f"http://{free_addresses(1)[0]}", timeout=0.2).append(EVENT)

@@ -159,6 +159,7 @@ class Player:
             "types": [event.type for event in events],
             "streams": [event.stream for event in events],
             "json": [firn.dumps(event.data) for event in events],
+            "erased": [event.erased for event in events],
         }
 
     def do_copy(self, stream: str, to: str) -> None:
@@ -176,6 +177,12 @@ class Player:
     def do_tombstone(self, stream: str) -> None:
         self.db.tombstone(stream)
 
+    def do_erase(self, **options: Any) -> Any:
+        return asdict(self.db.erase(**options))
+
+    def do_erasures(self, **options: Any) -> Any:
+        return list(self.db.erasures(**options))
+
     def do_schedule(self, key: str) -> Any:
         return self.db.schedule(key)
 
@@ -185,8 +192,9 @@ class Player:
     def do_declare(self, kind: str, name: str, source: str) -> Any:
         return {"version": getattr(self.db, f"declare_{kind}")(name, source)}
 
-    def do_group(self, name: str, category: str, **durations: str) -> None:
-        self.db.declare_group(name, category=category, **{k: parse_duration(v) for k, v in durations.items()})
+    def do_group(self, name: str, category: str, erasures: bool | None = None, **texts: str) -> None:
+        durations = {key: parse_duration(text) for key, text in texts.items()}
+        self.db.declare_group(name, category=category, erasures=erasures, **durations)
 
     def do_decide(self, most: int, command_id: str, **source: Any) -> Any:
         def decision(count: int) -> Any:
@@ -207,7 +215,10 @@ class Player:
                 if not isinstance(item, firn.Checkpoint):
                     assert item.position > last
                     last = item.position
-                    seen.append(item.type if isinstance(item, firn.Event) else item.change)
+                    if isinstance(item, firn.Erased):
+                        seen.append(f"erasure {item.subject or item.stream}")
+                    else:
+                        seen.append(item.type if isinstance(item, firn.Event) else item.change)
 
     def do_work(self, group: str, concurrency: int, count: int) -> Any:
         handled: dict[int, firn.Event] = {}

@@ -47,6 +47,8 @@ export interface Group {
   lease?: Duration;
   retryMin?: Duration;
   retryMax?: Duration;
+  /** Also deliver the `$erased` events of the streams that it follows. */
+  erasures?: boolean;
 }
 
 type Kind = "view" | "fold" | "upcaster" | "schema";
@@ -141,7 +143,8 @@ export async function declareGroup(
   }
   const differs = ([key, value]: [string, unknown]) => {
     if (value === undefined) return false;
-    return durations.includes(key) ? millis(value) !== millis(stored[key]) : value !== stored[key];
+    if (durations.includes(key)) return millis(value) !== millis(stored[key]);
+    return value !== (stored[key] ?? false);
   };
   if (Object.entries(settings).some(differs)) {
     await transport.send({ method: "PATCH", path, body: settings, ids: [] }, options);

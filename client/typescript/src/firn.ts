@@ -9,7 +9,15 @@ import {
   type Schema,
   type Source,
 } from "./declare.js";
-import { type Followed, type FollowOptions, follow } from "./follow.js";
+import {
+  type EraseOptions,
+  type EraseTarget,
+  type Erasure,
+  type ErasuresOptions,
+  erase,
+  erasures,
+} from "./erase.js";
+import { type Erased, type Followed, type FollowOptions, follow } from "./follow.js";
 import { stringifyJson } from "./json.js";
 import {
   type Head,
@@ -95,7 +103,11 @@ export class Firn<E extends EventShape = EventShape> {
   }
 
   /** Yields stored events and then new ones, until the signal is aborted or the loop is left. */
-  follow(options: FollowOptions = {}): AsyncGenerator<Followed<E>, void> {
+  follow(
+    options: FollowOptions & { erasures: boolean },
+  ): AsyncGenerator<Followed<E> | Erased, void>;
+  follow(options?: FollowOptions): AsyncGenerator<Followed<E>, void>;
+  follow(options: FollowOptions = {}): AsyncGenerator<Followed<E> | Erased, void> {
     return follow<E>(this.#transport, options);
   }
 
@@ -163,6 +175,16 @@ export class Firn<E extends EventShape = EventShape> {
   setLimits({ maxAge, maxCount, ...target }: Limits, options: CallOptions = {}): Changed {
     const body = { ...target, max_age: formatDuration(maxAge), max_count: maxCount };
     return this.#transport.change({ method: "PUT", path: "limits", body }, options);
+  }
+
+  /** Erases a stream or a subject. Once it returns, no read that is not local shows the values. */
+  erase(target: EraseTarget, options: EraseOptions = {}): Promise<Erasure> {
+    return erase(this.#transport, target, options);
+  }
+
+  /** Yields all erasures, the oldest first. */
+  erasures(options: ErasuresOptions = {}): AsyncGenerator<Erasure, void> {
+    return erasures(this.#transport, options);
   }
 
   /** Shows a schedule. To set, move or cancel one, use `append`. */

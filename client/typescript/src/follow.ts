@@ -2,7 +2,15 @@ import { InvalidError } from "./errors.js";
 import { refuseRevision } from "./read.js";
 import { formatPoint } from "./time.js";
 import type { Transport } from "./transport.js";
-import type { CallOptions, EventShape, Point, Position, Recorded, Selection } from "./types.js";
+import type {
+  CallOptions,
+  EventShape,
+  Point,
+  Position,
+  Recorded,
+  Revision,
+  Selection,
+} from "./types.js";
 import { decode, decodeEvent, selectionParams, type Wire } from "./wire.js";
 
 export interface FollowOptions extends Selection, CallOptions {
@@ -15,6 +23,20 @@ export interface FollowOptions extends Selection, CallOptions {
 interface StreamChange {
   stream: string;
   change: "delete" | "tombstone" | "truncate" | "limits" | "metadata";
+  position: Position;
+  time: Date;
+}
+
+/** Events of a stream were erased, so copies of them must go. It comes only with `erasures`. */
+export interface Erased {
+  kind: "erasure";
+  stream: string;
+  erasure: string;
+  /** Without it, the whole stream was erased. */
+  subject?: string;
+  /** With a subject, the changed events are among these. */
+  firstRevision: Revision;
+  lastRevision: Revision;
   position: Position;
   time: Date;
 }
@@ -37,8 +59,8 @@ const pollMs = 5000; // also bounds how long a hanging node goes unnoticed
 
 export async function* follow<E extends EventShape>(
   transport: Transport,
-  options: FollowOptions,
-): AsyncGenerator<Followed<E>, void> {
+  options: FollowOptions & { erasures?: boolean },
+): AsyncGenerator<Followed<E> | Erased, void> {
   const { signal, checkpoint, pageSize, timeout = Number.POSITIVE_INFINITY } = options;
   refuseRevision(options.from, options.stream);
   const params: Wire = {
@@ -47,6 +69,7 @@ export async function* follow<E extends EventShape>(
       ? { from: formatPoint(options.from, "lower") }
       : after(checkpoint)),
     limit: pageSize,
+    erasures: options.erasures,
   };
   let caughtUp = false;
   try {
@@ -57,7 +80,10 @@ export async function* follow<E extends EventShape>(
         yield { kind: "event", event: decodeEvent<E>(event) };
         if (signal?.aborted) return;
       }
-      for (const change of page.changes) yield { kind: "change", ...decode<StreamChange>(change) };
+      for (const { change, ...rest } of page.changes) {
+        if (change === "erasure") yield decode<Erased>({ kind: "erasure", ...rest });
+        else yield { kind: "change", ...decode<StreamChange>({ change, ...rest }) };
+      }
       if (page.next !== params.from || page.caught_up !== caughtUp) {
         caughtUp = page.caught_up;
         const position = Number(page.next.slice(1)) - 1;

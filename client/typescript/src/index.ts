@@ -1,5 +1,6 @@
 export type { DecideOptions, Decider, Decision } from "./decide.js";
 export type { Declared, Group, Schema, Source } from "./declare.js";
+export type { EraseOptions, EraseTarget, Erasure, ErasuresOptions, ErasureType } from "./erase.js";
 export {
   AlreadyExistsError,
   BeforeStoreError,
@@ -31,7 +32,7 @@ export {
   UnsupportedError,
 } from "./errors.js";
 export { Firn } from "./firn.js";
-export type { Followed, FollowOptions } from "./follow.js";
+export type { Erased, Followed, FollowOptions } from "./follow.js";
 export { deriveId, nameId, newId } from "./ids.js";
 export { Decimal, type Json, parseJson, stringifyJson } from "./json.js";
 export type { ReadOptions, State, StreamInfo, StreamsOptions } from "./read.js";

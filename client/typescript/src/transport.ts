@@ -35,12 +35,16 @@ export interface Call {
   waitMs?: number;
   /** How long the first attempt may take. Each that runs out of time doubles it. */
   patienceMs?: number;
+  /** A node may work on it for any time, unless the caller gives a timeout. */
+  long?: boolean;
   /** Resolve with the Response as soon as it begins. */
   streaming?: boolean;
 }
 
 const patienceDefaultMs = 2000;
 const patienceMaxMs = 60_000;
+const longWorkMs = 30_000; // a node that has held a long call for this time was working on it
+const timeoutMaxMs = 300_000; // of the API
 const graceMs = 500; // for the node's own answer that its time is over
 const neverSent = new Set(["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"]);
 
@@ -64,13 +68,15 @@ export class Transport {
     return this.send({ method: "POST", ids: [], idempotencyKey: newId(), ...call }, options);
   }
 
-  async send<T>(call: Call, { signal, timeout = this.timeout }: CallOptions): Promise<T> {
+  async send<T>(call: Call, options: CallOptions): Promise<T> {
+    const { signal, timeout = this.timeout } = options;
+    const endless = call.long && options.timeout === undefined;
     if (!(timeout > 0)) throw new InvalidError(`the timeout is ${timeout}; give milliseconds`);
     signal?.throwIfAborted();
     const body = call.body === undefined ? undefined : stringifyJson(call.body);
-    const deadline = performance.now() + timeout + (call.waitMs ?? 0);
+    let deadline = performance.now() + timeout + (call.waitMs ?? 0);
     const failures = new Map<string, string>();
-    let patience = call.patienceMs ?? patienceDefaultMs;
+    let patience = call.long ? timeoutMaxMs : (call.patienceMs ?? patienceDefaultMs);
     let mayBeDone = false;
     const unknown = (cause: unknown) =>
       new UnknownError(`the change may have been made; repeat it with the same ids (${cause})`, {
@@ -81,7 +87,9 @@ export class Transport {
     for (let tries = 1; ; tries++) {
       const address = this.nodes.current;
       const began = performance.now();
-      const limit = Math.max(Math.min(patience, deadline - began), 50);
+      const limit = endless
+        ? Number.POSITIVE_INFINITY
+        : Math.max(Math.min(patience, deadline - began), 50);
       let error: FirnError;
       try {
         const answer = await this.attempt<T>(address, call, limit, signal, body);
@@ -100,6 +108,9 @@ export class Transport {
       mayBeDone ||= call.ids !== undefined && error.retry === "same-ids";
       failures.set(address, `${address}: ${error.message}`);
       if (performance.now() - began >= limit) patience = Math.min(2 * patience, patienceMaxMs);
+      // Node.js and proxies give up on an answer after some minutes.
+      if (endless && performance.now() - began >= longWorkMs)
+        deadline = performance.now() + timeout;
       if (!signal?.aborted) {
         await this.nodes.failed(address);
         await backOff(tries, signal);
@@ -125,7 +136,8 @@ export class Transport {
     body?: string,
   ) {
     const wait = call.waitMs === undefined ? undefined : `${call.waitMs}ms`;
-    const query = queryString({ ...call.params, wait, timeout: `${Math.ceil(limit)}ms` });
+    const timeout = Number.isFinite(limit) ? `${Math.ceil(limit)}ms` : undefined;
+    const query = queryString({ ...call.params, wait, timeout });
     const headers = this.#headers(this.#options.token);
     if (body !== undefined) headers["Content-Type"] = "application/json";
     if (call.idempotencyKey) headers["Idempotency-Key"] = call.idempotencyKey;
@@ -133,7 +145,7 @@ export class Transport {
     // AbortSignal.any would leak on Node.js 20 while the caller's signal lives.
     const attempt = new AbortController();
     const abort = () => attempt.abort(new Error("no answer in time"));
-    const timer = setTimeout(abort, limit + (call.waitMs ?? 0) + graceMs);
+    const timer = timeout ? setTimeout(abort, limit + (call.waitMs ?? 0) + graceMs) : undefined;
     signal?.addEventListener("abort", abort);
     let response: Response;
     let text: string;

@@ -31,6 +31,8 @@ export type Recorded<E extends EventShape = EventShape> = E & {
   causationId?: string;
   occurred?: Date;
   actor?: string;
+  /** An erasure has replaced personal fields. */
+  erased?: boolean;
   /** The type under which it is stored, if an upcaster has renamed it. */
   storedType?: string;
   /** Why it could not be upcast. It is then as stored. */

@@ -7,7 +7,16 @@ import type { AsOf, EventShape, Query, Recorded, Selection } from "./types.js";
 export type Wire = Record<string, unknown>;
 
 const usersOwn = new Set(["data", "metadata", "state"]);
-const times = new Set(["time", "occurred", "due", "first_time", "last_time"]);
+const times = new Set([
+  "time",
+  "occurred",
+  "due",
+  "first_time",
+  "last_time",
+  "requested",
+  "finished",
+  "backups_until",
+]);
 
 /** Converts an answer. The user's own JSON in it stays as it is. */
 export function decode<T>(value: unknown): T {

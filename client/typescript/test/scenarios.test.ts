@@ -55,6 +55,7 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
       types: events.map((event) => event.type),
       streams: events.map((event) => event.stream),
       json: events.map((event) => stringifyJson(event.data)),
+      erased: events.map((event) => event.erased === true),
     };
   },
   async copy(firn, { stream, to }) {
@@ -68,6 +69,9 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
   state: (firn, step) => firn.state(step.stream, options(step)),
   delete: (firn, step) => firn.delete(step.stream),
   tombstone: (firn, step) => firn.tombstone(step.stream),
+  erase: (firn, { stream, subject, dry_run, purge, command_id }) =>
+    firn.erase({ stream, subject } as Data, { dryRun: dry_run, purge, commandId: command_id }),
+  erasures: (firn, step) => all(firn.erasures(options(step))),
   schedule: (firn, step) => firn.schedule(step.key),
   sql: (firn, step) =>
     firn.sql(step.sql, step.args, { ...options(step), waitFor: kept[step.wait_for] }),
@@ -75,8 +79,8 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     if (kind === "view") return firn.declareView(name, source, { wait: true });
     return kind === "fold" ? firn.declareFold(name, source) : firn.declareUpcaster(name, source);
   },
-  group: (firn, { name, category, lease, retry_min }) =>
-    firn.declareGroup(name, { category, lease, retryMin: retry_min }),
+  group: (firn, { name, category, lease, retry_min, erasures }) =>
+    firn.declareGroup(name, { category, lease, retryMin: retry_min, erasures }),
   async decide(firn, step) {
     const counter = { initial: () => 0, evolve: (count: number) => count + 1 };
     const done = await firn.decide(counter, options(step), (count) => {
@@ -88,12 +92,13 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
   async follow(firn, step) {
     const seen: string[] = [];
     let last = 0;
-    for await (const item of firn.follow(options(step))) {
+    for await (const item of firn.follow(options(step) as { erasures: boolean })) {
       if (item.kind !== "checkpoint") {
         const { position } = item.kind === "event" ? item.event : item;
         assert.ok(position > last, `position ${position} after ${last}`);
         last = position;
-        seen.push(item.kind === "event" ? item.event.type : item.change);
+        if (item.kind === "erasure") seen.push(`erasure ${item.subject ?? item.stream}`);
+        else seen.push(item.kind === "event" ? item.event.type : item.change);
       } else if (item.caughtUp && seen.length >= (step.count ?? 0)) {
         return { seen, checkpoint: item.checkpoint };
       }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import * as client from "@firndb/client";
 import { Firn, FirnError, UnavailableError, UnknownError } from "@firndb/client";
 import { inCheckout, serve } from "./helpers.js";
@@ -75,4 +76,19 @@ test("the token goes neither to plain http nor to another cluster", async () => 
   up = false;
   await firn.head();
   assert.deepEqual([...withToken], [first, "https://second.test"]);
+});
+
+test("an erasure outlasts the client's timeout, and is repeated with one id", async () => {
+  const ids: string[] = [];
+  const fetch = async (url: string, { body, signal }: RequestInit) => {
+    if (!body) return Response.json({});
+    assert.equal(new URL(url).searchParams.get("timeout"), null);
+    ids.push(JSON.parse(String(body)).id);
+    if (ids.length === 1) return new Response("Bad Gateway", { status: 502 });
+    await sleep(3000, undefined, { signal: signal ?? undefined });
+    return Response.json({ id: ids[0], purged: true });
+  };
+  const firn = new Firn(first, { timeout: 2000, fetch });
+  const done = await firn.erase({ stream: "a-1" }, { purge: true });
+  assert.deepEqual(ids, [done.id, done.id]);
 });

@@ -4,8 +4,9 @@ from ._append import Appended, Written
 from ._async_client import AsyncFirn
 from ._client import Firn
 from ._decide import Decider
+from ._erase import Erasure, ErasureType
 from ._events import Event, Query
-from ._follow import CaughtUp, Checkpoint, StreamChange
+from ._follow import CaughtUp, Checkpoint, Erased, StreamChange
 from ._ids import derive_id
 from ._json import dumps, loads
 from ._parts import CancelSchedule, Check, MoveSchedule, NewEvent, Part, SetSchedule, Unless
@@ -60,6 +61,9 @@ __all__ = [
     "DeletedError",
     "DeletedSinceError",
     "Delivery",
+    "Erased",
+    "Erasure",
+    "ErasureType",
     "Event",
     "Expect",
     "FailedCondition",

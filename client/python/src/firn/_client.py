@@ -11,7 +11,7 @@ from typing import Any, Concatenate, ParamSpec, TypeVar
 
 import httpx
 
-from . import _append, _decide, _declare, _events, _follow, _schedules, _sql, _streams, _work
+from . import _append, _decide, _declare, _erase, _events, _follow, _schedules, _sql, _streams, _work
 from ._effects import Effect, Emit, Iteration, Operation, Receive, Send, Sleep
 from ._session import Session, tls_context
 
@@ -123,6 +123,8 @@ class Firn:
     tombstone = _method(_streams.tombstone)
     truncate = _method(_streams.truncate)
     set_limits = _method(_streams.set_limits)
+    erase = _method(_erase.erase)
+    erasures = _iterator(_erase.erasures)
     schedule = _method(_schedules.schedule)
     schedules = _iterator(_schedules.schedules)
     sql = _method(_sql.sql)

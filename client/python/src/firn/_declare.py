@@ -85,6 +85,7 @@ def declare_group(
     lease: timedelta | None = None,
     retry_min: timedelta | None = None,
     retry_max: timedelta | None = None,
+    erasures: bool | None = None,
 ) -> Operation[None]:
     """Creates a consumer group, or updates the settings that are given. `start` counts only at creation.
 
@@ -92,7 +93,7 @@ def declare_group(
     """
     path = f"groups/{segment(name)}"
     follows = present(stream=stream, category=category, query=query and {"items": query.items})
-    plain = present(ordered=ordered, on_park=on_park, max_attempts=max_attempts)
+    plain = present(ordered=ordered, on_park=on_park, max_attempts=max_attempts, erasures=erasures)
     durations = present(lease=lease, retry_min=retry_min, retry_max=retry_max)
     settings = plain | {key: format_duration(value) for key, value in durations.items()}
     try:
@@ -111,6 +112,6 @@ def declare_group(
         raise errors.AlreadyExistsError(
             f"the group {name} follows {actual or 'all'}, not {follows or 'all'}; choose another name"
         )
-    same = all(group[key] == value for key, value in plain.items())
+    same = all(group.get(key, False) == value for key, value in plain.items())
     if not (same and all(parse_duration(group[key]) == value for key, value in durations.items())):
         yield from session.call(Call("PATCH", path, body=settings, changes=True))

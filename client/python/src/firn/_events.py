@@ -33,6 +33,7 @@ class Event:
     occurred: datetime | None = None
     actor: str | None = None
     fault: str | None = None  # why it could not be upcast; it is then as stored
+    erased: bool = False  # an erasure has replaced personal fields
 
 
 def parse_event(event: Json) -> Event:
@@ -50,6 +51,7 @@ def parse_event(event: Json) -> Event:
         tags=tuple(event.get("tags", ())),
         occurred=parse_time(event["occurred"]) if "occurred" in event else None,
         fault=event.get("fault", {}).get("message"),
+        erased=event.get("erased", False),
         **{name: event[name] for name in plain if name in event},
     )
 

@@ -3,10 +3,11 @@
 import re
 from dataclasses import dataclass
 from datetime import datetime
+from uuid import UUID
 
 from ._effects import Emit, Iteration
 from ._events import Event, Query, parse_event, selection
-from ._json import parse_time
+from ._json import Json, parse_time
 from ._points import Point, Position, Revision, format_point
 from ._session import Call, Session
 
@@ -19,6 +20,19 @@ class StreamChange:
 
     stream: str
     change: str
+    position: Position
+    time: datetime
+
+
+@dataclass(frozen=True)
+class Erased:
+    """Events of a stream were erased, so copies of them must go. Without a subject, all were."""
+
+    stream: str
+    erasure: UUID
+    subject: str | None
+    first_revision: Revision  # with a subject, the changed events are among these
+    last_revision: Revision
     position: Position
     time: datetime
 
@@ -43,13 +57,15 @@ def follow(
     query: Query | None = None,
     start: Point | Revision | None = None,
     checkpoint: str | None = None,
-) -> Iteration[Event | StreamChange | Checkpoint]:
+    erasures: bool = False,
+) -> Iteration[Event | StreamChange | Erased | Checkpoint]:
     """Yields stored events and then new ones, without gap or repetition, through any outage.
 
     It begins after `checkpoint`, or without one at `start`. If the store was restored since the
-    checkpoint, it raises OtherHistoryError.
+    checkpoint, it raises OtherHistoryError. It yields Erased only with `erasures`.
     """
     params = selection(stream, category, prefix, query) | {"from": format_point(start, stream)}
+    params["erasures"] = erasures or None
     if checkpoint is not None:
         if not (saved := re.fullmatch(r"(\d+)-([0-9a-f-]{36})", checkpoint)):
             raise ValueError(f"{checkpoint!r} is not the token of a Checkpoint")
@@ -61,10 +77,17 @@ def follow(
         for event in page["events"]:
             yield Emit(parse_event(event))
         for change in page["changes"]:
-            position, time = Position(change["position"]), parse_time(change["time"])
-            yield Emit(StreamChange(change["stream"], change["change"], position, time))
+            yield Emit(_parse_change(change))
         params |= {"from": page["next"], "history": page["history"]}
         token = f"{int(page['next'].removeprefix('@')) - 1}-{page['history']}"
         previous, mark = mark, CaughtUp(token) if page["caught_up"] else Checkpoint(token)
         if mark != previous:
             yield Emit(mark)
+
+
+def _parse_change(change: Json) -> StreamChange | Erased:
+    stream, position, time = change["stream"], Position(change["position"]), parse_time(change["time"])
+    if change["change"] != "erasure":
+        return StreamChange(stream, change["change"], position, time)
+    first, last = Revision(change["first_revision"]), Revision(change["last_revision"])
+    return Erased(stream, UUID(change["erasure"]), change.get("subject"), first, last, position, time)

@@ -21,6 +21,7 @@ log = logging.getLogger("firn")
 
 _FIRN_UP = "http://127.0.0.1:7420,http://127.0.0.1:7421,http://127.0.0.1:7422"
 _MEMBERS_AGE_MAX = 5.0
+_LONG_WORK = 30.0  # a node that has held a long call for so many seconds was working on it
 _NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.ProxyError)
 
 # These are answered without a look at the ids, so they say nothing about an earlier attempt.
@@ -38,6 +39,7 @@ class Call:
     wait: float = 0  # how long a node may hold the request on purpose
     patience: float = 3  # for the first attempt, besides `wait`
     timeout: float | None = None  # for all attempts, instead of the client's
+    long: bool = False  # a node may work on it for any time
     stream: bool = False
     anonymous: bool = False
 
@@ -98,6 +100,8 @@ class Session:
             uncertain |= call.changes and sent and error.retry == "same-ids"
             failures[url] = error
             self._leave(url)
+            if call.long and monotonic() - began >= _LONG_WORK:
+                end = monotonic() + self.timeout
             if monotonic() + pause >= end:
                 summary = "; ".join(f"{url}: {failure}" for url, failure in failures.items())
                 if uncertain:
@@ -125,11 +129,11 @@ class Session:
         headers = ({} if call.anonymous else self._headers) | present(**{"Idempotency-Key": call.key})
         if body is not None:
             headers["Content-Type"] = "application/json"
-        timeout = httpx.Timeout(call.wait + limit + 0.5, connect=min(limit, 2))
+        timeout = httpx.Timeout(None if call.long else call.wait + limit + 0.5, connect=min(limit, 2))
         request = httpx.Request(
             call.method,
             f"{url}/v1/{call.path}",
-            params=present(**call.params or {}, timeout=f"{limit:.3f}s"),
+            params=present(**call.params or {}, timeout=None if call.long else f"{limit:.3f}s"),
             headers=headers,
             content=body,
             extensions={"timeout": timeout.as_dict()},

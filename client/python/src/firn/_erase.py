@@ -1,0 +1,114 @@
+"""Erasing personal data, and the record of it."""
+
+from dataclasses import dataclass
+from datetime import datetime
+from uuid import UUID
+
+from ._effects import Emit, Iteration, Operation
+from ._ids import command_uuid
+from ._json import Json, parse_time, present
+from ._points import Position
+from ._session import Call, Session
+from .errors import UnknownError
+
+
+@dataclass(frozen=True)
+class ErasureType:
+    """Counts the events of one stored type. `fields` were replaced in any of them."""
+
+    type: str
+    events: int
+    fields: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Erasure:
+    """The record of an erasure, or what a dry run would change."""
+
+    id: UUID | None  # None in a dry run
+    stream: str | None
+    subject: str | None
+    actor: str | None
+    requested: datetime | None
+    finished: datetime | None
+    through: Position  # later events are not erased
+    events: int
+    schedules: int
+    types: tuple[ErasureType, ...]
+    unruled: tuple[ErasureType, ...]  # the subject's events that stay, because no rule fits them
+    needs_force: tuple[str, ...]  # streams whose snapshots cover hidden events; only in a dry run
+    repeated: bool
+    purged: bool  # every node has cleaned its files
+    nodes: dict[str, datetime | None]  # when each has confirmed that
+    backups_until: datetime | None  # when the last continuous backup with the values expires
+    other_histories: tuple[UUID, ...]  # in the bucket; they may hold the values, and never expire
+
+
+def erase(
+    session: Session,
+    *,
+    stream: str | None = None,
+    subject: str | None = None,
+    dry_run: bool = False,
+    purge: bool = False,
+    force: bool = False,
+    command_id: str | UUID | None = None,
+) -> Operation[Erasure]:
+    """Erases a stream, or the personal fields in all events with a tag such as "customer:78".
+
+    With `purge` it also waits while the nodes clean their files. The client's timeout does not end
+    a node's work on it. `force` accepts that states lose hidden events which only a snapshot has.
+    """
+    command = command_uuid(command_id)
+    body = present(stream=stream, subject=subject, id=None if dry_run else str(command))
+    body |= {"dry_run": dry_run, "purge": purge, "force": force}
+    try:
+        return _parse(
+            (yield from session.call(Call("POST", "erase", body=body, changes=not dry_run, long=True)))
+        )
+    except UnknownError as error:
+        error.command_id = command
+        raise
+
+
+def erasures(session: Session, *, page_size: int = 1000) -> Iteration[Erasure]:
+    """Iterates over all erasures, the oldest first."""
+    after = None
+    while True:
+        page = yield from session.get("erasures", after=after, limit=page_size)
+        for item in page["erasures"]:
+            yield Emit(_parse(item))
+        if not page["more"]:
+            return
+        after = page["next"]
+
+
+def _parse(item: Json) -> Erasure:
+    def time(of: Json, name: str) -> datetime | None:
+        return parse_time(of[name]) if name in of else None
+
+    def types(name: str) -> tuple[ErasureType, ...]:
+        return tuple(
+            ErasureType(t["type"], t["events"], tuple(t.get("fields", ()))) for t in item.get(name, ())
+        )
+
+    erasure = UUID(item["id"])
+    return Erasure(
+        id=erasure if erasure.int else None,
+        stream=item.get("stream"),
+        subject=item.get("subject"),
+        actor=item.get("actor"),
+        requested=time(item, "requested"),
+        finished=time(item, "finished"),
+        through=Position(item.get("through", 0)),
+        events=item["events"],
+        schedules=item["schedules"],
+        types=types("types"),
+        unruled=types("unruled"),
+        needs_force=tuple(item.get("needs_force", ())),
+        repeated=item.get("repeated", False),
+        purged=item["purged"],
+        nodes={node["id"]: time(node, "purged") for node in item.get("nodes", ())},
+        backups_until=time(item, "backups_until"),
+        other_histories=tuple(map(UUID, item.get("other_histories", ()))),
+    )

@@ -1,0 +1,94 @@
+import { commandUuid, newId } from "./ids.js";
+import { parseTime } from "./time.js";
+import type { Transport } from "./transport.js";
+import type { CallOptions, Consistency, Position } from "./types.js";
+import { asOfParams, decode, type Wire } from "./wire.js";
+
+/** A whole stream, or the personal fields in all events with a tag such as `customer:78`. */
+export type EraseTarget = { stream: string; subject?: never } | { subject: string; stream?: never };
+
+/** Without a `timeout` of its own, the call waits for as long as a node works on it. */
+export interface EraseOptions extends CallOptions {
+  /** Only say what would change. */
+  dryRun?: boolean;
+  /** Also wait while the nodes clean their files. */
+  purge?: boolean;
+  /** Accept that states lose hidden events which only a snapshot has. */
+  force?: boolean;
+  /** A repetition with the same id returns the first erasure. */
+  commandId?: string;
+}
+
+export interface ErasuresOptions extends Consistency {
+  pageSize?: number;
+}
+
+/** Counts the events of one stored type. */
+export interface ErasureType {
+  type: string;
+  events: number;
+  /** These were replaced in any of them. */
+  fields?: string[];
+}
+
+/** The record of an erasure, or what a dry run would change. */
+export interface Erasure {
+  /** A dry run has none. */
+  id?: string;
+  stream?: string;
+  subject?: string;
+  actor?: string;
+  requested?: Date;
+  finished?: Date;
+  /** Later events are not erased. */
+  through?: Position;
+  events: number;
+  schedules: number;
+  types: ErasureType[];
+  /** The subject's events that stay as they are, because no rule fits them. */
+  unruled: ErasureType[];
+  /** Streams whose snapshots cover hidden events; only in a dry run. */
+  needsForce: string[];
+  repeated: boolean;
+  /** Every node has cleaned its files. */
+  purged: boolean;
+  /** When each has confirmed that. */
+  nodes: { id: string; purged?: Date }[];
+  /** When the last continuous backup with the values expires. */
+  backupsUntil?: Date;
+  /** In the bucket. They may hold the values, and never expire. */
+  otherHistories: string[];
+}
+
+export async function erase(transport: Transport, target: EraseTarget, options: EraseOptions) {
+  const { dryRun, purge, force, commandId } = options;
+  const id = commandId === undefined ? newId() : await commandUuid(commandId);
+  // The erasure has no time limit, so a short request first leaves a node that hangs.
+  await transport.send({ path: "erasures", params: { limit: 1, local: true } }, options);
+  // The node refuses unknown members, so a dryRun that was put into the target erases nothing.
+  const body = { ...target, id: dryRun ? undefined : id, dry_run: dryRun, purge, force };
+  const call = { method: "POST", path: "erase", body, ids: dryRun ? undefined : [id], long: true };
+  return decodeErasure(await transport.send(call, options));
+}
+
+export async function* erasures(transport: Transport, options: ErasuresOptions) {
+  const params: Wire = { ...asOfParams(options), limit: options.pageSize };
+  for (;;) {
+    const page = await transport.send<Wire>({ path: "erasures", params }, options);
+    yield* (page.erasures as Wire[]).map(decodeErasure);
+    if (!page.more) return;
+    params.after = page.next;
+  }
+}
+
+function decodeErasure({ id, rules: _, nodes = [], ...rest }: Wire): Erasure {
+  const empty = { types: [], unruled: [], needs_force: [], other_histories: [], repeated: false };
+  return {
+    ...decode<Erasure>({ ...empty, ...rest }),
+    id: /^[0-]+$/.test(String(id)) ? undefined : String(id),
+    nodes: (nodes as { id: string; purged?: string }[]).map((node) => ({
+      id: node.id,
+      purged: node.purged === undefined ? undefined : parseTime(node.purged),
+    })),
+  };
+}
