@@ -37,6 +37,8 @@ var routes = map[string]handler{
 	"GET /console/definition":  signedIn(showDefinition),
 	"GET /console/check":       signedIn(showCheck),
 	"POST /console/check":      signedIn(runCheck),
+	"GET /console/erase":       signedIn(showErase),
+	"POST /console/erase":      signedIn(submitErase),
 	"GET /console/sign-in":     showSignIn,
 	"POST /console/sign-in":    signIn,
 	"POST /console/sign-out":   signOut,

@@ -30,7 +30,7 @@ type streamView struct {
 	Problems []error // with what the viewer has typed
 	Commands commands
 
-	MayAppend, MayDefine bool
+	MayAppend, MayDefine, MayErase bool
 }
 
 type absence string
@@ -53,6 +53,7 @@ func showStream(v *visit) (answer, error) {
 		return showTombstone(v, s.Now)
 	}
 	s.MayAppend, s.MayDefine = v.viewer.mayAppend(s.Name), v.viewer.Admin
+	s.MayErase = v.viewer.MayErase && !firn.IsSystem(s.Name)
 	for _, step := range []func(*visit) error{s.findFolds, s.bisect, s.locate, s.readTimeline, s.readState} {
 		if err := step(v); err != nil {
 			return nil, err

@@ -93,8 +93,8 @@ func testLives(u user) {
 
 	u.write("life-3", `{"a":1}`)
 	change("life-3", firn.Tombstone{})
-	u.get("stream?name=life-3").has("This stream is tombstoned", "erased by boss on 2").lacks("Go to").lacks("Append")
-	u.addUser("mourner", firn.UserChange{Role: firn.RoleRead}).get("stream?name=life-3&at=0").has("erased by boss")
+	u.get("stream?name=life-3").has("This stream is tombstoned", "tombstoned by boss on 2").lacks("Go to").lacks("Append")
+	u.addUser("mourner", firn.UserChange{Role: firn.RoleRead}).get("stream?name=life-3&at=0").has("tombstoned by boss")
 }
 
 func testFolds(u user) {

@@ -9,10 +9,11 @@ import (
 type tombstoneView struct {
 	Name, Category string
 	Record         *jsonapi.Event // of the tombstoning; nil: the viewer may not read it
+	MayErase       bool
 }
 
 func showTombstone(v *visit, s jsonapi.Stream) (answer, error) {
-	t := tombstoneView{Name: s.Stream, Category: s.Category}
+	t := tombstoneView{Name: s.Stream, Category: s.Category, MayErase: v.viewer.MayErase}
 	life, err := v.events(params{"stream": firn.LifeStream(s.Stream), "backwards": true, "limit": 1})
 	if len(life.Events) > 0 && life.Events[0].Type == firn.TypeTombstoned {
 		t.Record = &life.Events[0]

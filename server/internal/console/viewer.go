@@ -15,6 +15,7 @@ type viewer struct {
 	ReadOnly    bool
 	Admin       bool
 	SeesFigures bool
+	MayErase    bool
 
 	// Negative, so that the page of an error before signing in has its navigation.
 	NoEvents, NoGroups, NoSchedules, NoAppends bool
@@ -40,9 +41,9 @@ func (v *visit) identify() error {
 		return c.Admin || slices.ContainsFunc(rights, func(right string) bool { return slices.Contains(c.Rights, right) })
 	}
 	v.viewer = viewer{
-		Name: c.Name, HasToken: v.token != "", Admin: c.Admin, ReadOnly: !may("append", "delete", "consume", "operate"),
+		Name: c.Name, HasToken: v.token != "", Admin: c.Admin, ReadOnly: !may("append", "delete", "consume", "operate", "erase"),
 		SeesFigures: may("metrics"), NoEvents: !may("read"), NoGroups: !may("read", "consume"), NoSchedules: !may("append"),
-		NoAppends: !may("append"), rules: firn.Rules{Allow: c.Allow, Deny: c.Deny},
+		NoAppends: !may("append"), MayErase: may("erase"), rules: firn.Rules{Allow: c.Allow, Deny: c.Deny},
 	}
 	return nil
 }

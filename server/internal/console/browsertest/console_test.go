@@ -45,6 +45,7 @@ func TestConsole(t *testing.T) {
 	step("append", testAppend)
 	step("schedules", testSchedules)
 	step("sql", testSQL)
+	step("erase", testErase)
 	step("hostile name", testHostileName)
 	step("sign in", testSignIn)
 }

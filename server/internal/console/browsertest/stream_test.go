@@ -63,7 +63,7 @@ func testAppend(b tab) {
 
 	shell(b.T, "firn delete ticket-7 --tombstone")
 	b.open("stream?name=ticket-7")
-	b.sees("#tombstone", "It was erased")
+	b.sees("#tombstone", "It was tombstoned")
 	b.audit("tombstone")
 }
 

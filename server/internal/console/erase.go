@@ -1,0 +1,100 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jsonapi"
+)
+
+// eraseView is the form that erases, and the record of erasures.
+type eraseView struct {
+	Kind, Name   string // "stream" or "subject", and which
+	Purge, Force bool
+	ID           firn.ID // of the form, so that sending it twice erases once
+
+	Plan    *jsonapi.Erasure // the dry run
+	Done    *jsonapi.Erasure // what the viewer has just erased
+	Problem error
+
+	Erasures []jsonapi.Erasure // the newest first
+	Total    int
+	Older    string // an address; "": there are none
+}
+
+func newEraseView(v *visit) *eraseView {
+	return &eraseView{
+		Kind: cmp.Or(v.param("kind"), "subject"), Name: v.param("name"), ID: firn.NewID(),
+		Purge: v.param("purge") != "", Force: v.param("force") != "",
+	}
+}
+
+func showErase(v *visit) (answer, error) { return newEraseView(v).show(v) }
+
+func (e *eraseView) show(v *visit) (answer, error) {
+	if err := e.list(v); err != nil {
+		return nil, err
+	}
+	if e.Name != "" {
+		plan, err := e.send(v, jsonapi.EraseRequest{DryRun: true})
+		if e.Problem = cmp.Or(e.Problem, err); err == nil {
+			e.Plan = &plan
+		}
+	}
+	return page{template: "erase", data: e, status: formStatus(e.Problem), Title: "Erase", Section: "erase"}, nil
+}
+
+func submitErase(v *visit) (answer, error) {
+	e := newEraseView(v)
+	if err := e.ID.UnmarshalText([]byte(v.param("id"))); err != nil {
+		return nil, firn.Errorf(firn.ErrInvalid, "the form has no valid id; begin with a dry run on the page Erase")
+	}
+	if v.param("confirm") != e.Name {
+		e.Problem = firn.Errorf(firn.ErrInvalid, "nothing was erased, because you typed %.80q and not %.80q", v.param("confirm"), e.Name)
+		return e.show(v)
+	}
+	done, err := e.send(v, jsonapi.EraseRequest{ID: e.ID, Purge: e.Purge, Force: e.Force})
+	if e.Problem = err; err != nil {
+		return e.show(v)
+	}
+	return redirect(link("erase", params{"done": done.ID})), nil
+}
+
+func (e *eraseView) send(v *visit, r jsonapi.EraseRequest) (jsonapi.Erasure, error) {
+	switch e.Kind {
+	case "stream":
+		r.Stream = e.Name
+	case "subject":
+		r.Subject = e.Name
+	default:
+		return jsonapi.Erasure{}, firn.Errorf(firn.ErrInvalid, "the kind %.20q is unknown; choose stream or subject", e.Kind)
+	}
+	return post[jsonapi.Erasure](v, link("/v1/erase", params{"timeout": workTimeout}), r)
+}
+
+// list reads all erasures, because the API has the newest ones last.
+func (e *eraseView) list(v *visit) error {
+	var all []jsonapi.Erasure
+	for p := (params{"limit": 1000}); ; {
+		found, err := get[jsonapi.ErasurePage](v, "/v1/erasures", p)
+		if err != nil {
+			return err
+		}
+		if all, p["after"] = append(all, found.Erasures...), found.Next; !found.More {
+			break
+		}
+	}
+	slices.Reverse(all)
+	index := func(param string) int {
+		return slices.IndexFunc(all, func(x jsonapi.Erasure) bool { return x.ID.String() == v.param(param) })
+	}
+	if i := index("done"); i >= 0 {
+		e.Done = &all[i]
+	}
+	if e.Total, e.Erasures = len(all), all[index("before")+1:]; len(e.Erasures) > eventsPerPage {
+		e.Erasures = e.Erasures[:eventsPerPage]
+		e.Older = link("erase", params{"before": e.Erasures[eventsPerPage-1].ID})
+	}
+	return nil
+}
