@@ -45,6 +45,23 @@ func (p *PersonalRule) Fits(e *firn.Event) bool {
 		!firn.IsSystem(e.Stream) && (p.category == "" || p.category == firn.Category(e.Stream))
 }
 
+// Parts returns the names of all parts that [PersonalRule.Erase] can change.
+func (p *PersonalRule) Parts() (names []string) {
+	if p.allData {
+		names = append(names, "data")
+	}
+	for _, f := range p.data {
+		names = append(names, f.text)
+	}
+	for _, f := range p.metadata {
+		names = append(names, "metadata "+f.text)
+	}
+	for _, key := range p.tagKeys {
+		names = append(names, "tag "+key)
+	}
+	return names
+}
+
 // Erase replaces the personal parts of an event that the rule fits, and returns the names of those
 // that have changed. It changes no bytes that the event shares. ok is false if a path is to be
 // replaced in something that is no JSON; the event then stays as it is.

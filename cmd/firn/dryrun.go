@@ -10,9 +10,10 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/server"
 )
 
-// dryRun calls run with what fold check and upcaster check have in common: all processors,
+// dryRun calls run with what the checks of definitions have in common: all processors,
 // a bar on a terminal, and --timeout for each read.
 func (s *session) dryRun(run func(dryrun.Store, dryrun.Options) error) error {
 	head, _, err := s.db.Head(s.ctx, firn.Consistency{})
@@ -20,6 +21,12 @@ func (s *session) dryRun(run func(dryrun.Store, dryrun.Options) error) error {
 		return err
 	}
 	o := dryrun.Options{Head: head, Workers: runtime.GOMAXPROCS(0)}
+	o.Definitions = func(class firn.DefinitionClass) ([]firn.Definition, error) {
+		ctx, cancel := context.WithTimeout(s.ctx, s.timeout)
+		defer cancel()
+		return s.db.Definitions(ctx, class, firn.Point{})
+	}
+	server.AddViews(&o)
 	if s.terminalErr {
 		bar := output.NewBar(s.err, "check", 1)
 		defer bar.Finish()

@@ -21,7 +21,8 @@ func newFoldCheckCommand(c *console) *cobra.Command {
 		Long: `Try a fold on every stream of its category, on its events in today's shape, and
 list where it fails. Nothing is changed. A stream is tried up to its first
 failure. The exit status is 0 only where nothing fails, else 1. Sums of decimals that
-are not exact, and rules for types that no event has, are noted on standard error.`,
+are not exact, and rules for types that no event has, are noted on standard error.
+If nothing fails, the fold is also tried on the events as erasures would leave them.`,
 		Example: `  firn fold check cart.yaml`,
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {

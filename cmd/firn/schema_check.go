@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/internal/dryrun"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/upcaster"
 )
@@ -25,7 +26,8 @@ func newSchemaCheckCommand(c *console) *cobra.Command {
 		Short: "Try a JSON Schema on the stored events",
 		Long: `Try a JSON Schema on the stored events of a type and schema version, to see whether
 it would refuse what your programs append. The events are checked as they are stored,
-without upcasters. Nothing is changed. The exit status is 0 if all fit, else 1.`,
+without upcasters, and as erasures would leave them. Nothing is changed.
+The exit status is 0 if all fit, else 1.`,
 		Example: `  firn schema check placed.json --type OrderPlaced --version 3 --category order`,
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -55,24 +57,38 @@ func runSchemaCheck(s *session, o schemaCheckOptions, schema *upcaster.Schema) e
 	var events, failed uint64
 	var texts []string
 	var objects [][]byte
+	list := func(e *firn.Event, reason string) {
+		if len(texts) < o.failures {
+			texts = append(texts, fmt.Sprintf("%s/%d @%d %s", e.Stream, e.Revision, e.Position, reason))
+			objects = append(objects, output.ObjectLine([]output.Field{
+				output.Text("stream", e.Stream), output.Number("revision", e.Revision), output.Number("position", e.Position),
+				output.Text("id", e.ID.String()), output.Text("reason", reason),
+			}))
+		}
+	}
 	q := firn.Query{All: o.category == "", Category: o.category, Types: []string{o.typ}, Raw: true}
 	err := patience.Each(s.patience, s.db.Read(s.ctx, q), func(e *firn.Event) error {
 		if uint64(max(e.Schema, 1)) != o.version {
 			return nil
 		}
 		events++
-		why := schema.Validate(e.ContentType, e.Data)
-		if why == nil {
-			return nil
-		}
-		if failed++; len(texts) < o.failures {
-			texts = append(texts, fmt.Sprintf("%s/%d @%d %v", e.Stream, e.Revision, e.Position, why))
-			objects = append(objects, output.ObjectLine([]output.Field{
-				output.Text("stream", e.Stream), output.Number("revision", e.Revision), output.Number("position", e.Position),
-				output.Text("id", e.ID.String()), output.Text("reason", why.Error()),
-			}))
+		if why := schema.Validate(e.ContentType, e.Data); why != nil {
+			failed++
+			list(e, why.Error())
 		}
 		return nil
+	})
+	if err != nil {
+		return err
+	}
+	err = s.dryRun(func(db dryrun.Store, options dryrun.Options) error {
+		options.Failures = o.failures
+		erasure, err := dryrun.ErasedSchema(s.ctx, db, dryrun.Schema{Schema: schema, Category: o.category, Type: o.typ, Version: uint32(o.version)}, options)
+		failed += erasure.Failed
+		for _, f := range erasure.Failures {
+			list(&f.Event, f.Reason())
+		}
+		return err
 	})
 	if err != nil {
 		return err

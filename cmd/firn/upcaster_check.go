@@ -33,6 +33,8 @@ events before and after. groups are the consumer groups that get such events;
 filters still match the type under which an event is stored. Nothing is changed.
 Standard error names the conditions, schedules and groups that a change of tags or
 renames would affect, and stored forms that would lack a rule for their tags.
+Rules for personal fields are tried too: each event is erased in memory, and
+given to the steps, schemas, folds and views. What fails only then is a failure.
 The exit status is 0 only where nothing fails, else 1.`,
 		Example: `  firn upcaster check order-shape.yaml --sample 2`,
 		Args:    cmdline.Args("FILE"),
@@ -79,10 +81,14 @@ func runUpcasterCheck(s *session, o upcasterCheckOptions, u *upcaster.Definition
 }
 
 func (s *session) upcasterReport(u *upcaster.Definition, r *dryrun.UpcasterReport) error {
+	failed := r.Failed + r.Erasure.Failed
 	fields := []output.Field{
-		output.Bool("ok", r.Failed == 0), output.Text("upcaster", u.Name), output.Text("category", u.Category),
-		output.Number("events", r.Events), output.Number("changed", r.Changed), output.Number("failed", r.Failed),
-		countsField(r.Report), failuresField(r.Report), groupsField(r.Groups),
+		output.Bool("ok", failed == 0), output.Text("upcaster", u.Name), output.Text("category", u.Category),
+		output.Number("events", r.Events), output.Number("changed", r.Changed), output.Number("failed", failed),
+		countsField(r.Report), failuresField(r), groupsField(r.Groups),
+	}
+	if len(u.Personal) > 0 || r.Erasure.Erasable > 0 {
+		fields = append(fields, output.Number("erasable", r.Erasure.Erasable))
 	}
 	if len(r.Samples) > 0 && s.print.Format == "json" {
 		fields = append(fields, output.Samples(r.Samples))
@@ -97,6 +103,9 @@ func (s *session) upcasterReport(u *upcaster.Definition, r *dryrun.UpcasterRepor
 	s.printNotes(r.Notes)
 	if err == nil && r.Failed > 0 {
 		err = fmt.Errorf("%d of %s cannot be shown in today's shape", r.Failed, plural(r.Events, "event"))
+	}
+	if err == nil && failed > 0 {
+		err = fmt.Errorf("erasing by the rules for personal fields would cause %s", plural(failed, "failure"))
 	}
 	return err
 }
@@ -114,16 +123,21 @@ func countsField(r *upcaster.Report) output.Field {
 	return output.Lines("types", texts, jsonline.List(objects))
 }
 
-func failuresField(r *upcaster.Report) output.Field {
-	texts, objects := []string{fmt.Sprint(r.Failed)}, make([][]byte, len(r.Failures))
-	for i := range r.Failures {
-		e, why := &r.Failures[i].Event, r.Failures[i].Err
-		texts = append(texts, fmt.Sprintf("%s/%d @%d %s", e.Stream, e.Revision, e.Position, why))
-		objects[i] = output.ObjectLine([]output.Field{
+func failuresField(r *dryrun.UpcasterReport) output.Field {
+	texts, objects := []string{fmt.Sprint(r.Failed + r.Erasure.Failed)}, [][]byte{}
+	add := func(e *firn.Event, text string, why *upcaster.Error, more ...output.Field) {
+		texts = append(texts, fmt.Sprintf("%s/%d @%d %s", e.Stream, e.Revision, e.Position, text))
+		objects = append(objects, output.ObjectLine(append([]output.Field{
 			output.Text("stream", e.Stream), output.Number("revision", e.Revision), output.Number("position", e.Position), output.Text("id", e.ID.String()),
 			output.Text("type", e.Type), output.Number("schema", max(e.Schema, 1)),
 			output.Text("upcaster", why.Upcaster), output.Text("step", why.Step), output.Text("action", why.Action), output.Text("path", why.Path), output.Text("reason", why.Reason),
-		})
+		}, more...)))
+	}
+	for _, f := range r.Failures {
+		add(&f.Event, f.Err.Error(), f.Err)
+	}
+	for _, f := range r.Erasure.Failures {
+		add(&f.Event, f.Reason(), &upcaster.Error{Action: "erase", Reason: f.Cause}, output.Text("rule", f.Rule))
 	}
 	return output.Lines("failures", texts, jsonline.List(objects))
 }

@@ -1,6 +1,6 @@
-// Package dryrun tries a fold or an upcaster on the stored history, and changes nothing.
-// The command line and HTTP both call it. It reads through the caller's own store, so it
-// sees only what the caller may see.
+// Package dryrun tries a fold or an upcaster on the stored history, also as erasures would
+// leave it, and changes nothing. The command line and HTTP both call it. It reads through the
+// caller's own store, so it sees only what the caller may see.
 package dryrun
 
 import (
@@ -9,6 +9,7 @@ import (
 	"iter"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/snapshot"
 )
 
 // Store is where the history is. Its methods are called concurrently.
@@ -28,6 +29,18 @@ type Options struct {
 
 	// Progress is called by one goroutine at a time, if it is not nil.
 	Progress func(done, total uint64)
+
+	// Definitions returns those in force; nil: there are none. Rules for personal fields are tried
+	// against them. ParseView reads the views among them, which only the server's code can do.
+	Definitions func(firn.DefinitionClass) ([]firn.Definition, error)
+	ParseView   func(source []byte, folds map[string]*snapshot.Declared) (*Follower, error)
+}
+
+func (o *Options) definitions(class firn.DefinitionClass) ([]firn.Definition, error) {
+	if o.Definitions == nil {
+		return nil, nil
+	}
+	return o.Definitions(class)
 }
 
 // query limits a read to the history that the dry run is about.

@@ -47,8 +47,8 @@ type foldRun struct {
 	roundedIn string          // the first stream by name that has one
 }
 
-// Fold tries a fold on every stream of its category, each up to its first failure. The
-// error is never the fold's.
+// Fold tries a fold on every stream of its category, each up to its first failure. If there is
+// none, it tries the fold on the events as erasures would leave them. The error is never the fold's.
 func Fold(ctx context.Context, store Store, fold *snapshot.Declared, o Options) (*FoldReport, error) {
 	r := &foldRun{Options: o, store: store, fold: fold, unmet: map[string]bool{}}
 	for _, typ := range fold.Types() {
@@ -63,7 +63,17 @@ func Fold(ctx context.Context, store Store, fold *snapshot.Declared, o Options) 
 		return nil, err
 	}
 	r.trimFailures()
-	r.report.Notes = r.notes()
+	if r.report.Notes = r.notes(); r.report.Failed > 0 {
+		return &r.report, nil
+	}
+	erasure, err := tryFold(ctx, store, fold, o)
+	if err != nil {
+		return nil, err
+	}
+	r.report.Failed = erasure.Failed
+	for _, f := range erasure.Failures {
+		r.report.Failures = append(r.report.Failures, Failure{f.Event.Stream, f.Event.Revision, f.Event.Position, f.Event.Type, f.Reason()})
+	}
 	return &r.report, nil
 }
 

@@ -13,8 +13,9 @@ import (
 // UpcasterReport is the result of [Upcaster].
 type UpcasterReport struct {
 	*upcaster.Report
-	Groups []string // the consumer groups that get events which the upcaster is about
-	Notes  []string // what looks like a mistake, and is no failure
+	Erasure ErasureReport // of the rules for personal fields, also those of other upcasters
+	Groups  []string      // the consumer groups that get events which the upcaster is about
+	Notes   []string      // what looks like a mistake, and is no failure
 }
 
 // Upcaster tries an upcaster together with those that are in force, in place of the one
@@ -38,13 +39,17 @@ func Upcaster(ctx context.Context, store Store, u *upcaster.Definition, inForce 
 	if err != nil {
 		return nil, err
 	}
+	erasure, err := tryUpcasters(ctx, store, all, u.Name, category, o)
+	if err != nil {
+		return nil, err
+	}
 	switch {
 	case report.Events == 0:
 		notes = append(notes, noEventsNote("upcaster", u.Category))
-	case report.Changed == 0 && report.Failed == 0:
+	case report.Changed == 0 && report.Failed == 0 && len(u.Types()) > 0:
 		notes = append(notes, unchangedNote(report.Events))
 	}
-	return &UpcasterReport{Report: report, Groups: affectedGroups(groups, u), Notes: notes}, nil
+	return &UpcasterReport{Report: report, Erasure: erasure, Groups: affectedGroups(groups, u), Notes: append(notes, erasure.Notes...)}, nil
 }
 
 // withUpcaster returns the upcasters that would be in force with u, and the category whose

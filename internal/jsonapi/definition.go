@@ -78,6 +78,7 @@ type UpcasterCheck struct {
 	Events   uint64         `json:"events"`
 	Changed  uint64         `json:"changed"`
 	Failed   uint64         `json:"failed"`
+	Erasable uint64         `json:"erasable,omitempty"`
 	Types    []TypeCount    `json:"types"`
 	Failures []CheckFailure `json:"failures"`
 	Samples  []Sample       `json:"samples"`

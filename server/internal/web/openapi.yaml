@@ -2213,7 +2213,8 @@ components:
       properties:
         events: {type: integer}
         changed: {type: integer}
-        failed: {type: integer}
+        failed: {type: integer, description: "Also counts what fails only once an event is erased"}
+        erasable: {type: integer, description: The events that the rules for personal fields would change}
         types: {type: array, items: {$ref: "#/components/schemas/TypeCount"}}
         failures: {type: array, items: {$ref: "#/components/schemas/CheckFailure"}, description: The first 100}
         samples: {type: array, items: {$ref: "#/components/schemas/Sample"}, description: "An event of each type and version that changes, up to 1 MiB in all"}

@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/dryrun"
 	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -26,7 +27,11 @@ func (c *Call) beginCheck(ctx context.Context) (o dryrun.Options, end func(), er
 	}
 	select {
 	case checking <- struct{}{}:
-		return dryrun.Options{Head: head, OneNode: true, Workers: 1, Failures: failuresMax}, func() { <-checking }, nil
+		o = dryrun.Options{Head: head, OneNode: true, Workers: 1, Failures: failuresMax, ParseView: service.ParseView}
+		o.Definitions = func(class firn.DefinitionClass) ([]firn.Definition, error) {
+			return c.Guard.Definitions(ctx, class, firn.Point{}, firn.Consistency{})
+		}
+		return o, func() { <-checking }, nil
 	case <-ctx.Done():
 		return o, nil, firn.Errorf(firn.ErrBusy, "this node is busy with another dry run; try again later, or ask another node")
 	}
@@ -59,11 +64,15 @@ func checkUpcaster(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (any, 
 		size += len(s.Before.Data) + len(s.After.Data) + 2*len(s.Before.Metadata)
 		return size > pageBytes
 	})
+	failures := append(
+		mapped(report.Failures, func(f *upcaster.Failure) jsonapi.CheckFailure { return failureAt(&f.Event, f.Err.Error()) }),
+		mapped(report.Erasure.Failures, func(f *dryrun.ErasureFailure) jsonapi.CheckFailure { return failureAt(&f.Event, f.Reason()) })...,
+	)
 	return jsonapi.UpcasterCheck{
-		Events: report.Events, Changed: report.Changed, Failed: report.Failed, Affected: c.affectedBy(ctx, change),
-		Groups: report.Groups, Notes: report.Notes,
+		Events: report.Events, Changed: report.Changed, Failed: report.Failed + report.Erasure.Failed, Affected: c.affectedBy(ctx, change),
+		Erasable: report.Erasure.Erasable, Groups: report.Groups, Notes: report.Notes,
 		Types:    mapped(report.Counts, func(n *upcaster.Count) jsonapi.TypeCount { return jsonapi.TypeCount(*n) }),
-		Failures: mapped(report.Failures, func(f *upcaster.Failure) jsonapi.CheckFailure { return failureAt(&f.Event, f.Err.Error()) }),
+		Failures: failures[:min(len(failures), failuresMax)],
 		Samples: mapped(samples, func(s *upcaster.Sample) jsonapi.Sample {
 			return jsonapi.Sample{Before: jsonapi.Event{Event: s.Before}, After: jsonapi.Event{Event: s.After}}
 		}),

@@ -1,0 +1,290 @@
+package dryrun
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/upcaster"
+)
+
+// ErasureReport says what erasing would break. A fault that the stored event has too is not in it.
+type ErasureReport struct {
+	Erasable uint64 // events that an erasure would change
+	Failed   uint64
+	Failures []ErasureFailure // those with the lowest positions
+	Notes    []string
+}
+
+// ErasureFailure is an event that cannot be erased, or at which something fails after an erasure.
+type ErasureFailure struct {
+	Event firn.Event // as stored, without data and metadata
+	Rule  string     // such as "rule 2 of order-personal"
+	Cause string
+}
+
+// Reason says it in one line.
+func (f *ErasureFailure) Reason() string { return fmt.Sprintf("erasing by %s: %s", f.Rule, f.Cause) }
+
+// erasureRun tries the rules for personal fields. For each key of subjects, it erases all of them at once.
+type erasureRun struct {
+	Options
+	store    Store
+	registry *upcaster.Registry
+	tags     []upcaster.TagRule
+	rules    []*personalRule
+	subjects []string // their keys
+	schemas  []Schema
+
+	reached map[string]map[string]bool // by subject, the categories in which events would change
+	report  ErasureReport
+}
+
+// personalRule is a rule with what it has met. Events that are erased already have nothing left
+// to change, so only fitted counts them.
+type personalRule struct {
+	*upcaster.PersonalRule
+	upcaster, name string
+
+	fitted, tagged, untagged uint64
+	changed                  map[string]bool // names of parts
+}
+
+// newErasureRun returns nil if no upcaster has rules for personal fields.
+func newErasureRun(store Store, upcasters []*upcaster.Definition, o Options) (_ *erasureRun, err error) {
+	r := &erasureRun{Options: o, store: store, reached: map[string]map[string]bool{}}
+	for _, u := range upcasters {
+		r.tags = append(r.tags, u.Tags...)
+		for i := range u.Personal {
+			name := fmt.Sprintf("rule %d of %s", i+1, u.Name)
+			r.rules = append(r.rules, &personalRule{PersonalRule: &u.Personal[i], upcaster: u.Name, name: name, changed: map[string]bool{}})
+			r.reached[u.Personal[i].Subject] = map[string]bool{}
+		}
+	}
+	if len(r.rules) == 0 {
+		return nil, nil
+	}
+	r.subjects = slices.Sorted(maps.Keys(r.reached))
+	r.registry, err = upcaster.NewRegistry(upcasters...)
+	return r, err
+}
+
+// tryUpcasters tries the erased events of a category ("": all) on the steps, and on all schemas,
+// folds and views. Its notes are about the rules of one upcaster.
+func tryUpcasters(ctx context.Context, store Store, upcasters []*upcaster.Definition, name, category string, o Options) (ErasureReport, error) {
+	r, err := newErasureRun(store, upcasters, o)
+	if r == nil || err != nil {
+		return ErasureReport{}, err
+	}
+	followers, err := r.loadDefinitions()
+	if err == nil {
+		err = r.eachStored(ctx, category, r.tryEvent)
+	}
+	for i := 0; i < len(followers) && err == nil; i++ {
+		err = r.tryFollower(ctx, followers[i])
+	}
+	for _, rule := range r.rules {
+		if rule.upcaster == name {
+			r.report.Notes = append(r.report.Notes, r.notesOn(rule)...)
+		}
+	}
+	return r.finish(), err
+}
+
+// runInForce returns a run with the upcasters in force, or nil if these erase nothing.
+func runInForce(store Store, o Options) (*erasureRun, error) {
+	defined, err := o.definitions(firn.UpcasterDefinition)
+	if err != nil {
+		return nil, err
+	}
+	var upcasters []*upcaster.Definition
+	for _, d := range defined {
+		if u, err := upcaster.Parse(d.Source); err == nil { // otherwise its events fail, erased or not
+			upcasters = append(upcasters, u)
+		}
+	}
+	return newErasureRun(store, upcasters, o)
+}
+
+// eachStored calls do for each event of the rules' types, once for each key of subjects.
+func (r *erasureRun) eachStored(ctx context.Context, category string, do func(ctx context.Context, stored *firn.Event, c *change) error) error {
+	if r.Head == 0 {
+		return nil
+	}
+	var types []string
+	for _, rule := range r.rules {
+		types = append(types, rule.Type)
+	}
+	slices.Sort(types)
+	for e, err := range r.store.Read(ctx, r.query(firn.Query{All: category == "", Category: category, Types: slices.Compact(types), Raw: true})) {
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return err
+		}
+		erasable := false
+		for _, subject := range r.subjects {
+			c := r.erase(&e, subject, true)
+			if c.rules != "" {
+				erasable, r.reached[subject][firn.Category(e.Stream)] = true, true
+			}
+			if err := do(ctx, &e, &c); err != nil {
+				return err
+			}
+		}
+		if erasable {
+			r.report.Erasable++
+		}
+	}
+	return nil
+}
+
+// change is an event as an erasure leaves it.
+type change struct {
+	firn.Event
+	rules string // that have changed it; "": none
+
+	refusedRule, refusal string // why a rule cannot be applied
+}
+
+// erase does what an erasure does to a stored event, for every subject with the key.
+func (r *erasureRun) erase(e *firn.Event, subject string, count bool) change {
+	c := change{Event: *e}
+	derived := r.derivedTags(e)
+	tagged := slices.ContainsFunc(slices.Concat(e.Tags, derived), func(tag string) bool { return strings.HasPrefix(tag, subject+":") })
+	var names []string
+	for _, rule := range r.rules {
+		if rule.Subject != subject || !rule.Fits(e) {
+			continue
+		}
+		var parts []string
+		ok := true
+		if tagged {
+			parts, ok = rule.Erase(&c.Event)
+		}
+		if count {
+			rule.count(e, tagged, parts)
+		}
+		if !ok {
+			c.refusedRule, c.refusal = rule.name, "the event would stay as it is, because its data or metadata is not JSON; for such data write data: all"
+		} else if len(parts) > 0 {
+			names = append(names, rule.name)
+		}
+	}
+	if c.rules = strings.Join(names, " and "); c.rules == "" {
+		return c
+	}
+	c.Erased = true
+	for _, tag := range r.derivedTags(&c.Event) {
+		if !slices.Contains(derived, tag) {
+			return change{Event: *e, refusedRule: c.rules, refusal: fmt.Sprintf(`the event would stay as it is, because the replacement gives it the new tag %q; replace that value with "" or null`, tag)}
+		}
+	}
+	return c
+}
+
+func (p *personalRule) count(e *firn.Event, tagged bool, parts []string) {
+	p.fitted++
+	for _, part := range parts {
+		p.changed[part] = true
+	}
+	switch {
+	case e.Erased:
+	case tagged:
+		p.tagged++
+	default:
+		p.untagged++
+	}
+}
+
+func (r *erasureRun) derivedTags(e *firn.Event) (tags []string) {
+	for i := range r.tags {
+		tags = r.tags[i].AppendTags(tags, e.Stream, upcaster.Shape{Type: e.Type, Schema: e.Schema, ContentType: e.ContentType, Data: e.Data})
+	}
+	return tags
+}
+
+// shown returns a stored event as readers get it. If a step fails, it has a Fault.
+func (r *erasureRun) shown(ctx context.Context, e firn.Event) (firn.Event, error) {
+	derived := r.derivedTags(&e)
+	slices.Sort(derived)
+	e.Tags = slices.Concat(e.Tags, slices.DeleteFunc(slices.Compact(derived), func(tag string) bool { return slices.Contains(e.Tags, tag) }))
+	_, err := r.registry.Upcast(ctx, &e)
+	if failure, ok := errors.AsType[*upcaster.Error](err); ok {
+		e.Fault, err = failure.Err(), nil
+	}
+	return e, err
+}
+
+// tryEvent tries one erased event on the steps, and on the schemas of its stored and of today's shape.
+func (r *erasureRun) tryEvent(ctx context.Context, stored *firn.Event, c *change) error {
+	if c.refusal != "" {
+		r.fail(stored, c.refusedRule, c.refusal)
+	}
+	if c.rules == "" {
+		return nil
+	}
+	before, err := r.shown(ctx, *stored)
+	if err != nil {
+		return err
+	}
+	after, err := r.shown(ctx, c.Event)
+	if err != nil {
+		return err
+	}
+	if after.Fault != nil && before.Fault == nil {
+		r.fail(stored, c.rules, after.Fault.Error())
+	}
+	for i := range r.schemas {
+		s := &r.schemas[i]
+		why := s.newFault(stored, &c.Event)
+		if why == nil && after.Fault == nil && before.Fault == nil {
+			why = s.newFault(&before, &after)
+		}
+		if why != nil {
+			r.fail(stored, c.rules, fmt.Sprintf("schema %s: %v", s.Name, why))
+		}
+	}
+	return nil
+}
+
+func (r *erasureRun) fail(e *firn.Event, rule, cause string) {
+	f := ErasureFailure{Event: *e, Rule: rule, Cause: cause}
+	f.Event.Data, f.Event.Metadata = nil, nil
+	r.report.Failed++
+	if r.report.Failures = append(r.report.Failures, f); len(r.report.Failures) >= 2*r.Failures {
+		r.finish()
+	}
+}
+
+// finish keeps the failures that will be listed.
+func (r *erasureRun) finish() ErasureReport {
+	all := r.report.Failures
+	slices.SortStableFunc(all, func(a, b ErasureFailure) int { return cmp.Compare(a.Event.Position, b.Event.Position) })
+	r.report.Failures = all[:min(len(all), r.Failures)]
+	return r.report
+}
+
+// notesOn says what looks like a mistake in a rule.
+func (r *erasureRun) notesOn(p *personalRule) (notes []string) {
+	note := func(format string, args ...any) {
+		notes = append(notes, "personal "+p.name+": "+fmt.Sprintf(format, args...))
+	}
+	derives := slices.ContainsFunc(r.tags, func(t upcaster.TagRule) bool { return t.Key == p.Subject })
+	switch {
+	case p.fitted == 0:
+		note("it fits no stored event; are %q and its version those under which the events are stored?", p.Type)
+	case p.untagged > 0 && p.tagged == 0 && !derives:
+		note("none of its events has a tag %s:…, and no rule for tags gives one, so no erasure finds them; is the subject spelt like the key of the tag?", p.Subject)
+	case p.untagged > 0 && len(p.Parts()) > 0:
+		note("events without a tag %s:…, which no erasure finds: %d of %d; does a rule for tags cover this type and version?", p.Subject, p.untagged, p.fitted)
+	}
+	unmet := slices.DeleteFunc(p.Parts(), func(part string) bool { return p.changed[part] })
+	if p.tagged > 0 && len(unmet) > 0 {
+		note("no stored event has anything to erase at %s; is it spelt as in the events, before any step?", strings.Trim(fmt.Sprintf("%q", unmet), "[]"))
+	}
+	return notes
+}

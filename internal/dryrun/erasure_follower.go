@@ -1,0 +1,205 @@
+package dryrun
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/snapshot"
+)
+
+// Follower is a fold or a view: it makes states of events in today's shape.
+type Follower struct {
+	Name     string   // such as "view orders"
+	Prefixes []string // of the streams that it follows; each has a whole category
+
+	// Key returns the row of an event; with skip it has none. nil: each stream is a row.
+	Key func(ctx context.Context, e *firn.Event) (key string, skip bool, err error)
+
+	// Start returns the function that applies events to a new row.
+	Start func() (Step, error)
+}
+
+// Step applies an event to a row. After an error it is not called again.
+type Step func(ctx context.Context, e *firn.Event) error
+
+func foldFollower(fold *snapshot.Declared) *Follower {
+	return &Follower{Name: "fold " + fold.Name(), Prefixes: []string{fold.Category() + "-"}, Start: func() (Step, error) {
+		row, err := fold.StartRow(nil)
+		if err != nil {
+			return nil, err
+		}
+		return row.Step, nil
+	}}
+}
+
+// tryFold tries a fold on the events as the rules in force would erase them.
+func tryFold(ctx context.Context, store Store, fold *snapshot.Declared, o Options) (ErasureReport, error) {
+	r, err := runInForce(store, o)
+	if r == nil || err != nil {
+		return ErasureReport{}, err
+	}
+	err = r.eachStored(ctx, fold.Category(), func(context.Context, *firn.Event, *change) error { return nil })
+	if err == nil {
+		err = r.tryFollower(ctx, foldFollower(fold))
+	}
+	return r.finish(), err
+}
+
+// loadDefinitions reads the schemas, and returns the folds and views. One that cannot be read is
+// left out with a note.
+func (r *erasureRun) loadDefinitions() (followers []*Follower, err error) {
+	folds := map[string]*snapshot.Declared{}
+	add := func(d *firn.Definition) error {
+		switch d.Class {
+		case firn.SchemaDefinition:
+			s, err := parseSchema(d)
+			if err == nil {
+				r.schemas = append(r.schemas, s)
+			}
+			return err
+		case firn.FoldDefinition:
+			fold, err := snapshot.Parse(d.Source)
+			if err == nil {
+				folds[d.Name], followers = fold, append(followers, foldFollower(fold))
+			}
+			return err
+		}
+		view, err := r.ParseView(d.Source, folds)
+		if err == nil {
+			followers = append(followers, view)
+		}
+		return err
+	}
+	for _, class := range []firn.DefinitionClass{firn.SchemaDefinition, firn.FoldDefinition, firn.ViewDefinition} {
+		defined, err := r.definitions(class)
+		if err != nil && !errors.Is(err, firn.ErrUnsupported) { // a store of an earlier release has no views
+			return nil, err
+		}
+		for i := range defined {
+			if err := add(&defined[i]); err != nil {
+				r.report.Notes = append(r.report.Notes, fmt.Sprintf("the %s %s cannot be read, and was not tried on erased events: %v", class, defined[i].Name, err))
+			}
+		}
+	}
+	return followers, nil
+}
+
+// tryFollower computes its rows with and without erasures, if these change events that it follows.
+func (r *erasureRun) tryFollower(ctx context.Context, f *Follower) error {
+	for _, subject := range r.subjects {
+		reached := slices.DeleteFunc(slices.Clone(f.Prefixes), func(prefix string) bool { return !r.reached[subject][firn.Category(prefix)] })
+		if len(reached) > 0 && f.Key != nil {
+			if err := r.replay(ctx, f, subject, firn.Query{All: true, StreamPrefixes: f.Prefixes}); err != nil {
+				return err
+			}
+			continue
+		}
+		for _, prefix := range reached {
+			for info, err := range r.store.Streams(ctx, firn.StreamQuery{Prefix: prefix, Bound: firn.PositionPoint(r.Head)}) {
+				if err == nil && info.State == firn.Live && info.Events > 0 {
+					err = r.replay(ctx, f, subject, firn.Query{Stream: info.Name})
+				}
+				if err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// rowsMax bounds the memory of a replay. Only a view with a key has more than one row in it.
+const rowsMax = 100_000
+
+// replay applies the events of a query to two sets of rows, as stored and as erased.
+func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q firn.Query) error {
+	q.Raw = true
+	stored, erased := rows{f, map[string]*row{}}, rows{f, map[string]*row{}}
+	for e, err := range r.store.Read(ctx, r.query(q)) {
+		if errors.Is(err, firn.ErrTombstoned) || errors.Is(err, firn.ErrNotFound) {
+			return nil // gone since it was listed
+		}
+		if err != nil {
+			return err
+		}
+		if max(len(stored.byKey), len(erased.byKey)) > rowsMax {
+			r.report.Notes = append(r.report.Notes, fmt.Sprintf("the %s has over %d rows; it was tried on erased events before position %d only", f.Name, rowsMax, e.Position))
+			return nil
+		}
+		c := r.erase(&e, subject, false)
+		before, err := r.shown(ctx, e)
+		after := before
+		if err == nil && c.rules != "" {
+			after, err = r.shown(ctx, c.Event)
+		}
+		if err != nil {
+			return err
+		}
+		storedRow, storedFailure := stored.apply(ctx, &before, "")
+		erasedRow, failure := erased.apply(ctx, &after, c.rules)
+		for _, err := range []error{storedFailure, failure} {
+			if ctx.Err() != nil || errors.Is(err, firn.ErrUnavailable) { // not the event's fault
+				return cmp.Or(ctx.Err(), err)
+			}
+		}
+		// A failed step of an upcaster is reported once, by tryEvent.
+		if failure != nil && !storedRow.failed && after.Fault == nil {
+			r.fail(&e, cmp.Or(erasedRow.rules, "the rules for "+subject), erasedRow.explain(f, &e, failure))
+		}
+	}
+	return nil
+}
+
+// rows are the states of a follower.
+type rows struct {
+	*Follower
+	byKey map[string]*row
+}
+
+type row struct {
+	step   Step
+	failed bool
+
+	// Of its last event that an erasure would change.
+	rules    string
+	position firn.Position
+}
+
+// apply gives an event to its row. It returns an error only for the event at which a row fails.
+func (s rows) apply(ctx context.Context, e *firn.Event, rules string) (_ *row, failure error) {
+	key, skip := e.Stream, false
+	if s.Key != nil {
+		if key, skip, failure = s.Key(ctx, e); skip || failure != nil {
+			return &row{failed: failure != nil, rules: rules, position: e.Position}, failure
+		}
+	}
+	w := s.byKey[key]
+	if w == nil {
+		w = new(row)
+		s.byKey[key] = w
+		w.step, failure = s.Start()
+	}
+	if rules != "" {
+		w.rules, w.position = rules, e.Position
+	}
+	switch {
+	case w.failed, failure != nil:
+	case e.Fault != nil:
+		failure = e.Fault
+	default:
+		failure = w.step(ctx, e)
+	}
+	w.failed = w.failed || failure != nil
+	return w, failure
+}
+
+func (w *row) explain(f *Follower, e *firn.Event, failure error) string {
+	if w.rules == "" || w.position == e.Position {
+		return fmt.Sprintf("%s: %v", f.Name, failure)
+	}
+	return fmt.Sprintf("%s, once @%d is erased: %v", f.Name, w.position, failure)
+}

@@ -1,0 +1,110 @@
+package dryrun
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/snapshot"
+	"github.com/firndb/firn/upcaster"
+)
+
+// people returns a store with four events, and options with one definition in force.
+func people(t *testing.T, class firn.DefinitionClass, source string) (memory, Options) {
+	db := memory{firn.NewMemory(firn.MemoryOptions{})}
+	tags := []string{"person:1"}
+	for _, w := range []firn.Write{
+		firn.To("p-1", firn.Any, firn.Draft{Type: "Joined", Tags: tags, Data: []byte(`{"name":"Ann","age":"30","home":{"city":"Bern"}}`)}),
+		firn.To("p-1", firn.Any, firn.Draft{Type: "Greeted", Data: []byte(`{}`)}),
+		firn.To("p-2", firn.Any, firn.Draft{Type: "Joined", Tags: tags, Data: []byte(`{"name":7,"age":"old"}`)}), // fails as stored
+		firn.To("p-2", firn.Any, firn.Draft{Type: "Photo", Tags: tags, ContentType: "image/png", Data: []byte("png")}),
+	} {
+		if _, err := db.Append(t.Context(), w); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return db, Options{Head: 4, Workers: 1, Failures: 10, Definitions: func(c firn.DefinitionClass) ([]firn.Definition, error) {
+		if c != class || source == "" {
+			return nil, nil
+		}
+		return []firn.Definition{{Class: c, Name: "d", Source: []byte(source)}}, nil
+	}}
+}
+
+const (
+	nameToNull  = "personal: [{type: Joined, subject: person, replace: {/name: null}}]"
+	nameSchema  = `{"properties": {"name": {"type": "string"}}}`
+	greeterFold = `{fold: d, category: p, on: {Joined: merge, Greeted: '.hello = (.name | ascii_upcase)'}}`
+)
+
+func TestErasureRules(t *testing.T) {
+	for name, c := range map[string]struct {
+		upcaster string
+		class    firn.DefinitionClass
+		source   string
+		want     []string // the beginning of each failure, then of each note
+	}{
+		"harmless": {`personal: [{type: Joined, subject: person, replace: {/name: ""}}, {type: Photo, subject: person, data: all}]`, firn.FoldDefinition, greeterFold, nil},
+		"step": {upcaster: `steps: [{type: Joined, from: 1, to: 2, convert: {/age: number}}], personal: [{type: Joined, subject: person, replace: {/age: x}}]`,
+			want: []string{`@1 erasing by rule 1 of u: an event of type "Joined"`}},
+		"schema": {nameToNull, firn.SchemaDefinition, `{"type": "Joined", "version": 1, "schema": ` + nameSchema + `}`,
+			[]string{"@1 erasing by rule 1 of u: schema d: the data does not fit"}},
+		"schema of today's shape": {"steps: [{type: Joined, from: 1, to: 2}], " + nameToNull, firn.SchemaDefinition, `{"type": "Joined", "version": 2, "schema": ` + nameSchema + `}`,
+			[]string{"@1 erasing by rule 1 of u: schema d"}},
+		"schema of another category": {nameToNull, firn.SchemaDefinition, `{"type": "Joined", "version": 1, "category": "q", "schema": ` + nameSchema + `}`, nil},
+		"fold, at a later event":     {nameToNull, firn.FoldDefinition, greeterFold, []string{"@2 erasing by rule 1 of u: fold d, once @1 is erased: "}},
+		"not JSON": {upcaster: "personal: [{type: Photo, subject: person, replace: {/face: null}}]",
+			want: []string{"@4 erasing by rule 1 of u: the event would stay as it is, because its data", "personal rule 1 of u: no stored event has"}},
+		"new tag": {upcaster: "tags: [{type: Joined, key: city, value: /home/city}], personal: [{type: Joined, subject: person, replace: {/home: {city: X}}}]",
+			want: []string{`@1 erasing by rule 1 of u: the event would stay as it is, because the replacement gives it the new tag "city:X"`}},
+		"misspelt parts": {upcaster: "personal: [{type: Joined, subject: person, replace: {/name: x, /nmae: x}, tags: [mail]}]",
+			want: []string{`personal rule 1 of u: no stored event has anything to erase at "/nmae" "tag mail"`}},
+		"misspelt subject and type": {upcaster: "personal: [{type: Joined, subject: persno, data: all}, {type: Jioned, subject: person}]",
+			want: []string{"personal rule 1 of u: none of its events has a tag persno:", "personal rule 2 of u: it fits no stored event"}},
+		"some without the tag": {upcaster: "tags: [{type: Joined, key: city, value: /home/city}], personal: [{type: Joined, subject: city, replace: {/name: x}}]",
+			want: []string{"personal rule 1 of u: events without a tag city:…, which no erasure finds: 1 of 2"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			u, err := upcaster.Parse([]byte("{upcaster: u, " + c.upcaster + "}"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			db, o := people(t, c.class, c.source)
+			r, err := Upcaster(t.Context(), db, u, nil, o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var got []string
+			for _, f := range r.Erasure.Failures {
+				got = append(got, fmt.Sprintf("@%d %s", f.Event.Position, f.Reason()))
+			}
+			got = append(got, r.Notes...)
+			ok := len(got) == len(c.want) && int(r.Erasure.Failed) == len(r.Erasure.Failures)
+			for i := 0; ok && i < len(got); i++ {
+				ok = strings.HasPrefix(got[i], c.want[i])
+			}
+			if !ok {
+				t.Errorf("%d failed; got %q, want %q", r.Erasure.Failed, got, c.want)
+			}
+		})
+	}
+}
+
+func TestNewFoldAndSchemaMeetErasedEvents(t *testing.T) {
+	db, o := people(t, firn.UpcasterDefinition, "{upcaster: d, "+nameToNull+"}")
+	fold, err := snapshot.Parse([]byte(greeterFold))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r, err := Fold(t.Context(), db, fold, o); err != nil || r.Failed != 1 || r.Failures[0].Position != 2 {
+		t.Errorf("the fold: %+v, %v; want a failure at 2", r, err)
+	}
+	schema, err := upcaster.NewSchema([]byte(nameSchema))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r, err := ErasedSchema(t.Context(), db, Schema{Schema: schema, Type: "Joined", Version: 1}, o); err != nil || r.Failed != 1 || r.Failures[0].Event.Position != 1 {
+		t.Errorf("the schema: %+v, %v; want a failure at 1", r, err)
+	}
+}
