@@ -4,7 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log"
 	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -19,27 +23,41 @@ const (
 // Every system that is installed, or needs no server, appends 100 events, gives them back as they were
 // written, refuses a wrong revision where it can, and delivers what is appended.
 func TestSystems(t *testing.T) {
-	for _, s := range systems() {
+	for _, s := range onPath(t, systems()...) {
 		for _, nodes := range s.nodes {
 			t.Run(fmt.Sprint(s.name, "-", nodes), func(t *testing.T) { testSystem(t, s, nodes) })
 		}
 	}
 }
 
-// testOptions skips the test unless the system's server is on the PATH.
-func testOptions(t *testing.T, s *system) options {
-	o := options{dir: t.TempDir(), firn: "firn", size: 256}
-	if err := s.installed(o); err != nil {
-		t.Skip(err)
+// testFirn is the program that TestMain builds.
+var testFirn string
+
+func TestMain(m *testing.M) {
+	dir, err := os.MkdirTemp("", "firn-peers-")
+	if err != nil {
+		log.Fatal(err)
 	}
-	return o
+	defer os.RemoveAll(dir)
+	testFirn = filepath.Join(dir, "firn")
+	if out, err := exec.Command("go", "build", "-C", "../..", "-o", testFirn, "./cmd/firn").CombinedOutput(); err != nil {
+		log.Panicf("%v: %s", err, out)
+	}
+	m.Run()
+}
+
+func testOptions(t *testing.T) options { return options{dir: t.TempDir(), firn: testFirn, size: 256} }
+
+// onPath returns the systems whose servers are installed. Firn always is.
+func onPath(t *testing.T, all ...*system) []*system {
+	return slices.DeleteFunc(all, func(s *system) bool { return s.installed(testOptions(t)) != nil })
 }
 
 // A large store has each stream in full, is filled once, and refuses a stale revision as a conflict.
 func TestLargeStore(t *testing.T) {
-	for _, s := range []*system{firnSystem(), redisSystem(true)} {
+	for _, s := range onPath(t, firnSystem(), redisSystem(true)) {
 		t.Run(s.name, func(t *testing.T) {
-			o := testOptions(t, s)
+			o := testOptions(t)
 			o.events = 300
 			for _, want := range []error{nil, firn.ErrConflict} {
 				err := o.withLarge(t.Context(), s, 1, func(store *checked, _ string) error {
@@ -79,7 +97,7 @@ func TestLayout(t *testing.T) {
 func testSystem(t *testing.T, s *system, nodes int) {
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
-	o := testOptions(t, s)
+	o := testOptions(t)
 	err := o.with(ctx, s, nodes, 2, func(store *checked, _ string) error {
 		written, err := write(ctx, store)
 		if err != nil || !s.reads {

@@ -202,7 +202,7 @@ func (noDefinitions) DefineWithID(context.Context, firn.ID, firn.DefinitionClass
 }
 
 func (noDefinitions) Definitions(context.Context, firn.DefinitionClass, firn.Point) ([]firn.Definition, error) {
-	return nil, errNoDefinitions
+	return nil, nil
 }
 
 func (noDefinitions) DefinitionVersions(context.Context, firn.DefinitionClass, string) ([]firn.Definition, error) {
