@@ -5,12 +5,10 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/internal/function"
 )
@@ -23,6 +21,7 @@ type consumeOptions struct {
 	secretFile      string
 	headerFile      string
 	untilCaughtUp   bool
+	kafka           kafkaOptions
 }
 
 // These hold the secret of a webhook, and headers such as Authorization. There are
@@ -36,11 +35,11 @@ const (
 func newConsumeCommand(c *console) *cobra.Command {
 	var o consumeOptions
 	cmd := &cobra.Command{
-		Use:   "consume NAME [--exec CMD | --post URL]",
-		Short: "Be a consumer of a group: print its events, run a command or call a webhook for each",
+		Use:   "consume NAME [--exec CMD | --post URL | --kafka BROKERS --topic T]",
+		Short: "Be a consumer of a group: print its events, or pass them to a command, a webhook or Kafka",
 		Long: `Be a consumer of a group, until Ctrl-C: print its events and acknowledge what was
-printed, run a command for each (--exec), or send each to a webhook (--post). Any
-number of consumers share the work.
+printed, run a command for each (--exec), or send each to a webhook (--post) or to
+Kafka (--kafka). Any number of consumers share the work.
 
 A command finds the event on its standard input, as firn read prints it, and
 FIRN_STREAM, FIRN_TYPE, FIRN_ID, FIRN_ATTEMPT and others in its environment. Exit
@@ -50,21 +49,28 @@ signed, and with ` + headersVariable + ` (or --header-file) they have headers su
 as Authorization. What fails comes again, and is parked after the group's last attempt; see
 docs/reference/groups.md.
 
-By default one event is answered at a time. To catch up with many, --batch 256 is far
-faster, and --parallel where the work itself takes time.
+Kafka gets CloudEvents keyed by stream, many at a time, and each is acknowledged once
+the brokers have confirmed it; see docs/guides/connecting.md.
 
-Where the cluster is away, also at the start, it waits, and says so; with --timeout,
+Otherwise one event is answered at a time by default. To catch up with many, --batch 256
+is far faster, and --parallel where the work itself takes time.
+
+Where the cluster or Kafka is away, also at the start, it waits, and says so; with --timeout,
 unless that is for --post, and with --until-caught-up it gives up.
 
 On SIGTERM or Ctrl-C what has begun is finished, and the rest given back. Whatever
 is not answered, also where this process dies, is delivered again.`,
 		Example: `  firn consume billing --exec './bill.sh' --parallel 4
   firn consume mirror --post https://example.com/hook
+  firn consume outbox --kafka localhost:9092 --topic orders
   firn consume audit --until-caught-up > audit.ndjson`,
 		Args:              cmdline.Args("NAME"),
 		ValidArgsFunction: c.completeGroups,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			o.group = words[0]
+			if err := o.kafka.check(cmd.Flags()); err != nil {
+				return err
+			}
 			if err := o.check(cmd.Flags().Changed("exec"), cmd.Flags().Changed("post")); err != nil {
 				return err
 			}
@@ -87,6 +93,7 @@ is not answered, also where this process dies, is delivered again.`,
 	f.StringVar(&o.secretFile, "secret-file", "", "with --post: sign with the secrets in this file, one a line (environment: "+secretVariable+")")
 	f.StringVar(&o.headerFile, "header-file", "", "with --post: send the headers in this file too, one NAME: VALUE a line (environment: "+headersVariable+")")
 	f.BoolVar(&o.untilCaughtUp, "until-caught-up", false, "end once the group has passed everything that was committed when the command began")
+	o.kafka.add(f)
 	return cmd
 }
 
@@ -104,11 +111,16 @@ func (o *consumeOptions) check(exec, post bool) error {
 
 func runConsume(s *session, o *consumeOptions) error {
 	errs := &shared{w: s.err}
-	handle, err := s.consumer(o, errs)
+	log := slog.New(slog.NewTextHandler(errs, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	newConsumer := s.functionConsumer
+	if o.kafka.Brokers != "" {
+		newConsumer = s.kafkaConsumer
+	}
+	consume, err := newConsumer(o, errs, log)
 	if err != nil {
 		return err
 	}
-	if o.exec != "" || o.post != "" {
+	if o.exec != "" || o.post != "" || o.kafka.Brokers != "" {
 		defer context.AfterFunc(s.ctx, func() { fmt.Fprintln(errs, "firn: stopping, once what has begun is finished") })()
 	}
 	ctx, stop := context.WithCancelCause(s.ctx)
@@ -125,11 +137,7 @@ func runConsume(s *session, o *consumeOptions) error {
 			stop(err)
 		})
 	}
-	log := slog.New(slog.NewTextHandler(errs, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	tell := func(pause time.Duration) {
-		fmt.Fprintf(errs, "firn: the webhook takes no events now; one is tried again in %v, and no attempt is counted\n", pause.Round(time.Millisecond))
-	}
-	err = function.Handle(ctx, s.db, o.group, client.HandleOptions{Parallel: o.parallel, Batch: o.batch, Logger: log}, tell, handle)
+	err = consume(ctx)
 	stopped := context.Cause(ctx)
 	stop(nil)
 	waiting.Wait()

@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"log/slog"
 	"net/http"
 	"sync"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
@@ -17,6 +19,21 @@ import (
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/server"
 )
+
+// functionConsumer returns what passes the group's events to a command, a webhook or
+// standard output until its context ends.
+func (s *session) functionConsumer(o *consumeOptions, errs *shared, log *slog.Logger) (func(context.Context) error, error) {
+	handle, err := s.consumer(o, errs)
+	if err != nil {
+		return nil, err
+	}
+	tell := func(pause time.Duration) {
+		fmt.Fprintf(errs, "firn: the webhook takes no events now; one is tried again in %v, and no attempt is counted\n", pause.Round(time.Millisecond))
+	}
+	return func(ctx context.Context) error {
+		return function.Handle(ctx, s.db, o.group, client.HandleOptions{Parallel: o.parallel, Batch: o.batch, Logger: log}, tell, handle)
+	}, nil
+}
 
 // consumer returns what handles a delivery.
 func (s *session) consumer(o *consumeOptions, errs *shared) (func(context.Context, firn.Delivery) error, error) {

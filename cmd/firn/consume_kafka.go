@@ -1,0 +1,71 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/firndb/firn/cmd/firn/internal/escape"
+	"github.com/firndb/firn/cmd/firn/internal/kafka"
+)
+
+type kafkaOptions struct {
+	kafka.Target
+	passwordFile string
+}
+
+func (o *kafkaOptions) add(f *pflag.FlagSet) {
+	f.StringVar(&o.Brokers, "kafka", "", "write each event to Kafka, as a CloudEvent; brokers as HOST:PORT, separated by commas")
+	f.StringVar(&o.Topic, "topic", "", "with --kafka: the topic, which must exist")
+	f.BoolVar(&o.TLS, "kafka-tls", false, "connect to the brokers with TLS; --kafka-ca and --kafka-cert imply it")
+	f.StringVar(&o.CA, "kafka-ca", "", "the certificate of the brokers' authority, as PEM (default: the system's authorities)")
+	f.StringVar(&o.Cert, "kafka-cert", "", "the client's certificate for the brokers, as PEM")
+	f.StringVar(&o.Key, "kafka-key", "", "the file with the key of --kafka-cert")
+	f.StringVar(&o.SASL, "kafka-sasl", "", "log in to the brokers with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512")
+	f.StringVar(&o.User, "kafka-user", "", "with --kafka-sasl: the user")
+	f.StringVar(&o.passwordFile, "kafka-password-file", "", "with --kafka-sasl: a file that holds the password (environment: "+kafka.PasswordVariable+")")
+}
+
+func (o *kafkaOptions) check(f *pflag.FlagSet) error {
+	if !f.Changed("kafka") {
+		if *o != (kafkaOptions{}) {
+			return usage("--topic and the flags that begin with --kafka- are for --kafka BROKERS")
+		}
+		return nil
+	}
+	switch {
+	case f.Changed("exec") || f.Changed("post"):
+		return usage("--kafka is given with --exec or --post; choose one")
+	case f.Changed("parallel") || f.Changed("batch"):
+		return usage("--parallel and --batch are not for --kafka, which sends as many events at a time as the group's --in-flight allows")
+	case o.passwordFile != "" && o.SASL == "":
+		return usage("--kafka-password-file is for --kafka-sasl")
+	}
+	return nil
+}
+
+// kafkaConsumer returns what sends the group's events to Kafka until its context ends.
+func (s *session) kafkaConsumer(o *consumeOptions, errs *shared, log *slog.Logger) (func(context.Context) error, error) {
+	target := o.kafka.Target
+	password, err := s.private(kafka.PasswordVariable, "--kafka-password-file", o.kafka.passwordFile)
+	if err != nil {
+		return nil, err
+	}
+	target.Password = strings.TrimRight(password, "\r\n")
+	if err := target.Check(); err != nil {
+		return nil, err
+	}
+	s.warnIfPublic(target.Key)
+	note := func(line string) { fmt.Fprintln(errs, escape.Line("firn: "+line)) }
+	if strings.EqualFold(target.SASL, "PLAIN") && !target.Encrypted() {
+		note("warning: PLAIN without TLS sends the password unencrypted; add --kafka-tls")
+	}
+	relay := &kafka.Relay{DB: s.db, Group: o.group, Target: target, Note: note, Logger: log}
+	if s.outage == nil { // brokers are waited for as long as the cluster is
+		relay.GiveUp = s.timeout
+	}
+	return relay.Run, nil
+}

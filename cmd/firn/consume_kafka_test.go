@@ -1,0 +1,62 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+)
+
+func startKafka(t *testing.T, options ...kfake.Opt) (address string) {
+	brokers, err := kfake.NewCluster(append(options, kfake.NumBrokers(1), kfake.SeedTopics(2, "orders"))...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(brokers.Close)
+	return brokers.ListenAddrs()[0]
+}
+
+func TestKafkaGuide(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("../../docs/guides/connecting.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(string(page), "\n## Kafka\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	for _, problem := range runPage(t, strings.ReplaceAll(section, "localhost:9092", startKafka(t))) {
+		t.Error(problem)
+	}
+}
+
+func TestKafkaFlags(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	o.want(0, "", "group", "create", "g", "--all")
+	o.want(0, "", "append", "order-1", "--type", "Placed", "--data", "{}")
+	password := filepath.Join(t.TempDir(), "password")
+	if err := os.WriteFile(password, []byte("two words\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	good := []string{"consume", "g", "--until-caught-up", "--kafka", startKafka(t, kfake.EnableSASL(), kfake.Superuser("PLAIN", "u", "two words")),
+		"--topic", "orders", "--kafka-sasl", "plain", "--kafka-user", "u", "--kafka-password-file", password}
+	for flag, words := range map[string]string{
+		"--kafka=localhost":      "HOST:PORT",
+		"--kafka=u:p@localhost":  "takes no user or password",
+		"--topic=a b":            "no name of a topic",
+		"--exec=cat":             "choose one",
+		"--parallel=4":           "--in-flight",
+		"--kafka-sasl=GSSAPI":    "give PLAIN",
+		"--kafka-cert=a.crt":     "give both",
+		"--kafka-ca=" + password: "holds no certificate",
+	} {
+		o.want(exitUsage, words, append(good, flag)...)
+	}
+	o.want(exitUsage, "are for --kafka", "consume", "g", "--topic", "orders")
+	o.want(exitUsage, "needs --topic", good[:5]...)
+	o.want(exitUsage, "FIRN_KAFKA_PASSWORD", good[:len(good)-2]...)
+	o.want(exitNotFound, "no topic other", append(good, "--topic=other")...)
+	o.want(0, "1 sent", good...)
+}
