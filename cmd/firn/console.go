@@ -77,7 +77,7 @@ func (c *console) globalFlags(root *cobra.Command) {
 	f.Lookup("addr").DefValue = addrDefault
 	c.tlsFlags(f)
 	f.DurationVar(&c.timeout, "timeout", 10*time.Second, "give up after this long; where much is read or written, after this long without progress")
-	f.StringVarP(&c.output, "output", "o", "", "table, json or text; for firn sql also csv (default: table on a terminal, else json)")
+	f.StringVarP(&c.output, "output", "o", "", "table, json or text; for firn sql also csv; for firn sql and firn export also parquet (default: table on a terminal, else json)")
 	c.tokens.add(root)
 	root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{"table", "json", "text"}, cobra.ShellCompDirectiveNoFileComp))
 }

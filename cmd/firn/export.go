@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/parquetout"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/cloudevents"
 	"github.com/firndb/firn/internal/moment"
@@ -20,20 +21,27 @@ type exportOptions struct {
 	stream, category string
 	from, at         string
 	upcast           bool
+	into, endpoint   string
 }
 
 func newExportCommand(c *console) *cobra.Command {
 	var o exportOptions
 	cmd := &cobra.Command{
 		Use:   "export [STREAM | --category C]",
-		Short: "Print events as CloudEvents, one JSON object a line",
+		Short: "Export events as CloudEvents or as Parquet",
 		Long: `Print events as CloudEvents, one JSON object a line, in the order of the store.
 The same events always give the same bytes; firn import reads them.
+
+With -o parquet it writes one Parquet file to standard output. With --into it writes
+files by day to a directory or a bucket, and a further run adds only what is new.
+Erasing and deleting do not change files that were exported.
 
 With --upcast, an event that cannot be brought into today's shape is printed as
 it is stored and named on standard error; the exit status is then 1 at the end.`,
 		Example: `  firn export | gzip > store.ndjson.gz
-  firn export --category order --at 2026-03-01`,
+  firn export --category order --at 2026-03-01
+  firn export -o parquet > events.parquet
+  firn export -o parquet --into s3://lake/events`,
 		Args:              cmdline.Args("[STREAM]"),
 		ValidArgsFunction: c.completeStreams,
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -44,7 +52,24 @@ it is stored and named on standard error; the exit status is then 1 at the end.`
 			if err != nil {
 				return err
 			}
-			return c.connected(cmd, func(s *session) error { return runExport(s, q) })
+			parquet := c.output == "parquet"
+			into, err := o.destination(parquet)
+			switch {
+			case err != nil:
+				return err
+			case c.output == "csv":
+				return usage("firn export writes JSON lines, or Parquet with -o parquet; for CSV use firn sql -o csv")
+			case parquet && into == nil && c.terminalOut:
+				return errParquetOnTerminal
+			case parquet:
+				c.output = ""
+			}
+			return c.connected(cmd, func(s *session) error {
+				if into != nil {
+					return runExportInto(s, q, into)
+				}
+				return runExport(s, q, parquet)
+			})
 		},
 	}
 	f := cmd.Flags()
@@ -53,6 +78,8 @@ it is stored and named on standard error; the exit status is then 1 at the end.`
 	f.StringVar(&o.from, "from", "", "first event, a point in time (default: start)")
 	f.StringVar(&o.at, "at", "", "the past as of this point in time")
 	f.BoolVar(&o.upcast, "upcast", false, "in today's shape instead of as stored")
+	f.StringVar(&o.into, "into", "", "with -o parquet: add what is new to this directory or s3://BUCKET/PREFIX")
+	f.StringVar(&o.endpoint, "bucket-endpoint", "", "the URL of the bucket's provider (default: AWS)")
 	o.Freshness.Add(f)
 	return cmd
 }
@@ -71,7 +98,7 @@ func (o *exportOptions) query(c *console) (firn.Query, error) {
 	return q, err
 }
 
-func runExport(s *session, q firn.Query) error {
+func runExport(s *session, q firn.Query, parquet bool) error {
 	s.noteDerivedTags(&q, "add --upcast")
 	show, hide := func(firn.Position) {}, func() {}
 	if s.terminalErr && !s.terminalOut {
@@ -88,6 +115,15 @@ func runExport(s *session, q firn.Query) error {
 		return err
 	}
 	var line []byte
+	write := func(e *firn.Event) error {
+		line = cloudevents.Append(line[:0], e)
+		return s.print.Line(line)
+	}
+	finish := func() error { return nil }
+	if parquet {
+		file := parquetout.NewEventWriter(s.out)
+		write, finish = file.Write, file.Close
+	}
 	faults := uint64(0)
 	err := patience.Each(s.patience, s.db.Read(s.ctx, q), func(e *firn.Event) error {
 		show(e.Position)
@@ -98,15 +134,24 @@ func runExport(s *session, q firn.Query) error {
 				return err
 			}
 		}
-		line = cloudevents.Append(line[:0], e)
-		return s.print.Line(line)
+		return write(e)
 	})
+	if err == nil { // after a failure the file gets no footer, so no reader takes it for complete
+		err = finish()
+	}
 	if err == nil && q.All && len(q.StreamPrefixes)+len(q.Types)+len(q.TypePrefixes)+len(q.Match) == 0 {
 		hide()
 		_, err = fmt.Fprintln(s.err, "firn: these are the events. Limits, tombstones, folds, upcasters, schemas, groups, schedules and users are not among them; firn backup takes everything")
 	}
-	if err == nil && faults > 0 {
-		err = fmt.Errorf("%s could not be upcast and stand in the export as they are stored; each is named above", plural(faults, "event"))
+	if err != nil {
+		return err
 	}
-	return err
+	return faultsExported(faults)
+}
+
+func faultsExported(faults uint64) error {
+	if faults > 0 {
+		return fmt.Errorf("%s could not be upcast and stand in the export as they are stored; each is named above", plural(faults, "event"))
+	}
+	return nil
 }

@@ -26,6 +26,7 @@ type readOptions struct {
 	raw       bool
 	system    bool
 	occurred  bool
+	noMark    bool
 }
 
 func newReadCommand(c *console) *cobra.Command {
@@ -34,7 +35,8 @@ func newReadCommand(c *console) *cobra.Command {
 		Use:   "read [STREAM | --all | --category C | --tag T | --id UUID]",
 		Short: "Read events",
 		Long: `Read events. A read by --tag or --query, or by --types alone, ends with a mark: its
-position and history are the --after and --history for firn append.`,
+position and history are the --after and --history for firn append. --no-mark leaves
+it out, so that every line is an event.`,
 		Example: `  firn read order-42
   firn read --all --from @1000 --limit 100
   firn read --tag room:1 --types Booked,Cancelled
@@ -56,7 +58,7 @@ position and history are the --after and --history for firn append.`,
 					return err
 				}
 			}
-			return c.connected(cmd, func(s *session) error { return runRead(s, q, wanted) })
+			return c.connected(cmd, func(s *session) error { return runRead(s, q, wanted, !o.noMark) })
 		},
 	}
 	f := cmd.Flags()
@@ -69,6 +71,7 @@ position and history are the --after and --history for firn append.`,
 	f.BoolVar(&o.backwards, "backwards", false, "newest first")
 	f.BoolVar(&o.raw, "raw", false, "as stored, not upcast")
 	f.BoolVar(&o.system, "system", false, "also the system's streams, whose names begin with $")
+	f.BoolVar(&o.noMark, "no-mark", false, "leave out the mark that ends a read by --tag, --query or --types")
 	o.Freshness.Add(f)
 	return cmd
 }
@@ -91,7 +94,7 @@ func (o *readOptions) query(c *console) (firn.Query, error) {
 }
 
 // runRead prints the events that are wanted; nil: all that the store finds.
-func runRead(s *session, q firn.Query, wanted func(*firn.Event) bool) error {
+func runRead(s *session, q firn.Query, wanted func(*firn.Event) bool, withMark bool) error {
 	if err := s.noteMoment(q.Bound, q.Consistency); err != nil {
 		return err
 	}
@@ -100,7 +103,7 @@ func runRead(s *session, q firn.Query, wanted func(*firn.Event) bool) error {
 	if wanted != nil {
 		q.Limit = 0 // it counts those that are wanted
 	}
-	if q.Match != nil && !q.Raw {
+	if withMark && q.Match != nil && !q.Raw {
 		q.Mark = new(firn.Mark)
 		s.print.MinWidths = markWidths
 	}

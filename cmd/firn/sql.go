@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/parquetout"
 	"github.com/firndb/firn/cmd/firn/internal/textfile"
 	"github.com/firndb/firn/internal/jsonapi"
 )
@@ -32,8 +33,8 @@ that value, a JSON string is its text, and anything else is text: 42 is a number
 '"42"' and 007 are text. Text that looks like a flag goes after --.
 
 It prints a table on a terminal, else a JSON object for each row; -o csv prints CSV
-with a header. Rows that a failing event has removed from a view are counted on
-standard error.
+with a header, and -o parquet a Parquet file with the columns' types. Rows that a
+failing event has removed from a view are counted on standard error.
 
 With --watch a terminal shows the newest answer, and a pipe gets a line of JSON for
 each answer, until Ctrl-C. If a node is lost it continues at another one.`,
@@ -52,23 +53,27 @@ each answer, until Ctrl-C. If a node is lost it continues at another one.`,
 			if err != nil {
 				return err
 			}
-			csv := c.output == "csv"
+			format := c.output
 			switch {
 			case watch && !q.At.IsZero():
 				return usage("--watch follows the present; give it without --at")
-			case watch && csv:
+			case watch && format == "csv":
 				return usage("--watch prints many answers, and CSV holds one; use -o json")
+			case watch && format == "parquet":
+				return usage("--watch prints many answers, and a Parquet file holds one; use -o json")
 			case watch:
 				c.outlast(cmd)
 				return stopped(c.connected(cmd, func(s *session) error { return runWatch(s, q) }))
-			case csv:
+			case format == "parquet" && c.terminalOut:
+				return errParquetOnTerminal
+			case format == "csv", format == "parquet":
 				c.output = "text"
 			}
 			return c.connected(cmd, func(s *session) error {
 				if !cmd.Flags().Changed("timeout") {
 					s.patience.Rest() // the node has a limit, which its answer names
 				}
-				return runSQL(s, q, csv)
+				return runSQL(s, q, format)
 			})
 		},
 	}
@@ -125,7 +130,7 @@ func (c *console) readStatement(path string) (string, error) {
 	return string(text), nil
 }
 
-func runSQL(s *session, q firn.SQLQuery, csv bool) error {
+func runSQL(s *session, q firn.SQLQuery, format string) error {
 	result, err := s.db.SQL(s.ctx, q)
 	if err != nil {
 		return err
@@ -134,12 +139,15 @@ func runSQL(s *session, q firn.SQLQuery, csv bool) error {
 	if q.At.Kind() == firn.PointMoment && s.print.Format != "json" {
 		fmt.Fprintf(s.err, "firn: as of %s, position %d\n", q.At, result.Position)
 	}
-	if csv {
+	switch format {
+	case "csv":
 		if !s.terminalOut { // a file keeps the bytes of its values
 			s.print.W.Reset(s.out)
 		}
 		err = output.CSV(s.print.W, &result)
-	} else {
+	case "parquet":
+		err = parquetout.WriteAnswer(s.out, output.DistinctNames(result.Columns), &result)
+	default:
 		err = s.print.Answer(&result)
 	}
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 
 // Answer prints the rows of the answer to a query.
 func (p *Printer) Answer(r *firn.SQLResult) error {
-	names := distinctNames(r.Columns)
+	names := DistinctNames(r.Columns)
 	if p.Format == "json" {
 		return p.answerObjects(names, r.Rows)
 	}
@@ -60,9 +60,9 @@ func (p *Printer) answerObjects(names []string, rows [][]any) error {
 	return p.Flush()
 }
 
-// distinctNames returns the names of the columns. A repeated one gets a number, as in n and n_2,
+// DistinctNames returns the names of the columns. A repeated one gets a number, as in n and n_2,
 // because readers of JSON keep only one of two equal names.
-func distinctNames(columns []firn.Column) []string {
+func DistinctNames(columns []firn.Column) []string {
 	first := map[string]int{} // by name, the column that keeps it
 	for i, c := range columns {
 		if _, taken := first[c.Name]; !taken {
@@ -105,7 +105,7 @@ func sqlText(value any) string {
 // is an empty field and empty text is "", a difference that encoding/csv cannot write.
 func CSV(w io.Writer, r *firn.SQLResult) error {
 	header := make([]any, len(r.Columns))
-	for i, name := range distinctNames(r.Columns) {
+	for i, name := range DistinctNames(r.Columns) {
 		header[i] = name
 	}
 	for _, row := range append([][]any{header}, r.Rows...) {

@@ -1,0 +1,108 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/parquetout"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/internal/bucket"
+)
+
+// errParquetOnTerminal refuses to print binary data.
+var errParquetOnTerminal = usage("Parquet is binary, and standard output is a terminal; redirect it, as in > FILE.parquet")
+
+// destination returns the place that --into names, or nil for standard output.
+func (o *exportOptions) destination(parquet bool) (bucket.Bucket, error) {
+	switch url := o.into; {
+	case o.endpoint != "" && !bucket.IsURL(url):
+		return nil, usage("--bucket-endpoint is given without --into s3://BUCKET/PREFIX")
+	case url == "":
+		return nil, nil
+	case !parquet:
+		return nil, usage("--into writes Parquet files; add -o parquet")
+	case url == "-":
+		return nil, usage("--into needs a directory or s3://BUCKET/PREFIX; leave it out for standard output")
+	case bucket.IsURL(url):
+		return bucket.Open(bucket.Options{URL: url, Endpoint: o.endpoint})
+	}
+	path, err := filepath.Abs(o.into)
+	if err != nil {
+		return nil, err
+	}
+	return bucket.Open(bucket.Options{URL: "file:///" + strings.TrimPrefix(filepath.ToSlash(path), "/")})
+}
+
+// progressEvents is after how many events the progress of an export is looked at.
+const progressEvents = 1024
+
+func runExportInto(s *session, q firn.Query, into bucket.Bucket) error {
+	s.noteDerivedTags(&q, "add --upcast")
+	if err := s.noteMoment(q.Bound, q.Consistency); err != nil {
+		return err
+	}
+	_, headTime, err := s.db.Head(s.ctx, q.Consistency)
+	if err != nil {
+		return err
+	}
+	s.patience.Rest() // each read has a timer, and a bucket gives up by itself
+	show := s.progress("export, position", func() {})
+	var events, faults uint64
+	var lastFault firn.Position // a segment may be read twice
+	export := parquetout.Export{
+		Bucket: into, Query: q, HeadTime: headTime,
+		Read: func(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
+			return patience.Timed(ctx, s.timeout+s.timeout/timeoutMargin, q, s.db.Read)
+		},
+		Progress: func(e *firn.Event, head firn.Position) error {
+			if events++; events%progressEvents == 0 {
+				show(uint64(min(e.Position, head)), uint64(head))
+			}
+			if e.Fault == nil || e.Position <= lastFault {
+				return nil
+			}
+			faults, lastFault = faults+1, e.Position
+			return s.noteFault(e)
+		},
+	}
+	r, err := export.Run(s.ctx)
+	if err != nil {
+		return err
+	}
+	if events >= progressEvents && s.terminalErr {
+		show(uint64(r.Through), uint64(r.Through)) // removes the bar
+	}
+	s.warnOfErasures(&r, q.Consistency)
+	err = s.print.Object(output.Number("events", r.Events), output.Number("files", r.Files), output.Number("bytes", r.Bytes),
+		output.Number("position", uint64(r.Through)), output.Text("history", r.History.String()))
+	if err != nil {
+		return err
+	}
+	return faultsExported(faults)
+}
+
+// warnOfErasures warns in every run, for as long as the files may hold erased values.
+func (s *session) warnOfErasures(r *parquetout.Result, c firn.Consistency) {
+	var count uint64
+	var last time.Time
+	for e, err := range s.db.Erasures(s.ctx, c) {
+		switch {
+		case errors.Is(err, firn.ErrUnsupported): // nothing can be erased while a node has an older release
+		case err != nil:
+			fmt.Fprintf(s.err, "firn: cannot tell whether the files hold values that were erased since: %v\n", err)
+		case r.MayHold(&e):
+			count, last = count+1, e.Requested
+		}
+	}
+	if count > 0 {
+		fmt.Fprintf(s.err, "warning: the files may hold erased values: %s since this export began, the last at %s (firn erase list). Export into a new place, and delete this one\n",
+			plural(count, "erasure"), last.UTC().Format(time.RFC3339))
+	}
+}

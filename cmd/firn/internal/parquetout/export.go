@@ -1,0 +1,168 @@
+package parquetout
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/bucket"
+)
+
+const (
+	segmentBytesDefault = 128 << 20 // exceeded by at most one row group
+	segmentFilesMax     = 100       // which a run that is killed may have to write again
+)
+
+// Export adds to a bucket the selected events that it lacks.
+//
+// Positions are divided into segments. Before a run stores a segment's files, it agrees with all
+// other runs on where the segment ends. A file's name is its day and its segment, so an event can
+// only ever be in one file. A run that repeats the work of another replaces its files.
+type Export struct {
+	Bucket   bucket.Bucket
+	Query    firn.Query
+	Read     func(context.Context, firn.Query) iter.Seq2[firn.Event, error]
+	HeadTime time.Time // of the store's last event, asked before Run
+
+	Progress     func(e *firn.Event, head firn.Position) error // is called for each event that is read
+	SegmentBytes int64                                         // 0: the default
+}
+
+// Result says what a run has stored.
+type Result struct {
+	Events, Files, Bytes uint64
+	Through              firn.Position // the export has all selected events up to here
+	History              firn.ID
+
+	began time.Time
+	query firn.Query
+}
+
+// Run exports at least the events that exist when it begins.
+func (x *Export) Run(ctx context.Context) (Result, error) {
+	head, err := x.head(ctx)
+	if err != nil {
+		return Result{}, err
+	}
+	st, err := openState(ctx, x.Bucket, state{Format: stateFormat, History: head.History, Selection: selectionOf(&x.Query), Began: x.HeadTime})
+	if err != nil {
+		return Result{}, err
+	}
+	seg, err := newSegment()
+	if err != nil {
+		return Result{}, err
+	}
+	defer seg.release()
+	r := Result{History: st.History, began: st.Began, query: x.Query}
+	for st.Through < head.At {
+		seg.reset(st.Through)
+		if err := x.fill(ctx, seg, head, 0); err != nil {
+			return r, err
+		}
+		if seg.events == 0 {
+			break
+		}
+		if err := x.settle(ctx, seg, head); err != nil {
+			return r, err
+		}
+		if err := seg.put(ctx, x.Bucket); err != nil {
+			return r, err
+		}
+		st.Through = seg.through
+		if err := st.save(ctx, x.Bucket); err != nil {
+			return r, err
+		}
+		r.Events, r.Files, r.Bytes = r.Events+seg.events, r.Files+uint64(len(seg.files)), r.Bytes+uint64(seg.bytes)
+	}
+	r.Through = max(st.Through, head.At)
+	return r, nil
+}
+
+// head returns the store's history, and the position up to which the query reads.
+func (x *Export) head(ctx context.Context) (mark firn.Mark, _ error) {
+	q := x.Query
+	q.From, q.Mark = firn.EndPoint(), &mark
+	for _, err := range x.Read(ctx, q) {
+		if err != nil {
+			return mark, err
+		}
+	}
+	return mark, nil
+}
+
+// fill reads events into an empty segment up to a position, or for 0 until the segment is full.
+func (x *Export) fill(ctx context.Context, seg *segment, head firn.Mark, through firn.Position) error {
+	q := x.Query // its Bound stays: a read of the past would show streams that were deleted since
+	q.History, q.Mark = head.History, new(firn.Mark)
+	if seg.after > 0 {
+		q.From = firn.PositionPoint(seg.after + 1)
+	}
+	for e, err := range x.Read(ctx, q) {
+		if err != nil {
+			return err
+		}
+		if through == 0 && x.isFull(seg, &e) {
+			through = e.Position - 1
+		}
+		if through > 0 && e.Position > through {
+			seg.through = through
+			return seg.endFile()
+		}
+		if err := x.Progress(&e, head.At); err != nil {
+			return err
+		}
+		if err := seg.add(&e); err != nil {
+			return err
+		}
+	}
+	if q.Mark.At < through {
+		return firn.Errorf(firn.ErrInvalid, "another run has begun to export up to position %d into %s, but this one reads only up to %d; run it without --at and --local",
+			through, x.Bucket, q.Mark.At)
+	}
+	seg.through = cmp.Or(through, q.Mark.At)
+	return seg.endFile()
+}
+
+func (x *Export) isFull(seg *segment, next *firn.Event) bool {
+	return seg.bytes >= cmp.Or(x.SegmentBytes, segmentBytesDefault) || len(seg.files) == segmentFilesMax && seg.beginsFile(next)
+}
+
+// settle proposes the segment's end, and fills the segment again if another run's end holds.
+func (x *Export) settle(ctx context.Context, seg *segment, head firn.Mark) error {
+	agreed, err := agree(ctx, x.Bucket, fmt.Sprintf("after-%d", seg.after), fmt.Sprintf("%d", seg.through))
+	if err != nil {
+		return err
+	}
+	n, err := strconv.ParseUint(agreed, 10, 63)
+	switch through := firn.Position(n); {
+	case err != nil || through <= seg.after:
+		return firn.Errorf(firn.ErrInvalid, "%s/%s is damaged: %.64q is no position after %d; %s", x.Bucket, ownFolder, agreed, seg.after, startAgain)
+	case through != seg.through:
+		seg.reset(seg.after)
+		return x.fill(ctx, seg, head, through)
+	}
+	return nil
+}
+
+// MayHold reports whether the export's files may hold values that an erasure has removed from the store.
+func (r *Result) MayHold(e *firn.Erasure) bool {
+	if !e.Finished.IsZero() && !e.Finished.After(r.began) {
+		return false
+	}
+	switch q := &r.query; {
+	case e.Stream == "":
+		return true
+	case q.Stream != "":
+		return e.Stream == q.Stream
+	case q.Category != "" && firn.Category(e.Stream) != q.Category:
+		return false
+	default:
+		return len(q.StreamPrefixes) == 0 || slices.ContainsFunc(q.StreamPrefixes, func(p string) bool { return strings.HasPrefix(e.Stream, p) })
+	}
+}
