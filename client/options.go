@@ -23,8 +23,8 @@ type Options struct {
 	// waits without progress. A query always gets [firn.SQLTimeMax]. Default 10 s.
 	Timeout time.Duration
 
-	// Outage is called when a subscription, a consumer, WatchSQL or WaitGroup has had no
-	// answer for Timeout. err says why. If it returns true, the call waits on, and
+	// Outage is called when a subscription, a consumer, WatchSQL, FollowView or WaitGroup
+	// has had no answer for Timeout. err says why. If it returns true, the call waits on, and
 	// Outage is called again after as long. nil: the call gives up. Outage may be
 	// called by several goroutines.
 	//

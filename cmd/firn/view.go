@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"iter"
 	"slices"
 	"strconv"
 
@@ -15,11 +16,13 @@ import (
 	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/shell"
 	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/server/wire"
 )
 
 // viewCalls are what the commands ask about views.
 type viewCalls interface {
 	firn.Views
+	FollowView(ctx context.Context, view, checkpoint string) iter.Seq2[wire.FeedPage, error]
 	NodeViews(ctx context.Context, address string, c firn.Consistency) ([]firn.View, error)
 	RebuildViewWithID(ctx context.Context, id firn.ID, name string) (firn.Definition, error)
 }
@@ -39,7 +42,7 @@ says what can be in a file, and firn view suggest writes one.
 A change makes a new version. Each node builds it beside the old one, which answers
 queries until the new one has caught up.`
 	cmd.AddCommand(newViewSuggestCommand(c), newViewCheckCommand(c), newViewCreateCommand(c), newViewListCommand(c))
-	for _, named := range []*cobra.Command{show, newViewFailuresCommand(c), newViewRollbackCommand(c), newViewRebuildCommand(c), undefine} {
+	for _, named := range []*cobra.Command{show, newViewFollowCommand(c), newViewFailuresCommand(c), newViewRollbackCommand(c), newViewRebuildCommand(c), undefine} {
 		named.ValidArgsFunction = c.completeViews
 		cmd.AddCommand(named)
 	}

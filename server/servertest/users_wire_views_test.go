@@ -57,6 +57,12 @@ func viewOperations() []operation {
 			_, err := d.db.ViewFailures(d.ctx, firn.ViewFailureQuery{View: "orders"})
 			return err
 		})},
+		{name: "follow a view", is: kinds(wire.KindViewFeed), role: firn.RoleRead, of: onStream, do: withOrders(func(d *doing) (err error) {
+			for _, err = range d.db.FollowView(d.ctx, "orders", "") {
+				break
+			}
+			return err
+		})},
 		{name: "suggest a view", is: kinds(wire.KindSuggestView), role: firn.RoleRead, of: onStream, do: only(func(d *doing) error {
 			_, err := d.db.SuggestView(d.ctx, "order")
 			return err

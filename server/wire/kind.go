@@ -130,6 +130,8 @@ const (
 	KindViewChecked   Kind = 138 // N
 	KindSuggestView   Kind = 139 // C
 	KindViewSuggested Kind = 140 // N
+	KindViewFeed      Kind = 141 // C
+	KindFeedPage      Kind = 142 // N
 
 	KindErase       Kind = 144 // C
 	KindErased      Kind = 145 // N
@@ -215,6 +217,7 @@ var operations = [256]struct {
 	KindRebuildView:  {message{"RebuildView", empty[RebuildView]}, Operation{Answer: KindDefined, Changes: true, IgnoresCancel: true, Feature: FeatureViews}},
 	KindCheckView:    {message{"CheckView", empty[CheckView]}, Operation{Answer: KindViewChecked, Feature: FeatureViews}},
 	KindSuggestView:  {message{"SuggestView", empty[SuggestView]}, Operation{Answer: KindViewSuggested, Feature: FeatureViews}},
+	KindViewFeed:     {message{"ViewFeed", empty[ViewFeed]}, Operation{Answer: KindFeedPage, Lasts: true, Feature: FeatureViewFeed}},
 
 	KindErase:    {message{"Erase", empty[Erase]}, Operation{Answer: KindErased, Changes: true, Lasts: true, Feature: FeatureErasure}},
 	KindErasures: {message{"Erasures", empty[Erasures]}, Operation{Answer: KindEnd, List: KindErasureList, Feature: FeatureErasure}},
@@ -275,6 +278,7 @@ var others = [256]message{
 	KindFailureList:      {"FailureList", empty[FailureList]},
 	KindViewChecked:      {"ViewChecked", empty[ViewChecked]},
 	KindViewSuggested:    {"ViewSuggested", empty[ViewSuggested]},
+	KindFeedPage:         {"FeedPage", empty[FeedPage]},
 	KindErased:           {"Erased", empty[Erased]},
 	KindErasureList:      {"ErasureList", empty[ErasureList]},
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/wire"
 )
 
 // sqlCaller is [views.Caller]. Without a principal it is a caller in this process.
@@ -175,6 +176,32 @@ func (g Guard) Views(ctx context.Context, c firn.Consistency) ([]firn.View, erro
 // ViewFailures is [firn.Views.ViewFailures], for a caller that may query the view.
 func (g Guard) ViewFailures(ctx context.Context, q firn.ViewFailureQuery) ([]firn.ViewFailure, error) {
 	return g.viewCalls().failures(ctx, q)
+}
+
+// ViewFeed returns a page of a view's feed, for a caller that may query the view. Its rights are
+// checked again after a wait.
+func (g Guard) ViewFeed(ctx context.Context, q wire.ViewFeed) (none wire.FeedPage, _ error) {
+	c := g.viewCalls()
+	v, who, err := c.begin(ctx, q.Consistency)
+	if err != nil {
+		return none, err
+	}
+	admitted := true
+	page, err := v.Feed(ctx, q, func() (views.Caller, error) {
+		if admitted {
+			admitted = false
+			return who, nil
+		}
+		return c.admit(ctx, q.Consistency)
+	})
+	if err != nil {
+		return none, who.refused(err)
+	}
+	if !page.IsEmpty() {
+		g.s.reads.Add(1)
+		g.auditRead(*who.who, "feed", "of the view "+q.View)
+	}
+	return page, nil
 }
 
 // CheckView is [firn.Views.CheckView], for an admin.

@@ -55,6 +55,7 @@ type Backend interface {
 	WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error]
 	Views(ctx context.Context, c firn.Consistency) ([]firn.View, error)
 	ViewFailures(ctx context.Context, q firn.ViewFailureQuery) ([]firn.ViewFailure, error)
+	ViewFeed(ctx context.Context, q wire.ViewFeed) (wire.FeedPage, error)
 	RebuildView(ctx context.Context, id firn.ID, name string) (firn.Definition, error)
 	CheckView(ctx context.Context, source []byte) (firn.ViewCheck, error)
 	SuggestView(ctx context.Context, category string) ([]byte, error)

@@ -180,6 +180,10 @@ var handlers = [256]handler{
 	wire.KindWatchSQL:     byHand(job.watchSQL),
 	wire.KindViews:        listed(views),
 	wire.KindViewFailures: listed(viewFailures),
+	wire.KindViewFeed: fitting(single(func(ctx context.Context, b Backend, m *wire.ViewFeed) (wire.Message, error) {
+		page, err := b.ViewFeed(ctx, *m)
+		return &page, err
+	})),
 	wire.KindRebuildView: single(func(ctx context.Context, b Backend, m *wire.RebuildView) (wire.Message, error) {
 		defined, err := b.RebuildView(ctx, m.ID, m.View)
 		return &wire.Defined{Definition: defined}, err

@@ -2,6 +2,7 @@ package views
 
 import (
 	"context"
+	"math/rand/v2"
 	"sync"
 	"time"
 
@@ -29,6 +30,7 @@ type build struct {
 	progress
 	changes uint64 // grows when its rows change
 	folded  uint64 // events since it was opened
+	epoch   int64  // of its entries in the log of changes
 
 	engine   *engine.Engine
 	cores    chan struct{}
@@ -63,7 +65,7 @@ const (
 )
 
 func newBuild(p *plan, db *conn, o *Options) *build {
-	return &build{plan: p, db: db, sql: p.rowStatements(), engine: o.Engine, cores: o.Cores, stride: strideMin, cache: newRowCache(), cacheBytesMax: cacheBytes}
+	return &build{plan: p, db: db, sql: p.rowStatements(), engine: o.Engine, cores: o.Cores, stride: strideMin, cache: newRowCache(), cacheBytesMax: cacheBytes, epoch: rand.Int64()}
 }
 
 // close releases what the build holds of the engine.

@@ -64,10 +64,15 @@ func (c *conn) forget() {
 }
 
 // exec runs a statement that returns nothing.
-func (c *conn) exec(s statement, args ...any) error { return c.each(s, nil, args...) }
+func (c *conn) exec(s statement, args ...any) error { return c.eachWhile(s, nil, args...) }
 
 // each calls row for each row of a statement. row must not run the same statement.
-func (c *conn) each(s statement, row func(*sqlite3.Stmt), args ...any) (err error) {
+func (c *conn) each(s statement, row func(*sqlite3.Stmt), args ...any) error {
+	return c.eachWhile(s, func(stmt *sqlite3.Stmt) bool { row(stmt); return true }, args...)
+}
+
+// eachWhile is like each, and ends when row returns false.
+func (c *conn) eachWhile(s statement, row func(*sqlite3.Stmt) bool, args ...any) (err error) {
 	stmt := c.prepared[s]
 	if stmt == nil {
 		if stmt, _, err = c.PrepareFlags(s.String(), sqlite3.PREPARE_PERSISTENT); err != nil {
@@ -84,7 +89,9 @@ func (c *conn) each(s statement, row func(*sqlite3.Stmt), args ...any) (err erro
 		return stmt.Exec()
 	}
 	for stmt.Step() {
-		row(stmt)
+		if !row(stmt) {
+			break
+		}
 	}
 	err = stmt.Err()
 	return errors.Join(err, stmt.Reset())

@@ -17,3 +17,10 @@ func LowerLimits(t *testing.T, timeMax time.Duration, tempBytes int64) {
 func Functions() []string { return slices.Concat(functions, clockFunctions) }
 
 const QueriesMax = queriesMax
+
+// KeepChanges shortens the log of the feed. The test must not be parallel.
+func KeepChanges(t *testing.T, n int64) {
+	before := changesKept
+	t.Cleanup(func() { changesKept = before })
+	changesKept = n
+}

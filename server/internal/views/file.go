@@ -20,7 +20,7 @@ const (
 
 	// fileFormat must be raised when the tables change, or the rows that events give. A file of
 	// another format is built again.
-	fileFormat = 1
+	fileFormat = 2
 
 	writerMemoryBytes = 256 << 20
 	walBytesMax       = 256 << 20

@@ -71,11 +71,17 @@ func (w *writer) expedite(by int64) error {
 // files.
 func (w *writer) rewrite(ctx context.Context) error {
 	path, draft := w.path, w.path+".new"
-	if err := os.RemoveAll(draft); err != nil {
+	err := w.transact(w.Engine.Sight(w.Now()), func() (err error) {
+		for _, b := range w.builds {
+			err = errors.Join(err, b.forgetRemovedKeys())
+		}
+		return err
+	})
+	if err := errors.Join(err, os.RemoveAll(draft)); err != nil {
 		return err
 	}
 	old := w.db.SetInterrupt(ctx)
-	err := w.db.exec(statement{sql: "VACUUM INTO ?"}, draft)
+	err = w.db.exec(statement{sql: "VACUUM INTO ?"}, draft)
 	if w.db.SetInterrupt(old); err != nil {
 		return errors.Join(err, os.RemoveAll(draft))
 	}

@@ -119,19 +119,22 @@ type randomLife struct {
 	random  *rand.Rand
 	streams []string
 	renamed bool
+	mirrors []*mirror
 	saved   map[string][]byte // an earlier state of the files of views
 }
 
 // TestRandomLife checks the one rule: the view that has followed all along, one that is built
-// again, and a plain fold of the visible events agree at every position.
+// again, and a plain fold of the visible events agree at every position. A reader of the feed
+// has the same rows.
 func TestRandomLife(t *testing.T) {
 	seed := testenv.Seed(t)
 	for round := range testenv.Count(t, "FIRN_VIEWS", 2) {
 		t.Run(fmt.Sprint(round), func(t *testing.T) {
 			t.Parallel()
 			x := &randomLife{node: start(t), random: rand.New(rand.NewPCG(seed, uint64(round))), streams: []string{"a-1", "a-2", "a-3", "b-1", "b-2", "c-1"}}
-			for _, source := range randomViews {
+			for name, source := range randomViews {
 				x.define(source)
+				x.mirrors = append(x.mirrors, &mirror{node: x.node, name: name})
 			}
 			must(x.store.Define(t.Context(), firn.UpcasterDefinition, "people", []byte(randomPersonal), firn.Any))
 			for step := 1; step <= 150 && !t.Failed(); step++ {
@@ -224,6 +227,9 @@ func (x *randomLife) compare(everyPosition bool) {
 	x.t.Helper()
 	x.awaitBuilds()
 	x.pass(tick)
+	for _, m := range x.mirrors {
+		m.catchUp()
+	}
 	var events []firn.Event
 	for e, err := range x.store.Read(x.t.Context(), firn.Query{All: true, StreamPrefixes: []string{"a-", "b-"}}) {
 		events = append(events, must(e, err))

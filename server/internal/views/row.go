@@ -215,8 +215,11 @@ func (b *build) flush() error {
 		}
 		r.dirty = false
 	}
+	if len(b.cache.dirty) == 0 {
+		return nil
+	}
 	b.cache.dirty = nil
-	return nil
+	return b.trimChanges()
 }
 
 func (b *build) storeRow(r *row) error {
@@ -244,6 +247,9 @@ func (b *build) storeRow(r *row) error {
 		b.rows++
 	}
 	b.changes++
+	if err := b.logChange(r.key); err != nil {
+		return err
+	}
 	r.storedSince = r.version.since
 	args := append(make([]any, 0, 4+len(b.columns)), r.key, r.version.since, sqlBool(r.version.partial))
 	return b.db.exec(b.sql.put, append(append(args, r.version.values...), state)...)
@@ -256,9 +262,12 @@ func (b *build) unstore(key string, from place) error {
 		return b.db.exec(b.statement("DELETE FROM #absent WHERE key = ?"), key)
 	case inRows:
 		err := b.db.exec(b.statement("DELETE FROM #rows WHERE key = ?"), key)
-		b.rows -= b.db.Changes()
 		b.changes++
-		return err
+		if err != nil || b.db.Changes() == 0 {
+			return err
+		}
+		b.rows--
+		return b.logChange(key)
 	}
 	return nil
 }

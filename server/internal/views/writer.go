@@ -247,7 +247,7 @@ func (w *writer) promote(b *build, s engine.Sight) error {
 	}
 	b.serving = true
 	w.Logger.Info("view built", "view", b.Name, "version", b.version, "rows", b.rows, "failed", b.failed)
-	return nil
+	return b.logChange(nil)
 }
 
 // advanceUnfinished works on the builds that do not serve yet. While appends arrive they rest as

@@ -883,6 +883,22 @@ paths:
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ViewFailurePage"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/views/{name}/feed:
+    get:
+      operationId: readViewFeed
+      tags: [views]
+      summary: A page of a view's feed, which has all rows, then the changed and removed ones
+      parameters:
+        - $ref: "#/components/parameters/definition"
+        - {name: checkpoint, in: query, schema: {type: string}, description: "That of the page before; it is valid on the node that gave it"}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 4096}, description: "Of rows and removed keys. The default is 4096; a page also ends at about 1 MiB"}
+        - {name: wait, in: query, schema: {type: string}, description: "How long to wait for a change if there is none. The default is `20s`, and at most a minute is waited"}
+        - $ref: "#/components/parameters/local"
+        - $ref: "#/components/parameters/wait-for"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/FeedPage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/views/{name}/rebuild:
     post:
       operationId: rebuildView
@@ -2301,6 +2317,21 @@ components:
         version: {type: integer}
         position: {type: integer}
         head: {type: integer}
+    FeedPage:
+      type: object
+      required: [columns, rows, removed, checkpoint, caught_up, pending, position, version, total, failed]
+      properties:
+        start: {type: string, enum: [new, other-history, other-version, expired], description: "Why the feed starts with this page. Forget the rows that you have"}
+        columns: {type: array, items: {$ref: "#/components/schemas/Column"}, description: "`_key`, the view's columns, `_position` and `_partial`"}
+        rows: {type: array, items: {type: array, items: {}}, description: "New or changed rows, with values as in an answer to SQL"}
+        removed: {type: array, items: {type: string}, description: Keys without a row}
+        checkpoint: {type: string}
+        caught_up: {type: boolean, description: "With this page, your rows are the view at `position`"}
+        pending: {type: integer, description: Changes after this page}
+        position: {type: integer}
+        version: {type: integer}
+        total: {type: integer, description: The rows of the view}
+        failed: {type: integer, description: Rows that are missing because they have failed}
     ViewFailurePage:
       type: object
       required: [failures]

@@ -122,6 +122,7 @@ var Routes = []Route{
 	{"GET /v1/views", fresh, 0, listViews},
 	{"GET /v1/views/suggestion", "category", 0, suggestView},
 	{"GET /v1/views/{name}/failures", "after limit" + fresh, 0, listViewFailures},
+	{"GET /v1/views/{name}/feed", "checkpoint limit wait" + fresh, Waits, readViewFeed},
 	{"POST /v1/views/{name}/rebuild", "", Leader, rebuildView},
 
 	{"GET /v1/cluster", "", 0, getCluster},

@@ -5,6 +5,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/server/wire"
 )
 
 func listViews(ctx context.Context, c *Call) (any, error) {
@@ -28,6 +29,18 @@ func listViewFailures(ctx context.Context, c *Call) (any, error) {
 		page.Next = all[limit-1].Position
 	}
 	return page, err
+}
+
+func readViewFeed(ctx context.Context, c *Call) (any, error) {
+	q := wire.ViewFeed{
+		View: c.name(), Checkpoint: c.Text("checkpoint"), Limit: uint64(c.limit(wire.FeedRowsMax)),
+		Wait: c.Wait(), Consistency: c.Consistency(),
+	}
+	if c.Err != nil {
+		return nil, c.Err
+	}
+	page, err := c.Guard.ViewFeed(ctx, q)
+	return jsonapi.FeedPageOf(&page), err
 }
 
 func rebuildView(ctx context.Context, c *Call) (any, error) {

@@ -1,0 +1,61 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/wire"
+)
+
+// feedWait is how long a node may wait for a change before it answers with an empty page.
+const feedWait = 2 * time.Second
+
+// FollowView yields the feed of a view in pages: all rows, then the changed and removed ones. With
+// the checkpoint of a page it continues after that page; if it cannot, the next page has Start
+// set. While nothing changes it yields an empty page every two seconds. It ends with ctx, or with
+// the first error; Options.Outage decides how long it waits for nodes and for a view that lags.
+//
+// A checkpoint is valid on one node. So the feed stays with its node until that fails.
+// The caller needs the same rights as for a query of the view.
+func (c *Client) FollowView(ctx context.Context, view, checkpoint string) iter.Seq2[wire.FeedPage, error] {
+	return func(yield func(wire.FeedPage, error) bool) {
+		m := wire.ViewFeed{View: view, Checkpoint: checkpoint}
+		for address := ""; ; {
+			page, err := c.feedPage(ctx, &m, &address)
+			if errors.Is(err, firn.ErrTimeout) && c.o.Outage != nil && c.o.Outage(err) { // the view lags
+				continue
+			}
+			if !yield(page, err) || err != nil {
+				return
+			}
+			if m.Checkpoint, m.Wait = page.Checkpoint, 0; page.CaughtUp {
+				m.Wait = min(feedWait, c.o.Timeout/2)
+			}
+		}
+	}
+}
+
+// feedPage asks the node at address first, if there is one, and notes there which has answered.
+func (c *Client) feedPage(ctx context.Context, m *wire.ViewFeed, address *string) (wire.FeedPage, error) {
+	r := &request{kind: m.Kind(), body: m.AppendBody(nil)}
+	attempt := func(t *tries) (none wire.FeedPage, _ error) {
+		got, _, err := c.once(ctx, t, r)
+		if err != nil {
+			return none, err
+		}
+		*address = t.address
+		return answerOf[wire.FeedPage](r.kind, got)
+	}
+	if *address != "" && c.node(*address).usable() != nil {
+		t := c.newTries(false, *address)
+		if page, err := attempt(&t); err == nil {
+			return page, nil
+		}
+	}
+	t := c.newViewTries(firn.Consistency{}, "")
+	t.follows, t.patient = true, true
+	return askViews(ctx, t, attempt)
+}

@@ -1,0 +1,99 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/server/wire"
+)
+
+func newViewFollowCommand(c *console) *cobra.Command {
+	var checkpoint string
+	var untilCaughtUp bool
+	cmd := &cobra.Command{
+		Use:   "follow NAME",
+		Short: "Print a view's rows, then the changed and removed ones",
+		Long: `Print a view's rows, then the changed and removed ones, until Ctrl-C. Each is a line of
+JSON, whose first member says what to do:
+
+  start       forget the rows that you have; all rows follow. It gives the reason
+  row         a new or changed row
+  removed     the key of a row that is gone
+  checkpoint  store it with the lines before it, and give it as --checkpoint to continue`,
+		Example: `  firn view follow permits
+  firn view follow permits --checkpoint "$(cat permits.checkpoint)" --until-caught-up`,
+		Args: cmdline.Args("NAME"),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			c.outlast(cmd)
+			err := c.connected(cmd, func(s *session) error { return runViewFollow(s, words[0], checkpoint, untilCaughtUp) })
+			if untilCaughtUp {
+				return err
+			}
+			return stopped(err)
+		},
+	}
+	cmd.Flags().StringVar(&checkpoint, "checkpoint", "", "continue after the line with this `CHECKPOINT`")
+	cmd.Flags().BoolVar(&untilCaughtUp, "until-caught-up", false, "end once there are no more changes")
+	return cmd
+}
+
+func runViewFollow(s *session, view, checkpoint string, untilCaughtUp bool) error {
+	s.patience.Rest() // the client says when the cluster is lost
+	var last wire.FeedPage
+	for page, err := range s.db.FollowView(s.ctx, view, checkpoint) {
+		if err != nil && !untilCaughtUp {
+			return s.followed(err)
+		}
+		if err != nil {
+			return err
+		}
+		if page.Start != "" && page.Start != wire.FeedNew {
+			fmt.Fprintf(s.err, "firn: starting again with all rows, because %s\n", page.Start.Explain())
+		}
+		if page.Failed != last.Failed {
+			s.warnFailed(view, page.Failed)
+		}
+		if page.Checkpoint != last.Checkpoint {
+			err = printFeedPage(s.print, &page)
+		}
+		if last = page; err != nil || page.CaughtUp && untilCaughtUp {
+			return err
+		}
+	}
+	return nil
+}
+
+func printFeedPage(p *output.Printer, page *wire.FeedPage) (err error) {
+	line := func(fields ...output.Field) {
+		if err == nil {
+			err = p.Line(output.ObjectLine(fields))
+		}
+	}
+	if page.Start != "" {
+		columns := make([][]byte, len(page.Columns))
+		for i, c := range page.Columns {
+			columns[i] = output.ObjectLine(output.Fields(jsonapi.Column(c)))
+		}
+		line(output.Text("start", string(page.Start)), output.Number("version", page.Version), output.Value("columns", "", jsonline.List(columns)))
+	}
+	fields := make([]output.Field, len(page.Columns))
+	for _, row := range page.Rows {
+		for i, value := range row {
+			fields[i] = output.Value(page.Columns[i].Name, "", jsonapi.AppendSQLValue(nil, value))
+		}
+		line(output.Value("row", "", output.ObjectLine(fields)))
+	}
+	for _, key := range page.Removed {
+		line(output.Text("removed", key))
+	}
+	line(output.Text("checkpoint", page.Checkpoint), output.Bool("caught_up", page.CaughtUp), output.Number("pending", page.Pending), output.Number("position", page.Position))
+	if err != nil {
+		return err
+	}
+	return p.Flush()
+}

@@ -1,0 +1,134 @@
+package views_test
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/wire"
+)
+
+// mirror is a reader of a view's feed.
+type mirror struct {
+	*node
+	name       string
+	rows       map[string][]any
+	checkpoint string
+	starts     []wire.FeedStart
+}
+
+// read takes pages, until it has caught up or has had so many.
+func (m *mirror) read(pages int) {
+	db := m.dial()
+	defer db.Close()
+	for page, err := range db.FollowView(m.t.Context(), m.name, m.checkpoint) {
+		if check(err); page.Start != "" {
+			m.rows, m.starts = map[string][]any{}, append(m.starts, page.Start)
+		}
+		for _, row := range page.Rows {
+			m.rows[row[0].(string)] = row
+		}
+		for _, key := range page.Removed {
+			delete(m.rows, key)
+		}
+		m.checkpoint = page.Checkpoint
+		if pages--; page.CaughtUp || pages == 0 {
+			return
+		}
+	}
+}
+
+// catchUp compares the rows with the view, and returns why the feed has started since the last time.
+func (m *mirror) catchUp() (starts string) {
+	m.t.Helper()
+	m.read(-1)
+	var rows [][]any
+	for _, key := range slices.Sorted(maps.Keys(m.rows)) {
+		rows = append(rows, m.rows[key])
+	}
+	m.want("SELECT * FROM "+m.name+" ORDER BY _key", rowsText(rows))
+	starts, m.starts = fmt.Sprint(m.starts), nil
+	return starts
+}
+
+func (m *mirror) wantStarts(when, want string) {
+	m.t.Helper()
+	if got := m.catchUp(); got != want {
+		m.t.Errorf("%s: the feed has started for %s, want %s", when, got, want)
+	}
+}
+
+const notesView = "view: notes\ncategory: note\ncolumns: {text: text, fee: decimal(3), at: time, more: json, open: boolean}"
+
+func TestFeedContinuesOrStartsAgain(t *testing.T) {
+	views.KeepChanges(t, 10)
+	n := start(t)
+	n.define(notesView)
+	m := &mirror{node: n, name: "notes"}
+	m.wantStarts("without rows", "[new]")
+	n.append("note-1", `Set {"text": "a", "fee": 1.5, "at": "2026-03-01", "more": [1], "open": true}`)
+	n.append("note-2", `Set {}`)
+	m.wantStarts("after appends", "[]")
+
+	n.close()
+	n.open()
+	n.change("note-2", firn.Delete{})
+	m.wantStarts("after a restart and a deletion", "[]")
+	check(n.erase(firn.EraseRequest{Stream: "note-2", Purge: true}))
+	m.wantStarts("after a purge of what the reader has removed", "[]")
+
+	n.append("note-3", `Set {}`)
+	m.catchUp()
+	check(n.erase(firn.EraseRequest{Stream: "note-3", Purge: true}))
+	m.wantStarts("after a purge of what the reader still has", "[expired]")
+
+	// The crash undoes a commit that the reader has seen. The row's whole life is then one commit.
+	saved := n.viewFiles()
+	n.append("note-4", `Set {}`)
+	m.catchUp()
+	n.change("note-4", firn.Delete{})
+	n.append("note-5", `Set {}`)
+	n.restartWith(saved)
+	m.wantStarts("after a crash", "[expired]")
+
+	for i := range 20 {
+		n.append("note-1", fmt.Sprintf(`Set {"fee": %d}`, i))
+		n.want("SELECT count(*) FROM notes", "[[2]]")
+	}
+	m.wantStarts("after more changes than are kept", "[expired]")
+
+	n.define(strings.Replace(notesView, "text: text, ", "", 1))
+	m.wantStarts("after a new version", "[other-version]")
+
+	m.node = start(t)
+	m.define(strings.Replace(notesView, "text: text, ", "", 1))
+	if got := m.catchUp(); got == "[]" {
+		t.Error("another store has taken the checkpoint")
+	}
+	for _, err := range m.dial().FollowView(t.Context(), "notes", "12") {
+		wantError(t, err, firn.ErrInvalid, `"12" is no checkpoint`)
+		break
+	}
+}
+
+func TestFeedWhileRowsAreListed(t *testing.T) {
+	n := start(t)
+	n.define(notesView)
+	long := fmt.Sprintf(`Set {"text": %q}`, strings.Repeat("x", 200<<10))
+	for i := range 9 {
+		n.append(fmt.Sprint("note-", i+1), long)
+	}
+	m := &mirror{node: n, name: "notes"}
+	if m.read(1); len(m.rows) != 6 {
+		t.Fatalf("the first page has %d rows, want the 6 that fill 1 MiB", len(m.rows))
+	}
+	n.append("note-0", `Set {}`)
+	n.append("note-1", `Set {"open": true}`)
+	n.change("note-2", firn.Delete{})
+	n.change("note-7", firn.Delete{})
+	m.wantStarts("after changes on both sides of the page's end", "[new]")
+}
