@@ -65,7 +65,7 @@ func newRootCommand(c *console) *cobra.Command {
 		{"Process events:", []*cobra.Command{newConsumerGroupCommand(c), newConsumeCommand(c), cmdline.Unlisted(newWaitCommand(c))}},
 		{"Define state and event shapes:", []*cobra.Command{newFoldCommand(c), newSnapshotCommand(c), newUpcasterCommand(c), newSchemaCommand(c)}},
 		{"Manage streams:", []*cobra.Command{newDeleteCommand(c), newEraseCommand(c), newTruncateCommand(c), newLimitCommand(c), newMetadataCommand(c)}},
-		{"Import and export:", []*cobra.Command{newImportCommand(c), newExportCommand(c)}},
+		{"Import and export:", []*cobra.Command{newImportCommand(c), newExportCommand(c), newSinkCommand(c)}},
 		{"Back up and restore:", []*cobra.Command{newBackupCommand(c), newRestoreCommand(c), newBucketCommand(c)}},
 		{"Control access:", []*cobra.Command{newWhoAmICommand(c), newUserCommand(c), newRoleCommand(c), newCertCommand(c)}},
 		{"Operate a cluster:", []*cobra.Command{newStatusCommand(c), newHealthCommand(c), newStatsCommand(c), newClusterCommand(c), newVerifyCommand(c), newDumpCommand(c), newScavengeCommand(c), newBenchCommand(c, c.startForBench)}},

@@ -1,0 +1,169 @@
+package pgsink
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn/server/wire"
+)
+
+// batch is a page by columns, each of which is sent as one array.
+type batch struct {
+	columns columns
+	values  [][]any // by column, then by row
+	removed []any
+	altered []string // what was done to values that PostgreSQL cannot hold
+}
+
+func newBatch(page *wire.FeedPage) (_ *batch, err error) {
+	b := &batch{values: make([][]any, len(page.Columns))}
+	if b.columns, err = columnsOf(page.Columns); err != nil {
+		return nil, err
+	}
+	for i := range b.values {
+		b.values[i] = make([]any, len(page.Rows))
+		for n, row := range page.Rows {
+			b.values[i][n] = row[i]
+		}
+	}
+	for i := range b.values {
+		for n, value := range b.values[i] {
+			if fit, changed := withoutNUL(value, i == 0); changed {
+				b.values[i][n] = fit
+				b.alter(i, n, "has NUL characters, which are written as U+FFFD")
+			}
+		}
+	}
+	for _, key := range page.Removed {
+		fit, _ := withoutNUL(key, true)
+		b.removed = append(b.removed, fit)
+	}
+	return b, nil
+}
+
+// alter notes a change of a value. It names the row by its position, since keys may be personal data.
+func (b *batch) alter(column, row int, what string) {
+	position := b.values[len(b.values)-2][row]
+	b.altered = append(b.altered, fmt.Sprintf("%s of the row with _position %v %s", quoted(b.columns[column].name), position, what))
+}
+
+var jsonEscape = regexp.MustCompile(`\\(?:u0000|.)`)
+
+// withoutNUL replaces the one character that PostgreSQL's text and jsonb cannot hold. A key also
+// gets a hash, so that it stays unique.
+func withoutNUL(value any, isKey bool) (_ any, changed bool) {
+	switch v := value.(type) {
+	case string:
+		if !strings.Contains(v, "\x00") {
+			break
+		}
+		fit := strings.ReplaceAll(v, "\x00", "\uFFFD")
+		if sum := sha256.Sum256([]byte(v)); isKey {
+			fit = fmt.Sprintf("%s#%x", fit, sum[:8])
+		}
+		return fit, true
+	case json.RawMessage:
+		fit := jsonEscape.ReplaceAllFunc(v, func(escape []byte) []byte {
+			if string(escape) != `\u0000` {
+				return escape
+			}
+			changed = true
+			return []byte(`\ufffd`)
+		})
+		return json.RawMessage(fit), changed
+	}
+	return value, false
+}
+
+func (b *batch) writeTo(ctx context.Context, db *database, table string) error {
+	if len(b.removed) > 0 {
+		if err := db.exec(ctx, "DELETE FROM "+table+" WHERE _key = ANY($1::text[])", array(b.removed)); err != nil {
+			return err
+		}
+	}
+	if len(b.values[0]) == 0 {
+		return nil
+	}
+	arrays := make([]string, len(b.values))
+	for i := range arrays {
+		arrays[i] = array(b.values[i])
+	}
+	return db.exec(ctx, fmt.Sprintf("INSERT INTO %s (%s) SELECT %s ON CONFLICT (_key) DO UPDATE SET %s",
+		table, b.columns.list("%[1]s"), b.columns.list("unnest($%[3]d::%[2]s[])"), b.columns[1:].list("%[1]s = excluded.%[1]s")), arrays...)
+}
+
+// dropRefused makes NULL of the values that their column's type does not take, such as JSON with
+// half a surrogate pair. It lets PostgreSQL judge, and halves a column until it has found them.
+func (b *batch) dropRefused(ctx context.Context, db *database) (err error) {
+	var search func(column, from, end int) error
+	search = func(column, from, end int) error {
+		err := db.exec(ctx, "SELECT cardinality($1::"+b.columns[column].typ+"[])", array(b.values[column][from:end]))
+		if !isAboutValue(err) {
+			return err
+		}
+		if end-from == 1 {
+			b.values[column][from] = nil
+			b.alter(column, from, fmt.Sprintf("is written as NULL, because PostgreSQL refuses it as %s (SQLSTATE %s)", b.columns[column].typ, stateOf(err)))
+			return nil
+		}
+		if err := search(column, from, (from+end)/2); err != nil {
+			return err
+		}
+		return search(column, (from+end)/2, end)
+	}
+	for column := 1; column < len(b.values) && err == nil; column++ {
+		err = search(column, 0, len(b.values[column]))
+	}
+	return err
+}
+
+// array returns values of a feed as the text of an array.
+func array(values []any) string {
+	text := []byte{'{'}
+	for i, value := range values {
+		if i > 0 {
+			text = append(text, ',')
+		}
+		switch v := value.(type) {
+		case nil:
+			text = append(text, "NULL"...)
+		case int64:
+			text = strconv.AppendInt(text, v, 10)
+		case bool:
+			text = strconv.AppendBool(text, v)
+		case time.Time:
+			text = appendTime(text, v.UTC())
+		case string:
+			text = appendElement(text, v)
+		case json.RawMessage:
+			text = appendElement(text, string(v))
+		default: // a real or a decimal
+			text = appendElement(text, fmt.Sprint(v))
+		}
+	}
+	return string(append(text, '}'))
+}
+
+func appendTime(text []byte, t time.Time) []byte {
+	if t.Year() == 0 { // PostgreSQL counts without a year 0
+		return t.AppendFormat(append(text, `"0001`...), `-01-02T15:04:05.999999Z BC"`)
+	}
+	return t.AppendFormat(text, time.RFC3339Nano)
+}
+
+func appendElement(text []byte, element string) []byte {
+	text = append(text, '"')
+	for i := range len(element) {
+		if c := element[i]; c == '"' || c == '\\' {
+			text = append(text, '\\')
+		}
+		text = append(text, element[i])
+	}
+	return append(text, '"')
+}

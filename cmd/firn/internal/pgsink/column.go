@@ -1,0 +1,59 @@
+package pgsink
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+)
+
+// types has PostgreSQL's type for each of a view's, as format_type writes it.
+var types = map[firn.ColumnType]string{
+	firn.TextColumn: "text", firn.IntegerColumn: "bigint", firn.RealColumn: "double precision", firn.DecimalColumn: "numeric",
+	firn.BooleanColumn: "boolean", firn.TimeColumn: "timestamp with time zone", firn.JSONColumn: "jsonb",
+}
+
+var systemColumns = []string{"tableoid", "xmin", "cmin", "xmax", "cmax", "ctid"}
+
+// column is a column in PostgreSQL.
+type column struct{ name, typ string }
+
+// columns are those of a feed. The first is _key.
+type columns []column
+
+func columnsOf(feed []firn.Column) (all columns, _ error) {
+	for _, c := range feed {
+		switch {
+		case len(c.Name) > nameBytesMax || slices.Contains(systemColumns, c.Name):
+			return nil, firn.Errorf(firn.ErrInvalid, "PostgreSQL cannot have the column %q: a name has at most %d bytes, and is none of %s; rename it in the view",
+				c.Name, nameBytesMax, strings.Join(systemColumns, ", "))
+		case types[c.Type] == "":
+			return nil, firn.Errorf(firn.ErrUnsupported, "the column %q has the type %q, which this firn does not know; use that of the nodes' release", c.Name, c.Type)
+		}
+		all = append(all, column{c.Name, types[c.Type]})
+	}
+	return all, nil
+}
+
+// list joins a format for each column. Its arguments are the quoted name, the type, and the
+// column's number from 1.
+func (all columns) list(format string) string {
+	each := make([]string, len(all))
+	for i, c := range all {
+		each[i] = fmt.Sprintf(format, quoted(c.name), c.typ, i+1)
+	}
+	return strings.Join(each, ", ")
+}
+
+// createSQL creates a table. Keys sort by bytes, as in Firn.
+func (all columns) createSQL(table string) string {
+	return fmt.Sprintf(`CREATE TABLE %s (_key text COLLATE "C" PRIMARY KEY, %s)`, table, all[1:].list("%[1]s %[2]s"))
+}
+
+func (all columns) find(name string) *column {
+	if i := slices.IndexFunc(all, func(c column) bool { return c.name == name }); i >= 0 {
+		return &all[i]
+	}
+	return nil
+}

@@ -1,0 +1,55 @@
+package pgsink
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+)
+
+func hasState(err error, prefixes ...string) bool {
+	state := stateOf(err)
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(state, prefix) })
+}
+
+// isPassing reports whether another attempt may succeed without a person's help.
+func isPassing(err error) bool {
+	if !errors.As(err, new(*postgresError)) {
+		return false
+	}
+	return stateOf(err) == "" || hasState(err,
+		"08",    // the connection
+		"25006", // a standby, during a failover
+		"25P03", // the transaction was idle for too long
+		"40",    // a deadlock
+		"53",    // no connections, memory or disk left
+		"55P03", // a lock was not granted in time
+		"57P",   // the server stops or starts
+	)
+}
+
+// isAboutValue reports whether PostgreSQL refuses a value as invalid, or as too deep or too large.
+func isAboutValue(err error) bool { return hasState(err, "22", "54000", "54001") }
+
+// explain adds what to do to an error of PostgreSQL.
+func (s *sink) explain(err error) error {
+	switch {
+	case !errors.As(err, new(*postgresError)):
+		return err
+	case hasState(err, "28"):
+		return firn.Errorf(firn.ErrUnauthenticated, "PostgreSQL refuses the login: %v; check the user in --to, and give the password in PGPASSWORD or ~/.pgpass", err)
+	case hasState(err, "42501"):
+		return firn.Errorf(firn.ErrForbidden, "PostgreSQL refuses: %v; the sink's role needs USAGE and CREATE on the schema, must own %s, and needs to write %s beside it", err, s.table, claimsTable)
+	case hasState(err, "3D", "3F"):
+		return firn.Errorf(firn.ErrNotFound, "PostgreSQL refuses: %v; create it, or name another in --to or --table", err)
+	case hasState(err, "57014"):
+		return firn.Errorf(firn.ErrTimeout, "PostgreSQL has ended a statement: %v; raise statement_timeout for the sink's role, and start the sink again", err)
+	case hasState(err, "42703"):
+		return firn.Errorf(firn.ErrConflict, "PostgreSQL refuses: %v; to have the column added and filled, run this and start the sink again:\n  %s", err, s.table.forgetSQL())
+	case isPassing(err):
+		return firn.Errorf(firn.ErrUnavailable, "PostgreSQL is not available: %v; check --to, and that the server runs and takes writes", err)
+	}
+	return fmt.Errorf("PostgreSQL refuses to write %s: %w; nothing is lost: remove the constraint, trigger or other cause, and start the sink again", s.table, err)
+}

@@ -1,0 +1,238 @@
+// Package pgsink keeps a table in PostgreSQL equal to a view.
+//
+// Each page of the view's feed is one transaction, which also moves the table's checkpoint in
+// firn_sinks (claim.go). When the feed starts with all rows, they go to a staging table. Once that
+// has caught up, one transaction makes the user's table equal to it (table.go). The user's table
+// is never dropped or renamed, so what depends on it stays.
+//
+// Nothing outlasts a transaction in the session: no prepared statement, lock or setting. So the
+// sink works through a pooler in transaction mode.
+package pgsink
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/server/wire"
+)
+
+// Feed is the method FollowView of a client.
+type Feed func(ctx context.Context, view, checkpoint string) iter.Seq2[wire.FeedPage, error]
+
+// Options say what goes where. The functions are required, and are called by the caller of [Run].
+type Options struct {
+	View  string
+	URL   string
+	Table string // NAME or SCHEMA.NAME; "": the view's name
+
+	UntilCaughtUp bool
+	Patience      time.Duration // with a PostgreSQL that was reached and is away; 0: no limit
+
+	Note     func(text string)
+	Progress func(Status) // after each page
+}
+
+// Status is what a run has done so far.
+type Status struct {
+	Table   string // with its schema, as in SQL
+	Written uint64 // rows of the feed
+	Removed uint64
+	Altered uint64 // values that PostgreSQL cannot hold as they are
+
+	Staging bool   // the user's table waits for all rows
+	Staged  uint64 // rows of this run that went to the staging table since the feed has started
+
+	// Of the last page.
+	CaughtUp               bool
+	Position               firn.Position
+	Pending, Total, Failed uint64
+}
+
+type sink struct {
+	Options
+	feed   Feed
+	status Status
+
+	db        *database
+	table     table
+	run       int64     // its number in firn_sinks; 0: the table is not claimed yet
+	stored    claim     // as last read or written
+	awaySince time.Time // zero: PostgreSQL has answered
+}
+
+const (
+	pauseMin  = 50 * time.Millisecond
+	pauseMax  = 2 * time.Second
+	awayNoted = time.Minute
+)
+
+// Run writes until ctx ends, an error needs a person, or with UntilCaughtUp the table is up to date.
+func Run(ctx context.Context, feed Feed, o Options) (Status, error) {
+	s := &sink{Options: o, feed: feed}
+	var err error
+	if s.table, err = parseTable(o.Table, o.View); err != nil {
+		return s.status, err
+	}
+	if s.db, err = newDatabase(o.URL); err != nil {
+		return s.status, err
+	}
+	defer s.db.close()
+	var noted time.Time
+	for pause := pauseMin; ; pause = min(2*pause, pauseMax) {
+		err := s.attempt(ctx)
+		switch {
+		case err == nil:
+			return s.status, nil
+		case ctx.Err() != nil:
+			return s.status, ctx.Err()
+		case errors.Is(err, errMoved):
+		case s.run == 0 || !isPassing(err):
+			return s.status, s.explain(err)
+		default:
+			if s.db.close(); s.awaySince.IsZero() {
+				s.awaySince, pause = time.Now(), pauseMin
+			}
+			if o.Patience > 0 && time.Since(s.awaySince) > o.Patience {
+				return s.status, s.explain(err)
+			}
+			if time.Since(noted) >= awayNoted {
+				noted = time.Now()
+				s.Note(fmt.Sprintf("waiting for PostgreSQL: %v", err))
+			}
+		}
+		if err := sleep.For(ctx, pause); err != nil {
+			return s.status, err
+		}
+	}
+}
+
+// attempt follows the feed from the stored checkpoint.
+func (s *sink) attempt(ctx context.Context) error {
+	if err := s.db.connect(ctx); err != nil {
+		return err
+	}
+	if err := s.claim(ctx); err != nil {
+		return err
+	}
+	s.status.Table = s.table.String()
+	for page, err := range readAhead(ctx, s.feed, s.View, s.stored.checkpoint) {
+		if err == nil {
+			err = s.write(ctx, &page)
+		}
+		if err != nil {
+			return err
+		}
+		s.awaySince = time.Time{}
+		if s.Progress(s.status); page.CaughtUp && s.UntilCaughtUp {
+			return nil
+		}
+	}
+	return ctx.Err()
+}
+
+// readAhead fetches a page while the one before it is written.
+func readAhead(ctx context.Context, feed Feed, view, checkpoint string) iter.Seq2[wire.FeedPage, error] {
+	type result struct {
+		page wire.FeedPage
+		err  error
+	}
+	return func(yield func(wire.FeedPage, error) bool) {
+		ctx, cancel := context.WithCancel(ctx)
+		results := make(chan result)
+		go func() {
+			defer close(results)
+			for page, err := range feed(ctx, view, checkpoint) {
+				if results <- (result{page, err}); ctx.Err() != nil {
+					return
+				}
+			}
+		}()
+		for r := range results {
+			if !yield(r.page, r.err) {
+				break
+			}
+		}
+		cancel()
+		for range results { // until the feed has ended
+		}
+	}
+}
+
+// write commits a page. If PostgreSQL refuses values, it writes the page without them.
+func (s *sink) write(ctx context.Context, page *wire.FeedPage) error {
+	if page.Start != "" && page.Start != wire.FeedNew {
+		s.Note(fmt.Sprintf("reading all rows again, because %s; %s keeps its rows meanwhile", page.Start.Explain(), s.table))
+	}
+	b, err := newBatch(page)
+	if err != nil {
+		return err
+	}
+	next := s.stored
+	commit := func() (err error) { next, err = s.apply(ctx, page, b); return err }
+	if err = s.db.transact(ctx, commit); isAboutValue(err) {
+		if err = b.dropRefused(ctx, s.db); err == nil {
+			err = s.db.transact(ctx, commit)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	s.stored = next
+	s.count(page, b)
+	return nil
+}
+
+// apply writes a page in a transaction, and returns the claim that it has stored.
+func (s *sink) apply(ctx context.Context, page *wire.FeedPage, b *batch) (next claim, err error) {
+	next = s.stored
+	next.checkpoint = page.Checkpoint
+	if page.CaughtUp {
+		next.position = page.Position
+	}
+	unchanged := page.IsEmpty() && next == s.stored
+	if err := s.fence(ctx, !unchanged); err != nil || unchanged {
+		return next, err
+	}
+	if page.Start != "" {
+		if err := s.beginStaging(ctx, b.columns); err != nil {
+			return next, err
+		}
+		next.staging = true
+	}
+	if err := b.writeTo(ctx, s.db, s.table.target(next.staging)); err != nil {
+		return next, err
+	}
+	if next.staging && page.CaughtUp {
+		if err := s.reconcile(ctx, b.columns); err != nil {
+			return next, err
+		}
+		next.staging = false
+	}
+	return next, s.save(ctx, next)
+}
+
+// alteredNoted is how many altered values are named. The others are only counted.
+const alteredNoted = 10
+
+func (s *sink) count(page *wire.FeedPage, b *batch) {
+	st := &s.status
+	for _, what := range b.altered {
+		if st.Altered++; st.Altered <= alteredNoted {
+			s.Note("warning: " + what)
+		}
+	}
+	if page.Start != "" {
+		st.Staged = 0
+	}
+	if st.Staging = s.stored.staging; st.Staging {
+		st.Staged += uint64(len(page.Rows))
+	}
+	st.Written += uint64(len(page.Rows))
+	st.Removed += uint64(len(page.Removed))
+	st.CaughtUp, st.Position, st.Pending, st.Total, st.Failed = page.CaughtUp, page.Position, page.Pending, page.Total, page.Failed
+}

@@ -1,0 +1,215 @@
+//go:build postgres
+
+package pgsink_test
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/servertest"
+)
+
+func TestKillAndResume(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	w.fill(9000, "first")
+	w.catchUp().Want(t, 0, `"rows":9000`, `"written":9000`)
+	w.sql("CREATE INDEX by_n ON notes (n); CREATE VIEW report AS SELECT text, count(*) FROM notes GROUP BY 1; GRANT SELECT ON notes TO PUBLIC")
+
+	// The sink is killed with all pages but the last in the staging table, and half of a reconciliation.
+	w.fill(9000, "second")
+	w.firn("delete", "note-7", "--yes").Want(t, 0)
+	w.firn("view", "rebuild", "notes", "--wait").Want(t, 0)
+	w.sql("BEGIN; SELECT FROM notes WHERE _key = 'note-8000' FOR UPDATE")
+	sink := w.start()
+	w.await("the reconciliation", func() bool {
+		return w.sql("SELECT count(*) FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY(pg_blocking_pids(pid))") == "1"
+	})
+	w.want("SELECT * FROM report", "first|9000")
+	sink.kill()
+	w.sql("ROLLBACK")
+	w.want("SELECT * FROM report", "first|9000")
+
+	w.set("note-1", `{"n": -5}`)
+	w.catchUp().Want(t, 0, fmt.Sprintf(`"written":%d`, 8999-2*4096+1))
+	w.awaitEqual()
+	w.want("SELECT * FROM report", "second|8999")
+	w.want("SELECT to_regclass('by_n'), has_table_privilege('public', 'notes', 'SELECT')", "by_n|t")
+	w.want("SELECT tablename FROM pg_tables WHERE schemaname = 'public' ORDER BY 1", "firn_sinks\nnotes")
+}
+
+func TestDeletionErasureAndRestores(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	w.fill(5, "a")
+	sink := w.start()
+	w.awaitEqual()
+	backups := t.TempDir()
+	w.firn("backup", "create", backups).Want(t, 0)
+	w.sql("CREATE TABLE saved_notes AS TABLE notes; CREATE TABLE saved_sinks AS TABLE firn_sinks")
+
+	w.set("note-secret", `{}`)
+	w.firn("delete", "note-1", "--yes").Want(t, 0)
+	w.awaitEqual()
+	must(w.db.Erase(t.Context(), firn.EraseRequest{Stream: "note-secret", Purge: true}))
+	w.awaitEqual()
+	w.want("SELECT count(*) FROM notes", "4")
+
+	w.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()")
+	w.set("note-2", `{"text": "after the connection was lost"}`)
+	w.awaitEqual()
+
+	// PostgreSQL goes back, and then loses the table.
+	w.sql("DELETE FROM firn_sinks; INSERT INTO firn_sinks TABLE saved_sinks; DELETE FROM notes; INSERT INTO notes TABLE saved_notes")
+	w.awaitEqual()
+	w.sql("DROP TABLE notes")
+	w.awaitEqual()
+
+	w.nodes.Kill(0)
+	if err := os.RemoveAll(w.nodes.Dir(0)); err != nil {
+		t.Fatal(err)
+	}
+	servertest.Firn(t, "", "restore", backups, "--to", w.nodes.Dir(0)).Want(t, 0)
+	w.nodes.RunAlone(0)
+	w.db = w.nodes.Dial()
+	w.set("note-9", `{}`)
+	w.awaitNote(sink, "another history")
+	w.await("the restored rows", func() bool { return w.sql("SELECT count(*) FROM notes") == "6" })
+	w.awaitEqual()
+}
+
+func TestChangeOfNode(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 3)
+	w.fill(5, "a")
+	sink := w.start()
+	w.awaitEqual()
+	// Each node is away once, and so is the sink's.
+	for i := range 3 {
+		w.nodes.Stop(i)
+		w.set("note-1", fmt.Sprintf(`{"n": %d}`, 100+i))
+		w.awaitEqual()
+		w.nodes.Run(i)
+		w.nodes.AwaitServing(i)
+	}
+	w.awaitNote(sink, "of another node")
+}
+
+func TestNewVersions(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	w.set("note-1", `{"text": "a", "n": 1, "open": true}`)
+	sink := w.start()
+	w.awaitEqual()
+	w.sql("ALTER TABLE notes ADD mine text; UPDATE notes SET mine = 'kept'")
+	w.define(strings.Replace(notes, "n: integer", "n: integer, open: boolean", 1))
+	w.await("the new column", func() bool { return strings.Contains(w.sql("SELECT to_json(notes) FROM notes"), "open") })
+	w.want("SELECT open, mine FROM notes", "t|kept")
+	sink.kill()
+
+	w.define(strings.Replace(notes, "n: integer", "n: decimal", 1))
+	refusal := w.catchUp()
+	refusal.Want(t, 3, `DROP COLUMN "open"`, `ALTER COLUMN "n" TYPE numeric`)
+	w.want("SELECT n, open FROM notes", "1|t")
+	w.sql(strings.Join(regexp.MustCompile(`ALTER TABLE .*;`).FindAllString(refusal.Err, -1), ""))
+	w.catchUp().Want(t, 0)
+	w.want("SELECT n, mine FROM notes", "1.00|kept")
+}
+
+func TestTwoCopies(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	w.fill(5, "a")
+	first := w.start()
+	w.awaitEqual()
+	w.start()
+	w.await("the second sink", func() bool { return w.sql("SELECT run FROM firn_sinks") == "2" })
+	w.fill(5, "b")
+	w.awaitNote(first, "another sink has taken over")
+	if _ = first.Wait(); first.ProcessState.ExitCode() != 3 {
+		t.Errorf("the first sink: %v", first.ProcessState)
+	}
+	w.awaitEqual()
+}
+
+func TestValuesAndNames(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	w.define(`{view: notes, category: note, key: $event.data.k,
+  columns: {'a"; --%s': text, r: real, d: decimal(3), at: time, j: json}}`)
+	const odd = `NULL", \ {'}`
+	w.set("note-1", `{"k": "", "a\"; --%s": `+jsonText(odd)+`, "r": 1e-7, "d": "12.5", "at": "2026-03-01T01:00:00.000001+01:00", "j": ["\\u0000"]}`)
+	w.set("note-2", `{"k": "a\u0000", "a\"; --%s": "x\u0000y", "at": "0000-02-29", "j": {"\u0000": 1}}`)
+	w.set("note-3", `{"k": "a\ufffd", "r": 2, "j": [1e999999]}`)
+	const table = `My "s".it's`
+	w.catchUp("--table", table).Want(t, 4, "schema")
+	w.sql(`CREATE SCHEMA "My ""s"""; SET search_path = "My ""s"""; SET timezone = 'UTC'`)
+	w.catchUp("--table", table).Want(t, 0, `"altered":4`, "NUL characters", `"j" of the row with _position`, "written as NULL")
+	w.want(`SELECT left(_key, 3), "a""; --%s", r, d, at, j FROM "it's" ORDER BY _position`,
+		"|"+odd+`|1e-07|12.500|2026-03-01 00:00:00.000001+00|["\\u0000"]`+"\n"+
+			"a\ufffd#|x\ufffdy|||0001-02-29 00:00:00+00 BC|{\"\ufffd\": 1}\n"+
+			"a\ufffd||2|||")
+	w.firn("delete", "note-2", "--yes").Want(t, 0)
+	w.catchUp("--table", table).Want(t, 0)
+	w.want(`SELECT count(*) FROM "it's"`, "2")
+}
+
+func TestRefusals(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	w.fill(2, "a")
+	w.sql("CREATE TABLE customers AS SELECT 1 AS id")
+	w.catchUp("--table", "customers").Want(t, 3, "not a sink's table")
+	w.want("TABLE customers", "1")
+	w.catchUp("--table", "a.b.c").Want(t, 2, "cannot name a table")
+	w.firn("sink", "postgres", "none", "--to", w.to, "--table", "notes").Want(t, 4, `no view "none"`)
+
+	w.catchUp().Want(t, 0)
+	w.define(strings.Replace(notes, "notes", "others", 1))
+	w.firn("sink", "postgres", "others", "--to", w.to, "--table", "notes").Want(t, 3, "the table of the view notes")
+
+	w.sql("ALTER TABLE notes ADD CONSTRAINT small CHECK (n < 10)")
+	w.set("note-1", `{"n": 10}`)
+	w.catchUp().Want(t, 1, `"small"`, "nothing is lost")
+	w.sql("ALTER TABLE notes DROP CONSTRAINT small")
+	w.catchUp().Want(t, 0, `"written":1`)
+
+	closed := servertest.FreeAddress(t)
+	for to, status := range map[string]int{"postgres://ann:secret@" + closed + "/db": 5, "postgres://ann:secret%@" + closed: 2} {
+		ran := w.catchUp("--to", to)
+		if ran.Want(t, status); strings.Contains(ran.Err, "secret") {
+			t.Errorf("the password is shown: %s", ran.Err)
+		}
+	}
+}
+
+// BenchmarkFill fills a new table with the command. The baseline reads the same feed and drops it.
+func BenchmarkFill(b *testing.B) {
+	const rows = 200_000
+	w := newWorld(b, 1)
+	w.fill(rows, "a text of some thirty characters")
+	w.define(notes + "\nindexes: [n]") // waits for all rows
+	measure := func(name string, run func()) {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				run()
+			}
+			b.ReportMetric(float64(rows*b.N)/b.Elapsed().Seconds(), "rows/s")
+		})
+	}
+	measure("feed", func() {
+		for page, err := range w.db.FollowView(b.Context(), "notes", "") {
+			if must(page, err).CaughtUp {
+				break
+			}
+		}
+	})
+	measure("sink", func() {
+		w.sql("DROP TABLE IF EXISTS notes")
+		w.catchUp().Want(b, 0, fmt.Sprintf(`"written":%d`, rows))
+	})
+}

@@ -1,0 +1,98 @@
+package main
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/pgsink"
+)
+
+func newSinkCommand(c *console) *cobra.Command {
+	cmd := cmdline.Parent("sink", "Keep a table in another database equal to a view")
+	cmd.AddCommand(newSinkPostgresCommand(c))
+	return cmd
+}
+
+func newSinkPostgresCommand(c *console) *cobra.Command {
+	var o pgsink.Options
+	cmd := &cobra.Command{
+		Use:   "postgres VIEW --to URL",
+		Short: "Keep a table in PostgreSQL equal to a view",
+		Long: `Keep a table in PostgreSQL equal to a view, until Ctrl-C. It creates the table, and
+continues where it was stopped. If Firn or PostgreSQL is away it waits, with --timeout
+only so long. A sink that is started later for the same table takes over.
+
+The password may come from PGPASSWORD, ~/.pgpass or PGPASSFILE, and what the URL leaves
+out from the other PG variables. docs/guides/connecting.md has the rest.`,
+		Example: `  firn sink postgres permits --to postgres://firn@db.example.com/reports
+  firn sink postgres permits --to postgres:// --table city.permits --until-caught-up`,
+		Args:              cmdline.Args("VIEW"),
+		ValidArgsFunction: c.completeViews,
+		RunE: func(cmd *cobra.Command, words []string) error {
+			if o.View = words[0]; o.URL == "" {
+				return usage("--to is missing; give a URL like postgres://user@host:5432/database")
+			}
+			if c.outlast(cmd); cmd.Flags().Changed("timeout") {
+				o.Patience = c.timeout
+			}
+			err := c.connected(cmd, func(s *session) error { return runSink(s, o) })
+			if o.UntilCaughtUp {
+				return err
+			}
+			return stopped(err)
+		},
+	}
+	cmd.Flags().StringVar(&o.URL, "to", "", "the database, as a `URL` or as keyword=value pairs")
+	cmd.Flags().StringVar(&o.Table, "table", "", "the table, as `NAME` or SCHEMA.NAME (default: the view's name)")
+	cmd.Flags().BoolVar(&o.UntilCaughtUp, "until-caught-up", false, "end once the table is equal to the view")
+	return cmd
+}
+
+func runSink(s *session, o pgsink.Options) error {
+	s.patience.Rest() // the client says when the cluster is lost
+	o.Note = func(text string) { fmt.Fprintf(s.err, "firn: %s\n", text) }
+	o.Progress = (&sinkProgress{s: s, view: o.View, shownAt: s.now()}).show
+	status, err := pgsink.Run(s.ctx, s.db.FollowView, o)
+	if err != nil && !o.UntilCaughtUp {
+		return s.followed(err)
+	}
+	if err != nil {
+		return err
+	}
+	return s.print.Object(output.Text("table", status.Table), output.Number("rows", status.Total), output.Number("position", status.Position),
+		output.Number("written", status.Written), output.Number("removed", status.Removed), output.Number("altered", status.Altered))
+}
+
+const sinkProgressEvery = 10 * time.Second
+
+// sinkProgress prints a line when the table has first caught up, and then at times while rows change.
+type sinkProgress struct {
+	s    *session
+	view string
+
+	shown    pgsink.Status
+	shownAt  time.Time
+	caughtUp bool
+	failed   uint64 // rows that were warned of
+}
+
+func (p *sinkProgress) show(st pgsink.Status) {
+	first := st.CaughtUp && !p.caughtUp
+	moved := st.Written != p.shown.Written || st.Removed != p.shown.Removed || st.CaughtUp != p.shown.CaughtUp
+	if due := moved && p.s.now().Sub(p.shownAt) >= sinkProgressEvery; due || first {
+		p.shown, p.shownAt, p.caughtUp = st, p.s.now(), p.caughtUp || first
+		state := fmt.Sprintf("%s at position %d", plural(st.Total, "row"), st.Position)
+		if st.Staging {
+			state = fmt.Sprintf("staged %d of %s", min(st.Staged, st.Total), plural(st.Total, "row"))
+		}
+		fmt.Fprintf(p.s.err, "firn: %s: %s; written %d, removed %d, altered %d; lag %s\n", st.Table, state, st.Written, st.Removed, st.Altered, plural(st.Pending, "change"))
+	}
+	if st.Failed != p.failed {
+		p.failed = st.Failed
+		p.s.warnFailed(p.view, st.Failed)
+	}
+}

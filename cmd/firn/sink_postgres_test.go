@@ -1,0 +1,27 @@
+//go:build postgres
+
+package main
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+// TestSinkGuide runs the guide's section on PostgreSQL, with the commands that TestPages leaves out.
+func TestSinkGuide(t *testing.T) {
+	server := os.Getenv("FIRN_POSTGRES")
+	if server == "" {
+		t.Fatal("FIRN_POSTGRES is not set; .ci/run postgres starts a server and sets it")
+	}
+	t.Setenv("DATABASE_URL", server)
+	page, err := os.ReadFile("../../docs/guides/connecting.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(string(page), "\n## PostgreSQL\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	for _, problem := range runPage(t, notRun.ReplaceAllString(section, "")) {
+		t.Error(problem)
+	}
+}
