@@ -40,10 +40,11 @@ func WriteAnswer(out io.Writer, names []string, r *firn.SQLResult) error {
 	for _, row := range r.Rows {
 		values := make(parquet.Row, len(row))
 		for i, value := range row {
+			values[i] = parquet.NullValue().Level(0, 0, i)
 			if value != nil {
-				values[i], _ = types[i].convert(value) // typeFor has tried it
+				v, _ := types[i].convert(value) // typeFor has tried it
+				values[i] = v.Level(0, 1, i)
 			}
-			values[i] = optional(values[i], i)
 		}
 		if _, err := file.WriteRows([]parquet.Row{values}); err != nil {
 			return err

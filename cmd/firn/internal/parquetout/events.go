@@ -1,6 +1,7 @@
 package parquetout
 
 import (
+	"cmp"
 	"encoding/hex"
 	"io"
 	"strings"
@@ -14,7 +15,7 @@ import (
 )
 
 const (
-	batchEvents   = 256      // are handed to the library at once
+	batchEvents   = 1024     // are handed to the library at once
 	batchBytes    = 1 << 20  // of values, after which fewer are
 	rowGroupBytes = 32 << 20 // of values; a row group is in memory until it is full
 )
@@ -41,27 +42,37 @@ func eventColumns() []column {
 type EventWriter struct {
 	file *parquet.Writer
 
-	// The batch: events that the library does not have yet.
+	batch          // is being filled
+	next       int // the column that gets the next value
+	groupBytes int // of the batches in the open row group
+
+	// A goroutine encodes the batch before. It owns that and the file until it sends its result.
+	previous batch
+	encoded  chan error // nil: none is running
+}
+
+// batch holds events that the library does not have yet. The library takes a column's values as
+// they are, so they carry no index of a column, and levels only where these are not 0.
+type batch struct {
 	values [][]parquet.Value // by column
 	texts  []byte            // holds the text of values
 	events int
 	bytes  int
-
-	next       int // the column that gets the next value
-	groupBytes int // of the batches in the open row group
 }
 
 // NewEventWriter begins a file.
 func NewEventWriter(out io.Writer) *EventWriter {
 	columns := eventColumns()
-	return &EventWriter{file: newWriter(out, columns), values: make([][]parquet.Value, len(columns))}
+	w := &EventWriter{file: newWriter(out, columns)}
+	w.values, w.previous.values = make([][]parquet.Value, len(columns)), make([][]parquet.Value, len(columns))
+	return w
 }
 
 // Write adds an event.
 func (w *EventWriter) Write(e *firn.Event) error {
-	var occurred parquet.Value
+	var occurred parquet.Value // NULL
 	if !e.Occurred.IsZero() {
-		occurred = parquet.Int64Value(e.Occurred.UnixMicro())
+		occurred = present(parquet.Int64Value(e.Occurred.UnixMicro()))
 	}
 	fault := ""
 	if e.Fault != nil {
@@ -69,23 +80,23 @@ func (w *EventWriter) Write(e *firn.Event) error {
 	}
 	w.next = 0
 	w.number(int64(e.Position))
-	w.required(w.text(e.Stream))
+	w.add(w.text(e.Stream))
 	w.number(int64(e.Revision))
 	w.number(e.Time.UnixMicro())
-	w.required(w.id(e.ID))
-	w.required(w.text(e.Type))
+	w.add(w.id(e.ID))
+	w.add(w.text(e.Type))
 	w.number(int64(e.Schema))
-	w.required(w.text(e.ContentType))
+	w.add(w.text(e.ContentType))
 	w.content(e.Data, cloudevents.IsJSON(e.ContentType))
 	w.content(e.Metadata, true)
 	w.textOrNull(e.CorrelationID)
 	w.textOrNull(e.CausationID)
-	w.add(optional(occurred, w.next))
+	w.add(occurred)
 	w.list(e.Tags)
 	w.textOrNull(e.Actor)
 	w.number(int64(e.Index))
 	w.number(int64(e.Count))
-	w.required(parquet.BooleanValue(e.Erased))
+	w.add(parquet.BooleanValue(e.Erased))
 	w.textOrNull(e.StoredType)
 	w.list(e.TypesBetween)
 	w.textOrNull(fault)
@@ -93,7 +104,10 @@ func (w *EventWriter) Write(e *firn.Event) error {
 	if w.events++; w.events < batchEvents && w.bytes < batchBytes {
 		return nil
 	}
-	if err := w.writeBatch(); err != nil || w.groupBytes < rowGroupBytes {
+	if err := w.startBatch(); err != nil || w.groupBytes < rowGroupBytes {
+		return err
+	}
+	if err := w.wait(); err != nil {
 		return err
 	}
 	w.groupBytes = 0
@@ -102,25 +116,41 @@ func (w *EventWriter) Write(e *firn.Event) error {
 
 // Close ends the file. It does not close what the file was written to.
 func (w *EventWriter) Close() error {
-	if err := w.writeBatch(); err != nil {
+	if err := cmp.Or(w.startBatch(), w.wait()); err != nil {
 		return err
 	}
 	w.groupBytes = 0
 	return w.file.Close()
 }
 
-func (w *EventWriter) writeBatch() error {
-	if w.events == 0 {
-		return nil
-	}
-	for i, c := range w.file.ColumnWriters() {
-		if _, err := c.WriteRowValues(w.values[i]); err != nil {
-			return err
-		}
-		w.values[i] = w.values[i][:0]
+// startBatch has the batch encoded in the background. That only fills memory: the output is
+// written by Flush and Close, in the caller's goroutine.
+func (w *EventWriter) startBatch() error {
+	if err := w.wait(); err != nil || w.events == 0 {
+		return err
 	}
 	w.groupBytes += w.bytes
-	w.texts, w.events, w.bytes = w.texts[:0], 0, 0
+	w.batch, w.previous = w.previous, w.batch
+	w.encoded = make(chan error, 1)
+	go func(result chan<- error) { result <- w.previous.moveTo(w.file) }(w.encoded)
+	return nil
+}
+
+func (w *EventWriter) wait() (err error) {
+	if w.encoded != nil {
+		err, w.encoded = <-w.encoded, nil
+	}
+	return err
+}
+
+func (b *batch) moveTo(file *parquet.Writer) error {
+	for i, c := range file.ColumnWriters() {
+		if _, err := c.WriteRowValues(b.values[i]); err != nil {
+			return err
+		}
+		b.values[i] = b.values[i][:0]
+	}
+	b.texts, b.events, b.bytes = b.texts[:0], 0, 0
 	return nil
 }
 
@@ -129,19 +159,20 @@ func (w *EventWriter) add(v parquet.Value) {
 	w.next++
 }
 
-func (w *EventWriter) required(v parquet.Value) { w.add(v.Level(0, 0, w.next)) }
+// present marks the value of an optional column as not NULL.
+func present(v parquet.Value) parquet.Value { return v.Level(0, 1, 0) }
 
 func (w *EventWriter) number(n int64) {
 	w.bytes += 8
-	w.required(parquet.Int64Value(n))
+	w.add(parquet.Int64Value(n))
 }
 
 func (w *EventWriter) textOrNull(s string) {
 	var v parquet.Value
 	if s != "" {
-		v = w.text(s)
+		v = present(w.text(s))
 	}
-	w.add(optional(v, w.next))
+	w.add(v)
 }
 
 // content fills two columns, of which at most one has a value: JSON, and binary.
@@ -150,22 +181,22 @@ func (w *EventWriter) content(b []byte, mayBeJSON bool) {
 	switch {
 	case len(b) == 0:
 	case mayBeJSON && jsonline.Valid(b):
-		json = parquet.ByteArrayValue(b)
+		json = present(parquet.ByteArrayValue(b))
 	default:
-		binary = parquet.ByteArrayValue(b)
+		binary = present(parquet.ByteArrayValue(b))
 	}
 	w.bytes += len(b)
-	w.add(optional(json, w.next))
-	w.add(optional(binary, w.next))
+	w.add(json)
+	w.add(binary)
 }
 
 func (w *EventWriter) list(items []string) {
 	values := w.values[w.next]
 	if len(items) == 0 {
-		values = append(values, parquet.Value{}.Level(0, 0, w.next))
+		values = append(values, parquet.Value{})
 	}
 	for i, item := range items {
-		values = append(values, w.text(item).Level(min(i, 1), 1, w.next))
+		values = append(values, w.text(item).Level(min(i, 1), 1, 0))
 	}
 	w.values[w.next] = values
 	w.next++

@@ -43,11 +43,3 @@ func newWriter(out io.Writer, columns []column) *parquet.Writer {
 func isContent(t parquet.Type) bool {
 	return parquet.EqualTypes(t, parquet.JSON().Type()) || parquet.EqualTypes(t, parquet.ByteArrayType)
 }
-
-// optional returns the value of an optional column; the zero Value is NULL.
-func optional(v parquet.Value, index int) parquet.Value {
-	if v.IsNull() {
-		return v.Level(0, 0, index)
-	}
-	return v.Level(0, 1, index)
-}
