@@ -102,6 +102,9 @@ def compare_answers():
 
 
 def check_types():
+    firn("append", "odd-1", "--type", "Odd", "--data", r'"\ud800"')
+    firn("export", "odd-1", "-o", "parquet", "--into", "odd")
+    same("half a surrogate pair", duckdb.sql("SELECT data, data_binary FROM 'odd/*/*.parquet'").fetchall(), [(None, rb'"\ud800"')])
     answer = firn("sql", "SELECT -amount AS a, due, iif(due IS NULL, 1, 'x') AS mixed FROM payments ORDER BY _key LIMIT 2", "-o", "parquet")
     same("an answer's values", pyarrow.parquet.read_table(io.BytesIO(answer)).to_pydict(), {
         "a": [decimal.Decimal("-0.10"), decimal.Decimal("-0.20")],

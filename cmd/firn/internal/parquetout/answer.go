@@ -113,8 +113,12 @@ func toReal(value any) (parquet.Value, bool) {
 	return only(parquet.DoubleValue)(value)
 }
 
-// toJSON writes a value as -o json does, but text that is not UTF-8 as a blob, which keeps its bytes.
+// toJSON writes a value as -o json does, but text that is not UTF-8 as a blob, which keeps its bytes,
+// and JSON that readers refuse as text.
 func toJSON(value any) (parquet.Value, bool) {
+	if raw, ok := value.(json.RawMessage); ok && !isReadableJSON(raw) {
+		value = string(raw)
+	}
 	if s, ok := value.(string); ok && !utf8.ValidString(s) {
 		value = []byte(s)
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/cloudevents"
-	"github.com/firndb/firn/internal/jsonline"
 )
 
 const (
@@ -180,7 +179,7 @@ func (w *EventWriter) content(b []byte, mayBeJSON bool) {
 	var json, binary parquet.Value
 	switch {
 	case len(b) == 0:
-	case mayBeJSON && jsonline.Valid(b):
+	case mayBeJSON && isReadableJSON(b):
 		json = present(parquet.ByteArrayValue(b))
 	default:
 		binary = present(parquet.ByteArrayValue(b))
