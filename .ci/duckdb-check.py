@@ -72,7 +72,7 @@ def export_with_kills():
         files = len(glob.glob("permits/*/*.parquet"))
         runs = [subprocess.Popen(["firn", *export], stdout=subprocess.DEVNULL) for _ in range(2)]
         while len(glob.glob("permits/*/*.parquet")) < files + 10 and runs[0].poll() is None:
-            time.sleep(0.002)
+            time.sleep(0.03)
         for run in runs:
             run.kill()
             same("a run has failed", run.wait() > 0, False)
