@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"bytes"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -53,7 +54,9 @@ func attributeHeaders(e firn.Event) []kgo.RecordHeader {
 		if m.Value[0] != '"' {
 			continue
 		}
-		if text, err := m.String(); err == nil {
+		if bytes.IndexByte(m.Value, '\\') < 0 {
+			headers[i].Value = m.Value[1 : len(m.Value)-1]
+		} else if text, err := m.String(); err == nil {
 			headers[i].Value = []byte(text)
 		}
 	}
