@@ -2,6 +2,7 @@ package rest
 
 import (
 	"context"
+	"encoding/json"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonapi"
@@ -39,8 +40,18 @@ func readViewFeed(ctx context.Context, c *Call) (any, error) {
 	if c.Err != nil {
 		return nil, c.Err
 	}
-	page, err := c.Guard.ViewFeed(ctx, q)
-	return jsonapi.FeedPageOf(&page), err
+	p, err := c.Guard.ViewFeed(ctx, q)
+	page := jsonapi.FeedPage{
+		Start: string(p.Start), Columns: make([]jsonapi.Column, len(p.Columns)), Rows: make([]json.RawMessage, len(p.Rows)), Removed: append([]string{}, p.Removed...),
+		Checkpoint: p.Checkpoint, CaughtUp: p.CaughtUp, Pending: p.Pending, Position: p.Position, Version: p.Version, Total: p.Total, Failed: p.Failed,
+	}
+	for i, column := range p.Columns {
+		page.Columns[i] = jsonapi.Column(column)
+	}
+	for i, row := range p.Rows {
+		page.Rows[i] = jsonapi.SQLRow(row)
+	}
+	return page, err
 }
 
 func rebuildView(ctx context.Context, c *Call) (any, error) {
