@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -81,9 +82,10 @@ func withoutNUL(value any, isKey bool) (_ any, changed bool) {
 	return value, false
 }
 
-func (b *batch) writeTo(ctx context.Context, db *database, table string) error {
+func (b *batch) writeTo(ctx context.Context, db *database, t table, staging bool) error {
+	target := t.target(staging)
 	if len(b.removed) > 0 {
-		if err := db.exec(ctx, "DELETE FROM "+table+" WHERE _key = ANY($1::text[])", array(b.removed)); err != nil {
+		if err := db.exec(ctx, "DELETE FROM "+target+" WHERE _key = ANY($1::text[])", array(b.removed)); err != nil {
 			return err
 		}
 	}
@@ -94,8 +96,18 @@ func (b *batch) writeTo(ctx context.Context, db *database, table string) error {
 	for i := range arrays {
 		arrays[i] = array(b.values[i])
 	}
-	return db.exec(ctx, fmt.Sprintf("INSERT INTO %s (%s) SELECT %s ON CONFLICT (_key) DO UPDATE SET %s",
-		table, b.columns.list("%[1]s"), b.columns.list("unnest($%[3]d::%[2]s[])"), b.columns[1:].list("%[1]s = excluded.%[1]s")), arrays...)
+	onConflict := "ON CONFLICT (_key) DO UPDATE SET " + b.columns[1:].list("%[1]s = excluded.%[1]s")
+	if staging { // a feed lists all rows in the order of their keys, and a plain INSERT is much faster
+		least := slices.MinFunc(b.values[0], func(x, y any) int { return strings.Compare(x.(string), y.(string)) })
+		later, err := db.query(ctx, "SELECT max(_key) >= $1 FROM "+target, least.(string))
+		if err != nil {
+			return err
+		}
+		if later[0][0] != "t" {
+			onConflict = ""
+		}
+	}
+	return db.exec(ctx, fmt.Sprintf("INSERT INTO %s (%s) SELECT %s %s", target, b.columns.list("%[1]s"), b.columns.list("unnest($%[3]d::%[2]s[])"), onConflict), arrays...)
 }
 
 // dropRefused makes NULL of the values that their column's type does not take, such as JSON with

@@ -46,11 +46,6 @@ func (all columns) list(format string) string {
 	return strings.Join(each, ", ")
 }
 
-// createSQL creates a table. Keys sort by bytes, as in Firn.
-func (all columns) createSQL(table string) string {
-	return fmt.Sprintf(`CREATE TABLE %s (_key text COLLATE "C" PRIMARY KEY, %s)`, table, all[1:].list("%[1]s %[2]s"))
-}
-
 func (all columns) find(name string) *column {
 	if i := slices.IndexFunc(all, func(c column) bool { return c.name == name }); i >= 0 {
 		return &all[i]

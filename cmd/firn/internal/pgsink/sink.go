@@ -204,7 +204,7 @@ func (s *sink) apply(ctx context.Context, page *wire.FeedPage, b *batch) (next c
 		}
 		next.staging = true
 	}
-	if err := b.writeTo(ctx, s.db, s.table.target(next.staging)); err != nil {
+	if err := b.writeTo(ctx, s.db, s.table, next.staging); err != nil {
 		return next, err
 	}
 	if next.staging && page.CaughtUp {

@@ -20,7 +20,7 @@ func TestKillAndResume(t *testing.T) {
 	w.catchUp().Want(t, 0, `"rows":9000`, `"written":9000`)
 	w.sql("CREATE INDEX by_n ON notes (n); CREATE VIEW report AS SELECT text, count(*) FROM notes GROUP BY 1; GRANT SELECT ON notes TO PUBLIC")
 
-	// The sink is killed with all pages but the last in the staging table, and half of a reconciliation.
+	// The sink is killed while it reconciles, so all pages but the last stay in the staging table.
 	w.fill(9000, "second")
 	w.firn("delete", "note-7", "--yes").Want(t, 0)
 	w.firn("view", "rebuild", "notes", "--wait").Want(t, 0)
@@ -34,7 +34,7 @@ func TestKillAndResume(t *testing.T) {
 	w.sql("ROLLBACK")
 	w.want("SELECT * FROM report", "first|9000")
 
-	w.set("note-1", `{"n": -5}`)
+	w.set("note-1", `{"n": -5}`) // a row that is staged already
 	w.catchUp().Want(t, 0, fmt.Sprintf(`"written":%d`, 8999-2*4096+1))
 	w.awaitEqual()
 	w.want("SELECT * FROM report", "second|8999")
