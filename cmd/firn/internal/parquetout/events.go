@@ -39,7 +39,7 @@ func eventColumns() []column {
 
 // EventWriter writes events to a Parquet file, which is complete only after Close.
 type EventWriter struct {
-	file *parquet.Writer
+	file *parquet.GenericWriter[any]
 
 	batch          // is being filled
 	next       int // the column that gets the next value
@@ -142,7 +142,7 @@ func (w *EventWriter) wait() (err error) {
 	return err
 }
 
-func (b *batch) moveTo(file *parquet.Writer) error {
+func (b *batch) moveTo(file *parquet.GenericWriter[any]) error {
 	for i, c := range file.ColumnWriters() {
 		if _, err := c.WriteRowValues(b.values[i]); err != nil {
 			return err

@@ -26,7 +26,7 @@ type orderedGroup struct {
 func (g orderedGroup) Fields() []parquet.Field { return g.fields }
 
 // newWriter uses pages of version 1 and plain encoding, which also old releases of Spark and Trino read.
-func newWriter(out io.Writer, columns []column) *parquet.Writer {
+func newWriter(out io.Writer, columns []column) *parquet.GenericWriter[any] {
 	root := orderedGroup{Group: parquet.Group{}}
 	options := []parquet.WriterOption{parquet.Compression(codec), parquet.DataPageVersion(1), parquet.DefaultEncoding(&parquet.Plain)}
 	for _, c := range columns {
@@ -37,7 +37,7 @@ func newWriter(out io.Writer, columns []column) *parquet.Writer {
 			options = append(options, parquet.SkipPageBounds(c.name), parquet.SkipPageStatistics(c.name))
 		}
 	}
-	return parquet.NewWriter(out, append(options, parquet.NewSchema("firn", root))...)
+	return parquet.NewGenericWriter[any](out, append(options, parquet.NewSchema("firn", root))...)
 }
 
 func isContent(t parquet.Type) bool {
