@@ -3,7 +3,7 @@
 version: "2"
 
 run:
-  build-tags: [buckets, large, planted, postgres, released]
+  build-tags: [buckets, kafka, large, planted, postgres, released]
 
 linters:
   default: none

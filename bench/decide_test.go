@@ -20,7 +20,10 @@ func TestDecideSharesAShapeWithLoad(t *testing.T) {
 		}
 	}
 	streams := 0
-	for range store.Streams(t.Context(), firn.StreamQuery{}) {
+	for _, err := range store.Streams(t.Context(), firn.StreamQuery{}) {
+		if err != nil {
+			t.Fatal(err)
+		}
 		streams++
 	}
 	if streams != o.Streams {

@@ -99,7 +99,11 @@ func TestScansOfUncachedLayers(t *testing.T) {
 			if err := e.DB().Set(key, []byte("no record"), pebble.NoSync); err != nil {
 				t.Fatal(err)
 			}
-			defer e.DB().Delete(key, pebble.NoSync)
+			t.Cleanup(func() {
+				if err := e.DB().Delete(key, pebble.NoSync); err != nil {
+					t.Error(err)
+				}
+			})
 		}
 		from := firn.PositionPoint(5000)
 		for _, q := range []firn.Query{

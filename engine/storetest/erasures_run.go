@@ -60,13 +60,13 @@ func (s erasureTester) testSnapshots() {
 	s.change("b-1", firn.Truncate{Before: 1})
 
 	_, err := s.Erase(ctx, subject)
-	s.want(firn.ErrConflict, err)
+	_ = s.want(firn.ErrConflict, err)
 	if e := s.erases(2, 0, firn.EraseRequest{Subject: "idle:1", DryRun: true}); !slices.Equal(e.NeedsForce, []string{"a-1"}) {
 		s.t.Errorf("force is needed for %q, want a-1", e.NeedsForce)
 	}
 	subject.Force = true
 	s.erases(2, 0, subject)
-	s.want(firn.ErrConflict, s.SaveSnapshot(ctx, stale))
+	_ = s.want(firn.ErrConflict, s.SaveSnapshot(ctx, stale))
 	a, errA := s.Load(ctx, firn.LoadQuery{Stream: "a-1"})
 	b, errB := s.Load(ctx, firn.LoadQuery{Stream: "b-1"})
 	if errA != nil || errB != nil || a.Snapshot != nil || !a.Partial || b.Snapshot == nil || b.Snapshot.Revision != 1 {
@@ -99,7 +99,7 @@ func (s erasureTester) testSchedules() {
 func (s erasureTester) testStream() {
 	s.append(firn.To("a-1", firn.Any, paid()), firn.ScheduleIn("pay", day, firn.To("a-1", firn.Any, paid())))
 	first := s.erases(1, 1, firn.EraseRequest{Stream: "a-1"})
-	s.want(firn.ErrTombstoned, s.readError(firn.Query{Stream: "a-1"}))
+	_ = s.want(firn.ErrTombstoned, s.readError(firn.Query{Stream: "a-1"}))
 	if info := s.ends(firn.ScheduleCancelled, "pay"); len(info.Writes) > 0 && string(info.Writes[0].Drafts[0].Data) != "null" {
 		s.t.Errorf("the schedule keeps %+v", info.Writes)
 	}

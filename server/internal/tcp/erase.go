@@ -21,7 +21,9 @@ func (j job) erase(m *wire.Erase) (wire.Message, error) {
 	defer stop()
 	reporting.Go(func() {
 		for sleep.For(working, progressEvery) == nil {
-			j.put(wire.FrameOf(j.header.Call, last.Load()))
+			if j.put(wire.FrameOf(j.header.Call, last.Load())) != nil {
+				return // the connection has ended, and so does the call
+			}
 		}
 	})
 	e, err := j.conn.server.backend.Erase(j.call.ctx, m.Request, func(done, total uint64) {
