@@ -12,7 +12,7 @@ import (
 // clean moves the replacements of erased events into their sealed layers, and rewrites the files
 // of these layers. The x keys are removed last, so after an interruption the next call knows
 // what is left to do.
-func (e *Engine) clean(ctx context.Context) error {
+func (e *Engine) clean(ctx context.Context, scope *purgeScope) error {
 	s := e.published.Load()
 	var layers []*keys.Layer
 	err := e.whileOpen(func() error {
@@ -30,31 +30,37 @@ func (e *Engine) clean(ctx context.Context) error {
 		return err
 	}
 	for some := range slices.Chunk(layers, compactLayers) {
-		if err := e.cleanLayers(ctx, some); err != nil {
+		if err := e.cleanLayers(ctx, some, scope); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (e *Engine) cleanLayers(ctx context.Context, layers []*keys.Layer) error {
+func (e *Engine) cleanLayers(ctx context.Context, layers []*keys.Layer, scope *purgeScope) error {
 	var moved [][]byte
 	for _, layer := range layers {
 		if err := e.interrupted(ctx); err != nil {
 			return err
 		}
-		w, err := e.rewriteLayer(layer)
+		w, err := e.rewriteLayer(layer, scope)
 		if err != nil {
 			return err
 		}
 		moved = append(moved, w.Keys...)
+		// A file of the index of ids has a hash of the layer's old digest.
+		if scope.whole || w.LostIDs {
+			err = e.idIndex.Forget(ctx, layer.Number)
+		} else {
+			err = e.idIndex.Restamp(ctx, layer.Number)
+		}
+		if err != nil {
+			return err
+		}
 	}
 	for _, layer := range layers {
 		lower, upper := layerRange(keys.PrefixEvent, layer.Number, layer.Number)
 		if err := e.compact(ctx, lower, upper); err != nil {
-			return err
-		}
-		if err := e.idIndex.Forget(ctx, layer.Number); err != nil { // its files have a hash of the old digest
 			return err
 		}
 	}
@@ -74,7 +80,7 @@ func (e *Engine) cleanLayers(ctx context.Context, layers []*keys.Layer) error {
 }
 
 // rewriteLayer changes a layer's records, its digest and its indexes in one batch.
-func (e *Engine) rewriteLayer(layer *keys.Layer) (w *erased.Rewrite, err error) {
+func (e *Engine) rewriteLayer(layer *keys.Layer, scope *purgeScope) (w *erased.Rewrite, err error) {
 	err = e.whileOpen(func() error {
 		e.rewriting.Lock()
 		defer e.rewriting.Unlock()
@@ -86,7 +92,10 @@ func (e *Engine) rewriteLayer(layer *keys.Layer) (w *erased.Rewrite, err error) 
 		defer e.layers.Forget(layer.Number)
 		l := e.reader()
 		defer l.Close()
-		return e.tagIndex.CommitReplacement(&l, b, layer, w.Before, w.After)
+		if err := e.tagIndex.CommitReplacement(&l, b, layer, w.Before, w.After); err != nil {
+			return err
+		}
+		return scope.addKeysOf(b)
 	})
 	return w, err
 }

@@ -57,6 +57,9 @@ func Cut(dir string, o Options, to firn.Position, saved *Groups) (err error) {
 	if to == c.progress.Head && saved == nil {
 		return nil
 	}
+	if err := e.forgetPurged(); err != nil {
+		return err
+	}
 	return pebbledb.WrapDamage(c.cut(saved))
 }
 

@@ -58,6 +58,7 @@ type Engine struct {
 	batches   atomic.Uint64              // number of batches that were read
 	lastChunk atomic.Pointer[keys.Chunk] // the last one that RecordAt used, because the next call is mostly for the next position
 
+	purges    purges
 	rewriting sync.Mutex // held while events are removed from sealed layers, or the layers are rewritten
 
 	// Every call that uses Pebble holds it shared; Close holds it exclusively.

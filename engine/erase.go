@@ -39,6 +39,9 @@ func (a *applier) erase(micros int64, item *command.Erase) (command.Result, erro
 	if err == nil {
 		err = a.replace(replacements)
 	}
+	for _, s := range item.Schedules {
+		a.engine.purges.noteSchedule(s.Set, a.progress.Head)
+	}
 	a.revealed = a.revealed || item.Review
 	if !item.Salt.IsZero() {
 		a.salted, a.sealNow = true, true // only sealed layers are rewritten

@@ -89,8 +89,10 @@ func open(dir string, o Options) (*Engine, error) {
 	}
 	counting := pebbledb.CountWrites(o.FS, &e.steps)
 	e.writer = ingest.New(counting, o.FS.PathJoin(dir, ingestDir), e.failure)
+	hooks := e.writer.Hooks()
+	hooks.ByPrefix = e.purges.running.Load
 	err := e.failure.Guard(func() (err error) {
-		if e.db, err = pebbledb.Open(counting, data, o.CacheBytes/blocksShare, o.ReadOnly, e.failure, e.writer.Hooks()); err != nil {
+		if e.db, err = pebbledb.Open(counting, data, o.CacheBytes/blocksShare, o.ReadOnly, e.failure, hooks); err != nil {
 			return err
 		}
 		if err = e.begin(dir, o); err != nil {
@@ -140,7 +142,10 @@ func (e *Engine) begin(dir string, o Options) error {
 		err = e.loadSwept()
 	}
 	if err == nil {
-		e.tagIndex, err = tagindex.Open(e.db, e.layers, e.commitBeside, e.currentRecord)
+		e.tagIndex, err = tagindex.Open(e.db, e.layers, e.commitPostings, e.currentRecord)
+	}
+	if err == nil && !o.ReadOnly && e.applier.progress.Index == 0 {
+		err = e.noteEmpty()
 	}
 	if err == nil && !o.ReadOnly {
 		err = diskfs.SyncDir(o.FS, dir)

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"bytes"
 	"context"
 	"slices"
 	"time"
@@ -22,22 +21,33 @@ import (
 //   - A table of an interrupted image was kept.
 //   - [Cut] has removed its layer, and Pebble has not compacted that yet.
 func (e *Engine) Purge(ctx context.Context) error {
+	e.purges.turn.Lock()
+	defer e.purges.turn.Unlock()
+	e.purges.running.Store(true)
+	defer e.purges.running.Store(false)
 	if err := DropKeptTables(e.fs, e.fs.PathDir(e.data)); err != nil {
 		return err
 	}
-	if err := e.clean(ctx); err != nil {
+	scope, err := e.beginPurge()
+	if err != nil {
+		return err
+	}
+	if err := e.clean(ctx, scope); err != nil {
 		return pebbledb.WrapDamage(err)
 	}
 	if err := e.UpdateIndexes(ctx, func(int) error { pebbledb.Yield(); return nil }); err != nil {
 		return err
 	}
-	if err := e.rewrite(ctx); err != nil {
+	if err := e.rewrite(ctx, scope); err != nil {
 		return pebbledb.WrapDamage(err)
 	}
 	if err := e.compactCutLayers(ctx); err != nil {
 		return pebbledb.WrapDamage(err)
 	}
-	return e.awaitOldTables(ctx)
+	if err := e.awaitOldTables(ctx); err != nil {
+		return err
+	}
+	return e.whileOpen(func() error { return e.notePurged(scope.swept) })
 }
 
 // compactCutLayers removes the tables of the layers that a cut has deleted.
@@ -56,11 +66,11 @@ func (e *Engine) compactCutLayers(ctx context.Context) error {
 }
 
 // rewrite rewrites every table that may hold removed content.
-func (e *Engine) rewrite(ctx context.Context) error {
+func (e *Engine) rewrite(ctx context.Context, scope *purgeScope) error {
 	if _, _, err := e.Flush(); err != nil {
 		return err
 	}
-	ranges, err := e.rangesToPurge()
+	ranges, err := e.rangesToPurge(scope)
 	if err != nil {
 		return err
 	}
@@ -75,50 +85,6 @@ func (e *Engine) rewrite(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// rangesToPurge returns the ranges of keys whose tables may hold removed content. Where
-// content was deleted, a table has deletions, or is only a part of its file. Where it was
-// overwritten, there is no mark. See [keys.Content].
-func (e *Engine) rangesToPurge() (ranges []pebble.KeyRange, err error) {
-	if err := e.enter(); err != nil {
-		return nil, err
-	}
-	defer e.leave()
-	// Events are removed from sealed layers only, and no others may be touched.
-	open := keys.AppendLayerKey(nil, keys.PrefixEvent, e.published.Load().Progress.Layer)
-	if err := e.writer.SaveSealed(); err != nil {
-		return nil, err
-	}
-	levels, err := e.db.SSTables(pebble.WithProperties())
-	if err != nil {
-		return nil, err
-	}
-	for _, t := range slices.Concat(levels...) {
-		hasDeletions := t.Virtual || t.Properties.NumDeletions > 0
-		for _, p := range keys.Prefixes {
-			if p.Content == keys.NoContent {
-				continue
-			}
-			if p.Content == keys.ContentDeleted && !hasDeletions {
-				continue
-			}
-			r := pebble.KeyRange{Start: []byte{p.Byte}, End: []byte{p.Byte + 1}}
-			if p.Byte == keys.PrefixEvent {
-				r.End = open
-			}
-			if bytes.Compare(t.Smallest.UserKey, r.Start) > 0 {
-				r.Start = t.Smallest.UserKey
-			}
-			if bytes.Compare(t.Largest.UserKey, r.End) < 0 {
-				r.End = append(bytes.Clone(t.Largest.UserKey), 0)
-			}
-			if bytes.Compare(r.Start, r.End) < 0 {
-				ranges = append(ranges, r)
-			}
-		}
-	}
-	return ranges, nil
 }
 
 // touch writes a key as it is. Pebble compacts the lowest level only together

@@ -19,6 +19,8 @@ import (
 type Rewrite struct {
 	Keys [][]byte // the x keys that it has moved
 
+	LostIDs bool // it takes hashes out of the layer's table of ids
+
 	// For the index of tags: every version that the events have had, and the one that stays.
 	Before, After []lookup.Event
 
@@ -100,6 +102,8 @@ func (w *Rewrite) replace(db *pebble.DB, b *pebble.Batch, layer *keys.Layer, r *
 func (w *Rewrite) removeIDs(db *pebble.DB, b *pebble.Batch, layer *keys.Layer) error {
 	traced := []keys.IDKind{keys.IDCorrelation, keys.IDCausation}
 	return removal.DeleteIDs(db, b, layer, func(e keys.IDEntry) bool {
-		return slices.Contains(traced, e.Kind()) && w.blank[e.Place()]
+		lost := slices.Contains(traced, e.Kind()) && w.blank[e.Place()]
+		w.LostIDs = w.LostIDs || lost
+		return lost
 	})
 }

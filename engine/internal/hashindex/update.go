@@ -7,6 +7,8 @@ import (
 	"os"
 	"slices"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/diskfs"
 )
@@ -75,6 +77,39 @@ func (x *Index) Forget(ctx context.Context, layer uint32) error {
 	defer func() { <-x.updating }()
 	x.drop(func(t *table) bool { return t.run.first <= layer && layer < t.run.end() })
 	return x.removeUnused()
+}
+
+// Restamp gives the file that covers a layer the source's new digest. The layer must have the
+// same hashes as before. If a crash tears the footer, Update builds the file again.
+func (x *Index) Restamp(ctx context.Context, layer uint32) error {
+	if err := x.beginUpdate(ctx); err != nil {
+		return err
+	}
+	defer func() { <-x.updating }()
+	if err := x.removeUnused(); err != nil { // these may have the old digest too
+		return err
+	}
+	for _, t := range x.current() {
+		if !t.overlaps(run{layer, 1}) {
+			continue
+		}
+		digest, err := x.source.Digest(t.first, t.end())
+		if err != nil {
+			return err
+		}
+		stamped := *t
+		stamped.digest = digest
+		f, err := x.fs.OpenReadWrite(x.path(t), vfs.WriteCategoryUnspecified)
+		if err != nil {
+			return err
+		}
+		_, err = f.WriteAt(stamped.footer(), t.bytes-footerBytes)
+		if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
+			return err
+		}
+		x.use(&stamped)
+	}
+	return nil
 }
 
 // hasSpace reports whether a run's file leaves most of the free space to events.

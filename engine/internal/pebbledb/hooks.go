@@ -21,6 +21,10 @@ type Hooks struct {
 	// Checkpoint is called for each directory that Pebble creates. A checkpoint has chosen
 	// its tables by then.
 	Checkpoint func(dir string)
+
+	// ByPrefix is asked before a table is written. If it says yes, the table gets keys of
+	// only one prefix.
+	ByPrefix func() bool
 }
 
 // flushCategory marks the files of a flush. Pebble has no callback that may delay a flush,

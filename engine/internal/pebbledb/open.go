@@ -16,6 +16,9 @@ func Open(fs vfs.FS, dir string, cacheBytes int64, readOnly bool, f *Failure, ho
 	o := options(fs, dir, cacheBytes, f)
 	o.ReadOnly = readOnly
 	o.FS.(*safeFS).hooks = hooks
+	if hooks.ByPrefix != nil {
+		o.Experimental.SpanPolicyFunc = splitByPrefix(o.Experimental.SpanPolicyFunc, hooks.ByPrefix)
+	}
 	return open(dir, o, f, hooks)
 }
 

@@ -85,6 +85,22 @@ func tableEnd(from []byte) []byte {
 	return []byte{keys.PrefixEvent + 1}
 }
 
+// splitByPrefix also ends tables with their prefix, while wanted says so. Pebble rewrites all
+// that is between a table's first and last key, so one with few keys of two prefixes is costly.
+func splitByPrefix(usual pebble.SpanPolicyFunc, wanted func() bool) pebble.SpanPolicyFunc {
+	return func(from []byte) (pebble.SpanPolicy, []byte, error) {
+		policy, end, err := usual(from)
+		switch {
+		case len(from) == 0 || from[0] == keys.PrefixEvent || from[0] == math.MaxUint8 || !wanted():
+		case keys.PrefixLife <= from[0] && from[0] <= keys.PrefixIndexed: // the manifest is not to get a t key, with its hash
+			end = []byte{keys.PrefixIndexed + 1}
+		default:
+			end = []byte{from[0] + 1}
+		}
+		return policy, end, err
+	}
+}
+
 // tableOptions returns the options for reading or writing a single table.
 func tableOptions() *pebble.Options { return options(vfs.Default, "", 0, silentFailure()) }
 

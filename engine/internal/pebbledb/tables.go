@@ -65,6 +65,40 @@ func (t bufferedTable) Abort() { t.file.Close() }
 // IsTable reports whether a file is one of a store's tables, by its name.
 func IsTable(name string) bool { return strings.HasSuffix(name, ".sst") }
 
+// ReaderOptions returns the options for reading a single table.
+func ReaderOptions() sstable.ReaderOptions {
+	o := tableOptions()
+	o.EnsureDefaults() // else it does not know the filters, and leaves them out
+	return o.MakeReaderOptions()
+}
+
+// DeletedRanges returns the ranges that a table deletes as a whole.
+func DeletedRanges(fs vfs.FS, dir string, t pebble.SSTableInfo) (ranges []pebble.KeyRange, err error) {
+	file, err := fs.Open(fs.PathJoin(dir, FileNames([]pebble.SSTableInfo{t})[0]))
+	if err != nil {
+		return nil, err
+	}
+	readable, err := sstable.NewSimpleReadable(checkedTable{File: file})
+	if err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	r, err := sstable.NewReader(context.Background(), readable, ReaderOptions())
+	if err != nil {
+		return nil, errors.Join(err, readable.Close())
+	}
+	defer r.Close()
+	it, err := r.NewRawRangeDelIter(context.Background(), sstable.NoFragmentTransforms, sstable.NoReadEnv)
+	if err != nil || it == nil {
+		return nil, err
+	}
+	defer it.Close()
+	span, err := it.First()
+	for ; span != nil && err == nil; span, err = it.Next() {
+		ranges = append(ranges, pebble.KeyRange{Start: slices.Clone(span.Start), End: slices.Clone(span.End)})
+	}
+	return ranges, err
+}
+
 // CheckTable reads every block of a table, those of indexes, filters and properties
 // too, and checks their checksums. It ignores other files. Damage is an
 // error for which [pebble.IsCorruptionError] holds.
@@ -89,9 +123,7 @@ func CheckTable(fs vfs.FS, dir, name string, pace scrub.Pace) (err error) {
 	if err != nil {
 		return errors.Join(err, file.Close())
 	}
-	o := tableOptions()
-	o.EnsureDefaults() // else it does not know the filters, and leaves them out
-	r, err := sstable.NewReader(context.Background(), readable, o.MakeReaderOptions())
+	r, err := sstable.NewReader(context.Background(), readable, ReaderOptions())
 	if err != nil {
 		return errors.Join(err, readable.Close())
 	}

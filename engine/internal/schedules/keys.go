@@ -45,6 +45,12 @@ func latestKey(key string) []byte          { return append(prefix(kindLatest), k
 func writesKey(set firn.Position) []byte   { return append(numbered(kindPayload, set), 0) }
 func reasonKey(set firn.Position) []byte   { return append(numbered(kindPayload, set), 1) }
 
+// PayloadRange returns the bounds of the writes and reasons of the schedules that were set from
+// first to last.
+func PayloadRange(first, last firn.Position) (lower, upper []byte) {
+	return numbered(kindPayload, first), append(numbered(kindPayload, last), 2)
+}
+
 func orderPrefix(state firn.ScheduleState) []byte { return append(prefix(kindOrder), byte(state)) }
 
 func orderKey(state firn.ScheduleState, rank uint64, key string) []byte {
