@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/bucket"
 	"github.com/firndb/firn/internal/bucketbackup"
 	"github.com/firndb/firn/replication"
@@ -88,6 +89,14 @@ type backedUp struct {
 	*replication.Node
 	log    *raftlog.Log
 	images *machine
+}
+
+func (r backedUp) Propose(ctx context.Context, item command.Item) error {
+	result, err := r.Node.Propose(ctx, command.AppendItem(nil, item))
+	if err == nil && result.Err != nil {
+		return result.Err
+	}
+	return err
 }
 
 func (r backedUp) Command(index uint64) (engine.Entry, bool, error) {

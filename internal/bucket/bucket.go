@@ -23,6 +23,10 @@ type Bucket interface {
 	// Get reads an object. The reader returns io.EOF only after all of it.
 	Get(ctx context.Context, name string) (io.ReadCloser, error)
 
+	// GetRange reads length bytes from an offset, or as many as the object has there, in one round
+	// trip. Without a key it does not notice that an object is encrypted.
+	GetRange(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error)
+
 	// List yields the objects whose names begin with prefix and sort after a name, in byte order.
 	// The prefix is empty or ends with '/'.
 	List(ctx context.Context, prefix, after string) iter.Seq2[Object, error]

@@ -57,7 +57,7 @@ func conform(t *testing.T, empty func(t *testing.T, keyFile string) bucket.Bucke
 	for sort, keyFile := range map[string]string{"plain": "", "encrypted": buckettest.KeyFile(t)} {
 		for name, check := range map[string]func(*testing.T, bucket.Bucket){
 			"sizes": checkSizes, "listing": checkListing, "many": checkMany, "delete": checkDelete,
-			"short body": checkShortBody, "names": checkNames, "context": checkContext,
+			"short body": checkShortBody, "names": checkNames, "context": checkContext, "ranges": checkRanges,
 		} {
 			t.Run(sort+"/"+name, func(t *testing.T) { check(t, empty(t, keyFile)) })
 		}
@@ -81,6 +81,30 @@ func checkSizes(t *testing.T, b bucket.Bucket) {
 	rules, err := b.Rules(t.Context())
 	if err != nil || rules.Expiry != "" || rules.Versioned {
 		t.Errorf("rules %+v, %v", rules, err)
+	}
+}
+
+func checkRanges(t *testing.T, b bucket.Bucket) {
+	const chunk = 65536
+	for _, size := range []int{0, 5, chunk, 3*chunk + 7} { // under one name, so that what is cached of it is outdated
+		data := random(size + 1)[1:]
+		put(t, b, "ranges", data)
+		for _, offset := range []int{2 * chunk, 0, 1, chunk - 1, chunk, max(size, 1) - 1, size, 9 * chunk} {
+			for _, length := range []int{1, chunk, 4 * chunk} {
+				got, err := getRange(t.Context(), b, "ranges", offset, length)
+				if want := data[min(offset, size):min(offset+length, size)]; err != nil || !bytes.Equal(got, want) {
+					t.Errorf("%d bytes from %d of %d: got %d bytes, %v", length, offset, size, len(got), err)
+				}
+			}
+		}
+	}
+	for _, offset := range []int{0, 2 * chunk} {
+		_, err := getRange(t.Context(), b, "none", offset, 1)
+		wantError(t, err, firn.ErrNotFound, "none")
+	}
+	for _, bad := range [][2]int{{-1, 1}, {0, 0}} {
+		_, err := getRange(t.Context(), b, "ranges", bad[0], bad[1])
+		wantError(t, err, firn.ErrInvalid)
 	}
 }
 
@@ -169,13 +193,14 @@ func checkContext(t *testing.T, b bucket.Bucket) {
 	wantObject(t, b, "a", []byte("a"))
 }
 
-// everyCall returns the errors of Put, Get, List, Delete and Rules.
+// everyCall returns the errors of Put, Get, GetRange, List, Delete and Rules.
 func everyCall(ctx context.Context, b bucket.Bucket) []error {
 	putErr := b.Put(ctx, "a", strings.NewReader("other"), 5)
 	_, getErr := get(ctx, b, "a")
 	_, listErr := list(ctx, b, "", "")
 	_, rulesErr := b.Rules(ctx)
-	return []error{putErr, getErr, listErr, b.Delete(ctx, "a"), rulesErr}
+	_, rangeErr := getRange(ctx, b, "a", 1, 1)
+	return []error{putErr, getErr, rangeErr, listErr, b.Delete(ctx, "a"), rulesErr}
 }
 
 func must(t *testing.T, err error) {
@@ -212,6 +237,15 @@ func put(t *testing.T, b bucket.Bucket, name string, data []byte) {
 
 func get(ctx context.Context, b bucket.Bucket, name string) ([]byte, error) {
 	r, err := b.Get(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	return io.ReadAll(r)
+}
+
+func getRange(ctx context.Context, b bucket.Bucket, name string, offset, length int) ([]byte, error) {
+	r, err := b.GetRange(ctx, name, int64(offset), int64(length))
 	if err != nil {
 		return nil, err
 	}

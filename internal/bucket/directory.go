@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -24,10 +25,12 @@ const (
 	renameRetries = 10
 )
 
-// directory keeps each object in a file. The root is made when needed, but its parent must exist:
-// a volume that is not mounted should be an error, not a backup on the node's own disk.
+// directory keeps each object in a file. A volume that is not mounted should be an error, not a
+// backup on the node's own disk. So the first Put makes the root only if its parent exists, and a
+// root that has been there is never made again.
 type directory struct {
 	root  string
+	seen  atomic.Bool // the root has existed
 	clean sync.Once
 }
 
@@ -43,8 +46,14 @@ func (d *directory) ready(ctx context.Context) error {
 		return d.failed(err)
 	}
 	parent := filepath.Dir(d.root)
+	seen := d.seen.Load() // before the look, since another call may make the root meanwhile
 	info, err := os.Stat(d.root)
-	if errors.Is(err, fs.ErrNotExist) {
+	switch {
+	case err == nil:
+		d.seen.Store(true)
+	case errors.Is(err, fs.ErrNotExist) && seen:
+		return firn.Errorf(firn.ErrUnavailable, "%s: the directory has disappeared; mount it again", d)
+	case errors.Is(err, fs.ErrNotExist):
 		info, err = os.Stat(parent)
 	}
 	switch {
@@ -73,12 +82,41 @@ func (d *directory) Put(ctx context.Context, name string, body io.ReaderAt, size
 	if err := d.ready(ctx); err != nil {
 		return err
 	}
+	if !d.seen.Load() {
+		if err := makeFolder(d.root); err != nil {
+			return d.failed(err)
+		}
+		d.seen.Store(true)
+	}
 	d.clean.Do(d.removeOldUploads)
-	return d.failed(d.write(ctx, d.path(name), body, size))
+	return d.failed(d.write(ctx, name, body, size))
 }
 
-func (d *directory) write(ctx context.Context, path string, body io.ReaderAt, size int64) error {
-	if err := diskfs.MakeDir(diskfs.Private, d.path(uploadsDir)); err != nil {
+// makeFolder makes a folder durably, but not its parent.
+func makeFolder(path string) error {
+	if err := os.Mkdir(path, 0o700); errors.Is(err, fs.ErrExist) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	return diskfs.SyncDir(diskfs.Private, filepath.Dir(path))
+}
+
+// makeFolders makes the folders between the root and an object.
+func (d *directory) makeFolders(name string) error {
+	for i := range len(name) {
+		if name[i] != '/' {
+			continue
+		}
+		if err := makeFolder(d.path(name[:i])); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (d *directory) write(ctx context.Context, name string, body io.ReaderAt, size int64) error {
+	if err := makeFolder(d.path(uploadsDir)); err != nil {
 		return err
 	}
 	f, err := os.CreateTemp(d.path(uploadsDir), "")
@@ -90,7 +128,7 @@ func (d *directory) write(ctx context.Context, path string, body io.ReaderAt, si
 		err = diskfs.RetryInterrupted(f.Sync)
 	}
 	if err = errors.Join(err, f.Close()); err == nil {
-		err = moveInto(f.Name(), path)
+		err = d.moveInto(f.Name(), name)
 	}
 	if err != nil {
 		_ = os.Remove(f.Name()) // or removeOldUploads will
@@ -99,9 +137,10 @@ func (d *directory) write(ctx context.Context, path string, body io.ReaderAt, si
 }
 
 // moveInto renames durably. It tries again if a Delete has just removed the empty folder.
-func moveInto(from, to string) (err error) {
+func (d *directory) moveInto(from, name string) (err error) {
+	to := d.path(name)
 	for range renameRetries {
-		if err = diskfs.MakeDir(diskfs.Private, filepath.Dir(to)); err == nil {
+		if err = d.makeFolders(name); err == nil {
 			err = os.Rename(from, to)
 		}
 		if !errors.Is(err, fs.ErrNotExist) {
@@ -128,6 +167,25 @@ func (d *directory) Get(ctx context.Context, name string) (io.ReadCloser, error)
 	if err := CheckNames(name); err != nil {
 		return nil, err
 	}
+	f, err := d.open(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	return &objectReader{&contextReader{ctx, f}, f, d.failed}, nil
+}
+
+func (d *directory) GetRange(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error) {
+	if err := CheckRange(name, offset, length); err != nil {
+		return nil, err
+	}
+	f, err := d.open(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	return &objectReader{&contextReader{ctx, io.NewSectionReader(f, offset, length)}, f, d.failed}, nil
+}
+
+func (d *directory) open(ctx context.Context, name string) (*os.File, error) {
 	if err := d.ready(ctx); err != nil {
 		return nil, err
 	}
@@ -138,10 +196,7 @@ func (d *directory) Get(ctx context.Context, name string) (io.ReadCloser, error)
 	if missing(err) {
 		return nil, notFound(d, name)
 	}
-	if err != nil {
-		return nil, d.failed(err)
-	}
-	return &objectReader{&contextReader{ctx, f}, f, d.failed}, nil
+	return f, d.failed(err)
 }
 
 func missing(err error) bool {

@@ -19,6 +19,27 @@ func TestDirectoryNeedsItsParent(t *testing.T) {
 	}
 }
 
+// unmounting is a body during whose upload the bucket's root disappears.
+type unmounting struct{ root string }
+
+func (u unmounting) ReadAt(p []byte, _ int64) (int, error) {
+	return len(p), os.Rename(u.root, u.root+".away")
+}
+
+func TestDirectoryIsNotMadeAgain(t *testing.T) {
+	root := filepath.Join(t.TempDir(), "shop")
+	b := open(t, bucket.Options{URL: "file://" + root})
+	wantError(t, b.Put(t.Context(), "a/b", unmounting{root}, 1), firn.ErrUnavailable)
+	for _, err := range everyCall(t.Context(), b) {
+		wantError(t, err, firn.ErrUnavailable, "mount it")
+	}
+	if _, err := os.Stat(root); err == nil {
+		t.Fatal("the root was made again")
+	}
+	must(t, os.Rename(root+".away", root))
+	put(t, b, "a/b", nil)
+}
+
 func TestDirectoryIsPrivateAndTidy(t *testing.T) {
 	root := filepath.Join(t.TempDir(), "shop")
 	abandoned, running := filepath.Join(root, ".uploads", "1"), filepath.Join(root, ".uploads", "2")

@@ -37,6 +37,7 @@ type keyed struct {
 	keyFile    string
 	identities []age.Identity
 	recipient  age.Recipient // nil: no encryption
+	payloads   payloadCache
 }
 
 func (k *keyed) Put(ctx context.Context, name string, body io.ReaderAt, size int64) error {
@@ -98,7 +99,7 @@ func (k *keyed) Get(ctx context.Context, name string) (io.ReadCloser, error) {
 		if known, ok := errors.AsType[*firn.Error](err); ok {
 			return known
 		}
-		return firn.Errorf(firn.ErrDamaged, "%s/%s is damaged: it cannot be decrypted to its end", k, name)
+		return k.errDamaged(name)
 	}
 	content, err := k.content(name, bufio.NewReader(source))
 	if err != nil {
@@ -106,6 +107,18 @@ func (k *keyed) Get(ctx context.Context, name string) (io.ReadCloser, error) {
 		return nil, explain(err)
 	}
 	return &objectReader{content, object, explain}, nil
+}
+
+func (k *keyed) errDamaged(name string) error {
+	return firn.Errorf(firn.ErrDamaged, "%s/%s is damaged: it cannot be decrypted to its end", k, name)
+}
+
+func (k *keyed) errPlain(name string) error {
+	return firn.Errorf(firn.ErrInvalid, "%s/%s is not encrypted, but a key was given; read it without --bucket-key, and use a new prefix for encrypted backups", k, name)
+}
+
+func (k *keyed) errOtherKey(name string) error {
+	return firn.Errorf(firn.ErrInvalid, "%s/%s is encrypted for another key, or its header is damaged; add the key that wrote it to %s", k, name, k.keyFile)
 }
 
 // content returns what was put, given what is stored.
@@ -119,11 +132,11 @@ func (k *keyed) content(name string, stored *bufio.Reader) (io.Reader, error) {
 	case k.recipient == nil:
 		return stored, nil
 	case !resemblesIntro(start):
-		return nil, firn.Errorf(firn.ErrInvalid, "%s/%s is not encrypted, but a key was given; read it without --bucket-key, and use a new prefix for encrypted backups", k, name)
+		return nil, k.errPlain(name)
 	}
 	plain, err := age.Decrypt(stored, k.identities...)
 	if _, ok := errors.AsType[*age.NoIdentityMatchError](err); ok {
-		return nil, firn.Errorf(firn.ErrInvalid, "%s/%s is encrypted for another key, or its header is damaged; add the key that wrote it to %s", k, name, k.keyFile)
+		return nil, k.errOtherKey(name)
 	}
 	return plain, err
 }

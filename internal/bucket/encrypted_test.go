@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"filippo.io/age"
@@ -31,6 +32,10 @@ func TestWrongKeys(t *testing.T) {
 	wantError(t, err, firn.ErrInvalid, "give its key")
 	_, err = get(t.Context(), second, "encrypted")
 	wantError(t, err, firn.ErrInvalid, "another key")
+	_, err = getRange(t.Context(), first, "plain", 1, 1)
+	wantError(t, err, firn.ErrInvalid, "plain is not encrypted")
+	_, err = getRange(t.Context(), second, "encrypted", 1, 1)
+	wantError(t, err, firn.ErrInvalid, "another key")
 	if object, err := get(t.Context(), stored, "encrypted"); err != nil || bytes.Contains(object, []byte("order")) {
 		t.Errorf("stored is %q, %v", object, err)
 	}
@@ -38,13 +43,17 @@ func TestWrongKeys(t *testing.T) {
 
 func TestDamagedObjects(t *testing.T) {
 	stored := buckettest.NewMemory(time.Now)
-	b := withKey(t, stored, buckettest.KeyFile(t))
+	keyFile := buckettest.KeyFile(t)
+	b := withKey(t, stored, keyFile)
 	put(t, b, "a", random(2*65536))
 	whole, err := get(t.Context(), stored, "a")
 	must(t, err)
 	read := func(object []byte) error {
 		put(t, stored, "a", object)
 		_, err := get(t.Context(), b, "a")
+		if part, rangeErr := getRange(t.Context(), withKey(t, stored, keyFile), "a", 1, 3*65536); rangeErr == nil {
+			t.Errorf("a range of %d damaged bytes has %d bytes", len(object), len(part))
+		}
 		return err
 	}
 	places := []int{len(whole) - 1, len(whole) - 16, len(whole) - 65552, 40000} // the third is between two pages
@@ -62,7 +71,27 @@ func TestDamagedObjects(t *testing.T) {
 			wantError(t, err, firn.ErrDamaged)
 		}
 	}
-	wantError(t, read(append(whole, 0)), firn.ErrDamaged)
+	put(t, stored, "a", append(whole, 0))
+	_, err = get(t.Context(), b, "a")
+	wantError(t, err, firn.ErrDamaged)
+}
+
+func TestAnEncryptedRangeTakesOneRoundTrip(t *testing.T) {
+	hybrid, err := age.GenerateHybridIdentity() // which has the longest header
+	must(t, err)
+	synctest.Test(t, func(t *testing.T) {
+		stored, data := buckettest.NewMemory(time.Now), random(5*65536)
+		b := withKey(t, stored, write(t, hybrid.String()))
+		put(t, b, "a", data)
+		stored.SetFault(func(_, _ string) error { time.Sleep(time.Second); return nil })
+		for _, requests := range []int{2, 1} {
+			begun, calls := time.Now(), stored.Calls()
+			got, err := getRange(t.Context(), b, "a", 100_000, 100_000)
+			if took, calls := time.Since(begun), stored.Calls()-calls; err != nil || !bytes.Equal(got, data[100_000:200_000]) || took != time.Second || calls != requests {
+				t.Errorf("%d bytes in %d requests and %v of virtual time, %v", len(got), calls, took, err)
+			}
+		}
+	})
 }
 
 func TestKeyFiles(t *testing.T) {

@@ -73,6 +73,15 @@ func CheckNames(names ...string) error {
 	return nil
 }
 
+// CheckRange refuses what are not arguments for [Bucket.GetRange].
+func CheckRange(name string, offset, length int64) error {
+	const bytesMax = 1 << 60 // so that no sum overflows
+	if offset < 0 || length < 1 || max(offset, length) > bytesMax {
+		return firn.Errorf(firn.ErrInvalid, "%d bytes from offset %d are not a range of %s", length, offset, name)
+	}
+	return CheckNames(name)
+}
+
 // CheckPrefix refuses what is not a prefix for [Bucket.List].
 func CheckPrefix(prefix string) error {
 	if name, ok := strings.CutSuffix(prefix, "/"); prefix != "" && (!ok || !validName(name)) {

@@ -6,8 +6,10 @@ import (
 	"crypto/md5"
 	"encoding/base64"
 	"errors"
+	"fmt"
 	"io"
 	"iter"
+	"net/http"
 	"net/url"
 	"os"
 	"strings"
@@ -115,6 +117,26 @@ func (b *s3) Get(ctx context.Context, name string) (io.ReadCloser, error) {
 		return nil, explain(err)
 	}
 	return &objectReader{body, body, explain}, nil
+}
+
+func (b *s3) GetRange(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error) {
+	if err := CheckRange(name, offset, length); err != nil {
+		return nil, err
+	}
+	explain := func(err error) error { return b.explain("s3:GetObject", name, err) }
+	var options minio.GetObjectOptions
+	options.Set("Range", fmt.Sprintf("bytes=%d-%d", offset, offset+length-1))
+	body, _, header, err := minio.Core{Client: b.client}.GetObject(ctx, b.bucket, b.prefix+name, options)
+	if errorCode(err) == minio.InvalidRange { // the object ends before it
+		return http.NoBody, nil
+	} else if err != nil {
+		return nil, explain(err)
+	}
+	if offset > 0 && !strings.HasPrefix(header.Get("Content-Range"), fmt.Sprintf("bytes %d-", offset)) {
+		_ = body.Close()
+		return nil, explain(errors.New("the server has not answered with the range of bytes that was asked for"))
+	}
+	return &objectReader{io.LimitReader(body, length), body, explain}, nil
 }
 
 func (b *s3) List(ctx context.Context, prefix, after string) iter.Seq2[Object, error] {

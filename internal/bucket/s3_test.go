@@ -46,8 +46,8 @@ func TestRefusals(t *testing.T) {
 		}))
 		errs := everyCall(t.Context(), b)
 		if c.kind == firn.ErrForbidden { // the right to read the rules is optional
-			must(t, errs[4])
-			errs = errs[:4]
+			must(t, errs[5])
+			errs = errs[:5]
 		}
 		for _, err := range errs {
 			wantError(t, err, c.kind, c.words)

@@ -25,7 +25,7 @@ type transport struct {
 func newTransport(authorityFile string, stall time.Duration) (*transport, error) {
 	next := &http.Transport{
 		Proxy:               http.ProxyFromEnvironment,
-		MaxIdleConnsPerHost: 16,
+		MaxIdleConnsPerHost: 64, // cold reads come in bursts
 		IdleConnTimeout:     time.Minute,
 		TLSHandshakeTimeout: stall,
 		DisableCompression:  true,

@@ -12,16 +12,24 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/bucket"
 	"github.com/firndb/firn/internal/sleep"
 )
 
-// Options configure the continuous backup of one replica. All but Endpoint and TempDir are required.
+// Options configure the continuous backup of one replica. All but Endpoint, TempDir and those of
+// the archive are required.
 type Options struct {
 	Bucket   bucket.Bucket
 	Endpoint string        // only for the status
 	Every    time.Duration // between two uploads of the log
 	Keep     time.Duration // how far back a restore must reach
+
+	// The leader archives a layer whose last event is older than ArchiveAfter, or while the local
+	// layers have more than ArchiveAbove bytes. With neither, the archive stays as large as it is.
+	ArchiveAfter time.Duration
+	ArchiveAbove int64
+	ArchiveOff   bool // the leader has all archived layers brought back
 
 	Node, Release string
 	Engine        *engine.Engine
@@ -37,6 +45,9 @@ type Options struct {
 type Replica interface {
 	Leadership() (term uint64, changed <-chan struct{}, err error)
 	ReadIndex(ctx context.Context) error
+
+	// Propose returns once an item is applied on this node. The error may be the item's refusal.
+	Propose(ctx context.Context, item command.Item) error
 
 	// Command returns the entry at an index of the Raft log. ok is false if it is no command.
 	// The error is an ErrNotFound if the log no longer has it.

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/firndb/firn"
 )
 
 // Status is the state of a cluster's continuous backup. Other nodes have it from the leader, up to
@@ -28,8 +30,19 @@ type Status struct {
 	Trouble string `json:"trouble,omitempty"` // why the backup does not advance, and what to do
 	Advice  string `json:"advice,omitempty"`  // about settings of the bucket that harm backups
 
+	Archive ArchiveStatus `json:"archive,omitzero"`
+
 	// ErasuresMissing is the number of erasures that the bucket should have by this time, and has not.
 	ErasuresMissing int `json:"-"`
+}
+
+// ArchiveStatus is the state of the leader's work on the archive. The engine knows its sizes.
+type ArchiveStatus struct {
+	Trouble string `json:"trouble,omitempty"` // why layers do not move or objects are not deleted, and what to do
+
+	Retired int       `json:"retired,omitempty"` // replaced objects that a backup, a member or a hold still keeps
+	Holds   []firn.ID `json:"holds,omitempty"`   // restored histories for whose sake no object is deleted
+	Copying int       `json:"copying,omitempty"` // layers whose objects are still those of an earlier history
 }
 
 const spansShown = 10

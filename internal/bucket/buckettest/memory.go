@@ -113,7 +113,12 @@ func (m *Memory) Put(ctx context.Context, name string, body io.ReaderAt, size in
 
 // Get implements [bucket.Bucket].
 func (m *Memory) Get(ctx context.Context, name string) (io.ReadCloser, error) {
-	if err := bucket.CheckNames(name); err != nil {
+	return m.GetRange(ctx, name, 0, 1<<40)
+}
+
+// GetRange implements [bucket.Bucket]. To a fault it is a "get".
+func (m *Memory) GetRange(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error) {
+	if err := bucket.CheckRange(name, offset, length); err != nil {
 		return nil, err
 	}
 	var o object
@@ -124,7 +129,7 @@ func (m *Memory) Get(ctx context.Context, name string) (io.ReadCloser, error) {
 	if !found {
 		return nil, firn.Errorf(firn.ErrNotFound, "%s has no object %s", m, name)
 	}
-	return io.NopCloser(bytes.NewReader(o.data)), nil
+	return io.NopCloser(io.NewSectionReader(bytes.NewReader(o.data), offset, length)), nil
 }
 
 // List implements [bucket.Bucket].
