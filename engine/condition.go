@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -139,7 +140,7 @@ func (a *applier) firstMatch(g guard, micros int64) (first *firn.ConditionError,
 					search.SkipTo(only.position)
 					return !search.Done(), err
 				}
-			} else if p.Stream != "" && !g.streams.Covers(p.Stream) {
+			} else if !mayCover(g.streams, p) {
 				return true, nil
 			}
 			if hidden, err := a.surelyHidden(p, micros); hidden && !g.hiddenToo || err != nil {
@@ -160,6 +161,14 @@ func (a *applier) firstMatch(g guard, micros int64) (first *firn.ConditionError,
 		a.misses.Add(&search, to, micros)
 	}
 	return first, err
+}
+
+// mayCover reports whether a posting's stream may be one that a condition covers.
+func mayCover(c *firn.Condition, p keys.Posting) bool {
+	if p.Stream != "" {
+		return c.Covers(p.Stream)
+	}
+	return p.MayBeginWith(cmp.Or(c.Stream, c.Category, c.Prefix))
 }
 
 // surelyHidden reports whether a posting alone shows that its event is hidden.

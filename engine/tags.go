@@ -46,6 +46,34 @@ func (e *Engine) indexOneLayer() (defined firn.Position, worked bool, err error)
 	return l.State.Definitions.At, worked, err
 }
 
+// ShortenTags rewrites the blocks that the index of tags has from before cluster version 4,
+// and frees their space. It calls pause between its steps, and ends with its error. The next
+// call continues an interrupted one. Queries find the same before, meanwhile and afterwards.
+func (e *Engine) ShortenTags(ctx context.Context, pause func() error) error {
+	if e.ClusterVersion() < command.VersionShortPostings { // an earlier release may get an image of this store
+		return nil
+	}
+	c := tagindex.Conversion{Index: e.tagIndex, Compact: func(lower, upper []byte) error {
+		return e.failure.Guard(func() error { return e.db.Compact(ctx, lower, upper, false) })
+	}}
+	for ctx.Err() == nil {
+		worked := false
+		err := e.whileOpen(func() (err error) {
+			l := e.reader()
+			defer l.Close()
+			worked, err = c.Step(&l)
+			return err
+		})
+		if !worked || err != nil {
+			return err
+		}
+		if err := pause(); err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
 // TagsDue signals to one receiver that IndexTags may have work.
 func (e *Engine) TagsDue() <-chan struct{} { return e.tagsDue }
 
@@ -98,6 +126,7 @@ type tagSource struct {
 	search  tagindex.Search
 	fetcher tagindex.Fetcher
 	scope   scope
+	heads   []string // of the names in scope; nil: any
 	bound   lookup.Bound
 
 	candidates []keys.Posting // whose events are not read yet
@@ -105,7 +134,7 @@ type tagSource struct {
 
 func newTagSource(e *Engine, q *match.Query, s scope, b lookup.Bound, left lookup.Positions, backwards bool) source {
 	return &tagSource{
-		engine: e, scope: s, bound: b, fetcher: tagindex.Fetcher{Index: e.tagIndex},
+		engine: e, scope: s, heads: s.heads(), bound: b, fetcher: tagindex.Fetcher{Index: e.tagIndex},
 		search: tagindex.Search{Index: e.tagIndex, Items: withChanges(q.Items, &s), Left: left, Backwards: backwards},
 	}
 }
@@ -128,7 +157,7 @@ func (src *tagSource) Fill(ctx context.Context, l *lookup.Reader, want int) (eve
 				src.candidates = append(src.candidates, p)
 				return len(src.candidates) < want, nil
 			})
-			src.candidates = slices.DeleteFunc(src.candidates, func(p keys.Posting) bool { return p.Stream != "" && !src.scope.wants(p.Stream) })
+			src.candidates = slices.DeleteFunc(src.candidates, src.outOfScope)
 			want = min(2*want, batchEvents) // if none of these is wanted
 		} else if events, err = src.fetcher.Events(l, src.candidates, batchBytes); err == nil {
 			src.candidates = slices.Delete(src.candidates, 0, len(events))
@@ -136,6 +165,14 @@ func (src *tagSource) Fill(ctx context.Context, l *lookup.Reader, want int) (eve
 		}
 	}
 	return events, err
+}
+
+// outOfScope reports whether a posting alone shows that its event is not wanted.
+func (src *tagSource) outOfScope(p keys.Posting) bool {
+	if p.Stream != "" {
+		return !src.scope.wants(p.Stream)
+	}
+	return src.heads != nil && !slices.ContainsFunc(src.heads, p.MayBeginWith)
 }
 
 // visible keeps the events that are in scope and not hidden.

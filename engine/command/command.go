@@ -75,6 +75,9 @@ const (
 	// VersionErasure has Erase, and snapshots that say when their events were read.
 	VersionErasure = Version4
 
+	// VersionShortPostings: the index of tags has blocks of version 2.
+	VersionShortPostings = Version4
+
 	VersionNow = Version4 // the highest that this release supports
 )
 

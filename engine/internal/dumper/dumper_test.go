@@ -43,6 +43,8 @@ var dumpedUnder = map[string]struct {
 	"group-held":              {groups.AppendHolderKey(nil, "mail", "order-1"), `group-held group="mail" stream="order-1" state=2 position=90 `},
 	"definition":              {keys.AppendDefinedKey(nil, command.ClassGroup, "mail", 90), `definition class="group" name="mail" position=90 version=3 `},
 	"postings":                {keys.AppendTermKey(nil, keys.Term{Hash: 1}, 300), `tag_hash="0000000000000001" last_position=300 events=2 `},
+	"postings-short":          {keys.AppendTermKey(nil, keys.Term{Hash: 1}, 400), `last_position=400 events=6 `},
+	"indexed-short":           {keys.AppendSetKey(nil, keys.PrefixIndexed, 0), `through=300 newest_id_us=7 short=true `},
 	"indexed":                 {keys.AppendSetKey(nil, keys.PrefixIndexed, 0), `indexed set="0" through=300 `},
 	"chunk":                   {keys.AppendChunkKey(nil, 2, 101), `order layer=2 first=101 events=3 streams=2 `},
 	"snapshots":               {snapshots.AppendListKey(nil, "order-1"), `snapshots stream="order-1" folds=["cart"] `},

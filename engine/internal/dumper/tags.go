@@ -28,6 +28,7 @@ func (d *printer) indexed(l *dump.Line, key, value []byte) error {
 	l.Text("set", fmt.Sprintf("%x", set))
 	l.Uint("through", uint64(indexed.Through))
 	l.Uint("newest_id_us", uint64(indexed.NewestID))
+	l.Flag("short", indexed.Short)
 	return err
 }
 

@@ -6,7 +6,6 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/codec"
 )
 
 // Term is a type or a tag in the index. Keys have only its hash, because Pebble copies
@@ -45,75 +44,28 @@ func ParseTermKey(key []byte) (t Term, last firn.Position, ok bool) {
 	return t, firn.Position(binary.BigEndian.Uint64(key[termPrefixBytes:])), true
 }
 
-// Posting is an event that has a term. That of a type has only the position.
-type Posting struct {
-	Position firn.Position
-	Type     uint32 // the low half of HashType
-	Revision uint64
-	Stream   string
-}
-
-// AppendPostings appends a t value:
-//
-//	version   1
-//	postings  uvarint count, then each: uvarint position less the one before it (the
-//	          first: less 0); for a tag also: type u32, uvarint revision, uvarint length
-//	          and bytes of the stream
-func AppendPostings(dst []byte, t Term, postings []Posting) []byte {
-	dst = binary.AppendUvarint(append(dst, ValueVersion), uint64(len(postings)))
-	before := firn.Position(0)
-	for _, p := range postings {
-		dst, before = binary.AppendUvarint(dst, uint64(p.Position-before)), p.Position
-		if t.IsTag() {
-			dst = binary.AppendUvarint(binary.BigEndian.AppendUint32(dst, p.Type), p.Revision)
-			dst = codec.AppendBytes(dst, p.Stream)
-		}
-	}
-	return dst
-}
-
-// ParsePostings appends the postings of a block.
-func ParsePostings(dst []Posting, key, value []byte) ([]Posting, error) {
-	t, last, ok := ParseTermKey(key)
-	r := ReadValue(value)
-	var p Posting
-	for n := r.Count(); n > 0 && r.Failed == ""; n-- {
-		step := firn.Position(r.Uvarint())
-		if step == 0 || step > last-p.Position {
-			r.Fail("positions")
-		}
-		p.Position += step
-		if t.IsTag() {
-			p.Type, p.Revision = uint32(r.Uint16())<<16|uint32(r.Uint16()), r.Uvarint()
-			if stream := r.Bytes(); string(stream) != p.Stream {
-				p.Stream = string(stream)
-			}
-		}
-		dst = append(dst, p)
-	}
-	if !ok || !r.Done() {
-		return nil, DamagedValue(key, value)
-	}
-	return dst, nil
-}
-
 // Indexed is the value of u: how far the t keys of a set are complete.
 //
-//	version  1
-//	through  uvarint
-//	newest id uvarint
+//	version    1; 2 if Short
+//	through    uvarint
+//	newest id  uvarint
 type Indexed struct {
 	Through  firn.Position // the end of a sealed layer, or 0
 	NewestID int64         // µs; the latest time in the events' ids that are UUIDv7
+	Short    bool          // the set has no long blocks: see IsLongBlock
 }
 
 func (x Indexed) Append(dst []byte) []byte {
-	return binary.AppendUvarint(binary.AppendUvarint(append(dst, ValueVersion), uint64(x.Through)), uint64(x.NewestID))
+	version := byte(ValueVersion)
+	if x.Short {
+		version = shortVersion
+	}
+	return binary.AppendUvarint(binary.AppendUvarint(append(dst, version), uint64(x.Through)), uint64(x.NewestID))
 }
 
 func ParseIndexed(key, value []byte) (set uint64, x Indexed, err error) {
-	r := ReadValue(value)
-	x = Indexed{firn.Position(r.Uvarint()), int64(r.Uvarint())}
+	r, short := readEitherVersion(value)
+	x = Indexed{firn.Position(r.Uvarint()), int64(r.Uvarint()), short}
 	if len(key) != 1+8 || !r.Done() {
 		return 0, x, DamagedValue(key, value)
 	}

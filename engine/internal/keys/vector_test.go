@@ -193,10 +193,20 @@ func values() []struct {
 			state, partial, err := snapshots.ParseValue(snapshotKey, b)
 			return fmt.Sprintf("state %s, partial %t", state, partial), err
 		}},
-		{"postings", keys.AppendPostings(nil, keys.Term{Hash: 1}, []keys.Posting{{7, 258, 0, "order-1"}, {300, 258, 9, "order-2"}}), func(b []byte) (any, error) {
+		{"postings", keys.AppendLongPostings(nil, keys.Term{Hash: 1}, []keys.Posting{{7, 258, 0, "order-1", ""}, {300, 258, 9, "order-2", ""}}), func(b []byte) (any, error) {
 			return keys.ParsePostings(nil, keys.AppendTermKey(nil, keys.Term{Hash: 1}, 300), b)
 		}},
-		{"indexed", keys.Indexed{300, 7}.Append(nil), func(b []byte) (any, error) {
+		{"postings-short", keys.AppendPostings(nil, keys.Term{Hash: 1}, []keys.Posting{
+			{7, 1 << 16, 0, "order-1", ""}, {8, 2 << 16, 1, "order-1", ""}, {9, 1 << 16, 5, "order-1", ""},
+			{300, 1 << 16, 9, "", "order-3fa8"}, {301, 2 << 16, 0, "", "order-c07b"}, {400, 3 << 16, 1, "", "user-9"},
+		}), func(b []byte) (any, error) {
+			return keys.ParsePostings(nil, keys.AppendTermKey(nil, keys.Term{Hash: 1}, 400), b)
+		}},
+		{"indexed-short", keys.Indexed{300, 7, true}.Append(nil), func(b []byte) (any, error) {
+			_, indexed, err := keys.ParseIndexed(keys.AppendSetKey(nil, keys.PrefixIndexed, 0), b)
+			return indexed, err
+		}},
+		{"indexed", keys.Indexed{300, 7, false}.Append(nil), func(b []byte) (any, error) {
 			_, indexed, err := keys.ParseIndexed(keys.AppendSetKey(nil, keys.PrefixIndexed, 0), b)
 			return indexed, err
 		}},
@@ -267,8 +277,9 @@ func describe(value any) string {
 	case keys.Settings, groups.Progress, string:
 		return fmt.Sprintf("%+v", value)
 	}
-	text := fmt.Sprintf("%+v", struct{ v any }{value}) // fmt calls no methods of an unexported field
-	text = strings.Replace(text, " Erased:0}", "}", 1) // the versions of a life before 3 have no such field
+	text := fmt.Sprintf("%+v", struct{ v any }{value})                                    // fmt calls no methods of an unexported field
+	text = strings.Replace(text, " Erased:0}", "}", 1)                                    // the versions of a life before 3 have no such field
+	text = strings.NewReplacer(" StreamStart:}", "}", " Short:false}", "}").Replace(text) // nor has version 1 of the index of tags these
 	return regexp.MustCompile(`\w+:`).ReplaceAllStringFunc(text[len("{v:"):len(text)-1], func(name string) string {
 		return strings.ToLower(name[:1]) + name[1:]
 	})

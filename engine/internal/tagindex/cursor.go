@@ -34,7 +34,7 @@ func (s *Search) cursor() cursor {
 			all.tags = append(all.tags, c)
 		}
 		for _, typ := range item.StoredTypes {
-			all.typeHashes = append(all.typeHashes, uint32(keys.HashType([]byte(typ))))
+			all.typeHashes = append(all.typeHashes, keys.ShortType(uint32(keys.HashType([]byte(typ)))))
 		}
 		items[i] = s.skipping(i, all)
 	}
@@ -90,7 +90,7 @@ type allOf struct {
 	search     *Search
 	item       *match.Item
 	tags       []cursor
-	typeHashes []uint32
+	typeHashes []uint16
 	types      cursor // made when first needed
 	found      keys.Posting
 }
@@ -101,7 +101,7 @@ func (c *allOf) seek(p firn.Position) keys.Posting {
 	}
 	for misses := 1; ; misses++ {
 		c.found = c.seekTags(p)
-		if c.found.Position == 0 || len(c.typeHashes) == 0 || slices.Contains(c.typeHashes, c.found.Type) {
+		if c.found.Position == 0 || len(c.typeHashes) == 0 || slices.Contains(c.typeHashes, keys.ShortType(c.found.Type)) {
 			return c.found
 		}
 		if p = c.search.after(c.found.Position); misses%tagBlock == 0 { // the types may be rarer than the tags

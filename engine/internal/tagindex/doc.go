@@ -10,6 +10,10 @@
 // tags. Each set has its own progress, so the same code indexes new layers, a store of an
 // earlier release, and the history for a new rule.
 //
+// A posting of a tag says where its event is in the layer, by the revision and by as much of
+// the stream's name as it takes to find it there. A [Conversion] shortens the blocks that have
+// whole names from before cluster version 4.
+//
 // A search reads the layers that are not indexed. So how far a node has come changes the
 // time that a search takes but never its result, and Apply may use the index.
 package tagindex

@@ -26,11 +26,12 @@ type Fetcher struct {
 	// streams, and may be in different blocks although their positions are adjacent.
 	Singly bool
 
-	alone bool // the events are so large that a helper's would be thrown away
-	chunk *keys.Chunk
-	layer uint32
-	began firn.Position // the first candidate in the layer
-	count int           // of the candidates in the layer
+	alone   bool // the events are so large that a helper's would be thrown away
+	chunk   *keys.Chunk
+	byStart startFinder
+	layer   uint32
+	began   firn.Position // the first candidate in the layer
+	count   int           // of the candidates in the layer
 }
 
 // splitMin is the number of scattered events for which another goroutine is worthwhile.
@@ -91,6 +92,11 @@ func (f *Fetcher) Event(l *lookup.Reader, p keys.Posting) (e lookup.Event, err e
 	}
 	if v != nil {
 		return eventIn(v, p.Position)
+	}
+	if p.StreamStart != "" {
+		if e, err = f.byStart.find(l, layer.Number, p); e.Stored != nil || err != nil {
+			return e, err
+		}
 	}
 	if p.Stream == "" {
 		if f.chunk == nil || !f.chunk.Covers(p.Position) {

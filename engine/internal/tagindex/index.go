@@ -27,6 +27,7 @@ type Index struct {
 	current Current
 
 	writing sync.Mutex // held while t and u keys change
+	short   bool       // new blocks are short. It is never cleared, so a slow reader's state brings no long ones back
 
 	mu      sync.Mutex
 	indexed map[uint64]keys.Indexed // by set; never ahead of the keys. Changed under both locks

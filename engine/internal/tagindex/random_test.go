@@ -21,16 +21,20 @@ var upcasters = []string{
 }
 
 // Reads and conditions find what a scan of the upcast events finds, however far the node
-// has come with indexing and sweeping. After a crash, enginetest also checks that the
+// has come with indexing, converting and sweeping. After a crash, enginetest also checks that the
 // conditions get the same verdicts again.
 func TestAgreesWithAScan(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(testenv.Rounds(4, 200)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			layer := []int{8, 40, 40, 1500}[seed%4]
-			r := run{Rand: rand.New(rand.NewPCG(seed, 0)), store: open(t, enginetest.Options{Seed: seed, Settings: engine.Settings{LayerEvents: layer}})}
+			r := run{Rand: rand.New(rand.NewPCG(seed, 0)), store: openAt(t, command.Version3, enginetest.Options{Seed: seed, Settings: engine.Settings{LayerEvents: layer}})}
 			r.registry, _ = upcaster.NewRegistry()
-			for range 16 {
+			upgrade := r.IntN(12)
+			for round := range 16 {
+				if round == upgrade {
+					r.Apply(&command.Version{To: command.VersionNow})
+				}
 				for range 4 {
 					r.append(1 + r.IntN(min(layer, 150)))
 					r.disturb()
@@ -50,7 +54,7 @@ type run struct {
 // skewed returns 0 mostly, and each higher number more rarely.
 func (r *run) skewed() int { return int(r.ExpFloat64()) }
 
-func (r *run) stream() string { return fmt.Sprintf("%c-%d", 'x'+r.IntN(2), r.IntN(3)) }
+func (r *run) stream() string { return fmt.Sprintf("%c-%d-of-three", 'x'+r.IntN(2), r.IntN(3)) }
 
 func (r *run) tags() (tags []string) {
 	for _, key := range []string{"k:", "s:", "t:"} {
@@ -91,6 +95,8 @@ func (r *run) disturb() {
 		r.registry, _ = upcaster.NewRegistry(d)
 		r.defineUpcaster(text)
 		r.enforce()
+	case 8:
+		r.shorten(1 + r.IntN(20))
 	}
 }
 

@@ -89,12 +89,18 @@ func (x *Index) removePostings(b *pebble.Batch, lost, kept *table) error {
 				}
 				break
 			}
-			if block, err = appendBlock(block[:0], it); err != nil {
+			value, err := it.ValueAndErr()
+			if err != nil {
+				return err
+			}
+			if block, err = keys.ParsePostings(block[:0], it.Key(), value); err != nil {
 				return err
 			}
 			_, done, _ = keys.ParseTermKey(it.Key())
 			if block = slices.DeleteFunc(block, removed); len(block) == 0 {
 				err = b.Delete(it.Key(), nil)
+			} else if keys.IsLongBlock(term, value) { // only a Conversion makes it short
+				err = b.Set(it.Key(), keys.AppendLongPostings(nil, term, block), nil)
 			} else {
 				err = b.Set(it.Key(), keys.AppendPostings(nil, term, block), nil)
 			}

@@ -18,10 +18,26 @@ type store struct {
 	t testing.TB
 }
 
-func open(t testing.TB, o enginetest.Options) store {
+func open(t testing.TB, o enginetest.Options) store { return openAt(t, command.VersionNow, o) }
+
+func openAt(t testing.TB, version uint64, o enginetest.Options) store {
 	s := store{enginetest.Open(t, o), t}
-	s.Apply(&command.Version{To: command.VersionNow})
+	s.Apply(&command.Version{To: version})
 	return s
+}
+
+// shorten converts the index for some steps; -1: to the end.
+func (s store) shorten(steps int) {
+	enough := errors.New("enough")
+	err := s.Engine().ShortenTags(s.t.Context(), func() error {
+		if steps--; steps == 0 {
+			return enough
+		}
+		return nil
+	})
+	if !errors.Is(err, enough) {
+		s.ok(nil, err)
+	}
 }
 
 func (s store) ok(_ any, err error) {

@@ -138,6 +138,12 @@ func (t *table) appendPostings(dst []keys.Posting, term keys.Term, p firn.Positi
 	return dst
 }
 
+func (t *table) hasTags() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.tagged) > 0
+}
+
 // has reports whether a term has a posting at a position.
 func (t *table) has(term keys.Term, p firn.Position) bool {
 	var buf [1]keys.Posting

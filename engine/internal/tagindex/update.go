@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -76,8 +77,19 @@ func (x *Index) addLayer(l *lookup.Reader, sets []*match.Derivation, layer *keys
 	if swept {
 		load = sync.OnceValues(func() (*layers.View, error) { return layers.ReadSealed(l.DB, layer) })
 	}
+	x.short = x.short || l.State.Version >= command.VersionShortPostings
+	streams := sync.OnceValues(func() (*shortener, error) {
+		v, err := load()
+		if err != nil {
+			return nil, err
+		}
+		return newShortener(v.Streams), nil
+	})
 	for _, set := range sets {
-		before, _ := x.progress(set)
+		before, begun := x.progress(set)
+		if !begun {
+			before.Short = x.short
+		}
 		if err != nil || before.Through+1 != layer.First {
 			continue
 		}
@@ -87,16 +99,20 @@ func (x *Index) addLayer(l *lookup.Reader, sets []*match.Derivation, layer *keys
 		if swept {
 			t = newTable(set, layer.First)
 		}
-		if err = t.extend(layer.Last, load, x.current); err == nil {
-			err = x.write(t, layer, before)
+		var names *shortener
+		if err = t.extend(layer.Last, load, x.current); err == nil && x.short && t.hasTags() {
+			names, err = streams()
+		}
+		if err == nil {
+			err = x.write(t, layer, before, names)
 		}
 	}
 	return err
 }
 
 // write stores a table. If a crash leaves only some of its blocks, searches ignore them,
-// and the next attempt writes the same keys again.
-func (x *Index) write(t *table, layer *keys.Layer, before keys.Indexed) error {
+// and the next attempt writes the same keys again. Without names, the blocks are long.
+func (x *Index) write(t *table, layer *keys.Layer, before keys.Indexed, names *shortener) error {
 	b := x.db.NewBatch()
 	defer b.Close()
 	set := setID(t.set)
@@ -108,7 +124,12 @@ func (x *Index) write(t *table, layer *keys.Layer, before keys.Indexed) error {
 		if planted.Is(planted.TagIndexedShort) && block[len(block)-1].Position == layer.Last {
 			continue
 		}
-		key, value = keys.AppendTermKey(key[:0], term, block[len(block)-1].Position), keys.AppendPostings(value[:0], term, block)
+		key = keys.AppendTermKey(key[:0], term, block[len(block)-1].Position)
+		if names != nil && term.IsTag() {
+			value = keys.AppendPostings(value[:0], term, names.shorten(block))
+		} else {
+			value = keys.AppendLongPostings(value[:0], term, block)
+		}
 		if err := b.Set(key, value, nil); err != nil {
 			return err
 		}
@@ -116,7 +137,7 @@ func (x *Index) write(t *table, layer *keys.Layer, before keys.Indexed) error {
 			return err
 		}
 	}
-	after := keys.Indexed{Through: layer.Last, NewestID: max(before.NewestID, t.newestID)}
+	after := keys.Indexed{Through: layer.Last, NewestID: max(before.NewestID, t.newestID), Short: before.Short}
 	if err := setIndexed(b, set, after); err != nil {
 		return err
 	}

@@ -24,6 +24,7 @@ func (l *lead) tasks() []func(context.Context) {
 		l.keepViews,
 		r.IndexIDs,
 		r.IndexTags,
+		r.ShortenTags,
 
 		// These act only while the node leads.
 		l.followDefinitions,

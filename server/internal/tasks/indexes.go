@@ -51,3 +51,15 @@ func (r *Replica) IndexTags(ctx context.Context) {
 		}
 	}
 }
+
+// ShortenTags converts what this node's index of tags has from before cluster version 4.
+func (r *Replica) ShortenTags(ctx context.Context) {
+	for pause := indexEvery; sleep.For(ctx, pause) == nil; {
+		pause = indexEvery
+		share := sleep.Share{Context: ctx, Rest: indexRest, Activity: r.Engine.Activity}
+		if err := r.Engine.ShortenTags(ctx, share.Step); err != nil && ctx.Err() == nil {
+			r.Logger.Warn("the index of types and tags was not converted; it takes more space until it is", "error", err)
+			pause = indexRetry
+		}
+	}
+}
