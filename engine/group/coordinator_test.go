@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/group"
 )
 
@@ -238,6 +239,29 @@ func TestRewind(t *testing.T) {
 		}
 		w.append("b", 1)
 		expect(t, w.next(u, 10), "b@6#1 ")
+	})
+}
+
+// What was read ahead before a rewind is not delivered after it, even before the
+// coordinator has loaded the new progress.
+func TestNoOldDeliveryAfterARewind(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, firn.Group{Name: "g", All: true})
+		w.fault = func(rewind *command.Settle) stepFault {
+			w.s.Apply(rewind)
+			// Without the group, the progress cannot be loaded, however long the test takes.
+			deletion := &command.Define{ID: firn.NewID(), Class: command.ClassGroup, Name: []byte("g"), Expect: firn.Any}
+			if r := w.s.Apply(deletion)[0]; r.Err != nil {
+				t.Error(r.Err)
+			}
+			return stepFault{lost: true} // it is applied already
+		}
+		w.append("a", 1) // @2
+		synctest.Wait()
+		if _, err := w.c.Rewind(t.Context(), 2, false); err != nil {
+			t.Fatal(err)
+		}
+		expect(t, w.next(w.join(0), 1), "")
 	})
 }
 
