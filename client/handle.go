@@ -86,7 +86,7 @@ func consume(ctx context.Context, db firn.Groups, group firn.Group, o HandleOpti
 		// The running handlers finish even if ctx has ended.
 		ctx: context.WithoutCancel(ctx), stopping: stopping, stop: stop,
 		turns: turns{free: o.Parallel}, lanes: make(map[string][]taken),
-		answers: make(chan firn.Settlement, o.Parallel+o.Batch),
+		idle: make(chan taken), answers: make(chan firn.Settlement, o.Parallel+o.Batch),
 	}
 	if h.consumer, err = db.Consume(ctx, group.Name, uint32(o.Parallel+o.Batch-1)); err != nil {
 		return unlessOver(ctx, err)
@@ -103,6 +103,7 @@ func consume(ctx context.Context, db firn.Groups, group firn.Group, o HandleOpti
 		}
 		h.start(d)
 	}
+	close(h.idle)
 	h.working.Wait()
 	close(h.answers)
 	<-settled
@@ -139,9 +140,10 @@ type handling struct {
 	stop     context.CancelCauseFunc
 	consumer firn.Consumer
 
-	turns   turns // of the deliveries, in the order in which they arrived
+	turns   turns      // of the deliveries, in the order in which they arrived
+	idle    chan taken // workers without a delivery receive from it
 	answers chan firn.Settlement
-	working sync.WaitGroup // counts lanes, and handlers of unordered groups
+	working sync.WaitGroup // counts the workers
 
 	mu    sync.Mutex
 	lanes map[string][]taken // by stream: the deliveries that wait until an earlier one of their stream is handled
@@ -167,23 +169,35 @@ const (
 // is still being handled, the new one waits. In an ordered group that happens
 // only if a lease ended before its handler did.
 func (h *handling) start(d firn.Delivery) {
-	lease := h.group.Lease
-	t := taken{Delivery: d, since: time.Now(), until: time.Now().Add(lease - min(lease/leaseMargin, leaseMarginMax))}
+	lease, now := h.group.Lease, time.Now()
+	t := taken{Delivery: d, since: now, until: now.Add(lease - min(lease/leaseMargin, leaseMarginMax))}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.group.Unordered {
-		t.turn = h.turns.next()
-		h.working.Go(func() { h.work(t) })
-		return
+	if !h.group.Unordered {
+		if waiting, busy := h.lanes[d.Event.Stream]; busy {
+			h.lanes[d.Event.Stream] = append(waiting, t)
+			return
+		}
+		h.lanes[d.Event.Stream] = nil
 	}
-	behind, busy := h.lanes[d.Event.Stream]
-	if busy {
-		h.lanes[d.Event.Stream] = append(behind, t)
-		return
-	}
-	h.lanes[d.Event.Stream] = nil
 	t.turn = h.turns.next()
-	h.working.Go(func() { h.lane(t) })
+	select {
+	case h.idle <- t:
+	default:
+		h.working.Go(func() { h.worker(t) })
+	}
+}
+
+// worker handles deliveries until there are no more. It is reused, because growing
+// the stack of a new goroutine can cost more than the handler does.
+func (h *handling) worker(t taken) {
+	for more := true; more; t, more = <-h.idle {
+		if h.group.Unordered {
+			h.work(t)
+		} else {
+			h.lane(t)
+		}
+	}
 }
 
 // lane handles the deliveries of one stream until none is left.
