@@ -155,7 +155,11 @@ func TestBenchPrintsOneLineAFigure(t *testing.T) {
 	if !slices.Equal(figures, want) {
 		t.Errorf("figures %v, want %v", figures, want)
 	}
-	if r.dialled != "10.0.0.1:7400" || !r.closed || len(r.started) > 0 || r.err.Len() > 0 {
+	said := r.err.String()
+	if note, rest, _ := strings.Cut(said, "\n"); bench.InMemory(t.TempDir()) && strings.Contains(note, " is in memory: ") {
+		said = rest
+	}
+	if r.dialled != "10.0.0.1:7400" || !r.closed || len(r.started) > 0 || said != "" {
 		t.Errorf("dialled %q, closed %t, started %v, on stderr %q", r.dialled, r.closed, r.started, &r.err)
 	}
 }

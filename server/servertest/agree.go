@@ -1,6 +1,7 @@
 package servertest
 
 import (
+	"cmp"
 	"context"
 	"testing"
 	"time"
@@ -23,6 +24,7 @@ func AgreeWith(t testing.TB, o client.Options, db *client.Client, addresses ...s
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
 	defer cancel()
+	o.Timeout = cmp.Or(o.Timeout, time.Minute) // as patient as Dial
 	head, _, err := db.Head(ctx, firn.Consistency{})
 	if err != nil {
 		t.Fatalf("asking for the head: %v", err)

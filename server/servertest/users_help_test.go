@@ -72,16 +72,17 @@ func answered(t *testing.T, url, head string) (*http.Response, string) {
 	}
 }
 
-// knock tries to connect, again for as long as nobody answers, and returns why it
+// knock tries to connect, again while nobody answers, and returns why it
 // was refused.
 func knock(t *testing.T, addresses string, o client.Options) error {
 	t.Helper()
-	for {
+	o.DialTimeout = time.Minute // a handshake on a busy machine
+	for end := time.Now().Add(2 * time.Minute); ; {
 		db, err := client.Dial(t.Context(), addresses, o)
 		if err == nil {
 			db.Close()
 		}
-		if !errors.Is(err, firn.ErrUnavailable) {
+		if !errors.Is(err, firn.ErrUnavailable) || time.Now().After(end) {
 			return err
 		}
 		time.Sleep(20 * time.Millisecond)

@@ -44,7 +44,7 @@ func TestTheFirstUserClosesTheDoors(t *testing.T) {
 			}
 		}
 	}
-	err = knock(t, c.Addresses, client.Options{Timeout: time.Second})
+	err = knock(t, c.Addresses, client.Options{})
 	wantKind(t, "a connection without a token", err, firn.ErrUnauthenticated)
 
 	ann := as(t, c.Addresses, token)
@@ -171,7 +171,7 @@ func TestTokensEnd(t *testing.T) {
 	changeUser(t, ann, "ann", firn.UserChange{Token: &hash, Overlap: time.Second})
 	put(t, as(t, c.Addresses, next), "order-1")
 	going.wantEnd(t, firn.ErrUnauthenticated)
-	err := knock(t, c.Addresses, client.Options{Token: token, Timeout: time.Second})
+	err := knock(t, c.Addresses, client.Options{Token: token})
 	wantKind(t, "a connection with the old token", err, firn.ErrUnauthenticated)
 
 	// Without an overlap at once.
@@ -257,7 +257,7 @@ func TestRequiredUsers(t *testing.T) {
 	t.Parallel()
 	token := firn.NewToken()
 	c := servertest.StartWith(t, 1, func(_ int, c *server.Config) { c.RequireUsers, c.AdminToken = true, token })
-	err := knock(t, c.Addresses, client.Options{Timeout: time.Second})
+	err := knock(t, c.Addresses, client.Options{})
 	wantKind(t, "a connection without a token", err, firn.ErrUnauthenticated)
 	operator := as(t, c.Addresses, token)
 	boss := as(t, c.Addresses, defineUser(t, operator, "boss", firn.RoleAdmin))
@@ -326,7 +326,7 @@ func TestUsersByCertificate(t *testing.T) {
 	authority.Node("n1")
 	c := servertest.StartWith(t, 1, func(_ int, c *server.Config) { c.TLS = authority.Dir })
 	by := func(name string) client.Options {
-		return client.Options{TLS: authority.User(name), Timeout: time.Second}
+		return client.Options{TLS: authority.User(name)}
 	}
 	anonymous := by("alice")
 	anonymous.TLS = anonymous.TLS.Clone()
