@@ -11,7 +11,7 @@ demo:
 	go run ./cmd/firn demo
 
 lint:
-	.ci/run format vet static lint shell
+	.ci/run format analyze lint shell
 
 gate:
 	.ci/run

@@ -56,14 +56,14 @@ func Rounds(few, many int) int {
 
 // Sample is for a test that has a fault strike at each step of something, one step
 // after the other. It returns the first step, from 0, and how far the next one is from
-// it: every step where the test may take its time, and otherwise one of n, from a
-// random one on, so that many runs have had them all.
+// it: every step where the test may take its time, and otherwise one of n, from one
+// that [Seed] chooses, so that runs with many seeds have had them all.
 func Sample(t testing.TB, n int) (first, stride int) {
 	t.Helper()
 	if Long() {
 		return 0, 1
 	}
-	first = rand.IntN(n)
+	first = int(Seed(t) % uint64(n))
 	t.Logf("one step of %d, from step %d on; FIRN_LONG=1 takes all of them", n, first)
 	return first, n
 }

@@ -1,0 +1,49 @@
+name: nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  list:
+    runs-on: ubuntu-24.04
+    outputs:
+      steps: ${{ steps.list.outputs.steps }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "steps=$(.ci/long --list | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  long:
+    needs: list
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    strategy:
+      fail-fast: false
+      matrix:
+        step: ${{ fromJSON(needs.list.outputs.steps) }}
+    # The steps install packages with Debian's apt, as root. Some make namespaces and mounts.
+    container:
+      image: golang:1.26.8-bookworm
+      options: --init --shm-size 1g --privileged
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # some steps compare with the last release
+          persist-credentials: false
+      - name: Install Python and tools
+        run: |
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          apt-get update && apt-get install -y --no-install-recommends iproute2 jq python3-venv python3-pip
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - run: .ci/long "$STEP"
+        env:
+          STEP: ${{ matrix.step }}
