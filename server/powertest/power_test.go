@@ -24,7 +24,7 @@ func TestPowerLoss(t *testing.T) {
 func TestEveryOperation(t *testing.T) {
 	t.Parallel()
 	seed, steps, stride := testenv.Seed(t), testenv.Count(t, "FIRN_POWER_STEPS", 0), 1
-	if steps == 0 { // a sample; the gate takes all
+	if steps == 0 { // a sample; .ci/long takes all
 		steps, stride = 2, 7
 	}
 	points, broken := powertest.Every(t.Context(), seed, steps, stride)
