@@ -5,6 +5,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/ingest"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -23,13 +25,15 @@ import (
 type applier struct {
 	// Set by Open, then only read.
 	db       *pebble.DB
+	offline  *archive.Store // db, with the outlines of dropped layers
 	writer   *ingest.Writer
 	settings keys.Settings
 	engine   *Engine // for its indexes
 
-	schedules *schedules.Applier
-	proposed  int64 // the time of the current entry, by the leader's clock
-	revealed  bool  // by the current item; see reviewRevealed
+	schedules   *schedules.Applier
+	proposed    int64  // the time of the current entry, by the leader's clock
+	index, term uint64 // of the current entry
+	revealed    bool   // by the current item; see reviewRevealed
 
 	// The store after the last applied item.
 	progress keys.Progress
@@ -46,6 +50,7 @@ type applier struct {
 	definitions *lookup.Definitions
 	groups      groups.Applier
 	scavenges   []keys.Scavenge // replaced, never changed
+	archive     archive.State
 	erased      lookup.PositionSet
 	erasedAt    firn.Position // see [Engine.ErasedAt]
 
@@ -70,6 +75,12 @@ type applier struct {
 
 	conditions  []*firn.Condition // of the current append
 	searchesAll bool              // for its first attempt; see repetition
+
+	// What the current item knows of archived events; see archivefindings.go.
+	findings         map[command.Question]*command.Finding
+	onlyMatchesFound bool            // a question without a finding has no match
+	firing           bool            // the item is a Fire
+	uncompared       []firn.Position // of the first attempt of the current append
 
 	// Buffers that are reused.
 	key, node, value, hashBuf []byte

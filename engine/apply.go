@@ -158,7 +158,7 @@ func (a *applier) entry(x *Entry, parsed *command.Entry) ([]command.Result, erro
 	if planted.Is(planted.TimeGoesBack) { // a leader's clock may be slower than that of the previous leader
 		micros = parsed.Micros
 	}
-	a.proposed = parsed.Micros
+	a.proposed, a.index, a.term = parsed.Micros, x.Index, x.Term
 	results := make([]command.Result, len(parsed.Items))
 	for i, item := range parsed.Items {
 		result, err := a.item(micros, item)
@@ -195,6 +195,10 @@ func (a *applier) item(micros int64, item command.Item) (command.Result, error) 
 			return command.Result{}, err
 		}
 		return a.append(micros, item.Micros, &item.Append)
+	case *command.Archive, *command.ReleaseArchive, *command.ForgetObjects:
+		return command.Result{}, a.applyArchive(item)
+	case *command.Searched:
+		return a.searched(micros, item)
 	case *command.Change:
 		return a.change(micros, item)
 	case *command.ChangeAll:
@@ -227,7 +231,11 @@ func (a *applier) item(micros int64, item command.Item) (command.Result, error) 
 		return a.scavenge(micros, 0, item)
 	case *command.ScavengeAt:
 		a.salted = a.salted || !item.Salt.IsZero()
-		return a.scavenge(micros, item.Micros, &item.Scavenge)
+		result, err := a.scavenge(micros, item.Micros, &item.Scavenge)
+		if err == nil && !item.Salt.IsZero() {
+			err = a.outdateFindings(true)
+		}
+		return result, err
 	}
 	return command.Result{}, fmt.Errorf("an item of type %T: %w", item, command.ErrUnknownKind)
 }

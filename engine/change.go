@@ -84,7 +84,11 @@ func (a *applier) writeLife(s *streamState, life firn.Life, next, revision, gone
 		if err != nil {
 			return err
 		}
-		a.revealed = a.revealed || looser
+		if a.revealed = a.revealed || looser; looser {
+			if err := a.outdateFindings(false); err != nil {
+				return err
+			}
+		}
 	}
 	if s.name == firn.CategoriesStream {
 		a.progress.Totals.Shared++

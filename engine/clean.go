@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"slices"
+	"sort"
 
 	"github.com/firndb/firn/engine/internal/erased"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -29,7 +30,11 @@ func (e *Engine) clean(ctx context.Context, scope *purgeScope) error {
 	if err != nil || len(layers) == 0 {
 		return err
 	}
-	for some := range slices.Chunk(layers, compactLayers) {
+	dropped := sort.Search(len(layers), func(i int) bool { return layers[i].Number >= e.dropped() })
+	if err := e.cleanDropped(ctx, layers[:dropped], scope); err != nil {
+		return err
+	}
+	for some := range slices.Chunk(layers[dropped:], compactLayers) {
 		if err := e.cleanLayers(ctx, some, scope); err != nil {
 			return err
 		}
@@ -64,13 +69,18 @@ func (e *Engine) cleanLayers(ctx context.Context, layers []*keys.Layer, scope *p
 			return err
 		}
 	}
+	return e.forgetReplacements(ctx, moved)
+}
+
+// forgetReplacements removes the x keys whose records are in their layers.
+func (e *Engine) forgetReplacements(ctx context.Context, moved [][]byte) error {
 	if err := e.forgetReasons(ctx); err != nil {
 		return err
 	}
 	return e.whileOpen(func() error {
 		b := e.db.NewBatch()
 		defer b.Close()
-		for _, key := range moved {
+		for _, key := range slices.DeleteFunc(moved, e.objectLacks) {
 			if err := b.Delete(key, nil); err != nil {
 				return err
 			}

@@ -9,7 +9,6 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
-	"github.com/firndb/firn/engine/internal/match"
 	"github.com/firndb/firn/engine/internal/tagindex"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/planted"
@@ -59,16 +58,9 @@ func (a *applier) judgeConditions(micros int64) error {
 		if planted.Is(planted.OneConditionJudged) && i > 0 {
 			break
 		}
-		q, err := a.definitions.Rules().Compile(c.FailIfEventsMatch)
-		if planted.Is(planted.DerivedUnguarded) {
-			q, err = new(match.Rules).Compile(c.FailIfEventsMatch)
-		}
+		g, err := conditionGuard(a.definitions.Rules(), c)
 		if err != nil {
 			return err
-		}
-		g := guard{query: q, read: q, after: c.After, streams: c}
-		if !c.History.IsZero() {
-			g.read = q.Before(c.After)
 		}
 		failed, err := a.firstMatch(g, micros)
 		if err != nil {
@@ -82,22 +74,13 @@ func (a *applier) judgeConditions(micros int64) error {
 	return nil
 }
 
-// guard is a condition in terms of stored events. The caller knows the events up to after
-// that match read; all others that match query stand in its way.
-type guard struct {
-	query, read *match.Query
-	after       firn.Position
-	streams     *firn.Condition // says which streams count
-	hiddenToo   bool            // hidden events count, also those that are gone; no node has swept any after after
-}
-
 // firstMatch describes the first conflicting event that is visible at a time.
 // It returns nil if there is none.
 func (a *applier) firstMatch(g guard, micros int64) (first *firn.ConditionError, err error) {
-	q, after := g.query, g.after
-	if g.read != q {
-		after = 0
+	if first, err = a.archivedMatch(&g, micros); first != nil || err != nil {
+		return first, err
 	}
+	q, after := g.query, max(g.from()-1, a.archivedThrough())
 	if after == a.progress.Head {
 		return nil, nil
 	}
@@ -114,7 +97,7 @@ func (a *applier) firstMatch(g guard, micros int64) (first *firn.ConditionError,
 	if err := index.CatchUp(&committed, q, after+1); err != nil {
 		return nil, err
 	}
-	l := &lookup.Reader{DB: a.db, State: a.readerState(), Pending: a.pending}
+	l := a.reader()
 	defer l.Close()
 	search, fetcher := tagindex.Search{Index: index, Left: lookup.Positions{From: after + 1, To: a.progress.Head}}, tagindex.Fetcher{Index: index}
 	if planted.Is(planted.SameBatchUnguarded) {
@@ -200,12 +183,9 @@ func (a *applier) confirm(g guard, found *lookup.Event, micros int64) (*firn.Con
 	if err := a.updateErased(found); err != nil {
 		return nil, err
 	}
-	d, err := record.ParseDraft(found.Client)
-	if err != nil {
-		return nil, keys.DamagedRecord(&found.Node, found.Stream, err)
-	}
-	if !g.query.Matches(found.Stream, &d) || found.Node.Position <= g.after && g.read.Matches(found.Stream, &d) {
-		return nil, nil
+	d, conflicts, err := g.conflicts(found)
+	if !conflicts {
+		return nil, err
 	}
 	if hidden, err := a.hiddenAt(found.Stream, found.Node, micros); hidden && !g.hiddenToo || err != nil {
 		return nil, err
@@ -219,7 +199,7 @@ func (a *applier) beforeWindow(s *streamState, id firn.ID) (*storedEvent, error)
 	if s.next == 0 || uint64(a.progress.Head) <= a.settings.Window {
 		return nil, nil
 	}
-	l := &lookup.Reader{DB: a.db, State: a.readerState(), Pending: a.pending}
+	l := a.reader()
 	defer l.Close()
 	first, end := a.engine.tagIndex.FirstLayerFor(id, a.sealed), layerAt(l.State, a.progress.Head-firn.Position(a.settings.Window))+1
 	if first >= end {
@@ -243,19 +223,28 @@ func (a *applier) beforeWindow(s *streamState, id firn.ID) (*storedEvent, error)
 			return nil, err
 		}
 		for _, p := range positions {
-			found, err := l.At(p)
+			revision, own, err := revisionAt(l, s.name, p)
 			if err != nil {
 				return nil, err
 			}
-			if found.Stream != s.name {
+			if !own {
 				continue
 			}
-			if h, err := a.storedWithID(s, uint64(found.Node.Revision), id); h != nil || err != nil {
+			if h, err := a.storedWithID(s, revision, id); h != nil || err != nil {
 				return h, err
 			}
 		}
 	}
 	return nil, nil
+}
+
+// revisionAt returns the revision of the event at a position, and whether it is of a stream.
+func revisionAt(l *lookup.Reader, stream string, p firn.Position) (revision uint64, own bool, err error) {
+	if p <= l.State.ArchivedThrough() {
+		return l.RevisionAt(stream, p)
+	}
+	found, err := l.At(p)
+	return uint64(found.Node.Revision), found.Stream == stream, err
 }
 
 // positionsOfID returns where a layer may have an event's id, in ascending order.

@@ -39,7 +39,7 @@ import (
 //
 // An interrupted Cut leaves an unusable store, which the caller must delete.
 // Errors: ErrInvalid for a position that is not the end of an append, is after
-// the head, or would need events that were scavenged and removed.
+// the head, needs [BringBack] first, or would need events that were scavenged and removed.
 func Cut(dir string, o Options, to firn.Position, saved *Groups) (err error) {
 	e, err := Open(dir, o)
 	if err != nil {
@@ -101,7 +101,10 @@ func (c *cutter) cut(saved *Groups) error {
 
 // log removes the later events and everything that follows from them.
 func (c *cutter) log() error {
-	l := &lookup.Reader{DB: c.db, State: c.before}
+	if err := c.archive(); err != nil {
+		return err
+	}
+	l := &lookup.Reader{DB: c.applier.offline, State: c.before}
 	defer l.Close()
 	last, err := l.At(c.to)
 	if err != nil {

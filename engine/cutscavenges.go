@@ -22,8 +22,11 @@ func (c *cutter) scavenges(l *lookup.Reader) error {
 	}
 	state := *c.before
 	state.Scavenges, state.Progress = all, c.progress
-	atCut := &lookup.Reader{DB: c.db, State: &state} // the store as of the position
+	atCut := &lookup.Reader{DB: c.applier.offline, State: &state} // the store as of the position
 	defer atCut.Close()
+	if err := c.checkArchivedGone(l, atCut); err != nil {
+		return err
+	}
 	remaining := c.progress.Layer
 	if c.progress.First <= c.to { // otherwise the open layer is empty, and the batch removes its r keys
 		remaining++
@@ -72,7 +75,7 @@ func (c *cutter) scavengesAsOf(l *lookup.Reader) (all []keys.Scavenge, err error
 		if err != nil {
 			return nil, err
 		}
-		event, err := l.At(p)
+		event, err := l.StreamEventAt(firn.ScavengesStream, p)
 		if err != nil {
 			return nil, err
 		}

@@ -54,7 +54,11 @@ func (a *applier) define(micros int64, item *command.Define) (command.Result, er
 			return command.Result{}, err
 		}
 	}
-	a.definitions = definitions
+	if a.definitions = definitions; changesRules(v.Class) {
+		if err := a.outdateFindings(false); err != nil {
+			return command.Result{}, err
+		}
+	}
 	if len(v.Body) == 0 {
 		a.ended[string(keys.AppendDefinedPrefix(nil, v.Class, v.Name))] = v.Version
 	}

@@ -40,6 +40,7 @@
 //	keys       the table of prefixes, and the bytes of keys and values
 //	pebbledb   Pebble's options, and the workarounds for its behaviour
 //	layers     a layer in memory, and the cache of layers
+//	archive    layers in a bucket, and what a node keeps of them
 //	ingest     how events get from memory into Pebble, and what a crash leaves
 //	prepare    the work on drafts that needs no order
 //	hashindex  which layers may have an id
@@ -65,7 +66,8 @@
 //
 // internal/keys/keys.go, apply.go, judge.go and repeat.go, write.go, seal.go;
 // then internal/lookup/visible.go, which decides what a reader may see;
-// scavenge.go, sweep.go and purge.go, about what is removed.
+// scavenge.go, sweep.go and purge.go, about what is removed; archive.go, about
+// layers in a bucket.
 //
 // # Invariants
 //
@@ -105,4 +107,6 @@
 //     writes. Nothing else is in w, and its totals are the ones that counting gives.
 //  18. t has exactly the types and tags of the events up to the position in u.
 //  19. Each replacement in x has the stream, revision, time, id and type of its event.
+//  20. b has an object for each layer before the boundary. The oldest of these layers
+//     have an outline in a, with each position once, in place of their e, o and r keys.
 package engine

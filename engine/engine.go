@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/hashindex"
 	"github.com/firndb/firn/engine/internal/ingest"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -33,6 +34,8 @@ type Engine struct {
 	knows        uint64 // the highest cluster version that this node supports
 	log          *slog.Logger
 	db           *pebble.DB
+	store        *archive.Store     // db, with the layers that this node has dropped
+	stopRequests context.CancelFunc // of store
 	lock         io.Closer
 	failure      *pebbledb.Failure
 	writer       *ingest.Writer
@@ -58,7 +61,11 @@ type Engine struct {
 	batches   atomic.Uint64              // number of batches that were read
 	lastChunk atomic.Pointer[keys.Chunk] // the last one that RecordAt used, because the next call is mostly for the next position
 
-	purges    purges
+	purges     purges
+	sweeping   sync.RWMutex // shared by sweeps; see tryLockLayers
+	tidied     atomic.Bool  // no dropped layer has keys that removeDropped would remove
+	unsearched unsearched
+
 	rewriting sync.Mutex // held while events are removed from sealed layers, or the layers are rewritten
 
 	// Every call that uses Pebble holds it shared; Close holds it exclusively.
@@ -78,6 +85,7 @@ func (e *Engine) publish() {
 	clear(a.pending)
 	a.pending = a.pending[:0]
 	a.schedules.Publish()
+	e.store.SetObjects(a.archive.Objects)
 	e.signalTagsDue(e.published.Swap(a.readerState()))
 	e.waiting.Lock()
 	defer e.waiting.Unlock()
@@ -89,7 +97,7 @@ func (a *applier) readerState() *lookup.State {
 	return &lookup.State{
 		Progress: a.progress, Identity: a.identity, Version: a.version, Settings: a.settings,
 		Sealed: a.sealed[:len(a.sealed):len(a.sealed)], Tail: a.tail.Snapshot(), Unsaved: a.writer.Unsaved,
-		Definitions: a.definitions, Groups: a.groups.All, Scavenges: a.scavenges,
+		Definitions: a.definitions, Groups: a.groups.All, Scavenges: a.scavenges, Archive: a.archive,
 		Erased: a.erased, ErasedAt: a.erasedAt,
 		StateHits: a.states.hits, StateMisses: a.states.miss,
 	}
@@ -97,7 +105,12 @@ func (a *applier) readerState() *lookup.State {
 
 // reader returns a reader of the published state. It is used between enter and leave,
 // and must be closed.
-func (e *Engine) reader() lookup.Reader { return lookup.Reader{DB: e.db, State: e.published.Load()} }
+func (e *Engine) reader() lookup.Reader { return lookup.Reader{DB: e.store, State: e.published.Load()} }
+
+// reader returns a reader of the store after the last applied item. It must be closed.
+func (a *applier) reader() *lookup.Reader {
+	return &lookup.Reader{DB: a.offline, State: a.readerState(), Pending: a.pending}
+}
 
 // wake wakes everybody who waits for the store to change. The caller holds
 // waiting.
@@ -112,6 +125,7 @@ func (e *Engine) announceClosing() {
 	e.waiting.Lock()
 	defer e.waiting.Unlock()
 	close(e.closed)
+	e.stopRequests()
 	e.wake()
 }
 

@@ -46,7 +46,7 @@ func (a *applier) erase(micros int64, item *command.Erase) (command.Result, erro
 	if !item.Salt.IsZero() {
 		a.salted, a.sealNow = true, true // only sealed layers are rewritten
 	}
-	return a.headResult(), err
+	return a.headResult(), cmp.Or(err, a.outdateFindings(!item.Salt.IsZero()))
 }
 
 func erasesEvents(x *command.Entry) bool {
@@ -203,11 +203,9 @@ func (a *applier) updateErased(found *lookup.Event) (err error) {
 	}
 	stored, inBatch := a.replaced[p]
 	if !inBatch {
-		it, err := a.iterator()
-		if err != nil {
-			return err
-		}
-		if stored, err = erased.Current(it, layerAt(a.readerState(), p), found.Stream, found.Stored); err != nil {
+		l := a.reader()
+		defer l.Close()
+		if stored, err = erased.Current(l, layerAt(l.State, p), found.Stream, found.Stored); err != nil {
 			return err
 		}
 	}

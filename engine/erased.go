@@ -40,13 +40,9 @@ func (e *Engine) currentRecord(stream string, p firn.Position, held []byte) ([]b
 	if held == nil || !s.Erased.Has(p) {
 		return held, nil
 	}
-	l := lookup.Reader{DB: e.db, State: s}
+	l := lookup.Reader{DB: e.store, State: s}
 	defer l.Close()
-	it, err := l.Iterator()
-	if err != nil {
-		return nil, err
-	}
-	return erased.Current(it, layerAt(s, p), stream, held)
+	return erased.Current(&l, layerAt(s, p), stream, held)
 }
 
 // updateErased is UpdateErased for a batch, between enter and leave.

@@ -46,7 +46,7 @@ func (f *Follower) withGone(found []lookup.Event, after, through firn.Position) 
 		}
 		if chunk == nil || !chunk.Covers(p) {
 			var err error
-			if chunk, err = layers.ReadChunk(f.engine.db, layer, p); err != nil {
+			if chunk, err = layers.ReadChunk(f.engine.store, layer, p); err != nil {
 				return nil, err
 			}
 		}

@@ -27,7 +27,7 @@ func (f *Follower) past(b lookup.Bound) (source, error) {
 		return nil, err
 	}
 	defer f.engine.leave()
-	l := lookup.Reader{DB: f.engine.db, State: f.state}
+	l := lookup.Reader{DB: f.engine.store, State: f.state}
 	defer l.Close()
 	if f.withHidden {
 		return f.stored(&l)

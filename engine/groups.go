@@ -99,7 +99,7 @@ func (e *Engine) RecordAt(p firn.Position) (record.Stored, error) {
 		return record.Stored{}, err
 	}
 	defer e.leave()
-	l := lookup.Reader{DB: e.db, State: e.published.Load(), LastChunk: &e.lastChunk}
+	l := lookup.Reader{DB: e.store, State: e.published.Load(), LastChunk: &e.lastChunk}
 	defer l.Close()
 	if p == 0 || p > l.State.Progress.Head {
 		return record.Stored{}, firn.Errorf(firn.ErrNotFound, "there is no event at position %d; the head is %d", p, l.State.Progress.Head)
@@ -151,7 +151,7 @@ func (e *Engine) forgetSomeReasons(group string, from []byte) (next []byte, err 
 		return nil, err
 	}
 	defer e.leave()
-	l := &lookup.Reader{DB: e.db, State: e.published.Load()}
+	l := &lookup.Reader{DB: e.store, State: e.published.Load()}
 	defer l.Close()
 	lost := func(a *command.Aside) (bool, error) {
 		if pending, err := isPending(l, a.Position); pending || err != nil {

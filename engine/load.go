@@ -54,7 +54,7 @@ func (e *Engine) load(s *lookup.State, q *firn.LoadQuery, now time.Time, aliases
 		return found, nil, err
 	}
 	defer e.leave()
-	l := lookup.Reader{DB: e.db, State: s}
+	l := lookup.Reader{DB: e.store, State: s}
 	defer l.Close()
 	b, err := l.Bound(q.Bound, q.Stream, now)
 	if err != nil {

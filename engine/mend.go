@@ -33,7 +33,7 @@ func (e *Engine) DamagedLayers(ctx context.Context) (layers []uint32, err error)
 	}
 	err = e.eachDamaged(ctx, e.data, pebbledb.FileNames(tables), nil, func(i int, damage error) error {
 		from, to := layerOfEvents(tables[i].Smallest.UserKey), layerOfEvents(tables[i].Largest.UserKey)
-		if from != to || from >= open {
+		if from != to || from >= open || from < uint64(e.published.Load().Archive.Boundary) {
 			return damage
 		}
 		if !slices.Contains(layers, uint32(from)) {
@@ -86,7 +86,7 @@ func (e *Engine) layerPage(question []byte, most int) (answer []byte, err error)
 	if err := e.writer.SaveSealed(); err != nil {
 		return nil, err
 	}
-	return layers.Page(e.db, open, question, most)
+	return layers.Page(e.store, open, question, most)
 }
 
 // Mend replaces the events of a sealed layer with those of another replica. ask
@@ -238,6 +238,9 @@ func (m *mend) finish(ctx context.Context, path string) error {
 	defer e.leave()
 	e.rewriting.Lock()
 	defer e.rewriting.Unlock()
+	if m.layer.Number < e.dropped() {
+		return firn.Errorf(firn.ErrBusy, "layer %d was archived while it was fetched", m.layer.Number)
+	}
 	gone := countRemoved(m.remnants)
 	if left, err := m.removed(); err != nil {
 		return pebbledb.WrapDamage(err)

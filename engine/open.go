@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/erased"
 	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/hashindex"
@@ -29,6 +31,9 @@ import (
 
 // ingestDir has the tables of events that are being written.
 const ingestDir = "ingest"
+
+// archiveCacheDir has the cached pages of archived layers.
+const archiveCacheDir = "archive-cache"
 
 // DataDir returns the directory with the files from which checkpoints are made.
 func DataDir(fs vfs.FS, engineDir string) string { return fs.PathJoin(engineDir, image.DataDir) }
@@ -79,6 +84,7 @@ func open(dir string, o Options) (*Engine, error) {
 		return nil, fmt.Errorf("engine: putting the image that was received in place: %w", err)
 	}
 	closed := make(chan struct{})
+	requests, stopRequests := context.WithCancel(context.Background())
 	e := &Engine{
 		fs: o.FS, data: data, readOnly: o.ReadOnly, knows: o.Knows, log: o.Logger,
 		failure:      pebbledb.NewFailure(o.Logger, o.OnFatal, o.OnDamage, closed),
@@ -86,6 +92,7 @@ func open(dir string, o Options) (*Engine, error) {
 		tagsDue:      make(chan struct{}, 1),
 		layerPermits: make(chan struct{}, cmp.Or(o.FollowerLayers, layerPermitsMax)),
 		closed:       closed,
+		stopRequests: stopRequests,
 	}
 	counting := pebbledb.CountWrites(o.FS, &e.steps)
 	e.writer = ingest.New(counting, o.FS.PathJoin(dir, ingestDir), e.failure)
@@ -95,13 +102,14 @@ func open(dir string, o Options) (*Engine, error) {
 		if e.db, err = pebbledb.Open(counting, data, o.CacheBytes/blocksShare, o.ReadOnly, e.failure, hooks); err != nil {
 			return err
 		}
-		if err = e.begin(dir, o); err != nil {
+		if err = e.begin(requests, dir, o); err != nil {
 			e.closing.Do(e.announceClosing) // like Close, so that tasks in the background stop waiting
 			e.db.Close()
 		}
 		return err
 	})
 	if err != nil {
+		stopRequests()
 		return nil, err
 	}
 	e.publish()
@@ -110,7 +118,7 @@ func open(dir string, o Options) (*Engine, error) {
 }
 
 // begin reads the state of the store, and makes its directory durable.
-func (e *Engine) begin(dir string, o Options) error {
+func (e *Engine) begin(requests context.Context, dir string, o Options) error {
 	e.applier = &applier{
 		db: e.db, writer: e.writer, settings: keys.Settings(o.Settings),
 		progress: keys.Progress{First: 1},
@@ -122,6 +130,9 @@ func (e *Engine) begin(dir string, o Options) error {
 		ended:    make(map[string]uint64),
 	}
 	err := e.applier.load()
+	if err == nil {
+		err = e.openArchive(requests, dir, o)
+	}
 	if err == nil {
 		e.applier.schedules, err = schedules.Load(e.db)
 	}
@@ -152,6 +163,22 @@ func (e *Engine) begin(dir string, o Options) error {
 	}
 	if err == nil && !o.ReadOnly { // last, so that nothing is removed from a store that is refused
 		err = e.writer.Start(e.db, e.applier.tail.Snapshot(), ahead)
+	}
+	return err
+}
+
+func (e *Engine) openArchive(requests context.Context, dir string, o Options) (err error) {
+	settings := archive.Options{Objects: o.Archive, FS: o.FS, CacheDir: o.FS.PathJoin(dir, archiveCacheDir)}
+	if !o.ReadOnly {
+		settings.CacheBytes = o.ArchiveCacheBytes
+	}
+	a := e.applier
+	if e.store, err = archive.Open(requests, e.db, settings); err != nil {
+		return err
+	}
+	a.offline = e.store.Offline()
+	if a.archive, err = archive.Load(e.db); err == nil && (e.dropped() > a.archive.Boundary || int(a.archive.Boundary) > len(a.sealed)) {
+		err = firn.Errorf(firn.ErrDamaged, "%d layers are sealed, %d archived and %d dropped; restore this node from another replica or a backup", len(a.sealed), a.archive.Boundary, e.dropped())
 	}
 	return err
 }

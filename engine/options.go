@@ -24,6 +24,9 @@ type Options struct {
 	Settings   Settings     // only used when the store is created
 	Knows      uint64       // the highest cluster version that this node supports; 0: command.VersionNow; tests use later ones
 
+	Archive           Objects // nil: reading a dropped layer is an ErrUnavailable
+	ArchiveCacheBytes int64   // for pages of objects, on the disk; 0: 1 GiB
+
 	FollowerLayers int // layers that all followers together may hold beside the cache; 0: 8
 }
 
@@ -39,6 +42,8 @@ type Settings struct {
 const (
 	cacheBytesDefault = 256 << 20
 	cacheBytesMin     = 1 << 20
+
+	archiveCacheBytesDefault = 1 << 30
 )
 
 // Defaults of Settings.
@@ -59,6 +64,9 @@ func (o Options) withDefaults() (Options, error) {
 	}
 	if o.CacheBytes < cacheBytesMin {
 		return o, firn.Errorf(firn.ErrInvalid, "a cache of %d bytes; give it at least %d, or 0 for %d", o.CacheBytes, cacheBytesMin, cacheBytesDefault)
+	}
+	if o.ArchiveCacheBytes <= 0 {
+		o.ArchiveCacheBytes = archiveCacheBytesDefault
 	}
 	if o.Knows == 0 {
 		o.Knows = command.VersionNow

@@ -43,6 +43,9 @@ func TestCutKnowsEveryPrefix(t *testing.T) {
 	s.must(err)
 	restored := dump(t, cut, "")
 	for _, p := range keys.Prefixes {
+		if p.Byte == keys.PrefixOutline || p.Byte == keys.PrefixObject { // a cut leaves the archive; see TestCutWithAnArchive
+			continue
+		}
 		if maps.Equal(under(p, before), under(p, after)) {
 			t.Errorf("nothing under %c has changed; have writeEveryPrefix write such a key", p.Byte)
 		}

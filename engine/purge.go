@@ -20,6 +20,9 @@ import (
 //   - The index of ids was built before, and has a part of the hashes of its ids.
 //   - A table of an interrupted image was kept.
 //   - [Cut] has removed its layer, and Pebble has not compacted that yet.
+//   - A page of a replaced object is cached.
+//
+// It never waits for the bucket; see [Engine.AwaitArchive].
 func (e *Engine) Purge(ctx context.Context) error {
 	e.purges.turn.Lock()
 	defer e.purges.turn.Unlock()
@@ -34,6 +37,9 @@ func (e *Engine) Purge(ctx context.Context) error {
 	}
 	if err := e.clean(ctx, scope); err != nil {
 		return pebbledb.WrapDamage(err)
+	}
+	if err := e.store.CleanCache(); err != nil {
+		return err
 	}
 	if err := e.UpdateIndexes(ctx, func(int) error { pebbledb.Yield(); return nil }); err != nil {
 		return err

@@ -154,7 +154,7 @@ func (e *Engine) fill(ctx context.Context, s *lookup.State, src source, want int
 	e.batches.Add(1)
 	e.readers.Add(1)
 	defer e.readers.Add(-1)
-	l := lookup.Reader{DB: e.db, State: s, Readers: &e.readers}
+	l := lookup.Reader{DB: e.store, State: s, Readers: &e.readers}
 	defer l.Close()
 	events, err := src.Fill(ctx, &l, want)
 	if err != nil {
@@ -170,7 +170,7 @@ func (e *Engine) source(s *lookup.State, q *firn.Query, now time.Time, withDelet
 		return nil, lookup.Bound{}, err
 	}
 	defer e.leave()
-	l := lookup.Reader{DB: e.db, State: s}
+	l := lookup.Reader{DB: e.store, State: s}
 	defer l.Close()
 	b, err := l.Bound(q.Bound, q.Stream, now)
 	if err != nil {

@@ -25,7 +25,8 @@ func (src *scanSource) readAhead(l *lookup.Reader, s *keys.Layer) {
 		return
 	}
 	e, wanted := src.engine, l.State.Sealed[next]
-	if int(e.readers.Load()) >= runtime.GOMAXPROCS(0) || l.InMemory(wanted.Number) != nil || !e.layers.ShouldPrefetch(&wanted) {
+	busy := int(e.readers.Load()) >= runtime.GOMAXPROCS(0) && !l.IsCold(wanted.Number) // a request needs no core
+	if busy || l.InMemory(wanted.Number) != nil || !e.layers.ShouldPrefetch(&wanted) {
 		return
 	}
 	e.readers.Add(1)
@@ -36,6 +37,6 @@ func (src *scanSource) readAhead(l *lookup.Reader, s *keys.Layer) {
 		}
 		defer e.leave()
 		// The error is not kept, because a reader of this layer gets it again.
-		_, _ = e.layers.Get(wanted.Number, func() (*layers.View, error) { return layers.ReadSealed(e.db, &wanted) })
+		_, _ = e.layers.Get(wanted.Number, func() (*layers.View, error) { return layers.ReadSealed(e.store, &wanted) })
 	}()
 }

@@ -49,6 +49,7 @@ func (a *applier) repetition(micros int64, item *command.Append) (firn.Appended,
 func (a *applier) repeated(micros int64, item *command.Append) (done firn.Appended, repeated bool, err error) {
 	n, found, inOrder := 0, 0, true
 	var deletedSince error
+	a.uncompared = nil
 	next := map[string]firn.Revision{} // the revision after the earlier writes to a stream
 	partial, reused := &firn.Error{Kind: firn.ErrPartialRepeat}, &firn.Error{Kind: firn.ErrIDReused}
 	for i := range item.Writes {
@@ -69,11 +70,13 @@ func (a *applier) repeated(micros int64, item *command.Append) (done firn.Append
 			}
 			found++
 			partial.IDs = append(partial.IDs, id)
-			same, err := a.sameContent(a.writes[i], h, n-1)
-			if err != nil {
-				return firn.Appended{}, false, err
+			same := item.Writes[i].Lenient
+			if !same {
+				if same, err = a.sameContent(a.writes[i], h, n-1); err != nil {
+					return firn.Appended{}, false, err
+				}
 			}
-			if !same && !item.Writes[i].Lenient {
+			if !same {
 				reused.Stream = cmp.Or(reused.Stream, stream)
 				reused.IDs = append(reused.IDs, id)
 				reused.Positions = append(reused.Positions, h.node.Position)
@@ -103,6 +106,10 @@ func (a *applier) repeated(micros int64, item *command.Append) (done firn.Append
 		}
 	}
 	switch {
+	case len(a.uncompared) > 0:
+		stale := command.Stale()
+		stale.Positions = a.uncompared
+		return firn.Appended{}, false, stale
 	case len(reused.IDs) > 0:
 		reused.Message = firn.Errorf(reused.Kind, "stream %q holds the id %s at position %d with other content; a new event needs a new id",
 			reused.Stream, reused.IDs[0], reused.Positions[0]).Message
@@ -153,7 +160,7 @@ func (a *applier) findOriginal(w *command.Write, s *streamState, n, j int) (*sto
 		return a.storedWithID(s, revision+1+uint64(j), id)
 	}
 	last := n + len(w.Records) - 1 - j
-	if s.lastID == a.hashes[last] && uint64(len(w.Records)) <= s.next+uint64(j) {
+	if (s.lastID == a.hashes[last] || s.lastID == unknownID) && uint64(len(w.Records)) <= s.next+uint64(j) {
 		if h, err := a.storedWithID(s, s.next-1, a.drafts[last].ID); err != nil {
 			return nil, err
 		} else if h != nil {
@@ -175,7 +182,10 @@ func (a *applier) storedWithID(s *streamState, revision uint64, id firn.ID) (*st
 		return nil, nil
 	}
 	h, err := a.storedAtRevision(s, revision)
-	if err != nil || h == nil || h.id != id {
+	if err != nil || h == nil {
+		return nil, err
+	}
+	if has, err := a.hasID(h, id); !has || err != nil {
 		return nil, err
 	}
 	return h, nil

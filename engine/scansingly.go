@@ -22,6 +22,9 @@ const (
 	// seekCost is what a single read costs besides its record.
 	seekCost = 5 << 10
 
+	// coldSeeks single reads of an archived layer cost as much as all of it.
+	coldSeeks = 8
+
 	// A scan looks whether it was cancelled after stepEvents single reads, and ends its batch
 	// after pageEvents.
 	stepEvents = 64
@@ -46,6 +49,10 @@ type singles struct {
 // left are its remaining positions. It reports whether the scan has advanced.
 func (src *scanSource) readSingly(l *lookup.Reader, s *keys.Layer, left lookup.Positions, want int) (bool, error) {
 	page, byType := src.wantsPage(s, left), src.findsTypes(s)
+	seek := int64(seekCost)
+	if l.IsCold(s.Number) { // a request costs about as much as a good part of the object
+		seek, page = max(seek, int64(s.Bytes)/coldSeeks), src.limit > 0 && src.limit < coldSeeks && src.spent == 0
+	}
 	if !page && !byType && src.mayDecode() {
 		return false, nil
 	}
@@ -67,7 +74,7 @@ func (src *scanSource) readSingly(l *lookup.Reader, s *keys.Layer, left lookup.P
 	src.dense = 2*one.share > 1
 
 	size := int64(s.Bytes) / int64(s.Count())
-	cost := int64(len(one.next))*(seekCost+size) + seekCost
+	cost := int64(len(one.next))*(seek+size) + seekCost
 	decodingPays := float64(cost) >= float64(int64(passed.Count())*size)*one.share
 	switch {
 	case !page && decodingPays && src.mayDecode():
@@ -177,6 +184,9 @@ func (src *scanSource) openSmallPart(l *lookup.Reader, s *keys.Layer, left looku
 // fetch reads the listed events, or as many as fit into a batch.
 func (src *scanSource) fetch(l *lookup.Reader, passed lookup.Positions) error {
 	next := src.singles.next
+	if err := src.engine.tagIndex.Warm(l, next); err != nil {
+		return err
+	}
 	events, err := src.singles.fetcher.Events(l, next, batchBytes)
 	if err != nil {
 		return err

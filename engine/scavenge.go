@@ -4,7 +4,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
-	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -82,7 +81,7 @@ func (a *applier) gone(stream string) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	l := lookup.Reader{DB: a.db, State: a.readerState(), Pending: a.pending}
+	l := a.reader()
 	defer l.Close()
 	return l.Gone(stream, s.life)
 }

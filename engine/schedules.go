@@ -107,7 +107,8 @@ type DueSchedule = schedules.Due
 
 // Due returns the command that fires the first schedules that are due at a time, or nil
 // if there are none. refuse returns why one must not be appended under the definitions
-// in force, or nil. One that decides by derived tags waits until their rules are in force.
+// in force, or nil. One that decides by derived tags waits until their rules are in force,
+// and one that needs the archive until that can be read.
 func (e *Engine) Due(now time.Time, refuse func(*DueSchedule) *firn.Error) (*command.Fire, error) {
 	if err := e.enter(); err != nil {
 		return nil, err
@@ -115,7 +116,7 @@ func (e *Engine) Due(now time.Time, refuse func(*DueSchedule) *firn.Error) (*com
 	definitions := e.published.Load().Definitions
 	due, err := e.applier.schedules.Queue.Due(now, func(c *firn.Condition) bool {
 		_, err := definitions.Rules().Compile(c.FailIfEventsMatch)
-		return err != nil
+		return err != nil || e.unsearched.has(c, now)
 	})
 	e.leave()
 	if len(due) == 0 || err != nil {

@@ -17,6 +17,8 @@ func (a *applier) applySchedules(micros int64, own []int64, actor []byte, item c
 	if own != nil {
 		return command.Result{}, firn.Errorf(firn.ErrInvalid, "an append with a time of its own cannot change schedules; send them in another append")
 	}
+	_, a.firing = item.(*command.Fire)
+	defer func() { a.firing = false }()
 	done, err := a.schedules.Apply(scheduleLog{a, micros}, a.batch, item)
 	return command.Result{Appended: done}, err
 }
@@ -41,8 +43,7 @@ func (a *applier) reviewRevealed(micros int64) error {
 
 // reviewBeforeRules is called before other definitions come into force.
 func (a *applier) reviewBeforeRules(micros int64, class command.Class, next *lookup.Definitions) error {
-	changesRules := class == command.ClassUpcaster || class == command.ClassTags
-	if !changesRules || a.version < command.VersionDeadlines {
+	if !changesRules(class) || a.version < command.VersionDeadlines {
 		return nil
 	}
 	before, after := a.definitions.Rules(), next.Rules()
@@ -50,9 +51,16 @@ func (a *applier) reviewBeforeRules(micros int64, class command.Class, next *loo
 	if before.KeptBy(after) {
 		return nil
 	}
+	a.onlyMatchesFound = true
+	defer func() { a.onlyMatchesFound = false }()
 	return a.schedules.ReviewAtOnce(scheduleLog{a, micros}, a.batch, func(c *firn.Condition) bool {
 		return before.Concern(c.FailIfEventsMatch) || after.Concern(c.FailIfEventsMatch)
 	})
+}
+
+// changesRules reports whether definitions of a class decide which types and tags events have.
+func changesRules(class command.Class) bool {
+	return class == command.ClassUpcaster || class == command.ClassTags
 }
 
 func (a *applier) scavengedAt() firn.Position {
@@ -79,7 +87,12 @@ func (l scheduleLog) Check(item *command.Append) error {
 
 func (l scheduleLog) CheckCondition(c *firn.Condition) error {
 	_, err := l.a.definitions.Rules().Compile(c.FailIfEventsMatch)
-	return cmp.Or(c.CheckAfter(l.Head(), l.a.identity.History), err)
+	if err := cmp.Or(c.CheckAfter(l.Head(), l.a.identity.History), err); err != nil {
+		return err
+	}
+	g := visibleGuard(l.a.definitions.Rules(), c)
+	_, err = l.a.archivedMatch(&g, l.micros) // while the item can still be refused
+	return err
 }
 
 // changed returns the state of a stream, or nil if its life has never changed.
@@ -127,16 +140,14 @@ func (l scheduleLog) MayBeErased(stream string) (bool, error) {
 }
 
 func (l scheduleLog) FirstVisibleMatch(c *firn.Condition) (firn.Position, error) {
-	return l.firstMatch(guard{after: c.After, streams: c})
+	return l.firstMatch(visibleGuard(l.a.definitions.Rules(), c))
 }
 
 func (l scheduleLog) FirstAppendedMatch(c *firn.Condition, after firn.Position) (firn.Position, error) {
-	return l.firstMatch(guard{after: max(after, c.After), streams: c, hiddenToo: true})
+	return l.firstMatch(appendedGuard(l.a.definitions.Rules(), c, after))
 }
 
 func (l scheduleLog) firstMatch(g guard) (firn.Position, error) {
-	g.query = l.a.definitions.Rules().CompileInForce(g.streams.FailIfEventsMatch)
-	g.read = g.query
 	found, err := l.a.firstMatch(g, l.micros)
 	if found == nil {
 		return 0, err

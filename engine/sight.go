@@ -121,7 +121,7 @@ func (s Sight) withReader(use func(*lookup.Reader) error) error {
 		return err
 	}
 	defer s.engine.leave()
-	l := lookup.Reader{DB: s.engine.db, State: s.state}
+	l := lookup.Reader{DB: s.engine.store, State: s.state}
 	defer l.Close()
 	return pebbledb.WrapDamage(use(&l))
 }

@@ -47,7 +47,7 @@ func (e *Engine) nextSnapshots(ctx context.Context, from []byte, now time.Time) 
 	if err := e.interrupted(ctx); err != nil {
 		return nil, err
 	}
-	return snapshots.Next(e.db, e.published.Load, from, now)
+	return snapshots.Next(e.store, e.published.Load, from, now)
 }
 
 // snapshot judges a snapshot and stores it.

@@ -56,6 +56,13 @@ func (a *applier) loadLast(s *streamState, it *pebble.Iterator) error {
 	if err != nil || newest == lookup.NoRun {
 		return err
 	}
+	if newest.Layer < a.archive.Boundary {
+		l := a.reader()
+		defer l.Close()
+		s.lastID = unknownID
+		s.next, err = l.NextAt(s.name, a.progress.Head)
+		return err
+	}
 	var stored []byte
 	var revision uint64
 	if v := a.inMemory(newest.Layer); v != nil {

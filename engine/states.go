@@ -17,6 +17,9 @@ type streamState struct {
 	life   *keys.Life // the newest state of life; nil: there is none
 }
 
+// unknownID is the lastID of a stream whose last event is archived.
+const unknownID = 1
+
 func (s *streamState) tombstoned() bool { return s.life != nil && s.life.Tombstoned > 0 }
 
 func (s *streamState) isDeleted() bool { return s.life.IsDeleted(s.next) }

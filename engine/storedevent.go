@@ -18,6 +18,8 @@ type storedEvent struct {
 	draft []byte // the client part; nil for a removed event
 	id    firn.ID
 	hash  uint64 // of stream and id; only for a removed event, whose id is not kept
+
+	archived bool // only position, revision and time are known
 }
 
 // has reports whether the event has an id. hash is the hash of the event's
@@ -84,6 +86,9 @@ func (a *applier) unsweptAtRevision(s *streamState, revision uint64, goneToo boo
 	}
 	if at == lookup.NoRun {
 		return nil, missing("no layer is known to hold it")
+	}
+	if at.Layer < a.archive.Boundary {
+		return a.archivedAt(s, revision)
 	}
 	a.key = keys.AppendEventKey(a.key[:0], at.Layer, stream, revision)
 	stored, err := pebbledb.Get(a.db, a.key)
@@ -163,6 +168,9 @@ func parseStored(stream string, stored []byte) (*storedEvent, error) {
 // or erased has no content to compare, whether or not this node has removed it, so every draft
 // passes. Before VersionNoDigests its digest counted, except for a traced draft.
 func (a *applier) sameContent(s *streamState, h *storedEvent, n int) (bool, error) {
+	if h.node.Position <= a.archivedThrough() {
+		return a.sameArchivedContent(h.node.Position), nil
+	}
 	if h.node.Digest == a.drafts[n].Digest {
 		return true, nil
 	}

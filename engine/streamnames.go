@@ -41,7 +41,7 @@ func (s *streamList) onlyNames(ctx context.Context) ([]string, error) {
 		return nil, err
 	}
 	defer s.engine.leave()
-	l := lookup.Reader{DB: s.engine.db, State: s.state}
+	l := lookup.Reader{DB: s.engine.store, State: s.state}
 	defer l.Close()
 	return s.names(&l, namesBatch)
 }

@@ -84,6 +84,9 @@ func (e *Engine) bytesOf(ctx context.Context, l *lookup.Reader, name string, st 
 			return total, err
 		}
 		events, err := src.Fill(ctx, l, batchEvents)
+		if err == nil {
+			err = e.updateErased(events)
+		}
 		if err != nil || len(events) == 0 {
 			return total, err
 		}
@@ -164,7 +167,7 @@ func (s *streamList) fill(ctx context.Context) ([]firn.StreamInfo, error) {
 		return nil, err
 	}
 	defer s.engine.leave()
-	l := lookup.Reader{DB: s.engine.db, State: s.state}
+	l := lookup.Reader{DB: s.engine.store, State: s.state}
 	defer l.Close()
 	b, err := l.Bound(s.query.Bound, "", s.now)
 	if err != nil {

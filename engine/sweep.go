@@ -43,6 +43,10 @@ func (e *Engine) Sweep(ctx context.Context, pace func(ctx context.Context, done 
 	if err := e.awaitReview(ctx, p); err != nil {
 		return Swept{}, err
 	}
+	if err := e.poll(ctx, func() (bool, error) { return e.sweeping.TryRLock(), nil }); err != nil {
+		return Swept{}, err
+	}
+	defer e.sweeping.RUnlock()
 	w := &sweep{engine: e, pace: pace, gone: func(l *lookup.Reader, name string) (uint64, error) {
 		_, newest, err := l.Life(name, l.State.Progress.Head)
 		if err != nil {
@@ -53,6 +57,9 @@ func (e *Engine) Sweep(ctx context.Context, pace func(ctx context.Context, done 
 	defer e.sweepLeft.Store(0)
 	if err := w.remove(ctx, p); err != nil {
 		return w.done, pebbledb.WrapDamage(err)
+	}
+	if err := e.pruneSwept(ctx); err != nil {
+		return w.done, err
 	}
 	if err := e.forgetReasons(ctx); err != nil {
 		return w.done, pebbledb.WrapDamage(err)
@@ -117,7 +124,7 @@ func (w *sweep) remove(ctx context.Context, scavenge firn.Position) error {
 	for i, g := range gains {
 		w.engine.sweepLeft.Store(uint64(len(gains) - i))
 		bytes, err := w.step(ctx, &g.layer)
-		if err == nil {
+		if err == nil && g.layer.Number >= w.engine.dropped() {
 			err = w.noteRemoved(g.layer.Number, bytes)
 		}
 		now := i == len(gains)-1 || g.all != gains[i+1].all || w.engine.shortOfSpace()
@@ -153,8 +160,11 @@ func (w *sweep) layer(ctx context.Context, s *keys.Layer) (read uint64, err erro
 	if !state.MayHide() {
 		return 0, nil
 	}
-	l := &lookup.Reader{DB: w.engine.db, State: state}
+	l := &lookup.Reader{DB: w.engine.store, State: state}
 	defer l.Close()
+	if l.IsCold(s.Number) {
+		return w.outline(ctx, l, s)
+	}
 	if v := l.InMemory(s.Number); v != nil && w.dry {
 		return w.countInMemory(ctx, l, v)
 	}
@@ -163,7 +173,7 @@ func (w *sweep) layer(ctx context.Context, s *keys.Layer) (read uint64, err erro
 		return 0, err
 	}
 	defer it.Close()
-	m := removal.New(w.engine.db, s, uint64(s.Last)+state.Settings.Window > uint64(state.Progress.Head))
+	m := removal.New(w.engine.db, s, inWindow(s, state.Settings, state.Progress.Head))
 	if !w.dry {
 		w.engine.rewriting.Lock()
 		defer w.engine.rewriting.Unlock()

@@ -63,6 +63,9 @@ func (w *sweep) estimate(g *gain) error {
 	if !l.State.MayHide() {
 		return nil
 	}
+	if l.IsCold(g.layer.Number) {
+		return w.estimateOutline(&l, g)
+	}
 	count, live := uint64(g.layer.Count()), false
 	samples := min(count, layerSamples)
 	for i := range samples {

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -28,7 +29,11 @@ func (e *Engine) IndexTags(ctx context.Context) (firn.Position, error) {
 		return 0, nil
 	}
 	for ctx.Err() == nil {
-		if defined, worked, err := e.indexOneLayer(); !worked || err != nil {
+		defined, worked, err := e.indexOneLayer()
+		if !worked && err == nil {
+			worked, err = e.indexArchived(ctx)
+		}
+		if !worked || err != nil {
 			return defined, pebbledb.WrapDamage(err)
 		}
 	}
@@ -159,6 +164,7 @@ func (src *tagSource) Fill(ctx context.Context, l *lookup.Reader, want int) (eve
 			})
 			src.candidates = slices.DeleteFunc(src.candidates, src.outOfScope)
 			want = min(2*want, batchEvents) // if none of these is wanted
+			err = cmp.Or(err, src.engine.tagIndex.Warm(l, src.candidates))
 		} else if events, err = src.fetcher.Events(l, src.candidates, batchBytes); err == nil {
 			src.candidates = slices.Delete(src.candidates, 0, len(events))
 			events, err = src.visible(l, events)

@@ -39,7 +39,7 @@ func (e *Engine) hiddenAsOf(s *lookup.State, b lookup.Bound, events []Place) ([]
 		return nil, err
 	}
 	defer e.leave()
-	l := lookup.Reader{DB: e.db, State: s}
+	l := lookup.Reader{DB: e.store, State: s}
 	defer l.Close()
 	ranks := lookup.Ranks{Bound: b}
 	for i, event := range events {

@@ -35,6 +35,11 @@ const (
 
 	KindReviewSchedules Kind = 20 // ReviewSchedules: the next step of a review; since VersionDeadlines
 	KindErase           Kind = 21 // Erase: a step of an erasure; since VersionErasure
+
+	KindArchive        Kind = 22 // Archive: the object of a layer; since VersionArchive, like the next three
+	KindReleaseArchive Kind = 23 // ReleaseArchive: all layers come back to the nodes
+	KindForgetObjects  Kind = 24 // ForgetObjects: retired objects that are deleted
+	KindSearched       Kind = 25 // Searched: another item, with what the archive has for it
 )
 
 // The cluster versions. All kinds belong to version 1, where they do not say otherwise.
@@ -78,6 +83,8 @@ const (
 	// VersionShortPostings: the index of tags has blocks of version 2.
 	VersionShortPostings = Version4
 
+	VersionArchive = Version4 // layers may be archived
+
 	VersionNow = Version4 // the highest that this release supports
 )
 
@@ -88,7 +95,8 @@ var ErrUnknownKind = errors.New("an item of a later release")
 
 // Item is one change: [*Append], [*Change], [*SetIdentity], [*Version], [*Define],
 // [*Settle], [*Snapshot], [*RemoveSnapshots], [*AppendAt], [*Scavenge], [*ScavengeAt],
-// [*Fire], [*PauseSchedules], [*ReviewSchedules], [*ChangeAll], [*Copy] or [*Erase].
+// [*Fire], [*PauseSchedules], [*ReviewSchedules], [*ChangeAll], [*Copy], [*Erase],
+// [*Archive], [*ReleaseArchive], [*ForgetObjects] or [*Searched].
 type Item interface {
 	kind() Kind
 	appendBody(dst []byte) []byte
@@ -117,8 +125,11 @@ func FreesSpace(item []byte) bool {
 		return false
 	}
 	switch Kind(item[0]) {
-	case KindChange, KindChangeAll, KindScavenge, KindScavengeAt, KindReviewSchedules, KindVersion, KindErase:
+	case KindChange, KindChangeAll, KindScavenge, KindScavengeAt, KindReviewSchedules, KindVersion, KindErase, KindArchive:
 		return true
+	case KindSearched:
+		r := codec.Reader{Rest: item[1:]}
+		return FreesSpace(r.Bytes())
 	}
 	return false
 }
@@ -242,6 +253,14 @@ func readItem(r, body *codec.Reader) (Item, error) {
 		item = new(Erase)
 	case KindCopy:
 		item = new(Copy)
+	case KindArchive:
+		item = new(Archive)
+	case KindReleaseArchive:
+		item = new(ReleaseArchive)
+	case KindForgetObjects:
+		item = new(ForgetObjects)
+	case KindSearched:
+		item = new(Searched)
 	default:
 		return nil, fmt.Errorf("kind %d: %w", kind, ErrUnknownKind)
 	}

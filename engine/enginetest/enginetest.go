@@ -27,6 +27,11 @@ type Options struct {
 
 	Subscription subscription.Options // of [Store.Subscribe]
 
+	// With a Bucket the store can have an archive, with a cache of one page. With ArchiveAll, each
+	// append and each change is followed by [Store.Archive].
+	Bucket     *Bucket
+	ArchiveAll bool
+
 	Seed uint64 // of what a crash keeps
 }
 
@@ -35,6 +40,8 @@ type Store struct {
 	t    testing.TB
 	o    Options
 	rand *rand.Rand
+
+	archiving sync.Mutex
 
 	mu     sync.Mutex
 	fs     *vfs.MemFS
@@ -73,11 +80,15 @@ func (s *Store) FS() *vfs.MemFS {
 }
 
 func (s *Store) options() engine.Options {
-	return engine.Options{
+	o := engine.Options{
 		FS: s.fs, CacheBytes: s.o.CacheBytes, Settings: s.o.Settings,
 		Logger:  slog.New(slog.NewTextHandler(io.Discard, nil)),
 		OnFatal: func(err error) { s.t.Errorf("the engine gave up: %v", err) },
 	}
+	if s.o.Bucket != nil {
+		o.Archive, o.ArchiveCacheBytes = s.o.Bucket, 1
+	}
+	return o
 }
 
 // open opens the engine on the disk and applies again what it has not kept.

@@ -61,11 +61,10 @@ func (s *Store) one(ctx context.Context, item command.Item) (firn.Appended, erro
 	if err := ctx.Err(); err != nil {
 		return firn.Appended{}, err
 	}
-	if result := s.Apply(item)[0]; result.Err != nil {
-		return firn.Appended{}, result.Err
-	} else {
-		return result.Appended, nil
+	if s.o.ArchiveAll {
+		defer s.Archive()
 	}
+	return s.Propose(ctx, item)
 }
 
 // Append appends as a client does: each draft is encoded once.

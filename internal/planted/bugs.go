@@ -40,6 +40,15 @@ const (
 	StaleSnapshotKept   Bug = "stale-snapshot-kept"
 )
 
+// Bugs of archived layers.
+const (
+	ObjectOfEarlierTerm  Bug = "object-of-earlier-term"
+	ObjectBeforeErasure  Bug = "object-before-erasure"
+	FindingsNeverStale   Bug = "findings-never-stale"
+	DroppedBeforeFlush   Bug = "dropped-before-flush"
+	ReplacementForgotten Bug = "replacement-forgotten"
+)
+
 // Bugs of subscriptions.
 const (
 	ResumedTooEarly        Bug = "resumed-too-early"

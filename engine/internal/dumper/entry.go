@@ -32,6 +32,11 @@ func Entry(data []byte, max int, head func(kind string) *dump.Line, print func(*
 		}
 		l := of("item")
 		l.Time("proposed", proposed(entry.Micros))
+		if searched, ok := item.(*command.Searched); ok {
+			item = searched.Item
+			l.Uint("archive_epoch", searched.Epoch)
+			l.Uint("findings", uint64(len(searched.Findings)))
+		}
 		d.item(l, item)
 		err := print(l)
 		switch item := item.(type) {
@@ -124,6 +129,15 @@ func (d *printer) item(l *dump.Line, item command.Item) {
 		l.Flag("paused", item.Paused)
 	case *command.ReviewSchedules:
 		l.Text("command", "review-schedules")
+	case *command.Archive:
+		l.Text("command", "archive")
+		object(l, item.Layer, &item.Object)
+		l.Text("replaces", item.Replaces)
+	case *command.ReleaseArchive:
+		l.Text("command", "release-archive")
+	case *command.ForgetObjects:
+		l.Text("command", "forget-objects")
+		l.Texts("names", item.Names)
 	case *command.SetIdentity:
 		l.Text("command", "found")
 		l.Text("cluster", firn.ID(item.Cluster).String())

@@ -56,6 +56,8 @@ func (d *printer) meta(l *dump.Line, key, value []byte) error {
 		l.Uint("position", uint64(last.Position))
 		l.Time("time", record.Time(last.Time))
 		l.Uint("scavenges", uint64(len(all)))
+	case name == keys.MetaArchive:
+		return archiveState(l, key, value)
 	case name == keys.MetaVersion, name == keys.MetaFormat, name == keys.MetaSwept, name == keys.MetaResized:
 		n, err := keys.ParseNumber(key, value)
 		if err != nil {

@@ -106,6 +106,8 @@ func newPrinter(max int) *printer {
 		keys.PrefixDefined:   d.definition,
 		keys.PrefixSchedule:  d.schedule,
 		keys.PrefixErased:    d.erased,
+		keys.PrefixOutline:   outline,
+		keys.PrefixObject:    objectKey,
 		keys.PrefixGroup:     groups.Dump,
 		keys.PrefixSnapshots: snapshots.DumpList,
 		keys.PrefixSnapshot:  d.snapshot,

@@ -32,14 +32,21 @@ func Pending(it *pebble.Iterator, p firn.Position) ([]byte, error) {
 }
 
 // Current returns the record of an erased event in a layer. held is any version of it. The
-// iterator must have no bounds, and must be newer than the erasure.
-func Current(it *pebble.Iterator, layer uint32, stream string, held []byte) ([]byte, error) {
+// reader must be newer than the erasure.
+func Current(l *lookup.Reader, layer uint32, stream string, held []byte) ([]byte, error) {
+	it, err := l.Iterator()
+	if err != nil {
+		return nil, err
+	}
 	n, _, err := record.ParseNode(stream, held)
 	if err != nil {
 		return nil, err
 	}
 	if pending, err := Pending(it, n.Position); pending != nil || err != nil {
 		return pending, err
+	}
+	if it, err = l.EventsOf(layer, stream); err != nil {
+		return nil, err
 	}
 	key := keys.AppendEventKey(nil, layer, stream, uint64(n.Revision))
 	if it.SeekPrefixGE(key) && bytes.Equal(it.Key(), key) {

@@ -35,6 +35,11 @@ func (r *Replacement) Key() []byte {
 	return binary.BigEndian.AppendUint64(appendPrefix(nil, r.Node.Position), uint64(r.Step))
 }
 
+// ParseKey returns the positions in a key that [Replacement.Key] has made.
+func ParseKey(key []byte) (event, step firn.Position) {
+	return firn.Position(binary.BigEndian.Uint64(key[1:])), firn.Position(binary.BigEndian.Uint64(key[9:]))
+}
+
 // Value returns the value of the x key.
 func (r *Replacement) Value() []byte {
 	return append(codec.AppendBytes([]byte{keys.ValueVersion}, r.Stream), r.Record...)

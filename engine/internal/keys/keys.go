@@ -29,12 +29,15 @@ import (
 //	u | set u64                                      how far this node has written t
 //	w | what | …                                     schedules; see package schedules
 //	x | position u64 | step u64                      the record that replaces an erased event; see package erased
+//	a | layer u32 | what | …                         the outline of a layer that this node has dropped; see outline.go
+//	b | what | …                                     the objects of archived layers; see archive.go
 //	m | name                                         what the store knows of itself
 //
-// Only m, g, n, t, u, v, w and x keys are ever overwritten or removed, with two exceptions.
+// Only a, b, m, g, n, t, u, v, w and x keys are ever overwritten or removed, with three exceptions.
 // When a node removes scavenged events from a layer, it removes their e keys,
 // takes their entries out of c, and writes r. When it moves x into a layer, it overwrites e.
-// Both change the digest in l. The list of prefixes only grows;
+// Both change the digest in l. When it drops an archived layer, it removes e, o and r.
+// The list of prefixes only grows;
 // a prefix is never reused. Each has a row in [Prefixes]. docs/internals/formats/keys.md
 // describes the values.
 const (
@@ -54,6 +57,8 @@ const (
 	PrefixIndexed   = 'u'
 	PrefixSchedule  = 'w'
 	PrefixErased    = 'x'
+	PrefixOutline   = 'a'
+	PrefixObject    = 'b'
 	NameEnd         = 0x00
 	CategoryLimit   = firn.CategoriesStream + "-" // + category: where s keeps the limits of a category
 )
@@ -68,6 +73,7 @@ const (
 	MetaScavenged = "scavenged" // the scavenges that decide which hidden events are gone
 	MetaSwept     = "swept"     // the newest scavenge whose events this node has removed
 	MetaResized   = "resized"   // the bytes that records have gained where this node has rewritten erased events
+	MetaArchive   = "archive"   // which layers are archived
 	MetaChain     = "chain"     // + 0x00 + index u64: the hash chain after the last entry at or below the index
 )
 

@@ -33,7 +33,7 @@ const (
 	NotByLayer    LayerRole = iota
 	LayerFilling            // from its first event on
 	LayerSealing            // when it is sealed
-	LayerSweeping           // when events are removed from it, which is after it was sealed
+	LayerSweeping           // when events are removed from it or it is dropped, which is after it was sealed
 )
 
 // Prefixes has one row for each prefix. Purge, restore, verify and dump read it, and
@@ -56,6 +56,8 @@ var Prefixes = []Prefix{
 	{Byte: PrefixIndexed, Name: "indexed", Local: true, Content: NoContent},
 	{Byte: PrefixSchedule, Name: "schedule", Content: ContentOverwritten},
 	{Byte: PrefixErased, Name: "erased", Content: ContentDeleted},
+	{Byte: PrefixOutline, Name: "outline", Local: true, Content: NoContent, Layer: LayerSweeping},
+	{Byte: PrefixObject, Name: "object", Content: NoContent},
 }
 
 // byByte has the rows by their byte, so that Split needs one load.

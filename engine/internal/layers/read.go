@@ -17,6 +17,9 @@ import (
 // part against its key, and that no position is missing, except those of
 // removed events.
 func ReadSealed(db pebble.Reader, s *keys.Layer) (*View, error) {
+	if store, ok := db.(interface{ WholeLayer(uint32) pebble.Reader }); ok { // see package archive
+		db = store.WholeLayer(s.Number)
+	}
 	v, err := readRecords(db, s.Number, s.First, s.Count(), nil)
 	if err != nil || v.firstMissing() < 0 {
 		return v, err

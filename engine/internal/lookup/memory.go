@@ -1,6 +1,8 @@
 package lookup
 
 import (
+	"github.com/cockroachdb/pebble/v2"
+
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -25,10 +27,10 @@ func (l *Reader) noteUnsaved() {
 }
 
 // record returns the record of an event, or nil if the layer does not have it.
-func (l *Reader) record(layer uint32, stream string, revision uint64) ([]byte, error) {
+func (l *Reader) record(db pebble.Reader, layer uint32, stream string, revision uint64) ([]byte, error) {
 	if v := l.InMemory(layer); v != nil {
 		return v.Find(stream, revision), nil
 	}
 	l.Buf = keys.AppendEventKey(l.Buf[:0], layer, stream, revision)
-	return pebbledb.Get(l.DB, l.Buf)
+	return pebbledb.Get(db, l.Buf)
 }

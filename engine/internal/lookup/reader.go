@@ -7,6 +7,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/record"
@@ -19,6 +20,10 @@ type Reader struct {
 	State *State
 	it    *pebble.Iterator // over all keys; created when first needed, so never older than State
 	Buf   []byte           // for building keys; any call may overwrite it
+
+	dropped   uint32           // the number of oldest layers of which it has only the outline
+	cold      *pebble.Iterator // over the events in the object of coldLayer
+	coldLayer uint32
 
 	stream string // the stream of the last RunOf
 	runs   []Run  // the first runs of that stream
@@ -35,16 +40,17 @@ type Reader struct {
 func (l *Reader) Iterator() (*pebble.Iterator, error) {
 	if l.it == nil {
 		l.noteUnsaved()
-		it, err := l.DB.NewIter(nil)
+		it, dropped, err := archive.NewLocalIter(l.DB)
 		if err != nil {
 			return nil, err
 		}
-		l.it = it
+		l.it, l.dropped = it, dropped
 	}
 	return l.it, nil
 }
 
 func (l *Reader) Close() {
+	l.closeCold()
 	if l.it != nil {
 		l.it.Close()
 		l.it = nil
@@ -104,7 +110,7 @@ func eventInView(v *layers.View, p firn.Position) (Event, error) {
 // Event returns the event with a stream and revision from a layer. It must have
 // the position p.
 func (l *Reader) Event(layer uint32, stream string, revision uint64, p firn.Position) (Event, error) {
-	stored, err := l.record(layer, stream, revision)
+	stored, err := l.record(l.DB, layer, stream, revision)
 	if err != nil {
 		return Event{}, err
 	}
@@ -159,6 +165,13 @@ func (l *Reader) nextWithin(stream string, at Run, below uint64, p firn.Position
 			return at.First+uint64(i) > below || v.First+firn.Position(places[i]) > p
 		})), nil
 	}
+	db, err := l.localForm(at.Layer)
+	if err != nil {
+		return 0, err
+	}
+	if db == nil {
+		return l.outlinedNext(stream, at, below, p)
+	}
 	last, stored, err := LastFrom(l.it, l.Buf, at.Layer, stream, at.First, below)
 	if err != nil {
 		return 0, err
@@ -168,7 +181,7 @@ func (l *Reader) nextWithin(stream string, at Run, below uint64, p firn.Position
 		n, _, err = record.ParseNode(stream, stored)
 	} else {
 		var r *keys.Removed
-		if r, err = layers.ReadRemoved(l.DB, at.Layer, stream); err == nil && !r.Has(at.First) {
+		if r, err = layers.ReadRemoved(db, at.Layer, stream); err == nil && !r.Has(at.First) {
 			err = keys.MissingEvent(stream, at.First, "its layer %d should hold it", at.Layer)
 		}
 		if err == nil {
@@ -220,9 +233,9 @@ func (l *Reader) PositionAt(moment int64) (firn.Position, error) {
 		if err != nil {
 			return true
 		}
-		var found Event
-		found, err = l.At(layer.First + firn.Position(i))
-		return err != nil || found.Node.Time > moment
+		var at int64
+		at, err = l.timeOf(layer.First + firn.Position(i))
+		return err != nil || at > moment
 	})
 	return layer.First + firn.Position(n) - 1, err
 }
@@ -236,12 +249,11 @@ func (l *Reader) TimeAt(p firn.Position) (int64, error) {
 	if p == l.State.Progress.Head {
 		return l.State.Progress.Time, nil
 	}
-	found, err := l.At(p)
-	return found.Node.Time, err
+	return l.timeOf(p)
 }
 
 // Node returns the node part of an event, or what is still known of it if it
-// was removed. The stream must have the revision.
+// was removed or archived. The stream must have the revision.
 func (l *Reader) Node(stream string, revision uint64) (record.Node, error) {
 	at, err := l.RunOf(stream, revision)
 	if err == nil && at == NoRun {
@@ -255,7 +267,14 @@ func (l *Reader) Node(stream string, revision uint64) (record.Node, error) {
 
 // nodeOf is node for an event whose layer is known.
 func (l *Reader) nodeOf(layer uint32, stream string, revision uint64) (n record.Node, err error) {
-	stored, err := l.record(layer, stream, revision)
+	db, err := l.localForm(layer)
+	if err != nil {
+		return n, err
+	}
+	if db == nil {
+		return l.outlinedNode(layer, stream, revision)
+	}
+	stored, err := l.record(db, layer, stream, revision)
 	if err != nil {
 		return n, err
 	}
@@ -263,7 +282,7 @@ func (l *Reader) nodeOf(layer uint32, stream string, revision uint64) (n record.
 		n, _, err = record.ParseNode(stream, stored)
 		return n, err
 	}
-	r, err := layers.ReadRemoved(l.DB, layer, stream)
+	r, err := layers.ReadRemoved(db, layer, stream)
 	if err == nil && !r.Has(revision) {
 		err = keys.MissingEvent(stream, revision, "its layer %d does not hold it", layer)
 	}

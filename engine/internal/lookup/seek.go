@@ -10,7 +10,7 @@ import (
 // SeekEvent is like Event, and faster for many events of a layer: the reader's iterator
 // keeps the layer's table open, and steps from one revision to the next.
 func (l *Reader) SeekEvent(layer uint32, stream string, revision uint64, p firn.Position) (Event, error) {
-	it, err := l.Iterator()
+	it, err := l.EventsOf(layer, stream)
 	if err != nil {
 		return Event{}, err
 	}
@@ -18,6 +18,9 @@ func (l *Reader) SeekEvent(layer uint32, stream string, revision uint64, p firn.
 	follows := it.Valid() && bytes.Equal(it.Key(), l.Buf)
 	l.Buf = keys.AppendEventKey(l.Buf[:0], layer, stream, revision)
 	if found := follows && it.Next() || it.SeekPrefixGE(l.Buf); !found || !bytes.Equal(it.Key(), l.Buf) {
+		if err := it.Error(); err != nil {
+			return Event{}, err
+		}
 		return l.Event(layer, stream, revision, p) // it tells removal from damage
 	}
 	stored, err := it.ValueAndErr()

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
@@ -25,6 +26,7 @@ type State struct {
 	Definitions *Definitions
 	Groups      groups.List
 	Scavenges   []keys.Scavenge
+	Archive     archive.State
 
 	// Erased has the events whose records may be outdated somewhere in this process: all that had
 	// an x key since the store was opened. None is taken out, because a slow reader may hold a

@@ -20,6 +20,10 @@ func Pin(db *pebble.DB) (pebble.Reader, error) {
 	return pinned{it}, nil
 }
 
+// Through returns a reader of what an iterator without bounds sees. It is valid until that is
+// closed, and must not be closed itself.
+func Through(it *pebble.Iterator) pebble.Reader { return pinned{it} }
+
 // pinned reads through clones of one iterator.
 type pinned struct{ root *pebble.Iterator }
 

@@ -80,6 +80,8 @@ func writesOf(item command.Item) []command.Write {
 		return item.Writes
 	case *command.AppendHistory:
 		return item.Writes
+	case *command.Searched:
+		return writesOf(item.Item)
 	}
 	return nil
 }

@@ -32,7 +32,9 @@ func (a *Applier) fireAll(item *command.Fire) (ended []firn.ScheduleResult, err 
 		if !pending || s.Moved != f.Position || s.Due > a.log.Clock() {
 			continue
 		}
-		if s, err = a.fire(s, f.Refusal); err != nil {
+		if s, err = a.fire(s, f.Refusal); command.IsStale(err) {
+			continue // the leader searches the archive again
+		} else if err != nil {
 			return nil, err
 		}
 		ended = append(ended, s.result(givenKey(s.Key), a.log.Clock()))
@@ -46,7 +48,7 @@ func (a *Applier) fire(before *Schedule, refusal *firn.Error) (*Schedule, error)
 	s.State = firn.ScheduleFired
 	if refusal == nil {
 		err := a.appendScheduled(before)
-		if err != nil && (!errors.As(err, &refusal) || command.IsFatal(refusal)) {
+		if err != nil && (!errors.As(err, &refusal) || command.IsFatal(refusal) || command.IsStale(refusal)) {
 			return nil, err
 		}
 	}

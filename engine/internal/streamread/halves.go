@@ -61,7 +61,7 @@ func (src *Source) Fill(ctx context.Context, l *lookup.Reader, want int) ([]look
 // halve moves the later half of the runs to a new source and returns it. It
 // returns nil if another goroutine would not help.
 func (src *Source) halve(l *lookup.Reader, want int) (*Source, error) {
-	if src.backwards || src.alone || l.Readers == nil || src.last-src.next >= uint64(want) || int(l.Readers.Load()) >= runtime.GOMAXPROCS(0) {
+	if src.backwards || src.alone || l.IsCold(0) && src.startsCold(l) || l.Readers == nil || src.last-src.next >= uint64(want) || int(l.Readers.Load()) >= runtime.GOMAXPROCS(0) {
 		return nil, nil
 	}
 	it, err := l.Iterator()

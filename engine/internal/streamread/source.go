@@ -18,8 +18,9 @@ type Source struct {
 	next, last uint64 // the remaining revisions: next … last, or backwards last … next; both included
 	done       bool
 
-	runs  []lookup.Run // only forwards: the layers of the next revisions; the last run only marks the end of the one before it
-	alone bool         // only one goroutine reads it; see halves.go
+	runs   []lookup.Run // only forwards: the layers of the next revisions; the last run only marks the end of the one before it
+	warmed uint64       // so many of the next events are before the last run that was fetched ahead; see cold.go
+	alone  bool         // only one goroutine reads it; see halves.go
 }
 
 // New returns nil if the stream can be read but the result is
@@ -78,6 +79,9 @@ func (src *Source) read(l *lookup.Reader, want int) ([]lookup.Event, error) {
 	} else {
 		want = int(min(uint64(want), src.last-src.next+1))
 	}
+	if err := src.warm(l, want); err != nil {
+		return nil, err
+	}
 	b := batch{events: make([]lookup.Event, 0, want), want: want}
 	for !src.done && !b.full() {
 		at, err := src.run(l, it)
@@ -86,16 +90,27 @@ func (src *Source) read(l *lookup.Reader, want int) ([]lookup.Event, error) {
 		}
 		if v := l.InMemory(at.Layer); v != nil {
 			err = src.fillFromMemory(v, &b)
-		} else if src.backwards {
-			err = src.fillBackwards(l, it, &b, at.Layer, at.First)
 		} else {
-			err = src.fillForwards(l, it, &b, at.Layer)
+			err = src.fillFromTable(l, &b, at)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
+	src.warmed -= min(src.warmed, uint64(len(b.events)))
 	return b.events, nil
+}
+
+// fillFromTable adds a run's events from the next revision on, in either direction.
+func (src *Source) fillFromTable(l *lookup.Reader, b *batch, at lookup.Run) error {
+	it, err := l.EventsOf(at.Layer, src.stream)
+	if err != nil {
+		return err
+	}
+	if src.backwards {
+		return src.fillBackwards(l, it, b, at.Layer, at.First)
+	}
+	return src.fillForwards(l, it, b, at.Layer)
 }
 
 // run returns the run that contains the next revision.

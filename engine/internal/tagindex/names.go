@@ -73,7 +73,7 @@ type startFinder struct {
 
 // find returns the event of a posting. If its Stored is nil, the layer's list of events must decide.
 func (f *startFinder) find(l *lookup.Reader, layer uint32, p keys.Posting) (e lookup.Event, err error) {
-	it, err := l.Iterator()
+	it, err := l.EventsOf(layer, "")
 	if err != nil {
 		return e, err
 	}

@@ -31,7 +31,7 @@ func (x *Index) Step(l *lookup.Reader) (worked bool, err error) {
 	}
 	var next *keys.Layer // the newest that is due, so that new layers do not wait for a new rule
 	for _, set := range sets {
-		if layer := x.nextLayer(l.State, set); layer != nil && (next == nil || layer.Number > next.Number) {
+		if layer := x.nextLayer(l.State, set); layer != nil && layer.Number >= l.State.Archive.Boundary && (next == nil || layer.Number > next.Number) {
 			next = layer
 		}
 	}
@@ -50,7 +50,7 @@ func (x *Index) CatchUp(l *lookup.Reader, q *match.Query, from firn.Position) er
 	}
 	sets := setsIn(q.Items)
 	for _, set := range sets {
-		for next := x.nextLayer(l.State, set); next != nil && int(next.Number) < old; next = x.nextLayer(l.State, set) {
+		for next := x.nextLayer(l.State, set); next != nil && next.Number >= l.State.Archive.Boundary && int(next.Number) < old; next = x.nextLayer(l.State, set) {
 			x.writing.Lock()
 			err := x.addLayer(l, sets, next)
 			x.writing.Unlock()

@@ -15,7 +15,7 @@ func (v *verifier) definitions(ctx context.Context) error {
 	if len(v.report.Faults) > 0 {
 		return nil // events cannot be found by position then
 	}
-	l := &lookup.Reader{DB: v.db, State: v.state}
+	l := v.reader()
 	defer l.Close()
 	var before keys.Definition
 	found := uint64(0)
@@ -55,7 +55,7 @@ func (v *verifier) definition(l *lookup.Reader, key []byte, d *keys.Definition) 
 	if d.Position == 0 || d.Position > v.state.Progress.Head {
 		return v.fault(13, key, "", d.Position, "a version of a definition at a position that is not there")
 	}
-	found, err := l.At(d.Position)
+	found, err := v.systemEvent(l, firn.DefinitionsStream, d.Position)
 	if err != nil {
 		return v.unreadable(key, err)
 	}

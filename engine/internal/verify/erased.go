@@ -6,7 +6,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/erased"
 	"github.com/firndb/firn/engine/internal/keys"
-	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -24,7 +23,7 @@ func (v *verifier) eachErased(ctx context.Context, visit func(key []byte, r *era
 // pendingErased notes which events have a replacement, for the check of the index of tags.
 func (v *verifier) pendingErased(ctx context.Context) error {
 	pending := map[firn.Position]bool{}
-	v.tagIndex.Pending = func(p firn.Position) bool { return pending[p] }
+	v.tagIndex.Pending = func(p firn.Position) bool { return pending[p] || v.isDropped(p) }
 	return v.eachErased(ctx, func(_ []byte, r *erased.Replacement) error {
 		pending[r.Node.Position] = true
 		return nil
@@ -36,12 +35,19 @@ func (v *verifier) replacements(ctx context.Context) error {
 	if len(v.report.Faults) > 0 {
 		return nil // events cannot be found by position then
 	}
-	l := &lookup.Reader{DB: v.db, State: v.state}
+	l := v.reader()
 	defer l.Close()
 	return v.eachErased(ctx, func(key []byte, r *erased.Replacement) error {
 		p := r.Node.Position
 		if p > v.state.Progress.Head {
 			return v.fault(19, key, r.Stream, p, "a replacement for a position that is not there")
+		}
+		if v.isDropped(p) {
+			revision, same, err := l.RevisionAt(r.Stream, p)
+			if err == nil && (!same || revision != uint64(r.Node.Revision)) {
+				return v.fault(19, key, r.Stream, p, "the replacement has another stream or revision than its event")
+			}
+			return v.unreadable(key, err)
 		}
 		found, err := l.At(p)
 		if err != nil {

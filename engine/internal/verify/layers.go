@@ -75,6 +75,9 @@ func (v *verifier) layer(ctx context.Context, s *keys.Layer, stated []byte) erro
 	if err := v.interrupted(ctx); err != nil {
 		return err
 	}
+	if s.Number < v.dropped {
+		return v.outline(ctx, s)
+	}
 	known := len(v.report.Faults)
 	left, err := v.removed(ctx, s)
 	if err != nil {
@@ -112,7 +115,7 @@ func (v *verifier) layer(ctx context.Context, s *keys.Layer, stated []byte) erro
 		return err
 	}
 	made := keys.Layer{
-		Number: s.Number, First: s.First, Last: s.Last, Bytes: uint64(t.Bytes), Parts: keys.IDParts(len(t.IDs)),
+		Number: s.Number, First: s.First, Last: s.Last, Bytes: uint64(t.Bytes), Parts: s.Parts, // erased events may have lost ids
 		FirstTime: t.FirstTime, LastTime: t.Records[len(t.Records)-1].Time,
 	}
 	if want := made.Append(nil, [32]byte(t.Digest.Sum(nil)), &t.Summary); !bytes.Equal(stated, want) {

@@ -2,10 +2,13 @@ package verify
 
 import (
 	"context"
+	"errors"
+	"strings"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -48,6 +51,16 @@ func (v *verifier) streams(ctx context.Context) error {
 			return v.fault(3, key, stream, 0, "the index goes on in layer %d after layer %d; the open one is %d", number, layer, v.state.Progress.Layer)
 		}
 		layer = int64(number)
+		if uint32(number) < v.dropped {
+			run, err := archive.ReadRun(it, uint32(number), stream)
+			if errors.Is(err, firn.ErrDamaged) || err == nil && run.First != first {
+				return v.fault(3, key, stream, 0, "the index says that layer %d holds the stream from revision %d on; its outline does not", number, first)
+			}
+			if err == nil {
+				next = run.End()
+			}
+			return v.unreadable(key, err)
+		}
 		last, stored, err := lookup.LastIn(it, buf, uint32(number), stream, keys.MaxRevision)
 		if err != nil {
 			return v.unreadable(key, err)
@@ -77,7 +90,7 @@ func (v *verifier) lives(ctx context.Context) error {
 	if len(v.report.Faults) > 0 {
 		return nil // events cannot be found by position then
 	}
-	l := &lookup.Reader{DB: v.db, State: v.state}
+	l := v.reader()
 	defer l.Close()
 	if err := v.loadTail(); err != nil {
 		return err
@@ -123,7 +136,11 @@ func (v *verifier) life(l *lookup.Reader, key []byte, stream string, before, sta
 	if state.Position == 0 || state.Position > v.state.Progress.Head {
 		return v.fault(7, key, stream, state.Position, "a state of life at a position that is not there")
 	}
-	found, err := l.At(state.Position)
+	recordedIn := keys.LifeStream(stream)
+	if strings.HasPrefix(stream, keys.CategoryLimit) {
+		recordedIn = firn.CategoriesStream
+	}
+	found, err := v.systemEvent(l, recordedIn, state.Position)
 	if err != nil {
 		return v.unreadable(key, err)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -46,13 +47,21 @@ func (f Fault) String() string {
 // faultsMax is the maximum number of faults in a report.
 const faultsMax = 100
 
+// Add adds a fault, and sets More if the report is full.
+func (r *Report) Add(f Fault) {
+	r.Faults = append(r.Faults, f)
+	r.More = len(r.Faults) >= faultsMax
+}
+
 // verifier checks the invariants of one state of the store.
 type verifier struct {
 	interrupted func(context.Context) error
 	db          pebble.Reader
-	crashed     bool          // events after the head are not a fault
-	state       *lookup.State // built from the snapshot, not from the engine's memory
-	within      *keys.Layer   // the layer whose records are being read; nil: none
+	store       *archive.Store // db, for the readers of outlines
+	dropped     uint32         // the number of oldest layers that have only an outline
+	crashed     bool           // events after the head are not a fault
+	state       *lookup.State  // built from the snapshot, not from the engine's memory
+	within      *keys.Layer    // the layer whose records are being read; nil: none
 	report      Report
 	counted     keys.Totals // what was found, for comparison with m|applied
 	resized     uint64      // the value of m|resized
@@ -70,7 +79,7 @@ func Store(ctx context.Context, db pebble.Reader, crashed bool, interrupted func
 	v := &verifier{interrupted: interrupted, db: db, crashed: crashed, progress: progress}
 	err := v.meta()
 	if err == nil {
-		for _, pass := range []func(context.Context) error{v.prefixes, v.beginTags, v.pendingErased, v.layers, v.streams, v.lives, v.replacements, v.definitions, v.groups, v.snapshots, v.schedules, v.tags} {
+		for _, pass := range []func(context.Context) error{v.prefixes, v.objects, v.beginTags, v.pendingErased, v.layers, v.streams, v.lives, v.replacements, v.definitions, v.groups, v.snapshots, v.schedules, v.tags} {
 			if err = pass(ctx); err != nil {
 				break
 			}
@@ -87,9 +96,7 @@ func Store(ctx context.Context, db pebble.Reader, crashed bool, interrupted func
 
 // fault adds a violated invariant to the report.
 func (v *verifier) fault(invariant int, key []byte, stream string, p firn.Position, text string, args ...any) error {
-	v.report.Faults = append(v.report.Faults, Fault{invariant, bytes.Clone(key), stream, p, fmt.Sprintf(text, args...)})
-	if len(v.report.Faults) >= faultsMax {
-		v.report.More = true
+	if v.report.Add(Fault{invariant, bytes.Clone(key), stream, p, fmt.Sprintf(text, args...)}); v.report.More {
 		return errEnoughFaults
 	}
 	return nil

@@ -1,0 +1,317 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/schedules"
+	"github.com/firndb/firn/engine/internal/tagindex"
+	"github.com/firndb/firn/engine/record"
+)
+
+// IsStale reports whether an item was refused for want of fresh findings. The proposer then calls
+// [Engine.SearchArchive] with that error, and proposes the result.
+func IsStale(err error) bool { return command.IsStale(err) }
+
+// SearchArchive returns an item together with what Apply needs to know of archived events, or
+// the item itself if that is nothing. now is the clock that dates entries. refusal is what the last
+// attempt has got, or nil. The index of tags is local, so only candidates are fetched.
+//
+// It leaves out of a Fire the schedules for which the search fails; [Engine.Due] then passes over
+// them for some seconds.
+func (e *Engine) SearchArchive(ctx context.Context, item command.Item, now time.Time, refusal error) (command.Item, error) {
+	state := e.published.Load()
+	if state.Archive.Boundary == 0 {
+		return item, nil
+	}
+	s := &archiveSearch{engine: e, ctx: ctx, state: state, now: now}
+	s.Searched = command.Searched{Item: item, Epoch: state.Archive.Epoch, Micros: max(record.Micros(now), state.Progress.Time)}
+	var err error
+	switch item := item.(type) {
+	case *command.Append:
+		err = s.append(item, refusal)
+	case *command.AppendAt:
+		err = s.append(&item.Append, refusal)
+	case *command.AppendHistory:
+		err = s.append(&item.Append, refusal)
+	case *command.Fire:
+		err = s.fire(item)
+	case *command.ReviewSchedules:
+		err = s.review()
+	case *command.Define:
+		err = s.define(item)
+	}
+	if err != nil || len(s.Findings) == 0 {
+		return s.Item, err
+	}
+	return &s.Searched, nil
+}
+
+// archiveSearch collects the findings for one item.
+type archiveSearch struct {
+	command.Searched
+	engine *Engine
+	ctx    context.Context
+	state  *lookup.State
+	now    time.Time
+}
+
+func (s *archiveSearch) append(item *command.Append, refusal error) error {
+	rules := s.state.Definitions.Rules()
+	var guards []guard
+	for _, w := range item.Writes {
+		if w.Condition != nil {
+			if g, err := conditionGuard(rules, w.Condition); err == nil { // else Apply refuses it
+				guards = append(guards, g)
+			}
+		} else if w.Schedule != nil {
+			for _, c := range command.Conditions(w.Schedule.Writes) {
+				guards = append(guards, visibleGuard(rules, c))
+			}
+		}
+	}
+	if len(guards) > firn.AppendEventsMax { // Apply refuses that too
+		return nil
+	}
+	if err := s.find(guards...); err != nil || !IsStale(refusal) {
+		return err
+	}
+	refused, _ := errors.AsType[*firn.Error](refusal)
+	return s.compare(item, refused.Positions)
+}
+
+// compare notes for archived events whether they have the content of the drafts with their ids.
+func (s *archiveSearch) compare(item *command.Append, positions []firn.Position) error {
+	type name struct {
+		stream string
+		id     firn.ID
+	}
+	drafts := map[name]*record.Draft{}
+	for _, w := range item.Writes {
+		for _, encoded := range w.Records {
+			if d, err := record.ParseDraft(encoded); err == nil {
+				drafts[name{string(w.Stream), d.ID}] = &d
+			}
+		}
+	}
+	for _, p := range positions {
+		stored, err := s.engine.RecordAt(p)
+		if errors.Is(err, firn.ErrNotFound) { // it is gone since, and Apply will not ask
+			continue
+		} else if err != nil {
+			return err
+		}
+		h, err := parseStored(stored.Stream, stored.Bytes)
+		if err != nil {
+			return err
+		}
+		f := command.Finding{Question: contentQuestion(p)}
+		first, _ := record.ParseDraft(h.draft) // parseStored has checked it
+		if again := drafts[name{stored.Stream, h.id}]; !first.Erased && (again == nil || !first.SameContent(again)) {
+			f.Position = p
+		}
+		s.Findings = append(s.Findings, f)
+	}
+	return nil
+}
+
+// watch searches for what the firing or the review of a schedule needs.
+func (s *archiveSearch) watch(w schedules.Watch) error {
+	rules := s.state.Definitions.Rules()
+	for _, c := range w.Conditions {
+		if err := s.find(visibleGuard(rules, c), appendedGuard(rules, c, w.After)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *archiveSearch) fire(item *command.Fire) (failed error) {
+	ready := &command.Fire{Defined: item.Defined}
+	for _, f := range item.Firings {
+		var w schedules.Watch
+		err := s.engine.readSchedules(func(r *schedules.Reader) (err error) {
+			w, err = r.Watch(f.Key, s.state.ScavengedAt())
+			return err
+		})
+		if err == nil {
+			err = s.watch(w)
+		}
+		if err == nil {
+			ready.Firings = append(ready.Firings, f)
+			continue
+		}
+		// The others may have to wait as long each. They are in the next Fire, without this one.
+		s.engine.unsearched.add(w.Conditions, s.now)
+		failed = err
+		break
+	}
+	if s.Item = ready; len(ready.Firings) > 0 {
+		return nil
+	}
+	return failed
+}
+
+func (s *archiveSearch) review() error {
+	var watches []schedules.Watch
+	err := s.engine.readSchedules(func(r *schedules.Reader) error {
+		review, err := r.Review()
+		if review != nil {
+			watches, _, err = r.Watches(review.Next, s.state.ScavengedAt())
+		}
+		return err
+	})
+	for i := 0; i < len(watches) && err == nil; i++ {
+		err = s.watch(watches[i])
+	}
+	return err
+}
+
+// define finds the archived events that stop schedules by today's rules for types and tags. There
+// may be millions of schedules, so it lists only the matches.
+func (s *archiveSearch) define(item *command.Define) (err error) {
+	rules := s.state.Definitions.Rules()
+	for next, more := "", changesRules(item.Class); more && err == nil; more = next != "" {
+		var watches []schedules.Watch
+		err = s.engine.readSchedules(func(r *schedules.Reader) (err error) {
+			watches, next, err = r.Watches(next, s.state.ScavengedAt())
+			return err
+		})
+		for _, w := range watches {
+			for i := 0; i < len(w.Conditions) && err == nil; i++ {
+				err = s.find(appendedGuard(rules, w.Conditions[i], w.After))
+			}
+		}
+		s.Findings = slices.DeleteFunc(s.Findings, func(f command.Finding) bool { return f.Position == 0 })
+	}
+	return err
+}
+
+// find adds a finding for each guard that reaches into the archive.
+func (s *archiveSearch) find(guards ...guard) error {
+	for i := range guards {
+		g := &guards[i]
+		search := tagindex.Search{Index: s.engine.tagIndex, Left: lookup.Positions{From: g.from(), To: s.state.ArchivedThrough()}}
+		if search.Done() {
+			continue
+		}
+		if g.query != nil {
+			search.Items = g.query.Items
+		}
+		f := command.Finding{Question: g.question()}
+		for f.Position == 0 && !search.Done() {
+			if err := s.engine.whileOpen(func() error { return s.step(g, &search, &f) }); err != nil {
+				return err
+			}
+		}
+		s.Findings = append(s.Findings, f)
+	}
+	return nil
+}
+
+// step judges the next candidates, as Apply judges those that are not archived.
+func (s *archiveSearch) step(g *guard, search *tagindex.Search, f *command.Finding) error {
+	l := &lookup.Reader{DB: s.engine.store, State: s.state}
+	defer l.Close()
+	ranks := lookup.Ranks{Bound: lookup.Bound{Position: s.state.Progress.Head, Time: s.Micros}}
+	counts := func(stream string, revision uint64) (bool, error) {
+		if covered := g.streams.Covers(stream); !covered || g.hiddenToo {
+			return covered, nil
+		}
+		first, err := ranks.OfName(l, stream)
+		return revision >= first, err
+	}
+	fetcher, left := tagindex.Fetcher{Index: s.engine.tagIndex}, batchEvents
+	return search.Next(l, func(p keys.Posting) (more bool, err error) {
+		left--
+		if err := s.engine.interrupted(s.ctx); err != nil {
+			return false, err
+		}
+		if stream := g.streams.Stream; stream != "" { // the stream and the index skip to each other
+			var next firn.Position
+			if p.Revision, next, err = nextOf(l, stream, p.Position); err != nil || next != p.Position {
+				search.SkipTo(next)
+				return left > 0 && !search.Done(), err
+			}
+			p.Stream, p.StreamStart = stream, ""
+		}
+		if !mayCover(g.streams, p) {
+			return left > 0, nil
+		}
+		if p.Stream != "" { // so a hidden candidate costs no request
+			if ok, err := counts(p.Stream, p.Revision); !ok || err != nil {
+				return left > 0, err
+			}
+		}
+		events := make([]lookup.Event, 1)
+		if events[0], err = fetcher.Event(l, p); err == nil {
+			err = s.engine.updateErased(events)
+		}
+		found := &events[0]
+		if err != nil || found.Stored == nil {
+			return left > 0, err
+		}
+		d, conflicts, err := g.conflicts(found)
+		if conflicts && err == nil {
+			conflicts, err = counts(found.Stream, uint64(found.Node.Revision))
+		}
+		if conflicts {
+			f.Position, f.Revision, f.Micros = found.Node.Position, found.Node.Revision, found.Node.Time
+			f.Stream, f.Type, f.ID = found.Stream, string(d.Type), d.ID
+		}
+		return left > 0 && !conflicts, err
+	})
+}
+
+// nextOf returns a stream's first event at or after a position. If there is none, the position
+// is after the head.
+func nextOf(l *lookup.Reader, stream string, from firn.Position) (revision uint64, p firn.Position, err error) {
+	head := l.State.Progress.Head
+	end, err := l.NextAt(stream, head)
+	if err == nil {
+		revision, err = l.NextAt(stream, from-1)
+	}
+	if err != nil || revision >= end {
+		return 0, head + 1, err
+	}
+	if revision, err = l.SkipGap(stream, revision); err != nil {
+		return 0, 0, err
+	}
+	n, err := l.Node(stream, revision)
+	return revision, n.Position, err
+}
+
+// unsearched are the conditions of schedules for which the archive could not be searched lately.
+type unsearched struct {
+	mu    sync.Mutex
+	until map[command.Question]time.Time
+}
+
+// unsearchedLasts is longer than a request to the bucket may wait, so that other schedules get their turn.
+const unsearchedLasts = 5 * time.Second
+
+func (u *unsearched) add(conditions []*firn.Condition, now time.Time) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.until == nil {
+		u.until = map[command.Question]time.Time{}
+	}
+	maps.DeleteFunc(u.until, func(_ command.Question, until time.Time) bool { return until.Before(now) })
+	for _, c := range conditions {
+		u.until[(&guard{streams: c, after: c.After}).question()] = now.Add(unsearchedLasts)
+	}
+}
+
+func (u *unsearched) has(c *firn.Condition, now time.Time) bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return len(u.until) > 0 && u.until[(&guard{streams: c, after: c.After}).question()].After(now)
+}
