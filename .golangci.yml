@@ -9,8 +9,11 @@ linters:
   default: none
   enable: [copyloopvar, durationcheck, errcheck, ineffassign, misspell, reassign, rowserrcheck, unconvert]
   settings:
+    govet:
+      disable: [inline] # is not one of "go vet"
     staticcheck:
-      checks: [all, -QF*, -ST1000, -ST1003, -ST1016, -ST1020, -ST1021, -ST1022, -ST1023] # as the command's default
+      # As the command's default, without the last five: they analyse every function of every library. ".ci/long static" has them.
+      checks: [all, -QF*, -ST1000, -ST1003, -ST1016, -ST1020, -ST1021, -ST1022, -ST1023, -S1011, -SA4017, -SA4018, -SA4023, -SA5012]
   exclusions:
     generated: strict
     presets: [std-error-handling]
