@@ -83,7 +83,16 @@ func items() map[string][]command.Item {
 		"settle-hidden":    {&command.Settle{Group: []byte("mail"), Created: 7, Step: 301, Through: 1000, Open: []firn.Position{}, Removed: []command.Aside{}, Added: []command.Aside{}, Hidden: 300}},
 		"scavenge-at":      {&command.ScavengeAt{Micros: 981_166_245_000_006, Scavenge: command.Scavenge{Actor: []byte("ann"), ID: id}}},
 		"snapshot-read-at": {&command.Snapshot{Stream: []byte("order-42"), Fold: []byte("cart"), Revision: 7, State: []byte(`{}`), ReadAt: 300}},
-		"erase-least":      {&command.Erase{ID: id, Unchanged: firn.None, Type: []byte("$erasure-finished")}},
+		"archive": {
+			&command.Archive{Layer: 300, Term: 7, Replaces: "h/layers/old", Erasures: firn.At(2), Object: command.Object{
+				Name: "h/layers/new", ID: 0x0123456789abcdef, Bytes: 50 << 20, IndexAt: 49 << 20, Through: 9000, Removed: 12,
+			}},
+			&command.ReleaseArchive{}, &command.ForgetObjects{Names: []string{"h/layers/old"}},
+		},
+		"searched": {&command.Searched{Item: &command.ReviewSchedules{}, Epoch: 300, Micros: micros, Findings: []command.Finding{
+			{Question: command.Question{1}}, {Question: command.Question{2}, Position: 9, Revision: 3, Micros: micros, Stream: "order-42", Type: "A", ID: id},
+		}}},
+		"erase-least": {&command.Erase{ID: id, Unchanged: firn.None, Type: []byte("$erasure-finished")}},
 		"erase": {&command.Erase{
 			Actor: []byte("ann"), ID: id, Unchanged: firn.At(300), Defined: 129, Type: []byte("$erasure-applied"), Data: []byte(`{}`),
 			Erasure: firn.ID{1, 15: 2}, Subject: []byte("customer:78"), Tombstone: []byte("order-43"), Review: true, Salt: firn.ID{3, 15: 4},
@@ -121,6 +130,7 @@ func bad() map[string][]byte {
 	snapshot := command.AppendItem(nil, &command.Snapshot{ReadAt: 1})
 	snapshot[len(snapshot)-1] = 0
 	return map[string][]byte{
+		"bad-searched-item":       encode([]command.Item{&command.Searched{Item: &command.Version{To: 4}}}),
 		"bad-erase-flag":          command.AppendEntry(nil, micros, erase),
 		"bad-snapshot-read-at":    command.AppendEntry(nil, micros, snapshot),
 		"bad-empty":               {},
@@ -258,6 +268,14 @@ func meaning(item command.Item) []vector.Field {
 		return []vector.Field{vector.F("item", "remove-snapshots"), vector.F("actor", item.Actor), vector.F("stream", item.Stream), vector.F("version", item.Version), vector.F("from", item.From)}
 	case *command.ScavengeAt:
 		return []vector.Field{vector.F("item", "scavenge-at"), vector.F("time", item.Micros), vector.F("actor", item.Actor), vector.F("id", item.ID)}
+	case *command.Archive:
+		return []vector.Field{{Key: "item", Value: fmt.Sprintf("archive %+v", *item)}}
+	case *command.ReleaseArchive:
+		return []vector.Field{vector.F("item", "release-archive")}
+	case *command.ForgetObjects:
+		return []vector.Field{vector.F("item", "forget-objects"), vector.F("names", item.Names)}
+	case *command.Searched:
+		return []vector.Field{vector.F("item", fmt.Sprintf("searched %T", item.Item)), vector.F("epoch", item.Epoch), vector.F("time", item.Micros), {Key: "findings", Value: fmt.Sprintf("%+v", item.Findings)}}
 	case *command.Version:
 		return []vector.Field{vector.F("item", "version"), vector.F("to", item.To)}
 	}

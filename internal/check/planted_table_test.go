@@ -45,6 +45,11 @@ var (
 
 var conditionsTier = simTier("crash,slow apply")
 
+// archivedTier is a test of the engine's archived layers.
+func archivedTier(test string) *tier {
+	return &tier{name: "archived layers", dir: "engine", test: test}
+}
+
 // simTier is half a minute of simulated clusters, with a few kinds of faults.
 func simTier(faults string) *tier {
 	return &tier{
@@ -76,6 +81,7 @@ var says = map[string]string{
 	"missing":  "was not given the event",      // likewise
 	"verdict":  "but must end as skipped",      // a schedule has fired
 	"erasure":  "erasure: ",                    // a step of an erasure has not had its effect
+	"archived": "archive: ",                    // an archived layer is not what the store had
 	"replicas": "texts: not within",            // the replicas do not come to hold the same
 }
 
@@ -191,6 +197,12 @@ var plantedBugs = []plantedBug{
 
 	{planted.ConditionSeesErased, "a condition judges by the record that an erasure has replaced", nil, erasedTier, []string{"erasure"}},
 	{planted.StaleSnapshotKept, "a snapshot is kept although it was computed before an erasure", nil, staleTier, []string{"erasure"}},
+
+	{planted.ObjectOfEarlierTerm, "an object of a deposed leader is accepted, although it may be deleted", nil, archivedTier("TestOutdatedObjectsAreRefused"), []string{"archived"}},
+	{planted.ObjectBeforeErasure, "a layer's first object is accepted without a later erasure", nil, archivedTier("TestOutdatedObjectsAreRefused"), []string{"archived"}},
+	{planted.FindingsNeverStale, "a search of the archive counts although a limit was raised since", nil, archivedTier("TestFindingsGetStale"), []string{"archived"}},
+	{planted.DroppedBeforeFlush, "a layer's events are removed before its outline is durable", nil, archivedTier("TestCrashAfterADrop"), []string{"damage"}},
+	{planted.ReplacementForgotten, "a purge forgets a replacement that the layer's object lacks", nil, archivedTier("TestPurgeOfArchivedLayers"), []string{"archived"}},
 
 	{planted.FirstWriteChecked, "only the first stream of an append is checked", nil, rightsTier, []string{"rights"}},
 	{planted.AppendDeletes, "the right to append is enough to delete", nil, rightsTier, []string{"rights"}},

@@ -84,6 +84,7 @@ func values() []struct {
 	version := firn.FoldVersion{0xab, 15: 0xcd}
 	list := snapshots.List{Folds: []snapshots.Fold{{Name: "cart", Version: version, Saved: 90, Kept: []snapshots.Kept{{Revision: 0, Bytes: 2}, {Revision: 99, Bytes: 300}}}}}
 	snapshotsKey, snapshotKey := snapshots.AppendListKey(nil, "order-1"), snapshots.AppendKey(nil, "order-1", version, 99)
+	retired := keys.Retired{Name: "h/layers/a", Layer: 2, Index: 300}
 	chunkKey := keys.AppendChunkKey(nil, 2, 101)
 	lifeKey := keys.AppendLifeKey(nil, "order-1", 90)
 	return []struct {
@@ -127,6 +128,21 @@ func values() []struct {
 		{"erased", replacement.Value(), func(b []byte) (any, error) {
 			r, err := erased.Parse(replacement.Key(), b)
 			return fmt.Sprintf("%s/%d position %d step %d record %x", r.Stream, r.Node.Revision, r.Node.Position, r.Step, r.Record), err
+		}},
+		{"archive", (&keys.Archive{Layers: 300, Boundary: 301, Epoch: 400, Purged: 9000}).Append(nil), func(b []byte) (any, error) { return keys.ParseArchive(nil, b) }},
+		{"object", keys.ObjectValue(&command.Object{Name: "h/layers/a", ID: 77, Bytes: 5000, IndexAt: 4000, Through: 300, Removed: 2}), func(b []byte) (any, error) {
+			_, o, err := keys.ParseObject(keys.ObjectKey(2), b)
+			return o, err
+		}},
+		{"object-retired", retired.Value(), func(b []byte) (any, error) { return keys.ParseRetired(retired.Key(), b) }},
+		{"outline", (&keys.Outline{Removed: 300, Unpruned: true}).Append(nil), func(b []byte) (any, error) { return keys.ParseOutline(nil, b) }},
+		{"outline-times", keys.AppendTimes(nil, []int64{1_772_000_000_000_000, 1_772_000_000_000_300}), func(b []byte) (any, error) { return keys.ParseTimes(nil, b) }},
+		{"outline-run", (&keys.OutlinedRun{First: 300, Removed: 1, Places: []uint32{7, 900}}).Append(nil), func(b []byte) (any, error) {
+			run, err := keys.ParseOutlinedRun(nil, b)
+			if err != nil {
+				return nil, err
+			}
+			return *run, nil
 		}},
 		{"resized", keys.AppendNumber(nil, 1<<64-300), func(b []byte) (any, error) {
 			v, err := keys.ParseNumber(keys.Meta(keys.MetaResized), b)
