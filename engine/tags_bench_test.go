@@ -44,34 +44,56 @@ func BenchmarkShortPostings(b *testing.B) {
 			b.ReportMetric(float64(cpuTime(func() { short.shorten(-1) }))/events, "ns/converted-event")
 			b.ReportMetric(long.indexBytes()/events, "long-B/event")
 			b.ReportMetric(short.indexBytes()/events, "short-B/event")
-			for name, query := range tagQueries {
-				var ratios []float64
-				for turn := range 9 * b.N {
-					var took [2]time.Duration
-					for i := range took {
-						which := (i + turn) % 2
-						s := []tagStore{long, short}[which]
-						took[which] = cpuTime(func() {
-							for _, tag := range tags[turn%9*100:][:100] {
-								query(s, firn.Match{{Tags: []string{tag}}})
-							}
-						})
-					}
-					ratios = append(ratios, float64(took[1])/float64(took[0]))
-				}
-				slices.Sort(ratios)
-				b.ReportMetric(ratios[len(ratios)/2], name+"-short/long")
+			compare := func(name string, tags []string, query func(tagStore, firn.Match)) {
+				b.ReportMetric(inTurns([2]tagStore{long, short}, tags, query), name+"-short/long")
 			}
+			compare("read", tags, func(s tagStore, m firn.Match) { s.positions(firn.Query{Match: m, Limit: 100}) })
+			compare("read-prefix", tags, func(s tagStore, m firn.Match) {
+				s.positions(firn.Query{Match: m, StreamPrefixes: []string{"order-a"}})
+			})
+			condition := func(s tagStore, m firn.Match) { s.conflict(m, 0) }
+			compare("condition", slices.Repeat(tags, 8), condition)
+			long.deleteAll()
+			short.deleteAll()
+			compare("condition-hidden", tags[:300], condition)
 			b.ReportMetric(0, "ns/op")
 		})
 	}
 }
 
-var tagQueries = map[string]func(tagStore, firn.Match){
-	"read":       func(s tagStore, m firn.Match) { s.positions(firn.Query{Match: m, Limit: 100}) },
-	"read-other": func(s tagStore, m firn.Match) { s.positions(firn.Query{Match: m, StreamPrefixes: []string{"order-a"}}) },
-	"condition":  func(s tagStore, m firn.Match) { s.conflict(m, 0) },
+// inTurns returns the median ratio of the second store's CPU time to the first one's.
+func inTurns(stores [2]tagStore, tags []string, query func(tagStore, firn.Match)) float64 {
+	const turns = 15
+	var ratios []float64
+	for some := range slices.Chunk(tags, len(tags)/turns) {
+		var took [2]time.Duration
+		for i := range stores {
+			which := (i + len(ratios)) % 2
+			took[which] = cpuTime(func() {
+				for _, tag := range some {
+					query(stores[which], firn.Match{{Tags: []string{tag}}})
+				}
+			})
+		}
+		ratios = append(ratios, float64(took[1])/float64(took[0]))
+	}
+	slices.Sort(ratios)
+	return ratios[len(ratios)/2]
 }
+
+func (s tagStore) deleteAll() {
+	var items []command.Item
+	for info, err := range s.Streams(s.t.Context(), firn.StreamQuery{Prefix: "order-"}) {
+		s.ok(nil, err)
+		items = append(items, &command.Change{ID: firn.NewID(), Stream: []byte(info.Name), Life: firn.Delete{}})
+	}
+	for some := range slices.Chunk(items, 1000) {
+		s.Apply(some...)
+	}
+	s.index()
+}
+
+func (s tagStore) index() { s.ok(s.Engine().IndexTags(s.t.Context())) }
 
 // fillTagged returns an indexed store, and some of its tags.
 func fillTagged(b *testing.B, tagsOf func(*rand.Rand, string, int) []string) (s tagStore, some []string) {

@@ -190,7 +190,11 @@ func TestShortenTags(t *testing.T) {
 	if check("after a crash", true, true) > left { // checkCut has flushed
 		t.Errorf("more than %d long blocks are left", left)
 	}
+	long, short := s.blocks()
 	s.sweep()
+	if longAfter, shortAfter := s.blocks(); longAfter+shortAfter >= long+short {
+		t.Error("the sweep has removed no block")
+	}
 	check("after a sweep", true, true)
 
 	s.shorten(-1)

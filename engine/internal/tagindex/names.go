@@ -65,6 +65,11 @@ func (s *shortener) shorten(block []keys.Posting) []keys.Posting {
 	return block
 }
 
+const (
+	stepsMax = 12                          // so many steps to the next event are cheaper than a seek
+	movesMax = sharersMax * (stepsMax + 2) // steps and seeks that the shortener's starts may need
+)
+
 // startFinder finds events by the start of their stream's name.
 type startFinder struct {
 	start, key []byte
@@ -101,10 +106,14 @@ func (f *startFinder) find(l *lookup.Reader, layer uint32, p keys.Posting) (e lo
 		}
 	}
 	more := it.SeekGE(f.start)
-	for seeks := 0; more && seeks < 2*sharersMax && bytes.HasPrefix(it.Key(), f.start); seeks++ {
+	for moves := 0; more && moves < movesMax && bytes.HasPrefix(it.Key(), f.start); moves++ {
 		_, stream, revision, ok := keys.ParseEventKey(it.Key())
 		if !ok || revision == p.Revision && atEvent(stream) || err != nil {
 			return e, err
+		}
+		if revision < p.Revision && p.Revision-revision <= stepsMax {
+			more = it.Next()
+			continue
 		}
 		next := p.Revision
 		if revision >= p.Revision {
