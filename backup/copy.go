@@ -23,14 +23,13 @@ func (p *Place) Copy(ctx context.Context, m *Manifest, to vfs.FS, dir string, pr
 		return err
 	}
 	done := int64(0)
-	for i := range m.Files {
-		f := &m.Files[i]
+	for _, f := range m.StoreFiles() {
 		path := to.PathJoin(dir, f.Name)
 		w, err := to.Create(path, vfs.WriteCategoryUnspecified)
 		if err != nil {
 			return err
 		}
-		err = p.check(ctx, f, w, func(bytes int64) { done += bytes; progress(done) })
+		err = p.check(ctx, &f, w, func(bytes int64) { done += bytes; progress(done) })
 		if err == nil {
 			err = w.Sync()
 		}
@@ -50,8 +49,7 @@ func (p *Place) Link(ctx context.Context, m *Manifest, to vfs.FS, dir string) er
 	if err := to.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	for i := range m.Files {
-		f := &m.Files[i]
+	for _, f := range m.StoreFiles() {
 		from, err := filepath.Abs(p.path(filesDir, f.Sum.String()))
 		if err == nil {
 			_, err = os.Stat(from)

@@ -6,6 +6,7 @@
 //	backups/NAME          the manifest of a backup; see manifest.go
 //	files/SHA-256         the files that the manifests name, each once
 //	erasures              what a restore must erase again; see erasures.go
+//	fetched               the archived objects that an unfinished backup has copied; see copies.go
 //	unfinished/           what is being received
 //
 // A backup consists of a manifest and the files of a store that it names. A

@@ -16,7 +16,7 @@ import (
 // Manifest describes a backup. Its file has one JSON object in each line:
 //
 //	{"format":1,"name":…,"taken":…,"node":…,"release":…,"local":…,"cluster":…,"history":…,
-//	 "index":…,"term":…,"position":…,"time":…,"chain":…,"files":…,"bytes":…}
+//	 "index":…,"term":…,"position":…,"time":…,"chain":…,"files":…,"bytes":…,"archived":…}
 //	{"file":…,"bytes":…,"sha256":…}      for each file, sorted by name
 //	{"sha256":…}                         of all bytes before this line
 //
@@ -32,6 +32,10 @@ type Manifest struct {
 	Time             time.Time     // of the last event; zero: there is none
 	Chain            uint64        // the hash chain after that entry
 	Files            []File        // sorted by name
+
+	// Archived are the objects of the store's archived layers. Those without a copy among the files
+	// are in the same bucket as the backup.
+	Archived []Object
 }
 
 // File is one file of a backup.
@@ -97,6 +101,7 @@ type manifestHead struct {
 	Chain    string     `json:"chain"`
 	Files    int        `json:"files"`
 	Bytes    int64      `json:"bytes"`
+	Archived []Object   `json:"archived,omitempty"`
 }
 
 type manifestFile struct {
@@ -117,7 +122,7 @@ func (m *Manifest) append(dst []byte) []byte {
 	start := len(dst)
 	head := manifestHead{
 		manifestFormat, m.Name, m.Taken.UTC(), m.Node, m.Release, m.Local, m.Cluster, m.History,
-		m.Index, m.Term, uint64(m.Position), nil, fmt.Sprintf("%016x", m.Chain), len(m.Files), m.Bytes(),
+		m.Index, m.Term, uint64(m.Position), nil, fmt.Sprintf("%016x", m.Chain), len(m.Files), m.Bytes(), m.Archived,
 	}
 	if !m.Time.IsZero() {
 		at := m.Time.UTC()
@@ -169,7 +174,7 @@ func ParseManifest(b []byte) (*Manifest, error) {
 	}
 	m := &Manifest{
 		Name: head.Name, Taken: head.Taken, Node: head.Node, Release: head.Release, Local: head.Local, Cluster: head.Cluster, History: head.History,
-		Index: head.Index, Term: head.Term, Position: firn.Position(head.Position), Chain: chain,
+		Index: head.Index, Term: head.Term, Position: firn.Position(head.Position), Chain: chain, Archived: head.Archived,
 	}
 	if head.Time != nil {
 		m.Time = *head.Time

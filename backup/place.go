@@ -20,6 +20,7 @@ const (
 	filesDir      = "files"
 	unfinishedDir = "unfinished"
 	erasuresFile  = "erasures"
+	fetchedFile   = "fetched"
 
 	placeFormat = 1
 )

@@ -59,6 +59,10 @@ type Source struct {
 	Node, Release string
 	Local         bool      // the node did not ask the leader whether there is more
 	Taken         time.Time // when the node was asked, or a little before
+
+	// Object passes an archived object of the node to take, as client.Client.BackupObject does. It is
+	// needed only for a store with archived layers.
+	Object func(ctx context.Context, name string, take func(io.Reader) error) error
 }
 
 // Receive stores an image as a backup and returns its manifest. On return the
@@ -74,8 +78,12 @@ func (t *Taking) Receive(ctx context.Context, image io.Reader, from Source, prog
 		return nil, err
 	}
 	m := &Manifest{Node: from.Node, Release: from.Release, Local: from.Local, Taken: from.Taken}
-	info, err := engine.ReadImage(image, func(f *engine.ImageFile) error {
+	info, err := engine.ReadImage(image, func(f *engine.ImageFile) (err error) {
 		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if f.Name == ArchivedList {
+			m.Archived, err = ReadArchivedList(f)
 			return err
 		}
 		if !f.Held {
@@ -96,6 +104,9 @@ func (t *Taking) Receive(ctx context.Context, image io.Reader, from Source, prog
 	if err := t.fits(m); err != nil {
 		return nil, err
 	}
+	if err := t.copyArchive(ctx, m, &from, progress); err != nil {
+		return nil, err
+	}
 	if err := diskfs.SyncDir(p.fs, p.path(filesDir)); err != nil {
 		return nil, err
 	}
@@ -105,7 +116,7 @@ func (t *Taking) Receive(ctx context.Context, image io.Reader, from Source, prog
 	if err := t.keep(m); err != nil {
 		return nil, err
 	}
-	return m, p.sweep()
+	return m, errors.Join(p.fs.RemoveAll(p.path(fetchedFile)), p.sweep())
 }
 
 // counted reports how much of a file has arrived.
@@ -186,8 +197,7 @@ func (p *Place) tryOut(m *Manifest) (last time.Time, err error) {
 		return last, err
 	}
 	defer func() { err = errors.Join(err, p.fs.RemoveAll(dir)) }()
-	for i := range m.Files {
-		f := &m.Files[i]
+	for _, f := range m.StoreFiles() {
 		from, to := p.path(filesDir, f.Sum.String()), p.fs.PathJoin(dir, f.Name)
 		if p.fs.Link(from, to) == nil {
 			continue

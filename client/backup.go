@@ -30,12 +30,26 @@ type BackupOptions struct {
 // o.Local is set. The node deletes the image when take returns. An interrupted
 // backup cannot be resumed; take a new one.
 func (c *Client) Backup(ctx context.Context, address string, o BackupOptions, take func(from Node, bytes uint64, image io.Reader) error) error {
+	return c.backup(ctx, address, "", o, take)
+}
+
+// BackupObject is like Backup for one of the archived objects that an image lists. The node reads it
+// from its bucket. o.Held is ignored.
+func (c *Client) BackupObject(ctx context.Context, address, name string, o BackupOptions, take func(object io.Reader) error) error {
+	if name == "" {
+		return firn.Errorf(firn.ErrInvalid, "an archived object needs a name")
+	}
+	o.Held = nil
+	return c.backup(ctx, address, name, o, func(_ Node, _ uint64, object io.Reader) error { return take(object) })
+}
+
+func (c *Client) backup(ctx context.Context, address, object string, o BackupOptions, take func(Node, uint64, io.Reader) error) error {
 	t := c.newTries(true, address)
 	t.spread = address == ""
 	if o.Progress == nil {
 		o.Progress = func(uint64) {}
 	}
-	m := wire.Backup{Held: o.Held, Rate: o.Rate, Local: o.Local, Credit: c.o.credit(wire.KindBackup)}
+	m := wire.Backup{Held: o.Held, Rate: o.Rate, Local: o.Local, Credit: c.o.credit(wire.KindBackup), KnowsArchive: true, Object: object}
 	body := m.AppendBody(nil)
 	for {
 		f, bytes, err := beginBackup(ctx, &t, body, o.Progress)

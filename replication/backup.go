@@ -41,10 +41,29 @@ func (n *Node) backupReport() json.RawMessage {
 
 // BackupReports returns the reports of the other members that are up and have a [Backup].
 func (n *Node) BackupReports() (all []json.RawMessage) {
-	for _, m := range n.others() {
-		if p := n.exchange.peer(m.ID); p.up && p.report.Backup != nil {
-			all = append(all, p.report.Backup)
+	for _, m := range n.BackupMembers() {
+		if m.Report != nil {
+			all = append(all, m.Report)
 		}
+	}
+	return all
+}
+
+// BackupMember is another member, as its part in a backup sees it.
+type BackupMember struct {
+	ID     string
+	Up     bool
+	Report json.RawMessage // nil: it is down, or has no [Backup]
+}
+
+// BackupMembers returns all other members, with or without a vote.
+func (n *Node) BackupMembers() (all []BackupMember) {
+	for _, m := range n.others() {
+		member := BackupMember{ID: string(m.ID)}
+		if p := n.exchange.peer(m.ID); p.up {
+			member.Up, member.Report = true, p.report.Backup
+		}
+		all = append(all, member)
 	}
 	return all
 }

@@ -3,10 +3,12 @@ package server
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"io"
 	"strings"
 	"time"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/server/wire"
@@ -18,6 +20,9 @@ func (h host) Backup(ctx context.Context, actor string, m *wire.Backup, read fun
 	if err != nil {
 		return 0, nil, err
 	}
+	if m.Object != "" {
+		return h.archivedObject(ctx, r, m)
+	}
 	held := make(map[[sha256.Size]byte]int64, len(m.Held))
 	for _, file := range m.Held {
 		held[file.Sum] = int64(file.Bytes)
@@ -26,6 +31,10 @@ func (h host) Backup(ctx context.Context, actor string, m *wire.Backup, read fun
 	out, err := r.images.pacedImage(ctx, held, m.Rate, read)
 	if err != nil {
 		return 0, nil, err
+	}
+	if out.hasArchive && !m.KnowsArchive {
+		_ = out.Close()
+		return 0, nil, firn.Errorf(firn.ErrUnsupported, "the store has archived layers, which this client would leave out of its backup; use the nodes' release")
 	}
 	out.sent = func() { h.noteBackup(r, taken) }
 	h.log.Info("a backup is taken", "position", out.info.Head, "index", out.info.Index, "bytes", out.size, "actor", actor)
@@ -38,13 +47,15 @@ type pacedImage struct {
 	*outgoing
 	cancel context.CancelFunc
 	sent   func() // called once it is read to its end; may be nil
+
+	hasArchive bool
 }
 
 // pacedImage returns an image without the files that are held. It reads at most rate bytes a second.
 func (m *machine) pacedImage(ctx context.Context, held map[[sha256.Size]byte]int64, rate uint64, read func(bytes uint64)) (*pacedImage, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	pace, total := sleep.Pace{Context: ctx, Rate: rate}, uint64(0)
-	out, err := m.image(ctx, engine.ImageOptions{
+	out, objects, err := m.imageWithArchive(ctx, engine.ImageOptions{
 		Held: held,
 		Read: func(bytes int) error {
 			total += uint64(bytes)
@@ -56,7 +67,13 @@ func (m *machine) pacedImage(ctx context.Context, held map[[sha256.Size]byte]int
 		cancel()
 		return nil, err
 	}
-	return &pacedImage{outgoing: out, cancel: cancel}, nil
+	image := &pacedImage{outgoing: out, cancel: cancel, hasArchive: len(objects) > 0}
+	if image.hasArchive {
+		if err := out.addArchivedList(objects); err != nil {
+			return nil, errors.Join(err, image.Close())
+		}
+	}
+	return image, nil
 }
 
 func (i *pacedImage) Read(p []byte) (int, error) {

@@ -99,6 +99,13 @@ func (r backedUp) Propose(ctx context.Context, item command.Item) error {
 	return err
 }
 
+func (r backedUp) Members() (all []bucketbackup.Member) {
+	for _, m := range r.BackupMembers() {
+		all = append(all, bucketbackup.Member(m))
+	}
+	return all
+}
+
 func (r backedUp) Command(index uint64) (engine.Entry, bool, error) {
 	e, err := r.log.Entry(index)
 	if errors.Is(err, raft.ErrLogNotFound) {

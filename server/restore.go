@@ -43,6 +43,14 @@ type RestoreOptions struct {
 	// its files have recorded after At.
 	Erasures []firn.Erasure
 
+	// Archive reads the objects of the store's archived layers, if it has any. They are brought back
+	// to the disk, unless KeepArchived is set.
+	Archive engine.Objects
+
+	// KeepArchived leaves the layers in the archive, except those that At cuts. It is called last, if
+	// any are left, and must see to it that their objects stay for the new history.
+	KeepArchived func(history firn.ID, objects []ArchivedObject) error
+
 	// Progress is called with the number of events that were verified, and of all
 	// events.
 	Progress func(done, total uint64)
@@ -58,6 +66,8 @@ type Restored struct {
 	Paused *PausedSchedules // nil: no schedule is pending
 
 	ErasedAgain uint64 // erasures that the copy had not recorded up to Position
+
+	ArchivedLayers int // that the store reads from the bucket
 }
 
 // errTaken is the error for a directory that is not empty.
@@ -144,9 +154,12 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 		return done, err
 	}
 	if o.Replay != nil {
-		if err := replay(fs, d, o.Replay); err != nil {
+		if err := replay(d, o); err != nil {
 			return done, damaged("the store", err)
 		}
+	}
+	if err := unarchive(ctx, d, o); err != nil {
+		return done, damaged("the store", err)
 	}
 	var recorded []firn.Erasure
 	if !o.At.IsZero() {
@@ -155,7 +168,9 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 		}
 	}
 	var fatal error
-	e, err := engine.Open(d.sub(engineDir), engine.Options{FS: fs, OnFatal: func(err error) { fatal = err }})
+	options := o.engineOptions(d)
+	options.OnFatal = func(err error) { fatal = err }
+	e, err := engine.Open(d.sub(engineDir), options)
 	if err != nil {
 		return done, damaged("the store", err)
 	}
@@ -173,6 +188,9 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 	if err == nil {
 		err = verifyRestored(ctx, e, o.Progress, &done)
 	}
+	if err == nil {
+		err = keepArchived(e, o, &done)
+	}
 	if err = errors.Join(err, e.Close(), fatal); err != nil {
 		return done, damaged("the store", err)
 	}
@@ -186,12 +204,12 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 	return done, d.sync()
 }
 
-func replay(fs vfs.FS, d *dataDir, apply func(*engine.Engine) error) error {
-	e, err := engine.Open(d.sub(engineDir), engine.Options{FS: fs})
+func replay(d *dataDir, o *RestoreOptions) error {
+	e, err := engine.Open(d.sub(engineDir), o.engineOptions(d))
 	if err != nil {
 		return err
 	}
-	if err = apply(e); err == nil {
+	if err = o.Replay(e); err == nil {
 		_, _, err = e.Flush()
 	}
 	return cmp.Or(err, e.Close())
@@ -199,7 +217,7 @@ func replay(fs vfs.FS, d *dataDir, apply func(*engine.Engine) error) error {
 
 // cutBack cuts the store back to the point o.At. It returns the erasures that it had before.
 func cutBack(ctx context.Context, fs vfs.FS, d *dataDir, o *RestoreOptions) (recorded []firn.Erasure, err error) {
-	options := engine.Options{FS: fs}
+	options := o.engineOptions(d)
 	e, err := engine.Open(d.sub(engineDir), options)
 	if err != nil {
 		return nil, err
@@ -218,7 +236,11 @@ func cutBack(ctx context.Context, fs vfs.FS, d *dataDir, o *RestoreOptions) (rec
 	if err == nil && then != nil && len(recorded) > 0 {
 		err = e.ForgetErasedReasons(then)
 	}
-	if err = errors.Join(err, e.Close()); err != nil {
+	hasArchive := len(e.ArchivedObjects()) > 0
+	if err = errors.Join(err, e.Close()); err == nil && hasArchive { // only local layers can be cut
+		err = engine.BringBack(ctx, d.sub(engineDir), options, max(to, 1))
+	}
+	if err != nil {
 		return nil, err
 	}
 	return recorded, engine.Cut(d.sub(engineDir), options, to, then)

@@ -59,6 +59,8 @@ is verified, and in a directory the backup is opened as a store once, before it
 counts. One that is cut off leaves nothing broken: take it again, and what had come
 whole is not copied again.
 
+Archived layers are copied too, through the node, so the backup needs no other bucket.
+
 It also writes the list of erasures, which a restore of any backup there repeats.
 --keep never removes that list, nor the bases of a continuous backup.`,
 			Example: `  firn backup create /backups/shop
@@ -195,7 +197,12 @@ func (o *backupOptions) receive(s *session, address string, began time.Time, tak
 	err = s.db.Backup(s.ctx, address, ask, func(node client.Node, bytes uint64, image io.Reader) (err error) {
 		show := s.progress("backup", func() {})
 		from := backup.Source{Node: node.ID, Release: node.Release, Local: o.local, Taken: began}
-		m, err = taking.Receive(s.ctx, lively{image, s.patience}, from, func(done int64) { show(uint64(done), bytes) })
+		from.Object = func(ctx context.Context, name string, take func(io.Reader) error) error {
+			s.patience.Moved()
+			defer s.patience.Rest()
+			return s.db.BackupObject(ctx, node.Address, name, ask, func(object io.Reader) error { return take(lively{object, s.patience}) })
+		}
+		m, err = taking.Receive(s.ctx, lively{image, s.patience}, from, func(done int64) { show(uint64(done), max(uint64(done), bytes)) })
 		return err
 	})
 	return m, err

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -122,10 +123,12 @@ func runBucketBackupVerify(s *session, o bucket.Options) error {
 	}
 	var objects []object
 	files := map[object]backup.File{} // backups share them
+	archived := map[*bucketbackup.Store][]string{}
 	var backups int
 	var done, total uint64
 	faults, err := eachBase(s, o, func(store *bucketbackup.Store, m *backup.Manifest) error {
 		backups++
+		archived[store] = slices.Compact(slices.Sorted(slices.Values(append(archived[store], m.ObjectsInBucket()...))))
 		for _, f := range m.Files {
 			key := object{store, f.Sum}
 			if _, seen := files[key]; !seen {
@@ -138,6 +141,13 @@ func runBucketBackupVerify(s *session, o bucket.Options) error {
 		return err
 	}
 	backups += len(faults)
+	for store, names := range archived {
+		if err := store.CheckLayers(s.ctx, names); errors.Is(err, firn.ErrDamaged) {
+			faults = append(faults, err.Error())
+		} else if err != nil {
+			return err
+		}
+	}
 	show := s.progress("verify", func() {})
 	for _, key := range objects {
 		err := key.store.CheckFile(s.ctx, files[key], io.Discard, func(bytes int64) {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -10,6 +11,8 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/bucket"
+	"github.com/firndb/firn/internal/bucketbackup"
 )
 
 // historyInUse is for how long after its last upload a history counts as that of a running cluster.
@@ -32,6 +35,11 @@ Its erasures stay, for restores of the other histories.
 
 A history that was written in the last ten minutes is refused without --force. An
 idle cluster writes nothing, so compare the id with that of firn bucket status.
+
+A history with archived layers needs --force too, since no node has a copy of them.
+One whose layers a restored history still needs is always refused. Deleting the
+restored history lifts its hold, also if its cluster has never run.
+
 If the command is interrupted, run it again.`,
 		Args: cmdline.Args("URL", "HISTORY"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -48,16 +56,23 @@ If the command is interrupted, run it again.`,
 	f := cmd.Flags()
 	flags.AddBucketAccess(f, &o.history.Endpoint, &o.history.KeyFile)
 	f.BoolVar(&o.yes, "yes", false, "do not ask")
-	f.BoolVar(&o.force, "force", false, "also if the history was written in the last ten minutes")
+	f.BoolVar(&o.force, "force", false, "also if the history was written in the last ten minutes, or has archived layers")
 	return cmd
 }
 
 func (o *bucketRemoveOptions) run(s *session) error {
 	store, err := o.history.open(s)
-	if err != nil {
+	if errors.Is(err, firn.ErrNotFound) {
+		return o.liftHolds(s, err)
+	} else if err != nil {
 		return err
 	}
 	if !o.force {
+		if has, err := store.HasArchive(s.ctx); err != nil {
+			return err
+		} else if has {
+			return errHasArchive(store.ID)
+		}
 		survey, err := store.Survey(s.ctx)
 		if err != nil {
 			return err
@@ -73,4 +88,36 @@ func (o *bucketRemoveOptions) run(s *session) error {
 		return err
 	}
 	return s.print.Object(output.Text("history", store.ID.String()), output.Bool("removed", true))
+}
+
+func errHasArchive(history firn.ID) error {
+	return firn.Errorf(firn.ErrConflict, "the history %v has archived layers, and a store with that history would lose their events; if none will run again, add --force", history)
+}
+
+// liftHolds removes a history that was restored, and has nothing in the bucket but its holds.
+func (o *bucketRemoveOptions) liftHolds(s *session, notFound error) error {
+	b, err := bucket.Open(o.history.Options)
+	if err != nil {
+		return err
+	}
+	var history firn.ID
+	if err := history.UnmarshalText([]byte(o.history.id)); err != nil {
+		return err
+	}
+	parents, err := bucketbackup.HeldBy(s.ctx, b, history)
+	switch {
+	case err != nil:
+		return err
+	case len(parents) == 0:
+		return notFound
+	case !o.force:
+		return errHasArchive(history)
+	}
+	if err := s.confirm(o.yes, fmt.Sprintf("Give up the archived layers of the restored history %v, for good?", history)); err != nil {
+		return err
+	}
+	if err := bucketbackup.LiftHolds(s.ctx, b, history, parents); err != nil {
+		return err
+	}
+	return s.print.Object(output.Text("history", history.String()), output.Bool("removed", true))
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/server"
 )
 
 type bucketVerifyOptions struct {
@@ -27,6 +28,7 @@ func newBucketVerifyCommand(c *console) *cobra.Command {
 		Long: `Restore the newest state in a bucket into a temporary directory, check it as firn
 restore does, and remove it. That needs as much disk space as a node has. --at
 checks the way to an earlier point. Exit status 7 if an object is damaged or missing.
+Of archived layers it checks that their objects exist; firn verify --archive reads them.
 
 Without URL it asks the cluster for its bucket and its history. The credentials and
 --bucket-key are always those of this command.`,
@@ -72,7 +74,9 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 	if err != nil {
 		return err
 	}
-	done, err := s.restorePlan(plan, known.all, filepath.Join(dir, "store"))
+	done, err := s.restorePlan(plan, known.all, filepath.Join(dir, "store"), func(_ firn.ID, objects []server.ArchivedObject) error {
+		return plan.CheckArchive(s.ctx, objects)
+	})
 	if err != nil {
 		return err
 	}

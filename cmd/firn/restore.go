@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/bucket"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/moment"
@@ -17,6 +18,7 @@ import (
 type restoreOptions struct {
 	to, name, at string
 	dryRun       bool
+	unarchive    bool
 	from         bucketHistory
 	erasureFiles []string
 }
@@ -35,6 +37,10 @@ A URL, s3://BUCKET/PREFIX or file:///DIRECTORY, names a bucket. The restore then
 takes a base and applies the log after it, to its end or up to --at. --backup takes
 only that base, or with --at begins there. If the bucket has several histories, the
 command lists them and asks for --history.
+
+Archived layers stay in the bucket, where the restore writes a hold for them: start
+the restored cluster with the same --bucket. --unarchive copies them to NEWDIR
+instead, and so does every restore from a directory.
 
 The restored store begins a cluster of one node, and others join it:
 
@@ -80,6 +86,7 @@ they stand where they stood in the backup that is cut.`,
 	f.StringVar(&o.name, "backup", "", "the backup to restore (default: the newest)")
 	f.StringVar(&o.at, "at", "", "restore the store as of a position (120) or a moment (2026-03-01T14:32:07Z, 2h ago: 2h)")
 	f.BoolVar(&o.dryRun, "dry-run", false, "say what would be done, and do nothing")
+	f.BoolVar(&o.unarchive, "unarchive", false, "copy the archived layers too, for a cluster that will not have this bucket")
 	f.StringArrayVar(&o.erasureFiles, "erasures", nil, "a file with further erasures to make again, from firn erase list -o json (repeatable; -: standard input)")
 	o.from.addFlags(f)
 	return cmd
@@ -129,12 +136,16 @@ func runRestore(s *session, dir string, o *restoreOptions) error {
 		before = func(dir string) error { return place.Link(s.ctx, chosen.Before, diskfs.Private, dir) }
 	}
 	copying, verifying := s.progress("restore", func() {}), s.progress("verify", func() {})
+	var archive engine.Objects
+	if len(m.Archived) > 0 {
+		archive = place.Archive(m)
+	}
 	done, err := server.Restore(s.ctx, server.RestoreOptions{
 		Dir: o.to,
 		Fill: func(data string) error {
-			return place.Copy(s.ctx, m, diskfs.Private, data, func(done int64) { copying(uint64(done), uint64(m.Bytes())) })
+			return place.Copy(s.ctx, m, diskfs.Private, data, func(done int64) { copying(uint64(done), uint64(m.StoreBytes())) })
 		},
-		At: at, Before: before, Erasures: known.all,
+		At: at, Before: before, Erasures: known.all, Archive: archive,
 		Progress: verifying,
 	})
 	if err != nil {
@@ -152,6 +163,9 @@ func (s *session) printRestored(dir, name string, done *server.Restored, known *
 	fields := []output.Field{
 		output.Text("dir", dir), output.Text("backup", name), output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams),
 		output.Text("cluster", done.Cluster.String()), output.Text("history", done.History.String()), output.Text("history_before", done.Before.String()),
+	}
+	if done.ArchivedLayers > 0 {
+		fields = append(fields, output.Number("archived_layers", done.ArchivedLayers))
 	}
 	if paused := done.Paused; paused != nil {
 		s.notePausedSchedules(paused)

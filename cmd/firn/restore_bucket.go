@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/firndb/firn"
@@ -33,11 +34,28 @@ func runRestoreBucket(s *session, o *restoreOptions) error {
 		return s.print.Object(append(fields, output.Number("log_objects", plan.LogObjects), output.Number("log_bytes", uint64(plan.LogBytes)),
 			output.Number("log_position", plan.To.Position), output.Time("log_time", plan.To.Time), s.noteErasures(&known))...)
 	}
-	done, err := s.restorePlan(plan, known.all, o.to)
+	var lacks error // a lost object is no reason to withhold all other events
+	keep := func(history firn.ID, objects []server.ArchivedObject) error {
+		if lacks = plan.CheckArchive(s.ctx, objects); lacks != nil && !errors.Is(lacks, firn.ErrDamaged) {
+			return lacks
+		}
+		return plan.Hold(s.ctx, history, objects)
+	}
+	if o.unarchive {
+		keep = nil
+	}
+	done, err := s.restorePlan(plan, known.all, o.to, keep)
 	if err != nil {
 		return err
 	}
-	return s.printRestored(o.to, m.Name, &done, &known)
+	if done.ArchivedLayers > 0 {
+		fmt.Fprintf(s.err, "the bucket keeps %s for it: start its nodes with --bucket %s. If you give it up, run: firn bucket delete %[2]s %v --force\n",
+			plural(uint64(done.ArchivedLayers), "archived layer"), o.from.URL, done.History)
+	}
+	if err := s.printRestored(o.to, m.Name, &done, &known); err != nil || lacks == nil {
+		return err
+	}
+	return fmt.Errorf("the store is restored, but %w", lacks)
 }
 
 // plan finds the base and the log that lead to the point, and the erasures to make again.
@@ -60,13 +78,19 @@ func (o *restoreOptions) plan(s *session) (plan *bucketbackup.Plan, known knownE
 	return plan, known, err
 }
 
-func (s *session) restorePlan(plan *bucketbackup.Plan, erasures []firn.Erasure, dir string) (server.Restored, error) {
+// restorePlan restores into a directory. keep is [server.RestoreOptions.KeepArchived].
+func (s *session) restorePlan(plan *bucketbackup.Plan, erasures []firn.Erasure, dir string, keep func(firn.ID, []server.ArchivedObject) error) (server.Restored, error) {
+	if plan.MustUnarchive() {
+		keep = nil
+	}
 	return server.Restore(s.ctx, server.RestoreOptions{
-		Dir:      dir,
-		Fill:     func(data string) error { return plan.Fill(s.ctx, data, s.progress("base", func() {})) },
-		Replay:   func(e *engine.Engine) error { return plan.Replay(s.ctx, e, s.progress("log", func() {})) },
-		At:       plan.At,
-		Erasures: erasures,
-		Progress: s.progress("verify", func() {}),
+		Dir:          dir,
+		Fill:         func(data string) error { return plan.Fill(s.ctx, data, s.progress("base", func() {})) },
+		Replay:       func(e *engine.Engine) error { return plan.Replay(s.ctx, e, s.progress("log", func() {})) },
+		At:           plan.At,
+		Erasures:     erasures,
+		Archive:      plan.Archive(),
+		KeepArchived: keep,
+		Progress:     s.progress("verify", func() {}),
 	})
 }

@@ -56,6 +56,7 @@ type store interface {
 // backups is what only a node with files has.
 type backups interface {
 	Backup(ctx context.Context, address string, o client.BackupOptions, take func(from client.Node, bytes uint64, image io.Reader) error) error
+	BackupObject(ctx context.Context, address, name string, o client.BackupOptions, take func(object io.Reader) error) error
 }
 
 var _ store = (*client.Client)(nil)

@@ -2,7 +2,6 @@ package bucketbackup
 
 import (
 	"context"
-	"encoding/json"
 	"io"
 	"log/slog"
 	"slices"
@@ -56,8 +55,8 @@ type Replica interface {
 	// Image returns a full copy of the store, without the bytes of some files.
 	Image(ctx context.Context, held map[backup.Sum]int64) (io.ReadCloser, error)
 
-	// BackupReports returns what [Backer.Report] has returned on each other member that is up.
-	BackupReports() []json.RawMessage
+	// Members returns the other members, with or without a vote.
+	Members() []Member
 }
 
 // Backer is one node's part in the continuous backup. Every node keeps the entries that are not
@@ -76,6 +75,9 @@ type Backer struct {
 	sampled    time.Time
 	hurryUntil time.Time
 	lead       *lead // nil: this node does not lead
+
+	answers                   answers
+	moveTrouble, probeTrouble string
 }
 
 // mark is a state of the store at which an object of the log can end.
@@ -97,12 +99,14 @@ func (b *Backer) Start(r Replica) {
 	ctx, stop := context.WithCancel(context.Background())
 	b.replica, b.stop = r, stop
 	b.running.Go(func() {
-		for sleep.For(ctx, min(b.Every, time.Second)) == nil {
+		for sleep.For(ctx, b.tick()) == nil {
 			b.learn()
 			b.sample()
 		}
 	})
 	b.running.Go(func() { b.followLeadership(ctx) })
+	b.running.Go(func() { b.repeat(ctx, &b.moveTrouble, b.moveLayers) })
+	b.running.Go(func() { b.repeat(ctx, &b.probeTrouble, b.readProbe) })
 }
 
 // closeLasts is how long a leader that stops tries to upload what is left.

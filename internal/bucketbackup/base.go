@@ -133,7 +133,7 @@ func (s *Store) wholeManifest(ctx context.Context, b Base) (*backup.Manifest, er
 func (s *Store) Copy(ctx context.Context, m *backup.Manifest, dir string, progress func(bytes int64)) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(filesAtOnce)
-	for _, f := range m.Files {
+	for _, f := range m.StoreFiles() {
 		g.Go(func() error {
 			to, err := diskfs.Private.Create(diskfs.Private.PathJoin(dir, f.Name), vfs.WriteCategoryUnspecified)
 			if err != nil {

@@ -1,5 +1,6 @@
 // Package bucketbackup keeps a store's backups in a bucket: bases, which are full copies, and the
 // entries of the Raft log after them. docs/internals/formats/bucket.md has the layout and the bytes.
+// It also writes and deletes the objects of archived layers, because backups decide how long those stay.
 //
 // A restore takes a base, applies the entries after it, and compares the hash chain after each
 // object of the log. So it ends with the bytes that the cluster had.
@@ -26,4 +27,6 @@
 //	backer.go, ship.go          what each node does, and how the leader uploads the log
 //	maintain.go, expire.go      when it takes bases, and what it removes
 //	erasures.go                 what a restore must erase again; ship_erasures.go uploads it
+//	archive.go, members.go      how the leader moves layers to the bucket, and what it asks of the members
+//	collect.go, holds.go        when an archived object is deleted
 package bucketbackup

@@ -13,8 +13,8 @@ import (
 	"github.com/firndb/firn/internal/sleep"
 )
 
-// lead is the work of a leader in one term. One goroutine uploads the log, and another takes
-// bases and removes what has expired.
+// lead is the work of a leader in one term. One goroutine uploads the log, another takes bases
+// and removes what has expired, and a third archives layers.
 type lead struct {
 	*Backer
 	term  uint64
@@ -29,27 +29,35 @@ type lead struct {
 	listed     bool             // known has what earlier leaders have uploaded
 	meanwhile  *inventory       // what is uploaded while the bucket is being listed
 	points     map[string]Point // of the bases at which spans begin
-	troubles   [2]string
+	troubles   [parts]string
 	diverged   error // ends the uploads
 	baseWanted bool
 	recheck    bool               // the erasures in the bucket are to be listed again
 	abandon    context.CancelFunc // ends the base that is being taken
+
+	uploads       map[string]uint32 // objects that the store may yet accept, and their layers
+	collectWanted bool              // objects were retired
+	sweepWanted   bool              // an upload was left in the bucket
 }
 
 // The parts of a lead that can have trouble.
 const (
 	shipping = iota
 	maintaining
+	archiving // and those after it concern the archive
+	collecting
+	lacking
+	parts
 )
 
 func (b *Backer) newLead(term uint64) *lead {
-	return &lead{Backer: b, term: term, woken: make(chan struct{}, 1), drops: make(chan chan error), ended: make(chan struct{})}
+	return &lead{Backer: b, term: term, woken: make(chan struct{}, 1), drops: make(chan chan error), ended: make(chan struct{}), uploads: map[string]uint32{}}
 }
 
 func (l *lead) run(ctx context.Context) {
 	defer close(l.ended)
 	l.learn()
-	l.change(func() { l.lead = l })
+	l.change(func() { l.lead, l.report.Archive, l.report.Requests = l, ArchiveStatus{}, requests{} })
 	defer l.change(func() { l.lead = nil })
 	for pause := l.Every; ; pause = longer(pause, retryMax) {
 		if l.note(ctx, shipping, l.begin(ctx)) == nil {
@@ -61,6 +69,7 @@ func (l *lead) run(ctx context.Context) {
 	}
 	var maintenance sync.WaitGroup
 	maintenance.Go(func() { l.maintain(ctx) })
+	maintenance.Go(func() { l.archive(ctx) })
 	l.ship(ctx)
 	maintenance.Wait()
 }
@@ -75,6 +84,7 @@ func (l *lead) change(do func()) {
 	do()
 	r := &l.report
 	r.Term, r.Serial, r.Trouble = l.term, r.Serial+1, cmp.Or(l.troubles[shipping], l.troubles[maintaining])
+	r.Archive.Trouble = cmp.Or(l.troubles[archiving:]...)
 	l.forgetUploaded()
 	if !l.listed {
 		r.Upload = later(r.Upload, l.known.upload)
@@ -109,10 +119,14 @@ func (l *lead) note(ctx context.Context, part int, err error) error {
 		text = err.Error()
 	}
 	l.change(func() { before, l.troubles[part] = l.troubles[part], text })
+	what := "the backup to the bucket"
+	if part >= archiving {
+		what = "the archive"
+	}
 	if err != nil && before == "" {
-		l.Logger.Warn("the backup to the bucket has trouble", "error", err)
+		l.Logger.Warn(what+" has trouble", "error", err)
 	} else if err == nil && before != "" {
-		l.Logger.Info("the backup to the bucket continues")
+		l.Logger.Info(what + " continues")
 	}
 	return err
 }

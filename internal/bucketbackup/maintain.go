@@ -25,6 +25,7 @@ const (
 // maintainer takes bases, and removes what has expired.
 type maintainer struct {
 	*lead
+	objects             collector
 	listedAt, checkedAt time.Time
 	checkedIndex        uint64    // that was uploaded by then
 	expiredAt           time.Time // when it last removed something
@@ -32,11 +33,12 @@ type maintainer struct {
 }
 
 func (l *lead) maintain(ctx context.Context) {
-	m := &maintainer{lead: l}
+	m := &maintainer{lead: l, objects: collector{lead: l, listedBy: map[string]Base{}}}
 	for pause := l.Every; ; {
 		woken := l.woken
 		if l.note(ctx, maintaining, m.step(ctx)) == nil {
-			pause = min(l.Every, time.Second)
+			pause = l.tick()
+			m.objects.step(ctx)
 		} else {
 			pause, woken = longer(pause, time.Minute), nil
 		}
@@ -99,10 +101,10 @@ func (m *maintainer) check(ctx context.Context, withLog bool) error {
 	return m.setBases(ctx, bases, func() { m.listed, m.recheck, m.baseWanted = true, true, m.baseWanted || wanted })
 }
 
-func (m *maintainer) checkAlone(ctx context.Context) error {
-	_, err := m.findEnd(ctx)
+func (l *lead) checkAlone(ctx context.Context) error {
+	_, err := l.findEnd(ctx)
 	if errors.Is(err, firn.ErrConflict) {
-		m.change(func() { m.diverged = err })
+		l.change(func() { l.diverged = err })
 	}
 	return err
 }

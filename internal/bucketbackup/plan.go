@@ -213,7 +213,7 @@ func lastGood(p Point) string {
 // Fill writes the base into a directory. It calls progress with numbers of bytes.
 func (p *Plan) Fill(ctx context.Context, dir string, progress func(done, total uint64)) error {
 	var mu sync.Mutex
-	done, total := uint64(0), uint64(p.Base.Bytes())
+	done, total := uint64(0), uint64(p.Base.StoreBytes())
 	err := p.store.Copy(ctx, p.Base, dir, func(bytes int64) {
 		mu.Lock()
 		defer mu.Unlock()

@@ -2,6 +2,7 @@ package bucketbackup
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -46,19 +47,23 @@ func (b *Backer) Purged(ctx context.Context, drop bool, alive func()) Purged {
 func (l *lead) otherHistories(ctx context.Context) (ids []firn.ID) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
+	_, own := l.Engine.Identity()
 	all, err := Histories(ctx, l.Bucket)
+	holds, holdsErr := holdsOn(ctx, l.Bucket, own) // a restored store that has not run has only that
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if err != nil && l.begun {
 		all = l.store.Others
 	}
-	_, own := l.Engine.Identity()
+	if holdsErr != nil {
+		holds = l.report.Archive.Holds
+	}
 	for _, h := range all {
-		if h.ID != own {
+		if h.ID != own && !slices.Contains(holds, h.ID) {
 			ids = append(ids, h.ID)
 		}
 	}
-	return ids
+	return append(ids, holds...)
 }
 
 // uploadWait is how long a bucket may take for the last entries before it counts as away.
@@ -95,5 +100,8 @@ func (m *maintainer) drop(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return m.removeBefore(ctx, b, m.Now().Add(unfinishedLasts)) // also the files of unfinished bases, by any clock
+	if err := m.removeBefore(ctx, b, m.Now().Add(unfinishedLasts)); err != nil { // also the files of unfinished bases, by any clock
+		return err
+	}
+	return m.objects.drop(ctx, b)
 }

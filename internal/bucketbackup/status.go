@@ -1,6 +1,7 @@
 package bucketbackup
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -40,7 +41,7 @@ type Status struct {
 type ArchiveStatus struct {
 	Trouble string `json:"trouble,omitempty"` // why layers do not move or objects are not deleted, and what to do
 
-	Retired int       `json:"retired,omitempty"` // replaced objects that a backup, a member or a hold still keeps
+	Retired int       `json:"retired,omitempty"` // replaced objects that a backup or a member still needs
 	Holds   []firn.ID `json:"holds,omitempty"`   // restored histories for whose sake no object is deleted
 	Copying int       `json:"copying,omitempty"` // layers whose objects are still those of an earlier history
 }
@@ -55,13 +56,16 @@ type report struct {
 	Uploaded uint64 `json:"uploaded"`           // no entry up to this index needs to be kept
 	Erasures int    `json:"erasures,omitempty"` // the bucket has so many of the oldest erasures
 	Leads    bool   `json:"leads,omitempty"`
+
+	Requests requests `json:"requests,omitzero"`
+	Answers  answers  `json:"answers,omitzero"` // of the node that sends the report
 }
 
 // Report returns what this node tells the others.
 func (b *Backer) Report() json.RawMessage {
 	b.mu.Lock()
 	r := b.report
-	r.Leads = b.lead != nil
+	r.Leads, r.Answers = b.lead != nil, b.answers
 	b.mu.Unlock()
 	text, _ := json.Marshal(r) // nil for a time after the year 9999, which no clock has
 	return text
@@ -69,16 +73,16 @@ func (b *Backer) Report() json.RawMessage {
 
 // learn takes over a newer report about the same bucket.
 func (b *Backer) learn() {
-	reports := b.replica.BackupReports()
+	members := b.replica.Members()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.lead != nil {
 		b.heard = b.Now()
 		return
 	}
-	for _, text := range reports {
+	for _, m := range members {
 		var r report
-		if json.Unmarshal(text, &r) != nil || r.URL != b.report.URL {
+		if json.Unmarshal(m.Report, &r) != nil || r.URL != b.report.URL {
 			continue
 		}
 		if r.Leads {
@@ -119,6 +123,7 @@ func (b *Backer) reported() (_ Status, erasures int) {
 	if s.Endpoint, s.Keep = b.Endpoint, b.Keep; len(b.marks) > 0 {
 		s.Lag = max(0, now.Sub(b.marks[0].since))
 	}
+	s.Archive.Trouble = cmp.Or(b.moveTrouble, b.probeTrouble, s.Archive.Trouble)
 	if b.lead == nil && now.Sub(b.heard) > unheardMax {
 		s.Trouble = "no leader uploads to this bucket: there is none, or it has another --bucket; give all nodes the same"
 	}
@@ -142,6 +147,9 @@ func (b *Backer) Warnings() (all []string) {
 	}
 	if s.Stranded {
 		all = append(all, "the newest events cannot be restored from the bucket until its next base is finished")
+	}
+	if s.Archive.Trouble != "" {
+		all = append(all, "the archive has trouble; firn bucket status says what to do")
 	}
 	if s.Advice != "" {
 		all = append(all, "a setting of the bucket endangers its backups; see firn bucket status")

@@ -23,6 +23,8 @@ const (
 	basesDir     = "/bases/"
 	filesDir     = "/files/"
 	erasuresDir  = "/erasures/"
+	layersDir    = "/layers/"
+	holdsDir     = "/holds/"
 
 	format = 1
 )
@@ -136,16 +138,27 @@ func (s *Store) checkMarker(ctx context.Context) error {
 	return nil
 }
 
-// Remove removes the history with all its backups. Its erasures stay as long as another history
-// does. An interrupted removal can be repeated.
+// Remove removes the history with its backups, its archive and its holds on others. Its erasures stay
+// as long as another history does. An interrupted removal can be repeated. The error is an
+// ErrConflict if the history is held.
 func (s *Store) Remove(ctx context.Context) error {
 	if err := s.handOnErasures(ctx); err != nil {
 		return err
 	}
 	for _, dir := range []string{basesDir, "/"} {
+		if err := s.checkNotHeld(ctx); err != nil { // again once the bases are gone; see holds.go
+			return err
+		}
 		if err := s.removeWhile(ctx, s.ID.String()+dir, func(bucket.Object) (remove, more bool) { return true, true }); err != nil {
 			return err
 		}
+	}
+	parents, err := HeldBy(ctx, s.bucket, s.ID)
+	if err == nil {
+		err = LiftHolds(ctx, s.bucket, s.ID, parents)
+	}
+	if err != nil {
+		return err
 	}
 	return s.bucket.Delete(ctx, s.marker())
 }
@@ -219,7 +232,7 @@ func (s *Store) head(ctx context.Context, b Base) (*backup.Manifest, error) {
 	}
 	m, err := s.Manifest(ctx, b)
 	if err == nil {
-		m.Files = nil
+		m.Files, m.Archived = nil, nil
 		s.heads.Store(b.Name, m)
 	}
 	return m, err

@@ -24,6 +24,7 @@ type Taking struct {
 	single   bool
 	there    map[backup.Sum]bool
 	held     map[backup.Sum]int64
+	copies   map[string]backup.File                 // of archived objects, which the bucket has; by their names as files
 	lastTime func(firn.Position) (time.Time, error) // nil: not known
 }
 
@@ -38,7 +39,7 @@ func (s *Store) Take(ctx context.Context, node string) (*Taking, error) {
 
 func (s *Store) take(ctx context.Context, node string) (t *Taking, err error) {
 	const basesAsked = 20 // for the node's last one
-	t = &Taking{store: s, held: map[backup.Sum]int64{}}
+	t = &Taking{store: s, held: map[backup.Sum]int64{}, copies: map[string]backup.File{}}
 	if t.there, err = s.files(ctx); err != nil {
 		return nil, err
 	}
@@ -49,7 +50,9 @@ func (s *Store) take(ctx context.Context, node string) (t *Taking, err error) {
 			continue // the files are then read, but still not uploaded again
 		}
 		for _, f := range m.Files {
-			if t.there[f.Sum] {
+			if t.there[f.Sum] && f.IsCopy() {
+				t.copies[f.Name] = f
+			} else if t.there[f.Sum] {
 				t.held[f.Sum] = f.Bytes
 			}
 		}
@@ -66,7 +69,11 @@ func (t *Taking) Held() map[backup.Sum]int64 { return t.held }
 func (t *Taking) Receive(ctx context.Context, image io.Reader, from backup.Source, progress func(done int64)) (*backup.Manifest, error) {
 	s := t.store
 	m := &backup.Manifest{Node: from.Node, Release: from.Release, Local: from.Local, Taken: from.Taken}
-	info, err := engine.ReadImage(image, func(f *engine.ImageFile) error {
+	info, err := engine.ReadImage(image, func(f *engine.ImageFile) (err error) {
+		if f.Name == backup.ArchivedList {
+			m.Archived, err = backup.ReadArchivedList(f)
+			return err
+		}
 		if err := t.file(ctx, f, progress); err != nil {
 			return err
 		}
@@ -79,6 +86,11 @@ func (t *Taking) Receive(ctx context.Context, image io.Reader, from backup.Sourc
 	}
 	if info.Cluster != s.Cluster || info.History != s.ID {
 		return nil, firn.Errorf(firn.ErrInvalid, "the node is in history %v, and the backup was begun for %v; take it again", firn.ID(info.History), s.ID)
+	}
+	if t.single {
+		if err := t.copyArchive(ctx, m, &from, progress); err != nil {
+			return nil, err
+		}
 	}
 	b := newBase(from.Taken, info.Index, t.single)
 	m.Name, m.Cluster, m.History = b.Name, s.Cluster, s.ID
@@ -112,6 +124,49 @@ func (t *Taking) file(ctx context.Context, f *engine.ImageFile, progress func(do
 	if _, err := io.Copy(io.MultiWriter(spool, counter(func(n int64) { done += n; progress(done) })), f.Body); err != nil {
 		return err
 	}
+	return t.upload(ctx, spool, backup.File{Name: f.Name, Bytes: f.Bytes, Sum: f.Sum})
+}
+
+// copyArchive adds copies of the archived objects that this bucket does not have: all of them,
+// unless it is the cluster's own.
+func (t *Taking) copyArchive(ctx context.Context, m *backup.Manifest, from *backup.Source, progress func(done int64)) error {
+	listing := t.store.listLayers()
+	for _, o := range m.Archived {
+		there, err := listing.of(ctx, historyOf(o.Name))
+		if err != nil {
+			return err
+		}
+		if there[o.Name] {
+			continue
+		}
+		if _, isKnown := t.copies[o.File]; isKnown {
+			t.Shared += o.Bytes
+		} else if err := t.fetch(ctx, o, from); err != nil {
+			return err
+		}
+		m.AddCopy(t.copies[o.File])
+		progress(t.Copied + t.Shared)
+	}
+	return nil
+}
+
+func (t *Taking) fetch(ctx context.Context, o backup.Object, from *backup.Source) error {
+	spool, err := diskfs.NewScratch(t.TempDir)
+	if err != nil {
+		return err
+	}
+	defer spool.Close()
+	f, err := from.Fetch(ctx, o, spool)
+	if err == nil {
+		err = t.upload(ctx, spool, f)
+	}
+	if err == nil {
+		t.copies[o.File] = f
+	}
+	return err
+}
+
+func (t *Taking) upload(ctx context.Context, spool *diskfs.Scratch, f backup.File) error {
 	if t.there[f.Sum] {
 		t.Shared += f.Bytes
 		return nil

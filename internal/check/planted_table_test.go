@@ -50,6 +50,11 @@ func archivedTier(test string) *tier {
 	return &tier{name: "archived layers", dir: "engine", test: test}
 }
 
+// bucketTier is a story about a cluster and its bucket.
+func bucketTier(test string) *tier {
+	return &tier{name: "the archive in its bucket", dir: "internal/bucketbackup", test: test}
+}
+
 // simTier is half a minute of simulated clusters, with a few kinds of faults.
 func simTier(faults string) *tier {
 	return &tier{
@@ -82,6 +87,7 @@ var says = map[string]string{
 	"verdict":  "but must end as skipped",      // a schedule has fired
 	"erasure":  "erasure: ",                    // a step of an erasure has not had its effect
 	"archived": "archive: ",                    // an archived layer is not what the store had
+	"at risk":  "archived events are at risk",  // an object is lost, or may be
 	"replicas": "texts: not within",            // the replicas do not come to hold the same
 }
 
@@ -203,6 +209,18 @@ var plantedBugs = []plantedBug{
 	{planted.FindingsNeverStale, "a search of the archive counts although a limit was raised since", nil, archivedTier("TestFindingsGetStale"), []string{"archived"}},
 	{planted.DroppedBeforeFlush, "a layer's events are removed before its outline is durable", nil, archivedTier("TestCrashAfterADrop"), []string{"damage"}},
 	{planted.ReplacementForgotten, "a purge forgets a replacement that the layer's object lacks", nil, archivedTier("TestPurgeOfArchivedLayers"), []string{"archived"}},
+	{planted.MembersNotAsked, "layers are archived although a member cannot read the bucket", nil, bucketTier("TestArchiveWaitsForEveryMember"), []string{"at risk"}},
+	{planted.ArchivedUnderExpiry, "layers are archived under a rule that deletes objects", nil, bucketTier("TestNoArchiveUnderAnExpiryRule"), []string{"at risk"}},
+	{planted.UploadUnchecked, "an object is accepted without being read back", nil, bucketTier("TestADamagedUploadIsNotAccepted"), []string{"at risk"}},
+	{planted.AnyBucketTrusted, "an empty bucket is taken for the archive", nil, bucketTier("TestAnotherBucketIsNotTheArchive"), []string{"at risk"}},
+	{planted.DeletedForMember, "an object is deleted that a member still reads", nil, bucketTier("TestArchiveWaitsForEveryMember"), []string{"at risk"}},
+	{planted.DeletedForLog, "an object is deleted that the log after a kept base leads to", nil, bucketTier("TestRetiredObjectsExpireWithTheirBackups"), []string{"at risk"}},
+	{planted.DeletedForBase, "an object is deleted that a kept base lists", nil, bucketTier("TestSwitchingOffKeepsWhatABaseLists"), []string{"at risk"}},
+	{planted.UploadSwept, "an upload is deleted just before it is accepted", nil, bucketTier("TestSweepsSpareWhatMayBeAccepted"), []string{"at risk"}},
+	{planted.LaterTermSwept, "a deposed leader deletes its successor's upload", nil, bucketTier("TestSweepsSpareWhatMayBeAccepted"), []string{"at risk"}},
+	{planted.HoldIgnored, "an object is deleted that a restored store needs", nil, bucketTier("TestARestoredClusterBesideItsParent"), []string{"at risk"}},
+	{planted.HoldLiftedEarly, "a hold is lifted while a backup lists the parent's objects", nil, bucketTier("TestARestoredClusterBesideItsParent"), []string{"at risk"}},
+	{planted.HeldTooLate, "a restore does not check that its hold came in time", nil, bucketTier("TestAHoldThatComesTooLateFails"), []string{"at risk"}},
 
 	{planted.FirstWriteChecked, "only the first stream of an append is checked", nil, rightsTier, []string{"rights"}},
 	{planted.AppendDeletes, "the right to append is enough to delete", nil, rightsTier, []string{"rights"}},

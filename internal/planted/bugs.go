@@ -114,6 +114,22 @@ const (
 	CommitSentBeforeSync Bug = "commit-sent-before-sync"
 )
 
+// Bugs of moving layers to a bucket, and of deleting their objects.
+const (
+	AnyBucketTrusted    Bug = "any-bucket-trusted"
+	ArchivedUnderExpiry Bug = "archived-under-expiry"
+	UploadUnchecked     Bug = "upload-unchecked"
+	MembersNotAsked     Bug = "members-not-asked"
+	DeletedForMember    Bug = "deleted-for-member"
+	DeletedForLog       Bug = "deleted-for-log"
+	DeletedForBase      Bug = "deleted-for-base"
+	UploadSwept         Bug = "upload-swept"
+	LaterTermSwept      Bug = "later-term-swept"
+	HoldIgnored         Bug = "hold-ignored"
+	HeldTooLate         Bug = "held-too-late"
+	HoldLiftedEarly     Bug = "hold-lifted-early"
+)
+
 // Bugs of the guard.
 const (
 	FirstWriteChecked  Bug = "first-write-checked"

@@ -5,7 +5,8 @@ package wire
 // allows, then End. The image names the files that the client holds, but leaves
 // out their content.
 //
-//	[held array of held, rate uint, local bool, credit uint]
+//	[held array of held, rate uint, local bool, credit uint,
+//	 object str, only from a client that knows of archived layers]
 //
 //	held = [bytes uint, SHA-256 bin of 32 bytes]
 type Backup struct {
@@ -13,6 +14,11 @@ type Backup struct {
 	Rate   uint64 // most bytes per second that the node reads; 0: no limit
 	Local  bool   // back up what the node has applied, without asking the leader
 	Credit uint64 // bytes; see Credit
+
+	// KnowsArchive says that the client fetches the archived objects that an image lists. It asks for
+	// each with Object, and gets its bytes instead of an image.
+	KnowsArchive bool
+	Object       string
 }
 
 // HeldFile is a file that the client has from an earlier backup.
@@ -26,7 +32,7 @@ func (*Backup) Kind() Kind { return KindBackup }
 func (m *Backup) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Backup) fields(c *codec) {
-	later := c.begin(4)
+	later := c.beginWith(4, oneIf(m.KnowsArchive))
 	list(c, &m.Held, anyNumber, func(h *HeldFile) {
 		later := c.begin(2)
 		c.uint(&h.Bytes)
@@ -36,6 +42,11 @@ func (m *Backup) fields(c *codec) {
 	c.uint(&m.Rate)
 	c.bool(&m.Local)
 	c.uint(&m.Credit)
+	if later > 0 {
+		m.KnowsArchive = true
+		c.string(&m.Object)
+		later--
+	}
 	c.end(later)
 }
 

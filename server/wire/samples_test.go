@@ -273,6 +273,7 @@ func samples() []sample {
 		}}},
 		{"backup", 108, &wire.Backup{Held: []wire.HeldFile{{Bytes: 1 << 24, Sum: [32]byte{0xab, 31: 0xcd}}, {}}, Rate: 64 << 20, Credit: 1 << 20}},
 		{"backup-first", 109, &wire.Backup{Local: true, Credit: 1}},
+		{"backup-object", 110, &wire.Backup{Credit: 1, KnowsArchive: true, Object: "h/layers/1"}},
 		{"backup-begins", 108, &wire.BackupBegins{Bytes: 1 << 32}},
 		{"backup-part", 108, &wire.BackupPart{Part: []byte("FIRNIMG\x01")}},
 		{"bisected-nothing", 107, &wire.Bisected{Bisected: firn.Bisected{State: someState, Exact: true, Loads: 1}}},

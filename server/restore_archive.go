@@ -1,0 +1,37 @@
+package server
+
+import (
+	"context"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+)
+
+// ArchivedObject describes the object of an archived layer.
+type ArchivedObject = command.Object
+
+// engineOptions returns the options of the engine that is restored.
+func (o *RestoreOptions) engineOptions(d *dataDir) engine.Options {
+	return engine.Options{FS: d.fs, Archive: o.Archive}
+}
+
+// unarchive makes all layers local, unless the restored cluster will read the archive.
+func unarchive(ctx context.Context, d *dataDir, o *RestoreOptions) error {
+	if o.Archive == nil || o.KeepArchived != nil {
+		return nil
+	}
+	return engine.BringBack(ctx, d.sub(engineDir), o.engineOptions(d), 1)
+}
+
+// keepArchived hands the archived objects that the restored store needs to the caller.
+func keepArchived(e *engine.Engine, o *RestoreOptions, done *Restored) error {
+	objects := e.ArchivedObjects()
+	switch done.ArchivedLayers = len(objects); {
+	case len(objects) == 0:
+		return nil
+	case o.KeepArchived == nil:
+		return firn.Errorf(firn.ErrInvalid, "the store has archived layers, and the restore cannot read them; set RestoreOptions.Archive")
+	}
+	return o.KeepArchived(done.History, objects)
+}
