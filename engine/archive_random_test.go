@@ -260,8 +260,7 @@ func (r *archiveRun) follow() {
 		if _, chain := f.Chain(); chain != l.chains[end-1] {
 			r.t.Fatalf("the chains differ after entry %d", end)
 		}
-		stopping := &stoppingContext{Context: ctx}
-		stopping.left.Store(1 << 40)
+		stopping := endAfter(ctx, 1<<40)
 		crashes := r.IntN(3) == 0
 		if crashes {
 			flushed(r.t, f.Engine)

@@ -12,6 +12,7 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -267,20 +268,75 @@ func TestCachedPageOutlastsARestartAndIsChecked(t *testing.T) {
 	}
 }
 
-func TestCrashAfterADrop(t *testing.T) {
-	t.Parallel()
-	s := openArchiving(t)
-	want := s.people(40)
-	s.pad()
-	flushed(t, s.Engine())
-	item, err := s.bucket.Upload(t.Context(), s.Engine(), 0)
+// endingContext is done from the time on that it is asked so often.
+type endingContext struct {
+	context.Context
+	left atomic.Int64
+}
+
+func endAfter(ctx context.Context, looks int64) *endingContext {
+	c := &endingContext{Context: ctx}
+	c.left.Store(looks)
+	return c
+}
+
+func (c *endingContext) Done() <-chan struct{} {
+	if c.left.Add(-1) >= 0 {
+		return nil
+	}
+	done := make(chan struct{})
+	close(done)
+	return done
+}
+
+func (c *endingContext) Err() error {
+	if c.left.Load() < 0 {
+		return context.Canceled
+	}
+	return nil
+}
+
+// beginDrop archives the first layer, and interrupts the move after some steps.
+func (s *archiving) beginDrop(steps int64) {
+	item, err := s.bucket.Upload(s.t.Context(), s.Engine(), 0)
 	s.must(err)
 	s.accept(item)
-	_, err = s.Engine().IndexTags(t.Context())
-	s.must(errors.Join(err, s.Engine().MoveLayers(t.Context())))
-	s.Crash(0)
-	if got := s.people(0); !reflect.DeepEqual(got, want) || s.Engine().Archive().Dropped != 1 {
-		t.Errorf("%d of %d events are left; %+v", len(got), len(want), s.Engine().Archive())
+	_, err = s.Engine().IndexTags(s.t.Context())
+	s.must(err)
+	flushed(s.t.(*testing.T), s.Engine())
+	if err := s.Engine().MoveLayers(endAfter(s.t.Context(), steps)); !errors.Is(err, context.Canceled) {
+		s.t.Fatalf("the move was not interrupted after %d steps: %v", steps, err)
+	}
+}
+
+func TestCrashDuringADrop(t *testing.T) {
+	t.Parallel()
+	for steps := range int64(4) {
+		s := openArchiving(t)
+		want := s.people(40)
+		s.pad()
+		s.beginDrop(steps)
+		s.Crash(0)
+		if got := s.people(0); !reflect.DeepEqual(got, want) {
+			t.Errorf("after %d steps, %d of %d events are left", steps, len(got), len(want))
+		}
+	}
+}
+
+// A layer that has its outline may still have its events.
+func TestPurgeDuringADrop(t *testing.T) {
+	t.Parallel()
+	const secret = "qZ7-erased-Jx4-secret-Wv9"
+	s := openArchiving(t)
+	s.accept(s.item(firn.To("person-1", firn.Any, firn.Draft{Type: "Named", Data: []byte(`"` + secret + `"`)})))
+	s.pad()
+	s.beginDrop(2)
+	if s.Engine().Archive().Dropped != 1 || !held(t, s.FS(), secret) {
+		t.Fatal("the drop is not between its steps")
+	}
+	s.erasePeople()
+	if s.purge(); held(t, s.FS(), secret) {
+		t.Error("the store's files still have the event")
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
-	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/codec"
 )
@@ -32,7 +31,7 @@ func (a *applier) searched(micros int64, item *command.Searched) (command.Result
 }
 
 func (a *applier) archivedThrough() firn.Position {
-	return (&lookup.State{Archive: a.archive, Sealed: a.sealed}).ArchivedThrough()
+	return a.archive.Through(a.sealed)
 }
 
 // question identifies a guard, among those of one epoch.

@@ -112,7 +112,7 @@ func (e *Engine) drop(layer *keys.Layer) error {
 
 // removeDropped removes the keys of the newest dropped layer, except for the events that stay local.
 func (e *Engine) removeDropped(ctx context.Context) error {
-	if e.dropped() == 0 {
+	if e.dropped() == 0 || e.tidied.Load() {
 		e.tidied.Store(true)
 		return nil
 	}

@@ -20,6 +20,7 @@ import (
 //   - The index of ids was built before, and has a part of the hashes of its ids.
 //   - A table of an interrupted image was kept.
 //   - [Cut] has removed its layer, and Pebble has not compacted that yet.
+//   - MoveLayers has written a layer's outline, and not removed its events yet.
 //   - A page of a replaced object is cached.
 //
 // It never waits for the bucket; see [Engine.AwaitArchive].
@@ -33,6 +34,9 @@ func (e *Engine) Purge(ctx context.Context) error {
 	}
 	scope, err := e.beginPurge()
 	if err != nil {
+		return err
+	}
+	if err := e.whileOpen(func() error { return e.removeDropped(ctx) }); err != nil {
 		return err
 	}
 	if err := e.clean(ctx, scope); err != nil {

@@ -207,7 +207,7 @@ var plantedBugs = []plantedBug{
 	{planted.ObjectOfEarlierTerm, "an object of a deposed leader is accepted, although it may be deleted", nil, archivedTier("TestOutdatedObjectsAreRefused"), []string{"archived"}},
 	{planted.ObjectBeforeErasure, "a layer's first object is accepted without a later erasure", nil, archivedTier("TestOutdatedObjectsAreRefused"), []string{"archived"}},
 	{planted.FindingsNeverStale, "a search of the archive counts although a limit was raised since", nil, archivedTier("TestFindingsGetStale"), []string{"archived"}},
-	{planted.DroppedBeforeFlush, "a layer's events are removed before its outline is durable", nil, archivedTier("TestCrashAfterADrop"), []string{"damage"}},
+	{planted.DroppedBeforeFlush, "a layer's events are removed before its outline is durable", nil, archivedTier("TestCrashDuringADrop"), []string{"damage"}},
 	{planted.ReplacementForgotten, "a purge forgets a replacement that the layer's object lacks", nil, archivedTier("TestPurgeOfArchivedLayers"), []string{"archived"}},
 	{planted.MembersNotAsked, "layers are archived although a member cannot read the bucket", nil, bucketTier("TestArchiveWaitsForEveryMember"), []string{"at risk"}},
 	{planted.ArchivedUnderExpiry, "layers are archived under a rule that deletes objects", nil, bucketTier("TestNoArchiveUnderAnExpiryRule"), []string{"at risk"}},

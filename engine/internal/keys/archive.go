@@ -23,6 +23,14 @@ type Archive struct {
 	Purged firn.Position // where the newest purge was asked for
 }
 
+// Through returns the last position before the boundary, or 0.
+func (a *Archive) Through(sealed []Layer) firn.Position {
+	if a.Boundary == 0 {
+		return 0
+	}
+	return sealed[a.Boundary-1].Last
+}
+
 // Append appends the value of m archive.
 func (a *Archive) Append(dst []byte) []byte {
 	return appendNumbers(dst, uint64(a.Layers), uint64(a.Boundary), a.Epoch, uint64(a.Purged))

@@ -16,12 +16,7 @@ import (
 )
 
 // ArchivedThrough returns the last position that Apply must not read, or 0.
-func (s *State) ArchivedThrough() firn.Position {
-	if s.Archive.Boundary == 0 {
-		return 0
-	}
-	return s.Sealed[s.Archive.Boundary-1].Last
-}
+func (s *State) ArchivedThrough() firn.Position { return s.Archive.Through(s.Sealed) }
 
 // IsCold reports whether reading a layer's events may take requests to the bucket.
 func (l *Reader) IsCold(layer uint32) bool { return layer < archive.Dropped(l.DB) }
