@@ -9,6 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
 	"github.com/firndb/firn"
 )
 
@@ -95,4 +98,26 @@ func TestPurgeWithinIsChecked(t *testing.T) {
 	for _, value := range []string{"0s", "-1h", "5ms"} {
 		newCLI(t).fails(exitUsage, "give at least 1s", "serve", "--purge-within="+value)
 	}
+}
+
+// The value of a flag is no word, whichever command has the flag, and whatever follows.
+func TestUnknownFlagAfterValue(t *testing.T) {
+	t.Parallel()
+	c := newCLI(t)
+	c.fails(exitUsage, "firn erase has no flag --yess; did you mean --yes?", "erase", "--subject", "customer:78", "--yess")
+	c.fails(exitUsage, "firn erase has no flag --subjct; did you mean --subject?", "erase", "--subjct", "customer:78")
+	c.fails(exitUsage, `there is no command "lst" in firn erase`, "erase", "--yes", "lst", "--local")
+	eachCommand(newRootCommand(newConsole()), func(cmd *cobra.Command) {
+		if !cmd.HasSubCommands() {
+			return
+		}
+		try := func(f *pflag.Flag) {
+			if f.Value.Type() == "string" && f.NoOptDefVal == "" {
+				path := strings.Fields(cmd.CommandPath())[1:]
+				c.fails(exitUsage, "has no flag --nonsense", append(path, "--"+f.Name, "json", "--nonsense")...)
+			}
+		}
+		cmd.LocalFlags().VisitAll(try)
+		cmd.InheritedFlags().VisitAll(try)
+	})
 }

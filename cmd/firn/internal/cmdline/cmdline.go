@@ -107,10 +107,9 @@ func FlagError(cmd *cobra.Command, err error, line []string) error {
 func firstWord(group *cobra.Command, line []string) string {
 	path := strings.Fields(group.CommandPath())[1:]
 	for i := 0; i < len(line); i++ {
-		word := line[i]
-		switch flag := group.PersistentFlags().Lookup(strings.TrimLeft(word, "-")); {
-		case word == "-o", strings.HasPrefix(word, "--") && flag != nil && flag.NoOptDefVal == "":
-			i++ // and its value
+		switch word := line[i]; {
+		case strings.HasPrefix(word, "-") && mayTakeValue(group, word):
+			i++
 		case strings.HasPrefix(word, "-"):
 		case len(path) > 0 && path[0] == word:
 			path = path[1:]
@@ -119,6 +118,15 @@ func firstWord(group *cobra.Command, line []string) string {
 		}
 	}
 	return ""
+}
+
+// mayTakeValue reports whether the word after a flag may be its value. Cobra takes it for that
+// after an unknown flag too, when it looks for the command.
+func mayTakeValue(cmd *cobra.Command, word string) bool {
+	if strings.Contains(word, "=") || !strings.HasPrefix(word, "--") && len(word) != len("-o") {
+		return false
+	}
+	return findFlag(cmd, word) == nil || takesValue(cmd, word)
 }
 
 // editDistance is the least number of letters to insert, delete or replace.

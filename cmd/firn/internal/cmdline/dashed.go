@@ -1,11 +1,13 @@
 package cmdline
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 )
 
 // Dashed is the annotation of a command whose words may begin with a dash, as a negative number
@@ -43,9 +45,14 @@ func Separate(root *cobra.Command, line []string) []string {
 
 // takesValue reports whether the word is a flag whose value is the next word.
 func takesValue(cmd *cobra.Command, word string) bool {
-	flag := cmd.Flag(strings.TrimPrefix(word, "--"))
-	if len(word) == len("-o") {
-		flag = cmd.InheritedFlags().ShorthandLookup(word[1:])
-	}
+	flag := findFlag(cmd, word)
 	return flag != nil && flag.NoOptDefVal == ""
+}
+
+// findFlag returns the command's own or inherited flag that a word names, or nil.
+func findFlag(cmd *cobra.Command, word string) *pflag.Flag {
+	if len(word) == len("-o") {
+		return cmp.Or(cmd.LocalFlags().ShorthandLookup(word[1:]), cmd.InheritedFlags().ShorthandLookup(word[1:]))
+	}
+	return cmd.Flag(strings.TrimPrefix(word, "--"))
 }
