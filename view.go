@@ -96,7 +96,7 @@ type ViewCheck struct {
 	Events   uint64 // that were folded
 	Complete bool   // these were all; else the time was over
 	Rows     uint64
-	Failed   uint64
+	Failed   uint64        // also those that would fail once personal fields are erased
 	Failures []ViewFailure // the first ten
 
 	LargestKey      string // of the row with the largest state

@@ -18,7 +18,8 @@ func newViewCheckCommand(c *console) *cobra.Command {
 		Use:   "check FILE|-",
 		Short: "Try a view on the stored events before it is put to use",
 		Long: `Try a view on the stored events for a few seconds, and report its first failures, its
-largest row and its speed. Nothing is changed. The exit status is 1 if a row fails.`,
+largest row and its speed. It also tries the events as erasures would leave them.
+Nothing is changed. The exit status is 1 if a row fails.`,
 		Example: `  firn view check permits.yaml`,
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {

@@ -26,6 +26,7 @@ type ErasureFailure struct {
 	Event firn.Event // as stored, without data and metadata
 	Rule  string     // such as "rule 2 of order-personal"
 	Cause string
+	Row   string // the key of the fold's or view's row that fails, if one does
 }
 
 // Reason says it in one line.
@@ -50,6 +51,7 @@ type erasureRun struct {
 type personalRule struct {
 	*upcaster.PersonalRule
 	upcaster, name string
+	category       string // of the upcaster; "": all
 
 	fitted, tagged, untagged uint64
 	changed                  map[string]bool // names of parts
@@ -62,7 +64,7 @@ func newErasureRun(store Store, upcasters []*upcaster.Definition, o Options) (_ 
 		r.tags = append(r.tags, u.Tags...)
 		for i := range u.Personal {
 			name := fmt.Sprintf("rule %d of %s", i+1, u.Name)
-			r.rules = append(r.rules, &personalRule{PersonalRule: &u.Personal[i], upcaster: u.Name, name: name, changed: map[string]bool{}})
+			r.rules = append(r.rules, &personalRule{PersonalRule: &u.Personal[i], upcaster: u.Name, name: name, category: u.Category, changed: map[string]bool{}})
 			r.reached[u.Personal[i].Subject] = map[string]bool{}
 		}
 	}
@@ -252,7 +254,10 @@ func (r *erasureRun) tryEvent(ctx context.Context, stored *firn.Event, c *change
 }
 
 func (r *erasureRun) fail(e *firn.Event, rule, cause string) {
-	f := ErasureFailure{Event: *e, Rule: rule, Cause: cause}
+	r.add(ErasureFailure{Event: *e, Rule: rule, Cause: cause})
+}
+
+func (r *erasureRun) add(f ErasureFailure) {
 	f.Event.Data, f.Event.Metadata = nil, nil
 	r.report.Failed++
 	if r.report.Failures = append(r.report.Failures, f); len(r.report.Failures) >= 2*r.Failures {

@@ -148,7 +148,7 @@ func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q 
 		}
 		// A failed step of an upcaster is reported once, by tryEvent.
 		if failure != nil && !storedRow.failed && after.Fault == nil {
-			r.fail(&e, cmp.Or(erasedRow.rules, "the rules for "+subject), erasedRow.explain(f, &e, failure))
+			r.add(ErasureFailure{Event: e, Rule: cmp.Or(erasedRow.rules, "the rules for "+subject), Cause: erasedRow.explain(f, &e, failure), Row: erasedRow.key})
 		}
 	}
 	return nil
@@ -161,6 +161,7 @@ type rows struct {
 }
 
 type row struct {
+	key    string
 	step   Step
 	failed bool
 
@@ -179,7 +180,7 @@ func (s rows) apply(ctx context.Context, e *firn.Event, rules string) (_ *row, f
 	}
 	w := s.byKey[key]
 	if w == nil {
-		w = new(row)
+		w = &row{key: key}
 		s.byKey[key] = w
 		w.step, failure = s.Start()
 	}

@@ -140,7 +140,14 @@ func (c viewCalls) check(ctx context.Context, text []byte) (none firn.ViewCheck,
 	if err != nil {
 		return none, err
 	}
-	return v.Check(ctx, d, viewShapes{c.s.shapes(v.Engine)})
+	found, err := v.Check(ctx, d, viewShapes{c.s.shapes(v.Engine)})
+	if err == nil {
+		err = c.s.checkErased(ctx, text, &found)
+	}
+	if err != nil {
+		return none, err
+	}
+	return found, nil
 }
 
 func (c viewCalls) suggest(ctx context.Context, category string) ([]byte, error) {

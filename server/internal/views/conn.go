@@ -16,7 +16,8 @@ import (
 // conn is a connection to SQLite. One goroutine at a time may use it.
 type conn struct {
 	*sqlite3.Conn
-	prepared map[statement]*sqlite3.Stmt
+	prepared     map[statement]*sqlite3.Stmt
+	residueNoted bool
 }
 
 // statement is SQL of this package, in which # is replaced by the prefix of a build's tables.
@@ -43,7 +44,7 @@ func connect(path string, files *tempFiles, flags sqlite3.OpenFlag, memoryBytes 
 	if err := c.CreateCollation(timeCollation, compareTimes); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
-	return &conn{c, map[statement]*sqlite3.Stmt{}}, nil
+	return &conn{Conn: c, prepared: map[statement]*sqlite3.Stmt{}}, nil
 }
 
 // close also works after SQLite has run out of memory. Nothing is lost if it fails: all that

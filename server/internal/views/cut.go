@@ -163,7 +163,11 @@ func (b *build) addSources(ctx context.Context, s engine.Sight, stream string, f
 	return nil
 }
 
+// dropFailures is a part of every change by which events leave rows or keys.
 func (b *build) dropFailures(sql string, args ...any) error {
+	if err := b.db.noteResidue(); err != nil {
+		return err
+	}
 	err := b.db.exec(b.statement(sql), args...)
 	b.failed -= b.db.Changes()
 	b.changes++

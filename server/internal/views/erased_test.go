@@ -2,6 +2,10 @@ package views_test
 
 import (
 	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/firndb/firn"
@@ -58,5 +62,58 @@ indexes: [name]
 	}
 	if holdsSecret() {
 		t.Error("the files hold erased values after the purge")
+	}
+}
+
+func TestPurgeLeavesUnaffectedViewsAlone(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.define("view: orders\ncategory: order\non: {Placed: .name = $event.data.name}\ncolumns: {name: text}")
+	for _, stream := range []string{"order-1", "order-2", "person-1", "person-2"} {
+		n.append(stream, `Placed {"name": "secret-`+stream+`"}`)
+	}
+	n.want("SELECT count(*) FROM orders", "[[2]]")
+	rewrites := func(stream string) bool {
+		path := filepath.Join(n.viewsDir(), "views.db")
+		old := must(os.Open(path)) // so that a new file cannot get its number
+		defer old.Close()
+		check(n.erase(firn.EraseRequest{Stream: stream, Purge: true}))
+		return !os.SameFile(must(old.Stat()), must(os.Stat(path)))
+	}
+	if first, second, third := rewrites("person-1"), rewrites("order-1"), rewrites("person-2"); first || !second || third {
+		t.Errorf("the file is rewritten for a stream without rows: %t, with a row: %t, and without again: %t", first, second, third)
+	}
+
+	check(n.erase(firn.EraseRequest{Stream: "order-2"}))
+	n.want("SELECT count(*) FROM orders", "[[0]]")
+	n.close()
+	n.open()
+	if rewrites("order-2"); bytes.Contains(n.viewFiles()["views.db"], []byte("secret")) {
+		t.Error("a restart has made the node forget that the file lost a row")
+	}
+}
+
+func TestCheckTriesErasedEvents(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.append("order-1", `Placed {"customer": 7, "mail": "ann@example.com"}`)
+	const view = "view: domains\ncategory: order\ncolumns: {domain: text}\non: {Placed: '.domain = ($event.data.mail | %s)'}"
+	check := func(rule string) firn.ViewCheck {
+		return must(n.dial().CheckView(t.Context(), fmt.Appendf(nil, view, rule)))
+	}
+	const fragile = `split("@")[1]`
+	if found := check(fragile); found.Failed > 0 {
+		t.Errorf("without personal fields: %+v", found)
+	}
+	must(n.store.Define(t.Context(), firn.UpcasterDefinition, "people", []byte(`
+upcaster: people
+tags: [{type: Placed, key: customer, value: /customer}]
+personal: [{type: Placed, subject: customer, replace: {/mail: null}}]`), firn.Any))
+	found := check(fragile)
+	if found.Failed != 1 || len(found.Failures) != 1 || found.Failures[0].Key != "order-1" || !strings.Contains(found.Failures[0].Reason, "erasing by rule 1 of people") {
+		t.Errorf("a view that an erasure would break: %+v", found)
+	}
+	if found := check(`. // "@" | ` + fragile); found.Failed > 0 || len(found.Warnings) > 0 {
+		t.Errorf("a view that expects the replacement: %+v", found)
 	}
 }

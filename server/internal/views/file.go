@@ -81,7 +81,7 @@ func (w *writer) connectFile(path string, fresh bool) (err error) {
 		if err := w.db.EnableChecksums("main"); err != nil {
 			return err
 		}
-		if err := w.db.Exec(fmt.Sprintf("BEGIN; %s; INSERT INTO _firn_file VALUES (%d, '', 0, 0); COMMIT", createFile, fileFormat)); err != nil {
+		if err := w.db.Exec(fmt.Sprintf("BEGIN; %s; INSERT INTO _firn_file VALUES (%d, '', 0, 0); %s; COMMIT", createFile, fileFormat, markNoResidue)); err != nil {
 			return err
 		}
 	}

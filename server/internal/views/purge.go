@@ -37,7 +37,13 @@ func (v *Views) Purge(ctx context.Context, through firn.Position) error {
 		return err
 	}
 	return v.do(ctx, func(w *writer) error {
-		if stuck || w.db == nil || !w.HasRoom() {
+		if stuck || w.db == nil {
+			return w.removeFile()
+		}
+		if has, err := w.db.hasResidue(); err == nil && !has {
+			return nil
+		}
+		if !w.HasRoom() {
 			return w.removeFile()
 		}
 		err := guarded(func() error { return w.rewrite(ctx) })
@@ -94,6 +100,9 @@ func (w *writer) rewrite(ctx context.Context) error {
 		}
 		if err == nil {
 			err = w.connectFile(path, false) // which syncs the file, and its directory with the new log
+		}
+		if err == nil {
+			err = w.db.Exec(markNoResidue)
 		}
 		for _, b := range w.builds {
 			b.db = w.db

@@ -193,6 +193,9 @@ func (w *writer) drop(b *build) error {
 	b.close()
 	w.builds = slices.DeleteFunc(w.builds, func(other *build) bool { return other == b })
 	w.db.forget()
+	if err := w.db.noteResidue(); err != nil {
+		return err
+	}
 	if err := w.db.Exec(b.statement(dropTables).String()); err != nil {
 		return err
 	}

@@ -1,0 +1,42 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/dryrun"
+)
+
+const (
+	erasedCheckLasts = 5 * time.Second
+	checkFailuresMax = 10
+)
+
+// checkErased adds to the check of a view what would fail only after an erasure.
+func (s *Service) checkErased(caller context.Context, source []byte, found *firn.ViewCheck) error {
+	local := firn.Consistency{Local: true}
+	head, _, err := s.Head(caller, local)
+	if err != nil || head == 0 {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(caller, erasedCheckLasts)
+	defer cancel()
+	o := dryrun.Options{Head: head, OneNode: true, Workers: 1, Failures: checkFailuresMax, ParseView: ParseView}
+	o.Definitions = func(class firn.DefinitionClass) ([]firn.Definition, error) {
+		return s.Definitions(caller, class, firn.Point{}, local)
+	}
+	report, err := dryrun.ErasedView(ctx, s, source, o)
+	if err != nil && caller.Err() == nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		report.Notes, err = append(report.Notes, fmt.Sprintf("the view was tried on erased events for %s only; firn upcaster check tries all of them, once the view is created", erasedCheckLasts)), nil
+	}
+	found.Failed, found.Warnings = found.Failed+report.Failed, append(found.Warnings, report.Notes...)
+	for _, f := range report.Failures {
+		if e := &f.Event; len(found.Failures) < checkFailuresMax {
+			found.Failures = append(found.Failures, firn.ViewFailure{Key: f.Row, Stream: e.Stream, Revision: e.Revision, Position: e.Position, Type: e.Type, Reason: f.Reason()})
+		}
+	}
+	return err
+}

@@ -1,0 +1,26 @@
+package views
+
+import "github.com/ncruces/go-sqlite3"
+
+// A file has residue once it has lost rows because their events were hidden or erased, or because
+// their view was dropped. SQLite's free pages may still have the text. Only such a file needs to
+// be rewritten by a purge. The file's user_version says which it is, and changes in the same
+// transaction as the rows.
+const (
+	markResidue   = "PRAGMA user_version = 0"
+	markNoResidue = "PRAGMA user_version = 1"
+)
+
+// noteResidue is called in the transaction that removes such rows.
+func (c *conn) noteResidue() error {
+	if c.residueNoted {
+		return nil
+	}
+	c.residueNoted = true
+	return c.Exec(markResidue)
+}
+
+func (c *conn) hasResidue() (has bool, err error) {
+	err = c.each(statement{sql: "PRAGMA user_version"}, func(stmt *sqlite3.Stmt) { has = stmt.ColumnInt(0) == 0 })
+	return has, err
+}
