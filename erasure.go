@@ -16,6 +16,9 @@ const ErasuresStream = "$erasures"
 // the stream were erased. Its data is an [Erased].
 const TypeErased = "$erased"
 
+// TagErased takes the place of a tag that an erasure has removed from a schedule's condition.
+const TagErased = "$erased"
+
 // Eraser is implemented by stores that can erase personal data.
 type Eraser interface {
 	// Erase erases a stream, or the personal fields of a subject. Once it returns, no read
@@ -83,7 +86,7 @@ type Erasure struct {
 	Through   Position  `json:"through,omitempty"` // later events are not erased
 
 	Events    uint64        `json:"events"`    // that were changed
-	Schedules uint64        `json:"schedules"` // whose events were changed
+	Schedules uint64        `json:"schedules"` // whose events or conditions were changed
 	Types     []ErasureType `json:"types,omitempty"`
 
 	// Unruled are the types of the subject's events that stay as they are, because no rule
@@ -92,6 +95,10 @@ type Erasure struct {
 
 	// NeedsForce names up to 100 streams whose snapshots cover hidden events; only in a dry run.
 	NeedsForce []string `json:"needs_force,omitempty"`
+
+	// Unattributed names up to 100 streams whose snapshots cover scavenged events, and which
+	// nothing ties to the subject. They stay, and have the values if those events had them.
+	Unattributed []string `json:"unattributed,omitempty"`
 
 	// Repeated says that this erasure was made before, and the request has changed nothing.
 	Repeated bool `json:"repeated,omitempty"`

@@ -29,6 +29,7 @@ type erasing struct {
 	Erasure
 	rules     PersonalFields // nil for a stream
 	events    []Event        // the replacements, in order of position
+	tags      erasedTags     // of the stored events
 	schedules []scheduleErasing
 }
 
@@ -38,6 +39,7 @@ type scheduleErasing struct {
 	writes []Write
 	erased []draftName
 	cancel bool
+	blind  bool // a condition loses a tag
 }
 
 // draftName identifies a scheduled event.
@@ -103,10 +105,21 @@ func (m *memory) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 // planErasure looks at all schedules and all events, hidden ones included.
 func (m *memory) planErasure(r EraseRequest) (*erasing, error) {
 	key, _, _ := strings.Cut(r.Subject, ":")
-	x := &erasing{Erasure: Erasure{Stream: r.Stream, Subject: r.Subject, Through: m.head()}}
+	x := &erasing{Erasure: Erasure{Stream: r.Stream, Subject: r.Subject, Through: m.head()}, tags: newErasedTags()}
 	if r.Subject != "" {
 		if x.rules = m.personal[key]; x.rules == nil {
 			return nil, Errorf(ErrInvalid, "no personal fields are declared for the subject %q, so nothing was erased; give them in MemoryOptions.Personal", key)
+		}
+	}
+	for _, e := range m.log {
+		tags := e.Tags
+		fields, changed := x.replace(&e)
+		if x.tags.add(tags, e.Tags); !changed {
+			continue
+		}
+		x.events, x.Types = append(x.events, e), countType(x.Types, e.Type, fields)
+		if x.Stream == "" && !slices.Contains(x.NeedsForce, e.Stream) && m.inNeededSnapshot(&e) {
+			x.NeedsForce = append(x.NeedsForce, e.Stream)
 		}
 	}
 	for _, made := range m.schedules.receipts {
@@ -115,35 +128,34 @@ func (m *memory) planErasure(r EraseRequest) (*erasing, error) {
 		}
 	}
 	slices.SortFunc(x.schedules, func(a, b scheduleErasing) int { return cmp.Compare(a.info.Key, b.info.Key) })
-	for _, e := range m.log {
-		fields, changed := x.replace(&e)
-		if !changed {
-			continue
-		}
-		x.events, x.Types = append(x.events, e), countType(x.Types, e.Type, fields)
-		if x.Stream == "" && !slices.Contains(x.NeedsForce, e.Stream) && m.inNeededSnapshot(&e) {
-			x.NeedsForce = append(x.NeedsForce, e.Stream)
-		}
-	}
 	x.Events, x.Schedules = uint64(len(x.events)), uint64(len(x.schedules))
 	return x, nil
 }
 
 func (x *erasing) addSchedule(op *ScheduleOp, info *ScheduleInfo, erased map[draftName]bool) {
 	s := scheduleErasing{op: op, info: info, writes: slices.Clone(op.Writes)}
+	tags, own := newErasedTags(), false
 	for i := range s.writes {
 		w := &s.writes[i]
 		w.Drafts = slices.Clone(w.Drafts)
 		for j, d := range w.Drafts {
 			e, name := eventOf(d), draftName{w.Stream, d.ID}
 			e.Stream, e.Erased = w.Stream, erased[name]
+			own = own || e.Stream == x.Stream || x.Stream == "" && x.rules.Concerns(&e, x.Subject)
 			if _, changed := x.replace(&e); changed {
 				w.Drafts[j], s.erased = draftOf(e), append(s.erased, name)
 			}
+			tags.add(d.Tags, e.Tags)
+		}
+	}
+	for i, w := range s.writes {
+		if w.Condition != nil {
+			c, changed := x.eraseCondition(w.Condition, tags, own)
+			s.writes[i].Condition, s.blind = c, s.blind || changed
 		}
 	}
 	s.cancel = slices.Contains(info.Streams, x.Stream) && (info.State == SchedulePending || info.State == ScheduleFailed)
-	if len(s.erased) > 0 || s.cancel {
+	if len(s.erased) > 0 || s.cancel || s.blind {
 		x.schedules = append(x.schedules, s)
 	}
 }
@@ -224,6 +236,7 @@ func (m *memory) erase(x *erasing, now time.Time) {
 		}
 	}
 	step("$erasure-requested")
+	m.noteAllMatches() // before conditions and events lose tags
 	for _, s := range x.schedules {
 		m.replaceSchedule(s)
 	}
@@ -232,7 +245,6 @@ func (m *memory) erase(x *erasing, now time.Time) {
 	}
 
 	x.Through = m.head()
-	m.noteAllMatches() // before their events lose tags
 	changed := map[string]Erased{}
 	for _, e := range x.events {
 		m.log[e.Position-1], m.streams[e.Stream][e.Revision] = e, e
@@ -264,7 +276,8 @@ func (m *memory) replaceSchedule(s scheduleErasing) {
 	if r := s.info.Reason; r != nil { // it may quote the events
 		s.info.Reason = Errorf(r.Kind, "%v; the details were removed with the events", r.Kind)
 	}
-	if s.cancel {
+	open := s.info.State == SchedulePending || s.info.State == ScheduleFailed
+	if s.cancel || open && s.blind && m.schedules.watches[s.info.ID].matched == nil {
 		m.applyScheduleOp(&ScheduleOp{Action: ScheduleCancel, Key: s.info.Key, ID: NewID()})
 	}
 }

@@ -168,7 +168,7 @@ func (m *memory) repeatsOp(op *ScheduleOp, r receipt) bool {
 
 func (m *memory) sameWrite(a, b Write) bool {
 	if x, y := a.Condition, b.Condition; x != nil && y != nil {
-		return x.FailIfEventsMatch.Equal(y.FailIfEventsMatch) && x.Stream == y.Stream && x.Category == y.Category && x.Prefix == y.Prefix
+		return (hasErasedTag(y) || x.FailIfEventsMatch.Equal(y.FailIfEventsMatch)) && x.Stream == y.Stream && x.Category == y.Category && x.Prefix == y.Prefix
 	}
 	return a.Stream == b.Stream && a.Expect == b.Expect && slices.EqualFunc(a.Drafts, b.Drafts, func(x, y Draft) bool {
 		return m.erasedDrafts[draftName{b.Stream, y.ID}] || sameContent(eventOf(x), y)

@@ -90,6 +90,11 @@ func (a *applier) judgeErase(item *command.Erase) (all []erased.Replacement, err
 			return nil, err
 		}
 	}
+	for _, s := range item.Snapshots {
+		if firn.CheckStreamName(string(s.Stream)) != nil || firn.IsSystem(string(s.Stream)) {
+			return nil, firn.Errorf(firn.ErrInvalid, "an erasure removes the snapshots of %.64q, which cannot have any", s.Stream)
+		}
+	}
 	system, err := a.state([]byte(firn.ErasuresStream))
 	if err != nil {
 		return nil, err
@@ -133,6 +138,9 @@ func (w *erasing) tombstone() error {
 // snapshots that contain them.
 func (w *erasing) tellStreams(replacements []erased.Replacement) error {
 	changed := map[string]firn.Erased{}
+	for _, s := range w.item.Snapshots {
+		changed[string(s.Stream)] = firn.Erased{Erasure: w.item.Erasure, Subject: string(w.item.Subject), Last: s.Last}
+	}
 	for i := range replacements {
 		r := &replacements[i]
 		e, known := changed[r.Stream]

@@ -50,6 +50,45 @@ func (e *Engine) nextSnapshots(ctx context.Context, from []byte, now time.Time) 
 	return snapshots.Next(e.store, e.published.Load, from, now)
 }
 
+// OutlivingSnapshots are those of a stream that cover events which a scavenge has made gone.
+type OutlivingSnapshots = snapshots.Outliving
+
+// OutlivingSnapshots yields them for the wanted streams, sorted by stream.
+func (e *Engine) OutlivingSnapshots(ctx context.Context, wanted func(stream string) bool) iter.Seq2[OutlivingSnapshots, error] {
+	return func(yield func(OutlivingSnapshots, error) bool) {
+		if scavenged, _ := e.Scavenged(); scavenged == 0 {
+			return
+		}
+		for from := snapshots.AppendListKey(nil, ""); from != nil; {
+			var found *OutlivingSnapshots
+			err := e.interrupted(ctx)
+			if err == nil {
+				err = e.Sight(time.Time{}).withReader(func(l *lookup.Reader) (err error) {
+					found, from, err = snapshots.NextOutliving(l, from, wanted)
+					return err
+				})
+			}
+			if err != nil {
+				yield(OutlivingSnapshots{}, err)
+				return
+			}
+			if found != nil && !yield(*found, nil) {
+				return
+			}
+		}
+	}
+}
+
+// NextRevisionAt returns the number of events that a stream had got up to a position.
+func (e *Engine) NextRevisionAt(stream string, p firn.Position) (firn.Revision, error) {
+	var next uint64
+	err := e.Sight(time.Time{}).withReader(func(l *lookup.Reader) (err error) {
+		next, err = l.NextAt(stream, p)
+		return err
+	})
+	return firn.Revision(next), err
+}
+
 // snapshot judges a snapshot and stores it.
 func (a *applier) snapshot(item *command.Snapshot) (command.Result, error) {
 	s := firn.Snapshot{Stream: string(item.Stream), Fold: string(item.Fold), State: item.State}

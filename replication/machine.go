@@ -82,6 +82,9 @@ type Image struct {
 	// Omit is nil, nothing is offered.
 	Offer []byte
 	Omit  func(answer []byte) (size int64, err error)
+
+	// Sending is called before Data is read, once the receiver has answered. It may be nil.
+	Sending func(to string)
 }
 
 // ChainEvery is the distance between the indexes at which replicas compare

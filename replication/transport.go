@@ -282,6 +282,9 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 		if args.Size, err = image.omitHeld(); err != nil {
 			return err
 		}
+		if sending := image.image.Sending; sending != nil {
+			sending(string(id))
+		}
 	}
 	err := t.NetworkTransport.InstallSnapshot(id, t.place(id, target), args, resp, data)
 	if known && err == nil && resp.Success {

@@ -27,6 +27,8 @@ type machine struct {
 	outbox string      // the directory of images that are being sent
 	images atomic.Uint64
 
+	sending func(to string) // see replication.Image; it may be nil
+
 	sums     engine.TableSums // of the engine's tables; see tableSums
 	loadSums sync.Once
 
@@ -67,7 +69,7 @@ func (m *machine) Image(ctx context.Context) (*replication.Image, error) {
 		return nil, errors.Join(err, out.Close())
 	}
 	return &replication.Image{
-		Index: out.info.Index, Term: out.info.Term, Size: out.size, Data: out, Offer: offer.Message,
+		Index: out.info.Index, Term: out.info.Term, Size: out.size, Data: out, Offer: offer.Message, Sending: m.sending,
 		Omit: func(answer []byte) (int64, error) {
 			omit, bytes, err := offer.Accept(answer)
 			out.options.Omit = omit

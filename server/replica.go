@@ -107,7 +107,7 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 	}
 	r.images = &machine{
 		Engine: r.engine, fs: n.dir.fs, before: n.env.BeforeApply, found: func(err error) { n.damaged(r, err) },
-		engine: n.dir.sub(engineDir), outbox: n.dir.sub(outboxDir),
+		engine: n.dir.sub(engineDir), outbox: n.dir.sub(outboxDir), sending: n.service.SendingImage,
 	}
 	r.backer = n.newBacker(r)
 	r.raft, err = replication.Open(replication.Options{

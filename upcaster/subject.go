@@ -40,6 +40,13 @@ func (p *Personal) Types() (types []string) {
 	return slices.Compact(types)
 }
 
+// AppliesTo reports whether a rule for personal fields can fit events of a stream.
+func (p *Personal) AppliesTo(stream string) bool {
+	return slices.ContainsFunc(p.parts, func(d *Definition) bool {
+		return len(d.Personal) > 0 && (d.Category == "" || d.Category == firn.Category(stream))
+	})
+}
+
 // DerivesAs reports whether some upcasters have all of its rules for tags.
 func (p *Personal) DerivesAs(upcasters []*Definition) bool {
 	known := map[string]bool{}

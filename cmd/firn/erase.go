@@ -173,6 +173,9 @@ func (s *session) noteUnerasable(e *firn.Erasure, forced bool) {
 	for _, t := range e.Unruled {
 		fmt.Fprintf(s.err, "warning: no rule fits %s of the type %q, so nothing is erased there; if the type has personal fields, declare them in an upcaster, and erase again\n", plural(t.Events, "event"), t.Type)
 	}
+	if n := len(e.Unattributed); n > 0 {
+		fmt.Fprintf(s.err, "warning: snapshots of streams such as %q cover scavenged events, and nothing ties them to the subject, so they stay; if one is this person's, use firn snapshot delete STREAM --force, or erase the stream; -o json names up to 100\n", e.Unattributed[:min(n, 10)])
+	}
 	if len(e.NeedsForce) > 0 && !forced {
 		fmt.Fprintf(s.err, "warning: this needs --force, because snapshots of %q also cover hidden events, which their states then lose\n", e.NeedsForce)
 	}

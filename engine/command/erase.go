@@ -24,6 +24,8 @@ import (
 //	           cancel, 1 byte · writes, as in Append
 //	review     1 byte, 0 or 1
 //	salt       16 bytes
+//	snapshots  only if there are any: uvarint count, then each: stream, uvarint length, bytes ·
+//	           last, uvarint
 type Erase struct {
 	Actor []byte
 	ID    firn.ID // of the event; those of further events derive from it
@@ -41,6 +43,7 @@ type Erase struct {
 	Tombstone []byte // a stream that is erased as a whole; empty: none
 	Events    []Replacement
 	Schedules []ScheduleReplacement
+	Snapshots []SnapshotRemoval
 
 	// Review has the conditions of schedules judged, before events lose tags.
 	Review bool
@@ -61,6 +64,13 @@ type ScheduleReplacement struct {
 	Writes []Write
 }
 
+// SnapshotRemoval removes all snapshots of a stream, because they cover events up to a revision
+// that are gone. Followers are told that these were erased.
+type SnapshotRemoval struct {
+	Stream []byte
+	Last   firn.Revision
+}
+
 func (*Erase) kind() Kind { return KindErase }
 
 func (e *Erase) appendBody(dst []byte) []byte {
@@ -77,7 +87,14 @@ func (e *Erase) appendBody(dst []byte) []byte {
 		dst = binary.AppendUvarint(codec.AppendBytes(dst, s.Key), uint64(s.Set))
 		dst = AppendWrites(appendYes(dst, s.Cancel), s.Writes)
 	}
-	return append(appendYes(dst, e.Review), e.Salt[:]...)
+	dst = append(appendYes(dst, e.Review), e.Salt[:]...)
+	if len(e.Snapshots) > 0 {
+		dst = binary.AppendUvarint(dst, uint64(len(e.Snapshots)))
+	}
+	for _, s := range e.Snapshots {
+		dst = binary.AppendUvarint(codec.AppendBytes(dst, s.Stream), uint64(s.Last))
+	}
+	return dst
 }
 
 func (e *Erase) parseBody(r *codec.Reader) {
@@ -95,6 +112,15 @@ func (e *Erase) parseBody(r *codec.Reader) {
 	}
 	e.Review = readYes(r)
 	copy(e.Salt[:], r.Take(len(e.Salt)))
+	if len(r.Rest) == 0 {
+		return
+	}
+	for n := r.Count(); n > 0 && r.Failed == ""; n-- {
+		e.Snapshots = append(e.Snapshots, SnapshotRemoval{r.Bytes(), firn.Revision(r.Uvarint())})
+	}
+	if len(e.Snapshots) == 0 {
+		r.Fail("snapshots")
+	}
 }
 
 func appendYes(dst []byte, yes bool) []byte {

@@ -93,6 +93,9 @@ func items() map[string][]command.Item {
 			{Question: command.Question{1}}, {Question: command.Question{2}, Position: 9, Revision: 3, Micros: micros, Stream: "order-42", Type: "A", ID: id},
 		}}},
 		"erase-least": {&command.Erase{ID: id, Unchanged: firn.None, Type: []byte("$erasure-finished")}},
+		"erase-snapshots": {&command.Erase{
+			ID: id, Unchanged: firn.None, Type: []byte("$erasure-applied"), Snapshots: []command.SnapshotRemoval{{Stream: []byte("order-42"), Last: 300}},
+		}},
 		"erase": {&command.Erase{
 			Actor: []byte("ann"), ID: id, Unchanged: firn.At(300), Defined: 129, Type: []byte("$erasure-applied"), Data: []byte(`{}`),
 			Erasure: firn.ID{1, 15: 2}, Subject: []byte("customer:78"), Tombstone: []byte("order-43"), Review: true, Salt: firn.ID{3, 15: 4},
@@ -263,7 +266,11 @@ func meaning(item command.Item) []vector.Field {
 			fields = append(fields, vector.F("schedule", s.Key), vector.F("set", s.Set), vector.F("cancel", s.Cancel))
 			fields = append(fields, meaning(&command.Append{Writes: s.Writes})[2:]...)
 		}
-		return append(fields, vector.F("review", item.Review), vector.F("salt", item.Salt))
+		fields = append(fields, vector.F("review", item.Review), vector.F("salt", item.Salt))
+		for _, s := range item.Snapshots {
+			fields = append(fields, vector.F("snapshots", s.Stream), vector.F("last", s.Last))
+		}
+		return fields
 	case *command.RemoveSnapshots:
 		return []vector.Field{vector.F("item", "remove-snapshots"), vector.F("actor", item.Actor), vector.F("stream", item.Stream), vector.F("version", item.Version), vector.F("from", item.From)}
 	case *command.ScavengeAt:

@@ -2,6 +2,7 @@ package storetest
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/firndb/firn"
@@ -18,9 +19,10 @@ type erasureTester struct {
 // returns an empty store that has snapshots, schedules and erasures, and knows [PersonalFields].
 func RunErasures(t *testing.T, open func(t *testing.T) firn.Store) {
 	for name, test := range map[string]func(erasureTester){
-		"snapshots": erasureTester.testSnapshots,
-		"schedules": erasureTester.testSchedules,
-		"stream":    erasureTester.testStream,
+		"snapshots":  erasureTester.testSnapshots,
+		"schedules":  erasureTester.testSchedules,
+		"conditions": erasureTester.testConditions,
+		"stream":     erasureTester.testStream,
 	} {
 		t.Run(name, func(t *testing.T) {
 			store := open(t)
@@ -83,7 +85,7 @@ func (s erasureTester) testSchedules() {
 	set.Schedule.ID = firn.NewID()
 	s.append(set, firn.ScheduleIn("deadline", day, remind("c-1"), firn.Unless(firn.Match{{Tags: []string{"busy:1"}}})))
 	s.append(firn.To("a-1", firn.Any, paid()))
-	s.erases(1, 1, firn.EraseRequest{Subject: "idle:1"})
+	s.erases(1, 2, firn.EraseRequest{Subject: "idle:1"})
 	if !s.append(set).Repeated {
 		s.t.Error("the retry of an erased setting is no repetition")
 	}
@@ -93,6 +95,47 @@ func (s erasureTester) testSchedules() {
 	s.ends(firn.ScheduleFired, "pay")
 	if got := s.read(firn.Query{Stream: "b-1"}); len(got) != 1 || string(got[0].Data) != "{}" || !got[0].Erased {
 		s.t.Errorf("the schedule has appended %+v", got)
+	}
+}
+
+// The rules drop the tags busy:… from the subject's events.
+func (s erasureTester) testConditions() {
+	tagged := func(tags ...string) firn.Draft {
+		d := paid()
+		d.Tags = tags
+		return d
+	}
+	s.append(firn.To("a-1", firn.Any, tagged("idle:1", "busy:ann", "busy:shared"), tagged("idle:2", "busy:shared")), firn.To("p-1", firn.Any, tagged("mail:cy", "busy:shared")))
+	cases := []struct {
+		key, tags, want string
+		event           firn.Draft
+		state           firn.ScheduleState
+	}{
+		{"lost", "busy:ann", "$erased", draft("T"), firn.ScheduleCancelled},
+		{"own", "busy:new", "$erased", tagged("idle:1", "busy:new"), firn.ScheduleCancelled},
+		{"beside the subject", "idle:1 busy:unused busy:ann", "idle:1 $erased", draft("T"), firn.ScheduleCancelled},
+		{"of the stream", "mail:cy", "$erased", draft("T"), firn.ScheduleCancelled},
+		{"subject", "idle:1", "idle:1", draft("T"), firn.SchedulePending},
+		{"shared", "busy:shared", "busy:shared", draft("T"), firn.SchedulePending},
+		{"somebody else's", "busy:bo", "busy:bo", draft("T"), firn.SchedulePending},
+		{"claimed again", "busy:ann", "busy:ann", tagged("idle:3", "busy:ann"), firn.SchedulePending},
+	}
+	var sets []firn.Write
+	for _, c := range cases {
+		set := firn.ScheduleIn(c.key, day, firn.To("b-1", firn.Any, c.event), firn.Unless(firn.Match{{Types: []string{"Verified"}, Tags: strings.Fields(c.tags)}}))
+		set.Schedule.ID, sets = firn.NewID(), append(sets, set)
+		s.append(set)
+	}
+	s.erases(1, 3, firn.EraseRequest{Subject: "idle:1"})
+	s.erases(1, 1, firn.EraseRequest{Stream: "p-1"})
+	for i, c := range cases {
+		info, err := s.Schedule(s.t.Context(), c.key)
+		if err != nil || info.State != c.state || strings.Join(info.Writes[1].Condition.FailIfEventsMatch[0].Tags, " ") != c.want {
+			s.t.Errorf("the schedule %q is %v with the condition %+v, %v", c.key, info.State, info.Writes[1].Condition, err)
+		}
+		if !s.append(sets[i]).Repeated {
+			s.t.Errorf("the retry of the setting of %q is no repetition", c.key)
+		}
 	}
 }
 

@@ -61,6 +61,9 @@ func newCustomer(t *testing.T, db *client.Client) *customer {
 		firn.ScheduleIn("birthday", time.Hour, firn.To("person-78", firn.Any, firn.Draft{Type: "Greeted", Data: fmt.Appendf(nil, "%q", p.hide("a stream's schedule"))})),
 	)
 	p.check(err)
+	_, err = db.Append(ctx, firn.ScheduleIn("unverified", time.Hour, firn.To("reminder-1", firn.Any, firn.Draft{Type: "Reminded"}),
+		firn.Unless(firn.Match{{Types: []string{"Verified"}, Tags: []string{"mail:" + p.secret["an order, tag"]}}})))
+	p.check(err)
 	p.stored = done.Position
 	for e, err := range db.Read(ctx, firn.Query{All: true}) {
 		if p.check(err); e.Stream != "order-3" {
@@ -119,8 +122,12 @@ func (p *customer) answers() []byte {
 	for e, err := range loaded.Events {
 		add(e, err)
 	}
-	for _, key := range []string{"renewal", "birthday"} {
-		add(db.Schedule(ctx, key))
+	for _, key := range []string{"renewal", "birthday", "unverified"} {
+		s, err := db.Schedule(ctx, key)
+		add(s, err)
+		for _, w := range s.Writes {
+			add(w.Condition, nil)
+		}
 	}
 	for parked, err := range db.Parked(ctx, "billing") {
 		add(parked, err)
@@ -182,7 +189,7 @@ func TestErase(t *testing.T) {
 	awaitApplied(t, db, c.Address(down))
 	c.Stop(down)
 
-	if e := p.erase(firn.EraseRequest{Subject: "customer:78"}); e.Events != 2 || e.Schedules != 1 || e.Purged() {
+	if e := p.erase(firn.EraseRequest{Subject: "customer:78"}); e.Events != 2 || e.Schedules != 2 || e.Purged() {
 		t.Errorf("the subject: %+v", e)
 	}
 	if e := p.erase(firn.EraseRequest{Stream: "person-78"}); e.Events != 1 || e.Schedules != 1 {

@@ -81,9 +81,11 @@ func (m *ErasureList) fields(c *codec) {
 //	[id, stream str, subject str, rules bin or nil, actor str, requested time, finished time,
 //	 through uint, events uint, schedules uint, types array of type, unruled array of type,
 //	 needs force array of str, repeated bool, nodes array of [id str, purged time],
-//	 backups until time, other histories array of id]
+//	 backups until time, other histories array of id, unattributed array of str]
+//
+// The last is left out if it is empty.
 func (c *codec) erasure(e *firn.Erasure) {
-	later := c.begin(17)
+	later := c.beginWith(17, oneIf(len(e.Unattributed) > 0))
 	c.id(&e.ID)
 	c.string(&e.Stream)
 	c.string(&e.Subject)
@@ -106,6 +108,10 @@ func (c *codec) erasure(e *firn.Erasure) {
 	})
 	c.time(&e.BackupsUntil)
 	list(c, &e.OtherHistories, anyNumber, c.id)
+	if later > 0 {
+		c.strings(&e.Unattributed, anyNumber)
+		later--
+	}
 	c.end(later)
 }
 

@@ -362,6 +362,7 @@ func samples() []sample {
 			NeedsForce: []string{"order-42"}, Repeated: true, Nodes: []firn.ErasureNode{{ID: "n1", Purged: someTime}, {ID: "n2"}},
 			BackupsUntil: someTime, OtherHistories: []firn.ID{otherID},
 		}}},
+		{"erased-unattributed", 47, &wire.Erased{Erasure: firn.Erasure{ID: someID, Subject: "customer:78", Unattributed: []string{"order-7"}}}},
 		{"erasures", 48, &wire.Erasures{Consistency: firn.Consistency{Local: true}, Credit: 4096}},
 		{"erasure-list", 48, &wire.ErasureList{Erasures: []firn.Erasure{{ID: someID, Stream: "person-78", Requested: someTime}}}},
 		{"subscribe-erasures", 26, &wire.Subscribe{Credit: 4096, Query: firn.Query{Category: "order"}, Erasures: true}},

@@ -68,7 +68,8 @@ func (r *Reader) sameContent(op *command.ScheduleOp, made *receipt, s *Schedule,
 // sameWrite ignores what a condition has from a read, because a retry may have read again.
 func sameWrite(a, b command.Write) bool {
 	if x, y := a.Condition, b.Condition; x != nil && y != nil {
-		return x.FailIfEventsMatch.Equal(y.FailIfEventsMatch) && x.Stream == y.Stream && x.Category == y.Category && x.Prefix == y.Prefix
+		erased := slices.ContainsFunc(x.FailIfEventsMatch, func(item firn.MatchItem) bool { return slices.Contains(item.Tags, firn.TagErased) })
+		return (erased || x.FailIfEventsMatch.Equal(y.FailIfEventsMatch)) && x.Stream == y.Stream && x.Category == y.Category && x.Prefix == y.Prefix
 	}
 	return bytes.Equal(a.Stream, b.Stream) && a.Expect == b.Expect && slices.EqualFunc(a.Records, b.Records, sameRecord)
 }

@@ -13,6 +13,8 @@ type Kept struct {
 	Set    firn.Position
 	Open   bool // it is pending or has failed
 	Writes []command.Write
+
+	Stopped bool // a match of one of its conditions is noted, so it cannot fire
 }
 
 // Walk goes through all schedules, a page at a time.
@@ -47,7 +49,7 @@ func (w *Walk) Next(r *Reader) (kept []Kept, err error) {
 	err = w.page(r, func(s *Schedule) error {
 		writes, err := r.writes(s)
 		if writes != nil {
-			kept = append(kept, Kept{Key: s.Key, Set: s.Set, Open: s.open(), Writes: writes})
+			kept = append(kept, Kept{Key: s.Key, Set: s.Set, Open: s.open(), Writes: writes, Stopped: s.Stop.Since > 0})
 		}
 		return err
 	})

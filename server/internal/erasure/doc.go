@@ -9,6 +9,7 @@
 //	finished   no read shows the values
 //	purging    the nodes are to clean their files of all finished erasures
 //	purged     some nodes have confirmed that
+//	unpurged   a node gets a copy of files that are not clean, and must confirm again
 //
 // The leader computes the replacements (target.go), and the engine only stores them. A restore
 // uses the same code on a store that has no log.

@@ -77,7 +77,7 @@ func (s *steps) take(ctx context.Context, typ string, data *step, item *command.
 // Plan returns what a request would change, or why it would be refused.
 func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest) (firn.Erasure, error) {
 	e := firn.Erasure{Stream: r.Stream, Subject: r.Subject}
-	t, err := newTarget(x.Engine, &e)
+	t, err := x.target(ctx, &e)
 	if err == nil {
 		err = t.plan(ctx, &e, x.now())
 	}
@@ -88,7 +88,7 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest) (firn.Erasure, e
 	if err != nil {
 		return firn.Erasure{}, err
 	}
-	if e.Events+e.Schedules == 0 && !earlier.IsZero() {
+	if !changesAnything(&e) && !earlier.IsZero() {
 		e.ID, e.Repeated = earlier, true
 		return e, nil
 	}

@@ -2,6 +2,7 @@ package erasure
 
 import (
 	"context"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
@@ -31,21 +32,18 @@ func (s *steps) finishAll(ctx context.Context) error {
 // finish erases what is left. What earlier attempts have replaced does not change again, so it
 // starts from the beginning.
 func (s *steps) finish(ctx context.Context, e *firn.Erasure) error {
-	t, err := newTarget(s.Engine, e)
+	t, err := s.target(ctx, e)
 	if err != nil {
 		return err
 	}
 	b := &batch{steps: s, of: e}
 	// Schedules come first, or one could fire with the values after the events were searched.
-	for r, err := range t.schedules(ctx) {
-		if err == nil {
-			err = b.addSchedule(ctx, r)
-		}
-		if err != nil {
-			return err
-		}
+	if err := b.eraseSchedules(ctx, t); err != nil {
+		return err
 	}
-	if err := b.flush(ctx); err != nil {
+	// Snapshots come next, while the events still have the tags that tie them to the subject.
+	scavenged, _ := s.Engine.Scavenged()
+	if err := b.removeOutliving(ctx, t); err != nil {
 		return err
 	}
 	through, _ := s.Engine.Head()
@@ -60,7 +58,13 @@ func (s *steps) finish(ctx context.Context, e *firn.Erasure) error {
 	if err := b.flush(ctx); err != nil {
 		return err
 	}
-	return s.take(ctx, typeFinished, &step{Erasure: e.ID, Through: through, Unruled: t.unruled}, &command.Erase{Actor: []byte(e.Actor)})
+	if now, _ := s.Engine.Scavenged(); now != scavenged { // it may have taken events before they were found
+		if err := b.removeOutliving(ctx, t); err != nil {
+			return err
+		}
+	}
+	data := step{Erasure: e.ID, Through: through, Unruled: t.unruled, Unattributed: t.unattributed}
+	return s.take(ctx, typeFinished, &data, &command.Erase{Actor: []byte(e.Actor)})
 }
 
 // batch collects the replacements of one step after the other.
@@ -74,6 +78,41 @@ type batch struct {
 	bytes int
 }
 
+func (b *batch) eraseSchedules(ctx context.Context, t *target) error {
+	unruled := slices.Clone(t.unruled)
+	for c, err := range t.schedules(ctx) {
+		if err == nil && c.losesGuard && !b.reviewed { // it may have had a match, and then needs no cancelling
+			if err = b.flush(ctx); err == nil {
+				err = b.review(ctx)
+			}
+			if t.unruled = unruled; err == nil {
+				return b.eraseSchedules(ctx, t)
+			}
+		}
+		if err == nil {
+			err = b.addSchedule(ctx, c.ScheduleReplacement)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	b.reviewed = false // for the events that were appended meanwhile
+	return b.flush(ctx)
+}
+
+func (b *batch) removeOutliving(ctx context.Context, t *target) error {
+	for s, err := range t.outliving(ctx) {
+		if err == nil {
+			err = b.makeRoom(ctx, len(s.Stream))
+		}
+		if err != nil {
+			return err
+		}
+		b.item.Snapshots = append(b.item.Snapshots, s)
+	}
+	return b.flush(ctx)
+}
+
 func (b *batch) addSchedule(ctx context.Context, r command.ScheduleReplacement) error {
 	if err := b.makeRoom(ctx, len(command.AppendWrites(nil, r.Writes))); err != nil {
 		return err
@@ -84,7 +123,7 @@ func (b *batch) addSchedule(ctx context.Context, r command.ScheduleReplacement) 
 }
 
 func (b *batch) addEvent(ctx context.Context, c *change) error {
-	if c.losesTags && !b.reviewed {
+	if len(c.lostTags) > 0 && !b.reviewed {
 		if err := b.review(ctx); err != nil {
 			return err
 		}
@@ -112,8 +151,12 @@ func (b *batch) review(ctx context.Context) error {
 	return err
 }
 
+func (b *batch) items() int {
+	return len(b.item.Events) + len(b.item.Schedules) + len(b.item.Snapshots)
+}
+
 func (b *batch) makeRoom(ctx context.Context, bytes int) (err error) {
-	if len(b.item.Events)+len(b.item.Schedules) == stepItemsMax || b.bytes+bytes > stepBytesMax {
+	if b.items() == stepItemsMax || b.bytes+bytes > stepBytesMax {
 		err = b.flush(ctx)
 	}
 	b.bytes += bytes
@@ -122,7 +165,7 @@ func (b *batch) makeRoom(ctx context.Context, bytes int) (err error) {
 
 func (b *batch) flush(ctx context.Context) error {
 	item, data := b.item, b.data
-	if len(item.Events)+len(item.Schedules) == 0 {
+	if b.items() == 0 {
 		return nil
 	}
 	b.item, b.data, b.bytes = command.Erase{}, step{}, 0

@@ -20,6 +20,7 @@ const (
 	typeFinished  = "$erasure-finished"
 	typePurging   = "$erasures-purging"
 	typePurged    = "$erasures-purged"
+	typeUnpurged  = "$erasures-unpurged"
 )
 
 // step is the data of these events. Each has only the members that concern it.
@@ -37,10 +38,11 @@ type step struct {
 	Types     []firn.ErasureType `json:"types,omitempty"`
 
 	// finished
-	Unruled []firn.ErasureType `json:"unruled,omitempty"`
-	Through firn.Position      `json:"through,omitempty"`
+	Unruled      []firn.ErasureType `json:"unruled,omitempty"`
+	Unattributed []string           `json:"unattributed,omitempty"`
+	Through      firn.Position      `json:"through,omitempty"`
 
-	// purged
+	// purged, and unpurged: the nodes' confirmations of purges after Purge no longer hold
 	Purge          firn.Position `json:"purge,omitempty"` // of the purging event
 	Nodes          []string      `json:"nodes,omitempty"`
 	BackupsUntil   time.Time     `json:"backups_until,omitzero"`
@@ -71,6 +73,7 @@ type Ledger struct {
 	unpurged  []*entry                  // those that were finished after the last purge began
 	purge     firn.Position             // where that was
 	confirmed map[string][]confirmation // by node, the oldest first; "": by any node
+	revoked   map[string]bool           // the nodes that have confirmed nothing since an unpurged event named them
 }
 
 // look reads the new events, and calls see while the ledger does not change.
@@ -102,7 +105,7 @@ func (l *Ledger) add(e *firn.Event) error {
 		return firn.Errorf(firn.ErrDamaged, "the event at position %d of %s cannot be read; restore this node from another replica or a backup", e.Position, e.Stream)
 	}
 	if l.byID == nil {
-		l.byID, l.confirmed = map[firn.ID]*entry{}, map[string][]confirmation{}
+		l.byID, l.confirmed, l.revoked = map[firn.ID]*entry{}, map[string][]confirmation{}, map[string]bool{}
 	}
 	switch e.Type {
 	case typeRequested:
@@ -115,12 +118,19 @@ func (l *Ledger) add(e *firn.Event) error {
 		count(&known.Erasure, &s)
 	case typeFinished:
 		known.Finished, known.Through, known.Unruled, known.finishedAt = e.Time, s.Through, s.Unruled, e.Position
+		known.Unattributed = s.Unattributed
 		l.open, l.unpurged = slices.DeleteFunc(l.open, func(n *entry) bool { return n == known }), append(l.unpurged, known)
 	case typePurging:
 		l.purge, l.unpurged = e.Position, nil
 	case typePurged:
 		for _, node := range append(s.Nodes, "") {
 			l.confirmed[node] = append(l.confirmed[node], confirmation{s, e.Time})
+			delete(l.revoked, node)
+		}
+	case typeUnpurged:
+		for _, node := range s.Nodes {
+			l.confirmed[node] = slices.DeleteFunc(l.confirmed[node], func(c confirmation) bool { return c.Purge > s.Purge })
+			l.revoked[node] = true
 		}
 	}
 	return nil

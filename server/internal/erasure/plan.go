@@ -11,8 +11,8 @@ import (
 	"github.com/firndb/firn"
 )
 
-// needsForceMax is the number of streams that a plan names.
-const needsForceMax = 100
+// namedStreamsMax is the number of streams that an erasure names in one list.
+const namedStreamsMax = 100
 
 // plan fills in what an erasure would change.
 func (t *target) plan(ctx context.Context, e *firn.Erasure, now time.Time) error {
@@ -24,13 +24,21 @@ func (t *target) plan(ctx context.Context, e *firn.Erasure, now time.Time) error
 	}
 	e.Through, _ = t.engine.Head()
 	seen := map[string]bool{}
+	for s, err := range t.outliving(ctx) {
+		if err != nil {
+			return err
+		}
+		if seen[string(s.Stream)] = true; len(e.NeedsForce) < namedStreamsMax {
+			e.NeedsForce = append(e.NeedsForce, string(s.Stream))
+		}
+	}
 	for c, err := range t.changes(ctx, e.Through) {
 		if err != nil {
 			return err
 		}
 		e.Events++
 		e.Types = tally(e.Types, firn.ErasureType{Type: c.Type, Events: 1, Fields: c.fields})
-		if t.stream != "" || seen[c.Stream] || len(e.NeedsForce) == needsForceMax {
+		if t.stream != "" || seen[c.Stream] || len(e.NeedsForce) == namedStreamsMax {
 			continue
 		}
 		seen[c.Stream] = true
@@ -40,7 +48,7 @@ func (t *target) plan(ctx context.Context, e *firn.Erasure, now time.Time) error
 			e.NeedsForce = append(e.NeedsForce, c.Stream)
 		}
 	}
-	e.Unruled = t.unruled
+	e.Unruled, e.Unattributed = t.unruled, t.unattributed
 	return nil
 }
 
@@ -54,10 +62,13 @@ func (t *target) losesNeededSnapshot(ctx context.Context, e *firn.Event, now tim
 	return false, nil
 }
 
+// changesAnything reports whether a plan has events, schedules or snapshots.
+func changesAnything(e *firn.Erasure) bool { return e.Events+e.Schedules > 0 || len(e.NeedsForce) > 0 }
+
 // hasWork reports whether a planned erasure would change anything.
 func (t *target) hasWork(ctx context.Context, e *firn.Erasure, now time.Time) (bool, error) {
-	if e.Events+e.Schedules > 0 || t.stream == "" {
-		return e.Events+e.Schedules > 0, nil
+	if changesAnything(e) || t.stream == "" {
+		return changesAnything(e), nil
 	}
 	// A scavenge may have removed its events. Then they can still be in files and backups.
 	_, err := t.engine.Stream(ctx, t.stream, firn.Point{}, now)
@@ -72,6 +83,8 @@ func errNothingMatches(e *firn.Erasure) error {
 	switch {
 	case e.Stream != "":
 		return firn.Errorf(firn.ErrNotFound, "there is no stream %q and no schedule for it, so nothing was erased; is the name right?", e.Stream)
+	case len(e.Unruled) == 0 && len(e.Unattributed) > 0:
+		return firn.Errorf(firn.ErrNotFound, "no event with the tag %q has personal fields, so nothing was erased. If its events were scavenged, snapshots of streams such as %q may still have the values; erase such a stream, or delete its snapshots", e.Subject, e.Unattributed[:min(len(e.Unattributed), 10)])
 	case len(e.Unruled) == 0:
 		return firn.Errorf(firn.ErrNotFound, "no event with the tag %q has personal fields, so nothing was erased; is the subject right?", e.Subject)
 	}
@@ -83,7 +96,7 @@ func errNothingMatches(e *firn.Erasure) error {
 }
 
 func errNeedsForce(e *firn.Erasure) error {
-	err := firn.Errorf(firn.ErrConflict, "nothing was erased: the values are in a snapshot of %q that also covers hidden events, and the stream's state would lose those. Force the erasure to accept that; a dry run lists all such streams", slices.Min(e.NeedsForce))
+	err := firn.Errorf(firn.ErrConflict, "nothing was erased: the values may be in a snapshot of %q that also covers hidden events, and the stream's state would lose those. Force the erasure to accept that; a dry run lists all such streams", slices.Min(e.NeedsForce))
 	err.Stream = slices.Min(e.NeedsForce)
 	return err
 }

@@ -85,3 +85,29 @@ func (x *Eraser) Confirm(ctx context.Context, members []string, ask Cluster) err
 	data.BackupsUntil, data.OtherHistories = purged.BackupsUntil, purged.OtherHistories
 	return x.inTurn(ctx, func(s *steps) error { return s.take(ctx, typePurged, &data, new(command.Erase)) })
 }
+
+// Revoke is called before a node gets a copy of the sender's files. It takes back what the node has
+// confirmed and the sender has not, so the node is asked to clean its files again.
+func (x *Eraser) Revoke(ctx context.Context, node, sender string) error {
+	data := step{Nodes: []string{node}}
+	needed := func() (needed bool, err error) {
+		err = x.look(ctx, func() {
+			if own := x.confirmed[sender]; len(own) > 0 {
+				data.Purge = own[len(own)-1].Purge
+			}
+			// An earlier leader's record of a confirmation may not be applied yet. So the first
+			// time it does not matter whether the ledger has one.
+			needed = data.Purge < x.purge && (!x.revoked[node] || x.firstConfirmation(node, data.Purge+1).Purge > 0)
+		})
+		return needed, err
+	}
+	if ok, err := needed(); !ok { // without waiting for an erasure that is under way
+		return err
+	}
+	return x.inTurn(ctx, func(s *steps) error {
+		if ok, err := needed(); !ok {
+			return err
+		}
+		return s.take(ctx, typeUnpurged, &data, new(command.Erase))
+	})
+}

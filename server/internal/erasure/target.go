@@ -26,8 +26,17 @@ type target struct {
 	tags    *engine.TagRules
 	indexed bool // the index finds the subject's events by the same rules for tags
 
-	decoder record.Decoder
-	unruled []firn.ErasureType
+	earlier map[firn.ID]firn.Position // the finished erasures of the subject by the same rules, and up to where they hold
+
+	decoder      record.Decoder
+	unruled      []firn.ErasureType
+	unattributed []string
+
+	// Found when they are first needed, which is before events change.
+	streams  map[string]bool // that are tied to the subject
+	lostTags tagSet          // of stored events
+	lostKeys map[string]bool // of these
+	keptTags map[string]bool // the answers of isKept
 }
 
 // newTarget returns the target of an erasure. If that has no rules yet, it gets today's.
@@ -56,6 +65,22 @@ func newTarget(e *engine.Engine, of *firn.Erasure) (*target, error) {
 	_, notInForce := t.tags.Compile(t.match())
 	t.indexed = notInForce == nil && t.rules.DerivesAs(upcasters)
 	return t, nil
+}
+
+// target is newTarget with what the ledger knows.
+func (l *Ledger) target(ctx context.Context, of *firn.Erasure) (*target, error) {
+	t, err := newTarget(l.Engine, of)
+	if err != nil || t.subject == "" {
+		return t, err
+	}
+	t.earlier = map[firn.ID]firn.Position{}
+	return t, l.look(ctx, func() {
+		for _, n := range l.entries {
+			if n.Subject == of.Subject && bytes.Equal(n.Rules, of.Rules) {
+				t.earlier[n.ID] = n.Through
+			}
+		}
+	})
 }
 
 func parseUpcasters(defined []engine.Definition) (all []*upcaster.Definition, err error) {
@@ -93,8 +118,8 @@ func (t *target) candidates(ctx context.Context, through firn.Position) iter.Seq
 // change is an event as an erasure leaves it.
 type change struct {
 	firn.Event
-	fields    []string
-	losesTags bool
+	fields   []string
+	lostTags []string
 }
 
 // changes yields the events up to a position that are not erased yet.
@@ -119,15 +144,23 @@ func (t *target) changes(ctx context.Context, through firn.Position) iter.Seq2[c
 	}
 }
 
+// owns reports whether an event belongs to the target.
+func (t *target) owns(e *firn.Event) bool {
+	if t.stream != "" {
+		return e.Stream == t.stream
+	}
+	return t.rules.Concerns(e, t.subject)
+}
+
 // erase returns what becomes of an event, and whether that differs from it.
 func (t *target) erase(e *firn.Event) (c change, changed bool) {
 	c.Event = *e
 	ruled := true
 	switch {
-	case t.stream != "" && e.Stream == t.stream:
-		c.Blank()
-	case t.stream != "" || !t.rules.Concerns(e, t.subject):
+	case !t.owns(e):
 		return c, false
+	case t.stream != "":
+		c.Blank()
 	default:
 		c.fields, ruled = t.rules.Erase(&c.Event)
 		c.Erased = c.Erased || len(c.fields) > 0
@@ -139,9 +172,12 @@ func (t *target) erase(e *firn.Event) (c change, changed bool) {
 		t.unruled = tally(t.unruled, firn.ErasureType{Type: e.Type, Events: 1})
 		return c, false
 	}
-	c.losesTags = len(after) < len(before)
+	c.lostTags = slices.DeleteFunc(before, func(tag string) bool { return slices.Contains(after, tag) })
 	return c, !bytes.Equal(record.EncodeDraft(e), record.EncodeDraft(&c.Event))
 }
+
+// derivedMark sets derived tags apart from stored ones, as the index does.
+const derivedMark = "\x00"
 
 // tagsOf returns an event's stored tags, and those of all rules, whether or not these are in force.
 func (t *target) tagsOf(e *firn.Event) []string {
@@ -149,44 +185,8 @@ func (t *target) tagsOf(e *firn.Event) []string {
 	d := record.Draft{Type: []byte(e.Type), Schema: e.Schema, ContentType: []byte(e.ContentType), Data: e.Data}
 	for _, derivation := range t.tags.Derivations {
 		for _, tag := range derivation.Tags(e.Stream, &d) {
-			tags = append(tags, "\x00"+tag) // the index has these apart from the stored ones
+			tags = append(tags, derivedMark+tag)
 		}
 	}
 	return tags
-}
-
-// schedules yields the schedules that have events of the target, with these erased.
-func (t *target) schedules(ctx context.Context) iter.Seq2[command.ScheduleReplacement, error] {
-	return func(yield func(command.ScheduleReplacement, error) bool) {
-		for s, err := range t.engine.KeptSchedules(ctx) {
-			changed := false
-			if err == nil {
-				changed, err = t.eraseWrites(s.Writes)
-			}
-			if err != nil {
-				yield(command.ScheduleReplacement{}, err)
-				return
-			}
-			appends := func(w command.Write) bool { return string(w.Stream) == t.stream && len(w.Records) > 0 }
-			cancel := s.Open && t.stream != "" && slices.ContainsFunc(s.Writes, appends)
-			if (changed || cancel) && !yield(command.ScheduleReplacement{Key: s.Key, Set: s.Set, Cancel: cancel, Writes: s.Writes}, nil) {
-				return
-			}
-		}
-	}
-}
-
-func (t *target) eraseWrites(writes []command.Write) (changed bool, err error) {
-	for _, w := range writes {
-		for i, draft := range w.Records {
-			e, err := t.decoder.Join(string(w.Stream), new(record.Node), draft)
-			if err != nil {
-				return false, err
-			}
-			if c, differs := t.erase(&e); differs {
-				w.Records[i], changed = record.EncodeDraft(&c.Event), true
-			}
-		}
-	}
-	return changed, nil
 }

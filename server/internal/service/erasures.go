@@ -140,6 +140,34 @@ func (l *lead) confirmPurge(ctx context.Context, progress func(done, total uint6
 	})
 }
 
+// revokeWait is how long an image waits for the record that its receiver is not clean. The record
+// may need the receiver for a majority. Then it is in the log, and follows the image.
+const revokeWait = 2 * time.Second
+
+// SendingImage is called before a member gets a copy of this node's files. If these may still hold
+// erased values, the member must confirm again that its own do not.
+func (s *Service) SendingImage(to string) {
+	l := s.lead.Load()
+	if l == nil {
+		return
+	}
+	ctx, done := context.WithCancel(context.Background())
+	go func() {
+		defer done()
+		if err := l.eraser.Revoke(ctx, to, s.options.Node.Identity().Node); err != nil {
+			s.options.Logger.Warn("a node gets files that may hold erased data, and this could not be recorded; it cleans them when this node does", "node", to, "reason", err)
+		}
+	}()
+	go func() {
+		select {
+		case <-l.stopped:
+			done()
+		case <-ctx.Done():
+		}
+	}()
+	_ = sleep.For(ctx, revokeWait)
+}
+
 // finishErasures finishes interrupted erasures while this node leads, and has files cleaned in time.
 func (l *lead) finishErasures(ctx context.Context) {
 	var asked []string // the nodes that were up and have not confirmed, until again

@@ -1767,6 +1767,7 @@ components:
         types: {type: array, items: {$ref: "#/components/schemas/ErasureType"}}
         unruled: {type: array, items: {$ref: "#/components/schemas/ErasureType"}, description: "Types of the subject's events that stay as they are, because no rule fits"}
         needs_force: {type: array, items: {type: string}, description: "In a dry run: up to 100 streams that need `force`"}
+        unattributed: {type: array, items: {type: string}, description: "Up to 100 streams whose snapshots cover scavenged events, and which nothing ties to the subject. They stay"}
         repeated: {type: boolean, description: "The erasure was made before, and this request has changed nothing"}
         nodes: {type: array, items: {$ref: "#/components/schemas/ErasureNode"}, description: Today's members}
         purged: {type: boolean, description: Every node has confirmed that none of its files holds the values}

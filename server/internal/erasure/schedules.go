@@ -1,0 +1,189 @@
+package erasure
+
+import (
+	"context"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/record"
+)
+
+// scheduleChange is a schedule as an erasure leaves it.
+type scheduleChange struct {
+	command.ScheduleReplacement
+	losesGuard bool // it is cancelled because a condition loses a tag, and has had no match so far
+}
+
+// schedules yields the schedules that have events or tags of the target, with these erased.
+func (t *target) schedules(ctx context.Context) iter.Seq2[scheduleChange, error] {
+	return func(yield func(scheduleChange, error) bool) {
+		for s, err := range t.engine.KeptSchedules(ctx) {
+			var c scheduleChange
+			changed := false
+			if err == nil {
+				c, changed, err = t.eraseSchedule(ctx, &s)
+			}
+			if err != nil {
+				yield(scheduleChange{}, err)
+				return
+			}
+			if changed && !yield(c, nil) {
+				return
+			}
+		}
+	}
+}
+
+// scheduledTags is what the events of one schedule say about tags.
+type scheduledTags struct {
+	own        bool // one of the events belongs to the target
+	lost, kept tagSet
+}
+
+func (t *target) eraseSchedule(ctx context.Context, s *engine.KeptSchedule) (c scheduleChange, changed bool, err error) {
+	tags, conditions := scheduledTags{lost: tagSet{}, kept: tagSet{}}, command.Conditions(s.Writes)
+	for _, w := range s.Writes {
+		for i, draft := range w.Records {
+			e, err := t.decoder.Join(string(w.Stream), new(record.Node), draft)
+			if err != nil {
+				return c, false, err
+			}
+			erased, differs := t.erase(&e)
+			if differs {
+				w.Records[i], changed = record.EncodeDraft(&erased.Event), true
+			} else {
+				erased.Event = e
+			}
+			tags.own = tags.own || t.owns(&e)
+			if len(conditions) > 0 {
+				tags.lost.add(erased.lostTags)
+				tags.kept.add(t.tagsOf(&erased.Event))
+			}
+		}
+	}
+	blind := false
+	for _, condition := range conditions {
+		for i := range condition.FailIfEventsMatch {
+			erased, err := t.eraseTags(ctx, &condition.FailIfEventsMatch[i], &tags)
+			if err != nil {
+				return c, false, err
+			}
+			blind = blind || erased
+		}
+	}
+	// A condition that cannot see its tag would let the schedule fire in spite of a later match.
+	c.losesGuard = s.Open && blind && !s.Stopped
+	c.ScheduleReplacement = command.ScheduleReplacement{Key: s.Key, Set: s.Set, Writes: s.Writes}
+	c.Cancel = c.losesGuard || s.Open && t.stream != "" && tags.own
+	return c, changed || blind || c.Cancel, nil
+}
+
+// eraseTags replaces the tags of an item that are the target's, and that no event keeps. A tag that
+// other events have, such as that of a course, is nobody's personal value.
+func (t *target) eraseTags(ctx context.Context, item *firn.MatchItem, scheduled *scheduledTags) (changed bool, err error) {
+	if len(item.Tags) == 0 {
+		return false, nil
+	}
+	if err := t.findLostTags(ctx); err != nil {
+		return false, err
+	}
+	own := scheduled.own || slices.Contains(item.Tags, t.subject)
+	var left []string
+	for _, tag := range item.Tags {
+		key := keyOf(tag)
+		personalKey := t.stream != "" || key != keyOf(t.subject) && (t.lostKeys[key] || scheduled.lost.keys()[key])
+		erase := t.lostTags[tag] || scheduled.lost[tag] || own && personalKey
+		if erase = erase && tag != t.subject && tag != firn.TagErased && !scheduled.kept[tag]; erase {
+			kept, err := t.isKept(ctx, tag)
+			if err != nil {
+				return false, err
+			}
+			erase = !kept
+		}
+		if erase {
+			tag, changed = firn.TagErased, true
+		}
+		if !slices.Contains(left, tag) {
+			left = append(left, tag)
+		}
+	}
+	item.Tags = left
+	return changed, nil
+}
+
+// findLostTags collects the tags that the stored events will lose, once.
+func (t *target) findLostTags(ctx context.Context) error {
+	if t.lostTags != nil {
+		return nil
+	}
+	lost := tagSet{}
+	head, _ := t.engine.Head()
+	for c, err := range t.uncounted().changes(ctx, head) {
+		if err != nil {
+			return err
+		}
+		lost.add(c.lostTags)
+	}
+	t.lostTags, t.lostKeys, t.keptTags = lost, lost.keys(), map[string]bool{}
+	return nil
+}
+
+// isKept reports whether a stored event will have a tag after the erasure.
+func (t *target) isKept(ctx context.Context, tag string) (bool, error) {
+	if kept, known := t.keptTags[tag]; known {
+		return kept, nil
+	}
+	q, probe, kept := firn.Query{All: true, Match: firn.Match{{Tags: []string{tag}}}}, t.uncounted(), false
+	_, notInForce := t.tags.Compile(q.Match)
+	q.Raw = notInForce != nil
+	for stored, err := range t.engine.RecordsWithHidden(ctx, q) {
+		var e firn.Event
+		if err == nil {
+			e, err = probe.decoder.Stored(&stored)
+		}
+		if err != nil {
+			return false, err
+		}
+		c, changed := probe.erase(&e)
+		if kept = !changed || slices.ContainsFunc(t.tagsOf(&c.Event), func(has string) bool { return plainTag(has) == tag }); kept {
+			break
+		}
+	}
+	t.keptTags[tag] = kept
+	return kept, nil
+}
+
+// uncounted returns a copy whose searches do not add to the events without a rule.
+func (t *target) uncounted() *target {
+	probe := *t
+	probe.decoder, probe.unruled = record.Decoder{}, nil
+	return &probe
+}
+
+// tagSet has tags as conditions name them, whether they are stored or derived.
+type tagSet map[string]bool
+
+func (s tagSet) add(tags []string) {
+	for _, tag := range tags {
+		s[plainTag(tag)] = true
+	}
+}
+
+func (s tagSet) keys() map[string]bool {
+	keys := map[string]bool{}
+	for tag := range s {
+		keys[keyOf(tag)] = true
+	}
+	return keys
+}
+
+func keyOf(tag string) string {
+	key, _, _ := strings.Cut(tag, ":")
+	return key
+}
+
+func plainTag(tag string) string { return strings.TrimPrefix(tag, derivedMark) }
