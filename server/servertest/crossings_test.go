@@ -41,6 +41,7 @@ var crossingSteps = []struct {
 	{25, (*crossing).appendOnCondition},
 	{10, (*crossing).deleteStream},
 	{3, (*crossing).tombstoneStream},
+	{3, (*crossing).eraseStream},
 	{8, (*crossing).truncateStream},
 	{12, (*crossing).setLimits},
 	{4, (*crossing).setKurrentMetadata},

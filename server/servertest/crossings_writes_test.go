@@ -157,6 +157,41 @@ func (x *crossing) tombstoneStream() {
 	}
 }
 
+// eraseStream erases a stream. To the model that is a tombstone that cancels the stream's schedules.
+func (x *crossing) eraseStream() {
+	stream, found := x.liveStream()
+	if !found {
+		return
+	}
+	var own []*modelSchedule
+	for _, s := range slices.Clone(x.model.schedules) {
+		hasTag := func(e modelEvent) bool {
+			return e.stream != stream && x.model.visible(e) && x.model.hasTag(e, s.condition.unless.tag)
+		}
+		switch {
+		case s.event.stream == stream:
+			own = append(own, s)
+		case s.condition != nil && s.condition.unless.tag != "" && !slices.ContainsFunc(x.model.events, hasTag):
+			x.say("the schedule %v is cancelled, because the model does not know whether it would lose its tag", s)
+			x.changeSchedule(x.route("admin", byTCP), firn.CancelSchedule(s.nameFor("admin")))
+			x.forgetSchedule(s)
+		}
+	}
+	r := x.route(oneOf(x, "admin", "admin", "admin", teamOf(stream)), byTCP)
+	x.say("%v erases %s", r, stream)
+	request := firn.EraseRequest{ID: firn.NewID(), Stream: stream}
+	err := x.call(r, func(d crossingDoor) error {
+		_, err := d.(tcpDoor).db.Erase(x.ctx, request)
+		return err
+	})
+	if x.expect(err, x.model.users[r.user].refusals(r.user == "admin")...) {
+		x.model.change(stream, firn.Tombstone{})
+		for _, s := range own {
+			x.checkScheduleEnds(s, firn.ScheduleCancelled, "its stream was erased")
+		}
+	}
+}
+
 func (x *crossing) truncateStream() {
 	if stream, found := x.liveStream(); found {
 		before := max(x.model.streams[stream].next-x.random.IntN(3), 1)
