@@ -133,17 +133,20 @@ func TestDeadlineWaitsForTheBucket(t *testing.T) {
 	s.bucket.SetAway(true)
 	s.emptyCache()
 	s.now = s.now.Add(2 * time.Hour)
-	if _, err := s.Propose(t.Context(), s.due()); !errors.Is(err, firn.ErrUnavailable) {
-		t.Fatalf("the first Fire gets %v", err)
-	}
-	for _, want := range [][2]firn.ScheduleState{{firn.SchedulePending, firn.ScheduleFired}, {firn.ScheduleSkipped, firn.ScheduleFired}} {
+	fire := func(needs firn.ScheduleState) {
+		t.Helper()
 		_, err := s.Propose(t.Context(), s.due())
-		if got := [2]firn.ScheduleState{s.show("needs").State, s.show("free").State}; err != nil || got != want {
-			t.Fatalf("the schedules are %v (%v), want %v", got, err, want)
+		if err != nil || s.show("needs").State != needs || s.show("free").State != firn.ScheduleFired {
+			t.Fatalf("a Fire gets %v, and the schedules are %v and %v", err, s.show("needs").State, s.show("free").State)
 		}
-		s.bucket.SetAway(false)
-		s.now = s.now.Add(time.Minute)
 	}
+	fire(firn.SchedulePending)
+	if s.due() != nil {
+		t.Error("the schedule keeps its place before later ones")
+	}
+	s.bucket.SetAway(false)
+	s.now = s.now.Add(time.Minute)
+	fire(firn.ScheduleSkipped)
 }
 
 func TestFindingsGetStale(t *testing.T) {

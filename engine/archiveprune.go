@@ -202,16 +202,16 @@ func (e *Engine) notePruned(dropped []*keys.Layer) error {
 	return e.commitBeside(b)
 }
 
-// catchUpWithObjects prunes, of the dropped layers from one on, what their objects have lost and
-// this node has not.
+// catchUpWithObjects prunes what the object of the newest dropped layer has lost and this node has
+// not. Since that reads the whole index of tags, it then does the same for the layers back to first.
 func (e *Engine) catchUpWithObjects(ctx context.Context, first uint32) error {
 	s := e.published.Load()
 	var behind []*keys.Layer
 	err := e.whileOpen(func() error {
-		for number := first; number < e.dropped(); number++ {
-			layer, o := &s.Sealed[number], &s.Archive.Objects[number]
+		for end := e.dropped(); end > first; end-- {
+			layer, o := &s.Sealed[end-1], &s.Archive.Objects[end-1]
 			isBehind, err := e.isBehind(ctx, layer, o.Removed, o.Through)
-			if err != nil {
+			if err != nil || !isBehind && len(behind) == 0 {
 				return err
 			}
 			if isBehind {
@@ -226,6 +226,7 @@ func (e *Engine) catchUpWithObjects(ctx context.Context, first uint32) error {
 	if err := cmp.Or(e.forgetPurged(), e.pruneSwept(ctx)); err != nil {
 		return err
 	}
+	slices.Reverse(behind)
 	return e.cleanDropped(ctx, behind, &purgeScope{whole: true})
 }
 

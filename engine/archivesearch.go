@@ -3,16 +3,13 @@ package engine
 import (
 	"context"
 	"errors"
-	"maps"
-	"slices"
-	"sync"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
-	"github.com/firndb/firn/engine/internal/schedules"
 	"github.com/firndb/firn/engine/internal/tagindex"
 	"github.com/firndb/firn/engine/record"
 )
@@ -25,14 +22,14 @@ func IsStale(err error) bool { return command.IsStale(err) }
 // the item itself if that is nothing. now is the clock that dates entries. refusal is what the last
 // attempt has got, or nil. The index of tags is local, so only candidates are fetched.
 //
-// It leaves out of a Fire the schedules for which the search fails; [Engine.Due] then passes over
-// them for some seconds.
+// It may leave schedules out of a Fire. Those for which the bucket fails, [Engine.Due] passes over
+// for some seconds.
 func (e *Engine) SearchArchive(ctx context.Context, item command.Item, now time.Time, refusal error) (command.Item, error) {
 	state := e.published.Load()
 	if state.Archive.Boundary == 0 {
 		return item, nil
 	}
-	s := &archiveSearch{engine: e, ctx: ctx, state: state, now: now}
+	s := &archiveSearch{engine: e, store: e.store, ctx: ctx, state: state}
 	s.Searched = command.Searched{Item: item, Epoch: state.Archive.Epoch, Micros: max(record.Micros(now), state.Progress.Time)}
 	var err error
 	switch item := item.(type) {
@@ -59,9 +56,9 @@ func (e *Engine) SearchArchive(ctx context.Context, item command.Item, now time.
 type archiveSearch struct {
 	command.Searched
 	engine *Engine
+	store  *archive.Store
 	ctx    context.Context
 	state  *lookup.State
-	now    time.Time
 }
 
 func (s *archiveSearch) append(item *command.Append, refusal error) error {
@@ -123,78 +120,6 @@ func (s *archiveSearch) compare(item *command.Append, positions []firn.Position)
 	return nil
 }
 
-// watch searches for what the firing or the review of a schedule needs.
-func (s *archiveSearch) watch(w schedules.Watch) error {
-	rules := s.state.Definitions.Rules()
-	for _, c := range w.Conditions {
-		if err := s.find(visibleGuard(rules, c), appendedGuard(rules, c, w.After)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (s *archiveSearch) fire(item *command.Fire) (failed error) {
-	ready := &command.Fire{Defined: item.Defined}
-	for _, f := range item.Firings {
-		var w schedules.Watch
-		err := s.engine.readSchedules(func(r *schedules.Reader) (err error) {
-			w, err = r.Watch(f.Key, s.state.ScavengedAt())
-			return err
-		})
-		if err == nil {
-			err = s.watch(w)
-		}
-		if err == nil {
-			ready.Firings = append(ready.Firings, f)
-			continue
-		}
-		// The others may have to wait as long each. They are in the next Fire, without this one.
-		s.engine.unsearched.add(w.Conditions, s.now)
-		failed = err
-		break
-	}
-	if s.Item = ready; len(ready.Firings) > 0 {
-		return nil
-	}
-	return failed
-}
-
-func (s *archiveSearch) review() error {
-	var watches []schedules.Watch
-	err := s.engine.readSchedules(func(r *schedules.Reader) error {
-		review, err := r.Review()
-		if review != nil {
-			watches, _, err = r.Watches(review.Next, s.state.ScavengedAt())
-		}
-		return err
-	})
-	for i := 0; i < len(watches) && err == nil; i++ {
-		err = s.watch(watches[i])
-	}
-	return err
-}
-
-// define finds the archived events that stop schedules by today's rules for types and tags. There
-// may be millions of schedules, so it lists only the matches.
-func (s *archiveSearch) define(item *command.Define) (err error) {
-	rules := s.state.Definitions.Rules()
-	for next, more := "", changesRules(item.Class); more && err == nil; more = next != "" {
-		var watches []schedules.Watch
-		err = s.engine.readSchedules(func(r *schedules.Reader) (err error) {
-			watches, next, err = r.Watches(next, s.state.ScavengedAt())
-			return err
-		})
-		for _, w := range watches {
-			for i := 0; i < len(w.Conditions) && err == nil; i++ {
-				err = s.find(appendedGuard(rules, w.Conditions[i], w.After))
-			}
-		}
-		s.Findings = slices.DeleteFunc(s.Findings, func(f command.Finding) bool { return f.Position == 0 })
-	}
-	return err
-}
-
 // find adds a finding for each guard that reaches into the archive.
 func (s *archiveSearch) find(guards ...guard) error {
 	for i := range guards {
@@ -219,7 +144,7 @@ func (s *archiveSearch) find(guards ...guard) error {
 
 // step judges the next candidates, as Apply judges those that are not archived.
 func (s *archiveSearch) step(g *guard, search *tagindex.Search, f *command.Finding) error {
-	l := &lookup.Reader{DB: s.engine.store, State: s.state}
+	l := &lookup.Reader{DB: s.store, State: s.state}
 	defer l.Close()
 	ranks := lookup.Ranks{Bound: lookup.Bound{Position: s.state.Progress.Head, Time: s.Micros}}
 	counts := func(stream string, revision uint64) (bool, error) {
@@ -287,31 +212,4 @@ func nextOf(l *lookup.Reader, stream string, from firn.Position) (revision uint6
 	}
 	n, err := l.Node(stream, revision)
 	return revision, n.Position, err
-}
-
-// unsearched are the conditions of schedules for which the archive could not be searched lately.
-type unsearched struct {
-	mu    sync.Mutex
-	until map[command.Question]time.Time
-}
-
-// unsearchedLasts is longer than a request to the bucket may wait, so that other schedules get their turn.
-const unsearchedLasts = 5 * time.Second
-
-func (u *unsearched) add(conditions []*firn.Condition, now time.Time) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if u.until == nil {
-		u.until = map[command.Question]time.Time{}
-	}
-	maps.DeleteFunc(u.until, func(_ command.Question, until time.Time) bool { return until.Before(now) })
-	for _, c := range conditions {
-		u.until[(&guard{streams: c, after: c.After}).question()] = now.Add(unsearchedLasts)
-	}
-}
-
-func (u *unsearched) has(c *firn.Condition, now time.Time) bool {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	return len(u.until) > 0 && u.until[(&guard{streams: c, after: c.After}).question()].After(now)
 }
