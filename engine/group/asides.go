@@ -2,6 +2,7 @@ package group
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"math"
 	"time"
@@ -23,17 +24,17 @@ const (
 
 // readAsides loads the asides that are due, and lets their streams catch up. It
 // must not be called while a step is in flight.
-func (c *Coordinator) readAsides() error {
+func (c *Coordinator) readAsides(ctx context.Context) error {
 	now := c.o.Now()
 	if !c.dueAt.IsZero() && (!now.Before(c.dueAt) || isMisdated(c.dueAt, now)) {
-		if err := c.readDue(now); err != nil {
+		if err := c.readDue(ctx, now); err != nil {
 			return err
 		}
 	}
 	c.releaseUrgent(now)
 	for l := range c.active {
 		for len(l.items) == 0 && l.more {
-			if err := c.catchUp(l); err != nil {
+			if err := c.catchUp(ctx, l); err != nil {
 				return err
 			}
 		}
@@ -47,7 +48,7 @@ func isMisdated(due, now time.Time) bool { return due.Sub(now) > delayMax+time.M
 
 // readDue loads the asides that are due. Those with a wrong time are due as soon as
 // no other one comes before them.
-func (c *Coordinator) readDue(now time.Time) error {
+func (c *Coordinator) readDue(ctx context.Context, now time.Time) error {
 	at := now
 	if next, ok, err := c.o.Engine.NextDue(c.name, now); err != nil {
 		return err
@@ -66,7 +67,7 @@ func (c *Coordinator) readDue(now time.Time) error {
 				c.dueAt = now.Add(fullPause)
 				return nil
 			}
-			if err := c.resume(&page.Asides[i]); err != nil {
+			if err := c.resume(ctx, &page.Asides[i]); err != nil {
 				return err
 			}
 		}
@@ -87,7 +88,7 @@ func (c *Coordinator) readDue(now time.Time) error {
 }
 
 // resume loads an aside that is due.
-func (c *Coordinator) resume(a *command.Aside) error {
+func (c *Coordinator) resume(ctx context.Context, a *command.Aside) error {
 	if a.Holds {
 		if l := c.lanes[string(a.Stream)]; l != nil {
 			return nil // it is already loaded
@@ -103,7 +104,7 @@ func (c *Coordinator) resume(a *command.Aside) error {
 	if c.alone[keyOf(a)] != nil {
 		return nil
 	}
-	r, err := c.o.Engine.RecordAt(a.Position)
+	r, err := c.recordAt(ctx, a.Position)
 	if errors.Is(err, firn.ErrNotFound) {
 		it := &item{stream: string(a.Stream), position: a.Position, aside: a, hidden: true, weight: c.weight(a.Position)}
 		c.alone[keyOf(a)] = it
@@ -126,18 +127,18 @@ func (c *Coordinator) resume(a *command.Aside) error {
 // catchUp reads the next events of a stream that was set aside, up to the
 // position that the flow has reached. If the flow later skips events of this
 // stream, it sets the lane's more.
-func (c *Coordinator) catchUp(l *lane) error {
+func (c *Coordinator) catchUp(ctx context.Context, l *lane) error {
 	settings := c.settings()
-	follower, err := c.o.Engine.FollowWithHidden(streamQuery(&settings, l.stream, l.next), max(c.through, 1))
+	follower, err := c.follow(streamQuery(&settings, l.stream, l.next), max(c.through, 1))
 	if err != nil {
 		return err
 	}
-	defer follower.Rest()
+	defer follower.rest()
 	// One item stands for all hidden events, because each item takes a step.
 	skipped := &item{stream: l.stream, hidden: true}
 	var visible []engine.Followed
-	for len(visible) == 0 && follower.At() < c.through {
-		b, err := follower.Next(c.ctx, c.o.Now())
+	for len(visible) == 0 && follower.at < c.through {
+		b, err := follower.next(ctx)
 		if err != nil {
 			return err
 		}
@@ -165,7 +166,7 @@ func (c *Coordinator) catchUp(l *lane) error {
 			return err
 		}
 	}
-	l.more = len(visible) > catchUpRead || follower.At() < c.through
+	l.more = len(visible) > catchUpRead || follower.at < c.through
 	return nil
 }
 

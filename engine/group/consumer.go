@@ -117,8 +117,15 @@ func (u *Consumer) nextVisible(ctx context.Context, most int) ([]Delivery, error
 		it.erasedAt, it.outdated = erasedAt, false
 		c.drop(it)
 	}
+	cold := slices.ContainsFunc(deliveries, func(d Delivery) bool { return d.Bytes == nil && c.isArchived(d.Position) })
+	for _, it := range handed {
+		it.fetching = cold
+	}
 	c.mu.Unlock()
 	c.poke() // there is space for more events
+	if cold && !c.fetch(ctx, deliveries, handed) {
+		return nil, ctx.Err()
+	}
 	there := deliveries[:0]
 	for i, d := range deliveries {
 		err := c.loadCurrent(&d)
@@ -241,7 +248,7 @@ func (u *Consumer) Close() error {
 	for _, it := range c.delivered {
 		if it.consumer == u {
 			back = append(back, it)
-			if oldest == nil || it.number < oldest.number {
+			if !it.fetching && (oldest == nil || it.number < oldest.number) {
 				oldest = it
 			}
 		}

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -53,7 +54,7 @@ type Coordinator struct {
 	counts    command.Counts       // after the newest step
 	missed    uint64               // hidden events that were passed, including those of the next step
 	reviewAt  time.Time            // of the next review; zero: none is needed
-	follower  *engine.Follower
+	follower  *follower
 	through   firn.Position // the flow was read up to here
 	reach     firn.Position // the highest position that was settled without being in the flow
 	atHead    bool
@@ -71,6 +72,10 @@ type Coordinator struct {
 	firstDue  firn.Position // position of the first aside in state due; 0: there is none
 	next      *flight       // the step that is being built
 	flight    *flight
+
+	// When to try again what the archive has failed; zero: it has not. See archive.go.
+	loadAgainAt, flowAgainAt, asidesAgainAt time.Time
+	warnedAt                                time.Time
 
 	urgentStored int // of the urgent answers, those whose step is applied
 
@@ -179,11 +184,18 @@ func (c *Coordinator) run() {
 			c.await(true) // so that load reads its effect
 			continue
 		}
-		err := c.load()
+		err := c.withArchive(&c.loadAgainAt, c.load)
+		if err == nil && !c.loaded {
+			c.await(true)
+			continue
+		}
 		busy := false
 		if err == nil {
 			c.expire()
-			busy, err = c.readFlow()
+			err = c.withArchive(&c.flowAgainAt, func(ctx context.Context) (err error) {
+				busy, err = c.readFlow(ctx)
+				return err
+			})
 		}
 		if err == nil {
 			err = c.review()
@@ -192,7 +204,7 @@ func (c *Coordinator) run() {
 			c.gather()
 		}
 		if err == nil && c.flight == nil {
-			if err = c.readAsides(); err == nil {
+			if err = c.withArchive(&c.asidesAgainAt, c.readAsides); err == nil {
 				c.begin()
 			}
 		}
@@ -246,8 +258,8 @@ func (c *Coordinator) await(trouble bool) {
 	c.mu.Lock()
 	soonest := sooner(c.leaseAt, c.reviewAt)
 	c.mu.Unlock()
-	if c.flight == nil {
-		soonest = sooner(soonest, c.dueAt)
+	if soonest = sooner(soonest, c.flowAgainAt); c.flight == nil {
+		soonest = sooner(soonest, cmp.Or(c.asidesAgainAt, c.dueAt))
 	}
 	if !soonest.IsZero() && !trouble {
 		pause = min(pause, max(0, soonest.Sub(now)))
@@ -281,7 +293,7 @@ func (c *Coordinator) await(trouble bool) {
 // rest releases the memory that the follower holds.
 func (c *Coordinator) rest() {
 	if c.follower != nil {
-		c.follower.Rest()
+		c.follower.rest()
 	}
 }
 

@@ -108,7 +108,7 @@ func (c *Coordinator) undo(it *item) {
 		it.slot.held--
 	}
 	c.forgetIfDone(it.consumer)
-	it.consumer, it.number = nil, 0
+	it.consumer, it.number, it.fetching = nil, 0, false
 }
 
 // takeBack makes items ready again whose consumer has not received them. The

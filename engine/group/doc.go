@@ -38,7 +38,7 @@
 // window.
 //
 // Hidden events are passed and counted; see hidden.go. Erased events are in erased.go, and
-// the setting Erasures is in erasures.go.
+// the setting Erasures is in erasures.go. Waiting for archived events is in archive.go.
 //
 // # Goroutines
 //

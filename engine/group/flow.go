@@ -2,6 +2,7 @@ package group
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"time"
 
@@ -21,7 +22,7 @@ const (
 
 // load reads the group's progress if the coordinator does not know it. All
 // previous deliveries become void, and their events are delivered again.
-func (c *Coordinator) load() error {
+func (c *Coordinator) load(ctx context.Context) error {
 	c.mu.Lock()
 	if c.anew && c.flight == nil {
 		c.anew, c.loaded = false, false
@@ -42,8 +43,9 @@ func (c *Coordinator) load() error {
 	c.alone, c.held = make(map[asideKey]*item), make(map[string]struct{})
 	c.dueAt = c.o.Now()
 	settings := c.settings()
+	c.publishStored()
 	for _, p := range g.Open {
-		r, err := c.o.Engine.RecordAt(p)
+		r, err := c.recordAt(ctx, p)
 		if errors.Is(err, firn.ErrNotFound) {
 			c.missed += c.weight(p) // it was scavenged
 			continue
@@ -62,7 +64,7 @@ func (c *Coordinator) load() error {
 	}
 	c.rest()
 	var err error
-	if c.follower, err = c.o.Engine.FollowWithHidden(q, 0); err != nil {
+	if c.follower, err = c.follow(q, 0); err != nil {
 		return err
 	}
 	if err := c.findFirstDue(); err != nil {
@@ -98,14 +100,14 @@ func (c *Coordinator) void() {
 
 // readFlow reads ahead as long as there is space. busy reports that there is
 // more to read.
-func (c *Coordinator) readFlow() (busy bool, err error) {
+func (c *Coordinator) readFlow(ctx context.Context) (busy bool, err error) {
 	settings := c.settings()
 	for range passesMax {
 		if !c.hasRoom(&settings) {
 			c.relieve(&settings)
 			return false, nil
 		}
-		b, err := c.follower.Next(c.ctx, c.o.Now())
+		b, err := c.follower.next(ctx)
 		if err != nil {
 			return false, err
 		}

@@ -31,6 +31,10 @@ func (c *Coordinator) publish() {
 	if len(c.flow) > 0 {
 		v.passed, v.oldest = c.flow[0].position-1, c.flow[0].time
 	}
+	c.publishView(v)
+}
+
+func (c *Coordinator) publishView(v view) {
 	if c.firstDue > 0 && !planted.Is(planted.WaitOverlooksRetries) { // events that wait for a retry count as passed
 		v.passed = min(v.passed, c.firstDue-1)
 	}

@@ -33,6 +33,7 @@ type item struct {
 	number   uint64 // of its delivery; 0: it is not delivered
 	consumer *Consumer
 	deadline time.Time
+	fetching bool // its delivery waits for the archive, so its consumer does not have it yet
 	answer   answer
 
 	erasedAt firn.Position // that of the engine, when it was last handed out

@@ -162,6 +162,9 @@ func (c *Coordinator) expire() {
 	}
 	c.leaseAt = time.Time{}
 	for _, it := range c.delivered {
+		if it.fetching {
+			it.deadline = now.Add(c.group.Lease)
+		}
 		if now.Before(it.deadline) {
 			c.leaseAt = sooner(c.leaseAt, it.deadline)
 			continue

@@ -38,7 +38,11 @@ type stepFault struct {
 }
 
 func newWorld(t *testing.T, g firn.Group) *world {
-	w := &world{t: t, s: enginetest.Open(t, enginetest.Options{Settings: engine.Settings{LayerEvents: 32}})}
+	return newWorldIn(t, enginetest.Options{Settings: engine.Settings{LayerEvents: 32}}, g)
+}
+
+func newWorldIn(t *testing.T, o enginetest.Options, g firn.Group) *world {
+	w := &world{t: t, s: enginetest.Open(t, o)}
 	w.group = group.WithDefaults(g)
 	if err := group.Check(&w.group); err != nil {
 		t.Fatal(err)

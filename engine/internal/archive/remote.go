@@ -41,7 +41,7 @@ type remote struct {
 	turns   *semaphore.Weighted
 	shared  singleflight.Group
 
-	requests, bytes, failures atomic.Uint64
+	requests, bytes, failures, losses atomic.Uint64
 
 	mu      sync.Mutex
 	streaks map[pageID]int // by the page after a request: its number of pages
@@ -58,6 +58,9 @@ func (r *remote) fetch(o *command.Object, first, end int) ([]byte, error) {
 		}
 		if err != nil {
 			r.failures.Add(1)
+		}
+		if IsLoss(err) {
+			r.losses.Add(1)
 		}
 		return b, err
 	})

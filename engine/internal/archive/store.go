@@ -214,12 +214,13 @@ func (s *Store) CleanCache() error { return s.cache.removeUnwanted() }
 type Stats struct {
 	CachedBytes, CacheBytesMax       int64
 	Requests, FetchedBytes, Failures uint64
+	Losses                           uint64 // the failures that are due to a damaged or missing object
 }
 
 // Stats returns the figures.
 func (s *Store) Stats() Stats {
 	return Stats{
 		CachedBytes: s.cache.size(), CacheBytesMax: int64(s.cache.pagesMax) * PageBytes,
-		Requests: s.remote.requests.Load(), FetchedBytes: s.remote.bytes.Load(), Failures: s.remote.failures.Load(),
+		Requests: s.remote.requests.Load(), FetchedBytes: s.remote.bytes.Load(), Failures: s.remote.failures.Load(), Losses: s.remote.losses.Load(),
 	}
 }

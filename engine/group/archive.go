@@ -1,0 +1,200 @@
+package group
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/sleep"
+)
+
+// A group that needs archived events waits for the bucket. That is no consumer's failure, so it
+// costs no attempt. Meanwhile the loop still stores answers and publishes the group's progress.
+
+const (
+	archivePause = time.Second // after a read of the archive has failed
+	answersWait  = time.Second // for a read of the archive, until it is interrupted
+)
+
+var errAnswersWait = errors.New("answers wait to be stored")
+
+// withArchive calls a function of the loop that reads events, unless it has failed just before.
+// A failure of the archive is not returned: retryAt then says when to call it again.
+func (c *Coordinator) withArchive(retryAt *time.Time, read func(context.Context) error) error {
+	if c.o.Engine.DroppedThrough() == 0 {
+		*retryAt = time.Time{}
+		return read(c.ctx)
+	}
+	if wait := retryAt.Sub(c.o.Now()); wait > 0 && wait <= archivePause { // longer only if the clock was set back
+		return nil
+	}
+	ctx, cancel := context.WithCancelCause(c.ctx)
+	defer cancel(nil)
+	defer time.AfterFunc(answersWait, func() { c.interruptForAnswers(ctx, cancel) }).Stop()
+	err := read(ctx)
+	*retryAt = time.Time{}
+	switch {
+	case err != nil && errors.Is(context.Cause(ctx), errAnswersWait):
+		*retryAt = c.o.Now()
+	case engine.FromArchive(err):
+		*retryAt = c.o.Now().Add(archivePause)
+		if c.o.Now().Sub(c.warnedAt).Abs() >= time.Minute {
+			c.warnedAt = c.o.Now()
+			c.o.Logger.Warn("a consumer group waits for the archive", "group", c.name, "reason", err)
+		}
+	default:
+		return err
+	}
+	return nil
+}
+
+// interruptForAnswers ends a slow read of the loop as soon as a consumer waits for the loop.
+func (c *Coordinator) interruptForAnswers(ctx context.Context, cancel context.CancelCauseFunc) {
+	for ctx.Err() == nil {
+		c.mu.Lock()
+		answered := len(c.answered) > 0
+		c.mu.Unlock()
+		if answered || len(c.landed) > 0 {
+			cancel(errAnswersWait)
+		}
+		_ = sleep.For(ctx, troublePause) // the loop's condition sees the error
+	}
+}
+
+// isArchived reports whether reading the event at a position may need the bucket.
+func (c *Coordinator) isArchived(p firn.Position) bool { return p <= c.o.Engine.DroppedThrough() }
+
+// waitForRead returns when read has, or with false when ctx has ended. The engine does not interrupt a
+// request to the bucket, which would delay answers, and Stop with the groups of the next leadership.
+// abandoned is called when a read ends for which nobody waits.
+func waitForRead(ctx context.Context, read, abandoned func()) bool {
+	done := make(chan struct{})
+	go func() {
+		read()
+		select {
+		case done <- struct{}{}:
+		case <-ctx.Done():
+			abandoned()
+		}
+	}()
+	select {
+	case <-done:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// recordAt is [engine.Engine.RecordAt], which waits for the bucket only as long as ctx lasts.
+func (c *Coordinator) recordAt(ctx context.Context, p firn.Position) (record.Stored, error) {
+	if !c.isArchived(p) {
+		return c.o.Engine.RecordAt(p)
+	}
+	var r record.Stored
+	var err error
+	if !waitForRead(ctx, func() { r, err = c.o.Engine.RecordAt(p) }, func() {}) {
+		return record.Stored{}, ctx.Err()
+	}
+	return r, err
+}
+
+// follower is an [engine.Follower] that waits for the bucket only as long as a context lasts.
+type follower struct {
+	c     *Coordinator
+	q     firn.Query
+	until firn.Position
+	at    firn.Position    // everything wanted up to here was returned
+	inner *engine.Follower // nil: it was left to a read that has not ended
+}
+
+// follow is [engine.Engine.FollowWithHidden].
+func (c *Coordinator) follow(q firn.Query, until firn.Position) (*follower, error) {
+	inner, err := c.o.Engine.FollowWithHidden(q, until)
+	if err != nil {
+		return nil, err
+	}
+	return &follower{c: c, q: q, until: until, at: inner.At(), inner: inner}, nil
+}
+
+func (f *follower) next(ctx context.Context) (_ engine.Batch, err error) {
+	if f.inner == nil {
+		q := f.q
+		q.From = firn.PositionPoint(f.at + 1)
+		if f.inner, err = f.c.o.Engine.FollowWithHidden(q, f.until); err != nil {
+			f.inner = nil
+			return engine.Batch{}, err
+		}
+	}
+	inner, now := f.inner, f.c.o.Now()
+	var got struct {
+		engine.Batch
+		err error
+	}
+	read := func() { got.Batch, got.err = inner.Next(ctx, now) }
+	if !f.c.isArchived(f.at + 1) {
+		read()
+	} else if !waitForRead(ctx, read, inner.Rest) {
+		f.inner = nil
+		return engine.Batch{}, ctx.Err()
+	}
+	f.at = inner.At()
+	return got.Batch, got.err
+}
+
+// rest is [engine.Follower.Rest].
+func (f *follower) rest() {
+	if f.inner != nil {
+		f.inner.Rest()
+	}
+}
+
+// publishStored publishes the stored progress if loading its open events needs the bucket, so
+// that the group can be looked at meanwhile.
+func (c *Coordinator) publishStored() {
+	g := &c.progress
+	if len(g.Open) == 0 || !c.isArchived(slices.Min(g.Open)) {
+		return
+	}
+	if c.findFirstDue() != nil {
+		return // load meets this error again
+	}
+	v := view{passed: slices.Min(g.Open) - 1, through: g.Through, open: len(g.Open), counts: g.Counts, hidden: g.Hidden, due: c.firstDue, known: true}
+	if at, err := c.o.Engine.TimeAt(v.passed + 1); err == nil {
+		v.oldest = record.Micros(at)
+	}
+	c.publishView(v)
+}
+
+// fetch reads the archived records of deliveries. Their leases begin when it is done. If the archive
+// fails, it takes all of them back, and returns false after a pause.
+func (c *Coordinator) fetch(ctx context.Context, deliveries []Delivery, items []*item) (ok bool) {
+	var err error
+	for i := 0; i < len(deliveries) && !engine.FromArchive(err); i++ {
+		if d := &deliveries[i]; d.Bytes == nil {
+			var r record.Stored
+			if r, err = c.o.Engine.RecordAt(d.Position); err == nil { // loadCurrent meets other errors again
+				d.Stored = r
+			}
+		}
+	}
+	var held []*item
+	c.mu.Lock()
+	for i, it := range items {
+		if c.delivered[deliveries[i].Token.Number] == it {
+			it.fetching, it.deadline = false, c.o.Now().Add(c.group.Lease)
+			held = append(held, it)
+		}
+	}
+	if ok = !engine.FromArchive(err); !ok {
+		c.takeBack(held)
+	}
+	c.mu.Unlock()
+	if !ok {
+		_ = sleep.For(ctx, archivePause) // the caller returns the error
+	}
+	return ok
+}

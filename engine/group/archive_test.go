@@ -1,0 +1,99 @@
+package group_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/enginetest"
+	"github.com/firndb/firn/engine/group"
+)
+
+// withArchive runs a test on a group that parks an event after one attempt. The store keeps no
+// page of its archive for long, and requests take some time.
+func withArchive(t *testing.T, delay time.Duration, test func(*world, *enginetest.Bucket)) {
+	synctest.Test(t, func(t *testing.T) {
+		bucket := &enginetest.Bucket{Delay: delay}
+		o := enginetest.Options{Settings: engine.Settings{LayerEvents: 4, Window: 1}, Bucket: bucket}
+		test(newWorldIn(t, o, firn.Group{Name: "g", Category: "a", MaxAttempts: 1, Lease: time.Second}), bucket)
+	})
+}
+
+// archive moves all events that there are to the bucket.
+func (w *world) archive() {
+	for range 3 {
+		w.append("other-1", 4)
+	}
+	w.s.Archive()
+}
+
+// wantFirstAttempt acknowledges the next delivery, however long that takes.
+func (w *world) wantFirstAttempt(u *group.Consumer, stream string) {
+	w.t.Helper()
+	ds, err := u.Next(w.t.Context(), 1)
+	if err != nil || ds[0].Stream != stream || ds[0].Attempt != 1 || eventOf(w.t, ds[0].Stored).Type != "T" {
+		w.t.Fatalf("%+v, %v; want the first attempt of %s", ds, err, stream)
+	}
+	w.settle(u, firn.Ack, ds...)
+}
+
+// An event that was given back is read again for its next delivery. That takes longer than the
+// lease, and fails at first.
+func TestDeliveryWaitsForTheArchive(t *testing.T) {
+	withArchive(t, 3*time.Second, func(w *world, bucket *enginetest.Bucket) {
+		w.append("a-1", 1)
+		first := w.join(1)
+		w.settle(first, firn.GiveBack, w.next(first, 1)...)
+		w.archive()
+		bucket.SetAway(true)
+		time.AfterFunc(time.Minute, func() { bucket.SetAway(false) })
+		began := time.Now()
+		if w.wantFirstAttempt(w.join(1), "a-1"); time.Since(began) < time.Minute {
+			w.t.Error("the event was not read from the archive")
+		}
+	})
+}
+
+// A new leader needs the events that were open, and shows the group without them.
+func TestGroupIsShownWithoutTheArchive(t *testing.T) {
+	withArchive(t, 0, func(w *world, bucket *enginetest.Bucket) {
+		w.append("a-1", 1)
+		w.append("a-2", 1)
+		u := w.join(2)
+		w.settle(u, firn.Ack, w.next(u, 2)[1])
+		w.depose()
+		w.archive()
+		bucket.SetAway(true)
+		w.lead()
+		if info, err := w.c.Info(w.t.Context()); err != nil || info.Lag == 0 || info.Passed != w.created {
+			w.t.Errorf("%+v, %v", info, err)
+		}
+		time.Sleep(time.Minute)
+		bucket.SetAway(false)
+		w.wantFirstAttempt(w.join(1), "a-1")
+	})
+}
+
+// While the loop waits for the next layer, answers are stored, and the group can be stopped.
+func TestAnswersDoNotWaitForTheArchive(t *testing.T) {
+	const delay = 15 * time.Second
+	withArchive(t, delay, func(w *world, _ *enginetest.Bucket) {
+		w.depose()
+		w.append("a-1", 1)
+		w.archive()
+		w.lead()
+		u := w.join(1)
+		ds, err := u.Next(w.t.Context(), 1)
+		if err != nil {
+			w.t.Fatal(err)
+		}
+		began := time.Now()
+		w.settle(u, firn.Ack, ds...)
+		if w.depose(); time.Since(began) >= delay/2 {
+			w.t.Errorf("answering and stopping took %v of virtual time", time.Since(began))
+		}
+		time.Sleep(10 * delay) // for the reads that nobody waits for
+	})
+}
