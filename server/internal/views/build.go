@@ -39,6 +39,7 @@ type build struct {
 	unread   []entry       // what the follower has returned after position
 	through  firn.Position // how far the follower has come
 	stride   int           // how many events one step folds
+	cold     coldReads
 
 	cacheBytesMax int
 
@@ -70,7 +71,9 @@ func newBuild(p *plan, db *conn, o *Options) *build {
 
 // close releases what the build holds of the engine.
 func (b *build) close() {
-	if b.follower != nil {
+	if b.cold.fetch != nil {
+		b.dropFollower()
+	} else if b.follower != nil {
 		b.follower.Rest()
 	}
 }
@@ -85,7 +88,7 @@ func (b *build) advance(ctx context.Context, s engine.Sight, hasTime func() bool
 	// Queries cannot use a build while it folds rows again, so that gets more time.
 	const refoldGrace = 100 * time.Millisecond
 	var over time.Time
-	for first, lookedAtLimits := true, false; b.hasWork(s); first = false {
+	for first, lookedAtLimits := true, false; b.hasWork(s) && !b.waitsForArchive(); first = false {
 		if !first && over.IsZero() && !hasTime() {
 			over = time.Now()
 		}
@@ -165,8 +168,8 @@ func (b *build) read(ctx context.Context, s engine.Sight) (err error) {
 		return nil
 	}
 	for begun, bytes := time.Now(), 0; b.through < s.Head() && len(b.unread) < b.stride && bytes < stepBytesMax; {
-		batch, err := b.follower.Next(ctx, s.Now())
-		if err != nil {
+		batch, ok, err := b.nextBatch(ctx, s)
+		if !ok || err != nil {
 			return err
 		}
 		for i := range batch.Events {

@@ -148,7 +148,7 @@ func (b *build) moveCut(ctx context.Context, s engine.Sight, stream string, from
 
 // addSources records the keys of events that a raised limit has brought back.
 func (b *build) addSources(ctx context.Context, s engine.Sight, stream string, from, end firn.Revision) error {
-	for stored, err := range s.Kept(ctx, stream, from, end, b.position) {
+	for stored, err := range b.kept(ctx, s, stream, from, end) {
 		var e entry
 		if err == nil {
 			e.Event, err = b.decoder.Stored(&stored)

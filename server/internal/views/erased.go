@@ -41,7 +41,7 @@ func (b *build) resetErased(ctx context.Context, s engine.Sight, entries []entry
 
 // rekeyErased computes the keys of the erased events among some revisions again.
 func (b *build) rekeyErased(ctx context.Context, s engine.Sight, stream string, from, end firn.Revision) error {
-	for stored, err := range s.Kept(ctx, stream, from, end, b.position) {
+	for stored, err := range b.kept(ctx, s, stream, from, end) {
 		var e entry
 		if err == nil {
 			e.Event, err = b.decoder.Stored(&stored)

@@ -149,7 +149,7 @@ func (w *writer) loadBuilds() error {
 		if l == nil || l.wanted == nil || l.wanted.id != s.id {
 			return fmt.Errorf("%w: this release folds the view %s in another way", errStale, s.name)
 		}
-		b := newBuild(l.wanted, w.db, &w.Options)
+		b := w.newBuild(l.wanted)
 		b.progress, w.builds = s.progress, append(w.builds, b)
 	}
 	return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -40,7 +41,11 @@ func (b *build) refold(ctx context.Context, s engine.Sight) error {
 		work, starts = append(work, rowWork{key: stmt.ColumnText(0)}), append(starts, stmt.ColumnInt64(1))
 	}, int64(b.stride/4))
 	left := budget{events: b.stride, bytes: stepBytesMax}
+	begun, cold := time.Now(), b.mayBeCold()
 	for i := 0; i < len(work) && err == nil && !left.spent(); i++ {
+		if cold && i > 0 && time.Since(begun) > stepLasts {
+			break
+		}
 		var next int64
 		if work[i].entries, next, err = b.eventsOf(ctx, s, work[i].key, starts[i], &left); err != nil {
 			break
@@ -100,7 +105,7 @@ func (b *build) appendKept(ctx context.Context, s engine.Sight, entries []*entry
 	if err != nil {
 		return nil, err
 	}
-	for stored, err := range s.Kept(ctx, stream, from, end, b.position) {
+	for stored, err := range b.kept(ctx, s, stream, from, end) {
 		e := &entry{partial: c.first > 0}
 		if err == nil {
 			e.Event, err = b.decoder.Stored(&stored)

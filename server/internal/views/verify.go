@@ -66,8 +66,8 @@ func (w *writer) verifyRows(ctx context.Context) error {
 			var keys []string
 			err := b.db.each(b.statement("SELECT key FROM (SELECT key FROM #rows LIMIT 1000000) ORDER BY random() LIMIT ?"),
 				func(stmt *sqlite3.Stmt) { keys = append(keys, stmt.ColumnText(0)) }, verifiedRows)
-			for i := 0; i < len(keys) && err == nil && hasTime(); i++ {
-				err = b.verifyRow(context.WithoutCancel(ctx), s, keys[i], hasTime)
+			for i := 0; i < len(keys) && err == nil && hasTime(); i++ { // a row whose events are out of reach is left out
+				_, err = b.undoIfArchiveFails(func() error { return b.verifyRow(context.WithoutCancel(ctx), s, keys[i], hasTime) })
 			}
 			if err != nil {
 				return err

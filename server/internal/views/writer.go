@@ -134,6 +134,9 @@ func (w *writer) round(ctx context.Context, s engine.Sight) (pause time.Duration
 func (w *writer) pause(s engine.Sight) time.Duration {
 	pause := idlePause
 	for _, b := range w.builds {
+		if b.waitsForArchive() {
+			continue
+		}
 		if b.serving && b.hasWork(s) {
 			return 0
 		} else if !b.serving {
@@ -181,12 +184,18 @@ func (w *writer) reconcile(s engine.Sight) error {
 		if err := l.wanted.createTables(w.db); err != nil {
 			return err
 		}
-		b := newBuild(l.wanted, w.db, &w.Options)
+		b := w.newBuild(l.wanted)
 		b.began = s.Head()
 		w.builds = append(w.builds, b)
 	}
 	w.reconciled, w.restUntil = true, time.Time{}
 	return nil
+}
+
+func (w *writer) newBuild(p *plan) *build {
+	b := newBuild(p, w.db, &w.Options)
+	b.cold.wake = w.nudge
+	return b
 }
 
 func (w *writer) drop(b *build) error {
@@ -207,7 +216,7 @@ func (w *writer) drop(b *build) error {
 func (w *writer) advance(ctx context.Context, s engine.Sight, serving bool) error {
 	var busy []*build
 	for _, b := range w.builds {
-		if b.serving == serving && (b.hasWork(s) || !serving) {
+		if b.serving == serving && (b.hasWork(s) || !serving) && !b.waitsForArchive() {
 			busy = append(busy, b)
 		}
 	}
@@ -219,6 +228,9 @@ func (w *writer) advance(ctx context.Context, s engine.Sight, serving bool) erro
 	if err != nil {
 		return err
 	}
+	if busy[0].mayBeCold() {
+		turn.lendWhenStalled()
+	}
 	return w.transact(s, func() error {
 		for _, b := range busy {
 			b.cacheBytesMax = cacheBytes / len(w.builds)
@@ -227,7 +239,7 @@ func (w *writer) advance(ctx context.Context, s engine.Sight, serving bool) erro
 				took := time.Since(begun)
 				return took < sliceMin || took < sliceMax/time.Duration(len(busy)) && len(w.nudged) == 0
 			}
-			if err := b.advance(turn, s, hasTime); err != nil {
+			if err := b.advanceOrWait(turn, s, hasTime); err != nil {
 				return err
 			}
 			if err := w.promote(b, s); err != nil {
@@ -308,6 +320,9 @@ func (w *writer) publish() {
 	c := &catalog{known: w.known, definedAt: w.definedAt, path: w.path, opened: w.opened, views: slices.Clone(w.wanted), replaced: make(chan struct{})}
 	for _, b := range w.builds {
 		l, now := c.find(b.Name), &status{b.plan, b.progress, b.changes}
+		if l != nil {
+			l.trouble = cmp.Or(l.trouble, b.cold.trouble)
+		}
 		if l != nil && b.serving {
 			l.serving = now
 		} else if l != nil {

@@ -1,0 +1,184 @@
+package views
+
+import (
+	"bytes"
+	"context"
+	"iter"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/record"
+)
+
+// One writer serves all views, so a build must not make it wait for the bucket:
+//
+//   - A follower reads archived events on another goroutine, and the build rests meanwhile.
+//   - The events of single rows are read in place, but only for a limited time.
+//   - If the archive fails, the build's slice of work is undone, and it tries again later.
+
+const (
+	archivePause    = time.Second // after the archive has failed
+	archivePatience = time.Second // for the next event of a row; it doubles while it is not enough
+	archiveRest     = 4           // after a slow failure, a build rests this many times as long
+)
+
+var errSlowArchive = firn.Errorf(firn.ErrUnavailable, "the bucket is slow to answer")
+
+// coldReads is how a build's reads of the archive stand.
+type coldReads struct {
+	wake     func() // wakes the writer; nil: the build has a goroutine to itself, and simply waits
+	fetch    *fetch // nil: the follower is not in use
+	trouble  string // why the last read has failed; "": it has not
+	retryAt  time.Time
+	timeouts int // in a row
+}
+
+// fetch is a call of the follower's Next. The follower belongs to it until done is closed.
+type fetch struct {
+	done   chan struct{}
+	cancel context.CancelFunc
+	batch  engine.Batch
+	err    error
+}
+
+func (f *fetch) isDone() bool {
+	select {
+	case <-f.done:
+		return true
+	default:
+		return false
+	}
+}
+
+// mayBeCold reports whether a read of the writer may need the bucket.
+func (b *build) mayBeCold() bool { return b.cold.wake != nil && b.engine.DroppedThrough() > 0 }
+
+// waitsForArchive reports whether the build can do nothing for now.
+func (b *build) waitsForArchive() bool {
+	c := &b.cold
+	return c.fetch != nil && !c.fetch.isDone() || !c.retryAt.IsZero() && time.Now().Before(c.retryAt)
+}
+
+// nextBatch is the follower's Next. ok is false while archived events are still on their way.
+func (b *build) nextBatch(ctx context.Context, s engine.Sight) (batch engine.Batch, ok bool, err error) {
+	if b.cold.fetch == nil {
+		if b.cold.wake == nil || b.through >= b.engine.DroppedThrough() {
+			batch, err = b.follower.Next(ctx, s.Now())
+			return batch, true, err
+		}
+		b.startFetch(s.Now())
+	}
+	f := b.cold.fetch
+	patience := time.NewTimer(turnLasts)
+	defer patience.Stop()
+	select {
+	case <-f.done:
+		b.cold.fetch = nil
+		return f.batch, true, f.err
+	case <-patience.C:
+		go func(wake func()) { <-f.done; wake() }(b.cold.wake)
+		return batch, false, nil
+	}
+}
+
+// startFetch does not use the writer's context, whose Err would take the writer's turn.
+func (b *build) startFetch(now time.Time) {
+	ctx, cancel := context.WithCancel(context.Background())
+	f, follower := &fetch{done: make(chan struct{}), cancel: cancel}, b.follower
+	b.cold.fetch = f
+	go func() {
+		defer close(f.done)
+		defer cancel()
+		f.err = guarded(func() (err error) { f.batch, err = follower.Next(ctx, now); return err })
+	}()
+}
+
+// dropFollower makes the build read again after its position.
+func (b *build) dropFollower() {
+	if f, follower := b.cold.fetch, b.follower; f != nil {
+		f.cancel()
+		go func() { <-f.done; follower.Rest() }()
+	} else if follower != nil {
+		follower.Rest()
+	}
+	b.cold.fetch, b.follower, b.unread = nil, nil, nil
+}
+
+// kept is [engine.Sight.Kept] up to the build's position.
+func (b *build) kept(ctx context.Context, s engine.Sight, stream string, from, end firn.Revision) iter.Seq2[record.Stored, error] {
+	if !b.mayBeCold() {
+		return s.Kept(ctx, stream, from, end, b.position)
+	}
+	type read struct {
+		stored record.Stored
+		err    error
+	}
+	return func(yield func(record.Stored, error) bool) {
+		reading, cancel := context.WithCancel(context.Background())
+		defer cancel()
+		reads, all := make(chan read, 8), s.Kept(reading, stream, from, end, b.position)
+		go func() { // the engine does not interrupt a request to the bucket
+			defer close(reads)
+			for stored, err := range all {
+				stored.Bytes = bytes.Clone(stored.Bytes)
+				select {
+				case reads <- read{stored, err}:
+				case <-reading.Done():
+					return
+				}
+			}
+		}()
+		for patience := time.NewTimer(0); ; {
+			patience.Reset(archivePatience << b.cold.timeouts)
+			r, more := read{err: errSlowArchive}, true
+			select {
+			case r, more = <-reads:
+			case <-patience.C:
+			case <-ctx.Done():
+				r.err = ctx.Err()
+			}
+			if !more || !yield(r.stored, r.err) || r.err != nil {
+				return
+			}
+		}
+	}
+}
+
+// undoIfArchiveFails does some work, which ends with a flush. If the archive fails, the build is
+// left as it was before, and cold says why.
+func (b *build) undoIfArchiveFails(work func() error) (cold, err error) {
+	if !b.mayBeCold() {
+		return nil, work()
+	}
+	if err := b.db.exec(statement{sql: "SAVEPOINT cold"}); err != nil {
+		return nil, err
+	}
+	before := b.progress
+	if err = work(); engine.FromArchive(err) || err == error(errSlowArchive) {
+		b.dropFollower()
+		b.progress, b.cache = before, newRowCache()
+		cold, err = err, b.db.exec(statement{sql: "ROLLBACK TO cold"})
+	}
+	if err != nil {
+		return nil, err
+	}
+	return cold, b.db.exec(statement{sql: "RELEASE cold"})
+}
+
+// advanceOrWait is advance for the writer. The result notes whether the build waits for the archive.
+func (b *build) advanceOrWait(ctx context.Context, s engine.Sight, hasTime func() bool) error {
+	begun, c := time.Now(), &b.cold
+	cold, err := b.undoIfArchiveFails(func() error { return b.advance(ctx, s, hasTime) })
+	switch {
+	case cold != nil:
+		c.trouble = "it waits for the archive, and continues by itself; see firn bucket status"
+		c.retryAt = time.Now().Add(max(archivePause, archiveRest*time.Since(begun)))
+		if cold == error(errSlowArchive) {
+			c.timeouts++
+		}
+	case c.fetch == nil:
+		*c = coldReads{wake: c.wake}
+	}
+	return err
+}
