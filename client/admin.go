@@ -51,6 +51,13 @@ func (c *Client) Verify(ctx context.Context, address string, progress func(done,
 	return long[wire.Report](ctx, t, &wire.Plain{Is: wire.KindVerify}, progress)
 }
 
+// VerifyArchive has the node at address, or for "" the first one that answers, read every
+// archived layer from the bucket and check it. Damaged and missing objects are faults in the
+// report. A bucket that cannot be reached is an error.
+func (c *Client) VerifyArchive(ctx context.Context, address string, progress func(done, total uint64)) (wire.Report, error) {
+	return long[wire.Report](ctx, c.newTries(true, address), &wire.Plain{Is: wire.KindVerifyArchive}, progress)
+}
+
 // Scavenge removes everything that is hidden (deleted, truncated, expired) for
 // good, also from reads of the past. It returns once the leader has freed the
 // space; the other nodes free theirs later. While it runs it calls progress,

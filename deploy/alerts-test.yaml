@@ -198,6 +198,22 @@ tests:
         exp_samples:
           - {labels: '{alertname="FirnBackupOld"}', value: 1}
 
+  - name: a read meets a missing object, and later the archive is away
+    interval: 1m
+    input_series:
+      - {series: 'firn_archive_losses_total{job="firn", instance="n1"}', values: 0x10 1x200}
+      - {series: 'firn_archive_failures_total{job="firn", instance="n1"}', values: 0x10 1x100 1+5x100}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing", alertname=~".*Archive.*"}', eval_time: 5m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~".*Archive.*"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="FirnArchiveLoss"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~".*Archive.*"})
+        eval_time: 140m
+        exp_samples:
+          - {labels: '{alertname="FirnArchiveTrouble"}', value: 1}
+
   - name: nobody takes backups
     interval: 1m
     input_series:

@@ -108,6 +108,17 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "the continuous backup needs attention; firn bucket status"}
 
+      - alert: FirnArchiveLoss
+        expr: sum by (job) (increase(firn_archive_losses_total[1h])) > 0
+        labels: {severity: critical}
+        annotations: {summary: "an archived layer is damaged or missing, and no node has a copy; firn verify --archive, and docs/guides/archive.md"}
+
+      - alert: FirnArchiveTrouble
+        expr: max by (job) (firn_archive_trouble) == 1 or sum by (job) (increase(firn_archive_failures_total[5m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "layers do not move, or reads of archived events keep failing; firn bucket status"}
+
       - alert: FirnBackupOld
         expr: min by (job) (firn_backup_age_seconds) > 26 * 3600
         for: 5m

@@ -47,6 +47,9 @@ func (n *Node) openBucket() (err error) {
 	if c.URL == "" && *c != (Bucket{}) {
 		return firn.Errorf(firn.ErrInvalid, "there are settings for a bucket, but no bucket; give its URL")
 	}
+	if c.URL == "" && n.env.Bucket == nil && n.config.Archive != (Archive{}) {
+		return firn.Errorf(firn.ErrInvalid, "there are settings for an archive, but no bucket for it; give its URL")
+	}
 	c.Every, c.Keep = cmp.Or(c.Every, bucketEveryDefault), cmp.Or(c.Keep, bucketKeepDefault)
 	switch {
 	case c.Every < bucketEveryMin || c.Every > bucketEveryMax:
@@ -68,6 +71,7 @@ func (n *Node) newBacker(r *replica) *bucketbackup.Backer {
 	o := bucketbackup.Options{
 		Bucket: n.env.Bucket, Endpoint: c.Bucket.Endpoint, Every: c.Bucket.Every, Keep: c.Bucket.Keep,
 		Node: c.ID, Release: Version(), Engine: r.engine, Now: n.env.Now, Logger: n.log,
+		ArchiveAfter: c.Archive.After, ArchiveAbove: c.Archive.AboveBytes, ArchiveOff: c.Archive.Off,
 		Erasures: (&erasure.Ledger{Engine: r.engine}).After,
 	}
 	if n.realDisk {

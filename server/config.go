@@ -69,7 +69,8 @@ type Config struct {
 	// ms.
 	Heartbeat time.Duration
 
-	Bucket Bucket // the continuous backup; default: there is none
+	Bucket  Bucket  // the continuous backup; default: there is none
+	Archive Archive // which layers move to that bucket; default: none
 
 	Scavenge Scavenge // when the leader scavenges by itself; default: when it is worth it
 
@@ -252,6 +253,7 @@ func (c *Config) check() error {
 	if c.CacheBytes < 8<<20 {
 		fault("a cache of %d bytes; give at least 8 MiB", c.CacheBytes)
 	}
+	faults = append(faults, c.Archive.check()...)
 	if c.PurgeWithin < 0 {
 		fault("a purge within %v; give a positive time", c.PurgeWithin)
 	}

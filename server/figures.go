@@ -37,6 +37,7 @@ func (n *Node) figures() (metrics.Figures, bool) {
 	f.ScavengeLayersLeft = stats.LayersToSweep
 	f.Caches = caches(&stats)
 	n.backupFigures(&f)
+	f.Archive = n.archiveFigures(r, stats.Layers)
 	f.Groups = n.groups()
 	f.Views = n.service.ViewStatus()
 	if f.Schedules, err = r.engine.ScheduleStatus(); err != nil {

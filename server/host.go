@@ -44,7 +44,9 @@ func (h host) Status() (wire.ClusterStatus, error) {
 	}
 	out.Access, out.Warnings = string(access), h.Warnings()
 	continuous, single := h.backupStatus()
-	out.Bucket, out.LastBackup = wireBucket(continuous), single
+	if out.Bucket, out.LastBackup = wireBucket(continuous), single; out.Bucket != nil {
+		out.Bucket.Archive = h.archiveStatus(r, continuous)
+	}
 	for _, n := range s.Nodes {
 		if n.Stuck > 0 {
 			out.Warnings = append(out.Warnings, stuckWarning(n))
@@ -68,6 +70,7 @@ func (h host) Stats(ctx context.Context) (wire.Stats, error) {
 	stats := wireStats(s, h.Damage())
 	stats.Figures = append(stats.Figures, wire.Figure{Name: "written_bytes", Value: h.written.Load()})
 	stats.Figures = append(stats.Figures, processFigures()...)
+	stats.Figures = append(stats.Figures, h.archiveStats(s.Layers)...)
 	return stats, nil
 }
 

@@ -106,7 +106,7 @@ func (m *machine) image(ctx context.Context, o engine.ImageOptions) (_ *outgoing
 }
 
 func (m *machine) report(err error) {
-	if errors.Is(err, firn.ErrDamaged) && m.found != nil {
+	if errors.Is(err, firn.ErrDamaged) && !engine.FromArchive(err) && m.found != nil {
 		m.found(err)
 	}
 }

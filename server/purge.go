@@ -183,6 +183,10 @@ func (n *Node) purgeFiles(ctx context.Context, r *replica, through firn.Position
 	}); err != nil {
 		return err
 	}
+	say(replication.Purging{Left: "the leader rewrites archived layers in the bucket"})
+	if err := r.awaitArchive(ctx); err != nil {
+		return err
+	}
 	say(replication.Purging{Left: "it rewrites the files of its store"})
 	if err := r.engine.Purge(ctx); err != nil {
 		return err

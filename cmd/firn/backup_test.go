@@ -122,6 +122,7 @@ func TestBackup(t *testing.T) {
 
 // heldBackups is a node that first reads for a minute what the client has already.
 type heldBackups struct {
+	backups
 	silent bool // it does not report that
 }
 

@@ -25,8 +25,9 @@ func newBucketStatusCommand(c *console) *cobra.Command {
 span can be restored; between two spans is a gap. An idle store uploads nothing, so
 an old upload is no fault while the lag is 0.
 
-Without URL it asks the cluster, which also knows the lag and any trouble. With URL
-it lists the bucket, needs no cluster, and shows each history that is there.`,
+Without URL it asks the cluster, which also knows the lag, any trouble, and what is
+archived. With URL it lists the bucket, needs no cluster, and shows each history
+that is there.`,
 		Example: `  firn bucket status
   firn bucket status s3://firn/shop --bucket-key bucket.key`,
 		Args: cmdline.Args("[URL]"),
@@ -65,7 +66,25 @@ func runBucketStatus(s *session) error {
 func bucketFields(b *wire.BucketStatus, now time.Time) []output.Field {
 	fields := []output.Field{output.TextOrNull("url", b.URL), output.TextOrNull("endpoint", b.Endpoint), output.Text("keep", b.Keep.String()), secondsField("lag_seconds", b.Lag)}
 	fields = append(fields, contentFields(b, now)...)
-	return append(fields, output.TextOrNull("trouble", b.Trouble), output.TextOrNull("advice", b.Advice))
+	fields = append(fields, output.TextOrNull("trouble", b.Trouble), output.TextOrNull("advice", b.Advice))
+	if b.Archive != nil {
+		fields = append(fields, archiveFields(b.Archive)...)
+	}
+	return fields
+}
+
+func archiveFields(a *wire.ArchiveStatus) []output.Field {
+	holds, quoted := make([]string, len(a.Holds)), make([][]byte, len(a.Holds))
+	for i, history := range a.Holds {
+		holds[i], quoted[i] = history.String(), fmt.Appendf(nil, "%q", history)
+	}
+	return []output.Field{
+		output.Text("archive", a.State), output.Number("archived_layers", a.Layers), output.Number("archived_position", a.Through),
+		output.Number("archived_bytes", a.Bytes), output.Number("local_layers", a.LocalLayers), output.Number("local_bytes", a.LocalBytes),
+		output.Number("archive_cached_bytes", a.CachedBytes), output.Number("archive_cache_bytes_max", a.CacheBytesMax),
+		output.Number("retired_objects", a.Retired), output.Lines("holds", holds, jsonline.List(quoted)),
+		output.Number("layers_to_copy", a.Copying), output.TextOrNull("archive_trouble", a.Trouble),
+	}
 }
 
 // contentFields are the part of a status that a listing of the bucket also gives.

@@ -148,6 +148,10 @@ func (m *memory) Stats(ctx context.Context, _ string) (s wire.Stats, err error) 
 	return s, err
 }
 
+func (*memory) VerifyArchive(context.Context, string, func(done, total uint64)) (wire.Report, error) {
+	return wire.Report{}, nil
+}
+
 func (m *memory) Verify(_ context.Context, _ string, progress func(done, total uint64)) (wire.Report, error) {
 	progress(1, 1)
 	return m.report, nil

@@ -36,6 +36,7 @@ type serveOptions struct {
 	scavenge    string
 	scrub       string
 	views       bool
+	archive     archiveFlags
 }
 
 func newServeCommand(c *console) *cobra.Command {
@@ -64,6 +65,8 @@ them). New files there are taken up within seconds, and on SIGHUP at once.
 
 --bucket URL backs the cluster up continuously to object storage; give all nodes
 the same. Credentials come from the usual variables, files and roles of AWS.
+With --archive-after or --archive-above, old layers of events move to that bucket
+and leave the disks. They stay readable; --archive-off brings them back.
 
 Every flag can be set in the
 environment: FIRN_SERVE_ and the flag's name, as in FIRN_SERVE_ADVERTISE_PEER.
@@ -89,6 +92,9 @@ the certificate of a node that adds itself.`,
 			if config.JoinToken, err = c.callerToken(); err != nil {
 				return err
 			}
+			if config.Archive, err = o.archive.config(cmd.Flags(), o.Bucket.URL); err != nil {
+				return err
+			}
 			config.Logger = slog.New(slog.NewTextHandler(c.err, nil))
 			return c.local(cmd, func(s *session) error { return runServe(s, config) })
 		},
@@ -107,6 +113,7 @@ the certificate of a node that adds itself.`,
 	f.BoolVar(&o.KurrentDBShowDeleted, "kurrentdb-show-deleted", false, "as in KurrentDB, $all and its subscriptions have soft-deleted and expired events until a scavenge")
 	local.AddHTTPFlags(f, &o.HTTP)
 	local.AddBucketFlags(f, &o.Bucket)
+	o.archive.add(f)
 	flags.AddList(f, &o.bootstrap, "bootstrap", "the first nodes of a new cluster, id=peer-address")
 	f.StringVar(&o.Join, "join", "", "the client address of a node of the cluster to join")
 	f.BoolVar(&o.Replica, "replica", false, "join as a read replica, which has no vote until firn cluster promote gives it one")

@@ -34,6 +34,7 @@ type store interface {
 	Stats(ctx context.Context, address string) (wire.Stats, error)
 	Status(ctx context.Context, address string) (wire.ClusterStatus, error)
 	Verify(ctx context.Context, address string, progress func(done, total uint64)) (wire.Report, error)
+	VerifyArchive(ctx context.Context, address string, progress func(done, total uint64)) (wire.Report, error)
 	backups
 	accessCalls
 	eraseCalls

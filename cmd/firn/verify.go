@@ -20,8 +20,9 @@ import (
 )
 
 type verifyOptions struct {
-	dir    string
-	repair bool
+	dir     string
+	repair  bool
+	archive bool
 }
 
 func newVerifyCommand(c *console) *cobra.Command {
@@ -35,9 +36,20 @@ snapshots is computed again from the events.
 
 A running node replaces what is damaged from the other members by itself. With
 --repair, the command waits until it has, and checks it again. A stopped node does
-it at its next start; with --repair it is told of what only a check finds.`,
+it at its next start; with --repair it is told of what only a check finds.
+
+Archived layers are not read. With --archive a running node reads all of them from
+the bucket instead, and checks every event. No member can repair those.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			switch {
+			case o.archive && o.dir != "":
+				return usage("both --archive and --dir are given; a running node reads the archive, so give --addr")
+			case o.archive && o.repair:
+				return usage("both --archive and --repair are given; no member has a copy of an archived layer, so put it back from a replica of the bucket")
+			case o.archive:
+				return c.connected(cmd, verifyArchive)
+			}
 			if o.dir == "" && o.repair {
 				return c.afterRepair(cmd, o.running)
 			}
@@ -53,8 +65,17 @@ it at its next start; with --repair it is told of what only a check finds.`,
 	f := cmd.Flags()
 	flags.AddDirectory(f, &o.dir, "dir", "", "the data directory of a stopped node")
 	f.BoolVar(&o.repair, "repair", false, "have what is damaged replaced from the other members")
+	f.BoolVar(&o.archive, "archive", false, "read and check every archived layer in the bucket")
 	return cmd
 }
+
+func verifyArchive(s *session) error {
+	report, err := s.db.VerifyArchive(s.ctx, s.address(), s.progress("verify", s.patience.Moved))
+	return s.report(report, err, "")
+}
+
+// repairHint is the remedy for a broken invariant of a node's own data.
+const repairHint = ". A node of a cluster replaces it from the others; see firn verify --repair"
 
 // afterRepair is connected for a node that may take nobody in yet: one whose store
 // cannot be opened does not before it is repaired. It tries for --timeout.
@@ -81,7 +102,7 @@ func (o *verifyOptions) running(s *session) error {
 		}
 		report, err = check()
 	}
-	return s.report(report, err)
+	return s.report(report, err, repairHint)
 }
 
 // repairable is false for a wrong snapshot, which every member has.
@@ -115,10 +136,10 @@ func (o *verifyOptions) stopped(s *session, launch local.Launcher) error {
 			return err
 		}
 	}
-	return s.report(report, err)
+	return s.report(report, err, repairHint)
 }
 
-func (s *session) report(r wire.Report, err error) error {
+func (s *session) report(r wire.Report, err error, remedy string) error {
 	if err != nil {
 		return err
 	}
@@ -139,7 +160,6 @@ func (s *session) report(r wire.Report, err error) error {
 		output.Number("chain_index", r.ChainIndex), output.Text("chain_hash", fmt.Sprintf("%016x", r.ChainHash)), list,
 	)
 	if err == nil && len(r.Faults) > 0 {
-		remedy := ". A node of a cluster replaces it from the others; see firn verify --repair"
 		if r.Faults[0].Invariant == 0 {
 			remedy = "" // the text has its own
 		}

@@ -18,6 +18,23 @@ type Bucket struct {
 	Stranded   bool         `json:"stranded"`
 	Trouble    string       `json:"trouble,omitzero"`
 	Advice     string       `json:"advice,omitzero"`
+	Archive    *Archive     `json:"archive,omitzero"`
+}
+
+// Archive says which layers are in the bucket, and what the answering node has on its disk.
+type Archive struct {
+	State         string        `json:"state"`
+	Layers        uint64        `json:"layers"`
+	Through       firn.Position `json:"through"`
+	Bytes         uint64        `json:"bytes"`
+	LocalLayers   uint64        `json:"local_layers"`
+	LocalBytes    uint64        `json:"local_bytes"`
+	CachedBytes   uint64        `json:"cached_bytes"`
+	CacheBytesMax uint64        `json:"cache_bytes_max"`
+	Retired       uint64        `json:"retired"`
+	Trouble       string        `json:"trouble,omitzero"`
+	Holds         []firn.ID     `json:"holds,omitempty"`
+	Copying       uint64        `json:"copying"`
 }
 
 // BucketSpan is a part of the history in which every point can be restored.

@@ -24,6 +24,7 @@ type Cluster struct {
 
 	t      testing.TB
 	places []server.Addresses
+	first  int // how many nodes began the cluster
 	dir    string
 	in     server.Surroundings
 	set    func(i int, c *server.Config)
@@ -59,9 +60,15 @@ func StartWithLayers(t testing.TB, n, events int) *Cluster {
 	return start(t, n, server.Surroundings{Store: engine.Settings{LayerEvents: events}}, func(int, *server.Config) {})
 }
 
+// StartIn is StartWith in given surroundings, which all nodes share.
+func StartIn(t testing.TB, n int, in server.Surroundings, set func(i int, c *server.Config)) *Cluster {
+	t.Helper()
+	return start(t, n, in, set)
+}
+
 func start(t testing.TB, n int, in server.Surroundings, set func(i int, c *server.Config)) *Cluster {
 	t.Helper()
-	c := &Cluster{t: t, places: places(t, n), dir: t.TempDir(), in: in, set: set, nodes: make([]*server.Node, n)}
+	c := &Cluster{t: t, places: places(t, n), first: n, dir: t.TempDir(), in: in, set: set, nodes: make([]*server.Node, n)}
 	c.Addresses = clientAddresses(c.places)
 	t.Cleanup(func() {
 		for i := range c.nodes {
@@ -79,8 +86,11 @@ func start(t testing.TB, n int, in server.Surroundings, set func(i int, c *serve
 func (c *Cluster) Run(i int) {
 	c.t.Helper()
 	config := server.Config{
-		ID: id(i), Dir: c.Dir(i), Listen: c.places[i], Bootstrap: members(c.places),
+		ID: id(i), Dir: c.Dir(i), Listen: c.places[i], Bootstrap: members(c.places[:c.first]),
 		CacheBytes: 64 << 20, Logger: slog.New(slog.DiscardHandler),
+	}
+	if i >= c.first {
+		config.Bootstrap, config.Join = nil, c.Address(0)
 	}
 	c.set(i, &config)
 	n, err := server.StartIn(config, c.in)
@@ -88,6 +98,14 @@ func (c *Cluster) Run(i int) {
 		c.t.Fatalf("node %s: %v", id(i), err)
 	}
 	c.nodes[i] = n
+}
+
+// Join starts a further node, which joins through the first one, and returns its number.
+func (c *Cluster) Join() int {
+	c.t.Helper()
+	c.places, c.nodes = append(c.places, places(c.t, 1)...), append(c.nodes, nil)
+	c.Run(len(c.nodes) - 1)
+	return len(c.nodes) - 1
 }
 
 // Node returns node i, nil where it is stopped.

@@ -170,6 +170,10 @@ func wireOperations() []operation {
 		{name: "who am I", is: kinds(wire.KindWhoAmI), role: firn.RoleRead, do: only(func(d *doing) error { _, err := d.db.WhoAmI(d.ctx); return err })},
 		{name: "stats", right: firn.RightMetrics, is: kinds(wire.KindStats), role: firn.RoleRead, of: onWhole, do: only(func(d *doing) error { _, err := d.db.Stats(d.ctx, ""); return err })},
 		{name: "verify", right: firn.RightOperate, is: kinds(wire.KindVerify), role: firn.RoleAdmin, do: only(func(d *doing) error { _, err := d.db.Verify(d.ctx, "", nil); return err })},
+		{name: "verify the archive", right: firn.RightOperate, is: kinds(wire.KindVerifyArchive), role: firn.RoleAdmin, do: only(func(d *doing) error {
+			_, err := d.db.VerifyArchive(d.ctx, "", nil)
+			return err
+		})},
 		{name: "count what could be scavenged", right: firn.RightOperate, is: kinds(wire.KindScavenge), role: firn.RoleAdmin, do: only(func(d *doing) error {
 			_, err := d.db.Scavengeable(d.ctx, "", nil)
 			return err

@@ -10,7 +10,7 @@ import (
 //
 //	[url str, endpoint str, keep duration, lag duration, upload time, base time,
 //	 spans: array of [from uint, from time, to uint, to time],
-//	 stranded bool, trouble str, advice str]
+//	 stranded bool, trouble str, advice str, archive, only if there is one]
 type BucketStatus struct {
 	URL      string // "" for callers who may neither back up nor operate
 	Endpoint string
@@ -26,6 +26,8 @@ type BucketStatus struct {
 
 	Trouble string // why the backup does not advance; "": it does
 	Advice  string // about settings of the bucket that harm backups
+
+	Archive *ArchiveStatus // nil: there is none, and the node is not told to make one
 }
 
 // BucketSpan is a part of the history in which every point can be restored.
@@ -35,7 +37,7 @@ type BucketSpan struct {
 }
 
 func (c *codec) bucketStatus(b *BucketStatus) {
-	later := c.begin(10)
+	later := c.beginWith(10, oneIf(b.Archive != nil))
 	c.string(&b.URL)
 	c.string(&b.Endpoint)
 	c.duration(&b.Keep)
@@ -53,5 +55,9 @@ func (c *codec) bucketStatus(b *BucketStatus) {
 	c.bool(&b.Stranded)
 	c.string(&b.Trouble)
 	c.string(&b.Advice)
+	if later > 0 {
+		orNil(c, &b.Archive, c.archiveStatus)
+		later--
+	}
 	c.end(later)
 }

@@ -64,6 +64,8 @@ const (
 	KindPurge       Kind = 62 // C
 	KindPurged      Kind = 63 // N
 
+	KindVerifyArchive Kind = 59 // C
+
 	KindSubscribe Kind = 64 // C
 	KindMarks     Kind = 65 // N
 
@@ -177,6 +179,8 @@ var operations = [256]struct {
 	KindVerify:      {message{"Verify", plain}, Operation{Answer: KindVerified}},
 	KindScavenge:    {message{"Scavenge", empty[Scavenge]}, Operation{Answer: KindScavenged}},
 	KindPurge:       {message{"Purge", empty[Purge]}, Operation{Answer: KindPurged}},
+
+	KindVerifyArchive: {message{"VerifyArchive", plain}, Operation{Answer: KindVerified, Feature: FeatureArchive}},
 
 	KindSubscribe: {message{"Subscribe", empty[Subscribe]}, Operation{Answer: KindError, Lasts: true}},
 

@@ -1,8 +1,8 @@
 package wire
 
 // Plain is a message without fields: Ping, Pong, Goodbye, Cancel, End and Done,
-// and the requests Stats, Status, Verify, WhoAmI, PauseSchedules, ResumeSchedules and
-// ScheduleStatus.
+// and the requests Stats, Status, Verify, VerifyArchive, WhoAmI, PauseSchedules,
+// ResumeSchedules and ScheduleStatus.
 //
 //	[]
 type Plain struct{ Is Kind }

@@ -203,6 +203,11 @@ func samples() []sample {
 		{"promote-node", 23, &wire.Named{Is: wire.KindPromoteNode, Node: "n4"}},
 		{"transfer", 24, &wire.Named{Is: wire.KindTransfer}},
 		{"done", 24, &wire.Plain{Is: wire.KindDone}},
+		{"status-is-archive", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, Bucket: &wire.BucketStatus{URL: "s3://firn/shop", Archive: &wire.ArchiveStatus{
+			State: wire.ArchiveOn, Layers: 90, Through: 11796480, Bytes: 3 << 30, LocalLayers: 33, LocalBytes: 1 << 30,
+			CachedBytes: 5 << 20, CacheBytesMax: 1 << 30, Retired: 2, Trouble: "no answer", Holds: []firn.ID{otherID}, Copying: 4,
+		}}}},
+		{"verify-archive", 25, &wire.Plain{Is: wire.KindVerifyArchive}},
 		{"verify", 25, &wire.Plain{Is: wire.KindVerify}},
 		{"progress", 25, &wire.Progress{Done: 100, Total: 8577}},
 		{"verified", 25, &wire.Report{Events: 8577, Streams: 1434, Layers: 2, ChainIndex: 900, ChainHash: 1 << 63, Faults: []wire.Fault{{Invariant: 3, Key: []byte("e\x00"), Stream: "order-42", Position: 17, Text: "revision 3 stands twice"}}}},

@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/kurrentdb"
 	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/server/internal/service"
 )
 
 // batchesMax limits the appends of one call that are being received, and those that
@@ -171,7 +172,8 @@ func (c *batchCall) finish(b *batch) error {
 // answer returns the errors that must end the call, since only that makes a client
 // connect again.
 func (c *batchCall) answer(b *batch, success *pb.Success, err error) error {
-	if errors.Is(err, firn.ErrNotLeader) || errors.Is(err, firn.ErrUnavailable) || errors.Is(err, firn.ErrUnauthenticated) {
+	nodeAway := errors.Is(err, firn.ErrUnavailable) && !service.FromArchive(err)
+	if nodeAway || errors.Is(err, firn.ErrNotLeader) || errors.Is(err, firn.ErrUnauthenticated) {
 		return err
 	}
 	r := &pb.BatchAppendResp{CorrelationId: b.correlation}

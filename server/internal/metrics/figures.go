@@ -30,6 +30,7 @@ type Figures struct {
 	Schedules          firn.ScheduleStatus
 
 	Bucket    *Bucket        // nil: there is none
+	Archive   *Archive       // nil: there is none
 	BackupAge *time.Duration // nil: no backup is known
 
 	Certificates        []Certificate // none without TLS
@@ -50,6 +51,13 @@ type Cache struct {
 type Bucket struct {
 	Lag     time.Duration
 	Trouble bool
+}
+
+// Archive has the metrics of the archive. The counters begin when the store is opened.
+type Archive struct {
+	Layers, LocalLayers, Bytes, CachedBytes  uint64
+	Requests, FetchedBytes, Failures, Losses uint64
+	Trouble                                  bool
 }
 
 // Certificate says when one of the node's certificates expires.
@@ -116,6 +124,32 @@ var (
 	callsDesc       = describe("firn_calls_running", "Client calls in flight.")
 	followDesc      = describe("firn_subscriptions", "Open subscriptions.")
 )
+
+var (
+	archivedDesc       = describe("firn_archive_layers", "Layers that are archived in the bucket.")
+	archiveLocalDesc   = describe("firn_archive_local_layers", "Sealed layers whose events are on this node's disk.")
+	archiveBytesDesc   = describe("firn_archive_bytes", "Bytes of the archived layers' objects.")
+	archiveCachedDesc  = describe("firn_archive_cached_bytes", "Bytes of archived layers in this node's cache.")
+	archiveTroubleDesc = describe("firn_archive_trouble", "1 while layers cannot move to or from the bucket, else 0.")
+	requestsDesc       = describe("firn_archive_requests_total", "Requests of this node for archived events.")
+	fetchedDesc        = describe("firn_archive_fetched_bytes_total", "Bytes that these requests have brought.")
+	failuresDesc       = describe("firn_archive_failures_total", "Requests for archived events that have failed.")
+	lossesDesc         = describe("firn_archive_losses_total", "Requests that have met a damaged or missing object.")
+)
+
+func (a *Archive) collect(out chan<- prometheus.Metric) {
+	for desc, value := range map[*prometheus.Desc]uint64{
+		archivedDesc: a.Layers, archiveLocalDesc: a.LocalLayers, archiveBytesDesc: a.Bytes, archiveCachedDesc: a.CachedBytes,
+	} {
+		out <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(value))
+	}
+	out <- prometheus.MustNewConstMetric(archiveTroubleDesc, prometheus.GaugeValue, oneIf(a.Trouble))
+	for desc, value := range map[*prometheus.Desc]uint64{
+		requestsDesc: a.Requests, fetchedDesc: a.FetchedBytes, failuresDesc: a.Failures, lossesDesc: a.Losses,
+	} {
+		out <- prometheus.MustNewConstMetric(desc, prometheus.CounterValue, float64(value))
+	}
+}
 
 func oneIf(b bool) float64 {
 	if b {
@@ -185,6 +219,9 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 	if f.Bucket != nil {
 		gauge(bucketLagDesc, f.Bucket.Lag.Seconds())
 		gauge(troubleDesc, oneIf(f.Bucket.Trouble))
+	}
+	if f.Archive != nil {
+		f.Archive.collect(out)
 	}
 	if f.BackupAge != nil {
 		gauge(backupAgeDesc, f.BackupAge.Seconds())

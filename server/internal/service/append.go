@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/server/internal/tasks"
 )
 
 // Append appends records for an actor; each is the client part of a record.
@@ -32,17 +34,52 @@ func (s *Service) AppendAt(ctx context.Context, actor string, at time.Time, writ
 func (s *Service) AppendThen(ctx context.Context, actor string, writes []command.Write, done func(firn.Appended, error)) {
 	start := s.options.Now()
 	item, events, err := s.appendItem(ctx, actor, time.Time{}, writes)
-	end := func(result command.Result, err error) { done(s.appended(start, events, writes, result, err)) }
+	var r *Replica
+	if err == nil {
+		r, err = s.current()
+	}
 	if err != nil {
-		end(command.Result{}, err)
+		done(s.appended(start, events, writes, command.Result{}, err))
 		return
 	}
-	r, err := s.current()
-	if err != nil {
-		end(command.Result{}, err)
+	a := &pendingAppend{s, ctx, r, item, start, events, writes, done}
+	if reachesArchive(r.Engine, writes) {
+		go a.search(nil)
+	} else {
+		r.Log.ProposeThen(ctx, command.AppendItem(nil, item), a.end)
+	}
+}
+
+// pendingAppend is a call of AppendThen. Only one that needs the archive gets a goroutine.
+type pendingAppend struct {
+	service *Service
+	ctx     context.Context
+	replica *Replica
+	item    command.Item
+	start   time.Time
+	events  int
+	writes  []command.Write
+	done    func(firn.Appended, error)
+}
+
+func (a *pendingAppend) search(stale error) {
+	a.end(tasks.Propose(a.ctx, a.replica.Engine, a.replica.Log, a.item, stale))
+}
+
+func (a *pendingAppend) end(result command.Result, err error) {
+	if stale := tasks.Stale(&result); stale != nil {
+		go a.search(stale)
 		return
 	}
-	r.Log.ProposeThen(ctx, item, end)
+	a.done(a.service.appended(a.start, a.events, a.writes, result, err))
+}
+
+// reachesArchive reports whether an append would probably be refused without a search of the archive.
+func reachesArchive(e *engine.Engine, writes []command.Write) bool {
+	through := e.SearchedThrough()
+	return through > 0 && slices.ContainsFunc(writes, func(w command.Write) bool {
+		return w.Schedule != nil || w.Condition != nil && w.Condition.After < through
+	})
 }
 
 func (s *Service) appendAt(ctx context.Context, actor string, at time.Time, writes []command.Write) (firn.Appended, error) {
@@ -50,13 +87,13 @@ func (s *Service) appendAt(ctx context.Context, actor string, at time.Time, writ
 	item, events, err := s.appendItem(ctx, actor, at, writes)
 	var result command.Result
 	if err == nil {
-		result, err = s.propose(ctx, item)
+		result, err = s.proposeSearched(ctx, item)
 	}
 	return s.appended(start, events, writes, result, err)
 }
 
-// appendItem checks the writes and encodes them as an item.
-func (s *Service) appendItem(ctx context.Context, actor string, at time.Time, writes []command.Write) (item []byte, events int, err error) {
+// appendItem checks the writes and returns them as an item.
+func (s *Service) appendItem(ctx context.Context, actor string, at time.Time, writes []command.Write) (item command.Item, events int, err error) {
 	if err := s.findSchedules(actor, writes); err != nil {
 		return nil, 0, err
 	}
@@ -66,9 +103,9 @@ func (s *Service) appendItem(ctx context.Context, actor string, at time.Time, wr
 	}
 	whole := command.Append{Actor: []byte(actor), Writes: writes}
 	if at.IsZero() {
-		return command.AppendItem(nil, &whole), events, nil
+		return &whole, events, nil
 	}
-	return command.AppendItem(nil, &command.AppendAt{Micros: record.Micros(at), Append: whole}), events, nil
+	return &command.AppendAt{Micros: record.Micros(at), Append: whole}, events, nil
 }
 
 // checkAppend returns an error if an append must not be proposed.
@@ -111,6 +148,19 @@ func (s *Service) propose(ctx context.Context, item []byte) (command.Result, err
 		return command.Result{}, err
 	}
 	result, err := r.Log.Propose(ctx, item)
+	if err == nil && result.Err != nil {
+		err = result.Err
+	}
+	return result, err
+}
+
+// proposeSearched is propose for an item about which an archived event may decide.
+func (s *Service) proposeSearched(ctx context.Context, item command.Item) (command.Result, error) {
+	r, err := s.current()
+	if err != nil {
+		return command.Result{}, err
+	}
+	result, err := tasks.Propose(ctx, r.Engine, r.Log, item, nil)
 	if err == nil && result.Err != nil {
 		err = result.Err
 	}

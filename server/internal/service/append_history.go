@@ -19,12 +19,12 @@ func (g Guard) AppendHistory(ctx context.Context, times []time.Time, writes []co
 	item, events, err := g.s.historyItem(ctx, who.Name, times, writes)
 	var result command.Result
 	if err == nil {
-		result, err = g.s.propose(ctx, item)
+		result, err = g.s.proposeSearched(ctx, item)
 	}
 	return g.s.appended(start, events, writes, result, err)
 }
 
-func (s *Service) historyItem(ctx context.Context, actor string, times []time.Time, writes []command.Write) (item []byte, events int, err error) {
+func (s *Service) historyItem(ctx context.Context, actor string, times []time.Time, writes []command.Write) (item command.Item, events int, err error) {
 	if !s.Upgraded() {
 		if err := s.requireUpgraded(ctx, "an append with several times"); err != nil {
 			return nil, 0, err
@@ -46,5 +46,5 @@ func (s *Service) historyItem(ctx context.Context, actor string, times []time.Ti
 	if err := s.checkConditions(ctx, writes); err != nil {
 		return nil, events, err
 	}
-	return command.AppendItem(nil, &history), events, s.checkSchemas(writes)
+	return &history, events, s.checkSchemas(writes)
 }

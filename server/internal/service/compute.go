@@ -122,11 +122,13 @@ func (l *look) once(ctx context.Context, key computation, compute func() (snapsh
 			break
 		}
 		all.mu.Unlock()
-		resume := l.limit.pause()
+		resume, waited := l.limit.pause(), l.mayWait()
 		select {
 		case <-other.done:
 			resume()
+			waited()
 		case <-ctx.Done():
+			waited()
 			return snapshot.Computed{}, ctx.Err()
 		}
 		if other.ended {

@@ -93,7 +93,7 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 			return none, err
 		}
 	}
-	result, err := s.propose(ctx, command.AppendItem(nil, item))
+	result, err := s.proposeSearched(ctx, item)
 	if err != nil {
 		if e := asError(err); e.Kind == firn.ErrUnknown {
 			known := *e

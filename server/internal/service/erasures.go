@@ -25,7 +25,7 @@ const (
 
 func (s *Service) newEraser(r *Replica) *erasure.Eraser {
 	return erasure.New(r.Engine, func(ctx context.Context, item command.Item) error {
-		_, err := s.propose(ctx, command.AppendItem(nil, item))
+		_, err := s.proposeSearched(ctx, item)
 		return err
 	}, s.options.Now)
 }

@@ -100,7 +100,7 @@ func (s *Service) define(ctx context.Context, actor string, id firn.ID, d *comma
 		return 0, firn.Errorf(firn.ErrInvalid, "a change of the group %.128q has no id", d.Name)
 	}
 	d.Actor, d.ID, d.Class = []byte(actor), id, command.ClassGroup
-	result, err := s.propose(ctx, command.AppendItem(nil, d))
+	result, err := s.proposeSearched(ctx, d)
 	if e := asError(err); e != nil && e.Kind == firn.ErrUnknown {
 		known := *e
 		known.IDs = []firn.ID{id}

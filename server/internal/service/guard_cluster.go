@@ -18,7 +18,11 @@ func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
 	status, err := g.s.options.Node.Status()
 	if b := status.Bucket; b != nil && !g.seesBucket(ctx) {
 		b.URL, b.Endpoint = "", ""
-		for _, text := range []*string{&b.Trouble, &b.Advice} {
+		texts := []*string{&b.Trouble, &b.Advice}
+		if b.Archive != nil {
+			texts = append(texts, &b.Archive.Trouble)
+		}
+		for _, text := range texts {
 			if *text != "" {
 				*text = "the details need the right backup or operate"
 			}

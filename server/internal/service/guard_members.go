@@ -98,7 +98,7 @@ func (s *Service) recordRemoval(ctx context.Context, actor, id string, removed b
 	if removed {
 		item.Body = []byte("{}")
 	}
-	if _, err := s.propose(ctx, command.AppendItem(nil, item)); !errors.Is(err, firn.ErrNotFound) {
+	if _, err := s.proposeSearched(ctx, item); !errors.Is(err, firn.ErrNotFound) {
 		return err
 	}
 	return nil // it was never removed

@@ -44,6 +44,14 @@ func (g Guard) Verify(ctx context.Context, progress func(done, total uint64)) (w
 	return g.s.options.Node.Verify(ctx, progress)
 }
 
+// VerifyArchive checks every archived layer in the bucket. It returns faults in the report.
+func (g Guard) VerifyArchive(ctx context.Context, progress func(done, total uint64)) (wire.Report, error) {
+	if _, err := g.require(ctx, firn.RightOperate, "verify the archive", ""); err != nil {
+		return wire.Report{}, err
+	}
+	return g.s.options.Node.VerifyArchive(ctx, progress)
+}
+
 // Backup returns an image of this node's store, and its size including omitted
 // files. It has everything that was acknowledged before the call; with m.Local, what
 // this node has applied. Close the image to free its disk space. read is called from

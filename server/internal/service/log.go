@@ -21,7 +21,7 @@ func (g Guard) Log(ctx context.Context, q firn.StateQuery, from firn.Point, each
 		}
 		begin := p.End
 		first := firn.Query{Stream: q.Stream, From: from, Bound: firn.PositionPoint(state.Past), Limit: 1}
-		for e, err := range l.engine.Read(ctx, first, g.s.options.Now()) {
+		for e, err := range l.lending(l.engine.Read(ctx, first, g.s.options.Now()), false) {
 			if err != nil {
 				return err
 			}

@@ -28,6 +28,7 @@ type look struct {
 	fold    *snapshot.Declared
 	stream  string
 	limit   *timeLimit
+	lends   bool // it holds a slot, and its reads may wait for the bucket; see lend.go
 }
 
 // look waits for a free slot, then calls see. The context of see ends with ctx,
@@ -61,7 +62,7 @@ func (s *Service) look(ctx context.Context, q *firn.StateQuery, see func(ctx con
 	}
 	limited, cancel, limit := limitTime(ctx, lookTimeMax)
 	defer cancel()
-	l.limit = limit
+	l.limit, l.lends = limit, r.Engine.DroppedThrough() > 0
 	err = see(limited, l)
 	if err != nil && ctx.Err() == nil && limited.Err() != nil {
 		return firn.Errorf(firn.ErrUnavailable, "looking into the past of %q with the fold %s was ended after %v. Snapshots were made on the way: try again, or ask about an earlier point first", q.Stream, l.fold.Name(), lookTimeMax)
@@ -81,7 +82,7 @@ func (s *Service) checkPast(at firn.Point) error {
 func (l *look) load(ctx context.Context, at firn.Point) (engine.Loading, snapshot.Computed, error) {
 	q := firn.LoadQuery{Stream: l.stream, Fold: l.fold.Name(), Version: l.fold.Version(nil), Bound: at}
 	found, c, err := l.loadAs(ctx, q)
-	if found.Snapshot != nil && errors.Is(err, firn.ErrDamaged) {
+	if found.Snapshot != nil && errors.Is(err, firn.ErrDamaged) && !engine.FromArchive(err) {
 		// Ignore a snapshot that cannot be read: no fold has the version zero.
 		q.Version = firn.FoldVersion{}
 		found, c, err = l.loadAs(ctx, q)
@@ -90,11 +91,12 @@ func (l *look) load(ctx context.Context, at firn.Point) (engine.Loading, snapsho
 }
 
 func (l *look) loadAs(ctx context.Context, q firn.LoadQuery) (engine.Loading, snapshot.Computed, error) {
+	loaded := l.mayWait()
 	found, err := l.service.load(ctx, l.engine, l.shapes, q)
-	if err != nil {
+	if loaded(); err != nil {
 		return found, snapshot.Computed{}, err
 	}
-	records := l.inTurns(ctx, events(found.Records))
+	records := l.inTurns(ctx, l.lending(events(found.Records), true))
 	if q.Version == (firn.FoldVersion{}) || found.Version == (firn.FoldVersion{}) { // these are not known by their version
 		c, err := snapshot.Compute(ctx, l.fold, found.Snapshot, records)
 		return found, c, err
@@ -205,5 +207,5 @@ func (p *past) State(ctx context.Context, end uint64) (snapshot.Computed, error)
 func (p *past) Events(ctx context.Context, from, end uint64) iter.Seq2[firn.Event, error] {
 	q := firn.Query{Stream: p.stream, From: firn.RevisionPoint(firn.Revision(from)), Bound: p.point(end)}
 	asked, again := p.shapes.asked(q)
-	return p.service.readAs(ctx, p.engine, p.shapes, &q, asked, again)
+	return p.lending(p.service.readAs(ctx, p.engine, p.shapes, &q, asked, again), false)
 }

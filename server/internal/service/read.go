@@ -195,3 +195,6 @@ func (s *Service) Verify(ctx context.Context, progress func(done, total uint64))
 	}
 	return r.Engine.Verify(ctx, progress)
 }
+
+// FromArchive reports whether an error is the bucket's. Another node would answer the same.
+func FromArchive(err error) bool { return engine.FromArchive(err) }

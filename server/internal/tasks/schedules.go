@@ -1,6 +1,7 @@
 package tasks
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -29,7 +30,7 @@ func (r *Replica) FireSchedules(ctx context.Context) {
 		var earlier <-chan struct{}
 		if term > 0 {
 			var err error
-			if wait, err = r.fireDue(ctx); err != nil && !failing && ctx.Err() == nil {
+			if wait, err = r.reviewAndFire(ctx); err != nil && !failing && ctx.Err() == nil {
 				r.Logger.Info("schedules that are due have to wait", "reason", err)
 			}
 			failing, earlier = err != nil, r.Engine.ScheduledEarlier()
@@ -47,14 +48,23 @@ func (r *Replica) FireSchedules(ctx context.Context) {
 	}
 }
 
-// fireDue continues a review, fires the first schedules that are due, and returns when to
+// reviewAndFire continues a review, fires the first schedules that are due, and returns when to
 // look again.
-func (r *Replica) fireDue(ctx context.Context) (wait time.Duration, err error) {
+func (r *Replica) reviewAndFire(ctx context.Context) (wait time.Duration, err error) {
 	if r.Engine.ReviewingSchedules() { // applying this step signals if another is needed
-		if _, err := r.Log.Propose(ctx, command.AppendItem(nil, &command.ReviewSchedules{})); err != nil {
-			return retryPause, err
-		}
+		_, err = Propose(ctx, r.Engine, r.Log, &command.ReviewSchedules{}, nil)
 	}
+	switch {
+	case err == nil:
+		return r.fireDue(ctx)
+	case engine.FromArchive(err): // schedules that do not need the bucket still fire
+		wait, firing := r.fireDue(ctx)
+		return min(wait, waitMax), cmp.Or(firing, err)
+	}
+	return retryPause, err
+}
+
+func (r *Replica) fireDue(ctx context.Context) (wait time.Duration, err error) {
 	status, err := r.Engine.ScheduleStatus()
 	if err != nil {
 		return waitMax, err
@@ -75,7 +85,7 @@ func (r *Replica) fireDue(ctx context.Context) (wait time.Duration, err error) {
 	if fire == nil { // all that are due have to wait, and they may be many
 		return max(retryPause, 4*time.Since(began)), err
 	}
-	result, err := r.Log.Propose(ctx, command.AppendItem(nil, fire))
+	result, err := Propose(ctx, r.Engine, r.Log, fire, nil)
 	if _, since := r.Engine.Definitions(command.ClassUser); err != nil || len(result.Appended.Schedules) == 0 && since == defined {
 		return retryPause, err
 	}

@@ -32,7 +32,7 @@ func (r *Replica) EnforceTagRules(ctx context.Context) {
 		}
 		if term, _ := r.Leading(); term > 0 {
 			if waiting := r.Log.Unindexed(rules.At); waiting == nil || change.Body == nil {
-				if result, err := r.Log.Propose(ctx, command.AppendItem(nil, change)); err == nil && result.Err == nil {
+				if result, err := Propose(ctx, e, r.Log, change, nil); err == nil && result.Err == nil {
 					continue
 				}
 			} else if pause < tagRulesPauseMax && 2*pause >= tagRulesPauseMax {

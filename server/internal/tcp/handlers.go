@@ -40,11 +40,12 @@ var handlers = [256]handler{
 	wire.KindErasures: listed(erasures),
 
 	// The node and its cluster.
-	wire.KindVerify:      byHand(job.verify),
-	wire.KindScavenge:    byHand(job.scavenge),
-	wire.KindPurge:       byHand(job.purge),
-	wire.KindBackup:      byHand(job.backup),
-	wire.KindConnections: listed(connections),
+	wire.KindVerify:        byHand(job.verify),
+	wire.KindVerifyArchive: byHand(job.verifyArchive),
+	wire.KindScavenge:      byHand(job.scavenge),
+	wire.KindPurge:         byHand(job.purge),
+	wire.KindBackup:        byHand(job.backup),
+	wire.KindConnections:   listed(connections),
 	wire.KindWhoAmI: single(func(ctx context.Context, b Backend, _ *wire.Plain) (wire.Message, error) {
 		who, err := b.WhoAmI(ctx)
 		return &wire.CallerIs{Caller: who}, err

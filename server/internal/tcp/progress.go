@@ -14,6 +14,11 @@ func (j job) verify(*wire.Plain) (wire.Message, error) {
 	return &report, err
 }
 
+func (j job) verifyArchive(*wire.Plain) (wire.Message, error) {
+	report, err := j.conn.server.backend.VerifyArchive(j.call.ctx, j.progress())
+	return &report, err
+}
+
 // progress returns a function that reports the progress of a call to the
 // client, a few times per second.
 func (j job) progress() func(done, total uint64) {

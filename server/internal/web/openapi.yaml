@@ -2400,6 +2400,24 @@ components:
         stranded: {type: boolean, description: The newest events cannot be restored until a base is finished}
         trouble: {type: string, description: Why the backup does not advance}
         advice: {type: string, description: About settings of the bucket that harm backups}
+        archive: {$ref: "#/components/schemas/Archive"}
+    Archive:
+      type: object
+      description: Which layers are in the bucket, and what the node that answers has on its disk
+      required: [state, layers, through, bytes, local_layers, local_bytes, cached_bytes, cache_bytes_max, retired, copying]
+      properties:
+        state: {type: string, description: "`on`, `kept` if no further layers move, or `off`"}
+        layers: {type: integer, description: Archived}
+        through: {type: integer, description: The last archived position}
+        bytes: {type: integer, description: Of the archived layers}
+        local_layers: {type: integer, description: Sealed layers whose events are on the disk}
+        local_bytes: {type: integer, description: "Of the store's files"}
+        cached_bytes: {type: integer}
+        cache_bytes_max: {type: integer}
+        retired: {type: integer, description: Replaced objects that are not deleted yet}
+        trouble: {type: string, description: Why layers do not move}
+        holds: {type: array, items: {type: string}, description: Restored histories for whose sake no object is deleted}
+        copying: {type: integer, description: Layers whose objects are still those of the history before a restore}
     BucketSpan:
       type: object
       description: Positions between which every point can be restored

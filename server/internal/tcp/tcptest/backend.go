@@ -281,6 +281,11 @@ func (b *Backend) Verify(ctx context.Context, progress func(done, total uint64))
 	return report, nil
 }
 
+// VerifyArchive finds no fault, because a store in memory has no archive.
+func (b *Backend) VerifyArchive(context.Context, func(done, total uint64)) (wire.Report, error) {
+	return wire.Report{}, nil
+}
+
 // Backup gives the bytes of b.Image, whatever is asked for.
 func (b *Backend) Backup(_ context.Context, _ *wire.Backup, read func(uint64)) (uint64, io.ReadCloser, error) {
 	if b.Image == nil {

@@ -1,0 +1,52 @@
+package main
+
+import (
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/server"
+)
+
+// archiveFlags are the flags of firn serve that say which layers move to the bucket.
+type archiveFlags struct {
+	after        time.Duration
+	above, cache flags.ByteSize
+	off          bool
+}
+
+// archiveBytesMin catches a size whose unit was forgotten.
+const archiveBytesMin = 1 << 20
+
+func (a *archiveFlags) add(f *pflag.FlagSet) {
+	f.DurationVar(&a.after, "archive-after", 0, "move layers to the bucket once all their events are so old, as in 90d; the same on all nodes (default: never)")
+	f.Var(&a.above, "archive-above", "move the oldest layers to the bucket while the local events take more than this, as in 500GiB; the same on all nodes (default: never)")
+	f.Var(&a.cache, "archive-cache", "disk space for archived events that were read (default 1GiB)")
+	f.BoolVar(&a.off, "archive-off", false, "bring all archived layers back to the disks; the same on all nodes")
+}
+
+// config checks what the flags have set.
+func (a *archiveFlags) config(f *pflag.FlagSet, bucket string) (server.Archive, error) {
+	c := server.Archive{After: a.after, AboveBytes: int64(a.above), CacheBytes: int64(a.cache), Off: a.off}
+	for _, flag := range []struct {
+		name, remedy        string
+		given, valid, moves bool
+	}{
+		{"archive-after", "a time above 0, like 90d", f.Changed("archive-after"), a.after > 0, true},
+		{"archive-above", "at least 1MiB, like 500GiB", f.Changed("archive-above"), a.above >= archiveBytesMin, true},
+		{"archive-cache", "at least 1MiB, like 20GiB", f.Changed("archive-cache"), a.cache >= archiveBytesMin, false},
+		{"archive-off", "", a.off, true, false},
+	} {
+		switch {
+		case !flag.given:
+		case !flag.valid:
+			return c, usage("--%s is too small; give %s, or leave the flag out", flag.name, flag.remedy)
+		case bucket == "":
+			return c, usage("--%s is given without --bucket, which holds the archive; give s3://BUCKET/PREFIX or file:///DIRECTORY", flag.name)
+		case flag.moves && a.off:
+			return c, usage("both --%s and --archive-off are given; layers either move to the bucket or come back", flag.name)
+		}
+	}
+	return c, nil
+}

@@ -1,0 +1,104 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/bucket"
+	"github.com/firndb/firn/server/wire"
+)
+
+// Archive says which layers of events leave the disks for the [Bucket]. It should be the same on
+// all nodes. With neither After nor AboveBytes no layer moves, and archived ones stay readable.
+type Archive struct {
+	After      time.Duration // a layer moves once all its events are so old; 0: not for its age
+	AboveBytes int64         // the oldest layers move while local events take more; 0: not for their size
+	CacheBytes int64         // disk space for archived events that were read; default 1 GiB
+	Off        bool          // all archived layers return to the disks
+}
+
+func (a *Archive) moves() bool { return a.After > 0 || a.AboveBytes > 0 }
+
+func (a *Archive) check() (faults []error) {
+	if a.After < 0 || a.AboveBytes < 0 || a.CacheBytes < 0 {
+		faults = append(faults, fmt.Errorf("an archive after %v or above %d bytes, with a cache of %d bytes; none of these may be negative", a.After, a.AboveBytes, a.CacheBytes))
+	}
+	if a.Off && a.moves() {
+		faults = append(faults, errors.New("the archive is both off and given an age or a size; layers either move to the bucket or come back"))
+	}
+	return faults
+}
+
+// archiveObjects returns what the engine reads archived layers from; nil if there is no bucket.
+func (n *Node) archiveObjects() engine.Objects {
+	if n.env.Bucket == nil {
+		return nil
+	}
+	return objects{n.env.Bucket, n.ctx}
+}
+
+// objects ends its requests when the node begins to stop. The node waits for its calls and tasks
+// before it closes the engine, and must not wait for a bucket that does not answer.
+type objects struct {
+	bucket bucket.Bucket
+	node   context.Context
+}
+
+func (o objects) GetRange(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	forget := context.AfterFunc(o.node, cancel)
+	end := func() { forget(); cancel() }
+	body, err := o.bucket.GetRange(ctx, name, offset, length)
+	if err != nil {
+		end()
+		return nil, err
+	}
+	return objectBody{body, end}, nil
+}
+
+type objectBody struct {
+	io.ReadCloser
+	end func()
+}
+
+func (b objectBody) Close() error {
+	defer b.end()
+	return b.ReadCloser.Close()
+}
+
+// archiveTroubleMax is how long a purge waits while the leader cannot rewrite archived layers.
+const archiveTroubleMax = 10 * time.Second
+
+// awaitArchive is [engine.Engine.AwaitArchive]. It gives up while the bucket is away, so that
+// whoever has asked for the purge is told.
+func (r *replica) awaitArchive(ctx context.Context) error {
+	for troubled := time.Duration(0); ; {
+		limited, cancel := context.WithTimeout(ctx, time.Second)
+		err := r.engine.AwaitArchive(limited)
+		waits := err != nil && limited.Err() != nil && ctx.Err() == nil
+		if cancel(); !waits {
+			return err
+		}
+		if r.backer != nil && archiveTrouble(new(r.backer.Status())) == "" {
+			troubled = 0
+		} else if troubled += time.Second; troubled >= archiveTroubleMax {
+			return firn.Errorf(firn.ErrUnavailable, "archived layers cannot be rewritten in the bucket; see firn bucket status")
+		}
+	}
+}
+
+// VerifyArchive reads and checks every archived layer. Its faults are the bucket's, so they start
+// no repair.
+func (h host) VerifyArchive(ctx context.Context, progress func(done, total uint64)) (wire.Report, error) {
+	r, err := h.current()
+	if err != nil {
+		return wire.Report{}, err
+	}
+	report, err := r.engine.VerifyArchive(ctx, progress)
+	return wireReport(report), err
+}

@@ -1,0 +1,166 @@
+package servertest_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+)
+
+// While reads wait for the bucket, their connection's other calls are answered, states of recent
+// events are computed, and views that serve stay up to date.
+func TestColdReadsHoldUpNoOthers(t *testing.T) {
+	a, ctx := startArchived(t, 1), t.Context()
+	a.orders(100)
+	_, err := a.db.Define(ctx, firn.ViewDefinition, "counts", []byte(countsView), firn.None)
+	a.check(err)
+	head := a.pushOut()
+	askNode(t, a.Address(0), firn.SQLQuery{SQL: "SELECT n FROM counts"})
+	a.archive(head)
+	a.restart()
+	waiting, resume := a.hang()
+
+	var cold sync.WaitGroup
+	defer cold.Wait()
+	defer resume()
+	for i := range 20 { // more than there are slots, and two for each state
+		cold.Go(func() {
+			q := firn.StateQuery{Stream: fmt.Sprint("order-", i%5), At: firn.RevisionPoint(firn.Revision(10 + i%2))}
+			if state, err := a.db.State(ctx, q); err != nil || state.Revision != q.At.Revision() {
+				t.Errorf("a cold state: %+v, %v", state, err)
+			}
+		})
+	}
+	cold.Go(func() {
+		_, err := a.db.Append(ctx, firn.To("order-9", firn.Any, firn.Draft{Type: "Placed"}), firn.Unless(firn.Match{{Tags: []string{"n:7"}}}))
+		if !errors.As(err, new(*firn.ConditionError)) {
+			t.Errorf("a cold condition: %v", err)
+		}
+	})
+	_, err = a.db.Define(ctx, firn.ViewDefinition, "orders", []byte(sumsView), firn.None)
+	a.check(err)
+	await(t, "reads to reach the bucket", func() bool { return waiting.Load() > 0 && a.callsRunning() >= 21 })
+
+	for n := int64(1); n <= 3; n++ {
+		a.append(firn.To("count-1", firn.Any, firn.Draft{Type: "T", Data: []byte(`{}`)}))
+		if state, err := a.db.State(ctx, firn.StateQuery{Stream: "count-1"}); err != nil || int64(state.Revision) != n-1 {
+			t.Errorf("a recent state: %+v, %v", state, err)
+		}
+		if result, err := a.db.SQL(ctx, firn.SQLQuery{SQL: "SELECT n FROM counts"}); err != nil || result.Rows[0][0] != n {
+			t.Errorf("a view that serves: %+v, %v", result, err)
+		}
+	}
+	resume()
+	if rows := askNode(t, a.Address(0), firn.SQLQuery{SQL: "SELECT sum(sum) FROM orders"}).Rows; rows[0][0] != int64(5050) {
+		t.Errorf("the view that has waited: %v", rows)
+	}
+}
+
+func (a *archived) callsRunning() (n int) {
+	_, page := ask(a.t, "GET", "http://"+a.HTTP(0)+"/metrics", "", "")
+	_, value, _ := strings.Cut(page, "\nfirn_calls_running ")
+	_, _ = fmt.Sscan(value, &n) // 0 if it is missing
+	return n
+}
+
+// Without the bucket a new view is not built, and a row is not folded again. Both say so, and
+// continue by themselves.
+func TestViewsWaitForTheArchive(t *testing.T) {
+	a, ctx := startArchived(t, 1), t.Context()
+	a.orders(100)
+	define := func(name, source string) {
+		_, err := a.db.Define(ctx, firn.ViewDefinition, name, []byte(source), firn.None)
+		a.check(err)
+	}
+	define("orders", sumsView)
+	define("counts", countsView)
+	head := a.pushOut()
+	askNode(t, a.Address(0), firn.SQLQuery{SQL: "SELECT * FROM orders, counts"})
+	a.archive(head)
+	a.away()
+	a.restart()
+
+	define("later", strings.Replace(sumsView, "orders", "later", 1))
+	_, err := a.db.Change(ctx, "order-1", firn.Any, firn.Truncate{Before: 2}) // hides the numbers 1 and 6
+	a.check(err)
+	await(t, "two views to say that they wait", func() bool {
+		views, err := a.db.Views(ctx, firn.Consistency{})
+		a.check(err)
+		return strings.Count(fmt.Sprint(views), "waits for the archive") == 2
+	})
+	appendCounts(t, a.db, 3)
+	if result, err := a.db.SQL(ctx, firn.SQLQuery{SQL: "SELECT sum(n) FROM counts"}); err != nil || result.Rows[0][0] != int64(3) {
+		t.Errorf("a view that needs no bucket: %+v, %v", result, err)
+	}
+	brief, cancel := context.WithTimeout(ctx, 100*time.Millisecond)
+	defer cancel()
+	if result, err := a.Node(0).Views().SQL(brief, firn.SQLQuery{SQL: "SELECT sum(sum) FROM orders"}); err == nil {
+		t.Errorf("a view answers %v while a row cannot be folded", result.Rows)
+	}
+
+	a.bucket.SetFault(nil)
+	for _, view := range []string{"orders", "later"} {
+		if rows := askNode(t, a.Address(0), firn.SQLQuery{SQL: "SELECT sum(sum) FROM " + view}).Rows; rows[0][0] != int64(5050-7) {
+			t.Errorf("the view %s: %v", view, rows)
+		}
+	}
+}
+
+// consumeOrders acknowledges deliveries until it has had so many. Each must be a first attempt.
+func (a *archived) consumeOrders(group string, events int) (sum int) {
+	consumer, err := a.db.Consume(a.t.Context(), group, 0)
+	if err != nil {
+		a.t.Error(err)
+		return 0
+	}
+	defer consumer.Close()
+	for d, err := range consumer.Deliveries(a.t.Context()) {
+		if err == nil {
+			err = consumer.Settle(a.t.Context(), firn.Settlement{Token: d.Token, Outcome: firn.Ack})
+		}
+		if err != nil || d.Attempt != 1 {
+			a.t.Errorf("the group %s: attempt %d of position %d, %v", group, d.Attempt, d.Event.Position, err)
+			break
+		}
+		if sum, events = sum+givenOfEvent(d.Event).number, events-1; events == 0 {
+			break
+		}
+	}
+	return sum
+}
+
+// One attempt would park an event, so each sum shows that waiting has cost none.
+func TestGroupsWaitForTheArchive(t *testing.T) {
+	a, ctx := startArchived(t, 1), t.Context()
+	a.orders(40)
+	create := func(g firn.Group) {
+		g.MaxAttempts, g.Lease = 1, 10*time.Minute
+		_, err := a.db.CreateGroup(ctx, g)
+		a.check(err)
+	}
+	a.archive(a.pushOut())
+	a.away()
+	a.restart()
+	create(firn.Group{Name: "old", Category: "order"})
+	create(firn.Group{Name: "recent", Category: "order", From: firn.EndPoint()})
+	sum := make(chan int, 1)
+	go func() { sum <- a.consumeOrders("old", 41) }()
+	await(t, "the group to meet the outage", func() bool { return a.figure(0, "archive_failures") >= 2 })
+
+	a.append(firn.To("order-1", firn.Any, firn.Draft{Type: "Paid", Data: []byte(`{"Number":1000}`)}))
+	if got := a.consumeOrders("recent", 1); got != 1000 {
+		t.Errorf("a group that needs no bucket got %d", got)
+	}
+	if info, err := a.db.GroupInfo(ctx, "old"); err != nil || info.Lag == 0 || info.Parked+info.Retrying+info.Hidden > 0 {
+		t.Errorf("the group that waits: %+v, %v", info, err)
+	}
+	a.bucket.SetFault(nil)
+	if got := <-sum; got != 820+1000 {
+		t.Errorf("the group that has waited got the sum %d", got)
+	}
+}
