@@ -27,6 +27,7 @@ type cluster struct {
 	raftLog     server.RaftLog
 	layerEvents int
 	beat        time.Duration // of clients
+	archive     *archive      // nil: there is none
 
 	trace    trace
 	history  check.History
@@ -68,6 +69,9 @@ func newCluster(seed uint64, o Options) *cluster {
 	c.raftLog = server.RaftLog{SnapshotBytes: 64 << (10 + random.IntN(6)), TrailingBytes: 32 << (10 + random.IntN(7))}
 	c.layerEvents = []int{50, 500, 5000, 0}[random.IntN(4)]
 	c.beat = []time.Duration{10, 50, 100, 200}[random.IntN(4)] * time.Millisecond
+	if o.Archive {
+		c.archive, c.layerEvents = newArchive(c), archiveLayerEvents
+	}
 	for i := range o.Nodes {
 		s := c.add(fmt.Sprint("n", i+1))
 		s.first = true

@@ -79,7 +79,12 @@ func (c *cluster) compare() {
 // included, and verifies it.
 func (s *seat) replica() (r check.Replica, err error) {
 	r.Name = s.id
-	e, err := engine.Open(s.disk.PathJoin(dataDir, "engine"), engine.Options{FS: s.disk, CacheBytes: 8 << 20, Logger: slog.New(slog.DiscardHandler)})
+	o := engine.Options{FS: s.disk, CacheBytes: 8 << 20, Logger: slog.New(slog.DiscardHandler)}
+	if s.c.archive != nil {
+		s.c.archive.bucket.SetFault(nil) // its waiting belongs to the bubble
+		o.Archive = s.c.archive.bucket
+	}
+	e, err := engine.Open(s.disk.PathJoin(dataDir, "engine"), o)
 	if err != nil {
 		return r, err
 	}
@@ -87,6 +92,9 @@ func (s *seat) replica() (r check.Replica, err error) {
 	report, err := e.Verify(context.Background(), nil)
 	if err == nil && len(report.Faults) > 0 {
 		err = fmt.Errorf("invariant %d is broken: %s", report.Faults[0].Invariant, report.Faults[0].Text)
+	}
+	if err == nil && s.c.archive != nil {
+		err = s.c.archive.check(e)
 	}
 	if err != nil {
 		return r, err

@@ -176,6 +176,8 @@ func (c *cluster) strike(kind Kind, random *rand.Rand) (mend func()) {
 		return c.jump(victim, random)
 	case Rot:
 		return c.rot(victim, random)
+	case BucketAway:
+		return c.archive.leave()
 	}
 	return func() {}
 }
@@ -291,6 +293,9 @@ func (c *cluster) crash(victims []*seat, kind Kind, random *rand.Rand) (mend fun
 // mend takes back all harm, and starts what is down.
 func (c *cluster) mend() {
 	c.trace.add("all is mended")
+	if c.archive != nil {
+		c.archive.mend()
+	}
 	c.net.Heal()
 	for _, s := range c.nodes() {
 		s.unharm()

@@ -19,6 +19,7 @@ type Options struct {
 	Calm    bool          // nothing happens
 	Sparse  bool          // little is called for long: another default of For, Groups and Think
 	TCP     bool          // clients speak TCP, through the network, and not to nodes' own stores; else one run of eight
+	Archive bool          // old layers move to a faulty bucket
 	Trace   io.Writer     // is told what happens, line by line; nil: the last of it is kept where something was found
 }
 
@@ -44,6 +45,9 @@ func (o Options) withDefaults(random *rand.Rand) Options {
 			if random.IntN(6) > 0 {
 				o.Faults = append(o.Faults, k)
 			}
+		}
+		if o.Archive {
+			o.Faults = append(o.Faults, BucketAway, BucketAway, BucketAway)
 		}
 	}
 	return o

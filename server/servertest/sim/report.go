@@ -26,6 +26,7 @@ type Report struct {
 	Reads     map[string]int        // that were answered, by consistency
 	Events    int                   // in the logs in the end
 	Images    int                   // replicas that were set up from an image
+	Archived  int                   // layers that a node had left to the bucket in the end
 	Ambiguous int                   // answers that left open whether an append was done, which had reached a leader; each was repeated
 	Repeated  int                   // repetitions that found the append done
 	Struck    map[Kind]int          // faults that truly struck; see Kind
@@ -49,6 +50,7 @@ func (r *Report) Add(o Report) {
 	r.Events += o.Events
 	r.Messages += o.Messages
 	r.Images += o.Images
+	r.Archived += o.Archived
 	r.Ambiguous += o.Ambiguous
 	r.Repeated += o.Repeated
 	r.ConditionsMet += o.ConditionsMet
@@ -88,13 +90,13 @@ func (r *Report) String() string {
 	slices.Sort(kinds)
 	slices.Sort(reads)
 	seconds := max(r.Simulated.Seconds(), 1)
-	return fmt.Sprintf(`%d runs from seed %d: %.2f simulated hours, of which %.2f count, %d histories, %d calls (%.1f a second), %d events
+	return fmt.Sprintf(`%d runs from seed %d: %.2f simulated hours, of which %.2f count, %d histories, %d calls (%.1f a second), %d events, %d layers archived
 appends: %d done, %d not done, %d unknown in the end; %d ambiguous results retried, of which %d had been done
 conditions: met by %d appends, failed by %d; %d invoices numbered by a derived tag
 reads: %s; %d messages to subscribers
 faults that struck: %d (%.1f a minute): %s
 %v to run, %v to check (wall time, added up)`,
-		max(r.Runs, 1), r.Seed, r.Simulated.Hours(), r.Counted.Hours(), r.Histories, r.Calls, float64(r.Calls)/seconds, r.Events,
+		max(r.Runs, 1), r.Seed, r.Simulated.Hours(), r.Counted.Hours(), r.Histories, r.Calls, float64(r.Calls)/seconds, r.Events, r.Archived,
 		r.Outcomes[check.Done], r.Outcomes[check.NotDone], r.Outcomes[check.Unknown], r.Ambiguous, r.Repeated,
 		r.ConditionsMet, r.ConditionsFailed, r.Invoices,
 		strings.Join(reads, ", "), r.Messages,

@@ -67,6 +67,9 @@ func (c *cluster) run() {
 		c.end()
 	}
 	users.Wait()
+	if c.archive != nil {
+		c.archive.awaitMoved()
+	}
 	c.scrub()
 	c.settle()
 	c.end()

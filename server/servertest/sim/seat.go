@@ -114,11 +114,15 @@ func (s *seat) start() error {
 	if s.c.rotten.Load() == s { // a week has passed, say
 		config.Scrub = server.Scrub{Rate: 1 << 40, First: scrubAfter}
 	}
-	node, err := server.StartIn(config, server.Surroundings{
+	in := server.Surroundings{
 		FS: s.disk, Peers: host, Clients: host, Store: engine.Settings{LayerEvents: s.c.layerEvents}, LogFile: 64 << 10,
 		Now:         func() time.Time { return time.Now().Add(time.Duration(s.ahead.Load())) },
 		BeforeWrite: s.write.pass, BeforeStore: s.store.pass, BeforeApply: s.apply.pass,
-	})
+	}
+	if s.c.archive != nil {
+		s.c.archive.configure(l, &config, &in)
+	}
+	node, err := server.StartIn(config, in)
 	if err != nil {
 		l.cancel()
 		return fmt.Errorf("node %s does not start: %w", s.id, err)

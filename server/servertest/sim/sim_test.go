@@ -52,6 +52,7 @@ func options(t *testing.T) (o sim.Options) {
 		o.Trace = os.Stderr
 	}
 	o.TCP = os.Getenv("FIRN_SIM_TCP") != ""
+	o.Archive = os.Getenv("FIRN_SIM_ARCHIVE") != ""
 	o.Sparse = os.Getenv("FIRN_SIM_SPARSE") != ""
 	o.For = testenv.Duration(t, "FIRN_SIM_FOR", 0)
 	o.Think = testenv.Duration(t, "FIRN_SIM_THINK", 0)
@@ -131,6 +132,9 @@ func (c *campaign) work(t *testing.T) {
 			how := fmt.Sprintf("FIRN_SIM_FOR=%v FIRN_SIM_THINK=%v", o.For, o.Think)
 			if o.Sparse {
 				how = "FIRN_SIM_SPARSE=1"
+			}
+			if o.Archive {
+				how += " FIRN_SIM_ARCHIVE=1"
 			}
 			t.Errorf("seed %d: %v\n%v\nrun it again: FIRN_SEED=%d %s go test -count=1 -run '^TestSim$' ./server/servertest/sim", seed, err, &r, seed, how)
 		}

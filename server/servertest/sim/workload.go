@@ -213,6 +213,7 @@ func (u *user) learn(err error) {
 // nothing was done, it tries some other nodes, and then gives up.
 func (u *user) settle(writes []firn.Write) (told firn.Appended, err error) {
 	c := u.g.c
+	defer u.admit(writes...)()
 	maybe := false // an attempt may have been done
 	for try := 0; ; try++ {
 		now, failure := u.attempt(u.seat(), u.patience(), writes)
@@ -301,6 +302,10 @@ func (u *user) repeat() {
 		return
 	}
 	op := u.made[u.random.IntN(len(u.made))]
+	if u.g.c.archive != nil {
+		u.repeatLate(op)
+		return
+	}
 	told, err := u.attempt(u.seat(), 3*time.Second, op.Asked.(*check.Append).Writes)
 	if err := check.SameAnswer(op, told, err); err != nil {
 		u.g.c.faultOf(err)
@@ -326,6 +331,7 @@ func (u *user) change() {
 	default:
 		life = firn.Tombstone{}
 	}
+	defer u.admit()()
 	op := u.g.c.history.Change(u.number, stream, expect, life)
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 	defer cancel()
