@@ -49,6 +49,8 @@ export interface Erasure {
   unruled: ErasureType[];
   /** Streams whose snapshots cover hidden events; only in a dry run. */
   needsForce: string[];
+  /** Streams whose snapshots cover scavenged events. They stay, though they may hold the values. */
+  unattributed: string[];
   repeated: boolean;
   /** Every node has cleaned its files. */
   purged: boolean;
@@ -82,7 +84,14 @@ export async function* erasures(transport: Transport, options: ErasuresOptions) 
 }
 
 function decodeErasure({ id, rules: _, nodes = [], ...rest }: Wire): Erasure {
-  const empty = { types: [], unruled: [], needs_force: [], other_histories: [], repeated: false };
+  const empty = {
+    types: [],
+    unruled: [],
+    needs_force: [],
+    unattributed: [],
+    other_histories: [],
+    repeated: false,
+  };
   return {
     ...decode<Erasure>({ ...empty, ...rest }),
     id: /^[0-]+$/.test(String(id)) ? undefined : String(id),

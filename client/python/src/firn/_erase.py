@@ -42,6 +42,7 @@ class Erasure:
     nodes: dict[str, datetime | None]  # when each has confirmed that
     backups_until: datetime | None  # when the last continuous backup with the values expires
     other_histories: tuple[UUID, ...]  # in the bucket; they may hold the values, and never expire
+    unattributed: tuple[str, ...] = ()  # streams whose snapshots stay, though they may hold values
 
 
 def erase(
@@ -105,6 +106,7 @@ def _parse(item: Json) -> Erasure:
         schedules=item["schedules"],
         types=types("types"),
         unruled=types("unruled"),
+        unattributed=tuple(item.get("unattributed", ())),
         needs_force=tuple(item.get("needs_force", ())),
         repeated=item.get("repeated", False),
         purged=item["purged"],
