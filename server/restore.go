@@ -194,6 +194,9 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 	if err = errors.Join(err, e.Close(), fatal); err != nil {
 		return done, damaged("the store", err)
 	}
+	if err := removeCachedPages(d); err != nil {
+		return done, err
+	}
 	b, err := json.Marshal(at)
 	if err != nil {
 		return done, err

@@ -6,6 +6,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/diskfs"
 )
 
 // ArchivedObject describes the object of an archived layer.
@@ -34,4 +35,13 @@ func keepArchived(e *engine.Engine, o *RestoreOptions, done *Restored) error {
 		return firn.Errorf(firn.ErrInvalid, "the store has archived layers, and the restore cannot read them; set RestoreOptions.Archive")
 	}
 	return o.KeepArchived(done.History, objects)
+}
+
+// removeCachedPages empties the engine's cache of the archive. The objects that the restore has read
+// still hold the values that it has erased again.
+func removeCachedPages(d *dataDir) error {
+	if err := d.fs.RemoveAll(d.fs.PathJoin(d.sub(engineDir), "archive-cache")); err != nil {
+		return err
+	}
+	return diskfs.SyncDir(d.fs, d.sub(engineDir))
 }

@@ -73,16 +73,20 @@ func bucketFields(b *wire.BucketStatus, now time.Time) []output.Field {
 	return fields
 }
 
-func archiveFields(a *wire.ArchiveStatus) []output.Field {
-	holds, quoted := make([]string, len(a.Holds)), make([][]byte, len(a.Holds))
-	for i, history := range a.Holds {
+func holdsField(histories []firn.ID) output.Field {
+	holds, quoted := make([]string, len(histories)), make([][]byte, len(histories))
+	for i, history := range histories {
 		holds[i], quoted[i] = history.String(), fmt.Appendf(nil, "%q", history)
 	}
+	return output.Lines("holds", holds, jsonline.List(quoted))
+}
+
+func archiveFields(a *wire.ArchiveStatus) []output.Field {
 	return []output.Field{
 		output.Text("archive", a.State), output.Number("archived_layers", a.Layers), output.Number("archived_position", a.Through),
 		output.Number("archived_bytes", a.Bytes), output.Number("local_layers", a.LocalLayers), output.Number("local_bytes", a.LocalBytes),
 		output.Number("archive_cached_bytes", a.CachedBytes), output.Number("archive_cache_bytes_max", a.CacheBytesMax),
-		output.Number("retired_objects", a.Retired), output.Lines("holds", holds, jsonline.List(quoted)),
+		output.Number("retired_objects", a.Retired), holdsField(a.Holds),
 		output.Number("layers_to_copy", a.Copying), output.TextOrNull("archive_trouble", a.Trouble),
 	}
 }
@@ -150,7 +154,13 @@ func runBucketSurvey(s *session, o bucket.Options) error {
 			fmt.Fprintln(s.print.W)
 		}
 		fields := []output.Field{output.Text("history", store.ID.String()), output.Text("cluster", store.Cluster.String()), output.Number("bases", len(survey.Bases))}
-		if err := s.print.Object(append(fields, contentFields(&content, s.now())...)...); err != nil {
+		fields = append(fields, contentFields(&content, s.now())...)
+		if holds, err := store.Holds(s.ctx); err != nil {
+			return err
+		} else if len(holds) > 0 {
+			fields = append(fields, holdsField(holds))
+		}
+		if err := s.print.Object(fields...); err != nil {
 			return err
 		}
 	}

@@ -124,23 +124,32 @@ func (a *archiver) nextLayer(ctx context.Context) (uint32, bool, error) {
 		return 0, false, nil
 	}
 	probe := a.announceProbe()
+	if a.Engine.ClusterVersion() < command.VersionArchive {
+		return 0, false, a.waitFor(firn.Errorf(firn.ErrUnsupported, "archiving begins once every member is up and runs this release; see firn status"))
+	}
 	next, ok := a.Engine.NextToArchive()
 	isOld := a.ArchiveAfter > 0 && a.Now().Sub(next.LastTime) >= a.ArchiveAfter
 	isTooMuch := a.ArchiveAbove > 0 && next.LocalBytes > uint64(a.ArchiveAbove)
 	if !ok || !isOld && !isTooMuch || probe == "" {
+		a.waitingSince = time.Time{}
 		return 0, false, nil
 	}
 	if err := a.checkReaders(probe, next.Number == 0); err != nil {
-		if a.waitingSince.IsZero() {
-			a.waitingSince = a.Now()
-		}
-		if a.Now().Sub(a.waitingSince) < unheardMax { // reports take a moment
-			err = nil
-		}
-		return 0, false, err
+		return 0, false, a.waitFor(err)
 	}
 	a.waitingSince = time.Time{}
 	return next.Number, true, a.checkExpiry(ctx)
+}
+
+// waitFor returns what the members lack, once they have had the time to report it.
+func (a *archiver) waitFor(err error) error {
+	if a.waitingSince.IsZero() {
+		a.waitingSince = a.Now()
+	}
+	if a.Now().Sub(a.waitingSince) < unheardMax {
+		return nil
+	}
+	return err
 }
 
 func (a *archiver) checkExpiry(ctx context.Context) error {

@@ -76,6 +76,11 @@ type Backer struct {
 	hurryUntil time.Time
 	lead       *lead // nil: this node does not lead
 
+	// uploads are the objects that the store may yet accept, with their layers. They outlast a lead,
+	// in case the node takes up the same term again.
+	uploads     map[string]uint32
+	uploadsTerm uint64
+
 	answers                   answers
 	moveTrouble, probeTrouble string
 }

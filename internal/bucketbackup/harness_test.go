@@ -17,6 +17,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/bucket"
 	"github.com/firndb/firn/internal/bucket/buckettest"
 	"github.com/firndb/firn/internal/bucketbackup"
@@ -30,6 +31,8 @@ type world struct {
 	bucket *buckettest.Memory
 	begun  time.Time
 	ahead  atomic.Int64
+
+	archives bool // the clusters that are started archive all but their last events
 }
 
 func newWorld(t *testing.T) *world {
@@ -106,6 +109,7 @@ func (w *world) content(name string) []byte {
 type cluster struct {
 	*world
 	configs []server.Config
+	buckets []bucket.Bucket
 	nodes   []*server.Node // nil: stopped
 	db      *client.Client
 	free    atomic.Uint64
@@ -129,6 +133,9 @@ func (w *world) start(nodes int, dir ...string) *cluster {
 			RaftLog: server.RaftLog{SnapshotBytes: 64 << 10, TrailingBytes: 64 << 10},
 			Bucket:  server.Bucket{URL: "s3://unused", Every: 20 * time.Millisecond, Keep: 72 * time.Hour},
 		})
+		if c.buckets = append(c.buckets, w.bucket); w.archives {
+			c.configs[i].Archive.AboveBytes = 1
+		}
 		c.run(i)
 	}
 	w.t.Cleanup(c.stopAll)
@@ -137,7 +144,10 @@ func (w *world) start(nodes int, dir ...string) *cluster {
 }
 
 func (c *cluster) run(i int) {
-	s := server.Surroundings{Bucket: c.bucket, Now: c.now, Elapsed: c.elapsed, Store: engine.Settings{LayerEvents: 40}, LogFile: 256 << 10}
+	s := server.Surroundings{Bucket: c.buckets[i], Now: c.now, Elapsed: c.elapsed, Store: engine.Settings{LayerEvents: 40}, LogFile: 256 << 10}
+	if c.archives {
+		s.Store.Window = 20
+	}
 	c.nodes[i] = must(server.StartIn(c.configs[i], s))
 }
 
@@ -187,8 +197,16 @@ func (c *cluster) awaitBackup() (found bucketbackup.Survey) {
 	return found
 }
 
-// restore returns the data directory.
+// restore returns the data directory, which has all layers.
 func restore(t *testing.T, b bucket.Bucket, history string, at firn.Point, base string) (dir string, done server.Restored, err error) {
+	return restoreWith(t, b, history, at, base, nil)
+}
+
+// keeper is like [bucketbackup.Plan.Hold].
+type keeper func(*bucketbackup.Plan, context.Context, firn.ID, []command.Object) error
+
+// restoreWith leaves layers archived, unless keep is nil.
+func restoreWith(t *testing.T, b bucket.Bucket, history string, at firn.Point, base string, keep keeper) (dir string, done server.Restored, err error) {
 	ctx, quiet := t.Context(), func(uint64, uint64) {}
 	s, err := bucketbackup.Open(ctx, b, history)
 	if err != nil {
@@ -203,11 +221,15 @@ func restore(t *testing.T, b bucket.Bucket, history string, at firn.Point, base 
 		return "", done, err
 	}
 	dir = filepath.Join(t.TempDir(), "restored")
-	done, err = server.Restore(ctx, server.RestoreOptions{
-		Dir: dir, At: plan.At, Erasures: erasures, Progress: quiet,
+	o := server.RestoreOptions{
+		Dir: dir, At: plan.At, Erasures: erasures, Progress: quiet, Archive: plan.Archive(),
 		Fill:   func(dir string) error { return plan.Fill(ctx, dir, quiet) },
 		Replay: func(e *engine.Engine) error { return plan.Replay(ctx, e, quiet) },
-	})
+	}
+	if keep != nil {
+		o.KeepArchived = func(child firn.ID, objects []command.Object) error { return keep(plan, ctx, child, objects) }
+	}
+	done, err = server.Restore(ctx, o)
 	return dir, done, err
 }
 

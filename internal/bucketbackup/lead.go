@@ -35,9 +35,8 @@ type lead struct {
 	recheck    bool               // the erasures in the bucket are to be listed again
 	abandon    context.CancelFunc // ends the base that is being taken
 
-	uploads       map[string]uint32 // objects that the store may yet accept, and their layers
-	collectWanted bool              // objects were retired
-	sweepWanted   bool              // an upload was left in the bucket
+	collectWanted bool // objects were retired
+	sweepWanted   bool // an upload was left in the bucket
 }
 
 // The parts of a lead that can have trouble.
@@ -51,13 +50,18 @@ const (
 )
 
 func (b *Backer) newLead(term uint64) *lead {
-	return &lead{Backer: b, term: term, woken: make(chan struct{}, 1), drops: make(chan chan error), ended: make(chan struct{}), uploads: map[string]uint32{}}
+	return &lead{Backer: b, term: term, woken: make(chan struct{}, 1), drops: make(chan chan error), ended: make(chan struct{})}
 }
 
 func (l *lead) run(ctx context.Context) {
 	defer close(l.ended)
 	l.learn()
-	l.change(func() { l.lead, l.report.Archive, l.report.Requests = l, ArchiveStatus{}, requests{} })
+	l.change(func() {
+		l.lead, l.report.Archive, l.report.Requests = l, ArchiveStatus{}, requests{}
+		if l.uploadsTerm != l.term {
+			l.uploads, l.uploadsTerm = map[string]uint32{}, l.term
+		}
+	})
 	defer l.change(func() { l.lead = nil })
 	for pause := l.Every; ; pause = longer(pause, retryMax) {
 		if l.note(ctx, shipping, l.begin(ctx)) == nil {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/planted"
 	"github.com/firndb/firn/internal/sleep"
 )
@@ -130,9 +129,6 @@ func (l *lead) checkReaders(probe string, isFirst bool) error {
 		case m.Up && m.answers().Read != probe:
 			return firn.Errorf(firn.ErrUnavailable, "no layer is archived, because the member %s has not read the bucket; give it this release and the same --bucket, credentials and key", m.ID)
 		}
-	}
-	if l.Engine.ClusterVersion() < command.VersionArchive {
-		return firn.Errorf(firn.ErrUnsupported, "archiving begins once every member runs this release; see firn status")
 	}
 	return nil
 }

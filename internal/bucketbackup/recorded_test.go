@@ -22,6 +22,7 @@ var record = flag.String("record", "", "record a bucket of these sources as test
 func TestRecordedBuckets(t *testing.T) {
 	if *record != "" {
 		t.Run("record", recordBucket)
+		t.Run("record an archive", recordArchive)
 	}
 	wanted := must(filepath.Glob("testdata/*.txt"))
 	if len(wanted) == 0 {
@@ -63,15 +64,31 @@ func recordBucket(t *testing.T) {
 	must(c.db.Scavenge(ctx, firn.ID{}, nil))
 	last := must(c.db.Append(ctx, firn.To("s-4", firn.Exists, firn.Draft{Type: "T"}))).Position
 	c.awaitBackup()
-	want := eventsHash(ctx, c.db, last)
-	c.stopAll()
+	c.save(*record, eventsHash(ctx, c.db, last))
+}
 
-	dir := filepath.Join("testdata", *record)
+// recordArchive records a base with archived layers, and a log that archives and rewrites some.
+func recordArchive(t *testing.T) {
+	w := serialWorld(t)
+	w.archives = true
+	c, _ := w.withArchive(1)
+	must(c.db.PurgeAndDropBackups(t.Context(), firn.ID{}, nil))
+	c.append(40, "x")
+	c.awaitArchived(3)
+	must(c.db.Change(t.Context(), "s-0", firn.Any, firn.Delete{}))
+	must(c.db.Scavenge(t.Context(), firn.ID{}, nil))
+	c.await("new objects", func() bool { return c.archiveStatus().Retired >= 2 })
+	c.save(*record+"-archive", c.backedUp().hash)
+}
+
+func (c *cluster) save(name, want string) {
+	c.stopAll()
+	dir := filepath.Join("testdata", name)
 	check(os.MkdirAll("testdata", 0o755))
 	check(os.Mkdir(dir, 0o755))
 	for _, name := range c.names("") {
 		content := c.content(name)
-		check(recordedBucket(dir).Put(ctx, name, bytes.NewReader(content), int64(len(content))))
+		check(recordedBucket(dir).Put(c.t.Context(), name, bytes.NewReader(content), int64(len(content))))
 	}
 	check(os.WriteFile(dir+".txt", []byte(want+"\n"), 0o644))
 }
