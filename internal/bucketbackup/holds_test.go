@@ -12,9 +12,12 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/bucketbackup"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/servertest"
 )
 
 // restoreHeld restores a point of a cluster, and leaves its layers archived.
@@ -99,20 +102,23 @@ func TestAHoldThatComesTooLateFails(t *testing.T) {
 	}
 }
 
-// A recovered cluster is like this: it has a new history, and nobody has written its hold.
-func TestALeaderWritesTheHoldThatItLacks(t *testing.T) {
-	parent, _ := newArchivingWorld(t).withArchive(1)
-	dir, done := parent.restoreHeld(end, "")
-	check(parent.bucket.Delete(t.Context(), parent.names("/holds/")...))
-	parent.refuseLayersOf(done.History)
-	child := parent.start(1, dir)
-	child.await("the hold", func() bool { return slices.Equal(must(parent.store().Holds(t.Context())), []firn.ID{done.History}) })
+func TestARecoveredClusterWritesItsHold(t *testing.T) {
+	c, first := newArchivingWorld(t).withArchive(3)
+	parent := c.store()
+	c.await("n1 to have all events", func() bool { return must(c.db.Stats(t.Context(), c.configs[0].Listen.Client)).Head >= first.position })
+	c.stopAll()
+	recovered := must(server.Recover(c.configs[0].Dir, "n1", c.configs[0].Logger))
+	c.refuseLayersOf(recovered.History)
+	c.run(0)
+	c.db = servertest.Dial(t, c.configs[0].Listen.Client, client.Options{Timeout: time.Minute})
+	c.await("the hold", func() bool { return slices.Equal(must(parent.Holds(t.Context())), []firn.ID{recovered.History}) })
+	c.backedUp()
+	c.wantState(first, "")
 
-	child.awaitBackup()
-	removed := child.store()
-	child.stopAll()
-	if check(removed.Remove(t.Context())); child.names("/holds/") != nil {
-		t.Errorf("the removed history has left %v", child.names("/holds/"))
+	removed := c.store()
+	c.stopAll()
+	if check(removed.Remove(t.Context())); c.names("/holds/") != nil {
+		t.Errorf("the removed history has left %v", c.names("/holds/"))
 	}
 }
 
@@ -176,4 +182,11 @@ func TestRestoreErasesAgainInTheArchive(t *testing.T) {
 	if i := slices.IndexFunc(w.holding(secret), func(name string) bool { return strings.HasPrefix(name, done.History.String()) }); i >= 0 {
 		t.Errorf("the text is in %s", w.holding(secret)[i])
 	}
+	w.await("the cache to lose the parent's pages", func() bool {
+		pages := must(filepath.Glob(filepath.Join(dir, "engine", "archive-cache", "*")))
+		return !slices.ContainsFunc(pages, func(page string) bool {
+			content, _ := os.ReadFile(page) // it may be removed meanwhile
+			return testenv.HasRemnant(content, secret)
+		})
+	})
 }
