@@ -11,7 +11,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/engine/command"
 )
 
 // ArchivedList is the file that a node adds to the image for a backup if its store has archived
@@ -27,14 +26,13 @@ type Object struct {
 	File  string `json:"file"` // the name of its copy among a backup's files, which only its content decides
 }
 
-// ArchivedListText returns the content of the file [ArchivedList].
-func ArchivedListText(objects []command.Object) []byte {
-	list := make([]Object, len(objects))
-	for i, o := range objects {
-		list[i] = Object{o.Name, o.Bytes, fmt.Sprintf("%s%016x-%d", copyPrefix, o.ID, o.Bytes)}
-	}
-	return appendLine(nil, list)
+// NewObject describes an object. Its id stands for its content.
+func NewObject(name string, id uint64, bytes int64) Object {
+	return Object{name, bytes, fmt.Sprintf("%s%016x-%d", copyPrefix, id, bytes)}
 }
+
+// ArchivedListText returns the content of the file [ArchivedList].
+func ArchivedListText(list []Object) []byte { return appendLine(nil, list) }
 
 // ReadArchivedList reads the file [ArchivedList] of an image.
 func ReadArchivedList(f *engine.ImageFile) (list []Object, _ error) {

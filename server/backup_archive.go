@@ -48,12 +48,15 @@ func (m *machine) imageWithArchive(ctx context.Context, o engine.ImageOptions) (
 
 // addArchivedList adds the file [backup.ArchivedList] to an image that has not been read.
 func (o *outgoing) addArchivedList(objects []command.Object) error {
-	fs := o.machine.fs
+	fs, list := o.machine.fs, make([]backup.Object, len(objects))
+	for i, object := range objects {
+		list[i] = backup.NewObject(object.Name, object.ID, object.Bytes)
+	}
 	f, err := fs.Create(fs.PathJoin(o.dir, backup.ArchivedList), vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(backup.ArchivedListText(objects))
+	_, err = f.Write(backup.ArchivedListText(list))
 	if err = errors.Join(err, f.Close()); err == nil {
 		o.size, err = engine.ImageBytes(fs, o.dir, o.info)
 	}
