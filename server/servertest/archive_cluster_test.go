@@ -175,8 +175,29 @@ func (a *archived) hang() (waiting *atomic.Int64, resume func()) {
 	return waiting, resume
 }
 
-// store returns the leader's own store, whose calls are not retried.
-func (a *archived) store() server.Store { return a.Node(a.AwaitLeader()).Store() }
+// back ends the faults, and waits until the nodes have noticed that.
+func (a *archived) back() {
+	a.t.Helper()
+	a.bucket.SetFault(nil)
+	for node := range a.nodes {
+		await(a.t, "the trouble to end", func() bool {
+			status, err := a.db.Status(a.t.Context(), a.Address(node))
+			return err == nil && status.Bucket.Trouble == "" && status.Bucket.Archive.Trouble == ""
+		})
+	}
+}
+
+// atLeader makes a call at the leader's own store, which does not retry it as a client would. Only
+// a change of leaders makes it try again.
+func (a *archived) atLeader(call func(server.Store) error) (err error) {
+	a.t.Helper()
+	await(a.t, "a leader to answer", func() bool {
+		err = call(a.Node(a.AwaitLeader()).Store())
+		failure, known := errors.AsType[*firn.Error](err)
+		return !known || failure.Retry() == firn.RetryNo || engine.FromArchive(err)
+	})
+	return err
+}
 
 // numbersOf reads events, and returns their numbers.
 func numbersOf(ctx context.Context, db firn.Store, q firn.Query) (numbers []int, _ error) {
@@ -189,10 +210,10 @@ func numbersOf(ctx context.Context, db firn.Store, q firn.Query) (numbers []int,
 	return numbers, nil
 }
 
-// wantCold wants the error of a call that needs the bucket while it is away.
-func (a *archived) wantCold(what string, err error) {
+// wantCold wants a call to fail because the bucket is away.
+func (a *archived) wantCold(what string, call func(server.Store) error) {
 	a.t.Helper()
-	if !errors.Is(err, firn.ErrUnavailable) || !engine.FromArchive(err) {
+	if err := a.atLeader(call); !errors.Is(err, firn.ErrUnavailable) || !engine.FromArchive(err) {
 		a.t.Errorf("%s without the bucket: %v, want the archive to be unavailable", what, err)
 	}
 }

@@ -55,6 +55,9 @@ func TestColdReadsHoldUpNoOthers(t *testing.T) {
 			t.Errorf("a view that serves: %+v, %v", result, err)
 		}
 	}
+	if _, page := ask(t, "GET", "http://"+a.HTTP(0)+"/console/", "", ""); !strings.Contains(page, "count-1") || !strings.Contains(page, "Old layers move") {
+		t.Errorf("the console's overview lacks the latest events or the archive:\n%s", page)
+	}
 	resume()
 	if rows := askNode(t, a.Address(0), firn.SQLQuery{SQL: "SELECT sum(sum) FROM orders"}).Rows; rows[0][0] != int64(5050) {
 		t.Errorf("the view that has waited: %v", rows)

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -140,7 +141,7 @@ func TestArchiveAnswersTheSame(t *testing.T) {
 func TestArchiveWithoutTheBucket(t *testing.T) {
 	a, ctx := startArchived(t, 3), t.Context()
 	first := firn.To("first-1", firn.None, firn.Draft{ID: firn.NewID(), Type: "Begun"})
-	a.append(first)
+	stored := a.append(first)
 	a.orders(100)
 	a.archive(a.pushOut())
 	a.away()
@@ -158,15 +159,11 @@ func TestArchiveWithoutTheBucket(t *testing.T) {
 		t.Errorf("the recent events: %v, %v", got, err)
 	}
 
-	store, taken := a.store(), []firn.Write{firn.To("order-9", firn.Any, firn.Draft{Type: "Placed"}), firn.Unless(firn.Match{{Tags: []string{"n:7"}}})}
-	_, err := store.Append(ctx, taken...)
-	a.wantCold("a condition with an archived candidate", err)
-	if again, err := store.Append(ctx, first); err == nil && !again.Repeated {
-		t.Errorf("an archived append was stored again: %+v", again)
-	}
+	taken := []firn.Write{firn.To("order-9", firn.Any, firn.Draft{Type: "Placed"}), firn.Unless(firn.Match{{Tags: []string{"n:7"}}})}
+	a.wantCold("a condition with an archived candidate", func(db server.Store) error { _, err := db.Append(ctx, taken...); return err })
+	a.wantCold("the retry of an archived append", func(db server.Store) error { _, err := db.Append(ctx, first); return err })
 	for _, q := range []firn.Query{{Stream: "order-1"}, {Stream: "order-1", Backwards: true}, {All: true}, {Match: firn.Match{{Tags: []string{"third:1"}}}}, {Correlation: "c3"}} {
-		_, err := numbersOf(ctx, store, q)
-		a.wantCold(fmt.Sprintf("%+v", q), err)
+		a.wantCold(fmt.Sprintf("%+v", q), func(db server.Store) error { _, err := numbersOf(ctx, db, q); return err })
 	}
 	for kind, door := range a.doors(0) {
 		if kind == byTCP {
@@ -189,6 +186,13 @@ func TestArchiveWithoutTheBucket(t *testing.T) {
 	a.bucket.SetFault(nil)
 	if _, err := a.db.Append(ctx, taken...); !errors.As(err, new(*firn.ConditionError)) {
 		t.Errorf("a condition that an archived event fails: %v", err)
+	}
+	if again, err := a.db.Append(ctx, first); err != nil || !again.Repeated || again.Position != stored.Position {
+		t.Errorf("the retry of an archived append: %+v, %v", again, err)
+	}
+	first.Drafts[0].Type = "Other"
+	if _, err := a.db.Append(ctx, first); !errors.Is(err, firn.ErrIDReused) {
+		t.Errorf("other content under an archived id: %v", err)
 	}
 }
 
@@ -230,7 +234,7 @@ func TestArchiveLosesAnObject(t *testing.T) {
 	a.bucket.Damage(objects[0])
 	a.check(a.bucket.Delete(ctx, objects[1]))
 
-	if _, err := numbersOf(ctx, a.store(), firn.Query{All: true}); !errors.Is(err, firn.ErrDamaged) || !engine.FromArchive(err) {
+	if _, err := numbersOf(ctx, a.db, firn.Query{All: true}); !errors.Is(err, firn.ErrDamaged) || !engine.FromArchive(err) {
 		t.Errorf("reading a damaged object: %v", err)
 	}
 	report, err := a.db.VerifyArchive(ctx, "", nil)
@@ -244,7 +248,7 @@ func TestArchiveLosesAnObject(t *testing.T) {
 	if _, page := ask(t, "GET", "http://"+a.HTTP(0)+"/metrics", "", ""); !strings.Contains(page, "\nfirn_archive_losses_total ") || strings.Contains(page, "firn_archive_losses_total 0\n") {
 		t.Errorf("the metrics count no loss:\n%s", page)
 	}
-	if _, page := ask(t, "GET", "http://"+a.HTTP(0)+"/console/", "", ""); !strings.Contains(page, "No further layers move") || !strings.Contains(page, "firn verify --archive") {
+	if _, page := ask(t, "GET", "http://"+a.HTTP(0)+"/console/", "", ""); !strings.Contains(page, "Cached on n1") || !strings.Contains(page, "firn verify --archive") {
 		t.Errorf("the console does not show the archive and its loss:\n%s", page)
 	}
 	a.append(firn.To("order-1", firn.Exists, firn.Draft{Type: "Paid"}))
@@ -272,19 +276,34 @@ func TestArchiveIsErased(t *testing.T) {
 	a.archive(a.pushOut())
 	a.away()
 	a.restart()
-	_, err := a.store().(firn.Eraser).Erase(ctx, firn.EraseRequest{Subject: "customer:78"})
-	a.wantCold("an erasure", err)
+	a.wantCold("an erasure", func(db server.Store) error {
+		_, err := db.(firn.Eraser).Erase(ctx, firn.EraseRequest{Subject: "customer:78"})
+		return err
+	})
 
-	a.bucket.SetFault(nil)
+	a.back()
 	if shown, stored := p.found(p.answers()), a.inBucket(p); len(shown) != len(p.secret) || !slices.Contains(stored, "an order") {
 		t.Fatalf("of %d secrets, the answers had only %q, and the objects %q", len(p.secret), shown, stored)
 	}
 	if e := p.erase(firn.EraseRequest{Subject: "customer:78"}); e.Events != 2 {
 		t.Errorf("the subject: %+v", e)
 	}
-	if e := p.erase(firn.EraseRequest{Stream: "person-78", Purge: true}); !e.Purged() {
-		t.Errorf("the stream: %+v", e)
+	a.bucket.SetFault(func(call, name string) error { return failIf(call == "put" && isLayer(name)) })
+	var purging sync.WaitGroup
+	defer purging.Wait()
+	purging.Go(func() {
+		if _, err := a.db.Erase(ctx, firn.EraseRequest{Stream: "person-78", Purge: true}); err != nil {
+			t.Error(err)
+		}
+	})
+	await(t, "the purge to meet the fault", func() bool { return a.status(0).Trouble != "" })
+	for e, err := range a.db.Erasures(ctx, firn.Consistency{}) {
+		if a.check(err); slices.ContainsFunc(e.Nodes, func(n firn.ErasureNode) bool { return !n.Purged.IsZero() }) {
+			t.Errorf("a node has confirmed while no object can be written: %+v", e)
+		}
 	}
+	a.bucket.SetFault(nil)
+	p.awaitPurged()
 	if answers := p.answers(); p.found(answers) != nil || !strings.Contains(string(answers), `"name":"Bo"`) {
 		t.Errorf("the answers have the secrets of %q, or lack another person:\n%s", p.found(answers), answers)
 	}

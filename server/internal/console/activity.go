@@ -12,6 +12,7 @@ type activity struct {
 	Latest   []jsonapi.Event
 	Oldest   string // the stream of the first event
 	From, To time.Time
+	Partial  bool // earlier events are archived
 	Bars     []bar
 	BarSpan  time.Duration
 	Peak     uint64 // events of the highest bar
@@ -29,7 +30,12 @@ const (
 	historyBars  = 48
 )
 
-func (v *visit) activity() (a activity, err error) {
+// activity leaves archived events out, because the page must not wait for the bucket.
+func (v *visit) activity(cluster *jsonapi.Cluster) (a activity, err error) {
+	first := params{"limit": 1}
+	if b := cluster.Bucket; b != nil && b.Archive != nil && b.Archive.Through > 0 {
+		a.Partial, first["from"] = true, firn.PositionPoint(b.Archive.Through+1).String()
+	}
 	latest, err := v.events(local, params{"backwards": true, "limit": latestEvents})
 	if err != nil || len(latest.Events) == 0 {
 		return a, err
@@ -38,7 +44,7 @@ func (v *visit) activity() (a activity, err error) {
 	if !latest.More || !v.viewer.SeesFigures {
 		return a, nil
 	}
-	oldest, err := v.events(local, params{"limit": 1})
+	oldest, err := v.events(local, first)
 	if err != nil || len(oldest.Events) == 0 {
 		return a, err
 	}

@@ -45,7 +45,7 @@ func showOverview(v *visit) (answer, error) {
 	// An idle store is not read again: the chart of reads would show only the console.
 	head, err := get[jsonapi.Head](v, "/v1/head", local)
 	if o.loaded("Events", err) && !v.viewer.NoEvents && v.param("seen") != fmt.Sprint(head.Position) {
-		if a, err := v.activity(); o.loaded("Events", err) {
+		if a, err := v.activity(&cluster); o.loaded("Events", err) {
 			o.Activity = &a
 		}
 	}

@@ -96,7 +96,11 @@ func (a *archive) fault(call, name string) error {
 	}
 	a.mu.Unlock()
 
-	a.c.wait(time.Duration(1+luck/4) * time.Millisecond)
+	// Reading a layer takes no time: others may wait for it at a lock, and virtual time would stand still.
+	instant := call == "get" && strings.Contains(name, "/layers/")
+	if !instant {
+		a.c.wait(time.Duration(1+luck/4) * time.Millisecond)
+	}
 	switch {
 	case away:
 		return errors.New("the bucket is away")
@@ -105,15 +109,21 @@ func (a *archive) fault(call, name string) error {
 		return errors.New("the bucket has failed")
 	case luck < 4:
 		return buckettest.ErrAnswerLost
-	case luck < 5:
+	case luck < 5 && !instant:
 		a.c.wait(3 * time.Second)
+	case luck < 25 && step && instant:
+		a.c.closing.Go(func() { a.handOn(call, name) })
 	case luck < 25 && step:
-		a.c.trace.add("leadership is handed on during %s %s", call, name)
-		if a.c.operate((*client.Client).Transfer, "") == nil {
-			a.c.struck(Transfer)
-		}
+		a.handOn(call, name)
 	}
 	return nil
+}
+
+func (a *archive) handOn(call, name string) {
+	a.c.trace.add("leadership is handed on during %s %s", call, name)
+	if a.c.operate((*client.Client).Transfer, "") == nil {
+		a.c.struck(Transfer)
+	}
 }
 
 // leave takes the bucket away until it is mended.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -31,6 +32,7 @@ type deadlines struct {
 func withDeadlines(t *testing.T, o Options, run func(deadlines)) {
 	t.Parallel()
 	seed := testenv.Seed(t)
+	o.Archive = os.Getenv("FIRN_SIM_ARCHIVE") != ""
 	inBubble(t, func(t *testing.T) {
 		d := deadlines{newCluster(seed, o), t}
 		defer d.stop()
