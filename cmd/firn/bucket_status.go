@@ -78,6 +78,9 @@ func holdsField(histories []firn.ID) output.Field {
 	for i, history := range histories {
 		holds[i], quoted[i] = history.String(), fmt.Appendf(nil, "%q", history)
 	}
+	if len(holds) == 0 {
+		holds = []string{"-"}
+	}
 	return output.Lines("holds", holds, jsonline.List(quoted))
 }
 

@@ -42,7 +42,7 @@ func (s *Service) AppendThen(ctx context.Context, actor string, writes []command
 		done(s.appended(start, events, writes, command.Result{}, err))
 		return
 	}
-	a := &pendingAppend{s, ctx, r, item, start, events, writes, done}
+	a := pendingAppend{s, ctx, r, item, start, events, writes, done}
 	if reachesArchive(r.Engine, writes) {
 		go a.search(nil)
 	} else {
@@ -51,6 +51,7 @@ func (s *Service) AppendThen(ctx context.Context, actor string, writes []command
 }
 
 // pendingAppend is a call of AppendThen. Only one that needs the archive gets a goroutine.
+// It is passed by value, so that an append allocates only the bound method end.
 type pendingAppend struct {
 	service *Service
 	ctx     context.Context
@@ -62,11 +63,11 @@ type pendingAppend struct {
 	done    func(firn.Appended, error)
 }
 
-func (a *pendingAppend) search(stale error) {
+func (a pendingAppend) search(stale error) {
 	a.end(tasks.Propose(a.ctx, a.replica.Engine, a.replica.Log, a.item, stale))
 }
 
-func (a *pendingAppend) end(result command.Result, err error) {
+func (a pendingAppend) end(result command.Result, err error) {
 	if stale := tasks.Stale(&result); stale != nil {
 		go a.search(stale)
 		return
