@@ -17,7 +17,7 @@ func withArchive(t *testing.T, delay time.Duration, test func(*world, *enginetes
 	synctest.Test(t, func(t *testing.T) {
 		bucket := &enginetest.Bucket{Delay: delay}
 		o := enginetest.Options{Settings: engine.Settings{LayerEvents: 4, Window: 1}, Bucket: bucket}
-		test(newWorldIn(t, o, firn.Group{Name: "g", Category: "a", MaxAttempts: 1, Lease: time.Second}), bucket)
+		test(newWorldIn(t, o, firn.Group{Name: "g", Category: "a", Unordered: true, MaxAttempts: 1, Lease: time.Second}), bucket)
 	})
 }
 
@@ -76,21 +76,22 @@ func TestGroupIsShownWithoutTheArchive(t *testing.T) {
 	})
 }
 
-// While the loop waits for the next layer, answers are stored, and the group can be stopped.
+// While the loop waits for a replayed event, answers are stored, and the group can be stopped.
 func TestAnswersDoNotWaitForTheArchive(t *testing.T) {
 	const delay = 15 * time.Second
 	withArchive(t, delay, func(w *world, _ *enginetest.Bucket) {
-		w.depose()
 		w.append("a-1", 1)
-		w.archive()
-		w.lead()
 		u := w.join(1)
-		ds, err := u.Next(w.t.Context(), 1)
-		if err != nil {
-			w.t.Fatal(err)
+		w.settle(u, firn.Park, w.next(u, 1)...)
+		w.archive()
+		w.append("a-2", 1)
+		recent := w.next(u, 1)
+		if _, err := w.c.Replay(w.t.Context(), firn.ParkedSelection{All: true}); err != nil || len(recent) != 1 {
+			w.t.Fatal(recent, err)
 		}
+		time.Sleep(time.Millisecond) // the loop begins to wait
 		began := time.Now()
-		w.settle(u, firn.Ack, ds...)
+		w.settle(u, firn.Ack, recent...)
 		if w.depose(); time.Since(began) >= delay/2 {
 			w.t.Errorf("answering and stopping took %v of virtual time", time.Since(began))
 		}
