@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -48,6 +49,13 @@ func TestSearchDoesNotGrowWithTheStore(t *testing.T) {
 		appendTraced(t, s, 1, layers)
 		updateIndexes(t, s.Engine())
 		s.Restart()
+		db := s.Engine().DB()
+		if err := db.Compact(t.Context(), []byte{0}, []byte{0xff}, false); err != nil { // each level costs reads
+			t.Fatal(err)
+		}
+		for m := db.Metrics(); !m.Table.InitialStatsCollectionComplete || m.Table.PendingStatsCollectionCount > 0; m = db.Metrics() {
+			time.Sleep(time.Millisecond)
+		}
 		least := int64(1 << 62) // of some searches, because Pebble also reads in the background
 		for range 20 {
 			before := s.Engine().DB().Metrics().BlockCache
