@@ -149,7 +149,8 @@ func (r *archiveRun) next() command.Item {
 		limits := []firn.Limits{{}, {MaxAge: time.Duration(1+r.IntN(90)) * time.Second}, {MaxCount: 1 + r.Uint64N(4)}}
 		return &command.Change{ID: randomID(r.Rand), Stream: []byte(old), Life: limits[r.IntN(3)]}
 	case 5: // the retry of an old append, with its own content or another
-		for _, e := range r.some() {
+		if events := r.some(); len(events) > 0 {
+			e := &events[0]
 			d := firn.Draft{ID: e.ID, Type: e.Type, Data: e.Data, Tags: e.Tags, CorrelationID: []string{e.CorrelationID, "other"}[r.IntN(2)]}
 			if e.Revision > 0 {
 				return encode(firn.To(e.Stream, firn.At(e.Revision-1), d))

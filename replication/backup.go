@@ -59,7 +59,7 @@ type BackupMember struct {
 // BackupMembers returns all other members, with or without a vote.
 func (n *Node) BackupMembers() (all []BackupMember) {
 	for _, m := range n.others() {
-		member := BackupMember{ID: string(m.ID)}
+		member := BackupMember{ID: m.ID}
 		if p := n.exchange.peer(m.ID); p.up {
 			member.Up, member.Report = true, p.report.Backup
 		}
