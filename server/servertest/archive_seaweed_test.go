@@ -22,6 +22,7 @@ import (
 	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
+	"github.com/firndb/firn/server/wire"
 )
 
 // farBucket is a proxy that delays each request, and counts the round trips for layers: the
@@ -54,7 +55,8 @@ func (f *farBucket) count() (requests, trips int) {
 	return requests, trips
 }
 
-// largeArchive is three nodes in this process, with twenty layers of orders.
+// largeArchive is three nodes in this process, with orders. A layer has 2 % of them, or 4 % if
+// thousands of streams are active, and the window 6 %. So at least 90 % can be archived.
 type largeArchive struct {
 	*archived
 	far    *farBucket
@@ -72,7 +74,7 @@ func startLargeArchive(t *testing.T, events int) *largeArchive {
 	a.far.proxy.Transport = &http.Transport{MaxIdleConnsPerHost: 64}
 	endpoint = buckettest.Serve(t, a.far)
 	a.settings = server.Archive{CacheBytes: 1 << 30}
-	in := server.Surroundings{Store: engine.Settings{LayerEvents: events / 20, Window: uint64(events * 8 / 100)}}
+	in := server.Surroundings{Store: engine.Settings{LayerEvents: events / 50, Window: uint64(events * 6 / 100)}}
 	a.Cluster = servertest.StartIn(t, a.nodes, in, func(i int, c *server.Config) {
 		c.Bucket, c.Archive = server.Bucket{URL: "s3://" + buckettest.Name + "/shop", Endpoint: endpoint}, a.settings
 		c.Heartbeat, c.CacheBytes, c.NoViews = time.Second, 256<<20, i > 0
@@ -236,10 +238,16 @@ func TestArchiveAtSize(t *testing.T) {
 	a.settings.After = time.Nanosecond
 	a.restart()
 	began := time.Now()
-	a.until(func() bool { return a.settled(a.events*9/10-a.events/100, a.events) })
-	s := a.status(1)
+	a.until(func() bool { return a.settled(a.events*9/10, a.events) })
+	a.report("nine tenths were archived after %v", time.Since(began).Round(time.Millisecond))
+	var s wire.ArchiveStatus
+	a.until(func() bool { // the last layers have moved too
+		s = a.status(1)
+		time.Sleep(5 * time.Second)
+		return a.settled(int(s.Through), int(s.Through))
+	})
 	share := float64(s.Through) / float64(a.head)
-	a.report("%d events, %.1f %% of them in %d archived layers after %v", a.events, 100*share, s.Layers, time.Since(began).Round(time.Millisecond))
+	a.report("%d events, %.1f %% of them in %d archived layers", a.events, 100*share, s.Layers)
 	each, kept := localBytes/float64(a.head), (a.storeBytes()-(1-share)*localBytes)/float64(s.Through)
 	a.report("bytes of an event: %.0f local; archived %.0f in the bucket and %.1f on the disk, which is %.1f %%", each, float64(s.Bytes)/float64(s.Through), kept, 100*kept/each)
 
