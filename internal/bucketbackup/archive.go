@@ -18,6 +18,13 @@ import (
 // rulesEvery is for how long the archiver believes what the bucket has said about its rules.
 const rulesEvery = time.Minute
 
+// While events are appended, the archiver rests after each layer that moves for its age. Nodes drop
+// layers as they come, so that spreads their work too.
+const (
+	restShare = 9 // times as long as the work before it
+	restMax   = 10 * time.Second
+)
+
 // archiver writes the objects of archived layers, one at a time.
 type archiver struct {
 	*lead
@@ -28,6 +35,7 @@ type archiver struct {
 	rulesAt      time.Time
 	looksAt      time.Time // for stale objects, at the earliest
 	waitingSince time.Time // for members; zero: it does not wait
+	restsUntil   time.Time
 }
 
 func (l *lead) archive(ctx context.Context) {
@@ -61,7 +69,7 @@ func (a *archiver) step(ctx context.Context) (worked bool, err error) {
 	for _, choose := range []func(context.Context) (uint32, bool, error){a.staleLayer, a.nextLayer, a.parentsLayer} {
 		layer, due, err := choose(ctx)
 		if due && err == nil {
-			err = a.writeLayer(ctx, layer)
+			err = a.writeAndRest(ctx, layer)
 			worked = worked || err == nil
 		}
 		if err != nil && !errors.Is(err, errLater) {
@@ -130,7 +138,8 @@ func (a *archiver) nextLayer(ctx context.Context) (uint32, bool, error) {
 	next, ok := a.Engine.NextToArchive()
 	isOld := a.ArchiveAfter > 0 && a.Now().Sub(next.LastTime) >= a.ArchiveAfter
 	isTooMuch := a.ArchiveAbove > 0 && next.LocalBytes > uint64(a.ArchiveAbove)
-	if !ok || !isOld && !isTooMuch || probe == "" {
+	isDue := isTooMuch || isOld && !time.Now().Before(a.restsUntil)
+	if !ok || !isDue || probe == "" {
 		a.waitingSince = time.Time{}
 		return 0, false, nil
 	}
@@ -181,6 +190,15 @@ func (a *archiver) checkMayWrite(ctx context.Context) error {
 
 // errLater says that a scavenge or an erasure is in the way.
 var errLater = errors.New("the layer is changing")
+
+func (a *archiver) writeAndRest(ctx context.Context, layer uint32) error {
+	began, events := time.Now(), a.Engine.Events()
+	err := a.writeLayer(ctx, layer)
+	if a.Engine.Events() != events {
+		a.restsUntil = time.Now().Add(min(restShare*time.Since(began), restMax))
+	}
+	return err
+}
 
 // writeLayer uploads an object for a layer, and makes it the layer's current one.
 func (a *archiver) writeLayer(ctx context.Context, layer uint32) error {
