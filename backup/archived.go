@@ -97,13 +97,27 @@ func (m *Manifest) AddCopy(f File) {
 	}
 }
 
+// Fetcher gets the archived objects of a node.
+type Fetcher interface {
+	// FetchObject passes an object to take, as client.Client.BackupObject does.
+	FetchObject(ctx context.Context, name string, take func(io.Reader) error) error
+}
+
+// FetcherFunc is a function that is a [Fetcher].
+type FetcherFunc func(ctx context.Context, name string, take func(io.Reader) error) error
+
+// FetchObject calls f.
+func (f FetcherFunc) FetchObject(ctx context.Context, name string, take func(io.Reader) error) error {
+	return f(ctx, name, take)
+}
+
 // Fetch gets an archived object from the node, and writes it to w.
 func (s *Source) Fetch(ctx context.Context, o Object, w io.Writer) (File, error) {
-	if s.Object == nil {
-		return File{}, firn.Errorf(firn.ErrInvalid, "the store has archived layers, and the backup has no way to fetch them; set Source.Object")
+	if s.Objects == nil {
+		return File{}, firn.Errorf(firn.ErrInvalid, "the store has archived layers, and the backup has no way to fetch them; set Source.Objects")
 	}
 	hash, bytes := sha256.New(), int64(0)
-	err := s.Object(ctx, o.Name, func(r io.Reader) (err error) {
+	err := s.Objects.FetchObject(ctx, o.Name, func(r io.Reader) (err error) {
 		bytes, err = io.Copy(io.MultiWriter(hash, w), r) // in this order, because a vfs.File may change the bytes
 		return err
 	})

@@ -60,9 +60,7 @@ type Source struct {
 	Local         bool      // the node did not ask the leader whether there is more
 	Taken         time.Time // when the node was asked, or a little before
 
-	// Object passes an archived object of the node to take, as client.Client.BackupObject does. It is
-	// needed only for a store with archived layers.
-	Object func(ctx context.Context, name string, take func(io.Reader) error) error
+	Objects Fetcher // needed only for a store with archived layers
 }
 
 // Receive stores an image as a backup and returns its manifest. On return the

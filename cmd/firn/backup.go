@@ -197,11 +197,11 @@ func (o *backupOptions) receive(s *session, address string, began time.Time, tak
 	err = s.db.Backup(s.ctx, address, ask, func(node client.Node, bytes uint64, image io.Reader) (err error) {
 		show := s.progress("backup", func() {})
 		from := backup.Source{Node: node.ID, Release: node.Release, Local: o.local, Taken: began}
-		from.Object = func(ctx context.Context, name string, take func(io.Reader) error) error {
+		from.Objects = backup.FetcherFunc(func(ctx context.Context, name string, take func(io.Reader) error) error {
 			s.patience.Moved()
 			defer s.patience.Rest()
 			return s.db.BackupObject(ctx, node.Address, name, ask, func(object io.Reader) error { return take(lively{object, s.patience}) })
-		}
+		})
 		m, err = taking.Receive(s.ctx, lively{image, s.patience}, from, func(done int64) { show(uint64(done), max(uint64(done), bytes)) })
 		return err
 	})
