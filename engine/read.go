@@ -3,6 +3,7 @@ package engine
 import (
 	"bytes"
 	"context"
+	"errors"
 	"iter"
 	"time"
 
@@ -87,13 +88,18 @@ func checkedRecord(found *lookup.Event, err error) (record.Stored, error) {
 // each, but not the client part.
 func (e *Engine) read(ctx context.Context, q firn.Query, now time.Time, withDeleted bool) iter.Seq2[*lookup.Event, error] {
 	return func(yield func(*lookup.Event, error) bool) {
-		s := e.published.Load()
-		src, b, err := e.source(s, &q, now, withDeleted)
-		if err != nil {
-			yield(nil, pebbledb.WrapDamage(err))
-			return
+		for try := 1; ; try++ {
+			s := e.published.Load()
+			src, b, err := e.source(s, &q, now, withDeleted)
+			if err != nil {
+				yield(nil, pebbledb.WrapDamage(err))
+				return
+			}
+			guard := readGuard{engine: e, began: hidingOf(s), bound: b, query: &q, mayRestart: try < readTries}
+			if e.drain(ctx, s, src, &q, &guard)(yield); !guard.restart {
+				return
+			}
 		}
-		e.drain(ctx, s, src, &q, &readGuard{engine: e, began: hidingOf(s), bound: b, stream: q.Stream})(yield)
 	}
 }
 
@@ -113,7 +119,7 @@ func (e *Engine) drain(ctx context.Context, s *lookup.State, src source, q *firn
 				break
 			}
 			for i := 0; len(batch) > 0; i, batch = i+1, batch[1:] {
-				if batch, err = guard.keep(batch, i == 0); err != nil || len(batch) == 0 {
+				if batch, err = guard.keep(batch, i == 0, returned); err != nil || len(batch) == 0 {
 					break
 				}
 				ok := true
@@ -137,7 +143,7 @@ func (e *Engine) drain(ctx context.Context, s *lookup.State, src source, q *firn
 				}
 			}
 		}
-		if err != nil {
+		if err != nil && !errors.Is(err, errRestart) {
 			yield(nil, pebbledb.WrapDamage(err))
 		}
 	}

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -91,58 +90,6 @@ func (f *Follower) StillVisible(events []Followed, now time.Time) ([]Followed, e
 		}
 		if events[i].Change || !hidden[i] {
 			visible = append(visible, events[i])
-		}
-	}
-	return visible, nil
-}
-
-// readGuard keeps from a long read what was tombstoned, truncated or scavenged after
-// the read began. These hide events as of every point in time. Deletes and limits do
-// not, so they leave a read that has begun as it is.
-type readGuard struct {
-	engine *Engine
-	began  hiding
-	bound  lookup.Bound
-	stream string // that is read; "": several
-
-	judgedBy hiding // of the rest of the batch
-}
-
-// keep returns those of the remaining events of a batch that may be handed out. fresh
-// says that the batch was just read. The read of a stream that is tombstoned ends with
-// an error, so that nobody takes a part of it for the whole.
-func (g *readGuard) keep(rest []lookup.Event, fresh bool) ([]lookup.Event, error) {
-	if g == nil {
-		return rest, nil
-	}
-	if fresh {
-		g.judgedBy = g.began
-	}
-	s := g.engine.published.Load()
-	if g.judgedBy == hidingOf(s) {
-		return rest, nil
-	}
-	g.judgedBy = hidingOf(s)
-	if err := g.engine.whileOpen(func() error { return g.engine.updateErased(rest) }); err != nil {
-		return nil, err
-	}
-	places := make([]Place, len(rest))
-	for i := range rest {
-		places[i] = Place{rest[i].Stream, uint64(rest[i].Node.Revision)}
-	}
-	hidden, err := g.engine.hiddenAsOf(s, g.bound, places)
-	if err != nil || !slices.Contains(hidden, true) {
-		return rest, err
-	}
-	if g.stream != "" {
-		if err := g.engine.Tombstoned(g.stream); err != nil {
-			return nil, err
-		}
-	}
-	visible := rest[:0]
-	for i := range rest {
-		if !hidden[i] {
-			visible = append(visible, rest[i])
 		}
 	}
 	return visible, nil

@@ -1,6 +1,7 @@
 package aggregate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -55,6 +56,7 @@ type folded[S any] struct {
 	own   firn.Position // of an event that the command has appended earlier; state is that before it
 
 	ownStream string // of that event
+	overtaken bool   // the read has ended with a conflict
 }
 
 // loadFor returns the state on which a command is decided: the present one, or, if the
@@ -79,8 +81,20 @@ func (q Query[S]) loadFor(ctx context.Context, store firn.Store, command firn.ID
 	return before, err
 }
 
-// fold applies the events that match, up to the first one that the command has appended.
-func (q Query[S]) fold(ctx context.Context, store firn.Store, command firn.ID, from firn.Point) (f folded[S], err error) {
+// fold applies the events that match, up to the first one that the command has appended. It
+// starts again if events that it has yet to read are truncated meanwhile.
+func (q Query[S]) fold(ctx context.Context, store firn.Store, command firn.ID, from firn.Point) (folded[S], error) {
+	for try := 1; ; try++ {
+		f, err := q.foldOnce(ctx, store, command, from)
+		if !f.overtaken || try >= q.tries() {
+			return f, err
+		}
+	}
+}
+
+func (q Query[S]) tries() int { return cmp.Or(max(q.Tries, 0), triesDefault) }
+
+func (q Query[S]) foldOnce(ctx context.Context, store firn.Store, command firn.ID, from firn.Point) (f folded[S], err error) {
 	if err := firn.CheckConditions(q.unchangedSince(firn.Mark{}).Condition); err != nil {
 		return f, err
 	}
@@ -104,7 +118,7 @@ func (q Query[S]) fold(ctx context.Context, store firn.Store, command firn.ID, f
 			break
 		}
 		if err != nil {
-			return folded[S]{}, err
+			return folded[S]{overtaken: errors.Is(err, firn.ErrConflict)}, err
 		}
 		f.last = e.Position
 		if !command.IsZero() && e.ID == firn.DeriveID(command, int(e.Index)) {

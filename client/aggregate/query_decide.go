@@ -1,7 +1,6 @@
 package aggregate
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -43,7 +42,7 @@ func (q Query[S]) Decide(ctx context.Context, store firn.Store, command firn.ID,
 		}
 		began, read := time.Now(), f.mark
 		done, refusal := store.Append(ctx, append(withIDs(writes, command), q.unchangedSince(read))...)
-		if !errors.Is(refusal, firn.ErrConflict) || try >= cmp.Or(max(q.Tries, 0), triesDefault) {
+		if !errors.Is(refusal, firn.ErrConflict) || try >= q.tries() {
 			return done, refusal
 		}
 		// Without a random pause, all who have lost would meet again, and only one would win.

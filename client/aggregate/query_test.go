@@ -1,8 +1,10 @@
 package aggregate_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"reflect"
 	"strconv"
 	"strings"
@@ -138,5 +140,35 @@ func TestQueryErrors(t *testing.T) {
 		if _, err := q.Decide(t.Context(), db, firn.NewID(), nextInvoice); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
+	}
+}
+
+// overtakenOnce ends its first read after one event, as a node does if the next one is truncated meanwhile.
+type overtakenOnce struct {
+	firn.Store
+	reads int
+}
+
+func (s *overtakenOnce) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
+	s.reads++
+	return func(yield func(firn.Event, error) bool) {
+		for e, err := range s.Store.Read(ctx, q) {
+			if !yield(e, err) {
+				return
+			}
+			if s.reads == 1 {
+				yield(firn.Event{}, firn.ErrConflict)
+				return
+			}
+		}
+	}
+}
+
+func TestQueryReadsAgainIfOvertaken(t *testing.T) {
+	db := &overtakenOnce{Store: firn.Memory()}
+	mustAppend(t, db, "invoice-1", tagged("InvoiceCreated", 1), tagged("InvoiceCreated", 2))
+	counting := aggregate.Query[int]{Match: lastInvoice.Match, Apply: func(n int, _ firn.Event) (int, error) { return n + 1, nil }}
+	if n, _, err := counting.Load(t.Context(), db); n != 2 || err != nil || db.reads != 2 {
+		t.Errorf("%d events in %d reads, %v", n, db.reads, err)
 	}
 }
