@@ -38,6 +38,12 @@ type RetiredObject = keys.Retired
 // repair the node.
 func FromArchive(err error) bool { return archive.IsOwn(err) }
 
+// BeforeArchive returns a context whose reads call a function before they wait for the bucket. They
+// end with its error. It may be called often, and by several goroutines of one read.
+func BeforeArchive(ctx context.Context, allow func() error) context.Context {
+	return archive.BeforeWait(ctx, allow)
+}
+
 // ArchiveStatus describes the archive as one node sees it.
 type ArchiveStatus struct {
 	Layers      uint32        // the number of oldest layers that are archived
@@ -234,7 +240,7 @@ func (e *Engine) CheckObject(ctx context.Context, a *command.Archive) error {
 	if err := e.interrupted(ctx); err != nil {
 		return err
 	}
-	return e.whileOpen(func() error { return e.store.Check(a.Object, &e.published.Load().Sealed[a.Layer]) })
+	return e.whileOpen(func() error { return e.store.For(ctx).Check(a.Object, &e.published.Load().Sealed[a.Layer]) })
 }
 
 // VerifyArchive reads every object that this store needs from the bucket. One that is damaged or

@@ -29,7 +29,7 @@ func (e *Engine) SearchArchive(ctx context.Context, item command.Item, now time.
 	if state.Archive.Boundary == 0 {
 		return item, nil
 	}
-	s := &archiveSearch{engine: e, store: e.store, ctx: ctx, state: state}
+	s := &archiveSearch{engine: e, store: e.store.For(ctx), ctx: ctx, state: state}
 	s.Searched = command.Searched{Item: item, Epoch: state.Archive.Epoch, Micros: max(record.Micros(now), state.Progress.Time)}
 	var err error
 	switch item := item.(type) {
@@ -100,7 +100,7 @@ func (s *archiveSearch) compare(item *command.Append, positions []firn.Position)
 		}
 	}
 	for _, p := range positions {
-		stored, err := s.engine.RecordAt(p)
+		stored, err := s.engine.RecordAtContext(s.ctx, p)
 		if errors.Is(err, firn.ErrNotFound) { // it is gone since, and Apply will not ask
 			continue
 		} else if err != nil {

@@ -18,7 +18,7 @@ func (e *Engine) indexArchived(ctx context.Context) (worked bool, err error) {
 	var v *layers.View
 	if err := e.whileOpen(func() (err error) {
 		if err = e.writer.SaveSealed(); err == nil {
-			v, err = layers.ReadSealed(e.store, layer)
+			v, err = layers.ReadSealed(e.store.For(ctx), layer)
 		}
 		return err
 	}); err != nil {

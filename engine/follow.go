@@ -145,7 +145,7 @@ func (f *Follower) Next(ctx context.Context, now time.Time) (Batch, error) {
 	found, err := f.fill(ctx, now)
 	through := f.reached(found)
 	if err == nil && f.wantsGone() && f.src == source(&f.scan) {
-		found, err = f.withGone(found, f.at, through)
+		found, err = f.withGone(ctx, found, f.at, through)
 	}
 	if err != nil {
 		f.endPass()

@@ -28,7 +28,7 @@ func (f *Follower) wantsGone() bool { return f.withHidden && f.types.all() && f.
 
 // withGone adds to what a scan has found after a position the events that it has left
 // out, because they were scavenged. The layer's chunks still name them.
-func (f *Follower) withGone(found []lookup.Event, after, through firn.Position) ([]lookup.Event, error) {
+func (f *Follower) withGone(ctx context.Context, found []lookup.Event, after, through firn.Position) ([]lookup.Event, error) {
 	layer, sealed := layers.Find(f.state.Sealed, after+1)
 	if !sealed || f.engine.published.Load().ScavengedAt() <= after {
 		return found, nil
@@ -46,7 +46,7 @@ func (f *Follower) withGone(found []lookup.Event, after, through firn.Position) 
 		}
 		if chunk == nil || !chunk.Covers(p) {
 			var err error
-			if chunk, err = layers.ReadChunk(f.engine.store, layer, p); err != nil {
+			if chunk, err = layers.ReadChunk(f.engine.store.For(ctx), layer, p); err != nil {
 				return nil, err
 			}
 		}

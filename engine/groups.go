@@ -95,11 +95,16 @@ func (e *Engine) NextDue(group string, after time.Time) (due time.Time, ok bool,
 // RecordAt returns the record at a position, even if readers can no longer see
 // it. The caller may keep the bytes. ErrNotFound: the event was removed.
 func (e *Engine) RecordAt(p firn.Position) (record.Stored, error) {
+	return e.RecordAtContext(context.Background(), p)
+}
+
+// RecordAtContext is [Engine.RecordAt], which waits for the archive only as long as ctx lasts.
+func (e *Engine) RecordAtContext(ctx context.Context, p firn.Position) (record.Stored, error) {
 	if err := e.enter(); err != nil {
 		return record.Stored{}, err
 	}
 	defer e.leave()
-	l := lookup.Reader{DB: e.store, State: e.published.Load(), LastChunk: &e.lastChunk}
+	l := lookup.Reader{DB: e.store.For(ctx), State: e.published.Load(), LastChunk: &e.lastChunk}
 	defer l.Close()
 	if p == 0 || p > l.State.Progress.Head {
 		return record.Stored{}, firn.Errorf(firn.ErrNotFound, "there is no event at position %d; the head is %d", p, l.State.Progress.Head)

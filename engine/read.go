@@ -160,7 +160,7 @@ func (e *Engine) fill(ctx context.Context, s *lookup.State, src source, want int
 	e.batches.Add(1)
 	e.readers.Add(1)
 	defer e.readers.Add(-1)
-	l := lookup.Reader{DB: e.store, State: s, Readers: &e.readers}
+	l := lookup.Reader{DB: e.store.For(ctx), State: s, Readers: &e.readers}
 	defer l.Close()
 	events, err := src.Fill(ctx, &l, want)
 	if err != nil {

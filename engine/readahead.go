@@ -4,7 +4,6 @@ import (
 	"runtime"
 
 	"github.com/firndb/firn/engine/internal/keys"
-	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
 )
 
@@ -37,6 +36,6 @@ func (src *scanSource) readAhead(l *lookup.Reader, s *keys.Layer) {
 		}
 		defer e.leave()
 		// The error is not kept, because a reader of this layer gets it again.
-		_, _ = e.layers.Get(wanted.Number, func() (*layers.View, error) { return layers.ReadSealed(e.store, &wanted) })
+		_, _ = (&lookup.Reader{DB: e.store}).Cached(e.layers, &wanted)
 	}()
 }

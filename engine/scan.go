@@ -156,9 +156,7 @@ func (src *scanSource) load(l *lookup.Reader, s *keys.Layer) (*layers.View, erro
 		return v, nil
 	}
 	if src.dense {
-		v, err := src.engine.layers.Get(s.Number, func() (*layers.View, error) {
-			return layers.ReadSealed(l.DB, s)
-		})
+		v, err := l.Cached(src.engine.layers, s)
 		if err == nil || src.heads == nil { // damage may be outside the scope
 			return v, err
 		}

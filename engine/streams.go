@@ -167,7 +167,7 @@ func (s *streamList) fill(ctx context.Context) ([]firn.StreamInfo, error) {
 		return nil, err
 	}
 	defer s.engine.leave()
-	l := lookup.Reader{DB: s.engine.store, State: s.state}
+	l := lookup.Reader{DB: s.engine.store.For(ctx), State: s.state}
 	defer l.Close()
 	b, err := l.Bound(s.query.Bound, "", s.now)
 	if err != nil {

@@ -95,6 +95,6 @@ func TestAnswersDoNotWaitForTheArchive(t *testing.T) {
 		if w.depose(); time.Since(began) >= delay/2 {
 			w.t.Errorf("answering and stopping took %v of virtual time", time.Since(began))
 		}
-		time.Sleep(10 * delay) // for the reads that nobody waits for
+		time.Sleep(10 * delay) // for the requests that nobody waits for
 	})
 }

@@ -104,7 +104,7 @@ func (c *Coordinator) resume(ctx context.Context, a *command.Aside) error {
 	if c.alone[keyOf(a)] != nil {
 		return nil
 	}
-	r, err := c.recordAt(ctx, a.Position)
+	r, err := c.o.Engine.RecordAtContext(ctx, a.Position)
 	if errors.Is(err, firn.ErrNotFound) {
 		it := &item{stream: string(a.Stream), position: a.Position, aside: a, hidden: true, weight: c.weight(a.Position)}
 		c.alone[keyOf(a)] = it
@@ -129,16 +129,16 @@ func (c *Coordinator) resume(ctx context.Context, a *command.Aside) error {
 // stream, it sets the lane's more.
 func (c *Coordinator) catchUp(ctx context.Context, l *lane) error {
 	settings := c.settings()
-	follower, err := c.follow(streamQuery(&settings, l.stream, l.next), max(c.through, 1))
+	follower, err := c.o.Engine.FollowWithHidden(streamQuery(&settings, l.stream, l.next), max(c.through, 1))
 	if err != nil {
 		return err
 	}
-	defer follower.rest()
+	defer follower.Rest()
 	// One item stands for all hidden events, because each item takes a step.
 	skipped := &item{stream: l.stream, hidden: true}
 	var visible []engine.Followed
-	for len(visible) == 0 && follower.at < c.through {
-		b, err := follower.next(ctx)
+	for len(visible) == 0 && follower.At() < c.through {
+		b, err := follower.Next(ctx, c.o.Now())
 		if err != nil {
 			return err
 		}
@@ -166,7 +166,7 @@ func (c *Coordinator) catchUp(ctx context.Context, l *lane) error {
 			return err
 		}
 	}
-	l.more = len(visible) > catchUpRead || follower.at < c.through
+	l.more = len(visible) > catchUpRead || follower.At() < c.through
 	return nil
 }
 

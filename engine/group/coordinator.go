@@ -54,7 +54,7 @@ type Coordinator struct {
 	counts    command.Counts       // after the newest step
 	missed    uint64               // hidden events that were passed, including those of the next step
 	reviewAt  time.Time            // of the next review; zero: none is needed
-	follower  *follower
+	follower  *engine.Follower
 	through   firn.Position // the flow was read up to here
 	reach     firn.Position // the highest position that was settled without being in the flow
 	atHead    bool
@@ -293,7 +293,7 @@ func (c *Coordinator) await(trouble bool) {
 // rest releases the memory that the follower holds.
 func (c *Coordinator) rest() {
 	if c.follower != nil {
-		c.follower.rest()
+		c.follower.Rest()
 	}
 }
 

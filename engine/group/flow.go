@@ -45,7 +45,7 @@ func (c *Coordinator) load(ctx context.Context) error {
 	settings := c.settings()
 	c.publishStored()
 	for _, p := range g.Open {
-		r, err := c.recordAt(ctx, p)
+		r, err := c.o.Engine.RecordAtContext(ctx, p)
 		if errors.Is(err, firn.ErrNotFound) {
 			c.missed += c.weight(p) // it was scavenged
 			continue
@@ -64,7 +64,7 @@ func (c *Coordinator) load(ctx context.Context) error {
 	}
 	c.rest()
 	var err error
-	if c.follower, err = c.follow(q, 0); err != nil {
+	if c.follower, err = c.o.Engine.FollowWithHidden(q, 0); err != nil {
 		return err
 	}
 	if err := c.findFirstDue(); err != nil {
@@ -107,7 +107,7 @@ func (c *Coordinator) readFlow(ctx context.Context) (busy bool, err error) {
 			c.relieve(&settings)
 			return false, nil
 		}
-		b, err := c.follower.next(ctx)
+		b, err := c.follower.Next(ctx, c.o.Now())
 		if err != nil {
 			return false, err
 		}

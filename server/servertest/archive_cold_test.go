@@ -64,6 +64,40 @@ func TestColdReadsHoldUpNoOthers(t *testing.T) {
 	}
 }
 
+// While the bucket hangs, queries that need it have a limit of their own, and end with their callers.
+func TestColdQueriesHoldUpNoOthers(t *testing.T) {
+	a := startArchived(t, 1)
+	a.orders(100)
+	a.archive(a.pushOut())
+	a.restart()
+	a.hang()
+
+	const queries, coldMax = 12, 4 // more than there are slots
+	ctx, cancel := context.WithCancel(t.Context())
+	ended := make(chan error)
+	for range queries {
+		go func() {
+			_, err := a.Node(0).Views().SQL(ctx, firn.SQLQuery{SQL: "SELECT count(*) FROM events"})
+			ended <- err
+		}()
+	}
+	for range queries - coldMax {
+		if err := <-ended; !errors.Is(err, firn.ErrBusy) || !strings.Contains(err.Error(), "read the archive") {
+			t.Errorf("a cold query too many: %v", err)
+		}
+	}
+	a.append(firn.To("recent-1", firn.None, firn.Draft{Type: "T"}))
+	if rows := askNode(t, a.Address(0), firn.SQLQuery{SQL: "SELECT count(*) FROM events WHERE stream = 'recent-1'"}).Rows; rows[0][0] != int64(1) {
+		t.Errorf("a query of recent events: %v", rows)
+	}
+	cancel()
+	for range coldMax {
+		if err := <-ended; !errors.Is(err, context.Canceled) {
+			t.Errorf("a cold query whose caller has left: %v", err)
+		}
+	}
+}
+
 func (a *archived) callsRunning() (n int) {
 	_, page := ask(a.t, "GET", "http://"+a.HTTP(0)+"/metrics", "", "")
 	_, value, _ := strings.Cut(page, "\nfirn_calls_running ")

@@ -198,26 +198,42 @@ func TestArchiveWithoutTheBucket(t *testing.T) {
 
 // A deadline whose condition has an archived candidate waits for the bucket, and no other does.
 func TestArchiveAndSchedules(t *testing.T) {
+	t.Run("the bucket fails", func(t *testing.T) {
+		testArchiveAndSchedules(t, func(a *archived) (awaitCall, mend func()) {
+			a.away()
+			return func() {}, func() { a.bucket.SetFault(nil) }
+		})
+	})
+	t.Run("the bucket hangs", func(t *testing.T) {
+		testArchiveAndSchedules(t, func(a *archived) (awaitCall, mend func()) {
+			waiting, resume := a.hang()
+			return func() { await(t, "the search to hang", func() bool { return waiting.Load() > 0 }) }, resume
+		})
+	})
+}
+
+func testArchiveAndSchedules(t *testing.T, fault func(*archived) (awaitCall, mend func())) {
 	a, ctx := startArchived(t, 1), t.Context()
 	late := firn.Draft{Type: "Late"}
 	a.append(firn.ScheduleIn("paid", time.Hour, firn.To("late-1", firn.Any, late), firn.Unless(firn.Match{{Tags: []string{"n:7"}}})),
 		firn.ScheduleIn("unpaid", time.Hour, firn.To("late-2", firn.Any, late), firn.Unless(firn.Match{{Tags: []string{"n:999"}}})))
 	a.orders(60)
 	a.archive(a.pushOut())
-	a.away()
 	a.restart()
+	awaitCall, mend := fault(a)
 	state := func(key string) firn.ScheduleState {
 		s, err := a.db.Schedule(ctx, key)
 		a.check(err)
 		return s.State
 	}
 	a.append(firn.RescheduleIn("paid", 0))
+	awaitCall()
 	a.append(firn.RescheduleIn("unpaid", 0))
 	await(t, "the deadline that needs no bucket", func() bool { return state("unpaid") == firn.ScheduleFired })
 	if got := state("paid"); got != firn.SchedulePending {
 		t.Errorf("without the bucket the other deadline is %v", got)
 	}
-	a.bucket.SetFault(nil)
+	mend()
 	await(t, "the deadline that has waited", func() bool { return state("paid") != firn.SchedulePending })
 	if got := state("paid"); got != firn.ScheduleSkipped {
 		t.Errorf("a deadline with an archived match is %v", got)

@@ -153,7 +153,7 @@ func (c *cache) note(page *cachedPage) {
 
 func (c *cache) remove(element *list.Element) {
 	page := c.forget(element)
-	_ = c.fs.Remove(c.path(page.id)) // removeUnwanted finds what is left
+	_ = c.fs.Remove(c.path(page.id)) // if that fails, removeUnwanted tries again
 }
 
 func (c *cache) forget(element *list.Element) *cachedPage {

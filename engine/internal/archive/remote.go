@@ -33,8 +33,8 @@ const (
 	perPageMax  = 100 * time.Millisecond
 )
 
-// remote gets pages from the bucket. A request may serve several readers, so it does not end
-// with the context of one.
+// remote gets pages from the bucket. A request may serve several readers, so it continues when
+// one of them stops waiting.
 type remote struct {
 	objects Objects // nil: the node has no bucket
 	ctx     context.Context
@@ -48,8 +48,11 @@ type remote struct {
 }
 
 // fetch returns the pages from first to before end, and checks them.
-func (r *remote) fetch(o *command.Object, first, end int) ([]byte, error) {
-	pages, err, _ := r.shared.Do(fmt.Sprint(o.Name, " ", first, " ", end), func() (any, error) {
+func (r *remote) fetch(caller context.Context, o *command.Object, first, end int) ([]byte, error) {
+	if err := allowWait(caller); err != nil {
+		return nil, err
+	}
+	fetched := r.shared.DoChan(fmt.Sprint(o.Name, " ", first, " ", end), func() (any, error) {
 		b, err := r.request(o, first, end)
 		for page := first; page < end && err == nil; page++ {
 			if !isIntact(o, page, pageIn(b, page-first)) {
@@ -64,7 +67,12 @@ func (r *remote) fetch(o *command.Object, first, end int) ([]byte, error) {
 		}
 		return b, err
 	})
-	return pages.([]byte), err
+	select {
+	case result := <-fetched:
+		return result.Val.([]byte), result.Err
+	case <-caller.Done():
+		return nil, caller.Err()
+	}
 }
 
 func pageIn(pages []byte, n int) []byte {

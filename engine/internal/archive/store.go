@@ -27,6 +27,7 @@ type Store struct {
 	places *places
 	remote *remote // nil: reading an object is an error
 	cache  *cache
+	caller context.Context // see [Store.For]; a pebble.Reader has no other way to get it
 }
 
 type places struct {
@@ -63,7 +64,7 @@ func Open(ctx context.Context, db pebble.Reader, o Options) (*Store, error) {
 
 // Local returns a store that never reads an object.
 func Local(db pebble.Reader) (*Store, error) {
-	s := &Store{local: db, places: new(places)}
+	s := &Store{local: db, places: new(places), caller: context.Background()}
 	s.SetObjects(nil)
 	return s, EachOutline(db, func(layer uint32, _ keys.Outline) error {
 		s.SetDropped(layer + 1)
@@ -72,7 +73,7 @@ func Local(db pebble.Reader) (*Store, error) {
 }
 
 // Offline returns the same store, except that it never reads an object.
-func (s *Store) Offline() *Store { return &Store{local: s.local, places: s.places} }
+func (s *Store) Offline() *Store { return &Store{local: s.local, places: s.places, caller: s.caller} }
 
 // SetObjects says which object each layer has. The slice must not change.
 func (s *Store) SetObjects(byLayer []command.Object) {
@@ -134,7 +135,7 @@ func (s *Store) table(layer uint32) (*table, error) {
 	if s.remote == nil || int(layer) >= len(objects) {
 		return nil, firn.Errorf(firn.ErrInternal, "layer %d is archived, and must not be read here", layer)
 	}
-	return &table{object: objects[layer], remote: s.remote, cache: s.cache}, nil
+	return &table{object: objects[layer], remote: s.remote, cache: s.cache, caller: s.caller}, nil
 }
 
 // WholeLayer returns the reader with which to read all of a layer. It gets an object in one request.
@@ -150,7 +151,7 @@ func (s *Store) WholeLayer(layer uint32) pebble.Reader {
 
 // Uncached returns a reader that gets all of an object from the bucket, for one goroutine.
 func (s *Store) Uncached(o command.Object) pebble.Reader {
-	return &table{object: o, remote: s.remote, whole: true}
+	return &table{object: o, remote: s.remote, caller: s.caller, whole: true}
 }
 
 // Get implements pebble.Reader.

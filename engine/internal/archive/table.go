@@ -19,7 +19,8 @@ type table struct {
 	object command.Object
 	remote *remote
 	cache  *cache // nil: every page comes from the bucket
-	whole  bool   // the reader wants all of it
+	caller context.Context
+	whole  bool // the reader wants all of it
 
 	first int    // number of the first page in held
 	held  []byte // consecutive pages
@@ -64,7 +65,7 @@ func (t *table) page(number, end int) (page []byte, err error) {
 	default:
 		end = t.remote.extend(o, first, end)
 	}
-	pages, err := t.remote.fetch(o, first, end)
+	pages, err := t.remote.fetch(t.caller, o, first, end)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,8 @@ package layers
 
 import (
 	"container/list"
+	"context"
+	"errors"
 	"sync"
 	"unsafe"
 
@@ -26,9 +28,9 @@ type Cache struct {
 
 type cachedLayer struct {
 	layer uint32
-	once  sync.Once
-	view  *View // set by once
-	err   error // set by once
+	read  chan struct{} // closed when view and err are set
+	view  *View
+	err   error
 	bytes int64 // guarded by the cache's mu; 0 until it is known
 }
 
@@ -66,35 +68,54 @@ func (c *Cache) fits(s *keys.Layer) bool {
 }
 
 // Get returns a layer, and reads it if it is not in the cache. Concurrent calls
-// for one layer share one read.
-func (c *Cache) Get(layer uint32, read func() (*View, error)) (*View, error) {
-	c.mu.Lock()
-	element := c.byNo[layer]
-	if element == nil {
-		c.misses++
-		element = c.recent.PushFront(&cachedLayer{layer: layer})
-		c.byNo[layer] = element
-	} else {
-		c.hits++
-		c.recent.MoveToFront(element)
-	}
-	cached := element.Value.(*cachedLayer)
-	c.mu.Unlock()
-
-	cached.once.Do(func() { cached.view, cached.err = read() })
-
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.byNo[layer] == element && cached.bytes == 0 {
-		if cached.err != nil {
-			c.remove(element)
-		} else {
-			cached.bytes = cached.view.memory()
-			c.bytes += cached.bytes
-			c.shrink()
+// for one layer share one read. ctx ends the wait for another call's read. If that
+// read ends with its own context, one of the waiting calls reads the layer.
+func (c *Cache) Get(ctx context.Context, layer uint32, read func() (*View, error)) (*View, error) {
+	for {
+		cached, first := c.join(layer)
+		if first {
+			defer c.finish(cached)
+			cached.view, cached.err = read()
+			return cached.view, cached.err
+		}
+		select {
+		case <-cached.read:
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+		if !errors.Is(cached.err, context.Canceled) && !errors.Is(cached.err, context.DeadlineExceeded) {
+			return cached.view, cached.err
 		}
 	}
-	return cached.view, cached.err
+}
+
+// join returns the entry of a layer. first says that it is new, and the caller must read the layer.
+func (c *Cache) join(layer uint32) (_ *cachedLayer, first bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if element := c.byNo[layer]; element != nil {
+		c.hits++
+		c.recent.MoveToFront(element)
+		return element.Value.(*cachedLayer), false
+	}
+	c.misses++
+	cached := &cachedLayer{layer: layer, read: make(chan struct{}), err: context.Canceled} // until read has returned
+	c.byNo[layer] = c.recent.PushFront(cached)
+	return cached, true
+}
+
+// finish keeps a layer that was read. Nothing else removes its entry before.
+func (c *Cache) finish(cached *cachedLayer) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	defer close(cached.read)
+	if cached.err != nil {
+		c.remove(c.byNo[cached.layer])
+		return
+	}
+	cached.bytes = cached.view.memory()
+	c.bytes += cached.bytes
+	c.shrink()
 }
 
 // Add adds a layer that has just been sealed. Followers near the head are a
@@ -102,8 +123,8 @@ func (c *Cache) Get(layer uint32, read func() (*View, error)) (*View, error) {
 func (c *Cache) Add(t *Tail) {
 	v := t.Snapshot()
 	v.IDs, v.index = nil, nil // readers of the cache need neither
-	cached := &cachedLayer{layer: v.Layer, view: v, bytes: v.memory()}
-	cached.once.Do(func() {})
+	cached := &cachedLayer{layer: v.Layer, read: make(chan struct{}), view: v, bytes: v.memory()}
+	close(cached.read)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.byNo[v.Layer] != nil {

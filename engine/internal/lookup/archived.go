@@ -21,6 +21,15 @@ func (s *State) ArchivedThrough() firn.Position { return s.Archive.Through(s.Sea
 // IsCold reports whether reading a layer's events may take requests to the bucket.
 func (l *Reader) IsCold(layer uint32) bool { return layer < archive.Dropped(l.DB) }
 
+// Cached returns all of a sealed layer through a cache.
+func (l *Reader) Cached(cache *layers.Cache, s *keys.Layer) (*layers.View, error) {
+	ctx, err := archive.AllowWait(l.DB, s.Number)
+	if err != nil {
+		return nil, err
+	}
+	return cache.Get(ctx, s.Number, func() (*layers.View, error) { return layers.ReadSealed(l.DB, s) })
+}
+
 // localForm says what the node has of a layer: its events in db, or its outline in the reader's
 // iterator if db is nil. Neither is lost if the layer moves meanwhile.
 func (l *Reader) localForm(layer uint32) (db pebble.Reader, err error) {

@@ -86,7 +86,7 @@ func (f *Fetcher) Event(l *lookup.Reader, p keys.Posting) (e lookup.Event, err e
 	layer := layerAt(l.State, p.Position)
 	v := f.Index.inMemory(l, layer.Number)
 	if v == nil && !f.Singly && f.becomesDense(layer.Number, p.Position) && f.Index.cache.ShouldPrefetch(&layer) {
-		if v, err = f.Index.cache.Get(layer.Number, func() (*layers.View, error) { return layers.ReadSealed(l.DB, &layer) }); err != nil {
+		if v, err = l.Cached(f.Index.cache, &layer); err != nil {
 			return e, err
 		}
 	}

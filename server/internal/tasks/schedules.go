@@ -3,17 +3,22 @@ package tasks
 import (
 	"cmp"
 	"context"
+	"sync"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/sleep"
 )
 
 const (
 	// waitMax is how long the loop trusts a timer while schedules are pending. Timers do
 	// not notice that a clock was set, or that the machine has slept.
 	waitMax = time.Second
+
+	// bucketPatience is how long schedules keep their order while one waits for the bucket.
+	bucketPatience = time.Second
 
 	retryPause = 100 * time.Millisecond
 	forever    = time.Duration(1<<63 - 1)
@@ -30,7 +35,9 @@ func (r *Replica) FireSchedules(ctx context.Context) {
 		var earlier <-chan struct{}
 		if term > 0 {
 			var err error
-			if wait, err = r.reviewAndFire(ctx); err != nil && !failing && ctx.Err() == nil {
+			searching, stop := r.fireMeanwhile(ctx)
+			wait, err = r.reviewAndFire(searching)
+			if stop(); err != nil && !failing && ctx.Err() == nil {
 				r.Logger.Info("schedules that are due have to wait", "reason", err)
 			}
 			failing, earlier = err != nil, r.Engine.ScheduledEarlier()
@@ -46,6 +53,22 @@ func (r *Replica) FireSchedules(ctx context.Context) {
 		case <-ctx.Done():
 		}
 	}
+}
+
+// fireMeanwhile keeps a slow bucket from delaying the schedules that do not need it. Once a search
+// with the returned context has waited for bucketPatience, they fire beside it, until stop is called.
+func (r *Replica) fireMeanwhile(ctx context.Context) (searching context.Context, stop func()) {
+	offline, cancel := context.WithCancel(engine.BeforeArchive(ctx, func() error { return firn.ErrUnavailable }))
+	var firing sync.WaitGroup
+	start := sync.OnceValue(func() error {
+		firing.Go(func() {
+			for wait := bucketPatience; sleep.For(offline, min(wait, waitMax)) == nil; {
+				wait, _ = r.fireDue(offline) // the caller meets the error too
+			}
+		})
+		return nil
+	})
+	return engine.BeforeArchive(ctx, start), func() { cancel(); firing.Wait() }
 }
 
 // reviewAndFire continues a review, fires the first schedules that are due, and returns when to

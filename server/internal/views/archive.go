@@ -1,7 +1,6 @@
 package views
 
 import (
-	"bytes"
 	"context"
 	"iter"
 	"time"
@@ -110,37 +109,20 @@ func (b *build) kept(ctx context.Context, s engine.Sight, stream string, from, e
 	if !b.mayBeCold() {
 		return s.Kept(ctx, stream, from, end, b.position)
 	}
-	type read struct {
-		stored record.Stored
-		err    error
-	}
 	return func(yield func(record.Stored, error) bool) {
-		reading, cancel := context.WithCancel(context.Background())
-		defer cancel()
-		reads, all := make(chan read, 8), s.Kept(reading, stream, from, end, b.position)
-		go func() { // the engine does not interrupt a request to the bucket
-			defer close(reads)
-			for stored, err := range all {
-				stored.Bytes = bytes.Clone(stored.Bytes)
-				select {
-				case reads <- read{stored, err}:
-				case <-reading.Done():
-					return
-				}
+		reading, cancel := context.WithCancelCause(ctx)
+		defer cancel(nil)
+		patience := archivePatience << b.cold.timeouts
+		timer := time.AfterFunc(patience, func() { cancel(errSlowArchive) })
+		defer timer.Stop()
+		for stored, err := range s.Kept(reading, stream, from, end, b.position) {
+			if timer.Stop(); err != nil && reading.Err() != nil {
+				err = context.Cause(reading)
 			}
-		}()
-		for patience := time.NewTimer(0); ; {
-			patience.Reset(archivePatience << b.cold.timeouts)
-			r, more := read{err: errSlowArchive}, true
-			select {
-			case r, more = <-reads:
-			case <-patience.C:
-			case <-ctx.Done():
-				r.err = ctx.Err()
-			}
-			if !more || !yield(r.stored, r.err) || r.err != nil {
+			if !yield(stored, err) {
 				return
 			}
+			timer.Reset(patience)
 		}
 	}
 }

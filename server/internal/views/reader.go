@@ -67,10 +67,11 @@ func (r *reader) close() {
 
 // read calls use with a snapshot of the file, a catalog that is at most as new, and a core.
 func (v *Views) read(ctx context.Context, use func(context.Context, *reader, *catalog) error) error {
-	if v.readers.slots.Acquire(ctx, 1) != nil {
-		return errBusy
+	ctx, release, err := v.readers.admit(ctx)
+	if err != nil {
+		return err
 	}
-	defer v.readers.slots.Release(1)
+	defer release()
 	if v.running.Err() != nil {
 		return errStopped()
 	}

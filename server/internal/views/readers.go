@@ -5,25 +5,52 @@ import (
 	"sync"
 
 	"golang.org/x/sync/semaphore"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 )
 
-// queriesMax is how many queries run at once on a node. Others wait.
-const queriesMax = 8
+const (
+	queriesMax     = 8 // run at once on a node; others wait
+	coldQueriesMax = 4 // that read the archive run beside them; others are refused
+)
 
 // readers has the connections of queries.
 type readers struct {
-	slots *semaphore.Weighted // a query has one; the writer takes all to replace the file
+	slots, coldSlots *semaphore.Weighted // a query has one of either; the writer takes all to replace the file
 
 	mu   sync.Mutex
 	idle []*reader
 }
 
-func newReaders() readers { return readers{slots: semaphore.NewWeighted(queriesMax)} }
+func newReaders() readers {
+	return readers{slots: semaphore.NewWeighted(queriesMax), coldSlots: semaphore.NewWeighted(coldQueriesMax)}
+}
+
+// admit waits for a slot. A query that runs with the returned context exchanges it for a cold one
+// when it first needs the bucket, so that it holds up no query of recent events.
+func (p *readers) admit(ctx context.Context) (_ context.Context, release func(), _ error) {
+	if p.slots.Acquire(ctx, 1) != nil {
+		return nil, nil, errBusy
+	}
+	held := p.slots
+	exchange := sync.OnceValue(func() error {
+		if !p.coldSlots.TryAcquire(1) {
+			return firn.Errorf(firn.ErrBusy, "this node runs %d queries that read the archive at once; try again, or ask another node", coldQueriesMax)
+		}
+		held.Release(1)
+		held = p.coldSlots
+		return nil
+	})
+	return engine.BeforeArchive(ctx, exchange), func() { held.Release(1) }, nil
+}
 
 // exclusively waits for the running queries, closes all connections, and calls use.
 func (p *readers) exclusively(use func()) {
 	_ = p.slots.Acquire(context.Background(), queriesMax) // queries have a time limit
 	defer p.slots.Release(queriesMax)
+	_ = p.coldSlots.Acquire(context.Background(), coldQueriesMax)
+	defer p.coldSlots.Release(coldQueriesMax)
 	for r := p.pop(); r != nil; r = p.pop() {
 		r.close()
 	}
