@@ -70,12 +70,21 @@ func (t *table) page(number, end int) (page []byte, err error) {
 		return nil, err
 	}
 	t.first, t.held = first, pages
-	if t.cache != nil && end-first <= max(largePages, t.cache.pagesMax/4) { // a scan must not empty a small cache
+	if t.shouldCache(end - first) {
 		for n := first; n < end; n++ {
 			t.cache.add(o, n, pageIn(pages, n-first))
 		}
 	}
 	return pageIn(pages, number-first), nil
+}
+
+// shouldCache reports whether so many pages of one request are worth keeping. A scan would push out
+// the pages that loads need, and writing its own would take a fifth of its time.
+func (t *table) shouldCache(pages int) bool {
+	if t.cache == nil {
+		return false
+	}
+	return pages <= largePages || !t.whole && pages <= t.cache.pagesMax/4
 }
 
 type tableInfo struct {
