@@ -26,7 +26,7 @@ type Object struct {
 	File  string `json:"file"` // the name of its copy among a backup's files, which only its content decides
 }
 
-// NewObject describes an object. Its id stands for its content.
+// NewObject describes an object. Its id identifies its content.
 func NewObject(name string, id uint64, bytes int64) Object {
 	return Object{name, bytes, fmt.Sprintf("%s%016x-%d", copyPrefix, id, bytes)}
 }

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"time"
@@ -233,37 +232,4 @@ func (w interruptible) Write(p []byte) (int, error) {
 		return 0, err
 	}
 	return w.to.Write(p)
-}
-
-// CheckObject reads an uploaded object back from the bucket, and checks each of its events.
-func (e *Engine) CheckObject(ctx context.Context, a *command.Archive) error {
-	if err := e.interrupted(ctx); err != nil {
-		return err
-	}
-	return e.whileOpen(func() error { return e.store.For(ctx).Check(a.Object, &e.published.Load().Sealed[a.Layer]) })
-}
-
-// VerifyArchive reads every object that this store needs from the bucket. One that is damaged or
-// missing is a fault. The error only says why VerifyArchive could not finish. progress may be nil.
-func (e *Engine) VerifyArchive(ctx context.Context, progress func(done, total uint64)) (report Report, err error) {
-	report.Index, report.Chain = e.Chain()
-	for layer := 0; ; layer++ {
-		objects := e.ArchivedObjects() // each time, since the check takes long and objects are replaced
-		if layer >= len(objects) {
-			return report, nil
-		}
-		sealed := e.published.Load().Sealed
-		err := e.CheckObject(ctx, &command.Archive{Layer: uint32(layer), Object: objects[layer]})
-		if archive.IsLoss(err) || errors.Is(err, firn.ErrDamaged) {
-			report.Add(Fault{Invariant: 20, Key: keys.ObjectKey(uint32(layer)), Position: sealed[layer].First, Text: err.Error()})
-		} else if err != nil {
-			return report, err
-		}
-		if report.Layers, report.Events = report.Layers+1, uint64(sealed[layer].Last); report.More {
-			return report, nil
-		}
-		if progress != nil {
-			progress(report.Events, uint64(sealed[len(objects)-1].Last))
-		}
-	}
 }

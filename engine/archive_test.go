@@ -17,6 +17,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
@@ -24,6 +25,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/internal/testenv"
 )
 
@@ -245,6 +247,35 @@ func TestBadObjects(t *testing.T) {
 	s.bucket.SetAway(true)
 	if report, err := s.Engine().VerifyArchive(t.Context(), nil); !errors.Is(err, firn.ErrUnavailable) || len(report.Faults) > 0 {
 		t.Errorf("without the bucket verify finds %v, %v", report.Faults, err)
+	}
+}
+
+// A condition on an archived event relies on its posting alone, so verify must miss none.
+func TestVerifyArchiveChecksPostings(t *testing.T) {
+	t.Parallel()
+	term := keys.Term{Hash: keys.HashTag([]byte("mail:ann"))}
+	for what, spoil := range map[string]func([]keys.Posting) []keys.Posting{
+		"":                 func(all []keys.Posting) []keys.Posting { return all },
+		"a lost posting":   func(all []keys.Posting) []keys.Posting { return slices.Delete(all, 4, 5) },
+		"a wrong revision": func(all []keys.Posting) []keys.Posting { all[4].Revision++; return all },
+		"a wrong stream":   func(all []keys.Posting) []keys.Posting { all[4].Stream = "other-1"; return all },
+	} {
+		s := openArchiving(t)
+		events := s.people(40)
+		s.pad()
+		s.Archive()
+		key := keys.AppendTermKey(nil, term, events[31].Position)
+		value, err := pebbledb.Get(s.Engine().DB(), key)
+		s.must(err)
+		postings, err := keys.ParsePostings(nil, key, value)
+		s.must(err)
+		s.must(s.Engine().DB().Set(key, keys.AppendPostings(nil, term, spoil(postings)), pebble.NoSync))
+
+		report, err := s.Engine().VerifyArchive(t.Context(), nil)
+		found := len(report.Faults) == 1 && report.Faults[0].Position == events[4].Position
+		if err != nil || what == "" && len(report.Faults) > 0 || what != "" && !found {
+			t.Errorf("%q: verify finds %v, %v", what, report.Faults, err)
+		}
 	}
 }
 

@@ -24,15 +24,20 @@ func (e *Engine) indexArchived(ctx context.Context) (worked bool, err error) {
 	}); err != nil {
 		return false, err
 	}
+	return true, e.withUpdatedView(ctx, v, func() error { return e.tagIndex.AddArchived(s, layer, v) })
+}
+
+// withUpdatedView updates the view of an archived layer, and calls use while no sweep, purge or move runs.
+func (e *Engine) withUpdatedView(ctx context.Context, v *layers.View, use func() error) error {
 	if err := e.poll(ctx, func() (bool, error) { return e.tryLockLayers(), nil }); err != nil {
-		return false, err
+		return err
 	}
 	defer e.unlockLayers()
-	return true, e.whileOpen(func() error {
+	return e.whileOpen(func() error {
 		if err := e.updateView(v); err != nil {
 			return err
 		}
-		return e.tagIndex.AddArchived(s, layer, v)
+		return use()
 	})
 }
 

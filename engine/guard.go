@@ -52,7 +52,7 @@ func (g *guard) from() firn.Position {
 	return g.after + 1
 }
 
-// conflicts reports whether a stored event stands in the way, unless it is hidden.
+// conflicts reports whether a stored event would fail the condition if it were visible.
 func (g *guard) conflicts(found *lookup.Event) (d record.Draft, conflicts bool, err error) {
 	if d, err = record.ParseDraft(found.Client); err != nil {
 		return d, false, keys.DamagedRecord(&found.Node, found.Stream, err)

@@ -75,7 +75,7 @@ func (b objectBody) Close() error {
 const archiveTroubleMax = 10 * time.Second
 
 // awaitArchive is [engine.Engine.AwaitArchive]. It gives up while the bucket is away, so that
-// whoever has asked for the purge is told.
+// the caller of the purge gets an error.
 func (r *replica) awaitArchive(ctx context.Context) error {
 	for troubled := time.Duration(0); ; {
 		limited, cancel := context.WithTimeout(ctx, time.Second)

@@ -14,9 +14,9 @@ import (
 )
 
 // Check reads all of an object from the bucket. It checks each event against its digest, and
-// against the node's outline if there is one.
-func (s *Store) Check(o command.Object, layer *keys.Layer) error {
-	object := s.Uncached(o)
+// against the node's outline if there is one. The result reads the object from memory.
+func (s *Store) Check(o command.Object, layer *keys.Layer) (pebble.Reader, error) {
+	object := &table{object: o, remote: s.remote, caller: s.caller, whole: true}
 	found, err := OutlineOf(object, layer, func(key, stored []byte, _ string, n *record.Node, client []byte) error {
 		if record.DigestOf(client) != n.Digest {
 			return keys.DamagedValue(key, stored)
@@ -30,12 +30,12 @@ func (s *Store) Check(o command.Object, layer *keys.Layer) error {
 		err = firn.Errorf(firn.ErrDamaged, "it lacks %d events instead of %d", found.Removed, o.Removed)
 	}
 	if err != nil && !IsOwn(err) {
-		return firn.Errorf(firn.ErrDamaged, errorPrefix+"the object %s is not that of layer %d: %v", o.Name, layer.Number, err)
+		return nil, firn.Errorf(firn.ErrDamaged, errorPrefix+"the object %s is not that of layer %d: %v", o.Name, layer.Number, err)
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return found.compare(s.local)
+	return object, found.compare(s.local)
 }
 
 // checkChunks checks that a layer's o keys name each event.

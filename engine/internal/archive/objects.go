@@ -25,7 +25,7 @@ func Load(db pebble.Reader) (s State, err error) {
 	if err != nil {
 		return s, err
 	}
-	err = Each(db, []byte{keys.PrefixObject}, []byte{keys.PrefixObject, keys.ObjectRetired}, func(key, value []byte) error {
+	err = pebbledb.Each(db, []byte{keys.PrefixObject}, []byte{keys.PrefixObject, keys.ObjectRetired}, func(key, value []byte) error {
 		layer, o, err := keys.ParseObject(key, value)
 		if err == nil && int(layer) != len(s.Objects) {
 			err = keys.DamagedKey(key)
@@ -41,7 +41,7 @@ func Load(db pebble.Reader) (s State, err error) {
 
 // Retired lists the retired objects, by name.
 func Retired(db pebble.Reader) (all []keys.Retired, err error) {
-	err = Each(db, []byte{keys.PrefixObject, keys.ObjectRetired}, []byte{keys.PrefixObject + 1}, func(key, value []byte) error {
+	err = pebbledb.Each(db, []byte{keys.PrefixObject, keys.ObjectRetired}, []byte{keys.PrefixObject + 1}, func(key, value []byte) error {
 		r, err := keys.ParseRetired(key, value)
 		all = append(all, r)
 		return err

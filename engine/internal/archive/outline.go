@@ -14,26 +14,8 @@ import (
 	"github.com/firndb/firn/engine/record"
 )
 
-// Each visits the keys from lower to before upper.
-func Each(db pebble.Reader, lower, upper []byte, visit func(key, value []byte) error) error {
-	it, err := db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
-	if err != nil {
-		return err
-	}
-	for ok, n := it.First(), 1; ok && err == nil; ok, n = it.Next(), n+1 {
-		if n%pebbledb.YieldEvents == 0 {
-			pebbledb.Yield()
-		}
-		var value []byte
-		if value, err = it.ValueAndErr(); err == nil {
-			err = visit(it.Key(), value)
-		}
-	}
-	return cmp.Or(err, it.Close())
-}
-
 func eachOfLayer(db pebble.Reader, prefix byte, layer uint32, visit func(key, value []byte) error) error {
-	return Each(db, keys.AppendLayerKey(nil, prefix, layer), keys.AppendLayerKey(nil, prefix, layer+1), visit)
+	return pebbledb.Each(db, keys.AppendLayerKey(nil, prefix, layer), keys.AppendLayerKey(nil, prefix, layer+1), visit)
 }
 
 // EachOutline visits the layers that a node has dropped, in order.
@@ -63,7 +45,7 @@ func ReadOutline(db pebble.Reader, layer uint32) (o keys.Outline, found bool, er
 // EachRun visits the streams of a dropped layer, in order.
 func EachRun(db pebble.Reader, layer uint32, visit func(stream string, run *keys.OutlinedRun) error) error {
 	lower := keys.OutlineKey(layer, keys.OutlineOfStream)
-	return Each(db, lower, keys.PrefixEnd(lower), func(key, value []byte) error {
+	return pebbledb.Each(db, lower, keys.PrefixEnd(lower), func(key, value []byte) error {
 		run, err := keys.ParseOutlinedRun(key, value)
 		if err != nil {
 			return err

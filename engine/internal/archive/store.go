@@ -127,9 +127,7 @@ func layerOf(key []byte) (layer uint32, ok bool) {
 	return binary.BigEndian.Uint32(key[1:]), true
 }
 
-// Layer returns a reader of a layer's object, for one goroutine.
-func (s *Store) Layer(layer uint32) (pebble.Reader, error) { return s.table(layer) }
-
+// table returns a reader of a layer's object, for one goroutine.
 func (s *Store) table(layer uint32) (*table, error) {
 	objects := s.places.objects.Load().byLayer
 	if s.remote == nil || int(layer) >= len(objects) {
@@ -147,11 +145,6 @@ func (s *Store) WholeLayer(layer uint32) pebble.Reader {
 		}
 	}
 	return s
-}
-
-// Uncached returns a reader that gets all of an object from the bucket, for one goroutine.
-func (s *Store) Uncached(o command.Object) pebble.Reader {
-	return &table{object: o, remote: s.remote, caller: s.caller, whole: true}
 }
 
 // Get implements pebble.Reader.

@@ -1,6 +1,7 @@
 package pebbledb
 
 import (
+	"cmp"
 	"errors"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -31,4 +32,22 @@ func PrefixIter(db pebble.Reader, prefix byte) (*pebble.Iterator, error) {
 // LayerIter returns an iterator over a layer's keys with a prefix.
 func LayerIter(db pebble.Reader, prefix byte, layer uint32) (*pebble.Iterator, error) {
 	return db.NewIter(&pebble.IterOptions{LowerBound: keys.AppendLayerKey(nil, prefix, layer), UpperBound: keys.AppendLayerKey(nil, prefix, layer+1)})
+}
+
+// Each visits the keys from lower to before upper.
+func Each(db pebble.Reader, lower, upper []byte, visit func(key, value []byte) error) error {
+	it, err := db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	if err != nil {
+		return err
+	}
+	for ok, n := it.First(), 1; ok && err == nil; ok, n = it.Next(), n+1 {
+		if n%YieldEvents == 0 {
+			Yield()
+		}
+		var value []byte
+		if value, err = it.ValueAndErr(); err == nil {
+			err = visit(it.Key(), value)
+		}
+	}
+	return cmp.Or(err, it.Close())
 }

@@ -40,7 +40,7 @@ func (m *Removal) ForgetDigests() error {
 	for place := range m.places {
 		digests[place] = record.Digest{}
 	}
-	return replaceDigest(m.db, m.Batch, m.Sealed, digestOf(before), digestOf(digests), 0)
+	return replaceDigest(m.db, m.Batch, m.Sealed, DigestOf(before), DigestOf(digests), 0)
 }
 
 // ReplaceDigests writes the digest and the size that a layer has once some of its records are
@@ -57,11 +57,11 @@ func ReplaceDigests(db *pebble.DB, b *pebble.Batch, sealed *keys.Layer, replaced
 	if err != nil {
 		return err
 	}
-	before := digestOf(digests)
+	before := DigestOf(digests)
 	for place, digest := range replaced {
 		digests[place] = digest
 	}
-	return replaceDigest(db, b, sealed, before, digestOf(digests), growth)
+	return replaceDigest(db, b, sealed, before, DigestOf(digests), growth)
 }
 
 // placeRemoved fills in the digests that remain of removed events.
@@ -122,7 +122,8 @@ func replaceDigest(db *pebble.DB, b *pebble.Batch, sealed *keys.Layer, before, a
 	return b.Set(key, layer.Append(nil, after, &summary), nil)
 }
 
-func digestOf(digests []record.Digest) [sha256.Size]byte {
+// DigestOf returns the digest of a layer from those of its events.
+func DigestOf(digests []record.Digest) [sha256.Size]byte {
 	all := sha256.New()
 	for i := range digests {
 		all.Write(digests[i][:])

@@ -1,17 +1,14 @@
 package tagindex
 
 import (
-	"bytes"
 	"slices"
-
-	"github.com/cockroachdb/pebble/v2"
+	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/match"
-	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // Apply may wait for the index's lock, so nothing here reads an object.
@@ -38,13 +35,12 @@ func (x *Index) Covers(s *lookup.State, layer *keys.Layer) bool {
 // AddArchived adds a layer before the boundary to the sets that need it next. The view has the
 // current records, and none that this node has swept.
 func (x *Index) AddArchived(s *lookup.State, layer *keys.Layer, v *layers.View) error {
-	asIs := func(_ string, _ firn.Position, held []byte) ([]byte, error) { return held, nil }
 	for _, set := range setsOf(s.Definitions.Rules()) {
 		if before, _ := x.progress(set); before.Through+1 != layer.First {
 			continue
 		}
-		t := newTable(set, layer.First)
-		if err := t.extend(layer.Last, func() (*layers.View, error) { return v, nil }, asIs); err != nil {
+		t, err := tableOf(set, layer, v)
+		if err != nil {
 			return err
 		}
 		if err := x.writeIfNext(t, layer, newShortener(v.Streams)); err != nil {
@@ -52,6 +48,13 @@ func (x *Index) AddArchived(s *lookup.State, layer *keys.Layer, v *layers.View) 
 		}
 	}
 	return nil
+}
+
+// tableOf returns the table of a view that has the current records.
+func tableOf(set *match.Derivation, layer *keys.Layer, v *layers.View) (*table, error) {
+	t := newTable(set, layer.First)
+	asIs := func(_ string, _ firn.Position, held []byte) ([]byte, error) { return held, nil }
+	return t, t.extend(layer.Last, func() (*layers.View, error) { return v, nil }, asIs)
 }
 
 func (x *Index) writeIfNext(t *table, layer *keys.Layer, names *shortener) error {
@@ -65,97 +68,39 @@ func (x *Index) writeIfNext(t *table, layer *keys.Layer, names *shortener) error
 	return x.write(t, layer, before, names)
 }
 
-// Pruning removes postings by their positions. The terms that archived events have had are not
-// known without the bucket, and not at all once their object is replaced. So it reads the whole index.
-type Pruning struct {
-	index   *Index
-	removed func(firn.Position) bool
-	erased  map[firn.Position]bool
-	sets    map[uint64]bool // those in kept
-	kept    map[posted]bool // the postings that erased events still have
-	next    []byte          // nil: it has ended
-}
-
-type posted struct {
-	term keys.Term
-	at   firn.Position
-}
-
-// Prune begins to remove the postings of removed events, and those that erased events have lost.
-func (x *Index) Prune(s *lookup.State, removed func(firn.Position) bool, erased []lookup.Event) (*Pruning, error) {
-	p := &Pruning{
-		index: x, removed: removed, next: []byte{keys.PrefixTerm},
-		erased: map[firn.Position]bool{}, sets: map[uint64]bool{}, kept: map[posted]bool{},
+// Missing returns the position of an event that lacks a posting or has a wrong one, or 0. The view
+// is as for [Index.AddArchived]. [Checker] cannot compare archived layers, since it has no events.
+func (x *Index) Missing(s *lookup.State, layer *keys.Layer, v *layers.View) (firn.Position, error) {
+	sets := setsOf(s.Definitions.Rules())
+	search := &Search{Index: x, segment: lookup.Positions{From: layer.First, To: layer.Last}, sets: sets, tables: make([]*table, len(sets))}
+	defer search.closeIterator()
+	if err := search.chooseSources(s, layer); err != nil {
+		return 0, err
 	}
-	for _, set := range setsOf(s.Definitions.Rules()) {
-		p.sets[setID(set)] = true
-		for _, e := range erased {
-			t, err := termsOf(set, &keys.Layer{First: e.Node.Position}, []lookup.Event{e})
-			if err != nil {
-				return nil, err
-			}
-			for term := range t.blocks {
-				p.kept[posted{term, e.Node.Position}] = true
-			}
-			p.erased[e.Node.Position] = true
+	for i, set := range sets {
+		if search.tables[i] != nil { // the set has yet to get the layer
+			continue
 		}
-	}
-	return p, nil
-}
-
-// More reports whether there is another step.
-func (p *Pruning) More() bool { return p.next != nil }
-
-// pruneBlocks is the number of blocks that one step reads.
-const pruneBlocks = 4096
-
-// Step prunes the next blocks. It shows its batch to committing.
-func (p *Pruning) Step(committing func(*pebble.Batch) error) error {
-	x := p.index
-	x.writing.Lock()
-	defer x.writing.Unlock()
-	it, err := pebbledb.PrefixIter(x.db, keys.PrefixTerm)
-	if err != nil {
-		return err
-	}
-	defer it.Close()
-	b := x.db.NewBatch()
-	defer b.Close()
-	var block []keys.Posting
-	ok := it.SeekGE(p.next)
-	for n := 0; ok && n < pruneBlocks && b.Len() < batchBytes; ok, n = it.Next(), n+1 {
-		value, err := it.ValueAndErr()
-		if err == nil {
-			block, err = keys.ParsePostings(block[:0], it.Key(), value)
-		}
+		t, err := tableOf(set, layer, v)
 		if err != nil {
-			return err
+			return 0, err
 		}
-		term, _, _ := keys.ParseTermKey(it.Key())
-		kept := slices.DeleteFunc(block, func(e keys.Posting) bool { return p.isLost(term, e.Position) })
-		if len(kept) == 0 {
-			err = b.Delete(it.Key(), nil)
-		} else if len(kept) < len(block) {
-			err = b.Set(it.Key(), keys.AppendPostings(nil, term, kept), nil)
-		}
-		if err != nil {
-			return err
+		for term, block := range t.blocks {
+			stored := search.term(set, term.Hash)
+			for _, want := range block {
+				if !agrees(stored.seek(want.Position), want) {
+					return want.Position, search.err
+				}
+			}
 		}
 	}
-	if p.next = nil; ok {
-		p.next = bytes.Clone(it.Key())
-	}
-	if err := it.Error(); err != nil || b.Empty() {
-		return err
-	}
-	if err := committing(b); err != nil {
-		return err
-	}
-	return x.commit(b)
+	return 0, nil
 }
 
-func (p *Pruning) isLost(term keys.Term, at firn.Position) bool {
-	return p.removed(at) || p.erased[at] && p.sets[term.Set] && !p.kept[posted{term, at}]
+// agrees reports whether a stored posting leads to the event of a complete one.
+func agrees(stored, want keys.Posting) bool {
+	named := stored.Stream == want.Stream || stored.Stream == "" && strings.HasPrefix(want.Stream, stored.StreamStart)
+	return named && stored.Position == want.Position && stored.Revision == want.Revision && keys.ShortType(stored.Type) == keys.ShortType(want.Type)
 }
 
 // Warm fetches the archived events of some postings side by side.

@@ -1,7 +1,6 @@
 package tagindex
 
 import (
-	"errors"
 	"maps"
 	"sort"
 	"sync"
@@ -50,25 +49,11 @@ func Open(db *pebble.DB, cache *layers.Cache, commit func(*pebble.Batch) error, 
 
 func readIndexed(db pebble.Reader) (map[uint64]keys.Indexed, error) {
 	all := map[uint64]keys.Indexed{}
-	return all, eachKey(db, keys.PrefixIndexed, func(key, value []byte) error {
+	return all, pebbledb.Each(db, []byte{keys.PrefixIndexed}, []byte{keys.PrefixIndexed + 1}, func(key, value []byte) error {
 		set, indexed, err := keys.ParseIndexed(key, value)
 		all[set] = indexed
 		return err
 	})
-}
-
-func eachKey(db pebble.Reader, prefix byte, visit func(key, value []byte) error) error {
-	it, err := pebbledb.PrefixIter(db, prefix)
-	if err != nil {
-		return err
-	}
-	for ok := it.First(); ok && err == nil; ok = it.Next() {
-		var value []byte
-		if value, err = it.ValueAndErr(); err == nil {
-			err = visit(it.Key(), value)
-		}
-	}
-	return errors.Join(err, it.Close())
 }
 
 // setsOf returns the sets that a store with these rules should have.

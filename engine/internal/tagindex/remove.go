@@ -117,7 +117,7 @@ func (x *Index) removePostings(b *pebble.Batch, lost, kept *table) error {
 func (x *Index) Cut(to firn.Position) error {
 	b := x.db.NewBatch()
 	defer b.Close()
-	err := eachKey(x.db, keys.PrefixTerm, func(key, _ []byte) error {
+	err := pebbledb.Each(x.db, []byte{keys.PrefixTerm}, []byte{keys.PrefixTerm + 1}, func(key, _ []byte) error {
 		if _, last, _ := keys.ParseTermKey(key); last <= to {
 			return nil
 		}

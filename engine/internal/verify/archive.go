@@ -44,8 +44,8 @@ func (v *verifier) isDropped(p firn.Position) bool {
 	return v.dropped > 0 && int(v.dropped) <= len(v.state.Sealed) && p <= v.state.Sealed[v.dropped-1].Last
 }
 
-// outline checks what a node keeps of a dropped layer (20). Its postings are not checked, since
-// that would take its events.
+// outline checks what a node keeps of a dropped layer (20). Its postings are checked with its
+// object, since that takes its events.
 func (v *verifier) outline(ctx context.Context, s *keys.Layer) error {
 	view := &layers.View{Layer: s.Number, First: s.First, Records: make([]layers.Record, s.Count())}
 	var stated keys.Outline
