@@ -289,7 +289,7 @@ func (c *collector) drop(ctx context.Context, only Base) error {
 		return err
 	}
 	retired, err := c.Engine.RetiredObjects()
-	const stay = "the backups are dropped, but replaced objects of the archive stay"
+	const stay = "all but their replaced objects of the archive are deleted"
 	switch {
 	case err != nil:
 		return err

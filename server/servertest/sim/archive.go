@@ -42,7 +42,7 @@ type archive struct {
 	random    *rand.Rand
 	away      bool
 	refused   int           // calls that have found it away
-	calm      bool          // nothing fails any more
+	calm      bool          // the faults have ended
 	uploaded  string        // the newest layer, until it is read back
 	asked     int           // events that clients have tried to append
 	unsettled map[*user]int // asked, when their appends began
