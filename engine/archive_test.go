@@ -501,13 +501,18 @@ func TestColdLoadTakesTwoRoundTrips(t *testing.T) {
 	})
 }
 
-var recordObject = flag.Bool("record-object", false, "write testdata/archive/object-1 if it is missing")
+var recordObject = flag.Bool("record-object", false, "write the objects that testdata/archive lacks")
 
 // Archives outlive releases of Firn and of Pebble.
 func TestRecordedObject(t *testing.T) {
 	t.Parallel()
-	const path, id = "testdata/archive/object-1", "testdata/archive/object-1.id"
-	s := openArchiving(t)
+	for _, name := range []string{"object-1", "object-2"} { // Pebblev4 and Pebblev7
+		t.Run(name, func(t *testing.T) { readRecordedObject(t, "testdata/archive/"+name) })
+	}
+}
+
+func readRecordedObject(t *testing.T, path string) {
+	s, id := openArchiving(t), path+".id"
 	for i := range 40 {
 		s.accept(s.item(firn.To(fmt.Sprint("s-", i%3), firn.Any, firn.Draft{ID: firn.ID{1, byte(i)}, Type: "T", Data: fmt.Append(nil, i), Tags: []string{"a:1"}})))
 	}

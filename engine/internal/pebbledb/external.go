@@ -20,7 +20,7 @@ var externalOptions = sync.OnceValue(func() *pebble.Options {
 // small index blocks, since it has no cache.
 func NewExternalWriter(to io.Writer) *sstable.Writer {
 	return sstable.NewWriter(plainTable{to}, sstable.WriterOptions{
-		Comparer: comparer, TableFormat: sstable.TableFormatPebblev4, Compression: sstable.SnappyCompression,
+		Comparer: comparer, TableFormat: sstable.TableFormatPebblev7, Compression: sstable.SnappyCompression,
 		BlockSize: 16 << 10, IndexBlockSize: 16 << 10, DisableValueBlocks: true,
 	})
 }
