@@ -79,8 +79,8 @@ func (e *Engine) catchUpWithObjects(ctx context.Context, first uint32) error {
 	return e.cleanDropped(ctx, unpruned, &purgeScope{whole: true})
 }
 
-// catchUpWithObject marks the events as removed that a layer's object lacks, and reports whether the layer
-// must be pruned.
+// catchUpWithObject marks the events as removed that a layer's object lacks, and reports
+// whether the layer must be pruned.
 func (e *Engine) catchUpWithObject(ctx context.Context, layer *keys.Layer, removed uint32, through firn.Position) (lags bool, err error) {
 	outline, _, err := archive.ReadOutline(e.db, layer.Number)
 	if err == nil && removed > outline.Removed {
