@@ -214,16 +214,28 @@ func (a *largeArchive) settled(from, to int) bool {
 	return true
 }
 
-// appendRate returns the single appends a second of 256 clients, for ten seconds or until done.
-func (a *largeArchive) appendRate(done func() bool) (rate float64, took time.Duration) {
+// appendRate returns the single appends a second of 256 clients, and how many layers have moved in
+// those ten seconds.
+func (a *largeArchive) appendRate(settings server.Archive) (rate float64, moved uint64) {
+	a.settings = settings
+	a.restart()
 	w := startWriters(a.t, a.db, 256, 1, 0)
 	defer w.stop()
 	time.Sleep(300 * time.Millisecond)
-	before, began := len(w.all()), time.Now()
-	for time.Since(began) < 10*time.Second && (time.Since(began) < time.Second || !done()) {
-		time.Sleep(200 * time.Millisecond)
+	before, layers, began := len(w.all()), a.status(0).Layers, time.Now()
+	time.Sleep(10 * time.Second)
+	return float64(len(w.all())-before) / time.Since(began).Seconds(), a.status(0).Layers - layers
+}
+
+// compareAppends measures appends in turns: while no layer moves, and while layers move for each reason.
+func (a *largeArchive) compareAppends() {
+	for range 3 {
+		resting, _ := a.appendRate(server.Archive{})
+		byAge, old := a.appendRate(server.Archive{After: time.Nanosecond})
+		bySize, large := a.appendRate(server.Archive{AboveBytes: 1})
+		a.report("appends a second: %.0f; %.0f %% while %d layers moved for their age, %.0f %% while %d moved for their size",
+			resting, 100*byAge/resting, old, 100*bySize/resting, large)
 	}
-	return float64(len(w.all())-before) / time.Since(began).Seconds(), time.Since(began).Round(time.Second)
 }
 
 // TestArchiveAtSize archives nine tenths of FIRN_ARCHIVE_EVENTS on SeaweedFS, which answers 30 ms
@@ -274,12 +286,5 @@ func TestArchiveAtSize(t *testing.T) {
 	if got := a.digests(); got != want {
 		t.Errorf("after the layers have returned, the hashes of events, states and view are\n%x, and were\n%x", got, want)
 	}
-	a.restart()
-	resting, _ := a.appendRate(func() bool { return false })
-	head, _, err := a.db.Head(t.Context(), firn.Consistency{})
-	a.check(err)
-	a.settings = server.Archive{After: time.Nanosecond}
-	a.restart()
-	moving, took := a.appendRate(func() bool { return a.status(0).Through >= head*9/10 })
-	a.report("appends a second: %.0f while %d layers moved in %v, %.0f without: %.0f %%", moving, a.status(0).Layers, took, resting, 100*moving/resting)
+	a.compareAppends()
 }

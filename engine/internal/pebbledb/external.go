@@ -19,8 +19,10 @@ var externalOptions = sync.OnceValue(func() *pebble.Options {
 // for decades, so their format is fixed. They have no filter, which that iterator does not use, and
 // small index blocks, since it has no cache.
 func NewExternalWriter(to io.Writer) *sstable.Writer {
+	snappy := *sstable.SnappyCompression
+	snappy.MinReductionPercent = 5 // Pebble's 12 would leave events with mostly random data uncompressed
 	return sstable.NewWriter(plainTable{to}, sstable.WriterOptions{
-		Comparer: comparer, TableFormat: sstable.TableFormatPebblev7, Compression: sstable.SnappyCompression,
+		Comparer: comparer, TableFormat: sstable.TableFormatPebblev7, Compression: &snappy,
 		BlockSize: 16 << 10, IndexBlockSize: 16 << 10, DisableValueBlocks: true,
 	})
 }
