@@ -67,12 +67,13 @@ func Seaweed(t testing.TB) (string, *minio.Client) {
 	must(err)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	for ; ; time.Sleep(100 * time.Millisecond) { // S3 answers before a volume takes data
+	// S3 answers before a volume takes data. And once the first object has made a volume, the master
+	// of version 4.18 warms up: it holds or refuses the next objects for up to 20 seconds.
+	for stored := 0; stored < 2; time.Sleep(100 * time.Millisecond) {
 		_ = admin.MakeBucket(ctx, Name, minio.MakeBucketOptions{})
 		if _, err = admin.PutObject(ctx, Name, "ready", strings.NewReader("ready"), 5, minio.PutObjectOptions{}); err == nil {
-			break
-		}
-		if ctx.Err() != nil {
+			stored++
+		} else if ctx.Err() != nil {
 			said, _ := os.ReadFile(log.Name())
 			t.Fatalf("SeaweedFS does not take objects: %v\n%s", err, said)
 		}
