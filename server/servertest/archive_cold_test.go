@@ -1,15 +1,19 @@
 package servertest_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // While reads wait for the bucket, their connection's other calls are answered, states of recent
@@ -199,5 +203,31 @@ func TestGroupsWaitForTheArchive(t *testing.T) {
 	a.bucket.SetFault(nil)
 	if got := <-sum; got != 820+1000 {
 		t.Errorf("the group that has waited got the sum %d", got)
+	}
+}
+
+// A page that a truncation overtakes is read again, since nothing of it has been sent.
+func TestPageIsReadAgainIfOvertaken(t *testing.T) {
+	a := startArchived(t, 1)
+	tagged := firn.Draft{Type: "Placed", Tags: []string{"room:1"}}
+	a.append(firn.To("old-1", firn.None, tagged, tagged))
+	a.archive(a.pushOut())
+	a.restart()
+	waiting, resume := a.hang()
+	recent := slices.Repeat([]firn.Draft{tagged}, 300) // more than a read takes at once
+	a.append(firn.To("recent-1", firn.None, recent...))
+
+	var page jsonapi.EventPage
+	answered := make(chan error)
+	go func() {
+		door := httpDoor{client: http.DefaultClient, url: "http://" + a.HTTP(0)}
+		answered <- door.do(t.Context(), "GET /v1/events?tag=room:1&backwards", nil, &page)
+	}()
+	await(t, "the read to reach the bucket", func() bool { return waiting.Load() > 0 })
+	_, err := a.db.Change(t.Context(), "old-1", firn.Any, firn.Truncate{Before: 1})
+	resume()
+	a.check(cmp.Or(<-answered, err))
+	if len(page.Events) != len(recent)+1 {
+		t.Errorf("%d events, want the recent ones and one that is old", len(page.Events))
 	}
 }

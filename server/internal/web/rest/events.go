@@ -3,6 +3,7 @@ package rest
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonapi"
@@ -25,6 +26,9 @@ func (c *Call) selected() firn.Query {
 // after returns the point at which a reader continues that has seen a position.
 func after(p firn.Position) firn.Point { return firn.PositionPoint(p + 1) }
 
+// pageTries is how often a page is read if truncations overtake it.
+const pageTries = 4
+
 func readEvents(ctx context.Context, c *Call) (any, error) {
 	q, limit := c.selected(), c.limit(pageItemsDefault)
 	if c.Err != nil {
@@ -34,23 +38,33 @@ func readEvents(ctx context.Context, c *Call) (any, error) {
 	if HasMark(&q) {
 		q.Mark = new(firn.Mark)
 	}
+	for try := 1; ; try++ {
+		if err := c.writeEvents(ctx, q, limit); !errors.Is(err, firn.ErrConflict) || try == pageTries {
+			return nil, err
+		}
+		c.Out.Reset()
+	}
+}
+
+// writeEvents writes a page of events.
+func (c *Call) writeEvents(ctx context.Context, q firn.Query, limit int) error {
 	page, next, more := c.beginList("events"), q.From, false
 	for stored, err := range c.Guard.Records(ctx, q) {
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if more = page.full(limit); more {
 			next = firn.PositionPoint(stored.Position)
 			break
 		}
 		if _, err := page.record(&stored); err != nil {
-			return nil, err
+			return err
 		}
 		next = after(stored.Position)
 	}
 	if page.items == 0 && !q.Consistency.Local {
 		if err := CheckBeginning(ctx, c.Guard, &q); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	switch {
@@ -59,14 +73,14 @@ func readEvents(ctx context.Context, c *Call) (any, error) {
 	case next.Kind() == firn.PointEnd: // which would be another place in the next request
 		head, _, err := c.Guard.Head(ctx, firn.Consistency{Local: true})
 		if err != nil {
-			return nil, err
+			return err
 		}
 		next = after(head)
 	}
 	if q.Mark != nil && more && !q.Backwards {
 		q.Mark.At = next.Position() - 1
 	}
-	return nil, page.end(c.withMark(&q, q.Mark, map[string]any{"next": next.String(), "more": more, "history": c.Guard.History()}))
+	return page.end(c.withMark(&q, q.Mark, map[string]any{"next": next.String(), "more": more, "history": c.Guard.History()}))
 }
 
 func getHead(ctx context.Context, c *Call) (any, error) {
