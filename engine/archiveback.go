@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -166,28 +165,11 @@ func (s *layerSums) write(db pebble.Reader, b *pebble.Batch) error {
 	for part, entries := range keys.PartitionIDs(s.ids.IDs, s.layer.Parts) {
 		err = cmp.Or(err, b.Set(keys.AppendIDsKey(nil, s.layer.Number, uint16(part)), keys.AppendIDs(nil, entries), nil))
 	}
-	err = cmp.Or(err, changeLayer(db, b, s.layer.Number, func(layer *keys.Layer, digest *[sha256.Size]byte) {
+	err = cmp.Or(err, removal.ChangeLayer(db, b, s.layer.Number, func(layer *keys.Layer, digest *[sha256.Size]byte) error {
 		growth, layer.Bytes, *digest = growth+s.bytes-layer.Bytes, s.bytes, removal.DigestOf(s.digests)
+		return nil
 	}))
 	return cmp.Or(err, b.Set(keys.Meta(keys.MetaResized), keys.AppendNumber(nil, growth), nil))
-}
-
-// changeLayer rewrites a layer's l value.
-func changeLayer(db pebble.Reader, b *pebble.Batch, number uint32, change func(*keys.Layer, *[sha256.Size]byte)) error {
-	key := keys.AppendLayerKey(nil, keys.PrefixLayer, number)
-	value, err := pebbledb.Get(db, key)
-	if err != nil {
-		return err
-	}
-	layer, digest, summary, err := keys.ParseLayer(key, value)
-	if err != nil {
-		return err
-	}
-	change(&layer, &digest)
-	if changed := layer.Append(nil, digest, &summary); !bytes.Equal(changed, value) {
-		return b.Set(key, changed, nil)
-	}
-	return nil
 }
 
 // BringBack makes the archived layers of the store in a directory local again, as far as a [Cut]

@@ -181,7 +181,10 @@ func (e *Engine) pruneLayer(layer *keys.Layer, replaced map[firn.Position]lookup
 		d, _ := record.PeekDraft(event.Stored) // erased.Parse has checked it
 		return len(d.CorrelationID)+len(d.CausationID) == 0
 	})
-	err = cmp.Or(err, changeLayer(e.db, b, layer.Number, func(_ *keys.Layer, digest *[sha256.Size]byte) { clear(digest[:]) }))
+	err = cmp.Or(err, removal.ChangeLayer(e.db, b, layer.Number, func(_ *keys.Layer, digest *[sha256.Size]byte) error {
+		clear(digest[:])
+		return nil
+	}))
 	if err := cmp.Or(err, scope.addKeysOf(b)); err != nil {
 		return nil, err
 	}

@@ -21,6 +21,11 @@ type Posting struct {
 // ShortType returns the bits of a posting's Type that blocks of all versions keep.
 func ShortType(typ uint32) uint16 { return uint16(typ >> 16) }
 
+// MayBeOf reports whether a stream has the posting's name, as far as that is known.
+func (p Posting) MayBeOf(stream string) bool {
+	return p.Stream == stream || p.Stream == "" && strings.HasPrefix(stream, p.StreamStart)
+}
+
 // MayBeginWith reports whether the name of a posting without Stream may have a prefix.
 func (p Posting) MayBeginWith(prefix string) bool {
 	return strings.HasPrefix(p.StreamStart, prefix) || strings.HasPrefix(prefix, p.StreamStart)

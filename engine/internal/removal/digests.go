@@ -1,6 +1,7 @@
 package removal
 
 import (
+	"bytes"
 	"crypto/sha256"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -106,20 +107,33 @@ func storedDigests(db *pebble.DB, sealed *keys.Layer) ([]record.Digest, error) {
 // replaceDigest writes the layer's new digest. The old one must match, or the new one
 // would vouch for damaged events.
 func replaceDigest(db *pebble.DB, b *pebble.Batch, sealed *keys.Layer, before, after [sha256.Size]byte, growth int64) error {
-	key := keys.AppendLayerKey(nil, keys.PrefixLayer, sealed.Number)
+	return ChangeLayer(db, b, sealed.Number, func(layer *keys.Layer, digest *[sha256.Size]byte) error {
+		if *digest != before {
+			return firn.Errorf(firn.ErrDamaged, "the events of layer %d do not match its digest; restore this node from another replica or a backup", layer.Number)
+		}
+		layer.Bytes, *digest = layer.Bytes+uint64(growth), after
+		return nil
+	})
+}
+
+// ChangeLayer rewrites a layer's l value, unless it stays the same.
+func ChangeLayer(db pebble.Reader, b *pebble.Batch, number uint32, change func(*keys.Layer, *[sha256.Size]byte) error) error {
+	key := keys.AppendLayerKey(nil, keys.PrefixLayer, number)
 	value, err := pebbledb.Get(db, key)
 	if err != nil {
 		return err
 	}
-	layer, stated, summary, err := keys.ParseLayer(key, value)
+	layer, digest, summary, err := keys.ParseLayer(key, value)
 	if err != nil {
 		return err
 	}
-	if stated != before {
-		return firn.Errorf(firn.ErrDamaged, "the events of layer %d do not match its digest; restore this node from another replica or a backup", layer.Number)
+	if err := change(&layer, &digest); err != nil {
+		return err
 	}
-	layer.Bytes += uint64(growth)
-	return b.Set(key, layer.Append(nil, after, &summary), nil)
+	if changed := layer.Append(nil, digest, &summary); !bytes.Equal(changed, value) {
+		return b.Set(key, changed, nil)
+	}
+	return nil
 }
 
 // DigestOf returns the digest of a layer from those of its events.

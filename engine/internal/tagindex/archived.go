@@ -2,7 +2,6 @@ package tagindex
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -99,8 +98,7 @@ func (x *Index) Missing(s *lookup.State, layer *keys.Layer, v *layers.View) (fir
 
 // agrees reports whether a stored posting leads to the event of a complete one.
 func agrees(stored, want keys.Posting) bool {
-	named := stored.Stream == want.Stream || stored.Stream == "" && strings.HasPrefix(want.Stream, stored.StreamStart)
-	return named && stored.Position == want.Position && stored.Revision == want.Revision && keys.ShortType(stored.Type) == keys.ShortType(want.Type)
+	return stored.MayBeOf(want.Stream) && stored.Position == want.Position && stored.Revision == want.Revision && keys.ShortType(stored.Type) == keys.ShortType(want.Type)
 }
 
 // Warm fetches the archived events of some postings side by side.

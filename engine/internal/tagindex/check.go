@@ -104,13 +104,7 @@ func (c *Checker) sampled(p firn.Position) *string {
 
 func (c *Checker) misnames(p keys.Posting) bool {
 	stream := c.sampled(p.Position)
-	if stream == nil || *stream == "" {
-		return false
-	}
-	if p.Stream != "" {
-		return p.Stream != *stream
-	}
-	return !strings.HasPrefix(*stream, p.StreamStart)
+	return stream != nil && *stream != "" && !p.MayBeOf(*stream)
 }
 
 // sum covers what blocks of both versions have.
