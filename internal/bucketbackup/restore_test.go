@@ -34,8 +34,12 @@ func (c *cluster) rounds(n int) (last []firn.Appended) {
 // nextBase lets a day pass, and waits for the base that is then due.
 func (c *cluster) nextBase() {
 	c.t.Helper()
-	c.append(1, "before the base")
-	before := c.awaitBackup().Bases
+	var before []bucketbackup.Base
+	for due := false; !due; { // a base after a purge may have got the event, and leave nothing for the daily one
+		last := c.append(1, "before the base")
+		before = c.awaitBackup().Bases
+		due = must(c.store().Manifest(c.t.Context(), slices.MaxFunc(before, byIndex))).Position < last.Position
+	}
 	c.pass(25 * time.Hour)
 	c.await("a base", func() bool {
 		return !slices.Contains(before, slices.MaxFunc(must(c.store().Bases(c.t.Context())), byIndex))
