@@ -18,13 +18,6 @@ import (
 // rulesEvery is for how long the archiver believes what the bucket has said about its rules.
 const rulesEvery = time.Minute
 
-// While events are appended, the archiver rests after each layer that moves for its age. Nodes drop
-// layers as they come, so that spreads their work too.
-const (
-	restShare = 9 // times as long as the work before it
-	restMax   = 10 * time.Second
-)
-
 // archiver writes the objects of archived layers, one at a time.
 type archiver struct {
 	*lead
@@ -35,7 +28,7 @@ type archiver struct {
 	rulesAt      time.Time
 	looksAt      time.Time // for stale objects, at the earliest
 	waitingSince time.Time // for members; zero: it does not wait
-	restsUntil   time.Time
+	pace         pace
 }
 
 func (l *lead) archive(ctx context.Context) {
@@ -137,9 +130,12 @@ func (a *archiver) nextLayer(ctx context.Context) (uint32, bool, error) {
 	}
 	next, ok := a.Engine.NextToArchive()
 	isOld := a.ArchiveAfter > 0 && a.Now().Sub(next.LastTime) >= a.ArchiveAfter
-	isTooMuch := a.ArchiveAbove > 0 && next.LocalBytes > uint64(a.ArchiveAbove)
-	isDue := isTooMuch || isOld && !time.Now().Before(a.restsUntil)
-	if !ok || !isDue || probe == "" {
+	var excess uint64
+	if limit := uint64(a.ArchiveAbove); limit > 0 && next.LocalBytes > limit {
+		excess = next.LocalBytes - limit
+	}
+	isDue := ok && (isOld || excess > 0)
+	if !isDue || probe == "" || !a.pace.mayMove(time.Now(), excess) {
 		a.waitingSince = time.Time{}
 		return 0, false, nil
 	}
@@ -195,7 +191,7 @@ func (a *archiver) writeAndRest(ctx context.Context, layer uint32) error {
 	began, events := time.Now(), a.Engine.Events()
 	err := a.writeLayer(ctx, layer)
 	if a.Engine.Events() != events {
-		a.restsUntil = time.Now().Add(min(restShare*time.Since(began), restMax))
+		a.pace.rest(began, time.Now())
 	}
 	return err
 }

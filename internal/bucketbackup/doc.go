@@ -28,5 +28,6 @@
 //	maintain.go, expire.go      when it takes bases, and what it removes
 //	erasures.go                 what a restore must erase again; ship_erasures.go uploads it
 //	archive.go, members.go      how the leader moves layers to the bucket, and what it asks of the members
+//	pace.go                     how long it rests between layers
 //	collect.go, holds.go        when an archived object is deleted
 package bucketbackup

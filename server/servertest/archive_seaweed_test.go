@@ -214,16 +214,24 @@ func (a *largeArchive) settled(from, to int) bool {
 	return true
 }
 
-// appendRate returns the single appends a second of 256 clients, and how many layers have moved in
-// those ten seconds.
+// appendRate returns the single appends a second of 256 clients, and how many layers have moved
+// meanwhile. It measures at least 20 seconds, from one move to another: none begins in the first
+// seconds after a start, and each is followed by a rest.
 func (a *largeArchive) appendRate(settings server.Archive) (rate float64, moved uint64) {
 	a.settings = settings
 	a.restart()
 	w := startWriters(a.t, a.db, 256, 1, 0)
 	defer w.stop()
-	time.Sleep(300 * time.Millisecond)
+	awaitMove := func() {
+		if layers := a.status(0).Layers; settings != (server.Archive{}) {
+			a.until(func() bool { return a.status(0).Layers > layers })
+		}
+	}
+	time.Sleep(5 * time.Second)
+	awaitMove()
 	before, layers, began := len(w.all()), a.status(0).Layers, time.Now()
-	time.Sleep(10 * time.Second)
+	time.Sleep(20 * time.Second)
+	awaitMove()
 	return float64(len(w.all())-before) / time.Since(began).Seconds(), a.status(0).Layers - layers
 }
 
