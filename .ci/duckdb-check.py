@@ -46,7 +46,7 @@ def run_guide(path):
                 file.write(code)
         elif language == "sh":
             printed = subprocess.check_output(["sh", "-ec", code], text=True)
-            same(f"claims that are not in {printed}", [c for c in claims if c not in printed], [])
+            same(f"claims that are not in {printed}", [c for c in claims if c.strip("'") not in printed], [])
         elif language == "python":
             with contextlib.redirect_stdout(io.StringIO()) as printed:
                 exec(code, names)

@@ -61,7 +61,7 @@ func reference() string {
 			fmt.Fprintf(&b, "\n```\n%s\n```\n", cmd.Long)
 		}
 		if cmd.Example != "" {
-			fmt.Fprintf(&b, "\nExamples:\n\n```\n%s\n```\n", cmd.Example)
+			fmt.Fprintf(&b, "\nExamples:\n\n```console\n%s\n```\n", cmd.Example)
 		}
 		if cmd.LocalNonPersistentFlags().HasAvailableFlags() {
 			b.WriteString("\n")

@@ -38,9 +38,9 @@ var pagesRun = []string{
 
 // TestPages runs the sh blocks of each page in order, in one shell, against a new node.
 //
-//   - "# → TEXT", after a command or on lines below it, claims that the command prints TEXT.
+//   - "# → TEXT" or "# → 'TEXT'", on lines below a command, claims that the command prints TEXT.
 //   - A command may fail only if a claim says so; see saysFailure.
-//   - A command that ends with "# not run" is left out, as are blocks of other languages.
+//   - Blocks of other languages, such as console, are left out.
 //   - A yaml block that begins with "# NAME.yaml" is written to that file.
 //
 // Without curl or jq, a page is run up to the first command that needs one. The gate has both.
@@ -62,28 +62,33 @@ func TestPages(t *testing.T) {
 
 func TestPagesWithWrongClaimsFail(t *testing.T) {
 	t.Parallel()
-	problems := runPage(t, "```yaml\n# a.yaml\nview: a\n```\n```sh\n"+`cat a.yaml # → view: a
-firn append a-1 --type A --expect none  # → conflict
-firn append a-1 --type A --expect none  # → conflict
+	problems := runPage(t, "```yaml\n# a.yaml\nview: a\n```\n```sh\n"+`cat a.yaml
+# → 'view: a'
 firn append a-1 --type A --expect none
-firn read b-1                           # → b-1
-false                                   # not run
+# → conflict
+firn append a-1 --type A --expect none
+# → conflict
+firn append a-1 --type A --expect none
+firn read b-1
+# → b-1
 word='one
 two'
 cat <<'END' |
 $word
 END
-    tr w W  # → $Word
+    tr w W
+# → '$Word'
 echo $word \
-    three   # → one two three
-# → four
+    three
+# → one two three
+# → 'four'
 `+"```\n")
 	var lines []string
 	for _, problem := range problems {
 		line, _, _ := strings.Cut(problem, ":")
 		lines = append(lines, line)
 	}
-	if want := []string{"7", "9", "10", "18"}; !slices.Equal(lines, want) {
+	if want := []string{"8", "12", "13", "22"}; !slices.Equal(lines, want) {
 		t.Errorf("problems in lines %v, want %v:\n%s", lines, want, strings.Join(problems, "\n"))
 	}
 }
@@ -91,8 +96,7 @@ echo $word \
 var (
 	fencedBlock = regexp.MustCompile("(?ms)^ *```(\\w*)\n(.*?)^ *```$")
 	yamlName    = regexp.MustCompile(`^# ([\w.-]+\.yaml)\n`)
-	claim       = regexp.MustCompile(`(?m)(?:^|\s)# → (.*\S)`)
-	notRun      = regexp.MustCompile(`(?m)# not run$`)
+	claim       = regexp.MustCompile(`(?m)^ *# → '?(.+?)'?$`)
 	hereWord    = regexp.MustCompile(`<<-? ?['"]?([A-Za-z]+)`)
 	extraTool   = regexp.MustCompile(`(?m)(?:^|[|(;&])\s*(curl|jq)\s`)
 	upAddress   = regexp.MustCompile(`(?:127\.0\.0\.1|localhost):74([02])\d`)
@@ -134,7 +138,7 @@ func examplesOf(page string) (all []example) {
 			number++
 		}
 	}
-	return slices.DeleteFunc(all, func(e example) bool { return notRun.MatchString(e.text) })
+	return all
 }
 
 // isComplete reports whether a shell would run the text without asking for another line.

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestSinkGuide runs the guide's section on PostgreSQL, with the commands that TestPages leaves out.
+// TestSinkGuide runs the guide's section on PostgreSQL.
 func TestSinkGuide(t *testing.T) {
 	server := os.Getenv("FIRN_POSTGRES")
 	if server == "" {
@@ -21,7 +21,7 @@ func TestSinkGuide(t *testing.T) {
 	}
 	_, section, _ := strings.Cut(string(page), "\n## PostgreSQL\n")
 	section, _, _ = strings.Cut(section, "\n## ")
-	for _, problem := range runPage(t, notRun.ReplaceAllString(section, "")) {
+	for _, problem := range runPage(t, section) {
 		t.Error(problem)
 	}
 }

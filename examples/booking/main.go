@@ -1,8 +1,10 @@
 // Command booking is an example of decisions across streams. Each booking has its own stream,
 // and yet no room is booked twice for a night, and no guest holds more than three bookings.
 //
-//	go run ./cmd/firn up                     # in one shell: three nodes
-//	go run ./examples/booking                # in another; any number of them may run
+// Start three nodes and any number of these programs, each in a shell of its own:
+//
+//	go run ./cmd/firn up
+//	go run ./examples/booking
 //	curl -X PUT localhost:7481/bookings/1 -d '{"room":"101","guest":"g1","arrival":"2027-05-01","nights":2}'
 //	curl -X PUT localhost:7481/bookings/2 -d '{"room":"101","guest":"g2","arrival":"2027-05-02","nights":1}'
 //	curl -X DELETE localhost:7481/bookings/1

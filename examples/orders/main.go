@@ -2,8 +2,10 @@
 // computed from the streams of the category order, and a small HTTP service
 // that reads it.
 //
-//	go run ./cmd/firn up                     # in one shell: three nodes
-//	go run ./examples/orders                 # in another
+// Start three nodes and this program, each in a shell of its own:
+//
+//	go run ./cmd/firn up
+//	go run ./examples/orders
 //	curl -d '{"customer":"ada","cents":1990}' localhost:7480/orders
 //	curl 'localhost:7480/orders?customer=ada&at=1'
 //	curl -X POST localhost:7480/orders/order-…/pay

@@ -2,10 +2,13 @@
 // that reacts to events by appending the next ones. So a process of several
 // steps runs by itself, over streams that know nothing of each other.
 //
-//	go run ./cmd/firn up                     # in one shell: three nodes
-//	go run ./examples/orders                 # in another; its page says how to place and pay an order
-//	go run ./examples/shipping               # in a third; any number of them share the work
-//	go run ./cmd/firn trace ID               # what the event with this id has led to
+// Run each command in a shell of its own. The page of examples/orders says how to place and pay an
+// order. Any number of these programs share the work. The trace shows what an event has led to.
+//
+//	go run ./cmd/firn up
+//	go run ./examples/orders
+//	go run ./examples/shipping
+//	go run ./cmd/firn trace ID
 //
 // When an order is paid, a shipment is created. What the warehouse reports
 // about the shipment ends the order. A second group plays the warehouse. An order

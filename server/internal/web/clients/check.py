@@ -64,7 +64,7 @@ def generate() -> None:
     with cluster("generate"):
         for line in blocks("console").splitlines():
             if " install " not in line:
-                said = run(*line.split()[1:])
+                said = run(*line.split())
                 assert not re.search("warn|error|deprecat", said, re.IGNORECASE), said
     for language, file in {"sh": "page.sh", "python": "page.py", "ts": "page.ts"}.items():
         Path(file).write_text(blocks(language))
@@ -79,7 +79,7 @@ def check_page(language: str, *command: str) -> None:
     """What follows each arrow in the page must be printed, in that order."""
     with cluster(language):
         printed = rest = run(*command)
-    promised = re.findall("→ (.*)", blocks(language))
+    promised = [words for _, words in re.findall(r"→ ('?)(.+)\1$", blocks(language), re.MULTILINE)]
     assert len(promised) >= 6, promised
     for words in promised:
         _, found, rest = rest.partition(words)
