@@ -101,6 +101,10 @@ type Error struct {
 	IDs       []ID           // ErrUnknown, ErrIDReused, ErrPartialRepeat: the ids concerned
 
 	Condition *ConditionError // set if Kind is ErrConflict and a [Condition] failed
+
+	// Final says that the same call would fail again, although its kind allows a retry. A query
+	// that has met the node's time limit is an ErrTimeout with Final set.
+	Final bool
 }
 
 // Errorf returns an *Error of a kind.
@@ -141,6 +145,9 @@ func (e *Error) Unwrap() error {
 
 // Retry says whether the call can be retried.
 func (e *Error) Retry() Retry {
+	if e.Final {
+		return RetryNo
+	}
 	switch e.Kind {
 	case ErrUnavailable, ErrNotLeader, ErrNoSpace, ErrBusy, ErrTimeout:
 		return RetrySafe

@@ -48,9 +48,12 @@ func askViews[T any](ctx context.Context, t *viewTries, attempt func(*tries) (T,
 
 // isFinal reports whether the error is to be returned, although its kind allows a retry.
 func (t *viewTries) isFinal(ctx context.Context, err error) bool {
+	var e *firn.Error
 	switch {
 	case !answered(err):
 		return false
+	case errors.As(err, &e) && e.Final:
+		return true
 	case errors.Is(err, firn.ErrTimeout):
 		return t.nodeReads(ctx)
 	case errors.Is(err, firn.ErrUnavailable) && !t.patient && t.nodeReads(ctx):

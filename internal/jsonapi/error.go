@@ -23,6 +23,9 @@ func Error(err error, more ...jsonline.Member) []byte {
 	o.String("kind", kind)
 	o.String("message", err.Error())
 	o.String("retry", retry)
+	if e.Final {
+		o.Bool("final", true)
+	}
 	if e.Stream != "" {
 		o.String("stream", e.Stream)
 	}
@@ -82,6 +85,7 @@ type Problem struct {
 
 	Kind      string          `json:"kind"`
 	Retry     string          `json:"retry"`
+	Final     bool            `json:"final,omitempty"`
 	Stream    string          `json:"stream,omitempty"`
 	Expected  *Expectation    `json:"expected,omitempty"`
 	Actual    *Expectation    `json:"actual,omitempty"`
@@ -94,7 +98,7 @@ type Problem struct {
 
 // Err returns the error that the document describes.
 func (p *Problem) Err() *firn.Error {
-	e := &firn.Error{Kind: kindNamed(p.Kind), Message: p.Detail, Stream: p.Stream, Positions: p.Positions, IDs: p.IDs}
+	e := &firn.Error{Kind: kindNamed(p.Kind), Message: p.Detail, Stream: p.Stream, Positions: p.Positions, IDs: p.IDs, Final: p.Final}
 	e.Condition = (*firn.ConditionError)(p.Condition)
 	if p.Expected != nil && p.Actual != nil {
 		e.Conflict = &firn.ConflictError{Stream: p.Stream, Expected: p.Expected.Expectation, Actual: p.Actual.Expectation, Deleted: p.Deleted}

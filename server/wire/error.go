@@ -12,7 +12,7 @@ import (
 // *firn.Error are sent, so the other side gets the same value.
 //
 //	[kind uint, message str, stream str, conflict or nil, leader str,
-//	 positions: array of uint, ids: array of id (, failed condition or nil)]
+//	 positions: array of uint, ids: array of id (, failed condition or nil (, final bool))]
 //
 //	conflict = [stream str, expected expectation, actual expectation, deleted bool]
 //	failed condition = [index uint, head uint, position uint, stream str, revision uint, type str, id]
@@ -27,7 +27,7 @@ func (m *Error) fields(c *codec) {
 		m.Err = new(firn.Error)
 	}
 	e := m.Err
-	later := c.beginWith(7, oneIf(e.Condition != nil))
+	later := c.beginWith(7, oneIf(e.Condition != nil || e.Final)+oneIf(e.Final))
 	oneOf(c, &e.Kind, 1, math.MaxUint8, "error's kind")
 	c.string(&e.Message)
 	c.string(&e.Stream)
@@ -44,6 +44,10 @@ func (m *Error) fields(c *codec) {
 	list(c, &e.IDs, writesMax, c.id)
 	if later > 0 {
 		orNil(c, &e.Condition, c.failedCondition)
+		later--
+	}
+	if later > 0 {
+		c.bool(&e.Final)
 		later--
 	}
 	c.end(later)

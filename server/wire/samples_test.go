@@ -124,6 +124,7 @@ func samples() []sample {
 		{"error-conflict", 7, &wire.Error{Err: (&firn.ConflictError{Stream: "account-1", Expected: firn.At(7), Actual: firn.At(9), Deleted: true}).Err()}},
 		{"error-conflict-none", 7, &wire.Error{Err: (&firn.ConflictError{Stream: "account-1", Expected: firn.Exists, Actual: firn.None}).Err()}},
 		{"error-not-leader", 7, &wire.Error{Err: &firn.Error{Kind: firn.ErrNotLeader, Message: "n1 is not the leader; ask 10.0.0.2:7400", Leader: "10.0.0.2:7400"}}},
+		{"error-final", 7, &wire.Error{Err: &firn.Error{Kind: firn.ErrTimeout, Message: "the query has met its time limit", Final: true}}},
 		{"error-id-reused", 7, &wire.Error{Err: &firn.Error{Kind: firn.ErrIDReused, Message: "the id is in use", Stream: "order-42", Positions: []firn.Position{17, 70000}, IDs: []firn.ID{someID, otherID}}}},
 		{"ping", 0, &wire.Plain{Is: wire.KindPing}},
 		{"pong", 0, &wire.Plain{Is: wire.KindPong}},

@@ -3,6 +3,7 @@ package views
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -96,8 +97,14 @@ func (v *Views) awaitFor(ctx context.Context, d time.Duration, good func(*catalo
 // current returns a catalog that has the definitions which the engine has now.
 func (v *Views) current(ctx context.Context) (*catalog, error) {
 	at := v.Engine.Sight(time.Time{}).DefinedAt()
-	return v.await(ctx, func(c *catalog) bool { return c.known && c.definedAt >= at })
+	c, err := v.await(ctx, func(c *catalog) bool { return c.known && c.definedAt >= at })
+	if errors.Is(err, context.DeadlineExceeded) {
+		return c, errCatalogLags
+	}
+	return c, err
 }
+
+var errCatalogLags = fmt.Errorf("waiting for the definitions of views: %w", context.DeadlineExceeded)
 
 // List describes the views that a caller may query. Those that are nearly up to date get a
 // moment to reach the head.

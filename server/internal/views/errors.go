@@ -28,8 +28,12 @@ func (v *Views) explain(caller, limited context.Context, sql string, err error) 
 		return known
 	case errors.Is(err, errBusy):
 		return firn.Errorf(firn.ErrBusy, "this node runs %d queries at once, and none has ended for %v; try again, or ask another node", queriesMax, v.timeMax)
+	case errors.Is(err, errCatalogLags):
+		return firn.Errorf(firn.ErrTimeout, "after %v this node has not loaded the definitions of its views; try again later, or ask another node", v.timeMax)
 	case limited.Err() != nil:
-		return firn.Errorf(firn.ErrTimeout, "the query has met its time limit of %v; narrow it, or give the view an index", v.timeMax)
+		tooSlow := firn.Errorf(firn.ErrTimeout, "the query has met its time limit of %v; narrow it, or give the view an index", v.timeMax)
+		tooSlow.Final = true
+		return tooSlow
 	case errors.Is(err, errMemory):
 		return firn.Errorf(firn.ErrTooLarge, "the query needs more than its %d MiB of memory; narrow it, or use smaller values", queryMemoryBytes>>20)
 	case errors.Is(err, errStack):

@@ -1490,6 +1490,7 @@ components:
             kind: {type: string, description: docs/errors.md lists them}
             message: {type: string}
             retry: {enum: [safe, "no", same-ids], description: "Is it safe to send the same request again?"}
+            final: {type: boolean, description: "The same request would fail again, although its kind and status allow a retry. `retry` is then `no`"}
             stream: {type: string}
             expected: {type: [string, integer]}
             actual: {type: [string, integer], description: "The stream's last revision, or none"}
@@ -1654,6 +1655,7 @@ components:
         detail: {type: string, description: "What was wrong, with the values, and what to do"}
         kind: {$ref: "#/components/schemas/Kind"}
         retry: {type: string, enum: [safe, "no", same-ids], description: Whether to send the same request again}
+        final: {type: boolean, description: "The same request would fail again, although its kind and status allow a retry. `retry` is then `no`"}
         stream: {type: string}
         expected: {$ref: "#/components/schemas/Expectation"}
         actual: {$ref: "#/components/schemas/Expectation"}

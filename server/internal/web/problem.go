@@ -26,7 +26,7 @@ func problem(err error, status int) []byte {
 	kind := e.Kind.String()
 	p := jsonapi.Problem{
 		Type: "https://github.com/firndb/firn/blob/main/docs/errors.md#" + kind, Title: strings.ReplaceAll(kind, "-", " "),
-		Status: status, Detail: err.Error(), Kind: kind, Retry: e.Retry().String(),
+		Status: status, Detail: err.Error(), Kind: kind, Retry: e.Retry().String(), Final: e.Final,
 		Stream: e.Stream, Positions: e.Positions, IDs: e.IDs, Condition: (*jsonapi.FailedCondition)(e.Condition),
 	}
 	if c := e.Conflict; c != nil {
