@@ -1,7 +1,6 @@
 """What the shared scenarios leave out."""
 
 import asyncio
-from collections.abc import Iterator
 from datetime import date, datetime, timedelta, timezone
 from decimal import Decimal
 from typing import Any
@@ -14,18 +13,6 @@ from firn import Firn, NewEvent, Query, Revision
 from firn.testing import given, temporary_firn
 
 COUNT = firn.Decider(0, lambda n, _: n + 1)
-
-
-@pytest.fixture(scope="module")
-def url() -> Iterator[str]:
-    with temporary_firn() as address:
-        yield address
-
-
-@pytest.fixture
-def db(url: str) -> Iterator[Firn]:
-    with Firn(url) as client:
-        yield client
 
 
 def test_pages_are_of_one_position(db: Firn) -> None:

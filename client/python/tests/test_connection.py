@@ -5,26 +5,18 @@ import re
 import signal
 import ssl
 import subprocess
-from collections.abc import Callable
 from pathlib import Path
 
 import httpx
 import pytest
 from cluster import Cluster, free_addresses
+from mocks import mocked
 
 import firn
 from firn import Firn, NewEvent
 from firn.testing import binary
 
 EVENT = NewEvent("a-1", "A")
-
-
-def mocked(
-    answer: Callable[[httpx.Request], httpx.Response], url: str = "http://given", timeout: float = 0.3
-) -> Firn:
-    db = Firn(url, token="secret", timeout=timeout)
-    db._http = httpx.Client(transport=httpx.MockTransport(answer))
-    return db
 
 
 def command(*arguments: str) -> str:
@@ -118,7 +110,7 @@ def test_a_hanging_node_is_left_for_a_learned_one(cluster: Cluster) -> None:
         assert len(list(db.read("a-1"))) == 1
 
 
-def test_a_tenant_decides_over_tls(tmp_path: Path) -> None:
+def test_a_tenant_decides_over_tls(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     client, peer, http = free_addresses(3)
     certs = f"--dir={tmp_path}"
     command("cert", "ca", certs)
@@ -157,5 +149,43 @@ def test_a_tenant_decides_over_tls(tmp_path: Path) -> None:
             assert [event.data for event in db.read("acme-1", page_size=1)] == [0, 0]
             with pytest.raises(firn.ForbiddenError):
                 db.append(EVENT)
+
+            monkeypatch.setenv("FIRN_TOKEN", token)
+            Firn(url, tls_ca=ca).append(NewEvent("acme-2", "A"))
+            Firn(url, tls_ca=ca, tls_cert=cert, tls_key=key).append(NewEvent("acme-2", "A"))
+            assert [event.actor for event in db.read("acme-2")] == ["acme", "boss"]
         finally:
             node.kill()
+
+
+@pytest.mark.parametrize("kind", ["forbidden", "invalid", "too-large", "unsupported", "damaged", "novel"])
+@pytest.mark.parametrize("status", [200, 408, 502])
+def test_a_refusal_after_a_lost_answer_is_unknown(kind: str, status: int) -> None:
+    answers = [httpx.Response(status, text='{"writes":['), httpx.Response(400, json={"kind": kind})]
+    db = mocked(lambda request: answers.pop(0) if request.content else httpx.Response(404), timeout=30)
+    with pytest.raises(firn.UnknownError):
+        db.append(EVENT)
+    assert not answers
+
+
+def test_a_final_error_is_not_retried() -> None:
+    problem = {"kind": "timeout", "retry": "safe", "final": True, "detail": "narrow it"}
+    answers = [httpx.Response(503, json=problem), httpx.Response(503, json=problem)]
+    answers.append(httpx.Response(200, text=f"event: failure\ndata: {json.dumps({'error': problem})}\n\n"))
+    db = mocked(lambda request: answers.pop(0) if request.content else httpx.Response(404), timeout=30)
+    with pytest.raises(firn.TimedOutError, match="narrow it"):
+        db.sql("SELECT 1")
+    for _ in range(2):
+        with pytest.raises(firn.TimedOutError, match="narrow it"):
+            next(db.watch("SELECT 1"))
+
+
+def test_only_loopback_bypasses_a_proxy(url: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("no_proxy", "")
+    monkeypatch.setenv("http_proxy", f"http://{free_addresses(1)[0]}")
+    for address in (url, url.replace("127.0.0.1", "localhost")):
+        with Firn(address) as db:
+            assert not db.append(EVENT).repeated
+    hosts = {"127.0.0.2": False, "::1": False, "firn.test": True, "192.0.2.1": True}
+    with Firn(url) as db:  # borrowing sends nothing
+        assert {host: db._connections.borrow(host).http.trust_env for host in hosts} == hosts

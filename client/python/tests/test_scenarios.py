@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import subprocess
 import threading
 import time
 from collections.abc import AsyncIterator, Iterator
@@ -19,6 +20,7 @@ from cluster import Cluster, until
 import firn
 from firn._ids import command_uuid, schedule_id
 from firn._json import parse_duration
+from firn.testing import binary
 
 FILES = sorted((Path(__file__).parents[2] / "scenarios").glob("*.json"))
 assert FILES
@@ -75,7 +77,8 @@ def parts(source: Any) -> list[Any]:
     for event in map(dict, source.get("events", ())):
         if "json" in event:
             event["data"] = firn.loads(event.pop("json"))
-        found.append(firn.NewEvent(**event))
+        times = event.pop("times", 1)
+        found += [firn.NewEvent(**event)] * times
     for condition in map(dict, source.get("conditions", ())):
         match = query(condition.pop("failIfEventsMatch", None))
         found.append(firn.Unless(match, **condition) if match else firn.Check(**condition))
@@ -159,6 +162,7 @@ class Player:
             "types": [event.type for event in events],
             "streams": [event.stream for event in events],
             "json": [firn.dumps(event.data) for event in events],
+            "faults": [event.fault is not None for event in events],
             "erased": [event.erased for event in events],
         }
 
@@ -176,6 +180,13 @@ class Player:
 
     def do_tombstone(self, stream: str) -> None:
         self.db.tombstone(stream)
+
+    def do_truncate(self, stream: str, before: int) -> None:
+        self.db.truncate(stream, before=firn.Revision(before))
+
+    def do_scavenge(self) -> None:
+        addresses = ",".join(self.cluster.clients)
+        subprocess.run([binary(), "scavenge", f"--addr={addresses}", "--timeout=60s"], check=True)
 
     def do_erase(self, **options: Any) -> Any:
         return asdict(self.db.erase(**options))
@@ -196,14 +207,32 @@ class Player:
         durations = {key: parse_duration(text) for key, text in texts.items()}
         self.db.declare_group(name, category=category, erasures=erasures, **durations)
 
-    def do_decide(self, most: int, command_id: str, **source: Any) -> Any:
+    def do_decide(self, command_id: str, **source: Any) -> Any:
+        meanwhile, state = list(source.get("meanwhile", ())), None
+
+        def evolve(count: int, _: firn.Event) -> int:
+            while meanwhile:
+                with closing(Player(self.cluster, "sync", self.kept)) as other:
+                    other.play(meanwhile.pop(0))
+            return count + 1
+
+        def refuse(_: int) -> int:
+            raise Refused
+
         def decision(count: int) -> Any:
-            if count >= most:
+            nonlocal state
+            state = count
+            assert "states" not in source or count in source["states"]
+            if "most" in source and count >= source["most"]:
                 raise Refused
             return parts(source)
 
-        target, counter = source.get("stream") or source["query"], firn.Decider(0, lambda n, _: n + 1)
-        return appended(self.db.decide(target, counter, decision, command_id=command_id))
+        counter = firn.Decider(0, evolve, refuse) if source.get("refuse_partial") else firn.Decider(0, evolve)
+        done = self.db.decide(
+            source.get("stream") or source["query"], counter, decision, command_id=command_id
+        )
+        assert not meanwhile
+        return appended(done) | {"state": state}
 
     def do_follow(self, count: int = 0, **options: Any) -> Any:
         seen: list[str] = []

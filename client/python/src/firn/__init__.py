@@ -3,12 +3,12 @@
 from ._append import Appended, Written
 from ._async_client import AsyncFirn
 from ._client import Firn
-from ._decide import Decider
 from ._erase import Erasure, ErasureType
 from ._events import Event, Query
 from ._follow import CaughtUp, Checkpoint, Erased, StreamChange
 from ._ids import derive_id
 from ._json import dumps, loads
+from ._load import Decider
 from ._parts import CancelSchedule, Check, MoveSchedule, NewEvent, Part, SetSchedule, Unless
 from ._points import Expect, Point, Position, Revision
 from ._schedules import Schedule

@@ -30,6 +30,7 @@ class Appended:
     repeated: bool = False
     streams: dict[str, Written] = field(default_factory=dict)
     schedules: dict[str, str] = field(default_factory=dict)  # the state of each, by key
+    partial: bool = False  # only from decide: the stream that it loaded lacks its beginning
 
 
 def append(session: Session, *parts: Part, command_id: str | UUID | None = None) -> Operation[Appended]:

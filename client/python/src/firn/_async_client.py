@@ -1,15 +1,17 @@
 """The client for asyncio."""
 
 import asyncio
-from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Coroutine, Generator, Sequence
+from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Generator, Sequence
 from functools import wraps
 from typing import Any, Concatenate, ParamSpec, TypeVar
 
 import httpx
 
 from . import _append, _decide, _declare, _erase, _events, _follow, _schedules, _sql, _streams, _work
-from ._effects import Effect, Emit, Iteration, Operation, Receive, Send, Sleep
-from ._session import Session, tls_context
+from ._connections import Connection, Connections
+from ._effects import Effect, Emit, EndTurn, Iteration, Operation, Receive, Send, Sleep, TakeTurn
+from ._session import Session, choose_token, tls_context
+from ._turns import Ticket
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -18,10 +20,10 @@ T = TypeVar("T")
 class _Driver:
     """Carries out the effects of one operation."""
 
-    def __init__(self, http: httpx.AsyncClient) -> None:
-        self._http = http
-        self._response: httpx.Response | None = None
-        self._chunks: AsyncIterator[bytes] | None = None
+    def __init__(self, connections: Connections[httpx.AsyncClient]) -> None:
+        self._connections = connections
+        self._connection: Connection[httpx.AsyncClient] | None = None
+        self._turn: tuple[str, Ticket] | None = None
         self._value: Any = None  # an async generator cannot return it
 
     async def drive(self, steps: Generator[Effect | Emit[T], Any, object]) -> AsyncGenerator[T, None]:
@@ -31,6 +33,7 @@ class _Driver:
                 try:
                     result = (yield step.item) if isinstance(step, Emit) else await self._do(step)
                 except httpx.RequestError as error:
+                    await self._give_back()
                     step = steps.throw(error)
                 else:
                     step = steps.send(result)
@@ -49,25 +52,62 @@ class _Driver:
 
     async def _do(self, effect: Effect) -> object:
         if isinstance(effect, Send):
-            await self._close()
-            self._response = await self._http.send(effect.request, stream=True)
-            if effect.stream and self._response.is_success:
-                self._chunks = self._response.aiter_bytes()
-            else:
-                await self._response.aread()
-            return self._response
+            return await self._send(effect)
         if isinstance(effect, Receive):
-            assert self._chunks is not None
-            return await anext(self._chunks, b"")
+            assert self._connection is not None
+            if self._connection.pool.inherited:
+                raise httpx.ReadError("the connection belongs to the parent process")
+            return await anext(self._connection.chunks, b"")
+        if isinstance(effect, TakeTurn):
+            return await self._take_turn(effect)
+        if isinstance(effect, EndTurn):
+            self._end_turn()
+            return None
         if isinstance(effect, Sleep):
             await asyncio.sleep(effect.seconds)
             return None
         done, _ = await asyncio.wait([effect.job], timeout=effect.seconds)
         return bool(done)
 
+    async def _send(self, effect: Send) -> httpx.Response:
+        await self._give_back()
+        connection = self._connection = self._connections.borrow(effect.request.url.host)
+        response = connection.response = await connection.http.send(effect.request, stream=True)
+        if effect.stream and response.is_success:
+            connection.chunks = response.aiter_bytes()
+        else:
+            await response.aread()
+            await self._give_back()
+        return response
+
+    async def _give_back(self) -> None:
+        connection, self._connection = self._connection, None
+        if connection is None or connection.pool.inherited:
+            return
+        try:
+            if connection.response is not None:
+                await connection.response.aclose()
+        finally:
+            kept = connection.pool.give_back(connection)
+            if not kept:
+                await connection.http.aclose()
+
+    async def _take_turn(self, effect: TakeTurn) -> bool:
+        ticket = asyncio.Future[None]()
+        self._turn = effect.queue, ticket
+        self._connections.pool().turns.join(*self._turn)
+        if not ticket.done():
+            await asyncio.wait([ticket], timeout=effect.seconds)
+        return ticket.done()
+
+    def _end_turn(self) -> None:
+        if self._turn is not None:
+            self._connections.pool().turns.leave(*self._turn)
+            self._turn = None
+
     async def _close(self) -> None:
-        if self._response is not None:
-            await self._response.aclose()
+        self._end_turn()
+        await self._give_back()
 
 
 def _method(
@@ -75,7 +115,7 @@ def _method(
 ) -> Callable[Concatenate["AsyncFirn", P], Coroutine[Any, Any, T]]:
     @wraps(operation)
     async def method(self: "AsyncFirn", /, *args: P.args, **kwargs: P.kwargs) -> T:
-        return await _Driver(self._http).run(operation(self._session, *args, **kwargs))
+        return await _Driver(self._connections).run(operation(self._session, *args, **kwargs))
 
     return method
 
@@ -85,7 +125,7 @@ def _iterator(
 ) -> Callable[Concatenate["AsyncFirn", P], AsyncGenerator[T, None]]:
     @wraps(iteration)
     def method(self: "AsyncFirn", /, *args: P.args, **kwargs: P.kwargs) -> AsyncGenerator[T, None]:
-        return _Driver(self._http).drive(iteration(self._session, *args, **kwargs))
+        return _Driver(self._connections).drive(iteration(self._session, *args, **kwargs))
 
     return method
 
@@ -103,9 +143,12 @@ class AsyncFirn:
         tls_key: str | None = None,
         timeout: float = 30,
     ) -> None:
-        self._session = Session(addresses, token, timeout)
+        self._session = Session(addresses, choose_token(token, tls_cert), timeout)
         verify = tls_context(tls_ca, tls_cert, tls_key)
-        self._http = httpx.AsyncClient(verify=verify, limits=httpx.Limits(max_connections=None))
+        limits = httpx.Limits(max_connections=None)
+        self._connections = Connections(
+            lambda proxied: httpx.AsyncClient(verify=verify, limits=limits, trust_env=proxied)
+        )
 
     append = _method(_append.append)
     decide = _method(_decide.decide)
@@ -138,6 +181,7 @@ class AsyncFirn:
         *,
         concurrency: int = 1,
         stop: asyncio.Event | None = None,
+        strict: bool = False,
     ) -> None:
         """Like Firn.work, until `stop` is set or the task is cancelled. Running handlers finish first."""
 
@@ -151,8 +195,11 @@ class AsyncFirn:
             concurrency,
             start=lambda delivery: asyncio.create_task(handle(delivery)),
             stopping=lambda: ended.is_set() or (stop is not None and stop.is_set()),
+            strict=strict,
         )
-        slots = [asyncio.create_task(_Driver(self._http).run(worker.slot())) for _ in range(concurrency)]
+        slots = [
+            asyncio.create_task(_Driver(self._connections).run(worker.slot())) for _ in range(concurrency)
+        ]
         try:
             await asyncio.wait(slots, return_when=asyncio.FIRST_EXCEPTION)
         finally:
@@ -162,7 +209,8 @@ class AsyncFirn:
             slot.result()
 
     async def aclose(self) -> None:
-        await self._http.aclose()
+        for http in self._connections.close():
+            await http.aclose()
 
     async def __aenter__(self) -> "AsyncFirn":
         return self

@@ -2,7 +2,7 @@
 
 import threading
 import time
-from collections.abc import Callable, Generator, Iterator, Sequence
+from collections.abc import Callable, Generator, Sequence
 from concurrent import futures
 from contextlib import closing
 from functools import wraps
@@ -12,8 +12,10 @@ from typing import Any, Concatenate, ParamSpec, TypeVar
 import httpx
 
 from . import _append, _decide, _declare, _erase, _events, _follow, _schedules, _sql, _streams, _work
-from ._effects import Effect, Emit, Iteration, Operation, Receive, Send, Sleep
-from ._session import Session, tls_context
+from ._connections import Connection, Connections
+from ._effects import Effect, Emit, EndTurn, Iteration, Operation, Receive, Send, Sleep, TakeTurn
+from ._session import Session, choose_token, tls_context
+from ._turns import Ticket
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -22,10 +24,10 @@ T = TypeVar("T")
 class _Driver:
     """Carries out the effects of one operation."""
 
-    def __init__(self, http: httpx.Client) -> None:
-        self._http = http
-        self._response: httpx.Response | None = None
-        self._chunks: Iterator[bytes] = iter(())
+    def __init__(self, connections: Connections[httpx.Client]) -> None:
+        self._connections = connections
+        self._connection: Connection[httpx.Client] | None = None
+        self._turn: tuple[str, Ticket] | None = None
 
     def drive(self, steps: Generator[Effect | Emit[Any], Any, T]) -> Generator[Any, None, T]:
         with closing(self), closing(steps):
@@ -35,6 +37,7 @@ class _Driver:
                     try:
                         result = (yield step.item) if isinstance(step, Emit) else self._do(step)
                     except httpx.RequestError as error:
+                        self._give_back()
                         step = steps.throw(error)
                     else:
                         step = steps.send(result)
@@ -52,23 +55,61 @@ class _Driver:
 
     def _do(self, effect: Effect) -> object:
         if isinstance(effect, Send):
-            self.close()
-            self._response = self._http.send(effect.request, stream=True)
-            if effect.stream and self._response.is_success:
-                self._chunks = self._response.iter_bytes()
-            else:
-                self._response.read()
-            return self._response
+            return self._send(effect)
         if isinstance(effect, Receive):
-            return next(self._chunks, b"")
+            assert self._connection is not None
+            if self._connection.pool.inherited:
+                raise httpx.ReadError("the connection belongs to the parent process")
+            return next(self._connection.chunks, b"")
+        if isinstance(effect, TakeTurn):
+            return self._take_turn(effect)
+        if isinstance(effect, EndTurn):
+            self._end_turn()
+            return None
         if isinstance(effect, Sleep):
             time.sleep(effect.seconds)
             return None
         return bool(futures.wait([effect.job], effect.seconds).done)
 
+    def _send(self, effect: Send) -> httpx.Response:
+        self._give_back()
+        connection = self._connection = self._connections.borrow(effect.request.url.host)
+        response = connection.response = connection.http.send(effect.request, stream=True)
+        if effect.stream and response.is_success:
+            connection.chunks = response.iter_bytes()
+        else:
+            response.read()
+            self._give_back()
+        return response
+
+    def _give_back(self) -> None:
+        connection, self._connection = self._connection, None
+        if connection is None or connection.pool.inherited:
+            return
+        try:
+            if connection.response is not None:
+                connection.response.close()
+        finally:
+            kept = connection.pool.give_back(connection)
+            if not kept:
+                connection.http.close()
+
+    def _take_turn(self, effect: TakeTurn) -> bool:
+        ticket = futures.Future[None]()
+        self._turn = effect.queue, ticket
+        self._connections.pool().turns.join(*self._turn)
+        if not ticket.done():
+            futures.wait([ticket], timeout=effect.seconds)
+        return ticket.done()
+
+    def _end_turn(self) -> None:
+        if self._turn is not None:
+            self._connections.pool().turns.leave(*self._turn)
+            self._turn = None
+
     def close(self) -> None:
-        if self._response is not None:
-            self._response.close()
+        self._end_turn()
+        self._give_back()
 
 
 def _method(
@@ -76,7 +117,7 @@ def _method(
 ) -> Callable[Concatenate["Firn", P], T]:
     @wraps(operation)
     def method(self: "Firn", /, *args: P.args, **kwargs: P.kwargs) -> T:
-        return _Driver(self._http).run(operation(self._session, *args, **kwargs))
+        return _Driver(self._connections).run(operation(self._session, *args, **kwargs))
 
     return method
 
@@ -86,15 +127,16 @@ def _iterator(
 ) -> Callable[Concatenate["Firn", P], Generator[T, None, None]]:
     @wraps(iteration)
     def method(self: "Firn", /, *args: P.args, **kwargs: P.kwargs) -> Generator[T, None, None]:
-        return _Driver(self._http).drive(iteration(self._session, *args, **kwargs))
+        return _Driver(self._connections).drive(iteration(self._session, *args, **kwargs))
 
     return method
 
 
 class Firn:
-    """A client of one cluster. Threads can share it.
+    """A client of one cluster. Threads can share it, and a forked process opens its own connections.
 
     Without addresses it uses FIRN_URL, or else those of `firn up`. The TLS options name PEM files.
+    Without a token or a certificate it uses FIRN_TOKEN.
     `timeout` limits each request with all its retries, in seconds.
     """
 
@@ -108,9 +150,12 @@ class Firn:
         tls_key: str | None = None,
         timeout: float = 30,
     ) -> None:
-        self._session = Session(addresses, token, timeout)
+        self._session = Session(addresses, choose_token(token, tls_cert), timeout)
         verify = tls_context(tls_ca, tls_cert, tls_key)
-        self._http = httpx.Client(verify=verify, limits=httpx.Limits(max_connections=None))
+        limits = httpx.Limits(max_connections=None)
+        self._connections = Connections(
+            lambda proxied: httpx.Client(verify=verify, limits=limits, trust_env=proxied)
+        )
 
     append = _method(_append.append)
     decide = _method(_decide.decide)
@@ -143,11 +188,13 @@ class Firn:
         *,
         concurrency: int = 1,
         stop: threading.Event | None = None,
+        strict: bool = False,
     ) -> None:
         """Handles a group's events in threads, until `stop` is set or Ctrl-C is pressed.
 
         An event is done when the handler returns, parked if it raises Park, and retried after any
-        other exception. Running handlers finish before this returns.
+        other exception. Running handlers finish before this returns. An event with a `fault` is
+        logged; with `strict` it is parked instead of handled.
         """
         if iscoroutinefunction(handler):
             raise TypeError("the handler is async, and would never run; use AsyncFirn")
@@ -158,12 +205,13 @@ class Firn:
             concurrency,
             start=lambda delivery: threads.submit(handler, delivery),
             stopping=lambda: ended.is_set() or (stop is not None and stop.is_set()),
+            strict=strict,
         )
         with futures.ThreadPoolExecutor(2 * concurrency, "firn-work") as threads:
             slots = []
             try:
                 for _ in range(concurrency):
-                    slots.append(threads.submit(_Driver(self._http).run, worker.slot()))
+                    slots.append(threads.submit(_Driver(self._connections).run, worker.slot()))
                 futures.wait(slots, return_when=futures.FIRST_EXCEPTION)
             finally:
                 ended.set()
@@ -172,7 +220,8 @@ class Firn:
             slot.result()
 
     def close(self) -> None:
-        self._http.close()
+        for http in self._connections.close():
+            http.close()
 
     def __enter__(self) -> "Firn":
         return self

@@ -25,6 +25,18 @@ class Receive:
 
 
 @dataclass
+class TakeTurn:
+    """Gives whether the operation's turn in a queue has come within the time. EndTurn follows."""
+
+    queue: str
+    seconds: float
+
+
+class EndTurn:
+    """Leaves the queue, if the operation is in one."""
+
+
+@dataclass
 class Sleep:
     seconds: float
 
@@ -44,6 +56,6 @@ class Emit(Generic[T]):
     item: T
 
 
-Effect = Send | Receive | Sleep | Wait
+Effect = Send | Receive | TakeTurn | EndTurn | Sleep | Wait
 Operation = Generator[Effect, Any, T]
 Iteration = Generator[Effect | Emit[T], Any, None]

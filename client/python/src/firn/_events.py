@@ -7,10 +7,12 @@ from datetime import datetime
 from typing import Any
 from uuid import UUID
 
+from ._answers import Unreadable
 from ._effects import Emit, Iteration, Operation
 from ._json import Json, dumps, parse_time, present
 from ._points import HasPosition, Point, Position, Revision, format_point, position_of
 from ._session import Session
+from .errors import ConflictError, ProgramError
 
 
 @dataclass(frozen=True)
@@ -32,28 +34,39 @@ class Event:
     causation_id: str | None = None
     occurred: datetime | None = None
     actor: str | None = None
-    fault: str | None = None  # why it could not be upcast; it is then as stored
+    fault: str | None = None  # why it could not be upcast (it is then as stored) or parsed (bytes)
     erased: bool = False  # an erasure has replaced personal fields
 
 
 def parse_event(event: Json) -> Event:
-    def content(name: str) -> Any:
-        return b64decode(event[f"{name}_base64"]) if f"{name}_base64" in event else event.get(name)
+    fault = event["fault"].get("message", "it could not be upcast") if "fault" in event else None
+    content: Json = {}
+    for name in ("data", "metadata"):
+        value = b64decode(event[f"{name}_base64"]) if f"{name}_base64" in event else event.get(name)
+        if isinstance(value, Unreadable):
+            fault = fault or f"Python cannot parse its {name}: {value.reason}"
+            value = value.text
+        content[name] = value
 
     plain = ("stream", "type", "schema", "content_type", "correlation_id", "causation_id", "actor")
     return Event(
-        data=content("data"),
-        metadata=content("metadata"),
+        data=content["data"],
+        metadata=content["metadata"],
         revision=Revision(event["revision"]),
         position=Position(event["position"]),
         id=UUID(event["id"]),
         time=parse_time(event["time"]),
         tags=tuple(event.get("tags", ())),
         occurred=parse_time(event["occurred"]) if "occurred" in event else None,
-        fault=event.get("fault", {}).get("message"),
+        fault=fault,
         erased=event.get("erased", False),
         **{name: event[name] for name in plain if name in event},
     )
+
+
+def fault_of(event: Event) -> ProgramError:
+    place = {"stream": event.stream, "positions": [event.position]}
+    return ProgramError(f"the event at position {event.position}: {event.fault}", place)
 
 
 def names(value: str | Sequence[str]) -> list[str]:
@@ -133,7 +146,10 @@ def read(
     wait_for: Position | HasPosition | None = None,
     page_size: int = 1000,
 ) -> Iteration[Event]:
-    """Iterates over the events of a stream, a category or the store, all as of one position."""
+    """Iterates over the events of a stream, a category or the store, all as of one position.
+
+    If events of a whole stream are removed before it has reached them, it raises ConflictError.
+    """
     if limit is not None and limit < 1:
         raise ValueError(f"the limit is {limit}; give at least 1, or None")
     params = selection(stream, category, prefix, query) | freshness(local, wait_for)
@@ -144,9 +160,17 @@ def read(
     page = yield from (session.get("events", **params) if single else first_page(session, "events", params))
     if single and page["more"] and len(page["events"]) != limit:
         page = yield from first_page(session, "events", params)
+    whole_stream = stream is not None and query is None and correlation_id is None
     count = 0
+    expected: int | None = None  # the next revision of a whole stream
     while True:
+        if expected is not None and not page["events"]:
+            raise _removed(stream, expected)
         for event in page["events"]:
+            if expected not in (None, event["revision"]):
+                raise _removed(stream, expected)
+            if whole_stream:
+                expected = event["revision"] + (-1 if backwards else 1)
             yield Emit(parse_event(event))
             count += 1
             if count == limit:
@@ -154,3 +178,8 @@ def read(
         if not page["more"]:
             return
         page = yield from session.get("events", **params | {"from": page["next"], "history": page["history"]})
+
+
+def _removed(stream: str | None, revision: int | None) -> ConflictError:
+    message = f"revision {revision} of {stream!r} was removed during the read; read the stream again"
+    return ConflictError(message, {"stream": stream})

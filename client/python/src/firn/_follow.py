@@ -6,10 +6,10 @@ from datetime import datetime
 from uuid import UUID
 
 from ._effects import Emit, Iteration
-from ._events import Event, Query, parse_event, selection
+from ._events import Event, Query, fault_of, parse_event, selection
 from ._json import Json, parse_time
 from ._points import Point, Position, Revision, format_point
-from ._session import Call, Session
+from ._session import Call, Session, log
 
 _WAIT_SECONDS = 10
 
@@ -58,11 +58,13 @@ def follow(
     start: Point | Revision | None = None,
     checkpoint: str | None = None,
     erasures: bool = False,
+    strict: bool = False,
 ) -> Iteration[Event | StreamChange | Erased | Checkpoint]:
     """Yields stored events and then new ones, without gap or repetition, through any outage.
 
     It begins after `checkpoint`, or without one at `start`. If the store was restored since the
     checkpoint, it raises OtherHistoryError. It yields Erased only with `erasures`.
+    An event with a `fault` is logged and yielded. With `strict`, it raises ProgramError instead.
     """
     params = selection(stream, category, prefix, query) | {"from": format_point(start, stream)}
     params["erasures"] = erasures or None
@@ -74,8 +76,12 @@ def follow(
     while True:
         wait = _WAIT_SECONDS if isinstance(mark, CaughtUp) else 0
         page = yield from session.persist(Call("GET", "follow", params | {"wait": f"{wait}s"}, wait=wait))
-        for event in page["events"]:
-            yield Emit(parse_event(event))
+        for event in map(parse_event, page["events"]):
+            if event.fault is not None:
+                if strict:
+                    raise fault_of(event)
+                log.warning("%s", fault_of(event))
+            yield Emit(event)
         for change in page["changes"]:
             yield Emit(_parse_change(change))
         params |= {"from": page["next"], "history": page["history"]}

@@ -14,8 +14,9 @@ from urllib.parse import quote
 import httpx
 
 from . import errors
-from ._effects import Operation, Send, Sleep
-from ._json import Json, dumps, loads, present
+from ._answers import parse_answer
+from ._effects import EndTurn, Operation, Send, Sleep, TakeTurn
+from ._json import Json, dumps, present
 
 log = logging.getLogger("firn")
 
@@ -24,8 +25,17 @@ _MEMBERS_AGE_MAX = 5.0
 _LONG_WORK = 30.0  # a node that has held a long call for so many seconds was working on it
 _NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.ProxyError)
 
-# These are answered without a look at the ids, so they say nothing about an earlier attempt.
-_INCONCLUSIVE = (errors.UnauthenticatedError, errors.ForbiddenError, errors.InternalError)
+# A node gives these only after it has looked for an earlier attempt. Other refusals say nothing about one.
+_CONCLUSIVE = (
+    errors.ConflictError,
+    errors.IdReusedError,
+    errors.PartialRepeatError,
+    errors.DeletedSinceError,
+    errors.AlreadyExistsError,
+    errors.NotFoundError,
+    errors.DeletedError,
+    errors.TombstonedError,
+)
 
 
 @dataclass
@@ -42,6 +52,17 @@ class Call:
     long: bool = False  # a node may work on it for any time
     stream: bool = False
     anonymous: bool = False
+
+    @property
+    def queue(self) -> str | None:
+        """Each route has its own queue, so that slow queries do not hold up appends.
+
+        Calls that last on purpose have none. Nor have those of groups, whose leases are running.
+        """
+        route = self.path.partition("/")[0]
+        if self.wait or self.long or route == "groups":
+            return None
+        return f"{route} with wait_for" if (self.params or {}).get("wait-for") else route
 
 
 def segment(name: str) -> str:
@@ -83,18 +104,26 @@ class Session:
         patience, pause, uncertain = call.patience, 0.02, False
         failures: dict[str, errors.FirnError] = {}
         while True:
+            if call.queue and not (yield TakeTurn(call.queue, end - monotonic())):
+                yield EndTurn()
+                crowded = f"too many calls of /v1/{call.path} were waiting; make fewer, or raise the timeout"
+                failures["this client"] = errors.UnavailableError(crowded)
+                raise _out_of_time(failures, uncertain)
             url, began, sent = self._current, monotonic(), False
             limit = max(min(patience, end - began - call.wait, 300), 0.05)
             try:
                 yield from self._check(url, min(limit, 2))
                 sent = True
-                return (yield from self._send(url, call, body, limit))
+                answer = yield from self._send(url, call, body, limit)
+                yield EndTurn()
+                return answer
             except httpx.RequestError as lost:
                 error = _from_transport(url, lost)
             except errors.FirnError as refusal:
                 error = refusal
+            yield EndTurn()
             if error.retry == "no":
-                if not (uncertain and (not sent or isinstance(error, _INCONCLUSIVE))):
+                if not uncertain or (sent and isinstance(error, _CONCLUSIVE)):
                     raise error
                 raise errors.UnknownError(f"an earlier attempt may have succeeded; then: {error}") from error
             uncertain |= call.changes and sent and error.retry == "same-ids"
@@ -103,12 +132,9 @@ class Session:
             if call.long and monotonic() - began >= _LONG_WORK:
                 end = monotonic() + self.timeout
             if monotonic() + pause >= end:
-                summary = "; ".join(f"{url}: {failure}" for url, failure in failures.items())
-                if uncertain:
-                    raise errors.UnknownError(f"it may have been done: {summary}") from error
-                if error.retry == "safe" and type(error) is not errors.UnavailableError:
+                if not uncertain and error.retry == "safe" and type(error) is not errors.UnavailableError:
                     raise error
-                raise errors.UnavailableError(f"no node answered in time: {summary}") from error
+                raise _out_of_time(failures, uncertain) from error
             if monotonic() - began >= limit:  # the request may be slow on every node
                 patience *= 2
             yield Sleep(random.uniform(pause / 2, pause))
@@ -142,7 +168,7 @@ class Session:
         if call.stream and response.is_success:
             return None
         try:
-            answer = loads(response.content)
+            answer = parse_answer(response.content)
         except ValueError:
             answer = None
         if isinstance(answer, dict):
@@ -189,6 +215,13 @@ class Session:
             self._current = urls[(urls.index(url) + 1) % len(urls)] if url in urls else urls[0]
 
 
+def _out_of_time(failures: dict[str, errors.FirnError], uncertain: bool) -> errors.FirnError:
+    summary = "; ".join(f"{place}: {failure}" for place, failure in failures.items())
+    if uncertain:
+        return errors.UnknownError(f"it may have been done: {summary}")
+    return errors.UnavailableError(f"no node answered in time: {summary}")
+
+
 def _from_transport(url: str, lost: httpx.RequestError) -> errors.FirnError:
     message = str(lost) or type(lost).__name__
     cause: BaseException | None = lost
@@ -203,16 +236,23 @@ def _from_proxy(url: str, response: httpx.Response) -> errors.FirnError:
     """Judges an answer that is not Firn's. After a 5xx, a proxy may have passed the request on."""
     status = response.status_code
     message = f"{url} answered with status {status}, but not as Firn does: {response.text[:200]!r}"
-    if status >= 500:
+    cut_short = response.is_success and response.content[:1] in (b"", b"{")
+    if status >= 500 or status == 408 or cut_short:
         return errors.UnknownError(message)
     known: dict[int, type[errors.FirnError]] = {
         401: errors.UnauthenticatedError,
         403: errors.ForbiddenError,
-        408: errors.TimedOutError,
         413: errors.TooLargeError,
         429: errors.BusyError,
     }
     return known.get(status, errors.UnsupportedError)(message)
+
+
+def choose_token(token: str | None, cert: str | None) -> str | None:
+    """FIRN_TOKEN counts only if the program names no user itself."""
+    if token is not None or cert:
+        return token
+    return os.environ.get("FIRN_TOKEN", "").strip() or None
 
 
 def tls_context(ca: str | None, cert: str | None, key: str | None) -> ssl.SSLContext:

@@ -8,8 +8,9 @@ from typing import Any
 
 import httpx
 
+from ._answers import parse_answer, readable
 from ._effects import Emit, Iteration, Operation, Receive, Sleep
-from ._json import Json, loads, parse_time, present
+from ._json import Json, parse_time, present
 from ._points import HasPosition, Point, Position, format_point, position_of
 from ._session import Call, Session
 from .errors import from_problem
@@ -36,7 +37,7 @@ class Rows(list[dict[str, Any]]):
         if len(set(self.columns)) < len(self.columns):
             raise ValueError(f"the columns {self.columns} repeat a name; rename one with AS")
         parsers = [_PARSERS.get(name) for name in answer["types"]]
-        for row in answer["rows"]:
+        for row in readable(answer["rows"], "a value in the rows"):
             cells = zip(self.columns, parsers, row, strict=True)
             self.append({name: parse(v) if parse and v is not None else v for name, parse, v in cells})
 
@@ -78,7 +79,7 @@ def watch(session: Session, statement: str, args: Args = (), *, strict: bool = F
 def _parse_message(message: bytes) -> Json | None:
     """Returns the answer in a server-sent event. A passing failure has none: the stream ends next."""
     data = b"\n".join(line[5:] for line in message.split(b"\n") if line.startswith(b"data:"))
-    answer: Json | None = loads(data) if data else None
+    answer: Json | None = parse_answer(data) if data else None
     if answer and "error" in answer:
         error = from_problem(answer["error"])
         if error.retry == "no":

@@ -5,6 +5,7 @@ from datetime import timedelta
 from typing import Any
 from uuid import uuid4
 
+from ._answers import readable
 from ._effects import Emit, Iteration, Operation
 from ._events import Query, first_page, freshness, selection
 from ._json import format_duration, present
@@ -45,7 +46,8 @@ def state(
     params = freshness(local, wait_for)
     answer = yield from session.get("state", stream=stream, fold=fold, at=format_point(at, stream), **params)
     revision = Revision(answer["revision"]) if "revision" in answer else None
-    return State(answer.get("state"), revision, Position(answer["as_of"]), answer["partial"])
+    folded = readable(answer.get("state"), f"the state of {stream!r}")
+    return State(folded, revision, Position(answer["as_of"]), answer["partial"])
 
 
 def streams(

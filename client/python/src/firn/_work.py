@@ -6,7 +6,7 @@ from typing import Any
 
 from . import errors
 from ._effects import Operation, Sleep, Wait
-from ._events import Event, head, parse_event
+from ._events import Event, fault_of, head, parse_event
 from ._json import Json
 from ._points import HasPosition, Position, position_of
 from ._session import Call, Session, log, segment
@@ -38,11 +38,12 @@ class Worker:
         concurrency: int,
         start: Callable[[Delivery], Any],
         stopping: Callable[[], bool],
+        strict: bool,
     ) -> None:
         if concurrency < 1:
             raise ValueError(f"the concurrency is {concurrency}; give at least 1")
         self._session, self._path = session, f"groups/{segment(group)}"
-        self._start, self._stopping = start, stopping
+        self._start, self._stopping, self._strict = start, stopping, strict
         self._jobs: dict[Position, Any] = {}
 
     def slot(self) -> Operation[None]:
@@ -65,6 +66,10 @@ class Worker:
 
     def _handle(self, delivery: Json, lease: float) -> Operation[Json]:
         event = parse_event(delivery["event"])
+        if event.fault is not None:
+            log.warning("%s", fault_of(event))
+            if self._strict:
+                return {"outcome": "park", "reason": _reason(event.fault)}
         # A new leader delivers again what is still running here. A second run could end first, and
         # let the stream's next event overtake, so this delivery shares the outcome of the first.
         job: Any = self._jobs.get(event.position)

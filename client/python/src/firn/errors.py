@@ -30,7 +30,8 @@ class FirnError(Exception):
         super().__init__(message)
         problem = problem or {}
         self.kind = problem.get("kind", self.kind)
-        self.retry = problem.get("retry", self.retry)
+        self.final: bool = problem.get("final", False)  # it would fail again, whatever its kind
+        self.retry = "no" if self.final else problem.get("retry", self.retry)
         self.stream: str | None = problem.get("stream")
         self.positions = [Position(position) for position in problem.get("positions", ())]
         self.ids = [UUID(text) for text in problem.get("ids", ())]
@@ -199,7 +200,7 @@ class StaleError(FirnError):
 
 
 class ProgramError(FirnError):
-    """A fold or an upcaster failed."""
+    """A fold or an upcaster failed, or Python cannot parse an event."""
 
     kind = "program"
 

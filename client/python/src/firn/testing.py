@@ -16,9 +16,9 @@ from pathlib import Path
 from typing import Generic, TypeVar
 from uuid import uuid4
 
-from ._decide import Decider
 from ._events import parse_event
 from ._json import dumps, loads
+from ._load import Decider
 from ._parts import NewEvent, Part, encode
 
 S = TypeVar("S")

@@ -1,0 +1,148 @@
+"""Folds the events of one state of the store, however many pages they fill."""
+
+from collections.abc import Callable
+from copy import deepcopy
+from dataclasses import dataclass
+from hashlib import sha256
+from typing import Generic, TypeVar
+
+from . import errors
+from ._effects import Operation
+from ._events import Event, Query, fault_of, parse_event, selection
+from ._json import Json
+from ._parts import Check, Unless
+from ._points import Position, Revision
+from ._session import Session
+
+S = TypeVar("S")
+
+
+@dataclass(frozen=True)
+class Decider(Generic[S]):
+    """How events make a state. Each fold starts from a copy of `initial`, so `evolve` may change it.
+
+    If a stream lacks its beginning, `on_partial` gets the folded state before the decision does.
+    It returns the state to decide on, or raises to refuse.
+    """
+
+    initial: S
+    evolve: Callable[[S, Event], S]
+    on_partial: Callable[[S], S] | None = None
+
+
+@dataclass
+class Loaded(Generic[S]):
+    state: S
+    guard: Check | Unless  # fails if events were added since
+    position: Position | None = None  # of the last event
+    partial: bool = False
+
+
+class Overtaken(Exception):
+    """Events were removed or changed during a load, which has to start again."""
+
+
+class _PinRefused(Exception):
+    """The load has moved to a node of an earlier release."""
+
+
+class _Fold(Generic[S]):
+    def __init__(self, decider: Decider[S], whole_stream: bool) -> None:
+        self._evolve, self._whole_stream = decider.evolve, whole_stream
+        self.state = deepcopy(decider.initial)
+        self.last: Event | None = None
+        self.page: Json = {}  # the latest
+
+    def add(self, page: Json) -> None:
+        self.page = page
+        for event in map(parse_event, page["events"]):
+            if self._whole_stream and self.last and event.revision != self.last.revision + 1:
+                raise Overtaken(f"revision {event.revision} follows {self.last.revision}")
+            if event.fault is not None:
+                raise fault_of(event)
+            self.state, self.last = self._evolve(self.state, event), event
+
+
+def load_stream(session: Session, stream: str, decider: Decider[S]) -> Operation[Loaded[S]]:
+    params = selection(stream, None, None, None)
+    try:
+        first = yield from session.get("events", **params)
+    except (errors.NotFoundError, errors.DeletedError):
+        return Loaded(deepcopy(decider.initial), Check(stream, "none"))
+    fold = yield from _fold(session, params, first, decider)
+    # Without the node's word, only revision 0 proves that the beginning is there.
+    partial = first.get("partial", not first["events"] or first["events"][0]["revision"] > 0)
+    if fold.last:
+        return Loaded(fold.state, Check(stream, fold.last.revision), fold.last.position, partial)
+    # All events are truncated or expired, so only the stream knows its revision.
+    info = yield from session.get("stream", stream=stream)
+    if info["events"] > 0:
+        raise Overtaken("the stream has got new events")
+    return Loaded(fold.state, Check(stream, Revision(info["revision"])), None, partial)
+
+
+def load_query(
+    session: Session, query: Query, decider: Decider[S], category: str | None, prefix: str | None
+) -> Operation[Loaded[S]]:
+    params = selection(None, category, prefix, query)
+    first = yield from session.get("events", **params)
+    fold = yield from _fold(session, params, first, decider)
+    after = Position(fold.page["after"])
+    guard = Unless(query, after=after, history=first["history"], category=category, prefix=prefix)
+    return Loaded(fold.state, guard, fold.last.position if fold.last else None)
+
+
+def _fold(session: Session, params: Json, first: Json, decider: Decider[S]) -> Operation[_Fold[S]]:
+    params = params | {"history": first["history"]}
+    if "pin" in first:
+        try:
+            return (yield from _fold_pinned(session, params, first, _Fold(decider, "stream" in params)))
+        except _PinRefused:
+            pass
+    return (yield from _fold_compared(session, params, first, _Fold(decider, "stream" in params)))
+
+
+def _fold_pinned(session: Session, params: Json, page: Json, fold: _Fold[S]) -> Operation[_Fold[S]]:
+    """With a pin, a node answers as of the first page, or with a conflict."""
+    fold.add(page)
+    while page["more"]:
+        try:
+            page = yield from _page(session, params | {"pin": page["pin"]}, page["next"])
+        except errors.InvalidError as error:  # nodes refuse parameters that they do not know
+            raise _PinRefused from error
+        fold.add(page)
+    return fold
+
+
+def _fold_compared(session: Session, params: Json, page: Json, fold: _Fold[S]) -> Operation[_Fold[S]]:
+    """Without a pin, each page is read before and after the last one. If equal, it held in between."""
+    earlier: list[tuple[str | None, bytes]] = []
+    start = None
+    while page["more"]:
+        earlier.append((start, _digest(page)))
+        start = page["next"]
+        page = yield from _page(session, params, start)
+    for start, digest in earlier:
+        again = yield from _page(session, params, start)
+        if _digest(again) != digest:
+            raise Overtaken(f"the page from {start or 'the start'} has changed")
+        fold.add(again)
+    fold.add(page)
+    return fold
+
+
+def _page(session: Session, params: Json, start: str | None) -> Operation[Json]:
+    try:
+        page: Json = yield from session.get("events", **params | {"from": start})
+    except (
+        errors.ConflictError,
+        errors.OtherHistoryError,
+        errors.DeletedError,
+        errors.NotFoundError,
+    ) as error:
+        raise Overtaken(str(error)) from error
+    return page
+
+
+def _digest(page: Json) -> bytes:
+    return sha256(repr((page["events"], page["next"])).encode()).digest()
