@@ -1,15 +1,15 @@
 import { type AppendOptions, append } from "./append.js";
-import { FirnError, InvalidError } from "./errors.js";
+import { InvalidError, isKind } from "./errors.js";
 import { deriveId } from "./ids.js";
-import { eventPages, read, streamInfo } from "./read.js";
+import { type Decider, type Loaded, load } from "./load.js";
+import { Overtaken } from "./pages.js";
+import { type ReadOptions, read } from "./read.js";
 import { backOff } from "./time.js";
 import type { Transport } from "./transport.js";
 import type {
   Appended,
   CallOptions,
-  Condition,
   EventShape,
-  Expectation,
   Position,
   Query,
   Recorded,
@@ -17,14 +17,6 @@ import type {
   Write,
   Written,
 } from "./types.js";
-import { decodeEvent } from "./wire.js";
-
-/** Folds events into the state that a decision needs. */
-export interface Decider<S, E extends EventShape = EventShape> {
-  /** A function, so that each load has its own state and `evolve` may change it. */
-  initial(): S;
-  evolve(state: S, event: Recorded<E>): S;
-}
 
 /** Returns what to append, or throws to refuse. It may run several times for one command. */
 export type Decision<S, E extends EventShape = EventShape> = (
@@ -33,19 +25,13 @@ export type Decision<S, E extends EventShape = EventShape> = (
 
 /** Give a `stream`, or a `query` and optionally its scope. */
 export type DecideOptions = AppendOptions & {
-  /** Decisions before a conflict is thrown. The default is 20. */
+  /** Loads and decisions before a conflict is thrown. The default is 20. */
   tries?: number;
 } & ({ stream: string; query?: undefined } | (Scope & { query: Query }));
 
-interface Loaded<S> {
-  state: S;
-  /** Of the last event in the state, or 0. */
-  position: Position;
-  /** One of these two makes an append fail if the state has changed. */
-  expect?: Expectation;
-  condition?: Condition;
-  /** The command's first event, if it is among those that were read. */
-  own?: Recorded;
+export interface Decided extends Appended {
+  /** The stream that was loaded lacks its beginning. */
+  partial: boolean;
 }
 
 export async function decide<S, E extends EventShape>(
@@ -53,12 +39,13 @@ export async function decide<S, E extends EventShape>(
   decider: Decider<S, E>,
   options: DecideOptions,
   decision: Decision<S, E>,
-): Promise<Appended> {
+): Promise<Decided> {
   const { stream, query, commandId, signal, timeout, tries = 20 } = options;
   if (stream === undefined && query === undefined) {
     throw new InvalidError("decide has nothing to load; give a stream or a query");
   }
   const call = { signal, timeout };
+  const ownId = commandId === undefined ? undefined : await deriveId(commandId, 0);
   const earlier = async (own?: Recorded) =>
     commandId === undefined ? undefined : firstResult(transport, commandId, call, own);
 
@@ -66,25 +53,39 @@ export async function decide<S, E extends EventShape>(
   let refusedAt: Position | undefined;
   let unchanged = 0;
   for (let tried = 1; ; tried++) {
-    const { state, position, expect, condition, own } = await load(transport, decider, options);
+    let loaded: Loaded<S>;
+    try {
+      loaded = await load(transport, decider, options, ownId);
+    } catch (error) {
+      const overtaken = error instanceof Overtaken;
+      if (!overtaken && !isKind(error, "program")) throw error;
+      const stored = await earlier(); // a stored command needs no state
+      if (stored) return { ...stored, partial: false };
+      if (!overtaken || tried >= tries) throw error;
+      await backOff(tried, signal);
+      continue;
+    }
+    const { state, position, partial, expect, condition, own } = loaded;
     // Asking after the load means that a decision never sees the command's own events.
     const repeated = await earlier(own);
-    if (repeated) return repeated;
+    if (repeated) return { ...repeated, partial };
     // A conflict that recurs on the same state comes from the decision's own conditions.
     unchanged = position === refusedAt ? unchanged + 1 : 0;
     if (unchanged === 2) throw refusal;
 
-    const writes = await decision(state);
-    if (writes.length === 0) return { writes: [], schedules: [], position, repeated: false };
+    const writes = await decision(partial && decider.onPartial ? decider.onPartial(state) : state);
+    if (writes.length === 0)
+      return { writes: [], schedules: [], position, repeated: false, partial };
     try {
       const guarded = condition ? [...writes, condition] : writes;
-      return await append(transport, guarded, { ...call, stream, expect, commandId });
+      const done = await append(transport, guarded, { ...call, stream, expect, commandId });
+      return { ...done, partial };
     } catch (error) {
       if (!isKind(error, "conflict", "other-history", "id-reused", "partial-repeat")) throw error;
       if (tried >= tries || isKind(error, "id-reused", "partial-repeat")) {
         // Another copy of the command may have won, with other data such as the time of day.
         const winner = await earlier();
-        if (winner) return winner;
+        if (winner) return { ...winner, partial };
         throw error;
       }
       refusal = error;
@@ -92,44 +93,6 @@ export async function decide<S, E extends EventShape>(
     }
     await backOff(tried, signal);
   }
-}
-
-async function load<S, E extends EventShape>(
-  transport: Transport,
-  decider: Decider<S, E>,
-  options: DecideOptions & Scope,
-): Promise<Loaded<S>> {
-  const { stream, category, prefix, query, commandId, signal, timeout } = options;
-  const scope = { stream, category, prefix };
-  const ownId = commandId === undefined ? undefined : await deriveId(commandId, 0);
-  let state = decider.initial();
-  let last: Recorded | undefined;
-  let mark = {};
-  let exists = true;
-  try {
-    for await (const page of eventPages(transport, { ...scope, query, signal, timeout })) {
-      for (const event of page.events.map(decodeEvent<E>)) {
-        if (event.id === ownId) return { state, position: event.position, own: event };
-        state = decider.evolve(state, event);
-        last = event;
-      }
-      mark = { after: page.after, history: page.history };
-    }
-  } catch (error) {
-    if (last || !isKind(error, "not-found", "deleted")) throw error;
-    exists = false;
-  }
-  const position = last?.position ?? 0;
-  if (query || stream === undefined) {
-    return { state, position, condition: { failIfEventsMatch: query ?? [], ...scope, ...mark } };
-  }
-  if (last || !exists) return { state, position, expect: last?.revision ?? "none" };
-
-  // All events are truncated or expired, but the stream keeps its revision. If it has got new
-  // events meanwhile, "none" makes the append fail.
-  const info = await streamInfo(transport, stream, { signal, timeout });
-  const empty = info.life === "live" && info.events === 0;
-  return { state, position, expect: empty ? info.revision : "none" };
 }
 
 /** Rebuilds the result of a command from its stored events, if it has any. */
@@ -150,7 +113,7 @@ async function firstResult(
     let last = start;
     let nextId = await deriveId(commandId, ++count);
     const rest = { ...call, stream, from: { revision: revision + 1 }, pageSize: 100 };
-    for await (const event of read(transport, rest)) {
+    for await (const event of remaining(transport, rest)) {
       if (event.id !== nextId) break;
       ids.push(event.id);
       last = event;
@@ -170,6 +133,15 @@ async function firstResult(
   return { writes, position, time: first.time, repeated: true, schedules: [] };
 }
 
+/** Ends where events were removed meanwhile, which must not make a stored command look refused. */
+async function* remaining(transport: Transport, options: ReadOptions): AsyncGenerator<Recorded> {
+  try {
+    yield* read(transport, options);
+  } catch (error) {
+    if (!isKind(error, "conflict", "deleted", "tombstoned")) throw error;
+  }
+}
+
 async function findById(transport: Transport, id: string, call: CallOptions) {
   try {
     for await (const event of read(transport, { ...call, id, limit: 1 })) return event;
@@ -178,8 +150,4 @@ async function findById(transport: Transport, id: string, call: CallOptions) {
     if (!isKind(error, "forbidden", "not-found")) throw error;
   }
   return undefined;
-}
-
-function isKind(error: unknown, ...kinds: string[]): boolean {
-  return error instanceof FirnError && kinds.includes(error.kind);
 }

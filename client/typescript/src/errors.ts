@@ -1,4 +1,4 @@
-import type { Expectation, Position, Revision } from "./types.js";
+import type { Expectation, Position, Recorded, Revision } from "./types.js";
 
 /** `safe`: nothing was done. `same-ids`: it may have been done. `no`: it would fail again. */
 export type Retry = "safe" | "same-ids" | "no";
@@ -18,6 +18,7 @@ export interface FailedCondition {
 export interface ErrorDetails {
   kind?: string;
   retry?: Retry;
+  final?: boolean;
   status?: number;
   stream?: string;
   expected?: Expectation;
@@ -36,6 +37,8 @@ export class FirnError extends Error {
 
   readonly kind: string;
   readonly retry: Retry;
+  /** The node says that it would fail again, whatever its kind: a query at its time limit. */
+  readonly final: boolean;
   /** The HTTP status, if there was an answer. */
   readonly status: number | undefined;
   readonly stream: string | undefined;
@@ -46,7 +49,8 @@ export class FirnError extends Error {
     super(message, details.cause === undefined ? undefined : { cause: details.cause });
     this.name = new.target.name;
     this.kind = details.kind ?? new.target.kind;
-    this.retry = details.retry ?? new.target.retry;
+    this.final = details.final ?? false;
+    this.retry = this.final ? "no" : (details.retry ?? new.target.retry);
     this.status = details.status;
     this.stream = details.stream;
     this.positions = details.positions ?? [];
@@ -224,8 +228,19 @@ export function errorOf(body: string, status?: number): FirnError {
   if (status === 413) return new TooLargeError(message, { status });
   if (status === 429) return new BusyError(message, { status });
   // A proxy may have passed the request on before it failed.
-  if (status === undefined || status === 408 || status >= 500) {
+  const cutShort = status === 200 && (body === "" || body.startsWith("{"));
+  if (status === undefined || status === 408 || status >= 500 || cutShort) {
     return new UnknownError(message, { status });
   }
   return new UnsupportedError(message, { status });
+}
+
+export function isKind(error: unknown, ...kinds: string[]): error is FirnError {
+  return error instanceof FirnError && kinds.includes(error.kind);
+}
+
+/** Returns the error of an event that has a `fault`. */
+export function faultOf({ stream, position, fault }: Recorded): ProgramError {
+  const message = `the event at position ${position}: ${fault?.message ?? "it could not be upcast"}`;
+  return new ProgramError(message, { stream, positions: [position] });
 }

@@ -1,5 +1,5 @@
 import { type AppendOptions, append } from "./append.js";
-import { type DecideOptions, type Decider, type Decision, decide } from "./decide.js";
+import { type Decided, type DecideOptions, type Decision, decide } from "./decide.js";
 import {
   awaitView,
   type Declared,
@@ -19,6 +19,7 @@ import {
 } from "./erase.js";
 import { type Erased, type Followed, type FollowOptions, follow } from "./follow.js";
 import { stringifyJson } from "./json.js";
+import type { Decider } from "./load.js";
 import {
   type Head,
   head,
@@ -93,7 +94,7 @@ export class Firn<E extends EventShape = EventShape> {
     decider: Decider<S, E>,
     options: DecideOptions,
     decision: Decision<S, E>,
-  ): Promise<Appended> {
+  ): Promise<Decided> {
     return decide(this.#transport, decider, options, decision);
   }
 

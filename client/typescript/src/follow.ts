@@ -1,4 +1,4 @@
-import { InvalidError } from "./errors.js";
+import { faultOf, InvalidError } from "./errors.js";
 import { refuseRevision } from "./read.js";
 import { formatPoint } from "./time.js";
 import type { Transport } from "./transport.js";
@@ -18,6 +18,8 @@ export interface FollowOptions extends Selection, CallOptions {
   checkpoint?: string;
   from?: Point;
   pageSize?: number;
+  /** Throw at an event that could not be upcast. Otherwise it comes, with a warning on the console. */
+  strict?: boolean;
 }
 
 interface StreamChange {
@@ -76,8 +78,12 @@ export async function* follow<E extends EventShape>(
     for (;;) {
       const call = { path: "follow", params, waitMs: caughtUp ? pollMs : 0 };
       const page: FollowPage = await transport.send(call, { signal, timeout });
-      for (const event of page.events) {
-        yield { kind: "event", event: decodeEvent<E>(event) };
+      for (const event of page.events.map(decodeEvent<E>)) {
+        if (event.fault) {
+          if (options.strict) throw faultOf(event);
+          console.warn("firn: %s", faultOf(event).message);
+        }
+        yield { kind: "event", event };
         if (signal?.aborted) return;
       }
       for (const { change, ...rest } of page.changes) {

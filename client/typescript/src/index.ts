@@ -1,4 +1,4 @@
-export type { DecideOptions, Decider, Decision } from "./decide.js";
+export type { Decided, DecideOptions, Decision } from "./decide.js";
 export type { Declared, Group, Schema, Source } from "./declare.js";
 export type { EraseOptions, EraseTarget, Erasure, ErasuresOptions, ErasureType } from "./erase.js";
 export {
@@ -35,6 +35,7 @@ export { Firn } from "./firn.js";
 export type { Erased, Followed, FollowOptions } from "./follow.js";
 export { deriveId, nameId, newId } from "./ids.js";
 export { Decimal, type Json, parseJson, stringifyJson } from "./json.js";
+export type { Decider } from "./load.js";
 export type { ReadOptions, State, StreamInfo, StreamsOptions } from "./read.js";
 export type { Schedule, SchedulesOptions } from "./schedules.js";
 export type { Row, Rows, SqlArgs, SqlOptions } from "./sql.js";

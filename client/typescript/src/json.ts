@@ -45,11 +45,40 @@ export function parseJson(text: string): Json {
     return `"${prefix}${token}"`;
   });
   if (!prefix) return JSON.parse(text);
-  return JSON.parse(quoted, (_key, value) => {
-    if (typeof value !== "string" || !value.startsWith(prefix)) return value;
-    const digits = value.slice(prefix.length);
-    return integer.test(digits) ? BigInt(digits) : new Decimal(digits);
-  });
+  const root: { value: Json } = { value: JSON.parse(quoted) };
+  for (const holder of containers(root)) {
+    for (const [key, value] of Object.entries(holder)) {
+      if (typeof value !== "string" || !value.startsWith(prefix)) continue;
+      const digits = value.slice(prefix.length);
+      holder[key] = integer.test(digits) ? BigInt(digits) : new Decimal(digits);
+    }
+  }
+  return root.value;
+}
+
+/** Yields all objects and arrays. A reviver or replacer recurses, which deep events would overflow. */
+function* containers(root: object): Generator<Record<string, unknown>> {
+  const pending = [root];
+  for (let holder = pending.pop(); holder; holder = pending.pop()) {
+    for (const value of Object.values(holder)) if (isContainer(value)) pending.push(value);
+    yield holder as Record<string, unknown>;
+  }
+}
+
+function isContainer(value: unknown): value is object {
+  return typeof value === "object" && value !== null && !(value instanceof Decimal);
+}
+
+/** Returns a text by which parsed JSON of any depth can be compared. */
+export function comparable(root: object): string {
+  let text = "";
+  for (const holder of containers(root)) {
+    text += Array.isArray(holder) ? "[" : "{";
+    for (const [key, value] of Object.entries(holder)) {
+      text += JSON.stringify([key, typeof value, isContainer(value) ? "" : String(value)]);
+    }
+  }
+  return text;
 }
 
 function fitsNumber(digits: string): boolean {

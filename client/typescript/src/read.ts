@@ -1,4 +1,4 @@
-import { InvalidError } from "./errors.js";
+import { ConflictError, InvalidError } from "./errors.js";
 import { formatPoint } from "./time.js";
 import type { Transport } from "./transport.js";
 import type { AsOf, EventShape, Point, Position, Query, Revision, Selection } from "./types.js";
@@ -38,6 +38,7 @@ export interface StreamInfo {
   lastTime?: Date;
   maxAge?: string;
   maxCount?: number;
+  /** Only from `stream`, not in lists. */
   metadata?: unknown;
 }
 
@@ -70,6 +71,9 @@ export interface EventPage extends Page {
   events: Wire[];
   history: string;
   after?: Position;
+  /** Nodes of earlier releases give neither of these. */
+  pin?: string;
+  partial?: boolean;
 }
 
 export function head(transport: Transport, options: AsOf): Promise<Head> {
@@ -92,7 +96,7 @@ async function pin(transport: Transport, options: AsOf): Promise<Wire> {
   return { at: `@${position}`, "wait-for": position, local: undefined };
 }
 
-export async function* eventPages(transport: Transport, options: ReadOptions) {
+async function* eventPages(transport: Transport, options: ReadOptions) {
   const { id, correlation, causation, backwards, pageSize = 1000 } = options;
   refuseRevision(options.at, options.stream);
   refuseRevision(options.from, options.stream);
@@ -123,12 +127,25 @@ export async function* eventPages(transport: Transport, options: ReadOptions) {
 }
 
 export async function* read<E extends EventShape>(transport: Transport, options: ReadOptions) {
+  const { stream, types, typePrefixes, tags, query, id, correlation, causation } = options;
+  const filters = [types, typePrefixes, tags, query, id, correlation, causation];
+  const wholeStream = stream !== undefined && filters.every((filter) => filter === undefined);
+  let expected: number | undefined; // the next revision of a whole stream
   for await (const page of eventPages(transport, options)) {
-    for (const event of page.events) {
+    if (expected !== undefined && page.events.length === 0) throw removed(stream, expected);
+    for (const wire of page.events) {
       options.signal?.throwIfAborted();
-      yield decodeEvent<E>(event);
+      const event = decodeEvent<E>(wire);
+      if (expected !== undefined && event.revision !== expected) throw removed(stream, expected);
+      if (wholeStream) expected = event.revision + (options.backwards ? -1 : 1);
+      yield event;
     }
   }
+}
+
+function removed(stream: string | undefined, revision: number): ConflictError {
+  const message = `revision ${revision} of ${JSON.stringify(stream)} was removed during the read; read the stream again`;
+  return new ConflictError(message, { stream });
 }
 
 export async function* streams(transport: Transport, options: StreamsOptions) {

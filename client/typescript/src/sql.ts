@@ -1,5 +1,5 @@
 import { errorOf, InvalidError } from "./errors.js";
-import { Decimal, parseJson, stringifyJson } from "./json.js";
+import { comparable, Decimal, parseJson } from "./json.js";
 import { refuseRevision } from "./read.js";
 import { backOff, formatPoint, parseTime } from "./time.js";
 import type { Call, Transport } from "./transport.js";
@@ -74,7 +74,7 @@ export async function* watch<R>(
         // The next node must not answer from an earlier position, and may repeat this answer.
         const answer = parseJson(data) as unknown as Answer;
         if (waitFor || local) [waitFor, local] = [answer, undefined];
-        const current = stringifyJson(answer.rows);
+        const current = comparable(answer.rows);
         if (current !== previous) yield rowsOf<R>(answer);
         previous = current;
       }

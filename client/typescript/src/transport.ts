@@ -10,10 +10,12 @@ import { newId } from "./ids.js";
 import { parseJson, stringifyJson } from "./json.js";
 import { type Cluster, Nodes } from "./nodes.js";
 import { backOff } from "./time.js";
+import { Turns } from "./turns.js";
 import type { CallOptions } from "./types.js";
 import type { Wire } from "./wire.js";
 
 export interface FirnOptions {
+  /** The default is FIRN_TOKEN, unless you give a `fetch`, which may name a user by itself. */
   token?: string;
   /** Your own `fetch`, such as one with a client certificate. */
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
@@ -47,18 +49,34 @@ const longWorkMs = 30_000; // a node that has held a long call for this time was
 const timeoutMaxMs = 300_000; // of the API
 const graceMs = 500; // for the node's own answer that its time is over
 const neverSent = new Set(["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"]);
+// A node gives these only after it has looked for an earlier attempt. Others say nothing about one.
+const conclusive = new Set([
+  "conflict",
+  "id-reused",
+  "partial-repeat",
+  "deleted-since",
+  "already-exists",
+  "not-found",
+  "deleted",
+  "tombstoned",
+]);
 
 /** Sends requests, and repeats them on other nodes while that is safe and there is time. */
 export class Transport {
   readonly nodes: Nodes;
   readonly timeout: number;
+  readonly #queues = new Map<string, Turns>();
   readonly #options: FirnOptions;
+  readonly #defaultToken: string | undefined;
 
   constructor(addresses: string | readonly string[] | undefined, options: FirnOptions) {
-    if (options.token && !/^[!-~]+$/.test(options.token)) {
+    const fallback = options.fetch ? undefined : globalThis.process?.env?.FIRN_TOKEN?.trim();
+    const token = options.token ?? fallback;
+    if (token && !/^[!-~]+$/.test(token)) {
       throw new InvalidError("the token has blanks, a line break or non-ASCII text; trim it");
     }
     this.#options = options;
+    this.#defaultToken = fallback;
     this.timeout = options.timeout ?? 30_000;
     this.nodes = new Nodes(addresses, (address, withToken) => this.#probe(address, withToken));
   }
@@ -84,7 +102,16 @@ export class Transport {
         cause,
       });
 
+    const turns = this.#turns(call);
     for (let tries = 1; ; tries++) {
+      const admitted = turns ? await turns.take(deadline - performance.now(), signal) : true;
+      if (!admitted || signal?.aborted) {
+        if (admitted) turns?.end();
+        const crowded = `too many calls of /v1/${call.path} were waiting; make fewer, or raise the timeout`;
+        const message = [...failures.values(), crowded].join("; ");
+        const reason = signal?.aborted ? signal.reason : new UnavailableError(message);
+        throw mayBeDone ? unknown(reason) : reason;
+      }
       const address = this.nodes.current;
       const began = performance.now();
       const limit = endless
@@ -98,12 +125,12 @@ export class Transport {
       } catch (thrown) {
         if (!(thrown instanceof FirnError)) throw thrown;
         error = thrown;
+      } finally {
+        turns?.end();
       }
       if (error.retry === "no") {
         if (error.status !== undefined) this.nodes.answered(address);
-        // These refusals come before the node looks for an earlier attempt.
-        const saysNothing = ["unauthenticated", "forbidden", "unsupported", "internal"];
-        throw mayBeDone && saysNothing.includes(error.kind) ? unknown(error) : error;
+        throw mayBeDone && !conclusive.has(error.kind) ? unknown(error) : error;
       }
       mayBeDone ||= call.ids !== undefined && error.retry === "same-ids";
       failures.set(address, `${address}: ${error.message}`);
@@ -127,6 +154,18 @@ export class Transport {
     }
   }
 
+  /**
+   * Each route has its own queue, so that slow queries do not hold up appends. Calls that last on
+   * purpose have none. Nor have those of groups, whose leases are running.
+   */
+  #turns(call: Call): Turns | undefined {
+    const [route = ""] = call.path.split("/");
+    if (call.waitMs || call.long || route === "groups") return undefined;
+    const name = call.params?.["wait-for"] ? `${route} with waitFor` : route;
+    if (!this.#queues.has(name)) this.#queues.set(name, new Turns());
+    return this.#queues.get(name);
+  }
+
   /** Asks one node once. */
   async attempt<T>(
     address: string,
@@ -138,7 +177,7 @@ export class Transport {
     const wait = call.waitMs === undefined ? undefined : `${call.waitMs}ms`;
     const timeout = Number.isFinite(limit) ? `${Math.ceil(limit)}ms` : undefined;
     const query = queryString({ ...call.params, wait, timeout });
-    const headers = this.#headers(this.#options.token);
+    const headers = this.#headers(this.#token);
     if (body !== undefined) headers["Content-Type"] = "application/json";
     if (call.idempotencyKey) headers["Idempotency-Key"] = call.idempotencyKey;
 
@@ -171,7 +210,7 @@ export class Transport {
   async #probe(address: string, withToken: boolean): Promise<Cluster | number> {
     try {
       // A page of another origin is admitted only with a token, and an open store takes any.
-      const headers = this.#headers(this.#options.token && (withToken ? this.#options.token : "x"));
+      const headers = this.#headers(this.#token && (withToken ? this.#token : "x"));
       const signal = AbortSignal.timeout(patienceDefaultMs);
       const response = await this.#fetch(`${address}/v1/cluster?timeout=1s`, { headers, signal });
       const cluster = (await response.json()) as Cluster;
@@ -179,6 +218,10 @@ export class Transport {
     } catch {
       return 0;
     }
+  }
+
+  get #token(): string | undefined {
+    return this.#options.token ?? this.#defaultToken;
   }
 
   #headers(token: string | undefined): Record<string, string> {

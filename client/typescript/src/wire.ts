@@ -25,12 +25,18 @@ export function decode<T>(value: unknown): T {
   const result: Wire = {};
   for (const [key, item] of Object.entries(value)) {
     if (usersOwn.has(key)) result[key] ??= item;
-    else if (times.has(key)) result[key] = parseTime(item);
+    else if (times.has(key)) result[camelCase(key)] = parseTime(item);
     else if (key.endsWith("_base64")) result[key.replace("_base64", "")] = fromBase64(item);
     else if (key === "failIfEventsMatch") result[key] = item.items;
-    else result[key.replace(/_(.)/g, (_, letter) => letter.toUpperCase())] = decode(item);
+    else result[camelCase(key)] = decode(item);
+    // Programs may have come to read `first_time` and its like, so times keep the API's name too.
+    if (times.has(key)) result[key] = result[camelCase(key)];
   }
   return result as T;
+}
+
+function camelCase(name: string): string {
+  return name.replace(/_(.)/g, (_, letter) => letter.toUpperCase());
 }
 
 export function decodeEvent<E extends EventShape>(event: Wire): Recorded<E> {

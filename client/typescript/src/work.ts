@@ -1,4 +1,4 @@
-import { FirnError, InvalidError, StaleError } from "./errors.js";
+import { FirnError, faultOf, InvalidError, StaleError } from "./errors.js";
 import { pause } from "./time.js";
 import type { Transport } from "./transport.js";
 import type { EventShape, Recorded } from "./types.js";
@@ -28,6 +28,8 @@ export interface WorkOptions {
   concurrency?: number;
   /** Stops the worker once its running handlers have finished. */
   signal?: AbortSignal;
+  /** Park an event that could not be upcast, instead of handling it. `onError` is told either way. */
+  strict?: boolean;
   /** Is told what handlers throw, and of errors that the worker survives. Default: the console. */
   onError?: (error: unknown, event?: Recorded) => void;
 }
@@ -106,13 +108,17 @@ export class Worker<E extends EventShape> {
   }
 
   async #handle(event: Recorded<E>, delivery: Delivery): Promise<Wire> {
+    if (event.fault) {
+      const error = faultOf(event);
+      this.#report(error, event);
+      if (this.#options.strict) return { outcome: "park", reason: reasonOf(error) };
+    }
     try {
       await this.#handler(event, delivery);
       return { outcome: "ack" };
     } catch (error) {
       this.#report(error, event);
-      const reason = (error instanceof Error ? error.message : String(error)).slice(0, 1024);
-      return { outcome: error instanceof Park ? "park" : "retry", reason };
+      return { outcome: error instanceof Park ? "park" : "retry", reason: reasonOf(error) };
     }
   }
 
@@ -152,4 +158,8 @@ export class Worker<E extends EventShape> {
     if (this.#options.onError) this.#options.onError(error, event);
     else console.error("firn: %s:", this.#path, error);
   }
+}
+
+function reasonOf(error: unknown): string {
+  return (error instanceof Error ? error.message : String(error)).slice(0, 1024);
 }

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
 
 interface Member {
   id: string;
@@ -18,6 +19,7 @@ interface Member {
 export class Cluster {
   readonly #members: Member[] = [];
   #dir = "";
+  #tcpAddresses = "";
 
   get addresses(): string[] {
     return this.#members.map((member) => member.url);
@@ -26,6 +28,7 @@ export class Cluster {
   async start(): Promise<void> {
     this.#dir = await mkdtemp(join(tmpdir(), "firn-"));
     const free = await freeAddresses(9);
+    this.#tcpAddresses = free.slice(3, 6).join();
     const bootstrap = [0, 1, 2].map((i) => `n${i}=${free[i]}`).join();
     for (const i of [0, 1, 2]) {
       const id = `n${i}`;
@@ -60,6 +63,11 @@ export class Cluster {
       }
       await sleep(50);
     }
+  }
+
+  async scavenge(): Promise<void> {
+    const args = ["scavenge", `--addr=${this.#tcpAddresses}`, "--timeout=60s"];
+    await promisify(execFile)(process.env.FIRN_BIN ?? "firn", args);
   }
 
   async stop(): Promise<void> {

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -21,4 +22,13 @@ export async function serve(t: TestContext, listener: RequestListener): Promise<
   t.after(() => server.close().closeAllConnections());
   await once(server, "listening");
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** Adds a user to a store of `startFirn`, and returns its token. */
+export function addUser(addresses: string[], args: string[], adminToken = ""): string {
+  const port = Number(new URL(String(addresses[0])).port) - 20; // see firn up --help
+  const env = { ...process.env, FIRN_ADDR: `127.0.0.1:${port}`, FIRN_TOKEN: adminToken };
+  const binary = process.env.FIRN_BIN ?? "firn";
+  return JSON.parse(String(execFileSync(binary, ["user", "add", ...args], { env, stdio: "pipe" })))
+    .token;
 }

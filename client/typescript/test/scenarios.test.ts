@@ -55,6 +55,7 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
       types: events.map((event) => event.type),
       streams: events.map((event) => event.stream),
       json: events.map((event) => stringifyJson(event.data)),
+      faults: events.map((event) => event.fault !== undefined),
       erased: events.map((event) => event.erased === true),
     };
   },
@@ -69,6 +70,8 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
   state: (firn, step) => firn.state(step.stream, options(step)),
   delete: (firn, step) => firn.delete(step.stream),
   tombstone: (firn, step) => firn.tombstone(step.stream),
+  truncate: (firn, { stream, before }) => firn.truncate(stream, { before }),
+  scavenge: () => cluster.scavenge(),
   erase: (firn, { stream, subject, dry_run, purge, command_id }) =>
     firn.erase({ stream, subject } as Data, { dryRun: dry_run, purge, commandId: command_id }),
   erasures: (firn, step) => all(firn.erasures(options(step))),
@@ -82,12 +85,33 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
   group: (firn, { name, category, lease, retry_min, erasures }) =>
     firn.declareGroup(name, { category, lease, retryMin: retry_min, erasures }),
   async decide(firn, step) {
-    const counter = { initial: () => 0, evolve: (count: number) => count + 1 };
-    const done = await firn.decide(counter, options(step), (count) => {
+    // `evolve` cannot wait for the steps of `meanwhile`, so the next request does.
+    let meanwhile: Promise<void> | undefined;
+    const held = async (url: string, init: RequestInit) => {
+      await meanwhile?.catch(() => {});
+      return fetch(url, init);
+    };
+    const counter = {
+      initial: () => 0,
+      evolve(count: number) {
+        meanwhile ??= playAll(firn, step.meanwhile ?? []);
+        return count + 1;
+      },
+      onPartial(count: number) {
+        if (step.refuse_partial) throw new Refused();
+        return count;
+      },
+    };
+    let state: number | undefined;
+    const client = step.meanwhile ? new Firn(cluster.addresses, { fetch: held }) : firn;
+    const done = await client.decide(counter, options(step), (count) => {
+      state = count;
+      assert.ok(step.states?.includes(count) ?? true, `${step.command_id} decides on ${count}`);
       if (count >= step.most) throw new Refused();
       return writes(step);
     });
-    return summary(done);
+    await meanwhile;
+    return { ...summary(done), state };
   },
   async follow(firn, step) {
     const seen: string[] = [];
@@ -156,8 +180,8 @@ function options({ at, query, page_size, command_id, ...step }: Data): Data {
 
 function writes({ events = [], conditions = [], schedules = [] }: Data): Data[] {
   return [
-    ...events.map(({ json, ...event }: Data) =>
-      json ? { ...event, data: parseJson(json) } : event,
+    ...events.flatMap(({ json, times = 1, ...event }: Data) =>
+      Array(times).fill(json ? { ...event, data: parseJson(json) } : event),
     ),
     ...conditions.map((c: Data) =>
       c.failIfEventsMatch ? { ...c, failIfEventsMatch: c.failIfEventsMatch.items } : c,
@@ -201,16 +225,19 @@ async function play(firn: Firn, written: Data): Promise<void> {
   if (step.as) kept[step.as] = result;
 }
 
+async function playAll(firn: Firn, steps: Data[]): Promise<void> {
+  for (const step of steps) await play(firn, step);
+}
+
 before(() => cluster.start());
 after(() => cluster.stop());
 
 const files = readdirSync(inCheckout("client/scenarios")).filter((file) => file.endsWith(".json"));
 assert.ok(files.length > 0);
 for (const file of files) {
-  test(file, { timeout: 60_000 }, async () => {
+  test(file, { timeout: 120_000 }, async () => {
     const { steps } = JSON.parse(readFileSync(inCheckout("client/scenarios", file), "utf8"));
-    const firn = new Firn(cluster.addresses);
-    for (const step of steps) await play(firn, step);
+    await playAll(new Firn(cluster.addresses), steps);
   });
 }
 

@@ -92,3 +92,62 @@ test("an erasure outlasts the client's timeout, and is repeated with one id", as
   const done = await firn.erase({ stream: "a-1" }, { purge: true });
   assert.deepEqual(ids, [done.id, done.id]);
 });
+
+/** Gives the answers in turn to the requests that have a body. */
+function scripted(answers: Response[]): Firn {
+  const notFound = () => new Response("", { status: 404 });
+  return new Firn(first, { fetch: async (_, { body }) => (body && answers.shift()) || notFound() });
+}
+
+test("a refusal after a lost answer is unknown", async () => {
+  for (const kind of ["forbidden", "invalid", "too-large", "unsupported", "damaged", "novel"]) {
+    for (const status of [200, 408, 502]) {
+      const answers = [
+        new Response('{"writes":[', { status }),
+        Response.json({ kind }, { status: 400 }),
+      ];
+      await assert.rejects(scripted(answers).append("a", [{ type: "A" }]), UnknownError);
+      assert.equal(answers.length, 0);
+    }
+  }
+});
+
+test("a final error is not retried", async () => {
+  const error = { kind: "timeout", retry: "safe", final: true, message: "narrow it" };
+  const firn = scripted([
+    Response.json(error, { status: 503 }),
+    Response.json(error, { status: 503 }),
+    new Response(`event: failure\ndata: ${JSON.stringify({ error })}\n\n`),
+  ]);
+  const want = { ...error, retry: "no" };
+  await assert.rejects(firn.sql("SELECT 1"), want);
+  await assert.rejects(firn.watch("SELECT 1").next(), want);
+  await assert.rejects(firn.watch("SELECT 1").next(), want);
+});
+
+test("a burst of calls waits in the client, and holds up only its route", async () => {
+  let release = () => {};
+  const released = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  let sent = 0;
+  const fetch = async (_: string, { body }: RequestInit) => {
+    if (body) {
+      sent++;
+      await released;
+    }
+    return Response.json({ position: 7 });
+  };
+  const firn = new Firn(first, { fetch });
+  const append = (options: client.CallOptions) => firn.append("a", [{ type: "A" }], options);
+  const burst = Array.from({ length: 200 }, () => append({}));
+  await assert.rejects(append({ timeout: 10 }), { kind: "unavailable", message: /too many calls/ });
+  const signal = AbortSignal.timeout(10);
+  await assert.rejects(append({ signal }), (error) => error === signal.reason);
+  assert.equal((await firn.head()).position, 7);
+  assert.equal(sent, 64);
+  release();
+  await Promise.all(burst);
+  await append({});
+  assert.equal(sent, 201);
+});

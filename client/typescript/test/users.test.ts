@@ -1,23 +1,15 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { after, test } from "node:test";
 import { Firn, ForbiddenError, UnauthenticatedError } from "@firndb/client";
 import { startFirn } from "@firndb/client/testing";
+import { addUser } from "./helpers.js";
 
 const { firn: stranger, addresses, stop } = await startFirn();
 after(stop);
 
-function addUser(args: string[], adminToken = ""): string {
-  const port = Number(new URL(String(addresses[0])).port) - 20; // see firn up --help
-  const env = { ...process.env, FIRN_ADDR: `127.0.0.1:${port}`, FIRN_TOKEN: adminToken };
-  const binary = process.env.FIRN_BIN ?? "firn";
-  return JSON.parse(String(execFileSync(binary, ["user", "add", ...args], { env, stdio: "pipe" })))
-    .token;
-}
-
-const admin = addUser(["boss", "--role=admin"]);
+const admin = addUser(addresses, ["boss", "--role=admin"]);
 const user = (name: string, rule: string) =>
-  new Firn(addresses, { token: addUser([name, `--allow=${rule}`], admin) });
+  new Firn(addresses, { token: addUser(addresses, [name, `--allow=${rule}`], admin) });
 
 test("a tenant decides within its prefix, and its repeated command is recognised", async () => {
   const tenant = user("acme", "read,append:acme-");
@@ -49,4 +41,12 @@ test("a worker needs only the right to consume", async () => {
   await worker.declareGroup("jobs", { category: "job" });
   const done = new AbortController();
   await worker.work("jobs", () => done.abort(), { signal: done.signal });
+});
+
+test("FIRN_TOKEN counts unless the program may name a user itself", async (t) => {
+  process.env.FIRN_TOKEN = admin;
+  t.after(() => delete process.env.FIRN_TOKEN);
+  await new Firn(addresses).head();
+  await assert.rejects(new Firn(addresses, { token: "other" }).head(), UnauthenticatedError);
+  await assert.rejects(new Firn(addresses, { fetch }).head(), UnauthenticatedError);
 });

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import type { Decider, Decision } from "../decide.js";
+import type { Decision } from "../decide.js";
 import { newId } from "../ids.js";
 import { parseJson, stringifyJson } from "../json.js";
+import type { Decider } from "../load.js";
 import type { EventShape, NewEvent, Recorded, Write } from "../types.js";
 
 /**

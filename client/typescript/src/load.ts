@@ -1,0 +1,116 @@
+import { faultOf, isKind } from "./errors.js";
+import { comparedPages, type GetPage, Overtaken, PinRefused, pinnedPages } from "./pages.js";
+import { type EventPage, streamInfo } from "./read.js";
+import type { Transport } from "./transport.js";
+import type {
+  CallOptions,
+  Condition,
+  EventShape,
+  Expectation,
+  Position,
+  Query,
+  Recorded,
+  Scope,
+} from "./types.js";
+import { decodeEvent, selectionParams } from "./wire.js";
+
+/** Folds events into the state that a decision needs. */
+export interface Decider<S, E extends EventShape = EventShape> {
+  /** A function, so that each load has its own state and `evolve` may change it. */
+  initial(): S;
+  evolve(state: S, event: Recorded<E>): S;
+  /** Gets the state of a stream that lacks its beginning. Returns the one to decide on, or throws. */
+  onPartial?(state: S): S;
+}
+
+export interface Loaded<S> {
+  state: S;
+  /** Of the last event in the state, or 0. */
+  position: Position;
+  partial: boolean;
+  /** One of these two makes an append fail if events were added since. */
+  expect?: Expectation;
+  condition?: Condition;
+  /** The command's first event, if it is among those that were read. */
+  own?: Recorded;
+}
+
+interface Folded<S> {
+  state: S;
+  last?: Recorded;
+  own?: Recorded;
+  after?: Position;
+}
+
+/** Folds a stream or a query. It stops at the event with the id `ownId`. */
+export async function load<S, E extends EventShape>(
+  transport: Transport,
+  decider: Decider<S, E>,
+  options: Scope & CallOptions & { query?: Query },
+  ownId: string | undefined,
+): Promise<Loaded<S>> {
+  const { stream, category, prefix, query, signal, timeout } = options;
+  const scope = { stream, category, prefix };
+  const call = { signal, timeout };
+  const selected = selectionParams({ ...scope, query });
+  const get: GetPage = (more) =>
+    transport.send({ path: "events", params: { ...selected, ...more } }, call);
+  const condition = { failIfEventsMatch: query ?? [], ...scope };
+
+  let first: EventPage;
+  try {
+    first = await get({});
+  } catch (error) {
+    if (!isKind(error, "not-found", "deleted")) throw error;
+    const empty = { state: decider.initial(), position: 0, partial: false };
+    return query ? { ...empty, condition } : { ...empty, expect: "none" };
+  }
+  const pages = first.pin === undefined ? comparedPages : pinnedPages;
+  let folded: Folded<S>;
+  try {
+    folded = await fold(decider, pages(get, first), !query, ownId);
+  } catch (error) {
+    if (!(error instanceof PinRefused)) throw error;
+    folded = await fold(decider, comparedPages(get, first), !query, ownId);
+  }
+
+  const { state, last, own, after } = folded;
+  // Without the node's word, only revision 0 proves that the beginning is there.
+  const partial = first.partial ?? (stream !== undefined && first.events[0]?.revision !== 0);
+  const loaded = { state, position: last?.position ?? 0, partial };
+  if (own) return { ...loaded, own };
+  if (query || stream === undefined) {
+    return { ...loaded, condition: { ...condition, after, history: first.history } };
+  }
+  if (last) return { ...loaded, expect: last.revision };
+
+  // All events are truncated or expired, but the stream keeps its revision. If it has got new
+  // events meanwhile, "none" makes the append fail.
+  const info = await streamInfo(transport, stream, call);
+  const empty = info.life === "live" && info.events === 0;
+  return { ...loaded, expect: empty ? info.revision : "none" };
+}
+
+async function fold<S, E extends EventShape>(
+  decider: Decider<S, E>,
+  pages: AsyncIterable<EventPage>,
+  wholeStream: boolean,
+  ownId: string | undefined,
+): Promise<Folded<S>> {
+  let state = decider.initial();
+  let last: Recorded | undefined;
+  let after: Position | undefined;
+  for await (const page of pages) {
+    for (const event of page.events.map(decodeEvent<E>)) {
+      if (event.id === ownId) return { state, own: event };
+      if (wholeStream && last && event.revision !== last.revision + 1) {
+        throw new Overtaken(`revision ${event.revision} follows ${last.revision}`);
+      }
+      if (event.fault) throw faultOf(event);
+      state = decider.evolve(state, event);
+      last = event;
+    }
+    after = page.after;
+  }
+  return { state, last, after };
+}
