@@ -6,7 +6,6 @@ import (
 
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
-	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -27,12 +26,16 @@ func (e *Engine) AgesAsOf(now, steady time.Time) (time.Time, error) {
 	if now.Sub(steady) >= leapDoubt {
 		return now, nil
 	}
-	if err := e.enter(); err != nil {
-		return now, err
-	}
-	defer e.leave()
-	l := e.reader()
-	defer l.Close()
+	asOf := now
+	err := e.withNewest(func(l *lookup.Reader) (err error) {
+		asOf, err = timeBeforeLeap(l, now, steady)
+		return err
+	})
+	return asOf, err
+}
+
+// timeBeforeLeap returns the time of the last event before a leap that is in doubt, or else now.
+func timeBeforeLeap(l *lookup.Reader, now, steady time.Time) (time.Time, error) {
 	if l.State.Progress.Head == 0 {
 		return now, nil
 	}
@@ -50,7 +53,7 @@ func (e *Engine) AgesAsOf(now, steady time.Time) (time.Time, error) {
 			return record.Time(at), nil
 		}
 	}
-	return now, pebbledb.WrapDamage(err)
+	return now, err
 }
 
 // scavengedBody is the data of the event that records a scavenge.

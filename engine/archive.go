@@ -176,9 +176,7 @@ func (e *Engine) WriteObject(ctx context.Context, layer uint32, w io.Writer) (it
 	if layer < s.Archive.Layers {
 		item.Replaces = s.Archive.Objects[layer].Name
 	}
-	err = e.whileOpen(func() error {
-		l := lookup.Reader{DB: e.store, State: s}
-		defer l.Close()
+	err = e.withReader(ctx, s, func(l *lookup.Reader) error {
 		steps, err := l.NextAt(firn.ErasuresStream, s.Progress.Head)
 		if item.Erasures = endingBefore(steps); err != nil {
 			return err

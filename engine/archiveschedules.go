@@ -40,7 +40,7 @@ func (s *archiveSearch) fire(item *command.Fire) error {
 	for i, w := range watches {
 		if err := s.watch(w); err != nil {
 			s.engine.unsearched.add(w)
-			s.store, failed = s.store.Offline(), cmp.Or(failed, err)
+			s.offline, failed = true, cmp.Or(failed, err)
 		} else {
 			ready.Firings = append(ready.Firings, item.Firings[i])
 		}

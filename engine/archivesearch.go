@@ -7,7 +7,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/tagindex"
@@ -29,7 +28,7 @@ func (e *Engine) SearchArchive(ctx context.Context, item command.Item, now time.
 	if state.Archive.Boundary == 0 {
 		return item, nil
 	}
-	s := &archiveSearch{engine: e, store: e.store.For(ctx), ctx: ctx, state: state}
+	s := &archiveSearch{engine: e, ctx: ctx, state: state}
 	s.Searched = command.Searched{Item: item, Epoch: state.Archive.Epoch, Micros: max(record.Micros(now), state.Progress.Time)}
 	var err error
 	switch item := item.(type) {
@@ -55,10 +54,10 @@ func (e *Engine) SearchArchive(ctx context.Context, item command.Item, now time.
 // archiveSearch collects the findings for one item.
 type archiveSearch struct {
 	command.Searched
-	engine *Engine
-	store  *archive.Store
-	ctx    context.Context
-	state  *lookup.State
+	engine  *Engine
+	offline bool // the bucket has failed, and is not asked again
+	ctx     context.Context
+	state   *lookup.State
 }
 
 func (s *archiveSearch) append(item *command.Append, refusal error) error {
@@ -133,7 +132,7 @@ func (s *archiveSearch) find(guards ...guard) error {
 		}
 		f := command.Finding{Question: g.question()}
 		for f.Position == 0 && !search.Done() {
-			if err := s.engine.whileOpen(func() error { return s.step(g, &search, &f) }); err != nil {
+			if err := s.engine.withReader(s.ctx, s.state, func(l *lookup.Reader) error { return s.step(l, g, &search, &f) }); err != nil {
 				return err
 			}
 		}
@@ -143,9 +142,10 @@ func (s *archiveSearch) find(guards ...guard) error {
 }
 
 // step judges the next candidates, as Apply judges those that are not archived.
-func (s *archiveSearch) step(g *guard, search *tagindex.Search, f *command.Finding) error {
-	l := &lookup.Reader{DB: s.store, State: s.state}
-	defer l.Close()
+func (s *archiveSearch) step(l *lookup.Reader, g *guard, search *tagindex.Search, f *command.Finding) error {
+	if s.offline {
+		l.DB = s.engine.store.Offline()
+	}
 	ranks := lookup.Ranks{Bound: lookup.Bound{Position: s.state.Progress.Head, Time: s.Micros}}
 	counts := func(stream string, revision uint64) (bool, error) {
 		if covered := g.streams.Covers(stream); !covered || g.hiddenToo {
@@ -178,7 +178,7 @@ func (s *archiveSearch) step(g *guard, search *tagindex.Search, f *command.Findi
 		}
 		events := make([]lookup.Event, 1)
 		if events[0], err = fetcher.Event(l, p); err == nil {
-			err = s.engine.updateErased(events)
+			err = s.engine.updateErased(s.ctx, events)
 		}
 		found := &events[0]
 		if err != nil || found.Stored == nil {

@@ -59,7 +59,7 @@ func (e *Engine) updateView(v *layers.View) error {
 		}
 		if erased.Has(v.Position(&r)) {
 			var stored []byte
-			stored, err = e.currentRecord(stream, v.Position(&r), v.BytesOf(&r))
+			stored, err = e.currentRecord(context.Background(), stream, v.Position(&r), v.BytesOf(&r))
 			r.Block, r.Offset = v.Store(stored)
 			r.Size = uint32(len(stored))
 		}

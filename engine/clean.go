@@ -7,7 +7,6 @@ import (
 
 	"github.com/firndb/firn/engine/internal/erased"
 	"github.com/firndb/firn/engine/internal/keys"
-	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // clean moves the replacements of erased events into their sealed layers, and rewrites the files
@@ -100,21 +99,12 @@ func (e *Engine) rewriteLayer(layer *keys.Layer, scope *purgeScope) (w *erased.R
 			return err
 		}
 		defer e.layers.Forget(layer.Number)
-		l := e.reader()
+		l := e.newReader(context.Background(), e.published.Load())
 		defer l.Close()
-		if err := e.tagIndex.CommitReplacement(&l, b, layer, w.Before, w.After); err != nil {
+		if err := e.tagIndex.CommitReplacement(l, b, layer, w.Before, w.After); err != nil {
 			return err
 		}
 		return scope.addKeysOf(b)
 	})
 	return w, err
-}
-
-// whileOpen calls use between enter and leave.
-func (e *Engine) whileOpen(use func() error) error {
-	if err := e.enter(); err != nil {
-		return err
-	}
-	defer e.leave()
-	return pebbledb.WrapDamage(use())
 }

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -92,9 +93,9 @@ func (a *applier) firstMatch(g guard, micros int64) (first *firn.ConditionError,
 		}
 	}
 	index := a.engine.tagIndex
-	committed := a.engine.reader()
+	committed := a.engine.newReader(context.Background(), a.engine.published.Load())
 	defer committed.Close()
-	if err := index.CatchUp(&committed, q, after+1); err != nil {
+	if err := index.CatchUp(committed, q, after+1); err != nil {
 		return nil, err
 	}
 	l := a.reader()

@@ -104,7 +104,7 @@ func (c *cutter) log() error {
 	if err := c.archive(); err != nil {
 		return err
 	}
-	l := &lookup.Reader{DB: c.applier.offline, State: c.before}
+	l := c.applier.readerOf(c.before)
 	defer l.Close()
 	last, err := l.At(c.to)
 	if err != nil {

@@ -22,7 +22,7 @@ func (c *cutter) scavenges(l *lookup.Reader) error {
 	}
 	state := *c.before
 	state.Scavenges, state.Progress = all, c.progress
-	atCut := &lookup.Reader{DB: c.applier.offline, State: &state} // the store as of the position
+	atCut := c.applier.readerOf(&state) // the store as of the position
 	defer atCut.Close()
 	if err := c.checkArchivedGone(l, atCut); err != nil {
 		return err

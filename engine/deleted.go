@@ -7,7 +7,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/lookup"
-	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -17,7 +16,7 @@ import (
 
 // RecordsWithDeleted is like Records.
 func (e *Engine) RecordsWithDeleted(ctx context.Context, q firn.Query, now time.Time) iter.Seq2[record.Stored, error] {
-	return e.records(ctx, q, now, true)
+	return checkedRecords(func(visit visitor) error { return e.read(ctx, &q, now, alsoDeleted, visit) })
 }
 
 // FollowWithDeleted is like Follow.
@@ -36,18 +35,6 @@ func (e *Engine) HiddenWithDeleted(events []Place) ([]bool, error) {
 // DeletedBefore returns the revision below which a stream's last delete hides all
 // events, or 0 if it was never deleted.
 func (e *Engine) DeletedBefore(stream string) (firn.Revision, error) {
-	if e.published.Load().Progress.Totals.Changes == 0 {
-		return 0, nil
-	}
-	if err := e.enter(); err != nil {
-		return 0, err
-	}
-	defer e.leave()
-	l := e.reader()
-	defer l.Close()
-	life, _, err := l.Life(stream, l.State.Progress.Head)
-	if life == nil {
-		return 0, pebbledb.WrapDamage(err)
-	}
-	return firn.Revision(life.Deleted), nil
+	life, err := e.newestLife(stream)
+	return firn.Revision(life.Deleted), err
 }

@@ -31,7 +31,8 @@
 // scan and cached for other readers. Reading a stream takes one seek for each
 // layer that has events of it (streamread). Everything, and categories, are
 // read layer by layer (scan.go). Subscriptions read in the same way, position
-// by position (follow.go).
+// by position (follow.go). reader.go opens every reader, and cursor.go decides
+// what a read does about events that are removed while it runs.
 //
 // # The packages in internal
 //

@@ -103,15 +103,6 @@ func (a *applier) readerState() *lookup.State {
 	}
 }
 
-// reader returns a reader of the published state. It is used between enter and leave,
-// and must be closed.
-func (e *Engine) reader() lookup.Reader { return lookup.Reader{DB: e.store, State: e.published.Load()} }
-
-// reader returns a reader of the store after the last applied item. It must be closed.
-func (a *applier) reader() *lookup.Reader {
-	return &lookup.Reader{DB: a.offline, State: a.readerState(), Pending: a.pending}
-}
-
 // wake wakes everybody who waits for the store to change. The caller holds
 // waiting.
 func (e *Engine) wake() {

@@ -27,7 +27,7 @@ func (e *Engine) UpdateErased(r *record.Stored) error {
 		return err
 	}
 	defer e.leave()
-	stored, err := e.currentRecord(r.Stream, r.Position, r.Bytes)
+	stored, err := e.currentRecord(context.Background(), r.Stream, r.Position, r.Bytes)
 	if err == nil {
 		r.Bytes = stored
 	}
@@ -35,25 +35,25 @@ func (e *Engine) UpdateErased(r *record.Stored) error {
 }
 
 // currentRecord returns held, or its replacement. It is called between enter and leave.
-func (e *Engine) currentRecord(stream string, p firn.Position, held []byte) ([]byte, error) {
+func (e *Engine) currentRecord(ctx context.Context, stream string, p firn.Position, held []byte) ([]byte, error) {
 	s := e.published.Load()
 	if held == nil || !s.Erased.Has(p) {
 		return held, nil
 	}
-	l := lookup.Reader{DB: e.store, State: s}
+	l := e.newReader(ctx, s)
 	defer l.Close()
-	return erased.Current(&l, layerAt(s, p), stream, held)
+	return erased.Current(l, layerAt(s, p), stream, held)
 }
 
 // updateErased is UpdateErased for a batch, between enter and leave.
-func (e *Engine) updateErased(events []lookup.Event) (err error) {
+func (e *Engine) updateErased(ctx context.Context, events []lookup.Event) (err error) {
 	all := e.published.Load().Erased
 	for i := 0; len(all) > 0 && i < len(events) && err == nil; i++ {
 		found := &events[i]
 		if found.Stored == nil || !all.Has(found.Node.Position) {
 			continue
 		}
-		if found.Stored, err = e.currentRecord(found.Stream, found.Node.Position, found.Stored); err == nil {
+		if found.Stored, err = e.currentRecord(ctx, found.Stream, found.Node.Position, found.Stored); err == nil {
 			found.Node, found.Client, err = record.ParseNode(found.Stream, found.Stored)
 		}
 	}
@@ -62,18 +62,8 @@ func (e *Engine) updateErased(events []lookup.Event) (err error) {
 
 // ErasedIn returns the position at which events of a stream were last erased, or 0.
 func (e *Engine) ErasedIn(stream string) (firn.Position, error) {
-	if e.published.Load().Progress.Totals.Changes == 0 {
-		return 0, nil
-	}
-	var life firn.Position
-	err := e.Sight(time.Time{}).withReader(func(l *lookup.Reader) error {
-		_, newest, err := l.Life(stream, l.State.Progress.Head)
-		if newest != nil {
-			life = newest.Erased
-		}
-		return err
-	})
-	return life, err
+	life, err := e.newestLife(stream)
+	return life.Erased, err
 }
 
 // hideReasons takes from a page the reasons that consumers gave for erased events, until clean
@@ -107,26 +97,7 @@ func isPending(l *lookup.Reader, p firn.Position) (bool, error) {
 // RecordsWithHidden is like Records, for a query of all streams. It leaves out only what a
 // scavenge has made gone.
 func (e *Engine) RecordsWithHidden(ctx context.Context, q firn.Query) iter.Seq2[record.Stored, error] {
-	return func(yield func(record.Stored, error) bool) {
-		var src source
-		sight := e.Sight(time.Time{})
-		err := sight.withReader(func(l *lookup.Reader) error {
-			b, err := l.Bound(q.Bound, "", time.Time{})
-			if b.WithHidden = true; err == nil {
-				src, err = e.sourceAsOf(l, &q, b)
-			}
-			return err
-		})
-		if err != nil {
-			yield(record.Stored{}, err)
-			return
-		}
-		for found, err := range e.drain(ctx, sight.state, src, &q, nil) {
-			if stored, err := checkedRecord(found, err); !yield(stored, err) || err != nil {
-				return
-			}
-		}
-	}
+	return checkedRecords(func(visit visitor) error { return e.read(ctx, &q, time.Time{}, alsoHidden, visit) })
 }
 
 // KeptSchedule is a schedule whose writes are stored, whether or not it has ended.

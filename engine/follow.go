@@ -17,8 +17,8 @@ import (
 
 // Follower reads the events that a subscription selects, in order of position,
 // up to the head. It reads one layer after the other, and the open layer from
-// memory. Which events of a stream are visible is decided when it starts to
-// read a layer; see [Follower.StillVisible].
+// memory. It leaves out events that are hidden before it returns them, and returns
+// the change that hid them in its turn.
 // Between two calls it holds no resources of Pebble, and at most
 // one layer in memory, which [Follower.Rest] releases. It must be used by one
 // goroutine at a time.
@@ -83,17 +83,11 @@ func (e *Engine) Follow(q firn.Query) (*Follower, error) {
 		f.scan.scope = scope{stream: q.Stream, changes: true}
 	}
 	f.scan.heads = f.scan.scope.heads()
-	return f, f.begin(&q)
+	return f, e.withNewest(func(l *lookup.Reader) error { return f.begin(l, &q) })
 }
 
 // begin sets the follower's start.
-func (f *Follower) begin(q *firn.Query) error {
-	if err := f.engine.enter(); err != nil {
-		return err
-	}
-	defer f.engine.leave()
-	l := f.engine.reader()
-	defer l.Close()
+func (f *Follower) begin(l *lookup.Reader, q *firn.Query) error {
 	var err error
 	if f.matching, err = compile(l.State, f.match, f.raw); err != nil {
 		return err
@@ -113,11 +107,11 @@ func (f *Follower) begin(q *firn.Query) error {
 			err = q.CheckBeginning(head, firn.Revision(next))
 		}
 		if err != nil || next <= f.revision {
-			return pebbledb.WrapDamage(err)
+			return err
 		}
 		p, err := l.PositionOf(f.stream, f.revision)
 		f.at = p - min(p, 1)
-		return pebbledb.WrapDamage(err)
+		return err
 	case firn.PointPosition:
 		if err := q.CheckBeginning(head, 0); err != nil {
 			return err
@@ -128,7 +122,7 @@ func (f *Follower) begin(q *firn.Query) error {
 	}
 	left, err := l.RangeFrom(from, false, head)
 	f.at = min(left.From-1, head)
-	return pebbledb.WrapDamage(err)
+	return err
 }
 
 // Next returns the next events, or how far the follower has read without
@@ -154,6 +148,12 @@ func (f *Follower) Next(ctx context.Context, now time.Time) (Batch, error) {
 	b := Batch{Events: f.out[:0]}
 	for i := range found {
 		if b.Events, err = f.appendWanted(b.Events, &found[i]); err != nil {
+			f.endPass()
+			return Batch{}, err
+		}
+	}
+	if !f.withHidden && f.judgedBy != hidingOf(f.engine.published.Load()) {
+		if b.Events, err = f.StillVisible(b.Events, now); err != nil {
 			f.endPass()
 			return Batch{}, err
 		}
@@ -215,14 +215,14 @@ func (f *Follower) fill(ctx context.Context, now time.Time) ([]lookup.Event, err
 	f.matching = matching
 	b := lookup.Bound{Position: f.state.Progress.Head, Time: record.Micros(now), WithHidden: f.withHidden, WithDeleted: f.withDeleted}
 	if f.src == nil {
-		src, err := f.past(b)
+		src, err := f.past(ctx, b)
 		if err != nil {
 			return nil, err
 		}
 		f.src = src
 	}
 	f.scan.bound = b
-	return f.engine.fill(ctx, f.state, f.src, batchEvents)
+	return f.engine.readBatch(ctx, f.state, f.src, batchEvents)
 }
 
 // reached returns the position up to which a call of fill has read.

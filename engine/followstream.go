@@ -19,28 +19,31 @@ type pastSource struct {
 
 // past returns the source from which a follower of one stream, or of a match, reads
 // the sealed layers.
-func (f *Follower) past(b lookup.Bound) (source, error) {
+func (f *Follower) past(ctx context.Context, b lookup.Bound) (source, error) {
 	if f.stream == "" {
 		return newTagSource(f.engine, f.matching, f.scan.scope, b, lookup.Positions{From: f.at + 1, To: f.end}, false), nil
 	}
-	if err := f.engine.enter(); err != nil {
-		return nil, err
-	}
-	defer f.engine.leave()
-	l := lookup.Reader{DB: f.engine.store, State: f.state}
-	defer l.Close()
+	var src source
+	err := f.engine.withReader(ctx, f.state, func(l *lookup.Reader) (err error) {
+		src, err = f.pastOfStream(l, b)
+		return err
+	})
+	return src, err
+}
+
+func (f *Follower) pastOfStream(l *lookup.Reader, b lookup.Bound) (source, error) {
 	if f.withHidden {
-		return f.stored(&l)
+		return f.stored(l)
 	}
 	st, err := l.Status(f.stream, b)
 	if err != nil {
 		return nil, err
 	}
 	src := new(pastSource)
-	if src.src[0], err = f.between(&l, f.stream, max(st.First, f.revision)); err != nil {
+	if src.src[0], err = f.between(l, f.stream, max(st.First, f.revision)); err != nil {
 		return nil, err
 	}
-	src.src[1], err = f.between(&l, firn.LifeStream(f.stream), 0)
+	src.src[1], err = f.between(l, firn.LifeStream(f.stream), 0)
 	return src, err
 }
 

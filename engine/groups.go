@@ -8,7 +8,6 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/lookup"
-	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -67,19 +66,16 @@ func (e *Engine) AsidesDue(group string, at time.Time, from []byte, limit int) (
 }
 
 func (e *Engine) readAsides(read func() (AsidePage, error)) (page AsidePage, err error) {
-	if err := e.enter(); err != nil {
-		return page, err
-	}
-	defer e.leave()
-	l := e.reader()
-	defer l.Close()
-	if _, err := l.Iterator(); err != nil {
-		return page, err
-	}
-	if page, err = read(); err != nil {
-		return page, err
-	}
-	return page, hideReasons(&l, page.Asides)
+	err = e.withNewest(func(l *lookup.Reader) (err error) {
+		if _, err := l.Iterator(); err != nil {
+			return err
+		}
+		if page, err = read(); err != nil {
+			return err
+		}
+		return hideReasons(l, page.Asides)
+	})
+	return page, err
 }
 
 // NextDue returns when the next aside after a moment is due. ok is false if
@@ -100,37 +96,39 @@ func (e *Engine) RecordAt(p firn.Position) (record.Stored, error) {
 
 // RecordAtContext is [Engine.RecordAt], which waits for the archive only as long as ctx lasts.
 func (e *Engine) RecordAtContext(ctx context.Context, p firn.Position) (record.Stored, error) {
-	if err := e.enter(); err != nil {
-		return record.Stored{}, err
-	}
-	defer e.leave()
-	l := lookup.Reader{DB: e.store.For(ctx), State: e.published.Load(), LastChunk: &e.lastChunk}
-	defer l.Close()
+	var stored record.Stored
+	err := e.withReader(ctx, e.published.Load(), func(l *lookup.Reader) (err error) {
+		l.LastChunk = &e.lastChunk
+		stored, err = e.recordAt(ctx, l, p)
+		return err
+	})
+	return stored, err
+}
+
+func (e *Engine) recordAt(ctx context.Context, l *lookup.Reader, p firn.Position) (record.Stored, error) {
 	if p == 0 || p > l.State.Progress.Head {
 		return record.Stored{}, firn.Errorf(firn.ErrNotFound, "there is no event at position %d; the head is %d", p, l.State.Progress.Head)
 	}
 	found, err := l.At(p)
 	if err != nil {
-		return record.Stored{}, pebbledb.WrapDamage(err)
+		return record.Stored{}, err
 	}
 	if found.Stored == nil {
 		return record.Stored{}, firn.Errorf(firn.ErrNotFound, "the event at position %d, of stream %q, was hidden and has been scavenged", p, found.Stream)
 	}
-	stored, err := e.currentRecord(found.Stream, p, found.Stored)
-	return record.Stored{Stream: found.Stream, Position: p, Bytes: stored}, pebbledb.WrapDamage(err)
+	stored, err := e.currentRecord(ctx, found.Stream, p, found.Stored)
+	return record.Stored{Stream: found.Stream, Position: p, Bytes: stored}, err
 }
 
 // TimeAt returns the time of the event at a position, even if the event was
 // removed.
 func (e *Engine) TimeAt(p firn.Position) (time.Time, error) {
-	if err := e.enter(); err != nil {
-		return time.Time{}, err
-	}
-	defer e.leave()
-	l := e.reader()
-	defer l.Close()
-	micros, err := l.TimeAt(p)
-	return record.Time(micros), pebbledb.WrapDamage(err)
+	var micros int64
+	err := e.withNewest(func(l *lookup.Reader) (err error) {
+		micros, err = l.TimeAt(p)
+		return err
+	})
+	return record.Time(micros), err
 }
 
 // forgetReasons removes the reasons that consumers gave for failures with events that are gone
@@ -142,8 +140,11 @@ func (e *Engine) forgetReasons(ctx context.Context) error {
 			if err := e.interrupted(ctx); err != nil {
 				return err
 			}
-			var err error
-			if from, err = e.forgetSomeReasons(g.Name, from); err != nil {
+			err := e.withNewest(func(l *lookup.Reader) (err error) {
+				from, err = e.forgetSomeReasons(l, g.Name, from)
+				return err
+			})
+			if err != nil {
 				return err
 			}
 		}
@@ -151,13 +152,7 @@ func (e *Engine) forgetReasons(ctx context.Context) error {
 	return nil
 }
 
-func (e *Engine) forgetSomeReasons(group string, from []byte) (next []byte, err error) {
-	if err := e.enter(); err != nil {
-		return nil, err
-	}
-	defer e.leave()
-	l := &lookup.Reader{DB: e.store, State: e.published.Load()}
-	defer l.Close()
+func (e *Engine) forgetSomeReasons(l *lookup.Reader, group string, from []byte) (next []byte, err error) {
 	lost := func(a *command.Aside) (bool, error) {
 		if pending, err := isPending(l, a.Position); pending || err != nil {
 			return pending, err

@@ -7,7 +7,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/lookup"
-	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/snapshots"
 	"github.com/firndb/firn/engine/internal/streamread"
 	"github.com/firndb/firn/engine/record"
@@ -32,56 +31,56 @@ type Loading struct {
 // stream's events after it. It skips damaged snapshots. All results belong to
 // the same point in time. Snapshots that are stored under an alias of the version count
 // as well.
+//
+// Records has every event up to Revision, also those that are truncated meanwhile, or else ends
+// with an error: ErrConflict if one is scavenged or erased before its turn, or ErrTombstoned.
 func (e *Engine) Load(ctx context.Context, q firn.LoadQuery, now time.Time, aliases ...firn.FoldVersion) (Loading, error) {
-	s := e.published.Load()
-	found, src, err := e.load(s, &q, now, aliases)
-	if err != nil {
-		return Loading{}, pebbledb.WrapDamage(err)
-	}
-	found.Records = func(yield func(record.Stored, error) bool) {
-		for located, err := range e.drain(ctx, s, src, &firn.Query{}, nil) {
-			stored, err := checkedRecord(located, err)
-			if !yield(stored, err) || err != nil {
-				return
-			}
+	var found Loading
+	tail := &firn.Query{Stream: q.Stream}
+	c, err := e.openCursor(ctx, e.published.Load(), tail, failOnChange, func(l *lookup.Reader) (src source, b lookup.Bound, err error) {
+		if found, err = findSnapshot(l, &q, now, aliases); err != nil {
+			return nil, b, err
 		}
+		first := found.First
+		if found.Snapshot != nil {
+			first = found.Snapshot.Revision + 1
+		}
+		tail.From = firn.RevisionPoint(first)
+		if first <= found.Revision {
+			src = streamread.Forward(l, q.Stream, uint64(first), uint64(found.Revision))
+		}
+		// A stream that is truncated after each snapshot must not starve its loads.
+		return src, lookup.Bound{Position: found.Position, WithHidden: true}, nil
+	})
+	if err != nil {
+		return Loading{}, err
 	}
+	found.Records = checkedRecords(func(visit visitor) error { return c.each(ctx, visit) })
 	return found, nil
 }
 
-func (e *Engine) load(s *lookup.State, q *firn.LoadQuery, now time.Time, aliases []firn.FoldVersion) (found Loading, src source, err error) {
-	if err := e.enter(); err != nil {
-		return found, nil, err
-	}
-	defer e.leave()
-	l := lookup.Reader{DB: e.store, State: s}
-	defer l.Close()
+// findSnapshot returns the result of a load, without its Records.
+func findSnapshot(l *lookup.Reader, q *firn.LoadQuery, now time.Time, aliases []firn.FoldVersion) (found Loading, err error) {
 	b, err := l.Bound(q.Bound, q.Stream, now)
 	if err != nil {
-		return found, nil, err
+		return found, err
 	}
-	found.Position, found.Open, found.Head, found.Erased = b.Position, b.Open, s.Progress.Head, s.ErasedAt
+	found.Position, found.Open, found.Head, found.Erased = b.Position, b.Open, l.State.Progress.Head, l.State.ErasedAt
 	st, err := l.Status(q.Stream, b)
 	if err == nil {
 		err = st.Refusal(q.Stream)
 	}
 	if err != nil {
-		return found, nil, err
+		return found, err
 	}
 	found.Begun, found.First, found.Revision = firn.Revision(st.Begun()), firn.Revision(st.First), firn.Revision(st.Next-1)
 	found.Version = q.Version
-	first := st.First
-	if found.Snapshot, err = snapshots.Newest(&l, q, &st, aliases); err != nil {
-		return found, nil, err
+	if found.Snapshot, err = snapshots.Newest(l, q, &st, aliases); err != nil {
+		return found, err
 	}
+	found.Partial = st.First > st.Begun()
 	if found.Snapshot != nil {
-		first = uint64(found.Snapshot.Revision) + 1
 		found.Partial = found.Snapshot.Partial
-	} else {
-		found.Partial = first > st.Begun()
 	}
-	if first < st.Next {
-		src = streamread.Forward(&l, q.Stream, first, st.Next-1)
-	}
-	return found, src, nil
+	return found, nil
 }

@@ -153,7 +153,9 @@ func (e *Engine) begin(requests context.Context, dir string, o Options) error {
 		err = e.loadSwept()
 	}
 	if err == nil {
-		e.tagIndex, err = tagindex.Open(e.db, e.layers, e.commitPostings, e.currentRecord)
+		e.tagIndex, err = tagindex.Open(e.db, e.layers, e.commitPostings, func(stream string, p firn.Position, held []byte) ([]byte, error) {
+			return e.currentRecord(context.Background(), stream, p, held)
+		})
 	}
 	if err == nil && !o.ReadOnly && e.applier.progress.Index == 0 {
 		err = e.noteEmpty()

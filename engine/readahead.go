@@ -31,11 +31,10 @@ func (src *scanSource) readAhead(l *lookup.Reader, s *keys.Layer) {
 	e.readers.Add(1)
 	go func() {
 		defer e.readers.Add(-1)
-		if e.enter() != nil {
-			return
-		}
-		defer e.leave()
 		// The error is not kept, because a reader of this layer gets it again.
-		_, _ = (&lookup.Reader{DB: e.store}).Cached(e.layers, &wanted)
+		_ = e.withNewest(func(l *lookup.Reader) error {
+			_, err := l.Cached(e.layers, &wanted)
+			return err
+		})
 	}()
 }

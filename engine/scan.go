@@ -50,7 +50,7 @@ type scanSource struct {
 
 func newScanSource(e *Engine, q *firn.Query, b lookup.Bound, left lookup.Positions) source {
 	src := &scanSource{
-		engine: e, scope: scope{category: q.Category, prefixes: q.StreamPrefixes, system: q.System},
+		engine: e, scope: scopeOf(q),
 		types: typesOf(q), limit: q.Limit, backwards: q.Backwards,
 		bound: b, left: left, out: make([]lookup.Event, 0, batchEvents),
 	}

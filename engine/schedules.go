@@ -151,9 +151,9 @@ func (e *Engine) awaitReview(ctx context.Context, scavenge firn.Position) error 
 func (e *Engine) eraseSchedules(ctx context.Context) (err error) {
 	for eraser := schedules.NewEraser(); err == nil && eraser.More() && e.published.Load().MayHide(); {
 		err = cmp.Or(e.interrupted(ctx), e.readSchedules(func(r *schedules.Reader) error {
-			l := e.reader()
+			l := e.newReader(context.Background(), e.published.Load())
 			defer l.Close()
-			return eraser.Step(e.deleteBeside, r, &l)
+			return eraser.Step(e.deleteBeside, r, l)
 		}))
 	}
 	return err

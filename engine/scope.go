@@ -18,6 +18,19 @@ type scope struct {
 	changes  bool     // include the system streams that record changes of life of the selected streams
 }
 
+// scopeOf returns the scope of a query of several streams.
+func scopeOf(q *firn.Query) scope {
+	return scope{category: q.Category, prefixes: q.StreamPrefixes, system: q.System}
+}
+
+// overlaps reports whether a stream of a category may be in scope.
+func (s *scope) overlaps(category string) bool {
+	heads, all := s.heads(), category+"-"
+	return heads == nil || slices.ContainsFunc(heads, func(head string) bool {
+		return strings.HasPrefix(head, all) || strings.HasPrefix(all, head)
+	})
+}
+
 // wants reports whether the stream's events are wanted.
 func (s *scope) wants(stream string) bool {
 	if s.stream == stream || !firn.IsSystem(stream) {

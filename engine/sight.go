@@ -9,7 +9,6 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/match"
-	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -89,41 +88,83 @@ func (s Sight) visible(l *lookup.Reader, stream string) (v Visible, err error) {
 	return v, nil
 }
 
+// Read returns what [Engine.Read] would have returned at the time of the sight. It ends with
+// ErrConflict after a scavenge, an erasure or a change of upcasters. The caller must not hand
+// the events out long after the sight, because they may have been hidden since.
+func (s Sight) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
+	return decodedEvents(func(visit visitor) error {
+		if err := checkUpcasters(s.engine.published.Load(), &q, s.Head()); err != nil {
+			return err
+		}
+		c, err := s.openQuery(ctx, &q, onlyVisible, failOnRemoval)
+		if err != nil {
+			return err
+		}
+		return c.each(ctx, visit)
+	})
+}
+
 // Kept yields the events of a stream from one revision to before another, and up to a
 // position, whether or not they are visible. It leaves out those that a scavenge has removed.
 func (s Sight) Kept(ctx context.Context, stream string, from, end firn.Revision, until firn.Position) iter.Seq2[record.Stored, error] {
 	return func(yield func(record.Stored, error) bool) {
-		src := &storedSource{stream: stream, next: uint64(from)}
-		err := s.withReader(func(l *lookup.Reader) error {
+		c, err := s.engine.openCursor(ctx, s.state, &firn.Query{Stream: stream}, skipLost, func(l *lookup.Reader) (source, lookup.Bound, error) {
 			next, err := l.NextAt(stream, until)
-			src.end = min(next, uint64(end))
-			return err
+			src := &storedSource{stream: stream, next: uint64(from), end: min(next, uint64(end))}
+			return src, lookup.Bound{Position: until, WithHidden: true}, err
 		})
-		for err == nil && src.next < src.end {
-			var batch []lookup.Event
-			if batch, err = s.engine.fill(ctx, s.state, src, batchEvents); len(batch) == 0 {
-				break
-			}
-			for i := range batch {
-				if batch[i].Stored != nil && !yield(record.Stored{Stream: stream, Position: batch[i].Node.Position, Bytes: batch[i].Stored}, nil) {
-					return
-				}
-			}
+		if err == nil {
+			err = c.each(ctx, func(found *lookup.Event) bool {
+				return found.Stored == nil || yield(record.Stored{Stream: stream, Position: found.Node.Position, Bytes: found.Stored}, nil)
+			})
 		}
 		if err != nil {
-			yield(record.Stored{}, pebbledb.WrapDamage(err))
+			yield(record.Stored{}, err)
 		}
 	}
 }
 
-func (s Sight) withReader(use func(*lookup.Reader) error) error {
-	if err := s.engine.enter(); err != nil {
+// CheckUnchanged returns an ErrConflict if events of a stream were truncated, tombstoned, scavenged
+// or erased since the sight. Otherwise all reads of the stream's past since then agree.
+func (s Sight) CheckUnchanged(stream string) error {
+	now := s.engine.Sight(s.now)
+	if hidingOf(now.state) == hidingOf(s.state) {
+		return nil
+	}
+	before, err := s.removalsOf(stream)
+	if err != nil {
 		return err
 	}
-	defer s.engine.leave()
-	l := lookup.Reader{DB: s.engine.store, State: s.state}
-	defer l.Close()
-	return pebbledb.WrapDamage(use(&l))
+	after, err := now.removalsOf(stream)
+	if err == nil && before != after {
+		return errLost(stream)
+	}
+	return err
+}
+
+// removals is all that changes the past of a stream.
+type removals struct {
+	below  uint64 // no earlier revision can be read as of any point
+	erased firn.Position
+}
+
+func (s Sight) removalsOf(stream string) (r removals, err error) {
+	err = s.withReader(func(l *lookup.Reader) error {
+		_, life, err := l.Life(stream, s.Head())
+		if err != nil {
+			return err
+		}
+		if life != nil {
+			r.erased = life.Erased
+		}
+		r.below, err = l.FirstVisible(stream, lookup.Bound{WithDeleted: true})
+		return err
+	})
+	return r, err
+}
+
+func (s Sight) withReader(use func(*lookup.Reader) error) error {
+	return s.engine.withReader(context.Background(), s.state, use)
 }
 
 // TagRulesAt returns the rules for tags as they were at a position.

@@ -63,7 +63,7 @@ func (e *Engine) OutlivingSnapshots(ctx context.Context, wanted func(stream stri
 			var found *OutlivingSnapshots
 			err := e.interrupted(ctx)
 			if err == nil {
-				err = e.Sight(time.Time{}).withReader(func(l *lookup.Reader) (err error) {
+				err = e.withNewest(func(l *lookup.Reader) (err error) {
 					found, from, err = snapshots.NextOutliving(l, from, wanted)
 					return err
 				})
@@ -82,7 +82,7 @@ func (e *Engine) OutlivingSnapshots(ctx context.Context, wanted func(stream stri
 // NextRevisionAt returns the number of events that a stream had got up to a position.
 func (e *Engine) NextRevisionAt(stream string, p firn.Position) (firn.Revision, error) {
 	var next uint64
-	err := e.Sight(time.Time{}).withReader(func(l *lookup.Reader) (err error) {
+	err := e.withNewest(func(l *lookup.Reader) (err error) {
 		next, err = l.NextAt(stream, p)
 		return err
 	})

@@ -6,7 +6,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/lookup"
-	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // namesBatch is large because a name costs far less than the seek that begins a batch.
@@ -21,7 +20,7 @@ func (e *Engine) StreamNames(ctx context.Context, q firn.StreamQuery) iter.Seq2[
 		for !list.done {
 			names, err := list.onlyNames(ctx)
 			if err != nil {
-				yield("", pebbledb.WrapDamage(err))
+				yield("", err)
 				return
 			}
 			for _, name := range names {
@@ -37,11 +36,10 @@ func (s *streamList) onlyNames(ctx context.Context) ([]string, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	if err := s.engine.enter(); err != nil {
-		return nil, err
-	}
-	defer s.engine.leave()
-	l := lookup.Reader{DB: s.engine.store, State: s.state}
-	defer l.Close()
-	return s.names(&l, namesBatch)
+	var names []string
+	err := s.engine.withReader(ctx, s.state, func(l *lookup.Reader) (err error) {
+		names, err = s.names(l, namesBatch)
+		return err
+	})
+	return names, err
 }

@@ -3,6 +3,7 @@ package engine
 import (
 	"bytes"
 	"context"
+	"errors"
 	"iter"
 	"maps"
 	"slices"
@@ -12,7 +13,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
-	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/streamread"
 	"github.com/firndb/firn/engine/record"
 )
@@ -25,30 +25,28 @@ func (e *Engine) Stream(ctx context.Context, name string, at firn.Point, now tim
 	if err := ctx.Err(); err != nil {
 		return firn.StreamInfo{}, err
 	}
-	if err := e.enter(); err != nil {
-		return firn.StreamInfo{}, err
-	}
-	defer e.leave()
-	l := e.reader()
-	defer l.Close()
-	b, err := l.Bound(at, name, now)
-	if err != nil {
-		return firn.StreamInfo{}, pebbledb.WrapDamage(err)
-	}
-	st, err := l.Status(name, b)
-	if err != nil {
-		return firn.StreamInfo{}, pebbledb.WrapDamage(err)
-	}
-	if st.Next == 0 {
-		return firn.StreamInfo{}, lookup.NotFoundError(name) // also if an unused name was tombstoned
-	}
-	info, err := e.describe(ctx, &l, name, &st, b, false)
-	return info, pebbledb.WrapDamage(err)
+	var info firn.StreamInfo
+	err := e.withReader(ctx, e.published.Load(), func(l *lookup.Reader) error {
+		b, err := l.Bound(at, name, now)
+		if err != nil {
+			return err
+		}
+		st, err := l.Status(name, b)
+		if err != nil {
+			return err
+		}
+		if st.Next == 0 {
+			return lookup.NotFoundError(name) // also if an unused name was tombstoned
+		}
+		info, err = describe(l, name, &st, b)
+		return err
+	})
+	return info, err
 }
 
-// describe converts a status to a StreamInfo. Without bytes, its cost does not
+// describe converts a status to a StreamInfo without Bytes. Its cost does not
 // depend on the number of events.
-func (e *Engine) describe(ctx context.Context, l *lookup.Reader, name string, st *lookup.Status, b lookup.Bound, bytes bool) (firn.StreamInfo, error) {
+func describe(l *lookup.Reader, name string, st *lookup.Status, b lookup.Bound) (firn.StreamInfo, error) {
 	info := firn.StreamInfo{
 		Name: name, State: st.State, Position: b.Position, Open: b.Open,
 		Revision: firn.Revision(st.Next - 1),
@@ -70,28 +68,40 @@ func (e *Engine) describe(ctx context.Context, l *lookup.Reader, name string, st
 		return info, err
 	}
 	info.FirstTime, info.LastTime = record.Time(first.Time), record.Time(last.Time)
-	if bytes {
-		info.Bytes, err = e.bytesOf(ctx, l, name, st)
-	}
+	return info, nil
+}
+
+// describeWithBytes is describe with the size of the stream's visible events. It reads all of them.
+func (e *Engine) describeWithBytes(ctx context.Context, name string, b lookup.Bound) (info firn.StreamInfo, err error) {
+	err = retryAfterLoss(func() error {
+		c, err := e.openCursor(ctx, e.published.Load(), &firn.Query{Stream: name}, failOnChange, func(l *lookup.Reader) (source, lookup.Bound, error) {
+			st, err := l.Status(name, b)
+			if err != nil {
+				return nil, b, err
+			}
+			if info, err = describe(l, name, &st, b); err != nil || info.Events == 0 {
+				return nil, b, err
+			}
+			return streamread.Forward(l, name, st.First, st.Next-1), b, nil
+		})
+		if err != nil {
+			return err
+		}
+		return c.each(ctx, func(found *lookup.Event) bool {
+			info.Bytes += uint64(len(found.Stored))
+			return true
+		})
+	})
 	return info, err
 }
 
-// bytesOf returns the size of a stream's visible events. It reads all of them.
-func (e *Engine) bytesOf(ctx context.Context, l *lookup.Reader, name string, st *lookup.Status) (total uint64, err error) {
-	src := streamread.Forward(l, name, st.First, st.Next-1)
-	for {
-		if err := e.interrupted(ctx); err != nil {
-			return total, err
-		}
-		events, err := src.Fill(ctx, l, batchEvents)
-		if err == nil {
-			err = e.updateErased(events)
-		}
-		if err != nil || len(events) == 0 {
-			return total, err
-		}
-		for i := range events {
-			total += uint64(len(events[i].Stored))
+// retryAfterLoss repeats a read whose result nobody has seen yet, while it loses events.
+func retryAfterLoss(read func() error) error {
+	for try := 1; ; try++ {
+		err := read()
+		lost := errors.Is(err, firn.ErrConflict) || errors.Is(err, firn.ErrTombstoned)
+		if !lost || try == readTries {
+			return err
 		}
 	}
 }
@@ -120,14 +130,18 @@ func readMetadata(l *lookup.Reader, stream string, life *keys.Life) ([]byte, err
 func (e *Engine) Streams(ctx context.Context, q firn.StreamQuery, now time.Time) iter.Seq2[firn.StreamInfo, error] {
 	return func(yield func(firn.StreamInfo, error) bool) {
 		list := streamList{engine: e, query: &q, state: e.published.Load(), now: now, after: q.After}
-		if err := list.findMatching(ctx); err != nil {
-			yield(firn.StreamInfo{}, pebbledb.WrapDamage(err))
+		if err := retryAfterLoss(func() error { return list.findMatching(ctx) }); err != nil {
+			yield(firn.StreamInfo{}, err)
 			return
 		}
 		for left := q.Limit; ; {
 			infos, err := list.fill(ctx)
 			for _, info := range infos {
-				if !yield(info, nil) {
+				var sizeErr error
+				if q.Bytes && info.Events > 0 {
+					info, sizeErr = e.describeWithBytes(ctx, info.Name, list.bound)
+				}
+				if !yield(info, sizeErr) || sizeErr != nil {
 					return
 				}
 				if left--; left == 0 && q.Limit > 0 {
@@ -135,7 +149,7 @@ func (e *Engine) Streams(ctx context.Context, q firn.StreamQuery, now time.Time)
 				}
 			}
 			if err != nil {
-				yield(firn.StreamInfo{}, pebbledb.WrapDamage(err))
+				yield(firn.StreamInfo{}, err)
 			}
 			if err != nil || list.done {
 				return
@@ -150,6 +164,7 @@ type streamList struct {
 	query  *firn.StreamQuery
 	state  *lookup.State
 	now    time.Time
+	bound  lookup.Bound
 	after  string // the last name that was checked
 	done   bool
 
@@ -163,30 +178,31 @@ func (s *streamList) fill(ctx context.Context) ([]firn.StreamInfo, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	if err := s.engine.enter(); err != nil {
-		return nil, err
-	}
-	defer s.engine.leave()
-	l := lookup.Reader{DB: s.engine.store.For(ctx), State: s.state}
-	defer l.Close()
-	b, err := l.Bound(s.query.Bound, "", s.now)
-	if err != nil {
-		return nil, err
-	}
-	names, err := s.names(&l, streamsBatch)
-	if err != nil {
-		return nil, err
-	}
 	var infos []firn.StreamInfo
+	err := s.engine.withReader(ctx, s.state, func(l *lookup.Reader) (err error) {
+		infos, err = s.describeNext(l)
+		return err
+	})
+	return infos, err
+}
+
+func (s *streamList) describeNext(l *lookup.Reader) (infos []firn.StreamInfo, err error) {
+	if s.bound, err = l.Bound(s.query.Bound, "", s.now); err != nil {
+		return nil, err
+	}
+	names, err := s.names(l, streamsBatch)
+	if err != nil {
+		return nil, err
+	}
 	for _, name := range names {
-		st, err := l.Status(name, b)
+		st, err := l.Status(name, s.bound)
 		if err != nil {
 			return infos, err
 		}
 		if st.Next == 0 {
 			continue
 		}
-		info, err := s.engine.describe(ctx, &l, name, &st, b, s.query.Bytes)
+		info, err := describe(l, name, &st, s.bound)
 		if err != nil {
 			return infos, err
 		}
@@ -201,15 +217,12 @@ func (s *streamList) findMatching(ctx context.Context) error {
 		return nil
 	}
 	q := firn.Query{Match: *s.query.Match, Category: s.query.Category, StreamPrefixes: []string{s.query.Prefix}, System: s.query.System, Bound: s.query.Bound}
-	src, _, err := s.engine.source(s.state, &q, s.now, false)
+	c, err := s.engine.Sight(s.now).openQuery(ctx, &q, onlyVisible, failOnRemoval)
 	if err != nil {
 		return err
 	}
 	names := map[string]bool{}
-	for found, err := range s.engine.drain(ctx, s.state, src, &q, nil) {
-		if err != nil {
-			return err
-		}
+	err = c.each(ctx, func(found *lookup.Event) bool {
 		if found.Stream > s.after {
 			names[found.Stream] = true
 		}
@@ -218,9 +231,10 @@ func (s *streamList) findMatching(ctx context.Context) error {
 				delete(names, name)
 			}
 		}
-	}
-	s.matching = slices.Sorted(maps.Keys(names))
-	return nil
+		return true
+	})
+	s.state, s.matching = c.state, slices.Sorted(maps.Keys(names))
+	return err
 }
 
 // names returns the next names that the query selects, at most batch of them.
@@ -287,15 +301,24 @@ func duration(micros uint64) time.Duration { return time.Duration(micros) * time
 // Tombstoned returns the error with which a tombstoned stream refuses everything, nil
 // for any other stream.
 func (e *Engine) Tombstoned(stream string) error {
-	if err := e.enter(); err != nil {
+	life, err := e.newestLife(stream)
+	if life.Tombstoned > 0 {
+		return lookup.TombstonedError(stream, life.Tombstoned)
+	}
+	return err
+}
+
+// newestLife returns a stream's state of life, which is zero if the stream was never changed.
+func (e *Engine) newestLife(stream string) (life keys.Life, err error) {
+	if e.published.Load().Progress.Totals.Changes == 0 {
+		return life, nil
+	}
+	err = e.withNewest(func(l *lookup.Reader) error {
+		_, newest, err := l.Life(stream, l.State.Progress.Head)
+		if newest != nil {
+			life = *newest
+		}
 		return err
-	}
-	defer e.leave()
-	l := e.reader()
-	defer l.Close()
-	_, newest, err := l.Life(stream, l.State.Progress.Head)
-	if err == nil && newest != nil && newest.Tombstoned > 0 {
-		return lookup.TombstonedError(stream, newest.Tombstoned)
-	}
-	return pebbledb.WrapDamage(err)
+	})
+	return life, err
 }

@@ -160,7 +160,7 @@ func (w *sweep) layer(ctx context.Context, s *keys.Layer) (read uint64, err erro
 	if !state.MayHide() {
 		return 0, nil
 	}
-	l := &lookup.Reader{DB: w.engine.store, State: state}
+	l := w.engine.newReader(ctx, state)
 	defer l.Close()
 	if l.IsCold(s.Number) {
 		return w.outline(ctx, l, s)

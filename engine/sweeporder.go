@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
@@ -40,7 +41,10 @@ func (w *sweep) gains(ctx context.Context, layers []keys.Layer) ([]gain, error) 
 	all := make([]gain, len(layers))
 	for i := range layers {
 		all[i].layer = layers[i]
-		err := cmp.Or(ctx.Err(), w.estimate(&all[i]))
+		err := ctx.Err()
+		if err == nil {
+			err = w.engine.withNewest(func(l *lookup.Reader) error { return w.estimate(l, &all[i]) })
+		}
 		if err == nil && (i+1)%sampleLayers == 0 {
 			err = w.pace(ctx, w.done, 0)
 		}
@@ -53,18 +57,12 @@ func (w *sweep) gains(ctx context.Context, layers []keys.Layer) ([]gain, error) 
 }
 
 // estimate divides a layer into equal ranges, and takes one event of each for all of it.
-func (w *sweep) estimate(g *gain) error {
-	if err := w.engine.enter(); err != nil {
-		return err
-	}
-	defer w.engine.leave()
-	l := w.engine.reader()
-	defer l.Close()
+func (w *sweep) estimate(l *lookup.Reader, g *gain) error {
 	if !l.State.MayHide() {
 		return nil
 	}
 	if l.IsCold(g.layer.Number) {
-		return w.estimateOutline(&l, g)
+		return w.estimateOutline(l, g)
 	}
 	count, live := uint64(g.layer.Count()), false
 	samples := min(count, layerSamples)
@@ -79,7 +77,7 @@ func (w *sweep) estimate(g *gain) error {
 		if found.Stored == nil || !keys.Removable(found.Stream) {
 			continue
 		}
-		end, err := w.gone(&l, found.Stream)
+		end, err := w.gone(l, found.Stream)
 		if err != nil {
 			return err
 		}

@@ -41,14 +41,12 @@ func (e *Engine) IndexTags(ctx context.Context) (firn.Position, error) {
 }
 
 func (e *Engine) indexOneLayer() (defined firn.Position, worked bool, err error) {
-	if err := e.enter(); err != nil {
-		return 0, false, err
-	}
-	defer e.leave()
-	l := e.reader()
-	defer l.Close()
-	worked, err = e.tagIndex.Step(&l)
-	return l.State.Definitions.At, worked, err
+	err = e.withNewest(func(l *lookup.Reader) (err error) {
+		defined = l.State.Definitions.At
+		worked, err = e.tagIndex.Step(l)
+		return err
+	})
+	return defined, worked, err
 }
 
 // ShortenTags rewrites the blocks that the index of tags has from before cluster version 4,
@@ -63,10 +61,8 @@ func (e *Engine) ShortenTags(ctx context.Context, pause func() error) error {
 	}}
 	for ctx.Err() == nil {
 		worked := false
-		err := e.whileOpen(func() (err error) {
-			l := e.reader()
-			defer l.Close()
-			worked, err = c.Step(&l)
+		err := e.withNewest(func(l *lookup.Reader) (err error) {
+			worked, err = c.Step(l)
 			return err
 		})
 		if !worked || err != nil {
@@ -97,9 +93,9 @@ func (e *Engine) TagsIndexed() firn.Position { return e.tagIndex.Through() }
 
 // commitRemoval commits a sweep's batch, and takes its events out of the index.
 func (e *Engine) commitRemoval(m *removal.Removal) error {
-	l := e.reader()
+	l := e.newReader(context.Background(), e.published.Load())
 	defer l.Close()
-	return e.tagIndex.CommitRemoval(&l, m.Batch, m.Sealed, m.Events)
+	return e.tagIndex.CommitRemoval(l, m.Batch, m.Sealed, m.Events)
 }
 
 // compile translates the match of a query. A raw one means the stored types and tags.

@@ -1,11 +1,11 @@
 package engine
 
 import (
+	"context"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/lookup"
-	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -34,21 +34,18 @@ func (e *Engine) hiddenAsOf(s *lookup.State, b lookup.Bound, events []Place) ([]
 	if !s.MayHide() {
 		return hidden, nil
 	}
-	if err := e.enter(); err != nil {
-		return nil, err
-	}
-	defer e.leave()
-	l := lookup.Reader{DB: e.store, State: s}
-	defer l.Close()
-	ranks := lookup.Ranks{Bound: b}
-	for i, event := range events {
-		first, err := ranks.OfName(&l, event.Stream)
-		if err != nil {
-			return nil, pebbledb.WrapDamage(err)
+	err := e.withReader(context.Background(), s, func(l *lookup.Reader) error {
+		ranks := lookup.Ranks{Bound: b}
+		for i, event := range events {
+			first, err := ranks.OfName(l, event.Stream)
+			if err != nil {
+				return err
+			}
+			hidden[i] = event.Revision < first
 		}
-		hidden[i] = event.Revision < first
-	}
-	return hidden, nil
+		return nil
+	})
+	return hidden, err
 }
 
 // hiding changes when a stream is changed, a category limited, the store scavenged, or an event
@@ -68,7 +65,7 @@ func hidingOf(s *lookup.State) hiding {
 const judgementLasts = 100 * time.Millisecond
 
 // StillVisible removes from events, which are the rest of the last batch, those that
-// were hidden since the follower judged them.
+// were hidden while the caller kept them.
 func (f *Follower) StillVisible(events []Followed, now time.Time) ([]Followed, error) {
 	s := f.engine.published.Load()
 	recent := now.Sub(f.judgedAt).Abs() < judgementLasts && f.judgedBy == hidingOf(s)

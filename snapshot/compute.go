@@ -28,7 +28,8 @@ type Computed struct {
 //
 // Errors: the first error of events; an ErrProgram that says at which event the
 // fold failed, and why; an ErrDamaged if the snapshot cannot be read, in which
-// case the caller should compute without it.
+// case the caller should compute without it; an ErrConflict if a revision is
+// missing after the snapshot or between two events.
 func Compute(ctx context.Context, f Fold, from *firn.Snapshot, events iter.Seq2[firn.Event, error]) (Computed, error) {
 	return compute(ctx, f, from, events, nil)
 }
@@ -48,9 +49,13 @@ func compute(ctx context.Context, f Fold, from *firn.Snapshot, events iter.Seq2[
 	if err != nil {
 		return c, err
 	}
+	hasRevision := from != nil && (from.Stream != "" || from.Revision > 0) // else it is only a state
 	for e, err := range events {
 		if err != nil {
 			return c, err
+		}
+		if hasRevision && e.Revision > c.Revision+1 {
+			return c, GapError(e.Stream, c.Revision+1, e.Revision-1)
 		}
 		if e.Fault != nil {
 			return c, e.Fault // the fold expects today's shape
@@ -60,6 +65,7 @@ func compute(ctx context.Context, f Fold, from *firn.Snapshot, events iter.Seq2[
 		}
 		c.Empty, c.Revision, c.Position, c.Time = false, e.Revision, e.Position, e.Time
 		c.Events++
+		hasRevision = true
 		if after != nil {
 			if err := after(&e, s); err != nil {
 				return c, err
@@ -68,6 +74,13 @@ func compute(ctx context.Context, f Fold, from *firn.Snapshot, events iter.Seq2[
 	}
 	c.State, err = s.JSON()
 	return c, err
+}
+
+// GapError returns the error of a fold whose events lack the revisions from first to last.
+func GapError(stream string, first, last firn.Revision) error {
+	err := firn.Errorf(firn.ErrConflict, "no state is computed, because revisions %d to %d are missing from the events; if the stream was truncated meanwhile, ask again", first, last)
+	err.Stream = stream
+	return err
 }
 
 // IsFoldFailure reports whether an error of [Compute] says that the fold

@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 )
 
@@ -50,7 +51,11 @@ func runState(s *session, q firn.StateQuery, occurred bool) error {
 	if err := s.notePast(q.At, &state); err != nil {
 		return err
 	}
-	return s.print.Object(append(placeFields(&state), indented(s.print, "state", state.State))...)
+	fields := append(placeFields(&state), indented(s.print, "state", state.State))
+	if s.print.Format == "json" { // the other formats have the note
+		fields = append(fields, output.Bool("partial", state.Partial))
+	}
+	return s.print.Object(fields...)
 }
 
 // byOccurrence makes of a moment, at which events occurred, the revision of the

@@ -95,12 +95,9 @@ func (p *Past) apply(ctx context.Context, from, end uint64, visit func(*step) er
 		return err
 	}
 	apply := with(state, begin.State)
-	for e, err := range p.Source.Events(ctx, from, end) {
+	for e, err := range p.foldable(ctx, from, end) {
 		if err != nil {
 			return err
-		}
-		if e.Fault != nil {
-			return e.Fault
 		}
 		s := step{event: &e}
 		if s.before, s.after, err = apply(ctx, &e); err != nil {
@@ -111,6 +108,30 @@ func (p *Past) apply(ctx context.Context, from, end uint64, visit func(*step) er
 		}
 	}
 	return nil
+}
+
+// foldable yields the events of a range, and ends with an error at a gap or a failed upcast.
+func (p *Past) foldable(ctx context.Context, from, end uint64) iter.Seq2[firn.Event, error] {
+	return func(yield func(firn.Event, error) bool) {
+		// As of a point before End, a limit that was lifted since may hide the first events.
+		next, known := firn.Revision(from), end == p.End
+		for e, err := range p.Source.Events(ctx, from, end) {
+			switch {
+			case err != nil:
+			case e.Fault != nil:
+				err = e.Fault
+			case known && e.Revision > next:
+				err = snapshot.GapError(e.Stream, next, e.Revision-1)
+			}
+			if !yield(e, err) || err != nil {
+				return
+			}
+			next, known = e.Revision+1, true
+		}
+		if known && uint64(next) < end {
+			yield(firn.Event{}, snapshot.GapError("", next, firn.Revision(end-1)))
+		}
+	}
 }
 
 func parse(state []byte) (rawjson.Value, error) {

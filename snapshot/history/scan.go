@@ -24,12 +24,9 @@ func (p *Past) Scan(ctx context.Context, c *Condition) (firn.Bisected, error) {
 		return b, err
 	}
 	next, seen := valuesOf(state), false
-	for e, err := range p.Source.Events(ctx, p.Begin, p.End) {
+	for e, err := range p.foldable(ctx, p.Begin, p.End) {
 		if err != nil {
 			return b, err
-		}
-		if e.Fault != nil {
-			return b, e.Fault
 		}
 		value, err := next(ctx, &e)
 		if err != nil {

@@ -21,7 +21,12 @@ type Definitions struct {
 	Bytes int               // size of the names and bodies
 	List  []keys.Definition // sorted by class and name
 
-	Rules func() *match.Rules // made at the first call
+	Rules   func() *match.Rules // made at the first call
+	RulesAt firn.Position       // position of the newest change of what Rules are made of
+}
+
+func makesRules(class command.Class) bool {
+	return class == command.ClassUpcaster || class == command.ClassTags
 }
 
 // ReadDefinitions reads the definitions that are in force.
@@ -35,6 +40,9 @@ func ReadDefinitions(db pebble.Reader) (*Definitions, error) {
 	d.Rules = sync.OnceValue(d.newRules)
 	return d, EachDefinition(it, 0, keys.MaxPosition, func(v keys.Definition) {
 		d.At = max(d.At, v.Position)
+		if makesRules(v.Class) {
+			d.RulesAt = max(d.RulesAt, v.Position)
+		}
 		if len(v.Body) > 0 {
 			d.Bytes += v.Size()
 			d.List = append(d.List, v)
@@ -61,9 +69,9 @@ func (d *Definitions) Of(class command.Class) []keys.Definition {
 
 // With returns the definitions after a change.
 func (d *Definitions) With(v keys.Definition) *Definitions {
-	next := &Definitions{At: v.Position, Bytes: d.Bytes, List: slices.Clone(d.List), Rules: d.Rules}
-	if v.Class == command.ClassUpcaster || v.Class == command.ClassTags {
-		next.Rules = sync.OnceValue(next.newRules)
+	next := &Definitions{At: v.Position, Bytes: d.Bytes, List: slices.Clone(d.List), Rules: d.Rules, RulesAt: d.RulesAt}
+	if makesRules(v.Class) {
+		next.Rules, next.RulesAt = sync.OnceValue(next.newRules), v.Position
 	}
 	i, found := d.Find(v.Class, v.Name)
 	if found {

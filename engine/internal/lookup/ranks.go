@@ -73,7 +73,7 @@ func (r *Ranks) OfPlace(l *Reader, v *layers.View, stream uint32) (uint64, error
 	if r.first[stream] != unranked {
 		return r.first[stream], nil
 	}
-	first, err := l.firstVisible(v.Streams[stream], r.Bound)
+	first, err := l.FirstVisible(v.Streams[stream], r.Bound)
 	r.first[stream] = first
 	return first, err
 }
@@ -89,7 +89,7 @@ func (r *Ranks) OfName(l *Reader, stream string) (uint64, error) {
 	if r.byName == nil {
 		r.byName = make(map[string]uint64)
 	}
-	first, err := l.firstVisible(stream, r.Bound)
+	first, err := l.FirstVisible(stream, r.Bound)
 	r.byName[stream] = first
 	return first, err
 }

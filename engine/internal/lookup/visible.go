@@ -49,10 +49,10 @@ func (l *Reader) Status(stream string, b Bound) (Status, error) {
 	return st, nil
 }
 
-// firstVisible returns the first visible revision of a stream. Most streams
+// FirstVisible returns the first visible revision of a stream. Most streams
 // have no state of life. Bloom filters answer that without reading anything of
 // the stream.
-func (l *Reader) firstVisible(stream string, b Bound) (uint64, error) {
+func (l *Reader) FirstVisible(stream string, b Bound) (uint64, error) {
 	if b.WithHidden {
 		return l.FirstKept(stream)
 	}
@@ -223,4 +223,18 @@ func LifeAt(it *pebble.Iterator, buf []byte, stream string, p firn.Position) (*k
 		return nil, err
 	}
 	return keys.ParseLife(key, value)
+}
+
+// LifeUnder returns the state of life at which an iterator stands, and the name in its key.
+func LifeUnder(it *pebble.Iterator) (name string, life *keys.Life, err error) {
+	raw, _, ok := keys.ParseNamed(it.Key()[1:])
+	if !ok {
+		return "", nil, keys.DamagedKey(it.Key())
+	}
+	value, err := it.ValueAndErr()
+	if err != nil {
+		return "", nil, err
+	}
+	life, err = keys.ParseLife(it.Key(), value)
+	return string(raw), life, err
 }

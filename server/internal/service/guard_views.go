@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/server/wire"
 )
@@ -23,15 +24,15 @@ func (c sqlCaller) MayRead(prefixes []string) bool {
 
 // Read gives no error for what the caller may not read: which reads a statement makes is for
 // SQLite to choose, and must not change the answer.
-func (c sqlCaller) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
+func (c sqlCaller) Read(ctx context.Context, at engine.Sight, q firn.Query) iter.Seq2[firn.Event, error] {
 	q.Consistency = firn.Consistency{Local: true}
 	if c.who == nil {
-		return c.s.Read(ctx, q)
+		return c.s.readAt(ctx, at, q)
 	}
 	if narrow(c.who.Account, &q) != nil {
 		return func(func(firn.Event, error) bool) {}
 	}
-	return shown(&q, true, c.s.Read(ctx, q), func(e *firn.Event) (bool, error) { return c.who.seesEvent(e), nil })
+	return shown(&q, true, c.s.readAt(ctx, at, q), func(e *firn.Event) (bool, error) { return c.who.seesEvent(e), nil })
 }
 
 // viewCalls answers the calls about views for a caller that admit returns, once the consistency
@@ -161,7 +162,10 @@ func (c viewCalls) suggest(ctx context.Context, category string) ([]byte, error)
 	if err != nil {
 		return nil, err
 	}
-	return views.Suggest(ctx, category, who.Read)
+	return views.Suggest(ctx, category, func(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
+		q.Consistency = firn.Consistency{Local: true}
+		return c.s.Read(ctx, q)
+	})
 }
 
 // SQL is [firn.Views.SQL]. The caller needs the right to read all that its views follow. Of the

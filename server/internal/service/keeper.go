@@ -239,6 +239,8 @@ func (k *keeper) passOver(ctx context.Context, stream string, err error) error {
 		return err
 	case errors.Is(err, context.DeadlineExceeded):
 		k.due.postpone(stream)
+	case errors.Is(err, firn.ErrConflict): // events were removed during the load
+		k.due.later(stream)
 	case errors.As(err, &e) && e.Retry() == firn.RetrySafe:
 		k.due.later(stream)
 		return err

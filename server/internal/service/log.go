@@ -9,12 +9,12 @@ import (
 
 // Log calls each with the events of a stream from a point on, and what they changed in
 // the state, until it returns false. It must not wait for a client, because few of these
-// calls run at a time.
+// calls run at a time. After an ErrConflict, the entries are void: events were removed meanwhile.
 func (g Guard) Log(ctx context.Context, q firn.StateQuery, from firn.Point, each func(*history.Entry) bool) error {
 	if err := g.requirePast(ctx, q.Stream, q.Fold, &q.Consistency); err != nil {
 		return err
 	}
-	return g.s.look(ctx, &q, func(ctx context.Context, l *look) error {
+	return g.s.look(ctx, &q, ofOnePast(func(ctx context.Context, l *look) error {
 		p, state, err := l.past(ctx, q.At)
 		if err != nil || state.Empty {
 			return err
@@ -36,5 +36,5 @@ func (g Guard) Log(ctx context.Context, q firn.StateQuery, from firn.Point, each
 			}
 		}
 		return nil
-	})
+	}))
 }

@@ -15,6 +15,7 @@ import (
 const (
 	looksMax    = 8               // at a time; others wait
 	lookTimeMax = 1 * time.Minute // for one look
+	lookTries   = 4               // if events are removed during it
 	clockSlack  = 5 * time.Second // how far a caller's clock may be ahead of this node's
 )
 
@@ -68,6 +69,28 @@ func (s *Service) look(ctx context.Context, q *firn.StateQuery, see func(ctx con
 		return firn.Errorf(firn.ErrUnavailable, "looking into the past of %q with the fold %s was ended after %v. Snapshots were made on the way: try again, or ask about an earlier point first", q.Stream, l.fold.Name(), lookTimeMax)
 	}
 	return err
+}
+
+// lookAgain is like look, and starts again if events of the stream are removed meanwhile.
+func (s *Service) lookAgain(ctx context.Context, q *firn.StateQuery, see func(ctx context.Context, l *look) error) error {
+	for try := 1; ; try++ {
+		if err := s.look(ctx, q, see); !errors.Is(err, firn.ErrConflict) || try == lookTries {
+			return err
+		}
+	}
+}
+
+// ofOnePast is for a look that combines several loads. It fails with ErrConflict if events of the
+// stream were removed or erased between them.
+func ofOnePast(see func(ctx context.Context, l *look) error) func(ctx context.Context, l *look) error {
+	return func(ctx context.Context, l *look) error {
+		before := l.engine.Sight(l.service.options.Now())
+		err := see(ctx, l)
+		if changed := before.CheckUnchanged(l.stream); changed != nil {
+			return changed
+		}
+		return err
+	}
 }
 
 // checkPast returns an error for a moment in the future.
@@ -207,5 +230,5 @@ func (p *past) State(ctx context.Context, end uint64) (snapshot.Computed, error)
 func (p *past) Events(ctx context.Context, from, end uint64) iter.Seq2[firn.Event, error] {
 	q := firn.Query{Stream: p.stream, From: firn.RevisionPoint(firn.Revision(from)), Bound: p.point(end)}
 	asked, again := p.shapes.asked(q)
-	return p.lending(p.service.readAs(ctx, p.engine, p.shapes, &q, asked, again), false)
+	return p.lending(p.shapes.upcast(ctx, &q, again, p.engine.Read(ctx, asked, p.service.options.Now())), false)
 }

@@ -38,14 +38,19 @@ func (s *Service) records(ctx context.Context, q firn.Query, from recordReader) 
 // Read is [firn.Store.Read].
 func (s *Service) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
 	return read(ctx, s, &q, func(e *engine.Engine, sh *shapes, asked firn.Query, again bool) iter.Seq2[firn.Event, error] {
-		return s.readAs(ctx, e, sh, &q, asked, again)
+		return sh.upcast(ctx, &q, again, e.Read(ctx, asked, s.options.Now()))
 	})
 }
 
-// readAs yields what q selects. asked is the query for the engine, which may
-// select more.
-func (s *Service) readAs(ctx context.Context, e *engine.Engine, sh *shapes, q *firn.Query, asked firn.Query, again bool) iter.Seq2[firn.Event, error] {
-	events := e.Read(ctx, asked, s.options.Now())
+// readAt is like Read, as of a sight.
+func (s *Service) readAt(ctx context.Context, at engine.Sight, q firn.Query) iter.Seq2[firn.Event, error] {
+	return read(ctx, s, &q, func(_ *engine.Engine, sh *shapes, asked firn.Query, again bool) iter.Seq2[firn.Event, error] {
+		return sh.upcast(ctx, &q, again, at.Read(ctx, asked))
+	})
+}
+
+// upcast yields what q selects of the engine's events, which may be more.
+func (sh *shapes) upcast(ctx context.Context, q *firn.Query, again bool, events iter.Seq2[firn.Event, error]) iter.Seq2[firn.Event, error] {
 	if q.Raw || !sh.any {
 		return events
 	}

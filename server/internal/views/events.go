@@ -109,7 +109,7 @@ func (c *eventsCursor) Filter(order int, plan string, args ...sqlite3.Value) err
 	}
 	c.run.reads++
 	c.query = c.read(order == backwards)
-	c.next, c.stop = iter.Pull2(c.run.who.Read(c.run.ctx, c.query))
+	c.next, c.stop = iter.Pull2(c.run.who.Read(c.run.ctx, c.run.store, c.query))
 	return c.Next()
 }
 

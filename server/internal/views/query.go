@@ -11,6 +11,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 )
 
 // Caller is what the author of a query may read.
@@ -18,8 +19,8 @@ type Caller interface {
 	// MayRead reports whether the caller may read every stream that has one of the prefixes.
 	MayRead(prefixes []string) bool
 
-	// Read yields the selected events that the caller may read, from this node.
-	Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error]
+	// Read yields the selected events that the caller may read, as this node had them at a sight.
+	Read(ctx context.Context, at engine.Sight, q firn.Query) iter.Seq2[firn.Event, error]
 }
 
 // queryTimeMax is a variable for tests.
@@ -39,6 +40,7 @@ type run struct {
 	needs   firn.Position // which its views must have reached
 	at      firn.Position // of the answer; present until it is known
 	now     time.Time
+	store   engine.Sight // what all reads of the table events see; its head is not before at
 
 	// What preparing the statement has found.
 	tables   []*table // the views whose names occur in it
@@ -82,21 +84,24 @@ func (v *Views) query(caller context.Context, q *firn.SQLQuery, who Caller) (res
 		return result, nil, err
 	}
 	r := first
-	for _, err = v.current(ctx); err == nil; err = v.awaitViews(ctx, &r) {
+	_, err = v.current(ctx)
+	for err == nil {
 		r = first
 		err = v.read(ctx, func(ctx context.Context, reader *reader, c *catalog) (err error) {
 			r.ctx, r.catalog = ctx, c
-			result, err = r.answer(reader, v.Now())
+			result, err = r.answer(reader, v.Engine, v.Now())
 			return err
 		})
-		if !errors.Is(err, errNotReady) {
-			break
+		switch {
+		case err == nil:
+			return result, &r, nil
+		case errors.Is(err, errNotReady):
+			err = v.awaitViews(ctx, &r)
+		case errors.Is(r.failure, firn.ErrConflict): // events were removed while it read them
+			r.failure, err = nil, ctx.Err()
 		}
 	}
-	if err != nil {
-		return firn.SQLResult{}, nil, v.explain(caller, ctx, q.SQL, cmp.Or(r.failure, err))
-	}
-	return result, &r, nil
+	return firn.SQLResult{}, nil, v.explain(caller, ctx, q.SQL, cmp.Or(r.failure, err))
 }
 
 // limited returns a context that ends at the time limit, or when the node stops.
@@ -154,7 +159,7 @@ func (v *Views) awaitViews(ctx context.Context, r *run) error {
 }
 
 // answer runs the statement in the reader's snapshot.
-func (r *run) answer(reader *reader, now time.Time) (result firn.SQLResult, err error) {
+func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result firn.SQLResult, err error) {
 	if err := r.findTables(reader); err != nil {
 		return result, err
 	}
@@ -171,6 +176,7 @@ func (r *run) answer(reader *reader, now time.Time) (result firn.SQLResult, err 
 		err = r.bind(stmt)
 	}
 	if err == nil {
+		r.store = e.Sight(now)
 		result, err = r.collect(stmt)
 	}
 	stmt.Close() // it only repeats the error of the last step

@@ -63,6 +63,7 @@ paths:
         - {name: id, in: query, schema: {type: string, format: uuid}, description: The events with this id}
         - {name: correlation, in: query, schema: {type: string}, description: The events with this correlation id}
         - {name: causation, in: query, schema: {type: string}, description: The events with this causation id}
+        - {name: pin, in: query, schema: {type: string}, description: "The `pin` of the previous page. This page then shows the same state of the store, or fails with `conflict`"}
         - $ref: "#/components/parameters/from"
         - $ref: "#/components/parameters/history"
         - $ref: "#/components/parameters/at"
@@ -1529,6 +1530,8 @@ components:
         events: {type: array, items: {$ref: "#/components/schemas/Event"}}
         next: {type: string, description: Send it as `from` for the next page}
         more: {type: boolean, description: There are further events already}
+        pin: {type: string, description: "With `more`: send it with `next`, if all pages must show one state of the store"}
+        partial: {type: boolean, description: "With `stream`: its first events are truncated or have expired"}
         history: {type: string, format: uuid, description: "Keep it with a checkpoint, and send it with `from`"}
         after: {type: integer, description: "With `tag`, `query` or `types`: the position for a condition. Use that of the last page, or backwards of the first"}
     FollowPage:

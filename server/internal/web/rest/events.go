@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/server/internal/service"
 )
 
 // selected returns the events that the parameters ask for.
@@ -26,11 +27,21 @@ func (c *Call) selected() firn.Query {
 // after returns the point at which a reader continues that has seen a position.
 func after(p firn.Position) firn.Point { return firn.PositionPoint(p + 1) }
 
-// pageTries is how often a page is read if truncations overtake it.
+// pageTries is how often a page is read if its events are removed meanwhile.
 const pageTries = 4
 
+// retryPage writes a page, and again while it ends with a conflict. last says that there is no further try.
+func (c *Call) retryPage(write func(last bool) error) error {
+	for try := 1; ; try++ {
+		if err := write(try == pageTries); !errors.Is(err, firn.ErrConflict) || try == pageTries {
+			return err
+		}
+		c.Out.Reset()
+	}
+}
+
 func readEvents(ctx context.Context, c *Call) (any, error) {
-	q, limit := c.selected(), c.limit(pageItemsDefault)
+	q, limit, pin := c.selected(), c.limit(pageItemsDefault), c.pin()
 	if c.Err != nil {
 		return nil, c.Err
 	}
@@ -38,18 +49,25 @@ func readEvents(ctx context.Context, c *Call) (any, error) {
 	if HasMark(&q) {
 		q.Mark = new(firn.Mark)
 	}
-	for try := 1; ; try++ {
-		if err := c.writeEvents(ctx, q, limit); !errors.Is(err, firn.ErrConflict) || try == pageTries {
-			return nil, err
-		}
-		c.Out.Reset()
+	if pin != (service.Pin{}) {
+		return nil, c.writeEvents(ctx, q, limit, &service.Page{Pin: pin})
 	}
+	return nil, c.retryPage(func(last bool) error {
+		if last && q.Stream == "" && q.Mark == nil { // a plain scan may leave out what it loses
+			return c.writeEvents(ctx, q, limit, nil)
+		}
+		return c.writeEvents(ctx, q, limit, new(service.Page))
+	})
 }
 
-// writeEvents writes a page of events.
-func (c *Call) writeEvents(ctx context.Context, q firn.Query, limit int) error {
+// writeEvents writes a page of events. If pinned is nil, the page has no pin.
+func (c *Call) writeEvents(ctx context.Context, q firn.Query, limit int, pinned *service.Page) error {
+	records := c.Guard.Records(ctx, q)
+	if pinned != nil {
+		records = c.Guard.PageRecords(ctx, q, pinned)
+	}
 	page, next, more := c.beginList("events"), q.From, false
-	for stored, err := range c.Guard.Records(ctx, q) {
+	for stored, err := range records {
 		if err != nil {
 			return err
 		}
@@ -80,7 +98,14 @@ func (c *Call) writeEvents(ctx context.Context, q firn.Query, limit int) error {
 	if q.Mark != nil && more && !q.Backwards {
 		q.Mark.At = next.Position() - 1
 	}
-	return page.end(c.withMark(&q, q.Mark, map[string]any{"next": next.String(), "more": more, "history": c.Guard.History()}))
+	fields := map[string]any{"next": next.String(), "more": more, "history": c.Guard.History()}
+	if pinned != nil && more {
+		fields["pin"] = formatPin(pinned.Pin)
+	}
+	if pinned != nil && q.Stream != "" {
+		fields["partial"] = pinned.Partial
+	}
+	return page.end(c.withMark(&q, q.Mark, fields))
 }
 
 func getHead(ctx context.Context, c *Call) (any, error) {

@@ -70,6 +70,10 @@ func getLog(ctx context.Context, c *Call) (any, error) {
 	if c.Err != nil {
 		return nil, c.Err
 	}
+	return nil, c.retryPage(func(bool) error { return c.writeLog(ctx, q, next, limit) })
+}
+
+func (c *Call) writeLog(ctx context.Context, q firn.StateQuery, next firn.Point, limit int) error {
 	page, more := c.beginList("entries"), false
 	var unwritten error
 	err := c.Guard.Log(ctx, q, next, func(e *history.Entry) bool {
@@ -83,7 +87,10 @@ func getLog(ctx context.Context, c *Call) (any, error) {
 		next, unwritten = firn.RevisionPoint(e.Event.Revision+1), page.eventIn(&e.Event, members)
 		return unwritten == nil
 	})
-	return nil, cmp.Or(err, unwritten, page.end(map[string]any{"next": next.String(), "more": more}))
+	if err := cmp.Or(err, unwritten); err != nil {
+		return err
+	}
+	return page.end(map[string]any{"next": next.String(), "more": more})
 }
 
 func getDiff(ctx context.Context, c *Call) (any, error) {
