@@ -36,7 +36,7 @@ func releasedPage(t *testing.T, name, pattern string) [][]string {
 func TestReleasedCommands(t *testing.T) {
 	t.Parallel()
 	root := newRootCommand(newCLI(t).console("", new(bytes.Buffer), new(bytes.Buffer)))
-	for _, heading := range append([][]string{{"", "firn"}}, releasedPage(t, "cli.md", `(?m)^## (firn [a-z -]+)$`)...) {
+	for _, heading := range append([][]string{{"", "firn"}}, releasedPage(t, "reference/cli.md", `(?m)^## (firn [a-z -]+)$`)...) {
 		words := strings.Fields(heading[1])
 		help, err := exec.Command(filepath.Join(testenv.Released(t), "firn"), append(words[1:], "--help")...).Output()
 		if err != nil {

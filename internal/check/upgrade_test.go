@@ -41,10 +41,8 @@ func TestReleaseIsUpgraded(t *testing.T) {
 	}
 
 	order := dice(seed, 1).Perm(3)
-	defineView := func(node int) servertest.Ran {
-		return servertest.Firn(t, "view: old\ncategory: old\ncolumns: {n: integer}", "view", "create", "-", "--addr", p.Address(node))
-	}
-	for i, step := range []struct {
+	servertest.Run(t, release, "view: old\ncategory: old\ncolumns: {n: integer}", "view", "create", "-", "--addr", p.Addresses).Want(t, 0)
+	for _, step := range []struct {
 		node    int
 		program string // "": of these sources
 	}{{order[0], ""}, {order[0], release}, {order[0], ""}, {order[1], ""}, {order[2], ""}} {
@@ -58,11 +56,6 @@ func TestReleaseIsUpgraded(t *testing.T) {
 		p.Run(step.node)
 		p.AwaitServing(step.node)
 		caughtUp(ctx, t, p, step.node)
-		if i == 3 { // one node of the release is left, which could not apply it
-			if ran := defineView(step.node); ran.Status == 0 {
-				t.Errorf("a view was defined beside a node of the release: %s", ran.Out)
-			}
-		}
 	}
 	enough()
 	load.Wait()
@@ -82,8 +75,7 @@ func TestReleaseIsUpgraded(t *testing.T) {
 	// The release's own client still finds all that it needs.
 	servertest.Run(t, release, "", "append", "old-1", "--type", "T", "--expect", "none", "--addr", p.Addresses).Want(t, 0)
 	servertest.Run(t, release, "", "append", "old-1", "--type", "T", "--expect", "none", "--addr", p.Addresses).Want(t, 3)
-	defineView(0).Want(t, 0)
-	servertest.Firn(t, "", "sql", "SELECT _key FROM old", "--addr", p.Addresses).Want(t, 0, `"old-1"`)
+	servertest.Run(t, release, "", "sql", "SELECT _key FROM old", "--addr", p.Addresses).Want(t, 0, `"old-1"`)
 	exported := servertest.Run(t, release, "", "export", "--addr", p.Addresses)
 	exported.Want(t, 0, `"subject":"old-1"`)
 	events := 1

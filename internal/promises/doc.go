@@ -6,7 +6,8 @@
 //	stopped.tar.gz   a node's data directory after a clean stop
 //	killed.tar.gz    the same node's after kill -9, with entries that only its Raft log has
 //	backup.tar.gz    a backup, taken just before the clean stop
-//	stopped.txt      what the node said that it held then
+//	*-bucket.tar.gz  its bucket at those two moments, with an archived layer; since cluster version 4
+//	stopped.txt      what the node said that it held at the clean stop
 //	killed.txt       what it said before it was killed
 //
 // TestReleased opens them all with every "go test". These files never change. A

@@ -11,11 +11,14 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/servertest"
@@ -39,31 +42,108 @@ func TestReleaseIsKept(t *testing.T) {
 		})
 	}
 	program := filepath.Join(testenv.Released(t), "firn")
-	kurrent := servertest.FreeAddress(t)
-	p := servertest.SpawnRelease(t, program, 1, "--kurrentdb", kurrent)
-	fill(t, p.Dial())
+	kurrent, bucket := servertest.FreeAddress(t), t.TempDir()
+	p := spawnWithSmallWindow(t, program)
+	run := func(archive string, o client.Options) *client.Client {
+		p.Run(0, "--kurrentdb", kurrent, "--scavenge", "off", "--bucket", "file://"+bucket, "--bucket-every", "100ms", archive)
+		p.AwaitServing(0)
+		return p.DialWith(o)
+	}
+	stop := func() {
+		if status, log := p.Stop(0); status != 0 {
+			t.Fatalf("the node ended with exit status %d:\n%s", status, log)
+		}
+	}
+	const archiving = "--archive-after=1s"
+	db := run(archiving, client.Options{})
+	fillArchive(t, db)
+	awaitArchived(t, db, 1)
+	stop()
+	awaitArchived(t, run("--archive-off", client.Options{}), 0) // which retires the object
+	stop()
+	db = run(archiving, client.Options{})
+	awaitArchived(t, db, 1)
+	fill(t, db)
+
+	fillAndList := func(db *client.Client, round, file string) {
+		fillMore(t, db)
+		fillVersion3(t, db, kurrent, round)
+		fillVersion4(t, db, round)
+		write(t, filepath.Join(kept, file), []byte(listing(t, db, db)+listingVersion4(t, db)))
+		awaitUploaded(t, db)
+	}
 	asAdmin := client.Options{Token: adminToken}
-	db := p.DialWith(asAdmin)
-	fillMore(t, db)
-	fillVersion3(t, db, kurrent, "1")
-	write(t, filepath.Join(kept, "stopped.txt"), []byte(listing(t, db, db)))
+	fillAndList(p.DialWith(asAdmin), "1", "stopped.txt")
 	place := t.TempDir()
 	servertest.Run(t, program, "", "backup", place, "--addr", p.Addresses, "--token", adminToken).Want(t, 0)
 	pack(t, place, filepath.Join(kept, "backup.tar.gz"))
-	if status, log := p.Stop(0); status != 0 {
-		t.Fatalf("the node ended with exit status %d:\n%s", status, log)
-	}
+	stop()
 	pack(t, p.Dir(0), filepath.Join(kept, "stopped.tar.gz"))
+	pack(t, bucket, filepath.Join(kept, "stopped-bucket.tar.gz"))
 
-	p.Run(0, "--kurrentdb", kurrent)
-	p.AwaitServing(0)
-	db = p.DialWith(asAdmin)
-	fillMore(t, db)
-	fillVersion3(t, db, kurrent, "2")
-	write(t, filepath.Join(kept, "killed.txt"), []byte(listing(t, db, db)))
+	fillAndList(run(archiving, asAdmin), "2", "killed.txt")
 	p.Kill(0)
 	pack(t, p.Dir(0), filepath.Join(kept, "killed.tar.gz"))
+	pack(t, bucket, filepath.Join(kept, "killed-bucket.tar.gz"))
 	holdsEveryKind(t, servertest.Run(t, program, "", "dump", p.Dir(0)).Out)
+}
+
+// spawnWithSmallWindow returns a stopped node of the release, with an empty store that archives all
+// but its last [retryWindow] events. No flag sets that, and the default would take millions of events.
+func spawnWithSmallWindow(t *testing.T, program string) *servertest.Processes {
+	t.Helper()
+	p := servertest.SpawnRelease(t, program, 1)
+	p.Kill(0)
+	if err := os.RemoveAll(p.Dir(0)); err != nil {
+		t.Fatal(err)
+	}
+	source, err := filepath.Abs("testdata/smallwindow.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	create := exec.CommandContext(t.Context(), "go", "run", source, p.Dir(0), p.Address(0), p.Peer(0), fmt.Sprint(retryWindow))
+	create.Dir = testenv.Released(t)
+	if out, err := create.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %v\n%s", create, err, out)
+	}
+	return p
+}
+
+// awaitArchived waits until so many layers are in the archive, and only the others on the disk.
+func awaitArchived(t *testing.T, db *client.Client, layers uint64) {
+	t.Helper()
+	f := filler{db, t}
+	await(t, fmt.Sprint(layers, " archived layers"), func() bool {
+		status, err := db.Status(t.Context(), "")
+		f.must(nil, err)
+		stats, err := db.Stats(t.Context(), "")
+		f.must(nil, err)
+		archive := status.Bucket.Archive
+		return archive != nil && archive.Layers == layers && archive.LocalLayers+layers == stats.Layers
+	})
+}
+
+// awaitUploaded waits until all events can be restored from the bucket.
+func awaitUploaded(t *testing.T, db *client.Client) {
+	t.Helper()
+	f := filler{db, t}
+	head, _, err := db.Head(t.Context(), firn.Consistency{})
+	f.must(nil, err)
+	await(t, "the upload of the log", func() bool {
+		status, err := db.Status(t.Context(), "")
+		f.must(nil, err)
+		spans := status.Bucket.Spans
+		return status.Bucket.Lag == 0 && len(spans) > 0 && spans[len(spans)-1].To >= head
+	})
+}
+
+func await(t *testing.T, what string, happened func() bool) {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); !happened(); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("waited in vain for %s", what)
+		}
+	}
 }
 
 // holdsEveryKind holds the dump of a node against the kinds of keys and of commands
@@ -74,17 +154,23 @@ func holdsEveryKind(t *testing.T, dump string) {
 		{"keys.md", "(?m)^\\| `([a-z])` ", `(?m)^engine .*key="%x`},
 		{"command.md", `(?m)^\| [0-9]+ ([a-z ]+) \|`, `(?m)^raft item .*command="%s"`},
 	} {
-		page, err := os.ReadFile(filepath.Join(testenv.Released(t), "docs/formats", kinds.page))
+		page, err := os.ReadFile(filepath.Join(testenv.Released(t), "docs/internals/formats", kinds.page))
 		rows := regexp.MustCompile(kinds.row).FindAllStringSubmatch(string(page), -1)
 		if err != nil || len(rows) == 0 {
 			t.Fatalf("docs/internals/formats/%s lists no kinds: %v", kinds.page, err)
 		}
 		for _, row := range rows {
 			kind := strings.ReplaceAll(row[1], " ", "-")
-			if kind == "scavenge" { // since cluster version 3 nodes write "scavenge at"
+			shown := fmt.Sprintf(kinds.shown, kind)
+			switch kind {
+			case "scavenge": // since cluster version 3 nodes write "scavenge at"
 				continue
+			case "forget-objects": // comes only once the backups that need an object are gone
+				continue
+			case "searched": // is shown as the item that it wraps
+				shown = `(?m)^raft item .*findings=`
 			}
-			if !regexp.MustCompile(fmt.Sprintf(kinds.shown, kind)).MatchString(dump) {
+			if !regexp.MustCompile(shown).MatchString(dump) {
 				t.Errorf("the node has stored no %q of docs/internals/formats/%s; have fill make one", row[1], kinds.page)
 			}
 		}
@@ -116,6 +202,9 @@ func pack(t *testing.T, dir, path string) {
 		content, err := os.ReadFile(path)
 		if err != nil {
 			return err
+		}
+		if bytes.Contains(content, []byte(t.Name())) { // as the names of its temporary directories do
+			return fmt.Errorf("%s holds a path of this machine", name)
 		}
 		err = w.WriteHeader(&tar.Header{Name: filepath.ToSlash(name), Mode: 0o600, Size: int64(len(content))})
 		if err == nil {

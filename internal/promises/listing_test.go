@@ -22,7 +22,7 @@ func listing(t *testing.T, db server.Store, scheduler firn.Scheduler) string {
 	l.streams()
 	l.definitions()
 	l.groups()
-	l.snapshot()
+	l.snapshot("order-0")
 	l.schedules(scheduler)
 	return l.text.String()
 }
@@ -48,6 +48,9 @@ func (l *lister) events() {
 	l.t.Helper()
 	for e, err := range l.db.Read(l.ctx, firn.Query{All: true, System: true, Raw: true}) {
 		l.must(err)
+		if e.Stream == firn.ErasuresStream { // a restore appends to it; listingVersion4 has what it records
+			continue
+		}
 		l.line("%d %s@%d %s %s/%d, %d of %d, %s, occurred %s, actor %q, correlation %q, causation %q, %s %s, metadata %s", e.Position, e.Stream, e.Revision, e.ID, e.Type, e.Schema,
 			e.Index, e.Count, at(e.Time), at(e.Occurred), e.Actor, e.CorrelationID, e.CausationID, e.ContentType, e.Data, e.Metadata)
 		if len(e.Tags) > 0 {
@@ -65,6 +68,9 @@ func (l *lister) streams() {
 	l.t.Helper()
 	for s, err := range l.db.Streams(l.ctx, firn.StreamQuery{System: true, Bytes: true}) {
 		l.must(err)
+		if s.Name == firn.ErasuresStream {
+			continue
+		}
 		l.line("stream %s %v, last %d, first %d, %d events, %d bytes, %s to %s, at most %d and %v, metadata %s",
 			s.Name, s.State, s.Revision, s.FirstRevision, s.Events, s.Bytes, at(s.FirstTime), at(s.LastTime), s.MaxCount, s.MaxAge, s.Metadata)
 		if firn.IsSystem(s.Name) {
@@ -138,9 +144,9 @@ const keptFold = "kept"
 
 var keptVersion = firn.FoldVersion{1, 2, 3}
 
-func (l *lister) snapshot() {
+func (l *lister) snapshot(stream string) {
 	l.t.Helper()
-	loaded, err := l.db.Load(l.ctx, firn.LoadQuery{Stream: "order-0", Fold: keptFold, Version: keptVersion})
+	loaded, err := l.db.Load(l.ctx, firn.LoadQuery{Stream: stream, Fold: keptFold, Version: keptVersion})
 	l.must(err)
 	if loaded.Snapshot == nil {
 		l.t.Fatal("there is no snapshot")

@@ -19,7 +19,9 @@ import (
 // differ.
 func TestReleasedOutput(t *testing.T) {
 	p := servertest.Spawn(t, 1)
+	fillArchive(t, p.Dial())
 	fill(t, p.Dial())
+	fillVersion4(t, p.DialWith(client.Options{Token: adminToken}), "1")
 	fillMore(t, p.DialWith(client.Options{Token: adminToken}))
 	for _, line := range []string{
 		"read --all --system", "read order-1 --raw", "read gone-1", "streams --bytes", "export", "log order-0",
@@ -27,6 +29,7 @@ func TestReleasedOutput(t *testing.T) {
 		"append order-0 --type T --expect none", "delete order-4", "metadata order-2", "metadata --category log",
 		"fold list", "fold show cart", "upcaster list", "user list", "user show admin",
 		"group list", "group parked mail", "group show mail", "wait mail 1", "cluster status", "stats", "verify",
+		"read --tag member:1", "snapshot list stock-1", "sql SELECT*FROM(loans)", "view show loans", "erase list", "erase --subject member:2 --dry-run",
 	} {
 		args := append(strings.Fields(line), "-o", "json", "--addr", p.Addresses, "--token", adminToken)
 		was := servertest.Run(t, filepath.Join(testenv.Released(t), "firn"), "", args...)

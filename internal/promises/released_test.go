@@ -3,6 +3,7 @@ package promises
 import (
 	"errors"
 	"log/slog"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,6 +15,9 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/bucket"
+	"github.com/firndb/firn/internal/bucketbackup"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -29,20 +33,34 @@ func TestReleased(t *testing.T) {
 	}
 	for _, release := range all {
 		kept := filepath.Join(released, release.Name())
+		_, err := os.Stat(filepath.Join(kept, "stopped-bucket.tar.gz"))
+		version4 := err == nil
 		for _, how := range []string{"stopped", "killed"} {
 			t.Run(release.Name()+"/"+how, func(t *testing.T) {
 				t.Parallel()
 				dir := t.TempDir()
 				unpack(t, filepath.Join(kept, how+".tar.gz"), dir)
 				verify(t, dir)
-				opens(t, dir, filepath.Join(kept, how+".txt"))
+				store := keptStore{dir: dir, listed: filepath.Join(kept, how+".txt"), version4: version4}
+				if version4 {
+					store.bucket = unpackBucket(t, filepath.Join(kept, how+"-bucket.tar.gz"))
+				}
+				opens(t, store)
 				verify(t, dir)
 			})
 		}
 		t.Run(release.Name()+"/backup", func(t *testing.T) {
 			t.Parallel()
-			opens(t, restore(t, filepath.Join(kept, "backup.tar.gz")), filepath.Join(kept, "stopped.txt"))
+			dir := restore(t, filepath.Join(kept, "backup.tar.gz"))
+			opens(t, keptStore{dir: dir, listed: filepath.Join(kept, "stopped.txt"), version4: version4})
 		})
+		if version4 {
+			t.Run(release.Name()+"/bucket", func(t *testing.T) {
+				t.Parallel()
+				dir := restoreBucket(t, unpackBucket(t, filepath.Join(kept, "killed-bucket.tar.gz")))
+				opens(t, keptStore{dir: dir, listed: filepath.Join(kept, "killed.txt"), version4: true})
+			})
+		}
 		t.Run(release.Name()+"/backup with a later erasure", func(t *testing.T) {
 			t.Parallel()
 			restore(t, filepath.Join(kept, "backup.tar.gz"), firn.Erasure{ID: firn.ID{1}, Stream: "order-1"})
@@ -85,6 +103,7 @@ func restore(t *testing.T, archive string, erasures ...firn.Erasure) (dir string
 		Dir:      dir,
 		Fill:     func(data string) error { return place.Copy(t.Context(), m, vfs.Default, data, func(int64) {}) },
 		Erasures: erasures,
+		Archive:  place.Archive(m),
 		Progress: func(done, total uint64) {},
 	})
 	if err != nil || done.ErasedAgain != uint64(len(erasures)) {
@@ -93,14 +112,67 @@ func restore(t *testing.T, archive string, erasures ...firn.Erasure) (dir string
 	return dir
 }
 
+// unpackBucket returns the URL of a bucket with the files of an archive.
+func unpackBucket(t *testing.T, archive string) string {
+	t.Helper()
+	dir := t.TempDir()
+	unpack(t, archive, dir)
+	return "file://" + dir
+}
+
+// restoreBucket makes a data directory of a bucket's base, log and archived layers.
+func restoreBucket(t *testing.T, url string) (dir string) {
+	t.Helper()
+	ctx, dir := t.Context(), filepath.Join(t.TempDir(), "restored")
+	b, err := bucket.Open(bucket.Options{URL: url})
+	if err != nil {
+		t.Fatal(err)
+	}
+	history, err := bucketbackup.Open(ctx, b, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	plan, err := history.Plan(ctx, firn.Point{}, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	erasures, _, err := history.Erasures(ctx, nil)
+	if err != nil || len(erasures) == 0 {
+		t.Fatalf("the bucket lists %d erasures: %v", len(erasures), err)
+	}
+	quiet := func(done, total uint64) {}
+	_, err = server.Restore(ctx, server.RestoreOptions{
+		Dir:      dir,
+		Fill:     func(data string) error { return plan.Fill(ctx, data, quiet) },
+		Replay:   func(e *engine.Engine) error { return plan.Replay(ctx, e, quiet) },
+		Erasures: erasures,
+		Archive:  plan.Archive(),
+		Progress: quiet,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// keptStore is a data directory with what a release has stored.
+type keptStore struct {
+	dir      string
+	listed   string // the file with its listing
+	version4 bool   // it has what [listingVersion4] lists
+	bucket   string // the URL of its archive; "": all layers are in dir
+}
+
 // opens starts a node on a directory, holds what it answers against a listing, and
 // uses it.
-func opens(t *testing.T, dir, listed string) {
+func opens(t *testing.T, kept keptStore) {
 	t.Helper()
 	place := server.Addresses{Client: servertest.FreeAddress(t), Peer: servertest.FreeAddress(t)}
 	n, err := server.Start(server.Config{
-		ID: "n1", Dir: dir, Listen: place, Bootstrap: []server.Member{{ID: "n1", Peer: place.Peer}},
+		ID: "n1", Dir: kept.dir, Listen: place, Bootstrap: []server.Member{{ID: "n1", Peer: place.Peer}},
 		CacheBytes: 16 << 20, Scavenge: server.Scavenge{Off: true}, Logger: slog.New(slog.DiscardHandler),
+		Bucket:      server.Bucket{URL: kept.bucket},
+		PurgeWithin: math.MaxInt64, // a purge that is overdue would add events to the listing
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -117,20 +189,31 @@ func opens(t *testing.T, dir, listed string) {
 		case <-time.After(5 * time.Millisecond):
 		}
 	}
-	want, err := os.ReadFile(listed)
+	want, err := os.ReadFile(kept.listed)
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, lines := strings.Split(listing(t, n.Store(), n.Scheduler()), "\n"), strings.Split(string(want), "\n")
+	db := servertest.Dial(t, place.Client, client.Options{Token: adminToken, Timeout: time.Minute})
+	listed := listing(t, n.Store(), n.Scheduler())
+	if kept.version4 {
+		listed += listingVersion4(t, db)
+	}
+	got, lines := strings.Split(listed, "\n"), strings.Split(string(want), "\n")
 	for i := range max(len(got), len(lines)) {
 		if i >= min(len(got), len(lines)) || got[i] != lines[i] {
-			t.Errorf("%s has %d lines, and these sources list %d. From line %d on they differ:\n%s\nhere\n%s", listed, len(lines), len(got), i+1,
+			t.Errorf("%s has %d lines, and these sources list %d. From line %d on they differ:\n%s\nhere\n%s", kept.listed, len(lines), len(got), i+1,
 				strings.Join(lines[i:min(i+3, len(lines))], "\n"), strings.Join(got[i:min(i+3, len(got))], "\n"))
 			break
 		}
 	}
 	uses(t, n.Store(), place.Client)
 	firesDeadlines(t, n.Store(), n.Scheduler())
+	if kept.bucket != "" {
+		verifyArchive(t, db)
+	}
+	if kept.version4 {
+		usesVersion4(t, db)
+	}
 }
 
 // firesDeadlines shows that a payment stops a deadline of the release, if it has some, even
@@ -174,7 +257,7 @@ func uses(t *testing.T, db server.Store, address string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if head, _, err := db.Head(t.Context(), firn.Consistency{}); err != nil || head != done.Position {
+	if head, _, err := db.Head(t.Context(), firn.Consistency{}); err != nil || head < done.Position {
 		t.Errorf("after an append up to %d the head is %d: %v", done.Position, head, err)
 	}
 	for stream, refusal := range map[string]error{"order-4": firn.ErrTombstoned, "invoice-1": firn.ErrInvalid} {
