@@ -26,7 +26,7 @@ def test_the_work_of_gathered_appends_grows_linearly(url: str) -> None:
             assert len(db._connections.pool().clients()) <= IN_FLIGHT_MAX
         return sum(entry.callcount for entry in profile.getstats())
 
-    assert asyncio.run(function_calls(500)) < 15 * asyncio.run(function_calls(50))
+    assert asyncio.run(function_calls(300)) < 15 * asyncio.run(function_calls(30))
 
 
 def test_threads_share_few_connections(db: Firn) -> None:

@@ -124,3 +124,13 @@ def test_a_failed_upcast_is_not_passed_in_silence(db: Firn, caplog: pytest.LogCa
     assert work("lenient", False) == (["bad-1", "bad-2"], 0)
     assert work("strict", True) == (["bad-2"], 1)
     assert caplog.text.count("could not be upcast") == 3
+
+
+def test_a_pinned_load_reads_each_page_once(db: Firn, url: str, network: httpx.Client) -> None:
+    db.append(*[NewEvent("once-1", "A", tags=["once"])] * 2001)
+    paths: list[str] = []
+    network.event_hooks["request"].append(lambda request: paths.append(request.url.path))
+    for target in ("once-1", Query(tags="once")):
+        mocked(network.send, url, 30).decide(target, COUNT, lambda n: [NewEvent("once-2", "A", n)])
+    assert [event.data for event in db.read("once-2")] == [2001, 2001]
+    assert paths.count("/v1/events") == 6

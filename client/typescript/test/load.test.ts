@@ -124,3 +124,17 @@ test("a failed upcast is not passed in silence", async (t) => {
     assert.equal(parked.length, strict ? 1 : 0);
   }
 });
+
+test("a pinned load reads each page once", async () => {
+  await firn.append("once-1", Array(2001).fill({ type: "A", tags: ["once"] }));
+  let pages = 0;
+  const client = new Firn(addresses, {
+    fetch(url, init) {
+      if (url.includes("/v1/events")) pages++;
+      return fetch(url, init);
+    },
+  });
+  await client.decide(counter, { stream: "once-1" }, () => []);
+  await client.decide(counter, { query: [{ tags: ["once"] }] }, () => []);
+  assert.equal(pages, 6);
+});
