@@ -105,6 +105,9 @@ type Error struct {
 	// Final says that the same call would fail again, although its kind allows a retry. A query
 	// that has met the node's time limit is an ErrTimeout with Final set.
 	Final bool
+
+	// Archive says that the archive's bucket or one of its objects has failed, and not the node.
+	Archive bool
 }
 
 // Errorf returns an *Error of a kind.

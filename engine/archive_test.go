@@ -578,3 +578,12 @@ func TestReadsAndAppendsWhileLayersMove(t *testing.T) {
 		}
 	}
 }
+
+// Messages quote the names of streams, which may contain any text.
+func TestNameIsNoArchiveError(t *testing.T) {
+	s := enginetest.Open(t, enginetest.Options{})
+	_, err := s.Stream(t.Context(), "the archive: 1", firn.Point{})
+	if !errors.Is(err, firn.ErrNotFound) || engine.FromArchive(err) {
+		t.Errorf("%v counts as an error of the archive", err)
+	}
+}

@@ -12,7 +12,7 @@ import (
 // *firn.Error are sent, so the other side gets the same value.
 //
 //	[kind uint, message str, stream str, conflict or nil, leader str,
-//	 positions: array of uint, ids: array of id (, failed condition or nil (, final bool))]
+//	 positions: array of uint, ids: array of id (, failed condition or nil (, final bool (, archive bool)))]
 //
 //	conflict = [stream str, expected expectation, actual expectation, deleted bool]
 //	failed condition = [index uint, head uint, position uint, stream str, revision uint, type str, id]
@@ -27,7 +27,7 @@ func (m *Error) fields(c *codec) {
 		m.Err = new(firn.Error)
 	}
 	e := m.Err
-	later := c.beginWith(7, oneIf(e.Condition != nil || e.Final)+oneIf(e.Final))
+	later := c.beginWith(7, max(oneIf(e.Condition != nil), 2*oneIf(e.Final), 3*oneIf(e.Archive)))
 	oneOf(c, &e.Kind, 1, math.MaxUint8, "error's kind")
 	c.string(&e.Message)
 	c.string(&e.Stream)
@@ -48,6 +48,10 @@ func (m *Error) fields(c *codec) {
 	}
 	if later > 0 {
 		c.bool(&e.Final)
+		later--
+	}
+	if later > 0 {
+		c.bool(&e.Archive)
 		later--
 	}
 	c.end(later)

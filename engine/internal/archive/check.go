@@ -30,7 +30,7 @@ func (s *Store) Check(o command.Object, layer *keys.Layer) (pebble.Reader, error
 		err = firn.Errorf(firn.ErrDamaged, "it lacks %d events instead of %d", found.Removed, o.Removed)
 	}
 	if err != nil && !IsOwn(err) {
-		return nil, firn.Errorf(firn.ErrDamaged, errorPrefix+"the object %s is not that of layer %d: %v", o.Name, layer.Number, err)
+		return nil, damaged("the object %s is not that of layer %d: %v", o.Name, layer.Number, err)
 	}
 	if err != nil {
 		return nil, err

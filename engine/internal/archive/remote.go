@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -56,7 +55,7 @@ func (r *remote) fetch(caller context.Context, o *command.Object, first, end int
 		b, err := r.request(o, first, end)
 		for page := first; page < end && err == nil; page++ {
 			if !isIntact(o, page, pageIn(b, page-first)) {
-				err = firn.Errorf(firn.ErrDamaged, errorPrefix+"page %d of the object %s is damaged; put it back from a replica of the bucket, or restore a backup", page, o.Name)
+				err = damaged("page %d of the object %s is damaged; put it back from a replica of the bucket, or restore a backup", page, o.Name)
 			}
 		}
 		if err != nil {
@@ -109,9 +108,9 @@ func (r *remote) request(o *command.Object, first, end int) ([]byte, error) {
 		r.bytes.Add(uint64(len(b)))
 		return b, nil
 	case errors.Is(err, firn.ErrNotFound):
-		return nil, unavailable("the object %s"+missingSuffix, o.Name)
+		return nil, missing(o.Name)
 	case errors.Is(err, firn.ErrDamaged), err == io.EOF, err == io.ErrUnexpectedEOF:
-		return nil, firn.Errorf(firn.ErrDamaged, errorPrefix+"the object %s is damaged (%v); put it back from a replica of the bucket, or restore a backup", o.Name, err)
+		return nil, damaged("the object %s is damaged (%v); put it back from a replica of the bucket, or restore a backup", o.Name, err)
 	}
 	return nil, unavailable("cannot read %s: %v", o.Name, err)
 }
@@ -134,24 +133,4 @@ func (r *remote) extend(o *command.Object, first, end int) int {
 	}
 	r.streaks[pageID{o.ID, end}] = end - first
 	return end
-}
-
-// Errors keep these words when they travel, which their types would not.
-const (
-	errorPrefix   = "the archive: "
-	missingSuffix = " is missing, unless this is the wrong bucket"
-)
-
-func unavailable(format string, args ...any) error {
-	return firn.Errorf(firn.ErrUnavailable, errorPrefix+format, args...)
-}
-
-// IsOwn reports whether an error comes from the bucket or an object, and not from the node's store.
-func IsOwn(err error) bool {
-	return err != nil && strings.Contains(err.Error(), errorPrefix)
-}
-
-// IsLoss reports whether an error is that of an object that is damaged or missing.
-func IsLoss(err error) bool {
-	return IsOwn(err) && (errors.Is(err, firn.ErrDamaged) || strings.HasSuffix(err.Error(), missingSuffix))
 }
