@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -84,7 +83,13 @@ func (a *applier) setObject(item *command.Archive) (err error) {
 		state.Objects = append(state.Objects, item.Object)
 		state.Boundary, state.Epoch = state.Layers, state.Epoch+1
 	}
-	return cmp.Or(err, a.set(keys.ObjectKey(item.Layer), keys.ObjectValue(&item.Object)), a.saveArchive())
+	if err != nil {
+		return err
+	}
+	if err := a.set(keys.ObjectKey(item.Layer), keys.ObjectValue(&item.Object)); err != nil {
+		return err
+	}
+	return a.saveArchive()
 }
 
 func (a *applier) retire(layer uint32) error {

@@ -31,15 +31,27 @@ func (e *Engine) bringBack(ctx context.Context, first uint32, layer *keys.Layer)
 		small, sums := e.db.NewBatch(), newLayerSums(layer)
 		defer small.Close()
 		kept, err := archive.SweptIn(e.db, layer.Number)
-		if err := cmp.Or(err, deleteLayer(small, layer.Number, keys.PrefixRemoved), e.flush()); err != nil {
+		if err != nil {
+			return err
+		}
+		if err := deleteLayer(small, layer.Number, keys.PrefixRemoved); err != nil {
+			return err
+		}
+		if err := e.flush(); err != nil {
 			return err
 		}
 		err = e.replaceEvents(ctx, layer.Number, func(table *sstable.Writer) error {
 			_, err := archive.Copy(e.store.WholeLayer(layer.Number), layer, archive.Edits{Kept: kept}, func(key, value []byte) error {
 				if key[0] == keys.PrefixEvent {
-					return cmp.Or(sums.addEvent(key, value), table.Set(key, value))
+					if err := sums.addEvent(key, value); err != nil {
+						return err
+					}
+					return table.Set(key, value)
 				}
-				return cmp.Or(sums.addRemoved(key, value), small.Set(key, value, nil))
+				if err := sums.addRemoved(key, value); err != nil {
+					return err
+				}
+				return small.Set(key, value, nil)
 			})
 			return err
 		})
@@ -71,7 +83,10 @@ func (e *Engine) catchUpWithObjects(ctx context.Context, first uint32) error {
 	if err != nil || len(unpruned) == 0 {
 		return err
 	}
-	if err := cmp.Or(e.forgetPurged(), e.pruneSwept(ctx)); err != nil {
+	if err := e.forgetPurged(); err != nil {
+		return err
+	}
+	if err := e.pruneSwept(ctx); err != nil {
 		return err
 	}
 	slices.Reverse(unpruned)
@@ -93,10 +108,13 @@ func (e *Engine) catchUpWithObject(ctx context.Context, layer *keys.Layer, remov
 		}
 		return true, err
 	}
-	err = cmp.Or(err, erased.Each(e.db, layer.First, layer.Last, func(r erased.Replacement) error {
+	if err != nil {
+		return false, err
+	}
+	err = erased.Each(e.db, layer.First, layer.Last, func(r erased.Replacement) error {
 		lags = lags || r.Step <= through || through == 0 // see cutter.archive
 		return nil
-	}))
+	})
 	return lags || outline.Unpruned, err
 }
 
@@ -105,7 +123,10 @@ func (e *Engine) completeLayer(ctx context.Context, small *pebble.Batch, sums *l
 	number := sums.layer.Number
 	b := e.db.NewBatch()
 	defer b.Close()
-	err := cmp.Or(sums.write(e.db, b), deleteLayer(b, number, keys.PrefixOutline))
+	err := sums.write(e.db, b)
+	if err == nil {
+		err = deleteLayer(b, number, keys.PrefixOutline)
+	}
 	if err == nil {
 		err = e.idIndex.Forget(ctx, number)
 	}
@@ -162,14 +183,22 @@ func (s *layerSums) addRemoved(key, value []byte) error {
 
 func (s *layerSums) write(db pebble.Reader, b *pebble.Batch) error {
 	growth, err := erased.Growth(db)
-	for part, entries := range keys.PartitionIDs(s.ids.IDs, s.layer.Parts) {
-		err = cmp.Or(err, b.Set(keys.AppendIDsKey(nil, s.layer.Number, uint16(part)), keys.AppendIDs(nil, entries), nil))
+	if err != nil {
+		return err
 	}
-	err = cmp.Or(err, removal.ChangeLayer(db, b, s.layer.Number, func(layer *keys.Layer, digest *[sha256.Size]byte) error {
+	for part, entries := range keys.PartitionIDs(s.ids.IDs, s.layer.Parts) {
+		if err := b.Set(keys.AppendIDsKey(nil, s.layer.Number, uint16(part)), keys.AppendIDs(nil, entries), nil); err != nil {
+			return err
+		}
+	}
+	err = removal.ChangeLayer(db, b, s.layer.Number, func(layer *keys.Layer, digest *[sha256.Size]byte) error {
 		growth, layer.Bytes, *digest = growth+s.bytes-layer.Bytes, s.bytes, removal.DigestOf(s.digests)
 		return nil
-	}))
-	return cmp.Or(err, b.Set(keys.Meta(keys.MetaResized), keys.AppendNumber(nil, growth), nil))
+	})
+	if err != nil {
+		return err
+	}
+	return b.Set(keys.Meta(keys.MetaResized), keys.AppendNumber(nil, growth), nil)
 }
 
 // BringBack makes the archived layers of the store in a directory local again, as far as a [Cut]
@@ -191,7 +220,10 @@ func BringBack(ctx context.Context, dir string, o Options, from firn.Position) (
 		return nil
 	}
 	for e.dropped() > state.Boundary {
-		if err := cmp.Or(ctx.Err(), e.bringBack(ctx, state.Boundary, &s.Sealed[e.dropped()-1])); err != nil {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := e.bringBack(ctx, state.Boundary, &s.Sealed[e.dropped()-1]); err != nil {
 			return err
 		}
 	}
@@ -199,5 +231,14 @@ func BringBack(ctx context.Context, dir string, o Options, from firn.Position) (
 	b := e.db.NewBatch()
 	defer b.Close()
 	err = b.DeleteRange(keys.ObjectKey(state.Boundary), keys.ObjectKey(s.Archive.Boundary), nil)
-	return cmp.Or(err, b.Set(keys.Meta(keys.MetaArchive), state.Append(nil), nil), e.commitBeside(b), e.store.CleanCache())
+	if err != nil {
+		return err
+	}
+	if err := b.Set(keys.Meta(keys.MetaArchive), state.Append(nil), nil); err != nil {
+		return err
+	}
+	if err := e.commitBeside(b); err != nil {
+		return err
+	}
+	return e.store.CleanCache()
 }

@@ -131,19 +131,24 @@ func (e *Engine) removeDropped(ctx context.Context) error {
 	}
 	b := e.db.NewBatch()
 	defer b.Close()
-	if err := cmp.Or(deleteLayer(b, layer, keys.PrefixChunk, keys.PrefixRemoved), e.commitBeside(b)); err != nil {
+	if err := deleteLayer(b, layer, keys.PrefixChunk, keys.PrefixRemoved); err != nil {
+		return err
+	}
+	if err := e.commitBeside(b); err != nil {
 		return err
 	}
 	e.tidied.Store(true)
 	return nil
 }
 
-func deleteLayer(b *pebble.Batch, layer uint32, prefixes ...byte) (err error) {
+func deleteLayer(b *pebble.Batch, layer uint32, prefixes ...byte) error {
 	for _, prefix := range prefixes {
 		lower, upper := layerRange(prefix, layer, layer)
-		err = cmp.Or(err, b.DeleteRange(lower, upper, nil))
+		if err := b.DeleteRange(lower, upper, nil); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 // replaceEvents replaces a layer's e keys by those that fill writes, in one step.
@@ -188,7 +193,10 @@ func (e *Engine) replaceEvents(ctx context.Context, layer uint32, fill func(*sst
 func (e *Engine) compactMoved(ctx context.Context, from, to uint32) error {
 	if from > to {
 		lower, upper := layerRange(keys.PrefixOutline, to, from-1)
-		return cmp.Or(e.store.CleanCache(), e.compact(ctx, lower, upper))
+		if err := e.store.CleanCache(); err != nil {
+			return err
+		}
+		return e.compact(ctx, lower, upper)
 	}
 	for _, prefix := range []byte{keys.PrefixIDs, keys.PrefixChunk} {
 		if from == to {

@@ -54,7 +54,10 @@ func (e *Engine) markRemoved(ctx context.Context, layer *keys.Layer, dry bool, e
 	if err != nil || dry || events == 0 {
 		return events, err
 	}
-	return events, cmp.Or(b.Set(keys.OutlineKey(layer.Number, keys.OutlineOfLayer), outline.Append(nil), nil), e.commitBeside(b))
+	if err := b.Set(keys.OutlineKey(layer.Number, keys.OutlineOfLayer), outline.Append(nil), nil); err != nil {
+		return events, err
+	}
+	return events, e.commitBeside(b)
 }
 
 // estimateOutline is estimate for a dropped layer.
@@ -142,7 +145,10 @@ func (e *Engine) prune(ctx context.Context, dropped []*keys.Layer, replaced map[
 			removed[layer.Number], err = e.pruneLayer(layer, replaced, scope)
 			return err
 		})
-		if err := cmp.Or(err, e.idIndex.Forget(ctx, layer.Number)); err != nil {
+		if err != nil {
+			return err
+		}
+		if err := e.idIndex.Forget(ctx, layer.Number); err != nil {
 			return err
 		}
 	}
@@ -152,7 +158,10 @@ func (e *Engine) prune(ctx context.Context, dropped []*keys.Layer, replaced map[
 	}
 	pruning, err := e.tagIndex.Prune(s, isRemoved, slices.Collect(maps.Values(replaced)))
 	for err == nil && pruning.More() {
-		err = cmp.Or(e.interrupted(ctx), e.whileOpen(func() error { return pruning.Step(scope.addKeysOf) }))
+		if err := e.interrupted(ctx); err != nil {
+			return err
+		}
+		err = e.whileOpen(func() error { return pruning.Step(scope.addKeysOf) })
 	}
 	return err
 }
@@ -181,11 +190,17 @@ func (e *Engine) pruneLayer(layer *keys.Layer, replaced map[firn.Position]lookup
 		d, _ := record.PeekDraft(event.Stored) // erased.Parse has checked it
 		return len(d.CorrelationID)+len(d.CausationID) == 0
 	})
-	err = cmp.Or(err, removal.ChangeLayer(e.db, b, layer.Number, func(_ *keys.Layer, digest *[sha256.Size]byte) error {
+	if err != nil {
+		return nil, err
+	}
+	err = removal.ChangeLayer(e.db, b, layer.Number, func(_ *keys.Layer, digest *[sha256.Size]byte) error {
 		clear(digest[:])
 		return nil
-	}))
-	if err := cmp.Or(err, scope.addKeysOf(b)); err != nil {
+	})
+	if err != nil {
+		return nil, err
+	}
+	if err := scope.addKeysOf(b); err != nil {
 		return nil, err
 	}
 	e.layers.Forget(layer.Number)
@@ -197,8 +212,11 @@ func (e *Engine) notePruned(dropped []*keys.Layer) error {
 	defer b.Close()
 	for _, layer := range dropped {
 		o, _, err := archive.ReadOutline(e.db, layer.Number)
+		if err != nil {
+			return err
+		}
 		o.Unpruned = false
-		if err := cmp.Or(err, b.Set(keys.OutlineKey(layer.Number, keys.OutlineOfLayer), o.Append(nil), nil)); err != nil {
+		if err := b.Set(keys.OutlineKey(layer.Number, keys.OutlineOfLayer), o.Append(nil), nil); err != nil {
 			return err
 		}
 	}

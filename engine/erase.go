@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -29,7 +28,10 @@ func (a *applier) erase(micros int64, item *command.Erase) (command.Result, erro
 			return command.Result{}, err
 		}
 	}
-	if err := cmp.Or(w.tombstone(), w.tellStreams(replacements)); err != nil {
+	if err := w.tombstone(); err != nil {
+		return command.Result{}, err
+	}
+	if err := w.tellStreams(replacements); err != nil {
 		return command.Result{}, err
 	}
 	system, err := a.state([]byte(firn.ErasuresStream))
@@ -46,7 +48,10 @@ func (a *applier) erase(micros int64, item *command.Erase) (command.Result, erro
 	if !item.Salt.IsZero() {
 		a.salted, a.sealNow = true, true // only sealed layers are rewritten
 	}
-	return a.headResult(), cmp.Or(err, a.outdateFindings(!item.Salt.IsZero()))
+	if err != nil {
+		return a.headResult(), err
+	}
+	return a.headResult(), a.outdateFindings(!item.Salt.IsZero())
 }
 
 func erasesEvents(x *command.Entry) bool {
@@ -158,7 +163,10 @@ func (w *erasing) tellStreams(replacements []erased.Replacement) error {
 		if s.tombstoned() { // it has no snapshots, and its followers have dropped it
 			continue
 		}
-		if err := cmp.Or(w.snapshots.DropFrom(name, changed[name].First), w.tell(s, changed[name])); err != nil {
+		if err := w.snapshots.DropFrom(name, changed[name].First); err != nil {
+			return err
+		}
+		if err := w.tell(s, changed[name]); err != nil {
 			return err
 		}
 	}

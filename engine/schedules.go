@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"iter"
 	"time"
@@ -70,10 +69,13 @@ func (e *Engine) Schedules(ctx context.Context, q firn.ScheduleQuery, keep func(
 		err, count := q.Check(), uint64(0)
 		for list := e.applier.schedules.Queue.List(q); err == nil && list.More(); {
 			var page []firn.ScheduleInfo
-			err = cmp.Or(ctx.Err(), e.readSchedules(func(r *schedules.Reader) (err error) {
-				page, err = list.Next(r)
-				return err
-			}))
+			err = ctx.Err()
+			if err == nil {
+				err = e.readSchedules(func(r *schedules.Reader) (err error) {
+					page, err = list.Next(r)
+					return err
+				})
+			}
 			for i := 0; err == nil && i < len(page); i++ {
 				if keep != nil && !keep(&page[i]) {
 					continue
@@ -150,11 +152,14 @@ func (e *Engine) awaitReview(ctx context.Context, scavenge firn.Position) error 
 // eraseSchedules is the part of a sweep that concerns schedules.
 func (e *Engine) eraseSchedules(ctx context.Context) (err error) {
 	for eraser := schedules.NewEraser(); err == nil && eraser.More() && e.published.Load().MayHide(); {
-		err = cmp.Or(e.interrupted(ctx), e.readSchedules(func(r *schedules.Reader) error {
+		if err := e.interrupted(ctx); err != nil {
+			return err
+		}
+		err = e.readSchedules(func(r *schedules.Reader) error {
 			l := e.newReader(context.Background(), e.published.Load())
 			defer l.Close()
 			return eraser.Step(e.deleteBeside, r, l)
-		}))
+		})
 	}
 	return err
 }

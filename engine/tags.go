@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -160,7 +159,9 @@ func (src *tagSource) Fill(ctx context.Context, l *lookup.Reader, want int) (eve
 			})
 			src.candidates = slices.DeleteFunc(src.candidates, src.outOfScope)
 			want = min(2*want, batchEvents) // if none of these is wanted
-			err = cmp.Or(err, src.engine.tagIndex.Warm(l, src.candidates))
+			if err == nil {
+				err = src.engine.tagIndex.Warm(l, src.candidates)
+			}
 		} else if events, err = src.fetcher.Events(l, src.candidates, batchBytes); err == nil {
 			src.candidates = slices.Delete(src.candidates, 0, len(events))
 			events, err = src.visible(l, events)

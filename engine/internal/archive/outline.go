@@ -2,7 +2,6 @@ package archive
 
 import (
 	"bytes"
-	"cmp"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -156,14 +155,20 @@ func OutlineOf(db pebble.Reader, layer *keys.Layer, visit func(key, stored []byt
 
 // Write writes the outline's keys, in no order.
 func (o *Outline) Write(set func(key, value []byte) error) error {
-	err := set(keys.OutlineKey(o.Layer.Number, keys.OutlineOfLayer), (&keys.Outline{Removed: o.Removed}).Append(nil))
+	if err := set(keys.OutlineKey(o.Layer.Number, keys.OutlineOfLayer), (&keys.Outline{Removed: o.Removed}).Append(nil)); err != nil {
+		return err
+	}
 	first := o.Layer.First
 	for times := range slices.Chunk(o.Times, keys.ChunkEvents) {
-		err = cmp.Or(err, set(keys.TimesKey(o.Layer.Number, first), keys.AppendTimes(nil, times)))
+		if err := set(keys.TimesKey(o.Layer.Number, first), keys.AppendTimes(nil, times)); err != nil {
+			return err
+		}
 		first += keys.ChunkEvents
 	}
 	for stream, run := range o.Runs {
-		err = cmp.Or(err, set(keys.RunKey(o.Layer.Number, stream), run.Append(nil)))
+		if err := set(keys.RunKey(o.Layer.Number, stream), run.Append(nil)); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }

@@ -79,7 +79,10 @@ func Write(to io.Writer, from pebble.Reader, layer *keys.Layer, edits Edits) (co
 	pages := &pageWriter{to: to, id: rand.Uint64()}
 	table := pebbledb.NewExternalWriter(pages)
 	removed, err := Copy(from, layer, edits, table.Set)
-	if err := cmp.Or(err, table.Close(), pages.endPage()); err != nil {
+	if err := cmp.Or(err, table.Close()); err != nil {
+		return command.Object{}, err
+	}
+	if err := pages.endPage(); err != nil {
 		return command.Object{}, err
 	}
 	written, err := table.Metadata()

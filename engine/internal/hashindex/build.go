@@ -64,7 +64,10 @@ func (x *Index) write(ctx context.Context, t *table, pace func(int) error, to io
 	}
 	n, err := w.Write(append(offsets, t.footer()...))
 	t.bytes += int64(n)
-	return cmp.Or(err, w.Flush())
+	if err != nil {
+		return err
+	}
+	return w.Flush()
 }
 
 // bucketsAtOnce is the number of buckets that one round over the layers fills.
@@ -87,7 +90,10 @@ func (x *Index) eachBucket(ctx context.Context, t *table, pace func(int) error, 
 			c, layer := &cursors[i], t.first+uint32(i)
 			for c.distribute(t, layer, from, buckets) && c.nextPart < x.source.Parts(layer) {
 				hashes, err := x.source.AppendHashes(c.hashes[:0], layer, c.nextPart)
-				if err := cmp.Or(err, ctx.Err(), pace(8*len(hashes))); err != nil {
+				if err := cmp.Or(err, ctx.Err()); err != nil {
+					return err
+				}
+				if err := pace(8 * len(hashes)); err != nil {
 					return err
 				}
 				*c = cursor{nextPart: c.nextPart + 1, hashes: hashes}

@@ -67,7 +67,10 @@ func ReadOpen(db pebble.Reader, layer uint32, first firn.Position, count int) (v
 		return nil, false, err
 	}
 	ahead = ahead || later.First()
-	return v, ahead, cmp.Or(later.Close(), v.complete())
+	if err := later.Close(); err != nil {
+		return v, ahead, err
+	}
+	return v, ahead, v.complete()
 }
 
 // readRecords reads the records of a layer, each to its place. Records after count are
@@ -92,7 +95,10 @@ func readRecords(db pebble.Reader, layer uint32, first firn.Position, count int,
 			return nil, err
 		}
 	}
-	err = cmp.Or(it.Error(), v.moveRecords(placed))
+	err = it.Error()
+	if err == nil {
+		err = v.moveRecords(placed)
+	}
 	v.Records = placed
 	return v, err
 }

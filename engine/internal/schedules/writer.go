@@ -1,8 +1,6 @@
 package schedules
 
 import (
-	"cmp"
-
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/firndb/firn/engine/internal/keys"
@@ -23,10 +21,13 @@ func (w *writer) put(key, value []byte) {
 	if w.written != nil && key[1] != kindOrder && key[1] != kindTotals { // these are never looked up
 		w.written[string(key)] = value
 	}
+	if w.err != nil {
+		return
+	}
 	if value == nil {
-		w.err = cmp.Or(w.err, w.batch.Delete(key, nil))
+		w.err = w.batch.Delete(key, nil)
 	} else {
-		w.err = cmp.Or(w.err, w.batch.Set(key, value, nil))
+		w.err = w.batch.Set(key, value, nil)
 	}
 }
 

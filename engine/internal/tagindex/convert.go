@@ -1,7 +1,6 @@
 package tagindex
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -164,7 +163,10 @@ func (x *Index) markShort(set uint64) error {
 	indexed.Short = true
 	b := x.db.NewBatch()
 	defer b.Close()
-	if err := cmp.Or(setIndexed(b, set, indexed), x.commit(b)); err != nil {
+	if err := setIndexed(b, set, indexed); err != nil {
+		return err
+	}
+	if err := x.commit(b); err != nil {
 		return err
 	}
 	x.mu.Lock()

@@ -121,12 +121,17 @@ func (x *Index) Cut(to firn.Position) error {
 		if _, last, _ := keys.ParseTermKey(key); last <= to {
 			return nil
 		}
-		return cmp.Or(b.Delete(key, nil), x.commitIfFull(b))
+		if err := b.Delete(key, nil); err != nil {
+			return err
+		}
+		return x.commitIfFull(b)
 	})
 	for set, indexed := range x.indexed {
 		indexed.Through = min(indexed.Through, to)
 		x.indexed[set] = indexed
-		err = cmp.Or(err, setIndexed(b, set, indexed))
+		if err == nil {
+			err = setIndexed(b, set, indexed)
+		}
 	}
 	if err != nil {
 		return err

@@ -1,7 +1,6 @@
 package certs
 
 import (
-	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"net"
@@ -48,7 +47,10 @@ func (c *Certificates) listening(auth tls.ClientAuthType, verify func(tls.Connec
 				Certificates: []tls.Certificate{l.own}, ClientCAs: l.roots,
 				ClientAuth: auth, NextProtos: protocols,
 				VerifyConnection: func(state tls.ConnectionState) error {
-					return cmp.Or(verify(state), c.admit(hello.Conn, state.VerifiedChains))
+					if err := verify(state); err != nil {
+						return err
+					}
+					return c.admit(hello.Conn, state.VerifiedChains)
 				},
 			}, nil
 		},

@@ -37,7 +37,13 @@ func (p page) send(v *visit) {
 	p.Viewer = v.viewer
 	var b bytes.Buffer
 	t := templates()
-	err := cmp.Or(t.ExecuteTemplate(&b, "top", p), t.ExecuteTemplate(&b, p.template+".html", p.data), t.ExecuteTemplate(&b, "bottom", p))
+	err := t.ExecuteTemplate(&b, "top", p)
+	if err == nil {
+		err = t.ExecuteTemplate(&b, p.template+".html", p.data)
+	}
+	if err == nil {
+		err = t.ExecuteTemplate(&b, "bottom", p)
+	}
 	if err != nil {
 		http.Error(v.w, err.Error(), http.StatusInternalServerError)
 		return

@@ -132,7 +132,10 @@ func (r *run) take(ctx context.Context, e *event) error {
 func (r *run) skipSystemEvent(ctx context.Context, stream string, e *event) error {
 	if slices.Contains(rightsStreams, stream) { // it may be newer than the survey
 		restricted, err := r.changedRights(ctx)
-		if err = cmp.Or(err, r.checkACLs(restricted...)); err != nil {
+		if err != nil {
+			return err
+		}
+		if err := r.checkACLs(restricted...); err != nil {
 			return err
 		}
 	}

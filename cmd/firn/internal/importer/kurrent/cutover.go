@@ -42,7 +42,10 @@ func (r *run) finish(ctx context.Context) (outcome, error) {
 			p.Tail = kurrentdb.Tail{First: r.progress.Last, Last: r.progress.Cursor.Commit, At: r.progress.LastAt}
 		}
 	})
-	return end, cmp.Or(err, r.retry(ctx, r.flush))
+	if err != nil {
+		return end, err
+	}
+	return end, r.retry(ctx, r.flush)
 }
 
 // follow copies new events until ctx ends.
