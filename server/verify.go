@@ -54,7 +54,7 @@ func verifyDir(ctx context.Context, fs vfs.FS, dir string, progress func(done, t
 	report, err := e.Verify(ctx, progress)
 	out := wireReport(report)
 	if err == nil && len(out.Faults) == 0 {
-		out.Faults, err = service.New(service.Options{}).VerifySnapshots(ctx, e, func() {})
+		out.Faults, out.NeededSnapshots, err = service.New(service.Options{}).VerifySnapshots(ctx, e, func() {})
 	}
 	return out, damaged("the store", errors.Join(err, fatal))
 }
@@ -86,7 +86,7 @@ func (h host) Verify(ctx context.Context, progress func(done, total uint64)) (wi
 		err = nil
 	}
 	if err == nil && len(out.Faults) == 0 {
-		out.Faults, err = h.service.VerifySnapshots(ctx, r.engine, func() { progress(report.Events, report.Events) })
+		out.Faults, out.NeededSnapshots, err = h.service.VerifySnapshots(ctx, r.engine, func() { progress(report.Events, report.Events) })
 	}
 	if err == nil && len(out.Faults) == 0 {
 		out.Faults, err = h.verifyViews(ctx)

@@ -32,7 +32,8 @@ func newVerifyCommand(c *console) *cobra.Command {
 		Short: "Check every invariant of a node's data",
 		Long: `Check every invariant of a node's data: of a running one with --addr, of a
 stopped one with --dir. Exit status 7 where something is damaged. A sample of the
-snapshots is computed again from the events.
+snapshots is computed again from the events. Those that stand for truncated or expired
+events cannot be, and are counted as unverifiable_snapshots.
 
 A running node replaces what is damaged from the other members by itself. With
 --repair, the command waits until it has, and checks it again. A stopped node does
@@ -155,10 +156,14 @@ func (s *session) report(r wire.Report, err error, remedy string) error {
 		}
 	}
 	list := output.Lines("faults", append([]string{fmt.Sprint(len(r.Faults))}, texts...), jsonline.List(faults))
-	err = s.print.Object(
+	fields := []output.Field{
 		output.Bool("ok", len(r.Faults) == 0), output.Number("events", r.Events), output.Number("streams", r.Streams), output.Number("layers", r.Layers),
 		output.Number("chain_index", r.ChainIndex), output.Text("chain_hash", fmt.Sprintf("%016x", r.ChainHash)), list,
-	)
+	}
+	if r.NeededSnapshots > 0 {
+		fields = append(fields, output.Number("unverifiable_snapshots", r.NeededSnapshots))
+	}
+	err = s.print.Object(fields...)
 	if err == nil && len(r.Faults) > 0 {
 		if r.Faults[0].Invariant == 0 {
 			remedy = "" // the text has its own

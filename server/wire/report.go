@@ -10,6 +10,9 @@ type Report struct {
 	Events, Streams, Layers uint64
 	ChainIndex, ChainHash   uint64 // the last element of the hash chain
 	Faults                  []Fault
+
+	// NeededSnapshots stand for hidden events, so their states could not be checked.
+	NeededSnapshots uint64
 }
 
 // Fault is a violated invariant.
@@ -26,7 +29,7 @@ func (*Report) Kind() Kind { return KindVerified }
 func (m *Report) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Report) fields(c *codec) {
-	later := c.begin(6)
+	later := c.beginWith(6, oneIf(m.NeededSnapshots > 0))
 	c.uint(&m.Events)
 	c.uint(&m.Streams)
 	c.uint(&m.Layers)
@@ -41,6 +44,10 @@ func (m *Report) fields(c *codec) {
 		c.string(&f.Text)
 		c.end(later)
 	})
+	if later > 0 {
+		c.uint(&m.NeededSnapshots)
+		later--
+	}
 	c.end(later)
 }
 

@@ -22,16 +22,21 @@ const (
 // VerifySnapshots computes a random sample of the snapshots of the cluster's folds
 // again, each from the one before it, and returns those that differ. All replicas have
 // the same snapshots, so that is no damage that another node could repair. It calls
-// alive while it works.
-func (s *Service) VerifySnapshots(ctx context.Context, e *engine.Engine, alive func()) (faults []wire.Fault, err error) {
+// alive while it works. needed counts those that it cannot compute, because their events are hidden.
+func (s *Service) VerifySnapshots(ctx context.Context, e *engine.Engine, alive func()) (faults []wire.Fault, needed uint64, err error) {
 	sh := s.shapes(e)
 	var sample []engine.SnapshotInfo
 	candidates := 0
 	for info, err := range e.Snapshots(ctx, "", s.options.Now()) {
 		if err != nil {
-			return nil, err
+			return nil, 0, err
 		}
-		if alive(); info.Needed || sh.foldWithVersion(info.Stream, info.Version) == nil {
+		alive()
+		if info.Needed {
+			needed++
+			continue
+		}
+		if sh.foldWithVersion(info.Stream, info.Version) == nil {
 			continue
 		}
 		if candidates++; len(sample) < sampleMax {
@@ -51,7 +56,7 @@ func (s *Service) VerifySnapshots(ctx context.Context, e *engine.Engine, alive f
 				"the snapshot of the fold %s at revision %d of the stream %q is not what its events give; remove it with firn snapshot delete", info.Fold, info.Revision, info.Stream)})
 		}
 	}
-	return faults, ctx.Err()
+	return faults, needed, ctx.Err()
 }
 
 // disagrees reports whether the snapshot at a revision is certainly wrong. It is not if
