@@ -3,6 +3,7 @@ package snapshot_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"iter"
 	"reflect"
@@ -293,4 +294,13 @@ func BenchmarkMerge(b *testing.B) {
 		compute(b, snapshot.Merge, nil, events...)
 	}
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*len(events)), "ns/event")
+}
+
+func TestGapIsRefused(t *testing.T) {
+	events := merged("1", "2", "3")
+	_, between := snapshot.Compute(t.Context(), snapshot.Merge, nil, history(events[0], events[2]))
+	_, afterSnapshot := snapshot.Compute(t.Context(), snapshot.Merge, &firn.Snapshot{Stream: "a-1", State: []byte("1")}, history(events[2]))
+	if !errors.Is(between, firn.ErrConflict) || !errors.Is(afterSnapshot, firn.ErrConflict) {
+		t.Errorf("between events: %v; after a snapshot: %v", between, afterSnapshot)
+	}
 }
