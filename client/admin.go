@@ -99,15 +99,26 @@ func (c *Client) Scavengeable(ctx context.Context, address string, progress func
 // long makes a call that takes long, with as many attempts as necessary.
 func long[A any, P pointerTo[A]](ctx context.Context, t tries, m wire.Message, progress func(done, total uint64), needs ...string) (A, error) {
 	for {
-		got, _, err := withProgress(ctx, &t, m, progress, needs...)
+		got, sent, err := withProgress(ctx, &t, m, progress, needs...)
 		if err == nil {
 			return answerOf[A, P](m.Kind(), got)
+		}
+		if removes(m) && ctx.Err() == nil {
+			t.note(err, sent)
 		}
 		if !t.again(ctx, err) {
 			var none A
 			return none, t.failure(ctx, err, &request{})
 		}
 	}
+}
+
+// removes reports whether a long call changes the store.
+func removes(m wire.Message) bool {
+	if scavenge, ok := m.(*wire.Scavenge); ok {
+		return !scavenge.Dry
+	}
+	return m.Kind() == wire.KindPurge
 }
 
 // withProgress makes one attempt at a long call. It returns the first message
@@ -123,7 +134,7 @@ func withProgress(ctx context.Context, t *tries, m wire.Message, progress func(d
 		if err != nil {
 			return nil, true, err
 		}
-		answer, err := wire.Parse(got.kind, got.body)
+		answer, err := parseAnswer(got.kind, got.body)
 		if err != nil {
 			return nil, true, err
 		}

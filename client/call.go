@@ -42,12 +42,21 @@ type answer struct {
 }
 
 func (w *waiter) receive(k wire.Kind, body []byte) bool {
-	m, err := wire.Parse(k, body)
+	m, err := parseAnswer(k, body)
 	if e, ok := m.(*wire.Error); ok {
 		m, err = nil, e.Err
 	}
 	w.deliver(answer{m, err})
 	return true
+}
+
+// parseAnswer parses a node's frame. The parser's own kind of error would read as a refusal of the call.
+func parseAnswer(k wire.Kind, body []byte) (wire.Message, error) {
+	m, err := wire.Parse(k, body)
+	if err != nil {
+		return nil, firn.Errorf(firn.ErrInternal, "the node's answer cannot be read, so the call may have been done: %v", err)
+	}
+	return m, nil
 }
 
 func (w *waiter) lost(err error) { w.deliver(answer{nil, err}) }

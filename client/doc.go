@@ -36,13 +36,16 @@
 // [Options].Timeout has passed. All attempts of an append use the same event
 // ids, so the store recognises a retry and stores the events once.
 //
-// The caller gets firn.ErrUnknown only if the time is over and the outcome is
-// still unknown. The error has the ids with which the append can be retried
+// The caller gets firn.ErrUnknown if an attempt got no answer, and then the time ran
+// out, or a retry was refused for a reason that says nothing about that attempt, such
+// as a lost permission. The error has the ids with which the append can be retried
 // safely at any later time.
 //
 // If a read loses its connection, it continues after the last event that it
-// yielded; a local read does so only on the same node. A subscription continues
-// on any node that answers.
+// yielded; a local read does so only on the same node. A load, a read of one stream
+// and a read with Match and Mark end with firn.ErrConflict if events were removed in
+// between, so that the rest may not fit. A subscription continues on any node that
+// answers.
 //
 // # Consumer groups
 //

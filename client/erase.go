@@ -36,7 +36,7 @@ func (c *Client) EraseWithProgress(ctx context.Context, r firn.EraseRequest, pro
 			t.note(err, sent)
 		}
 		if !t.again(ctx, err) {
-			return firn.Erasure{}, t.failure(ctx, err, &request{stream: r.Stream, ids: []firn.ID{r.ID}})
+			return firn.Erasure{}, t.failure(ctx, err, &request{kind: wire.KindErase, stream: r.Stream, ids: []firn.ID{r.ID}})
 		}
 	}
 }

@@ -21,7 +21,8 @@ func (c *Client) SaveSnapshot(ctx context.Context, s firn.Snapshot) error {
 
 // Load returns the newest snapshot that fits and the events after it, in one
 // round trip; see [firn.Snapshots]. If the connection is lost, the remaining
-// events are read again, as of the same position.
+// events are read again, as of the same position. If some are gone by then, the
+// events end with an ErrConflict.
 func (c *Client) Load(ctx context.Context, q firn.LoadQuery) (firn.Loaded, error) {
 	if err := firn.CheckStreamName(q.Stream); err != nil {
 		return firn.Loaded{}, err
@@ -85,8 +86,10 @@ func (c *Client) tail(ctx context.Context, q *firn.LoadQuery, t *tries, f *flow,
 			Stream: q.Stream, Bound: firn.PositionPoint(found.Position), Raw: q.Raw,
 			Consistency: firn.Consistency{AtLeast: found.Position}, // from any node that has applied this position
 		}}
+		r.load = &loadRange{stream: q.Stream, last: found.Revision, mayBeEmpty: found.Partial}
 		if found.Snapshot != nil {
-			r.query.From = firn.RevisionPoint(found.Snapshot.Revision + 1)
+			r.load.next = found.Snapshot.Revision + 1
+			r.query.From = firn.RevisionPoint(r.load.next)
 		}
 		over, err := r.frames(ctx, t, f)
 		if over {
@@ -96,9 +99,61 @@ func (c *Client) tail(ctx context.Context, q *firn.LoadQuery, t *tries, f *flow,
 			yield(firn.Event{}, t.failure(ctx, err, &request{}))
 			return
 		}
-		if r.count > 0 {
-			r.query.From = firn.RevisionPoint(r.revision + 1)
+		if err := c.checkResumable(ctx, *q, found, r.load.next > 0); err != nil {
+			yield(firn.Event{}, err)
+			return
 		}
-		c.Read(ctx, r.query)(yield)
+		if r.count > 0 {
+			r.query.From = firn.RevisionPoint(r.revision)
+		}
+		r.count = 0
+		r.run(ctx, c.newTries(true, ""))
 	}
+}
+
+// checkResumable returns an error if what a load has announced no longer describes the events
+// that a read would yield. begun says that the caller has a snapshot or an event.
+func (c *Client) checkResumable(ctx context.Context, q firn.LoadQuery, found *wire.Loaded, begun bool) error {
+	ctx, cancel := context.WithCancel(ctx) // the events are not needed
+	defer cancel()
+	q.Bound, q.Consistency = firn.PositionPoint(found.Position), firn.Consistency{AtLeast: found.Position}
+	again, err := c.Load(ctx, q)
+	if err != nil {
+		return err
+	}
+	lostBeginning := !begun && again.Partial && !found.Partial
+	if lostBeginning || again.Version != found.Version {
+		return firn.Errorf(firn.ErrConflict, "the load of stream %q was interrupted, and its first events or its upcasters changed before it could continue; load again", q.Stream)
+	}
+	return nil
+}
+
+// loadRange is the revisions that a load has yet to yield. A resumed load, and a node of an
+// earlier release, leave out events that are removed meanwhile.
+type loadRange struct {
+	stream     string
+	next, last firn.Revision // next is 0 until a snapshot or an event says where the load begins
+	mayBeEmpty bool
+}
+
+func (l *loadRange) take(revision firn.Revision) error {
+	if l.next > 0 && revision != l.next {
+		return l.lost()
+	}
+	l.next = revision + 1
+	return nil
+}
+
+func (l *loadRange) checkEnd() error {
+	allHidden := l.next == 0 && l.mayBeEmpty
+	if l.next <= l.last && !allHidden {
+		return l.lost()
+	}
+	return nil
+}
+
+func (l *loadRange) lost() error {
+	e := firn.Errorf(firn.ErrConflict, "events of stream %q from revision %d on were removed during this load; load again", l.stream, l.next)
+	e.Stream = l.stream
+	return e
 }

@@ -36,12 +36,14 @@ func (p *Producer) send(batch []*Pending) {
 	writes, places := join(batch)
 	done, err := p.store.Append(p.ctx, writes...)
 	var e *firn.Error
+	// After an internal error the batch may be stored, and a refusal of its parts would deny that.
+	refused := errors.As(err, &e) && e.Retry() == firn.RetryNo && e.Kind != firn.ErrInternal
 	switch {
 	case err == nil:
 		for i, item := range batch {
 			item.appended = part(&done, places[i], len(item.write.Drafts))
 		}
-	case len(batch) > 1 && errors.As(err, &e) && e.Retry() == firn.RetryNo:
+	case len(batch) > 1 && refused:
 		for _, item := range batch {
 			if item.appended, item.err = p.store.Append(p.ctx, item.write); item.err != nil {
 				item.err = ownError(item.err, item)

@@ -29,26 +29,29 @@ func (c *Client) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, e
 			return
 		}
 		r := reading{query: q, yield: yield}
-		t := c.newTries(local(q.Consistency), "")
-		for {
-			over, err := r.attempt(ctx, &t)
-			if over {
-				return
-			}
-			if err == nil {
-				err = errOverdue
-			}
-			again := t.again(ctx, err)
-			if again && r.count > 0 {
-				r.resume(&t)
-				if r.complete {
-					return
-				}
-			}
-			if !again {
-				yield(firn.Event{}, t.failure(ctx, err, &request{}))
-				return
-			}
+		r.run(ctx, c.newTries(local(q.Consistency), ""))
+	}
+}
+
+// run makes attempts until the read ends.
+func (r *reading) run(ctx context.Context, t tries) {
+	for {
+		over, err := r.attempt(ctx, &t)
+		if over {
+			return
+		}
+		if err == nil {
+			err = errOverdue
+		}
+		if !t.again(ctx, err) {
+			r.yield(firn.Event{}, t.failure(ctx, err, &request{}))
+			return
+		}
+		if r.count > 0 {
+			r.resume(&t)
+		}
+		if r.complete {
+			return
 		}
 	}
 }
@@ -66,6 +69,9 @@ type reading struct {
 	revision firn.Revision
 	seen     firn.Position // events up to this one were already yielded; 0: none
 	complete bool          // nothing is left to read
+
+	overlap overlap
+	load    *loadRange // nil: it is no load
 }
 
 // decoders are reused, because they keep strings that occur often.
@@ -132,6 +138,7 @@ func (d *decoder) decode(stream string, record []byte) (firn.Event, error) {
 // read is finished.
 func (r *reading) attempt(ctx context.Context, t *tries) (over bool, err error) {
 	m := wire.Read{Query: r.query, Credit: t.client.o.credit(wire.KindRead)}
+	r.overlap.rewind(&m.Query)
 	f, err := t.begin(ctx, wire.KindRead, m.AppendBody(nil), needsTags(r.query.Match != nil || r.query.Mark != nil)...)
 	if err != nil {
 		return false, err
@@ -151,12 +158,15 @@ func (r *reading) frames(ctx context.Context, t *tries, f *flow) (over bool, err
 		}
 		switch got.kind {
 		case wire.KindEnd:
-			return true, nil
+			err := r.checkEnd()
+			return err == nil, err
 		case wire.KindEvents:
 			if over, err := r.events(ctx, d, got.body); over || err != nil {
 				return over, err
 			}
-			t.progress()
+			if r.overlap.advances() {
+				t.progress()
+			}
 		case wire.KindMarks:
 			if err := r.mark(got.body); err != nil {
 				return false, err
@@ -169,6 +179,17 @@ func (r *reading) frames(ctx context.Context, t *tries, f *flow) (over bool, err
 			return false, firn.Errorf(firn.ErrInternal, "among the events came %v", got.kind)
 		}
 	}
+}
+
+// checkEnd returns an error if the node has ended the read too early.
+func (r *reading) checkEnd() error {
+	if r.overlap.pending() {
+		return errChangedBetweenAttempts()
+	}
+	if r.load != nil {
+		return r.load.checkEnd()
+	}
+	return nil
 }
 
 // mark stores the mark that an attempt begins with.
@@ -205,9 +226,21 @@ func (r *reading) events(ctx context.Context, d *decoder, body []byte) (over boo
 		if err != nil {
 			return false, err
 		}
+		if r.overlap.pending() {
+			if err := r.overlap.compare(&r.query, &e); err != nil {
+				return false, err
+			}
+			continue
+		}
 		if r.seen != 0 && (e.Position == r.seen || e.Position < r.seen != r.query.Backwards) {
 			continue
 		}
+		if r.load != nil {
+			if err := r.load.take(e.Revision); err != nil {
+				return false, err
+			}
+		}
+		r.overlap.add(&r.query, &e)
 		r.count++
 		r.position, r.revision = e.Position, e.Revision
 		if q := &r.query; q.Mark != nil && !q.Backwards && r.count == q.Limit {
@@ -219,7 +252,7 @@ func (r *reading) events(ctx context.Context, d *decoder, body []byte) (over boo
 	}
 }
 
-// resume changes query to select what comes after the last event yielded.
+// resume changes query to select the overlap, and what comes after the last event yielded.
 func (r *reading) resume(t *tries) {
 	q := &r.query
 	if t.local && t.pinned == "" {
@@ -228,7 +261,7 @@ func (r *reading) resume(t *tries) {
 	if q.Mark != nil {
 		q.History = q.Mark.History
 	}
-	if q.ByID() {
+	if q.ByID() && !decides(q) {
 		// Few events have the same id, so all are read again, and those already
 		// yielded are skipped.
 		r.seen = r.position
@@ -241,11 +274,12 @@ func (r *reading) resume(t *tries) {
 	}
 	r.count = 0
 	switch {
+	case decides(q): // the overlap is all that was read
 	case q.Stream != "" && q.Backwards:
 		r.complete = r.complete || r.revision == 0
-		q.From = firn.RevisionPoint(r.revision - 1)
+		q.From = firn.RevisionPoint(r.revision)
 	case q.Stream != "":
-		q.From = firn.RevisionPoint(r.revision + 1)
+		q.From = firn.RevisionPoint(r.revision)
 	case q.Backwards:
 		r.complete = r.complete || r.position <= 1
 		q.From = firn.PositionPoint(r.position - 1)

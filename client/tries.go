@@ -209,7 +209,7 @@ func (t *tries) failure(ctx context.Context, err error, r *request) error {
 	var e *firn.Error
 	definite := answered(err) && errors.As(err, &e) && e.Retry() == firn.RetryNo
 	switch {
-	case definite:
+	case definite && (t.open == nil || coversEarlierAttempts(r.kind, e.Kind)):
 		return e
 	case t.open != nil:
 		return &firn.Error{Kind: firn.ErrUnknown, Stream: r.stream, IDs: r.ids, Message: t.unknown(len(r.ids) > 0)}

@@ -178,6 +178,9 @@ type calm struct {
 
 func (c *calm) Append(ctx context.Context, writes ...firn.Write) (firn.Appended, error) {
 	done, err := c.Store.Append(ctx, writes...)
+	for errors.Is(err, firn.ErrUnknown) { // the lost answer was a refusal, such as invalid
+		done, err = c.Store.Append(ctx, writes...)
+	}
 	for _, w := range done.Writes {
 		for _, id := range w.IDs {
 			done.Repeated = done.Repeated && c.done[w.Stream+id.String()]
@@ -186,6 +189,15 @@ func (c *calm) Append(ctx context.Context, writes ...firn.Write) (firn.Appended,
 	}
 	done.Hidden = done.Hidden && done.Repeated // only a repetition says so
 	return done, err
+}
+
+func (c *calm) Change(ctx context.Context, stream string, expect firn.Expectation, change firn.Life) (firn.Position, error) {
+	for {
+		at, err := c.Store.Change(ctx, stream, expect, change)
+		if !errors.Is(err, firn.ErrUnknown) {
+			return at, err
+		}
+	}
 }
 
 // TestStoreOverCutConnections holds the client against the store in memory, with

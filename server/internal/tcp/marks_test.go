@@ -6,7 +6,9 @@ import (
 	"errors"
 	"iter"
 	"net"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
@@ -28,10 +30,11 @@ func TestMarkOfAnInterruptedRead(t *testing.T) {
 	}{{firn.Query{}, 3}, {firn.Query{Limit: 2}, 2}, {firn.Query{Backwards: true}, 2}} {
 		b := tcptest.New(firn.Memory())
 		b.Store.Append(t.Context(), booked, booked)
+		var interrupted atomic.Bool
 		b.OnRecords = func(ctx context.Context, q firn.Query) iter.Seq2[record.Stored, error] {
 			return func(yield func(record.Stored, error) bool) {
 				for stored, err := range b.ReadRecords(ctx, q) {
-					if yield(stored, err) && q.From.IsZero() {
+					if yield(stored, err) && !interrupted.Swap(true) {
 						b.Store.Append(ctx, booked)
 						yield(record.Stored{}, firn.Errorf(firn.ErrUnavailable, "the node stops"))
 						return
@@ -45,6 +48,26 @@ func TestMarkOfAnInterruptedRead(t *testing.T) {
 		if err := firstError(db.Read(t.Context(), c.query)); err != nil || mark.At != c.want || mark.History != b.Is.History {
 			t.Errorf("%+v: got %+v, %v; want position %d", c.query, mark, err, c.want)
 		}
+	}
+}
+
+func TestReadThatNeverGetsFurtherEnds(t *testing.T) {
+	t.Parallel()
+	b := tcptest.New(firn.Memory())
+	if _, err := b.Store.Append(t.Context(), booked); err != nil {
+		t.Fatal(err)
+	}
+	b.OnRecords = func(ctx context.Context, q firn.Query) iter.Seq2[record.Stored, error] {
+		return func(yield func(record.Stored, error) bool) {
+			b.ReadRecords(ctx, q)(yield)
+			yield(record.Stored{}, firn.Errorf(firn.ErrUnavailable, "the node stops"))
+		}
+	}
+	o := clientOptions()
+	o.Timeout = 2 * time.Second
+	db := dial(t, tcptest.Serve(t, b, tcp.Options{}).Addr().String(), o)
+	if err := firstError(db.Read(t.Context(), firn.Query{Match: room, Mark: new(firn.Mark)})); !errors.Is(err, firn.ErrUnavailable) {
+		t.Errorf("got %v", err)
 	}
 }
 
