@@ -22,7 +22,11 @@ type HandleOptions struct {
 	// started. Default 1.
 	Batch int
 
-	Logger *slog.Logger // logs answers that did not count; nil: no logging
+	// Strict parks an event that could not be upcast. Without it the handler gets the
+	// event as it is stored, and must look at its Fault.
+	Strict bool
+
+	Logger *slog.Logger // logs failed upcasts, and answers that did not count; nil: no logging
 }
 
 func (o HandleOptions) withDefaults() (HandleOptions, error) {
@@ -82,7 +86,7 @@ func consume(ctx context.Context, db firn.Groups, group firn.Group, o HandleOpti
 	stopping, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	h := &handling{
-		group: group, log: o.Logger.With("group", group.Name), handle: handle,
+		group: group, log: o.Logger.With("group", group.Name), handle: handle, strict: o.Strict,
 		// The running handlers finish even if ctx has ended.
 		ctx: context.WithoutCancel(ctx), stopping: stopping, stop: stop,
 		turns: turns{free: o.Parallel}, lanes: make(map[string][]taken),
@@ -134,6 +138,7 @@ type handling struct {
 	// Set by Handle, then only read.
 	group    firn.Group
 	log      *slog.Logger
+	strict   bool
 	handle   func(context.Context, firn.Delivery) error
 	ctx      context.Context // for the handlers; never ends
 	stopping context.Context // ends when no further handler may start
@@ -246,6 +251,13 @@ func (h *handling) work(t taken) {
 	defer cancel()
 	if !h.stillDue(ctx, t) {
 		return
+	}
+	if e := &t.Event; e.Fault != nil {
+		h.log.Warn("an event could not be upcast", "stream", e.Stream, "position", e.Position, "parked", h.strict, "error", e.Fault)
+		if h.strict {
+			h.answers <- answerTo(t.Token, Park(e.Fault))
+			return
+		}
 	}
 	err := h.handle(ctx, t.Delivery)
 	var stopped *stopError

@@ -2,10 +2,16 @@ package aggregate
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/firndb/firn"
 )
+
+// ErrAfterAppend says that the events are stored, but Apply or a load has failed after that. The
+// result of the append is returned with it. Do not use the aggregate, and do not append again.
+var ErrAfterAppend = errors.New("the events are stored, but the state after them cannot be computed")
 
 // Decision decides on a command. It returns the drafts to append, none if
 // nothing is to be appended, or an error. It may be called several times for
@@ -27,10 +33,10 @@ type Decision[S any] func(a Aggregate[S]) ([]firn.Draft, error)
 //   - The decision returns other drafts, usually because the state has changed.
 //     Then the error is ErrIDReused, and nothing is appended. To avoid this,
 //     the decision can look for the effects of its own command, and return no
-//     drafts.
+//     drafts; or set Options.Idempotent.
 //
 // Errors: those of decide, unchanged; those of Load and [firn.Store].Append;
-// ErrConflict after the last try.
+// ErrConflict after the last try; [ErrAfterAppend].
 func (r *Repository[S]) Decide(ctx context.Context, id string, command firn.ID, decide Decision[S]) (Aggregate[S], firn.Appended, error) {
 	return r.DecidePlan(ctx, id, command, func(a Aggregate[S]) (Plan, error) {
 		drafts, err := decide(a)
@@ -79,17 +85,27 @@ func (r *Repository[S]) SavePlan(ctx context.Context, a Aggregate[S], plan Plan)
 	w := done.Writes[0]
 	if done.Repeated {
 		// It is unknown which later events the state already has.
-		a, err = r.Load(ctx, a.ID)
+		a, err = r.loadAfter(ctx, a.ID, &done)
 		return a, done, err
 	}
 	for i := range drafts {
 		if err := r.apply(&a, written(&drafts[i], &done, i)); err != nil {
-			return a, done, err
+			return a, done, fmt.Errorf("%w (position %d): %w", ErrAfterAppend, done.Position, err)
 		}
 	}
 	a.Position = w.LastPosition
 	r.keep(ctx, &a)
 	return a, done, nil
+}
+
+// loadAfter loads an aggregate after a stored append. Its error hides the kind of the cause, which
+// a caller would take for a refusal of the append.
+func (r *Repository[S]) loadAfter(ctx context.Context, id string, done *firn.Appended) (Aggregate[S], error) {
+	a, err := r.Load(ctx, id)
+	if err != nil {
+		return a, fmt.Errorf("%w (position %d): %v", ErrAfterAppend, done.Position, err)
+	}
+	return a, nil
 }
 
 // written returns the event that draft i of the only write became.
@@ -117,7 +133,7 @@ func (r *Repository[S]) keep(ctx context.Context, a *Aggregate[S]) {
 	state, err := r.kind.encode(a.State)
 	if err == nil {
 		err = r.snapshots.SaveSnapshot(ctx, firn.Snapshot{
-			Stream: a.Stream, Fold: fold, Version: a.version, Revision: a.Revision, State: state, Partial: a.partial, ReadAt: a.readAt,
+			Stream: a.Stream, Fold: fold, Version: a.version, Revision: a.Revision, State: state, Partial: a.Partial, ReadAt: a.readAt,
 		})
 	}
 	if err == nil {

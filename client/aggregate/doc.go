@@ -37,6 +37,9 @@
 // that came before it. It may be called several times, so it must have no side
 // effects.
 //
+// A decision never sees a state with a gap, or one made from an event that could not
+// be upcast. If the stream lacks its beginning, [Aggregate].Partial says so.
+//
 // # Commands
 //
 // A command has an id. The drafts that a decision returns without ids get ids

@@ -24,6 +24,21 @@ type Planner[S any] func(a Aggregate[S]) (Plan, error)
 // operations on schedules derive from command too, so a command that comes again does not
 // bring back a schedule that has fired or was cancelled.
 func (r *Repository[S]) DecidePlan(ctx context.Context, id string, command firn.ID, decide Planner[S]) (Aggregate[S], firn.Appended, error) {
+	if !r.options.Idempotent {
+		return r.decide(ctx, id, command, decide)
+	}
+	var a Aggregate[S]
+	done, err := storedCommand{r.store, command, r.kind.Stream(id)}.orElse(ctx, func() (done firn.Appended, err error) {
+		a, done, err = r.decide(ctx, id, command, decide)
+		return done, err
+	})
+	if err == nil && done.Repeated {
+		a, err = r.loadAfter(ctx, id, &done)
+	}
+	return a, done, err
+}
+
+func (r *Repository[S]) decide(ctx context.Context, id string, command firn.ID, decide Planner[S]) (Aggregate[S], firn.Appended, error) {
 	a, err := r.Load(ctx, id)
 	for try := 1; err == nil; try++ {
 		var plan Plan
@@ -33,8 +48,9 @@ func (r *Repository[S]) DecidePlan(ctx context.Context, id string, command firn.
 		derive(plan.Drafts, command)
 		plan.Schedules = withScheduleIDs(plan.Schedules, command)
 		var done firn.Appended
-		if a, done, err = r.SavePlan(ctx, a, plan); err == nil {
-			return a, done, nil
+		a, done, err = r.SavePlan(ctx, a, plan)
+		if err == nil || errors.Is(err, ErrAfterAppend) {
+			return a, done, err
 		}
 		if !errors.Is(err, firn.ErrConflict) || try == r.options.Tries {
 			return a, firn.Appended{}, err

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/firndb/firn"
 )
@@ -31,11 +30,14 @@ type Query[S any] struct {
 
 	Last  bool // the state depends only on the last event that matches: read no others
 	Tries int  // how often to decide if others append in between; default 8
+
+	Idempotent bool // as in [Options]; the command's events may be in any stream
 }
 
 // Load returns the present state, and the mark for [firn.UnlessSince].
 //
-// Errors: those of [firn.Store].Read, and errors of Apply, which name the event.
+// Errors: those of [firn.Store].Read; errors of Apply, and ErrProgram if an event could not be
+// upcast, which name the event.
 func (q Query[S]) Load(ctx context.Context, store firn.Store) (S, firn.Mark, error) {
 	f, err := q.fold(ctx, store, firn.ID{}, firn.Point{})
 	return f.state, f.mark, err
@@ -56,7 +58,7 @@ type folded[S any] struct {
 	own   firn.Position // of an event that the command has appended earlier; state is that before it
 
 	ownStream string // of that event
-	overtaken bool   // the read has ended with a conflict
+	overtaken bool   // events were removed during the read
 }
 
 // loadFor returns the state on which a command is decided: the present one, or, if the
@@ -112,21 +114,20 @@ func (q Query[S]) foldOnce(ctx context.Context, store firn.Store, command firn.I
 		read.Backwards, read.Limit = true, 1
 	}
 	for e, err := range store.Read(ctx, read) {
-		noStream := errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted)
-		if noStream && f.last == 0 {
+		if noStream(err) && f.last == 0 {
 			f.mark = firn.Mark{} // the stream has no events, so any that matches is a conflict
 			break
 		}
 		if err != nil {
-			return folded[S]{overtaken: errors.Is(err, firn.ErrConflict)}, err
+			return folded[S]{overtaken: noStream(err) || errors.Is(err, firn.ErrConflict)}, err
 		}
 		f.last = e.Position
 		if !command.IsZero() && e.ID == firn.DeriveID(command, int(e.Index)) {
 			f.own, f.ownStream = e.Position, e.Stream
 			break
 		}
-		if f.state, err = q.Apply(f.state, e); err != nil {
-			return folded[S]{}, fmt.Errorf("%s, revision %d (%s): %w", e.Stream, e.Revision, e.Type, err)
+		if f.state, err = evolve(q.Apply, f.state, &e); err != nil {
+			return folded[S]{}, err
 		}
 	}
 	return f, nil

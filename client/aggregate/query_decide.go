@@ -31,6 +31,13 @@ const racePauseMax = time.Second
 // Errors: those of decide, unchanged; those of Load and [firn.Store].Append; ErrConflict after
 // the last try, or if an expectation or a condition among the writes fails.
 func (q Query[S]) Decide(ctx context.Context, store firn.Store, command firn.ID, decide QueryDecision[S]) (firn.Appended, error) {
+	if !q.Idempotent {
+		return q.decide(ctx, store, command, decide)
+	}
+	return storedCommand{store, command, ""}.orElse(ctx, func() (firn.Appended, error) { return q.decide(ctx, store, command, decide) })
+}
+
+func (q Query[S]) decide(ctx context.Context, store firn.Store, command firn.ID, decide QueryDecision[S]) (firn.Appended, error) {
 	f, err := q.loadFor(ctx, store, command)
 	for try := 1; err == nil; try++ {
 		if f.own > 0 {

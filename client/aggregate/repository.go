@@ -7,6 +7,12 @@ type Options struct {
 	Tries         int // how often to decide if others append in between; default 8
 	SnapshotEvery int // events after the newest snapshot before another is saved; default 100, negative: no snapshots
 
+	// Idempotent recognises a command by its id alone: if its events are in the stream,
+	// Decide returns the first result, whatever the decision would say today. That result
+	// has no Schedules. It costs a look-up for each command, and drafts must have no ids
+	// of their own.
+	Idempotent bool
+
 	// OnSnapshot is called after each attempt to save a snapshot, with its result.
 	OnSnapshot func(stream string, revision firn.Revision, err error)
 }

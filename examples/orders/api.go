@@ -69,6 +69,9 @@ func (a *api) pay(r *http.Request) (any, error) {
 		if err != nil {
 			return nil, err
 		}
+		if e.Fault != nil {
+			return nil, e.Fault
+		}
 		last = e
 	}
 	if last.Type != "OrderPlaced" {

@@ -83,7 +83,7 @@ func run(ctx context.Context, db store, around func(group string, h handler) han
 	for _, p := range parts {
 		go func() {
 			defer cancel() // one without the other is of no use
-			o := client.HandleOptions{Parallel: 8, Logger: slog.Default()}
+			o := client.HandleOptions{Parallel: 8, Strict: true, Logger: slog.Default()}
 			ended <- client.Handle(ctx, db, p.group.Name, o, around(p.group.Name, p.handle))
 		}()
 	}

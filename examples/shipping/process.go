@@ -66,6 +66,9 @@ func (p *process) request(ctx context.Context, paid *firn.Event) error {
 		if err != nil {
 			return err
 		}
+		if e.Fault != nil {
+			return e.Fault
+		}
 		if err := json.Unmarshal(e.Data, &order); err != nil {
 			return client.Park(fmt.Errorf("an OrderPlaced that does not parse: %w", err)) // and would not the next time
 		}
@@ -89,6 +92,9 @@ func (p *process) finish(ctx context.Context, ended *firn.Event, typ string, dat
 	for e, err := range p.store.Read(ctx, firn.Query{Stream: order, Backwards: true, Limit: 1}) {
 		if err != nil {
 			return err
+		}
+		if e.Fault != nil {
+			return e.Fault
 		}
 		last = e
 	}

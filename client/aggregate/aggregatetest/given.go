@@ -40,6 +40,12 @@ func Given[S any](t testing.TB, kind aggregate.Type[S], happened ...firn.Draft) 
 	return p
 }
 
+// Partial returns the past of a stream that has lost the events before the given ones.
+func (p Past[S]) Partial() Past[S] {
+	p.aggregate.Partial = true
+	return p
+}
+
 // State returns the state after the past events.
 func (p Past[S]) State() S { return p.aggregate.State }
 

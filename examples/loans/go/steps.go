@@ -21,6 +21,9 @@ func Join(ctx context.Context, db *client.Client, member, name string) (firn.App
 // Profile returns the data with which a member has joined.
 func Profile(ctx context.Context, db *client.Client, member string) (profile map[string]string, err error) {
 	for e, err := range db.Read(ctx, firn.Query{Stream: "member-" + member, Limit: 1}) {
+		if e.Fault != nil {
+			return nil, e.Fault
+		}
 		if err == nil {
 			err = json.Unmarshal(e.Data, &profile)
 		}
