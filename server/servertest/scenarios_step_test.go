@@ -1,0 +1,124 @@
+package servertest_test
+
+import (
+	"encoding/json"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/moment"
+)
+
+// scenarioStep has the fields of all steps; see client/scenarios/README.md.
+type scenarioStep struct {
+	Do, As      string
+	Want, Error any
+
+	Stream, Category, Prefix, To string
+	Query                        jsonapi.Query
+	At                           scenarioPoint
+	Backwards                    bool
+	Limit                        uint64
+	PageSize                     int `json:"page_size"` // the Go client has no pages
+	Before                       firn.Revision
+
+	Events     []scenarioEvent
+	Conditions []struct {
+		Stream            string
+		Expect            jsonapi.Expectation
+		FailIfEventsMatch jsonapi.Query
+	}
+	Schedules []struct {
+		Schedule, Reschedule, Cancel string
+		Due                          jsonapi.Duration
+		Events                       []scenarioEvent
+	}
+
+	Command, Key  string
+	CommandID     string `json:"command_id"`
+	Most          *int
+	RefusePartial bool `json:"refuse_partial"`
+	States        []int
+	Meanwhile     []json.RawMessage
+
+	Subject string
+	DryRun  bool `json:"dry_run"`
+	Purge   bool
+
+	Kind, Name, Source, SQL string
+	Args                    []any
+	WaitFor                 string `json:"wait_for"`
+
+	Group              string
+	Lease              jsonapi.Duration
+	RetryMin           jsonapi.Duration `json:"retry_min"`
+	Erasures           bool
+	Checkpoint         firn.Position
+	Count, Concurrency int
+
+	Times int
+	Step  json.RawMessage
+	Steps []json.RawMessage
+}
+
+type scenarioEvent struct {
+	Stream, Type, JSON string
+	ID                 firn.ID
+	Expect             jsonapi.Expectation
+	Data               json.RawMessage
+	Tags               []string
+	Times              int
+}
+
+type scenarioPoint struct{ firn.Point }
+
+func (p *scenarioPoint) UnmarshalJSON(text []byte) (err error) {
+	p.Point, err = moment.ParsePoint("at", strings.Trim(string(text), `"`), false, time.Now())
+	return err
+}
+
+func scenarioWrites(events []scenarioEvent) (writes []firn.Write) {
+	for _, e := range events {
+		w := firn.To(e.Stream, e.Expect.Expectation)
+		if e.JSON != "" {
+			e.Data = []byte(e.JSON)
+		}
+		for range max(e.Times, 1) {
+			w.Drafts = append(w.Drafts, firn.Draft{ID: e.ID, Type: e.Type, Data: e.Data, Tags: e.Tags})
+		}
+		writes = append(writes, w)
+	}
+	return writes
+}
+
+func (s *scenarioStep) writes() []firn.Write {
+	writes := scenarioWrites(s.Events)
+	for _, c := range s.Conditions {
+		if c.FailIfEventsMatch != nil {
+			writes = append(writes, firn.Unless(firn.Match(c.FailIfEventsMatch)))
+		} else {
+			writes = append(writes, firn.Check(c.Stream, c.Expect.Expectation))
+		}
+	}
+	for _, change := range s.Schedules {
+		switch {
+		case change.Schedule != "":
+			writes = append(writes, firn.ScheduleIn(change.Schedule, time.Duration(change.Due), scenarioWrites(change.Events)...))
+		case change.Reschedule != "":
+			writes = append(writes, firn.RescheduleIn(change.Reschedule, time.Duration(change.Due)))
+		default:
+			writes = append(writes, firn.CancelSchedule(change.Cancel))
+		}
+	}
+	return writes
+}
+
+// scenarioCommand returns the id of a command that is given as a UUID or as a name.
+func scenarioCommand(text string) firn.ID {
+	id, err := firn.ParseID(text)
+	if text != "" && (err != nil || id.String() != text) {
+		return firn.NameID(firn.ID{}, text)
+	}
+	return id
+}
