@@ -118,6 +118,9 @@ func isGone(err error) bool {
 // find returns the event with an id among those that q selects, or nil.
 func (k *keyed) find(ctx context.Context, q firn.Query, stream string, id firn.ID) (*firn.Event, error) {
 	for e, err := range k.engine.Read(ctx, q, k.now) {
+		if errors.Is(err, firn.ErrConflict) { // of this read, which a truncation has overtaken; not of the append
+			return k.find(ctx, q, stream, id)
+		}
 		if err != nil && !isGone(err) {
 			return nil, err
 		}
