@@ -1,3 +1,5 @@
+//go:build unix
+
 package servertest_test
 
 import (
@@ -61,13 +63,4 @@ func TestTheLeaderIsPaused(t *testing.T) {
 		append1(t, db, "order-1")
 	}
 	servertest.Agree(t, db, p.Nodes()...)
-}
-
-func append1(t *testing.T, db *client.Client, stream string) firn.Position {
-	t.Helper()
-	told, err := db.Append(t.Context(), firn.To(stream, firn.Any, firn.Draft{ID: firn.NewID(), Type: "T", Data: []byte("{}")}))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return told.Position
 }
