@@ -1,0 +1,118 @@
+"""Pastes the README's blocks into `zsh -f -i` on a terminal: as keystrokes, and as a bracketed paste.
+
+    python3 .ci/zsh-check.py FIRN_BINARY README.md
+
+The sh blocks run against a new node, and must print their claims. The console blocks would build, test
+and serve for ever: there, go and firn only print their arguments, which must be those that sh passes.
+"""
+
+import os
+import re
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from pathlib import Path
+
+import pexpect
+
+PATIENCE_S = 120
+PRINT_ARGUMENTS = "go() { printf '<%s>' go \"$@\"; }; firn() { printf '<%s>' firn \"$@\"; }\n"
+COMMENT_FAILED = "zsh: command not found: #\nexit status 127\n"
+EDITOR_READY = "\x1b[?2004h"  # zsh asks the terminal for bracketed pastes
+
+
+class Zsh:
+    def __init__(self, directory: Path, bracketed: bool) -> None:
+        self.output = directory / "output"
+        self.bracketed = bracketed
+        self.terminal = pexpect.spawn("zsh -f -i", cwd=directory, timeout=PATIENCE_S, encoding="utf-8", codec_errors="replace")
+        # The terminal echoes the claims, so the commands' output goes to a file.
+        self.paste("exec >>output 2>&1; TRAPZERR() { echo exit status $? }\n")
+
+    def paste(self, block: str) -> str:
+        """Returns what the block's commands have printed."""
+        self.output.write_text("")
+        self.terminal.expect_exact(EDITOR_READY)
+        keys = f"\x1b[200~{block}\x1b[201~\n" if self.bracketed else block
+        self.terminal.send(f"{keys}echo block' 'ended >/dev/tty\n".replace("\n", "\r"))
+        self.terminal.expect_exact("block ended")
+        return self.output.read_text(encoding="utf-8").replace(COMMENT_FAILED, "")
+
+    def close(self) -> None:
+        self.terminal.close(force=True)
+
+
+def free_addresses(count: int) -> list[str]:
+    listeners = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
+    addresses = [f"127.0.0.1:{listener.getsockname()[1]}" for listener in listeners]
+    for listener in listeners:
+        listener.close()
+    return addresses
+
+
+@contextmanager
+def node(directory: Path) -> Iterator[str]:
+    """Sets FIRN_ADDR, and yields the address for HTTP."""
+    client, peer, http = free_addresses(3)
+    os.environ["FIRN_ADDR"] = client
+    flags = [f"--listen={client}", f"--peer={peer}", f"--http={http}", f"--bootstrap=n1={peer}", "--disk-reserve=16MiB"]
+    path = directory / "n1.log"
+    command = ["firn", "serve", "--id=n1", "--dir=n1", *flags]
+    with path.open("w") as log, subprocess.Popen(command, cwd=directory, stderr=log) as server:
+        try:
+            deadline = time.monotonic() + PATIENCE_S
+            while "msg=ready" not in path.read_text():
+                if server.poll() is not None or time.monotonic() > deadline:
+                    sys.exit(f"the node did not start:\n{path.read_text()}")
+                time.sleep(0.2)
+            yield http
+        finally:
+            server.kill()
+
+
+def check_claims(block: str, printed: str) -> None:
+    claims = re.findall(r"^# → '?(.+?)'?$", block, re.MULTILINE)
+    rest = printed
+    for claim in claims:
+        _, found, rest = rest.partition("exit status 3" if claim == "conflict" else claim)
+        if not found:
+            sys.exit(f"{block}\ndid not print {claim}:\n{printed}")
+    if "zsh:" in printed or printed.count("exit status ") != claims.count("conflict"):
+        sys.exit(f"{block}\nfailed:\n{printed}")
+
+
+def check_arguments(block: str, printed: str) -> None:
+    wanted = subprocess.check_output(["sh", "-ec", PRINT_ARGUMENTS + block], text=True)
+    if printed != wanted:
+        sys.exit(f"{block}\nin sh:  {wanted}\nin zsh: {printed}")
+
+
+def blocks(page: str, language: str) -> list[str]:
+    found = re.findall(rf"^```{language}\n(.*?)^```$", page, re.MULTILINE | re.DOTALL)
+    return found or sys.exit(f"the page has no {language} block")
+
+
+def check(page: str, directory: Path, bracketed: bool) -> None:
+    with node(directory) as http, closing(Zsh(directory, bracketed)) as zsh:
+        for block in blocks(page.replace("127.0.0.1:7420", http), "sh"):
+            check_claims(block, zsh.paste(block))
+        zsh.paste(PRINT_ARGUMENTS)
+        for block in blocks(page, "console"):
+            check_arguments(block, zsh.paste(block))
+
+
+def main(firn: str, page: str) -> None:
+    path = f"{Path(firn).absolute().parent}:{os.environ['PATH']}"
+    os.environ.update(PATH=path, TERM="xterm", LC_ALL="C.UTF-8", no_proxy="127.0.0.1")
+    for bracketed in (False, True):
+        with tempfile.TemporaryDirectory() as directory:
+            check(Path(page).read_text(encoding="utf-8"), Path(directory), bracketed)
+    print("ok")
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
