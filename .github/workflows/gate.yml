@@ -12,7 +12,7 @@ permissions:
 jobs:
   gate:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120 # so that a step's own limit comes first, and names it
     # The gate installs PostgreSQL and Chromium with Debian's apt, as root.
     container:
       image: golang:1.26.8-bookworm
@@ -29,4 +29,11 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 20
+      - uses: mamba-org/setup-micromamba@v2 # for SeaweedFS and golangci-lint
+        with:
+          micromamba-version: 2.8.1-0
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+          generate-run-shell: false
+          post-cleanup: none
       - run: .ci/run

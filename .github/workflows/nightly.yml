@@ -17,8 +17,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - id: list
-        run: echo "steps=$(.ci/long --list | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+      - id: list # permits needs a file that is not in the repository; "tests" runs its test on generated events
+        run: echo "steps=$(.ci/long --list | grep -vx permits | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
 
   long:
     needs: list
@@ -44,6 +44,14 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 20
+      - uses: mamba-org/setup-micromamba@v2 # for SeaweedFS, golangci-lint, Helm and Rust
+        with:
+          micromamba-version: 2.8.1-0
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+          generate-run-shell: false
+          post-cleanup: none
       - run: .ci/long "$STEP"
         env:
           STEP: ${{ matrix.step }}
+          FIRN_LARGE_EVENTS: 3000000 # the default needs 30 GB, and a runner has 14
