@@ -1,7 +1,6 @@
 package views
 
 import (
-	"bytes"
 	"errors"
 	"strings"
 	"unicode/utf8"
@@ -61,7 +60,8 @@ func unlessNull(f sqlite3.ScalarFunction) sqlite3.ScalarFunction {
 func instr(ctx sqlite3.Context, args ...sqlite3.Value) {
 	blobs := args[0].Type() == sqlite3.BLOB && args[1].Type() == sqlite3.BLOB
 	text := args[0].Blob(nil)
-	i := bytes.Index(text, args[1].RawBlob())
+	wanted := newPattern(args[1].RawBlob())
+	i := wanted.indexIn(text)
 	if i > 0 && !blobs {
 		i = utf8.RuneCount(text[:i])
 	}
@@ -75,10 +75,14 @@ func replace(ctx sqlite3.Context, args ...sqlite3.Value) {
 	case len(old) == 0:
 		ctx.ResultText(string(text))
 	case with == nil:
-	case len(text)+bytes.Count(text, old)*(len(with)-len(old)) > valueBytesMax:
-		ctx.ResultError(sqlite3.TOOBIG)
 	default:
-		ctx.ResultText(string(bytes.ReplaceAll(text, old, with)))
+		unwanted := newPattern(old)
+		result, fits := unwanted.replaceIn(text, with)
+		if !fits {
+			ctx.ResultError(sqlite3.TOOBIG)
+			return
+		}
+		ctx.ResultText(string(result))
 	}
 }
 

@@ -46,3 +46,10 @@ func TestReplacedFunctionsAnswerLikeSQLite(t *testing.T) {
 		}
 	}
 }
+
+// The pattern has the same hash in package bytes as every part of the text, so bytes.Index would
+// compare four terabytes.
+func TestSearchIsLinear(t *testing.T) {
+	const pattern = `substr(x, 2000000) || 'vjzopgimmm'`
+	start(t).want(large+`SELECT instr(x, `+pattern+`), replace(x, `+pattern+`, '') = x FROM big`, `[[0,1]]`)
+}

@@ -3,6 +3,7 @@ package views
 import (
 	"context"
 	"errors"
+	"reflect"
 	"runtime/debug"
 
 	"github.com/ncruces/go-sqlite3"
@@ -13,16 +14,26 @@ import (
 //
 // SQLite looks for an interrupt only between the rounds of a loop. One round can take hours, with
 // thousands of operations on values of megabytes, or with one JSON function on many paths. No
-// list of functions prevents that, as even + reads a long text to its end. So a query that must
-// end loses the access to its memory. Its next step is a fault, which becomes a panic in its
-// goroutine alone, and the instance is discarded.
+// list of functions prevents that, as even + reads a long text to its end.
 //
-// The library shows the instance only to extensions, and promises no stable interface for that.
-// TestTimeLimit and TestMemoryLimit fail if a new release changes what is used here.
+// The translated code finds its memory through a pointer to a slice. It follows that pointer anew
+// in each function and after each call, and checks every access against the slice's length. To halt
+// a query, the pointer is set to an empty slice. SQLite's next access is then an index out of
+// range: an ordinary panic, in translated code, on the query's goroutine.
+//
+// The memory itself stays as it is until that goroutine discards the instance. So whatever SQLite
+// has called runs on undisturbed, and must end soon by itself; see [pattern]. The reasons are in
+// docs/internals/decisions/halting-queries.md.
+//
+// The library promises no stable interface for any of this. If a new release changes it, machineOf
+// or TestTimeLimit fails.
 type machine struct {
 	env    *sqlite3.ExtEnv
-	memory []byte // all that it may grow to
+	memory **[]byte // the pointer of the translated code
 }
+
+// noMemory is what a halted machine sees. It is never written.
+var noMemory []byte
 
 // stackBytes is the size of SQLite's stack, which is at the start of its memory and grows down.
 const stackBytes = 64 << 10
@@ -32,11 +43,19 @@ var errStack = errors.New("stack overflow in SQLite")
 func machineOf(c *sqlite3.Conn) (*machine, error) {
 	m := &machine{}
 	load := func(env *sqlite3.ExtEnv) noExtension {
-		m.env, m.memory = env, env.Buf[:cap(env.Buf)]
+		m.env = env
 		return noExtension{}
 	}
 	//lint:ignore SA1019 its successor needs Go 1.27
-	return m, sqlite3.ExtensionInit(c, load, func() (_, _, _, _ int64) { return 0, 0, 0, 0 })
+	if err := sqlite3.ExtensionInit(c, load, func() (_, _, _, _ int64) { return 0, 0, 0, 0 }); err != nil {
+		return nil, err
+	}
+	field := reflect.ValueOf(m.env.Module).Elem().FieldByName("memory")
+	if !field.Equal(reflect.ValueOf(&m.env.Buf)) { // in type and value
+		return nil, errors.New("a query could not be halted in this release of go-sqlite3; build with the release in Firn's go.mod")
+	}
+	m.memory = (**[]byte)(field.Addr().UnsafePointer())
+	return m, nil
 }
 
 type noExtension struct{}
@@ -45,16 +64,11 @@ func (noExtension) Xsqlite3_extension_init(_, _, _ int32) int32 { return 0 }
 
 // run calls use, and halts the machine when ctx ends. A halted machine can only be discarded.
 func (m *machine) run(ctx context.Context, use func() error) (halted bool, err error) {
+	// The index of the write-ahead log is a mapped file, so an error of the disk comes as a fault.
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
-	done := make(chan struct{})
-	stop := context.AfterFunc(ctx, func() {
-		defer close(done)
-		revoke(m.memory)
-	})
+	stop := context.AfterFunc(ctx, m.halt)
 	err = guarded(use)
-	if halted = !stop(); halted {
-		<-done // the addresses may belong to another once the machine is discarded
-	}
+	halted = !stop()
 	switch {
 	case !errors.Is(err, errPanicked):
 	case halted:
@@ -65,6 +79,14 @@ func (m *machine) run(ctx context.Context, use func() error) (halted bool, err e
 	return halted, err
 }
 
+// halt may be called from any goroutine, also after discard.
+//
+// The write races with SQLite's reads on purpose. It is one word, so by Go's memory model each read
+// sees the old pointer or the new one, and both are valid.
+//
+//go:norace
+func (m *machine) halt() { *m.memory = &noMemory }
+
 // discard closes the files and cursors, and frees the memory. It runs no code of SQLite, whose
 // own close refuses while a statement is open. A reader has nothing to lose by that.
-func (m *machine) discard() { _ = m.env.Close() }
+func (m *machine) discard() { _ = guarded(m.env.Close) }

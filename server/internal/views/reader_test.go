@@ -2,11 +2,14 @@ package views_test
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
@@ -53,15 +56,13 @@ func TestTimeLimit(t *testing.T) {
 	slow := []string{
 		endless,
 		`SELECT count(*) FROM sales, generate_series(1, 1e15), events`,
-	}
-	if runtime.GOOS == "linux" || runtime.GOOS == "darwin" { // these have no loop that SQLite could interrupt
-		slow = append(slow,
-			large+`SELECT `+repeated("("+repeated("x", "+", 100)+")", ",", 300)+` FROM big, sales, events`,
-			large+`SELECT `+repeated("length(upper(x))", ",", 400)+`, `+repeated("x LIKE '%"+strings.Repeat("1", 200)+"2'", " OR ", 100)+` FROM big`,
-			large+`SELECT `+repeated("x GLOB '*["+strings.Repeat("2", 100)+"1]"+strings.Repeat("?", 100)+"2'", ",", 100)+` FROM big`,
-			`WITH j(x) AS MATERIALIZED (SELECT '[' || replace(printf('%.*c', 2000000, '1'), '1', '1,') || '1]') SELECT `+
-				repeated("json_extract(x,"+repeated("'$[#-1]'", ",", 100)+")", ",", 70)+` FROM j`,
-		)
+
+		// These have no loop that SQLite could interrupt.
+		large + `SELECT ` + repeated("("+repeated("x", "+", 100)+")", ",", 300) + ` FROM big, sales, events`,
+		large + `SELECT ` + repeated("length(upper(x))", ",", 400) + `, ` + repeated("x LIKE '%"+strings.Repeat("1", 200)+"2'", " OR ", 100) + ` FROM big`,
+		large + `SELECT ` + repeated("x GLOB '*["+strings.Repeat("2", 100)+"1]"+strings.Repeat("?", 100)+"2'", ",", 100) + ` FROM big`,
+		`WITH j(x) AS MATERIALIZED (SELECT '[' || replace(printf('%.*c', 2000000, '1'), '1', '1,') || '1]') SELECT ` +
+			repeated("json_extract(x,"+repeated("'$[#-1]'", ",", 100)+")", ",", 70) + ` FROM j`,
 	}
 	ended := make(chan error)
 	for _, sql := range slow {
@@ -90,7 +91,7 @@ func TestSlowQueriesLetOthersRun(t *testing.T) {
 	defer cancel()
 	for i := range min(runtime.GOMAXPROCS(0), views.QueriesMax-1) {
 		sql := endless
-		if i%2 == 0 && runtime.GOOS != "windows" {
+		if i%2 == 0 {
 			sql = large + `SELECT ` + repeated("("+repeated("x", "+", 100)+")", ",", 300) + ` FROM big, sales`
 		}
 		slow.Go(func() {
@@ -110,20 +111,69 @@ func TestSlowQueriesLetOthersRun(t *testing.T) {
 	}
 }
 
-// A query can be stopped at any instruction, also inside a callback or a read of the file.
-func TestCancelAtAnyMoment(t *testing.T) {
+// A query can be stopped at any moment: while its connection is new, inside a callback, or while
+// it uses a file.
+func TestCancelAtRandomInstants(t *testing.T) {
+	const seed, callers, queriesEach = 1, 4, 750
 	n := startSales(t)
-	sql := `SELECT sum(total), replace(e.type, 'o', 'a') FROM generate_series(1, 1e9) g, sales s JOIN events e ON e.stream = s._key
-		WHERE s.sold > '2020-01-01' GROUP BY g.value`
-	for i := range 150 {
-		ctx, cancel := context.WithTimeout(t.Context(), time.Duration(i)*40*time.Microsecond)
-		if _, err := n.views.SQL(ctx, firn.SQLQuery{SQL: sql}); !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, firn.ErrTimeout) {
-			t.Fatal(err)
-		}
-		cancel()
-		n.want(`SELECT count(*) FROM sales`, `[[3]]`)
+	statements := []string{
+		`SELECT count(*) FROM sales`, // the only one that ends by itself
+		`SELECT count(*) FROM sales, generate_series(1, 1e15)`,
+		`SELECT max(random() || datetime('now', 'localtime')) FROM sales, generate_series(1, 1e15)`,
+		`SELECT count(DISTINCT printf('%.*c', 500000, 'x') || value) FROM generate_series(1, 1e15)`,
+		`SELECT sum(total), replace(e.type, 'o', 'a') FROM generate_series(1, 1e15) g, sales s JOIN events e ON e.stream = s._key
+			WHERE s.sold > '2020-01-01' GROUP BY g.value % 7`,
 	}
+	var all sync.WaitGroup
+	for caller := range uint64(callers) {
+		all.Go(func() {
+			random := rand.New(rand.NewPCG(seed, caller))
+			for range queriesEach {
+				sql := statements[random.IntN(len(statements))]
+				after := time.Duration(random.ExpFloat64() * float64(3*time.Millisecond))
+				ctx, cancel := context.WithTimeout(t.Context(), after)
+				result, err := n.views.SQL(ctx, firn.SQLQuery{SQL: sql})
+				cancel()
+				cancelled := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, firn.ErrTimeout)
+				if !cancelled && rowsText(result.Rows) != `[[3]]` {
+					t.Errorf("seed %d: %s, cancelled after %v, gave %v, %v", seed, sql, after, result.Rows, err)
+					return
+				}
+			}
+		})
+	}
+	all.Wait()
+	n.want(statements[0], `[[3]]`)
 	n.wantNoReader()
+}
+
+// Go cannot recover from the overflow of a goroutine's stack, so SQLite must meet a limit first.
+func TestDeepRecursionEndsOnlyTheQuery(t *testing.T) {
+	n := start(t)
+	defer debug.SetMaxStack(debug.SetMaxStack(32 << 20)) // of Go's 1 GB
+	const levels = 500_000
+	var jsonb []byte
+	for inner := levels - 1; inner >= 0; inner-- {
+		jsonb = binary.BigEndian.AppendUint32(append(jsonb, 0xeb), uint32(5*inner)) // an array of this size
+	}
+	path := "$" + strings.Repeat("[0]", levels)
+	for _, q := range []firn.SQLQuery{
+		{SQL: `SELECT json(?)`, Args: []any{jsonb}},
+		{SQL: `SELECT json(?)`, Args: []any{strings.Repeat("[", levels)}},
+		{SQL: `SELECT json_extract(?, ?)`, Args: []any{jsonb, path}},
+		{SQL: `SELECT json_set('[]', ?, 1)`, Args: []any{path}},
+		{SQL: `SELECT ` + strings.Repeat("~", 60_000) + `1`},
+		{SQL: `SELECT ` + repeated("1", "|", 30_000)},
+		{SQL: `SELECT missing` + strings.Repeat(" COLLATE a", 6000)},
+		{SQL: `SELECT * FROM ` + strings.Repeat("(SELECT * FROM ", 400) + `missing` + strings.Repeat(")", 400)},
+	} {
+		_, err := n.views.SQL(t.Context(), q)
+		refused := errors.Is(err, firn.ErrTooLarge) || errors.Is(err, firn.ErrInvalid) || errors.Is(err, firn.ErrNotFound)
+		if !refused {
+			t.Errorf("%.60s gave %.200v", q.SQL, err)
+		}
+	}
+	n.want(`SELECT json_valid(?, 8)`, `[[0]]`, jsonb)
 }
 
 func TestMemoryLimit(t *testing.T) {
