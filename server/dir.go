@@ -24,6 +24,7 @@ import (
 //	views/      the rows of views, which are derived from the events (package views)
 //	last-backup when the node has last sent a whole backup
 //	damage      a description of known damage to the store, until it is repaired
+//	joining     empty; the node has not caught up yet, so it does not know the users (joining.go)
 //	outbox/     images that are being sent to other nodes, and data that is being checked for damage
 const (
 	identityFile = "firn.json"
@@ -32,6 +33,7 @@ const (
 	lockFile     = "LOCK"
 	ballastFile  = "ballast"
 	damageFile   = "damage"
+	joiningFile  = "joining"
 	engineDir    = "engine"
 	raftDir      = "raft"
 	outboxDir    = "outbox"

@@ -81,7 +81,7 @@ func (n *Node) Eraser() firn.Eraser { return n.service.Store("") }
 // because there are no users.
 func (n *Node) Open() bool {
 	access, err := n.service.Asked()
-	return err == nil && access == security.Open
+	return err == nil && access == security.Open && !n.service.IsJoining()
 }
 
 // Failed returns a channel that is closed when the node cannot continue; Err

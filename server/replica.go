@@ -32,6 +32,8 @@ type replica struct {
 	backer *bucketbackup.Backer // nil: there is no continuous backup
 	lost   error                // why an empty engine in memory replaces the node's own; nil: it does not
 
+	joining *service.Joining // nil: it knew the users when it was opened
+
 	reopening atomic.Bool // it is about to be closed and opened again
 	damage    error       // known damage to its data; guarded by the node's mu
 
@@ -104,6 +106,9 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 	_, _, received := r.log.Received()
 	if err := r.openEngine(n); err != nil {
 		return nil, damagedPart(err), fmt.Errorf("the store: %w", err)
+	}
+	if r.joining, err = n.joiningOf(r); err != nil {
+		return nil, partNone, fmt.Errorf("noting that the node must catch up: %w", err)
 	}
 	r.images = &machine{
 		Engine: r.engine, fs: n.dir.fs, before: n.env.BeforeApply, found: func(err error) { n.damaged(r, err) },
@@ -180,7 +185,7 @@ const emptyStoreCacheBytes = 1 << 20
 
 // service returns what the service needs of the replica.
 func (r *replica) service() *service.Replica {
-	return &service.Replica{Engine: r.engine, Log: r.raft}
+	return &service.Replica{Engine: r.engine, Log: r.raft, Joining: r.joining}
 }
 
 // close closes what is open, beginning with Raft, so that a leader can hand on

@@ -196,7 +196,9 @@ func (n *Node) openDoors() error {
 		}
 		n.doors = append(n.doors, door{d.name, s, d.closeMax})
 	}
-	if access, err := n.service.Asked(); err == nil && len(n.doors) > 0 {
+	if n.service.IsJoining() {
+		n.log.Info("access: only health checks, until this node has caught up with its cluster")
+	} else if access, err := n.service.Asked(); err == nil && len(n.doors) > 0 {
 		n.log.Info("access: " + access.Words())
 	}
 	return nil

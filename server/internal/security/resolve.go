@@ -35,7 +35,7 @@ func (t *Table) find(c Caller, now time.Time) (*Account, error) {
 	switch {
 	case c.Node() != "":
 		return nil, ErrNode(c.Node())
-	case c.hasToken && t.rules.Operator != nil && t.rules.Operator.Equal(&c.token):
+	case t.rules.isOperator(c):
 		return adminNamed(OperatorName), nil
 	case t.Access == Open:
 		return anyone, nil

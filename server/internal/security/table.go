@@ -52,6 +52,16 @@ type Rules struct {
 	Operator     *Hash // hash of the token with which the node's operator may do everything; nil: none
 }
 
+// Decide reports whether the rules alone let a caller in or keep it out, whatever users there are.
+func (r Rules) Decide(c Caller) bool {
+	needsProof := r.Require || r.Certificates
+	return r.isOperator(c) || needsProof && !c.Presents()
+}
+
+func (r Rules) isOperator(c Caller) bool {
+	return c.hasToken && r.Operator != nil && r.Operator.Equal(&c.token)
+}
+
 // OperatorName is the actor of events that a node's operator causes. No user
 // can have this name.
 const OperatorName = "$operator"

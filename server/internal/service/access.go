@@ -15,6 +15,7 @@ import (
 // rights of their callers change.
 type access struct {
 	table    atomic.Pointer[security.Table] // for the latest definitions
+	joining  atomic.Pointer[Joining]        // of the latest replica
 	rechecks atomic.Uint64                  // grows when definitions change, and when a user or token expires
 
 	mu      sync.Mutex

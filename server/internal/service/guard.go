@@ -45,6 +45,9 @@ func (g Guard) resolve(ctx context.Context) (who principal, err error) {
 	if err := g.s.checkMembership(); err != nil {
 		return who, err
 	}
+	if err := g.s.checkJoined(ctx, caller); err != nil {
+		return who, err
+	}
 	who.caller = caller
 	if who.table, err = g.s.currentTable(); err != nil {
 		return who, err

@@ -24,8 +24,12 @@ func (g Guard) Authenticate(ctx context.Context) error {
 	if caller.Node() != "" {
 		return nil // the rights of a node are checked with each call
 	}
-	if t, err := g.s.currentTable(); err == nil && caller.Presents() {
-		if _, err := t.Resolve(caller, g.s.options.Now()); err != nil {
+	if t, err := g.s.currentTable(); err == nil {
+		_, err := t.Resolve(caller, g.s.options.Now())
+		if err == nil && g.s.isFounding() {
+			return nil // clients may connect and see the status before the first election; other calls are checked
+		}
+		if err != nil && caller.Presents() {
 			limited, cancel := context.WithTimeout(ctx, authenticateTime)
 			defer cancel()
 			if _, err := g.s.consistent(limited, firn.Consistency{}); err != nil {

@@ -47,6 +47,8 @@ type Options struct {
 type Replica struct {
 	Engine *engine.Engine
 	Log    *replication.Node
+
+	Joining *Joining // nil: the engine knows the users
 }
 
 // Service is one node's service.
@@ -103,6 +105,9 @@ func limitOrMax(configured, most int) int {
 // only running calls still use the previous one. It must not be called
 // concurrently.
 func (s *Service) Use(r *Replica) {
+	if r != nil {
+		s.access.joining.Store(r.Joining)
+	}
 	s.replica.Store(r)
 	var next *lead
 	if r != nil {
@@ -166,5 +171,9 @@ func (s *Service) consistent(ctx context.Context, c firn.Consistency) (*Replica,
 	case c.Local || planted.Is(planted.ReplicaAnswersAlone): // as if every read were local
 		return r, nil
 	}
-	return r, r.Log.ReadIndex(ctx)
+	if err := r.Log.ReadIndex(ctx); err != nil {
+		return r, err
+	}
+	s.noteCaughtUp(r)
+	return r, nil
 }

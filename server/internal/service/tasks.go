@@ -19,6 +19,7 @@ func (l *lead) tasks() []func(context.Context) {
 		// On every node.
 		l.follow,
 		l.followUsers,
+		l.finishJoining,
 		l.writeAudit,
 		l.sweeper.run,
 		l.keepViews,

@@ -1,0 +1,95 @@
+package service
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/server/internal/security"
+)
+
+// Joining is the state of a replica whose store may be at any point of the cluster's past: before
+// the first user, or before a token was withdrawn. Callers are refused until it has caught up once.
+type Joining struct {
+	Founder bool         // the node was started as one of a cluster's first
+	Finish  func() error // records that the next start need not wait
+
+	caughtUp atomic.Bool
+}
+
+const (
+	joiningWait  = 250 * time.Millisecond // of a call, for a replica that has nearly caught up
+	joiningPause = 50 * time.Millisecond  // between two attempts to reach the leader
+)
+
+// IsJoining reports whether the node does not know yet who may call.
+func (s *Service) IsJoining() bool {
+	j := s.access.joining.Load()
+	return j != nil && !j.caughtUp.Load()
+}
+
+// isFounding reports whether this node waits for the first election of its cluster, as far as it
+// can tell. It has nothing of a cluster to give away.
+func (s *Service) isFounding() bool {
+	r := s.replica.Load()
+	if r == nil || r.Joining == nil || !r.Joining.Founder {
+		return false
+	}
+	applied, _ := r.Engine.Applied()
+	return applied == 0
+}
+
+// noteCaughtUp is called when a replica may answer a linearizable read.
+func (s *Service) noteCaughtUp(r *Replica) {
+	if r.Joining != nil && !r.Joining.caughtUp.Load() {
+		s.table(r.Engine) // the cached one answers while there is no replica
+		r.Joining.caughtUp.Store(true)
+	}
+}
+
+// checkJoined returns an error if this node cannot tell yet what a caller may do.
+func (s *Service) checkJoined(ctx context.Context, caller security.Caller) error {
+	if !s.IsJoining() || s.options.Access.Decide(caller) {
+		return nil
+	}
+	limited, cancel := context.WithTimeout(ctx, joiningWait)
+	defer cancel()
+	_, err := s.consistent(limited, firn.Consistency{})
+	if err == nil {
+		return nil
+	}
+	reason := ""
+	if limited.Err() == nil {
+		reason = " (" + err.Error() + ")"
+	}
+	return firn.Errorf(firn.ErrUnavailable, "this node has not caught up with its cluster yet%s, so it does not know who may call; try again, or ask another node", reason)
+}
+
+// finishJoining waits until the replica has caught up, and makes that last.
+func (l *lead) finishJoining(ctx context.Context) {
+	r, log := l.replica, l.service.options.Logger
+	if r.Joining == nil {
+		return
+	}
+	for ctx.Err() == nil && !r.Joining.caughtUp.Load() {
+		if err := r.Log.ReadIndex(ctx); err != nil {
+			_ = sleep.For(ctx, joiningPause) // the loop ends with ctx
+			continue
+		}
+		l.service.noteCaughtUp(r)
+	}
+	if !r.Joining.caughtUp.Load() {
+		return
+	}
+	log.Info("access: " + l.service.table(r.Engine).Access.Words())
+	if newestUser(r.Engine).count > 0 {
+		if _, _, err := r.Engine.Flush(); err != nil {
+			return // the engine has failed, and reports it
+		}
+	}
+	if err := r.Joining.Finish(); err != nil {
+		log.Warn("after its next start this node must catch up again before it answers", "error", err)
+	}
+}
