@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/dirkind"
 	"github.com/firndb/firn/internal/diskfs"
 )
 
@@ -100,6 +101,9 @@ func (d *dataDir) refuseForeign() error {
 	}
 	if slices.Contains(names, restoredFile) {
 		return nil
+	}
+	if kind := dirkind.Of(names); kind != dirkind.Other {
+		return firn.Errorf(firn.ErrInvalid, "%s", kind.Advice(d.path))
 	}
 	for _, name := range names {
 		if !slices.Contains([]string{lockFile, ballastFile, identityFile + draftSuffix, identityCopy + draftSuffix}, name) {

@@ -16,6 +16,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/dirkind"
 	"github.com/firndb/firn/server"
 )
 
@@ -99,6 +100,9 @@ func (o *upOptions) claimDir() error {
 	path := filepath.Join(o.dir, nodesFile)
 	b, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
+		if err := o.refuseOtherData(); err != nil {
+			return err
+		}
 		if err := os.MkdirAll(o.dir, 0o700); err != nil {
 			return err
 		}
@@ -113,6 +117,35 @@ func (o *upOptions) claimDir() error {
 		return usage("%s holds a cluster of %s; say --nodes %d, or choose another --dir", o.dir, plural(found, "node"), found)
 	}
 	return nil
+}
+
+// refuseOtherData refuses a directory with data of Firn that a new cluster would not serve.
+func (o *upOptions) refuseOtherData() error {
+	kind, err := kindOfDir(o.dir)
+	if err != nil {
+		return err
+	}
+	if kind != dirkind.Other {
+		return usage("%s", kind.Advice(o.dir))
+	}
+	first := filepath.Join(o.dir, local.NodeID(0))
+	kind, err = kindOfDir(first)
+	if kind == dirkind.Restored && o.nodes != 1 {
+		return usage("%s holds a restored store, which begins a cluster by itself; say --nodes 1", first)
+	}
+	return err
+}
+
+func kindOfDir(dir string) (dirkind.Kind, error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return dirkind.Other, err
+	}
+	names := make([]string, len(entries))
+	for i, e := range entries {
+		names[i] = e.Name()
+	}
+	return dirkind.Of(names), nil
 }
 
 func runUp(s *session, o upOptions) (err error) {

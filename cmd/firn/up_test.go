@@ -58,6 +58,42 @@ func TestTheExampleHasItsOwnDirectory(t *testing.T) {
 	}
 }
 
+func TestDirectoriesOfOtherCommandsAreRefused(t *testing.T) {
+	t.Parallel()
+	c, cluster := newCLI(t), servertest.Start(t, 1)
+	backups, bucket, copied := t.TempDir(), t.TempDir(), t.TempDir()
+	restored := filepath.Join(copied, "n1")
+	for _, args := range [][]string{
+		{"backup", "create", backups, "--addr", cluster.Addresses},
+		{"backup", "create", "file://" + filepath.ToSlash(bucket), "--addr", cluster.Addresses},
+		{"restore", backups, "--to", restored},
+	} {
+		var said bytes.Buffer
+		console := c.console("", &said, &said)
+		console.dial = func(context.Context, string) (store, error) { return cluster.Dial(), nil }
+		if run(t.Context(), args, console) != exitDone {
+			t.Fatal(args, said.String())
+		}
+	}
+	for dir, advice := range map[string]string{
+		restored: "holds a restored store", copied: "say --nodes 1", cluster.Dir(0): "firn serve", backups: "firn restore", bucket: "firn restore",
+	} {
+		if r := c.runUntilReady(&fakeLauncher{}, "up", "--dir", dir); r.status != exitUsage || !strings.Contains(r.err, advice) {
+			t.Errorf("up: got exit %d: %s; want %q", r.status, r.err, advice)
+		}
+	}
+	if r := c.runUntilReady(&fakeLauncher{}, "up", "--dir", copied, "--nodes", "1"); r.status != exitDone {
+		t.Fatal(r.err)
+	}
+	at := server.Addresses{Client: servertest.FreeAddress(t), Peer: servertest.FreeAddress(t)}
+	for dir, advice := range map[string]string{copied: "firn up", backups: "firn restore", bucket: "firn restore"} {
+		_, err := server.Start(server.Config{ID: "n1", Dir: dir, Listen: at, Bootstrap: []server.Member{{ID: "n1", Peer: at.Peer}}})
+		if err == nil || !strings.Contains(err.Error(), advice) {
+			t.Errorf("serve: got %v, want %q", err, advice)
+		}
+	}
+}
+
 // warningLauncher starts nodes that warn at once, as a node does whose peers are not there yet.
 type warningLauncher struct{ *fakeLauncher }
 

@@ -1,0 +1,56 @@
+// Package dirkind tells Firn's kinds of directories apart, so that a command that is given the
+// wrong one can name the right command.
+package dirkind
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Kind is what a directory holds.
+type Kind uint8
+
+// The kinds of directories.
+const (
+	Other    Kind = iota // nothing of Firn
+	Node                 // of firn serve
+	Restored             // of firn restore, before its first start
+	Cluster              // of firn up
+	Backups              // of firn backup create
+	Bucket               // a file:// bucket
+)
+
+// Of returns the kind of a directory with these entries.
+func Of(names []string) Kind {
+	has := func(name string) bool { return slices.Contains(names, name) }
+	switch {
+	case has("restored") && has("engine"):
+		return Restored
+	case has("firn.json.copy"), has("firn.json") && has("engine"):
+		return Node
+	case has("nodes") && has("n1"):
+		return Cluster
+	case has("FIRN-BACKUPS"):
+		return Backups
+	case has("histories"):
+		return Bucket
+	}
+	return Other
+}
+
+// Advice says what a directory holds, and how to serve that; "" for Other.
+func (k Kind) Advice(dir string) string {
+	switch k {
+	case Node:
+		return fmt.Sprintf("%s is the data directory of one node; start it with firn serve --dir %[1]s", dir)
+	case Restored:
+		return fmt.Sprintf("%s holds a restored store; start it with firn serve --dir %[1]s, or move it to DIR/n1 for firn up --dir DIR --nodes 1", dir)
+	case Cluster:
+		return fmt.Sprintf("%s holds a cluster of firn up, with a directory for each node; start it with firn up --dir %[1]s", dir)
+	case Backups:
+		return fmt.Sprintf("%s holds backups; make a store of one with firn restore %[1]s --to DIR", dir)
+	case Bucket:
+		return fmt.Sprintf("%s is a bucket of backups; make a store of it with firn restore file://PATH --to DIR", dir)
+	}
+	return ""
+}
