@@ -69,7 +69,7 @@ func (n *Node) startHTTP() *web.Door {
 		BodyBytes: c.Limits.FrameBytes, EventBytes: c.Limits.EventBytes, AppendEvents: c.Limits.AppendEvents,
 		Loopback: isLoopback(c.Listen.HTTP), Advertised: c.Advertise.HTTP,
 		Hosts: c.HTTP.Hosts, CORSOrigins: c.HTTP.CORSOrigins, TrustProxy: c.HTTP.TrustProxy,
-		TLS: n.clientTLS("http/1.1"), DialNode: n.dialTunnel, Console: console.New, Logger: n.log,
+		TLS: n.clientTLS("h2", "http/1.1"), DialNode: n.dialTunnel, Console: console.New, Logger: n.log,
 	})
 	tunnels := n.peer.Tunnels()
 	n.running.Go(func() { h.ServeNodes(tunnels) })

@@ -70,11 +70,11 @@ func (n *Node) member(id string) bool {
 }
 
 // clientTLS returns the TLS configuration of a port for clients; nil: no TLS.
-func (n *Node) clientTLS(protocol string) *tls.Config {
+func (n *Node) clientTLS(protocols ...string) *tls.Config {
 	if n.secure == nil {
 		return nil
 	}
-	return n.secure.Clients(protocol)
+	return n.secure.Clients(protocols...)
 }
 
 // auditRecorder returns nil unless the node keeps an audit.

@@ -14,19 +14,19 @@ import (
 // one. Sessions are never resumed, because an expired or replaced certificate
 // would stay valid.
 
-// Clients returns the configuration of a port for clients with a protocol
+// Clients returns the configuration of a port for clients with its protocols
 // (ALPN). A client need not have a certificate, but if it does, it must be a
 // valid one of a node or a user. What a client without one may do is decided
 // elsewhere. A client that asks for another protocol is refused: it has reached
 // the wrong port.
-func (c *Certificates) Clients(protocol string) *tls.Config {
+func (c *Certificates) Clients(protocols ...string) *tls.Config {
 	return c.listening(tls.VerifyClientCertIfGiven, func(state tls.ConnectionState) error {
 		if len(state.PeerCertificates) == 0 {
 			return nil
 		}
 		_, err := certificate.SubjectOf(state.PeerCertificates[0])
 		return err
-	}, protocol)
+	}, protocols...)
 }
 
 // Accept returns the configuration for a connection from another node.
