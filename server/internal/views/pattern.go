@@ -58,7 +58,7 @@ func (p *pattern) indexIn(text []byte) int {
 // replaceIn is like bytes.ReplaceAll for a pattern that is not empty. It gives up if the result has
 // more than valueBytesMax.
 func (p *pattern) replaceIn(text, with []byte) (result []byte, fits bool) {
-	result = make([]byte, 0, len(text))
+	result = make([]byte, 0, len(text)+len(text)/4+len(with))
 	for len(result) <= valueBytesMax {
 		i := p.indexIn(text)
 		if i < 0 {
