@@ -88,6 +88,7 @@ func checkArguments(t *testing.T, cmd *cobra.Command, path, help string) {
 	if cmd.Args == nil {
 		return
 	}
+	usage = regexp.MustCompile(`^ [a-z]+(\|[a-z]+)+ `).ReplaceAllString(usage, " ") // subcommands are no arguments
 	optional := len(regexp.MustCompile(`\[[A-Z]`).FindAllString(usage, -1))
 	usage = regexp.MustCompile(`\[.*?\]|--[a-z-]+( \S+)?`).ReplaceAllString(usage, "")
 	usage, _, _ = strings.Cut(usage, " | ")
