@@ -1,8 +1,6 @@
 package views
 
 import (
-	"bytes"
-	"fmt"
 	"strings"
 	"time"
 
@@ -54,7 +52,12 @@ var eventColumns = []eventColumn{
 		}
 		return e.Data
 	}),
-	eventColumnOf("fault", firn.TextColumn, faultOrNull),
+	eventColumnOf("fault", firn.TextColumn, func(e *firn.Event) any {
+		if e.Fault == nil {
+			return nil
+		}
+		return e.Fault.Message
+	}),
 	eventColumnOf("erased", firn.BooleanColumn, func(e *firn.Event) any { return sqlBool(e.Erased) }),
 }
 
@@ -73,54 +76,14 @@ func timeOrNull(t time.Time) any {
 }
 
 func jsonOrNull(text []byte) any {
-	if !jsonline.Valid(text) || isTooDeep(text) {
+	if !jsonline.Valid(text) {
 		return nil
 	}
 	return string(text)
 }
 
-// jsonDepthMax is SQLite's limit. A JSON function on one deeper value fails the whole query.
-const jsonDepthMax = 1000
-
-func isTooDeep(text []byte) bool {
-	if len(text) <= 2*jsonDepthMax || bytes.Count(text, []byte("["))+bytes.Count(text, []byte("{")) <= jsonDepthMax {
-		return false
-	}
-	depth, inString := 0, false
-	for i := 0; i < len(text) && depth <= jsonDepthMax; i++ {
-		switch c := text[i]; {
-		case c == '\\':
-			i++
-		case c == '"':
-			inString = !inString
-		case inString:
-		case c == '[' || c == '{':
-			depth++
-		case c == ']' || c == '}':
-			depth--
-		}
-	}
-	return depth > jsonDepthMax
-}
-
-func faultOrNull(e *firn.Event) any {
-	switch {
-	case e.Fault != nil:
-		return e.Fault.Message
-	case hasJSON(e) && isTooDeep(e.Data):
-		return fmt.Sprintf("the data is nested deeper than %d levels; it is in data_bytes", jsonDepthMax)
-	case isTooDeep(e.Metadata):
-		return fmt.Sprintf("the metadata is nested deeper than %d levels; read the event without SQL", jsonDepthMax)
-	}
-	return nil
-}
-
-func hasJSON(e *firn.Event) bool {
-	return e.ContentType == firn.JSON || cloudevents.IsJSON(e.ContentType)
-}
-
 func dataOrNull(e *firn.Event) any {
-	if !hasJSON(e) {
+	if e.ContentType != firn.JSON && !cloudevents.IsJSON(e.ContentType) {
 		return nil
 	}
 	return jsonOrNull(e.Data)

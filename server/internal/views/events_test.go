@@ -158,12 +158,3 @@ func TestJoinOfEventsByPosition(t *testing.T) {
 	n.want(`SELECT count(*) FROM generate_series(1, 1500) CROSS JOIN events ON position = CAST(value + 13000 AS TEXT)`, `[[1500]]`)
 	n.want(`SELECT count(*) FROM generate_series(1, 1500) CROSS JOIN events ON position = value AND type = 'None'`, `[[0]]`)
 }
-
-func TestDeepEventFailsNoQuery(t *testing.T) {
-	n := start(t)
-	nested := func(levels int) string {
-		return `Noted {"a":1,"b":` + strings.Repeat("[", levels-1) + strings.Repeat("]", levels-1) + `}`
-	}
-	n.append("note-1", nested(1000), nested(1001), `Noted {"a":2,"b":"\"`+strings.Repeat("[", 3000)+`"}`)
-	n.want(`SELECT data->>'a', length(data_bytes), fault LIKE '%deeper than 1000%' FROM events`, `[[1,null,null],[null,2012,1],[2,null,null]]`)
-}
