@@ -56,6 +56,7 @@ func TestReadersWhileAnImageIsPutToUse(t *testing.T) {
 		own := servertest.Dial(t, c.Address(away), client.Options{})
 		var running sync.WaitGroup
 		var stop atomic.Bool
+		t.Cleanup(func() { stop.Store(true); running.Wait() }) // also after a Fatal
 		for i := range 4 {
 			running.Go(func() {
 				for !stop.Load() {
