@@ -124,8 +124,8 @@ func (src *idSource) appendMatch(l *lookup.Reader, out []lookup.Event, p firn.Po
 	if !src.carries(&d) || firn.IsSystem(found.Stream) && !src.system {
 		return out, nil
 	}
-	st, err := l.Status(found.Stream, src.bound)
-	if err == nil && uint64(found.Node.Revision) >= st.First {
+	first, err := l.FirstVisible(found.Stream, src.bound)
+	if err == nil && uint64(found.Node.Revision) >= first {
 		out = append(out, found)
 	}
 	return out, err

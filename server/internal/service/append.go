@@ -122,7 +122,7 @@ func (s *Service) checkAppend(ctx context.Context, writes []command.Write) (even
 		err = s.requireUpgraded(ctx, "an event with tags")
 	}
 	if err == nil {
-		err = s.checkSchemas(writes)
+		err = s.checkSchemas(ctx, writes)
 	}
 	if err == nil && slices.ContainsFunc(writes, func(w command.Write) bool { return w.Lenient }) && !s.Upgraded() {
 		err = s.requireUpgraded(ctx, "an append by KurrentDB's rules")
@@ -230,13 +230,39 @@ func (s *Service) checkRecord(b []byte, anyType bool) error {
 }
 
 // checkSchemas validates drafts with the schemas of their types and versions. A
-// node that lags uses the definitions that it has applied.
-func (s *Service) checkSchemas(writes []command.Write) error {
+// node that lags uses the definitions that it has applied. A retry passes, because its first
+// attempt may be older than the schema.
+func (s *Service) checkSchemas(ctx context.Context, writes []command.Write) error {
 	r, err := s.current()
 	if err != nil {
 		return err
 	}
-	return s.shapes(r.Engine).fitAll(writes)
+	refusal := s.shapes(r.Engine).fitAll(writes)
+	if refusal == nil {
+		return nil
+	}
+	if retried, err := isRetry(ctx, r.Engine, writes); retried || err != nil {
+		return err
+	}
+	return refusal
+}
+
+// isRetry reports whether an append's first event was stored so recently that the engine will
+// recognise its id, and store nothing. The append must have an event.
+func isRetry(ctx context.Context, e *engine.Engine, writes []command.Write) (bool, error) {
+	w := &writes[slices.IndexFunc(writes, func(w command.Write) bool { return len(w.Records) > 0 })]
+	d, err := record.ParseDraft(w.Records[0])
+	if err != nil || d.ID.IsZero() {
+		return false, err
+	}
+	head, _ := e.Head()
+	recent := firn.Position(e.Window() / 2) // the other half is for appends that come first
+	for stored, err := range e.RecordsWithHidden(ctx, firn.Query{ID: d.ID, From: firn.PositionPoint(head - min(head, recent))}) {
+		if err != nil || stored.Stream == string(w.Stream) {
+			return err == nil, err
+		}
+	}
+	return false, nil
 }
 
 func (sh *shapes) fitAll(writes []command.Write) error {

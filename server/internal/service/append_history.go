@@ -46,5 +46,5 @@ func (s *Service) historyItem(ctx context.Context, actor string, times []time.Ti
 	if err := s.checkConditions(ctx, writes); err != nil {
 		return nil, events, err
 	}
-	return &history, events, s.checkSchemas(writes)
+	return &history, events, s.checkSchemas(ctx, writes)
 }

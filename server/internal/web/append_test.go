@@ -261,3 +261,19 @@ func TestIdempotencyKey(t *testing.T) {
 	}
 	d.do("POST", "/streams/a-1?type=T&id="+strings.Replace(someID, "5", "6", 1), plainJSON+"Idempotency-Key: "+someID, "1").wants(t, 201)
 }
+
+// A schema must not make a stored append look refused.
+func TestRetryAfterNewSchema(t *testing.T) {
+	t.Parallel()
+	d := newDoor(t, web.Options{})
+	send := func(stream, data string) answer {
+		return d.send("POST /v1/append", fmt.Sprintf(`{"events":[{"stream":%q,"type":"T","id":%q,"data":%s}]}`, stream, someID, data))
+	}
+	send("a-1", "{}").wants(t, 200)
+	d.send("PUT /v1/definitions/schemas/T.1", source(`{"type":"T","version":1,"schema":{"required":["z"]}}`)).wants(t, 200)
+	send("a-1", "{}").wants(t, 200, `"repeated":true`)
+	send("a-1", `{"y":1}`).wants(t, 409, "id-reused")
+	send("a-2", "{}").wants(t, 400, "is refused")
+	d.send("POST /v1/stream/truncate", `{"stream":"a-1","before":1}`).wants(t, 200)
+	send("a-1", "{}").wants(t, 200, `"repeated":true`)
+}
