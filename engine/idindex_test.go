@@ -69,7 +69,7 @@ func TestSearchDoesNotGrowWithTheStore(t *testing.T) {
 		t.Logf("%d layers: %d blocks and %d buckets are read", layers, least, len(files))
 		return float64(least) + float64(len(files))
 	}
-	if small, large := reads(76), reads(760); large > 1.3*small {
+	if small, large := reads(76), reads(760); large > small+3 { // the index has three more files
 		t.Errorf("a search takes %v reads in 76 layers and %v in 760", small, large)
 	}
 }
