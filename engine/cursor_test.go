@@ -308,6 +308,7 @@ func TestRemovalDuringRead(t *testing.T) {
 	for _, archived := range []bool{false, true} {
 		for _, removal := range waysToRemove() {
 			t.Run(fmt.Sprintf("%s, archived %t", removal.name, archived), func(t *testing.T) {
+				t.Parallel()
 				s := newLossStore(t, archived)
 				var paused []*pausedRead
 				for _, way := range waysToRead {
