@@ -369,6 +369,7 @@ func TestRemovalOutsideRead(t *testing.T) {
 		s := newLossStore(t, false)
 		r := s.begin(readingWithMark(q))
 		r.step()
+		s.change(firn.CategoriesStream, firn.Limits{Category: "b", MaxCount: 1000})
 		s.change("a-1", firn.Truncate{Before: 300})
 		s.scavenge()
 		if got := len(r.finish()); got != 400 || r.err != nil {

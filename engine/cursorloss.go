@@ -85,14 +85,40 @@ func (c *cursor) findScavenged(ctx context.Context, l *lookup.Reader) error {
 		category, isCategory := strings.CutPrefix(name, keys.CategoryLimit)
 		switch {
 		case isCategory && streams.overlaps(category):
-			return c.loseAll(l) // to check each of its streams may cost far more than to read again
+			err = c.findLossInCategory(ctx, l, category)
 		case !isCategory && streams.wants(name):
-			if err := c.findLossIn(ctx, l, name); err != nil {
-				return err
-			}
+			err = c.findLossIn(ctx, l, name)
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return it.Error()
+}
+
+// checkedStreamsMax is the size of a category beyond which a check of each stream may cost far more
+// than to read again.
+const checkedStreamsMax = 10_000
+
+func (c *cursor) findLossInCategory(ctx context.Context, l *lookup.Reader, category string) error {
+	list := streamList{query: &firn.StreamQuery{Category: category}}
+	names, err := list.names(l, checkedStreamsMax+1)
+	if err != nil {
+		return err
+	}
+	if len(names) > checkedStreamsMax {
+		return c.loseAll(l)
+	}
+	streams := scopeOf(c.query)
+	for _, name := range names {
+		if !streams.wants(name) {
+			continue
+		}
+		if err := c.findLossIn(ctx, l, name); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // findLossIn is findLoss for one stream. l reads the newer state.
