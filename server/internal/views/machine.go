@@ -16,7 +16,7 @@ import (
 // thousands of operations on values of megabytes, or with one JSON function on many paths. No
 // list of functions prevents that, as even + reads a long text to its end.
 //
-// The translated code finds its memory through a pointer to a slice. It follows that pointer anew
+// The translated code finds its memory through a pointer to a slice. It follows that pointer again
 // in each function and after each call, and checks every access against the slice's length. To halt
 // a query, the pointer is set to an empty slice. SQLite's next access is then an index out of
 // range: an ordinary panic, in translated code, on the query's goroutine.
