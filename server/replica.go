@@ -129,7 +129,7 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 		Purge:       func(through firn.Position) replication.Purging { return n.purge(r, through) },
 		AnswerOffer: r.images.answerOffer,
 		Backup:      r.backupHooks(),
-		Timing:      replication.Timing{Heartbeat: n.config.Heartbeat},
+		Timing:      replication.Timing{Heartbeat: n.config.Heartbeat, Stall: n.env.Stall},
 		Limits: replication.Limits{
 			SnapshotBytes: n.config.RaftLog.SnapshotBytes, TrailingBytes: n.config.RaftLog.TrailingBytes,
 		},

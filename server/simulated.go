@@ -41,6 +41,9 @@ type Surroundings struct {
 	// not sleep: time stops while others wait for a lock that it holds.)
 	BeforeWrite, BeforeApply func()
 
+	// Stall is how long these may hang before the node stops. Default: that of [replication.Timing].
+	Stall time.Duration
+
 	// BeforeStore holds up Raft itself, which does not wait for a leader's writes.
 	BeforeStore func()
 }

@@ -67,7 +67,7 @@ func TestJoiningNodeServesOnlyHealth(t *testing.T) {
 			var applying atomic.Bool
 			resumed := make(chan struct{})
 			resume := sync.OnceFunc(func() { close(resumed) })
-			in := server.Surroundings{BeforeApply: func() {
+			in := server.Surroundings{Stall: time.Hour, BeforeApply: func() {
 				applying.Store(true)
 				<-resumed
 			}}
