@@ -85,7 +85,7 @@ type Blame struct {
 type BlamedField struct {
 	Path  string // JSON Pointer
 	Value []byte
-	Event *EventInfo // nil: no visible event changed it; the value is the initial one or comes from hidden events
+	Event *EventInfo // nil: the value is the initial one, or is in the first snapshot that covers hidden events
 }
 
 // EventInfo identifies an event in a report.
@@ -128,6 +128,10 @@ type Bisected struct {
 	Changes int
 	Exact   bool // every event was looked at
 	Loads   int  // number of states that were loaded
+
+	// Skipped counts the first visible events that were left out, because their states would lack
+	// hidden events that a later snapshot covers. AtStart then speaks of the next event.
+	Skipped uint64
 }
 
 // Doubtful reports whether the condition changed more than once, so that Event

@@ -25,11 +25,12 @@ const (
 	// as it was at one moment, so a state or a decision may rest on it.
 	failOnChange lossPolicy = iota
 
-	// failOnRemoval also shows one moment. It returns events that are hidden meanwhile, and ends at
-	// any scavenge or erasure. It is for computations within the node, which soon end and can start again.
+	// failOnRemoval also shows one moment, but returns events that are hidden meanwhile, and ends only
+	// at a scavenged or erased one. It is for computations within the node, which can start again.
 	failOnRemoval
 
 	// failOnGap ends the read at a hidden event, and returns the replacement of an erased one.
+	// A backward read that comes to the stream's new beginning is complete.
 	failOnGap
 
 	// skipLost leaves out hidden events, and returns the replacements of erased ones. It is for
@@ -79,6 +80,7 @@ type cursor struct {
 	mayRestart bool
 
 	returned uint64        // number of events
+	last     firn.Revision // of the last of them
 	passed   firn.Position // of the last event taken from src; 0: none
 	checked  *lookup.State // the newest state whose losses are accounted for
 	lostAt   firn.Position // of the next lost event, at which the read fails; 0: none
@@ -119,7 +121,7 @@ func (c *cursor) each(ctx context.Context, visit visitor) error {
 		return err
 	}
 	if c.lostAt != 0 {
-		return c.lossError()
+		return c.endAtLoss()
 	}
 	return nil
 }
@@ -147,7 +149,7 @@ func (c *cursor) eachIn(ctx context.Context, batch []lookup.Event, visit visitor
 		found := &batch[0]
 		c.passed = found.Node.Position
 		if c.lostAt != 0 && !c.precedes(c.passed, c.lostAt) {
-			return false, c.lossError()
+			return false, c.endAtLoss()
 		}
 		wanted, err := isWanted(found, &c.types, c.matching)
 		if err != nil {
@@ -157,6 +159,7 @@ func (c *cursor) eachIn(ctx context.Context, batch []lookup.Event, visit visitor
 			continue
 		}
 		c.returned++
+		c.last = found.Node.Revision
 		last := c.returned == q.Limit
 		if last && q.Mark != nil && !q.Backwards {
 			q.Mark.Kind, q.Mark.At = firn.Checkpoint, c.passed
@@ -180,13 +183,7 @@ func (c *cursor) precedes(a, b firn.Position) bool { return a != b && a < b != c
 func (c *cursor) applyLosses(ctx context.Context, rest []lookup.Event) ([]lookup.Event, error) {
 	before, now := c.checked, c.engine.published.Load()
 	c.checked = now
-	if hidingOf(before) == hidingOf(now) {
-		return rest, nil
-	}
-	if c.policy == failOnRemoval {
-		if before.ScavengedAt() != now.ScavengedAt() || before.ErasedAt != now.ErasedAt {
-			return nil, errLost(c.query.Stream)
-		}
+	if hidingOf(before) == hidingOf(now) || c.policy == failOnRemoval && !removedBetween(before, now) {
 		return rest, nil
 	}
 	err := c.engine.whileOpen(func() error { return c.engine.updateErased(ctx, rest) })

@@ -132,6 +132,22 @@ func paging(q firn.Query) func(*lossStore) eventSeq {
 	}
 }
 
+// readingTwice reads one event, and then all with the same sight, as a join does.
+func readingTwice(q firn.Query) func(*lossStore) eventSeq {
+	return func(s *lossStore) eventSeq {
+		sight, first := s.Engine().Sight(s.now), q
+		first.Limit = 1
+		return func(yield func(firn.Event, error) bool) {
+			for e, err := range sight.Read(s.t.Context(), first) {
+				if !yield(e, err) {
+					return
+				}
+			}
+			sight.Read(s.t.Context(), q)(yield)
+		}
+	}
+}
+
 // subscribing ends at the first caught-up mark. It hands out one event at a time, as a slow subscriber gets them.
 func subscribing(q firn.Query) func(*lossStore) eventSeq {
 	return func(s *lossStore) eventSeq {
@@ -172,12 +188,13 @@ const (
 )
 
 // What a reader shows after each of these: all events as they were (w), an error (!), or after the
-// first event what a new read would show (n).
+// first event what a new read would show (n). b is n if the first event remains, and else an error.
 const (
 	decides   = "www!!!!"
 	folds     = "wwww!!!"
-	computes  = "w!www!!"
+	computes  = "wwwww!!"
 	oneStream = "www!!!n"
+	backwards = "wwwb!bn"
 	scans     = "wwwnnnn"
 	follows   = "wwnnnnn"
 	keeps     = "wwwwwnn"
@@ -188,7 +205,7 @@ var waysToRead = []struct {
 	read        func(*lossStore) eventSeq
 }{
 	{"a stream", oneStream, reading(firn.Query{Stream: "a-1"})},
-	{"a stream backwards", oneStream, reading(firn.Query{Stream: "a-1", Backwards: true})},
+	{"a stream backwards", backwards, reading(firn.Query{Stream: "a-1", Backwards: true})},
 	{"a stream by type", oneStream, reading(firn.Query{Stream: "a-1", Types: []string{"T"}, From: firn.RevisionPoint(3)})},
 	{"a stream in the past", oneStream, reading(firn.Query{Stream: "a-1", Bound: firn.RevisionPoint(400)})},
 	{"a category", scans, reading(firn.Query{Category: "a"})},
@@ -214,6 +231,12 @@ var waysToRead = []struct {
 	{"a sight", computes, func(s *lossStore) eventSeq {
 		return s.Engine().Sight(s.now).Read(s.t.Context(), firn.Query{Category: "a"})
 	}},
+	{"a sight of a stream", computes, func(s *lossStore) eventSeq {
+		return s.Engine().Sight(s.now).Read(s.t.Context(), firn.Query{Stream: "a-1", Backwards: true})
+	}},
+	{"a later read of a sight", computes, readingTwice(firn.Query{Category: "a"})},
+	{"a later read of a sight by tag", computes, readingTwice(firn.Query{Category: "a", Match: room})},
+	{"a later read of a sight of a stream", computes, readingTwice(firn.Query{Stream: "a-1"})},
 	{"with deleted", scans, func(s *lossStore) eventSeq {
 		return eventsOfRecords(s.Engine().RecordsWithDeleted(s.t.Context(), firn.Query{Category: "a"}, s.now))
 	}},
@@ -322,6 +345,12 @@ func TestRemovalDuringRead(t *testing.T) {
 				removal.remove(s)
 				for i, way := range waysToRead {
 					got, want, shows := paused[i].finish(), before[i], way.shows[removal.effect]
+					if shows == 'b' {
+						shows = 'n'
+						if len(s.begin(way.read).finish()) == 0 {
+							shows = '!'
+						}
+					}
 					switch shows {
 					case '!':
 						want = want[:min(len(got), len(want)-1)]

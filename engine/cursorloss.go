@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"time"
 
@@ -16,6 +17,11 @@ import (
 // cursor finds its losses from the other side. It asks which streams have changed, and whether
 // the change reaches an event that the read selects and has not passed. Where that can no longer
 // be known, because the event's bytes are removed, the event counts as lost.
+
+// removedBetween reports whether there was a scavenge or an erasure between two states.
+func removedBetween(before, now *lookup.State) bool {
+	return before.ScavengedAt() != now.ScavengedAt() || before.ErasedAt != now.ErasedAt
+}
 
 // findLoss sets lostAt from what has happened between two states.
 func (c *cursor) findLoss(ctx context.Context, before, now *lookup.State) error {
@@ -130,7 +136,9 @@ func (c *cursor) findLossIn(ctx context.Context, l *lookup.Reader, stream string
 	if err != nil || from >= end {
 		return err
 	}
-	first, err := l.FirstVisible(stream, c.bound)
+	readable := c.bound
+	readable.WithHidden = readable.WithHidden || c.policy == failOnRemoval
+	first, err := l.FirstVisible(stream, readable)
 	if err != nil {
 		return err
 	}
@@ -138,10 +146,10 @@ func (c *cursor) findLossIn(ctx context.Context, l *lookup.Reader, stream string
 	if err != nil {
 		return err
 	}
-	if life != nil && life.Tombstoned > 0 { // also for a read with hidden events
+	if life != nil && life.Tombstoned > 0 && c.policy != failOnRemoval { // also for a load
 		first = end
 	}
-	erased := c.policy == failOnChange && life != nil && life.Erased > c.began.Progress.Head
+	erased := c.policy != failOnGap && life != nil && life.Erased > c.began.Progress.Head
 	if !erased {
 		end = min(end, first)
 	}
@@ -238,14 +246,32 @@ func (c *cursor) loseAll(l *lookup.Reader) error {
 	return err
 }
 
-// lossError returns why the read ends at lostAt.
-func (c *cursor) lossError() error {
-	if c.query.Stream != "" {
-		if err := c.engine.Tombstoned(c.query.Stream); err != nil {
+// endAtLoss returns the result of a read that has come to lostAt.
+func (c *cursor) endAtLoss() error {
+	q := c.query
+	if q.Stream == "" || c.policy == failOnRemoval {
+		return errLost(q.Stream)
+	}
+	if err := c.engine.Tombstoned(q.Stream); err != nil {
+		return err
+	}
+	if c.policy == failOnGap && q.Backwards && c.returned > 0 {
+		hidden, err := c.engine.hiddenAsOf(c.checked, c.bound, []Place{{q.Stream, uint64(c.last)}})
+		if err != nil || !hidden[0] { // it has returned what a new read would
 			return err
 		}
 	}
-	return errLost(c.query.Stream)
+	return errLost(q.Stream)
+}
+
+// RetryAfterLoss repeats a read whose result nobody has seen yet, a few times, while it ends with
+// ErrConflict.
+func RetryAfterLoss(read func() error) error {
+	for try := 1; ; try++ {
+		if err := read(); !errors.Is(err, firn.ErrConflict) || try == readTries {
+			return err
+		}
+	}
 }
 
 // errLost names a stream only for a read of that one: the caller may have no right to know another.

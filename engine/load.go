@@ -25,6 +25,7 @@ type Loading struct {
 	Erased   firn.Position // [Engine.ErasedAt] then
 	Open     bool
 	Partial  bool
+	Sight    Sight // of the store when it was read
 }
 
 // Load finds the newest usable snapshot of a version of a fold, and the
@@ -41,6 +42,7 @@ func (e *Engine) Load(ctx context.Context, q firn.LoadQuery, now time.Time, alia
 		if found, err = findSnapshot(l, &q, now, aliases); err != nil {
 			return nil, b, err
 		}
+		found.Sight = Sight{e, l.State, now}
 		first := found.First
 		if found.Snapshot != nil {
 			first = found.Snapshot.Revision + 1
@@ -57,6 +59,47 @@ func (e *Engine) Load(ctx context.Context, q firn.LoadQuery, now time.Time, alia
 	}
 	found.Records = checkedRecords(func(visit visitor) error { return c.each(ctx, visit) })
 	return found, nil
+}
+
+// CheckSamePast returns an ErrConflict if a later load of the stream may rest on other events than
+// this one: some were erased between them, or both are partial and more were removed.
+func (found *Loading) CheckSamePast(stream string, later *Loading) error {
+	if hidingOf(found.Sight.state) == hidingOf(later.Sight.state) {
+		return nil
+	}
+	before, err := found.Sight.removalsOf(stream)
+	if err != nil {
+		return err
+	}
+	after, err := later.Sight.removalsOf(stream)
+	if err != nil {
+		return err
+	}
+	if before.erased != after.erased || before.below != after.below && found.Partial && later.Partial {
+		return errLost(stream)
+	}
+	return nil
+}
+
+// removals is all that changes the past of a stream.
+type removals struct {
+	below  uint64 // no earlier revision can be read as of any point
+	erased firn.Position
+}
+
+func (s Sight) removalsOf(stream string) (r removals, err error) {
+	err = s.withReader(func(l *lookup.Reader) error {
+		_, life, err := l.Life(stream, s.Head())
+		if err != nil {
+			return err
+		}
+		if life != nil {
+			r.erased = life.Erased
+		}
+		r.below, err = l.FirstVisible(stream, lookup.Bound{WithDeleted: true})
+		return err
+	})
+	return r, err
 }
 
 // findSnapshot returns the result of a load, without its Records.

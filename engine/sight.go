@@ -89,8 +89,8 @@ func (s Sight) visible(l *lookup.Reader, stream string) (v Visible, err error) {
 }
 
 // Read returns what [Engine.Read] would have returned at the time of the sight. It ends with
-// ErrConflict after a scavenge, an erasure or a change of upcasters. The caller must not hand
-// the events out long after the sight, because they may have been hidden since.
+// ErrConflict at an event that was scavenged or erased since, or if upcasters have changed. The
+// caller must not hand the events out long after the sight, because they may have been hidden since.
 func (s Sight) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
 	return decodedEvents(func(visit visitor) error {
 		if err := checkUpcasters(s.engine.published.Load(), &q, s.Head()); err != nil {
@@ -103,6 +103,10 @@ func (s Sight) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, err
 		return c.each(ctx, visit)
 	})
 }
+
+// Outdated reports whether there was a scavenge or an erasure since the sight. Each Read of several
+// streams then begins with a search for what it has lost.
+func (s Sight) Outdated() bool { return removedBetween(s.state, s.engine.published.Load()) }
 
 // Kept yields the events of a stream from one revision to before another, and up to a
 // position, whether or not they are visible. It leaves out those that a scavenge has removed.
@@ -122,45 +126,6 @@ func (s Sight) Kept(ctx context.Context, stream string, from, end firn.Revision,
 			yield(record.Stored{}, err)
 		}
 	}
-}
-
-// CheckUnchanged returns an ErrConflict if events of a stream were truncated, tombstoned, scavenged
-// or erased since the sight. Otherwise all reads of the stream's past since then agree.
-func (s Sight) CheckUnchanged(stream string) error {
-	now := s.engine.Sight(s.now)
-	if hidingOf(now.state) == hidingOf(s.state) {
-		return nil
-	}
-	before, err := s.removalsOf(stream)
-	if err != nil {
-		return err
-	}
-	after, err := now.removalsOf(stream)
-	if err == nil && before != after {
-		return errLost(stream)
-	}
-	return err
-}
-
-// removals is all that changes the past of a stream.
-type removals struct {
-	below  uint64 // no earlier revision can be read as of any point
-	erased firn.Position
-}
-
-func (s Sight) removalsOf(stream string) (r removals, err error) {
-	err = s.withReader(func(l *lookup.Reader) error {
-		_, life, err := l.Life(stream, s.Head())
-		if err != nil {
-			return err
-		}
-		if life != nil {
-			r.erased = life.Erased
-		}
-		r.below, err = l.FirstVisible(stream, lookup.Bound{WithDeleted: true})
-		return err
-	})
-	return r, err
 }
 
 func (s Sight) withReader(use func(*lookup.Reader) error) error {

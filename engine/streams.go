@@ -3,7 +3,6 @@ package engine
 import (
 	"bytes"
 	"context"
-	"errors"
 	"iter"
 	"maps"
 	"slices"
@@ -73,8 +72,8 @@ func describe(l *lookup.Reader, name string, st *lookup.Status, b lookup.Bound) 
 
 // describeWithBytes is describe with the size of the stream's visible events. It reads all of them.
 func (e *Engine) describeWithBytes(ctx context.Context, name string, b lookup.Bound) (info firn.StreamInfo, err error) {
-	err = retryAfterLoss(func() error {
-		c, err := e.openCursor(ctx, e.published.Load(), &firn.Query{Stream: name}, failOnChange, func(l *lookup.Reader) (source, lookup.Bound, error) {
+	err = RetryAfterLoss(func() error {
+		c, err := e.openCursor(ctx, e.published.Load(), &firn.Query{Stream: name}, failOnRemoval, func(l *lookup.Reader) (source, lookup.Bound, error) {
 			st, err := l.Status(name, b)
 			if err != nil {
 				return nil, b, err
@@ -93,17 +92,6 @@ func (e *Engine) describeWithBytes(ctx context.Context, name string, b lookup.Bo
 		})
 	})
 	return info, err
-}
-
-// retryAfterLoss repeats a read whose result nobody has seen yet, while it loses events.
-func retryAfterLoss(read func() error) error {
-	for try := 1; ; try++ {
-		err := read()
-		lost := errors.Is(err, firn.ErrConflict) || errors.Is(err, firn.ErrTombstoned)
-		if !lost || try == readTries {
-			return err
-		}
-	}
 }
 
 // readMetadata returns the metadata as of a state of life, or nil if there is none.
@@ -130,7 +118,7 @@ func readMetadata(l *lookup.Reader, stream string, life *keys.Life) ([]byte, err
 func (e *Engine) Streams(ctx context.Context, q firn.StreamQuery, now time.Time) iter.Seq2[firn.StreamInfo, error] {
 	return func(yield func(firn.StreamInfo, error) bool) {
 		list := streamList{engine: e, query: &q, state: e.published.Load(), now: now, after: q.After}
-		if err := retryAfterLoss(func() error { return list.findMatching(ctx) }); err != nil {
+		if err := RetryAfterLoss(func() error { return list.findMatching(ctx) }); err != nil {
 			yield(firn.StreamInfo{}, err)
 			return
 		}

@@ -16,6 +16,7 @@ type Computed struct {
 	Empty    bool          // there was neither a snapshot nor an event; the state is the fold's initial one
 	Revision firn.Revision // of the last event that is in the state
 	Events   int           // number of events that were applied after the snapshot
+	Partial  bool          // as in [firn.Loaded]; Compute cannot know it, and leaves it to its caller
 
 	// Of the last event; zero if no event was applied, because a snapshot does not
 	// have them.

@@ -55,7 +55,10 @@ func Parked(ctx context.Context, e *engine.Engine, g *firn.Group, a *command.Asi
 		parked.Reason = "" // it may quote the event
 	}
 	if a.Holds {
-		parked.Behind, err = waiting(ctx, e, g, &event, now)
+		err = engine.RetryAfterLoss(func() (err error) {
+			parked.Behind, err = waiting(ctx, e, g, &event, now)
+			return err
+		})
 	}
 	return parked, err
 }

@@ -2,14 +2,11 @@ package history
 
 import (
 	"context"
-	"errors"
 	"math/bits"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jq"
 )
-
-var errNoEvents = errors.New("there are no events to look at")
 
 // Bisect finds the first event after which the condition holds, assuming that
 // it holds from then on. To notice conditions that change more than once, it
@@ -18,10 +15,11 @@ var errNoEvents = errors.New("there are no events to look at")
 // interval in which the condition began to hold. It loads about twice the
 // logarithm of the number of events in states.
 func (p *Past) Bisect(ctx context.Context, c *Condition) (firn.Bisected, error) {
+	return p.search(ctx, func(known *Past) (firn.Bisected, error) { return known.bisect(ctx, c) })
+}
+
+func (p *Past) bisect(ctx context.Context, c *Condition) (firn.Bisected, error) {
 	var b firn.Bisected
-	if p.Begin >= p.End {
-		return b, firn.Errorf(firn.ErrNotFound, "%v", errNoEvents)
-	}
 	holds := func(revision uint64) (bool, error) {
 		b.Loads++
 		s, err := p.Source.State(ctx, revision+1)
@@ -98,7 +96,7 @@ func (p *Past) sample(holds func(uint64) (bool, error), b *firn.Bisected) ([]loo
 
 // event returns the event with this revision.
 func (p *Past) event(ctx context.Context, revision uint64) (firn.Event, error) {
-	for e, err := range p.Source.Events(ctx, revision, revision+1) {
+	for e, err := range p.foldable(ctx, revision, revision+1) {
 		return e, err
 	}
 	return firn.Event{}, firn.Errorf(firn.ErrNotFound, "revision %d is not visible any more", revision)

@@ -38,6 +38,9 @@ func (p *Past) Blame(ctx context.Context, within string) ([]firn.BlamedField, er
 	if b.bytes > ReportBytesMax {
 		return nil, firn.Errorf(firn.ErrTooLarge, "the fields with their paths take more than %d bytes, which is the limit; name the part of the state that is meant", ReportBytesMax)
 	}
+	if p, err = p.anchored(ctx, p.Begin); err != nil {
+		return nil, err
+	}
 	size := uint64(256)
 	for end := p.End; end > p.Begin && b.open > 0; size *= 8 {
 		from := p.Begin

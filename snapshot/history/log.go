@@ -16,18 +16,21 @@ import (
 type Entry struct {
 	Event  firn.Event
 	Change Patch // from the state before the event to the state after it
+
+	// Partial says that both states lack the stream's hidden first events, so the real change may differ.
+	Partial bool
 }
 
 // Log yields the events from a revision on, each with what it changed.
 func (p *Past) Log(ctx context.Context, from uint64) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		enough := errors.New("enough")
-		err := p.changes(ctx, max(from, p.Begin), p.End, func(s *step) error {
+		err := p.changesFrom(ctx, max(from, p.Begin), func(s *step) error {
 			change, err := diff(&s.before, &s.after)
 			if err != nil {
 				return err
 			}
-			if !yield(Entry{*s.event, change}, nil) {
+			if !yield(Entry{Event: *s.event, Change: change, Partial: s.partial}, nil) {
 				return enough
 			}
 			return nil
@@ -36,6 +39,21 @@ func (p *Past) Log(ctx context.Context, from uint64) iter.Seq2[Entry, error] {
 			yield(Entry{}, err)
 		}
 	}
+}
+
+// changesFrom is changes up to the end. It leaves partial states behind as soon as there is a whole one.
+func (p *Past) changesFrom(ctx context.Context, from uint64, visit func(*step) error) error {
+	if from >= p.End {
+		return nil
+	}
+	known, err := p.anchored(ctx, from)
+	if err != nil {
+		return err
+	}
+	if err := p.changes(ctx, from, known.Begin, visit); err != nil {
+		return err
+	}
+	return known.changes(ctx, known.Begin, p.End, visit)
 }
 
 // Line describes an event on one line: revision, time, type, who caused it, and

@@ -15,7 +15,7 @@ import (
 // Source loads states and events of a past.
 type Source interface {
 	// State returns the fold's state at an end. It should be cheap: a snapshot and
-	// the events after it.
+	// the events after it. It sets Partial if the state lacks hidden events.
 	State(ctx context.Context, end uint64) (snapshot.Computed, error)
 
 	// Events yields the visible events with from <= revision < end, in order.
@@ -36,6 +36,7 @@ type Past struct {
 type step struct {
 	event         *firn.Event
 	before, after rawjson.Value
+	partial       bool
 }
 
 // replay calls visit for each event in a range, with the states before and
@@ -99,7 +100,7 @@ func (p *Past) apply(ctx context.Context, from, end uint64, visit func(*step) er
 		if err != nil {
 			return err
 		}
-		s := step{event: &e}
+		s := step{event: &e, partial: begin.Partial}
 		if s.before, s.after, err = apply(ctx, &e); err != nil {
 			return err
 		}
@@ -113,22 +114,21 @@ func (p *Past) apply(ctx context.Context, from, end uint64, visit func(*step) er
 // foldable yields the events of a range, and ends with an error at a gap or a failed upcast.
 func (p *Past) foldable(ctx context.Context, from, end uint64) iter.Seq2[firn.Event, error] {
 	return func(yield func(firn.Event, error) bool) {
-		// As of a point before End, a limit that was lifted since may hide the first events.
-		next, known := firn.Revision(from), end == p.End
+		next := firn.Revision(from)
 		for e, err := range p.Source.Events(ctx, from, end) {
 			switch {
 			case err != nil:
 			case e.Fault != nil:
 				err = e.Fault
-			case known && e.Revision > next:
+			case e.Revision > next:
 				err = snapshot.GapError(e.Stream, next, e.Revision-1)
 			}
 			if !yield(e, err) || err != nil {
 				return
 			}
-			next, known = e.Revision+1, true
+			next = e.Revision + 1
 		}
-		if known && uint64(next) < end {
+		if uint64(next) < end {
 			yield(firn.Event{}, snapshot.GapError("", next, firn.Revision(end-1)))
 		}
 	}

@@ -11,10 +11,11 @@ import (
 // Scan checks every event. So it finds the first one after which the condition
 // holds, however often the condition changes.
 func (p *Past) Scan(ctx context.Context, c *Condition) (firn.Bisected, error) {
+	return p.search(ctx, func(known *Past) (firn.Bisected, error) { return known.scan(ctx, c) })
+}
+
+func (p *Past) scan(ctx context.Context, c *Condition) (firn.Bisected, error) {
 	b := firn.Bisected{Exact: true, Loads: 1}
-	if p.Begin >= p.End {
-		return b, firn.Errorf(firn.ErrNotFound, "%v", errNoEvents)
-	}
 	begin, err := p.Source.State(ctx, p.Begin)
 	if err != nil {
 		return b, err

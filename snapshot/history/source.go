@@ -29,8 +29,12 @@ func Of(ctx context.Context, store Store, fold snapshot.Fold, version firn.FoldV
 	if p.Begin = p.End; info.Events > 0 {
 		p.Begin = uint64(info.FirstRevision)
 	}
-	p.Source = &source{store, fold, version, stream, p.End, firn.PositionPoint(info.Position)}
-	return p, info, nil
+	s := &source{store: store, fold: fold, version: version, stream: stream, end: p.End, at: firn.PositionPoint(info.Position)}
+	p.Source = s
+	if 0 < p.Begin && p.Begin < p.End {
+		err = s.findBegun(ctx)
+	}
+	return p, info, err
 }
 
 type source struct {
@@ -38,8 +42,24 @@ type source struct {
 	fold    snapshot.Fold
 	version firn.FoldVersion
 	stream  string
+	begun   uint64 // the first revision since the stream was last deleted, if that is visible
 	end     uint64
 	at      firn.Point // the point that end belongs to
+}
+
+// findBegun tells a stream that began again from one that lacks its beginning.
+func (s *source) findBegun(ctx context.Context) error {
+	loaded, err := s.store.Load(ctx, firn.LoadQuery{Stream: s.stream, Fold: s.fold.Name(), Bound: s.at}) // no snapshot has the version zero
+	if err != nil {
+		return err
+	}
+	for e, err := range loaded.Events {
+		if !loaded.Partial {
+			s.begun = uint64(e.Revision)
+		}
+		return err
+	}
+	return nil
 }
 
 // point returns the point that belongs to an end.
@@ -51,7 +71,7 @@ func (s *source) point(end uint64) firn.Point {
 }
 
 func (s *source) State(ctx context.Context, end uint64) (snapshot.Computed, error) {
-	if end == 0 {
+	if end <= s.begun {
 		return snapshot.Compute(ctx, s.fold, nil, func(func(firn.Event, error) bool) {})
 	}
 	q := firn.LoadQuery{Stream: s.stream, Fold: s.fold.Name(), Version: s.version, Bound: s.point(end)}
@@ -59,7 +79,7 @@ func (s *source) State(ctx context.Context, end uint64) (snapshot.Computed, erro
 	if err != nil {
 		return snapshot.Computed{}, err
 	}
-	c, err := snapshot.Compute(ctx, s.fold, loaded.Snapshot, loaded.Events)
+	c, err := s.compute(ctx, &loaded)
 	if loaded.Snapshot == nil || !errors.Is(err, firn.ErrDamaged) {
 		return c, err
 	}
@@ -68,9 +88,18 @@ func (s *source) State(ctx context.Context, end uint64) (snapshot.Computed, erro
 	if loaded, err = s.store.Load(ctx, q); err != nil {
 		return c, err
 	}
-	return snapshot.Compute(ctx, s.fold, loaded.Snapshot, loaded.Events)
+	return s.compute(ctx, &loaded)
+}
+
+func (s *source) compute(ctx context.Context, loaded *firn.Loaded) (snapshot.Computed, error) {
+	c, err := snapshot.Compute(ctx, s.fold, loaded.Snapshot, loaded.Events)
+	c.Partial = loaded.Partial
+	return c, err
 }
 
 func (s *source) Events(ctx context.Context, from, end uint64) iter.Seq2[firn.Event, error] {
-	return s.store.Read(ctx, firn.Query{Stream: s.stream, From: firn.RevisionPoint(firn.Revision(from)), Bound: s.point(end)})
+	if from >= end {
+		return func(func(firn.Event, error) bool) {}
+	}
+	return s.store.Read(ctx, firn.Query{Stream: s.stream, From: firn.RevisionPoint(firn.Revision(from)), Bound: s.at, Limit: end - from})
 }

@@ -67,6 +67,16 @@ func TestOf(t *testing.T) {
 	if p, _, err = history.Of(ctx, store, snapshot.Merge, version, "order-42", firn.Point{}); err != nil || p.Begin != 6 || p.End != 11 {
 		t.Errorf("after a truncation: %+v, %v", p, err)
 	}
+	if _, err := store.Change(ctx, "order-42", firn.Any, firn.Delete{}); err != nil {
+		t.Fatal(err)
+	}
+	add(11)
+	if p, _, err = history.Of(ctx, store, snapshot.Merge, version, "order-42", firn.Point{}); err != nil {
+		t.Fatal(err)
+	}
+	if c, err := p.Source.State(ctx, p.Begin); err != nil || string(c.State) != "{}" {
+		t.Errorf("a stream that began again starts with %s, %v", c.State, err)
+	}
 	if _, _, err := history.Of(ctx, store, snapshot.Merge, version, "nosuch-1", firn.Point{}); !errors.Is(err, firn.ErrNotFound) {
 		t.Errorf("a stream that was never written: %v", err)
 	}

@@ -116,19 +116,23 @@ func isGone(err error) bool {
 }
 
 // find returns the event with an id among those that q selects, or nil.
-func (k *keyed) find(ctx context.Context, q firn.Query, stream string, id firn.ID) (*firn.Event, error) {
-	for e, err := range k.engine.Read(ctx, q, k.now) {
-		if errors.Is(err, firn.ErrConflict) { // of this read, which a truncation has overtaken; not of the append
-			return k.find(ctx, q, stream, id)
+func (k *keyed) find(ctx context.Context, q firn.Query, stream string, id firn.ID) (found *firn.Event, err error) {
+	err = engine.RetryAfterLoss(func() error {
+		for e, err := range k.engine.Read(ctx, q, k.now) {
+			if err != nil && !isGone(err) {
+				return err
+			}
+			if e.ID == id && e.Stream == stream {
+				found = &e
+				break
+			}
 		}
-		if err != nil && !isGone(err) {
-			return nil, err
-		}
-		if e.ID == id && e.Stream == stream {
-			return &e, nil
-		}
+		return nil
+	})
+	if errors.Is(err, firn.ErrConflict) { // of this read; the append may be stored
+		return nil, firn.Errorf(firn.ErrUnknown, "stream %q was truncated during each search for an earlier attempt of this append; send it again with the same key", stream)
 	}
-	return nil, nil
+	return found, err
 }
 
 // compare returns the result of the append that old belongs to, if this one repeats it.

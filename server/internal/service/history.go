@@ -38,7 +38,7 @@ func (s *Service) Diff(ctx context.Context, q firn.DiffQuery) (d firn.StateDiff,
 		return d, err
 	}
 	of := firn.StateQuery{Stream: q.Stream, Fold: q.Fold, At: q.To, Consistency: q.Consistency}
-	err = s.lookAgain(ctx, &of, ofOnePast(func(ctx context.Context, l *look) error {
+	err = s.lookAgain(ctx, &of, func(ctx context.Context, l *look) error {
 		if d.From, err = l.state(ctx, q.From); err != nil {
 			return err
 		}
@@ -48,7 +48,7 @@ func (s *Service) Diff(ctx context.Context, q firn.DiffQuery) (d firn.StateDiff,
 		d.Patch, err = history.Diff(d.From.State, d.To.State)
 		d.From.State, d.To.State = nil, nil
 		return err
-	}))
+	})
 	return d, err
 }
 
@@ -62,7 +62,7 @@ func (g Guard) Blame(ctx context.Context, q firn.BlameQuery) (firn.Blame, error)
 
 // Blame is [firn.History.Blame].
 func (s *Service) Blame(ctx context.Context, q firn.BlameQuery) (b firn.Blame, err error) {
-	err = s.lookAgain(ctx, &q.StateQuery, ofOnePast(func(ctx context.Context, l *look) error {
+	err = s.lookAgain(ctx, &q.StateQuery, func(ctx context.Context, l *look) error {
 		p, state, err := l.past(ctx, q.At)
 		if err != nil {
 			return err
@@ -71,7 +71,7 @@ func (s *Service) Blame(ctx context.Context, q firn.BlameQuery) (b firn.Blame, e
 		b.State = state
 		b.Fields, err = p.Blame(ctx, q.Path)
 		return err
-	}))
+	})
 	return b, err
 }
 
@@ -89,7 +89,7 @@ func (s *Service) Bisect(ctx context.Context, q firn.BisectQuery) (b firn.Bisect
 	if err != nil {
 		return b, err
 	}
-	err = s.lookAgain(ctx, &q.StateQuery, ofOnePast(func(ctx context.Context, l *look) error {
+	err = s.lookAgain(ctx, &q.StateQuery, func(ctx context.Context, l *look) error {
 		p, state, err := l.past(ctx, q.At)
 		if err != nil {
 			return err
@@ -102,6 +102,6 @@ func (s *Service) Bisect(ctx context.Context, q firn.BisectQuery) (b firn.Bisect
 		state.State = nil
 		b.State = state
 		return err
-	}))
+	})
 	return b, err
 }

@@ -14,14 +14,14 @@ func (g Guard) Log(ctx context.Context, q firn.StateQuery, from firn.Point, each
 	if err := g.requirePast(ctx, q.Stream, q.Fold, &q.Consistency); err != nil {
 		return err
 	}
-	return g.s.look(ctx, &q, ofOnePast(func(ctx context.Context, l *look) error {
+	return g.s.look(ctx, &q, func(ctx context.Context, l *look) error {
 		p, state, err := l.past(ctx, q.At)
 		if err != nil || state.Empty {
 			return err
 		}
 		begin := p.End
 		first := firn.Query{Stream: q.Stream, From: from, Bound: firn.PositionPoint(state.Past), Limit: 1}
-		for e, err := range l.lending(l.engine.Read(ctx, first, g.s.options.Now()), false) {
+		for e, err := range l.lending(l.first.Sight.Read(ctx, first), false) {
 			if err != nil {
 				return err
 			}
@@ -36,5 +36,5 @@ func (g Guard) Log(ctx context.Context, q firn.StateQuery, from firn.Point, each
 			}
 		}
 		return nil
-	}))
+	})
 }

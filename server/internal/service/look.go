@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"iter"
@@ -15,7 +16,6 @@ import (
 const (
 	looksMax    = 8               // at a time; others wait
 	lookTimeMax = 1 * time.Minute // for one look
-	lookTries   = 4               // if events are removed during it
 	clockSlack  = 5 * time.Second // how far a caller's clock may be ahead of this node's
 )
 
@@ -29,7 +29,8 @@ type look struct {
 	fold    *snapshot.Declared
 	stream  string
 	limit   *timeLimit
-	lends   bool // it holds a slot, and its reads may wait for the bucket; see lend.go
+	lends   bool            // it holds a slot, and its reads may wait for the bucket; see lend.go
+	first   *engine.Loading // its first load, with which the others must agree
 }
 
 // look waits for a free slot, then calls see. The context of see ends with ctx,
@@ -73,24 +74,7 @@ func (s *Service) look(ctx context.Context, q *firn.StateQuery, see func(ctx con
 
 // lookAgain is like look, and starts again if events of the stream are removed meanwhile.
 func (s *Service) lookAgain(ctx context.Context, q *firn.StateQuery, see func(ctx context.Context, l *look) error) error {
-	for try := 1; ; try++ {
-		if err := s.look(ctx, q, see); !errors.Is(err, firn.ErrConflict) || try == lookTries {
-			return err
-		}
-	}
-}
-
-// ofOnePast is for a look that combines several loads. It fails with ErrConflict if events of the
-// stream were removed or erased between them.
-func ofOnePast(see func(ctx context.Context, l *look) error) func(ctx context.Context, l *look) error {
-	return func(ctx context.Context, l *look) error {
-		before := l.engine.Sight(l.service.options.Now())
-		err := see(ctx, l)
-		if changed := before.CheckUnchanged(l.stream); changed != nil {
-			return changed
-		}
-		return err
-	}
+	return engine.RetryAfterLoss(func() error { return s.look(ctx, q, see) })
 }
 
 // checkPast returns an error for a moment in the future.
@@ -110,6 +94,7 @@ func (l *look) load(ctx context.Context, at firn.Point) (engine.Loading, snapsho
 		q.Version = firn.FoldVersion{}
 		found, c, err = l.loadAs(ctx, q)
 	}
+	c.Partial = err == nil && found.Partial
 	return found, c, err
 }
 
@@ -117,6 +102,10 @@ func (l *look) loadAs(ctx context.Context, q firn.LoadQuery) (engine.Loading, sn
 	loaded := l.mayWait()
 	found, err := l.service.load(ctx, l.engine, l.shapes, q)
 	if loaded(); err != nil {
+		return found, snapshot.Computed{}, err
+	}
+	l.first = cmp.Or(l.first, &found)
+	if err := l.first.CheckSamePast(l.stream, &found); err != nil {
 		return found, snapshot.Computed{}, err
 	}
 	records := l.inTurns(ctx, l.lending(events(found.Records), true))
@@ -169,7 +158,7 @@ func (l *look) describe(ctx context.Context, found *engine.Loading, c *snapshot.
 	}
 	// A snapshot does not have the position and time of its last event. If that
 	// event has been hidden since, they are unknown.
-	p := past{look: l, end: uint64(c.Revision) + 1, at: firn.PositionPoint(found.Position)}
+	p := past{look: l, sight: found.Sight, end: uint64(c.Revision) + 1, at: firn.PositionPoint(found.Position)}
 	for e, err := range p.Events(ctx, uint64(c.Revision), p.end) {
 		if err != nil {
 			return s, err
@@ -194,14 +183,15 @@ func (l *look) past(ctx context.Context, at firn.Point) (*history.Past, firn.Str
 	end := uint64(found.Revision) + 1
 	return &history.Past{
 		Fold: l.fold, Begin: uint64(found.First), End: end,
-		Source: &past{look: l, begun: uint64(found.Begun), end: end, at: firn.PositionPoint(found.Position), last: c},
+		Source: &past{look: l, sight: found.Sight, begun: uint64(found.Begun), end: end, at: firn.PositionPoint(found.Position), last: c},
 	}, s, err
 }
 
 // past is a stream's past as of a point.
 type past struct {
 	*look
-	begun uint64 // the stream's first revision
+	sight engine.Sight // so that a truncation takes no events away
+	begun uint64       // the stream's first revision
 	end   uint64
 	at    firn.Point        // the point that end belongs to
 	last  snapshot.Computed // the state at the end, if it is known
@@ -228,7 +218,7 @@ func (p *past) State(ctx context.Context, end uint64) (snapshot.Computed, error)
 
 // Events is [history.Source.Events].
 func (p *past) Events(ctx context.Context, from, end uint64) iter.Seq2[firn.Event, error] {
-	q := firn.Query{Stream: p.stream, From: firn.RevisionPoint(firn.Revision(from)), Bound: p.point(end)}
+	q := firn.Query{Stream: p.stream, From: firn.RevisionPoint(firn.Revision(from)), Bound: p.at, Limit: end - from}
 	asked, again := p.shapes.asked(q)
-	return p.lending(p.shapes.upcast(ctx, &q, again, p.engine.Read(ctx, asked, p.service.options.Now())), false)
+	return p.lending(p.shapes.upcast(ctx, &q, again, p.sight.Read(ctx, asked)), false)
 }

@@ -84,6 +84,10 @@ func (t eventsVTab) Open() (sqlite3.VTabCursor, error) { return &eventsCursor{ru
 // memory of SQLite.
 const readsMax = 32
 
+// lateReadsMax is where it gets cheaper to start again than to check each read for lost events.
+// A join begins a read for each row.
+const lateReadsMax = 100
+
 // eventsCursor is a read that is in progress.
 type eventsCursor struct {
 	run *run
@@ -107,8 +111,14 @@ func (c *eventsCursor) Filter(order int, plan string, args ...sqlite3.Value) err
 	if c.run.reads == readsMax {
 		return c.fail(firn.Errorf(firn.ErrTooLarge, "the query reads the table events in more than %d places at once; read it once in a WITH … AS MATERIALIZED", readsMax))
 	}
-	c.run.reads++
 	c.query = c.read(order == backwards)
+	if c.query.Stream == "" && c.run.store.Outdated() {
+		c.run.lateReads++
+	}
+	if c.run.lateReads > lateReadsMax {
+		return c.fail(firn.ErrConflict)
+	}
+	c.run.reads++
 	c.next, c.stop = iter.Pull2(c.run.who.Read(c.run.ctx, c.run.store, c.query))
 	return c.Next()
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"iter"
 	"slices"
 	"time"
@@ -49,9 +50,10 @@ type run struct {
 	decimals bool
 	places   int // the most that its decimal columns have
 
-	longSums map[float64]string
-	reads    int   // of events, in progress
-	failure  error // of this package, which SQLite reports only as a code
+	longSums  map[float64]string
+	reads     int   // of events, in progress
+	lateReads int   // reads of several streams that began after a scavenge or an erasure
+	failure   error // of this package, which SQLite reports only as a code
 }
 
 // table is a view that a statement may use.
@@ -83,7 +85,7 @@ func (v *Views) query(caller context.Context, q *firn.SQLQuery, who Caller) (res
 	if err != nil {
 		return result, nil, err
 	}
-	r := first
+	r, restarts := first, 0
 	_, err = v.current(ctx)
 	for err == nil {
 		r = first
@@ -99,9 +101,14 @@ func (v *Views) query(caller context.Context, q *firn.SQLQuery, who Caller) (res
 			err = v.awaitViews(ctx, &r)
 		case errors.Is(r.failure, firn.ErrConflict): // events were removed while it read them
 			r.failure, err = nil, ctx.Err()
+			restarts++
 		}
 	}
-	return firn.SQLResult{}, nil, v.explain(caller, ctx, q.SQL, cmp.Or(r.failure, err))
+	err = v.explain(caller, ctx, q.SQL, cmp.Or(r.failure, err))
+	if late, ok := errors.AsType[*firn.Error](err); ok && late.Final && restarts > 0 {
+		late.Message = fmt.Sprintf("the query has met its time limit of %v in attempt %d: it starts again after a scavenge, an erasure or a change of upcasters that concerns it. Run it again when these have ended, or narrow it", v.timeMax, restarts+1)
+	}
+	return firn.SQLResult{}, nil, err
 }
 
 // limited returns a context that ends at the time limit, or when the node stops.

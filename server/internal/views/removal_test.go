@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/snapshot"
 )
 
 // Slow states and queries meet a truncation and a scavenge. Whichever is first, each answer is that
@@ -67,5 +68,44 @@ func TestVerifyCountsUncheckedSnapshots(t *testing.T) {
 			t.Errorf("%d needed snapshots, want %d", got, want)
 		}
 		n.change("acct-1", firn.Truncate{Before: 1})
+	}
+}
+
+// Truncations and erasures that never pause must not keep a computation from ending.
+func TestRemovalsStarveNothing(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.append("acct-1", slices.Repeat([]string{"Paid {}"}, 1000)...)
+	n.append("other-1", slices.Repeat([]string{"Paid {}"}, 1000)...)
+	const fold = `{fold: count, category: acct, initial: {n: 0}, on: {Paid: '.n += 1'}}`
+	must(n.store.Define(t.Context(), firn.FoldDefinition, "count", []byte(fold), firn.Any))
+	saved := firn.Snapshot{Stream: "acct-1", Fold: "count", Version: must(snapshot.Parse([]byte(fold))).Version(nil), Revision: 899, State: []byte(`{"n":900}`)}
+	check(n.store.SaveSnapshot(t.Context(), saved))
+
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		slow := "([range(2000)] | length > 0) and .n > 990"
+		b, err := n.store.Bisect(t.Context(), firn.BisectQuery{StateQuery: firn.StateQuery{Stream: "acct-1"}, Where: slow, Scan: true})
+		if err != nil || !b.Found || b.Event.Revision != 990 {
+			t.Errorf("the scan finds %+v, %v", b.Event, err)
+		}
+		for _, where := range []string{"stream = 'other-1'", "category = 'other'"} {
+			r, err := n.views.SQL(t.Context(), firn.SQLQuery{SQL: "SELECT count(*) / 500 FROM events CROSS JOIN generate_series(1, 500) WHERE " + where})
+			if err != nil || fmt.Sprint(r.Rows) != "[[1000]]" {
+				t.Errorf("%s: %v, %v", where, r.Rows, err)
+			}
+		}
+	}()
+	for i := firn.Revision(1); ; i++ {
+		select {
+		case <-done:
+			return
+		default:
+		}
+		person := fmt.Sprint("person-", i)
+		n.append(person, `Named {"name":"n"}`)
+		check(n.erase(firn.EraseRequest{Stream: person}))
+		n.change("acct-1", firn.Truncate{Before: min(i, 900)})
 	}
 }
