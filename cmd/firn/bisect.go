@@ -48,22 +48,32 @@ func runBisect(s *session, q firn.BisectQuery) error {
 	if err := s.notePast(q.At, &b.State); err != nil {
 		return err
 	}
-	if note := bisectNote(&b); note != "" {
+	if b.Skipped > 0 {
+		s.printNotes([]string{fmt.Sprintf("the beginning of %q is hidden, so the search starts after the first snapshot that covers it, and skips %s", q.Stream, plural(b.Skipped, "event"))})
+	}
+	if note := bisectNote(&b, q.Scan); note != "" {
 		if _, err := fmt.Fprintf(s.err, "firn: %s\n", note); err != nil {
 			return err
 		}
 	}
 	fields := append([]output.Field{output.Text("stream", q.Stream), output.Text("fold", b.State.Fold), output.Bool("found", b.Found)}, causeFields(s.print, b.Event)...)
 	fields = append(fields, output.Bool("at_start", b.AtStart), output.Bool("at_end", b.AtEnd), output.Number("changes", b.Changes), output.Bool("exact", b.Exact), output.Number("loads", b.Loads))
+	if b.Skipped > 0 {
+		fields = append(fields, output.Number("skipped", b.Skipped))
+	}
 	return s.print.Object(append(fields, indented(s.print, "had", b.Had), indented(s.print, "state", b.HasState))...)
 }
 
 // bisectNote says what whoever reads the answer may not expect.
-func bisectNote(b *firn.Bisected) string {
+func bisectNote(b *firn.Bisected, scanned bool) string {
 	switch {
+	case b.Skipped > 0 && b.AtStart:
+		return "the condition holds after the first of the other events already"
+	case b.Skipped > 0 && scanned && !b.Found:
+		return "the condition holds after none of the other events"
 	case b.AtStart:
 		return "the condition holds after the first event already"
-	case b.Doubtful():
+	case b.Doubtful() && !scanned:
 		return fmt.Sprintf("the condition changes more than once: %d times among the states that were looked at; --scan finds the first event for sure", b.Changes)
 	case !b.Found && b.Exact:
 		return "the condition holds after no event"

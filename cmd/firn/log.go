@@ -79,11 +79,21 @@ func runLog(s *session, o logOptions) error {
 	if err != nil {
 		return err
 	}
+	partial := false
 	return eachFound(s, &q, entries, func(e *history.Entry) error {
+		if e.Partial != partial {
+			partial = e.Partial
+			if err := s.notePartial(e); err != nil {
+				return err
+			}
+		}
 		if s.print.Format == "json" {
 			var line jsonline.Object
 			jsonapi.AddEvent(&line, &e.Event)
 			line.JSON("change", e.Change.JSON())
+			if e.Partial {
+				line.JSON("partial", []byte("true"))
+			}
 			return s.print.Line(line.Bytes())
 		}
 		if err := s.happened(&e.Event, o.occurred); err != nil {
@@ -92,6 +102,17 @@ func runLog(s *session, o logOptions) error {
 		printPatch(s.print, "    ", e.Change)
 		return nil
 	})
+}
+
+// notePartial says on stderr that the partial entries of a log begin, or have ended.
+func (s *session) notePartial(e *history.Entry) error {
+	note := fmt.Sprintf("from revision %d on the states are whole: a snapshot covers the hidden events", e.Event.Revision)
+	if e.Partial {
+		note = fmt.Sprintf("the beginning of %q is hidden, by a truncation or a limit; the changes from revision %d on are computed without it", e.Event.Stream, e.Event.Revision)
+	}
+	err := s.print.W.Flush()
+	s.printNotes([]string{note})
+	return err
 }
 
 // happened prints an event of a log.
@@ -186,12 +207,15 @@ type statesOfNode struct {
 
 // State is [history.Source.State].
 func (n *statesOfNode) State(ctx context.Context, end uint64) (snapshot.Computed, error) {
+	if end > uint64(n.end.Revision) {
+		return snapshot.Computed{State: n.end.State, Revision: n.end.Revision, Partial: n.end.Partial}, nil
+	}
 	q := firn.StateQuery{Stream: n.query.Stream, Fold: n.fold, At: firn.StartPoint(), Consistency: n.query.Consistency}
 	if end > uint64(n.end.Begun) {
 		q.At = firn.RevisionPoint(firn.Revision(end - 1))
 	}
 	state, err := n.s.db.State(ctx, q)
-	return snapshot.Computed{State: state.State}, err
+	return snapshot.Computed{State: state.State, Empty: state.Empty, Revision: state.Revision, Partial: state.Partial}, err
 }
 
 // Events is [history.Source.Events].

@@ -47,6 +47,7 @@ type LogEntry struct {
 	Event        Event            `json:"event"`
 	ClaimedActor string           `json:"claimed_actor,omitzero"`
 	Change       []PatchOperation `json:"change"`
+	Partial      bool             `json:"partial,omitzero"`
 }
 
 // EventInfo identifies an event in a report.
@@ -84,4 +85,5 @@ type Bisection struct {
 	AtEnd    bool            `json:"at_end"`
 	Doubtful bool            `json:"doubtful"`
 	Exact    bool            `json:"exact"`
+	Skipped  uint64          `json:"skipped,omitzero"`
 }

@@ -212,6 +212,7 @@ func samples() []sample {
 		{"verify-archive", 25, &wire.Plain{Is: wire.KindVerifyArchive}},
 		{"verify", 25, &wire.Plain{Is: wire.KindVerify}},
 		{"progress", 25, &wire.Progress{Done: 100, Total: 8577}},
+		{"bisected-skipped", 25, &wire.Bisected{Bisected: firn.Bisected{State: firn.StreamState{Stream: "order-42", Fold: "order", State: []byte{}}, Loads: 1, Skipped: 11}}},
 		{"verified-needed", 25, &wire.Report{Events: 1, NeededSnapshots: 2}},
 		{"verified", 25, &wire.Report{Events: 8577, Streams: 1434, Layers: 2, ChainIndex: 900, ChainHash: 1 << 63, Faults: []wire.Fault{{Invariant: 3, Key: []byte("e\x00"), Stream: "order-42", Position: 17, Text: "revision 3 stands twice"}}}},
 		{"scavenge", 25, &wire.Scavenge{ID: someID}},

@@ -27,6 +27,7 @@ type streamView struct {
 	Timeline timeline
 	State    stateTable
 	Found    *jsonapi.Bisection
+	Scanned  bool    // the search was a scan
 	Problems []error // with what the viewer has typed
 	Commands commands
 
@@ -102,8 +103,8 @@ func (s *streamView) bisect(v *visit) error {
 	if s.Since == "" {
 		return nil
 	}
-	scan := v.param("scan") != "" || s.Latest.Events <= exactSearchEventsMax
-	found, err := get[jsonapi.Bisection](v, "/v1/bisect", s.folded(), params{"where": s.Since, "scan": scan, "at": s.Now.Revision, "timeout": "1m"})
+	s.Scanned = v.param("scan") != "" || s.Latest.Events <= exactSearchEventsMax
+	found, err := get[jsonapi.Bisection](v, "/v1/bisect", s.folded(), params{"where": s.Since, "scan": s.Scanned, "at": s.Now.Revision, "timeout": "1m"})
 	if err != nil {
 		return s.note(err)
 	}

@@ -1980,6 +1980,7 @@ components:
         event: {$ref: "#/components/schemas/Event"}
         claimed_actor: {type: string, description: "The name in the event's metadata, which nobody has checked"}
         change: {type: array, items: {$ref: "#/components/schemas/PatchOperation"}}
+        partial: {type: boolean, description: "The change is computed without the stream's hidden first events"}
     EventInfo:
       type: object
       required: [revision, position, time, id, type]
@@ -2017,6 +2018,7 @@ components:
         at_end: {type: boolean, description: It holds after the last event}
         doubtful: {type: boolean, description: "It changes more than once, so an earlier event may be the first. Ask again with `scan`"}
         exact: {type: boolean, description: Every event was looked at}
+        skipped: {type: integer, description: "So many first events were left out, because their states would lack hidden events that a later snapshot covers"}
     Group:
       type: object
       required: [name]

@@ -84,6 +84,9 @@ func (c *Call) writeLog(ctx context.Context, q firn.StateQuery, next firn.Point,
 		if claimed := history.ClaimedActor(&e.Event); claimed != "" {
 			members["claimed_actor"] = claimed
 		}
+		if e.Partial {
+			members["partial"] = true
+		}
 		next, unwritten = firn.RevisionPoint(e.Event.Revision+1), page.eventIn(&e.Event, members)
 		return unwritten == nil
 	})
@@ -123,6 +126,6 @@ func bisect(ctx context.Context, c *Call) (any, error) {
 	b, err := c.Guard.Bisect(ctx, q)
 	return jsonapi.Bisection{
 		At: stateOf(&b.State), Found: b.Found, Event: eventInfoOf(b.Event), State: b.HasState, Had: b.Had,
-		AtStart: b.AtStart, AtEnd: b.AtEnd, Doubtful: b.Doubtful(), Exact: b.Exact,
+		AtStart: b.AtStart, AtEnd: b.AtEnd, Doubtful: b.Doubtful(), Exact: b.Exact, Skipped: b.Skipped,
 	}, err
 }
