@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -26,7 +27,9 @@ type HandleOptions struct {
 	// event as it is stored, and must look at its Fault.
 	Strict bool
 
-	Logger *slog.Logger // logs failed upcasts, and answers that did not count; nil: no logging
+	// Logger gets failed upcasts, and answers that did not count. With nil, only failed
+	// upcasts are logged, to [slog.Default].
+	Logger *slog.Logger
 }
 
 func (o HandleOptions) withDefaults() (HandleOptions, error) {
@@ -35,9 +38,6 @@ func (o HandleOptions) withDefaults() (HandleOptions, error) {
 		return o, firn.Errorf(firn.ErrInvalid, "%d handlers and batches of %d; give 1 to %d of each", o.Parallel, o.Batch, most)
 	}
 	o.Parallel, o.Batch = max(o.Parallel, 1), max(o.Batch, 1)
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
 	return o, nil
 }
 
@@ -86,7 +86,9 @@ func consume(ctx context.Context, db firn.Groups, group firn.Group, o HandleOpti
 	stopping, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	h := &handling{
-		group: group, log: o.Logger.With("group", group.Name), handle: handle, strict: o.Strict,
+		group: group, handle: handle, strict: o.Strict,
+		log:      cmp.Or(o.Logger, slog.New(slog.DiscardHandler)).With("group", group.Name),
+		faultLog: cmp.Or(o.Logger, slog.Default()).With("group", group.Name),
 		// The running handlers finish even if ctx has ended.
 		ctx: context.WithoutCancel(ctx), stopping: stopping, stop: stop,
 		turns: turns{free: o.Parallel}, lanes: make(map[string][]taken),
@@ -138,6 +140,7 @@ type handling struct {
 	// Set by Handle, then only read.
 	group    firn.Group
 	log      *slog.Logger
+	faultLog *slog.Logger
 	strict   bool
 	handle   func(context.Context, firn.Delivery) error
 	ctx      context.Context // for the handlers; never ends
@@ -253,7 +256,7 @@ func (h *handling) work(t taken) {
 		return
 	}
 	if e := &t.Event; e.Fault != nil {
-		h.log.Warn("an event could not be upcast", "stream", e.Stream, "position", e.Position, "parked", h.strict, "error", e.Fault)
+		h.faultLog.Warn("an event could not be upcast", "stream", e.Stream, "position", e.Position, "parked", h.strict, "error", e.Fault)
 		if h.strict {
 			h.answers <- answerTo(t.Token, Park(e.Fault))
 			return

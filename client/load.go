@@ -21,7 +21,7 @@ func (c *Client) SaveSnapshot(ctx context.Context, s firn.Snapshot) error {
 
 // Load returns the newest snapshot that fits and the events after it, in one
 // round trip; see [firn.Snapshots]. If the connection is lost, the remaining
-// events are read again, as of the same position. If some are gone by then, the
+// events are read again, as of the same position. If some are gone or erased by then, the
 // events end with an ErrConflict.
 func (c *Client) Load(ctx context.Context, q firn.LoadQuery) (firn.Loaded, error) {
 	if err := firn.CheckStreamName(q.Stream); err != nil {
@@ -106,7 +106,7 @@ func (c *Client) tail(ctx context.Context, q *firn.LoadQuery, t *tries, f *flow,
 		if r.count > 0 {
 			r.query.From = firn.RevisionPoint(r.revision)
 		}
-		r.count = 0
+		r.count, r.load.resumed = 0, true
 		r.run(ctx, c.newTries(true, ""))
 	}
 }
@@ -134,13 +134,17 @@ type loadRange struct {
 	stream     string
 	next, last firn.Revision // next is 0 until a snapshot or an event says where the load begins
 	mayBeEmpty bool
+	resumed    bool
 }
 
-func (l *loadRange) take(revision firn.Revision) error {
-	if l.next > 0 && revision != l.next {
+func (l *loadRange) take(e *firn.Event) error {
+	if l.next > 0 && e.Revision != l.next {
 		return l.lost()
 	}
-	l.next = revision + 1
+	if l.resumed && e.Erased { // an event does not say when it was erased
+		return firn.Errorf(firn.ErrConflict, "the load of stream %q was interrupted, and its events may have been erased before it could continue; load again", l.stream)
+	}
+	l.next = e.Revision + 1
 	return nil
 }
 

@@ -236,7 +236,7 @@ func (r *reading) events(ctx context.Context, d *decoder, body []byte) (over boo
 			continue
 		}
 		if r.load != nil {
-			if err := r.load.take(e.Revision); err != nil {
+			if err := r.load.take(&e); err != nil {
 				return false, err
 			}
 		}

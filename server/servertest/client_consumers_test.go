@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	stdlog "log"
 	"log/slog"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/client/aggregate"
+	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -58,7 +60,8 @@ func TestAggregateKnowsThatItIsPartial(t *testing.T) {
 }
 
 func TestHandleReportsFailedUpcasts(t *testing.T) {
-	_, db := startOneNode(t)
+	db := newest(t, servertest.StartInMemory(t, 1, func(int, *server.Config) {}).Dial())
+	defer stdlog.SetOutput(stdlog.Writer())
 	done, err := db.Append(t.Context(), firn.To("s-1", firn.None, firn.Draft{Type: "T", Data: []byte(`"x"`)}))
 	source := []byte("{upcaster: s, category: s, steps: [{type: T, from: 1, to: 2, jq: tonumber}]}")
 	if err := errors.Join(err, errorOf(db.Define(t.Context(), firn.UpcasterDefinition, "s", source, firn.None))); err != nil {
@@ -73,6 +76,10 @@ func TestHandleReportsFailedUpcasts(t *testing.T) {
 		ended := make(chan error)
 		go func() {
 			o := client.HandleOptions{Strict: strict, Logger: slog.New(slog.NewTextHandler(log, nil))}
+			if !strict {
+				o.Logger = nil
+				stdlog.SetOutput(log)
+			}
 			ended <- client.Handle(ctx, db, group, o, func(context.Context, firn.Delivery) error {
 				handled = true
 				return nil

@@ -132,6 +132,27 @@ func TestInterruptedReadHasOneState(t *testing.T) {
 	}
 }
 
+func TestInterruptedLoadNoticesErasure(t *testing.T) {
+	address, db := startOneNode(t)
+	rules := []byte(`{upcaster: s, category: s, personal: [{type: T, subject: customer, replace: {/a: ""}}]}`)
+	large := firn.Draft{Type: "T", Tags: []string{"customer:7"}, Data: fmt.Appendf(nil, `{"a":"%10000s"}`, "")}
+	if err := errors.Join(errorOf(db.Define(t.Context(), firn.UpcasterDefinition, "s", rules, firn.None)),
+		errorOf(db.Append(t.Context(), firn.To("s-1", firn.None, slices.Repeat([]firn.Draft{large}, 40)...)))); err != nil {
+		t.Fatal(err)
+	}
+	cut := &interruption{kind: wire.KindEvents, meanwhile: func() error {
+		return errorOf(db.Erase(t.Context(), firn.EraseRequest{Subject: "customer:7"}))
+	}}
+	cut.passing.Store(1)
+	reader := cut.dial(t, address, "")
+	for _, want := range []error{firn.ErrConflict, nil} {
+		erased, err := mapAll(readInWay(t, reader, "load", "s-1", 0), func(e firn.Event) bool { return e.Erased })
+		if !errors.Is(err, want) {
+			t.Errorf("erased: %v, then %v; want %v", erased, err, want)
+		}
+	}
+}
+
 func readInWay(t *testing.T, db *client.Client, way, stream string, limit uint64) iter.Seq2[firn.Event, error] {
 	what, how, _ := strings.Cut(way, " ")
 	q := firn.Query{Stream: stream, Backwards: how == "backwards"}
