@@ -397,6 +397,9 @@ func (m *memory) Load(ctx context.Context, q LoadQuery) (Loaded, error) {
 	for _, kept := range m.snapshots {
 		fits := kept.Stream == q.Stream && kept.Version == q.Version &&
 			kept.Revision >= begun && kept.Revision+1 >= s.first && kept.Revision < s.next
+		if kept.Partial && s.first == begun {
+			continue // the limit that hid the first events was lifted
+		}
 		if fits && (loaded.Snapshot == nil || kept.Revision >= loaded.Snapshot.Revision) {
 			loaded.Snapshot, loaded.Partial, first = &kept, kept.Partial, kept.Revision+1
 		}

@@ -183,7 +183,8 @@ func (c *cursor) precedes(a, b firn.Position) bool { return a != b && a < b != c
 func (c *cursor) applyLosses(ctx context.Context, rest []lookup.Event) ([]lookup.Event, error) {
 	before, now := c.checked, c.engine.published.Load()
 	c.checked = now
-	if hidingOf(before) == hidingOf(now) || c.policy == failOnRemoval && !removedBetween(before, now) {
+	tolerated := c.policy == failOnRemoval && !removedBetween(before, now)
+	if tolerated || hidingOf(before) == hidingOf(now) {
 		return rest, nil
 	}
 	err := c.engine.whileOpen(func() error { return c.engine.updateErased(ctx, rest) })

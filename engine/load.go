@@ -75,7 +75,8 @@ func (found *Loading) CheckSamePast(stream string, later *Loading) error {
 	if err != nil {
 		return err
 	}
-	if before.erased != after.erased || before.below != after.below && found.Partial && later.Partial {
+	mayLackMore := found.Partial && later.Partial && before.below != after.below
+	if mayLackMore || before.erased != after.erased {
 		return errLost(stream)
 	}
 	return nil

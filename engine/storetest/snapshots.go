@@ -102,6 +102,15 @@ func testSnapshotLife(s *tester) {
 		s.t.Fatal(err)
 	}
 	want("with two", "0 1 2 ", 1, false)
+	s.change("snap-2", firn.Limits{MaxCount: 1})
+	lacking := firn.Snapshot{Stream: "snap-2", Fold: "n", Version: firn.FoldVersion{99}, Revision: 2, State: []byte("2 "), Partial: true}
+	if err := s.snapshots().SaveSnapshot(s.t.Context(), lacking); err != nil {
+		s.t.Fatal(err)
+	}
+	s.change("snap-2", firn.Limits{MaxCount: 100})
+	if got, _, loaded, err := s.load(firn.LoadQuery{Stream: "snap-2", Fold: "n", Version: lacking.Version}); err != nil || got != "0 1 2 " || loaded.Partial {
+		s.t.Errorf("after the limit was raised: state %q, partial %t (%v)", got, loaded.Partial, err)
+	}
 	s.change("snap-2", firn.Truncate{Before: 2})
 	want("truncated right behind the second", "0 1 2 ", 1, false)
 	s.change("snap-2", firn.Truncate{Before: 3})

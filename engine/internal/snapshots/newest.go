@@ -59,6 +59,9 @@ func newestIn(db pebble.Reader, list *List, q firn.LoadQuery, st *lookup.Status)
 		if err != nil {
 			continue // damaged, or removed just now
 		}
+		if partial && st.First == st.Begun() {
+			continue // the limit that hid the first events was lifted
+		}
 		return &firn.Snapshot{
 			Stream: q.Stream, Fold: fold.Name, Version: q.Version,
 			Revision: firn.Revision(kept[i].Revision), State: state, Partial: partial,
