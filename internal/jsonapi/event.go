@@ -130,7 +130,8 @@ type EventPage struct {
 	More    bool    `json:"more"`
 	History firn.ID `json:"history"`
 
-	After *firn.Position `json:"after,omitzero"` // of a read by types or tags
+	After   *firn.Position `json:"after,omitzero"`   // of a read by types or tags
+	Partial bool           `json:"partial,omitzero"` // of a read of one stream
 }
 
 // FollowPage answers GET /v1/follow.

@@ -79,6 +79,14 @@ func (s *streamView) describe(v *visit) (err error) {
 	return err
 }
 
+// latestPoint returns the point of Latest. Limits may have changed since the last revision.
+func (s *streamView) latestPoint() firn.Point {
+	if s.Now.Life == firn.Live.String() {
+		return firn.EndPoint()
+	}
+	return firn.RevisionPoint(s.Now.Revision)
+}
+
 func (s *streamView) findFolds(v *visit) error {
 	folds, err := v.definitions("folds")
 	for _, f := range folds {
@@ -104,7 +112,7 @@ func (s *streamView) bisect(v *visit) error {
 		return nil
 	}
 	s.Scanned = v.param("scan") != "" || s.Latest.Events <= exactSearchEventsMax
-	found, err := get[jsonapi.Bisection](v, "/v1/bisect", s.folded(), params{"where": s.Since, "scan": s.Scanned, "at": s.Now.Revision, "timeout": "1m"})
+	found, err := get[jsonapi.Bisection](v, "/v1/bisect", s.folded(), params{"where": s.Since, "scan": s.Scanned, "at": s.latestPoint(), "timeout": "1m"})
 	if err != nil {
 		return s.note(err)
 	}
@@ -147,12 +155,24 @@ func (s *streamView) locate(v *visit) error {
 	default:
 		s.First = then.FirstRevision
 	}
+	if s.Absent != "" || point.IsZero() {
+		point = s.latestPoint()
+	}
+	return s.findEarlierLife(v, point)
+}
+
+// findEarlierLife tells a deletion before First from a limit: both leave the events readable at earlier points.
+func (s *streamView) findEarlierLife(v *visit, at firn.Point) error {
 	if s.First == 0 {
 		return nil
 	}
 	before, err := s.asOf(v, s.First-1)
-	s.EarlierLife = before.Events > 0
-	return ignore(err, firn.ErrNotFound)
+	if before.Events == 0 {
+		return ignore(err, firn.ErrNotFound)
+	}
+	page, err := v.events(params{"stream": s.Name, "at": at, "limit": 1})
+	s.EarlierLife = err == nil && !page.Partial
+	return ignore(err, firn.ErrDeleted)
 }
 
 func (s *streamView) parse(text string) (firn.Point, error) {

@@ -91,6 +91,13 @@ func testLives(u user) {
 	change("life-2", firn.Truncate{Before: 3})
 	u.get("stream?name=life-2").has("No events are left")
 
+	change("life-4", firn.Limits{MaxCount: 1})
+	u.write("life-4", `{"a":1}`, `{"b":1}`, `{"c":1}`)
+	u.get("stream?name=life-4").has("before revision 2 were removed", "computed without them").lacks("started again")
+	u.get("stream?name=life-4&since=.c").has("was already true at revision 2", "lack the stream")
+	change("life-4", firn.Limits{MaxCount: 100})
+	u.get("stream?name=life-4&since=.b").has("became true with revision 1")
+
 	u.write("life-3", `{"a":1}`)
 	change("life-3", firn.Tombstone{})
 	u.get("stream?name=life-3").has("This stream is tombstoned", "tombstoned by boss on 2").lacks("Go to").lacks("Append")
