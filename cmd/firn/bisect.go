@@ -49,7 +49,7 @@ func runBisect(s *session, q firn.BisectQuery) error {
 		return err
 	}
 	if b.Skipped > 0 {
-		s.printNotes([]string{fmt.Sprintf("the beginning of %q is hidden, so the search starts after the first snapshot that covers it, and skips %s", q.Stream, plural(b.Skipped, "event"))})
+		s.printNotes([]string{fmt.Sprintf("the beginning of %q is hidden, so the search starts at the first snapshot that covers it, and skips %s", q.Stream, plural(b.Skipped, "event"))})
 	}
 	if note := bisectNote(&b, q.Scan); note != "" {
 		if _, err := fmt.Fprintf(s.err, "firn: %s\n", note); err != nil {
@@ -68,9 +68,9 @@ func runBisect(s *session, q firn.BisectQuery) error {
 func bisectNote(b *firn.Bisected, scanned bool) string {
 	switch {
 	case b.Skipped > 0 && b.AtStart:
-		return "the condition holds after the first of the other events already"
+		return fmt.Sprintf("the condition already holds at revision %d, the first one searched", b.Event.Revision)
 	case b.Skipped > 0 && scanned && !b.Found:
-		return "the condition holds after none of the other events"
+		return "the condition holds after none of the events that were searched"
 	case b.AtStart:
 		return "the condition holds after the first event already"
 	case b.Doubtful() && !scanned:

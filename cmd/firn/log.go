@@ -141,7 +141,8 @@ func (s *session) happened(e *firn.Event, occurred bool) error {
 // changes yields what each event that the query selects did to the state. The
 // node computes the state before the first of them, and this side continues.
 func changes(s *session, q firn.Query, name string) (iter.Seq2[history.Entry, error], error) {
-	end, err := s.db.State(s.ctx, firn.StateQuery{Stream: q.Stream, Fold: name, At: q.Bound, Consistency: q.Consistency})
+	of := firn.StateQuery{Stream: q.Stream, Fold: name, At: q.Bound, Consistency: q.Consistency}
+	end, err := s.db.State(s.ctx, of)
 	if err != nil {
 		return nil, err
 	}
@@ -162,6 +163,11 @@ func changes(s *session, q firn.Query, name string) (iter.Seq2[history.Entry, er
 			return nil, err
 		}
 		p.Begin = uint64(e.Revision)
+	}
+	if p.Begin == p.End { // perhaps because the stream was deleted and scavenged meanwhile
+		if _, err := s.db.State(s.ctx, of); err != nil {
+			return nil, err
+		}
 	}
 	return limited(p.Log(s.ctx, p.Begin), q.Limit), nil
 }

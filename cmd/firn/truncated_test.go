@@ -27,9 +27,10 @@ func TestPastOfTruncatedStream(t *testing.T) {
 	}
 
 	fill("a-1", 250)
+	o.want(exitDone, "", "verify")
 	o.want(exitDone, "", "truncate", "a-1", "--before", "89", "--yes")
 	finds("a-1", 240)
-	o.want(exitDone, `"exact":false,"loads":1,"skipped":11`, "bisect", "a-1", "--where", ".n == 5", "--scan")
+	o.want(exitDone, `"exact":false,"loads":1,"skipped":10`, "bisect", "a-1", "--where", ".n == 5", "--scan")
 	o.want(exitDone, `"value":true,"revision":null`, "blame", "a-1", "/big")
 	log := o.run("", "log", "a-1", "-p")
 	lines := strings.Split(strings.TrimSpace(log.out), "\n")
@@ -46,5 +47,7 @@ func TestPastOfTruncatedStream(t *testing.T) {
 
 	fill("a-2", 200)
 	o.want(exitDone, "", "truncate", "a-2", "--before", "150", "--yes")
-	o.want(exitNotFound, "no states to search", "bisect", "a-2", "--where", "true")
+	for _, scan := range []string{"--scan=true", "--scan=false"} {
+		o.want(exitDone, "already holds at revision 199", "bisect", "a-2", "--where", ".n == 200", scan)
+	}
 }

@@ -15,7 +15,7 @@ import (
 // interval in which the condition began to hold. It loads about twice the
 // logarithm of the number of events in states.
 func (p *Past) Bisect(ctx context.Context, c *Condition) (firn.Bisected, error) {
-	return p.search(ctx, func(known *Past) (firn.Bisected, error) { return known.bisect(ctx, c) })
+	return p.search(ctx, func(known *Past, _ uint64) (firn.Bisected, error) { return known.bisect(ctx, c) })
 }
 
 func (p *Past) bisect(ctx context.Context, c *Condition) (firn.Bisected, error) {

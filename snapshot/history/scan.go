@@ -11,12 +11,12 @@ import (
 // Scan checks every event. So it finds the first one after which the condition
 // holds, however often the condition changes.
 func (p *Past) Scan(ctx context.Context, c *Condition) (firn.Bisected, error) {
-	return p.search(ctx, func(known *Past) (firn.Bisected, error) { return known.scan(ctx, c) })
+	return p.search(ctx, func(known *Past, anchor uint64) (firn.Bisected, error) { return known.scan(ctx, c, anchor) })
 }
 
-func (p *Past) scan(ctx context.Context, c *Condition) (firn.Bisected, error) {
+func (p *Past) scan(ctx context.Context, c *Condition, anchor uint64) (firn.Bisected, error) {
 	b := firn.Bisected{Exact: true, Loads: 1}
-	begin, err := p.Source.State(ctx, p.Begin)
+	begin, err := p.Source.State(ctx, anchor)
 	if err != nil {
 		return b, err
 	}
@@ -29,7 +29,12 @@ func (p *Past) scan(ctx context.Context, c *Condition) (firn.Bisected, error) {
 		if err != nil {
 			return b, err
 		}
-		value, err := next(ctx, &e)
+		var value any
+		if uint64(e.Revision) < anchor {
+			value, err = jq.Decode(begin.State)
+		} else {
+			value, err = next(ctx, &e)
+		}
 		if err != nil {
 			return b, err
 		}

@@ -20,7 +20,8 @@ func (p *Past) firstWhole(ctx context.Context, from uint64) (uint64, snapshot.Co
 		return from, first, err
 	}
 	if !first.Empty && uint64(first.Revision) >= from {
-		// A copy from another store never had the hidden events. Their revisions mean its first event.
+		// The stream was copied from another store without its beginning. A load as of a revision
+		// that was never stored includes the first stored event, which must not be applied twice.
 		first, err = snapshot.Compute(ctx, p.Fold, nil, func(func(firn.Event, error) bool) {})
 		first.Partial = true
 		return from, first, err
@@ -51,7 +52,7 @@ func (p *Past) anchored(ctx context.Context, from uint64) (*Past, error) {
 	if err != nil {
 		return nil, err
 	}
-	source := &anchoredSource{Source: p.Source, past: p, begin: begin, first: first}
+	source := &anchoredSource{Source: p.Source, past: p, begin: begin, known: map[uint64]snapshot.Computed{begin: first}}
 	return &Past{Fold: p.Fold, Source: source, Begin: begin, End: p.End}, nil
 }
 
@@ -59,32 +60,48 @@ type anchoredSource struct {
 	Source
 	past  *Past
 	begin uint64
-	first snapshot.Computed // the state at begin
+	known map[uint64]snapshot.Computed // by end: the state at begin, and those that were replayed
 }
 
-// State replays from the first state if a load lacks events that this one has: a limit hides more
-// at a later point, and the stream may have been truncated meanwhile.
+// State replays if a load lacks events that the first state has: a limit hides more at a later
+// point, and the stream may have been truncated meanwhile.
 func (a *anchoredSource) State(ctx context.Context, end uint64) (snapshot.Computed, error) {
-	if end == a.begin {
-		return a.first, nil
+	if s, ok := a.known[end]; ok {
+		return s, nil
 	}
 	loaded, err := a.Source.State(ctx, end)
-	switch {
-	case errors.Is(err, firn.ErrConflict):
-	case err != nil || !loaded.Partial || a.first.Partial:
-		return loaded, err
-	default:
-		if last, err := a.Source.State(ctx, a.past.End); err != nil || last.Partial {
-			return loaded, err // the answer says that it is partial
-		}
+	if errors.Is(err, firn.ErrConflict) { // the source may still have the events
+		return a.replay(ctx, end)
 	}
-	replayed, err := snapshot.Compute(ctx, a.past.Fold, &firn.Snapshot{State: a.first.State}, a.past.foldable(ctx, a.begin, end))
-	replayed.Partial = a.first.Partial
-	return replayed, err
+	if err != nil || !loaded.Partial || a.known[a.begin].Partial {
+		return loaded, err
+	}
+	if last, err := a.Source.State(ctx, a.past.End); err != nil || last.Partial {
+		return loaded, err // the answer says that it is partial
+	}
+	return a.replay(ctx, end)
 }
 
-// search runs a bisection or a scan on the anchored past.
-func (p *Past) search(ctx context.Context, find func(*Past) (firn.Bisected, error)) (firn.Bisected, error) {
+// replay continues from the nearest known state, so that a whole bisection applies each event about once.
+func (a *anchoredSource) replay(ctx context.Context, end uint64) (snapshot.Computed, error) {
+	from := a.begin
+	for known := range a.known {
+		if known < end {
+			from = max(from, known)
+		}
+	}
+	s, err := snapshot.Compute(ctx, a.past.Fold, &firn.Snapshot{State: a.known[from].State}, a.past.foldable(ctx, from, end))
+	if err != nil {
+		return s, err
+	}
+	s.Partial = a.known[from].Partial
+	a.known[end] = s
+	return s, nil
+}
+
+// search runs a bisection or a scan on the anchored past. find also gets the first end whose state
+// it may load. That is after the first event, if only the state after that one is whole.
+func (p *Past) search(ctx context.Context, find func(known *Past, anchor uint64) (firn.Bisected, error)) (firn.Bisected, error) {
 	if p.Begin >= p.End {
 		return firn.Bisected{}, firn.Errorf(firn.ErrNotFound, "there are no events to look at")
 	}
@@ -92,10 +109,11 @@ func (p *Past) search(ctx context.Context, find func(*Past) (firn.Bisected, erro
 	if err != nil {
 		return firn.Bisected{}, err
 	}
-	if known.Begin == p.End {
-		return firn.Bisected{}, firn.Errorf(firn.ErrNotFound, "there are no states to search: the events before revision %d are hidden, and the first snapshot that covers them is at the last revision, %d", p.Begin, p.End-1)
+	anchor := known.Begin
+	if anchor > p.Begin {
+		known.Begin--
 	}
-	b, err := find(known)
+	b, err := find(known, anchor)
 	b.Skipped = known.Begin - p.Begin
 	b.Exact = b.Exact && b.Skipped == 0
 	return b, err

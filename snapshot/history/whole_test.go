@@ -3,6 +3,7 @@ package history_test
 import (
 	"context"
 	"fmt"
+	"iter"
 	"testing"
 
 	"github.com/firndb/firn"
@@ -14,6 +15,12 @@ import (
 type distorted struct {
 	history.Source
 	state func(end uint64) (snapshot.Computed, error)
+	read  *uint64 // number of events
+}
+
+func (d distorted) Events(ctx context.Context, from, end uint64) iter.Seq2[firn.Event, error] {
+	*d.read += end - from
+	return d.Source.Events(ctx, from, end)
 }
 
 func (d distorted) State(_ context.Context, end uint64) (snapshot.Computed, error) {
@@ -46,7 +53,7 @@ func TestSearchRestsOnOneState(t *testing.T) {
 		skipped uint64
 		state   func(end uint64) (snapshot.Computed, error)
 	}{
-		{"truncated between snapshots", 17, within(10, 27, nil)},
+		{"truncated between snapshots", 16, within(10, 27, nil)},
 		{"a limit outruns the snapshots", 0, within(40, 90, nil)},
 		{"truncated meanwhile", 0, within(11, 100, firn.ErrConflict)},
 		{"copied without its beginning", 0, func(end uint64) (snapshot.Computed, error) {
@@ -56,9 +63,13 @@ func TestSearchRestsOnOneState(t *testing.T) {
 		}},
 	} {
 		p, m := past(parse(t, `{fold: count, category: order, initial: {n: 0}, on: {T: .n += 1}}`), events...)
-		p.Begin, p.Source = 10, distorted{m, c.state}
 		for _, search := range []func(context.Context, *history.Condition) (firn.Bisected, error){p.Bisect, p.Scan} {
+			var read uint64
+			p.Begin, p.Source = 10, distorted{m, c.state, &read}
 			b, err := search(t.Context(), condition)
+			if read > 2*p.End {
+				t.Errorf("%s: %d events were read", c.name, read)
+			}
 			if err != nil || !b.Found || b.Event.Revision != 60 || string(b.Had) != `{"n":50}` || b.Skipped != c.skipped {
 				t.Errorf("%s: %+v, had %s, skipped %d, %v", c.name, b.Event, b.Had, b.Skipped, err)
 			}

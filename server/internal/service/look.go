@@ -158,7 +158,7 @@ func (l *look) describe(ctx context.Context, found *engine.Loading, c *snapshot.
 	}
 	// A snapshot does not have the position and time of its last event. If that
 	// event has been hidden since, they are unknown.
-	p := past{look: l, sight: found.Sight, end: uint64(c.Revision) + 1, at: firn.PositionPoint(found.Position)}
+	p := l.pastOf(found)
 	for e, err := range p.Events(ctx, uint64(c.Revision), p.end) {
 		if err != nil {
 			return s, err
@@ -173,18 +173,21 @@ func (l *look) describe(ctx context.Context, found *engine.Loading, c *snapshot.
 func (l *look) past(ctx context.Context, at firn.Point) (*history.Past, firn.StreamState, error) {
 	if at.Kind() == firn.PointStart {
 		s, err := l.initial(ctx)
-		return &history.Past{Fold: l.fold, Source: &past{look: l}}, s, err
+		return &history.Past{Fold: l.fold, Source: &past{look: l, sight: l.engine.Sight(l.service.options.Now())}}, s, err
 	}
 	found, c, err := l.load(ctx, at)
 	if err != nil {
 		return nil, firn.StreamState{}, err
 	}
 	s, err := l.describe(ctx, &found, &c)
-	end := uint64(found.Revision) + 1
-	return &history.Past{
-		Fold: l.fold, Begin: uint64(found.First), End: end,
-		Source: &past{look: l, sight: found.Sight, begun: uint64(found.Begun), end: end, at: firn.PositionPoint(found.Position), last: c},
-	}, s, err
+	source := l.pastOf(&found)
+	source.last = c
+	return &history.Past{Fold: l.fold, Begin: uint64(found.First), End: source.end, Source: source}, s, err
+}
+
+// pastOf returns the past that ends with a load.
+func (l *look) pastOf(found *engine.Loading) *past {
+	return &past{look: l, sight: found.Sight, begun: uint64(found.Begun), end: uint64(found.Revision) + 1, at: firn.PositionPoint(found.Position)}
 }
 
 // past is a stream's past as of a point.

@@ -82,7 +82,7 @@ func (l *look) disagrees(ctx context.Context, at firn.Revision) bool {
 	if stored.Partial || base != nil && base.Partial {
 		return false // it is unknown which events were hidden when it was made
 	}
-	p := past{look: l, end: uint64(at) + 1, at: firn.RevisionPoint(at)}
+	p := l.pastOf(&found)
 	c, err := snapshot.Compute(ctx, l.fold, base, l.inTurns(ctx, p.Events(ctx, uint64(from), p.end)))
 	if err != nil || c.Events != int(at-from)+1 {
 		return false

@@ -27,7 +27,7 @@ func (v *Views) explain(caller, limited context.Context, sql string, err error) 
 	case errors.As(err, &known):
 		return known
 	case errors.Is(err, errBusy):
-		return firn.Errorf(firn.ErrBusy, "this node runs %d queries at once, and none has ended for %v; try again, or ask another node", queriesMax, v.timeMax)
+		return firn.Errorf(firn.ErrBusy, "after %v the query is still waiting for its turn: this node runs %d at once, and none while it replaces its file of views; try again, or ask another node", v.timeMax, queriesMax)
 	case errors.Is(err, errCatalogLags):
 		return firn.Errorf(firn.ErrTimeout, "after %v this node has not loaded the definitions of its views; try again later, or ask another node", v.timeMax)
 	case limited.Err() != nil:

@@ -2018,7 +2018,7 @@ components:
         at_end: {type: boolean, description: It holds after the last event}
         doubtful: {type: boolean, description: "It changes more than once, so an earlier event may be the first. Ask again with `scan`"}
         exact: {type: boolean, description: Every event was looked at}
-        skipped: {type: integer, description: "So many first events were left out, because their states would lack hidden events that a later snapshot covers"}
+        skipped: {type: integer, description: "The number of events left out at the start, because their states would lack hidden events that a later snapshot covers"}
     Group:
       type: object
       required: [name]
