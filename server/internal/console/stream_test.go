@@ -96,7 +96,8 @@ func testLives(u user) {
 	u.get("stream?name=life-4").has("before revision 2 were removed", "computed without them").lacks("started again")
 	u.get("stream?name=life-4&since=.c").has("was already true at revision 2", "lack the stream")
 	change("life-4", firn.Limits{MaxCount: 100})
-	u.get("stream?name=life-4&since=.b").has("became true with revision 1")
+	u.get("stream?name=life-4&since=.b").has("became true with revision 1", "b (added)")
+	u.get("stream?name=life-4").has("a limit hid", "computed without them")
 
 	u.write("life-3", `{"a":1}`)
 	change("life-3", firn.Tombstone{})

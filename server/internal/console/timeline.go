@@ -63,7 +63,7 @@ func (s *streamView) readTimeline(v *visit) error {
 
 // readLog returns events with their changes, or without if the fold fails.
 func (s *streamView) readLog(v *visit, from firn.Revision) ([]jsonapi.LogEntry, error) {
-	block := params{"stream": s.Name, "from": from, "at": s.Now.Revision, "limit": timelineEvents}
+	block := params{"stream": s.Name, "from": from, "at": s.latestPoint(), "limit": timelineEvents}
 	if s.Revision < s.Latest.FirstRevision { // a later deletion hides these events
 		block["at"] = s.Revision
 	}
