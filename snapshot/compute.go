@@ -35,6 +35,11 @@ func Compute(ctx context.Context, f Fold, from *firn.Snapshot, events iter.Seq2[
 	return compute(ctx, f, from, events, nil)
 }
 
+// Initial returns a fold's state before the first event.
+func Initial(ctx context.Context, f Fold) (Computed, error) {
+	return Compute(ctx, f, nil, func(func(firn.Event, error) bool) {})
+}
+
 // compute is like Compute, but calls after, unless it is nil, with the state
 // after each event.
 func compute(ctx context.Context, f Fold, from *firn.Snapshot, events iter.Seq2[firn.Event, error], after func(*firn.Event, State) error) (Computed, error) {

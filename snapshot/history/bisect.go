@@ -95,11 +95,11 @@ func (p *Past) sample(holds func(uint64) (bool, error), b *firn.Bisected) ([]loo
 }
 
 // event returns the event with this revision.
-func (p *Past) event(ctx context.Context, revision uint64) (firn.Event, error) {
-	for e, err := range p.foldable(ctx, revision, revision+1) {
-		return e, err
+func (p *Past) event(ctx context.Context, revision uint64) (e firn.Event, err error) {
+	for e, err = range p.foldable(ctx, revision, revision+1) { // yields the event or an error
+		break
 	}
-	return firn.Event{}, firn.Errorf(firn.ErrNotFound, "revision %d is not visible any more", revision)
+	return e, err
 }
 
 // found fills in the result for the event with this revision.

@@ -192,7 +192,7 @@ func TestBlameGoesBackNoFurther(t *testing.T) {
 		if strings.Join(got, " ") != want {
 			t.Errorf("within %q: %v, not %s", within, got, want)
 		}
-		if within == "/n" && m.loads > 3 { // the last, the initial one, and that before the last piece
+		if within == "/n" && m.loads > 2 {
 			t.Errorf("for a field of the last event %d states are loaded", m.loads)
 		}
 		m.loads = 0

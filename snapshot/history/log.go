@@ -41,7 +41,7 @@ func (p *Past) Log(ctx context.Context, from uint64) iter.Seq2[Entry, error] {
 	}
 }
 
-// changesFrom is changes up to the end. It leaves partial states behind as soon as there is a whole one.
+// changesFrom is like changes, up to p.End. It switches from partial states to the first whole one.
 func (p *Past) changesFrom(ctx context.Context, from uint64, visit func(*step) error) error {
 	if from >= p.End {
 		return nil

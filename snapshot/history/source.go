@@ -72,7 +72,7 @@ func (s *source) point(end uint64) firn.Point {
 
 func (s *source) State(ctx context.Context, end uint64) (snapshot.Computed, error) {
 	if end <= s.begun {
-		return snapshot.Compute(ctx, s.fold, nil, func(func(firn.Event, error) bool) {})
+		return snapshot.Initial(ctx, s.fold)
 	}
 	q := firn.LoadQuery{Stream: s.stream, Fold: s.fold.Name(), Version: s.version, Bound: s.point(end)}
 	loaded, err := s.store.Load(ctx, q)

@@ -15,6 +15,10 @@ import (
 // firstWhole returns the end from which to replay so as to arrive at the state at p.End: from,
 // unless the state there is partial and the last one is not. It also returns the state at that end.
 func (p *Past) firstWhole(ctx context.Context, from uint64) (uint64, snapshot.Computed, error) {
+	if from == 0 {
+		initial, err := snapshot.Initial(ctx, p.Fold)
+		return 0, initial, err
+	}
 	first, err := p.Source.State(ctx, from)
 	if err != nil || !first.Partial {
 		return from, first, err
@@ -22,7 +26,7 @@ func (p *Past) firstWhole(ctx context.Context, from uint64) (uint64, snapshot.Co
 	if !first.Empty && uint64(first.Revision) >= from {
 		// The stream was copied from another store without its beginning. A load as of a revision
 		// that was never stored includes the first stored event, which must not be applied twice.
-		first, err = snapshot.Compute(ctx, p.Fold, nil, func(func(firn.Event, error) bool) {})
+		first, err = snapshot.Initial(ctx, p.Fold)
 		first.Partial = true
 		return from, first, err
 	}

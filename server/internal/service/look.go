@@ -142,7 +142,7 @@ func (l *look) state(ctx context.Context, at firn.Point) (firn.StreamState, erro
 
 // initial returns the state before the first event.
 func (l *look) initial(ctx context.Context) (firn.StreamState, error) {
-	c, err := snapshot.Compute(ctx, l.fold, nil, func(func(firn.Event, error) bool) {})
+	c, err := snapshot.Initial(ctx, l.fold)
 	return firn.StreamState{Stream: l.stream, Fold: l.fold.Name(), State: c.State, Empty: true}, err
 }
 
@@ -211,7 +211,7 @@ func (p *past) point(end uint64) firn.Point {
 func (p *past) State(ctx context.Context, end uint64) (snapshot.Computed, error) {
 	switch {
 	case end <= p.begun:
-		return snapshot.Compute(ctx, p.fold, nil, func(func(firn.Event, error) bool) {})
+		return snapshot.Initial(ctx, p.fold)
 	case end >= p.end && p.last.State != nil:
 		return p.last, nil
 	}

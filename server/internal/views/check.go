@@ -36,7 +36,7 @@ func (v *Views) Check(caller context.Context, d *Definition, shapes Shapes) (fou
 		return err
 	})
 	if err != nil {
-		return firn.ViewCheck{}, v.explain(caller, ctx, "", err)
+		return firn.ViewCheck{}, v.explain(caller, ctx, "", 0, err)
 	}
 	return found, nil
 }

@@ -17,7 +17,7 @@ import (
 
 // explain turns the error of a query into one that names the limit, or the place in the
 // statement. limited is the caller's context with the time limit.
-func (v *Views) explain(caller, limited context.Context, sql string, err error) error {
+func (v *Views) explain(caller, limited context.Context, sql string, restarts int, err error) error {
 	var known *firn.Error
 	switch {
 	case caller.Err() != nil:
@@ -32,6 +32,9 @@ func (v *Views) explain(caller, limited context.Context, sql string, err error) 
 		return firn.Errorf(firn.ErrTimeout, "after %v this node has not loaded the definitions of its views; try again later, or ask another node", v.timeMax)
 	case limited.Err() != nil:
 		tooSlow := firn.Errorf(firn.ErrTimeout, "the query has met its time limit of %v; narrow it, or give the view an index", v.timeMax)
+		if restarts > 0 {
+			tooSlow = firn.Errorf(firn.ErrTimeout, "the query has met its time limit of %v in attempt %d: it starts again after a scavenge, an erasure or a change of upcasters that concerns it. Run it again when these have ended, or narrow it", v.timeMax, restarts+1)
+		}
 		tooSlow.Final = true
 		return tooSlow
 	case errors.Is(err, errMemory):

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"iter"
 	"slices"
 	"time"
@@ -104,11 +103,7 @@ func (v *Views) query(caller context.Context, q *firn.SQLQuery, who Caller) (res
 			restarts++
 		}
 	}
-	err = v.explain(caller, ctx, q.SQL, cmp.Or(r.failure, err))
-	if late, ok := errors.AsType[*firn.Error](err); ok && late.Final && restarts > 0 {
-		late.Message = fmt.Sprintf("the query has met its time limit of %v in attempt %d: it starts again after a scavenge, an erasure or a change of upcasters that concerns it. Run it again when these have ended, or narrow it", v.timeMax, restarts+1)
-	}
-	return firn.SQLResult{}, nil, err
+	return firn.SQLResult{}, nil, v.explain(caller, ctx, q.SQL, restarts, cmp.Or(r.failure, err))
 }
 
 // limited returns a context that ends at the time limit, or when the node stops.

@@ -39,7 +39,7 @@ func (v *Views) readView(caller context.Context, name string, consistency firn.C
 		}
 	}
 	if err != nil {
-		return v.explain(caller, ctx, "", err)
+		return v.explain(caller, ctx, "", 0, err)
 	}
 	return nil
 }
