@@ -120,7 +120,8 @@ func consume(ctx context.Context, db firn.Groups, group firn.Group, o HandleOpti
 	if errors.As(context.Cause(stopping), &stopped) {
 		return stopped.error
 	}
-	if err == nil && context.Cause(stopping) == errLate {
+	// Deliveries reports the end of its context as an error.
+	if errors.Is(context.Cause(stopping), errLate) && (err == nil || errors.Is(err, context.Canceled)) {
 		return errLate
 	}
 	return unlessOver(ctx, err)

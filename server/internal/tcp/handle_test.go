@@ -164,6 +164,30 @@ func TestHandlerOutlivesItsLease(t *testing.T) {
 	}
 }
 
+// Deliveries that wait behind a slow handler until their lease ends come again, and
+// Handle goes on.
+func TestHandleOutlivesWaitingLeases(t *testing.T) {
+	t.Parallel()
+	const lease = 200 * time.Millisecond
+	_, db := withGroup(t, tcp.Options{}, firn.Group{Lease: lease, MaxAttempts: 100, RetryMin: time.Millisecond})
+	appendTo(t, db, "a", "b", "c")
+	ctx, stop := context.WithTimeout(t.Context(), patience)
+	defer stop()
+	seen := map[string]bool{}
+	err := client.Handle(ctx, db, "g", client.HandleOptions{Batch: 4}, func(_ context.Context, d firn.Delivery) error {
+		if len(seen) == 0 {
+			time.Sleep(2 * lease)
+		}
+		if seen[d.Event.Stream] = true; len(seen) == 3 {
+			stop()
+		}
+		return nil
+	})
+	if err != nil || len(seen) != 3 {
+		t.Errorf("it handled %v, and ended with %v", seen, err)
+	}
+}
+
 // TestHandlerStops: a handler that cannot work ends Handle and leaves its event
 // to others.
 func TestHandlerStops(t *testing.T) {
