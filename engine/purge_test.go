@@ -4,16 +4,12 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"io"
 	"testing"
-
-	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest"
-	"github.com/firndb/firn/internal/testenv"
 )
 
 // After a purge no file holds what was removed: neither an event whose layer an
@@ -73,27 +69,4 @@ func TestPurge(t *testing.T) {
 			t.Errorf("%s of the other stream is gone", name)
 		}
 	}
-}
-
-// held reports whether a file of the engine holds a text.
-func held(t *testing.T, fs vfs.FS, text string) (found bool) {
-	t.Helper()
-	dir := engine.DataDir(fs, enginetest.Dir)
-	names, err := fs.List(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, name := range names {
-		f, err := fs.Open(fs.PathJoin(dir, name))
-		if err != nil {
-			continue // just removed
-		}
-		b, err := io.ReadAll(f)
-		if err != nil {
-			t.Fatal(err)
-		}
-		f.Close()
-		found = found || testenv.HasRemnant(b, text)
-	}
-	return found
 }
