@@ -1,6 +1,7 @@
 package views
 
 import (
+	"errors"
 	"maps"
 	"regexp"
 	"strings"
@@ -70,12 +71,18 @@ func (r *run) prepare(reader *reader) (*sqlite3.Stmt, error) {
 	case !stmt.ReadOnly() || stmt.ColumnCount() == 0:
 		return stmt, errOnlySelect()
 	}
-	next, _, err := reader.Prepare(tail)
-	if next.Close(); next != nil || err != nil {
-		r.failure = nil
-		return stmt, firn.Errorf(firn.ErrInvalid, "a query is one statement, and another begins %s; send them one by one", placeIn(r.SQL, strings.TrimLeft(tail, " \t\r\n")))
+	return stmt, r.checkTail(reader.Conn, tail)
+}
+
+// checkTail refuses a statement in the text that follows the first one.
+func (r *run) checkTail(conn *sqlite3.Conn, tail string) error {
+	next, _, err := conn.Prepare(tail)
+	if next == nil && (err == nil || errors.Is(err, sqlite3.INTERRUPT)) {
+		return err
 	}
-	return stmt, nil
+	_ = next.Close() // it never ran
+	r.failure = nil
+	return firn.Errorf(firn.ErrInvalid, "a query is one statement, and another begins %s; send them one by one", placeIn(r.SQL, strings.TrimLeft(tail, " \t\r\n")))
 }
 
 // defineTables also removes the views that earlier queries have left, if the statement could name them.
