@@ -97,7 +97,7 @@ func (d *delivery) append(ctx context.Context, duration time.Duration) error {
 	var appends sync.WaitGroup
 	for n := 0; ; n++ {
 		due := start.Add(time.Duration(n) * interval)
-		if due.Sub(start) >= duration || time.Since(start) >= duration || ctx.Err() != nil {
+		if due.Sub(start) >= duration || n > 0 && time.Since(start) >= duration || ctx.Err() != nil {
 			break
 		}
 		due = waitUntil(ctx, due)

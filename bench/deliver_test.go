@@ -10,14 +10,16 @@ import (
 	"github.com/firndb/firn"
 )
 
-// lossy is a store whose subscriptions leave every seventh event out.
+// lossy is a store whose subscriptions leave their first event out. On a busy machine a
+// short run has no second one.
 type lossy struct{ firn.Store }
 
 func (l lossy) Subscribe(ctx context.Context, q firn.Query) iter.Seq2[firn.Message, error] {
 	return func(yield func(firn.Message, error) bool) {
-		n := 0
+		lost := false
 		for m, err := range l.Store.Subscribe(ctx, q) {
-			if n++; n%7 == 0 && m.Mark == nil && !strings.HasSuffix(m.Event.Stream, deliverEnd) {
+			if !lost && m.Mark == nil && !strings.HasSuffix(m.Event.Stream, deliverEnd) {
+				lost = true
 				continue
 			}
 			if !yield(m, err) {

@@ -103,6 +103,7 @@ func TestRestartWithoutQuorum(t *testing.T) {
 			t.Parallel()
 			var at server.Addresses // of the node that was started last
 			c := servertest.StartWith(t, 2, func(_ int, c *server.Config) {
+				c.Heartbeat = time.Second // of two voters, a pause of either deposes the leader
 				c.Listen.KurrentDB = servertest.FreeAddress(t)
 				at = c.Listen
 			})

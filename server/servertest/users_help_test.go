@@ -19,7 +19,14 @@ func defineUser(t *testing.T, db *client.Client, name string, role firn.Role, st
 	token = firn.NewToken()
 	hash := firn.TokenHash(token)
 	change := firn.UserChange{Role: role, Streams: &streams, Token: &hash}
-	if _, err := db.Define(t.Context(), firn.UserDefinition, name, change.Source(), firn.Any); err != nil {
+	_, err := db.Define(t.Context(), firn.UserDefinition, name, change.Source(), firn.Any)
+	if errors.Is(err, firn.ErrUnknown) {
+		// After a change of leaders, the first user locks out the retry of its own creation.
+		if _, _, refusal := db.Head(t.Context(), firn.Consistency{}); errors.Is(refusal, firn.ErrUnauthenticated) {
+			return token
+		}
+	}
+	if err != nil {
 		t.Fatalf("the user %s: %v", name, err)
 	}
 	return token
