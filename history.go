@@ -126,7 +126,7 @@ type Bisected struct {
 	// events that were looked at. If it is more than one and Exact is not set,
 	// an earlier event may be the first; only a scan can tell.
 	Changes int
-	Exact   bool // every event was looked at
+	Exact   bool // every visible event was looked at
 	Loads   int  // number of states that were loaded
 
 	// Skipped counts the first visible events that were left out, because their states would lack

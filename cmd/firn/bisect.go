@@ -67,7 +67,7 @@ func runBisect(s *session, q firn.BisectQuery) error {
 // bisectNote says what whoever reads the answer may not expect.
 func bisectNote(b *firn.Bisected, scanned bool) string {
 	switch {
-	case b.Skipped > 0 && b.AtStart:
+	case b.AtStart && b.Event.Revision > b.State.Begun:
 		return fmt.Sprintf("the condition already holds at revision %d, the first one searched", b.Event.Revision)
 	case b.Skipped > 0 && scanned && !b.Found:
 		return "the condition holds after none of the events that were searched"
@@ -76,7 +76,7 @@ func bisectNote(b *firn.Bisected, scanned bool) string {
 	case b.Doubtful() && !scanned:
 		return fmt.Sprintf("the condition changes more than once: %d times among the states that were looked at; --scan finds the first event for sure", b.Changes)
 	case !b.Found && b.Exact:
-		return "the condition holds after no event"
+		return "the condition holds after no event that the stream still shows"
 	case !b.Found:
 		return "the condition does not hold at the end, nor at any state that was looked at; --scan looks at every one"
 	case !b.AtEnd:

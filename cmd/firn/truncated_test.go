@@ -50,4 +50,9 @@ func TestPastOfTruncatedStream(t *testing.T) {
 	for _, scan := range []string{"--scan=true", "--scan=false"} {
 		o.want(exitDone, "already holds at revision 199", "bisect", "a-2", "--where", ".n == 200", scan)
 	}
+
+	fill("a-3", 250)
+	o.want(exitDone, "", "truncate", "a-3", "--before", "200", "--yes")
+	o.want(exitDone, "already holds at revision 200", "bisect", "a-3", "--where", ".n >= 5")
+	o.want(exitDone, "no event that the stream still shows", "bisect", "a-3", "--where", ".n == 5", "--scan")
 }
