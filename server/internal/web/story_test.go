@@ -112,7 +112,8 @@ func withoutNulls(t *testing.T, value any, schema *openapi3.Schema) any {
 		for name := range v {
 			member := cmp.Or(schema.Properties[name], schema.AdditionalProperties.Schema)
 			if member == nil {
-				t.Fatalf("the member %s of %v is not described", name, v)
+				t.Errorf("the member %s of %v is not described", name, v)
+				continue
 			}
 			v[name] = withoutNulls(t, v[name], member.Value)
 		}
