@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/internal/bucket"
 	"github.com/firndb/firn/server/wire"
 )
 

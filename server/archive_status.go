@@ -3,8 +3,8 @@ package server
 import (
 	"cmp"
 
+	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/internal/bucketbackup"
 	"github.com/firndb/firn/server/internal/metrics"
 	"github.com/firndb/firn/server/wire"
 )
@@ -17,14 +17,14 @@ func (n *Node) archive(r *replica) (a engine.ArchiveStatus, shown bool) {
 }
 
 // archiveTrouble says why layers cannot move or be rewritten; "": they can.
-func archiveTrouble(s *bucketbackup.Status) string { return cmp.Or(s.Archive.Trouble, s.Trouble) }
+func archiveTrouble(s *continuous.Status) string { return cmp.Or(s.Archive.Trouble, s.Trouble) }
 
 func localLayers(a *engine.ArchiveStatus, sealed uint64) uint64 {
 	return sealed - min(sealed, uint64(a.Dropped))
 }
 
 // archiveStatus returns nil if there is nothing to show.
-func (n *Node) archiveStatus(r *replica, s *bucketbackup.Status) *wire.ArchiveStatus {
+func (n *Node) archiveStatus(r *replica, s *continuous.Status) *wire.ArchiveStatus {
 	a, shown := n.archive(r)
 	if !shown && s.Archive.Retired == 0 {
 		return nil

@@ -11,10 +11,10 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/bucket"
-	"github.com/firndb/firn/internal/bucketbackup"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/replication/raftlog"
 	"github.com/firndb/firn/server/internal/erasure"
@@ -63,12 +63,12 @@ func (n *Node) openBucket() (err error) {
 }
 
 // newBacker returns the replica's part in the continuous backup; nil if it has none.
-func (n *Node) newBacker(r *replica) *bucketbackup.Backer {
+func (n *Node) newBacker(r *replica) *continuous.Backer {
 	if n.env.Bucket == nil || r.lost != nil {
 		return nil
 	}
 	c := &n.config
-	o := bucketbackup.Options{
+	o := continuous.Options{
 		Bucket: n.env.Bucket, Endpoint: c.Bucket.Endpoint, Every: c.Bucket.Every, Keep: c.Bucket.Keep,
 		Node: c.ID, Release: Version(), Engine: r.engine, Now: n.env.Now, Logger: n.log,
 		ArchiveAfter: c.Archive.After, ArchiveAbove: c.Archive.AboveBytes, ArchiveOff: c.Archive.Off,
@@ -77,7 +77,7 @@ func (n *Node) newBacker(r *replica) *bucketbackup.Backer {
 	if n.realDisk {
 		o.TempDir = c.Dir
 	}
-	return bucketbackup.New(o)
+	return continuous.New(o)
 }
 
 // backupHooks returns the backer for replication, which must not get a nil pointer in its interface.
@@ -88,7 +88,7 @@ func (r *replica) backupHooks() replication.Backup {
 	return r.backer
 }
 
-// backedUp is [bucketbackup.Replica].
+// backedUp is [continuous.Replica].
 type backedUp struct {
 	*replication.Node
 	log    *raftlog.Log
@@ -103,9 +103,9 @@ func (r backedUp) Propose(ctx context.Context, item command.Item) error {
 	return err
 }
 
-func (r backedUp) Members() (all []bucketbackup.Member) {
+func (r backedUp) Members() (all []continuous.Member) {
 	for _, m := range r.BackupMembers() {
-		all = append(all, bucketbackup.Member(m))
+		all = append(all, continuous.Member(m))
 	}
 	return all
 }
@@ -130,19 +130,19 @@ func (r backedUp) Image(ctx context.Context, held map[backup.Sum]int64) (io.Read
 
 // backupStatus returns the state of the continuous backup, nil if there is none, and when any
 // member has last sent a whole backup to firn backup.
-func (n *Node) backupStatus() (continuous *bucketbackup.Status, single time.Time) {
+func (n *Node) backupStatus() (status *continuous.Status, single time.Time) {
 	r, err := n.current()
 	if err != nil {
 		return nil, single
 	}
 	if r.backer != nil {
-		continuous = new(r.backer.Status())
+		status = new(r.backer.Status())
 	}
-	return continuous, r.raft.LastBackup()
+	return status, r.raft.LastBackup()
 }
 
-// purgeBucket is [bucketbackup.Backer.Purged]; nil if there is no bucket.
-func (n *Node) purgeBucket(ctx context.Context, drop bool, alive func()) (*bucketbackup.Purged, error) {
+// purgeBucket is [continuous.Backer.Purged]; nil if there is no bucket.
+func (n *Node) purgeBucket(ctx context.Context, drop bool, alive func()) (*continuous.Purged, error) {
 	r, err := n.current()
 	if err != nil || r.backer == nil {
 		return nil, err

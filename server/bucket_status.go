@@ -4,12 +4,12 @@ import (
 	"context"
 	"time"
 
-	"github.com/firndb/firn/internal/bucketbackup"
+	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/server/internal/metrics"
 	"github.com/firndb/firn/server/wire"
 )
 
-func wireBucket(s *bucketbackup.Status) *wire.BucketStatus {
+func wireBucket(s *continuous.Status) *wire.BucketStatus {
 	if s == nil {
 		return nil
 	}
@@ -37,24 +37,24 @@ func (n *Node) backupFigures(f *metrics.Figures) {
 
 // lastBackup returns the latest moment that a backup of either kind can restore; zero if
 // there is none.
-func lastBackup(s *bucketbackup.Status, single, now time.Time) time.Time {
-	var continuous time.Time
+func lastBackup(s *continuous.Status, single, now time.Time) time.Time {
+	var newest time.Time
 	switch {
 	case s == nil || s.Base.IsZero():
 	case s.Stranded:
-		continuous = s.Base
-		if n := len(s.Spans); n > 0 && s.Spans[n-1].To.Time.After(continuous) {
-			continuous = s.Spans[n-1].To.Time
+		newest = s.Base
+		if n := len(s.Spans); n > 0 && s.Spans[n-1].To.Time.After(newest) {
+			newest = s.Spans[n-1].To.Time
 		}
 	case s.Trouble != "" && s.Lag > 0: // the lag begins again when a node restarts
-		continuous = s.Upload
+		newest = s.Upload
 	default:
-		continuous = now.Add(-s.Lag)
+		newest = now.Add(-s.Lag)
 	}
-	if single.After(continuous) {
+	if single.After(newest) {
 		return single
 	}
-	return continuous
+	return newest
 }
 
 // PurgeBucket says what the bucket still holds after a purge; see [service.Node].
@@ -66,7 +66,7 @@ func (h host) PurgeBucket(ctx context.Context, drop bool, alive func()) (*wire.P
 	return &wire.PurgedBucket{Until: p.Until, Others: p.Others, Dropped: drop && p.NotDropped == "", NotDropped: p.NotDropped}, nil
 }
 
-// UploadErasures is [bucketbackup.Backer.AwaitErasures]; see [service.Node].
+// UploadErasures is [continuous.Backer.AwaitErasures]; see [service.Node].
 func (h host) UploadErasures(ctx context.Context) {
 	if r, err := h.current(); err == nil && r.backer != nil {
 		r.backer.AwaitErasures(ctx)

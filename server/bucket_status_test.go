@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/firndb/firn/internal/bucketbackup"
+	"github.com/firndb/firn/backup/continuous"
 )
 
 func TestLastBackup(t *testing.T) {
@@ -12,18 +12,18 @@ func TestLastBackup(t *testing.T) {
 	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	hourAgo, dayAgo, weekAgo := now.Add(-time.Hour), now.AddDate(0, 0, -1), now.AddDate(0, 0, -7)
 	for name, test := range map[string]struct {
-		bucket       *bucketbackup.Status
+		bucket       *continuous.Status
 		single, want time.Time
 	}{
 		"none":               {},
 		"only a single one":  {single: dayAgo, want: dayAgo},
-		"no base yet":        {bucket: &bucketbackup.Status{Upload: now}},
-		"idle":               {&bucketbackup.Status{Base: weekAgo, Upload: weekAgo}, dayAgo, now},
-		"lagging":            {&bucketbackup.Status{Base: weekAgo, Upload: weekAgo, Lag: time.Hour}, dayAgo, hourAgo},
-		"away and restarted": {bucket: &bucketbackup.Status{Base: weekAgo, Upload: dayAgo, Lag: time.Second, Trouble: "away"}, want: dayAgo},
-		"single is newer":    {&bucketbackup.Status{Base: weekAgo, Lag: 48 * time.Hour}, hourAgo, hourAgo},
+		"no base yet":        {bucket: &continuous.Status{Upload: now}},
+		"idle":               {&continuous.Status{Base: weekAgo, Upload: weekAgo}, dayAgo, now},
+		"lagging":            {&continuous.Status{Base: weekAgo, Upload: weekAgo, Lag: time.Hour}, dayAgo, hourAgo},
+		"away and restarted": {bucket: &continuous.Status{Base: weekAgo, Upload: dayAgo, Lag: time.Second, Trouble: "away"}, want: dayAgo},
+		"single is newer":    {&continuous.Status{Base: weekAgo, Lag: 48 * time.Hour}, hourAgo, hourAgo},
 		"after a gap": {
-			bucket: &bucketbackup.Status{Base: weekAgo, Upload: now, Stranded: true, Spans: []bucketbackup.Span{{To: bucketbackup.Point{Time: dayAgo}}}},
+			bucket: &continuous.Status{Base: weekAgo, Upload: now, Stranded: true, Spans: []continuous.Span{{To: continuous.Point{Time: dayAgo}}}},
 			want:   dayAgo,
 		},
 	} {

@@ -8,8 +8,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/internal/bucketbackup"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/replication/raftlog"
 	"github.com/firndb/firn/server/internal/service"
@@ -29,8 +29,8 @@ type replica struct {
 	engine *engine.Engine
 	images *machine // the engine, as replication sees it
 	raft   *replication.Node
-	backer *bucketbackup.Backer // nil: there is no continuous backup
-	lost   error                // why an empty engine in memory replaces the node's own; nil: it does not
+	backer *continuous.Backer // nil: there is no continuous backup
+	lost   error              // why an empty engine in memory replaces the node's own; nil: it does not
 
 	joining *service.Joining // nil: it knew the users when it was opened
 

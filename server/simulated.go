@@ -5,8 +5,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/internal/bucket"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/replication/peer"
 )

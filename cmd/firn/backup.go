@@ -14,12 +14,12 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
-	"github.com/firndb/firn/internal/bucket"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/server/wire"

@@ -10,8 +10,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
-	"github.com/firndb/firn/internal/bucket"
-	"github.com/firndb/firn/internal/bucketbackup"
+	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/backup/continuous"
 )
 
 func (o *backupOptions) runOnBucket(c *console, cmd *cobra.Command) error {
@@ -41,7 +41,7 @@ func runBackupToBucket(s *session, o *backupOptions) error {
 		return err
 	}
 	s.patience.Rest() // the bucket has its own limits
-	store, err := bucketbackup.Create(s.ctx, b, status.Cluster, status.History)
+	store, err := continuous.Create(s.ctx, b, status.Cluster, status.History)
 	if err != nil {
 		return err
 	}
@@ -63,7 +63,7 @@ func runBackupToBucket(s *session, o *backupOptions) error {
 }
 
 // lastNodeInBucket returns the node of the newest backup, "" if that is not known.
-func lastNodeInBucket(s *session, store *bucketbackup.Store) string {
+func lastNodeInBucket(s *session, store *continuous.Store) string {
 	bases, err := store.Bases(s.ctx)
 	if err != nil || len(bases) == 0 {
 		return ""
@@ -76,7 +76,7 @@ func lastNodeInBucket(s *session, store *bucketbackup.Store) string {
 }
 
 // eachBase visits the bases of all histories in a bucket. It returns the damage of their manifests.
-func eachBase(s *session, o bucket.Options, visit func(*bucketbackup.Store, *backup.Manifest) error) (faults []string, _ error) {
+func eachBase(s *session, o bucket.Options, visit func(*continuous.Store, *backup.Manifest) error) (faults []string, _ error) {
 	b, err := bucket.Open(o)
 	if err != nil {
 		return nil, err
@@ -106,7 +106,7 @@ func eachBase(s *session, o bucket.Options, visit func(*bucketbackup.Store, *bac
 }
 
 func runBucketBackupList(s *session, o bucket.Options) error {
-	faults, err := eachBase(s, o, func(_ *bucketbackup.Store, m *backup.Manifest) error { return s.print.Row(manifestFields(m)...) })
+	faults, err := eachBase(s, o, func(_ *continuous.Store, m *backup.Manifest) error { return s.print.Row(manifestFields(m)...) })
 	for _, fault := range faults {
 		fmt.Fprintf(s.err, "firn: %s\n", fault)
 	}
@@ -118,15 +118,15 @@ func runBucketBackupList(s *session, o bucket.Options) error {
 
 func runBucketBackupVerify(s *session, o bucket.Options) error {
 	type object struct {
-		store *bucketbackup.Store
+		store *continuous.Store
 		sum   backup.Sum
 	}
 	var objects []object
 	files := map[object]backup.File{} // backups share them
-	archived := map[*bucketbackup.Store][]string{}
+	archived := map[*continuous.Store][]string{}
 	var backups int
 	var done, total uint64
-	faults, err := eachBase(s, o, func(store *bucketbackup.Store, m *backup.Manifest) error {
+	faults, err := eachBase(s, o, func(store *continuous.Store, m *backup.Manifest) error {
 		backups++
 		archived[store] = slices.Compact(slices.Sorted(slices.Values(append(archived[store], m.ObjectsInBucket()...))))
 		for _, f := range m.Files {

@@ -7,10 +7,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
-	"github.com/firndb/firn/internal/bucket"
-	"github.com/firndb/firn/internal/bucketbackup"
 )
 
 func newBucketCommand(c *console) *cobra.Command {
@@ -31,13 +31,13 @@ func (h *bucketHistory) addFlags(f *pflag.FlagSet) {
 }
 
 // open opens the history. If there is a choice, the error lists what each can restore.
-func (h *bucketHistory) open(s *session) (*bucketbackup.Store, error) {
+func (h *bucketHistory) open(s *session) (*continuous.Store, error) {
 	b, err := bucket.Open(h.Options)
 	if err != nil {
 		return nil, err
 	}
 	if h.id != "" {
-		return bucketbackup.Open(s.ctx, b, h.id)
+		return continuous.Open(s.ctx, b, h.id)
 	}
 	stores, err := openHistories(s, b)
 	if err != nil {
@@ -58,18 +58,18 @@ func (h *bucketHistory) open(s *session) (*bucketbackup.Store, error) {
 }
 
 // openHistories opens all histories of a bucket, the oldest first. There is at least one.
-func openHistories(s *session, b bucket.Bucket) ([]*bucketbackup.Store, error) {
-	all, err := bucketbackup.Histories(s.ctx, b)
+func openHistories(s *session, b bucket.Bucket) ([]*continuous.Store, error) {
+	all, err := continuous.Histories(s.ctx, b)
 	if err != nil {
 		return nil, err
 	}
 	if len(all) == 0 {
-		only, err := bucketbackup.Open(s.ctx, b, "") // which says that there is none
-		return []*bucketbackup.Store{only}, err
+		only, err := continuous.Open(s.ctx, b, "") // which says that there is none
+		return []*continuous.Store{only}, err
 	}
-	stores := make([]*bucketbackup.Store, len(all))
+	stores := make([]*continuous.Store, len(all))
 	for i, h := range all {
-		if stores[i], err = bucketbackup.Open(s.ctx, b, h.ID.String()); err != nil {
+		if stores[i], err = continuous.Open(s.ctx, b, h.ID.String()); err != nil {
 			return nil, err
 		}
 	}

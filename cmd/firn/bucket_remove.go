@@ -8,11 +8,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/bucket"
-	"github.com/firndb/firn/internal/bucketbackup"
 )
 
 // historyInUse is for how long after its last upload a history counts as that of a running cluster.
@@ -104,7 +104,7 @@ func (o *bucketRemoveOptions) liftHolds(s *session, notFound error) error {
 	if err := history.UnmarshalText([]byte(o.history.id)); err != nil {
 		return err
 	}
-	parents, err := bucketbackup.HeldBy(s.ctx, b, history)
+	parents, err := continuous.HeldBy(s.ctx, b, history)
 	switch {
 	case err != nil:
 		return err
@@ -116,7 +116,7 @@ func (o *bucketRemoveOptions) liftHolds(s *session, notFound error) error {
 	if err := s.confirm(o.yes, fmt.Sprintf("Give up the archived layers of the restored history %v, for good?", history)); err != nil {
 		return err
 	}
-	if err := bucketbackup.LiftHolds(s.ctx, b, history, parents); err != nil {
+	if err := continuous.LiftHolds(s.ctx, b, history, parents); err != nil {
 		return err
 	}
 	return s.print.Object(output.Text("history", history.String()), output.Bool("removed", true))

@@ -7,11 +7,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/bucket"
-	"github.com/firndb/firn/internal/bucketbackup"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/server/wire"
 )
@@ -122,12 +122,12 @@ func spanTexts(spans []wire.BucketSpan) []string {
 	}
 	texts := make([]string, len(spans))
 	for i, s := range spans {
-		texts[i] = fmt.Sprintf("%v to %v", bucketbackup.Point{Position: s.From, Time: s.FromTime}, bucketbackup.Point{Position: s.To, Time: s.ToTime})
+		texts[i] = fmt.Sprintf("%v to %v", continuous.Point{Position: s.From, Time: s.FromTime}, continuous.Point{Position: s.To, Time: s.ToTime})
 	}
 	return texts
 }
 
-func surveySpans(survey *bucketbackup.Survey) []wire.BucketSpan {
+func surveySpans(survey *continuous.Survey) []wire.BucketSpan {
 	spans := make([]wire.BucketSpan, len(survey.Spans))
 	for i, s := range survey.Spans {
 		spans[i] = wire.BucketSpan{From: s.From.Position, FromTime: s.From.Time, To: s.To.Position, ToTime: s.To.Time}

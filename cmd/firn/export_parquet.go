@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/parquetout"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
-	"github.com/firndb/firn/internal/bucket"
 )
 
 // errParquetOnTerminal refuses to print binary data.

@@ -9,10 +9,10 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket/buckettest"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/cmd/firn/internal/parquetout"
-	"github.com/firndb/firn/internal/bucket/buckettest"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )

@@ -6,10 +6,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/internal/bucket"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/server"

@@ -5,9 +5,9 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/internal/bucketbackup"
 	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/server"
 )
@@ -59,7 +59,7 @@ func runRestoreBucket(s *session, o *restoreOptions) error {
 }
 
 // plan finds the base and the log that lead to the point, and the erasures to make again.
-func (o *restoreOptions) plan(s *session) (plan *bucketbackup.Plan, known knownErasures, err error) {
+func (o *restoreOptions) plan(s *session) (plan *continuous.Plan, known knownErasures, err error) {
 	at, err := moment.ParsePoint("--at", o.at, false, s.now())
 	if err != nil {
 		return nil, known, err
@@ -79,7 +79,7 @@ func (o *restoreOptions) plan(s *session) (plan *bucketbackup.Plan, known knownE
 }
 
 // restorePlan restores into a directory. keep is [server.RestoreOptions.KeepArchived].
-func (s *session) restorePlan(plan *bucketbackup.Plan, erasures []firn.Erasure, dir string, keep func(firn.ID, []server.ArchivedObject) error) (server.Restored, error) {
+func (s *session) restorePlan(plan *continuous.Plan, erasures []firn.Erasure, dir string, keep func(firn.ID, []server.ArchivedObject) error) (server.Restored, error) {
 	if plan.MustUnarchive() {
 		keep = nil
 	}

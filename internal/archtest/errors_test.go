@@ -11,8 +11,8 @@ import (
 // cmp.Or evaluates all its arguments, so cmp.Or(fill(b), commit(b)) commits a batch that could not be
 // filled. Where data is stored, only checks and clean-ups may follow its first argument.
 func TestNoWorkAfterAnError(t *testing.T) {
-	stores := regexp.MustCompile(`^(engine|replication|backup|internal/bucketbackup|server/internal/(erasure|tasks))(/|$)`)
-	harmless := regexp.MustCompile(`(^|\.)([Cc]heck\w*|Close|remove|Err|Error|interrupted|Compare|first|uint64)$`)
+	stores := regexp.MustCompile(`^(engine|replication|backup|server/internal/(erasure|tasks))(/|$)`)
+	harmless := regexp.MustCompile(`(^|\.)([Cc]heck\w*|Close|remove|Err|Error|interrupted|Compare|first|uint64|Getenv)$|^(p|profile)\.get$`)
 	root := os.DirFS("../..")
 	err := eachSource(root, func(dir, file string) error {
 		if !stores.MatchString(dir) {

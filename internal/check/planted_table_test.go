@@ -52,7 +52,7 @@ func archivedTier(test string) *tier {
 
 // bucketTier is a story about a cluster and its bucket.
 func bucketTier(test string) *tier {
-	return &tier{name: "the archive in its bucket", dir: "internal/bucketbackup", test: test}
+	return &tier{name: "the archive in its bucket", dir: "backup/continuous", test: test}
 }
 
 // simTier is half a minute of simulated clusters, with a few kinds of faults.

@@ -14,10 +14,10 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/internal/bucket"
-	"github.com/firndb/firn/internal/bucketbackup"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -128,7 +128,7 @@ func restoreBucket(t *testing.T, url string) (dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	history, err := bucketbackup.Open(ctx, b, "")
+	history, err := continuous.Open(ctx, b, "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket/buckettest"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/internal/bucket/buckettest"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 	"github.com/firndb/firn/server/wire"

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/bucket/buckettest"
+	"github.com/firndb/firn/backup/bucket/buckettest"
 )
 
 // bucketFront is a proxy between nodes and an S3 server. It sees what is uploaded, and can fail.

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
-	"github.com/firndb/firn/internal/bucket"
 )
 
 // AddBucketAccess adds the flags that say how a bucket is reached.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/firndb/firn/internal/bucket"
+	"github.com/firndb/firn/backup/bucket"
 )
 
 // agree returns the same value to all runs that ask the same question, at once or years apart. It

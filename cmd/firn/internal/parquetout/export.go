@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/bucket"
+	"github.com/firndb/firn/backup/bucket"
 )
 
 const (

@@ -15,8 +15,8 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/bucket"
-	"github.com/firndb/firn/internal/bucket/buckettest"
+	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/backup/bucket/buckettest"
 )
 
 type world struct {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/bucket"
+	"github.com/firndb/firn/backup/bucket"
 )
 
 // segment is the selected events of a range of positions, as one Parquet file for each day. The

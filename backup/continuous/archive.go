@@ -1,0 +1,265 @@
+package continuous
+
+import (
+	"context"
+	"errors"
+	"io"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/sleep"
+)
+
+// rulesEvery is for how long the archiver believes what the bucket has said about its rules.
+const rulesEvery = time.Minute
+
+// archiver writes the objects of archived layers, one at a time.
+type archiver struct {
+	*lead
+	holding bool // the holds that this history needs are written
+	copied  bool // no layer has an object of another history, and so none ever will
+
+	expiry       string // the bucket's rule that deletes or freezes objects
+	rulesAt      time.Time
+	looksAt      time.Time // for stale objects, at the earliest
+	waitingSince time.Time // for members; zero: it does not wait
+	pace         pace
+}
+
+func (l *lead) archive(ctx context.Context) {
+	a := &archiver{lead: l}
+	for pause := l.tick(); ctx.Err() == nil; {
+		worked, err := a.step(ctx)
+		switch {
+		case l.note(ctx, archiving, err) != nil:
+			pause = longer(max(pause, l.tick()), retryMax)
+		case worked:
+			pause = 0
+		default:
+			pause = l.tick()
+		}
+		_ = sleep.For(ctx, pause) // the loop sees the end
+	}
+}
+
+// step writes an object for each reason that there is, so that none of them waits for the others.
+func (a *archiver) step(ctx context.Context) (worked bool, err error) {
+	if !a.holding {
+		if err := a.holdParents(ctx); err != nil {
+			return false, err
+		}
+		a.holding = true
+	}
+	if a.ArchiveOff {
+		return false, a.release(ctx)
+	}
+	var failures []error
+	for _, choose := range []func(context.Context) (uint32, bool, error){a.staleLayer, a.nextLayer, a.parentsLayer} {
+		layer, due, err := choose(ctx)
+		if due && err == nil {
+			err = a.writeAndRest(ctx, layer)
+			worked = worked || err == nil
+		}
+		if err != nil && !errors.Is(err, errLater) {
+			failures = append(failures, err)
+		}
+	}
+	if len(failures) > 0 {
+		return worked, failures[0]
+	}
+	return worked, nil
+}
+
+func (a *archiver) release(ctx context.Context) error {
+	layers := a.Engine.Archive().Layers
+	if layers == 0 {
+		return nil
+	}
+	if err := a.checkMayWrite(ctx); err != nil {
+		return err
+	}
+	if err := a.replica.Propose(ctx, &command.ReleaseArchive{}); err != nil {
+		return err
+	}
+	a.Logger.Info("the archive is switched off, and each node brings its layers back", "layers", layers)
+	a.change(func() { a.collectWanted = true })
+	return nil
+}
+
+// staleLayer spends at most a twentieth of the time on looking through the archive in vain.
+func (a *archiver) staleLayer(context.Context) (layer uint32, due bool, err error) {
+	begun := time.Now()
+	if begun.Before(a.looksAt) {
+		return 0, false, nil
+	}
+	if layer, due, err = a.Engine.StaleLayer(); !due {
+		a.looksAt = begun.Add(20 * time.Since(begun))
+	}
+	return layer, due, err
+}
+
+// parentsLayer returns a layer whose object is that of the history from which this one was restored.
+func (a *archiver) parentsLayer(context.Context) (layer uint32, due bool, _ error) {
+	if a.copied {
+		return 0, false, nil
+	}
+	objects, count := a.Engine.ArchivedObjects(), 0
+	for i, o := range slices.Backward(objects[:min(len(objects), int(a.Engine.Archive().Layers))]) {
+		if historyOf(o.Name) != a.store.ID {
+			layer, count = uint32(i), count+1
+		}
+	}
+	a.change(func() { a.report.Archive.Copying = count })
+	a.copied = count == 0
+	return layer, count > 0, nil
+}
+
+// nextLayer returns the oldest local layer, if it is to be archived and may be.
+func (a *archiver) nextLayer(ctx context.Context) (uint32, bool, error) {
+	if a.ArchiveAfter <= 0 && a.ArchiveAbove <= 0 {
+		return 0, false, nil
+	}
+	probe := a.announceProbe()
+	if a.Engine.ClusterVersion() < command.VersionArchive {
+		return 0, false, a.waitFor(firn.Errorf(firn.ErrUnsupported, "archiving begins once every member is up and runs this release; see firn status"))
+	}
+	next, ok := a.Engine.NextToArchive()
+	isOld := a.ArchiveAfter > 0 && a.Now().Sub(next.LastTime) >= a.ArchiveAfter
+	var excess uint64
+	if limit := uint64(a.ArchiveAbove); limit > 0 && next.LocalBytes > limit {
+		excess = next.LocalBytes - limit
+	}
+	isDue := ok && (isOld || excess > 0)
+	if !isDue || probe == "" || !a.pace.mayMove(time.Now(), excess) {
+		a.waitingSince = time.Time{}
+		return 0, false, nil
+	}
+	if err := a.checkReaders(probe, next.Number == 0); err != nil {
+		return 0, false, a.waitFor(err)
+	}
+	a.waitingSince = time.Time{}
+	return next.Number, true, a.checkExpiry(ctx)
+}
+
+// waitFor returns what the members lack, once they have had the time to report it.
+func (a *archiver) waitFor(err error) error {
+	if a.waitingSince.IsZero() {
+		a.waitingSince = a.Now()
+	}
+	if a.Now().Sub(a.waitingSince) < unheardMax {
+		return nil
+	}
+	return err
+}
+
+func (a *archiver) checkExpiry(ctx context.Context) error {
+	if a.rulesAt.IsZero() || a.Now().Sub(a.rulesAt) >= rulesEvery {
+		rules, err := a.Bucket.Rules(ctx)
+		if err != nil {
+			return err
+		}
+		if rules.Unknown && a.rulesAt.IsZero() {
+			a.Logger.Warn("the bucket does not tell its lifecycle rules; make sure that none deletes or freezes objects, because the archive has no other copy")
+		}
+		a.expiry, a.rulesAt = rules.Expiry, a.Now()
+	}
+	if a.expiry != "" && !planted.Is(planted.ArchivedUnderExpiry) {
+		return firn.Errorf(firn.ErrInvalid, "no layer is archived, because %s; take the rule off this prefix", a.expiry)
+	}
+	return nil
+}
+
+func (a *archiver) checkMayWrite(ctx context.Context) error {
+	a.mu.Lock()
+	diverged := a.diverged
+	a.mu.Unlock()
+	if diverged != nil {
+		return diverged
+	}
+	return a.checkPlace(ctx)
+}
+
+// errLater says that a scavenge or an erasure is in the way.
+var errLater = errors.New("the layer is changing")
+
+func (a *archiver) writeAndRest(ctx context.Context, layer uint32) error {
+	began, events := time.Now(), a.Engine.Events()
+	err := a.writeLayer(ctx, layer)
+	if a.Engine.Events() != events {
+		a.pace.rest(began, time.Now())
+	}
+	return err
+}
+
+// writeLayer uploads an object for a layer, and makes it the layer's current one.
+func (a *archiver) writeLayer(ctx context.Context, layer uint32) error {
+	if err := a.checkMayWrite(ctx); err != nil {
+		return err
+	}
+	spool, err := diskfs.NewScratch(a.TempDir)
+	if err != nil {
+		return err
+	}
+	defer spool.Close()
+	item, err := a.Engine.WriteObject(ctx, layer, spool)
+	if errors.Is(err, firn.ErrBusy) {
+		return errLater
+	} else if err != nil {
+		return err
+	}
+	name := a.store.newLayerName(layer, a.term)
+	item.Term, item.Object.Name = a.term, name
+	a.change(func() { a.uploads[name] = layer })
+	if err := a.upload(ctx, item, spool.File); err != nil {
+		a.discard(ctx, name)
+		return err
+	}
+	return a.propose(ctx, item)
+}
+
+func (a *archiver) upload(ctx context.Context, item *command.Archive, body io.ReaderAt) error {
+	if err := a.Bucket.Put(ctx, item.Object.Name, body, item.Object.Bytes); err != nil {
+		return err
+	}
+	if !planted.Is(planted.UploadUnchecked) {
+		if err := a.Engine.CheckObject(ctx, item); err != nil {
+			return err
+		}
+	}
+	return a.checkPlace(ctx) // a volume may have gone while the object was written
+}
+
+func (a *archiver) propose(ctx context.Context, item *command.Archive) error {
+	switch err := a.replica.Propose(ctx, item); {
+	case errors.Is(err, firn.ErrConflict), errors.Is(err, firn.ErrBusy):
+		a.discard(ctx, item.Object.Name)
+		return errLater
+	case errors.Is(err, firn.ErrNoSpace):
+		a.discard(ctx, item.Object.Name)
+		return err
+	case err != nil: // it may still be applied, so it stays among the uploads
+		return err
+	}
+	a.change(func() { // no earlier upload for this layer can be accepted after this one
+		uploads := len(a.uploads)
+		maps.DeleteFunc(a.uploads, func(_ string, layer uint32) bool { return layer == item.Layer })
+		a.sweepWanted = a.sweepWanted || uploads-len(a.uploads) > 1
+		a.collectWanted = a.collectWanted || item.Replaces != ""
+	})
+	a.Logger.Info("a layer has a new object in the archive", "layer", item.Layer, "object", item.Object.Name, "bytes", item.Object.Bytes, "replaces", item.Replaces)
+	return nil
+}
+
+// discard deletes an upload that no store will ever name. It may hold values that were just erased.
+func (a *archiver) discard(ctx context.Context, name string) {
+	err := a.Bucket.Delete(ctx, name)
+	a.change(func() {
+		delete(a.uploads, name)
+		a.sweepWanted = a.sweepWanted || err != nil
+	})
+}

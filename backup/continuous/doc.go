@@ -1,0 +1,35 @@
+// Package continuous keeps a store's backups in a bucket: bases, which are full copies, and the
+// entries of the Raft log after them. docs/internals/formats/bucket.md has the layout and the bytes.
+// It also writes and deletes the objects of archived layers, because backups decide how long those stay.
+//
+// The package serves Firn's own commands and nodes. Its API is not promised, and may change in any release.
+//
+// A restore takes a base, applies the entries after it, and compares the hash chain after each
+// object of the log. So it ends with the bytes that the cluster had.
+//
+//	store, err := continuous.Open(ctx, b, "")
+//	plan, err := store.Plan(ctx, at, "")
+//	erasures, until, err := store.Erasures(ctx, nil)
+//	server.Restore(ctx, server.RestoreOptions{Fill: …plan.Fill…, Replay: …plan.Replay…, At: plan.At, Erasures: erasures})
+//
+// # Why it needs no lock
+//
+// A cluster writes only under its own history, and a restored one has a new history. Only the
+// leader writes. Committed entries are the same on all nodes, so the late upload of a deposed
+// leader only overlaps with its successor's. A base counts once its manifest is there, which is
+// written after its files, and removed before them.
+//
+// Copies of one node's disk share a history. So a leader compares the newest object with its own log
+// before it continues, and before it removes anything.
+//
+// # Where to start reading
+//
+//	store.go, log.go, base.go   what is in the bucket
+//	survey.go, plan.go          what can be restored, and how
+//	backer.go, ship.go          what each node does, and how the leader uploads the log
+//	maintain.go, expire.go      when it takes bases, and what it removes
+//	erasures.go                 what a restore must erase again; ship_erasures.go uploads it
+//	archive.go, members.go      how the leader moves layers to the bucket, and what it asks of the members
+//	pace.go                     how long it rests between layers
+//	collect.go, holds.go        when an archived object is deleted
+package continuous

@@ -1,0 +1,76 @@
+package continuous
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/backup/bucket"
+)
+
+// unfinishedLasts is how long a file that no manifest names may belong to a base that is being taken.
+const unfinishedLasts = 24 * time.Hour
+
+// removeBefore makes a base the oldest one. It removes the bases and the log before it, and files
+// that nothing needs and that were written before a time. If the base is not whole it removes nothing.
+func (s *Store) removeBefore(ctx context.Context, oldest Base, written time.Time) error {
+	if _, err := s.wholeManifest(ctx, oldest); err != nil {
+		return err
+	}
+	if _, err := s.removeBases(ctx, written, func(all []Base) []Base {
+		return slices.DeleteFunc(all, func(b Base) bool { return compareBases(b, oldest) >= 0 })
+	}); err != nil {
+		return err
+	}
+	prefix := s.ID.String() + logDir
+	return s.removeWhile(ctx, prefix, func(listed bucket.Object) (remove, more bool) {
+		o, ok := parseLogName(strings.TrimPrefix(listed.Name, prefix))
+		return ok, !ok || o.last <= oldest.Index
+	})
+}
+
+// KeepSingle removes the single backups except for the newest ones, and returns their names. The
+// cluster's own bases stay.
+func (s *Store) KeepSingle(ctx context.Context, newest int, now time.Time) (gone []string, err error) {
+	return s.removeBases(ctx, now.Add(-unfinishedLasts), func(all []Base) []Base {
+		singles := slices.DeleteFunc(all, func(b Base) bool { return !b.Single })
+		return singles[:max(0, len(singles)-max(1, newest))]
+	})
+}
+
+// removeBases removes the chosen bases, and then each file that no other names: if one of those
+// did, or if it was written before a time.
+func (s *Store) removeBases(ctx context.Context, written time.Time, choose func([]Base) []Base) (gone []string, err error) {
+	all, err := s.Bases(ctx)
+	if err != nil {
+		return nil, err
+	}
+	chosen := choose(slices.Clone(all))
+	needed := map[backup.Sum]bool{} // false: only chosen bases name it
+	for _, b := range all {
+		stays := !slices.Contains(chosen, b)
+		m, err := s.Manifest(ctx, b)
+		if err != nil && stays {
+			return nil, err // it may need any file
+		}
+		for i := 0; err == nil && i < len(m.Files); i++ {
+			needed[m.Files[i].Sum] = needed[m.Files[i].Sum] || stays
+		}
+	}
+	for _, b := range chosen {
+		if err := s.bucket.Delete(ctx, s.baseName(b)); err != nil {
+			return gone, err
+		}
+		s.heads.Delete(b.Name)
+		gone = append(gone, b.Name)
+	}
+	prefix := s.ID.String() + filesDir
+	return gone, s.removeWhile(ctx, prefix, func(o bucket.Object) (remove, more bool) {
+		var sum backup.Sum
+		isFile := sum.UnmarshalText([]byte(strings.TrimPrefix(o.Name, prefix))) == nil
+		isNeeded, named := needed[sum]
+		return isFile && !isNeeded && (named || o.Modified.Before(written)), true
+	})
+}

@@ -1,0 +1,259 @@
+package continuous_test
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/backup/bucket/buckettest"
+	"github.com/firndb/firn/backup/continuous"
+	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/servertest"
+)
+
+// world is a bucket in memory, and a clock that can be moved ahead.
+type world struct {
+	t      *testing.T
+	bucket *buckettest.Memory
+	begun  time.Time
+	ahead  atomic.Int64
+
+	archives bool // the clusters that are started archive all but their last events
+}
+
+func newWorld(t *testing.T) *world {
+	t.Parallel()
+	return serialWorld(t)
+}
+
+func serialWorld(t *testing.T) *world {
+	w := &world{t: t, begun: time.Now()}
+	w.bucket = buckettest.NewMemory(w.now)
+	return w
+}
+
+func (w *world) now() time.Time         { return time.Now().Add(time.Duration(w.ahead.Load())) }
+func (w *world) elapsed() time.Duration { return w.now().Sub(w.begun) }
+func (w *world) pass(d time.Duration)   { w.ahead.Add(int64(d)) }
+
+var errAway = firn.Errorf(firn.ErrUnavailable, "the bucket is away")
+
+func (w *world) setAway(away bool) {
+	w.bucket.SetFault(func(_, _ string) error {
+		if away {
+			return errAway
+		}
+		return nil
+	})
+}
+
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func must[T any](v T, err error) T {
+	check(err)
+	return v
+}
+
+func (w *world) await(what string, holds func() bool) {
+	w.t.Helper()
+	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(5 * time.Millisecond) {
+		if time.Now().After(end) {
+			w.t.Fatalf("waited in vain for %s", what)
+		}
+	}
+}
+
+func (w *world) wantError(err error, kind firn.Kind, words ...string) {
+	w.t.Helper()
+	lacks := func(word string) bool { return !strings.Contains(fmt.Sprint(err), word) }
+	if !errors.Is(err, kind) || slices.ContainsFunc(words, lacks) {
+		w.t.Errorf("got %v; want an error of kind %v with %q", err, kind, words)
+	}
+}
+
+// names lists the objects whose names contain some text.
+func (w *world) names(part string) (all []string) {
+	for o, err := range w.bucket.List(w.t.Context(), "", "") {
+		if check(err); strings.Contains(o.Name, part) {
+			all = append(all, o.Name)
+		}
+	}
+	return all
+}
+
+func (w *world) content(name string) []byte {
+	r := must(w.bucket.Get(w.t.Context(), name))
+	defer r.Close()
+	return must(io.ReadAll(r))
+}
+
+// cluster is nodes in this process that back up to the world's bucket.
+type cluster struct {
+	*world
+	configs []server.Config
+	buckets []bucket.Bucket
+	nodes   []*server.Node // nil: stopped
+	db      *client.Client
+	free    atomic.Uint64
+}
+
+// start starts a cluster. With a directory it has one node, which uses that.
+func (w *world) start(nodes int, dir ...string) *cluster {
+	c := &cluster{world: w, nodes: make([]*server.Node, nodes)}
+	c.free.Store(1 << 40)
+	var members []server.Member
+	var addresses []string
+	for i := range nodes {
+		members = append(members, server.Member{ID: fmt.Sprint("n", i+1), Peer: servertest.FreeAddress(w.t)})
+		addresses = append(addresses, servertest.FreeAddress(w.t))
+	}
+	for i, m := range members {
+		c.configs = append(c.configs, server.Config{
+			ID: m.ID, Dir: append(dir, w.t.TempDir())[0], Bootstrap: members, Listen: server.Addresses{Client: addresses[i], Peer: m.Peer},
+			CacheBytes: 16 << 20, Heartbeat: time.Duration(nodes) * 100 * time.Millisecond, Logger: slog.New(slog.DiscardHandler),
+			DiskReserve: 1 << 20, DiskFree: func() (uint64, error) { return c.free.Load(), nil },
+			RaftLog: server.RaftLog{SnapshotBytes: 64 << 10, TrailingBytes: 64 << 10},
+			Bucket:  server.Bucket{URL: "s3://unused", Every: 20 * time.Millisecond, Keep: 72 * time.Hour},
+		})
+		if c.buckets = append(c.buckets, w.bucket); w.archives {
+			c.configs[i].Archive.AboveBytes = 1
+		}
+		c.run(i)
+	}
+	w.t.Cleanup(c.stopAll)
+	c.db = servertest.Dial(w.t, strings.Join(addresses, ","), client.Options{Timeout: time.Minute})
+	return c
+}
+
+func (c *cluster) run(i int) {
+	s := server.Surroundings{Bucket: c.buckets[i], Now: c.now, Elapsed: c.elapsed, Store: engine.Settings{LayerEvents: 40}, LogFile: 256 << 10}
+	if c.archives {
+		s.Store.Window = 20
+	}
+	c.nodes[i] = must(server.StartIn(c.configs[i], s))
+}
+
+func (c *cluster) stop(i int) {
+	if c.nodes[i] != nil {
+		check(c.nodes[i].Close())
+		c.nodes[i] = nil
+	}
+}
+
+func (c *cluster) stopAll() {
+	for i := range c.nodes {
+		c.stop(i)
+	}
+}
+
+// append appends so many events singly, and returns the last result.
+func (c *cluster) append(events int, data string) (last firn.Appended) {
+	for i := range events {
+		last = must(c.db.Append(c.t.Context(), firn.To(fmt.Sprint("s-", i%5), firn.Any, firn.Draft{Type: "T", Data: fmt.Appendf(nil, "%q", data)})))
+	}
+	return last
+}
+
+func (c *cluster) history() firn.ID { return must(c.db.Status(c.t.Context(), "")).History }
+
+func (c *cluster) warnings() string {
+	return strings.Join(must(c.db.Status(c.t.Context(), "")).Warnings, "\n")
+}
+
+func (c *cluster) store() *continuous.Store {
+	return must(continuous.Open(c.t.Context(), c.bucket, c.history().String()))
+}
+
+// awaitBackup waits until all that is appended can be restored.
+func (c *cluster) awaitBackup() (found continuous.Survey) {
+	c.t.Helper()
+	head, _, err := c.db.Head(c.t.Context(), firn.Consistency{})
+	check(err)
+	c.await("the backup", func() bool {
+		s, err := continuous.Open(c.t.Context(), c.bucket, c.history().String())
+		if err == nil {
+			found, err = s.Survey(c.t.Context())
+		}
+		return err == nil && len(found.Spans) > 0 && found.Spans[len(found.Spans)-1].To.Position >= head
+	})
+	return found
+}
+
+// restore returns the data directory, which has all layers.
+func restore(t *testing.T, b bucket.Bucket, history string, at firn.Point, base string) (dir string, done server.Restored, err error) {
+	return restoreWith(t, b, history, at, base, nil)
+}
+
+// keeper is like [continuous.Plan.Hold].
+type keeper func(*continuous.Plan, context.Context, firn.ID, []command.Object) error
+
+// restoreWith leaves layers archived, unless keep is nil.
+func restoreWith(t *testing.T, b bucket.Bucket, history string, at firn.Point, base string, keep keeper) (dir string, done server.Restored, err error) {
+	ctx, quiet := t.Context(), func(uint64, uint64) {}
+	s, err := continuous.Open(ctx, b, history)
+	if err != nil {
+		return "", done, err
+	}
+	plan, err := s.Plan(ctx, at, base)
+	if err != nil {
+		return "", done, err
+	}
+	erasures, _, err := s.Erasures(ctx, nil)
+	if err != nil {
+		return "", done, err
+	}
+	dir = filepath.Join(t.TempDir(), "restored")
+	o := server.RestoreOptions{
+		Dir: dir, At: plan.At, Erasures: erasures, Progress: quiet, Archive: plan.Archive(),
+		Fill:   func(dir string) error { return plan.Fill(ctx, dir, quiet) },
+		Replay: func(e *engine.Engine) error { return plan.Replay(ctx, e, quiet) },
+	}
+	if keep != nil {
+		o.KeepArchived = func(child firn.ID, objects []command.Object) error { return keep(plan, ctx, child, objects) }
+	}
+	done, err = server.Restore(ctx, o)
+	return dir, done, err
+}
+
+// eventsHash describes the events of a store up to a position.
+func eventsHash(ctx context.Context, s firn.Store, to firn.Position) string {
+	h, n := sha256.New(), 0
+	for e, err := range s.Read(ctx, firn.Query{All: true, System: true, Raw: true, Bound: firn.PositionPoint(to)}) {
+		check(err)
+		fmt.Fprintf(h, "%d %s %d %v %s %q %d\n", e.Position, e.Stream, e.Revision, e.ID, e.Type, e.Data, e.Time.UnixMicro())
+		n++
+	}
+	return fmt.Sprintf("%d events, %x", n, h.Sum(nil))
+}
+
+// wantRestored restores a point, and compares the result with the cluster up to a position.
+func (c *cluster) wantRestored(at firn.Point, base string, position firn.Position) {
+	c.t.Helper()
+	dir, done, err := restore(c.t, c.bucket, c.history().String(), at, base)
+	if err != nil || done.Position != position {
+		c.t.Fatalf("as of %v: restored to position %d, want %d: %v", at, done.Position, position, err)
+	}
+	restored := servertest.StartWith(c.t, 1, func(_ int, c *server.Config) { c.Dir, c.Heartbeat = dir, 20*time.Millisecond })
+	defer restored.Stop(0)
+	if got, want := eventsHash(c.t.Context(), restored.Dial(), position), eventsHash(c.t.Context(), c.db, position); got != want {
+		c.t.Errorf("as of %v the restored store has %s, and the cluster %s", at, got, want)
+	}
+}

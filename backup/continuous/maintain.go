@@ -1,0 +1,269 @@
+package continuous
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup"
+)
+
+const (
+	// A base is taken this often, or after so much log, which bounds the time of a restore.
+	baseEvery    = 24 * time.Hour
+	baseLogBytes = 4 << 30
+
+	// Listings cost money. So the leader remembers what is in the bucket, and looks again only this
+	// often, and only if it has uploaded something since: at the bases, and at all of the log.
+	checkEvery = time.Hour
+	listEvery  = 24 * time.Hour
+)
+
+// maintainer takes bases, and removes what has expired.
+type maintainer struct {
+	*lead
+	objects             collector
+	listedAt, checkedAt time.Time
+	checkedIndex        uint64    // that was uploaded by then
+	expiredAt           time.Time // when it last removed something
+	oldest              string    // the base before which all is removed
+}
+
+func (l *lead) maintain(ctx context.Context) {
+	m := &maintainer{lead: l, objects: collector{lead: l, listedBy: map[string]Base{}}}
+	for pause := l.Every; ; {
+		woken := l.woken
+		if l.note(ctx, maintaining, m.step(ctx)) == nil {
+			pause = l.tick()
+			m.objects.step(ctx)
+		} else {
+			pause, woken = longer(pause, time.Minute), nil
+		}
+		select {
+		case done := <-l.drops:
+			done <- m.drop(ctx)
+		case <-woken:
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+func (m *maintainer) step(ctx context.Context) error {
+	uploaded, _ := m.KeepFrom()
+	now, active := m.Now(), uploaded != m.checkedIndex
+	if m.checkedAt.IsZero() || active && now.Sub(m.checkedAt) >= checkEvery {
+		if err := m.check(ctx, m.listedAt.IsZero() || now.Sub(m.listedAt) >= listEvery); err != nil {
+			return err
+		}
+		m.checkedAt, m.checkedIndex = now, uploaded
+	}
+	if reason := m.baseDue(); reason != "" {
+		if _, err := m.takeBase(ctx, reason); err != nil {
+			return err
+		}
+	}
+	return m.expire(ctx)
+}
+
+// check looks whether the bucket still has what it is believed to have, and is still this cluster's alone.
+func (m *maintainer) check(ctx context.Context, withLog bool) error {
+	if _, err := Create(ctx, m.Bucket, m.store.Cluster, m.store.ID); err != nil {
+		return err
+	}
+	if err := m.checkAlone(ctx); err != nil {
+		return err
+	}
+	if err := m.checkRules(ctx); err != nil {
+		return err
+	}
+	if withLog {
+		if err := m.list(ctx); err != nil {
+			return err
+		}
+	}
+	bases, err := m.store.Bases(ctx)
+	if err != nil {
+		return err
+	}
+	wanted := false
+	if len(bases) > 0 {
+		newest, err := m.store.wholeManifest(ctx, bases[len(bases)-1])
+		if err != nil && !errors.Is(err, firn.ErrDamaged) {
+			return err
+		}
+		wanted = err != nil || newest.Release != m.Release
+	}
+	return m.setBases(ctx, bases, func() { m.listed, m.recheck, m.baseWanted = true, true, m.baseWanted || wanted })
+}
+
+func (l *lead) checkAlone(ctx context.Context) error {
+	_, err := l.findEnd(ctx)
+	if errors.Is(err, firn.ErrConflict) {
+		l.change(func() { l.diverged = err })
+	}
+	return err
+}
+
+func (m *maintainer) checkRules(ctx context.Context) error {
+	rules, err := m.Bucket.Rules(ctx)
+	advice := ""
+	switch {
+	case err != nil:
+		return err
+	case rules.Expiry != "":
+		advice = fmt.Sprintf("a lifecycle rule of the bucket removes or freezes objects (%s). New backups need old objects, so they may become impossible to restore: "+
+			"take the rule off this prefix. Firn itself removes what is older than --bucket-keep", rules.Expiry)
+	case rules.Versioned:
+		advice = "the bucket keeps the versions of removed objects, so expired and purged data stays in it: add a lifecycle rule that expires noncurrent versions"
+	}
+	m.change(func() { m.report.Advice = advice })
+	return nil
+}
+
+// list replaces what is known about the log. It may take minutes, in which more is uploaded.
+func (m *maintainer) list(ctx context.Context) error {
+	meanwhile := &inventory{}
+	m.change(func() { m.meanwhile = meanwhile })
+	in, err := m.store.inventory(ctx)
+	m.change(func() {
+		if m.meanwhile = nil; err == nil {
+			for _, r := range meanwhile.log {
+				in.log = in.log.with(r)
+			}
+			m.known.log, m.known.bytes, m.known.upload = in.log, in.bytes, later(in.upload, meanwhile.upload)
+			m.listedAt = m.Now()
+		}
+	})
+	return err
+}
+
+// setBases changes which bases are known, and learns where those begin that a span may start with.
+func (m *maintainer) setBases(ctx context.Context, bases []Base, also func()) error {
+	in, points := inventory{bases: bases}, map[string]Point{}
+	m.change(func() { in.log = slices.Clone(m.known.log) })
+	_, err := in.survey(func(b Base) (Point, error) {
+		p, err := m.store.pointOf(ctx, b)
+		if err == nil {
+			points[b.Name] = p
+		}
+		return p, err
+	})
+	if err == nil {
+		m.change(func() { m.known.bases, m.points = bases, points; also() })
+	}
+	return err
+}
+
+// baseDue returns why a base is to be taken now; "": it is not.
+func (m *maintainer) baseDue() string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	in, uploaded := &m.known, m.report.Uploaded
+	if len(in.bases) == 0 {
+		return "there is none"
+	}
+	newest := in.newest()
+	connected := uploaded <= newest.Index || slices.ContainsFunc(in.log, func(r run) bool { return r.reaches(newest) && r.last >= uploaded })
+	switch {
+	case !connected:
+		return "the log has a gap"
+	case m.baseWanted:
+		return "of a purge, another release or damage"
+	case in.bytes >= baseLogBytes:
+		return "the log has grown"
+	case uploaded > newest.Index && m.Now().Sub(newest.Taken) >= min(baseEvery, m.Keep):
+		return "the last one is old"
+	}
+	return ""
+}
+
+func (m *maintainer) takeBase(parent context.Context, reason string) (b Base, err error) {
+	ctx, abandon := context.WithCancel(parent)
+	defer abandon()
+	var wanted bool
+	var logBytes int64
+	m.change(func() { m.abandon, wanted, m.baseWanted, logBytes = abandon, m.baseWanted, false, m.known.bytes })
+	manifest, copied, err := m.uploadBase(ctx)
+	if err == nil {
+		b, _ = parseBase(manifest.Name)
+		err = m.addBase(ctx, b, logBytes)
+	}
+	if err != nil {
+		m.change(func() { m.baseWanted = m.baseWanted || wanted })
+		if ctx.Err() != nil && parent.Err() == nil {
+			return b, errAbandoned
+		}
+		return b, err
+	}
+	m.Logger.Info("the bucket has a new base", "name", b.Name, "because", reason, "position", manifest.Position, "bytes", manifest.Bytes(), "uploaded", copied)
+	return b, nil
+}
+
+var errAbandoned = firn.Errorf(firn.ErrUnavailable, "a purge has interrupted a base; it is taken again")
+
+func (m *maintainer) uploadBase(ctx context.Context) (_ *backup.Manifest, copied int64, err error) {
+	taking, err := m.store.take(ctx, m.Node)
+	if err != nil {
+		return nil, 0, err
+	}
+	taking.TempDir = m.TempDir
+	taking.lastTime = func(p firn.Position) (time.Time, error) { return m.Engine.Sight(m.Now()).TimeAt(p) }
+	from := backup.Source{Node: m.Node, Release: m.Release, Taken: m.Now()}
+	if err := m.replica.ReadIndex(ctx); err != nil {
+		return nil, 0, err
+	}
+	image, err := m.replica.Image(ctx, taking.Held())
+	if err != nil {
+		return nil, 0, err
+	}
+	defer image.Close()
+	manifest, err := taking.Receive(ctx, image, from, func(int64) {})
+	return manifest, taking.Copied, err
+}
+
+func (m *maintainer) addBase(ctx context.Context, b Base, logBytes int64) error {
+	bases := append(m.knownBases(), b)
+	slices.SortFunc(bases, compareBases)
+	m.store.heads.Delete(b.Name) // it may replace one of the same second
+	return m.setBases(ctx, slices.Compact(bases), func() { m.known.bytes -= logBytes })
+}
+
+func (l *lead) knownBases() []Base {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.Clone(l.known.bases)
+}
+
+func (l *lead) abandonBase() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.abandon != nil {
+		l.abandon()
+	}
+}
+
+// expire keeps the newest base that is older than Keep, and all after it.
+func (m *maintainer) expire(ctx context.Context) error {
+	now := m.Now()
+	old := slices.DeleteFunc(m.knownBases(), func(b Base) bool { return now.Sub(b.Taken) < m.Keep })
+	if len(old) == 0 || old[len(old)-1].Name == m.oldest || now.Sub(m.expiredAt) < min(checkEvery, m.Keep) {
+		return nil
+	}
+	return m.removeBefore(ctx, old[len(old)-1], now.Add(-unfinishedLasts))
+}
+
+func (m *maintainer) removeBefore(ctx context.Context, oldest Base, written time.Time) error {
+	if err := m.checkAlone(ctx); err != nil {
+		return err
+	}
+	if err := m.store.removeBefore(ctx, oldest, written); err != nil {
+		return fmt.Errorf("removing old backups: %w", err)
+	}
+	m.oldest, m.expiredAt = oldest.Name, m.Now()
+	return m.setBases(ctx, slices.DeleteFunc(m.knownBases(), func(b Base) bool { return compareBases(b, oldest) < 0 }), func() {})
+}

@@ -1,0 +1,107 @@
+package continuous
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/firndb/firn"
+)
+
+// Purged says what a bucket still holds of the events that a purge has removed from the nodes.
+type Purged struct {
+	URL string
+
+	// Until is when the last backup with them expires, if the bucket can be reached; zero: they
+	// were dropped.
+	Until time.Time
+
+	NotDropped string    // why they were not dropped, although that was asked for
+	Others     []firn.ID // other histories in the bucket, whose backups never expire by themselves
+}
+
+// Purged is called on the leader, once its files are purged. It has a new base taken, so that the
+// older ones can expire. With drop it waits for that base, and removes all before it, unless the
+// bucket has trouble. It calls alive about once a second meanwhile.
+func (b *Backer) Purged(ctx context.Context, drop bool, alive func()) Purged {
+	// If the leader changes first, the base is the next daily one.
+	done := Purged{URL: b.Bucket.String(), Until: b.Now().Add(min(baseEvery, b.Keep) + b.Keep + min(checkEvery, b.Keep))}
+	l := b.leading()
+	var err error = errNotLeading
+	if l != nil {
+		l.change(func() { l.baseWanted = l.baseWanted || !drop })
+		done.Others = l.otherHistories(ctx)
+	}
+	if l != nil && drop {
+		if err = l.awaitDrop(ctx, alive); err == nil {
+			done.Until = time.Time{}
+		}
+	}
+	if drop && err != nil {
+		done.NotDropped = err.Error()
+	}
+	return done
+}
+
+// otherHistories asks the bucket briefly. If that fails, it returns those that the leader has seen.
+func (l *lead) otherHistories(ctx context.Context) (ids []firn.ID) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	_, own := l.Engine.Identity()
+	all, err := Histories(ctx, l.Bucket)
+	holds, holdsErr := holdsOn(ctx, l.Bucket, own) // a restored store that has not run has only that
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if err != nil && l.begun {
+		all = l.store.Others
+	}
+	if holdsErr != nil {
+		holds = l.report.Archive.Holds
+	}
+	for _, h := range all {
+		if h.ID != own && !slices.Contains(holds, h.ID) {
+			ids = append(ids, h.ID)
+		}
+	}
+	return append(ids, holds...)
+}
+
+// uploadWait is how long a bucket may take for the last entries before it counts as away.
+const uploadWait = 5 * time.Second
+
+func (l *lead) awaitDrop(ctx context.Context, alive func()) error {
+	// No object that stays may have entries from before the purge.
+	limited, cancel := context.WithTimeout(ctx, uploadWait)
+	defer cancel()
+	if err := l.awaitUpload(limited); limited.Err() != nil {
+		return firn.Errorf(firn.ErrUnavailable, "the bucket has not taken the last entries within %v; purge again when it has caught up", uploadWait)
+	} else if err != nil {
+		return err
+	}
+	done, drops := make(chan error, 1), l.drops
+	for {
+		select {
+		case drops <- done:
+			drops = nil
+		case err := <-done:
+			return err
+		case <-time.After(time.Second):
+			alive()
+		case <-l.ended:
+			return errNotLeading
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+func (m *maintainer) drop(ctx context.Context) error {
+	b, err := m.takeBase(ctx, "backups are dropped")
+	if err != nil {
+		return err
+	}
+	if err := m.removeBefore(ctx, b, m.Now().Add(unfinishedLasts)); err != nil { // also the files of unfinished bases, by any clock
+		return err
+	}
+	return m.objects.drop(ctx, b)
+}

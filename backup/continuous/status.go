@@ -1,0 +1,158 @@
+package continuous
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+)
+
+// Status is the state of a cluster's continuous backup. Other nodes have it from the leader, up to
+// two seconds later.
+type Status struct {
+	URL      string        `json:"url"`
+	Endpoint string        `json:"-"`
+	Keep     time.Duration `json:"-"`
+
+	// Lag is for how long this node has had entries that the bucket does not have.
+	Lag time.Duration `json:"-"`
+
+	Upload time.Time `json:"upload,omitzero"` // of the newest object
+	Base   time.Time `json:"base,omitzero"`   // when the newest base was taken; zero: there is none yet
+	Spans  []Span    `json:"spans,omitempty"` // the newest ten
+
+	// Stranded says that the newest entries cannot be restored before a base is finished.
+	Stranded bool `json:"stranded,omitempty"`
+
+	Trouble string `json:"trouble,omitempty"` // why the backup does not advance, and what to do
+	Advice  string `json:"advice,omitempty"`  // about settings of the bucket that harm backups
+
+	Archive ArchiveStatus `json:"archive,omitzero"`
+
+	// ErasuresMissing is the number of erasures that the bucket should have by this time, and has not.
+	ErasuresMissing int `json:"-"`
+}
+
+// ArchiveStatus is the state of the leader's work on the archive. The engine knows its sizes.
+type ArchiveStatus struct {
+	Trouble string `json:"trouble,omitempty"` // why layers do not move or objects are not deleted, and what to do
+
+	Retired int       `json:"retired,omitempty"` // replaced objects that a backup or a member still needs
+	Holds   []firn.ID `json:"holds,omitempty"`   // restored histories for whose sake no object is deleted
+	Copying int       `json:"copying,omitempty"` // layers whose objects are still those of an earlier history
+}
+
+const spansShown = 10
+
+// report is what the nodes tell each other, as JSON. Its members never change their meaning.
+type report struct {
+	Status
+	Term     uint64 `json:"term"`               // of the leader that has made it
+	Serial   uint64 `json:"serial"`             // grows within a term
+	Uploaded uint64 `json:"uploaded"`           // no entry up to this index needs to be kept
+	Erasures int    `json:"erasures,omitempty"` // the bucket has so many of the oldest erasures
+	Leads    bool   `json:"leads,omitempty"`
+
+	Requests requests `json:"requests,omitzero"`
+	Answers  answers  `json:"answers,omitzero"` // of the node that sends the report
+}
+
+// Report returns what this node tells the others.
+func (b *Backer) Report() json.RawMessage {
+	b.mu.Lock()
+	r := b.report
+	r.Leads, r.Answers = b.lead != nil, b.answers
+	b.mu.Unlock()
+	text, _ := json.Marshal(r) // nil for a time after the year 9999, which no clock has
+	return text
+}
+
+// learn takes over a newer report about the same bucket.
+func (b *Backer) learn() {
+	members := b.replica.Members()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.lead != nil {
+		b.heard = b.Now()
+		return
+	}
+	for _, m := range members {
+		var r report
+		if json.Unmarshal(m.Report, &r) != nil || r.URL != b.report.URL {
+			continue
+		}
+		if r.Leads {
+			b.heard = b.Now()
+		}
+		if r.Term > b.report.Term || r.Term == b.report.Term && r.Serial > b.report.Serial {
+			b.report = r
+		}
+	}
+	b.forgetUploaded()
+}
+
+// unheardMax is how long a node may hear of no leader that uploads, before it says so.
+const unheardMax = 15 * time.Second
+
+// Status returns the state of the backup.
+func (b *Backer) Status() Status {
+	s, uploaded := b.reported()
+	if s.Trouble == "" && s.Lag < uploadWait {
+		return s
+	}
+	missing, _ := b.Erasures(context.Background(), uploaded) // the leader reports a store that cannot be read
+	if s.ErasuresMissing = len(missing); s.ErasuresMissing > 0 {
+		s.Trouble = strings.TrimPrefix(s.Trouble+"; "+s.erasuresWarning(), "; ")
+	}
+	return s
+}
+
+func (s *Status) erasuresWarning() string {
+	return fmt.Sprintf("erasures may be missing in the bucket (%d), and a restore would not repeat those: until it has caught up, save the output of firn erase list -o json", s.ErasuresMissing)
+}
+
+// reported returns the state by the newest report, and the number of erasures that are uploaded.
+func (b *Backer) reported() (_ Status, erasures int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	s, now := b.report.Status, b.Now()
+	if s.Endpoint, s.Keep = b.Endpoint, b.Keep; len(b.marks) > 0 {
+		s.Lag = max(0, now.Sub(b.marks[0].since))
+	}
+	s.Archive.Trouble = cmp.Or(b.moveTrouble, b.probeTrouble, s.Archive.Trouble)
+	if b.lead == nil && now.Sub(b.heard) > unheardMax {
+		s.Trouble = "no leader uploads to this bucket: there is none, or it has another --bucket; give all nodes the same"
+	}
+	return s, b.report.Erasures
+}
+
+// lagMax is how far the backup may lag, beyond its interval, before the status warns.
+const lagMax = time.Minute
+
+// Warnings says what is wrong, without the bucket's name or its errors: everybody may see it.
+func (b *Backer) Warnings() (all []string) {
+	s := b.Status()
+	switch {
+	case s.Trouble != "":
+		all = append(all, fmt.Sprintf("the backup to the bucket has trouble, and lags by %v; firn bucket status says what to do", s.Lag.Round(time.Second)))
+	case s.Lag > b.Every+lagMax:
+		all = append(all, fmt.Sprintf("the backup to the bucket lags by %v; see firn bucket status", s.Lag.Round(time.Second)))
+	}
+	if s.ErasuresMissing > 0 {
+		all = append(all, s.erasuresWarning())
+	}
+	if s.Stranded {
+		all = append(all, "the newest events cannot be restored from the bucket until its next base is finished")
+	}
+	if s.Archive.Trouble != "" {
+		all = append(all, "the archive has trouble; firn bucket status says what to do")
+	}
+	if s.Advice != "" {
+		all = append(all, "a setting of the bucket endangers its backups; see firn bucket status")
+	}
+	return all
+}

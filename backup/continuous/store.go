@@ -1,0 +1,241 @@
+package continuous
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/backup/bucket"
+)
+
+const (
+	historiesDir = "histories/"
+	logDir       = "/log/"
+	basesDir     = "/bases/"
+	filesDir     = "/files/"
+	erasuresDir  = "/erasures/"
+	layersDir    = "/layers/"
+	holdsDir     = "/holds/"
+
+	format = 1
+)
+
+// History is a store between two restores, as far as it has backups in a bucket.
+type History struct {
+	Cluster, ID firn.ID
+	Begun       time.Time // when its first backup began
+}
+
+func (h History) marker() string { return historiesDir + h.Cluster.String() + "." + h.ID.String() }
+
+// Histories lists the histories in a bucket, the oldest first.
+func Histories(ctx context.Context, b bucket.Bucket) (all []History, _ error) {
+	for o, err := range b.List(ctx, historiesDir, "") {
+		if err != nil {
+			return nil, err
+		}
+		cluster, id, _ := strings.Cut(strings.TrimPrefix(o.Name, historiesDir), ".")
+		h := History{Begun: o.Modified}
+		if h.Cluster.UnmarshalText([]byte(cluster)) == nil && h.ID.UnmarshalText([]byte(id)) == nil {
+			all = append(all, h)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b History) int { return a.Begun.Compare(b.Begun) })
+	return all, nil
+}
+
+// Store is the backups of one history. Its methods are safe for concurrent use.
+type Store struct {
+	History
+	Others []History // that were in the bucket when it was opened
+
+	bucket bucket.Bucket
+	heads  sync.Map // of bases by name: manifests without their files
+}
+
+func newStore(b bucket.Bucket, all []History, i int) *Store {
+	return &Store{History: all[i], Others: slices.Delete(slices.Clone(all), i, i+1), bucket: b}
+}
+
+// Open opens the history whose id begins with some text; for "", the only one.
+//
+// Errors: ErrNotFound; ErrInvalid if there are several, and those of the bucket.
+func Open(ctx context.Context, b bucket.Bucket, id string) (*Store, error) {
+	all, err := Histories(ctx, b)
+	if err != nil {
+		return nil, err
+	}
+	if len(all) == 0 {
+		return nil, firn.Errorf(firn.ErrNotFound, "%s holds no backups; check the prefix, which is the one of firn serve --bucket", b)
+	}
+	var names []string
+	var found []int
+	for i, h := range all {
+		if names = append(names, fmt.Sprintf("%v (since %s)", h.ID, timeText(h.Begun))); strings.HasPrefix(h.ID.String(), strings.ToLower(id)) {
+			found = append(found, i)
+		}
+	}
+	switch len(found) {
+	case 0:
+		return nil, firn.Errorf(firn.ErrNotFound, "%s holds no history %.64q; it holds %s", b, id, strings.Join(names, ", "))
+	case 1:
+		s := newStore(b, all, found[0])
+		return s, s.checkMarker(ctx)
+	}
+	return nil, firn.Errorf(firn.ErrInvalid, "%s holds several histories, because a restore begins a new one; choose one with --history: %s", b, strings.Join(names, ", "))
+}
+
+// Create opens a history for writing, and begins it if it is not there. The error is an ErrInvalid
+// if another cluster was there first.
+func Create(ctx context.Context, b bucket.Bucket, cluster, history firn.ID) (*Store, error) {
+	if cluster.IsZero() || history.IsZero() {
+		return nil, firn.Errorf(firn.ErrUnavailable, "the node has just started, and does not know its cluster yet; try again")
+	}
+	own := History{Cluster: cluster, ID: history}
+	for written := false; ; written = true {
+		all, err := Histories(ctx, b)
+		if err != nil {
+			return nil, err
+		}
+		if len(all) > 0 && all[0].Cluster != cluster {
+			return nil, firn.Errorf(firn.ErrInvalid, "%s holds the backups of cluster %v, and this is cluster %v; give each cluster a prefix of its own", b, all[0].Cluster, cluster)
+		}
+		if i := slices.IndexFunc(all, func(h History) bool { return h.marker() == own.marker() }); i >= 0 {
+			s := newStore(b, all, i)
+			return s, s.checkMarker(ctx)
+		}
+		if written {
+			return nil, firn.Errorf(firn.ErrUnavailable, "%s does not list the object %s that was just written; backups need a bucket whose listings are consistent", b, own.marker())
+		}
+		if err := put(ctx, b, own.marker(), fmt.Appendf(nil, "{\"format\":%d}\n", format)); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// checkMarker also proves that the key is right, so that no history mixes objects that need different ones.
+func (s *Store) checkMarker(ctx context.Context) error {
+	text, err := s.get(ctx, s.marker(), 1<<10)
+	if err != nil {
+		return err
+	}
+	var is struct{ Format int }
+	if err := json.Unmarshal(text, &is); err != nil {
+		return s.errDamaged(s.marker(), "it is not JSON")
+	}
+	if is.Format != format {
+		return firn.Errorf(firn.ErrUnsupported, "the backups in %s have format %d; this release knows format %d: use a later release", s.bucket, is.Format, format)
+	}
+	return nil
+}
+
+// Remove removes the history with its backups, its archive and its holds on others. Its erasures stay
+// as long as another history does. An interrupted removal can be repeated. The error is an
+// ErrConflict if the history is held.
+func (s *Store) Remove(ctx context.Context) error {
+	if err := s.handOnErasures(ctx); err != nil {
+		return err
+	}
+	for _, dir := range []string{basesDir, "/"} {
+		if err := s.checkNotHeld(ctx); err != nil { // again once the bases are gone; see holds.go
+			return err
+		}
+		if err := s.removeWhile(ctx, s.ID.String()+dir, func(bucket.Object) (remove, more bool) { return true, true }); err != nil {
+			return err
+		}
+	}
+	parents, err := HeldBy(ctx, s.bucket, s.ID)
+	if err == nil {
+		err = LiftHolds(ctx, s.bucket, s.ID, parents)
+	}
+	if err != nil {
+		return err
+	}
+	return s.bucket.Delete(ctx, s.marker())
+}
+
+// removeWhile goes through the objects with a prefix, and removes those that are chosen.
+func (s *Store) removeWhile(ctx context.Context, prefix string, choose func(bucket.Object) (remove, more bool)) error {
+	const atOnce = 1000
+	var names []string
+	for o, err := range s.bucket.List(ctx, prefix, "") {
+		if err != nil {
+			return err
+		}
+		remove, more := choose(o)
+		if !more {
+			break
+		}
+		if remove {
+			names = append(names, o.Name)
+		}
+		if len(names) == atOnce {
+			if err := s.bucket.Delete(ctx, names...); err != nil {
+				return err
+			}
+			names = nil
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return s.bucket.Delete(ctx, names...)
+}
+
+func put(ctx context.Context, b bucket.Bucket, name string, body []byte) error {
+	return b.Put(ctx, name, bytes.NewReader(body), int64(len(body)))
+}
+
+// open reads an object that should be there.
+func (s *Store) open(ctx context.Context, name string) (io.ReadCloser, error) {
+	r, err := s.bucket.Get(ctx, name)
+	if errors.Is(err, firn.ErrNotFound) {
+		return nil, firn.Errorf(firn.ErrDamaged, "the object %s is missing", s.url(name))
+	}
+	return r, err
+}
+
+func (s *Store) get(ctx context.Context, name string, bytesMax int64) ([]byte, error) {
+	r, err := s.open(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	body, err := io.ReadAll(io.LimitReader(r, bytesMax+1))
+	if int64(len(body)) > bytesMax {
+		return nil, s.errDamaged(name, "it has more than %d bytes", bytesMax)
+	}
+	return body, err
+}
+
+func (s *Store) url(name string) string {
+	return strings.TrimSuffix(s.bucket.String(), "/") + "/" + name
+}
+
+func (s *Store) errDamaged(name, format string, args ...any) error {
+	return firn.Errorf(firn.ErrDamaged, "the object %s is damaged: %s", s.url(name), fmt.Sprintf(format, args...))
+}
+
+// head returns a base's manifest without its files.
+func (s *Store) head(ctx context.Context, b Base) (*backup.Manifest, error) {
+	if m, known := s.heads.Load(b.Name); known {
+		return m.(*backup.Manifest), nil
+	}
+	m, err := s.Manifest(ctx, b)
+	if err == nil {
+		m.Files, m.Archived = nil, nil
+		s.heads.Store(b.Name, m)
+	}
+	return m, err
+}
+
+func timeText(t time.Time) string { return t.UTC().Format(time.RFC3339) }
