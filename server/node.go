@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication/peer"
 	"github.com/firndb/firn/server/internal/certs"
 	"github.com/firndb/firn/server/internal/connections"
@@ -26,6 +27,7 @@ type Node struct {
 	log       *slog.Logger
 	metrics   *metrics.Metrics
 	service   *service.Service
+	tasks     *task.Runner        // of all background work, also that of the service and the backup
 	secure    *certs.Certificates // nil: no TLS
 	peer      *peer.Port          // for other nodes
 	doors     []door              // for callers; none: embedded

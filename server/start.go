@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/plainlog"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication/peer"
 	"github.com/firndb/firn/server/internal/kurrent"
 	"github.com/firndb/firn/server/internal/metrics"
@@ -69,6 +70,7 @@ func newNode(c Config, s Surroundings) *Node {
 	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.metrics = metrics.New(n.figures)
+	n.tasks = task.NewRunner(n.log)
 	n.service = service.New(service.Options{
 		EventBytesMax: c.Limits.EventBytes, AppendBytesMax: c.Limits.AppendBytes, AppendEventsMax: c.Limits.AppendEvents,
 		Node: host{n}, Access: c.access(), Scavenge: service.Schedule(c.Scavenge), PurgeWithin: c.PurgeWithin, Now: n.env.Now,

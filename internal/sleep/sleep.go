@@ -1,4 +1,5 @@
-// Package sleep waits for a time, or until a context ends.
+// Package sleep has the ways to pause: for a time, after failures, to keep a rate, and to leave
+// the machine to others. The Go client imports it, so it imports only the standard library.
 package sleep
 
 import (
