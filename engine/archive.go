@@ -14,6 +14,7 @@ import (
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/archivewait"
 )
 
 // The oldest layers may be archived: each is then an object in a bucket, once for the cluster.
@@ -40,7 +41,7 @@ func FromArchive(err error) bool { return archive.IsOwn(err) }
 // BeforeArchive returns a context whose reads call a function before they wait for the bucket. They
 // end with its error. It may be called often, and by several goroutines of one read.
 func BeforeArchive(ctx context.Context, allow func() error) context.Context {
-	return archive.BeforeWait(ctx, allow)
+	return archivewait.Before(ctx, allow)
 }
 
 // ArchiveStatus describes the archive as one node sees it.

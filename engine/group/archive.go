@@ -9,44 +9,41 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/archivewait"
 	"github.com/firndb/firn/internal/sleep"
 )
 
 // A group that needs archived events waits for the bucket. That is no consumer's failure, so it
 // costs no attempt. Meanwhile the loop still stores answers and publishes the group's progress.
 
-const (
-	archivePause = time.Second // after a read of the archive has failed
-	answersWait  = time.Second // for a read of the archive, until it is interrupted
-)
-
 var errAnswersWait = errors.New("answers wait to be stored")
 
 // withArchive calls a function of the loop that reads events, unless it has failed just before.
-// A failure of the archive is not returned: retryAt then says when to call it again.
-func (c *Coordinator) withArchive(retryAt *time.Time, read func(context.Context) error) error {
+// A failure of the archive is not returned: retry then says when to call it again.
+func (c *Coordinator) withArchive(retry *archivewait.Retry, read func(context.Context) error) error {
 	if c.o.Engine.DroppedThrough() == 0 {
-		*retryAt = time.Time{}
+		retry.Reset()
 		return read(c.ctx)
 	}
-	if wait := retryAt.Sub(c.o.Now()); wait > 0 && wait <= archivePause { // longer only if the clock was set back
+	if retry.Paused(c.o.Now()) {
 		return nil
 	}
 	ctx, cancel := context.WithCancelCause(c.ctx)
 	defer cancel(nil)
-	defer time.AfterFunc(answersWait, func() { c.interruptForAnswers(ctx, cancel) }).Stop()
+	ctx, stop := archivewait.WhenSlow(ctx, archivewait.Patience, func(slow context.Context) { c.interruptForAnswers(slow, cancel) })
+	defer stop()
 	err := read(ctx)
-	*retryAt = time.Time{}
 	switch {
 	case err != nil && errors.Is(context.Cause(ctx), errAnswersWait):
-		*retryAt = c.o.Now()
+		retry.Interrupt(c.o.Now())
 	case engine.FromArchive(err):
-		*retryAt = c.o.Now().Add(archivePause)
+		retry.Fail(c.o.Now(), 0)
 		if c.o.Now().Sub(c.warnedAt).Abs() >= time.Minute {
 			c.warnedAt = c.o.Now()
 			c.o.Logger.Warn("a consumer group waits for the archive", "group", c.name, "reason", err)
 		}
 	default:
+		retry.Reset()
 		return err
 	}
 	return nil
@@ -86,16 +83,22 @@ func (c *Coordinator) publishStored() {
 }
 
 // fetch reads the archived records of deliveries. Their leases begin when it is done. If the archive
-// fails, it takes all of them back, and returns false after a pause.
-func (c *Coordinator) fetch(ctx context.Context, deliveries []Delivery, items []*item) (ok bool) {
-	var err error
-	for i := 0; i < len(deliveries) && !engine.FromArchive(err); i++ {
-		if d := &deliveries[i]; d.Bytes == nil {
-			var r record.Stored
-			if r, err = c.o.Engine.RecordAt(d.Position); err == nil { // loadCurrent meets other errors again
-				d.Stored = r
-			}
+// fails or the coordinator stops, it takes all of them back and returns false.
+//
+// ctx ends only the pause after a failure. If it ended the reads, a consumer that polls for less
+// time than the bucket needs would never get its events.
+func (c *Coordinator) fetch(ctx context.Context, deliveries []Delivery, items []*item) bool {
+	ok := true
+	for i := 0; i < len(deliveries) && ok; i++ {
+		d := &deliveries[i]
+		if d.Bytes != nil {
+			continue
 		}
+		r, err := c.o.Engine.RecordAtContext(c.ctx, d.Position)
+		if err == nil {
+			d.Stored = r
+		}
+		ok = !engine.FromArchive(err) && c.ctx.Err() == nil // loadCurrent meets other errors again
 	}
 	var held []*item
 	c.mu.Lock()
@@ -105,12 +108,12 @@ func (c *Coordinator) fetch(ctx context.Context, deliveries []Delivery, items []
 			held = append(held, it)
 		}
 	}
-	if ok = !engine.FromArchive(err); !ok {
+	if !ok {
 		c.takeBack(held)
 	}
 	c.mu.Unlock()
-	if !ok {
-		_ = sleep.For(ctx, archivePause) // the caller returns the error
+	if !ok && c.ctx.Err() == nil {
+		_ = sleep.For(ctx, archivewait.Backoff.Max) // the caller returns the error
 	}
 	return ok
 }

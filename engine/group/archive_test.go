@@ -1,6 +1,8 @@
 package group_test
 
 import (
+	"context"
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -97,4 +99,62 @@ func TestAnswersDoNotWaitForTheArchive(t *testing.T) {
 		}
 		time.Sleep(10 * delay) // for the requests that nobody waits for
 	})
+}
+
+// Whichever call waits for a hanging bucket, answers are stored, and Stop ends the call.
+func TestHangingBucketDelaysNeitherAnswersNorStop(t *testing.T) {
+	const hang = 15 * time.Second
+	type call func(ctx context.Context) error
+	for name, prepare := range map[string]func(*world, *group.Consumer, group.Delivery) call{
+		"a replay by id": func(w *world, u *group.Consumer, old group.Delivery) call {
+			w.settle(u, firn.Park, old)
+			return func(ctx context.Context) error {
+				_, err := w.c.Replay(ctx, firn.ParkedSelection{ID: eventOf(w.t, old.Stored).ID})
+				return err
+			}
+		},
+		"a second delivery": func(w *world, u *group.Consumer, old group.Delivery) call {
+			w.settle(u, firn.GiveBack, old)
+			other := w.join(1)
+			return func(ctx context.Context) error {
+				_, err := other.Next(ctx, 1)
+				return err
+			}
+		},
+		"parking after an erasure": func(w *world, u *group.Consumer, old group.Delivery) call {
+			w.erase("", w.appendSecret(old.Stream))
+			return func(ctx context.Context) error {
+				_, err := u.Settle(ctx, []firn.Settlement{{Token: old.Token, Outcome: firn.Park, Reason: "because"}})
+				return err
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withArchive(t, 0, func(w *world, bucket *enginetest.Bucket) {
+				w.append("a-1", 1)
+				w.append("a-2", 1)
+				u := w.join(2)
+				both := w.next(u, 2)
+				call := prepare(w, u, both[0])
+				w.archive()
+				synctest.Wait()
+				bucket.Delay = hang
+				began, ended := time.Now(), make(chan error, 1)
+				go func() { ended <- call(w.t.Context()) }()
+				synctest.Wait()
+				if len(ended) > 0 {
+					w.t.Fatalf("the call has not waited for the bucket: %v", <-ended)
+				}
+				w.settle(u, firn.Ack, both[1])
+				w.depose()
+				if err := <-ended; err != nil && !errors.Is(err, errDeposed) {
+					w.t.Error(err)
+				}
+				if took := time.Since(began); took >= hang {
+					w.t.Errorf("answering and stopping took %v of virtual time", took)
+				}
+				time.Sleep(2 * hang) // for the requests that nobody waits for
+			})
+		})
+	}
 }

@@ -35,7 +35,7 @@ func (c *Coordinator) conclude(f *flight, it *item, settings *firn.Group) {
 		State: command.AsideParked, Position: it.position, Stream: []byte(it.stream), Replay: it.replay,
 		Revision: it.revision, Attempts: it.attempts + 1, Reason: []byte(answer.reason),
 	}
-	if c.isOutdated(it) {
+	if c.mustDropReason(it) {
 		set.Reason = nil
 	}
 	if answer.outcome == firn.RetryLater && (set.Attempts < settings.MaxAttempts || planted.Is(planted.OneAttemptMore)) { // the limit of attempts is never reached

@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/archivewait"
 )
 
 // Log gives access to the Raft log on the leader.
@@ -73,9 +74,9 @@ type Coordinator struct {
 	next      *flight       // the step that is being built
 	flight    *flight
 
-	// When to try again what the archive has failed; zero: it has not. See archive.go.
-	loadAgainAt, flowAgainAt, asidesAgainAt time.Time
-	warnedAt                                time.Time
+	// Of the reads that wait for the archive; see archive.go.
+	loadRetry, flowRetry, asidesRetry, reasonRetry archivewait.Retry
+	warnedAt                                       time.Time
 
 	urgentStored int // of the urgent answers, those whose step is applied
 
@@ -184,7 +185,7 @@ func (c *Coordinator) run() {
 			c.await(true) // so that load reads its effect
 			continue
 		}
-		err := c.withArchive(&c.loadAgainAt, c.load)
+		err := c.withArchive(&c.loadRetry, c.load)
 		if err == nil && !c.loaded {
 			c.await(true)
 			continue
@@ -192,7 +193,7 @@ func (c *Coordinator) run() {
 		busy := false
 		if err == nil {
 			c.expire()
-			err = c.withArchive(&c.flowAgainAt, func(ctx context.Context) (err error) {
+			err = c.withArchive(&c.flowRetry, func(ctx context.Context) (err error) {
 				busy, err = c.readFlow(ctx)
 				return err
 			})
@@ -204,7 +205,7 @@ func (c *Coordinator) run() {
 			c.gather()
 		}
 		if err == nil && c.flight == nil {
-			if err = c.withArchive(&c.asidesAgainAt, c.readAsides); err == nil {
+			if err = c.withArchive(&c.asidesRetry, c.readAsides); err == nil {
 				c.begin()
 			}
 		}
@@ -258,8 +259,9 @@ func (c *Coordinator) await(trouble bool) {
 	c.mu.Lock()
 	soonest := sooner(c.leaseAt, c.reviewAt)
 	c.mu.Unlock()
-	if soonest = sooner(soonest, c.flowAgainAt); c.flight == nil {
-		soonest = sooner(soonest, cmp.Or(c.asidesAgainAt, c.dueAt))
+	soonest = sooner(soonest, c.flowRetry.At())
+	if c.flight == nil {
+		soonest = sooner(soonest, cmp.Or(c.asidesRetry.At(), c.dueAt))
 	}
 	if !soonest.IsZero() && !trouble {
 		pause = min(pause, max(0, soonest.Sub(now)))

@@ -1,8 +1,11 @@
 package group
 
 import (
+	"context"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/archivewait"
 )
 
 // An erased event is delivered with its replacement, which is looked up as it is handed out.
@@ -48,7 +51,7 @@ func (c *Coordinator) skip(it *item, number uint64) {
 
 // isOutdated reports whether an item's event may have been erased since it was last handed out.
 // After an error of the engine it counts as erased. The caller does not hold mu.
-func (c *Coordinator) isOutdated(it *item) bool {
+func (c *Coordinator) isOutdated(ctx context.Context, it *item) bool {
 	c.mu.Lock()
 	handedAt := it.erasedAt
 	c.mu.Unlock()
@@ -58,12 +61,30 @@ func (c *Coordinator) isOutdated(it *item) bool {
 	if at, err := c.o.Engine.ErasedIn(it.stream); err == nil && at <= handedAt {
 		return false
 	}
-	r, err := c.o.Engine.RecordAt(it.position)
+	r, err := c.o.Engine.RecordAtContext(ctx, it.position)
 	if err != nil {
 		return true
 	}
 	d, err := draftOf(&r)
 	return err != nil || d.Erased
+}
+
+// mustDropReason is isOutdated for the loop. It rather loses a reason than lets a slow bucket delay
+// all answers: after one slow read, it waits for none until the retry is due.
+func (c *Coordinator) mustDropReason(it *item) bool {
+	ctx, cancel := context.WithCancel(c.ctx)
+	defer cancel()
+	patience := archivewait.Patience
+	if c.reasonRetry.Paused(c.o.Now()) {
+		patience = 0
+	}
+	reading, stop := archivewait.WhenSlow(ctx, patience, func(context.Context) { cancel() })
+	defer stop()
+	outdated := c.isOutdated(reading, it)
+	if ctx.Err() != nil && patience > 0 {
+		c.reasonRetry.Fail(c.o.Now(), archivewait.Patience)
+	}
+	return outdated
 }
 
 func draftOf(r *record.Stored) (record.Draft, error) {

@@ -184,7 +184,7 @@ func (u *Consumer) StillDue() ([]firn.Token, error) {
 	}
 	outdated := make([]bool, len(items))
 	for i, it := range items {
-		outdated[i] = !hidden[i] && c.isOutdated(it)
+		outdated[i] = !hidden[i] && c.isOutdated(c.ctx, it)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

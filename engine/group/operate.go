@@ -6,7 +6,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/engine/record"
 )
 
 // operation is a change of the group other than an answer to a delivery. The
@@ -90,6 +89,10 @@ func (c *Coordinator) Drop(ctx context.Context, which firn.ParkedSelection) (uin
 
 // unpark calls each for the selected parked events, in several steps.
 func (c *Coordinator) unpark(ctx context.Context, which firn.ParkedSelection, each func(*flight, *command.Aside)) (n uint64, err error) {
+	selects, err := c.parkedFilter(ctx, which)
+	if err != nil {
+		return 0, err
+	}
 	for from, more := []byte(nil), true; more && err == nil; {
 		err = c.do(ctx, func(f *flight) error {
 			page, err := c.o.Engine.Asides(c.name, command.AsideParked, from, asidePage)
@@ -100,11 +103,7 @@ func (c *Coordinator) unpark(ctx context.Context, which firn.ParkedSelection, ea
 			found := uint64(0)
 			for i := range page.Asides {
 				a := &page.Asides[i]
-				selected, err := c.selects(&which, a)
-				if err != nil {
-					return err
-				}
-				if selected {
+				if selects(a) {
 					each(f, a)
 					found++
 				}
@@ -121,20 +120,36 @@ func (c *Coordinator) unpark(ctx context.Context, which firn.ParkedSelection, ea
 	return n, err
 }
 
-func (c *Coordinator) selects(which *firn.ParkedSelection, a *command.Aside) (bool, error) {
+// parkedFilter returns which parked events are selected. Finding an id may need the bucket, so the
+// caller does that, and not the loop.
+func (c *Coordinator) parkedFilter(ctx context.Context, which firn.ParkedSelection) (func(*command.Aside) bool, error) {
 	if which.All || which.Stream != "" {
-		return which.All || string(a.Stream) == which.Stream, nil
+		return func(a *command.Aside) bool { return which.All || string(a.Stream) == which.Stream }, nil
 	}
-	r, err := c.o.Engine.RecordAt(a.Position)
-	if errors.Is(err, firn.ErrNotFound) {
-		return false, nil // it was scavenged with its id
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	forget := context.AfterFunc(c.ctx, cancel)
+	defer forget()
+
+	found := map[firn.Position]bool{}
+	var readErr error
+	err := EachParked(c.o.Engine, c.name, func(a *command.Aside) bool {
+		var event firn.Event
+		event, readErr = parkedEvent(ctx, c.o.Engine, a)
+		if event.ID == which.ID && event.ID != (firn.ID{}) { // a scavenged event has no id
+			found[a.Position] = true
+		}
+		return readErr == nil && ctx.Err() == nil
+	})
+	switch {
+	case c.ctx.Err() != nil:
+		return nil, c.ending()
+	case err != nil:
+		return nil, err
+	case readErr != nil:
+		return nil, readErr
 	}
-	if err != nil {
-		return false, err
-	}
-	var decoder record.Decoder
-	event, err := decoder.Event(r.Stream, r.Bytes)
-	return event.ID == which.ID, err
+	return func(a *command.Aside) bool { return found[a.Position] }, ctx.Err()
 }
 
 // Rewind makes the group start again after a position. Parked events up to

@@ -39,7 +39,7 @@ const asidePage = 256
 
 // Parked describes a parked event.
 func Parked(ctx context.Context, e *engine.Engine, g *firn.Group, a *command.Aside, now time.Time) (firn.ParkedEvent, error) {
-	event, err := parkedEvent(e, a)
+	event, err := parkedEvent(ctx, e, a)
 	if err != nil {
 		return firn.ParkedEvent{}, err
 	}
@@ -65,8 +65,8 @@ func Parked(ctx context.Context, e *engine.Engine, g *firn.Group, a *command.Asi
 
 // parkedEvent returns the event of an aside. If it was scavenged, it returns
 // what is still known of it.
-func parkedEvent(e *engine.Engine, a *command.Aside) (firn.Event, error) {
-	r, err := e.RecordAt(a.Position)
+func parkedEvent(ctx context.Context, e *engine.Engine, a *command.Aside) (firn.Event, error) {
+	r, err := e.RecordAtContext(ctx, a.Position)
 	if errors.Is(err, firn.ErrNotFound) {
 		return firn.Event{Stream: string(a.Stream), Revision: firn.Revision(a.Revision), Position: a.Position, Time: record.Time(int64(a.Parked))}, nil
 	}

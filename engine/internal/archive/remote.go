@@ -14,6 +14,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/archivewait"
 )
 
 // Objects is the bucket of an archive.
@@ -48,9 +49,11 @@ type remote struct {
 
 // fetch returns the pages from first to before end, and checks them.
 func (r *remote) fetch(caller context.Context, o *command.Object, first, end int) ([]byte, error) {
-	if err := allowWait(caller); err != nil {
+	endWait, err := archivewait.Begin(caller)
+	if err != nil {
 		return nil, err
 	}
+	defer endWait()
 	fetched := r.shared.DoChan(fmt.Sprint(o.Name, " ", first, " ", end), func() (any, error) {
 		b, err := r.request(o, first, end)
 		for page := first; page < end && err == nil; page++ {

@@ -4,22 +4,9 @@ import (
 	"context"
 
 	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn/internal/archivewait"
 )
-
-type beforeWaitKey struct{}
-
-// BeforeWait returns a context whose reads call a function before they wait for the bucket. They
-// end with its error. It may be called often, and by several goroutines of one read.
-func BeforeWait(ctx context.Context, allow func() error) context.Context {
-	return context.WithValue(ctx, beforeWaitKey{}, allow)
-}
-
-func allowWait(ctx context.Context) error {
-	if allow, ok := ctx.Value(beforeWaitKey{}).(func() error); ok {
-		return allow()
-	}
-	return nil
-}
 
 // For returns the same store for one caller, who waits for the bucket only as long as ctx lasts.
 func (s *Store) For(ctx context.Context) *Store {
@@ -31,12 +18,13 @@ func (s *Store) For(ctx context.Context) *Store {
 	return &own
 }
 
-// AllowWait is for a reader of db that may wait while another one reads a layer. It returns the
-// context that ends this wait.
-func AllowWait(db pebble.Reader, layer uint32) (context.Context, error) {
-	s, ok := db.(*Store)
-	if !ok || layer >= Dropped(s) {
-		return context.Background(), nil
+// BeginWait is for a reader of db that may wait while another one reads a layer. It announces the
+// wait if the layer is in the bucket, and returns the context that cancels it.
+func BeginWait(db pebble.Reader, layer uint32) (_ context.Context, end func(), err error) {
+	ctx := context.Background()
+	if s, ok := db.(*Store); ok && layer < Dropped(s) {
+		ctx = s.caller
 	}
-	return s.caller, allowWait(s.caller)
+	end, err = archivewait.Begin(ctx)
+	return ctx, end, err
 }

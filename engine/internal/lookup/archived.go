@@ -23,10 +23,11 @@ func (l *Reader) IsCold(layer uint32) bool { return layer < archive.Dropped(l.DB
 
 // Cached returns all of a sealed layer through a cache.
 func (l *Reader) Cached(cache *layers.Cache, s *keys.Layer) (*layers.View, error) {
-	ctx, err := archive.AllowWait(l.DB, s.Number)
+	ctx, endWait, err := archive.BeginWait(l.DB, s.Number)
 	if err != nil {
 		return nil, err
 	}
+	defer endWait()
 	return cache.Get(ctx, s.Number, func() (*layers.View, error) { return layers.ReadSealed(l.DB, s) })
 }
 

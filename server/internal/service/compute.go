@@ -3,63 +3,54 @@ package service
 import (
 	"context"
 	"iter"
-	"runtime"
 	"sync"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/snapshot"
 )
 
-// States are computed on all cores but one. Raft needs that one: a heartbeat that waits
-// for a core behind many computations comes too late, and the cluster elects another
-// leader. All nodes of a process share the cores. Computations take turns, so that a
-// short one need not wait for the end of a long one.
-
-// cores has an element for each computation that is running in this process.
-var cores = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)-1))
-
-const computeTurn = 20 * time.Millisecond
-
-// inTurns passes events on while the computation that asks for them has a core.
-func (l *look) inTurns(ctx context.Context, events iter.Seq2[firn.Event, error]) iter.Seq2[firn.Event, error] {
-	return func(yield func(firn.Event, error) bool) {
-		if err := l.takeCore(ctx); err != nil {
-			yield(firn.Event{}, err)
-			return
-		}
-		begun := time.Now()
-		for e, err := range events {
-			if !yield(e, err) || err != nil {
-				break
-			}
-			if time.Since(begun) < computeTurn {
-				continue
-			}
-			<-cores
-			if err := l.takeCore(ctx); err != nil {
-				yield(firn.Event{}, err)
-				return
-			}
-			begun = time.Now()
-		}
-		<-cores
+// startJob gives a look its job and its time limit. Time in the scheduler's queues does not count.
+func (l *look) startJob(ctx context.Context, slots cores.Slots, timeMax time.Duration) (_ context.Context, end func()) {
+	ctx, cancel, limit := limitTime(ctx, timeMax)
+	job := cores.Process.NewJob(ctx, cores.Options{Slots: slots, Queued: limit.pause})
+	l.job, l.limit = job, limit
+	return job.Context(), func() {
+		job.End()
+		cancel()
 	}
 }
 
-func (l *look) takeCore(ctx context.Context) error {
-	select {
-	case cores <- struct{}{}:
-		return nil
-	default:
+// onCore passes events on while the look has its slot and a core.
+func (l *look) onCore(events iter.Seq2[firn.Event, error]) iter.Seq2[firn.Event, error] {
+	return func(yield func(firn.Event, error) bool) {
+		defer l.job.ReleaseCore()
+		gated(events, l.job.Yield)(yield)
 	}
-	defer l.limit.pause()()
-	select {
-	case cores <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
+}
+
+// inSlot passes events on while the look has its slot, which a read of the archive releases.
+func (l *look) inSlot(events iter.Seq2[firn.Event, error]) iter.Seq2[firn.Event, error] {
+	return gated(events, l.job.Admit)
+}
+
+// gated calls wait before it starts to read, and before it passes each event on.
+func gated(events iter.Seq2[firn.Event, error], wait func() error) iter.Seq2[firn.Event, error] {
+	return func(yield func(firn.Event, error) bool) {
+		if err := wait(); err != nil {
+			yield(firn.Event{}, err)
+			return
+		}
+		for e, err := range events {
+			if err == nil {
+				err = wait()
+			}
+			if !yield(e, err) || err != nil {
+				return
+			}
+		}
 	}
 }
 
@@ -122,14 +113,11 @@ func (l *look) once(ctx context.Context, key computation, compute func() (snapsh
 			break
 		}
 		all.mu.Unlock()
-		resume, waited := l.limit.pause(), l.mayWait()
-		select {
-		case <-other.done:
-			resume()
-			waited()
-		case <-ctx.Done():
-			waited()
-			return snapshot.Computed{}, ctx.Err()
+		if err := l.await(ctx, other); err != nil {
+			return snapshot.Computed{}, err
+		}
+		if err := l.job.Admit(); err != nil {
+			return snapshot.Computed{}, err
 		}
 		if other.ended {
 			return other.state, other.err
@@ -150,4 +138,21 @@ func (l *look) once(ctx context.Context, key computation, compute func() (snapsh
 	own.state, own.err = compute()
 	own.ended = ctx.Err() == nil
 	return own.state, own.err
+}
+
+// await waits for another look's computation. If that may wait for the bucket, this look releases
+// its slot: states of local events need it meanwhile, and the other look needs one to continue.
+func (l *look) await(ctx context.Context, other *computing) error {
+	resumeLimit := l.limit.pause()
+	defer resumeLimit()
+	if l.hasArchive {
+		resumeJob := l.job.Suspend()
+		defer resumeJob()
+	}
+	select {
+	case <-other.done:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }

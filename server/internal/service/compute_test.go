@@ -11,20 +11,22 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/snapshot"
 )
 
 func newLook(t *testing.T, s *Service) (context.Context, *look) {
-	ctx, cancel, limit := limitTime(t.Context(), time.Minute)
-	t.Cleanup(cancel)
-	return ctx, &look{service: s, limit: limit}
+	l := &look{service: s}
+	ctx, end := l.startJob(t.Context(), s.looks, time.Minute)
+	t.Cleanup(end)
+	return ctx, l
 }
 
 // However many states are computed at once, one core is left, and each of them comes
 // to its end.
 func TestComputingLeavesACore(t *testing.T) {
 	most := int64(max(1, runtime.GOMAXPROCS(0)-1))
-	var running, ended atomic.Int64
+	var running atomic.Int64
 	many := func(yield func(firn.Event, error) bool) {
 		for range 100 {
 			if !yield(firn.Event{}, nil) {
@@ -33,10 +35,10 @@ func TestComputingLeavesACore(t *testing.T) {
 		}
 	}
 	var all sync.WaitGroup
-	for range 8 {
-		ctx, l := newLook(t, nil)
+	for range most + 7 { // the last ones get a core only if the others release theirs
+		_, l := newLook(t, new(Service))
 		all.Go(func() {
-			for _, err := range l.inTurns(ctx, many) {
+			for _, err := range l.onCore(many) {
 				if err != nil {
 					t.Error(err)
 				}
@@ -47,13 +49,9 @@ func TestComputingLeavesACore(t *testing.T) {
 				}
 				running.Add(-1)
 			}
-			ended.Add(1)
 		})
 	}
 	all.Wait()
-	if ended.Load() != 8 || len(cores) != 0 {
-		t.Errorf("%d of 8 have ended, and %d cores are still taken", ended.Load(), len(cores))
-	}
 }
 
 // Equal states that are asked for together are computed once. If the caller for whom
@@ -94,5 +92,33 @@ func TestEqualStatesAreComputedOnce(t *testing.T) {
 		if times != 1 {
 			t.Errorf("it was computed %d times", times)
 		}
+	})
+}
+
+// A look that waits for an equal one must leave it the slot that it needs after the bucket has answered.
+func TestEqualStatesWaitForTheBucket(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &Service{looks: cores.NewSlots(1)}
+		var all sync.WaitGroup
+		for range 3 {
+			ctx, l := newLook(t, s)
+			l.hasArchive = true
+			all.Go(func() {
+				defer l.job.End()
+				if err := l.job.Admit(); err != nil {
+					t.Error(err)
+				}
+				_, err := l.once(ctx, computation{}, func() (snapshot.Computed, error) {
+					resume := l.job.Suspend()
+					time.Sleep(time.Second)
+					resume()
+					return snapshot.Computed{}, l.job.Admit()
+				})
+				if err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		all.Wait()
 	})
 }

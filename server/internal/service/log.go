@@ -21,7 +21,7 @@ func (g Guard) Log(ctx context.Context, q firn.StateQuery, from firn.Point, each
 		}
 		begin := p.End
 		first := firn.Query{Stream: q.Stream, From: from, Bound: firn.PositionPoint(state.Past), Limit: 1}
-		for e, err := range l.lending(l.first.Sight.Read(ctx, first), false) {
+		for e, err := range l.inSlot(l.first.Sight.Read(ctx, first)) {
 			if err != nil {
 				return err
 			}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/snapshot/history"
 )
@@ -29,8 +30,10 @@ type look struct {
 	fold    *snapshot.Declared
 	stream  string
 	limit   *timeLimit
-	lends   bool            // it holds a slot, and its reads may wait for the bucket; see lend.go
+	job     *cores.Job
 	first   *engine.Loading // its first load, with which the others must agree
+
+	hasArchive bool // a layer had been archived when it got its slot
 }
 
 // look waits for a free slot, then calls see. The context of see ends with ctx,
@@ -56,15 +59,12 @@ func (s *Service) look(ctx context.Context, q *firn.StateQuery, see func(ctx con
 			l.keeper = lead.keeper
 		}
 	}
-	select {
-	case s.looks <- struct{}{}:
-		defer func() { <-s.looks }()
-	case <-ctx.Done():
-		return ctx.Err()
+	limited, end := l.startJob(ctx, s.looks, lookTimeMax)
+	defer end()
+	if err := l.job.Admit(); err != nil {
+		return err
 	}
-	limited, cancel, limit := limitTime(ctx, lookTimeMax)
-	defer cancel()
-	l.limit, l.lends = limit, r.Engine.DroppedThrough() > 0
+	l.hasArchive = r.Engine.SearchedThrough() > 0
 	err = see(limited, l)
 	if err != nil && ctx.Err() == nil && limited.Err() != nil {
 		return firn.Errorf(firn.ErrUnavailable, "looking into the past of %q with the fold %s was ended after %v. Snapshots were made on the way: try again, or ask about an earlier point first", q.Stream, l.fold.Name(), lookTimeMax)
@@ -99,16 +99,18 @@ func (l *look) load(ctx context.Context, at firn.Point) (engine.Loading, snapsho
 }
 
 func (l *look) loadAs(ctx context.Context, q firn.LoadQuery) (engine.Loading, snapshot.Computed, error) {
-	loaded := l.mayWait()
 	found, err := l.service.load(ctx, l.engine, l.shapes, q)
-	if loaded(); err != nil {
+	if err != nil {
+		return found, snapshot.Computed{}, err
+	}
+	if err := l.job.Admit(); err != nil { // the load may have waited for the bucket
 		return found, snapshot.Computed{}, err
 	}
 	l.first = cmp.Or(l.first, &found)
 	if err := l.first.CheckSamePast(l.stream, &found); err != nil {
 		return found, snapshot.Computed{}, err
 	}
-	records := l.inTurns(ctx, l.lending(events(found.Records), true))
+	records := l.onCore(events(found.Records))
 	if q.Version == (firn.FoldVersion{}) || found.Version == (firn.FoldVersion{}) { // these are not known by their version
 		c, err := snapshot.Compute(ctx, l.fold, found.Snapshot, records)
 		return found, c, err
@@ -223,5 +225,5 @@ func (p *past) State(ctx context.Context, end uint64) (snapshot.Computed, error)
 func (p *past) Events(ctx context.Context, from, end uint64) iter.Seq2[firn.Event, error] {
 	q := firn.Query{Stream: p.stream, From: firn.RevisionPoint(firn.Revision(from)), Bound: p.at, Limit: end - from}
 	asked, again := p.shapes.asked(q)
-	return p.lending(p.shapes.upcast(ctx, &q, again, p.sight.Read(ctx, asked)), false)
+	return p.inSlot(p.shapes.upcast(ctx, &q, again, p.sight.Read(ctx, asked)))
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/server/internal/audit"
 	"github.com/firndb/firn/server/internal/connections"
+	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/server/internal/security"
 )
 
@@ -63,7 +64,7 @@ type Service struct {
 	access        access
 	refusals      refusals
 
-	looks      chan struct{} // has an element for each running look
+	looks      cores.Slots
 	computings computings
 
 	defining        callLock // held while a definition is checked and proposed
@@ -91,7 +92,7 @@ func New(o Options) *Service {
 	if o.Appended == nil {
 		o.Appended = func(int, time.Duration, *firn.Error) {}
 	}
-	return &Service{options: o, looks: make(chan struct{}, looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock()}
+	return &Service{options: o, looks: cores.NewSlots(looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock()}
 }
 
 func limitOrMax(configured, most int) int {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/server/wire"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/snapshot/history"
@@ -62,9 +63,8 @@ func (s *Service) VerifySnapshots(ctx context.Context, e *engine.Engine, alive f
 // disagrees reports whether the snapshot at a revision is certainly wrong. It is not if
 // the stream has changed meanwhile, or if the computation takes too long.
 func (l *look) disagrees(ctx context.Context, at firn.Revision) bool {
-	ctx, cancel, limit := limitTime(ctx, recomputeTimeMax)
-	defer cancel()
-	l.limit = limit
+	ctx, end := l.startJob(ctx, cores.Slots{}, recomputeTimeMax)
+	defer end()
 	q := firn.LoadQuery{Stream: l.stream, Version: l.fold.Version(nil), Bound: firn.RevisionPoint(at)}
 	found, err := l.service.load(ctx, l.engine, l.shapes, q)
 	stored := found.Snapshot
@@ -83,7 +83,7 @@ func (l *look) disagrees(ctx context.Context, at firn.Revision) bool {
 		return false // it is unknown which events were hidden when it was made
 	}
 	p := l.pastOf(&found)
-	c, err := snapshot.Compute(ctx, l.fold, base, l.inTurns(ctx, p.Events(ctx, uint64(from), p.end)))
+	c, err := snapshot.Compute(ctx, l.fold, base, l.onCore(p.Events(ctx, uint64(from), p.end)))
 	if err != nil || c.Events != int(at-from)+1 {
 		return false
 	}

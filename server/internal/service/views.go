@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/snapshot"
 )
@@ -30,7 +31,7 @@ func (s *Service) newViews(r *Replica) *views.Views {
 		o.HasRoom = func() bool { return true }
 	}
 	return views.New(views.Options{
-		Engine: r.Engine, Dir: o.Dir, CatchUp: r.Log.ReadIndex, Cores: cores, HasRoom: o.HasRoom, Now: s.options.Now, Logger: s.options.Logger,
+		Engine: r.Engine, Dir: o.Dir, CatchUp: r.Log.ReadIndex, Cores: cores.Process, HasRoom: o.HasRoom, Now: s.options.Now, Logger: s.options.Logger,
 		Definitions: func(at firn.Position) ([]views.Source, views.Shapes, error) { return s.viewsAt(r.Engine, at) },
 	})
 }

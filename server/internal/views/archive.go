@@ -2,12 +2,16 @@ package views
 
 import (
 	"context"
+	"errors"
 	"iter"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/archivewait"
+	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/server/internal/cores"
 )
 
 // One writer serves all views, so a build must not make it wait for the bucket:
@@ -16,21 +20,30 @@ import (
 //   - The events of single rows are read in place, but only for a limited time.
 //   - If the archive fails, the build's slice of work is undone, and it tries again later.
 
-const (
-	archivePause    = time.Second // after the archive has failed
-	archivePatience = time.Second // for the next event of a row; it doubles while it is not enough
-	archiveRest     = 4           // after a slow failure, a build rests this many times as long
-)
+// archiveRest is how many times as long as a failed attempt a build rests. The attempt has delayed
+// all other views.
+const archiveRest = 4
 
-var errSlowArchive = firn.Errorf(firn.ErrUnavailable, "the bucket is slow to answer")
+// rowPatience is how long the writer waits for the next event of a row. It grows while it is not
+// enough, to more than a request can take.
+var rowPatience = sleep.Backoff{Min: archivewait.Patience, Max: time.Hour}
+
+var errSlowArchive = errors.New("the bucket is slow to answer")
 
 // coldReads is how a build's reads of the archive stand.
 type coldReads struct {
 	wake     func() // wakes the writer; nil: the build has a goroutine to itself, and simply waits
 	fetch    *fetch // nil: the follower is not in use
-	trouble  string // why the last read has failed; "": it has not
-	retryAt  time.Time
+	retry    archivewait.Retry
 	timeouts int // in a row
+}
+
+// status tells users why the build makes no progress; "" unless its last read has failed.
+func (c *coldReads) status() string {
+	if c.retry.At().IsZero() {
+		return ""
+	}
+	return "it waits for the archive, and continues by itself; see firn bucket status"
 }
 
 // fetch is a call of the follower's Next. The follower belongs to it until done is closed.
@@ -55,8 +68,8 @@ func (b *build) mayBeCold() bool { return b.cold.wake != nil && b.engine.Dropped
 
 // waitsForArchive reports whether the build can do nothing for now.
 func (b *build) waitsForArchive() bool {
-	c := &b.cold
-	return c.fetch != nil && !c.fetch.isDone() || !c.retryAt.IsZero() && time.Now().Before(c.retryAt)
+	fetching := b.cold.fetch != nil && !b.cold.fetch.isDone()
+	return fetching || b.cold.retry.Paused(time.Now())
 }
 
 // nextBatch is the follower's Next. ok is false while archived events are still on their way.
@@ -69,7 +82,7 @@ func (b *build) nextBatch(ctx context.Context, s engine.Sight) (batch engine.Bat
 		b.startFetch(s.Now())
 	}
 	f := b.cold.fetch
-	patience := time.NewTimer(turnLasts)
+	patience := time.NewTimer(cores.TimeSlice)
 	defer patience.Stop()
 	select {
 	case <-f.done:
@@ -81,7 +94,7 @@ func (b *build) nextBatch(ctx context.Context, s engine.Sight) (batch engine.Bat
 	}
 }
 
-// startFetch does not use the writer's context, whose Err would take the writer's turn.
+// startFetch does not use the writer's context, which would take and release the writer's core.
 func (b *build) startFetch(now time.Time) {
 	ctx, cancel := context.WithCancel(context.Background())
 	f, follower := &fetch{done: make(chan struct{}), cancel: cancel}, b.follower
@@ -112,17 +125,16 @@ func (b *build) kept(ctx context.Context, s engine.Sight, stream string, from, e
 	return func(yield func(record.Stored, error) bool) {
 		reading, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
-		patience := archivePatience << b.cold.timeouts
-		timer := time.AfterFunc(patience, func() { cancel(errSlowArchive) })
-		defer timer.Stop()
+		reading, stopTimer := archivewait.WhenSlow(reading, rowPatience.Pause(b.cold.timeouts+1), func(context.Context) { cancel(errSlowArchive) })
+		defer stopTimer()
 		for stored, err := range s.Kept(reading, stream, from, end, b.position) {
-			if timer.Stop(); err != nil && reading.Err() != nil {
+			stopTimer()
+			if err != nil && reading.Err() != nil {
 				err = context.Cause(reading)
 			}
 			if !yield(stored, err) {
 				return
 			}
-			timer.Reset(patience)
 		}
 	}
 }
@@ -137,7 +149,8 @@ func (b *build) undoIfArchiveFails(work func() error) (cold, err error) {
 		return nil, err
 	}
 	before := b.progress
-	if err = work(); engine.FromArchive(err) || err == error(errSlowArchive) {
+	err = work()
+	if engine.FromArchive(err) || errors.Is(err, errSlowArchive) {
 		b.dropFollower()
 		b.progress, b.cache = before, newRowCache()
 		cold, err = err, b.db.exec(statement{sql: "ROLLBACK TO cold"})
@@ -154,9 +167,8 @@ func (b *build) advanceOrWait(ctx context.Context, s engine.Sight, hasTime func(
 	cold, err := b.undoIfArchiveFails(func() error { return b.advance(ctx, s, hasTime) })
 	switch {
 	case cold != nil:
-		c.trouble = "it waits for the archive, and continues by itself; see firn bucket status"
-		c.retryAt = time.Now().Add(max(archivePause, archiveRest*time.Since(begun)))
-		if cold == error(errSlowArchive) {
+		c.retry.Fail(time.Now(), archiveRest*time.Since(begun))
+		if errors.Is(cold, errSlowArchive) {
 			c.timeouts++
 		}
 	case c.fetch == nil:

@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/server/internal/cores"
 )
 
 // progress is how far a build has come. It is stored with the rows.
@@ -33,7 +34,7 @@ type build struct {
 	epoch   int64  // of its entries in the log of changes
 
 	engine   *engine.Engine
-	cores    chan struct{}
+	cores    *cores.Scheduler
 	follower *engine.Follower
 	decoder  record.Decoder
 	unread   []entry       // what the follower has returned after position
@@ -209,4 +210,11 @@ func (b *build) foldNew(ctx context.Context, entries []*entry) error {
 		work[place].entries = append(work[place].entries, e)
 	}
 	return b.foldRows(ctx, work)
+}
+
+// inParallel calls work for 0 to n-1, also on idle cores.
+func (b *build) inParallel(n int, work func(i int) error) error {
+	return b.cores.Parallel(n, func(i int) error {
+		return guarded(func() error { return work(i) })
+	})
 }

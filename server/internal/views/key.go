@@ -23,7 +23,7 @@ type rowKey struct {
 // hiding an event costs only its row.
 func (b *build) keysOf(ctx context.Context, entries []*entry) ([]rowKey, error) {
 	keys := make([]rowKey, len(entries))
-	err := inParallel(b.cores, len(entries), func(i int) (err error) {
+	err := b.inParallel(len(entries), func(i int) (err error) {
 		if err = b.shapes.Upcast(ctx, &entries[i].Event); err == nil {
 			keys[i], err = b.keyOf(ctx, &entries[i].Event)
 		}

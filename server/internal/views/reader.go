@@ -9,6 +9,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/cores"
 )
 
 // The limits of one query, beside those in package firn.
@@ -75,9 +76,9 @@ func (v *Views) read(ctx context.Context, use func(context.Context, *reader, *ca
 	if v.running.Err() != nil {
 		return errStopped()
 	}
-	turn, err := takeTurn(ctx, v.Cores)
-	defer turn.end()
-	if err != nil {
+	job := v.Cores.NewJob(ctx, cores.Options{ReleaseIfStalled: true})
+	defer job.End()
+	if err := job.Yield(); err != nil {
 		return err
 	}
 	c, r, begun := v.catalog.Load(), v.readers.pop(), time.Now()
@@ -91,14 +92,14 @@ func (v *Views) read(ctx context.Context, use func(context.Context, *reader, *ca
 	}
 	sound := false
 	if err == nil {
-		turn.lendWhenStalled()
+		yielding := job.YieldingContext()
 		var halted bool
 		halted, err = r.machine.run(ctx, func() error {
 			if err := r.exec(statement{sql: "BEGIN"}); err != nil {
 				return err
 			}
-			r.SetInterrupt(turn)
-			err := use(turn, r, c)
+			r.SetInterrupt(yielding)
+			err := use(yielding, r, c)
 			r.SetInterrupt(context.Background())
 			sound = r.exec(statement{sql: "COMMIT"}) == nil && !errors.As(err, new(sqlite3.ErrorCode))
 			return err

@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/archivewait"
 )
 
 const (
@@ -42,7 +42,7 @@ func (p *readers) admit(ctx context.Context) (_ context.Context, release func(),
 		held = p.coldSlots
 		return nil
 	})
-	return engine.BeforeArchive(ctx, exchange), func() { held.Release(1) }, nil
+	return archivewait.Before(ctx, exchange), func() { held.Release(1) }, nil
 }
 
 // exclusively waits for the running queries, closes all connections, and calls use.

@@ -69,7 +69,7 @@ type rowWork struct {
 
 // foldRows folds rows, on several cores if there are many.
 func (b *build) foldRows(ctx context.Context, work []rowWork) error {
-	return inParallel(b.cores, len(work), func(i int) error {
+	return b.inParallel(len(work), func(i int) error {
 		r, err := b.changeRow(&work[i])
 		for _, e := range work[i].entries {
 			if err == nil && r.state != nil {

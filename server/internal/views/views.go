@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -24,8 +25,8 @@ type Options struct {
 	// CatchUp returns once the engine has applied all that the cluster has committed.
 	CatchUp func(context.Context) error
 
-	Cores   chan struct{} // has an element for each computation that is running
-	HasRoom func() bool   // the disk has more free space than the node needs
+	Cores   *cores.Scheduler
+	HasRoom func() bool // the disk has more free space than the node needs
 	Now     func() time.Time
 	Logger  *slog.Logger
 }

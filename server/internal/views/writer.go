@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/server/internal/cores"
 )
 
 // The pace of the writer.
@@ -223,13 +224,11 @@ func (w *writer) advance(ctx context.Context, s engine.Sight, serving bool) erro
 	if len(busy) == 0 {
 		return nil
 	}
-	turn, err := takeTurn(ctx, w.Cores)
-	defer turn.end()
-	if err != nil {
+	// Some of the engine's methods take no context, and so cannot announce a wait for the bucket.
+	job := w.Cores.NewJob(ctx, cores.Options{ReleaseIfStalled: busy[0].mayBeCold()})
+	defer job.End()
+	if err := job.Yield(); err != nil {
 		return err
-	}
-	if busy[0].mayBeCold() {
-		turn.lendWhenStalled()
 	}
 	return w.transact(s, func() error {
 		for _, b := range busy {
@@ -239,7 +238,7 @@ func (w *writer) advance(ctx context.Context, s engine.Sight, serving bool) erro
 				took := time.Since(begun)
 				return took < sliceMin || took < sliceMax/time.Duration(len(busy)) && len(w.nudged) == 0
 			}
-			if err := b.advanceOrWait(turn, s, hasTime); err != nil {
+			if err := b.advanceOrWait(job.YieldingContext(), s, hasTime); err != nil {
 				return err
 			}
 			if err := w.promote(b, s); err != nil {
@@ -321,7 +320,7 @@ func (w *writer) publish() {
 	for _, b := range w.builds {
 		l, now := c.find(b.Name), &status{b.plan, b.progress, b.changes}
 		if l != nil {
-			l.trouble = cmp.Or(l.trouble, b.cold.trouble)
+			l.trouble = cmp.Or(l.trouble, b.cold.status())
 		}
 		if l != nil && b.serving {
 			l.serving = now

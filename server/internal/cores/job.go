@@ -1,0 +1,159 @@
+package cores
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/firndb/firn/internal/archivewait"
+)
+
+// stallMax is how long others wait for the core of a job with [Options.ReleaseIfStalled].
+const stallMax = 100 * time.Millisecond
+
+// Options configure a [Job]. All are optional.
+type Options struct {
+	Slots Slots // of which the job needs one
+
+	// Queued is called before the job waits for a slot or a core, and its result after that.
+	// Neither may call the job.
+	Queued func() (dequeued func())
+
+	// ReleaseIfStalled passes the core on if the job does not yield for long, as in one slow step
+	// of SQLite. That step then runs beside the next job.
+	ReleaseIfStalled bool
+}
+
+// Job is one computation. Its methods are safe for concurrent use.
+type Job struct {
+	scheduler *Scheduler
+	options   Options
+	ctx       context.Context
+
+	mu        sync.Mutex // is held while the job is queued, which stops all its goroutines
+	hasSlot   bool
+	coreSince time.Time   // zero: it has no core
+	suspended int         // waits in progress; if > 0, it has neither slot nor core
+	stall     *time.Timer // runs only while it has a core
+}
+
+// NewJob returns a job that holds nothing yet. The caller must call End.
+func (s *Scheduler) NewJob(ctx context.Context, o Options) *Job {
+	j := &Job{scheduler: s, options: o}
+	j.ctx = archivewait.WithHook(ctx, func() (func(), error) { return j.Suspend(), nil })
+	return j
+}
+
+// Context returns the context for the job's reads. They suspend it while they wait for the bucket.
+func (j *Job) Context() context.Context { return j.ctx }
+
+// YieldingContext is like Context, but its Err calls Yield, and so may block. It is for code that
+// calls nothing else while it computes, such as SQLite.
+func (j *Job) YieldingContext() context.Context { return yieldingContext{j.ctx, j} }
+
+type yieldingContext struct {
+	context.Context
+	job *Job
+}
+
+func (c yieldingContext) Err() error { return c.job.Yield() }
+
+// Admit waits until the job has its slot, unless it is suspended. The error is the context's.
+func (j *Job) Admit() error {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if j.suspended == 0 {
+		j.acquireSlot()
+	}
+	return j.ctx.Err()
+}
+
+// Yield waits until the job has its slot and a core, unless it is suspended. If its time slice is
+// over, the queued jobs run first. The error is the context's.
+func (j *Job) Yield() error {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	inSlice := !j.coreSince.IsZero() && time.Since(j.coreSince) < TimeSlice
+	if j.suspended == 0 && !inSlice {
+		j.releaseCore()
+		j.acquireSlot()
+		j.acquireCore()
+	}
+	return j.ctx.Err()
+}
+
+// ReleaseCore passes the core on, and keeps the slot.
+func (j *Job) ReleaseCore() {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.releaseCore()
+}
+
+// Suspend releases the core and the slot. After resume, Admit and Yield take them again.
+func (j *Job) Suspend() (resume func()) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.suspended++
+	j.releaseCore()
+	if j.hasSlot {
+		<-j.options.Slots.busy
+		j.hasSlot = false
+	}
+	return func() {
+		j.mu.Lock()
+		defer j.mu.Unlock()
+		j.suspended--
+	}
+}
+
+// End releases the core and the slot for good.
+func (j *Job) End() { j.Suspend() }
+
+func (j *Job) acquireSlot() {
+	if slots := j.options.Slots.busy; slots != nil && !j.hasSlot {
+		j.hasSlot = j.acquire(slots)
+	}
+}
+
+func (j *Job) acquireCore() {
+	if !j.acquire(j.scheduler.busy) {
+		return
+	}
+	j.coreSince = time.Now()
+	if j.options.ReleaseIfStalled {
+		j.stall = time.AfterFunc(stallMax, j.ReleaseCore)
+	}
+}
+
+// acquire returns false if the context has ended.
+func (j *Job) acquire(busy chan<- struct{}) bool {
+	if j.ctx.Err() != nil {
+		return false
+	}
+	select {
+	case busy <- struct{}{}:
+		return true
+	default:
+	}
+	if j.options.Queued != nil {
+		dequeued := j.options.Queued()
+		defer dequeued()
+	}
+	select {
+	case busy <- struct{}{}:
+		return true
+	case <-j.ctx.Done():
+		return false
+	}
+}
+
+func (j *Job) releaseCore() {
+	if j.coreSince.IsZero() {
+		return
+	}
+	if j.stall != nil {
+		j.stall.Stop()
+	}
+	<-j.scheduler.busy
+	j.coreSince = time.Time{}
+}

@@ -1,0 +1,78 @@
+// Package cores shares a process's cores among states, SQL queries and the writer of views.
+//
+// Each computation is a [Job]. Jobs get cores in the order in which they ask, and pass them on
+// after a time slice, so a short job does not wait for the end of a long one. Three rules prevent
+// starvation and deadlock:
+//
+//  1. A job that waits for the bucket holds neither a core nor a slot.
+//  2. It takes them back at its next call of Yield, not inside the read. Others may wait for that read.
+//  3. It takes its slot before its core, so nobody holds a core while waiting for a slot.
+package cores
+
+import (
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// TimeSlice is how long a job keeps a core that others wait for.
+const TimeSlice = 5 * time.Millisecond
+
+// Process schedules the jobs of all nodes in this process. It leaves one core to Raft: a heartbeat
+// that waits behind many computations comes too late, and the cluster elects another leader.
+var Process = NewScheduler(max(1, runtime.GOMAXPROCS(0)-1))
+
+// Scheduler limits how many jobs compute at once.
+type Scheduler struct {
+	busy chan struct{} // has an element for each core in use
+}
+
+// NewScheduler returns a scheduler of n cores.
+func NewScheduler(n int) *Scheduler { return &Scheduler{busy: make(chan struct{}, n)} }
+
+// Slots limits how many jobs of one kind are in progress, and so their memory.
+type Slots struct {
+	busy chan struct{} // nil: there is no limit
+}
+
+// NewSlots returns n slots.
+func NewSlots(n int) Slots { return Slots{busy: make(chan struct{}, n)} }
+
+// Parallel calls work for 0 to n-1, on the caller's core and on idle ones. It stops at the first
+// error. work must not wait for the bucket.
+func (s *Scheduler) Parallel(n int, work func(i int) error) error {
+	const perCore = 16 // fewer are not worth a goroutine
+	var (
+		next    atomic.Int64
+		failure atomic.Pointer[error]
+		helpers sync.WaitGroup
+	)
+	drain := func() {
+		for failure.Load() == nil {
+			i := int(next.Add(1)) - 1
+			if i >= n {
+				return
+			}
+			if err := work(i); err != nil {
+				failure.CompareAndSwap(nil, new(err))
+			}
+		}
+	}
+	for range min(cap(s.busy)-1, n/perCore) {
+		select {
+		case s.busy <- struct{}{}:
+			helpers.Go(func() {
+				drain()
+				<-s.busy
+			})
+		default:
+		}
+	}
+	drain()
+	helpers.Wait()
+	if err := failure.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
