@@ -17,7 +17,7 @@ import (
 )
 
 // While reads wait for the bucket, their connection's other calls are answered, states of recent
-// events are computed, and views that serve stay up to date.
+// events are computed, views that serve stay up to date, groups deliver, and deadlines fire.
 func TestColdReadsHoldUpNoOthers(t *testing.T) {
 	a, ctx := startArchived(t, 1), t.Context()
 	a.orders(100)
@@ -48,6 +48,16 @@ func TestColdReadsHoldUpNoOthers(t *testing.T) {
 	})
 	_, err = a.db.Define(ctx, firn.ViewDefinition, "orders", []byte(sumsView), firn.None)
 	a.check(err)
+	cold.Go(func() {
+		result, err := a.Node(0).Views().SQL(ctx, firn.SQLQuery{SQL: "SELECT count(*) FROM events WHERE category = 'order'"})
+		if err != nil || result.Rows[0][0] != int64(100) {
+			t.Errorf("a cold query: %+v, %v", result, err)
+		}
+	})
+	for _, g := range []firn.Group{{Name: "old", Category: "order"}, {Name: "recent", Category: "late", From: firn.EndPoint()}} {
+		_, err := a.db.CreateGroup(ctx, g)
+		a.check(err)
+	}
 	await(t, "reads to reach the bucket", func() bool { return waiting.Load() > 0 && a.callsRunning() >= 21 })
 
 	for n := int64(1); n <= 3; n++ {
@@ -59,12 +69,19 @@ func TestColdReadsHoldUpNoOthers(t *testing.T) {
 			t.Errorf("a view that serves: %+v, %v", result, err)
 		}
 	}
+	a.append(firn.ScheduleIn("late", 0, firn.To("late-1", firn.Any, firn.Draft{Type: "Late", Data: []byte(`{"Number":7}`)})))
+	if got := a.consumeOrders("recent", 1); got != 7 {
+		t.Errorf("a group got %d from a deadline", got)
+	}
 	if _, page := ask(t, "GET", "http://"+a.HTTP(0)+"/console/", "", ""); !strings.Contains(page, "count-1") || !strings.Contains(page, "Old layers move") {
 		t.Errorf("the console's overview lacks the latest events or the archive:\n%s", page)
 	}
 	resume()
 	if rows := askNode(t, a.Address(0), firn.SQLQuery{SQL: "SELECT sum(sum) FROM orders"}).Rows; rows[0][0] != int64(5050) {
 		t.Errorf("the view that has waited: %v", rows)
+	}
+	if got := a.consumeOrders("old", 100); got != 5050 {
+		t.Errorf("the group that has waited got the sum %d", got)
 	}
 }
 
@@ -112,6 +129,22 @@ func (a *archived) callsRunning() (n int) {
 // Without the bucket a new view is not built, and a row is not folded again. Both say so, and
 // continue by themselves.
 func TestViewsWaitForTheArchive(t *testing.T) {
+	t.Parallel()
+	t.Run("the bucket fails", func(t *testing.T) {
+		testViewsWaitForTheArchive(t, 2, func(a *archived) (repair func()) {
+			a.away()
+			return func() { a.bucket.SetFault(nil) }
+		})
+	})
+	t.Run("the bucket hangs", func(t *testing.T) { // the new view's read has not failed yet
+		testViewsWaitForTheArchive(t, 1, func(a *archived) (repair func()) {
+			_, resume := a.hang()
+			return resume
+		})
+	})
+}
+
+func testViewsWaitForTheArchive(t *testing.T, failing int, fault func(*archived) (repair func())) {
 	a, ctx := startArchived(t, 1), t.Context()
 	a.orders(100)
 	define := func(name, source string) {
@@ -123,16 +156,16 @@ func TestViewsWaitForTheArchive(t *testing.T) {
 	head := a.pushOut()
 	askNode(t, a.Address(0), firn.SQLQuery{SQL: "SELECT * FROM orders, counts"})
 	a.archive(head)
-	a.away()
 	a.restart()
+	repair := fault(a)
 
 	define("later", strings.Replace(sumsView, "orders", "later", 1))
 	_, err := a.db.Change(ctx, "order-1", firn.Any, firn.Truncate{Before: 2}) // hides the numbers 1 and 6
 	a.check(err)
-	await(t, "two views to say that they wait", func() bool {
+	await(t, "views to say that they wait", func() bool {
 		views, err := a.db.Views(ctx, firn.Consistency{})
 		a.check(err)
-		return strings.Count(fmt.Sprint(views), "waits for the archive") == 2
+		return strings.Count(fmt.Sprint(views), "waits for the archive") >= failing
 	})
 	appendCounts(t, a.db, 3)
 	if result, err := a.db.SQL(ctx, firn.SQLQuery{SQL: "SELECT sum(n) FROM counts"}); err != nil || result.Rows[0][0] != int64(3) {
@@ -144,7 +177,7 @@ func TestViewsWaitForTheArchive(t *testing.T) {
 		t.Errorf("a view answers %v while a row cannot be folded", result.Rows)
 	}
 
-	a.bucket.SetFault(nil)
+	repair()
 	for _, view := range []string{"orders", "later"} {
 		if rows := askNode(t, a.Address(0), firn.SQLQuery{SQL: "SELECT sum(sum) FROM " + view}).Rows; rows[0][0] != int64(5050-7) {
 			t.Errorf("the view %s: %v", view, rows)
