@@ -44,6 +44,7 @@ func (w *world) wantFirstAttempt(u *group.Consumer, stream string) {
 // An event that was given back is read again for its next delivery. That takes longer than the
 // lease, and fails at first.
 func TestDeliveryWaitsForTheArchive(t *testing.T) {
+	t.Parallel()
 	withArchive(t, 3*time.Second, func(w *world, bucket *enginetest.Bucket) {
 		w.append("a-1", 1)
 		first := w.join(1)
@@ -60,6 +61,7 @@ func TestDeliveryWaitsForTheArchive(t *testing.T) {
 
 // A new leader needs the events that were open, and shows the group without them.
 func TestGroupIsShownWithoutTheArchive(t *testing.T) {
+	t.Parallel()
 	withArchive(t, 0, func(w *world, bucket *enginetest.Bucket) {
 		w.append("a-1", 1)
 		w.append("a-2", 1)
@@ -80,6 +82,7 @@ func TestGroupIsShownWithoutTheArchive(t *testing.T) {
 
 // While the loop waits for a replayed event, answers are stored, and the group can be stopped.
 func TestAnswersDoNotWaitForTheArchive(t *testing.T) {
+	t.Parallel()
 	const delay = 15 * time.Second
 	withArchive(t, delay, func(w *world, _ *enginetest.Bucket) {
 		w.append("a-1", 1)
@@ -103,6 +106,7 @@ func TestAnswersDoNotWaitForTheArchive(t *testing.T) {
 
 // Whichever call waits for a hanging bucket, answers are stored, and Stop ends the call.
 func TestHangingBucketDelaysNeitherAnswersNorStop(t *testing.T) {
+	t.Parallel()
 	const hang = 15 * time.Second
 	type call func(ctx context.Context) error
 	for name, prepare := range map[string]func(*world, *group.Consumer, group.Delivery) call{

@@ -42,6 +42,7 @@ func info(t *testing.T, w *world) string {
 // An event that fails again and again is parked, and its stream with it, and
 // only that; replayed, it is delivered first and then what waited behind it.
 func TestPoisonHoldsUpItsStreamOnly(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, MaxAttempts: 2})
 		w.append("a", 3) // @2 to @4
@@ -94,6 +95,7 @@ func TestPoisonHoldsUpItsStreamOnly(t *testing.T) {
 // Of consumers that come and go, each gets its share, and none more than it
 // wants to hold; what one gives back, others get at once.
 func TestWorkIsSpread(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true})
 		a, b := w.join(0), w.join(0)
@@ -131,6 +133,7 @@ func TestWorkIsSpread(t *testing.T) {
 // A lease that ends makes the token void, and the event comes again, to
 // whoever is there.
 func TestLeaseEnds(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, Lease: 5 * time.Second})
 		w.append("a", 1) // @2
@@ -152,6 +155,7 @@ func TestLeaseEnds(t *testing.T) {
 // What was out when the leader was lost is delivered again, what was settled is
 // not, and answers to the old leader's deliveries are void.
 func TestLeaderChanges(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true})
 		for _, stream := range []string{"a", "b", "c"} {
@@ -182,6 +186,7 @@ func TestLeaderChanges(t *testing.T) {
 // A stream that has much more than the others catches up by itself, so that
 // those behind it need not wait for it.
 func TestHotStreamLetsOthersPass(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, InFlight: 8})
 		w.append("hot", 4000)
@@ -211,6 +216,7 @@ func TestHotStreamLetsOthersPass(t *testing.T) {
 // Rewound, the group begins again behind a point; what is parked up to there
 // stays parked.
 func TestRewind(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true})
 		w.append("a", 1) // @2
@@ -245,6 +251,7 @@ func TestRewind(t *testing.T) {
 // What was read ahead before a rewind is not delivered after it, even before the
 // coordinator has loaded the new progress.
 func TestNoOldDeliveryAfterARewind(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true})
 		w.fault = func(rewind *command.Settle) stepFault {
@@ -268,6 +275,7 @@ func TestNoOldDeliveryAfterARewind(t *testing.T) {
 // Once a change is made, whoever asks hears of it: a reader that waits for a
 // group after a replay must not be told that it had passed before.
 func TestWhoAsksAfterAChangeHearsOfIt(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true})
 		w.append("a", 1) // @2
@@ -303,6 +311,7 @@ func TestWhoAsksAfterAChangeHearsOfIt(t *testing.T) {
 // What a consumer gives back because it is about to close was not an attempt,
 // and does not come to it again.
 func TestGivenBack(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, MaxAttempts: 1})
 		w.append("a", 1) // @2
@@ -333,6 +342,7 @@ func TestGivenBack(t *testing.T) {
 // An event fails while the leader's clock is a year ahead. With the clock put right, it
 // is delivered again as soon as another one would be, and not a year later.
 func TestRetryOfAWrongClock(t *testing.T) {
+	t.Parallel()
 	for _, newLeader := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, firn.Group{Name: "g", All: true})
@@ -360,6 +370,7 @@ func TestRetryOfAWrongClock(t *testing.T) {
 // The estimate counts the positions that the group has not read, and records of the system have
 // positions too.
 func TestLagIsAtMostTheNumberOfEvents(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		const events = 20_000 // more than a group reads ahead
 		w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true})

@@ -62,6 +62,7 @@ func (w *world) expect(u *group.Consumer, want ...string) []group.Delivery {
 }
 
 func TestErasedInMemory(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true})
 		w.erase("", w.appendSecret("a"))
@@ -71,6 +72,7 @@ func TestErasedInMemory(t *testing.T) {
 }
 
 func TestErasedLosesItsTag(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", Match: firn.Match{{Tags: []string{"mail:a"}}}})
 		w.erase("", w.appendSecret("a"))
@@ -84,6 +86,7 @@ func TestErasedLosesItsTag(t *testing.T) {
 }
 
 func TestErasedAfterItWasTakenAhead(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true})
 		erased := w.appendSecret("a")
@@ -105,6 +108,7 @@ func TestErasedAfterItWasTakenAhead(t *testing.T) {
 }
 
 func TestReasonsOfErasedEvents(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true})
 		early, late := w.appendSecret("a"), w.appendSecret("b")
@@ -137,6 +141,7 @@ func TestReasonsOfErasedEvents(t *testing.T) {
 }
 
 func TestErasuresAreDelivered(t *testing.T) {
+	t.Parallel()
 	for i, g := range []firn.Group{{Stream: "s-1"}, {Category: "s", Types: []string{"T"}}, {Match: firn.Match{{Types: []string{"T"}}}}} {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -184,6 +189,7 @@ func TestErasuresAreDelivered(t *testing.T) {
 }
 
 func TestErasureOvertakesParkedEvent(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, Erasures: true})
 		p := w.appendSecret("a")

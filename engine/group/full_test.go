@@ -14,6 +14,7 @@ import (
 // While disks are full, answers cannot be stored. An event whose answer was refused
 // comes again once they can, not again and again meanwhile.
 func TestFullDisk(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true})
 		var full atomic.Bool

@@ -59,6 +59,7 @@ func (w *world) wantHidden(when string, want uint64) {
 // Wherever the events of a stream wait when they are hidden, they are not delivered,
 // and each is counted once.
 func TestHiddenEvents(t *testing.T) {
+	t.Parallel()
 	const events = 40 // more than a layer
 	fail := func(outcome firn.Outcome) func(*world) {
 		return func(w *world) {
@@ -127,6 +128,7 @@ func TestHiddenEvents(t *testing.T) {
 // Without a consumer, a group counts what it selects and misses, and not again after a
 // rewind.
 func TestHiddenWithoutConsumer(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", Category: "a", Types: []string{"T"}})
 		w.append("a-open", 1)
@@ -154,6 +156,7 @@ func TestHiddenWithoutConsumer(t *testing.T) {
 
 // A consumer that has taken events ahead learns which of them it may still start.
 func TestStillDue(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true})
 		w.append("a-1", 1)
@@ -170,6 +173,7 @@ func TestStillDue(t *testing.T) {
 }
 
 func TestReasonOfHiddenEvent(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true})
 		w.append("a-1", 2)

@@ -16,6 +16,7 @@ import (
 // the store, also where it waits for the next one while it answers, and where one
 // stream fills the memory of the group.
 func TestOneByOneInOrder(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true})
 		w.append("a-1", 4)
@@ -44,6 +45,7 @@ func TestOneByOneInOrder(t *testing.T) {
 
 // Events that were parked and are replayed take turns with new ones.
 func TestReplayTakesTurns(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true, MaxAttempts: 1})
 		w.append("a", 6) // @2 to @7
@@ -74,6 +76,7 @@ func TestReplayTakesTurns(t *testing.T) {
 // while an event waits for them, and less than once in 10,000 positions where none
 // does.
 func TestIdleGroupWritesNothing(t *testing.T) {
+	t.Parallel()
 	for _, waits := range []int{0, 1, 5000} {
 		t.Run(fmt.Sprint(waits, " events wait"), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 // spoils what a coordinator says, as a coordinator with that bug would; over a
 // few seeds, the ledger must find each.
 func TestLedgerCatchesPlantedBugs(t *testing.T) {
+	t.Parallel()
 	spoil := func(spoil func(d *drive, s *command.Settle)) func(*drive) {
 		return func(d *drive) {
 			d.fault = func(s *command.Settle) stepFault {

@@ -398,6 +398,7 @@ func lossy(d *drive) {
 }
 
 func TestRandom(t *testing.T) {
+	t.Parallel()
 	seed := testenv.Seed(t)
 	eachKind(func(name string, g firn.Group) {
 		t.Run(name, func(t *testing.T) {

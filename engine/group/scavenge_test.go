@@ -15,6 +15,7 @@ import (
 // Events that were scavenged hold up nobody: what was to be delivered again is
 // passed, what was parked is still listed, without its reason, and can be dropped.
 func TestScavenged(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true, MaxAttempts: 3, RetryMin: time.Hour, RetryMax: time.Hour})
 		w.append("a-1", 4)

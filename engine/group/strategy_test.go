@@ -26,6 +26,7 @@ func (w *world) wantPositions(u *group.Consumer, want string) []group.Delivery {
 }
 
 func TestToSingle(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true, Strategy: firn.ToSingle})
 		first, second := w.join(3), w.join(1)
@@ -40,6 +41,7 @@ func TestToSingle(t *testing.T) {
 }
 
 func TestPinnedByStream(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true, Strategy: firn.PinnedByStream})
 		first, second := w.join(2), w.join(9)
@@ -66,6 +68,7 @@ func TestPinnedByStream(t *testing.T) {
 }
 
 func TestPinnedByCorrelation(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true, Strategy: firn.PinnedByStream})
 		first, second := w.join(9), w.join(9)
@@ -88,6 +91,7 @@ func TestPinnedByCorrelation(t *testing.T) {
 }
 
 func TestRetryWithoutPauseIsNotOvertaken(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true, MaxAttempts: 2, RetryMin: time.Microsecond, RetryMax: time.Microsecond})
 		u := w.join(1)
@@ -99,6 +103,7 @@ func TestRetryWithoutPauseIsNotOvertaken(t *testing.T) {
 }
 
 func TestInTurn(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true, Strategy: firn.InTurn})
 		first, second, third := w.join(9), w.join(1), w.join(9)
@@ -112,6 +117,7 @@ func TestInTurn(t *testing.T) {
 
 // A lease that ends before the consumer has fetched the event is no attempt.
 func TestUnfetchedEventsAreNotParked(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true, Strategy: firn.InTurn, Lease: time.Second, MaxAttempts: 2})
 		slow := w.join(2)

@@ -46,6 +46,7 @@ func plainSQLite(t *testing.T, sql string) (rows [][]any) {
 }
 
 func TestOnlySelect(t *testing.T) {
+	t.Parallel()
 	n := startSales(t)
 	dir := t.TempDir()
 	file := "'" + filepath.Join(dir, "copy.db") + "'"
@@ -91,6 +92,7 @@ func (n *node) storedRows(view string) string {
 }
 
 func TestInternalTablesAreClosed(t *testing.T) {
+	t.Parallel()
 	n := startSales(t)
 	tables := []string{
 		n.storedRows("sales"), "_firn_builds", "_FIRN_file", "sqlite_schema", "sqlite_master", "sqlite_temp_schema", "sqlite_temp_master",
@@ -116,6 +118,7 @@ func TestInternalTablesAreClosed(t *testing.T) {
 }
 
 func TestWithNamedLikeAView(t *testing.T) {
+	t.Parallel()
 	n := startSales(t)
 	r := n.ask(firn.SQLQuery{SQL: `WITH sales(total) AS (SELECT 1.5) SELECT total, (SELECT count(*) FROM sales) FROM sales`})
 	if got := rowsText(r.Rows); got != `[[1.5,1]]` || len(r.Views) > 0 {
@@ -130,6 +133,7 @@ func TestWithNamedLikeAView(t *testing.T) {
 }
 
 func TestViewsThatTheCallerMayNotRead(t *testing.T) {
+	t.Parallel()
 	n := startSales(t)
 	n.append("shop-a1", `Opened {}`)
 	n.append("shop-b1", `Opened {}`)

@@ -10,6 +10,7 @@ import (
 )
 
 func TestFaultyDefinitions(t *testing.T) {
+	t.Parallel()
 	const head = "view: v\ncategory: c\n"
 	for source, want := range map[string]string{
 		"view: v":                                          "category is missing",
@@ -38,6 +39,7 @@ func TestFaultyDefinitions(t *testing.T) {
 }
 
 func TestPrefixesNarrowTheirCategories(t *testing.T) {
+	t.Parallel()
 	d := must(views.Parse([]byte("view: v\ncategory: [b, a]\nprefix: [a-x-1, a-x, a-y]\ncolumns: {a: text}")))
 	if got := strings.Join(d.Follows, " "); got != "a-x a-y b-" {
 		t.Errorf("it follows %s", got)

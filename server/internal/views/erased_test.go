@@ -17,6 +17,7 @@ func (n *node) erase(r firn.EraseRequest) error {
 }
 
 func TestErasure(t *testing.T) {
+	t.Parallel()
 	n := start(t)
 	must(n.store.Define(t.Context(), firn.UpcasterDefinition, "people", []byte(`
 upcaster: people

@@ -72,6 +72,7 @@ func randomCondition(random *rand.Rand, first time.Time, depth int) condition {
 }
 
 func TestEventsAgreeWithARead(t *testing.T) {
+	t.Parallel()
 	n := start(t)
 	random, first := rand.New(rand.NewPCG(40, 1)), n.now()
 	for i := range 80 {
@@ -140,6 +141,7 @@ func TestEventsAgreeWithARead(t *testing.T) {
 }
 
 func TestColumnsOfEvents(t *testing.T) {
+	t.Parallel()
 	n := start(t)
 	must(n.store.Append(t.Context(), firn.To("a-1", firn.Any,
 		firn.Draft{Type: "T", Data: []byte(`{"n":1}`), Metadata: []byte(`{"m":2}`), Tags: []string{"k:v"}, CorrelationID: "c"},
@@ -151,6 +153,7 @@ func TestColumnsOfEvents(t *testing.T) {
 
 // If each look-up were a scan, this would meet the time limit.
 func TestJoinOfEventsByPosition(t *testing.T) {
+	t.Parallel()
 	n := start(t)
 	for i := range 15 {
 		n.append(fmt.Sprint("a-", i), slices.Repeat([]string{"T {}"}, 1000)...)

@@ -65,7 +65,7 @@ func (m *mirror) wantStarts(when, want string) {
 const notesView = "view: notes\ncategory: note\ncolumns: {text: text, fee: decimal(3), at: time, more: json, open: boolean}"
 
 func TestFeedContinuesOrStartsAgain(t *testing.T) {
-	views.KeepChanges(t, 10)
+	t.Parallel()
 	n := start(t)
 	n.define(notesView)
 	m := &mirror{node: n, name: "notes"}
@@ -95,12 +95,6 @@ func TestFeedContinuesOrStartsAgain(t *testing.T) {
 	n.restartWith(saved)
 	m.wantStarts("after a crash", "[expired]")
 
-	for i := range 20 {
-		n.append("note-1", fmt.Sprintf(`Set {"fee": %d}`, i))
-		n.want("SELECT count(*) FROM notes", "[[2]]")
-	}
-	m.wantStarts("after more changes than are kept", "[expired]")
-
 	n.define(strings.Replace(notesView, "text: text, ", "", 1))
 	m.wantStarts("after a new version", "[other-version]")
 
@@ -116,6 +110,7 @@ func TestFeedContinuesOrStartsAgain(t *testing.T) {
 }
 
 func TestFeedWhileRowsAreListed(t *testing.T) {
+	t.Parallel()
 	n := start(t)
 	n.define(notesView)
 	long := fmt.Sprintf(`Set {"text": %q}`, strings.Repeat("x", 200<<10))
@@ -131,4 +126,22 @@ func TestFeedWhileRowsAreListed(t *testing.T) {
 	n.change("note-2", firn.Delete{})
 	n.change("note-7", firn.Delete{})
 	m.wantStarts("after changes on both sides of the page's end", "[new]")
+}
+
+func TestFeedOfASlowReaderExpires(t *testing.T) {
+	views.KeepChanges(t, 10)
+	n := start(t)
+	n.define(notesView)
+	m := &mirror{node: n, name: "notes"}
+	m.catchUp()
+	change := func(times int) {
+		for i := range times {
+			n.append("note-1", fmt.Sprintf(`Set {"fee": %d}`, i))
+			n.want("SELECT count(*) FROM notes", "[[1]]")
+		}
+	}
+	change(5)
+	m.wantStarts("after fewer changes than are kept", "[]")
+	change(20)
+	m.wantStarts("after more changes than are kept", "[expired]")
 }

@@ -11,6 +11,7 @@ import (
 )
 
 func TestListedFunctions(t *testing.T) {
+	t.Parallel()
 	n := start(t)
 	missing := slices.DeleteFunc(views.Functions(), func(name string) bool { return name == "now" })
 	for _, row := range plainSQLite(t, `SELECT name, type = 'w', max(narg, 2 * (narg < 0)) FROM pragma_function_list`) {
@@ -31,6 +32,7 @@ func TestListedFunctions(t *testing.T) {
 }
 
 func TestReplacedFunctionsAnswerLikeSQLite(t *testing.T) {
+	t.Parallel()
 	n := start(t)
 	const values = `WITH v(x) AS (VALUES (NULL), (''), ('a'), ('aab a'), (' ä€aä'), ('ä'), ('€ä '), (121), (1), (1.5), (x''), (x'61'), (x'c3a461')) `
 	for _, call := range []string{`instr(a.x, b.x)`, `trim(a.x, b.x)`, `ltrim(a.x, b.x)`, `rtrim(a.x, b.x)`, `replace(a.x, b.x, c.x)`} {
@@ -50,6 +52,7 @@ func TestReplacedFunctionsAnswerLikeSQLite(t *testing.T) {
 // The pattern has the same hash in package bytes as every part of the text, so bytes.Index would
 // compare four terabytes.
 func TestSearchIsLinear(t *testing.T) {
+	t.Parallel()
 	const pattern = `substr(x, 2000000) || 'vjzopgimmm'`
 	start(t).want(large+`SELECT instr(x, `+pattern+`), replace(x, `+pattern+`, '') = x FROM big`, `[[0,1]]`)
 }

@@ -17,10 +17,18 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/server/servertest"
 )
+
+// Most tests run at once, because they wait for timers and the disk. A test is serial if it changes
+// a limit, or keeps a core busy: all nodes of this process share their cores.
+func TestMain(m *testing.M) {
+	testenv.Parallel(12)
+	m.Run()
+}
 
 // node is a cluster of one, with small layers and a clock that moves only when it is told to.
 type node struct {
@@ -57,9 +65,9 @@ func (n *node) pass(d time.Duration) { n.passed.Add(int64(d)) }
 func (n *node) open() {
 	n.t.Helper()
 	elapsed := func() time.Duration { return time.Duration(n.passed.Load()) }
-	n.Node = must(server.StartIn(n.config, server.Surroundings{Now: n.now, Elapsed: elapsed, Store: engine.Settings{LayerEvents: 50}}))
+	n.Node = must(server.StartIn(n.config, server.Surroundings{Now: n.now, Elapsed: elapsed, Store: engine.Settings{LayerEvents: 50}, LogFile: 256 << 10}))
 	n.store, n.views = n.Store(), n.Views()
-	n.await("a leader", func() bool {
+	testenv.Await(n.t, "a leader", func() bool {
 		_, _, err := n.store.Head(n.t.Context(), firn.Consistency{})
 		return err == nil
 	})
@@ -82,15 +90,6 @@ func check(err error) {
 func must[T any](v T, err error) T {
 	check(err)
 	return v
-}
-
-func (n *node) await(what string, holds func() bool) {
-	n.t.Helper()
-	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(end) {
-			n.t.Fatalf("waited in vain for %s", what)
-		}
-	}
 }
 
 // append appends events that are written as a type, a space and the data.
@@ -116,7 +115,7 @@ func (n *node) define(source string) {
 
 func (n *node) awaitBuilds() {
 	n.t.Helper()
-	n.await("the builds", func() bool {
+	testenv.Await(n.t, "the builds", func() bool {
 		return !slices.ContainsFunc(must(n.views.Views(n.t.Context(), firn.Consistency{})), func(v firn.View) bool { return v.Building != nil })
 	})
 }
@@ -130,7 +129,7 @@ func (n *node) view(name string) firn.View {
 func (n *node) ask(q firn.SQLQuery) (result firn.SQLResult) {
 	n.t.Helper()
 	var err error
-	n.await("an answer", func() bool {
+	testenv.Await(n.t, "an answer", func() bool {
 		result, err = n.views.SQL(n.t.Context(), q)
 		return !errors.Is(err, firn.ErrUnavailable)
 	})

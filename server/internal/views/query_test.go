@@ -26,6 +26,7 @@ func startSales(t *testing.T) *node {
 }
 
 func TestArguments(t *testing.T) {
+	t.Parallel()
 	n := startSales(t)
 	n.want(`SELECT count(*) FROM sales WHERE buyer = ?`, `[[0]]`, `x' OR '1' = '1`)
 	n.want(`SELECT ?2, ?1, ?3, ?4, typeof(?5), ?6`, `[[1,"a\u0000'; --",null,1.5,"blob",""]]`, "a\x00'; --", true, nil, 1.5, []byte{}, "")
@@ -46,6 +47,7 @@ func TestArguments(t *testing.T) {
 }
 
 func TestErrorsNameTheirPlace(t *testing.T) {
+	t.Parallel()
 	n := startSales(t)
 	n.refuses("SELECT 'é',\n  'ü' FORM sales", firn.ErrInvalid, "syntax error", "line 2, column 12")
 	n.refuses(`SELEC 1`, firn.ErrInvalid, "line 1, column 1")
@@ -61,6 +63,7 @@ func TestErrorsNameTheirPlace(t *testing.T) {
 
 // In the past a view is a UNION ALL, as its history always is.
 func TestTypesAndTimesInEveryTable(t *testing.T) {
+	t.Parallel()
 	n := startSales(t)
 	for _, c := range []struct {
 		table, own string
@@ -108,6 +111,7 @@ func TestTypesAndTimesInEveryTable(t *testing.T) {
 }
 
 func TestNowIsTheMomentOfTheQuery(t *testing.T) {
+	t.Parallel()
 	n := startSales(t)
 	n.pass(time.Minute)
 	n.want(`SELECT now(), date(now(), '-1 day')`, `[["2026-03-01T13:01:00Z","2026-02-28"]]`)
@@ -119,6 +123,7 @@ func TestNowIsTheMomentOfTheQuery(t *testing.T) {
 }
 
 func TestIndexesAreUsed(t *testing.T) {
+	t.Parallel()
 	n := startSales(t)
 	const byKey = "SEARCH sales USING PRIMARY KEY (_key=?); UNION ALL; SEARCH sales_history USING PRIMARY KEY (_key=? AND _position<?)"
 	for _, c := range []struct {
@@ -143,6 +148,7 @@ func TestIndexesAreUsed(t *testing.T) {
 }
 
 func TestAllTablesAreAtOnePosition(t *testing.T) {
+	t.Parallel()
 	n := start(t)
 	const counter = `{view: %s, category: tick, initial: {n: 0}, on: {"*": .n += 1}, columns: {n: integer}, history: %t}`
 	n.define(fmt.Sprintf(counter, "one", true))

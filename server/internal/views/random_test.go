@@ -127,6 +127,7 @@ type randomLife struct {
 // again, and a plain fold of the visible events agree at every position. A reader of the feed
 // has the same rows.
 func TestRandomLife(t *testing.T) {
+	t.Parallel()
 	seed := testenv.Seed(t)
 	for round := range testenv.Count(t, "FIRN_VIEWS", 2) {
 		t.Run(fmt.Sprint(round), func(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/internal/views"
 )
 
@@ -36,7 +37,7 @@ func repeated(text, between string, n int) string {
 func (n *node) wantNoReader() {
 	n.t.Helper()
 	n.append("sale-last", `Sold {"total":1}`)
-	n.await("the new row", func() bool { // a slow machine may meet a lowered time limit
+	testenv.Await(n.t, "the new row", func() bool { // a slow machine may meet a lowered time limit
 		r, _ := n.views.SQL(n.t.Context(), firn.SQLQuery{SQL: `SELECT count(*) FROM sales WHERE _key = 'sale-last'`})
 		return rowsText(r.Rows) == `[[1]]`
 	})
@@ -177,6 +178,7 @@ func TestDeepRecursionEndsOnlyTheQuery(t *testing.T) {
 }
 
 func TestMemoryLimit(t *testing.T) {
+	t.Parallel()
 	n := startSales(t)
 	n.append("photo-1", `Taken "`+strings.Repeat("x", 3<<20)+`"`)
 	for range 3 { // nine queries, for eight slots

@@ -73,7 +73,6 @@ func TestVerifyCountsUncheckedSnapshots(t *testing.T) {
 
 // Truncations and erasures that never pause must not keep a computation from ending.
 func TestRemovalsStarveNothing(t *testing.T) {
-	t.Parallel()
 	n := start(t)
 	n.append("acct-1", slices.Repeat([]string{"Paid {}"}, 1000)...)
 	n.append("other-1", slices.Repeat([]string{"Paid {}"}, 1000)...)

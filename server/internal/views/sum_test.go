@@ -10,6 +10,7 @@ import (
 )
 
 func TestSumWithoutDecimalsIsSQLites(t *testing.T) {
+	t.Parallel()
 	n := start(t)
 	for _, values := range []string{
 		`(NULL)`, `(1), (NULL), (2)`, `(1), (2.5), (3), (4), (5)`, `(0.1), (0.2), (0.3), (0.4)`, `(1e100), (1.0), (-1e100)`, `(1e100), (1), (-1e100)`,
@@ -26,6 +27,7 @@ func TestSumWithoutDecimalsIsSQLites(t *testing.T) {
 }
 
 func TestSumsOfDecimalsAreExact(t *testing.T) {
+	t.Parallel()
 	n := start(t)
 	n.define(`{view: amounts, category: amount, key: $event.position, initial: {}, on: {"*": $event.data}, columns: {cents: decimal, fine: decimal(8), huge: decimal}}`)
 	random := rand.New(rand.NewPCG(1, 2))
@@ -64,6 +66,7 @@ func TestSumsOfDecimalsAreExact(t *testing.T) {
 }
 
 func TestDecimalsInExpressions(t *testing.T) {
+	t.Parallel()
 	n := startSales(t)
 	n.want(`SELECT sum(total), sum(total) = 129.3, sum(total * 3), avg(total), count(*) FROM sales`, `[[129.30,1,387.90,43.10,3]]`)
 	n.want(`SELECT buyer, sum(total) AS s FROM sales GROUP BY 1 HAVING s > ? ORDER BY s`, `[["bob",9.20],["ann",120.10]]`, 9.1)

@@ -101,7 +101,7 @@ func TestANewVersionIsBuiltBesideTheOld(t *testing.T) {
 	n.free.Store(2 << 20) // too little for a build, and enough for appends
 	must(n.store.Define(t.Context(), firn.UpcasterDefinition, "renewed", []byte("upcaster: renewed\ncategory: loan\nsteps: [{type: Extended, from: 1, to: 1, renameType: Renewed}]"), firn.Any))
 	must(n.store.Define(t.Context(), firn.ViewDefinition, "members", []byte("view: members\ncategory: loan\ncolumns: {member: text}"), firn.Any))
-	n.await("the trouble", func() bool { return strings.Contains(n.view("loans").Trouble, "disk") })
+	testenv.Await(n.t, "the trouble", func() bool { return strings.Contains(n.view("loans").Trouble, "disk") })
 	n.refuses("SELECT * FROM members", firn.ErrUnavailable, "members", "disk")
 	n.restartWith(n.viewFiles())
 	n.append("loan-1", `Extended {"due": "2026-05-01"}`)
@@ -172,7 +172,7 @@ func TestFilesThatCannotBeTrusted(t *testing.T) {
 	count("of another store", ahead, "[[500]]")
 
 	n.restartWith(map[string][]byte{"views.db": flipped})
-	n.await("the file", func() bool { return n.view("loans").Version > 0 })
+	testenv.Await(n.t, "the file", func() bool { return n.view("loans").Version > 0 })
 	must(n.Verify(t.Context()))
 	n.want("SELECT count(*) FROM loans", "[[500]]")
 }
@@ -239,7 +239,7 @@ func TestANodeWithoutViews(t *testing.T) {
 	n.config.NoViews = true
 	n.restartWith(n.viewFiles())
 	n.refuses("SELECT 1", firn.ErrUnavailable, "--views=false")
-	n.await("the files to go", func() bool { return len(n.viewFiles()) == 0 })
+	testenv.Await(n.t, "the files to go", func() bool { return len(n.viewFiles()) == 0 })
 }
 
 // Rows of more events than one step folds are folded again in several, also across a restart.
