@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views"
 )
 
 // condition is a part of a WHERE, in SQL and in Go.
@@ -153,7 +154,7 @@ func TestColumnsOfEvents(t *testing.T) {
 
 // If each look-up were a scan, this would meet the time limit.
 func TestJoinOfEventsByPosition(t *testing.T) {
-	t.Parallel()
+	views.LowerLimits(t, firn.SQLTimeMax, 1<<30)
 	n := start(t)
 	for i := range 15 {
 		n.append(fmt.Sprint("a-", i), slices.Repeat([]string{"T {}"}, 1000)...)

@@ -1,16 +1,31 @@
 package views
 
 import (
+	"runtime"
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/server/internal/cores"
 )
 
-// LowerLimits sets the limits of the nodes that a test starts. The test must not be parallel.
+var nodeCores = cores.Process
+
+// Most tests run at once, because they wait for timers and the disk. So that they do not fail each
+// other, their queries get all cores and more time.
+func TestMain(m *testing.M) {
+	testenv.Parallel(8)
+	cores.Process, queryTimeMax = cores.NewScheduler(runtime.GOMAXPROCS(0)), 2*time.Minute
+	m.Run()
+}
+
+// LowerLimits sets the limits of the nodes that a test starts, and gives them the cores of a real
+// node. The test must not be parallel.
 func LowerLimits(t *testing.T, timeMax time.Duration, tempBytes int64) {
-	timeBefore, tempBefore := queryTimeMax, tempBytesMax
-	t.Cleanup(func() { queryTimeMax, tempBytesMax = timeBefore, tempBefore })
-	queryTimeMax, tempBytesMax = timeMax, tempBytes
+	timeBefore, tempBefore, coresBefore := queryTimeMax, tempBytesMax, cores.Process
+	t.Cleanup(func() { queryTimeMax, tempBytesMax, cores.Process = timeBefore, tempBefore, coresBefore })
+	queryTimeMax, tempBytesMax, cores.Process = timeMax, tempBytes, nodeCores
 }
 
 // Functions returns the functions that a statement may use.

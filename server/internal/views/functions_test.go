@@ -52,7 +52,7 @@ func TestReplacedFunctionsAnswerLikeSQLite(t *testing.T) {
 // The pattern has the same hash in package bytes as every part of the text, so bytes.Index would
 // compare four terabytes.
 func TestSearchIsLinear(t *testing.T) {
-	t.Parallel()
+	views.LowerLimits(t, firn.SQLTimeMax, 1<<30)
 	const pattern = `substr(x, 2000000) || 'vjzopgimmm'`
 	start(t).want(large+`SELECT instr(x, `+pattern+`), replace(x, `+pattern+`, '') = x FROM big`, `[[0,1]]`)
 }

@@ -23,13 +23,6 @@ import (
 	"github.com/firndb/firn/server/servertest"
 )
 
-// Most tests run at once, because they wait for timers and the disk. A test is serial if it changes
-// a limit, or keeps a core busy: all nodes of this process share their cores.
-func TestMain(m *testing.M) {
-	testenv.Parallel(12)
-	m.Run()
-}
-
 // node is a cluster of one, with small layers and a clock that moves only when it is told to.
 type node struct {
 	t      *testing.T

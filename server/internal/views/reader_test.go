@@ -115,6 +115,7 @@ func TestSlowQueriesLetOthersRun(t *testing.T) {
 // A query can be stopped at any moment: while its connection is new, inside a callback, or while
 // it uses a file.
 func TestCancelAtRandomInstants(t *testing.T) {
+	views.LowerLimits(t, firn.SQLTimeMax, 1<<30)
 	const seed, callers, queriesEach = 1, 4, 750
 	n := startSales(t)
 	statements := []string{

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -73,6 +74,7 @@ func TestVerifyCountsUncheckedSnapshots(t *testing.T) {
 
 // Truncations and erasures that never pause must not keep a computation from ending.
 func TestRemovalsStarveNothing(t *testing.T) {
+	views.LowerLimits(t, firn.SQLTimeMax, 1<<30)
 	n := start(t)
 	n.append("acct-1", slices.Repeat([]string{"Paid {}"}, 1000)...)
 	n.append("other-1", slices.Repeat([]string{"Paid {}"}, 1000)...)
