@@ -24,19 +24,28 @@
 // Reads are safe for concurrent use, also during Apply. They see whole batches:
 // a batch becomes visible at once, when Apply returns.
 //
-// # How events are stored
+// # Three parts
 //
-// A layer is a run of consecutive positions. Within a layer, events are sorted
-// by stream. The open layer is read from memory. A sealed layer is read in one
-// scan and cached for other readers. Reading a stream takes one seek for each
-// layer that has events of it (streamread). Everything, and categories, are
-// read layer by layer (scan.go). Subscriptions read in the same way, position
-// by position (follow.go). reader.go opens every reader, and cursor.go decides
-// what a read does about events that are removed while it runs.
+// A layer is a run of consecutive positions, sorted by stream. The newest layer is open, and in
+// memory. All others are sealed.
 //
-// # The packages in internal
+//	reading     read*.go                        returns events, and changes nothing
+//	applying    apply*.go, internal/apply       adds to the open layer, alike on all nodes
+//	rewriting   rewrite*.go, internal/rewrite   changes sealed layers, on each node by itself
 //
-// Each imports only those before it, and none imports engine:
+// They meet only in internal/store: Pebble, the cache, the indexes, and the state that Apply
+// publishes. The remaining files concern the store as a whole, such as its images and verification.
+//
+// # Reading
+//
+// A source finds the events: of one stream (internal/streamread), by position (read_scan.go), by types
+// and tags (read_bytag.go), or by id (read_byid.go). A read holds no snapshot of Pebble, so events may
+// be removed or erased while it runs. Two types own what happens then: the cursor of a read
+// (read_cursor.go), and the [Follower] of a subscription.
+//
+// # The other packages in internal
+//
+// Each imports only those before it:
 //
 //	keys       the table of prefixes, and the bytes of keys and values
 //	pebbledb   Pebble's options, and the workarounds for its behaviour
@@ -48,27 +57,25 @@
 //	match      whether an event matches a query by types and tags
 //	groups     what consumer groups have settled
 //	lookup     single questions: the event at a position, what is visible
+//	erased     the records that replace erased events
 //	snapshots  the stored states of folds
 //	schedules  events that are to be appended later
 //	tagindex   which events may match such a query
 //	window     recent events by their ids
 //	streamread the events of one stream
-//	removal    the batch that removes events from a layer
 //	verify     the checks of the invariants
 //	image      full copies of a store
 //	dumper     keys and commands as text
+//	store      what the three parts share
 //
 // Each key prefix has one row in internal/keys/prefixes.go, which purge, restore,
 // verify and dump read. The packages groups, snapshots and schedules each own their
-// keys: how they are written, cut, erased, verified and dumped. The switch in apply.go
-// hands them their commands.
+// keys: how they are written, cut, erased, verified and dumped.
 //
 // # Where to start reading
 //
-// internal/keys/keys.go, apply.go, judge.go and repeat.go, write.go, seal.go;
-// then internal/lookup/visible.go, which decides what a reader may see;
-// scavenge.go, sweep.go and purge.go, about what is removed; archive.go, about
-// layers in a bucket.
+// internal/keys/keys.go; the comments of apply and rewrite; internal/lookup/visible.go, which decides
+// what a reader may see; archive.go, about layers in a bucket.
 //
 // # Invariants
 //

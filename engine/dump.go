@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn/engine/internal/dumper"
 	"github.com/firndb/firn/engine/internal/hashindex"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/store"
 	"github.com/firndb/firn/internal/dump"
 )
 
@@ -21,7 +22,7 @@ func Dump(ctx context.Context, dir string, o DumpOptions, print func(*dump.Line)
 		return err
 	}
 	fs := cmp.Or(o.FS, vfs.Default)
-	return hashindex.Dump(fs, fs.PathJoin(dir, idIndexDir), print)
+	return hashindex.Dump(fs, fs.PathJoin(dir, store.IDIndexDir), print)
 }
 
 // DumpEntry prints the content of a Raft entry. See [dumper.Entry].

@@ -12,18 +12,18 @@ import (
 
 // DB lets tests plant damage. It has all events.
 func (e *Engine) DB() *pebble.DB {
-	if err := e.writer.SaveAll(); err != nil {
+	if err := e.store.Writer.SaveAll(); err != nil {
 		panic(err)
 	}
-	return e.db
+	return e.store.DB
 }
 
 // FlushPebble flushes without telling the engine, as Pebble does when its memory is full.
-func (e *Engine) FlushPebble() error { return e.db.Flush() }
+func (e *Engine) FlushPebble() error { return e.store.DB.Flush() }
 
 // HoldSaving keeps all new events in memory until the test ends.
 func (e *Engine) HoldSaving(t testing.TB) {
-	release, err := e.writer.Hold("")
+	release, err := e.store.Writer.Hold("")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,7 +33,7 @@ func (e *Engine) HoldSaving(t testing.TB) {
 // ForgetStates empties what apply keeps in memory of streams, as if as many
 // others had been used since.
 func (e *Engine) ForgetStates() {
-	e.applier.states, e.applier.lastChunk = newStates(0), nil
+	e.applier.ResetCaches(0)
 }
 
 // LayerPermits returns how many layers followers hold beside the cache.
@@ -45,12 +45,12 @@ func WriteUnchecked(fs vfs.FS, dir string, info image.Info, w io.Writer) error {
 }
 
 // Cached reports whether a layer is in the cache.
-func (e *Engine) Cached(layer uint32) bool { return e.layers.Peek(layer) != nil }
+func (e *Engine) Cached(layer uint32) bool { return e.store.Cache.Peek(layer) != nil }
 
 // ForgetLayers empties the cache of layers.
 func (e *Engine) ForgetLayers() {
-	for _, s := range e.published.Load().Sealed {
-		e.layers.Forget(s.Number)
+	for _, s := range e.store.State().Sealed {
+		e.store.Cache.Forget(s.Number)
 	}
 }
 
@@ -64,9 +64,9 @@ var ImageWaiting = image.Waiting
 
 // CommitBeside commits a key as a background task does.
 func (e *Engine) CommitBeside(key []byte) error {
-	b := e.db.NewBatch()
+	b := e.store.DB.NewBatch()
 	if err := b.Set(key, nil, nil); err != nil {
 		return err
 	}
-	return e.commitBeside(b)
+	return e.store.Commit(b)
 }

@@ -30,15 +30,15 @@ func (e *Engine) Checkpoint(dir string) (ImageInfo, error) {
 		return ImageInfo{}, err
 	}
 	// Other entries may have been applied since, so the info is read from the copy.
-	info, _, err := image.Inspect(e.fs, dir)
+	info, _, err := image.Inspect(e.store.FS, dir)
 	return info, err
 }
 
 func (e *Engine) checkpoint(dir string) error {
-	if err := e.enter(); err != nil {
+	if err := e.store.Enter(); err != nil {
 		return err
 	}
-	defer e.leave()
+	defer e.store.Leave()
 	release, err := e.freezeFiles(dir)
 	if err != nil {
 		return err
@@ -46,7 +46,7 @@ func (e *Engine) checkpoint(dir string) error {
 	defer release()
 	// If the copy's directory cannot be synced, which does not harm the store,
 	// Pebble panics. If a manifest cannot be written, Pebble waits.
-	if err := e.failure.Guard(func() error { return e.db.Checkpoint(dir) }); err != nil {
+	if err := e.store.Failure.Guard(func() error { return e.store.DB.Checkpoint(dir) }); err != nil {
 		return pebbledb.WrapDamage(fmt.Errorf("engine: a checkpoint in %s: %w", dir, err))
 	}
 	return nil
@@ -56,24 +56,24 @@ func (e *Engine) checkpoint(dir string) error {
 // up to its applied index. Earlier releases refuse an image with more.
 func (e *Engine) freezeFiles(dir string) (release func(), err error) {
 	if planted.Is(planted.CheckpointUnflushed) { // the copy lacks what is in memory, because there is no other log
-		return e.writer.Hold(dir)
+		return e.store.Writer.Hold(dir)
 	}
-	resume, err := e.writer.Pause(e.flush)
+	resume, err := e.store.Writer.Pause(e.store.Flush)
 	if err != nil {
 		return nil, err
 	}
 	defer resume()
-	return e.writer.Hold(dir)
+	return e.store.Writer.Hold(dir)
 }
 
 // SaveTableSums saves the sums of this store's tables for the next start. It fails once
 // the store is closed, because another one may then be in its directory.
 func (e *Engine) SaveTableSums(sums *TableSums) error {
-	if err := e.enter(); err != nil {
+	if err := e.store.Enter(); err != nil {
 		return err
 	}
-	defer e.leave()
-	return sums.Save(e.fs, e.data)
+	defer e.store.Leave()
+	return sums.Save(e.store.FS, e.store.DataDir)
 }
 
 // LookInto returns the info of a checkpoint and the time of its last event. See [image.Inspect].
@@ -119,11 +119,11 @@ func OfferImage(fs vfs.FS, dir string, sums *TableSums) (*ImageOffer, error) {
 // AnswerOffer keeps the offered tables that are here, and lists them. own is the sums of
 // this store's tables. See [image.Answer].
 func (e *Engine) AnswerOffer(own *TableSums, offer []byte) ([]byte, error) {
-	if err := e.enter(); err != nil { // the tables of the next store may have the same names
+	if err := e.store.Enter(); err != nil { // the tables of the next store may have the same names
 		return nil, err
 	}
-	defer e.leave()
-	return image.Answer(e.fs, e.fs.PathDir(e.data), own, offer)
+	defer e.store.Leave()
+	return image.Answer(e.store.FS, e.store.Dir, own, offer)
 }
 
 // AnswerOfferWithoutStore is [Engine.AnswerOffer] with only the tables of interrupted images.

@@ -131,7 +131,7 @@ func (e *Engine) sourceAsOf(l *lookup.Reader, q *firn.Query, b lookup.Bound) (so
 		return nil, err
 	}
 	if q.ByID() {
-		return newIDSource(e.idIndex, s, q, b, left), nil
+		return newIDSource(e.store.IDIndex, s, q, b, left), nil
 	}
 	matching, err := compile(s, q.Match, q.Raw)
 	if matching != nil {
@@ -158,7 +158,7 @@ func (e *Engine) Resolve(p firn.Point, now time.Time) (pos firn.Position, open b
 	if p.Kind() == firn.PointRevision {
 		return 0, false, firn.Errorf(firn.ErrInvalid, "a revision is a place in one stream; give a position or a moment")
 	}
-	err = e.withNewest(func(l *lookup.Reader) error {
+	err = e.store.WithNewest(func(l *lookup.Reader) error {
 		b, err := l.Bound(p, "", now)
 		pos, open = b.Position, b.Open
 		return err

@@ -6,7 +6,7 @@ import (
 	"github.com/firndb/firn"
 )
 
-// Stats are figures about a store. Events and Streams count everything that was
+// Stats are statistics about a store. Events and Streams count everything that was
 // ever written, even if it is hidden now. System streams and their events are
 // counted separately.
 type Stats struct {
@@ -30,26 +30,26 @@ type Stats struct {
 	FlushedBytes, CompactedBytes     uint64 // written to disk
 }
 
-// Events returns [Stats].Events, without the cost of the other figures.
+// Events returns [Stats].Events, without the cost of the other statistics.
 func (e *Engine) Events() uint64 {
-	s := e.published.Load()
+	s := e.store.State()
 	return uint64(s.Progress.Head) - s.Progress.Totals.SystemEvents
 }
 
-// Stats returns figures about the store.
+// Stats returns statistics about the store.
 func (e *Engine) Stats() (Stats, error) {
-	if err := e.enter(); err != nil {
+	if err := e.store.Enter(); err != nil {
 		return Stats{}, err
 	}
-	defer e.leave()
-	s, m := e.published.Load(), e.db.Metrics()
+	defer e.store.Leave()
+	s, m := e.store.State(), e.store.DB.Metrics()
 	stats := Stats{
 		Events: uint64(s.Progress.Head) - s.Progress.Totals.SystemEvents, SystemEvents: s.Progress.Totals.SystemEvents,
 		Streams: s.Progress.Totals.Streams, SystemStreams: s.Progress.Totals.SystemStreams,
 		Bytes:  s.Progress.Totals.Bytes,
 		Layers: uint64(len(s.Sealed)), UnindexedLayers: e.UnindexedLayers(), OpenEvents: uint64(len(s.Tail.Records)),
-		Head: s.Progress.Head, HeadTime: s.TimeOfHead(), Scavenged: s.ScavengedAt(), LayersToSweep: e.layersToSweep(),
-		DiskBytes:      m.DiskSpaceUsage() + e.idIndex.Bytes(),
+		Head: s.Progress.Head, HeadTime: s.TimeOfHead(), Scavenged: s.ScavengedAt(), LayersToSweep: e.rewriter.LayersToSweep(),
+		DiskBytes:      m.DiskSpaceUsage() + e.store.IDIndex.Bytes(),
 		BlockCacheHits: m.BlockCache.Hits, BlockCacheMisses: m.BlockCache.Misses,
 		StateCacheHits: s.StateHits, StateCacheMisses: s.StateMisses,
 	}
@@ -57,15 +57,15 @@ func (e *Engine) Stats() (Stats, error) {
 		stats.FlushedBytes += m.Levels[i].TableBytesFlushed + m.Levels[i].TableBytesIngested
 		stats.CompactedBytes += m.Levels[i].TableBytesCompacted
 	}
-	stats.LayerCacheHits, stats.LayerCacheMisses, stats.LayerCacheBytes = e.layers.Stats()
+	stats.LayerCacheHits, stats.LayerCacheMisses, stats.LayerCacheBytes = e.store.Cache.Stats()
 	return stats, nil
 }
 
 // Activity returns a number that grows with every entry and every read. Background work
 // learns from it whether the store is in use.
-func (e *Engine) Activity() uint64 { return e.published.Load().Progress.Index + e.batches.Load() }
+func (e *Engine) Activity() uint64 { return e.store.State().Progress.Index + e.batches.Load() }
 
 // Progress returns a number that grows with every applied item, and with every write of
 // the flushes and compactions that Apply may wait for. It tells a slow Apply from one that
 // hangs.
-func (e *Engine) Progress() uint64 { return e.steps.Load() }
+func (e *Engine) Progress() uint64 { return e.store.Steps.Load() }

@@ -28,7 +28,7 @@ type Fault = verify.Fault
 func (e *Engine) Verify(ctx context.Context, progress func(done, total uint64)) (Report, error) {
 	report, err := e.verifyStore(ctx, progress)
 	if err == nil && len(report.Faults) == 0 {
-		err = e.idIndex.Check(ctx, stillWorking(&report, progress))
+		err = e.store.IDIndex.Check(ctx, stillWorking(&report, progress))
 	}
 	return report, err
 }
@@ -44,15 +44,15 @@ func stillWorking(report *Report, progress func(done, total uint64)) func(int) e
 }
 
 func (e *Engine) verifyStore(ctx context.Context, progress func(done, total uint64)) (Report, error) {
-	if err := e.enter(); err != nil {
+	if err := e.store.Enter(); err != nil {
 		return Report{}, err
 	}
-	defer e.leave()
+	defer e.store.Leave()
 	db, err := e.pin()
 	if err != nil {
 		return Report{}, err
 	}
-	report, err := verify.Store(ctx, db, e.readOnly, e.interrupted, progress)
+	report, err := verify.Store(ctx, db, e.store.ReadOnly, e.store.Interrupted, progress)
 	err = cmp.Or(err, db.Close())
 	if err == nil && len(report.Faults) == 0 {
 		report.Faults, err = e.scrubOwn(ctx, stillWorking(&report, progress))
@@ -62,10 +62,10 @@ func (e *Engine) verifyStore(ctx context.Context, progress func(done, total uint
 
 // pin returns a reader of the store at one moment, with exactly the events up to its head.
 func (e *Engine) pin() (pebble.Reader, error) {
-	resume, err := e.writer.Pause(e.writer.SaveAll)
+	resume, err := e.store.Writer.Pause(e.store.Writer.SaveAll)
 	if err != nil {
 		return nil, err
 	}
 	defer resume()
-	return pebbledb.Pin(e.db)
+	return pebbledb.Pin(e.store.DB)
 }

@@ -61,3 +61,16 @@ func Current(l *lookup.Reader, layer uint32, stream string, held []byte) ([]byte
 	e.Blank()
 	return record.Encode(&e), err
 }
+
+// IsPending reports whether an event is erased, and its layer not rewritten yet.
+func IsPending(l *lookup.Reader, p firn.Position) (bool, error) {
+	if !l.State.Erased.Has(p) {
+		return false, nil
+	}
+	it, err := l.Iterator()
+	if err != nil {
+		return false, err
+	}
+	replacement, err := Pending(it, p)
+	return replacement != nil, err
+}

@@ -6,6 +6,6 @@
 // record out, or judges by it, asks [lookup.State.Erased] whether it may be outdated, and then takes
 // [Current] instead.
 //
-// Later each node rewrites the layers by itself ([Rewrite]), compacts them, and removes the x
+// Later each node rewrites the layers by itself (package rewrite), compacts them, and removes the x
 // keys. Current gives the same answer before, during and after that.
 package erased

@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/codec"
 )
@@ -128,4 +129,15 @@ func Cut(db pebble.Reader, b *pebble.Batch, to firn.Position) error {
 		return err
 	}
 	return renumber()
+}
+
+// Growth returns how many bytes the records have gained by this node's rewrites, modulo 2⁶⁴.
+// The store's total is replicated, and so does not know of them.
+func Growth(db pebble.Reader) (uint64, error) {
+	key := keys.Meta(keys.MetaResized)
+	value, err := pebbledb.Get(db, key)
+	if err != nil || value == nil {
+		return 0, err
+	}
+	return keys.ParseNumber(key, value)
 }

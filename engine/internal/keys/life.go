@@ -23,7 +23,7 @@ import (
 //	metadata     uvarint, 1 + revision of the event in the stream's system
 //	             stream that holds the metadata; 0: none
 //	gone         uvarint, where it is not 0, in version 2: the revision below which
-//	             all was gone for good when the limits were changed last; see engine/scavenge.go
+//	             all was gone for good when the limits were changed last; see apply/scavenge.go
 //	erased       uvarint, in version 3: the position at which events were last erased
 type Life struct {
 	Position   firn.Position // from the key

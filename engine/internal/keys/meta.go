@@ -80,6 +80,11 @@ type Settings struct {
 	Window      uint64
 }
 
+// InWindow reports whether a repeated append may still have to be recognised by a layer's events.
+func (s Settings) InWindow(layer *Layer, head firn.Position) bool {
+	return uint64(layer.Last)+s.Window > uint64(head)
+}
+
 // The highest settings that the formats allow.
 const (
 	LayerEventsMax = 1 << 24 // tables of ids store a place and a kind in one number

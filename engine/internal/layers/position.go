@@ -41,3 +41,19 @@ func ReadChunk(db pebble.Reader, s *keys.Layer, p firn.Position) (*keys.Chunk, e
 	}
 	return c, err
 }
+
+// IDsPartRoom is enough entries for nearly every part of a table of ids.
+const IDsPartRoom = 1200
+
+// ReadIDs appends the entries of one part of a sealed layer's table of ids.
+func ReadIDs(dst []keys.IDEntry, db pebble.Reader, layer uint32, part uint16) ([]keys.IDEntry, error) {
+	key := keys.AppendIDsKey(nil, layer, part)
+	value, err := pebbledb.Get(db, key)
+	if err != nil {
+		return nil, err
+	}
+	if value == nil {
+		return nil, firn.Errorf(firn.ErrDamaged, "layer %d lacks a part of its table of ids; restore this node from another replica or a backup", layer)
+	}
+	return keys.ParseIDs(dst, key, value)
+}

@@ -126,3 +126,8 @@ func EachDefinition(it *pebble.Iterator, class command.Class, p firn.Position, v
 	}
 	return it.Error()
 }
+
+// ChangesRules reports whether definitions of a class decide which types and tags events have.
+func ChangesRules(class command.Class) bool {
+	return class == command.ClassUpcaster || class == command.ClassTags
+}

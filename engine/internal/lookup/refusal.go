@@ -19,3 +19,11 @@ func NotFoundError(stream string) *firn.Error {
 	e.Stream = stream
 	return e
 }
+
+// EndingBefore returns the exact expectation of a stream with a next revision.
+func EndingBefore(next uint64) firn.Expectation {
+	if next == 0 {
+		return firn.None
+	}
+	return firn.At(firn.Revision(next - 1))
+}

@@ -82,3 +82,11 @@ func (s *State) ScavengedAt() firn.Position {
 	}
 	return s.Scavenges[len(s.Scavenges)-1].Position
 }
+
+// LayerAt returns the number of the layer that has a position.
+func (s *State) LayerAt(p firn.Position) uint32 {
+	if sealed, ok := layers.Find(s.Sealed, max(p, 1)); ok {
+		return sealed.Number
+	}
+	return s.Progress.Layer
+}

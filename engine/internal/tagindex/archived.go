@@ -3,6 +3,8 @@ package tagindex
 import (
 	"slices"
 
+	"github.com/cockroachdb/pebble/v2"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
@@ -52,8 +54,8 @@ func (x *Index) AddArchived(s *lookup.State, layer *keys.Layer, v *layers.View) 
 // tableOf returns the table of a view that has the current records.
 func tableOf(set *match.Derivation, layer *keys.Layer, v *layers.View) (*table, error) {
 	t := newTable(set, layer.First)
-	asIs := func(_ string, _ firn.Position, held []byte) ([]byte, error) { return held, nil }
-	return t, t.extend(layer.Last, func() (*layers.View, error) { return v, nil }, asIs)
+	asIs := func(_ pebble.Reader, _ string, _ firn.Position, held []byte) ([]byte, error) { return held, nil }
+	return t, t.extend(nil, layer.Last, func() (*layers.View, error) { return v, nil }, asIs)
 }
 
 func (x *Index) writeIfNext(t *table, layer *keys.Layer, names *shortener) error {

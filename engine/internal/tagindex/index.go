@@ -22,7 +22,7 @@ const recentLayers = 4
 type Index struct {
 	db      *pebble.DB
 	cache   *layers.Cache
-	commit  func(*pebble.Batch) error
+	submit  func(*pebble.Batch) error
 	current Current
 
 	writing sync.Mutex // held while t and u keys change
@@ -39,12 +39,13 @@ type tableKey struct {
 }
 
 // Current returns the record of an event as it is after all erasures. held is any version of it.
-type Current func(stream string, p firn.Position, held []byte) ([]byte, error)
+// It reads through db, so it reaches the bucket only if the caller of the index may.
+type Current func(db pebble.Reader, stream string, p firn.Position, held []byte) ([]byte, error)
 
 // Open reads how far the store is indexed.
 func Open(db *pebble.DB, cache *layers.Cache, commit func(*pebble.Batch) error, current Current) (*Index, error) {
 	indexed, err := readIndexed(db)
-	return &Index{db: db, cache: cache, commit: commit, current: current, indexed: indexed, tables: map[tableKey]*table{}}, err
+	return &Index{db: db, cache: cache, submit: commit, current: current, indexed: indexed, tables: map[tableKey]*table{}}, err
 }
 
 func readIndexed(db pebble.Reader) (map[uint64]keys.Indexed, error) {

@@ -14,16 +14,10 @@ import (
 	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
-// CommitRemoval commits a batch that removes events from a layer, and removes their
-// postings in the same batch.
-func (x *Index) CommitRemoval(l *lookup.Reader, b *pebble.Batch, layer *keys.Layer, events []lookup.Event) error {
-	return x.CommitReplacement(l, b, layer, events, nil)
-}
-
 // CommitReplacement commits a batch that changes events of a layer. The same batch removes the
 // postings of all versions in before, except those that the event's version in after has.
-// No event may gain a posting.
-func (x *Index) CommitReplacement(l *lookup.Reader, b *pebble.Batch, layer *keys.Layer, before, after []lookup.Event) error {
+// No event may gain a posting. It calls commit once the batch is complete.
+func (x *Index) CommitReplacement(l *lookup.Reader, b *pebble.Batch, layer *keys.Layer, before, after []lookup.Event, commit func() error) error {
 	x.writing.Lock()
 	defer x.writing.Unlock()
 	sets := setsOf(l.State.Definitions.Rules())
@@ -53,7 +47,10 @@ func (x *Index) CommitReplacement(l *lookup.Reader, b *pebble.Batch, layer *keys
 	x.mu.Lock()
 	maps.DeleteFunc(x.tables, func(k tableKey, _ *table) bool { return k.layer == layer.Number })
 	x.mu.Unlock()
-	return x.commit(b)
+	if err := x.addFences(b); err != nil {
+		return err
+	}
+	return commit()
 }
 
 // termsOf returns a table of some events.

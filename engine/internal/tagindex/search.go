@@ -84,7 +84,7 @@ func (s *Search) openSegment(l *lookup.Reader) error {
 	load := s.Index.loader(l, &layer)
 	for _, t := range s.tables {
 		if t != nil && err == nil {
-			err = t.extend(layer.Last, load, s.Index.current)
+			err = t.extend(l.DB, layer.Last, load, s.Index.current)
 		}
 	}
 	return err

@@ -6,6 +6,8 @@ import (
 	"sort"
 	"sync"
 
+	"github.com/cockroachdb/pebble/v2"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
@@ -34,7 +36,7 @@ func newTable(set *match.Derivation, first firn.Position) *table {
 }
 
 // extend adds the events up to a position. It calls load only if some are missing.
-func (t *table) extend(to firn.Position, load func() (*layers.View, error), current Current) error {
+func (t *table) extend(db pebble.Reader, to firn.Position, load func() (*layers.View, error), current Current) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.through >= to {
@@ -52,7 +54,7 @@ func (t *table) extend(to firn.Position, load func() (*layers.View, error), curr
 			continue
 		}
 		p := postingOf(v, &v.Records[i])
-		stored, err := current(p.Stream, p.Position, v.BytesOf(&v.Records[i]))
+		stored, err := current(db, p.Stream, p.Position, v.BytesOf(&v.Records[i]))
 		if err == nil {
 			err = t.add(p, stored)
 		}

@@ -100,7 +100,7 @@ func (x *Index) addLayer(l *lookup.Reader, sets []*match.Derivation, layer *keys
 			t = newTable(set, layer.First)
 		}
 		var names *shortener
-		if err = t.extend(layer.Last, load, x.current); err == nil && x.short && t.hasTags() {
+		if err = t.extend(l.DB, layer.Last, load, x.current); err == nil && x.short && t.hasTags() {
 			names, err = streams()
 		}
 		if err == nil {

@@ -1,0 +1,113 @@
+package apply
+
+import (
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/keys"
+)
+
+// change evaluates a change of a stream's life and writes it.
+func (a *Applier) change(micros int64, item *command.Change) (command.Result, error) {
+	if err := a.checkChange(string(item.Stream), item.ID, item.Life); err != nil {
+		return command.Result{}, err
+	}
+	if err := checkActor(item.Actor); err != nil {
+		return command.Result{}, err
+	}
+	s, err := a.state(item.Stream)
+	if err != nil {
+		return command.Result{}, err
+	}
+	system, err := a.state([]byte(keys.LifeStream(s.name)))
+	if err != nil {
+		return command.Result{}, err
+	}
+	typ, data := keys.LifeEvent(item.Life, s.next, 0)
+	if done, repeated, err := a.repeatedChange(system, item, typ, data); repeated || err != nil {
+		return command.Result{Appended: done}, err
+	}
+	if err := s.evaluateChange(item.Expect, item.Life); err != nil {
+		return command.Result{}, err
+	}
+	err = a.writeSteps(s, micros, item.Actor, command.Step{ID: item.ID, Life: item.Life})
+	return a.headResult(), err
+}
+
+// checkChange returns what is wrong with a change regardless of the stream's
+// state, or nil.
+func (a *Applier) checkChange(stream string, id firn.ID, life firn.Life) *firn.Error {
+	if err := asError(firn.CheckStreamName(stream)); err != nil {
+		return err
+	}
+	if id.IsZero() {
+		return firn.Errorf(firn.ErrInvalid, "a change of stream %.64q has no id", stream)
+	}
+	limits, isLimits := life.(firn.Limits)
+	if stream == firn.CategoriesStream && isLimits {
+		return asError(firn.CheckCategory(limits.Category))
+	}
+	switch {
+	case firn.IsSystem(stream) && !(isLimits && a.isAudit(stream)):
+		return firn.Errorf(firn.ErrInvalid, "the stream %.64q belongs to the system; only limits can be set there, on %s for a category", stream, firn.CategoriesStream)
+	case limits.Category != "":
+		return firn.Errorf(firn.ErrInvalid, "limits for the category %.64q are set on the stream %s, not on %.64q", limits.Category, firn.CategoriesStream, stream)
+	case limits.MaxAge < 0:
+		return firn.Errorf(firn.ErrInvalid, "a maximal age of %s; give at least %s, or 0 for none", limits.MaxAge, time.Microsecond)
+	}
+	if m, ok := life.(firn.Metadata); ok && len(m.Data) > firn.EventBytesMax {
+		return firn.Errorf(firn.ErrTooLarge, "%d bytes of metadata for stream %.64q; at most %d are allowed", len(m.Data), stream, firn.EventBytesMax)
+	}
+	return nil
+}
+
+// asError converts an error of package firn to its type.
+func asError(err error) *firn.Error {
+	if err == nil {
+		return nil
+	}
+	if e, ok := err.(*firn.Error); ok {
+		return e
+	}
+	return firn.Errorf(firn.ErrInternal, "%v", err)
+}
+
+// writeLife writes the new state of life. The limits of a category are stored
+// like those of a stream.
+func (a *Applier) writeLife(s *streamState, life firn.Life, next, revision, gone uint64) error {
+	if _, limits := life.(firn.Limits); limits && (s.life != nil || a.progress.Totals.Shared > 0) {
+		a.misses.Forget() // they may replace stricter ones
+	}
+	if limits, ok := life.(firn.Limits); ok {
+		looser, err := a.loosens(s, limits)
+		if err != nil {
+			return err
+		}
+		a.revealed = a.revealed || looser
+		if looser {
+			if err := a.outdateFindings(false); err != nil {
+				return err
+			}
+		}
+	}
+	if s.name == firn.CategoriesStream {
+		a.progress.Totals.Shared++
+		var none *keys.Life
+		state := none.Change(a.progress.Head, 0, life, revision, 0)
+		category := life.(firn.Limits).Category
+		if a.categoryLimits == nil {
+			a.categoryLimits = map[string]*keys.Life{}
+		}
+		a.categoryLimits[category] = state
+		a.key = keys.AppendLifeKey(a.key[:0], keys.CategoryLimit+category, a.progress.Head)
+		return a.set(a.key, state.Append(nil))
+	}
+	a.progress.Totals.Changes++
+	s.life = s.life.Change(a.progress.Head, next, life, revision, gone)
+	a.key = keys.AppendLifeKey(a.key[:0], s.name, a.progress.Head)
+	if err := a.set(a.key, s.life.Append(nil)); err != nil {
+		return err
+	}
+	return a.snapshots.DropStale(s.name, life)
+}

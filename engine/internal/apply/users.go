@@ -1,0 +1,49 @@
+package apply
+
+import (
+	"encoding/json"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/keys"
+)
+
+// adminRole is the role of users who may define users.
+const adminRole = "admin"
+
+// userRole returns the role in a user's definition. Apply does not use the
+// meaning of other roles, or the rest of the definition.
+func userRole(body []byte) (string, error) {
+	var fields struct {
+		Role string `json:"role"`
+	}
+	if err := json.Unmarshal(body, &fields); err != nil || fields.Role == "" {
+		return "", firn.Errorf(firn.ErrInvalid, `the definition of a user must be a JSON object, "role" in it a text`)
+	}
+	return fields.Role, nil
+}
+
+// evaluateUser returns why a change of a user is refused, or nil. Once there are
+// users, only users have access. So the first user must be an admin, and the
+// last admin must stay one.
+func (a *Applier) evaluateUser(v *keys.Definition) error {
+	if len(v.Body) > 0 {
+		role, err := userRole(v.Body)
+		if err != nil || role == adminRole {
+			return err
+		}
+	}
+	users := a.definitions.Of(command.ClassUser)
+	for i := range users {
+		if users[i].Name == v.Name {
+			continue
+		}
+		if role, err := userRole(users[i].Body); err == nil && role == adminRole {
+			return nil
+		}
+	}
+	if len(users) == 0 {
+		return firn.Errorf(firn.ErrInvalid, "the first user must be an admin: from then on nobody is let in who is not a user, and somebody has to add the others")
+	}
+	return firn.Errorf(firn.ErrInvalid, "the user %s is the only admin, and without one nobody could change users any more; make another user an admin first", v.Name)
+}

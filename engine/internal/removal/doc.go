@@ -1,2 +1,0 @@
-// Package removal builds the batch that removes scavenged events from a sealed layer.
-package removal

@@ -1,0 +1,127 @@
+package rewrite
+
+import (
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/layers"
+	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/record"
+)
+
+// scavenges takes the list of scavenges back to the position. It also checks
+// that only events were removed that are gone by the remaining scavenges.
+func (c *cutter) scavenges(l *lookup.Reader) error {
+	if len(c.before.Scavenges) == 0 {
+		return nil
+	}
+	all, err := c.scavengesAsOf(l)
+	if err != nil {
+		return err
+	}
+	state := *c.before
+	state.Scavenges, state.Progress = all, c.progress
+	atCut := c.rw.LocalReader(&state) // the store as of the position
+	defer atCut.Close()
+	if err := c.checkArchivedGone(l, atCut); err != nil {
+		return err
+	}
+	remaining := c.progress.Layer
+	if c.progress.First <= c.to { // otherwise the open layer is empty, and the batch removes its r keys
+		remaining++
+	}
+	for layer := range remaining {
+		err := layers.EachRemoved(c.db, layer, func(stream string, r *keys.Removed) error {
+			_, newest, err := atCut.Life(stream, c.to)
+			if err != nil {
+				return err
+			}
+			gone, err := atCut.Gone(stream, newest)
+			// The window now reaches back to these events again, but without their
+			// hashes a repeated append could not be recognised.
+			forgotten := r.Hashes == nil && uint64(c.before.Sealed[layer].Last)+c.before.Settings.Window > uint64(c.to)
+			if err == nil && (r.End() > gone || forgotten) {
+				err = c.removedSince(stream, r)
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if len(all) == 0 {
+		if err := c.batch.Delete(keys.Meta(keys.MetaSwept), nil); err != nil {
+			return err
+		}
+		return c.batch.Delete(keys.Meta(keys.MetaScavenged), nil)
+	}
+	if err := c.set(keys.Meta(keys.MetaScavenged), keys.AppendScavenges(nil, all)); err != nil {
+		return err
+	}
+	return c.swept(all[len(all)-1].Position)
+}
+
+// scavengesAsOf returns the list as it was at the position. It builds the list
+// from the events that record the scavenges, because later scavenges may have
+// replaced earlier ones in the list.
+func (c *cutter) scavengesAsOf(l *lookup.Reader) (all []keys.Scavenge, err error) {
+	count, err := l.NextAt(firn.ScavengesStream, c.to)
+	if err != nil {
+		return nil, err
+	}
+	for revision := range count {
+		p, err := l.PositionOf(firn.ScavengesStream, revision)
+		if err != nil {
+			return nil, err
+		}
+		event, err := l.StreamEventAt(firn.ScavengesStream, p)
+		if err != nil {
+			return nil, err
+		}
+		ages, err := agesOf(&event)
+		if err != nil {
+			return nil, err
+		}
+		shared, err := l.NextAt(firn.CategoriesStream, p)
+		if err != nil {
+			return nil, err
+		}
+		all = keys.WithScavenge(all, keys.Scavenge{Position: p, Time: ages, Shared: shared})
+	}
+	return all, nil
+}
+
+// swept records the newest remaining scavenge as the one whose events are
+// removed, if that was recorded for a later one.
+func (c *cutter) swept(newest firn.Position) error {
+	key := keys.Meta(keys.MetaSwept)
+	value, err := pebbledb.Get(c.db, key)
+	if err != nil || value == nil {
+		return err
+	}
+	p, err := keys.ParseNumber(key, value)
+	if err != nil || firn.Position(p) <= newest {
+		return err
+	}
+	return c.batch.Set(key, keys.AppendNumber(nil, uint64(newest)), pebble.NoSync)
+}
+
+func (c *cutter) removedSince(stream string, r *keys.Removed) error {
+	return firn.Errorf(firn.ErrInvalid, "as of position %d, events of the stream %.64q would be seen that were scavenged since, and are not in this copy any more (position %d is the first); take a copy from before that, or a later position",
+		c.to, stream, r.Events[0].Position)
+}
+
+// agesOf returns the time by which the scavenge that an event records has evaluated ages.
+func agesOf(event *lookup.Event) (int64, error) {
+	draft, err := record.ParseDraft(event.Client)
+	if err != nil {
+		return 0, keys.DamagedRecord(&event.Node, event.Stream, err)
+	}
+	ages, err := keys.ParseScavengedData(event.Node.Time, draft.Data)
+	if err != nil {
+		return 0, keys.DamagedRecord(&event.Node, event.Stream, err)
+	}
+	return ages, nil
+}

@@ -1,0 +1,70 @@
+package rewrite
+
+import (
+	"context"
+	"errors"
+	"os"
+
+	"github.com/cockroachdb/pebble/v2/sstable"
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/pebbledb"
+)
+
+// eventTable is a file with all events that a layer is to have.
+type eventTable struct {
+	path  string
+	empty bool
+}
+
+// replaceEvents is changeLayer for a change that replaces all of a layer's events by those that fill
+// writes, in the order of their keys. fill runs before any lock is taken, so it may use the network.
+// The file at path, which must be on the store's disk, is removed afterwards.
+func (rw *Rewriter) replaceEvents(ctx context.Context, layer *keys.Layer, path string, fill func(*sstable.Writer) error, edit func(*change) error) (err error) {
+	if err := rw.removeFile(path); err != nil { // a crash may have left it as a link to a table in use
+		return err
+	}
+	defer func() {
+		removeErr := rw.removeFile(path)
+		if err == nil {
+			err = removeErr
+		}
+	}()
+	table, err := rw.writeTable(path, fill)
+	if err != nil {
+		return err
+	}
+	return rw.changeLayer(ctx, layer, func(c *change) error {
+		c.table, c.idIndex = table, keepIDIndex // that index is made from other keys
+		return edit(c)
+	})
+}
+
+func (rw *Rewriter) writeTable(path string, fill func(*sstable.Writer) error) (*eventTable, error) {
+	file, err := rw.FS.Create(path, vfs.WriteCategoryUnspecified)
+	if err != nil {
+		return nil, err
+	}
+	w := pebbledb.NewTableWriter(rw.DB, file)
+	if err := fill(w); err != nil {
+		_ = w.Close() // the file is removed
+		return nil, err
+	}
+	if err := w.Close(); err != nil {
+		return nil, err
+	}
+	written, err := w.Metadata()
+	if err != nil {
+		return nil, err
+	}
+	return &eventTable{path: path, empty: !written.HasPointKeys}, nil
+}
+
+// removeFile removes a file if it exists.
+func (rw *Rewriter) removeFile(path string) error {
+	if err := rw.FS.Remove(path); !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	return nil
+}

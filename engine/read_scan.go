@@ -1,0 +1,244 @@
+package engine
+
+import (
+	"context"
+	"math"
+	"sort"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/layers"
+	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/record"
+)
+
+// scanSource returns the events of all streams, or of a category, in order of
+// position, layer by layer. It uses layers in memory. Others it decodes, or it
+// reads their events singly; read_scan_singly.go decides which.
+type scanSource struct {
+	engine    *Engine
+	scope     scope
+	heads     []string   // prefixes of the names in scope; nil: any name
+	types     typeFilter // for skipping layers without them; the reader checks each event
+	follows   bool       // used by a Follower
+	limit     uint64
+	backwards bool
+	bound     lookup.Bound
+
+	left   lookup.Positions // positions that were not started yet
+	view   *layers.View     // the layer that is being read; nil before the first and between two
+	ranks  *lookup.Ranks    // of view
+	byName bool             // ranks are looked up by name although there is a view
+	next   int              // index in view.Records
+	until  lookup.Positions // positions of the current layer that remain
+	begun  bool             // a whole layer was read before
+
+	inScope int  // events of the current layer that were in scope so far
+	dense   bool // most events are in scope, as far as the previous layer tells
+
+	singles *singles // of the layer that was read singly last
+	spent   int64    // on single reads; see read_scan_singly.go
+
+	// The current batch.
+	out     []lookup.Event
+	bytes   int // size of out
+	fetched int // how many of them were read singly
+
+	permit layerPermit // of the Follower
+}
+
+func newScanSource(e *Engine, q *firn.Query, b lookup.Bound, left lookup.Positions) source {
+	src := &scanSource{
+		engine: e, scope: scopeOf(q),
+		types: typesOf(q), limit: q.Limit, backwards: q.Backwards,
+		bound: b, left: left, out: make([]lookup.Event, 0, batchEvents),
+	}
+	src.heads = src.scope.heads()
+	return src
+}
+
+func (src *scanSource) Fill(ctx context.Context, l *lookup.Reader, want int) ([]lookup.Event, error) {
+	src.out, src.bytes, src.fetched = src.out[:0], 0, 0
+	if src.follows {
+		src.account(l)
+	}
+	for !src.full(want) && (src.view != nil || src.left.From <= src.left.To) {
+		if err := src.engine.store.Interrupted(ctx); err != nil {
+			return nil, err
+		}
+		var err error
+		if src.view != nil {
+			err = src.fromView(l, want)
+		} else {
+			err = src.enterLayer(l, want)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return src.out, nil
+}
+
+// full reports whether the batch is complete.
+func (src *scanSource) full(want int) bool {
+	ownsBytes := src.follows || src.fetched > 0
+	return len(src.out) >= want || src.fetched >= src.pageSize() || ownsBytes && src.bytes >= batchBytes
+}
+
+// enterLayer finds the layer with the next position and decides how to read it.
+func (src *scanSource) enterLayer(l *lookup.Reader, want int) error {
+	src.dense = src.heads == nil || 2*src.inScope > int(src.until.To+1-src.until.From)
+	src.inScope = 0
+	p := src.left.Start(src.backwards)
+	tail := l.State.Tail
+	if p >= tail.First {
+		src.claim(src.left.Within(tail.First, l.State.Progress.Head))
+		return src.open(l, tail)
+	}
+	s, ok := layers.Find(l.State.Sealed, p)
+	if !ok {
+		return firn.Errorf(firn.ErrDamaged, "no layer holds position %d; restore this node from another replica or a backup", p)
+	}
+	left := src.left.Within(s.First, s.Last)
+	if skip, err := src.canSkip(l, s); skip || err != nil {
+		src.claim(left)
+		return err
+	}
+	v := src.engine.store.Cache.Peek(s.Number)
+	if v == nil {
+		advanced, err := src.readSingly(l, s, left, want)
+		if advanced || err != nil {
+			return err
+		}
+		if v, err = src.load(l, s); err != nil {
+			return err
+		}
+	}
+	src.claim(left)
+	src.readAhead(l, s)
+	return src.open(l, v)
+}
+
+// claim moves the next positions from left to until.
+func (src *scanSource) claim(next lookup.Positions) {
+	src.until = next
+	if src.backwards {
+		src.left.To = next.From - 1
+	} else {
+		src.left.From = next.To + 1
+	}
+}
+
+// canSkip reports whether the layer's summary shows that it contains nothing
+// wanted.
+func (src *scanSource) canSkip(l *lookup.Reader, s *keys.Layer) (bool, error) {
+	entered := src.singles != nil && src.singles.layer == s.Number
+	if entered || src.heads == nil && src.types.all() {
+		return false, nil
+	}
+	key := keys.AppendLayerKey(nil, keys.PrefixLayer, s.Number)
+	value, err := pebbledb.Get(l.DB, key)
+	if err != nil {
+		return false, err
+	}
+	_, _, sum, err := keys.ParseLayer(key, value)
+	if err != nil {
+		return false, err
+	}
+	return !mayHold(&sum, &src.scope, &src.types), nil
+}
+
+// load reads a sealed layer, or only the part that is in scope. A whole layer is cached
+// for other readers and can be read ahead, so it is preferred if most of it is wanted.
+func (src *scanSource) load(l *lookup.Reader, s *keys.Layer) (*layers.View, error) {
+	if v := l.InMemory(s.Number); v != nil {
+		return v, nil
+	}
+	if src.dense {
+		v, err := l.Cached(src.engine.store.Cache, s)
+		if err == nil || src.heads == nil { // corruption may be outside the scope
+			return v, err
+		}
+	}
+	return layers.ReadPart(l.DB, s, src.heads, math.MaxUint64)
+}
+
+// open starts to read a layer that is in memory.
+func (src *scanSource) open(l *lookup.Reader, v *layers.View) error {
+	src.view, src.singles = v, nil
+	at := src.until.From - v.First
+	if src.backwards {
+		at = src.until.To - v.First + 1
+	}
+	src.next = sort.Search(len(v.Records), func(i int) bool { return v.Records[i].Place >= uint32(at) })
+	if src.backwards {
+		src.next--
+	}
+	if src.follows && v.Layer == l.State.Tail.Layer {
+		// A follower mostly needs only the last few events of the open layer.
+		src.ranks, src.byName = &lookup.Ranks{Bound: src.bound}, true
+		return nil
+	}
+	src.byName = false
+	var err error
+	src.ranks, err = lookup.NewRanks(l, v, src.bound)
+	return err
+}
+
+func (src *scanSource) fromView(l *lookup.Reader, want int) error {
+	v := src.view
+	for looked := 0; looked < 4096; looked++ {
+		if src.next < 0 || src.next >= len(v.Records) {
+			src.view = nil
+			return nil
+		}
+		r := &v.Records[src.next]
+		p := v.Position(r)
+		if p < src.until.From || p > src.until.To {
+			src.view = nil
+			return nil
+		}
+		if src.full(want) {
+			return nil
+		}
+		if src.next%layers.PrefetchRecords == 0 && v.Sorted && !src.backwards && src.dense {
+			v.Prefetch(v.Records[src.next:min(src.next+layers.PrefetchRecords, len(v.Records))])
+		}
+		if src.backwards {
+			src.next--
+		} else {
+			src.next++
+		}
+		name := v.Streams[r.Stream]
+		if !src.scope.wants(name) {
+			continue
+		}
+		src.inScope++
+		if !src.scope.isChange(name) {
+			first, err := src.first(l, v, r.Stream)
+			if err != nil {
+				return err
+			}
+			if r.Revision < first {
+				continue
+			}
+		}
+		stored := v.BytesOf(r)
+		n, client, err := record.ParseNode(name, stored)
+		if err != nil {
+			return err
+		}
+		src.out = append(src.out, lookup.Event{Stream: name, Node: n, Stored: stored, Client: client})
+		src.bytes += len(stored)
+	}
+	return nil
+}
+
+// first returns the first visible revision of a stream of the view.
+func (src *scanSource) first(l *lookup.Reader, v *layers.View, stream uint32) (uint64, error) {
+	if src.byName {
+		return src.ranks.OfName(l, v.Streams[stream])
+	}
+	return src.ranks.OfPlace(l, v, stream)
+}

@@ -1,0 +1,158 @@
+package engine
+
+import (
+	"context"
+	"iter"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/schedules"
+	"github.com/firndb/firn/engine/record"
+)
+
+// ScheduleCaller is the user who names a schedule. The zero value sees all schedules.
+type ScheduleCaller = schedules.Caller
+
+// Schedule is [firn.Scheduler].Schedule.
+func (e *Engine) Schedule(key string) (firn.ScheduleInfo, error) {
+	return e.ScheduleFor(ScheduleCaller{}, key)
+}
+
+// ScheduleFor is like Schedule, among the schedules that a caller sees.
+func (e *Engine) ScheduleFor(c ScheduleCaller, key string) (info firn.ScheduleInfo, err error) {
+	if err := firn.CheckScheduleKey(key); err != nil {
+		return info, err
+	}
+	err = e.store.ReadSchedules(func(r *schedules.Reader) (err error) {
+		info, err = r.Show(c, key)
+		return err
+	})
+	return info, err
+}
+
+// FindSchedules notes in each operation among the writes which schedule the caller means.
+// Another schedule may be in its place when the operation is applied, so for a caller who
+// does not see all of them it also notes the streams for which that was checked.
+func (e *Engine) FindSchedules(c ScheduleCaller, writes []command.Write) error {
+	return e.store.ReadSchedules(func(r *schedules.Reader) error { return r.Address(c, writes, e.ClusterVersion()) })
+}
+
+// CheckScheduleID returns an ErrIDReused for the id of an operation on a schedule that the
+// caller does not see.
+func (e *Engine) CheckScheduleID(c ScheduleCaller, id firn.ID) error {
+	return e.store.ReadSchedules(func(r *schedules.Reader) error { return r.CheckOwnID(c, id) })
+}
+
+// RepeatedScheduleOps returns what a repetition of the operations answers at a time. The
+// result of one that was never made is zero.
+func (e *Engine) RepeatedScheduleOps(ops []*command.ScheduleOp, now time.Time) (results []firn.ScheduleResult, err error) {
+	err = e.store.ReadSchedules(func(r *schedules.Reader) (err error) {
+		results, _, err = r.Repetitions(ops, record.Micros(now), func(*schedules.Schedule) (bool, error) { return true, nil })
+		return err
+	})
+	return results, err
+}
+
+// Schedules is [firn.Scheduler].Schedules. keep, unless it is nil, says which schedules
+// are yielded, and may change them.
+func (e *Engine) Schedules(ctx context.Context, q firn.ScheduleQuery, keep func(*firn.ScheduleInfo) bool) iter.Seq2[firn.ScheduleInfo, error] {
+	return func(yield func(firn.ScheduleInfo, error) bool) {
+		err, count := q.Check(), uint64(0)
+		for list := e.applier.Schedules().List(q); err == nil && list.More(); {
+			var page []firn.ScheduleInfo
+			err = ctx.Err()
+			if err == nil {
+				err = e.store.ReadSchedules(func(r *schedules.Reader) (err error) {
+					page, err = list.Next(r)
+					return err
+				})
+			}
+			for i := 0; err == nil && i < len(page); i++ {
+				if keep != nil && !keep(&page[i]) {
+					continue
+				}
+				count++
+				if !yield(page[i], nil) || count == q.Limit {
+					return
+				}
+			}
+		}
+		if err != nil {
+			yield(firn.ScheduleInfo{}, err)
+		}
+	}
+}
+
+// ScheduleStatus is [firn.Scheduler].ScheduleStatus, without Now. It costs one seek.
+func (e *Engine) ScheduleStatus() (firn.ScheduleStatus, error) {
+	if err := e.store.Enter(); err != nil {
+		return firn.ScheduleStatus{}, err
+	}
+	defer e.store.Leave()
+	return e.applier.Schedules().Status()
+}
+
+// ScheduledEarlier returns a channel, for one receiver, that gets a value when a schedule
+// may fire earlier than ScheduleStatus has said.
+func (e *Engine) ScheduledEarlier() <-chan struct{} { return e.applier.Schedules().Earlier() }
+
+// DueSchedule is a pending schedule whose time has come.
+type DueSchedule = schedules.Due
+
+// Due returns the command that fires the first schedules that are due at a time, or nil
+// if there are none. refuse returns why one must not be appended under the definitions
+// in force, or nil. One that decides by derived tags waits until their rules are in force,
+// and one that needs the archive until that can be read.
+func (e *Engine) Due(now time.Time, refuse func(*DueSchedule) *firn.Error) (*command.Fire, error) {
+	if err := e.store.Enter(); err != nil {
+		return nil, err
+	}
+	definitions := e.store.State().Definitions
+	due, err := e.applier.Schedules().Due(now, func(c *firn.Condition) bool {
+		_, err := definitions.Rules().Compile(c.FailIfEventsMatch)
+		return err != nil || e.unsearched.has(c, now)
+	})
+	e.store.Leave()
+	if len(due) == 0 || err != nil {
+		return nil, err
+	}
+	fire := &command.Fire{Defined: schedules.Fingerprint(definitions)}
+	for i := range due {
+		due[i].Refusal = refuse(&due[i])
+		fire.Firings = append(fire.Firings, due[i].Firing)
+	}
+	return fire, nil
+}
+
+// ReviewingSchedules reports whether the leader is to propose a [command.ReviewSchedules].
+// ScheduledEarlier signals when that becomes true.
+func (e *Engine) ReviewingSchedules() bool { return e.applier.Schedules().Reviewing() }
+
+// KeptSchedule is a schedule whose writes are stored, whether or not it has ended.
+type KeptSchedule = schedules.Kept
+
+// KeptSchedules yields all of them. One may come twice.
+func (e *Engine) KeptSchedules(ctx context.Context) iter.Seq2[KeptSchedule, error] {
+	return func(yield func(KeptSchedule, error) bool) {
+		for walk := schedules.NewWalk(); walk.More(); {
+			var page []KeptSchedule
+			err := e.store.Interrupted(ctx)
+			if err == nil {
+				err = e.store.ReadSchedules(func(r *schedules.Reader) (err error) {
+					page, err = walk.Next(r)
+					return err
+				})
+			}
+			if err != nil {
+				yield(KeptSchedule{}, err)
+				return
+			}
+			for _, s := range page {
+				if !yield(s, nil) {
+					return
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,93 @@
+package engine
+
+import (
+	"context"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/record"
+)
+
+// An event may become hidden while it waits in memory for a slow reader. So whoever
+// keeps events asks again before it hands them out.
+
+// Place names an event.
+type Place struct {
+	Stream   string
+	Revision uint64
+}
+
+// Hidden reports for each event whether it is hidden now. now is the caller's clock,
+// from which ages are calculated.
+func (e *Engine) Hidden(events []Place, now time.Time) ([]bool, error) {
+	s := e.store.State()
+	return e.hiddenAsOf(s, lookup.Bound{Position: s.Progress.Head, Time: record.Micros(now)}, events)
+}
+
+func (e *Engine) hiddenAsOf(s *lookup.State, b lookup.Bound, events []Place) ([]bool, error) {
+	hidden := make([]bool, len(events))
+	if !s.MayHide() {
+		return hidden, nil
+	}
+	err := e.store.WithReader(context.Background(), s, func(l *lookup.Reader) error {
+		ranks := lookup.Ranks{Bound: b}
+		for i, event := range events {
+			first, err := ranks.OfName(l, event.Stream)
+			if err != nil {
+				return err
+			}
+			hidden[i] = event.Revision < first
+		}
+		return nil
+	})
+	return hidden, err
+}
+
+// hiding changes when a stream is changed, a category limited, the store scavenged, or an event
+// erased.
+type hiding struct {
+	changes, shared   uint64
+	scavenged, erased firn.Position
+}
+
+func hidingOf(s *lookup.State) hiding {
+	return hiding{s.Progress.Totals.Changes, s.Progress.Totals.Shared, s.ScavengedAt(), s.ErasedAt}
+}
+
+// visibilityLasts is how long a follower trusts what it has found out about limits,
+// which hide events as time passes and streams grow. A fast subscriber reads a layer
+// within this time, and so looks up each stream once.
+const visibilityLasts = 100 * time.Millisecond
+
+// StillVisible removes from events, which are the rest of the last batch, those that
+// were hidden while the caller kept them.
+func (f *Follower) StillVisible(events []Followed, now time.Time) ([]Followed, error) {
+	s := f.engine.store.State()
+	recent := now.Sub(f.evaluatedAt).Abs() < visibilityLasts && f.evaluatedBy == hidingOf(s)
+	if recent || !s.MayHide() {
+		return events, nil
+	}
+	places := make([]Place, len(events))
+	for i := range events {
+		places[i] = Place{events[i].Stream, events[i].Revision}
+	}
+	hidden, err := f.engine.hiddenAsOf(s, lookup.Bound{Position: s.Progress.Head, Time: record.Micros(now), WithDeleted: f.withDeleted}, places)
+	if err != nil {
+		return events, err
+	}
+	visible := events[:0]
+	for i := range events {
+		if err := f.engine.UpdateErased(&events[i].Stored); err != nil {
+			return nil, err
+		}
+		if events[i].Change || !hidden[i] {
+			visible = append(visible, events[i])
+		}
+	}
+	return visible, nil
+}
+
+// MayHide reports whether any stream was ever changed, or any category limited. If
+// not, all events are visible.
+func (e *Engine) MayHide() bool { return e.store.State().MayHide() }
