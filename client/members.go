@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -49,13 +50,15 @@ func (c *conn) verify(expected store) error {
 func (c *Client) watchMembers() {
 	const slowest = 16 // times the usual interval, while no node answers
 	usual := c.o.KeepAlive / 2
-	for interval := usual; ; {
+	backoff := sleep.Backoff{Min: usual, Max: slowest * usual}
+	for failures := 0; ; {
 		if c.learnMembers() {
-			interval = usual
+			failures = 0
 		} else {
 			c.connectAll()
-			interval = min(2*interval, slowest*usual)
+			failures++
 		}
+		interval := backoff.Pause(failures + 1)
 		if !c.pause(pauseMax, nil) || !c.pause(interval-pauseMax, c.recheck) {
 			return
 		}

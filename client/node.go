@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"sync"
 	"time"
+
+	"github.com/firndb/firn/internal/sleep"
 )
 
 // node is an address and the connection to it, which is opened when it is
@@ -14,18 +16,18 @@ type node struct {
 	client  *Client // read-only
 	address string  // read-only
 
-	mu      sync.Mutex
-	conn    *conn         // nil: none
-	dialing chan struct{} // closed when the running attempt ends; nil: none is running
-	failed  error         // why the last attempt failed
-	pause   time.Duration // grows with each failure
-	rest    time.Time     // no further attempt before this time
+	mu       sync.Mutex
+	conn     *conn         // nil: none
+	dialing  chan struct{} // closed when the running attempt ends; nil: none is running
+	failed   error         // why the last attempt failed
+	failures int           // in a row
+	rest     time.Time     // no further attempt before this time
 }
 
-const (
-	pauseMin = 5 * time.Millisecond
-	pauseMax = 200 * time.Millisecond
-)
+const pauseMax = 200 * time.Millisecond
+
+// retryBackoff is the pause between two attempts at a connection or a call, before jitter.
+var retryBackoff = sleep.Backoff{Min: 5 * time.Millisecond, Max: pauseMax}
 
 // jittered returns a random duration between half the pause and the whole, so
 // that callers that failed together do not retry together.
@@ -113,8 +115,8 @@ func (n *node) dial() {
 			err = fmt.Errorf("no answer within %v: %w", n.client.o.DialTimeout, err)
 		}
 		n.failed = err
-		n.pause = min(max(2*n.pause, pauseMin), pauseMax)
-		n.rest = time.Now().Add(jittered(n.pause))
+		n.failures++
+		n.rest = time.Now().Add(jittered(retryBackoff.Pause(n.failures)))
 		return
 	}
 	if n.client.ctx.Err() != nil { // closed meanwhile
@@ -122,7 +124,7 @@ func (n *node) dial() {
 		n.failed = errClosed
 		return
 	}
-	n.conn, n.failed, n.pause = c, nil, 0
+	n.conn, n.failed, n.failures = c, nil, 0
 	c.changed()
 	if n.client.leader.Load() == nil && n.client.isGiven(n.address) {
 		n.client.leaderIs(target{c.welcome.Leader, *c.store.Load()})

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/sleep"
 )
 
 // tries manages the attempts at one call: which node is next, and whether
@@ -26,8 +27,7 @@ type tries struct {
 	failures int    // attempts that have failed since the last progress
 	count    int    // which address is next, while the leader is unknown
 	hops     int    // redirections since the last pause
-	pause    time.Duration
-	last     error // the error of the last attempt, unless the context ended it
+	last     error  // the error of the last attempt, unless the context ended it
 
 	// open is the error of the latest attempt that may have had an effect, and
 	// openAt its address; nil: there is none. since is the error of the last
@@ -53,7 +53,7 @@ func (c *Client) newTries(local bool, pinned string) tries {
 // progress restarts the time limit of the call.
 func (t *tries) progress() {
 	t.deadline = time.Now().Add(t.client.o.Timeout)
-	t.pause, t.hops, t.failures = 0, 0, 0
+	t.hops, t.failures = 0, 0
 }
 
 // elsewhereAfter is how long a call waits for a new connection before it tries
@@ -176,19 +176,11 @@ func (t *tries) again(ctx context.Context, err error) bool {
 	}
 	t.hops = 0
 	t.failures++
-	t.pause = min(max(2*t.pause, pauseMin), pauseMax)
-	pause := jittered(t.pause)
+	pause := jittered(retryBackoff.Pause(t.failures))
 	if time.Until(t.deadline) < 2*pause && !t.waitsOn(err) {
 		return false // an attempt with so little time left could only replace a clear answer by an unknown outcome
 	}
-	timer := time.NewTimer(pause)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
+	return sleep.For(ctx, pause) == nil
 }
 
 // waitsOn asks whether a call that follows the cluster outlasts an outage.

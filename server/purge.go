@@ -40,7 +40,8 @@ func (h host) Purge(ctx context.Context, through firn.Position, progress func(do
 // askPurges asks all members until each has purged or is given up.
 func askPurges(ctx context.Context, log *replication.Node, through firn.Position, progress func(done, total uint64)) ([]wire.PurgedMember, error) {
 	confirmed, silent, refused := false, 0, 0
-	for pause := purgePause; ; pause = min(2*pause, purgePauseMax) {
+	backoff := sleep.Backoff{Min: purgePause, Max: purgePauseMax}
+	for round := 1; ; round++ {
 		members, working, later := askPurge(ctx, log, through)
 		left := slices.ContainsFunc(members, func(m wire.PurgedMember) bool { return m.Left != "" })
 		switch {
@@ -64,7 +65,7 @@ func askPurges(ctx context.Context, log *replication.Node, through firn.Position
 		} else if refused++; refused >= purgeSilence || errors.Is(err, firn.ErrNotLeader) {
 			return nil, err
 		}
-		if err := sleep.For(ctx, pause); err != nil {
+		if err := sleep.For(ctx, backoff.Pause(round)); err != nil {
 			return nil, err
 		}
 	}

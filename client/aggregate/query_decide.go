@@ -53,7 +53,7 @@ func (q Query[S]) decide(ctx context.Context, store firn.Store, command firn.ID,
 			return done, refusal
 		}
 		// Without a random pause, all who have lost would meet again, and only one would win.
-		longest := min(time.Since(began)<<min(try-1, 10), racePauseMax)
+		longest := sleep.Backoff{Min: time.Since(began), Max: racePauseMax}.Pause(min(try, 11)) // at most 1,024 times the append
 		if err = sleep.For(ctx, rand.N(longest+1)); err != nil {
 			break
 		}

@@ -3,6 +3,8 @@ package projection
 import (
 	"fmt"
 	"time"
+
+	"github.com/firndb/firn/internal/sleep"
 )
 
 // Options configure a [Runner]. Zero means the default.
@@ -83,13 +85,7 @@ func (o Options) check() (Options, []error) {
 
 // backoff returns the pause after a number of failures in a row.
 func (o *Options) backoff(failures int) time.Duration {
-	d := o.RetryMin
-	for range failures - 1 {
-		if d *= 2; d >= o.RetryMax {
-			break
-		}
-	}
-	return min(d, o.RetryMax)
+	return sleep.Backoff{Min: o.RetryMin, Max: o.RetryMax}.Pause(failures)
 }
 
 // beat is the interval at which a run shows that it is alive.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/sleep"
 )
 
 // waitMax is the longest pause between two looks at the database.
@@ -30,7 +31,8 @@ func WaitFor(ctx context.Context, db *sql.DB, projection string, p firn.Position
 }
 
 func waitFor(ctx context.Context, db *sql.DB, name string, p firn.Position, shown *state) (uint64, error) {
-	for wait := time.Millisecond; ; wait = min(2*wait, waitMax) {
+	backoff := sleep.Backoff{Min: time.Millisecond, Max: waitMax}
+	for polls := 1; ; polls++ {
 		at, moved := shown.get()
 		here := at.Set > 0 && !at.Standby && !at.Building // this runner fills the set that serves
 		if !here || at.Position >= p {
@@ -43,9 +45,9 @@ func waitFor(ctx context.Context, db *sql.DB, name string, p firn.Position, show
 			}
 		}
 		if here {
-			wait = waitMax
+			backoff = sleep.Constant(waitMax)
 		}
-		look := time.NewTimer(wait)
+		look := time.NewTimer(backoff.Pause(polls))
 		select {
 		case <-moved:
 		case <-look.C:

@@ -13,6 +13,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
+	"github.com/firndb/firn/internal/sleep"
 )
 
 const viewWaitHelp = `--wait waits until every node that can be reached answers queries from the new version,
@@ -112,11 +113,8 @@ func (b *viewBuild) anyReady() bool {
 	return slices.ContainsFunc(b.nodes, func(n *buildingNode) bool { return n.ready })
 }
 
-// The pause between two rounds of questions grows from the first to the second.
-const (
-	buildPauseMin = 10 * time.Millisecond
-	buildPauseMax = 250 * time.Millisecond
-)
+// buildBackoff is the pause between two rounds of questions.
+var buildBackoff = sleep.Backoff{Min: 10 * time.Millisecond, Max: 250 * time.Millisecond}
 
 // follow asks the nodes in rounds, and shows the progress of the slowest.
 func (b *viewBuild) follow(timed bool) error {
@@ -125,7 +123,7 @@ func (b *viewBuild) follow(timed bool) error {
 		defer fmt.Fprint(escape.Raw(b.err), "\r\x1b[K") // erases the bar
 	}
 	moved, before := time.Now(), uint64(0)
-	for pause := buildPauseMin; ; pause = min(2*pause, buildPauseMax) {
+	for round := 1; ; round++ {
 		if err := b.askAll(); err != nil {
 			return err
 		}
@@ -151,7 +149,7 @@ func (b *viewBuild) follow(timed bool) error {
 			show(slowest.done, slowest.total)
 		}
 		select {
-		case <-time.After(pause):
+		case <-time.After(buildBackoff.Pause(round)):
 		case <-b.ctx.Done():
 			return b.ctx.Err()
 		}

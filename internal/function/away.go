@@ -97,10 +97,6 @@ func backoff(g *firn.Group, failures int) time.Duration {
 
 // groupBackoff returns how long a group waits after a number of failures.
 func groupBackoff(g *firn.Group, failures int) time.Duration {
-	pause := max(g.RetryMin, time.Millisecond)
-	most := max(g.RetryMax, pause)
-	for ; failures > 1 && pause < most; failures-- {
-		pause *= 2
-	}
-	return min(pause, most)
+	first := max(g.RetryMin, time.Millisecond)
+	return sleep.Backoff{Min: first, Max: max(g.RetryMax, first)}.Pause(failures)
 }

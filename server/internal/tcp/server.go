@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -82,11 +83,11 @@ func (s *Server) BytesSending() int64 { return s.sending.used.Load() }
 
 func (s *Server) accept() {
 	defer s.done.Done()
-	pause := time.Duration(0)
-	for {
+	backoff := sleep.Backoff{Min: 5 * time.Millisecond, Max: time.Second}
+	for failures := 0; ; {
 		nc, err := s.listener.Accept()
 		if err == nil {
-			pause = 0
+			failures = 0
 			s.admit(nc)
 			continue
 		}
@@ -95,11 +96,10 @@ func (s *Server) accept() {
 		}
 		// Most likely there are no file descriptors left. Existing connections
 		// continue, and new ones are accepted when others have ended.
-		pause = min(max(2*pause, 5*time.Millisecond), time.Second)
+		failures++
+		pause := backoff.Pause(failures)
 		s.o.Logger.Error("cannot accept a connection", "error", err, "retry_in", pause)
-		select {
-		case <-time.After(pause):
-		case <-s.ctx.Done():
+		if sleep.For(s.ctx, pause) != nil {
 			return
 		}
 	}

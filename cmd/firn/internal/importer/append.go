@@ -131,13 +131,14 @@ func (im *importer) rehearse(ctx context.Context, times []time.Time, writes []fi
 func (im *importer) retry(call func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(im.ctx, im.Timeout)
 	defer cancel()
-	for pause := time.Millisecond; ; pause = min(2*pause, time.Second) {
+	backoff := sleep.Backoff{Min: time.Millisecond, Max: time.Second}
+	for attempt := 1; ; attempt++ {
 		err := call(ctx)
 		e, ok := errors.AsType[*firn.Error](err)
 		if !ok && errors.Is(err, context.DeadlineExceeded) {
 			return firn.Errorf(firn.ErrTimeout, "no answer within %s; is the cluster up and has it a leader (firn status)? A longer --timeout waits longer", im.Timeout)
 		}
-		if !ok || e.Retry() == firn.RetryNo || sleep.For(ctx, pause) != nil {
+		if !ok || e.Retry() == firn.RetryNo || sleep.For(ctx, backoff.Pause(attempt)) != nil {
 			return err
 		}
 	}

@@ -21,8 +21,6 @@ import (
 
 const (
 	answerWaitMax = 10 * time.Second // for a broker, before it counts as away
-	pauseMin      = 100 * time.Millisecond
-	pauseMax      = 5 * time.Second
 	noteEvery     = 10 * time.Second
 
 	// hangUpsMax is how often brokers that have never answered may close the connection,
@@ -111,8 +109,10 @@ func (r *Relay) watch(ctx context.Context) error {
 // outage is a run of failures without a success between them.
 type outage struct {
 	began, noted time.Time
-	pause        time.Duration
+	failures     int
 }
+
+var outageBackoff = sleep.Backoff{Min: 100 * time.Millisecond, Max: 5 * time.Second}
 
 // outlast connects and forwards, again after each outage.
 func (r *Relay) outlast(ctx context.Context, group *firn.Group) error {
@@ -167,8 +167,8 @@ func (r *Relay) wait(ctx context.Context, o *outage, cause error) error {
 		o.noted = now
 		r.Note(fmt.Sprintf("waiting for Kafka, and no attempt is counted: %v", cause))
 	}
-	o.pause = min(max(2*o.pause, pauseMin), pauseMax)
-	_ = sleep.For(ctx, o.pause) // the caller looks at ctx
+	o.failures++
+	_ = sleep.For(ctx, outageBackoff.Pause(o.failures)) // the caller looks at ctx
 	return nil
 }
 

@@ -65,11 +65,9 @@ type sink struct {
 	awaySince time.Time // zero: PostgreSQL has answered
 }
 
-const (
-	pauseMin  = 50 * time.Millisecond
-	pauseMax  = 2 * time.Second
-	awayNoted = time.Minute
-)
+const awayNoted = time.Minute
+
+var retryBackoff = sleep.Backoff{Min: 50 * time.Millisecond, Max: 2 * time.Second}
 
 // Run writes until ctx ends, an error needs a person, or with UntilCaughtUp the table is up to date.
 func Run(ctx context.Context, feed Feed, o Options) (Status, error) {
@@ -83,7 +81,7 @@ func Run(ctx context.Context, feed Feed, o Options) (Status, error) {
 	}
 	defer s.db.close()
 	var noted time.Time
-	for pause := pauseMin; ; pause = min(2*pause, pauseMax) {
+	for failures := 1; ; failures++ {
 		err := s.attempt(ctx)
 		switch {
 		case err == nil:
@@ -95,7 +93,7 @@ func Run(ctx context.Context, feed Feed, o Options) (Status, error) {
 			return s.status, s.explain(err)
 		default:
 			if s.db.close(); s.awaySince.IsZero() {
-				s.awaySince, pause = time.Now(), pauseMin
+				s.awaySince, failures = time.Now(), 1
 			}
 			if o.Patience > 0 && time.Since(s.awaySince) > o.Patience {
 				return s.status, s.explain(err)
@@ -105,7 +103,7 @@ func Run(ctx context.Context, feed Feed, o Options) (Status, error) {
 				s.Note(fmt.Sprintf("waiting for PostgreSQL: %v", err))
 			}
 		}
-		if err := sleep.For(ctx, pause); err != nil {
+		if err := sleep.For(ctx, retryBackoff.Pause(failures)); err != nil {
 			return s.status, err
 		}
 	}
