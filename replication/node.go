@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication/raftlog"
 )
 
@@ -127,7 +128,7 @@ func Open(o Options) (*Node, error) {
 	n.running.Go(n.reads.run)
 	n.running.Go(n.watchLeadership)
 	n.running.Go(n.runExchange)
-	n.running.Go(n.runTrim)
+	n.running.Go(func() { o.Tasks.Run(n.ctx, task.Replica, n.trimTask()) })
 	n.running.Go(n.runImages)
 	if !o.rules.noWatchdogs {
 		n.running.Go(n.watch)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication/peer"
 	"github.com/firndb/firn/replication/raftlog"
 )
@@ -82,6 +83,7 @@ type Options struct {
 
 	Logger  *slog.Logger
 	Metrics Metrics
+	Tasks   *task.Runner // of the node; default: a new one
 
 	rules rules // only for tests of this package
 }
@@ -183,6 +185,9 @@ func (o *Options) setDefaults() error {
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
+	}
+	if o.Tasks == nil {
+		o.Tasks = task.NewRunner(o.Logger.With("node", o.ID))
 	}
 	return nil
 }

@@ -1,28 +1,27 @@
 package replication
 
 import (
+	"context"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/task"
 )
 
-// runTrim shortens the log. Raft itself never does (see rules.go): it counts
+// trimTask shortens the log. Raft itself never does (see rules.go): it counts
 // entries, from the end of the log, and an entry may have a hundred bytes or
 // megabytes. It also does not know which entries are still needed.
-func (n *Node) runTrim() {
-	tick := time.NewTicker(max(n.o.Timing.Exchange/4, 10*time.Millisecond))
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.C:
-		case <-n.closing:
-			return
-		}
-		if err := n.trim(); err != nil {
-			n.log.Warn("shorten the log", "error", err)
-		}
+func (n *Node) trimTask() task.Task {
+	every := max(n.o.Timing.Exchange/4, 10*time.Millisecond)
+	return task.Task{
+		Name: "trim-log", Delay: every, Warning: "the Raft log was not shortened",
+		Step: func(context.Context) (task.Next, error) {
+			begun := n.o.Elapsed()
+			err := n.trim()
+			return task.After(every - (n.o.Elapsed() - begun)), err
+		},
 	}
 }
 

@@ -3,45 +3,43 @@ package server
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication"
 )
 
 // joinPause is the pause between two attempts to join a cluster.
 const joinPause = time.Second
 
-// join asks a running cluster to add this node. It tries until the cluster has
-// done so, refuses for good, or the node stops.
-func (n *Node) join() {
-	for n.ctx.Err() == nil {
-		err := n.tryJoin()
-		if err == nil {
-			as := "a learner; a voter once it has caught up"
-			if n.dir.replica {
-				as = "a read replica"
-			}
-			n.log.Info("joined the cluster as "+as, "through", n.config.Join)
-			return
-		}
-		var known *firn.Error
-		if errors.As(err, &known) && known.Retry() == firn.RetryNo {
-			n.fail(err)
-			return
-		}
-		n.log.Warn("could not join the cluster yet", "through", n.config.Join, "error", err)
-		select {
-		case <-n.ctx.Done():
-		case <-time.After(joinPause):
-		}
-	}
+// joinTask asks a running cluster to add this node, until the cluster has done so or refuses for good.
+func (n *Node) joinTask() task.Task {
+	return task.Task{Name: "join", Step: n.join, Retry: sleep.Constant(joinPause), Warning: "could not join the cluster yet"}
 }
 
-func (n *Node) tryJoin() error {
-	return n.askCluster(func(ctx context.Context, c *client.Client) error {
+func (n *Node) join(ctx context.Context) (task.Next, error) {
+	err := n.tryJoin(ctx)
+	if known, ok := errors.AsType[*firn.Error](err); ok && known.Retry() == firn.RetryNo {
+		n.fail(err)
+		return task.Done(), nil
+	}
+	if err != nil {
+		return task.Next{}, fmt.Errorf("through %s: %w", n.config.Join, err)
+	}
+	as := "a learner; a voter once it has caught up"
+	if n.dir.replica {
+		as = "a read replica"
+	}
+	n.log.Info("joined the cluster as "+as, "through", n.config.Join)
+	return task.Done(), nil
+}
+
+func (n *Node) tryJoin(ctx context.Context) error {
+	return n.askCluster(ctx, func(ctx context.Context, c *client.Client) error {
 		if err := n.fitsCluster(ctx, c); err != nil {
 			return err
 		}
@@ -50,8 +48,8 @@ func (n *Node) tryJoin() error {
 }
 
 // askCluster runs ask with a client of the cluster to join.
-func (n *Node) askCluster(ask func(context.Context, *client.Client) error) error {
-	ctx, cancel := context.WithTimeout(n.ctx, 10*time.Second)
+func (n *Node) askCluster(ctx context.Context, ask func(context.Context, *client.Client) error) error {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	o := client.Options{Token: n.config.JoinToken, Dial: n.env.Clients.Dial}
 	if n.secure != nil {
@@ -65,31 +63,34 @@ func (n *Node) askCluster(ask func(context.Context, *client.Client) error) error
 	return ask(ctx, c)
 }
 
-// findMembers is for a member that is started again. While it knows no leader, it
+// findMembersTask is for a member that is started again. While it knows no leader, it
 // asks the cluster at Config.Join for the addresses of the other members, which may
 // have moved.
-func (n *Node) findMembers() {
-	for sleep.For(n.ctx, joinPause) == nil {
-		r, err := n.current()
-		if err != nil {
-			continue
-		}
-		if r.raft.Status().Leader != "" {
-			return
-		}
-		err = n.askCluster(func(ctx context.Context, c *client.Client) error {
-			status, err := c.Status(ctx, "")
-			var members []replication.Server
-			for _, m := range status.Nodes {
-				members = append(members, replication.Server{ID: m.ID, Peer: m.Peer})
-			}
-			r.raft.Hint(members)
-			return err
-		})
-		if err != nil {
-			n.log.Warn("the other members' addresses could not be asked for", "through", n.config.Join, "error", err)
-		}
+func (n *Node) findMembersTask() task.Task {
+	return task.Task{Name: "find-members", Step: n.findMembers, Delay: joinPause, Warning: "the other members' addresses could not be asked for"}
+}
+
+func (n *Node) findMembers(ctx context.Context) (task.Next, error) {
+	r, err := n.current()
+	if err != nil {
+		return task.Skip(joinPause), nil
 	}
+	if r.raft.Status().Leader != "" {
+		return task.Done(), nil
+	}
+	err = n.askCluster(ctx, func(ctx context.Context, c *client.Client) error {
+		status, err := c.Status(ctx, "")
+		var members []replication.Server
+		for _, m := range status.Nodes {
+			members = append(members, replication.Server{ID: m.ID, Peer: m.Peer})
+		}
+		r.raft.Hint(members)
+		return err
+	})
+	if err != nil {
+		err = fmt.Errorf("through %s: %w", n.config.Join, err)
+	}
+	return task.After(joinPause), err
 }
 
 // fitsCluster returns an error if this release is too old for the cluster. It

@@ -33,7 +33,7 @@ type machine struct {
 	loadSums sync.Once
 
 	receiving  atomic.Bool // an image is being received
-	offered    atomic.Bool // one was offered since expireKeptTables last looked
+	offered    atomic.Bool // one was offered since keptTablesTask last looked
 	distrusted atomic.Bool // see distrustTables
 }
 

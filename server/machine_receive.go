@@ -1,13 +1,14 @@
 package server
 
 import (
+	"context"
 	"errors"
 	"io"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication/raftlog"
 )
 
@@ -77,23 +78,24 @@ func (i *incoming) Abort() {
 // keptTablesFor is how long the tables of an interrupted image wait for the next one.
 const keptTablesFor = time.Hour
 
-// expireKeptTables removes the tables of an interrupted image if no other image comes, or
+// keptTablesTask removes the tables of an interrupted image if no other image comes, or
 // the disk is full.
-func (n *Node) expireKeptTables() {
-	for used := time.Now(); sleep.For(n.ctx, 10*time.Second) == nil; {
+func (n *Node) keptTablesTask() task.Task {
+	const every = 10 * time.Second
+	used := time.Now()
+	expire := func(context.Context) error {
 		r, err := n.current()
 		if err != nil || r.images.receiving.Load() {
 			used = time.Now()
-			continue
+			return nil
 		}
 		if r.images.offered.Swap(false) {
 			used = time.Now()
 		}
 		if time.Since(used) < keptTablesFor && !r.raft.ShortOfSpace() {
-			continue
+			return nil
 		}
-		if err := engine.DropKeptTables(n.dir.fs, n.dir.sub(engineDir)); err != nil {
-			n.log.Warn("the files of an interrupted copy were not removed", "error", err)
-		}
+		return engine.DropKeptTables(n.dir.fs, n.dir.sub(engineDir))
 	}
+	return task.Task{Name: "expire-copy", Step: task.Every(every, expire), Delay: every, Warning: "the files of an interrupted copy were not removed"}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 )
 
 // A node whose data is damaged replaces it from the other members:
@@ -31,50 +31,58 @@ import (
 // A node that is the only member of its cluster reports the damage and serves
 // the intact data.
 
-const (
-	repairPause    = time.Second // between two requests for an image; it doubles while they are granted
-	repairPauseMax = time.Minute
-)
+// repairBackoff is the pause between two requests for an image. It grows while they are granted.
+var repairBackoff = sleep.Backoff{Min: time.Second, Max: time.Minute}
 
-// repair asks for an image until another replica has replaced r.
+// repair runs a task until r is repaired, or another replica has replaced it.
 func (n *Node) repair(r *replica, damage error) {
 	if err := n.dir.noteDamage(damage); err != nil {
 		n.log.Warn("that the store is damaged could not be noted for the next start", "error", err)
 	}
-	said, inLayers := "", r.lost == nil
-	for pause := repairPause; ; pause = min(2*pause, repairPauseMax) {
-		now, _ := n.current()
-		if now != nil && now != r || n.damageOf(r) == nil {
-			return
-		}
-		if now == r {
-			r.raft.Damaged(damage)
-			if inLayers {
-				var err error
-				if inLayers, err = n.mend(r); err == nil {
-					return
-				}
-				n.log.Info("a copy of everything is needed", "error", err)
-			}
-			ctx, cancel := context.WithTimeout(n.ctx, closeTimeout)
-			err := n.askForImage(ctx, r)
-			cancel()
-			if err != nil && !inLayers {
-				pause = repairPause // a refusal costs nothing, and an election is soon over
-			}
-			if text := fmt.Sprint(err); text != said && n.ctx.Err() == nil {
-				said = text
-				if err == nil {
-					n.log.Info("the leader sends an image, to take the place of the damaged data")
-				} else {
-					n.log.Warn("the damaged data cannot be replaced yet", "error", err)
-				}
-			}
-		}
-		if sleep.For(n.ctx, pause) != nil {
-			return
-		}
+	p := &repairer{node: n, replica: r, damage: damage, inLayers: r.lost == nil}
+	n.tasks.Run(n.ctx, task.Replica, task.Task{Name: "repair", Step: p.step, Warning: "the damaged data cannot be replaced yet"})
+}
+
+type repairer struct {
+	node    *Node
+	replica *replica
+	damage  error
+
+	inLayers bool // fetching single layers may be enough
+	attempts int
+	granted  bool // the leader has granted the last request for an image
+}
+
+func (p *repairer) step(ctx context.Context) (task.Next, error) {
+	n, r := p.node, p.replica
+	current, _ := n.current()
+	replaced := current != nil && current != r
+	if replaced || n.damageOf(r) == nil {
+		return task.Done(), nil
 	}
+	p.attempts++
+	if current == nil {
+		return task.Skip(repairBackoff.Pause(p.attempts)), nil
+	}
+	r.raft.Damaged(p.damage)
+	if p.inLayers {
+		var err error
+		if p.inLayers, err = n.mend(r); err == nil {
+			return task.Done(), nil
+		}
+		n.log.Info("a copy of everything is needed", "error", err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, closeTimeout)
+	defer cancel()
+	err := n.askForImage(ctx, r)
+	if err != nil && !p.inLayers {
+		p.attempts = 1 // a refusal costs nothing, and an election is soon over
+	}
+	if err == nil && !p.granted {
+		n.log.Info("the leader sends an image, to take the place of the damaged data")
+	}
+	p.granted = err == nil
+	return task.After(repairBackoff.Pause(p.attempts)), err
 }
 
 func (n *Node) askForImage(ctx context.Context, r *replica) error {

@@ -134,6 +134,7 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 			SnapshotBytes: n.config.RaftLog.SnapshotBytes, TrailingBytes: n.config.RaftLog.TrailingBytes,
 		},
 		BeforeWrite: n.env.BeforeWrite, BeforeStore: n.env.BeforeStore, Now: n.env.Now, Elapsed: n.env.Elapsed,
+		Tasks:  n.tasks,
 		Logger: n.config.Logger, // replication adds the node's id itself
 	})
 	if err != nil {

@@ -221,7 +221,7 @@ func (c *rotCluster) rotRunning(s *rotSeat) string {
 }
 
 func (s *rotSeat) scrub() {
-	if err := s.node.scrubOnce(); err != nil {
+	if err := s.node.scrubOnce(s.node.ctx); err != nil {
 		s.c.t.Logf("%s: scrub: %v", s.id, err)
 	}
 }

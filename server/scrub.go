@@ -1,10 +1,13 @@
 package server
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 )
 
 // Scrub says how a node checks its data for damage in the background. The zero
@@ -21,34 +24,30 @@ const (
 	scrubDir   = "scrub" // in outbox/, which is emptied at each start
 )
 
-// scrub checks the node's data for damage again and again.
-func (n *Node) scrub() {
-	first, every := n.config.Scrub.First, n.config.Scrub.Every
-	if first == 0 {
-		first = scrubFirst
-	}
-	if every == 0 {
-		every = scrubEvery
-	}
-	for pause := first; sleep.For(n.ctx, pause) == nil; {
-		begun := time.Now()
-		if err := n.scrubOnce(); err == nil {
-			pause = max(0, every-time.Since(begun))
-		} else if n.ctx.Err() == nil {
-			n.log.Warn("the data could not be read for damage to its end", "error", err, "again_in", first)
-			pause = first
-		}
+// scrubTask checks the node's data for damage again and again.
+func (n *Node) scrubTask() task.Task {
+	first, every := cmp.Or(n.config.Scrub.First, scrubFirst), cmp.Or(n.config.Scrub.Every, scrubEvery)
+	return task.Task{
+		Name: "scrub", Delay: first, Retry: sleep.Constant(first), Warning: "the data could not be read for damage to its end",
+		Step: func(ctx context.Context) (task.Next, error) {
+			begun := time.Now()
+			err := n.scrubOnce(ctx)
+			if errors.Is(err, context.Canceled) { // by a purge
+				return task.Skip(first), nil
+			}
+			return task.After(every - time.Since(begun)), err
+		},
 	}
 }
 
 // scrubOnce checks the Raft log and the store once. A damaged log is an error, so that
 // the next check comes soon.
-func (n *Node) scrubOnce() error {
+func (n *Node) scrubOnce(ctx context.Context) error {
 	r, err := n.current()
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancel(n.ctx)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	n.stopScrub.Store(&cancel)
 	begun, total := time.Now(), 0

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/tls"
 
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/replication/peer"
 	"github.com/firndb/firn/server/internal/audit"
@@ -19,7 +20,7 @@ func (n *Node) openCertificates() (err error) {
 	if n.secure, err = certs.Open(n.config.TLS, n.config.ID, &n.connections, n.log); err != nil {
 		return err
 	}
-	n.running.Go(func() { n.secure.Watch(n.ctx) })
+	n.runTasks(task.Node, n.secure.Task())
 	return nil
 }
 

@@ -76,7 +76,7 @@ func newNode(c Config, s Surroundings) *Node {
 		Node: host{n}, Access: c.access(), Scavenge: service.Schedule(c.Scavenge), PurgeWithin: c.PurgeWithin, Now: n.env.Now,
 		Connections: &n.connections, Audit: c.auditRecorder(), GroupWithDeleted: c.groupWithDeleted,
 		Appended: n.metrics.Appended, Refused: n.metrics.Refused, Logger: n.log,
-		Views: n.viewOptions(),
+		Views: n.viewOptions(), Tasks: n.tasks,
 	})
 	return n
 }

@@ -1,21 +1,25 @@
 package server
 
-// startTasks starts the background work that outlasts a replica. Each task must return when
-// n.ctx ends; [Node.Close] waits for it. Work on one replica is listed in service/tasks.go.
+import "github.com/firndb/firn/internal/task"
+
+// startTasks starts the background work that outlasts a replica. Work on one replica is listed
+// in service/tasks.go.
 func (n *Node) startTasks() error {
-	for _, task := range []struct {
-		run    func()
-		wanted bool
-	}{
-		{n.expireKeptTables, true},
-		{n.join, !n.wasMember},
-		{n.findMembers, n.wasMember && n.config.Join != ""},
-		{n.watchTime, true},
-		{n.scrub, n.config.Scrub.Rate > 0},
-	} {
-		if task.wanted {
-			n.running.Go(task.run)
-		}
+	all := []task.Task{n.keptTablesTask(), n.clockTask()}
+	switch {
+	case !n.wasMember:
+		all = append(all, n.joinTask())
+	case n.config.Join != "":
+		all = append(all, n.findMembersTask())
 	}
+	if n.config.Scrub.Rate > 0 {
+		all = append(all, n.scrubTask())
+	}
+	n.runTasks(task.Node, all...)
 	return nil
+}
+
+// runTasks runs tasks until they are done, or [Node.Close] ends them and waits for them.
+func (n *Node) runTasks(scope task.Scope, tasks ...task.Task) {
+	n.running.Go(func() { n.tasks.Run(n.ctx, scope, tasks...) })
 }

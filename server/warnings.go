@@ -1,10 +1,12 @@
 package server
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"time"
 
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication"
 )
 
@@ -67,22 +69,19 @@ func (n *Node) storeAhead(r *replica) time.Duration {
 	return last.Sub(n.env.Now())
 }
 
-// watchTime logs when the store's time gets ahead of the clock, and when that ends.
-func (n *Node) watchTime() {
-	look := time.NewTicker(aheadMax)
-	defer look.Stop()
-	for was := false; ; {
-		if r, err := n.current(); err == nil {
-			ahead := n.storeAhead(r)
-			if is := ahead > aheadMax; is != was {
-				was = is
-				n.log.Warn("the store's time against this node's clock", "ahead", max(0, ahead), "too_far", is)
-			}
+// clockTask logs when the store's time gets ahead of the clock, and when that ends.
+func (n *Node) clockTask() task.Task {
+	wasTooFar := false
+	return task.Task{Name: "clock", Step: func(context.Context) (task.Next, error) {
+		r, err := n.current()
+		if err != nil {
+			return task.Skip(aheadMax), nil
 		}
-		select {
-		case <-look.C:
-		case <-n.ctx.Done():
-			return
+		ahead := n.storeAhead(r)
+		if tooFar := ahead > aheadMax; tooFar != wasTooFar {
+			wasTooFar = tooFar
+			n.log.Warn("the store's time against this node's clock", "ahead", max(0, ahead), "too_far", tooFar)
 		}
-	}
+		return task.After(aheadMax), nil
+	}}
 }

@@ -11,11 +11,12 @@ import (
 // Next says when a task's next step is due: after a pause, at a wake-up, or at whichever comes
 // first. The zero value has neither, and is for a step that fails.
 type Next struct {
-	pause time.Duration
-	timed bool                        // pause is set
-	wake  func(context.Context) error // nil: there is no wake-up
-	rest  time.Duration
-	done  bool
+	pause   time.Duration
+	timed   bool                        // pause is set
+	wake    func(context.Context) error // nil: there is no wake-up
+	rest    time.Duration
+	done    bool
+	skipped bool
 }
 
 // After asks for the next step after a pause. With 0 or less it follows at once.
@@ -38,6 +39,10 @@ func On(signals ...<-chan struct{}) Next {
 // When asks for the next step when wait returns, which it must do when its context ends.
 // An error before that is a failure of the task.
 func When(wait func(context.Context) error) Next { return Next{wake: wait} }
+
+// Skip is like After, for a step that has found that its work is not due. A task that was failing
+// has not recovered by that.
+func Skip(pause time.Duration) Next { return Next{skipped: true}.OrAfter(pause) }
 
 // Done ends the task, unless the step has failed.
 func Done() Next { return Next{done: true} }

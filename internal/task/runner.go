@@ -80,10 +80,12 @@ func (r *Runner) run(ctx context.Context, scope Scope, t *Task) {
 			r.publish(t, status)
 			if status.Failures == 1 || time.Since(warned) >= warnEvery {
 				warned = time.Now()
-				r.logger.Warn(cmp.Or(t.Warning, "a background task has failed"), "error", err, "task", t.Name, "failures", status.Failures)
+				r.logFailure(ctx, t, status)
 			}
 			next = t.retry(next, status.Failures)
-		case status.Failures > 0:
+		case next.skipped:
+			continue
+		case status.Failures > 0 && !next.done: // a task may also end because it gives up
 			r.logger.Info("a background task has recovered", "task", t.Name, "failures", status.Failures)
 			status.Failures = 0
 			r.publish(t, status)
@@ -92,6 +94,15 @@ func (r *Runner) run(ctx context.Context, scope Scope, t *Task) {
 			t.Report(err)
 		}
 	}
+}
+
+func (r *Runner) logFailure(ctx context.Context, t *Task, status Status) {
+	level := slog.LevelWarn
+	if t.Level != nil {
+		level = t.Level.Level()
+	}
+	message := cmp.Or(t.Warning, "a background task has failed")
+	r.logger.Log(ctx, level, message, "error", status.LastError, "task", t.Name, "failures", status.Failures)
 }
 
 func (r *Runner) publish(t *Task, status Status) {

@@ -48,6 +48,7 @@ func TestPausesBetweenSteps(t *testing.T) {
 			{Min: 2 * s, Max: 5 * s}: {
 				{Next{}, errStep, 2 * s},
 				{After(time.Hour), errStep, 4 * s},
+				{Skip(s), nil, s},
 				{After(0), errStep, 5 * s},
 				{On(closed), errStep, retryMin},
 				{After(s), nil, s},

@@ -16,6 +16,7 @@ package task
 
 import (
 	"context"
+	"log/slog"
 	"time"
 
 	"github.com/firndb/firn/internal/sleep"
@@ -33,8 +34,9 @@ type Task struct {
 
 	// Warning is the log message for a failure. It says what the failure means for users.
 	Warning string
+	Level   slog.Leveler // of that message; default: slog.LevelWarn
 
-	// Report gets the result of each step that was not cancelled.
+	// Report gets the result of each step that was neither cancelled nor skipped.
 	Report func(error)
 
 	// Close is called when the task ends, even if no step has run.

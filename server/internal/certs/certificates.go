@@ -15,6 +15,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/certificate"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/server/internal/connections"
 )
 
@@ -32,7 +33,6 @@ type Certificates struct {
 	// Guarded by mu.
 	mu      sync.Mutex
 	refused []byte    // the content of files that could not be used; nil: the latest files are in use
-	said    []byte    // the content that the log has already reported
 	warned  time.Time // when the log last reported that a certificate will expire
 }
 
@@ -166,14 +166,20 @@ func verify(cert *x509.Certificate, between []*x509.Certificate, roots *x509.Cer
 	return cert.Verify(x509.VerifyOptions{Roots: roots, Intermediates: pool, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{usage}})
 }
 
+const unusableWarning = "the new certificates cannot be used; the node goes on with those that it has"
+
 // Reload reads the files again. If they cannot be used, the previous ones stay
 // in use, and the error says why.
-func (c *Certificates) Reload() error { return c.reload(true) }
+func (c *Certificates) Reload() error {
+	_, err := c.reload()
+	if err != nil {
+		c.log.Error(unusableWarning, "error", err)
+	}
+	return err
+}
 
-// reload logs the result for new files, and an error once for each version of
-// unusable files. Unless atOnce is set, it does not log the error at once,
-// because a certificate and its key cannot be replaced in one step.
-func (c *Certificates) reload(atOnce bool) error {
+// reload puts new files to use. With an error, unchanged says that the previous call refused the same files.
+func (c *Certificates) reload() (unchanged bool, _ error) {
 	defer c.closeInvalid(time.Now())
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -182,44 +188,39 @@ func (c *Certificates) reload(atOnce bool) error {
 	if err == nil {
 		if text = f.joined(); bytes.Equal(text, c.now.Load().text) {
 			c.refused = nil
-			return nil
+			return false, nil
 		}
 		var l *loaded
 		if l, err = c.parse(f, time.Now()); err == nil {
 			c.now.Store(l)
 			c.refused, c.warned = nil, time.Time{}
 			c.log.Info("new certificates are in use", "dir", c.dir, "expires", l.until)
-			return nil
+			return false, nil
 		}
 	} else {
 		text = []byte(err.Error())
 	}
-	seen := bytes.Equal(text, c.refused)
+	unchanged = bytes.Equal(text, c.refused)
 	c.refused = text
-	if atOnce || seen && !bytes.Equal(text, c.said) {
-		c.said = text
-		c.log.Error("the new certificates cannot be used; the node goes on with those that it has", "error", err)
-	}
-	return err
+	return unchanged, err
 }
 
 // watchEvery is the interval between two checks of the files.
 const watchEvery = 2 * time.Second
 
-// Watch loads files that have changed, closes connections whose certificates have ended,
-// and logs when its own will expire, until ctx ends.
-func (c *Certificates) Watch(ctx context.Context) {
-	ticker := time.NewTicker(watchEvery)
-	defer ticker.Stop()
-	for {
-		select {
-		case now := <-ticker.C:
-			c.reload(false) // logs its error itself
-			c.warn(now)
-		case <-ctx.Done():
-			return
-		}
+// Task loads files that have changed, closes connections whose certificates have ended,
+// and logs when its own will expire.
+func (c *Certificates) Task() task.Task {
+	return task.Task{Name: "certificates", Step: c.step, Delay: watchEvery, Warning: unusableWarning, Level: slog.LevelError}
+}
+
+func (c *Certificates) step(context.Context) (task.Next, error) {
+	unchanged, err := c.reload()
+	c.warn(time.Now())
+	if err != nil && !unchanged { // a certificate and its key cannot be replaced at the same moment
+		return task.Skip(watchEvery), nil
 	}
+	return task.After(watchEvery), err
 }
 
 // How many days before a certificate expires the log begins to report it, and

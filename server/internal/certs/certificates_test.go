@@ -111,13 +111,19 @@ func TestReload(t *testing.T) {
 			t.Errorf("%q was said %d times, want %d\n%s", words, n, times, &log)
 		}
 	}
+	step := func(fails bool) {
+		t.Helper()
+		if _, err := c.step(t.Context()); (err != nil) != fails {
+			t.Errorf("the step returned %v; want a failure: %v", err, fails)
+		}
+	}
 	first := c.now.Load()
 	if err := c.Reload(); err != nil || c.now.Load() != first || log.Len() > 0 {
 		t.Errorf("nothing has changed: %v\n%s", err, &log)
 	}
 
 	issue(t, dir, a, n1, time.Now(), 200)
-	c.reload(false)
+	step(false)
 	said(1, "new certificates are in use")
 	second := c.now.Load()
 	if second == first || c.Figures().Days < 198 {
@@ -136,19 +142,16 @@ func TestReload(t *testing.T) {
 	if err := os.WriteFile(key, ca, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	c.reload(false)
-	said(0, "cannot be used")
-	for range 3 {
-		c.reload(false)
-	}
-	said(1, "the new certificates cannot be used")
+	step(false) // the certificate may follow
+	step(true)
+	step(true)
 	if !c.Figures().Refused || c.now.Load() != second {
 		t.Error("a key of another certificate was taken up")
 	}
 	if err := c.Reload(); err == nil {
 		t.Error("a key of another certificate was taken up")
 	}
-	said(2, "the new certificates cannot be used") // since somebody has asked
+	said(1, "the new certificates cannot be used") // since somebody has asked
 	if err := os.WriteFile(key, good, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -156,9 +159,8 @@ func TestReload(t *testing.T) {
 		t.Errorf("what was there before: %v", err)
 	}
 	os.Remove(key)
-	c.reload(false)
-	c.reload(false)
-	said(3, "the new certificates cannot be used")
+	step(false)
+	step(true)
 	for _, text := range [][]byte{good, ca} {
 		if secret := strings.Split(string(text), "\n")[1]; strings.Contains(log.String(), secret) {
 			t.Errorf("a key is in the log:\n%s", &log)

@@ -1,7 +1,7 @@
 // Package certs provides the TLS configuration of a node's ports.
 //
 //	certificates, err := certs.Open(dir, "n1", connections, logger)
-//	go certificates.Watch(ctx)
+//	go runner.Run(ctx, task.Node, certificates.Task())
 //	tls.Server(conn, certificates.Clients("http/1.1"))
 //
 // It reads the certificate files again when they change while the node runs

@@ -8,7 +8,9 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/server/internal/security"
+	"github.com/firndb/firn/server/internal/tasks"
 )
 
 // access has the users, and the long-running calls that must end when the
@@ -79,37 +81,47 @@ func (s *Service) currentTable() (*security.Table, error) {
 	return nil, err
 }
 
-// followUsers ends long-running calls when a change of definitions or an
+// usersTask ends long-running calls when a change of definitions or an
 // end date takes away their callers' rights. It also makes the engine
 // flush changed users, so that a restarted node does not use older ones until
 // it has caught up with the log.
-func (l *lead) followUsers(ctx context.Context) {
-	var before *security.Table
-	flushed := newestUser(l.replica.Engine)
-	for ctx.Err() == nil {
-		t := l.service.table(l.replica.Engine)
-		now := l.service.options.Now()
-		l.service.recheck(t, now)
-		if newest := newestUser(l.replica.Engine); newest != flushed {
-			if _, _, err := l.replica.Engine.Flush(); err == nil { // otherwise the engine has failed, and reports it
-				flushed = newest
-			}
-		}
-		if before != nil && before.Access != t.Access {
-			l.service.options.Logger.Info("access: "+t.Access.Words(), "position", t.At)
-		}
-		before = t
-		waiting, cancel := ctx, context.CancelFunc(func() {})
-		if end := t.NextEnd(now); !end.IsZero() {
-			waiting, cancel = context.WithTimeout(ctx, end.Sub(now))
-		}
-		err := l.replica.Engine.WaitDefined(waiting, t.At)
-		ended := waiting.Err() != nil
-		cancel()
-		if err != nil && !ended {
-			return // the engine is closed
-		}
+func (b *background) usersTask() task.Task {
+	f := &usersFollower{service: b.service, engine: b.replica.Engine, flushed: newestUser(b.replica.Engine)}
+	return task.Task{Name: "users", Step: f.step, Warning: "changed users were not flushed"}
+}
+
+type usersFollower struct {
+	service  *Service
+	engine   *engine.Engine
+	previous *security.Table
+	flushed  usersAt
+}
+
+func (f *usersFollower) step(context.Context) (task.Next, error) {
+	t, now := f.service.table(f.engine), f.service.options.Now()
+	f.service.recheck(t, now)
+	err := f.flush()
+	if f.previous != nil && f.previous.Access != t.Access {
+		f.service.options.Logger.Info("access: "+t.Access.Words(), "position", t.At)
 	}
+	f.previous = t
+	next := tasks.OnDefinition(f.engine, t.At)
+	if end := t.NextEnd(now); !end.IsZero() {
+		next = next.OrAfter(end.Sub(now))
+	}
+	return next, err
+}
+
+func (f *usersFollower) flush() error {
+	newest := newestUser(f.engine)
+	if newest == f.flushed {
+		return nil
+	}
+	if _, _, err := f.engine.Flush(); err != nil {
+		return err
+	}
+	f.flushed = newest
+	return nil
 }
 
 // usersAt identifies a state of the users and roles: their number, and the latest change

@@ -8,7 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/server/internal/audit"
 )
 
@@ -67,30 +67,35 @@ func target(q *firn.Query) (what, name string) {
 	return "all", "streams"
 }
 
-// writeAudit writes this node's batches until the replica is closed, and a last one then.
-func (l *lead) writeAudit(ctx context.Context) {
-	o := &l.service.options
-	for open, failing := o.Audit != nil, false; open; {
-		if open = sleep.For(ctx, auditEvery) == nil; !open {
-			o.Audit.Drain()
-		}
-		flushing, cancel := context.WithTimeout(context.Background(), auditEvery)
-		err := o.Audit.Flush(flushing, l.appendAudit)
-		cancel()
-		if err != nil && !failing {
-			o.Logger.Warn("the audit stream cannot be written for now", "error", err)
-		}
-		failing = err != nil
+// auditTask writes this node's batches until the replica is closed, and a last one then.
+func (b *background) auditTask() task.Task {
+	return task.Task{
+		Name: "audit", Step: task.Every(auditEvery, b.flushAudit), Delay: auditEvery, Close: b.drainAudit,
+		Warning: "the audit stream cannot be written for now",
 	}
 }
 
-func (l *lead) appendAudit(ctx context.Context, drafts []firn.Draft) error {
-	if l.replica.Engine.ClusterVersion() < command.Version3 {
+// flushAudit finishes its batch even if the replica is about to be closed.
+func (b *background) flushAudit(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), auditEvery)
+	defer cancel()
+	return b.service.options.Audit.Flush(ctx, b.appendAudit)
+}
+
+func (b *background) drainAudit() {
+	b.service.options.Audit.Drain()
+	if err := b.flushAudit(context.Background()); err != nil {
+		b.service.options.Logger.Warn("the last batch of the audit stream was not written", "error", err)
+	}
+}
+
+func (b *background) appendAudit(ctx context.Context, drafts []firn.Draft) error {
+	if b.replica.Engine.ClusterVersion() < command.Version3 {
 		return errNotUpgraded("the audit stream")
 	}
 	writes, err := command.EncodeWrites(ctx, []firn.Write{firn.To(firn.AuditStream, firn.Any, drafts...)})
 	if err != nil {
 		return err
 	}
-	return l.replica.Log.ProposeAudit(ctx, command.AppendItem(nil, &command.Append{Writes: writes}))
+	return b.replica.Log.ProposeAudit(ctx, command.AppendItem(nil, &command.Append{Writes: writes}))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/server/internal/erasure"
 )
 
@@ -19,7 +20,7 @@ const PurgeWithinDefault = 24 * time.Hour
 // How often a leader looks for erasures to finish and to purge, and how long it waits after a
 // node that is up has not confirmed.
 const (
-	erasureLook  = time.Second
+	erasurePoll  = time.Second
 	erasureRetry = time.Minute
 )
 
@@ -31,8 +32,8 @@ func (s *Service) newEraser(r *Replica) *erasure.Eraser {
 }
 
 // members returns the ids of the cluster's nodes, and of those that are up.
-func (l *lead) members() (all, up []string) {
-	for _, n := range l.replica.Log.Status().Nodes {
+func (b *background) members() (all, up []string) {
+	for _, n := range b.replica.Log.Status().Nodes {
 		if all = append(all, n.ID); n.Up {
 			up = append(up, n.ID)
 		}
@@ -41,16 +42,16 @@ func (l *lead) members() (all, up []string) {
 }
 
 // eraserAt returns the replica's tasks once a consistency is reached.
-func (s *Service) eraserAt(ctx context.Context, c firn.Consistency) (*lead, error) {
+func (s *Service) eraserAt(ctx context.Context, c firn.Consistency) (*background, error) {
 	r, err := s.consistent(ctx, c)
 	if err != nil {
 		return nil, err
 	}
-	l := s.lead.Load()
-	if l == nil || l.replica != r {
+	b := s.background.Load()
+	if b == nil || b.replica != r {
 		return nil, firn.Errorf(firn.ErrUnavailable, "this node is starting or stopping; ask another node")
 	}
-	return l, nil
+	return b, nil
 }
 
 // Erase is [firn.Eraser.Erase], for an actor. During a purge it calls progress with numbers of nodes.
@@ -61,33 +62,33 @@ func (s *Service) Erase(ctx context.Context, actor string, r firn.EraseRequest, 
 	if err := s.requireVersion(ctx, command.VersionErasure, "an erasure"); err != nil {
 		return firn.Erasure{}, err
 	}
-	l, err := s.eraserAt(ctx, firn.Consistency{})
+	b, err := s.eraserAt(ctx, firn.Consistency{})
 	if err != nil {
 		return firn.Erasure{}, err
 	}
 	if r.DryRun {
-		return l.eraser.Plan(ctx, r)
+		return b.eraser.Plan(ctx, r)
 	}
-	if _, _, err := l.replica.Log.Leadership(); err != nil {
+	if _, _, err := b.replica.Log.Leadership(); err != nil {
 		return firn.Erasure{}, err
 	}
 	if r.ID.IsZero() {
 		r.ID = firn.NewID()
 	}
-	id, repeated, err := l.eraser.Erase(ctx, actor, r)
+	id, repeated, err := b.eraser.Erase(ctx, actor, r)
 	if err == nil {
 		s.options.Node.UploadErasures(ctx)
 	}
 	if err == nil && r.Purge {
-		if err = l.eraser.BeginPurge(ctx); err == nil {
-			err = l.confirmPurge(ctx, progress)
+		if err = b.eraser.BeginPurge(ctx); err == nil {
+			err = b.confirmPurge(ctx, progress)
 		}
 	}
 	if err != nil {
 		return firn.Erasure{}, err
 	}
-	members, _ := l.members()
-	e, err := l.eraser.Find(ctx, id, members)
+	members, _ := b.members()
+	e, err := b.eraser.Find(ctx, id, members)
 	e.Repeated = repeated
 	return e, err
 }
@@ -96,10 +97,10 @@ func (s *Service) Erase(ctx context.Context, actor string, r firn.EraseRequest, 
 func (s *Service) Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[firn.Erasure, error] {
 	return func(yield func(firn.Erasure, error) bool) {
 		var all []firn.Erasure
-		l, err := s.eraserAt(ctx, c)
+		b, err := s.eraserAt(ctx, c)
 		if err == nil {
-			members, _ := l.members()
-			all, err = l.eraser.All(ctx, members)
+			members, _ := b.members()
+			all, err = b.eraser.All(ctx, members)
 		}
 		if err != nil {
 			yield(firn.Erasure{}, err)
@@ -114,16 +115,16 @@ func (s *Service) Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[fi
 }
 
 // confirmPurge asks the nodes to clean their files.
-func (l *lead) confirmPurge(ctx context.Context, progress func(done, total uint64)) error {
-	members, _ := l.members()
-	node := l.service.options.Node
-	return l.eraser.Confirm(ctx, members, func(ctx context.Context, purge firn.Position, first bool) (purged erasure.Purged, err error) {
+func (b *background) confirmPurge(ctx context.Context, progress func(done, total uint64)) error {
+	members, _ := b.members()
+	node := b.service.options.Node
+	return b.eraser.Confirm(ctx, members, func(ctx context.Context, purge firn.Position, first bool) (purged erasure.Purged, err error) {
 		answers, err := node.Purge(ctx, purge, progress)
 		for _, m := range answers {
 			if m.Left == "" {
 				purged.Nodes = append(purged.Nodes, m.ID)
 			} else {
-				l.service.options.Logger.Warn("a node has not cleaned its files of erased data; it is asked again", "node", m.ID, "reason", m.Left)
+				b.service.options.Logger.Warn("a node has not cleaned its files of erased data; it is asked again", "node", m.ID, "reason", m.Left)
 			}
 		}
 		if !slices.Contains(purged.Nodes, node.Identity().Node) { // it could still send the values to another one
@@ -147,20 +148,20 @@ const revokeWait = 2 * time.Second
 // SendingImage is called before a member gets a copy of this node's files. If these may still hold
 // erased values, the member must confirm again that its own do not.
 func (s *Service) SendingImage(to string) {
-	l := s.lead.Load()
-	if l == nil {
+	b := s.background.Load()
+	if b == nil {
 		return
 	}
 	ctx, done := context.WithCancel(context.Background())
 	go func() {
 		defer done()
-		if err := l.eraser.Revoke(ctx, to, s.options.Node.Identity().Node); err != nil {
+		if err := b.eraser.Revoke(ctx, to, s.options.Node.Identity().Node); err != nil {
 			s.options.Logger.Warn("a node gets files that may hold erased data, and this could not be recorded; it cleans them when this node does", "node", to, "reason", err)
 		}
 	}()
 	go func() {
 		select {
-		case <-l.stopped:
+		case <-b.stopped:
 			done()
 		case <-ctx.Done():
 		}
@@ -168,40 +169,39 @@ func (s *Service) SendingImage(to string) {
 	_ = sleep.For(ctx, revokeWait)
 }
 
-// finishErasures finishes interrupted erasures while this node leads, and has files cleaned in time.
-func (l *lead) finishErasures(ctx context.Context) {
-	var asked []string // the nodes that were up and have not confirmed, until again
-	var again time.Time
-	for failing := false; sleep.For(ctx, erasureLook) == nil; {
-		if term, _ := l.leading(); term == 0 {
-			continue
-		}
-		if time.Now().After(again) {
-			asked, again = nil, time.Now().Add(erasureRetry)
-		}
-		err := l.continueErasures(ctx, &asked)
-		if err != nil && !failing && ctx.Err() == nil {
-			l.service.options.Logger.Warn("an erasure has to wait", "reason", err)
-		}
-		failing = err != nil
-	}
+// erasuresTask is the leader's task that finishes interrupted erasures, and has files cleaned in time.
+func (b *background) erasuresTask() task.Task {
+	f := &erasureFinisher{background: b}
+	return task.Task{Name: "erasures", Step: f.step, Delay: erasurePoll, Warning: "an erasure has to wait"}
 }
 
-func (l *lead) continueErasures(ctx context.Context, asked *[]string) error {
-	o := &l.service.options
-	_, up := l.members()
-	work, err := l.eraser.Work(ctx, up)
+type erasureFinisher struct {
+	*background
+	asked    []string // the nodes that were up and have not confirmed
+	askAgain time.Time
+}
+
+func (f *erasureFinisher) step(ctx context.Context) (task.Next, error) {
+	if time.Now().After(f.askAgain) {
+		f.asked, f.askAgain = nil, time.Now().Add(erasureRetry)
+	}
+	o, next := &f.service.options, task.After(erasurePoll)
+	purgeAfter := cmp.Or(o.PurgeWithin, PurgeWithinDefault) / 2 // the other half is for the work
+	_, up := f.members()
+	work, err := f.eraser.Work(ctx, up)
 	switch {
 	case err != nil:
-		return err
+		return next, err
 	case work.Unfinished:
-		return l.eraser.Finish(ctx)
-	case !work.Unpurged.IsZero() && o.Now().Sub(work.Unpurged).Abs() >= cmp.Or(o.PurgeWithin, PurgeWithinDefault)/2: // the other half is for the work
-		*asked = nil
-		return l.eraser.BeginPurge(ctx)
-	case slices.ContainsFunc(work.Unconfirmed, func(id string) bool { return !slices.Contains(*asked, id) }):
-		*asked = work.Unconfirmed
-		return l.confirmPurge(ctx, func(_, _ uint64) {})
+		return next, f.eraser.Finish(ctx)
+	case !work.Unpurged.IsZero() && o.Now().Sub(work.Unpurged).Abs() >= purgeAfter:
+		f.asked = nil
+		return next, f.eraser.BeginPurge(ctx)
+	case slices.ContainsFunc(work.Unconfirmed, func(id string) bool { return !slices.Contains(f.asked, id) }):
+		f.asked = work.Unconfirmed
+		return next, f.confirmPurge(ctx, func(_, _ uint64) {})
+	case len(work.Unconfirmed) > 0:
+		return task.Skip(erasurePoll), nil
 	}
-	return nil
+	return next, nil
 }

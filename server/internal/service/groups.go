@@ -187,12 +187,12 @@ func (s *Service) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, e
 }
 
 func (s *Service) coordinator(ctx context.Context, name string) (*group.Coordinator, error) {
-	l := s.lead.Load()
-	if l == nil {
+	b := s.background.Load()
+	if b == nil {
 		_, err := s.current()
 		return nil, cmp.Or(err, error(firn.Errorf(firn.ErrUnavailable, "this node is starting; try again")))
 	}
-	return l.coordinator(ctx, name)
+	return b.groups.coordinator(ctx, name, b.stopped)
 }
 
 // Parked is [firn.Groups.Parked].
@@ -287,12 +287,12 @@ func (s *Service) WaitGroup(ctx context.Context, name string, p firn.Position) (
 
 // GroupInfos describes all groups, sorted by name, while this node leads.
 func (s *Service) GroupInfos(ctx context.Context) []firn.GroupInfo {
-	l := s.lead.Load()
-	if l == nil {
+	b := s.background.Load()
+	if b == nil {
 		return nil
 	}
 	var infos []firn.GroupInfo
-	for _, c := range l.all() {
+	for _, c := range b.groups.all() {
 		if info, err := c.Info(ctx); err == nil {
 			infos = append(infos, info)
 		}

@@ -92,10 +92,8 @@ func (g Guard) authorize(ctx context.Context, check func(principal) error) (prin
 
 // learnsOfOtherRights lets a follower catch up, and reports whether the users have changed.
 func (g Guard) learnsOfOtherRights(ctx context.Context, who principal) bool {
-	if l := g.s.lead.Load(); l != nil {
-		if term, _ := l.leading(); term > 0 {
-			return false
-		}
+	if b := g.s.background.Load(); b != nil && b.leads() {
+		return false
 	}
 	limited, cancel := context.WithTimeout(ctx, authenticateTime)
 	defer cancel()

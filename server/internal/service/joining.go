@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/server/internal/security"
 )
 
@@ -17,6 +18,7 @@ type Joining struct {
 	Finish  func() error // records that the next start need not wait
 
 	caughtUp atomic.Bool
+	finished bool // Finish has succeeded; only the task uses it
 }
 
 const (
@@ -67,29 +69,43 @@ func (s *Service) checkJoined(ctx context.Context, caller security.Caller) error
 	return firn.Errorf(firn.ErrUnavailable, "this node has not caught up with its cluster yet%s, so it does not know who may call; try again, or ask another node", reason)
 }
 
-// finishJoining waits until the replica has caught up, and makes that last.
-func (l *lead) finishJoining(ctx context.Context) {
-	r, log := l.replica, l.service.options.Logger
-	if r.Joining == nil {
-		return
+// catchUpTask waits until a joining replica has caught up, and records that for the next start.
+func (b *background) catchUpTask() task.Task {
+	const warning = "after its next start this node must catch up again before it answers"
+	return task.Task{
+		Name: "catch-up", Step: b.catchUp, Retry: sleep.Constant(time.Minute), Warning: warning,
+		Close: func() { // a call may have caught up since the last step
+			if err := b.finishJoining(); err != nil {
+				b.service.options.Logger.Warn(warning, "error", err)
+			}
+		},
 	}
-	for ctx.Err() == nil && !r.Joining.caughtUp.Load() {
-		if err := r.Log.ReadIndex(ctx); err != nil {
-			_ = sleep.For(ctx, joiningPause) // the loop ends with ctx
-			continue
-		}
-		l.service.noteCaughtUp(r)
-	}
+}
+
+func (b *background) catchUp(ctx context.Context) (task.Next, error) {
+	r := b.replica
 	if !r.Joining.caughtUp.Load() {
-		return
+		if err := r.Log.ReadIndex(ctx); err != nil { // expected until a leader has reached this node
+			return task.Skip(joiningPause), nil
+		}
+		b.service.noteCaughtUp(r)
 	}
-	log.Info("access: " + l.service.table(r.Engine).Access.Words())
+	return task.Done(), b.finishJoining()
+}
+
+// finishJoining records that the replica has caught up, if it has.
+func (b *background) finishJoining() error {
+	r := b.replica
+	if r.Joining.finished || !r.Joining.caughtUp.Load() {
+		return nil
+	}
+	b.service.options.Logger.Info("access: " + b.service.table(r.Engine).Access.Words())
 	if newestUser(r.Engine).count > 0 {
 		if _, _, err := r.Engine.Flush(); err != nil {
-			return // the engine has failed, and reports it
+			return err
 		}
 	}
-	if err := r.Joining.Finish(); err != nil {
-		log.Warn("after its next start this node must catch up again before it answers", "error", err)
-	}
+	err := r.Joining.Finish()
+	r.Joining.finished = err == nil
+	return err
 }

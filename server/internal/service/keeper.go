@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -18,20 +21,21 @@ import (
 //   - For declared folds, the keeper follows the streams of their categories
 //     and counts their events. When a snapshot is due, it loads the stream.
 //
-// All of this runs on one goroutine, which rests four times as long as it
+// All of this is one task, which rests four times as long as it
 // works. So it uses at most a fifth of one core and of the log. Appends do not
 // wait for it. A missing snapshot only costs time, so if there is too much to
 // do, some are left out.
 type keeper struct {
-	lead   *lead
-	signal chan struct{} // a snapshot was offered
+	service *Service
+	engine  *engine.Engine
+	signal  chan struct{} // a snapshot was offered
 
 	mu      sync.Mutex
 	offered []firn.Snapshot
 	known   map[snapshotKey]struct{} // snapshots that were offered
 	bytes   int                      // size of their states
 
-	// Only used by the goroutine.
+	// Only used by the task.
 	due        counts
 	batch      []firn.Snapshot // to be saved together
 	batchBytes int
@@ -57,8 +61,8 @@ const (
 	batchBytesMax   = 1 << 20
 )
 
-func newKeeper(l *lead) *keeper {
-	return &keeper{lead: l, signal: make(chan struct{}, 1), known: make(map[snapshotKey]struct{})}
+func newKeeper(s *Service, r *Replica) *keeper {
+	return &keeper{service: s, engine: r.Engine, signal: make(chan struct{}, 1), known: make(map[snapshotKey]struct{})}
 }
 
 // offer passes a due snapshot to the keeper. It does not wait, and may drop the
@@ -95,56 +99,29 @@ func (k *keeper) take() (s firn.Snapshot, ok bool) {
 	return s, true
 }
 
-// run works until ctx ends.
-func (k *keeper) run(ctx context.Context) {
-	for ctx.Err() == nil {
-		term, changed := k.lead.leading()
-		if term > 0 {
-			k.work(ctx, changed)
-		}
-		for ok := true; ok; { // this node does not lead, so it will not save them
-			_, ok = k.take()
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-		}
-	}
+// beginTerm starts to count events at the head, and returns the leader's task.
+func (k *keeper) beginTerm() task.Task {
+	k.due.begin(k.engine)
+	return task.Task{Name: "snapshots", Step: k.step, Retry: sleep.Constant(keeperFailed), Close: k.endTerm, Warning: "snapshots are not made for now"}
 }
 
-// work runs while this node leads.
-func (k *keeper) work(ctx context.Context, changed <-chan struct{}) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	go func() {
-		select {
-		case <-changed:
-			cancel()
-		case <-ctx.Done():
-		}
-	}()
-	k.due.begin(k.lead.replica.Engine)
-	defer k.due.end()
-	for ctx.Err() == nil {
-		begun := time.Now()
-		err := k.round(ctx)
-		pause := max(keeperRest*time.Since(begun), keeperPauseMin)
-		if err != nil && ctx.Err() == nil {
-			k.lead.service.options.Logger.Warn("snapshots are not made for now", "error", err)
-			pause = max(pause, keeperFailed)
-		}
-		rest := time.NewTimer(pause)
-		select {
-		case <-rest.C:
-		case <-ctx.Done():
-			rest.Stop()
-		}
-		select {
-		case <-k.signal:
-		case <-k.due.moved():
-		case <-ctx.Done():
-		}
+// endTerm drops the offered snapshots, which only a leader can save.
+func (k *keeper) endTerm() {
+	k.due.end()
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.offered, k.bytes = nil, 0
+	clear(k.known)
+}
+
+func (k *keeper) step(ctx context.Context) (task.Next, error) {
+	begun := time.Now()
+	err := k.round(ctx)
+	rest := max(keeperRest*time.Since(begun), keeperPauseMin)
+	if err != nil {
+		return task.Next{}.NotBefore(rest), err
 	}
+	return task.On(k.signal, k.due.moved()).NotBefore(rest), nil
 }
 
 // round saves some of the offered snapshots, and makes some of the due ones.
@@ -164,9 +141,9 @@ func (k *keeper) round(ctx context.Context) error {
 	}
 	k.again()
 	defer k.due.rest()
-	sh := k.lead.service.shapes(k.lead.replica.Engine)
+	sh := k.service.shapes(k.engine)
 	for {
-		stream, folds, err := k.due.next(ctx, sh, k.lead.service.options.Now())
+		stream, folds, err := k.due.next(ctx, sh, k.service.options.Now())
 		if err != nil || stream == "" {
 			return err
 		}
@@ -202,7 +179,7 @@ func (k *keeper) make(ctx context.Context, sh *shapes, stream string, f *snapsho
 	limited, cancel := context.WithTimeout(ctx, keeperTimeMax)
 	defer cancel()
 	q := firn.LoadQuery{Stream: stream, Fold: f.Name(), Version: f.Version(nil)}
-	found, err := k.lead.service.load(limited, k.lead.replica.Engine, sh, q)
+	found, err := k.service.load(limited, k.engine, sh, q)
 	if err != nil {
 		return k.passOver(ctx, stream, err)
 	}
@@ -267,7 +244,7 @@ func (k *keeper) save(ctx context.Context) error {
 	var saving sync.WaitGroup
 	for i, s := range k.batch {
 		saving.Go(func() {
-			err := k.lead.service.storeSnapshot(ctx, "", s)
+			err := k.service.storeSnapshot(ctx, "", s)
 			var e *firn.Error
 			if !errors.As(err, &e) || e.Retry() != firn.RetryNo {
 				errs[i] = err

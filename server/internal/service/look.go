@@ -54,10 +54,8 @@ func (s *Service) look(ctx context.Context, q *firn.StateQuery, see func(ctx con
 	if l.fold, err = l.shapes.fold(q.Stream, q.Fold); err != nil {
 		return err
 	}
-	if lead := s.lead.Load(); lead != nil {
-		if term, _ := lead.leading(); term > 0 {
-			l.keeper = lead.keeper
-		}
+	if b := s.background.Load(); b != nil && b.leads() {
+		l.keeper = b.keeper
 	}
 	limited, end := l.startJob(ctx, s.looks, lookTimeMax)
 	defer end()

@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"crypto/rand"
+	"log/slog"
 	"sync"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -35,18 +37,20 @@ func (s Schedule) open(now time.Time) bool {
 // sweeper removes what was scavenged, on each node separately. On the leader it
 // also starts scavenges.
 type sweeper struct {
-	lead *lead
+	service *Service
+	replica *Replica
+	leads   func() bool
+	counted time.Time // time of the last count; only the task uses it
 
 	mu      sync.Mutex
 	now     engine.Swept  // the running sweep, or the last one
 	through firn.Position // its scavenge
 	could   engine.Swept  // what a scavenge would have removed at the last count
-	passed  time.Time     // time of the last count
 }
 
 const (
-	sweepLook     = time.Second      // how often a node checks whether there is something to remove
-	scavengeLook  = time.Hour        // how often it counts what a scavenge could remove
+	sweepPoll     = time.Second      // how often a node checks whether there is something to remove
+	countEvery    = time.Hour        // how often it counts what a scavenge could remove
 	scavengeFirst = 10 * time.Minute // after the start
 	scavengeWorth = 20               // worth it if one in this many bytes of the store can be removed,
 	scavengeBytes = 1 << 30          // or this many bytes
@@ -55,72 +59,59 @@ const (
 	sweepLogEvery = 10 * time.Second
 )
 
-func newSweeper(l *lead) *sweeper { return &sweeper{lead: l} }
-
-// run works until ctx ends.
-func (w *sweeper) run(ctx context.Context) {
-	e := w.lead.replica.Engine
-	log := w.lead.service.options.Logger
-	w.passed = w.clock().Add(scavengeFirst - scavengeLook)
-	look := time.NewTicker(sweepLook)
-	defer look.Stop()
-	for {
-		select {
-		case <-look.C:
-		case <-ctx.Done():
-			return
-		}
-		if p, swept := e.Scavenged(); !swept {
-			if err := w.sweep(ctx, p); err != nil {
-				if ctx.Err() == nil {
-					log.Error("scavenging has stopped; it begins again", "error", err)
-				}
-				continue
-			}
-		}
-		w.consider(ctx)
-	}
+func newSweeper(s *Service, r *Replica, leads func() bool) *sweeper {
+	return &sweeper{service: s, replica: r, leads: leads, counted: s.options.Now().Add(scavengeFirst - countEvery)}
 }
 
-func (w *sweeper) clock() time.Time { return w.lead.service.options.Now() }
+func (w *sweeper) task() task.Task {
+	return task.Task{Name: "scavenge", Step: w.step, Delay: sweepPoll, Warning: "scavenging has stopped; it begins again", Level: slog.LevelError}
+}
 
-// consider counts from time to time what a scavenge could remove. On the leader
-// it scavenges if it is time to, and worth it.
-func (w *sweeper) consider(ctx context.Context) {
+// step sweeps after a scavenge. Otherwise it considers one from time to time.
+func (w *sweeper) step(ctx context.Context) (task.Next, error) {
+	if through, swept := w.replica.Engine.Scavenged(); !swept {
+		return task.After(sweepPoll), w.sweep(ctx, through)
+	}
 	now := w.clock()
-	if since := now.Sub(w.passed); since >= 0 && since < scavengeLook { // below 0: the clock was put back
-		return
+	if since := now.Sub(w.counted); since >= 0 && since < countEvery { // below 0: the clock was put back
+		return task.Skip(sweepPoll), nil
 	}
-	w.passed = now
-	e, log := w.lead.replica.Engine, w.lead.service.options.Logger
-	ages, err := w.lead.replica.agesAsOf(now)
-	var could engine.Swept
-	if err == nil {
-		count := e.EstimateSweepable
-		if s := w.lead.service.options.Scavenge; s.daily() && s.open(now) {
-			count = e.Sweepable // a single event decides
-		}
-		share := sleep.Share{Context: ctx, Rest: countRest, Activity: e.Activity}
-		could, err = count(ctx, record.Micros(ages), func(context.Context, engine.Swept, uint64) error { return share.Step() })
+	w.counted = now
+	return task.After(sweepPoll), w.consider(ctx, now)
+}
+
+func (w *sweeper) clock() time.Time { return w.service.options.Now() }
+
+// consider counts what a scavenge could remove. On the leader it scavenges if it is time to,
+// and worth it.
+func (w *sweeper) consider(ctx context.Context, now time.Time) error {
+	ages, err := w.replica.agesAsOf(now)
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		w.note(could)
-		err = w.decide(ctx, could.Bytes)
+	e := w.replica.Engine
+	count := e.EstimateSweepable
+	if s := w.service.options.Scavenge; s.daily() && s.open(now) {
+		count = e.Sweepable // a single event decides
 	}
-	if err != nil && ctx.Err() == nil {
-		log.Warn("not scavenged for now", "error", err)
+	share := sleep.Share{Context: ctx, Rest: countRest, Activity: e.Activity}
+	could, err := count(ctx, record.Micros(ages), func(context.Context, engine.Swept, uint64) error { return share.Step() })
+	if err != nil {
+		return err
 	}
+	w.note(could)
+	return w.decide(ctx, could.Bytes)
 }
 
 func (w *sweeper) decide(ctx context.Context, could uint64) error {
-	s := w.lead.service.options.Scavenge
-	term, _ := w.lead.leading()
-	if term == 0 || s.Off || s.daily() && !s.open(w.clock()) {
+	s := w.service.options.Scavenge
+	outsideHours := s.daily() && !s.open(w.clock())
+	if !w.leads() || s.Off || outsideHours {
 		return nil
 	}
-	stats, err := w.lead.replica.Engine.Stats()
+	stats, err := w.replica.Engine.Stats()
 	if err == nil && worth(could, stats.Bytes, s.daily()) {
-		_, err = w.lead.service.scavenge(ctx, "", firn.NewID())
+		_, err = w.service.scavenge(ctx, "", firn.NewID())
 	}
 	return err
 }
@@ -134,13 +125,13 @@ func (w *sweeper) note(could engine.Swept) {
 // scavengeable returns what a scavenge would have removed from this node at the
 // last count, about an hour ago or less.
 func (s *Service) scavengeable() engine.Swept {
-	l := s.lead.Load()
-	if l == nil {
+	b := s.background.Load()
+	if b == nil {
 		return engine.Swept{}
 	}
-	l.sweeper.mu.Lock()
-	defer l.sweeper.mu.Unlock()
-	return l.sweeper.could
+	b.sweeper.mu.Lock()
+	defer b.sweeper.mu.Unlock()
+	return b.sweeper.could
 }
 
 // worth reports whether it is worth removing this many bytes from a store.
@@ -154,7 +145,7 @@ func worth(could, held uint64, daily bool) bool {
 // sweep removes what is gone by the scavenge at a position, and reports how far it is. It
 // rests while the store is in use, unless the space is needed.
 func (w *sweeper) sweep(ctx context.Context, through firn.Position) error {
-	r, log := w.lead.replica, w.lead.service.options.Logger
+	r, log := w.replica, w.service.options.Logger
 	log.Info("scavenging begins", "through", through)
 	share, logged := sleep.Share{Context: ctx, Rest: sweepRest, Activity: r.Engine.Activity}, time.Now()
 	done, err := r.Engine.Sweep(ctx, func(ctx context.Context, done engine.Swept, _ uint64) error {
@@ -255,12 +246,12 @@ func (s *Service) Scavenge(ctx context.Context, actor string, id firn.ID, progre
 	look := time.NewTicker(100 * time.Millisecond)
 	defer look.Stop()
 	for {
-		l := s.lead.Load()
-		if l == nil {
+		b := s.background.Load()
+		if b == nil {
 			return wire.Scavenged{}, firn.Errorf(firn.ErrUnavailable, "this node is stopping; the scavenge at position %d goes on by itself", appended.Position)
 		}
-		_, swept := l.replica.Engine.Scavenged()
-		done := l.sweeper.progress(appended.Position)
+		_, swept := b.replica.Engine.Scavenged()
+		done := b.sweeper.progress(appended.Position)
 		if swept {
 			return wire.Scavenged{Position: appended.Position, Time: appended.Time, Layers: done.Layers, Events: done.Events, Bytes: done.Bytes}, nil
 		}

@@ -63,8 +63,8 @@ func (s *Service) checkScheduling(ctx context.Context, writes []command.Write) (
 }
 
 // refuseSchedule returns why the events of a schedule must not be appended now, or nil.
-func (l *lead) refuseSchedule(due *engine.DueSchedule, now time.Time) *firn.Error {
-	s, e := l.service, l.replica.Engine
+func (b *background) refuseSchedule(due *engine.DueSchedule, now time.Time) *firn.Error {
+	s, e := b.service, b.replica.Engine
 	account, err := s.table(e).ResolveActor(due.Actor, due.SetAt, now)
 	if err == nil {
 		err = requireWrites(account, due.Writes)

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/subscription"
 	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/server/internal/audit"
 	"github.com/firndb/firn/server/internal/connections"
@@ -38,6 +39,7 @@ type Options struct {
 	GroupWithDeleted func(*firn.Group) bool
 
 	Views ViewOptions
+	Tasks *task.Runner // of the node; default: a new one
 
 	Connections *connections.Registry // of the doors; default: an empty one
 	Audit       *audit.Recorder       // nil: no audit
@@ -56,11 +58,11 @@ type Replica struct {
 type Service struct {
 	options Options
 
-	replica       atomic.Pointer[Replica] // nil: there is none
-	lead          atomic.Pointer[lead]    // of the replica
-	subscriptions atomic.Int64            // number of open ones
-	reads         atomic.Uint64           // of events and states, since the start
-	shaped        atomic.Pointer[shapes]  // for the latest definitions
+	replica       atomic.Pointer[Replica]    // nil: there is none
+	background    atomic.Pointer[background] // of the replica
+	subscriptions atomic.Int64               // number of open ones
+	reads         atomic.Uint64              // of events and states, since the start
+	shaped        atomic.Pointer[shapes]     // for the latest definitions
 	access        access
 	refusals      refusals
 
@@ -82,6 +84,9 @@ func New(o Options) *Service {
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
+	}
+	if o.Tasks == nil {
+		o.Tasks = task.NewRunner(o.Logger)
 	}
 	if o.Connections == nil {
 		o.Connections = new(connections.Registry)
@@ -110,11 +115,12 @@ func (s *Service) Use(r *Replica) {
 		s.access.joining.Store(r.Joining)
 	}
 	s.replica.Store(r)
-	var next *lead
+	var next *background
 	if r != nil {
-		next = s.startLead(r)
+		next = s.newBackground(r)
+		next.start()
 	}
-	if before := s.lead.Swap(next); before != nil {
+	if before := s.background.Swap(next); before != nil {
 		before.close()
 	}
 }

@@ -2,55 +2,85 @@ package service
 
 import (
 	"context"
+	"sync"
 
-	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/task"
+	"github.com/firndb/firn/server/internal/erasure"
 	"github.com/firndb/firn/server/internal/tasks"
+	"github.com/firndb/firn/server/internal/views"
 )
 
-// tasks lists the background work on a replica. Each task has a goroutine from when the replica
-// is put to use, and must return when its context ends, which is before the replica is closed.
+// background is the background work on one replica, and the state that it shares with calls.
 // Work that outlasts a replica is listed in server/tasks.go.
-func (l *lead) tasks() []func(context.Context) {
-	r := &tasks.Replica{
-		Engine: l.replica.Engine, Log: l.replica.Log, Logger: l.service.options.Logger,
-		Leading: l.leading, Refuse: l.refuseSchedule,
-	}
-	return []func(context.Context){
-		// On every node.
-		l.follow,
-		l.followUsers,
-		l.finishJoining,
-		l.writeAudit,
-		l.sweeper.run,
-		l.keepViews,
-		r.IndexIDs,
-		r.IndexTags,
-		r.ShortenTags,
+type background struct {
+	service *Service
+	replica *Replica
 
-		// These act only while the node leads.
-		l.followDefinitions,
-		l.keeper.run,
-		l.finishErasures,
-		r.FireSchedules,
-		r.EnforceTagRules,
-	}
+	store   *tasks.Replica
+	groups  *coordinators
+	keeper  *keeper
+	sweeper *sweeper
+	eraser  *erasure.Eraser
+	views   *views.Views // nil: they are off
+
+	stopped <-chan struct{} // closed when the tasks are to end
+	cancel  context.CancelFunc
+	running sync.WaitGroup
 }
 
-// startLead starts the tasks of a replica.
-func (s *Service) startLead(r *Replica) *lead {
-	ctx, cancel := context.WithCancel(context.Background())
-	l := &lead{service: s, replica: r, stopped: ctx.Done(), cancel: cancel, groups: make(map[string]*coordinated), changed: make(chan struct{})}
-	l.keeper, l.sweeper = newKeeper(l), newSweeper(l)
-	l.views, l.eraser = s.newViews(r), s.newEraser(r)
-	for _, task := range l.tasks() {
-		l.running.Go(func() { task(ctx) })
+// replicaTasks run on every node, from when the replica is put to use until before it is closed.
+func (b *background) replicaTasks() []task.Task {
+	all := []task.Task{
+		task.WhileLeading("leadership", b.replica.Log, b.lead),
+		b.usersTask(),
+		b.sweeper.task(),
+		b.store.IndexIDs(),
+		b.store.IndexTags(),
+		b.store.ShortenTags(),
 	}
-	return l
+	if b.replica.Joining != nil {
+		all = append(all, b.catchUpTask())
+	}
+	if b.service.options.Audit != nil {
+		all = append(all, b.auditTask())
+	}
+	return all
+}
+
+// lead runs the leader's tasks until ctx ends with the term.
+func (b *background) lead(ctx context.Context, term uint64) {
+	b.service.options.Tasks.Run(ctx, task.Term,
+		b.keeper.beginTerm(),
+		b.groups.beginTerm(ctx, term),
+		b.erasuresTask(),
+		b.store.FireSchedules(),
+		b.store.EnforceTagRules(),
+	)
+}
+
+// leads reports whether this node leads, and has applied all that earlier leaders have acknowledged.
+func (b *background) leads() bool {
+	term, _ := b.groups.currentTerm()
+	return term > 0
+}
+
+// newBackground returns the work on a replica, of which nothing runs yet.
+func (s *Service) newBackground(r *Replica) *background {
+	b := &background{service: s, replica: r, views: s.newViews(r), eraser: s.newEraser(r)}
+	b.store = &tasks.Replica{Engine: r.Engine, Log: r.Log, Logger: s.options.Logger, Refuse: b.refuseSchedule}
+	b.groups, b.keeper, b.sweeper = newCoordinators(s, r), newKeeper(s, r), newSweeper(s, r, b.leads)
+	return b
+}
+
+func (b *background) start() {
+	ctx, cancel := context.WithCancel(context.Background())
+	b.stopped, b.cancel = ctx.Done(), cancel
+	b.running.Go(func() { b.service.options.Tasks.Run(ctx, task.Replica, b.replicaTasks()...) })
+	b.running.Go(func() { b.keepViews(ctx) })
 }
 
 // close ends the tasks, and waits for them.
-func (l *lead) close() {
-	l.cancel()
-	l.running.Wait()
-	l.lay(firn.Errorf(firn.ErrUnavailable, "this node is stopping, or being set up from an image; ask another node"))
+func (b *background) close() {
+	b.cancel()
+	b.running.Wait()
 }

@@ -37,9 +37,9 @@ func (s *Service) newViews(r *Replica) *views.Views {
 }
 
 // keepViews runs the views, once those of the previous replica have closed their files.
-func (l *lead) keepViews(ctx context.Context) {
-	s := l.service
-	if l.views == nil {
+func (b *background) keepViews(ctx context.Context) {
+	s := b.service
+	if b.views == nil {
 		if err := s.PurgeViews(ctx, 0); err != nil {
 			s.options.Logger.Warn("the rows of views could not be removed", "error", err)
 		}
@@ -47,15 +47,15 @@ func (l *lead) keepViews(ctx context.Context) {
 	}
 	_ = s.keepingViews.lock(context.Background()) // it fails only when its context ends
 	defer s.keepingViews.unlock()
-	l.views.Run(ctx)
+	b.views.Run(ctx)
 }
 
 func (s *Service) currentViews() (*views.Views, error) {
 	if s.options.Views.Off {
 		return nil, firn.Errorf(firn.ErrUnavailable, "this node runs with --views=false, and answers no SQL; ask another node")
 	}
-	if l := s.lead.Load(); l != nil {
-		return l.views, nil
+	if b := s.background.Load(); b != nil {
+		return b.views, nil
 	}
 	return nil, errNoReplica()
 }

@@ -87,7 +87,7 @@ func (w *watch) end(why error) {
 }
 
 // ended returns why the call must end, or nil. It looks at the users itself: the call may
-// have read events from after a change that followUsers has not seen yet.
+// have read events from after a change that usersTask has not seen yet.
 func (w *watch) ended() error {
 	if t, err := w.service.currentTable(); err == nil && w.checked.Swap(t) != t {
 		w.check(t, w.service.options.Now())

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 )
 
 const (
@@ -15,51 +16,51 @@ const (
 )
 
 // IndexIDs keeps this node's index of ids up to date.
-func (r *Replica) IndexIDs(ctx context.Context) {
-	e := r.Engine
-	for pause := indexEvery; sleep.For(ctx, pause) == nil; {
-		pause = indexEvery
-		share := sleep.Share{Context: ctx, Rest: indexRest, Activity: e.Activity}
-		err := e.UpdateIndexes(ctx, func(int) error {
-			if share.Rest = indexRest; e.UnindexedLayers() > indexLagMax {
-				share.Rest = 0
-			}
-			return share.Step()
-		})
-		if err != nil && ctx.Err() == nil {
-			r.Logger.Warn("the index of ids was not updated; searches are slower until it is", "error", err)
-			pause = indexRetry
-		}
+func (r *Replica) IndexIDs() task.Task {
+	return task.Task{
+		Name: "index-ids", Step: task.Every(indexEvery, r.indexIDs), Delay: indexEvery, Retry: sleep.Constant(indexRetry),
+		Warning: "the index of ids was not updated; searches are slower until it is",
 	}
+}
+
+func (r *Replica) indexIDs(ctx context.Context) error {
+	share := sleep.Share{Context: ctx, Activity: r.Engine.Activity}
+	return r.Engine.UpdateIndexes(ctx, func(int) error {
+		share.Rest = indexRest
+		if r.Engine.UnindexedLayers() > indexLagMax {
+			share.Rest = 0
+		}
+		return share.Step()
+	})
 }
 
 // IndexTags keeps this node's index of types and tags up to date.
 // It is not paced: Apply has to do what it leaves undone.
-func (r *Replica) IndexTags(ctx context.Context) {
-	e := r.Engine
-	for ctx.Err() == nil {
-		defined, err := e.IndexTags(ctx)
-		if err == nil {
-			r.Log.SetIndexed(defined)
-			select {
-			case <-e.TagsDue():
-			case <-ctx.Done():
-			}
-		} else if ctx.Err() == nil {
-			r.Logger.Warn("the index of types and tags was not updated; queries are slower until it is", "error", err)
-			_ = sleep.For(ctx, indexRetry)
-		}
+func (r *Replica) IndexTags() task.Task {
+	return task.Task{
+		Name: "index-tags", Step: r.indexTags, Retry: sleep.Constant(indexRetry),
+		Warning: "the index of types and tags was not updated; queries are slower until it is",
 	}
 }
 
-// ShortenTags converts what this node's index of tags has from before cluster version 4.
-func (r *Replica) ShortenTags(ctx context.Context) {
-	for pause := indexEvery; sleep.For(ctx, pause) == nil; {
-		pause = indexEvery
-		share := sleep.Share{Context: ctx, Rest: indexRest, Activity: r.Engine.Activity}
-		if err := r.Engine.ShortenTags(ctx, share.Step); err != nil && ctx.Err() == nil {
-			r.Logger.Warn("the index of types and tags was not converted; it takes more space until it is", "error", err)
-			pause = indexRetry
-		}
+func (r *Replica) indexTags(ctx context.Context) (task.Next, error) {
+	defined, err := r.Engine.IndexTags(ctx)
+	if err != nil {
+		return task.Next{}, err
 	}
+	r.Log.SetIndexed(defined)
+	return task.On(r.Engine.TagsDue()), nil
+}
+
+// ShortenTags converts what this node's index of tags has from before cluster version 4.
+func (r *Replica) ShortenTags() task.Task {
+	return task.Task{
+		Name: "convert-tags", Step: task.Every(indexEvery, r.shortenTags), Delay: indexEvery, Retry: sleep.Constant(indexRetry),
+		Warning: "the index of types and tags was not converted; it takes more space until it is",
+	}
+}
+
+func (r *Replica) shortenTags(ctx context.Context) error {
+	share := sleep.Share{Context: ctx, Rest: indexRest, Activity: r.Engine.Activity}
+	return r.Engine.ShortenTags(ctx, share.Step)
 }

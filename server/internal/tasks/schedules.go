@@ -3,6 +3,7 @@ package tasks
 import (
 	"cmp"
 	"context"
+	"log/slog"
 	"sync"
 	"time"
 
@@ -10,10 +11,11 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 )
 
 const (
-	// waitMax is how long the loop trusts a timer while schedules are pending. Timers do
+	// waitMax is how long the task trusts a timer while schedules are pending. Timers do
 	// not notice that a clock was set, or that the machine has slept.
 	waitMax = time.Second
 
@@ -24,35 +26,23 @@ const (
 	forever    = time.Duration(1<<63 - 1)
 )
 
-// FireSchedules proposes to fire the schedules that are due, while this node leads. It keeps
+// FireSchedules is the leader's task that proposes to fire the schedules that are due. It keeps
 // no state: what is pending is in the store, and the log decides about each proposal, so one
 // that is lost, repeated or outdated does no harm. Only one is under way at a time, so that
 // other appends get their turn when many schedules are due.
-func (r *Replica) FireSchedules(ctx context.Context) {
-	for failing := false; ctx.Err() == nil; {
-		term, changed := r.Leading()
-		wait := forever
-		var earlier <-chan struct{}
-		if term > 0 {
-			var err error
-			searching, stop := r.fireMeanwhile(ctx)
-			wait, err = r.reviewAndFire(searching)
-			if stop(); err != nil && !failing && ctx.Err() == nil {
-				r.Logger.Info("schedules that are due have to wait", "reason", err)
-			}
-			failing, earlier = err != nil, r.Engine.ScheduledEarlier()
-		}
-		var elapsed <-chan time.Time
-		if wait != forever {
-			elapsed = time.After(wait)
-		}
-		select {
-		case <-elapsed:
-		case <-earlier:
-		case <-changed:
-		case <-ctx.Done():
-		}
+func (r *Replica) FireSchedules() task.Task {
+	return task.Task{Name: "schedules", Step: r.fireSchedules, Warning: "schedules that are due have to wait", Level: slog.LevelInfo}
+}
+
+func (r *Replica) fireSchedules(ctx context.Context) (task.Next, error) {
+	searching, stop := r.fireMeanwhile(ctx)
+	defer stop()
+	wait, err := r.reviewAndFire(searching)
+	next := task.On(r.Engine.ScheduledEarlier())
+	if wait != forever {
+		next = next.OrAfter(wait)
 	}
+	return next, err
 }
 
 // fireMeanwhile keeps a slow bucket from delaying the schedules that do not need it. Once a search

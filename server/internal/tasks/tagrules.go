@@ -8,42 +8,50 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 )
 
-// The pause between two looks at rules that are not in force yet doubles within these.
-const (
-	tagRulesPauseMin = 2 * time.Millisecond
-	tagRulesPauseMax = time.Second
-)
+// tagRulesBackoff is the pause between two checks of rules that are not in force yet.
+var tagRulesBackoff = sleep.Backoff{Min: 2 * time.Millisecond, Max: time.Second}
 
-// EnforceTagRules puts rules for tags into force while this node leads, once every member
+// tagRulesQuietPolls take half a second. A longer wait is logged.
+const tagRulesQuietPolls = 9
+
+// EnforceTagRules is the leader's task that puts rules for tags into force, once every member
 // has indexed the history for them.
-func (r *Replica) EnforceTagRules(ctx context.Context) {
-	e, log := r.Engine, r.Logger
-	for pause := tagRulesPauseMin; ; {
-		inForce, defined := e.Definitions(command.ClassTags)
-		rules := e.TagRules()
-		change := nextTagsChange(rules, inForce)
-		if change == nil {
-			if pause = tagRulesPauseMin; e.WaitDefined(ctx, defined) != nil {
-				return
-			}
-			continue
-		}
-		if term, _ := r.Leading(); term > 0 {
-			if waiting := r.Log.Unindexed(rules.At); waiting == nil || change.Body == nil {
-				if result, err := Propose(ctx, e, r.Log, change, nil); err == nil && result.Err == nil {
-					continue
-				}
-			} else if pause < tagRulesPauseMax && 2*pause >= tagRulesPauseMax {
-				log.Info("rules for tags wait until all nodes have indexed the history", "key", string(change.Name), "nodes", waiting)
-			}
-		}
-		if sleep.For(ctx, pause) != nil {
-			return
-		}
-		pause = min(2*pause, tagRulesPauseMax)
+func (r *Replica) EnforceTagRules() task.Task {
+	enforcer := &tagRulesEnforcer{Replica: r}
+	return task.Task{Name: "tag-rules", Step: enforcer.step, Retry: tagRulesBackoff, Warning: "rules for tags are not in force yet"}
+}
+
+type tagRulesEnforcer struct {
+	*Replica
+	polls int // of the members, since all rules were last in force
+}
+
+func (t *tagRulesEnforcer) step(ctx context.Context) (task.Next, error) {
+	inForce, defined := t.Engine.Definitions(command.ClassTags)
+	rules := t.Engine.TagRules()
+	change := nextTagsChange(rules, inForce)
+	if change == nil {
+		t.polls = 0
+		return OnDefinition(t.Engine, defined), nil
 	}
+	if waiting := t.Log.Unindexed(rules.At); waiting != nil && change.Body != nil {
+		t.polls++
+		if t.polls == tagRulesQuietPolls {
+			t.Logger.Info("rules for tags wait until all nodes have indexed the history", "key", string(change.Name), "nodes", waiting)
+		}
+		return task.After(tagRulesBackoff.Pause(t.polls)), nil
+	}
+	result, err := Propose(ctx, t.Engine, t.Log, change, nil)
+	if err != nil {
+		return task.Next{}, err
+	}
+	if result.Err != nil {
+		return task.Next{}, result.Err
+	}
+	return task.After(0), nil
 }
 
 // nextTagsChange returns a change that brings the definitions of tags in line with the

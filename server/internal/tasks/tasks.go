@@ -1,14 +1,16 @@
 // Package tasks has the background work that needs only a replica's engine and log: firing
-// schedules, indexing, and putting rules for tags into force. Each task is a method of
-// [Replica] that runs until its context ends. The table in service/tasks.go starts them.
+// schedules, indexing, and putting rules for tags into force. A method of [Replica] returns each
+// task, and service/tasks.go runs them.
 package tasks
 
 import (
+	"context"
 	"log/slog"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication"
 )
 
@@ -18,10 +20,11 @@ type Replica struct {
 	Log    *replication.Node
 	Logger *slog.Logger
 
-	// Leading returns the term in which the node leads, 0 for none, and a channel that is
-	// closed when that changes.
-	Leading func() (term uint64, changed <-chan struct{})
-
 	// Refuse returns why the events of a schedule must not be appended at a time, or nil.
 	Refuse func(*engine.DueSchedule, time.Time) *firn.Error
+}
+
+// OnDefinition asks for the next step when a definition has changed after a position.
+func OnDefinition(e *engine.Engine, after firn.Position) task.Next {
+	return task.When(func(ctx context.Context) error { return e.WaitDefined(ctx, after) })
 }

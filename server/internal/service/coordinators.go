@@ -1,0 +1,175 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/group"
+	"github.com/firndb/firn/internal/task"
+	"github.com/firndb/firn/server/internal/tasks"
+)
+
+// coordinators has a coordinator for each consumer group while this node leads.
+type coordinators struct {
+	service *Service
+	replica *Replica
+
+	mu      sync.Mutex
+	term    uint64 // 0: this node does not lead, or has not begun to
+	groups  map[string]*coordinated
+	changed chan struct{} // closed when term changes
+}
+
+// coordinated is a group and its coordinator.
+type coordinated struct {
+	*group.Coordinator
+	created  firn.Position
+	version  uint64   // of the definition
+	types    []string // under which the events are stored
+	prefixes []string
+}
+
+func newCoordinators(s *Service, r *Replica) *coordinators {
+	return &coordinators{service: s, replica: r, changed: make(chan struct{})}
+}
+
+// beginTerm admits consumers, and returns the task that follows the definitions of groups.
+// When the task ends, consumers are told why leading has ended.
+func (c *coordinators) beginTerm(leading context.Context, term uint64) task.Task {
+	c.setTerm(term)
+	return task.Task{Name: "groups", Step: c.step, Close: func() { c.endTerm(context.Cause(leading)) }}
+}
+
+func (c *coordinators) step(context.Context) (task.Next, error) {
+	_, defined := c.replica.Engine.Definitions(command.ClassGroup)
+	c.coordinate()
+	return tasks.OnDefinition(c.replica.Engine, defined), nil
+}
+
+func (c *coordinators) endTerm(cause error) {
+	if errors.Is(cause, context.Canceled) {
+		cause = firn.Errorf(firn.ErrUnavailable, "this node is stopping, or being set up from an image; ask another node")
+	}
+	for _, g := range c.setTerm(0) {
+		g.Stop(cause)
+	}
+}
+
+// setTerm returns the groups of the previous term.
+func (c *coordinators) setTerm(term uint64) map[string]*coordinated {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	previous := c.groups
+	close(c.changed)
+	c.term, c.groups, c.changed = term, make(map[string]*coordinated), make(chan struct{})
+	return previous
+}
+
+func (c *coordinators) currentTerm() (term uint64, changed <-chan struct{}) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.term, c.changed
+}
+
+// coordinate starts, updates and ends coordinators according to the definitions
+// of groups.
+func (c *coordinators) coordinate() {
+	var ended []*coordinated
+	c.mu.Lock()
+	if c.term > 0 {
+		ended = c.coordinateAll()
+	}
+	c.mu.Unlock()
+	for _, g := range ended {
+		g.Stop(firn.Errorf(firn.ErrNotFound, "the group was deleted"))
+	}
+}
+
+func (c *coordinators) coordinateAll() (ended []*coordinated) {
+	definitions, _ := c.replica.Engine.Definitions(command.ClassGroup)
+	shapes := c.service.shapes(c.replica.Engine)
+	defined := make(map[string]bool)
+	for i := range definitions {
+		d := &definitions[i]
+		progress, found := c.replica.Engine.GroupProgress(d.Name)
+		settings, _, err := group.Decode(d.Name, d.Body)
+		if !found || err != nil || progress.Created > d.Position {
+			continue // the group has changed again and will be handled again
+		}
+		defined[d.Name] = true
+		asked, _ := shapes.asked(firn.Query{Types: settings.Types, TypePrefixes: settings.TypePrefixes})
+		settings.Types, settings.TypePrefixes = asked.Types, asked.TypePrefixes
+		g := c.groups[d.Name]
+		if g != nil && g.created != progress.Created {
+			ended = append(ended, g)
+			g = nil
+		}
+		if g == nil {
+			g = &coordinated{created: progress.Created, Coordinator: group.Start(group.Options{
+				Engine: c.replica.Engine, Log: c.replica.Log, Group: settings, Created: progress.Created, Epoch: c.term,
+				Now: c.service.options.Now, Logger: c.service.options.Logger, WithDeleted: c.service.groupWithDeleted(&settings),
+			})}
+			c.groups[d.Name] = g
+		} else if g.version != d.Version || !slices.Equal(g.types, settings.Types) || !slices.Equal(g.prefixes, settings.TypePrefixes) {
+			g.Update(settings)
+		}
+		g.version, g.types, g.prefixes = d.Version, settings.Types, settings.TypePrefixes
+	}
+	for name, g := range c.groups {
+		if !defined[name] {
+			ended = append(ended, g)
+			delete(c.groups, name)
+		}
+	}
+	return ended
+}
+
+// coordinator returns the coordinator of a group. If another node leads, the
+// error says so. If this node has just become the leader, it waits until the
+// leader's work has begun, or stopped is closed.
+func (c *coordinators) coordinator(ctx context.Context, name string, stopped <-chan struct{}) (*group.Coordinator, error) {
+	for {
+		term, changed := c.currentTerm()
+		now, turned, err := c.replica.Log.Leadership()
+		if err != nil {
+			return nil, err
+		}
+		if term == now {
+			break
+		}
+		select {
+		case <-changed:
+		case <-turned:
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-stopped:
+			return nil, firn.Errorf(firn.ErrUnavailable, "this node is stopping; ask another node")
+		}
+	}
+	c.coordinate() // the group may have been defined just now
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if g := c.groups[name]; g != nil {
+		return g.Coordinator, nil
+	}
+	return nil, noGroup(name)
+}
+
+func noGroup(name string) error {
+	return firn.Errorf(firn.ErrNotFound, "there is no group %.128q; create it, or check its name and your rights on its streams", name)
+}
+
+// all returns the coordinators of all groups, while this node leads.
+func (c *coordinators) all() []*group.Coordinator {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	var all []*group.Coordinator
+	for _, g := range c.groups {
+		all = append(all, g.Coordinator)
+	}
+	return all
+}
