@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/task"
 )
 
 // The calls between the peer ports. A number is never reused.
@@ -51,6 +52,8 @@ type report struct {
 	DiskFree uint64 `json:"disk_free"`
 	Full     bool   `json:"full,omitempty"`   // it has too little space to take part
 	Damage   string `json:"damage,omitempty"` // describes the damage to its machine's data
+
+	FailingTasks []task.Status `json:"failing_tasks,omitempty"`
 
 	Moved  map[string]string `json:"moved,omitempty"`  // where members answer that are not where they are recorded, by id
 	Copies []copying         `json:"copies,omitempty"` // being sent by this node

@@ -3,6 +3,8 @@ package replication
 import (
 	"fmt"
 	"time"
+
+	"github.com/firndb/firn/internal/task"
 )
 
 // Status is the cluster as one node sees it. The node's data about itself is
@@ -31,6 +33,8 @@ type NodeStatus struct {
 	Version  string
 	DiskFree uint64
 	Damage   string // describes the damage to its data; "": none is known
+
+	FailingTasks []task.Status // must not be changed
 
 	Copy Copy // the copy of the store that it is being sent
 
@@ -84,6 +88,7 @@ func (n *Node) Status() Status {
 			}
 		}
 		ns.Client, ns.Doors, ns.Applied, ns.Version, ns.DiskFree, ns.Damage = r.Client, r.doors(), r.Applied, r.Version, r.DiskFree, r.Damage
+		ns.FailingTasks = r.FailingTasks
 		for id, c := range copies {
 			if id.to == ns.ID {
 				ns.Copy = Copy{c.Sent, c.Bytes, c.GivenUp}

@@ -1,6 +1,10 @@
 package server
 
-import "github.com/firndb/firn/internal/task"
+import (
+	"github.com/firndb/firn/internal/task"
+	"github.com/firndb/firn/replication"
+	"github.com/firndb/firn/server/wire"
+)
 
 // startTasks starts the background work that outlasts a replica. Work on one replica is listed
 // in service/tasks.go.
@@ -22,4 +26,22 @@ func (n *Node) startTasks() error {
 // runTasks runs tasks until they are done, or [Node.Close] ends them and waits for them.
 func (n *Node) runTasks(scope task.Scope, tasks ...task.Task) {
 	n.running.Go(func() { n.tasks.Run(n.ctx, scope, tasks...) })
+}
+
+// taskStatus returns all tasks of this node, and then the failing ones of the other members.
+func (n *Node) taskStatus(members []replication.NodeStatus) (all []wire.TaskStatus) {
+	add := func(node string, tasks []task.Status) {
+		for _, t := range tasks {
+			all = append(all, wire.TaskStatus{
+				Node: node, Name: t.Name, Scope: string(t.Scope), Failures: uint64(t.Failures), LastError: t.LastError, FailedAt: t.FailedAt.UTC(),
+			})
+		}
+	}
+	add(n.config.ID, n.tasks.Status())
+	for _, m := range members {
+		if m.Up && m.ID != n.config.ID {
+			add(m.ID, m.FailingTasks)
+		}
+	}
+	return all
 }

@@ -182,7 +182,11 @@ func (m *memory) PurgeAndDropBackups(ctx context.Context, id firn.ID, progress f
 func (m *memory) Status(context.Context, string) (wire.ClusterStatus, error) {
 	return wire.ClusterStatus{Leader: "n1", Term: 7, Access: "users", Nodes: []wire.NodeStatus{
 		{ID: "n1", Role: "voter", Up: true, Address: "127.0.0.1:7400", Peer: "127.0.0.1:7410", HTTP: "127.0.0.1:7420", Applied: 12, Version: "v1", DiskFree: 99},
-	}, Warnings: []string{"the store's time is ahead"}}, nil
+	}, Warnings: []string{"the store's time is ahead"}, Tasks: []wire.TaskStatus{
+		{Node: "n1", Name: "scrub", Scope: "node", Failures: 2, LastError: "the disk\nis full", FailedAt: time.Unix(1790000000, 0).UTC()},
+		{Node: "n1", Name: "audit", Scope: "replica", LastError: "no leader", FailedAt: time.Unix(1780000000, 0).UTC()},
+		{Node: "n1", Name: "schedules", Scope: "term"},
+	}}, nil
 }
 
 func (m *memory) WhoAmI(context.Context) (firn.Caller, error) {

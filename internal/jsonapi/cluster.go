@@ -20,6 +20,17 @@ type Cluster struct {
 
 	Bucket     *Bucket   `json:"bucket,omitzero"`
 	LastBackup time.Time `json:"last_backup,omitzero"`
+	Tasks      []Task    `json:"tasks,omitzero"`
+}
+
+// Task is a background task of a node.
+type Task struct {
+	Node      string    `json:"node"`
+	Name      string    `json:"name"`
+	Scope     string    `json:"scope"`
+	Failures  uint64    `json:"failures"`
+	LastError string    `json:"last_error,omitzero"`
+	FailedAt  time.Time `json:"failed_at,omitzero"`
 }
 
 // Node is a member of the cluster.

@@ -3,8 +3,8 @@ package task
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"log/slog"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -16,6 +16,8 @@ const (
 	retryDefault = time.Second
 	retryMin     = time.Millisecond // a failing task cannot spin, whatever wakes it
 	warnEvery    = time.Minute      // while a task keeps failing
+
+	errorRunesMax = 1000 // in a status; the log has the whole error
 )
 
 // Runner runs the tasks of one node, and knows their status.
@@ -26,13 +28,14 @@ type Runner struct {
 	running map[*Task]Status
 }
 
-// Status describes a task that has started and not ended.
+// Status describes a task that has started and not ended. Nodes of different releases send it
+// to each other as JSON.
 type Status struct {
-	Name      string
-	Scope     Scope
-	Failures  int       // in a row; 0: the last step has succeeded
-	LastError error     // is kept after the task has recovered; nil: it has never failed
-	FailedAt  time.Time // of LastError
+	Name      string    `json:"name"`
+	Scope     Scope     `json:"scope"`
+	Failures  int       `json:"failures"`   // in a row; 0: the task works
+	LastError string    `json:"last_error"` // is kept after the task has recovered; "": it has never failed
+	FailedAt  time.Time `json:"failed_at"`  // of LastError
 }
 
 // NewRunner returns a runner without tasks.
@@ -52,11 +55,26 @@ func (r *Runner) Run(ctx context.Context, scope Scope, tasks ...Task) {
 
 // Status returns the tasks, sorted by scope and name.
 func (r *Runner) Status() []Status {
+	return r.list(func(Status) bool { return true })
+}
+
+// Failing is like Status, without the tasks that work.
+func (r *Runner) Failing() []Status {
+	return r.list(func(s Status) bool { return s.Failures > 0 })
+}
+
+func (r *Runner) list(wanted func(Status) bool) (tasks []Status) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.SortedFunc(maps.Values(r.running), func(a, b Status) int {
+	for _, s := range r.running {
+		if wanted(s) {
+			tasks = append(tasks, s)
+		}
+	}
+	slices.SortFunc(tasks, func(a, b Status) int {
 		return cmp.Or(cmp.Compare(a.Scope, b.Scope), cmp.Compare(a.Name, b.Name))
 	})
+	return tasks
 }
 
 func (r *Runner) run(ctx context.Context, scope Scope, t *Task) {
@@ -76,11 +94,11 @@ func (r *Runner) run(ctx context.Context, scope Scope, t *Task) {
 		switch {
 		case err != nil:
 			status.Failures++
-			status.LastError, status.FailedAt = err, time.Now()
+			status.LastError, status.FailedAt = fmt.Sprintf("%.*s", errorRunesMax, err), time.Now()
 			r.publish(t, status)
 			if status.Failures == 1 || time.Since(warned) >= warnEvery {
 				warned = time.Now()
-				r.logFailure(ctx, t, status)
+				r.logFailure(ctx, t, err, status.Failures)
 			}
 			next = t.retry(next, status.Failures)
 		case next.skipped:
@@ -96,13 +114,13 @@ func (r *Runner) run(ctx context.Context, scope Scope, t *Task) {
 	}
 }
 
-func (r *Runner) logFailure(ctx context.Context, t *Task, status Status) {
+func (r *Runner) logFailure(ctx context.Context, t *Task, err error, failures int) {
 	level := slog.LevelWarn
 	if t.Level != nil {
 		level = t.Level.Level()
 	}
 	message := cmp.Or(t.Warning, "a background task has failed")
-	r.logger.Log(ctx, level, message, "error", status.LastError, "task", t.Name, "failures", status.Failures)
+	r.logger.Log(ctx, level, message, "error", err, "task", t.Name, "failures", failures)
 }
 
 func (r *Runner) publish(t *Task, status Status) {

@@ -97,12 +97,12 @@ func TestStatusAndLogOfAFailingTask(t *testing.T) {
 				t.Errorf("after %v: %+v, want %+v", time.Since(began), got, want)
 			}
 		}
-		expect(Status{"a", Term, 1, errStep, began})
+		expect(Status{"a", Term, 1, errStep.Error(), began})
 		time.Sleep(80 * time.Second)
 		last := time.Now()
-		expect(Status{"a", Term, 3, errStep, last})
+		expect(Status{"a", Term, 3, errStep.Error(), last})
 		time.Sleep(80 * time.Second)
-		expect(Status{"a", Term, 0, errStep, last})
+		expect(Status{"a", Term, 0, errStep.Error(), last})
 		cancel()
 		expect()
 		if want := []error{errStep, errStep, errStep, nil, nil}; !slices.Equal(reported, want) {

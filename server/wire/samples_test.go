@@ -191,6 +191,10 @@ func samples() []sample {
 		{"status-is-damaged", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, Nodes: []wire.NodeStatus{
 			{ID: "n2", Role: "voter", Up: true, Applied: 1000, Damage: "layer 7 is damaged"}, {ID: "n3", Role: "voter"},
 		}}},
+		{"status-is-tasks", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, Access: "open", Tasks: []wire.TaskStatus{
+			{Node: "n1", Name: "schedules", Scope: "term"},
+			{Node: "n2", Name: "scrub", Scope: "node", Failures: 3, LastError: "the disk is full", FailedAt: time.UnixMicro(1790000000000000).UTC()},
+		}}},
 		{"status-is-warned", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, Access: "open", Warnings: []string{"the store's time is ahead", "the disk is full"}}},
 		{"status-is-backed-up", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, LastBackup: someTime}},
 		{"status-is-bucket", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, Bucket: &wire.BucketStatus{

@@ -15,8 +15,9 @@ import (
 //	                  damage str, only where there is any,
 //	                  copied uint, copy bytes uint, copy given up str, only
 //	                  where there is a copy; damage is then there too],
-//	 access str, warnings array of str, only if there are any or a backup follows,
-//	 bucket or nil, last backup time, only if either is there]
+//	 access str, warnings array of str, only if there are any or more follows,
+//	 bucket or nil, last backup time, only if either is there or tasks follow,
+//	 tasks array of task, only if there are any]
 type ClusterStatus struct {
 	Leader  string // id of the leader; "": there is none
 	Term    uint64
@@ -31,6 +32,10 @@ type ClusterStatus struct {
 
 	Bucket     *BucketStatus // nil: the node has no continuous backup
 	LastBackup time.Time     // when a member last sent a single backup; zero: none is known
+
+	// Tasks has all background tasks of the node that answers, and then the failing ones of the
+	// other members that are up. Nodes of earlier releases report none.
+	Tasks []TaskStatus
 }
 
 // NodeStatus describes one node.
@@ -75,12 +80,19 @@ func (m *ClusterStatus) fields(c *codec) {
 		orNil(c, &m.Bucket, c.bucketStatus)
 		c.time(&m.LastBackup)
 		later -= 2
+		if later > 0 {
+			list(c, &m.Tasks, 1<<15, c.taskStatus)
+			later--
+		}
 	}
 	c.end(later)
 }
 
 // optional returns how many of the optional fields are written.
 func (m *ClusterStatus) optional() int {
+	if len(m.Tasks) > 0 {
+		return 4
+	}
 	if m.Bucket != nil || !m.LastBackup.IsZero() {
 		return 3
 	}

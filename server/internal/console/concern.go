@@ -56,6 +56,11 @@ func clusterConcerns(c *jsonapi.Cluster) (all []concern) {
 		}
 		add(false, "Node %s reports: %s.", c.Node, warning)
 	}
+	for _, t := range c.Tasks {
+		if t.Failures > 0 {
+			add(false, "Task %s is failing on node %s: %s.", t.Name, t.Node, t.LastError)
+		}
+	}
 	return all
 }
 

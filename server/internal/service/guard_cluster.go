@@ -28,7 +28,21 @@ func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
 			}
 		}
 	}
+	if !g.seesTaskErrors(ctx) {
+		for i := range status.Tasks {
+			if t := &status.Tasks[i]; t.LastError != "" {
+				t.LastError = "the details need the right operate"
+			}
+		}
+	}
 	return status, err
+}
+
+// seesTaskErrors reports whether the caller may read errors that can name any stream, file or
+// bucket. The faults that Verify reports do so too, and need the same right.
+func (g Guard) seesTaskErrors(ctx context.Context) bool {
+	who, err := g.resolve(ctx)
+	return err == nil && who.CoversSome(firn.RightOperate, "")
 }
 
 // seesBucket reports whether the caller may know where the backups are.

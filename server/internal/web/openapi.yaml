@@ -2390,6 +2390,20 @@ components:
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
         bucket: {$ref: "#/components/schemas/Bucket"}
         last_backup: {type: string, format: date-time, description: When a member last sent a single backup}
+        tasks:
+          type: array
+          items: {$ref: "#/components/schemas/Task"}
+          description: All background tasks of the node that answers, and the failing ones of the other members
+    Task:
+      type: object
+      required: [node, name, scope, failures]
+      properties:
+        node: {type: string}
+        name: {type: string}
+        scope: {type: string, description: "How long it runs: `node`, `replica` or `term`"}
+        failures: {type: integer, description: In a row; 0 if the task works}
+        last_error: {type: string, description: Kept after the task has recovered. The details need the right operate}
+        failed_at: {type: string, format: date-time, description: Of the last error}
     Bucket:
       type: object
       description: >-

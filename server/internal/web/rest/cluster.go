@@ -14,6 +14,7 @@ func getCluster(ctx context.Context, c *Call) (any, error) {
 	return jsonapi.Cluster{
 		ID: s.Cluster, History: s.History, Node: c.Guard.Identity().Node, Leader: s.Leader, Term: s.Term, Version: s.Version,
 		Access: s.Access, Warnings: append([]string{}, s.Warnings...), Bucket: bucketOf(s.Bucket), LastBackup: s.LastBackup.UTC(),
+		Tasks: mapped(s.Tasks, func(t *wire.TaskStatus) jsonapi.Task { return jsonapi.Task(*t) }),
 		Nodes: mapped(s.Nodes, func(n *wire.NodeStatus) jsonapi.Node {
 			return jsonapi.Node{
 				ID: n.ID, Role: n.Role, Up: n.Up, Address: n.Address, Peer: n.Peer, HTTP: n.HTTP,

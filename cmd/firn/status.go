@@ -1,0 +1,144 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/server/wire"
+)
+
+func newStatusCommand(c *console) *cobra.Command {
+	var tasks bool
+	cmd := &cobra.Command{
+		Use: "status", Short: "Show the nodes and the leader", Args: cmdline.Args(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if tasks {
+				return c.connected(cmd, runTaskStatus)
+			}
+			return c.connected(cmd, runClusterStatus)
+		},
+	}
+	cmd.Flags().BoolVar(&tasks, "tasks", false, "list the background tasks of one node (--addr names it), and the failing ones of the others")
+	return cmd
+}
+
+func runClusterStatus(s *session) error {
+	status, err := s.db.Status(s.ctx, s.address())
+	if err != nil {
+		return err
+	}
+	if s.print.Format != "json" {
+		return s.clusterTable(&status)
+	}
+	nodes := make([][]byte, len(status.Nodes))
+	for i := range status.Nodes {
+		nodes[i] = output.ObjectLine(nodeFields(&status.Nodes[i]))
+	}
+	var o jsonline.Object
+	if status.Leader == "" {
+		o.Null("leader")
+	} else {
+		o.String("leader", status.Leader)
+	}
+	o.Uint("term", status.Term)
+	o.String("access", status.Access)
+	o.Uint("cluster_version", status.Version)
+	o.JSON("nodes", jsonline.List(nodes))
+	if len(status.Warnings) > 0 {
+		o.Strings("warnings", status.Warnings)
+	}
+	if status.Bucket != nil {
+		o.JSON("bucket", output.ObjectLine(bucketFields(status.Bucket, s.now())))
+	}
+	if !status.LastBackup.IsZero() {
+		o.String("last_backup", jsonline.FormatTime(status.LastBackup))
+	}
+	if len(status.Tasks) > 0 {
+		tasks := make([][]byte, len(status.Tasks))
+		for i, t := range status.Tasks {
+			tasks[i] = output.ObjectLine(taskFields(t))
+		}
+		o.JSON("tasks", jsonline.List(tasks))
+	}
+	return s.print.Line(o.Bytes())
+}
+
+func (s *session) clusterTable(status *wire.ClusterStatus) error {
+	leader := status.Leader
+	if leader == "" {
+		leader = "none"
+	}
+	fmt.Fprintf(s.print.W, "leader %s, term %d, access %s, cluster version %d\n", leader, status.Term, status.Access, status.Version)
+	for i := range status.Nodes {
+		if err := s.print.Row(nodeFields(&status.Nodes[i])...); err != nil {
+			return err
+		}
+	}
+	if err := s.print.Settle(); err != nil {
+		return err
+	}
+	if b := status.Bucket; b != nil {
+		spans := spanTexts(b.Spans)
+		fmt.Fprintf(s.print.W, "%s: lag %v, %s\n", escape.Cell(strings.TrimSpace("bucket "+b.URL)), b.Lag.Round(time.Millisecond), spans[len(spans)-1])
+	}
+	if !status.LastBackup.IsZero() {
+		fmt.Fprintln(s.print.W, "last single backup:", status.LastBackup.UTC().Format(time.RFC3339))
+	}
+	for _, warning := range status.Warnings {
+		fmt.Fprintln(s.print.W, "warning:", warning)
+	}
+	for _, t := range status.Tasks {
+		if t.Failures > 0 {
+			fmt.Fprintf(s.print.W, "warning: task %s is failing on node %s (%d in a row, last at %s): %s\n",
+				escape.Cell(t.Name), escape.Cell(t.Node), t.Failures, t.FailedAt.Format(time.RFC3339), escape.Line(t.LastError))
+		}
+	}
+	return nil
+}
+
+func nodeFields(n *wire.NodeStatus) []output.Field {
+	fields := []output.Field{
+		output.Text("id", n.ID), output.Text("role", n.Role), output.Bool("up", n.Up),
+		output.Text("address", n.Address), output.Text("peer", n.Peer), output.Text("http", n.HTTP),
+		output.Number("applied", n.Applied), output.Number("lag", n.Lag), output.Text("version", n.Version), output.Number("disk_free", n.DiskFree),
+	}
+	if n.Damage != "" {
+		fields = append(fields, output.Text("damage", n.Damage))
+	}
+	if n.CopyBytes > 0 {
+		fields = append(fields, output.Number("copied", n.Copied), output.Number("copy_bytes", n.CopyBytes))
+	}
+	if n.CopyGivenUp != "" {
+		fields = append(fields, output.Text("copy_given_up", n.CopyGivenUp))
+	}
+	return fields
+}
+
+func runTaskStatus(s *session) error {
+	status, err := s.db.Status(s.ctx, s.address())
+	if err != nil {
+		return err
+	}
+	if len(status.Tasks) == 0 {
+		return firn.Errorf(firn.ErrUnsupported, "the node runs a release that does not report its tasks; upgrade it, or read its log")
+	}
+	for _, t := range status.Tasks {
+		if err := s.print.Row(taskFields(t)...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func taskFields(t wire.TaskStatus) []output.Field {
+	return output.Fields(jsonapi.Task(t), "node", "name", "scope", "failures", "failed_at", "last_error")
+}

@@ -1,0 +1,82 @@
+package servertest_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/servertest"
+	"github.com/firndb/firn/server/wire"
+)
+
+// faultyOutbox can refuse n2 the directory that a scrub needs.
+type faultyOutbox struct {
+	vfs.FS
+	broken atomic.Bool
+}
+
+func (fs *faultyOutbox) MkdirAll(dir string, mode os.FileMode) error {
+	if fs.broken.Load() && strings.HasSuffix(filepath.ToSlash(dir), "n2/outbox") {
+		return errors.New("no room for salary-7")
+	}
+	return fs.FS.MkdirAll(dir, mode)
+}
+
+func TestStatusShowsTasks(t *testing.T) {
+	t.Parallel()
+	fs := &faultyOutbox{FS: vfs.NewMem()}
+	c := servertest.StartIn(t, 2, server.Surroundings{FS: fs, LogFile: 1 << 20}, func(_ int, c *server.Config) {
+		c.DiskFree = func() (uint64, error) { return 1 << 40, nil }
+		c.Scrub = server.Scrub{Rate: 1 << 30, First: 200 * time.Millisecond, Every: 200 * time.Millisecond}
+	})
+	boss := as(t, c.Addresses, defineUser(t, c.Dial(), "boss", firn.RoleAdmin))
+	operator, tenant := userWith(t, boss, "ops", `{"allow":["operate"]}`), defineUser(t, boss, "shop", firn.RoleWrite, "order-")
+	find := func(db *client.Client, asked int, node, name string) wire.TaskStatus {
+		for _, task := range succeeds(db.Status(t.Context(), c.Address(asked)))(t).Tasks {
+			if task.Node == node && task.Name == name {
+				return task
+			}
+		}
+		return wire.TaskStatus{}
+	}
+
+	fs.broken.Store(true)
+	testenv.Await(t, "n1 reports the failure on n2", func() bool { return strings.Contains(find(boss, 0, "n2", "scrub").LastError, "salary-7") })
+	for token, want := range map[string]string{operator: "no room for salary-7", tenant: "the details need the right operate"} {
+		for asked := range 2 {
+			db := as(t, c.Address(asked), token)
+			testenv.Await(t, "the status says: "+want, func() bool { return find(db, asked, "n2", "scrub").LastError == want })
+		}
+		_, body := answered(t, "http://"+c.HTTP(1)+"/v1/cluster", "Authorization: Bearer "+token)
+		if !strings.Contains(body, `"last_error":"`+want+`","failed_at":"`) {
+			t.Errorf("HTTP lacks %q: %s", want, body)
+		}
+	}
+
+	fs.broken.Store(false)
+	testenv.Await(t, "the scrub recovers", func() bool {
+		own := find(boss, 1, "n2", "scrub")
+		return own.Failures == 0 && own.LastError != "" && find(boss, 0, "n2", "scrub").Name == ""
+	})
+
+	ids := []string{"n1", "n2"}
+	for leader, id := range ids {
+		testenv.Await(t, "only "+id+" has the leader's tasks", func() bool {
+			if succeeds(boss.Status(t.Context(), c.Address(leader)))(t).Leader != id {
+				_ = boss.Transfer(t.Context(), id) // it is repeated until it has worked
+				return false
+			}
+			return find(boss, leader, id, "schedules").Scope == "term" && find(boss, 1-leader, ids[1-leader], "schedules").Name == ""
+		})
+	}
+}
