@@ -60,7 +60,9 @@ func TestNewCertificates(t *testing.T) {
 	stays := (leader + 1) % 3
 	var dials atomic.Int32
 	kept := servertest.Dial(t, p.Address(stays), client.Options{TLS: config, Dial: func(ctx context.Context, address string) (net.Conn, error) {
-		dials.Add(1)
+		if address == p.Address(stays) { // during an election a client tries the other members too
+			dials.Add(1)
+		}
 		var d net.Dialer
 		return d.DialContext(ctx, "tcp", address)
 	}})
