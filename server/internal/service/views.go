@@ -31,7 +31,8 @@ func (s *Service) newViews(r *Replica) *views.Views {
 		o.HasRoom = func() bool { return true }
 	}
 	return views.New(views.Options{
-		Engine: r.Engine, Dir: o.Dir, CatchUp: r.Log.ReadIndex, Cores: cores.Process, HasRoom: o.HasRoom, Now: s.options.Now, Logger: s.options.Logger,
+		Engine: r.Engine, Dir: o.Dir, CatchUp: r.Log.ReadIndex, HasRoom: o.HasRoom,
+		Cores: cores.Process, Tasks: s.options.Tasks, Now: s.options.Now, Logger: s.options.Logger,
 		Definitions: func(at firn.Position) ([]views.Source, views.Shapes, error) { return s.viewsAt(r.Engine, at) },
 	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/snapshot"
 )
@@ -26,6 +27,7 @@ type Options struct {
 	CatchUp func(context.Context) error
 
 	Cores   *cores.Scheduler
+	Tasks   *task.Runner
 	HasRoom func() bool // the disk has more free space than the node needs
 	Now     func() time.Time
 	Logger  *slog.Logger
@@ -84,7 +86,7 @@ func New(o Options) *Views {
 func (v *Views) Run(ctx context.Context) {
 	context.AfterFunc(ctx, v.stop) // the writer may be waiting for queries
 	w := &writer{Views: v}
-	w.run(ctx)
+	v.Tasks.Run(ctx, task.Replica, task.Task{Name: "views", Step: w.step, Warning: "views make no progress", Level: slog.LevelError})
 	v.stop()
 	v.readers.exclusively(w.closeFile)
 	v.temp.unregister()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/server/internal/cores"
 )
 
@@ -34,27 +35,31 @@ type writer struct {
 	wanted     []listed // what the definitions ask for, without builds
 	reconciled bool     // the builds are those
 
+	unreported error // of a round or a job, until a step has returned it
+
 	trouble   string
 	distance  firn.Position // of the unfinished builds from the head, after their last slice
 	restUntil time.Time     // of the unfinished builds
 	walLooked time.Time
 }
 
-func (w *writer) run(ctx context.Context) {
-	for ctx.Err() == nil {
-		select {
-		case <-w.nudged:
-		default:
-		}
-		s := w.Engine.Sight(w.Now())
-		var pause time.Duration
-		err := guarded(func() (err error) { pause, err = w.round(ctx, s); return err })
-		if err != nil && ctx.Err() == nil {
-			w.failed(err)
-			pause = idlePause
-		}
-		w.wait(ctx, s, pause)
+func (w *writer) step(ctx context.Context) (task.Next, error) {
+	select {
+	case <-w.nudged:
+	default:
 	}
+	s := w.Engine.Sight(w.Now())
+	var pause time.Duration
+	err := guarded(func() (err error) { pause, err = w.round(ctx, s); return err })
+	if err != nil && ctx.Err() == nil {
+		w.failed(err)
+		pause = idlePause
+	}
+	err, w.unreported = w.unreported, nil
+	return task.When(func(ctx context.Context) error {
+		w.wait(ctx, s, pause)
+		return nil
+	}), err
 }
 
 // wait returns when the next round is to begin. A store without views is not watched, so that
@@ -346,9 +351,6 @@ func (w *writer) failed(err error) {
 			return
 		}
 	}
-	if trouble := "writing its rows has failed: " + err.Error(); trouble != w.trouble {
-		w.trouble = trouble
-		w.Logger.Error("views make no progress", "error", err)
-	}
+	w.trouble, w.unreported = "writing its rows has failed: "+err.Error(), err
 	w.readers.exclusively(w.closeFile)
 }
