@@ -6,6 +6,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/sleep"
 )
 
 // conclude adds the effect of an answer to a step.
@@ -41,7 +42,7 @@ func (c *Coordinator) conclude(f *flight, it *item, settings *firn.Group) {
 	if answer.outcome == firn.RetryLater && (set.Attempts < settings.MaxAttempts || planted.Is(planted.OneAttemptMore)) { // the limit of attempts is never reached
 		delay := answer.delay
 		if delay == 0 {
-			delay = backoff(settings, set.Attempts)
+			delay = sleep.Backoff{Min: settings.RetryMin, Max: settings.RetryMax}.Pause(int(set.Attempts))
 		}
 		set.State, set.Due = command.AsideDue, uint64(max(0, answer.at.Add(delay).UnixMicro()))
 	} else {
@@ -61,15 +62,6 @@ func (c *Coordinator) conclude(f *flight, it *item, settings *firn.Group) {
 	}
 	c.pass(f, it) // this removes the old aside before the new one is added
 	c.add(f, set)
-}
-
-// backoff returns the delay of an event after a number of failed attempts.
-func backoff(settings *firn.Group, attempts uint32) time.Duration {
-	delay := settings.RetryMin
-	for ; attempts > 1 && delay < settings.RetryMax; attempts-- {
-		delay *= 2
-	}
-	return min(delay, settings.RetryMax)
 }
 
 // pass continues after an item.
