@@ -6,7 +6,7 @@
 //	backups/NAME          the manifest of a backup; see manifest.go
 //	files/SHA-256         the files that the manifests name, each once
 //	erasures              what a restore must erase again; see erasures.go
-//	fetched               the archived objects that an unfinished backup has copied; see copies.go
+//	fetched               the archived objects that an unfinished backup has copied; see directory_target.go
 //	unfinished/           what is being received
 //
 // A backup consists of a manifest and the files of a store that it names. A
@@ -18,6 +18,16 @@
 //	defer taking.Close()
 //	manifest, err := taking.Receive(ctx, image, …) // the node leaves out what taking.Held() lists
 //	err = place.Copy(ctx, manifest, to, …)         // a directory that engine.Open accepts as its data
+//
+// # Directories and buckets
+//
+// A bucket has another layout (package continuous). Both are behind [Storage] and [Target], so
+// that they have the same checks:
+//
+//	take.go      receives a backup
+//	verify.go    verifies all of them
+//	extract.go   copies one out for a restore
+//	check.go     the checks that these three share
 //
 // # After a crash
 //

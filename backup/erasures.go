@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -36,9 +37,7 @@ func (p *Place) Erasures() (all []firn.Erasure, until time.Time, err error) {
 	return all, list.Until, nil
 }
 
-// AddErasures adds to the place's erasures, durably and all or none. m is what Receive has returned,
-// and erasures are all that its cluster had when it was taken.
-func (t *Taking) AddErasures(m *Manifest, erasures []firn.Erasure) error {
+func (t *directoryTarget) AddErasures(_ context.Context, m *Manifest, erasures []firn.Erasure) error {
 	p := t.place
 	earlier, until, err := p.Erasures()
 	if err != nil {

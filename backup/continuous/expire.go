@@ -31,15 +31,6 @@ func (s *Store) removeBefore(ctx context.Context, oldest Base, written time.Time
 	})
 }
 
-// KeepSingle removes the single backups except for the newest ones, and returns their names. The
-// cluster's own bases stay.
-func (s *Store) KeepSingle(ctx context.Context, newest int, now time.Time) (gone []string, err error) {
-	return s.removeBases(ctx, now.Add(-unfinishedLasts), func(all []Base) []Base {
-		singles := slices.DeleteFunc(all, func(b Base) bool { return !b.Single })
-		return singles[:max(0, len(singles)-max(1, newest))]
-	})
-}
-
 // removeBases removes the chosen bases, and then each file that no other names: if one of those
 // did, or if it was written before a time.
 func (s *Store) removeBases(ctx context.Context, written time.Time, choose func([]Base) []Base) (gone []string, err error) {

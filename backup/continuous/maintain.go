@@ -207,12 +207,12 @@ func (m *maintainer) takeBase(parent context.Context, reason string) (b Base, er
 var errAbandoned = firn.Errorf(firn.ErrUnavailable, "a purge has interrupted a base; it is taken again")
 
 func (m *maintainer) uploadBase(ctx context.Context) (_ *backup.Manifest, copied int64, err error) {
-	taking, err := m.store.take(ctx, m.Node)
+	target := &baseTarget{Store: m.store, tempDir: m.TempDir}
+	taking, err := target.begin(ctx, m.Node)
 	if err != nil {
 		return nil, 0, err
 	}
-	taking.TempDir = m.TempDir
-	taking.lastTime = func(p firn.Position) (time.Time, error) { return m.Engine.Sight(m.Now()).TimeAt(p) }
+	defer taking.Close()
 	from := backup.Source{Node: m.Node, Release: m.Release, Taken: m.Now()}
 	if err := m.replica.ReadIndex(ctx); err != nil {
 		return nil, 0, err

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/diskfs"
 )
 
 // Plan is how a store is restored: from a base, and the objects of the log after it.
@@ -46,9 +46,6 @@ func (s *Store) Plan(ctx context.Context, at firn.Point, base string) (*Plan, er
 		return nil, firn.Errorf(firn.ErrNotFound, "the history %v in %s has no finished base, so nothing can be restored from it", s.ID, s.bucket)
 	}
 	p := &planner{Store: s, bases: bases, at: at, toEnd: at.IsZero() || at.Kind() == firn.PointEnd}
-	if p.there, err = s.files(ctx); err != nil {
-		return nil, err
-	}
 	if base == "" {
 		return p.choose(ctx)
 	}
@@ -67,7 +64,6 @@ func (s *Store) Plan(ctx context.Context, at firn.Point, base string) (*Plan, er
 type planner struct {
 	*Store
 	bases  []Base
-	there  map[backup.Sum]bool
 	at     firn.Point
 	toEnd  bool
 	faults []string
@@ -137,7 +133,7 @@ func (p *planner) begin(ctx context.Context, i int) (*Plan, error) {
 	if i > 0 {
 		plan.older = p.bases[i-1].Name
 	}
-	return plan, p.checkFiles(m, p.there)
+	return plan, backup.CheckComplete(ctx, p.Store, m)
 }
 
 // holds reports whether a store that ends at a point has everything up to the one that is wanted.
@@ -212,14 +208,8 @@ func lastGood(p Point) string {
 
 // Fill writes the base into a directory. It calls progress with numbers of bytes.
 func (p *Plan) Fill(ctx context.Context, dir string, progress func(done, total uint64)) error {
-	var mu sync.Mutex
-	done, total := uint64(0), uint64(p.Base.StoreBytes())
-	err := p.store.Copy(ctx, p.Base, dir, func(bytes int64) {
-		mu.Lock()
-		defer mu.Unlock()
-		done += uint64(bytes)
-		progress(done, total)
-	})
+	total := uint64(p.Base.StoreBytes())
+	err := backup.Extract(ctx, p.store, p.Base, diskfs.Private, dir, func(done int64) { progress(uint64(done), total) })
 	switch at := p.At.String(); {
 	case !errors.Is(err, firn.ErrDamaged):
 		return err

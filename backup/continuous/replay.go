@@ -50,12 +50,9 @@ func (p *Plan) fetchLog(ctx context.Context) iter.Seq[fetched] {
 	}
 }
 
-// Replay applies the log to an engine that has the base. It calls progress with numbers of bytes.
+// Replay applies the log to the store that Fill has written. It calls progress with numbers of bytes.
 // An ErrDamaged names the object, and the last point that can still be restored.
 func (p *Plan) Replay(ctx context.Context, e *engine.Engine, progress func(done, total uint64)) error {
-	if m := e.Mark(); m.Index != p.Base.Index || m.Chain != p.Base.Chain {
-		return firn.Errorf(firn.ErrDamaged, "the files of the base %s end at index %d, and do not have the hash chain of its manifest", p.Base.Name, m.Index)
-	}
 	good, done := Point{p.Base.Position, p.Base.Time}, uint64(0)
 	for f := range p.fetchLog(ctx) {
 		err := p.apply(e, &f)

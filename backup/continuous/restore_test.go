@@ -168,16 +168,15 @@ func TestRestoredClusterHasItsOwnHistory(t *testing.T) {
 func TestSingleBackupsShareFiles(t *testing.T) {
 	c := newWorld(t).start(1)
 	other := buckettest.NewMemory(c.now)
-	var store *continuous.Store
-	var taking *continuous.Taking
+	var taking *backup.Taking
 	var last firn.Position
 	for range 3 {
 		last = c.append(50, "x").Position
 		status := must(c.db.Status(t.Context(), ""))
 		c.pass(time.Second)
 		check(c.db.Backup(t.Context(), "", client.BackupOptions{}, func(node client.Node, _ uint64, image io.Reader) error {
-			store = must(continuous.Create(t.Context(), other, status.Cluster, status.History))
-			taking = must(store.Take(t.Context(), node.ID))
+			store := must(continuous.Create(t.Context(), other, status.Cluster, status.History))
+			taking = must(store.Take(t.Context()))
 			_, err := taking.Receive(t.Context(), image, backup.Source{Node: node.ID, Taken: c.now()}, func(int64) {})
 			return err
 		}))
@@ -185,7 +184,7 @@ func TestSingleBackupsShareFiles(t *testing.T) {
 	if taking.Shared == 0 {
 		t.Error("the third backup shares nothing")
 	}
-	if gone := must(store.KeepSingle(t.Context(), 1, c.now())); len(gone) != 2 {
+	if gone := must(taking.Keep(1)); len(gone) != 2 {
 		t.Errorf("removed %v", gone)
 	}
 	if _, done, err := restore(t, other, "", end, ""); err != nil || done.Position != last {

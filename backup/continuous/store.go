@@ -198,10 +198,14 @@ func put(ctx context.Context, b bucket.Bucket, name string, body []byte) error {
 // open reads an object that should be there.
 func (s *Store) open(ctx context.Context, name string) (io.ReadCloser, error) {
 	r, err := s.bucket.Get(ctx, name)
+	return r, s.missingAsDamage(name, err)
+}
+
+func (s *Store) missingAsDamage(name string, err error) error {
 	if errors.Is(err, firn.ErrNotFound) {
-		return nil, firn.Errorf(firn.ErrDamaged, "the object %s is missing", s.url(name))
+		return firn.Errorf(firn.ErrDamaged, "the object %s is missing", s.url(name))
 	}
-	return r, err
+	return err
 }
 
 func (s *Store) get(ctx context.Context, name string, bytesMax int64) ([]byte, error) {

@@ -2,178 +2,119 @@ package continuous
 
 import (
 	"context"
-	"errors"
 	"io"
 	"slices"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
-	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/diskfs"
 )
 
-// Taking is a base that is being taken.
-type Taking struct {
-	TempDir string // where each file waits until its name, the SHA-256, is known; "": the system's
-
-	Copied int64 // bytes of new files, so far
-	Shared int64 // bytes of files that the bucket already had, so far
-
-	store    *Store
-	single   bool
-	there    map[backup.Sum]bool
-	held     map[backup.Sum]int64
-	copies   map[string]backup.File                 // of archived objects, which the bucket has; by their names as files
-	lastTime func(firn.Position) (time.Time, error) // nil: not known
+// baseTarget is a history as a [backup.Target].
+type baseTarget struct {
+	*Store
+	single    bool
+	tempDir   string // where each file waits until its name, the SHA-256, is known; "": the system's
+	stored    map[backup.Sum]int64
+	committed Base
 }
 
-// Take begins a single backup from a node; "" means that of the newest base.
-func (s *Store) Take(ctx context.Context, node string) (*Taking, error) {
-	t, err := s.take(ctx, node)
-	if err == nil {
-		t.single = true
-	}
-	return t, err
+// Take begins a single backup.
+func (s *Store) Take(ctx context.Context) (*backup.Taking, error) {
+	return (&baseTarget{Store: s, single: true}).begin(ctx, "")
 }
 
-func (s *Store) take(ctx context.Context, node string) (t *Taking, err error) {
+// begin starts a base that shares files with a node's previous one; for "", with the newest.
+func (t *baseTarget) begin(ctx context.Context, node string) (_ *backup.Taking, err error) {
 	const basesAsked = 20 // for the node's last one
-	t = &Taking{store: s, held: map[backup.Sum]int64{}, copies: map[string]backup.File{}}
-	if t.there, err = s.files(ctx); err != nil {
+	if t.stored, err = t.Files(ctx); err != nil {
 		return nil, err
 	}
-	bases, err := s.Bases(ctx)
+	bases, err := t.Bases(ctx)
+	if err != nil {
+		return nil, err
+	}
 	for _, b := range slices.Backward(bases[max(0, len(bases)-basesAsked):]) {
-		m, err := s.Manifest(ctx, b)
-		if err != nil || node != "" && m.Node != node {
-			continue // the files are then read, but still not uploaded again
-		}
-		for _, f := range m.Files {
-			if t.there[f.Sum] && f.IsCopy() {
-				t.copies[f.Name] = f
-			} else if t.there[f.Sum] {
-				t.held[f.Sum] = f.Bytes
-			}
-		}
-		break
-	}
-	return t, err
-}
-
-// Held returns files that the node need not send, with their sizes.
-func (t *Taking) Held() map[backup.Sum]int64 { return t.held }
-
-// Receive stores an image as a base. It calls progress with the number of bytes that it has so
-// far. After an error, the files that were uploaded serve the next attempt.
-func (t *Taking) Receive(ctx context.Context, image io.Reader, from backup.Source, progress func(done int64)) (*backup.Manifest, error) {
-	s := t.store
-	m := &backup.Manifest{Node: from.Node, Release: from.Release, Local: from.Local, Taken: from.Taken}
-	info, err := engine.ReadImage(image, func(f *engine.ImageFile) (err error) {
-		if f.Name == backup.ArchivedList {
-			m.Archived, err = backup.ReadArchivedList(f)
-			return err
-		}
-		if err := t.file(ctx, f, progress); err != nil {
-			return err
-		}
-		progress(t.Copied + t.Shared)
-		m.Files = append(m.Files, backup.File{Name: f.Name, Bytes: f.Bytes, Sum: f.Sum})
-		return ctx.Err()
-	})
-	if err != nil {
-		return nil, err
-	}
-	if info.Cluster != s.Cluster || info.History != s.ID {
-		return nil, firn.Errorf(firn.ErrInvalid, "the node is in history %v, and the backup was begun for %v; take it again", firn.ID(info.History), s.ID)
-	}
-	if t.single {
-		if err := t.copyArchive(ctx, m, &from, progress); err != nil {
-			return nil, err
-		}
-	}
-	b := newBase(from.Taken, info.Index, t.single)
-	m.Name, m.Cluster, m.History = b.Name, s.Cluster, s.ID
-	m.Index, m.Term, m.Position, m.Chain = info.Index, info.Term, info.Head, info.Chain
-	if t.lastTime != nil && m.Position > 0 {
-		if m.Time, err = t.lastTime(m.Position); err != nil {
-			return nil, err
-		}
-	}
-	if err := put(ctx, s.bucket, s.baseName(b), m.Text()); err != nil {
-		return nil, err
-	}
-	// Somebody who has not seen this manifest may have removed a file that it shares.
-	if _, err = s.wholeManifest(ctx, b); errors.Is(err, firn.ErrDamaged) {
-		return nil, errors.Join(firn.Errorf(firn.ErrUnavailable, "%v; take the backup again", err), s.bucket.Delete(ctx, s.baseName(b)))
-	}
-	return m, err
-}
-
-func (t *Taking) file(ctx context.Context, f *engine.ImageFile, progress func(done int64)) error {
-	if f.Held {
-		t.Shared += f.Bytes
-		return nil
-	}
-	spool, err := diskfs.NewScratch(t.TempDir)
-	if err != nil {
-		return err
-	}
-	defer spool.Close()
-	done := t.Copied + t.Shared
-	if _, err := io.Copy(io.MultiWriter(spool, counter(func(n int64) { done += n; progress(done) })), f.Body); err != nil {
-		return err
-	}
-	return t.upload(ctx, spool, backup.File{Name: f.Name, Bytes: f.Bytes, Sum: f.Sum})
-}
-
-// copyArchive adds copies of the archived objects that this bucket does not have: all of them,
-// unless it is the cluster's own.
-func (t *Taking) copyArchive(ctx context.Context, m *backup.Manifest, from *backup.Source, progress func(done int64)) error {
-	listing := t.store.listLayers()
-	for _, o := range m.Archived {
-		there, err := listing.of(ctx, historyOf(o.Name))
+		m, err := t.Manifest(ctx, b)
 		if err != nil {
-			return err
+			continue // its files are then read, but still not uploaded again
 		}
-		if there[o.Name] {
-			continue
+		if node == "" || m.Node == node {
+			return backup.Begin(ctx, t, m.Node, slices.DeleteFunc(m.Files, t.lacks)), nil
 		}
-		if _, isKnown := t.copies[o.File]; isKnown {
-			t.Shared += o.Bytes
-		} else if err := t.fetch(ctx, o, from); err != nil {
-			return err
-		}
-		m.AddCopy(t.copies[o.File])
-		progress(t.Copied + t.Shared)
 	}
-	return nil
+	return backup.Begin(ctx, t, "", nil), nil
 }
 
-func (t *Taking) fetch(ctx context.Context, o backup.Object, from *backup.Source) error {
-	spool, err := diskfs.NewScratch(t.TempDir)
+// lacks reports whether a file is missing or too short. An encrypted object is longer than its file.
+func (t *baseTarget) lacks(f backup.File) bool {
+	size, isStored := t.stored[f.Sum]
+	return !isStored || size < f.Bytes
+}
+
+func (t *baseTarget) PutFile(ctx context.Context, write func(io.Writer) (backup.File, error)) (isNew bool, _ error) {
+	spool, err := diskfs.NewScratch(t.tempDir)
 	if err != nil {
-		return err
+		return false, err
 	}
 	defer spool.Close()
-	f, err := from.Fetch(ctx, o, spool)
-	if err == nil {
-		err = t.upload(ctx, spool, f)
+	f, err := write(spool)
+	if err != nil || !t.lacks(f) {
+		return false, err
 	}
-	if err == nil {
-		t.copies[o.File] = f
+	if err := t.bucket.Put(ctx, t.fileName(f.Sum), spool.File, f.Bytes); err != nil {
+		return false, err
 	}
-	return err
+	t.stored[f.Sum] = f.Bytes
+	return true, nil
 }
 
-func (t *Taking) upload(ctx context.Context, spool *diskfs.Scratch, f backup.File) error {
-	if t.there[f.Sum] {
-		t.Shared += f.Bytes
-		return nil
+// Admit asks a single backup for copies of the archived objects that this bucket does not have: all
+// of them, unless it is the cluster's own.
+func (t *baseTarget) Admit(ctx context.Context, m *backup.Manifest) (toCopy []backup.Object, _ error) {
+	if m.Cluster != t.Cluster || m.History != t.ID {
+		return nil, firn.Errorf(firn.ErrInvalid, "the node is in history %v, and the backup was begun for %v; take it again", m.History, t.ID)
 	}
-	if err := t.store.bucket.Put(ctx, t.store.fileName(f.Sum), spool.File, f.Bytes); err != nil {
-		return err
+	if !t.single {
+		return nil, nil
 	}
-	t.Copied, t.there[f.Sum] = t.Copied+f.Bytes, true
-	return nil
+	listing := t.listLayers()
+	for _, o := range m.Archived {
+		stored, err := listing.of(ctx, historyOf(o.Name))
+		if err != nil {
+			return nil, err
+		}
+		if !stored[o.Name] {
+			toCopy = append(toCopy, o)
+		}
+	}
+	return toCopy, nil
 }
+
+func (t *baseTarget) Commit(ctx context.Context, m *backup.Manifest) error {
+	t.committed = newBase(m.Taken, m.Index, t.single)
+	m.Name = t.committed.Name
+	return put(ctx, t.bucket, t.baseName(t.committed), m.Text())
+}
+
+func (t *baseTarget) ReadBack(ctx context.Context) (*backup.Manifest, error) {
+	return t.Manifest(ctx, t.committed)
+}
+
+func (t *baseTarget) Retract(ctx context.Context) error {
+	return t.bucket.Delete(ctx, t.baseName(t.committed))
+}
+
+func (t *baseTarget) AddErasures(ctx context.Context, _ *backup.Manifest, erasures []firn.Erasure) error {
+	return t.Store.AddErasures(ctx, erasures)
+}
+
+// Keep counts and removes only single backups.
+func (t *baseTarget) Keep(ctx context.Context, newest int) (gone []string, err error) {
+	return t.removeBases(ctx, t.committed.Taken.Add(-unfinishedLasts), func(all []Base) []Base {
+		singles := slices.DeleteFunc(all, func(b Base) bool { return !b.Single })
+		return singles[:max(0, len(singles)-newest)]
+	})
+}
+
+func (t *baseTarget) Close() error { return nil }

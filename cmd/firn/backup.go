@@ -20,7 +20,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
-	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/server/wire"
 )
@@ -55,9 +54,9 @@ or one that does not lead), over its client port.
 
 DIR holds any number of backups of one cluster, and each file of theirs once: a
 further backup copies only files that none before it has brought. What is copied
-is verified, and in a directory the backup is opened as a store once, before it
-counts. One that is cut off leaves nothing broken: take it again, and what had come
-whole is not copied again.
+is verified, and the backup is opened as a store once, before it counts. One that is
+cut off leaves nothing broken: take it again, and what had come whole is not copied
+again.
 
 Archived layers are copied too, through the node, so the backup needs no other bucket.
 
@@ -123,15 +122,13 @@ func takesBackup(cmd *cobra.Command) bool {
 	return slices.ContainsFunc([]string{"rate", "keep", "local", "addr"}, cmd.Flags().Changed)
 }
 
-func (o *backupOptions) run(c *console, cmd *cobra.Command, place string) error {
+func (o *backupOptions) run(c *console, cmd *cobra.Command, name string) error {
+	place := newBackupLocation(name, bucketHistory{Options: o.bucket})
 	switch looks := o.list || o.verify; {
 	case o.list && o.verify || looks && takesBackup(cmd):
 		return usage("--list and --verify look at what is in %s, without a node, and go with no other flag", place)
 	case cmd.Flags().Changed("keep") && o.keep < 1:
 		return usage("--keep %d; keep at least 1", o.keep)
-	case bucket.IsURL(place):
-		o.bucket.URL = place
-		return o.runOnBucket(c, cmd)
 	case o.list:
 		return c.local(cmd, func(s *session) error { return runBackupList(s, place) })
 	case o.verify:
@@ -140,7 +137,7 @@ func (o *backupOptions) run(c *console, cmd *cobra.Command, place string) error 
 	return c.connected(cmd, func(s *session) error { return runBackup(s, place, o) })
 }
 
-func runBackup(s *session, dir string, o *backupOptions) (err error) {
+func runBackup(s *session, place backupLocation, o *backupOptions) (err error) {
 	if err := o.checkRight(s); err != nil {
 		return err
 	}
@@ -148,27 +145,21 @@ func runBackup(s *session, dir string, o *backupOptions) (err error) {
 	if err != nil {
 		return err
 	}
-	place, err := backup.Create(diskfs.Private, dir)
-	if err != nil {
-		return err
-	}
-	taking, err := place.Take()
+	taking, err := place.take(s, erasures)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, taking.Close()) }()
-	node := ""
-	if list, err := place.List(); err == nil && len(list) > 0 {
-		node = list[len(list)-1].Node
-	}
-	m, err := o.receive(s, backupAddress(s, node), began, taking)
+	s.patience.Moved()
+	m, err := o.receive(s, backupAddress(s, taking.LastNode), began, taking)
 	if err != nil {
 		return err
 	}
+	s.patience.Rest()
 	if err := taking.AddErasures(m, erasures); err != nil {
 		return err
 	}
-	return o.finish(s, m, taking.Copied, taking.Shared, taking.Keep)
+	return o.finish(s, m, taking)
 }
 
 // checkRight refuses a user without the right, before anything is written.
@@ -183,13 +174,7 @@ func (o *backupOptions) checkRight(s *session) error {
 	return nil
 }
 
-// imageReceiver stores a backup, in a directory or in a bucket.
-type imageReceiver interface {
-	Held() map[backup.Sum]int64
-	Receive(ctx context.Context, image io.Reader, from backup.Source, progress func(done int64)) (*backup.Manifest, error)
-}
-
-func (o *backupOptions) receive(s *session, address string, began time.Time, taking imageReceiver) (m *backup.Manifest, err error) {
+func (o *backupOptions) receive(s *session, address string, began time.Time, taking *backup.Taking) (m *backup.Manifest, err error) {
 	ask := client.BackupOptions{Rate: uint64(o.rate.ByteSize), Local: o.local, Progress: func(uint64) { s.patience.Moved() }}
 	for sum, size := range taking.Held() {
 		ask.Held = append(ask.Held, wire.HeldFile{Bytes: uint64(size), Sum: sum})
@@ -209,10 +194,10 @@ func (o *backupOptions) receive(s *session, address string, began time.Time, tak
 }
 
 // finish removes old backups if --keep says so, and prints the new one.
-func (o *backupOptions) finish(s *session, m *backup.Manifest, copied, shared int64, keep func(newest int) (gone []string, err error)) error {
-	fields := append(manifestFields(m), output.Number("copied", uint64(copied)), output.Number("shared", uint64(shared)))
+func (o *backupOptions) finish(s *session, m *backup.Manifest, taking *backup.Taking) error {
+	fields := append(manifestFields(m), output.Number("copied", uint64(taking.Copied)), output.Number("shared", uint64(taking.Shared)))
 	if o.keep > 0 {
-		gone, err := keep(o.keep)
+		gone, err := taking.Keep(o.keep)
 		if err != nil {
 			return err
 		}
@@ -273,47 +258,36 @@ func manifestFields(m *backup.Manifest) []output.Field {
 	}
 }
 
-func runBackupList(s *session, dir string) error {
-	place, err := backup.Open(diskfs.Private, dir)
+func runBackupList(s *session, place backupLocation) error {
+	storages, err := place.storages(s)
 	if err != nil {
 		return err
 	}
-	list, err := place.List()
-	if err != nil {
-		return err
-	}
-	var bad error
-	for i := range list {
-		if list[i].Err != nil {
-			bad = list[i].Err
-			fmt.Fprintf(s.err, "firn: %v\n", bad)
-			continue
-		}
-		if err := s.print.Row(manifestFields(&list[i].Manifest)...); err != nil {
+	var unreadable error
+	for _, storage := range storages {
+		list, err := storage.Backups(s.ctx)
+		if err != nil {
 			return err
 		}
+		for i := range list {
+			if list[i].Err != nil {
+				fmt.Fprintf(s.err, "firn: %v\n", list[i].Err)
+				unreadable = firn.Errorf(firn.ErrDamaged, "a manifest in %s cannot be read", place)
+			} else if err := s.print.Row(manifestFields(&list[i].Manifest)...); err != nil {
+				return err
+			}
+		}
 	}
-	if bad != nil {
-		return firn.Errorf(firn.ErrDamaged, "a manifest in %s cannot be read", dir)
-	}
-	return nil
+	return unreadable
 }
 
-func runBackupVerify(s *session, dir string) error {
-	place, err := backup.Open(diskfs.Private, dir)
-	if err != nil {
-		return err
-	}
+func runBackupVerify(s *session, place backupLocation) error {
 	show := s.progress("verify", func() {})
-	list, faults, err := place.Verify(s.ctx, func(done, total int64) { show(uint64(done), uint64(total)) })
+	list, faults, err := place.verify(s, func(done, total int64) { show(uint64(done), uint64(total)) })
 	if err != nil {
 		return err
 	}
-	return s.printVerified(dir, len(list), faults)
-}
-
-func (s *session) printVerified(place string, backups int, faults []string) error {
-	err := s.print.Object(output.Bool("ok", len(faults) == 0), output.Number("backups", backups), faultsField(faults))
+	err = s.print.Object(output.Bool("ok", len(faults) == 0), output.Number("backups", len(list)), faultsField(faults))
 	if err == nil && len(faults) > 0 {
 		err = firn.Errorf(firn.ErrDamaged, "%s in %s; the first: %s", plural(uint64(len(faults)), "fault"), place, faults[0])
 	}

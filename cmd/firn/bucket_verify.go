@@ -12,11 +12,13 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/server"
 )
 
 type bucketVerifyOptions struct {
-	restoreOptions
+	from    bucketHistory
+	at      string
 	tempDir string
 }
 
@@ -70,13 +72,20 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 		return usage("cannot make a temporary directory (%v); name another place with --temp-dir", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	plan, known, err := o.plan(s)
+	at, err := moment.ParsePoint("--at", o.at, false, s.now())
 	if err != nil {
 		return err
 	}
-	done, err := s.restorePlan(plan, known.all, filepath.Join(dir, "store"), func(_ firn.ID, objects []server.ArchivedObject) error {
-		return plan.CheckArchive(s.ctx, objects)
-	})
+	restore, plan, err := o.from.plan(s, at, "", knownErasures{})
+	if err != nil {
+		return err
+	}
+	if !plan.MustUnarchive() {
+		restore.source.KeepArchived = func(_ firn.ID, objects []server.ArchivedObject) error {
+			return plan.CheckArchive(s.ctx, objects)
+		}
+	}
+	done, err := restore.run(s, filepath.Join(dir, "store"))
 	if err != nil {
 		return err
 	}

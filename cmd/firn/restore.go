@@ -2,15 +2,13 @@ package main
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn/backup"
-	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/server"
 )
@@ -74,11 +72,7 @@ they stand where they stood in the backup that is cut.`,
 			if o.to == "" {
 				return usage("--to is missing: the data directory to make")
 			}
-			if bucket.IsURL(words[0]) {
-				o.from.URL = words[0]
-				return c.local(cmd, func(s *session) error { return runRestoreBucket(s, &o) })
-			}
-			return c.local(cmd, func(s *session) error { return runRestore(s, words[0], &o) })
+			return c.local(cmd, func(s *session) error { return runRestore(s, newBackupLocation(words[0], o.from), &o) })
 		},
 	}
 	f := cmd.Flags()
@@ -92,66 +86,59 @@ they stand where they stood in the backup that is cut.`,
 	return cmd
 }
 
-func runRestore(s *session, dir string, o *restoreOptions) error {
-	place, err := backup.Open(diskfs.Private, dir)
-	if err != nil {
+// restorePlan is how a store is restored from a directory or a bucket.
+type restorePlan struct {
+	base     *backup.Manifest
+	erasures knownErasures
+	source   server.RestoreOptions // without Dir, Erasures and Progress
+
+	fields []output.Field // that a dry run prints after those of the base
+
+	// lostLayers is set during the restore. A lost object is no reason to withhold all other events.
+	lostLayers error
+}
+
+func (p *restorePlan) run(s *session, dir string) (server.Restored, error) {
+	o := p.source
+	o.Dir, o.Erasures, o.Progress = dir, p.erasures.all, s.progress("verify", func() {})
+	return server.Restore(s.ctx, o)
+}
+
+func runRestore(s *session, from backupLocation, o *restoreOptions) error {
+	if err := server.CheckRestore(o.to); err != nil {
 		return err
 	}
 	at, err := moment.ParsePoint("--at", o.at, false, s.now())
 	if err != nil {
 		return err
 	}
-	chosen := backup.Chosen{}
-	if at.IsZero() {
-		chosen.Cut, err = place.Find(o.name)
-	} else {
-		chosen, err = place.Choose(at, o.name)
-	}
+	given, err := o.givenErasures(s)
 	if err != nil {
 		return err
 	}
-	m := chosen.Cut
-	if err := server.CheckRestore(o.to); err != nil {
-		return err
-	}
-	known, err := o.erasuresInDirectory(s, place, m)
+	plan, err := from.planRestore(s, o, at, given)
 	if err != nil {
 		return err
-	}
-	fmt.Fprintf(s.err, "restoring backup %s, taken %s from node %s: up to position %d, %s in %s, to %s\n",
-		m.Name, output.Time("", m.Taken).Text, m.Node, m.Position, plural(uint64(m.Bytes()), "byte"), plural(uint64(len(m.Files)), "file"), o.to)
-	if !at.IsZero() {
-		groups := "where they stand in that backup, since there is none from before"
-		if chosen.Before != nil {
-			groups = "where they stood in backup " + chosen.Before.Name
-		}
-		fmt.Fprintf(s.err, "as of %v; consumer groups begin %s\n", at, groups)
 	}
 	if o.dryRun {
-		fields := append([]output.Field{output.Bool("dry_run", true)}, manifestFields(m)...)
-		return s.print.Object(append(fields, s.noteErasures(&known))...)
+		fields := slices.Concat([]output.Field{output.Bool("dry_run", true)}, manifestFields(plan.base), plan.fields)
+		return s.print.Object(append(fields, s.noteErasures(&plan.erasures))...)
 	}
-	var before func(dir string) error
-	if chosen.Before != nil {
-		before = func(dir string) error { return place.Link(s.ctx, chosen.Before, diskfs.Private, dir) }
-	}
-	copying, verifying := s.progress("restore", func() {}), s.progress("verify", func() {})
-	var archive engine.Objects
-	if len(m.Archived) > 0 {
-		archive = place.Archive(m)
-	}
-	done, err := server.Restore(s.ctx, server.RestoreOptions{
-		Dir: o.to,
-		Fill: func(data string) error {
-			return place.Copy(s.ctx, m, diskfs.Private, data, func(done int64) { copying(uint64(done), uint64(m.StoreBytes())) })
-		},
-		At: at, Before: before, Erasures: known.all, Archive: archive,
-		Progress: verifying,
-	})
+	done, err := plan.run(s, o.to)
 	if err != nil {
 		return err
 	}
-	return s.printRestored(o.to, m.Name, &done, &known)
+	if done.ArchivedLayers > 0 {
+		fmt.Fprintf(s.err, "the bucket keeps %s for it: start its nodes with --bucket %s. If you give it up, run: firn bucket delete %[2]s %v --force\n",
+			plural(uint64(done.ArchivedLayers), "archived layer"), from, done.History)
+	}
+	if err := s.printRestored(o.to, plan.base.Name, &done, &plan.erasures); err != nil {
+		return err
+	}
+	if plan.lostLayers != nil {
+		return fmt.Errorf("the store is restored, but %w", plan.lostLayers)
+	}
+	return nil
 }
 
 func (s *session) printRestored(dir, name string, done *server.Restored, known *knownErasures) error {

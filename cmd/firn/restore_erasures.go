@@ -35,12 +35,8 @@ func (s *session) noteErasures(known *knownErasures) output.Field {
 	return until
 }
 
-// erasuresInDirectory returns the erasures for a restore of one of a place's backups.
-func (o *restoreOptions) erasuresInDirectory(s *session, place *backup.Place, m *backup.Manifest) (knownErasures, error) {
-	known, err := o.givenErasures(s)
-	if err != nil {
-		return known, err
-	}
+// erasuresInDirectory adds a place's erasures to those that are known, for a restore of one backup.
+func erasuresInDirectory(place *backup.Place, m *backup.Manifest, known knownErasures) (knownErasures, error) {
 	kept, until, err := place.Erasures()
 	known.all, known.until = append(kept, known.all...), until
 	own := m.Taken // the backup itself has those before it

@@ -1,0 +1,157 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"sync"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/firndb/firn"
+)
+
+const (
+	storeDir = "store"
+
+	// Pebble makes many small reads, and in a bucket each would be a request.
+	blockBytes = 256 << 10
+	blocksMax  = 32
+)
+
+// storeFS shows a backup as the directory [storeDir], and fetches only what is read. So a backup of
+// any size can be opened without disk space.
+type storeFS struct {
+	vfs.FS // in memory, with an empty placeholder for each file
+
+	ctx     context.Context
+	storage Storage
+	files   map[string]File // by path
+
+	mu     sync.Mutex
+	blocks map[blockKey][]byte
+	err    error
+}
+
+type blockKey struct {
+	file   File
+	offset int64
+}
+
+func newStoreFS(ctx context.Context, s Storage, m *Manifest) (*storeFS, error) {
+	fs := &storeFS{FS: vfs.NewMem(), ctx: ctx, storage: s, files: map[string]File{}, blocks: map[blockKey][]byte{}}
+	if err := fs.MkdirAll(storeDir, 0o700); err != nil {
+		return nil, err
+	}
+	for _, f := range m.StoreFiles() {
+		path := fs.PathJoin(storeDir, f.Name)
+		placeholder, err := fs.Create(path, vfs.WriteCategoryUnspecified)
+		if err != nil {
+			return nil, err
+		}
+		if err := placeholder.Close(); err != nil {
+			return nil, err
+		}
+		fs.files[path] = f
+	}
+	return fs, nil
+}
+
+// Err returns the first error of the storage.
+func (fs *storeFS) Err() error {
+	fs.mu.Lock()
+	defer fs.mu.Unlock()
+	return fs.err
+}
+
+func (fs *storeFS) Stat(path string) (vfs.FileInfo, error) {
+	info, err := fs.FS.Stat(path)
+	if err != nil {
+		return nil, err
+	}
+	return sizedInfo{info, fs.files[path].Bytes}, nil
+}
+
+func (fs *storeFS) Open(path string, _ ...vfs.OpenOption) (vfs.File, error) {
+	placeholder, err := fs.FS.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	return &storeFile{File: placeholder, fs: fs, path: path}, nil
+}
+
+// block returns the block of a file that starts at an offset.
+func (fs *storeFS) block(f File, offset int64) ([]byte, error) {
+	key := blockKey{f, offset}
+	fs.mu.Lock()
+	block, isCached := fs.blocks[key]
+	fs.mu.Unlock()
+	if isCached {
+		return block, nil
+	}
+	block, err := fs.fetch(f, offset)
+	fs.mu.Lock()
+	defer fs.mu.Unlock()
+	if err != nil {
+		fs.err = cmp.Or(fs.err, err)
+		return nil, err
+	}
+	if len(fs.blocks) == blocksMax {
+		clear(fs.blocks)
+	}
+	fs.blocks[key] = block
+	return block, nil
+}
+
+func (fs *storeFS) fetch(f File, offset int64) ([]byte, error) {
+	length := min(blockBytes, f.Bytes-offset)
+	r, err := fs.storage.OpenFile(fs.ctx, f, offset, length)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	block, err := io.ReadAll(r)
+	if err == nil && int64(len(block)) < length {
+		return nil, firn.Errorf(firn.ErrDamaged, "%s is damaged: it has fewer than the %d bytes that were backed up; remove it, and take the backup again", fs.storage.Describe(f), f.Bytes)
+	}
+	return block, err
+}
+
+// storeFile is an open file of a [storeFS].
+type storeFile struct {
+	vfs.File // the placeholder
+	fs       *storeFS
+	path     string
+	offset   int64 // of the next Read
+}
+
+func (f *storeFile) Stat() (vfs.FileInfo, error) { return f.fs.Stat(f.path) }
+
+func (f *storeFile) Read(p []byte) (int, error) {
+	n, err := f.ReadAt(p, f.offset)
+	f.offset += int64(n)
+	return n, err
+}
+
+func (f *storeFile) ReadAt(p []byte, offset int64) (n int, _ error) {
+	file := f.fs.files[f.path]
+	for n < len(p) {
+		at := offset + int64(n)
+		if at < 0 || at >= file.Bytes {
+			return n, io.EOF
+		}
+		block, err := f.fs.block(file, at-at%blockBytes)
+		if err != nil {
+			return n, err
+		}
+		n += copy(p[n:], block[at%blockBytes:])
+	}
+	return n, nil
+}
+
+type sizedInfo struct {
+	vfs.FileInfo
+	size int64
+}
+
+func (i sizedInfo) Size() int64 { return i.size }

@@ -1,0 +1,107 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/backup/continuous"
+	"github.com/firndb/firn/internal/diskfs"
+)
+
+// backupLocation is the DIR or URL of firn backup and firn restore.
+type backupLocation interface {
+	fmt.Stringer
+
+	// take begins a backup of a cluster that has some erasures.
+	take(s *session, erasures []firn.Erasure) (*backup.Taking, error)
+
+	storages(s *session) ([]backup.Storage, error)
+	verify(s *session, progress func(done, total int64)) (list []backup.Listed, faults []string, err error)
+	planRestore(s *session, o *restoreOptions, at firn.Point, given knownErasures) (*restorePlan, error)
+}
+
+// newBackupLocation returns a directory, or a bucket that is reached with some flags.
+func newBackupLocation(name string, flags bucketHistory) backupLocation {
+	if !bucket.IsURL(name) {
+		return backupDirectory(name)
+	}
+	flags.URL = name
+	return &flags
+}
+
+type backupDirectory string
+
+func (d backupDirectory) String() string { return string(d) }
+
+func (d backupDirectory) take(*session, []firn.Erasure) (*backup.Taking, error) {
+	place, err := backup.Create(diskfs.Private, string(d))
+	if err != nil {
+		return nil, err
+	}
+	return place.Take()
+}
+
+func (d backupDirectory) storages(*session) ([]backup.Storage, error) {
+	place, err := backup.Open(diskfs.Private, string(d))
+	if err != nil {
+		return nil, err
+	}
+	return []backup.Storage{place.Storage()}, nil
+}
+
+func (d backupDirectory) verify(s *session, progress func(done, total int64)) ([]backup.Listed, []string, error) {
+	place, err := backup.Open(diskfs.Private, string(d))
+	if err != nil {
+		return nil, nil, err
+	}
+	return place.Verify(s.ctx, progress) // under its lock
+}
+
+func (h *bucketHistory) String() string { return h.URL }
+
+func (h *bucketHistory) take(s *session, erasures []firn.Erasure) (*backup.Taking, error) {
+	b, err := bucket.Open(h.Options)
+	if err != nil {
+		return nil, err
+	}
+	status, err := s.db.Status(s.ctx, s.address())
+	if err != nil {
+		return nil, err
+	}
+	s.patience.Rest() // the bucket has its own limits
+	store, err := continuous.Create(s.ctx, b, status.Cluster, status.History)
+	if err != nil {
+		return nil, err
+	}
+	// A restore assumes that the bucket has all erasures from before its newest base.
+	if err := store.AddErasures(s.ctx, erasures); err != nil {
+		return nil, err
+	}
+	return store.Take(s.ctx)
+}
+
+// storages returns all histories of the bucket.
+func (h *bucketHistory) storages(s *session) (all []backup.Storage, _ error) {
+	b, err := bucket.Open(h.Options)
+	if err != nil {
+		return nil, err
+	}
+	stores, err := openHistories(s, b)
+	if err != nil {
+		return nil, err
+	}
+	for _, store := range stores {
+		all = append(all, store)
+	}
+	return all, nil
+}
+
+func (h *bucketHistory) verify(s *session, progress func(done, total int64)) ([]backup.Listed, []string, error) {
+	all, err := h.storages(s)
+	if err != nil {
+		return nil, nil, err
+	}
+	return backup.Verify(s.ctx, progress, all...)
+}
