@@ -26,7 +26,8 @@ type Bucket interface {
 	Get(ctx context.Context, name string) (io.ReadCloser, error)
 
 	// GetRange reads length bytes from an offset, or as many as the object has there, in one round
-	// trip. Without a key it does not notice that an object is encrypted.
+	// trip. Without a key it does not notice that an object is encrypted. With one, a range that
+	// starts after the end takes more trips, which prove that the object is not truncated.
 	GetRange(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error)
 
 	// List yields the objects whose names begin with prefix and sort after a name, in byte order.

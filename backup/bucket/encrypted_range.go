@@ -24,6 +24,10 @@ import (
 //
 // The library reads the header. The chunks of a range are opened here, because age.DecryptReaderAt
 // first needs the object's size and its last chunk, and then makes a request for each chunk.
+//
+// The library checks the header's MAC. A chunk's nonce binds it to its place, and says whether it is
+// the last. The object's size is not authenticated, so a range ends early only after a valid last
+// chunk with nothing after it. Chunks outside of the range are not checked.
 const (
 	chunkBytes       = 64 << 10
 	sealedChunkBytes = chunkBytes + chacha20poly1305.Overhead
@@ -116,24 +120,69 @@ func (k *keyed) readHead(ctx context.Context, name string) (p payload, err error
 	return p, nil
 }
 
-// openRange asks for enough bytes to have the range's chunks after a header of any length, and
-// only then waits for the header. It opens the first chunk.
+// openRange decrypts the first chunk before it returns, which shows whether the header is the object's.
 func (k *keyed) openRange(ctx context.Context, name string, offset, length int64, awaitHead func() (payload, error)) (io.ReadCloser, error) {
 	first, last := offset/chunkBytes, (offset+length-1)/chunkBytes
-	object, err := k.Bucket.GetRange(ctx, name, first*sealedChunkBytes, (last-first+1)*sealedChunkBytes+headBytesMax)
+	r, err := k.openChunks(ctx, name, first, last, awaitHead)
+	if errors.Is(err, errNoChunk) {
+		if err := k.checkEndsBefore(ctx, name, first, awaitHead); err != nil {
+			return nil, err
+		}
+		return io.NopCloser(bytes.NewReader(nil)), nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	r.unread = r.unread[min(offset%chunkBytes, int64(len(r.unread))):]
+	return &objectReader{io.LimitReader(r, length), r, func(err error) error { return err }}, nil
+}
+
+var errNoChunk = errors.New("the object ends before the chunk")
+
+// openChunks asks for enough bytes to have some chunks after a header of any length, and only then
+// waits for the header. It decrypts the first chunk, or returns errNoChunk.
+func (k *keyed) openChunks(ctx context.Context, name string, first, last int64, awaitHead func() (payload, error)) (*chunkReader, error) {
+	offset, length := first*sealedChunkBytes, (last-first+1)*sealedChunkBytes+headBytesMax
+	object, err := k.Bucket.GetRange(ctx, name, min(offset, rangeBytesMax), min(length, rangeBytesMax))
 	if err != nil {
 		return nil, err
 	}
 	p, err := awaitHead()
 	r := &chunkReader{object: object, cipher: p.cipher, next: uint64(first), errDamaged: func() error { return k.errDamaged(name) }}
 	if err == nil {
-		err = r.begin(p.offset, offset%chunkBytes)
+		err = r.begin(p.offset)
 	}
 	if err != nil {
 		_ = object.Close()
 		return nil, err
 	}
-	return &objectReader{io.LimitReader(r, length), r, func(err error) error { return err }}, nil
+	return r, nil
+}
+
+// checkEndsBefore tells a short object from a truncated one. It searches the chunks before an absent
+// one for the last, by bisection.
+func (k *keyed) checkEndsBefore(ctx context.Context, name string, absent int64, awaitHead func() (payload, error)) error {
+	for low := int64(0); low < absent; {
+		middle := low + (absent-low)/2
+		r, err := k.openChunks(ctx, name, middle, middle, awaitHead)
+		if errors.Is(err, errNoChunk) {
+			absent = middle
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		_ = r.Close()
+		switch r.err {
+		case nil:
+			low = middle + 1
+		case io.EOF:
+			return nil
+		default:
+			return r.err
+		}
+	}
+	return k.errDamaged(name)
 }
 
 // chunkReader decrypts consecutive chunks.
@@ -145,55 +194,77 @@ type chunkReader struct {
 	next          uint64 // the number of the next chunk
 	sealed, plain []byte // buffers
 	unread        []byte // of plain
-	err           error  // follows unread
+	err           error  // follows unread; io.EOF only at the authenticated end
 }
 
-// begin skips stored bytes up to the first chunk, and content within it.
-func (r *chunkReader) begin(stored, content int64) error {
+// begin skips as many bytes as the header and the nonce have, and decrypts a chunk.
+func (r *chunkReader) begin(headBytes int64) error {
 	r.sealed = make([]byte, sealedChunkBytes)
-	n, err := r.fill(r.sealed[:stored])
-	if err == nil && int64(n) == stored {
-		n, err = r.fill(r.sealed)
-	} else {
-		n = 0
-	}
-	switch {
-	case err != nil:
+	if _, err := r.fill(r.sealed[:headBytes]); err != nil {
 		return err
-	case n == 0 && r.next > 0: // the object ends before the range
-		r.err = io.EOF
-		return nil
 	}
-	if r.err = r.open(r.sealed[:n]); r.err != nil && !errors.Is(r.err, io.EOF) {
-		return r.err
-	}
-	r.unread = r.unread[min(content, int64(len(r.unread))):]
-	return nil
+	return r.readChunk()
 }
 
 // fill reads until a buffer is full or the object ends.
 func (r *chunkReader) fill(buffer []byte) (int, error) {
 	n, err := io.ReadFull(r.object, buffer)
-	if _, failed := errors.AsType[*firn.Error](err); failed {
-		return n, err
+	if err == io.EOF || err == io.ErrUnexpectedEOF { // a lost connection is a *firn.Error
+		return n, nil
 	}
-	return n, nil
+	return n, err
 }
 
-// open decrypts the next chunk, and returns io.EOF if it is the object's last. Its nonce is its
-// number in 11 bytes, and a byte that says whether it is the last.
-func (r *chunkReader) open(sealed []byte) error {
+// readChunk decrypts the next chunk, or returns errNoChunk. After the last chunk it sets r.err.
+func (r *chunkReader) readChunk() error {
+	n, err := r.fill(r.sealed)
+	if err != nil {
+		return err
+	}
+	if n == 0 {
+		return errNoChunk
+	}
+	// Only the last chunk may be short, and only the first may be empty.
+	if n == chacha20poly1305.Overhead && r.next > 0 {
+		return r.errDamaged()
+	}
+	isLast := n < sealedChunkBytes
+	plain, err := r.decrypt(r.sealed[:n], isLast)
+	if err != nil && !isLast {
+		isLast = true
+		plain, err = r.decrypt(r.sealed[:n], isLast)
+	}
+	if err != nil {
+		return r.errDamaged()
+	}
+	r.plain, r.unread = plain, plain
+	r.next++
+	if isLast {
+		r.err = r.readEnd()
+	}
+	return nil
+}
+
+// decrypt opens the next chunk. Its nonce is its number in 11 bytes, and a byte that marks the last.
+func (r *chunkReader) decrypt(sealed []byte, isLast bool) ([]byte, error) {
 	var nonce [chacha20poly1305.NonceSize]byte
 	binary.BigEndian.PutUint64(nonce[3:], r.next)
-	r.next++
-	for isLast, end := range []error{nil, io.EOF} {
-		nonce[len(nonce)-1] = byte(isLast)
-		if plain, err := r.cipher.Open(r.plain[:0], nonce[:], sealed, nil); err == nil {
-			r.plain, r.unread = plain, plain
-			return end
-		}
+	if isLast {
+		nonce[11] = 1
 	}
-	return r.errDamaged()
+	return r.cipher.Open(r.plain[:0], nonce[:], sealed, nil)
+}
+
+// readEnd returns io.EOF if nothing follows the last chunk. The request reaches beyond that chunk,
+// because readHead accepts only a head that is shorter than headBytesMax.
+func (r *chunkReader) readEnd() error {
+	switch n, err := r.fill(r.sealed[:1]); {
+	case err != nil:
+		return err
+	case n > 0:
+		return r.errDamaged()
+	}
+	return io.EOF
 }
 
 func (r *chunkReader) Read(p []byte) (int, error) {
@@ -201,9 +272,10 @@ func (r *chunkReader) Read(p []byte) (int, error) {
 		if r.err != nil {
 			return 0, r.err
 		}
-		var n int
-		if n, r.err = r.fill(r.sealed); r.err == nil {
-			r.err = r.open(r.sealed[:n])
+		if err := r.readChunk(); errors.Is(err, errNoChunk) {
+			r.err = r.errDamaged()
+		} else if err != nil {
+			r.err = err
 		}
 	}
 	n := copy(p, r.unread)

@@ -73,10 +73,12 @@ func CheckNames(names ...string) error {
 	return nil
 }
 
+// rangeBytesMax limits offsets and lengths, so that no sum overflows.
+const rangeBytesMax = 1 << 60
+
 // CheckRange refuses what are not arguments for [Bucket.GetRange].
 func CheckRange(name string, offset, length int64) error {
-	const bytesMax = 1 << 60 // so that no sum overflows
-	if offset < 0 || length < 1 || max(offset, length) > bytesMax {
+	if offset < 0 || length < 1 || max(offset, length) > rangeBytesMax {
 		return firn.Errorf(firn.ErrInvalid, "%d bytes from offset %d are not a range of %s", length, offset, name)
 	}
 	return CheckNames(name)
