@@ -16,9 +16,6 @@ import (
 	"github.com/firndb/firn/internal/diskfs"
 )
 
-// syncBytes is how much of a file is written between two syncs, so that no single sync is long.
-const syncBytes = 1 << 20
-
 // directoryTarget is a place as a [Target]. It holds the place's lock.
 type directoryTarget struct {
 	directory
@@ -93,7 +90,7 @@ func (t *directoryTarget) PutFile(_ context.Context, write func(io.Writer) (File
 	if err != nil {
 		return false, err
 	}
-	w = vfs.NewSyncingFile(w, vfs.SyncingFileOptions{BytesPerSync: syncBytes})
+	w = diskfs.SyncGradually(w)
 	f, err := write(w)
 	if err == nil {
 		err = w.Sync()

@@ -12,7 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/internal/diskfs"
 )
 
 // parts returns the number of parts that the layers of a run have together.
@@ -39,7 +39,7 @@ func (x *Index) build(ctx context.Context, r run, generation uint64, pace func(i
 	if err != nil {
 		return nil, err
 	}
-	f = pebbledb.SyncGradually(f)
+	f = diskfs.SyncGradually(f)
 	if err = x.write(ctx, t, pace, f); err == nil {
 		err = f.Sync()
 	}

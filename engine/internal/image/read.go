@@ -11,7 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/internal/diskfs"
 )
 
 // File is one file of an image that is being read.
@@ -115,7 +115,7 @@ func (f *File) Save(fs vfs.FS, path string) error {
 	if err != nil {
 		return err
 	}
-	to = pebbledb.SyncGradually(to)
+	to = diskfs.SyncGradually(to)
 	// With a separate buffer, because a vfs.File may change the bytes that it
 	// gets.
 	_, err = io.CopyBuffer(struct{ io.Writer }{to}, f.Body, make([]byte, imageReadBytes))

@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/internal/diskfs"
 )
 
 // writeTable writes a layer's events from a position on to a synced file.
@@ -21,7 +22,7 @@ func (w *Writer) writeTable(v *layers.View, from firn.Position) (path string, er
 	if err != nil {
 		return "", err
 	}
-	table := pebbledb.NewTableWriter(w.db, pebbledb.SyncGradually(file))
+	table := pebbledb.NewTableWriter(w.db, diskfs.SyncGradually(file))
 	return path, cmp.Or(writeEvents(table, v, from), table.Close())
 }
 

@@ -70,7 +70,7 @@ func (d safeFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, e
 		f, err = d.FS.Create(name, category)
 	}
 	if err == nil {
-		f = retryingFile{f}
+		f = diskfs.RetrySyncs(f)
 	}
 	isManifest := strings.HasPrefix(d.PathBase(name), "MANIFEST-")
 	if d.PathDir(name) != d.dir || !isManifest && !d.isMarker(name) {

@@ -50,9 +50,3 @@ func (f yieldingFile) ReadAt(p []byte, at int64) (int, error) {
 	Yield()
 	return f.File.ReadAt(p, at)
 }
-
-// SyncGradually returns a file that goes to the disk while it is written. One large sync
-// at its end would delay the syncs of appends.
-func SyncGradually(f vfs.File) vfs.File {
-	return vfs.NewSyncingFile(retryingFile{f}, vfs.SyncingFileOptions{BytesPerSync: 512 << 10})
-}
