@@ -70,7 +70,7 @@ func (n *Node) newBacker(r *replica) *continuous.Backer {
 	c := &n.config
 	o := continuous.Options{
 		Bucket: n.env.Bucket, Endpoint: c.Bucket.Endpoint, Every: c.Bucket.Every, Keep: c.Bucket.Keep,
-		Node: c.ID, Release: Version(), Engine: r.engine, Now: n.env.Now, Logger: n.log,
+		Node: c.ID, Release: Version(), Engine: r.engine, Now: n.env.Now, Logger: n.log, Tasks: n.tasks,
 		ArchiveAfter: c.Archive.After, ArchiveAbove: c.Archive.AboveBytes, ArchiveOff: c.Archive.Off,
 		Erasures: (&erasure.Ledger{Engine: r.engine}).After,
 	}

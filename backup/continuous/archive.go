@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"maps"
 	"slices"
 	"time"
 
@@ -12,7 +11,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/planted"
-	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 )
 
 // rulesEvery is for how long the archiver believes what the bucket has said about its rules.
@@ -20,7 +19,8 @@ const rulesEvery = time.Minute
 
 // archiver writes the objects of archived layers, one at a time.
 type archiver struct {
-	*lead
+	*env
+	lead    *lead
 	holding bool // the holds that this history needs are written
 	copied  bool // no layer has an object of another history, and so none ever will
 
@@ -31,26 +31,20 @@ type archiver struct {
 	pace         pace
 }
 
-func (l *lead) archive(ctx context.Context) {
-	a := &archiver{lead: l}
-	for pause := l.tick(); ctx.Err() == nil; {
-		worked, err := a.step(ctx)
-		switch {
-		case l.note(ctx, archiving, err) != nil:
-			pause = longer(max(pause, l.tick()), retryMax)
-		case worked:
-			pause = 0
-		default:
-			pause = l.tick()
-		}
-		_ = sleep.For(ctx, pause) // the loop sees the end
+func newArchiver(l *lead) *archiver { return &archiver{env: l.env, lead: l} }
+
+func (a *archiver) step(ctx context.Context) (task.Next, error) {
+	worked, err := a.archive(ctx)
+	if worked {
+		return task.After(0), err
 	}
+	return task.After(a.tick()), err
 }
 
-// step writes an object for each reason that there is, so that none of them waits for the others.
-func (a *archiver) step(ctx context.Context) (worked bool, err error) {
+// archive writes an object for each reason that there is, so that none of them waits for the others.
+func (a *archiver) archive(ctx context.Context) (worked bool, err error) {
 	if !a.holding {
-		if err := a.holdParents(ctx); err != nil {
+		if err := a.lead.holdParents(ctx); err != nil {
 			return false, err
 		}
 		a.holding = true
@@ -87,7 +81,7 @@ func (a *archiver) release(ctx context.Context) error {
 		return err
 	}
 	a.Logger.Info("the archive is switched off, and each node brings its layers back", "layers", layers)
-	a.change(func() { a.collectWanted = true })
+	a.lead.collectWanted.Store(true)
 	return nil
 }
 
@@ -110,11 +104,11 @@ func (a *archiver) parentsLayer(context.Context) (layer uint32, due bool, _ erro
 	}
 	objects, count := a.Engine.ArchivedObjects(), 0
 	for i, o := range slices.Backward(objects[:min(len(objects), int(a.Engine.Archive().Layers))]) {
-		if historyOf(o.Name) != a.store.ID {
+		if historyOf(o.Name) != a.lead.store.ID {
 			layer, count = uint32(i), count+1
 		}
 	}
-	a.change(func() { a.report.Archive.Copying = count })
+	a.lead.publish(func(r *report) { r.Archive.Copying = count })
 	a.copied = count == 0
 	return layer, count > 0, nil
 }
@@ -124,7 +118,7 @@ func (a *archiver) nextLayer(ctx context.Context) (uint32, bool, error) {
 	if a.ArchiveAfter <= 0 && a.ArchiveAbove <= 0 {
 		return 0, false, nil
 	}
-	probe := a.announceProbe()
+	probe := a.lead.announceProbe()
 	if a.Engine.ClusterVersion() < command.VersionArchive {
 		return 0, false, a.waitFor(firn.Errorf(firn.ErrUnsupported, "archiving begins once every member is up and runs this release; see firn status"))
 	}
@@ -139,7 +133,7 @@ func (a *archiver) nextLayer(ctx context.Context) (uint32, bool, error) {
 		a.waitingSince = time.Time{}
 		return 0, false, nil
 	}
-	if err := a.checkReaders(probe, next.Number == 0); err != nil {
+	if err := a.lead.checkReaders(probe, next.Number == 0); err != nil {
 		return 0, false, a.waitFor(err)
 	}
 	a.waitingSince = time.Time{}
@@ -175,13 +169,10 @@ func (a *archiver) checkExpiry(ctx context.Context) error {
 }
 
 func (a *archiver) checkMayWrite(ctx context.Context) error {
-	a.mu.Lock()
-	diverged := a.diverged
-	a.mu.Unlock()
-	if diverged != nil {
-		return diverged
+	if err := a.lead.checkNotDiverged(); err != nil {
+		return err
 	}
-	return a.checkPlace(ctx)
+	return a.lead.checkPlace(ctx)
 }
 
 // errLater says that a scavenge or an erasure is in the way.
@@ -212,9 +203,9 @@ func (a *archiver) writeLayer(ctx context.Context, layer uint32) error {
 	} else if err != nil {
 		return err
 	}
-	name := a.store.newLayerName(layer, a.term)
-	item.Term, item.Object.Name = a.term, name
-	a.change(func() { a.uploads[name] = layer })
+	name := a.lead.store.newLayerName(layer, a.lead.term)
+	item.Term, item.Object.Name = a.lead.term, name
+	a.lead.uploads.add(name, layer)
 	if err := a.upload(ctx, item, spool.File); err != nil {
 		a.discard(ctx, name)
 		return err
@@ -231,7 +222,7 @@ func (a *archiver) upload(ctx context.Context, item *command.Archive, body io.Re
 			return err
 		}
 	}
-	return a.checkPlace(ctx) // a volume may have gone while the object was written
+	return a.lead.checkPlace(ctx) // a volume may have gone while the object was written
 }
 
 func (a *archiver) propose(ctx context.Context, item *command.Archive) error {
@@ -245,12 +236,13 @@ func (a *archiver) propose(ctx context.Context, item *command.Archive) error {
 	case err != nil: // it may still be applied, so it stays among the uploads
 		return err
 	}
-	a.change(func() { // no earlier upload for this layer can be accepted after this one
-		uploads := len(a.uploads)
-		maps.DeleteFunc(a.uploads, func(_ string, layer uint32) bool { return layer == item.Layer })
-		a.sweepWanted = a.sweepWanted || uploads-len(a.uploads) > 1
-		a.collectWanted = a.collectWanted || item.Replaces != ""
-	})
+	ended := a.lead.uploads.removeLayer(item.Layer) // no earlier upload for this layer can be accepted after this one
+	if ended > 1 {
+		a.lead.sweepWanted.Store(true)
+	}
+	if item.Replaces != "" {
+		a.lead.collectWanted.Store(true)
+	}
 	a.Logger.Info("a layer has a new object in the archive", "layer", item.Layer, "object", item.Object.Name, "bytes", item.Object.Bytes, "replaces", item.Replaces)
 	return nil
 }
@@ -258,8 +250,8 @@ func (a *archiver) propose(ctx context.Context, item *command.Archive) error {
 // discard deletes an upload that no store will ever name. It may hold values that were just erased.
 func (a *archiver) discard(ctx context.Context, name string) {
 	err := a.Bucket.Delete(ctx, name)
-	a.change(func() {
-		delete(a.uploads, name)
-		a.sweepWanted = a.sweepWanted || err != nil
-	})
+	a.lead.uploads.remove(name)
+	if err != nil {
+		a.lead.sweepWanted.Store(true)
+	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 )
 
 // Options configure the continuous backup of one replica. All but Endpoint, TempDir and those of
@@ -35,6 +36,7 @@ type Options struct {
 	TempDir       string
 	Now           func() time.Time
 	Logger        *slog.Logger
+	Tasks         *task.Runner
 
 	// Erasures returns the store's erasures after the oldest n.
 	Erasures func(ctx context.Context, n int) ([]firn.Erasure, error)
@@ -59,30 +61,39 @@ type Replica interface {
 	Members() []Member
 }
 
+// env is what all parts of a backer use. It does not change after Start.
+type env struct {
+	Options
+	replica Replica
+}
+
+// tick is how often a node looks for work.
+func (e *env) tick() time.Duration { return min(e.Every, time.Second) }
+
+const retryMax = 5 * time.Second
+
+// retry is the backoff of the archive's tasks.
+func (e *env) retry() sleep.Backoff { return sleep.Backoff{Min: 2 * e.tick(), Max: retryMax} }
+
 // Backer is one node's part in the continuous backup. Every node keeps the entries that are not
 // uploaded yet, because any may be the next leader. The leader uploads them.
 type Backer struct {
-	Options
-	replica Replica
-	stop    context.CancelFunc
-	running sync.WaitGroup
-	hurried chan struct{}
+	*env
+	responder *responder
+	stop      context.CancelFunc
+	running   sync.WaitGroup
+	hurried   chan struct{}
 
-	mu         sync.Mutex
-	report     report    // the newest one, own or another node's
-	heard      time.Time // when a leader's report was last seen
-	marks      []mark    // of the entries that are not uploaded
+	// uploads outlast a lead, in case the node takes up the same term again. Only runTerm uses this field.
+	uploads *uploads
+
+	mu         sync.Mutex // may be taken while a lead's mu is held, never the other way round
+	report     report     // the newest one, own or another node's
+	heard      time.Time  // when a leader's report was last seen
+	marks      []mark     // of the entries that are not uploaded
 	sampled    time.Time
 	hurryUntil time.Time
 	lead       *lead // nil: this node does not lead
-
-	// uploads are the objects that the store may yet accept, with their layers. They outlast a lead,
-	// in case the node takes up the same term again.
-	uploads     map[string]uint32
-	uploadsTerm uint64
-
-	answers                   answers
-	moveTrouble, probeTrouble string
 }
 
 // mark is a state of the store at which an object of the log can end.
@@ -96,22 +107,26 @@ const marksMax = 4096
 // New returns a node's part. It does nothing before Start.
 func New(o Options) *Backer {
 	now := o.Now()
-	return &Backer{Options: o, hurried: make(chan struct{}, 1), sampled: now, heard: now, report: report{Status: Status{URL: o.Bucket.String()}}}
+	b := &Backer{env: &env{Options: o}, hurried: make(chan struct{}, 1), sampled: now, heard: now, report: report{Status: Status{URL: o.Bucket.String()}}}
+	b.responder = &responder{env: b.env, requests: b.requests}
+	return b
 }
 
 // Start begins the work in the background.
 func (b *Backer) Start(r Replica) {
 	ctx, stop := context.WithCancel(context.Background())
 	b.replica, b.stop = r, stop
-	b.running.Go(func() {
-		for sleep.For(ctx, b.tick()) == nil {
-			b.learn()
-			b.sample()
-		}
-	})
-	b.running.Go(func() { b.followLeadership(ctx) })
-	b.running.Go(func() { b.repeat(ctx, &b.moveTrouble, b.moveLayers) })
-	b.running.Go(func() { b.repeat(ctx, &b.probeTrouble, b.readProbe) })
+	tasks := append(b.responder.tasks(),
+		task.Task{Name: "backup-progress", Delay: b.tick(), Step: b.trackProgress},
+		task.WhileLeading("backup-leadership", r, b.runTerm),
+	)
+	b.running.Go(func() { b.Tasks.Run(ctx, task.Replica, tasks...) })
+}
+
+func (b *Backer) trackProgress(context.Context) (task.Next, error) {
+	b.learn()
+	b.sample()
+	return task.After(b.tick()), nil
 }
 
 // closeLasts is how long a leader that stops tries to upload what is left.
@@ -139,27 +154,43 @@ func (b *Backer) leading() *lead {
 	return b.lead
 }
 
-func (b *Backer) followLeadership(ctx context.Context) {
-	for ctx.Err() == nil {
-		term, changed, err := b.replica.Leadership()
-		leading, resign := context.WithCancel(ctx)
-		var work sync.WaitGroup
-		if err == nil && term > 0 {
-			work.Go(func() { b.newLead(term).run(leading) })
-		}
-		for same := true; same && ctx.Err() == nil; {
-			select {
-			case <-changed:
-			case <-ctx.Done():
-			case <-time.After(time.Second):
-			}
-			var now uint64
-			now, changed, _ = b.replica.Leadership() // 0 with an error
-			same = now == term
-		}
-		resign()
-		work.Wait()
+// runTerm does a leader's work until ctx ends.
+func (b *Backer) runTerm(ctx context.Context, term uint64) {
+	if b.uploads == nil || b.uploads.term != term {
+		b.uploads = &uploads{term: term, layers: map[string]uint32{}}
 	}
+	l := &lead{env: b.env, backer: b, term: term, uploads: b.uploads, woken: make(chan struct{}, 1), drops: make(chan chan error), ended: make(chan struct{})}
+	defer close(l.ended)
+	b.learn()
+	l.publish(func(r *report) { b.lead, r.Trouble, r.Archive, r.Requests = l, "", ArchiveStatus{}, requests{} })
+	defer l.publish(func(*report) { b.lead = nil })
+	l.run(ctx)
+}
+
+// publish changes the report as the leader of a term. edit runs under the lock.
+func (b *Backer) publish(term uint64, edit func(*report)) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	edit(&b.report)
+	b.report.Term = term
+	b.report.Serial++
+	b.forgetUploaded()
+}
+
+func (b *Backer) newestReport() report {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.report
+}
+
+func (b *Backer) requests() requests { return b.newestReport().Requests }
+
+// pending returns the marks that are not uploaded, and whether somebody waits for that.
+func (b *Backer) pending() (marks []mark, hurried bool) {
+	b.sample()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return slices.Clone(b.marks), time.Now().Before(b.hurryUntil)
 }
 
 // sample notes the state of the store, if it has changed.

@@ -29,7 +29,8 @@ const (
 
 // collector deletes archived objects. It runs between the leader's bases, never beside one.
 type collector struct {
-	*lead
+	*env
+	lead                 *lead
 	collectedAt, sweptAt time.Time
 	sweptIndex           uint64 // that was applied by then
 	oldest               Base   // when it last collected
@@ -40,38 +41,56 @@ type collector struct {
 	held     bool // there are objects that only the holds keep
 }
 
-// step collects if anything may have changed. Its trouble is not the backup's.
-func (c *collector) step(ctx context.Context) {
-	bases, now := c.knownBases(), c.Now()
+// step collects if anything may have changed. It returns the failure of the last collection, which
+// is the archive's and not the backup's.
+func (c *collector) step(ctx context.Context) error {
+	bases, now := c.lead.knownBases(), c.Now()
 	if len(bases) == 0 {
-		return
+		return c.lastFailure()
 	}
 	applied, _ := c.Engine.Applied()
-	c.mu.Lock()
-	hasTrouble := c.troubles[collecting] != "" || c.troubles[lacking] != ""
-	isWanted, sweep := c.collectWanted || c.sweepWanted, c.sweepWanted
-	c.mu.Unlock()
+	hasTrouble := c.lastFailure() != nil
+	isWanted := c.lead.collectWanted.Load() || c.lead.sweepWanted.Load()
 	hasChanged := isWanted || bases[0] != c.oldest || c.waitsFor != "" && c.unsettledAsAsked() == ""
 	pause := collectEvery
 	if hasTrouble {
 		pause = retryMax
 	}
 	if now.Sub(c.collectedAt) < pause && (hasTrouble || !hasChanged) {
-		return
+		return c.lastFailure()
 	}
 	c.collectedAt, c.oldest = now, bases[0]
 	isActive := applied != c.sweptIndex || c.Engine.Archive().Layers > 0
-	sweep = sweep || hasTrouble || c.sweptAt.IsZero() || isActive && now.Sub(c.sweptAt) >= listEvery
-	_ = c.note(ctx, collecting, c.collect(ctx, sweep)) // the next step tries again
+	sweep := hasTrouble || c.sweptAt.IsZero() || isActive && now.Sub(c.sweptAt) >= listEvery
+	if err := c.collectAndReport(ctx, sweep); err != nil {
+		return err
+	}
+	return c.lead.failure(lacking)
+}
+
+func (c *collector) lastFailure() error {
+	if err := c.lead.failure(collecting); err != nil {
+		return err
+	}
+	return c.lead.failure(lacking)
+}
+
+func (c *collector) collectAndReport(ctx context.Context, sweep bool) error {
+	err := c.collect(ctx, sweep)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	c.lead.setFailure(collecting, err)
+	return err
 }
 
 func (c *collector) unsettledAsAsked() string {
-	asked, _ := c.asked()
-	return c.unsettled(asked.Settle)
+	return c.lead.unsettled(c.lead.backer.requests().Settle)
 }
 
 func (c *collector) collect(ctx context.Context, sweep bool) error {
-	c.change(func() { sweep, c.collectWanted, c.sweepWanted = sweep || c.sweepWanted, false, false })
+	c.lead.collectWanted.Store(false)
+	sweep = c.lead.sweepWanted.Swap(false) || sweep
 	if len(c.holds) > 0 {
 		if err := c.listHolds(ctx); err != nil {
 			return err
@@ -91,10 +110,10 @@ func (c *collector) collect(ctx context.Context, sweep bool) error {
 }
 
 func (c *collector) listHolds(ctx context.Context) error {
-	holds, err := c.store.Holds(ctx)
+	holds, err := c.lead.store.Holds(ctx)
 	if err == nil {
 		c.holds = holds
-		c.change(func() { c.report.Archive.Holds = holds })
+		c.lead.publish(func(r *report) { r.Archive.Holds = holds })
 	}
 	return err
 }
@@ -106,16 +125,16 @@ func (c *collector) forget(ctx context.Context) (forgot bool, _ error) {
 		return false, err
 	}
 	left := len(retired)
-	defer c.change(func() { c.report.Archive.Retired = left })
+	defer c.lead.publish(func(r *report) { r.Archive.Retired = left })
 	c.waitsFor = ""
-	if retired = c.notInBackups(retired, c.knownBases()); len(retired) == 0 {
+	if retired = c.notInBackups(retired, c.lead.knownBases()); len(retired) == 0 {
 		return false, nil
 	}
 	newest := uint64(0)
 	for _, o := range retired {
 		newest = max(newest, o.Index)
 	}
-	if c.waitsFor = c.unsettled(newest); c.waitsFor != "" {
+	if c.waitsFor = c.lead.unsettled(newest); c.waitsFor != "" {
 		return false, nil
 	}
 	if retired, err = c.confirmNotInBackups(ctx, retired); err != nil {
@@ -150,7 +169,7 @@ func (c *collector) confirmNotInBackups(ctx context.Context, retired []engine.Re
 	for _, o := range retired {
 		asked[o.Name] = true
 	}
-	bases, err := c.store.eachArchived(ctx, func(b Base, name string) {
+	bases, err := c.lead.store.eachArchived(ctx, func(b Base, name string) {
 		if asked[name] && !planted.Is(planted.DeletedForBase) {
 			c.listedBy[name] = b
 		}
@@ -160,14 +179,14 @@ func (c *collector) confirmNotInBackups(ctx context.Context, retired []engine.Re
 	}
 	for _, b := range c.listedBy {
 		if len(bases) > 0 && b == bases[len(bases)-1] { // which never expires
-			c.change(func() { c.baseWanted = true })
+			c.lead.change(func() { c.lead.baseWanted = true })
 			break
 		}
 	}
 	if retired = c.notInBackups(retired, bases); len(retired) == 0 {
 		return nil, nil
 	}
-	return retired, c.checkMayDelete(ctx)
+	return retired, c.lead.checkMayDelete(ctx)
 }
 
 // eachArchived visits the archived objects that each base lists, and returns the bases.
@@ -194,22 +213,22 @@ func (l *lead) checkMayDelete(ctx context.Context) error {
 
 // sweep deletes the objects that the store does not name, and reports those that the bucket lacks.
 func (c *collector) sweep(ctx context.Context) error {
-	listing, needed := c.store.listLayers(), namesOf(c.Engine.ArchivedObjects())
+	listing, needed := c.lead.store.listLayers(), namesOf(c.Engine.ArchivedObjects())
 	missing, err := listing.missing(ctx, needed...)
 	if err != nil {
 		return err
 	}
 	if len(missing) > 0 {
-		err = c.store.errMissingLayers(missing)
+		err = c.lead.store.errMissingLayers(missing)
 	}
-	_ = c.note(ctx, lacking, err) // the rest of the work continues
-	listed, err := listing.of(ctx, c.store.ID)
+	c.lead.setFailure(lacking, err) // the rest of the work continues
+	listed, err := listing.of(ctx, c.lead.store.ID)
 	if c.held = false; err != nil || len(listed) == 0 {
 		return err
 	}
 	garbage, err := c.unnamed(listed)
 	if err == nil && len(garbage) > 0 {
-		err = c.checkMayDelete(ctx)
+		err = c.lead.checkMayDelete(ctx)
 	}
 	if err == nil {
 		err = c.listHolds(ctx)
@@ -231,13 +250,11 @@ func (c *collector) sweep(ctx context.Context) error {
 // unnamed returns those of some listed objects that the store does not name and never will. An
 // object is an upload, then current, and then retired, so the three are read in this order.
 func (c *collector) unnamed(listed map[string]bool) (garbage []string, _ error) {
-	c.mu.Lock()
-	for name := range c.uploads {
+	for _, name := range c.lead.uploads.names() {
 		if !planted.Is(planted.UploadSwept) {
 			delete(listed, name)
 		}
 	}
-	c.mu.Unlock()
 	for _, o := range c.Engine.ArchivedObjects() {
 		delete(listed, o.Name)
 	}
@@ -250,7 +267,7 @@ func (c *collector) unnamed(listed map[string]bool) (garbage []string, _ error) 
 	}
 	for _, name := range slices.Sorted(maps.Keys(listed)) {
 		// This node has applied all that earlier terms have committed, but may be deposed.
-		if term, ok := c.store.termOf(name); ok && (term <= c.term || planted.Is(planted.LaterTermSwept)) {
+		if term, ok := c.lead.store.termOf(name); ok && (term <= c.lead.term || planted.Is(planted.LaterTermSwept)) {
 			garbage = append(garbage, name)
 		}
 	}
@@ -267,13 +284,10 @@ func namesOf(objects []command.Object) []string {
 
 // drop deletes the objects from before a base that is the only one, or says what keeps them.
 func (c *collector) drop(ctx context.Context, only Base) error {
-	c.mu.Lock()
-	uploads := maps.Clone(c.uploads)
-	c.mu.Unlock()
+	uploads := c.lead.uploads.names()
 	for end := time.Now().Add(dropWait); ; {
-		c.mu.Lock()
-		maps.DeleteFunc(uploads, func(name string, _ uint32) bool { _, runs := c.uploads[name]; return !runs })
-		c.mu.Unlock()
+		running := c.lead.uploads.names()
+		uploads = slices.DeleteFunc(uploads, func(name string) bool { return !slices.Contains(running, name) })
 		if _, err := c.forget(ctx); err != nil {
 			return err
 		}
@@ -285,7 +299,7 @@ func (c *collector) drop(ctx context.Context, only Base) error {
 			return err
 		}
 	}
-	if err := c.note(ctx, collecting, c.collect(ctx, true)); err != nil {
+	if err := c.collectAndReport(ctx, true); err != nil {
 		return err
 	}
 	retired, err := c.Engine.RetiredObjects()
@@ -294,7 +308,7 @@ func (c *collector) drop(ctx context.Context, only Base) error {
 	case err != nil:
 		return err
 	case c.held:
-		return firn.Errorf(firn.ErrConflict, "%s: %v", stay, c.store.errHeld(c.holds[0]))
+		return firn.Errorf(firn.ErrConflict, "%s: %v", stay, c.lead.store.errHeld(c.holds[0]))
 	case c.waitsFor != "":
 		return firn.Errorf(firn.ErrUnavailable, "%s, because the member %s may still need them; purge again when it has caught up", stay, c.waitsFor)
 	case len(uploads) > 0 || slices.ContainsFunc(retired, func(o engine.RetiredObject) bool { return o.Index <= only.Index }):

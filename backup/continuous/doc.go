@@ -25,11 +25,14 @@
 // # Where to start reading
 //
 //	store.go, log.go, base.go   what is in the bucket
+//	storage.go, take.go         a history as package backup's Storage and Target
 //	survey.go, plan.go          what can be restored, and how
-//	backer.go, ship.go          what each node does, and how the leader uploads the log
+//	backer.go, lead.go          the tasks of every node, and those of the leader
+//	ship.go                     how the leader uploads the log
 //	maintain.go, expire.go      when it takes bases, and what it removes
 //	erasures.go                 what a restore must erase again; ship_erasures.go uploads it
 //	archive.go, members.go      how the leader moves layers to the bucket, and what it asks of the members
-//	pace.go                     how long it rests between layers
+//	responder.go                how a member answers
+//	pace.go                     how long the leader rests between layers
 //	collect.go, holds.go        when an archived object is deleted
 package continuous

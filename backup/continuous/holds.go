@@ -131,10 +131,10 @@ func (l *lead) holdParents(ctx context.Context) error {
 
 // liftHolds lifts this history's holds on the parents that it no longer needs.
 func (c *collector) liftHolds(ctx context.Context) error {
-	if len(c.store.Others) == 0 {
+	if len(c.lead.store.Others) == 0 {
 		return nil
 	}
-	parents, err := HeldBy(ctx, c.Bucket, c.store.ID)
+	parents, err := HeldBy(ctx, c.Bucket, c.lead.store.ID)
 	if err != nil || len(parents) == 0 {
 		return err
 	}
@@ -145,19 +145,19 @@ func (c *collector) liftHolds(ctx context.Context) error {
 		keep(o.Name)
 	}
 	if planted.Is(planted.HoldLiftedEarly) { // as soon as the layers are copied
-		return LiftHolds(ctx, c.Bucket, c.store.ID, parents)
+		return LiftHolds(ctx, c.Bucket, c.lead.store.ID, parents)
 	}
 	retired, err := c.Engine.RetiredObjects()
 	for _, o := range retired {
 		keep(o.Name)
 	}
 	if err == nil && len(parents) > 0 {
-		_, err = c.store.eachArchived(ctx, func(_ Base, name string) { keep(name) })
+		_, err = c.lead.store.eachArchived(ctx, func(_ Base, name string) { keep(name) })
 	}
 	if err != nil {
 		return err
 	}
-	return LiftHolds(ctx, c.Bucket, c.store.ID, parents)
+	return LiftHolds(ctx, c.Bucket, c.lead.store.ID, parents)
 }
 
 // checkNotHeld returns an ErrConflict if another history needs this one's archived objects.

@@ -124,8 +124,8 @@ func (l *lead) newestObject() (name string, _ error) {
 }
 
 // readByte proves that this node can read an object, with its credentials and its key.
-func (b *Backer) readByte(ctx context.Context, name string) error {
-	r, err := b.Bucket.GetRange(ctx, name, 0, 1)
+func (e *env) readByte(ctx context.Context, name string) error {
+	r, err := e.Bucket.GetRange(ctx, name, 0, 1)
 	if err != nil {
 		return err
 	}

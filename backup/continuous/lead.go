@@ -7,39 +7,44 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 )
 
-// lead is the work of a leader in one term. One goroutine uploads the log, another takes bases
-// and removes what has expired, and a third archives layers.
+// lead is what the tasks of a leader share in one term.
 type lead struct {
-	*Backer
-	term  uint64
-	store *Store // set before either begins
-	woken chan struct{}
-	drops chan chan error
-	ended chan struct{}
+	*env
+	backer *Backer
+	term   uint64
+	store  *Store          // set by begin, before the other tasks start
+	woken  chan struct{}   // wakes the maintainer
+	drops  chan chan error // asks it to drop all backups
+	ended  chan struct{}
 
-	// Guarded by the Backer's mu.
+	// What the archiver tells the collector.
+	uploads       *uploads
+	collectWanted atomic.Bool // objects were retired
+	sweepWanted   atomic.Bool // an upload was left in the bucket
+
+	recheck atomic.Bool // the erasures in the bucket are to be listed again
+
+	mu         sync.Mutex
 	begun      bool
 	known      inventory
 	listed     bool             // known has what earlier leaders have uploaded
 	meanwhile  *inventory       // what is uploaded while the bucket is being listed
 	points     map[string]Point // of the bases at which spans begin
-	troubles   [parts]string
+	failures   [parts]error
 	diverged   error // ends the uploads
 	baseWanted bool
-	recheck    bool               // the erasures in the bucket are to be listed again
 	abandon    context.CancelFunc // ends the base that is being taken
-
-	collectWanted bool // objects were retired
-	sweepWanted   bool // an upload was left in the bucket
 }
 
-// The parts of a lead that can have trouble.
+// The parts of a lead that can fail.
 const (
 	shipping = iota
 	maintaining
@@ -49,47 +54,48 @@ const (
 	parts
 )
 
-func (b *Backer) newLead(term uint64) *lead {
-	return &lead{Backer: b, term: term, woken: make(chan struct{}, 1), drops: make(chan chan error), ended: make(chan struct{})}
-}
-
 func (l *lead) run(ctx context.Context) {
-	defer close(l.ended)
-	l.learn()
-	l.change(func() {
-		l.lead, l.report.Archive, l.report.Requests = l, ArchiveStatus{}, requests{}
-		if l.uploadsTerm != l.term {
-			l.uploads, l.uploadsTerm = map[string]uint32{}, l.term
-		}
+	const warning = "the backup to the bucket has trouble"
+	reportShipping := func(err error) { l.setFailure(shipping, err) }
+	l.Tasks.Run(ctx, task.Term, task.Task{
+		Name: "backup-open", Retry: sleep.Backoff{Min: l.Every, Max: retryMax}, Warning: warning, Report: reportShipping,
+		Step: func(ctx context.Context) (task.Next, error) { return task.Done(), l.begin(ctx) },
 	})
-	defer l.change(func() { l.lead = nil })
-	for pause := l.Every; ; pause = longer(pause, retryMax) {
-		if l.note(ctx, shipping, l.begin(ctx)) == nil {
-			break
-		}
-		if sleep.For(ctx, pause) != nil {
-			return
-		}
+	if ctx.Err() != nil {
+		return
 	}
-	var maintenance sync.WaitGroup
-	maintenance.Go(func() { l.maintain(ctx) })
-	maintenance.Go(func() { l.archive(ctx) })
-	l.ship(ctx)
-	maintenance.Wait()
+	l.Tasks.Run(ctx, task.Term,
+		task.Task{Name: "backup-log", Step: newShipper(l).step, Retry: sleep.Backoff{Min: 2 * l.Every, Max: retryMax}, Warning: warning, Report: reportShipping},
+		task.Task{Name: "backup-maintain", Step: newMaintainer(l).step, Warning: "the maintenance of the bucket has trouble"},
+		task.Task{Name: "archive-upload", Step: newArchiver(l).step, Retry: l.retry(), Warning: "the archive has trouble", Report: func(err error) { l.setFailure(archiving, err) }},
+	)
 }
 
-// longer returns the pause after another failure.
-func longer(pause, most time.Duration) time.Duration { return min(2*pause, most) }
+func (l *lead) publish(edit func(*report)) { l.backer.publish(l.term, edit) }
+
+// uploaded returns the index up to which the bucket needs no entry. It changes only under l.mu,
+// together with l.known.
+func (l *lead) uploaded() uint64 { return l.backer.newestReport().Uploaded }
+
+// setUploaded needs l.mu.
+func (l *lead) setUploaded(index uint64) {
+	l.publish(func(r *report) {
+		r.Uploaded = index
+		l.describe(r)
+	})
+}
 
 // change changes the lead's state, and makes the report say so.
 func (l *lead) change(do func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	do()
-	r := &l.report
-	r.Term, r.Serial, r.Trouble = l.term, r.Serial+1, cmp.Or(l.troubles[shipping], l.troubles[maintaining])
-	r.Archive.Trouble = cmp.Or(l.troubles[archiving:]...)
-	l.forgetUploaded()
+	l.publish(l.describe)
+}
+
+// describe writes the lead's state into a report. It needs l.mu.
+func (l *lead) describe(r *report) {
+	r.Trouble, r.Archive.Trouble = firstMessage(l.failures[:archiving]...), firstMessage(l.failures[archiving:]...)
 	if !l.listed {
 		r.Upload = later(r.Upload, l.known.upload)
 		return
@@ -113,26 +119,28 @@ func later(a, b time.Time) time.Time {
 	return b
 }
 
-// note records whether a part has trouble, and returns its error.
-func (l *lead) note(ctx context.Context, part int, err error) error {
-	if ctx.Err() != nil {
-		return ctx.Err()
+// setFailure records the result of a part's last step for the status.
+func (l *lead) setFailure(part int, err error) { l.change(func() { l.failures[part] = err }) }
+
+func (l *lead) failure(part int) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.failures[part]
+}
+
+// firstMessage returns the text of the first error that is not nil; "" if there is none.
+func firstMessage(errs ...error) string {
+	if err := cmp.Or(errs...); err != nil {
+		return err.Error()
 	}
-	text, before := "", ""
-	if err != nil {
-		text = err.Error()
-	}
-	l.change(func() { before, l.troubles[part] = l.troubles[part], text })
-	what := "the backup to the bucket"
-	if part >= archiving {
-		what = "the archive"
-	}
-	if err != nil && before == "" {
-		l.Logger.Warn(what+" has trouble", "error", err)
-	} else if err == nil && before != "" {
-		l.Logger.Info(what + " continues")
-	}
-	return err
+	return ""
+}
+
+// checkNotDiverged returns an error once another cluster was seen to write to this history.
+func (l *lead) checkNotDiverged() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.diverged
 }
 
 // begin opens the history, and finds where its log ends.
@@ -159,7 +167,10 @@ func (l *lead) begin(ctx context.Context) (err error) {
 	if end == 0 { // the first base will have all before
 		end = l.Engine.Mark().Index
 	}
-	l.change(func() { l.report.Uploaded, l.begun = end, true })
+	l.change(func() {
+		l.begun = true
+		l.setUploaded(end)
+	})
 	return nil
 }
 
@@ -171,7 +182,7 @@ func (l *lead) findEnd(ctx context.Context) (uint64, error) {
 		return 0, err
 	}
 	// Listing all of the log takes long, so it begins where the end probably is.
-	uploaded, _ := l.KeepFrom()
+	uploaded := l.uploaded()
 	starts, end := []uint64{0, max(uploaded, 1) - 1}, uint64(0)
 	for _, b := range bases {
 		starts, end = append(starts, b.Index), b.Index

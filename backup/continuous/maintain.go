@@ -9,6 +9,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 )
 
 const (
@@ -22,39 +24,57 @@ const (
 	listEvery  = 24 * time.Hour
 )
 
-// maintainer takes bases, and removes what has expired.
+// maintainer takes bases, removes what has expired, and calls the collector. These are one task,
+// because a base that is being taken may need an archived object that no manifest lists yet.
 type maintainer struct {
-	*lead
+	*env
+	lead                *lead
 	objects             collector
 	listedAt, checkedAt time.Time
-	checkedIndex        uint64    // that was uploaded by then
-	expiredAt           time.Time // when it last removed something
-	oldest              string    // the base before which all is removed
+	checkedIndex        uint64     // that was uploaded by then
+	expiredAt           time.Time  // when it last removed something
+	oldest              string     // the base before which all is removed
+	failedSteps         int        // in a row, not counting those of the collector
+	dropResult          chan error // not nil: the next step drops all backups
 }
 
-func (l *lead) maintain(ctx context.Context) {
-	m := &maintainer{lead: l, objects: collector{lead: l, listedBy: map[string]Base{}}}
-	for pause := l.Every; ; {
-		woken := l.woken
-		if l.note(ctx, maintaining, m.step(ctx)) == nil {
-			pause = l.tick()
-			m.objects.step(ctx)
-		} else {
-			pause, woken = longer(pause, time.Minute), nil
-		}
-		select {
-		case done := <-l.drops:
-			done <- m.drop(ctx)
-		case <-woken:
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return
-		}
+func newMaintainer(l *lead) *maintainer {
+	return &maintainer{env: l.env, lead: l, objects: collector{env: l.env, lead: l, listedBy: map[string]Base{}}}
+}
+
+// step has its own backoff, so that a failure of the collector delays no base.
+func (m *maintainer) step(ctx context.Context) (task.Next, error) {
+	if m.dropResult != nil {
+		m.dropResult <- m.drop(ctx)
+		m.dropResult = nil
 	}
+	err := m.maintain(ctx)
+	if ctx.Err() != nil {
+		return task.Next{}, ctx.Err()
+	}
+	m.lead.setFailure(maintaining, err)
+	if err != nil {
+		m.failedSteps++
+		retry := sleep.Backoff{Min: 2 * m.tick(), Max: time.Minute}
+		return m.onDropOr(nil).OrAfter(retry.Pause(m.failedSteps)), err
+	}
+	m.failedSteps = 0
+	return m.onDropOr(m.lead.woken).OrAfter(m.tick()), m.objects.step(ctx)
 }
 
-func (m *maintainer) step(ctx context.Context) error {
-	uploaded, _ := m.KeepFrom()
+func (m *maintainer) onDropOr(woken <-chan struct{}) task.Next {
+	return task.When(func(ctx context.Context) error {
+		select {
+		case m.dropResult = <-m.lead.drops:
+		case <-woken:
+		case <-ctx.Done():
+		}
+		return nil
+	})
+}
+
+func (m *maintainer) maintain(ctx context.Context) error {
+	uploaded := m.lead.uploaded()
 	now, active := m.Now(), uploaded != m.checkedIndex
 	if m.checkedAt.IsZero() || active && now.Sub(m.checkedAt) >= checkEvery {
 		if err := m.check(ctx, m.listedAt.IsZero() || now.Sub(m.listedAt) >= listEvery); err != nil {
@@ -72,10 +92,10 @@ func (m *maintainer) step(ctx context.Context) error {
 
 // check looks whether the bucket still has what it is believed to have, and is still this cluster's alone.
 func (m *maintainer) check(ctx context.Context, withLog bool) error {
-	if _, err := Create(ctx, m.Bucket, m.store.Cluster, m.store.ID); err != nil {
+	if _, err := Create(ctx, m.Bucket, m.lead.store.Cluster, m.lead.store.ID); err != nil {
 		return err
 	}
-	if err := m.checkAlone(ctx); err != nil {
+	if err := m.lead.checkAlone(ctx); err != nil {
 		return err
 	}
 	if err := m.checkRules(ctx); err != nil {
@@ -86,19 +106,22 @@ func (m *maintainer) check(ctx context.Context, withLog bool) error {
 			return err
 		}
 	}
-	bases, err := m.store.Bases(ctx)
+	bases, err := m.lead.store.Bases(ctx)
 	if err != nil {
 		return err
 	}
 	wanted := false
 	if len(bases) > 0 {
-		newest, err := m.store.wholeManifest(ctx, bases[len(bases)-1])
+		newest, err := m.lead.store.wholeManifest(ctx, bases[len(bases)-1])
 		if err != nil && !errors.Is(err, firn.ErrDamaged) {
 			return err
 		}
 		wanted = err != nil || newest.Release != m.Release
 	}
-	return m.setBases(ctx, bases, func() { m.listed, m.recheck, m.baseWanted = true, true, m.baseWanted || wanted })
+	return m.setBases(ctx, bases, func() {
+		m.lead.listed, m.lead.baseWanted = true, m.lead.baseWanted || wanted
+		m.lead.recheck.Store(true)
+	})
 }
 
 func (l *lead) checkAlone(ctx context.Context) error {
@@ -121,21 +144,21 @@ func (m *maintainer) checkRules(ctx context.Context) error {
 	case rules.Versioned:
 		advice = "the bucket keeps the versions of removed objects, so expired and purged data stays in it: add a lifecycle rule that expires noncurrent versions"
 	}
-	m.change(func() { m.report.Advice = advice })
+	m.lead.publish(func(r *report) { r.Advice = advice })
 	return nil
 }
 
 // list replaces what is known about the log. It may take minutes, in which more is uploaded.
 func (m *maintainer) list(ctx context.Context) error {
 	meanwhile := &inventory{}
-	m.change(func() { m.meanwhile = meanwhile })
-	in, err := m.store.inventory(ctx)
-	m.change(func() {
-		if m.meanwhile = nil; err == nil {
+	m.lead.change(func() { m.lead.meanwhile = meanwhile })
+	in, err := m.lead.store.inventory(ctx)
+	m.lead.change(func() {
+		if m.lead.meanwhile = nil; err == nil {
 			for _, r := range meanwhile.log {
 				in.log = in.log.with(r)
 			}
-			m.known.log, m.known.bytes, m.known.upload = in.log, in.bytes, later(in.upload, meanwhile.upload)
+			m.lead.known.log, m.lead.known.bytes, m.lead.known.upload = in.log, in.bytes, later(in.upload, meanwhile.upload)
 			m.listedAt = m.Now()
 		}
 	})
@@ -145,25 +168,25 @@ func (m *maintainer) list(ctx context.Context) error {
 // setBases changes which bases are known, and learns where those begin that a span may start with.
 func (m *maintainer) setBases(ctx context.Context, bases []Base, also func()) error {
 	in, points := inventory{bases: bases}, map[string]Point{}
-	m.change(func() { in.log = slices.Clone(m.known.log) })
+	m.lead.change(func() { in.log = slices.Clone(m.lead.known.log) })
 	_, err := in.survey(func(b Base) (Point, error) {
-		p, err := m.store.pointOf(ctx, b)
+		p, err := m.lead.store.pointOf(ctx, b)
 		if err == nil {
 			points[b.Name] = p
 		}
 		return p, err
 	})
 	if err == nil {
-		m.change(func() { m.known.bases, m.points = bases, points; also() })
+		m.lead.change(func() { m.lead.known.bases, m.lead.points = bases, points; also() })
 	}
 	return err
 }
 
 // baseDue returns why a base is to be taken now; "": it is not.
 func (m *maintainer) baseDue() string {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	in, uploaded := &m.known, m.report.Uploaded
+	m.lead.mu.Lock()
+	defer m.lead.mu.Unlock()
+	in, uploaded := &m.lead.known, m.lead.uploaded()
 	if len(in.bases) == 0 {
 		return "there is none"
 	}
@@ -172,7 +195,7 @@ func (m *maintainer) baseDue() string {
 	switch {
 	case !connected:
 		return "the log has a gap"
-	case m.baseWanted:
+	case m.lead.baseWanted:
 		return "of a purge, another release or damage"
 	case in.bytes >= baseLogBytes:
 		return "the log has grown"
@@ -187,14 +210,16 @@ func (m *maintainer) takeBase(parent context.Context, reason string) (b Base, er
 	defer abandon()
 	var wanted bool
 	var logBytes int64
-	m.change(func() { m.abandon, wanted, m.baseWanted, logBytes = abandon, m.baseWanted, false, m.known.bytes })
+	m.lead.change(func() {
+		m.lead.abandon, wanted, m.lead.baseWanted, logBytes = abandon, m.lead.baseWanted, false, m.lead.known.bytes
+	})
 	manifest, copied, err := m.uploadBase(ctx)
 	if err == nil {
 		b, _ = parseBase(manifest.Name)
 		err = m.addBase(ctx, b, logBytes)
 	}
 	if err != nil {
-		m.change(func() { m.baseWanted = m.baseWanted || wanted })
+		m.lead.change(func() { m.lead.baseWanted = m.lead.baseWanted || wanted })
 		if ctx.Err() != nil && parent.Err() == nil {
 			return b, errAbandoned
 		}
@@ -207,7 +232,7 @@ func (m *maintainer) takeBase(parent context.Context, reason string) (b Base, er
 var errAbandoned = firn.Errorf(firn.ErrUnavailable, "a purge has interrupted a base; it is taken again")
 
 func (m *maintainer) uploadBase(ctx context.Context) (_ *backup.Manifest, copied int64, err error) {
-	target := &baseTarget{Store: m.store, tempDir: m.TempDir}
+	target := &baseTarget{Store: m.lead.store, tempDir: m.TempDir}
 	taking, err := target.begin(ctx, m.Node)
 	if err != nil {
 		return nil, 0, err
@@ -227,10 +252,10 @@ func (m *maintainer) uploadBase(ctx context.Context) (_ *backup.Manifest, copied
 }
 
 func (m *maintainer) addBase(ctx context.Context, b Base, logBytes int64) error {
-	bases := append(m.knownBases(), b)
+	bases := append(m.lead.knownBases(), b)
 	slices.SortFunc(bases, compareBases)
-	m.store.heads.Delete(b.Name) // it may replace one of the same second
-	return m.setBases(ctx, slices.Compact(bases), func() { m.known.bytes -= logBytes })
+	m.lead.store.heads.Delete(b.Name) // it may replace one of the same second
+	return m.setBases(ctx, slices.Compact(bases), func() { m.lead.known.bytes -= logBytes })
 }
 
 func (l *lead) knownBases() []Base {
@@ -250,7 +275,7 @@ func (l *lead) abandonBase() {
 // expire keeps the newest base that is older than Keep, and all after it.
 func (m *maintainer) expire(ctx context.Context) error {
 	now := m.Now()
-	old := slices.DeleteFunc(m.knownBases(), func(b Base) bool { return now.Sub(b.Taken) < m.Keep })
+	old := slices.DeleteFunc(m.lead.knownBases(), func(b Base) bool { return now.Sub(b.Taken) < m.Keep })
 	if len(old) == 0 || old[len(old)-1].Name == m.oldest || now.Sub(m.expiredAt) < min(checkEvery, m.Keep) {
 		return nil
 	}
@@ -258,12 +283,12 @@ func (m *maintainer) expire(ctx context.Context) error {
 }
 
 func (m *maintainer) removeBefore(ctx context.Context, oldest Base, written time.Time) error {
-	if err := m.checkAlone(ctx); err != nil {
+	if err := m.lead.checkAlone(ctx); err != nil {
 		return err
 	}
-	if err := m.store.removeBefore(ctx, oldest, written); err != nil {
+	if err := m.lead.store.removeBefore(ctx, oldest, written); err != nil {
 		return fmt.Errorf("removing old backups: %w", err)
 	}
 	m.oldest, m.expiredAt = oldest.Name, m.Now()
-	return m.setBases(ctx, slices.DeleteFunc(m.knownBases(), func(b Base) bool { return compareBases(b, oldest) < 0 }), func() {})
+	return m.setBases(ctx, slices.DeleteFunc(m.lead.knownBases(), func(b Base) bool { return compareBases(b, oldest) < 0 }), func() {})
 }

@@ -1,14 +1,10 @@
 package continuous
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/planted"
-	"github.com/firndb/firn/internal/sleep"
 )
 
 // Member is another member of the cluster, as this node knows it.
@@ -35,79 +31,13 @@ type answers struct {
 	Settled uint64 `json:"settled,omitempty"`
 }
 
-// tick is how often a node looks for work.
-func (b *Backer) tick() time.Duration { return min(b.Every, time.Second) }
-
-// repeat does one job of every node until ctx ends, and keeps its trouble for the status.
-func (b *Backer) repeat(ctx context.Context, trouble *string, job func(context.Context) error) {
-	for pause := b.tick(); sleep.For(ctx, pause) == nil; {
-		text := ""
-		if err := job(ctx); err != nil && ctx.Err() == nil {
-			text, pause = err.Error(), longer(pause, retryMax)
-		} else {
-			pause = b.tick()
-		}
-		b.mu.Lock()
-		before := *trouble
-		*trouble = text
-		b.mu.Unlock()
-		if text != "" && before == "" {
-			b.Logger.Warn("this node has trouble with the archive", "error", text)
-		}
-	}
-}
-
-func (b *Backer) asked() (requests, answers) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.report.Requests, b.answers
-}
-
-// moveLayers drops archived layers or brings them back, and then settles what the leader asks for.
-func (b *Backer) moveLayers(ctx context.Context) error {
-	if err := b.Engine.MoveLayers(ctx); err != nil {
-		return err
-	}
-	asked, answered := b.asked()
-	if applied, _ := b.Engine.Applied(); asked.Settle <= answered.Settled || applied < asked.Settle {
-		return nil
-	}
-	if archive := b.Engine.Archive(); archive.Dropped > archive.Layers {
-		return nil
-	}
-	if _, _, err := b.Engine.Flush(); err != nil {
-		return err
-	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.answers.Settled = asked.Settle
-	return nil
-}
-
-func (b *Backer) readProbe(ctx context.Context) error {
-	asked, answered := b.asked()
-	if asked.Probe == "" || asked.Probe == answered.Read {
-		return nil
-	}
-	r, err := b.Bucket.Get(ctx, asked.Probe) // which, unlike GetRange, notices a missing key
-	if errors.Is(err, firn.ErrNotFound) {
-		return firn.Errorf(firn.ErrUnavailable, "%v, which the leader has written; all nodes must reach the same bucket", err)
-	} else if err != nil {
-		return err
-	}
-	b.mu.Lock()
-	b.answers.Read = asked.Probe
-	b.mu.Unlock()
-	return r.Close()
-}
-
 // announceProbe returns the object that all members are to read; "" while there is no base.
 func (l *lead) announceProbe() (probe string) {
 	if bases := l.knownBases(); len(bases) > 0 {
 		probe = l.store.baseName(bases[len(bases)-1])
 	}
-	if asked, _ := l.asked(); asked.Probe != probe {
-		l.change(func() { l.report.Requests.Probe = probe })
+	if l.backer.requests().Probe != probe {
+		l.publish(func(r *report) { r.Requests.Probe = probe })
 	}
 	return probe
 }
@@ -135,9 +65,9 @@ func (l *lead) checkReaders(probe string, isFirst bool) error {
 
 // unsettled asks all members to settle an index, and returns one that has not; "" if all have.
 func (l *lead) unsettled(index uint64) (id string) {
-	asked, own := l.asked()
+	asked, own := l.backer.requests(), l.backer.responder.answered()
 	if asked.Settle < index {
-		l.change(func() { l.report.Requests.Settle = index })
+		l.publish(func(r *report) { r.Requests.Settle = index })
 	}
 	if own.Settled < index {
 		return l.Node

@@ -56,7 +56,7 @@ func (l *lead) otherHistories(ctx context.Context) (ids []firn.ID) {
 		all = l.store.Others
 	}
 	if holdsErr != nil {
-		holds = l.report.Archive.Holds
+		holds = l.backer.newestReport().Archive.Holds
 	}
 	for _, h := range all {
 		if h.ID != own && !slices.Contains(holds, h.ID) {

@@ -3,55 +3,52 @@ package continuous
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/task"
 )
 
-const (
-	hurriedPause = 50 * time.Millisecond
-	retryMax     = 5 * time.Second
-)
+const hurriedPause = 50 * time.Millisecond
 
-// ship uploads new entries until ctx ends.
-func (l *lead) ship(ctx context.Context) {
-	var body []byte
-	erasures := &erasureShipper{lead: l}
-	for pause := l.Every; ctx.Err() == nil; {
-		begun := time.Now()
-		l.sample()
-		l.mu.Lock()
-		marks, hurried, diverged := slices.Clone(l.marks), begun.Before(l.hurryUntil), l.diverged
-		l.mu.Unlock()
-		err := diverged
-		if err == nil { // first, so that the bucket has every erasure that is in its log
-			err = erasures.ship(ctx)
-		}
-		for err == nil && len(marks) > 0 {
-			body, marks, err = l.uploadNext(ctx, body[:0], marks)
-		}
-		switch {
-		case l.note(ctx, shipping, err) != nil:
-			pause = longer(pause, retryMax)
-		case hurried:
-			pause = min(l.Every, hurriedPause)
-		default:
-			pause = l.Every
-		}
-		select {
-		case <-time.After(pause - time.Since(begun)):
-		case <-l.hurried:
-		case <-ctx.Done():
-		}
+// shipper uploads a leader's log and its erasures.
+type shipper struct {
+	*env
+	lead *lead
+	body []byte // a buffer
+
+	erasures      int    // so many of the oldest are in the bucket; 0: it is asked
+	erasuresIndex uint64 // that was applied when they were counted
+}
+
+func newShipper(l *lead) *shipper { return &shipper{env: l.env, lead: l} }
+
+func (s *shipper) step(ctx context.Context) (task.Next, error) {
+	begun, pause := time.Now(), s.Every
+	marks, hurried := s.lead.backer.pending()
+	if hurried {
+		pause = min(pause, hurriedPause)
 	}
+	err := s.ship(ctx, marks)
+	return task.On(s.lead.backer.hurried).OrAfter(pause - time.Since(begun)), err
+}
+
+func (s *shipper) ship(ctx context.Context, marks []mark) error {
+	if err := s.lead.checkNotDiverged(); err != nil {
+		return err
+	}
+	err := s.shipErasures(ctx) // first, so that the bucket has every erasure that is in its log
+	for err == nil && len(marks) > 0 {
+		s.body, marks, err = s.lead.uploadNext(ctx, s.body[:0], marks)
+	}
+	return err
 }
 
 // uploadNext uploads one object, up to the last mark that fits, and returns the marks after it.
 func (l *lead) uploadNext(ctx context.Context, body []byte, marks []mark) (_ []byte, left []mark, err error) {
-	uploaded, _ := l.KeepFrom()
+	uploaded := l.uploaded()
 	o, chain, size := logObject{first: uploaded + 1}, uint64(0), 0
 	body = l.store.beginLog(body)
 	for index := o.first; len(marks) > 0 && len(body) < objectBytes; index++ {
@@ -78,10 +75,11 @@ func (l *lead) uploadNext(ctx context.Context, body []byte, marks []mark) (_ []b
 	}
 	o.modified = l.Now()
 	l.change(func() {
-		l.report.Uploaded = o.last
-		if l.known.add(o); l.meanwhile != nil {
+		l.known.add(o)
+		if l.meanwhile != nil {
 			l.meanwhile.add(o)
 		}
+		l.setUploaded(o.last)
 	})
 	wake(l.woken)
 	return body, marks, nil
@@ -92,23 +90,24 @@ func (l *lead) uploadNext(ctx context.Context, body []byte, marks []mark) (_ []b
 func (l *lead) skipGap(from uint64) {
 	to := l.Engine.Mark().Index
 	l.Logger.Warn("the backup to the bucket has a gap, and continues with a new base", "first_index", from, "last_index", to)
-	l.change(func() { l.report.Uploaded = to })
+	l.change(func() { l.setUploaded(to) })
 	wake(l.woken)
 }
 
 // awaitUpload waits until the bucket has what is applied now, unless it has trouble.
 func (l *lead) awaitUpload(ctx context.Context) error {
 	index := l.Engine.Mark().Index
-	for l.hurry(); ; {
+	l.backer.hurry()
+	for {
 		l.mu.Lock()
-		done, trouble, leads := l.begun && l.report.Uploaded >= index, l.troubles[shipping], l.lead == l
+		done, failure := l.begun && l.uploaded() >= index, l.failures[shipping]
 		l.mu.Unlock()
 		switch {
 		case done:
 			return nil
-		case trouble != "":
-			return firn.Errorf(firn.ErrUnavailable, "%s", trouble)
-		case !leads:
+		case failure != nil:
+			return firn.Errorf(firn.ErrUnavailable, "%v", failure)
+		case l.backer.leading() != l:
 			return errNotLeading
 		}
 		if err := sleep.For(ctx, hurriedPause/10); err != nil {

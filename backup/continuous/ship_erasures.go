@@ -6,38 +6,29 @@ import (
 	"github.com/firndb/firn/internal/sleep"
 )
 
-// erasureShipper uploads a leader's erasures.
-type erasureShipper struct {
-	*lead
-	count int    // of the oldest erasures, which the bucket has; 0: it is asked
-	index uint64 // that was applied when they were counted
-}
-
-func (s *erasureShipper) ship(ctx context.Context) error {
-	s.mu.Lock()
-	if s.recheck {
-		s.count, s.index, s.recheck = 0, 0, false
+func (s *shipper) shipErasures(ctx context.Context) error {
+	if s.lead.recheck.Swap(false) {
+		s.erasures, s.erasuresIndex = 0, 0
 	}
-	s.mu.Unlock()
 	index := s.Engine.Mark().Index
-	if index == s.index {
+	if index == s.erasuresIndex {
 		return nil
 	}
-	more, err := s.Erasures(ctx, s.count)
+	more, err := s.Erasures(ctx, s.erasures)
 	if err != nil {
 		return err
 	}
-	if s.count == 0 {
-		err = s.store.AddErasures(ctx, more)
+	if s.erasures == 0 {
+		err = s.lead.store.AddErasures(ctx, more)
 	} else {
-		err = s.store.putErasures(ctx, s.store.ID, more)
+		err = s.lead.store.putErasures(ctx, s.lead.store.ID, more)
 	}
 	if err != nil {
 		return err
 	}
-	s.count, s.index = s.count+len(more), index
+	s.erasures, s.erasuresIndex = s.erasures+len(more), index
 	if len(more) > 0 {
-		s.change(func() { s.report.Erasures = s.count })
+		s.lead.publish(func(r *report) { r.Erasures = s.erasures })
 	}
 	return nil
 }
@@ -47,16 +38,13 @@ func (s *erasureShipper) ship(ctx context.Context) error {
 func (b *Backer) AwaitErasures(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, uploadWait)
 	defer cancel()
-	b.mu.Lock()
-	before := b.report.Erasures
-	b.mu.Unlock()
+	before := b.newestReport().Erasures
 	missing, err := b.Erasures(ctx, before)
-	for wake(b.hurried); err == nil; err = sleep.For(ctx, hurriedPause/10) {
-		b.mu.Lock()
-		done, hopeless := b.report.Erasures >= before+len(missing), b.lead != nil && b.lead.troubles[shipping] != ""
-		b.mu.Unlock()
-		if done || hopeless {
+	wake(b.hurried)
+	for err == nil && b.newestReport().Erasures < before+len(missing) {
+		if l := b.leading(); l != nil && l.failure(shipping) != nil {
 			return
 		}
+		err = sleep.For(ctx, hurriedPause/10)
 	}
 }

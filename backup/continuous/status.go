@@ -65,8 +65,9 @@ type report struct {
 func (b *Backer) Report() json.RawMessage {
 	b.mu.Lock()
 	r := b.report
-	r.Leads, r.Answers = b.lead != nil, b.answers
+	r.Leads = b.lead != nil
 	b.mu.Unlock()
+	r.Answers = b.responder.answered()
 	text, _ := json.Marshal(r) // nil for a time after the year 9999, which no clock has
 	return text
 }
@@ -117,13 +118,14 @@ func (s *Status) erasuresWarning() string {
 
 // reported returns the state by the newest report, and the number of erasures that are uploaded.
 func (b *Backer) reported() (_ Status, erasures int) {
+	ownFailure := b.responder.failure()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s, now := b.report.Status, b.Now()
 	if s.Endpoint, s.Keep = b.Endpoint, b.Keep; len(b.marks) > 0 {
 		s.Lag = max(0, now.Sub(b.marks[0].since))
 	}
-	s.Archive.Trouble = cmp.Or(b.moveTrouble, b.probeTrouble, s.Archive.Trouble)
+	s.Archive.Trouble = cmp.Or(ownFailure, s.Archive.Trouble)
 	if b.lead == nil && now.Sub(b.heard) > unheardMax {
 		s.Trouble = "no leader uploads to this bucket: there is none, or it has another --bucket; give all nodes the same"
 	}
