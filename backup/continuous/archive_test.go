@@ -15,8 +15,8 @@ import (
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/bucket/buckettest"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
-	"github.com/firndb/firn/server/servertest"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -69,7 +69,7 @@ func (c *cluster) leader() string {
 // awaitArchived waits until the first node has given up its own copy of some layers.
 func (c *cluster) awaitArchived(layers int) {
 	c.t.Helper()
-	c.await("layers to be archived", func() bool { return c.dropped() >= layers })
+	testenv.Await(c.t, "layers to be archived", func() bool { return c.dropped() >= layers })
 }
 
 // withArchive starts a cluster, and returns once it has archived two layers and backed that up.
@@ -100,16 +100,8 @@ func (c *cluster) wantState(want state, base string) {
 	if err != nil {
 		c.endanger("position %d cannot be restored: %v", want.position, err)
 	}
-	wantEvents(c.t, dir, want)
-}
-
-// wantEvents starts a restored directory without a bucket.
-func wantEvents(t *testing.T, dir string, want state) {
-	t.Helper()
-	restored := servertest.StartWith(t, 1, func(_ int, c *server.Config) { c.Dir, c.Heartbeat = dir, 20*time.Millisecond })
-	defer restored.Stop(0)
-	if got := eventsHash(t.Context(), restored.Dial(), want.position); got != want.hash {
-		t.Errorf("the restored store has %s, want %s", got, want.hash)
+	if got := restoredHash(c.t, dir, want.position); got != want.hash {
+		c.t.Errorf("the restored store has %s, want %s", got, want.hash)
 	}
 }
 
@@ -133,7 +125,7 @@ func (w *world) wantObjects(names []string, why string) {
 
 func (w *world) awaitDeleted(names ...string) {
 	w.t.Helper()
-	w.await("objects to be deleted", func() bool {
+	testenv.Await(w.t, "objects to be deleted", func() bool {
 		return !slices.ContainsFunc(w.names(""), func(name string) bool { return slices.Contains(names, name) })
 	})
 }
@@ -156,7 +148,7 @@ func (c *cluster) nextDay() {
 // awaitArchiveTrouble waits until the leader says a text about the archive, or harm is done.
 func (c *cluster) awaitArchiveTrouble(text string, harm func() []string) {
 	c.t.Helper()
-	c.await("the trouble "+text, func() bool {
+	testenv.Await(c.t, "the trouble "+text, func() bool {
 		if objects := harm(); len(objects) > 0 {
 			c.endanger("%v are archived instead of the trouble %q", objects, text)
 		}
@@ -172,82 +164,90 @@ func (c *cluster) restart(i int, change func(*server.Archive)) {
 }
 
 func TestLayersAreArchivedByAge(t *testing.T) {
-	c := newArchivingWorld(t).start(1)
-	c.restart(0, func(a *server.Archive) { a.AboveBytes, a.After = 0, 30*time.Hour })
-	c.appendLayers(2)
-	c.nextDay()
-	young := c.appendLayers(2)
-	if objects := c.objects(); objects != nil {
-		t.Fatalf("after a day, %v are archived", objects)
-	}
-	c.nextDay()
-	c.awaitArchived(2)
-	if c.wantRestored(end, "", c.backedUp().position); c.dropped() != 2 {
-		t.Errorf("%d layers are archived; those up to position %d are too young", c.dropped(), young)
-	}
+	inVirtualTime(t, func(t *testing.T) {
+		c := newArchivingWorld(t).start(1)
+		c.restart(0, func(a *server.Archive) { a.AboveBytes, a.After = 0, 30*time.Hour })
+		c.appendLayers(2)
+		c.nextDay()
+		young := c.appendLayers(2)
+		if objects := c.objects(); objects != nil {
+			t.Fatalf("after a day, %v are archived", objects)
+		}
+		c.nextDay()
+		c.awaitArchived(2)
+		if c.wantRestored(end, "", c.backedUp().position); c.dropped() != 2 {
+			t.Errorf("%d layers are archived; those up to position %d are too young", c.dropped(), young)
+		}
+	})
 }
 
 func TestNoArchiveUnderAnExpiryRule(t *testing.T) {
-	w := newArchivingWorld(t)
-	w.bucket.SetRules(bucket.Rules{Expiry: "a rule deletes objects"})
-	c := w.start(1)
-	c.appendLayers(1)
-	c.awaitArchiveTrouble("a rule deletes objects", c.objects)
-	w.bucket.SetRules(bucket.Rules{})
-	c.pass(time.Minute)
-	c.awaitArchived(1)
+	inVirtualTime(t, func(t *testing.T) {
+		w := newArchivingWorld(t)
+		w.bucket.SetRules(bucket.Rules{Expiry: "a rule deletes objects"})
+		c := w.start(1)
+		c.appendLayers(1)
+		c.awaitArchiveTrouble("a rule deletes objects", c.objects)
+		w.bucket.SetRules(bucket.Rules{})
+		c.pass(time.Minute)
+		c.awaitArchived(1)
+	})
 }
 
 func TestArchiveWaitsForEveryMember(t *testing.T) {
-	c := newArchivingWorld(t).start(3)
-	n1Leads := func() bool { return c.leader() == "n1" || c.db.Transfer(t.Context(), "n1") == nil }
-	archived := func() []string { n1Leads(); return c.objects() }
-	c.await("n1 to lead", n1Leads)
-	c.await("the cluster version", func() bool { return must(c.db.Status(t.Context(), "")).Version >= command.VersionArchive })
-	c.stop(2)
-	for _, node := range c.configs[:2] { // until then its last report counts
-		c.await("n3 to be missed", func() bool {
-			return slices.ContainsFunc(must(c.db.Status(t.Context(), node.Listen.Client)).Nodes, func(n wire.NodeStatus) bool { return n.ID == "n3" && !n.Up })
-		})
-	}
-	c.appendLayers(2)
-	c.awaitArchiveTrouble("n3 is down", archived)
-	c.buckets[2] = buckettest.NewMemory(c.now) // with the same URL
-	c.run(2)
-	c.awaitArchiveTrouble("n3 has not read the bucket", archived)
-	c.stop(2)
-	c.buckets[2] = c.bucket
-	c.run(2)
-	c.awaitArchived(2)
+	inVirtualTime(t, func(t *testing.T) {
+		c := newArchivingWorld(t).start(3)
+		n1Leads := func() bool { return c.leader() == "n1" || c.db.Transfer(t.Context(), "n1") == nil }
+		archived := func() []string { n1Leads(); return c.objects() }
+		testenv.Await(t, "n1 to lead", n1Leads)
+		testenv.Await(t, "the cluster version", func() bool { return must(c.db.Status(t.Context(), "")).Version >= command.VersionArchive })
+		c.stop(2)
+		for _, node := range c.configs[:2] { // until then its last report counts
+			testenv.Await(t, "n3 to be missed", func() bool {
+				return slices.ContainsFunc(must(c.db.Status(t.Context(), node.Listen.Client)).Nodes, func(n wire.NodeStatus) bool { return n.ID == "n3" && !n.Up })
+			})
+		}
+		c.appendLayers(2)
+		c.awaitArchiveTrouble("n3 is down", archived)
+		c.buckets[2] = buckettest.NewMemory(c.now) // with the same URL
+		c.run(2)
+		c.awaitArchiveTrouble("n3 has not read the bucket", archived)
+		c.stop(2)
+		c.buckets[2] = c.bucket
+		c.run(2)
+		c.awaitArchived(2)
 
-	c.stop(2)
-	replaced := c.retire("s-0")
-	purged := must(c.db.PurgeAndDropBackups(t.Context(), firn.ID{}, nil))
-	c.wantObjects(replaced, "n3 has not applied their replacement")
-	if !strings.Contains(purged.Bucket.NotDropped, "n3") {
-		t.Errorf("the purge says %+v", purged.Bucket)
-	}
-	c.run(2)
-	c.awaitDeleted(replaced[0])
+		c.stop(2)
+		replaced := c.retire("s-0")
+		purged := must(c.db.PurgeAndDropBackups(t.Context(), firn.ID{}, nil))
+		c.wantObjects(replaced, "n3 has not applied their replacement")
+		if !strings.Contains(purged.Bucket.NotDropped, "n3") {
+			t.Errorf("the purge says %+v", purged.Bucket)
+		}
+		c.run(2)
+		c.awaitDeleted(replaced[0])
+	})
 }
 
 func TestADamagedUploadIsNotAccepted(t *testing.T) {
-	w := newArchivingWorld(t)
-	var damaged atomic.Pointer[string]
-	c := w.start(1)
-	c.stop(0)
-	c.buckets[0] = afterPut{w.bucket, func(name string) {
-		if strings.Contains(name, "/layers/") && damaged.CompareAndSwap(nil, &name) {
-			w.bucket.Damage(name)
+	inVirtualTime(t, func(t *testing.T) {
+		w := newArchivingWorld(t)
+		var damaged atomic.Pointer[string]
+		c := w.start(1)
+		c.stop(0)
+		c.buckets[0] = afterPut{w.bucket, func(name string) {
+			if strings.Contains(name, "/layers/") && damaged.CompareAndSwap(nil, &name) {
+				w.bucket.Damage(name)
+			}
+		}}
+		c.run(0)
+		c.appendLayers(1)
+		c.awaitArchived(1)
+		if slices.Contains(c.objects(), *damaged.Load()) {
+			c.endanger("the damaged upload %s is in the archive", *damaged.Load())
 		}
-	}}
-	c.run(0)
-	c.appendLayers(1)
-	c.awaitArchived(1)
-	if slices.Contains(c.objects(), *damaged.Load()) {
-		c.endanger("the damaged upload %s is in the archive", *damaged.Load())
-	}
-	c.wantState(c.backedUp(), "")
+		c.wantState(c.backedUp(), "")
+	})
 }
 
 // afterPut is a bucket that reports each upload before it answers.
@@ -266,88 +266,94 @@ func (b afterPut) Put(ctx context.Context, name string, body io.ReaderAt, size i
 
 // In an empty bucket the backup begins again, and no base there needs the retired objects.
 func TestAnotherBucketIsNotTheArchive(t *testing.T) {
-	c, first := newArchivingWorld(t).withArchive(1)
-	replaced, empty := c.retire("s-0"), buckettest.NewMemory(c.now)
-	c.stop(0)
-	c.buckets[0] = empty
-	c.run(0)
-	c.appendLayers(1)
-	misplaced := func() []string { return (&world{t: t, bucket: empty}).names("/layers/") }
-	c.await("a base in the other bucket", func() bool { return (&world{t: t, bucket: empty}).names("/bases/") != nil })
-	c.awaitArchiveTrouble("lacks the archived object", misplaced)
-	calls := empty.Calls()
-	c.await("more attempts", func() bool { c.pass(time.Second); return empty.Calls() > calls+100 })
-	c.stop(0)
-	c.buckets[0] = c.bucket
-	c.run(0)
-	c.awaitArchived(3)
-	c.nextDay()
-	c.wantObjects(replaced, "a backup needs it")
-	c.wantState(first, "")
+	inVirtualTime(t, func(t *testing.T) {
+		c, first := newArchivingWorld(t).withArchive(1)
+		replaced, empty := c.retire("s-0"), buckettest.NewMemory(c.now)
+		c.stop(0)
+		c.buckets[0] = empty
+		c.run(0)
+		c.appendLayers(1)
+		misplaced := func() []string { return (&world{t: t, bucket: empty}).names("/layers/") }
+		testenv.Await(t, "a base in the other bucket", func() bool { return (&world{t: t, bucket: empty}).names("/bases/") != nil })
+		c.awaitArchiveTrouble("lacks the archived object", misplaced)
+		calls := empty.Calls()
+		testenv.Await(t, "more attempts", func() bool { c.pass(time.Second); return empty.Calls() > calls+100 })
+		c.stop(0)
+		c.buckets[0] = c.bucket
+		c.run(0)
+		c.awaitArchived(3)
+		c.nextDay()
+		c.wantObjects(replaced, "a backup needs it")
+		c.wantState(first, "")
+	})
 }
 
 func TestTheLogIsUploadedWhileALayerHangs(t *testing.T) {
-	w := newArchivingWorld(t)
-	hangs, release := make(chan struct{}), make(chan struct{})
-	defer close(release)
-	reached := sync.OnceFunc(func() { close(hangs) })
-	w.bucket.SetFault(func(call, name string) error {
-		if call == "put" && strings.Contains(name, "/layers/") {
-			reached()
-			<-release
-		}
-		return nil
+	inVirtualTime(t, func(t *testing.T) {
+		w := newArchivingWorld(t)
+		hangs, release := make(chan struct{}), make(chan struct{})
+		defer close(release)
+		reached := sync.OnceFunc(func() { close(hangs) })
+		w.bucket.SetFault(func(call, name string) error {
+			if call == "put" && strings.Contains(name, "/layers/") {
+				reached()
+				<-release
+			}
+			return nil
+		})
+		c := w.start(1)
+		c.appendLayers(1)
+		<-hangs
+		c.wantState(c.backedUp(), "")
 	})
-	c := w.start(1)
-	c.appendLayers(1)
-	<-hangs
-	c.wantState(c.backedUp(), "")
 }
 
 // The leader changes in each kind of call that moving or deleting a layer makes. The call then takes
 // effect, and its answer is lost.
 func TestLeaderChangesAtEachStepOfTheArchive(t *testing.T) {
-	c, first := newArchivingWorld(t).withArchive(3)
-	changeAt := func(call, part string, skipped int32, cause func()) {
-		var seen atomic.Int32
-		var changed atomic.Bool
-		c.bucket.SetFault(func(is, name string) error {
-			if is != call || !strings.Contains(name, part) || seen.Add(1) != skipped+1 {
-				return nil
-			}
-			for old := c.leader(); t.Context().Err() == nil && c.leader() == old; time.Sleep(10 * time.Millisecond) {
-				_ = c.db.Transfer(t.Context(), "") // the others may lag
-			}
-			changed.Store(true)
-			return buckettest.ErrAnswerLost
+	inVirtualTime(t, func(t *testing.T) {
+		c, first := newArchivingWorld(t).withArchive(3)
+		changeAt := func(call, part string, skipped int32, cause func()) {
+			var seen atomic.Int32
+			var changed atomic.Bool
+			c.bucket.SetFault(func(is, name string) error {
+				if is != call || !strings.Contains(name, part) || seen.Add(1) != skipped+1 {
+					return nil
+				}
+				for old := c.leader(); t.Context().Err() == nil && c.leader() == old; time.Sleep(10 * time.Millisecond) {
+					_ = c.db.Transfer(t.Context(), "") // the others may lag
+				}
+				changed.Store(true)
+				return buckettest.ErrAnswerLost
+			})
+			cause()
+			testenv.Await(t, fmt.Sprint("a change of leaders in ", call, " ", part), changed.Load)
+		}
+		points := []state{first}
+		for _, step := range []struct {
+			call        string
+			layer, skip int // the layer counts from the new one
+		}{{"get", -1, 0}, {"put", 0, 0}, {"get", 0, 0}, {"get", -1, 1}} {
+			next := c.dropped()
+			changeAt(step.call, fmt.Sprintf("/layers/%010d", next+step.layer), int32(step.skip), func() { c.append(40, "x") })
+			c.awaitArchived(next + 1)
+			points = append(points, c.backedUp())
+		}
+		var replaced []string
+		changeAt("put", "/layers/", 1, func() {
+			replaced = c.objects()
+			must(c.db.Change(t.Context(), "s-0", firn.Any, firn.Delete{}))
+			must(c.db.Scavenge(t.Context(), firn.ID{}, nil))
 		})
-		cause()
-		c.await(fmt.Sprint("a change of leaders in ", call, " ", part), changed.Load)
-	}
-	points := []state{first}
-	for _, step := range []struct {
-		call        string
-		layer, skip int // the layer counts from the new one
-	}{{"get", -1, 0}, {"put", 0, 0}, {"get", 0, 0}, {"get", -1, 1}} {
-		next := c.dropped()
-		changeAt(step.call, fmt.Sprintf("/layers/%010d", next+step.layer), int32(step.skip), func() { c.append(40, "x") })
-		c.awaitArchived(next + 1)
-		points = append(points, c.backedUp())
-	}
-	var replaced []string
-	changeAt("put", "/layers/", 1, func() {
-		replaced = c.objects()
-		must(c.db.Change(t.Context(), "s-0", firn.Any, firn.Delete{}))
-		must(c.db.Scavenge(t.Context(), firn.ID{}, nil))
+		must(c.db.Purge(t.Context(), firn.ID{}, nil))
+		c.nextDay()
+		for _, point := range points {
+			c.wantState(point, "")
+		}
+		changeAt("list", "/holds/", 0, func() { c.stray(1); c.append(1, "x"); c.pass(25 * time.Hour) })
+		changeAt("delete", "/layers/", 0, func() { c.stray(1); c.stray(2); c.append(1, "x"); c.pass(50 * time.Hour) })
+		testenv.Await(t, "one object for each layer", func() bool { c.pass(time.Minute); return len(c.objects()) == c.dropped() })
+		c.awaitDeleted(replaced[0])
+		c.wantState(c.backedUp(), "")
 	})
-	must(c.db.Purge(t.Context(), firn.ID{}, nil))
-	c.nextDay()
-	for _, point := range points {
-		c.wantState(point, "")
-	}
-	changeAt("list", "/holds/", 0, func() { c.stray(1); c.append(1, "x"); c.pass(25 * time.Hour) })
-	changeAt("delete", "/layers/", 0, func() { c.stray(1); c.stray(2); c.append(1, "x"); c.pass(50 * time.Hour) })
-	c.await("one object for each layer", func() bool { c.pass(time.Minute); return len(c.objects()) == c.dropped() })
-	c.awaitDeleted(replaced[0])
-	c.wantState(c.backedUp(), "")
 }

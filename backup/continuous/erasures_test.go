@@ -52,94 +52,100 @@ func holds(t *testing.T, dir, secret string) (found bool) {
 }
 
 func TestRestoreErasesAgain(t *testing.T) {
-	c, ctx := newWorld(t).start(1), t.Context()
-	erased, kept := rand.Text(), rand.Text()
-	c.write("order-0", placed(79, kept))
-	points := []firn.Position{c.write("order-1", placed(78, erased))} // before the rules
-	c.write("order-2", placed(78, erased))
-	must(c.db.Change(ctx, "order-2", firn.Any, firn.Tombstone{}))
-	must(c.db.Scavenge(ctx, firn.ID{}, nil)) // which a replay does not sweep
-	for range 4 {                            // a restore to the first point cuts these layers off
-		c.append(40, "")
-		c.write("person-7", firn.Draft{Type: "Registered", Data: fmt.Appendf(nil, "%q", erased)})
-	}
-	c.nextBase()
-	must(c.db.Define(ctx, firn.UpcasterDefinition, "order-personal", []byte(personalRules), firn.None))
-	later := firn.ScheduleIn("order-3/later", 1000*time.Hour, firn.To("order-3", firn.Any, placed(78, erased)))
-	points = append(points, must(c.db.Append(ctx, firn.To("order-3", firn.Any, placed(78, erased)), later)).Position)
-	c.awaitBackup()
-	if dir, done, err := restore(t, c.bucket, "", end, ""); err != nil || done.ErasedAgain > 0 || !holds(t, dir, erased) {
-		t.Fatalf("a restore before any erasure lacks the values: %+v, %v", done, err)
-	}
-
-	c.erase(firn.EraseRequest{Stream: "person-7"})
-	subject := c.erase(firn.EraseRequest{Subject: "customer:78"})
-	if len(c.names("/erasures/")) != 2 {
-		t.Fatalf("after two erasures the bucket has %q", c.names("/erasures/"))
-	}
-	unpurged := c.append(1, "").Position
-	before := c.awaitBackup().Bases
-	wantNobody := func(at firn.Position, base string, again uint64) {
-		t.Helper()
-		dir, done, err := restore(t, c.bucket, "", firn.PositionPoint(at), base)
-		if err != nil || done.ErasedAgain != again || done.Position < at || done.Position > at+1 {
-			t.Fatalf("as of %d from %q: %+v, %v; want %d erasures again", at, base, done, err, again)
+	inVirtualTime(t, func(t *testing.T) {
+		c, ctx := newWorld(t).start(1), t.Context()
+		erased, kept := rand.Text(), rand.Text()
+		c.write("order-0", placed(79, kept))
+		points := []firn.Position{c.write("order-1", placed(78, erased))} // before the rules
+		c.write("order-2", placed(78, erased))
+		must(c.db.Change(ctx, "order-2", firn.Any, firn.Tombstone{}))
+		must(c.db.Scavenge(ctx, firn.ID{}, nil)) // which a replay does not sweep
+		for range 4 {                            // a restore to the first point cuts these layers off
+			c.append(40, "")
+			c.write("person-7", firn.Draft{Type: "Registered", Data: fmt.Appendf(nil, "%q", erased)})
 		}
-		if hasErased, hasKept := holds(t, dir, erased), holds(t, dir, kept); hasErased || !hasKept {
-			t.Errorf("as of %d from %q: has the erased values: %v; has the others: %v", at, base, hasErased, hasKept)
+		c.nextBase()
+		must(c.db.Define(ctx, firn.UpcasterDefinition, "order-personal", []byte(personalRules), firn.None))
+		later := firn.ScheduleIn("order-3/later", 1000*time.Hour, firn.To("order-3", firn.Any, placed(78, erased)))
+		points = append(points, must(c.db.Append(ctx, firn.To("order-3", firn.Any, placed(78, erased)), later)).Position)
+		c.awaitBackup()
+		if dir, done, err := restore(t, c.bucket, "", end, ""); err != nil || done.ErasedAgain > 0 || !holds(t, dir, erased) {
+			t.Fatalf("a restore before any erasure lacks the values: %+v, %v", done, err)
 		}
-	}
-	wantNobody(points[0], "", 2)
-	wantNobody(points[1], "", 2)
-	wantNobody(subject.Through, "", 0) // in the middle of the second erasure
-	wantNobody(unpurged, "", 0)
 
-	// After the purge, a base without the values is taken, and all else expires by the promised time.
-	purged := c.erase(firn.EraseRequest{ID: subject.ID, Subject: subject.Subject, Purge: true})
-	var newest continuous.Base
-	c.await("a base", func() bool {
-		newest = slices.MaxFunc(must(c.store().Bases(ctx)), byIndex)
-		return !slices.Contains(before, newest)
+		c.erase(firn.EraseRequest{Stream: "person-7"})
+		subject := c.erase(firn.EraseRequest{Subject: "customer:78"})
+		if len(c.names("/erasures/")) != 2 {
+			t.Fatalf("after two erasures the bucket has %q", c.names("/erasures/"))
+		}
+		unpurged := c.append(1, "").Position
+		before := c.awaitBackup().Bases
+		wantNobody := func(at firn.Position, base string, again uint64) {
+			t.Helper()
+			dir, done, err := restore(t, c.bucket, "", firn.PositionPoint(at), base)
+			if err != nil || done.ErasedAgain != again || done.Position < at || done.Position > at+1 {
+				t.Fatalf("as of %d from %q: %+v, %v; want %d erasures again", at, base, done, err, again)
+			}
+			if hasErased, hasKept := holds(t, dir, erased), holds(t, dir, kept); hasErased || !hasKept {
+				t.Errorf("as of %d from %q: has the erased values: %v; has the others: %v", at, base, hasErased, hasKept)
+			}
+		}
+		wantNobody(points[0], "", 2)
+		wantNobody(points[1], "", 2)
+		wantNobody(subject.Through, "", 0) // in the middle of the second erasure
+		wantNobody(unpurged, "", 0)
+
+		// After the purge, a base without the values is taken, and all else expires by the promised time.
+		purged := c.erase(firn.EraseRequest{ID: subject.ID, Subject: subject.Subject, Purge: true})
+		var newest continuous.Base
+		testenv.Await(t, "a base", func() bool {
+			newest = slices.MaxFunc(must(c.store().Bases(ctx)), byIndex)
+			return !slices.Contains(before, newest)
+		})
+		wantNobody(points[1], newest.Name, 2)
+		if !c.bucketHolds(erased) {
+			t.Error("the search finds nothing in the older backups")
+		}
+		c.pass(purged.BackupsUntil.Sub(c.now()))
+		testenv.Await(t, "the values to expire", func() bool { return !c.bucketHolds(erased) })
+		if len(c.names("/erasures/")) != 2 {
+			t.Errorf("the erasures have expired too: %q", c.names(""))
+		}
 	})
-	wantNobody(points[1], newest.Name, 2)
-	if !c.bucketHolds(erased) {
-		t.Error("the search finds nothing in the older backups")
-	}
-	c.pass(purged.BackupsUntil.Sub(c.now()))
-	c.await("the values to expire", func() bool { return !c.bucketHolds(erased) })
-	if len(c.names("/erasures/")) != 2 {
-		t.Errorf("the erasures have expired too: %q", c.names(""))
-	}
 }
 
 func TestRestoreLeavesNothingOfWhatItCutsOff(t *testing.T) {
-	c, secret := newWorld(t).start(1), rand.Text()
-	point := c.append(3, "").Position
-	for range 4 {
-		c.append(40, "")
-		c.write("person-7", firn.Draft{Type: "Registered", Data: fmt.Appendf(nil, "%q", secret)})
-	}
-	c.nextBase()
-	c.erase(firn.EraseRequest{Stream: "person-7"})
-	base := slices.MaxFunc(must(c.store().Bases(t.Context())), byIndex)
-	dir, done, err := restore(t, c.bucket, "", firn.PositionPoint(point), base.Name)
-	if err != nil || done.ErasedAgain != 1 || holds(t, dir, secret) {
-		t.Errorf("the restore has not erased everything: %+v, %v", done, err)
-	}
+	inVirtualTime(t, func(t *testing.T) {
+		c, secret := newWorld(t).start(1), rand.Text()
+		point := c.append(3, "").Position
+		for range 4 {
+			c.append(40, "")
+			c.write("person-7", firn.Draft{Type: "Registered", Data: fmt.Appendf(nil, "%q", secret)})
+		}
+		c.nextBase()
+		c.erase(firn.EraseRequest{Stream: "person-7"})
+		base := slices.MaxFunc(must(c.store().Bases(t.Context())), byIndex)
+		dir, done, err := restore(t, c.bucket, "", firn.PositionPoint(point), base.Name)
+		if err != nil || done.ErasedAgain != 1 || holds(t, dir, secret) {
+			t.Errorf("the restore has not erased everything: %+v, %v", done, err)
+		}
+	})
 }
 
 func TestRestoreCountsNoScheduleThatItCancels(t *testing.T) {
-	c := newWorld(t).start(1)
-	for _, stream := range []string{"person-7", "person-8"} {
-		must(c.db.Append(c.t.Context(), firn.ScheduleIn(stream, time.Hour, firn.To(stream, firn.Any, firn.Draft{Type: "Reminded"}))))
-	}
-	point := c.append(1, "").Position
-	c.erase(firn.EraseRequest{Stream: "person-7"})
-	c.awaitBackup()
-	_, done, err := restore(t, c.bucket, "", firn.PositionPoint(point), "")
-	if err != nil || done.Paused == nil || done.Paused.Pending != 1 {
-		t.Errorf("paused are %+v, want 1: %v", done.Paused, err)
-	}
+	inVirtualTime(t, func(t *testing.T) {
+		c := newWorld(t).start(1)
+		for _, stream := range []string{"person-7", "person-8"} {
+			must(c.db.Append(c.t.Context(), firn.ScheduleIn(stream, time.Hour, firn.To(stream, firn.Any, firn.Draft{Type: "Reminded"}))))
+		}
+		point := c.append(1, "").Position
+		c.erase(firn.EraseRequest{Stream: "person-7"})
+		c.awaitBackup()
+		_, done, err := restore(t, c.bucket, "", firn.PositionPoint(point), "")
+		if err != nil || done.Paused == nil || done.Paused.Pending != 1 {
+			t.Errorf("paused are %+v, want 1: %v", done.Paused, err)
+		}
+	})
 }
 
 func (w *world) bucketHolds(secret string) bool {
@@ -161,60 +167,64 @@ func (w *world) bucketHolds(secret string) bool {
 }
 
 func TestErasuresReachTheBucketLater(t *testing.T) {
-	c := newWorld(t).start(3)
-	c.append(5, "")
-	c.awaitBackup()
-	c.setAway(true)
-	e := c.erase(firn.EraseRequest{Stream: "s-1"})
-	c.awaitWarning("erasures may be missing in the bucket (1)")
-	leader := must(c.db.Status(t.Context(), "")).Leader
-	c.stop(slices.IndexFunc(c.configs, func(config server.Config) bool { return config.ID == leader }))
-	c.setAway(false)
-	c.await("the next leader's upload", func() bool { return c.names("/erasures/"+e.ID.String()) != nil })
-	c.await("the warning to end", func() bool { return !strings.Contains(c.warnings(), "erasures") })
+	inVirtualTime(t, func(t *testing.T) {
+		c := newWorld(t).start(3)
+		c.append(5, "")
+		c.awaitBackup()
+		c.setAway(true)
+		e := c.erase(firn.EraseRequest{Stream: "s-1"})
+		c.awaitWarning("erasures may be missing in the bucket (1)")
+		leader := must(c.db.Status(t.Context(), "")).Leader
+		c.stop(slices.IndexFunc(c.configs, func(config server.Config) bool { return config.ID == leader }))
+		c.setAway(false)
+		testenv.Await(t, "the next leader's upload", func() bool { return c.names("/erasures/"+e.ID.String()) != nil })
+		testenv.Await(t, "the warning to end", func() bool { return !strings.Contains(c.warnings(), "erasures") })
+	})
 }
 
 func TestErasuresOutliveTheirHistory(t *testing.T) {
-	w, ctx, secret := newWorld(t), t.Context(), rand.Text()
-	first := w.start(1)
-	first.append(5, secret)
-	first.erase(firn.EraseRequest{Stream: "s-0"})
-	first.awaitBackup()
-	old := first.history().String()
-	first.stopAll()
+	inVirtualTime(t, func(t *testing.T) {
+		w, ctx, secret := newWorld(t), t.Context(), rand.Text()
+		first := w.start(1)
+		first.append(5, secret)
+		first.erase(firn.EraseRequest{Stream: "s-0"})
+		first.awaitBackup()
+		old := first.history().String()
+		first.stopAll()
 
-	dir, _, err := restore(t, w.bucket, old, firn.PositionPoint(5), "")
-	check(err)
-	second := w.start(1, dir)
-	w.await("the restored cluster's list", func() bool { return len(w.names("/erasures/")) == 2 })
-	w.await("its node to confirm", func() bool {
-		for e, err := range second.db.Erasures(ctx, firn.Consistency{}) {
-			return err == nil && e.Purged() && len(e.OtherHistories) == 1
+		dir, _, err := restore(t, w.bucket, old, firn.PositionPoint(5), "")
+		check(err)
+		second := w.start(1, dir)
+		testenv.Await(t, "the restored cluster's list", func() bool { return len(w.names("/erasures/")) == 2 })
+		testenv.Await(t, "its node to confirm", func() bool {
+			for e, err := range second.db.Erasures(ctx, firn.Consistency{}) {
+				return err == nil && e.Purged() && len(e.OtherHistories) == 1
+			}
+			return false
+		})
+		var last firn.Erasure
+		for i := 1; i < 5; i++ {
+			last = second.erase(firn.EraseRequest{Stream: fmt.Sprint("s-", i)})
 		}
-		return false
+		second.awaitBackup()
+		store := second.store()
+		if _, until, err := must(continuous.Open(ctx, w.bucket, old)).Erasures(ctx, nil); err != nil || until.Before(last.Finished) || until.After(w.now()) {
+			t.Errorf("erasures are known until %v, and the last was at %v: %v", until, last.Finished, err)
+		}
+		second.stopAll()
+		for range 2 {
+			if dir, done, err := restore(t, w.bucket, old, end, ""); err != nil || done.ErasedAgain != 4 || holds(t, dir, secret) {
+				t.Fatalf("the old history is restored without the new one's erasures: %+v, %v", done, err)
+			}
+			check(store.Remove(ctx))
+		}
+
+		name := old + "/erasures/" + last.ID.String()
+		check(w.bucket.Put(ctx, name, strings.NewReader("{"), 1))
+		_, _, err = restore(t, w.bucket, old, end, "")
+		w.wantError(err, firn.ErrDamaged, name, "--erasures")
+		if all, _, err := must(continuous.Open(ctx, w.bucket, old)).Erasures(ctx, []firn.Erasure{last}); err != nil || len(all) != 5 {
+			t.Errorf("with the damaged one given: %d erasures, %v", len(all), err)
+		}
 	})
-	var last firn.Erasure
-	for i := 1; i < 5; i++ {
-		last = second.erase(firn.EraseRequest{Stream: fmt.Sprint("s-", i)})
-	}
-	second.awaitBackup()
-	store := second.store()
-	if _, until, err := must(continuous.Open(ctx, w.bucket, old)).Erasures(ctx, nil); err != nil || until.Before(last.Finished) || until.After(w.now()) {
-		t.Errorf("erasures are known until %v, and the last was at %v: %v", until, last.Finished, err)
-	}
-	second.stopAll()
-	for range 2 {
-		if dir, done, err := restore(t, w.bucket, old, end, ""); err != nil || done.ErasedAgain != 4 || holds(t, dir, secret) {
-			t.Fatalf("the old history is restored without the new one's erasures: %+v, %v", done, err)
-		}
-		check(store.Remove(ctx))
-	}
-
-	name := old + "/erasures/" + last.ID.String()
-	check(w.bucket.Put(ctx, name, strings.NewReader("{"), 1))
-	_, _, err = restore(t, w.bucket, old, end, "")
-	w.wantError(err, firn.ErrDamaged, name, "--erasures")
-	if all, _, err := must(continuous.Open(ctx, w.bucket, old)).Erasures(ctx, []firn.Erasure{last}); err != nil || len(all) != 5 {
-		t.Errorf("with the damaged one given: %d erasures, %v", len(all), err)
-	}
 }

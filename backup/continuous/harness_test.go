@@ -21,8 +21,11 @@ import (
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/replication/peer/peertest"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
+	"github.com/firndb/firn/server/servertest/sim"
 )
 
 // world is a bucket in memory, and a clock that can be moved ahead.
@@ -35,12 +38,14 @@ type world struct {
 	archives bool // the clusters that are started archive all but their last events
 }
 
-func newWorld(t *testing.T) *world {
+// inVirtualTime runs a test beside the others. Its clock moves only while all goroutines wait, so
+// after a sleep the nodes have done all work that was due by then, however slow the machine is.
+func inVirtualTime(t *testing.T, test func(*testing.T)) {
 	t.Parallel()
-	return serialWorld(t)
+	sim.InBubble(t, test)
 }
 
-func serialWorld(t *testing.T) *world {
+func newWorld(t *testing.T) *world {
 	w := &world{t: t, begun: time.Now()}
 	w.bucket = buckettest.NewMemory(w.now)
 	return w
@@ -72,15 +77,6 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func (w *world) await(what string, holds func() bool) {
-	w.t.Helper()
-	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			w.t.Fatalf("waited in vain for %s", what)
-		}
-	}
-}
-
 func (w *world) wantError(err error, kind firn.Kind, words ...string) {
 	w.t.Helper()
 	lacks := func(word string) bool { return !strings.Contains(fmt.Sprint(err), word) }
@@ -108,6 +104,7 @@ func (w *world) content(name string) []byte {
 // cluster is nodes in this process that back up to the world's bucket.
 type cluster struct {
 	*world
+	network *peertest.Sim
 	configs []server.Config
 	buckets []bucket.Bucket
 	nodes   []*server.Node // nil: stopped
@@ -117,18 +114,18 @@ type cluster struct {
 
 // start starts a cluster. With a directory it has one node, which uses that.
 func (w *world) start(nodes int, dir ...string) *cluster {
-	c := &cluster{world: w, nodes: make([]*server.Node, nodes)}
+	c := &cluster{world: w, network: peertest.NewSim(), nodes: make([]*server.Node, nodes)}
 	c.free.Store(1 << 40)
 	var members []server.Member
 	var addresses []string
 	for i := range nodes {
-		members = append(members, server.Member{ID: fmt.Sprint("n", i+1), Peer: servertest.FreeAddress(w.t)})
-		addresses = append(addresses, servertest.FreeAddress(w.t))
+		members = append(members, server.Member{ID: fmt.Sprint("n", i+1), Peer: fmt.Sprintf("n%d:7410", i+1)})
+		addresses = append(addresses, fmt.Sprintf("n%d:7400", i+1))
 	}
 	for i, m := range members {
 		c.configs = append(c.configs, server.Config{
 			ID: m.ID, Dir: append(dir, w.t.TempDir())[0], Bootstrap: members, Listen: server.Addresses{Client: addresses[i], Peer: m.Peer},
-			CacheBytes: 16 << 20, Heartbeat: time.Duration(nodes) * 100 * time.Millisecond, Logger: slog.New(slog.DiscardHandler),
+			Insecure: true, CacheBytes: 16 << 20, Heartbeat: time.Duration(nodes) * 100 * time.Millisecond, Logger: slog.New(slog.DiscardHandler),
 			DiskReserve: 1 << 20, DiskFree: func() (uint64, error) { return c.free.Load(), nil },
 			RaftLog: server.RaftLog{SnapshotBytes: 64 << 10, TrailingBytes: 64 << 10},
 			Bucket:  server.Bucket{URL: "s3://unused", Every: 20 * time.Millisecond, Keep: 72 * time.Hour},
@@ -139,12 +136,17 @@ func (w *world) start(nodes int, dir ...string) *cluster {
 		c.run(i)
 	}
 	w.t.Cleanup(c.stopAll)
-	c.db = servertest.Dial(w.t, strings.Join(addresses, ","), client.Options{Timeout: time.Minute})
+	c.dial(addresses...)
 	return c
 }
 
+func (c *cluster) dial(addresses ...string) {
+	c.db = servertest.Dial(c.t, strings.Join(addresses, ","), client.Options{Dial: c.network.Host("client").Dial})
+}
+
 func (c *cluster) run(i int) {
-	s := server.Surroundings{Bucket: c.buckets[i], Now: c.now, Elapsed: c.elapsed, Store: engine.Settings{LayerEvents: 40}, LogFile: 256 << 10}
+	host := c.network.Host(c.configs[i].ID)
+	s := server.Surroundings{Peers: host, Clients: host, Bucket: c.buckets[i], Now: c.now, Elapsed: c.elapsed, Store: engine.Settings{LayerEvents: 40}, LogFile: 256 << 10}
 	if c.archives {
 		s.Store.Window = 20
 	}
@@ -167,6 +169,7 @@ func (c *cluster) stopAll() {
 // append appends so many events singly, and returns the last result.
 func (c *cluster) append(events int, data string) (last firn.Appended) {
 	for i := range events {
+		time.Sleep(time.Millisecond) // so that each has its own time, and uploads fall between them
 		last = must(c.db.Append(c.t.Context(), firn.To(fmt.Sprint("s-", i%5), firn.Any, firn.Draft{Type: "T", Data: fmt.Appendf(nil, "%q", data)})))
 	}
 	return last
@@ -187,7 +190,7 @@ func (c *cluster) awaitBackup() (found continuous.Survey) {
 	c.t.Helper()
 	head, _, err := c.db.Head(c.t.Context(), firn.Consistency{})
 	check(err)
-	c.await("the backup", func() bool {
+	testenv.Await(c.t, "the backup", func() bool {
 		s, err := continuous.Open(c.t.Context(), c.bucket, c.history().String())
 		if err == nil {
 			found, err = s.Survey(c.t.Context())
@@ -244,6 +247,19 @@ func eventsHash(ctx context.Context, s firn.Store, to firn.Position) string {
 	return fmt.Sprintf("%d events, %x", n, h.Sum(nil))
 }
 
+// restoredHash starts a restored directory without a bucket, and returns its [eventsHash].
+func restoredHash(t *testing.T, dir string, to firn.Position) string {
+	host, listen := peertest.NewSim().Host("n1"), server.Addresses{Client: "n1:7400", Peer: "n1:7410"}
+	node := must(server.StartIn(server.Config{
+		ID: "n1", Dir: dir, Listen: listen, Bootstrap: []server.Member{{ID: "n1", Peer: listen.Peer}}, Insecure: true,
+		CacheBytes: 16 << 20, DiskReserve: 1 << 20, Heartbeat: 20 * time.Millisecond, Logger: slog.New(slog.DiscardHandler),
+	}, server.Surroundings{Peers: host, Clients: host, LogFile: 64 << 10}))
+	defer func() { check(node.Close()) }()
+	db := servertest.Dial(t, listen.Client, client.Options{Dial: host.Dial})
+	defer db.Close()
+	return eventsHash(t.Context(), db, to)
+}
+
 // wantRestored restores a point, and compares the result with the cluster up to a position.
 func (c *cluster) wantRestored(at firn.Point, base string, position firn.Position) {
 	c.t.Helper()
@@ -251,9 +267,7 @@ func (c *cluster) wantRestored(at firn.Point, base string, position firn.Positio
 	if err != nil || done.Position != position {
 		c.t.Fatalf("as of %v: restored to position %d, want %d: %v", at, done.Position, position, err)
 	}
-	restored := servertest.StartWith(c.t, 1, func(_ int, c *server.Config) { c.Dir, c.Heartbeat = dir, 20*time.Millisecond })
-	defer restored.Stop(0)
-	if got, want := eventsHash(c.t.Context(), restored.Dial(), position), eventsHash(c.t.Context(), c.db, position); got != want {
+	if got, want := restoredHash(c.t, dir, position), eventsHash(c.t.Context(), c.db, position); got != want {
 		c.t.Errorf("as of %v the restored store has %s, and the cluster %s", at, got, want)
 	}
 }

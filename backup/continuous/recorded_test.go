@@ -11,8 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
-	"github.com/firndb/firn/server"
-	"github.com/firndb/firn/server/servertest"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 var record = flag.String("record", "", "record a bucket of these sources as testdata/NAME; those that are there never change")
@@ -33,8 +32,7 @@ func TestRecordedBuckets(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", file, err)
 		}
-		restored := servertest.StartWith(t, 1, func(_ int, c *server.Config) { c.Dir = dir })
-		if got, want := eventsHash(t.Context(), restored.Dial(), done.Position)+"\n", must(os.ReadFile(file)); got != string(want) {
+		if got, want := restoredHash(t, dir, done.Position)+"\n", must(os.ReadFile(file)); got != string(want) {
 			t.Errorf("%s: got %swant %s", file, got, want)
 		}
 	}
@@ -45,7 +43,7 @@ func recordedBucket(dir string) bucket.Bucket {
 }
 
 func recordBucket(t *testing.T) {
-	c, ctx := serialWorld(t).start(1), t.Context()
+	c, ctx := newWorld(t).start(1), t.Context()
 	c.rounds(3)
 	c.nextBase()
 	for class, source := range map[firn.DefinitionClass]string{
@@ -69,7 +67,7 @@ func recordBucket(t *testing.T) {
 
 // recordArchive records a base with archived layers, and a log that archives and rewrites some.
 func recordArchive(t *testing.T) {
-	w := serialWorld(t)
+	w := newWorld(t)
 	w.archives = true
 	c, _ := w.withArchive(1)
 	must(c.db.PurgeAndDropBackups(t.Context(), firn.ID{}, nil))
@@ -77,7 +75,7 @@ func recordArchive(t *testing.T) {
 	c.awaitArchived(3)
 	must(c.db.Change(t.Context(), "s-0", firn.Any, firn.Delete{}))
 	must(c.db.Scavenge(t.Context(), firn.ID{}, nil))
-	c.await("new objects", func() bool { return c.archiveStatus().Retired >= 2 })
+	testenv.Await(c.t, "new objects", func() bool { return c.archiveStatus().Retired >= 2 })
 	c.save(*record+"-archive", c.backedUp().hash)
 }
 

@@ -9,10 +9,10 @@ import (
 	"testing/synctest"
 )
 
-// inBubble runs f in virtual time. Like [synctest.Test], it panics if f leaves goroutines
+// InBubble runs f in virtual time. Like [synctest.Test], it panics if f leaves goroutines
 // behind, except those of a transfer of leadership: hashicorp/raft can block them for good
 // on the channel of a replication that has ended.
-func inBubble(t *testing.T, f func(*testing.T)) {
+func InBubble(t *testing.T, f func(*testing.T)) {
 	var bubble string // as the header of a goroutine's stack names it
 	defer func() {
 		p := recover()

@@ -8,5 +8,5 @@ func TestLeakedGoroutineIsNoticed(t *testing.T) {
 			t.Error("no panic")
 		}
 	}()
-	inBubble(t, func(*testing.T) { go func() { select {} }() })
+	InBubble(t, func(*testing.T) { go func() { select {} }() })
 }

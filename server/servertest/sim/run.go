@@ -22,7 +22,7 @@ func Run(t *testing.T, seed uint64, o Options) (Report, error) {
 	t.Helper()
 	began := time.Now()
 	var c *cluster
-	inBubble(t, func(*testing.T) {
+	InBubble(t, func(*testing.T) {
 		c = newCluster(seed, o)
 		c.run()
 	})

@@ -33,7 +33,7 @@ func withDeadlines(t *testing.T, o Options, run func(deadlines)) {
 	t.Parallel()
 	seed := testenv.Seed(t)
 	o.Archive = os.Getenv("FIRN_SIM_ARCHIVE") != ""
-	inBubble(t, func(t *testing.T) {
+	InBubble(t, func(t *testing.T) {
 		d := deadlines{newCluster(seed, o), t}
 		defer d.stop()
 		d.must(d.start())

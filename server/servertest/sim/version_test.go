@@ -12,7 +12,7 @@ import (
 // A node that has not caught up does not know the cluster's version. A final refusal from it
 // would tell a client who retries that an append was not stored, although it may be.
 func TestLaggingNodeLeavesVersionOpen(t *testing.T) {
-	inBubble(t, func(t *testing.T) {
+	InBubble(t, func(t *testing.T) {
 		c := newCluster(1, Options{Nodes: 3})
 		defer c.stop()
 		alone := c.nodes()[0]
