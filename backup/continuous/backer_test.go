@@ -173,6 +173,7 @@ func TestFaultsAndLeaderChanges(t *testing.T) {
 func TestOthersOnTheSamePrefixAreRefused(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t)
+		w.realDisks = true
 		first := w.start(1)
 		first.rounds(1)
 		first.stop(0)

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/bucket/buckettest"
@@ -28,6 +30,11 @@ import (
 	"github.com/firndb/firn/server/servertest/sim"
 )
 
+func TestMain(m *testing.M) {
+	testenv.Parallel(6) // restores wait for the real disk
+	m.Run()
+}
+
 // world is a bucket in memory, and a clock that can be moved ahead.
 type world struct {
 	t      *testing.T
@@ -35,7 +42,8 @@ type world struct {
 	begun  time.Time
 	ahead  atomic.Int64
 
-	archives bool // the clusters that are started archive all but their last events
+	archives  bool // the clusters that are started archive all but their last events
+	realDisks bool // they have directories that the test can open, which is slower
 }
 
 // inVirtualTime runs a test beside the others. Its clock moves only while all goroutines wait, so
@@ -106,6 +114,7 @@ type cluster struct {
 	*world
 	network *peertest.Sim
 	configs []server.Config
+	disks   []vfs.FS // nil: the real one
 	buckets []bucket.Bucket
 	nodes   []*server.Node // nil: stopped
 	db      *client.Client
@@ -114,7 +123,7 @@ type cluster struct {
 
 // start starts a cluster. With a directory it has one node, which uses that.
 func (w *world) start(nodes int, dir ...string) *cluster {
-	c := &cluster{world: w, network: peertest.NewSim(), nodes: make([]*server.Node, nodes)}
+	c := &cluster{world: w, network: peertest.NewSim(), disks: make([]vfs.FS, nodes), nodes: make([]*server.Node, nodes)}
 	c.free.Store(1 << 40)
 	var members []server.Member
 	var addresses []string
@@ -133,6 +142,9 @@ func (w *world) start(nodes int, dir ...string) *cluster {
 		if c.buckets = append(c.buckets, w.bucket); w.archives {
 			c.configs[i].Archive.AboveBytes = 1
 		}
+		if dir == nil && !w.realDisks {
+			c.disks[i] = vfs.NewMem()
+		}
 		c.run(i)
 	}
 	w.t.Cleanup(c.stopAll)
@@ -146,7 +158,10 @@ func (c *cluster) dial(addresses ...string) {
 
 func (c *cluster) run(i int) {
 	host := c.network.Host(c.configs[i].ID)
-	s := server.Surroundings{Peers: host, Clients: host, Bucket: c.buckets[i], Now: c.now, Elapsed: c.elapsed, Store: engine.Settings{LayerEvents: 40}, LogFile: 256 << 10}
+	s := server.Surroundings{
+		FS: c.disks[i], Peers: host, Clients: host, Bucket: c.buckets[i], Now: c.now, Elapsed: c.elapsed,
+		Store: engine.Settings{LayerEvents: 40}, LogFile: 256 << 10,
+	}
 	if c.archives {
 		s.Store.Window = 20
 	}

@@ -106,7 +106,9 @@ func TestAHoldThatComesTooLateFails(t *testing.T) {
 
 func TestARecoveredClusterWritesItsHold(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T) {
-		c, first := newArchivingWorld(t).withArchive(3)
+		w := newArchivingWorld(t)
+		w.realDisks = true
+		c, first := w.withArchive(3)
 		parent := c.store()
 		testenv.Await(t, "n1 to have all events", func() bool { return must(c.db.Stats(t.Context(), c.configs[0].Listen.Client)).Head >= first.position })
 		c.stopAll()
