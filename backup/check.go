@@ -3,6 +3,7 @@ package backup
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"io"
 	"time"
 
@@ -52,11 +53,12 @@ func checkStore(ctx context.Context, s Storage, m *Manifest) (last time.Time, _ 
 		return last, err
 	}
 	info, last, err := engine.LookInto(fs, storeDir)
-	if readErr := fs.Err(); readErr != nil { // Pebble would take an unreachable bucket for corruption
+	read, readErr := fs.result()
+	if readErr != nil { // Pebble would take an unreachable bucket for corruption
 		return last, readErr
 	}
 	if err != nil {
-		return last, firn.Errorf(firn.ErrDamaged, "the files of the backup make no store (%v); firn backup verify %s names those that are damaged: remove them, and take it again", err, s)
+		return last, explainNoStore(ctx, s, read, err)
 	}
 	sameState := info.Index == m.Index && info.Head == m.Position && info.Chain == m.Chain
 	sameIdentity := info.Cluster == m.Cluster && info.History == m.History
@@ -65,6 +67,21 @@ func checkStore(ctx context.Context, s Storage, m *Manifest) (last time.Time, _ 
 			m.Index, m.Position, m.Chain, info.Index, info.Head, info.Chain)
 	}
 	return last, nil
+}
+
+// explainNoStore looks for the corrupt file among those that were read. Verify cannot name one that
+// an unfinished backup has left, and every later attempt would share it.
+func explainNoStore(ctx context.Context, s Storage, read []File, cause error) error {
+	for _, f := range read {
+		err := checkFile(ctx, s, f, io.Discard, func(int64) {})
+		if errors.Is(err, firn.ErrDamaged) {
+			return firn.Errorf(firn.ErrDamaged, "the files of the backup make no store: %v; remove it, and take the backup again", err)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return firn.Errorf(firn.ErrDamaged, "the files of the backup make no store (%v); firn backup verify %s names those that are damaged: remove them, and take it again", cause, s)
 }
 
 // copyBytes is an io.Copy of about size bytes that ends with ctx, and reports each write.

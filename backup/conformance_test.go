@@ -273,7 +273,7 @@ func checkCorruptSharedFile(tr *trial) {
 	for _, f := range tr.first.Files {
 		tr.write(tr.path(f), bytes.Repeat([]byte("?"), int(f.Bytes)))
 	}
-	tr.wantRefused(tr.store.image, firn.ErrDamaged, "make no store")
+	tr.wantRefused(tr.store.image, firn.ErrDamaged, tr.files)
 }
 
 func checkTruncatedFileIsReplaced(tr *trial) {

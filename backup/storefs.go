@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"slices"
 	"sync"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -30,6 +31,7 @@ type storeFS struct {
 
 	mu     sync.Mutex
 	blocks map[blockKey][]byte
+	read   []File
 	err    error
 }
 
@@ -57,11 +59,11 @@ func newStoreFS(ctx context.Context, s Storage, m *Manifest) (*storeFS, error) {
 	return fs, nil
 }
 
-// Err returns the first error of the storage.
-func (fs *storeFS) Err() error {
+// result returns the files that were read, and the first error of the storage.
+func (fs *storeFS) result() (read []File, _ error) {
 	fs.mu.Lock()
 	defer fs.mu.Unlock()
-	return fs.err
+	return slices.Clone(fs.read), fs.err
 }
 
 func (fs *storeFS) Stat(path string) (vfs.FileInfo, error) {
@@ -95,6 +97,9 @@ func (fs *storeFS) block(f File, offset int64) ([]byte, error) {
 	if err != nil {
 		fs.err = cmp.Or(fs.err, err)
 		return nil, err
+	}
+	if !slices.Contains(fs.read, f) {
+		fs.read = append(fs.read, f)
 	}
 	if len(fs.blocks) == blocksMax {
 		clear(fs.blocks)

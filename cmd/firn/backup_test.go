@@ -116,6 +116,7 @@ func TestBackup(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	o.want(exitDamaged, "is missing", "restore", dir, "--to", to+"x", "--dry-run")
 	o.want(0, `"removed":["`+first, "backup", dir, "--keep", "1")
 	o.want(0, `{"ok":true,"backups":1,"faults":[]}`, "backup", dir, "--verify")
 }
