@@ -123,12 +123,16 @@ func takesBackup(cmd *cobra.Command) bool {
 }
 
 func (o *backupOptions) run(c *console, cmd *cobra.Command, name string) error {
-	place := newBackupLocation(name, bucketHistory{Options: o.bucket})
 	switch looks := o.list || o.verify; {
 	case o.list && o.verify || looks && takesBackup(cmd):
-		return usage("--list and --verify look at what is in %s, without a node, and go with no other flag", place)
+		return usage("--list and --verify look at what is in %s, without a node, and go with no other flag", name)
 	case cmd.Flags().Changed("keep") && o.keep < 1:
 		return usage("--keep %d; keep at least 1", o.keep)
+	}
+	place, err := newBackupLocation(name, bucketHistory{Options: o.bucket})
+	switch {
+	case err != nil:
+		return err
 	case o.list:
 		return c.local(cmd, func(s *session) error { return runBackupList(s, place) })
 	case o.verify:

@@ -22,13 +22,14 @@ type backupLocation interface {
 	planRestore(s *session, o *restoreOptions, at firn.Point, given knownErasures) (*restorePlan, error)
 }
 
-// newBackupLocation returns a directory, or a bucket that is reached with some flags.
-func newBackupLocation(name string, flags bucketHistory) backupLocation {
+// newBackupLocation returns a directory, or a bucket that is reached with some flags. It checks
+// those without using the network.
+func newBackupLocation(name string, flags bucketHistory) (backupLocation, error) {
 	if !bucket.IsURL(name) {
-		return backupDirectory(name)
+		return backupDirectory(name), nil
 	}
 	flags.URL = name
-	return &flags
+	return flags.openBucket()
 }
 
 type backupDirectory string
@@ -59,19 +60,15 @@ func (d backupDirectory) verify(s *session, progress func(done, total int64)) ([
 	return place.Verify(s.ctx, progress) // under its lock
 }
 
-func (h *bucketHistory) String() string { return h.URL }
+func (b *backupBucket) String() string { return b.url }
 
-func (h *bucketHistory) take(s *session, erasures []firn.Erasure) (*backup.Taking, error) {
-	b, err := bucket.Open(h.Options)
-	if err != nil {
-		return nil, err
-	}
+func (b *backupBucket) take(s *session, erasures []firn.Erasure) (*backup.Taking, error) {
 	status, err := s.db.Status(s.ctx, s.address())
 	if err != nil {
 		return nil, err
 	}
 	s.patience.Rest() // the bucket has its own limits
-	store, err := continuous.Create(s.ctx, b, status.Cluster, status.History)
+	store, err := continuous.Create(s.ctx, b.bucket, status.Cluster, status.History)
 	if err != nil {
 		return nil, err
 	}
@@ -83,12 +80,8 @@ func (h *bucketHistory) take(s *session, erasures []firn.Erasure) (*backup.Takin
 }
 
 // storages returns all histories of the bucket.
-func (h *bucketHistory) storages(s *session) (all []backup.Storage, _ error) {
-	b, err := bucket.Open(h.Options)
-	if err != nil {
-		return nil, err
-	}
-	stores, err := openHistories(s, b)
+func (b *backupBucket) storages(s *session) (all []backup.Storage, _ error) {
+	stores, err := openHistories(s, b.bucket)
 	if err != nil {
 		return nil, err
 	}
@@ -98,8 +91,8 @@ func (h *bucketHistory) storages(s *session) (all []backup.Storage, _ error) {
 	return all, nil
 }
 
-func (h *bucketHistory) verify(s *session, progress func(done, total int64)) ([]backup.Listed, []string, error) {
-	all, err := h.storages(s)
+func (b *backupBucket) verify(s *session, progress func(done, total int64)) ([]backup.Listed, []string, error) {
+	all, err := b.storages(s)
 	if err != nil {
 		return nil, nil, err
 	}

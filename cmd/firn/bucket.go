@@ -30,16 +30,26 @@ func (h *bucketHistory) addFlags(f *pflag.FlagSet) {
 	f.StringVar(&h.id, "history", "", "the history, or the beginning of its id, where the bucket has several")
 }
 
-// open opens the history. If there is a choice, the error lists what each can restore.
-func (h *bucketHistory) open(s *session) (*continuous.Store, error) {
+// backupBucket is an open bucket, with the history that the flags choose.
+type backupBucket struct {
+	bucket       bucket.Bucket
+	url, history string // as given
+}
+
+func (h *bucketHistory) openBucket() (*backupBucket, error) {
 	b, err := bucket.Open(h.Options)
 	if err != nil {
 		return nil, err
 	}
-	if h.id != "" {
-		return continuous.Open(s.ctx, b, h.id)
+	return &backupBucket{b, h.URL, h.id}, nil
+}
+
+// openHistory opens the history. If there is a choice, the error lists what each can restore.
+func (b *backupBucket) openHistory(s *session) (*continuous.Store, error) {
+	if b.history != "" {
+		return continuous.Open(s.ctx, b.bucket, b.history)
 	}
-	stores, err := openHistories(s, b)
+	stores, err := openHistories(s, b.bucket)
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +64,7 @@ func (h *bucketHistory) open(s *session) (*continuous.Store, error) {
 		}
 		fmt.Fprintf(&list, "\n  %v  %s", store.ID, strings.Join(spanTexts(surveySpans(&survey)), "; "))
 	}
-	return nil, usage("%s holds several histories, because each restore begins a new one; choose one with --history (the newest is last):%s", b, &list)
+	return nil, usage("%s holds several histories, because each restore begins a new one; choose one with --history (the newest is last):%s", b.bucket, &list)
 }
 
 // openHistories opens all histories of a bucket, the oldest first. There is at least one.

@@ -61,7 +61,11 @@ If the command is interrupted, run it again.`,
 }
 
 func (o *bucketRemoveOptions) run(s *session) error {
-	store, err := o.history.open(s)
+	from, err := o.history.openBucket()
+	if err != nil {
+		return err
+	}
+	store, err := from.openHistory(s)
 	if errors.Is(err, firn.ErrNotFound) {
 		return o.liftHolds(s, err)
 	} else if err != nil {

@@ -76,7 +76,11 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 	if err != nil {
 		return err
 	}
-	restore, plan, err := o.from.plan(s, at, "", knownErasures{})
+	from, err := o.from.openBucket()
+	if err != nil {
+		return err
+	}
+	restore, plan, err := from.plan(s, at, "", knownErasures{})
 	if err != nil {
 		return err
 	}

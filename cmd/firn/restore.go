@@ -72,7 +72,7 @@ they stand where they stood in the backup that is cut.`,
 			if o.to == "" {
 				return usage("--to is missing: the data directory to make")
 			}
-			return c.local(cmd, func(s *session) error { return runRestore(s, newBackupLocation(words[0], o.from), &o) })
+			return c.local(cmd, func(s *session) error { return runRestore(s, words[0], &o) })
 		},
 	}
 	f := cmd.Flags()
@@ -104,7 +104,7 @@ func (p *restorePlan) run(s *session, dir string) (server.Restored, error) {
 	return server.Restore(s.ctx, o)
 }
 
-func runRestore(s *session, from backupLocation, o *restoreOptions) error {
+func runRestore(s *session, name string, o *restoreOptions) error {
 	if err := server.CheckRestore(o.to); err != nil {
 		return err
 	}
@@ -113,6 +113,10 @@ func runRestore(s *session, from backupLocation, o *restoreOptions) error {
 		return err
 	}
 	given, err := o.givenErasures(s)
+	if err != nil {
+		return err
+	}
+	from, err := newBackupLocation(name, o.from)
 	if err != nil {
 		return err
 	}

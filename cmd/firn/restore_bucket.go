@@ -12,8 +12,8 @@ import (
 )
 
 // planRestore chooses a base and the log after it, and says so.
-func (h *bucketHistory) planRestore(s *session, o *restoreOptions, at firn.Point, given knownErasures) (*restorePlan, error) {
-	restore, plan, err := h.plan(s, at, o.name, given)
+func (b *backupBucket) planRestore(s *session, o *restoreOptions, at firn.Point, given knownErasures) (*restorePlan, error) {
+	restore, plan, err := b.plan(s, at, o.name, given)
 	if err != nil {
 		return nil, err
 	}
@@ -46,8 +46,8 @@ func (h *bucketHistory) planRestore(s *session, o *restoreOptions, at firn.Point
 
 // plan finds the base and the log that lead to a point, and the erasures to make again. The restore
 // that it returns brings all archived layers back.
-func (h *bucketHistory) plan(s *session, at firn.Point, base string, known knownErasures) (*restorePlan, *continuous.Plan, error) {
-	store, err := h.open(s)
+func (b *backupBucket) plan(s *session, at firn.Point, base string, known knownErasures) (*restorePlan, *continuous.Plan, error) {
+	store, err := b.openHistory(s)
 	if err != nil {
 		return nil, nil, err
 	}
