@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -45,6 +46,8 @@ func TestSwitchingOffKeepsWhatABaseLists(t *testing.T) {
 			}
 			return nil
 		})
+		c.stop(0)
+		check(c.disks[0].RemoveAll(filepath.Join(c.configs[0].Dir, "engine", "archive-cache"))) // it may have the layer
 		c.restart(0, func(a *server.Archive) { a.AboveBytes, a.Off = 0, true })
 		testenv.Await(t, "the first layer to be asked for", asked.Load)
 		c.nextBase() // a base after the objects were retired, which still needs one
