@@ -81,12 +81,15 @@ func (r *replica) awaitArchive(ctx context.Context) error {
 		limited, cancel := context.WithTimeout(ctx, time.Second)
 		err := r.engine.AwaitArchive(limited)
 		waits := err != nil && limited.Err() != nil && ctx.Err() == nil
-		if cancel(); !waits {
+		cancel()
+		if !waits {
 			return err
 		}
+		troubled += time.Second
 		if r.backer != nil && archiveTrouble(new(r.backer.Status())) == "" {
 			troubled = 0
-		} else if troubled += time.Second; troubled >= archiveTroubleMax {
+		}
+		if troubled >= archiveTroubleMax {
 			return firn.Errorf(firn.ErrUnavailable, "archived layers cannot be rewritten in the bucket; see firn bucket status")
 		}
 	}

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
-	"sync"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/archivewait"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/internal/task"
 )
@@ -18,9 +18,6 @@ const (
 	// waitMax is how long the task trusts a timer while schedules are pending. Timers do
 	// not notice that a clock was set, or that the machine has slept.
 	waitMax = time.Second
-
-	// bucketPatience is how long schedules keep their order while one waits for the bucket.
-	bucketPatience = time.Second
 
 	retryPause = 100 * time.Millisecond
 	forever    = time.Duration(1<<63 - 1)
@@ -35,7 +32,7 @@ func (r *Replica) FireSchedules() task.Task {
 }
 
 func (r *Replica) fireSchedules(ctx context.Context) (task.Next, error) {
-	searching, stop := r.fireMeanwhile(ctx)
+	searching, stop := archivewait.WhenSlow(ctx, archivewait.Patience, r.fireWithoutArchive)
 	defer stop()
 	wait, err := r.reviewAndFire(searching)
 	next := task.On(r.Engine.ScheduledEarlier())
@@ -45,20 +42,14 @@ func (r *Replica) fireSchedules(ctx context.Context) (task.Next, error) {
 	return next, err
 }
 
-// fireMeanwhile keeps a slow bucket from delaying the schedules that do not need it. Once a search
-// with the returned context has waited for bucketPatience, they fire beside it, until stop is called.
-func (r *Replica) fireMeanwhile(ctx context.Context) (searching context.Context, stop func()) {
-	offline, cancel := context.WithCancel(engine.BeforeArchive(ctx, func() error { return firn.ErrUnavailable }))
-	var firing sync.WaitGroup
-	start := sync.OnceValue(func() error {
-		firing.Go(func() {
-			for wait := bucketPatience; sleep.For(offline, min(wait, waitMax)) == nil; {
-				wait, _ = r.fireDue(offline) // the caller meets the error too
-			}
-		})
-		return nil
-	})
-	return engine.BeforeArchive(ctx, start), func() { cancel(); firing.Wait() }
+// fireWithoutArchive fires the schedules that do not need the bucket, until ctx ends. It runs beside
+// a search that waits for a slow bucket, so these schedules overtake the one that waits.
+func (r *Replica) fireWithoutArchive(ctx context.Context) {
+	offline := archivewait.Before(ctx, func() error { return firn.ErrUnavailable })
+	for ctx.Err() == nil {
+		wait, _ := r.fireDue(offline)          // the task's next step meets the error too
+		_ = sleep.For(ctx, min(wait, waitMax)) // the loop's condition sees the error
+	}
 }
 
 // reviewAndFire continues a review, fires the first schedules that are due, and returns when to
