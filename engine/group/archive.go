@@ -3,8 +3,8 @@ package group
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -38,15 +38,17 @@ func (c *Coordinator) withArchive(retry *archivewait.Retry, read func(context.Co
 		retry.Interrupt(c.o.Now())
 	case engine.FromArchive(err):
 		retry.Fail(c.o.Now(), 0)
-		if c.o.Now().Sub(c.warnedAt).Abs() >= time.Minute {
-			c.warnedAt = c.o.Now()
-			c.o.Logger.Warn("a consumer group waits for the archive", "group", c.name, "reason", err)
-		}
+		c.archiveErr = fmt.Errorf("it waits for the archive: %w", err)
 	default:
 		retry.Reset()
 		return err
 	}
 	return nil
+}
+
+// retriesArchive reports whether the loop has a read of the archive to repeat.
+func (c *Coordinator) retriesArchive() bool {
+	return !c.loadRetry.At().IsZero() || !c.flowRetry.At().IsZero() || !c.asidesRetry.At().IsZero()
 }
 
 // interruptForAnswers ends a slow read of the loop as soon as a consumer waits for the loop.

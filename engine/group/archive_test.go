@@ -75,6 +75,9 @@ func TestGroupIsShownWithoutTheArchive(t *testing.T) {
 			w.t.Errorf("%+v, %v", info, err)
 		}
 		time.Sleep(time.Minute)
+		if err := w.c.Failure(); !engine.FromArchive(err) {
+			w.t.Errorf("the group's failure is %v", err)
+		}
 		bucket.SetAway(false)
 		w.wantFirstAttempt(w.join(1), "a-1")
 	})

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"sync"
 	"time"
@@ -76,7 +77,7 @@ type Coordinator struct {
 
 	// Of the reads that wait for the archive; see archive.go.
 	loadRetry, flowRetry, asidesRetry, reasonRetry archivewait.Retry
-	warnedAt                                       time.Time
+	archiveErr                                     error // the last one, while a read is to be repeated
 
 	urgentStored int // of the urgent answers, those whose step is applied
 
@@ -84,6 +85,7 @@ type Coordinator struct {
 	group     firn.Group
 	anew      bool  // the state in memory must be loaded again, because its order is wrong
 	over      error // set when the coordinator has ended
+	failure   error // of the loop's last round
 	ready     queue
 	bytes     int // size of the records in memory
 	delivered map[uint64]*item
@@ -187,6 +189,7 @@ func (c *Coordinator) run() {
 		}
 		err := c.withArchive(&c.loadRetry, c.load)
 		if err == nil && !c.loaded {
+			c.publishFailure(nil)
 			c.await(true)
 			continue
 		}
@@ -215,6 +218,7 @@ func (c *Coordinator) run() {
 		if err != nil {
 			c.trouble(err)
 		}
+		c.publishFailure(err)
 		c.publish()
 		if !busy || err != nil {
 			c.await(err != nil)
@@ -240,6 +244,29 @@ func (c *Coordinator) glance() {
 		c.operate(op)
 	default:
 	}
+}
+
+// Failure returns why the coordinator cannot read the group's events, or nil. It keeps trying.
+func (c *Coordinator) Failure() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.failure == nil || c.over != nil {
+		return nil
+	}
+	return fmt.Errorf("group %s: %w", c.name, c.failure)
+}
+
+// publishFailure records the result of a round of the loop.
+func (c *Coordinator) publishFailure(err error) {
+	if !c.retriesArchive() {
+		c.archiveErr = nil
+	}
+	if err == nil {
+		err = c.archiveErr
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.failure = err
 }
 
 // trouble logs an error of the engine. The loop tries again.

@@ -14,6 +14,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/server/wire"
 )
 
 // While reads wait for the bucket, their connection's other calls are answered, states of recent
@@ -233,7 +235,16 @@ func TestGroupsWaitForTheArchive(t *testing.T) {
 	if info, err := a.db.GroupInfo(ctx, "old"); err != nil || info.Lag == 0 || info.Parked+info.Retrying+info.Hidden > 0 {
 		t.Errorf("the group that waits: %+v, %v", info, err)
 	}
+	reported := func() bool {
+		status, err := a.db.Status(ctx, a.Address(0))
+		a.check(err)
+		return slices.ContainsFunc(status.Tasks, func(s wire.TaskStatus) bool {
+			return s.Failures > 0 && strings.Contains(s.LastError, "group old: it waits for the archive")
+		})
+	}
+	testenv.Await(t, "the status to name the group", reported)
 	a.bucket.SetFault(nil)
+	testenv.Await(t, "the status to show the recovery", func() bool { return !reported() })
 	if got := <-sum; got != 820+1000 {
 		t.Errorf("the group that has waited got the sum %d", got)
 	}

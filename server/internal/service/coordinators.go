@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
@@ -48,6 +49,21 @@ func (c *coordinators) step(context.Context) (task.Next, error) {
 	_, defined := c.replica.Engine.Definitions(command.ClassGroup)
 	c.coordinate()
 	return tasks.OnDefinition(c.replica.Engine, defined), nil
+}
+
+// readsTask reports a group that cannot read its events. Coordinators are no tasks themselves:
+// there may be thousands, and every user sees the names of tasks.
+func (c *coordinators) readsTask() task.Task {
+	return task.Task{Name: "group-reads", Step: task.Every(time.Second, c.anyFailure), Warning: "a consumer group cannot read its events"}
+}
+
+func (c *coordinators) anyFailure(context.Context) error {
+	for _, g := range c.all() {
+		if err := g.Failure(); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (c *coordinators) endTerm(cause error) {

@@ -52,6 +52,7 @@ func (b *background) lead(ctx context.Context, term uint64) {
 	b.service.options.Tasks.Run(ctx, task.Term,
 		b.keeper.beginTerm(),
 		b.groups.beginTerm(ctx, term),
+		b.groups.readsTask(),
 		b.erasuresTask(),
 		b.store.FireSchedules(),
 		b.store.EnforceTagRules(),
