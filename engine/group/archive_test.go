@@ -28,6 +28,7 @@ func (w *world) archive() {
 	for range 3 {
 		w.append("other-1", 4)
 	}
+	synctest.Wait() // or the loop might read a layer into the cache after it has moved
 	w.s.Archive()
 }
 
