@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/firndb/firn/internal/testenv"
 )
 
 // consumer starts firn consume in a process of its own.
@@ -214,8 +216,8 @@ func TestReceiverComesBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	hook := newReceiver(t)
-	address := hook.Listener.Addr().String()
-	hook.Close()
+	hook.Close() // its handler serves at the address below, later
+	address := testenv.Address(t)
 	var refused sync.Once
 	o.watch = writerFunc(func(text []byte) {
 		if !strings.Contains(string(text), "connection refused") {
@@ -234,7 +236,7 @@ func TestReceiverComesBack(t *testing.T) {
 			})
 		})
 	})
-	r := o.run("", "consume", "g", "--post", hook.URL, "--until-caught-up", "--header-file", headers)
+	r := o.run("", "consume", "g", "--post", "http://"+address, "--until-caught-up", "--header-file", headers)
 	if r.status != exitDone || !strings.Contains(r.err, "connection refused") || !strings.Contains(r.err, "no attempt is counted") {
 		t.Errorf("exit %d\n%s", r.status, r.err)
 	}

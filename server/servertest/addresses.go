@@ -1,48 +1,26 @@
 package servertest
 
 import (
-	"net"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 )
 
-// places returns addresses on loopback that nobody listens on just now.
+// places reserves the addresses of n nodes.
 func places(t testing.TB, n int) []server.Addresses {
 	t.Helper()
 	all := make([]server.Addresses, n)
 	for i := range all {
-		for _, address := range []*string{&all[i].Client, &all[i].Peer, &all[i].HTTP} {
-			l := testenv.Listen(t)
-			*address = l.Addr().String()
-			l.Close()
-		}
-		awaitClosed(all[i])
+		all[i] = server.Addresses{Client: FreeAddress(t), Peer: FreeAddress(t), HTTP: FreeAddress(t)}
 	}
 	return all
 }
 
-// awaitClosed waits until ports that this process has closed are free. A process that a
-// parallel test is starting keeps them open between fork and exec.
-func awaitClosed(a server.Addresses) {
-	deadline := time.Now().Add(5 * time.Second)
-	for _, address := range []string{a.Client, a.Peer, a.HTTP} {
-		for ; time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
-			conn, err := net.DialTimeout("tcp", address, time.Second)
-			if err != nil {
-				break
-			}
-			conn.Close()
-		}
-	}
-}
-
-// FreeAddress returns an address on loopback that nobody listens on just now.
-func FreeAddress(t testing.TB) string { return places(t, 1)[0].Client }
+// FreeAddress returns an address on loopback that is reserved until the test ends.
+func FreeAddress(t testing.TB) string { return testenv.Address(t) }
 
 // id returns the id of node i: n1, n2 …
 func id(i int) string { return "n" + strconv.Itoa(i+1) }

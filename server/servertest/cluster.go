@@ -11,6 +11,7 @@ import (
 
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 )
 
@@ -24,7 +25,8 @@ type Cluster struct {
 
 	t      testing.TB
 	places []server.Addresses
-	first  int // how many nodes began the cluster
+	listen map[int]server.Addresses // the places, as set has changed them
+	first  int                      // how many nodes began the cluster
 	dir    string
 	in     server.Surroundings
 	set    func(i int, c *server.Config)
@@ -69,6 +71,7 @@ func StartIn(t testing.TB, n int, in server.Surroundings, set func(i int, c *ser
 func start(t testing.TB, n int, in server.Surroundings, set func(i int, c *server.Config)) *Cluster {
 	t.Helper()
 	c := &Cluster{t: t, places: places(t, n), first: n, dir: t.TempDir(), in: in, set: set, nodes: make([]*server.Node, n)}
+	c.listen = map[int]server.Addresses{}
 	c.Addresses = clientAddresses(c.places)
 	t.Cleanup(func() {
 		for i := range c.nodes {
@@ -97,7 +100,7 @@ func (c *Cluster) Run(i int) {
 	if err != nil {
 		c.t.Fatalf("node %s: %v", id(i), err)
 	}
-	c.nodes[i] = n
+	c.nodes[i], c.listen[i] = n, config.Listen
 }
 
 // Join starts a further node, which joins through the first one, and returns its number.
@@ -132,7 +135,8 @@ func (c *Cluster) Stop(i int) {
 		c.t.Errorf("stopping node %s: %v", id(i), err)
 	}
 	c.nodes[i] = nil
-	awaitClosed(c.places[i])
+	at := c.listen[i]
+	testenv.AwaitClosed(c.t, at.Client, at.Peer, at.HTTP, at.KurrentDB)
 }
 
 // AwaitReady returns once every running node answers linearizable calls.

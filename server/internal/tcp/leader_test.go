@@ -306,11 +306,7 @@ func TestALeaderThatLetsNobodyIn(t *testing.T) {
 // TestDial: the error lists the reason of each address.
 func TestDial(t *testing.T) {
 	t.Parallel()
-	closed, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	closed.Close()
+	closed := testenv.Address(t)
 	stranger, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -332,7 +328,7 @@ func TestDial(t *testing.T) {
 	}
 	defer silent.Close()
 	o := client.Options{DialTimeout: time.Second}
-	list := []string{closed.Addr().String(), stranger.Addr().String(), silent.Addr().String()}
+	list := []string{closed, stranger.Addr().String(), silent.Addr().String()}
 	_, err = client.Dial(t.Context(), strings.Join(list, ","), o)
 	if !errors.Is(err, firn.ErrUnavailable) {
 		t.Fatalf("got %v, want %v", err, firn.ErrUnavailable)
