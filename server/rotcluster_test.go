@@ -138,7 +138,7 @@ func (s *rotSeat) start() {
 func (c *rotCluster) leader() *Node {
 	c.t.Helper()
 	var leader *Node
-	await(c.t, "a leader", func() error {
+	testenv.AwaitSuccess(c.t, "a leader", func() error {
 		for _, s := range c.seats {
 			if r, err := s.node.current(); err == nil && r.raft.Status().Leader == s.id {
 				leader = s.node
@@ -155,7 +155,7 @@ func (c *rotCluster) append(n int) {
 	c.t.Helper()
 	for range n {
 		d := bulky(c.count)
-		await(c.t, "an append", func() error {
+		testenv.AwaitSuccess(c.t, "an append", func() error {
 			_, err := c.leader().Store().Append(c.t.Context(), firn.To(rotStream(c.count), firn.Any, d))
 			return err
 		})
@@ -242,7 +242,7 @@ func (c *rotCluster) mended(s *rotSeat) {
 
 func (c *rotCluster) whole(s *rotSeat) {
 	c.t.Helper()
-	await(c.t, s.id+" is whole", func() error {
+	testenv.AwaitSuccess(c.t, s.id+" is whole", func() error {
 		c.answersRight(s)
 		if err := s.node.Err(); err != nil {
 			c.t.Fatalf("%s has ended: %v", s.id, err)
@@ -288,7 +288,7 @@ func (c *rotCluster) answersRight(s *rotSeat) {
 // compare holds the nodes against each other and against what was appended.
 func (c *rotCluster) compare() {
 	c.t.Helper()
-	await(c.t, "the same on all nodes", func() error {
+	testenv.AwaitSuccess(c.t, "the same on all nodes", func() error {
 		index, hash := c.seats[0].node.Chain()
 		for _, s := range c.seats[1:] {
 			if i, h := s.node.Chain(); i != index || h != hash {

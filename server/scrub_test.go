@@ -2,7 +2,6 @@ package server
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 // TestScrub: a node that reads its data in the background finds damage that
@@ -24,7 +24,7 @@ func TestScrub(t *testing.T) {
 	fs := vfs.NewMem()
 	n, _ := scrubbing(t, fs)
 	for i := range 200 {
-		await(t, "an append", func() error {
+		testenv.AwaitSuccess(t, "an append", func() error {
 			_, err := n.Store().Append(t.Context(), firn.To(fmt.Sprintf("s-%d", i%5), firn.Any, bulky(i)))
 			return err
 		})
@@ -32,7 +32,7 @@ func TestScrub(t *testing.T) {
 	shut(t, n) // all of it is in tables now
 
 	n, log := scrubbing(t, fs)
-	await(t, "a scrub", func() error {
+	testenv.AwaitSuccess(t, "a scrub", func() error {
 		if text := log.String(); !strings.Contains(text, "read for damage") {
 			return errors.New(text)
 		}
@@ -46,7 +46,7 @@ func TestScrub(t *testing.T) {
 	table := spoilEvent(t, fs, rotNode, 7)
 	n, _ = scrubbing(t, fs)
 	defer shut(t, n)
-	await(t, "damage", func() error {
+	testenv.AwaitSuccess(t, "damage", func() error {
 		if n.Damage() == nil {
 			return errors.New("none was found")
 		}
@@ -94,23 +94,6 @@ func shut(t testing.TB, n *Node) {
 	t.Helper()
 	if err := n.Close(); err != nil {
 		t.Log(err)
-	}
-}
-
-// await waits until something holds. The time is only there for what hangs.
-func await(t testing.TB, what string, holds func() error) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
-	for {
-		err := holds()
-		if err == nil {
-			return
-		}
-		if ctx.Err() != nil {
-			t.Fatalf("%s: %v", what, err)
-		}
-		time.Sleep(20 * time.Millisecond)
 	}
 }
 

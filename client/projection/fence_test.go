@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client/projection"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 // A runner that was taken for dead, and is not, changes nothing more: it finds
@@ -23,7 +24,7 @@ func TestLoserChangesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	at := add(t, s, "Counted", "thing-1")
-	until(t, "the runner stands by", func() bool { return r.Progress().Standby })
+	testenv.Await(t, "the runner stands by", func() bool { return r.Progress().Standby })
 	if d := shown(t, db).diff(counts{"thing-1": {1, 0}}); d != "" {
 		t.Error("after it had lost its place: ", d)
 	}
@@ -70,7 +71,7 @@ func TestStandby(t *testing.T) {
 	first := run(t, runner(t, connect(t, dsn), s, counting(everything), quick))
 	passed(t, first.Runner, add(t, s, "Counted", "thing-1"))
 	second := run(t, runner(t, connect(t, dsn), s, counting(everything), quick))
-	until(t, "the second stands by", func() bool { return second.Progress().Standby })
+	testenv.Await(t, "the second stands by", func() bool { return second.Progress().Standby })
 	passed(t, second.Runner, add(t, s, "Counted", "thing-2"))
 	if !second.Progress().Standby || first.Progress().Standby {
 		t.Errorf("the first: %+v, the second: %+v", first.Progress(), second.Progress())
@@ -82,7 +83,7 @@ func TestStandby(t *testing.T) {
 	if _, err := projection.WaitFor(ctx, db, "counting", add(t, s, "Counted", "thing-3")); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "the second projects", func() bool { return !second.Progress().Standby })
+	testenv.Await(t, "the second projects", func() bool { return !second.Progress().Standby })
 	second.stop()
 
 	// As a runner leaves it that is killed.

@@ -177,13 +177,3 @@ func passed(t *testing.T, r *projection.Runner, p firn.Position) (setAside uint6
 	}
 	return setAside
 }
-
-// until waits for what no channel tells.
-func until(t *testing.T, what string, held func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(2 * time.Minute); !held(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%s: not within two minutes", what)
-		}
-	}
-}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -79,9 +80,9 @@ func TestSourceAway(t *testing.T) {
 	r := run(t, runner(t, db, impatient, counting(everything), quick))
 	passed(t, r.Runner, add(t, s, "Counted", "thing-1"))
 	cluster.Stop(0)
-	until(t, "the runner says what hinders it", func() bool { return r.Progress().Hindered != nil })
+	testenv.Await(t, "the runner says what hinders it", func() bool { return r.Progress().Hindered != nil })
 	cluster.Run(0)
 	cluster.AwaitReady()
 	passed(t, r.Runner, add(t, s, "Counted", "thing-2"))
-	until(t, "nothing hinders it", func() bool { return r.Progress().Hindered == nil })
+	testenv.Await(t, "nothing hinders it", func() bool { return r.Progress().Hindered == nil })
 }

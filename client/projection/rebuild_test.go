@@ -13,6 +13,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client/projection"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 // second is counting in a new shape: counts has the sum of positions in the
@@ -73,7 +74,7 @@ func TestHigherVersionReplaces(t *testing.T) {
 
 	source := behind{s, 24, make(chan struct{})}
 	newer := run(t, runner(t, connect(t, dsn), source, second(), quick))
-	until(t, "the newer one has come to 24", func() bool { return newer.Progress().Position == 24 })
+	testenv.Await(t, "the newer one has come to 24", func() bool { return newer.Progress().Position == 24 })
 	passed(t, older.Runner, add(t, s, "Counted", "thing-1"))
 	if d := shown(t, db).diff(fold(t, s, everything)); d != "" {
 		t.Error("while the newer one builds: ", d)
@@ -95,7 +96,7 @@ func TestHigherVersionReplaces(t *testing.T) {
 	if err := <-run(t, runner(t, db, s, counting(everything), quick)).ended; !errors.Is(err, projection.ErrSuperseded) {
 		t.Errorf("started again, the older one returned %v", err)
 	}
-	until(t, "the old table is dropped", func() bool {
+	testenv.Await(t, "the old table is dropped", func() bool {
 		return tables(t, db, "counts_1", "counts_2", "types_2") == "counts_2 types_2"
 	})
 }
@@ -130,8 +131,8 @@ func TestRebuild(t *testing.T) {
 	if d := shown(t, db).diff(fold(t, s, everything)); d != "" {
 		t.Error(d)
 	}
-	until(t, "the old table is dropped", func() bool { return tables(t, db, "counts_1", "counts_2") == "counts_2" })
-	until(t, "the runner has moved", func() bool { return r.Progress().Set == 2 })
+	testenv.Await(t, "the old table is dropped", func() bool { return tables(t, db, "counts_1", "counts_2") == "counts_2" })
+	testenv.Await(t, "the runner has moved", func() bool { return r.Progress().Set == 2 })
 }
 
 // A rebuild that was cut off goes on where it was, and one that nothing serves

@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client/projection"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 var everything = firn.Query{All: true}
@@ -147,7 +148,7 @@ func TestBeginsLater(t *testing.T) {
 	for i := range 5 {
 		r := run(t, runner(t, db, s, counting(q), quick))
 		if i%2 == 1 {
-			until(t, "caught up", func() bool { return r.Progress().CaughtUp })
+			testenv.Await(t, "caught up", func() bool { return r.Progress().CaughtUp })
 		}
 		passed(t, r.Runner, add(t, s, "Counted", "thing-1", "thing-2"))
 		r.stop()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client/projection"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 // A table that somebody has locked is held against no event.
@@ -93,7 +94,7 @@ func TestRightsSurviveARebuild(t *testing.T) {
 	do(`DROP VIEW mine`)
 	do(`DO $$ BEGIN EXECUTE 'ALTER DEFAULT PRIVILEGES IN SCHEMA ' || current_schema() || ' GRANT SELECT ON TABLES TO PUBLIC'; END $$`)
 	replaced := run(t, runner(t, db, s, second(), quick))
-	until(t, "the new tables serve", func() bool { p := replaced.Progress(); return p.Set == 3 && !p.Building })
+	testenv.Await(t, "the new tables serve", func() bool { p := replaced.Progress(); return p.Set == 3 && !p.Building })
 	if n := number(t, db, rights, role+"%"); n != 3 {
 		t.Errorf("after the replacement there are %d rights to columns, want 2 and 1", n)
 	}

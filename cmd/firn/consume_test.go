@@ -30,16 +30,6 @@ func (o *overTCP) consumer(stdout, stderr io.Writer, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// until waits until something is so.
-func until(t *testing.T, what string, is func() bool) {
-	t.Helper()
-	for begun := time.Now(); !is(); time.Sleep(2 * time.Millisecond) {
-		if time.Since(begun) > 2*time.Minute {
-			t.Fatalf("waited in vain: %s", what)
-		}
-	}
-}
-
 // TestConsumersAreKilled: consumers die in the middle of their work, again and
 // again. Every event is handled in the end, each stream's in order.
 func TestConsumersAreKilled(t *testing.T) {
@@ -65,7 +55,7 @@ func TestConsumersAreKilled(t *testing.T) {
 	for round := range 4 {
 		first := o.consumer(nil, nil, "g", "--parallel", "2", "--exec", run)
 		second := o.consumer(nil, nil, "g", "--exec", run)
-		until(t, "the consumers get on", func() bool { return len(handled()) > 5*round })
+		testenv.Await(t, "the consumers get on", func() bool { return len(handled()) > 5*round })
 		for _, cmd := range []*exec.Cmd{first, second} {
 			cmd.Process.Kill()
 			cmd.Wait()
@@ -109,10 +99,10 @@ func TestConsumerStopsOnSIGTERM(t *testing.T) {
 	defer file.Close()
 	var printed bytes.Buffer
 	cmd := o.consumer(&printed, file, "g", "--exec", "yes | head -n 1; touch "+begun+"; while ! test -e "+release+"; do sleep 0.01; done; echo finished $FIRN_STREAM")
-	until(t, "the command has begun", func() bool { _, err := os.Stat(begun); return err == nil })
+	testenv.Await(t, "the command has begun", func() bool { _, err := os.Stat(begun); return err == nil })
 	cmd.Process.Signal(syscall.SIGTERM)
 	const stopping = "firn: stopping, once what has begun is finished\n"
-	until(t, "it has heard of the signal", func() bool { b, err := os.ReadFile(said); return err == nil && string(b) == stopping })
+	testenv.Await(t, "it has heard of the signal", func() bool { b, err := os.ReadFile(said); return err == nil && string(b) == stopping })
 	if err := os.WriteFile(release, nil, 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -293,8 +283,8 @@ func TestConsumerLeavesOutErased(t *testing.T) {
 	log, release := filepath.Join(dir, "log"), filepath.Join(dir, "release")
 	run := fmt.Sprintf(`echo $FIRN_STREAM >> %s; until [ -e %s ]; do sleep 0.05; done`, log, release)
 	cmd := o.consumer(nil, nil, "g", "--batch", "8", "--until-caught-up", "--exec", run)
-	until(t, "all are delivered", func() bool { return strings.Contains(o.run("", "group", "show", "g").out, `"in_flight":3`) })
-	until(t, "the first has begun", func() bool { _, err := os.Stat(log); return err == nil })
+	testenv.Await(t, "all are delivered", func() bool { return strings.Contains(o.run("", "group", "show", "g").out, `"in_flight":3`) })
+	testenv.Await(t, "the first has begun", func() bool { _, err := os.Stat(log); return err == nil })
 	o.want(0, "", "delete", "person", "--tombstone", "--yes")
 	time.Sleep(50 * time.Millisecond) // for so long a client trusts a delivery
 	if err := os.WriteFile(release, nil, 0o600); err != nil {

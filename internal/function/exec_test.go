@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/firndb/firn/internal/testenv"
 	_ "github.com/firndb/firn/internal/testenv" // for the commands on PATH
 )
 
@@ -114,11 +115,7 @@ func TestExecKills(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for begun := time.Now(); alive(child); time.Sleep(time.Millisecond) {
-		if time.Since(begun) > time.Minute {
-			t.Fatal("what the command had started goes on")
-		}
-	}
+	testenv.Await(t, "the command's child ends", func() bool { return !alive(child) })
 }
 
 // alive reports whether a process runs. One that has ended, and that nobody has

@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 // retryWindow is the number of last events that a kept store does not archive. It must hold all
@@ -36,7 +37,7 @@ personal: [{type: Lent, subject: member, replace: {/name: ""}}]
 	sold := firn.Draft{Type: "Sold", Data: []byte("{}")}
 	f.must(f.Append(ctx, firn.To(scavengedStream, firn.None, slices.Repeat([]firn.Draft{sold}, retryWindow)...)))
 	var newest firn.Revision
-	await(t, "a snapshot of the declared fold", func() bool {
+	testenv.Await(t, "a snapshot of the declared fold", func() bool {
 		f.must(f.State(ctx, firn.StateQuery{Stream: scavengedStream}))
 		for s, err := range f.Snapshots(ctx, scavengedStream) {
 			f.must(nil, err)

@@ -16,7 +16,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
@@ -113,7 +112,7 @@ func spawnWithSmallWindow(t *testing.T, program string) *servertest.Processes {
 func awaitArchived(t *testing.T, db *client.Client, layers uint64) {
 	t.Helper()
 	f := filler{db, t}
-	await(t, fmt.Sprint(layers, " archived layers"), func() bool {
+	testenv.Await(t, fmt.Sprint(layers, " archived layers"), func() bool {
 		status, err := db.Status(t.Context(), "")
 		f.must(nil, err)
 		stats, err := db.Stats(t.Context(), "")
@@ -129,21 +128,12 @@ func awaitUploaded(t *testing.T, db *client.Client) {
 	f := filler{db, t}
 	head, _, err := db.Head(t.Context(), firn.Consistency{})
 	f.must(nil, err)
-	await(t, "the upload of the log", func() bool {
+	testenv.Await(t, "the upload of the log", func() bool {
 		status, err := db.Status(t.Context(), "")
 		f.must(nil, err)
 		spans := status.Bucket.Spans
 		return status.Bucket.Lag == 0 && len(spans) > 0 && spans[len(spans)-1].To >= head
 	})
-}
-
-func await(t *testing.T, what string, happened func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !happened(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("waited in vain for %s", what)
-		}
-	}
 }
 
 // holdsEveryKind holds the dump of a node against the kinds of keys and of commands

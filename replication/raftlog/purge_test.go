@@ -4,10 +4,11 @@ import (
 	"bytes"
 	"io"
 	"testing"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
+
+	"github.com/firndb/firn/internal/testenv"
 )
 
 // Entries that were removed are in files that are kept for reuse, behind what a
@@ -45,15 +46,11 @@ func TestPurge(t *testing.T) {
 	must(t, l.StoreLog(&raft.Log{Index: index, Term: 1, Data: []byte("later")}))
 	snapshotAt(t, l, index, 1)
 	must(t, l.DeleteRange(1, last))
-	for end := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
-		if done, err := l.Purged(); err != nil || done {
-			must(t, err)
-			break
-		}
-		if time.Now().After(end) {
-			t.Fatal("the old files are not removed")
-		}
-	}
+	testenv.Await(t, "the old files are removed", func() bool {
+		done, err := l.Purged()
+		must(t, err)
+		return done
+	})
 	if holds(t, fs, text) {
 		t.Error("a file still holds the text")
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/certificate"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 	"github.com/firndb/firn/server/wire"
@@ -33,7 +34,7 @@ func TestWithdrawal(t *testing.T) {
 			CacheBytes: 8 << 20, Logger: slog.New(slog.DiscardHandler),
 		}))(t)
 		t.Cleanup(func() { n.Close() })
-		until(t, "r1 joins or gives up", func() bool { return n.Err() != nil || n.Ready(ctx) == nil })
+		testenv.Await(t, "r1 joins or gives up", func() bool { return n.Err() != nil || n.Ready(ctx) == nil })
 		return n
 	}
 	replica := join("")

@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/replication/peer/peertest"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
@@ -50,7 +51,7 @@ func TestAccessAcrossAnUpgrade(t *testing.T) {
 
 		u.stop("n3")
 		succeeds(u.start("n3", "", command.Version3))(t)
-		until(t, "the upgrade", func() bool { return succeeds(boss.Status(ctx, ""))(t).Version == command.Version3 })
+		testenv.Await(t, "the upgrade", func() bool { return succeeds(boss.Status(ctx, ""))(t).Version == command.Version3 })
 		if faults := succeeds(boss.Verify(ctx, "", nil))(t).Faults; len(faults) != 1 || faults[0].Stream != "order-1" {
 			t.Errorf("the faults are %v, want the made-up snapshot", faults)
 		}
@@ -80,7 +81,7 @@ func TestAccessAcrossAnUpgrade(t *testing.T) {
 func awaitRemoved(t *testing.T, address string, o client.Options) {
 	t.Helper()
 	o.Timeout = time.Second
-	until(t, "the removed node refuses callers", func() bool {
+	testenv.Await(t, "the removed node refuses callers", func() bool {
 		db, err := client.Dial(t.Context(), address, o)
 		if err == nil {
 			db.Close()

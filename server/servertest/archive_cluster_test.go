@@ -14,6 +14,7 @@ import (
 	"github.com/firndb/firn/backup/bucket/buckettest"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 	"github.com/firndb/firn/server/wire"
@@ -138,7 +139,7 @@ func (a *archived) archive(through firn.Position) {
 	a.t.Helper()
 	a.bucket.SetFault(nil)
 	for node := range a.nodes {
-		await(a.t, "the layers to leave the disk", func() bool {
+		testenv.Await(a.t, "the layers to leave the disk", func() bool {
 			s := a.status(node)
 			return s.Through >= through && s.LocalLayers+s.Layers == a.figure(node, "layers")
 		})
@@ -180,7 +181,7 @@ func (a *archived) back() {
 	a.t.Helper()
 	a.bucket.SetFault(nil)
 	for node := range a.nodes {
-		await(a.t, "the trouble to end", func() bool {
+		testenv.Await(a.t, "the trouble to end", func() bool {
 			status, err := a.db.Status(a.t.Context(), a.Address(node))
 			return err == nil && status.Bucket.Trouble == "" && status.Bucket.Archive.Trouble == ""
 		})
@@ -191,7 +192,7 @@ func (a *archived) back() {
 // a change of leaders makes it try again.
 func (a *archived) atLeader(call func(server.Store) error) (err error) {
 	a.t.Helper()
-	await(a.t, "a leader to answer", func() bool {
+	testenv.Await(a.t, "a leader to answer", func() bool {
 		err = call(a.Node(a.AwaitLeader()).Store())
 		failure, known := errors.AsType[*firn.Error](err)
 		return !known || failure.Retry() == firn.RetryNo || engine.FromArchive(err)

@@ -60,7 +60,7 @@ func TestColdReadsHoldUpNoOthers(t *testing.T) {
 		_, err := a.db.CreateGroup(ctx, g)
 		a.check(err)
 	}
-	await(t, "reads to reach the bucket", func() bool { return waiting.Load() > 0 && a.callsRunning() >= 21 })
+	testenv.Await(t, "reads to reach the bucket", func() bool { return waiting.Load() > 0 && a.callsRunning() >= 21 })
 
 	for n := int64(1); n <= 3; n++ {
 		a.append(firn.To("count-1", firn.Any, firn.Draft{Type: "T", Data: []byte(`{}`)}))
@@ -164,7 +164,7 @@ func testViewsWaitForTheArchive(t *testing.T, failing int, fault func(*archived)
 	define("later", strings.Replace(sumsView, "orders", "later", 1))
 	_, err := a.db.Change(ctx, "order-1", firn.Any, firn.Truncate{Before: 2}) // hides the numbers 1 and 6
 	a.check(err)
-	await(t, "views to say that they wait", func() bool {
+	testenv.Await(t, "views to say that they wait", func() bool {
 		views, err := a.db.Views(ctx, firn.Consistency{})
 		a.check(err)
 		return strings.Count(fmt.Sprint(views), "waits for the archive") >= failing
@@ -226,7 +226,7 @@ func TestGroupsWaitForTheArchive(t *testing.T) {
 	create(firn.Group{Name: "recent", Category: "order", From: firn.EndPoint()})
 	sum := make(chan int, 1)
 	go func() { sum <- a.consumeOrders("old", 41) }()
-	await(t, "the group to meet the outage", func() bool { return a.figure(0, "archive_failures") >= 2 })
+	testenv.Await(t, "the group to meet the outage", func() bool { return a.figure(0, "archive_failures") >= 2 })
 
 	a.append(firn.To("order-1", firn.Any, firn.Draft{Type: "Paid", Data: []byte(`{"Number":1000}`)}))
 	if got := a.consumeOrders("recent", 1); got != 1000 {
@@ -267,7 +267,7 @@ func TestPageIsReadAgainIfOvertaken(t *testing.T) {
 		door := httpDoor{client: http.DefaultClient, url: "http://" + a.HTTP(0)}
 		answered <- door.do(t.Context(), "GET /v1/events?tag=room:1&backwards", nil, &page)
 	}()
-	await(t, "the read to reach the bucket", func() bool { return waiting.Load() > 0 })
+	testenv.Await(t, "the read to reach the bucket", func() bool { return waiting.Load() > 0 })
 	_, err := a.db.Change(t.Context(), "old-1", firn.Any, firn.Truncate{Before: 1})
 	resume()
 	a.check(cmp.Or(<-answered, err))

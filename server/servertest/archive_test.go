@@ -17,6 +17,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -131,7 +132,7 @@ func TestArchiveAnswersTheSame(t *testing.T) {
 	a.settings = server.Archive{Off: true}
 	a.restart()
 	for node := range a.nodes {
-		await(t, "the layers to return", func() bool { s := a.status(node); return s.Layers == 0 && s.LocalLayers == a.figure(node, "layers") })
+		testenv.Await(t, "the layers to return", func() bool { s := a.status(node); return s.Layers == 0 && s.LocalLayers == a.figure(node, "layers") })
 	}
 	a.away()
 	a.wantAnswers("after the archive was switched off", joined, middle, want)
@@ -207,7 +208,7 @@ func TestArchiveAndSchedules(t *testing.T) {
 	t.Run("the bucket hangs", func(t *testing.T) {
 		testArchiveAndSchedules(t, func(a *archived) (awaitCall, mend func()) {
 			waiting, resume := a.hang()
-			return func() { await(t, "the search to hang", func() bool { return waiting.Load() > 0 }) }, resume
+			return func() { testenv.Await(t, "the search to hang", func() bool { return waiting.Load() > 0 }) }, resume
 		})
 	})
 }
@@ -229,12 +230,12 @@ func testArchiveAndSchedules(t *testing.T, fault func(*archived) (awaitCall, men
 	a.append(firn.RescheduleIn("paid", 0))
 	awaitCall()
 	a.append(firn.RescheduleIn("unpaid", 0))
-	await(t, "the deadline that needs no bucket", func() bool { return state("unpaid") == firn.ScheduleFired })
+	testenv.Await(t, "the deadline that needs no bucket", func() bool { return state("unpaid") == firn.ScheduleFired })
 	if got := state("paid"); got != firn.SchedulePending {
 		t.Errorf("without the bucket the other deadline is %v", got)
 	}
 	mend()
-	await(t, "the deadline that has waited", func() bool { return state("paid") != firn.SchedulePending })
+	testenv.Await(t, "the deadline that has waited", func() bool { return state("paid") != firn.SchedulePending })
 	if got := state("paid"); got != firn.ScheduleSkipped {
 		t.Errorf("a deadline with an archived match is %v", got)
 	}
@@ -312,7 +313,7 @@ func TestArchiveIsErased(t *testing.T) {
 			t.Error(err)
 		}
 	})
-	await(t, "the purge to meet the fault", func() bool { return a.status(0).Trouble != "" })
+	testenv.Await(t, "the purge to meet the fault", func() bool { return a.status(0).Trouble != "" })
 	for e, err := range a.db.Erasures(ctx, firn.Consistency{}) {
 		if a.check(err); slices.ContainsFunc(e.Nodes, func(n firn.ErasureNode) bool { return !n.Purged.IsZero() }) {
 			t.Errorf("a node has confirmed while no object can be written: %+v", e)

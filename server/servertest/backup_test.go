@@ -395,13 +395,13 @@ func TestBackupInterrupted(t *testing.T) {
 	if err := cut.Start(); err != nil {
 		t.Fatal(err)
 	}
-	await(t, "a backup is on its way", begun)
+	testenv.Await(t, "a backup is on its way", begun)
 	if err := cut.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
 	cut.Wait()
 	outbox := filepath.Join(p.Dir(0), "outbox", "*")
-	await(t, "the node has let go of its copy", func() bool {
+	testenv.Await(t, "the node has let go of its copy", func() bool {
 		left, _ := filepath.Glob(outbox)
 		return len(left) == 0
 	})
@@ -413,7 +413,7 @@ func TestBackupInterrupted(t *testing.T) {
 	if err := cut.Start(); err != nil {
 		t.Fatal(err)
 	}
-	await(t, "a backup is on its way again", begun)
+	testenv.Await(t, "a backup is on its way again", begun)
 	p.Kill(0)
 	if err := cut.Wait(); cut.ProcessState.ExitCode() != 5 {
 		t.Errorf("its node was killed, and the backup ended with %v", err)
@@ -434,7 +434,7 @@ func TestBackupInterrupted(t *testing.T) {
 			t.Fatal(err)
 		}
 		if i < 2 {
-			await(t, "a restore has begun", func() bool {
+			testenv.Await(t, "a restore has begun", func() bool {
 				_, begun := os.Stat(filepath.Join(work, []string{"LOCK", "engine"}[i]))
 				_, done := os.Stat(to)
 				return begun == nil || done == nil
@@ -459,15 +459,5 @@ func TestBackupInterrupted(t *testing.T) {
 	}
 	if was, is := logHash(t, db, head), logHash(t, restored, head); was != is || head < 65 {
 		t.Errorf("up to position %d the hash of the log was %s, restored it is %s", head, was, is)
-	}
-}
-
-// await returns once something has come about.
-func await(t *testing.T, what string, come func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !come(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("after a minute: not that %s", what)
-		}
 	}
 }

@@ -31,7 +31,7 @@ func loseAllNodes(t *testing.T, endpoint string, fullSize bool, flags ...string)
 			c.work(10 * time.Second) // so that the base has something to copy
 			c.front.holdFile.Store(2)
 			c.front.away.Store(false)
-			await(c.t, "a base has begun", func() bool { return c.front.files.Load() >= 2 })
+			testenv.Await(c.t, "a base has begun", func() bool { return c.front.files.Load() >= 2 })
 			c.Kill(c.Leader(c.t.Context(), c.Dial()))
 			if c.front.bases.Load() > 0 {
 				c.t.Fatal("the base was finished before its leader was killed")
@@ -91,17 +91,17 @@ func (c *bucketCluster) work(atFullSize time.Duration) {
 		time.Sleep(atFullSize)
 	}
 	before := len(c.writers.all())
-	await(c.t, "appends are acknowledged", func() bool { return len(c.writers.all()) > before+50 })
+	testenv.Await(c.t, "appends are acknowledged", func() bool { return len(c.writers.all()) > before+50 })
 }
 
 // awaitBackup returns the position of a new append, once the bucket has a base and the log up to it.
 func (c *bucketCluster) awaitBackup() firn.Position {
-	await(c.t, "the bucket has a base", func() bool { return c.front.bases.Load() > 0 })
+	testenv.Await(c.t, "the bucket has a base", func() bool { return c.front.bases.Load() > 0 })
 	for { // a long backlog takes several rounds
 		c.work(0)
 		all := c.writers.all()
 		newest := all[len(all)-1]
-		await(c.t, "the log is uploaded", func() bool { _, stored := c.front.storedAt(newest.position); return stored })
+		testenv.Await(c.t, "the log is uploaded", func() bool { _, stored := c.front.storedAt(newest.position); return stored })
 		if !c.fullSize || time.Since(newest.at) < lossMax {
 			return newest.position
 		}

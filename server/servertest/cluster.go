@@ -148,16 +148,7 @@ func (c *Cluster) AwaitReady() {
 		if n == nil {
 			continue
 		}
-		for {
-			err := n.Ready(ctx)
-			if err == nil {
-				break
-			}
-			if ctx.Err() != nil {
-				c.t.Fatalf("node %s is not ready after %s: %v", id(i), startTimeout, err)
-			}
-			time.Sleep(5 * time.Millisecond)
-		}
+		testenv.AwaitSuccess(c.t, "node "+id(i)+" is ready", func() error { return n.Ready(ctx) })
 	}
 }
 
@@ -186,13 +177,12 @@ func (c *Cluster) Leader() int {
 // may be none just now.
 func (c *Cluster) AwaitLeader() int {
 	c.t.Helper()
-	for end := time.Now().Add(startTimeout); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
-		if i := c.Leader(); i >= 0 {
-			return i
-		}
-	}
-	c.t.Fatal("no node leads")
-	return -1
+	leader := -1
+	testenv.Await(c.t, "a node leads", func() bool {
+		leader = c.Leader()
+		return leader >= 0
+	})
+	return leader
 }
 
 func (c *Cluster) index(name string) int {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -38,12 +39,12 @@ func TestDerivedTags(t *testing.T) {
 	_, err := eventStreams(leader.Read(ctx, firn.Query{Match: room}))
 	wantKind(t, "a read before the rule is in force", err, firn.ErrUnavailable)
 	wantKind(t, "a condition before the rule is in force", book(leader, room), firn.ErrUnavailable)
-	until(t, "the status warns", func() bool {
+	testenv.Await(t, "the status warns", func() bool {
 		return strings.Contains(strings.Join(succeeds(db.Status(ctx, c.Address(c.Leader())))(t).Warnings, "\n"), "rules for tags wait")
 	})
 
 	c.Run(away)
-	until(t, "the rule is in force", func() bool { return errors.Is(book(db, room), firn.ErrConflict) })
+	testenv.Await(t, "the rule is in force", func() bool { return errors.Is(book(db, room), firn.ErrConflict) })
 	_, err = db.Append(ctx, firn.UnlessSince(room, early))
 	wantKind(t, "a decision on a read from before the rule", err, firn.ErrConflict)
 	since := succeeds(db.Definitions(ctx, firn.TagsDefinition, firn.Point{}))(t)[0].Position

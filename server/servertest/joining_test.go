@@ -13,6 +13,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -74,12 +75,12 @@ func TestJoiningNodeServesOnlyHealth(t *testing.T) {
 			n := succeeds(server.StartIn(config, in))(t)
 			defer n.Close()
 			defer resume()
-			until(t, "the first entries", applying.Load)
+			testenv.Await(t, "the first entries", applying.Load)
 			wantOnlyHealth(t, at)
 			wantLocalRead(t, at.HTTP, "Authorization: Bearer "+config.AdminToken, http.StatusOK)
 
 			resume()
-			until(t, "n2 is ready", func() bool { return n.Ready(t.Context()) == nil })
+			testenv.Await(t, "n2 is ready", func() bool { return n.Ready(t.Context()) == nil })
 			wantLocalRead(t, at.HTTP, "", http.StatusUnauthorized)
 			wantLocalRead(t, at.HTTP, "Authorization: Bearer "+token, http.StatusOK)
 		})

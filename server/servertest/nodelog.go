@@ -4,7 +4,8 @@ import (
 	"bytes"
 	"strings"
 	"sync"
-	"time"
+
+	"github.com/firndb/firn/internal/testenv"
 )
 
 // Log is what nodes say, from however many goroutines: what a process writes to
@@ -39,9 +40,5 @@ func (p *Processes) Log(i int) string { return p.nodes[i].log.String() }
 // AwaitLog returns once what node i has said fulfils the condition.
 func (p *Processes) AwaitLog(i int, what string, fulfils func(log string) bool) {
 	p.t.Helper()
-	for deadline := time.Now().Add(startTimeout); !fulfils(p.Log(i)); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			p.t.Fatalf("node %s has not said within %v: %s", id(i), startTimeout, what)
-		}
-	}
+	testenv.Await(p.t, "node "+id(i)+" says "+what, func() bool { return fulfils(p.Log(i)) })
 }

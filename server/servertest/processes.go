@@ -17,6 +17,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 )
 
@@ -148,19 +149,16 @@ func (p *Processes) begin(flags ...string) {
 // HTTP is the last one.
 func (p *Processes) AwaitServing(i int) {
 	p.t.Helper()
-	for deadline := time.Now().Add(startTimeout); ; time.Sleep(10 * time.Millisecond) {
+	testenv.AwaitSuccess(p.t, "node "+id(i)+" serves", func() error {
 		nc, err := net.Dial("tcp", p.HTTP(i))
 		if err == nil {
-			nc.Close()
-			return
+			return nc.Close()
 		}
 		if !p.nodes[i].running() {
 			p.t.Fatalf("node %s has ended before it served", id(i))
 		}
-		if time.Now().After(deadline) {
-			p.t.Fatalf("node %s does not serve within %v: %v", id(i), startTimeout, err)
-		}
-	}
+		return err
+	})
 }
 
 // Run starts node i, anew or again.

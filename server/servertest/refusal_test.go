@@ -11,6 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -122,16 +123,10 @@ func TestNoLeader(t *testing.T) {
 	p.Kill((last + 1) % 3)
 	p.Kill((last + 2) % 3)
 	left := servertest.Dial(t, p.Address(last), client.Options{})
-	for start := time.Now(); ; time.Sleep(10 * time.Millisecond) {
+	testenv.Await(t, "the leader without a majority steps down", func() bool {
 		status, err := left.Status(t.Context(), "")
-		if err == nil && status.Leader == "" {
-			t.Logf("it has stepped down after %v", time.Since(start).Round(time.Millisecond))
-			break
-		}
-		if time.Since(start) > time.Minute {
-			t.Fatalf("a leader without a majority remains one: %+v, %v", status, err)
-		}
-	}
+		return err == nil && status.Leader == ""
+	})
 	var asked sync.WaitGroup
 	for _, addresses := range []string{p.Addresses, p.Address(last)} {
 		for _, args := range [][]string{{"append", "order-1", "--type", "Refused"}, {"read", "order-1"}, {"delete", "order-1"}} {

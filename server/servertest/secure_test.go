@@ -18,6 +18,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/certificate"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -36,11 +37,7 @@ func serialAt(t *testing.T, address string, config *tls.Config) *big.Int {
 // awaitNewSerial returns once a port shows another certificate than before.
 func awaitNewSerial(t *testing.T, address string, config *tls.Config, before *big.Int) {
 	t.Helper()
-	for deadline := time.Now().Add(time.Minute); serialAt(t, address, config).Cmp(before) == 0; time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%s still shows the certificate from before", address)
-		}
-	}
+	testenv.Await(t, address+" shows a new certificate", func() bool { return serialAt(t, address, config).Cmp(before) != 0 })
 }
 
 // TestNewCertificates renews the certificates of a cluster of processes in the
@@ -127,16 +124,13 @@ func TestNewCertificates(t *testing.T) {
 // awaitAccepting returns once somebody listens at an address.
 func awaitAccepting(t *testing.T, address string) {
 	t.Helper()
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+	testenv.AwaitSuccess(t, address+" accepts connections", func() error {
 		nc, err := net.Dial("tcp", address)
-		if err == nil {
-			nc.Close()
-			return
+		if err != nil {
+			return err
 		}
-		if time.Now().After(deadline) {
-			t.Fatal(err)
-		}
-	}
+		return nc.Close()
+	})
 }
 
 // wantMetric returns once a node's metrics have the line.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -138,11 +139,7 @@ func TestAllDisksAreFull(t *testing.T) {
 
 func awaitLeader(t *testing.T, c *servertest.Cluster, is func(int) bool) {
 	t.Helper()
-	for start := time.Now(); !is(c.Leader()); time.Sleep(20 * time.Millisecond) {
-		if time.Since(start) > 2*time.Minute {
-			t.Fatalf("node %d leads", c.Leader())
-		}
-	}
+	testenv.Await(t, "the expected node leads", func() bool { return is(c.Leader()) })
 }
 
 // awaitStandstill returns once the node has applied nothing for a while,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -29,7 +30,7 @@ func TestFollowerAcceptsARightThatWasJustGranted(t *testing.T) {
 	} {
 		db, stream := as(t, c.Addresses, token), fmt.Sprint("order-", i)
 		succeeds(db.Groups(ctx))(t)
-		until(t, "the client's node is a follower", func() bool { return admin.Transfer(ctx, "") == nil })
+		testenv.Await(t, "the client's node is a follower", func() bool { return admin.Transfer(ctx, "") == nil })
 		changeUser(t, admin, "team", firn.UserChange{Suspended: new(i == 0)}) // the first call comes after a resumption
 		changeUser(t, admin, "team", firn.UserChange{Suspended: new(false), Allow: &[]firn.Rule{{Rights: firn.StreamRights, Prefix: stream}}})
 		if _, err := call(db, stream); err != nil {

@@ -174,16 +174,6 @@ func userWith(t *testing.T, db *client.Client, name, source string) (token strin
 	return token
 }
 
-// until waits for a condition.
-func until(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(hangs); !holds(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("it never happened: %s", what)
-		}
-	}
-}
-
 func define(t *testing.T, db *client.Client, class firn.DefinitionClass, name, source string) {
 	t.Helper()
 	succeeds(db.Define(t.Context(), class, name, []byte(source), firn.Any))(t)

@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -34,7 +35,7 @@ func askNode(t *testing.T, address string, q firn.SQLQuery) (result firn.SQLResu
 	t.Helper()
 	db := servertest.Dial(t, address, client.Options{Timeout: time.Minute})
 	var err error
-	await(t, "an answer of "+address, func() bool {
+	testenv.Await(t, "an answer of "+address, func() bool {
 		result, err = db.SQL(t.Context(), q)
 		return !errors.Is(err, firn.ErrUnavailable)
 	})

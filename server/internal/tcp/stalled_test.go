@@ -30,11 +30,7 @@ func TestFramesThatStall(t *testing.T) {
 		r.write(begin)
 		stalled = append(stalled, r)
 	}
-	for start := time.Now(); door.BytesInFlight() < 64<<10; time.Sleep(time.Millisecond) {
-		if time.Since(start) > time.Minute {
-			t.Fatalf("32 frames have begun, and %d bytes are taken", door.BytesInFlight())
-		}
-	}
+	testenv.Await(t, "the stalled frames take memory", func() bool { return door.BytesInFlight() >= 64<<10 })
 	db := dial(t, door.Addr().String(), client.Options{Timeout: time.Minute})
 	if _, err := db.Append(t.Context(), firn.To("s", firn.Any, firn.Draft{Type: "T"})); err != nil {
 		t.Errorf("a client beside: %v", err)
@@ -90,11 +86,7 @@ func TestAnswersNotTaken(t *testing.T) {
 			r.send(call+1, &wire.Read{Query: firn.Query{All: true}, Credit: 1 << 40})
 		}
 	}
-	for start := time.Now(); door.BytesSending() < budget; time.Sleep(time.Millisecond) {
-		if time.Since(start) > time.Minute {
-			t.Fatalf("nobody takes anything, and %d bytes wait", door.BytesSending())
-		}
-	}
+	testenv.Await(t, "the answers fill the budget", func() bool { return door.BytesSending() >= budget })
 	db := dial(t, door.Addr().String(), client.Options{Timeout: time.Minute})
 	n := 0
 	for _, err := range db.Read(t.Context(), firn.Query{All: true}) {

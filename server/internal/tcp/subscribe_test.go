@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/tcp"
 	"github.com/firndb/firn/server/internal/tcp/tcptest"
@@ -185,9 +186,5 @@ func TestSubscriptionBeginsSmall(t *testing.T) {
 			}
 		}
 	}
-	for end := time.Now().Add(patience); from.events.Load() < 5300; time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("after 5,000 events the node has read only %d", from.events.Load())
-		}
-	}
+	testenv.Await(t, "the node reads ahead", func() bool { return from.events.Load() >= 5300 })
 }

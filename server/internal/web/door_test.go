@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/replication/peer/peertest"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/internal/metrics"
@@ -45,7 +46,7 @@ func startMember(t testing.TB, network *peertest.Sim, id string, ids []string, s
 	}
 	t.Cleanup(func() { n.Close() })
 	if len(ids) == 1 {
-		eventually(t, "a node that is ready", func() bool { return n.Ready(t.Context()) == nil && (s.Knows != 0 || guardOf(n).Upgraded()) })
+		testenv.Await(t, "a node that is ready", func() bool { return n.Ready(t.Context()) == nil && (s.Knows != 0 || guardOf(n).Upgraded()) })
 	}
 	return n
 }
@@ -62,15 +63,6 @@ func guardOf(n *server.Node) service.Guard { return n.Store().(service.Store).Gu
 
 // soon is longer than anything here takes, on any machine.
 const soon = time.Minute
-
-func eventually(t testing.TB, what string, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(soon); !holds(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("waited in vain for %s", what)
-		}
-	}
-}
 
 // door is a door with options of its own, in front of a node.
 type door struct {
@@ -160,11 +152,11 @@ func (d *door) fillLarge(stream string, n, bytes int) {
 // awaitRequests waits until the door is answering n requests.
 func (d *door) awaitRequests(n int64) {
 	d.t.Helper()
-	eventually(d.t, fmt.Sprint(n, " requests"), func() bool { return d.Requests() == n })
+	testenv.Await(d.t, fmt.Sprint(n, " requests"), func() bool { return d.Requests() == n })
 }
 
 // awaitAnswer repeats a GET until its answer holds the words.
 func (d *door) awaitAnswer(path, words string) {
 	d.t.Helper()
-	eventually(d.t, words+" from "+path, func() bool { return strings.Contains(d.get(path).body, words) })
+	testenv.Await(d.t, words+" from "+path, func() bool { return strings.Contains(d.get(path).body, words) })
 }

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/internal/web"
 )
@@ -20,7 +21,7 @@ func testAppendOnAFollower(t *testing.T) {
 	c := startCluster(t, nil)
 	leader, follower, _ := c.roles()
 	d := doorTo(t, c.nodes[follower], web.Options{})
-	eventually(t, "the leader's address", func() bool { return d.do("POST", "/streams/a?type=T", plainJSON, "1").status == 307 })
+	testenv.Await(t, "the leader's address", func() bool { return d.do("POST", "/streams/a?type=T", plainJSON, "1").status == 307 })
 	a := d.do("POST", "/streams/a%2Fb?type=T", plainJSON, "1").wants(t, 307, `"kind":"not-leader"`, "-L")
 	if to := a.header.Get("Location"); to != "http://"+leader+":3/streams/a%2Fb?type=T" {
 		t.Errorf("sent to %s", to)

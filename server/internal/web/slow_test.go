@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/internal/web"
 )
 
@@ -131,7 +132,7 @@ func TestBodiesTogether(t *testing.T) {
 	d := newDoor(t, web.Options{MaxBytesInFlight: 16 << 10})
 	body := `"` + strings.Repeat("x", 8998) + `"`
 	first := raw(t, d.serve(), "POST /streams/a?type=T HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 9000\r\n\r\n"+body[:8999])
-	eventually(t, "the first body", func() bool { return d.BodyBytes() >= 9000 })
+	testenv.Await(t, "the first body", func() bool { return d.BodyBytes() >= 9000 })
 	d.do("POST", "/streams/a?type=T", plainJSON, body).wants(t, 503, `"kind":"busy"`)
 	io.WriteString(first, body[8999:])
 	answered(t, first).wants(t, 201)

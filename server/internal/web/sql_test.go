@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/internal/web"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -22,7 +23,7 @@ func (d *door) defineView(name, body string) {
 	if a := d.send("PUT /v1/definitions/views/"+name, body); a.status != http.StatusOK {
 		d.t.Fatal(a.body)
 	}
-	eventually(d.t, "the view answers", func() bool {
+	testenv.Await(d.t, "the view answers", func() bool {
 		return d.send("POST /v1/sql", `{"sql":"SELECT * FROM `+name+`"}`).status == http.StatusOK
 	})
 }

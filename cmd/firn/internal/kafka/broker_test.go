@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -82,15 +83,6 @@ func kill(cmd *exec.Cmd) {
 	_ = cmd.Wait()         // says that it was killed
 }
 
-func until(t *testing.T, what string, is func() bool) {
-	t.Helper()
-	for begun := time.Now(); !is(); time.Sleep(20 * time.Millisecond) {
-		if time.Since(begun) > 3*time.Minute {
-			t.Fatalf("waited in vain until %s", what)
-		}
-	}
-}
-
 func (b *broker) createTopic(name string) Target {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(b.plain))
 	must(b.t, err)
@@ -98,7 +90,7 @@ func (b *broker) createTopic(name string) Target {
 	request := kmsg.NewPtrCreateTopicsRequest()
 	request.Topics = []kmsg.CreateTopicsRequestTopic{{Topic: name, NumPartitions: 6, ReplicationFactor: 1}}
 	target := Target{Brokers: b.plain, Topic: name}
-	until(b.t, "the topic is there", func() bool {
+	testenv.Await(b.t, "the topic is there", func() bool {
 		answer, err := request.RequestWith(b.t.Context(), cl)
 		return err == nil && answer.Topics[0].ErrorCode == kerr.TopicAlreadyExists.Code && target.probe(b.t.Context(), cl) == nil
 	})
@@ -138,16 +130,16 @@ func TestRealBroker(t *testing.T) {
 	servertest.Firn(t, "", "consume", "g", "--addr", node.Address(0), "--kafka", b.sasl, "--topic", "events").Want(t, 8, "--kafka-sasl")
 	for round := range 3 {
 		consumer := start()
-		until(t, "the consumer makes progress", func() bool { return info().Passed > firn.Position(3000*(round+1)) })
+		testenv.Await(t, "the consumer makes progress", func() bool { return info().Passed > firn.Position(3000*(round+1)) })
 		kill(consumer)
 	}
 
 	consumer := start()
 	defer kill(consumer)
-	until(t, "the consumer has caught up", func() bool { return info().Lag == 0 })
+	testenv.Await(t, "the consumer has caught up", func() bool { return info().Lag == 0 })
 	kill(b.process)
 	fill(t, db, streams, 1)
-	until(t, "the consumer waits", func() bool { return info().Consumers == 0 })
+	testenv.Await(t, "the consumer waits", func() bool { return info().Consumers == 0 })
 	b.start()
 	appendTo(t, db, "large", firn.Draft{Type: "T", ContentType: "image/png", Data: noise(t, firn.EventBytesMax)})
 	must(t, catchUp(t, db, func(ctx context.Context) error { <-ctx.Done(); return nil }))

@@ -9,12 +9,12 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -103,15 +103,6 @@ func (w *world) want(statements, want string) {
 	}
 }
 
-func (w *world) await(what string, holds func() bool) {
-	w.t.Helper()
-	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			w.t.Fatalf("waited in vain for %s", what)
-		}
-	}
-}
-
 func (w *world) has(table string) bool { return w.sql("SELECT to_regclass('"+table+"')") != "" }
 
 // awaitEqual waits until the table has the rows that Firn answers.
@@ -123,7 +114,7 @@ func (w *world) awaitEqual() {
 		lines = append(lines, fmt.Sprintf("%v|%v|%v|%v", row...))
 	}
 	want := strings.Join(lines, "\n")
-	w.await("the table to equal the view", func() bool { return w.has("notes") && w.sql(query) == want })
+	testenv.Await(w.t, "the table to equal the view", func() bool { return w.has("notes") && w.sql(query) == want })
 }
 
 func (w *world) catchUp(flags ...string) servertest.Ran {
@@ -159,5 +150,5 @@ func (r running) kill() {
 
 func (w *world) awaitNote(r running, text string) {
 	w.t.Helper()
-	w.await("the sink to say "+text, func() bool { return strings.Contains(r.log.String(), text) })
+	testenv.Await(w.t, "the sink to say "+text, func() bool { return strings.Contains(r.log.String(), text) })
 }

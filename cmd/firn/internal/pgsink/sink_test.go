@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -26,7 +27,7 @@ func TestKillAndResume(t *testing.T) {
 	w.firn("view", "rebuild", "notes", "--wait").Want(t, 0)
 	w.sql("BEGIN; SELECT FROM notes WHERE _key = 'note-8000' FOR UPDATE")
 	sink := w.start()
-	w.await("the reconciliation", func() bool {
+	testenv.Await(w.t, "the reconciliation", func() bool {
 		return w.sql("SELECT count(*) FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY(pg_blocking_pids(pid))") == "1"
 	})
 	w.want("SELECT * FROM report", "first|9000")
@@ -78,7 +79,7 @@ func TestDeletionErasureAndRestores(t *testing.T) {
 	w.db = w.nodes.Dial()
 	w.set("note-9", `{}`)
 	w.awaitNote(sink, "another history")
-	w.await("the restored rows", func() bool { return w.sql("SELECT count(*) FROM notes") == "6" })
+	testenv.Await(w.t, "the restored rows", func() bool { return w.sql("SELECT count(*) FROM notes") == "6" })
 	w.awaitEqual()
 }
 
@@ -107,7 +108,7 @@ func TestNewVersions(t *testing.T) {
 	w.awaitEqual()
 	w.sql("ALTER TABLE notes ADD mine text; UPDATE notes SET mine = 'kept'")
 	w.define(strings.Replace(notes, "n: integer", "n: integer, open: boolean", 1))
-	w.await("the new column", func() bool { return strings.Contains(w.sql("SELECT to_json(notes) FROM notes"), "open") })
+	testenv.Await(w.t, "the new column", func() bool { return strings.Contains(w.sql("SELECT to_json(notes) FROM notes"), "open") })
 	w.want("SELECT open, mine FROM notes", "t|kept")
 	sink.kill()
 
@@ -127,7 +128,7 @@ func TestTwoCopies(t *testing.T) {
 	first := w.start()
 	w.awaitEqual()
 	w.start()
-	w.await("the second sink", func() bool { return w.sql("SELECT run FROM firn_sinks") == "2" })
+	testenv.Await(w.t, "the second sink", func() bool { return w.sql("SELECT run FROM firn_sinks") == "2" })
 	w.fill(5, "b")
 	w.awaitNote(first, "another sink has taken over")
 	if _ = first.Wait(); first.ProcessState.ExitCode() != 3 {

@@ -15,6 +15,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/importer"
 	"github.com/firndb/firn/internal/kurrentdb"
 	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -41,11 +42,7 @@ func startNode(t *testing.T) *node {
 		DiskReserve: 16 << 20, Logger: slog.New(slog.DiscardHandler),
 	}, server.Surroundings{Peers: ports, Clients: ports}))
 	t.Cleanup(func() { running.Close() })
-	for start := time.Now(); running.Ready(t.Context()) != nil; time.Sleep(10 * time.Millisecond) {
-		if time.Since(start) > time.Minute {
-			t.Fatal("the node does not become ready")
-		}
-	}
+	testenv.AwaitSuccess(t, "the node is ready", func() error { return running.Ready(t.Context()) })
 	door := &source{address: address{hosts: []string{at.KurrentDB}}, host: at.KurrentDB, timeout: time.Minute, connections: map[string]*grpc.ClientConn{}}
 	t.Cleanup(door.close)
 	return &node{servertest.Dial(t, at.Client, client.Options{}), t, door}
