@@ -40,17 +40,24 @@ type Samples struct {
 	taken atomic.Uint64
 }
 
+// samplesBySize maps a size to the func() []byte that returns its samples. Making them takes
+// longer than a short run, so all runs of a process share them.
+var samplesBySize sync.Map
+
 // NewSamples returns the samples that have size bytes each.
 func NewSamples(size int) *Samples {
-	return &Samples{size: size, all: sync.OnceValue(func() []byte {
-		random := rand.New(rand.NewPCG(2, 71))
-		count := min(samplesMax, samplesBytesMax/size)
-		all := make([]byte, 0, count*size)
-		for range count {
-			all = appendOrder(all, random, size)
-		}
-		return all
-	})}
+	all, _ := samplesBySize.LoadOrStore(size, sync.OnceValue(func() []byte { return makeSamples(size) }))
+	return &Samples{size: size, all: all.(func() []byte)}
+}
+
+func makeSamples(size int) []byte {
+	random := rand.New(rand.NewPCG(2, 71))
+	count := min(samplesMax, samplesBytesMax/size)
+	all := make([]byte, 0, count*size)
+	for range count {
+		all = appendOrder(all, random, size)
+	}
+	return all
 }
 
 // Bytes returns all samples, one after the other. The caller must not change them.
