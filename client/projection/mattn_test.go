@@ -17,7 +17,7 @@ import (
 	"github.com/firndb/firn/client/projection"
 )
 
-// mattn is modernc.org/sqlite with the ways of github.com/mattn/go-sqlite3
+// mattn is the tests' driver with the ways of github.com/mattn/go-sqlite3
 // v1.14.55, which needs C: $2 is a name, and the first argument goes to the name
 // that comes first; the code of an error is a field.
 type mattn struct {
@@ -72,9 +72,8 @@ type sqliteError struct {
 func (e sqliteError) Error() string { return e.text }
 
 func mattnError(err error) error {
-	var e interface{ Code() int }
-	if errors.As(err, &e) {
-		return sqliteError{sqliteErrNo(e.Code() & 0xff), err.Error()}
+	if code, ok := resultCode(err); ok {
+		return sqliteError{sqliteErrNo(code), err.Error()}
 	}
 	return err
 }

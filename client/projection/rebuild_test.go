@@ -56,8 +56,8 @@ func tables(t *testing.T, db *sql.DB, names ...string) string {
 	t.Helper()
 	var there []string
 	for _, name := range names {
-		if rows, err := db.Query(`SELECT * FROM ` + name); err == nil {
-			rows.Close()
+		// Query may only prepare the statement, with the schema that its connection saw last.
+		if _, err := db.Exec(`SELECT * FROM ` + name); err == nil {
 			there = append(there, name)
 		}
 	}

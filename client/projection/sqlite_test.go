@@ -6,11 +6,7 @@ import (
 	"errors"
 	"path/filepath"
 	"testing"
-
-	_ "modernc.org/sqlite"
 )
-
-const driverName = "sqlite"
 
 // database returns where a new, empty database is. With the build tag postgres
 // it is another one, see postgres_test.go; the tests are the same.

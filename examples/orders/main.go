@@ -33,7 +33,7 @@ import (
 	"syscall"
 	"time"
 
-	_ "modernc.org/sqlite"
+	_ "github.com/ncruces/go-sqlite3/driver"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
@@ -104,5 +104,5 @@ func run(ctx context.Context, runner *projection.Runner) error {
 }
 
 func open(file string) (*sql.DB, error) {
-	return sql.Open("sqlite", "file:"+file+"?_pragma=journal_mode(WAL)&_pragma=busy_timeout(10000)&_pragma=synchronous(NORMAL)")
+	return sql.Open("sqlite3", "file:"+file+"?_pragma=busy_timeout(10000)&_pragma=journal_mode(WAL)&_pragma=synchronous(NORMAL)")
 }

@@ -6,10 +6,10 @@ import (
 	"path/filepath"
 	"testing"
 
-	_ "modernc.org/sqlite"
+	_ "github.com/ncruces/go-sqlite3/driver"
 )
 
-const driverName = "sqlite"
+const driverName = "sqlite3"
 
 // database returns where a new, empty database is. With the build tag postgres
 // it is another one, see postgres_test.go.
