@@ -44,7 +44,7 @@ func New(g service.Guard, m *metrics.Metrics, o Options) *Door {
 	d.reading, d.cutReads = context.WithCancelCause(context.Background())
 	d.following, d.cutFollowers = context.WithCancelCause(context.Background())
 	d.http = &http.Server{
-		Handler:           d.likeHTTP1(d.Handler()),
+		Handler:           d.likeHTTP1(lazily(d.Handler)),
 		HTTP2:             d.o.http2(),
 		ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout:       10 * time.Second, // a body gets more time, see body.go

@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/http"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/firndb/firn"
@@ -45,7 +44,7 @@ func onlyHTTP2() *http.Protocols {
 }
 
 func (d *Door) nodeServer() *http.Server {
-	mux := sync.OnceValue(func() http.Handler { return d.mux(nil) })
+	mux := lazily(func() http.Handler { return d.mux(nil) })
 	return &http.Server{
 		Protocols: onlyHTTP2(), HTTP2: &http.HTTP2Config{MaxConcurrentStreams: int(d.o.MaxRequests)}, ErrorLog: d.http.ErrorLog,
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -54,7 +53,7 @@ func (d *Door) nodeServer() *http.Server {
 				(&answer{ResponseWriter: w, problems: true}).fail(fmt.Errorf("the header %s: %w", passedHeader, err))
 				return
 			}
-			mux().ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), passedKey{}, from)))
+			mux.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), passedKey{}, from)))
 		}),
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/firndb/firn"
@@ -40,7 +41,7 @@ var routes = []route{
 func (d *Door) Handler() http.Handler {
 	mux := d.mux(d.admit)
 	if d.o.Console != nil {
-		pages := d.o.Console(d.mux(nil))
+		pages := d.o.Console(lazily(func() http.Handler { return d.mux(nil) }))
 		console := d.answering(route{path: consolePath, open: true, handle: func(_ *Door, a *answer, r *http.Request) error {
 			pages.ServeHTTP(a, r)
 			return nil
@@ -56,6 +57,13 @@ func (d *Door) Handler() http.Handler {
 }
 
 const consolePath = "/console/"
+
+// lazily builds a handler for its first request. Registering the routes is a large part of the
+// start of a node, which may never get such a request.
+func lazily(build func() http.Handler) http.Handler {
+	handler := sync.OnceValue(build)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { handler().ServeHTTP(w, r) })
+}
 
 // admission decides whether a request may reach its route.
 type admission func(*answer, *http.Request, *route) error
