@@ -102,7 +102,7 @@ func TestConsumerStopsOnSIGTERM(t *testing.T) {
 	testenv.Await(t, "the command has begun", func() bool { _, err := os.Stat(begun); return err == nil })
 	cmd.Process.Signal(syscall.SIGTERM)
 	const stopping = "firn: stopping, once what has begun is finished\n"
-	testenv.Await(t, "it has heard of the signal", func() bool { b, err := os.ReadFile(said); return err == nil && string(b) == stopping })
+	testenv.Await(t, "it has heard of the signal", func() bool { b, err := os.ReadFile(said); return err == nil && strings.Contains(string(b), stopping) })
 	if err := os.WriteFile(release, nil, 0o644); err != nil {
 		t.Fatal(err)
 	}

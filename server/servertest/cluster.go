@@ -2,6 +2,7 @@ package servertest
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"path/filepath"
 	"testing"
@@ -142,13 +143,18 @@ func (c *Cluster) Stop(i int) {
 // AwaitReady returns once every running node answers linearizable calls.
 func (c *Cluster) AwaitReady() {
 	c.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
-	defer cancel()
 	for i, n := range c.nodes {
 		if n == nil {
 			continue
 		}
-		testenv.AwaitSuccess(c.t, "node "+id(i)+" is ready", func() error { return n.Ready(ctx) })
+		testenv.AwaitSuccess(c.t, "node "+id(i)+" is ready", func() error {
+			ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
+			defer cancel()
+			if err := n.Ready(ctx); err != nil {
+				return errors.Join(err, n.Err())
+			}
+			return nil
+		})
 	}
 }
 

@@ -1,15 +1,17 @@
 package servertest_test
 
 import (
-	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
@@ -84,15 +86,21 @@ func TestRecover(t *testing.T) {
 }
 
 // files returns the digest of every file below a directory, by its path.
-func files(t *testing.T, dir string) map[string][sha256.Size]byte {
+func files(t *testing.T, dir string) map[string]uint64 {
 	t.Helper()
-	all := map[string][sha256.Size]byte{}
+	all := map[string]uint64{}
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
-		b, err := os.ReadFile(path)
-		all[path] = sha256.Sum256(b)
+		f, err := os.Open(path)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		digest := xxhash.New()
+		_, err = io.Copy(digest, f)
+		all[path] = digest.Sum64()
 		return err
 	})
 	if err != nil {

@@ -17,16 +17,11 @@ import (
 // of its nodes are up.
 func newest(t *testing.T, db *client.Client) *client.Client {
 	t.Helper()
-	for {
+	testenv.Await(t, "the cluster has the newest version", func() bool {
 		status, err := db.Status(t.Context(), "")
-		if err == nil && status.Version == command.VersionNow {
-			return db
-		}
-		if t.Context().Err() != nil {
-			t.Fatalf("the cluster is at version %d (%v)", status.Version, err)
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
+		return err == nil && status.Version == command.VersionNow
+	})
+	return db
 }
 
 // calm starts three nodes that leave a busy machine time before they elect: what

@@ -16,6 +16,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/replication/peer/peertest"
 	"github.com/firndb/firn/server"
 )
@@ -77,12 +78,8 @@ func (u *upgraded) stop(id string) {
 func (u *upgraded) awaitReady() {
 	u.t.Helper()
 	for _, id := range upgradedNames {
-		for n, end := u.node(id), time.Now().Add(time.Minute); n != nil; time.Sleep(10 * time.Millisecond) {
-			if err := n.Ready(u.t.Context()); err == nil {
-				break
-			} else if time.Now().After(end) {
-				u.t.Fatalf("%s: %v", id, err)
-			}
+		if n := u.node(id); n != nil {
+			testenv.AwaitSuccess(u.t, id+" is ready", func() error { return n.Ready(u.t.Context()) })
 		}
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/kurrentdb"
 	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -46,6 +47,7 @@ func TestMain(m *testing.M) {
 			log.Panic("the node does not become ready")
 		}
 	}
+	testenv.Parallel(8)
 	m.Run()
 }
 

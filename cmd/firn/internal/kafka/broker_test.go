@@ -20,8 +20,6 @@ import (
 	"github.com/firndb/firn/server/servertest"
 )
 
-func TestMain(m *testing.M) { servertest.Main(m) }
-
 const brokerProperties = `process.roles=broker,controller
 node.id=1
 log.dirs=%[1]s/data

@@ -1,0 +1,9 @@
+package kafka
+
+import (
+	"testing"
+
+	"github.com/firndb/firn/server/servertest"
+)
+
+func TestMain(m *testing.M) { servertest.Main(m) }

@@ -1,0 +1,12 @@
+package console_test
+
+import (
+	"testing"
+
+	"github.com/firndb/firn/internal/testenv"
+)
+
+func TestMain(m *testing.M) {
+	testenv.Parallel(8)
+	m.Run()
+}
