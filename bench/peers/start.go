@@ -4,12 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os/exec"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/firndb/firn/internal/loopback"
 )
 
 const (
@@ -21,16 +22,15 @@ const (
 // nodeName names the nodes of a cluster n1, n2 …
 func nodeName(i int) string { return fmt.Sprint("n", i+1) }
 
-// freeAddresses returns loopback addresses that nobody listens on just now.
+// freeAddresses reserves loopback addresses until this process ends.
 func freeAddresses(n int) ([]string, error) {
 	addresses := make([]string, n)
 	for i := range addresses {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
+		address, _, err := loopback.Reserve()
 		if err != nil {
 			return nil, err
 		}
-		defer l.Close() // all are held until all are found, so that they differ
-		addresses[i] = l.Addr().String()
+		addresses[i] = address
 	}
 	return addresses, nil
 }

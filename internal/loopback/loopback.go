@@ -29,7 +29,8 @@ var block struct {
 }
 
 // Reserve returns an address on 127.0.0.1 that refuses connections until the caller, or a
-// process of its choice, listens there. The reservation ends with release or with this process.
+// process of its choice, listens there. The listener must set SO_REUSEADDR, as those of Go and
+// most servers do. The reservation ends with release or with this process.
 func Reserve() (address string, release func(), err error) {
 	block.mu.Lock()
 	defer block.mu.Unlock()

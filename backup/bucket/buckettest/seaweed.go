@@ -3,7 +3,6 @@ package buckettest
 import (
 	"context"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,6 +12,8 @@ import (
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
+
+	"github.com/firndb/firn/internal/testenv"
 )
 
 // ReaderKey may only read and list on SeaweedFS. Its secret is [SecretKey].
@@ -39,18 +40,12 @@ func Seaweed(t testing.TB) (string, *minio.Client) {
 		"-logtostderr", "server", "-dir=" + dir, "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false",
 		"-master.volumeSizeLimitMB=1024", "-volume.max=100", "-s3", "-s3.config=" + users, "-s3.port.iceberg=0",
 	}
-	var listeners []net.Listener
 	var address string // the last is that of S3
 	for _, part := range []string{"master", "volume", "filer", "s3"} {
 		for _, flag := range []string{".port.grpc", ".port"} {
-			listener, err := net.Listen("tcp", "127.0.0.1:0")
-			must(err)
-			listeners, address = append(listeners, listener), listener.Addr().String()
+			address = testenv.Address(t)
 			args = append(args, "-"+part+flag+"="+strings.TrimPrefix(address, "127.0.0.1:"))
 		}
-	}
-	for _, listener := range listeners {
-		must(listener.Close())
 	}
 	log, err := os.Create(filepath.Join(dir, "weed.log"))
 	must(err)
