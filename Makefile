@@ -1,6 +1,8 @@
 # Short names for what CONTRIBUTING.md describes.
 .PHONY: build test demo lint gate long release
 
+build test demo: export CGO_ENABLED ?= 0
+
 build:
 	go build ./cmd/firn
 
