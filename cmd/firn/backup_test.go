@@ -16,6 +16,7 @@ import (
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 )
 
@@ -74,6 +75,7 @@ func TestBackup(t *testing.T) {
 	}
 	config.Join, config.Bootstrap = "", []server.Member{{ID: "r1", Peer: places[0].Peer}}
 	for range 2 { // the second start finds nothing special
+		testenv.AwaitClosed(t, config.Listen.Client, config.Listen.Peer, config.Listen.HTTP)
 		n, err := server.Start(config)
 		if err != nil {
 			t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/cmd/firn/internal/local"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -51,6 +52,17 @@ func testPlaces(t *testing.T, nodes int) []server.Addresses {
 	return places
 }
 
+// relauncher starts real nodes, also at addresses that a command has just closed.
+type relauncher struct {
+	local.InProcess
+	t *testing.T
+}
+
+func (l relauncher) Start(c server.Config) (local.Node, error) {
+	testenv.AwaitClosed(l.t, c.Listen.Client, c.Listen.Peer, c.Listen.HTTP)
+	return l.InProcess.Start(c)
+}
+
 func (o *overTCP) run(stdin string, args ...string) result {
 	var out, errs bytes.Buffer
 	said := io.Writer(&errs)
@@ -60,7 +72,7 @@ func (o *overTCP) run(stdin string, args ...string) result {
 	c := &console{
 		in: strings.NewReader(stdin), out: &out, err: said,
 		env: func(name string) string { return map[string]string{"FIRN_ADDR": o.addr}[name] },
-		now: time.Now, launch: local.InProcess{},
+		now: time.Now, launch: relauncher{t: o.t},
 
 		terminalIn: o.terminal, terminalOut: o.terminal, terminalErr: o.terminal,
 	}

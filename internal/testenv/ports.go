@@ -2,6 +2,7 @@ package testenv
 
 import (
 	"net"
+	"strings"
 	"testing"
 
 	"github.com/firndb/firn/internal/loopback"
@@ -30,11 +31,12 @@ func Listen(t testing.TB) net.Listener {
 }
 
 // AwaitClosed waits until listeners that this process has closed are gone. A process that a
-// parallel test is starting keeps them open between fork and exec. It ignores empty addresses.
+// parallel test is starting keeps them open between fork and exec. It ignores addresses that are
+// empty or of a simulated network.
 func AwaitClosed(t testing.TB, addresses ...string) {
 	t.Helper()
 	for _, address := range addresses {
-		if address != "" {
+		if strings.HasPrefix(address, "127.0.0.1:") {
 			AwaitSuccess(t, address+" is closed", func() error { return loopback.CheckFree(address) })
 		}
 	}

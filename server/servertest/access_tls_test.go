@@ -29,6 +29,7 @@ func TestWithdrawal(t *testing.T) {
 	a.Node("r1")
 	at := server.Addresses{Client: servertest.FreeAddress(t), Peer: servertest.FreeAddress(t)}
 	join := func(token string) *server.Node {
+		testenv.AwaitClosed(t, at.Client, at.Peer)
 		n := succeeds(server.Start(server.Config{
 			ID: "r1", Dir: t.TempDir(), Listen: at, Join: c.Address(0), JoinToken: token, Replica: true, TLS: a.Dir, Audit: true,
 			CacheBytes: 8 << 20, Logger: slog.New(slog.DiscardHandler),
