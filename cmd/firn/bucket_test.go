@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/firndb/firn/cmd/firn/internal/local"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 )
 
@@ -37,15 +39,15 @@ func startWithBucket(t *testing.T, dir string, b server.Bucket, log slog.Handler
 // await repeats a command until it prints a text, and returns all that it printed then.
 func (o *overTCP) await(part string, args ...string) string {
 	o.t.Helper()
-	for end := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
-		r := o.run("", args...)
-		if strings.Contains(r.out, part) {
-			return r.out
+	var r result
+	testenv.AwaitSuccess(o.t, "firn "+strings.Join(args, " ")+" prints "+part, func() error {
+		r = o.run("", args...)
+		if !strings.Contains(r.out, part) {
+			return fmt.Errorf("it printed\n%s%s", r.out, r.err)
 		}
-		if time.Now().After(end) {
-			o.t.Fatalf("firn %s never printed %s:\n%s%s", strings.Join(args, " "), part, r.out, r.err)
-		}
-	}
+		return nil
+	})
+	return r.out
 }
 
 func historyIn(t *testing.T, line string) string {
