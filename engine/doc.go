@@ -33,7 +33,7 @@
 //	applying    apply*.go, internal/apply       adds to the open layer, alike on all nodes
 //	rewriting   rewrite*.go, internal/rewrite   changes sealed layers, on each node by itself
 //
-// They meet only in internal/store: Pebble, the cache, the indexes, and the state that Apply
+// They share internal/store: Pebble, the cache, the indexes, and the state that Apply
 // publishes. The remaining files concern the store as a whole, such as its images and verification.
 //
 // # Reading

@@ -55,7 +55,8 @@ func paceOf(pace func(context.Context, Swept, uint64) error) rewrite.Pace {
 // Purge makes sure that no file of the store holds what was erased, or what Sweep has
 // removed, so it is called after it.
 //
-// It never waits for the bucket; see [Engine.AwaitArchive].
+// It makes no request to the bucket (see [Engine.AwaitArchive]), but waits for a layer that is being
+// brought back.
 func (e *Engine) Purge(ctx context.Context) error {
 	return e.rewriter.Purge(ctx)
 }

@@ -59,7 +59,7 @@ const (
 // The caller must not be between Enter and Leave.
 func (rw *Rewriter) changeLayer(ctx context.Context, layer *keys.Layer, edit func(*change) error) error {
 	c := &change{layer: layer, db: rw.DB, digests: map[uint32]record.Digest{}}
-	err := rw.exclusively(func() error {
+	err := rw.withChangeLock(func() error {
 		c.batch = rw.DB.NewBatch()
 		defer c.batch.Close()
 		c.reader = rw.LocalReader(rw.State())
@@ -71,10 +71,7 @@ func (rw *Rewriter) changeLayer(ctx context.Context, layer *keys.Layer, edit fun
 		if err := c.updateDigest(); err != nil {
 			return err
 		}
-		if c.table == nil && c.batch.Empty() && len(c.before) == 0 {
-			return nil
-		}
-		defer rw.Cache.Forget(layer.Number)
+		defer rw.Cache.Forget(layer.Number) // also if no key changes: a dropped layer may have a new object
 		if err := rw.ingest(ctx, c); err != nil {
 			return err
 		}

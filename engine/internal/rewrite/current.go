@@ -16,7 +16,7 @@ func (rw *Rewriter) WithCurrentLayer(ctx context.Context, v *layers.View, use fu
 	}
 	defer rw.unlockLayers()
 	return rw.WhileOpen(func() error {
-		if err := rw.updateLayer(v); err != nil {
+		if err := rw.updateLayer(ctx, v); err != nil {
 			return err
 		}
 		return use()
@@ -25,7 +25,7 @@ func (rw *Rewriter) WithCurrentLayer(ctx context.Context, v *layers.View, use fu
 
 // updateLayer takes what this node has swept out of a layer in memory, and gives erased events
 // their current records.
-func (rw *Rewriter) updateLayer(v *layers.View) error {
+func (rw *Rewriter) updateLayer(ctx context.Context, v *layers.View) error {
 	kept, err := archive.SweptIn(rw.DB, v.Layer)
 	if err != nil {
 		return err
@@ -45,7 +45,7 @@ func (rw *Rewriter) updateLayer(v *layers.View) error {
 			continue
 		}
 		if erased.Has(v.Position(&r)) {
-			stored, err := rw.CurrentRecord(context.Background(), stream, v.Position(&r), v.BytesOf(&r))
+			stored, err := rw.CurrentRecord(ctx, stream, v.Position(&r), v.BytesOf(&r))
 			if err != nil {
 				return err
 			}

@@ -19,8 +19,8 @@
 //
 // A goroutine that holds one of these may take only those below it:
 //
-//	Rewriter.sweeping   shared by sweeps; exclusive for a move
-//	Rewriter.purging    held by a purge, or a move
+//	Rewriter.sweeping   shared by sweeps; exclusive for a move, or for WithCurrentLayer
+//	Rewriter.purging    held by a purge, or by these two, which may wait for the bucket
 //	hashindex.Index     its turn to change files; its Update enters the store
 //	store.Local.Enter   shared by all who use Pebble; exclusive for Close
 //	Rewriter.changing   held for one change of a layer; never while the network is used

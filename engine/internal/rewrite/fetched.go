@@ -74,7 +74,6 @@ func (f *fetchedLayer) addOther(key, value []byte) error {
 
 // restoreKeys is the edit that comes with the events. The layer still counts as dropped afterwards.
 func (f *fetchedLayer) restoreKeys(c *change) error {
-	c.idIndex = rebuildIDIndex // for makeLocal
 	if err := c.deleteAll(keys.PrefixRemoved); err != nil {
 		return err
 	}
@@ -89,7 +88,7 @@ func (f *fetchedLayer) restoreKeys(c *change) error {
 // makeLocal is the edit that restores the layer's ids and digest, and removes its outline. The object
 // may be deleted once this node says that it has the layer, so a flush must follow at once.
 func (f *fetchedLayer) makeLocal(c *change) error {
-	c.move, c.idIndex = toDisk, keepIDIndex // a wait for that index would delay the flush
+	c.move, c.idIndex = toDisk, keepIDIndex // restoreKeys has removed its file
 	for part, entries := range keys.PartitionIDs(f.ids.IDs, f.layer.Parts) {
 		if err := c.set(keys.AppendIDsKey(nil, f.layer.Number, uint16(part)), keys.AppendIDs(nil, entries)); err != nil {
 			return err

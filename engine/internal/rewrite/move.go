@@ -51,8 +51,11 @@ func (rw *Rewriter) moveLayer(ctx context.Context) (moved bool, err error) {
 	case !rw.dropComplete.Load():
 		return true, rw.completeDrop(ctx)
 	case dropped < s.Archive.Layers && rw.TagIndex.Covers(s, &s.Sealed[dropped]):
+		if err := rw.changeLayer(ctx, &s.Sealed[dropped], drop); err != nil {
+			return false, err
+		}
 		rw.dropComplete.Store(false)
-		return true, rw.changeLayer(ctx, &s.Sealed[dropped], drop)
+		return true, nil
 	}
 	return false, nil
 }
@@ -88,6 +91,7 @@ func (rw *Rewriter) completeDrop(ctx context.Context) error {
 		return rw.WhileOpen(func() error { return copyLocalEvents(rw.DB, layer, table) })
 	}
 	err := rw.replaceEvents(ctx, layer, rw.FS.PathJoin(rw.Dir, movedFile), fill, func(c *change) error {
+		c.idIndex = keepIDIndex // ids and digest stay
 		return c.deleteAll(keys.PrefixChunk, keys.PrefixRemoved)
 	})
 	rw.dropComplete.Store(err == nil)

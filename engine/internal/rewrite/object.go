@@ -74,7 +74,7 @@ func (rw *Rewriter) WriteObject(ctx context.Context, layer uint32, w io.Writer) 
 	if layer > s.Archive.Layers || int(layer) >= len(s.Sealed) {
 		return nil, firn.Errorf(firn.ErrInvalid, "layer %d cannot be archived: %d layers are, and %d are sealed", layer, s.Archive.Layers, len(s.Sealed))
 	}
-	if rw.Swept.Load() < uint64(s.ScavengedAt()) {
+	if rw.SweptThrough.Load() < uint64(s.ScavengedAt()) {
 		return nil, firn.Errorf(firn.ErrBusy, "layer %d cannot be archived before the scavenge has ended on this node", layer)
 	}
 	item = &command.Archive{Layer: layer}

@@ -108,7 +108,7 @@ func (rw *Rewriter) touch(key []byte) error {
 		}
 		return rw.DB.Set(key, value, pebble.NoSync)
 	}
-	return rw.exclusively(func() error { return rw.Writer.Exclusively(write) })
+	return rw.withChangeLock(func() error { return rw.Writer.Exclusively(write) })
 }
 
 // awaitOldTables waits until the files of tables that were replaced are removed.

@@ -97,7 +97,7 @@ func (s *purgeScope) addKeysOf(b *pebble.Batch) error {
 
 // beginPurge removes purgedFile, because the scope is lost if the purge is interrupted.
 func (rw *Rewriter) beginPurge() (s *purgeScope, err error) {
-	s = &purgeScope{swept: rw.Swept.Load()}
+	s = &purgeScope{swept: rw.SweptThrough.Load()}
 	state := rw.State()
 	return s, rw.WhileOpen(func() error {
 		sweeping := uint64(state.ScavengedAt()) > s.swept

@@ -14,9 +14,10 @@ import (
 )
 
 // Repair replaces the events of a sealed layer with those of another replica, if they match its digest.
+// Package engine exports it as Mend.
 func (rw *Rewriter) Repair(ctx context.Context, layer uint32, path string, ask func(question []byte) ([]byte, error)) error {
 	m := new(repair)
-	if err := rw.exclusively(func() error { return m.begin(rw.DB, layer) }); err != nil {
+	if err := rw.withChangeLock(func() error { return m.begin(rw.DB, layer) }); err != nil {
 		return err
 	}
 	fill := func(table *sstable.Writer) error { return m.fetch(ctx, table, ask) }
@@ -116,6 +117,7 @@ func (m *repair) accept(key, stored []byte) (wanted bool, err error) {
 
 // checkUnchanged refuses the repair if the layer has changed since begin.
 func (m *repair) checkUnchanged(c *change) error {
+	c.idIndex = keepIDIndex // ids and digest stay
 	if c.reader.IsCold(m.layer.Number) {
 		return firn.Errorf(firn.ErrBusy, "layer %d was archived while it was fetched", m.layer.Number)
 	}

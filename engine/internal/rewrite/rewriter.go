@@ -42,9 +42,9 @@ func (rw *Rewriter) unlockLayers() {
 	rw.sweeping.Unlock()
 }
 
-// exclusively calls use while the store is open and no other goroutine changes a layer. Pebble then
+// withChangeLock calls use while the store is open and no other goroutine changes a layer. Pebble then
 // has every layer that was sealed before the call, as rule 4 of package ingest demands.
-func (rw *Rewriter) exclusively(use func() error) error {
+func (rw *Rewriter) withChangeLock(use func() error) error {
 	return rw.WhileOpen(func() error {
 		if err := rw.Writer.SaveSealed(); err != nil {
 			return err

@@ -21,7 +21,7 @@ type Pace func(ctx context.Context, done Swept, bytes uint64) error
 // Scavenged returns the position of the newest scavenge, or 0 if there is none.
 func (rw *Rewriter) Scavenged() (p firn.Position, swept bool) {
 	p = rw.State().ScavengedAt()
-	return p, rw.Swept.Load() >= uint64(p)
+	return p, rw.SweptThrough.Load() >= uint64(p)
 }
 
 // Sweep removes the bytes of all events that are gone by the newest scavenge, layer by layer, and the
@@ -82,7 +82,7 @@ func (rw *Rewriter) noteSwept(p firn.Position) error {
 	}); err != nil {
 		return err
 	}
-	rw.Swept.Store(uint64(p))
+	rw.SweptThrough.Store(uint64(p))
 	return nil
 }
 

@@ -22,7 +22,8 @@ type eventTable struct {
 // writes, in the order of their keys. fill runs before any lock is taken, so it may use the network.
 // The file at path, which must be on the store's disk, is removed afterwards.
 func (rw *Rewriter) replaceEvents(ctx context.Context, layer *keys.Layer, path string, fill func(*sstable.Writer) error, edit func(*change) error) (err error) {
-	if err := rw.removeFile(path); err != nil { // a crash may have left it as a link to a table in use
+	w, err := rw.createTable(path)
+	if err != nil {
 		return err
 	}
 	defer func() {
@@ -31,34 +32,44 @@ func (rw *Rewriter) replaceEvents(ctx context.Context, layer *keys.Layer, path s
 			err = removeErr
 		}
 	}()
-	table, err := rw.writeTable(path, fill)
+	empty, err := fillTable(w, fill)
 	if err != nil {
 		return err
 	}
 	return rw.changeLayer(ctx, layer, func(c *change) error {
-		c.table, c.idIndex = table, keepIDIndex // that index is made from other keys
+		c.table = &eventTable{path, empty}
 		return edit(c)
 	})
 }
 
-func (rw *Rewriter) writeTable(path string, fill func(*sstable.Writer) error) (*eventTable, error) {
-	file, err := rw.FS.Create(path, vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return nil, err
-	}
-	w := pebbledb.NewTableWriter(rw.DB, file)
+func (rw *Rewriter) createTable(path string) (w *sstable.Writer, err error) {
+	err = rw.WhileOpen(func() error {
+		if err := rw.removeFile(path); err != nil { // a crash may have left it as a link to a table in use
+			return err
+		}
+		file, err := rw.FS.Create(path, vfs.WriteCategoryUnspecified)
+		if err != nil {
+			return err
+		}
+		w = pebbledb.NewTableWriter(rw.DB, file)
+		return nil
+	})
+	return w, err
+}
+
+func fillTable(w *sstable.Writer, fill func(*sstable.Writer) error) (empty bool, err error) {
 	if err := fill(w); err != nil {
 		_ = w.Close() // the file is removed
-		return nil, err
+		return false, err
 	}
 	if err := w.Close(); err != nil {
-		return nil, err
+		return false, err
 	}
 	written, err := w.Metadata()
 	if err != nil {
-		return nil, err
+		return false, err
 	}
-	return &eventTable{path: path, empty: !written.HasPointKeys}, nil
+	return !written.HasPointKeys, nil
 }
 
 // removeFile removes a file if it exists.

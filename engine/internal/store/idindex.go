@@ -18,7 +18,7 @@ func (t idTables) Layers() uint32 { return t.store.State().Progress.Layer }
 
 func (t idTables) Parts(layer uint32) int { return int(t.store.State().Sealed[layer].Parts) }
 
-func (t idTables) Generation() uint64 { return t.store.Swept.Load() }
+func (t idTables) Generation() uint64 { return t.store.SweptThrough.Load() }
 
 func (t idTables) AppendHashes(dst []uint64, layer uint32, part int) ([]uint64, error) {
 	if err := t.store.Enter(); err != nil {

@@ -11,7 +11,7 @@ import (
 )
 
 // Enter begins a call that uses Pebble. Between Enter and Leave no call may
-// Wait for a consumer, so that Close never waits long. Calls must not be nested.
+// wait for a consumer, so that Close never waits long. Calls must not be nested.
 func (s *Local) Enter() error {
 	s.inUse.RLock()
 	if s.isClosed {

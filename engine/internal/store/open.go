@@ -79,7 +79,7 @@ func (s *Store) load(requests context.Context, o Options, start func(*Store) err
 	if err != nil {
 		return err
 	}
-	s.Swept.Store(swept)
+	s.SweptThrough.Store(swept)
 
 	settings := archive.Options{Objects: o.Objects, FS: o.FS, CacheDir: o.FS.PathJoin(o.Dir, archiveCacheDir)}
 	if !o.ReadOnly {

@@ -46,8 +46,8 @@ type Local struct {
 	Steps     atomic.Uint64                // counts applied items, and Pebble's writes
 
 	// Written by package rewrite.
-	Swept   atomic.Uint64 // position of the newest scavenge whose events are all removed
-	Purging atomic.Bool   // Pebble ends its tables with each prefix meanwhile
+	SweptThrough atomic.Uint64 // position of the newest scavenge whose events are all removed
+	Purging      atomic.Bool   // Pebble ends its tables with each prefix meanwhile
 
 	// Every call that uses Pebble holds it shared; Close holds it exclusively.
 	inUse    sync.RWMutex
