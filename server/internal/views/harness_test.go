@@ -47,6 +47,11 @@ func start(t *testing.T) *node {
 	n.free.Store(1 << 40)
 	n.open()
 	t.Cleanup(n.close)
+	db := n.dial()
+	defer db.Close()
+	testenv.Await(t, "the cluster is founded", func() bool { // an append waits only four heartbeats for that
+		return must(db.Status(t.Context(), "")).Cluster != [16]byte{}
+	})
 	return n
 }
 
