@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/plainlog"
+	"github.com/firndb/firn/internal/socket"
 	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication/peer"
 	"github.com/firndb/firn/server/internal/kurrent"
@@ -189,7 +190,8 @@ func (n *Node) openDoors() error {
 		}
 		l, err := n.env.Clients.Listen(d.address)
 		if err != nil {
-			return firn.Errorf(firn.ErrUnavailable, "the %s address %s cannot be listened on: %v", d.name, d.address, err)
+			err = firn.Errorf(firn.ErrUnavailable, "the %s address %s cannot be listened on: %v", d.name, d.address, err)
+			return &socket.ListenError{Address: d.address, Err: err}
 		}
 		s, err := d.serve(n.connections.Listener(strings.ToLower(d.name), l))
 		if err != nil {

@@ -2,14 +2,15 @@ package local
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/socket"
 	"github.com/firndb/firn/server"
 )
 
@@ -24,9 +25,13 @@ func StartWithKurrentDB(launch Launcher, dir string, places []server.Addresses, 
 		with[i].KurrentDB = fmt.Sprintf("127.0.0.1:%d", port+i)
 	}
 	l, err := Start(launch, dir, with, log)
-	for i := 0; i < len(with) && err != nil; i++ {
-		if address := with[i].KurrentDB; strings.Contains(err.Error(), "KurrentDB address "+address) {
-			fmt.Fprintf(notes, "%s is taken, so this cluster starts without ports for KurrentDB's clients; --kurrentdb-port names others\n", address)
+	taken, ok := errors.AsType[*socket.ListenError](err)
+	if !ok {
+		return l, err
+	}
+	for _, place := range with {
+		if place.KurrentDB == taken.Address {
+			fmt.Fprintf(notes, "%s is taken, so this cluster starts without ports for KurrentDB's clients; --kurrentdb-port names others\n", taken.Address)
 			return Start(launch, dir, places, log)
 		}
 	}
