@@ -32,12 +32,9 @@ func TestScrub(t *testing.T) {
 	shut(t, n) // all of it is in tables now
 
 	n, log := scrubbing(t, fs)
-	testenv.AwaitSuccess(t, "a scrub", func() error {
-		if text := log.String(); !strings.Contains(text, "read for damage") {
-			return errors.New(text)
-		}
-		return nil
-	})
+	if _, err := n.scrubTask().Step(t.Context()); err != nil || !strings.Contains(log.String(), "was read for damage") {
+		t.Fatalf("a scrub: %v\n%s", err, log)
+	}
 	if err := n.Damage(); err != nil {
 		t.Fatalf("a whole store: %v", err)
 	}
@@ -46,12 +43,9 @@ func TestScrub(t *testing.T) {
 	table := spoilEvent(t, fs, rotNode, 7)
 	n, _ = scrubbing(t, fs)
 	defer shut(t, n)
-	testenv.AwaitSuccess(t, "damage", func() error {
-		if n.Damage() == nil {
-			return errors.New("none was found")
-		}
-		return nil
-	})
+	if _, err := n.scrubTask().Step(t.Context()); err != nil {
+		t.Fatal(err)
+	}
 	if err := n.Damage(); !errors.Is(err, firn.ErrDamaged) || !strings.Contains(err.Error(), table) || !strings.Contains(err.Error(), "positions ") {
 		t.Errorf("the damage in %s is reported as: %v", table, err)
 	}
@@ -68,7 +62,7 @@ func TestScrub(t *testing.T) {
 	}
 }
 
-// scrubbing is a node that is its whole cluster and reads its data right away.
+// scrubbing is a node that is its whole cluster. The test calls the step of its scrub.
 func scrubbing(t testing.TB, fs vfs.FS) (*Node, *lines) {
 	t.Helper()
 	log := new(lines)
@@ -76,7 +70,7 @@ func scrubbing(t testing.TB, fs vfs.FS) (*Node, *lines) {
 		ID: embeddedID, Dir: rotNode, Bootstrap: []Member{{embeddedID, embeddedID}},
 		Listen: Addresses{Peer: embeddedID}, Advertise: Addresses{Peer: embeddedID},
 		CacheBytes: 16 << 20, Logger: slog.New(slog.NewTextHandler(log, nil)), Heartbeat: time.Second,
-		Scrub: Scrub{Rate: 1 << 30, First: time.Millisecond},
+		Scrub: Scrub{Rate: 1 << 30, First: time.Hour},
 	}
 	n, err := start(c, Surroundings{FS: fs, Peers: noNetwork{}, Store: engine.Settings{LayerEvents: 60}})
 	if err == nil {
