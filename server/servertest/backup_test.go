@@ -386,9 +386,11 @@ func TestBackupInterrupted(t *testing.T) {
 			t.Fatalf("firn %v: %v\n%s", args, err, out)
 		}
 	}
-	begun := func() bool { // a file of the backup is being received
-		files, _ := filepath.Glob(filepath.Join(dir, "unfinished", "*.sst"))
-		return len(files) > 0
+	outbox := filepath.Join(p.Dir(0), "outbox", "*")
+	begun := func() bool { // a file is being received, and is not one that a killed backup has left
+		offered, _ := filepath.Glob(outbox)
+		drafts, _ := filepath.Glob(filepath.Join(dir, "unfinished", "*"))
+		return len(offered) > 0 && len(drafts) > 0
 	}
 
 	cut := firnCommand("backup", dir, "--rate", "256KiB")
@@ -400,7 +402,6 @@ func TestBackupInterrupted(t *testing.T) {
 		t.Fatal(err)
 	}
 	cut.Wait()
-	outbox := filepath.Join(p.Dir(0), "outbox", "*")
 	testenv.Await(t, "the node has let go of its copy", func() bool {
 		left, _ := filepath.Glob(outbox)
 		return len(left) == 0

@@ -49,6 +49,10 @@ func TestMembersChange(t *testing.T) {
 	load.Await(someAppends)
 
 	leader := p.Leader(t.Context(), db)
+	for leader == joined { // elected on a busy machine; it has to stay
+		t.Log("n4 leads, and hands over:", db.Transfer(t.Context(), "n1"))
+		leader = p.Leader(t.Context(), db)
+	}
 	old := fmt.Sprintf("n%d", leader+1)
 	servertest.Firn(t, "", "cluster", "remove", old, "--addr", p.Addresses).Want(t, 0, `"removed":true`)
 	load.Await(someAppends)
