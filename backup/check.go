@@ -54,19 +54,31 @@ func checkStore(ctx context.Context, s Storage, m *Manifest) (last time.Time, _ 
 	}
 	info, last, err := engine.LookInto(fs, storeDir)
 	read, readErr := fs.result()
+	if errors.Is(readErr, firn.ErrDamaged) {
+		return last, errCorruptFile(readErr)
+	}
 	if readErr != nil { // Pebble would take an unreachable bucket for corruption
 		return last, readErr
 	}
 	if err != nil {
 		return last, explainNoStore(ctx, s, read, err)
 	}
+	return last, m.checkDescribes(info)
+}
+
+// checkDescribes returns an ErrDamaged unless the manifest is that of a store.
+func (m *Manifest) checkDescribes(info engine.ImageInfo) error {
 	sameState := info.Index == m.Index && info.Head == m.Position && info.Chain == m.Chain
 	sameIdentity := info.Cluster == m.Cluster && info.History == m.History
 	if !sameState || !sameIdentity {
-		return last, firn.Errorf(firn.ErrDamaged, "the backup is said to go up to index %d (position %d, chain %016x), its files go up to %d (position %d, chain %016x); take it again",
+		return firn.Errorf(firn.ErrDamaged, "the backup is said to go up to index %d (position %d, chain %016x), its files go up to %d (position %d, chain %016x); take it again",
 			m.Index, m.Position, m.Chain, info.Index, info.Head, info.Chain)
 	}
-	return last, nil
+	return nil
+}
+
+func errCorruptFile(cause error) error {
+	return firn.Errorf(firn.ErrDamaged, "the files of the backup make no store: %v; remove it, and take the backup again", cause)
 }
 
 // explainNoStore looks for the corrupt file among those that were read. Verify cannot name one that
@@ -75,7 +87,7 @@ func explainNoStore(ctx context.Context, s Storage, read []File, cause error) er
 	for _, f := range read {
 		err := checkFile(ctx, s, f, io.Discard, func(int64) {})
 		if errors.Is(err, firn.ErrDamaged) {
-			return firn.Errorf(firn.ErrDamaged, "the files of the backup make no store: %v; remove it, and take the backup again", err)
+			return errCorruptFile(err)
 		}
 		if err != nil {
 			return err

@@ -47,6 +47,8 @@ type layout struct {
 	write            func(path string, content []byte)
 	remove           func(path string)
 
+	encrypted bool // the exact size of an object is not known
+
 	beforeRead   func() error // of a backup's file; may be nil
 	beforeCommit func()       // may be nil
 }
@@ -90,7 +92,7 @@ func bucketLayout(t *testing.T, keyFile string) *layout {
 	})
 	b := must(bucket.WithKey(memory, keyFile))
 	store := must(continuous.Create(ctx, b, firn.ID{1}, firn.ID{2}))
-	l.Storage = store
+	l.Storage, l.encrypted = store, keyFile != ""
 	l.begin = func() (*backup.Taking, error) { return store.Take(ctx) }
 	l.read = func(path string) []byte { return must(io.ReadAll(must(b.Get(ctx, path)))) }
 	l.write = func(path string, content []byte) {
@@ -123,7 +125,7 @@ func TestConformance(t *testing.T) {
 		"bad images":           checkBadImages,
 		"corrupt files":        checkCorruptFiles,
 		"corrupt shared file":  checkCorruptSharedFile,
-		"truncated file":       checkTruncatedFileIsReplaced,
+		"file of another size": checkResizedFileIsReplaced,
 		"file lost at commit":  checkFileLostAtCommit,
 		"corrupt manifests":    checkCorruptManifests,
 		"corrupt erasures":     checkCorruptErasures,
@@ -274,14 +276,21 @@ func checkCorruptSharedFile(tr *trial) {
 		tr.write(tr.path(f), bytes.Repeat([]byte("?"), int(f.Bytes)))
 	}
 	tr.wantRefused(tr.store.image, firn.ErrDamaged, tr.files)
+	tr.beforeRead = func() error { return firn.Errorf(firn.ErrDamaged, "it cannot be decrypted") }
+	tr.wantRefused(tr.store.image, firn.ErrDamaged, "remove it")
 }
 
-func checkTruncatedFileIsReplaced(tr *trial) {
+func checkResizedFileIsReplaced(tr *trial) {
 	image := tr.edited(func(fs vfs.FS, dir string, _ *engine.ImageInfo) { writeFile(fs, dir+"/extra", make([]byte, 1000)) })
 	must(tr.take(image))
 	tr.write(tr.path(backup.File{Sum: sha256.Sum256(make([]byte, 1000))}), make([]byte, 500))
 	must(tr.take(image))
 	tr.wantFaults(3)
+	if !tr.encrypted {
+		tr.write(tr.path(backup.File{Sum: sha256.Sum256(make([]byte, 1000))}), make([]byte, 1001))
+		must(tr.take(image))
+		tr.wantFaults(4)
+	}
 }
 
 func checkFileLostAtCommit(tr *trial) {

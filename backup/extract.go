@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/diskfs"
 )
 
@@ -48,7 +49,11 @@ func Extract(ctx context.Context, from Storage, m *Manifest, to vfs.FS, dir stri
 	if err := group.Wait(); err != nil {
 		return err
 	}
-	if _, err := checkStore(ctx, from, m); err != nil {
+	info, _, err := engine.LookInto(to, dir)
+	if err != nil {
+		return err
+	}
+	if err := m.checkDescribes(info); err != nil {
 		return err
 	}
 	return diskfs.SyncDir(to, dir)

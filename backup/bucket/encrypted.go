@@ -32,6 +32,12 @@ func WithKey(b Bucket, keyFile string) (Bucket, error) {
 	return k, nil
 }
 
+// IsPlain reports whether b is known to store objects as they are, and so with their own sizes.
+func IsPlain(b Bucket) bool {
+	k, ok := b.(*keyed)
+	return ok && k.recipient == nil
+}
+
 type keyed struct {
 	Bucket
 	keyFile    string

@@ -18,6 +18,7 @@ import (
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/bucket/buckettest"
 	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/server/wire"
 )
 
 func (c *cluster) awaitWarning(text string) {
@@ -264,5 +265,31 @@ func TestPurgedEventsExpire(t *testing.T) {
 		if names := c.holding(secret); names != nil {
 			t.Errorf("the text is still in %v", names)
 		}
+	})
+}
+
+// Without a new base, the backups from before the purge would not expire in time.
+func TestFailedDropIsReportedAndGetsABase(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		c := newWorld(t).start(1)
+		c.append(1, "x")
+		c.awaitBackup()
+		before := len(c.names("/bases/"))
+		c.bucket.SetFault(func(call, name string) error {
+			if call == "put" && strings.Contains(name, "/bases/") {
+				return errAway
+			}
+			return nil
+		})
+		if must(c.db.PurgeAndDropBackups(t.Context(), firn.ID{}, nil)).Bucket.Dropped {
+			t.Fatal("backups were dropped without a new base")
+		}
+		testenv.Await(t, "the status has the failure", func() bool {
+			return slices.ContainsFunc(must(c.db.Status(t.Context(), "")).Tasks, func(s wire.TaskStatus) bool {
+				return s.Name == "backup-maintain" && s.Failures > 0
+			})
+		})
+		c.setAway(false)
+		testenv.Await(t, "there is a new base", func() bool { return len(c.names("/bases/")) > before })
 	})
 }

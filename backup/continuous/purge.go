@@ -2,6 +2,7 @@ package continuous
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -35,6 +36,8 @@ func (b *Backer) Purged(ctx context.Context, drop bool, alive func()) Purged {
 	if l != nil && drop {
 		if err = l.awaitDrop(ctx, alive); err == nil {
 			done.Until = time.Time{}
+		} else { // they must expire instead
+			l.change(func() { l.baseWanted = true })
 		}
 	}
 	if drop && err != nil {
@@ -84,6 +87,9 @@ func (l *lead) awaitDrop(ctx context.Context, alive func()) error {
 		case drops <- done:
 			drops = nil
 		case err := <-done:
+			if errors.Is(err, context.Canceled) { // by the end of the term
+				return errNotLeading
+			}
 			return err
 		case <-time.After(time.Second):
 			alive()

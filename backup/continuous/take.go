@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/internal/diskfs"
 )
 
@@ -46,10 +47,11 @@ func (t *baseTarget) begin(ctx context.Context, node string) (_ *backup.Taking, 
 	return backup.Begin(ctx, t, "", nil), nil
 }
 
-// lacks reports whether a file is missing or too short. An encrypted object is longer than its file.
+// lacks reports whether a file is missing or has a wrong size. An encrypted object is longer than its file.
 func (t *baseTarget) lacks(f backup.File) bool {
 	size, isStored := t.stored[f.Sum]
-	return !isStored || size < f.Bytes
+	hasGrown := size > f.Bytes && bucket.IsPlain(t.bucket)
+	return !isStored || size < f.Bytes || hasGrown
 }
 
 func (t *baseTarget) PutFile(ctx context.Context, write func(io.Writer) (backup.File, error)) (isNew bool, _ error) {
