@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/tls"
 
-	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/replication/peer"
 	"github.com/firndb/firn/server/internal/audit"
@@ -20,7 +19,7 @@ func (n *Node) openCertificates() (err error) {
 	if n.secure, err = certs.Open(n.config.TLS, n.config.ID, &n.connections, n.log); err != nil {
 		return err
 	}
-	n.runTasks(task.Node, n.secure.Task())
+	n.runTasks(n.secure.Task())
 	return nil
 }
 

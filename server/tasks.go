@@ -19,13 +19,13 @@ func (n *Node) startTasks() error {
 	if n.config.Scrub.Rate > 0 {
 		all = append(all, n.scrubTask())
 	}
-	n.runTasks(task.Node, all...)
+	n.runTasks(all...)
 	return nil
 }
 
 // runTasks runs tasks until they are done, or [Node.Close] ends them and waits for them.
-func (n *Node) runTasks(scope task.Scope, tasks ...task.Task) {
-	n.running.Go(func() { n.tasks.Run(n.ctx, scope, tasks...) })
+func (n *Node) runTasks(tasks ...task.Task) {
+	n.running.Go(func() { n.tasks.Run(n.ctx, task.Node, tasks...) })
 }
 
 // taskStatus returns all tasks of this node, and then the failing ones of the other members.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -136,7 +137,20 @@ func runTaskStatus(s *session) error {
 			return err
 		}
 	}
+	s.noteUnreportedTasks(status)
 	return nil
+}
+
+// noteUnreportedTasks names the members whose tasks may fail without being listed.
+func (s *session) noteUnreportedTasks(status *wire.ClusterStatus) {
+	asked := slices.IndexFunc(status.Nodes, func(n wire.NodeStatus) bool { return n.ID == status.Tasks[0].Node })
+	for _, n := range status.Nodes {
+		if !n.Up {
+			fmt.Fprintf(s.err, "firn: node %s is down, so its tasks are not known\n", escape.Cell(n.ID))
+		} else if asked >= 0 && n.Version != status.Nodes[asked].Version {
+			fmt.Fprintf(s.err, "firn: node %s runs another release, and may not report its tasks\n", escape.Cell(n.ID))
+		}
+	}
 }
 
 func taskFields(t wire.TaskStatus) []output.Field {

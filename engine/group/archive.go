@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -84,6 +85,9 @@ func (c *Coordinator) publishStored() {
 	c.publishView(v)
 }
 
+// fetchErrLasts ends the report of a failed fetch that no consumer repeats.
+const fetchErrLasts = time.Minute
+
 // fetch reads the archived records of deliveries. Their leases begin when it is done. If the archive
 // fails or the coordinator stops, it takes all of them back and returns false.
 //
@@ -91,6 +95,7 @@ func (c *Coordinator) publishStored() {
 // time than the bucket needs would never get its events.
 func (c *Coordinator) fetch(ctx context.Context, deliveries []Delivery, items []*item) bool {
 	ok := true
+	var failure error
 	for i := 0; i < len(deliveries) && ok; i++ {
 		d := &deliveries[i]
 		if d.Bytes != nil {
@@ -100,10 +105,14 @@ func (c *Coordinator) fetch(ctx context.Context, deliveries []Delivery, items []
 		if err == nil {
 			d.Stored = r
 		}
-		ok = !engine.FromArchive(err) && c.ctx.Err() == nil // loadCurrent meets other errors again
+		if engine.FromArchive(err) {
+			failure = err
+		}
+		ok = failure == nil && c.ctx.Err() == nil // loadCurrent meets other errors again
 	}
 	var held []*item
 	c.mu.Lock()
+	c.fetchErr, c.fetchedAt = failure, c.o.Now()
 	for i, it := range items {
 		if c.delivered[deliveries[i].Token.Number] == it {
 			it.fetching, it.deadline = false, c.o.Now().Add(c.group.Lease)

@@ -52,10 +52,18 @@ func TestDeliveryWaitsForTheArchive(t *testing.T) {
 		w.settle(first, firn.GiveBack, w.next(first, 1)...)
 		w.archive()
 		bucket.SetAway(true)
-		time.AfterFunc(time.Minute, func() { bucket.SetAway(false) })
+		time.AfterFunc(time.Minute, func() {
+			if err := w.c.Failure(); !engine.FromArchive(err) {
+				w.t.Errorf("the group's failure is %v", err)
+			}
+			bucket.SetAway(false)
+		})
 		began := time.Now()
 		if w.wantFirstAttempt(w.join(1), "a-1"); time.Since(began) < time.Minute {
 			w.t.Error("the event was not read from the archive")
+		}
+		if err := w.c.Failure(); err != nil {
+			w.t.Errorf("after the delivery: %v", err)
 		}
 	})
 }

@@ -86,6 +86,8 @@ type Coordinator struct {
 	anew      bool  // the state in memory must be loaded again, because its order is wrong
 	over      error // set when the coordinator has ended
 	failure   error // of the loop's last round
+	fetchErr  error // of the last fetch for a consumer
+	fetchedAt time.Time
 	ready     queue
 	bytes     int // size of the records in memory
 	delivered map[uint64]*item
@@ -250,10 +252,15 @@ func (c *Coordinator) glance() {
 func (c *Coordinator) Failure() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.failure == nil || c.over != nil {
+	switch {
+	case c.over != nil:
 		return nil
+	case c.failure != nil:
+		return fmt.Errorf("group %s: %w", c.name, c.failure)
+	case c.fetchErr != nil && c.o.Now().Sub(c.fetchedAt) < fetchErrLasts:
+		return fmt.Errorf("group %s: it waits for the archive: %w", c.name, c.fetchErr)
 	}
-	return fmt.Errorf("group %s: %w", c.name, c.failure)
+	return nil
 }
 
 // publishFailure records the result of a round of the loop.

@@ -15,7 +15,7 @@ import (
 // loadCurrent gives a delivery the record that its event has now.
 func (c *Coordinator) loadCurrent(d *Delivery) (err error) {
 	if d.Bytes == nil {
-		d.Stored, err = c.o.Engine.RecordAt(d.Position)
+		d.Stored, err = c.o.Engine.RecordAtContext(c.ctx, d.Position)
 		return err
 	}
 	return c.o.Engine.UpdateErased(&d.Stored)

@@ -80,3 +80,35 @@ func TestStatusShowsTasks(t *testing.T) {
 		})
 	}
 }
+
+// Work that is stuck must not count as a success.
+func TestStatusShowsStuckWork(t *testing.T) {
+	t.Parallel()
+	var room atomic.Uint64
+	room.Store(32 << 20) // enough for appends, but not for views
+	c := servertest.StartWith(t, 1, func(_ int, c *server.Config) {
+		c.DiskReserve, c.PurgeWithin = 1<<30, time.Second
+		c.DiskFree = func() (uint64, error) { return 1<<30 + room.Load(), nil }
+	})
+	db, ctx := c.Dial(), t.Context()
+	failure := func(name string) string {
+		for _, task := range succeeds(db.Status(ctx, ""))(t).Tasks {
+			if task.Name == name && task.Failures > 0 {
+				return task.LastError
+			}
+		}
+		return ""
+	}
+	succeeds(db.Append(ctx, firn.To("person-1", firn.None, firn.Draft{Type: "T", Data: []byte("{}")})))(t)
+	succeeds(db.Define(ctx, firn.ViewDefinition, "people", []byte("view: people\ncategory: person\non: {T: '{n: 1}'}\ncolumns: {n: integer}"), firn.Any))(t)
+	testenv.Await(t, "the view is stuck", func() bool { return strings.Contains(failure("views"), "people: the disk is too full") })
+	room.Store(1 << 40)
+	testenv.Await(t, "the view recovers", func() bool { return failure("views") == "" })
+
+	obstacle := filepath.Join(c.Dir(0), "engine", "data", "purged") // a purge fails if it cannot remove this
+	if err := errors.Join(os.RemoveAll(obstacle), os.MkdirAll(filepath.Join(obstacle, "in the way"), 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	succeeds(db.Erase(ctx, firn.EraseRequest{Stream: "person-1"}))(t)
+	testenv.Await(t, "the purge fails", func() bool { return strings.Contains(failure("erasures"), "node n1 has not purged") })
+}

@@ -47,7 +47,7 @@ func (t idTables) Digest(first, end uint32) (uint64, error) {
 		if err != nil {
 			return 0, err
 		}
-		sum.Write(value)
+		_, _ = sum.Write(value) // a hash never fails
 	}
 	return sum.Sum64(), nil
 }

@@ -3,6 +3,8 @@ package service
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"iter"
 	"slices"
 	"time"
@@ -81,7 +83,7 @@ func (s *Service) Erase(ctx context.Context, actor string, r firn.EraseRequest, 
 	}
 	if err == nil && r.Purge {
 		if err = b.eraser.BeginPurge(ctx); err == nil {
-			err = b.confirmPurge(ctx, progress)
+			err = b.confirmPurge(ctx, progress, func(_, _ string) {})
 		}
 	}
 	if err != nil {
@@ -114,8 +116,8 @@ func (s *Service) Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[fi
 	}
 }
 
-// confirmPurge asks the nodes to clean their files.
-func (b *background) confirmPurge(ctx context.Context, progress func(done, total uint64)) error {
+// confirmPurge asks the nodes to clean their files, and calls failed for each that has not.
+func (b *background) confirmPurge(ctx context.Context, progress func(done, total uint64), failed func(node, reason string)) error {
 	members, _ := b.members()
 	node := b.service.options.Node
 	return b.eraser.Confirm(ctx, members, func(ctx context.Context, purge firn.Position, first bool) (purged erasure.Purged, err error) {
@@ -125,6 +127,7 @@ func (b *background) confirmPurge(ctx context.Context, progress func(done, total
 				purged.Nodes = append(purged.Nodes, m.ID)
 			} else {
 				b.service.options.Logger.Warn("a node has not cleaned its files of erased data; it is asked again", "node", m.ID, "reason", m.Left)
+				failed(m.ID, m.Left)
 			}
 		}
 		if !slices.Contains(purged.Nodes, node.Identity().Node) { // it could still send the values to another one
@@ -199,9 +202,20 @@ func (f *erasureFinisher) step(ctx context.Context) (task.Next, error) {
 		return next, f.eraser.BeginPurge(ctx)
 	case slices.ContainsFunc(work.Unconfirmed, func(id string) bool { return !slices.Contains(f.asked, id) }):
 		f.asked = work.Unconfirmed
-		return next, f.confirmPurge(ctx, func(_, _ uint64) {})
+		return next, f.ask(ctx)
 	case len(work.Unconfirmed) > 0:
 		return task.Skip(erasurePoll), nil
 	}
 	return next, nil
+}
+
+// ask fails unless the nodes that are up have purged. The status shows the others as down.
+func (f *erasureFinisher) ask(ctx context.Context) error {
+	var failures []error
+	err := f.confirmPurge(ctx, func(_, _ uint64) {}, func(node, reason string) {
+		if slices.Contains(f.asked, node) {
+			failures = append(failures, fmt.Errorf("node %s has not purged its files: %s", node, reason))
+		}
+	})
+	return errors.Join(append(failures, err)...)
 }

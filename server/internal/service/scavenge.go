@@ -55,6 +55,7 @@ const (
 	scavengeWorth = 20               // worth it if one in this many bytes of the store can be removed,
 	scavengeBytes = 1 << 30          // or this many bytes
 	sweepRest     = 1                // on a node in use, a sweep rests this many times as long as it works
+	countRetry    = 5 * time.Minute
 	countRest     = 2
 	sweepLogEvery = 10 * time.Second
 )
@@ -77,7 +78,11 @@ func (w *sweeper) step(ctx context.Context) (task.Next, error) {
 		return task.Skip(sweepPoll), nil
 	}
 	w.counted = now
-	return task.After(sweepPoll), w.consider(ctx, now)
+	err := w.consider(ctx, now)
+	if err != nil {
+		w.counted = w.clock().Add(countRetry - countEvery)
+	}
+	return task.After(sweepPoll), err
 }
 
 func (w *sweeper) clock() time.Time { return w.service.options.Now() }

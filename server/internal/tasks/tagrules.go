@@ -42,7 +42,7 @@ func (t *tagRulesEnforcer) step(ctx context.Context) (task.Next, error) {
 		if t.polls == tagRulesQuietPolls {
 			t.Logger.Info("rules for tags wait until all nodes have indexed the history", "key", string(change.Name), "nodes", waiting)
 		}
-		return task.After(tagRulesBackoff.Pause(t.polls)), nil
+		return task.Skip(tagRulesBackoff.Pause(t.polls)), nil
 	}
 	result, err := Propose(ctx, t.Engine, t.Log, change, nil)
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -56,10 +57,23 @@ func (w *writer) step(ctx context.Context) (task.Next, error) {
 		pause = idlePause
 	}
 	err, w.unreported = w.unreported, nil
+	if err == nil {
+		err = w.stuckView()
+	}
 	return task.When(func(ctx context.Context) error {
 		w.wait(ctx, s, pause)
 		return nil
 	}), err
+}
+
+// stuckView returns why a view makes no progress although the round has succeeded, or nil.
+func (w *writer) stuckView() error {
+	for _, l := range w.catalog.Load().views {
+		if l.trouble != "" {
+			return fmt.Errorf("view %s: %s", l.name, l.trouble)
+		}
+	}
+	return nil
 }
 
 // wait returns when the next round is to begin. A store without views is not watched, so that
