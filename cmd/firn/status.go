@@ -137,7 +137,7 @@ func runTaskStatus(s *session) error {
 			return err
 		}
 	}
-	s.noteUnreportedTasks(status)
+	s.noteUnreportedTasks(&status)
 	return nil
 }
 
