@@ -35,18 +35,26 @@ func cover(log *raftlog.Log, r *raft.AppendEntriesRequest) {
 }
 
 // GetLog returns an entry of the log. For the last entry of the newest
-// snapshot, it returns an entry that has only the term. A leader never sends
-// this entry: before it reads an entry to send, it reads the previous one,
-// which does not exist either. The only exception is entry 1, which is excluded
-// here.
+// snapshot, it returns a placeholder that has only the term. Entry 1 is excluded:
+// it has no previous entry whose absence would make a leader send an image.
 func (d *disk) GetLog(index uint64, entry *raft.Log) error {
 	err := d.LogStore.GetLog(index, entry)
 	if index <= 1 || d.uncovered || !errors.Is(err, raft.ErrLogNotFound) {
 		return err
 	}
 	if snapshot, ok := d.kept.Snapshot(); ok && snapshot.Index == index {
-		*entry = raft.Log{Index: index, Term: snapshot.Term, Type: raft.LogNoop}
+		*entry = raft.Log{Index: index, Term: snapshot.Term, Type: raft.LogNoop, Extensions: []byte(placeholderMark)}
 		return nil
 	}
 	return err
 }
+
+// placeholderMark is never stored or sent.
+const placeholderMark = "placeholder"
+
+var errShortened = errors.New("the log was shortened while the request was built; an image is sent instead")
+
+// isPlaceholder reports whether [disk.GetLog] has made an entry up. A request contains
+// one if the log was shortened after the leader had read the previous entry. It must not
+// be sent: the follower would store a no-op in place of a committed command.
+func isPlaceholder(entry *raft.Log) bool { return string(entry.Extensions) == placeholderMark }

@@ -1,9 +1,13 @@
 package replication_test
 
 import (
+	"context"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/hashicorp/raft"
 
 	"github.com/firndb/firn/replication"
 )
@@ -81,4 +85,63 @@ func answerAfterImageIsLost(t *testing.T, rules replication.Rules) bool {
 		}
 	}
 	return false
+}
+
+// slowReads is a log that calls before ahead of each read.
+type slowReads struct {
+	raft.LogStore
+	before func(index uint64)
+}
+
+func (l slowReads) GetLog(index uint64, entry *raft.Log) error {
+	l.before(index)
+	return l.LogStore.GetLog(index, entry)
+}
+
+// A leader builds a request for a follower. After it has read the previous entry, its log
+// is shortened up to and including the entry to send.
+func TestLogIsShortenedWhileARequestIsBuilt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var slowIndex atomic.Uint64 // its first read waits
+		shortened := make(chan struct{})
+		before := func(index uint64) {
+			if slowIndex.CompareAndSwap(index, 0) {
+				select {
+				case <-shortened:
+				case <-t.Context().Done():
+				}
+			}
+		}
+		c := newSmallCluster(t)
+		for _, s := range c.seats {
+			s.rules = replication.NewRules(func(r *replication.TestRules) {
+				r.WrapLog = func(log raft.LogStore) raft.LogStore { return slowReads{log, before} }
+			})
+		}
+		leader := c.start().write("first")
+		c.agree([]string{"first"})
+
+		node, _ := leader.now()
+		index := node.Raft().LastIndex() + 1
+		slowIndex.Store(index)
+		if err := leader.propose("large", 512<<10); err != nil {
+			t.Fatal(err)
+		}
+		c.await("the leader removes the entry", 2*time.Minute, func() bool {
+			node.Forget() // the log is not kept for followers that seem to be down
+			_, err := leader.log.Entry(index)
+			return err != nil
+		})
+		close(shortened)
+		for _, s := range c.seats {
+			c.await(s.id+" answers a linearizable read", 10*time.Second, func() bool {
+				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+				defer cancel()
+				node, _ := s.now()
+				return node.ReadIndex(ctx) == nil
+			})
+		}
+		c.write("last")
+		c.agree([]string{"first", "large", "last"})
+	})
 }

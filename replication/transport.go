@@ -3,6 +3,7 @@ package replication
 import (
 	"errors"
 	"io"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -170,6 +171,9 @@ func (t *transport) identify(r *raft.RequestVoteRequest) {
 func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	if t.barred() {
 		return errGate
+	}
+	if slices.ContainsFunc(args.Entries, isPlaceholder) {
+		return errShortened
 	}
 	t.awaitImage(id)
 	if !t.rules.unfilled {
