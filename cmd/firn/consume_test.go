@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"syscall"
@@ -109,7 +110,8 @@ func TestConsumerStopsOnSIGTERM(t *testing.T) {
 	if err := cmd.Wait(); err != nil || printed.String() != "y\nfinished a\n" {
 		t.Errorf("after SIGTERM: %v; it printed\n%s", err, &printed)
 	}
-	if b, err := os.ReadFile(said); string(b) != stopping {
+	outages := regexp.MustCompile(`(?m)^firn: waiting for the cluster.*\n`) // a busy node answers late
+	if b, err := os.ReadFile(said); outages.ReplaceAllString(string(b), "") != stopping {
 		t.Errorf("it said %q (%v)", b, err)
 	}
 	if r := o.run("", "consume", "g", "--until-caught-up"); strings.Count(r.out, "\n") != 1 || !strings.Contains(r.out, `"stream":"b"`) || !strings.Contains(r.out, `"attempt":1,`) {

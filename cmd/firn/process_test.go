@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/firndb/firn/cmd/firn/internal/demo"
 	"github.com/firndb/firn/internal/testenv"
 )
 
@@ -15,6 +16,7 @@ import (
 // start what it tests as a process of its own.
 func TestMain(m *testing.M) {
 	if os.Getenv("FIRN_TEST_AS_COMMAND") != "" {
+		demo.Timeout = 5 * time.Minute
 		main()
 	}
 	dir, err := os.MkdirTemp("", "firn-test-*")

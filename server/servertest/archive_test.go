@@ -36,6 +36,26 @@ func (a *archived) doors(node int) map[doorKind]crossingDoor {
 	}
 }
 
+// readAndSubscribe returns the events of a read, and then those of a subscription. It retries
+// while the node is unavailable, because only the TCP client waits for an election by itself.
+func (a *archived) readAndSubscribe(door crossingDoor, s eventSelection) (events []givenEvent) {
+	a.t.Helper()
+	testenv.AwaitSuccess(a.t, "the node is available", func() (err error) {
+		events, err = door.read(a.t.Context(), s)
+		if err == nil {
+			err = door.subscribe(a.t.Context(), s, doorCheckpoint{}, func(e givenEvent) bool {
+				events = append(events, e)
+				return !e.caughtUp
+			})
+		}
+		if !errors.Is(err, firn.ErrUnavailable) {
+			a.check(err)
+		}
+		return err
+	})
+	return events
+}
+
 // answers returns what a node says about the orders, through each door. middle is one of them.
 func (a *archived) answers(node int, middle firn.Event) (all []string) {
 	a.t.Helper()
@@ -48,12 +68,7 @@ func (a *archived) answers(node int, middle firn.Event) (all []string) {
 	doors := a.doors(node)
 	for _, kind := range []doorKind{byTCP, byHTTP, byKurrent} {
 		for _, s := range []eventSelection{{stream: "order-1"}, {category: "order"}, {prefix: "order-2"}, {typ: "Paid", typeFilter: typeByPrefix}} {
-			read, err := doors[kind].read(ctx, s)
-			a.check(err)
-			a.check(doors[kind].subscribe(ctx, s, doorCheckpoint{}, func(e givenEvent) bool {
-				read = append(read, e)
-				return !e.caughtUp
-			}))
+			read := a.readAndSubscribe(doors[kind], s)
 			if len(read) < 2 {
 				a.t.Fatalf("%s has no events for %+v", kind, s)
 			}

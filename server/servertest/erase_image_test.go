@@ -1,6 +1,7 @@
 package servertest_test
 
 import (
+	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -38,7 +39,7 @@ func tryImageOfUnpurgedLeader(t *testing.T) bool {
 	var images [3]imageCounter
 	c := servertest.StartWith(t, 3, func(i int, config *server.Config) {
 		shortLog(config)
-		config.Logger = slog.New(slog.NewTextHandler(&images[i], nil))
+		config.Logger = slog.New(slog.NewTextHandler(io.MultiWriter(&images[i], t.Output()), nil)).With("of", config.ID)
 	})
 	stopAll := func() {
 		for i := range 3 {

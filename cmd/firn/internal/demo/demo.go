@@ -25,8 +25,8 @@ type Program struct {
 	Dial func(ctx context.Context, addresses string) (*client.Client, error)
 }
 
-// timeout bounds the whole demo.
-const timeout = time.Minute
+// Timeout bounds the whole demo. Tests raise it, because they share the machine.
+var Timeout = time.Minute
 
 // demo is a demo at work. Its steps share what they find out.
 type demo struct {
@@ -69,7 +69,7 @@ func steps() []step {
 // Run shows one step after the other on nodes at these addresses, and writes to out what
 // was seen. It returns nil only if every step held.
 func Run(ctx context.Context, out io.Writer, addresses []server.Addresses, p Program) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
 	binary, err := os.Executable()
 	if err != nil {
