@@ -1,0 +1,57 @@
+// Package bucket declares the interface of object storage, which package backup/bucket implements.
+// It must keep this path, because the released server.Surroundings has a field of its type.
+package bucket
+
+import (
+	"context"
+	"io"
+	"iter"
+	"time"
+)
+
+// Bucket is the objects under one prefix. Names are relative to it, and have parts that are
+// separated by '/'. All methods are safe for concurrent use, end soon after their context, and
+// give up on a server that makes no progress.
+//
+// Errors are *firn.Error, say what to do, and hold no secret: ErrNotFound for a missing object,
+// ErrDamaged for one that cannot be decrypted to its end, ErrUnauthenticated and ErrForbidden
+// for credentials, ErrInvalid for a missing bucket or a wrong key, and ErrUnavailable for the rest.
+type Bucket interface {
+	// Put stores an object, whole or not at all. After an error it may still appear.
+	Put(ctx context.Context, name string, body io.ReaderAt, size int64) error
+
+	// Get reads an object. The reader returns io.EOF only after all of it.
+	Get(ctx context.Context, name string) (io.ReadCloser, error)
+
+	// GetRange reads length bytes from an offset, or as many as the object has there, in one round
+	// trip. Without a key it does not notice that an object is encrypted. With one, a range that
+	// starts after the end takes more trips, which prove that the object is not truncated.
+	GetRange(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error)
+
+	// List yields the objects whose names begin with prefix and sort after a name, in byte order.
+	// The prefix is empty or ends with '/'.
+	List(ctx context.Context, prefix, after string) iter.Seq2[Object, error]
+
+	// Delete removes objects. One that is missing is no error.
+	Delete(ctx context.Context, names ...string) error
+
+	// Rules returns what the provider does to the objects by itself.
+	Rules(ctx context.Context) (Rules, error)
+
+	// String returns the URL.
+	String() string
+}
+
+// Object describes a stored object.
+type Object struct {
+	Name     string
+	Bytes    int64 // as stored, so with encryption more than was put
+	Modified time.Time
+}
+
+// Rules are the settings of a bucket that matter to backups.
+type Rules struct {
+	Expiry    string // describes a lifecycle rule that deletes or freezes objects under the prefix; "": none
+	Versioned bool   // deleted objects stay as old versions, and no rule removes those
+	Unknown   bool   // the provider does not tell
+}
