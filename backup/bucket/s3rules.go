@@ -34,7 +34,7 @@ func (b *s3) Rules(ctx context.Context) (Rules, error) {
 		return Rules{}, b.explain("s3:GetLifecycleConfiguration", "", err)
 	default:
 		for _, rule := range config.Rules {
-			rules.add(rule, b.prefix)
+			addRule(&rules, rule, b.prefix)
 		}
 	}
 	return rules, nil
@@ -48,8 +48,8 @@ func (b *s3) doesNotTell(err error) bool {
 	return otherAnswer || lacksCall || errors.Is(b.explain("", "", err), firn.ErrForbidden)
 }
 
-// add notes what a lifecycle rule does to the objects under a prefix. They have no tags.
-func (r *Rules) add(rule lifecycle.Rule, prefix string) {
+// addRule notes what a lifecycle rule does to the objects under a prefix. They have no tags.
+func addRule(r *Rules, rule lifecycle.Rule, prefix string) {
 	filter := rule.RuleFilter
 	rulePrefix := cmp.Or(rule.Prefix, filter.Prefix, filter.And.Prefix)
 	coversPrefix := strings.HasPrefix(prefix, rulePrefix)
