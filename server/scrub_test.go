@@ -72,7 +72,7 @@ func scrubbing(t testing.TB, fs vfs.FS) (*Node, *lines) {
 		CacheBytes: 16 << 20, Logger: slog.New(slog.NewTextHandler(log, nil)), Heartbeat: time.Second,
 		Scrub: Scrub{Rate: 1 << 30, First: time.Hour},
 	}
-	n, err := start(c, Surroundings{FS: fs, Peers: noNetwork{}, Store: engine.Settings{LayerEvents: 60}})
+	n, err := start(c, Surroundings{FS: fs, Peers: noNetwork{}, Store: engine.Settings{LayerEvents: 60}, LogFile: 1 << 20})
 	if err == nil {
 		err = n.awaitReady(t.Context())
 	}
