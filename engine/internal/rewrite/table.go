@@ -19,7 +19,7 @@ type eventTable struct {
 }
 
 // replaceEvents is changeLayer for a change that replaces all of a layer's events by those that fill
-// writes, in the order of their keys. fill runs before any lock is taken, so it may use the network.
+// writes, in the order of their keys. fill runs without the change lock, so it may use the network.
 // The file at path, which must be on the store's disk, is removed afterwards.
 func (rw *Rewriter) replaceEvents(ctx context.Context, layer *keys.Layer, path string, fill func(*sstable.Writer) error, edit func(*change) error) (err error) {
 	w, err := rw.createTable(path)

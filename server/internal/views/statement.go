@@ -96,7 +96,7 @@ func (r *run) defineTables(reader *reader) error {
 		maps.Copy(wanted, t.selects(at, t.serving))
 	}
 	text := strings.ToLower(r.SQL)
-	// A query of the past defines its tables anew, which takes longer than a small answer.
+	// A query of the past defines its tables again, which takes longer than a small answer.
 	maps.DeleteFunc(wanted, func(name, _ string) bool { return !strings.Contains(text, name) })
 	for name := range reader.defined {
 		if wanted[name] == "" && strings.Contains(text, name) {
