@@ -85,6 +85,12 @@ type Fork = keys.Fork
 // not change them. They are for clients whose checkpoints cannot carry a history.
 func (e *Engine) Forks() []Fork { return e.store.State().Identity.Forks }
 
+// BucketRecord is what a cluster remembers about its bucket.
+type BucketRecord = keys.BucketRecord
+
+// BucketRecord returns what [command.SetBucketRecord] has set last; zero if nothing.
+func (e *Engine) BucketRecord() BucketRecord { return e.store.State().Bucket }
+
 // WaitApplied waits until the entry with an index is applied.
 func (e *Engine) WaitApplied(ctx context.Context, index uint64) error {
 	return e.store.Wait(ctx, func(s *lookup.State) bool { return s.Progress.Index >= index })

@@ -40,6 +40,8 @@ const (
 	KindReleaseArchive Kind = 23 // ReleaseArchive: all layers come back to the nodes
 	KindForgetObjects  Kind = 24 // ForgetObjects: retired objects that are deleted
 	KindSearched       Kind = 25 // Searched: another item, with what the archive has for it
+
+	KindSetBucketRecord Kind = 26 // SetBucketRecord: what the cluster remembers about its bucket; since VersionBucketRecord
 )
 
 // The cluster versions. All kinds belong to version 1, where they do not say otherwise.
@@ -85,7 +87,12 @@ const (
 
 	VersionArchive = Version4 // layers may be archived
 
-	VersionNow = Version4 // the highest that this release supports
+	// Version5 is the version after Version4. Each change that it brings has a name below.
+	Version5 = 5
+
+	VersionBucketRecord = Version5 // the cluster remembers its bucket: SetBucketRecord
+
+	VersionNow = Version5 // the highest that this release supports
 )
 
 const entryVersion = 1
@@ -96,7 +103,7 @@ var ErrUnknownKind = errors.New("an item of a later release")
 // Item is one change: [*Append], [*Change], [*SetIdentity], [*Version], [*Define],
 // [*Settle], [*Snapshot], [*RemoveSnapshots], [*AppendAt], [*Scavenge], [*ScavengeAt],
 // [*Fire], [*PauseSchedules], [*ReviewSchedules], [*ChangeAll], [*Copy], [*Erase],
-// [*Archive], [*ReleaseArchive], [*ForgetObjects] or [*Searched].
+// [*Archive], [*ReleaseArchive], [*ForgetObjects], [*Searched] or [*SetBucketRecord].
 type Item interface {
 	kind() Kind
 	appendBody(dst []byte) []byte
@@ -125,7 +132,7 @@ func FreesSpace(item []byte) bool {
 		return false
 	}
 	switch Kind(item[0]) {
-	case KindChange, KindChangeAll, KindScavenge, KindScavengeAt, KindReviewSchedules, KindVersion, KindErase, KindArchive:
+	case KindChange, KindChangeAll, KindScavenge, KindScavengeAt, KindReviewSchedules, KindVersion, KindErase, KindArchive, KindSetBucketRecord:
 		return true
 	case KindSearched:
 		r := codec.Reader{Rest: item[1:]}
@@ -261,6 +268,8 @@ func readItem(r, body *codec.Reader) (Item, error) {
 		item = new(ForgetObjects)
 	case KindSearched:
 		item = new(Searched)
+	case KindSetBucketRecord:
+		item = new(SetBucketRecord)
 	default:
 		return nil, fmt.Errorf("kind %d: %w", kind, ErrUnknownKind)
 	}

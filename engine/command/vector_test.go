@@ -89,6 +89,7 @@ func items() map[string][]command.Item {
 			}},
 			&command.ReleaseArchive{}, &command.ForgetObjects{Names: []string{"h/layers/old"}},
 		},
+		"bucket-record": {&command.SetBucketRecord{Term: 7, Replaces: 300, Data: []byte(`{}`)}},
 		"searched": {&command.Searched{Item: &command.ReviewSchedules{}, Epoch: 300, Micros: micros, Findings: []command.Finding{
 			{Question: command.Question{1}}, {Question: command.Question{2}, Position: 9, Revision: 3, Micros: micros, Stream: "order-42", Type: "A", ID: id},
 		}}},
@@ -277,6 +278,8 @@ func meaning(item command.Item) []vector.Field {
 		return []vector.Field{vector.F("item", "scavenge-at"), vector.F("time", item.Micros), vector.F("actor", item.Actor), vector.F("id", item.ID)}
 	case *command.Archive:
 		return []vector.Field{{Key: "item", Value: fmt.Sprintf("archive %+v", *item)}}
+	case *command.SetBucketRecord:
+		return []vector.Field{vector.F("item", "set-bucket-record"), vector.F("term", item.Term), vector.F("replaces", item.Replaces), vector.F("data", item.Data)}
 	case *command.ReleaseArchive:
 		return []vector.Field{vector.F("item", "release-archive")}
 	case *command.ForgetObjects:

@@ -51,6 +51,7 @@ type Applier struct {
 	groups      groups.Applier
 	scavenges   []keys.Scavenge // replaced, never changed
 	archive     archive.State
+	bucket      keys.BucketRecord
 	erased      lookup.PositionSet
 	erasedAt    firn.Position // see [lookup.State]
 
@@ -134,7 +135,7 @@ func (a *Applier) readerState() *lookup.State {
 	return &lookup.State{
 		Progress: a.progress, Identity: a.identity, Version: a.version, Settings: a.settings,
 		Sealed: a.sealed[:len(a.sealed):len(a.sealed)], Tail: a.tail.Snapshot(), Unsaved: a.store.Writer.Unsaved,
-		Definitions: a.definitions, Groups: a.groups.All, Scavenges: a.scavenges, Archive: a.archive,
+		Definitions: a.definitions, Groups: a.groups.All, Scavenges: a.scavenges, Archive: a.archive, Bucket: a.bucket,
 		Erased: a.erased, ErasedAt: a.erasedAt,
 		StateHits: a.states.hits, StateMisses: a.states.miss,
 	}

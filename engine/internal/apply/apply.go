@@ -147,6 +147,9 @@ func (a *Applier) entry(x *Entry, parsed *command.Entry) ([]command.Result, erro
 		micros = parsed.Micros
 	}
 	a.proposed, a.index, a.term = parsed.Micros, x.Index, x.Term
+	if err := a.recordTermEnd(); err != nil {
+		return nil, err
+	}
 	results := make([]command.Result, len(parsed.Items))
 	for i, item := range parsed.Items {
 		result, err := a.item(micros, item)
@@ -201,6 +204,8 @@ func (a *Applier) item(micros int64, item command.Item) (command.Result, error) 
 		return a.applySchedules(micros, nil, nil, item)
 	case *command.Settle:
 		return command.Result{}, a.groups.Settle(a.batch, item, a.progress.Head, a.version)
+	case *command.SetBucketRecord:
+		return command.Result{}, a.setBucketRecord(item)
 	case *command.SetIdentity:
 		return command.Result{Appended: firn.Appended{Position: a.progress.Head}}, a.setIdentity(item)
 	case *command.Version:

@@ -138,6 +138,9 @@ func (d *printer) item(l *dump.Line, item command.Item) {
 	case *command.ForgetObjects:
 		l.Text("command", "forget-objects")
 		l.Texts("names", item.Names)
+	case *command.SetBucketRecord:
+		l.Text("command", "set-bucket-record")
+		l.Text("record", string(item.Data))
 	case *command.SetIdentity:
 		l.Text("command", "found")
 		l.Text("cluster", firn.ID(item.Cluster).String())

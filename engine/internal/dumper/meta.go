@@ -56,6 +56,13 @@ func (d *printer) meta(l *dump.Line, key, value []byte) error {
 		l.Uint("position", uint64(last.Position))
 		l.Time("time", record.Time(last.Time))
 		l.Uint("scavenges", uint64(len(all)))
+	case name == keys.MetaBucket:
+		b, err := keys.ParseBucketRecord(key, value)
+		l.Uint("index", b.Index)
+		l.Uint("term", b.Term)
+		l.Uint("term_end", b.TermEnd)
+		l.Text("record", b.Data)
+		return err
 	case name == keys.MetaArchive:
 		return archiveState(l, key, value)
 	case name == keys.MetaVersion, name == keys.MetaFormat, name == keys.MetaSwept, name == keys.MetaResized:

@@ -74,6 +74,7 @@ const (
 	MetaSwept     = "swept"     // the newest scavenge whose events this node has removed
 	MetaResized   = "resized"   // the bytes that records have gained where this node has rewritten erased events
 	MetaArchive   = "archive"   // which layers are archived
+	MetaBucket    = "bucket"    // what the cluster remembers about its bucket
 	MetaChain     = "chain"     // + 0x00 + index u64: the hash chain after the last entry at or below the index
 )
 

@@ -29,6 +29,8 @@ func (v *verifier) meta() error {
 			v.state.Scavenges, err = keys.ParseScavenges(key, value)
 		case name == keys.MetaArchive:
 			_, err = keys.ParseArchive(key, value)
+		case name == keys.MetaBucket:
+			_, err = keys.ParseBucketRecord(key, value)
 		case name == keys.MetaSwept:
 			_, err = keys.ParseNumber(key, value)
 		case name == keys.MetaResized:
