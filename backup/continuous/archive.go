@@ -8,14 +8,12 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/planted"
 	"github.com/firndb/firn/internal/task"
 )
-
-// rulesEvery is for how long the archiver believes what the bucket has said about its rules.
-const rulesEvery = time.Minute
 
 // archiver writes the objects of archived layers, one at a time.
 type archiver struct {
@@ -24,7 +22,7 @@ type archiver struct {
 	holding bool // the holds that this history needs are written
 	copied  bool // no layer has an object of another history, and so none ever will
 
-	expiry       string // the bucket's rule that deletes or freezes objects
+	rules        bucket.Rules
 	rulesAt      time.Time
 	looksAt      time.Time // for stale objects, at the earliest
 	waitingSince time.Time // for members; zero: it does not wait
@@ -149,23 +147,6 @@ func (a *archiver) waitFor(err error) error {
 		return nil
 	}
 	return err
-}
-
-func (a *archiver) checkExpiry(ctx context.Context) error {
-	if a.rulesAt.IsZero() || a.Now().Sub(a.rulesAt) >= rulesEvery {
-		rules, err := a.Bucket.Rules(ctx)
-		if err != nil {
-			return err
-		}
-		if rules.Unknown && a.rulesAt.IsZero() {
-			a.Logger.Warn("the bucket does not tell its lifecycle rules; make sure that none deletes or freezes objects, because the archive has no other copy")
-		}
-		a.expiry, a.rulesAt = rules.Expiry, a.Now()
-	}
-	if a.expiry != "" && !planted.Is(planted.ArchivedUnderExpiry) {
-		return firn.Errorf(firn.ErrInvalid, "no layer is archived, because %s; take the rule off this prefix", a.expiry)
-	}
-	return nil
 }
 
 func (a *archiver) checkMayWrite(ctx context.Context) error {

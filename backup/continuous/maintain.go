@@ -98,9 +98,7 @@ func (m *maintainer) check(ctx context.Context, withLog bool) error {
 	if err := m.lead.checkAlone(ctx); err != nil {
 		return err
 	}
-	if err := m.checkRules(ctx); err != nil {
-		return err
-	}
+	m.lead.checkRules(ctx)
 	if withLog {
 		if err := m.list(ctx); err != nil {
 			return err
@@ -130,22 +128,6 @@ func (l *lead) checkAlone(ctx context.Context) error {
 		l.change(func() { l.diverged = err })
 	}
 	return err
-}
-
-func (m *maintainer) checkRules(ctx context.Context) error {
-	rules, err := m.Bucket.Rules(ctx)
-	advice := ""
-	switch {
-	case err != nil:
-		return err
-	case rules.Expiry != "":
-		advice = fmt.Sprintf("a lifecycle rule of the bucket removes or freezes objects (%s). New backups need old objects, so they may become impossible to restore: "+
-			"take the rule off this prefix. Firn itself removes what is older than --bucket-keep", rules.Expiry)
-	case rules.Versioned:
-		advice = "the bucket keeps the versions of removed objects, so expired and purged data stays in it: add a lifecycle rule that expires noncurrent versions"
-	}
-	m.lead.publish(func(r *report) { r.Advice = advice })
-	return nil
 }
 
 // list replaces what is known about the log. It may take minutes, in which more is uploaded.

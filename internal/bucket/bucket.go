@@ -47,11 +47,20 @@ type Object struct {
 	Name     string
 	Bytes    int64 // as stored, so with encryption more than was put
 	Modified time.Time
+	Frozen   bool // it is in cold storage, and cannot be read until the provider has restored it
 }
 
 // Rules are the settings of a bucket that matter to backups.
 type Rules struct {
-	Expiry    string // describes a lifecycle rule that deletes or freezes objects under the prefix; "": none
-	Versioned bool   // deleted objects stay as old versions, and no rule removes those
-	Unknown   bool   // the provider does not tell
+	Expiry  string // describes a lifecycle rule that deletes or freezes objects under the prefix; "": none
+	Unclear string // describes a rule that may apply to the prefix and is not understood; "": none
+
+	Unknown bool   // the provider does not tell all settings
+	Refused string // describes the settings that it has refused to show; "": it only lacks the calls
+
+	// How long the provider keeps the data of a deleted object.
+	Versioned    bool // for ever: it stays as an old version, and no rule removes those
+	VersionDays  int  // a rule removes an old version so many days after the deletion
+	LockDays     int  // Object Lock keeps a version for so many days after it was written
+	KeepsUnknown bool // a setting that decides this is refused or not understood
 }
