@@ -43,6 +43,10 @@ type Group struct {
 	// Erasures also delivers the events of type [TypeErased] that concern the streams which the
 	// group follows, whatever its types and tags. [ErasedOf] reads them.
 	Erasures bool
+
+	// Paused says that the group delivers nothing until it is resumed. CreateGroup and
+	// UpdateGroup ignore it.
+	Paused bool
 }
 
 // Strategy says which consumer of an unordered group gets an event.
