@@ -26,7 +26,8 @@ type Eraser interface {
 	// finishes it by itself.
 	//
 	// Errors: ErrInvalid if no rule declares the subject's fields; ErrNotFound if nothing
-	// matches; ErrConflict if it needs Force. Nothing is changed then.
+	// matches, and nothing can in backups; ErrConflict if it needs Force.
+	// Nothing is changed then.
 	Erase(ctx context.Context, r EraseRequest) (Erasure, error)
 
 	// Erasures yields all erasures, the oldest first.
@@ -45,6 +46,10 @@ type EraseRequest struct {
 	// upcasters declare as personal are replaced.
 	Subject string
 
+	// Prefix limits the erasure of a Subject to the streams whose names begin with it, such as
+	// those of one tenant. It needs cluster version 5.
+	Prefix string
+
 	DryRun bool // only say what would change
 	Purge  bool // clean the nodes' files at once, and wait for that
 
@@ -62,12 +67,29 @@ func (r *EraseRequest) Check() error {
 		return Errorf(ErrInvalid, "a dry run changes nothing, so there is nothing to purge; leave one of the two out")
 	case IsSystem(r.Stream):
 		return Errorf(ErrInvalid, "the stream %.64q belongs to the system and cannot be erased", r.Stream)
+	case r.Stream != "" && r.Prefix != "":
+		return Errorf(ErrInvalid, "the prefix %.64q can only limit the erasure of a subject; leave it out to erase the stream %.64q", r.Prefix, r.Stream)
 	case r.Stream != "":
 		return CheckStreamName(r.Stream)
 	case key == "" || value == "":
 		return Errorf(ErrInvalid, "the subject %.64q is no tag of the form KEY:VALUE; write it as in customer:78", r.Subject)
 	}
+	if err := checkErasurePrefix(r.Prefix); err != nil {
+		return err
+	}
 	return CheckTags([]string{r.Subject})
+}
+
+func checkErasurePrefix(prefix string) error {
+	switch {
+	case prefix == "":
+		return nil
+	case IsSystem(prefix):
+		return Errorf(ErrInvalid, "the streams that begin with %.64q belong to the system and cannot be erased", prefix)
+	case strings.HasSuffix(prefix, "*") || strings.TrimSpace(prefix) != prefix:
+		return Errorf(ErrInvalid, "the prefix %.64q; give the beginning of the streams' names without a final '*' or blanks around it, as in north-", prefix)
+	}
+	return checkUserStreams([]string{prefix})
 }
 
 // Erasure is the record of one erasure. It has no personal data besides the name of the
@@ -76,8 +98,10 @@ type Erasure struct {
 	ID      ID     `json:"id"`
 	Stream  string `json:"stream,omitempty"`
 	Subject string `json:"subject,omitempty"`
+	Prefix  string `json:"prefix,omitempty"`
 
-	// Rules are those for the subject when it was erased. A restore erases by them again.
+	// Rules are those for the subject when it was erased. A restore erases by them again. They
+	// include the prefix, so that a program that does not know Prefix cannot lose it.
 	Rules json.RawMessage `json:"rules,omitempty"`
 
 	Actor     string    `json:"actor,omitempty"` // who asked
@@ -92,6 +116,20 @@ type Erasure struct {
 	// Unruled are the types of the subject's events that stay as they are, because no rule
 	// fits them.
 	Unruled []ErasureType `json:"unruled,omitempty"`
+
+	// Findings are up to 100 signs that personal data of the subject is left, or would be in a dry
+	// run. A repeated request renews them. They have no influence on [Erasure.Purged].
+	Findings []ErasureFinding `json:"findings,omitempty"`
+
+	// Checked says that the store has looked for findings. Earlier releases did not.
+	Checked bool `json:"checked,omitempty"`
+
+	// Only in a dry run: the first 100 streams by name whose stored or scheduled events would
+	// change, the number of all of them, and the number of these events that also have another
+	// subject with the same key, as guest:6 beside guest:5.
+	Streams      []string `json:"streams,omitempty"`
+	StreamCount  uint64   `json:"stream_count,omitempty"`
+	SharedEvents uint64   `json:"shared_events,omitempty"`
 
 	// NeedsForce names up to 100 streams whose snapshots cover hidden events; only in a dry run.
 	NeedsForce []string `json:"needs_force,omitempty"`

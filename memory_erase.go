@@ -22,6 +22,13 @@ type PersonalFields interface {
 	Erase(e *Event) (changed []string, ruled bool)
 }
 
+// checkedFields is what the result of upcaster.PersonalRules can do besides.
+type checkedFields interface {
+	EraseSubject(e *Event, subject string) (changed []string, ruled bool)
+	OtherSubjects(e *Event, subject string) bool
+	Findings(ctx context.Context, subject string, events []Event, earlier []Erasure) ([]ErasureFinding, error)
+}
+
 var _ Eraser = (*memory)(nil)
 
 // erasing is an erasure, and what it would change.
@@ -31,6 +38,8 @@ type erasing struct {
 	events    []Event        // the replacements, in order of position
 	tags      erasedTags     // of the stored events
 	schedules []scheduleErasing
+	found     bool    // an event belongs to the subject
+	seen      []Event // all stored and scheduled events within the prefix, as they were
 }
 
 type scheduleErasing struct {
@@ -60,9 +69,14 @@ func (m *memory) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 	defer m.mu.Unlock()
 
 	var earlier Erasure
+	var history []Erasure // of the same stream or subject
 	for _, e := range m.erasures {
 		e.Repeated = true
 		same := e.Stream == r.Stream && e.Subject == r.Subject
+		if same {
+			history = append(history, e)
+		}
+		same = same && e.Prefix == r.Prefix
 		if same {
 			earlier = e
 		}
@@ -70,7 +84,7 @@ func (m *memory) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 			continue
 		}
 		if !same {
-			return Erasure{}, Errorf(ErrIDReused, "the erasure %s was of another stream or subject; a new erasure needs a new id", r.ID)
+			return Erasure{}, Errorf(ErrIDReused, "the erasure %s was of another stream, subject or prefix; a new erasure needs a new id", r.ID)
 		}
 		return e, nil
 	}
@@ -78,18 +92,27 @@ func (m *memory) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 	if err != nil {
 		return Erasure{}, err
 	}
+	if err := x.check(ctx, history); err != nil {
+		return Erasure{}, err
+	}
 	changes := x.Events+x.Schedules > 0
+	erasedOtherwise := slices.ContainsFunc(history, func(e Erasure) bool {
+		return strings.HasPrefix(e.Prefix, r.Prefix) || strings.HasPrefix(r.Prefix, e.Prefix)
+	})
+	hasWork := changes || erasedOtherwise && x.found
 	switch {
 	case !changes && earlier.Repeated && r.DryRun:
 		x.ID, x.Repeated = earlier.ID, true
 		return x.Erasure, nil
 	case !changes && earlier.Repeated:
+		m.renewFindings(earlier.ID, x.Findings)
+		earlier.Findings = x.Findings
 		return earlier, nil
-	case !changes && len(x.Unruled) == 0:
+	case !hasWork && len(x.Unruled) == 0:
 		return Erasure{}, Errorf(ErrNotFound, "%q has no events or schedules with personal data, so nothing was erased; is the name right?", r.Stream+r.Subject)
 	case r.DryRun:
 		return x.Erasure, nil
-	case !changes:
+	case !hasWork:
 		return Erasure{}, Errorf(ErrInvalid, "no rule fits the events with the tag %q, so nothing was erased; declare the personal fields of %q", r.Subject, x.Unruled[0].Type)
 	case len(x.NeedsForce) > 0 && !r.Force:
 		err := Errorf(ErrConflict, "nothing was erased: the values are in a snapshot of %q that also covers hidden events. Force the erasure to lose those", slices.Min(x.NeedsForce))
@@ -97,21 +120,47 @@ func (m *memory) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 		return Erasure{}, err
 	}
 	x.ID, x.NeedsForce = cmp.Or(r.ID, NewID()), nil
+	x.Streams, x.StreamCount, x.SharedEvents = nil, 0, 0
 	m.erase(x, m.nextTime())
 	m.erasures = append(m.erasures, x.Erasure)
 	return x.Erasure, nil
 }
 
+// check sets the findings. A memory does not upcast, so its events are read as they are stored.
+func (x *erasing) check(ctx context.Context, history []Erasure) (err error) {
+	x.Checked = true
+	if rules, ok := x.rules.(checkedFields); ok {
+		x.Findings, err = rules.Findings(ctx, x.Subject, x.seen, history)
+	} else if x.Subject != "" {
+		x.Findings = []ErasureFinding{{Kind: FindingUnchecked, Detail: "the rules are not those of upcaster.PersonalRules"}}
+	}
+	return err
+}
+
+func (m *memory) renewFindings(id ID, findings []ErasureFinding) {
+	i := slices.IndexFunc(m.erasures, func(e Erasure) bool { return e.ID == id })
+	if slices.EqualFunc(m.erasures[i].Findings, findings, ErasureFinding.Equal) {
+		return
+	}
+	m.erasures = slices.Clone(m.erasures) // Erasures may be reading it
+	m.erasures[i].Findings = findings
+	data := []byte(`{"erasure":"` + id.String() + `"}`)
+	m.accept(Event{Stream: ErasuresStream, Time: m.nextTime(), Count: 1, ID: NewID(), Type: "$erasure-repeated", ContentType: JSON, Data: data})
+}
+
 // planErasure looks at all schedules and all events, hidden ones included.
 func (m *memory) planErasure(r EraseRequest) (*erasing, error) {
 	key, _, _ := strings.Cut(r.Subject, ":")
-	x := &erasing{Erasure: Erasure{Stream: r.Stream, Subject: r.Subject, Through: m.head()}, tags: newErasedTags()}
+	x := &erasing{Erasure: Erasure{Stream: r.Stream, Subject: r.Subject, Prefix: r.Prefix, Through: m.head()}, tags: newErasedTags()}
 	if r.Subject != "" {
 		if x.rules = m.personal[key]; x.rules == nil {
 			return nil, Errorf(ErrInvalid, "no personal fields are declared for the subject %q, so nothing was erased; give them in MemoryOptions.Personal", key)
 		}
 	}
 	for _, e := range m.log {
+		if x.isOutside(e.Stream) {
+			continue
+		}
 		tags := e.Tags
 		fields, changed := x.replace(&e)
 		if x.tags.add(tags, e.Tags); !changed {
@@ -129,14 +178,22 @@ func (m *memory) planErasure(r EraseRequest) (*erasing, error) {
 	}
 	slices.SortFunc(x.schedules, func(a, b scheduleErasing) int { return cmp.Compare(a.info.Key, b.info.Key) })
 	x.Events, x.Schedules = uint64(len(x.events)), uint64(len(x.schedules))
+	slices.Sort(x.Streams)
+	streams := slices.Compact(x.Streams)
+	x.Streams, x.StreamCount = streams[:min(len(streams), 100)], uint64(len(streams))
 	return x, nil
 }
+
+func (x *erasing) isOutside(stream string) bool { return !strings.HasPrefix(stream, x.Prefix) }
 
 func (x *erasing) addSchedule(op *ScheduleOp, info *ScheduleInfo, erased map[draftName]bool) {
 	s := scheduleErasing{op: op, info: info, writes: slices.Clone(op.Writes)}
 	tags, own := newErasedTags(), false
 	for i := range s.writes {
 		w := &s.writes[i]
+		if x.isOutside(w.Stream) {
+			continue
+		}
 		w.Drafts = slices.Clone(w.Drafts)
 		for j, d := range w.Drafts {
 			e, name := eventOf(d), draftName{w.Stream, d.ID}
@@ -149,7 +206,7 @@ func (x *erasing) addSchedule(op *ScheduleOp, info *ScheduleInfo, erased map[dra
 		}
 	}
 	for i, w := range s.writes {
-		if w.Condition != nil {
+		if w.Condition != nil && !slices.ContainsFunc(info.Streams, x.isOutside) {
 			c, changed := x.eraseCondition(w.Condition, tags, own)
 			s.writes[i].Condition, s.blind = c, s.blind || changed
 		}
@@ -163,6 +220,19 @@ func (x *erasing) addSchedule(op *ScheduleOp, info *ScheduleInfo, erased map[dra
 // replace erases an event if it belongs to the stream or the subject.
 func (x *erasing) replace(e *Event) (fields []string, changed bool) {
 	before := *e
+	x.seen = append(x.seen, before)
+	if fields, changed = x.replaceFields(e); !changed {
+		return nil, false
+	}
+	x.Streams = append(x.Streams, e.Stream)
+	if rules, ok := x.rules.(checkedFields); ok && rules.OtherSubjects(&before, x.Subject) {
+		x.SharedEvents++
+	}
+	return fields, true
+}
+
+func (x *erasing) replaceFields(e *Event) (fields []string, changed bool) {
+	before := *e
 	switch {
 	case x.Stream == e.Stream:
 		e.Blank()
@@ -170,7 +240,13 @@ func (x *erasing) replace(e *Event) (fields []string, changed bool) {
 	case x.Stream != "" || !x.rules.Concerns(e, x.Subject):
 		return nil, false
 	}
-	fields, ruled := x.rules.Erase(e)
+	x.found = true
+	var ruled bool
+	if rules, ok := x.rules.(checkedFields); ok {
+		fields, ruled = rules.EraseSubject(e, x.Subject)
+	} else {
+		fields, ruled = x.rules.Erase(e)
+	}
 	if !ruled {
 		x.Unruled = countType(x.Unruled, e.Type, nil)
 	}
@@ -264,8 +340,26 @@ func (m *memory) erase(x *erasing, now time.Time) {
 	if len(x.events) > 0 {
 		step("$erasure-applied")
 	}
+	if changed := m.eraseScheduleTraces(x.Stream); changed {
+		step("$schedules-erased")
+	}
 	step("$erasure-finished")
 	x.Requested, x.Finished = now, now
+}
+
+// eraseScheduleTraces takes the correlation and causation ids from the events in
+// [SchedulesStream] about the schedules that append to a stream. It reports whether any had one.
+func (m *memory) eraseScheduleTraces(stream string) (changed bool) {
+	for _, e := range m.streams[SchedulesStream] {
+		var about ScheduleEvent
+		_ = json.Unmarshal(e.Data, &about) // recordSchedule has written it
+		hasTrace := e.CausationID != "" || !slices.Contains([]string{"", e.ID.String()}, e.CorrelationID)
+		if hasTrace && slices.Contains(m.schedules.receipts[about.ID].schedule.Streams, stream) {
+			e.CorrelationID, e.CausationID, e.Erased = "", "", true
+			m.log[e.Position-1], m.streams[e.Stream][e.Revision], changed = e, e, true
+		}
+	}
+	return changed
 }
 
 func (m *memory) replaceSchedule(s scheduleErasing) {

@@ -222,7 +222,7 @@ type ScheduleOp struct {
 	Writes         []Write // to set: at least one draft, and any conditions
 	RequirePending bool
 
-	// These are for the event in [SchedulesStream], which is never erased; "": as for a draft.
+	// These are for the event in [SchedulesStream]; "": as for a draft.
 	// A setting whose CausationID is the id of the pending or failed schedule that it replaces
 	// continues that one: what has happened since the first setting still stops it.
 	CorrelationID, CausationID string

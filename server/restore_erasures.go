@@ -11,12 +11,11 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/server/internal/erasure"
-	"github.com/firndb/firn/upcaster"
 )
 
 // CheckErasure returns an ErrInvalid if [Restore] cannot make an erasure again.
 func CheckErasure(e *firn.Erasure) error {
-	if err := (&firn.EraseRequest{Stream: e.Stream, Subject: e.Subject}).Check(); err != nil {
+	if err := (&firn.EraseRequest{Stream: e.Stream, Subject: e.Subject, Prefix: e.Prefix}).Check(); err != nil {
 		return err
 	}
 	switch {
@@ -27,11 +26,15 @@ func CheckErasure(e *firn.Erasure) error {
 	case len(e.Rules) == 0:
 		return firn.Errorf(firn.ErrInvalid, "the erasure of %q has no rules, which say what fields to replace", e.Subject)
 	}
-	if _, err := upcaster.ParsePersonal(e.Rules); err != nil {
+	if _, err := erasure.ParseRules(e); err != nil {
 		return firn.Errorf(firn.ErrInvalid, "the rules of the erasure of %q cannot be used: %v", e.Subject, err)
 	}
 	return nil
 }
+
+// ErasurePrefix returns the prefix within which [Restore] makes an erasure again. Unlike the field
+// Prefix, it is also right for a record that an earlier release has copied.
+func ErasurePrefix(e *firn.Erasure) string { return erasure.PrefixOf(e) }
 
 // eraseAgain makes the erasures that a restored store has not recorded, and cleans its files of all
 // erasures. A store without any stays as it is.
@@ -41,8 +44,8 @@ func eraseAgain(ctx context.Context, e *engine.Engine, erasures []firn.Erasure, 
 	if recorded, err := x.All(ctx, nil); err != nil || len(recorded)+len(erasures) == 0 {
 		return err
 	}
-	if e.ClusterVersion() < command.VersionErasure {
-		if err := apply(ctx, &command.Version{To: command.VersionErasure}); err != nil {
+	if version := versionFor(erasures); e.ClusterVersion() < version {
+		if err := apply(ctx, &command.Version{To: version}); err != nil {
 			return err
 		}
 	}
@@ -68,6 +71,14 @@ func eraseAgain(ctx context.Context, e *engine.Engine, erasures []firn.Erasure, 
 	return purgeRestored(ctx, e)
 }
 
+// versionFor returns the cluster version that a store needs to record some erasures.
+func versionFor(erasures []firn.Erasure) uint64 {
+	if slices.ContainsFunc(erasures, func(e firn.Erasure) bool { return ErasurePrefix(&e) != "" }) {
+		return command.Version5
+	}
+	return command.VersionErasure
+}
+
 func eraseUnlessRecorded(ctx context.Context, x *erasure.Eraser, e firn.Erasure) (made bool, err error) {
 	for {
 		known, err := x.Find(ctx, e.ID, nil)
@@ -76,7 +87,7 @@ func eraseUnlessRecorded(ctx context.Context, x *erasure.Eraser, e firn.Erasure)
 			return false, err
 		case known.ID.IsZero():
 			return x.Again(ctx, e)
-		case known.Stream == e.Stream && known.Subject == e.Subject:
+		case known.Stream == e.Stream && known.Subject == e.Subject && known.Prefix == ErasurePrefix(&e):
 			return false, nil
 		}
 		e.ID = firn.DeriveID(e.ID, 1) // callers choose ids, so two histories may have used one for different people

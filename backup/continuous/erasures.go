@@ -63,7 +63,7 @@ func (s *Store) putErasures(ctx context.Context, history firn.ID, erasures []fir
 	g.SetLimit(erasuresAtOnce)
 	for _, e := range erasures {
 		g.Go(func() error {
-			text, err := json.Marshal(firn.Erasure{ID: e.ID, Stream: e.Stream, Subject: e.Subject, Rules: e.Rules, Actor: e.Actor, Requested: e.Requested})
+			text, err := json.Marshal(firn.Erasure{ID: e.ID, Stream: e.Stream, Subject: e.Subject, Prefix: e.Prefix, Rules: e.Rules, Actor: e.Actor, Requested: e.Requested})
 			if err != nil {
 				return err
 			}

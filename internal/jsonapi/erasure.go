@@ -7,6 +7,7 @@ type EraseRequest struct {
 	ID      firn.ID `json:"id,omitzero"`
 	Stream  string  `json:"stream,omitzero"`
 	Subject string  `json:"subject,omitzero"`
+	Prefix  string  `json:"prefix,omitzero"`
 	DryRun  bool    `json:"dry_run,omitzero"`
 	Purge   bool    `json:"purge,omitzero"`
 	Force   bool    `json:"force,omitzero"`

@@ -5,25 +5,59 @@ import "github.com/firndb/firn"
 // FeatureErasure says that a node knows Erase and Erasures.
 const FeatureErasure = "erasure"
 
+// FeatureErasurePrefix says that a node knows EraseWithin.
+const FeatureErasurePrefix = "erasure-prefix"
+
 // Erase erases a stream or a subject. The node sends Progress until it answers with Erased.
+// A request with a prefix is sent as EraseWithin.
 //
 //	[id, stream str, subject str, dry run bool, purge bool, force bool]
 type Erase struct{ Request firn.EraseRequest }
 
-func (*Erase) Kind() Kind { return KindErase }
+func (m *Erase) Kind() Kind {
+	if m.Request.Prefix != "" {
+		return KindEraseWithin
+	}
+	return KindErase
+}
 
-func (m *Erase) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
+func (m *Erase) AppendBody(dst []byte) []byte {
+	if m.Request.Prefix != "" {
+		return (*EraseWithin)(m).AppendBody(dst)
+	}
+	return appendFields(dst, m)
+}
 
 func (m *Erase) fields(c *codec) {
-	r := &m.Request
 	later := c.begin(6)
+	c.eraseRequest(&m.Request)
+	c.end(later)
+}
+
+// EraseWithin is Erase with a prefix. It is a message of its own, because a node of an earlier
+// release would skip a further field, and erase the subject in all streams.
+//
+//	[id, stream str, subject str, dry run bool, purge bool, force bool, prefix str]
+type EraseWithin struct{ Request firn.EraseRequest }
+
+func (*EraseWithin) Kind() Kind { return KindEraseWithin }
+
+func (m *EraseWithin) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
+
+func (m *EraseWithin) fields(c *codec) {
+	later := c.begin(7)
+	c.eraseRequest(&m.Request)
+	c.string(&m.Request.Prefix)
+	c.end(later)
+}
+
+func (c *codec) eraseRequest(r *firn.EraseRequest) {
 	c.id(&r.ID)
 	c.string(&r.Stream)
 	c.string(&r.Subject)
 	c.bool(&r.DryRun)
 	c.bool(&r.Purge)
 	c.bool(&r.Force)
-	c.end(later)
 }
 
 // Erased answers Erase.
@@ -81,11 +115,13 @@ func (m *ErasureList) fields(c *codec) {
 //	[id, stream str, subject str, rules bin or nil, actor str, requested time, finished time,
 //	 through uint, events uint, schedules uint, types array of type, unruled array of type,
 //	 needs force array of str, repeated bool, nodes array of [id str, purged time],
-//	 backups until time, other histories array of id, unattributed array of str]
+//	 backups until time, other histories array of id, unattributed array of str, details]
 //
-// The last is left out if it is empty.
+// Empty fields at the end, after other histories, are left out.
 func (c *codec) erasure(e *firn.Erasure) {
-	later := c.beginWith(17, oneIf(len(e.Unattributed) > 0))
+	hasStreams := len(e.Streams) > 0 || e.StreamCount > 0 || e.SharedEvents > 0
+	hasDetails := hasStreams || e.Prefix != "" || e.Checked || len(e.Findings) > 0
+	later := c.beginWith(17, oneIf(hasDetails || len(e.Unattributed) > 0)+oneIf(hasDetails))
 	c.id(&e.ID)
 	c.string(&e.Stream)
 	c.string(&e.Subject)
@@ -112,6 +148,37 @@ func (c *codec) erasure(e *firn.Erasure) {
 		c.strings(&e.Unattributed, anyNumber)
 		later--
 	}
+	if later > 0 {
+		c.erasureDetails(e)
+		later--
+	}
+	c.end(later)
+}
+
+// erasureDetails is
+//
+//	[prefix str, checked bool, findings array of finding, streams array of str,
+//	 stream count uint, shared events uint]
+func (c *codec) erasureDetails(e *firn.Erasure) {
+	later := c.begin(6)
+	c.string(&e.Prefix)
+	c.bool(&e.Checked)
+	list(c, &e.Findings, anyNumber, c.erasureFinding)
+	c.strings(&e.Streams, anyNumber)
+	c.uint(&e.StreamCount)
+	c.uint(&e.SharedEvents)
+	c.end(later)
+}
+
+// erasureFinding is [kind str, type str, path str, detail str, events uint, positions array of uint].
+func (c *codec) erasureFinding(f *firn.ErasureFinding) {
+	later := c.begin(6)
+	c.string((*string)(&f.Kind))
+	c.string(&f.Type)
+	c.string(&f.Path)
+	c.string(&f.Detail)
+	c.uint(&f.Events)
+	list(c, &f.Positions, anyNumber, c.position)
 	c.end(later)
 }
 

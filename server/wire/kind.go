@@ -139,6 +139,7 @@ const (
 	KindErased      Kind = 145 // N
 	KindErasures    Kind = 146 // C
 	KindErasureList Kind = 147 // N
+	KindEraseWithin Kind = 148 // C
 
 	// Reserved: 66–68 for subscriptions, 115–127 for images and backups.
 )
@@ -225,6 +226,8 @@ var operations = [256]struct {
 
 	KindErase:    {message{"Erase", empty[Erase]}, Operation{Answer: KindErased, Changes: true, Lasts: true, Feature: FeatureErasure}},
 	KindErasures: {message{"Erasures", empty[Erasures]}, Operation{Answer: KindEnd, List: KindErasureList, Feature: FeatureErasure}},
+
+	KindEraseWithin: {message{"EraseWithin", empty[EraseWithin]}, Operation{Answer: KindErased, Changes: true, Lasts: true, Feature: FeatureErasurePrefix}},
 }
 
 // others has the kinds that start no call: answers, and the messages of the connection.

@@ -376,6 +376,14 @@ func samples() []sample {
 			BackupsUntil: someTime, OtherHistories: []firn.ID{otherID},
 		}}},
 		{"erased-unattributed", 47, &wire.Erased{Erasure: firn.Erasure{ID: someID, Subject: "customer:78", Unattributed: []string{"order-7"}}}},
+		{"erase-within", 47, &wire.EraseWithin{Request: firn.EraseRequest{ID: someID, Subject: "customer:78", Prefix: "north-"}}},
+		{"erased-details", 47, &wire.Erased{Erasure: firn.Erasure{
+			Subject: "customer:78", Prefix: "north-", Checked: true, Streams: []string{"north-7"}, StreamCount: 1, SharedEvents: 2,
+			Findings: []firn.ErasureFinding{
+				{Kind: firn.FindingValueRemains, Type: "OrderPlaced", Path: "/note", Events: 2, Positions: []firn.Position{7, 8577}},
+				{Kind: firn.FindingSimilarSubject, Type: "OrderPlaced", Detail: "customer:78.0", Events: 1},
+			},
+		}}},
 		{"erasures", 48, &wire.Erasures{Consistency: firn.Consistency{Local: true}, Credit: 4096}},
 		{"erasure-list", 48, &wire.ErasureList{Erasures: []firn.Erasure{{ID: someID, Stream: "person-78", Requested: someTime}}}},
 		{"subscribe-erasures", 26, &wire.Subscribe{Credit: 4096, Query: firn.Query{Category: "order"}, Erasures: true}},

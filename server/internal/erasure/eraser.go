@@ -76,7 +76,7 @@ func (s *steps) take(ctx context.Context, typ string, data *step, item *command.
 
 // Plan returns what a request would change, or why it would be refused.
 func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest) (firn.Erasure, error) {
-	e := firn.Erasure{Stream: r.Stream, Subject: r.Subject}
+	e := firn.Erasure{Stream: r.Stream, Subject: r.Subject, Prefix: r.Prefix}
 	t, err := x.target(ctx, &e)
 	if err == nil {
 		err = t.plan(ctx, &e, x.now())
@@ -84,7 +84,7 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest) (firn.Erasure, e
 	if err != nil {
 		return firn.Erasure{}, err
 	}
-	earlier, err := x.lastOf(ctx, r.Stream, r.Subject)
+	earlier, err := x.lastOf(ctx, r.Stream, r.Subject, r.Prefix)
 	if err != nil {
 		return firn.Erasure{}, err
 	}
@@ -118,8 +118,9 @@ func (x *Eraser) Erase(ctx context.Context, actor string, r firn.EraseRequest) (
 // begin records a request, unless it is a repetition.
 func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest) (id firn.ID, repeated bool, err error) {
 	known, err := s.Find(ctx, r.ID, nil)
-	if err == nil && !known.ID.IsZero() && (known.Stream != r.Stream || known.Subject != r.Subject) {
-		err = firn.Errorf(firn.ErrIDReused, "the erasure %s was of another stream or subject; a new erasure needs a new id", r.ID)
+	same := known.Stream == r.Stream && known.Subject == r.Subject && known.Prefix == r.Prefix
+	if err == nil && !known.ID.IsZero() && !same {
+		err = firn.Errorf(firn.ErrIDReused, "the erasure %s was of another stream, subject or prefix; a new erasure needs a new id", r.ID)
 	}
 	if err != nil || !known.ID.IsZero() {
 		return known.ID, true, err
@@ -147,7 +148,7 @@ func (s *steps) request(ctx context.Context, e *firn.Erasure) error {
 // there. It reports false if this store has recorded it already. Unlike Erase it also records one
 // that matches nothing, so that the list stays complete.
 func (x *Eraser) Again(ctx context.Context, e firn.Erasure) (made bool, err error) {
-	if err := (&firn.EraseRequest{Stream: e.Stream, Subject: e.Subject}).Check(); err != nil {
+	if err := (&firn.EraseRequest{Stream: e.Stream, Subject: e.Subject, Prefix: e.Prefix}).Check(); err != nil {
 		return false, err
 	}
 	if e.ID.IsZero() || e.Subject != "" && e.Rules == nil {

@@ -113,6 +113,7 @@ func (l *Ledger) add(e *firn.Event) error {
 			s.Requested = e.Time
 		}
 		n := &entry{Erasure: firn.Erasure{ID: s.Erasure, Stream: s.Stream, Subject: s.Subject, Rules: s.Rules, Actor: e.Actor, Requested: s.Requested}}
+		n.Prefix = PrefixOf(&n.Erasure)
 		l.entries, l.open, l.byID[n.ID] = append(l.entries, n), append(l.open, n), n
 	case typeApplied:
 		count(&known.Erasure, &s)
@@ -207,10 +208,10 @@ func (l *Ledger) Find(ctx context.Context, id firn.ID, members []string) (e firn
 }
 
 // lastOf returns the id of the newest erasure of a stream or a subject, or zero.
-func (l *Ledger) lastOf(ctx context.Context, stream, subject string) (id firn.ID, err error) {
+func (l *Ledger) lastOf(ctx context.Context, stream, subject, prefix string) (id firn.ID, err error) {
 	err = l.look(ctx, func() {
 		for _, n := range slices.Backward(l.entries) {
-			if n.Stream == stream && n.Subject == subject {
+			if n.Stream == stream && n.Subject == subject && n.Prefix == prefix {
 				id = n.ID
 				return
 			}

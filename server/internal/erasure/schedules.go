@@ -65,6 +65,9 @@ func (t *target) eraseSchedule(ctx context.Context, s *engine.KeptSchedule) (c s
 			}
 		}
 	}
+	if slices.ContainsFunc(s.Writes, t.appendsOutside) {
+		conditions = nil // changing one would cancel those events too
+	}
 	blind := false
 	for _, condition := range conditions {
 		for i := range condition.FailIfEventsMatch {
@@ -80,6 +83,10 @@ func (t *target) eraseSchedule(ctx context.Context, s *engine.KeptSchedule) (c s
 	c.ScheduleReplacement = command.ScheduleReplacement{Key: s.Key, Set: s.Set, Writes: s.Writes}
 	c.Cancel = c.losesGuard || s.Open && t.stream != "" && tags.own
 	return c, changed || blind || c.Cancel, nil
+}
+
+func (t *target) appendsOutside(w command.Write) bool {
+	return len(w.Records) > 0 && !t.covers(string(w.Stream))
 }
 
 // eraseTags replaces the tags of an item that are the target's, and that no event keeps. A tag that
@@ -132,7 +139,7 @@ func (t *target) findLostTags(ctx context.Context) error {
 	return nil
 }
 
-// isKept reports whether a stored event will have a tag after the erasure.
+// isKept reports whether a stored event within the prefix will have a tag after the erasure.
 func (t *target) isKept(ctx context.Context, tag string) (bool, error) {
 	if kept, known := t.keptTags[tag]; known {
 		return kept, nil
@@ -147,6 +154,9 @@ func (t *target) isKept(ctx context.Context, tag string) (bool, error) {
 		}
 		if err != nil {
 			return false, err
+		}
+		if !t.covers(e.Stream) {
+			continue
 		}
 		c, changed := probe.erase(&e)
 		if kept = !changed || slices.ContainsFunc(t.tagsOf(&c.Event), func(has string) bool { return plainTag(has) == tag }); kept {

@@ -32,7 +32,7 @@ func (t *target) outliving(ctx context.Context) iter.Seq2[command.SnapshotRemova
 		if t.unattributed = nil; t.subject == "" {
 			return
 		}
-		for s, err := range t.engine.OutlivingSnapshots(ctx, t.rules.AppliesTo) {
+		for s, err := range t.engine.OutlivingSnapshots(ctx, t.appliesTo) {
 			tied, clean := false, false
 			if err == nil {
 				tied, err = t.isTied(ctx, &s)

@@ -21,6 +21,7 @@ type target struct {
 	engine  *engine.Engine
 	stream  string
 	subject string
+	prefix  string
 	rules   *upcaster.Personal // for the subject
 	defined firn.Position      // the newest definition that it takes into account
 	tags    *engine.TagRules
@@ -42,7 +43,7 @@ type target struct {
 // newTarget returns the target of an erasure. If that has no rules yet, it gets today's.
 func newTarget(e *engine.Engine, of *firn.Erasure) (*target, error) {
 	defined, at := e.Definitions(command.ClassUpcaster)
-	t := &target{engine: e, stream: of.Stream, subject: of.Subject, defined: at, tags: e.TagRules()}
+	t := &target{engine: e, stream: of.Stream, subject: of.Subject, prefix: of.Prefix, defined: at, tags: e.TagRules()}
 	if t.subject == "" {
 		return t, nil
 	}
@@ -55,9 +56,9 @@ func newTarget(e *engine.Engine, of *firn.Erasure) (*target, error) {
 		if t.rules = upcaster.PersonalRules(key, upcasters); t.rules == nil {
 			return nil, firn.Errorf(firn.ErrInvalid, "no upcaster declares personal fields for the subject %q, so nothing was erased; add a rule such as  personal: [{type: TYPE, subject: %s, replace: {/name: \"\"}}]  to one, or erase a whole stream", key, key)
 		}
-		of.Rules, err = json.Marshal(t.rules)
+		of.Rules, err = encodeRules(t.rules, t.prefix)
 	} else {
-		t.rules, err = upcaster.ParsePersonal(of.Rules)
+		t.rules, err = ParseRules(of)
 	}
 	if err != nil {
 		return nil, err
@@ -76,7 +77,7 @@ func (l *Ledger) target(ctx context.Context, of *firn.Erasure) (*target, error) 
 	t.earlier = map[firn.ID]firn.Position{}
 	return t, l.look(ctx, func() {
 		for _, n := range l.entries {
-			if n.Subject == of.Subject && bytes.Equal(n.Rules, of.Rules) {
+			if n.Subject == of.Subject && bytes.Equal(splitRules(n.Rules).Upcasters, splitRules(of.Rules).Upcasters) {
 				t.earlier[n.ID] = n.Through
 			}
 		}
@@ -149,8 +150,14 @@ func (t *target) owns(e *firn.Event) bool {
 	if t.stream != "" {
 		return e.Stream == t.stream
 	}
-	return t.rules.Concerns(e, t.subject)
+	return t.covers(e.Stream) && t.rules.Concerns(e, t.subject)
 }
+
+// covers reports whether a stream is within the prefix.
+func (t *target) covers(stream string) bool { return strings.HasPrefix(stream, t.prefix) }
+
+// appliesTo reports whether the subject's erasure can change events of a stream.
+func (t *target) appliesTo(stream string) bool { return t.covers(stream) && t.rules.AppliesTo(stream) }
 
 // erase returns what becomes of an event, and whether that differs from it.
 func (t *target) erase(e *firn.Event) (c change, changed bool) {

@@ -64,6 +64,11 @@ func (s *Service) Erase(ctx context.Context, actor string, r firn.EraseRequest, 
 	if err := s.requireVersion(ctx, command.VersionErasure, "an erasure"); err != nil {
 		return firn.Erasure{}, err
 	}
+	if r.Prefix != "" { // any node may have to finish it
+		if err := s.requireVersion(ctx, command.Version5, "an erasure with a prefix"); err != nil {
+			return firn.Erasure{}, err
+		}
+	}
 	b, err := s.eraserAt(ctx, firn.Consistency{})
 	if err != nil {
 		return firn.Erasure{}, err

@@ -32,6 +32,8 @@ func (j job) erase(m *wire.Erase) (wire.Message, error) {
 	return &wire.Erased{Erasure: e}, err
 }
 
+func (j job) eraseWithin(m *wire.EraseWithin) (wire.Message, error) { return j.erase((*wire.Erase)(m)) }
+
 func erasures(ctx context.Context, b Backend, m *wire.Erasures) list[firn.Erasure] {
 	return list[firn.Erasure]{
 		items:  b.Erasures(ctx, m.Consistency),

@@ -41,6 +41,7 @@ var handlers = [256]handler{
 
 	// The node and its cluster.
 	wire.KindVerify:        byHand(job.verify),
+	wire.KindEraseWithin:   byHand(job.eraseWithin),
 	wire.KindVerifyArchive: byHand(job.verifyArchive),
 	wire.KindScavenge:      byHand(job.scavenge),
 	wire.KindPurge:         byHand(job.purge),

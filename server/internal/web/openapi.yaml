@@ -1751,6 +1751,7 @@ components:
       properties:
         stream: {type: string, description: "It is tombstoned, its events lose their content, and its schedules are cancelled"}
         subject: {type: string, description: "A tag, like `customer:78`. Its events lose the fields that upcasters declare as personal"}
+        prefix: {type: string, description: "Erase the subject only in streams whose names begin with this. It needs cluster version 5; earlier releases refuse it"}
         id: {type: string, format: uuid, description: A request with a known id returns that erasure}
         dry_run: {type: boolean, description: Only say what would change}
         purge: {type: boolean, description: "Clean the nodes' files at once, and wait for that"}
@@ -1762,6 +1763,7 @@ components:
         id: {type: string, description: "A UUID; all zeros in a dry run"}
         stream: {type: string}
         subject: {type: string}
+        prefix: {type: string}
         rules: {description: The rules for the subject when it was erased. A restore erases by them again}
         actor: {type: string, description: Who asked}
         requested: {type: string, format: date-time}
@@ -1771,6 +1773,11 @@ components:
         schedules: {type: integer, description: Whose events were changed}
         types: {type: array, items: {$ref: "#/components/schemas/ErasureType"}}
         unruled: {type: array, items: {$ref: "#/components/schemas/ErasureType"}, description: "Types of the subject's events that stay as they are, because no rule fits"}
+        findings: {type: array, items: {$ref: "#/components/schemas/ErasureFinding"}, description: "Up to 100 signs that personal data is left. They have no influence on `purged`"}
+        checked: {type: boolean, description: The store has looked for findings. Earlier releases did not}
+        streams: {type: array, items: {type: string}, description: "In a dry run: the first 100 streams whose stored or scheduled events would change"}
+        stream_count: {type: integer, description: "In a dry run: the number of all such streams"}
+        shared_events: {type: integer, description: "In a dry run: how many of these events also have another subject with the same key"}
         needs_force: {type: array, items: {type: string}, description: "In a dry run: up to 100 streams that need `force`"}
         unattributed: {type: array, items: {type: string}, description: "Up to 100 streams whose snapshots cover scavenged events, and which nothing ties to the subject. They stay"}
         repeated: {type: boolean, description: "The erasure was made before, and this request has changed nothing"}
@@ -1785,6 +1792,16 @@ components:
         type: {type: string}
         events: {type: integer}
         fields: {type: array, items: {type: string}, description: That were replaced in any of them}
+    ErasureFinding:
+      type: object
+      required: [kind]
+      properties:
+        kind: {type: string, description: "`value_remains`, `still_read`, `unfollowed_step`, `unmatched_path`, `unchanged_type`, `no_rule`, `similar_subject`, `no_events` or `unchecked`. Later releases may add kinds"}
+        type: {type: string, description: As stored}
+        path: {type: string, description: "Like `/note`, `metadata /imported/name` or `tag mail`. A `*` is an item of a list, or a key that may be a value itself"}
+        detail: {type: string, description: "The step, the version, the similar subject, or why the check is incomplete"}
+        events: {type: integer, description: Stored or scheduled}
+        positions: {type: array, items: {type: integer}, description: Of the first 10 stored ones}
     ErasureNode:
       type: object
       required: [id]

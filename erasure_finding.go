@@ -1,0 +1,74 @@
+package firn
+
+import (
+	"fmt"
+	"slices"
+)
+
+// FindingKind says what the check of an erasure has found. Later releases may add kinds.
+type FindingKind string
+
+// The kinds of an [ErasureFinding].
+const (
+	FindingUnchecked      FindingKind = "unchecked"       // a part of the check could not be made; Detail says why
+	FindingValueRemains   FindingKind = "value_remains"   // a replaced value still occurs at Path
+	FindingStillRead      FindingKind = "still_read"      // an upcaster gives readers a stored value at the personal Path
+	FindingUnfollowedStep FindingKind = "unfollowed_step" // personal paths cannot be followed through the step in Detail
+	FindingUnmatchedPath  FindingKind = "unmatched_path"  // no event of Type has the rule's Path
+	FindingUnchangedType  FindingKind = "unchanged_type"  // events of Type have nothing that their rules name
+	FindingNoRule         FindingKind = "no_rule"         // no rule can be applied to events of Type
+	FindingSimilarSubject FindingKind = "similar_subject" // events have the tag in Detail, another spelling of the subject
+	FindingNoEvents       FindingKind = "no_events"       // the store has no event of the subject, but backups may
+)
+
+// ErasureFinding is a sign that the erasure of a subject has left personal data. It has no values.
+type ErasureFinding struct {
+	Kind FindingKind `json:"kind"`
+	Type string      `json:"type,omitempty"` // as stored
+
+	// Path is a place in an event, such as "/note", "metadata /imported/name" or "tag mail". A *
+	// stands for an item of a list, or for a key that may be a value itself.
+	Path   string `json:"path,omitempty"`
+	Detail string `json:"detail,omitempty"`
+
+	Events    uint64     `json:"events,omitempty"`    // stored or scheduled
+	Positions []Position `json:"positions,omitempty"` // of the first 10 stored ones
+}
+
+// Equal reports whether two findings are the same.
+func (f ErasureFinding) Equal(g ErasureFinding) bool {
+	samePlace := f.Type == g.Type && f.Path == g.Path && f.Detail == g.Detail
+	return samePlace && f.Kind == g.Kind && f.Events == g.Events && slices.Equal(f.Positions, g.Positions)
+}
+
+// String says what was found, and what to do.
+func (f ErasureFinding) String() string {
+	events := fmt.Sprintf("%d events of the type %q", f.Events, f.Type)
+	if f.Events == 1 {
+		events = fmt.Sprintf("1 event of the type %q", f.Type)
+	}
+	if len(f.Positions) > 0 {
+		events += fmt.Sprintf(" (see position %d)", f.Positions[0])
+	}
+	switch f.Kind {
+	case FindingUnchecked:
+		return fmt.Sprintf("the check is incomplete: %s; read the subject's events to see what is left", f.Detail)
+	case FindingValueRemains:
+		return fmt.Sprintf("a replaced value still occurs at %q in %s; add that place to a rule and erase again, or erase the stream", f.Path, events)
+	case FindingStillRead:
+		return fmt.Sprintf("readers still get a value at %q in %s; add a rule with the path that it is stored at, and erase again", f.Path, events)
+	case FindingUnfollowedStep:
+		return fmt.Sprintf("personal paths cannot be followed through the step %s, which concerns %s; give each version a rule of its own, and erase again", f.Detail, events)
+	case FindingUnmatchedPath:
+		return fmt.Sprintf("the path %q matched nothing in %s; if it is misspelled, correct the rule and erase again", f.Path, events)
+	case FindingUnchangedType:
+		return fmt.Sprintf("nothing changed in %s, because no path of the rules matched in %s; correct them and erase again", events, f.Detail)
+	case FindingNoRule:
+		return fmt.Sprintf("no rule fits %s, so nothing is erased there; declare the type's personal fields, or that it has none, and erase again", events)
+	case FindingSimilarSubject:
+		return fmt.Sprintf("the similar subject %q is not erased in %s; if it is the same person, erase it too", f.Detail, events)
+	case FindingNoEvents:
+		return "the store has no event of the subject, but backups or the log may; is the subject right?"
+	}
+	return fmt.Sprintf("%s: %s %q %s", f.Kind, events, f.Path, f.Detail)
+}
