@@ -53,7 +53,8 @@ type step struct {
 	from, to   uint32
 	renameType string // "": the type does not change
 	operations []operation
-	line       int // in the definition
+	outline    []operation // the operations for following paths, also after ParseOutline; they cannot be run
+	line       int         // in the definition
 }
 
 // RenamesTo returns the types to which the steps rename events.

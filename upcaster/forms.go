@@ -29,8 +29,8 @@ func UntaggedForms(definitions ...*Definition) (lacking []UntaggedForm) {
 				steps, rules = append(steps, d.steps...), append(rules, d.Tags...)
 			}
 		}
-		for _, family := range families(steps) {
-			lacking = append(lacking, untaggedIn(family, rules)...)
+		for _, family := range familiesOf(steps) {
+			lacking = append(lacking, untaggedIn(family.forms(), rules)...)
 		}
 	}
 	order := func(a, b UntaggedForm) int {
@@ -38,28 +38,6 @@ func UntaggedForms(definitions ...*Definition) (lacking []UntaggedForm) {
 	}
 	slices.SortFunc(lacking, func(a, b UntaggedForm) int { return cmp.Or(order(a, b), cmp.Compare(a.Like, b.Like)) })
 	return slices.CompactFunc(lacking, func(a, b UntaggedForm) bool { return order(a, b) == 0 })
-}
-
-// families returns the groups of forms that steps connect.
-func families(steps []*step) (all [][]typeVersion) {
-	neighbours := map[typeVersion][]typeVersion{}
-	for _, s := range steps {
-		from, to := typeVersion{s.typ, s.from}, typeVersion{s.becomes(), s.to}
-		neighbours[from], neighbours[to] = append(neighbours[from], to), append(neighbours[to], from)
-	}
-	for _, s := range steps {
-		var family []typeVersion
-		for next := []typeVersion{{s.typ, s.from}}; len(next) > 0; next = next[1:] {
-			if more, unvisited := neighbours[next[0]]; unvisited {
-				delete(neighbours, next[0])
-				family, next = append(family, next[0]), append(next, more...)
-			}
-		}
-		if family != nil {
-			all = append(all, family)
-		}
-	}
-	return all
 }
 
 func untaggedIn(family []typeVersion, rules []TagRule) (lacking []UntaggedForm) {

@@ -18,7 +18,7 @@ import (
 // programs. The error is an ErrInvalid or ErrTooLarge.
 func Parse(text []byte) (*Definition, error) { return new(reader).definition(text) }
 
-// ParseOutline is like Parse, but leaves out what the steps do to the data. So the types,
+// ParseOutline is like Parse, but its steps do nothing to the data. So the types,
 // versions and tags of a definition are known whatever this release makes of its programs.
 func ParseOutline(text []byte) (*Definition, error) { return (&reader{outline: true}).definition(text) }
 
@@ -131,13 +131,30 @@ func (r *reader) step(n *yaml.Node) *step {
 	if why := s.goesForward(); why != "" && r.Count() == before {
 		r.Fault(n, "%s: %s", s, why)
 	}
-	if !r.outline {
+	if r.outline {
+		s.outline = outlineOperations(values)
+	} else {
 		r.operations(s, values)
+		s.outline = s.operations
 	}
 	if len(s.operations) > OperationsMax {
 		r.Fault(n, "%s: it has %d operations; at most %d are allowed", s, len(s.operations), OperationsMax)
 	}
 	return s
+}
+
+// outlineOperations reads a step's operations without compiling its program, and never fails.
+// What this release cannot read counts as a program: nothing is known of its effect.
+func outlineOperations(values map[string]*yaml.Node) []operation {
+	var r reader
+	var s step
+	hasProgram := values["jq"] != nil
+	delete(values, "jq")
+	r.operations(&s, values)
+	if hasProgram || r.Count() > 0 {
+		return append(s.operations, operation{kind: jqOp})
+	}
+	return s.operations
 }
 
 // operations reads what a step does to the data. The order in the text does not

@@ -8,7 +8,6 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/cloudevents"
 	"github.com/firndb/firn/internal/rawjson"
 )
 
@@ -30,6 +29,15 @@ type PersonalRule struct {
 	data     []field
 	metadata []field
 	tagKeys  []string // of the stored tags that are dropped
+	item     string   // the path of the subject's id in the items of a list; "": all items are the subject's
+
+	id     ruleID        // of the declared rule
+	origin *PersonalRule // the declared part, if this rule was derived from steps
+}
+
+type ruleID struct {
+	upcaster string
+	index    int
 }
 
 // field is a path with its replacement.
@@ -39,9 +47,20 @@ type field struct {
 	value json.RawMessage
 }
 
+func newField(text string, value []byte) field {
+	return field{text: text, parts: splitAtStars(text), value: value}
+}
+
+func (p *PersonalRule) appliesTo(form typeVersion) bool {
+	return p.Type == form.typ && (p.version == 0 || p.version == form.version)
+}
+
+// ChoosesItem reports whether the rule replaces only in the subject's own item of a list.
+func (p *PersonalRule) ChoosesItem() bool { return p.item != "" }
+
 // Fits reports whether the rule is for an event as it is stored.
 func (p *PersonalRule) Fits(e *firn.Event) bool {
-	return e.Type == p.Type && (p.version == 0 || p.version == version(e.Schema)) &&
+	return p.appliesTo(typeVersion{e.Type, version(e.Schema)}) &&
 		!firn.IsSystem(e.Stream) && (p.category == "" || p.category == firn.Category(e.Stream))
 }
 
@@ -64,79 +83,12 @@ func (p *PersonalRule) Parts() (names []string) {
 
 // Erase replaces the personal parts of an event that the rule fits, and returns the names of those
 // that have changed. It changes no bytes that the event shares. ok is false if a path is to be
-// replaced in something that is no JSON; the event then stays as it is.
+// replaced in something that is no JSON, or if the rule chooses an item, which takes
+// [Personal.Apply]; the event then stays as it is.
 func (p *PersonalRule) Erase(e *firn.Event) (changed []string, ok bool) {
-	data, isJSON := e.Data, cloudevents.IsJSON(e.ContentType)
-	if p.allData {
-		if data = nil; isJSON {
-			data = []byte("{}")
-		}
-		if string(data) != string(e.Data) {
-			changed = append(changed, "data")
-		}
-	} else if len(p.data) > 0 && len(data) > 0 {
-		if data, changed, ok = replace(data, p.data, "", changed); !ok || !isJSON {
-			return nil, false
-		}
-	}
-	metadata := e.Metadata
-	if len(p.metadata) > 0 && len(metadata) > 0 {
-		if metadata, changed, ok = replace(metadata, p.metadata, "metadata ", changed); !ok {
-			return nil, false
-		}
-	}
-	e.Data, e.Metadata = data, metadata
-	e.Tags = slices.DeleteFunc(slices.Clone(e.Tags), func(tag string) bool {
-		key, _, _ := strings.Cut(tag, ":")
-		dropped := slices.Contains(p.tagKeys, key)
-		if dropped {
-			changed = append(changed, "tag "+key)
-		}
-		return dropped
-	})
-	return changed, true
-}
-
-// replace returns a document with the fields that it has replaced, and adds their names to changed.
-func replace(text []byte, fields []field, label string, changed []string) (_ []byte, _ []string, ok bool) {
-	doc, err := rawjson.Parse(text, dataBytesMax)
-	if err != nil {
-		return nil, nil, false
-	}
-	before := len(changed)
-	for _, f := range fields {
-		if f.replaceIn(&doc, f.parts) {
-			changed = append(changed, label+f.text)
-		}
-	}
-	if len(changed) == before {
-		return text, changed, true
-	}
-	return doc.Append(nil), changed, true
-}
-
-// replaceIn replaces what the rest of the path leads to. It adds nothing that is missing, and
-// leaves null as it is.
-func (f *field) replaceIn(v *rawjson.Value, parts []rawjson.Pointer) (changed bool) {
-	if v = v.Get(parts[0]); v == nil || v.Kind() == rawjson.Null {
-		return false
-	}
-	if len(parts) == 1 {
-		replacement, _ := rawjson.Parse(f.value, dataBytesMax) // it was checked with the rule
-		changed, *v = !v.SameText(&replacement), replacement
-		return changed
-	}
-	switch v.Kind() {
-	case rawjson.Array:
-		for i := range v.Len() {
-			changed = f.replaceIn(v.Item(i), parts[1:]) || changed
-		}
-	case rawjson.Object:
-		for _, member := range v.Members() {
-			changed = f.replaceIn(member, parts[1:]) || changed
-		}
-	}
-	return changed
+	x := erasing{stored: *e, event: e}
+	x.apply(p)
+	return x.Changed, x.Ruled
 }
 
 func (r *reader) personalRules(n *yaml.Node, d *Definition) (rules []PersonalRule) {
@@ -145,8 +97,9 @@ func (r *reader) personalRules(n *yaml.Node, d *Definition) (rules []PersonalRul
 		r.Fault(n, "%d rules for personal fields; give 1 to %d", len(items), PersonalRulesMax)
 		return nil
 	}
-	for _, item := range items {
+	for i, item := range items {
 		p := r.personalRule(item, d.Category)
+		p.id = ruleID{d.Name, i}
 		r.checkGivesNoTag(item, &p, d.Tags)
 		rules = append(rules, p)
 	}
@@ -163,6 +116,8 @@ func (r *reader) personalRule(n *yaml.Node, category string) PersonalRule {
 			p.version = r.number(e.Value, "version")
 		case "subject":
 			p.Subject, _ = r.Text(e.Value, "subject")
+		case "item":
+			p.item = r.item(e.Value)
 		case "replace":
 			p.data = r.fields(e.Value, e.Key)
 		case "metadata":
@@ -180,7 +135,7 @@ func (r *reader) personalRule(n *yaml.Node, category string) PersonalRule {
 				}
 			}
 		default:
-			r.Fault(e.At, "unknown key %q; a rule for personal fields has type, version, subject, replace, metadata, data and tags", clip(e.Key))
+			r.Fault(e.At, "unknown key %q; a rule for personal fields has type, version, subject, item, replace, metadata, data and tags", clip(e.Key))
 		}
 	}
 	if why := checkType(p.Type); why != "" {
@@ -192,7 +147,35 @@ func (r *reader) personalRule(n *yaml.Node, category string) PersonalRule {
 	if p.allData && p.data != nil {
 		r.Fault(n, "the rule has both replace and data: %s; give one of them", allData)
 	}
+	if p.item != "" {
+		r.checkWithinItem(n, &p)
+	}
 	return p
+}
+
+func (r *reader) item(n *yaml.Node) string {
+	pointer, ok := r.path(n, "item")
+	if !ok {
+		return ""
+	}
+	if !path(pointer.String()).hasStar() {
+		r.Fault(n, "item: %q has no *; give the path of the subject's id in a list, as in /guests/*/id", clip(pointer.String()))
+		return ""
+	}
+	return pointer.String()
+}
+
+// checkWithinItem refuses a rule that chooses an item, and would still erase data of the others.
+func (r *reader) checkWithinItem(n *yaml.Node, p *PersonalRule) {
+	list := path(p.item).list()
+	if p.allData {
+		r.Fault(n, "the rule has both item and data: %s; name the item's paths under replace", allData)
+	}
+	for _, f := range p.data {
+		if !path(f.text).startsWith(list) {
+			r.Fault(n, "%s is not within the item %s; write the whole path, or give it a rule without item", clip(f.text), clip(string(list)))
+		}
+	}
 }
 
 // replacementDepthMax limits how deeply a replacement is nested.
@@ -203,9 +186,8 @@ func (r *reader) fields(n *yaml.Node, what string) (fields []field) {
 		if _, ok := r.pointer(e.At, e.Key, false); !ok {
 			continue
 		}
-		f := field{text: e.Key, parts: splitAtStars(e.Key)}
-		f.value, _ = r.JSON(e.Value, replacementDepthMax)
-		fields = append(fields, f)
+		value, _ := r.JSON(e.Value, replacementDepthMax)
+		fields = append(fields, newField(e.Key, value))
 	}
 	// Their order must not matter, because a stored erasure has them in another one.
 	slices.SortFunc(fields, func(a, b field) int { return strings.Compare(a.text, b.text) })

@@ -85,6 +85,10 @@ func TestFaultyPersonalRules(t *testing.T) {
 		`{type: T, subject: c, data: none}`:                     "write all",
 		`{type: T, subject: c, data: all, replace: {/a: 1}}`:    "both",
 		`{type: T, subject: c, tags: ["mail:x"]}`:               "before its colon",
+		`{type: T, subject: c, item: /id}`:                      "has no *",
+		`{type: T, subject: c, item: ""}`:                       "name a part",
+		`{type: T, subject: c, item: /g/*/id, data: all}`:       "both item",
+		`{type: T, subject: c, item: /g/*, replace: {/n: 0}}`:   "not within the item",
 		`{type: T, subject: c, fields: [/a]}`:                   "unknown key",
 		`{type: T, subject: c, replace: {/customer: "erased"}}`: "gives the tag customer",
 	} {

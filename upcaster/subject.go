@@ -3,6 +3,7 @@ package upcaster
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn"
 )
@@ -10,9 +11,16 @@ import (
 // Personal is all that is needed to erase the subjects with one key: the rules that derive their
 // tags, and those for their personal fields. An erasure stores it, so that it can be made again
 // in a store that was restored to before these were defined.
-type Personal struct{ parts []*Definition }
+type Personal struct {
+	parts []*Definition
 
-// PersonalRules collects the rules for a key. It returns nil if none declares personal fields.
+	// These are not stored.
+	gaps     map[string][]gap // by category; "": the others
+	untagged []Unfollowed
+}
+
+// PersonalRules collects the rules for a key, and follows their paths through the steps to all
+// other versions and names of their types. It returns nil if none declares personal fields.
 func PersonalRules(key string, upcasters []*Definition) *Personal {
 	p := &Personal{}
 	for _, d := range upcasters {
@@ -26,7 +34,48 @@ func PersonalRules(key string, upcasters []*Definition) *Personal {
 	if len(p.Types()) == 0 {
 		return nil
 	}
+	p.follow(upcasters)
 	return p
+}
+
+// rules yields the rules for personal fields, the declared ones first.
+func (p *Personal) rules(yield func(*PersonalRule) bool) {
+	for _, d := range p.parts {
+		for i := range d.Personal {
+			if !yield(&d.Personal[i]) {
+				return
+			}
+		}
+	}
+}
+
+// Only returns one of the rules that [PersonalRules] was given, and what was followed from it.
+func (p *Personal) Only(declared *PersonalRule) *Personal {
+	only := &Personal{}
+	for _, d := range p.parts {
+		part := *d
+		part.Personal = slices.DeleteFunc(slices.Clone(d.Personal), func(r PersonalRule) bool { return r.id != declared.id })
+		if len(part.Tags)+len(part.Personal) > 0 {
+			only.parts = append(only.parts, &part)
+		}
+	}
+	return only
+}
+
+// Fits reports whether a rule is for an event as it is stored.
+func (p *Personal) Fits(e *firn.Event) bool {
+	for rule := range p.rules {
+		if rule.Fits(e) {
+			return true
+		}
+	}
+	return false
+}
+
+// ChoosesItems reports whether a rule chooses the subject's item of a list. Releases before
+// cluster version 5 refuse such a rule.
+func (p *Personal) ChoosesItems() bool {
+	return slices.ContainsFunc(slices.Collect(p.rules), (*PersonalRule).ChoosesItem)
 }
 
 // Types returns the stored types that have a rule for personal fields, sorted.
@@ -62,28 +111,46 @@ func (p *Personal) DerivesAs(upcasters []*Definition) bool {
 
 // Concerns reports whether a stored event has a subject's tag, stored or derived.
 func (p *Personal) Concerns(e *firn.Event, subject string) bool {
+	return slices.Contains(p.tags(e), subject)
+}
+
+// OtherSubjects reports whether a stored event has another tag with the subject's key.
+func (p *Personal) OtherSubjects(e *firn.Event, subject string) bool {
+	key, _, _ := strings.Cut(subject, ":")
+	return slices.ContainsFunc(p.tags(e), func(tag string) bool { return tag != subject && strings.HasPrefix(tag, key+":") })
+}
+
+func (p *Personal) tags(e *firn.Event) []string {
 	tags := slices.Clone(e.Tags)
 	for _, d := range p.parts {
 		for i := range d.Tags {
 			tags = d.Tags[i].AppendTags(tags, e.Stream, Shape{Type: e.Type, Schema: e.Schema, ContentType: e.ContentType, Data: e.Data})
 		}
 	}
-	return slices.Contains(tags, subject)
+	return tags
 }
 
-// Erase applies every rule that fits a stored event, and returns the names of the parts that have
-// changed. ruled is false if none could be applied.
-func (p *Personal) Erase(e *firn.Event) (changed []string, ruled bool) {
-	for _, d := range p.parts {
-		for i := range d.Personal {
-			if rule := &d.Personal[i]; rule.Fits(e) {
-				fields, ok := rule.Erase(e)
-				changed, ruled = append(changed, fields...), ruled || ok
-			}
+// Apply erases a subject, such as "customer:78", from a stored event by every rule that fits.
+// It changes no bytes that the event shares.
+func (p *Personal) Apply(e *firn.Event, subject string) Outcome {
+	x := erasing{stored: *e, event: e, subject: subject}
+	for rule := range p.rules {
+		if rule.Fits(e) {
+			x.apply(rule)
 		}
 	}
-	return changed, ruled
+	return x.Outcome
 }
+
+// EraseSubject is like [Personal.Apply], and returns the names of the parts that have changed.
+// ruled is false if no rule could be applied.
+func (p *Personal) EraseSubject(e *firn.Event, subject string) (changed []string, ruled bool) {
+	o := p.Apply(e, subject)
+	return o.Changed, o.Ruled
+}
+
+// Erase is like [Personal.EraseSubject], but cannot apply rules that choose an item.
+func (p *Personal) Erase(e *firn.Event) (changed []string, ruled bool) { return p.EraseSubject(e, "") }
 
 // The rules as a definition has them. JSON is YAML, so [ParseOutline] reads them.
 type (
@@ -103,6 +170,7 @@ type (
 		Type     string                     `json:"type"`
 		Version  uint32                     `json:"version,omitempty"`
 		Subject  string                     `json:"subject"`
+		Item     string                     `json:"item,omitempty"`
 		Replace  map[string]json.RawMessage `json:"replace,omitempty"`
 		Metadata map[string]json.RawMessage `json:"metadata,omitempty"`
 		Data     string                     `json:"data,omitempty"`
@@ -119,7 +187,7 @@ func (p *Personal) MarshalJSON() ([]byte, error) {
 			parts[i].Tags = append(parts[i].Tags, tagText{t.Type, t.version, t.Key, t.from})
 		}
 		for _, r := range d.Personal {
-			text := personalText{Type: r.Type, Version: r.version, Subject: r.Subject, Replace: byPath(r.data), Metadata: byPath(r.metadata), Tags: r.tagKeys}
+			text := personalText{Type: r.Type, Version: r.version, Subject: r.Subject, Item: r.item, Replace: byPath(r.data), Metadata: byPath(r.metadata), Tags: r.tagKeys}
 			if r.allData {
 				text.Data = allData
 			}
@@ -149,6 +217,7 @@ func ParsePersonal(text []byte) (*Personal, error) {
 		if err != nil {
 			return nil, err
 		}
+		d.linkFollowed()
 		p.parts = append(p.parts, d)
 	}
 	if len(p.Types()) == 0 {

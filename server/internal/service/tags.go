@@ -77,6 +77,8 @@ func (s *Service) checkTagRules(ctx context.Context, class firn.DefinitionClass,
 	switch d, err := upcaster.ParseOutline(text); {
 	case err != nil:
 		return err
+	case slices.ContainsFunc(d.Personal, func(r upcaster.PersonalRule) bool { return r.ChoosesItem() }):
+		return s.requireVersion(ctx, command.Version5, "a rule for personal fields that chooses an item")
 	case d.Personal != nil:
 		return s.requireVersion(ctx, command.VersionErasure, "an upcaster that declares personal fields")
 	case d.Tags != nil:

@@ -1,0 +1,151 @@
+package upcaster
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/firndb/firn"
+)
+
+// Unfollowed is a step because of which an erasure may miss values in a stored type and version.
+type Unfollowed struct {
+	Type   string
+	Schema uint32
+
+	Upcaster string // that has the step
+	Step     string // such as "Placed 1 to 2"
+	Why      string
+}
+
+func (u Unfollowed) String() string {
+	return fmt.Sprintf("step %s of %s: %s", u.Step, u.Upcaster, u.Why)
+}
+
+func unfollowed(form typeVersion, s *step, why string) Unfollowed {
+	return Unfollowed{Type: form.typ, Schema: form.version, Upcaster: s.upcaster, Step: s.String(), Why: why}
+}
+
+// gap is an Unfollowed with the events that it concerns.
+type gap struct {
+	Unfollowed
+	andLater bool // also versions after Schema
+	unless   path // not events that have this declared path; "": all
+}
+
+// gaps returns the losses that the declared rules of a form do not make up for.
+func (s *scope) gaps(f *family, form typeVersion, losses []loss) (gaps []gap) {
+	for _, l := range losses {
+		g := gap{Unfollowed: unfollowed(form, l.step, l.why), andLater: form == f.today}
+		switch declared := s.declares(form, string(l.path)); {
+		case s.declares(form, "data"):
+			continue
+		case declared && l.reach == samePath:
+			continue
+		case declared && l.forward && l.reach == anyPath:
+			g.unless = l.path
+		}
+		gaps = append(gaps, g)
+	}
+	return gaps
+}
+
+func (g *gap) concerns(e *firn.Event) bool {
+	later := g.andLater && version(e.Schema) > g.Schema
+	if e.Type != g.Type || version(e.Schema) != g.Schema && !later {
+		return false
+	}
+	var doc document
+	if g.unless == "" || !doc.parse(e.Data, e.Data) {
+		return true
+	}
+	w := fieldWalk{field: newField(string(g.unless), []byte("null"))}
+	w.replace(&doc.stored, nil, 0)
+	return !w.matched
+}
+
+// untagged returns the forms in which the field that gives the subject's tag has another path or
+// type, and no rule for tags reads it. Rules for tags do not follow steps: see [TagRule].
+func (s *scope) untagged(f *family) (all []Unfollowed) {
+	hasPersonal := func(r *PersonalRule) bool { return len(r.Parts()) > 0 && slices.ContainsFunc(f.forms(), r.appliesTo) }
+	if !slices.ContainsFunc(s.rules, hasPersonal) {
+		return nil
+	}
+	for _, step := range f.steps {
+		for i := range s.tags {
+			rule := &s.tags[i]
+			for _, forward := range []bool{true, false} {
+				near, far := step.result(), step.source()
+				if forward {
+					near, far = far, near
+				}
+				if rule.appliesTo(near) && !s.tagsAcross(step, forward, rule, far) {
+					why := fmt.Sprintf("no rule for tags gives version %d of %s the tag %s, so only events that were appended with it are found", far.version, far.typ, rule.Key)
+					all = append(all, unfollowed(far, step, why))
+				}
+			}
+		}
+	}
+	return all
+}
+
+// tagsAcross reports whether the form on the other side of a step gets the tag that a rule gives.
+func (s *scope) tagsAcross(step *step, forward bool, rule *TagRule, far typeVersion) bool {
+	var sources []string
+	for i := range s.tags {
+		if s.tags[i].appliesTo(far) {
+			sources = append(sources, s.tags[i].from)
+		}
+	}
+	if rule.from == fromStream || slices.Contains(sources, fromStream) || len(sources) == 0 {
+		return len(sources) > 0
+	}
+	places, _ := cross(step, forward, []place{{path: path(rule.from), value: "null"}})
+	return !slices.ContainsFunc(places, func(p place) bool {
+		return p.path != path(rule.from) && !slices.Contains(sources, string(p.path))
+	})
+}
+
+// Unfollowed returns the steps through which personal paths could not be followed to a stored
+// event. Only the result of [PersonalRules] knows steps. It may be nil.
+func (p *Personal) Unfollowed(e *firn.Event) (all []Unfollowed) {
+	if p == nil || firn.IsSystem(e.Stream) {
+		return nil
+	}
+	gaps, named := p.gaps[firn.Category(e.Stream)]
+	if !named {
+		gaps = p.gaps[""]
+	}
+	for i := range gaps {
+		if gaps[i].concerns(e) {
+			all = append(all, gaps[i].Unfollowed)
+		}
+	}
+	return sortedSet(all)
+}
+
+// AllUnfollowed returns what [Personal.Unfollowed] can return for any event.
+func (p *Personal) AllUnfollowed() (all []Unfollowed) {
+	for _, gaps := range p.gaps {
+		for _, g := range gaps {
+			all = append(all, g.Unfollowed)
+		}
+	}
+	return sortedSet(all)
+}
+
+// Untagged returns the steps on whose other side no rule derives the subject's tag. An erasure
+// finds such events only by a stored tag. Like [Personal.Unfollowed], it accepts nil.
+func (p *Personal) Untagged() []Unfollowed {
+	if p == nil {
+		return nil
+	}
+	return sortedSet(slices.Clone(p.untagged))
+}
+
+func sortedSet(all []Unfollowed) []Unfollowed {
+	slices.SortFunc(all, func(a, b Unfollowed) int {
+		return cmp.Or(cmp.Compare(a.Type, b.Type), cmp.Compare(a.Schema, b.Schema), cmp.Compare(a.String(), b.String()))
+	})
+	return slices.Compact(all)
+}
