@@ -25,6 +25,7 @@ type Options struct {
 	Knows      uint64       // the highest cluster version that this node supports; 0: command.VersionNow; tests use later ones
 
 	Archive           Objects // nil: reading a dropped layer is an ErrUnavailable
+	ArchivePatient    bool    // requests to Archive have no time limit, because it retries and gives up by itself
 	ArchiveCacheBytes int64   // for pages of objects, on the disk; 0: 1 GiB
 
 	FollowerLayers int // layers that all followers together may hold beside the cache; 0: 8

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -15,7 +16,7 @@ func wireBucket(s *continuous.Status) *wire.BucketStatus {
 	}
 	b := &wire.BucketStatus{
 		URL: s.URL, Endpoint: s.Endpoint, Keep: s.Keep, Lag: s.Lag, Upload: s.Upload, Base: s.Base,
-		Stranded: s.Stranded, Trouble: s.Trouble, Advice: s.Advice,
+		Stranded: s.Stranded, Trouble: s.Trouble, Advice: cmp.Or(s.Advice, s.Notice),
 	}
 	for _, span := range s.Spans {
 		b.Spans = append(b.Spans, wire.BucketSpan{From: span.From.Position, FromTime: span.From.Time, To: span.To.Position, ToTime: span.To.Time})

@@ -14,7 +14,7 @@ type ArchivedObject = command.Object
 
 // engineOptions returns the options of the engine that is restored.
 func (o *RestoreOptions) engineOptions(d *dataDir) engine.Options {
-	return engine.Options{FS: d.fs, Archive: o.Archive}
+	return engine.Options{FS: d.fs, Archive: o.Archive, ArchivePatient: true}
 }
 
 // unarchive makes all layers local, unless the restored cluster will read the archive.

@@ -18,4 +18,5 @@ type Options struct {
 	URL      string // s3://BUCKET/PREFIX or file:///DIRECTORY
 	Endpoint string // the URL of a provider other than AWS
 	KeyFile  string // of age identities; the first encrypts, and all decrypt. "": no encryption
+	Retry    Retry  // of requests to a server
 }

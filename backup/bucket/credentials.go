@@ -25,6 +25,7 @@ const (
 type credentialSource struct {
 	region  string
 	renewAt time.Time
+	last    credentials.Value
 }
 
 func (s *credentialSource) IsExpired() bool { return !time.Now().Before(s.renewAt) }
@@ -35,6 +36,10 @@ func (s *credentialSource) Retrieve() (credentials.Value, error) {
 
 func (s *credentialSource) RetrieveWithCredContext(*credentials.CredContext) (credentials.Value, error) {
 	value, err := s.find()
+	if left := time.Until(s.last.Expiration); err != nil && left > 0 { // the renewal was early
+		s.renewAt = time.Now().Add(min(rereadAfter, left/2))
+		return s.last, nil
+	}
 	if err != nil {
 		return credentials.Value{}, err
 	}
@@ -42,7 +47,7 @@ func (s *credentialSource) RetrieveWithCredContext(*credentials.CredContext) (cr
 	if !value.Expiration.IsZero() {
 		lasts = time.Until(value.Expiration) / 2
 	}
-	s.renewAt = time.Now().Add(lasts)
+	s.last, s.renewAt = value, time.Now().Add(lasts)
 	return value, nil
 }
 
@@ -61,10 +66,10 @@ func (s *credentialSource) find() (credentials.Value, error) {
 		return credentials.Value{}, firn.Errorf(firn.ErrUnauthenticated, "the AWS profile assumes a role or uses SSO, which is not supported; use another profile with `credential_process = aws configure export-credentials --profile NAME`")
 	}
 	if section, ok := p.find("aws_access_key_id"); ok {
-		return keys(section.file, section.Key("aws_access_key_id").String(), section.Key("aws_secret_access_key").String(), section.Key("aws_session_token").String())
+		return keys(section.file, section.get("aws_access_key_id"), section.get("aws_secret_access_key"), section.get("aws_session_token"))
 	}
 	if section, ok := p.find("credential_process"); ok {
-		return ask("credential_process in "+section.file, &credentials.FileAWSCredentials{Filename: section.file, Profile: section.Name()})
+		return ask("credential_process in "+section.file, credentialProcess(section.Key("credential_process").String()))
 	}
 	direct := &http.Transport{DisableKeepAlives: true} // these services are local, so no proxy
 	if anySet("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "AWS_CONTAINER_CREDENTIALS_FULL_URI") {
@@ -93,7 +98,11 @@ func keys(source, id, secret, token string) (credentials.Value, error) {
 	return value, nil
 }
 
-func ask(source string, provider credentials.Provider) (credentials.Value, error) {
+type credentialProvider interface {
+	RetrieveWithCredContext(*credentials.CredContext) (credentials.Value, error)
+}
+
+func ask(source string, provider credentialProvider) (credentials.Value, error) {
 	given, err := provider.RetrieveWithCredContext(&credentials.CredContext{})
 	if err != nil {
 		return credentials.Value{}, firn.Errorf(firn.ErrUnauthenticated, "%s gave no credentials: %v", source, withoutURL(err))

@@ -47,7 +47,7 @@ func openProvider(o Options) (Bucket, error) {
 	case kind == "file":
 		return nil, firn.Errorf(firn.ErrInvalid, "%q names no absolute path; write file:///DIRECTORY, with three slashes", o.URL)
 	case kind == "s3":
-		return openS3(rest, o.Endpoint, stallTimeout)
+		return openS3(rest, o.Endpoint, stallTimeout, o.Retry)
 	}
 	return nil, firn.Errorf(firn.ErrInvalid, "%q is not the URL of a bucket; %s. Other providers are reached through their S3 API, with --bucket-endpoint", o.URL, urlForms)
 }

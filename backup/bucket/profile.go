@@ -22,6 +22,9 @@ type profileSection struct {
 	*ini.Section
 }
 
+// get returns a value without its quotes, which only a command line needs.
+func (s profileSection) get(key string) string { return strings.Trim(s.Key(key).String(), `"'`) }
+
 func readProfile() (profile, error) {
 	name := cmp.Or(os.Getenv("AWS_PROFILE"), "default")
 	var p profile
@@ -44,7 +47,7 @@ func readProfile() (profile, error) {
 		if err != nil {
 			return nil, firn.Errorf(firn.ErrInvalid, "cannot read the settings of AWS: %v", err)
 		}
-		parsed, err := ini.Load([]byte(text))
+		parsed, err := ini.LoadSources(ini.LoadOptions{PreserveSurroundedQuote: true}, []byte(text))
 		if err != nil { // which quotes the line, and so perhaps a secret
 			return nil, firn.Errorf(firn.ErrInvalid, "%s has a line that is neither [PROFILE] nor NAME = VALUE", file)
 		}
@@ -64,7 +67,7 @@ func readProfile() (profile, error) {
 // find returns the first section that sets a key.
 func (p profile) find(key string) (profileSection, bool) {
 	for _, section := range p {
-		if section.Key(key).String() != "" {
+		if section.get(key) != "" {
 			return section, true
 		}
 	}
@@ -73,7 +76,7 @@ func (p profile) find(key string) (profileSection, bool) {
 
 func (p profile) get(key string) string {
 	if section, ok := p.find(key); ok {
-		return section.Key(key).String()
+		return section.get(key)
 	}
 	return ""
 }

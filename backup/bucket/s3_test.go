@@ -35,6 +35,7 @@ func TestRefusals(t *testing.T) {
 		{403, s3Error("SignatureDoesNotMatch"), firn.ErrUnauthenticated, "AWS_SECRET_ACCESS_KEY"},
 		{403, s3Error("RequestTimeTooSkewed"), firn.ErrUnauthenticated, "clock"},
 		{403, s3Error("AccessDenied"), firn.ErrForbidden, "allow them s3:"},
+		{403, tag("Error", tag("Code", "AccessDenied"), tag("Message", buckettest.SecretKey+" may not perform: kms:GenerateDataKey on arn:aws:kms:eu")), firn.ErrForbidden, "allow them kms:GenerateDataKey on"},
 		{404, s3Error("NoSuchBucket"), firn.ErrInvalid, "create it"},
 		{400, s3Error("AuthorizationHeaderMalformed"), firn.ErrInvalid, "AWS_REGION=eu-west-3"},
 		{503, "a proxy repeats " + buckettest.SecretKey, firn.ErrUnavailable, "503"},
@@ -81,7 +82,7 @@ func TestStallsEnd(t *testing.T) {
 		}
 		<-t.Context().Done()
 	})
-	b, err := bucket.OpenS3("firn", o.Endpoint, 30*time.Millisecond)
+	b, err := bucket.OpenS3("firn", o.Endpoint, 30*time.Millisecond, bucket.Retry{})
 	must(t, err)
 	_, err = get(t.Context(), b, "half")
 	for _, err := range append(everyCall(t.Context(), b), err) {
@@ -117,42 +118,4 @@ func TestOwnAuthority(t *testing.T) {
 	wantError(t, err, firn.ErrUnavailable, "AWS_CA_BUNDLE")
 	t.Setenv("AWS_CA_BUNDLE", write(t, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))))
 	wantNames(t, open(t, o), "", "")
-}
-
-func TestRules(t *testing.T) {
-	const (
-		enabled = "<Status>Enabled</Status>"
-		expire  = "<Expiration><Days>7</Days></Expiration>"
-		deletes = `the lifecycle rule "r" deletes objects after 7 days`
-		old     = "<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>"
-	)
-	for rule, want := range map[string]bucket.Rules{
-		"":                                       {Versioned: true, Unknown: true},
-		enabled + expire:                         {Versioned: true, Expiry: deletes},
-		"<Status>Disabled</Status>" + expire:     {Versioned: true},
-		enabled + expire + "<Prefix>sh</Prefix>": {Versioned: true, Expiry: deletes},
-		enabled + expire + "<Filter><Prefix>shop/h/</Prefix></Filter>": {Versioned: true, Expiry: deletes},
-		enabled + expire + "<Filter><Prefix>shop2/</Prefix></Filter>":  {Versioned: true},
-		enabled + expire + "<Filter><Tag><Key>k</Key></Tag></Filter>":  {Versioned: true},
-		enabled + old: {},
-		enabled + old + "<Filter><Prefix>shop/h/</Prefix></Filter>":                  {Versioned: true},
-		enabled + "<Transition><StorageClass>GLACIER_IR</StorageClass></Transition>": {Versioned: true},
-		enabled + "<Transition><StorageClass>GLACIER</StorageClass></Transition>": {
-			Versioned: true, Expiry: `the lifecycle rule "r" moves objects to GLACIER, where they cannot be read`,
-		},
-	} {
-		b := open(t, mock(t, func(w http.ResponseWriter, r *http.Request) {
-			switch {
-			case r.URL.Query().Has("versioning"):
-				fmt.Fprint(w, "<VersioningConfiguration>"+enabled+"</VersioningConfiguration>")
-			case rule == "":
-				w.WriteHeader(http.StatusNotImplemented)
-			default:
-				fmt.Fprint(w, "<LifecycleConfiguration><Rule><ID>r</ID>"+rule+"</Rule></LifecycleConfiguration>")
-			}
-		}))
-		if got, err := b.Rules(t.Context()); err != nil || got != want {
-			t.Errorf("%s: %+v, %v; want %+v", rule, got, err, want)
-		}
-	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -15,6 +16,14 @@ import (
 )
 
 var errNotS3 = errors.New("the answer is not one of S3; check --bucket-endpoint and its port")
+
+// keyAction finds the permission on a bucket's own key that a refusal names.
+var keyAction = regexp.MustCompile(`\bkms:[A-Z][A-Za-z]+`)
+
+// hasS3Code reports whether the body of an answer was an error of S3. If not, its code is HTTP's status.
+func hasS3Code(answer minio.ErrorResponse) bool {
+	return !strings.HasPrefix(answer.Code, strconv.Itoa(answer.StatusCode))
+}
 
 func errorCode(err error) string {
 	answer, _ := errors.AsType[minio.ErrorResponse](err)
@@ -65,8 +74,11 @@ func (b *s3) explain(action, name string, err error) error {
 	case answer.StatusCode == http.StatusUnauthorized:
 		return fail(firn.ErrUnauthenticated, "the credentials were refused; check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the profile or role")
 	case answer.StatusCode == http.StatusForbidden, answer.Code == minio.AccessDenied:
+		if named := keyAction.FindString(answer.Message); named != "" {
+			action = named + " on the bucket's KMS key"
+		}
 		return fail(firn.ErrForbidden, "access was denied (%s); check the credentials, and allow them %s", answer.Code, action)
-	case strings.HasPrefix(answer.Code, strconv.Itoa(answer.StatusCode)): // the library found no error of S3 in the body
+	case !hasS3Code(answer):
 		return fail(firn.ErrUnavailable, "the server answered %s", answer.Code)
 	}
 	return fail(firn.ErrUnavailable, "the server answered %s: %.200q", answer.Code, answer.Message)

@@ -1,84 +1,213 @@
 package bucket
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/xml"
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"strings"
-	"time"
 
 	"github.com/minio/minio-go/v7"
-	"github.com/minio/minio-go/v7/pkg/lifecycle"
 
 	"github.com/firndb/firn"
 )
 
-func (b *s3) Rules(ctx context.Context) (Rules, error) {
-	var rules Rules
-	versioning, err := b.client.GetBucketVersioning(ctx, b.bucket)
-	if err != nil && !b.doesNotTell(err) {
-		return Rules{}, b.explain("s3:GetBucketVersioning", "", err)
-	}
-	rules.Unknown = err != nil
-	rules.Versioned = versioning.Enabled() || versioning.Suspended() // suspending keeps the old versions
+// setting is a part of a bucket's configuration.
+type setting struct {
+	title, parameter, permission string
+}
 
-	config, err := b.client.GetBucketLifecycle(ctx, b.bucket)
-	switch {
-	case errorCode(err) == "NoSuchLifecycleConfiguration":
-	case b.doesNotTell(err):
-		rules.Unknown = true
-	case err != nil:
-		return Rules{}, b.explain("s3:GetLifecycleConfiguration", "", err)
-	default:
-		for _, rule := range config.Rules {
-			addRule(&rules, rule, b.prefix)
+var (
+	versioningSetting = setting{"versioning", "versioning", "s3:GetBucketVersioning"}
+	lifecycleSetting  = setting{"lifecycle rules", "lifecycle", "s3:GetLifecycleConfiguration"}
+	lockSetting       = setting{"Object Lock", "object-lock", "s3:GetBucketObjectLockConfiguration"}
+	tieringSetting    = setting{"Intelligent-Tiering", "intelligent-tiering", "s3:GetIntelligentTieringConfiguration"}
+)
+
+// rulesReader collects the rules from a bucket's settings.
+type rulesReader struct {
+	Rules
+	from        *s3
+	hasVersions bool
+	hasTiers    bool
+}
+
+func (b *s3) Rules(ctx context.Context) (Rules, error) {
+	r := &rulesReader{from: b, hasTiers: b.sawTiering.Load()}
+	for _, read := range []func(context.Context) error{r.readVersioning, r.readLifecycle, r.readLock, r.readTiering} {
+		if err := read(ctx); err != nil {
+			return Rules{}, err
 		}
 	}
-	return rules, nil
+	return r.Rules, nil
 }
 
-// doesNotTell reports whether the provider lacks a call, or the credentials the right to it.
-func (b *s3) doesNotTell(err error) bool {
-	_, otherAnswer := errors.AsType[xml.UnmarshalError](err)
-	answer, _ := errors.AsType[minio.ErrorResponse](err)
-	lacksCall := answer.StatusCode == http.StatusNotImplemented || answer.StatusCode == http.StatusMethodNotAllowed || answer.Code == minio.NotImplemented
-	return otherAnswer || lacksCall || errors.Is(b.explain("", "", err), firn.ErrForbidden)
-}
-
-// addRule notes what a lifecycle rule does to the objects under a prefix. They have no tags.
-func addRule(r *Rules, rule lifecycle.Rule, prefix string) {
-	filter := rule.RuleFilter
-	rulePrefix := cmp.Or(rule.Prefix, filter.Prefix, filter.And.Prefix)
-	coversPrefix := strings.HasPrefix(prefix, rulePrefix)
-	overlaps := coversPrefix || strings.HasPrefix(rulePrefix, prefix)
-	needsTags := !filter.Tag.IsEmpty() || len(filter.And.Tags) > 0
-	if rule.Status != "Enabled" || !overlaps || needsTags {
-		return
+// get returns a setting, which is empty if it is not set or the server has no such feature. If it
+// is refused or is no XML, get notes that in the rules, and known is false.
+func (r *rulesReader) get(ctx context.Context, s setting, token string) (root element, known bool, _ error) {
+	query := url.Values{s.parameter: {""}}
+	if token != "" {
+		query.Set("continuation-token", token)
 	}
-	old := rule.NoncurrentVersionExpiration
-	sparesSizes := cmp.Or(filter.ObjectSizeLessThan, filter.ObjectSizeGreaterThan, filter.And.ObjectSizeLessThan, filter.And.ObjectSizeGreaterThan) != 0
-	if coversPrefix && !sparesSizes && old.NoncurrentDays > 0 && old.NewerNoncurrentVersions == 0 {
-		r.Versioned = false
-	}
-	if effect := effectOf(rule); effect != "" && r.Expiry == "" {
-		r.Expiry = fmt.Sprintf("the lifecycle rule %q %s", rule.ID, effect)
-	}
-}
-
-func effectOf(rule lifecycle.Rule) string {
-	class := rule.Transition.StorageClass
+	var body []byte
+	var failure error
+	err := r.from.call(ctx, s.permission, "", func() error {
+		body, failure = r.from.query(ctx, query, nil)
+		return failure
+	})
+	answer, isAnswer := errors.AsType[minio.ErrorResponse](failure)
 	switch {
-	case rule.Expiration.Days > 0:
-		return fmt.Sprintf("deletes objects after %d days", rule.Expiration.Days)
-	case rule.AllVersionsExpiration.Days > 0:
-		return fmt.Sprintf("deletes objects after %d days", rule.AllVersionsExpiration.Days)
-	case !rule.Expiration.IsDateNull():
-		return "deletes objects from " + rule.Expiration.Date.Format(time.DateOnly)
-	case class == "GLACIER", class == "DEEP_ARCHIVE":
-		return "moves objects to " + class + ", where they cannot be read"
+	case err == nil:
+		root, known = r.parse(s, body)
+		return root, known, nil
+	case isNotSet(answer):
+		return element{}, true, nil
+	case !isAnswer, mayPass(failure, false), errors.Is(err, firn.ErrUnauthenticated), errors.Is(err, firn.ErrInvalid):
+		return element{}, false, err
+	case lacksCall(answer):
+		r.noteLack(s)
+		return element{}, true, nil
 	}
-	return ""
+	reason := fmt.Sprintf("the server answered %.60s", answer.Code)
+	if errors.Is(err, firn.ErrForbidden) {
+		reason = "access was denied; allow " + s.permission
+	}
+	r.noteRefusal(s, reason)
+	return element{}, false, nil
+}
+
+func isNotSet(answer minio.ErrorResponse) bool {
+	switch answer.Code {
+	case "NoSuchLifecycleConfiguration", "NoSuchLifecycle", "NoSuchConfiguration", "ObjectLockConfigurationNotFoundError", "NoSuchObjectLockConfiguration":
+		return true
+	}
+	return answer.StatusCode == http.StatusNoContent
+}
+
+func lacksCall(answer minio.ErrorResponse) bool {
+	return answer.StatusCode == http.StatusNotImplemented || answer.StatusCode == http.StatusMethodNotAllowed || answer.Code == minio.NotImplemented
+}
+
+func (r *rulesReader) parse(s setting, body []byte) (root element, known bool) {
+	err := xml.Unmarshal(body, &root)
+	switch {
+	case len(bytes.TrimSpace(body)) == 0, isListing(root.XMLName): // the server has ignored the parameter
+		r.noteLack(s)
+		return element{}, true
+	case err == nil && root.text() == "":
+		return root, true
+	case s == lifecycleSetting, s == tieringSetting:
+		r.Unclear = cmp.Or(r.Unclear, "the server's answer about "+s.title+" is not understood")
+	default:
+		r.noteRefusal(s, notUnderstood)
+	}
+	return element{}, false
+}
+
+// noteLack notes a feature that the server lacks. Only lifecycle rules are often set by other means.
+func (r *rulesReader) noteLack(s setting) { r.Unknown = r.Unknown || s == lifecycleSetting }
+
+const notUnderstood = "the answer is not understood"
+
+func (r *rulesReader) noteRefusal(s setting, reason string) {
+	r.Unknown = true
+	r.Refused = strings.TrimPrefix(fmt.Sprintf("%s, %s (%s)", r.Refused, s.title, reason), ", ")
+}
+
+func (r *rulesReader) readVersioning(ctx context.Context) error {
+	root, known, err := r.get(ctx, versioningSetting, "")
+	if err != nil {
+		return err
+	}
+	switch root.child("Status").text() {
+	case "Enabled", "Suspended": // suspending keeps the old versions
+		r.hasVersions = true
+	case "", "Disabled", "Off":
+	default:
+		r.noteRefusal(versioningSetting, notUnderstood)
+		known = false
+	}
+	r.KeepsUnknown = !known
+	return nil
+}
+
+func (r *rulesReader) readLifecycle(ctx context.Context) error {
+	root, known, err := r.get(ctx, lifecycleSetting, "")
+	if err != nil {
+		return err
+	}
+	r.addRules("the lifecycle rule", root.all("Rule"))
+	if other := root.other("Rule", "ExpiryUpdatedAt", "TransitionDefaultMinimumObjectSize"); other.exists() {
+		r.Unclear = cmp.Or(r.Unclear, fmt.Sprintf("the lifecycle rules have <%.60s>, which is not understood", other.name()))
+	}
+	if r.hasVersions && r.VersionDays == 0 {
+		r.Versioned = known && r.Unclear == ""
+		r.KeepsUnknown = !r.Versioned
+	}
+	return nil
+}
+
+func (r *rulesReader) addRules(kind string, rules []element) {
+	for i, rule := range rules {
+		title := fmt.Sprintf("%s number %d", kind, i+1)
+		if id := cmp.Or(rule.child("ID").text(), rule.child("Id").text()); id != "" {
+			title = fmt.Sprintf("%s %.255q", kind, id)
+		}
+		e := effectOf(rule, r.from.prefix)
+		if e.harm != "" {
+			r.Expiry = cmp.Or(r.Expiry, title+" "+e.harm)
+		} else if e.unknown != "" {
+			r.Unclear = cmp.Or(r.Unclear, title+" has "+e.unknown+", which is not understood")
+		}
+		if r.hasVersions && e.versionDays > 0 {
+			r.VersionDays = min(e.versionDays, cmp.Or(r.VersionDays, e.versionDays))
+		}
+		r.hasTiers = r.hasTiers || e.tiers
+	}
+}
+
+func (r *rulesReader) readLock(ctx context.Context) error {
+	if !r.hasVersions { // which Object Lock requires
+		return nil
+	}
+	root, known, err := r.get(ctx, lockSetting, "")
+	if err != nil {
+		return err
+	}
+	rule := root.child("Rule")
+	retention := rule.child("DefaultRetention")
+	years := retention.child("Years").number()
+	r.LockDays = retention.child("Days").number() + 365*years + (years+3)/4 // with leap days
+	if r.LockDays == 0 && !rule.isEmpty() {
+		r.noteRefusal(lockSetting, notUnderstood)
+		known = false
+	}
+	r.KeepsUnknown = r.KeepsUnknown || !known
+	return nil
+}
+
+// readTiering looks for archive tiers, which freeze objects without changing their storage class.
+func (r *rulesReader) readTiering(ctx context.Context) error {
+	if !r.hasTiers {
+		return nil
+	}
+	const pagesMax = 100 // a bucket has at most 1,000 configurations
+	token := ""
+	for range pagesMax {
+		root, _, err := r.get(ctx, tieringSetting, token)
+		if err != nil {
+			return err
+		}
+		r.addRules("the Intelligent-Tiering configuration", root.all("IntelligentTieringConfiguration"))
+		if root.child("IsTruncated").text() != "true" {
+			return nil
+		}
+		token = root.child("NextContinuationToken").text()
+	}
+	r.noteRefusal(tieringSetting, "the list does not end")
+	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -37,15 +38,22 @@ func TestAnIdleStoreSendsNothing(t *testing.T) {
 		last := c.awaitBackup().Spans[0].To.Position
 		c.pass(100 * time.Hour)
 		testenv.Await(t, "the first base to expire", func() bool { return len(c.names("/bases/")) == 1 && c.names("/log/") == nil })
+		var writes atomic.Int64
+		c.bucket.SetFault(func(call, _ string) error {
+			if call == "put" || call == "delete" {
+				writes.Add(1)
+			}
+			return nil
+		})
 		quiet := func() bool {
-			calls := c.bucket.Calls()
+			before := writes.Load()
 			c.pass(100 * time.Hour)
 			time.Sleep(200 * time.Millisecond) // ten intervals
-			return c.bucket.Calls() == calls
+			return writes.Load() == before
 		}
 		testenv.Await(t, "the last calls to end", quiet)
 		if !quiet() {
-			t.Error("an idle store calls the bucket")
+			t.Error("an idle store writes to the bucket")
 		}
 		c.wantRestored(end, "", last)
 	})

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/internal/task"
 )
@@ -31,6 +32,8 @@ type lead struct {
 	sweepWanted   atomic.Bool // an upload was left in the bucket
 
 	recheck atomic.Bool // the erasures in the bucket are to be listed again
+
+	rules atomic.Pointer[bucket.Rules] // as last read; nil: not in this term
 
 	mu         sync.Mutex
 	begun      bool
@@ -67,6 +70,7 @@ func (l *lead) run(ctx context.Context) {
 	l.Tasks.Run(ctx, task.Term,
 		task.Task{Name: "backup-log", Step: newShipper(l).step, Retry: sleep.Backoff{Min: 2 * l.Every, Max: retryMax}, Warning: warning, Report: reportShipping},
 		task.Task{Name: "backup-maintain", Step: newMaintainer(l).step, Warning: "the maintenance of the bucket has trouble"},
+		task.Task{Name: "backup-rules", Step: (&rulesWatcher{lead: l}).step},
 		task.Task{Name: "archive-upload", Step: newArchiver(l).step, Retry: l.retry(), Warning: "the archive has trouble", Report: func(err error) { l.setFailure(archiving, err) }},
 	)
 }

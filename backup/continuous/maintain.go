@@ -98,7 +98,6 @@ func (m *maintainer) check(ctx context.Context, withLog bool) error {
 	if err := m.lead.checkAlone(ctx); err != nil {
 		return err
 	}
-	m.lead.checkRules(ctx)
 	if withLog {
 		if err := m.list(ctx); err != nil {
 			return err

@@ -14,7 +14,7 @@ type Purged struct {
 	URL string
 
 	// Until is when the last backup with them expires, if the bucket can be reached; zero: they
-	// were dropped.
+	// were dropped. It includes the time for which the provider keeps deleted objects.
 	Until time.Time
 
 	NotDropped string    // why they were not dropped, although that was asked for
@@ -43,6 +43,7 @@ func (b *Backer) Purged(ctx context.Context, drop bool, alive func()) Purged {
 	if drop && err != nil {
 		done.NotDropped = err.Error()
 	}
+	done.Until = b.keptUntil(ctx, done.Until)
 	return done
 }
 

@@ -30,6 +30,7 @@ type Status struct {
 
 	Trouble string `json:"trouble,omitempty"` // why the backup does not advance, and what to do
 	Advice  string `json:"advice,omitempty"`  // about settings of the bucket that harm backups
+	Notice  string `json:"notice,omitempty"`  // shown if there is no advice. Nobody can change it, so it is no warning
 
 	Archive ArchiveStatus `json:"archive,omitzero"`
 

@@ -129,7 +129,7 @@ func (o *backupOptions) run(c *console, cmd *cobra.Command, name string) error {
 	case cmd.Flags().Changed("keep") && o.keep < 1:
 		return usage("--keep %d; keep at least 1", o.keep)
 	}
-	place, err := newBackupLocation(name, bucketHistory{Options: o.bucket})
+	place, err := newBackupLocation(c, name, bucketHistory{Options: o.bucket})
 	switch {
 	case err != nil:
 		return err

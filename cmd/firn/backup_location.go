@@ -24,12 +24,12 @@ type backupLocation interface {
 
 // newBackupLocation returns a directory, or a bucket that is reached with some flags. It checks
 // those without using the network.
-func newBackupLocation(name string, flags bucketHistory) (backupLocation, error) {
+func newBackupLocation(c *console, name string, flags bucketHistory) (backupLocation, error) {
 	if !bucket.IsURL(name) {
 		return backupDirectory(name), nil
 	}
 	flags.URL = name
-	return flags.openBucket()
+	return flags.openBucket(c)
 }
 
 type backupDirectory string

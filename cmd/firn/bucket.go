@@ -36,8 +36,8 @@ type backupBucket struct {
 	url, history string // as given
 }
 
-func (h *bucketHistory) openBucket() (*backupBucket, error) {
-	b, err := bucket.Open(h.Options)
+func (h *bucketHistory) openBucket(c *console) (*backupBucket, error) {
+	b, err := c.openBucket(h.Options)
 	if err != nil {
 		return nil, err
 	}

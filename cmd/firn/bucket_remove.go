@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
@@ -61,7 +60,7 @@ If the command is interrupted, run it again.`,
 }
 
 func (o *bucketRemoveOptions) run(s *session) error {
-	from, err := o.history.openBucket()
+	from, err := o.history.openBucket(s.console)
 	if err != nil {
 		return err
 	}
@@ -100,7 +99,7 @@ func errHasArchive(history firn.ID) error {
 
 // liftHolds removes a history that was restored, and has nothing in the bucket but its holds.
 func (o *bucketRemoveOptions) liftHolds(s *session, notFound error) error {
-	b, err := bucket.Open(o.history.Options)
+	b, err := s.openBucket(o.history.Options)
 	if err != nil {
 		return err
 	}

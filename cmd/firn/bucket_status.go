@@ -136,7 +136,7 @@ func surveySpans(survey *continuous.Survey) []wire.BucketSpan {
 }
 
 func runBucketSurvey(s *session, o bucket.Options) error {
-	b, err := bucket.Open(o)
+	b, err := s.openBucket(o)
 	if err != nil {
 		return err
 	}

@@ -76,7 +76,7 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 	if err != nil {
 		return err
 	}
-	from, err := o.from.openBucket()
+	from, err := o.from.openBucket(s.console)
 	if err != nil {
 		return err
 	}

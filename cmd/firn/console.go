@@ -49,6 +49,8 @@ type console struct {
 	timeout time.Duration
 	output  string
 	tokens  tokenFlags
+
+	timeoutFlag *pflag.Flag
 }
 
 func newConsole() *console {
@@ -77,6 +79,7 @@ func (c *console) globalFlags(root *cobra.Command) {
 	f.Lookup("addr").DefValue = addrDefault
 	c.tlsFlags(f)
 	f.DurationVar(&c.timeout, "timeout", 10*time.Second, "give up after this long; where much is read or written, after this long without progress")
+	c.timeoutFlag = f.Lookup("timeout")
 	f.StringVarP(&c.output, "output", "o", "", "table, json or text; for firn sql also csv; for firn sql and firn export also parquet (default: table on a terminal, else json)")
 	c.tokens.add(root)
 	root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{"table", "json", "text"}, cobra.ShellCompDirectiveNoFileComp))

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"iter"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -190,7 +189,7 @@ func (s *session) noteRemains(e *firn.Erasure) {
 		fmt.Fprintf(s.err, "the files of %s hold the values until they are cleaned, within a day by default (firn serve --purge-within); firn erase list shows when that is done\n", strings.Join(waiting, ", "))
 	}
 	if !e.BackupsUntil.IsZero() {
-		fmt.Fprintf(s.err, "the bucket holds the values until about %s\n", e.BackupsUntil.UTC().Format(time.RFC3339))
+		fmt.Fprintf(s.err, "the bucket holds the values %s\n", heldUntil(e.BackupsUntil))
 	}
 	for _, other := range e.OtherHistories {
 		fmt.Fprintf(s.err, "the bucket also has the history %v, which may hold the values; firn bucket delete removes it\n", other)

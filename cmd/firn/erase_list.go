@@ -62,6 +62,6 @@ func erasureRow(e *firn.Erasure) []output.Field {
 	return []output.Field{
 		output.Time("requested", e.Requested), output.TextOrNull("actor", e.Actor), output.Text("what", what), output.Number("events", e.Events),
 		output.Text("state", state), output.TextOrNull("confirmed", strings.Join(confirmed, ",")), output.TextOrNull("waiting", strings.Join(waiting, ",")),
-		output.Time("backups_until", e.BackupsUntil), output.Text("id", e.ID.String()),
+		heldUntilField("backups_until", e.BackupsUntil), output.Text("id", e.ID.String()),
 	}
 }

@@ -53,7 +53,7 @@ it is stored and named on standard error; the exit status is then 1 at the end.`
 				return err
 			}
 			parquet := c.output == "parquet"
-			into, err := o.destination(parquet)
+			into, err := o.destination(c, parquet)
 			switch {
 			case err != nil:
 				return err

@@ -20,7 +20,7 @@ import (
 var errParquetOnTerminal = usage("Parquet is binary, and standard output is a terminal; redirect it, as in > FILE.parquet")
 
 // destination returns the place that --into names, or nil for standard output.
-func (o *exportOptions) destination(parquet bool) (bucket.Bucket, error) {
+func (o *exportOptions) destination(c *console, parquet bool) (bucket.Bucket, error) {
 	switch url := o.into; {
 	case o.endpoint != "" && !bucket.IsURL(url):
 		return nil, usage("--bucket-endpoint is given without --into s3://BUCKET/PREFIX")
@@ -31,7 +31,7 @@ func (o *exportOptions) destination(parquet bool) (bucket.Bucket, error) {
 	case url == "-":
 		return nil, usage("--into needs a directory or s3://BUCKET/PREFIX; leave it out for standard output")
 	case bucket.IsURL(url):
-		return bucket.Open(bucket.Options{URL: url, Endpoint: o.endpoint})
+		return c.openBucket(bucket.Options{URL: url, Endpoint: o.endpoint})
 	}
 	path, err := filepath.Abs(o.into)
 	if err != nil {

@@ -116,7 +116,7 @@ func runRestore(s *session, name string, o *restoreOptions) error {
 	if err != nil {
 		return err
 	}
-	from, err := newBackupLocation(name, o.from)
+	from, err := newBackupLocation(s.console, name, o.from)
 	if err != nil {
 		return err
 	}

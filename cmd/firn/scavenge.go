@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -109,7 +108,7 @@ func runPurge(s *session, dropBackups bool) error {
 	}
 	fields := append(recorded(&done.Scavenged), output.Value("nodes", strings.Join(texts, "; "), jsonline.List(nodes)))
 	if b := done.Bucket; b != nil {
-		fields = append(fields, output.Time("bucket_holds_until", b.Until), output.Bool("backups_dropped", b.Dropped), output.List("other_histories", b.Others))
+		fields = append(fields, heldUntilField("bucket_holds_until", b.Until), output.Bool("backups_dropped", b.Dropped), output.List("other_histories", b.Others))
 		s.noteBucketAfterPurge(b, dropBackups)
 	}
 	err = s.print.Object(fields...)
@@ -130,10 +129,12 @@ func runPurge(s *session, dropBackups bool) error {
 func (s *session) noteBucketAfterPurge(b *wire.PurgedBucket, dropBackups bool) {
 	if !b.Until.IsZero() {
 		hint := "; --drop-backups deletes those backups now"
-		if dropBackups {
+		if b.Dropped {
+			hint = "; the backups are deleted, but only the provider can remove old versions"
+		} else if dropBackups {
 			hint = ""
 		}
-		fmt.Fprintf(s.err, "the bucket holds what was removed until about %s%s\n", b.Until.UTC().Format(time.RFC3339), hint)
+		fmt.Fprintf(s.err, "the bucket holds what was removed %s%s\n", heldUntil(b.Until), hint)
 	}
 	for _, other := range b.Others {
 		fmt.Fprintf(s.err, "the bucket also has the history %v, which may hold what was removed; firn bucket delete removes it\n", other)

@@ -29,7 +29,8 @@ type Bucket interface {
 	GetRange(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error)
 
 	// List yields the objects whose names begin with prefix and sort after a name, in byte order.
-	// The prefix is empty or ends with '/'.
+	// The prefix is empty or ends with '/'. Unless the server is known to sort, all of its listing
+	// is read before the first object is yielded.
 	List(ctx context.Context, prefix, after string) iter.Seq2[Object, error]
 
 	// Delete removes objects. One that is missing is no error.
@@ -64,3 +65,7 @@ type Rules struct {
 	LockDays     int  // Object Lock keeps a version for so many days after it was written
 	KeepsUnknown bool // a setting that decides this is refused or not understood
 }
+
+// NoKnownEnd is the time until which a bucket holds data that it keeps for ever, or for an unknown
+// time. Clients take a missing time to mean that the data is gone.
+func NoKnownEnd() time.Time { return time.Date(9999, time.December, 31, 0, 0, 0, 0, time.UTC) }

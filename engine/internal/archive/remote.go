@@ -37,6 +37,7 @@ const (
 // one of them stops waiting.
 type remote struct {
 	objects Objects // nil: the node has no bucket
+	patient bool    // see Options
 	ctx     context.Context
 	turns   *semaphore.Weighted
 	shared  singleflight.Group
@@ -81,6 +82,13 @@ func pageIn(pages []byte, n int) []byte {
 	return pages[n*PageBytes : min((n+1)*PageBytes, len(pages))]
 }
 
+func (r *remote) limit(d time.Duration) (context.Context, context.CancelFunc) {
+	if r.patient {
+		return context.WithCancel(r.ctx)
+	}
+	return context.WithTimeout(r.ctx, d)
+}
+
 func (r *remote) request(o *command.Object, first, end int) ([]byte, error) {
 	if r.objects == nil {
 		return nil, unavailable("this node has no bucket to read %s from; start it with the cluster's --bucket", o.Name)
@@ -89,14 +97,14 @@ func (r *remote) request(o *command.Object, first, end int) ([]byte, error) {
 	if end-first > largePages {
 		weight = largeWeight
 	}
-	waiting, cancel := context.WithTimeout(r.ctx, waitMax)
+	waiting, cancel := r.limit(waitMax)
 	defer cancel()
 	if err := r.turns.Acquire(waiting, weight); err != nil {
 		return nil, unavailable("too many reads wait for the bucket; try again later")
 	}
 	defer r.turns.Release(weight)
 
-	ctx, cancel := context.WithTimeout(r.ctx, requestMax+time.Duration(end-first)*perPageMax)
+	ctx, cancel := r.limit(requestMax + time.Duration(end-first)*perPageMax)
 	defer cancel()
 	offset := int64(first) * PageBytes
 	b := make([]byte, min(int64(end)*PageBytes, o.Bytes)-offset)

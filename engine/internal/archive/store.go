@@ -43,6 +43,7 @@ type objectList struct {
 // Options configure a [Store].
 type Options struct {
 	Objects    Objects
+	Patient    bool // requests have no time limit
 	FS         vfs.FS
 	CacheDir   string
 	CacheBytes int64 // 0: no cache
@@ -54,7 +55,7 @@ func Open(ctx context.Context, db pebble.Reader, o Options) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.remote = &remote{objects: o.Objects, ctx: ctx, turns: semaphore.NewWeighted(requestsMax), streaks: map[pageID]int{}}
+	s.remote = &remote{objects: o.Objects, patient: o.Patient, ctx: ctx, turns: semaphore.NewWeighted(requestsMax), streaks: map[pageID]int{}}
 	s.cache = openCache(o.FS, o.CacheDir, o.CacheBytes, func(id uint64) bool {
 		layer, listed := s.places.objects.Load().layers()[id]
 		return listed && layer < Dropped(s)

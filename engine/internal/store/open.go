@@ -30,6 +30,7 @@ type Options struct {
 	Logger            *slog.Logger
 	OnFatal, OnDamage func(error)
 	Objects           archive.Objects
+	ArchivePatient    bool
 
 	BlockCacheBytes, LayerCacheBytes, ArchiveCacheBytes int64
 }
@@ -81,7 +82,7 @@ func (s *Store) load(requests context.Context, o Options, start func(*Store) err
 	}
 	s.SweptThrough.Store(swept)
 
-	settings := archive.Options{Objects: o.Objects, FS: o.FS, CacheDir: o.FS.PathJoin(o.Dir, archiveCacheDir)}
+	settings := archive.Options{Objects: o.Objects, Patient: o.ArchivePatient, FS: o.FS, CacheDir: o.FS.PathJoin(o.Dir, archiveCacheDir)}
 	if !o.ReadOnly {
 		settings.CacheBytes = o.ArchiveCacheBytes
 	}

@@ -1,0 +1,24 @@
+package main
+
+import (
+	"time"
+
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/bucket"
+)
+
+// heldUntil says for how long a bucket holds purged data.
+func heldUntil(t time.Time) string {
+	if t.Equal(bucket.NoKnownEnd()) {
+		return "with no known end: it keeps old versions of objects, or its settings cannot be read (see firn bucket status)"
+	}
+	return "until about " + t.UTC().Format(time.RFC3339)
+}
+
+func heldUntilField(name string, t time.Time) output.Field {
+	field := output.Time(name, t)
+	if t.Equal(bucket.NoKnownEnd()) {
+		field.Text = "no known end"
+	}
+	return field
+}
