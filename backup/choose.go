@@ -21,10 +21,15 @@ type Chosen struct {
 // Errors: ErrNotFound if the point is after all backups, ErrInvalid for a point
 // of another kind.
 func (p *Place) Choose(at firn.Point, name string) (Chosen, error) {
+	return p.ChooseIn("", at, name)
+}
+
+// ChooseIn is like Choose, in the history whose id begins with some text.
+func (p *Place) ChooseIn(history string, at firn.Point, name string) (Chosen, error) {
 	if at.Kind() != firn.PointPosition && at.Kind() != firn.PointMoment {
 		return Chosen{}, firn.Errorf(firn.ErrInvalid, "a store is restored as of a position or a moment, not as of %v", at)
 	}
-	named, err := p.Find(name)
+	named, err := p.FindIn(history, name)
 	if err != nil {
 		return Chosen{}, err
 	}

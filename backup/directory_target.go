@@ -20,7 +20,8 @@ import (
 type directoryTarget struct {
 	directory
 	lock      io.Closer
-	committed string // the name of the new backup
+	committed string  // the name of the new backup
+	history   firn.ID // of the new backup
 
 	// The journal lists the archived objects that were copied since the last complete backup, so that
 	// an interrupted attempt does not have to fetch them again.
@@ -144,16 +145,22 @@ func (t *directoryTarget) closeJournal() error {
 }
 
 func (t *directoryTarget) Admit(_ context.Context, m *Manifest) (toCopy []Object, _ error) {
-	list, err := t.place.List()
+	return m.Archived, t.place.CheckCluster(m.Cluster)
+}
+
+// CheckCluster returns an ErrInvalid if the place has backups of another cluster. [Taking.Receive]
+// finds that out only after it has stored the files.
+func (p *Place) CheckCluster(cluster firn.ID) error {
+	list, err := p.List()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	for _, other := range list {
-		if other.Err == nil && other.Cluster != m.Cluster {
-			return nil, firn.Errorf(firn.ErrInvalid, "%s holds backups of cluster %v, and this is cluster %v; give its backups a directory of their own", t, other.Cluster, m.Cluster)
+		if other.Err == nil && other.Cluster != cluster {
+			return firn.Errorf(firn.ErrInvalid, "%s holds backups of cluster %v, and this is cluster %v; give its backups a directory of their own", p.dir, other.Cluster, cluster)
 		}
 	}
-	return m.Archived, nil
+	return nil
 }
 
 // Commit also removes what interrupted attempts have left.
@@ -168,7 +175,7 @@ func (t *directoryTarget) Commit(_ context.Context, m *Manifest) error {
 	if err := p.writeManifest(m); err != nil {
 		return err
 	}
-	t.committed = m.Name
+	t.committed, t.history = m.Name, m.History
 	return errors.Join(p.fs.RemoveAll(p.path(fetchedFile)), p.removeUnusedFiles())
 }
 
@@ -212,10 +219,14 @@ func (t *directoryTarget) Retract(context.Context) error {
 func (t *directoryTarget) Keep(_ context.Context, newest int) (gone []string, err error) {
 	p := t.place
 	list, err := p.List()
-	if err != nil || len(list) <= newest {
+	if err != nil {
 		return nil, err
 	}
-	for _, b := range list[:len(list)-newest] {
+	surplus := t.surplus(list, newest)
+	if len(surplus) == 0 {
+		return nil, nil
+	}
+	for _, b := range surplus {
 		if err := p.fs.Remove(p.path(manifestsDir, b.Name)); err != nil {
 			return gone, err
 		}
@@ -225,6 +236,28 @@ func (t *directoryTarget) Keep(_ context.Context, newest int) (gone []string, er
 		return gone, err
 	}
 	return gone, p.removeUnusedFiles()
+}
+
+// surplus returns the backups before the newest ones of the new backup's history; without a new
+// backup, of the last one's. Corrupt manifests name no history and restore nothing: they go once
+// they are as old.
+func (t *directoryTarget) surplus(list []Listed, newest int) (surplus []Listed) {
+	history, kept := t.history, 0
+	for _, b := range slices.Backward(list) {
+		if t.committed == "" && kept == 0 {
+			history = b.History
+		}
+		isOwn := b.Err == nil && b.History == history
+		switch {
+		case kept < newest && isOwn:
+			kept++
+		case kept < newest:
+		case isOwn || errors.Is(b.Err, firn.ErrDamaged):
+			surplus = append(surplus, b)
+		}
+	}
+	slices.Reverse(surplus)
+	return surplus
 }
 
 // removeUnusedFiles removes files that no manifest names. If a manifest cannot be read, it

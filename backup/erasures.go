@@ -6,80 +6,174 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/diskfs"
 )
 
-// erasureList is the content of a place's file "erasures".
-type erasureList struct {
+// storedErasures is the content of a place's file "erasures".
+type storedErasures struct {
 	Until    time.Time       `json:"until,omitzero"`
 	Sum      string          `json:"sha256"` // of the bytes of Erasures
 	Erasures json.RawMessage `json:"erasures"`
+
+	// Older releases neither write nor keep these.
+	HistoriesSum string          `json:"histories_sha256,omitempty"`
+	Histories    json.RawMessage `json:"histories,omitempty"`
 }
 
-// Erasures returns the erasures that a restore must make again. Every erasure that was made before
-// until is among them. If no backup has brought a list, both are zero.
-func (p *Place) Erasures() (all []firn.Erasure, until time.Time, err error) {
+// erasureList is that file, decoded.
+type erasureList struct {
+	until     time.Time // the latest of any history
+	erasures  []firn.Erasure
+	histories []historyErasures // in the order of their first backups
+}
+
+// historyErasures says which erasures a history has made.
+type historyErasures struct {
+	History firn.ID   `json:"history"`
+	Until   time.Time `json:"until,omitzero"`
+	Indexes []int     `json:"indexes,omitempty"` // in the list, ascending
+}
+
+func sumText(b []byte) string { return Sum(sha256.Sum256(b)).String() }
+
+func (l *erasureList) parse(text []byte) (isIntact bool) {
+	var stored storedErasures
+	decode := func(b []byte, sum string, into any) bool { return sum == sumText(b) && json.Unmarshal(b, into) == nil }
+	if json.Unmarshal(text, &stored) != nil || !decode(stored.Erasures, stored.Sum, &l.erasures) {
+		return false
+	}
+	l.until = stored.Until
+	if stored.Histories == nil && stored.HistoriesSum == "" {
+		return true
+	}
+	return decode(stored.Histories, stored.HistoriesSum, &l.histories)
+}
+
+func (l *erasureList) text() ([]byte, error) {
+	erasures, err := json.Marshal(append([]firn.Erasure{}, l.erasures...)) // never null
+	if err != nil {
+		return nil, err
+	}
+	histories, err := json.Marshal(l.histories)
+	if err != nil {
+		return nil, err
+	}
+	return appendLine(nil, storedErasures{l.until, sumText(erasures), erasures, sumText(histories), histories}), nil
+}
+
+// add adds the erasures of a backup's history. Of one that the list has, it keeps the later record.
+func (l *erasureList) add(m *Manifest, erasures []firn.Erasure) {
+	at := slices.IndexFunc(l.histories, func(h historyErasures) bool { return h.History == m.History })
+	if at < 0 {
+		at, l.histories = len(l.histories), append(l.histories, historyErasures{History: m.History})
+	}
+	own := &l.histories[at]
+	if !m.Local {
+		l.until, own.Until = later(l.until, m.Taken.UTC()), later(own.Until, m.Taken.UTC())
+	}
+	indexes := make(map[ErasureKey]int, len(l.erasures))
+	for i := range l.erasures {
+		indexes[KeyOf(&l.erasures[i])] = i
+	}
+	for _, e := range erasures {
+		i, isListed := indexes[KeyOf(&e)]
+		if isListed {
+			l.erasures[i] = e
+		} else {
+			i, l.erasures = len(l.erasures), append(l.erasures, e)
+		}
+		own.Indexes = append(own.Indexes, i)
+	}
+	slices.Sort(own.Indexes)
+	own.Indexes = slices.Compact(own.Indexes)
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+// origin returns [KeptErasure].Origin for the erasure at an index.
+func (l *erasureList) origin(index int, restored firn.ID) (origin firn.ID) {
+	for _, h := range slices.Backward(l.histories) {
+		if _, hasMade := slices.BinarySearch(h.Indexes, index); hasMade && origin != restored {
+			origin = h.History
+		}
+	}
+	return origin
+}
+
+func (p *Place) erasureList() (list erasureList, _ error) {
 	path := p.path(erasuresFile)
 	text, err := p.read(path)
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, until, nil
+		return list, nil
 	} else if err != nil {
+		return list, err
+	}
+	if !list.parse(text) {
+		return erasureList{}, firn.Errorf(firn.ErrDamaged, "the list of erasures %s is damaged; move it away, and then take a backup, which writes it again, or restore with --erasures", path)
+	}
+	return list, nil
+}
+
+// Erasures returns the erasures of all histories, and when the last backup added to them. If no
+// backup has brought a list, both are zero. [Place.KeptErasures] tells the histories apart.
+func (p *Place) Erasures() (all []firn.Erasure, until time.Time, err error) {
+	list, err := p.erasureList()
+	return list.erasures, list.until, err
+}
+
+// KeptErasures returns the erasures for the restore of a backup. Every erasure that its history has
+// made before until is among them, or in the backup itself.
+func (p *Place) KeptErasures(m *Manifest) (all []KeptErasure, until time.Time, _ error) {
+	list, err := p.erasureList()
+	if err != nil {
 		return nil, until, err
 	}
-	var list erasureList
-	isIntact := json.Unmarshal(text, &list) == nil && list.Sum == Sum(sha256.Sum256(list.Erasures)).String()
-	if !isIntact || json.Unmarshal(list.Erasures, &all) != nil {
-		return nil, until, firn.Errorf(firn.ErrDamaged, "the list of erasures %s is damaged; move it away, and then take a backup, which writes it again, or restore with --erasures", path)
+	for i, e := range list.erasures {
+		all = append(all, KeptErasure{Erasure: e, Origin: list.origin(i, m.History)})
 	}
-	return all, list.Until, nil
+	until = m.Taken
+	if m.Local {
+		until = m.Time
+	}
+	for _, h := range list.histories {
+		if h.History == m.History {
+			return all, later(until, h.Until), nil
+		}
+	}
+	// An older release has written the list, whose date counts only for the history that has set it.
+	backups, err := p.List()
+	if slices.ContainsFunc(backups, func(b Listed) bool { return b.History == m.History && b.Taken.Equal(list.until) }) {
+		until = later(until, list.until)
+	}
+	return all, until, err
 }
 
 func (t *directoryTarget) AddErasures(_ context.Context, m *Manifest, erasures []firn.Erasure) error {
 	p := t.place
-	earlier, until, err := p.Erasures()
+	list, err := p.erasureList()
 	if err != nil {
 		return err
 	}
-	list := erasureList{Until: until}
-	if !m.Local && m.Taken.After(until) {
-		list.Until = m.Taken.UTC()
-	}
-	if list.Erasures, err = json.Marshal(mergeErasures(earlier, erasures)); err != nil {
-		return err
-	}
-	list.Sum = Sum(sha256.Sum256(list.Erasures)).String()
-	text, err := json.Marshal(list)
+	list.add(m, erasures)
+	text, err := list.text()
 	if err != nil {
 		return err
 	}
 	draft := p.path(unfinishedDir, erasuresFile)
-	if err := p.write(draft, append(text, '\n')); err != nil {
+	if err := p.write(draft, text); err != nil {
 		return err
 	}
 	if err := p.fs.Rename(draft, p.path(erasuresFile)); err != nil {
 		return err
 	}
 	return diskfs.SyncDir(p.fs, p.dir)
-}
-
-// mergeErasures returns the erasures of two lists; of one that is in both, the later record.
-func mergeErasures(earlier, later []firn.Erasure) []firn.Erasure {
-	type key struct {
-		id              firn.ID
-		stream, subject string
-	}
-	replaced := make(map[key]bool, len(later))
-	for _, e := range later {
-		replaced[key{e.ID, e.Stream, e.Subject}] = true
-	}
-	all := []firn.Erasure{}
-	for _, e := range earlier {
-		if !replaced[key{e.ID, e.Stream, e.Subject}] {
-			all = append(all, e)
-		}
-	}
-	return append(all, later...)
 }

@@ -3,6 +3,7 @@ package backup
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn"
 )
@@ -57,6 +58,35 @@ func (p *Place) Find(name string) (*Manifest, error) {
 		return nil, firn.Errorf(firn.ErrNotFound, "%s holds no finished backup; firn backup create %s takes one", p.dir, p.dir)
 	}
 	return nil, firn.Errorf(firn.ErrNotFound, "%s holds no backup %.100q; firn backup list %s shows those that it holds", p.dir, name, p.dir)
+}
+
+// FindIn is like Find, in the history whose id begins with some text; for "", in all.
+func (p *Place) FindIn(history, name string) (*Manifest, error) {
+	if history == "" {
+		return p.Find(name)
+	}
+	list, err := p.List()
+	if err != nil {
+		return nil, err
+	}
+	var found *Manifest
+	var unreadable error // of a later backup, which may be the wanted one
+	for i := range list {
+		switch b := &list[i]; {
+		case name != "" && b.Name != name:
+		case b.Err != nil:
+			unreadable = b.Err
+		case !strings.HasPrefix(b.History.String(), strings.ToLower(history)):
+		case found != nil && found.History != b.History:
+			return nil, firn.Errorf(firn.ErrInvalid, "the histories %v and %v both begin with %q; give more of the id", found.History, b.History, history)
+		default:
+			found, unreadable = &b.Manifest, nil
+		}
+	}
+	if found == nil && unreadable == nil {
+		return nil, firn.Errorf(firn.ErrNotFound, "%s holds no such backup of the history %.64q; firn backup list %[1]s shows those that it holds", p.dir, history)
+	}
+	return found, unreadable
 }
 
 func (p *Place) manifest(name string) (*Manifest, error) {

@@ -185,8 +185,8 @@ func (t *Taking) AddErasures(m *Manifest, erasures []firn.Erasure) error {
 	return t.target.AddErasures(t.ctx, m, erasures)
 }
 
-// Keep removes all backups except the newest ones, and the files that only they used. It returns
-// the names of the removed backups. The bases of a continuous backup stay.
+// Keep removes all backups of the new one's history except the newest ones, and the files that only
+// they used. It returns the names of the removed backups. The bases of a continuous backup stay.
 func (t *Taking) Keep(newest int) (gone []string, err error) {
 	if newest < 1 {
 		return nil, nil

@@ -56,6 +56,19 @@ func (c *Client) DeleteGroup(ctx context.Context, name string) (firn.Position, e
 	return m.Position, err
 }
 
+// PauseGroup keeps a group from delivering until [Client.ResumeGroup]. Its consumers stay connected,
+// and can settle what they hold. It needs cluster version 5.
+func (c *Client) PauseGroup(ctx context.Context, name string) (firn.Position, error) {
+	m, err := ask[wire.Changed](ctx, c, &request{}, &wire.PauseGroup{Name: name, Paused: true})
+	return m.Position, err
+}
+
+// ResumeGroup lets a paused group deliver again. For another group it changes nothing.
+func (c *Client) ResumeGroup(ctx context.Context, name string) (firn.Position, error) {
+	m, err := ask[wire.Changed](ctx, c, &request{}, &wire.PauseGroup{Name: name})
+	return m.Position, err
+}
+
 // Groups returns all groups, sorted by name; see [firn.Groups].
 func (c *Client) Groups(ctx context.Context) ([]firn.Group, error) {
 	return list[*wire.GroupList, firn.Group]{

@@ -43,6 +43,18 @@ type RestoreOptions struct {
 	// its files have recorded after At.
 	Erasures []firn.Erasure
 
+	// SkipErasures are not made again. The store records that, and later restores of it leave them
+	// out too. It is an ErrInvalid if its files have already made one of them.
+	SkipErasures []firn.Erasure
+
+	// BeforeErasing, which may be nil, is told of the erasures that are about to be made again.
+	BeforeErasing func([]firn.Erasure)
+
+	// Copy makes a store that runs beside its parent. It is another cluster, which the parent's
+	// directories and prefixes of backups refuse. Its groups and schedules are paused, and
+	// KeepArchived is ignored.
+	Copy bool
+
 	// Archive reads the objects of the store's archived layers, if it has any. They are brought back
 	// to the disk, unless KeepArchived is set.
 	Archive engine.Objects
@@ -63,9 +75,11 @@ type Restored struct {
 	Cluster, History firn.ID       // History is the new one
 	Before           firn.ID       // the history of the copy; the new one shares it up to Position
 
-	Paused *PausedSchedules // nil: no schedule is pending
+	Paused       *PausedSchedules // nil: schedules were not paused
+	PausedGroups int
 
-	ErasedAgain uint64 // erasures that the copy had not recorded up to Position
+	ErasedAgain uint64            // erasures that the copy had not recorded up to Position
+	Erasures    *RestoredErasures // nil: there were none
 
 	ArchivedLayers int // that the store reads from the bucket
 }
@@ -114,6 +128,9 @@ func Restore(ctx context.Context, o RestoreOptions) (Restored, error) {
 			return Restored{}, err
 		}
 	}
+	if o.Copy {
+		o.KeepArchived = nil
+	}
 	work := o.Dir + ".restoring"
 	if err := diskfs.MakeDir(fs, work); err != nil {
 		return Restored{}, err
@@ -161,7 +178,7 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 	if err := unarchive(ctx, d, o); err != nil {
 		return done, damaged("the store", err)
 	}
-	var recorded []firn.Erasure
+	var recorded recordedErasures
 	if !o.At.IsZero() {
 		if recorded, err = cutBack(ctx, fs, d, o); err != nil {
 			return done, damaged("the store", err)
@@ -178,8 +195,11 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 	if err = pauseRestored(e, &done); err == nil {
 		at, err = beginHistory(e, &done)
 	}
+	if err == nil && o.Copy {
+		err = becomeCopy(ctx, e, &done)
+	}
 	if err == nil { // in the new history, because the old one has other events at these positions
-		err = eraseAgain(ctx, e, append(recorded, o.Erasures...), &done)
+		err = eraseAgain(ctx, e, recorded, o, &done)
 		at.Index, _ = e.Applied()
 	}
 	if err == nil && done.Paused != nil { // only here, because an erasure cancels schedules
@@ -219,24 +239,24 @@ func replay(d *dataDir, o *RestoreOptions) error {
 }
 
 // cutBack cuts the store back to the point o.At. It returns the erasures that it had before.
-func cutBack(ctx context.Context, fs vfs.FS, d *dataDir, o *RestoreOptions) (recorded []firn.Erasure, err error) {
+func cutBack(ctx context.Context, fs vfs.FS, d *dataDir, o *RestoreOptions) (recorded recordedErasures, err error) {
 	options := o.engineOptions(d)
 	e, err := engine.Open(d.sub(engineDir), options)
 	if err != nil {
-		return nil, err
+		return recorded, err
 	}
 	to, _, err := e.Resolve(o.At, time.Now())
 	if head, _ := e.Head(); err == nil && o.At.Kind() == firn.PointPosition && o.At.Position() > head {
 		err = firn.Errorf(firn.ErrInvalid, "the store ends at position %d; it cannot be restored as of %d", head, o.At.Position())
 	}
 	if err == nil {
-		recorded, err = (&erasure.Ledger{Engine: e}).All(ctx, nil)
+		recorded, err = readErasures(ctx, &erasure.Ledger{Engine: e})
 	}
 	var then *engine.Groups
 	if err == nil && o.Before != nil {
 		then, err = groupsBefore(fs, d.sub(beforeDir), o.Before)
 	}
-	if err == nil && then != nil && len(recorded) > 0 {
+	if err == nil && then != nil && len(recorded.made) > 0 {
 		err = e.ForgetErasedReasons(then)
 	}
 	hasArchive := len(e.ArchivedObjects()) > 0
@@ -244,7 +264,7 @@ func cutBack(ctx context.Context, fs vfs.FS, d *dataDir, o *RestoreOptions) (rec
 		err = engine.BringBack(ctx, d.sub(engineDir), options, max(to, 1))
 	}
 	if err != nil {
-		return nil, err
+		return recorded, err
 	}
 	return recorded, engine.Cut(d.sub(engineDir), options, to, then)
 }

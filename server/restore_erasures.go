@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
@@ -36,18 +37,74 @@ func CheckErasure(e *firn.Erasure) error {
 // Prefix, it is also right for a record that an earlier release has copied.
 func ErasurePrefix(e *firn.Erasure) string { return erasure.PrefixOf(e) }
 
+// RestoredErasures says what a restore has done about the erasures that the store lacked.
+type RestoredErasures struct {
+	Made    []firn.Erasure // as the restored store records them, with the numbers of what has changed
+	Skipped []firn.Erasure // by this restore, or by an earlier one of the same store
+}
+
+// recordedErasures is what a store's ledger has.
+type recordedErasures struct{ made, skipped []firn.Erasure }
+
+func readErasures(ctx context.Context, l *erasure.Ledger) (r recordedErasures, err error) {
+	if r.made, err = l.All(ctx, nil); err != nil {
+		return r, err
+	}
+	r.skipped, err = l.Skipped(ctx)
+	return r, err
+}
+
+func erasureKeys(lists ...[]firn.Erasure) map[backup.ErasureKey]bool {
+	keys := map[backup.ErasureKey]bool{}
+	for _, e := range slices.Concat(lists...) {
+		keys[backup.KeyOf(&e)] = true
+	}
+	return keys
+}
+
+// missingErasures returns the erasures that a store lacks, the oldest first: those to make, and those
+// to leave out. uncut is its ledger from before it was cut back.
+func missingErasures(stored, uncut recordedErasures, o *RestoreOptions) (toMake, toSkip []firn.Erasure, _ error) {
+	inFiles := erasureKeys(stored.made, uncut.made)
+	for _, e := range o.SkipErasures {
+		if inFiles[backup.KeyOf(&e)] {
+			return nil, nil, firn.Errorf(firn.ErrInvalid, "the erasure %v of %q cannot be left out, because the backup was taken after it; choose an earlier one with --backup", e.ID, e.Stream+e.Subject)
+		}
+	}
+	all := slices.Concat(uncut.made, o.Erasures, o.SkipErasures)
+	slices.SortStableFunc(all, func(a, b firn.Erasure) int { return a.Requested.Compare(b.Requested) })
+	seen, skipped := erasureKeys(stored.made), erasureKeys(stored.skipped, uncut.skipped, o.SkipErasures)
+	for _, e := range all {
+		key := backup.KeyOf(&e)
+		switch {
+		case seen[key]:
+		case skipped[key] && !inFiles[key]:
+			toSkip = append(toSkip, e)
+		default:
+			toMake = append(toMake, e)
+		}
+		seen[key] = true
+	}
+	return toMake, toSkip, nil
+}
+
 // eraseAgain makes the erasures that a restored store has not recorded, and cleans its files of all
 // erasures. A store without any stays as it is.
-func eraseAgain(ctx context.Context, e *engine.Engine, erasures []firn.Erasure, done *Restored) error {
-	apply := func(ctx context.Context, item command.Item) error { return applyWithoutLog(ctx, e, item) }
-	x := erasure.New(e, apply, time.Now)
-	if recorded, err := x.All(ctx, nil); err != nil || len(recorded)+len(erasures) == 0 {
+func eraseAgain(ctx context.Context, e *engine.Engine, uncut recordedErasures, o *RestoreOptions, done *Restored) error {
+	x := erasure.New(e, func(ctx context.Context, item command.Item) error { return applyWithoutLog(ctx, e, item) }, time.Now)
+	stored, err := readErasures(ctx, x.Ledger)
+	if err != nil {
 		return err
 	}
-	if version := versionFor(erasures); e.ClusterVersion() < version {
-		if err := apply(ctx, &command.Version{To: version}); err != nil {
-			return err
-		}
+	toMake, toSkip, err := missingErasures(stored, uncut, o)
+	if err != nil || len(stored.made)+len(toMake)+len(toSkip) == 0 {
+		return err
+	}
+	if o.BeforeErasing != nil {
+		o.BeforeErasing(toMake)
+	}
+	if err := raiseVersion(ctx, e, versionFor(toMake)); err != nil {
+		return err
 	}
 	if _, err := e.IndexTags(ctx); err != nil { // or each erasure would read the layers of the replayed log
 		return err
@@ -55,16 +112,19 @@ func eraseAgain(ctx context.Context, e *engine.Engine, erasures []firn.Erasure, 
 	if err := x.Finish(ctx); err != nil {
 		return err
 	}
-	slices.SortStableFunc(erasures, func(a, b firn.Erasure) int { return a.Requested.Compare(b.Requested) })
-	for _, one := range erasures {
-		made, err := eraseUnlessRecorded(ctx, x, one)
-		if err != nil {
+	if err := recordSkipped(ctx, x, toSkip, erasureKeys(stored.skipped)); err != nil {
+		return err
+	}
+	done.Erasures = &RestoredErasures{Skipped: toSkip}
+	for _, one := range toMake {
+		if err := eraseUnlessRecorded(ctx, x, one); err != nil {
 			return fmt.Errorf("erasing %q again: %w", one.Stream+one.Subject, err)
 		}
-		if made {
-			done.ErasedAgain++
-		}
 	}
+	if done.Erasures.Made, err = x.After(ctx, len(stored.made)); err != nil {
+		return err
+	}
+	done.ErasedAgain = uint64(len(done.Erasures.Made))
 	if err := x.BeginPurge(ctx); err != nil {
 		return err
 	}
@@ -79,19 +139,40 @@ func versionFor(erasures []firn.Erasure) uint64 {
 	return command.VersionErasure
 }
 
-func eraseUnlessRecorded(ctx context.Context, x *erasure.Eraser, e firn.Erasure) (made bool, err error) {
+func recordSkipped(ctx context.Context, x *erasure.Eraser, skipped []firn.Erasure, recorded map[backup.ErasureKey]bool) error {
+	for _, e := range skipped {
+		if recorded[backup.KeyOf(&e)] {
+			continue
+		}
+		if err := x.Skip(ctx, e); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func eraseUnlessRecorded(ctx context.Context, x *erasure.Eraser, e firn.Erasure) error {
 	for {
 		known, err := x.Find(ctx, e.ID, nil)
 		switch {
 		case err != nil:
-			return false, err
+			return err
 		case known.ID.IsZero():
-			return x.Again(ctx, e)
-		case known.Stream == e.Stream && known.Subject == e.Subject && known.Prefix == ErasurePrefix(&e):
-			return false, nil
+			_, err := x.Again(ctx, e)
+			return err
+		case backup.KeyOf(&known) == backup.KeyOf(&e):
+			return nil
 		}
 		e.ID = firn.DeriveID(e.ID, 1) // callers choose ids, so two histories may have used one for different people
 	}
+}
+
+// raiseVersion gives a restored store at least a cluster version.
+func raiseVersion(ctx context.Context, e *engine.Engine, to uint64) error {
+	if e.ClusterVersion() >= to {
+		return nil
+	}
+	return applyWithoutLog(ctx, e, &command.Version{To: to})
 }
 
 // purgeRestored cleans the files. Events that a scavenge has made gone are not erased, so these

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication"
 )
@@ -30,6 +32,9 @@ func (h host) Warnings() (all []string) {
 	if status, err := r.engine.ScheduleStatus(); err == nil && status.Paused {
 		all = append(all, "schedules are paused: none fires until firn schedule resume")
 	}
+	if paused := pausedGroups(r); paused > 0 { // without names, because every user sees warnings
+		all = append(all, fmt.Sprintf("consumer groups are paused (%d): they deliver nothing until firn group resume", paused))
+	}
 	if down := tagRulesWaitFor(r); down != nil {
 		all = append(all, fmt.Sprintf("rules for tags wait for nodes that are down (%s): queries and conditions with their keys are refused until these are back or removed; see firn upcaster tags",
 			strings.Join(down, ", ")))
@@ -39,6 +44,16 @@ func (h host) Warnings() (all []string) {
 	}
 	all = append(all, h.archiveWarnings(r)...)
 	return append(all, h.viewWarnings()...)
+}
+
+func pausedGroups(r *replica) (paused int) {
+	definitions, _ := r.engine.Definitions(command.ClassGroup)
+	for _, d := range definitions {
+		if g, _, err := group.Decode(d.Name, d.Body); err == nil && g.Paused {
+			paused++
+		}
+	}
+	return paused
 }
 
 func stuckWarning(n replication.NodeStatus) string {

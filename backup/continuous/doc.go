@@ -31,6 +31,7 @@
 //	ship.go                     how the leader uploads the log
 //	maintain.go, expire.go      when it takes bases, and what it removes
 //	erasures.go                 what a restore must erase again; ship_erasures.go uploads it
+//	handover.go                 what becomes of it when a history is removed
 //	archive.go, members.go      how the leader moves layers to the bucket, and what it asks of the members
 //	responder.go                how a member answers
 //	pace.go                     how long the leader rests between layers

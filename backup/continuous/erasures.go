@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +12,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -21,15 +24,15 @@ const (
 
 func erasureName(history, id firn.ID) string { return history.String() + erasuresDir + id.String() }
 
-// erasureIDs lists the erasures of a history, except for some.
-func (s *Store) erasureIDs(ctx context.Context, history firn.ID, except map[firn.ID]bool) (ids []firn.ID, _ error) {
+// erasureIDs lists the erasures of a history.
+func (s *Store) erasureIDs(ctx context.Context, history firn.ID) (ids []firn.ID, _ error) {
 	prefix := history.String() + erasuresDir
 	for o, err := range s.bucket.List(ctx, prefix, "") {
 		if err != nil {
 			return nil, err
 		}
 		var id firn.ID
-		if id.UnmarshalText([]byte(strings.TrimPrefix(o.Name, prefix))) == nil && !except[id] {
+		if id.UnmarshalText([]byte(strings.TrimPrefix(o.Name, prefix))) == nil {
 			ids = append(ids, id)
 		}
 	}
@@ -49,7 +52,7 @@ func (s *Store) AddErasures(ctx context.Context, erasures []firn.Erasure) error 
 	if len(erasures) == 0 {
 		return nil
 	}
-	ids, err := s.erasureIDs(ctx, s.ID, nil)
+	ids, err := s.erasureIDs(ctx, s.ID)
 	if err != nil {
 		return err
 	}
@@ -57,15 +60,28 @@ func (s *Store) AddErasures(ctx context.Context, erasures []firn.Erasure) error 
 	return s.putErasures(ctx, s.ID, slices.DeleteFunc(slices.Clone(erasures), func(e firn.Erasure) bool { return there[e.ID] }))
 }
 
-// putErasures leaves out what changes during an erasure, so that every writer makes the same object.
+// putErasures uploads erasures that a history has made.
 func (s *Store) putErasures(ctx context.Context, history firn.ID, erasures []firn.Erasure) error {
+	kept := make([]backup.KeptErasure, len(erasures))
+	for i, e := range erasures {
+		kept[i] = backup.KeptErasure{Erasure: e, Origin: history}
+	}
+	return s.putKept(ctx, history, kept)
+}
+
+// putKept leaves out what changes during an erasure, so that every writer makes the same object.
+func (s *Store) putKept(ctx context.Context, history firn.ID, kept []backup.KeptErasure) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(erasuresAtOnce)
-	for _, e := range erasures {
+	for _, k := range kept {
 		g.Go(func() error {
+			e := &k.Erasure
 			text, err := json.Marshal(firn.Erasure{ID: e.ID, Stream: e.Stream, Subject: e.Subject, Prefix: e.Prefix, Rules: e.Rules, Actor: e.Actor, Requested: e.Requested})
 			if err != nil {
 				return err
+			}
+			if k.Origin != history {
+				text = fmt.Appendf(text[:len(text)-1], `,"origin":"%v"}`, k.Origin)
 			}
 			return put(ctx, s.bucket, erasureName(history, e.ID), append(text, '\n'))
 		})
@@ -73,29 +89,65 @@ func (s *Store) putErasures(ctx context.Context, history firn.ID, erasures []fir
 	return g.Wait()
 }
 
-// getErasures reads the erasures of a history, except for some.
-func (s *Store) getErasures(ctx context.Context, history firn.ID, except map[firn.ID]bool) ([]firn.Erasure, error) {
-	ids, err := s.erasureIDs(ctx, history, except)
+// getErasures reads the erasures in a history's folder.
+func (s *Store) getErasures(ctx context.Context, history firn.ID) ([]backup.KeptErasure, error) {
+	ids, err := s.erasureIDs(ctx, history)
 	if err != nil {
 		return nil, err
 	}
-	all := make([]firn.Erasure, len(ids))
+	all := make([]backup.KeptErasure, len(ids))
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(erasuresAtOnce)
 	for i, id := range ids {
-		g.Go(func() error {
-			name := erasureName(history, id)
-			text, err := s.get(ctx, name, erasureBytesMax)
-			if err == nil && (json.Unmarshal(text, &all[i]) != nil || all[i].ID != id) {
-				return s.errDamaged(name, "it is not the JSON of that erasure")
-			}
+		g.Go(func() (err error) {
+			all[i], err = s.getErasure(ctx, history, id)
 			return err
 		})
 	}
-	if err = g.Wait(); errors.Is(err, firn.ErrDamaged) {
+	return all, g.Wait()
+}
+
+// getErasure reads one erasure. An object that is corrupt or needs another key sets the result's Err.
+func (s *Store) getErasure(ctx context.Context, history, id firn.ID) (backup.KeptErasure, error) {
+	kept, err := s.parseErasure(ctx, history, id)
+	switch {
+	case errors.Is(err, firn.ErrInvalid):
+		// Older releases let a restored node without the key write under an encrypted prefix.
+		plain, plainErr := (&Store{bucket: bucket.WithoutKey(s.bucket)}).parseErasure(ctx, history, id)
+		if !errors.Is(plainErr, firn.ErrInvalid) && !errors.Is(plainErr, firn.ErrDamaged) {
+			plain.Unencrypted = true
+			return plain, plainErr
+		}
+	case errors.Is(err, firn.ErrDamaged):
 		err = firn.Errorf(firn.ErrDamaged, "%v; delete it, and a running cluster uploads it again, or give that erasure to firn restore with --erasures", err)
+	default:
+		return kept, err
 	}
-	return all, err
+	return backup.KeptErasure{Erasure: firn.Erasure{ID: id}, Origin: history, Err: err}, nil
+}
+
+func (s *Store) parseErasure(ctx context.Context, history, id firn.ID) (kept backup.KeptErasure, _ error) {
+	name := erasureName(history, id)
+	text, err := s.get(ctx, name, erasureBytesMax)
+	if err != nil {
+		return kept, err
+	}
+	from := struct{ Origin firn.ID }{history}
+	if json.Unmarshal(text, &kept.Erasure) != nil || json.Unmarshal(text, &from) != nil || kept.Erasure.ID != id {
+		return kept, s.errDamaged(name, "it is not the JSON of that erasure")
+	}
+	kept.Origin = from.Origin
+	return kept, nil
+}
+
+// checkReadable returns the error of the first erasure that cannot be read.
+func checkReadable(kept []backup.KeptErasure) error {
+	for i := range kept {
+		if kept[i].Err != nil {
+			return kept[i].Err
+		}
+	}
+	return nil
 }
 
 // relatives returns the other histories of the same cluster, the oldest first.
@@ -103,25 +155,48 @@ func (s *Store) relatives() []History {
 	return slices.DeleteFunc(slices.Clone(s.Others), func(h History) bool { return h.Cluster != s.Cluster })
 }
 
-// Erasures adds the erasures of all the cluster's histories to some that are given, whose objects it
-// does not read. The bucket has every erasure that was made before until.
-func (s *Store) Erasures(ctx context.Context, given []firn.Erasure) (all []firn.Erasure, until time.Time, err error) {
-	all, known := slices.Clone(given), map[firn.ID]bool{}
-	for _, h := range append([]History{s.History}, s.relatives()...) {
-		for _, e := range all {
-			known[e.ID] = true
-		}
-		end, err := (&Store{History: h, bucket: s.bucket}).newestMoment(ctx) // before the list, which may grow
-		if err != nil {
-			return nil, until, err
-		}
-		more, err := s.getErasures(ctx, h.ID, known)
-		if err != nil {
-			return nil, until, err
-		}
-		all, until = append(all, more...), later(until, end)
+// KeptErasures returns the erasures of all the cluster's histories, each once. One that cannot be read
+// is left out if another folder has its id, or if it is given. The bucket has every erasure that this
+// history has made before until.
+func (s *Store) KeptErasures(ctx context.Context, given []firn.Erasure) (all []backup.KeptErasure, until time.Time, err error) {
+	until, err = s.newestMoment(ctx) // before the lists, which may grow
+	if err != nil {
+		return nil, until, err
 	}
-	return all, until, nil
+	listed, readable := map[backup.ErasureKey]bool{}, map[firn.ID]bool{}
+	for i := range given {
+		readable[given[i].ID] = true
+	}
+	for _, h := range append([]History{s.History}, s.relatives()...) {
+		more, err := s.getErasures(ctx, h.ID)
+		if err != nil {
+			return nil, until, err
+		}
+		for _, k := range more {
+			if k.Unencrypted && k.Origin == s.ID { // an older release has handed it on to this encrypted history
+				k.Origin = firn.ID{}
+			}
+			if key := backup.KeyOf(&k.Erasure); !listed[key] {
+				all, listed[key] = append(all, k), true
+			}
+			if k.Err == nil {
+				readable[k.Erasure.ID] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(k backup.KeptErasure) bool { return k.Err != nil && readable[k.Erasure.ID] }), until, nil
+}
+
+// Erasures is like KeptErasures, for a restore that repeats all of them and the given ones.
+func (s *Store) Erasures(ctx context.Context, given []firn.Erasure) (all []firn.Erasure, until time.Time, _ error) {
+	kept, until, err := s.KeptErasures(ctx, given)
+	if err != nil {
+		return nil, until, err
+	}
+	for i := range kept {
+		all = append(all, kept[i].Erasure)
+	}
+	return append(all, given...), until, checkReadable(kept)
 }
 
 // newestMoment returns the latest time up to which the history is known to have all that happened.
@@ -145,22 +220,4 @@ func (s *Store) newestMoment(ctx context.Context) (end time.Time, _ error) {
 		}
 	}
 	return end, nil
-}
-
-// handOnErasures copies the history's erasures to the newest other one, unless that has them.
-func (s *Store) handOnErasures(ctx context.Context) error {
-	others := s.relatives()
-	if len(others) == 0 {
-		return nil
-	}
-	heir := others[len(others)-1].ID
-	there, err := s.erasureIDs(ctx, heir, nil)
-	if err != nil {
-		return err
-	}
-	missing, err := s.getErasures(ctx, s.ID, setOf(there))
-	if err != nil {
-		return err
-	}
-	return s.putErasures(ctx, heir, missing)
 }

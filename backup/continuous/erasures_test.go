@@ -208,8 +208,8 @@ func TestErasuresOutliveTheirHistory(t *testing.T) {
 		}
 		second.awaitBackup()
 		store := second.store()
-		if _, until, err := must(continuous.Open(ctx, w.bucket, old)).Erasures(ctx, nil); err != nil || until.Before(last.Finished) || until.After(w.now()) {
-			t.Errorf("erasures are known until %v, and the last was at %v: %v", until, last.Finished, err)
+		if _, until, err := must(continuous.Open(ctx, w.bucket, old)).Erasures(ctx, nil); err != nil || until.IsZero() || !until.Before(last.Requested) {
+			t.Errorf("the old history's erasures are known until %v, and the new one erased at %v: %v", until, last.Finished, err)
 		}
 		second.stopAll()
 		for range 2 {

@@ -27,6 +27,8 @@ type Plan struct {
 	store *Store
 	older string // the base before Base; "": there is none
 	log   []logObject
+
+	isSingle bool
 }
 
 // Plan finds the way to a position or a moment, or for the zero point to the end. If base is
@@ -59,6 +61,10 @@ func (s *Store) Plan(ctx context.Context, at firn.Point, base string) (*Plan, er
 	}
 	return plan, p.follow(ctx, plan)
 }
+
+// IsSingle reports whether the history has only single backups, so that no cluster is known to have
+// this bucket.
+func (p *Plan) IsSingle() bool { return p.isSingle }
 
 // planner finds a plan.
 type planner struct {
@@ -127,6 +133,7 @@ func (p *planner) begin(ctx context.Context, i int) (*Plan, error) {
 		return nil, err
 	}
 	plan := &Plan{Base: m, To: Point{m.Position, m.Time}, Faults: p.faults, store: p.Store}
+	plan.isSingle = !slices.ContainsFunc(p.bases, func(b Base) bool { return !b.Single })
 	if !p.toEnd {
 		plan.At = p.at
 	}

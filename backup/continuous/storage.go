@@ -71,6 +71,9 @@ func (s *Store) OpenFile(ctx context.Context, f backup.File, offset, length int6
 
 // CheckErasures implements [backup.Storage].
 func (s *Store) CheckErasures(ctx context.Context) error {
-	_, err := s.getErasures(ctx, s.ID, nil)
-	return err
+	kept, err := s.getErasures(ctx, s.ID)
+	if err != nil {
+		return err
+	}
+	return checkReadable(kept)
 }

@@ -142,7 +142,19 @@ func (s *Store) checkMarker(ctx context.Context) error {
 // as long as another history does. An interrupted removal can be repeated. The error is an
 // ErrConflict if the history is held.
 func (s *Store) Remove(ctx context.Context) error {
-	if err := s.handOnErasures(ctx); err != nil {
+	h, err := s.PlanHandover(ctx)
+	if err != nil {
+		return err
+	}
+	return s.RemoveWith(ctx, h)
+}
+
+// RemoveWith is like Remove, and hands on only the erasures in h.
+func (s *Store) RemoveWith(ctx context.Context, h *Handover) error {
+	if err := s.checkNotHeld(ctx); err != nil {
+		return err
+	}
+	if err := s.handOn(ctx, h); err != nil {
 		return err
 	}
 	for _, dir := range []string{basesDir, "/"} {

@@ -61,7 +61,8 @@ again.
 Archived layers are copied too, through the node, so the backup needs no other bucket.
 
 It also writes the list of erasures, which a restore of any backup there repeats.
---keep never removes that list, nor the bases of a continuous backup.`,
+--keep never removes that list, the bases of a continuous backup, or the backups of
+another history, such as those from before a restore.`,
 			Example: `  firn backup create /backups/shop
   firn backup create /backups/shop --addr 10.0.0.2:7400 --keep 30
   firn backup create s3://firn/nightly --bucket-key bucket.key --keep 30`,
@@ -111,7 +112,7 @@ func addBackupFlags(cmd *cobra.Command) *backupOptions {
 	f.BoolVar(&o.verify, "verify", false, "verify the backups that DIR holds")
 	f.BoolVar(&o.local, "local", false, "of what the node has applied, without asking the leader: when there is none")
 	f.Var(&o.rate, "rate", "bytes a second that the node reads from its disk at most, 0 for no limit")
-	f.IntVar(&o.keep, "keep", 0, "then remove all backups but so many of the newest (default: none)")
+	f.IntVar(&o.keep, "keep", 0, "then remove all backups of this history but so many of the newest (default: none)")
 	flags.AddBucketAccess(f, &o.bucket.Endpoint, &o.bucket.KeyFile)
 	cmdline.UnlistFlags(cmd, "list", "verify")
 	return o
@@ -160,7 +161,7 @@ func runBackup(s *session, place backupLocation, o *backupOptions) (err error) {
 		return err
 	}
 	s.patience.Rest()
-	if err := taking.AddErasures(m, erasures); err != nil {
+	if err := place.complete(s, taking, m, erasures); err != nil {
 		return err
 	}
 	return o.finish(s, m, taking)

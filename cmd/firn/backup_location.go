@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"path/filepath"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
@@ -16,6 +17,9 @@ type backupLocation interface {
 
 	// take begins a backup of a cluster that has some erasures.
 	take(s *session, erasures []firn.Erasure) (*backup.Taking, error)
+
+	// complete follows a backup that was received.
+	complete(s *session, taking *backup.Taking, m *backup.Manifest, erasures []firn.Erasure) error
 
 	storages(s *session) ([]backup.Storage, error)
 	verify(s *session, progress func(done, total int64)) (list []backup.Listed, faults []string, err error)
@@ -36,12 +40,30 @@ type backupDirectory string
 
 func (d backupDirectory) String() string { return string(d) }
 
-func (d backupDirectory) take(*session, []firn.Erasure) (*backup.Taking, error) {
+func (d backupDirectory) take(s *session, _ []firn.Erasure) (*backup.Taking, error) {
 	place, err := backup.Create(diskfs.Private, string(d))
 	if err != nil {
 		return nil, err
 	}
+	// This refuses another cluster before any file is stored. Without a status, Receive refuses it.
+	if status, err := s.db.Status(s.ctx, s.address()); err == nil && !firn.ID(status.Cluster).IsZero() {
+		if err := place.CheckCluster(status.Cluster); err != nil {
+			return nil, err
+		}
+	}
 	return place.Take()
+}
+
+func (d backupDirectory) complete(s *session, taking *backup.Taking, m *backup.Manifest, erasures []firn.Erasure) error {
+	if err := taking.AddErasures(m, erasures); err != nil {
+		return err
+	}
+	place, err := backup.Open(diskfs.Private, string(d))
+	if err != nil {
+		return err
+	}
+	heading := fmt.Sprintf("--keep never removes the backups of other histories; to remove one, delete %s:", filepath.Join(string(d), "backups", "NAME"))
+	return s.nameOtherHistories(heading, place, m.History)
 }
 
 func (d backupDirectory) storages(*session) ([]backup.Storage, error) {
@@ -77,6 +99,11 @@ func (b *backupBucket) take(s *session, erasures []firn.Erasure) (*backup.Taking
 		return nil, err
 	}
 	return store.Take(s.ctx)
+}
+
+// complete has nothing to do, because take has uploaded the erasures.
+func (b *backupBucket) complete(*session, *backup.Taking, *backup.Manifest, []firn.Erasure) error {
+	return nil
 }
 
 // storages returns all histories of the bucket.

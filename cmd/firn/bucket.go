@@ -1,16 +1,19 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/internal/shell"
 )
 
 func newBucketCommand(c *console) *cobra.Command {
@@ -27,7 +30,23 @@ type bucketHistory struct {
 
 func (h *bucketHistory) addFlags(f *pflag.FlagSet) {
 	flags.AddBucketAccess(f, &h.Endpoint, &h.KeyFile)
-	f.StringVar(&h.id, "history", "", "the history, or the beginning of its id, where the bucket has several")
+	h.addHistoryFlag(f)
+}
+
+func (h *bucketHistory) addHistoryFlag(f *pflag.FlagSet) {
+	f.StringVar(&h.id, "history", "", "the history, or the beginning of its id, where the backups have several")
+}
+
+// arguments returns a bucket's URL with the flags that reach it, for a shell.
+func (h *bucketHistory) arguments(url string) string {
+	words := shell.Quote(url)
+	if h.Endpoint != "" {
+		words += " --bucket-endpoint " + shell.Quote(h.Endpoint)
+	}
+	if h.KeyFile != "" {
+		words += " --bucket-key " + shell.Quote(h.KeyFile)
+	}
+	return words
 }
 
 // backupBucket is an open bucket, with the history that the flags choose.
@@ -49,15 +68,22 @@ func (b *backupBucket) openHistory(s *session) (*continuous.Store, error) {
 	if b.history != "" {
 		return continuous.Open(s.ctx, b.bucket, b.history)
 	}
-	stores, err := openHistories(s, b.bucket)
+	all, err := continuous.Histories(s.ctx, b.bucket)
 	if err != nil {
 		return nil, err
 	}
-	if len(stores) == 1 {
-		return stores[0], nil
+	if len(all) <= 1 {
+		return continuous.Open(s.ctx, b.bucket, "")
 	}
 	var list strings.Builder
-	for _, store := range stores {
+	for _, h := range all {
+		store, err := continuous.Open(s.ctx, b.bucket, h.ID.String())
+		if errors.Is(err, firn.ErrInvalid) { // it needs another key, or none
+			fmt.Fprintf(&list, "\n  %v  %v", h.ID, err)
+			continue
+		} else if err != nil {
+			return nil, err
+		}
 		survey, err := store.Survey(s.ctx)
 		if err != nil {
 			return nil, err

@@ -18,8 +18,9 @@ import (
 const historyInUse = 10 * time.Minute
 
 type bucketRemoveOptions struct {
-	history    bucketHistory
-	yes, force bool
+	history      bucketHistory
+	yes, force   bool
+	skipErasures []string
 }
 
 func newBucketRemoveCommand(c *console) *cobra.Command {
@@ -30,7 +31,12 @@ func newBucketRemoveCommand(c *console) *cobra.Command {
 		Short:   "Delete all backups of one history from a bucket",
 		Long: `Delete all backups of one history from a bucket, for good. Use it for the history
 from before a restore, which never expires. firn bucket status URL lists them.
-Its erasures stay, for restores of the other histories.
+
+Its erasures are handed on to another history, and restores still repeat them. The
+command names them first. --skip-erasure deletes one with the history.
+
+To delete a history that has the wrong key or none, give --force and the --bucket-key
+of the history from which it was restored.
 
 A history that was written in the last ten minutes is refused without --force. An
 idle cluster writes nothing, so compare the id with that of firn bucket status.
@@ -54,6 +60,7 @@ If the command is interrupted, run it again.`,
 	}
 	f := cmd.Flags()
 	flags.AddBucketAccess(f, &o.history.Endpoint, &o.history.KeyFile)
+	addSkipErasureFlag(f, &o.skipErasures)
 	f.BoolVar(&o.yes, "yes", false, "do not ask")
 	f.BoolVar(&o.force, "force", false, "also if the history was written in the last ten minutes, or has archived layers")
 	return cmd
@@ -65,6 +72,9 @@ func (o *bucketRemoveOptions) run(s *session) error {
 		return err
 	}
 	store, err := from.openHistory(s)
+	if errors.Is(err, firn.ErrInvalid) {
+		store, err = o.openWithOtherKey(s, from, err)
+	}
 	if errors.Is(err, firn.ErrNotFound) {
 		return o.liftHolds(s, err)
 	} else if err != nil {
@@ -84,13 +94,54 @@ func (o *bucketRemoveOptions) run(s *session) error {
 			return firn.Errorf(firn.ErrConflict, "the history %v was written %v ago, so its cluster may still run; stop that and wait, or add --force", store.ID, max(0, age).Round(time.Second))
 		}
 	}
+	handover, erasures, err := o.planHandover(s, store)
+	if err != nil {
+		return err
+	}
 	if err := s.confirm(o.yes, fmt.Sprintf("Remove all backups of the history %v, for good?", store.ID)); err != nil {
 		return err
 	}
-	if err := store.Remove(s.ctx); err != nil {
+	if err := store.RemoveWith(s.ctx, handover); err != nil {
 		return err
 	}
-	return s.print.Object(output.Text("history", store.ID.String()), output.Bool("removed", true))
+	return s.print.Object(append([]output.Field{output.Text("history", store.ID.String()), output.Bool("removed", true)}, erasures...)...)
+}
+
+// openWithOtherKey opens a history that the key does not open, or else returns the refusal.
+func (o *bucketRemoveOptions) openWithOtherKey(s *session, from *backupBucket, refusal error) (*continuous.Store, error) {
+	var history firn.ID
+	if err := history.UnmarshalText([]byte(o.history.id)); err != nil {
+		return nil, err
+	}
+	store, err := continuous.OpenToRemove(s.ctx, from.bucket, history)
+	switch {
+	case err != nil:
+		return nil, err
+	case store == nil:
+		return nil, refusal
+	case !o.force:
+		return nil, fmt.Errorf("%w. To delete the history unread, stop its cluster and add --force", refusal)
+	}
+	return store, nil
+}
+
+// planHandover says what becomes of the history's erasures, and returns that as fields too.
+func (o *bucketRemoveOptions) planHandover(s *session, store *continuous.Store) (*continuous.Handover, []output.Field, error) {
+	handover, err := store.PlanHandover(s.ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	kept, skipped, err := skipErasures(handover.Erasures, o.skipErasures, firn.ID{})
+	if err != nil {
+		return nil, nil, err
+	}
+	handover.Erasures = kept
+	if err := handover.Check(); err != nil {
+		return nil, nil, fmt.Errorf("%w. To delete an erasure instead, add --skip-erasure ID:%s", err, erasureLines(kept))
+	}
+	s.nameErasures("handing %s on to the history "+handover.Heir.String()+"; a restore repeats each, unless it is given --skip-erasure ID:", kept)
+	s.nameErasures("deleting %s with the history:", skipped)
+	return handover, append(erasuresField("handed_on_erasures", kept), erasuresField("skipped_erasures", skipped)...), nil
 }
 
 func errHasArchive(history firn.ID) error {

@@ -20,6 +20,8 @@ type bucketVerifyOptions struct {
 	from    bucketHistory
 	at      string
 	tempDir string
+
+	skipErasures []string
 }
 
 func newBucketVerifyCommand(c *console) *cobra.Command {
@@ -48,6 +50,7 @@ Without URL it asks the cluster for its bucket and its history. The credentials 
 	}
 	f := cmd.Flags()
 	o.from.addFlags(f)
+	addSkipErasureFlag(f, &o.skipErasures)
 	f.StringVar(&o.at, "at", "", "check a restore as of a position or a moment (default: the newest state)")
 	flags.AddDirectory(f, &o.tempDir, "temp-dir", "", "where the temporary directory is made (default: the system's place for them)")
 	return cmd
@@ -80,7 +83,7 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 	if err != nil {
 		return err
 	}
-	restore, plan, err := from.plan(s, at, "", knownErasures{})
+	restore, plan, err := from.plan(s, at, "", knownErasures{skipNames: o.skipErasures})
 	if err != nil {
 		return err
 	}
@@ -93,10 +96,11 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 	if err != nil {
 		return err
 	}
-	err = s.print.Object(
+	fields := []output.Field{
 		output.Bool("ok", len(plan.Faults) == 0), output.Text("history", done.Before.String()), output.Text("backup", plan.Base.Name), output.Number("log_objects", plan.LogObjects),
 		output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams), faultsField(plan.Faults),
-	)
+	}
+	err = s.print.Object(append(fields, restore.erasures.noteOutcome(s, &done)...)...)
 	if err == nil && len(plan.Faults) > 0 {
 		err = firn.Errorf(firn.ErrDamaged, "%s; the restore succeeded from an older base", plan.Faults[0])
 	}

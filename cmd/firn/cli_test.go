@@ -94,6 +94,7 @@ type memory struct {
 	noBackups
 	accessCalls // nil: only nodes have users
 	eraseCalls
+	pauseCalls
 	snapshotCalls
 	viewCalls
 

@@ -116,6 +116,7 @@ func runConsume(s *session, o *consumeOptions) error {
 	if o.kafka.Brokers != "" {
 		newConsumer = s.kafkaConsumer
 	}
+	s.notePausedGroup(o.group)
 	consume, err := newConsumer(o, errs, log)
 	if err != nil {
 		return err

@@ -37,7 +37,7 @@ func listErasures(s *session, c firn.Consistency) error {
 		switch {
 		case err != nil:
 		case s.print.Format == "json":
-			err = printJSON(s.print, &e)
+			err = printErasureRecord(s.print, &e)
 		default:
 			err = s.print.Row(erasureRow(&e)...)
 		}

@@ -26,7 +26,7 @@ is the default, a stream's next event is delivered once the one before is
 answered. An event that fails too often is parked, and holds up its stream only.`
 	cmd.AddCommand(
 		newGroupCreateCommand(c), newGroupUpdateCommand(c), newGroupDeleteCommand(c),
-		newGroupListCommand(c), newGroupShowCommand(c),
+		newGroupListCommand(c), newGroupShowCommand(c), newGroupPauseCommand(c), newGroupResumeCommand(c),
 		newParkedCommand(c), newReplayCommand(c), newDropCommand(c), newRewindCommand(c), newWaitCommand(c),
 	)
 	return cmd
@@ -132,7 +132,7 @@ func newGroupListCommand(c *console) *cobra.Command {
 					return err
 				}
 				for i := range all {
-					if err := s.print.Row(groupFields(&all[i])...); err != nil {
+					if err := s.print.Row(append(groupFields(&all[i]), output.Bool("paused", all[i].Paused))...); err != nil {
 						return err
 					}
 				}
@@ -227,7 +227,7 @@ func groupInfoFields(i *firn.GroupInfo) []output.Field {
 	return append(groupFields(&i.Group),
 		output.Number("passed", i.Passed), output.Number("head", i.Head), output.Number("lag", i.Lag), output.Bool("lag_exact", i.LagExact), decimal("lag_seconds", i.LagTime.Seconds()),
 		output.Number("in_flight", i.InFlight), output.Number("retrying", i.Retrying), output.Number("parked", i.Parked), output.Number("waiting_streams", i.Waiting), output.Number("consumers", i.Consumers),
-		decimal("delivered_per_s", i.Delivered), decimal("settled_per_s", i.Settled), output.Number("hidden", i.Hidden),
+		decimal("delivered_per_s", i.Delivered), decimal("settled_per_s", i.Settled), output.Number("hidden", i.Hidden), output.Bool("paused", i.Group.Paused),
 	)
 }
 

@@ -5,11 +5,13 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/shell"
 	"github.com/firndb/firn/server"
 )
 
@@ -17,19 +19,25 @@ type restoreOptions struct {
 	to, name, at string
 	dryRun       bool
 	unarchive    bool
+	copy         bool
 	from         bucketHistory
 	erasureFiles []string
+	skipErasures []string
 }
 
 func newRestoreCommand(c *console) *cobra.Command {
 	var o restoreOptions
 	cmd := &cobra.Command{
-		Use:   "restore DIR|URL --to NEWDIR [--backup NAME] [--at POSITION|MOMENT]",
+		Use:   "restore DIR|URL --to NEWDIR [--copy] [--backup NAME] [--at POSITION|MOMENT]",
 		Short: "Make a node's data directory out of a backup",
 		Long: `Make a node's data directory out of a backup in DIR: the newest, or the one that
 --backup names (firn backup list DIR). Every file and every invariant of the
 store is verified. It overwrites nothing: NEWDIR is empty, or does not exist, and
 is there once all of it is durable.
+
+The result replaces the cluster that was backed up. For staging or a test, add --copy:
+the store is then a cluster of its own, which cannot write to these backups. Its groups
+and schedules are paused, and it has all archived layers on its disk.
 
 A URL, s3://BUCKET/PREFIX or file:///DIRECTORY, names a bucket. The restore then
 takes a base and applies the log after it, to its end or up to --at. --backup takes
@@ -52,6 +60,8 @@ missing. Consumer groups stand where they stood in the backup.
 It erases again what was erased since, also with --at, and no file in NEWDIR holds
 the values. The list of erasures is kept beside the backups. The command prints the
 date up to which it knows them; --erasures gives it later ones.
+It also repeats the erasures of other histories there, and names them first, as does
+--dry-run. --skip-erasure leaves one out, also in later restores of the restored store.
 
 If schedules are pending, they are paused: they may have fired, or been cancelled,
 since the backup. Check firn schedule list, then run firn schedule resume.
@@ -66,6 +76,7 @@ they stand where they stood in the backup that is cut.`,
   firn restore /backups/shop --to /var/lib/firn/n1 --backup 20260301T120000Z
   firn restore /backups/shop --to /var/lib/firn/n1 --at 2026-03-01T14:32:07Z
   firn restore /backups/shop --to /var/lib/firn/n1 --erasures erasures.json
+  firn restore /backups/shop --to /var/lib/firn/staging --copy
   firn restore s3://firn/shop --to /var/lib/firn/n1 --bucket-key bucket.key`,
 		Args: flags.DirectoryOrURLArg,
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -77,13 +88,23 @@ they stand where they stood in the backup that is cut.`,
 	}
 	f := cmd.Flags()
 	flags.AddDirectory(f, &o.to, "to", "", "the data directory to make")
-	f.StringVar(&o.name, "backup", "", "the backup to restore (default: the newest)")
-	f.StringVar(&o.at, "at", "", "restore the store as of a position (120) or a moment (2026-03-01T14:32:07Z, 2h ago: 2h)")
 	f.BoolVar(&o.dryRun, "dry-run", false, "say what would be done, and do nothing")
 	f.BoolVar(&o.unarchive, "unarchive", false, "copy the archived layers too, for a cluster that will not have this bucket")
-	f.StringArrayVar(&o.erasureFiles, "erasures", nil, "a file with further erasures to make again, from firn erase list -o json (repeatable; -: standard input)")
-	o.from.addFlags(f)
+	f.BoolVar(&o.copy, "copy", false, "make a store for staging: a cluster of its own, with groups and schedules paused")
+	flags.AddBucketAccess(f, &o.from.Endpoint, &o.from.KeyFile)
+	f.AddFlagSet(o.choiceFlags())
 	return cmd
+}
+
+// choiceFlags returns the flags that say what is restored.
+func (o *restoreOptions) choiceFlags() *pflag.FlagSet {
+	f := pflag.NewFlagSet("", pflag.ContinueOnError)
+	f.StringVar(&o.name, "backup", "", "the backup to restore (default: the newest)")
+	f.StringVar(&o.at, "at", "", "restore the store as of a position (120) or a moment (2026-03-01T14:32:07Z, 2h ago: 2h)")
+	f.StringArrayVar(&o.erasureFiles, "erasures", nil, "a file with further erasures to make again, from firn erase list -o json (repeatable; -: standard input)")
+	addSkipErasureFlag(f, &o.skipErasures)
+	o.from.addHistoryFlag(f)
+	return f
 }
 
 // restorePlan is how a store is restored from a directory or a bucket.
@@ -92,7 +113,8 @@ type restorePlan struct {
 	erasures knownErasures
 	source   server.RestoreOptions // without Dir, Erasures and Progress
 
-	fields []output.Field // that a dry run prints after those of the base
+	fields     []output.Field // that a dry run prints after those of the base
+	serveFlags string         // that give the restored nodes the bucket of the old ones
 
 	// lostLayers is set during the restore. A lost object is no reason to withhold all other events.
 	lostLayers error
@@ -100,33 +122,45 @@ type restorePlan struct {
 
 func (p *restorePlan) run(s *session, dir string) (server.Restored, error) {
 	o := p.source
-	o.Dir, o.Erasures, o.Progress = dir, p.erasures.all, s.progress("verify", func() {})
+	p.erasures.configure(s, &o)
+	o.Dir, o.Progress = dir, s.progress("verify", func() {})
 	return server.Restore(s.ctx, o)
 }
 
-func runRestore(s *session, name string, o *restoreOptions) error {
+// plan prepares the restore from a directory or a URL.
+func (o *restoreOptions) plan(s *session, name string) (*restorePlan, error) {
 	if err := server.CheckRestore(o.to); err != nil {
-		return err
+		return nil, err
 	}
 	at, err := moment.ParsePoint("--at", o.at, false, s.now())
 	if err != nil {
-		return err
+		return nil, err
 	}
 	given, err := o.givenErasures(s)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	from, err := newBackupLocation(s.console, name, o.from)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	plan, err := from.planRestore(s, o, at, given)
+	if err != nil {
+		return nil, err
+	}
+	plan.source.Copy = o.copy
+	return plan, nil
+}
+
+func runRestore(s *session, name string, o *restoreOptions) error {
+	plan, err := o.plan(s, name)
 	if err != nil {
 		return err
 	}
 	if o.dryRun {
 		fields := slices.Concat([]output.Field{output.Bool("dry_run", true)}, manifestFields(plan.base), plan.fields)
-		return s.print.Object(append(fields, s.noteErasures(&plan.erasures))...)
+		fields = append(fields, s.noteErasures(&plan.erasures))
+		return s.print.Object(append(fields, plan.erasures.plannedFields()...)...)
 	}
 	done, err := plan.run(s, o.to)
 	if err != nil {
@@ -134,9 +168,10 @@ func runRestore(s *session, name string, o *restoreOptions) error {
 	}
 	if done.ArchivedLayers > 0 {
 		fmt.Fprintf(s.err, "the bucket keeps %s for it: start its nodes with --bucket %s. If you give it up, run: firn bucket delete %[2]s %v --force\n",
-			plural(uint64(done.ArchivedLayers), "archived layer"), from, done.History)
+			plural(uint64(done.ArchivedLayers), "archived layer"), o.from.arguments(name), done.History)
+		plan.serveFlags = " --bucket " + o.from.arguments(name)
 	}
-	if err := s.printRestored(o.to, plan.base.Name, &done, &plan.erasures); err != nil {
+	if err := s.printRestored(o.to, plan, &done); err != nil {
 		return err
 	}
 	if plan.lostLayers != nil {
@@ -145,24 +180,41 @@ func runRestore(s *session, name string, o *restoreOptions) error {
 	return nil
 }
 
-func (s *session) printRestored(dir, name string, done *server.Restored, known *knownErasures) error {
-	if done.ErasedAgain > 0 {
-		fmt.Fprintf(s.err, "made %s again\n", plural(done.ErasedAgain, "erasure"))
+func (s *session) printRestored(dir string, plan *restorePlan, done *server.Restored) error {
+	erasures := plan.erasures.noteOutcome(s, done)
+	knownUntil := s.noteErasures(&plan.erasures)
+	fmt.Fprintf(s.err, "it begins a new history; start it with: firn serve --id n1 --dir %s%s --listen H:P --peer H:P --bootstrap n1=H:P (n1's peer address)\n", shell.Quote(dir), plan.serveFlags)
+	if plan.source.Copy {
+		s.noteCopy(done)
+	} else {
+		fmt.Fprintln(s.err, "it replaces the old cluster; for staging or a test beside that cluster, restore with --copy instead")
+		if done.Paused != nil {
+			s.notePausedSchedules(done.Paused)
+		}
 	}
-	knownUntil := s.noteErasures(known)
-	fmt.Fprintf(s.err, "it begins a new history; start it with: firn serve --id n1 --dir %s --listen H:P --peer H:P --bootstrap n1=H:P (n1's peer address)\n", dir)
 	fields := []output.Field{
-		output.Text("dir", dir), output.Text("backup", name), output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams),
+		output.Text("dir", dir), output.Text("backup", plan.base.Name), output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams),
 		output.Text("cluster", done.Cluster.String()), output.Text("history", done.History.String()), output.Text("history_before", done.Before.String()),
 	}
 	if done.ArchivedLayers > 0 {
 		fields = append(fields, output.Number("archived_layers", done.ArchivedLayers))
 	}
 	if paused := done.Paused; paused != nil {
-		s.notePausedSchedules(paused)
 		fields = append(fields, output.Number("schedules_paused", paused.Pending), output.Number("schedules_due", paused.Due))
 	}
-	return s.print.Object(append(fields, output.Number("erased_again", done.ErasedAgain), knownUntil)...)
+	fields = append(fields, output.Number("erased_again", done.ErasedAgain), knownUntil)
+	if plan.source.Copy {
+		fields = append(fields, output.Bool("copy", true), output.Number("groups_paused", done.PausedGroups))
+	}
+	return s.print.Object(append(fields, erasures...)...)
+}
+
+func (s *session) noteCopy(done *server.Restored) {
+	fmt.Fprintln(s.err, "it is a copy, and a cluster of its own: to back it up, give it another directory or prefix. It does not learn of its parent's later erasures")
+	if done.PausedGroups > 0 {
+		fmt.Fprintf(s.err, "consumer groups are paused (%d) until firn group resume NAME, or --all\n", done.PausedGroups)
+	}
+	fmt.Fprintf(s.err, "schedules are paused (%d pending, %d of them due) until firn schedule resume\n", done.Paused.Pending, done.Paused.Due)
 }
 
 func (s *session) notePausedSchedules(paused *server.PausedSchedules) {

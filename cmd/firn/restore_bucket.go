@@ -30,7 +30,10 @@ func (b *backupBucket) planRestore(s *session, o *restoreOptions, at firn.Point,
 		output.Number("log_objects", plan.LogObjects), output.Number("log_bytes", uint64(plan.LogBytes)),
 		output.Number("log_position", plan.To.Position), output.Time("log_time", plan.To.Time),
 	}
-	if o.unarchive || plan.MustUnarchive() {
+	if !o.copy && !o.unarchive && !plan.IsSingle() {
+		restore.serveFlags = " --bucket " + o.from.arguments(b.url)
+	}
+	if o.unarchive || o.copy || plan.MustUnarchive() {
 		return restore, nil
 	}
 	restore.source.KeepArchived = func(history firn.ID, objects []server.ArchivedObject) error {
@@ -55,7 +58,11 @@ func (b *backupBucket) plan(s *session, at firn.Point, base string, known knownE
 	if err != nil {
 		return nil, nil, err
 	}
-	if known.all, known.until, err = store.Erasures(s.ctx, known.all); err != nil {
+	kept, until, err := store.KeptErasures(s.ctx, known.given)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := known.choose(s, store.ID, kept, until); err != nil {
 		return nil, nil, err
 	}
 	source := server.RestoreOptions{

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
@@ -11,16 +12,16 @@ import (
 )
 
 // planRestore chooses the backup that is cut back to the point, and says so.
-func (d backupDirectory) planRestore(s *session, o *restoreOptions, at firn.Point, given knownErasures) (*restorePlan, error) {
+func (d backupDirectory) planRestore(s *session, o *restoreOptions, at firn.Point, known knownErasures) (*restorePlan, error) {
 	place, err := backup.Open(diskfs.Private, string(d))
 	if err != nil {
 		return nil, err
 	}
 	chosen := backup.Chosen{}
 	if at.IsZero() {
-		chosen.Cut, err = place.Find(o.name)
+		chosen.Cut, err = place.FindIn(o.from.id, o.name)
 	} else {
-		chosen, err = place.Choose(at, o.name)
+		chosen, err = place.ChooseIn(o.from.id, at, o.name)
 	}
 	if err != nil {
 		return nil, err
@@ -31,8 +32,17 @@ func (d backupDirectory) planRestore(s *session, o *restoreOptions, at firn.Poin
 			return nil, err
 		}
 	}
-	known, err := erasuresInDirectory(place, m, given)
+	if o.name == "" && o.from.id == "" {
+		heading := fmt.Sprintf("warning: the newest backup is of the history %v; --history ID restores one of the others:", m.History)
+		if err := s.nameOtherHistories(heading, place, m.History); err != nil {
+			return nil, err
+		}
+	}
+	kept, until, err := place.KeptErasures(m)
 	if err != nil {
+		return nil, err
+	}
+	if err := known.choose(s, m.History, kept, until); err != nil {
 		return nil, err
 	}
 	fmt.Fprintf(s.err, "restoring backup %s, taken %s from node %s: up to position %d, %s in %s, to %s\n",
@@ -55,4 +65,23 @@ func (d backupDirectory) planRestore(s *session, o *restoreOptions, at firn.Poin
 		source.Archive = place.Archive(m)
 	}
 	return &restorePlan{base: m, erasures: known, source: source}, nil
+}
+
+// nameOtherHistories lists a directory's other histories, if it has any, under a heading.
+func (s *session) nameOtherHistories(heading string, place *backup.Place, own firn.ID) error {
+	list, err := place.List()
+	if err != nil {
+		return err
+	}
+	named := map[firn.ID]bool{own: true}
+	for _, b := range slices.Backward(list) {
+		if b.Err == nil && !named[b.History] {
+			named[b.History] = true
+			heading += fmt.Sprintf("\n  %v  newest backup %s, up to position %d", b.History, b.Name, b.Position)
+		}
+	}
+	if len(named) > 1 {
+		fmt.Fprintln(s.err, heading)
+	}
+	return nil
 }

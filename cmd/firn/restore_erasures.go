@@ -1,128 +1,126 @@
 package main
 
 import (
-	"bytes"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
+	"slices"
 	"time"
-	"unicode/utf8"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/cmd/firn/internal/textfile"
 	"github.com/firndb/firn/server"
 )
 
 // knownErasures are those that a restore makes again, unless the store has them.
 type knownErasures struct {
-	all   []firn.Erasure
-	until time.Time // the backups know of every erasure before this; zero: not known
-	given string    // says how many of them came from files; "": there is no file
+	given     []firn.Erasure // by --erasures
+	files     string         // says how many came from each file; "": there is none
+	skipNames []string       // of --skip-erasure
+
+	// Set by choose.
+	until         time.Time // the backups know of every erasure that the history has made before this; zero: not known
+	kept, skipped []backup.KeptErasure
+	others        []backup.KeptErasure // those of kept that the history is not known to have made
+}
+
+// choose takes the erasures beside the backups, leaves out those of --skip-erasure, and names those
+// of other histories.
+func (k *knownErasures) choose(s *session, history firn.ID, beside []backup.KeptErasure, until time.Time) (err error) {
+	k.until = until
+	all, isBeside := slices.Clone(beside), byKey(beside)
+	for _, e := range k.given {
+		if isBeside[backup.KeyOf(&e)] == nil {
+			all = append(all, backup.KeptErasure{Erasure: e})
+		}
+	}
+	if k.kept, k.skipped, err = skipErasures(all, k.skipNames, history); err != nil {
+		return err
+	}
+	k.others = slices.DeleteFunc(slices.Clone(k.kept), func(e backup.KeptErasure) bool {
+		return e.Origin == history || isBeside[backup.KeyOf(&e.Erasure)] == nil
+	})
+	if len(k.others) > 0 {
+		s.nameErasures("the backups have %s that this history is not known to have made:", k.others)
+		fmt.Fprintln(s.err, "a restore repeats each, unless the store has it or an earlier restore of the store left it out; to leave one out, add --skip-erasure ID")
+	}
+	s.nameErasures("leaving out %s:", k.skipped)
+	if slices.ContainsFunc(k.skipped, func(e backup.KeptErasure) bool { return e.Origin == history }) {
+		fmt.Fprintln(s.err, "warning: the restored history's own erasures are among these, so the store will serve what they erased")
+	}
+	return nil
+}
+
+func byKey(list []backup.KeptErasure) map[backup.ErasureKey]*backup.KeptErasure {
+	all := make(map[backup.ErasureKey]*backup.KeptErasure, len(list))
+	for i := range list {
+		all[backup.KeyOf(&list[i].Erasure)] = &list[i]
+	}
+	return all
+}
+
+// withOrigins adds what the backups know about some erasures.
+func (k *knownErasures) withOrigins(erasures []firn.Erasure) (all []backup.KeptErasure) {
+	known := byKey(slices.Concat(k.kept, k.skipped))
+	for _, e := range erasures {
+		kept := backup.KeptErasure{Erasure: e}
+		if found := known[backup.KeyOf(&e)]; found != nil {
+			kept = *found
+		}
+		all = append(all, kept)
+	}
+	return all
+}
+
+func erasuresNotIn(named, list []backup.KeptErasure) []backup.KeptErasure {
+	isNamed := byKey(named)
+	return slices.DeleteFunc(list, func(e backup.KeptErasure) bool { return isNamed[backup.KeyOf(&e.Erasure)] != nil })
+}
+
+// configure sets the options of a restore that concern erasures.
+func (k *knownErasures) configure(s *session, o *server.RestoreOptions) {
+	for _, e := range k.kept {
+		o.Erasures = append(o.Erasures, e.Erasure)
+	}
+	for _, e := range k.skipped {
+		if e.Err == nil {
+			o.SkipErasures = append(o.SkipErasures, e.Erasure)
+		}
+	}
+	// Older releases handed erasures on without their origin, so those that look like the history's own are named too.
+	o.BeforeErasing = func(erasures []firn.Erasure) {
+		s.nameErasures("repeating %s that the restored store lacks:", erasuresNotIn(k.others, k.withOrigins(erasures)))
+	}
+}
+
+// plannedFields are what is known before a restore.
+func (k *knownErasures) plannedFields() []output.Field {
+	return slices.Concat(erasuresField("other_erasures", k.others), erasuresField("skipped_erasures", k.skipped))
+}
+
+// noteOutcome says what a restore has done about erasures, and returns that as fields.
+func (k *knownErasures) noteOutcome(s *session, done *server.Restored) []output.Field {
+	if done.Erasures == nil {
+		return k.plannedFields()
+	}
+	earlier := erasuresNotIn(k.skipped, k.withOrigins(done.Erasures.Skipped))
+	s.nameErasures("left out %s, as an earlier restore of this store did:", earlier)
+	k.others, k.skipped = erasuresNotIn(earlier, k.others), append(k.skipped, earlier...)
+	if done.ErasedAgain > 0 {
+		fmt.Fprintf(s.err, "made %s again\n", plural(done.ErasedAgain, "erasure"))
+	}
+	unmatched := k.withOrigins(slices.DeleteFunc(slices.Clone(done.Erasures.Made), func(e firn.Erasure) bool { return e.Events+e.Schedules > 0 }))
+	s.nameErasures("warning: %s matched nothing; unless the data came later or was already gone, check the spelling:", unmatched)
+	return append(k.plannedFields(), erasuresField("unmatched_erasures", unmatched)...)
 }
 
 // noteErasures says how far the erasures are known, and returns that as a field.
 func (s *session) noteErasures(known *knownErasures) output.Field {
 	until := output.Time("erasures_known_until", known.until.Truncate(time.Microsecond))
 	if known.until.IsZero() {
-		fmt.Fprintf(s.err, "it may not know all erasures%s; ", known.given)
+		fmt.Fprintf(s.err, "it may not know all erasures%s; ", known.files)
 	} else {
-		fmt.Fprintf(s.err, "it knows the erasures up to %s%s; ", until.Text, known.given)
+		fmt.Fprintf(s.err, "it knows the erasures up to %s%s; ", until.Text, known.files)
 	}
 	fmt.Fprintln(s.err, "if there are later ones, restore with --erasures FILE, which firn erase list -o json writes")
 	return until
-}
-
-// erasuresInDirectory adds a place's erasures to those that are known, for a restore of one backup.
-func erasuresInDirectory(place *backup.Place, m *backup.Manifest, known knownErasures) (knownErasures, error) {
-	kept, until, err := place.Erasures()
-	known.all, known.until = append(kept, known.all...), until
-	own := m.Taken // the backup itself has those before it
-	if m.Local {
-		own = m.Time
-	}
-	if own.After(until) {
-		known.until = own
-	}
-	return known, err
-}
-
-// givenErasures reads the files of --erasures.
-func (o *restoreOptions) givenErasures(s *session) (known knownErasures, err error) {
-	for _, path := range o.erasureFiles {
-		var text []byte
-		if path == "-" {
-			text, err = io.ReadAll(textfile.NewReader(s.in))
-		} else {
-			text, err = textfile.Read(path)
-		}
-		if err != nil {
-			return known, usage("--erasures: %v", err)
-		}
-		more, err := parseErasures(text)
-		if err != nil {
-			return known, usage("--erasures: %s: %v; give what firn erase list -o json writes", textfile.ShownPath(path), err)
-		}
-		known.all = append(known.all, more...)
-		known.given += fmt.Sprintf(", and %d from %s", len(more), textfile.ShownPath(path))
-	}
-	return known, nil
-}
-
-// parseErasures parses a series of JSON values. Each is an erasure, an array of them, or an answer
-// of GET /v1/erasures.
-func parseErasures(text []byte) (all []firn.Erasure, _ error) {
-	if bytes.IndexByte(text, 0) >= 0 || !utf8.Valid(text) { // JSON's decoder would change the names
-		return nil, errors.New("it is neither UTF-8, nor UTF-16 with a byte-order mark")
-	}
-	var page erasurePage
-	for rest := text; ; {
-		if rest = bytes.TrimLeft(rest, " \t\r\n\uFEFF\x1a"); len(rest) == 0 { // joined files have several marks
-			break
-		}
-		decoder := json.NewDecoder(bytes.NewReader(rest))
-		var value json.RawMessage
-		err := decoder.Decode(&value)
-		if rest[0] != '{' && rest[0] != '[' {
-			first, _, _ := bytes.Cut(rest, []byte("\n"))
-			err = fmt.Errorf("%.60q is no JSON object", bytes.TrimSpace(first))
-		} else if errors.Is(err, io.ErrUnexpectedEOF) {
-			err = errors.New("the text ends inside of this value")
-		}
-		if err == nil {
-			page, err = parseErasurePage(value)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", 1+bytes.Count(text[:len(text)-len(rest)], []byte("\n")), err)
-		}
-		all, rest = append(all, page.Erasures...), rest[decoder.InputOffset():]
-	}
-	if page.More {
-		return nil, fmt.Errorf("it ends with a page that is not the last; the next one is after %.60q", page.Next)
-	}
-	return all, nil
-}
-
-type erasurePage struct {
-	Erasures []firn.Erasure
-	Next     string
-	More     bool
-}
-
-func parseErasurePage(value []byte) (page erasurePage, err error) {
-	if value[0] == '[' {
-		err = json.Unmarshal(value, &page.Erasures)
-	} else if err = json.Unmarshal(value, &page); err == nil && page.Erasures == nil {
-		page.Erasures = make([]firn.Erasure, 1)
-		err = json.Unmarshal(value, &page.Erasures[0])
-	}
-	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return page, fmt.Errorf("an erasure cannot have a JSON %s in %q", wrong.Value, wrong.Field)
-	}
-	for i := 0; err == nil && i < len(page.Erasures); i++ {
-		err = server.CheckErasure(&page.Erasures[i])
-	}
-	return page, err
 }

@@ -38,6 +38,7 @@ type store interface {
 	backups
 	accessCalls
 	eraseCalls
+	pauseCalls
 	snapshotCalls
 	viewCalls
 

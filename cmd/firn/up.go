@@ -31,6 +31,7 @@ type upOptions struct {
 	showDeleted bool
 	http        server.HTTPConfig
 	bucket      server.Bucket
+	from        upFrom
 }
 
 func newUpCommand(c *console) *cobra.Command {
@@ -46,18 +47,27 @@ these; the console, HTTP and metrics are 20 above.
 
 With --example, the first start fills the store with a generated shop: six months of
 orders, a fold, a view, an upcaster, a group with a parked event, and deadlines. Its
-data is in ./firn-example, unless --dir or --temp is given. What you change there stays.`,
+data is in ./firn-example, unless --dir or --temp is given. What you change there stays.
+
+With --from, the first start makes a copy of a backup, as firn restore --copy does, and
+serves it with one node. Groups and schedules are paused. Its data is in ./firn-copy,
+unless --dir or --temp is given. The same command later continues with that copy; for
+a fresh one, remove the directory. --bucket-key and --bucket-endpoint apply to --from too.`,
 		Example: `  firn up
-  firn up --example`,
+  firn up --example
+  firn up --from s3://firn/shop --bucket-key bucket.key --temp`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := o.checkFrom(cmd); err != nil {
+				return err
+			}
 			if err := o.check(cmd.Flags().Changed("dir")); err != nil {
 				return err
 			}
 			if o.example && !cmd.Flags().Changed("dir") {
 				o.dir = exampleDir
 			}
-			if err := local.CheckBucketFlags(cmd.Flags(), &o.bucket); err != nil {
+			if err := local.CheckBucketFlags(o.nodeFlags(cmd.Flags()), &o.bucket); err != nil {
 				return err
 			}
 			return c.local(cmd, func(s *session) error { return runUp(s, o) })
@@ -73,6 +83,7 @@ data is in ./firn-example, unless --dir or --temp is given. What you change ther
 	f.BoolVar(&o.example, "example", false, "start with a generated shop to look at, in ./"+exampleDir)
 	local.AddHTTPFlags(f, &o.http)
 	local.AddBucketFlags(f, &o.bucket)
+	o.from.addFlags(f)
 	return cmd
 }
 
@@ -154,6 +165,11 @@ func runUp(s *session, o upOptions) (err error) {
 			return err
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(o.dir)) }()
+	}
+	if o.from.backup != "" {
+		if err := o.from.copyOnce(s, o.dir); err != nil {
+			return err
+		}
 	}
 	filled := false
 	if o.example {

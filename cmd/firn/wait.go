@@ -94,6 +94,9 @@ func (s *session) notPassed(group string, p firn.Position, err error) error {
 	if infoErr != nil {
 		return firn.Errorf(firn.ErrTimeout, "the group %s has not passed position %d within %s: %v", group, p, s.timeout, err)
 	}
+	if info.Group.Paused {
+		return firn.Errorf(firn.ErrTimeout, "the group %s has not passed position %d within %s: it is paused (firn group resume %[1]s)", group, p, s.timeout)
+	}
 	return firn.Errorf(firn.ErrTimeout, "the group %s has not passed position %d within %s: it has passed %d, and has %s (firn group show %s)",
 		group, p, s.timeout, info.Passed, plural(uint64(info.Consumers), "consumer"), group)
 }

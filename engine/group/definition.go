@@ -104,6 +104,7 @@ type definition struct {
 	Strategy       string        `json:"strategy,omitempty"`
 	Match          firn.Match    `json:"match,omitempty"`
 	Erasures       bool          `json:"erasures,omitempty"`
+	Paused         bool          `json:"paused,omitempty"`
 }
 
 var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}
@@ -115,7 +116,7 @@ var strategies = []string{firn.Balanced: "", firn.ToSingle: "single", firn.Pinne
 func Encode(g *firn.Group, after firn.Position) []byte {
 	body, err := json.Marshal(definition{
 		g.Stream, g.Category, g.All, g.Types, g.TypePrefixes, g.StreamPrefixes, after, g.Unordered, onPark[g.OnPark],
-		g.MaxAttempts, g.Lease.Microseconds(), g.InFlight, g.RetryMin.Microseconds(), g.RetryMax.Microseconds(), g.Extra, strategies[g.Strategy], g.Match, g.Erasures,
+		g.MaxAttempts, g.Lease.Microseconds(), g.InFlight, g.RetryMin.Microseconds(), g.RetryMax.Microseconds(), g.Extra, strategies[g.Strategy], g.Match, g.Erasures, g.Paused,
 	})
 	if err != nil {
 		panic(err) // strings and numbers
@@ -132,12 +133,22 @@ func Decode(name string, body []byte) (g firn.Group, after firn.Position, err er
 	}
 	g = WithDefaults(firn.Group{
 		Name: name, Stream: d.Stream, Category: d.Category, All: d.All,
-		Types: d.Types, TypePrefixes: d.TypePrefixes, StreamPrefixes: d.StreamPrefixes, Match: d.Match, Erasures: d.Erasures,
+		Types: d.Types, TypePrefixes: d.TypePrefixes, StreamPrefixes: d.StreamPrefixes, Match: d.Match, Erasures: d.Erasures, Paused: d.Paused,
 		From: firn.PositionPoint(d.After + 1), Unordered: d.Unordered, OnPark: firn.OnPark(max(0, slices.Index(onPark, d.OnPark))),
 		MaxAttempts: d.MaxAttempts, InFlight: d.InFlight, Extra: d.Extra, Strategy: firn.Strategy(max(0, slices.Index(strategies, d.Strategy))),
 		Lease: micros(d.Lease), RetryMin: micros(d.RetryMin), RetryMax: micros(d.RetryMax),
 	})
 	return g, d.After, nil
+}
+
+// WithPaused returns the body of a group's definition, paused or resumed.
+func WithPaused(name string, body []byte, paused bool) ([]byte, error) {
+	g, after, err := Decode(name, body)
+	if err != nil {
+		return nil, err
+	}
+	g.Paused = paused
+	return Encode(&g, after), nil
 }
 
 func micros(n int64) time.Duration { return time.Duration(n) * time.Microsecond }

@@ -48,7 +48,8 @@ func (c *Coordinator) slotOf(stream string, draft []byte) (*slot, error) {
 
 // queueFor returns the queue whose next event a consumer may take now, or nil.
 func (c *Coordinator) queueFor(u *Consumer) *queue {
-	if !u.room() || c.urgent > 0 || c.mustWait() {
+	isHalted := c.group.Paused || c.urgent > 0 || c.mustWait()
+	if isHalted || !u.room() {
 		return nil
 	}
 	if u.pinned.len() > 0 {

@@ -44,7 +44,7 @@ func (k Kind) Advice(dir string) string {
 	case Node:
 		return fmt.Sprintf("%s is the data directory of one node; start it with firn serve --dir %[1]s", dir)
 	case Restored:
-		return fmt.Sprintf("%s holds a restored store; start it with firn serve --dir %[1]s, or move it to DIR/n1 for firn up --dir DIR --nodes 1", dir)
+		return fmt.Sprintf("%s holds a restored store; start it with firn serve --dir %[1]s, or move it to DIR/n1 for firn up --dir DIR --nodes 1; firn up --from BACKUP serves a copy in one step", dir)
 	case Cluster:
 		return fmt.Sprintf("%s holds a cluster of firn up, with a directory for each node; start it with firn up --dir %[1]s", dir)
 	case Backups:

@@ -54,6 +54,7 @@ type GroupInfo struct {
 	SettledPerSecond   float64       `json:"settled_per_second"`
 	MayConsume         bool          `json:"may_consume"`
 	Hidden             uint64        `json:"hidden"`
+	Paused             bool          `json:"paused,omitempty"`
 }
 
 // ParkedPage answers GET /v1/groups/{name}/parked.

@@ -24,6 +24,10 @@ func groupOperations() []operation {
 			_, err := d.db.UpdateGroup(d.ctx, firn.Group{Name: d.group, Category: "order", MaxAttempts: 3})
 			return err
 		})},
+		{name: "resume a group", is: kinds(wire.KindPauseGroup), role: firn.RoleWrite, of: onGroup, do: only(func(d *doing) error {
+			_, err := d.db.ResumeGroup(d.ctx, d.group)
+			return err
+		})},
 		{name: "delete a group", is: kinds(wire.KindDeleteGroup), role: firn.RoleWrite, of: onGroup, do: only(func(d *doing) error {
 			_, err := d.db.DeleteGroup(d.ctx, d.group)
 			return err

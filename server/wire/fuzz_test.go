@@ -76,6 +76,7 @@ func FuzzSubscribe(f *testing.F)        { fuzzKind(f, wire.KindSubscribe) }
 func FuzzMarks(f *testing.F)            { fuzzKind(f, wire.KindMarks) }
 func FuzzDefineGroup(f *testing.F)      { fuzzKind(f, wire.KindCreateGroup) }
 func FuzzDeleteGroup(f *testing.F)      { fuzzKind(f, wire.KindDeleteGroup) }
+func FuzzPauseGroup(f *testing.F)       { fuzzKind(f, wire.KindPauseGroup) }
 func FuzzGroups(f *testing.F)           { fuzzKind(f, wire.KindGroups) }
 func FuzzGroupList(f *testing.F)        { fuzzKind(f, wire.KindGroupList) }
 func FuzzGroup(f *testing.F)            { fuzzKind(f, wire.KindGroup) }

@@ -81,6 +81,7 @@ const (
 
 	KindStillDue Kind = 69 // N  answers a Settle that asks for it
 
+	KindPauseGroup  Kind = 79 // C
 	KindCreateGroup Kind = 80 // C
 	KindUpdateGroup Kind = 81 // C
 	KindDeleteGroup Kind = 82 // C
@@ -195,6 +196,7 @@ var operations = [256]struct {
 	KindCreateGroup: {message{"CreateGroup", defineGroup}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true}},
 	KindUpdateGroup: {message{"UpdateGroup", defineGroup}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true}},
 	KindDeleteGroup: {message{"DeleteGroup", empty[DeleteGroup]}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true}},
+	KindPauseGroup:  {message{"PauseGroup", empty[PauseGroup]}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true, Feature: FeaturePauseGroup}},
 	KindGroups:      {message{"Groups", empty[Groups]}, Operation{Answer: KindEnd, List: KindGroupList}},
 	KindGroup:       {message{"Group", empty[Group]}, Operation{Answer: KindGroupInfo}},
 	KindConsume:     {message{"Consume", empty[Consume]}, Operation{Answer: KindEnd, Lasts: true}},

@@ -295,6 +295,8 @@ func samples() []sample {
 		{"create-group-bare", 30, &wire.DefineGroup{Is: wire.KindCreateGroup, ID: someID, Group: firn.Group{Name: "audit", All: true}}},
 		{"update-group", 31, &wire.DefineGroup{Is: wire.KindUpdateGroup, ID: someID, Group: firn.Group{Name: "one", Stream: "order-42", Unordered: true, From: firn.EndPoint()}}},
 		{"delete-group", 32, &wire.DeleteGroup{ID: someID, Name: "billing"}},
+		{"pause-group", 32, &wire.PauseGroup{Name: "billing", Paused: true}},
+		{"group-list-paused", 33, &wire.GroupList{Groups: []firn.Group{{Name: "audit", All: true, Paused: true}}}},
 		{"groups", 33, &wire.Groups{Credit: 4096}},
 		{"group-list", 33, &wire.GroupList{Groups: []firn.Group{{Name: "audit", All: true}, group}}},
 		{"group", 34, &wire.Group{Name: "billing"}},

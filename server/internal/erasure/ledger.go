@@ -21,13 +21,14 @@ const (
 	typePurging   = "$erasures-purging"
 	typePurged    = "$erasures-purged"
 	typeUnpurged  = "$erasures-unpurged"
+	typeSkipped   = "$erasure-skipped"
 )
 
 // step is the data of these events. Each has only the members that concern it.
 type step struct {
 	Erasure firn.ID `json:"erasure,omitzero"`
 
-	// requested
+	// requested, and skipped
 	Stream    string          `json:"stream,omitempty"`
 	Subject   string          `json:"subject,omitempty"`
 	Rules     json.RawMessage `json:"rules,omitempty"`
@@ -69,6 +70,7 @@ type Ledger struct {
 	next      firn.Revision // of the first event that is not read yet
 	entries   []*entry
 	byID      map[firn.ID]*entry
+	skipped   []firn.Erasure            // by restores
 	open      []*entry                  // those that are under way
 	unpurged  []*entry                  // those that were finished after the last purge began
 	purge     firn.Position             // where that was
@@ -121,6 +123,8 @@ func (l *Ledger) add(e *firn.Event) error {
 		known.Finished, known.Through, known.Unruled, known.finishedAt = e.Time, s.Through, s.Unruled, e.Position
 		known.Unattributed = s.Unattributed
 		l.open, l.unpurged = slices.DeleteFunc(l.open, func(n *entry) bool { return n == known }), append(l.unpurged, known)
+	case typeSkipped:
+		l.skipped = append(l.skipped, firn.Erasure{ID: s.Erasure, Stream: s.Stream, Subject: s.Subject, Rules: s.Rules})
 	case typePurging:
 		l.purge, l.unpurged = e.Position, nil
 	case typePurged:

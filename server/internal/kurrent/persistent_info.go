@@ -63,6 +63,9 @@ func (s persistent) describe(ctx context.Context, def *definition, info *firn.Gr
 		AveragePerSecond: int32(info.Delivered), RetryBufferCount: int32(info.Retrying), ParkedMessageCount: int64(info.Parked),
 		TotalInFlightMessages: int32(info.InFlight), OutstandingMessagesCount: int32(info.InFlight),
 	}
+	if info.Group.Paused {
+		m.Status = "Paused"
+	}
 	for _, c := range s.consumers.of(def.subscriptionID) {
 		connection := c.describe()
 		m.Connections = append(m.Connections, connection)

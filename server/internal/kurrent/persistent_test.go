@@ -4,13 +4,16 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"testing"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/kurrentdb/pb"
 	"github.com/firndb/firn/internal/kurrentdb/pb/persistentpb"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 type subscription struct {
@@ -91,6 +94,22 @@ func TestRetryParkAndReplay(t *testing.T) {
 	}}))
 	s.equal(c.next(), ">A0")
 	s.equal(p.info().ParkedMessageCount, 1)
+}
+
+func TestAPausedSubscription(t *testing.T) {
+	s := newSession(t)
+	p, db := s.create(s.name, &persistentpb.Settings{}), s.native()
+	groups := must(db.Groups(s.ctx))
+	name := groups[slices.IndexFunc(groups, func(g firn.Group) bool { return g.Stream == s.name })].Name
+	must(db.PauseGroup(s.ctx, name))
+	must(p.service.Update(s.ctx, &persistentpb.CreateReq{Options: p.options}))
+	s.equal(p.info().Status, "Paused")
+	c := p.join(1)
+	s.write(s.name, "A")
+	testenv.Await(t, "the group to read the event", func() bool { return must(db.GroupInfo(s.ctx, name)).LagExact })
+	s.equal(p.info().TotalInFlightMessages, 0)
+	must(db.ResumeGroup(s.ctx, name))
+	s.equal(c.next(), "A0")
 }
 
 func TestTheParkedStream(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 // definition gets the id, so a retry with the same id is recognised.
 func (s *Service) CreateGroup(ctx context.Context, actor string, id firn.ID, g firn.Group) (firn.Position, error) {
 	g = group.WithDefaults(g)
+	g.Paused = false
 	if err := s.checkGroup(ctx, &g); err != nil {
 		return 0, err
 	}
@@ -132,6 +133,7 @@ func (s *Service) UpdateGroup(ctx context.Context, actor string, id firn.ID, g f
 			return 0, firn.Errorf(firn.ErrInvalid, "the group %s follows something else, or from another point; that cannot be changed: rewind it, or create another", g.Name)
 		}
 		next := g
+		next.Paused = now.Paused
 		next.Extra = cmp.Or(g.Extra, now.Extra)
 		if g.Extra == "" && g.Unordered {
 			next.Strategy = cmp.Or(g.Strategy, now.Strategy)

@@ -63,6 +63,7 @@ type Backend interface {
 	CreateGroup(ctx context.Context, id firn.ID, g firn.Group) (firn.Position, error)
 	UpdateGroup(ctx context.Context, id firn.ID, g firn.Group) (firn.Position, error)
 	DeleteGroup(ctx context.Context, id firn.ID, name string) (firn.Position, error)
+	PauseGroup(ctx context.Context, name string, paused bool) (firn.Position, error)
 	Groups(ctx context.Context) ([]firn.Group, error)
 	GroupInfo(ctx context.Context, name string) (firn.GroupInfo, error)
 	Consume(ctx context.Context, name string, inFlight uint32) (service.GroupConsumer, error)

@@ -123,6 +123,10 @@ var handlers = [256]handler{
 		p, err := b.DeleteGroup(ctx, m.ID, m.Name)
 		return &wire.Changed{Position: p}, err
 	}),
+	wire.KindPauseGroup: single(func(ctx context.Context, b Backend, m *wire.PauseGroup) (wire.Message, error) {
+		p, err := b.PauseGroup(ctx, m.Name, m.Paused)
+		return &wire.Changed{Position: p}, err
+	}),
 	wire.KindGroup: single(func(ctx context.Context, b Backend, m *wire.Group) (wire.Message, error) {
 		info, err := b.GroupInfo(ctx, m.Name)
 		return &wire.GroupInfo{Info: info}, err

@@ -694,6 +694,28 @@ paths:
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Rewound"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/groups/{name}/pause:
+    post:
+      operationId: pauseGroup
+      tags: [groups]
+      summary: Keep a group from delivering
+      parameters:
+        - $ref: "#/components/parameters/group"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Changed"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/groups/{name}/resume:
+    post:
+      operationId: resumeGroup
+      tags: [groups]
+      summary: Let a paused group deliver again
+      parameters:
+        - $ref: "#/components/parameters/group"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Changed"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/groups/{name}/wait:
     get:
       operationId: waitForGroup
@@ -2092,6 +2114,7 @@ components:
         settled_per_second: {type: number}
         may_consume: {type: boolean, description: "The caller may take deliveries, replay, drop and rewind"}
         hidden: {type: integer, description: "Events that were deleted, truncated or expired before the group handled them"}
+        paused: {type: boolean, description: The group delivers nothing until it is resumed}
     ParkedPage:
       type: object
       required: [parked, next, more]

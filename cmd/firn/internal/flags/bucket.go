@@ -23,7 +23,7 @@ func AddBucketAccess(f *pflag.FlagSet, endpoint, keyFile *string) {
 // RefuseBucketFlags returns an error if a flag is given that means nothing without a bucket.
 // Ignoring --bucket-key, for example, would let a user believe in an encrypted backup.
 func RefuseBucketFlags(f *pflag.FlagSet, missing string) error {
-	for _, name := range []string{"bucket-endpoint", "bucket-key", "bucket-every", "bucket-keep", "history"} {
+	for _, name := range []string{"bucket-endpoint", "bucket-key", "bucket-every", "bucket-keep"} {
 		if f.Changed(name) && f.Lookup(name).Value.String() != "" {
 			return firn.Errorf(firn.ErrInvalid, "--%s is given without %s, such as s3://BUCKET/PREFIX or file:///DIRECTORY", name, missing)
 		}
@@ -36,13 +36,18 @@ func DirectoryOrURLArg(cmd *cobra.Command, words []string) error {
 	if err := cmdline.Args("DIR or URL")(cmd, words); err != nil {
 		return err
 	}
-	if err := checkLayout(words[0]); err != nil || bucket.IsURL(words[0]) {
-		return err
-	}
-	if err := DirectoryArg(cmd, words); err != nil {
+	if err := CheckDirectoryOrURL(cmd, words[0]); err != nil || bucket.IsURL(words[0]) {
 		return err
 	}
 	return RefuseBucketFlags(cmd.Flags(), "the URL of a bucket")
+}
+
+// CheckDirectoryOrURL checks the name of a directory of backups, or of a bucket.
+func CheckDirectoryOrURL(cmd *cobra.Command, name string) error {
+	if err := checkLayout(name); err != nil || bucket.IsURL(name) {
+		return err
+	}
+	return DirectoryArg(cmd, []string{name})
 }
 
 // checkLayout refuses the path of a file:// bucket, and the URL of a directory of backups. The two

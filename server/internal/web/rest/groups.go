@@ -32,7 +32,7 @@ func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.Group
 		},
 		Passed: i.Passed, Head: i.Head, Lag: i.Lag, LagExact: i.LagExact, LagSeconds: i.LagTime.Seconds(),
 		InFlight: i.InFlight, Retrying: i.Retrying, Parked: i.Parked, WaitingStreams: i.Waiting, Consumers: i.Consumers, Hidden: i.Hidden,
-		DeliveredPerSecond: i.Delivered, SettledPerSecond: i.Settled, MayConsume: c.Guard.MayConsume(ctx, g),
+		DeliveredPerSecond: i.Delivered, SettledPerSecond: i.Settled, MayConsume: c.Guard.MayConsume(ctx, g), Paused: g.Paused,
 	}
 }
 
@@ -98,6 +98,14 @@ func updateGroup(ctx context.Context, c *Call, s *jsonapi.GroupSettings) (any, e
 
 func deleteGroup(ctx context.Context, c *Call) (any, error) {
 	return changed(c.Guard.DeleteGroup(ctx, c.changeID(), c.name()))
+}
+
+func pauseGroup(ctx context.Context, c *Call) (any, error) {
+	return changed(c.Guard.PauseGroup(ctx, c.name(), true))
+}
+
+func resumeGroup(ctx context.Context, c *Call) (any, error) {
+	return changed(c.Guard.PauseGroup(ctx, c.name(), false))
 }
 
 func rewindGroup(ctx context.Context, c *Call, r *jsonapi.RewindRequest) (any, error) {

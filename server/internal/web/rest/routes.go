@@ -107,6 +107,8 @@ var Routes = []Route{
 	{"POST /v1/groups/{name}/replay", "", Leader | Once, withBody(replayParked)},
 	{"POST /v1/groups/{name}/drop", "", Leader | Once, withBody(dropParked)},
 	{"POST /v1/groups/{name}/rewind", "", Leader | Once, withBody(rewindGroup)},
+	{"POST /v1/groups/{name}/pause", "", Leader, pauseGroup},
+	{"POST /v1/groups/{name}/resume", "", Leader, resumeGroup},
 	{"GET /v1/groups/{name}/wait", "position", Leader | Waits, waitForGroup},
 
 	{"GET /v1/definitions/{kind}", "at" + fresh, 0, listDefinitions},

@@ -1,0 +1,89 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/shell"
+)
+
+type pauseCalls interface {
+	PauseGroup(ctx context.Context, name string) (firn.Position, error)
+	ResumeGroup(ctx context.Context, name string) (firn.Position, error)
+}
+
+func newGroupPauseCommand(c *console) *cobra.Command {
+	return completePauseCommand(c, true, &cobra.Command{
+		Use:   "pause NAME|--all",
+		Short: "Keep a consumer group from delivering",
+		Long: `Keep a consumer group from delivering, until firn group resume. Its consumers stay
+connected, and can answer what they have already received.`,
+	})
+}
+
+func newGroupResumeCommand(c *console) *cobra.Command {
+	return completePauseCommand(c, false, &cobra.Command{
+		Use:   "resume NAME|--all",
+		Short: "Let a paused consumer group deliver again",
+		Long: `Let a paused consumer group deliver again, from where it stopped. To leave out the
+events that have waited, first run firn group rewind NAME --to end.`,
+	})
+}
+
+func completePauseCommand(c *console, paused bool, cmd *cobra.Command) *cobra.Command {
+	all := cmd.Flags().Bool("all", false, "all groups that you can see")
+	cmd.Args, cmd.ValidArgsFunction = cmdline.Args("[NAME]"), c.completeGroups
+	cmd.RunE = func(cmd *cobra.Command, names []string) error {
+		if *all == (len(names) > 0) {
+			return usage("give either the NAME of a group or --all")
+		}
+		return c.connected(cmd, func(s *session) error { return s.setPaused(names, paused) })
+	}
+	return cmd
+}
+
+// setPaused pauses or resumes some groups; without names, all.
+func (s *session) setPaused(names []string, paused bool) error {
+	if len(names) == 0 {
+		groups, err := s.db.Groups(s.ctx)
+		if err != nil {
+			return err
+		}
+		for _, g := range groups {
+			names = append(names, g.Name)
+		}
+	}
+	change := s.db.ResumeGroup
+	if paused {
+		change = s.db.PauseGroup
+	}
+	for _, name := range names {
+		at, err := change(s.ctx, name)
+		if err != nil {
+			return err
+		}
+		s.patience.Moved()
+		if err := s.print.Row(output.Text("group", name), output.Number("position", at), output.Bool("paused", paused)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// notePausedGroup says why a consumer will get nothing. An error is left to the consumer, which knows
+// whether to wait.
+func (s *session) notePausedGroup(group string) {
+	ctx, cancel := context.WithTimeout(s.ctx, time.Second)
+	defer cancel()
+	s.patience.Rest()
+	defer s.patience.Moved()
+	if info, err := s.db.GroupInfo(ctx, group); err == nil && info.Group.Paused {
+		fmt.Fprintf(s.err, "the group is paused, and delivers nothing until: firn group resume %s\n", shell.Quote(group))
+	}
+}

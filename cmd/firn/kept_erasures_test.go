@@ -1,0 +1,124 @@
+package main
+
+import (
+	"crypto/rand"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/servertest"
+)
+
+func (o *overTCP) eraseStream(id firn.ID, stream string) {
+	o.t.Helper()
+	if _, err := servertest.Dial(o.t, o.addr, client.Options{}).Erase(o.t.Context(), firn.EraseRequest{ID: id, Stream: stream}); err != nil {
+		o.t.Fatal(err)
+	}
+}
+
+func TestErasuresOfOtherHistories(t *testing.T) {
+	t.Parallel()
+	for _, scheme := range []string{"", "file://"} {
+		o, secret, place := startNodes(t, 1), rand.Text(), scheme+t.TempDir()
+		o.want(0, "", "append", "person-1", "--type", "T", "--data", `"`+secret+`"`)
+		o.want(0, "", "append", "person-2", "--type", "T")
+		o.want(0, "", "backup", "create", place)
+		staging := o.serveRestored(server.Bucket{}, "with --copy instead", place)
+		id := firn.NewID() // which the two use for different people
+		o.eraseStream(id, "person-2")
+		var production struct{ History, Taken string }
+		if err := json.Unmarshal([]byte(o.run("", "backup", "create", place).out), &production); err != nil {
+			t.Fatal(err)
+		}
+		staging.eraseStream(id, "person-1")
+		other := historyIn(t, staging.run("", "backup", "create", place, "--keep", "1").out)
+
+		named := `stream "person-1", from history ` + other
+		dryRun := []string{"restore", place, "--history", production.History, "--to", t.TempDir(), "--dry-run"}
+		o.want(0, named, dryRun...)
+		o.want(0, `"erasures_known_until":"`+production.Taken+`","other_erasures":[{"id":"`+id.String()+`","stream":"person-1"`, dryRun...)
+		o.want(exitUsage, "no such erasure", append(dryRun, "--skip-erasure", "person-3")...)
+		o.want(exitUsage, "own erasures", append(dryRun, "--skip-erasure", "person-2")...)
+		if scheme != "" {
+			o.want(0, named, "bucket", "delete", place, other, "--yes", "--force")
+			o.want(0, named, "bucket", "verify", place)
+		}
+		if o.restoresSecret(secret, named, place, "--history", production.History) {
+			t.Errorf("%s: the erasure of the other history is not repeated", place)
+		}
+		next := o.serveRestored(server.Bucket{}, `"skipped_erasures":[{`, place, "--history", production.History, "--skip-erasure", "person-1")
+		history := historyIn(t, next.run("", "backup", "create", place).out)
+		for _, at := range [][]string{nil, {"--at", "1"}} {
+			if !o.restoresSecret(secret, "as an earlier restore of this store did", append(at, place, "--history", history)...) {
+				t.Errorf("%s: the next restore with %q repeats what was left out", place, at)
+			}
+		}
+	}
+}
+
+// Older releases let a restored cluster write under its parent's prefix with any key, or with none.
+func TestAHistoryWithAnotherKey(t *testing.T) {
+	t.Parallel()
+	key, _ := newKeyFile(t)
+	otherKey, _ := newKeyFile(t)
+	o, id := startNodes(t, 1), firn.NewID()
+	o.want(0, "", "append", "person-1", "--type", "T")
+	for _, stagingKey := range []string{"", otherKey} {
+		dir, aside := t.TempDir(), t.TempDir()
+		asStaging := func(args ...string) []string {
+			if stagingKey == "" {
+				return args
+			}
+			return append(args, "--bucket-key", stagingKey)
+		}
+		url := "file://" + dir
+		production := historyIn(t, o.run("", "backup", "create", url, "--bucket-key", key).out)
+		staging := o.serveRestored(server.Bucket{}, "", url, "--bucket-key", key)
+		staging.eraseStream(id, "person-1")
+		other := historyIn(t, staging.run("", asStaging("backup", "create", "file://"+aside)...).out)
+		for _, folder := range []string{"histories", other} {
+			if err := os.CopyFS(filepath.Join(dir, folder), os.DirFS(filepath.Join(aside, folder))); err != nil {
+				t.Fatal(err)
+			}
+		}
+		o.want(exitUsage, "choose one with --history", "bucket", "verify", url, "--bucket-key", key)
+		o.want(exitUsage, "is encrypted", asStaging("bucket", "delete", url, production, "--yes", "--force")...)
+		verify := []string{"bucket", "verify", url, "--bucket-key", key, "--history", production}
+		remove := []string{"bucket", "delete", url, other, "--yes", "--force"}
+		o.want(exitUsage, "must be handed on", asStaging(remove...)...)
+		o.want(0, "leaving out 1 erasure", append(verify, "--skip-erasure", id.String())...)
+		if stagingKey == "" {
+			o.want(0, ", not encrypted", verify...)
+			o.want(0, `"handed_on_erasures"`, append(remove, "--bucket-key", key)...)
+			o.want(0, "from history "+other, verify...)
+		} else {
+			o.want(exitUsage, id.String()+"  unreadable", verify...)
+			o.want(0, `"skipped_erasures"`, append(remove, "--bucket-key", key, "--skip-erasure", id.String())...)
+			o.want(0, `"ok":true`, verify...)
+		}
+		for path, content := range contentsOf(t, dir) {
+			if strings.Contains(content, "person-1") {
+				t.Errorf("%s is not encrypted", path)
+			}
+		}
+	}
+}
+
+func TestErasuresThatMatchNothing(t *testing.T) {
+	t.Parallel()
+	o, dir, secret := startNodes(t, 1), t.TempDir(), rand.Text()
+	o.want(0, "", "append", "person-é😀", "--type", "T", "--data", `"`+secret+`"`)
+	o.want(0, "", "backup", "create", dir)
+	o.eraseStream(firn.NewID(), "person-é😀")
+	list := o.run("", "erase", "list").out
+	if o.restoresSecret(secret, "made 1 erasure again\nit knows", dir, "--erasures", file(t, list)) {
+		t.Errorf("nobody is erased by %s", list)
+	}
+	decomposed := strings.Replace(list, `\u00e9`, `e\u0301`, 1)
+	o.want(0, "1 erasure matched nothing", "restore", dir, "--to", t.TempDir(), "--erasures", file(t, decomposed))
+}

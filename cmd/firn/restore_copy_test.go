@@ -1,0 +1,110 @@
+package main
+
+import (
+	"log/slog"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn/server"
+)
+
+// serveRestored restores, and starts the result.
+func (o *overTCP) serveRestored(b server.Bucket, prints string, args ...string) *overTCP {
+	o.t.Helper()
+	dir := o.t.TempDir()
+	o.want(0, prints, append([]string{"restore", "--to", filepath.Join(dir, "n1")}, args...)...)
+	if b.URL == "" {
+		b.URL = "file://" + o.t.TempDir()
+	}
+	return startWithBucket(o.t, dir, b, slog.DiscardHandler)
+}
+
+// contentsOf returns all files below some directories.
+func contentsOf(t *testing.T, dirs ...string) map[string]string {
+	t.Helper()
+	all := map[string]string{}
+	for _, dir := range dirs {
+		err := filepath.WalkDir(dir, func(path string, entry os.DirEntry, err error) error {
+			if err != nil || entry.IsDir() {
+				return err
+			}
+			content, err := os.ReadFile(path)
+			all[path] = string(content)
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	return all
+}
+
+func TestACopyLeavesItsParentAlone(t *testing.T) {
+	t.Parallel()
+	bucketDir, dir := filepath.Join(t.TempDir(), "bucket"), t.TempDir()
+	url := "file://" + bucketDir
+	o, node, _ := startArchiving(t, bucketDir, "")
+	o.want(0, "", "group", "create", "mail", "--category", "order")
+	o.want(0, "", "backup", "create", dir)
+	o.await(`"to":29,`, "bucket", "status")
+	if err := node.Close(); err != nil {
+		t.Fatal(err)
+	}
+	before := contentsOf(t, bucketDir, dir)
+	for _, from := range []string{url, dir} {
+		staging := o.serveRestored(server.Bucket{URL: url}, `"copy":true,"groups_paused":1`, from, "--copy")
+		staging.await("a prefix of its own", "bucket", "status")
+		staging.want(0, "schedules are paused", "status")
+		staging.want(0, "consumer groups are paused (1)", "status")
+		staging.want(0, "", "group", "update", "mail", "--lease", "1m")
+		staging.want(0, `"paused":true`, "group", "list")
+		staging.want(0, `"paused":false`, "group", "resume", "--all")
+		staging.want(0, `"order-3"`, "consume", "mail", "--until-caught-up")
+		staging.want(0, "", "erase", "--stream", "order-1", "--yes")
+		staging.want(exitUsage, "of their own", "backup", "create", dir, "--keep", "1")
+		staging.want(exitUsage, "of its own", "backup", "create", url, "--keep", "1")
+	}
+	if !maps.Equal(before, contentsOf(t, bucketDir, dir)) {
+		t.Error("a copy has changed its parent's backups")
+	}
+}
+
+func TestUpFromCopiesOnce(t *testing.T) {
+	t.Parallel()
+	o, c, dir, url := startNodes(t, 1), newCLI(t), t.TempDir(), "file://"+t.TempDir()
+	key, _ := newKeyFile(t)
+	o.want(0, "", "append", "order-1", "--type", "T")
+	o.want(0, "", "backup", "create", url, "--bucket-key", key)
+	c.fails(exitUsage, "is encrypted", "up", "--from", url, "--dir", dir)
+	for _, says := range []string{"it is a copy", "continuing with the copy"} {
+		r := c.runUntilReady(&fakeLauncher{}, "up", "--from", url, "--bucket-key", key, "--dir", dir)
+		if r.status != exitDone || !strings.Contains(r.err, says) {
+			t.Errorf("exit %d, want %q in: %s", r.status, says, r.err)
+		}
+	}
+	c.fails(exitUsage, "holds a copy that was made with", "up", "--from", url, "--at", "1", "--dir", dir)
+	c.fails(exitUsage, "holds other data", "up", "--from", url, "--dir", filepath.Dir(key))
+	c.fails(exitUsage, "without --from", "up", "--at", "1", "--dir", dir)
+}
+
+func TestACopyOfAnOlderClusterVersion(t *testing.T) {
+	t.Parallel()
+	listen, dir := testPlaces(t, 1)[0], t.TempDir()
+	node, err := server.StartIn(server.Config{
+		ID: "n1", Dir: t.TempDir(), Listen: listen, Bootstrap: []server.Member{{ID: "n1", Peer: listen.Peer}},
+		CacheBytes: 16 << 20, DiskReserve: 1 << 20, Logger: slog.New(slog.DiscardHandler),
+	}, server.Surroundings{Knows: 2})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer node.Close()
+	o := &overTCP{t: t, addr: listen.Client}
+	o.want(0, "", "group", "create", "mail", "--all")
+	o.want(0, "", "backup", "create", dir)
+	staging := o.serveRestored(server.Bucket{}, "", dir, "--copy")
+	staging.want(0, `"paused":true`, "group", "show", "mail")
+	staging.want(0, "schedules are paused", "status")
+}

@@ -1,0 +1,51 @@
+package service
+
+import (
+	"bytes"
+	"context"
+	"errors"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/group"
+)
+
+// PauseGroup pauses or resumes a group. It returns the position of the group's definition, which
+// does not change if the group is in that state already.
+func (g Guard) PauseGroup(ctx context.Context, name string, paused bool) (firn.Position, error) {
+	who, err := g.requireGroup(ctx, firn.RightConsume, "pause or resume a group", name)
+	if err != nil {
+		return 0, err
+	}
+	if paused { // a leader of an older release would deliver all the same
+		if err := g.s.requireVersion(ctx, command.Version5, "pausing a group"); err != nil {
+			return 0, err
+		}
+	}
+	for {
+		p, err := g.s.definePaused(ctx, who.Name, name, paused)
+		if errors.Is(err, firn.ErrConflict) {
+			continue
+		}
+		if b := g.s.background.Load(); b != nil && err == nil {
+			b.groups.coordinate() // so that no delivery begins after the answer
+		}
+		return p, err
+	}
+}
+
+func (s *Service) definePaused(ctx context.Context, actor, name string, paused bool) (firn.Position, error) {
+	r, err := s.consistent(ctx, firn.Consistency{})
+	if err != nil {
+		return 0, err
+	}
+	d, found := r.Engine.Definition(command.ClassGroup, name)
+	if !found {
+		return 0, noGroup(name)
+	}
+	body, err := group.WithPaused(name, d.Body, paused)
+	if err != nil || bytes.Equal(body, d.Body) {
+		return d.Position, err
+	}
+	return s.define(ctx, actor, firn.NewID(), &command.Define{Name: []byte(name), Expect: firn.At(firn.Revision(d.Version)), Body: body})
+}

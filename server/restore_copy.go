@@ -1,0 +1,41 @@
+package server
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/group"
+)
+
+// becomeCopy makes a restored store another cluster, and pauses what would act on the outside.
+// The new history has begun in the old cluster, because only there it records where it has forked.
+func becomeCopy(ctx context.Context, e *engine.Engine, done *Restored) error {
+	if err := raiseVersion(ctx, e, command.Version5); err != nil { // an older release would deliver to paused groups
+		return err
+	}
+	rand.Read(done.Cluster[:]) // never fails, see crypto/rand
+	if err := applyWithoutLog(ctx, e, &command.SetIdentity{Cluster: done.Cluster, History: done.History}); err != nil {
+		return err
+	}
+	if err := applyWithoutLog(ctx, e, &command.PauseSchedules{Paused: true}); err != nil {
+		return err
+	}
+	groups, _ := e.Definitions(command.ClassGroup)
+	for _, d := range groups {
+		body, err := group.WithPaused(d.Name, d.Body, true)
+		if err != nil {
+			return err
+		}
+		pause := command.Define{ID: firn.NewID(), Class: command.ClassGroup, Name: []byte(d.Name), Expect: firn.Exists, Body: body}
+		if err := applyWithoutLog(ctx, e, &pause); err != nil {
+			return fmt.Errorf("pausing the group %s: %w", d.Name, err)
+		}
+	}
+	done.Paused, done.PausedGroups = &PausedSchedules{}, len(groups)
+	_, _, err := e.Flush()
+	return err
+}
