@@ -118,6 +118,9 @@ func removes(m wire.Message) bool {
 	if scavenge, ok := m.(*wire.Scavenge); ok {
 		return !scavenge.Dry
 	}
+	if decision, ok := m.(*wire.BucketDecision); ok {
+		return !decision.DryRun
+	}
 	return m.Kind() == wire.KindPurge
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -69,7 +70,7 @@ func (n *Node) newBacker(r *replica) *continuous.Backer {
 	}
 	c := &n.config
 	o := continuous.Options{
-		Bucket: n.env.Bucket, Endpoint: c.Bucket.Endpoint, Every: c.Bucket.Every, Keep: c.Bucket.Keep,
+		Bucket: n.env.Bucket, Endpoint: c.Bucket.Endpoint, Encrypted: c.Bucket.KeyFile != "", Every: c.Bucket.Every, Keep: c.Bucket.Keep,
 		Node: c.ID, Release: Version(), Engine: r.engine, Now: n.env.Now, Logger: n.log, Tasks: n.tasks,
 		ArchiveAfter: c.Archive.After, ArchiveAbove: c.Archive.AboveBytes, ArchiveOff: c.Archive.Off,
 		Erasures: (&erasure.Ledger{Engine: r.engine}).After,
@@ -94,6 +95,8 @@ type backedUp struct {
 	log    *raftlog.Log
 	images *machine
 }
+
+func (r *replica) backedUp() backedUp { return backedUp{r.raft, r.log, r.images} }
 
 func (r backedUp) Propose(ctx context.Context, item command.Item) error {
 	result, err := r.Node.Propose(ctx, command.AppendItem(nil, item))
@@ -135,8 +138,16 @@ func (n *Node) backupStatus() (status *continuous.Status, single time.Time) {
 	if err != nil {
 		return nil, single
 	}
+	warnings := n.bucketSettingsWarnings(r)
 	if r.backer != nil {
 		status = new(r.backer.Status())
+		if status.Advice != "" {
+			warnings = append(warnings, status.Advice)
+		}
+		status.Advice = strings.Join(warnings, "; ")
+	} else if len(warnings) > 0 {
+		s, _ := continuous.Remembered(r.engine) // its error is among the warnings
+		status = &continuous.Status{URL: s.URL, Keep: s.Keep, Trouble: strings.Join(warnings, "; ")}
 	}
 	return status, r.raft.LastBackup()
 }
@@ -144,8 +155,11 @@ func (n *Node) backupStatus() (status *continuous.Status, single time.Time) {
 // purgeBucket is [continuous.Backer.Purged]; nil if there is no bucket.
 func (n *Node) purgeBucket(ctx context.Context, drop bool, alive func()) (*continuous.Purged, error) {
 	r, err := n.current()
-	if err != nil || r.backer == nil {
+	if err != nil {
 		return nil, err
+	}
+	if r.backer == nil {
+		return continuous.PurgedWithoutBucket(r.engine, drop)
 	}
 	return new(r.backer.Purged(ctx, drop, alive)), nil
 }

@@ -142,7 +142,7 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 	}
 	r.raft.NoteBackup(n.dir.lastBackup())
 	if r.backer != nil {
-		r.backer.Start(backedUp{r.raft, r.log, r.images})
+		r.backer.Start(r.backedUp())
 	}
 	return r, partNone, n.resumeRepair(r, received)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -33,7 +34,11 @@ func (w *world) endanger(format string, args ...any) {
 }
 
 // objects lists the archived objects of the cluster's history.
-func (c *cluster) objects() []string { return c.names(c.history().String() + "/layers/") }
+func (c *cluster) objects() []string {
+	all := c.names(c.history().String() + "/layers/")
+	noticed := c.noticed(all)
+	return slices.DeleteFunc(all, func(name string) bool { return slices.Contains(noticed, name) })
+}
 
 // appendLayers appends so many layers, and then enough to move them out of the window.
 func (c *cluster) appendLayers(layers int) (last firn.Position) {
@@ -115,18 +120,31 @@ func (c *cluster) retire(stream string) (replaced []string) {
 	return replaced
 }
 
+// noticed returns those of some archived objects that are deleted once their delay ends.
+func (w *world) noticed(names []string) []string {
+	notices := strings.Join(w.names("/deleting/"), "\n")
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.Contains(notices, path.Base(name)) })
+}
+
+// staying returns the objects that have no notice.
+func (w *world) staying() []string {
+	noticed := w.noticed(w.names("/layers/"))
+	return slices.DeleteFunc(w.names(""), func(name string) bool { return slices.Contains(noticed, name) })
+}
+
 func (w *world) wantObjects(names []string, why string) {
 	w.t.Helper()
-	there := w.names("")
+	there := w.staying()
 	if i := slices.IndexFunc(names, func(name string) bool { return !slices.Contains(there, name) }); i >= 0 {
 		w.endanger("%s is deleted, although %s", names[i], why)
 	}
 }
 
+// awaitDeleted does not wait for the delay of archived objects.
 func (w *world) awaitDeleted(names ...string) {
 	w.t.Helper()
 	testenv.Await(w.t, "objects to be deleted", func() bool {
-		return !slices.ContainsFunc(w.names(""), func(name string) bool { return slices.Contains(names, name) })
+		return !slices.ContainsFunc(w.staying(), func(name string) bool { return slices.Contains(names, name) })
 	})
 }
 
@@ -143,6 +161,7 @@ func (c *cluster) nextDay() {
 	stray := c.stray(1)
 	c.nextBase()
 	c.awaitDeleted(stray)
+	check(c.bucket.Delete(c.t.Context(), c.names(path.Base(stray))...))
 }
 
 // awaitArchiveTrouble waits until the leader says a text about the archive, or harm is done.

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/backup/bucket"
@@ -20,10 +22,11 @@ import (
 // Options configure the continuous backup of one replica. All but Endpoint, TempDir and those of
 // the archive are required.
 type Options struct {
-	Bucket   bucket.Bucket
-	Endpoint string        // only for the status
-	Every    time.Duration // between two uploads of the log
-	Keep     time.Duration // how far back a restore must reach
+	Bucket    bucket.Bucket
+	Endpoint  string // only for the status
+	Encrypted bool
+	Every     time.Duration // between two uploads of the log
+	Keep      time.Duration // how far back a restore must reach
 
 	// The leader archives a layer whose last event is older than ArchiveAfter, or while the local
 	// layers have more than ArchiveAbove bytes. With neither, the archive stays as large as it is.
@@ -84,7 +87,9 @@ type Backer struct {
 	running   sync.WaitGroup
 	hurried   chan struct{}
 
-	// uploads outlast a lead, in case the node takes up the same term again. Only runTerm uses this field.
+	turn *semaphore.Weighted // is held by a lead, or by a takeover between two
+
+	// uploads outlast a lead, in case the node takes up the same term again. Only runLead uses this field.
 	uploads *uploads
 
 	mu         sync.Mutex // may be taken while a lead's mu is held, never the other way round
@@ -108,6 +113,7 @@ const marksMax = 4096
 func New(o Options) *Backer {
 	now := o.Now()
 	b := &Backer{env: &env{Options: o}, hurried: make(chan struct{}, 1), sampled: now, heard: now, report: report{Status: Status{URL: o.Bucket.String()}}}
+	b.turn = semaphore.NewWeighted(1)
 	b.responder = &responder{env: b.env, requests: b.requests}
 	return b
 }
@@ -156,15 +162,46 @@ func (b *Backer) leading() *lead {
 
 // runTerm does a leader's work until ctx ends.
 func (b *Backer) runTerm(ctx context.Context, term uint64) {
+	for b.turn.Acquire(ctx, 1) == nil {
+		b.runLead(ctx, term)
+		b.turn.Release(1)
+	}
+}
+
+func (b *Backer) runLead(ctx context.Context, term uint64) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
 	if b.uploads == nil || b.uploads.term != term {
 		b.uploads = &uploads{term: term, layers: map[string]uint32{}}
 	}
-	l := &lead{env: b.env, backer: b, term: term, uploads: b.uploads, woken: make(chan struct{}, 1), drops: make(chan chan error), ended: make(chan struct{})}
-	defer close(l.ended)
 	b.learn()
+	owner, fenced := newOwner(b.env, term, b.newestReport().Uploaded), *b.env
+	fenced.Bucket = bucket.Fenced(b.Bucket, owner.permit)
+	l := &lead{env: &fenced, backer: b, owner: owner, stop: stop, term: term, uploads: b.uploads, woken: make(chan struct{}, 1), drops: make(chan chan error), ended: make(chan struct{})}
+	defer close(l.ended)
 	l.publish(func(r *report) { b.lead, r.Trouble, r.Archive, r.Requests = l, "", ArchiveStatus{}, requests{} })
 	defer l.publish(func(*report) { b.lead = nil })
 	l.run(ctx)
+}
+
+// betweenLeads stops the leader's tasks, does some work, and lets them start again.
+func (b *Backer) betweenLeads(ctx context.Context, work func(context.Context) error) error {
+	acquired := make(chan error, 1)
+	go func() { acquired <- b.turn.Acquire(ctx, 1) }()
+	for {
+		select {
+		case err := <-acquired:
+			if err != nil {
+				return err
+			}
+			defer b.turn.Release(1)
+			return work(ctx)
+		case <-time.After(hurriedPause):
+			if l := b.leading(); l != nil {
+				l.stop()
+			}
+		}
+	}
 }
 
 // publish changes the report as the leader of a term. edit runs under the lock.

@@ -19,7 +19,8 @@ import (
 // lists, and all that are retired after it, because a restore may stop anywhere in the log.
 //
 // A sweep deletes the history's objects that the store does not name, unless they may still be
-// accepted or the history is held. So it also finds the uploads that were never accepted.
+// accepted or the history is held. So it also finds the uploads that were never accepted. Each
+// object first gets a notice, and stays for a delay; see notices.go.
 
 const (
 	collectEvery    = time.Minute
@@ -32,8 +33,9 @@ type collector struct {
 	*env
 	lead                 *lead
 	collectedAt, sweptAt time.Time
-	sweptIndex           uint64 // that was applied by then
-	oldest               Base   // when it last collected
+	sweptIndex           uint64    // that was applied by then
+	deleteAt             time.Time // when the next delay ends; zero: no object waits
+	oldest               Base      // when it last collected
 
 	listedBy map[string]Base // for some retired objects, the newest base that lists them
 	waitsFor string          // the member that has not settled
@@ -50,7 +52,8 @@ func (c *collector) step(ctx context.Context) error {
 	}
 	applied, _ := c.Engine.Applied()
 	hasTrouble := c.lastFailure() != nil
-	isWanted := c.lead.collectWanted.Load() || c.lead.sweepWanted.Load()
+	isDue := !c.deleteAt.IsZero() && !now.Before(c.deleteAt)
+	isWanted := isDue || c.lead.collectWanted.Load() || c.lead.sweepWanted.Load()
 	hasChanged := isWanted || bases[0] != c.oldest || c.waitsFor != "" && c.unsettledAsAsked() == ""
 	pause := collectEvery
 	if hasTrouble {
@@ -61,8 +64,8 @@ func (c *collector) step(ctx context.Context) error {
 	}
 	c.collectedAt, c.oldest = now, bases[0]
 	isActive := applied != c.sweptIndex || c.Engine.Archive().Layers > 0
-	sweep := hasTrouble || c.sweptAt.IsZero() || isActive && now.Sub(c.sweptAt) >= listEvery
-	if err := c.collectAndReport(ctx, sweep); err != nil {
+	sweep := isDue || hasTrouble || c.sweptAt.IsZero() || isActive && now.Sub(c.sweptAt) >= listEvery
+	if err := c.collectAndReport(ctx, sweep, c.deleteDelay()); err != nil {
 		return err
 	}
 	return c.lead.failure(lacking)
@@ -75,8 +78,8 @@ func (c *collector) lastFailure() error {
 	return c.lead.failure(lacking)
 }
 
-func (c *collector) collectAndReport(ctx context.Context, sweep bool) error {
-	err := c.collect(ctx, sweep)
+func (c *collector) collectAndReport(ctx context.Context, sweep bool, delay time.Duration) error {
+	err := c.collect(ctx, sweep, delay)
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
@@ -88,7 +91,7 @@ func (c *collector) unsettledAsAsked() string {
 	return c.lead.unsettled(c.lead.backer.requests().Settle)
 }
 
-func (c *collector) collect(ctx context.Context, sweep bool) error {
+func (c *collector) collect(ctx context.Context, sweep bool, delay time.Duration) error {
 	c.lead.collectWanted.Store(false)
 	sweep = c.lead.sweepWanted.Swap(false) || sweep
 	if len(c.holds) > 0 {
@@ -102,7 +105,7 @@ func (c *collector) collect(ctx context.Context, sweep bool) error {
 		return err
 	}
 	applied, _ := c.Engine.Applied()
-	if err := c.sweep(ctx); err != nil {
+	if err := c.sweep(ctx, delay); err != nil {
 		return err
 	}
 	c.sweptAt, c.sweptIndex = c.Now(), applied
@@ -205,14 +208,14 @@ func (s *Store) eachArchived(ctx context.Context, visit func(b Base, name string
 }
 
 func (l *lead) checkMayDelete(ctx context.Context) error {
-	if err := l.checkAlone(ctx); err != nil {
+	if err := l.owner.proveUncontested(ctx); err != nil {
 		return err
 	}
 	return l.checkPlace(ctx)
 }
 
 // sweep deletes the objects that the store does not name, and reports those that the bucket lacks.
-func (c *collector) sweep(ctx context.Context) error {
+func (c *collector) sweep(ctx context.Context, delay time.Duration) error {
 	listing, needed := c.lead.store.listLayers(), namesOf(c.Engine.ArchivedObjects())
 	missing, err := listing.missing(ctx, needed...)
 	if err != nil {
@@ -223,33 +226,33 @@ func (c *collector) sweep(ctx context.Context) error {
 	}
 	c.lead.setFailure(lacking, err) // the rest of the work continues
 	listed, err := listing.of(ctx, c.lead.store.ID)
-	if c.held = false; err != nil || len(listed) == 0 {
+	if c.held, c.deleteAt = false, (time.Time{}); err != nil || len(listed) == 0 {
 		return err
 	}
-	garbage, err := c.unnamed(listed)
+	notices, err := c.lead.store.notices(ctx)
+	if err != nil {
+		return err
+	}
+	garbage, err := c.unnamed(listed, notices)
 	if err == nil && len(garbage) > 0 {
 		err = c.lead.checkMayDelete(ctx)
 	}
 	if err == nil {
 		err = c.listHolds(ctx)
 	}
-	if err != nil || len(garbage) == 0 {
+	if err != nil {
 		return err
 	}
 	// A hold also keeps what was never accepted here: a recovered node applies uncommitted entries.
-	if c.held = len(c.holds) > 0; c.held {
+	if c.held = len(garbage) > 0 && len(c.holds) > 0; c.held {
 		return nil
 	}
-	if err := c.Bucket.Delete(ctx, garbage...); err != nil {
-		return err
-	}
-	c.Logger.Info("objects that nothing needs are deleted from the archive", "objects", len(garbage))
-	return nil
+	return c.deleteAfterDelay(ctx, garbage, notices, delay)
 }
 
 // unnamed returns those of some listed objects that the store does not name and never will. An
 // object is an upload, then current, and then retired, so the three are read in this order.
-func (c *collector) unnamed(listed map[string]bool) (garbage []string, _ error) {
+func (c *collector) unnamed(listed map[string]bool, notices []notice) (garbage []string, _ error) {
 	for _, name := range c.lead.uploads.names() {
 		if !planted.Is(planted.UploadSwept) {
 			delete(listed, name)
@@ -265,9 +268,13 @@ func (c *collector) unnamed(listed map[string]bool) (garbage []string, _ error) 
 	for _, o := range retired {
 		delete(listed, o.Name)
 	}
+	isNoticed := map[string]bool{}
+	for _, n := range notices {
+		isNoticed[n.object] = true
+	}
 	for _, name := range slices.Sorted(maps.Keys(listed)) {
 		// This node has applied all that earlier terms have committed, but may be deposed.
-		if term, ok := c.lead.store.termOf(name); ok && (term <= c.lead.term || planted.Is(planted.LaterTermSwept)) {
+		if term, ok := c.lead.store.termOf(name); ok && (term <= c.lead.term || isNoticed[name] || planted.Is(planted.LaterTermSwept)) {
 			garbage = append(garbage, name)
 		}
 	}
@@ -299,7 +306,7 @@ func (c *collector) drop(ctx context.Context, only Base) error {
 			return err
 		}
 	}
-	if err := c.collectAndReport(ctx, true); err != nil {
+	if err := c.collectAndReport(ctx, true, 0); err != nil {
 		return err
 	}
 	retired, err := c.Engine.RetiredObjects()

@@ -19,8 +19,8 @@
 // leader only overlaps with its successor's. A base counts once its manifest is there, which is
 // written after its files, and removed before them.
 //
-// Copies of one node's disk share a history. So a leader compares the newest object with its own log
-// before it continues, and before it removes anything.
+// Copies of one node's disk share a history. So a leader writes only while it has proof that the
+// history is its cluster's own, and its bucket refuses all other writes.
 //
 // # Where to start reading
 //
@@ -28,6 +28,9 @@
 //	storage.go, take.go         a history as package backup's Storage and Target
 //	survey.go, plan.go          what can be restored, and how
 //	backer.go, lead.go          the tasks of every node, and those of the leader
+//	proof.go, owner.go          why a history is this cluster's, and how the leader keeps checking
+//	writers.go, takeover.go     what clusters with one history tell each other, and how a person decides
+//	record.go, settings.go      what the cluster remembers about its bucket
 //	ship.go                     how the leader uploads the log
 //	maintain.go, expire.go      when it takes bases, and what it removes
 //	erasures.go                 what a restore must erase again; ship_erasures.go uploads it
@@ -35,5 +38,5 @@
 //	archive.go, members.go      how the leader moves layers to the bucket, and what it asks of the members
 //	responder.go                how a member answers
 //	pace.go                     how long the leader rests between layers
-//	collect.go, holds.go        when an archived object is deleted
+//	collect.go, holds.go        when an archived object is deleted; notices.go delays that
 package continuous

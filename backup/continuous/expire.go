@@ -2,6 +2,7 @@ package continuous
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -64,4 +65,26 @@ func (s *Store) removeBases(ctx context.Context, written time.Time, choose func(
 		isNeeded, named := needed[sum]
 		return isFile && !isNeeded && (named || o.Modified.Before(written)), true
 	})
+}
+
+// expire keeps the newest base that is older than the retention, and all after it.
+func (m *maintainer) expire(ctx context.Context) error {
+	now, keep := m.Now(), m.keep()
+	old := slices.DeleteFunc(m.lead.knownBases(), func(b Base) bool { return now.Sub(b.Taken) < keep })
+	if len(old) == 0 || old[len(old)-1].Name == m.oldest || now.Sub(m.expiredAt) < min(checkEvery, keep) {
+		return nil
+	}
+	return m.removeBefore(ctx, old[len(old)-1], now.Add(-unfinishedLasts))
+}
+
+func (m *maintainer) removeBefore(ctx context.Context, oldest Base, written time.Time) error {
+	if err := m.lead.checkAlone(ctx); err != nil {
+		return err
+	}
+	if err := m.lead.store.removeBefore(ctx, oldest, written); err != nil {
+		return fmt.Errorf("removing old backups: %w", err)
+	}
+	m.Logger.Info("the backups before a base are removed from the bucket", "base", oldest.Name, "keep", durationText(m.keep()))
+	m.oldest, m.expiredAt = oldest.Name, m.Now()
+	return m.setBases(ctx, slices.DeleteFunc(m.lead.knownBases(), func(b Base) bool { return compareBases(b, oldest) < 0 }), func() {})
 }

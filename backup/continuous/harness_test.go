@@ -42,8 +42,9 @@ type world struct {
 	begun  time.Time
 	ahead  atomic.Int64
 
-	archives  bool // the clusters that are started archive all but their last events
-	realDisks bool // they have directories that the test can open, which is slower
+	archives  bool   // the clusters that are started archive all but their last events
+	version   uint64 // the highest cluster version that they know; 0: that of this release
+	realDisks bool   // they have directories that the test can open, which is slower
 }
 
 // inVirtualTime runs a test beside the others. Its clock moves only while all goroutines wait, so
@@ -143,7 +144,7 @@ func (w *world) start(nodes int, dir ...string) *cluster {
 			c.configs[i].Archive.AboveBytes = 1
 		}
 		if dir == nil && !w.realDisks {
-			c.disks[i] = vfs.NewMem()
+			c.disks[i] = vfs.NewCrashableMem()
 		}
 		c.run(i)
 	}
@@ -160,7 +161,7 @@ func (c *cluster) run(i int) {
 	host := c.network.Host(c.configs[i].ID)
 	s := server.Surroundings{
 		FS: c.disks[i], Peers: host, Clients: host, Bucket: c.buckets[i], Now: c.now, Elapsed: c.elapsed,
-		Store: engine.Settings{LayerEvents: 40}, LogFile: 256 << 10,
+		Store: engine.Settings{LayerEvents: 40}, LogFile: 256 << 10, Knows: c.version,
 	}
 	if c.archives {
 		s.Store.Window = 20

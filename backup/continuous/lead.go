@@ -1,11 +1,8 @@
 package continuous
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"errors"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,10 +13,12 @@ import (
 	"github.com/firndb/firn/internal/task"
 )
 
-// lead is what the tasks of a leader share in one term.
+// lead is what the tasks of a leader share in one term. Its bucket is fenced by its owner.
 type lead struct {
 	*env
 	backer *Backer
+	owner  *owner
+	stop   context.CancelFunc
 	term   uint64
 	store  *Store          // set by begin, before the other tasks start
 	woken  chan struct{}   // wakes the maintainer
@@ -42,18 +41,19 @@ type lead struct {
 	meanwhile  *inventory       // what is uploaded while the bucket is being listed
 	points     map[string]Point // of the bases at which spans begin
 	failures   [parts]error
-	diverged   error // ends the uploads
 	baseWanted bool
 	abandon    context.CancelFunc // ends the base that is being taken
 }
 
 // The parts of a lead that can fail.
 const (
-	shipping = iota
+	owning = iota
+	shipping
 	maintaining
 	archiving // and those after it concern the archive
 	collecting
 	lacking
+	objected
 	parts
 )
 
@@ -68,6 +68,7 @@ func (l *lead) run(ctx context.Context) {
 		return
 	}
 	l.Tasks.Run(ctx, task.Term,
+		task.Task{Name: "backup-ownership", Step: l.watchOwnership(), Retry: l.retry(), Warning: warning, Report: func(err error) { l.setFailure(owning, err) }},
 		task.Task{Name: "backup-log", Step: newShipper(l).step, Retry: sleep.Backoff{Min: 2 * l.Every, Max: retryMax}, Warning: warning, Report: reportShipping},
 		task.Task{Name: "backup-maintain", Step: newMaintainer(l).step, Warning: "the maintenance of the bucket has trouble"},
 		task.Task{Name: "backup-rules", Step: (&rulesWatcher{lead: l}).step},
@@ -100,6 +101,11 @@ func (l *lead) change(do func()) {
 // describe writes the lead's state into a report. It needs l.mu.
 func (l *lead) describe(r *report) {
 	r.Trouble, r.Archive.Trouble = firstMessage(l.failures[:archiving]...), firstMessage(l.failures[archiving:]...)
+	r.Claim = l.owner.currentClaim()
+	if l.owner.refused() != nil { // what the bucket has is not known to be this cluster's
+		r.Upload, r.Base, r.Spans = time.Time{}, time.Time{}, nil
+		return
+	}
 	if !l.listed {
 		r.Upload = later(r.Upload, l.known.upload)
 		return
@@ -141,36 +147,56 @@ func firstMessage(errs ...error) string {
 }
 
 // checkNotDiverged returns an error once another cluster was seen to write to this history.
-func (l *lead) checkNotDiverged() error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.diverged
+func (l *lead) checkNotDiverged() error { return l.owner.refused() }
+
+// checkAlone asks the bucket whether the history is still this cluster's alone.
+func (l *lead) checkAlone(ctx context.Context) error {
+	_, err := l.owner.prove(ctx)
+	return err
 }
 
-// begin opens the history, and finds where its log ends.
-func (l *lead) begin(ctx context.Context) (err error) {
+// openHistory opens the cluster's history, and begins it if it is not there.
+func (e *env) openHistory(ctx context.Context) (*Store, error) {
 	for {
-		if err := l.replica.ReadIndex(ctx); err != nil {
-			return err
+		if err := e.replica.ReadIndex(ctx); err != nil {
+			return nil, err
 		}
-		if _, history := l.Engine.Identity(); !firn.ID(history).IsZero() {
+		if _, history := e.Engine.Identity(); !firn.ID(history).IsZero() {
 			break
 		}
 		if err := sleep.For(ctx, 10*time.Millisecond); err != nil { // the cluster is being founded
+			return nil, err
+		}
+	}
+	if err := e.checkStaysEncrypted(); err != nil {
+		return nil, err
+	}
+	cluster, history := e.Engine.Identity()
+	return Create(ctx, e.Bucket, cluster, history)
+}
+
+// begin proves that the history is this cluster's, and finds where its log ends.
+func (l *lead) begin(ctx context.Context) (err error) {
+	if l.owner.refused() == nil {
+		if l.owner.store, err = l.backer.openHistory(ctx); err != nil {
 			return err
 		}
 	}
-	cluster, history := l.Engine.Identity()
-	if l.store, err = Create(ctx, l.Bucket, cluster, history); err != nil {
-		return err
-	}
-	end, err := l.findEnd(ctx)
+	end, err := l.owner.prove(ctx)
 	if err != nil {
 		return err
+	}
+	if err := l.rememberSettings(ctx); err != nil {
+		return err
+	}
+	if l.owner.corrupt != nil {
+		l.change(func() { l.baseWanted = true })
+		l.Logger.Warn("the bucket gets a new base", "reason", l.owner.corrupt)
 	}
 	if end == 0 { // the first base will have all before
 		end = l.Engine.Mark().Index
 	}
+	l.store = &Store{History: l.owner.store.History, Others: l.owner.store.Others, bucket: l.Bucket}
 	l.change(func() {
 		l.begun = true
 		l.setUploaded(end)
@@ -178,68 +204,36 @@ func (l *lead) begin(ctx context.Context) (err error) {
 	return nil
 }
 
-// findEnd returns the last index that the bucket has; 0 if it has none. The error is an
-// ErrConflict if the bucket has entries that are not this cluster's.
-func (l *lead) findEnd(ctx context.Context) (uint64, error) {
-	bases, err := l.store.Bases(ctx)
-	if err != nil {
-		return 0, err
-	}
-	// Listing all of the log takes long, so it begins where the end probably is.
-	uploaded := l.uploaded()
-	starts, end := []uint64{0, max(uploaded, 1) - 1}, uint64(0)
-	for _, b := range bases {
-		starts, end = append(starts, b.Index), b.Index
-	}
-	slices.Sort(starts)
-	var newest logObject
-	for _, start := range slices.Backward(slices.Compact(starts)) {
-		for o, err := range l.store.logAfter(ctx, start) {
-			if err != nil {
-				return 0, err
-			}
-			newest = o
+// watchOwnership returns the step that repeats the proof, also on an idle store.
+func (l *lead) watchOwnership() task.Step {
+	compared := time.Now()
+	return func(ctx context.Context) (_ task.Next, err error) {
+		if time.Since(compared) < l.tailEvery() {
+			err = l.owner.check(ctx, nil)
+		} else if err = l.checkAlone(ctx); err == nil {
+			compared = time.Now()
 		}
-		if newest.last > 0 {
+		if err != nil {
+			return task.After(0), err
+		}
+		objection := l.owner.objection()
+		if objection != nil && l.failure(objected) == nil {
+			l.Logger.Warn("the archive has trouble", "reason", objection)
+		}
+		l.setFailure(objected, objection)
+		return task.When(l.awaitUnclaimed).OrAfter(l.claimsEvery()), l.rememberSettings(ctx)
+	}
+}
+
+// awaitUnclaimed returns when the cluster has reached the version with claims, and the leader has none.
+func (l *lead) awaitUnclaimed(ctx context.Context) error {
+	if !l.owner.currentClaim().IsZero() {
+		<-ctx.Done()
+	}
+	for !l.hasRecord() {
+		if sleep.For(ctx, hurriedPause) != nil {
 			break
 		}
 	}
-	if err := l.replica.ReadIndex(ctx); err != nil { // else a later leader may have uploaded it
-		return 0, err
-	}
-	if max(end, newest.last) > l.Engine.Mark().Index {
-		return 0, l.errDiverged()
-	}
-	if newest.last == 0 {
-		return end, nil
-	}
-	return l.compare(ctx, &newest)
-}
-
-// compare checks that an object ends with this cluster's entry, if the log still has that. It
-// returns the index after which to continue.
-func (l *lead) compare(ctx context.Context, o *logObject) (uint64, error) {
-	own, _, err := l.replica.Command(o.last)
-	if errors.Is(err, firn.ErrNotFound) {
-		return o.last, nil
-	} else if err != nil {
-		return 0, err
-	}
-	entries, _, err := l.store.getLog(ctx, o)
-	if errors.Is(err, firn.ErrDamaged) {
-		l.change(func() { l.baseWanted = true })
-		l.Logger.Warn("the bucket gets a new base", "reason", err)
-		return o.last, nil
-	} else if err != nil {
-		return 0, err
-	}
-	if theirs := entries[len(entries)-1]; theirs.Term != own.Term || !bytes.Equal(theirs.Data, own.Data) {
-		return 0, l.errDiverged()
-	}
-	return o.last, nil
-}
-
-func (l *lead) errDiverged() error {
-	return firn.Errorf(firn.ErrConflict, "%s has entries of history %v that this cluster does not have: another cluster was started from a copy of its disks, or this one from an older copy. "+
-		"Nothing is written there; give this cluster another prefix. To copy a cluster use firn restore, which begins a new history", l.Bucket, l.store.ID)
+	return nil
 }

@@ -3,7 +3,6 @@ package continuous
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -121,14 +120,6 @@ func (m *maintainer) check(ctx context.Context, withLog bool) error {
 	})
 }
 
-func (l *lead) checkAlone(ctx context.Context) error {
-	_, err := l.findEnd(ctx)
-	if errors.Is(err, firn.ErrConflict) {
-		l.change(func() { l.diverged = err })
-	}
-	return err
-}
-
 // list replaces what is known about the log. It may take minutes, in which more is uploaded.
 func (m *maintainer) list(ctx context.Context) error {
 	meanwhile := &inventory{}
@@ -180,7 +171,7 @@ func (m *maintainer) baseDue() string {
 		return "of a purge, another release or damage"
 	case in.bytes >= baseLogBytes:
 		return "the log has grown"
-	case uploaded > newest.Index && m.Now().Sub(newest.Taken) >= min(baseEvery, m.Keep):
+	case uploaded > newest.Index && m.Now().Sub(newest.Taken) >= min(baseEvery, m.keep()):
 		return "the last one is old"
 	}
 	return ""
@@ -251,25 +242,4 @@ func (l *lead) abandonBase() {
 	if l.abandon != nil {
 		l.abandon()
 	}
-}
-
-// expire keeps the newest base that is older than Keep, and all after it.
-func (m *maintainer) expire(ctx context.Context) error {
-	now := m.Now()
-	old := slices.DeleteFunc(m.lead.knownBases(), func(b Base) bool { return now.Sub(b.Taken) < m.Keep })
-	if len(old) == 0 || old[len(old)-1].Name == m.oldest || now.Sub(m.expiredAt) < min(checkEvery, m.Keep) {
-		return nil
-	}
-	return m.removeBefore(ctx, old[len(old)-1], now.Add(-unfinishedLasts))
-}
-
-func (m *maintainer) removeBefore(ctx context.Context, oldest Base, written time.Time) error {
-	if err := m.lead.checkAlone(ctx); err != nil {
-		return err
-	}
-	if err := m.lead.store.removeBefore(ctx, oldest, written); err != nil {
-		return fmt.Errorf("removing old backups: %w", err)
-	}
-	m.oldest, m.expiredAt = oldest.Name, m.Now()
-	return m.setBases(ctx, slices.DeleteFunc(m.lead.knownBases(), func(b Base) bool { return compareBases(b, oldest) < 0 }), func() {})
 }

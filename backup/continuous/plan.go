@@ -49,7 +49,11 @@ func (s *Store) Plan(ctx context.Context, at firn.Point, base string) (*Plan, er
 	}
 	p := &planner{Store: s, bases: bases, at: at, toEnd: at.IsZero() || at.Kind() == firn.PointEnd}
 	if base == "" {
-		return p.choose(ctx)
+		plan, err := p.choose(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return plan, s.CheckOneWriter(ctx, plan.lastPosition())
 	}
 	i := slices.IndexFunc(bases, func(b Base) bool { return b.Name == base })
 	if i < 0 {
@@ -59,7 +63,18 @@ func (s *Store) Plan(ctx context.Context, at firn.Point, base string) (*Plan, er
 	if err != nil || at.IsZero() {
 		return plan, err
 	}
-	return plan, p.follow(ctx, plan)
+	if err := p.follow(ctx, plan); err != nil {
+		return nil, err
+	}
+	return plan, s.CheckOneWriter(ctx, plan.lastPosition())
+}
+
+// lastPosition returns a position after which the restored store has no event of the backup.
+func (p *Plan) lastPosition() firn.Position {
+	if p.At.Kind() == firn.PointPosition {
+		return p.At.Position()
+	}
+	return p.To.Position
 }
 
 // IsSingle reports whether the history has only single backups, so that no cluster is known to have

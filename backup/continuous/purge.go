@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 )
 
 // Purged says what a bucket still holds of the events that a purge has removed from the nodes.
@@ -25,8 +26,7 @@ type Purged struct {
 // older ones can expire. With drop it waits for that base, and removes all before it, unless the
 // bucket has trouble. It calls alive about once a second meanwhile.
 func (b *Backer) Purged(ctx context.Context, drop bool, alive func()) Purged {
-	// If the leader changes first, the base is the next daily one.
-	done := Purged{URL: b.Bucket.String(), Until: b.Now().Add(min(baseEvery, b.Keep) + b.Keep + min(checkEvery, b.Keep))}
+	done := Purged{URL: b.Bucket.String(), Until: b.Now().Add(b.expiresWithin())}
 	l := b.leading()
 	var err error = errNotLeading
 	if l != nil {
@@ -47,11 +47,35 @@ func (b *Backer) Purged(ctx context.Context, drop bool, alive func()) Purged {
 	return done
 }
 
+// PurgedWithoutBucket is [Backer.Purged] for a leader that has no bucket; nil if its cluster has none.
+func PurgedWithoutBucket(e *engine.Engine, drop bool) (*Purged, error) {
+	s, err := Remembered(e)
+	if err != nil || s.URL == "" {
+		return nil, err
+	}
+	done := &Purged{URL: s.URL, Until: time.Date(9999, 12, 31, 0, 0, 0, 0, time.UTC)} // nothing expires while it leads
+	if drop {
+		done.NotDropped = "the leader has no --bucket, although the cluster has one"
+	}
+	return done, nil
+}
+
+// expiresWithin returns how long the bucket keeps what is purged at this moment.
+func (e *env) expiresWithin() time.Duration {
+	keep := e.keep()
+	within := min(baseEvery, keep) + keep + min(checkEvery, keep) // if the leader changes first, the base is the next daily one
+	retired, err := e.Engine.RetiredObjects()
+	if mayArchive := e.ArchiveAfter > 0 || e.ArchiveAbove > 0; mayArchive || err != nil || len(retired) > 0 {
+		within += e.deleteDelay()
+	}
+	return within
+}
+
 // otherHistories asks the bucket briefly. If that fails, it returns those that the leader has seen.
 func (l *lead) otherHistories(ctx context.Context) (ids []firn.ID) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	_, own := l.Engine.Identity()
+	cluster, own := l.Engine.Identity()
 	all, err := Histories(ctx, l.Bucket)
 	holds, holdsErr := holdsOn(ctx, l.Bucket, own) // a restored store that has not run has only that
 	l.mu.Lock()
@@ -63,7 +87,7 @@ func (l *lead) otherHistories(ctx context.Context) (ids []firn.ID) {
 		holds = l.backer.newestReport().Archive.Holds
 	}
 	for _, h := range all {
-		if h.ID != own && !slices.Contains(holds, h.ID) {
+		if h.Cluster == cluster && h.ID != own && !slices.Contains(holds, h.ID) {
 			ids = append(ids, h.ID)
 		}
 	}
@@ -103,6 +127,9 @@ func (l *lead) awaitDrop(ctx context.Context, alive func()) error {
 }
 
 func (m *maintainer) drop(ctx context.Context) error {
+	if err := m.lead.owner.proveUncontested(ctx); err != nil {
+		return err
+	}
 	b, err := m.takeBase(ctx, "backups are dropped")
 	if err != nil {
 		return err

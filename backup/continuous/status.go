@@ -32,6 +32,9 @@ type Status struct {
 	Advice  string `json:"advice,omitempty"`  // about settings of the bucket that harm backups
 	Notice  string `json:"notice,omitempty"`  // shown if there is no advice. Nobody can change it, so it is no warning
 
+	// Claim is that of the leader, while it has proof that the history is its cluster's own.
+	Claim firn.ID `json:"claim,omitzero"`
+
 	Archive ArchiveStatus `json:"archive,omitzero"`
 
 	// ErasuresMissing is the number of erasures that the bucket should have by this time, and has not.
@@ -60,6 +63,7 @@ type report struct {
 
 	Requests requests `json:"requests,omitzero"`
 	Answers  answers  `json:"answers,omitzero"` // of the node that sends the report
+	Flags    Settings `json:"flags,omitzero"`   // of that node too
 }
 
 // Report returns what this node tells the others.
@@ -68,7 +72,7 @@ func (b *Backer) Report() json.RawMessage {
 	r := b.report
 	r.Leads = b.lead != nil
 	b.mu.Unlock()
-	r.Answers = b.responder.answered()
+	r.Answers, r.Flags = b.responder.answered(), b.flags()
 	text, _ := json.Marshal(r) // nil for a time after the year 9999, which no clock has
 	return text
 }
@@ -123,7 +127,7 @@ func (b *Backer) reported() (_ Status, erasures int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s, now := b.report.Status, b.Now()
-	if s.Endpoint, s.Keep = b.Endpoint, b.Keep; len(b.marks) > 0 {
+	if s.Endpoint, s.Keep = b.Endpoint, b.keep(); len(b.marks) > 0 {
 		s.Lag = max(0, now.Sub(b.marks[0].since))
 	}
 	s.Archive.Trouble = cmp.Or(ownFailure, s.Archive.Trouble)

@@ -172,6 +172,9 @@ func (s *Store) RemoveWith(ctx context.Context, h *Handover) error {
 	if err != nil {
 		return err
 	}
+	if err := s.removeAllWriters(ctx); err != nil {
+		return err
+	}
 	return s.bucket.Delete(ctx, s.marker())
 }
 

@@ -18,7 +18,7 @@ import (
 
 func newBucketCommand(c *console) *cobra.Command {
 	cmd := cmdline.Parent("bucket", "See, check and delete backups in object storage")
-	cmd.AddCommand(newBucketStatusCommand(c), newBucketVerifyCommand(c), newBucketRemoveCommand(c))
+	cmd.AddCommand(newBucketStatusCommand(c), newBucketVerifyCommand(c), newBucketClaimCommand(c), newBucketConfirmCommand(c), newBucketRemoveCommand(c))
 	return cmd
 }
 

@@ -93,6 +93,7 @@ type memory struct {
 	noHistory
 	noBackups
 	accessCalls // nil: only nodes have users
+	bucketDecisions
 	eraseCalls
 	pauseCalls
 	snapshotCalls

@@ -36,6 +36,7 @@ type store interface {
 	Verify(ctx context.Context, address string, progress func(done, total uint64)) (wire.Report, error)
 	VerifyArchive(ctx context.Context, address string, progress func(done, total uint64)) (wire.Report, error)
 	backups
+	bucketDecisions
 	accessCalls
 	eraseCalls
 	pauseCalls

@@ -1,6 +1,7 @@
 package servertest_test
 
 import (
+	"errors"
 	"io"
 	"iter"
 	"time"
@@ -185,6 +186,17 @@ func wireOperations() []operation {
 		{name: "copy", is: kinds(wire.KindCopy), role: firn.RoleAdmin, do: only(func(d *doing) error {
 			id := firn.NewID()
 			_, err := d.db.Copy(d.ctx, wire.CopyPart{Stream: firn.ImportStreamPrefix + id.String(), Record: record.AppendDraft(nil, &firn.Draft{ID: id, Type: "T"})})
+			return err
+		})},
+		{name: "claim the bucket", right: firn.RightOperate, is: kinds(wire.KindClaimBucket), role: firn.RoleAdmin, do: only(func(d *doing) error {
+			_, err := d.db.ClaimBucket(d.ctx, true, nil)
+			if errors.Is(err, firn.ErrInvalid) { // there is none
+				return nil
+			}
+			return err
+		})},
+		{name: "confirm the bucket's settings", right: firn.RightOperate, is: kinds(wire.KindConfirmBucket), role: firn.RoleAdmin, do: only(func(d *doing) error {
+			_, err := d.db.ConfirmBucket(d.ctx, true, nil)
 			return err
 		})},
 		{name: "purge", right: firn.RightOperate, is: kinds(wire.KindPurge), role: firn.RoleAdmin, do: only(func(d *doing) error {

@@ -70,6 +70,9 @@ func FuzzConnectionList(f *testing.F)   { fuzzKind(f, wire.KindConnectionList) }
 func FuzzSnapshots(f *testing.F)        { fuzzKind(f, wire.KindSnapshots) }
 func FuzzSnapshotList(f *testing.F)     { fuzzKind(f, wire.KindSnapshotList) }
 func FuzzRemoveSnapshots(f *testing.F)  { fuzzKind(f, wire.KindRemoveSnapshots) }
+func FuzzClaimBucket(f *testing.F)      { fuzzKind(f, wire.KindClaimBucket) }
+func FuzzConfirmBucket(f *testing.F)    { fuzzKind(f, wire.KindConfirmBucket) }
+func FuzzBucketEffects(f *testing.F)    { fuzzKind(f, wire.KindBucketEffects) }
 func FuzzPurge(f *testing.F)            { fuzzKind(f, wire.KindPurge) }
 func FuzzPurged(f *testing.F)           { fuzzKind(f, wire.KindPurged) }
 func FuzzSubscribe(f *testing.F)        { fuzzKind(f, wire.KindSubscribe) }

@@ -120,6 +120,10 @@ const (
 	KindBackupBegins Kind = 113 // N
 	KindBackupPart   Kind = 114 // N
 
+	KindClaimBucket   Kind = 115 // C
+	KindConfirmBucket Kind = 116 // C
+	KindBucketEffects Kind = 117 // N
+
 	KindSQL           Kind = 128 // C
 	KindWatchSQL      Kind = 129 // C
 	KindSQLRows       Kind = 130 // N
@@ -217,6 +221,9 @@ var operations = [256]struct {
 
 	KindBackup: {message{"Backup", empty[Backup]}, Operation{Answer: KindEnd, Lasts: true}},
 
+	KindClaimBucket:   {message{"ClaimBucket", bucketDecision}, Operation{Answer: KindBucketEffects, Feature: FeatureBucketDecisions}},
+	KindConfirmBucket: {message{"ConfirmBucket", bucketDecision}, Operation{Answer: KindBucketEffects, Feature: FeatureBucketDecisions}},
+
 	KindSQL:          {message{"SQL", empty[SQL]}, Operation{Answer: KindSQLAnswer, Feature: FeatureViews}},
 	KindWatchSQL:     {message{"WatchSQL", empty[WatchSQL]}, Operation{Answer: KindError, Lasts: true, Feature: FeatureViews}},
 	KindViews:        {message{"Views", empty[Views]}, Operation{Answer: KindEnd, List: KindViewList, Feature: FeatureViews}},
@@ -260,6 +267,7 @@ var others = [256]message{
 	KindVerified:         {"Verified", empty[Report]},
 	KindCounted:          {"Counted", empty[Counted]},
 	KindScavenged:        {"Scavenged", empty[Scavenged]},
+	KindBucketEffects:    {"BucketEffects", empty[BucketEffects]},
 	KindPurged:           {"Purged", empty[Purged]},
 	KindMarks:            {"Marks", empty[Marks]},
 	KindStillDue:         {"StillDue", empty[StillDue]},

@@ -122,3 +122,20 @@ func (g Guard) checkHasBucket(ctx context.Context) error {
 	}
 	return err
 }
+
+// DecideBucket carries out a person's decision about the continuous backup, on the leader.
+func (g Guard) DecideBucket(ctx context.Context, m *wire.BucketDecision, progress func(done, total uint64)) (wire.BucketEffects, error) {
+	action := "confirm the bucket's settings"
+	if m.Is == wire.KindClaimBucket {
+		action = "claim the bucket"
+	}
+	who, err := g.require(ctx, firn.RightOperate, action, "")
+	if err != nil {
+		return wire.BucketEffects{}, err
+	}
+	effects, err := g.s.options.Node.DecideBucket(ctx, m, progress)
+	if m.DryRun {
+		return effects, err
+	}
+	return effects, g.auditAction(who, action, err)
+}

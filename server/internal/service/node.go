@@ -18,6 +18,7 @@ type Node interface {
 	Warnings() []string
 	Stats(ctx context.Context) (wire.Stats, error)
 	Verify(ctx context.Context, progress func(done, total uint64)) (wire.Report, error)
+	DecideBucket(ctx context.Context, m *wire.BucketDecision, progress func(done, total uint64)) (wire.BucketEffects, error)
 	VerifyArchive(ctx context.Context, progress func(done, total uint64)) (wire.Report, error)
 	Backup(ctx context.Context, actor string, m *wire.Backup, read func(bytes uint64)) (size uint64, image io.ReadCloser, err error)
 	Purge(ctx context.Context, through firn.Position, progress func(done, total uint64)) ([]wire.PurgedMember, error)

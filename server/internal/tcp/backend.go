@@ -81,6 +81,7 @@ type Backend interface {
 
 	Stats(ctx context.Context) (wire.Stats, error)
 	Verify(ctx context.Context, progress func(done, total uint64)) (wire.Report, error)
+	DecideBucket(ctx context.Context, m *wire.BucketDecision, progress func(done, total uint64)) (wire.BucketEffects, error)
 	VerifyArchive(ctx context.Context, progress func(done, total uint64)) (wire.Report, error)
 	Backup(ctx context.Context, m *wire.Backup, read func(bytes uint64)) (size uint64, image io.ReadCloser, err error)
 	Scavenge(ctx context.Context, id firn.ID, dry bool, progress func(done, total uint64)) (wire.Scavenged, error)

@@ -44,6 +44,8 @@ var handlers = [256]handler{
 	wire.KindEraseWithin:   byHand(job.eraseWithin),
 	wire.KindVerifyArchive: byHand(job.verifyArchive),
 	wire.KindScavenge:      byHand(job.scavenge),
+	wire.KindClaimBucket:   byHand(job.decideBucket),
+	wire.KindConfirmBucket: byHand(job.decideBucket),
 	wire.KindPurge:         byHand(job.purge),
 	wire.KindBackup:        byHand(job.backup),
 	wire.KindConnections:   listed(connections),

@@ -40,3 +40,8 @@ func (j job) purge(m *wire.Purge) (wire.Message, error) {
 	done, err := j.conn.server.backend.Purge(j.call.ctx, m.ID, m.DropBackups, j.progress())
 	return &done, err
 }
+
+func (j job) decideBucket(m *wire.BucketDecision) (wire.Message, error) {
+	effects, err := j.conn.server.backend.DecideBucket(j.call.ctx, m, j.progress())
+	return &effects, err
+}

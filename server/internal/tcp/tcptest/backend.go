@@ -281,6 +281,11 @@ func (b *Backend) Verify(ctx context.Context, progress func(done, total uint64))
 	return report, nil
 }
 
+// DecideBucket changes nothing, because a store in memory has no bucket.
+func (b *Backend) DecideBucket(context.Context, *wire.BucketDecision, func(done, total uint64)) (wire.BucketEffects, error) {
+	return wire.BucketEffects{}, nil
+}
+
 // VerifyArchive finds no fault, because a store in memory has no archive.
 func (b *Backend) VerifyArchive(context.Context, func(done, total uint64)) (wire.Report, error) {
 	return wire.Report{}, nil

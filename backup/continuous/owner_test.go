@@ -1,0 +1,255 @@
+package continuous_test
+
+import (
+	"context"
+	"io"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/replication/peer/peertest"
+	"github.com/firndb/firn/server"
+)
+
+// copyDisk returns a stopped cluster with the same flags, on a snapshot of the disk of a single node.
+func (c *cluster) copyDisk() *cluster {
+	disk := c.disks[0].(*vfs.MemFS).CrashClone(vfs.CrashCloneCfg{})
+	copied := &cluster{world: c.world, network: peertest.NewSim(), configs: slices.Clone(c.configs), disks: []vfs.FS{disk}, buckets: []bucket.Bucket{c.bucket}, nodes: make([]*server.Node, 1)}
+	c.t.Cleanup(copied.stopAll)
+	return copied
+}
+
+func (c *cluster) runCopy() {
+	c.run(0)
+	c.dial("n1:7400")
+}
+
+func (c *cluster) awaitBucketTrouble(text string) {
+	c.t.Helper()
+	testenv.Await(c.t, "the trouble "+text, func() bool { return strings.Contains(must(c.db.Status(c.t.Context(), "")).Bucket.Trouble, text) })
+}
+
+// wantWhole checks that the cluster has no warning, and that the bucket restores it to its end.
+func (c *cluster) wantWhole() {
+	c.t.Helper()
+	last := c.backedUp().position
+	testenv.Await(c.t, "the warnings to end", func() bool { c.pass(time.Second); return c.warnings() == "" })
+	c.wantRestored(end, "", last)
+}
+
+// watched counts the changes of one cluster in the folders of histories.
+type watched struct {
+	bucket.Bucket
+	changes atomic.Int64
+}
+
+func (w *watched) Put(ctx context.Context, name string, body io.ReaderAt, size int64) error {
+	if !strings.Contains(name, "/objection.") {
+		w.changes.Add(1)
+	}
+	return w.Bucket.Put(ctx, name, body, size)
+}
+
+func (w *watched) Delete(ctx context.Context, names ...string) error {
+	w.changes.Add(1)
+	return w.Bucket.Delete(ctx, names...)
+}
+
+// inBothVersions also runs a test at the cluster version that has no claims.
+func inBothVersions(t *testing.T, test func(*testing.T, *world)) {
+	t.Parallel()
+	for name, version := range map[string]uint64{"without claims": command.Version4, "with claims": command.VersionNow} {
+		t.Run(name, func(t *testing.T) {
+			inVirtualTime(t, func(t *testing.T) {
+				w := newArchivingWorld(t)
+				w.version = version
+				test(t, w)
+			})
+		})
+	}
+}
+
+func TestCopyStaysRefusedWithoutItsRaftLog(t *testing.T) {
+	inBothVersions(t, func(t *testing.T, w *world) {
+		production, _ := w.withArchive(1)
+		copied, seen := production.copyDisk(), &watched{Bucket: w.bucket}
+		production.appendLayers(1)
+		production.awaitArchived(3)
+		production.backedUp()
+
+		copied.buckets[0] = seen
+		copied.runCopy()
+		copied.append(150, "of the copy")
+		if must(copied.db.PurgeAndDropBackups(t.Context(), firn.ID{}, nil)).Bucket.Dropped {
+			t.Error("the copy has dropped the backups")
+		}
+		copied.stop(0)
+		copied.run(0)
+		copied.awaitBucketTrouble("firn bucket claim")
+		w.pass(200 * time.Hour)
+		time.Sleep(2 * time.Second)
+		if n := seen.changes.Load(); n > 0 {
+			t.Errorf("the copy has changed the bucket %d times", n)
+		}
+		production.wantRestored(end, "", production.backedUp().position)
+	})
+}
+
+// Only the end of the claim's term tells these two apart: they have the same claims and events.
+func TestCopyIsRefusedAfterEntriesWithoutEvents(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		production := newWorld(t).start(1)
+		production.rounds(1)
+		copied := production.copyDisk()
+		check(production.db.PauseSchedules(t.Context()))
+		production.stop(0)
+
+		production.setAway(true)
+		copied.runCopy()
+		copied.append(5, "of the copy")
+		must(copied.db.Purge(t.Context(), firn.ID{}, nil))
+		production.setAway(false)
+		copied.awaitBucketTrouble("has entries")
+	})
+}
+
+func TestHonestClusterGoesOnAfterLongOutage(t *testing.T) {
+	inBothVersions(t, func(t *testing.T, w *world) {
+		w.archives = false
+		c := w.start(3)
+		c.rounds(1)
+		w.setAway(true)
+		must(c.db.Change(t.Context(), "s-4", firn.Any, firn.Delete{})) // with the last event that the bucket has
+		must(c.db.Purge(t.Context(), firn.ID{}, nil))
+		w.version = command.VersionNow
+		for i := range c.nodes {
+			c.stop(i)
+			c.append(3, "x")
+			c.run(i)
+		}
+		w.setAway(false)
+		c.wantWhole()
+		testenv.Await(t, "one claim", func() bool { return len(w.names("/claim.")) == 1 })
+	})
+}
+
+func TestTwoWritersStopUntilOneIsClaimed(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		production, ctx := newWorld(t).start(1), t.Context()
+		before := production.rounds(2)[1].Position
+		time.Sleep(time.Second)
+		copied, release := production.copyDisk(), make(chan struct{})
+		var isHeld atomic.Bool
+		production.bucket.SetFault(func(call, name string) error { // production's next look is slow
+			if call == "list" && strings.HasPrefix(name, "writers/") && !isHeld.Swap(true) {
+				<-release
+			}
+			return nil
+		})
+		testenv.Await(t, "production to look", isHeld.Load)
+		copied.runCopy()
+		copied.erase(firn.EraseRequest{Stream: "s-1"})
+		copied.awaitBackup()
+		close(release)
+		production.append(3, "of production")
+		production.awaitBucketTrouble("two clusters")
+		copied.awaitBucketTrouble("two clusters")
+		_, _, err := restore(t, production.bucket, "", end, "")
+		production.wantError(err, firn.ErrDamaged, "firn bucket claim")
+
+		objects := production.names("")
+		planned := strings.Join(must(production.db.ClaimBucket(ctx, true, nil)).Effects, "\n")
+		if !strings.Contains(planned, `"s-1"`) || !slices.Equal(objects, production.names("")) {
+			t.Errorf("the dry run has changed the bucket, or lacks the erasure: %s", planned)
+		}
+		production.bucket.SetFault(func(call, name string) error {
+			if call == "delete" && strings.Contains(name, "/erasures/") {
+				return firn.Errorf(firn.ErrForbidden, "denied")
+			}
+			return nil
+		})
+		_, err = production.db.ClaimBucket(ctx, false, nil)
+		production.wantError(err, firn.ErrForbidden)
+		production.awaitBucketTrouble("firn bucket claim")
+		production.setAway(false)
+		must(production.db.ClaimBucket(ctx, false, nil))
+
+		copied.stop(0)
+		copied.run(0)
+		copied.awaitBucketTrouble("to another cluster")
+		production.wantWhole()
+		production.wantRestored(firn.PositionPoint(before), "", before)
+	})
+}
+
+func TestCopyOfIdleClusterCannotDropItsBackups(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		production, _ := newArchivingWorld(t).withArchive(1)
+		bases, copied := production.names("/bases/"), production.copyDisk()
+		copied.runCopy()
+		if must(copied.db.PurgeAndDropBackups(t.Context(), firn.ID{}, nil)).Bucket.Dropped {
+			t.Error("the copy has dropped the backups")
+		}
+		production.wantObjects(bases, "production runs")
+	})
+}
+
+func TestOwnerObjectsWithinTheDelay(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		production, _ := newArchivingWorld(t).withArchive(1)
+		production.stop(0)
+		copied := production.copyDisk()
+		copied.runCopy()
+		needed := copied.retire("s-0")
+		testenv.Await(t, "the notices", func() bool {
+			copied.pass(6 * time.Hour)
+			time.Sleep(time.Second)
+			return len(copied.noticed(needed)) == len(needed)
+		})
+		production.run(0)
+		production.awaitBucketTrouble("has entries")
+		copied.pass(48 * time.Hour)
+		copied.awaitArchiveTrouble("firn bucket claim", func() []string { return nil })
+		if must(copied.db.PurgeAndDropBackups(t.Context(), firn.ID{}, nil)).Bucket.Dropped {
+			t.Error("the copy has dropped the backups in spite of an objection")
+		}
+		must(production.db.ClaimBucket(t.Context(), false, nil))
+		production.nextDay()
+		production.nextDay()
+		production.wantObjects(needed, "production needs it")
+		production.wantWhole()
+	})
+}
+
+func TestArchivedObjectsAreGoneByTheReportedDate(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		c, _ := newArchivingWorld(t).withArchive(1)
+		replaced := c.retire("s-0")
+		until := must(c.db.Purge(t.Context(), firn.ID{}, nil)).Bucket.Until
+		var noticedAt time.Time
+		for slices.Contains(c.names(""), replaced[0]) {
+			if c.now().After(until) {
+				t.Fatalf("%s is there after %v", replaced[0], until)
+			}
+			if noticedAt.IsZero() && len(c.noticed(replaced)) > 0 {
+				noticedAt = c.now()
+				c.pass(12 * time.Hour)
+				c.stop(0) // which must not begin the delay again
+				c.run(0)
+			}
+			c.pass(2 * time.Hour)
+			time.Sleep(time.Second)
+		}
+		if delay := c.now().Sub(noticedAt); delay < 24*time.Hour || delay > 30*time.Hour {
+			t.Errorf("the object was deleted %v after its notice", delay)
+		}
+	})
+}

@@ -1,0 +1,103 @@
+package continuous
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+)
+
+// bucketRecord is what a cluster remembers about its bucket. It is replicated, so it outlasts
+// the flags of any node, and a copy of a disk has it as of the moment of copying.
+type bucketRecord struct {
+	Cluster firn.ID `json:"cluster"`
+	History firn.ID `json:"history"`
+
+	Settings Settings         `json:"settings,omitzero"`
+	Pending  *pendingSettings `json:"pending,omitempty"`
+
+	Epoch  uint64  `json:"epoch,omitempty"`  // grows with each firn bucket claim
+	Claims []claim `json:"claims,omitempty"` // the oldest first
+
+	index uint64 // at which it was set
+}
+
+// claim is one leader's announcement that it writes to the history.
+type claim struct {
+	ID   firn.ID `json:"id"`
+	Term uint64  `json:"term"`
+	End  uint64  `json:"end,omitempty"` // the index of the term's last command; 0: the term lasts
+}
+
+// claimsKept bounds the claims that are remembered without being in the bucket. One may still
+// arrive there, or be under a prefix to which the cluster returns.
+const claimsKept = 64
+
+// readRecord returns a store's record. A restored store inherits the settings, and a copy nothing.
+func readRecord(e *engine.Engine) (r bucketRecord, _ error) {
+	stored := e.BucketRecord()
+	if stored.Index > 0 {
+		if err := json.Unmarshal([]byte(stored.Data), &r); err != nil {
+			return r, firn.Errorf(firn.ErrDamaged, "the cluster's record of its bucket is not JSON (%v); run firn verify", err)
+		}
+	}
+	cluster, history := e.Identity()
+	switch {
+	case r.Cluster != cluster:
+		r = bucketRecord{}
+	case r.History != history:
+		r = bucketRecord{Settings: r.Settings}
+	}
+	r.Cluster, r.History, r.index = cluster, history, stored.Index
+	for i := range r.Claims {
+		if r.Claims[i].End == 0 {
+			r.Claims[i].End = stored.TermEnd
+		}
+	}
+	return r, nil
+}
+
+// save replicates the record as the leader of a term. It fails if another was saved since it was read.
+// The caller has read it after a ReadIndex in that term.
+func (r *bucketRecord) save(ctx context.Context, e *engine.Engine, to Replica, term uint64) error {
+	applied, _ := e.Applied()
+	for i := range r.Claims {
+		if c := &r.Claims[i]; c.End == 0 && c.Term != term { // this term had no command when the record was read
+			c.End = applied
+			if end := e.BucketRecord().TermEnd; end > 0 {
+				c.End = end
+			}
+		}
+	}
+	data, err := json.Marshal(r)
+	if err != nil {
+		return err
+	}
+	return to.Propose(ctx, &command.SetBucketRecord{Term: term, Replaces: r.index, Data: data})
+}
+
+// claimOf returns the newest claim, if it was made in a term.
+func (r *bucketRecord) claimOf(term uint64) (_ firn.ID, ok bool) {
+	if n := len(r.Claims); n > 0 && r.Claims[n-1].Term == term {
+		return r.Claims[n-1].ID, true
+	}
+	return firn.ID{}, false
+}
+
+func (r *bucketRecord) hasClaim(id firn.ID) bool {
+	return slices.ContainsFunc(r.Claims, func(c claim) bool { return c.ID == id })
+}
+
+// addClaim makes a new claim, and forgets old ones that are not in the bucket.
+func (r *bucketRecord) addClaim(term uint64, inBucket writers) firn.ID {
+	old := max(0, len(r.Claims)-claimsKept)
+	kept := slices.DeleteFunc(slices.Clone(r.Claims[:old]), func(c claim) bool { return !inBucket.has(claimMarker, c.ID) })
+	added := claim{ID: firn.NewID(), Term: term}
+	r.Claims = slices.Concat(kept, r.Claims[old:], []claim{added})
+	return added.ID
+}
+
+func (e *env) hasRecord() bool { return e.Engine.ClusterVersion() >= command.VersionBucketRecord }

@@ -1,0 +1,205 @@
+package continuous
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+)
+
+// Settings are those flags of a node that its cluster remembers. They are zero without a bucket.
+type Settings struct {
+	URL       string        `json:"url"`
+	Encrypted bool          `json:"encrypted,omitempty"`
+	Keep      time.Duration `json:"keep_ns"`
+}
+
+// pendingSettings are a leader's flags that differ from the cluster's settings.
+type pendingSettings struct {
+	Settings
+	Since time.Time `json:"since"`
+}
+
+// settingsDelay is how long leaders must have other flags before these become the cluster's settings.
+const settingsDelay = 24 * time.Hour
+
+// Remembered returns a cluster's settings; zero if it has no bucket, or is below cluster version 5.
+func Remembered(e *engine.Engine) (Settings, error) {
+	r, err := readRecord(e)
+	return r.Settings, err
+}
+
+// Differences describes a node's flags where they are not the cluster's settings; "" if they are. It
+// names no URL, because everybody may see it.
+func (s Settings) Differences(flags Settings) string {
+	if s.URL == "" {
+		return ""
+	}
+	if flags.URL == "" {
+		return "no --bucket, although the cluster has one"
+	}
+	var all []string
+	if flags.URL != s.URL {
+		all = append(all, "another --bucket than the cluster")
+	}
+	if s.Encrypted && !flags.Encrypted {
+		all = append(all, "no --bucket-key, although the cluster's backups are encrypted")
+	}
+	if !s.Encrypted && flags.Encrypted {
+		all = append(all, "a --bucket-key, although the cluster's backups are not encrypted")
+	}
+	if flags.Keep != s.Keep {
+		all = append(all, fmt.Sprintf("a --bucket-keep of %s, although the cluster keeps backups for %s", durationText(flags.Keep), durationText(s.Keep)))
+	}
+	return strings.Join(all, ", and ")
+}
+
+// durationText spells the unit out, because 1m is easily taken for a month.
+func durationText(d time.Duration) string {
+	for _, unit := range []struct {
+		length time.Duration
+		name   string
+	}{{24 * time.Hour, "day"}, {time.Hour, "hour"}, {time.Minute, "minute"}} {
+		if d == unit.length {
+			return "1 " + unit.name
+		}
+		if d%unit.length == 0 {
+			return fmt.Sprintf("%d %ss", d/unit.length, unit.name)
+		}
+	}
+	return d.String()
+}
+
+func (e *env) flags() Settings {
+	return Settings{URL: e.Bucket.String(), Encrypted: e.Encrypted, Keep: e.Keep}
+}
+
+// keep returns how far back a restore must reach. A shorter flag counts only once the cluster has it.
+func (e *env) keep() time.Duration {
+	s, _ := Remembered(e.Engine) // without the record no proof succeeds, and so nothing is deleted
+	return max(e.Keep, s.Keep)
+}
+
+// checkStaysEncrypted does not depend on the bucket, which may have been emptied.
+func (e *env) checkStaysEncrypted() error {
+	s, err := Remembered(e.Engine)
+	if err != nil || !s.Encrypted || e.Encrypted || s.URL != e.Bucket.String() {
+		return err
+	}
+	return firn.Errorf(firn.ErrInvalid, "%s is encrypted, and this node has no --bucket-key, so it writes nothing there; give it the key", e.Bucket)
+}
+
+// follow moves the settings towards a leader's flags, and reports whether the record has changed.
+func (r *bucketRecord) follow(flags Settings, now time.Time) bool {
+	before := *r
+	r.Settings.Keep = max(r.Settings.Keep, flags.Keep)
+	if r.Settings.URL == flags.URL && flags.Encrypted {
+		r.Settings.Encrypted = true
+	}
+	isPending := r.Pending != nil && r.Pending.Settings == flags
+	switch {
+	case r.Settings.URL == "", r.Settings == flags, isPending && now.Sub(r.Pending.Since) >= settingsDelay:
+		r.Settings, r.Pending = flags, nil
+	case !isPending:
+		r.Pending = &pendingSettings{flags, now}
+	}
+	return r.Settings != before.Settings || r.Pending != before.Pending
+}
+
+// rememberSettings is called by a leader that has proved the history its own.
+func (l *lead) rememberSettings(ctx context.Context) error {
+	r, err := readRecord(l.Engine)
+	if err != nil || !l.hasRecord() {
+		return err
+	}
+	before := r.Settings
+	if !r.follow(l.flags(), l.Now()) {
+		return nil
+	}
+	if err := r.save(ctx, l.Engine, l.replica, l.term); err != nil {
+		return err
+	}
+	if r.Settings != before {
+		l.Logger.Info("the cluster remembers the settings of its bucket", "url", r.Settings.URL, "encrypted", r.Settings.Encrypted, "keep", durationText(r.Settings.Keep))
+	}
+	return nil
+}
+
+// effectsOf says what follows if a cluster gets other settings at some time.
+func (s Settings) effectsOf(next Settings, at time.Time) (all []string) {
+	switch {
+	case s.URL == "":
+		return nil
+	case next.URL == "":
+		return []string{"the cluster has no continuous backup; its earlier backups never expire, and erasures do not mention them"}
+	case next.URL != s.URL:
+		all = append(all, "the backups under the earlier prefix never expire, and erasures do not mention them")
+	}
+	if s.Encrypted && !next.Encrypted {
+		all = append(all, "new backups are not encrypted")
+	}
+	if next.Keep < s.Keep {
+		all = append(all, fmt.Sprintf("the backups for restores to before %s are deleted", timeText(at.Add(-next.Keep))))
+	}
+	return all
+}
+
+// SettingsWarnings names the members whose flags are not the cluster's settings, beginning with this
+// node, and says what will follow. Everybody may see them.
+func SettingsWarnings(e *engine.Engine, flags Settings, others []Member) (all []string) {
+	r, err := readRecord(e)
+	if err != nil {
+		return []string{err.Error()}
+	}
+	if differences := r.Settings.Differences(flags); differences != "" {
+		if flags.URL == "" {
+			differences += ", so nothing is backed up while it leads"
+		}
+		all = append(all, fmt.Sprintf("this node has %s; restart it with the cluster's flags, or give all nodes the new ones and run firn bucket confirm", differences))
+	}
+	for _, m := range others {
+		var theirs report
+		_ = json.Unmarshal(m.Report, &theirs) // without a report it has no bucket
+		if differences := r.Settings.Differences(theirs.Flags); m.Up && differences != "" {
+			all = append(all, fmt.Sprintf("the member %s has %s", m.ID, differences))
+		}
+	}
+	if p := r.Pending; p != nil && len(all) > 0 {
+		at := p.Since.Add(settingsDelay)
+		all = append(all, fmt.Sprintf("the leader's flags become the cluster's settings at %s, or with firn bucket confirm: then %s", timeText(at), strings.Join(r.Settings.effectsOf(p.Settings, at), ", and ")))
+	}
+	return all
+}
+
+// Confirm makes the leader's flags the cluster's settings at once, and returns the effects. With dry
+// it changes nothing.
+func Confirm(ctx context.Context, e *engine.Engine, leader Replica, flags Settings, now time.Time, dry bool) (effects []string, _ error) {
+	term, _, err := leader.Leadership()
+	if err != nil {
+		return nil, err
+	}
+	if err := leader.ReadIndex(ctx); err != nil {
+		return nil, err
+	}
+	if e.ClusterVersion() < command.VersionBucketRecord {
+		return nil, errNeedsRecord("firn bucket confirm")
+	}
+	r, err := readRecord(e)
+	if err != nil || r.Settings == flags {
+		return nil, err
+	}
+	if flags.URL != "" {
+		effects = append(effects, fmt.Sprintf("the cluster keeps its backups in %s for %s", flags.URL, durationText(flags.Keep)))
+	}
+	effects = append(effects, r.Settings.effectsOf(flags, now)...)
+	if dry {
+		return effects, nil
+	}
+	r.Settings, r.Pending = flags, nil
+	return effects, r.save(ctx, e, leader, term)
+}
