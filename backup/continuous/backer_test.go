@@ -45,16 +45,15 @@ func TestAnIdleStoreSendsNothing(t *testing.T) {
 			}
 			return nil
 		})
-		quiet := func() bool {
-			before := writes.Load()
-			c.pass(100 * time.Hour)
-			time.Sleep(200 * time.Millisecond) // ten intervals
-			return writes.Load() == before
-		}
-		testenv.Await(t, "the last calls to end", quiet)
-		if !quiet() {
-			t.Error("an idle store writes to the bucket")
-		}
+		time.Sleep(time.Second)
+		c.bucket.SetFault(func(call, name string) error {
+			if call == "put" || call == "delete" {
+				t.Errorf("an idle store calls %s for %s", call, name)
+			}
+			return nil
+		})
+		c.pass(100 * time.Hour)
+		time.Sleep(2 * time.Second)
 		c.wantRestored(end, "", last)
 	})
 }

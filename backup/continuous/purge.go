@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/bucket"
 )
 
 // Purged says what a bucket still holds of the events that a purge has removed from the nodes.
@@ -44,6 +45,9 @@ func (b *Backer) Purged(ctx context.Context, drop bool, alive func()) Purged {
 		done.NotDropped = err.Error()
 	}
 	done.Until = b.keptUntil(ctx, done.Until)
+	if l != nil && !l.controlsExpiry() {
+		done.Until = bucket.NoKnownEnd()
+	}
 	return done
 }
 
@@ -53,11 +57,19 @@ func PurgedWithoutBucket(e *engine.Engine, drop bool) (*Purged, error) {
 	if err != nil || s.URL == "" {
 		return nil, err
 	}
-	done := &Purged{URL: s.URL, Until: time.Date(9999, 12, 31, 0, 0, 0, 0, time.UTC)} // nothing expires while it leads
+	done := &Purged{URL: s.URL, Until: bucket.NoKnownEnd()} // nothing expires while it leads
 	if drop {
 		done.NotDropped = "the leader has no --bucket, although the cluster has one"
 	}
 	return done, nil
+}
+
+// controlsExpiry is false if the cluster has backups that stay until a person acts.
+func (l *lead) controlsExpiry() bool {
+	s, err := Remembered(l.Engine)
+	isElsewhere := s.URL != "" && s.URL != l.Bucket.String()
+	isContested := l.owner.refused() != nil || l.owner.objection() != nil
+	return err == nil && !isElsewhere && !isContested && l.checkStaysEncrypted() == nil
 }
 
 // expiresWithin returns how long the bucket keeps what is purged at this moment.
