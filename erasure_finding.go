@@ -12,7 +12,7 @@ type FindingKind string
 const (
 	FindingUnchecked      FindingKind = "unchecked"       // a part of the check could not be made; Detail says why
 	FindingValueRemains   FindingKind = "value_remains"   // a replaced value still occurs at Path
-	FindingStillRead      FindingKind = "still_read"      // an upcaster gives readers a stored value at the personal Path
+	FindingStillRead      FindingKind = "still_read"      // readers still get a stored value at the personal Path
 	FindingUnfollowedStep FindingKind = "unfollowed_step" // personal paths cannot be followed through the step in Detail
 	FindingUnmatchedPath  FindingKind = "unmatched_path"  // no event of Type has the rule's Path
 	FindingUnchangedType  FindingKind = "unchanged_type"  // events of Type have nothing that their rules name
@@ -56,9 +56,9 @@ func (f ErasureFinding) String() string {
 	case FindingValueRemains:
 		return fmt.Sprintf("a replaced value still occurs at %q in %s; add that place to a rule and erase again, or erase the stream", f.Path, events)
 	case FindingStillRead:
-		return fmt.Sprintf("readers still get a value at %q in %s; add a rule with the path that it is stored at, and erase again", f.Path, events)
+		return fmt.Sprintf("readers still get a value at %q in %s; add a rule with the path that it is stored at and erase again, or erase the stream", f.Path, events)
 	case FindingUnfollowedStep:
-		return fmt.Sprintf("personal paths cannot be followed through the step %s, which concerns %s; give each version a rule of its own, and erase again", f.Detail, events)
+		return fmt.Sprintf("personal paths cannot be followed to events of the type %q through %s; give that version a rule of its own, and erase again", f.Type, f.Detail)
 	case FindingUnmatchedPath:
 		return fmt.Sprintf("the path %q matched nothing in %s; if it is misspelled, correct the rule and erase again", f.Path, events)
 	case FindingUnchangedType:

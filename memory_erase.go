@@ -73,7 +73,8 @@ func (m *memory) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 	for _, e := range m.erasures {
 		e.Repeated = true
 		same := e.Stream == r.Stream && e.Subject == r.Subject
-		if same {
+		overlaps := strings.HasPrefix(e.Prefix, r.Prefix) || strings.HasPrefix(r.Prefix, e.Prefix)
+		if same && overlaps {
 			history = append(history, e)
 		}
 		same = same && e.Prefix == r.Prefix
@@ -96,10 +97,8 @@ func (m *memory) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 		return Erasure{}, err
 	}
 	changes := x.Events+x.Schedules > 0
-	erasedOtherwise := slices.ContainsFunc(history, func(e Erasure) bool {
-		return strings.HasPrefix(e.Prefix, r.Prefix) || strings.HasPrefix(r.Prefix, e.Prefix)
-	})
-	hasWork := changes || erasedOtherwise && x.found
+	erasedUnderOtherPrefix := x.found && len(history) > 0
+	hasWork := changes || erasedUnderOtherPrefix
 	switch {
 	case !changes && earlier.Repeated && r.DryRun:
 		x.ID, x.Repeated = earlier.ID, true
@@ -353,7 +352,7 @@ func (m *memory) eraseScheduleTraces(stream string) (changed bool) {
 	for _, e := range m.streams[SchedulesStream] {
 		var about ScheduleEvent
 		_ = json.Unmarshal(e.Data, &about) // recordSchedule has written it
-		hasTrace := e.CausationID != "" || !slices.Contains([]string{"", e.ID.String()}, e.CorrelationID)
+		hasTrace := e.CorrelationID != "" || !slices.Contains([]string{"", about.ID.String()}, e.CausationID)
 		if hasTrace && slices.Contains(m.schedules.receipts[about.ID].schedule.Streams, stream) {
 			e.CorrelationID, e.CausationID, e.Erased = "", "", true
 			m.log[e.Position-1], m.streams[e.Stream][e.Revision], changed = e, e, true

@@ -103,7 +103,11 @@ func eraseAgain(ctx context.Context, e *engine.Engine, uncut recordedErasures, o
 	if o.BeforeErasing != nil {
 		o.BeforeErasing(toMake)
 	}
-	if err := raiseVersion(ctx, e, versionFor(toMake)); err != nil {
+	version, err := versionFor(e, toMake)
+	if err != nil {
+		return err
+	}
+	if err := raiseVersion(ctx, e, version); err != nil {
 		return err
 	}
 	if _, err := e.IndexTags(ctx); err != nil { // or each erasure would read the layers of the replayed log
@@ -131,12 +135,17 @@ func eraseAgain(ctx context.Context, e *engine.Engine, uncut recordedErasures, o
 	return purgeRestored(ctx, e)
 }
 
-// versionFor returns the cluster version that a store needs to record some erasures.
-func versionFor(erasures []firn.Erasure) uint64 {
+// versionFor returns the cluster version that a store needs to make some erasures.
+func versionFor(store *engine.Engine, erasures []firn.Erasure) (uint64, error) {
 	if slices.ContainsFunc(erasures, func(e firn.Erasure) bool { return ErasurePrefix(&e) != "" }) {
-		return command.Version5
+		return command.Version5, nil
 	}
-	return command.VersionErasure
+	head, _ := store.Head()
+	scheduleEvents, err := store.NextRevisionAt(firn.SchedulesStream, head)
+	if scheduleEvents > 0 && slices.ContainsFunc(erasures, func(e firn.Erasure) bool { return e.Stream != "" }) {
+		return command.VersionScheduleTraces, err
+	}
+	return command.VersionErasure, err
 }
 
 func recordSkipped(ctx context.Context, x *erasure.Eraser, skipped []firn.Erasure, recorded map[backup.ErasureKey]bool) error {

@@ -92,6 +92,8 @@ const (
 
 	VersionBucketRecord = Version5 // the cluster remembers its bucket: SetBucketRecord
 
+	VersionScheduleTraces = Version5 // an Erase may replace events of firn.SchedulesStream
+
 	VersionNow = Version5 // the highest that this release supports
 )
 

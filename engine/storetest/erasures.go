@@ -75,6 +75,9 @@ func (g *generator) erase() operation {
 	default:
 		r.Subject = fmt.Sprint("idle:", n/4)
 	}
+	if r.Subject != "" && g.chance(4) {
+		r.Prefix = firn.Category(g.stream())
+	}
 	return operation{fmt.Sprintf("erase %+v", r), func(ctx context.Context, s *side) answer {
 		e, err := s.Store.(withoutSystem).Store.(firn.Eraser).Erase(ctx, r)
 		head := s.note(ctx)
@@ -86,6 +89,7 @@ func (g *generator) erase() operation {
 }
 
 func erasureLine(e *firn.Erasure) string {
-	return fmt.Sprintf("%s through %d, repeated %t, finished %t: %d events %v, %d schedules, unruled %v, force %v",
-		e.ID, e.Through, e.Repeated, !e.Finished.IsZero(), e.Events, e.Types, e.Schedules, e.Unruled, e.NeedsForce)
+	return fmt.Sprintf("%s through %d, repeated %t, finished %t: %d events %v, %d schedules, unruled %v, force %v, prefix %q, %d streams %q, %d shared, checked %t: %q",
+		e.ID, e.Through, e.Repeated, !e.Finished.IsZero(), e.Events, e.Types, e.Schedules, e.Unruled, e.NeedsForce,
+		e.Prefix, e.StreamCount, e.Streams, e.SharedEvents, e.Checked, e.Findings)
 }

@@ -23,6 +23,9 @@ func RunErasures(t *testing.T, open func(t *testing.T) firn.Store) {
 		"schedules":  erasureTester.testSchedules,
 		"conditions": erasureTester.testConditions,
 		"stream":     erasureTester.testStream,
+		"prefix":     erasureTester.testPrefix,
+		"findings":   erasureTester.testFindings,
+		"traces":     erasureTester.testTraces,
 	} {
 		t.Run(name, func(t *testing.T) {
 			store := open(t)
@@ -151,5 +154,80 @@ func (s erasureTester) testStream() {
 	}
 	if all, err := collect(s.Erasures(s.t.Context(), firn.Consistency{})); err != nil || len(all) != 1 || all[0].ID != first.ID {
 		s.t.Errorf("the erasures are %+v, %v", all, err)
+	}
+}
+
+func (s erasureTester) testPrefix() {
+	ctx, shared := s.t.Context(), paid()
+	shared.Tags = append(shared.Tags, "idle:2")
+	s.append(firn.To("north-1", firn.Any, shared), firn.To("south-1", firn.Any, paid()))
+	unless := firn.Unless(firn.Match{{Types: []string{"Verified"}, Tags: []string{"busy:1"}}})
+	for _, tenant := range []string{"north", "south"} {
+		s.append(firn.ScheduleIn(tenant, day, firn.To(tenant+"-2", firn.Any, paid()), unless))
+	}
+	s.append(firn.ScheduleIn("reminder", day, remind("south-3"), unless))
+	if err := s.SaveSnapshot(ctx, firn.Snapshot{Stream: "south-1", Fold: "f", State: []byte("1"), ReadAt: s.head()}); err != nil {
+		s.t.Fatal(err)
+	}
+	plan := s.erases(1, 1, firn.EraseRequest{Subject: "idle:1", Prefix: "north-", DryRun: true})
+	if !slices.Equal(plan.Streams, []string{"north-1", "north-2"}) || plan.StreamCount != 2 || plan.SharedEvents != 1 {
+		s.t.Errorf("the dry run is %s", erasureLine(&plan))
+	}
+	north := s.erases(1, 1, firn.EraseRequest{Subject: "idle:1", Prefix: "north-"})
+	s.ends(firn.ScheduleCancelled, "north")
+	for _, key := range []string{"south", "reminder"} {
+		if info, err := s.Schedule(ctx, key); err != nil || info.State != firn.SchedulePending {
+			s.t.Errorf("the other tenant's schedule is %+v, %v", info, err)
+		}
+	}
+	if south, err := s.Load(ctx, firn.LoadQuery{Stream: "south-1"}); err != nil || south.Snapshot == nil {
+		s.t.Errorf("the other tenant has lost its snapshot: %v", err)
+	}
+	_ = s.want(firn.ErrNotFound, s.readError(firn.Query{Stream: firn.LifeStream("south-1")})) // so its followers are told nothing
+	for kind, r := range map[firn.Kind]firn.EraseRequest{
+		firn.ErrIDReused: {ID: north.ID, Subject: "idle:1"},
+		firn.ErrNotFound: {Subject: "idle:1", Prefix: "west-"},
+		firn.ErrInvalid:  {Stream: "south-1", Prefix: "north-"},
+	} {
+		_, err := s.Erase(ctx, r)
+		_ = s.want(kind, err)
+	}
+	if south := s.erases(1, 2, firn.EraseRequest{Subject: "idle:1", Prefix: "south-"}); south.Repeated || south.Prefix != "south-" {
+		s.t.Errorf("the other tenant's erasure is %s", erasureLine(&south))
+	}
+}
+
+// The event loses the subject's tag, so only the record leads a repetition to it.
+func (s erasureTester) testFindings() {
+	d := paid()
+	d.Data, d.Metadata = []byte(`{"name":"Ada Vale"}`), []byte(`{"imported":{"who":"Ada Vale"}}`)
+	s.append(firn.To("a-1", firn.Any, d))
+	want := firn.ErasureFinding{Kind: firn.FindingValueRemains, Type: "Paid", Path: "metadata /imported/who", Events: 1, Positions: []firn.Position{s.head()}}
+	for _, dryRun := range []bool{true, false, false} {
+		if e := s.erases(1, 0, firn.EraseRequest{Subject: "idle:1", DryRun: dryRun}); len(e.Findings) != 1 || !e.Findings[0].Equal(want) {
+			s.t.Errorf("the erasure is %s", erasureLine(&e))
+		}
+	}
+	s.erases(1, 0, firn.EraseRequest{Stream: "a-1"})
+	s.erases(1, 0, firn.EraseRequest{Subject: "idle:1"})
+	if all, err := collect(s.Erasures(s.t.Context(), firn.Consistency{})); err != nil || !all[0].Checked || len(all[0].Findings) > 0 {
+		s.t.Errorf("once the value is gone, the erasures are %+v, %v", all, err)
+	}
+}
+
+func (s erasureTester) testTraces() {
+	for _, stream := range []string{"a-1", "b-1"} {
+		for _, w := range []firn.Write{firn.ScheduleIn(stream, day, remind(stream)), firn.RescheduleIn(stream, 2*day), firn.RescheduleIn(stream, day)} {
+			w.Schedule.CorrelationID, w.Schedule.CausationID = stream, "!"
+			s.append(w)
+		}
+	}
+	s.erases(0, 1, firn.EraseRequest{Stream: "a-1"})
+	left := ""
+	for _, e := range s.read(firn.Query{Stream: firn.SchedulesStream}) {
+		left += e.CorrelationID + e.CausationID
+	}
+	if left != "b-1!b-1!b-1!" {
+		s.t.Errorf("the ids %q are left", left)
 	}
 }

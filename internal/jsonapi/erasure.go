@@ -7,7 +7,7 @@ type EraseRequest struct {
 	ID      firn.ID `json:"id,omitzero"`
 	Stream  string  `json:"stream,omitzero"`
 	Subject string  `json:"subject,omitzero"`
-	Prefix  string  `json:"prefix,omitzero"`
+	Prefix  string  `json:"prefix,omitzero" empty:"refused"` // a variable that is not set must not widen it
 	DryRun  bool    `json:"dry_run,omitzero"`
 	Purge   bool    `json:"purge,omitzero"`
 	Force   bool    `json:"force,omitzero"`

@@ -41,3 +41,23 @@ func TestTheRightToEraseWaitsForTheUpgrade(t *testing.T) {
 		}
 	})
 }
+
+// An older node that became the leader could not finish the erasure.
+func TestAnErasureWithAPrefixWaitsForTheUpgrade(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		u := &upgraded{t: t, net: peertest.NewSim(), disks: map[string]*vfs.MemFS{}, nodes: map[string]*server.Node{}}
+		for _, id := range upgradedNames {
+			if _, err := u.start(id, "", command.Version4); err != nil {
+				t.Fatal(err)
+			}
+			defer u.stop(id)
+		}
+		u.awaitReady()
+		db := succeeds(client.Dial(t.Context(), "n1:7400", client.Options{Dial: u.net.Host("operator").Dial}))(t)
+		defer db.Close()
+		_, err := db.Erase(t.Context(), firn.EraseRequest{Subject: "customer:1", Prefix: "north-"})
+		if !errors.Is(err, firn.ErrUnsupported) || !strings.Contains(err.Error(), "prefix needs cluster version 5") {
+			t.Error(err)
+		}
+	})
+}

@@ -109,7 +109,8 @@ func (a *Applier) evaluateErase(item *command.Erase) (all []erased.Replacement, 
 	}
 	for _, e := range item.Events {
 		r, err := erased.New(string(e.Stream), slices.Clone(e.Record), 0)
-		if err != nil || r.Node.Position > a.progress.Head {
+		tooEarly := r.Stream == firn.SchedulesStream && a.version < command.VersionScheduleTraces
+		if err != nil || tooEarly || r.Node.Position > a.progress.Head {
 			return nil, firn.Errorf(firn.ErrInvalid, "an erasure has a record for stream %.64q that replaces no event", e.Stream)
 		}
 		all = append(all, r)
@@ -155,6 +156,7 @@ func (w *erasing) notifyStreams(replacements []erased.Replacement) error {
 		e.First, e.Last = min(e.First, r.Node.Revision), max(e.Last, r.Node.Revision)
 		changed[r.Stream] = e
 	}
+	delete(changed, firn.SchedulesStream) // a system stream has neither snapshots nor a life
 	for _, name := range slices.Sorted(maps.Keys(changed)) {
 		s, err := w.state([]byte(name))
 		if err != nil {

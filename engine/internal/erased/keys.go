@@ -53,7 +53,8 @@ func New(stream string, stored []byte, step firn.Position) (Replacement, error) 
 		return Replacement{}, err
 	}
 	d, err := record.ParseDraft(client)
-	if err == nil && (!d.Erased || n.Digest != record.DigestOf(client) || n.Position == 0 || firn.IsSystem(stream)) {
+	protected := firn.IsSystem(stream) && stream != firn.SchedulesStream
+	if err == nil && (!d.Erased || n.Digest != record.DigestOf(client) || n.Position == 0 || protected) {
 		err = firn.Errorf(firn.ErrInvalid, "the record for position %d of stream %.64q is not that of an erased event", n.Position, stream)
 	}
 	return Replacement{Stream: stream, Node: n, Record: stored, Step: step}, err

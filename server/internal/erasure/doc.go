@@ -6,7 +6,8 @@
 //
 //	requested  what to erase, and by which rules. A stream is tombstoned in this step
 //	applied    some schedules or events are replaced; any number of these
-//	finished   no read shows the values
+//	finished   no read shows the values; with the findings of the check (check.go)
+//	repeated   a later request has found nothing to change; with its findings
 //	purging    the nodes are to clean their files of all finished erasures
 //	purged     some nodes have confirmed that
 //	unpurged   a node gets a copy of files that are not clean, and must confirm again

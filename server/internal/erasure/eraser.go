@@ -37,8 +37,9 @@ func (x *Eraser) inTurn(ctx context.Context, work func(*steps) error) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+	checks := map[firn.ID]*check{}
 	for range attemptsMax {
-		s := &steps{Eraser: x}
+		s := &steps{Eraser: x, checks: checks}
 		if err := x.look(ctx, func() { s.next = x.next }); err != nil {
 			return err
 		}
@@ -56,6 +57,8 @@ type steps struct {
 	next     firn.Revision // of firn.ErasuresStream
 	defined  firn.Position
 	outdated bool // a step was refused for one of the two
+
+	checks map[firn.ID]*check // of the erasures under way; the next attempt needs their values
 }
 
 // take completes an item and proposes it.
@@ -88,8 +91,10 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest) (firn.Erasure, e
 	if err != nil {
 		return firn.Erasure{}, err
 	}
-	if !changesAnything(&e) && !earlier.IsZero() {
-		e.ID, e.Repeated = earlier, true
+	if e.Repeated, err = t.repeats(ctx, &e, &earlier); err != nil {
+		return firn.Erasure{}, err
+	} else if e.Repeated {
+		e.ID = earlier.ID
 		return e, nil
 	}
 	if work, err := t.hasWork(ctx, &e, x.now()); err != nil {
@@ -104,7 +109,7 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest) (firn.Erasure, e
 // id, or under another one that has left nothing to do.
 func (x *Eraser) Erase(ctx context.Context, actor string, r firn.EraseRequest) (id firn.ID, repeated bool, err error) {
 	err = x.inTurn(ctx, func(s *steps) error {
-		if id.IsZero() {
+		if id.IsZero() || repeated {
 			var err error
 			if id, repeated, err = s.begin(ctx, actor, r); err != nil {
 				return err
@@ -115,12 +120,15 @@ func (x *Eraser) Erase(ctx context.Context, actor string, r firn.EraseRequest) (
 	return id, repeated, err
 }
 
-// begin records a request, unless it is a repetition.
+// begin records a request or its repetition.
 func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest) (id firn.ID, repeated bool, err error) {
 	known, err := s.Find(ctx, r.ID, nil)
 	same := known.Stream == r.Stream && known.Subject == r.Subject && known.Prefix == r.Prefix
 	if err == nil && !known.ID.IsZero() && !same {
 		err = firn.Errorf(firn.ErrIDReused, "the erasure %s was of another stream, subject or prefix; a new erasure needs a new id", r.ID)
+	}
+	if err == nil && !known.ID.IsZero() && r.Purge {
+		err = s.repeat(ctx, actor, &known, true)
 	}
 	if err != nil || !known.ID.IsZero() {
 		return known.ID, true, err
@@ -128,6 +136,9 @@ func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest) (i
 	e, err := s.Plan(ctx, r)
 	if err == nil && len(e.NeedsForce) > 0 && !r.Force {
 		err = errNeedsForce(&e)
+	}
+	if err == nil && e.Repeated {
+		err = s.repeat(ctx, actor, &e, r.Purge)
 	}
 	if err != nil || e.Repeated {
 		return e.ID, e.Repeated, err
@@ -140,7 +151,7 @@ func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest) (i
 }
 
 func (s *steps) request(ctx context.Context, e *firn.Erasure) error {
-	data := step{Erasure: e.ID, Stream: e.Stream, Subject: e.Subject, Rules: e.Rules, Requested: e.Requested}
+	data := step{Erasure: e.ID, Stream: e.Stream, Subject: e.Subject, Rules: e.Rules, Requested: e.Requested, Findings: e.Findings}
 	return s.take(ctx, typeRequested, &data, &command.Erase{Actor: []byte(e.Actor), Tombstone: []byte(e.Stream)})
 }
 
@@ -154,6 +165,7 @@ func (x *Eraser) Again(ctx context.Context, e firn.Erasure) (made bool, err erro
 	if e.ID.IsZero() || e.Subject != "" && e.Rules == nil {
 		return false, firn.Errorf(firn.ErrInvalid, "the erasure of %q has no id or no rules; give it as firn erase list has written it", e.Stream+e.Subject)
 	}
+	e.Findings = nil // their positions are those of the other history
 	if _, err := newTarget(x.Engine, &e); err != nil {
 		return false, err
 	}

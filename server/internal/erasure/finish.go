@@ -37,6 +37,12 @@ func (s *steps) finish(ctx context.Context, e *firn.Erasure) error {
 		return err
 	}
 	b := &batch{steps: s, of: e}
+	resumed := changesAnything(e)
+	check := t.newCheck(resumed, s.checks[e.ID])
+	s.checks[e.ID] = check
+	if err := check.eachScheduled(ctx, check.before); err != nil {
+		return err
+	}
 	// Schedules come first, or one could fire with the values after the events were searched.
 	if err := b.eraseSchedules(ctx, t); err != nil {
 		return err
@@ -47,6 +53,9 @@ func (s *steps) finish(ctx context.Context, e *firn.Erasure) error {
 		return err
 	}
 	through, _ := s.Engine.Head()
+	if err := check.eachStored(ctx, through, check.before); err != nil {
+		return err
+	}
 	for c, err := range t.changes(ctx, through) {
 		if err == nil {
 			err = b.addEvent(ctx, &c)
@@ -63,7 +72,15 @@ func (s *steps) finish(ctx context.Context, e *firn.Erasure) error {
 			return err
 		}
 	}
+	if err := s.eraseTracesOf(ctx, e.Actor, e.Stream); err != nil {
+		return err
+	}
+	findings, err := check.result(ctx, through)
+	if err != nil {
+		return err
+	}
 	data := step{Erasure: e.ID, Through: through, Unruled: t.unruled, Unattributed: t.unattributed}
+	data.Findings, data.Checked = t.withNoEvents(findings, t.found || resumed), true
 	return s.take(ctx, typeFinished, &data, &command.Erase{Actor: []byte(e.Actor)})
 }
 

@@ -18,6 +18,8 @@ const (
 	typeRequested = "$erasure-requested"
 	typeApplied   = "$erasure-applied"
 	typeFinished  = "$erasure-finished"
+	typeRepeated  = "$erasure-repeated"
+	typeTraces    = "$schedules-erased"
 	typePurging   = "$erasures-purging"
 	typePurged    = "$erasures-purged"
 	typeUnpurged  = "$erasures-unpurged"
@@ -43,6 +45,13 @@ type step struct {
 	Unattributed []string           `json:"unattributed,omitempty"`
 	Through      firn.Position      `json:"through,omitempty"`
 
+	// finished and repeated; in requested, what the plan has predicted
+	Findings []firn.ErasureFinding `json:"findings,omitempty"`
+	Checked  bool                  `json:"checked,omitempty"`
+
+	// repeated: only a later purge counts for the erasure
+	Reconfirm bool `json:"reconfirm,omitempty"`
+
 	// purged, and unpurged: the nodes' confirmations of purges after Purge no longer hold
 	Purge          firn.Position `json:"purge,omitempty"` // of the purging event
 	Nodes          []string      `json:"nodes,omitempty"`
@@ -53,7 +62,8 @@ type step struct {
 // entry is one erasure.
 type entry struct {
 	firn.Erasure
-	finishedAt firn.Position // 0: it is under way
+	finishedAt firn.Position         // a purge after this covers it; 0: it is under way
+	predicted  []firn.ErasureFinding // while it is under way
 }
 
 // confirmation says that files hold nothing of the erasures that were finished before a purge.
@@ -72,7 +82,7 @@ type Ledger struct {
 	byID      map[firn.ID]*entry
 	skipped   []firn.Erasure            // by restores
 	open      []*entry                  // those that are under way
-	unpurged  []*entry                  // those that were finished after the last purge began
+	unpurged  time.Time                 // when the first was finished or repeated after the last purge began
 	purge     firn.Position             // where that was
 	confirmed map[string][]confirmation // by node, the oldest first; "": by any node
 	revoked   map[string]bool           // the nodes that have confirmed nothing since an unpurged event named them
@@ -103,8 +113,8 @@ func (l *Ledger) add(e *firn.Event) error {
 	var s step
 	err := json.Unmarshal(e.Data, &s)
 	known := l.byID[s.Erasure]
-	if needsEntry := e.Type == typeApplied || e.Type == typeFinished; err != nil || needsEntry && known == nil {
-		return firn.Errorf(firn.ErrDamaged, "the event at position %d of %s cannot be read; restore this node from another replica or a backup", e.Position, e.Stream)
+	if needsEntry := e.Type == typeApplied || e.Type == typeFinished || e.Type == typeRepeated; err != nil || needsEntry && known == nil {
+		return errUnreadable(e)
 	}
 	if l.byID == nil {
 		l.byID, l.confirmed, l.revoked = map[firn.ID]*entry{}, map[string][]confirmation{}, map[string]bool{}
@@ -115,18 +125,25 @@ func (l *Ledger) add(e *firn.Event) error {
 			s.Requested = e.Time
 		}
 		n := &entry{Erasure: firn.Erasure{ID: s.Erasure, Stream: s.Stream, Subject: s.Subject, Rules: s.Rules, Actor: e.Actor, Requested: s.Requested}}
-		n.Prefix = PrefixOf(&n.Erasure)
+		n.Prefix, n.predicted = PrefixOf(&n.Erasure), s.Findings
 		l.entries, l.open, l.byID[n.ID] = append(l.entries, n), append(l.open, n), n
 	case typeApplied:
 		count(&known.Erasure, &s)
 	case typeFinished:
 		known.Finished, known.Through, known.Unruled, known.finishedAt = e.Time, s.Through, s.Unruled, e.Position
-		known.Unattributed = s.Unattributed
-		l.open, l.unpurged = slices.DeleteFunc(l.open, func(n *entry) bool { return n == known }), append(l.unpurged, known)
+		known.Unattributed, known.Findings, known.Checked, known.predicted = s.Unattributed, s.Findings, s.Checked, nil
+		l.open = slices.DeleteFunc(l.open, func(n *entry) bool { return n == known })
+		l.needPurge(e.Time)
+	case typeRepeated:
+		known.Findings, known.Checked = s.Findings, s.Checked
+		if s.Reconfirm {
+			known.finishedAt = e.Position
+		}
+		l.needPurge(e.Time)
 	case typeSkipped:
 		l.skipped = append(l.skipped, firn.Erasure{ID: s.Erasure, Stream: s.Stream, Subject: s.Subject, Rules: s.Rules})
 	case typePurging:
-		l.purge, l.unpurged = e.Position, nil
+		l.purge, l.unpurged = e.Position, time.Time{}
 	case typePurged:
 		for _, node := range append(s.Nodes, "") {
 			l.confirmed[node] = append(l.confirmed[node], confirmation{s, e.Time})
@@ -139,6 +156,16 @@ func (l *Ledger) add(e *firn.Event) error {
 		}
 	}
 	return nil
+}
+
+func (l *Ledger) needPurge(since time.Time) {
+	if l.unpurged.IsZero() {
+		l.unpurged = since
+	}
+}
+
+func errUnreadable(e *firn.Event) error {
+	return firn.Errorf(firn.ErrDamaged, "the event at position %d of %s cannot be read; restore this node from another replica or a backup", e.Position, e.Stream)
 }
 
 // count adds what a step has changed to an erasure. Earlier copies of the erasure stay as they are.
@@ -211,15 +238,15 @@ func (l *Ledger) Find(ctx context.Context, id firn.ID, members []string) (e firn
 	return e, err
 }
 
-// lastOf returns the id of the newest erasure of a stream or a subject, or zero.
-func (l *Ledger) lastOf(ctx context.Context, stream, subject, prefix string) (id firn.ID, err error) {
+// lastOf returns the newest erasure of a stream or a subject. Its ID is zero if there is none.
+func (l *Ledger) lastOf(ctx context.Context, stream, subject, prefix string) (e firn.Erasure, err error) {
 	err = l.look(ctx, func() {
 		for _, n := range slices.Backward(l.entries) {
 			if n.Stream == stream && n.Subject == subject && n.Prefix == prefix {
-				id = n.ID
+				e = n.Erasure
 				return
 			}
 		}
 	})
-	return id, err
+	return e, err
 }

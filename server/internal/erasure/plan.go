@@ -1,9 +1,11 @@
 package erasure
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -14,8 +16,22 @@ import (
 // namedStreamsMax is the number of streams that an erasure names in one list.
 const namedStreamsMax = 100
 
+// reach is whom the changes of a plan concern.
+type reach struct {
+	streams map[string]bool
+	shared  uint64 // events that have other subjects too
+}
+
+func (r *reach) add(stream string, shared bool) {
+	r.streams[stream] = true
+	if shared {
+		r.shared++
+	}
+}
+
 // plan fills in what an erasure would change.
 func (t *target) plan(ctx context.Context, e *firn.Erasure, now time.Time) error {
+	t.reach = &reach{streams: map[string]bool{}}
 	for _, err := range t.schedules(ctx) {
 		if err != nil {
 			return err
@@ -49,7 +65,24 @@ func (t *target) plan(ctx context.Context, e *firn.Erasure, now time.Time) error
 		}
 	}
 	e.Unruled, e.Unattributed = t.unruled, t.unattributed
-	return nil
+	streams := slices.Sorted(maps.Keys(t.reach.streams))
+	e.Streams, e.StreamCount, e.SharedEvents = streams[:min(len(streams), namedStreamsMax)], uint64(len(streams)), t.reach.shared
+	findings, err := t.newCheck(false, nil).predict(ctx, e.Through)
+	e.Findings, e.Checked = t.withNoEvents(findings, t.found), true
+	return err
+}
+
+// repeats reports whether an earlier erasure has done all that a planned one would, also for backups.
+func (t *target) repeats(ctx context.Context, e, earlier *firn.Erasure) (bool, error) {
+	if changesAnything(e) || earlier.ID.IsZero() {
+		return false, nil
+	}
+	covered := earlier.Through
+	if !bytes.Equal(e.Rules, earlier.Rules) {
+		covered = 0
+	}
+	elsewhere, err := t.mayBeElsewhere(ctx, covered)
+	return !elsewhere, err
 }
 
 // losesNeededSnapshot reports whether an event is in a snapshot that cannot be computed again.
@@ -65,10 +98,14 @@ func (t *target) losesNeededSnapshot(ctx context.Context, e *firn.Event, now tim
 // changesAnything reports whether a plan has events, schedules or snapshots.
 func changesAnything(e *firn.Erasure) bool { return e.Events+e.Schedules > 0 || len(e.NeedsForce) > 0 }
 
-// hasWork reports whether a planned erasure would change anything.
+// hasWork reports whether a planned erasure would change anything, here or in a backup.
 func (t *target) hasWork(ctx context.Context, e *firn.Erasure, now time.Time) (bool, error) {
-	if changesAnything(e) || t.stream == "" {
-		return changesAnything(e), nil
+	erasedUnderOtherPrefix := t.found && len(t.history) > 0
+	if changesAnything(e) || erasedUnderOtherPrefix {
+		return true, nil
+	}
+	if t.stream == "" {
+		return t.mayBeElsewhere(ctx, 0)
 	}
 	// A scavenge may have removed its events. Then they can still be in files and backups.
 	_, err := t.engine.Stream(ctx, t.stream, firn.Point{}, now)
@@ -83,16 +120,27 @@ func errNothingMatches(e *firn.Erasure) error {
 	switch {
 	case e.Stream != "":
 		return firn.Errorf(firn.ErrNotFound, "there is no stream %q and no schedule for it, so nothing was erased; is the name right?", e.Stream)
-	case len(e.Unruled) == 0 && len(e.Unattributed) > 0:
-		return firn.Errorf(firn.ErrNotFound, "no event with the tag %q has personal fields, so nothing was erased. If its events were scavenged, snapshots of streams such as %q may still have the values; erase such a stream, or delete its snapshots", e.Subject, e.Unattributed[:min(len(e.Unattributed), 10)])
 	case len(e.Unruled) == 0:
-		return firn.Errorf(firn.ErrNotFound, "no event with the tag %q has personal fields, so nothing was erased; is the subject right?", e.Subject)
+		return firn.Errorf(firn.ErrNotFound, "no event with the tag %q has personal fields, so nothing was erased; is the subject right?%s", e.Subject, hints(e))
 	}
 	var types []string
 	for _, t := range e.Unruled[:min(len(e.Unruled), 10)] {
 		types = append(types, fmt.Sprintf("%q", t.Type))
 	}
 	return firn.Errorf(firn.ErrInvalid, "no rule fits the events with the tag %q, so nothing was erased; declare the personal fields of %s", e.Subject, strings.Join(types, ", "))
+}
+
+// hints returns further sentences on why nothing matches.
+func hints(e *firn.Erasure) (text string) {
+	if e.Prefix != "" {
+		text = fmt.Sprintf(" Only streams that begin with %q were searched.", e.Prefix)
+	}
+	for _, f := range e.Findings[:min(len(e.Findings), 10)] {
+		if f.Kind != firn.FindingNoEvents {
+			text += fmt.Sprintf(" Finding: %s.", f)
+		}
+	}
+	return text
 }
 
 func errNeedsForce(e *firn.Erasure) error {

@@ -31,9 +31,7 @@ type Work struct {
 // Work returns what is left to do.
 func (l *Ledger) Work(ctx context.Context, members []string) (w Work, err error) {
 	err = l.look(ctx, func() {
-		if w.Unfinished = len(l.open) > 0; len(l.unpurged) > 0 {
-			w.Unpurged = l.unpurged[0].Finished
-		}
+		w.Unfinished, w.Unpurged = len(l.open) > 0, l.unpurged
 		if l.purge > 0 {
 			w.Unconfirmed = l.unconfirmed(members, l.purge)
 		}

@@ -167,10 +167,10 @@ func (t *target) isKept(ctx context.Context, tag string) (bool, error) {
 	return kept, nil
 }
 
-// uncounted returns a copy whose searches do not add to the events without a rule.
+// uncounted returns a copy whose searches count no events.
 func (t *target) uncounted() *target {
 	probe := *t
-	probe.decoder, probe.unruled = record.Decoder{}, nil
+	probe.decoder, probe.unruled, probe.reach = record.Decoder{}, nil, nil
 	return &probe
 }
 

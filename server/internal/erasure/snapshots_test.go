@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -58,6 +57,10 @@ func TestSnapshotsOfScavengedEvents(t *testing.T) {
 	s.outlive("order-5", 1, `{"customer":1,"cents":0,"name":"Bo"}`)
 	s.apply(&command.Scavenge{ID: firn.NewID()})
 	s.append("order-1", `{"customer":0}`) // it has nothing to erase, and is in no snapshot
+	within, err := s.Plan(t.Context(), firn.EraseRequest{Subject: ada.Subject, Prefix: "customer-"})
+	if err != nil || !slices.Equal(within.NeedsForce, []string{"customer-0"}) || len(within.Unattributed) > 0 {
+		t.Errorf("with a prefix: %+v, %v", within, err)
+	}
 	s.append("order-6", `{"customer":1}`)
 	if err := s.snapshot("order-6", 0, `{"customer":0}`); err != nil { // its events are there to say whose it is
 		t.Fatal(err)
@@ -86,8 +89,8 @@ func TestSnapshotsOfScavengedEvents(t *testing.T) {
 	if again, err := s.erase(ada); err != nil || !again.Repeated {
 		t.Errorf("with a snapshot from after the erasure: %+v, %v", again, err)
 	}
-	if _, err := s.erase(firn.EraseRequest{Subject: "customer:9"}); !errors.Is(err, firn.ErrNotFound) || !strings.Contains(err.Error(), "order-4") {
-		t.Errorf("a subject of which nothing is left: %v", err)
+	if e, err := s.erase(firn.EraseRequest{Subject: "customer:9"}); err != nil || !slices.Contains(e.Unattributed, "order-4") {
+		t.Errorf("a subject of which nothing is left: %+v, %v", e, err)
 	}
 }
 

@@ -29,6 +29,14 @@ type target struct {
 
 	earlier map[firn.ID]firn.Position // the finished erasures of the subject by the same rules, and up to where they hold
 
+	// For the check.
+	upcasters []engine.Definition
+	today     *upcaster.Personal // nil if no upcaster has rules for the subject any more
+	history   []firn.Erasure     // the finished erasures of the subject in any of the streams
+	planned   firn.Erasure       // this one so far, with the findings that its plan has predicted
+
+	found        bool   // an event belongs to the target
+	reach        *reach // nil outside a plan
 	decoder      record.Decoder
 	unruled      []firn.ErasureType
 	unattributed []string
@@ -47,13 +55,14 @@ func newTarget(e *engine.Engine, of *firn.Erasure) (*target, error) {
 	if t.subject == "" {
 		return t, nil
 	}
-	upcasters, err := parseUpcasters(defined)
+	upcasters, err := parseUpcasters(defined, upcaster.ParseOutline)
 	if err != nil {
 		return nil, err
 	}
+	key := keyOf(t.subject)
+	t.upcasters, t.today = defined, upcaster.PersonalRules(key, upcasters)
 	if of.Rules == nil {
-		key, _, _ := strings.Cut(t.subject, ":")
-		if t.rules = upcaster.PersonalRules(key, upcasters); t.rules == nil {
+		if t.rules = t.today; t.rules == nil {
 			return nil, firn.Errorf(firn.ErrInvalid, "no upcaster declares personal fields for the subject %q, so nothing was erased; add a rule such as  personal: [{type: TYPE, subject: %s, replace: {/name: \"\"}}]  to one, or erase a whole stream", key, key)
 		}
 		of.Rules, err = encodeRules(t.rules, t.prefix)
@@ -77,19 +86,27 @@ func (l *Ledger) target(ctx context.Context, of *firn.Erasure) (*target, error) 
 	t.earlier = map[firn.ID]firn.Position{}
 	return t, l.look(ctx, func() {
 		for _, n := range l.entries {
-			if n.Subject == of.Subject && bytes.Equal(splitRules(n.Rules).Upcasters, splitRules(of.Rules).Upcasters) {
+			if n.Subject != of.Subject || !overlap(n.Prefix, of.Prefix) {
+				continue
+			}
+			if n.finishedAt > 0 {
+				t.history = append(t.history, n.Erasure)
+			} else if n.ID == of.ID {
+				t.planned = firn.Erasure{Prefix: n.Prefix, Types: n.Types, Findings: n.predicted, Checked: n.predicted != nil}
+			}
+			if bytes.Equal(splitRules(n.Rules).Upcasters, splitRules(of.Rules).Upcasters) {
 				t.earlier[n.ID] = n.Through
 			}
 		}
 	})
 }
 
-func parseUpcasters(defined []engine.Definition) (all []*upcaster.Definition, err error) {
+func parseUpcasters(defined []engine.Definition, parse func([]byte) (*upcaster.Definition, error)) (all []*upcaster.Definition, err error) {
 	for _, v := range defined {
 		var body struct{ Source string }
 		var d *upcaster.Definition
 		if err = json.Unmarshal(v.Body, &body); err == nil {
-			d, err = upcaster.ParseOutline([]byte(body.Source))
+			d, err = parse([]byte(body.Source))
 		}
 		if err != nil {
 			return nil, firn.Errorf(firn.ErrProgram, "the upcaster %s cannot be read, and may declare personal fields; define it again, or delete it: %v", v.Name, err)
@@ -169,7 +186,8 @@ func (t *target) erase(e *firn.Event) (c change, changed bool) {
 	case t.stream != "":
 		c.Blank()
 	default:
-		c.fields, ruled = t.rules.Erase(&c.Event)
+		c.fields, ruled = t.rules.EraseSubject(&c.Event, t.subject)
+		t.found = true
 		c.Erased = c.Erased || len(c.fields) > 0
 	}
 	before, after := t.tagsOf(e), t.tagsOf(&c.Event)
@@ -180,7 +198,11 @@ func (t *target) erase(e *firn.Event) (c change, changed bool) {
 		return c, false
 	}
 	c.lostTags = slices.DeleteFunc(before, func(tag string) bool { return slices.Contains(after, tag) })
-	return c, !bytes.Equal(record.EncodeDraft(e), record.EncodeDraft(&c.Event))
+	changed = !bytes.Equal(record.EncodeDraft(e), record.EncodeDraft(&c.Event))
+	if changed && t.reach != nil {
+		t.reach.add(e.Stream, t.subject != "" && t.rules.OtherSubjects(e, t.subject))
+	}
+	return c, changed
 }
 
 // derivedMark sets derived tags apart from stored ones, as the index does.

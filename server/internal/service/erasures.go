@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/firndb/firn"
@@ -119,6 +120,24 @@ func (s *Service) Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[fi
 			}
 		}
 	}
+}
+
+// eraseScavengedTraces is [erasure.Eraser.EraseScavengedTraces]. It calls working meanwhile.
+func (s *Service) eraseScavengedTraces(ctx context.Context, actor string, working func()) (firn.Position, error) {
+	b, err := s.eraserAt(ctx, firn.Consistency{})
+	if err != nil {
+		return 0, err
+	}
+	var reporting sync.WaitGroup
+	defer reporting.Wait()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	reporting.Go(func() {
+		for sleep.For(ctx, erasurePoll) == nil {
+			working()
+		}
+	})
+	return b.eraser.EraseScavengedTraces(ctx, actor)
 }
 
 // confirmPurge asks the nodes to clean their files, and calls failed for each that has not.

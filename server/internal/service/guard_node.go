@@ -105,7 +105,11 @@ func (g Guard) Purge(ctx context.Context, id firn.ID, dropBackups bool, progress
 	if dropBackups {
 		action = "purge and drop backups"
 	}
-	if purged.Members, err = g.s.options.Node.Purge(ctx, done.Position, progress); err == nil {
+	erased, err := g.s.eraseScavengedTraces(ctx, who.Name, func() { progress(done.Layers, max(done.Layers, 1)) })
+	if err != nil {
+		return purged, g.auditAction(who, action, err)
+	}
+	if purged.Members, err = g.s.options.Node.Purge(ctx, max(done.Position, erased), progress); err == nil {
 		members := uint64(len(purged.Members))
 		purged.Bucket, err = g.s.options.Node.PurgeBucket(ctx, dropBackups, func() { progress(members, members) })
 	}

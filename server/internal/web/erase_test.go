@@ -28,6 +28,10 @@ func TestEraseAndList(t *testing.T) {
 	}
 	erase(`{}`, 400, "a stream or a subject")
 	erase(`{"subject":"customer:3"}`, 404)
+	erase(`{"subject":"customer:1","prefix":""}`, 400, "give it a value")
+	erase(`{"subject":"customer:1","prefix":null}`, 400, "give it a value")
+	erase(`{"subject":"customer:1","prefix":"b-"}`, 404, "Only streams that begin with")
+	erase(`{"subject":"customer:1","prefix":"a-","dry_run":true}`, 200, `"prefix":"a-"`, `"streams":["a-1"]`, `"checked":true`)
 	erase(`{"subject":"customer:1","dry_run":true}`, 200, `"fields":["/name"]`)
 	d.get("/v1/events?stream=a-1").wants(t, 200, "Ada")
 	erase(`{"subject":"customer:1"}`, 200, `"events":1`, `"purged":false`)

@@ -1773,7 +1773,7 @@ components:
       properties:
         stream: {type: string, description: "It is tombstoned, its events lose their content, and its schedules are cancelled"}
         subject: {type: string, description: "A tag, like `customer:78`. Its events lose the fields that upcasters declare as personal"}
-        prefix: {type: string, description: "Erase the subject only in streams whose names begin with this. It needs cluster version 5; earlier releases refuse it"}
+        prefix: {type: string, minLength: 1, description: "Erase the subject only in streams whose names begin with this. It needs cluster version 5; earlier releases refuse it"}
         id: {type: string, format: uuid, description: A request with a known id returns that erasure}
         dry_run: {type: boolean, description: Only say what would change}
         purge: {type: boolean, description: "Clean the nodes' files at once, and wait for that"}

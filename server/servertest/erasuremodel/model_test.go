@@ -76,6 +76,9 @@ func (s *store) Schedule(_ context.Context, key string) (firn.ScheduleInfo, erro
 }
 
 func (s *store) Erase(ctx context.Context, r firn.EraseRequest) (firn.Erasure, error) {
+	if err := r.Check(); err != nil {
+		return firn.Erasure{}, err
+	}
 	s.stopped.Store(new(time.Now()))
 	defer s.stopped.Store(nil)
 	x := erasure.New(s.Engine(), s.propose, s.now)

@@ -75,6 +75,9 @@ func decodeObject(path string, members []jsonline.Member, into reflect.Value) er
 		name, optional := strings.CutSuffix(field.Tag.Get("json"), ",omitzero")
 		known = append(known, name)
 		i := slices.IndexFunc(members, func(m jsonline.Member) bool { return m.Name == name })
+		if i >= 0 && field.Tag.Get("empty") == "refused" && slices.Contains([]string{`""`, "null"}, string(members[i].Value)) {
+			return invalid("%s%s is %s; give it a value, or leave it out", path, name, members[i].Value)
+		}
 		if i >= 0 && (!members[i].IsNull() || field.Type == reflect.TypeFor[json.RawMessage]()) {
 			if err := decodeValue(path+name, members[i].Value, into.FieldByIndex(field.Index)); err != nil {
 				return err

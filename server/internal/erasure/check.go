@@ -1,0 +1,171 @@
+package erasure
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/upcaster"
+)
+
+// check gives a subject's events to an [upcaster.ErasureCheck]. That of a stream is nil, and finds
+// nothing: its events lose all their content.
+type check struct {
+	*upcaster.ErasureCheck
+	target *target
+}
+
+// newCheck returns the check of an erasure. attempt is the check of this leader's last attempt, or nil.
+func (t *target) newCheck(resumed bool, attempt *check) *check {
+	if t.subject == "" {
+		return nil
+	}
+	o := upcaster.ErasureCheckOptions{Subject: t.subject, Rules: t.rules, Today: t.today, Upcasters: t.registry(), Earlier: t.history, Resumed: resumed}
+	if resumed {
+		o.Earlier = append(slices.Clone(o.Earlier), t.planned)
+	}
+	if attempt != nil {
+		o.Attempt = attempt.ErasureCheck
+	}
+	return &check{upcaster.NewErasureCheck(o), t.uncounted()}
+}
+
+// registry returns nil if the upcasters cannot be run. That is a finding, and no reason to keep values.
+func (t *target) registry() *upcaster.Registry {
+	all, err := parseUpcasters(t.upcasters, upcaster.Parse)
+	if err != nil {
+		return nil
+	}
+	r, err := upcaster.NewRegistry(all...)
+	if err != nil {
+		return nil
+	}
+	return r
+}
+
+func (c *check) before(e *firn.Event) error {
+	c.Before(e)
+	return nil
+}
+
+// predict returns the findings that the erasure would have.
+func (c *check) predict(ctx context.Context, through firn.Position) ([]firn.ErasureFinding, error) {
+	if err := c.eachScheduled(ctx, c.before); err != nil {
+		return nil, err
+	}
+	if err := c.eachStored(ctx, through, c.before); err != nil {
+		return nil, err
+	}
+	return c.conclude(ctx, through, func(e *firn.Event) error {
+		if erased, changed := c.target.erase(e); changed {
+			e = &erased.Event
+		}
+		return c.After(ctx, e)
+	})
+}
+
+// result reads the events again after the erasure, and returns the findings.
+func (c *check) result(ctx context.Context, through firn.Position) ([]firn.ErasureFinding, error) {
+	return c.conclude(ctx, through, func(e *firn.Event) error { return c.After(ctx, e) })
+}
+
+func (c *check) conclude(ctx context.Context, through firn.Position, after func(*firn.Event) error) ([]firn.ErasureFinding, error) {
+	if c == nil {
+		return nil, nil
+	}
+	if err := c.eachScheduled(ctx, after); err != nil {
+		return nil, err
+	}
+	if err := c.eachStored(ctx, through, after); err != nil {
+		return nil, err
+	}
+	return c.Findings(), nil
+}
+
+func (c *check) eachScheduled(ctx context.Context, visit func(*firn.Event) error) error {
+	if c == nil {
+		return nil
+	}
+	for s, err := range c.target.engine.KeptSchedules(ctx) {
+		if err != nil {
+			return err
+		}
+		for _, w := range s.Writes {
+			if !c.target.covers(string(w.Stream)) {
+				continue
+			}
+			for _, draft := range w.Records {
+				e, err := c.target.decoder.Join(string(w.Stream), new(record.Node), draft)
+				if err != nil {
+					return err
+				}
+				if err := visit(&e); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// eachStored visits each event that the check wants once, hidden ones included.
+func (c *check) eachStored(ctx context.Context, through firn.Position, visit func(*firn.Event) error) error {
+	if c == nil || through == 0 {
+		return nil
+	}
+	t, positions := c.target, c.Positions()
+	decoded := func(stored *record.Stored) error {
+		if !t.covers(stored.Stream) {
+			return nil
+		}
+		e, err := t.decoder.Stored(stored)
+		if err != nil {
+			return err
+		}
+		return visit(&e)
+	}
+	q := firn.Query{All: true, Bound: firn.PositionPoint(through)}
+	if t.indexed {
+		for _, tag := range c.Tags() {
+			q.Match = append(q.Match, firn.MatchItem{Tags: []string{tag}})
+		}
+	}
+	for stored, err := range t.engine.RecordsWithHidden(ctx, q) {
+		if err != nil {
+			return err
+		}
+		if _, later := slices.BinarySearch(positions, stored.Position); later {
+			continue
+		}
+		if err := decoded(&stored); err != nil {
+			return err
+		}
+	}
+	for _, p := range positions {
+		stored, err := t.engine.RecordAtContext(ctx, p)
+		if errors.Is(err, firn.ErrNotFound) { // it is scavenged
+			continue
+		} else if err != nil {
+			return err
+		}
+		if err := decoded(&stored); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// withNoEvents adds a finding if no erasure of a subject has ever found anything, as after a typo.
+func (t *target) withNoEvents(findings []firn.ErasureFinding, found bool) []firn.ErasureFinding {
+	foundBefore := slices.ContainsFunc(t.history, func(e firn.Erasure) bool { return changesAnything(&e) })
+	if t.subject == "" || found || foundBefore {
+		return findings
+	}
+	return append(findings, firn.ErasureFinding{Kind: firn.FindingNoEvents})
+}
+
+// overlap reports whether a stream can have both prefixes.
+func overlap(a, b string) bool { return strings.HasPrefix(a, b) || strings.HasPrefix(b, a) }
