@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
@@ -58,7 +59,7 @@ type takeover struct {
 	last       Point  // the end of the log that is deleted
 	logObjects int
 	bases      []Base
-	erasures   []firn.Erasure
+	erasures   []backup.KeptErasure
 }
 
 // survey finds what is not proved to be this cluster's.
@@ -149,7 +150,7 @@ func (t *takeover) surveyBases(ctx context.Context) error {
 }
 
 func (t *takeover) surveyErasures(ctx context.Context) error {
-	stored, err := t.store.getErasures(ctx, t.store.ID, nil)
+	stored, err := t.store.getErasures(ctx, t.store.ID)
 	if err != nil {
 		return err
 	}
@@ -161,7 +162,7 @@ func (t *takeover) surveyErasures(ctx context.Context) error {
 	for i := range own {
 		isOwn[own[i].ID] = true
 	}
-	t.erasures = slices.DeleteFunc(stored, func(e firn.Erasure) bool { return isOwn[e.ID] })
+	t.erasures = slices.DeleteFunc(stored, func(e backup.KeptErasure) bool { return isOwn[e.ID] })
 	return nil
 }
 
