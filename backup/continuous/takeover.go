@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
@@ -59,7 +58,7 @@ type takeover struct {
 	last       Point  // the end of the log that is deleted
 	logObjects int
 	bases      []Base
-	erasures   []backup.KeptErasure
+	erasures   []firn.Erasure
 }
 
 // survey finds what is not proved to be this cluster's.
@@ -162,7 +161,12 @@ func (t *takeover) surveyErasures(ctx context.Context) error {
 	for i := range own {
 		isOwn[own[i].ID] = true
 	}
-	t.erasures = slices.DeleteFunc(stored, func(e backup.KeptErasure) bool { return isOwn[e.ID] })
+	for _, k := range stored {
+		isHandedOn := k.Origin != t.store.ID || k.Unencrypted
+		if k.Err == nil && !isHandedOn && !isOwn[k.Erasure.ID] {
+			t.erasures = append(t.erasures, k.Erasure)
+		}
+	}
 	return nil
 }
 
