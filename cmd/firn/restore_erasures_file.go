@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
@@ -110,7 +111,22 @@ func parseErasurePage(value []byte) (page erasurePage, err error) {
 		return page, fmt.Errorf("an erasure cannot have a JSON %s in %q", wrong.Value, wrong.Field)
 	}
 	for i := 0; err == nil && i < len(page.Erasures); i++ {
+		page.Erasures[i].Rules = withYAMLEscapes(page.Erasures[i].Rules)
 		err = server.CheckErasure(&page.Erasures[i])
 	}
 	return page, err
+}
+
+// jsonOnlyEscape also matches an escaped backslash, so that what follows one is left alone.
+var jsonOnlyEscape = regexp.MustCompile(`(?i)\\\\|\\/|\\ud[89ab]..\\ud[c-f]..`)
+
+// withYAMLEscapes decodes escaped slashes and surrogate pairs, which the YAML parser of rules refuses.
+func withYAMLEscapes(rules []byte) []byte {
+	return jsonOnlyEscape.ReplaceAllFunc(rules, func(escape []byte) []byte {
+		var char string
+		if err := json.Unmarshal([]byte(`"`+string(escape)+`"`), &char); err != nil || char == `\` {
+			return escape
+		}
+		return []byte(char)
+	})
 }

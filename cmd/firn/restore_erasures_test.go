@@ -145,3 +145,12 @@ func TestParseErasures(t *testing.T) {
 		}
 	}
 }
+
+func TestEscapesInTheRulesOfAnErasure(t *testing.T) {
+	t.Parallel()
+	all, err := parseErasures([]byte(`{"id":"11111111-1111-4111-8111-111111111111","subject":"c:1","rules":[{"upcaster":"p","category":"order",
+		"personal":[{"type":"T","subject":"c","replace":{"\/name":"\ud83d\ude00\\/"}}]}]}`))
+	if err != nil || !strings.Contains(string(all[0].Rules), `{"/name":"😀\\/"}`) {
+		t.Errorf("%+v, %v", all, err)
+	}
+}
