@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/diskfs"
@@ -82,6 +83,8 @@ type Restored struct {
 	Erasures    *RestoredErasures // nil: there were none
 
 	ArchivedLayers int // that the store reads from the bucket
+
+	BucketKeep time.Duration // the retention that the store remembers; 0: none
 }
 
 // errTaken is the error for a directory that is not empty.
@@ -204,6 +207,11 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 	}
 	if err == nil && done.Paused != nil { // only here, because an erasure cancels schedules
 		err = done.Paused.count(ctx, e)
+	}
+	if err == nil {
+		var settings continuous.Settings
+		settings, err = continuous.Remembered(e)
+		done.BucketKeep = settings.Keep
 	}
 	if err == nil {
 		err = verifyRestored(ctx, e, o.Progress, &done)

@@ -171,6 +171,9 @@ func runRestore(s *session, name string, o *restoreOptions) error {
 			plural(uint64(done.ArchivedLayers), "archived layer"), o.from.arguments(name), done.History)
 		plan.serveFlags = " --bucket " + o.from.arguments(name)
 	}
+	if plan.serveFlags != "" && done.BucketKeep > 0 {
+		plan.serveFlags += " --bucket-keep " + done.BucketKeep.String()
+	}
 	if err := s.printRestored(o.to, plan, &done); err != nil {
 		return err
 	}

@@ -7,7 +7,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/firndb/firn/internal/shell"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 )
 
@@ -107,4 +110,18 @@ func TestACopyOfAnOlderClusterVersion(t *testing.T) {
 	staging := o.serveRestored(server.Bucket{}, "", dir, "--copy")
 	staging.want(0, `"paused":true`, "group", "show", "mail")
 	staging.want(0, "schedules are paused", "status")
+}
+
+func TestTheServeCommandHasTheBucketsFlags(t *testing.T) {
+	t.Parallel()
+	key, _ := newKeyFile(t)
+	url := "file://" + t.TempDir()
+	o := startWithBucket(t, t.TempDir(), server.Bucket{URL: url, KeyFile: key, Keep: 9000 * time.Hour}, slog.DiscardHandler)
+	o.await(`"spans":[{`, "bucket", "status")
+	o.want(0, "", "append", "order-1", "--type", "T")
+	want := " --bucket " + shell.Quote(url) + " --bucket-key " + shell.Quote(key) + " --bucket-keep 9000h0m0s "
+	testenv.Await(t, "a restore that prints"+want, func() bool {
+		return strings.Contains(o.run("", "restore", url, "--bucket-key", key, "--to", t.TempDir()).err, want)
+	})
+	o.want(0, "n1 --listen", "restore", url, "--bucket-key", key, "--to", filepath.Join(t.TempDir(), "n1"), "--copy")
 }
