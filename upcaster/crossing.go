@@ -219,7 +219,9 @@ func (c *crossing) converted(value string, at path, conversions []conversion) st
 	if err := o.convert(&v); err != nil {
 		return "null"
 	}
-	if result := string(v.Bytes()); c.forward || result == value {
+	result := string(v.Bytes())
+	recordable := strings.Count(result, "[")+strings.Count(result, "{") <= replacementDepthMax
+	if result == value || c.forward && recordable {
 		return result
 	}
 	return "null"

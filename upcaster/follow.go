@@ -103,6 +103,11 @@ func (p *Personal) followRule(s *scope, f *family, rule *PersonalRule) (gaps []g
 	for _, form := range f.forms() {
 		gaps = append(gaps, s.gaps(f, form, t.losses[form])...)
 	}
+	if rule.version == 0 {
+		for _, at := range places {
+			gaps = append(gaps, doubles(f, rule.Type, at, &t)...)
+		}
+	}
 	return gaps
 }
 

@@ -72,6 +72,7 @@ func TestPersonalPathsFollowSteps(t *testing.T) {
 		"a name that is used again": {`version: 1, replace: {/n: 0}`, reused, []string{`T3 {"a":1,"n":1} {"a":0,"n":1}`}},
 		"a name that was used":      {`version: 3, replace: {/n: 0}`, reused, []string{`T1 {"b":1,"n":1} {"b":0,"n":1}`}},
 		"a name of two fields":      {`replace: {/n: 0}`, reused, []string{`T2 {"a":1,"b":1} {"a":1,"b":1} names no version`}},
+		"both names":                {`replace: {/n: 0}`, stepsOfT("rename: {/n: /a}"), []string{`T2 {"a":1,"n":1} {"a":0,"n":0} replaces both`}},
 		"renamed back":              {`replace: {/n: 0}`, stepsOfT("rename: {/n: /a}", "rename: {/a: /n}"), []string{`T2 {"a":1} {"a":0}`}},
 		"dropped":                   {`version: 1, replace: {/n: 0}`, stepsOfT("drop: [/n]"), []string{`T2 {"n":1} {"n":1}`}},
 		"a parent moves": {`replace: {/a/*/n: 0}`, stepsOfT("move: {/a: /b/c}"),
@@ -89,7 +90,9 @@ func TestPersonalPathsFollowSteps(t *testing.T) {
 		"shifted":                   {`version: 1, replace: {/l/1: 0}`, stepsOfT("drop: [/l/0]"), []string{`T2 {"l":[1,1]} {"l":[1,1]} shifts`}},
 		"made a list":               {`replace: {/l/*/n: 0}`, stepsOfT("rename: {/x: /l}, convert: {/l: array}"), []string{`T1 {"x":{"n":1}} {"x":{"n":0}}`}},
 		"converted":                 {`version: 2, replace: {/n: ""}`, stepsOfT("convert: {/n: {map: {f: female}}}"), []string{`T1 {"n":"f"} {"n":null}`}},
-		"within a text":             {`replace: {/a/0: 0}`, stepsOfT("convert: {/a: json}"), []string{`T1 {"a":"[1]"} {"a":"[1]"} single value`}},
+		"converted forward": {`replace: {/n: "0", /m: deep}`, stepsOfT("rename: {/n: /a, /m: /b}, convert: {/a: number, /b: {map: {deep: " + strings.Repeat("[", 20) + strings.Repeat("]", 20) + "}}}"),
+			[]string{`T2 {"a":1,"b":1} {"a":0,"b":null}`}},
+		"within a text": {`replace: {/a/0: 0}`, stepsOfT("convert: {/a: json}"), []string{`T1 {"a":"[1]"} {"a":"[1]"} single value`}},
 		"renamed types": {`replace: {/b: 0}`, `{type: S, from: 1, to: 1, renameType: T, rename: {/a: /b}}, {type: T, from: 1, to: 2, renameType: U, rename: {/b: /c}}`,
 			[]string{`S1 {"a":1} {"a":0}`, `S2 {"a":1} {"a":1}`, `U2 {"c":1} {"c":0}`, `U1 {"c":1} {"c":1}`}},
 		"all data": {`data: all`, `{type: T, from: 1, to: 1, renameType: U, rename: {/b: /c}}`, []string{`U1 {"c":1} {}`}},
@@ -136,8 +139,8 @@ func TestOutcomeNamesDeclaredPaths(t *testing.T) {
 	elsewhere := e
 	elsewhere.Stream = "other-1"
 	o := f.recorded.Apply(&e, "p:5")
-	got := fmt.Sprintf("%q %s %v", o.Changed, o.Values, o.Paths)
-	if want := `["/b" "metadata /ip" "tag mail"] ["Ada" "::1" "m"] [{T /a true} {T /none/x true} {T /typo false} {T metadata /ip true} {T tag mail true}]`; got != want {
+	got := fmt.Sprintf("%q %v", o.Changed, o.Paths)
+	if want := `["/b" "metadata /ip" "tag mail"] [{T /a true} {T /none/x true} {T /typo false} {T metadata /ip true} {T tag mail true}]`; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	if f.recorded.Apply(&elsewhere, "p:5").Ruled {

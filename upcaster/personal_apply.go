@@ -1,10 +1,8 @@
 package upcaster
 
 import (
-	"encoding/json"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/cloudevents"
@@ -16,10 +14,6 @@ type Outcome struct {
 	Ruled   bool        // a rule could be applied
 	Changed []string    // the parts that differ afterwards, by their names in this event
 	Paths   []PathMatch // each declared part that applies to the event, once
-
-	// Values are those that were replaced. The value of a dropped tag, and text that is not JSON,
-	// are strings here. They are personal data: never store or show them.
-	Values []json.RawMessage
 }
 
 // PathMatch says whether an event has a declared part, under any of the names that steps give it.
@@ -46,11 +40,6 @@ func (o *Outcome) change(part string) {
 	if !slices.Contains(o.Changed, part) {
 		o.Changed = append(o.Changed, part)
 	}
-}
-
-func (o *Outcome) addText(text string) {
-	v := rawjson.Text(text)
-	o.Values = append(o.Values, v.Bytes())
 }
 
 // erasing applies rules to one event. Each rule looks for its parts in the event as it was
@@ -114,11 +103,6 @@ func (x *erasing) removeData(rule *PersonalRule) {
 	}
 	x.change("data")
 	x.event.Data = empty
-	if old := x.stored.Data; json.Valid(old) {
-		x.Values = append(x.Values, slices.Clone(old))
-	} else if utf8.Valid(old) {
-		x.addText(string(old))
-	}
 }
 
 func (x *erasing) dropTags(rule *PersonalRule, key string) {
@@ -128,12 +112,8 @@ func (x *erasing) dropTags(rule *PersonalRule, key string) {
 		return has == key && (!ownOnly || tag == x.subject)
 	}
 	x.match(rule, "tag "+key, x.stored.Erased || slices.ContainsFunc(x.stored.Tags, dropped))
-	for _, tag := range x.event.Tags {
-		if dropped(tag) {
-			_, value, _ := strings.Cut(tag, ":")
-			x.change("tag " + key)
-			x.addText(value)
-		}
+	if slices.ContainsFunc(x.event.Tags, dropped) {
+		x.change("tag " + key)
 	}
 	x.event.Tags = slices.DeleteFunc(slices.Clone(x.event.Tags), dropped)
 }
@@ -145,9 +125,9 @@ func (x *erasing) replace(rule *PersonalRule, doc *document, fields []field, lab
 		w := fieldWalk{field: f, item: splitAtStars(item), id: id}
 		w.replace(&doc.stored, &doc.current, 0)
 		x.match(rule, label+f.text, w.matched)
-		if len(w.replaced) > 0 {
+		if w.changed {
 			x.change(label + f.text)
-			x.Values, changed = append(x.Values, w.replaced...), true
+			changed = true
 		}
 	}
 	return changed
@@ -159,8 +139,7 @@ type fieldWalk struct {
 	item []rawjson.Pointer // the rule's, split like the field's path
 	id   string            // the subject's
 
-	matched  bool
-	replaced []json.RawMessage
+	matched, changed bool
 }
 
 // replace replaces what the path leads to from its n-th part on. It adds nothing that is missing,
@@ -183,8 +162,7 @@ func (w *fieldWalk) replace(stored, current *rawjson.Value, n int) {
 		w.matched = true
 		replacement, _ := rawjson.Parse(w.value, dataBytesMax) // it was checked with the rule
 		if current.Kind() != rawjson.None && string(current.Bytes()) != string(replacement.Bytes()) {
-			w.replaced = append(w.replaced, slices.Clone(stored.Bytes()))
-			*current = replacement
+			*current, w.changed = replacement, true
 		}
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/rawjson"
 )
 
 // Unfollowed is a step because of which an erasure may miss values in a stored type and version.
@@ -29,8 +30,9 @@ func unfollowed(form typeVersion, s *step, why string) Unfollowed {
 // gap is an Unfollowed with the events that it concerns.
 type gap struct {
 	Unfollowed
-	andLater bool // also versions after Schema
-	unless   path // not events that have this declared path; "": all
+	andLater bool   // also versions after Schema
+	unless   path   // not events that have this declared path; "": all
+	onlyWith []path // only events that have all of these
 }
 
 // gaps returns the losses that the declared rules of a form do not make up for.
@@ -55,13 +57,38 @@ func (g *gap) concerns(e *firn.Event) bool {
 	if e.Type != g.Type || version(e.Schema) != g.Schema && !later {
 		return false
 	}
-	var doc document
-	if g.unless == "" || !doc.parse(e.Data, e.Data) {
-		return true
+	lacks := func(p path) bool {
+		doc, _ := rawjson.Parse(e.Data, dataBytesMax) // other data has no paths
+		w := fieldWalk{field: newField(string(p), []byte("null"))}
+		w.replace(&doc, nil, 0)
+		return !w.matched
 	}
-	w := fieldWalk{field: newField(string(g.unless), []byte("null"))}
-	w.replace(&doc.stored, nil, 0)
-	return !w.matched
+	return (g.unless == "" || lacks(g.unless)) && !slices.ContainsFunc(g.onlyWith, lacks)
+}
+
+// doubles returns gaps for the events that have a path of a rule without a version although a
+// step has moved it away, and that have the moved field too. One of the two is another field.
+func doubles(f *family, typ string, declared place, t *trace) (gaps []gap) {
+	for _, s := range f.steps {
+		movesAway := func(o operation) bool {
+			return (o.kind == renameOp || o.kind == moveOp) && declared.path.startsWith(path(o.path.String()))
+		}
+		if s.typ != typ || !slices.ContainsFunc(s.outline, movesAway) {
+			continue
+		}
+		for form, places := range t.places {
+			if form.typ != typ || form.version <= s.from {
+				continue
+			}
+			for _, p := range places {
+				if p.part == declared.part && p.path != declared.path {
+					why := fmt.Sprintf("events have both %s and its new name %s, and a rule that names no version replaces both", declared.path, p.path)
+					gaps = append(gaps, gap{Unfollowed: unfollowed(form, s, why), andLater: form == f.today, onlyWith: []path{declared.path, p.path}})
+				}
+			}
+		}
+	}
+	return gaps
 }
 
 // untagged returns the forms in which the field that gives the subject's tag has another path or
@@ -124,11 +151,13 @@ func (p *Personal) Unfollowed(e *firn.Event) (all []Unfollowed) {
 	return sortedSet(all)
 }
 
-// AllUnfollowed returns what [Personal.Unfollowed] can return for any event.
+// AllUnfollowed returns the steps that cannot be followed, as far as the definitions alone show them.
 func (p *Personal) AllUnfollowed() (all []Unfollowed) {
 	for _, gaps := range p.gaps {
 		for _, g := range gaps {
-			all = append(all, g.Unfollowed)
+			if g.onlyWith == nil {
+				all = append(all, g.Unfollowed)
+			}
 		}
 	}
 	return sortedSet(all)

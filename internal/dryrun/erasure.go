@@ -39,32 +39,33 @@ type erasureRun struct {
 	registry *upcaster.Registry
 	tags     []upcaster.TagRule
 	rules    []*personalRule
-	subjects []string // their keys
+	subjects []string                      // their keys
+	personal map[string]*upcaster.Personal // by key
 	schemas  []Schema
 
-	reached map[string]map[string]bool // by subject, the categories in which events would change
-	report  ErasureReport
+	reached    map[string]map[string]bool       // by subject, the categories in which events would change
+	unfollowed map[string][]upcaster.Unfollowed // by key
+	unruled    map[keyedForm]uint64             // events with a subject that no rule fits
+	report     ErasureReport
 }
 
-// personalRule is a rule with what it has met. Events that are erased already have nothing left
-// to change, so only fitted counts them.
-type personalRule struct {
-	*upcaster.PersonalRule
-	upcaster, name string
-	category       string // of the upcaster; "": all
-
-	fitted, tagged, untagged uint64
-	changed                  map[string]bool // names of parts
+// keyedForm is a stored type and version, with a key of subjects.
+type keyedForm struct {
+	key, typ string
+	schema   uint32
 }
 
 // newErasureRun returns nil if no upcaster has rules for personal fields.
 func newErasureRun(store Store, upcasters []*upcaster.Definition, o Options) (_ *erasureRun, err error) {
-	r := &erasureRun{Options: o, store: store, reached: map[string]map[string]bool{}}
+	r := &erasureRun{
+		Options: o, store: store, personal: map[string]*upcaster.Personal{}, reached: map[string]map[string]bool{},
+		unfollowed: map[string][]upcaster.Unfollowed{}, unruled: map[keyedForm]uint64{},
+	}
 	for _, u := range upcasters {
 		r.tags = append(r.tags, u.Tags...)
 		for i := range u.Personal {
 			name := fmt.Sprintf("rule %d of %s", i+1, u.Name)
-			r.rules = append(r.rules, &personalRule{PersonalRule: &u.Personal[i], upcaster: u.Name, name: name, category: u.Category, changed: map[string]bool{}})
+			r.rules = append(r.rules, &personalRule{PersonalRule: &u.Personal[i], upcaster: u.Name, name: name, category: u.Category, matched: map[string]map[string]bool{}})
 			r.reached[u.Personal[i].Subject] = map[string]bool{}
 		}
 	}
@@ -72,13 +73,20 @@ func newErasureRun(store Store, upcasters []*upcaster.Definition, o Options) (_ 
 		return nil, nil
 	}
 	r.subjects = slices.Sorted(maps.Keys(r.reached))
+	for _, key := range r.subjects {
+		r.personal[key] = upcaster.PersonalRules(key, upcasters)
+		r.unfollowed[key] = r.personal[key].AllUnfollowed()
+	}
+	for _, rule := range r.rules {
+		rule.followed = r.personal[rule.Subject].Only(rule.PersonalRule)
+	}
 	r.registry, err = upcaster.NewRegistry(upcasters...)
 	return r, err
 }
 
 // tryUpcasters tries the erased events of a category ("": all) on the steps, and on all schemas,
-// folds and views. Its notes are about the rules of one upcaster.
-func tryUpcasters(ctx context.Context, store Store, upcasters []*upcaster.Definition, name, category string, o Options) (ErasureReport, error) {
+// folds and views. Its notes are about one of the upcasters.
+func tryUpcasters(ctx context.Context, store Store, upcasters []*upcaster.Definition, u *upcaster.Definition, category string, o Options) (ErasureReport, error) {
 	r, err := newErasureRun(store, upcasters, o)
 	if r == nil || err != nil {
 		return ErasureReport{}, err
@@ -90,11 +98,7 @@ func tryUpcasters(ctx context.Context, store Store, upcasters []*upcaster.Defini
 	for i := 0; i < len(followers) && err == nil; i++ {
 		err = r.tryFollower(ctx, followers[i])
 	}
-	for _, rule := range r.rules {
-		if rule.upcaster == name {
-			r.report.Notes = append(r.report.Notes, r.notesOn(rule)...)
-		}
-	}
+	r.report.Notes = r.notes(u)
 	return r.finish(), err
 }
 
@@ -120,7 +124,7 @@ func (r *erasureRun) eachStored(ctx context.Context, category string, do func(ct
 	}
 	var types []string
 	for _, rule := range r.rules {
-		types = append(types, rule.Type)
+		types = append(types, rule.followed.Types()...)
 	}
 	slices.Sort(types)
 	for e, err := range r.store.Read(ctx, r.query(firn.Query{All: category == "", Category: category, Types: slices.Compact(types), Raw: true})) {
@@ -156,29 +160,31 @@ type change struct {
 func (r *erasureRun) erase(e *firn.Event, subject string, count bool) change {
 	c := change{Event: *e}
 	derived := r.derivedTags(e)
-	tagged := slices.ContainsFunc(slices.Concat(e.Tags, derived), func(tag string) bool { return strings.HasPrefix(tag, subject+":") })
+	subjects := slices.DeleteFunc(slices.Concat(e.Tags, derived), func(tag string) bool { return !strings.HasPrefix(tag, subject+":") })
+	slices.Sort(subjects)
+	subjects = slices.Compact(subjects)
+	if count && len(subjects) > 0 {
+		r.countMisses(e, subject)
+	}
 	var names []string
 	for _, rule := range r.rules {
-		if rule.Subject != subject || !rule.Fits(e) {
+		if rule.Subject != subject || !rule.followed.Fits(e) {
 			continue
 		}
-		var parts []string
-		ok := true
-		if tagged {
-			parts, ok = rule.Erase(&c.Event)
-		}
+		_, outcome := eraseAll(rule.followed, *e, subjects)
 		if count {
-			rule.count(e, tagged, parts)
+			rule.count(e, len(subjects), &outcome)
 		}
-		if !ok {
+		if len(subjects) > 0 && !outcome.Ruled {
 			c.refusedRule, c.refusal = rule.name, "the event would stay as it is, because its data or metadata is not JSON; for such data write data: all"
-		} else if len(parts) > 0 {
+		} else if len(outcome.Changed) > 0 {
 			names = append(names, rule.name)
 		}
 	}
 	if c.rules = strings.Join(names, " and "); c.rules == "" {
 		return c
 	}
+	c.Event, _ = eraseAll(r.personal[subject], *e, subjects)
 	c.Erased = true
 	for _, tag := range r.derivedTags(&c.Event) {
 		if !slices.Contains(derived, tag) {
@@ -188,18 +194,16 @@ func (r *erasureRun) erase(e *firn.Event, subject string, count bool) change {
 	return c
 }
 
-func (p *personalRule) count(e *firn.Event, tagged bool, parts []string) {
-	p.fitted++
-	for _, part := range parts {
-		p.changed[part] = true
+// eraseAll erases several subjects from an event, one after the other.
+func eraseAll(rules *upcaster.Personal, e firn.Event, subjects []string) (_ firn.Event, all upcaster.Outcome) {
+	if len(subjects) > 1 && !rules.ChoosesItems() {
+		subjects = subjects[:1] // the others would change the same
 	}
-	switch {
-	case e.Erased:
-	case tagged:
-		p.tagged++
-	default:
-		p.untagged++
+	for _, subject := range subjects {
+		o := rules.Apply(&e, subject)
+		all.Ruled, all.Changed, all.Paths = o.Ruled, append(all.Changed, o.Changed...), append(all.Paths, o.Paths...)
 	}
+	return e, all
 }
 
 func (r *erasureRun) derivedTags(e *firn.Event) (tags []string) {
@@ -271,25 +275,4 @@ func (r *erasureRun) finish() ErasureReport {
 	slices.SortStableFunc(all, func(a, b ErasureFailure) int { return cmp.Compare(a.Event.Position, b.Event.Position) })
 	r.report.Failures = all[:min(len(all), r.Failures)]
 	return r.report
-}
-
-// notesOn says what looks like a mistake in a rule.
-func (r *erasureRun) notesOn(p *personalRule) (notes []string) {
-	note := func(format string, args ...any) {
-		notes = append(notes, "personal "+p.name+": "+fmt.Sprintf(format, args...))
-	}
-	derives := slices.ContainsFunc(r.tags, func(t upcaster.TagRule) bool { return t.Key == p.Subject })
-	switch {
-	case p.fitted == 0:
-		note("it fits no stored event; are %q and its version those under which the events are stored?", p.Type)
-	case p.untagged > 0 && p.tagged == 0 && !derives:
-		note("none of its events has a tag %s:…, and no rule for tags gives one, so no erasure finds them; is the subject spelt like the key of the tag?", p.Subject)
-	case p.untagged > 0 && len(p.Parts()) > 0:
-		note("events without a tag %s:…, which no erasure finds: %d of %d; does a rule for tags cover this type and version?", p.Subject, p.untagged, p.fitted)
-	}
-	unmet := slices.DeleteFunc(p.Parts(), func(part string) bool { return p.changed[part] })
-	if p.tagged > 0 && len(unmet) > 0 {
-		note("no stored event has anything to erase at %s; is it spelt as in the events, before any step?", strings.Trim(fmt.Sprintf("%q", unmet), "[]"))
-	}
-	return notes
 }

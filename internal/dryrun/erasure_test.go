@@ -108,3 +108,47 @@ func TestNewFoldAndSchemaMeetErasedEvents(t *testing.T) {
 		t.Errorf("the schema: %+v, %v; want a failure at 1", r, err)
 	}
 }
+
+func TestNotesOnWhatPersonalRulesMiss(t *testing.T) {
+	const (
+		name = `personal: [{type: T, subject: p, replace: {/name: ""}}]`
+		step = `steps: [{type: T, from: 1, to: 2, `
+	)
+	db := memory{firn.NewMemory(firn.MemoryOptions{})}
+	_, err := db.Append(t.Context(), firn.To("s-1", firn.Any,
+		firn.Draft{Type: "T", Tags: []string{"p:1"}, Data: []byte(`{"name":"Ann","id":1}`)},
+		firn.Draft{Type: "T", Schema: 2, Tags: []string{"p:1"}, Data: []byte(`{"full":"Ann"}`)},
+		firn.Draft{Type: "Met", Tags: []string{"p:1", "p:2"}, Data: []byte(`[{"id":2,"name":"Bo"}]`)}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		checked, inForce string
+		erasable         uint64
+		note             string
+	}{
+		{name, step + `rename: {/name: /full}}]`, 2, ""},
+		{step + `rename: {/name: /full}}]`, name, 2, ""},
+		{step + `rename: {/name: /ful}}]`, name, 1, `rule 1 of other: "/name" matches nothing in version 2 of "T"`},
+		{step + `jq: "{full: .name}"}]`, name, 1, `version 2 of "T", because of step T 1 to 2 of u: it runs jq`},
+		{name, step + `jq: "{full: .name}"}]`, 1, `step T 1 to 2 of other: it runs jq`},
+		{step + `rename: {/name: /full, /id: /no}}]`, name + `, tags: [{type: T, key: p, value: /id}]`, 2, "add a rule under tags"},
+		{`personal: [{type: T, version: 1, subject: p, data: all}]`, `personal: [{type: X, subject: q}]`, 1, `version 2 of "T", which no personal rule fits: 1`},
+		{`personal: [{type: Met, subject: p, replace: {/*/name: ""}}]`, name, 2, "erases the fields of all: 1 of 1"},
+		{`personal: [{type: Met, subject: p, item: /*/id, replace: {/*/name: ""}}]`, name, 2, ""},
+	} {
+		u, err := upcaster.Parse([]byte("{upcaster: u, " + c.checked + "}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		inForce := []firn.Definition{{Name: "other", Source: []byte("{upcaster: other, " + c.inForce + "}")}}
+		r, err := Upcaster(t.Context(), db, u, inForce, Options{Head: 3, Workers: 1, Failures: 10})
+		if err != nil {
+			t.Fatal(err)
+		}
+		notes := strings.Join(r.Notes, "\n")
+		if r.Erasure.Erasable != c.erasable || !strings.Contains(notes, c.note) || (notes == "") != (c.note == "") {
+			t.Errorf("%s beside %s: %d erasable, notes %s", c.checked, c.inForce, r.Erasure.Erasable, notes)
+		}
+	}
+}

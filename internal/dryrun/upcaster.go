@@ -39,7 +39,7 @@ func Upcaster(ctx context.Context, store Store, u *upcaster.Definition, inForce 
 	if err != nil {
 		return nil, err
 	}
-	erasure, err := tryUpcasters(ctx, store, all, u.Name, category, o)
+	erasure, err := tryUpcasters(ctx, store, all, u, category, o)
 	if err != nil {
 		return nil, err
 	}
