@@ -23,7 +23,7 @@ const (
 	RightBackup                     // take backups, which contain every stream
 	RightErase                      // erase streams and subjects, and list the erasures
 
-	// StreamRights are the rights that a [Rule] can limit to some streams.
+	// StreamRights are the rights to use streams. A [Rule] can limit these and [RightErase] to some streams.
 	StreamRights = RightRead | RightAppend | RightDelete | RightConsume
 )
 
@@ -68,7 +68,7 @@ func ParseRule(text string) (Rule, error) {
 	if !limited || r == (Rule{RightRead, AuditStream}) {
 		return r, nil
 	}
-	if whole := r.Rights &^ StreamRights; whole != 0 {
+	if whole := r.Rights &^ (StreamRights | RightErase); whole != 0 {
 		return Rule{}, Errorf(ErrInvalid, "the rule %.80q: %s applies to the whole store; put it in a rule without a prefix", text, whole)
 	}
 	// An exception that matches no stream by mistake would protect nothing.

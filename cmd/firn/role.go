@@ -17,8 +17,8 @@ func newRoleCommand(c *console) *cobra.Command {
 	cmd.Long = `See and change the roles that users share. A role is a name for some rules. A rule
 is RIGHTS, or RIGHTS:PREFIX for the streams whose names begin so.
 
-Rights on streams: read, append, delete, consume; all:PREFIX means these four.
-Rights on the store: operate, metrics, backup, erase.`
+Rights on streams: read, append, delete, consume, erase; all:PREFIX means the first four.
+Rights on the store: operate, metrics, backup.`
 	remove := newUndefineCommand(c, "role", func() firn.DefinitionClass { return firn.RoleDefinition }, func() []string { return nil })
 	remove.Short = "Delete a role that no user has"
 	cmd.AddCommand(newRoleCreateCommand(c), remove, newRoleListCommand(c), newRoleShowCommand(c))

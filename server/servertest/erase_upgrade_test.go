@@ -17,10 +17,25 @@ import (
 
 // An older node cannot parse a rule with the right, and would give its user no rights at all.
 func TestTheRightToEraseWaitsForTheUpgrade(t *testing.T) {
+	refusesDefinitions(t, command.Version3, "the right erase needs cluster version 4", map[firn.DefinitionClass]string{
+		firn.RoleDefinition: `{"deny":["erase"]}`, firn.UserDefinition: `{"allow":["erase"]}`,
+	})
+}
+
+func TestPrefixedRightAndOwnItemWaitForTheUpgrade(t *testing.T) {
+	refusesDefinitions(t, command.Version4, "needs cluster version 5", map[firn.DefinitionClass]string{
+		firn.RoleDefinition:     `{"allow":["erase"],"deny":["erase:a-"]}`,
+		firn.UserDefinition:     `{"allow":["read,erase:a-"]}`,
+		firn.UpcasterDefinition: `{upcaster: dpo, personal: [{type: T, subject: p, item: /*/id, replace: {/*/name: ""}}]}`,
+	})
+}
+
+// refusesDefinitions checks that a cluster of a version refuses each source with a message.
+func refusesDefinitions(t *testing.T, version uint64, message string, sources map[firn.DefinitionClass]string) {
 	synctest.Test(t, func(t *testing.T) {
 		u := &upgraded{t: t, net: peertest.NewSim(), disks: map[string]*vfs.MemFS{}, nodes: map[string]*server.Node{}}
 		for _, id := range upgradedNames {
-			if _, err := u.start(id, "", command.Version3); err != nil {
+			if _, err := u.start(id, "", version); err != nil {
 				t.Fatal(err)
 			}
 			defer u.stop(id)
@@ -33,9 +48,9 @@ func TestTheRightToEraseWaitsForTheUpgrade(t *testing.T) {
 		defer open.Close()
 		boss := dial(userWith(t, open, "boss", `{"role":"admin"}`))
 		defer boss.Close()
-		for class, source := range map[firn.DefinitionClass]string{firn.RoleDefinition: `{"deny":["erase"]}`, firn.UserDefinition: `{"allow":["erase"]}`} {
+		for class, source := range sources {
 			_, err := boss.Define(t.Context(), class, "dpo", []byte(source), firn.Any)
-			if !errors.Is(err, firn.ErrUnsupported) || !strings.Contains(err.Error(), "the right erase needs cluster version 4") {
+			if !errors.Is(err, firn.ErrUnsupported) || !strings.Contains(err.Error(), message) {
 				t.Errorf("%s: %v", source, err)
 			}
 		}

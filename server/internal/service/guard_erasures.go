@@ -2,36 +2,77 @@ package service
 
 import (
 	"context"
+	"fmt"
 	"iter"
 
 	"github.com/firndb/firn"
 )
 
-// Erase is [firn.Eraser.Erase], for a caller with the right to erase. During a purge it calls
-// progress with numbers of nodes.
+// Erase is [firn.Eraser.Erase], for a caller with the right to erase all streams that the request
+// can reach. During a purge it calls progress with numbers of nodes.
 func (g Guard) Erase(ctx context.Context, r firn.EraseRequest, progress func(done, total uint64)) (firn.Erasure, error) {
-	who, err := g.require(ctx, firn.RightErase, "erase", "")
+	who, err := g.authorize(ctx, func(who principal) error { return who.requireErase(r.Stream, r.Prefix) })
 	if err != nil {
 		return firn.Erasure{}, err
 	}
 	e, err := g.s.Erase(ctx, who.Name, r, progress)
+	if !who.seesAllErasures() {
+		e.Rules = nil
+	}
 	if r.DryRun {
 		return e, err
 	}
-	return e, g.auditAction(who, "erase "+r.Stream+r.Subject, err)
+	action := "erase " + r.Stream + r.Subject
+	if r.Prefix != "" {
+		action += " with the prefix " + r.Prefix
+	}
+	return e, g.auditAction(who, action, err)
 }
 
-// Erasures is [firn.Eraser.Erasures], for a caller with the right to erase, or to take backups,
-// which need the list and contain it anyway.
+// requireErase checks the right to erase a stream, or else a subject within a prefix.
+func (who principal) requireErase(stream, prefix string) error {
+	err := who.Require(firn.RightErase, "erase", "")
+	switch {
+	case err != nil || who.CoversAll(firn.RightErase, ""):
+		return err
+	case stream != "":
+		return who.Require(firn.RightErase, "erase the stream", stream)
+	case prefix == "":
+		return who.RequireAll(firn.RightErase, "erase a subject without a prefix", "")
+	}
+	return who.RequireAll(firn.RightErase, fmt.Sprintf("erase a subject with the prefix %.64q", prefix), prefix)
+}
+
+// seesAllErasures also holds for those who take backups, which need the list and contain it
+// anyway. Others get no rules, because these include the upcasters of all categories.
+func (who principal) seesAllErasures() bool {
+	return who.CoversAll(firn.RightErase, "") || who.CoversSome(firn.RightBackup, "")
+}
+
+// Erasures is [firn.Eraser.Erasures]. A caller who may erase only some streams gets the erasures
+// that it could have made.
 func (g Guard) Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[firn.Erasure, error] {
 	who, err := g.identifyAt(ctx, &c)
-	if err == nil && !who.CoversSome(firn.RightBackup, "") {
-		err = g.refused(who, who.Require(firn.RightErase, "list erasures", ""))
-	}
 	if err != nil {
 		return failed[firn.Erasure](err)
 	}
-	return g.s.Erasures(ctx, c)
+	if who.seesAllErasures() {
+		return g.s.Erasures(ctx, c)
+	}
+	if err := who.Require(firn.RightErase, "list erasures", ""); err != nil {
+		return failed[firn.Erasure](g.refused(who, err))
+	}
+	return func(yield func(firn.Erasure, error) bool) {
+		for e, err := range g.s.Erasures(ctx, c) {
+			if err == nil && who.requireErase(e.Stream, e.Prefix) != nil {
+				continue
+			}
+			e.Rules = nil
+			if !yield(e, err) {
+				return
+			}
+		}
+	}
 }
 
 // ErasedIn returns the position at which events of a stream were last erased, or 0. It does not
