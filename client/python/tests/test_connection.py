@@ -54,6 +54,11 @@ def test_a_failing_proxy_leaves_an_append_unknown() -> None:
         mocked(proxy).head()
 
 
+def test_an_empty_prefix_is_not_sent() -> None:
+    with pytest.raises(ValueError, match="prefix is empty"):
+        mocked(lambda _: pytest.fail("it was sent")).erase(subject="a:1", prefix="")
+
+
 def test_an_erasure_has_no_time_limit_and_one_id() -> None:
     sent = set()
 

@@ -1,11 +1,17 @@
+import { InvalidError } from "./errors.js";
 import { commandUuid, newId } from "./ids.js";
 import { parseTime } from "./time.js";
 import type { Transport } from "./transport.js";
 import type { CallOptions, Consistency, Position } from "./types.js";
 import { asOfParams, decode, type Wire } from "./wire.js";
 
-/** A whole stream, or the personal fields in all events with a tag such as `customer:78`. */
-export type EraseTarget = { stream: string; subject?: never } | { subject: string; stream?: never };
+/**
+ * A whole stream, or the personal fields in all events with a tag such as `customer:78`. A `prefix`
+ * limits a subject to the streams whose names begin with it. Older nodes refuse it.
+ */
+export type EraseTarget =
+  | { stream: string; subject?: never; prefix?: never }
+  | { subject: string; prefix?: string; stream?: never };
 
 /** Without a `timeout` of its own, the call waits for as long as a node works on it. */
 export interface EraseOptions extends CallOptions {
@@ -31,12 +37,26 @@ export interface ErasureType {
   fields?: string[];
 }
 
+/** A sign that personal data of a subject is left. It has no values. */
+export interface ErasureFinding {
+  /** Such as `unmatched_path` or `value_remains`. Later releases may add kinds. */
+  kind: string;
+  /** As stored. */
+  type?: string;
+  path?: string;
+  detail?: string;
+  events?: number;
+  /** Of the first 10 events. */
+  positions?: Position[];
+}
+
 /** The record of an erasure, or what a dry run would change. */
 export interface Erasure {
   /** A dry run has none. */
   id?: string;
   stream?: string;
   subject?: string;
+  prefix?: string;
   actor?: string;
   requested?: Date;
   finished?: Date;
@@ -47,6 +67,14 @@ export interface Erasure {
   types: ErasureType[];
   /** The subject's events that stay as they are, because no rule fits them. */
   unruled: ErasureType[];
+  findings: ErasureFinding[];
+  /** The node has looked for findings. Earlier releases did not. */
+  checked: boolean;
+  /** The first 100 of `streamCount` streams that would change; only in a dry run. */
+  streams: string[];
+  streamCount: number;
+  /** Events that would change, and have another subject with the same key; only in a dry run. */
+  sharedEvents: number;
   /** Streams whose snapshots cover hidden events; only in a dry run. */
   needsForce: string[];
   /** Streams whose snapshots cover scavenged events. They stay, though they may hold the values. */
@@ -63,6 +91,13 @@ export interface Erasure {
 }
 
 export async function erase(transport: Transport, target: EraseTarget, options: EraseOptions) {
+  // A prefix that got lost on its way would widen the erasure to all streams.
+  if ("prefix" in options) {
+    throw new InvalidError("prefix is no option; write erase({ subject, prefix })");
+  }
+  if (target.subject !== undefined && "prefix" in target && !target.prefix) {
+    throw new InvalidError("prefix is empty; fill it, or leave it out to erase in all streams");
+  }
   const { dryRun, purge, force, commandId } = options;
   const id = commandId === undefined ? newId() : await commandUuid(commandId);
   // The erasure has no time limit, so a short request first leaves a node that hangs.
@@ -87,6 +122,11 @@ function decodeErasure({ id, rules: _, nodes = [], ...rest }: Wire): Erasure {
   const empty = {
     types: [],
     unruled: [],
+    findings: [],
+    checked: false,
+    streams: [],
+    stream_count: 0,
+    shared_events: 0,
     needs_force: [],
     unattributed: [],
     other_histories: [],

@@ -1,6 +1,13 @@
 export type { Decided, DecideOptions, Decision } from "./decide.js";
 export type { Declared, Group, Schema, Source } from "./declare.js";
-export type { EraseOptions, EraseTarget, Erasure, ErasuresOptions, ErasureType } from "./erase.js";
+export type {
+  EraseOptions,
+  EraseTarget,
+  Erasure,
+  ErasureFinding,
+  ErasuresOptions,
+  ErasureType,
+} from "./erase.js";
 export {
   AlreadyExistsError,
   BeforeStoreError,

@@ -78,6 +78,15 @@ test("the token goes neither to plain http nor to another cluster", async () => 
   assert.deepEqual([...withToken], [first, "https://second.test"]);
 });
 
+test("an erasure is not sent if its prefix would get lost", async () => {
+  const firn = new Firn(first, { fetch: () => assert.fail("it was sent") });
+  for (const prefix of ["", undefined, null]) {
+    await assert.rejects(firn.erase({ subject: "a:1", prefix: prefix as string }), /is empty/);
+  }
+  const options = { purge: true, prefix: "a-" };
+  await assert.rejects(firn.erase({ subject: "a:1" }, options), /is no option/);
+});
+
 test("an erasure outlasts the client's timeout, and is repeated with one id", async () => {
   const ids: string[] = [];
   const fetch = async (url: string, { body, signal }: RequestInit) => {

@@ -210,6 +210,7 @@ test("erasures, and what a follower gets", async () => {
     other_histories: [newId()],
     needs_force: ["a-1"],
     unattributed: ["a-1"],
+    findings: [{ kind: "no_events" }, { kind: "later", path: "/a", detail: "b" }],
     unruled: [{ type: "A", events: 1, fields: ["/a"] }],
   };
   const amended = new Firn(addresses, {
@@ -220,7 +221,7 @@ test("erasures, and what a follower gets", async () => {
   const subject = { subject: "guest:1" };
   const erasures = [
     await amended.erase(subject, { dryRun: true }),
-    await firn.erase(subject, { dryRun: true }),
+    await firn.erase({ ...subject, prefix: "guest-" }, { dryRun: true }),
     await firn.erase(subject),
     await firn.erase({ stream: "guest-1" }, { purge: true }),
     ...(await all(firn.erasures())),
@@ -237,6 +238,21 @@ test("erasures, and what a follower gets", async () => {
     schedules: "number",
     types: [{ type: "string", events: "number", "fields?": ["string"] }],
     unruled: [{ type: "string", events: "number", "fields?": ["string"] }],
+    "prefix?": "string",
+    findings: [
+      {
+        kind: "string",
+        "type?": "string",
+        "path?": "string",
+        "detail?": "string",
+        "events?": "number",
+        "positions?": ["number"],
+      },
+    ],
+    checked: "boolean",
+    streams: ["string"],
+    streamCount: "number",
+    sharedEvents: "number",
     needsForce: ["string"],
     unattributed: ["string"],
     repeated: "boolean",

@@ -3,7 +3,7 @@
 from ._append import Appended, Written
 from ._async_client import AsyncFirn
 from ._client import Firn
-from ._erase import Erasure, ErasureType
+from ._erase import Erasure, ErasureFinding, ErasureType
 from ._events import Event, Query
 from ._follow import CaughtUp, Checkpoint, Erased, StreamChange
 from ._ids import derive_id
@@ -63,6 +63,7 @@ __all__ = [
     "Delivery",
     "Erased",
     "Erasure",
+    "ErasureFinding",
     "ErasureType",
     "Event",
     "Expect",

@@ -22,6 +22,18 @@ class ErasureType:
 
 
 @dataclass(frozen=True)
+class ErasureFinding:
+    """A sign that personal data of a subject is left. It has no values."""
+
+    kind: str  # such as "unmatched_path" or "value_remains"; later releases may add kinds
+    type: str | None  # as stored
+    path: str | None
+    detail: str | None
+    events: int
+    positions: tuple[Position, ...]  # of the first 10 events
+
+
+@dataclass(frozen=True)
 class Erasure:
     """The record of an erasure, or what a dry run would change."""
 
@@ -43,6 +55,13 @@ class Erasure:
     backups_until: datetime | None  # when the last continuous backup with the values expires
     other_histories: tuple[UUID, ...]  # in the bucket; they may hold the values, and never expire
     unattributed: tuple[str, ...] = ()  # streams whose snapshots stay, though they may hold values
+    prefix: str | None = None
+    findings: tuple[ErasureFinding, ...] = ()
+    checked: bool = False  # the node has looked for findings; earlier releases did not
+    # Only in a dry run:
+    streams: tuple[str, ...] = ()  # the first 100 that would change
+    stream_count: int = 0
+    shared_events: int = 0  # that would change, and have another subject with the same key
 
 
 def erase(
@@ -50,6 +69,7 @@ def erase(
     *,
     stream: str | None = None,
     subject: str | None = None,
+    prefix: str | None = None,
     dry_run: bool = False,
     purge: bool = False,
     force: bool = False,
@@ -57,11 +77,15 @@ def erase(
 ) -> Operation[Erasure]:
     """Erases a stream, or the personal fields in all events with a tag such as "customer:78".
 
+    `prefix` limits a subject to the streams whose names begin with it. Older nodes refuse it.
+
     With `purge` it also waits while the nodes clean their files. The client's timeout does not end
     a node's work on it. `force` accepts that states lose hidden events which only a snapshot has.
     """
+    if prefix == "":
+        raise ValueError("prefix is empty; fill it, or leave it out to erase in all streams")
     command = command_uuid(command_id)
-    body = present(stream=stream, subject=subject, id=None if dry_run else str(command))
+    body = present(stream=stream, subject=subject, prefix=prefix, id=None if dry_run else str(command))
     body |= {"dry_run": dry_run, "purge": purge, "force": force}
     try:
         return _parse(
@@ -113,4 +137,21 @@ def _parse(item: Json) -> Erasure:
         nodes={node["id"]: time(node, "purged") for node in item.get("nodes", ())},
         backups_until=time(item, "backups_until"),
         other_histories=tuple(map(UUID, item.get("other_histories", ()))),
+        prefix=item.get("prefix"),
+        findings=tuple(map(_parse_finding, item.get("findings", ()))),
+        checked=item.get("checked", False),
+        streams=tuple(item.get("streams", ())),
+        stream_count=item.get("stream_count", 0),
+        shared_events=item.get("shared_events", 0),
+    )
+
+
+def _parse_finding(item: Json) -> ErasureFinding:
+    return ErasureFinding(
+        kind=item["kind"],
+        type=item.get("type"),
+        path=item.get("path"),
+        detail=item.get("detail"),
+        events=item.get("events", 0),
+        positions=tuple(map(Position, item.get("positions", ()))),
     )
