@@ -23,17 +23,22 @@ type eraseCalls interface {
 
 type eraseOptions struct {
 	firn.EraseRequest
-	yes bool
+	yes, strict bool
 }
 
 func newEraseCommand(c *console) *cobra.Command {
 	var o eraseOptions
 	cmd := &cobra.Command{
-		Use:   "erase (--stream S | --subject KEY:VALUE) [--yes] [--dry-run | --purge]",
+		Use:   "erase (--stream S | --subject KEY:VALUE [--prefix P]) [--yes] [--strict] [--dry-run | --purge]",
 		Short: "Erase personal data",
 		Long: `Erase personal data, for good. --stream tombstones a stream, and takes all content
 from its events. --subject replaces the fields that upcasters declare as personal, in
-all events with that tag. Once the command returns, no read shows the values.
+all events with that tag. Once the command returns, no read shows the values. If tenants
+share tags, --prefix limits the erasure to one tenant's streams.
+
+The erasure of a subject checks its result. Its findings are signs that personal data is
+left, such as a path that matched nothing. With --strict a finding gives exit status 1,
+after the erasure; with --dry-run too, nothing is changed.
 
 The nodes clean their files by themselves, within a day by default. --purge does it
 at once and waits; it ends with exit status 5 if a node has not confirmed.
@@ -41,9 +46,13 @@ at once and waits; it ends with exit status 5 if a node has not confirmed.
 It asks on a terminal, and needs --yes elsewhere. Repeating it is harmless.`,
 		Example: `  firn erase --subject customer:78 --dry-run
   firn erase --subject customer:78 --yes
+  firn erase --subject customer:78 --prefix order-acme- --yes --strict
   firn erase --stream person-78 --yes --purge`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, words []string) error {
+			if cmd.Flags().Changed("prefix") && o.Prefix == "" {
+				return usage("--prefix is empty, so nothing was erased; give the beginning of the streams' names, or leave the flag out to erase in all streams")
+			}
 			if err := o.check(words, c.terminalIn); err != nil {
 				return err
 			}
@@ -53,8 +62,10 @@ It asks on a terminal, and needs --yes elsewhere. Repeating it is harmless.`,
 	f := cmd.Flags()
 	f.StringVar(&o.Stream, "stream", "", "the stream to erase as a whole")
 	f.StringVar(&o.Subject, "subject", "", "the tag whose events lose their personal fields, as in customer:78")
+	f.StringVar(&o.Prefix, "prefix", "", "erase the subject only in the streams whose names begin with this")
+	f.BoolVar(&o.strict, "strict", false, "end with exit status 1 if there is a finding, or the result was not checked")
 	f.BoolVar(&o.yes, "yes", false, "do not ask")
-	f.BoolVar(&o.DryRun, "dry-run", false, "only say what would change, and which types have no rule")
+	f.BoolVar(&o.DryRun, "dry-run", false, "only say what would change, in which streams, and with which findings")
 	f.BoolVar(&o.Purge, "purge", false, "wait until no file of any node holds the values")
 	f.BoolVar(&o.Force, "force", false, "also remove snapshots that cover hidden events: states then lack these events for good")
 	cmd.AddCommand(newEraseListCommand(c))
@@ -95,7 +106,7 @@ func (o *eraseOptions) run(s *session) error {
 		fmt.Fprintln(s.err, "a dry run: nothing was changed")
 	}
 	if o.DryRun {
-		return nil
+		return o.checkStrict(&e)
 	}
 	s.noteRemains(&e)
 	if o.Purge && !e.Purged() {
@@ -103,20 +114,39 @@ func (o *eraseOptions) run(s *session) error {
 		return firn.Errorf(firn.ErrUnavailable, "no read shows the values, but the purge is not complete: files may still hold them on %s. A node cleans its files when it is back, and firn erase list shows that; for one that never comes back, use firn cluster remove, and wipe its disk",
 			strings.Join(waiting, ", "))
 	}
-	return nil
+	return o.checkStrict(&e)
 }
 
 // ask shows what would change, and asks whether to continue.
 func (o *eraseOptions) ask(s *session) error {
-	plan, err := s.erase(firn.EraseRequest{Stream: o.Stream, Subject: o.Subject, DryRun: true})
+	plan, err := s.erase(firn.EraseRequest{Stream: o.Stream, Subject: o.Subject, Prefix: o.Prefix, DryRun: true})
 	if err != nil || plan.Repeated {
 		return err
 	}
 	for _, line := range typeLines(plan.Types) {
 		fmt.Fprintln(s.err, escape.Line(line))
 	}
+	if streams := streamsLine(&plan); streams != "" {
+		fmt.Fprintln(s.err, "in", escape.Line(streams))
+	}
 	s.noteUnerasable(&plan, o.Force)
-	return s.confirm(false, fmt.Sprintf("Erase %s and %s of %q, for good?", plural(plan.Events, "event"), plural(plan.Schedules, "schedule"), o.Stream+o.Subject))
+	what := fmt.Sprintf("%q", o.Stream+o.Subject)
+	if o.Prefix != "" {
+		what += fmt.Sprintf(" with the prefix %q", o.Prefix)
+	}
+	return s.confirm(false, fmt.Sprintf("Erase %s and %s of %s, for good?", plural(plan.Events, "event"), plural(plan.Schedules, "schedule"), what))
+}
+
+// streamsLine names the streams in the dry run of a subject, or returns "".
+func streamsLine(e *firn.Erasure) string {
+	if e.Subject == "" || len(e.Streams) == 0 {
+		return ""
+	}
+	line := plural(e.StreamCount, "stream") + ": " + strings.Join(e.Streams, ", ")
+	if named := uint64(len(e.Streams)); e.StreamCount > named {
+		line += fmt.Sprintf(" and %d more", e.StreamCount-named)
+	}
+	return line
 }
 
 func (s *session) erase(r firn.EraseRequest) (firn.Erasure, error) {
@@ -136,12 +166,21 @@ func printErasure(p *output.Printer, e *firn.Erasure, dryRun bool) error {
 	if e.Stream != "" {
 		fields[0] = output.Text("stream", e.Stream)
 	}
+	if e.Prefix != "" {
+		fields = append(fields, output.Text("prefix", e.Prefix))
+	}
 	fields = append(fields, output.Number("events", e.Events), output.Number("schedules", e.Schedules))
 	for _, line := range typeLines(e.Types) {
 		fields = append(fields, output.Text("type", line))
 	}
 	if !dryRun {
 		fields = append(fields, output.Text("erasure", e.ID.String()), output.Number("through", e.Through), output.Bool("purged", e.Purged()))
+	}
+	if streams := streamsLine(e); streams != "" {
+		fields = append(fields, output.Text("streams", streams), output.Number("shared_events", e.SharedEvents))
+	}
+	if e.Subject != "" {
+		fields = append(fields, findingsField(e))
 	}
 	return p.Object(fields...)
 }
@@ -167,10 +206,14 @@ func typeLines(types []firn.ErasureType) (lines []string) {
 	return lines
 }
 
-// noteUnerasable warns about events that no rule fits, and about snapshots that need --force.
+// noteUnerasable warns about what may be left, about other subjects, and about snapshots that need --force.
 func (s *session) noteUnerasable(e *firn.Erasure, forced bool) {
 	for _, t := range e.Unruled {
 		fmt.Fprintf(s.err, "warning: no rule fits %s of the type %q, so nothing is erased there; if the type has personal fields, declare them in an upcaster, and erase again\n", plural(t.Events, "event"), t.Type)
+	}
+	s.noteFindings(e)
+	if e.SharedEvents > 0 {
+		fmt.Fprintf(s.err, "warning: other subjects with the same key are in %s; they lose these fields too, unless the rule chooses the subject's own item, as in item: /guests/*/id\n", plural(e.SharedEvents, "event"))
 	}
 	if n := len(e.Unattributed); n > 0 {
 		fmt.Fprintf(s.err, "warning: snapshots of streams such as %q cover scavenged events, and nothing ties them to the subject, so they stay; if one is this person's, use firn snapshot delete STREAM --force, or erase the stream; -o json names up to 100\n", e.Unattributed[:min(n, 10)])

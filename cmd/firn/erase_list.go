@@ -1,6 +1,8 @@
 package main
 
 import (
+	"errors"
+	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -9,6 +11,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/access"
 )
 
 func newEraseListCommand(c *console) *cobra.Command {
@@ -17,8 +20,9 @@ func newEraseListCommand(c *console) *cobra.Command {
 		Use:   "list",
 		Short: "List the erasures, for an auditor or a restore",
 		Long: `List all erasures, the oldest first: who asked and when, what was erased, which nodes
-have confirmed that their files are clean, and when the last backup in the bucket that
-has the values expires.
+have confirmed that their files are clean, when the last backup in the bucket that has
+the values expires, and the findings, which are signs that personal data is left.
+A user with erase:PREFIX gets only the erasures within that prefix.
 
 With -o json it writes the file for firn restore --erasures.`,
 		Args: cmdline.Args(),
@@ -45,6 +49,22 @@ func listErasures(s *session, c firn.Consistency) error {
 			return err
 		}
 	}
+	if err := s.checkSeesAllErasures(); err != nil {
+		fmt.Fprintf(s.err, "firn: do not restore with this list, which may be incomplete: %v\n", err)
+	}
+	return nil
+}
+
+// checkSeesAllErasures returns an error if the node may leave erasures out of the user's list.
+func (s *session) checkSeesAllErasures() error {
+	who, err := s.db.WhoAmI(s.ctx)
+	if err != nil || who.Admin || who.Rights&firn.RightBackup != 0 {
+		return err
+	}
+	rules := access.Rules(who.Rules)
+	if who.Rights&firn.RightErase != 0 && !rules.CoversAll(firn.RightErase, "") {
+		return errors.New("you see only the erasures within your prefixes")
+	}
 	return nil
 }
 
@@ -52,6 +72,9 @@ func erasureRow(e *firn.Erasure) []output.Field {
 	what, state := "subject "+e.Subject, "erased"
 	if e.Stream != "" {
 		what = "stream " + e.Stream
+	}
+	if e.Prefix != "" {
+		what += ", prefix " + e.Prefix
 	}
 	if e.Finished.IsZero() {
 		state = "under way"
@@ -62,6 +85,6 @@ func erasureRow(e *firn.Erasure) []output.Field {
 	return []output.Field{
 		output.Time("requested", e.Requested), output.TextOrNull("actor", e.Actor), output.Text("what", what), output.Number("events", e.Events),
 		output.Text("state", state), output.TextOrNull("confirmed", strings.Join(confirmed, ",")), output.TextOrNull("waiting", strings.Join(waiting, ",")),
-		heldUntilField("backups_until", e.BackupsUntil), output.Text("id", e.ID.String()),
+		heldUntilField("backups_until", e.BackupsUntil), output.Text("id", e.ID.String()), findingsField(e),
 	}
 }

@@ -82,7 +82,7 @@ type halfPurged struct{ eraseCalls }
 
 func (halfPurged) EraseWithProgress(_ context.Context, r firn.EraseRequest, _ func(done, total uint64)) (firn.Erasure, error) {
 	now := time.Now()
-	return firn.Erasure{Stream: r.Stream, Finished: now, Nodes: []firn.ErasureNode{{ID: "n1", Purged: now}, {ID: "n2"}}}, nil
+	return firn.Erasure{Stream: r.Stream, Subject: r.Subject, Finished: now, Nodes: []firn.ErasureNode{{ID: "n1", Purged: now}, {ID: "n2"}}}, nil
 }
 
 func TestEraseNamesNodesThatHaveNotPurged(t *testing.T) {

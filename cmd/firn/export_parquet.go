@@ -101,6 +101,9 @@ func (s *session) warnOfErasures(r *parquetout.Result, c firn.Consistency) {
 			count, last = count+1, e.Requested
 		}
 	}
+	if err := s.checkSeesAllErasures(); err != nil {
+		fmt.Fprintf(s.err, "firn: cannot tell whether the files hold values that were erased since: %v\n", err)
+	}
 	if count > 0 {
 		fmt.Fprintf(s.err, "warning: the files may hold erased values: %s since this export began, the last at %s (firn erase list). Export into a new place, and delete this one\n",
 			plural(count, "erasure"), last.UTC().Format(time.RFC3339))

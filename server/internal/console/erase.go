@@ -11,6 +11,7 @@ import (
 // eraseView is the form that erases, and the record of erasures.
 type eraseView struct {
 	Kind, Name   string // "stream" or "subject", and which
+	Prefix       string
 	Purge, Force bool
 	ID           firn.ID // of the form, so that sending it twice erases once
 
@@ -25,7 +26,7 @@ type eraseView struct {
 
 func newEraseView(v *visit) *eraseView {
 	return &eraseView{
-		Kind: cmp.Or(v.param("kind"), "subject"), Name: v.param("name"), ID: firn.NewID(),
+		Kind: cmp.Or(v.param("kind"), "subject"), Name: v.param("name"), Prefix: v.param("prefix"), ID: firn.NewID(),
 		Purge: v.param("purge") != "", Force: v.param("force") != "",
 	}
 }
@@ -62,6 +63,7 @@ func submitErase(v *visit) (answer, error) {
 }
 
 func (e *eraseView) send(v *visit, r jsonapi.EraseRequest) (jsonapi.Erasure, error) {
+	r.Prefix = e.Prefix
 	switch e.Kind {
 	case "stream":
 		r.Stream = e.Name

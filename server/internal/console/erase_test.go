@@ -47,4 +47,14 @@ func TestErase(t *testing.T) {
 	u.write(odd, `{}`)
 	u.get("stream?name="+url.QueryEscape(odd)).follow("Erase…").has("All content").
 		submit("confirm", odd, "purge", "on").has("Erased "+odd, "Every node has cleaned", "2 in all").lacks("not yet")
+
+	for _, stream := range []string{"north-7", "south-7"} {
+		u.append(stream, firn.Draft{Type: "Joined", Tags: []string{"member:7", "member:8"}, Data: []byte(`{"name":"Rosalind","note":"Rosalind"}`)})
+	}
+	u.get("erase?name=member:7").has("In 2 streams: north-7, south-7", "all streams", "same key are in 2 events", `"/note"`)
+	tenant := u.addUser("north", firn.UserChange{Role: firn.RoleRead, Allow: &[]firn.Rule{{Rights: firn.RightErase, Prefix: "north-"}}})
+	tenant.get("stream?name=south-7").lacks("Erase…")
+	tenant.get("erase?name=member:7").is(http.StatusForbidden).lacks("south")
+	tenant.get("erase?name=member:7&prefix=north-").lacks("south").submit("confirm", "member:7").
+		has("in 1 event", "prefix north-", "1 in all", "Personal data may be left", `"/note"`).lacks("Rosalind")
 }

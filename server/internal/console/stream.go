@@ -54,7 +54,7 @@ func showStream(v *visit) (answer, error) {
 		return showTombstone(v, s.Now)
 	}
 	s.MayAppend, s.MayDefine = v.viewer.mayAppend(s.Name), v.viewer.Admin
-	s.MayErase = v.viewer.MayErase && !firn.IsSystem(s.Name)
+	s.MayErase = v.viewer.may(firn.RightErase, s.Name) && !firn.IsSystem(s.Name)
 	for _, step := range []func(*visit) error{s.findFolds, s.bisect, s.locate, s.readTimeline, s.readState} {
 		if err := step(v); err != nil {
 			return nil, err

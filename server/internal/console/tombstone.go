@@ -13,7 +13,7 @@ type tombstoneView struct {
 }
 
 func showTombstone(v *visit, s jsonapi.Stream) (answer, error) {
-	t := tombstoneView{Name: s.Stream, Category: s.Category, MayErase: v.viewer.MayErase}
+	t := tombstoneView{Name: s.Stream, Category: s.Category, MayErase: v.viewer.may(firn.RightErase, s.Stream)}
 	life, err := v.events(params{"stream": firn.LifeStream(s.Stream), "backwards": true, "limit": 1})
 	if len(life.Events) > 0 && life.Events[0].Type == firn.TypeTombstoned {
 		t.Record = &life.Events[0]

@@ -1,0 +1,54 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+)
+
+// isUnchecked reports whether the absence of findings means nothing. A stream needs no check.
+func isUnchecked(e *firn.Erasure) bool { return e.Subject != "" && !e.Checked }
+
+// findingsField names the findings in one line.
+func findingsField(e *firn.Erasure) output.Field {
+	var names []string
+	for _, f := range e.Findings {
+		names = append(names, strings.TrimSpace(fmt.Sprintf("%s %s %s", f.Kind, f.Type, f.Path)))
+	}
+	switch {
+	case len(names) > 0:
+		return output.Text("findings", strings.Join(names, ", "))
+	case isUnchecked(e):
+		return output.Text("findings", "not checked")
+	}
+	return output.Text("findings", "none")
+}
+
+// noteFindings says what to do about each finding.
+func (s *session) noteFindings(e *firn.Erasure) {
+	for _, f := range e.Findings {
+		if f.Kind != firn.FindingNoRule || len(e.Unruled) == 0 { // those have their own warning
+			fmt.Fprintf(s.err, "warning: %s\n", escape.Line(f.String()))
+		}
+	}
+}
+
+// checkStrict returns the error of --strict.
+func (o *eraseOptions) checkStrict(e *firn.Erasure) error {
+	switch count := plural(uint64(len(e.Findings)), "finding"); {
+	case !o.strict:
+		return nil
+	case isUnchecked(e):
+		return errors.New("--strict: the result was not checked, because a node runs an earlier release; upgrade the nodes, and repeat the command")
+	case len(e.Findings) == 0:
+		return nil
+	case o.DryRun:
+		return fmt.Errorf("--strict: the erasure would have %s; the warnings say what to do", count)
+	default:
+		return fmt.Errorf("--strict: the erasure is recorded, but has %s, so personal data may be left; the warnings say what to do", count)
+	}
+}

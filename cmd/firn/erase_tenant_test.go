@@ -1,0 +1,64 @@
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestEraseForOneTenant(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	tokens := map[string]string{"boss": tokenOf(t, o.run("", "user", "add", "boss", "--role", "admin"))}
+	// says runs a command as a user. A part that begins with ! must not be printed.
+	says := func(user string, status int, stdin, line string, parts ...string) result {
+		t.Helper()
+		r := o.run(stdin, append(words(line), "--token", tokens[user])...)
+		ok := r.status == status
+		for _, part := range parts {
+			text, absent := strings.CutPrefix(part, "!")
+			ok = ok && strings.Contains(r.out+r.err, text) != absent
+		}
+		if !ok {
+			t.Errorf("%s: firn %s: exit %d, want %d and %q\n%s%s", user, line, r.status, status, parts, r.out, r.err)
+		}
+		return r
+	}
+	for user, rules := range map[string]string{"north": "--allow erase:north-", "app": "--allow all:north-", "most": "--allow erase --deny erase:south-"} {
+		tokens[user] = tokenOf(t, says("boss", exitDone, "", "user add "+user+" "+rules))
+	}
+	for _, tenant := range []string{"north", "south"} {
+		says("boss", exitDone, "{upcaster: "+tenant+", category: "+tenant+`, personal: [{type: T, subject: c, replace: {/name: "", /mail: ""}}]}`, "upcaster create -")
+		says("boss", exitDone, "", "append "+tenant+`-7 --type T --tag c:7 --tag c:6 --data '{"name":"Rosalind","Mail":"m"}'`)
+		says("boss", exitDone, "", "append "+tenant+`-8 --type T --tag c:8 --data '{"name":"Sam","mail":"m"}'`)
+	}
+	says("boss", exitUsage, "", "erase --subject c:7 --prefix= --yes", "--prefix is empty")
+	says("boss", exitOther, "", "erase --subject c:7 --dry-run --strict -o table", "2 streams: north-7, south-7", "same key are in 2 events", "would have 1 finding")
+	says("boss", exitDone, "", "erase --subject c:8 --yes --strict")
+	says("boss", exitDone, "", "erase --stream south-8 --yes --strict")
+
+	for _, user := range []string{"north", "app", "most"} {
+		for _, what := range []string{"--subject c:7", "--subject c:7 --dry-run", "--subject c:7 --prefix s", "--subject c:7 --prefix south-", "--stream south-7"} {
+			says(user, exitForbidden, "", "erase --yes "+what)
+		}
+	}
+	says("app", exitForbidden, "", "erase --subject c:7 --prefix north- --yes")
+	says("north", exitForbidden, "", "erase --subject c:7 --prefix north --yes", "only on streams that begin with north-")
+	says("north", exitForbidden, "", "scavenge --purge --drop-backups")
+	says("north", exitDone, "", "erase --subject c:7 --prefix north- --dry-run", "north-7", "!south")
+	o.terminal = true
+	says("north", exitOther, "y\n", "erase --subject c:7 --prefix north- --strict", "in 1 stream: north-7", `with the prefix "north-", for good?`, "unmatched_path T /mail", "is recorded, but")
+	says("boss", exitDone, "", "erase list", "subject c:7, prefix north-", "unmatched_path T /mail", "south-8", "!only the erasures")
+	o.terminal = false
+	says("north", exitDone, "", "erase --stream north-8 --yes --purge")
+	says("north", exitDone, "", "erase list", "c:7", "north-8", "only the erasures", "!south", "!c:8")
+	says("boss", exitDone, "", "read north-7", "!Rosalind")
+	says("boss", exitDone, "", "read south-7", "Rosalind")
+}
+
+func TestStrictFailsIfTheNodeDoesNotCheck(t *testing.T) {
+	t.Parallel()
+	c := newCLI(t)
+	c.db.eraseCalls = halfPurged{}
+	c.ok("erase", "--subject", "c:7", "--yes")
+	c.fails(exitOther, "was not checked", "erase", "--subject", "c:7", "--yes", "--strict")
+}
