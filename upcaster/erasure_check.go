@@ -13,6 +13,7 @@ import (
 // ErasureCheckOptions say which erasure an [ErasureCheck] is for.
 type ErasureCheckOptions struct {
 	Subject   string
+	Prefix    string
 	Rules     *Personal      // by which it erases
 	Today     *Personal      // from [PersonalRules], which knows the steps; may be nil
 	Upcasters *Registry      // nil: they cannot be read
@@ -92,7 +93,7 @@ func NewErasureCheck(o ErasureCheckOptions) *ErasureCheck {
 	if slices.ContainsFunc(o.Earlier, func(e firn.Erasure) bool { return !e.Checked && e.Events > 0 }) {
 		c.findings.note(unchecked(uncheckedReplaced))
 	}
-	for _, u := range o.Today.Untagged() {
+	for _, u := range o.Today.Untagged(o.Prefix) {
 		c.findings.note(unfollowedStep(u))
 	}
 	return c

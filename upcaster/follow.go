@@ -30,7 +30,7 @@ func (p *Personal) follow(upcasters []*Definition) {
 	}
 	slices.Sort(categories)
 	declared := p.parts
-	p.gaps = map[string][]gap{}
+	p.gaps, p.untagged = map[string][]gap{}, map[string][]Unfollowed{}
 	for _, category := range slices.Compact(categories) {
 		s := newScope(category, upcasters, declared)
 		s.local = local
@@ -42,7 +42,7 @@ func (p *Personal) follow(upcasters []*Definition) {
 					gaps = append(gaps, p.followRule(s, f, rule)...)
 				}
 			}
-			p.untagged = append(p.untagged, s.untagged(f)...)
+			p.untagged[category] = append(p.untagged[category], s.untagged(f)...)
 		}
 		p.gaps[category] = gaps
 	}

@@ -170,7 +170,11 @@ func TestStepsThatLoseTheSubjectsTag(t *testing.T) {
 		`{type: T, version: 1, key: p, value: stream}`:               "T2",
 	} {
 		got := ""
-		for _, u := range follow(t, "tags: ["+tags+"], personal: [{type: T, subject: p, data: all}]", stepsOfT("rename: {/a: /b}")).today.Untagged() {
+		p := follow(t, "tags: ["+tags+"], personal: [{type: T, subject: p, data: all}]", stepsOfT("rename: {/a: /b}")).today
+		if p.Untagged("other-") != nil || !slices.Equal(p.Untagged("s-1"), p.Untagged("")) {
+			t.Errorf("%s: the prefix does not select the category", tags)
+		}
+		for _, u := range p.Untagged("") {
 			got += fmt.Sprint(u.Type, u.Schema)
 		}
 		if got != want {

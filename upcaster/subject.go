@@ -15,8 +15,8 @@ type Personal struct {
 	parts []*Definition
 
 	// These are not stored.
-	gaps     map[string][]gap // by category; "": the others
-	untagged []Unfollowed
+	gaps     map[string][]gap        // by category; "": the others
+	untagged map[string][]Unfollowed // likewise
 }
 
 // PersonalRules collects the rules for a key, and follows their paths through the steps to all

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/rawjson"
@@ -163,13 +164,22 @@ func (p *Personal) AllUnfollowed() (all []Unfollowed) {
 	return sortedSet(all)
 }
 
-// Untagged returns the steps on whose other side no rule derives the subject's tag. An erasure
-// finds such events only by a stored tag. Like [Personal.Unfollowed], it accepts nil.
-func (p *Personal) Untagged() []Unfollowed {
+// Untagged returns the steps on whose other side no rule derives the subject's tag, for the streams
+// with a prefix. An erasure finds such events only by a stored tag. p may be nil.
+func (p *Personal) Untagged(prefix string) (all []Unfollowed) {
 	if p == nil {
 		return nil
 	}
-	return sortedSet(slices.Clone(p.untagged))
+	only := firn.Category(prefix)
+	if _, named := p.gaps[only]; named && only != "" {
+		return sortedSet(slices.Clone(p.untagged[only]))
+	}
+	for category, steps := range p.untagged {
+		if category == "" || strings.HasPrefix(category, prefix) {
+			all = append(all, steps...)
+		}
+	}
+	return sortedSet(all)
 }
 
 func sortedSet(all []Unfollowed) []Unfollowed {

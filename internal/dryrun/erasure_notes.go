@@ -94,7 +94,7 @@ func (r *erasureRun) notesOnForms(u *upcaster.Definition, key string, types []st
 	for _, step := range r.unfollowed[key] {
 		note(step, "write a personal rule for each version")
 	}
-	for _, step := range r.personal[key].Untagged() {
+	for _, step := range r.personal[key].Untagged("") {
 		note(step, "add a rule under tags")
 	}
 	for form, events := range r.unruled {

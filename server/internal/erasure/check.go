@@ -23,7 +23,7 @@ func (t *target) newCheck(resumed bool, attempt *check) *check {
 	if t.subject == "" {
 		return nil
 	}
-	o := upcaster.ErasureCheckOptions{Subject: t.subject, Rules: t.rules, Today: t.today, Upcasters: t.registry(), Earlier: t.history, Resumed: resumed}
+	o := upcaster.ErasureCheckOptions{Subject: t.subject, Prefix: t.prefix, Rules: t.rules, Today: t.today, Upcasters: t.registry(), Earlier: t.history, Resumed: resumed}
 	if resumed {
 		o.Earlier = append(slices.Clone(o.Earlier), t.planned)
 	}
