@@ -49,7 +49,7 @@ func effectOf(rule element, prefix string) effect {
 
 func (e *effect) noteUnknown(part element) {
 	if part.exists() {
-		e.unknown = cmp.Or(e.unknown, fmt.Sprintf("<%.60s>%.60s", part.name(), strings.Join(strings.Fields(part.Content), " ")))
+		setOnce(&e.unknown, fmt.Sprintf("<%.60s>%.60s", part.name(), strings.Join(strings.Fields(part.Content), " ")))
 	}
 }
 
@@ -85,7 +85,7 @@ func (e *effect) readRule(rule element, prefix string) {
 	}
 	e.restrictByChildren(rule, prefix)
 	if status := rule.child("Status").text(); status != "Enabled" {
-		e.unknown = cmp.Or(e.unknown, fmt.Sprintf("the status %.60q", status))
+		setOnce(&e.unknown, fmt.Sprintf("the status %.60q", status))
 	}
 }
 
@@ -131,11 +131,11 @@ func (e *effect) readExpiration(expiration element) {
 func (e *effect) readTransition(transition element) {
 	switch class := transition.child("StorageClass").text(); {
 	case isFrozenClass(class):
-		e.harm = cmp.Or(e.harm, freezes(class))
+		setOnce(&e.harm, freezes(class))
 	case class == tieringClass:
 		e.tiers = true
 	case !transition.isEmpty() && !slices.Contains(readableClasses, class):
-		e.unknown = cmp.Or(e.unknown, fmt.Sprintf("the storage class %.60q", class))
+		setOnce(&e.unknown, fmt.Sprintf("the storage class %.60q", class))
 	}
 }
 
@@ -166,7 +166,8 @@ func (e *effect) readGoogleAction(action, condition element) {
 	switch action.name() {
 	case "AbortIncompleteMultipartUpload":
 	case "SetStorageClass":
-		if !slices.Contains(readableGoogleClasses, cmp.Or(action.text(), action.child("StorageClass").text())) {
+		class := action.text() + action.child("StorageClass").text() // it has one of the two
+		if !slices.Contains(readableGoogleClasses, class) {
 			e.noteUnknown(action)
 		}
 	case "Delete":
@@ -217,3 +218,6 @@ func deletesAfter(days element) string {
 func freezes(class string) string {
 	return fmt.Sprintf("moves objects to %.60s, where they cannot be read", class)
 }
+
+// setOnce keeps the first value of a text.
+func setOnce(text *string, value string) { *text = cmp.Or(*text, value) }

@@ -1,7 +1,6 @@
 package bucket
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/xml"
@@ -68,8 +67,8 @@ func (b *s3) queryOnce(ctx context.Context, values url.Values, header http.Heade
 		return body, nil
 	}
 	refusal.StatusCode = response.StatusCode
-	refusal.Code = cmp.Or(refusal.Code, response.Status)
-	refusal.Region = cmp.Or(refusal.Region, response.Header.Get("X-Amz-Bucket-Region"))
+	setOnce(&refusal.Code, response.Status)
+	setOnce(&refusal.Region, response.Header.Get("X-Amz-Bucket-Region"))
 	return nil, refusal
 }
 

@@ -64,7 +64,7 @@ func (r *rulesReader) get(ctx context.Context, s setting, token string) (root el
 	case err == nil:
 		root, known = r.parse(s, body)
 		return root, known, nil
-	case isNotSet(answer):
+	case isNotSet(s, answer):
 		return element{}, true, nil
 	case !isAnswer, mayPass(failure, false), errors.Is(err, firn.ErrUnauthenticated), errors.Is(err, firn.ErrInvalid):
 		return element{}, false, err
@@ -80,12 +80,13 @@ func (r *rulesReader) get(ctx context.Context, s setting, token string) (root el
 	return element{}, false, nil
 }
 
-func isNotSet(answer minio.ErrorResponse) bool {
+func isNotSet(s setting, answer minio.ErrorResponse) bool {
 	switch answer.Code {
 	case "NoSuchLifecycleConfiguration", "NoSuchLifecycle", "NoSuchConfiguration", "ObjectLockConfigurationNotFoundError", "NoSuchObjectLockConfiguration":
 		return true
 	}
-	return answer.StatusCode == http.StatusNoContent
+	isBare := answer.StatusCode == http.StatusNotFound && !hasS3Code(answer) // from Garage
+	return s == lifecycleSetting && (isBare || answer.StatusCode == http.StatusNoContent)
 }
 
 func lacksCall(answer minio.ErrorResponse) bool {
@@ -101,7 +102,7 @@ func (r *rulesReader) parse(s setting, body []byte) (root element, known bool) {
 	case err == nil && root.text() == "":
 		return root, true
 	case s == lifecycleSetting, s == tieringSetting:
-		r.Unclear = cmp.Or(r.Unclear, "the server's answer about "+s.title+" is not understood")
+		setOnce(&r.Unclear, "the server's answer about "+s.title+" is not understood")
 	default:
 		r.noteRefusal(s, notUnderstood)
 	}
@@ -142,7 +143,7 @@ func (r *rulesReader) readLifecycle(ctx context.Context) error {
 	}
 	r.addRules("the lifecycle rule", root.all("Rule"))
 	if other := root.other("Rule", "ExpiryUpdatedAt", "TransitionDefaultMinimumObjectSize"); other.exists() {
-		r.Unclear = cmp.Or(r.Unclear, fmt.Sprintf("the lifecycle rules have <%.60s>, which is not understood", other.name()))
+		setOnce(&r.Unclear, fmt.Sprintf("the lifecycle rules have <%.60s>, which is not understood", other.name()))
 	}
 	if r.hasVersions && r.VersionDays == 0 {
 		r.Versioned = known && r.Unclear == ""
@@ -154,14 +155,14 @@ func (r *rulesReader) readLifecycle(ctx context.Context) error {
 func (r *rulesReader) addRules(kind string, rules []element) {
 	for i, rule := range rules {
 		title := fmt.Sprintf("%s number %d", kind, i+1)
-		if id := cmp.Or(rule.child("ID").text(), rule.child("Id").text()); id != "" {
+		if id := rule.child("ID").text() + rule.child("Id").text(); id != "" {
 			title = fmt.Sprintf("%s %.255q", kind, id)
 		}
 		e := effectOf(rule, r.from.prefix)
 		if e.harm != "" {
-			r.Expiry = cmp.Or(r.Expiry, title+" "+e.harm)
+			setOnce(&r.Expiry, title+" "+e.harm)
 		} else if e.unknown != "" {
-			r.Unclear = cmp.Or(r.Unclear, title+" has "+e.unknown+", which is not understood")
+			setOnce(&r.Unclear, title+" has "+e.unknown+", which is not understood")
 		}
 		if r.hasVersions && e.versionDays > 0 {
 			r.VersionDays = min(e.versionDays, cmp.Or(r.VersionDays, e.versionDays))

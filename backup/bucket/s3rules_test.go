@@ -146,6 +146,7 @@ func TestArchiveTiers(t *testing.T) {
 func TestRulesThatAreNotShown(t *testing.T) {
 	settings{"lifecycle": "501", "versioning": "501"}.wantRules(t, bucket.Rules{Unknown: true})
 	settings{"lifecycle": tag("ListBucketResult/Name", "firn")}.wantRules(t, bucket.Rules{Unknown: true})
+	settings{"lifecycle": "404"}.wantRules(t, bucket.Rules{})
 	settings{"lifecycle": "400"}.wantRules(t, bucket.Rules{Unknown: true, Refused: "400"})
 	settings{"lifecycle": "403", "versioning": versioned}.wantRules(t, bucket.Rules{Unknown: true, KeepsUnknown: true, Refused: "allow s3:GetLifecycleConfiguration"})
 	settings{"versioning": "403"}.wantRules(t, bucket.Rules{Unknown: true, KeepsUnknown: true, Refused: "allow s3:GetBucketVersioning"})

@@ -1805,7 +1805,7 @@ components:
         repeated: {type: boolean, description: "The erasure was made before, and this request has changed nothing"}
         nodes: {type: array, items: {$ref: "#/components/schemas/ErasureNode"}, description: Today's members}
         purged: {type: boolean, description: Every node has confirmed that none of its files holds the values}
-        backups_until: {type: string, format: date-time, description: When the last continuous backup with the values expires}
+        backups_until: {type: string, format: date-time, description: When the last continuous backup with the values expires; 9999-12-31 if no end is known}
         other_histories: {type: array, items: {type: string, format: uuid}, description: "In the bucket. They may hold the values, and never expire"}
     ErasureType:
       type: object
