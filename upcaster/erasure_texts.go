@@ -2,13 +2,13 @@ package upcaster
 
 import (
 	"bytes"
-	"encoding/json"
 	"iter"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/rawjson"
 )
 
 // eventText is a string, a number or a key somewhere in an event.
@@ -50,40 +50,58 @@ func textsOf(e *firn.Event) iter.Seq[eventText] {
 // walkTexts yields the texts inside a JSON object or array as those of a part, and anything else as
 // one text of whole. It reads tokens, and so also sees both values of a repeated key.
 func walkTexts(doc []byte, part, whole string, yield func(eventText) bool) bool {
-	if !json.Valid(doc) {
-		return yield(eventText{text: string(doc), part: whole})
-	}
-	d := json.NewDecoder(bytes.NewReader(doc))
-	d.UseNumber()
-	next := func() json.Token {
-		token, _ := d.Token() // the document is valid
-		return token
-	}
-	var walk func(in string, keys []string) bool
-	walk = func(in string, keys []string) bool {
-		switch token := next().(type) {
-		case string:
-			return yield(eventText{text: token, part: in, keys: keys})
-		case json.Number:
-			return yield(eventText{text: string(token), part: in, keys: keys})
-		case json.Delim:
-			for d.More() {
-				key := "*"
-				if token == '{' {
-					key, _ = next().(string)
-					if !yield(eventText{text: key, part: part, keys: keys, isKey: true}) {
-						return false
-					}
-				}
-				if !walk(part, append(keys, key)) {
-					return false
-				}
-			}
-			next()
-		}
+	if len(doc) == 0 {
 		return true
 	}
-	return walk(whole, nil)
+	parsed, err := rawjson.Parse(doc, len(doc))
+	if err != nil {
+		return yield(eventText{text: string(doc), part: whole})
+	}
+	w := textWalk{rest: parsed.Bytes(), part: part, yield: yield}
+	if kind := parsed.Kind(); kind != rawjson.Object && kind != rawjson.Array {
+		w.part = whole
+	}
+	return w.value(make([]string, 0, pathKeysMax))
+}
+
+type textWalk struct {
+	rest  []byte // of valid, compact JSON
+	part  string
+	yield func(eventText) bool
+}
+
+func (w *textWalk) value(keys []string) bool {
+	opening := w.rest[0]
+	if opening != '{' && opening != '[' {
+		text, ok := w.scalar()
+		return !ok || w.yield(eventText{text: text, part: w.part, keys: keys})
+	}
+	for w.rest = w.rest[1:]; w.rest[0] != '}' && w.rest[0] != ']'; w.rest = bytes.TrimPrefix(w.rest, []byte(",")) {
+		key := "*"
+		if opening == '{' {
+			key, _ = w.scalar()
+			w.rest = w.rest[len(":"):]
+			if !w.yield(eventText{text: key, part: w.part, keys: keys, isKey: true}) {
+				return false
+			}
+		}
+		if !w.value(append(keys, key)) {
+			return false
+		}
+	}
+	w.rest = w.rest[1:]
+	return true
+}
+
+// scalar reads a value. ok is false for true, false and null.
+func (w *textWalk) scalar() (text string, ok bool) {
+	raw := w.rest[:rawjson.ValueEnd(w.rest, 0)]
+	w.rest = w.rest[len(raw):]
+	v, _ := rawjson.Parse(raw, len(raw)) // it is valid
+	if v.Kind() == rawjson.String {
+		return v.Text(), true
+	}
+	return string(raw), v.Kind() == rawjson.Number
 }
 
 // removedTexts yields the strings and numbers that an event has lost.

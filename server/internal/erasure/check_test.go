@@ -75,7 +75,7 @@ func TestFindings(t *testing.T) {
 		},
 		"copies": {
 			nameRule,
-			[]firn.Draft{{Type: "Placed", Data: []byte(`{"notes":["call \u0041DA!"]}`), Tags: []string{ada.Subject, "nick:ada"}, CorrelationID: "ada/1"}, named},
+			[]firn.Draft{{Type: "Placed", Data: []byte(`{"a": [[], {}, null, true, -1e3], "notes":["call \u0041DA!"]}`), Tags: []string{ada.Subject, "nick:ada"}, CorrelationID: "ada/1"}, named},
 			[]string{"value_remains Placed /notes/*", "value_remains Placed correlation id", "value_remains Placed tag nick"},
 		},
 		"a short value": {
