@@ -57,7 +57,16 @@ func TestARepetitionHasTheLogCleanedAgain(t *testing.T) {
 	s.define(rules)
 	s.orders(1)
 	first, members := s.mustErase(ada), []string{"n1", "n2"}
-	for _, r := range []firn.EraseRequest{ada, {Subject: ada.Subject, Purge: true}, {ID: first.ID, Subject: ada.Subject, Purge: true}} {
+	purging := firn.EraseRequest{ID: firn.NewID(), Subject: ada.Subject, Purge: true}
+	for _, c := range []struct {
+		r           firn.EraseRequest
+		due, purged bool
+	}{
+		{ada, true, true},
+		{purging, true, false},
+		{purging, false, true}, // retries begin no further purge
+		{firn.EraseRequest{ID: first.ID, Subject: ada.Subject, Purge: true}, false, true},
+	} {
 		if err := s.BeginPurge(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -67,9 +76,9 @@ func TestARepetitionHasTheLogCleanedAgain(t *testing.T) {
 		if err := s.Confirm(t.Context(), members, confirm); err != nil {
 			t.Fatal(err)
 		}
-		again := s.mustErase(r)
-		if w, err := s.Work(t.Context(), members); err != nil || w.Unpurged.IsZero() || again.ID != first.ID || again.Purged() == r.Purge {
-			t.Errorf("%+v gives %+v, and leaves %+v, %v", r, again, w, err)
+		again := s.mustErase(c.r)
+		if w, err := s.Work(t.Context(), members); err != nil || w.Unpurged.IsZero() == c.due || again.ID != first.ID || again.Purged() != c.purged {
+			t.Errorf("%+v gives %+v, and leaves %+v, %v", c.r, again, w, err)
 		}
 	}
 }

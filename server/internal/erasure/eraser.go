@@ -127,9 +127,6 @@ func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest) (i
 	if err == nil && !known.ID.IsZero() && !same {
 		err = firn.Errorf(firn.ErrIDReused, "the erasure %s was of another stream, subject or prefix; a new erasure needs a new id", r.ID)
 	}
-	if err == nil && !known.ID.IsZero() && r.Purge {
-		err = s.repeat(ctx, actor, &known, true)
-	}
 	if err != nil || !known.ID.IsZero() {
 		return known.ID, true, err
 	}
@@ -138,7 +135,7 @@ func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest) (i
 		err = errNeedsForce(&e)
 	}
 	if err == nil && e.Repeated {
-		err = s.repeat(ctx, actor, &e, r.Purge)
+		err = s.repeat(ctx, actor, &e, &r)
 	}
 	if err != nil || e.Repeated {
 		return e.ID, e.Repeated, err

@@ -49,8 +49,8 @@ type step struct {
 	Findings []firn.ErasureFinding `json:"findings,omitempty"`
 	Checked  bool                  `json:"checked,omitempty"`
 
-	// repeated: only a later purge counts for the erasure
-	Reconfirm bool `json:"reconfirm,omitempty"`
+	// repeated: the request, if it waits for a purge. Only a later purge counts for the erasure then
+	PurgeRequest firn.ID `json:"purge_request,omitzero"`
 
 	// purged, and unpurged: the nodes' confirmations of purges after Purge no longer hold
 	Purge          firn.Position `json:"purge,omitempty"` // of the purging event
@@ -64,6 +64,8 @@ type entry struct {
 	firn.Erasure
 	finishedAt firn.Position         // a purge after this covers it; 0: it is under way
 	predicted  []firn.ErasureFinding // while it is under way
+
+	purgeRequests []firn.ID // the repetitions that have asked for a purge
 }
 
 // confirmation says that files hold nothing of the erasures that were finished before a purge.
@@ -136,8 +138,8 @@ func (l *Ledger) add(e *firn.Event) error {
 		l.needPurge(e.Time)
 	case typeRepeated:
 		known.Findings, known.Checked = s.Findings, s.Checked
-		if s.Reconfirm {
-			known.finishedAt = e.Position
+		if !s.PurgeRequest.IsZero() {
+			known.finishedAt, known.purgeRequests = e.Position, append(known.purgeRequests, s.PurgeRequest)
 		}
 		l.needPurge(e.Time)
 	case typeSkipped:

@@ -47,8 +47,9 @@ func TestErasuresUnderFaults(t *testing.T) {
 			_, err := db.Append(ctx, firn.To("kept-1", firn.Any, firn.Draft{Type: "Kept", Data: []byte(kept)}), firn.To("last-1", firn.Any, firn.Draft{Type: "Last"}))
 			return err
 		})
+		last := firn.EraseRequest{ID: firn.NewID(), Stream: "last-1", Purge: true} // each new id would begin another purge
 		d.ask(func(ctx context.Context, db server.Store) error {
-			e, err := db.(firn.Eraser).Erase(ctx, firn.EraseRequest{Stream: "last-1", Purge: true})
+			e, err := db.(firn.Eraser).Erase(ctx, last)
 			if err == nil && !e.Purged() {
 				err = fmt.Errorf("not all nodes have purged: %+v", e.Nodes)
 			}
