@@ -222,7 +222,8 @@ func (n *Node) movedTo(s raft.Server) string {
 	if own := n.o.Port.Addr(); len(others) == 0 && own != string(s.Address) {
 		ctx, cancel := context.WithTimeout(n.ctx, n.o.Timing.Exchange)
 		defer cancel()
-		if _, err := n.o.Port.Call(ctx, n.o.ID, string(s.Address), callStatus, encode(question{Report: n.report()})); err != nil {
+		// On a copied disk the original answers there, and a newer cluster version in the report would stop it.
+		if _, err := n.o.Port.Call(ctx, n.o.ID, string(s.Address), callStatus, encode(question{Report: report{ID: n.o.ID}})); err != nil {
 			return own
 		}
 	}

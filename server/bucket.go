@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"io"
+	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -75,6 +77,7 @@ func (n *Node) newBacker(r *replica) *continuous.Backer {
 		ArchiveAfter: c.Archive.After, ArchiveAbove: c.Archive.AboveBytes, ArchiveOff: c.Archive.Off,
 		Erasures: (&erasure.Ledger{Engine: r.engine}).After,
 	}
+	o.Dir, _ = filepath.Abs(c.Dir) // without it a moved directory is not noticed
 	if n.realDisk {
 		o.TempDir = c.Dir
 	}
@@ -141,10 +144,8 @@ func (n *Node) backupStatus() (status *continuous.Status, single time.Time) {
 	warnings := n.bucketSettingsWarnings(r)
 	if r.backer != nil {
 		status = new(r.backer.Status())
-		if status.Advice != "" {
-			warnings = append(warnings, status.Advice)
-		}
-		status.Advice = strings.Join(warnings, "; ")
+		advice := slices.DeleteFunc(append(warnings, status.Objection, status.Advice), func(s string) bool { return s == "" })
+		status.Advice = strings.Join(advice, "; ")
 	} else if len(warnings) > 0 {
 		s, _ := continuous.Remembered(r.engine) // its error is among the warnings
 		status = &continuous.Status{URL: s.URL, Keep: s.Keep, Trouble: strings.Join(warnings, "; ")}

@@ -36,6 +36,7 @@ type Options struct {
 
 	Node, Release string
 	Engine        *engine.Engine
+	Dir           string // of the node, absolute
 	TempDir       string
 	Now           func() time.Time
 	Logger        *slog.Logger

@@ -53,7 +53,6 @@ const (
 	archiving // and those after it concern the archive
 	collecting
 	lacking
-	objected
 	parts
 )
 
@@ -101,7 +100,7 @@ func (l *lead) change(do func()) {
 // describe writes the lead's state into a report. It needs l.mu.
 func (l *lead) describe(r *report) {
 	r.Trouble, r.Archive.Trouble = firstMessage(l.failures[:archiving]...), firstMessage(l.failures[archiving:]...)
-	r.Claim = l.owner.currentClaim()
+	r.Claim, r.Objection = l.owner.currentClaim(), firstMessage(l.owner.objection())
 	if l.owner.refused() != nil { // what the bucket has is not known to be this cluster's
 		r.Upload, r.Base, r.Spans = time.Time{}, time.Time{}, nil
 		return
@@ -168,7 +167,7 @@ func (e *env) openHistory(ctx context.Context) (*Store, error) {
 			return nil, err
 		}
 	}
-	if err := e.checkStaysEncrypted(); err != nil {
+	if err := e.checkFlags(); err != nil {
 		return nil, err
 	}
 	cluster, history := e.Engine.Identity()
@@ -206,7 +205,7 @@ func (l *lead) begin(ctx context.Context) (err error) {
 
 // watchOwnership returns the step that repeats the proof, also on an idle store.
 func (l *lead) watchOwnership() task.Step {
-	compared := time.Now()
+	compared, logged := time.Now(), ""
 	return func(ctx context.Context) (_ task.Next, err error) {
 		if time.Since(compared) < l.tailEvery() {
 			err = l.owner.check(ctx, nil)
@@ -216,11 +215,11 @@ func (l *lead) watchOwnership() task.Step {
 		if err != nil {
 			return task.After(0), err
 		}
-		objection := l.owner.objection()
-		if objection != nil && l.failure(objected) == nil {
-			l.Logger.Warn("the archive has trouble", "reason", objection)
+		if objection := firstMessage(l.owner.objection()); objection != logged {
+			if logged = objection; objection != "" {
+				l.Logger.Warn("the history in the bucket is disputed", "reason", objection)
+			}
 		}
-		l.setFailure(objected, objection)
 		return task.When(l.awaitUnclaimed).OrAfter(l.claimsEvery()), l.rememberSettings(ctx)
 	}
 }

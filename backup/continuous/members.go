@@ -42,10 +42,9 @@ func (l *lead) announceProbe() (probe string) {
 	return probe
 }
 
-func (m *Member) answers() answers {
-	var r report
-	_ = json.Unmarshal(m.Report, &r) // without a report there are no answers
-	return r.Answers
+func (m *Member) report() (r report) {
+	_ = json.Unmarshal(m.Report, &r) // without a report it has neither answers nor flags
+	return r
 }
 
 // checkReaders returns an error unless the members have read the probe. Only the first layer waits
@@ -56,7 +55,7 @@ func (l *lead) checkReaders(probe string, isFirst bool) error {
 		case planted.Is(planted.MembersNotAsked):
 		case !m.Up && isFirst:
 			return firn.Errorf(firn.ErrUnavailable, "archiving begins once every member has read the bucket, and %s is down; start it, or remove it", m.ID)
-		case m.Up && m.answers().Read != probe:
+		case m.Up && m.report().Answers.Read != probe:
 			return firn.Errorf(firn.ErrUnavailable, "no layer is archived, because the member %s has not read the bucket; give it this release and the same --bucket, credentials and key", m.ID)
 		}
 	}
@@ -73,7 +72,7 @@ func (l *lead) unsettled(index uint64) (id string) {
 		return l.Node
 	}
 	for _, m := range l.replica.Members() {
-		if m.answers().Settled < index && !planted.Is(planted.DeletedForMember) {
+		if m.report().Answers.Settled < index && !planted.Is(planted.DeletedForMember) {
 			return m.ID
 		}
 	}

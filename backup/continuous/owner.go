@@ -22,6 +22,8 @@ func (e *env) tailEvery() time.Duration { return 4 * e.claimsEvery() }
 // lease is for how long a listing of the claims permits writes.
 func (e *env) lease() time.Duration { return e.claimsEvery() * 3 / 2 }
 
+const leaseMax = 15 * time.Second
+
 // owner keeps a leader's proof that the history is its cluster's own; see proof.go. Every write and
 // delete of the leader passes [owner.permit].
 type owner struct {
@@ -103,8 +105,12 @@ func (o *owner) check(ctx context.Context, t *tail) error {
 		if hasClaimed {
 			return firn.Errorf(firn.ErrUnavailable, "%s does not list the claim that was just written; backups need a bucket whose listings are consistent", o.Bucket)
 		}
+		wait := w.lease()
+		if isUnclaimed := len(w) == 0 && t != nil && t.end() > 0; isUnclaimed && !o.isWriter {
+			wait = leaseMax
+		}
 		// Of two clusters that claim at once, at least one sees the other in its next listing.
-		if err := o.writeClaim(ctx, w, &r); err != nil {
+		if err := o.writeClaim(ctx, w, &r, wait); err != nil {
 			return err
 		}
 	}
@@ -149,25 +155,28 @@ func (o *owner) renew(listed time.Time, claim firn.ID, w writers) {
 }
 
 // writeClaim commits the term's claim before it puts it into the bucket, so that all later leaders know it.
-func (o *owner) writeClaim(ctx context.Context, w writers, r *bucketRecord) error {
+// The writer before may take the time wait to see it.
+func (o *owner) writeClaim(ctx context.Context, w writers, r *bucketRecord, wait time.Duration) error {
 	applied, _ := o.Engine.Applied()
 	id, isCommitted := r.claimOf(o.term)
 	if !isCommitted || r.Epoch < w.epoch() {
 		id, r.Epoch = r.addClaim(o.term, w), max(r.Epoch, w.epoch())
+		if r.hasMovedTo(o.soleDir()) {
+			r.MovedAt = o.Now()
+		}
+		r.Dir = o.soleDir()
 		if err := r.save(ctx, o.Engine, o.replica, o.term); err != nil {
 			return err
 		}
 	}
-	if err := o.store.putWriter(ctx, writerMarker{kind: claimMarker, epoch: r.Epoch, index: applied, id: id}); err != nil {
+	err := o.store.putWriter(ctx, writerMarker{kind: claimMarker, epoch: r.Epoch, index: applied, lease: o.lease(), id: id})
+	o.mu.Lock()
+	o.quietAt = later(o.quietAt, time.Now().Add(wait)) // also after an error, since the claim may have arrived
+	o.mu.Unlock()
+	if err != nil {
 		return err
 	}
-	earlier := w.of(claimMarker)
-	if len(earlier) > 0 {
-		o.mu.Lock()
-		o.quietAt = time.Now().Add(o.lease())
-		o.mu.Unlock()
-	}
-	if err := o.store.removeWriters(ctx, earlier); err != nil { // the next leader removes them
+	if err := o.store.removeWriters(ctx, w.of(claimMarker)); err != nil { // the next leader removes them
 		o.Logger.Info("the claims of earlier leaders stay in the bucket", "reason", err)
 	}
 	return nil
@@ -176,7 +185,7 @@ func (o *owner) writeClaim(ctx context.Context, w writers, r *bucketRecord) erro
 // refuse ends the leader's writes, and tells the other cluster what it must know.
 func (o *owner) refuse(ctx context.Context, w writers, r *bucketRecord) error {
 	o.mu.Lock()
-	if o.refusal == nil {
+	if o.refusal == nil || r.Epoch < w.epoch() {
 		o.refusal, o.claim = o.errRefused(w, r), firn.ID{}
 	}
 	refusal := o.refusal
@@ -187,7 +196,7 @@ func (o *owner) refuse(ctx context.Context, w writers, r *bucketRecord) error {
 		return refusal
 	case o.isWriter:
 		m.kind, m.position = conflictMarker, o.position
-	case len(o.Engine.ArchivedObjects()) == 0:
+	case r.hasMovedTo(o.soleDir()): // it is the copy, and production need not hear of it
 		return refusal
 	}
 	if slices.ContainsFunc(w.of(m.kind), func(said writerMarker) bool { return said.position <= m.position }) {
@@ -231,8 +240,8 @@ func (o *owner) objection() error {
 	if !o.objected {
 		return nil
 	}
-	return firn.Errorf(firn.ErrConflict, "another cluster with the same history was refused, and needs the archive: one of the two runs on a copy of the other's disks. "+
-		"No archived object is deleted until you run firn bucket claim on the one that is production")
+	return firn.Errorf(firn.ErrConflict, "another cluster with the same history was refused: one of the two runs on a copy of the other's disks. "+
+		"No archived object is deleted and no backup dropped until you run firn bucket claim on the one that is production")
 }
 
 // proveUncontested is the proof for a delete without a delay. A copy of a running, idle cluster's disk
@@ -248,4 +257,13 @@ func (o *owner) proveUncontested(ctx context.Context) error {
 		return err
 	}
 	return o.objection()
+}
+
+// checkNotMoved keeps a copied directory from deleting at once what a stopped original needs.
+func (o *owner) checkNotMoved() error {
+	r, err := readRecord(o.Engine)
+	if until := r.MovedAt.Add(o.deleteDelay()); err == nil && o.Now().Before(until) {
+		return firn.Errorf(firn.ErrConflict, "this node's directory was moved or copied, and the original may need the backups; if this one is production, run firn bucket claim, or wait until %s", timeText(until))
+	}
+	return err
 }

@@ -193,7 +193,10 @@ func TestTwoWritersStopUntilOneIsClaimed(t *testing.T) {
 func TestCopyOfIdleClusterCannotDropItsBackups(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T) {
 		production, _ := newArchivingWorld(t).withArchive(1)
+		production.restartWith(0, func(b *server.Bucket) { b.Every = time.Second })
+		production.backedUp()
 		bases, copied := production.names("/bases/"), production.copyDisk()
+		copied.configs[0].Bucket.Every = 10 * time.Millisecond
 		copied.runCopy()
 		if must(copied.db.PurgeAndDropBackups(t.Context(), firn.ID{}, nil)).Bucket.Dropped {
 			t.Error("the copy has dropped the backups")
@@ -217,7 +220,7 @@ func TestOwnerObjectsWithinTheDelay(t *testing.T) {
 		production.run(0)
 		production.awaitBucketTrouble("has entries")
 		copied.pass(48 * time.Hour)
-		copied.awaitArchiveTrouble("firn bucket claim", func() []string { return nil })
+		copied.awaitWarning("firn bucket claim")
 		if must(copied.db.PurgeAndDropBackups(t.Context(), firn.ID{}, nil)).Bucket.Dropped {
 			t.Error("the copy has dropped the backups in spite of an objection")
 		}
@@ -251,5 +254,58 @@ func TestArchivedObjectsAreGoneByTheReportedDate(t *testing.T) {
 		if delay := c.now().Sub(noticedAt); delay < 24*time.Hour || delay > 30*time.Hour {
 			t.Errorf("the object was deleted %v after its notice", delay)
 		}
+	})
+}
+
+func (c *cluster) moveDirectory() {
+	from := c.configs[0].Dir
+	c.configs[0].Dir += "-moved"
+	check(c.disks[0].Rename(from, c.configs[0].Dir))
+}
+
+func TestCopiedDirectoryDropsNothingUntilItIsClaimed(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		original, ctx := newWorld(t).start(1), t.Context()
+		original.rounds(1)
+		original.stop(0)
+		first, second := original.copyDisk(), original.copyDisk()
+		first.moveDirectory()
+		first.runCopy()
+		if b := must(first.db.PurgeAndDropBackups(ctx, firn.ID{}, nil)).Bucket; !strings.Contains(b.NotDropped, "moved or copied") {
+			t.Errorf("the purge says %+v", b)
+		}
+		second.moveDirectory()
+		second.runCopy()
+		second.awaitBucketTrouble("has entries")
+		if dispute := must(first.store().Dispute(ctx)); dispute != "" {
+			t.Errorf("a copy has objected: %s", dispute)
+		}
+		original.run(0)
+		first.awaitWarning("firn bucket claim")
+		if must(first.store().Dispute(ctx)) == "" {
+			t.Error("a restore would not hear of the original")
+		}
+		must(first.db.ClaimBucket(ctx, false, nil))
+		if b := must(first.db.PurgeAndDropBackups(ctx, firn.ID{}, nil)).Bucket; !b.Dropped {
+			t.Error(b.NotDropped)
+		}
+		first.wantWhole()
+	})
+}
+
+func TestUpgradedCopyLeavesProductionRunning(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t)
+		w.version = command.Version4
+		production := w.start(1)
+		production.rounds(1)
+		copied := production.copyDisk()
+		w.version, copied.network = command.VersionNow, production.network
+		copied.restartWith(0, func(b *server.Bucket) {
+			*b, copied.configs[0].Listen = server.Bucket{}, server.Addresses{Client: "n1:7500", Peer: "n1:7510"}
+			copied.configs[0].Bootstrap = []server.Member{{ID: "n1", Peer: "n1:7510"}}
+		})
+		time.Sleep(5 * time.Second)
+		production.rounds(1)
 	})
 }

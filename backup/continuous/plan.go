@@ -53,7 +53,7 @@ func (s *Store) Plan(ctx context.Context, at firn.Point, base string) (*Plan, er
 		if err != nil {
 			return nil, err
 		}
-		return plan, s.CheckOneWriter(ctx, plan.lastPosition())
+		return plan, s.checkOneWriter(ctx, plan.lastPosition())
 	}
 	i := slices.IndexFunc(bases, func(b Base) bool { return b.Name == base })
 	if i < 0 {
@@ -66,7 +66,7 @@ func (s *Store) Plan(ctx context.Context, at firn.Point, base string) (*Plan, er
 	if err := p.follow(ctx, plan); err != nil {
 		return nil, err
 	}
-	return plan, s.CheckOneWriter(ctx, plan.lastPosition())
+	return plan, s.checkOneWriter(ctx, plan.lastPosition())
 }
 
 // lastPosition returns a position after which the restored store has no event of the backup.

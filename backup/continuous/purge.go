@@ -69,7 +69,7 @@ func (l *lead) controlsExpiry() bool {
 	s, err := Remembered(l.Engine)
 	isElsewhere := s.URL != "" && s.URL != l.Bucket.String()
 	isContested := l.owner.refused() != nil || l.owner.objection() != nil
-	return err == nil && !isElsewhere && !isContested && l.checkStaysEncrypted() == nil
+	return err == nil && !isElsewhere && !isContested && l.checkFlags() == nil
 }
 
 // expiresWithin returns how long the bucket keeps what is purged at this moment.
@@ -139,6 +139,9 @@ func (l *lead) awaitDrop(ctx context.Context, alive func()) error {
 }
 
 func (m *maintainer) drop(ctx context.Context) error {
+	if err := m.lead.owner.checkNotMoved(); err != nil {
+		return err
+	}
 	if err := m.lead.owner.proveUncontested(ctx); err != nil {
 		return err
 	}

@@ -1,9 +1,11 @@
 package continuous
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -22,6 +24,13 @@ type bucketRecord struct {
 	Epoch  uint64  `json:"epoch,omitempty"`  // grows with each firn bucket claim
 	Claims []claim `json:"claims,omitempty"` // the oldest first
 
+	// Dir is the data directory of a cluster that has one node. Another one at a start shows a disk
+	// that was moved or copied; the same one shows nothing.
+	Dir     string    `json:"dir,omitempty"`
+	MovedAt time.Time `json:"moved_at,omitzero"`
+
+	ParentURL string `json:"parent_url,omitempty"` // the bucket of the cluster of which this one is a copy
+
 	index uint64 // at which it was set
 }
 
@@ -36,7 +45,7 @@ type claim struct {
 // arrive there, or be under a prefix to which the cluster returns.
 const claimsKept = 64
 
-// readRecord returns a store's record. A restored store inherits the settings, and a copy nothing.
+// readRecord returns a store's record. A restored store inherits the settings, unless it is a copy.
 func readRecord(e *engine.Engine) (r bucketRecord, _ error) {
 	stored := e.BucketRecord()
 	if stored.Index > 0 {
@@ -47,9 +56,9 @@ func readRecord(e *engine.Engine) (r bucketRecord, _ error) {
 	cluster, history := e.Identity()
 	switch {
 	case r.Cluster != cluster:
-		r = bucketRecord{}
+		r = bucketRecord{ParentURL: cmp.Or(r.Settings.URL, r.ParentURL)}
 	case r.History != history:
-		r = bucketRecord{Settings: r.Settings}
+		r = bucketRecord{Settings: r.Settings, ParentURL: r.ParentURL}
 	}
 	r.Cluster, r.History, r.index = cluster, history, stored.Index
 	for i := range r.Claims {
@@ -101,3 +110,13 @@ func (r *bucketRecord) addClaim(term uint64, inBucket writers) firn.ID {
 }
 
 func (e *env) hasRecord() bool { return e.Engine.ClusterVersion() >= command.VersionBucketRecord }
+
+// soleDir returns [bucketRecord].Dir as it is at present.
+func (e *env) soleDir() string {
+	if len(e.replica.Members()) > 0 {
+		return ""
+	}
+	return e.Dir
+}
+
+func (r *bucketRecord) hasMovedTo(dir string) bool { return r.Dir != "" && dir != "" && r.Dir != dir }

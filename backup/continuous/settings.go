@@ -2,7 +2,6 @@ package continuous
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
@@ -85,13 +84,18 @@ func (e *env) keep() time.Duration {
 	return max(e.Keep, s.Keep)
 }
 
-// checkStaysEncrypted does not depend on the bucket, which may have been emptied.
-func (e *env) checkStaysEncrypted() error {
-	s, err := Remembered(e.Engine)
-	if err != nil || !s.Encrypted || e.Encrypted || s.URL != e.Bucket.String() {
+// checkFlags refuses flags that would do harm. It does not ask the bucket, which may have been emptied.
+func (e *env) checkFlags() error {
+	r, err := readRecord(e.Engine)
+	switch url := e.Bucket.String(); {
+	case err != nil:
 		return err
+	case url == r.ParentURL:
+		return firn.Errorf(firn.ErrInvalid, "%s is for the backups of the cluster of which this one is a copy, so nothing is written there; give the copy a prefix of its own, or no --bucket", url)
+	case url == r.Settings.URL && r.Settings.Encrypted && !e.Encrypted:
+		return firn.Errorf(firn.ErrInvalid, "%s is encrypted, and this node has no --bucket-key, so it writes nothing there; give it the key. If you have decrypted the prefix, run firn bucket confirm", url)
 	}
-	return firn.Errorf(firn.ErrInvalid, "%s is encrypted, and this node has no --bucket-key, so it writes nothing there; give it the key", e.Bucket)
+	return nil
 }
 
 // follow moves the settings towards a leader's flags, and reports whether the record has changed.
@@ -162,10 +166,11 @@ func SettingsWarnings(e *engine.Engine, flags Settings, others []Member) (all []
 		}
 		all = append(all, fmt.Sprintf("this node has %s; restart it with the cluster's flags, or give all nodes the new ones and run firn bucket confirm", differences))
 	}
+	if flags.URL == "" && r.Settings.URL != "" && len(r.Claims) == 0 {
+		all[0] += ". For a drill or staging, restore with --copy instead"
+	}
 	for _, m := range others {
-		var theirs report
-		_ = json.Unmarshal(m.Report, &theirs) // without a report it has no bucket
-		if differences := r.Settings.Differences(theirs.Flags); m.Up && differences != "" {
+		if differences := r.Settings.Differences(m.report().Flags); m.Up && differences != "" {
 			all = append(all, fmt.Sprintf("the member %s has %s", m.ID, differences))
 		}
 	}
@@ -192,6 +197,11 @@ func Confirm(ctx context.Context, e *engine.Engine, leader Replica, flags Settin
 	r, err := readRecord(e)
 	if err != nil || r.Settings == flags {
 		return nil, err
+	}
+	for _, m := range leader.Members() {
+		if m.Up && m.report().Flags != flags {
+			return nil, firn.Errorf(firn.ErrConflict, "the member %s has other flags for the bucket than the leader; give all nodes the same first. firn status shows the differences", m.ID)
+		}
 	}
 	if flags.URL != "" {
 		effects = append(effects, fmt.Sprintf("the cluster keeps its backups in %s for %s", flags.URL, durationText(flags.Keep)))

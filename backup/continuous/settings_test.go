@@ -63,9 +63,12 @@ func TestForgottenBucketIsReported(t *testing.T) {
 		if e := c.erase(firn.EraseRequest{Stream: "s-1", Purge: true}); e.BackupsUntil.Before(c.now().Add(72 * time.Hour)) {
 			t.Errorf("the erasure says that backups have the values until %v", e.BackupsUntil)
 		}
+		_, err := c.db.ConfirmBucket(ctx, false, nil)
+		c.wantError(err, firn.ErrConflict, "other flags")
 		for i := range 2 {
 			c.restartWith(i, func(b *server.Bucket) { *b = server.Bucket{} })
 		}
+		time.Sleep(3 * time.Second) // for the members' reports
 		must(c.db.ConfirmBucket(ctx, false, nil))
 		testenv.Await(t, "the warnings to end", func() bool { return c.warnings() == "" })
 	})

@@ -33,7 +33,8 @@ type Status struct {
 	Notice  string `json:"notice,omitempty"`  // shown if there is no advice. Nobody can change it, so it is no warning
 
 	// Claim is that of the leader, while it has proof that the history is its cluster's own.
-	Claim firn.ID `json:"claim,omitzero"`
+	Claim     firn.ID `json:"claim,omitzero"`
+	Objection string  `json:"objection,omitempty"` // of a refused cluster; everybody may see it
 
 	Archive ArchiveStatus `json:"archive,omitzero"`
 
@@ -157,6 +158,9 @@ func (b *Backer) Warnings() (all []string) {
 	}
 	if s.Archive.Trouble != "" {
 		all = append(all, "the archive has trouble; firn bucket status says what to do")
+	}
+	if s.Objection != "" {
+		all = append(all, s.Objection)
 	}
 	if s.Advice != "" {
 		all = append(all, "a setting of the bucket endangers its backups; see firn bucket status")

@@ -1,6 +1,7 @@
 package continuous
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -178,13 +179,13 @@ func (t *takeover) isContested() bool {
 func (t *takeover) effects() []string {
 	all := []string{fmt.Sprintf("this cluster owns the history %v in %s, and every other cluster with that history is refused", t.store.ID, t.Bucket)}
 	if len(t.markers.of(objectionMarker)) > 0 {
-		all = append(all, "archived objects are no longer kept for the other cluster")
+		all = append(all, "nothing is kept for the cluster that was refused")
 	}
 	if !t.isContested() {
 		return all
 	}
 	if t.logObjects > 0 {
-		all = append(all, fmt.Sprintf("the log after %v is deleted, up to %v: objects: %d", t.common, t.last, t.logObjects))
+		all = append(all, fmt.Sprintf("the bucket's log after %v is deleted; it ends at %v", t.common, t.last))
 	}
 	for _, b := range t.bases {
 		all = append(all, fmt.Sprintf("the base %s is deleted", b.Name))
@@ -203,7 +204,8 @@ func (t *takeover) run(ctx context.Context) error {
 		if err := t.store.putWriter(ctx, stop); err != nil {
 			return err
 		}
-		if err := sleep.For(ctx, t.lease()+t.claimsEvery()/2); err != nil { // the other's lease, and its last upload
+		lease := cmp.Or(t.markers.lease(), leaseMax)
+		if err := sleep.For(ctx, lease+lease/3); err != nil { // with some time for the other's last upload
 			return err
 		}
 		if err := t.survey(ctx); err != nil {
@@ -218,12 +220,12 @@ func (t *takeover) run(ctx context.Context) error {
 		return err
 	}
 	applied, _ := t.Engine.Applied()
-	r.Epoch = stop.epoch
+	r.Epoch, r.Dir, r.MovedAt = stop.epoch, t.soleDir(), time.Time{}
 	id := r.addClaim(t.term, markers)
 	if err := r.save(ctx, t.Engine, t.replica, t.term); err != nil {
 		return err
 	}
-	if err := t.store.putWriter(ctx, writerMarker{kind: claimMarker, epoch: r.Epoch, index: applied, id: id}); err != nil {
+	if err := t.store.putWriter(ctx, writerMarker{kind: claimMarker, epoch: r.Epoch, index: applied, lease: t.lease(), id: id}); err != nil {
 		return err
 	}
 	return t.store.removeWriters(ctx, markers)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
@@ -18,7 +19,7 @@ type markerKind string
 const (
 	claimMarker     markerKind = "claim"     // it writes to the history
 	conflictMarker  markerKind = "conflict"  // another has written while it did, so all must stop
-	objectionMarker markerKind = "objection" // it is refused, and needs archived objects of the history
+	objectionMarker markerKind = "objection" // it is refused, and may be production all the same
 )
 
 // writerMarker is an object whose name is all of its meaning, so that one listing reads them all.
@@ -27,18 +28,21 @@ type writerMarker struct {
 	epoch    uint64
 	index    uint64        // of a claim: its cluster has written no entry up to here that others lack
 	position firn.Position // of a conflict: up to here the backups have one writer's events
+	lease    time.Duration // of a claim: within this time its leader sees any other marker, or stops
 	id       firn.ID
 }
 
 func (m writerMarker) String() string {
-	return fmt.Sprintf("%s.%d.%d.%d.%v", m.kind, m.epoch, m.index, m.position, m.id)
+	return fmt.Sprintf("%s.%d.%d.%d.%d.%v", m.kind, m.epoch, m.index, m.position, m.lease.Milliseconds(), m.id)
 }
 
 func parseWriterMarker(name string) (m writerMarker, ok bool) {
 	var id string
-	if _, err := fmt.Sscan(strings.ReplaceAll(name, ".", " "), &m.kind, &m.epoch, &m.index, &m.position, &id); err != nil {
+	var millis int64
+	if _, err := fmt.Sscan(strings.ReplaceAll(name, ".", " "), &m.kind, &m.epoch, &m.index, &m.position, &millis, &id); err != nil {
 		return m, false
 	}
+	m.lease = time.Duration(millis) * time.Millisecond
 	err := m.id.UnmarshalText([]byte(id))
 	return m, err == nil && m.String() == name
 }
@@ -94,13 +98,21 @@ func (w writers) has(kind markerKind, id firn.ID) bool {
 	return slices.ContainsFunc(w.of(kind), func(m writerMarker) bool { return m.id == id })
 }
 
+// lease returns how long the leaders with claims may take to see a new marker.
+func (w writers) lease() (longest time.Duration) {
+	for _, m := range w {
+		longest = max(longest, m.lease)
+	}
+	return min(longest, leaseMax)
+}
+
 // foreignTo returns the claims that a cluster has not made.
 func (w writers) foreignTo(r *bucketRecord) writers {
 	return slices.DeleteFunc(w.of(claimMarker), func(m writerMarker) bool { return r.hasClaim(m.id) })
 }
 
-// CheckOneWriter returns an ErrDamaged if two clusters may have written the backups up to a position.
-func (s *Store) CheckOneWriter(ctx context.Context, to firn.Position) error {
+// checkOneWriter returns an ErrDamaged if two clusters may have written the backups up to a position.
+func (s *Store) checkOneWriter(ctx context.Context, to firn.Position) error {
 	all, err := s.writers(ctx)
 	if err != nil {
 		return err
@@ -113,7 +125,16 @@ func (s *Store) CheckOneWriter(ctx context.Context, to firn.Position) error {
 		return nil
 	}
 	return firn.Errorf(firn.ErrDamaged, "two clusters from copies of one disk have written to the history %v, so its newest events may be those of either; "+
-		"run firn bucket claim on the one that is production. Without that, %s", s.ID, lastGood(Point{Position: common}))
+		"run firn bucket claim on the one that is production. Without that, %s; the other cluster's erasures are then repeated too, unless you give --skip-erasure", s.ID, lastGood(Point{Position: common}))
+}
+
+// Dispute says why the history's backups may be those of a copy; "" if nobody has said so.
+func (s *Store) Dispute(ctx context.Context) (string, error) {
+	all, err := s.writers(ctx)
+	if len(all.of(conflictMarker))+len(all.of(objectionMarker)) == 0 {
+		return "", err
+	}
+	return fmt.Sprintf("two clusters from copies of one disk have the history %v, so its newest events and erasures may be the copy's; run firn bucket claim on the one that is production", s.ID), nil
 }
 
 // CheckClaim returns an ErrConflict if the history has a continuous backup, unless a claim is its

@@ -111,3 +111,11 @@ func openHistories(s *session, b bucket.Bucket) ([]*continuous.Store, error) {
 	}
 	return stores, nil
 }
+
+func (s *session) warnOfDispute(store *continuous.Store) error {
+	dispute, err := store.Dispute(s.ctx)
+	if dispute != "" {
+		fmt.Fprintf(s.err, "warning: %s\n", dispute)
+	}
+	return err
+}

@@ -10,7 +10,7 @@ import (
 // heldUntil says for how long a bucket holds purged data.
 func heldUntil(t time.Time) string {
 	if t.Equal(bucket.NoKnownEnd()) {
-		return "with no known end: it keeps old versions of objects, or its settings cannot be read (see firn bucket status)"
+		return "with no known end (firn bucket status says why; once that is repaired, purge again for a date)"
 	}
 	return "until about " + t.UTC().Format(time.RFC3339)
 }
