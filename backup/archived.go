@@ -80,12 +80,18 @@ func (m *Manifest) Copies() map[string]File {
 	return copies
 }
 
-// ObjectsInBucket returns the names of the archived objects of which the backup has no copy.
+// NotCopied returns the archived objects of which the backup has no copy.
+func (m *Manifest) NotCopied() []Object {
+	return slices.DeleteFunc(slices.Clone(m.Archived), func(o Object) bool {
+		_, isCopied := m.find(o.File)
+		return isCopied
+	})
+}
+
+// ObjectsInBucket returns the names of [Manifest.NotCopied].
 func (m *Manifest) ObjectsInBucket() (names []string) {
-	for _, o := range m.Archived {
-		if _, found := m.find(o.File); !found {
-			names = append(names, o.Name)
-		}
+	for _, o := range m.NotCopied() {
+		names = append(names, o.Name)
 	}
 	return names
 }

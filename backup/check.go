@@ -25,6 +25,11 @@ func CheckComplete(ctx context.Context, s Storage, m *Manifest) error {
 	return nil
 }
 
+// CheckFile reads all of a file. The error is an ErrDamaged if it is missing or has changed.
+func CheckFile(ctx context.Context, s Storage, f File) error {
+	return checkFile(ctx, s, f, io.Discard, func(int64) {})
+}
+
 // checkFile copies one file to w. The error is an ErrDamaged if it is missing or has changed.
 func checkFile(ctx context.Context, s Storage, f File, w io.Writer, progress func(bytes int64)) error {
 	r, err := s.OpenFile(ctx, f, 0, f.Bytes+1) // one more byte shows that it has grown
@@ -85,7 +90,7 @@ func errCorruptFile(cause error) error {
 // an unfinished backup has left, and every later attempt would share it.
 func explainNoStore(ctx context.Context, s Storage, read []File, cause error) error {
 	for _, f := range read {
-		err := checkFile(ctx, s, f, io.Discard, func(int64) {})
+		err := CheckFile(ctx, s, f)
 		if errors.Is(err, firn.ErrDamaged) {
 			return errCorruptFile(err)
 		}

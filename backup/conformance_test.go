@@ -154,7 +154,9 @@ func (tr *trial) take(image imageFunc) (*backup.Manifest, error) {
 	defer taking.Close()
 	tr.taken = tr.taken.Add(time.Minute)
 	from := backup.Source{Node: "n1", Taken: tr.taken, Objects: tr.objects}
-	m, err := taking.Receive(tr.t.Context(), bytes.NewReader(image(taking.Held())), from, func(int64) {})
+	m, err := taking.WithRepair(func() (*backup.Manifest, error) {
+		return taking.Receive(tr.t.Context(), bytes.NewReader(image(taking.Held())), from, func(int64) {})
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -275,9 +277,13 @@ func checkCorruptSharedFile(tr *trial) {
 	for _, f := range tr.first.Files {
 		tr.write(tr.path(f), bytes.Repeat([]byte("?"), int(f.Bytes)))
 	}
-	tr.wantRefused(tr.store.image, firn.ErrDamaged, tr.files)
 	tr.beforeRead = func() error { return firn.Errorf(firn.ErrDamaged, "it cannot be decrypted") }
 	tr.wantRefused(tr.store.image, firn.ErrDamaged, "remove it")
+	tr.beforeRead = func() error { return nil }
+	for _, f := range tr.first.Files {
+		tr.write(tr.path(f), bytes.Repeat([]byte("?"), len(tr.read(tr.path(f)))))
+	}
+	check(tr.extract(must(tr.take(tr.store.image))))
 }
 
 func checkResizedFileIsReplaced(tr *trial) {

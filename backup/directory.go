@@ -44,10 +44,10 @@ func (d directory) OpenFile(_ context.Context, f File, offset, length int64) (io
 	}{io.NewSectionReader(file, offset, length), file}, nil
 }
 
-// CheckLayers fails for any name, because a directory has only copies.
-func (d directory) CheckLayers(_ context.Context, names []string) error {
-	if len(names) > 0 {
-		return errNoCopy(names[0])
+// CheckLayers fails for any object, because a directory has only copies.
+func (d directory) CheckLayers(_ context.Context, objects []Object) error {
+	if len(objects) > 0 {
+		return errNoCopy(objects[0].Name)
 	}
 	return nil
 }

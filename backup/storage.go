@@ -20,8 +20,9 @@ type Storage interface {
 	// ErrDamaged if the file is missing.
 	OpenFile(ctx context.Context, f File, offset, length int64) (io.ReadCloser, error)
 
-	// CheckLayers returns an ErrDamaged unless some archived objects are there under their own names.
-	CheckLayers(ctx context.Context, names []string) error
+	// CheckLayers returns an ErrDamaged unless some archived objects are there under their own names,
+	// have their sizes, and can be decrypted. It does not read them in full.
+	CheckLayers(ctx context.Context, objects []Object) error
 
 	// CheckErasures returns an ErrDamaged if an erasure that a restore must repeat is corrupt.
 	CheckErasures(ctx context.Context) error

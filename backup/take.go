@@ -17,6 +17,8 @@ type Taking struct {
 	held   map[Sum]int64
 	copies map[string]File // of archived objects, by their names as files
 
+	madeNoStore bool // an image was intact, but the stored files were not
+
 	// LastNode is the node of the previous backup; "": not known. Each node has files of its own,
 	// so only this one can leave some out.
 	LastNode string
@@ -49,6 +51,19 @@ func (t *Taking) Close() error { return t.target.Close() }
 // Held returns the files that the node need not send, with their sizes. The map
 // must not be changed.
 func (t *Taking) Held() map[Sum]int64 { return t.held }
+
+// WithRepair calls receive, which asks a node for an image without the held files, and passes it to
+// [Taking.Receive]. If the result is corrupt, a held file may be the cause. It then calls receive
+// once more with no file held, so that the target replaces those that are corrupt.
+func (t *Taking) WithRepair(receive func() (*Manifest, error)) (*Manifest, error) {
+	shares := len(t.held) > 0
+	m, err := receive()
+	if !shares || !t.madeNoStore {
+		return m, err
+	}
+	t.held, t.Copied, t.Shared = map[Sum]int64{}, 0, 0
+	return receive()
+}
 
 // Source describes where an image comes from, which the image itself does not
 // say.
@@ -84,6 +99,7 @@ func (t *Taking) Receive(ctx context.Context, image io.Reader, from Source, prog
 		progress(t.Copied + t.Shared)
 	}
 	if m.Time, err = checkStore(ctx, t.target, m); err != nil {
+		t.madeNoStore = errors.Is(err, firn.ErrDamaged)
 		return nil, err
 	}
 	if err := t.target.Commit(ctx, m); err != nil {

@@ -5,13 +5,14 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn"
 )
 
 // Verify checks all backups of some storages. It reads every file once and compares it with the
-// manifests, opens each backup as a store, reads the erasures, and checks that archived objects
-// without a copy exist. It calls progress with the number of bytes that are done, and of all bytes.
+// manifests, opens each backup as a store, reads the erasures, and opens the archived objects
+// without a copy. It calls progress with the number of bytes that are done, and of all bytes.
 //
 // faults describes what is corrupt or missing; err says why the check itself failed.
 func Verify(ctx context.Context, progress func(done, total int64), storages ...Storage) (list []Listed, faults []string, err error) {
@@ -70,16 +71,16 @@ func (v *verifier) verifyStorage(ctx context.Context, s Storage, list []Listed) 
 		return err
 	}
 	var readable []*Manifest
-	var layers []string
+	var layers []Object
 	for i := range list {
 		if list[i].Err != nil {
 			v.faults = append(v.faults, list[i].Err.Error())
 			continue
 		}
 		readable = append(readable, &list[i].Manifest)
-		layers = append(layers, list[i].ObjectsInBucket()...)
+		layers = append(layers, list[i].NotCopied()...)
 	}
-	slices.Sort(layers)
+	slices.SortFunc(layers, func(a, b Object) int { return strings.Compare(a.Name, b.Name) })
 	if err := v.record("", s.CheckLayers(ctx, slices.Compact(layers))); err != nil {
 		return err
 	}

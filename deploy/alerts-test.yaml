@@ -35,6 +35,7 @@ tests:
       - {series: 'firn_bucket_lag_seconds{job="firn", instance="n1"}', values: 1x100 0+15x6 0x372}
       - {series: 'firn_bucket_lag_seconds{job="firn", instance="n2"}', values: 0+15x480}
       - {series: 'firn_bucket_trouble{job="firn", instance="n1"}', values: 0x100 1x6 0x372}
+      - {series: 'firn_bucket_check_age_seconds{job="firn", instance="n1"}', values: _x4 45x476}
       - {series: 'firn_backup_age_seconds{job="firn", instance="n1"}', values: 80000+15x480}
       - {series: 'firn_backup_age_seconds{job="firn", instance="n2"}', values: 900000+15x480}
       - {series: 'firn_certificate_days_left{job="firn", instance="n1", certificate="node"}', values: 300x480}
@@ -193,10 +194,27 @@ tests:
         exp_samples:
           - {labels: '{alertname="FirnBucketLags"}', value: 1}
           - {labels: '{alertname="FirnBucketTrouble"}', value: 1}
+          - {labels: '{alertname="FirnBucketUnchecked"}', value: 1}
       - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~".*Backup.*"})
         eval_time: 27h
         exp_samples:
           - {labels: '{alertname="FirnBackupOld"}', value: 1}
+
+  - name: a loss is repaired at once, and later the checks stop
+    interval: 1m
+    input_series:
+      - {series: 'firn_bucket_trouble{job="firn", instance="n1"}', values: 0x120}
+      - {series: 'firn_bucket_loss_age_seconds{job="firn", instance="n1"}', values: 0+60x120}
+      - {series: 'firn_bucket_check_age_seconds{job="firn", instance="n1"}', values: 30x90 90+60x30}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~".*Bucket.*"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="FirnBucketLoss"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~".*Bucket.*"})
+        eval_time: 110m
+        exp_samples:
+          - {labels: '{alertname="FirnBucketUnchecked"}', value: 1}
 
   - name: a read meets a missing object, and later the archive is away
     interval: 1m

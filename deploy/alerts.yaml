@@ -108,6 +108,17 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "the continuous backup needs attention; firn bucket status"}
 
+      - alert: FirnBucketUnchecked
+        expr: count by (job) (firn_bucket_trouble) unless on (job) firn_bucket_check_age_seconds < 180
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "no check of the bucket finishes, so its backups may be incomplete; firn bucket status"}
+
+      - alert: FirnBucketLoss
+        expr: min by (job) (firn_bucket_loss_age_seconds) < 3600
+        labels: {severity: warning}
+        annotations: {summary: "objects in the bucket were missing or unreadable, and earlier points may be lost; firn bucket status"}
+
       - alert: FirnArchiveLoss
         expr: sum by (job) (increase(firn_archive_losses_total[1h])) > 0
         labels: {severity: critical}

@@ -17,6 +17,7 @@ func wireBucket(s *continuous.Status) *wire.BucketStatus {
 	b := &wire.BucketStatus{
 		URL: s.URL, Endpoint: s.Endpoint, Keep: s.Keep, Lag: s.Lag, Upload: s.Upload, Base: s.Base,
 		Stranded: s.Stranded, Trouble: s.Trouble, Advice: cmp.Or(s.Advice, s.Notice),
+		Checked: s.Checked, Unopened: uint64(s.Unopened), Loss: s.Loss, LossFound: s.LossFound,
 	}
 	for _, span := range s.Spans {
 		b.Spans = append(b.Spans, wire.BucketSpan{From: span.From.Position, FromTime: span.From.Time, To: span.To.Position, ToTime: span.To.Time})
@@ -27,13 +28,20 @@ func wireBucket(s *continuous.Status) *wire.BucketStatus {
 // backupFigures sets the metrics of backups.
 func (n *Node) backupFigures(f *metrics.Figures) {
 	s, single := n.backupStatus()
+	now := n.env.Now()
 	if s != nil {
 		f.Bucket = &metrics.Bucket{Lag: s.Lag, Trouble: s.Trouble != "" || s.Advice != ""}
+		f.Bucket.CheckAge, f.Bucket.LossAge = ageOf(s.Checked, now), ageOf(s.LossFound, now)
 	}
-	now := n.env.Now()
-	if last := lastBackup(s, single, now); !last.IsZero() {
-		f.BackupAge = new(max(0, now.Sub(last)))
+	f.BackupAge = ageOf(lastBackup(s, single, now), now)
+}
+
+// ageOf returns nil for the zero time.
+func ageOf(t, now time.Time) *time.Duration {
+	if t.IsZero() {
+		return nil
 	}
+	return new(max(0, now.Sub(t)))
 }
 
 // lastBackup returns the latest moment that a backup of either kind can restore; zero if
@@ -41,7 +49,7 @@ func (n *Node) backupFigures(f *metrics.Figures) {
 func lastBackup(s *continuous.Status, single, now time.Time) time.Time {
 	var newest time.Time
 	switch {
-	case s == nil || s.Base.IsZero():
+	case s == nil || s.Base.IsZero() || s.Checked.IsZero():
 	case s.Stranded:
 		newest = s.Base
 		if n := len(s.Spans); n > 0 && s.Spans[n-1].To.Time.After(newest) {
@@ -51,6 +59,9 @@ func lastBackup(s *continuous.Status, single, now time.Time) time.Time {
 		newest = s.Upload
 	default:
 		newest = now.Add(-s.Lag)
+	}
+	if s != nil && s.Trouble != "" && s.Intact.Before(newest) { // nothing later was observed
+		newest = s.Intact
 	}
 	if single.After(newest) {
 		return single

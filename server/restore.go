@@ -64,6 +64,9 @@ type RestoreOptions struct {
 	// any are left, and must see to it that their objects stay for the new history.
 	KeepArchived func(history firn.ID, objects []ArchivedObject) error
 
+	// VerifyArchived reads and checks every event of the layers that KeepArchived has accepted.
+	VerifyArchived bool
+
 	// Progress is called with the number of events that were verified, and of all
 	// events.
 	Progress func(done, total uint64)
@@ -217,7 +220,7 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 		err = verifyRestored(ctx, e, o.Progress, &done)
 	}
 	if err == nil {
-		err = keepArchived(e, o, &done)
+		err = keepArchived(ctx, e, o, &done)
 	}
 	if err = errors.Join(err, e.Close(), fatal); err != nil {
 		return done, damaged("the store", err)

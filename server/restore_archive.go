@@ -26,7 +26,7 @@ func unarchive(ctx context.Context, d *dataDir, o *RestoreOptions) error {
 }
 
 // keepArchived hands the archived objects that the restored store needs to the caller.
-func keepArchived(e *engine.Engine, o *RestoreOptions, done *Restored) error {
+func keepArchived(ctx context.Context, e *engine.Engine, o *RestoreOptions, done *Restored) error {
 	objects := e.ArchivedObjects()
 	switch done.ArchivedLayers = len(objects); {
 	case len(objects) == 0:
@@ -34,7 +34,14 @@ func keepArchived(e *engine.Engine, o *RestoreOptions, done *Restored) error {
 	case o.KeepArchived == nil:
 		return firn.Errorf(firn.ErrInvalid, "the store has archived layers, and the restore cannot read them; set RestoreOptions.Archive")
 	}
-	return o.KeepArchived(done.History, objects)
+	if err := o.KeepArchived(done.History, objects); err != nil || !o.VerifyArchived {
+		return err
+	}
+	report, err := e.VerifyArchive(ctx, o.Progress)
+	if err == nil && len(report.Faults) > 0 {
+		return firn.Errorf(firn.ErrDamaged, "%s (and %d more)", report.Faults[0].Text, len(report.Faults)-1)
+	}
+	return err
 }
 
 // removeCachedPages empties the engine's cache of the archive. The objects that the restore has read

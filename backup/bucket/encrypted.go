@@ -32,18 +32,14 @@ func WithKey(b Bucket, keyFile string) (Bucket, error) {
 	return k, nil
 }
 
-// IsPlain reports whether b is known to store objects as they are, and so with their own sizes.
-func IsPlain(b Bucket) bool {
-	k, ok := b.(*keyed)
-	return ok && k.recipient == nil
-}
-
 type keyed struct {
 	Bucket
 	keyFile    string
 	identities []age.Identity
 	recipient  age.Recipient // nil: no encryption
 	payloads   payloadCache
+
+	acceptsPlain bool
 }
 
 func (k *keyed) Put(ctx context.Context, name string, body io.ReaderAt, size int64) error {
@@ -102,6 +98,9 @@ func (k *keyed) Get(ctx context.Context, name string) (io.ReadCloser, error) {
 		if source.err != nil {
 			return source.err
 		}
+		if IsKeyError(err) {
+			return err
+		}
 		if known, ok := errors.AsType[*firn.Error](err); ok {
 			return known
 		}
@@ -120,11 +119,11 @@ func (k *keyed) errDamaged(name string) error {
 }
 
 func (k *keyed) errPlain(name string) error {
-	return firn.Errorf(firn.ErrInvalid, "%s/%s is not encrypted, but a key was given; read it without --bucket-key, and use a new prefix for encrypted backups", k, name)
+	return keyErrorf(ErrPlain, "%s/%s is not encrypted, but a key was given; leave out --bucket-key, or encrypt the prefix with firn bucket rekey --encrypt", k, name)
 }
 
 func (k *keyed) errOtherKey(name string) error {
-	return firn.Errorf(firn.ErrInvalid, "%s/%s is encrypted for another key, or its header is damaged; add the key that wrote it to %s", k, name, k.keyFile)
+	return keyErrorf(ErrOtherKey, "%s/%s is encrypted for another key, or its header is damaged; add the key that wrote it to %s", k, name, k.keyFile)
 }
 
 // content returns what was put, given what is stored.
@@ -134,8 +133,8 @@ func (k *keyed) content(name string, stored *bufio.Reader) (io.Reader, error) {
 	case err != nil && !errors.Is(err, io.EOF):
 		return nil, err
 	case k.recipient == nil && string(start) == ageIntro:
-		return nil, firn.Errorf(firn.ErrInvalid, "%s/%s is encrypted; give its key with --bucket-key FILE", k, name)
-	case k.recipient == nil:
+		return nil, keyErrorf(ErrNoKey, "%s/%s is encrypted; give its key with --bucket-key FILE", k, name)
+	case k.recipient == nil, k.acceptsPlain && (len(start) == 0 || !resemblesIntro(start)):
 		return stored, nil
 	case !resemblesIntro(start):
 		return nil, k.errPlain(name)

@@ -77,6 +77,15 @@ func (k *keyed) GetRange(ctx context.Context, name string, offset, length int64)
 			return r, err
 		}
 	}
+	r, err := k.openRangeWithHead(ctx, name, offset, length)
+	if errors.Is(err, firn.ErrDamaged) { // it may have been replaced between the two requests
+		return k.openRangeWithHead(ctx, name, offset, length)
+	}
+	return r, err
+}
+
+// openRangeWithHead asks for the header and the range at the same time.
+func (k *keyed) openRangeWithHead(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error) {
 	var p payload
 	var err error
 	var head sync.WaitGroup

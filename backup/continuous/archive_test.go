@@ -369,7 +369,9 @@ func TestLeaderChangesAtEachStepOfTheArchive(t *testing.T) {
 		for _, point := range points {
 			c.wantState(point, "")
 		}
-		changeAt("list", "/holds/", 0, func() { c.stray(1); c.append(1, "x"); c.pass(25 * time.Hour) })
+		var stray string
+		changeAt("list", "/holds/", 0, func() { stray = c.stray(1); c.append(1, "x"); c.pass(25 * time.Hour) })
+		c.awaitDeleted(stray) // so that its delay ends in the next step
 		changeAt("delete", "/layers/", 0, func() { c.stray(1); c.stray(2); c.append(1, "x"); c.pass(50 * time.Hour) })
 		testenv.Await(t, "one object for each layer", func() bool { c.pass(time.Minute); return len(c.objects()) == c.dropped() })
 		c.awaitDeleted(replaced[0])

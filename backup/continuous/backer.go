@@ -87,6 +87,7 @@ type Backer struct {
 	stop      context.CancelFunc
 	running   sync.WaitGroup
 	hurried   chan struct{}
+	started   time.Time
 
 	turn *semaphore.Weighted // is held by a lead, or by a takeover between two
 
@@ -113,7 +114,7 @@ const marksMax = 4096
 // New returns a node's part. It does nothing before Start.
 func New(o Options) *Backer {
 	now := o.Now()
-	b := &Backer{env: &env{Options: o}, hurried: make(chan struct{}, 1), sampled: now, heard: now, report: report{Status: Status{URL: o.Bucket.String()}}}
+	b := &Backer{env: &env{Options: o}, hurried: make(chan struct{}, 1), started: now, sampled: now, heard: now, report: report{Status: Status{URL: o.Bucket.String()}}}
 	b.turn = semaphore.NewWeighted(1)
 	b.responder = &responder{env: b.env, requests: b.requests}
 	return b
@@ -177,8 +178,8 @@ func (b *Backer) runLead(ctx context.Context, term uint64) {
 	}
 	b.learn()
 	owner, fenced := newOwner(b.env, term, b.newestReport().Uploaded), *b.env
-	fenced.Bucket = bucket.Fenced(b.Bucket, owner.permit)
 	l := &lead{env: &fenced, backer: b, owner: owner, stop: stop, term: term, uploads: b.uploads, woken: make(chan struct{}, 1), drops: make(chan chan error), ended: make(chan struct{})}
+	fenced.Bucket = bucket.Fenced(b.Bucket, l.permit)
 	defer close(l.ended)
 	l.publish(func(r *report) { b.lead, r.Trouble, r.Archive, r.Requests = l, "", ArchiveStatus{}, requests{} })
 	defer l.publish(func(*report) { b.lead = nil })

@@ -100,7 +100,7 @@ func (c *collector) collect(ctx context.Context, sweep bool, delay time.Duration
 		}
 		sweep = sweep || len(c.holds) == 0
 	}
-	forgot, err := c.forget(ctx)
+	forgot, err := c.forget(ctx, false)
 	if err != nil || !forgot && !sweep {
 		return err
 	}
@@ -122,7 +122,7 @@ func (c *collector) listHolds(ctx context.Context) error {
 }
 
 // forget takes the objects that this history no longer needs off the list of retired ones.
-func (c *collector) forget(ctx context.Context) (forgot bool, _ error) {
+func (c *collector) forget(ctx context.Context, dropsBackups bool) (forgot bool, _ error) {
 	retired, err := c.Engine.RetiredObjects()
 	if err != nil {
 		return false, err
@@ -130,8 +130,12 @@ func (c *collector) forget(ctx context.Context) (forgot bool, _ error) {
 	left := len(retired)
 	defer c.lead.publish(func(r *report) { r.Archive.Retired = left })
 	c.waitsFor = ""
-	if retired = c.notInBackups(retired, c.lead.knownBases()); len(retired) == 0 {
-		return false, nil
+	retired = c.notInBackups(retired, c.lead.knownBases())
+	if !dropsBackups {
+		retired, err = c.lead.retiredHere(ctx, retired)
+	}
+	if err != nil || len(retired) == 0 {
+		return false, err
 	}
 	newest := uint64(0)
 	for _, o := range retired {
@@ -295,7 +299,7 @@ func (c *collector) drop(ctx context.Context, only Base) error {
 	for end := time.Now().Add(dropWait); ; {
 		running := c.lead.uploads.names()
 		uploads = slices.DeleteFunc(uploads, func(name string) bool { return !slices.Contains(running, name) })
-		if _, err := c.forget(ctx); err != nil {
+		if _, err := c.forget(ctx, true); err != nil {
 			return err
 		}
 		isDown := slices.ContainsFunc(c.replica.Members(), func(m Member) bool { return m.ID == c.waitsFor && !m.Up })

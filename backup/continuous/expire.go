@@ -81,10 +81,14 @@ func (m *maintainer) removeBefore(ctx context.Context, oldest Base, written time
 	if err := m.lead.checkAlone(ctx); err != nil {
 		return err
 	}
+	m.lead.change(func() { m.lead.expiredBefore = oldest })
 	if err := m.lead.store.removeBefore(ctx, oldest, written); err != nil {
 		return fmt.Errorf("removing old backups: %w", err)
 	}
 	m.Logger.Info("the backups before a base are removed from the bucket", "base", oldest.Name, "keep", durationText(m.keep()))
 	m.oldest, m.expiredAt = oldest.Name, m.Now()
-	return m.setBases(ctx, slices.DeleteFunc(m.lead.knownBases(), func(b Base) bool { return compareBases(b, oldest) < 0 }), func() {})
+	m.lead.changeBases(func(known *inventory) {
+		known.bases = slices.DeleteFunc(known.bases, func(b Base) bool { return compareBases(b, oldest) < 0 })
+	})
+	return nil
 }

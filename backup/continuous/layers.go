@@ -5,11 +5,13 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/planted"
 )
 
@@ -43,7 +45,7 @@ func historyOf(name string) (id firn.ID) {
 // layerListing tells which objects of archived layers are in a bucket. It lists each history once.
 type layerListing struct {
 	store *Store
-	names map[firn.ID]map[string]bool
+	names map[firn.ID]map[string]bool // false: it is frozen
 }
 
 func (s *Store) listLayers() *layerListing {
@@ -59,7 +61,7 @@ func (l *layerListing) of(ctx context.Context, history firn.ID) (map[string]bool
 		if err != nil {
 			return nil, err
 		}
-		names[o.Name] = true
+		names[o.Name] = !o.Frozen
 	}
 	l.names[history] = names
 	return names, nil
@@ -79,57 +81,76 @@ func (l *layerListing) missing(ctx context.Context, names ...string) (missing []
 	return missing, nil
 }
 
-// CheckLayers returns an ErrDamaged if the bucket lacks one of some objects of archived layers.
-func (s *Store) CheckLayers(ctx context.Context, names []string) error {
-	missing, err := s.listLayers().missing(ctx, names...)
-	if err != nil || len(missing) == 0 {
+// openLayers checks the size and the key of some archived objects, and returns the fault or nil of each.
+func (s *Store) openLayers(ctx context.Context, objects []backup.Object) ([]error, error) {
+	listing, isFrozen := s.listLayers(), make([]bool, len(objects))
+	for i, o := range objects {
+		names, err := listing.of(ctx, historyOf(o.Name))
+		if err != nil {
+			return nil, err
+		}
+		isReadable, isListed := names[o.Name]
+		isFrozen[i] = isListed && !isReadable
+	}
+	return findFaults(ctx, len(objects), func(ctx context.Context, i int) error {
+		err := s.checkEnd(ctx, objects[i].Name, objects[i].Bytes) // some providers list a thawed object as frozen
+		if isFrozen[i] && errors.Is(err, firn.ErrUnavailable) {
+			return s.errFrozen(objects[i].Name)
+		}
+		return err
+	})
+}
+
+// CheckLayers implements [backup.Storage].
+func (s *Store) CheckLayers(ctx context.Context, objects []backup.Object) error {
+	faults, err := s.openLayers(ctx, objects)
+	if err != nil {
 		return err
 	}
-	return s.errMissingLayers(missing)
+	return errUnreadableLayers(faults)
+}
+
+// errUnreadableLayers sums up the faults of archived objects; nil if all are nil.
+func errUnreadableLayers(faults []error) error {
+	faults = slices.DeleteFunc(faults, func(err error) bool { return err == nil })
+	if len(faults) == 0 {
+		return nil
+	}
+	return firn.Errorf(firn.ErrDamaged, "the archive lacks %d of its objects in a readable form, and their events cannot be read until you put them back or give their key; the first: %v", len(faults), faults[0])
 }
 
 func (s *Store) errMissingLayers(names []string) error {
 	return firn.Errorf(firn.ErrDamaged, "the archive lacks %d of its objects, the first of which is %s; their events cannot be read until you put them back", len(names), s.url(names[0]))
 }
 
-// checkPlace returns an error unless the bucket has the newest object of the archive. Otherwise it
-// may be another one, such as a mount point without its volume. New objects would be lost there, and
-// its lack of backups and holds would say nothing about what is needed.
+// checkPlace returns an error unless the keys open the newest current object of the archive. Otherwise
+// the bucket may be another one, such as a mount point without its volume. New objects would be lost
+// there, and its lack of backups and holds would say nothing about what is needed.
 func (l *lead) checkPlace(ctx context.Context) error {
-	name, err := l.newestObject()
-	if err != nil || name == "" || planted.Is(planted.AnyBucketTrusted) {
-		return err
+	objects := l.Engine.ArchivedObjects()
+	if len(objects) == 0 || planted.Is(planted.AnyBucketTrusted) {
+		return nil
 	}
-	err = l.readByte(ctx, name)
+	name := objects[len(objects)-1].Name
+	err := checkKey(ctx, l.Bucket, name)
 	if errors.Is(err, firn.ErrNotFound) {
 		return firn.Errorf(firn.ErrUnavailable, "%s lacks the archived object %s, so nothing is archived or deleted; mount its volume, correct --bucket, or copy the folders HISTORY/layers there", l.Bucket, name)
 	}
 	return err
 }
 
-// newestObject returns an object that must exist; "" if there is none. A retired object of this
-// history does, because it is forgotten before it is deleted.
-func (l *lead) newestObject() (name string, _ error) {
-	if objects := l.Engine.ArchivedObjects(); len(objects) > 0 {
-		return objects[len(objects)-1].Name, nil
+// retiredHere leaves out the retired objects that this bucket does not have, for as long as backups in
+// the cluster's previous bucket may need them. The cluster may return there.
+func (l *lead) retiredHere(ctx context.Context, retired []engine.RetiredObject) ([]engine.RetiredObject, error) {
+	if len(retired) == 0 || l.Now().Sub(l.store.Begun) >= l.keep() || planted.Is(planted.AnyBucketTrusted) {
+		return retired, nil
 	}
-	retired, err := l.Engine.RetiredObjects()
-	newest := uint64(0)
-	for _, o := range retired {
-		if o.Index > newest && historyOf(o.Name) == l.store.ID {
-			name, newest = o.Name, o.Index
-		}
-	}
-	return name, err
-}
-
-// readByte proves that this node can read an object, with its credentials and its key.
-func (e *env) readByte(ctx context.Context, name string) error {
-	r, err := e.Bucket.GetRange(ctx, name, 0, 1)
+	here, err := l.store.listLayers().of(ctx, l.store.ID)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	defer r.Close()
-	_, err = io.Copy(io.Discard, r)
-	return err
+	return slices.DeleteFunc(retired, func(o engine.RetiredObject) bool {
+		_, isHere := here[o.Name]
+		return !isHere && historyOf(o.Name) == l.store.ID
+	}), nil
 }

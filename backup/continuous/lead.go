@@ -3,6 +3,7 @@ package continuous
 import (
 	"cmp"
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -30,7 +31,7 @@ type lead struct {
 	collectWanted atomic.Bool // objects were retired
 	sweepWanted   atomic.Bool // an upload was left in the bucket
 
-	recheck atomic.Bool // the erasures in the bucket are to be listed again
+	basesSerial atomic.Uint64 // grows, under mu, when the leader adds or removes a base
 
 	rules atomic.Pointer[bucket.Rules] // as last read; nil: not in this term
 
@@ -38,11 +39,19 @@ type lead struct {
 	begun      bool
 	known      inventory
 	listed     bool             // known has what earlier leaders have uploaded
-	meanwhile  *inventory       // what is uploaded while the bucket is being listed
-	points     map[string]Point // of the bases at which spans begin
+	points     map[string]Point // of the bases that are intact
 	failures   [parts]error
 	baseWanted bool
 	abandon    context.CancelFunc // ends the base that is being taken
+
+	// What the checker is told.
+	sent          []logObject // since the last check
+	expiredBefore Base        // earlier bases are removed on purpose
+
+	// What it has found.
+	barred    error           // the prefix has become that of another cluster or key
+	unfitBase string          // why the newest base needs a successor
+	faulty    map[string]bool // the names of objects; replaced, never changed
 }
 
 // The parts of a lead that can fail.
@@ -51,6 +60,7 @@ const (
 	shipping
 	maintaining
 	archiving // and those after it concern the archive
+	unreadable
 	collecting
 	lacking
 	parts
@@ -69,6 +79,7 @@ func (l *lead) run(ctx context.Context) {
 	l.Tasks.Run(ctx, task.Term,
 		task.Task{Name: "backup-ownership", Step: l.watchOwnership(), Retry: l.retry(), Warning: warning, Report: func(err error) { l.setFailure(owning, err) }},
 		task.Task{Name: "backup-log", Step: newShipper(l).step, Retry: sleep.Backoff{Min: 2 * l.Every, Max: retryMax}, Warning: warning, Report: reportShipping},
+		l.checkTask(),
 		task.Task{Name: "backup-maintain", Step: newMaintainer(l).step, Warning: "the maintenance of the bucket has trouble"},
 		task.Task{Name: "backup-rules", Step: (&rulesWatcher{lead: l}).step},
 		task.Task{Name: "archive-upload", Step: newArchiver(l).step, Retry: l.retry(), Warning: "the archive has trouble", Report: func(err error) { l.setFailure(archiving, err) }},
@@ -101,7 +112,8 @@ func (l *lead) change(do func()) {
 func (l *lead) describe(r *report) {
 	r.Trouble, r.Archive.Trouble = firstMessage(l.failures[:archiving]...), firstMessage(l.failures[archiving:]...)
 	r.Claim, r.Objection = l.owner.currentClaim(), firstMessage(l.owner.objection())
-	if l.owner.refused() != nil { // what the bucket has is not known to be this cluster's
+	isUnopened := !l.begun && errors.Is(l.failures[shipping], firn.ErrInvalid)
+	if l.owner.refused() != nil || l.barred != nil || isUnopened { // what the bucket has is not known to be this cluster's
 		r.Upload, r.Base, r.Spans = time.Time{}, time.Time{}, nil
 		return
 	}
@@ -116,9 +128,12 @@ func (l *lead) describe(r *report) {
 		return Point{}, firn.ErrDamaged // which leaves it out
 	})
 	r.Upload, r.Stranded, r.Spans, r.Base = found.Upload, found.Stranded, found.Spans[max(0, len(found.Spans)-spansShown):], time.Time{}
-	if len(found.Bases) > 0 {
-		r.Base = l.known.newest().Taken
+	for _, b := range found.Bases {
+		if _, isIntact := l.points[b.Name]; isIntact {
+			r.Base = b.Taken
+		}
 	}
+	r.Stranded = r.Stranded || len(found.Bases) > 0 && !l.isRestorable(r.Uploaded)
 }
 
 func later(a, b time.Time) time.Time {
@@ -147,6 +162,17 @@ func firstMessage(errs ...error) string {
 
 // checkNotDiverged returns an error once another cluster was seen to write to this history.
 func (l *lead) checkNotDiverged() error { return l.owner.refused() }
+
+// permit returns an error unless the leader may change the bucket at this moment.
+func (l *lead) permit(ctx context.Context) error {
+	l.mu.Lock()
+	barred := l.barred
+	l.mu.Unlock()
+	if barred != nil {
+		return barred
+	}
+	return l.owner.permit(ctx)
+}
 
 // checkAlone asks the bucket whether the history is still this cluster's alone.
 func (l *lead) checkAlone(ctx context.Context) error {

@@ -47,6 +47,7 @@ type logObject struct {
 
 	bytes    int64
 	modified time.Time
+	frozen   bool
 }
 
 // name sorts by the last index, so a listing can begin with the first object that a base needs.
@@ -73,7 +74,7 @@ func (s *Store) logAfter(ctx context.Context, index uint64) iter.Seq2[logObject,
 	return func(yield func(logObject, error) bool) {
 		for listed, err := range s.bucket.List(ctx, prefix, fmt.Sprintf("%s%020d", prefix, index+1)) {
 			o, ok := parseLogName(strings.TrimPrefix(listed.Name, prefix))
-			o.bytes, o.modified = listed.Bytes, listed.Modified
+			o.bytes, o.modified, o.frozen = listed.Bytes, listed.Modified, listed.Frozen
 			if (ok || err != nil) && !yield(o, err) {
 				return
 			}

@@ -2,7 +2,6 @@ package continuous
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -17,24 +16,21 @@ const (
 	baseEvery    = 24 * time.Hour
 	baseLogBytes = 4 << 30
 
-	// Listings cost money. So the leader remembers what is in the bucket, and looks again only this
-	// often, and only if it has uploaded something since: at the bases, and at all of the log.
-	checkEvery = time.Hour
-	listEvery  = 24 * time.Hour
+	checkEvery = time.Hour      // for backups that have expired
+	listEvery  = 24 * time.Hour // the archive, for objects that the store does not name
 )
 
 // maintainer takes bases, removes what has expired, and calls the collector. These are one task,
 // because a base that is being taken may need an archived object that no manifest lists yet.
 type maintainer struct {
 	*env
-	lead                *lead
-	objects             collector
-	listedAt, checkedAt time.Time
-	checkedIndex        uint64     // that was uploaded by then
-	expiredAt           time.Time  // when it last removed something
-	oldest              string     // the base before which all is removed
-	failedSteps         int        // in a row, not counting those of the collector
-	dropResult          chan error // not nil: the next step drops all backups
+	lead        *lead
+	objects     collector
+	replacedAt  time.Time  // when it last took a base because the newest was unfit
+	expiredAt   time.Time  // when it last removed something
+	oldest      string     // the base before which all is removed
+	failedSteps int        // in a row, not counting those of the collector
+	dropResult  chan error // not nil: the next step drops all backups
 }
 
 func newMaintainer(l *lead) *maintainer {
@@ -73,14 +69,6 @@ func (m *maintainer) onDropOr(woken <-chan struct{}) task.Next {
 }
 
 func (m *maintainer) maintain(ctx context.Context) error {
-	uploaded := m.lead.uploaded()
-	now, active := m.Now(), uploaded != m.checkedIndex
-	if m.checkedAt.IsZero() || active && now.Sub(m.checkedAt) >= checkEvery {
-		if err := m.check(ctx, m.listedAt.IsZero() || now.Sub(m.listedAt) >= listEvery); err != nil {
-			return err
-		}
-		m.checkedAt, m.checkedIndex = now, uploaded
-	}
 	if reason := m.baseDue(); reason != "" {
 		if _, err := m.takeBase(ctx, reason); err != nil {
 			return err
@@ -89,69 +77,26 @@ func (m *maintainer) maintain(ctx context.Context) error {
 	return m.expire(ctx)
 }
 
-// check looks whether the bucket still has what it is believed to have, and is still this cluster's alone.
-func (m *maintainer) check(ctx context.Context, withLog bool) error {
-	if _, err := Create(ctx, m.Bucket, m.lead.store.Cluster, m.lead.store.ID); err != nil {
-		return err
-	}
-	if err := m.lead.checkAlone(ctx); err != nil {
-		return err
-	}
-	if withLog {
-		if err := m.list(ctx); err != nil {
-			return err
-		}
-	}
-	bases, err := m.lead.store.Bases(ctx)
-	if err != nil {
-		return err
-	}
-	wanted := false
-	if len(bases) > 0 {
-		newest, err := m.lead.store.wholeManifest(ctx, bases[len(bases)-1])
-		if err != nil && !errors.Is(err, firn.ErrDamaged) {
-			return err
-		}
-		wanted = err != nil || newest.Release != m.Release
-	}
-	return m.setBases(ctx, bases, func() {
-		m.lead.listed, m.lead.baseWanted = true, m.lead.baseWanted || wanted
-		m.lead.recheck.Store(true)
+// changeBases records that the leader has added or removed bases, which makes a check due.
+func (l *lead) changeBases(edit func(known *inventory)) {
+	l.change(func() {
+		edit(&l.known)
+		l.basesSerial.Add(1)
 	})
 }
 
-// list replaces what is known about the log. It may take minutes, in which more is uploaded.
-func (m *maintainer) list(ctx context.Context) error {
-	meanwhile := &inventory{}
-	m.lead.change(func() { m.lead.meanwhile = meanwhile })
-	in, err := m.lead.store.inventory(ctx)
-	m.lead.change(func() {
-		if m.lead.meanwhile = nil; err == nil {
-			for _, r := range meanwhile.log {
-				in.log = in.log.with(r)
-			}
-			m.lead.known.log, m.lead.known.bytes, m.lead.known.upload = in.log, in.bytes, later(in.upload, meanwhile.upload)
-			m.listedAt = m.Now()
-		}
-	})
-	return err
+// isConnected reports whether the bucket has all of the uploaded log after a base. It needs l.mu.
+func (l *lead) isConnected(b Base, uploaded uint64) bool {
+	return uploaded <= b.Index || slices.ContainsFunc(l.known.log, func(r run) bool { return r.reaches(b) && r.last >= uploaded })
 }
 
-// setBases changes which bases are known, and learns where those begin that a span may start with.
-func (m *maintainer) setBases(ctx context.Context, bases []Base, also func()) error {
-	in, points := inventory{bases: bases}, map[string]Point{}
-	m.lead.change(func() { in.log = slices.Clone(m.lead.known.log) })
-	_, err := in.survey(func(b Base) (Point, error) {
-		p, err := m.lead.store.pointOf(ctx, b)
-		if err == nil {
-			points[b.Name] = p
-		}
-		return p, err
-	})
-	if err == nil {
-		m.lead.change(func() { m.lead.known.bases, m.lead.points = bases, points; also() })
+// isRestorable reports whether the newest base is intact and connected. It needs l.mu.
+func (l *lead) isRestorable(uploaded uint64) bool {
+	if len(l.known.bases) == 0 {
+		return false
 	}
-	return err
+	_, isIntact := l.points[l.known.newest().Name]
+	return isIntact && l.isConnected(l.known.newest(), uploaded)
 }
 
 // baseDue returns why a base is to be taken now; "": it is not.
@@ -159,16 +104,20 @@ func (m *maintainer) baseDue() string {
 	m.lead.mu.Lock()
 	defer m.lead.mu.Unlock()
 	in, uploaded := &m.lead.known, m.lead.uploaded()
+	if !m.lead.listed {
+		return ""
+	}
 	if len(in.bases) == 0 {
 		return "there is none"
 	}
 	newest := in.newest()
-	connected := uploaded <= newest.Index || slices.ContainsFunc(in.log, func(r run) bool { return r.reaches(newest) && r.last >= uploaded })
 	switch {
-	case !connected:
+	case !m.lead.isConnected(newest, uploaded):
 		return "the log has a gap"
 	case m.lead.baseWanted:
-		return "of a purge, another release or damage"
+		return "of a purge or damage"
+	case m.lead.unfitBase != "" && m.Now().Sub(m.replacedAt) >= checkPause/2: // in case the bucket corrupts each one
+		return m.lead.unfitBase
 	case in.bytes >= baseLogBytes:
 		return "the log has grown"
 	case uploaded > newest.Index && m.Now().Sub(newest.Taken) >= min(baseEvery, m.keep()):
@@ -186,10 +135,6 @@ func (m *maintainer) takeBase(parent context.Context, reason string) (b Base, er
 		m.lead.abandon, wanted, m.lead.baseWanted, logBytes = abandon, m.lead.baseWanted, false, m.lead.known.bytes
 	})
 	manifest, copied, err := m.uploadBase(ctx)
-	if err == nil {
-		b, _ = parseBase(manifest.Name)
-		err = m.addBase(ctx, b, logBytes)
-	}
 	if err != nil {
 		m.lead.change(func() { m.lead.baseWanted = m.lead.baseWanted || wanted })
 		if ctx.Err() != nil && parent.Err() == nil {
@@ -197,6 +142,7 @@ func (m *maintainer) takeBase(parent context.Context, reason string) (b Base, er
 		}
 		return b, err
 	}
+	b = m.addBase(manifest, logBytes)
 	m.Logger.Info("the bucket has a new base", "name", b.Name, "because", reason, "position", manifest.Position, "bytes", manifest.Bytes(), "uploaded", copied)
 	return b, nil
 }
@@ -204,30 +150,50 @@ func (m *maintainer) takeBase(parent context.Context, reason string) (b Base, er
 var errAbandoned = firn.Errorf(firn.ErrUnavailable, "a purge has interrupted a base; it is taken again")
 
 func (m *maintainer) uploadBase(ctx context.Context) (_ *backup.Manifest, copied int64, err error) {
-	target := &baseTarget{Store: m.lead.store, tempDir: m.TempDir}
+	if err := m.lead.checkAlone(ctx); err != nil {
+		return nil, 0, err
+	}
+	m.lead.mu.Lock()
+	target := &baseTarget{Store: m.lead.store, tempDir: m.TempDir, faulty: m.lead.faulty}
+	m.lead.mu.Unlock()
 	taking, err := target.begin(ctx, m.Node)
 	if err != nil {
 		return nil, 0, err
 	}
 	defer taking.Close()
-	from := backup.Source{Node: m.Node, Release: m.Release, Taken: m.Now()}
-	if err := m.replica.ReadIndex(ctx); err != nil {
-		return nil, 0, err
-	}
-	image, err := m.replica.Image(ctx, taking.Held())
-	if err != nil {
-		return nil, 0, err
-	}
-	defer image.Close()
-	manifest, err := taking.Receive(ctx, image, from, func(int64) {})
+	manifest, err := taking.WithRepair(func() (*backup.Manifest, error) { return m.receiveImage(ctx, taking) })
 	return manifest, taking.Copied, err
 }
 
-func (m *maintainer) addBase(ctx context.Context, b Base, logBytes int64) error {
-	bases := append(m.lead.knownBases(), b)
-	slices.SortFunc(bases, compareBases)
-	m.lead.store.heads.Delete(b.Name) // it may replace one of the same second
-	return m.setBases(ctx, slices.Compact(bases), func() { m.lead.known.bytes -= logBytes })
+func (m *maintainer) receiveImage(ctx context.Context, taking *backup.Taking) (*backup.Manifest, error) {
+	from := backup.Source{Node: m.Node, Release: m.Release, Taken: m.Now()}
+	if err := m.replica.ReadIndex(ctx); err != nil {
+		return nil, err
+	}
+	image, err := m.replica.Image(ctx, taking.Held())
+	if err != nil {
+		return nil, err
+	}
+	defer image.Close()
+	return taking.Receive(ctx, image, from, func(int64) {})
+}
+
+func (m *maintainer) addBase(manifest *backup.Manifest, logBytes int64) Base {
+	l := m.lead
+	b, _ := parseBase(manifest.Name)
+	l.store.heads.Delete(b.Name) // it may replace one of the same second
+	l.changeBases(func(known *inventory) {
+		known.bases = append(known.bases, b)
+		slices.SortFunc(known.bases, compareBases)
+		known.bases, known.bytes = slices.Compact(known.bases), known.bytes-logBytes
+		if l.listed {
+			l.points[b.Name] = Point{manifest.Position, manifest.Time}
+		}
+		if l.unfitBase != "" {
+			l.unfitBase, m.replacedAt = "", m.Now()
+		}
+	})
+	return b
 }
 
 func (l *lead) knownBases() []Base {

@@ -2,7 +2,6 @@ package continuous
 
 import (
 	"context"
-	"slices"
 
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/engine"
@@ -18,11 +17,15 @@ func (p *Plan) Archive() engine.Objects {
 // would find those, so the restore must bring the layers back.
 func (p *Plan) MustUnarchive() bool { return len(p.Base.Copies()) > 0 }
 
-// CheckArchive returns an ErrDamaged if the bucket lacks an object that the restored store needs.
+// CheckArchive opens the objects that the restored store needs. The error is an ErrDamaged if one is
+// missing, has a wrong size, or is not for the bucket's keys.
 func (p *Plan) CheckArchive(ctx context.Context, objects []command.Object) error {
 	copies := p.Base.Copies()
-	return p.store.CheckLayers(ctx, slices.DeleteFunc(namesOf(objects), func(name string) bool {
-		_, isCopied := copies[name]
-		return isCopied
-	}))
+	var inBucket []backup.Object
+	for _, o := range objects {
+		if _, isCopied := copies[o.Name]; !isCopied {
+			inBucket = append(inBucket, backup.NewObject(o.Name, o.ID, o.Bytes))
+		}
+	}
+	return p.store.CheckLayers(ctx, inBucket)
 }

@@ -118,7 +118,7 @@ func (p *prover) ownsTail(ctx context.Context, t *tail, w writers, r *bucketReco
 	}
 	for _, b := range slices.Backward(t.bases) {
 		own, err := p.matchesBase(ctx, b)
-		if errors.Is(err, firn.ErrDamaged) {
+		if isFault(err) {
 			continue
 		}
 		if !own {
@@ -164,7 +164,7 @@ func (p *prover) matchesBase(ctx context.Context, b Base) (bool, error) {
 
 // differsFromRaftLog can only refute: false also means that there was nothing to compare.
 func (p *prover) differsFromRaftLog(ctx context.Context, o *logObject) (bool, error) {
-	if o.name() == p.compared {
+	if o.name() == p.compared || o.frozen {
 		return false, nil
 	}
 	own, _, err := p.replica.Command(o.last)
@@ -174,7 +174,7 @@ func (p *prover) differsFromRaftLog(ctx context.Context, o *logObject) (bool, er
 		return false, err
 	}
 	entries, _, err := p.store.getLog(ctx, o)
-	if errors.Is(err, firn.ErrDamaged) {
+	if isFault(err) {
 		p.corrupt = err
 		return false, nil
 	} else if err != nil {

@@ -76,9 +76,7 @@ func (l *lead) uploadNext(ctx context.Context, body []byte, marks []mark) (_ []b
 	o.modified = l.Now()
 	l.change(func() {
 		l.known.add(o)
-		if l.meanwhile != nil {
-			l.meanwhile.add(o)
-		}
+		l.sent = append(l.sent, o)
 		l.setUploaded(o.last)
 	})
 	wake(l.woken)

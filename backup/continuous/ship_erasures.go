@@ -7,9 +7,6 @@ import (
 )
 
 func (s *shipper) shipErasures(ctx context.Context) error {
-	if s.lead.recheck.Swap(false) {
-		s.erasures, s.erasuresIndex = 0, 0
-	}
 	index := s.Engine.Mark().Index
 	if index == s.erasuresIndex {
 		return nil

@@ -36,6 +36,14 @@ type Status struct {
 	Claim     firn.ID `json:"claim,omitzero"`
 	Objection string  `json:"objection,omitempty"` // of a refused cluster; everybody may see it
 
+	Checked  time.Time `json:"checked,omitzero"`   // when the last complete check of the bucket began; zero: there was none
+	Intact   time.Time `json:"intact,omitzero"`    // the last such check that has found the newest state restorable
+	Unopened int       `json:"unopened,omitempty"` // objects that the last check has listed, and left to later ones to open
+
+	// Loss describes the last objects that were found missing or unreadable. It outlasts their repair.
+	Loss      string    `json:"loss,omitempty"`
+	LossFound time.Time `json:"loss_found,omitzero"`
+
 	Archive ArchiveStatus `json:"archive,omitzero"`
 
 	// ErasuresMissing is the number of erasures that the bucket should have by this time, and has not.
@@ -61,6 +69,10 @@ type report struct {
 	Uploaded uint64 `json:"uploaded"`           // no entry up to this index needs to be kept
 	Erasures int    `json:"erasures,omitempty"` // the bucket has so many of the oldest erasures
 	Leads    bool   `json:"leads,omitempty"`
+
+	// These two become a part of Trouble in the status. Unlike that, they do not stop the uploads.
+	Fault        string `json:"fault,omitempty"`         // what the last check has found, and is not repaired
+	CheckFailure string `json:"check_failure,omitempty"` // why the last check has not finished
 
 	Requests requests `json:"requests,omitzero"`
 	Answers  answers  `json:"answers,omitzero"` // of the node that sends the report
@@ -131,11 +143,30 @@ func (b *Backer) reported() (_ Status, erasures int) {
 	if s.Endpoint, s.Keep = b.Endpoint, b.keep(); len(b.marks) > 0 {
 		s.Lag = max(0, now.Sub(b.marks[0].since))
 	}
+	s.Trouble = b.troubleWithChecks(now)
 	s.Archive.Trouble = cmp.Or(ownFailure, s.Archive.Trouble)
 	if b.lead == nil && now.Sub(b.heard) > unheardMax {
 		s.Trouble = "no leader uploads to this bucket: there is none, or it has another --bucket; give all nodes the same"
 	}
 	return s, b.report.Erasures
+}
+
+// troubleWithChecks adds what the checks have found to the reported trouble. It needs b.mu.
+func (b *Backer) troubleWithChecks(now time.Time) string {
+	r := &b.report
+	switch {
+	case r.Trouble != "" && r.Fault != "":
+		return r.Trouble + "; " + r.Fault
+	case r.Trouble != "" || r.Fault != "":
+		return r.Trouble + r.Fault
+	case r.CheckFailure != "":
+		return "the check of the bucket has failed: " + r.CheckFailure
+	case r.Checked.IsZero() && now.Sub(b.started) > unheardMax:
+		return "the bucket has not been checked yet, so its backups may be incomplete: it answers slowly, has a long log, or the leader runs an earlier release. firn bucket verify checks it"
+	case !r.Checked.IsZero() && now.Sub(r.Checked) > checkOverdue:
+		return fmt.Sprintf("the bucket was last checked at %s, and the next check is overdue: it answers slowly, or a new leader lists a long log. firn bucket verify checks it", timeText(r.Checked))
+	}
+	return ""
 }
 
 // lagMax is how far the backup may lag, beyond its interval, before the status warns.

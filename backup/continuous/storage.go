@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/backup/bucket"
 )
 
 var _ backup.Storage = (*Store)(nil)
@@ -39,14 +40,23 @@ func (s *Store) Backups(ctx context.Context) (list []backup.Listed, _ error) {
 
 // Files implements [backup.Storage].
 func (s *Store) Files(ctx context.Context) (map[backup.Sum]int64, error) {
-	prefix, all := s.ID.String()+filesDir, map[backup.Sum]int64{}
+	listed, err := s.listFiles(ctx)
+	sizes := make(map[backup.Sum]int64, len(listed))
+	for sum, o := range listed {
+		sizes[sum] = o.Bytes
+	}
+	return sizes, err
+}
+
+func (s *Store) listFiles(ctx context.Context) (map[backup.Sum]bucket.Object, error) {
+	prefix, all := s.ID.String()+filesDir, map[backup.Sum]bucket.Object{}
 	for o, err := range s.bucket.List(ctx, prefix, "") {
 		if err != nil {
 			return nil, err
 		}
 		var sum backup.Sum
 		if sum.UnmarshalText([]byte(strings.TrimPrefix(o.Name, prefix))) == nil {
-			all[sum] = o.Bytes
+			all[sum] = o
 		}
 	}
 	return all, nil

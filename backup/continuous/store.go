@@ -29,30 +29,6 @@ const (
 	format = 1
 )
 
-// History is a store between two restores, as far as it has backups in a bucket.
-type History struct {
-	Cluster, ID firn.ID
-	Begun       time.Time // when its first backup began
-}
-
-func (h History) marker() string { return historiesDir + h.Cluster.String() + "." + h.ID.String() }
-
-// Histories lists the histories in a bucket, the oldest first.
-func Histories(ctx context.Context, b bucket.Bucket) (all []History, _ error) {
-	for o, err := range b.List(ctx, historiesDir, "") {
-		if err != nil {
-			return nil, err
-		}
-		cluster, id, _ := strings.Cut(strings.TrimPrefix(o.Name, historiesDir), ".")
-		h := History{Begun: o.Modified}
-		if h.Cluster.UnmarshalText([]byte(cluster)) == nil && h.ID.UnmarshalText([]byte(id)) == nil {
-			all = append(all, h)
-		}
-	}
-	slices.SortStableFunc(all, func(a, b History) int { return a.Begun.Compare(b.Begun) })
-	return all, nil
-}
-
 // Store is the backups of one history. Its methods are safe for concurrent use.
 type Store struct {
 	History
@@ -68,14 +44,15 @@ func newStore(b bucket.Bucket, all []History, i int) *Store {
 
 // Open opens the history whose id begins with some text; for "", the only one.
 //
-// Errors: ErrNotFound; ErrInvalid if there are several, and those of the bucket.
+// Errors: ErrNotFound; ErrInvalid if there are several, and those of the bucket. With an error about
+// the key it still returns the store, whose objects can be listed.
 func Open(ctx context.Context, b bucket.Bucket, id string) (*Store, error) {
 	all, err := Histories(ctx, b)
 	if err != nil {
 		return nil, err
 	}
 	if len(all) == 0 {
-		return nil, firn.Errorf(firn.ErrNotFound, "%s holds no backups; check the prefix, which is the one of firn serve --bucket", b)
+		return nil, errNoBackups(b)
 	}
 	var names []string
 	var found []int
@@ -94,32 +71,57 @@ func Open(ctx context.Context, b bucket.Bucket, id string) (*Store, error) {
 	return nil, firn.Errorf(firn.ErrInvalid, "%s holds several histories, because a restore begins a new one; choose one with --history: %s", b, strings.Join(names, ", "))
 }
 
-// Create opens a history for writing, and begins it if it is not there. The error is an ErrInvalid
-// if another cluster was there first.
+// Create opens a history for writing, and writes its marker if that is missing or corrupt. The error
+// is an ErrInvalid if another cluster was there first, or the keys are not those of the prefix.
+// Nothing is written then.
 func Create(ctx context.Context, b bucket.Bucket, cluster, history firn.ID) (*Store, error) {
 	if cluster.IsZero() || history.IsZero() {
 		return nil, firn.Errorf(firn.ErrUnavailable, "the node has just started, and does not know its cluster yet; try again")
 	}
 	own := History{Cluster: cluster, ID: history}
-	for written := false; ; written = true {
-		all, err := Histories(ctx, b)
-		if err != nil {
-			return nil, err
-		}
-		if len(all) > 0 && all[0].Cluster != cluster {
-			return nil, firn.Errorf(firn.ErrInvalid, "%s holds the backups of cluster %v, and this is cluster %v; give each cluster a prefix of its own", b, all[0].Cluster, cluster)
-		}
-		if i := slices.IndexFunc(all, func(h History) bool { return h.marker() == own.marker() }); i >= 0 {
-			s := newStore(b, all, i)
-			return s, s.checkMarker(ctx)
-		}
-		if written {
-			return nil, firn.Errorf(firn.ErrUnavailable, "%s does not list the object %s that was just written; backups need a bucket whose listings are consistent", b, own.marker())
-		}
-		if err := put(ctx, b, own.marker(), fmt.Appendf(nil, "{\"format\":%d}\n", format)); err != nil {
-			return nil, err
+	s, err := openToWrite(ctx, b, own)
+	if !errors.Is(err, firn.ErrDamaged) {
+		return s, err
+	}
+	if err := keepBegun(ctx, b, history); err != nil {
+		return nil, err
+	}
+	if err := put(ctx, b, own.marker(), fmt.Appendf(nil, "{\"format\":%d}\n", format)); err != nil {
+		return nil, err
+	}
+	s, err = openToWrite(ctx, b, own)
+	if errors.Is(err, firn.ErrDamaged) {
+		return nil, firn.Errorf(firn.ErrUnavailable, "%s does not list the object %s that was just written; backups need a bucket whose listings are consistent", b, own.marker())
+	}
+	return s, err
+}
+
+// openToWrite is the part of Create that only reads. An ErrDamaged says that the marker is missing or
+// corrupt, and may be written.
+func openToWrite(ctx context.Context, b bucket.Bucket, own History) (*Store, error) {
+	all, err := Histories(ctx, b)
+	if err != nil {
+		return nil, err
+	}
+	if len(all) > 0 && all[0].Cluster != own.Cluster {
+		return nil, firn.Errorf(firn.ErrInvalid, "%s holds the backups of cluster %v, and this is cluster %v; give each cluster a prefix of its own", b, all[0].Cluster, own.Cluster)
+	}
+	fault := (&Store{bucket: b}).errMissing(own.marker())
+	if i := slices.IndexFunc(all, func(h History) bool { return h.marker() == own.marker() }); i >= 0 {
+		s := newStore(b, all, i)
+		switch fault = s.checkMarker(ctx); {
+		case fault == nil:
+			return s, checkNotPlainAmongEncrypted(ctx, b, own, all[:i])
+		case bucket.IsKeyError(fault):
+			return nil, errNotWritten(fault)
+		case !errors.Is(fault, firn.ErrDamaged):
+			return nil, fault
 		}
 	}
+	if err := checkPrefixKey(ctx, b, own, all); err != nil {
+		return nil, err
+	}
+	return nil, fault
 }
 
 // checkMarker also proves that the key is right, so that no history mixes objects that need different ones.
@@ -175,7 +177,7 @@ func (s *Store) RemoveWith(ctx context.Context, h *Handover) error {
 	if err := s.removeAllWriters(ctx); err != nil {
 		return err
 	}
-	return s.bucket.Delete(ctx, s.marker())
+	return s.bucket.Delete(ctx, s.begunName(), s.marker())
 }
 
 // removeWhile goes through the objects with a prefix, and removes those that are chosen.
@@ -218,7 +220,7 @@ func (s *Store) open(ctx context.Context, name string) (io.ReadCloser, error) {
 
 func (s *Store) missingAsDamage(name string, err error) error {
 	if errors.Is(err, firn.ErrNotFound) {
-		return firn.Errorf(firn.ErrDamaged, "the object %s is missing", s.url(name))
+		return s.errMissing(name)
 	}
 	return err
 }
@@ -238,6 +240,10 @@ func (s *Store) get(ctx context.Context, name string, bytesMax int64) ([]byte, e
 
 func (s *Store) url(name string) string {
 	return strings.TrimSuffix(s.bucket.String(), "/") + "/" + name
+}
+
+func (s *Store) errMissing(name string) error {
+	return firn.Errorf(firn.ErrDamaged, "the object %s is missing", s.url(name))
 }
 
 func (s *Store) errDamaged(name, format string, args ...any) error {

@@ -109,7 +109,13 @@ func (s *Store) Survey(ctx context.Context) (Survey, error) {
 	if err != nil {
 		return Survey{}, err
 	}
-	return in.survey(func(b Base) (Point, error) { return s.pointOf(ctx, b) })
+	return in.survey(func(b Base) (Point, error) {
+		m, err := s.wholeManifest(ctx, b)
+		if err != nil {
+			return Point{}, err
+		}
+		return Point{m.Position, m.Time}, nil
+	})
 }
 
 func (s *Store) pointOf(ctx context.Context, b Base) (Point, error) {
@@ -120,7 +126,7 @@ func (s *Store) pointOf(ctx context.Context, b Base) (Point, error) {
 	return Point{m.Position, m.Time}, nil
 }
 
-// survey leaves out the bases whose manifests are damaged.
+// survey leaves out the bases for which pointOf returns an ErrDamaged.
 func (in *inventory) survey(pointOf func(Base) (Point, error)) (Survey, error) {
 	found := Survey{Bases: in.bases, Upload: in.upload, Stranded: in.stranded()}
 	covered := uint64(0) // the last index of the spans so far

@@ -16,7 +16,8 @@ type baseTarget struct {
 	*Store
 	single    bool
 	tempDir   string // where each file waits until its name, the SHA-256, is known; "": the system's
-	stored    map[backup.Sum]int64
+	stored    map[backup.Sum]bucket.Object
+	faulty    map[string]bool // the names of objects that a check could not read
 	committed Base
 }
 
@@ -28,7 +29,7 @@ func (s *Store) Take(ctx context.Context) (*backup.Taking, error) {
 // begin starts a base that shares files with a node's previous one; for "", with the newest.
 func (t *baseTarget) begin(ctx context.Context, node string) (_ *backup.Taking, err error) {
 	const basesAsked = 20 // for the node's last one
-	if t.stored, err = t.Files(ctx); err != nil {
+	if t.stored, err = t.listFiles(ctx); err != nil {
 		return nil, err
 	}
 	bases, err := t.Bases(ctx)
@@ -41,17 +42,14 @@ func (t *baseTarget) begin(ctx context.Context, node string) (_ *backup.Taking, 
 			continue // its files are then read, but still not uploaded again
 		}
 		if node == "" || m.Node == node {
-			return backup.Begin(ctx, t, m.Node, slices.DeleteFunc(m.Files, t.lacks)), nil
+			shared, err := t.shareable(ctx, m.Files)
+			if err != nil {
+				return nil, err
+			}
+			return backup.Begin(ctx, t, m.Node, shared), nil
 		}
 	}
 	return backup.Begin(ctx, t, "", nil), nil
-}
-
-// lacks reports whether a file is missing or has a wrong size. An encrypted object is longer than its file.
-func (t *baseTarget) lacks(f backup.File) bool {
-	size, isStored := t.stored[f.Sum]
-	hasGrown := size > f.Bytes && bucket.IsPlain(t.bucket)
-	return !isStored || size < f.Bytes || hasGrown
 }
 
 func (t *baseTarget) PutFile(ctx context.Context, write func(io.Writer) (backup.File, error)) (isNew bool, _ error) {
@@ -61,18 +59,21 @@ func (t *baseTarget) PutFile(ctx context.Context, write func(io.Writer) (backup.
 	}
 	defer spool.Close()
 	f, err := write(spool)
-	if err != nil || !t.lacks(f) {
+	if err != nil {
+		return false, err
+	}
+	if has, err := t.hasIntact(ctx, f); has || err != nil {
 		return false, err
 	}
 	if err := t.bucket.Put(ctx, t.fileName(f.Sum), spool.File, f.Bytes); err != nil {
 		return false, err
 	}
-	t.stored[f.Sum] = f.Bytes
+	t.stored[f.Sum] = bucket.Object{Bytes: f.Bytes}
 	return true, nil
 }
 
-// Admit asks a single backup for copies of the archived objects that this bucket does not have: all
-// of them, unless it is the cluster's own.
+// Admit asks a single backup for copies of the archived objects that this bucket does not have intact:
+// all of them, unless it is the cluster's own.
 func (t *baseTarget) Admit(ctx context.Context, m *backup.Manifest) (toCopy []backup.Object, _ error) {
 	if m.Cluster != t.Cluster || m.History != t.ID {
 		return nil, firn.Errorf(firn.ErrInvalid, "the node is in history %v, and the backup was begun for %v; take it again", m.History, t.ID)
@@ -80,13 +81,12 @@ func (t *baseTarget) Admit(ctx context.Context, m *backup.Manifest) (toCopy []ba
 	if !t.single {
 		return nil, nil
 	}
-	listing := t.listLayers()
-	for _, o := range m.Archived {
-		stored, err := listing.of(ctx, historyOf(o.Name))
-		if err != nil {
-			return nil, err
-		}
-		if !stored[o.Name] {
+	faults, err := t.openLayers(ctx, m.Archived)
+	if err != nil {
+		return nil, err
+	}
+	for i, o := range m.Archived {
+		if faults[i] != nil {
 			toCopy = append(toCopy, o)
 		}
 	}

@@ -156,7 +156,9 @@ func runBackup(s *session, place backupLocation, o *backupOptions) (err error) {
 	}
 	defer func() { err = errors.Join(err, taking.Close()) }()
 	s.patience.Moved()
-	m, err := o.receive(s, backupAddress(s, taking.LastNode), began, taking)
+	m, err := taking.WithRepair(func() (*backup.Manifest, error) {
+		return o.receive(s, backupAddress(s, taking.LastNode), began, taking)
+	})
 	if err != nil {
 		return err
 	}
@@ -292,7 +294,7 @@ func runBackupVerify(s *session, place backupLocation) error {
 	if err != nil {
 		return err
 	}
-	err = s.print.Object(output.Bool("ok", len(faults) == 0), output.Number("backups", len(list)), faultsField(faults))
+	err = s.print.Object(output.Bool("ok", len(faults) == 0), output.Number("backups", len(list)), faultsField(faults), verifiedDepths(place, list).field())
 	if err == nil && len(faults) > 0 {
 		err = firn.Errorf(firn.ErrDamaged, "%s in %s; the first: %s", plural(uint64(len(faults)), "fault"), place, faults[0])
 	}

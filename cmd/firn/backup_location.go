@@ -106,22 +106,32 @@ func (b *backupBucket) complete(*session, *backup.Taking, *backup.Manifest, []fi
 	return nil
 }
 
-// storages returns all histories of the bucket.
-func (b *backupBucket) storages(s *session) (all []backup.Storage, _ error) {
-	stores, err := openHistories(s, b.bucket)
-	if err != nil {
-		return nil, err
+// readableHistories returns the histories that the key opens, and a message for each other one.
+func (b *backupBucket) readableHistories(s *session) (all []backup.Storage, unread []string, _ error) {
+	stores, refusals, err := openHistories(s, b.bucket)
+	for i := 0; err == nil && i < len(stores); i++ {
+		if refusals[i] == nil {
+			all = append(all, stores[i])
+		} else {
+			unread = append(unread, fmt.Sprintf("the history %v is left out: %v", stores[i].ID, refusals[i]))
+		}
 	}
-	for _, store := range stores {
-		all = append(all, store)
+	return all, unread, err
+}
+
+func (b *backupBucket) storages(s *session) ([]backup.Storage, error) {
+	all, unread, err := b.readableHistories(s)
+	for _, text := range unread {
+		fmt.Fprintln(s.err, "warning:", text)
 	}
-	return all, nil
+	return all, err
 }
 
 func (b *backupBucket) verify(s *session, progress func(done, total int64)) ([]backup.Listed, []string, error) {
-	all, err := b.storages(s)
+	all, unread, err := b.readableHistories(s)
 	if err != nil {
 		return nil, nil, err
 	}
-	return backup.Verify(s.ctx, progress, all...)
+	list, faults, err := backup.Verify(s.ctx, progress, all...)
+	return list, append(faults, unread...), err
 }

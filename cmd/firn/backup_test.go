@@ -37,7 +37,7 @@ func TestBackup(t *testing.T) {
 		t.Fatalf("the backups are\n%s", strings.Join(lines, "\n"))
 	}
 	first, _, _ := strings.Cut(strings.TrimPrefix(lines[0], `{"backup":"`), `"`)
-	o.want(0, `{"ok":true,"backups":2,"faults":[]}`, "backup", dir, "--verify")
+	o.want(0, `{"ok":true,"backups":2,"faults":[],"depth":{"base":"read",`, "backup", dir, "--verify")
 
 	o.want(exitUsage, "without a node", "backup", dir, "--list", "--verify")
 	o.want(exitUsage, "without a node", "backup", dir, "--list", "--keep", "3")
@@ -120,7 +120,7 @@ func TestBackup(t *testing.T) {
 	}
 	o.want(exitDamaged, "is missing", "restore", dir, "--to", to+"x", "--dry-run")
 	o.want(0, `"removed":["`+first, "backup", dir, "--keep", "1")
-	o.want(0, `{"ok":true,"backups":1,"faults":[]}`, "backup", dir, "--verify")
+	o.want(0, `{"ok":true,"backups":1,"faults":[],"depth":{"base":"read",`, "backup", dir, "--verify")
 }
 
 // heldBackups is a node that first reads for a minute what the client has already.

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,7 +19,7 @@ import (
 
 func newBucketCommand(c *console) *cobra.Command {
 	cmd := cmdline.Parent("bucket", "See, check and delete backups in object storage")
-	cmd.AddCommand(newBucketStatusCommand(c), newBucketVerifyCommand(c), newBucketClaimCommand(c), newBucketConfirmCommand(c), newBucketRemoveCommand(c))
+	cmd.AddCommand(newBucketStatusCommand(c), newBucketVerifyCommand(c), newBucketRekeyCommand(c), newBucketClaimCommand(c), newBucketConfirmCommand(c), newBucketRemoveCommand(c))
 	return cmd
 }
 
@@ -93,23 +94,28 @@ func (b *backupBucket) openHistory(s *session) (*continuous.Store, error) {
 	return nil, usage("%s holds several histories, because each restore begins a new one; choose one with --history (the newest is last):%s", b.bucket, &list)
 }
 
-// openHistories opens all histories of a bucket, the oldest first. There is at least one.
-func openHistories(s *session, b bucket.Bucket) ([]*continuous.Store, error) {
+// openHistories opens all histories of a bucket, the oldest first. refusals has the reason for each
+// that the key does not open. It opens at least one.
+func openHistories(s *session, b bucket.Bucket) (stores []*continuous.Store, refusals []error, _ error) {
 	all, err := continuous.Histories(s.ctx, b)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if len(all) == 0 {
 		only, err := continuous.Open(s.ctx, b, "") // which says that there is none
-		return []*continuous.Store{only}, err
+		return []*continuous.Store{only}, []error{nil}, err
 	}
-	stores := make([]*continuous.Store, len(all))
+	stores, refusals = make([]*continuous.Store, len(all)), make([]error, len(all))
 	for i, h := range all {
-		if stores[i], err = continuous.Open(s.ctx, b, h.ID.String()); err != nil {
-			return nil, err
+		stores[i], refusals[i] = continuous.Open(s.ctx, b, h.ID.String())
+		if refusals[i] != nil && !bucket.IsKeyError(refusals[i]) {
+			return nil, nil, refusals[i]
 		}
 	}
-	return stores, nil
+	if !slices.Contains(refusals, nil) {
+		return nil, nil, refusals[0]
+	}
+	return stores, refusals, nil
 }
 
 func (s *session) warnOfDispute(store *continuous.Store) error {

@@ -26,8 +26,12 @@ span can be restored; between two spans is a gap. An idle store uploads nothing,
 an old upload is no fault while the lag is 0.
 
 Without URL it asks the cluster, which also knows the lag, any trouble, and what is
-archived. With URL it lists the bucket, needs no cluster, and shows each history
-that is there.`,
+archived. Its leader reads the bucket every minute; "checked" says when, and "loss"
+what it last found missing or unreadable.
+
+With URL it lists the bucket, needs no cluster, and shows each history that is there.
+That finds gaps in the log and missing files. For corrupt objects and for the archive,
+use firn bucket verify.`,
 		Example: `  firn bucket status
   firn bucket status s3://firn/shop --bucket-key bucket.key`,
 		Args: cmdline.Args("[URL]"),
@@ -70,7 +74,10 @@ func bucketFields(b *wire.BucketStatus, now time.Time) []output.Field {
 	if b.Archive != nil {
 		fields = append(fields, archiveFields(b.Archive)...)
 	}
-	return fields
+	return append(fields,
+		output.Time("checked", b.Checked), ageField("check_age_seconds", b.Checked, now), output.Number("unopened_objects", b.Unopened),
+		output.TextOrNull("loss", b.Loss), output.Time("loss_found", b.LossFound),
+	)
 }
 
 func holdsField(histories []firn.ID) output.Field {
@@ -96,10 +103,6 @@ func archiveFields(a *wire.ArchiveStatus) []output.Field {
 
 // contentFields are the part of a status that a listing of the bucket also gives.
 func contentFields(b *wire.BucketStatus, now time.Time) []output.Field {
-	age := output.TextOrNull("upload_age_seconds", "")
-	if !b.Upload.IsZero() {
-		age = secondsField("upload_age_seconds", max(0, now.Sub(b.Upload)))
-	}
 	spans := make([][]byte, len(b.Spans))
 	for i, span := range b.Spans {
 		spans[i] = output.ObjectLine([]output.Field{
@@ -107,9 +110,25 @@ func contentFields(b *wire.BucketStatus, now time.Time) []output.Field {
 		})
 	}
 	return []output.Field{
-		output.Time("upload", b.Upload), age, output.Time("base", b.Base), output.Lines("spans", spanTexts(b.Spans), jsonline.List(spans)),
+		output.Time("upload", b.Upload), ageField("upload_age_seconds", b.Upload, now), output.Time("base", b.Base), output.Lines("spans", spanTexts(b.Spans), jsonline.List(spans)),
 		output.Number("gaps", max(0, len(b.Spans)-1)), output.Bool("stranded", b.Stranded),
 	}
+}
+
+// ageField is null for the zero time.
+func ageField(name string, t, now time.Time) output.Field {
+	if t.IsZero() {
+		return output.TextOrNull(name, "")
+	}
+	return secondsField(name, max(0, now.Sub(t)))
+}
+
+// checkedText says when the leader has last read the bucket.
+func checkedText(checked, now time.Time) string {
+	if checked.IsZero() {
+		return "not checked yet"
+	}
+	return fmt.Sprintf("checked %v ago", max(0, now.Sub(checked)).Round(time.Second))
 }
 
 func secondsField(name string, d time.Duration) output.Field {
@@ -140,32 +159,51 @@ func runBucketSurvey(s *session, o bucket.Options) error {
 	if err != nil {
 		return err
 	}
-	stores, err := openHistories(s, b)
+	stores, refusals, err := openHistories(s, b)
 	if err != nil {
 		return err
 	}
 	for i, store := range stores {
-		survey, err := store.Survey(s.ctx)
+		fields, err := surveyFields(s, store, refusals[i])
 		if err != nil {
 			return err
 		}
-		content := wire.BucketStatus{Upload: survey.Upload, Spans: surveySpans(&survey), Stranded: survey.Stranded}
-		if n := len(survey.Bases); n > 0 {
-			content.Base = survey.Bases[n-1].Taken
-		}
 		if i > 0 && s.print.Format != "json" {
 			fmt.Fprintln(s.print.W)
-		}
-		fields := []output.Field{output.Text("history", store.ID.String()), output.Text("cluster", store.Cluster.String()), output.Number("bases", len(survey.Bases))}
-		fields = append(fields, contentFields(&content, s.now())...)
-		if holds, err := store.Holds(s.ctx); err != nil {
-			return err
-		} else if len(holds) > 0 {
-			fields = append(fields, holdsField(holds))
 		}
 		if err := s.print.Object(fields...); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// surveyFields describes one history. One that the key does not open has no spans, and the reason.
+func surveyFields(s *session, store *continuous.Store, refusal error) (_ []output.Field, err error) {
+	var survey continuous.Survey
+	if refusal == nil {
+		survey, err = store.Survey(s.ctx)
+	} else {
+		survey.Bases, err = store.Bases(s.ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	holds, err := store.Holds(s.ctx)
+	if err != nil {
+		return nil, err
+	}
+	content := wire.BucketStatus{Upload: survey.Upload, Spans: surveySpans(&survey), Stranded: survey.Stranded}
+	if n := len(survey.Bases); n > 0 {
+		content.Base = survey.Bases[n-1].Taken
+	}
+	fields := []output.Field{output.Text("history", store.ID.String()), output.Text("cluster", store.Cluster.String()), output.Number("bases", len(survey.Bases))}
+	fields = append(fields, contentFields(&content, s.now())...)
+	if len(holds) > 0 {
+		fields = append(fields, holdsField(holds))
+	}
+	if refusal != nil {
+		return append(fields, output.Text("trouble", refusal.Error())), nil
+	}
+	return append(fields, depths{depthListed, depthListed, depthUnchecked}.field()), nil
 }

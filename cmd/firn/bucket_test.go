@@ -132,7 +132,7 @@ func TestSingleBackupsInBucket(t *testing.T) {
 	o.want(0, "", "append", "order-1", "--type", "T")
 	want(0, `-single"]}`, "backup", "--local", "--keep", "1")
 	want(0, `"position":2,`, "backup", "--list")
-	want(0, `{"ok":true,"backups":1,"faults":[]}`, "backup", "--verify")
+	want(0, `{"ok":true,"backups":1,"faults":[],"depth":{"base":"read",`, "backup", "--verify")
 	want(0, `"position":1,"events":1,`, "restore", "--to", filepath.Join(t.TempDir(), "n1"), "--at", "1")
 	o.want(exitUsage, "--bucket-key", "bucket", "verify", "file://"+dir)
 	o.want(exitUsage, "name it as file://"+dir, "backup", dir, "--list")

@@ -20,6 +20,7 @@ type bucketVerifyOptions struct {
 	from    bucketHistory
 	at      string
 	tempDir string
+	archive bool
 
 	skipErasures []string
 }
@@ -32,7 +33,9 @@ func newBucketVerifyCommand(c *console) *cobra.Command {
 		Long: `Restore the newest state in a bucket into a temporary directory, check it as firn
 restore does, and remove it. That needs as much disk space as a node has. --at
 checks the way to an earlier point. Exit status 7 if an object is damaged or missing.
-Of archived layers it checks that their objects exist; firn verify --archive reads them.
+
+Of archived layers it checks each object's size, and that the key opens it. --archive
+reads all their events, and needs no further disk space. "depth" says what was done.
 
 Without URL it asks the cluster for its bucket and its history. The credentials and
 --bucket-key are always those of this command.`,
@@ -52,6 +55,7 @@ Without URL it asks the cluster for its bucket and its history. The credentials 
 	o.from.addFlags(f)
 	addSkipErasureFlag(f, &o.skipErasures)
 	f.StringVar(&o.at, "at", "", "check a restore as of a position or a moment (default: the newest state)")
+	f.BoolVar(&o.archive, "archive", false, "also download the archived layers, and check every event")
 	flags.AddDirectory(f, &o.tempDir, "temp-dir", "", "where the temporary directory is made (default: the system's place for them)")
 	return cmd
 }
@@ -87,6 +91,7 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 	if err != nil {
 		return err
 	}
+	restore.source.VerifyArchived = o.archive
 	if !plan.MustUnarchive() {
 		restore.source.KeepArchived = func(_ firn.ID, objects []server.ArchivedObject) error {
 			return plan.CheckArchive(s.ctx, objects)
@@ -99,6 +104,7 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 	fields := []output.Field{
 		output.Bool("ok", len(plan.Faults) == 0), output.Text("history", done.Before.String()), output.Text("backup", plan.Base.Name), output.Number("log_objects", plan.LogObjects),
 		output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams), faultsField(plan.Faults),
+		restore.depths(&done).field(),
 	}
 	err = s.print.Object(append(fields, restore.erasures.noteOutcome(s, &done)...)...)
 	if err == nil && len(plan.Faults) > 0 {

@@ -109,9 +109,10 @@ func (o *restoreOptions) choiceFlags() *pflag.FlagSet {
 
 // restorePlan is how a store is restored from a directory or a bucket.
 type restorePlan struct {
-	base     *backup.Manifest
-	erasures knownErasures
-	source   server.RestoreOptions // without Dir, Erasures and Progress
+	base       *backup.Manifest
+	logObjects int
+	erasures   knownErasures
+	source     server.RestoreOptions // without Dir, Erasures and Progress
 
 	fields     []output.Field // that a dry run prints after those of the base
 	serveFlags string         // that give the restored nodes the bucket of the old ones
@@ -160,7 +161,8 @@ func runRestore(s *session, name string, o *restoreOptions) error {
 	if o.dryRun {
 		fields := slices.Concat([]output.Field{output.Bool("dry_run", true)}, manifestFields(plan.base), plan.fields)
 		fields = append(fields, s.noteErasures(&plan.erasures))
-		return s.print.Object(append(fields, plan.erasures.plannedFields()...)...)
+		fields = append(fields, plan.erasures.plannedFields()...)
+		return s.print.Object(append(fields, plan.plannedDepths().field())...)
 	}
 	done, err := plan.run(s, o.to)
 	if err != nil {
@@ -209,7 +211,8 @@ func (s *session) printRestored(dir string, plan *restorePlan, done *server.Rest
 	if plan.source.Copy {
 		fields = append(fields, output.Bool("copy", true), output.Number("groups_paused", done.PausedGroups))
 	}
-	return s.print.Object(append(fields, erasures...)...)
+	fields = append(fields, erasures...)
+	return s.print.Object(append(fields, plan.depths(done).field())...)
 }
 
 func (s *session) noteCopy(done *server.Restored) {

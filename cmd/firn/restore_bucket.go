@@ -74,5 +74,5 @@ func (b *backupBucket) plan(s *session, at firn.Point, base string, known knownE
 		At:      plan.At,
 		Archive: plan.Archive(),
 	}
-	return &restorePlan{base: plan.Base, erasures: known, source: source}, plan, nil
+	return &restorePlan{base: plan.Base, logObjects: plan.LogObjects, erasures: known, source: source}, plan, nil
 }

@@ -89,7 +89,7 @@ func (s *session) clusterTable(status *wire.ClusterStatus) error {
 	}
 	if b := status.Bucket; b != nil {
 		spans := spanTexts(b.Spans)
-		fmt.Fprintf(s.print.W, "%s: lag %v, %s\n", escape.Cell(strings.TrimSpace("bucket "+b.URL)), b.Lag.Round(time.Millisecond), spans[len(spans)-1])
+		fmt.Fprintf(s.print.W, "%s: lag %v, %s, %s\n", escape.Cell(strings.TrimSpace("bucket "+b.URL)), b.Lag.Round(time.Millisecond), spans[len(spans)-1], checkedText(b.Checked, s.now()))
 	}
 	if !status.LastBackup.IsZero() {
 		fmt.Fprintln(s.print.W, "last single backup:", status.LastBackup.UTC().Format(time.RFC3339))

@@ -19,6 +19,10 @@ type Bucket struct {
 	Trouble    string       `json:"trouble,omitzero"`
 	Advice     string       `json:"advice,omitzero"`
 	Archive    *Archive     `json:"archive,omitzero"`
+	Checked    time.Time    `json:"checked,omitzero"`
+	Unopened   uint64       `json:"unopened_objects,omitzero"`
+	Loss       string       `json:"loss,omitzero"`
+	LossFound  time.Time    `json:"loss_found,omitzero"`
 }
 
 // Archive says which layers are in the bucket, and what the answering node has on its disk.

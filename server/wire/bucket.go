@@ -10,7 +10,10 @@ import (
 //
 //	[url str, endpoint str, keep duration, lag duration, upload time, base time,
 //	 spans: array of [from uint, from time, to uint, to time],
-//	 stranded bool, trouble str, advice str, archive, only if there is one]
+//	 stranded bool, trouble str, advice str, archive or nil,
+//	 check: [checked time, unopened uint, loss str, loss found time]]
+//
+// The last two are left out from the end if they are empty.
 type BucketStatus struct {
 	URL      string // "" for callers who may neither back up nor operate
 	Endpoint string
@@ -28,6 +31,13 @@ type BucketStatus struct {
 	Advice  string // about settings of the bucket that harm backups
 
 	Archive *ArchiveStatus // nil: there is none, and the node is not told to make one
+
+	Checked  time.Time // when the leader last read the bucket; zero: never
+	Unopened uint64    // objects that it has listed then, and not opened yet
+
+	// Loss describes the last objects that were found missing or unreadable. It outlasts their repair.
+	Loss      string
+	LossFound time.Time
 }
 
 // BucketSpan is a part of the history in which every point can be restored.
@@ -37,7 +47,8 @@ type BucketSpan struct {
 }
 
 func (c *codec) bucketStatus(b *BucketStatus) {
-	later := c.beginWith(10, oneIf(b.Archive != nil))
+	hasCheck := !b.Checked.IsZero() || b.Unopened > 0 || b.Loss != "" || !b.LossFound.IsZero()
+	later := c.beginWith(10, oneIf(b.Archive != nil || hasCheck)+oneIf(hasCheck))
 	c.string(&b.URL)
 	c.string(&b.Endpoint)
 	c.duration(&b.Keep)
@@ -59,5 +70,18 @@ func (c *codec) bucketStatus(b *BucketStatus) {
 		orNil(c, &b.Archive, c.archiveStatus)
 		later--
 	}
+	if later > 0 {
+		c.bucketCheck(b)
+		later--
+	}
+	c.end(later)
+}
+
+func (c *codec) bucketCheck(b *BucketStatus) {
+	later := c.begin(4)
+	c.time(&b.Checked)
+	c.uint(&b.Unopened)
+	c.string(&b.Loss)
+	c.time(&b.LossFound)
 	c.end(later)
 }

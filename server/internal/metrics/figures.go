@@ -51,6 +51,8 @@ type Cache struct {
 type Bucket struct {
 	Lag     time.Duration
 	Trouble bool
+
+	CheckAge, LossAge *time.Duration // nil: there was none
 }
 
 // Archive has the metrics of the archive. The counters begin when the store is opened.
@@ -117,6 +119,8 @@ var (
 	pausedDesc      = describe("firn_schedules_paused", "1 while schedules are paused, else 0.")
 	bucketLagDesc   = describe("firn_bucket_lag_seconds", "How long the oldest change that is not in the bucket has waited; 0 if it has all.")
 	troubleDesc     = describe("firn_bucket_trouble", "1 while the continuous backup has a problem, else 0.")
+	checkAgeDesc    = describe("firn_bucket_check_age_seconds", "Time since the leader last read the bucket. Missing if it never has.")
+	lossAgeDesc     = describe("firn_bucket_loss_age_seconds", "Time since objects were last found missing or unreadable in the bucket. Missing if none were.")
 	backupAgeDesc   = describe("firn_backup_age_seconds", "Age of the last backup of either kind; 0 while the bucket has everything.")
 	certDaysDesc    = describe("firn_certificate_days_left", "Days until a certificate of this node expires, rounded down; below 0: it has.", "certificate")
 	certRefusedDesc = describe("firn_certificates_refused", "1 where certificates were replaced by some that cannot be used, and the node goes on with the old ones.")
@@ -219,6 +223,12 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 	if f.Bucket != nil {
 		gauge(bucketLagDesc, f.Bucket.Lag.Seconds())
 		gauge(troubleDesc, oneIf(f.Bucket.Trouble))
+		if age := f.Bucket.CheckAge; age != nil {
+			gauge(checkAgeDesc, age.Seconds())
+		}
+		if age := f.Bucket.LossAge; age != nil {
+			gauge(lossAgeDesc, age.Seconds())
+		}
 	}
 	if f.Archive != nil {
 		f.Archive.collect(out)

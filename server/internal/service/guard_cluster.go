@@ -18,7 +18,7 @@ func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
 	status, err := g.s.options.Node.Status()
 	if b := status.Bucket; b != nil && !g.seesBucket(ctx) {
 		b.URL, b.Endpoint = "", ""
-		texts := []*string{&b.Trouble, &b.Advice}
+		texts := []*string{&b.Trouble, &b.Advice, &b.Loss}
 		if b.Archive != nil {
 			texts = append(texts, &b.Archive.Trouble)
 		}

@@ -2447,7 +2447,7 @@ components:
     Bucket:
       type: object
       description: >-
-        The continuous backup. The URL, the endpoint and the details of trouble and advice need the
+        The continuous backup. The URL, the endpoint and the details of trouble, advice and loss need the
         right backup or operate.
       required: [keep, lag_seconds, spans, stranded]
       properties:
@@ -2459,7 +2459,11 @@ components:
         base: {type: string, format: date-time, description: When the newest full copy was taken}
         spans: {type: array, items: {$ref: "#/components/schemas/BucketSpan"}, description: The oldest first; between two is a gap}
         stranded: {type: boolean, description: The newest events cannot be restored until a base is finished}
-        trouble: {type: string, description: Why the backup does not advance}
+        trouble: {type: string, description: Why the backup does not advance or cannot be restored}
+        checked: {type: string, format: date-time, description: When the leader last read the bucket; missing if it never has}
+        unopened_objects: {type: integer, description: Objects that it has listed and not opened yet}
+        loss: {type: string, description: The last objects that were found missing or unreadable; it outlasts their repair}
+        loss_found: {type: string, format: date-time}
         advice: {type: string, description: About settings of the bucket that harm backups}
         archive: {$ref: "#/components/schemas/Archive"}
     Archive:

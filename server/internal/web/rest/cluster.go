@@ -32,6 +32,7 @@ func bucketOf(b *wire.BucketStatus) *jsonapi.Bucket {
 		URL: b.URL, Endpoint: b.Endpoint, Keep: jsonapi.Duration(b.Keep), LagSeconds: b.Lag.Seconds(), Upload: b.Upload.UTC(), Base: b.Base.UTC(),
 		Spans:    mapped(b.Spans, func(s *wire.BucketSpan) jsonapi.BucketSpan { return jsonapi.BucketSpan(*s) }),
 		Stranded: b.Stranded, Trouble: b.Trouble, Advice: b.Advice, Archive: (*jsonapi.Archive)(b.Archive),
+		Checked: b.Checked.UTC(), Unopened: b.Unopened, Loss: b.Loss, LossFound: b.LossFound.UTC(),
 	}
 }
 

@@ -1,0 +1,71 @@
+package continuous
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
+)
+
+// History is a store between two restores, as far as it has backups in a bucket.
+type History struct {
+	Cluster, ID firn.ID
+	Begun       time.Time // when its first backup began
+}
+
+func (h History) marker() string { return historiesDir + h.Cluster.String() + "." + h.ID.String() }
+
+// begunName is the name of the object that keeps Begun once the marker is written again.
+func (h History) begunName() string { return fmt.Sprintf("%s.%d", h.marker(), h.Begun.UnixNano()) }
+
+// parseHistory parses a marker's name, for which Begun is zero, or a begunName.
+func parseHistory(name string) (h History, ok bool) {
+	cluster, rest, _ := strings.Cut(strings.TrimPrefix(name, historiesDir), ".")
+	id, begun, hasBegun := strings.Cut(rest, ".")
+	if h.Cluster.UnmarshalText([]byte(cluster)) != nil || h.ID.UnmarshalText([]byte(id)) != nil {
+		return h, false
+	}
+	if !hasBegun {
+		return h, true
+	}
+	nanos, err := strconv.ParseInt(begun, 10, 64)
+	h.Begun = time.Unix(0, nanos).UTC()
+	return h, err == nil
+}
+
+// Histories lists the histories in a bucket, the oldest first.
+func Histories(ctx context.Context, b bucket.Bucket) (all []History, _ error) {
+	for o, err := range b.List(ctx, historiesDir, "") {
+		if err != nil {
+			return nil, err
+		}
+		switch h, ok := parseHistory(o.Name); {
+		case !ok:
+		case h.Begun.IsZero():
+			h.Begun = o.Modified
+			all = append(all, h)
+		case len(all) > 0 && all[len(all)-1].ID == h.ID: // it sorts right after its marker
+			all[len(all)-1].Begun = h.Begun
+		}
+	}
+	slices.SortStableFunc(all, func(a, b History) int { return a.Begun.Compare(b.Begun) })
+	return all, nil
+}
+
+// keepBegun must precede the replacement of a marker, whose modification time orders the histories.
+func keepBegun(ctx context.Context, b bucket.Bucket, history firn.ID) error {
+	all, err := Histories(ctx, b)
+	if i := slices.IndexFunc(all, func(h History) bool { return h.ID == history }); i >= 0 {
+		return put(ctx, b, all[i].begunName(), []byte("{}\n"))
+	}
+	return err
+}
+
+func errNoBackups(b bucket.Bucket) error {
+	return firn.Errorf(firn.ErrNotFound, "%s holds no backups; check the prefix, which is the one of firn serve --bucket", b)
+}

@@ -1,0 +1,115 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/backup/continuous"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+)
+
+type bucketRekeyOptions struct {
+	bucket           bucket.Options
+	encrypt, decrypt bool
+	dryRun, yes      bool
+	tempDir          string
+}
+
+func newBucketRekeyCommand(c *console) *cobra.Command {
+	var o bucketRekeyOptions
+	cmd := &cobra.Command{
+		Use:   "rekey URL --bucket-key FILE --yes",
+		Short: "Encrypt a bucket's objects for a new key, to retire the old one",
+		Long: `Encrypt the backups and archived layers of all histories for the first key in FILE,
+in place. The other keys in FILE read them. The cluster may run meanwhile, if all its
+nodes were started with the same file. Do not drop backups at the same time.
+
+"left" is the number of objects that the first key does not open. Once it is 0, and no
+node or job writes with another key, the prefix needs no other key. --dry-run only
+counts. Exit status 7 if an object cannot be read, and 3 if somebody has written with
+another key meanwhile. If the command is interrupted, run it again.
+
+--encrypt turns encryption on, and --decrypt turns it off. For these, stop the nodes
+first, and start them with the new setting afterwards.`,
+		Example: `  firn bucket rekey s3://firn/shop --bucket-key new-and-old.key --yes
+  firn bucket rekey s3://firn/shop --bucket-key new.key --dry-run`,
+		Args: cmdline.Args("URL"),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			o.bucket.URL = words[0]
+			switch {
+			case o.bucket.KeyFile == "":
+				return usage("--bucket-key is missing: a file with the new key in its first line, and the old keys after it")
+			case o.encrypt && o.decrypt:
+				return usage("--encrypt and --decrypt are both given; give one of them")
+			case !o.yes && !o.dryRun && !c.terminalIn:
+				return usage("--yes is missing; a node with other keys cannot read the bucket afterwards")
+			}
+			return c.local(cmd, o.run)
+		},
+	}
+	f := cmd.Flags()
+	flags.AddBucketAccess(f, &o.bucket.Endpoint, &o.bucket.KeyFile)
+	f.BoolVar(&o.encrypt, "encrypt", false, "also encrypt the objects that are plain")
+	f.BoolVar(&o.decrypt, "decrypt", false, "store all objects without encryption")
+	f.BoolVar(&o.dryRun, "dry-run", false, "count the objects that would be written, and change nothing")
+	f.BoolVar(&o.yes, "yes", false, "do not ask")
+	flags.AddDirectory(f, &o.tempDir, "temp-dir", "", "where decrypted objects wait for their upload (default: the system's place for temporary files)")
+	return cmd
+}
+
+func (o *bucketRekeyOptions) run(s *session) error {
+	b, err := s.openBucket(o.bucket)
+	if err != nil {
+		return err
+	}
+	rekey := continuous.Rekey{From: b, To: bucket.WithFirstKey(b), TempDir: o.tempDir, Progress: func(objects int) {
+		if objects%10_000 == 0 {
+			fmt.Fprintf(s.err, "%d objects so far\n", objects)
+		}
+	}}
+	goal := "encrypted for the first key in " + o.bucket.KeyFile
+	if o.encrypt {
+		rekey.From = bucket.AcceptingPlain(b)
+	}
+	if o.decrypt {
+		rekey.To, goal = bucket.WithoutKey(b), "stored as plain text"
+	}
+	if err := s.confirm(o.yes || o.dryRun, fmt.Sprintf("Have all objects in %s %s?", b, goal)); err != nil {
+		return err
+	}
+	pass := rekey.Rewrite
+	if o.dryRun {
+		pass = rekey.Count
+	}
+	done, err := pass(s.ctx)
+	if err != nil {
+		return err
+	}
+	return o.report(s, &done, goal)
+}
+
+func (o *bucketRekeyOptions) report(s *session, done *continuous.Rekeyed, goal string) error {
+	err := s.print.Object(
+		output.Bool("dry_run", o.dryRun), output.Number("objects", done.Objects), output.Number("rewritten", done.Rewritten),
+		output.Number("left", done.Left), faultsField(done.Faults),
+	)
+	left := fmt.Sprintf("keep all keys: %d of %d objects are not %s", done.Left, done.Objects, goal)
+	switch {
+	case err != nil:
+		return err
+	case len(done.Faults) > 0:
+		return firn.Errorf(firn.ErrDamaged, "%s; %s", left, done.Faults[0])
+	case done.Left == 0:
+		fmt.Fprintf(s.err, "all backups and archived layers are %s; the prefix needs no other key, unless a node or a job still writes with one\n", goal)
+	case o.dryRun:
+		fmt.Fprintln(s.err, left)
+	default:
+		return firn.Errorf(firn.ErrConflict, "%s, because a node or a job has written them meanwhile; correct its --bucket-key, and run this command again", left)
+	}
+	return nil
+}
