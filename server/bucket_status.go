@@ -17,7 +17,7 @@ func wireBucket(s *continuous.Status) *wire.BucketStatus {
 	b := &wire.BucketStatus{
 		URL: s.URL, Endpoint: s.Endpoint, Keep: s.Keep, Lag: s.Lag, Upload: s.Upload, Base: s.Base,
 		Stranded: s.Stranded, Trouble: s.Trouble, Advice: cmp.Or(s.Advice, s.Notice),
-		Checked: s.Checked, Unopened: uint64(s.Unopened), Loss: s.Loss, LossFound: s.LossFound,
+		Checked: s.Checked, Unopened: uint64(s.Unopened), Loss: s.Loss, LossFound: s.LossFound, Claim: s.Claim,
 	}
 	for _, span := range s.Spans {
 		b.Spans = append(b.Spans, wire.BucketSpan{From: span.From.Position, FromTime: span.From.Time, To: span.To.Position, ToTime: span.To.Time})

@@ -150,7 +150,7 @@ func (a *archiver) waitFor(err error) error {
 }
 
 func (a *archiver) checkMayWrite(ctx context.Context) error {
-	if err := a.lead.checkNotDiverged(); err != nil {
+	if err := a.lead.owner.refused(); err != nil {
 		return err
 	}
 	return a.lead.checkPlace(ctx)

@@ -69,7 +69,7 @@ func (c *checker) step(ctx context.Context) (task.Next, error) {
 
 func (c *checker) check(ctx context.Context, now time.Time, serial uint64) error {
 	in := c.newInspection(now, serial)
-	if err := c.lead.checkNotDiverged(); err != nil {
+	if err := c.lead.owner.refused(); err != nil {
 		return err
 	}
 	if err := c.checkMarker(ctx, in); err != nil {

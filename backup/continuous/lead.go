@@ -160,9 +160,6 @@ func firstMessage(errs ...error) string {
 	return ""
 }
 
-// checkNotDiverged returns an error once another cluster was seen to write to this history.
-func (l *lead) checkNotDiverged() error { return l.owner.refused() }
-
 // permit returns an error unless the leader may change the bucket at this moment.
 func (l *lead) permit(ctx context.Context) error {
 	l.mu.Lock()
@@ -231,7 +228,7 @@ func (l *lead) begin(ctx context.Context) (err error) {
 
 // watchOwnership returns the step that repeats the proof, also on an idle store.
 func (l *lead) watchOwnership() task.Step {
-	compared, logged := time.Now(), ""
+	compared, wasObjected := time.Now(), false
 	return func(ctx context.Context) (_ task.Next, err error) {
 		if time.Since(compared) < l.tailEvery() {
 			err = l.owner.check(ctx, nil)
@@ -241,11 +238,14 @@ func (l *lead) watchOwnership() task.Step {
 		if err != nil {
 			return task.After(0), err
 		}
-		if objection := firstMessage(l.owner.objection()); objection != logged {
-			if logged = objection; objection != "" {
-				l.Logger.Warn("the history in the bucket is disputed", "reason", objection)
+		objection := l.owner.objection()
+		if objection != nil && !wasObjected {
+			l.Logger.Warn("the history in the bucket is disputed", "reason", objection)
+			if err := l.store.removeNotices(ctx); err != nil { // the delay starts again when the objection ends
+				return task.After(0), err
 			}
 		}
+		wasObjected = objection != nil
 		return task.When(l.awaitUnclaimed).OrAfter(l.claimsEvery()), l.rememberSettings(ctx)
 	}
 }

@@ -3,8 +3,11 @@ package continuous
 import (
 	"context"
 	"path"
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/firndb/firn/backup/bucket"
 )
 
 const deletingDir = "/deleting/"
@@ -41,6 +44,24 @@ func (s *Store) notices(ctx context.Context) (all []notice, _ error) {
 		}
 	}
 	return all, nil
+}
+
+func (s *Store) removeNotices(ctx context.Context) error {
+	return s.removeWhile(ctx, s.ID.String()+deletingDir, func(bucket.Object) (remove, more bool) { return true, true })
+}
+
+// isAboutToLose reports whether an archived object of this store has a notice, or may have one.
+func (o *owner) isAboutToLose(ctx context.Context) bool {
+	needed := namesOf(o.Engine.ArchivedObjects())
+	if len(needed) == 0 {
+		return false
+	}
+	slices.Sort(needed)
+	notices, err := o.store.notices(ctx)
+	return err != nil || slices.ContainsFunc(notices, func(n notice) bool {
+		_, isNeeded := slices.BinarySearch(needed, n.object)
+		return isNeeded
+	})
 }
 
 // deleteAfterDelay gives unneeded objects a notice, and deletes those whose delay has passed. It

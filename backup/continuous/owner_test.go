@@ -118,6 +118,7 @@ func TestCopyIsRefusedAfterEntriesWithoutEvents(t *testing.T) {
 		must(copied.db.Purge(t.Context(), firn.ID{}, nil))
 		production.setAway(false)
 		copied.awaitBucketTrouble("has entries")
+		copied.wantError(copied.store().CheckClaim(t.Context(), must(copied.db.Status(t.Context(), "")).Bucket.Claim), firn.ErrConflict, "single backups")
 	})
 }
 
@@ -217,10 +218,12 @@ func TestOwnerObjectsWithinTheDelay(t *testing.T) {
 			time.Sleep(time.Second)
 			return len(copied.noticed(needed)) == len(needed)
 		})
+		production.moveDirectory() // so it objects only because of the notices
 		production.run(0)
 		production.awaitBucketTrouble("has entries")
 		copied.pass(48 * time.Hour)
 		copied.awaitWarning("firn bucket claim")
+		testenv.Await(t, "the notices to go", func() bool { return copied.names("/deleting/") == nil })
 		if must(copied.db.PurgeAndDropBackups(t.Context(), firn.ID{}, nil)).Bucket.Dropped {
 			t.Error("the copy has dropped the backups in spite of an objection")
 		}

@@ -36,7 +36,7 @@ func (s *shipper) step(ctx context.Context) (task.Next, error) {
 }
 
 func (s *shipper) ship(ctx context.Context, marks []mark) error {
-	if err := s.lead.checkNotDiverged(); err != nil {
+	if err := s.lead.owner.refused(); err != nil {
 		return err
 	}
 	err := s.shipErasures(ctx) // first, so that the bucket has every erasure that is in its log

@@ -141,7 +141,8 @@ func (s *Store) Dispute(ctx context.Context) (string, error) {
 // owner's. Whoever adds a single backup asks first, with the claim in the status of the cluster.
 func (s *Store) CheckClaim(ctx context.Context, claim firn.ID) error {
 	all, err := s.writers(ctx)
-	if err != nil || len(all) == 0 || all.has(claimMarker, claim) && len(all.of(conflictMarker)) == 0 {
+	isOwner := all.has(claimMarker, claim) && len(all.of(conflictMarker)) == 0
+	if err != nil || len(all) == 0 || isOwner {
 		return err
 	}
 	return firn.Errorf(firn.ErrConflict, "%s has the continuous backup of history %v, and this cluster has not proved that it is its own; nothing was written. "+

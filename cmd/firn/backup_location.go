@@ -1,14 +1,17 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/internal/sleep"
 )
 
 // backupLocation is the DIR or URL of firn backup and firn restore.
@@ -94,11 +97,38 @@ func (b *backupBucket) take(s *session, erasures []firn.Erasure) (*backup.Taking
 	if err != nil {
 		return nil, err
 	}
+	if err := s.checkOwns(store); err != nil {
+		return nil, err
+	}
 	// A restore assumes that the bucket has all erasures from before its newest base.
 	if err := store.AddErasures(s.ctx, erasures); err != nil {
 		return nil, err
 	}
 	return store.Take(s.ctx)
+}
+
+// checkOwns keeps a copied disk's backup out of production's continuous one. It asks a few times,
+// because nodes learn a new leader's claim a little later.
+func (s *session) checkOwns(store *continuous.Store) error {
+	const attempts, pause = 20, 250 * time.Millisecond
+	for attempt := 1; ; attempt++ {
+		s.patience.Moved()
+		status, err := s.db.Status(s.ctx, s.address())
+		s.patience.Rest()
+		if err != nil {
+			return err
+		}
+		if status.Bucket == nil {
+			return store.CheckClaim(s.ctx, firn.ID{})
+		}
+		err = store.CheckClaim(s.ctx, status.Bucket.Claim)
+		if !errors.Is(err, firn.ErrConflict) || attempt == attempts {
+			return err
+		}
+		if err := sleep.For(s.ctx, pause); err != nil {
+			return err
+		}
+	}
 }
 
 // complete has nothing to do, because take has uploaded the erasures.

@@ -11,7 +11,7 @@ import (
 //	[url str, endpoint str, keep duration, lag duration, upload time, base time,
 //	 spans: array of [from uint, from time, to uint, to time],
 //	 stranded bool, trouble str, advice str, archive or nil,
-//	 check: [checked time, unopened uint, loss str, loss found time]]
+//	 check: [checked time, unopened uint, loss str, loss found time, claim id]]
 //
 // The last two are left out from the end if they are empty.
 type BucketStatus struct {
@@ -38,6 +38,8 @@ type BucketStatus struct {
 	// Loss describes the last objects that were found missing or unreadable. It outlasts their repair.
 	Loss      string
 	LossFound time.Time
+
+	Claim firn.ID // the leader's, while it has proof that the history is its cluster's own
 }
 
 // BucketSpan is a part of the history in which every point can be restored.
@@ -47,7 +49,7 @@ type BucketSpan struct {
 }
 
 func (c *codec) bucketStatus(b *BucketStatus) {
-	hasCheck := !b.Checked.IsZero() || b.Unopened > 0 || b.Loss != "" || !b.LossFound.IsZero()
+	hasCheck := !b.Checked.IsZero() || b.Unopened > 0 || b.Loss != "" || !b.LossFound.IsZero() || !b.Claim.IsZero()
 	later := c.beginWith(10, oneIf(b.Archive != nil || hasCheck)+oneIf(hasCheck))
 	c.string(&b.URL)
 	c.string(&b.Endpoint)
@@ -78,10 +80,11 @@ func (c *codec) bucketStatus(b *BucketStatus) {
 }
 
 func (c *codec) bucketCheck(b *BucketStatus) {
-	later := c.begin(4)
+	later := c.begin(5)
 	c.time(&b.Checked)
 	c.uint(&b.Unopened)
 	c.string(&b.Loss)
 	c.time(&b.LossFound)
+	c.id(&b.Claim)
 	c.end(later)
 }

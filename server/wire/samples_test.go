@@ -202,7 +202,7 @@ func samples() []sample {
 			Spans: []wire.BucketSpan{{From: 3, To: 70003, FromTime: earlyTime, ToTime: someTime}}, Stranded: true, Trouble: "no answer", Advice: "a rule expires objects",
 		}}},
 		{"status-is-checked", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, Bucket: &wire.BucketStatus{
-			URL: "s3://firn/shop", Checked: someTime, Unopened: 3, Loss: "an object is missing", LossFound: earlyTime,
+			URL: "s3://firn/shop", Checked: someTime, Unopened: 3, Loss: "an object is missing", LossFound: earlyTime, Claim: firn.ID{7},
 		}}},
 		{"status-is-copying", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, Nodes: []wire.NodeStatus{
 			{ID: "n2", Role: "learner", Up: true, Copied: 700, CopyBytes: 1000}, {ID: "n3", Role: "learner", CopyBytes: 1000, CopyGivenUp: "the disk of n1 is full"},
