@@ -34,7 +34,22 @@ func RulesOf(u *firn.User, roles map[string]firn.Rules) Rules {
 	case firn.RoleWrite:
 		all.addBuiltIn(firn.StreamRights, u.Streams)
 	}
+	all.limitErasing()
 	return all
+}
+
+// limitErasing makes a denial of all:PREFIX an exception to erase:PREFIX too. The right to erase
+// in the whole store gives way only to a denial that names it.
+func (all *Rules) limitErasing() {
+	erases := slices.ContainsFunc(all.Allow, func(r firn.Rule) bool { return r.Rights&firn.RightErase != 0 })
+	if !erases || all.allows(firn.RightErase, "") {
+		return
+	}
+	for _, r := range all.Deny {
+		if r.Rights == firn.StreamRights && r.Prefix != "" {
+			all.Deny = append(all.Deny, firn.Rule{Rights: firn.RightErase, Prefix: r.Prefix})
+		}
+	}
 }
 
 // addBuiltIn allows rights on some prefixes; none: on every stream.
