@@ -144,7 +144,7 @@ type Erasure struct {
 	Nodes []ErasureNode `json:"nodes,omitempty"` // today's members
 
 	// BackupsUntil is when the last continuous backup with the values expires. It is zero
-	// without a bucket, and before the nodes' files are cleaned.
+	// without a bucket, and before the nodes' files are cleaned. It is 9999-12-31 if no end is known.
 	BackupsUntil time.Time `json:"backups_until,omitzero"`
 
 	// OtherHistories were in the bucket then. They may hold the values, and never expire.

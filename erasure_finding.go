@@ -14,7 +14,7 @@ const (
 	FindingValueRemains   FindingKind = "value_remains"   // a replaced value still occurs at Path
 	FindingStillRead      FindingKind = "still_read"      // readers still get a stored value at the personal Path
 	FindingUnfollowedStep FindingKind = "unfollowed_step" // personal paths cannot be followed through the step in Detail
-	FindingUnmatchedPath  FindingKind = "unmatched_path"  // no event of Type has the rule's Path
+	FindingUnmatchedPath  FindingKind = "unmatched_path"  // no event of Type has the rule's Path, or some cannot, as Detail says
 	FindingUnchangedType  FindingKind = "unchanged_type"  // events of Type have nothing that their rules name
 	FindingNoRule         FindingKind = "no_rule"         // no rule can be applied to events of Type
 	FindingSimilarSubject FindingKind = "similar_subject" // events have the tag in Detail, another spelling of the subject
@@ -60,6 +60,9 @@ func (f ErasureFinding) String() string {
 	case FindingUnfollowedStep:
 		return fmt.Sprintf("personal paths cannot be followed to events of the type %q through %s; give that version a rule of its own, and erase again", f.Type, f.Detail)
 	case FindingUnmatchedPath:
+		if f.Detail != "" {
+			return fmt.Sprintf("the path %q matched nothing in %s: %s; add a rule that fits and erase again, or erase the stream", f.Path, events, f.Detail)
+		}
 		return fmt.Sprintf("the path %q matched nothing in %s; if it is misspelled, correct the rule and erase again", f.Path, events)
 	case FindingUnchangedType:
 		return fmt.Sprintf("nothing changed in %s, because no path of the rules matched in %s; correct them and erase again", events, f.Detail)

@@ -33,7 +33,9 @@ type ErasureCheck struct {
 	o        ErasureCheckOptions
 	similar  []string        // other spellings of the subject
 	harmless map[string]bool // the replacements and the subject's own value, folded
+	declared map[string]bool // the keys in the rules' paths, which are no values
 	earlier  earlierErasures
+	doubts   []Unfollowed // the steps with jq that may move the subject's id
 
 	values   *valueSet
 	untagged map[eventName]bool // events of the subject that may have lost its tag
@@ -65,10 +67,13 @@ func NewErasureCheck(o ErasureCheckOptions) *ErasureCheck {
 	_, id, _ := strings.Cut(o.Subject, ":")
 	c := &ErasureCheck{
 		o: o, similar: similarSubjects(o.Subject), harmless: map[string]bool{"": true, folded(id): true}, earlier: newEarlierErasures(o.Earlier),
-		values: newValueSet(), untagged: map[eventName]bool{}, repaired: map[repair]bool{}, findings: findingSet{},
+		declared: map[string]bool{}, values: newValueSet(), untagged: map[eventName]bool{}, repaired: map[repair]bool{}, findings: findingSet{},
 	}
 	for rule := range o.Rules.rules {
 		for _, f := range slices.Concat(rule.data, rule.metadata) {
+			for key := range strings.SplitSeq(f.text, "/") {
+				c.declared[key] = true
+			}
 			for t := range textsOf(&firn.Event{Data: f.value}) {
 				c.harmless[folded(t.text)] = true
 			}
@@ -93,7 +98,8 @@ func NewErasureCheck(o ErasureCheckOptions) *ErasureCheck {
 	if slices.ContainsFunc(o.Earlier, func(e firn.Erasure) bool { return !e.Checked && e.Events > 0 }) {
 		c.findings.note(unchecked(uncheckedReplaced))
 	}
-	for _, u := range o.Today.Untagged(o.Prefix) {
+	c.doubts = o.Today.mayBeUntagged(o.Prefix)
+	for _, u := range slices.Concat(o.Today.Untagged(o.Prefix), c.doubts) {
 		c.findings.note(unfollowedStep(u))
 	}
 	return c
@@ -153,8 +159,7 @@ func (c *ErasureCheck) Before(e *firn.Event) {
 	erased := *e
 	outcome := c.o.Rules.Apply(&erased, c.o.Subject)
 	c.checkRules(e, &outcome)
-	matches := slices.ContainsFunc(outcome.Paths, func(m PathMatch) bool { return m.Matched })
-	alreadyReplaced := e.Erased && matches && len(outcome.Changed) == 0
+	alreadyReplaced := e.Erased && outcome.erasedBefore && len(outcome.Changed) == 0
 	if alreadyReplaced && len(c.o.Earlier) == 0 { // for another subject, or in a history that a restore has left
 		c.findings.note(unchecked(uncheckedReplaced))
 	}
@@ -221,6 +226,14 @@ func (c *ErasureCheck) checkRules(e *firn.Event, outcome *Outcome) {
 		fits = fits || m.Matched || removed && e.Erased
 	}
 	c.findings.countUnless(fits, findingKey{kind: firn.FindingUnchangedType, typ: e.Type, detail: fmt.Sprint("version ", version(e.Schema))}, e)
+
+	// No optional field explains these, so they count even if the path matches in other events.
+	for _, part := range outcome.unparsed {
+		c.findings.count(findingKey{kind: firn.FindingUnmatchedPath, typ: e.Type, path: part, detail: "the event is not JSON"}, e)
+	}
+	if !fits && outcome.unchosen != "" {
+		c.findings.count(findingKey{kind: firn.FindingUnmatchedPath, typ: e.Type, path: outcome.unchosen, detail: "no item is the subject's"}, e)
+	}
 }
 
 // After takes an event as it is stored after the erasure. It fails only if ctx has ended.
@@ -232,11 +245,17 @@ func (c *ErasureCheck) After(ctx context.Context, e *firn.Event) error {
 	read, upcast := c.upcast(ctx, e)
 	left := slices.DeleteFunc(c.earlier.leftIn(e), func(path string) bool { return c.repaired[repair{nameOfEvent(e), path}] })
 	paths, stored := map[string]bool{}, map[string]bool{}
+	namesakes := c.namesakes(e)
 	for t := range textsOf(e) {
 		stored[t.text] = true
+		if at := t.placed(); !t.isKey && namesakes[at] > 0 {
+			namesakes[at]--
+			continue
+		}
 		c.search(&t, left, paths)
 	}
 	if upcast {
+		c.settleDoubts(*e, read)
 		for t := range textsOf(&read) {
 			if !stored[t.text] { // otherwise it is named where it is stored, as a rule needs it
 				c.search(&t, left, paths)
@@ -250,6 +269,54 @@ func (c *ErasureCheck) After(ctx context.Context, e *firn.Event) error {
 		c.findings.count(findingKey{kind: firn.FindingStillRead, typ: e.Type, path: path}, e)
 	}
 	return ctx.Err()
+}
+
+// namesakes counts the replaced values that other subjects have in the same field of their own items,
+// such as a family's surname. These are theirs.
+func (c *ErasureCheck) namesakes(e *firn.Event) map[placedText]int {
+	if !c.o.Rules.ChoosesItems() {
+		return nil
+	}
+	without, counts := *e, map[placedText]int{}
+	others := c.o.Rules.otherSubjects(e, c.o.Subject)
+	for _, other := range others[:min(len(others), namesakesMax)] {
+		if !slices.Contains(c.similar, other) {
+			c.o.Rules.Apply(&without, other)
+		}
+	}
+	for t := range removedTexts(e, &without) {
+		if c.values.inSameField(&t) {
+			counts[t.placed()]++
+		}
+	}
+	return counts
+}
+
+// namesakesMax bounds the work for one event. Further subjects' values are reported.
+const namesakesMax = 32
+
+// settleDoubts drops the finding about a step with jq if an event derives the subject's tag both
+// before the step and as it is read.
+func (c *ErasureCheck) settleDoubts(stored, read firn.Event) {
+	stored.Tags, read.Tags = nil, nil
+	for _, u := range c.doubts {
+		takesStep := u.Type == stored.Type && u.Schema >= version(stored.Schema) && slices.Contains(c.o.Today.mayBeUntagged(stored.Stream), u)
+		if takesStep && c.o.Today.Concerns(&stored, c.o.Subject) && c.o.Today.Concerns(&read, c.o.Subject) {
+			c.findings.note(unfollowedStep(u)).refuted = true
+		}
+	}
+}
+
+// KeptConditions takes the tags that stay in the conditions of a schedule, and one of its events.
+func (c *ErasureCheck) KeptConditions(scheduled *firn.Event, tags []string) {
+	paths := map[string]bool{}
+	for _, tag := range tags {
+		value := tag[strings.Index(tag, ":")+1:]
+		c.search(&eventText{text: value, part: "condition of its schedule"}, c.earlier.leftIn(scheduled), paths)
+	}
+	for path := range paths {
+		c.findings.count(findingKey{kind: firn.FindingValueRemains, typ: scheduled.Type, path: path}, scheduled)
+	}
 }
 
 // upcast returns an event as readers get it.
@@ -267,7 +334,8 @@ func (c *ErasureCheck) upcast(ctx context.Context, e *firn.Event) (read firn.Eve
 
 // search adds the place of a text to found if it has a replaced value, or if one was left there.
 func (c *ErasureCheck) search(t *eventText, left []string, found map[string]bool) {
-	if c.harmless[folded(t.text)] {
+	isFieldName := t.isKey && c.declared[t.text]
+	if isFieldName || c.harmless[folded(t.text)] {
 		return
 	}
 	known := false
@@ -277,7 +345,7 @@ func (c *ErasureCheck) search(t *eventText, left []string, found map[string]bool
 		}
 	}
 	if !known && c.values.occursIn(t) {
-		found[t.path(c.values.mayBeIn)] = true
+		found[t.path(func(key string) bool { return !c.declared[key] && c.values.mayBeIn(key) })] = true
 	}
 }
 
@@ -290,11 +358,10 @@ func (c *ErasureCheck) stillRead(read *firn.Event, stored map[string]bool) map[s
 		return nil
 	}
 	// Nothing says which keys are values here, so only those that a rule has are shown.
-	declared := strings.FieldsFunc(strings.Join(outcome.Changed, " "), func(r rune) bool { return r == '/' || r == ' ' })
 	paths := map[string]bool{}
 	for t := range removedTexts(read, &erased) {
 		if stored[t.text] && !c.harmless[folded(t.text)] {
-			paths[t.path(func(key string) bool { return !slices.Contains(declared, key) })] = true
+			paths[t.path(func(key string) bool { return !c.declared[key] })] = true
 		}
 	}
 	return paths

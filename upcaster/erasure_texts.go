@@ -104,24 +104,28 @@ func (w *textWalk) scalar() (text string, ok bool) {
 	return string(raw), v.Kind() == rawjson.Number
 }
 
+// placedText is a text with enough of its place to compare two states of an event.
+type placedText struct {
+	part, field, text string
+	depth             int
+}
+
+func (t *eventText) placed() placedText { return placedText{t.part, t.field(), t.text, len(t.keys)} }
+
 // removedTexts yields the strings and numbers that an event has lost.
 func removedTexts(before, after *firn.Event) iter.Seq[eventText] {
 	return func(yield func(eventText) bool) {
-		type position struct {
-			part, field, text string
-			depth             int
-		}
-		left := map[position]int{}
+		left := map[placedText]int{}
 		for t := range textsOf(after) {
 			if !t.isKey {
-				left[position{t.part, t.field(), t.text, len(t.keys)}]++
+				left[t.placed()]++
 			}
 		}
 		for t := range textsOf(before) {
 			if t.isKey {
 				continue
 			}
-			at := position{t.part, t.field(), t.text, len(t.keys)}
+			at := t.placed()
 			left[at]--
 			if left[at] < 0 && !yield(t) {
 				return

@@ -20,21 +20,22 @@ const (
 	anywhereBytesMin = 8
 	valueBytesMax    = 64
 
-	valuesMax = 100_000 // which take about 15 MB
+	valuesMax = 100_000 // which take some tens of MB
 )
 
 // valueSet has the values that an erasure replaces. A search takes the same time for any number of them.
 type valueSet struct {
 	values  map[string]bool
 	lengths map[string]uint64 // by the first wordBytesMin bytes; bit n-1: a value has n bytes
-	short   map[shortValue]bool
-	partial bool // some values are missing
+	fields  map[fieldValue]bool
+	names   map[string]bool // the capitalised words within the values
+	partial bool            // some values are missing
 }
 
-type shortValue struct{ field, text string }
+type fieldValue struct{ field, text string }
 
 func newValueSet() *valueSet {
-	return &valueSet{values: map[string]bool{}, lengths: map[string]uint64{}, short: map[shortValue]bool{}}
+	return &valueSet{values: map[string]bool{}, lengths: map[string]uint64{}, fields: map[fieldValue]bool{}, names: map[string]bool{}}
 }
 
 func folded(text string) string { return strings.ToLower(strings.TrimSpace(text)) }
@@ -48,24 +49,35 @@ func (s *valueSet) add(t *eventText) bool {
 	if !utf8.ValidString(t.text) {
 		return true // binary data is not searched for: much of it begins alike
 	}
-	text := firstBytes(folded(t.text))
-	if !s.values[text] && len(s.values)+len(s.short) >= valuesMax {
+	v := fieldValueOf(t)
+	if !s.fields[v] && len(s.fields) >= valuesMax {
 		return false
 	}
-	s.values[text] = true
+	text := v.text
+	s.values[text], s.fields[v] = true, true
 	isShortNumber := len(text) < numberBytesMin && !hasLetter(text)
 	if len(text) >= wordBytesMin && !isShortNumber {
 		s.lengths[text[:wordBytesMin]] |= 1 << (len(text) - 1)
-	} else if len(s.short) < valuesMax {
-		s.short[shortValue{firstBytes(t.field()), text}] = true
+	}
+	for word := range strings.FieldsFuncSeq(firstBytes(t.text), func(r rune) bool { return !unicode.IsLetter(r) }) {
+		if first, _ := utf8.DecodeRuneInString(word); unicode.IsUpper(first) && len(s.names) < valuesMax {
+			s.names[word] = true
+		}
 	}
 	return true
 }
 
+func fieldValueOf(t *eventText) fieldValue {
+	return fieldValue{firstBytes(t.field()), firstBytes(folded(t.text))}
+}
+
+// inSameField reports whether a text is a value that was replaced in a field of the same name.
+func (s *valueSet) inSameField(t *eventText) bool { return !t.isKey && s.fields[fieldValueOf(t)] }
+
 // occursIn reports whether a text has one of the values.
 func (s *valueSet) occursIn(t *eventText) bool {
 	text := folded(t.text)
-	if !t.isKey && len(text) < numberBytesMin && s.short[shortValue{firstBytes(t.field()), text}] {
+	if len(text) < numberBytesMin && s.inSameField(t) {
 		return true
 	}
 	return s.search(text, func(from, to int) bool {
@@ -81,8 +93,11 @@ func (s *valueSet) occursIn(t *eventText) bool {
 // continuesWord is false for scripts without case, some of which put no blanks between words.
 func continuesWord(r rune) bool { return unicode.IsLower(r) || unicode.IsDigit(r) }
 
-// mayBeIn reports whether showing a key could show a value.
+// mayBeIn reports whether showing a key could show a value, or a name within one.
 func (s *valueSet) mayBeIn(key string) bool {
+	if s.names[key] {
+		return true
+	}
 	key = folded(key)
 	return s.partial || s.values[key] || s.search(key, func(_, _ int) bool { return true })
 }

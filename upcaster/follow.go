@@ -30,7 +30,7 @@ func (p *Personal) follow(upcasters []*Definition) {
 	}
 	slices.Sort(categories)
 	declared := p.parts
-	p.gaps, p.untagged = map[string][]gap{}, map[string][]Unfollowed{}
+	p.gaps, p.untagged, p.doubts = map[string][]gap{}, map[string][]Unfollowed{}, map[string][]Unfollowed{}
 	for _, category := range slices.Compact(categories) {
 		s := newScope(category, upcasters, declared)
 		s.local = local
@@ -42,7 +42,10 @@ func (p *Personal) follow(upcasters []*Definition) {
 					gaps = append(gaps, p.followRule(s, f, rule)...)
 				}
 			}
-			p.untagged[category] = append(p.untagged[category], s.untagged(f)...)
+			if s.hasPersonal(f) {
+				p.untagged[category] = append(p.untagged[category], s.untagged(f)...)
+				p.doubts[category] = append(p.doubts[category], s.doubts(f)...)
+			}
 		}
 		p.gaps[category] = gaps
 	}

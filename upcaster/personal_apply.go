@@ -14,6 +14,10 @@ type Outcome struct {
 	Ruled   bool        // a rule could be applied
 	Changed []string    // the parts that differ afterwards, by their names in this event
 	Paths   []PathMatch // each declared part that applies to the event, once
+
+	erasedBefore bool     // a part looks as an erasure leaves it
+	unchosen     string   // a rule's item, if its list has items and none is the subject's
+	unparsed     []string // the parts of the rules that need JSON, which the event does not have
 }
 
 // PathMatch says whether an event has a declared part, under any of the names that steps give it.
@@ -59,10 +63,12 @@ func (x *erasing) apply(rule *PersonalRule) {
 	var data, metadata document
 	if len(rule.data) > 0 && len(x.event.Data) > 0 {
 		if !cloudevents.IsJSON(x.event.ContentType) || !data.parse(x.stored.Data, x.event.Data) {
+			x.unparsed = append(x.unparsed, rule.Parts()...)
 			return
 		}
 	}
 	if len(rule.metadata) > 0 && len(x.event.Metadata) > 0 && !metadata.parse(x.stored.Metadata, x.event.Metadata) {
+		x.unparsed = append(x.unparsed, rule.Parts()...)
 		return
 	}
 	x.Ruled = true
@@ -99,6 +105,7 @@ func (x *erasing) removeData(rule *PersonalRule) {
 		empty = []byte("{}")
 	}
 	if string(empty) == string(x.event.Data) {
+		x.erasedBefore = true
 		return
 	}
 	x.change("data")
@@ -112,6 +119,7 @@ func (x *erasing) dropTags(rule *PersonalRule, key string) {
 		return has == key && (!ownOnly || tag == x.subject)
 	}
 	x.match(rule, "tag "+key, x.stored.Erased || slices.ContainsFunc(x.stored.Tags, dropped))
+	x.erasedBefore = x.erasedBefore || !slices.ContainsFunc(x.stored.Tags, dropped)
 	if slices.ContainsFunc(x.event.Tags, dropped) {
 		x.change("tag " + key)
 	}
@@ -125,6 +133,10 @@ func (x *erasing) replace(rule *PersonalRule, doc *document, fields []field, lab
 		w := fieldWalk{field: f, item: splitAtStars(item), id: id}
 		w.replace(&doc.stored, &doc.current, 0)
 		x.match(rule, label+f.text, w.matched)
+		x.erasedBefore = x.erasedBefore || w.erasedBefore
+		if w.items > 0 && !w.chosen {
+			x.unchosen = item
+		}
 		if w.changed {
 			x.change(label + f.text)
 			changed = true
@@ -139,14 +151,17 @@ type fieldWalk struct {
 	item []rawjson.Pointer // the rule's, split like the field's path
 	id   string            // the subject's
 
-	matched, changed bool
+	matched, changed, erasedBefore bool
+
+	items  int // to choose from
+	chosen bool
 }
 
 // replace replaces what the path leads to from its n-th part on. It adds nothing that is missing,
 // and leaves null as it is. current is nil inside a value that was replaced before.
 func (w *fieldWalk) replace(stored, current *rawjson.Value, n int) {
 	if endsInNull(stored, w.parts[n]) {
-		w.matched = true
+		w.matched, w.erasedBefore = true, w.erasedBefore || string(w.value) == "null"
 		return
 	}
 	if stored = stored.Get(w.parts[n]); stored == nil {
@@ -161,6 +176,7 @@ func (w *fieldWalk) replace(stored, current *rawjson.Value, n int) {
 	if n == len(w.parts)-1 {
 		w.matched = true
 		replacement, _ := rawjson.Parse(w.value, dataBytesMax) // it was checked with the rule
+		w.erasedBefore = w.erasedBefore || string(stored.Bytes()) == string(replacement.Bytes())
 		if current.Kind() != rawjson.None && string(current.Bytes()) != string(replacement.Bytes()) {
 			*current, w.changed = replacement, true
 		}
@@ -191,7 +207,13 @@ func (w *fieldWalk) chooses(v *rawjson.Value, name string, n int) bool {
 	if n != len(w.item)-2 {
 		return true
 	}
-	toID := w.item[n+1]
+	own := w.isSubjects(v, name)
+	w.items, w.chosen = w.items+1, w.chosen || own
+	return own
+}
+
+func (w *fieldWalk) isSubjects(v *rawjson.Value, name string) bool {
+	toID := w.item[len(w.item)-1]
 	if toID.IsRoot() && name != "" {
 		return name == w.id
 	}

@@ -17,6 +17,7 @@ type Personal struct {
 	// These are not stored.
 	gaps     map[string][]gap        // by category; "": the others
 	untagged map[string][]Unfollowed // likewise
+	doubts   map[string][]Unfollowed // likewise
 }
 
 // PersonalRules collects the rules for a key, and follows their paths through the steps to all
@@ -78,6 +79,19 @@ func (p *Personal) ChoosesItems() bool {
 	return slices.ContainsFunc(slices.Collect(p.rules), (*PersonalRule).ChoosesItem)
 }
 
+// ErasesOwnItemsOnly reports whether the rules for a stored type replace nothing outside the
+// subject's own item.
+func (p *Personal) ErasesOwnItemsOnly(typ string) bool {
+	for rule := range p.rules {
+		ownTagOnly := !slices.ContainsFunc(rule.tagKeys, func(key string) bool { return key != rule.Subject })
+		withinItem := rule.ChoosesItem() && len(rule.metadata) == 0 && ownTagOnly
+		if rule.Type == typ && len(rule.Parts()) > 0 && !withinItem {
+			return false
+		}
+	}
+	return true
+}
+
 // Types returns the stored types that have a rule for personal fields, sorted.
 func (p *Personal) Types() (types []string) {
 	for _, d := range p.parts {
@@ -116,8 +130,12 @@ func (p *Personal) Concerns(e *firn.Event, subject string) bool {
 
 // OtherSubjects reports whether a stored event has another tag with the subject's key.
 func (p *Personal) OtherSubjects(e *firn.Event, subject string) bool {
+	return len(p.otherSubjects(e, subject)) > 0
+}
+
+func (p *Personal) otherSubjects(e *firn.Event, subject string) []string {
 	key, _, _ := strings.Cut(subject, ":")
-	return slices.ContainsFunc(p.tags(e), func(tag string) bool { return tag != subject && strings.HasPrefix(tag, key+":") })
+	return slices.DeleteFunc(p.tags(e), func(tag string) bool { return tag == subject || !strings.HasPrefix(tag, key+":") })
 }
 
 func (p *Personal) tags(e *firn.Event) []string {

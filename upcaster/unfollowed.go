@@ -92,13 +92,29 @@ func doubles(f *family, typ string, declared place, t *trace) (gaps []gap) {
 	return gaps
 }
 
+func (s *scope) hasPersonal(f *family) bool {
+	return slices.ContainsFunc(s.rules, func(r *PersonalRule) bool { return len(r.Parts()) > 0 && slices.ContainsFunc(f.forms(), r.appliesTo) })
+}
+
+// doubts returns the steps with jq for which the rules for tags assume that the subject's id keeps its path.
+func (s *scope) doubts(f *family) (all []Unfollowed) {
+	for _, step := range f.steps {
+		runsJQ := slices.ContainsFunc(step.outline, func(o operation) bool { return o.kind == jqOp })
+		rules := slices.DeleteFunc(slices.Clone(s.tags), func(t TagRule) bool { return !t.appliesTo(step.source()) && !t.appliesTo(step.result()) })
+		decided := slices.ContainsFunc(rules, func(t TagRule) bool {
+			return t.from == fromStream || t.appliesTo(step.source()) != t.appliesTo(step.result())
+		})
+		if runsJQ && len(rules) > 0 && !decided {
+			why := fmt.Sprintf("it runs jq, which may move %s, and no rule for the tag %s names one of these versions", rules[0].from, rules[0].Key)
+			all = append(all, unfollowed(step.source(), step, why))
+		}
+	}
+	return all
+}
+
 // untagged returns the forms in which the field that gives the subject's tag has another path or
 // type, and no rule for tags reads it. Rules for tags do not follow steps: see [TagRule].
 func (s *scope) untagged(f *family) (all []Unfollowed) {
-	hasPersonal := func(r *PersonalRule) bool { return len(r.Parts()) > 0 && slices.ContainsFunc(f.forms(), r.appliesTo) }
-	if !slices.ContainsFunc(s.rules, hasPersonal) {
-		return nil
-	}
 	for _, step := range f.steps {
 		for i := range s.tags {
 			rule := &s.tags[i]
@@ -166,15 +182,27 @@ func (p *Personal) AllUnfollowed() (all []Unfollowed) {
 
 // Untagged returns the steps on whose other side no rule derives the subject's tag, for the streams
 // with a prefix. An erasure finds such events only by a stored tag. p may be nil.
-func (p *Personal) Untagged(prefix string) (all []Unfollowed) {
+func (p *Personal) Untagged(prefix string) []Unfollowed {
 	if p == nil {
 		return nil
 	}
+	return p.within(prefix, p.untagged)
+}
+
+// mayBeUntagged is like Untagged, for the steps whose definition does not tell.
+func (p *Personal) mayBeUntagged(prefix string) []Unfollowed {
+	if p == nil {
+		return nil
+	}
+	return p.within(prefix, p.doubts)
+}
+
+func (p *Personal) within(prefix string, byCategory map[string][]Unfollowed) (all []Unfollowed) {
 	only := firn.Category(prefix)
 	if _, named := p.gaps[only]; named && only != "" {
-		return sortedSet(slices.Clone(p.untagged[only]))
+		return sortedSet(slices.Clone(byCategory[only]))
 	}
-	for category, steps := range p.untagged {
+	for category, steps := range byCategory {
 		if category == "" || strings.HasPrefix(category, prefix) {
 			all = append(all, steps...)
 		}

@@ -212,7 +212,7 @@ func (s *session) noteUnerasable(e *firn.Erasure, forced bool) {
 		fmt.Fprintf(s.err, "warning: no rule fits %s of the type %q, so nothing is erased there; if the type has personal fields, declare them in an upcaster, and erase again\n", plural(t.Events, "event"), t.Type)
 	}
 	s.noteFindings(e)
-	if e.SharedEvents > 0 {
+	if e.SharedEvents > 0 && !erasesOwnItemsOnly(e) {
 		fmt.Fprintf(s.err, "warning: other subjects with the same key are in %s; they lose these fields too, unless the rule chooses the subject's own item, as in item: /guests/*/id\n", plural(e.SharedEvents, "event"))
 	}
 	if n := len(e.Unattributed); n > 0 {

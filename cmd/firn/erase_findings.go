@@ -3,11 +3,13 @@ package main
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/server"
 )
 
 // isUnchecked reports whether the absence of findings means nothing. A stream needs no check.
@@ -35,6 +37,16 @@ func (s *session) noteFindings(e *firn.Erasure) {
 			fmt.Fprintf(s.err, "warning: %s\n", escape.Line(f.String()))
 		}
 	}
+}
+
+// erasesOwnItemsOnly reports whether other subjects are known to keep their fields. A tenant gets no
+// rules, and the types of scheduled events are not listed.
+func erasesOwnItemsOnly(e *firn.Erasure) bool {
+	rules, err := server.ErasureRules(e)
+	if err != nil || e.Schedules > 0 {
+		return false
+	}
+	return !slices.ContainsFunc(e.Types, func(t firn.ErasureType) bool { return !rules.ErasesOwnItemsOnly(t.Type) })
 }
 
 // checkStrict returns the error of --strict.

@@ -23,7 +23,10 @@ func TestEraseForOneTenant(t *testing.T) {
 		}
 		return r
 	}
-	for user, rules := range map[string]string{"north": "--allow erase:north-", "app": "--allow all:north-", "most": "--allow erase --deny erase:south-"} {
+	for user, rules := range map[string]string{
+		"north": "--allow erase:north-", "app": "--allow all:north-", "most": "--allow erase --deny erase:south-",
+		"some": "--allow erase:s --deny all:south-", "clerk": "--allow erase --deny all:south-",
+	} {
 		tokens[user] = tokenOf(t, says("boss", exitDone, "", "user add "+user+" "+rules))
 	}
 	for _, tenant := range []string{"north", "south"} {
@@ -34,9 +37,9 @@ func TestEraseForOneTenant(t *testing.T) {
 	says("boss", exitUsage, "", "erase --subject c:7 --prefix= --yes", "--prefix is empty")
 	says("boss", exitOther, "", "erase --subject c:7 --dry-run --strict -o table", "2 streams: north-7, south-7", "same key are in 2 events", "would have 1 finding")
 	says("boss", exitDone, "", "erase --subject c:8 --yes --strict")
-	says("boss", exitDone, "", "erase --stream south-8 --yes --strict")
+	says("clerk", exitDone, "", "erase --stream south-8 --yes --strict")
 
-	for _, user := range []string{"north", "app", "most"} {
+	for _, user := range []string{"north", "app", "most", "some"} {
 		for _, what := range []string{"--subject c:7", "--subject c:7 --dry-run", "--subject c:7 --prefix s", "--subject c:7 --prefix south-", "--stream south-7"} {
 			says(user, exitForbidden, "", "erase --yes "+what)
 		}
@@ -53,6 +56,18 @@ func TestEraseForOneTenant(t *testing.T) {
 	says("north", exitDone, "", "erase list", "c:7", "north-8", "only the erasures", "!south", "!c:8")
 	says("boss", exitDone, "", "read north-7", "!Rosalind")
 	says("boss", exitDone, "", "read south-7", "Rosalind")
+
+	says("boss", exitDone, `{upcaster: stay, personal: [{type: B, subject: c, item: /*/id, replace: {/*/name: ""}}]}`, "upcaster create -")
+	says("boss", exitDone, "", `append north-9 --type B --tag c:1 --tag c:2 --data '[{"id":1,"name":"Eve"},{"id":2,"name":"Flo"}]'`)
+	says("boss", exitDone, "", "erase --subject c:1 --dry-run --strict", `"shared_events":1`, "!warning")
+
+	// Only the schedule that appends for both tenants keeps a value of this one.
+	const unless = " --due 1d --stdin --unless-tag nick:eve"
+	says("boss", exitDone, `{"stream":"south-9","type":"Own"}`, "schedule create south"+unless)
+	says("boss", exitDone, `{"stream":"south-9","type":"Own"}`+"\n"+`{"stream":"north-9","type":"Due"}`, "schedule create both"+unless)
+	for _, flag := range []string{"--dry-run", "--yes", "--yes"} {
+		says("north", exitOther, "", "erase --subject c:1 --prefix north- --strict "+flag, `"type":"Due","path":"condition of its schedule"`, "!Own")
+	}
 }
 
 func TestStrictFailsIfTheNodeDoesNotCheck(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/upcaster"
 )
@@ -82,7 +83,40 @@ func (c *check) conclude(ctx context.Context, through firn.Position, after func(
 	if err := c.eachStored(ctx, through, after); err != nil {
 		return nil, err
 	}
+	if err := c.searchKeptConditions(ctx); err != nil {
+		return nil, err
+	}
 	return c.Findings(), nil
+}
+
+// searchKeptConditions checks the schedules that append both within the prefix and outside it. The
+// erasure leaves their conditions as they are.
+func (c *check) searchKeptConditions(ctx context.Context) error {
+	t := c.target
+	if t.prefix == "" {
+		return nil
+	}
+	for s, err := range t.engine.KeptSchedules(ctx) {
+		if err != nil {
+			return err
+		}
+		within := slices.IndexFunc(s.Writes, func(w command.Write) bool { return len(w.Records) > 0 && t.covers(string(w.Stream)) })
+		if within < 0 || !slices.ContainsFunc(s.Writes, t.appendsOutside) {
+			continue
+		}
+		e, err := t.decoder.Join(string(s.Writes[within].Stream), new(record.Node), s.Writes[within].Records[0])
+		if err != nil {
+			return err
+		}
+		var tags []string
+		for _, condition := range command.Conditions(s.Writes) {
+			for _, item := range condition.FailIfEventsMatch {
+				tags = append(tags, item.Tags...)
+			}
+		}
+		c.KeptConditions(&e, tags)
+	}
+	return nil
 }
 
 func (c *check) eachScheduled(ctx context.Context, visit func(*firn.Event) error) error {

@@ -51,7 +51,13 @@ func replacing(rule string) string {
 	return "upcaster: personal\npersonal:\n- {type: Placed, subject: customer, " + rule + "}\n"
 }
 
-var nameRule = replacing(`replace: {/name: "[erased]"}`)
+var (
+	nameRule     = replacing(`replace: {/name: "[erased]"}`)
+	itemRule     = replacing(`item: /g/*/id, replace: {/g/*/name: ""}`)
+	versionRules = replacing(`version: 1, replace: {/name: ""}`) + `- {type: Placed, subject: customer, version: 2, replace: {/fullName: ""}}
+tags: [{type: Placed, key: customer, value: /customer}]
+`
+)
 
 // The dry run, the erasure and its repetitions must agree.
 func TestFindings(t *testing.T) {
@@ -95,6 +101,35 @@ func TestFindings(t *testing.T) {
 			replacing(`version: 2, replace: {/fullName: ""}`) + `steps: [{type: Placed, from: 1, to: 2, jq: '{fullName: .a, label: (.a + " " + .b)}'}]`,
 			[]firn.Draft{placed(`{"a":"Ada","b":"Vale"}`), renamed},
 			[]string{"value_remains Placed /label", "still_read Placed /fullName", "unfollowed_step Placed", "no_rule Placed"},
+		},
+		"a part of a value as a key": {nameRule, []firn.Draft{placed(`{"name":"Ada Vale","by":{"Ada":"Ada Vale"}}`)}, []string{"value_remains Placed /by/*"}},
+		"a value like a field's name": {
+			replacing(`replace: {/mail: "", /contacts: []}`), []firn.Draft{placed(`{"mail":"a@b.c","contacts":[{"kind":"mail"}]}`)}, nil,
+		},
+		"a namesake's own item": {
+			replacing(`item: /g/*/id, replace: {/g/*/name: "", /g/*/kin: ""}`),
+			[]firn.Draft{{Type: "Placed", Data: []byte(`{"g":[{"id":0,"name":"Vale","kin":"Bo"},{"id":1,"name":"Vale","kin":"Vale"}]}`), Tags: []string{ada.Subject, "customer:1"}}},
+			[]string{"value_remains Placed /g/*/kin"},
+		},
+		"nobody's item": {
+			itemRule,
+			[]firn.Draft{{Type: "Placed", Data: []byte(`{"g":[{"id":0,"name":"Vale"},{"id":1,"name":"Vale"},{"name":"Vale"}]}`), Tags: []string{ada.Subject, "customer:1"}}},
+			[]string{"value_remains Placed /g/*/name"},
+		},
+		"no own item in one event": {
+			itemRule, []firn.Draft{placed(`{"g":[{"id":0,"name":"Ada"}]}`), placed(`{"g":[{"ID":0,"name":"Vale"}]}`)}, []string{"unmatched_path Placed /g/*/id"},
+		},
+		"paths in a text": {
+			nameRule + "- {type: Placed, subject: customer, tags: [mail]}",
+			[]firn.Draft{named, {Type: "Placed", ContentType: "text/plain", Data: []byte("Vale"), Tags: []string{ada.Subject, "mail:m"}}}, []string{"unmatched_path Placed /name"},
+		},
+		"jq moves the subject's id": {
+			versionRules + "steps: [{type: Placed, from: 1, to: 2, jq: '{customer: .buyer, fullName: .name}'}]",
+			[]firn.Draft{{Type: "Placed", Data: []byte(`{"buyer":0,"name":"Ada"}`), Tags: []string{}}, renamed}, []string{"unfollowed_step Placed"},
+		},
+		"jq keeps the subject's id": {
+			versionRules + "steps: [{type: Placed, from: 1, to: 2, jq: '{customer, fullName: .name}'}]",
+			[]firn.Draft{placed(`{"customer":0,"name":"Ada"}`), renamed}, nil,
 		},
 		"a failing step": {nameRule + "steps: [{type: Placed, from: 1, to: 2, convert: {/n: integer}}]", []firn.Draft{placed(`{"name":"Ada","n":"x"}`)}, []string{"unchecked"}},
 	} {
@@ -185,4 +220,12 @@ func TestValuesThatAnotherErasureReplacedAreUnchecked(t *testing.T) {
 	s.appendAdas(placed(`{"name":"Ada"}`), firn.Draft{Type: "Placed", Data: []byte(`{"name":"Vale"}`), Tags: []string{ada.Subject, "customer:1"}})
 	s.wantFindings(s.mustErase(firn.EraseRequest{Subject: "customer:1"}))
 	s.wantFindings(s.mustErase(ada), "unchecked")
+}
+
+func TestANullBesideAnotherErasureWasNotReplaced(t *testing.T) {
+	s := newShop(t)
+	s.define(nameRule + `- {type: Placed, subject: driver, replace: {/driver: ""}}`)
+	s.appendAdas(placed(`{"name":"Ada"}`), firn.Draft{Type: "Placed", Data: []byte(`{"name":null,"driver":"Dan"}`), Tags: []string{ada.Subject, "driver:1"}})
+	s.mustErase(firn.EraseRequest{Subject: "driver:1"})
+	s.wantFindings(s.mustErase(ada))
 }

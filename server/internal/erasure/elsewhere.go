@@ -22,11 +22,13 @@ func (t *target) mayBeElsewhere(ctx context.Context, after firn.Position) (bool,
 	if scavenged, _ := t.engine.Scavenged(); scavenged <= after {
 		return false, nil
 	}
+	// A restore erases an erased stream again, whoever was in it.
+	mayReturn := func(stream string) bool { return t.appliesTo(stream) && !t.erasedStreams[stream] }
 	for stream, err := range t.engine.StreamNames(ctx, firn.StreamQuery{Prefix: t.prefix}) {
 		if err != nil {
 			return false, err
 		}
-		if !t.appliesTo(stream) {
+		if !mayReturn(stream) {
 			continue
 		}
 		if lost, err := t.engine.ScavengedAfter(stream, after); lost || err != nil {
@@ -37,7 +39,7 @@ func (t *target) mayBeElsewhere(ctx context.Context, after firn.Position) (bool,
 		if err != nil {
 			return false, err
 		}
-		if s.WritesGone && s.First > after && slices.ContainsFunc(s.Streams, t.appliesTo) {
+		if s.WritesGone && s.First > after && slices.ContainsFunc(s.Streams, mayReturn) {
 			return true, nil
 		}
 	}

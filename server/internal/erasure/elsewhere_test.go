@@ -32,6 +32,11 @@ func TestScavengedEventsAreErasedForBackups(t *testing.T) {
 	s.scavenge("log-1", firn.Delete{})
 	unknown(ada)
 
+	s.append("order-0", "{}")
+	s.mustErase(firn.EraseRequest{Stream: "order-0"})
+	s.apply(&command.Scavenge{ID: firn.NewID()})
+	unknown(ada)
+
 	s.append("order-1", `{"customer":0,"name":"Ada"}`)
 	s.scavenge("order-1", firn.Delete{})
 	unknown(firn.EraseRequest{Subject: ada.Subject, Prefix: "order-2"})

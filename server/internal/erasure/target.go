@@ -27,7 +27,8 @@ type target struct {
 	tags    *engine.TagRules
 	indexed bool // the index finds the subject's events by the same rules for tags
 
-	earlier map[firn.ID]firn.Position // the finished erasures of the subject by the same rules, and up to where they hold
+	earlier       map[firn.ID]firn.Position // the finished erasures of the subject by the same rules, and up to where they hold
+	erasedStreams map[string]bool           // as a whole
 
 	// For the check.
 	upcasters []engine.Definition
@@ -83,9 +84,12 @@ func (l *Ledger) target(ctx context.Context, of *firn.Erasure) (*target, error) 
 	if err != nil || t.subject == "" {
 		return t, err
 	}
-	t.earlier = map[firn.ID]firn.Position{}
+	t.earlier, t.erasedStreams = map[firn.ID]firn.Position{}, map[string]bool{}
 	return t, l.look(ctx, func() {
 		for _, n := range l.entries {
+			if n.Stream != "" {
+				t.erasedStreams[n.Stream] = true
+			}
 			if n.Subject != of.Subject || !overlap(n.Prefix, of.Prefix) {
 				continue
 			}
