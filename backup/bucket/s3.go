@@ -118,7 +118,8 @@ func (b *s3) Put(ctx context.Context, name string, body io.ReaderAt, size int64)
 	return b.call(ctx, "s3:PutObject", name, func() error {
 		stored, err := minio.Core{Client: b.client}.PutObject(ctx, b.bucket, b.prefix+name, io.NewSectionReader(body, 0, size), size,
 			base64.StdEncoding.EncodeToString(sum.Sum(nil)), "", minio.PutObjectOptions{DisableContentSha256: true})
-		if err == nil && stored.ETag == "" {
+		isUnconfirmed := err == nil && stored.ETag == ""
+		if isUnconfirmed || isBareNotFound(err) {
 			return errNotS3
 		}
 		return err

@@ -7,6 +7,8 @@ import (
 	"io"
 	"math"
 	"net/http"
+	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/minio/minio-go/v7"
@@ -65,6 +67,9 @@ func (d *download) request() error {
 		options.Set("Range", fmt.Sprintf("bytes=%d-", d.offset))
 	}
 	body, info, header, err := minio.Core{Client: d.from.client}.GetObject(d.ctx, d.from.bucket, d.from.prefix+d.name, options)
+	if isBareNotFound(err) && d.from.retrier.reached.Load() && !d.isUnlisted() {
+		return errNotS3
+	}
 	if errorCode(err) == minio.InvalidRange { // the object ends before the offset
 		if d.first != nil && d.first.Size > 0 { // more was announced
 			return errReplaced
@@ -83,6 +88,13 @@ func (d *download) request() error {
 	}
 	d.body = body
 	return nil
+}
+
+// isUnlisted reports whether a listing confirms that the object does not exist.
+func (d *download) isUnlisted() bool {
+	key := d.from.prefix + d.name
+	p, err := d.from.readPage(d.ctx, url.Values{"list-type": {"2"}, "encoding-type": {"url"}, "prefix": {key}}, nil)
+	return err == nil && !slices.ContainsFunc(p.Contents, func(o listedObject) bool { return o.Key == key })
 }
 
 // align makes sure that the next byte of an answer follows those that were read.

@@ -2,8 +2,10 @@ package bucket_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"net/http"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -62,5 +64,32 @@ func TestStalledDownloadResumes(t *testing.T) {
 		} else {
 			wantObject(t, b, "a", data)
 		}
+	}
+}
+
+// A proxy answers with a 404 of its own while it has no route to the server.
+func TestAProxysNotFoundIsRetried(t *testing.T) {
+	var failures atomic.Int32
+	server := buckettest.FakeS3(t)
+	o := mock(t, func(w http.ResponseWriter, r *http.Request) {
+		if failures.Add(-1) >= 0 || r.URL.Path == "/firn/shop/absent" {
+			http.NotFound(w, r)
+			return
+		}
+		server.ServeHTTP(w, r)
+	})
+	o.Retry = patient
+	b, data := open(t, o), random(10)
+	wantNames(t, b, "", "")
+	for _, n := range []int32{1, 2} {
+		failures.Store(n)
+		put(t, b, "a", data)
+		failures.Store(n)
+		wantObject(t, b, "a", data)
+		failures.Store(n)
+		wantNames(t, b, "", "", "a")
+	}
+	if _, err := b.Get(t.Context(), "absent"); !errors.Is(err, firn.ErrNotFound) {
+		t.Errorf("an object that is not listed either: %v", err)
 	}
 }

@@ -25,6 +25,13 @@ func hasS3Code(answer minio.ErrorResponse) bool {
 	return !strings.HasPrefix(answer.Code, strconv.Itoa(answer.StatusCode))
 }
 
+// isBareNotFound reports a 404 whose body is not an error of S3, as from a proxy that has lost its
+// route to the server. The library makes up the code NoSuchKey or NoSuchBucket for it.
+func isBareNotFound(err error) bool {
+	answer, _ := errors.AsType[minio.ErrorResponse](err)
+	return answer.StatusCode == http.StatusNotFound && answer.XMLName.Local == ""
+}
+
 func errorCode(err error) string {
 	answer, _ := errors.AsType[minio.ErrorResponse](err)
 	return answer.Code

@@ -129,6 +129,9 @@ func isUnsupported(err error) bool {
 func (b *s3) readPage(ctx context.Context, query url.Values, header http.Header) (*page, error) {
 	body, err := b.query(ctx, query, header)
 	if answer, _ := errors.AsType[minio.ErrorResponse](err); answer.StatusCode == http.StatusNotFound && !hasS3Code(answer) {
+		if b.retrier.reached.Load() {
+			return nil, errNotS3
+		}
 		answer.Code = minio.NoSuchBucket
 		return nil, answer
 	} else if err != nil {
