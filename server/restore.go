@@ -56,6 +56,10 @@ type RestoreOptions struct {
 	// KeepArchived is ignored.
 	Copy bool
 
+	// BucketURL is the bucket that is restored from, if any. A copy takes it for its parent's, unless
+	// the store remembers one.
+	BucketURL string
+
 	// Archive reads the objects of the store's archived layers, if it has any. They are brought back
 	// to the disk, unless KeepArchived is set.
 	Archive engine.Objects
@@ -202,7 +206,7 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 		at, err = beginHistory(e, &done)
 	}
 	if err == nil && o.Copy {
-		err = becomeCopy(ctx, e, &done)
+		err = becomeCopy(ctx, e, o.BucketURL, &done)
 	}
 	if err == nil { // in the new history, because the old one has other events at these positions
 		err = eraseAgain(ctx, e, recorded, o, &done)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/group"
@@ -13,12 +14,19 @@ import (
 
 // becomeCopy makes a restored store another cluster, and pauses what would act on the outside.
 // The new history has begun in the old cluster, because only there it records where it has forked.
-func becomeCopy(ctx context.Context, e *engine.Engine, done *Restored) error {
+func becomeCopy(ctx context.Context, e *engine.Engine, parentURL string, done *Restored) error {
 	if err := raiseVersion(ctx, e, command.Version5); err != nil { // an older release would deliver to paused groups
 		return err
 	}
 	rand.Read(done.Cluster[:]) // never fails, see crypto/rand
 	if err := applyWithoutLog(ctx, e, &command.SetIdentity{Cluster: done.Cluster, History: done.History}); err != nil {
+		return err
+	}
+	record, err := continuous.RecordOfCopy(e, parentURL)
+	if err != nil {
+		return err
+	}
+	if err := applyWithoutLog(ctx, e, record); err != nil {
 		return err
 	}
 	if err := applyWithoutLog(ctx, e, &command.PauseSchedules{Paused: true}); err != nil {
@@ -36,6 +44,6 @@ func becomeCopy(ctx context.Context, e *engine.Engine, done *Restored) error {
 		}
 	}
 	done.Paused, done.PausedGroups = &PausedSchedules{}, len(groups)
-	_, _, err := e.Flush()
+	_, _, err = e.Flush()
 	return err
 }

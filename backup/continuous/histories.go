@@ -3,6 +3,7 @@ package continuous
 import (
 	"context"
 	"fmt"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -55,6 +56,33 @@ func Histories(ctx context.Context, b bucket.Bucket) (all []History, _ error) {
 	}
 	slices.SortStableFunc(all, func(a, b History) int { return a.Begun.Compare(b.Begun) })
 	return all, nil
+}
+
+// clusterOf returns the cluster that was first in a bucket with some histories; zero if none is known.
+// If the markers are lost, a manifest tells. Manifests sort first in a history's folder.
+func clusterOf(ctx context.Context, b bucket.Bucket, all []History) (firn.ID, error) {
+	if len(all) > 0 {
+		return all[0].Cluster, nil
+	}
+	names, err := sampleObjects(ctx, b, "")
+	if err != nil {
+		return firn.ID{}, err
+	}
+	for _, name := range names {
+		s := &Store{History: History{ID: historyOf(name)}, bucket: b}
+		base, ok := parseBase(path.Base(name))
+		if !ok || name != s.baseName(base) {
+			continue
+		}
+		m, err := s.Manifest(ctx, base)
+		if err == nil {
+			return m.Cluster, nil
+		}
+		if !isFault(err) {
+			return firn.ID{}, err
+		}
+	}
+	return firn.ID{}, nil
 }
 
 // keepBegun must precede the replacement of a marker, whose modification time orders the histories.

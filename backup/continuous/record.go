@@ -69,6 +69,22 @@ func readRecord(e *engine.Engine) (r bucketRecord, _ error) {
 	return r, nil
 }
 
+// RecordOfCopy returns the command that keeps a new copy from its parent's bucket. url counts if the
+// parent has remembered none, as below cluster version 5.
+func RecordOfCopy(e *engine.Engine, url string) (*command.SetBucketRecord, error) {
+	r, err := readRecord(e)
+	if err != nil {
+		return nil, err
+	}
+	r.ParentURL = cmp.Or(r.ParentURL, url)
+	data, err := json.Marshal(r)
+	if err != nil {
+		return nil, err
+	}
+	_, term := e.Applied()
+	return &command.SetBucketRecord{Term: term, Replaces: r.index, Data: data}, nil
+}
+
 // save replicates the record as the leader of a term. It fails if another was saved since it was read.
 // The caller has read it after a ReadIndex in that term.
 func (r *bucketRecord) save(ctx context.Context, e *engine.Engine, to Replica, term uint64) error {

@@ -103,8 +103,12 @@ func openToWrite(ctx context.Context, b bucket.Bucket, own History) (*Store, err
 	if err != nil {
 		return nil, err
 	}
-	if len(all) > 0 && all[0].Cluster != own.Cluster {
-		return nil, firn.Errorf(firn.ErrInvalid, "%s holds the backups of cluster %v, and this is cluster %v; give each cluster a prefix of its own", b, all[0].Cluster, own.Cluster)
+	owner, err := clusterOf(ctx, b, all)
+	if err != nil {
+		return nil, err
+	}
+	if !owner.IsZero() && owner != own.Cluster {
+		return nil, firn.Errorf(firn.ErrInvalid, "%s holds the backups of cluster %v, and this is cluster %v; give each cluster a prefix of its own", b, owner, own.Cluster)
 	}
 	fault := (&Store{bucket: b}).errMissing(own.marker())
 	if i := slices.IndexFunc(all, func(h History) bool { return h.marker() == own.marker() }); i >= 0 {

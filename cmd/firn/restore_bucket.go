@@ -30,6 +30,7 @@ func (b *backupBucket) planRestore(s *session, o *restoreOptions, at firn.Point,
 		output.Number("log_objects", plan.LogObjects), output.Number("log_bytes", uint64(plan.LogBytes)),
 		output.Number("log_position", plan.To.Position), output.Time("log_time", plan.To.Time),
 	}
+	restore.source.BucketURL = b.bucket.String()
 	if !o.copy && !o.unarchive && !plan.IsSingle() {
 		restore.serveFlags = " --bucket " + o.from.arguments(b.url)
 	}

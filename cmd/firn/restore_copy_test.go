@@ -125,3 +125,19 @@ func TestTheServeCommandHasTheBucketsFlags(t *testing.T) {
 	})
 	o.want(0, "n1 --listen", "restore", url, "--bucket-key", key, "--to", filepath.Join(t.TempDir(), "n1"), "--copy")
 }
+
+// The parent does not remember the prefix, like a store from before cluster version 5.
+func TestACopyDoesNotTakeItsParentsDamagedPrefix(t *testing.T) {
+	t.Parallel()
+	o, dir, copied := startNodes(t, 1), t.TempDir(), t.TempDir()
+	url := "file://" + dir
+	o.want(0, "", "backup", "create", url)
+	o.want(0, "", "restore", url, "--copy", "--to", filepath.Join(copied, "n1"))
+	if err := os.RemoveAll(filepath.Join(dir, "histories")); err != nil {
+		t.Fatal(err)
+	}
+	staging := startWithBucket(t, copied, server.Bucket{URL: url}, slog.DiscardHandler)
+	staging.want(exitUsage, "holds the backups of cluster", "backup", "create", url)
+	staging.await("of which this one is a copy", "bucket", "status")
+	o.want(0, "", "backup", "create", url)
+}
