@@ -87,6 +87,7 @@ type operator struct {
 
 	acknowledged []modelEvent // by production, and not erased there
 	streams      int
+	hasDeleted   bool // an object of a backup that may not have expired
 
 	// Since the last repair.
 	causes        []cause
@@ -172,10 +173,20 @@ func (o *operator) diagnose() int {
 		return -1
 	}
 	i := slices.IndexFunc(o.causes, func(c cause) bool { return strings.Contains(complaint, c.words) })
+	if i < 0 && o.hasDeleted && strings.Contains(complaint, delayedExpiry) { // weeks after the deletion
+		i, o.causes = len(o.causes), append(o.causes, cause{delayedExpiry, o.outwaitDamage})
+	}
 	if i < 0 || warnings == "" {
 		o.t.Fatalf("the status does not fit what the operator has done: %q, with the warnings %q", complaint, warnings)
 	}
 	return i
+}
+
+const delayedExpiry = "Earlier backups stay"
+
+func (o *operator) outwaitDamage() {
+	o.hasDeleted = false
+	o.wait(carelessKeep + day)
 }
 
 func (o *operator) wantWhole() {
@@ -479,6 +490,7 @@ func (o *operator) deleteObject() {
 
 // delete keeps the archived layers in a replica of the bucket. Firn must replace all else by itself.
 func (o *operator) delete(names ...string) {
+	o.hasDeleted = true
 	hadLayers := len(o.deletedLayers) > 0
 	for _, name := range names {
 		if strings.HasPrefix(name, o.history.String()+"/layers/") {

@@ -245,3 +245,28 @@ func TestANewLeaderFindsObjectsThatItCannotOpen(t *testing.T) {
 		}
 	})
 }
+
+func TestADamagedOldBaseIsTroubleOnlyIfItDelaysTheExpiry(t *testing.T) {
+	t.Parallel()
+	for name, hasEarlier := range map[string]bool{"the oldest": false, "a later one": true} {
+		t.Run(name, func(t *testing.T) {
+			inVirtualTime(t, func(t *testing.T) {
+				c := newWorld(t).start(1)
+				c.rounds(1)
+				c.awaitBackup()
+				if hasEarlier {
+					c.nextBase()
+				}
+				before := c.names("/files/")
+				c.pass(12 * time.Hour)
+				c.nextBase()
+				check(c.bucket.Delete(t.Context(), before...))
+				c.nextCheck()
+				c.pass(40 * time.Hour)
+				if s := c.nextCheck(); hasEarlier != (s.Trouble != "") || hasEarlier != strings.Contains(s.Trouble, "--drop-backups") {
+					t.Errorf("with earlier bases (%v) the trouble is %q", hasEarlier, s.Trouble)
+				}
+			})
+		})
+	}
+}

@@ -2,11 +2,13 @@ package continuous
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/backup/bucket"
 )
@@ -74,7 +76,16 @@ func (m *maintainer) expire(ctx context.Context) error {
 	if len(old) == 0 || old[len(old)-1].Name == m.oldest || now.Sub(m.expiredAt) < min(checkEvery, keep) {
 		return nil
 	}
-	return m.removeBefore(ctx, old[len(old)-1], now.Add(-unfinishedLasts))
+	err := m.removeBefore(ctx, old[len(old)-1], now.Add(-unfinishedLasts))
+	switch {
+	case !errors.Is(err, firn.ErrDamaged):
+		return err
+	case len(old) == 1: // no base is overdue, and the check reports the loss
+		m.expiredAt = now
+		return nil
+	}
+	return fmt.Errorf("%w. Earlier backups stay until an intact base is older than --bucket-keep, and may outlast the dates of erasures; "+
+		"wait, put the object back, or give up all old backups with firn scavenge --purge --drop-backups", err)
 }
 
 func (m *maintainer) removeBefore(ctx context.Context, oldest Base, written time.Time) error {
