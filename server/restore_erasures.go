@@ -45,6 +45,9 @@ func ErasureRules(e *firn.Erasure) (*upcaster.Personal, error) { return erasure.
 type RestoredErasures struct {
 	Made    []firn.Erasure // as the restored store records them, with the numbers of what has changed
 	Skipped []firn.Erasure // by this restore, or by an earlier one of the same store
+
+	// Unlisted are recorded in the store, but not in RestoreOptions.Erasures.
+	Unlisted []firn.Erasure
 }
 
 // recordedErasures is what a store's ledger has.
@@ -64,6 +67,11 @@ func erasureKeys(lists ...[]firn.Erasure) map[backup.ErasureKey]bool {
 		keys[backup.KeyOf(&e)] = true
 	}
 	return keys
+}
+
+func erasuresExcept(all, these []firn.Erasure) []firn.Erasure {
+	keys := erasureKeys(these)
+	return slices.DeleteFunc(slices.Clone(all), func(e firn.Erasure) bool { return keys[backup.KeyOf(&e)] })
 }
 
 // missingErasures returns the erasures that a store lacks, the oldest first: those to make, and those
@@ -123,7 +131,7 @@ func eraseAgain(ctx context.Context, e *engine.Engine, uncut recordedErasures, o
 	if err := recordSkipped(ctx, x, toSkip, erasureKeys(stored.skipped)); err != nil {
 		return err
 	}
-	done.Erasures = &RestoredErasures{Skipped: toSkip}
+	done.Erasures = &RestoredErasures{Skipped: toSkip, Unlisted: erasuresExcept(stored.made, o.Erasures)}
 	for _, one := range toMake {
 		if err := eraseUnlessRecorded(ctx, x, one); err != nil {
 			return fmt.Errorf("erasing %q again: %w", one.Stream+one.Subject, err)

@@ -106,6 +106,11 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 		output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams), faultsField(plan.Faults),
 		restore.depths(&done).field(),
 	}
+	if done.Erasures != nil { // no fault, because a base may arrive before the list does
+		unlisted := restore.erasures.withOrigins(done.Erasures.Unlisted)
+		s.nameErasures("warning: the bucket's list lacks %s of this store; until the cluster or firn backup create uploads the list again, a restore to an earlier point needs --erasures:", unlisted)
+		fields = append(fields, erasuresField("unlisted_erasures", unlisted)...)
+	}
 	err = s.print.Object(append(fields, restore.erasures.noteOutcome(s, &done)...)...)
 	if err == nil && len(plan.Faults) > 0 {
 		err = firn.Errorf(firn.ErrDamaged, "%s; the restore succeeded from an older base", plan.Faults[0])

@@ -122,3 +122,19 @@ func TestErasuresThatMatchNothing(t *testing.T) {
 	decomposed := strings.Replace(list, `\u00e9`, `e\u0301`, 1)
 	o.want(0, "1 erasure matched nothing", "restore", dir, "--to", t.TempDir(), "--erasures", file(t, decomposed))
 }
+
+func TestVerifyNamesErasuresThatTheListLacks(t *testing.T) {
+	t.Parallel()
+	o, dir := startNodes(t, 1), t.TempDir()
+	url := "file://" + dir
+	o.want(0, "", "append", "person-1", "--type", "T")
+	o.eraseStream(firn.NewID(), "person-1")
+	history := historyIn(t, o.run("", "backup", "create", url).out)
+	if r := o.run("", "bucket", "verify", url); strings.Contains(r.out, "unlisted_erasures") {
+		t.Errorf("of an intact bucket: %s", r.out)
+	}
+	if err := os.RemoveAll(filepath.Join(dir, history, "erasures")); err != nil {
+		t.Fatal(err)
+	}
+	o.want(0, `"unlisted_erasures":[{`, "bucket", "verify", url)
+}
