@@ -141,6 +141,11 @@ func Restore(ctx context.Context, o RestoreOptions) (Restored, error) {
 	if o.Copy {
 		o.KeepArchived = nil
 	}
+	ctx, endRequests := context.WithCancel(ctx)
+	defer endRequests()
+	if o.Archive != nil {
+		o.Archive = interruptibleArchive{o.Archive, ctx}
+	}
 	work := o.Dir + ".restoring"
 	if err := diskfs.MakeDir(fs, work); err != nil {
 		return Restored{}, err

@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"io"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -51,4 +52,15 @@ func removeCachedPages(d *dataDir) error {
 		return err
 	}
 	return diskfs.SyncDir(d.fs, d.sub(engineDir))
+}
+
+// interruptibleArchive ends its requests with the restore. Not every read of the engine has a
+// context, and a request may be retried for minutes.
+type interruptibleArchive struct {
+	engine.Objects
+	restore context.Context
+}
+
+func (a interruptibleArchive) GetRange(_ context.Context, name string, offset, length int64) (io.ReadCloser, error) {
+	return a.Objects.GetRange(a.restore, name, offset, length)
 }

@@ -64,6 +64,7 @@ func TestUploadIsOnePlainRequest(t *testing.T) {
 			t.Errorf("%s %s: %v, %q", r.Method, r.URL, r.Header, body)
 		}
 		w.Header().Set("ETag", `"1"`)
+		w.Header().Set("Content-Type", "text/html") // as some servers do for an empty body
 		if attempts.Add(1) == 1 {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}

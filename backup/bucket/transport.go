@@ -61,7 +61,8 @@ func (t *transport) RoundTrip(request *http.Request) (*http.Response, error) {
 	}
 	response.Body = &receivedBody{response.Body, watchdog, t.stall, cancel}
 	// The library would take a web page, such as a provider's console, for an empty listing.
-	if response.StatusCode == http.StatusOK && strings.HasPrefix(response.Header.Get("Content-Type"), "text/html") {
+	isPage := response.ContentLength != 0 && strings.HasPrefix(response.Header.Get("Content-Type"), "text/html")
+	if response.StatusCode == http.StatusOK && isPage {
 		_ = response.Body.Close()
 		return nil, errNotS3
 	}
