@@ -39,7 +39,7 @@ type findingKey struct {
 
 func unchecked(why string) findingKey { return findingKey{kind: firn.FindingUnchecked, detail: why} }
 
-// unlisted returns the finding that stands for those of a kind which there is no room for.
+// unlisted returns the finding that replaces those of a kind that exceed the limit.
 func unlisted(kind firn.FindingKind) findingKey {
 	if kind == firn.FindingValueRemains {
 		return unchecked(uncheckedPlaces)

@@ -7,8 +7,8 @@ import (
 
 // Fenced returns b with a check before each Put and Delete. If the check fails, so does the call.
 func Fenced(b Bucket, check func(context.Context) error) Bucket {
-	if k, ok := b.(*keyed); ok { // the check belongs after the encryption, which takes time
-		return &keyed{Bucket: fenced{k.Bucket, check}, keyFile: k.keyFile, identities: k.identities, recipient: k.recipient}
+	if _, ok := b.(*keyed); ok { // the check belongs after the encryption, which takes time
+		return changeKeys(b, func(k *keyed) { k.Bucket = fenced{k.Bucket, check} })
 	}
 	return fenced{b, check}
 }

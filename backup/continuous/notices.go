@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/firndb/firn/backup/bucket"
 )
 
 const deletingDir = "/deleting/"
@@ -47,7 +45,7 @@ func (s *Store) notices(ctx context.Context) (all []notice, _ error) {
 }
 
 func (s *Store) removeNotices(ctx context.Context) error {
-	return s.removeWhile(ctx, s.ID.String()+deletingDir, func(bucket.Object) (remove, more bool) { return true, true })
+	return s.removeAll(ctx, s.ID.String()+deletingDir)
 }
 
 // isAboutToLose reports whether an archived object of this store has a notice, or may have one.

@@ -190,7 +190,7 @@ func (o *owner) refuse(ctx context.Context, w writers, r *bucketRecord) error {
 	}
 	refusal := o.refusal
 	o.mu.Unlock()
-	m := writerMarker{kind: objectionMarker, epoch: r.Epoch, id: firn.NewID()}
+	m := writerMarker{kind: objectionMarker, epoch: w.epoch(), id: firn.NewID()} // a higher epoch would overrule the other's claim
 	switch {
 	case r.Epoch < w.epoch(): // a person has decided for the other
 		return refusal
@@ -202,7 +202,6 @@ func (o *owner) refuse(ctx context.Context, w writers, r *bucketRecord) error {
 	if slices.ContainsFunc(w.of(m.kind), func(said writerMarker) bool { return said.position <= m.position }) {
 		return refusal
 	}
-	m.epoch = w.epoch() // a higher one would overrule the other's claim
 	if err := o.store.putWriter(ctx, m); err != nil {
 		return firn.Errorf(firn.ErrConflict, "%v. The other cluster could not be told: %v", refusal, err)
 	}

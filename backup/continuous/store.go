@@ -167,7 +167,7 @@ func (s *Store) RemoveWith(ctx context.Context, h *Handover) error {
 		if err := s.checkNotHeld(ctx); err != nil { // again once the bases are gone; see holds.go
 			return err
 		}
-		if err := s.removeWhile(ctx, s.ID.String()+dir, func(bucket.Object) (remove, more bool) { return true, true }); err != nil {
+		if err := s.removeAll(ctx, s.ID.String()+dir); err != nil {
 			return err
 		}
 	}
@@ -178,10 +178,14 @@ func (s *Store) RemoveWith(ctx context.Context, h *Handover) error {
 	if err != nil {
 		return err
 	}
-	if err := s.removeAllWriters(ctx); err != nil {
+	if err := s.removeAll(ctx, s.writersPrefix()); err != nil {
 		return err
 	}
 	return s.bucket.Delete(ctx, s.begunName(), s.marker())
+}
+
+func (s *Store) removeAll(ctx context.Context, prefix string) error {
+	return s.removeWhile(ctx, prefix, func(bucket.Object) (remove, more bool) { return true, true })
 }
 
 // removeWhile goes through the objects with a prefix, and removes those that are chosen.

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/backup/bucket"
 )
 
 const writersDir = "writers/"
@@ -75,10 +74,6 @@ func (s *Store) removeWriters(ctx context.Context, some writers) error {
 		}
 	}
 	return nil
-}
-
-func (s *Store) removeAllWriters(ctx context.Context) error {
-	return s.removeWhile(ctx, s.writersPrefix(), func(bucket.Object) (remove, more bool) { return true, true })
 }
 
 func (w writers) epoch() (newest uint64) {

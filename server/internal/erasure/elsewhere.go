@@ -22,7 +22,7 @@ func (t *target) mayBeElsewhere(ctx context.Context, after firn.Position) (bool,
 	if scavenged, _ := t.engine.Scavenged(); scavenged <= after {
 		return false, nil
 	}
-	// A restore erases an erased stream again, whoever was in it.
+	// A restore erases an erased stream again, with all its subjects.
 	mayReturn := func(stream string) bool { return t.appliesTo(stream) && !t.erasedStreams[stream] }
 	for stream, err := range t.engine.StreamNames(ctx, firn.StreamQuery{Prefix: t.prefix}) {
 		if err != nil {

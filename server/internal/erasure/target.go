@@ -32,7 +32,7 @@ type target struct {
 
 	// For the check.
 	upcasters []engine.Definition
-	today     *upcaster.Personal // nil if no upcaster has rules for the subject any more
+	today     *upcaster.Personal // nil if no upcaster has rules for the subject
 	history   []firn.Erasure     // the finished erasures of the subject in any of the streams
 	planned   firn.Erasure       // this one so far, with the findings that its plan has predicted
 
