@@ -1,6 +1,7 @@
 package continuous_test
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -150,6 +151,10 @@ func (w *world) start(nodes int, dir ...string) *cluster {
 	}
 	w.t.Cleanup(c.stopAll)
 	c.dial(addresses...)
+	testenv.Await(w.t, "the cluster version", func() bool {
+		status, err := c.db.Status(w.t.Context(), "")
+		return err == nil && status.Version >= cmp.Or(w.version, command.VersionNow)
+	})
 	return c
 }
 

@@ -53,9 +53,10 @@ func (o *owner) permit(ctx context.Context) error {
 		return errNotLeading
 	}
 	o.mu.Lock()
-	refusal, isLeased := o.refusal, time.Now().Before(o.leaseEnds)
+	refusal, claim, isLeased := o.refusal, o.claim, time.Now().Before(o.leaseEnds)
 	o.mu.Unlock()
-	if refusal != nil || isLeased {
+	needsClaim := claim.IsZero() && o.hasRecord() // the cluster version has risen during the lease
+	if refusal != nil || isLeased && !needsClaim {
 		return refusal
 	}
 	return o.check(ctx, nil)

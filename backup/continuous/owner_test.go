@@ -122,6 +122,37 @@ func TestCopyIsRefusedAfterEntriesWithoutEvents(t *testing.T) {
 	})
 }
 
+func TestLeaseWithoutClaimEndsAtTheUpgrade(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t)
+		w.version = command.Version4
+		c := w.start(3)
+		withLongLease := func(b *server.Bucket) { b.Every = time.Second }
+		c.stop(2)
+		w.version = command.VersionNow
+		c.restartWith(0, withLongLease)
+		c.restartWith(1, withLongLease)
+		c.rounds(1)
+		w.bucket.SetFault(func(call, name string) error {
+			if call == "put" && strings.Contains(name, "/claim.") {
+				return errAway
+			}
+			return nil
+		})
+		c.restartWith(2, withLongLease)
+		c.awaitBucketTrouble("away")
+
+		before := w.names("/log/")
+		c.append(1, "after the upgrade")
+		time.Sleep(2 * time.Second)
+		if after := w.names("/log/"); !slices.Equal(before, after) {
+			t.Errorf("the log has grown without a claim: %v", after[len(before):])
+		}
+		w.setAway(false)
+		c.wantWhole()
+	})
+}
+
 func TestHonestClusterGoesOnAfterLongOutage(t *testing.T) {
 	inBothVersions(t, func(t *testing.T, w *world) {
 		w.archives = false

@@ -139,9 +139,11 @@ func (a *archived) archive(through firn.Position) {
 	a.t.Helper()
 	a.bucket.SetFault(nil)
 	for node := range a.nodes {
-		testenv.Await(a.t, "the layers to leave the disk", func() bool {
-			s := a.status(node)
-			return s.Through >= through && s.LocalLayers+s.Layers == a.figure(node, "layers")
+		testenv.AwaitSuccess(a.t, "the layers to leave the disk", func() error {
+			if s, layers := a.status(node), a.figure(node, "layers"); s.Through < through || s.LocalLayers+s.Layers != layers {
+				return fmt.Errorf("node %d has %d layers, and its archive is to reach position %d: %+v", node, layers, through, s)
+			}
+			return nil
 		})
 	}
 }
