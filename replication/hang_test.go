@@ -303,3 +303,24 @@ func cutOff(t *testing.T, pipelining bool) bool {
 	writers.Wait()
 	return stuck
 }
+
+// The first proposal of the identity is still on its way when the leader gives it up.
+func TestFoundedOnceOnSlowDisk(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c, logs := faultyCluster(t, func(*replication.TestRules) {}, "n1")
+		s := c.seats["n1"]
+		s.adjust = func(o *replication.Options) { o.Timing.Heartbeat = 100 * time.Millisecond }
+		logs["n1"].slow = func(int) time.Duration { return time.Second }
+		c.start()
+		var cluster, history firn.ID
+		c.await("an identity", time.Minute, func() bool {
+			cluster, history = s.machine.Identity()
+			return !cluster.IsZero()
+		})
+		time.Sleep(10 * time.Second)
+		if other, its := s.machine.Identity(); other != cluster || its != history {
+			t.Errorf("cluster %v with history %v has become %v with %v", cluster, history, firn.ID(other), firn.ID(its))
+		}
+	})
+}

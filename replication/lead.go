@@ -13,6 +13,9 @@ import (
 
 // watchLeadership reacts when this node becomes the leader or stops being it.
 func (n *Node) watchLeadership() {
+	var identity command.SetIdentity
+	rand.Read(identity.Cluster[:]) // never fails, see crypto/rand
+	rand.Read(identity.History[:])
 	for {
 		select {
 		case leads := <-n.raft.LeaderCh():
@@ -25,7 +28,7 @@ func (n *Node) watchLeadership() {
 			}
 			n.leadership.turn()
 			n.exchange.now()
-			n.foundCluster()
+			n.foundCluster(&identity)
 		case <-n.closing:
 			return
 		}
@@ -46,14 +49,15 @@ func (n *Node) leadOn() {
 // foundCluster gives a new cluster its identity. The leader proposes it only
 // after it has applied everything that earlier leaders committed. A leader's
 // proposal also cannot be committed after the first entry of the next leader.
-// So there is exactly one identity.
-func (n *Node) foundCluster() {
+// An attempt that has timed out may still be committed, so all attempts propose
+// the same. Thus there is exactly one identity.
+func (n *Node) foundCluster(identity *command.SetIdentity) {
 	for {
 		term, leads := n.leading()
 		if cluster, _ := n.o.Machine.Identity(); !leads || cluster != ([16]byte{}) || n.serving() != nil {
 			return
 		}
-		n.found(term)
+		n.found(term, identity)
 		select {
 		case <-time.After(n.o.Timing.Heartbeat / 10):
 		case <-n.closing:
@@ -62,7 +66,7 @@ func (n *Node) foundCluster() {
 }
 
 // found makes one attempt, after the necessary entries are applied.
-func (n *Node) found(term uint64) {
+func (n *Node) found(term uint64, identity *command.SetIdentity) {
 	ctx, cancel := context.WithTimeout(n.ctx, 4*n.o.Timing.Heartbeat)
 	defer cancel()
 	commit, err := n.ownCommit(ctx, term)
@@ -76,10 +80,7 @@ func (n *Node) found(term uint64) {
 	if cluster, _ := n.o.Machine.Identity(); err != nil || cluster != ([16]byte{}) {
 		return
 	}
-	var identity command.SetIdentity
-	rand.Read(identity.Cluster[:]) // never fails, see crypto/rand
-	rand.Read(identity.History[:])
-	n.proposeOwn(ctx, "found the cluster", &identity)
+	n.proposeOwn(ctx, "found the cluster", identity)
 }
 
 // raiseVersion raises the cluster version when every member, with or without a
