@@ -48,6 +48,10 @@ type RestoreOptions struct {
 	// out too. It is an ErrInvalid if its files have already made one of them.
 	SkipErasures []firn.Erasure
 
+	// LostErasures are known only by their ids. It is an ErrDamaged unless the store's files have
+	// recorded each.
+	LostErasures []firn.ID
+
 	// BeforeErasing, which may be nil, is told of the erasures that are about to be made again.
 	BeforeErasing func([]firn.Erasure)
 

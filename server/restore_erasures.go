@@ -100,12 +100,30 @@ func missingErasures(stored, uncut recordedErasures, o *RestoreOptions) (toMake,
 	return toMake, toSkip, nil
 }
 
+// checkRecorded fails if a restore would need an erasure that is lost.
+func checkRecorded(lost []firn.ID, recorded []firn.Erasure) error {
+	isRecorded := make(map[firn.ID]bool, len(recorded))
+	for i := range recorded {
+		isRecorded[recorded[i].ID] = true
+	}
+	for _, id := range lost {
+		if !isRecorded[id] {
+			return firn.Errorf(firn.ErrDamaged, "the backups have lost the erasure %v, so the store would serve what it erased. "+
+				"Add --erasures FILE, from firn erase list -o json on the cluster or on a restore of its newest state, or add --skip-erasure %[1]v", id)
+		}
+	}
+	return nil
+}
+
 // eraseAgain makes the erasures that a restored store has not recorded, and cleans its files of all
 // erasures. A store without any stays as it is.
 func eraseAgain(ctx context.Context, e *engine.Engine, uncut recordedErasures, o *RestoreOptions, done *Restored) error {
 	x := erasure.New(e, func(ctx context.Context, item command.Item) error { return applyWithoutLog(ctx, e, item) }, time.Now)
 	stored, err := readErasures(ctx, x.Ledger)
 	if err != nil {
+		return err
+	}
+	if err := checkRecorded(o.LostErasures, slices.Concat(stored.made, uncut.made)); err != nil {
 		return err
 	}
 	toMake, toSkip, err := missingErasures(stored, uncut, o)

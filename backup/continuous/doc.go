@@ -9,8 +9,9 @@
 //
 //	store, err := continuous.Open(ctx, b, "")
 //	plan, err := store.Plan(ctx, at, "")
-//	erasures, until, err := store.Erasures(ctx, nil)
-//	server.Restore(ctx, server.RestoreOptions{Fill: …plan.Fill…, Replay: …plan.Replay…, At: plan.At, Erasures: erasures})
+//	receipts, err := store.Receipts(ctx)
+//	erasures, until, err := store.KeptErasures(ctx, nil)
+//	server.Restore(ctx, server.RestoreOptions{Fill: …plan.Fill…, Replay: …plan.Replay…, At: plan.At, Erasures: …, LostErasures: …})
 //
 // # Why it needs no lock
 //

@@ -24,9 +24,9 @@ const (
 
 func erasureName(history, id firn.ID) string { return history.String() + erasuresDir + id.String() }
 
-// erasureIDs lists the erasures of a history.
-func (s *Store) erasureIDs(ctx context.Context, history firn.ID) (ids []firn.ID, _ error) {
-	prefix := history.String() + erasuresDir
+// listIDs lists a history's folder of erasures or receipts.
+func (s *Store) listIDs(ctx context.Context, history firn.ID, dir string) (ids []firn.ID, _ error) {
+	prefix := history.String() + dir
 	for o, err := range s.bucket.List(ctx, prefix, "") {
 		if err != nil {
 			return nil, err
@@ -52,21 +52,39 @@ func (s *Store) AddErasures(ctx context.Context, erasures []firn.Erasure) error 
 	if len(erasures) == 0 {
 		return nil
 	}
-	ids, err := s.erasureIDs(ctx, s.ID)
+	missing, err := s.notIn(ctx, erasuresDir, erasures)
 	if err != nil {
 		return err
 	}
-	there := setOf(ids)
-	return s.putErasures(ctx, s.ID, slices.DeleteFunc(slices.Clone(erasures), func(e firn.Erasure) bool { return there[e.ID] }))
+	if err := s.putErasures(ctx, missing); err != nil {
+		return err
+	}
+	if missing, err = s.notIn(ctx, receiptsDir, erasures); err != nil {
+		return err
+	}
+	return s.putReceipts(ctx, missing)
 }
 
-// putErasures uploads erasures that a history has made.
-func (s *Store) putErasures(ctx context.Context, history firn.ID, erasures []firn.Erasure) error {
+// notIn returns the erasures for which a folder of the history has no object.
+func (s *Store) notIn(ctx context.Context, dir string, erasures []firn.Erasure) ([]firn.Erasure, error) {
+	ids, err := s.listIDs(ctx, s.ID, dir)
+	if err != nil {
+		return nil, err
+	}
+	there := setOf(ids)
+	return slices.DeleteFunc(slices.Clone(erasures), func(e firn.Erasure) bool { return there[e.ID] }), nil
+}
+
+// putErasures uploads erasures that the history has made, and their receipts.
+func (s *Store) putErasures(ctx context.Context, erasures []firn.Erasure) error {
 	kept := make([]backup.KeptErasure, len(erasures))
 	for i, e := range erasures {
-		kept[i] = backup.KeptErasure{Erasure: e, Origin: history}
+		kept[i] = backup.KeptErasure{Erasure: e, Origin: s.ID}
 	}
-	return s.putKept(ctx, history, kept)
+	if err := s.putKept(ctx, s.ID, kept); err != nil {
+		return err
+	}
+	return s.putReceipts(ctx, erasures)
 }
 
 // putKept leaves out what changes during an erasure, so that every writer makes the same object.
@@ -91,7 +109,7 @@ func (s *Store) putKept(ctx context.Context, history firn.ID, kept []backup.Kept
 
 // getErasures reads the erasures in a history's folder.
 func (s *Store) getErasures(ctx context.Context, history firn.ID) ([]backup.KeptErasure, error) {
-	ids, err := s.erasureIDs(ctx, history)
+	ids, err := s.listIDs(ctx, history, erasuresDir)
 	if err != nil {
 		return nil, err
 	}

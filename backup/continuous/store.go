@@ -23,6 +23,7 @@ const (
 	basesDir     = "/bases/"
 	filesDir     = "/files/"
 	erasuresDir  = "/erasures/"
+	receiptsDir  = "/receipts/"
 	layersDir    = "/layers/"
 	holdsDir     = "/holds/"
 

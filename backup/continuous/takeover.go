@@ -60,6 +60,7 @@ type takeover struct {
 	logObjects int
 	bases      []Base
 	erasures   []firn.Erasure
+	receipts   []Receipt
 }
 
 // survey finds what is not proved to be this cluster's.
@@ -154,6 +155,10 @@ func (t *takeover) surveyErasures(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	receipts, err := t.store.Receipts(ctx)
+	if err != nil {
+		return err
+	}
 	own, err := t.Erasures(ctx, 0)
 	if err != nil {
 		return err
@@ -162,6 +167,7 @@ func (t *takeover) surveyErasures(ctx context.Context) error {
 	for i := range own {
 		isOwn[own[i].ID] = true
 	}
+	t.receipts = slices.DeleteFunc(receipts, func(r Receipt) bool { return r.History != t.store.ID || isOwn[r.Erasure] })
 	for _, k := range stored {
 		isHandedOn := k.Origin != t.store.ID || k.Unencrypted
 		if k.Err == nil && !isHandedOn && !isOwn[k.Erasure.ID] {
@@ -242,6 +248,11 @@ func (t *takeover) removeForeign(ctx context.Context) error {
 	})
 	if err != nil {
 		return err
+	}
+	for _, r := range t.receipts { // first, so that no erasure looks lost
+		if err := t.Bucket.Delete(ctx, r.name()); err != nil {
+			return err
+		}
 	}
 	for _, e := range t.erasures {
 		if err := t.Bucket.Delete(ctx, erasureName(t.store.ID, e.ID)); err != nil {

@@ -20,7 +20,7 @@ func addSkipErasureFlag(f *pflag.FlagSet, names *[]string) {
 }
 
 // skipErasures splits erasures by the values of --skip-erasure, and sorts them by age. It is an error
-// if one that is kept cannot be read. restored may be zero.
+// if one that is kept has an object that cannot be read. restored may be zero.
 func skipErasures(all []backup.KeptErasure, names []string, restored firn.ID) (kept, skipped []backup.KeptErasure, _ error) {
 	slices.SortStableFunc(all, func(a, b backup.KeptErasure) int { return a.Erasure.Requested.Compare(b.Erasure.Requested) })
 	isSkipped := map[backup.ErasureKey]bool{}
@@ -36,7 +36,7 @@ func skipErasures(all []backup.KeptErasure, names []string, restored firn.ID) (k
 		switch {
 		case isSkipped[backup.KeyOf(&e.Erasure)]:
 			skipped = append(skipped, e)
-		case e.Err != nil:
+		case e.Err != nil && !isLost(e):
 			unreadable = append(unreadable, e)
 		default:
 			kept = append(kept, e)
@@ -80,6 +80,8 @@ func erasureLine(k *backup.KeptErasure) string {
 	e := &k.Erasure
 	line := e.ID.String()
 	switch {
+	case isLost(*k):
+		line += "  lost"
 	case k.Err != nil:
 		line += "  unreadable"
 	case e.Stream != "":

@@ -138,3 +138,38 @@ func TestVerifyNamesErasuresThatTheListLacks(t *testing.T) {
 	}
 	o.want(0, `"unlisted_erasures":[{`, "bucket", "verify", url)
 }
+
+func TestRestoreNeedsLostErasure(t *testing.T) {
+	t.Parallel()
+	o, dir, id, secret := startNodes(t, 1), t.TempDir(), firn.NewID(), rand.Text()
+	url := "file://" + dir
+	o.want(0, "", "append", "person-1", "--type", "T", "--data", `"`+secret+`"`)
+	history := historyIn(t, o.run("", "backup", "create", url).out)
+	lose := func(folder string) {
+		if err := os.RemoveAll(filepath.Join(dir, history, folder)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	staging := o.serveRestored(server.Bucket{}, "", url)
+	o.eraseStream(id, "person-1")
+	o.want(0, "", "backup", "create", url)
+	lose("receipts") // as in a bucket of an earlier release
+	o.want(0, "", "backup", "create", url)
+	lose("erasures")
+
+	named := `"lost_erasures":[{"id":"` + id.String()
+	o.want(exitDamaged, id.String(), "restore", url, "--to", t.TempDir(), "--at", "1")
+	o.want(0, named, "restore", url, "--to", t.TempDir(), "--at", "1", "--dry-run")
+	if o.restoresSecret(secret, named, url) {
+		t.Error("the newest state has the erased value")
+	}
+	list := file(t, o.run("", "erase", "list").out)
+	if o.restoresSecret(secret, "made 1 erasure again", url, "--at", "1", "--erasures", list) {
+		t.Error("the file has not replaced the lost erasure")
+	}
+	if !o.restoresSecret(secret, "will serve what they erased", url, "--at", "1", "--skip-erasure", id.String()) {
+		t.Error("the skipped erasure was made")
+	}
+	other := historyIn(t, staging.run("", "backup", "create", url).out)
+	o.want(0, named, "restore", url, "--to", t.TempDir(), "--history", other)
+}

@@ -1,12 +1,14 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/server"
 )
@@ -16,26 +18,52 @@ type knownErasures struct {
 	given     []firn.Erasure // by --erasures
 	files     string         // says how many came from each file; "": there is none
 	skipNames []string       // of --skip-erasure
+	receipts  []continuous.Receipt
 
 	// Set by choose.
 	until         time.Time // the backups know of every erasure that the history has made before this; zero: not known
 	kept, skipped []backup.KeptErasure
 	others        []backup.KeptErasure // those of kept that the history is not known to have made
+	lost          []backup.KeptErasure // and not skipped
+	history       firn.ID
+}
+
+// errErasureLost marks an erasure of which only the receipt is left.
+var errErasureLost = errors.New("the erasure is lost")
+
+func isLost(k backup.KeptErasure) bool { return errors.Is(k.Err, errErasureLost) }
+
+// withLost adds the erasures that have a receipt and are not in a list.
+func withLost(all []backup.KeptErasure, receipts []continuous.Receipt) []backup.KeptErasure {
+	isListed := make(map[firn.ID]bool, len(all))
+	for i := range all {
+		isListed[all[i].Erasure.ID] = true
+	}
+	for _, r := range receipts {
+		if !isListed[r.Erasure] {
+			all = append(all, backup.KeptErasure{Erasure: firn.Erasure{ID: r.Erasure}, Origin: r.History, Err: errErasureLost})
+			isListed[r.Erasure] = true
+		}
+	}
+	return all
 }
 
 // choose takes the erasures beside the backups, leaves out those of --skip-erasure, and names those
 // of other histories.
 func (k *knownErasures) choose(s *session, history firn.ID, beside []backup.KeptErasure, until time.Time) (err error) {
-	k.until = until
+	k.history, k.until = history, until
 	all, isBeside := slices.Clone(beside), byKey(beside)
 	for _, e := range k.given {
 		if isBeside[backup.KeyOf(&e)] == nil {
 			all = append(all, backup.KeptErasure{Erasure: e})
 		}
 	}
-	if k.kept, k.skipped, err = skipErasures(all, k.skipNames, history); err != nil {
+	if k.kept, k.skipped, err = skipErasures(withLost(all, k.receipts), k.skipNames, history); err != nil {
 		return err
 	}
+	k.lost = slices.DeleteFunc(slices.Clone(k.kept), func(e backup.KeptErasure) bool { return !isLost(e) })
+	k.kept = slices.DeleteFunc(k.kept, isLost)
+	s.nameErasures("warning: the bucket has lost %s, which a restore can repeat only with --erasures:", k.lost)
 	k.others = slices.DeleteFunc(slices.Clone(k.kept), func(e backup.KeptErasure) bool {
 		return e.Origin == history || isBeside[backup.KeyOf(&e.Erasure)] == nil
 	})
@@ -86,6 +114,11 @@ func (k *knownErasures) configure(s *session, o *server.RestoreOptions) {
 			o.SkipErasures = append(o.SkipErasures, e.Erasure)
 		}
 	}
+	for _, e := range k.lost {
+		if e.Origin == k.history { // a loss in another history must not stop production's restore, since its leader cannot repair that
+			o.LostErasures = append(o.LostErasures, e.Erasure.ID)
+		}
+	}
 	// Older releases handed erasures on without their origin, so those that look like the history's own are named too.
 	o.BeforeErasing = func(erasures []firn.Erasure) {
 		s.nameErasures("repeating %s that the restored store lacks:", erasuresNotIn(k.others, k.withOrigins(erasures)))
@@ -94,7 +127,7 @@ func (k *knownErasures) configure(s *session, o *server.RestoreOptions) {
 
 // plannedFields are what is known before a restore.
 func (k *knownErasures) plannedFields() []output.Field {
-	return slices.Concat(erasuresField("other_erasures", k.others), erasuresField("skipped_erasures", k.skipped))
+	return slices.Concat(erasuresField("other_erasures", k.others), erasuresField("skipped_erasures", k.skipped), erasuresField("lost_erasures", k.lost))
 }
 
 // noteOutcome says what a restore has done about erasures, and returns that as fields.
