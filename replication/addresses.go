@@ -24,6 +24,9 @@ type addresses struct {
 	mu    sync.Mutex
 	hints map[string][]string // by id, the newest first
 	found map[string]found    // members that answer, but not where they are recorded
+
+	recorded map[string]string // by id, as of the last exchange
+	left     map[Server]bool   // addresses from which members have moved away
 }
 
 type found struct {
@@ -33,13 +36,41 @@ type found struct {
 
 const hintsMax = 4 // for each member
 
-// hint adds an address at which a member may be.
+// hint adds an address that an operator or the member itself names.
 func (a *addresses) hint(id, address string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.add(id, address)
+}
+
+// hearsay adds an address that another member names, whose list may be old.
+func (a *addresses) hearsay(id, address string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if !a.left[Server{ID: id, Peer: address}] {
+		a.add(id, address)
+	}
+}
+
+// noteRecorded forgets the addresses that members have left. If this cluster runs on copied
+// disks, the originals answer there.
+func (a *addresses) noteRecorded(members []member) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, m := range members {
+		if old, ok := a.recorded[m.ID]; ok && old != m.Peer {
+			a.left[Server{ID: m.ID, Peer: old}] = true
+			a.hints[m.ID] = slices.DeleteFunc(a.hints[m.ID], func(hint string) bool { return hint == old })
+		}
+		a.recorded[m.ID] = m.Peer
+	}
+}
+
+// add needs mu.
+func (a *addresses) add(id, address string) {
 	if id == "" || address == "" {
 		return
 	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
 	known := a.hints[id]
 	if slices.Contains(known, address) {
 		return
@@ -220,10 +251,7 @@ func (n *Node) movedTo(s raft.Server) string {
 		return to
 	}
 	if own := n.o.Port.Addr(); len(others) == 0 && own != string(s.Address) {
-		ctx, cancel := context.WithTimeout(n.ctx, n.o.Timing.Exchange)
-		defer cancel()
-		// On a copied disk the original answers there, and a newer cluster version in the report would stop it.
-		if _, err := n.o.Port.Call(ctx, n.o.ID, string(s.Address), callStatus, encode(question{Report: report{ID: n.o.ID}})); err != nil {
+		if _, err := n.askOwnAddress(string(s.Address)); err != nil {
 			return own
 		}
 	}

@@ -104,6 +104,12 @@ func TestOneNodeMoves(t *testing.T) {
 		c.isRecorded("n1=n1:7410/Voter n2=n2:7410/Voter n3=n3:7510/Voter", c.names...)
 		c.write("after")
 		c.agree([]string{"before", "after"})
+
+		time.Sleep(3 * time.Second)
+		moves.stop(false)
+		moves.peer = "n3:7410"
+		moves.start(nil)
+		c.isRecorded("n1=n1:7410/Voter n2=n2:7410/Voter n3=n3:7410/Voter", c.names...)
 	})
 }
 

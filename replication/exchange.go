@@ -72,6 +72,9 @@ func (n *Node) forgetAllBut(members []member) {
 
 // runExchange asks all members once a second and acts on the answers.
 func (n *Node) runExchange() {
+	if n.hasMoved() && n.stopIfTwin() && n.failure() != nil { // before the others hear of this address
+		return
+	}
 	tick := time.NewTicker(n.o.Timing.Exchange)
 	defer tick.Stop()
 	for {
@@ -124,6 +127,7 @@ func (n *Node) memberList() []member {
 func (n *Node) askAll() {
 	others := n.others()
 	n.forgetAllBut(others)
+	n.addresses.noteRecorded(others)
 	n.looked = n.clock.look()
 	members := slices.Clone(n.memberList())
 	for i, m := range members {
@@ -237,10 +241,16 @@ func (n *Node) answerStatus(_ context.Context, from string, body []byte) ([]byte
 	if q.Report.ID != from {
 		return nil, firn.Errorf(firn.ErrInvalid, "node %q asks in the name of node %q", from, q.Report.ID)
 	}
+	if from == n.o.ID { // see askOwnAddress
+		return encode(answerReport{Report: n.report()}), nil
+	}
+	if err := n.checkNoTwin(&q.Report); err != nil {
+		return nil, err
+	}
 	n.mustKnow(&q.Report)
 	n.addresses.hint(from, q.Report.Peer)
 	for _, m := range q.Members {
-		n.addresses.hint(m.ID, m.Peer)
+		n.addresses.hearsay(m.ID, m.Peer)
 	}
 	if len(n.members()) == 0 {
 		n.exchange.mu.Lock()
@@ -285,7 +295,7 @@ func (n *Node) report() report {
 		Term: n.raft.CurrentTerm(), Applied: index, Commit: n.commitIndex(), Chain: chain, Indexed: n.indexed.Load(),
 		Clock: clock, Ahead: ahead, DiskFree: n.space.free.Load(), Full: n.space.full.Load(), Damage: n.damaged(),
 		Copies: n.images.copies(), Backup: n.backupReport(), LastBackup: n.lastBackup.Load(),
-		Disk: n.admission.disk, Admitted: n.admission.admitted.Load(),
+		Disk: n.admission.disk, Process: n.process, Admitted: n.admission.admitted.Load(),
 		FailingTasks: n.o.Tasks.Failing(),
 	}
 }

@@ -32,6 +32,7 @@ type Node struct {
 	cancel    context.CancelFunc
 	closing   chan struct{} // closed at the same time
 	opened    time.Duration // by Options.Elapsed
+	process   firn.ID       // tells this node from its twin
 
 	// Each of these is safe for concurrent use.
 	admission  admission
@@ -90,7 +91,7 @@ func Open(o Options) (*Node, error) {
 		n.Damaged(o.Lost)
 	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
-	n.opened = o.Elapsed()
+	n.opened, n.process = o.Elapsed(), firn.NewID()
 	n.admission.log = o.Log
 	n.clock.open(o.Now, o.Elapsed)
 	if err := n.admission.load(); err != nil {
@@ -102,6 +103,7 @@ func Open(o Options) (*Node, error) {
 	n.exchange.peers = make(map[string]*peerState)
 	n.exchange.poke = make(chan struct{}, 1)
 	n.addresses.hints, n.addresses.found = make(map[string][]string), make(map[string]found)
+	n.addresses.recorded, n.addresses.left = make(map[string]string), make(map[Server]bool)
 	for _, s := range o.Bootstrap {
 		n.addresses.hint(s.ID, s.Peer)
 	}
@@ -116,6 +118,7 @@ func Open(o Options) (*Node, error) {
 		n.cancel()
 		return nil, err
 	}
+	n.addresses.noteRecorded(n.others())
 	o.Port.Handle(callStatus, n.answerStatus)
 	o.Port.Handle(callReadIndex, n.answerReadIndex)
 	o.Port.Handle(callImage, n.answerImage)
@@ -128,6 +131,7 @@ func Open(o Options) (*Node, error) {
 	n.running.Go(n.reads.run)
 	n.running.Go(n.watchLeadership)
 	n.running.Go(n.runExchange)
+	n.running.Go(n.watchForTwin)
 	n.running.Go(func() { o.Tasks.Run(n.ctx, task.Replica, n.trimTask()) })
 	n.running.Go(n.runImages)
 	if !o.rules.noWatchdogs {

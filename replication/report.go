@@ -58,7 +58,8 @@ type report struct {
 	Moved  map[string]string `json:"moved,omitempty"`  // where members answer that are not where they are recorded, by id
 	Copies []copying         `json:"copies,omitempty"` // being sent by this node
 
-	Disk     firn.ID `json:"disk"` // created when the directory was first used
+	Disk     firn.ID `json:"disk"`             // created when the directory was first used
+	Process  firn.ID `json:"process,omitzero"` // is new at each start
 	Admitted bool    `json:"admitted,omitempty"`
 }
 

@@ -180,7 +180,7 @@ func (c *checker) uploadErasures(ctx context.Context, faulty map[firn.ID]*depend
 		return err
 	}
 	lost := slices.DeleteFunc(all, func(e firn.Erasure) bool { return faulty[e.ID] == nil })
-	if err := c.lead.store.putErasures(ctx, lost); err != nil {
+	if err := c.lead.store.putErasures(ctx, c.lead.store.ID, lost); err != nil {
 		return err
 	}
 	for _, d := range faulty {

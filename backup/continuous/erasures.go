@@ -24,9 +24,9 @@ const (
 
 func erasureName(history, id firn.ID) string { return history.String() + erasuresDir + id.String() }
 
-// listIDs lists a history's folder of erasures or receipts.
-func (s *Store) listIDs(ctx context.Context, history firn.ID, dir string) (ids []firn.ID, _ error) {
-	prefix := history.String() + dir
+// erasureIDs lists the erasures of a history.
+func (s *Store) erasureIDs(ctx context.Context, history firn.ID) (ids []firn.ID, _ error) {
+	prefix := history.String() + erasuresDir
 	for o, err := range s.bucket.List(ctx, prefix, "") {
 		if err != nil {
 			return nil, err
@@ -52,39 +52,21 @@ func (s *Store) AddErasures(ctx context.Context, erasures []firn.Erasure) error 
 	if len(erasures) == 0 {
 		return nil
 	}
-	missing, err := s.notIn(ctx, erasuresDir, erasures)
+	ids, err := s.erasureIDs(ctx, s.ID)
 	if err != nil {
 		return err
-	}
-	if err := s.putErasures(ctx, missing); err != nil {
-		return err
-	}
-	if missing, err = s.notIn(ctx, receiptsDir, erasures); err != nil {
-		return err
-	}
-	return s.putReceipts(ctx, missing)
-}
-
-// notIn returns the erasures for which a folder of the history has no object.
-func (s *Store) notIn(ctx context.Context, dir string, erasures []firn.Erasure) ([]firn.Erasure, error) {
-	ids, err := s.listIDs(ctx, s.ID, dir)
-	if err != nil {
-		return nil, err
 	}
 	there := setOf(ids)
-	return slices.DeleteFunc(slices.Clone(erasures), func(e firn.Erasure) bool { return there[e.ID] }), nil
+	return s.putErasures(ctx, s.ID, slices.DeleteFunc(slices.Clone(erasures), func(e firn.Erasure) bool { return there[e.ID] }))
 }
 
-// putErasures uploads erasures that the history has made, and their receipts.
-func (s *Store) putErasures(ctx context.Context, erasures []firn.Erasure) error {
+// putErasures uploads erasures that a history has made.
+func (s *Store) putErasures(ctx context.Context, history firn.ID, erasures []firn.Erasure) error {
 	kept := make([]backup.KeptErasure, len(erasures))
 	for i, e := range erasures {
-		kept[i] = backup.KeptErasure{Erasure: e, Origin: s.ID}
+		kept[i] = backup.KeptErasure{Erasure: e, Origin: history}
 	}
-	if err := s.putKept(ctx, s.ID, kept); err != nil {
-		return err
-	}
-	return s.putReceipts(ctx, erasures)
+	return s.putKept(ctx, history, kept)
 }
 
 // putKept leaves out what changes during an erasure, so that every writer makes the same object.
@@ -109,7 +91,7 @@ func (s *Store) putKept(ctx context.Context, history firn.ID, kept []backup.Kept
 
 // getErasures reads the erasures in a history's folder.
 func (s *Store) getErasures(ctx context.Context, history firn.ID) ([]backup.KeptErasure, error) {
-	ids, err := s.listIDs(ctx, history, erasuresDir)
+	ids, err := s.erasureIDs(ctx, history)
 	if err != nil {
 		return nil, err
 	}

@@ -18,7 +18,7 @@ func (s *shipper) shipErasures(ctx context.Context) error {
 	if s.erasures == 0 {
 		err = s.lead.store.AddErasures(ctx, more)
 	} else {
-		err = s.lead.store.putErasures(ctx, more)
+		err = s.lead.store.putErasures(ctx, s.lead.store.ID, more)
 	}
 	if err != nil {
 		return err

@@ -62,9 +62,6 @@ func (b *backupBucket) plan(s *session, at firn.Point, base string, known knownE
 	if err := s.warnOfDispute(store); err != nil {
 		return nil, nil, err
 	}
-	if known.receipts, err = store.Receipts(s.ctx); err != nil {
-		return nil, nil, err
-	}
 	kept, until, err := store.KeptErasures(s.ctx, known.given)
 	if err != nil {
 		return nil, nil, err

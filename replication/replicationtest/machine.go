@@ -26,6 +26,13 @@ type Disk struct {
 	received *state // an image, complete, for the next Open
 }
 
+// Clone returns a copy of what is durable.
+func (d *Disk) Clone() *Disk {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return &Disk{durable: d.durable.clone()}
+}
+
 // state is what the commands build: a list of texts.
 type state struct {
 	Index, Term      uint64
