@@ -155,6 +155,7 @@ func (w *world) start(nodes int, dir ...string) *cluster {
 		status, err := c.db.Status(w.t.Context(), "")
 		return err == nil && status.Version >= cmp.Or(w.version, command.VersionNow)
 	})
+	time.Sleep(100 * time.Millisecond) // for the leader to record its claim and its settings
 	return c
 }
 

@@ -230,6 +230,10 @@ func (l *lead) begin(ctx context.Context) (err error) {
 func (l *lead) watchOwnership() task.Step {
 	compared, wasObjected := time.Now(), false
 	return func(ctx context.Context) (_ task.Next, err error) {
+		next := task.After(l.claimsEvery())
+		if !l.hasRecord() {
+			next = task.When(l.awaitRecord).OrAfter(l.claimsEvery())
+		}
 		if time.Since(compared) < l.tailEvery() {
 			err = l.owner.check(ctx, nil)
 		} else if err = l.checkAlone(ctx); err == nil {
@@ -246,15 +250,12 @@ func (l *lead) watchOwnership() task.Step {
 			}
 		}
 		wasObjected = objection != nil
-		return task.When(l.awaitUnclaimed).OrAfter(l.claimsEvery()), l.rememberSettings(ctx)
+		return next, l.rememberSettings(ctx)
 	}
 }
 
-// awaitUnclaimed returns when the cluster has reached the version with claims, and the leader has none.
-func (l *lead) awaitUnclaimed(ctx context.Context) error {
-	if !l.owner.currentClaim().IsZero() {
-		<-ctx.Done()
-	}
+// awaitRecord returns when the cluster has reached the version with claims and settings.
+func (l *lead) awaitRecord(ctx context.Context) error {
 	for !l.hasRecord() {
 		if sleep.For(ctx, hurriedPause) != nil {
 			break
