@@ -12,6 +12,7 @@ type KeptErasure struct {
 	Origin  firn.ID // the restored history if that has made it, or else the first that has; zero: not recorded
 
 	Unencrypted bool  // its object is plain text, though the bucket was opened with a key
+	Lost        bool  // its object is missing, as Err says
 	Err         error // why its object cannot be read; Erasure then has only an ID
 }
 

@@ -24,7 +24,7 @@ type Storage interface {
 	// have their sizes, and can be decrypted. It does not read them in full.
 	CheckLayers(ctx context.Context, objects []Object) error
 
-	// CheckErasures returns an ErrDamaged if an erasure that a restore must repeat is corrupt.
+	// CheckErasures returns an ErrDamaged if an erasure that a restore must repeat is corrupt or lost.
 	CheckErasures(ctx context.Context) error
 
 	// Describe names a stored file in a message.

@@ -239,6 +239,9 @@ func (o *operator) restore(adjust func(*server.RestoreOptions, *continuous.Plan)
 	}
 	for _, k := range erasures {
 		switch {
+		case k.Lost && k.Origin == o.history:
+			options.LostErasures = append(options.LostErasures, k.Erasure.ID)
+		case k.Lost: // a warning
 		case k.Err != nil:
 			return "", k.Err
 		case k.Origin == o.history:

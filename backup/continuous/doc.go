@@ -9,7 +9,6 @@
 //
 //	store, err := continuous.Open(ctx, b, "")
 //	plan, err := store.Plan(ctx, at, "")
-//	receipts, err := store.Receipts(ctx)
 //	erasures, until, err := store.KeptErasures(ctx, nil)
 //	server.Restore(ctx, server.RestoreOptions{Fill: …plan.Fill…, Replay: …plan.Replay…, At: plan.At, Erasures: …, LostErasures: …})
 //

@@ -39,10 +39,10 @@ func (s *Store) erasureIDs(ctx context.Context, history firn.ID) (ids []firn.ID,
 	return ids, nil
 }
 
-func setOf(ids []firn.ID) map[firn.ID]bool {
-	set := make(map[firn.ID]bool, len(ids))
-	for _, id := range ids {
-		set[id] = true
+func setOf[T comparable](list []T) map[T]bool {
+	set := make(map[T]bool, len(list))
+	for _, v := range list {
+		set[v] = true
 	}
 	return set
 }
@@ -57,7 +57,11 @@ func (s *Store) AddErasures(ctx context.Context, erasures []firn.Erasure) error 
 		return err
 	}
 	there := setOf(ids)
-	return s.putErasures(ctx, s.ID, slices.DeleteFunc(slices.Clone(erasures), func(e firn.Erasure) bool { return there[e.ID] }))
+	missing := slices.DeleteFunc(slices.Clone(erasures), func(e firn.Erasure) bool { return there[e.ID] })
+	if err := s.putErasures(ctx, s.ID, missing); err != nil {
+		return err
+	}
+	return s.addReceipts(ctx, erasures)
 }
 
 // putErasures uploads erasures that a history has made.
@@ -83,14 +87,21 @@ func (s *Store) putKept(ctx context.Context, history firn.ID, kept []backup.Kept
 			if k.Origin != history {
 				text = fmt.Appendf(text[:len(text)-1], `,"origin":"%v"}`, k.Origin)
 			}
-			return put(ctx, s.bucket, erasureName(history, e.ID), append(text, '\n'))
+			if err := put(ctx, s.bucket, erasureName(history, e.ID), append(text, '\n')); err != nil {
+				return err
+			}
+			return s.putReceipt(ctx, history, receipt{e.ID, k.Origin})
 		})
 	}
 	return g.Wait()
 }
 
-// getErasures reads the erasures in a history's folder.
+// getErasures reads the erasures in a history's folder, and adds those that it has lost.
 func (s *Store) getErasures(ctx context.Context, history firn.ID) ([]backup.KeptErasure, error) {
+	receipts, err := s.receipts(ctx, history)
+	if err != nil {
+		return nil, err
+	}
 	ids, err := s.erasureIDs(ctx, history)
 	if err != nil {
 		return nil, err
@@ -104,7 +115,10 @@ func (s *Store) getErasures(ctx context.Context, history firn.ID) ([]backup.Kept
 			return err
 		})
 	}
-	return all, g.Wait()
+	if err := g.Wait(); err != nil {
+		return nil, err
+	}
+	return append(all, s.lostErasures(history, receipts, ids)...), nil
 }
 
 // getErasure reads one erasure. An object that is corrupt or needs another key sets the result's Err.

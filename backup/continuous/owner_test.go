@@ -213,7 +213,7 @@ func TestTwoWritersStopUntilOneIsClaimed(t *testing.T) {
 		production.awaitBucketTrouble("firn bucket claim")
 		production.setAway(false)
 		must(production.db.ClaimBucket(ctx, false, nil))
-		if left := must(production.store().Receipts(ctx)); len(left) > 0 {
+		if left := production.names("/receipts/"); len(left) > 0 {
 			t.Errorf("a restore would miss the copy's erasures %v", left)
 		}
 

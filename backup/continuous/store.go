@@ -164,7 +164,7 @@ func (s *Store) RemoveWith(ctx context.Context, h *Handover) error {
 	if err := s.handOn(ctx, h); err != nil {
 		return err
 	}
-	for _, dir := range []string{basesDir, "/"} {
+	for _, dir := range []string{basesDir, receiptsDir, "/"} {
 		if err := s.checkNotHeld(ctx); err != nil { // again once the bases are gone; see holds.go
 			return err
 		}

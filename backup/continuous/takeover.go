@@ -60,7 +60,7 @@ type takeover struct {
 	logObjects int
 	bases      []Base
 	erasures   []firn.Erasure
-	receipts   []Receipt
+	receipts   []receipt
 }
 
 // survey finds what is not proved to be this cluster's.
@@ -155,7 +155,7 @@ func (t *takeover) surveyErasures(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	receipts, err := t.store.Receipts(ctx)
+	receipts, err := t.store.receipts(ctx, t.store.ID)
 	if err != nil {
 		return err
 	}
@@ -167,7 +167,7 @@ func (t *takeover) surveyErasures(ctx context.Context) error {
 	for i := range own {
 		isOwn[own[i].ID] = true
 	}
-	t.receipts = slices.DeleteFunc(receipts, func(r Receipt) bool { return r.History != t.store.ID || isOwn[r.Erasure] })
+	t.receipts = slices.DeleteFunc(receipts, func(r receipt) bool { return r.origin != t.store.ID || isOwn[r.erasure] })
 	for _, k := range stored {
 		isHandedOn := k.Origin != t.store.ID || k.Unencrypted
 		if k.Err == nil && !isHandedOn && !isOwn[k.Erasure.ID] {
@@ -250,7 +250,7 @@ func (t *takeover) removeForeign(ctx context.Context) error {
 		return err
 	}
 	for _, r := range t.receipts { // first, so that no erasure looks lost
-		if err := t.Bucket.Delete(ctx, r.name()); err != nil {
+		if err := t.Bucket.Delete(ctx, r.name(t.store.ID)); err != nil {
 			return err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -101,19 +102,26 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 	if err != nil {
 		return err
 	}
+	faults, isLost := slices.Clone(plan.Faults), map[firn.ID]bool{}
+	for _, e := range restore.erasures.ownLost() {
+		faults, isLost[e.Erasure.ID] = append(faults, e.Err.Error()), true
+	}
 	fields := []output.Field{
-		output.Bool("ok", len(plan.Faults) == 0), output.Text("history", done.Before.String()), output.Text("backup", plan.Base.Name), output.Number("log_objects", plan.LogObjects),
-		output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams), faultsField(plan.Faults),
+		output.Bool("ok", len(faults) == 0), output.Text("history", done.Before.String()), output.Text("backup", plan.Base.Name), output.Number("log_objects", plan.LogObjects),
+		output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams), faultsField(faults),
 		restore.depths(&done).field(),
 	}
 	if done.Erasures != nil { // no fault, because a base may arrive before the list does
-		unlisted := restore.erasures.withOrigins(done.Erasures.Unlisted)
+		unlisted := restore.erasures.withOrigins(slices.DeleteFunc(done.Erasures.Unlisted, func(e firn.Erasure) bool { return isLost[e.ID] }))
 		s.nameErasures("warning: the bucket's list lacks %s of this store; until the cluster or firn backup create uploads the list again, a restore to an earlier point needs --erasures:", unlisted)
 		fields = append(fields, erasuresField("unlisted_erasures", unlisted)...)
 	}
 	err = s.print.Object(append(fields, restore.erasures.noteOutcome(s, &done)...)...)
 	if err == nil && len(plan.Faults) > 0 {
 		err = firn.Errorf(firn.ErrDamaged, "%s; the restore succeeded from an older base", plan.Faults[0])
+	}
+	if err == nil && len(faults) > 0 {
+		err = firn.Errorf(firn.ErrDamaged, "%s", faults[0])
 	}
 	return err
 }

@@ -36,7 +36,7 @@ func skipErasures(all []backup.KeptErasure, names []string, restored firn.ID) (k
 		switch {
 		case isSkipped[backup.KeyOf(&e.Erasure)]:
 			skipped = append(skipped, e)
-		case e.Err != nil && !isLost(e):
+		case e.Err != nil && !e.Lost:
 			unreadable = append(unreadable, e)
 		default:
 			kept = append(kept, e)
@@ -80,7 +80,7 @@ func erasureLine(k *backup.KeptErasure) string {
 	e := &k.Erasure
 	line := e.ID.String()
 	switch {
-	case isLost(*k):
+	case k.Lost:
 		line += "  lost"
 	case k.Err != nil:
 		line += "  unreadable"

@@ -133,9 +133,8 @@ func TestVerifyNamesErasuresThatTheListLacks(t *testing.T) {
 	if r := o.run("", "bucket", "verify", url); strings.Contains(r.out, "unlisted_erasures") {
 		t.Errorf("of an intact bucket: %s", r.out)
 	}
-	if err := os.RemoveAll(filepath.Join(dir, history, "erasures")); err != nil {
-		t.Fatal(err)
-	}
+	loseFiles(t, dir, history, "erasures")
+	loseFiles(t, dir, history, "receipts")
 	o.want(0, `"unlisted_erasures":[{`, "bucket", "verify", url)
 }
 
@@ -145,17 +144,12 @@ func TestRestoreNeedsLostErasure(t *testing.T) {
 	url := "file://" + dir
 	o.want(0, "", "append", "person-1", "--type", "T", "--data", `"`+secret+`"`)
 	history := historyIn(t, o.run("", "backup", "create", url).out)
-	lose := func(folder string) {
-		if err := os.RemoveAll(filepath.Join(dir, history, folder)); err != nil {
-			t.Fatal(err)
-		}
-	}
 	staging := o.serveRestored(server.Bucket{}, "", url)
 	o.eraseStream(id, "person-1")
 	o.want(0, "", "backup", "create", url)
-	lose("receipts") // as in a bucket of an earlier release
+	loseFiles(t, dir, history, "receipts") // as in a bucket of an earlier release
 	o.want(0, "", "backup", "create", url)
-	lose("erasures")
+	loseFiles(t, dir, history, "erasures")
 
 	named := `"lost_erasures":[{"id":"` + id.String()
 	o.want(exitDamaged, id.String(), "restore", url, "--to", t.TempDir(), "--at", "1")
@@ -163,6 +157,8 @@ func TestRestoreNeedsLostErasure(t *testing.T) {
 	if o.restoresSecret(secret, named, url) {
 		t.Error("the newest state has the erased value")
 	}
+	o.want(exitDamaged, id.String()+" is missing", "bucket", "verify", url)
+	o.want(exitDamaged, id.String()+" is missing", "backup", "verify", url)
 	list := file(t, o.run("", "erase", "list").out)
 	if o.restoresSecret(secret, "made 1 erasure again", url, "--at", "1", "--erasures", list) {
 		t.Error("the file has not replaced the lost erasure")
@@ -172,4 +168,37 @@ func TestRestoreNeedsLostErasure(t *testing.T) {
 	}
 	other := historyIn(t, staging.run("", "backup", "create", url).out)
 	o.want(0, named, "restore", url, "--to", t.TempDir(), "--history", other)
+
+	remove := []string{"bucket", "delete", url, history, "--yes", "--force"}
+	o.want(exitDamaged, "--skip-erasure", remove...)
+	o.want(0, "", "backup", "create", url)
+	o.want(0, "handing 1 erasure on", remove...)
+	loseFiles(t, dir, other, "erasures")
+	o.want(0, named, "restore", url, "--to", t.TempDir())
+}
+
+func TestRestoreWarnsOfLostList(t *testing.T) {
+	t.Parallel()
+	o, dir := startNodes(t, 1), t.TempDir()
+	o.want(0, "", "append", "person-1", "--type", "T")
+	o.want(0, "", "backup", "create", dir)
+	first, err := os.ReadDir(filepath.Join(dir, "backups"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.eraseStream(firn.NewID(), "person-1")
+	o.want(0, "", "backup", "create", dir)
+	restore := []string{"restore", dir, "--backup", first[0].Name(), "--to", t.TempDir(), "--dry-run"}
+	if r := o.run("", restore...); strings.Contains(r.err, "warning") {
+		t.Errorf("of an intact directory: %s", r.err)
+	}
+	loseFiles(t, dir, "erasures")
+	o.want(0, "the list of erasures is missing", restore...)
+}
+
+func loseFiles(t *testing.T, path ...string) {
+	t.Helper()
+	if err := os.RemoveAll(filepath.Join(path...)); err != nil {
+		t.Fatal(err)
+	}
 }

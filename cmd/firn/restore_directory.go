@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
@@ -42,6 +43,9 @@ func (d backupDirectory) planRestore(s *session, o *restoreOptions, at firn.Poin
 	if err != nil {
 		return nil, err
 	}
+	if err := s.warnOfOldList(place, m, until); err != nil {
+		return nil, err
+	}
 	if err := known.choose(s, m.History, kept, until); err != nil {
 		return nil, err
 	}
@@ -65,6 +69,19 @@ func (d backupDirectory) planRestore(s *session, o *restoreOptions, at firn.Poin
 		source.Archive = place.Archive(m)
 	}
 	return &restorePlan{base: m, erasures: known, source: source}, nil
+}
+
+// warnOfOldList warns if a later backup may have erasures that the directory's list lacks.
+func (s *session) warnOfOldList(place *backup.Place, m *backup.Manifest, until time.Time) error {
+	list, err := place.List()
+	for _, b := range slices.Backward(list) {
+		if b.Err == nil && b.History == m.History && !b.Local && b.Taken.After(until) {
+			fmt.Fprintf(s.err, "warning: the list of erasures is missing or older than the backup %s, so the store may serve erased values; "+
+				"save firn erase list -o json from the cluster or a restore of that backup, and give it with --erasures\n", b.Name)
+			break
+		}
+	}
+	return err
 }
 
 // nameOtherHistories lists a directory's other histories, if it has any, under a heading.

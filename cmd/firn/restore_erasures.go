@@ -1,14 +1,12 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
-	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/server"
 )
@@ -18,7 +16,6 @@ type knownErasures struct {
 	given     []firn.Erasure // by --erasures
 	files     string         // says how many came from each file; "": there is none
 	skipNames []string       // of --skip-erasure
-	receipts  []continuous.Receipt
 
 	// Set by choose.
 	until         time.Time // the backups know of every erasure that the history has made before this; zero: not known
@@ -26,26 +23,6 @@ type knownErasures struct {
 	others        []backup.KeptErasure // those of kept that the history is not known to have made
 	lost          []backup.KeptErasure // and not skipped
 	history       firn.ID
-}
-
-// errErasureLost marks an erasure of which only the receipt is left.
-var errErasureLost = errors.New("the erasure is lost")
-
-func isLost(k backup.KeptErasure) bool { return errors.Is(k.Err, errErasureLost) }
-
-// withLost adds the erasures that have a receipt and are not in a list.
-func withLost(all []backup.KeptErasure, receipts []continuous.Receipt) []backup.KeptErasure {
-	isListed := make(map[firn.ID]bool, len(all))
-	for i := range all {
-		isListed[all[i].Erasure.ID] = true
-	}
-	for _, r := range receipts {
-		if !isListed[r.Erasure] {
-			all = append(all, backup.KeptErasure{Erasure: firn.Erasure{ID: r.Erasure}, Origin: r.History, Err: errErasureLost})
-			isListed[r.Erasure] = true
-		}
-	}
-	return all
 }
 
 // choose takes the erasures beside the backups, leaves out those of --skip-erasure, and names those
@@ -58,12 +35,12 @@ func (k *knownErasures) choose(s *session, history firn.ID, beside []backup.Kept
 			all = append(all, backup.KeptErasure{Erasure: e})
 		}
 	}
-	if k.kept, k.skipped, err = skipErasures(withLost(all, k.receipts), k.skipNames, history); err != nil {
+	if k.kept, k.skipped, err = skipErasures(all, k.skipNames, history); err != nil {
 		return err
 	}
-	k.lost = slices.DeleteFunc(slices.Clone(k.kept), func(e backup.KeptErasure) bool { return !isLost(e) })
-	k.kept = slices.DeleteFunc(k.kept, isLost)
-	s.nameErasures("warning: the bucket has lost %s, which a restore can repeat only with --erasures:", k.lost)
+	k.lost = slices.DeleteFunc(slices.Clone(k.kept), func(e backup.KeptErasure) bool { return !e.Lost })
+	k.kept = slices.DeleteFunc(k.kept, func(e backup.KeptErasure) bool { return e.Lost })
+	s.nameErasures("warning: the bucket has lost %s, which a restore from before them can repeat only with --erasures:", k.lost)
 	k.others = slices.DeleteFunc(slices.Clone(k.kept), func(e backup.KeptErasure) bool {
 		return e.Origin == history || isBeside[backup.KeyOf(&e.Erasure)] == nil
 	})
@@ -73,7 +50,7 @@ func (k *knownErasures) choose(s *session, history firn.ID, beside []backup.Kept
 	}
 	s.nameErasures("leaving out %s:", k.skipped)
 	if slices.ContainsFunc(k.skipped, func(e backup.KeptErasure) bool { return e.Origin == history }) {
-		fmt.Fprintln(s.err, "warning: the restored history's own erasures are among these, so the store will serve what they erased")
+		fmt.Fprintln(s.err, "warning: the restored history's own erasures are among these, so a store from before them will serve what they erased")
 	}
 	return nil
 }
@@ -104,6 +81,12 @@ func erasuresNotIn(named, list []backup.KeptErasure) []backup.KeptErasure {
 	return slices.DeleteFunc(list, func(e backup.KeptErasure) bool { return isNamed[backup.KeyOf(&e.Erasure)] != nil })
 }
 
+// ownLost leaves out the losses of other histories. These must not stop production's restore, since
+// its leader cannot repair them.
+func (k *knownErasures) ownLost() []backup.KeptErasure {
+	return slices.DeleteFunc(slices.Clone(k.lost), func(e backup.KeptErasure) bool { return e.Origin != k.history })
+}
+
 // configure sets the options of a restore that concern erasures.
 func (k *knownErasures) configure(s *session, o *server.RestoreOptions) {
 	for _, e := range k.kept {
@@ -114,10 +97,8 @@ func (k *knownErasures) configure(s *session, o *server.RestoreOptions) {
 			o.SkipErasures = append(o.SkipErasures, e.Erasure)
 		}
 	}
-	for _, e := range k.lost {
-		if e.Origin == k.history { // a loss in another history must not stop production's restore, since its leader cannot repair that
-			o.LostErasures = append(o.LostErasures, e.Erasure.ID)
-		}
+	for _, e := range k.ownLost() {
+		o.LostErasures = append(o.LostErasures, e.Erasure.ID)
 	}
 	// Older releases handed erasures on without their origin, so those that look like the history's own are named too.
 	o.BeforeErasing = func(erasures []firn.Erasure) {
