@@ -2,6 +2,7 @@ package replication
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -181,6 +182,9 @@ func (n *Node) askStatus(ctx context.Context, m member, q []byte) (a answerRepor
 				n.log.Warn("a member has moved", "member", m.ID, "recorded", m.Peer, "answers_at", r.at)
 			}
 			return r.a, nil
+		}
+		if errors.Is(r.err, firn.ErrConflict) {
+			n.noteTwin(r.err)
 		}
 		if err == nil || r.at == m.Peer {
 			err = r.err

@@ -72,8 +72,10 @@ func (n *Node) forgetAllBut(members []member) {
 
 // runExchange asks all members once a second and acts on the answers.
 func (n *Node) runExchange() {
-	if n.hasMoved() && n.stopIfTwin() && n.failure() != nil { // before the others hear of this address
-		return
+	if n.hasMoved() { // a twin must stop before the others hear of its address
+		if err := n.stopIfTwin(); err == nil && n.failure() != nil {
+			return
+		}
 	}
 	tick := time.NewTicker(n.o.Timing.Exchange)
 	defer tick.Stop()
@@ -134,7 +136,7 @@ func (n *Node) askAll() {
 		members[i].Peer = n.addresses.of(m.ID, m.Peer)
 	}
 	q := encode(question{Report: n.report(), Members: members, At: n.commonIndex(others)})
-	ctx, cancel := context.WithTimeout(n.ctx, max(n.o.Timing.Exchange, 2*n.o.Timing.Heartbeat))
+	ctx, cancel := context.WithTimeout(n.ctx, n.exchangeTimeout())
 	defer cancel()
 	var wg sync.WaitGroup
 	for _, m := range others {
@@ -142,6 +144,10 @@ func (n *Node) askAll() {
 	}
 	wg.Wait()
 	n.exchange.rounds.Add(1)
+}
+
+func (n *Node) exchangeTimeout() time.Duration {
+	return max(n.o.Timing.Exchange, 2*n.o.Timing.Heartbeat)
 }
 
 // commonIndex returns the newest index at which all members that are up have

@@ -50,6 +50,8 @@ type Node struct {
 	purgeBegun atomic.Int64           // by Options.Elapsed
 	lastBackup atomic.Int64           // see NoteBackup; µs since 1970
 
+	twinRefusals twinRefusals
+
 	confirmed atomic.Bool // this node was a member at the last check, and the members have not changed
 	stopping  atomic.Bool // Close was called
 	failed    atomic.Pointer[firn.Error]
@@ -107,6 +109,7 @@ func Open(o Options) (*Node, error) {
 	for _, s := range o.Bootstrap {
 		n.addresses.hint(s.ID, s.Peer)
 	}
+	n.twinRefusals.byText = make(map[string]twinRefusal)
 	n.leadership.changed = make(chan struct{})
 	n.space.probe, n.space.reserve = o.Self.DiskFree, o.Self.DiskReserve
 	n.reads = &reads{node: n, wake: make(chan struct{}, 1)}

@@ -112,6 +112,9 @@ func (n *Node) trouble() string {
 	if err := n.diverged.Load(); err != nil {
 		return err.Error()
 	}
+	if twin := n.twinTrouble(); twin != "" {
+		return twin
+	}
 	if err := n.space.refuses(); err != nil {
 		return err.Error()
 	}

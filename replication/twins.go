@@ -2,6 +2,10 @@ package replication
 
 import (
 	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/sleep"
@@ -12,8 +16,11 @@ import (
 // because they have different entries under one index and term. Three rules keep them apart:
 //
 //   - A node stops if its twin answers at the address that the cluster has recorded.
-//   - A member does not answer a node whose twin is up.
+//   - A member refuses the reports of a node that is up at another address, so neither finds the other.
 //   - Nobody looks for a member at an address that it has left; see [addresses.noteRecorded].
+//
+// That is not enough for a member which both clusters have recorded, since Raft's streams do not say
+// which twin has opened them. Such a member can only warn.
 
 // askOwnAddress returns the report of whoever answers under this node's id at an address.
 func (n *Node) askOwnAddress(address string) (report, error) {
@@ -29,25 +36,25 @@ func (n *Node) askOwnAddress(address string) (report, error) {
 	return a.Report, err
 }
 
-// stopIfTwin stops this node if the original runs. It reports whether that is settled.
+// stopIfTwin stops this node if the original runs. The error says that nobody has answered.
 // The twin of a cluster's only node may run, since it has no members to mislead.
-func (n *Node) stopIfTwin() (isSettled bool) {
+func (n *Node) stopIfTwin() error {
 	self, isMember := n.member(n.o.ID)
-	if !isMember || len(n.others()) == 0 {
-		return true
+	if !isMember || len(n.others()) == 0 || n.failure() != nil {
+		return nil
 	}
 	there, err := n.askOwnAddress(string(self.Address))
 	if err == nil && there.Disk == n.admission.disk && there.Process != n.process {
 		n.fatal(firn.Errorf(firn.ErrInvalid, "node %s already runs at %s, and this directory is a copy of its disk. "+
 			"To move the node, stop it before you copy its directory. For staging, use firn restore --copy", n.o.ID, self.Address))
 	}
-	return err == nil || n.failure() != nil
+	return err
 }
 
-// watchForTwin looks for the original until a leader has reached this node.
+// watchForTwin asks until this node or the original answers at the recorded address.
 func (n *Node) watchForTwin() {
-	for !n.stopIfTwin() {
-		if sleep.For(n.ctx, n.o.Timing.Exchange) != nil || n.knowsLeader() {
+	for n.stopIfTwin() != nil {
+		if sleep.For(n.ctx, n.o.Timing.Exchange) != nil {
 			return
 		}
 	}
@@ -63,8 +70,60 @@ func (n *Node) hasMoved() bool {
 // finds it down there.
 func (n *Node) checkNoTwin(asker *report) error {
 	known := n.exchange.peer(asker.ID)
-	if known.up && known.report.Disk == asker.Disk && known.report.Peer != asker.Peer {
-		return firn.Errorf(firn.ErrUnavailable, "node %s answers at %s with the same disk", asker.ID, known.report.Peer)
+	if !known.up || known.report.Disk != asker.Disk || known.report.Peer == asker.Peer {
+		return nil
 	}
-	return nil
+	err := firn.Errorf(firn.ErrConflict, "node %s runs twice, at %s and at %s, on copies of one disk. Stop the one that is not production's. "+
+		"If it has led a cluster, replace node %s too, which may have that cluster's entries", asker.ID, known.report.Peer, asker.Peer, n.o.ID)
+	n.noteTwin(err)
+	return err
+}
+
+// twinRefusals are the recent errors of [Node.checkNoTwin], given or received.
+type twinRefusals struct {
+	mu     sync.Mutex
+	byText map[string]twinRefusal
+}
+
+type twinRefusal struct {
+	first, last time.Time
+	isLasting   bool // it has gone on for longer than a move explains
+}
+
+// forgetOlderThan needs mu.
+func (t *twinRefusals) forgetOlderThan(age time.Duration) {
+	maps.DeleteFunc(t.byText, func(_ string, r twinRefusal) bool { return time.Since(r.last) > age })
+}
+
+func (n *Node) twinPeriod() time.Duration { return movedRounds * n.exchangeTimeout() }
+
+func (n *Node) noteTwin(refusal error) {
+	t, text := &n.twinRefusals, refusal.Error()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.forgetOlderThan(n.twinPeriod())
+	r, isKnown := t.byText[text]
+	r.last = time.Now()
+	if !isKnown {
+		r.first = r.last
+	}
+	if !r.isLasting && r.last.Sub(r.first) > n.twinPeriod() {
+		r.isLasting = true
+		n.log.Error("a member runs twice", "error", refusal)
+	}
+	t.byText[text] = r
+}
+
+// twinTrouble describes a member that runs twice; "" if none is known.
+func (n *Node) twinTrouble() string {
+	t := &n.twinRefusals
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.forgetOlderThan(n.twinPeriod())
+	for _, text := range slices.Sorted(maps.Keys(t.byText)) {
+		if t.byText[text].isLasting {
+			return text
+		}
+	}
+	return ""
 }

@@ -88,3 +88,26 @@ func TestCopyAndOriginalStayApart(t *testing.T) {
 		})
 	}
 }
+
+// The copy of n3 never starts, so both clusters count on production's.
+func TestTwinsAreReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		production, copied := withCopiedDisks(t)
+		copied.seats["n1"].start(copied.first())
+		copied.seats["n2"].start(copied.first())
+		production.seats["n3"].start(nil)
+		time.Sleep(20 * time.Second)
+		reports := func(name string) bool {
+			node, _ := production.seats[name].now()
+			return strings.Contains(node.Status().Trouble, "node n1 runs twice, at copy-n1:7410 and at n1:7410")
+		}
+		production.seats["n1"].start(nil)
+		time.Sleep(time.Second)
+		if reports("n3") {
+			t.Error("a node that may just have moved is reported")
+		}
+		production.await("both sides warn", time.Minute, func() bool { return reports("n1") && reports("n3") })
+		production.seats["n1"].stop(false)
+		production.await("the warning ends", time.Minute, func() bool { return !reports("n3") })
+	})
+}

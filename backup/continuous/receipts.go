@@ -63,7 +63,7 @@ func (s *Store) lostErasures(history firn.ID, receipts []receipt, listed []firn.
 		if isListed[r.erasure] || isAlsoOwn {
 			continue
 		}
-		err := firn.Errorf(firn.ErrDamaged, "the erasure %s is missing; the next backup of the cluster that made it uploads it again, and deleting %s accepts the loss",
+		err := firn.Errorf(firn.ErrDamaged, "the erasure %s is missing; if its cluster still runs, the next backup uploads it again. To accept the loss, delete %s",
 			s.url(erasureName(history, r.erasure)), r.name(history))
 		lost = append(lost, backup.KeptErasure{Erasure: firn.Erasure{ID: r.erasure}, Origin: r.origin, Lost: true, Err: err})
 	}

@@ -82,7 +82,25 @@ func (d backupDirectory) verify(s *session, progress func(done, total int64)) ([
 	if err != nil {
 		return nil, nil, err
 	}
-	return place.Verify(s.ctx, progress) // under its lock
+	list, faults, err := place.Verify(s.ctx, progress) // under its lock
+	if err != nil || len(faults) > 0 {
+		return list, faults, err
+	}
+	seen := map[firn.ID]bool{}
+	for _, oldest := range list {
+		if seen[oldest.History] {
+			continue
+		}
+		seen[oldest.History] = true
+		_, until, err := place.KeptErasures(&oldest.Manifest)
+		if err != nil {
+			return nil, nil, err
+		}
+		if err := s.warnOfOldList(place, oldest.History, until); err != nil {
+			return nil, nil, err
+		}
+	}
+	return list, faults, nil
 }
 
 func (b *backupBucket) String() string { return b.url }

@@ -194,6 +194,7 @@ func TestRestoreWarnsOfLostList(t *testing.T) {
 	}
 	loseFiles(t, dir, "erasures")
 	o.want(0, "the list of erasures is missing", restore...)
+	o.want(0, "the list of erasures is missing", "backup", "verify", dir)
 }
 
 func loseFiles(t *testing.T, path ...string) {

@@ -43,8 +43,10 @@ func (d backupDirectory) planRestore(s *session, o *restoreOptions, at firn.Poin
 	if err != nil {
 		return nil, err
 	}
-	if err := s.warnOfOldList(place, m, until); err != nil {
-		return nil, err
+	if known.files == "" {
+		if err := s.warnOfOldList(place, m.History, until); err != nil {
+			return nil, err
+		}
 	}
 	if err := known.choose(s, m.History, kept, until); err != nil {
 		return nil, err
@@ -72,12 +74,12 @@ func (d backupDirectory) planRestore(s *session, o *restoreOptions, at firn.Poin
 }
 
 // warnOfOldList warns if a later backup may have erasures that the directory's list lacks.
-func (s *session) warnOfOldList(place *backup.Place, m *backup.Manifest, until time.Time) error {
+func (s *session) warnOfOldList(place *backup.Place, history firn.ID, until time.Time) error {
 	list, err := place.List()
 	for _, b := range slices.Backward(list) {
-		if b.Err == nil && b.History == m.History && !b.Local && b.Taken.After(until) {
-			fmt.Fprintf(s.err, "warning: the list of erasures is missing or older than the backup %s, so the store may serve erased values; "+
-				"save firn erase list -o json from the cluster or a restore of that backup, and give it with --erasures\n", b.Name)
+		if b.Err == nil && b.History == history && !b.Local && b.Taken.After(until) {
+			fmt.Fprintf(s.err, "warning: the list of erasures is missing or older than the backup %s, so a restore of an earlier one may serve erased values; "+
+				"save firn erase list -o json from the cluster or a restore of that backup, and give it to firn restore with --erasures\n", b.Name)
 			break
 		}
 	}

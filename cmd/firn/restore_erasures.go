@@ -40,7 +40,7 @@ func (k *knownErasures) choose(s *session, history firn.ID, beside []backup.Kept
 	}
 	k.lost = slices.DeleteFunc(slices.Clone(k.kept), func(e backup.KeptErasure) bool { return !e.Lost })
 	k.kept = slices.DeleteFunc(k.kept, func(e backup.KeptErasure) bool { return e.Lost })
-	s.nameErasures("warning: the bucket has lost %s, which a restore from before them can repeat only with --erasures:", k.lost)
+	s.nameErasures("warning: the bucket has lost %s; a restore to an earlier point needs --erasures:", k.lost)
 	k.others = slices.DeleteFunc(slices.Clone(k.kept), func(e backup.KeptErasure) bool {
 		return e.Origin == history || isBeside[backup.KeyOf(&e.Erasure)] == nil
 	})
