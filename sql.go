@@ -31,6 +31,8 @@ type SQLQuery struct {
 	Strict bool  // refuse to answer from a view with failed rows
 
 	Consistency Consistency
+
+	FailOnWarning bool // refuse an answer that would have a warning
 }
 
 // SQLResult is the answer to a query.
@@ -43,7 +45,27 @@ type SQLResult struct {
 
 	Position Position   // at which all tables were read
 	Views    []ViewUsed // sorted by name
+	Warnings []SQLWarning
 }
+
+// SQLWarning says why an answer may be incomplete, or not what the statement's author meant.
+type SQLWarning struct {
+	Kind    SQLWarningKind
+	Message string // the cause, and what to do
+}
+
+// SQLWarningKind lets programs tell warnings apart. Later releases may add kinds.
+type SQLWarningKind string
+
+// The kinds of warnings.
+const (
+	WarnFailedRows    SQLWarningKind = "failed_rows"    // a view lacks rows, because their rules have failed
+	WarnPartialRows   SQLWarningKind = "partial_rows"   // rows of a view lack the beginning of a stream
+	WarnKeylessEvents SQLWarningKind = "keyless_events" // events had a rule, but no key
+	WarnType          SQLWarningKind = "type"           // a value is used as one of another type
+	WarnPrecision     SQLWarningKind = "precision"      // a result has lost digits
+	WarnStatement     SQLWarningKind = "statement"      // the statement is ambiguous, or could not be checked
+)
 
 // ViewUsed names a view from which a query was answered.
 type ViewUsed struct {
@@ -56,6 +78,10 @@ type ViewUsed struct {
 type Column struct {
 	Name string
 	Type ColumnType // in an answer, "" if the column is computed and its values have no one type
+
+	// StaticType is the type that follows from the statement alone, whatever rows it finds;
+	// "": none is evident. Only the columns of an answer have one.
+	StaticType ColumnType
 }
 
 // ColumnType is the type of a column, as a view's definition names it.

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/decimal"
 	"github.com/firndb/firn/internal/jsonline"
 )
 
@@ -98,10 +99,10 @@ func (c *column) value(member any) (any, error) {
 			return f, nil
 		}
 	case firn.DecimalColumn:
-		if f, ok := parseDecimal(text + string(number)); ok {
+		if f, ok := decimal.Parse(text + string(number)); ok {
 			return f, nil
 		}
-		advice = fmt.Sprintf("a decimal is a number of at most %d digits; round what a rule computes, or give the column another type", decimalDigits)
+		advice = fmt.Sprintf("a decimal is a number of at most %d digits; round what a rule computes, or give the column another type", decimal.Digits)
 	case firn.BooleanColumn:
 		if truth, ok := member.(bool); ok {
 			return firn.SQLValue(truth)
@@ -122,7 +123,7 @@ func wholeNumber(number json.Number) (int64, bool) {
 	if n, err := number.Int64(); err == nil {
 		return n, true
 	}
-	f, exact := parseDecimal(string(number))
+	f, exact := decimal.Parse(string(number))
 	return int64(f), exact && f == math.Trunc(f) && math.Abs(f) < 1<<53
 }
 

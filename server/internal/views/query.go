@@ -49,6 +49,7 @@ type run struct {
 	decimals bool
 	places   int // the most that its decimal columns have
 
+	warnings  []firn.SQLWarning
 	longSums  map[float64]string
 	reads     int   // of events, in progress
 	lateReads int   // reads of several streams that began after a scavenge or an erasure
@@ -188,6 +189,7 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 	result.Position = r.at
 	r.translatePlan(&result)
 	result.Views, err = r.viewsUsed(reader)
+	result.Warnings = r.warnings
 	return result, err
 }
 

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/decimal"
 	"github.com/firndb/firn/internal/jq"
 )
 
@@ -105,7 +106,7 @@ func columnFor(value any) column {
 		return column{typ: firn.TextColumn}
 	case json.Number:
 		_, fraction, _ := strings.Cut(string(value), ".")
-		_, exact := parseDecimal(string(value))
+		_, exact := decimal.Parse(string(value))
 		if _, err := value.Int64(); err == nil {
 			return column{typ: firn.IntegerColumn}
 		} else if exact && fraction != "" && len(fraction) <= 4 {

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn/internal/decimal"
 )
 
 // sum replaces SQLite's aggregate. In a statement that uses a decimal column it adds exactly.
@@ -45,7 +47,7 @@ func (s *floatSum) plus(n int64) float64 {
 
 const (
 	unitsInOne   = 10_000
-	longSumsMax  = 100_000 // with more than decimalDigits digits, in one statement
+	longSumsMax  = 100_000 // with more than decimal.Digits digits, in one statement
 	sumPlacesMax = 45
 )
 
@@ -135,7 +137,7 @@ func (r *run) rememberSum(f float64, exact string) error {
 	switch {
 	case found && known != exact || len(r.longSums) >= longSumsMax:
 		return errors.New("sums of more than 15 digits cannot be told apart here; add fewer rows, or round the values")
-	case decimalText(f) != exact:
+	case decimal.Text(f) != exact:
 		r.longSums[f] = exact
 	}
 	return nil
@@ -146,5 +148,5 @@ func (r *run) decimal(f float64) string {
 	if exact, ok := r.longSums[f]; ok {
 		return exact
 	}
-	return decimalText(f)
+	return decimal.Text(f)
 }

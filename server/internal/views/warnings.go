@@ -1,0 +1,23 @@
+package views
+
+import (
+	"slices"
+
+	"github.com/firndb/firn"
+)
+
+// warningsOfKindMax keeps an answer short whose every row gives cause for a warning.
+const warningsOfKindMax = 10
+
+// warn adds a warning to the answer, unless it has that one already.
+func (r *run) warn(w firn.SQLWarning) {
+	ofKind := 0
+	for _, known := range r.warnings {
+		if known.Kind == w.Kind {
+			ofKind++
+		}
+	}
+	if ofKind < warningsOfKindMax && !slices.Contains(r.warnings, w) {
+		r.warnings = append(r.warnings, w)
+	}
+}
