@@ -32,7 +32,7 @@ type SQLQuery struct {
 
 	Consistency Consistency
 
-	FailOnWarning bool // refuse an answer that would have a warning
+	FailOnWarning bool // refuse an answer that would have a warning, with ErrProgram
 }
 
 // SQLResult is the answer to a query.
@@ -62,6 +62,7 @@ const (
 	WarnFailedRows    SQLWarningKind = "failed_rows"    // a view lacks rows, because their rules have failed
 	WarnPartialRows   SQLWarningKind = "partial_rows"   // rows of a view lack the beginning of a stream
 	WarnKeylessEvents SQLWarningKind = "keyless_events" // events had a rule, but no key
+	WarnFailedUpcast  SQLWarningKind = "failed_upcast"  // events were read as stored, because an upcaster has failed
 	WarnType          SQLWarningKind = "type"           // a value is used as one of another type
 	WarnPrecision     SQLWarningKind = "precision"      // a result has lost digits
 	WarnStatement     SQLWarningKind = "statement"      // the statement is ambiguous, or could not be checked
@@ -72,6 +73,8 @@ type ViewUsed struct {
 	Name    string
 	Version uint64 // of its definition
 	Failed  uint64 // rows that are missing at the answer's position, because they have failed
+	Partial uint64 // rows at that position that lack the beginning of a stream
+	Keyless uint64 // events up to that position that had a rule but no key, and so are in no row
 }
 
 // Column is a column of a view or of an answer.

@@ -5,10 +5,7 @@ import (
 	"context"
 	"errors"
 	"iter"
-	"slices"
 	"time"
-
-	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -188,8 +185,10 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 	}
 	result.Position = r.at
 	r.translatePlan(&result)
-	result.Views, err = r.viewsUsed(reader)
-	result.Warnings = r.warnings
+	if result.Views, err = r.viewsUsed(reader); err != nil {
+		return result, err
+	}
+	result.Warnings, err = r.finalWarnings()
 	return result, err
 }
 
@@ -218,22 +217,4 @@ func (r *run) choosePosition(now time.Time) (again bool, err error) {
 		again = again || t.used && t.position > r.at && asked == present
 	}
 	return again, nil
-}
-
-// viewsUsed returns the views of the answer with their failed rows.
-func (r *run) viewsUsed(reader *reader) (all []firn.ViewUsed, err error) {
-	for _, t := range slices.DeleteFunc(slices.Clone(r.tables), func(t *table) bool { return !t.used }) {
-		failed := t.failed
-		if failed > 0 && r.at < t.position {
-			err = reader.each(t.statement("SELECT count(*) FROM #failures WHERE position <= ?"), func(stmt *sqlite3.Stmt) { failed = stmt.ColumnInt64(0) }, r.at)
-		}
-		if err == nil && failed > 0 && r.Strict {
-			err = firn.Errorf(firn.ErrProgram, "the view %s has failed rows (%d), and the query is strict; firn view failures %s names the events", t.Name, failed, t.Name)
-		}
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, firn.ViewUsed{Name: t.Name, Version: t.version, Failed: uint64(failed)})
-	}
-	return all, nil
 }

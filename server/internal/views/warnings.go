@@ -21,3 +21,11 @@ func (r *run) warn(w firn.SQLWarning) {
 		r.warnings = append(r.warnings, w)
 	}
 }
+
+// finalWarnings returns the warnings of the answer, or the error that the query wants instead.
+func (r *run) finalWarnings() ([]firn.SQLWarning, error) {
+	if !r.FailOnWarning || len(r.warnings) == 0 {
+		return r.warnings, nil
+	}
+	return nil, firn.Errorf(firn.ErrProgram, "the query is set to fail on a warning: %s", r.warnings[0].Message)
+}
