@@ -77,7 +77,7 @@ func printFeedPage(p *output.Printer, page *wire.FeedPage) (err error) {
 	if page.Start != "" {
 		columns := make([][]byte, len(page.Columns))
 		for i, c := range page.Columns {
-			columns[i] = output.ObjectLine(output.Fields(jsonapi.Column(c)))
+			columns[i] = output.ObjectLine(output.Fields(jsonapi.ColumnOf(c)))
 		}
 		line(output.Text("start", string(page.Start)), output.Number("version", page.Version), output.Value("columns", "", jsonline.List(columns)))
 	}

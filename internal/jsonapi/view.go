@@ -23,6 +23,9 @@ type Column struct {
 	Type firn.ColumnType `json:"type"`
 }
 
+// ColumnOf returns the JSON form of a view's column.
+func ColumnOf(c firn.Column) Column { return Column{Name: c.Name, Type: c.Type} }
+
 // ViewBuild is the progress of a version that is being built.
 type ViewBuild struct {
 	Version  uint64        `json:"version"`
@@ -34,7 +37,7 @@ type ViewBuild struct {
 func ViewOf(v *firn.View) View {
 	columns := make([]Column, len(v.Columns))
 	for i, c := range v.Columns {
-		columns[i] = Column(c)
+		columns[i] = ColumnOf(c)
 	}
 	return View{
 		Name: v.Name, Follows: append([]string{}, v.Follows...), Columns: columns, History: v.History,

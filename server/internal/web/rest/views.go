@@ -46,7 +46,7 @@ func readViewFeed(ctx context.Context, c *Call) (any, error) {
 		Checkpoint: p.Checkpoint, CaughtUp: p.CaughtUp, Pending: p.Pending, Position: p.Position, Version: p.Version, Total: p.Total, Failed: p.Failed,
 	}
 	for i, column := range p.Columns {
-		page.Columns[i] = jsonapi.Column(column)
+		page.Columns[i] = jsonapi.ColumnOf(column)
 	}
 	for i, row := range p.Rows {
 		page.Rows[i] = jsonapi.SQLRow(row)
