@@ -71,7 +71,7 @@ func TestOnlyViewsKnowSQLite(t *testing.T) {
 	const library = "github.com/ncruces/go-sqlite3"
 	for name := range s.reach("cmd/firn") {
 		for _, imported := range s[name].foreign {
-			allowed := name == "server/internal/views" && (imported == library || imported == library+"/vfs")
+			allowed := strings.HasPrefix(name+"/", "server/internal/views/") && (imported == library || imported == library+"/vfs")
 			if strings.Contains(imported, "sqlite") && !allowed {
 				t.Errorf("%s imports %s", name, imported)
 			}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // jsonSubtype marks the results of SQLite's JSON functions.
@@ -18,7 +19,6 @@ const jsonSubtype = 'J'
 
 // collect runs a statement to its end. A slow client then holds no snapshot.
 func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
-	r.longSums = map[float64]string{}
 	columns := make([]column, stmt.ColumnCount())
 	isJSON := make([]bool, len(columns))
 	bytes := 0
@@ -134,7 +134,7 @@ func (r *run) as(c column, value any) any {
 		if c.typ == firn.RealColumn {
 			return value
 		} else if c.typ == firn.DecimalColumn && (v == 0 || math.Abs(v) > 1e-30 && math.Abs(v) < 1e45) {
-			return withPlaces(r.decimal(v), c.places)
+			return withPlaces(r.functions.Decimal(v), c.places)
 		}
 	case string:
 		return textAs(c.typ, v)
@@ -152,7 +152,7 @@ func textAs(typ firn.ColumnType, text string) any {
 		return text
 	case typ == firn.JSONColumn && jsonline.Valid([]byte(text)):
 		return json.RawMessage(text)
-	case typ == firn.TimeColumn && looksStored(text):
+	case typ == firn.TimeColumn && sqlfunc.LooksStored(text):
 		if t, err := time.Parse(firn.SQLTimeLayout, text); err == nil {
 			return t
 		}

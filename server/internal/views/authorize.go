@@ -7,6 +7,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // tableFunctions are the tables of SQLite that a statement may use.
@@ -50,7 +51,12 @@ func (r *run) authorizeRead(table, column string) error {
 	for _, t := range r.tables {
 		switch table {
 		case t.Name, t.Name + historySuffix:
-			if i := t.columnNamed(column); i >= 0 && t.columns[i].typ == firn.DecimalColumn {
+			i := t.columnNamed(column)
+			if i < 0 {
+				return nil
+			}
+			r.functions.NoteColumn(t.columns[i].typ)
+			if t.columns[i].typ == firn.DecimalColumn {
 				r.decimals, r.places = true, max(r.places, t.columns[i].places)
 			}
 			return nil
@@ -77,8 +83,9 @@ func (r *run) authorizeFunction(name, within string) error {
 			return nil
 		}
 	}
-	r.clock = r.clock || slices.Contains(clockFunctions, name)
-	if !slices.Contains(functions, name) && !slices.Contains(clockFunctions, name) {
+	r.clock = r.clock || sqlfunc.ReadsClock(name)
+	r.functions.NoteFunction(name)
+	if !sqlfunc.Allowed(name) {
 		return firn.Errorf(firn.ErrInvalid, "the function %.64s is not allowed in queries; docs/reference/sql.md lists those that are", name)
 	}
 	return nil

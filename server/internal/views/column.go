@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/decimal"
 	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // column is a member of a view's states that SQL can see.
@@ -60,7 +61,7 @@ func (c column) declared() string {
 	case firn.DecimalColumn:
 		return fmt.Sprintf("%s(%d)", sqlTypes[c.typ], c.places)
 	case firn.TimeColumn:
-		return sqlTypes[c.typ] + " COLLATE " + timeCollation
+		return sqlTypes[c.typ] + " COLLATE " + sqlfunc.Instant
 	}
 	return sqlTypes[c.typ]
 }
@@ -108,7 +109,7 @@ func (c *column) value(member any) (any, error) {
 			return firn.SQLValue(truth)
 		}
 	case firn.TimeColumn:
-		if instant, ok := sqlTime(text); ok {
+		if instant, ok := sqlfunc.StoredTime(text); ok {
 			return instant, nil
 		}
 		advice = "a time is text like 2026-03-01T14:30:00Z or 2026-03-01"

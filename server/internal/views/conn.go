@@ -11,6 +11,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // conn is a connection to SQLite. One goroutine at a time may use it.
@@ -41,7 +42,7 @@ func connect(path string, files *tempFiles, flags sqlite3.OpenFlag, memoryBytes 
 	if err != nil {
 		return nil, err
 	}
-	if err := c.CreateCollation(timeCollation, compareTimes); err != nil {
+	if err := c.CreateCollation(sqlfunc.Instant, sqlfunc.CompareInstants); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
 	return &conn{Conn: c, prepared: map[statement]*sqlite3.Stmt{}}, nil

@@ -8,6 +8,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // The table events is a virtual table over ordinary reads. It narrows a read by the statement's
@@ -48,7 +49,7 @@ var comparisons = map[sqlite3.IndexConstraintOp]byte{
 func shareLeft(column int, how byte, collation string) float64 {
 	ordered := column == positionColumn || column == timeColumn || column == revisionColumn
 	switch {
-	case column == timeColumn && collation != timeCollation, column != timeColumn && !strings.EqualFold(collation, "BINARY"):
+	case column == timeColumn && collation != sqlfunc.Instant, column != timeColumn && !strings.EqualFold(collation, "BINARY"):
 		return 0
 	case how == equal:
 		return map[int]float64{positionColumn: 1e-7, streamColumn: 1e-6, timeColumn: 1e-5, categoryColumn: 0.2, typeColumn: 0.5, revisionColumn: 0.5}[column]

@@ -2,7 +2,6 @@ package views
 
 import (
 	"runtime"
-	"slices"
 	"testing"
 	"time"
 
@@ -27,9 +26,6 @@ func LowerLimits(t *testing.T, timeMax time.Duration, tempBytes int64) {
 	t.Cleanup(func() { queryTimeMax, tempBytesMax, cores.Process = timeBefore, tempBefore, coresBefore })
 	queryTimeMax, tempBytesMax, cores.Process = timeMax, tempBytes, nodeCores
 }
-
-// Functions returns the functions that a statement may use.
-func Functions() []string { return slices.Concat(functions, clockFunctions) }
 
 const QueriesMax = queriesMax
 

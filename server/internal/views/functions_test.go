@@ -8,12 +8,13 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 func TestListedFunctions(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	missing := slices.DeleteFunc(views.Functions(), func(name string) bool { return name == "now" })
+	missing := slices.DeleteFunc(sqlfunc.Names(), func(name string) bool { return name == "now" })
 	for _, row := range plainSQLite(t, `SELECT name, type = 'w', max(narg, 2 * (narg < 0)) FROM pragma_function_list`) {
 		name, args := row[0].(string), strings.TrimSuffix(strings.Repeat("1,", int(row[2].(int64))), ",")
 		missing = slices.DeleteFunc(missing, func(listed string) bool { return listed == name })
@@ -22,7 +23,7 @@ func TestListedFunctions(t *testing.T) {
 			sql += " OVER ()"
 		}
 		_, err := n.views.SQL(t.Context(), firn.SQLQuery{SQL: sql})
-		if refused := strings.Contains(fmt.Sprint(err), "is not allowed in queries"); refused == slices.Contains(views.Functions(), name) && (refused || err == nil) {
+		if refused := strings.Contains(fmt.Sprint(err), "is not allowed in queries"); refused == slices.Contains(sqlfunc.Names(), name) && (refused || err == nil) {
 			t.Errorf("%s gave %v", sql, err)
 		}
 	}

@@ -22,7 +22,7 @@ import (
 // range: an ordinary panic, in translated code, on the query's goroutine.
 //
 // The memory itself stays as it is until that goroutine discards the instance. So whatever SQLite
-// has called runs on undisturbed, and must end soon by itself; see [pattern]. The reasons are in
+// has called runs on undisturbed, and must end soon by itself; see package sqlfunc. The reasons are in
 // docs/internals/decisions/halting-queries.md.
 //
 // The library promises no stable interface for any of this. If a new release changes it, machineOf

@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // Caller is what the author of a query may read.
@@ -47,7 +48,7 @@ type run struct {
 	places   int // the most that its decimal columns have
 
 	warnings  []firn.SQLWarning
-	longSums  map[float64]string
+	functions sqlfunc.Statement
 	reads     int   // of events, in progress
 	lateReads int   // reads of several streams that began after a scavenge or an erasure
 	failure   error // of this package, which SQLite reports only as a code
@@ -160,6 +161,7 @@ func (v *Views) awaitViews(ctx context.Context, r *run) error {
 
 // answer runs the statement in the reader's snapshot.
 func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result firn.SQLResult, err error) {
+	r.functions = sqlfunc.Statement{Now: r.now, Warn: r.warn}
 	if err := r.findTables(reader); err != nil {
 		return result, err
 	}

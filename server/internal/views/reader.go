@@ -10,12 +10,13 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/cores"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // The limits of one query, beside those in package firn.
 const (
 	queryMemoryBytes = 64 << 20
-	valueBytesMax    = 2 * firn.EventBytesMax
+	valueBytesMax    = sqlfunc.ValueBytesMax
 )
 
 var sqliteLimits = map[sqlite3.LimitCategory]int{
@@ -55,6 +56,20 @@ func (r *reader) open(temp *tempFiles) (err error) {
 			SELECT 1 FROM events, json_each('1'), json_tree('1'), jsonb_each('1'), jsonb_tree('1'), generate_series(1, 1) WHERE 0`)
 	}
 	return err
+}
+
+func (r *reader) registerFunctions() error {
+	var own sqlfunc.Statement // for the statements of this package
+	current := func() *sqlfunc.Statement {
+		if r.run == nil {
+			return &own
+		}
+		return &r.run.functions
+	}
+	if err := sqlfunc.Register(r.Conn, current); err != nil {
+		return err
+	}
+	return r.CreateFunction(unbuiltFunction, 0, sqlite3.DETERMINISTIC|sqlite3.INNOCUOUS, func(sqlite3.Context, ...sqlite3.Value) {})
 }
 
 // close works in any state of SQLite, also in the middle of a statement.

@@ -8,6 +8,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // selection is what the conditions of a statement say about the events that it wants.
@@ -44,7 +45,7 @@ func (s *selection) add(column int, how byte, value sqlite3.Value) {
 	case column == revisionColumn && isInteger:
 		s.revision.narrow(how, n)
 	case column == timeColumn && isText:
-		if t, ok := parseTime(value.Text()); ok {
+		if t, ok := sqlfunc.ParseTime(value.Text()); ok {
 			s.micros.narrow(how, t.UnixMicro())
 		}
 	case column == streamColumn && isText:

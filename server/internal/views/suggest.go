@@ -19,6 +19,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/decimal"
 	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // The bounds of a suggestion.
@@ -100,7 +101,7 @@ func columnFor(value any) column {
 	case bool:
 		return column{typ: firn.BooleanColumn}
 	case string:
-		if _, ok := parseTime(value); ok {
+		if _, ok := sqlfunc.ParseTime(value); ok {
 			return column{typ: firn.TimeColumn}
 		}
 		return column{typ: firn.TextColumn}

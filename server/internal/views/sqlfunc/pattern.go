@@ -1,4 +1,4 @@
-package views
+package sqlfunc
 
 import "bytes"
 
@@ -56,10 +56,10 @@ func (p *pattern) indexIn(text []byte) int {
 }
 
 // replaceIn is like bytes.ReplaceAll for a pattern that is not empty. It gives up if the result has
-// more than valueBytesMax.
+// more than ValueBytesMax.
 func (p *pattern) replaceIn(text, with []byte) (result []byte, fits bool) {
 	result = make([]byte, 0, len(text)+len(text)/4+len(with))
-	for len(result) <= valueBytesMax {
+	for len(result) <= ValueBytesMax {
 		i := p.indexIn(text)
 		if i < 0 {
 			result = append(result, text...)
@@ -68,5 +68,5 @@ func (p *pattern) replaceIn(text, with []byte) (result []byte, fits bool) {
 		result = append(append(result, text[:i]...), with...)
 		text = text[i+len(p.text):]
 	}
-	return result, len(result) <= valueBytesMax
+	return result, len(result) <= ValueBytesMax
 }

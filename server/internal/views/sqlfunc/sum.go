@@ -1,4 +1,4 @@
-package views
+package sqlfunc
 
 import (
 	"errors"
@@ -13,7 +13,7 @@ import (
 
 // sum replaces SQLite's aggregate. In a statement that uses a decimal column it adds exactly.
 type sum struct {
-	run     *run
+	run     *Statement
 	values  int
 	inexact int // how many of them are not integers
 
@@ -90,7 +90,7 @@ func (s *sum) addFloat(f float64) {
 		s.floats.add(f)
 	} else if units := math.Round(f * unitsInOne); units/unitsInOne == f && math.Abs(units) < 1e15 {
 		s.addWhole(&s.units, int64(units), 1, unitsInOne)
-	} else if part, ok := new(big.Rat).SetString(s.run.decimal(f)); ok {
+	} else if part, ok := new(big.Rat).SetString(s.run.Decimal(f)); ok {
 		s.addRest(part)
 	}
 }
@@ -132,19 +132,22 @@ func (s *sum) exactValue(ctx sqlite3.Context) {
 }
 
 // rememberSum keeps the digits of a sum that its float64 has lost, for the answer.
-func (r *run) rememberSum(f float64, exact string) error {
+func (r *Statement) rememberSum(f float64, exact string) error {
 	known, found := r.longSums[f]
 	switch {
 	case found && known != exact || len(r.longSums) >= longSumsMax:
 		return errors.New("sums of more than 15 digits cannot be told apart here; add fewer rows, or round the values")
 	case decimal.Text(f) != exact:
+		if r.longSums == nil {
+			r.longSums = map[float64]string{}
+		}
 		r.longSums[f] = exact
 	}
 	return nil
 }
 
-// decimal returns the decimal that a value in this statement represents.
-func (r *run) decimal(f float64) string {
+// Decimal returns the decimal that a value in this statement represents.
+func (r *Statement) Decimal(f float64) string {
 	if exact, ok := r.longSums[f]; ok {
 		return exact
 	}

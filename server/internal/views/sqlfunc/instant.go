@@ -1,4 +1,4 @@
-package views
+package sqlfunc
 
 import (
 	"bytes"
@@ -9,12 +9,12 @@ import (
 
 // Times are stored as text in firn.SQLTimeLayout, which sorts by instant. What they are
 // compared with is written in many ways, so their collation brings both sides into that form.
-const timeCollation = "instant"
+const Instant = "instant"
 
 const timeBytesMax = 64 // longer text is no time
 
-// parseTime reads RFC 3339, and the shorter forms of SQLite. Without a zone a time is in UTC.
-func parseTime(text string) (time.Time, bool) {
+// ParseTime reads RFC 3339, and the shorter forms of SQLite. Without a zone a time is in UTC.
+func ParseTime(text string) (time.Time, bool) {
 	const date = len(time.DateOnly)
 	if len(text) < date || len(text) > timeBytesMax || text[4] != '-' {
 		return time.Time{}, false
@@ -31,26 +31,27 @@ func parseTime(text string) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// sqlTime returns a time as it is stored.
-func sqlTime(text string) (string, bool) {
-	t, ok := parseTime(text)
-	if !ok || looksStored(text) {
+// StoredTime returns a time as it is stored.
+func StoredTime(text string) (string, bool) {
+	t, ok := ParseTime(text)
+	if !ok || LooksStored(text) {
 		return text, ok
 	}
 	return t.Format(firn.SQLTimeLayout), true
 }
 
-func looksStored[T string | []byte](text T) bool {
+// LooksStored reports whether a text has the shape of a stored time.
+func LooksStored[T string | []byte](text T) bool {
 	return len(text) == len(firn.SQLTimeLayout) && text[10] == 'T' && text[19] == '.' && text[len(text)-1] == 'Z'
 }
 
-// compareTimes is the collation. Text that is no time, such as "2026-03", compares as it is.
-func compareTimes(a, b []byte) int { return bytes.Compare(asStored(a), asStored(b)) }
+// CompareInstants is the collation. Text that is no time, such as "2026-03", compares as it is.
+func CompareInstants(a, b []byte) int { return bytes.Compare(asStored(a), asStored(b)) }
 
 func asStored(text []byte) []byte {
-	if looksStored(text) || len(text) > timeBytesMax {
+	if LooksStored(text) || len(text) > timeBytesMax {
 		return text
 	}
-	stored, _ := sqlTime(string(text))
+	stored, _ := StoredTime(string(text))
 	return []byte(stored)
 }

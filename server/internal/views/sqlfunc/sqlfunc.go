@@ -1,0 +1,96 @@
+// Package sqlfunc has the functions and collations that Firn adds to SQLite, or replaces in it.
+//
+// SQLite computes in binary, knows the case of ASCII only, and answers 0 or NULL for a value that
+// it does not understand. These functions give the answer that PostgreSQL gives, or else a warning
+// or an error. They decide by values; package sqlrewrite decides what follows from the statement.
+//
+// A query cannot be halted inside a function of this package, so each takes linear time. The bytes
+// of an argument belong to SQLite, and are not kept. Any call of SQLite panics once the query is
+// halted, so no lock is held during one.
+package sqlfunc
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+)
+
+// ValueBytesMax is the size of the largest value.
+const ValueBytesMax = 2 * firn.EventBytesMax
+
+// The functions that a statement may use. None tells of the node or the connection, and a new
+// release of SQLite adds none unseen.
+var (
+	plainFunctions = strings.Fields(`
+		abs char coalesce concat concat_ws format glob hex if ifnull iif instr length like likelihood likely lower ltrim
+		max min nullif octet_length printf quote random replace round rtrim sign substr substring trim typeof unicode
+		unlikely upper
+		count group_concat string_agg sum total
+		dense_rank first_value lag last_value lead nth_value ntile rank row_number
+		ceil ceiling floor mod trunc
+		-> ->> json json_array json_array_length json_extract json_group_array json_group_object json_insert json_object
+		json_quote json_remove json_replace json_set json_type json_valid`)
+
+	// approximateFunctions have results whose digits seldom end.
+	approximateFunctions = strings.Fields(`
+		avg cume_dist percent_rank
+		acos acosh asin asinh atan atan2 atanh cos cosh degrees exp ln log log10 log2 pi pow power radians sin sinh sqrt
+		tan tanh`)
+
+	// clockFunctions can read the clock, so the answer may change without an event.
+	clockFunctions = strings.Fields(`now date time datetime julianday unixepoch strftime timediff current_date current_time current_timestamp`)
+
+	// internalFunctions occur only in rewritten statements. A user's text cannot have their prefix.
+	internalFunctions = []string{Add, Sub, Mul, Div, Mod}
+
+	allowedFunctions = slices.Concat(Names(), internalFunctions)
+)
+
+// Names returns the functions that a user may write.
+func Names() []string { return slices.Concat(plainFunctions, approximateFunctions, clockFunctions) }
+
+// Allowed reports whether a statement may call a function, whose name is in lower case.
+func Allowed(name string) bool { return slices.Contains(allowedFunctions, name) }
+
+// ReadsClock reports whether a function's result may change without an event.
+func ReadsClock(name string) bool { return slices.Contains(clockFunctions, name) }
+
+// scalar is a function that needs the statement that calls it.
+type scalar func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value)
+
+// Register adds the functions to a connection. current returns the statement that it is preparing
+// or running, and never nil.
+func Register(c *sqlite3.Conn, current func() *Statement) error {
+	const flags = sqlite3.DETERMINISTIC | sqlite3.INNOCUOUS
+	create := func(name string, args int, f scalar) error {
+		return c.CreateFunction(name, args, flags, func(ctx sqlite3.Context, args ...sqlite3.Value) { f(current(), ctx, args) })
+	}
+	return errors.Join(
+		create(Add, 2, addition.call),
+		create(Sub, 2, subtraction.call),
+		create(Mul, 2, multiplication.call),
+		create(Div, 2, divide),
+		create(Mod, 2, remainder),
+		c.CreateWindowFunction("sum", 1, flags, func() sqlite3.AggregateFunction { return &sum{run: current()} }),
+
+		create("now", 0, now),
+
+		// SQLite's own take quadratic time.
+		c.CreateFunction("instr", 2, flags, unlessNull(instr)),
+		c.CreateFunction("replace", 3, flags, replace),
+		c.CreateFunction("trim", 2, flags, unlessNull(trim(strings.TrimFunc))),
+		c.CreateFunction("ltrim", 2, flags, unlessNull(trim(strings.TrimLeftFunc))),
+		c.CreateFunction("rtrim", 2, flags, unlessNull(trim(strings.TrimRightFunc))),
+	)
+}
+
+// Unicode is the collation for people's names.
+const Unicode = "unicode"
+
+func now(s *Statement, ctx sqlite3.Context, _ []sqlite3.Value) {
+	ctx.ResultText(s.Now.UTC().Format(firn.SQLTimeLayout))
+}
