@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 	_ "time/tzdata" // --time-zone also works in an image without zone files
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/importer"
+	"github.com/firndb/firn/internal/timetext"
 )
 
 const (
@@ -42,18 +42,15 @@ func New(o Options) (*Mapper, error) {
 			return nil, err
 		}
 	}
-	if offset, err := time.Parse("Z07:00", o.TimeZone); err == nil {
-		_, seconds := offset.Zone()
-		m.reader.zone = time.FixedZone(o.TimeZone, seconds)
-	} else if o.TimeZone != "" {
-		if m.reader.zone, err = time.LoadLocation(o.TimeZone); err != nil {
+	var err error
+	if o.TimeZone != "" {
+		if m.reader.zone, err = timetext.LoadZone(o.TimeZone); err != nil {
 			return nil, firn.Errorf(firn.ErrInvalid, "--time-zone %.64q is not known; give one like UTC, Europe/Berlin or +01:00", o.TimeZone)
 		}
 	}
 	if o.TimeFormat != "" {
-		var err error
-		if m.reader.format, err = newTimeFormat(o.TimeFormat); err != nil {
-			return nil, err
+		if m.reader.format, err = timetext.NewFormat(o.TimeFormat); err != nil {
+			return nil, firn.Errorf(firn.ErrInvalid, "--time-format %v", err)
 		}
 	}
 	return m, nil

@@ -3,6 +3,8 @@ package mapping
 import (
 	"fmt"
 	"strings"
+
+	"github.com/firndb/firn/internal/timetext"
 )
 
 // warnOfColumns says what becomes of the row's columns, where the user would expect otherwise.
@@ -39,6 +41,5 @@ func looksLikeTime(text string) bool {
 	if len(text) > 64 || separators < 2 { // spares most cells the patterns
 		return false
 	}
-	_, _, isISO := parseISO(text)
-	return isISO || yearLast.MatchString(text) || toISO(text) != ""
+	return timetext.HasSpelling(text) || yearLast.MatchString(text)
 }
