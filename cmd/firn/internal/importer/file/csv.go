@@ -3,11 +3,14 @@ package file
 import (
 	"bufio"
 	"io"
+	"regexp"
 	"strings"
 	"unicode"
 
 	"github.com/firndb/firn/cmd/firn/internal/importer/mapping"
 )
+
+var jsonCell = regexp.MustCompile(`^[{[][{[\s]*\\?"`)
 
 // cell is a cell of a table, without its quotes and escapes.
 type cell struct {
@@ -60,7 +63,8 @@ func (r *csvReader) row() (line int, cells []cell, err error) {
 			}
 		} else {
 			text, rest, found := strings.Cut(r.rest, separator)
-			if i := strings.IndexByte(text, '"'); i >= 0 {
+			// A quote within a cell is text, as in 27" monitor. But JSON has lost the quotes around it.
+			if i := strings.IndexByte(text, '"'); i >= 0 && jsonCell.MatchString(text) {
 				return 0, nil, r.strayQuote(line, i+1)
 			}
 			if c.text, r.rest, more = text, rest, found; !more {

@@ -2,6 +2,7 @@ package file
 
 import (
 	"encoding/csv"
+	"errors"
 	"math/rand/v2"
 	"reflect"
 	"strings"
@@ -21,6 +22,9 @@ func TestCSVIsSplitAsByTheStandardLibrary(t *testing.T) {
 		standard := csv.NewReader(strings.NewReader(text))
 		standard.FieldsPerRecord, standard.TrimLeadingSpace = -1, true
 		all, wantErr := standard.ReadAll()
+		if errors.Is(wantErr, csv.ErrBareQuote) { // those releases refused the file
+			continue
+		}
 		var got, want [][]string
 		for _, row := range all {
 			if len(row) > 1 || row[0] != "" {
@@ -53,4 +57,12 @@ func TestARowOfSeparators(t *testing.T) {
 	for _, separator := range []string{",", "\t"} {
 		wantRefused(t, strings.ReplaceAll("stream,type,data\na,T,1"+strings.Repeat(",", 5000), ",", separator), "more than 2000 columns")
 	}
+}
+
+func TestQuoteWithinAnUnquotedCell(t *testing.T) {
+	got := imported(t, "stream,type,item,note\na-1,T,27\" monitor,\"a,b\"\na-2,T,5\",the \"best\"\n", "--data", ".")
+	if !strings.Contains(got, `"item":"27\" monitor","note":"a,b"`) || !strings.Contains(got, `"item":"5\"","note":"the \"best\""`) {
+		t.Error(got)
+	}
+	wantRefused(t, "stream,type,data\n"+`a-1,T,{""a"":1}"`, "a quote too many or too few")
 }
