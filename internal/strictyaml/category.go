@@ -15,6 +15,6 @@ func Category(text []byte) string {
 	text = bytes.TrimPrefix(text, []byte("\uFFFD\uFFFD"))
 	text = bytes.ReplaceAll(text, []byte{0}, nil)
 	var d struct{ Category string }
-	yaml.Unmarshal(text, &d) // what comes of a part that is wrong does not matter
+	_ = yaml.Unmarshal(Normalize(text), &d) // what comes of a part that is wrong does not matter
 	return d.Category
 }

@@ -3,8 +3,7 @@
 // file cannot expand to a large one. It reports every fault with its line, and
 // numbers keep their text.
 //
-// JSON is YAML, so the package also reads the JSON form in which definitions
-// are stored.
+// The package also reads JSON; see [Normalize].
 package strictyaml
 
 import (
@@ -77,7 +76,7 @@ func Document(text []byte, noun string) (*Node, error) {
 	if !utf8.Valid(text) {
 		return nil, firn.Errorf(firn.ErrInvalid, "the definition is not UTF-8; save it as UTF-8")
 	}
-	d := yaml.NewDecoder(bytes.NewReader(text))
+	d := yaml.NewDecoder(bytes.NewReader(Normalize(text)))
 	var root, second Node
 	err := d.Decode(&root)
 	if err == nil && len(root.Content) == 1 {
