@@ -1,15 +1,9 @@
 package parquetout
 
 import (
-	"encoding/json"
+	"fmt"
 	"io"
-	"math/big"
-	"regexp"
 	"slices"
-	"strconv"
-	"strings"
-	"time"
-	"unicode/utf8"
 
 	"github.com/parquet-go/parquet-go"
 
@@ -17,23 +11,12 @@ import (
 	"github.com/firndb/firn/internal/jsonapi"
 )
 
-const (
-	decimalDigits = 38 // the most that DuckDB, Spark and Trino read
-	decimalBytes  = 16
-	decimalPlaces = 2 // at least, as a view shows them
-)
-
 // WriteAnswer writes the answer to a query as one file. The names of its columns must differ.
+// Unless there are [Warnings], the schema depends only on the statement, and all values are exact.
 func WriteAnswer(out io.Writer, names []string, r *firn.SQLResult) error {
 	columns, types := make([]column, len(names)), make([]answerType, len(names))
 	for i, name := range names {
-		var values []any
-		for _, row := range r.Rows {
-			if row[i] != nil {
-				values = append(values, row[i])
-			}
-		}
-		types[i] = typeFor(r.Columns[i].Type, values)
+		types[i] = typeFor(r.Columns[i], valuesOf(r, i))
 		columns[i] = column{name, parquet.Optional(types[i].node)}
 	}
 	file := newWriter(out, columns)
@@ -53,109 +36,38 @@ func WriteAnswer(out io.Writer, names []string, r *firn.SQLResult) error {
 	return file.Close()
 }
 
-// answerType is a type of Parquet. convert reports whether the type holds a value exactly.
-type answerType struct {
-	name    firn.ColumnType
-	node    parquet.Node
-	convert func(any) (parquet.Value, bool)
-}
-
-// typeFor returns the declared type if it holds all values, and otherwise the first one that does.
-// In SQLite a column of any type can have any value.
-func typeFor(declared firn.ColumnType, values []any) answerType {
-	places := placesOf(values)
-	anything := answerType{firn.JSONColumn, parquet.JSON(), toJSON}
-	types := []answerType{
-		{firn.TextColumn, parquet.String(), toText},
-		{firn.IntegerColumn, parquet.Int(64), only(parquet.Int64Value)},
-		{firn.RealColumn, parquet.Leaf(parquet.DoubleType), toReal},
-		{firn.DecimalColumn, parquet.Decimal(places, decimalDigits, parquet.FixedLenByteArrayType(decimalBytes)), toDecimal(places)},
-		{firn.BooleanColumn, parquet.Leaf(parquet.BooleanType), only(parquet.BooleanValue)},
-		{firn.TimeColumn, parquet.Timestamp(parquet.Microsecond), only(func(t time.Time) parquet.Value { return parquet.Int64Value(t.UnixMicro()) })},
-		{firn.BlobColumn, parquet.Leaf(parquet.ByteArrayType), toBlob},
-		anything,
-	}
-	if i := slices.IndexFunc(types, func(t answerType) bool { return t.name == declared }); i >= 0 {
-		types = append([]answerType{types[i]}, types...)
-	}
-	for _, t := range types {
-		if !slices.ContainsFunc(values, func(v any) bool { _, exact := t.convert(v); return !exact }) {
-			return t
+// Warnings names the columns that another answer to the same statement may write with another
+// type, and those in which [WriteAnswer] rounds a value.
+func Warnings(names []string, r *firn.SQLResult) (all []firn.SQLWarning) {
+	const advice = "write CAST(… AS text), or integer, real or decimal"
+	for i, c := range r.Columns {
+		warn := func(kind firn.SQLWarningKind, format string, args ...any) {
+			all = append(all, firn.SQLWarning{Kind: kind, Message: fmt.Sprintf("the column %.64q ", names[i]) + fmt.Sprintf(format, args...)})
+		}
+		values := valuesOf(r, i)
+		written := typeFor(c, values).name
+		if static, ok := staticType(c); !ok {
+			warn(firn.WarnType, "has no type that the node can tell from the statement, so it is %s in this Parquet file and may differ in the next; %s", written, advice)
+		} else if written != static.name {
+			warn(firn.WarnType, "has the value %.64s, which Parquet cannot hold as %s, so it is written as %s, unlike in other files of this statement; %s",
+				jsonapi.AppendSQLValue(nil, static.misfit(values)), static.name, written, advice)
+		}
+		if written != firn.DecimalColumn {
+			continue
+		}
+		if n := slices.IndexFunc(values, isRounded); n >= 0 {
+			warn(firn.WarnPrecision, "has values such as %v that are rounded to %d places in Parquet; write round(…, %[2]d) or CAST(… AS real)", values[n], decimalPlaces)
 		}
 	}
-	return anything
+	return all
 }
 
-// only converts the values of one Go type.
-func only[T any](convert func(T) parquet.Value) func(any) (parquet.Value, bool) {
-	return func(value any) (parquet.Value, bool) {
-		v, ok := value.(T)
-		return convert(v), ok
-	}
-}
-
-func toText(value any) (parquet.Value, bool) {
-	s, ok := value.(string)
-	return parquet.ValueOf(s), ok && utf8.ValidString(s)
-}
-
-func toBlob(value any) (parquet.Value, bool) {
-	if s, ok := value.(string); ok {
-		value = []byte(s)
-	}
-	return only(parquet.ByteArrayValue)(value)
-}
-
-func toReal(value any) (parquet.Value, bool) {
-	if n, ok := value.(int64); ok {
-		return parquet.DoubleValue(float64(n)), -1<<53 <= n && n <= 1<<53
-	}
-	return only(parquet.DoubleValue)(value)
-}
-
-// toJSON writes a value as -o json does, but text that is not UTF-8 as a blob, which keeps its bytes,
-// and JSON that readers refuse as text.
-func toJSON(value any) (parquet.Value, bool) {
-	if raw, ok := value.(json.RawMessage); ok && !isReadableJSON(raw) {
-		value = string(raw)
-	}
-	if s, ok := value.(string); ok && !utf8.ValidString(s) {
-		value = []byte(s)
-	}
-	return parquet.ByteArrayValue(jsonapi.AppendSQLValue(nil, value)), true
-}
-
-var plainDecimal = regexp.MustCompile(`^-?\d+(\.\d+)?$`)
-
-// placesOf returns how many places after the point the decimals among the values need.
-func placesOf(values []any) int {
-	places := decimalPlaces
-	for _, value := range values {
-		if n, ok := value.(json.Number); ok {
-			_, fraction, _ := strings.Cut(string(n), ".")
-			places = max(places, len(fraction))
+// valuesOf returns the values of a column that are not NULL.
+func valuesOf(r *firn.SQLResult, column int) (values []any) {
+	for _, row := range r.Rows {
+		if row[column] != nil {
+			values = append(values, row[column])
 		}
 	}
-	return min(places, decimalDigits)
-}
-
-func toDecimal(places int) func(any) (parquet.Value, bool) {
-	return func(value any) (parquet.Value, bool) {
-		text := ""
-		switch v := value.(type) {
-		case json.Number:
-			text = string(v)
-		case int64:
-			text = strconv.FormatInt(v, 10)
-		}
-		whole, fraction, _ := strings.Cut(text, ".")
-		if !plainDecimal.MatchString(text) || len(fraction) > places || len(strings.TrimLeft(whole, "-0"))+places > decimalDigits {
-			return parquet.Value{}, false
-		}
-		n, _ := new(big.Int).SetString(whole+fraction+strings.Repeat("0", places-len(fraction)), 10)
-		if n.Sign() < 0 { // two's complement
-			n.Add(n, new(big.Int).Lsh(big.NewInt(1), 8*decimalBytes))
-		}
-		return parquet.FixedLenByteArrayValue(n.FillBytes(make([]byte, decimalBytes))), true
-	}
+	return values
 }

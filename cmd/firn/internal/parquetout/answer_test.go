@@ -3,6 +3,7 @@ package parquetout
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -22,8 +23,8 @@ func TestAnswerKeepsItsValues(t *testing.T) {
 		{firn.TimeColumn, []any{time.UnixMicro(7)}, "TIMESTAMP(isAdjustedToUTC=true,unit=MICROS)", "7"},
 		{firn.BooleanColumn, []any{false}, "BOOLEAN", "false"},
 		{firn.JSONColumn, []any{json.RawMessage(`{"a":1}`)}, "JSON", `{"a":1}`},
-		{firn.DecimalColumn, []any{n("0.255"), n("-0.01"), int64(1)}, "DECIMAL(38,3)",
-			"000000000000000000000000000000ff|fffffffffffffffffffffffffffffff6|000000000000000000000000000003e8"},
+		{firn.DecimalColumn, []any{n("0.255"), n("-0.01"), int64(1)}, "DECIMAL(38,18)",
+			"00000000000000000389f12621b98000|ffffffffffffffffffdc790d903f0000|00000000000000000de0b6b3a7640000"},
 		{firn.DecimalColumn, []any{n("1e40"), n("0.10")}, "JSON", "1e40|0.10"},
 		{firn.DecimalColumn, []any{n(strings.Repeat("9", 37))}, "JSON", strings.Repeat("9", 37)},
 		{firn.IntegerColumn, []any{int64(1), "1"}, "JSON", `1|"1"`},
@@ -44,6 +45,48 @@ func TestAnswerKeepsItsValues(t *testing.T) {
 		shown := strings.ReplaceAll(strings.Join(rowsOf(file.Bytes()), "|"), "sum(x.y)=", "")
 		if !strings.HasPrefix(kind, c.kind) || shown != c.shown {
 			t.Errorf("%v in a column of type %q: %s with %q, want %s with %q", c.values, c.declared, kind, shown, c.kind, c.shown)
+		}
+	}
+}
+
+func TestSchemaFollowsTheStatement(t *testing.T) {
+	type n = json.Number
+	const quarter = "000000000000000003782dace9d90000"
+	for _, c := range []struct {
+		static               firn.ColumnType
+		value                any
+		kind, shown, warning string
+	}{
+		{firn.DecimalColumn, nil, "DECIMAL(38,18)", "", ""},
+		{firn.DecimalColumn, int64(0), "DECIMAL(38,18)", strings.Repeat("0", 32), ""},
+		{firn.DecimalColumn, 0.25, "DECIMAL(38,18)", quarter, ""},
+		{firn.DecimalColumn, n("0.25000000000000000000"), "DECIMAL(38,18)", quarter, ""},
+		{firn.DecimalColumn, n("-0.0000000000000000005"), "DECIMAL(38,18)", strings.Repeat("f", 32), "rounded to 18 places"},
+		{firn.DecimalColumn, n("1e20"), "JSON", "1e20", "has the value 1e20"},
+		{firn.RealColumn, int64(2), "DOUBLE", "2", ""},
+		{firn.RealColumn, n("0.50"), "DOUBLE", "0.5", ""},
+		{firn.IntegerColumn, true, "INT(64", "1", ""},
+		{firn.IntegerColumn, 1e19, "DOUBLE", "1e+19", "written as real"},
+		{firn.BooleanColumn, int64(1), "BOOLEAN", "true", ""},
+		{firn.TimeColumn, nil, "TIMESTAMP", "", ""},
+		{firn.TimeColumn, "1970-01-01 00:00:01", "TIMESTAMP", "1000000", ""},
+		{firn.TextColumn, time.UnixMicro(7), "STRING", "1970-01-01T00:00:00.000007Z", ""},
+		{firn.TextColumn, json.RawMessage("[1]"), "STRING", "[1]", ""},
+		{firn.JSONColumn, "[1]", "JSON", "[1]", ""},
+		{"", int64(1), "INT(64", "1", "CAST"},
+		{"", nil, "STRING", "", "CAST"},
+	} {
+		names, r := []string{"a"}, &firn.SQLResult{Columns: []firn.Column{{StaticType: c.static}}, Rows: [][]any{{c.value}}}
+		var file bytes.Buffer
+		if err := WriteAnswer(&file, names, r); err != nil {
+			t.Fatal(err)
+		}
+		kind := open(file.Bytes()).Schema().Fields()[0].Type().String()
+		if shown := strings.TrimPrefix(rowsOf(file.Bytes())[0], "a="); !strings.HasPrefix(kind, c.kind) || shown != c.shown {
+			t.Errorf("%v as %q: %s with %q, want %s with %q", c.value, c.static, kind, shown, c.kind, c.shown)
+		}
+		if got := Warnings(names, r); (got == nil) != (c.warning == "") || !strings.Contains(fmt.Sprint(got), c.warning) {
+			t.Errorf("%v as %q: warnings %v, want %q", c.value, c.static, got, c.warning)
 		}
 	}
 }
