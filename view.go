@@ -17,7 +17,8 @@ type Views interface {
 	// Errors: ErrInvalid for a fault in the statement, with its place; ErrNotFound for an
 	// unknown table; ErrForbidden; ErrTooLarge and ErrTimeout, which name the limit;
 	// ErrUnavailable, with the progress, while a view is first built; ErrBusy; ErrProgram if
-	// q.Strict is set and a view has failed rows; ErrBeforeStore.
+	// q.Strict is set and a view has failed rows, or q.FailOnWarning and there is a warning;
+	// ErrBeforeStore.
 	SQL(ctx context.Context, q SQLQuery) (SQLResult, error)
 
 	// WatchSQL yields the answer, and yields it again whenever it has changed, at most five
@@ -58,6 +59,14 @@ type View struct {
 
 	Building *ViewBuild // the version that will answer next; nil: there is none
 	Trouble  string     // why the view makes no progress on this node; "": it does
+
+	Partial, Keyless uint64 // see [ViewGaps]
+	FirstKeyless     string
+}
+
+// Gaps returns what the view lacks.
+func (v *View) Gaps() ViewGaps {
+	return ViewGaps{Failed: v.Failed, Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless}
 }
 
 // ViewBuild is the progress of a version that is being built.
@@ -103,4 +112,6 @@ type ViewCheck struct {
 	LargestBytes    uint64
 	EventsPerSecond uint64
 	Warnings        []string
+
+	Partial, Keyless uint64 // see [ViewGaps]; Warnings has them in words
 }

@@ -31,6 +31,14 @@ func needsTags(used bool) []string {
 	return nil
 }
 
+// needsWarnings returns the features that a query needs.
+func needsWarnings(q *firn.SQLQuery) []string {
+	if q.FailOnWarning {
+		return []string{wire.FeatureSQLWarnings}
+	}
+	return nil
+}
+
 func usesTags(writes []firn.Write) bool {
 	for i := range writes {
 		if writes[i].Condition != nil {

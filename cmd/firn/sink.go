@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/pgsink"
@@ -93,6 +94,6 @@ func (p *sinkProgress) show(st pgsink.Status) {
 	}
 	if st.Failed != p.failed {
 		p.failed = st.Failed
-		p.s.warnFailed(p.view, st.Failed)
+		p.s.warnAll(firn.ViewGaps{Failed: st.Failed}.Warnings(p.view))
 	}
 }

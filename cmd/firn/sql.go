@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/parquetout"
@@ -21,7 +23,7 @@ import (
 func newSQLCommand(c *console) *cobra.Command {
 	var o flags.SQL
 	var file string
-	var watch bool
+	var watch, raw bool
 	cmd := &cobra.Command{
 		Use:   "sql QUERY|- [ARG…]",
 		Short: "Query views and events with SQL",
@@ -33,8 +35,11 @@ that value, a JSON string is its text, and anything else is text: 42 is a number
 '"42"' and 007 are text. Text that looks like a flag goes after --.
 
 It prints a table on a terminal, else a JSON object for each row; -o csv prints CSV
-with a header, and -o parquet a Parquet file with the columns' types. Rows that a
-failing event has removed from a view are counted on standard error.
+with a header, and -o parquet a Parquet file with the columns' types. In CSV, text
+that a spreadsheet would run as a formula gets ' in front, unless --raw is given.
+
+Warnings go to standard error: that a view is incomplete, or that the statement may
+not mean what it says. With --fail-on-warning they are an error, and no row is printed.
 
 With --watch a terminal shows the newest answer, and a pipe gets a line of JSON for
 each answer, until Ctrl-C. If a node is lost it continues at another one.`,
@@ -55,6 +60,8 @@ each answer, until Ctrl-C. If a node is lost it continues at another one.`,
 			}
 			format := c.output
 			switch {
+			case raw && format != "csv":
+				return usage("--raw is for CSV; give it with -o csv")
 			case watch && !q.At.IsZero():
 				return usage("--watch follows the present; give it without --at")
 			case watch && format == "csv":
@@ -73,13 +80,14 @@ each answer, until Ctrl-C. If a node is lost it continues at another one.`,
 				if !cmd.Flags().Changed("timeout") {
 					s.patience.Rest() // the node has a limit, which its answer names
 				}
-				return runSQL(s, q, format)
+				return runSQL(s, q, format, raw)
 			})
 		},
 	}
 	o.Add(cmd.Flags())
 	cmd.Flags().StringVar(&file, "file", "", "read the query from this file; all words are then ARGs")
 	cmd.Flags().BoolVar(&watch, "watch", false, "print the answer again whenever it changes")
+	cmd.Flags().BoolVar(&raw, "raw", false, "with -o csv, leave values unchanged: for programs, not for spreadsheets")
 	return cmd
 }
 
@@ -130,7 +138,7 @@ func (c *console) readStatement(path string) (string, error) {
 	return string(text), nil
 }
 
-func runSQL(s *session, q firn.SQLQuery, format string) error {
+func runSQL(s *session, q firn.SQLQuery, format string, raw bool) error {
 	result, err := s.db.SQL(s.ctx, q)
 	if err != nil {
 		return err
@@ -144,9 +152,13 @@ func runSQL(s *session, q firn.SQLQuery, format string) error {
 		if !s.terminalOut { // a file keeps the bytes of its values
 			s.print.W.Reset(s.out)
 		}
-		err = output.CSV(s.print.W, &result)
+		if raw {
+			err = output.RawCSV(s.print.W, &result)
+		} else {
+			err = output.CSV(s.print.W, &result)
+		}
 	case "parquet":
-		err = parquetout.WriteAnswer(s.out, output.DistinctNames(result.Columns), &result)
+		err = s.writeParquet(&result, q.FailOnWarning)
 	default:
 		err = s.print.Answer(&result)
 	}
@@ -159,10 +171,30 @@ func runSQL(s *session, q firn.SQLQuery, format string) error {
 	if len(result.Rows) == 0 && s.print.Format == "table" {
 		fmt.Fprintln(s.err, "firn: no rows")
 	}
-	for _, v := range result.Views {
-		s.warnFailed(v.Name, v.Failed)
-	}
+	s.warnAll(result.Warnings)
 	return nil
+}
+
+// writeParquet writes an answer, and adds the warnings about the file's schema to it.
+func (s *session) writeParquet(result *firn.SQLResult, failOnWarning bool) error {
+	names := output.DistinctNames(result.Columns)
+	result.Warnings = append(result.Warnings, parquetout.Warnings(names, result)...)
+	if failOnWarning && len(result.Warnings) > 0 {
+		return firn.Errorf(firn.ErrProgram, "the query is set to fail on a warning: %s", result.Warnings[0].Message)
+	}
+	return parquetout.WriteAnswer(s.out, names, result)
+}
+
+// warnAll prints warnings on standard error.
+func (s *session) warnAll(warnings []firn.SQLWarning) { s.warnNew(warnings, nil) }
+
+// warnNew prints the warnings that were not shown before.
+func (s *session) warnNew(warnings, shown []firn.SQLWarning) {
+	for _, w := range warnings {
+		if !slices.Contains(shown, w) {
+			fmt.Fprintln(s.err, "firn: warning:", escape.Line(w.Message))
+		}
+	}
 }
 
 // clearScreen moves a terminal's cursor to the top, and erases what is shown.
@@ -171,24 +203,20 @@ const clearScreen = "\x1b[H\x1b[2J"
 func runWatch(s *session, q firn.SQLQuery) error {
 	s.patience.Rest() // the client says when the cluster is lost
 	redraw := s.terminalOut && s.print.Format == "table"
-	warned := map[string]uint64{} // by view, the failed rows of the last answer
+	var shown []firn.SQLWarning
 	for result, err := range s.db.WatchSQL(s.ctx, q) {
 		if err != nil {
 			return s.followed(err)
 		}
 		if redraw {
-			clear(warned)
+			shown = nil
 			fmt.Fprint(s.out, clearScreen)
 		}
 		if err := printWatched(s.print, &result); err != nil {
 			return err
 		}
-		for _, v := range result.Views {
-			if v.Failed != warned[v.Name] {
-				s.warnFailed(v.Name, v.Failed)
-			}
-			warned[v.Name] = v.Failed
-		}
+		s.warnNew(result.Warnings, shown)
+		shown = result.Warnings
 	}
 	return nil
 }

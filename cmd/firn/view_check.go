@@ -19,7 +19,8 @@ func newViewCheckCommand(c *console) *cobra.Command {
 		Short: "Try a view on the stored events before it is put to use",
 		Long: `Try a view on the stored events for a few seconds, and report its first failures, its
 largest row and its speed. It also tries the events as erasures would leave them.
-Nothing is changed. The exit status is 1 if a row fails.`,
+Nothing is changed. The exit status is 1 if a row fails. Partial rows, and events that
+have a rule but no key, are warnings.`,
 		Example: `  firn view check permits.yaml`,
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -44,7 +45,11 @@ func runViewCheck(s *session, source []byte) error {
 	}
 	fields := []output.Field{output.Bool("ok", check.Failed == 0)}
 	fields = append(fields, output.Fields(jsonapi.ViewCheckOf(&check), "name", "events", "complete", "rows", "largest_key", "largest_bytes", "events_per_second", "failed")...)
-	if err := s.print.Object(append(fields, output.Lines("failures", texts, jsonline.List(objects)))...); err != nil {
+	fields = append(fields, output.Lines("failures", texts, jsonline.List(objects)))
+	if s.print.Format == "json" { // people get the warnings
+		fields = append(fields, output.Number("partial", check.Partial), output.Number("keyless", check.Keyless))
+	}
+	if err := s.print.Object(fields...); err != nil {
 		return err
 	}
 	for _, warning := range check.Warnings {

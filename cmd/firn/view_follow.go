@@ -55,9 +55,7 @@ func runViewFollow(s *session, view, checkpoint string, untilCaughtUp bool) erro
 		if page.Start != "" && page.Start != wire.FeedNew {
 			fmt.Fprintf(s.err, "firn: starting again with all rows, because %s\n", page.Start.Explain())
 		}
-		if page.Failed != last.Failed {
-			s.warnFailed(view, page.Failed)
-		}
+		s.warnNew(page.Gaps().Warnings(view), last.Gaps().Warnings(view))
 		if page.Checkpoint != last.Checkpoint {
 			err = printFeedPage(s.print, &page)
 		}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
-	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/jsonapi"
@@ -22,7 +21,8 @@ func newViewListCommand(c *console) *cobra.Command {
 		Short: "List the views, with their state",
 		Long: `List the views that you may query, as one node has them; --addr chooses it. VERSION is
 that of the definition that answers queries, 0 during the first build. LAG is how many
-positions it has yet to fold.`,
+positions it has yet to fold. Partial rows, and events that have a rule but no key, are
+counted on standard error.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.connected(cmd, func(s *session) error { return runViewList(s, o.Consistency()) })
@@ -46,7 +46,7 @@ func runViewList(s *session, consistency firn.Consistency) error {
 			return err
 		}
 	}
-	return nil
+	return s.warnGaps(all...)
 }
 
 // views asks the node that --addr names, or any if it names several.
@@ -77,6 +77,13 @@ func (s *session) showView(d *firn.Definition) error {
 	if v == nil {
 		return s.showDefinition(d)
 	}
+	if err := s.printView(d, v); err != nil {
+		return err
+	}
+	return s.warnGaps(*v)
+}
+
+func (s *session) printView(d *firn.Definition, v *firn.View) error {
 	if s.print.Format == "json" {
 		state := output.JSON("state", output.ObjectLine(output.Fields(jsonapi.ViewOf(v))))
 		return s.print.Object(append(definitionFields(d), state, output.Text("source", string(d.Source)))...)
@@ -143,9 +150,15 @@ func runViewFailures(s *session, q firn.ViewFailureQuery, limit uint64) error {
 	}
 }
 
-// warnFailed says on standard error how many rows a view lacks, if any.
-func (s *session) warnFailed(view string, failed uint64) {
-	if view = escape.Line(view); failed > 0 {
-		fmt.Fprintf(s.err, "firn: warning: the view %s leaves out %s; firn view failures %s says why\n", view, plural(failed, "failed row"), view)
+// warnGaps follows the state of views with what they lack.
+func (s *session) warnGaps(views ...firn.View) error {
+	if err := s.print.Flush(); err != nil {
+		return err
 	}
+	for i := range views {
+		gaps := views[i].Gaps()
+		gaps.Failed = 0 // every format has a column for these
+		s.warnAll(gaps.Warnings(views[i].Name))
+	}
+	return nil
 }

@@ -48,6 +48,7 @@ func (b *builders) WatchSQL(context.Context, firn.SQLQuery) iter.Seq2[firn.SQLRe
 	return func(yield func(firn.SQLResult, error) bool) {
 		for n := range int64(2) {
 			answer := firn.SQLResult{Columns: []firn.Column{{Name: "n"}}, Rows: [][]any{{n}}, Position: 7, Views: []firn.ViewUsed{{Name: "v", Version: 2, Failed: 1}}}
+			answer.Warnings = []firn.SQLWarning{{Kind: firn.WarnFailedRows, Message: "firn view failures v"}}
 			if !yield(answer, nil) {
 				return
 			}
@@ -99,7 +100,7 @@ func TestWatchPrints(t *testing.T) {
 		last     string
 		warnings int
 	}{
-		{false, "}\n" + `{"columns":["n"],"types":[null],"rows":[[1]],"position":7,"views":{"v":{"version":2,"failed":1}}}` + "\n", 1},
+		{false, "}\n" + `{"columns":["n"],"types":[null],"rows":[[1]],"position":7,"views":{"v":{"version":2,"failed":1}},"warnings":[{"kind":"failed_rows","message":"firn view failures v"}]}` + "\n", 1},
 		{true, clearScreen + "N\n1\n(1 row at position 7)\n", 2},
 	} {
 		r := new(builders).run(t, c.terminal, "sql", "SELECT n FROM v", "--watch")

@@ -59,7 +59,7 @@ type buildingNode struct {
 
 	done, total uint64 // positions
 	ready       bool
-	failed      uint64 // rows, once it is ready
+	view        *firn.View // once it is ready
 	trouble     string
 	stuck       bool  // it has named trouble twice: the first may have been about the old version
 	skipped     error // why it is not waited for
@@ -96,16 +96,19 @@ func (b *viewBuild) await(timed bool) error {
 		b.nodes = append(b.nodes, &buildingNode{name: "the node at --addr"})
 		err = b.follow(timed)
 	}
-	var failed uint64
+	furthest := &firn.View{}
 	for _, n := range b.nodes {
-		if failed = max(failed, n.failed); n.skipped != nil {
+		if n.ready && n.view.Position >= furthest.Position {
+			furthest = n.view
+		}
+		if n.skipped != nil {
 			fmt.Fprintf(b.err, "firn: did not wait for %s: %v\n", n.name, n.skipped)
 		}
 	}
 	if err == nil && !b.anyReady() {
 		err = firn.Errorf(firn.ErrUnavailable, "the view %s is defined, but no node that keeps views has answered", b.definition.Name)
 	}
-	b.warnFailed(b.definition.Name, failed)
+	b.warnAll(furthest.Gaps().Warnings(b.definition.Name))
 	return err
 }
 
@@ -188,7 +191,7 @@ func (b *viewBuild) ask(n *buildingNode) error {
 		return err
 	}
 	if n.ready = v.Version >= d.Version && v.Building == nil; n.ready {
-		n.failed = v.Failed
+		n.view = v
 		return nil
 	}
 	if v.Building != nil {

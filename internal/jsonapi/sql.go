@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
@@ -21,6 +22,8 @@ type SQLRequest struct {
 	WaitFor firn.Position   `json:"wait_for,omitzero"`
 	Local   bool            `json:"local,omitzero"`
 	Strict  bool            `json:"strict,omitzero"`
+
+	FailOnWarning bool `json:"fail_on_warning,omitzero"`
 }
 
 // SQLResult is for reading what [AppendSQLResult] has written.
@@ -30,12 +33,23 @@ type SQLResult struct {
 	Rows     [][]json.RawMessage `json:"rows"`
 	Position firn.Position       `json:"position"`
 	Views    map[string]ViewUsed `json:"views"`
+
+	StaticTypes []firn.ColumnType `json:"static_types,omitzero"`
+	Warnings    []SQLWarning      `json:"warnings,omitzero"`
+}
+
+// SQLWarning says why an answer may be incomplete or wrong.
+type SQLWarning struct {
+	Kind    firn.SQLWarningKind `json:"kind"`
+	Message string              `json:"message"`
 }
 
 // ViewUsed is a view from which a query was answered.
 type ViewUsed struct {
 	Version uint64 `json:"version"`
 	Failed  uint64 `json:"failed"`
+	Partial uint64 `json:"partial,omitzero"`
+	Keyless uint64 `json:"keyless,omitzero"`
 }
 
 // AppendSQLResult appends the answer to a query as an object, on one line.
@@ -44,10 +58,7 @@ func AppendSQLResult(dst []byte, r *firn.SQLResult) []byte {
 		return jsonline.AppendString(dst, c.Name)
 	})
 	dst = appendList(append(dst, `,"types":`...), r.Columns, func(dst []byte, c firn.Column) []byte {
-		if c.Type == "" {
-			return append(dst, "null"...)
-		}
-		return jsonline.AppendString(dst, string(c.Type))
+		return appendType(dst, c.Type)
 	})
 	dst = appendList(append(dst, `,"rows":`...), r.Rows, func(dst []byte, row []any) []byte {
 		return appendList(dst, row, AppendSQLValue)
@@ -57,9 +68,42 @@ func AppendSQLResult(dst []byte, r *firn.SQLResult) []byte {
 		if i > 0 {
 			dst = append(dst, ',')
 		}
-		dst = fmt.Appendf(jsonline.AppendString(dst, v.Name), `:{"version":%d,"failed":%d}`, v.Version, v.Failed)
+		dst = appendViewUsed(dst, v)
 	}
-	return append(dst, "}}"...)
+	dst = append(dst, '}')
+	if slices.ContainsFunc(r.Columns, func(c firn.Column) bool { return c.StaticType != "" }) {
+		dst = appendList(append(dst, `,"static_types":`...), r.Columns, func(dst []byte, c firn.Column) []byte {
+			return appendType(dst, c.StaticType)
+		})
+	}
+	if len(r.Warnings) > 0 {
+		dst = appendList(append(dst, `,"warnings":`...), r.Warnings, appendWarning)
+	}
+	return append(dst, '}')
+}
+
+func appendType(dst []byte, t firn.ColumnType) []byte {
+	if t == "" {
+		return append(dst, "null"...)
+	}
+	return jsonline.AppendString(dst, string(t))
+}
+
+func appendViewUsed(dst []byte, v firn.ViewUsed) []byte {
+	dst = fmt.Appendf(jsonline.AppendString(dst, v.Name), `:{"version":%d,"failed":%d`, v.Version, v.Failed)
+	if v.Partial > 0 {
+		dst = fmt.Appendf(dst, `,"partial":%d`, v.Partial)
+	}
+	if v.Keyless > 0 {
+		dst = fmt.Appendf(dst, `,"keyless":%d`, v.Keyless)
+	}
+	return append(dst, '}')
+}
+
+func appendWarning(dst []byte, w firn.SQLWarning) []byte {
+	dst = jsonline.AppendString(append(dst, `{"kind":`...), string(w.Kind))
+	dst = jsonline.AppendString(append(dst, `,"message":`...), w.Message)
+	return append(dst, '}')
 }
 
 func appendList[T any](dst []byte, all []T, appendOne func([]byte, T) []byte) []byte {

@@ -15,6 +15,10 @@ type View struct {
 	Failed   uint64        `json:"failed"`
 	Building *ViewBuild    `json:"building,omitzero"`
 	Trouble  string        `json:"trouble,omitzero"`
+
+	Partial      uint64 `json:"partial"`
+	Keyless      uint64 `json:"keyless"`
+	FirstKeyless string `json:"first_keyless,omitzero"`
 }
 
 // Column is a column of a view.
@@ -43,6 +47,7 @@ func ViewOf(v *firn.View) View {
 		Name: v.Name, Follows: append([]string{}, v.Follows...), Columns: columns, History: v.History,
 		Version: v.Version, Position: v.Position, Lag: v.Lag, Rows: v.Rows, Failed: v.Failed,
 		Building: (*ViewBuild)(v.Building), Trouble: v.Trouble,
+		Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless,
 	}
 }
 
@@ -88,6 +93,9 @@ type ViewCheck struct {
 	LargestBytes    uint64        `json:"largest_bytes"`
 	EventsPerSecond uint64        `json:"events_per_second"`
 	Warnings        []string      `json:"warnings"`
+
+	Partial uint64 `json:"partial"`
+	Keyless uint64 `json:"keyless"`
 }
 
 // ViewCheckOf returns a check's JSON form.
@@ -96,6 +104,7 @@ func ViewCheckOf(c *firn.ViewCheck) ViewCheck {
 		Name: c.Name, Events: c.Events, Complete: c.Complete, Rows: c.Rows, Failed: c.Failed,
 		Failures: ViewFailuresOf(c.Failures), LargestKey: c.LargestKey, LargestBytes: c.LargestBytes,
 		EventsPerSecond: c.EventsPerSecond, Warnings: append([]string{}, c.Warnings...),
+		Partial: c.Partial, Keyless: c.Keyless,
 	}
 }
 

@@ -19,6 +19,10 @@ type FeedPage struct {
 	Version    uint64            `json:"version"`
 	Total      uint64            `json:"total"`
 	Failed     uint64            `json:"failed"`
+
+	Partial      uint64 `json:"partial"`
+	Keyless      uint64 `json:"keyless"`
+	FirstKeyless string `json:"first_keyless,omitzero"`
 }
 
 // SQLRow returns a row of an answer or of a feed as a list.

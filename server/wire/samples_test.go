@@ -355,6 +355,15 @@ func samples() []sample {
 		{"sql-answer", 41, &wire.SQLAnswer{Result: firn.SQLResult{
 			Columns: someColumns, Rows: [][]any{{someTime, int64(65)}}, Position: 8577, Views: []firn.ViewUsed{{Name: "permits", Version: 2, Failed: 1}},
 		}}},
+		{"sql-fail-on-warning", 41, &wire.SQL{Query: firn.SQLQuery{SQL: "SELECT ?", Args: []any{json.Number("1.10")}, FailOnWarning: true}}},
+		{"sql-answer-warnings", 41, &wire.SQLAnswer{Result: firn.SQLResult{
+			Columns: []firn.Column{{Name: "total", StaticType: firn.DecimalColumn}}, Position: 8577,
+			Views:    []firn.ViewUsed{{Name: "permits", Version: 2, Partial: 3, Keyless: 4}},
+			Warnings: []firn.SQLWarning{{Kind: firn.WarnPartialRows, Message: "the view permits has 3 partial rows"}},
+		}}},
+		{"view-list-gaps", 42, &wire.ViewList{Views: []firn.View{{Name: "permits", Partial: 3, Keyless: 4, FirstKeyless: "permit-7/3 @17 Sent"}}}},
+		{"view-checked-gaps", 45, &wire.ViewChecked{Check: firn.ViewCheck{Name: "permits", Partial: 3}}},
+		{"feed-page-gaps", 47, &wire.FeedPage{Checkpoint: "abc", Keyless: 4, FirstKeyless: "permit-7/3 @17 Sent"}},
 		{"views", 42, &wire.Views{Consistency: firn.Consistency{Local: true}, Credit: 4096}},
 		{"view-list", 42, &wire.ViewList{Views: []firn.View{
 			{Name: "permits", Follows: []string{"permit-"}, Columns: someColumns, History: true, Version: 2, Position: 8570, Lag: 7, Rows: 1434, Failed: 1},

@@ -10,12 +10,15 @@ import (
 // FeatureViews says that a node knows views and SQL.
 const FeatureViews = "views"
 
+// FeatureSQLWarnings says that a node's answers have warnings, and that a query can fail on them.
+const FeatureSQLWarnings = "sql-warnings"
+
 // SQL asks for the answer to a query: SQLRows frames if it is long, then SQLAnswer.
 //
 //	[sql query]
 //
 //	sql query = [sql str, args array of value, named array of [name str, value], at point,
-//	             strict bool, consistency]
+//	             strict bool, consistency, fail on warning bool, only if true]
 type SQL struct{ Query firn.SQLQuery }
 
 func (*SQL) Kind() Kind { return KindSQL }
@@ -49,13 +52,17 @@ func (m *WatchSQL) fields(c *codec) {
 }
 
 func (c *codec) sqlQuery(q *firn.SQLQuery) {
-	later := c.begin(6)
+	later := c.beginWith(6, oneIf(q.FailOnWarning))
 	c.string(&q.SQL)
 	list(c, &q.Args, firn.SQLArgsMax, c.sqlValue)
 	c.namedArgs(&q.Named)
 	c.point(&q.At)
 	c.bool(&q.Strict)
 	c.consistency(&q.Consistency)
+	if later > 0 {
+		c.bool(&q.FailOnWarning)
+		later--
+	}
 	c.end(later)
 }
 
@@ -102,9 +109,10 @@ func (c *codec) sqlRows(rows *[][]any) {
 // SQLAnswer completes an answer. Its rows follow those of the SQLRows frames before it.
 //
 //	[columns array of column, rows array of array of value, position uint,
-//	 views array of [name str, version uint, failed uint]]
+//	 views array of [name str, version uint, failed uint, gaps, only if there are any],
+//	 warnings array of [kind str, message str], only if there are any]
 //
-//	column = [name str, type str]
+//	column = [name str, type str, static type str, only if there is one]
 type SQLAnswer struct{ Result firn.SQLResult }
 
 func (*SQLAnswer) Kind() Kind { return KindSQLAnswer }
@@ -113,23 +121,42 @@ func (m *SQLAnswer) AppendBody(dst []byte) []byte { return appendFields(dst, m) 
 
 func (m *SQLAnswer) fields(c *codec) {
 	r := &m.Result
-	later := c.begin(4)
+	later := c.beginWith(4, oneIf(len(r.Warnings) > 0))
 	list(c, &r.Columns, anyNumber, c.column)
 	c.sqlRows(&r.Rows)
 	c.position(&r.Position)
 	list(c, &r.Views, anyNumber, func(v *firn.ViewUsed) {
-		later := c.begin(3)
+		later := c.beginWith(3, oneIf(v.Partial > 0 || v.Keyless > 0))
 		c.string(&v.Name)
 		c.uint(&v.Version)
 		c.uint(&v.Failed)
+		if later > 0 {
+			c.viewGaps(&v.Partial, &v.Keyless, new(string))
+			later--
+		}
 		c.end(later)
 	})
+	if later > 0 {
+		list(c, &r.Warnings, anyNumber, c.sqlWarning)
+		later--
+	}
+	c.end(later)
+}
+
+func (c *codec) sqlWarning(w *firn.SQLWarning) {
+	later := c.begin(2)
+	c.string((*string)(&w.Kind))
+	c.string(&w.Message)
 	c.end(later)
 }
 
 func (c *codec) column(v *firn.Column) {
-	later := c.begin(2)
+	later := c.beginWith(2, oneIf(v.StaticType != ""))
 	c.string(&v.Name)
 	c.string((*string)(&v.Type))
+	if later > 0 {
+		c.string((*string)(&v.StaticType))
+		later--
+	}
 	c.end(later)
 }

@@ -20,7 +20,8 @@ func (m *CheckView) fields(c *codec) {
 // ViewChecked answers CheckView.
 //
 //	[name str, events uint, complete bool, rows uint, failed uint, failures array of failure,
-//	 largest key str, largest bytes uint, events per second uint, warnings array of str]
+//	 largest key str, largest bytes uint, events per second uint, warnings array of str,
+//	 gaps, only if there are any]
 type ViewChecked struct{ Check firn.ViewCheck }
 
 func (*ViewChecked) Kind() Kind { return KindViewChecked }
@@ -28,7 +29,7 @@ func (*ViewChecked) Kind() Kind { return KindViewChecked }
 func (m *ViewChecked) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *ViewChecked) fields(c *codec) {
-	later := c.begin(10)
+	later := c.beginWith(10, oneIf(m.Check.Partial > 0 || m.Check.Keyless > 0))
 	c.string(&m.Check.Name)
 	c.uint(&m.Check.Events)
 	c.bool(&m.Check.Complete)
@@ -39,6 +40,10 @@ func (m *ViewChecked) fields(c *codec) {
 	c.uint(&m.Check.LargestBytes)
 	c.uint(&m.Check.EventsPerSecond)
 	c.strings(&m.Check.Warnings, anyNumber)
+	if later > 0 {
+		c.viewGaps(&m.Check.Partial, &m.Check.Keyless, new(string))
+		later--
+	}
 	c.end(later)
 }
 

@@ -44,7 +44,8 @@ func (m *ViewFeed) fields(c *codec) {
 // FeedPage answers ViewFeed. A key occurs at most once in it.
 //
 //	[start str, columns array of column, rows array of array of value, removed array of str,
-//	 checkpoint str, caught up bool, pending uint, position uint, version uint, total uint, failed uint]
+//	 checkpoint str, caught up bool, pending uint, position uint, version uint, total uint, failed uint,
+//	 gaps, only if there are any]
 type FeedPage struct {
 	// Start says why the feed starts with this page. The reader must then forget the rows that it
 	// has. "": the page continues from the checkpoint.
@@ -62,6 +63,9 @@ type FeedPage struct {
 	Version  uint64        // of its definition
 	Total    uint64        // its rows
 	Failed   uint64        // the rows that it lacks, because they have failed
+
+	Partial, Keyless uint64 // see [firn.ViewGaps]
+	FirstKeyless     string
 }
 
 func (*FeedPage) Kind() Kind { return KindFeedPage }
@@ -69,7 +73,7 @@ func (*FeedPage) Kind() Kind { return KindFeedPage }
 func (m *FeedPage) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *FeedPage) fields(c *codec) {
-	later := c.begin(11)
+	later := c.beginWith(11, oneIf(m.Partial > 0 || m.Keyless > 0))
 	c.string((*string)(&m.Start))
 	list(c, &m.Columns, anyNumber, c.column)
 	c.sqlRows(&m.Rows)
@@ -81,7 +85,16 @@ func (m *FeedPage) fields(c *codec) {
 	c.uint(&m.Version)
 	c.uint(&m.Total)
 	c.uint(&m.Failed)
+	if later > 0 {
+		c.viewGaps(&m.Partial, &m.Keyless, &m.FirstKeyless)
+		later--
+	}
 	c.end(later)
+}
+
+// Gaps returns what the view lacks at Position. They can change with an empty page.
+func (m *FeedPage) Gaps() firn.ViewGaps {
+	return firn.ViewGaps{Failed: m.Failed, Partial: m.Partial, Keyless: m.Keyless, FirstKeyless: m.FirstKeyless}
 }
 
 // IsEmpty reports whether the page leaves the reader's rows as they are.

@@ -27,7 +27,8 @@ func (m *Views) fields(c *codec) {
 //	[views array of view]
 //
 //	view = [name str, follows array of str, columns array of column, history bool, version uint,
-//	        position uint, lag uint, rows uint, failed uint, build or nil, trouble str]
+//	        position uint, lag uint, rows uint, failed uint, build or nil, trouble str,
+//	        gaps, only if there are any]
 //	build = [version uint, position uint, head uint]
 type ViewList struct{ Views []firn.View }
 
@@ -42,7 +43,7 @@ func (m *ViewList) fields(c *codec) {
 }
 
 func (c *codec) view(v *firn.View) {
-	later := c.begin(11)
+	later := c.beginWith(11, oneIf(v.Partial > 0 || v.Keyless > 0))
 	c.string(&v.Name)
 	c.strings(&v.Follows, anyNumber)
 	list(c, &v.Columns, anyNumber, c.column)
@@ -60,6 +61,22 @@ func (c *codec) view(v *firn.View) {
 		c.end(later)
 	})
 	c.string(&v.Trouble)
+	if later > 0 {
+		c.viewGaps(&v.Partial, &v.Keyless, &v.FirstKeyless)
+		later--
+	}
+	c.end(later)
+}
+
+// viewGaps is what a view lacks beside failed rows. The event is empty in messages whose warnings
+// name it.
+//
+//	gaps = [partial uint, keyless uint, first keyless str]
+func (c *codec) viewGaps(partial, keyless *uint64, firstKeyless *string) {
+	later := c.begin(3)
+	c.uint(partial)
+	c.uint(keyless)
+	c.string(firstKeyless)
 	c.end(later)
 }
 

@@ -113,6 +113,9 @@ func viewConcerns(views []jsonapi.View) (all []concern) {
 		if v.Failed > 0 {
 			add(false, "has "+count(v.Failed, "failed row")+".")
 		}
+		if v.Keyless > 0 { // partial rows are no concern: limits on age and count make them every day
+			add(false, "leaves out "+count(v.Keyless, "event")+" with a rule but no key.")
+		}
 	}
 	return all
 }

@@ -26,6 +26,7 @@ type sqlPage struct {
 	Tables   tableList
 	Answer   *resultTable // nil: there is no query, or it has a Problem
 	Failures []failedRows
+	Warnings []string // but for those of Failures
 	Problem  error
 	Place    *errorPlace
 	Commands commands
@@ -97,6 +98,11 @@ func (s *sqlPage) ask(v *visit) (*jsonapi.SQLResult, error) {
 	result, err := call[jsonapi.SQLResult](v, http.MethodPost, "/v1/sql", body.Bytes())
 	if err != nil {
 		return nil, err
+	}
+	for _, w := range result.Warnings {
+		if w.Kind != firn.WarnFailedRows {
+			s.Warnings = append(s.Warnings, w.Message)
+		}
 	}
 	return &result, s.readFailures(v, &result)
 }

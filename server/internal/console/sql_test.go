@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 func sqlPage(query string, more ...string) string {
@@ -66,6 +67,13 @@ func testSQL(u user) {
 	live.poll().has("3 loans", "lacks 1 failed row of loans", "loan-3 Noted")
 	u.get("").has("View loans has 1 failed row").follow("Open view").has("lacks 1 failed row")
 	u.get("definitions").follow("loans").has("sum: decimal").follow("Query it").has("200.20")
+
+	u.define(firn.ViewDefinition, "lenders", "{view: lenders, category: loan, key: $event.data.lender, columns: {sum: text}}")
+	testenv.Await(t, "the warning", func() bool {
+		return strings.Contains(u.get(sqlPage("SELECT * FROM lenders")).html, "with a rule but no key, first loan-1/0")
+	})
+	u.get("sql").has("events without a key")
+	u.get("").has("View lenders leaves out")
 
 	other := u.addUser("no-loans", firn.UserChange{Role: firn.RoleRead, Streams: &[]string{"rent-"}})
 	u.write("rent-1", "{}")

@@ -111,6 +111,8 @@ var (
 	viewLagDesc     = describe("firn_view_lag_positions", "Positions that a view has yet to fold on this node.", "view")
 	viewRowsDesc    = describe("firn_view_rows", "Rows of a view on this node.", "view")
 	viewFailedDesc  = describe("firn_view_failed_rows", "Rows that are missing from a view, because an event has failed.", "view")
+	viewPartialDesc = describe("firn_view_partial_rows", "Rows of a view that lack the beginning of a stream.", "view")
+	viewKeylessDesc = describe("firn_view_keyless_events", "Events that have a rule in a view, but no key.", "view")
 	viewBuildDesc   = describe("firn_view_build_positions_left", "Positions that the next version of a view has yet to fold; 0 if none is being built.", "view")
 	viewStuckDesc   = describe("firn_view_stuck", "1 while a view makes no progress on this node because of an error, else 0.", "view")
 	pendingDesc     = describe("firn_schedules_pending", "Schedules that wait for their time.")
@@ -181,6 +183,7 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 		}
 		for desc, value := range map[*prometheus.Desc]float64{
 			viewLagDesc: float64(v.Lag), viewRowsDesc: float64(v.Rows), viewFailedDesc: float64(v.Failed),
+			viewPartialDesc: float64(v.Partial), viewKeylessDesc: float64(v.Keyless),
 			viewBuildDesc: float64(left), viewStuckDesc: oneIf(v.Trouble != ""),
 		} {
 			out <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, v.Name)

@@ -56,6 +56,7 @@ func (v *Views) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, e
 	}
 	found = firn.ViewCheck{
 		Name: b.Name, Events: b.folded, Complete: !b.hasWork(s), Rows: uint64(b.rows), Failed: uint64(b.failed),
+		Partial: uint64(b.partial), Keyless: uint64(b.keyless),
 		EventsPerSecond: uint64(float64(b.folded) / max(time.Since(begun), time.Microsecond).Seconds()),
 	}
 	err = b.db.each(b.statement("SELECT key, max(length(state)) FROM #rows"), func(stmt *sqlite3.Stmt) {
@@ -72,6 +73,11 @@ func (v *Views) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, e
 
 func (b *build) warnings(found *firn.ViewCheck) (all []string, err error) {
 	warn := func(format string, args ...any) { all = append(all, fmt.Sprintf(format, args...)) }
+	for _, w := range b.gaps().Warnings(b.Name) {
+		if w.Kind != firn.WarnFailedRows { // these are listed
+			all = append(all, w.Message)
+		}
+	}
 	switch {
 	case found.Events == 0 && found.Complete:
 		warn("no stream of %q has events, so the rules were not tried", b.Follows)

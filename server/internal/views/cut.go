@@ -143,6 +143,9 @@ func (b *build) moveCut(ctx context.Context, s engine.Sight, stream string, from
 	if err != nil {
 		return err
 	}
+	if err := b.dropKeyless(stream, 0, to); err != nil {
+		return err
+	}
 	return b.dropFailures("DELETE FROM #failures WHERE key IS NULL AND stream = ? AND revision < ?", stream, to)
 }
 

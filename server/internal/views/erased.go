@@ -67,6 +67,9 @@ func (b *build) rekey(ctx context.Context, e *entry) error {
 	if err := b.dropFailures("DELETE FROM #failures WHERE position = ?", e.Position); err != nil {
 		return err
 	}
+	if err := b.dropKeyless(e.Stream, e.Revision, e.Revision+1); err != nil {
+		return err
+	}
 	next, err := b.keysOf(ctx, []*entry{e})
 	if err == nil && !next[0].skip {
 		keys = append(keys, next[0].text)

@@ -70,7 +70,10 @@ type pager struct {
 
 func (p *pager) fill(history string) error {
 	t := p.table
-	p.page = wire.FeedPage{Position: t.position, Version: t.version, Total: uint64(t.rows), Failed: uint64(t.failed)}
+	p.page = wire.FeedPage{
+		Position: t.position, Version: t.version, Total: uint64(t.rows),
+		Failed: uint64(t.failed), Partial: uint64(t.partial), Keyless: uint64(t.keyless), FirstKeyless: t.firstKeyless,
+	}
 	p.page.Columns = []firn.Column{{Name: "_key", Type: firn.TextColumn}}
 	for _, c := range t.columns {
 		p.page.Columns = append(p.page.Columns, firn.Column{Name: c.name, Type: c.typ})

@@ -19,8 +19,8 @@ const (
 	fileName = "views.db"
 
 	// fileFormat must be raised when the tables change, or the rows that events give. A file of
-	// another format is built again.
-	fileFormat = 2
+	// another format is built again; see also upgrade.go.
+	fileFormat = 3
 
 	writerMemoryBytes = 256 << 20
 	walBytesMax       = 256 << 20
@@ -34,7 +34,8 @@ PRAGMA wal_autocheckpoint = 4096; PRAGMA journal_size_limit = 33554432; PRAGMA b
 
 	createFile = `CREATE TABLE _firn_file (format INTEGER, history TEXT, head INTEGER, time INTEGER);
 CREATE TABLE _firn_builds (id TEXT PRIMARY KEY, name TEXT, defined_at INTEGER, serving BOOLEAN, position INTEGER, refolds BOOLEAN,
-	due INTEGER, rows INTEGER, failed INTEGER, began INTEGER, review_due INTEGER, review_after TEXT) WITHOUT ROWID`
+	due INTEGER, rows INTEGER, failed INTEGER, began INTEGER, review_due INTEGER, review_after TEXT,
+	partial INTEGER, keyless INTEGER, first_keyless TEXT, outdated BOOLEAN) WITHOUT ROWID`
 )
 
 // errAhead says that the file has seen events which the engine has yet to apply again.
@@ -92,7 +93,8 @@ func (w *writer) connectFile(path string, fresh bool) (err error) {
 	return err
 }
 
-// checkFile returns an error unless the file was derived from this store.
+// checkFile returns an error unless the file was derived from this store. It converts one of the
+// previous format.
 func (w *writer) checkFile(ctx context.Context, s engine.Sight) error {
 	var format, micros int64
 	var history string
@@ -100,8 +102,9 @@ func (w *writer) checkFile(ctx context.Context, s engine.Sight) error {
 	err := w.db.each(statement{sql: "SELECT * FROM _firn_file"}, func(stmt *sqlite3.Stmt) {
 		format, history, head, micros = stmt.ColumnInt64(0), stmt.ColumnText(1), firn.Position(stmt.ColumnInt64(2)), stmt.ColumnInt64(3)
 	})
+	known := format == fileFormat || format == previousFormat
 	switch {
-	case errors.Is(err, sqlite3.ERROR) || err == nil && (format != fileFormat || head == 0):
+	case errors.Is(err, sqlite3.ERROR) || err == nil && (!known || head == 0):
 		return fmt.Errorf("%w: it is incomplete, or of another format", errStale)
 	case err != nil:
 		return err
@@ -118,7 +121,13 @@ func (w *writer) checkFile(ctx context.Context, s engine.Sight) error {
 	if err == nil && (history != w.history() || at.UnixMicro() != micros) {
 		err = fmt.Errorf("%w: it is of another history", errStale)
 	}
-	return err
+	if err != nil || format == fileFormat {
+		return err
+	}
+	if err := w.upgradeFile(); err != nil {
+		return fmt.Errorf("%w: converting it has failed: %w", errStale, err)
+	}
+	return nil
 }
 
 func (w *writer) history() string {
@@ -146,10 +155,17 @@ func (w *writer) loadBuilds() error {
 			}
 		}
 		l := (&catalog{views: read[s.definedAt]}).find(s.name)
-		if l == nil || l.wanted == nil || l.wanted.id != s.id {
+		if l == nil || l.wanted == nil {
+			return fmt.Errorf("%w: this release cannot use the definition of the view %s", errStale, s.name)
+		}
+		p := l.wanted
+		if s.outdated {
+			p = p.onTablesOf(s.id)
+		}
+		if p.id != s.id {
 			return fmt.Errorf("%w: this release folds the view %s in another way", errStale, s.name)
 		}
-		b := w.newBuild(l.wanted)
+		b := w.newBuild(p)
 		b.progress, w.builds = s.progress, append(w.builds, b)
 	}
 	return err
@@ -161,13 +177,15 @@ func progressIn(stmt *sqlite3.Stmt) progress {
 		serving: stmt.ColumnBool(3), position: firn.Position(stmt.ColumnInt64(4)), refolds: stmt.ColumnBool(5),
 		due: stmt.ColumnInt64(6), rows: stmt.ColumnInt64(7), failed: stmt.ColumnInt64(8),
 		began: firn.Position(stmt.ColumnInt64(9)), review: review{stmt.ColumnInt64(10), stmt.ColumnText(11)},
+		partial: stmt.ColumnInt64(12), keyless: stmt.ColumnInt64(13), firstKeyless: stmt.ColumnText(14), outdated: stmt.ColumnBool(15),
 	}
 }
 
 func (w *writer) saveProgress(s engine.Sight) error {
 	for _, b := range w.builds {
-		err := w.db.exec(statement{sql: "REPLACE INTO _firn_builds VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"},
-			b.id, b.Name, b.definedAt, b.serving, b.position, b.refolds, b.due, b.rows, b.failed, b.began, b.review.due, b.review.after)
+		err := w.db.exec(statement{sql: "REPLACE INTO _firn_builds VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"},
+			b.id, b.Name, b.definedAt, b.serving, b.position, b.refolds, b.due, b.rows, b.failed, b.began, b.review.due, b.review.after,
+			b.partial, b.keyless, b.firstKeyless, b.outdated)
 		if err != nil {
 			return err
 		}

@@ -16,7 +16,8 @@ const keyBytesMax = 1024
 type rowKey struct {
 	text    string
 	skip    bool  // into none
-	failure error // why not, unless the key is null
+	keyless bool  // because the key is null, although the event has a rule
+	failure error // because computing the key has failed
 }
 
 // keysOf upcasts events and returns their keys. For a view with a key it records them, so that
@@ -32,6 +33,8 @@ func (b *build) keysOf(ctx context.Context, entries []*entry) ([]rowKey, error) 
 	for i := 0; i < len(entries) && err == nil && b.key != nil; i++ {
 		if e := &entries[i].Event; keys[i].failure != nil {
 			err = b.recordFailure(nil, e, keys[i].failure)
+		} else if keys[i].keyless {
+			err = b.recordKeyless(e)
 		} else if !keys[i].skip {
 			err = b.db.exec(b.statement("INSERT INTO #sources VALUES (?, ?, ?, ?)"), keys[i].text, e.Position, e.Stream, int64(e.Revision))
 		}
@@ -59,7 +62,7 @@ func (p *plan) keyOf(ctx context.Context, e *firn.Event) (rowKey, error) {
 	}
 	switch {
 	case err == nil:
-		return rowKey{text: text, skip: value == nil}, nil
+		return rowKey{text: text, skip: value == nil, keyless: value == nil && p.fold.HasRule(e)}, nil
 	case isPassing(ctx, err):
 		return rowKey{}, err
 	}

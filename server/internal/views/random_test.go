@@ -1,6 +1,7 @@
 package views_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -57,9 +58,9 @@ type plainRow struct {
 	since          firn.Position
 }
 
-// plainFold folds the visible events up to a position. It returns the rows and the failures.
-func plainFold(events []firn.Event, byOwner bool, at firn.Position) (string, uint64) {
-	rows, first, failures := map[string]*plainRow{}, map[string]firn.Revision{}, uint64(0)
+// plainFold folds the visible events up to a position. It returns the rows and what they lack.
+func plainFold(events []firn.Event, byOwner bool, at firn.Position) (string, firn.ViewGaps) {
+	rows, first, gaps := map[string]*plainRow{}, map[string]firn.Revision{}, firn.ViewGaps{}
 	for _, e := range events {
 		if _, seen := first[e.Stream]; !seen {
 			first[e.Stream] = e.Revision
@@ -73,11 +74,18 @@ func plainFold(events []firn.Event, byOwner bool, at firn.Position) (string, uin
 		if byOwner {
 			key = data.Owner
 		}
-		if e.Position > at || key == "" {
+		if e.Position > at {
+			break
+		}
+		if key == "" && e.Type != "Plus" {
+			gaps.Keyless++
+			gaps.FirstKeyless = cmp.Or(gaps.FirstKeyless, fmt.Sprintf("%s/%d @%d %s", e.Stream, e.Revision, e.Position, e.Type))
+		}
+		if key == "" {
 			continue
 		}
 		if key == "nobody" {
-			failures++
+			gaps.Failed++
 			continue
 		}
 		if rows[key] == nil {
@@ -94,7 +102,7 @@ func plainFold(events []firn.Event, byOwner bool, at firn.Position) (string, uin
 			r.total, r.last, r.absent = 0, nil, true
 		case "Broken":
 			r.failed, r.absent = true, true
-			failures++
+			gaps.Failed++
 		}
 		if shown := fmt.Sprint(r.total, r.last, r.absent, r.partial); shown != r.shown {
 			r.shown, r.since = shown, e.Position
@@ -104,9 +112,12 @@ func plainFold(events []firn.Event, byOwner bool, at firn.Position) (string, uin
 	for _, key := range slices.Sorted(maps.Keys(rows)) {
 		if r := rows[key]; !r.absent {
 			all = append(all, []any{key, r.total, r.last, r.since, r.partial})
+			if r.partial {
+				gaps.Partial++
+			}
 		}
 	}
-	return rowsText(all), failures
+	return rowsText(all), gaps
 }
 
 // tick is the step of the clock. Events expire in the middle of one, so at its end the ten
@@ -240,10 +251,16 @@ func (x *randomLife) compare(everyPosition bool) {
 	for at := head; at > 0 && (everyPosition || at == head) && !x.t.Failed(); at-- {
 		for name := range randomViews {
 			got := x.ask(firn.SQLQuery{SQL: "SELECT * FROM " + name + " ORDER BY _key", At: firn.PositionPoint(at)})
-			if want, failed := plainFold(events, name == "by_owner", at); rowsText(got.Rows) != want || got.Views[0].Failed != failed {
-				x.t.Errorf("%s at %d of %d\n got %s, %d failed\nwant %s, %d failed", name, at, head, rowsText(got.Rows), got.Views[0].Failed, want, failed)
-			} else if at == head && x.view(name).Rows != uint64(len(got.Rows)) {
-				x.t.Errorf("%s is said to have %d rows, and has %d", name, x.view(name).Rows, len(got.Rows))
+			want, gaps := plainFold(events, name == "by_owner", at)
+			used := firn.ViewUsed{Name: name, Version: got.Views[0].Version, Failed: gaps.Failed, Partial: gaps.Partial, Keyless: gaps.Keyless}
+			if rowsText(got.Rows) != want || got.Views[0] != used || !slices.Equal(got.Warnings, gaps.Warnings(name)) {
+				x.t.Errorf("%s at %d of %d\n got %s, %+v, %v\nwant %s, %+v", name, at, head, rowsText(got.Rows), got.Views[0], got.Warnings, want, gaps)
+			}
+			if at < head {
+				continue
+			}
+			if v := x.view(name); v.Rows != uint64(len(got.Rows)) || v.Gaps() != gaps {
+				x.t.Errorf("%s is listed as %+v, and has %d rows and %+v", name, v, len(got.Rows), gaps)
 			}
 		}
 	}

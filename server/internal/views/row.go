@@ -29,10 +29,11 @@ type row struct {
 	partial bool         // one of its streams has hidden events
 	version version
 
-	stored      place
-	storedSince firn.Position
-	dirty       bool
-	bytes       int // about those of the state
+	stored        place
+	storedSince   firn.Position
+	storedPartial bool
+	dirty         bool
+	bytes         int // about those of the state
 }
 
 // version is the values of a row's columns from a position on.
@@ -113,6 +114,7 @@ func (b *build) loadRow(key string, isNew bool) (r *row, err error) {
 			}
 			state = stmt.ColumnBlob(3+len(b.columns), nil)
 			r.stored, r.storedSince, r.partial, r.bytes = inRows, r.version.since, r.version.partial, len(state)
+			r.storedPartial = r.version.partial
 		}, key)
 	}
 	if !isNew && err == nil && r.stored == nowhere {
@@ -245,12 +247,15 @@ func (b *build) storeRow(r *row) error {
 	}
 	if from != inRows {
 		b.rows++
+	} else {
+		b.partial -= sqlBool(r.storedPartial)
 	}
+	b.partial += sqlBool(r.version.partial)
 	b.changes++
 	if err := b.logChange(r.key); err != nil {
 		return err
 	}
-	r.storedSince = r.version.since
+	r.storedSince, r.storedPartial = r.version.since, r.version.partial
 	args := append(make([]any, 0, 4+len(b.columns)), r.key, r.version.since, sqlBool(r.version.partial))
 	return b.db.exec(b.sql.put, append(append(args, r.version.values...), state)...)
 }
@@ -261,7 +266,7 @@ func (b *build) unstore(key string, from place) error {
 	case inAbsent:
 		return b.db.exec(b.statement("DELETE FROM #absent WHERE key = ?"), key)
 	case inRows:
-		err := b.db.exec(b.statement("DELETE FROM #rows WHERE key = ?"), key)
+		err := b.db.each(b.statement("DELETE FROM #rows WHERE key = ? RETURNING partial"), func(stmt *sqlite3.Stmt) { b.partial -= stmt.ColumnInt64(0) }, key)
 		b.changes++
 		if err != nil || b.db.Changes() == 0 {
 			return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 )
 
@@ -59,6 +60,12 @@ func (w *writer) verifyRows(ctx context.Context) error {
 	hasTime := func() bool { return time.Since(begun) < verifyLasts && ctx.Err() == nil }
 	return w.transact(s, func() error {
 		for _, b := range w.builds {
+			if b.outdated {
+				continue
+			}
+			if err := b.verifyGaps(); err != nil {
+				return err
+			}
 			// A build that lags may still have rows of events that are gone.
 			if mayDiffer := b.refolds || scavenged > b.position || scavenged > 0 && b.due != 0; mayDiffer {
 				continue
@@ -75,6 +82,18 @@ func (w *writer) verifyRows(ctx context.Context) error {
 		}
 		return nil
 	})
+}
+
+// verifyGaps compares the counts of a build with its tables.
+func (b *build) verifyGaps() error {
+	var stored [3]int64
+	err := b.db.each(b.statement(gapsSince), func(stmt *sqlite3.Stmt) {
+		stored = [3]int64{stmt.ColumnInt64(0), stmt.ColumnInt64(1), stmt.ColumnInt64(2)}
+	}, firn.Position(0))
+	if counted := [3]int64{b.failed, b.partial, b.keyless}; err == nil && counted != stored {
+		return fmt.Errorf("%w: the view %s counts %d failed rows, partial rows and events without a key, but has %d", errStale, b.Name, counted, stored)
+	}
+	return err
 }
 
 // describeRow returns all that is stored about a row.

@@ -2,6 +2,7 @@ package views
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn"
 )
@@ -27,5 +28,9 @@ func (r *run) finalWarnings() ([]firn.SQLWarning, error) {
 	if !r.FailOnWarning || len(r.warnings) == 0 {
 		return r.warnings, nil
 	}
-	return nil, firn.Errorf(firn.ErrProgram, "the query is set to fail on a warning: %s", r.warnings[0].Message)
+	messages := make([]string, len(r.warnings))
+	for i, w := range r.warnings {
+		messages[i] = w.Message
+	}
+	return nil, firn.Errorf(firn.ErrProgram, "the query is set to fail on a warning: %s", strings.Join(messages, ". Also, "))
 }

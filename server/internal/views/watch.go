@@ -53,7 +53,8 @@ func (v *Views) Watch(ctx context.Context, q firn.SQLQuery, admit func() (Caller
 }
 
 func sameAnswer(a, b *firn.SQLResult) bool {
-	return slices.Equal(a.Columns, b.Columns) && slices.Equal(a.Views, b.Views) && reflect.DeepEqual(a.Rows, b.Rows)
+	sameGaps := slices.Equal(a.Views, b.Views) && slices.Equal(a.Warnings, b.Warnings)
+	return sameGaps && slices.Equal(a.Columns, b.Columns) && reflect.DeepEqual(a.Rows, b.Rows)
 }
 
 // cloneRows lets the caller change an answer that the next one is compared with.

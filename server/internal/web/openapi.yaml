@@ -851,6 +851,7 @@ paths:
         - {name: sql, in: query, required: true, schema: {type: string}, description: One SELECT}
         - {name: args, in: query, schema: {type: string}, description: "As in SQLRequest, as JSON"}
         - {name: strict, in: query, schema: {type: boolean}, description: Refuse to answer from a view with failed rows}
+        - {name: fail-on-warning, in: query, schema: {type: boolean}, description: Refuse an answer that would have a warning}
         - $ref: "#/components/parameters/local"
         - $ref: "#/components/parameters/wait-for"
         - $ref: "#/components/parameters/query-timeout"
@@ -2310,6 +2311,7 @@ components:
         wait_for: {type: integer, description: Let this node answer once its views have reached this position}
         local: {type: boolean, description: Let this node answer without asking the leader; it may lag}
         strict: {type: boolean, description: Refuse to answer from a view with failed rows}
+        fail_on_warning: {type: boolean, description: Refuse an answer that would have a warning}
     SQLResult:
       type: object
       required: [columns, types, rows, position, views]
@@ -2325,12 +2327,27 @@ components:
           description: Integers and decimals are numbers with all their digits. A time is RFC 3339, a blob base64, an infinite real `"Infinity"` or `"-Infinity"`
         position: {type: integer, description: At which all tables were read}
         views: {type: object, additionalProperties: {$ref: "#/components/schemas/ViewUsed"}, description: "The views that were read, by name"}
+        static_types:
+          type: array
+          items: {type: [string, "null"]}
+          description: For each column the type that follows from the statement alone, or null. Missing if all are null
+        warnings: {type: array, items: {$ref: "#/components/schemas/SQLWarning"}, description: Missing if there are none}
+    SQLWarning:
+      description: Why an answer may be incomplete, or not what the statement's author meant. Show it to the user.
+      type: object
+      required: [kind, message]
+      properties:
+        kind: {type: string, description: "`failed_rows`, `partial_rows`, `keyless_events`, `outdated_view`, `failed_upcast`, `type`, `precision` or `statement`. More may come"}
+        message: {type: string}
     ViewUsed:
+      description: "`partial` and `keyless` are missing if they are 0."
       type: object
       required: [version, failed]
       properties:
         version: {type: integer}
         failed: {type: integer, description: Rows that are missing because they have failed}
+        partial: {type: integer, description: Rows that lack the beginning of a stream}
+        keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
     ViewList:
       type: object
       required: [views]
@@ -2338,7 +2355,7 @@ components:
         views: {type: array, items: {$ref: "#/components/schemas/View"}}
     View:
       type: object
-      required: [name, follows, columns, history, version, position, lag, rows, failed]
+      required: [name, follows, columns, history, version, position, lag, rows, failed, partial, keyless]
       properties:
         name: {type: string}
         follows: {type: array, items: {type: string}, description: The prefixes of the streams that it folds}
@@ -2351,6 +2368,9 @@ components:
         failed: {type: integer, description: "Rows that a failing event has removed, and events whose key has failed"}
         building: {$ref: "#/components/schemas/ViewBuild"}
         trouble: {type: string, description: Why the view makes no progress on this node}
+        partial: {type: integer, description: Rows that lack the beginning of a stream}
+        keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
+        first_keyless: {type: string, description: "Names the first of these, for people"}
     Column:
       type: object
       required: [name, type]
@@ -2367,7 +2387,7 @@ components:
         head: {type: integer}
     FeedPage:
       type: object
-      required: [columns, rows, removed, checkpoint, caught_up, pending, position, version, total, failed]
+      required: [columns, rows, removed, checkpoint, caught_up, pending, position, version, total, failed, partial, keyless]
       properties:
         start: {type: string, enum: [new, other-history, other-version, expired], description: "Why the feed starts with this page. Forget the rows that you have"}
         columns: {type: array, items: {$ref: "#/components/schemas/Column"}, description: "`_key`, the view's columns, `_position` and `_partial`"}
@@ -2380,6 +2400,9 @@ components:
         version: {type: integer}
         total: {type: integer, description: The rows of the view}
         failed: {type: integer, description: Rows that are missing because they have failed}
+        partial: {type: integer, description: Rows that lack the beginning of a stream}
+        keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
+        first_keyless: {type: string, description: "Names the first of these, for people"}
     ViewFailurePage:
       type: object
       required: [failures]
@@ -2398,7 +2421,7 @@ components:
         reason: {type: string}
     ViewCheck:
       type: object
-      required: [name, events, complete, rows, failed, failures, largest_bytes, events_per_second, warnings]
+      required: [name, events, complete, rows, failed, failures, largest_bytes, events_per_second, warnings, partial, keyless]
       properties:
         name: {type: string}
         events: {type: integer}
@@ -2410,6 +2433,8 @@ components:
         largest_bytes: {type: integer}
         events_per_second: {type: integer}
         warnings: {type: array, items: {type: string}}
+        partial: {type: integer, description: Rows that lack the beginning of a stream}
+        keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
     ViewSuggestion:
       type: object
       required: [source]

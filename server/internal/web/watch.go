@@ -11,7 +11,7 @@ import (
 
 // watchByParams is for EventSource, which can only GET.
 func (d *Door) watchByParams(a *answer, r *http.Request) error {
-	c := &rest.Call{Request: r, Params: query.Of(r, "sql", "args", "strict", "local", "wait-for", "timeout")}
+	c := &rest.Call{Request: r, Params: query.Of(r, "sql", "args", "strict", "fail-on-warning", "local", "wait-for", "timeout")}
 	q, err := c.SQLInParams()
 	if err != nil {
 		return err

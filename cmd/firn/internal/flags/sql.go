@@ -18,6 +18,8 @@ type SQL struct {
 	at     string
 	named  []string
 	strict bool
+
+	failOnWarning bool
 }
 
 // Add adds the flags to a command.
@@ -25,12 +27,13 @@ func (o *SQL) Add(f *pflag.FlagSet) {
 	f.StringArrayVar(&o.named, "arg", nil, "`NAME=VALUE` for the parameter :NAME; may be repeated")
 	f.StringVar(&o.at, "at", "", "as of this point in time (default: now)")
 	f.BoolVar(&o.strict, "strict", false, "refuse to answer from a view that has failed rows")
+	f.BoolVar(&o.failOnWarning, "fail-on-warning", false, "refuse an answer that would have any warning")
 	o.Freshness.Add(f)
 }
 
 // Query turns the flags, a statement and its arguments into a query.
 func (o *SQL) Query(now time.Time, statement string, args []string) (q firn.SQLQuery, err error) {
-	q = firn.SQLQuery{SQL: statement, Strict: o.strict, Consistency: o.Consistency(), Named: map[string]any{}}
+	q = firn.SQLQuery{SQL: statement, Strict: o.strict, FailOnWarning: o.failOnWarning, Consistency: o.Consistency(), Named: map[string]any{}}
 	if q.At, err = moment.ParsePoint("--at", o.at, false, now); err != nil {
 		return q, err
 	}
@@ -56,7 +59,8 @@ func (o *SQL) Query(now time.Time, statement string, args []string) (q firn.SQLQ
 	return q, q.Check()
 }
 
-// parseArg returns the value of a JSON number, string, boolean or null. Any other word is text.
+// parseArg returns the value of a word that is JSON. Any other word is text. A number keeps its
+// digits, because the statement may compare 1.10 with text.
 func parseArg(word string) (any, error) {
 	if !json.Valid([]byte(word)) || word != strings.TrimSpace(word) {
 		return word, nil
@@ -65,11 +69,12 @@ func parseArg(word string) (any, error) {
 	var err error
 	switch {
 	case word[0] == '[' || word[0] == '{':
-		return word, nil
+		return json.RawMessage(word), nil
 	case strings.Contains(`"tfn`, word[:1]):
 		err = json.Unmarshal([]byte(word), &value)
 	case strings.ContainsAny(word, ".eE"):
-		value, err = strconv.ParseFloat(word, 64)
+		value = json.Number(word)
+		_, err = strconv.ParseFloat(word, 64)
 	default:
 		value, err = strconv.ParseInt(word, 10, 64)
 	}

@@ -103,7 +103,13 @@ func sqlText(value any) string {
 
 // CSV writes the answer to a query with a header, as in RFC 4180 but with plain line feeds. NULL
 // is an empty field and empty text is "", a difference that encoding/csv cannot write.
-func CSV(w io.Writer, r *firn.SQLResult) error {
+// Text that a spreadsheet would run as a formula gets ' in front.
+func CSV(w io.Writer, r *firn.SQLResult) error { return writeCSV(w, r, spreadsheetText) }
+
+// RawCSV is like [CSV], but changes no value.
+func RawCSV(w io.Writer, r *firn.SQLResult) error { return writeCSV(w, r, sqlText) }
+
+func writeCSV(w io.Writer, r *firn.SQLResult, text func(any) string) error {
 	header := make([]any, len(r.Columns))
 	for i, name := range DistinctNames(r.Columns) {
 		header[i] = name
@@ -111,7 +117,9 @@ func CSV(w io.Writer, r *firn.SQLResult) error {
 	for _, row := range append([][]any{header}, r.Rows...) {
 		fields := make([]string, len(row))
 		for i, value := range row {
-			fields[i] = csvField(value)
+			if value != nil {
+				fields[i] = csvField(text(value))
+			}
 		}
 		line := strings.Join(fields, ",")
 		if line == "" {
@@ -124,14 +132,15 @@ func CSV(w io.Writer, r *firn.SQLResult) error {
 	return nil
 }
 
-func csvField(value any) string {
-	if value == nil {
-		return ""
-	}
+func spreadsheetText(value any) string {
 	text := sqlText(value)
 	if bare := strings.TrimLeftFunc(text, unicode.IsSpace); escape.Formula(bare) != bare {
-		text = "'" + text
+		return "'" + text
 	}
+	return text
+}
+
+func csvField(text string) string {
 	// Spreadsheets may also split at semicolons and tabs.
 	if text == "" || strings.ContainsAny(text, "\",;\t\r\n") || text != strings.TrimSpace(text) {
 		return `"` + strings.ReplaceAll(text, `"`, `""`) + `"`

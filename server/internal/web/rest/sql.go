@@ -33,7 +33,7 @@ func (c *Call) SQLInBody() (q firn.SQLQuery, err error) {
 	if err != nil {
 		return q, err
 	}
-	q = firn.SQLQuery{SQL: r.SQL, Strict: r.Strict, Consistency: firn.Consistency{Local: r.Local || r.WaitFor > 0, AtLeast: r.WaitFor}}
+	q = firn.SQLQuery{SQL: r.SQL, Strict: r.Strict, FailOnWarning: r.FailOnWarning, Consistency: firn.Consistency{Local: r.Local || r.WaitFor > 0, AtLeast: r.WaitFor}}
 	if q.At, err = sqlPoint(r.At); err != nil {
 		return q, err
 	}
@@ -43,7 +43,7 @@ func (c *Call) SQLInBody() (q firn.SQLQuery, err error) {
 
 // SQLInParams returns the query of a GET.
 func (c *Call) SQLInParams() (q firn.SQLQuery, err error) {
-	q = firn.SQLQuery{SQL: c.required("sql"), Strict: c.Flag("strict"), Consistency: c.Consistency()}
+	q = firn.SQLQuery{SQL: c.required("sql"), Strict: c.Flag("strict"), FailOnWarning: c.Flag("fail-on-warning"), Consistency: c.Consistency()}
 	args := bytes.TrimSpace([]byte(c.Text("args")))
 	if c.Err != nil {
 		return q, c.Err

@@ -1,0 +1,56 @@
+package views
+
+import (
+	"fmt"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+)
+
+// Building all views again can take hours, and a rolling upgrade would leave no node that answers.
+// So the builds in a file of the previous format are kept, and marked as outdated. They go on
+// serving with a warning, and are replaced like any old version of a view: the format is a part of a
+// build's id.
+const previousFormat = 2
+
+const upgradeBuilds = `
+ALTER TABLE _firn_builds ADD partial INTEGER DEFAULT 0;
+ALTER TABLE _firn_builds ADD keyless INTEGER DEFAULT 0;
+ALTER TABLE _firn_builds ADD first_keyless TEXT DEFAULT '';
+ALTER TABLE _firn_builds ADD outdated BOOLEAN DEFAULT true;`
+
+// upgradeFile converts a file of the previous format. After an error, closing the file undoes that.
+func (w *writer) upgradeFile() error {
+	var ids []string
+	err := w.db.each(statement{sql: "SELECT id FROM _firn_builds"}, func(stmt *sqlite3.Stmt) { ids = append(ids, stmt.ColumnText(0)) })
+	if err != nil {
+		return err
+	}
+	if err := w.db.Exec("BEGIN IMMEDIATE;" + upgradeBuilds); err != nil {
+		return err
+	}
+	for _, id := range ids {
+		if err := w.db.Exec(statement{id, createGapTables}.String()); err != nil {
+			return err
+		}
+		if err := w.db.exec(statement{id, "UPDATE _firn_builds SET partial = (SELECT count(*) FROM #rows WHERE +partial) WHERE id = ?"}, id); err != nil {
+			return err
+		}
+	}
+	return w.db.Exec(fmt.Sprintf("UPDATE _firn_file SET format = %d; COMMIT", fileFormat))
+}
+
+// onTablesOf returns a plan that continues the outdated build with an id.
+func (p *plan) onTablesOf(id string) *plan {
+	continued := *p
+	continued.id = id
+	return &continued
+}
+
+func outdatedWarning(view string) firn.SQLWarning {
+	return firn.SQLWarning{
+		Kind:    firn.WarnOutdatedView,
+		Message: fmt.Sprintf("the view %s has the rows and counts of the previous release until this node has built it again; firn view list shows the progress", view),
+	}
+}

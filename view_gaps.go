@@ -1,0 +1,42 @@
+package firn
+
+import "fmt"
+
+// WarnOutdatedView says that an earlier release has folded a view's rows. It ends when the node has
+// built the view again.
+const WarnOutdatedView SQLWarningKind = "outdated_view"
+
+// ViewGaps counts what makes a view incomplete.
+type ViewGaps struct {
+	Failed  uint64 // rows that a failing event has removed, and events whose key has failed
+	Partial uint64 // rows with events of a stream whose beginning is hidden
+	Keyless uint64 // events that have a rule, but are in no row because their key is null
+
+	FirstKeyless string // names the first of these for people, as in "loan-1/1 @2 Returned"
+}
+
+// Warnings returns a warning for each count that is not zero.
+func (g ViewGaps) Warnings(view string) (all []SQLWarning) {
+	warn := func(kind SQLWarningKind, format string, args ...any) {
+		all = append(all, SQLWarning{Kind: kind, Message: fmt.Sprintf(format, args...)})
+	}
+	if g.Failed > 0 {
+		warn(WarnFailedRows, "the view %s leaves out %s; firn view failures %s says why", view, counted(g.Failed, "failed row"), view)
+	}
+	if g.Partial > 0 {
+		warn(WarnPartialRows, "the view %s has %s, folded without a stream's truncated, deleted or expired events; the column _partial says which",
+			view, counted(g.Partial, "partial row"))
+	}
+	if g.Keyless > 0 {
+		warn(WarnKeylessEvents, `the view %s leaves out %s with a rule but no key, first %s; give such events a key, or end the key with "// empty" to skip them`,
+			view, counted(g.Keyless, "event"), g.FirstKeyless)
+	}
+	return all
+}
+
+func counted(n uint64, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
