@@ -54,6 +54,20 @@ type Definition struct {
 	Time     time.Time
 	Actor    string
 	Source   []byte // the text as it was given; empty: this version ended the definition
+
+	// Numbers is set for folds, views and upcasters. A node of an earlier release leaves it empty,
+	// and computes with binary numbers.
+	Numbers Numbers
+}
+
+// DefineOptions are for a change of a fold or an upcaster.
+type DefineOptions struct {
+	// Numbers is for a source that states none. By default a name keeps the numbers that it has,
+	// and a new name gets decimal ones.
+	Numbers Numbers
+
+	// Force switches the numbers even if snapshots that cannot be computed again depend on them.
+	Force bool
 }
 
 // Definitions is implemented by stores that keep folds, views, upcasters, schemas, users

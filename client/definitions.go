@@ -19,11 +19,19 @@ func (c *Client) Define(ctx context.Context, class firn.DefinitionClass, name st
 // DefineWithID is like Define, with an id that the caller chooses. After an
 // ErrUnknown the call can be retried safely with the same id.
 func (c *Client) DefineWithID(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation) (firn.Definition, error) {
+	return c.DefineWithOptions(ctx, id, class, name, source, expect, firn.DefineOptions{})
+}
+
+// DefineWithOptions is like DefineWithID, and can switch the numbers of a fold or an upcaster.
+func (c *Client) DefineWithOptions(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation, o firn.DefineOptions) (firn.Definition, error) {
 	if id.IsZero() {
 		return firn.Definition{}, firn.Errorf(firn.ErrInvalid, "a definition needs an id; firn.NewID makes one")
 	}
 	r := &request{stream: firn.DefinitionsStream, ids: []firn.ID{id}}
-	m, err := ask[wire.Defined](ctx, c, r, &wire.Define{Class: class, Name: name, ID: id, Expect: expect, Source: source})
+	if o != (firn.DefineOptions{}) {
+		r.needs = []string{wire.FeatureNumbers}
+	}
+	m, err := ask[wire.Defined](ctx, c, r, &wire.Define{Class: class, Name: name, ID: id, Expect: expect, Source: source, Options: o})
 	return m.Definition, err
 }
 

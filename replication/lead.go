@@ -103,6 +103,16 @@ func (n *Node) raiseVersion() {
 	n.proposeOwn(ctx, "raise the cluster version", &command.Version{To: lowest})
 }
 
+// HasMemberBelow reports whether a member is known to run a release that lacks a cluster version.
+func (n *Node) HasMemberBelow(version uint64) bool {
+	for _, m := range n.others() {
+		if p := n.exchange.peer(m.ID); p.up && p.report.Knows < version {
+			return true
+		}
+	}
+	return n.o.Machine.Knows() < version
+}
+
 // proposeOwn proposes an item of the leader itself. If it fails, the leader
 // tries again after the next exchange.
 func (n *Node) proposeOwn(ctx context.Context, what string, item command.Item) {

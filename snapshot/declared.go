@@ -20,6 +20,7 @@ type Declared struct {
 	rules    map[string]rule
 	rest     rule // the rule for all other types
 	jq       bool // at least one rule is a jq expression
+	numbers  firn.Numbers
 }
 
 // rule says how events of one type change the state.
@@ -57,12 +58,26 @@ func (d *Declared) Category() string { return d.category }
 // Types returns the types of events that have a rule, sorted.
 func (d *Declared) Types() []string { return slices.Sorted(maps.Keys(d.rules)) }
 
+// Numbers returns how the fold's jq expressions compute; "" for Merge.
+func (d *Declared) Numbers() firn.Numbers { return d.numbers }
+
+// Programs returns the rules that are jq expressions, in the order of their types.
+func (d *Declared) Programs() (all []*jq.Program) {
+	for _, typ := range d.Types() {
+		all = append(all, d.rules[typ].program)
+	}
+	return slices.DeleteFunc(append(all, d.rest.program), func(p *jq.Program) bool { return p == nil })
+}
+
 // JSON returns the declaration in its canonical form, which [Parse] accepts.
 // Declarations that differ only in formatting have the same form.
 func (d *Declared) JSON() []byte {
 	var o jsonline.Object
 	o.String("fold", d.name)
 	o.String("category", d.category)
+	if d.jq && d.numbers == firn.BinaryNumbers {
+		o.String("numbers", string(d.numbers))
+	}
 	d.program(&o)
 	return o.Bytes()
 }
@@ -85,7 +100,7 @@ func (d *Declared) Version(upcasters []byte) firn.FoldVersion {
 	d.program(&o)
 	runs := ""
 	if d.jq {
-		runs = jq.Version
+		runs = jq.Version + d.Programs()[0].Variant()
 	}
 	return versionOf(fmt.Append(nil, "declared ", rulesVersion), o.Bytes(), []byte(runs), upcasters)
 }

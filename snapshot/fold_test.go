@@ -86,8 +86,11 @@ func TestVersion(t *testing.T) {
 	if got := snapshot.Merge.Version(nil).String(); got != "7b04a27ca7e2c224913b18ad3419c3f7" {
 		t.Errorf("the version of merge is %s", got)
 	}
+	if got := parse(t, `{fold: f, category: c, numbers: binary, on: {A: .n += 1}}`).Version(nil).String(); got != "47ea410e3edaaac4c7caac4a7819b77c" {
+		t.Errorf("the version of the example with binary numbers is %s", got)
+	}
 	base := parse(t, `{fold: f, category: c, on: {A: .n += 1}}`).Version(nil)
-	if got := base.String(); got != "47ea410e3edaaac4c7caac4a7819b77c" {
+	if got := base.String(); got != "9180b7445a4a6a3c8671e4915a229acf" {
 		t.Errorf("the version of the example is %s", got)
 	}
 	for _, same := range []string{
@@ -126,7 +129,7 @@ line 8: "A" stands twice in on, first in line 5
 line 5: the rule for A: the jq expression ` + "`now`" + `: now is off: the answer would depend on the clock; use the event's time
 line 6: the rule for B: the jq expression ` + "`.a | nosuch`" + `: there is no function nosuch with 0 arguments
 line 7: the rule for C is text, not a list
-line 9: "when" is not known; a fold has fold, category, initial and on`,
+line 9: "when" is not known; a fold has fold, category, numbers, initial and on`,
 		`{}`:                                                        "line 1: fold is missing\nline 1: category is missing\nline 1: on is missing",
 		`{fold: "", category: "", on: {}}`:                          "fold and category must not be empty",
 		`{fold: merge, category: c, on: {}}`:                        "merge is the name of the built-in fold",

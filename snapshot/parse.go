@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"cmp"
 	"errors"
 	"strings"
 
@@ -22,8 +23,13 @@ const RulesMax = 1000
 //	  ItemAdded: .items += [$event.data.item]
 //	  "*": merge
 //
-// The error is an ErrInvalid that names all faults with their lines.
-func Parse(text []byte) (*Declared, error) {
+// Its numbers are decimal, unless it has "numbers: binary". The error is an ErrInvalid that
+// names all faults with their lines.
+func Parse(text []byte) (*Declared, error) { return ParseWith(text, firn.DecimalNumbers) }
+
+// ParseWith is like Parse, with the numbers for a text that states none; "" means binary. For a
+// fold that a store has, pass the Source and the Numbers of its [firn.Definition].
+func ParseWith(text []byte, numbers firn.Numbers) (*Declared, error) {
 	root, err := strictyaml.Document(text, "fold")
 	if err != nil {
 		return nil, err
@@ -31,7 +37,9 @@ func Parse(text []byte) (*Declared, error) {
 	d := &Declared{initial: []byte("{}"), rules: map[string]rule{}, rest: rule{text: ignore}}
 	var r strictyaml.Reader
 	found := map[string]bool{}
-	for _, e := range r.Entries(root, "the definition") {
+	entries := r.Entries(root, "the definition")
+	d.numbers = cmp.Or(r.Numbers(entries), numbers, firn.BinaryNumbers)
+	for _, e := range entries {
 		found[e.Key] = true
 		switch e.Key {
 		case "fold":
@@ -44,10 +52,11 @@ func Parse(text []byte) (*Declared, error) {
 			}
 		case "initial":
 			d.initial, _ = r.JSON(e.Value, rawjson.DepthMax)
+		case "numbers":
 		case "on":
 			d.parseRules(&r, e.Value)
 		default:
-			r.Fault(e.At, "%q is not known; a fold has fold, category, initial and on", strictyaml.Clip(e.Key))
+			r.Fault(e.At, "%q is not known; a fold has fold, category, numbers, initial and on", strictyaml.Clip(e.Key))
 		}
 	}
 	for _, key := range []string{"fold", "category", "on"} {
@@ -91,7 +100,7 @@ func (d *Declared) parseRules(r *strictyaml.Reader, n *strictyaml.Node) {
 		case merge, ignore, fail:
 		default:
 			var err error
-			if rule.program, err = jq.Compile(rule.text, "$event"); err != nil {
+			if rule.program, err = jq.CompileWith(d.numbers, rule.text, "$event"); err != nil {
 				r.Fault(e.Value, "the rule for %s: %v", strictyaml.Clip(e.Key), err)
 			}
 			d.jq = true

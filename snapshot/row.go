@@ -14,7 +14,12 @@ import (
 // members initial and on. Either may be nil; without rules every event is merged. Faults
 // go to r.
 func ParseRules(r *strictyaml.Reader, name string, initial, on *strictyaml.Node) *Declared {
-	d := &Declared{name: name, initial: []byte("{}"), rules: map[string]rule{}, rest: rule{text: merge}}
+	return ParseRulesWith(r, name, initial, on, firn.DecimalNumbers)
+}
+
+// ParseRulesWith is like ParseRules, with the given numbers.
+func ParseRulesWith(r *strictyaml.Reader, name string, initial, on *strictyaml.Node, numbers firn.Numbers) *Declared {
+	d := &Declared{name: name, numbers: numbers, initial: []byte("{}"), rules: map[string]rule{}, rest: rule{text: merge}}
 	if initial != nil {
 		d.initial, _ = r.JSON(initial, rawjson.DepthMax)
 	}
@@ -23,6 +28,23 @@ func ParseRules(r *strictyaml.Reader, name string, initial, on *strictyaml.Node)
 		d.parseRules(r, on)
 	}
 	return d
+}
+
+// ForColumns returns the same fold for a view. The types of the columns tell it whether strings of
+// digits are joined on purpose.
+func (d *Declared) ForColumns(columns map[string]firn.ColumnType) *Declared {
+	adapted := func(r rule) rule {
+		if r.program != nil {
+			r.program = r.program.ForColumns(columns)
+		}
+		return r
+	}
+	view := *d
+	view.rules, view.rest = map[string]rule{}, adapted(d.rest)
+	for typ, r := range d.rules {
+		view.rules[typ] = adapted(r)
+	}
+	return &view
 }
 
 // Row is the state of a declared fold, for a caller that looks at some of its members after

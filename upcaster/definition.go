@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/strictyaml"
 )
 
@@ -24,6 +25,7 @@ type Definition struct {
 	Category string // the category whose events it applies to; "": all except system events
 	Tags     []TagRule
 	Personal []PersonalRule
+	Numbers  firn.Numbers // of its jq programs
 
 	steps []*step
 }
@@ -44,6 +46,18 @@ func (d *Definition) Types() []string {
 
 // Steps returns the number of steps.
 func (d *Definition) Steps() int { return len(d.steps) }
+
+// Programs returns the jq programs of the steps.
+func (d *Definition) Programs() (all []*jq.Program) {
+	for _, s := range d.steps {
+		for _, o := range s.operations {
+			if o.program != nil {
+				all = append(all, o.program)
+			}
+		}
+	}
+	return all
+}
 
 // step converts events of one type and version to the next version, or to
 // another type.

@@ -52,7 +52,7 @@ func (o *operation) String() string {
 	case defaultOp:
 		return fmt.Sprintf("%s %q %s", o.kind, o.path, o.value.Bytes())
 	case jqOp:
-		return o.kind.String() + " " + strconv.Quote(o.program.String())
+		return o.kind.String() + " " + strconv.Quote(o.program.String()) + o.program.Variant()
 	}
 	return fmt.Sprintf("%s %q", o.kind, o.path)
 }

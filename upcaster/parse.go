@@ -1,6 +1,7 @@
 package upcaster
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -15,8 +16,15 @@ import (
 // Parse parses a definition in YAML; see docs/guides/upcasters.md. It is strict, and
 // reports every fault with its line: unknown or repeated keys, steps that do
 // not lead forward, chains with gaps or circles, overlapping paths, invalid jq
-// programs. The error is an ErrInvalid or ErrTooLarge.
-func Parse(text []byte) (*Definition, error) { return new(reader).definition(text) }
+// programs. The error is an ErrInvalid or ErrTooLarge. Its numbers are decimal, unless it has
+// "numbers: binary".
+func Parse(text []byte) (*Definition, error) { return ParseWith(text, firn.DecimalNumbers) }
+
+// ParseWith is like Parse, with the numbers for a text that states none; "" means binary. For an
+// upcaster that a store has, pass the Source and the Numbers of its [firn.Definition].
+func ParseWith(text []byte, numbers firn.Numbers) (*Definition, error) {
+	return (&reader{numbers: numbers}).definition(text)
+}
 
 // ParseOutline is like Parse, but its steps do nothing to the data. So the types,
 // versions and tags of a definition are known whatever this release makes of its programs.
@@ -27,9 +35,11 @@ func (r *reader) definition(text []byte) (*Definition, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &Definition{}
+	entries := r.Entries(root, "the definition")
+	r.numbers = cmp.Or(r.Numbers(entries), r.numbers, firn.BinaryNumbers)
+	d := &Definition{Numbers: r.numbers}
 	var steps, tags, personal *yaml.Node
-	for _, e := range r.Entries(root, "the definition") {
+	for _, e := range entries {
 		switch e.Key {
 		case "upcaster":
 			d.Name, _ = r.Text(e.Value, "the name")
@@ -40,6 +50,7 @@ func (r *reader) definition(text []byte) (*Definition, error) {
 			} else if firn.IsSystem(d.Category) {
 				r.Fault(e.Value, "the category %q is the system's; its events are not upcast", clip(d.Category))
 			}
+		case "numbers":
 		case "steps":
 			steps = e.Value
 		case "tags":
@@ -47,7 +58,7 @@ func (r *reader) definition(text []byte) (*Definition, error) {
 		case "personal":
 			personal = e.Value
 		default:
-			r.Fault(e.At, "unknown key %q; a definition has upcaster, category, steps, tags and personal", clip(e.Key))
+			r.Fault(e.At, "unknown key %q; a definition has upcaster, category, numbers, steps, tags and personal", clip(e.Key))
 		}
 	}
 	if why := checkName(d.Name); why != "" {
@@ -188,7 +199,7 @@ func (r *reader) operations(s *step, values map[string]*yaml.Node) {
 	}
 	if n := values["jq"]; n != nil {
 		if text, ok := r.Text(n, "jq"); ok {
-			program, err := jq.Compile(text)
+			program, err := jq.CompileWith(r.numbers, text)
 			if err != nil {
 				r.Fault(n, "%v", err)
 			}

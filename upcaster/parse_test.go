@@ -64,7 +64,7 @@ func TestRefused(t *testing.T) {
 		"upcaster: u\nupcaster: v\nsteps: [{type: T, from: 1, to: 2}]":   `line 2: "upcaster" stands twice in the definition, first in line 1`,
 		"upcaster: u\ncategory: a-b\nsteps: [{type: T, from: 1, to: 2}]": `line 2: the category "a-b" contains '-'; a category is the part of a stream's name before the first '-'`,
 		"upcaster: u\ncategory: $$a\nsteps: [{type: T, from: 1, to: 2}]": `line 2: the category "$$a" is the system's; its events are not upcast`,
-		"upcaster: u\nsteps: [{type: T, from: 1, to: 2}]\nversion: 3":    `line 3: unknown key "version"; a definition has upcaster, category, steps, tags and personal`,
+		"upcaster: u\nsteps: [{type: T, from: 1, to: 2}]\nversion: 3":    `line 3: unknown key "version"; a definition has upcaster, category, numbers, steps, tags and personal`,
 		"upcaster: u\nsteps: [{type: T, from: 1, to: 2}]\n---\na: 1":     "line 3: a second document begins; one file defines one upcaster",
 		"upcaster: u\nsteps: [{type: T, from: 1, to: 2}]\n---\n[":        "the definition is not YAML: line 4: did not find expected node content",
 		"upcaster: &a u\nsteps: [{type: *a, from: 1, to: 2}]": "line 1: anchors and aliases (& and *) are not taken; write it out\nline 1: upcaster: \"\": a name has 1 to 128 letters, digits, '.', '_' or '-'\n" +

@@ -6,6 +6,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/rawjson"
 	"github.com/firndb/firn/internal/strictyaml"
 )
@@ -14,6 +15,7 @@ import (
 type reader struct {
 	strictyaml.Reader
 	outline bool // see ParseOutline
+	numbers firn.Numbers
 }
 
 // number reads a schema version.

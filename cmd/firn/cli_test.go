@@ -207,7 +207,7 @@ func (noDefinitions) Define(context.Context, firn.DefinitionClass, string, []byt
 	return firn.Definition{}, errNoDefinitions
 }
 
-func (noDefinitions) DefineWithID(context.Context, firn.ID, firn.DefinitionClass, string, []byte, firn.Expectation) (firn.Definition, error) {
+func (noDefinitions) DefineWithOptions(context.Context, firn.ID, firn.DefinitionClass, string, []byte, firn.Expectation, firn.DefineOptions) (firn.Definition, error) {
 	return firn.Definition{}, errNoDefinitions
 }
 

@@ -17,6 +17,7 @@ import (
 // changeFlags are those of every command that changes a definition.
 type changeFlags struct {
 	expect, id string
+	force      bool
 }
 
 func (o *changeFlags) add(f *pflag.FlagSet, expect string) {
@@ -28,20 +29,28 @@ func (o *changeFlags) addID(f *pflag.FlagSet) {
 	f.StringVar(&o.id, "id", "", "the id of the change, a UUID (default: a new one); the same id again changes nothing more")
 }
 
+func (o *changeFlags) addForce(f *pflag.FlagSet) {
+	f.BoolVar(&o.force, "force", false, "switch between binary and decimal numbers even if snapshots that cannot be computed again depend on them")
+}
+
 // definitionChange is one call of Define, and the words that repeat it.
 type definitionChange struct {
-	class  firn.DefinitionClass
-	name   string
-	source []byte // empty: it ends
-	expect firn.Expectation
-	id     firn.ID
-	words  []string
-	stdin  []byte // what stood for the first "-" of the words
+	class   firn.DefinitionClass
+	name    string
+	source  []byte // empty: it ends
+	expect  firn.Expectation
+	id      firn.ID
+	options firn.DefineOptions
+	words   []string
+	stdin   []byte // what stood for the first "-" of the words
 }
 
 // change checks the flags.
 func (o *changeFlags) change(class firn.DefinitionClass, words ...string) (d definitionChange, err error) {
 	d = definitionChange{class: class, words: words}
+	if o.force {
+		d.options.Force, d.words = true, append(d.words, "--force")
+	}
 	if o.expect != "" {
 		if d.expect, err = firn.ParseExpectation(o.expect); err != nil {
 			return d, usage("--expect: %v", err)
@@ -73,7 +82,7 @@ func (s *session) create(d *definitionChange, o *changeFlags) error {
 // define makes the change and prints what is defined then.
 func (s *session) define(d *definitionChange) error {
 	tellDependents := s.watchDependents(d)
-	done, err := s.db.DefineWithID(s.ctx, d.id, d.class, d.name, d.source, d.expect)
+	done, err := s.db.DefineWithOptions(s.ctx, d.id, d.class, d.name, d.source, d.expect, d.options)
 	if err != nil {
 		return unknownOutcome(err, []firn.ID{d.id}, func() string {
 			if i := slices.Index(d.words, "-"); i >= 0 && d.stdin != nil {
@@ -87,6 +96,7 @@ func (s *session) define(d *definitionChange) error {
 }
 
 func (s *session) defined(d *firn.Definition) error {
+	defer s.noteBinary(d)
 	return s.print.Object(
 		output.Text("class", d.Class.String()), output.Text("name", d.Name), output.Number("version", d.Version),
 		output.Number("position", d.Position), output.Time("time", d.Time), output.Bool("ended", len(d.Source) == 0),

@@ -68,7 +68,7 @@ func newListCommand(c *console, short string, classes ...firn.DefinitionClass) *
 						return err
 					}
 					for i := range all {
-						if err := s.print.Row(definitionFields(&all[i])...); err != nil {
+						if err := s.print.Row(append(definitionFields(&all[i]), numbersField(&all[i]))...); err != nil {
 							return err
 						}
 					}
@@ -149,7 +149,7 @@ func newShowCommand(c *console, class func() firn.DefinitionClass) *cobra.Comman
 
 func (s *session) listVersions(all []firn.Definition) error {
 	for i := range all {
-		fields := append(definitionFields(&all[i]), output.Bool("ended", len(all[i].Source) == 0))
+		fields := append(definitionFields(&all[i]), output.Bool("ended", len(all[i].Source) == 0), numbersField(&all[i]))
 		if err := s.print.Row(fields...); err != nil {
 			return err
 		}
@@ -160,8 +160,9 @@ func (s *session) listVersions(all []firn.Definition) error {
 // showDefinition prints the text as it was given, or all about it as JSON.
 func (s *session) showDefinition(d *firn.Definition) error {
 	if s.print.Format == "json" {
-		return s.print.Object(append(definitionFields(d), output.Text("source", string(d.Source)))...)
+		return s.print.Object(append(definitionFields(d), output.Text("source", string(d.Source)), numbersField(d))...)
 	}
+	defer s.noteBinary(d)
 	return s.printSource(d.Source)
 }
 
@@ -217,6 +218,9 @@ func newRollbackCommand(c *console, group string, class func() firn.DefinitionCl
 		},
 	}
 	o.add(cmd.Flags(), "the version that is in force when the command begins")
+	if switchable(class()) {
+		o.addForce(cmd.Flags())
+	}
 	return cmd
 }
 
@@ -239,6 +243,9 @@ func (s *session) rollback(d *definitionChange, version uint64, expectNewest boo
 		}
 	}
 	d.source = old.Source
+	if switchable(d.class) {
+		d.options.Numbers = old.Numbers // so that its snapshots and results return too
+	}
 	return s.define(d)
 }
 

@@ -14,8 +14,8 @@ import (
 // losing loses the answers to changes of definitions, after they were made.
 type losing struct{ store }
 
-func (l losing) DefineWithID(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation) (firn.Definition, error) {
-	if _, err := l.store.DefineWithID(ctx, id, class, name, source, expect); err != nil {
+func (l losing) DefineWithOptions(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation, o firn.DefineOptions) (firn.Definition, error) {
+	if _, err := l.store.DefineWithOptions(ctx, id, class, name, source, expect, o); err != nil {
 		return firn.Definition{}, err
 	}
 	return firn.Definition{}, firn.Errorf(firn.ErrUnknown, "the connection was lost")

@@ -48,6 +48,7 @@ func newFoldCreateCommand(c *console) *cobra.Command {
 		},
 	}
 	o.add(cmd.Flags(), "any")
+	o.addForce(cmd.Flags())
 	return cmd
 }
 

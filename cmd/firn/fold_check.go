@@ -20,8 +20,8 @@ func newFoldCheckCommand(c *console) *cobra.Command {
 		Short: "Try a fold on every stream of its category before it is put to use",
 		Long: `Try a fold on every stream of its category, on its events in today's shape, and
 list where it fails. Nothing is changed. A stream is tried up to its first
-failure. The exit status is 0 only where nothing fails, else 1. Sums of decimals that
-are not exact, and rules for types that no event has, are noted on standard error.
+failure. The exit status is 0 only where nothing fails, else 1. Standard error notes
+binary numbers, results that are not exact, and rules for types that no event has.
 If nothing fails, the fold is also tried on the events as erasures would leave them.`,
 		Example: `  firn fold check cart.yaml`,
 		Args:    cmdline.Args("FILE"),
@@ -29,22 +29,22 @@ If nothing fails, the fold is also tried on the events as erasures would leave t
 			if failures < 1 {
 				return usage("--failures %d; give at least 1", failures)
 			}
-			fold, _, _, err := c.readFold(words[0])
+			fold, source, _, err := c.readFold(words[0])
 			if err != nil {
 				return err
 			}
-			return c.connected(cmd, func(s *session) error { return runFoldCheck(s, fold, failures) })
+			return c.connected(cmd, func(s *session) error { return runFoldCheck(s, fold, source, failures) })
 		},
 	}
 	cmd.Flags().IntVar(&failures, "failures", 100, "list at most so many failures; all are counted")
 	return cmd
 }
 
-func runFoldCheck(s *session, fold *snapshot.Declared, failures int) error {
+func runFoldCheck(s *session, fold *snapshot.Declared, source []byte, failures int) error {
 	var r *dryrun.FoldReport
 	err := s.dryRun(func(db dryrun.Store, o dryrun.Options) (err error) {
 		o.Failures = failures
-		r, err = dryrun.Fold(s.ctx, db, fold, o)
+		r, err = dryrun.Fold(s.ctx, db, source, o)
 		return err
 	})
 	if err != nil {

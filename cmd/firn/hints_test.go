@@ -135,8 +135,8 @@ func TestCopyOfAStream(t *testing.T) {
 func TestFoldOfDecimals(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)
-	fold := file(t, "fold: sum\ncategory: acc\ninitial: 0\non: {Paid: . + $event.data}\n")
-	for _, test := range []struct{ amount, words string }{{"0.1", ""}, {"0.2", "acc-1 has 0.30000000000000004"}} {
+	fold := file(t, "fold: sum\ncategory: acc\ninitial: 0\non: {Paid: . + $event.data / 3}\n")
+	for _, test := range []struct{ amount, words string }{{"0.3", ""}, {"0.6", ""}, {"1", "acc-1 has 0.6333333333333333"}} {
 		c.ok("append", "acc-1", "--type", "Paid", "--data", test.amount)
 		if r := c.run("", "fold", "check", fold); r.status != exitDone || !strings.Contains(r.err, test.words) || test.words == "" && r.err != "" {
 			t.Errorf("with %s: exit %d: %s%s", test.amount, r.status, r.out, r.err)

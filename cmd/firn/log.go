@@ -197,7 +197,7 @@ func foldNamed(s *session, name string) (snapshot.Fold, error) {
 	}
 	for _, d := range all {
 		if d.Name == name {
-			return snapshot.Parse(d.Source)
+			return snapshot.ParseWith(d.Source, d.Numbers)
 		}
 	}
 	return nil, firn.Errorf(firn.ErrNotFound, "the fold %s was deleted meanwhile", name)

@@ -17,8 +17,8 @@ func newStateCommand(c *console) *cobra.Command {
 	cmd := newPastCommand(c, "state STREAM", "Show the state of a stream, now or in the past", "STREAM")
 	cmd.Long = `Show the state of a stream, now or as of any point in time: what a fold makes of
 its events. Folds and upcasters are those of today, whatever past is asked for.
-Decimals that a fold computes are rounded (0.1 + 0.2 is 0.30000000000000004), and
-integers exact; firn fold check says where.
+A fold computes exactly with decimals of up to 15 digits, unless firn fold list
+shows that its numbers are binary.
 
 With --occurred a moment is not when events were recorded, but when they occurred:
 for a history that was imported. The state is that at the last event of the stream

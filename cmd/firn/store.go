@@ -22,8 +22,8 @@ type store interface {
 	firn.History
 	firn.Scheduler
 
-	// DefineWithID is Define with an id by which it can be repeated.
-	DefineWithID(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation) (firn.Definition, error)
+	// DefineWithOptions is Define with an id by which it can be repeated.
+	DefineWithOptions(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation, o firn.DefineOptions) (firn.Definition, error)
 
 	// Resolve says which position a point in time is, 0 for before the first;
 	// open says that later events could still fall into the moment.

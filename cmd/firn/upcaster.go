@@ -80,6 +80,7 @@ func newUpcasterCreateCommand(c *console) *cobra.Command {
 	o.schemaTarget.add(f, 0)
 	cmdline.UnlistFlags(cmd, "schema", "type", "version", "category")
 	o.changeFlags.add(f, "any")
+	o.addForce(f)
 	return cmd
 }
 

@@ -67,7 +67,7 @@ func runUpcasterCheck(s *session, o upcasterCheckOptions, u *upcaster.Definition
 	var report *dryrun.UpcasterReport
 	err = s.dryRun(func(db dryrun.Store, options dryrun.Options) (err error) {
 		options.Failures, options.Samples = o.failures, o.samples
-		report, err = dryrun.Upcaster(s.ctx, db, u, inForce, options)
+		report, err = dryrun.Upcaster(s.ctx, db, source, inForce, options)
 		return err
 	})
 	if err != nil {

@@ -167,7 +167,7 @@ func (s *session) changeUser(d *definitionChange, token string, changesRights bo
 	if changesRights {
 		tellDependents = s.watchDependents(d)
 	}
-	done, err := s.db.DefineWithID(s.ctx, d.id, d.class, d.name, d.source, d.expect)
+	done, err := s.db.DefineWithOptions(s.ctx, d.id, d.class, d.name, d.source, d.expect, d.options)
 	if err != nil {
 		err = unknownOutcome(err, []firn.ID{d.id}, func() string { return shell.Command(append(d.words, "--id", d.id.String())) })
 		if statusOf(err) == exitUnknown && token != "" {

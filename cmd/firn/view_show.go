@@ -86,14 +86,14 @@ func (s *session) showView(d *firn.Definition) error {
 func (s *session) printView(d *firn.Definition, v *firn.View) error {
 	if s.print.Format == "json" {
 		state := output.JSON("state", output.ObjectLine(output.Fields(jsonapi.ViewOf(v))))
-		return s.print.Object(append(definitionFields(d), state, output.Text("source", string(d.Source)))...)
+		return s.print.Object(append(definitionFields(d), state, output.Text("source", string(d.Source)), numbersField(d))...)
 	}
 	columns := make([]string, len(v.Columns))
 	for i, c := range v.Columns {
 		columns[i] = c.Name + " " + string(c.Type)
 	}
 	fields := viewFields(v, "name", "follows", "history", "version", "position", "lag", "rows", "failed")
-	if err := s.print.Object(append(fields, output.Text("columns", strings.Join(columns, ", ")))...); err != nil {
+	if err := s.print.Object(append(fields, output.Text("columns", strings.Join(columns, ", ")), numbersField(d))...); err != nil {
 		return err
 	}
 	fmt.Fprintf(s.print.W, "\n# version %d\n", d.Version)

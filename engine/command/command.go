@@ -94,6 +94,8 @@ const (
 
 	VersionScheduleTraces = Version5 // an Erase may replace events of firn.SchedulesStream
 
+	VersionDecimals = Version5 // the rules of folds, views and upcasters may have decimal numbers
+
 	VersionNow = Version5 // the highest that this release supports
 )
 

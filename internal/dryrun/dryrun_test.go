@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/upcaster"
 )
 
 // memory is a store without consumer groups.
@@ -53,16 +52,13 @@ func TestRangesAreTheWholeHistory(t *testing.T) {
 }
 
 func TestUnreadableUpcasterIsLeftOut(t *testing.T) {
-	u, err := upcaster.Parse([]byte("{upcaster: new, category: a, steps: [{type: T, from: 1, to: 2, jq: .n = 1}]}"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	u := []byte("{upcaster: new, category: a, steps: [{type: T, from: 1, to: 2, jq: .n = 1}]}")
 	db := hundredEvents(t)
 	for name, want := range map[string]struct{ events, notes int }{
 		"other": {events: 69, notes: 1},
 		"new":   {events: 100}, // the one that is replaced may have been about any category
 	} {
-		inForce := []firn.Definition{{Name: name, Source: []byte("of a later release")}}
+		inForce := []firn.Definition{{Name: name, Source: []byte("of a later release"), Numbers: firn.DecimalNumbers}}
 		r, err := Upcaster(t.Context(), db, u, inForce, Options{Head: 100, Workers: 1, Failures: 1})
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)

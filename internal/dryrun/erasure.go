@@ -110,7 +110,7 @@ func runInForce(store Store, o Options) (*erasureRun, error) {
 	}
 	var upcasters []*upcaster.Definition
 	for _, d := range defined {
-		if u, err := upcaster.Parse(d.Source); err == nil { // otherwise its events fail, erased or not
+		if u, err := upcaster.ParseWith(d.Source, d.Numbers); err == nil { // otherwise its events fail, erased or not
 			upcasters = append(upcasters, u)
 		}
 	}

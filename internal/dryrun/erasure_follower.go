@@ -62,7 +62,7 @@ func (r *erasureRun) loadDefinitions() (followers []*Follower, err error) {
 			}
 			return err
 		case firn.FoldDefinition:
-			fold, err := snapshot.Parse(d.Source)
+			fold, err := snapshot.ParseWith(d.Source, d.Numbers)
 			if err == nil {
 				folds[d.Name], followers = fold, append(followers, foldFollower(fold))
 			}

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -66,10 +65,7 @@ func TestErasureRules(t *testing.T) {
 			want: []string{"personal rule 1 of u: events without a tag city:…, which no erasure finds: 1 of 2"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			u, err := upcaster.Parse([]byte("{upcaster: u, " + c.upcaster + "}"))
-			if err != nil {
-				t.Fatal(err)
-			}
+			u := []byte("{upcaster: u, " + c.upcaster + "}")
 			db, o := people(t, c.class, c.source)
 			r, err := Upcaster(t.Context(), db, u, nil, o)
 			if err != nil {
@@ -93,10 +89,7 @@ func TestErasureRules(t *testing.T) {
 
 func TestNewFoldAndSchemaMeetErasedEvents(t *testing.T) {
 	db, o := people(t, firn.UpcasterDefinition, "{upcaster: d, "+nameToNull+"}")
-	fold, err := snapshot.Parse([]byte(greeterFold))
-	if err != nil {
-		t.Fatal(err)
-	}
+	fold := []byte(greeterFold)
 	if r, err := Fold(t.Context(), db, fold, o); err != nil || r.Failed != 1 || r.Failures[0].Position != 2 {
 		t.Errorf("the fold: %+v, %v; want a failure at 2", r, err)
 	}
@@ -137,10 +130,7 @@ func TestNotesOnWhatPersonalRulesMiss(t *testing.T) {
 		{`personal: [{type: Met, subject: p, replace: {/*/name: ""}}]`, name, 2, "erases the fields of all: 1 of 1"},
 		{`personal: [{type: Met, subject: p, item: /*/id, replace: {/*/name: ""}}]`, name, 2, ""},
 	} {
-		u, err := upcaster.Parse([]byte("{upcaster: u, " + c.checked + "}"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		u := []byte("{upcaster: u, " + c.checked + "}")
 		inForce := []firn.Definition{{Name: "other", Source: []byte("{upcaster: other, " + c.inForce + "}")}}
 		r, err := Upcaster(t.Context(), db, u, inForce, Options{Head: 3, Workers: 1, Failures: 10})
 		if err != nil {

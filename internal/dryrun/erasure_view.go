@@ -21,7 +21,7 @@ func ErasedView(ctx context.Context, store Store, source []byte, o Options) (Era
 	}
 	folds := map[string]*snapshot.Declared{}
 	for _, d := range defined {
-		if fold, err := snapshot.Parse(d.Source); err == nil { // otherwise a view of it is refused
+		if fold, err := snapshot.ParseWith(d.Source, d.Numbers); err == nil { // otherwise a view of it is refused
 			folds[d.Name] = fold
 		}
 	}

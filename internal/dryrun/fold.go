@@ -36,9 +36,10 @@ type Failure struct {
 // foldRun is one call of [Fold].
 type foldRun struct {
 	Options
-	store Store
-	fold  *snapshot.Declared
-	total uint64 // streams; only counted for Progress
+	store  Store
+	fold   *snapshot.Declared
+	total  uint64 // streams; only counted for Progress
+	doubts doubts
 
 	mu        sync.Mutex
 	report    FoldReport
@@ -48,8 +49,12 @@ type foldRun struct {
 }
 
 // Fold tries a fold on every stream of its category, each up to its first failure. If there is
-// none, it tries the fold on the events as erasures would leave them. The error is never the fold's.
-func Fold(ctx context.Context, store Store, fold *snapshot.Declared, o Options) (*FoldReport, error) {
+// none, it tries the fold on the events as erasures would leave them. The error is never a failure of a rule.
+func Fold(ctx context.Context, store Store, source []byte, o Options) (*FoldReport, error) {
+	fold, err := parseFold(source, &o)
+	if err != nil {
+		return nil, err
+	}
 	r := &foldRun{Options: o, store: store, fold: fold, unmet: map[string]bool{}}
 	for _, typ := range fold.Types() {
 		r.unmet[typ] = true
@@ -75,6 +80,19 @@ func Fold(ctx context.Context, store Store, fold *snapshot.Declared, o Options) 
 		r.report.Failures = append(r.report.Failures, Failure{f.Event.Stream, f.Event.Revision, f.Event.Position, f.Event.Type, f.Reason()})
 	}
 	return &r.report, nil
+}
+
+// parseFold returns the fold with the numbers that defining it would give it.
+func parseFold(source []byte, o *Options) (*snapshot.Declared, error) {
+	fold, err := snapshot.Parse(source)
+	if err != nil {
+		return nil, err
+	}
+	inForce, err := o.definitions(firn.FoldDefinition)
+	if err != nil {
+		return nil, err
+	}
+	return snapshot.ParseWith(source, numbersOf(inForce, fold.Name()))
 }
 
 // eachStream calls do for each stream of the category that has events.
@@ -122,7 +140,7 @@ func (r *foldRun) try(ctx context.Context, stream string) error {
 	var readErr error
 	var events uint64
 	met := map[string]bool{}
-	watched := jq.WithRounded(ctx, func(number string) { r.addRounded(stream, number) })
+	watched := jq.WithRounded(r.doubts.watch(ctx), func(number string) { r.addRounded(stream, number) })
 	_, foldErr := snapshot.Compute(watched, r.fold, nil, func(yield func(firn.Event, error) bool) {
 		for e, err := range r.store.Read(ctx, r.query(firn.Query{Stream: stream})) {
 			if readErr = err; err != nil {
@@ -195,9 +213,13 @@ func (r *foldRun) notes() (notes []string) {
 		notes = append(notes, unmetNote(slices.Sorted(maps.Keys(r.unmet))))
 	}
 	if r.rounded != "" {
-		notes = append(notes, fmt.Sprintf("the fold computes with decimals, which are rounded: %s has %s. Amounts that are integers in the smallest unit are exact", r.roundedIn, r.rounded))
+		note := fmt.Sprintf("the fold computes a number that is not exact: %s has %s", r.roundedIn, r.rounded)
+		if r.fold.Numbers() == firn.DecimalNumbers {
+			note += ". If it is an amount, round it in the rule, as in (.total / 3 | round(2))"
+		}
+		notes = append(notes, note)
 	}
-	return notes
+	return slices.Concat(notes, r.doubts.notes(), ProgramNotes(firn.FoldDefinition, r.fold.Name(), r.fold.Numbers(), r.fold.Programs()))
 }
 
 // unmetNote names the types that have a rule and no events: they may be misspelt.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"slices"
 	"sync/atomic"
 
 	"github.com/firndb/firn"
@@ -20,7 +21,14 @@ type UpcasterReport struct {
 
 // Upcaster tries an upcaster together with those that are in force, in place of the one
 // that has its name.
-func Upcaster(ctx context.Context, store Store, u *upcaster.Definition, inForce []firn.Definition, o Options) (*UpcasterReport, error) {
+func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.Definition, o Options) (*UpcasterReport, error) {
+	u, err := upcaster.Parse(source)
+	if err != nil {
+		return nil, err
+	}
+	if u, err = upcaster.ParseWith(source, numbersOf(inForce, u.Name)); err != nil {
+		return nil, err
+	}
 	all, category, notes := withUpcaster(inForce, u)
 	registry, err := upcaster.NewRegistry(all...)
 	if err != nil {
@@ -31,7 +39,8 @@ func Upcaster(ctx context.Context, store Store, u *upcaster.Definition, inForce 
 	if o.Progress != nil {
 		options.Progress = func(uint64) { o.Progress(reader.done.Load(), uint64(o.Head)) }
 	}
-	report, err := upcaster.Check(ctx, registry, options, reader.ranges(ctx, rangeMin, o.Workers)...)
+	var doubts doubts
+	report, err := upcaster.Check(doubts.watch(ctx), registry, options, reader.ranges(ctx, rangeMin, o.Workers)...)
 	if err != nil {
 		return nil, err
 	}
@@ -49,6 +58,7 @@ func Upcaster(ctx context.Context, store Store, u *upcaster.Definition, inForce 
 	case report.Changed == 0 && report.Failed == 0 && len(u.Types()) > 0:
 		notes = append(notes, unchangedNote(report.Events))
 	}
+	notes = slices.Concat(notes, doubts.notes(), ProgramNotes(firn.UpcasterDefinition, u.Name, u.Numbers, u.Programs()))
 	return &UpcasterReport{Report: report, Erasure: erasure, Groups: affectedGroups(groups, u), Notes: append(notes, erasure.Notes...)}, nil
 }
 
@@ -58,7 +68,7 @@ func Upcaster(ctx context.Context, store Store, u *upcaster.Definition, inForce 
 func withUpcaster(inForce []firn.Definition, u *upcaster.Definition) (all []*upcaster.Definition, category string, notes []string) {
 	all, category = []*upcaster.Definition{u}, u.Category
 	for _, d := range inForce {
-		other, err := upcaster.Parse(d.Source)
+		other, err := upcaster.ParseWith(d.Source, d.Numbers)
 		switch replaced := d.Name == u.Name; {
 		case !replaced && err != nil:
 			notes = append(notes, fmt.Sprintf("the upcaster %s, which is in force, cannot be read, and is left out here: %v", d.Name, err))

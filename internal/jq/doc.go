@@ -24,8 +24,9 @@
 // a caller which members of a variable it has to build.
 //
 // Numbers in the input keep their text (100.10, 1e2, twenty digits), as long as
-// nothing is computed with them. Computed numbers are jq's: integers of up to
-// 4,096 bits, else float64.
+// nothing is computed with them. Computed numbers are integers of up to 4,096 bits, else float64.
+// With decimal numbers, package decimal computes the latter (arithmetic.go), and amounts in strings
+// are checked (amounts.go). Binary numbers are gojq's. Snapshots depend on the results of both.
 //
 // A Program is safe for concurrent use. It never changes a value that it was
 // given, so inputs can be shared. Values have the types that [Decode] returns:

@@ -8,6 +8,8 @@ const (
 	shallow   = "__shallow"  // it copies the value's first level: pay for that
 	deep      = "__deep"     // it walks the whole value
 	ordered   = "__ordered"  // it sorts the value's parts
+	least     = "__least"    // likewise, to find the first
+	greatest  = "__greatest" // or the last
 	exploded  = "__exploded" // it makes a value of each character
 	numeral   = "__numeral"  // it reads a number
 	elsewhere = "="          // the prelude's definition, or the Go function, that has this name with __ before it
@@ -26,7 +28,9 @@ var functions = table(map[string]string{
 		gmtime/0 mktime/0 todate/0 fromdate/0 todateiso8601/0 fromdateiso8601/0`,
 	shallow:  `keys/0 reverse/0 implode/0 ascii_downcase/0 ascii_upcase/0`,
 	deep:     `tojson/0 tostring/0 flatten/0 flatten/1 format/1`,
-	ordered:  `sort/0 unique/0 min/0 max/0`,
+	ordered:  `sort/0 unique/0`,
+	least:    `min/0`,
+	greatest: `max/0`,
 	numeral:  `tonumber/0`,
 	exploded: `explode/0 split/1`,
 	elsewhere: `path/1 getpath/1 setpath/2 delpaths/1 del/1 pick/1 paths/0 paths/1 map/1 map_values/1 recurse/0 add/0 add/1 join/1
@@ -34,6 +38,15 @@ var functions = table(map[string]string{
 		sort_by/1 group_by/1 unique_by/1 min_by/1 max_by/1 bsearch/1 contains/1 inside/1 indices/1 index/1 rindex/1 fromjson/0 strftime/1 strptime/1
 		match/1 match/2 test/1 test/2 capture/1 capture/2 scan/1 scan/2 splits/1 splits/2 split/2 sub/2 sub/3 gsub/2 gsub/3`,
 })
+
+// withDecimals overrides functions in a program with decimal numbers.
+var withDecimals = table(map[string]string{
+	elsewhere: `round/0 round/1 floor/0 ceil/0 trunc/0 fmod/2 range/2 range/3 pow/2 exp/0 exp2/0 exp10/0 log/0 log2/0 log10/0`,
+})
+
+// unportable are the functions of Go's package math whose last digit may depend on the processor.
+var unportable = strings.Fields(`pow exp exp2 exp10 expm1 log log2 log10 log1p cbrt hypot gamma lgamma tgamma
+	sin cos tan asin acos atan atan2 sinh cosh tanh asinh acosh atanh`)
 
 func table(lists map[string]string) map[string]string {
 	all := map[string]string{}

@@ -67,7 +67,7 @@ var hostile = map[string]string{
 	`("[]," * 1000000) as $x | [range(1e6) | "[\($x)1]" | fromjson]`:             bounded,
 	`("[" * 1000000) | fromjson`:                                                 bounded,
 	`("1" * 100000) | "[\(.)]" | fromjson`:                                       bounded,
-	`("1" * 100000) | tonumber`:                                                  bounded,
+	`("0" * 100000) | tonumber`:                                                  bounded,
 	`[range(1e6) | 0 | strftime("%1024Y" * 10000)]`:                              bounded,
 	`[range(1e5) | 0 | strftime("%1024Y" * 100)]`:                                bounded,
 	`[limit(200000; repeat("x"))] | tojson | [.] | add * 4 | [., ., ., .] | add`: bounded,

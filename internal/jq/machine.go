@@ -20,10 +20,14 @@ type machine struct {
 	code     *gojq.Code
 	shortcut shortcut
 	patterns map[patternKey]*pattern
+	decimal  bool
+	columns  Columns
 
 	// of one run
 	ctx      context.Context
 	deadline time.Time
+	input    any
+	joins    map[stringID]join
 	steps    int
 	unpaid   int   // steps that searches may still take for nothing; see findNext
 	stopped  error // why the run must end; nothing in the program can catch it
@@ -34,7 +38,7 @@ var closed = make(chan struct{})
 func init() { close(closed) }
 
 func newMachine(p *Program) (*machine, error) {
-	m := &machine{shortcut: p.shortcut, patterns: map[patternKey]*pattern{}}
+	m := &machine{shortcut: p.shortcut, decimal: p.decimal, columns: p.columns, patterns: map[patternKey]*pattern{}}
 	code, err := gojq.Compile(p.query, append(m.functions(), gojq.WithVariables(p.variables))...)
 	m.code = code
 	return m, err
@@ -50,7 +54,8 @@ type finisher func(m *machine, output any) (any, error)
 
 func (m *machine) run(ctx context.Context, input any, values []any, finish finisher) (any, error) {
 	m.ctx, m.deadline, m.steps, m.unpaid, m.stopped = ctx, time.Now().Add(TimeMax), StepsMax, unpaidMax, nil
-	defer func() { m.ctx = nil }()
+	m.input = input
+	defer func() { m.ctx, m.input, m.joins = nil, nil, nil }()
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -90,6 +95,9 @@ func (m *machine) run(ctx context.Context, input any, values []any, finish finis
 // settled checks the size of a result, and returns it as it would be read after it was written.
 func (m *machine) settled(result any) (any, error) {
 	if err := m.deep(result); err != nil {
+		return nil, err
+	}
+	if err := m.checkJoins(result); err != nil {
 		return nil, err
 	}
 	if report, ok := m.ctx.Value(roundedKey{}).(func(string)); ok {

@@ -14,6 +14,9 @@ func (m *machine) comparisons() []gojq.CompilerOption {
 			if err := m.compared(args[0], args[1]); err != nil {
 				return err
 			}
+			if err := m.checkOrder(args[0], args[1], holds); err != nil {
+				return err
+			}
 			return holds(gojq.Compare(args[0], args[1]))
 		})
 	}

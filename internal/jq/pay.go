@@ -31,7 +31,21 @@ func (m *machine) functions() []gojq.CompilerOption {
 	pays("__each", 0, func(v any, _ []any) error { return m.each(v) })
 	pays("__enter", 1, func(_ any, args []any) error { return m.pay(args[0].(int)) })
 	pays("__exploded", 0, func(v any, _ []any) error { return m.exploded(v) })
-	pays("__numeral", 0, func(v any, _ []any) error { return numeralFits(v) })
+	pays("__numeral", 0, func(v any, _ []any) error {
+		if err := m.checkConverted(v); err != nil {
+			return err
+		}
+		return numeralFits(v)
+	})
+	pays("__parsed", 0, func(v any, _ []any) error {
+		if err := m.checkConverted(v); err != nil {
+			return err
+		}
+		return m.exploded(v)
+	})
+	pays("__least", 0, func(v any, _ []any) error { return m.checkExtreme(v, -1) })
+	pays("__greatest", 0, func(v any, _ []any) error { return m.checkExtreme(v, 1) })
+	pays(barrier, 0, func(any, []any) error { return nil })
 	pays("__key", 0, func(v any, _ []any) error { return keyFits(v) })
 	pays("__place", 0, func(v any, _ []any) error { return m.place(v) })
 	pays("__format", 0, func(v any, _ []any) error { return m.format(v) })
@@ -51,6 +65,8 @@ func (m *machine) functions() []gojq.CompilerOption {
 		return v
 	})
 	all = append(all, m.comparisons()...)
+	all = append(all, m.arithmetic()...)
+	all = append(all, m.decimalFunctions()...)
 	all = append(all, m.updates()...)
 	all = append(all, m.matches()...)
 	add("__plain", 2, 2, func(_ any, args []any) any { return m.plain(args[0], args[1]) })

@@ -6,9 +6,9 @@
 #
 # In a binary operator the right side is the outer loop, as in jq.
 
-def __minus(l; r): r as $r | l as $l | __apart($l; $r) | _subtract($l; $r) | __shallow;
-def __times(l; r): r as $r | l as $l | if __plain($l; $r) then _multiply($l; $r) | __shallow else __merged($l; $r) end;
-def __over(l; r): r as $r | l as $l | ($l | __exploded) as $l | _divide($l; $r);
+def __minus(l; r): r as $r | l as $l | __apart($l; $r) | __subtract($l; $r) | __shallow;
+def __times(l; r): r as $r | l as $l | if __plain($l; $r) then __multiply($l; $r) | __shallow else __merged($l; $r) end;
+def __over(l; r): r as $r | l as $l | ($l | __exploded) as $l | __divide($l; $r);
 
 def __assign(p; v): v as $v | __owner as $o | reduce path(p) as $q (.; __set($q; $v; $o));
 def __modify(p; f):
@@ -16,7 +16,7 @@ def __modify(p; f):
   reduce path(p) as $q (.;
     label $out | ((getpath($q) | __lent($o) | f) as $v | __set($q; $v; $o) | ., break $out), __later($q; $o)) |
   __delete($o);
-def __modify_plus(p; v): v as $v | __modify(p; . + $v);
+def __modify_plus(p; v): v as $v | __modify(p; __accumulate(.; $v) | __shallow);
 def __modify_minus(p; v): v as $v | __modify(p; __minus(.; $v));
 def __modify_times(p; v): v as $v | __modify(p; __times(.; $v));
 def __modify_over(p; v): v as $v | __modify(p; __over(.; $v));
@@ -35,7 +35,8 @@ def __map_values(f): __modify(.[]; f);
 def __recurse: recurse(.[]?);
 def __paths: __path(__recurse) | select(length > 0);
 def __paths(f): __path(__recurse | select(f)) | select(length > 0);
-def __add: __summed | add | __shallow;
+def __concat: __summed | add | __shallow;
+def __add: __summed | __total | __shallow;
 def __add(f): [f] | __add;
 def __join(s): s as $s | __joined($s) | join($s);
 def __any: any(.[]; .);
@@ -47,7 +48,7 @@ def __in(src; s): any(src == s; .);
 def __nth($n): .[$n | __key];
 def __to_entries: [(__shallow | keys)[] as $k | {key: $k, value: .[$k]}];
 def __from_entries: [.[] | {
-  (.key // .Key // .name // .Name): if has("value") then .value else .Value end}] | __add // {};
+  (.key // .Key // .name // .Name): if has("value") then .value else .Value end}] | __concat // {};
 def __with_entries(f): __to_entries | [.[] | f] | __from_entries;
 def __walk(f):
   def w: if type == "array" then __map(w) elif type == "object" then __map_values(w) end | f;
@@ -67,7 +68,10 @@ def __inside(x): x as $x | __product($x) | inside($x);
 def __indices(x): x as $x | __product($x) | indices($x);
 def __index(x): x as $x | __product($x) | index($x);
 def __rindex(x): x as $x | __product($x) | rindex($x);
-def __fromjson: __exploded | fromjson | __deep;
+def __fromjson: __parsed | fromjson | __deep;
+
+def __range($from; $to; $by): __steps($from; $to; $by);
+def __range($from; $to): __steps($from; $to; 1);
 
 def __strftime(f): f as $f | ($f | __format) as $f | strftime($f);
 def __strptime(f): f as $f | __shallow | ($f | __zoneless) as $f | strptime($f);
@@ -89,7 +93,7 @@ def __sub($re; str; $flags):
   [$pieces[] | [.before, (.captures | str)]] as $edits |
   (reduce $edits[] as $e (0; if ($e | length - 1) > . then $e | length - 1 end)) as $n |
   if $n == 0 then $in
-  else range($n) as $k | ([$edits[] | select(length > $k + 1) | .[0], .[$k + 1]] | __add) + $tail
+  else range($n) as $k | ([$edits[] | select(length > $k + 1) | .[0], .[$k + 1]] | __concat) + $tail
   end;
 def __sub($re; str): __sub($re; str; null);
 def __gsub($re; str; $flags): __sub($re; str; $flags + "g");

@@ -21,21 +21,32 @@ const Version = "gojq v0.12.20, firn 1"
 // Program is an expression that was found good. It may be run by many
 // goroutines at once.
 type Program struct {
+	compiled
+	columns Columns
+
+	machines sync.Pool // of *machine: a gojq.Code is run by one goroutine at a time, see machine
+}
+
+type compiled struct {
 	text      string
 	query     *gojq.Query // rewritten
 	variables []string
 	uses      map[string]bool
 	reach     map[string]*Reach // by variable
 	shortcut  shortcut          // nil if it has none
-
-	machines sync.Pool // of *machine: a gojq.Code is run by one goroutine at a time, see machine
+	decimal   bool
+	notes     []string
 }
 
-// Compile compiles an expression. The variables' names are given with their $,
-// in the order in which Run takes their values. The error is an ErrInvalid that
-// names the expression.
+// Compile compiles an expression with decimal numbers. The variables' names are given with their $,
+// in the order in which Run takes their values. The error is an ErrInvalid that names the expression.
 func Compile(text string, variables ...string) (*Program, error) {
-	p := &Program{text: text, variables: variables}
+	return CompileWith(firn.DecimalNumbers, text, variables...)
+}
+
+// CompileWith is like Compile. Unless the numbers are decimal, the program computes as gojq does.
+func CompileWith(numbers firn.Numbers, text string, variables ...string) (*Program, error) {
+	p := &Program{compiled: compiled{text: text, variables: variables, decimal: numbers == firn.DecimalNumbers}}
 	if len(text) > ExpressionBytes {
 		return nil, p.invalid(fmt.Errorf("it has %d bytes; at most %d are allowed", len(text), ExpressionBytes))
 	}
@@ -51,11 +62,11 @@ func Compile(text string, variables ...string) (*Program, error) {
 	for _, name := range variables {
 		p.reach[name] = &Reach{}
 	}
-	r := rewriter{uses: map[string]bool{}, reach: p.reach}
+	r := rewriter{decimal: p.decimal, uses: map[string]bool{}, reach: p.reach}
 	if err := r.program(query); err != nil {
 		return nil, p.invalid(err)
 	}
-	p.query, p.uses = query, r.uses
+	p.query, p.uses, p.notes = query, r.uses, r.notes
 	m, err := newMachine(p)
 	if err != nil {
 		return nil, p.invalid(err)
@@ -66,6 +77,31 @@ func Compile(text string, variables ...string) (*Program, error) {
 
 // String returns the expression as it was written.
 func (p *Program) String() string { return p.text }
+
+// Variant names what decides the program's results besides its text and [Version]. It is empty
+// for binary numbers, so that the hashes of earlier releases stay.
+func (p *Program) Variant() (variant string) {
+	if p.decimal {
+		variant += ", decimal"
+	}
+	if p.columns != nil {
+		variant += ", columns"
+	}
+	return variant
+}
+
+// ForColumns returns the same program for a view. See [Columns].
+func (p *Program) ForColumns(columns Columns) *Program {
+	return &Program{compiled: p.compiled, columns: columns}
+}
+
+// Notes says what in the expression may give wrong results, in sentences.
+func (p *Program) Notes() (notes []string) {
+	for _, note := range p.notes {
+		notes = append(notes, "in "+p.quoted()+", "+note)
+	}
+	return notes
+}
 
 // Uses reports whether the expression mentions a variable. Where it does not,
 // any value may be given for it.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -159,6 +160,11 @@ func TestFails(t *testing.T) {
 // TestLikeLibrary compares what rewritten expressions compute with what gojq
 // computes from them as they stand.
 func TestLikeLibrary(t *testing.T) {
+	likeLibrary(t, firn.BinaryNumbers)
+	likeLibrary(t, firn.DecimalNumbers, "0.1 + 0.2", "range(0; 1; 0.3)")
+}
+
+func likeLibrary(t *testing.T, numbers firn.Numbers, except ...string) {
 	text, err := os.ReadFile("testdata/like-library.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -166,13 +172,14 @@ func TestLikeLibrary(t *testing.T) {
 	n := 0
 	for line := range strings.Lines(string(text)) {
 		line = strings.TrimSpace(line)
-		if line == "" || strings.HasPrefix(line, "#") {
+		differs := slices.ContainsFunc(except, func(part string) bool { return strings.Contains(line, part) })
+		if line == "" || strings.HasPrefix(line, "#") || differs {
 			continue
 		}
 		n++
 		input, expression, _ := strings.Cut(line, " | ")
 		got := outcome(func() (any, error) {
-			p, err := jq.Compile("["+expression+"]", "$event")
+			p, err := jq.CompileWith(numbers, "["+expression+"]", "$event")
 			if err != nil {
 				return nil, err
 			}
@@ -277,7 +284,7 @@ func TestRounded(t *testing.T) {
 		"-(.a + .b)":     "-0.30000000000000004",
 		"1e300 * 1e300, nan | numbers | select(isnan | not)": "",
 	} {
-		p, err := jq.Compile(expression)
+		p, err := jq.CompileWith(firn.BinaryNumbers, expression)
 		if err != nil {
 			t.Fatal(err)
 		}

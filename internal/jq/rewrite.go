@@ -23,7 +23,9 @@ import (
 // What pays returns its input itself, which gojq's paths let pass: path(.[]),
 // .[] |= f and del(.[]) still work.
 type rewriter struct {
-	prelude bool // rewriting the prelude, which may call anything
+	prelude bool     // rewriting the prelude, which may call anything
+	decimal bool     // the program has decimal numbers
+	notes   []string // see Program.Notes
 	scope   []string
 	uses    map[string]bool // names of variables, and of functions with __, by name/arity
 	parts   int             // of the function being rewritten, without those within it
@@ -111,8 +113,15 @@ func (r *rewriter) query(q *gojq.Query) error {
 	if name, ok := operators[q.Op]; ok {
 		return r.operator(q, name)
 	}
+	isPipe := q.Op == gojq.OpPipe && len(q.Patterns) == 0
+	if isPipe && !r.decimal && miscompiled(q) {
+		r.note("the value of `%.60s` is not used after the |, and the jq library may then give a wrong result; write `… as $name |`, or switch to decimal numbers", q.Left)
+	}
 	if err := r.query(q.Left); err != nil {
 		return err
+	}
+	if isPipe && r.decimal {
+		q.Left = pipe(q.Left, r.call(barrier))
 	}
 	for _, p := range q.Patterns {
 		if err := r.pattern(p); err != nil {
@@ -122,8 +131,8 @@ func (r *rewriter) query(q *gojq.Query) error {
 	return r.queryIn(q.Right)
 }
 
-// operators are the binary operators that become calls. What has no name is
-// left to gojq, and pays for its result.
+// operators are the binary operators that become calls. For those without a name see
+// arithmetic; they pay for their result.
 var operators = map[gojq.Operator]string{
 	gojq.OpAdd: "", gojq.OpMod: "", gojq.OpSub: "__minus", gojq.OpMul: "__times", gojq.OpDiv: "__over",
 	gojq.OpEq: "__eq", gojq.OpNe: "__ne", gojq.OpLt: "__lt", gojq.OpLe: "__le", gojq.OpGt: "__gt", gojq.OpGe: "__ge",
@@ -143,12 +152,30 @@ func (r *rewriter) operator(q *gojq.Query, name string) error {
 		return err
 	}
 	if name == "" {
-		sum := &gojq.Query{Op: q.Op, Left: left, Right: right}
-		q.Op, q.Left, q.Right = gojq.OpPipe, sum, r.call(shallow)
+		q.Op, q.Left, q.Right = gojq.OpPipe, r.arithmetic(q.Op, left, right), r.call(shallow)
 		return nil
 	}
 	q.Term, q.Left, q.Right, q.Op = r.call(name, left, right).Term, nil, nil, 0
 	return nil
+}
+
+// arithmetic returns left + right, or left % right.
+func (r *rewriter) arithmetic(op gojq.Operator, left, right *gojq.Query) *gojq.Query {
+	switch {
+	case op == gojq.OpMod:
+		return r.call("__modulo", left, right)
+	case r.prelude: // it adds only integers, and text that is meant as text
+		return &gojq.Query{Op: op, Left: left, Right: right}
+	case left.Term != nil && left.Term.Type == gojq.TermTypeIdentity && len(left.Term.SuffixList) == 0:
+		return r.call("__accumulate", left, right)
+	}
+	return r.call("__plus", left, right)
+}
+
+func (r *rewriter) note(format string, args ...any) {
+	if note := fmt.Sprintf(format, args...); !slices.Contains(r.notes, note) {
+		r.notes = append(r.notes, note)
+	}
 }
 
 // call is a call of one of the prelude's functions.

@@ -237,7 +237,14 @@ func (r *rewriter) function(t **gojq.Term) (err error) {
 		return nil
 	}
 	how, known := functions[called]
+	if r.decimal && withDecimals[called] != "" {
+		how, known = withDecimals[called], true
+	} else if slices.Contains(unportable, f.Name) {
+		r.note("the last digit of %s may differ between processors, and so between nodes; round its result", f.Name)
+	}
 	switch {
+	case !known && withDecimals[called] != "":
+		return fmt.Errorf("%s(…) needs decimal numbers, and this definition has binary ones; add the line \"numbers: decimal\"", f.Name)
 	case off[f.Name] != "":
 		return fmt.Errorf("%s is off: %s", f.Name, off[f.Name])
 	case !known:

@@ -73,9 +73,8 @@ func (s *shortener) query(q *gojq.Query) shortcut {
 	return s.none()
 }
 
-// pipe avoids a fault of gojq's optimizeCodeOps: if a branch is followed by something that
-// ignores its input, a value can stay on the stack, and ((true or false) | 1) + 2 adds true.
-// Results must not change within a Version, so only an update or an if may follow a branch here.
+// pipe avoids the fault in miscompiled.go. The results of binary programs must not change, so only
+// an update or an if may follow a branch here.
 func (s *shortener) pipe(left, right *gojq.Query) shortcut {
 	before := s.forks
 	first := s.query(left)

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/firndb/firn"
 )
 
 // generator makes random expressions and values that often fit each other.
@@ -61,7 +63,12 @@ type tally struct{ shortcuts, parts int }
 // compareWithLibrary holds that a program gives the same result or error with its shortcut and
 // with only its reach of $v, as gojq does with all of $v, and that the shortcut pays no less.
 func (n *tally) compareWithLibrary(t *testing.T, expression, input, variable string) {
-	p, err := Compile(expression, "$v")
+	n.compareWith(t, firn.DecimalNumbers, expression, input, variable)
+	new(tally).compareWith(t, firn.BinaryNumbers, expression, input, variable)
+}
+
+func (n *tally) compareWith(t *testing.T, numbers firn.Numbers, expression, input, variable string) {
+	p, err := CompileWith(numbers, expression, "$v")
 	in, inErr := decodeSlowly([]byte(input))
 	all, allErr := decodeSlowly([]byte(variable))
 	if err != nil || inErr != nil || allErr != nil {

@@ -4,8 +4,6 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/itchyny/gojq"
 )
@@ -36,7 +34,7 @@ func truthy(v any) bool { return v != nil && v != false }
 
 func comparison(holds func(int) bool) operation {
 	return func(m *machine, l, r any) (any, bool) {
-		if m.compared(l, r) != nil {
+		if m.compared(l, r) != nil || misordered(l, r, holds) {
 			return nil, false
 		}
 		return holds(gojq.Compare(l, r)), true
@@ -149,9 +147,9 @@ func (m *machine) plus(l, r any) (any, bool) {
 			return a.value(), ok
 		}
 		b, also := numberOf(r)
-		return a.plus(b).value(), ok && also
+		return m.sum(a, b), ok && also
 	case string:
-		if r, ok := r.(string); ok {
+		if r, ok := r.(string); ok && !m.joinsAmounts(l, r) {
 			sum = l + r
 		}
 	case []any:
@@ -167,49 +165,15 @@ func (m *machine) plus(l, r any) (any, bool) {
 	return sum, m.shallow(sum) == nil
 }
 
-func (*machine) minus(l, r any) (any, bool) {
+func (m *machine) minus(l, r any) (any, bool) {
 	a, ok := numberOf(l)
 	b, also := numberOf(r)
-	return a.plus(number{-b.integer, -b.float, b.isFloat}).value(), ok && also
+	return m.sum(a, number{-b.integer, -b.float, b.isFloat}), ok && also
 }
 
-// number is a number as gojq computes with it.
-type number struct {
-	integer int64   // unless isFloat
-	float   float64 // in both cases
-	isFloat bool
-}
-
-// integerBits is so few that a sum of two integers cannot overflow.
-const integerBits = 63
-
-func parseNumber(text string) (number, bool) {
-	if strings.ContainsAny(text, ".eE") {
-		f, err := strconv.ParseFloat(text, 64)
-		return number{float: f, isFloat: true}, err == nil
+func (m *machine) sum(a, b number) any {
+	if a.isFloat || b.isFloat {
+		return m.fractions(addition)(a.float, b.float)
 	}
-	i, err := strconv.ParseInt(text, 10, integerBits)
-	return number{integer: i, float: float64(i)}, err == nil
-}
-
-func numberOf(v any) (number, bool) {
-	switch v := v.(type) {
-	case json.Number:
-		return parseNumber(string(v))
-	case float64:
-		return number{float: v, isFloat: true}, true
-	}
-	return number{}, false
-}
-
-func (a number) plus(b number) number {
-	return number{a.integer + b.integer, a.float + b.float, a.isFloat || b.isFloat}
-}
-
-// value returns an integer as text already, so that settle need not copy the object around it.
-func (a number) value() any {
-	if a.isFloat {
-		return a.float
-	}
-	return json.Number(strconv.FormatInt(a.integer, 10))
+	return number{integer: a.integer + b.integer}.value()
 }

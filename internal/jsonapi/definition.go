@@ -14,6 +14,7 @@ type Definition struct {
 	Time     time.Time     `json:"time"`
 	Actor    string        `json:"actor,omitzero"`
 	Source   string        `json:"source"`
+	Numbers  firn.Numbers  `json:"numbers,omitzero"`
 
 	Affected *Affected `json:"affected,omitzero"` // in the answer to a change of an upcaster
 }
@@ -46,8 +47,10 @@ type DefinitionList struct {
 
 // DefineRequest is the body of PUT /v1/definitions/{kind}/{name}.
 type DefineRequest struct {
-	Source string      `json:"source"`
-	Expect Expectation `json:"expect,omitzero"`
+	Source  string       `json:"source"`
+	Expect  Expectation  `json:"expect,omitzero"`
+	Numbers firn.Numbers `json:"numbers,omitzero"`
+	Force   bool         `json:"force,omitzero"`
 }
 
 // CheckRequest asks for the dry run of a fold or an upcaster.

@@ -70,6 +70,23 @@ func usesVersion4(t *testing.T, db *client.Client) {
 	if want := fmt.Sprintf(`{"sold":%d}`, state.Revision+1); err != nil || state.Partial || string(state.State) != want {
 		t.Errorf("the state of scavenged events is %s (partial: %t, %v), want %s", state.State, state.Partial, err, want)
 	}
+	keepsBinaryNumbers(t, db)
+}
+
+// keepsBinaryNumbers shows that the release's fold, whose snapshot is needed, is not switched.
+func keepsBinaryNumbers(t *testing.T, db *client.Client) {
+	t.Helper()
+	versions, err := db.DefinitionVersions(t.Context(), firn.FoldDefinition, "stock")
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := versions[0]
+	if again, err := db.Define(t.Context(), d.Class, d.Name, d.Source, firn.Any); err != nil || again.Numbers != firn.BinaryNumbers {
+		t.Errorf("defined again, the fold has %q numbers: %v", again.Numbers, err)
+	}
+	if _, err := db.Define(t.Context(), d.Class, d.Name, append(d.Source, "numbers: decimal"...), firn.Any); !errors.Is(err, firn.ErrConflict) {
+		t.Errorf("switching the fold: %v, want a conflict", err)
+	}
 }
 
 func verifyArchive(t *testing.T, db *client.Client) {

@@ -6,17 +6,21 @@ import (
 	"github.com/firndb/firn"
 )
 
+// FeatureNumbers says that a node knows the options of Define.
+const FeatureNumbers = "numbers"
+
 // Define sets the definition of a name; the answer is Defined. An empty source
 // ends the definition. The id becomes that of the event that records it. A
 // retry with the same id changes nothing more.
 //
-//	[class uint, name str, id, expectation, source bin]
+//	[class uint, name str, id, expectation, source bin, numbers str, force bool]
 type Define struct {
-	Class  firn.DefinitionClass
-	Name   string
-	ID     firn.ID
-	Expect firn.Expectation // of the definition's version
-	Source []byte
+	Class   firn.DefinitionClass
+	Name    string
+	ID      firn.ID
+	Expect  firn.Expectation // of the definition's version
+	Source  []byte
+	Options firn.DefineOptions // left out if zero; needs FeatureNumbers
 }
 
 func (*Define) Kind() Kind { return KindDefine }
@@ -24,12 +28,20 @@ func (*Define) Kind() Kind { return KindDefine }
 func (m *Define) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Define) fields(c *codec) {
-	later := c.begin(5)
+	later := c.beginWith(5, 2*oneIf(m.Options != firn.DefineOptions{}))
 	c.class(&m.Class)
 	c.string(&m.Name)
 	c.definitionID(&m.ID)
 	c.expectation(&m.Expect)
 	c.bin(&m.Source)
+	if later > 0 {
+		c.string((*string)(&m.Options.Numbers))
+		later--
+	}
+	if later > 0 {
+		c.bool(&m.Options.Force)
+		later--
+	}
 	c.end(later)
 }
 
@@ -46,7 +58,7 @@ func (c *codec) definitionID(id *firn.ID) {
 
 // Defined answers Define.
 //
-//	[class uint, name str, version uint, position uint, time, actor str, source bin]
+//	[class uint, name str, version uint, position uint, time, actor str, source bin, numbers str]
 type Defined struct{ Definition firn.Definition }
 
 func (*Defined) Kind() Kind { return KindDefined }
@@ -58,7 +70,7 @@ func (m *Defined) fields(c *codec) {
 }
 
 func (c *codec) definition(d *firn.Definition) {
-	later := c.begin(7)
+	later := c.beginWith(7, oneIf(d.Numbers != ""))
 	c.class(&d.Class)
 	c.string(&d.Name)
 	c.uint(&d.Version)
@@ -66,5 +78,9 @@ func (c *codec) definition(d *firn.Definition) {
 	c.time(&d.Time)
 	c.string(&d.Actor)
 	c.bin(&d.Source)
+	if later > 0 {
+		c.string((*string)(&d.Numbers))
+		later--
+	}
 	c.end(later)
 }

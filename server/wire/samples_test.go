@@ -264,6 +264,8 @@ func samples() []sample {
 		{"loaded", 96, &wire.Loaded{Version: someFold, Revision: 120, Position: 70003, Open: true, Snapshot: &firn.Snapshot{Fold: "cart", Revision: 99, Partial: true, State: []byte(`{"items":[]}`)}}},
 		{"loaded-nothing", 96, &wire.Loaded{Position: 70003, Partial: true}},
 		{"define", 98, &wire.Define{Class: firn.FoldDefinition, Name: "cart", ID: someID, Expect: firn.At(2), Source: []byte("fold: cart\n")}},
+		{"define-numbers", 98, &wire.Define{Class: firn.FoldDefinition, Name: "cart", ID: someID, Source: []byte("fold: cart\n"), Options: firn.DefineOptions{Numbers: firn.DecimalNumbers, Force: true}}},
+		{"defined-numbers", 98, &wire.Defined{Definition: firn.Definition{Class: firn.FoldDefinition, Name: "cart", Version: 1, Time: someDefinition.Time, Source: []byte("fold: cart\n"), Numbers: firn.DecimalNumbers}}},
 		{"defined", 98, &wire.Defined{Definition: someDefinition}},
 		{"definitions", 99, &wire.Definitions{Class: firn.UpcasterDefinition, At: firn.PositionPoint(17), Consistency: firn.Consistency{Local: true}, Credit: 2 << 20}},
 		{"definitions-of-one", 99, &wire.Definitions{Class: firn.FoldDefinition, VersionsOf: "cart"}},

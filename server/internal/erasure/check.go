@@ -36,7 +36,7 @@ func (t *target) newCheck(resumed bool, attempt *check) *check {
 
 // registry returns nil if the upcasters cannot be run. That is a finding, and no reason to keep values.
 func (t *target) registry() *upcaster.Registry {
-	all, err := parseUpcasters(t.upcasters, upcaster.Parse)
+	all, err := parseUpcasters(t.upcasters, upcaster.ParseWith)
 	if err != nil {
 		return nil
 	}

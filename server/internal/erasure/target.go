@@ -56,7 +56,7 @@ func newTarget(e *engine.Engine, of *firn.Erasure) (*target, error) {
 	if t.subject == "" {
 		return t, nil
 	}
-	upcasters, err := parseUpcasters(defined, upcaster.ParseOutline)
+	upcasters, err := parseUpcasters(defined, func(text []byte, _ firn.Numbers) (*upcaster.Definition, error) { return upcaster.ParseOutline(text) })
 	if err != nil {
 		return nil, err
 	}
@@ -105,12 +105,15 @@ func (l *Ledger) target(ctx context.Context, of *firn.Erasure) (*target, error) 
 	})
 }
 
-func parseUpcasters(defined []engine.Definition, parse func([]byte) (*upcaster.Definition, error)) (all []*upcaster.Definition, err error) {
+func parseUpcasters(defined []engine.Definition, parse func([]byte, firn.Numbers) (*upcaster.Definition, error)) (all []*upcaster.Definition, err error) {
 	for _, v := range defined {
-		var body struct{ Source string }
+		var body struct {
+			Source  string
+			Numbers firn.Numbers
+		}
 		var d *upcaster.Definition
 		if err = json.Unmarshal(v.Body, &body); err == nil {
-			d, err = parse([]byte(body.Source))
+			d, err = parse([]byte(body.Source), body.Numbers)
 		}
 		if err != nil {
 			return nil, firn.Errorf(firn.ErrProgram, "the upcaster %s cannot be read, and may declare personal fields; define it again, or delete it: %v", v.Name, err)

@@ -32,7 +32,7 @@ func (s users) Enable(ctx context.Context, m *userspb.UserReq) (*pb.Empty, error
 
 func (s users) define(ctx context.Context, m *userspb.UserReq, source []byte) (*pb.Empty, error) {
 	name := m.Options.GetLoginName()
-	_, err := s.guard.Define(ctx, firn.NewID(), firn.UserDefinition, name, source, firn.Exists)
+	_, err := s.guard.Define(ctx, firn.NewID(), firn.UserDefinition, name, source, firn.Exists, firn.DefineOptions{})
 	if errors.Is(err, firn.ErrNotFound) {
 		err = userNotFound(name)
 	}

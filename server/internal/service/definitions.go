@@ -14,8 +14,16 @@ import (
 
 // source is the form of a definition's text in the log, where bodies are JSON.
 type source struct {
-	Source  string `json:"source"`
-	Rebuild string `json:"rebuild,omitempty"` // of a view: the id of the last request to rebuild it
+	Source  string       `json:"source"`
+	Rebuild string       `json:"rebuild,omitempty"` // of a view: the id of the last request to rebuild it
+	Numbers firn.Numbers `json:"numbers,omitempty"` // of a fold or an upcaster; "": binary
+}
+
+// bodyOf returns what a definition stores. If that is damaged the source is empty, which its parser
+// then reports.
+func bodyOf(d *engine.Definition) (body source) {
+	_ = json.Unmarshal(d.Body, &body)
+	return body
 }
 
 // definitionChange says which definition is to change.
@@ -24,6 +32,7 @@ type definitionChange struct {
 	class  firn.DefinitionClass
 	name   string
 	expect firn.Expectation
+	firn.DefineOptions
 
 	rebuild bool // of a view
 }
@@ -43,6 +52,9 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 	}
 	if id.IsZero() {
 		return none, firn.Errorf(firn.ErrInvalid, "a change of the %s %.140q has no id", class, name)
+	}
+	if change.Numbers != "" && !hasNumbers(class) {
+		return none, firn.Errorf(firn.ErrInvalid, "only a fold or an upcaster takes numbers beside its text; leave them out for the %s %.140q", class, name)
 	}
 	// One at a time, so that each definition is compared with the previous ones.
 	if err := s.defining.lock(ctx); err != nil {
@@ -82,11 +94,12 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 		if err := checkFoldUnused(r.Engine, name); err != nil {
 			return none, err
 		}
-	case len(text) > 0:
-		if err := checkDefinition(r.Engine, class, name, text); err != nil {
+	case hasNumbers(class) && len(text) > 0:
+		if item.Body, err = s.changeRules(ctx, r, &change, text); err != nil {
 			return none, err
 		}
-		if err := s.checkTagRules(ctx, class, text); err != nil {
+	case len(text) > 0:
+		if err := checkDefinition(r.Engine, class, name, text, ""); err != nil {
 			return none, err
 		}
 		if item.Body, err = json.Marshal(source{Source: string(text)}); err != nil {
@@ -105,6 +118,7 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 	return firn.Definition{
 		Class: class, Name: name, Version: result.Version,
 		Position: result.Appended.Position, Time: result.Appended.Time, Actor: actor, Source: text,
+		Numbers: shownNumbers(r.Engine, &engine.Definition{Class: item.Class, Body: item.Body}),
 	}, nil
 }
 
@@ -122,7 +136,7 @@ func (s *Service) Definitions(ctx context.Context, class firn.DefinitionClass, a
 		if class == firn.TagsDefinition {
 			found = slices.DeleteFunc(slices.Clone(found), r.Engine.TagRules().Outdates)
 		}
-		return sources(found)
+		return sources(r.Engine, found)
 	}
 	position, _, err := r.Engine.Resolve(at, s.options.Now())
 	if err != nil {
@@ -132,7 +146,7 @@ func (s *Service) Definitions(ctx context.Context, class firn.DefinitionClass, a
 	if err != nil {
 		return nil, err
 	}
-	return sources(found)
+	return sources(r.Engine, found)
 }
 
 // DefinitionVersions is [firn.Definitions.DefinitionVersions].
@@ -148,7 +162,7 @@ func (s *Service) DefinitionVersions(ctx context.Context, class firn.DefinitionC
 	if err != nil {
 		return nil, err
 	}
-	return sources(found)
+	return sources(r.Engine, found)
 }
 
 func checkClass(class firn.DefinitionClass) error {
@@ -160,7 +174,7 @@ func checkClass(class firn.DefinitionClass) error {
 		class, firn.FoldDefinition, firn.UpcasterDefinition, firn.SchemaDefinition, firn.UserDefinition, firn.RoleDefinition, firn.ViewDefinition)
 }
 
-func sources(found []engine.Definition) ([]firn.Definition, error) {
+func sources(e *engine.Engine, found []engine.Definition) ([]firn.Definition, error) {
 	list := make([]firn.Definition, len(found))
 	for i := range found {
 		d := &found[i]
@@ -170,7 +184,7 @@ func sources(found []engine.Definition) ([]firn.Definition, error) {
 		}
 		list[i] = firn.Definition{
 			Class: firn.DefinitionClass(d.Class), Name: d.Name, Version: d.Version,
-			Position: d.Position, Time: d.Time, Actor: d.Actor, Source: text,
+			Position: d.Position, Time: d.Time, Actor: d.Actor, Source: text, Numbers: shownNumbers(e, d),
 		}
 	}
 	return list, nil

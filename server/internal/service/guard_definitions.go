@@ -13,7 +13,7 @@ import (
 
 // Define is [Service.Define]. Only an admin may call it, because definitions
 // affect everybody. The exception is that every user may change its own token.
-func (g Guard) Define(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, text []byte, expect firn.Expectation) (firn.Definition, error) {
+func (g Guard) Define(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, text []byte, expect firn.Expectation, o firn.DefineOptions) (firn.Definition, error) {
 	authorize := func() (actor string, allowed []byte, err error) {
 		who, err := g.identify(ctx)
 		if err != nil {
@@ -31,7 +31,7 @@ func (g Guard) Define(ctx context.Context, id firn.ID, class firn.DefinitionClas
 	if _, _, err := authorize(); err != nil { // before it waits for others
 		return firn.Definition{}, err
 	}
-	return g.s.defineAuthorized(ctx, definitionChange{id: id, class: class, name: name, expect: expect}, authorize)
+	return g.s.defineAuthorized(ctx, definitionChange{id: id, class: class, name: name, expect: expect, DefineOptions: o}, authorize)
 }
 
 // Definitions is [Service.Definitions]. The caller sees the definitions that

@@ -137,12 +137,18 @@ func (c viewCalls) check(ctx context.Context, text []byte) (none firn.ViewCheck,
 	if err != nil {
 		return none, err
 	}
-	d, err := views.Parse(text)
+	d, err := views.ParseWith(text, views.DefaultNumbers(v.Engine))
 	if err != nil {
 		return none, err
 	}
-	found, err := v.Check(ctx, d, viewShapes{c.s.shapes(v.Engine)})
+	shapes := viewShapes{c.s.shapes(v.Engine)}
+	notes, err := d.Notes(shapes)
+	if err != nil {
+		return none, err
+	}
+	found, err := v.Check(ctx, d, shapes)
 	if err == nil {
+		found.Warnings = append(found.Warnings, notes...)
 		err = c.s.checkErased(ctx, text, &found)
 	}
 	if err != nil {

@@ -77,7 +77,7 @@ func newShapes(at firn.Position, upcasters, schemas, folds []engine.Definition) 
 		text, err := sourceOf(&folds[i])
 		var f *snapshot.Declared
 		if err == nil {
-			f, err = snapshot.Parse(text)
+			f, err = snapshot.ParseWith(text, storedNumbers(&folds[i]))
 		}
 		if err != nil {
 			made.unmade = append(made.unmade, newUnread(&folds[i], text, err))
@@ -122,10 +122,10 @@ func parseSchema(text []byte) (of schemaFor, schema *upcaster.Schema, err error)
 
 // checkDefinition returns an error if a definition is invalid, or does not fit
 // those in force.
-func checkDefinition(e *engine.Engine, class firn.DefinitionClass, name string, text []byte) error {
+func checkDefinition(e *engine.Engine, class firn.DefinitionClass, name string, text []byte, numbers firn.Numbers) error {
 	switch class {
 	case firn.UpcasterDefinition:
-		d, err := upcaster.Parse(text)
+		d, err := upcaster.ParseWith(text, numbers)
 		if err != nil {
 			return err
 		}
@@ -151,7 +151,7 @@ func checkDefinition(e *engine.Engine, class firn.DefinitionClass, name string, 
 		}
 		return nil
 	}
-	d, err := snapshot.Parse(text)
+	d, err := snapshot.ParseWith(text, numbers)
 	if err == nil && d.Name() != name {
 		err = firn.Errorf(firn.ErrInvalid, "the definition is of the fold %q, and is to be named %q; names must agree", d.Name(), name)
 	}

@@ -56,7 +56,7 @@ func readUpcasters(defined []engine.Definition, more *upcaster.Definition) (*upc
 		text, err := sourceOf(&defined[i])
 		var d *upcaster.Definition
 		if err == nil {
-			d, err = upcaster.Parse(text)
+			d, err = upcaster.ParseWith(text, storedNumbers(&defined[i]))
 		}
 		if err != nil {
 			broken = append(broken, newUnread(&defined[i], text, err))

@@ -104,18 +104,11 @@ func (s *Service) viewsAt(e *engine.Engine, at firn.Position) (sources []views.S
 		return nil, nil, err
 	}
 	for i := range defined {
-		body := viewBody(&defined[i])
+		body := bodyOf(&defined[i])
 		sources = append(sources, views.Source{Name: defined[i].Name, Version: defined[i].Version, Text: []byte(body.Source), Rebuild: body.Rebuild})
 	}
 	sh, err := s.shapesAt(e, at)
 	return sources, viewShapes{sh}, err
-}
-
-// viewBody returns what a view's definition stores. If that is damaged the source is empty, which
-// the view then reports.
-func viewBody(d *engine.Definition) (body source) {
-	_ = json.Unmarshal(d.Body, &body)
-	return body
 }
 
 func (s *Service) shapesAt(e *engine.Engine, at firn.Position) (*shapes, error) {
@@ -171,7 +164,10 @@ func (s *Service) changeView(ctx context.Context, e *engine.Engine, id firn.ID, 
 	if err := s.requireVersion(ctx, command.VersionViews, "a view"); err != nil {
 		return nil, err
 	}
-	d, err := views.Parse(text)
+	if err := s.checkReadable(ctx, text); err != nil {
+		return nil, err
+	}
+	d, err := views.ParseWith(text, views.DefaultNumbers(e))
 	if err != nil {
 		return nil, err
 	}
@@ -185,7 +181,7 @@ func (s *Service) changeView(ctx context.Context, e *engine.Engine, id firn.ID, 
 	if all, _ := e.Definitions(command.ClassView); !exists && len(all) >= views.ViewsMax {
 		return nil, firn.Errorf(firn.ErrTooLarge, "there are %d views, and at most %d are allowed; delete one", len(all), views.ViewsMax)
 	}
-	body := source{Source: string(text), Rebuild: viewBody(&before).Rebuild}
+	body := source{Source: string(text), Rebuild: bodyOf(&before).Rebuild}
 	if rebuild {
 		body.Rebuild = id.String()
 	}
@@ -196,7 +192,7 @@ func (s *Service) changeView(ctx context.Context, e *engine.Engine, id firn.ID, 
 func checkFoldUnused(e *engine.Engine, fold string) error {
 	defined, _ := e.Definitions(command.ClassView)
 	for i := range defined {
-		if d, err := views.Parse([]byte(viewBody(&defined[i]).Source)); err == nil && d.Fold == fold {
+		if d, err := views.Parse([]byte(bodyOf(&defined[i]).Source)); err == nil && d.Fold == fold {
 			return firn.Errorf(firn.ErrConflict, "the view %s uses the fold %s; change or delete the view first", d.Name, fold)
 		}
 	}
@@ -219,6 +215,6 @@ func (s *Service) rebuildView(ctx context.Context, id firn.ID, name string, auth
 		if !found {
 			return "", nil, firn.Errorf(firn.ErrNotFound, "there is no view %.64q; firn view list shows those that there are", name)
 		}
-		return actor, []byte(viewBody(&d).Source), nil
+		return actor, []byte(bodyOf(&d).Source), nil
 	})
 }

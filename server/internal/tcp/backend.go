@@ -47,7 +47,7 @@ type Backend interface {
 	Snapshots(ctx context.Context, stream string) iter.Seq2[wire.SnapshotInfo, error]
 	RemoveSnapshots(ctx context.Context, which wire.RemoveSnapshots) (uint64, error)
 
-	Define(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation) (firn.Definition, error)
+	Define(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation, o firn.DefineOptions) (firn.Definition, error)
 	Definitions(ctx context.Context, class firn.DefinitionClass, at firn.Point, c firn.Consistency) ([]firn.Definition, error)
 	DefinitionVersions(ctx context.Context, class firn.DefinitionClass, name string, c firn.Consistency) ([]firn.Definition, error)
 

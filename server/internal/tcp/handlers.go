@@ -163,7 +163,7 @@ var handlers = [256]handler{
 	}),
 	wire.KindDefine: single(func(ctx context.Context, b Backend, m *wire.Define) (wire.Message, error) {
 		// The answer has the source, and may be sent after the request's memory is reused.
-		defined, err := b.Define(ctx, m.ID, m.Class, m.Name, bytes.Clone(m.Source), m.Expect)
+		defined, err := b.Define(ctx, m.ID, m.Class, m.Name, bytes.Clone(m.Source), m.Expect, m.Options)
 		return &wire.Defined{Definition: defined}, err
 	}),
 	wire.KindState: fitting(single(func(ctx context.Context, b Backend, m *wire.State) (wire.Message, error) {

@@ -38,7 +38,7 @@ func TestEachOperationHasAHandler(t *testing.T) {
 // interrupted is a node whose changes end as its OnAdmin says.
 type interrupted struct{ *tcptest.Backend }
 
-func (b interrupted) Define(context.Context, firn.ID, firn.DefinitionClass, string, []byte, firn.Expectation) (firn.Definition, error) {
+func (b interrupted) Define(context.Context, firn.ID, firn.DefinitionClass, string, []byte, firn.Expectation, firn.DefineOptions) (firn.Definition, error) {
 	return firn.Definition{}, b.OnAdmin("define", "", "")
 }
 

@@ -103,7 +103,10 @@ func (c *column) value(member any) (any, error) {
 		if f, ok := decimal.Parse(text + string(number)); ok {
 			return f, nil
 		}
-		advice = fmt.Sprintf("a decimal is a number of at most %d digits; round what a rule computes, or give the column another type", decimal.Digits)
+		advice = fmt.Sprintf("a decimal is a number of at most %d digits; round a quotient or a long product in the rule, as in (.total / 3 | round(%d)), or give the column another type", decimal.Digits, c.places)
+		if !isNumber {
+			advice = fmt.Sprintf("a decimal is a number of at most %d digits, like 9.50; correct the rule, or give the column another type", decimal.Digits)
+		}
 	case firn.BooleanColumn:
 		if truth, ok := member.(bool); ok {
 			return firn.SQLValue(truth)

@@ -1,6 +1,7 @@
 package views
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -9,6 +10,9 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/dryrun"
 	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/strictyaml"
 	"github.com/firndb/firn/snapshot"
@@ -30,30 +34,45 @@ const (
 // Definition is a parsed definition of a view.
 type Definition struct {
 	Name    string
-	Follows []string // prefixes of streams, sorted; none begins with another
-	Fold    string   // the declared fold that it names; "": it has rules of its own
+	Follows []string     // prefixes of streams, sorted; none begins with another
+	Fold    string       // the declared fold that it names; "": it has rules of its own
+	Numbers firn.Numbers // of its own rules, and of its key
 
-	categories []string
-	rules      *snapshot.Declared // nil if it names a fold
-	key        *jq.Program        // nil: the stream is the key
-	columns    []column
-	indexes    [][]string // of columns in the build's tables
-	history    bool
+	categories  []string
+	rules       *snapshot.Declared // nil if it names a fold
+	key         *jq.Program        // nil: the stream is the key
+	columns     []column
+	indexes     [][]string // of columns in the build's tables
+	history     bool
+	checksJoins bool // see jq.Columns
 }
 
 var viewName = regexp.MustCompile(`^[a-z][a-z0-9_]{0,63}$`)
 
 // Parse parses a definition, in YAML or JSON. The error is an ErrInvalid that names all
 // faults with their lines.
-func Parse(text []byte) (*Definition, error) {
+func Parse(text []byte) (*Definition, error) { return ParseWith(text, firn.DecimalNumbers) }
+
+// DefaultNumbers returns the numbers of the views that state none. They change with the cluster
+// version, so that all nodes have the same rows during an upgrade.
+func DefaultNumbers(e *engine.Engine) firn.Numbers {
+	if e.ClusterVersion() < command.VersionDecimals {
+		return firn.BinaryNumbers
+	}
+	return firn.DecimalNumbers
+}
+
+// ParseWith is like Parse, with the cluster's [DefaultNumbers].
+func ParseWith(text []byte, numbers firn.Numbers) (*Definition, error) {
 	root, err := strictyaml.Document(text, "view")
 	if err != nil {
 		return nil, err
 	}
 	var r strictyaml.Reader
 	given := map[string]*strictyaml.Node{}
-	known := []string{"view", "category", "prefix", "key", "fold", "initial", "on", "columns", "indexes", "history"}
-	for _, e := range r.Entries(root, "the definition") {
+	known := []string{"view", "category", "prefix", "key", "fold", "initial", "on", "columns", "indexes", "history", "numbers"}
+	entries := r.Entries(root, "the definition")
+	for _, e := range entries {
 		if given[e.Key] = e.Value; !slices.Contains(known, e.Key) {
 			r.Fault(e.At, "%q is not known; a view has %s", strictyaml.Clip(e.Key), strings.Join(known, ", "))
 		}
@@ -63,7 +82,7 @@ func Parse(text []byte) (*Definition, error) {
 			r.Fault(root, "%s is missing", key)
 		}
 	}
-	d := &Definition{history: true}
+	d := &Definition{Numbers: cmp.Or(r.Numbers(entries), numbers), history: true, checksJoins: numbers == firn.DecimalNumbers}
 	for _, part := range []struct {
 		key   string
 		parse func(*strictyaml.Reader, *strictyaml.Node)
@@ -77,9 +96,11 @@ func Parse(text []byte) (*Definition, error) {
 	}
 	switch {
 	case given["fold"] == nil:
-		d.rules = snapshot.ParseRules(&r, d.Name, given["initial"], given["on"])
+		d.rules = snapshot.ParseRulesWith(&r, d.Name, given["initial"], given["on"], d.Numbers)
 	case given["initial"] != nil || given["on"] != nil:
 		r.Fault(given["fold"], "the view names a fold, and also has initial or on; give one or the other")
+	case given["numbers"] != nil:
+		r.Fault(given["numbers"], "the view names a fold, and computes as that does; state the numbers in the fold")
 	}
 	return d, r.Err()
 }
@@ -147,10 +168,12 @@ func (d *Definition) parseKey(r *strictyaml.Reader, n *strictyaml.Node) {
 		return
 	}
 	var err error
-	if d.key, err = jq.Compile(strings.TrimSpace(text), "$event"); err != nil {
+	if d.key, err = jq.CompileWith(d.Numbers, strings.TrimSpace(text), "$event"); err != nil {
 		r.Fault(n, "key: %v", err)
 	} else if !d.key.Uses("$event") {
 		r.Fault(n, "the key %q does not use the event; write it like $event.data.customer", strictyaml.Clip(text))
+	} else if d.checksJoins {
+		d.key = d.key.ForColumns(jq.Columns{})
 	}
 }
 
@@ -221,6 +244,18 @@ func (d *Definition) follows(stream string) bool {
 	return slices.ContainsFunc(d.Follows, func(prefix string) bool { return strings.HasPrefix(stream, prefix) })
 }
 
+// forColumns returns a fold as the view runs it.
+func (d *Definition) forColumns(fold *snapshot.Declared) *snapshot.Declared {
+	if !d.checksJoins {
+		return fold
+	}
+	types := jq.Columns{}
+	for _, c := range d.columns {
+		types[c.name] = c.typ
+	}
+	return fold.ForColumns(types)
+}
+
 // plan is a definition with everything else that its rows depend on.
 type plan struct {
 	*Definition
@@ -244,9 +279,10 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 			return nil, err
 		}
 	}
+	p.fold = d.forColumns(p.fold)
 	key := ""
 	if d.key != nil {
-		key = jq.Version + " " + d.key.String()
+		key = jq.Version + d.key.Variant() + " " + d.key.String()
 	}
 	h := sha256.New()
 	fmt.Fprintf(h, "%q %q %x %q %q %t %q", d.Name, d.Follows, p.fold.Version(nil), key, d.indexes, d.history, rebuild)
@@ -266,6 +302,22 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 	}
 	p.id = hex.EncodeToString(h.Sum(nil)[:12])
 	return p, nil
+}
+
+// Notes says what in the view's rules may give wrong results.
+func (d *Definition) Notes(shapes Shapes) (notes []string, _ error) {
+	p, err := newPlan(d, shapes, "")
+	if err != nil {
+		return nil, err
+	}
+	if d.key != nil {
+		notes = d.key.Notes()
+	}
+	class := firn.ViewDefinition
+	if d.Fold != "" {
+		class = firn.FoldDefinition
+	}
+	return append(notes, dryrun.ProgramNotes(class, p.fold.Name(), p.fold.Numbers(), p.fold.Programs())...), nil
 }
 
 // CheckBeside returns an error if a definition does not fit the folds and upcasters in force.

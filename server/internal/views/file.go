@@ -150,7 +150,7 @@ func (w *writer) loadBuilds() error {
 	for i := 0; i < len(all) && err == nil; i++ {
 		s := &all[i]
 		if _, done := read[s.definedAt]; !done {
-			if read[s.definedAt], err = w.readDefinitions(s.definedAt); err != nil {
+			if read[s.definedAt], err = w.readDefinitions(s.definedAt, w.numbers); err != nil {
 				break
 			}
 		}

@@ -20,6 +20,7 @@ func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.
 	if p.fold == nil {
 		return nil, firn.Errorf(firn.ErrNotFound, "there is no fold %q", d.Fold)
 	}
+	p.fold = d.forColumns(p.fold)
 	for _, c := range d.columns {
 		p.members = append(p.members, snapshot.NewMemberName(c.name))
 	}

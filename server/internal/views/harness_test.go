@@ -29,16 +29,19 @@ type node struct {
 	config server.Config
 	passed atomic.Int64  // ns
 	free   atomic.Uint64 // bytes on its disk
+	knows  uint64        // the cluster version of its release; 0: the newest
 
 	*server.Node
 	store server.Store
 	views firn.Views
 }
 
-func start(t *testing.T) *node {
+func start(t *testing.T) *node { return startAt(t, 0) }
+
+func startAt(t *testing.T, clusterVersion uint64) *node {
 	t.Helper()
 	peer := servertest.FreeAddress(t)
-	n := &node{t: t}
+	n := &node{t: t, knows: clusterVersion}
 	n.config = server.Config{
 		ID: "n1", Dir: t.TempDir(), Bootstrap: []server.Member{{ID: "n1", Peer: peer}}, CacheBytes: 16 << 20, Heartbeat: 20 * time.Millisecond,
 		Listen: server.Addresses{Client: servertest.FreeAddress(t), HTTP: servertest.FreeAddress(t), Peer: peer}, Logger: slog.New(slog.DiscardHandler),
@@ -63,7 +66,7 @@ func (n *node) pass(d time.Duration) { n.passed.Add(int64(d)) }
 func (n *node) open() {
 	n.t.Helper()
 	elapsed := func() time.Duration { return time.Duration(n.passed.Load()) }
-	n.Node = must(server.StartIn(n.config, server.Surroundings{Now: n.now, Elapsed: elapsed, Store: engine.Settings{LayerEvents: 50}, LogFile: 256 << 10}))
+	n.Node = must(server.StartIn(n.config, server.Surroundings{Now: n.now, Elapsed: elapsed, Store: engine.Settings{LayerEvents: 50}, LogFile: 256 << 10, Knows: n.knows}))
 	n.store, n.views = n.Store(), n.Views()
 	testenv.Await(n.t, "a leader", func() bool {
 		_, _, err := n.store.Head(n.t.Context(), firn.Consistency{})

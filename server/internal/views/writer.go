@@ -33,8 +33,9 @@ type writer struct {
 
 	known      bool
 	definedAt  firn.Position
-	wanted     []listed // what the definitions ask for, without builds
-	reconciled bool     // the builds are those
+	numbers    firn.Numbers // see DefaultNumbers
+	wanted     []listed     // what the definitions ask for, without builds
+	reconciled bool         // the builds are those
 
 	unreported error // of a round or a job, until a step has returned it
 
@@ -115,11 +116,11 @@ func (w *writer) doJob() {
 
 // round does some work, and returns how long there is no more.
 func (w *writer) round(ctx context.Context, s engine.Sight) (pause time.Duration, err error) {
-	if !w.known || w.definedAt != s.DefinedAt() {
-		if w.wanted, err = w.readDefinitions(s.DefinedAt()); err != nil {
+	if numbers := DefaultNumbers(w.Engine); numbers != w.numbers || !w.known || w.definedAt != s.DefinedAt() {
+		if w.wanted, err = w.readDefinitions(s.DefinedAt(), numbers); err != nil {
 			return 0, err
 		}
-		w.known, w.definedAt, w.reconciled = true, s.DefinedAt(), false
+		w.known, w.definedAt, w.numbers, w.reconciled = true, s.DefinedAt(), numbers, false
 	}
 	if w.db == nil {
 		if err := w.openFile(ctx, s); errors.Is(err, errAhead) {
@@ -167,11 +168,11 @@ func (w *writer) pause(s engine.Sight) time.Duration {
 }
 
 // readDefinitions returns the views as they are defined at a position.
-func (w *writer) readDefinitions(at firn.Position) (all []listed, err error) {
+func (w *writer) readDefinitions(at firn.Position, numbers firn.Numbers) (all []listed, err error) {
 	sources, shapes, err := w.Definitions(at)
 	for _, source := range sources {
 		l := listed{name: source.Name}
-		d, err := Parse(source.Text)
+		d, err := ParseWith(source.Text, numbers)
 		if err == nil {
 			l.wanted, err = newPlan(d, shapes, source.Rebuild)
 		}

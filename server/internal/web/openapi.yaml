@@ -2214,6 +2214,7 @@ components:
         time: {type: string, format: date-time}
         actor: {type: string}
         source: {type: string, description: Empty if this version deleted the definition}
+        numbers: {type: string, enum: [decimal, binary], description: "How the rules of a fold, view or upcaster compute"}
         affected: {$ref: "#/components/schemas/Affected"}
     Affected:
       type: object
@@ -2249,6 +2250,8 @@ components:
       properties:
         source: {type: string, description: "The text of a fold or upcaster. For a schema, JSON with `type`, `version`, `schema` and optionally `category`"}
         expect: {$ref: "#/components/schemas/Expectation"}
+        numbers: {type: string, enum: [decimal, binary], description: "For a fold or upcaster whose text states none. By default a name keeps its numbers, and a new one gets `decimal`"}
+        force: {type: boolean, description: Switch the numbers even if snapshots that cannot be computed again depend on them}
     CheckRequest:
       type: object
       required: [source]

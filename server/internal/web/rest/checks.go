@@ -9,7 +9,6 @@ import (
 	"github.com/firndb/firn/internal/dryrun"
 	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/server/internal/service"
-	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -55,7 +54,7 @@ func checkUpcaster(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (any, 
 	if err != nil {
 		return nil, err
 	}
-	report, err := dryrun.Upcaster(ctx, c.Guard, u, change.InForce, options)
+	report, err := dryrun.Upcaster(ctx, c.Guard, change.Source, change.InForce, options)
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
@@ -85,11 +84,7 @@ func checkFold(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (any, erro
 		return nil, err
 	}
 	defer end()
-	fold, err := snapshot.Parse([]byte(r.Source))
-	if err != nil {
-		return nil, err
-	}
-	report, err := dryrun.Fold(ctx, c.Guard, fold, options)
+	report, err := dryrun.Fold(ctx, c.Guard, []byte(r.Source), options)
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}

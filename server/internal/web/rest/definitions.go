@@ -23,7 +23,7 @@ func (c *Call) class() firn.DefinitionClass {
 }
 
 func definitionOf(d *firn.Definition) jsonapi.Definition {
-	return jsonapi.Definition{Name: d.Name, Version: d.Version, Position: d.Position, Time: d.Time, Actor: d.Actor, Source: string(d.Source)}
+	return jsonapi.Definition{Name: d.Name, Version: d.Version, Position: d.Position, Time: d.Time, Actor: d.Actor, Source: string(d.Source), Numbers: d.Numbers}
 }
 
 func listDefinitions(ctx context.Context, c *Call) (any, error) {
@@ -66,17 +66,17 @@ func putDefinition(ctx context.Context, c *Call, r *jsonapi.DefineRequest) (any,
 	if r.Source == "" {
 		return nil, invalid("source is empty; give the definition's text, or use DELETE to end it")
 	}
-	return c.define(ctx, []byte(r.Source), r.Expect.Expectation)
+	return c.define(ctx, []byte(r.Source), r.Expect.Expectation, firn.DefineOptions{Numbers: r.Numbers, Force: r.Force})
 }
 
 func deleteDefinition(ctx context.Context, c *Call) (any, error) {
 	if c.Values.Has("expect") {
-		return c.define(ctx, nil, firn.At(firn.Revision(c.Number("expect"))))
+		return c.define(ctx, nil, firn.At(firn.Revision(c.Number("expect"))), firn.DefineOptions{})
 	}
-	return c.define(ctx, nil, firn.Exists)
+	return c.define(ctx, nil, firn.Exists, firn.DefineOptions{})
 }
 
-func (c *Call) define(ctx context.Context, source []byte, expect firn.Expectation) (any, error) {
+func (c *Call) define(ctx context.Context, source []byte, expect firn.Expectation, o firn.DefineOptions) (any, error) {
 	class := c.class()
 	if c.Err != nil {
 		return nil, c.Err
@@ -91,7 +91,7 @@ func (c *Call) define(ctx context.Context, source []byte, expect firn.Expectatio
 			return nil, err
 		}
 	}
-	d, err := c.Guard.Define(ctx, c.changeID(), class, c.name(), source, expect)
+	d, err := c.Guard.Define(ctx, c.changeID(), class, c.name(), source, expect, o)
 	done := definitionOf(&d)
 	if err == nil && change != nil {
 		done.Affected = c.affectedBy(ctx, change)

@@ -1,0 +1,46 @@
+package main
+
+import (
+	"cmp"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/snapshot"
+	"github.com/firndb/firn/upcaster"
+)
+
+// switchable reports whether the definitions of a class keep their numbers until they are switched.
+func switchable(class firn.DefinitionClass) bool {
+	return class == firn.FoldDefinition || class == firn.UpcasterDefinition
+}
+
+func numbersField(d *firn.Definition) output.Field {
+	numbers := d.Numbers
+	if d.Class != firn.SchemaDefinition && len(d.Source) > 0 {
+		numbers = cmp.Or(numbers, firn.BinaryNumbers) // a node of an earlier release names none
+	}
+	return output.TextOrNull("numbers", string(numbers))
+}
+
+// noteBinary says so if a definition computes with binary numbers, and its text does not show that.
+func (s *session) noteBinary(d *firn.Definition) {
+	if d.Numbers == firn.DecimalNumbers || len(d.Source) == 0 || strictyaml.Numbers(d.Source) != "" {
+		return
+	}
+	computes := false
+	switch d.Class {
+	case firn.FoldDefinition:
+		fold, err := snapshot.Parse(d.Source)
+		computes = err == nil && len(fold.Programs()) > 0
+	case firn.UpcasterDefinition:
+		u, err := upcaster.Parse(d.Source)
+		computes = err == nil && len(u.Programs()) > 0
+	case firn.ViewDefinition:
+		s.printNotes([]string{"the view " + d.Name + " has binary numbers, until every node is upgraded and any fold that it names is switched to decimal ones"})
+	}
+	if computes {
+		s.printNotes([]string{dryrun.BinaryNote(d.Class, d.Name)})
+	}
+}

@@ -1,0 +1,212 @@
+package jq
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unsafe"
+
+	"github.com/itchyny/gojq"
+
+	"github.com/firndb/firn"
+)
+
+// In jq, "10" + "25" is "1025". That is right for an area code and a number, and wrong for two
+// amounts. So a run remembers each string that it joins from amounts, and fails if the string
+//
+//   - is converted to a number, or is the value of a numeric column;
+//   - is evidently meant as a sum, and is in the result anywhere but in a text column.
+//
+// try cannot catch these failures: `tonumber? // 0` would hide them.
+
+// Columns has the types of a view's columns, by the field of the result that each shows. A program
+// with columns checks joined amounts even if its numbers are binary.
+type Columns map[string]firn.ColumnType
+
+const (
+	convertAdvice = "convert each amount first, as in (.amount | tonumber)"
+	joinAdvice    = convertAdvice + `, or join text on purpose with "\(.a)\(.b)"`
+)
+
+type doubtsKey struct{}
+
+// WithDoubts returns a context under which a program calls report where it treats amounts as
+// text, and does not fail for it.
+func WithDoubts(ctx context.Context, report func(doubt string)) context.Context {
+	return context.WithValue(ctx, doubtsKey{}, report)
+}
+
+// doubt ends the run if fatal is true. Otherwise it reports to the context.
+func (m *machine) doubt(fatal bool, what fmt.Stringer) error {
+	if fatal {
+		return m.stop("%s", what)
+	}
+	if report, ok := m.ctx.Value(doubtsKey{}).(func(string)); ok {
+		report(what.String())
+	}
+	return nil
+}
+
+// amountBytesMax bounds the work of isAmount, which takes no steps.
+const amountBytesMax = 64
+
+// isAmount reports whether a value is a string such as "10", "-5" or "9.50".
+func isAmount(v any) bool {
+	text, _ := v.(string)
+	if text == "" || len(text) > amountBytesMax {
+		return false
+	}
+	if text[0] == '-' || text[0] == '+' {
+		text = text[1:]
+	}
+	whole, fraction, hasPoint := strings.Cut(text, ".")
+	if hasPoint && !isDigits(fraction) {
+		return false
+	}
+	return isDigits(whole)
+}
+
+func isDigits(text string) bool {
+	return text != "" && !strings.ContainsFunc(text, func(c rune) bool { return c < '0' || c > '9' })
+}
+
+// join says how a string was made of amounts.
+type join struct {
+	left, right any
+	operator    string
+	isSum       bool // evidently: by +=, add or *, or of an amount with a fraction
+}
+
+func (j join) String() string {
+	return fmt.Sprintf("%s %s %s joins text, and does not compute; %s", gojq.Preview(j.left), j.operator, gojq.Preview(j.right), joinAdvice)
+}
+
+// stringID tells a joined string, which is always newly allocated, from an equal one in the event.
+type stringID struct {
+	data  *byte
+	bytes int
+}
+
+func idOf(s string) stringID { return stringID{unsafe.StringData(s), len(s)} }
+
+func (m *machine) checksJoins() bool { return m.decimal || m.columns != nil }
+
+func (m *machine) noteJoin(result string, j join) {
+	if m.joins == nil {
+		m.joins = map[stringID]join{}
+	}
+	m.joins[idOf(result)] = j
+}
+
+func (m *machine) joinsAmounts(l, r string) bool {
+	ofAmounts := func(s string) bool { return isAmount(s) || m.joins[idOf(s)].operator != "" }
+	return ofAmounts(l) && ofAmounts(r)
+}
+
+// concatenate is l + r.
+func (m *machine) concatenate(l, r string, accumulates bool) string {
+	both := l + r
+	if m.joinsAmounts(l, r) {
+		j, continued := m.joins[idOf(l)]
+		if !continued {
+			j = join{left: l, right: r, operator: "+"}
+		}
+		j.isSum = j.isSum || accumulates || strings.Contains(both, ".")
+		m.noteJoin(both, j)
+	}
+	return both
+}
+
+// noteTotal looks at the strings that add has joined. It may change items.
+func (m *machine) noteTotal(items []any, result string) {
+	items = slices.DeleteFunc(items, func(item any) bool { return item == "" })
+	if len(items) > 1 && !slices.ContainsFunc(items, func(item any) bool { return !isAmount(item) }) {
+		m.noteJoin(result, join{items[0], items[1], "+", true})
+	}
+}
+
+// noteRepetition looks at amount * times, and returns that product or an error.
+func (m *machine) noteRepetition(amount, times, product any) any {
+	j := join{amount, times, "*", true}
+	if text, _ := product.(string); text != "" {
+		text = strings.Clone(text) // it may be the amount itself
+		m.noteJoin(text, j)
+		return text
+	}
+	if err := m.doubt(m.checksJoins(), j); err != nil { // "10" * 0.19 leaves nothing to follow
+		return err
+	}
+	return product
+}
+
+// checkConverted looks at a value that is about to become a number.
+func (m *machine) checkConverted(v any) error {
+	text, _ := v.(string)
+	if j, joined := m.joins[idOf(text)]; joined {
+		return m.doubt(m.checksJoins(), j)
+	}
+	return nil
+}
+
+// checkJoins looks for joined amounts in a result, whose size has been checked.
+func (m *machine) checkJoins(result any) error {
+	if len(m.joins) == 0 {
+		return nil
+	}
+	if m.columns == nil {
+		return m.findJoins(m.input, result, "")
+	}
+	before, _ := m.input.(map[string]any)
+	fields, _ := result.(map[string]any) // otherwise it is a key, which is text
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		if err := m.findJoins(before[name], fields[name], m.columns[name]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// findJoins gets a part of the result, and what the input had in its place. It goes through fields
+// in order, so that all nodes name the same join.
+func (m *machine) findJoins(before, after any, column firn.ColumnType) error {
+	switch after := after.(type) {
+	case string:
+		j, joined := m.joins[idOf(after)]
+		if !joined || column == firn.TextColumn {
+			return nil
+		}
+		numeric := column == firn.DecimalColumn || column == firn.IntegerColumn || column == firn.RealColumn
+		replacesOperand := before == j.left || before == j.right && !isPrefix(j.left)
+		wrong := numeric || j.isSum || replacesOperand
+		if wrong || !isPrefix(j.left) {
+			return m.doubt(wrong && m.checksJoins(), j)
+		}
+	case []any:
+		items, _ := before.([]any)
+		for i, item := range after {
+			var old any
+			if i < len(items) {
+				old = items[i]
+			}
+			if err := m.findJoins(old, item, ""); err != nil {
+				return err
+			}
+		}
+	case map[string]any:
+		fields, _ := before.(map[string]any)
+		for _, name := range slices.Sorted(maps.Keys(after)) {
+			if err := m.findJoins(fields[name], after[name], ""); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// isPrefix reports whether digits begin as padding or a dialling code does.
+func isPrefix(v any) bool {
+	text, _ := v.(string)
+	return strings.HasPrefix(text, "0") || strings.HasPrefix(text, "+")
+}

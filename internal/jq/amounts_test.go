@@ -1,0 +1,57 @@
+package jq
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn"
+)
+
+func TestAmountsInStrings(t *testing.T) {
+	const input = `{"a":"10","b":"25","both":"1025","price":"9.50"}`
+	columns := Columns{"sum": firn.DecimalColumn, "text": firn.TextColumn}
+	const fold, view, viewOfBinary = 1, 2, 4
+	const all = fold | view | viewOfBinary
+	for expression, failsIn := range map[string]int{
+		`.a += .b`:                                         all,
+		`.a += "-5"`:                                       all,
+		`.a = .a + .b + "-5"`:                              all,
+		`{a: (.b + .a)}`:                                   all,
+		`.by.eur = "0" | .by.eur += .a`:                    all,
+		`.sum = "100" + "50.00"`:                           all,
+		`.sum = ([.a, null, .b] | add)`:                    all,
+		`.sum = reduce (.a, .b) as $x (""; . + $x)`:        all,
+		`.sum = (.a + .b | tonumber? // 0)`:                all,
+		`.sum = (.a + .b | fromjson)`:                      all,
+		`.sum = .a * 3`:                                    all,
+		`.sum = 1.19 * .a`:                                 all,
+		`.sum = .a * 0.19`:                                 all,
+		`.sum = .a * -1`:                                   all,
+		`.sum = .a + .b`:                                   view | viewOfBinary,
+		`.sum = (.a + .b | tostring)`:                      view | viewOfBinary,
+		`.text = .a | .text += .b`:                         fold,
+		`.sum = 0 + .a`:                                    fold | view,
+		`.sum = .a - .b`:                                   fold | view,
+		`.price > 100`:                                     fold | view,
+		`.price < "100.00"`:                                fold | view,
+		`[.price, "100.00"] | max`:                         fold | view,
+		`[.price, 100] | min`:                              fold | view,
+		`.price > 0 and .price != 9.5 and .both < .b`:      0,
+		`.text = .a + .b | .sum = .both`:                   0,
+		`.phone = .a + .b | .[.a + .b] = 1`:                0,
+		`.a = "0" * 3 + .a`:                                0,
+		`.sum = ("\(.a)\(.b)" | tonumber)`:                 0,
+		`.a = ([.a, .b] | join(""))`:                       0,
+		`.sum = ("-" + .a + "." + .b | tonumber)`:          0,
+		`.sum = ("1,000.50" | gsub(","; "") | tonumber)`:   0,
+		`.sum = (.a | tonumber) + (.price | tonumber) * 3`: 0,
+	} {
+		decimal, binary := mustCompile(t, firn.DecimalNumbers, expression), mustCompile(t, firn.BinaryNumbers, expression)
+		for where, p := range map[int]*Program{0: binary, fold: decimal, view: decimal.ForColumns(columns), viewOfBinary: binary.ForColumns(columns)} {
+			got := outcome(t, p, input)
+			if want := failsIn&where != 0; strings.Contains(got, convertAdvice) != want {
+				t.Errorf("%s (%s) gives %s; want a failure: %t", expression, p.Variant(), got, want)
+			}
+		}
+	}
+}

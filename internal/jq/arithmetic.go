@@ -1,0 +1,203 @@
+package jq
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/itchyny/gojq"
+
+	"github.com/firndb/firn/internal/decimal"
+)
+
+// builtin is one of gojq's own operations, which it does not export. It is slower than a call in
+// a program, and gets the rare operands and those that are errors.
+type builtin func(l, r any) any
+
+// newBuiltin compiles an expression of . and $r. It has no constants, so goroutines can share it.
+func newBuiltin(expression string) builtin {
+	query, err := gojq.Parse(expression)
+	if err != nil {
+		panic("jq: " + err.Error())
+	}
+	code, err := gojq.Compile(query, gojq.WithVariables([]string{"$r"}))
+	if err != nil {
+		panic("jq: " + err.Error())
+	}
+	return func(l, r any) any {
+		result, _ := code.Run(l, r).Next() // there is always one, which may be an error
+		return result
+	}
+}
+
+// operator is an arithmetic operator.
+type operator struct {
+	integers func(a, b int64) (any, bool) // false: left to other
+	decimal  func(a, b float64) float64
+	binary   func(a, b float64) float64 // nil: left to other
+	divides  bool
+	other    builtin
+}
+
+var (
+	addition = &operator{
+		integers: func(a, b int64) (any, bool) { return asInt(a + b) },
+		decimal:  withoutPrecision(decimal.Add),
+		binary:   func(a, b float64) float64 { return a + b },
+		other:    newBuiltin(". + $r"),
+	}
+	subtraction = &operator{
+		integers: func(a, b int64) (any, bool) { return asInt(a - b) },
+		decimal:  withoutPrecision(decimal.Sub),
+		binary:   func(a, b float64) float64 { return a - b },
+		other:    newBuiltin(". - $r"),
+	}
+	multiplication = &operator{
+		integers: func(a, b int64) (any, bool) { return int(a * b), math.Abs(float64(a)*float64(b)) < math.MaxInt/2 },
+		decimal:  withoutPrecision(decimal.Mul),
+		binary:   func(a, b float64) float64 { return a * b },
+		other:    newBuiltin(". * $r"),
+	}
+	division = &operator{
+		integers: func(a, b int64) (any, bool) {
+			if a%b == 0 {
+				return asInt(a / b)
+			}
+			return float64(a) / float64(b), true
+		},
+		decimal: decimal.Div,
+		binary:  func(a, b float64) float64 { return a / b },
+		divides: true,
+		other:   newBuiltin(". / $r"),
+	}
+	modulo = &operator{
+		integers: func(a, b int64) (any, bool) { return asInt(a % b) },
+		decimal:  decimal.Mod,
+		divides:  true,
+		other:    newBuiltin(". % $r"),
+	}
+	builtinAdd = newBuiltin("add")
+)
+
+func asInt(n int64) (any, bool) { return int(n), int64(int(n)) == n }
+
+func withoutPrecision(f func(a, b float64) (float64, decimal.Precision)) func(a, b float64) float64 {
+	return func(a, b float64) float64 {
+		result, _ := f(a, b)
+		return result
+	}
+}
+
+// arithmetic returns the functions that replace gojq's operators. Each is one instruction, as the
+// operator is, so that a binary program takes the steps that it always took.
+func (m *machine) arithmetic() []gojq.CompilerOption {
+	of := func(name string, f func(l, r any) any) gojq.CompilerOption {
+		return gojq.WithFunction(name, 2, 2, func(_ any, args []any) any { return f(args[0], args[1]) })
+	}
+	return []gojq.CompilerOption{
+		of("__plus", func(l, r any) any { return m.add(l, r, false) }),
+		of("__accumulate", func(l, r any) any { return m.add(l, r, true) }),
+		of("__subtract", func(l, r any) any { return m.compute(subtraction, l, r) }),
+		of("__multiply", m.multiply),
+		of("__divide", func(l, r any) any { return m.compute(division, l, r) }),
+		of("__modulo", func(l, r any) any { return m.compute(modulo, l, r) }),
+		gojq.WithFunction("__total", 0, 0, func(v any, _ []any) any { return m.total(v) }),
+	}
+}
+
+// fractions returns the operator for numbers of which one is no integer.
+func (m *machine) fractions(op *operator) func(a, b float64) float64 {
+	if m.decimal {
+		return op.decimal
+	}
+	return op.binary
+}
+
+// compute applies an operator. The result may be an error.
+func (m *machine) compute(op *operator, l, r any) any {
+	a, ok := numberOf(l)
+	b, also := numberOf(r)
+	switch {
+	case !ok, !also, op.divides && b.float == 0:
+	case a.isFloat || b.isFloat:
+		if f := m.fractions(op); f != nil {
+			return f(a.float, b.float)
+		}
+	default:
+		if result, ok := op.integers(a.integer, b.integer); ok {
+			return result
+		}
+	}
+	result := op.other(l, r)
+	if err, failed := result.(error); failed && m.decimal && slices.ContainsFunc([]any{l, r}, isAmount) {
+		return fmt.Errorf("%w; %s", err, convertAdvice)
+	}
+	return result
+}
+
+// add is l + r. accumulates says that it was written as += or . + r.
+func (m *machine) add(l, r any, accumulates bool) any {
+	switch l := l.(type) {
+	case nil:
+		if _, parses := r.(json.Number); !parses {
+			return r
+		}
+	case string:
+		if r, ok := r.(string); ok {
+			return m.concatenate(l, r, accumulates)
+		}
+	case []any:
+		if r, ok := r.([]any); ok && len(l) > 0 && len(r) > 0 {
+			return slices.Concat(l, r)
+		}
+	case map[string]any:
+		if r, ok := r.(map[string]any); ok && len(l) > 0 && len(r) > 0 {
+			both := maps.Clone(l)
+			maps.Copy(both, r)
+			return both
+		}
+	}
+	return m.compute(addition, l, r)
+}
+
+func (m *machine) multiply(l, r any) any {
+	product := m.compute(multiplication, l, r)
+	if isAmount(r) {
+		l, r = r, l
+	}
+	if isAmount(l) && isNumber(r) && l != "0" { // zeros are for padding
+		return m.noteRepetition(l, r, product)
+	}
+	return product
+}
+
+// total is jq's add.
+func (m *machine) total(v any) any {
+	items, _ := v.([]any)
+	if object, ok := v.(map[string]any); ok {
+		for _, name := range slices.Sorted(maps.Keys(object)) {
+			items = append(items, object[name])
+		}
+	}
+	items = slices.DeleteFunc(slices.Clone(items), func(item any) bool { return item == nil })
+	if !m.decimal || len(items) < 2 || !isNumber(items[0]) {
+		result := builtinAdd(v, nil)
+		if text, ok := result.(string); ok {
+			m.noteTotal(items, text)
+		}
+		return result
+	}
+	if err := m.pay(len(items)); err != nil {
+		return err
+	}
+	sum := items[0]
+	for _, item := range items[1:] {
+		sum = m.compute(addition, sum, item)
+		if _, failed := sum.(error); failed {
+			break
+		}
+	}
+	return sum
+}

@@ -1,0 +1,126 @@
+package jq
+
+import (
+	"encoding/json"
+	"fmt"
+	"math"
+	"math/big"
+	"strings"
+
+	"github.com/itchyny/gojq"
+
+	"github.com/firndb/firn/internal/decimal"
+)
+
+// decimalFunctions returns those of withDecimals.
+func (m *machine) decimalFunctions() []gojq.CompilerOption {
+	whole := func(name string, f func(float64) float64) gojq.CompilerOption {
+		return gojq.WithFunction("__"+name, 0, 0, func(v any, _ []any) any { return toWhole(name, v, f) })
+	}
+	unary := func(name string, f func(float64) float64) gojq.CompilerOption {
+		return gojq.WithFunction("__"+name, 0, 0, func(v any, _ []any) any {
+			x, err := floats(name, v)
+			if err != nil {
+				return err
+			}
+			return f(x[0])
+		})
+	}
+	binary := func(name string, f func(a, b float64) float64) gojq.CompilerOption {
+		return gojq.WithFunction("__"+name, 2, 2, func(_ any, args []any) any {
+			x, err := floats(name, args...)
+			if err != nil {
+				return err
+			}
+			return f(x[0], x[1])
+		})
+	}
+	return []gojq.CompilerOption{
+		gojq.WithFunction("__round", 0, 1, round), whole("floor", math.Floor), whole("ceil", math.Ceil), whole("trunc", math.Trunc),
+		gojq.WithIterFunction("__steps", 3, 3, m.newRange), binary("fmod", decimal.Mod),
+		binary("pow", m.pow), unary("exp", m.exp),
+		unary("exp2", func(x float64) float64 { return m.pow(2, x) }),
+		unary("exp10", func(x float64) float64 { return m.pow(10, x) }),
+		unary("log", func(x float64) float64 { return m.log(x, one) }),
+		unary("log2", func(x float64) float64 { return m.log(x, ln2) }),
+		unary("log10", func(x float64) float64 { return m.log(x, ln10) }),
+	}
+}
+
+// floats returns the operands of a function, up to three.
+func floats(function string, values ...any) (all [3]float64, _ error) {
+	for i, v := range values {
+		f, ok := gojq.ToFloat64(v)
+		switch {
+		case isAmount(v):
+			return all, fmt.Errorf("%s cannot be applied to: %s; %s", function, kindOf(v), convertAdvice)
+		case !ok:
+			return all, fmt.Errorf("%s cannot be applied to: %s", function, kindOf(v))
+		}
+		all[i] = f
+	}
+	return all, nil
+}
+
+// isInteger reports whether gojq holds a value as an integer, which may not fit a float64.
+func isInteger(v any) bool {
+	switch v := v.(type) {
+	case int, *big.Int:
+		return true
+	case json.Number:
+		return !strings.ContainsAny(string(v), ".eE")
+	}
+	return false
+}
+
+func toWhole(function string, v any, f func(float64) float64) any {
+	x, err := floats(function, v)
+	switch {
+	case err != nil:
+		return err
+	case isInteger(v):
+		return v
+	case f(x[0]) == 0:
+		return 0 // not -0
+	}
+	return f(x[0])
+}
+
+const placesMax = 100
+
+// round is round and round(places).
+func round(v any, args []any) any {
+	x, err := floats("round", append([]any{v}, args...)...)
+	switch places := x[1]; {
+	case err != nil:
+		return err
+	case places != math.Trunc(places) || math.Abs(places) > placesMax:
+		return fmt.Errorf("round(%v) needs a whole number of places from -%d to %[2]d, as in (.total | round(2))", places, placesMax)
+	case places >= 0 && isInteger(v):
+		return v
+	default:
+		return decimal.Round(x[0], int(places))
+	}
+}
+
+// rangeIter is range(next; end; step).
+type rangeIter struct {
+	m               *machine
+	next, end, step any
+}
+
+func (m *machine) newRange(_ any, args []any) gojq.Iter {
+	if _, err := floats("range", args...); err != nil {
+		return gojq.NewIter(err)
+	}
+	return &rangeIter{m, args[0], args[1], args[2]}
+}
+
+func (r *rangeIter) Next() (any, bool) {
+	v := r.next
+	if direction := gojq.Compare(r.step, 0); direction == 0 || gojq.Compare(r.end, v) != direction {
+		return nil, false
+	}
+	r.next = r.m.compute(addition, v, r.step)
+	return v, true
+}

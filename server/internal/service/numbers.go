@@ -1,0 +1,180 @@
+package service
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/snapshot"
+	"github.com/firndb/firn/upcaster"
+)
+
+// A fold's or an upcaster's numbers are chosen when it is defined, and stored beside its text, which
+// clients compare with their own. See docs/internals/decisions/jq.md.
+
+func hasNumbers(class firn.DefinitionClass) bool {
+	return class == firn.FoldDefinition || class == firn.UpcasterDefinition
+}
+
+// storedNumbers returns the numbers of a fold or an upcaster.
+func storedNumbers(d *engine.Definition) firn.Numbers {
+	return cmp.Or(bodyOf(d).Numbers, firn.BinaryNumbers)
+}
+
+// shownNumbers returns [firn.Definition.Numbers]. Those of a view are today's.
+func shownNumbers(e *engine.Engine, d *engine.Definition) firn.Numbers {
+	class := firn.DefinitionClass(d.Class)
+	switch {
+	case len(d.Body) == 0:
+		return ""
+	case hasNumbers(class):
+		return storedNumbers(d)
+	case class != firn.ViewDefinition:
+		return ""
+	}
+	view, err := views.ParseWith([]byte(bodyOf(d).Source), views.DefaultNumbers(e))
+	if err != nil { // the view reports it
+		return ""
+	}
+	if fold, named := e.Definition(command.ClassFold, view.Fold); named {
+		return storedNumbers(&fold)
+	}
+	return view.Numbers
+}
+
+// checkReadable refuses a fold, an upcaster or a view while a node may be unable to parse it.
+func (s *Service) checkReadable(ctx context.Context, text []byte) error {
+	switch {
+	case strictyaml.Numbers(text) != "":
+		return s.requireVersion(ctx, command.VersionDecimals, "a definition that states its numbers")
+	case !bytes.Equal(strictyaml.Normalize(text), text):
+		return s.requireVersion(ctx, command.Version5, `a definition in JSON with the escape \/ or a surrogate pair`)
+	}
+	return nil
+}
+
+// changeRules checks the definition of a fold or an upcaster, and returns its body.
+func (s *Service) changeRules(ctx context.Context, r *Replica, change *definitionChange, text []byte) ([]byte, error) {
+	if err := s.checkReadable(ctx, text); err != nil {
+		return nil, err
+	}
+	numbers, err := s.chooseNumbers(ctx, r, change, text)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkDefinition(r.Engine, change.class, change.name, text, numbers); err != nil {
+		return nil, err
+	}
+	if err := s.checkTagRules(ctx, change.class, text); err != nil {
+		return nil, err
+	}
+	if err := s.checkSwitch(ctx, r.Engine, change, numbers); err != nil {
+		return nil, err
+	}
+	body := source{Source: string(text)}
+	if numbers != firn.BinaryNumbers { // else the body is that of earlier releases, which may get a retry
+		body.Numbers = numbers
+	}
+	return json.Marshal(body)
+}
+
+func (s *Service) chooseNumbers(ctx context.Context, r *Replica, change *definitionChange, text []byte) (firn.Numbers, error) {
+	stated := strictyaml.Numbers(text)
+	if stated != "" && change.Numbers != "" && stated != change.Numbers {
+		return "", firn.Errorf(firn.ErrInvalid, "the text states %s numbers, and the call asks for %.40q; leave one out", stated, change.Numbers)
+	}
+	if asked := cmp.Or(stated, change.Numbers); asked == firn.DecimalNumbers {
+		return asked, s.requireVersion(ctx, command.VersionDecimals, "a definition with decimal numbers")
+	} else if asked != "" {
+		return asked, asked.Check()
+	}
+	if current, exists := r.Engine.Definition(command.Class(change.class), change.name); exists {
+		return storedNumbers(&current), nil
+	}
+	// A name that was deleted counts as new, unless it has left snapshots that it may need again.
+	versions, err := r.Engine.DefinitionVersions(command.Class(change.class), change.name)
+	if err != nil && !errors.Is(err, firn.ErrNotFound) {
+		return "", err
+	}
+	if last := len(versions) - 2; last >= 0 && storedNumbers(&versions[last]) == firn.BinaryNumbers {
+		if stream, err := s.streamThatNeeds(ctx, r.Engine, &versions[last]); stream != "" || err != nil {
+			return firn.BinaryNumbers, err
+		}
+	}
+	return s.numbersOfNewName(ctx, r)
+}
+
+// numbersOfNewName waits for a cluster that has just started to reach its version.
+func (s *Service) numbersOfNewName(ctx context.Context, r *Replica) (firn.Numbers, error) {
+	if r.Engine.ClusterVersion() < command.VersionDecimals && r.Log.HasMemberBelow(command.VersionDecimals) {
+		return firn.BinaryNumbers, nil
+	}
+	err := s.requireVersion(ctx, command.VersionDecimals, "decimal numbers")
+	if errors.Is(err, firn.ErrUnsupported) {
+		return firn.BinaryNumbers, ctx.Err()
+	}
+	return firn.DecimalNumbers, err
+}
+
+// checkSwitch refuses other numbers for a definition if a state would lose removed events by that.
+func (s *Service) checkSwitch(ctx context.Context, e *engine.Engine, change *definitionChange, to firn.Numbers) error {
+	current, exists := e.Definition(command.Class(change.class), change.name)
+	if !exists || change.Force || storedNumbers(&current) == to {
+		return nil
+	}
+	stream, err := s.streamThatNeeds(ctx, e, &current)
+	if stream == "" || err != nil {
+		return err
+	}
+	return firn.Errorf(firn.ErrConflict, "the %s %s is not switched to %s numbers: the stream %q has a snapshot that depends on it, and stands for "+
+		"truncated or expired events (see needed in firn snapshot list). Keep its numbers, or force the change with --force, and the state loses those events",
+		change.class, change.name, to, stream)
+}
+
+// streamThatNeeds returns a stream with a snapshot that depends on a definition's numbers, and cannot
+// be computed again; "" if there is none.
+func (s *Service) streamThatNeeds(ctx context.Context, e *engine.Engine, d *engine.Definition) (string, error) {
+	depends := dependsOnNumbers(s.shapes(e), e, d)
+	if depends == nil {
+		return "", nil
+	}
+	for info, err := range e.Snapshots(ctx, "", s.options.Now()) {
+		if err != nil || info.Needed && depends(&info) {
+			return info.Stream, err
+		}
+	}
+	return "", nil
+}
+
+// dependsOnNumbers returns nil if no snapshot can: the definition has no jq, or cannot be read.
+func dependsOnNumbers(sh *shapes, e *engine.Engine, d *engine.Definition) func(*engine.SnapshotInfo) bool {
+	text := []byte(bodyOf(d).Source)
+	if d.Class == command.ClassFold {
+		fold, err := snapshot.ParseWith(text, storedNumbers(d))
+		if err != nil || len(fold.Programs()) == 0 {
+			return nil
+		}
+		version := fold.Version(nil)
+		return func(info *engine.SnapshotInfo) bool {
+			return firn.Category(info.Stream) == fold.Category() && info.Version == sh.version(version, info.Stream)
+		}
+	}
+	u, err := upcaster.ParseWith(text, storedNumbers(d))
+	if err != nil || len(u.Programs()) == 0 {
+		return nil
+	}
+	_, inForce := e.Definition(d.Class, d.Name)
+	return func(info *engine.SnapshotInfo) bool {
+		// Only a client knows the version of its own fold, so all of its snapshots count.
+		outdated := inForce && sh.hasFold(info.Fold) && sh.foldWithVersion(info.Stream, info.Version) == nil
+		applies := u.Category == "" || u.Category == firn.Category(info.Stream)
+		return applies && !outdated
+	}
+}

@@ -1,0 +1,118 @@
+package views_test
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/snapshot"
+)
+
+const (
+	balanceRules = "category: acct\non: {Paid: .balance += $event.data}\n"
+	balanceFold  = "fold: balance\n" + balanceRules
+	tripling     = "upcaster: triple\ncategory: acct\nsteps: [{type: Third, from: 1, to: 1, renameType: Paid, jq: . * 3}]\n"
+	binarySum    = "0.30000000000000004"
+)
+
+func (n *node) defineWantingNumbers(class firn.DefinitionClass, name, source string, want firn.Numbers) {
+	n.t.Helper()
+	if d := must(n.store.Define(n.t.Context(), class, name, []byte(source), firn.Any)); d.Numbers != want || string(d.Source) != source {
+		n.t.Errorf("%q is defined as %q with %q numbers, want %q", source, d.Source, d.Numbers, want)
+	}
+}
+
+func (n *node) wantBalance(stream, want string) {
+	n.t.Helper()
+	got, err := n.store.State(n.t.Context(), firn.StateQuery{Stream: stream})
+	if err != nil || string(got.State) != `{"balance":`+want+`}` {
+		n.t.Errorf("the state of %s is %s, %v; want the balance %s", stream, got.State, err, want)
+	}
+}
+
+// accounts defines a fold, an upcaster and two views, and appends to three accounts.
+func (n *node) accounts(want firn.Numbers) {
+	n.defineWantingNumbers(firn.FoldDefinition, "balance", balanceFold, want)
+	n.defineWantingNumbers(firn.UpcasterDefinition, "triple", tripling, want)
+	n.defineWantingNumbers(firn.ViewDefinition, "own", "view: own\ncolumns: {balance: decimal}\n"+balanceRules, want)
+	n.defineWantingNumbers(firn.ViewDefinition, "named", "view: named\ncolumns: {balance: decimal}\ncategory: acct\nfold: balance", want)
+	n.append("acct-1", "Paid 0.10", "Paid 0.20")
+	n.append("acct-2", `Paid "10"`, `Paid "25"`)
+	n.append("acct-3", "Third 0.1")
+	n.awaitBuilds()
+}
+
+func (n *node) awaitKeys(view, want string) {
+	n.t.Helper()
+	testenv.Await(n.t, view+" with the rows "+want, func() bool {
+		return fmt.Sprint(n.ask(firn.SQLQuery{SQL: "SELECT _key FROM " + view + " ORDER BY 1"}).Rows) == want
+	})
+}
+
+func TestNewDefinitionsAreDecimal(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.accounts(firn.DecimalNumbers)
+	n.wantBalance("acct-1", "0.3")
+	n.wantBalance("acct-3", "0.3")
+	_, err := n.store.State(t.Context(), firn.StateQuery{Stream: "acct-2"})
+	wantError(t, err, firn.ErrProgram, `"10" + "25"`, "tonumber")
+	n.want("SELECT _key, balance = 0.3 FROM own JOIN named USING (_key, balance) WHERE _key < 'acct-3'", `[["acct-1",1]]`)
+}
+
+func TestNumbersAfterAnUpgrade(t *testing.T) {
+	t.Parallel()
+	n, ctx := startAt(t, command.Version4), t.Context()
+	n.accounts(firn.BinaryNumbers)
+	n.awaitKeys("own", "[[acct-2]]") // as on the nodes that are not upgraded
+	n.append("acct-4", "Paid 1", "Paid 2")
+	version := must(snapshot.ParseWith([]byte(balanceFold), firn.BinaryNumbers)).Version(nil)
+	version = must(n.store.Load(ctx, firn.LoadQuery{Stream: "acct-4", Fold: "balance", Version: version})).Version
+	check(n.store.SaveSnapshot(ctx, firn.Snapshot{Stream: "acct-4", Fold: "balance", Version: version, State: []byte("{}")}))
+	n.change("acct-4", firn.Truncate{Before: 1})
+
+	n.close()
+	n.knows = 0
+	n.open()
+	n.awaitKeys("own", "[[acct-1] [acct-4]]")
+	n.awaitKeys("named", "[[acct-4]]")
+	found := must(n.views.CheckView(ctx, []byte("{view: v, category: acct, fold: balance, columns: {balance: real}}")))
+	if !strings.Contains(fmt.Sprint(found.Warnings), "numbers: decimal") {
+		t.Errorf("the check of a view of a binary fold warns of %q", found.Warnings)
+	}
+	definitions := []firn.Definition{
+		{Class: firn.FoldDefinition, Name: "balance", Source: []byte(balanceFold)},
+		{Class: firn.UpcasterDefinition, Name: "triple", Source: []byte(tripling)},
+	}
+	n.defineWantingNumbers(firn.ViewDefinition, "named", "", "")
+	for _, d := range definitions {
+		n.defineWantingNumbers(d.Class, d.Name, string(d.Source)+"# again", firn.BinaryNumbers)
+		n.defineWantingNumbers(d.Class, d.Name, "", "")
+		n.defineWantingNumbers(d.Class, d.Name, string(d.Source), firn.BinaryNumbers)
+		if _, err := n.store.Define(ctx, d.Class, d.Name, fmt.Append(nil, string(d.Source), "numbers: decimal"), firn.Any); !errors.Is(err, firn.ErrConflict) {
+			t.Errorf("switching the %s: %v, want a conflict", d.Class, err)
+		}
+	}
+	n.wantBalance("acct-1", binarySum)
+	n.wantBalance("acct-2", `"1025"`)
+	n.wantBalance("acct-3", binarySum)
+	n.wantBalance("acct-4", "3")
+
+	db := n.dial()
+	defer db.Close()
+	switchTo := func(numbers firn.Numbers) {
+		for _, d := range definitions {
+			must(db.DefineWithOptions(ctx, firn.NewID(), d.Class, d.Name, d.Source, firn.Any, firn.DefineOptions{Numbers: numbers, Force: true}))
+			n.defineWantingNumbers(d.Class, d.Name, string(d.Source), numbers)
+		}
+	}
+	switchTo(firn.DecimalNumbers)
+	n.wantBalance("acct-1", "0.3")
+	n.wantBalance("acct-3", "0.3")
+	switchTo(firn.BinaryNumbers)
+	n.wantBalance("acct-4", "3")
+}
