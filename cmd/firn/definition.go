@@ -68,7 +68,7 @@ func newListCommand(c *console, short string, classes ...firn.DefinitionClass) *
 						return err
 					}
 					for i := range all {
-						if err := s.print.Row(append(definitionFields(&all[i]), numbersField(&all[i]))...); err != nil {
+						if err := s.print.Row(withNumbers(definitionFields(&all[i]), classes[0], &all[i])...); err != nil {
 							return err
 						}
 					}
@@ -149,8 +149,8 @@ func newShowCommand(c *console, class func() firn.DefinitionClass) *cobra.Comman
 
 func (s *session) listVersions(all []firn.Definition) error {
 	for i := range all {
-		fields := append(definitionFields(&all[i]), output.Bool("ended", len(all[i].Source) == 0), numbersField(&all[i]))
-		if err := s.print.Row(fields...); err != nil {
+		fields := append(definitionFields(&all[i]), output.Bool("ended", len(all[i].Source) == 0))
+		if err := s.print.Row(withNumbers(fields, all[i].Class, &all[i])...); err != nil {
 			return err
 		}
 	}
@@ -160,7 +160,8 @@ func (s *session) listVersions(all []firn.Definition) error {
 // showDefinition prints the text as it was given, or all about it as JSON.
 func (s *session) showDefinition(d *firn.Definition) error {
 	if s.print.Format == "json" {
-		return s.print.Object(append(definitionFields(d), output.Text("source", string(d.Source)), numbersField(d))...)
+		fields := append(definitionFields(d), output.Text("source", string(d.Source)))
+		return s.print.Object(withNumbers(fields, d.Class, d)...)
 	}
 	defer s.noteBinary(d)
 	return s.printSource(d.Source)

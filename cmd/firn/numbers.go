@@ -16,6 +16,14 @@ func switchable(class firn.DefinitionClass) bool {
 	return class == firn.FoldDefinition || class == firn.UpcasterDefinition
 }
 
+// withNumbers adds a definition's numbers to the fields that a command for a class prints.
+func withNumbers(fields []output.Field, class firn.DefinitionClass, d *firn.Definition) []output.Field {
+	if class == firn.SchemaDefinition {
+		return fields
+	}
+	return append(fields, numbersField(d))
+}
+
 func numbersField(d *firn.Definition) output.Field {
 	numbers := d.Numbers
 	if d.Class != firn.SchemaDefinition && len(d.Source) > 0 {
