@@ -17,6 +17,7 @@ import type {
   Write,
   Written,
 } from "./types.js";
+import type { FirnWarning } from "./warnings.js";
 
 /** Returns what to append, or throws to refuse. It may run several times for one command. */
 export type Decision<S, E extends EventShape = EventShape> = (
@@ -73,6 +74,7 @@ export async function decide<S, E extends EventShape>(
     unchanged = position === refusedAt ? unchanged + 1 : 0;
     if (unchanged === 2) throw refusal;
 
+    if (partial && !decider.onPartial) transport.warn(partialState(String(stream)));
     const writes = await decision(partial && decider.onPartial ? decider.onPartial(state) : state);
     if (writes.length === 0)
       return { writes: [], schedules: [], position, repeated: false, partial };
@@ -93,6 +95,13 @@ export async function decide<S, E extends EventShape>(
     }
     await backOff(tried, signal);
   }
+}
+
+/** Names only the category, so that the console shows it once. */
+function partialState(stream: string): FirnWarning {
+  const category = JSON.stringify(stream.split("-")[0]);
+  const message = `decide has folded a stream of ${category} without its truncated or expired events; give the decider onPartial, to accept or refuse such a state`;
+  return { kind: "partial_state", message };
 }
 
 /** Rebuilds the result of a command from its stored events, if it has any. */

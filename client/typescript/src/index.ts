@@ -48,4 +48,5 @@ export type { Schedule, SchedulesOptions } from "./schedules.js";
 export type { Row, Rows, SqlArgs, SqlOptions } from "./sql.js";
 export type { FirnOptions } from "./transport.js";
 export type * from "./types.js";
+export type { FirnWarning } from "./warnings.js";
 export { type Delivery, type Handler, Park, type WorkOptions } from "./work.js";

@@ -4,6 +4,7 @@ import { refuseRevision } from "./read.js";
 import { backOff, formatPoint, parseTime } from "./time.js";
 import type { Call, Transport } from "./transport.js";
 import type { AsOf, Position } from "./types.js";
+import type { FirnWarning } from "./warnings.js";
 import { fromBase64, positionOf } from "./wire.js";
 
 /** Values for `?`, or for `:name`. */
@@ -13,6 +14,8 @@ export type Row = Record<string, unknown>;
 export interface SqlOptions extends AsOf {
   /** Refuse to answer from a view with failed rows. */
   strict?: boolean;
+  /** Refuse an answer that would have any warning. */
+  failOnWarning?: boolean;
 }
 
 interface About {
@@ -20,14 +23,16 @@ interface About {
   types: (string | null)[];
   /** At which all tables were read. */
   position: Position;
-  /** `failed` counts the rows that are missing from a view. */
-  views: Record<string, { version: number; failed: number }>;
+  /** A view lacks `failed` rows, the beginning of `partial` rows, and `keyless` events. */
+  views: Record<string, { version: number; failed: number; partial?: number; keyless?: number }>;
+  /** The client's `onWarning` is told of these too. */
+  warnings: FirnWarning[];
 }
 
 /** An array of rows that also describes the answer. */
 export type Rows<R = Row> = R[] & About;
 
-type Answer = About & { rows: unknown[][] };
+type Answer = Omit<About, "warnings"> & { rows: unknown[][]; warnings?: FirnWarning[] };
 
 const queryPatienceMs = 11_000; // a query may run for 10 s
 const silenceMaxMs = 35_000; // a node sends a comment every 15 s
@@ -36,7 +41,9 @@ function request(path: string, sql: string, args: SqlArgs, options: SqlOptions):
   const { at, local, strict, waitFor } = options;
   refuseRevision(at, undefined);
   const wait_for = positionOf(waitFor);
-  const body = { sql, args, local, strict, at: formatPoint(at, "upper"), wait_for };
+  const fail_on_warning = options.failOnWarning || undefined; // an older node refuses the field
+  const point = formatPoint(at, "upper");
+  const body = { sql, args, local, strict, at: point, wait_for, fail_on_warning };
   return { method: "POST", path, body, patienceMs: queryPatienceMs };
 }
 
@@ -46,7 +53,9 @@ export async function sql<R>(
   args: SqlArgs,
   options: SqlOptions,
 ) {
-  return rowsOf<R>(await transport.send(request("sql", text, args, options), options));
+  const rows = rowsOf<R>(await transport.send(request("sql", text, args, options), options));
+  for (const warning of rows.warnings) transport.warn(warning);
+  return rows;
 }
 
 export async function* watch<R>(
@@ -58,6 +67,7 @@ export async function* watch<R>(
   const { signal, timeout = Number.POSITIVE_INFINITY } = options;
   let { waitFor, local } = options;
   let previous: string | undefined;
+  let warned: string[] = [];
   try {
     for (;;) {
       const call = {
@@ -74,8 +84,13 @@ export async function* watch<R>(
         // The next node must not answer from an earlier position, and may repeat this answer.
         const answer = parseJson(data) as unknown as Answer;
         if (waitFor || local) [waitFor, local] = [answer, undefined];
-        const current = comparable(answer.rows);
-        if (current !== previous) yield rowsOf<R>(answer);
+        const rows = rowsOf<R>(answer);
+        for (const warning of rows.warnings) {
+          if (!warned.includes(warning.message)) transport.warn(warning);
+        }
+        warned = rows.warnings.map((warning) => warning.message);
+        const current = comparable([answer.rows, warned]);
+        if (current !== previous) yield rows;
         previous = current;
       }
       await backOff(5, signal);
@@ -112,7 +127,17 @@ async function* messages(response: Response, signal: AbortSignal | undefined) {
   }
 }
 
-function rowsOf<R>({ rows, columns, types, position, views }: Answer): Rows<R> {
+/** An older node only counts failed rows. */
+function failedRowWarnings(views: About["views"]): FirnWarning[] {
+  return Object.entries(views).flatMap(([view, { failed }]) => {
+    const rows = failed === 1 ? "1 failed row" : `${failed} failed rows`;
+    const message = `the view ${view} leaves out ${rows}; firn view failures ${view} says why`;
+    return failed > 0 ? [{ kind: "failed_rows", message }] : [];
+  });
+}
+
+function rowsOf<R>(answer: Answer): Rows<R> {
+  const { rows, columns, types, position, views, warnings = failedRowWarnings(views) } = answer;
   const twice = columns.find((name, i) => columns.indexOf(name) !== i);
   if (twice !== undefined) {
     throw new InvalidError(`two columns are named ${JSON.stringify(twice)}; rename one with AS`);
@@ -121,7 +146,7 @@ function rowsOf<R>({ rows, columns, types, position, views }: Answer): Rows<R> {
     Object.fromEntries(columns.map((name, i) => [name, convert(row[i], types[i])])),
   );
   // Not enumerable, so that the rows print and compare as a plain array.
-  for (const [name, value] of Object.entries({ columns, types, position, views })) {
+  for (const [name, value] of Object.entries({ columns, types, position, views, warnings })) {
     Object.defineProperty(objects, name, { value });
   }
   return objects as Rows<R>;

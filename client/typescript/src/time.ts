@@ -4,9 +4,22 @@ import type { Duration, Point } from "./types.js";
 // Firn's times have microseconds, and a Date has not. This keeps the text of each Date read.
 const exact = new WeakMap<Date, string>();
 
+const belowMillisecond = /\.\d{3}0*[1-9]/;
+
+// JSON.stringify must keep the microseconds, or a paging cursor skips rows. The method is not
+// enumerable, so the Date still prints and compares as a plain one.
+const exactJson: PropertyDescriptor = {
+  configurable: true,
+  writable: true,
+  value(this: Date) {
+    return Number.isNaN(this.getTime()) ? null : formatTime(this);
+  },
+};
+
 export function parseTime(text: string): Date {
   const date = new Date(text);
   exact.set(date, text);
+  if (belowMillisecond.test(text)) Object.defineProperty(date, "toJSON", exactJson);
   return date;
 }
 

@@ -12,6 +12,7 @@ import { type Cluster, Nodes } from "./nodes.js";
 import { backOff } from "./time.js";
 import { Turns } from "./turns.js";
 import type { CallOptions } from "./types.js";
+import { type FirnWarning, warnOnConsole } from "./warnings.js";
 import type { Wire } from "./wire.js";
 
 export interface FirnOptions {
@@ -23,6 +24,8 @@ export interface FirnOptions {
   timeout?: number;
   /** Is told of each failed attempt that will be repeated. */
   onRetry?: (error: FirnError, address: string) => void;
+  /** Is told of results that may be incomplete or wrong. Default: the console, once for each text. */
+  onWarning?: (warning: FirnWarning) => void;
 }
 
 export interface Call {
@@ -63,6 +66,7 @@ const conclusive = new Set([
 
 /** Sends requests, and repeats them on other nodes while that is safe and there is time. */
 export class Transport {
+  readonly warn: (warning: FirnWarning) => void;
   readonly nodes: Nodes;
   readonly timeout: number;
   readonly #queues = new Map<string, Turns>();
@@ -70,6 +74,7 @@ export class Transport {
   readonly #defaultToken: string | undefined;
 
   constructor(addresses: string | readonly string[] | undefined, options: FirnOptions) {
+    this.warn = options.onWarning ?? warnOnConsole();
     const fallback = options.fetch ? undefined : globalThis.process?.env?.FIRN_TOKEN?.trim();
     const token = options.token ?? fallback;
     if (token && !/^[!-~]+$/.test(token)) {

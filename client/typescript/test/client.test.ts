@@ -10,11 +10,12 @@ import {
   NotFoundError,
   OtherHistoryError,
   Park,
+  ProgramError,
   parseJson,
   stringifyJson,
 } from "@firndb/client";
 import { given, startFirn } from "@firndb/client/testing";
-import { all } from "./helpers.js";
+import { all, serve } from "./helpers.js";
 
 const { firn, addresses, stop } = await startFirn();
 after(stop);
@@ -154,6 +155,51 @@ test("SQL values have the types of their columns", async () => {
   assert.equal(rows.views.bills?.failed, 0);
   assert.deepEqual(await firn.sql("SELECT 1.0 AS r"), [{ r: 1 }]);
   await assert.rejects(firn.sql("SELECT 1 AS a, 2 AS a"), InvalidError);
+});
+
+test("an incomplete answer warns", async () => {
+  const kinds: string[] = [];
+  const client = new Firn(addresses, { onWarning: ({ kind }) => kinds.push(kind) });
+  const view = { category: "gap", key: "$event.data.k", columns: { n: "integer" } };
+  await client.declareView("gaps", view, { wait: true });
+  await client.append("gap-1", [{ type: "A", data: { k: "a", n: 1 } }]);
+  const answers = client.watch("SELECT n FROM gaps");
+  assert.deepEqual((await answers.next()).value?.warnings, []);
+
+  await client.append("gap-1", [{ type: "B", data: { n: 2 } }]);
+  assert.deepEqual((await answers.next()).value, [{ n: 1 }]);
+  await answers.return();
+  assert.equal((await client.sql("SELECT n FROM gaps")).views.gaps?.keyless, 1);
+  await assert.rejects(client.sql("SELECT n FROM gaps", [], { failOnWarning: true }), ProgramError);
+
+  await client.truncate("gap-1", { before: 1 });
+  await client.decide(counter, { stream: "gap-1" }, () => []);
+  await client.decide({ ...counter, onPartial: (n) => n }, { stream: "gap-1" }, () => []);
+  assert.deepEqual(kinds, ["keyless_events", "keyless_events", "partial_state"]);
+});
+
+test("failed rows of an older node reach the console once", async (t) => {
+  const views = { v: { version: 1, failed: 2 } };
+  const address = await serve(t, (_, response) => {
+    response.setHeader("Content-Type", "application/json");
+    response.end(JSON.stringify({ columns: [], types: [], rows: [], position: 1, views }));
+  });
+  const warn = t.mock.method(console, "warn", () => {});
+  const client = new Firn(address);
+  await client.sql("SELECT 1 FROM v");
+  await client.sql("SELECT 1 FROM v");
+  assert.equal(warn.mock.callCount(), 1);
+  assert.match(String(warn.mock.calls[0]?.arguments), /the view v leaves out 2 failed rows/);
+});
+
+test("a time keeps its microseconds through JSON", async () => {
+  const due = "2026-03-01T12:00:00.123456Z";
+  await firn.declareView("dues", { category: "due", columns: { due: "time" } }, { wait: true });
+  await firn.append("due-1", [{ type: "A", data: { due } }]);
+  const [row] = await firn.sql("SELECT due FROM dues");
+  assert.deepEqual(row, { due: new Date(due) });
+  const cursor = JSON.parse(JSON.stringify(row));
+  assert.equal((await firn.sql("SELECT 1 FROM dues WHERE due = :due", cursor)).length, 1);
 });
 
 test("declaring again changes only what differs", async () => {

@@ -14,6 +14,7 @@ from ._points import Expect, Point, Position, Revision
 from ._schedules import Schedule
 from ._sql import Rows
 from ._streams import State, Stream
+from ._warnings import FirnWarning
 from ._work import Delivery, Park
 from .errors import (
     AlreadyExistsError,
@@ -70,6 +71,7 @@ __all__ = [
     "FailedCondition",
     "Firn",
     "FirnError",
+    "FirnWarning",
     "ForbiddenError",
     "IdReusedError",
     "InternalError",

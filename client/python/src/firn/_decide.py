@@ -15,6 +15,7 @@ from ._ids import command_uuid, derive_id
 from ._load import Decider, Overtaken, load_query, load_stream
 from ._parts import Check, NewEvent, Part, Unless, decided
 from ._session import Session
+from ._warnings import FirnWarning, warn
 
 S = TypeVar("S")
 
@@ -70,6 +71,8 @@ def decide(
             raise conflict
         if loaded.partial and decider.on_partial:
             loaded.state = decider.on_partial(loaded.state)
+        elif loaded.partial:
+            warn(_partial_state(str(target)))
         parts = decided(decision(loaded.state))
         if not parts:
             return Appended((yield from head(session)), partial=loaded.partial)
@@ -85,6 +88,15 @@ def decide(
                 return replace(first, partial=loaded.partial)
             raise
         yield _pause(attempt, began)
+
+
+def _partial_state(stream: str) -> FirnWarning:
+    """Names only the category, because Python remembers each text that it has shown."""
+    message = (
+        f"decide has folded a stream of {stream.partition('-')[0]!r} without its truncated or expired events;"
+        " give the decider on_partial, to accept or refuse such a state"
+    )
+    return FirnWarning(message, "partial_state")
 
 
 def _pause(attempt: int, began: float) -> Sleep:

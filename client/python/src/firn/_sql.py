@@ -13,6 +13,7 @@ from ._effects import Emit, Iteration, Operation, Receive, Sleep
 from ._json import Json, parse_time, present
 from ._points import HasPosition, Point, Position, format_point, position_of
 from ._session import Call, Session
+from ._warnings import FirnWarning, warn
 from .errors import from_problem
 
 Args = list[Any] | tuple[Any, ...] | Mapping[str, Any]
@@ -28,18 +29,38 @@ _PARSERS: dict[str, Callable[[Any], Any]] = {
 
 
 class Rows(list[dict[str, Any]]):
-    """The answer to a query, as of `position`. `failed` counts rows that its views have lost."""
+    """The answer to a query, as of `position`.
+
+    Its views lack `failed` rows, the beginning of `partial` rows, and `keyless` events.
+    `warnings` says that in words, and whatever else is doubtful.
+    """
 
     def __init__(self, answer: Json) -> None:
         self.columns: list[str] = answer["columns"]
         self.position = Position(answer["position"])
         self.failed: int = sum(view["failed"] for view in answer["views"].values())
+        self.partial: int = sum(view.get("partial", 0) for view in answer["views"].values())
+        self.keyless: int = sum(view.get("keyless", 0) for view in answer["views"].values())
+        self.warnings = _warnings_of(answer)
         if len(set(self.columns)) < len(self.columns):
             raise ValueError(f"the columns {self.columns} repeat a name; rename one with AS")
         parsers = [_PARSERS.get(name) for name in answer["types"]]
         for row in readable(answer["rows"], "a value in the rows"):
             cells = zip(self.columns, parsers, row, strict=True)
             self.append({name: parse(v) if parse and v is not None else v for name, parse, v in cells})
+
+
+def _warnings_of(answer: Json) -> list[FirnWarning]:
+    if "warnings" in answer:
+        return [FirnWarning(warning["message"], warning["kind"]) for warning in answer["warnings"]]
+    # An older node only counts failed rows.
+    return [_failed_rows(name, view["failed"]) for name, view in answer["views"].items() if view["failed"]]
+
+
+def _failed_rows(view: str, count: int) -> FirnWarning:
+    rows = "1 failed row" if count == 1 else f"{count} failed rows"
+    message = f"the view {view} leaves out {rows}; firn view failures {view} says why"
+    return FirnWarning(message, "failed_rows")
 
 
 def sql(
@@ -51,18 +72,28 @@ def sql(
     wait_for: Position | HasPosition | None = None,
     local: bool = False,
     strict: bool = False,
+    fail_on_warning: bool = False,
 ) -> Operation[Rows]:
-    """Answers one SELECT. `args` is a list for `?`, or a mapping for `:name`."""
+    """Answers one SELECT. `args` is a list for `?`, or a mapping for `:name`.
+
+    A doubtful answer issues a FirnWarning, or with `fail_on_warning` raises ProgramError.
+    """
     body = present(sql=statement, args=args, at=format_point(at), wait_for=position_of(wait_for))
-    body |= present(local=local or None, strict=strict or None)
-    return Rows((yield from session.call(Call("POST", "sql", body=body, patience=_QUERY_SECONDS))))
+    body |= present(local=local or None, strict=strict or None, fail_on_warning=fail_on_warning or None)
+    rows = Rows((yield from session.call(Call("POST", "sql", body=body, patience=_QUERY_SECONDS))))
+    for warning in rows.warnings:
+        warn(warning)
+    return rows
 
 
-def watch(session: Session, statement: str, args: Args = (), *, strict: bool = False) -> Iteration[Rows]:
+def watch(
+    session: Session, statement: str, args: Args = (), *, strict: bool = False, fail_on_warning: bool = False
+) -> Iteration[Rows]:
     """Yields the answer to a query, and again whenever it has changed, through any outage."""
-    body = {"sql": statement, "args": args, "strict": strict}
+    body = present(sql=statement, args=args, strict=strict, fail_on_warning=fail_on_warning or None)
     call = Call("POST", "sql/watch", body=body, wait=_SILENCE_SECONDS, patience=_QUERY_SECONDS, stream=True)
     last = None
+    warned: list[str] = []
     while True:
         yield from session.persist(call)
         buffer = b""
@@ -70,9 +101,14 @@ def watch(session: Session, statement: str, args: Args = (), *, strict: bool = F
             while chunk := (yield Receive()):
                 *messages, buffer = (buffer + chunk).split(b"\n\n")
                 for answer in filter(None, map(_parse_message, messages)):
-                    if (current := (answer["columns"], answer["rows"])) != last:
+                    rows = Rows(answer)
+                    for warning in rows.warnings:
+                        if str(warning) not in warned:
+                            warn(warning)
+                    warned = [str(warning) for warning in rows.warnings]
+                    if (current := (answer["columns"], answer["rows"], warned)) != last:
                         last = current
-                        yield Emit(Rows(answer))
+                        yield Emit(rows)
         yield Sleep(0.2)
 
 

@@ -1,0 +1,55 @@
+"""Incomplete results look incomplete."""
+
+import asyncio
+import warnings
+
+import httpx
+import pytest
+from mocks import mocked
+
+import firn
+from firn import Firn, FirnWarning, NewEvent, Revision
+
+
+def test_an_incomplete_answer_warns(db: Firn, url: str) -> None:
+    db.declare_view("gaps", "{view: gaps, category: gap, key: $event.data.k, columns: {n: integer}}")
+    db.append(NewEvent("gap-1", "A", {"k": "a", "n": 1}))
+    statement = "SELECT n FROM gaps"
+    answers = db.watch(statement)
+    assert next(answers).warnings == []
+
+    db.append(NewEvent("gap-1", "B", {"n": 2}))
+    with pytest.warns(FirnWarning, match="1 event with a rule but no key"):
+        assert next(answers) == [{"n": 1}]
+    answers.close()
+
+    async def ask() -> firn.Rows:
+        async with firn.AsyncFirn(url) as client:
+            return await client.sql(statement)
+
+    with pytest.warns(FirnWarning) as caught:
+        both = db.sql(statement), asyncio.run(ask())
+    assert [(rows.keyless, rows.warnings[0].kind) for rows in both] == [(1, "keyless_events")] * 2
+    assert [w.filename for w in caught if w.category is FirnWarning] == [__file__] * 2
+    with pytest.raises(firn.ProgramError, match="no key"):
+        db.sql(statement, fail_on_warning=True)
+    with pytest.raises(firn.ProgramError, match="no key"):
+        next(db.watch(statement, fail_on_warning=True))
+
+
+def test_failed_rows_of_an_older_node_warn() -> None:
+    views = {"v": {"version": 1, "failed": 2}}
+    answer = {"columns": [], "types": [], "rows": [], "position": 1, "views": views}
+    db = mocked(lambda _: httpx.Response(200, json=answer), timeout=30)
+    with pytest.warns(FirnWarning, match="the view v leaves out 2 failed rows"):
+        db.sql("SELECT 1 FROM v")
+
+
+def test_a_partial_state_warns_unless_the_decider_expects_it(db: Firn) -> None:
+    db.append(NewEvent("stock-1", "Sold"), NewEvent("stock-1", "Sold"))
+    db.truncate("stock-1", before=Revision(1))
+    with pytest.warns(FirnWarning, match="'stock' without its truncated"):
+        db.decide("stock-1", firn.Decider(0, lambda n, _: n + 1), lambda _: [])
+    with warnings.catch_warnings():
+        warnings.simplefilter("error", FirnWarning)
+        db.decide("stock-1", firn.Decider(0, lambda n, _: n + 1, on_partial=lambda n: n), lambda _: [])

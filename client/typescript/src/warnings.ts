@@ -1,0 +1,19 @@
+/** Says that a result may be incomplete, or not what was meant. */
+export interface FirnWarning {
+  /** A name such as "failed_rows". Later releases may add kinds. */
+  kind: string;
+  message: string;
+}
+
+const rememberedMax = 1000;
+
+/** Returns a handler that prints each message once, so that a busy page does not flood the log. */
+export function warnOnConsole(): (warning: FirnWarning) => void {
+  const printed = new Set<string>();
+  return ({ message }) => {
+    if (printed.has(message)) return;
+    if (printed.size === rememberedMax) printed.clear();
+    printed.add(message);
+    console.warn("firn: %s", message);
+  };
+}
