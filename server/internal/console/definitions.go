@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/strictyaml"
 )
 
 type definitionKind struct {
@@ -50,7 +51,7 @@ func (v *visit) definitions(kind string) (all []definition, err error) {
 	list, err := get[jsonapi.DefinitionList](v, "/v1/definitions/"+kind)
 	for _, d := range list.Definitions {
 		var source struct{ Category names }
-		if yaml.Unmarshal([]byte(d.Source), &source) != nil {
+		if yaml.Unmarshal(strictyaml.Normalize([]byte(d.Source)), &source) != nil {
 			source.Category = names{"unknown"}
 		}
 		all = append(all, definition{d, source.Category})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/strictyaml"
 )
 
 // editor is the form in which an admin writes a definition, tries it and saves it.
@@ -134,7 +135,7 @@ func (e *editor) nameToSave() (string, error) {
 		return cmp.Or(e.Name, strings.TrimPrefix(fmt.Sprintf("%s.%s.%d", s.Category, s.Type, s.Version), ".")), err
 	}
 	var members map[string]yaml.Node
-	if err := yaml.Unmarshal([]byte(e.Source), &members); err != nil {
+	if err := yaml.Unmarshal(strictyaml.Normalize([]byte(e.Source)), &members); err != nil {
 		return "", firn.Errorf(firn.ErrInvalid, "the %s cannot be read: %v", e.Noun(), err)
 	}
 	if name := members[e.Noun()].Value; name != "" {
