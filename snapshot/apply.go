@@ -74,6 +74,9 @@ func (s *treeState) apply(e *firn.Event) error {
 	if err != nil || patch.Kind() == rawjson.None {
 		return err
 	}
+	if err := s.restartIfEnded(); err != nil {
+		return err
+	}
 	s.tree.Merge(&patch)
 	// Merging adds at most the size of the data and a comma. The state is only
 	// measured if that bound exceeds the limit.
@@ -117,28 +120,35 @@ func (s *valueState) Apply(ctx context.Context, e *firn.Event) error {
 }
 
 func (s *valueState) apply(ctx context.Context, e *firn.Event) (any, error) {
-	r := s.fold.rule(e)
+	if s.value == nil && s.fold.restarts() {
+		return s.fold.applyAfterEnd(ctx, e)
+	}
+	return s.fold.applyRule(ctx, s.value, e)
+}
+
+func (d *Declared) applyRule(ctx context.Context, state any, e *firn.Event) (any, error) {
+	r := d.rule(e)
 	switch {
 	case r.program != nil:
 		event, err := EventFor(r.program, e)
 		if err != nil {
 			return nil, err
 		}
-		return r.program.Run(ctx, s.value, event)
+		return r.program.Run(ctx, state, event)
 	case r.text == ignore:
-		return s.value, nil
+		return state, nil
 	case r.text == fail:
 		return nil, errRuleFails
 	}
 	patch, err := jsonData(e)
 	if err != nil || patch.Kind() == rawjson.None {
-		return s.value, err
+		return state, err
 	}
 	value, err := jq.Decode(patch.Bytes())
 	if err != nil {
 		return nil, err
 	}
-	value = mergeValue(s.value, value)
+	value = mergeValue(state, value)
 	return value, jq.Check(value)
 }
 

@@ -21,6 +21,7 @@ type Declared struct {
 	rest     rule // the rule for all other types
 	jq       bool // at least one rule is a jq expression
 	numbers  firn.Numbers
+	embedded bool // in a view, so it has no snapshots
 }
 
 // rule says how events of one type change the state.
@@ -126,3 +127,6 @@ func (d *Declared) rule(e *firn.Event) *rule {
 	}
 	return &d.rest
 }
+
+// HasRule reports whether the fold does anything but ignore an event.
+func (d *Declared) HasRule(e *firn.Event) bool { return d.rule(e).text != ignore }

@@ -19,7 +19,7 @@ func ParseRules(r *strictyaml.Reader, name string, initial, on *strictyaml.Node)
 
 // ParseRulesWith is like ParseRules, with the given numbers.
 func ParseRulesWith(r *strictyaml.Reader, name string, initial, on *strictyaml.Node, numbers firn.Numbers) *Declared {
-	d := &Declared{name: name, numbers: numbers, initial: []byte("{}"), rules: map[string]rule{}, rest: rule{text: merge}}
+	d := &Declared{name: name, numbers: numbers, embedded: true, initial: []byte("{}"), rules: map[string]rule{}, rest: rule{text: merge}}
 	if initial != nil {
 		d.initial, _ = r.JSON(initial, rawjson.DepthMax)
 	}

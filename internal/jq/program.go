@@ -152,10 +152,22 @@ func (p *Program) run(ctx context.Context, input any, values []any, finish finis
 		return result, nil
 	case ctx.Err() != nil && errors.Is(fault, ctx.Err()):
 		return nil, ctx.Err()
+	case errors.Is(fault, errNoOutput):
+		return nil, noValueError{p.failed(describe(fault))}
 	case errors.Is(fault, errTooSlow):
 		return nil, firn.Errorf(firn.ErrUnavailable, "the jq expression %s was not done after %v, which is no fault of its: the machine is too slow or too busy; try again", p.quoted(), TimeMax)
 	}
 	return nil, p.failed(describe(fault))
+}
+
+type noValueError struct{ error }
+
+func (e noValueError) Unwrap() error { return e.error }
+
+// GaveNoValue reports whether a run has failed only because the program gave no value, as empty does.
+func GaveNoValue(err error) bool {
+	_, is := errors.AsType[noValueError](err)
+	return is
 }
 
 func (p *Program) invalid(err error) error {

@@ -18,7 +18,7 @@ type progress struct {
 	position firn.Position // up to which it has folded
 	refolds  bool          // rows are being folded again, so it cannot answer
 	due      int64         // when a limit may next hide events, in µs; 0: never
-	outdated bool          // the previous release has begun it; see upgrade.go
+	outdated bool          // it was begun when its definition gave other rows; see upgrade.go
 	rows     int64
 
 	failed, partial, keyless int64 // see [firn.ViewGaps]

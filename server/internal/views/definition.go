@@ -285,7 +285,7 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 		key = jq.Version + d.key.Variant() + " " + d.key.String()
 	}
 	h := sha256.New()
-	fmt.Fprintf(h, "%q %q %x %q %q %t %q", d.Name, d.Follows, p.fold.Version(nil), key, d.indexes, d.history, rebuild)
+	fmt.Fprintf(h, "%d %q %q %x %q %q %t %q", fileFormat, d.Name, d.Follows, p.fold.Version(nil), key, d.indexes, d.history, rebuild)
 	for _, c := range d.columns {
 		fmt.Fprintf(h, " %q %s", c.name, c.declared())
 		p.members = append(p.members, snapshot.NewMemberName(c.name))

@@ -159,11 +159,8 @@ func (w *writer) loadBuilds() error {
 			return fmt.Errorf("%w: this release cannot use the definition of the view %s", errStale, s.name)
 		}
 		p := l.wanted
-		if s.outdated {
-			p = p.onTablesOf(s.id)
-		}
 		if p.id != s.id {
-			return fmt.Errorf("%w: this release folds the view %s in another way", errStale, s.name)
+			p, s.outdated = p.onTablesOf(s.id), true
 		}
 		b := w.newBuild(p)
 		b.progress, w.builds = s.progress, append(w.builds, b)

@@ -53,6 +53,9 @@ func (p *plan) keyOf(ctx context.Context, e *firn.Event) (rowKey, error) {
 	if err == nil {
 		value, err = p.key.Run(ctx, nil, value)
 	}
+	if jq.GaveNoValue(err) { // which is how a key skips an event on purpose
+		return rowKey{skip: true}, nil
+	}
 	text, isText := value.(string)
 	if err == nil && !isText {
 		text = string(jq.Encode(value))

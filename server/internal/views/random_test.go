@@ -17,7 +17,7 @@ import (
 
 // The rules of both views. A row ends with Closed, fails with Broken, and Noted changes no column.
 const randomRules = `
-initial: {total: 0, last: null}
+initial: {total: 100, last: null}
 on:
   Added: '.total += $event.data.n | .last = $event.type'
   Closed: "null"
@@ -89,7 +89,7 @@ func plainFold(events []firn.Event, byOwner bool, at firn.Position) (string, fir
 			continue
 		}
 		if rows[key] == nil {
-			rows[key] = &plainRow{}
+			rows[key] = &plainRow{total: 100}
 		}
 		r := rows[key]
 		if r.failed {
@@ -99,7 +99,7 @@ func plainFold(events []firn.Event, byOwner bool, at firn.Position) (string, fir
 		case "Added":
 			r.total, r.last, r.absent = r.total+data.N, e.Type, false
 		case "Closed":
-			r.total, r.last, r.absent = 0, nil, true
+			r.total, r.last, r.absent = 100, nil, true
 		case "Broken":
 			r.failed, r.absent = true, true
 			gaps.Failed++

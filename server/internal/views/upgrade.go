@@ -11,7 +11,7 @@ import (
 // Building all views again can take hours, and a rolling upgrade would leave no node that answers.
 // So the builds in a file of the previous format are kept, and marked as outdated. They go on
 // serving with a warning, and are replaced like any old version of a view: the format is a part of a
-// build's id.
+// build's id. The same happens to a build whose id has changed with the cluster version.
 const previousFormat = 2
 
 const upgradeBuilds = `

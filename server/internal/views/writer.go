@@ -190,9 +190,10 @@ func (w *writer) readDefinitions(at firn.Position, numbers firn.Numbers) (all []
 func (w *writer) reconcile(s engine.Sight) error {
 	for _, b := range slices.Clone(w.builds) {
 		l := (&catalog{views: w.wanted}).find(b.Name)
-		if l != nil && l.wanted != nil && l.wanted.id == b.id {
+		wanted := l != nil && l.wanted != nil && l.wanted.id == b.id
+		if wanted && !b.outdated {
 			b.plan = l.wanted
-		} else if l == nil || !b.serving {
+		} else if l == nil || !b.serving || wanted { // an outdated build cannot stay beside one with its id
 			if err := w.drop(b); err != nil {
 				return err
 			}
