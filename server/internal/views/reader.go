@@ -26,7 +26,7 @@ var sqliteLimits = map[sqlite3.LimitCategory]int{
 	sqlite3.LIMIT_PARSER_DEPTH:        2500,
 	sqlite3.LIMIT_COMPOUND_SELECT:     100,
 	sqlite3.LIMIT_ATTACHED:            0,
-	sqlite3.LIMIT_LIKE_PATTERN_LENGTH: 256,
+	sqlite3.LIMIT_LIKE_PATTERN_LENGTH: sqlfunc.LikeBytesMax,
 	sqlite3.LIMIT_VARIABLE_NUMBER:     firn.SQLArgsMax,
 }
 

@@ -7,8 +7,8 @@ import (
 	"github.com/firndb/firn"
 )
 
-// Times are stored as text in firn.SQLTimeLayout, which sorts by instant. What they are
-// compared with is written in many ways, so their collation brings both sides into that form.
+// Instant is the collation of times. They are stored as text in firn.SQLTimeLayout, which sorts by
+// instant. What they are compared with is written in many ways, so it brings both sides into that form.
 const Instant = "instant"
 
 const timeBytesMax = 64 // longer text is no time
@@ -45,13 +45,30 @@ func LooksStored[T string | []byte](text T) bool {
 	return len(text) == len(firn.SQLTimeLayout) && text[10] == 'T' && text[19] == '.' && text[len(text)-1] == 'Z'
 }
 
-// CompareInstants is the collation. Text that is no time, such as "2026-03", compares as it is.
-func CompareInstants(a, b []byte) int { return bytes.Compare(asStored(a), asStored(b)) }
+// CompareInstants is the collation. It compares a key that each text has by itself, so it is a
+// total order on any texts. A stored time is its own key, on which the indexes in files depend.
+func CompareInstants(a, b []byte) int {
+	if LooksStored(a) && LooksStored(b) {
+		return bytes.Compare(a, b)
+	}
+	var bufferA, bufferB [timeBytesMax]byte
+	return bytes.Compare(instantKey(bufferA[:0], a), instantKey(bufferB[:0], b))
+}
 
-func asStored(text []byte) []byte {
+// instantKey returns the stored form of a time. The beginning of one, such as "2026-03" or
+// "2026-03-01 11", sorts before all times that begin so.
+func instantKey(buffer, text []byte) []byte {
+	const date = len(time.DateOnly)
 	if LooksStored(text) || len(text) > timeBytesMax {
 		return text
 	}
-	stored, _ := StoredTime(string(text))
-	return []byte(stored)
+	if r, ok := parseReading(text); ok && r.excessDays == 0 && r.inRange() {
+		return r.appendStored(buffer)
+	}
+	if len(text) > date && text[4] == '-' && text[date] == ' ' {
+		buffer = append(buffer, text...)
+		buffer[date] = 'T'
+		return buffer
+	}
+	return text
 }

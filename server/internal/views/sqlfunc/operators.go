@@ -84,25 +84,30 @@ func (s *Statement) isLong(n number) bool {
 	if n.typ == sqlite3.INTEGER {
 		return s.decimals && !decimal.Number{Units: n.integer}.Fits()
 	}
-	return len(s.longSums) > 0 && s.longSums[n.float] != ""
+	return s.isLongSum(n.float)
 }
 
 // expectsExact reports whether the rounding of a result deserves a warning.
 func (s *Statement) expectsExact(a, b, result float64) bool {
+	byChance := looksApproximate(a) || looksApproximate(b)
 	if s.decimals {
-		return !s.approximate || !looksApproximate(a) && !looksApproximate(b)
+		return !s.approximate || !byChance
 	}
-	// Numbers from JSON may be measurements as well. These are the sizes at which an amount loses
-	// its first places.
-	isLargeAmount := math.Abs(result) >= 1e11 && math.Abs(result) < 1e20
-	return isLargeAmount && !s.approximate && !looksApproximate(a) && !looksApproximate(b)
+	// Numbers from JSON may be measurements as well.
+	return isLargeAmount(result) && !s.approximate && !byChance
 }
+
+// amountPlaces is how many places most amounts have at most.
+const amountPlaces = 4
+
+// isLargeAmount reports whether 15 digits end before the last of amountPlaces.
+func isLargeAmount(f float64) bool { return math.Abs(f) >= 1e11 && math.Abs(f) < 1e20 }
 
 // looksApproximate reports whether a number may be a decimal only by chance, as about one in ten
 // endless quotients is.
 func looksApproximate(f float64) bool {
 	n, ok := decimal.Of(f)
-	return !ok || n.Exponent < -4 && max(n.Units, -n.Units) >= 1e9
+	return !ok || n.Exponent < -amountPlaces && max(n.Units, -n.Units) >= 1e9
 }
 
 func divide(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {

@@ -4,15 +4,17 @@
 // it does not understand. These functions give the answer that PostgreSQL gives, or else a warning
 // or an error. They decide by values; package sqlrewrite decides what follows from the statement.
 //
-// A query cannot be halted inside a function of this package, so each takes linear time. The bytes
-// of an argument belong to SQLite, and are not kept. Any call of SQLite panics once the query is
-// halted, so no lock is held during one.
+// A query cannot be halted inside a function of this package, so each takes linear time between two
+// calls of SQLite. Such a call panics once the query is halted, so no lock is held during one. The
+// bytes of an argument belong to SQLite, and are not kept.
 package sqlfunc
 
 import (
 	"errors"
+	"math"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -42,10 +44,10 @@ var (
 		tan tanh`)
 
 	// clockFunctions can read the clock, so the answer may change without an event.
-	clockFunctions = strings.Fields(`now date time datetime julianday unixepoch strftime timediff current_date current_time current_timestamp`)
+	clockFunctions = strings.Fields(`now date time datetime julianday unixepoch strftime timediff local utc current_date current_time current_timestamp`)
 
 	// internalFunctions occur only in rewritten statements. A user's text cannot have their prefix.
-	internalFunctions = []string{Add, Sub, Mul, Div, Mod}
+	internalFunctions = []string{Add, Sub, Mul, Div, Mod, Printed, DecimalText, ExactDatetime}
 
 	allowedFunctions = slices.Concat(Names(), internalFunctions)
 )
@@ -66,6 +68,7 @@ type scalar func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value)
 // or running, and never nil.
 func Register(c *sqlite3.Conn, current func() *Statement) error {
 	const flags = sqlite3.DETERMINISTIC | sqlite3.INNOCUOUS
+	const anyNumber = -1
 	create := func(name string, args int, f scalar) error {
 		return c.CreateFunction(name, args, flags, func(ctx sqlite3.Context, args ...sqlite3.Value) { f(current(), ctx, args) })
 	}
@@ -75,9 +78,47 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(Mul, 2, multiplication.call),
 		create(Div, 2, divide),
 		create(Mod, 2, remainder),
-		c.CreateWindowFunction("sum", 1, flags, func() sqlite3.AggregateFunction { return &sum{run: current()} }),
+
+		c.CreateWindowFunction("sum", 1, flags, func() sqlite3.AggregateFunction { return &sum{statement: current()} }),
+		c.CreateWindowFunction("total", 1, flags, func() sqlite3.AggregateFunction { return &total{sum{statement: current()}} }),
+		c.CreateWindowFunction("avg", 1, flags, func() sqlite3.AggregateFunction { return &average{sum{statement: current()}} }),
+
+		create("round", 1, round),
+		create("round", 2, round),
+		create("trunc", 1, toWhole(math.Trunc)),
+		create("trunc", 2, truncToPlaces),
+		create("floor", 1, toWhole(math.Floor)),
+		create("ceil", 1, toWhole(math.Ceil)),
+		create("ceiling", 1, toWhole(math.Ceil)),
+		create("abs", 1, abs),
+		create("mod", 2, mod),
+		create("pow", 2, pow),
+		create("power", 2, pow),
+		create("sqrt", 1, sqrt),
+		create("ln", 1, logarithm(math.Log)),
+		create("log", 1, logarithm(log10)),
+		create("log10", 1, logarithm(log10)),
+		create(Printed, 3, printed),
+		create(DecimalText, 2, decimalText),
 
 		create("now", 0, now),
+		create("date", anyNumber, timeAsText(reading.appendDate)),
+		create("time", anyNumber, timeAsText(reading.appendTime)),
+		create("datetime", anyNumber, timeAsText(reading.appendDatetime)),
+		create(ExactDatetime, anyNumber, timeAsText(reading.appendStored)),
+		create("julianday", anyNumber, julianday),
+		create("unixepoch", anyNumber, unixepoch),
+		create("strftime", anyNumber, strftime),
+		create("timediff", 2, timediff),
+		create("local", 2, local),
+		create("utc", 2, utc),
+
+		create("like", 2, like),
+		create("like", 3, like),
+		create("lower", 1, toCase(unicode.LowerCase)),
+		create("upper", 1, toCase(unicode.UpperCase)),
+		c.CreateCollation("NOCASE", compareFolded),
+		c.CollationNeeded(createUnicode),
 
 		// SQLite's own take quadratic time.
 		c.CreateFunction("instr", 2, flags, unlessNull(instr)),
@@ -86,11 +127,4 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		c.CreateFunction("ltrim", 2, flags, unlessNull(trim(strings.TrimLeftFunc))),
 		c.CreateFunction("rtrim", 2, flags, unlessNull(trim(strings.TrimRightFunc))),
 	)
-}
-
-// Unicode is the collation for people's names.
-const Unicode = "unicode"
-
-func now(s *Statement, ctx sqlite3.Context, _ []sqlite3.Value) {
-	ctx.ResultText(s.Now.UTC().Format(firn.SQLTimeLayout))
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"time"
+	"unsafe"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -18,8 +19,15 @@ type Statement struct {
 	decimals    bool // it reads a decimal column
 	approximate bool // it reads a real column, or computes numbers whose digits seldom end
 
-	warned   []*cause
-	longSums map[float64]string
+	warned    []*cause
+	longSums  map[float64]string
+	clock     time.Time // 'now'; zero until it is used
+	modifiers memo[modifier]
+	zones     memo[*time.Location]
+
+	// Memory that each call uses again.
+	buffer []byte
+	steps  []modifier
 }
 
 // NoteColumn records that the statement reads a column of a type.
@@ -49,10 +57,45 @@ func (s *Statement) warn(c *cause, args ...any) {
 	}
 }
 
+// warnOf warns with a message that names one value.
+func (s *Statement) warnOf(c *cause, v sqlite3.Value) {
+	if s.isNew(c) {
+		s.warn(c, shown(v))
+	}
+}
+
 // shown returns a value for a message.
 func shown(v sqlite3.Value) string {
 	if typ := v.Type(); typ == sqlite3.INTEGER || typ == sqlite3.FLOAT {
 		return v.Text()
 	}
 	return fmt.Sprintf("%.40q", v.RawText())
+}
+
+// resultText sets a result that was appended to s.buffer[:0], and keeps its memory for the next.
+func (s *Statement) resultText(ctx sqlite3.Context, text []byte) {
+	const keptBytesMax = 4 << 10 // a watch keeps its statement
+	if cap(text) > cap(s.buffer) && cap(text) <= keptBytesMax {
+		s.buffer = text
+	}
+	ctx.ResultText(unsafe.String(unsafe.SliceData(text), len(text))) // SQLite gets a copy
+}
+
+// memo remembers what texts were parsed to, since most arguments are the same in each row.
+type memo[T any] map[string]T
+
+func (m *memo[T]) get(text []byte, parse func(string) (T, error)) (T, error) {
+	const entriesMax, textBytesMax = 1000, 64
+	if parsed, ok := (*m)[string(text)]; ok {
+		return parsed, nil
+	}
+	key := string(text)
+	parsed, err := parse(key)
+	if err == nil && len(*m) < entriesMax && len(key) <= textBytesMax {
+		if *m == nil {
+			*m = memo[T]{}
+		}
+		(*m)[key] = parsed
+	}
+	return parsed, err
 }

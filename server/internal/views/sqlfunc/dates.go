@@ -1,0 +1,215 @@
+package sqlfunc
+
+import (
+	"bytes"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+)
+
+// SQLite's date functions answer NULL to whatever they do not understand, know no zones, and
+// cannot be called by a function that replaces them. These give the same results wherever SQLite
+// gives one; TestDatesAgreeWithSQLite compares them.
+
+// ExactDatetime is like datetime, but keeps the microseconds and gives the stored form.
+const ExactDatetime = "_firn_datetime"
+
+var (
+	noTime       = &cause{firn.WarnType, "%s is not a time, so a date function gives NULL; write times like 2026-03-01T14:30:00Z, or leave such rows out"}
+	numberAsTime = &cause{firn.WarnType, "a date function takes the number %s as days since 4714 BC; for seconds since 1970 write datetime(n, 'unixepoch'), and write a date like '2026-03-01'"}
+	needlessUnit = &cause{firn.WarnType, "%s is not a number, so 'unixepoch' and 'julianday' give NULL; leave the modifier out, or write 'auto'"}
+	beyondRange  = &cause{firn.WarnType, "a time computed from %s is after the year 9999 or before 4714 BC, and becomes NULL; check the units: 'unixepoch' takes seconds, not milliseconds"}
+	missingDay   = &cause{firn.WarnStatement, "%s leads to a day that its month lacks, which counts on into the next month; add 'floor' for the month's last day, as in date(t, '+1 month', 'floor'), or 'ceiling' to count on"}
+)
+
+func now(s *Statement, ctx sqlite3.Context, _ []sqlite3.Value) {
+	ctx.ResultText(s.Now.UTC().Format(firn.SQLTimeLayout))
+}
+
+// timeAsText makes date, time or datetime.
+func timeAsText(appendText func(reading, []byte) []byte) scalar {
+	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+		if r, ok := s.evaluate(ctx, args); ok {
+			s.resultText(ctx, appendText(r, s.buffer[:0]))
+		}
+	}
+}
+
+func julianday(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	if r, ok := s.evaluate(ctx, args); ok {
+		ctx.ResultFloat(r.julianDay())
+	}
+}
+
+func unixepoch(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	switch r, ok := s.evaluate(ctx, args); {
+	case !ok:
+	case r.subsec:
+		ctx.ResultFloat(float64(r.unixMilli()) / 1000)
+	default:
+		ctx.ResultInt64(r.unix())
+	}
+}
+
+// timediff(a, b) is the modifier that leads from b to a.
+func timediff(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	to, hasTo := s.evaluate(ctx, args[:1])
+	from, hasFrom := s.evaluate(ctx, args[1:])
+	if !hasTo || !hasFrom {
+		return
+	}
+	sign, direction := byte('+'), 1
+	if to.unixMilli() < from.unixMilli() {
+		sign, direction = '-', -1
+	}
+	restAfter := func(months int) int64 {
+		moved := from
+		moved.addMonths(direction * months)
+		return int64(direction) * (to.unixMilli() - moved.unixMilli()) * millisecond
+	}
+	a, b := to.fields(), from.fields()
+	months := direction * ((a.Year()-b.Year())*12 + int(a.Month()-b.Month()))
+	for restAfter(months) < 0 {
+		months--
+	}
+	rest := reading{micros: restAfter(months), subsec: true}
+	text := appendYear(append(s.buffer[:0], sign), months/12)
+	text = appendTwo(append(text, '-'), months%12)
+	text = appendTwo(append(text, '-'), int(rest.micros/day))
+	s.resultText(ctx, rest.appendTime(append(text, ' ')))
+}
+
+// evaluate applies modifiers to a time. If it returns false, the function's result is NULL, or the
+// error that it has set.
+func (s *Statement) evaluate(ctx sqlite3.Context, args []sqlite3.Value) (reading, bool) {
+	if len(args) == 0 {
+		return s.readClock(), true
+	}
+	if !s.readModifiers(ctx, args[1:]) {
+		return reading{}, false
+	}
+	var unit *modifier
+	if len(s.steps) > 0 && s.steps[0].namesUnit() {
+		unit = &s.steps[0]
+	}
+	r, ok := s.readTime(args[0], unit)
+	for i := 0; ok && i < len(s.steps); i++ {
+		step := &s.steps[i]
+		if step.kind != floor && step.kind != ceiling && step.kind != subsec {
+			s.checkDay(&r, args[0])
+		}
+		step.apply(s, &r)
+		if max(r.micros, -r.micros) > outOfRange { // further steps could overflow
+			break
+		}
+	}
+	if !ok || !s.checkRange(r, args[0]) {
+		return r, false
+	}
+	s.checkDay(&r, args[0])
+	return r, true
+}
+
+// readModifiers sets s.steps. It returns false if a modifier is NULL, or after setting an error.
+func (s *Statement) readModifiers(ctx sqlite3.Context, args []sqlite3.Value) bool {
+	s.steps = s.steps[:0]
+	for i, arg := range args {
+		text := arg.RawText()
+		if text == nil {
+			return false
+		}
+		m, err := s.modifiers.get(text, parseModifier)
+		if err == nil && i > 0 && m.namesUnit() {
+			err = fmt.Errorf("the date modifier %s says what a number counts; write it directly after the number", shown(arg))
+		}
+		if err != nil {
+			ctx.ResultError(err)
+			return false
+		}
+		s.steps = append(s.steps, m)
+	}
+	return true
+}
+
+// readTime reads the first argument of a date function. unit may be nil.
+func (s *Statement) readTime(v sqlite3.Value, unit *modifier) (reading, bool) {
+	switch v.Type() {
+	case sqlite3.NULL:
+		return reading{}, false
+	case sqlite3.INTEGER, sqlite3.FLOAT:
+		return s.readNumber(v, unit)
+	}
+	r, ok := s.readText(v.RawText())
+	if ok && unit != nil && unit.kind != eitherUnit {
+		s.warnOf(needlessUnit, v)
+		return r, false
+	}
+	if ok {
+		return r, true
+	}
+	if typ := v.NumericType(); typ == sqlite3.INTEGER || typ == sqlite3.FLOAT {
+		return s.readNumber(v, unit)
+	}
+	s.warnOf(noTime, v)
+	return r, false
+}
+
+func (s *Statement) readText(text []byte) (reading, bool) {
+	if r, ok := parseReading(text); ok {
+		return r, true
+	}
+	switch {
+	case bytes.EqualFold(text, []byte("now")):
+		return s.readClock(), true
+	case bytes.EqualFold(text, []byte("subsec")), bytes.EqualFold(text, []byte("subsecond")):
+		r := s.readClock()
+		r.subsec = true
+		return r, true
+	}
+	return withClock(reading{micros: year2000}, text)
+}
+
+func (s *Statement) readNumber(v sqlite3.Value, unit *modifier) (reading, bool) {
+	n := v.Float()
+	r := reading{micros: julianEpoch + microsIn(n, day)}
+	if unit == nil {
+		// Such as a year, or a date without quotes. A fraction may be a duration that time() is to show.
+		isUnlikely := r.micros < year0 && n >= 1 && n == math.Trunc(n)
+		if isUnlikely || !r.inRange() {
+			s.warnOf(numberAsTime, v)
+		}
+		return r, r.inRange()
+	}
+	if guessesSeconds := unit.kind == eitherUnit && !r.inRange(); guessesSeconds || unit.kind == unixSeconds {
+		r.micros = microsIn(n, second)
+	}
+	return r, s.checkRange(r, v)
+}
+
+// readClock returns 'now', which is the same throughout a statement.
+func (s *Statement) readClock() reading {
+	if s.clock.IsZero() {
+		s.clock = time.Now()
+	}
+	return reading{micros: s.clock.UnixMicro(), zone: time.UTC}
+}
+
+func (s *Statement) checkRange(r reading, from sqlite3.Value) bool {
+	if !r.inRange() {
+		s.warnOf(beyondRange, from)
+	}
+	return r.inRange()
+}
+
+// checkDay warns of a day that has counted on into the next month. PostgreSQL would stop at the
+// month's end.
+func (s *Statement) checkDay(r *reading, from sqlite3.Value) {
+	if r.excessDays > 0 {
+		s.warnOf(missingDay, from)
+		r.excessDays = 0
+	}
+}

@@ -1,0 +1,116 @@
+package sqlfunc
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+)
+
+const seed = 1
+
+// database is SQLite with or without this package.
+type database struct {
+	*sqlite3.Conn
+	t         testing.TB
+	columns   []firn.ColumnType // which its statements are said to read
+	statement Statement
+	warnings  string // of the last statement
+}
+
+func builtin(t testing.TB) *database {
+	c, err := sqlite3.Open(":memory:")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { c.Close() })
+	if err := c.CreateCollation(Instant, CompareInstants); err != nil {
+		t.Fatal(err)
+	}
+	return &database{Conn: c, t: t}
+}
+
+func replaced(t testing.TB, columns ...firn.ColumnType) *database {
+	db := builtin(t)
+	db.columns = columns
+	if err := Register(db.Conn, func() *Statement { return &db.statement }); err != nil {
+		t.Fatal(err)
+	}
+	err := db.SetAuthorizer(func(action sqlite3.AuthorizerActionCode, _, name, _, _ string) sqlite3.AuthorizerReturnCode {
+		if action == sqlite3.AUTH_FUNCTION {
+			db.statement.NoteFunction(name)
+		}
+		return sqlite3.AUTH_OK
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return db
+}
+
+// eval returns the values of a SELECT, which is given without that word, or else its error.
+func (db *database) eval(sql string) string {
+	db.warnings = ""
+	db.statement = Statement{Warn: func(w firn.SQLWarning) { db.warnings += w.Message + "\n" }}
+	for _, typ := range db.columns {
+		db.statement.NoteColumn(typ)
+	}
+	stmt, _, err := db.Prepare("SELECT " + sql)
+	if err != nil {
+		return err.Error()
+	}
+	defer stmt.Close()
+	var values []string
+	for stmt.Step() {
+		for i := range stmt.ColumnCount() {
+			values = append(values, literal(stmt.ColumnValue(i)))
+		}
+	}
+	if err := stmt.Err(); err != nil {
+		return err.Error()
+	}
+	return strings.Join(values, " ")
+}
+
+func literal(v sqlite3.Value) string {
+	switch v.Type() {
+	case sqlite3.NULL:
+		return "NULL"
+	case sqlite3.INTEGER:
+		return v.Text()
+	case sqlite3.FLOAT:
+		return realLiteral(v.Float())
+	}
+	return "'" + v.Text() + "'"
+}
+
+func realLiteral(f float64) string { return WithPlaces(fmt.Sprint(number{float: f + 0}), 1) }
+
+// want expects values without a warning.
+func (db *database) want(sql, values string) {
+	db.t.Helper()
+	if got := db.eval(sql); got != values || db.warnings != "" {
+		db.t.Errorf("%.300s\n got %.300s %s\nwant %.300s", sql, got, db.warnings, values)
+	}
+}
+
+// warns expects values with one warning.
+func (db *database) warns(sql, values, warning string) {
+	db.t.Helper()
+	if got := db.eval(sql); got != values || !strings.Contains(db.warnings, warning) || strings.Count(db.warnings, "\n") != 1 {
+		db.t.Errorf("%s\n got %s %s\nwant %s %s", sql, got, db.warnings, values, warning)
+	}
+}
+
+func (db *database) refuses(sql, message string) {
+	db.t.Helper()
+	if got := db.eval(sql); !strings.HasPrefix(got, "sqlite3: ") || !strings.Contains(got, message) {
+		db.t.Errorf("%s\n got %s\nwant an error with %s", sql, got, message)
+	}
+}
+
+func pick[T any](random *rand.Rand, from ...T) T { return from[random.IntN(len(from))] }

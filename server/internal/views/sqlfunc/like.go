@@ -1,0 +1,114 @@
+package sqlfunc
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"unicode/utf8"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+)
+
+// LikeBytesMax is the size of the longest pattern.
+const LikeBytesMax = 256
+
+// errLongPattern has SQLite's words for GLOB, so that both are explained alike.
+var errLongPattern = errors.New("LIKE or GLOB pattern too complex")
+
+var likeOfBlob = &cause{firn.WarnType, "LIKE never matches a blob; write CAST(value AS text)"}
+
+// like(pattern, text, escape) is SQLite's, but ignores the case of all letters.
+func like(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	if args[0].Type() == sqlite3.BLOB || args[1].Type() == sqlite3.BLOB {
+		s.warn(likeOfBlob)
+		ctx.ResultBool(false)
+		return
+	}
+	pattern, text := args[0].RawText(), args[1].RawText()
+	if len(pattern) > LikeBytesMax {
+		ctx.ResultError(errLongPattern)
+		return
+	}
+	var escape []byte
+	if len(args) == 3 {
+		if escape = args[2].RawText(); escape == nil {
+			return
+		}
+		if utf8.RuneCount(escape) != 1 {
+			ctx.ResultError(fmt.Errorf(`the ESCAPE of LIKE is %s; give one character, such as '\'`, shown(args[2])))
+			return
+		}
+	}
+	if pattern != nil && text != nil {
+		ctx.ResultBool(matches(pattern, text, escape, func() { args[0].Type() }))
+	}
+}
+
+// matches reports whether a text matches a pattern. After a mismatch only the last % takes another
+// character, so it needs at most len(pattern) × len(text) steps. That can be seconds, so it calls
+// touchSQLite now and then, which does not return if the query was halted.
+func matches(pattern, text, escape []byte, touchSQLite func()) bool {
+	const attemptsPerTouch = 1024
+	pattern, text, ok := matchPart(pattern, text, escape)
+	for attempts := 1; ok && len(pattern) > 0; attempts++ { // the pattern begins with %
+		if len(pattern) == 1 {
+			return true
+		}
+		if attempts%attemptsPerTouch == 0 {
+			touchSQLite()
+		}
+		if next := pattern[1]; next != '%' && next != '_' && !isEscape(pattern[1:], escape) {
+			text = skipTo(text, pattern[1:])
+		}
+		restOfPattern, restOfText, found := matchPart(pattern[1:], text, escape)
+		if found {
+			pattern, text = restOfPattern, restOfText
+			continue
+		}
+		_, size := utf8.DecodeRune(text)
+		text, ok = text[size:], size > 0
+	}
+	return ok
+}
+
+// skipTo drops the ASCII characters at the start of a text that differ from the first of wanted.
+func skipTo(text, wanted []byte) []byte {
+	first, _ := folded(wanted)
+	for i, c := range text {
+		if c >= utf8.RuneSelf || rune(lowerASCII(c)) == first {
+			return text[i:]
+		}
+	}
+	return nil
+}
+
+// matchPart matches the start of a text with a pattern up to its first %, and returns what is left
+// of both. A pattern without % must match the whole text.
+func matchPart(pattern, text, escape []byte) (restOfPattern, restOfText []byte, ok bool) {
+	for len(pattern) > 0 {
+		escaped := isEscape(pattern, escape)
+		if escaped {
+			pattern = pattern[len(escape):]
+		} else if pattern[0] == '%' {
+			return pattern, text, true
+		}
+		if len(pattern) == 0 || len(text) == 0 {
+			return nil, nil, false
+		}
+		want, wantSize := rune(lowerASCII(pattern[0])), 1
+		got, gotSize := rune(lowerASCII(text[0])), 1
+		if want|got >= utf8.RuneSelf {
+			want, wantSize = folded(pattern)
+			got, gotSize = folded(text)
+		}
+		if isWildcard := want == '_' && !escaped; want != got && !isWildcard {
+			return nil, nil, false
+		}
+		pattern, text = pattern[wantSize:], text[gotSize:]
+	}
+	return nil, nil, len(text) == 0
+}
+
+func isEscape(pattern, escape []byte) bool { return escape != nil && bytes.HasPrefix(pattern, escape) }

@@ -1,0 +1,33 @@
+package sqlfunc
+
+import (
+	"fmt"
+	"testing"
+)
+
+func TestPrinted(t *testing.T) {
+	db := replaced(t)
+	for _, c := range []struct {
+		format string
+		values []string
+		want   string
+	}{
+		{`%.2f`, []string{`2.675`}, `2.68`},
+		{`%.2f`, []string{`-0.001`}, `0.00`},
+		{`%s: 5%% of %,9.2f`, []string{`'007'`, `'-1001.005'`}, `007: 5% of -1,001.01`},
+		{`%*.*f %d`, []string{`5`, `2`, `1.005`, `7`}, ` 1.01 7`},
+		{`%.2e %.3g %f %.20f`, []string{`2.675`, `2.675`, `0.0000005`, `0.1`}, `2.68e+00 2.68 0.000001 0.10000000000000000000`},
+	} {
+		sql := "printf('" + c.format + "'"
+		for i, value := range c.values {
+			sql += fmt.Sprintf(", %s('%s', %d, %s)", Printed, c.format, i+1, value)
+		}
+		db.want(sql+")", "'"+c.want+"'")
+	}
+	db.warns(Printed+`('%d', 1, '12,50')`, `'12,50'`, `is not a number`)
+}
+
+func TestDecimalText(t *testing.T) {
+	replaced(t).want(DecimalText+`(value, 2) FROM json_each('[100.1, 0.00001, 94930382.484751, 3, -0.0, null, "x"]')`,
+		`'100.10' '0.00001' '94930382.484751' '3.00' '0.00' NULL 'x'`)
+}
