@@ -53,6 +53,9 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 			c.typ = firn.JSONColumn
 		}
 		result.Columns = append(result.Columns, firn.Column{Name: c.name, Type: r.convert(result.Rows, i, c)})
+		if types := r.rewritten.Types; len(types) == len(columns) {
+			result.Columns[i].StaticType = types[i]
+		}
 	}
 	return result, nil
 }

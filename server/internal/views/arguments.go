@@ -8,6 +8,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlrewrite"
 )
 
 // bind gives the parameters of the statement their values.
@@ -30,6 +31,9 @@ func (r *run) bind(stmt *sqlite3.Stmt) error {
 			return firn.Errorf(firn.ErrInvalid, "the statement has the parameter %.20s; write ?%.20s", name, name[1:])
 		default:
 			arg = r.Args[i-1]
+		}
+		if r.rewritten.TextArgs[i] {
+			arg = sqlrewrite.ArgumentText(arg)
 		}
 		if err := bind(stmt, i, arg); err != nil {
 			return err

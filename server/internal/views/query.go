@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
+	"github.com/firndb/firn/server/internal/views/sqlrewrite"
 )
 
 // Caller is what the author of a query may read.
@@ -41,11 +42,12 @@ type run struct {
 	store   engine.Sight // what all reads of the table events see; its head is not before at
 
 	// What preparing the statement has found.
-	tables   []*table // the views whose names occur in it
-	events   bool
-	clock    bool
-	decimals bool
-	places   int // the most that its decimal columns have
+	tables    []*table // the views whose names occur in it
+	rewritten *sqlrewrite.Result
+	events    bool
+	clock     bool
+	decimals  bool
+	places    int // the most that its decimal columns have
 
 	warnings  []firn.SQLWarning
 	functions sqlfunc.Statement
@@ -178,11 +180,17 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 		err = r.bind(stmt)
 	}
 	if err == nil {
+		for _, w := range r.rewritten.Warnings {
+			r.warn(w)
+		}
 		r.store = e.Sight(now)
 		result, err = r.collect(stmt)
 	}
 	stmt.Close() // it only repeats the error of the last step
 	if reader.run = nil; err != nil {
+		return result, err
+	}
+	if err := r.checkTextOrder(reader); err != nil {
 		return result, err
 	}
 	result.Position = r.at

@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
+	"github.com/firndb/firn/server/internal/views/sqlrewrite"
 )
 
 // The limits of one query, beside those in package firn.
@@ -37,6 +38,10 @@ type reader struct {
 	path    string
 	defined map[string]string // the SELECT of each temporary view
 	run     *run              // the user's statement that is being prepared or run; nil: none
+
+	rewrites rewriteCache
+	samples  map[sqlrewrite.TableColumn]orderSample
+	deeper   bool // its limit on the depth of expressions is raised
 }
 
 // open connects to the file. Even if it fails, the reader must be closed.
@@ -102,7 +107,7 @@ func (v *Views) read(ctx context.Context, use func(context.Context, *reader, *ca
 		r = nil
 	}
 	if r == nil {
-		r = &reader{path: c.path, defined: map[string]string{}}
+		r = &reader{path: c.path, defined: map[string]string{}, samples: map[sqlrewrite.TableColumn]orderSample{}}
 		err = guarded(func() error { return r.open(v.temp) })
 	}
 	sound := false

@@ -62,7 +62,13 @@ func (r *run) prepare(reader *reader) (*sqlite3.Stmt, error) {
 		return nil, err
 	}
 	reader.run = r
-	stmt, tail, err := reader.Prepare(r.SQL)
+	reader.resetDepth()
+	return r.compileRewritten(reader)
+}
+
+// compile may return a statement together with an error.
+func (r *run) compile(reader *reader, sql string) (*sqlite3.Stmt, error) {
+	stmt, tail, err := reader.Prepare(sql)
 	switch {
 	case err != nil:
 		return nil, r.prepareError(err)
@@ -70,6 +76,8 @@ func (r *run) prepare(reader *reader) (*sqlite3.Stmt, error) {
 		return nil, firn.Errorf(firn.ErrInvalid, "the query is empty; give one SELECT, such as SELECT * FROM events LIMIT 10")
 	case !stmt.ReadOnly() || stmt.ColumnCount() == 0:
 		return stmt, errOnlySelect()
+	case tail == "":
+		return stmt, nil
 	}
 	return stmt, r.checkTail(reader.Conn, tail)
 }

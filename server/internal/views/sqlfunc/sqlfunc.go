@@ -47,7 +47,10 @@ var (
 	clockFunctions = strings.Fields(`now date time datetime julianday unixepoch strftime timediff local utc current_date current_time current_timestamp`)
 
 	// internalFunctions occur only in rewritten statements. A user's text cannot have their prefix.
-	internalFunctions = []string{Add, Sub, Mul, Div, Mod, Printed, DecimalText, ExactDatetime}
+	internalFunctions = []string{
+		Add, Sub, Mul, Div, Mod, DivUntyped, Printed, DecimalText, ExactDatetime,
+		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTime, TryTime, Compare, Differ, CheckOrder,
+	}
 
 	allowedFunctions = slices.Concat(Names(), internalFunctions)
 )
@@ -100,6 +103,17 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create("log10", 1, logarithm(log10)),
 		create(Printed, 3, printed),
 		create(DecimalText, 2, decimalText),
+
+		create(DivUntyped, 2, divideUntyped),
+		create(ToNumber, 1, convertToNumber(usedAsNumber)),
+		create(TryNumber, 1, convertToNumber(nil)),
+		create(ToBoolean, 1, convertToBoolean(usedAsBoolean)),
+		create(TryBoolean, 1, convertToBoolean(nil)),
+		create(ToTime, 1, convertToTime(usedAsTime)),
+		create(TryTime, 1, convertToTime(nil)),
+		create(Compare, 2, compareUntyped(true)),
+		create(Differ, 2, compareUntyped(false)),
+		create(CheckOrder, 2, checkOrder),
 
 		create("now", 0, now),
 		create("date", anyNumber, timeAsText(reading.appendDate)),

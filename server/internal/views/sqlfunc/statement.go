@@ -21,7 +21,8 @@ type Statement struct {
 
 	warned    []*cause
 	longSums  map[float64]string
-	clock     time.Time // 'now'; zero until it is used
+	sorted    map[int64]*sortedValues // by their place in the statement
+	clock     time.Time               // 'now'; zero until it is used
 	modifiers memo[modifier]
 	zones     memo[*time.Location]
 
@@ -38,7 +39,7 @@ func (s *Statement) NoteColumn(typ firn.ColumnType) {
 
 // NoteFunction records that the statement calls a function, whose name is in lower case.
 func (s *Statement) NoteFunction(name string) {
-	s.approximate = s.approximate || name == Div || name == "julianday" || slices.Contains(approximateFunctions, name)
+	s.approximate = s.approximate || name == Div || name == DivUntyped || name == "julianday" || slices.Contains(approximateFunctions, name)
 }
 
 // cause is a reason for a warning. Every row may have it, so only the first is reported.

@@ -1,0 +1,140 @@
+package views_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+)
+
+// startBills returns a node with three bills at the positions 1 to 3, of which the last changes at 4.
+func startBills(t *testing.T) *node {
+	n := start(t)
+	n.append("bill-1", `B {"net":0.10,"tax":0.20,"paid":0.30,"n":1,"ok":true,"due":"2026-03-01T10:00:00Z","day":"2026-03-01","name":"ann","price":"9.50","version":"1.1","mixed":5}`)
+	n.append("bill-2", `B {"net":50,"tax":9.5,"paid":49.99,"n":2,"ok":false,"due":"2026-03-02","day":"2026-03-02","name":"bob","price":"120.00","version":"1.10","mixed":"7"}`)
+	n.append("bill-3", `B {"n":7,"due":"2026-03-01T11:00:00+02:00","moved":"2026-03-01T15:00:00Z","name":"ann","price":"45.00","mixed":100}`)
+	n.append("bill-3", `B {"weight":1.5}`)
+	n.define(`{view: bills, category: bill, initial: {}, on: {B: '. + $event.data'}, indexes: [[due], [paid], [day]],
+	  columns: {net: decimal, tax: decimal, paid: decimal, n: integer, ok: boolean, due: time, moved: time, day: text, name: text,
+	    price: text, version: text, mixed: json, weight: real}}`)
+	return n
+}
+
+// TestTypes runs testdata/types.txt, whose head describes it.
+func TestTypes(t *testing.T) {
+	t.Parallel()
+	n := startBills(t)
+	text := strings.ReplaceAll(string(must(os.ReadFile("testdata/types.txt"))), "\r", "")
+	for entry := range strings.SplitSeq(strings.ReplaceAll(text, "\n\t", "\t"), "\n") {
+		if entry == "" || entry[0] == '#' {
+			continue
+		}
+		lines, want := strings.Split(entry, "\t"), map[string]string{}
+		for _, line := range lines[1:] {
+			word, rest, _ := strings.Cut(line, " ")
+			want[word] = rest
+		}
+		q := firn.SQLQuery{SQL: lines[0], Args: argsIn(want["args"])}
+		if want["plan"] != "" {
+			q.SQL = "EXPLAIN QUERY PLAN " + q.SQL
+			n.wantAnswer(q, want)
+			continue
+		}
+		n.wantAnswer(q, want)
+		q.At = firn.PositionPoint(3)
+		n.wantAnswer(q, want)
+		q.SQL = strings.ReplaceAll(q.SQL, "bills", "bills_history")
+		if !strings.Contains(q.SQL, "GROUP BY") { // the history has another key
+			n.wantAnswer(q, want)
+		}
+	}
+}
+
+// argsIn reads arguments as the shell passes them, and @TIME as a time.
+func argsIn(words string) (args []any) {
+	for word := range strings.FieldsSeq(words) {
+		var arg any
+		switch word[0] {
+		case '@':
+			arg = must(time.Parse(time.RFC3339, word[1:]))
+		case '[':
+			arg = json.RawMessage(word)
+		case '"', 't', 'f', 'n':
+			check(json.Unmarshal([]byte(word), &arg))
+		default:
+			arg = json.Number(word)
+		}
+		args = append(args, arg)
+	}
+	return args
+}
+
+func (n *node) wantAnswer(q firn.SQLQuery, want map[string]string) {
+	n.t.Helper()
+	result, err := n.views.SQL(n.t.Context(), q)
+	var names, types []string
+	for _, c := range result.Columns {
+		names, types = append(names, c.Name), append(types, string(c.StaticType))
+	}
+	whole := map[string]string{"rows": rowsText(result.Rows), "names": strings.Join(names, "|"), "types": strings.Join(types, "|")}
+	parts := map[string]string{"error": "", "warning": "", "plan": ""}
+	if err != nil {
+		parts["error"] = err.Error()
+	}
+	for _, w := range result.Warnings {
+		parts["warning"] += w.Message + ". "
+	}
+	if want["plan"] != "" {
+		parts["plan"] = fmt.Sprint(result.Rows)
+	}
+	for what, got := range whole {
+		if want[what] != "" && got != want[what] {
+			n.t.Errorf("%.300s %v, at %v: %s\n got %s\nwant %s", q.SQL, q.Args, q.At, what, got, want[what])
+		}
+	}
+	for what, got := range parts {
+		if !strings.Contains(got, want[what]) || want[what] == "" && got != "" {
+			n.t.Errorf("%.300s %v, at %v: %s\n got %s\nwant %s", q.SQL, q.Args, q.At, what, got, want[what])
+		}
+	}
+}
+
+func TestStaticTypesOfTables(t *testing.T) {
+	t.Parallel()
+	n := startBills(t)
+	for _, c := range n.ask(firn.SQLQuery{SQL: `SELECT * FROM bills JOIN bills_history USING (_key), events`}).Columns {
+		if c.StaticType != c.Type {
+			t.Errorf("got %+v", c)
+		}
+	}
+}
+
+func TestRewritingKeepsTheLimits(t *testing.T) {
+	t.Parallel()
+	n := startBills(t)
+	for sql, rows := range map[string]string{
+		"SELECT 0.1" + strings.Repeat(" + 0.1", 199):                                      `[[20]]`,
+		"SELECT net" + strings.Repeat(" + net", 190) + " FROM bills WHERE n = 1":          `[[19.10]]`,
+		"SELECT datetime(now()) = now()" + strings.Repeat(" AND 1", 197):                  `[[1]]`,
+		"SELECT " + strings.Repeat("0.1 + (", 199) + "0.1" + strings.Repeat(")", 199):     `[[20]]`,
+		"SELECT 0.3 IN (" + strings.Repeat(".1+.2,", firn.SQLBytesMax/6-10) + "0) AS has": `[[1]]`,
+	} {
+		n.wantAnswer(firn.SQLQuery{SQL: sql}, map[string]string{"rows": rows})
+		n.refuses("SELECT 0.1"+strings.Repeat(" + 0.1", 200), firn.ErrTooLarge, "200 levels")
+	}
+}
+
+func TestRewritingFollowsTheDefinition(t *testing.T) {
+	t.Parallel()
+	n := startBills(t)
+	const sql = `SELECT coalesce(n, 0) / 2, n * 0.1 = 0.7 FROM bills WHERE n = 7`
+	n.want(sql, `[[3,1]]`)
+	n.define(`{view: bills, category: bill, initial: {}, on: {B: '. + $event.data'}, columns: {n: decimal}}`)
+	if r := n.ask(firn.SQLQuery{SQL: sql}); rowsText(r.Rows) != `[[3.50,1]]` || r.Columns[0].StaticType != firn.DecimalColumn {
+		t.Errorf("got %+v", r)
+	}
+}

@@ -1,0 +1,141 @@
+package sqlfunc
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+)
+
+// The functions that convert text by its value. What they cannot convert stays as it is: with a
+// warning from To…, and without one from Try….
+const (
+	ToNumber   = "_firn_number"
+	TryNumber  = "_firn_try_number"
+	ToBoolean  = "_firn_boolean" // also converts numbers
+	TryBoolean = "_firn_try_boolean"
+	ToTime     = "_firn_time" // to the stored form
+	TryTime    = "_firn_try_time"
+)
+
+// DivUntyped is [Div] for operands that may be amounts, although they are whole in this row.
+const DivUntyped = "_firn_div_untyped"
+
+var (
+	usedAsNumber  = &cause{firn.WarnType, "the text %s is used as a number, and is none; write numbers like 1234.50, or leave such rows out"}
+	usedAsBoolean = &cause{firn.WarnType, "the text %s is used as a boolean, and is neither true nor false; compare it with a value, or leave such rows out"}
+	usedAsTime    = &cause{firn.WarnType, "the value %s is used as a time, and is none; write times like 2026-03-01T14:30:00Z, read seconds with datetime(x, 'unixepoch'), or leave such rows out"}
+	lostRemainder = &cause{firn.WarnType, "%v / %v drops the remainder, because these values from JSON or text are whole; write CAST(x AS decimal) to keep it, or CAST(x AS integer)"}
+)
+
+// IsNumber reports whether SQLite reads a whole text as a number.
+func IsNumber(text string) bool {
+	_, ok := parseNumber(text)
+	return ok
+}
+
+func parseNumber(text string) (float64, bool) {
+	text = strings.Trim(text, spaces)
+	if text == "" || strings.TrimLeft(text, digits+"+-.eE") != "" {
+		return 0, false
+	}
+	f, err := strconv.ParseFloat(text, 64)
+	return f, err == nil
+}
+
+// ParseTruth reads the words that PostgreSQL takes for booleans.
+func ParseTruth(text string) (truth, ok bool) {
+	if len(text) > len("false") {
+		return false, false
+	}
+	switch strings.ToLower(text) {
+	case "true", "t", "yes", "y", "on":
+		return true, true
+	case "false", "f", "no", "n", "off":
+		return false, true
+	}
+	return false, false
+}
+
+// IsTimePrefix reports whether a text has the shape of a time's beginning, such as "2026-03".
+func IsTimePrefix(text string) bool {
+	const shape = "0000-00-00T00:00:00.000000"
+	if len(text) > len(shape) {
+		return false
+	}
+	for i, c := range []byte(text) {
+		switch {
+		case c == ' ':
+			c = 'T'
+		case '0' <= c && c <= '9':
+			c = '0'
+		}
+		if c != shape[i] {
+			return false
+		}
+	}
+	return true
+}
+
+// keep returns a value that could not be converted. A nil cause gives no warning.
+func (s *Statement) keep(ctx sqlite3.Context, v sqlite3.Value, c *cause) {
+	ctx.ResultValue(v)
+	if c != nil && s.isNew(c) {
+		s.warn(c, shown(v))
+	}
+}
+
+func convertToNumber(otherwise *cause) scalar {
+	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+		switch v := args[0]; v.NumericType() {
+		case sqlite3.NULL:
+		case sqlite3.INTEGER:
+			ctx.ResultInt64(v.Int64())
+		case sqlite3.FLOAT:
+			ctx.ResultFloat(v.Float())
+		default:
+			s.keep(ctx, v, otherwise)
+		}
+	}
+}
+
+func convertToBoolean(otherwise *cause) scalar {
+	toNumber := convertToNumber(otherwise)
+	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+		if args[0].Type() == sqlite3.TEXT {
+			if truth, ok := ParseTruth(args[0].Text()); ok {
+				ctx.ResultBool(truth)
+				return
+			}
+		}
+		toNumber(s, ctx, args)
+	}
+}
+
+func convertToTime(otherwise *cause) scalar {
+	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+		switch v := args[0]; v.Type() {
+		case sqlite3.NULL:
+		case sqlite3.TEXT:
+			switch text, isTime := StoredTime(v.Text()); {
+			case isTime:
+				ctx.ResultText(text)
+			case len(text) >= len("2006") && IsTimePrefix(text):
+				ctx.ResultText(strings.Replace(text, " ", "T", 1))
+			default:
+				s.keep(ctx, v, otherwise)
+			}
+		default:
+			s.keep(ctx, v, otherwise)
+		}
+	}
+}
+
+func divideUntyped(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	if a, b, _ := s.operands(args); bothIntegers(a, b) && b.integer != 0 && a.integer%b.integer != 0 {
+		s.warn(lostRemainder, a, b)
+	}
+	divide(s, ctx, args)
+}

@@ -1,0 +1,194 @@
+package sqlfunc
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+)
+
+// The functions for values whose type only each row tells, such as those of JSON.
+const (
+	// Compare(a, b) is -1, 0 or 1. Text beside a number is converted, and two times are instants.
+	Compare = "_firn_compare"
+
+	// Differ(a, b) is Compare without its warnings, which are about order.
+	Differ = "_firn_differ"
+
+	// CheckOrder(x, place) is x. It warns if the values at one place of the statement sort wrongly.
+	CheckOrder = "_firn_check_order"
+)
+
+// OrderAdvice ends a warning about a pair that is [Misordered].
+const OrderAdvice = "write CAST(x AS decimal) for amounts, CAST(x AS timestamp) for times, or CAST(x AS text) if that order is meant"
+
+var (
+	orderedAsText = &cause{firn.WarnType, "%.40q and %.40q are text, and are not ordered by their values; " + OrderAdvice}
+	orderedByType = &cause{firn.WarnType, "the text %.40q is sorted with numbers, and comes after all of them; " + OrderAdvice}
+)
+
+func compareUntyped(warns bool) scalar {
+	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+		switch a, b := args[0].Type(), args[1].Type(); {
+		case a == sqlite3.NULL || b == sqlite3.NULL:
+		case a == b && (a == sqlite3.TEXT || a == sqlite3.BLOB):
+			ctx.ResultInt(s.compareTexts(args[0].Text(), args[1].Text(), warns))
+		default:
+			ctx.ResultInt(s.compareAsNumbers(args[0], args[1], warns))
+		}
+	}
+}
+
+// compareTexts does not convert two numbers: they may be codes or versions.
+func (s *Statement) compareTexts(a, b string, warns bool) int {
+	if order, areTimes := compareAsTimes(a, b); areTimes {
+		return order
+	}
+	if warns && s.isNew(orderedAsText) && Misordered(a, b) {
+		s.warn(orderedAsText, a, b)
+	}
+	return strings.Compare(a, b)
+}
+
+func compareAsTimes(a, b string) (order int, ok bool) {
+	x, ok := ParseTime(a)
+	if !ok {
+		return 0, false
+	}
+	y, ok := ParseTime(b)
+	return x.Compare(y), ok
+}
+
+func (s *Statement) compareAsNumbers(a, b sqlite3.Value, warns bool) int {
+	switch x, y := s.comparand(a, warns), s.comparand(b, warns); {
+	case x.typ == sqlite3.NULL: // as in SQLite, text comes after numbers
+		return 1
+	case y.typ == sqlite3.NULL:
+		return -1
+	case bothIntegers(x, y):
+		return cmp.Compare(x.integer, y.integer)
+	default:
+		return cmp.Compare(x.float, y.float)
+	}
+}
+
+// comparand is NULL for text that is neither a number nor a boolean. It does not ask SQLite for
+// the numeric type, which would turn a constant into a number for the later rows too.
+func (s *Statement) comparand(v sqlite3.Value, warns bool) number {
+	if typ := v.Type(); typ != sqlite3.TEXT {
+		return numberAs(typ, v)
+	}
+	switch text := v.Text(); {
+	case text == "true":
+		return number{sqlite3.INTEGER, 1, 1}
+	case text == "false":
+		return number{typ: sqlite3.INTEGER}
+	case IsNumber(text):
+		if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+			return number{sqlite3.INTEGER, n, float64(n)}
+		}
+		return numberAs(sqlite3.FLOAT, v)
+	case warns && s.isNew(usedAsNumber):
+		s.warn(usedAsNumber, shown(v))
+	}
+	return number{typ: sqlite3.NULL}
+}
+
+// Misordered reports whether two texts are numbers, or times, whose values have the opposite order.
+func Misordered(a, b string) bool {
+	byValue, ok := compareAsTimes(a, b)
+	if !ok {
+		x, isAmount := parseAmount(a)
+		y, isAlso := parseAmount(b)
+		byValue, ok = cmp.Compare(x, y), isAmount && isAlso
+	}
+	return ok && byValue*strings.Compare(a, b) < 0
+}
+
+// parseAmount leaves out what is rather a code: 007, +4930123 or 12e4.
+func parseAmount(text string) (float64, bool) {
+	hasLeadingZero := len(text) > 1 && text[0] == '0' && text[1] != '.'
+	if hasLeadingZero || strings.ContainsAny(text, "+eE") {
+		return 0, false
+	}
+	return parseNumber(text)
+}
+
+// OrderCheck looks for texts that are [Misordered]. It compares each only with the one before, the
+// least and the greatest, which finds any wrong minimum or maximum.
+type OrderCheck struct{ last, least, greatest string }
+
+// Add returns an earlier text that is misordered with this one, or "". hasValue is false if the
+// text is neither an amount nor a time.
+func (c *OrderCheck) Add(text string) (misordered string, hasValue bool) {
+	if len(text) > timeBytesMax {
+		return "", false
+	}
+	_, isAmount := parseAmount(text)
+	if date := len(time.DateOnly); !isAmount && (len(text) < date || !IsTimePrefix(text[:date])) {
+		return "", false
+	}
+	for _, earlier := range [...]string{c.last, c.least, c.greatest} {
+		if !writtenAlike(earlier, text) && Misordered(earlier, text) {
+			return earlier, true
+		}
+	}
+	c.last, c.least, c.greatest = text, min(cmp.Or(c.least, text), text), max(c.greatest, text)
+	return "", true
+}
+
+// writtenAlike saves parsing for most texts that sort rightly: they differ only in digits, and have
+// neither a sign nor the offset of a zone.
+func writtenAlike(a, b string) bool {
+	if len(a) != len(b) {
+		return false
+	}
+	isDigit := func(c byte) bool { return '0' <= c && c <= '9' }
+	for i, c := range []byte(a) {
+		isSign := c == '+' || c == '-' && (i == 0 || i > len(time.DateOnly))
+		if isSign || c != b[i] && !(isDigit(c) && isDigit(b[i])) {
+			return false
+		}
+	}
+	return true
+}
+
+// sortedValues is what CheckOrder has seen at one place.
+type sortedValues struct {
+	texts      OrderCheck
+	hasNumbers bool
+	someText   string
+}
+
+func checkOrder(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	v, place := args[0], args[1].Int64()
+	ctx.ResultValue(v)
+	if s.sorted == nil {
+		s.sorted = map[int64]*sortedValues{}
+	}
+	seen := s.sorted[place]
+	if seen == nil {
+		seen = &sortedValues{}
+		s.sorted[place] = seen
+	}
+	switch v.Type() {
+	case sqlite3.INTEGER, sqlite3.FLOAT:
+		seen.hasNumbers = true
+	case sqlite3.TEXT:
+		raw := v.RawText()
+		if !s.isNew(orderedAsText) || !beginsWithDigit(withoutSign(raw)) || len(raw) > timeBytesMax {
+			return
+		}
+		seen.someText = string(raw)
+		if earlier, _ := seen.texts.Add(seen.someText); earlier != "" {
+			s.warn(orderedAsText, earlier, seen.someText)
+		}
+	}
+	if seen.hasNumbers && seen.someText != "" && s.isNew(orderedByType) {
+		s.warn(orderedByType, seen.someText)
+	}
+}

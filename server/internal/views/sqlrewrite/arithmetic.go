@@ -1,0 +1,88 @@
+package sqlrewrite
+
+import (
+	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
+)
+
+var exactOperators = map[ast.Operator]string{
+	ast.OpAdd: sqlfunc.Add, ast.OpSub: sqlfunc.Sub, ast.OpMul: sqlfunc.Mul, ast.OpDiv: sqlfunc.Div, ast.OpMod: sqlfunc.Mod,
+}
+
+var toReal = wrapper{"CAST(", " AS REAL)"}
+
+const timeArithmeticAdvice = "write datetime(t, '+1 hour') to move a time, or unixepoch(a) - unixepoch(b) for the seconds between two"
+
+// arithmetic makes an operation exact.
+func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
+	if x.kind == timeKind || y.kind == timeKind {
+		r.timeInArithmetic(e, x, y)
+		return value{kind: numberKind}
+	}
+	result := either(x.asNumber(), y.asNumber())
+	result.float = x.float || y.float
+	function := exactOperators[e.Op]
+	divides := e.Op == ast.OpDiv || e.Op == ast.OpMod
+	mayDivideByZero := divides && (!y.constant || y.is(isEmpty))
+	switch {
+	case x.isInteger() && y.isInteger() && !mayDivideByZero:
+		return result
+	case e.Op != ast.OpDiv || result.float:
+	case result.kind == numberKind:
+		function = sqlfunc.DivUntyped
+	case result.kind > numberKind: // coalesce(total, 1) is a decimal, also where it is 1
+		if x.kind > numberKind {
+			r.wrap(e.X, toReal)
+		} else {
+			r.wrap(e.Y, toReal)
+		}
+		result.float = true
+	}
+	r.operatorToCall(e, call(function))
+	return result
+}
+
+// timeInArithmetic reports an operation in which SQLite takes a time for its year. That is a known
+// way to get a year or an age, but now() - 3600 cannot be right.
+func (r *rewriter) timeInArithmetic(e *ast.BinaryExpr, x, y value) {
+	time, other, node := x, y, e.X
+	if x.kind != timeKind {
+		time, other, node = y, x, e.Y
+	}
+	isAge := e.Op == ast.OpSub && y.kind == timeKind && (x.kind != timeKind || x.layout == dateLayout)
+	if isAge || time.loose || other.is(isEmpty) {
+		r.warnYear(node)
+		return
+	}
+	r.refuse(e, timeArithmeticAdvice, "%s computes with the time %s, which is not a number", r.show(e), r.show(node))
+}
+
+func (r *rewriter) warnYear(time ast.Node) {
+	r.warn(firn.WarnType, "the time %s is used as a number, so only its year counts; %s", r.show(time), timeArithmeticAdvice)
+}
+
+// asNumber returns the value as arithmetic sees it.
+func (v value) asNumber() value {
+	n := value{kind: numberKind, float: v.float, fromArgument: v.fromArgument || v.parameter != nil}
+	switch {
+	case v.isInteger() || v.kind == nullKind || v.is(isDigits):
+		n.kind = integerKind
+	case v.isNumber():
+		n.kind = v.kind
+	}
+	return n
+}
+
+// wantNumber converts the operand of something that would silently read '12,50' as 12.
+func (r *rewriter) wantNumber(o operand) value {
+	switch {
+	case o.kind == timeKind:
+		r.warnYear(o.node)
+	case o.is(isDigits):
+	case o.kind == textKind || o.kind == dynamicKind || o.kind == jsonKind:
+		r.wrap(o.node, call(sqlfunc.ToNumber))
+	}
+	return o.asNumber()
+}

@@ -1,0 +1,75 @@
+package sqlrewrite
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
+)
+
+// cast gives Firn's and PostgreSQL's names of types their meaning. SQLite takes each name that it
+// does not know for a number, so that CAST(due AS date) is 2026.
+func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
+	x := operand{value: r.expr(e.X, s), node: e.X}
+	if e.Type == nil {
+		return value{}
+	}
+	name := fold(strings.Trim(e.Type.Name, "\"'`[]"))
+	switch first, _, _ := strings.Cut(name, " "); first {
+	case "date":
+		r.castToCall(e, wrapper{"date(" + sqlfunc.ToTime + "(", "))"})
+		return value{kind: timeKind, layout: dateLayout, clock: x.clock}
+	case "time", "timestamp", "timestamptz", "datetime":
+		r.castToCall(e, call(sqlfunc.ToTime))
+		return value{kind: timeKind, layout: storedLayout, clock: x.clock}
+	case "json", "jsonb":
+		r.castToCall(e, call("json"))
+		return value{kind: jsonKind}
+	case "boolean", "bool":
+		r.castToCall(e, wrapper{"(NOT NOT " + sqlfunc.ToBoolean + "(", "))"})
+		return truthValue
+	case "decimal", "numeric", "dec", "number":
+		r.wantNumber(x)
+		if places, given := placesOf(first, e.Type.Args); given {
+			r.wrap(e.X, wrapper{"round(", ", " + places + ")"})
+		}
+		return value{kind: decimalKind, affinity: true}
+	}
+	has := func(words ...string) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(name, word) })
+	}
+	switch { // SQLite's rules, in its order
+	case has("int"):
+		r.wantNumber(x)
+		return value{kind: integerKind, affinity: true}
+	case has("char", "clob", "text"):
+		r.wantText(x.value)
+		return value{kind: textKind, affinity: true, collated: x.collated}
+	case has("blob"):
+		return value{kind: blobKind}
+	case has("real", "floa", "doub"):
+		r.wantNumber(x)
+		return value{kind: realKind, affinity: true, float: true}
+	}
+	r.warn(firn.WarnType, "%s gives a number, because the type %.40s is not known; cast to text, integer, real, decimal, boolean, date, timestamp or json", r.show(e), e.Type.Name)
+	return value{kind: numberKind, affinity: true}
+}
+
+// placesOf reads numeric(DIGITS, PLACES), and decimal(PLACES) as a view's definition has it.
+func placesOf(name string, args []string) (places string, given bool) {
+	switch {
+	case len(args) == 2:
+		return args[1], true
+	case len(args) == 1 && name == "decimal" && len(args[0]) == 1:
+		return args[0], true
+	}
+	return "0", len(args) == 1
+}
+
+func (r *rewriter) castToCall(e *ast.CastExpr, w wrapper) {
+	r.replace(ast.Span{Start: e.Pos(), Stop: e.X.Pos()}, w.before)
+	r.replace(ast.Span{Start: e.X.End(), Stop: e.End()}, w.after)
+}

@@ -1,0 +1,214 @@
+package sqlrewrite
+
+import (
+	"slices"
+
+	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
+)
+
+// purpose is what a comparison asks. Text that is no number rightly differs from each number, but
+// is neither less nor greater.
+type purpose uint8
+
+const (
+	forEquality purpose = iota
+	forOrder
+)
+
+var (
+	toText   = wrapper{"CAST(", " AS TEXT)"}
+	fromJSON = wrapper{"((", ") ->> '$')"}
+)
+
+// comparison rewrites one of the six operators.
+func (r *rewriter) comparison(e *ast.BinaryExpr, p purpose, s *scope) {
+	left, right := r.row(e.X, s), r.row(e.Y, s)
+	if len(left.operands) == 1 && len(right.operands) == 1 {
+		x, y := left.operands[0].value, right.operands[0].value
+		if onlyValuesTell(p, x, y) || onlyValuesTell(p, y, x) {
+			function := sqlfunc.Compare
+			if p == forEquality {
+				function = sqlfunc.Differ
+			}
+			r.operatorToCall(e, wrapper{"(" + function + "(", ") " + e.Op.String() + " 0)"})
+			return
+		}
+	}
+	r.compareRows(p, left, right)
+}
+
+// onlyValuesTell reports whether two values may be numbers in one row, and text in the next. It
+// leaves out the equality of columns, for which a join needs an index.
+func onlyValuesTell(p purpose, a, b value) bool {
+	switch {
+	case a.kind != dynamicKind || a.collated || b.collated:
+		return false
+	case b.kind == dynamicKind:
+		return p == forOrder || !a.column && !b.column
+	case b.kind == textKind && b.constant:
+		return b.is(isNumeral | isTruth)
+	}
+	return b.kind == textKind && b.layout == noLayout && p == forOrder && !b.column
+}
+
+// compare chooses the conversions with which the first operand is compared with each other one.
+func (r *rewriter) compare(p purpose, operands []*operand) {
+	first, others := operands[0], operands[1:]
+	for _, o := range others {
+		r.checkTime(p, first, o)
+		r.checkTime(p, o, first)
+	}
+	if anyDiffersInLayout(operands) {
+		r.compareTimes(operands)
+		return
+	}
+	// A number may convert the first operand, which the text in a list must then follow.
+	for _, o := range others {
+		if o.isNumber() {
+			r.withNumber(p, first, o)
+		}
+	}
+	if first.kind == dynamicKind && slices.ContainsFunc(others, func(o *operand) bool { return spellsNumber(p, o.value) }) {
+		first.convert(call(sqlfunc.TryBoolean), booleanKind)
+	}
+	for _, o := range others {
+		switch {
+		case o.isNumber():
+		case first.isNumber():
+			r.withNumber(p, o, first)
+		case o.kind == textKind:
+			r.withText(p, first, o)
+		case first.kind == textKind:
+			r.withText(p, o, first)
+		case p == forOrder && first.kind == jsonKind && o.kind == jsonKind && !o.constant:
+			r.warn(firn.WarnType, "%s and %s are JSON, and are compared by their text; use ->> to get their values", r.show(first.node), r.show(o.node))
+		}
+	}
+}
+
+// spellsNumber reports whether constant text must be converted to match a number of JSON. For the
+// equality of digits the number becomes text instead, so that '007' and '7' stay different codes.
+func spellsNumber(p purpose, v value) bool {
+	return v.constant && v.is(isNumeral|isTruth) && (p == forOrder || !v.is(isDigits))
+}
+
+// withNumber converts what is compared with a number or a boolean.
+func (r *rewriter) withNumber(p purpose, o, number *operand) {
+	if o.kind == jsonKind && !o.constant {
+		o.convert(fromJSON, dynamicKind)
+	}
+	isText, isBoolean := o.kind == textKind, number.kind == booleanKind
+	switch {
+	case o.kind == jsonKind:
+		r.warnList(o, number)
+	case !isText && o.kind != dynamicKind:
+	case o.constant:
+		r.constantWithNumber(o, number)
+	case number.affinity && p == forEquality && !isBoolean: // SQLite converts it
+	case isText && number.parameter != nil && p == forEquality && !o.is(isDigits):
+		r.wantText(number.value)
+	case isText && o.affinity && !number.affinity:
+		r.columnWithNumber(p, o, number)
+	case isBoolean:
+		o.convert(call(sqlfunc.TryBoolean), booleanKind)
+	case p == forEquality:
+		o.convert(call(sqlfunc.TryNumber), numberKind)
+	default:
+		o.convert(call(sqlfunc.ToNumber), numberKind)
+	}
+}
+
+func (r *rewriter) constantWithNumber(text, number *operand) {
+	switch {
+	case number.parameter != nil: // as in :n = 'all'
+		if text.is(isNumeral | isTruth) {
+			text.convert(call(sqlfunc.TryBoolean), numberKind)
+		}
+	case text.is(isNumeral):
+		text.convert(call(sqlfunc.ToNumber), numberKind)
+	case number.kind == booleanKind && text.is(isTruth):
+		text.convert(call(sqlfunc.ToBoolean), booleanKind)
+	case number.loose:
+	case number.kind == booleanKind:
+		r.warn(firn.WarnType, "the boolean %s is compared with the text %s; write true or false", r.show(number.node), r.show(text.node))
+	default:
+		r.warn(firn.WarnType, "the number %s is compared with the text %s, which counts as greater than any number; write numbers like 1234.50", r.show(number.node), r.show(text.node))
+	}
+}
+
+// columnWithNumber leaves a column of text as it is. It may hold codes, and a query that pages by
+// it needs its index and the order of ORDER BY.
+func (r *rewriter) columnWithNumber(p purpose, column, number *operand) {
+	r.wantText(number.value)
+	findsKey := column.isKey() && p == forEquality && number.kind == integerKind
+	pagesByKey := column.isKey() && number.parameter != nil
+	if findsKey || pagesByKey || column.loose {
+		return
+	}
+	column.loose = true // one warning is enough for a list
+	r.warn(firn.WarnType, "%s is text, so it is compared with %s as text, where '9.50' is greater than '100' and differs from '9.5'; declare it with another type or write CAST(%[1]s AS decimal), or else compare it with text",
+		r.show(column.node), r.show(number.node))
+}
+
+// withText converts what is compared with text.
+func (r *rewriter) withText(p purpose, o, text *operand) {
+	switch {
+	case o.kind == jsonKind && o.constant:
+		if !text.isKey() { // a key may be a list
+			r.warnList(o, text)
+		}
+	case o.kind == jsonKind && text.constant && !text.is(isJSON|isNumeral|isTruth|isEmpty):
+		r.warn(firn.WarnType, "%s is JSON, whose strings have quotes, and is compared with the text %s; use ->> to get text, as in x ->> '$'", r.show(o.node), r.show(text.node))
+	case p == forOrder:
+		if !o.collated && !text.collated {
+			r.noteOrder(o.value)
+			r.noteOrder(text.value)
+		}
+	case o.kind != dynamicKind:
+	case text.constant:
+		if text.is(isDigits) {
+			o.convert(toText, textKind)
+		}
+	case o.item || !text.affinity && !o.column:
+		o.convert(toText, textKind)
+	}
+}
+
+func (r *rewriter) warnList(list, other *operand) {
+	r.warn(firn.WarnType, "%s is compared with the whole list %s; %s", r.show(other.node), r.show(list.node), listAdvice)
+}
+
+// compareArguments prepares nullif, min and max. They return an operand, so times keep their text.
+func (r *rewriter) compareArguments(p purpose, args []operand) {
+	operands := make([]*operand, len(args))
+	for i := range args {
+		args[i].affinity = false
+		operands[i] = &args[i]
+	}
+	if i := slices.IndexFunc(args, func(o operand) bool { return o.kind == timeKind || o.isNumber() }); i > 0 {
+		operands[0], operands[i] = operands[i], operands[0]
+	}
+	first := operands[0]
+	for _, o := range operands[1:] {
+		r.checkTime(p, first, o)
+		r.checkTime(p, o, first)
+		if first.isNumber() {
+			r.withNumber(p, o, first)
+		}
+	}
+	r.convertOperands(args)
+	switch {
+	case anyDiffersInLayout(operands):
+		r.wrap(args[0].node, byInstant)
+	case p == forOrder:
+		for _, o := range args {
+			if o.kind == dynamicKind {
+				r.wrap(o.node, checkOrder(args[0].node))
+			}
+			r.noteOrder(o.value)
+		}
+	}
+}

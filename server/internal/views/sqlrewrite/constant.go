@@ -1,0 +1,214 @@
+package sqlrewrite
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
+)
+
+// content says as what a literal or an argument can be read. Nothing else about its value decides
+// how a statement is rewritten.
+type content uint16
+
+const (
+	isEmpty      content = 1 << iota // '' or 0
+	isNumeral                        // '-9.50'
+	isDigits                         // '007'
+	isTruth                          // 'true'
+	isTimePrefix                     // '2026-03', or the number 2026
+	isOtherDate                      // '03/01/2026': has digits, and does not begin with a year and a month
+	isJSON                           // begins as a string, an array or an object
+	isList                           // '[1, 2]'
+	isSubsec                         // the modifier that adds a fraction to seconds
+)
+
+func (v value) is(c content) bool { return v.content&c != 0 }
+
+func (c content) when(condition bool) content {
+	if condition {
+		return c
+	}
+	return 0
+}
+
+func textConstant(text string) value {
+	const digits, month = "0123456789", len("2006-01")
+	v := value{kind: textKind, constant: true}
+	if text == "" {
+		v.content = isEmpty
+		return v
+	}
+	_, truth := sqlfunc.ParseTruth(text)
+	v.content = isNumeral.when(sqlfunc.IsNumber(text)) |
+		isDigits.when(strings.Trim(text, digits) == "") |
+		isTruth.when(truth) |
+		isSubsec.when(strings.EqualFold(text, "subsec") || strings.EqualFold(text, "subsecond")) |
+		isTimePrefix.when(sqlfunc.IsTimePrefix(text)) |
+		isOtherDate.when(strings.ContainsAny(text, digits) && !sqlfunc.IsTimePrefix(text[:min(len(text), month)])) |
+		isJSON.when(strings.ContainsAny(text[:1], `"[{`) || text == "null") |
+		isList.when(text[0] == '[' && json.Valid([]byte(text)))
+	v.layout, v.clock = layoutOf(text)
+	return v
+}
+
+func layoutOf(text string) (layout, clock) {
+	const date = len(time.DateOnly)
+	switch _, isTime := sqlfunc.ParseTime(text); {
+	case !isTime:
+		return noLayout, anyClock
+	case len(text) == date:
+		return dateLayout, anyClock
+	case sqlfunc.LooksStored(text):
+		return storedLayout, utcClock
+	case strings.ContainsAny(text[date:], "Zz+-"):
+		return anyLayout, utcClock
+	case len(text) == len(time.DateTime) && text[date] == ' ':
+		return datetimeLayout, anyClock
+	}
+	return anyLayout, anyClock
+}
+
+func integerConstant(n int64) value {
+	return value{kind: integerKind, constant: true, content: isEmpty.when(n == 0) | isTimePrefix.when(1000 <= n && n <= 9999)}
+}
+
+var fractionConstant = value{kind: fractionKind, constant: true, float: true}
+
+func literal(e *ast.Literal) value {
+	switch e.Kind {
+	case ast.LitInteger:
+		if n, err := strconv.ParseInt(e.Value, 10, 64); err == nil {
+			return integerConstant(n)
+		}
+		if strings.ContainsAny(e.Value, "xX") {
+			return value{kind: integerKind}
+		}
+		return fractionConstant
+	case ast.LitFloat:
+		return fractionConstant
+	case ast.LitString:
+		return textConstant(e.Value)
+	case ast.LitBlob:
+		return value{kind: blobKind}
+	case ast.LitCurrentDate:
+		return value{kind: timeKind, layout: dateLayout, clock: utcClock}
+	case ast.LitCurrentTimestamp:
+		return value{kind: timeKind, layout: datetimeLayout, clock: utcClock}
+	case ast.LitCurrentTime:
+		return value{kind: textKind}
+	}
+	return value{kind: nullKind}
+}
+
+// argument returns nil if there is none, which binding reports.
+func (r *rewriter) argument(p *ast.BindParam) any {
+	if p.Name == "" && 1 <= p.Number && p.Number <= len(r.query.Args) {
+		return r.query.Args[p.Number-1]
+	}
+	return r.query.Named[p.Name]
+}
+
+func (r *rewriter) parameter(p *ast.BindParam) value {
+	v, known := r.arguments[p.Number]
+	if !known {
+		v = argumentValue(r.argument(p))
+		r.arguments[p.Number] = v
+	}
+	r.parameters = append(r.parameters, p)
+	v.parameter, v.fromArgument = p, v.isNumber() || v.kind == nullKind
+	return v
+}
+
+func argumentValue(arg any) value {
+	switch arg := arg.(type) {
+	case bool:
+		return value{kind: booleanKind, constant: true}
+	case time.Time:
+		return value{kind: timeKind, layout: storedLayout, clock: utcClock, constant: true}
+	case json.RawMessage:
+		if v := textConstant(string(arg)); v.is(isList) {
+			v.kind = jsonKind
+			return v
+		}
+	}
+	plain, _ := firn.SQLValue(arg) // binding reports the error
+	switch plain := plain.(type) {
+	case int64:
+		return integerConstant(plain)
+	case float64:
+		return fractionConstant
+	case string:
+		return textConstant(plain)
+	case []byte:
+		return value{kind: blobKind}
+	}
+	return value{kind: nullKind}
+}
+
+// Shape returns all that [Rewrite] needs to know about a query's arguments, as a key for a cache.
+func Shape(q *firn.SQLQuery) string {
+	shape := make([]byte, 0, 64)
+	add := func(arg any) {
+		v := argumentValue(arg)
+		shape = append(shape, byte(v.kind), byte(v.layout), byte(v.clock), byte(v.content), byte(v.content>>8))
+	}
+	for _, arg := range q.Args {
+		add(arg)
+	}
+	if len(q.Named) > 0 {
+		for _, name := range slices.Sorted(maps.Keys(q.Named)) {
+			shape = strconv.AppendQuote(shape, name)
+			add(q.Named[name])
+		}
+	}
+	return string(shape)
+}
+
+// ArgumentText returns an argument as it was written: 1.10 keeps its zero, and true is no 1.
+func ArgumentText(arg any) string {
+	switch arg := arg.(type) {
+	case json.RawMessage:
+		return string(arg)
+	case time.Time:
+		return arg.UTC().Format(time.RFC3339Nano)
+	case float64:
+		return strconv.FormatFloat(arg, 'f', -1, 64)
+	}
+	return fmt.Sprint(arg)
+}
+
+// wantText has a parameter bound as text. At the shell, a version 1.10 looks like a number.
+func (r *rewriter) wantText(v value) {
+	if v.parameter != nil && v.isNumber() {
+		r.textParameters = append(r.textParameters, v.parameter)
+	}
+}
+
+// textArguments returns the numbers of the parameters that are bound as text. Where one is also
+// used as what it was, it is converted back.
+func (r *rewriter) textArguments() map[int]bool {
+	if len(r.textParameters) == 0 {
+		return nil
+	}
+	numbers, asText := map[int]bool{}, map[*ast.BindParam]bool{}
+	for _, p := range r.textParameters {
+		numbers[p.Number], asText[p] = true, true
+	}
+	var innermost findings
+	for _, p := range r.parameters {
+		if numbers[p.Number] && !asText[p] {
+			innermost.wrap(p, call(sqlfunc.ToBoolean)) // which also reads numbers
+		}
+	}
+	r.edits = append(innermost.edits, r.edits...)
+	return numbers
+}

@@ -1,0 +1,156 @@
+package sqlrewrite
+
+import (
+	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
+)
+
+var truthValue = value{kind: booleanKind}
+
+// expr rewrites an expression, and returns what is known about it. One that is left out is NULL.
+func (r *rewriter) expr(e ast.Expr, s *scope) value {
+	r.enter()
+	defer r.leave()
+	switch e := e.(type) {
+	case nil:
+		return value{kind: nullKind}
+	case *ast.Literal:
+		r.spend(len(e.Value))
+		return literal(e)
+	case *ast.BindParam:
+		return r.parameter(e)
+	case *ast.Ident:
+		return r.reference(e, s, "", e.Name)
+	case *ast.QualifiedRef:
+		table, column := namesIn(e)
+		return r.reference(e, s, table, column)
+	case *ast.ParenExpr:
+		return r.expr(e.X, s)
+	case *ast.CollateExpr:
+		v := r.expr(e.X, s)
+		v.collated, v.instant, v.origin = true, fold(e.Name.Name) == sqlfunc.Instant, nil
+		return v
+	case *ast.UnaryExpr:
+		return r.unary(e, s)
+	case *ast.BinaryExpr:
+		return r.binary(e, s)
+	case *ast.CaseExpr:
+		return r.caseExpr(e, s)
+	case *ast.CastExpr:
+		return r.cast(e, s)
+	case *ast.FuncCall:
+		return r.function(e, s)
+	case *ast.SubqueryExpr, *ast.VectorExpr:
+		if operands := r.row(e, s).operands; len(operands) == 1 {
+			return operands[0].value
+		}
+		return value{}
+	case *ast.ExistsExpr:
+		r.selectStmt(e.Select, s, asExistence, nil)
+	case *ast.NullCheckExpr:
+		r.expr(e.X, s)
+	case *ast.LikeExpr:
+		r.wantText(r.expr(e.X, s))
+		r.wantText(r.expr(e.Y, s))
+		r.expr(e.Escape, s)
+	case *ast.IsExpr:
+		r.compareRows(forEquality, r.row(e.X, s), r.row(e.Y, s))
+	case *ast.BetweenExpr:
+		r.compareRows(forOrder, r.row(e.X, s), r.row(e.Lo, s), r.row(e.Hi, s))
+	case *ast.InExpr:
+		r.in(e, s)
+	default:
+		return value{}
+	}
+	return truthValue
+}
+
+func namesIn(e *ast.QualifiedRef) (table, column string) {
+	return e.Parts[len(e.Parts)-2].Name, e.Parts[len(e.Parts)-1].Name
+}
+
+func (r *rewriter) exprs(list []ast.Expr, s *scope) []operand {
+	operands := make([]operand, len(list))
+	for i, e := range list {
+		operands[i] = operand{value: r.expr(e, s), node: e}
+	}
+	return operands
+}
+
+func (r *rewriter) condition(e ast.Expr, s *scope) { r.wantTruth(e, r.expr(e, s)) }
+
+// wantTruth converts a condition. To SQLite, the text 'true' is false.
+func (r *rewriter) wantTruth(e ast.Node, v value) {
+	if v.kind == textKind || v.kind == dynamicKind || v.kind == jsonKind {
+		r.wrap(e, call(sqlfunc.ToBoolean))
+	}
+}
+
+func (r *rewriter) unary(e *ast.UnaryExpr, s *scope) value {
+	v := r.expr(e.X, s)
+	switch e.Op {
+	case ast.OpNot:
+		r.wantTruth(e.X, v)
+		return truthValue
+	case ast.OpPlus:
+		v.affinity, v.column = false, false
+		return v
+	case ast.OpMinus:
+		return r.wantNumber(operand{value: v, node: e.X})
+	}
+	return value{kind: integerKind}
+}
+
+func (r *rewriter) binary(e *ast.BinaryExpr, s *scope) value {
+	switch e.Op {
+	case ast.OpAnd, ast.OpOr:
+		r.condition(e.X, s)
+		r.condition(e.Y, s)
+		return truthValue
+	case ast.OpEq, ast.OpNe:
+		r.comparison(e, forEquality, s)
+		return truthValue
+	case ast.OpLt, ast.OpLe, ast.OpGt, ast.OpGe:
+		r.comparison(e, forOrder, s)
+		return truthValue
+	}
+	x, y := r.expr(e.X, s), r.expr(e.Y, s)
+	collated := x.collated || y.collated
+	switch e.Op {
+	case ast.OpAdd, ast.OpSub, ast.OpMul, ast.OpDiv, ast.OpMod:
+		return r.arithmetic(e, x, y)
+	case ast.OpConcat:
+		r.wantText(x)
+		r.wantText(y)
+		if x.kind == timeKind { // as in date(due) || ' 12:00'
+			return value{kind: textKind, layout: anyLayout, collated: collated}
+		}
+		return value{kind: textKind, collated: collated}
+	case ast.OpPtr:
+		return value{kind: jsonKind, collated: collated}
+	case ast.OpPtr2:
+		return value{kind: dynamicKind, collated: collated}
+	}
+	return value{kind: integerKind}
+}
+
+func (r *rewriter) caseExpr(e *ast.CaseExpr, s *scope) value {
+	var compared []row
+	if e.Operand != nil {
+		compared = append(compared, r.row(e.Operand, s))
+	}
+	result := r.expr(e.Else, s)
+	for _, branch := range e.Whens {
+		if e.Operand != nil {
+			compared = append(compared, r.row(branch.When, s))
+		} else {
+			r.condition(branch.When, s)
+		}
+		result = either(result, r.expr(branch.Then, s))
+	}
+	if e.Operand != nil {
+		r.compareRows(forEquality, compared...)
+	}
+	return result.computed()
+}

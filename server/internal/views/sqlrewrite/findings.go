@@ -1,0 +1,60 @@
+package sqlrewrite
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn"
+)
+
+// findings is what the walk of a part of the statement has produced.
+type findings struct {
+	edits         []edit
+	warnings      []firn.SQLWarning
+	refusal       *Refusal // the first
+	orderedAsText []TableColumn
+	unnamed       []unnamedColumn
+
+	parameters     []*ast.BindParam
+	textParameters []*ast.BindParam // those whose number or boolean is meant as text
+}
+
+func (f *findings) add(other *findings) {
+	f.edits = append(f.edits, other.edits...)
+	f.warnings = append(f.warnings, other.warnings...)
+	f.refusal = cmp.Or(f.refusal, other.refusal)
+	f.unnamed = append(f.unnamed, other.unnamed...)
+	f.orderedAsText = append(f.orderedAsText, other.orderedAsText...)
+	f.parameters = append(f.parameters, other.parameters...)
+	f.textParameters = append(f.textParameters, other.textParameters...)
+}
+
+func (f *findings) warn(kind firn.SQLWarningKind, format string, args ...any) {
+	f.warnings = append(f.warnings, firn.SQLWarning{Kind: kind, Message: fmt.Sprintf(format, args...)})
+}
+
+func (f *findings) refuse(at ast.Node, advice, format string, args ...any) {
+	if f.refusal == nil {
+		f.refusal = &Refusal{Offset: at.Pos(), Fault: fmt.Sprintf(format, args...), Advice: advice}
+	}
+}
+
+// show returns a part of the statement for a message, and a parameter with its argument.
+func (r *rewriter) show(n ast.Node) string {
+	const bytesMax = 60
+	if p, ok := n.(*ast.BindParam); ok {
+		return fmt.Sprintf("%.*s (%.*q)", bytesMax, p.Raw, bytesMax, ArgumentText(r.argument(p)))
+	}
+	text := r.query.SQL[n.Pos():n.End()]
+	if end := bytesMax; len(text) > end {
+		for end > 0 && !utf8.RuneStart(text[end]) {
+			end--
+		}
+		text = text[:end] + "…"
+	}
+	return strings.Join(strings.Fields(text), " ")
+}

@@ -1,0 +1,170 @@
+package sqlrewrite
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
+)
+
+// from adds the tables of a FROM to a scope. The conditions of ON are only collected, since they
+// may use aliases.
+func (r *rewriter) from(refs []*ast.TableRef, s *scope) {
+	r.enter()
+	defer r.leave()
+	first := len(s.sources)
+	for _, ref := range refs {
+		before := len(s.sources)
+		switch {
+		case ref.Select != nil:
+			r.addSource(s, ref, "", r.selectStmt(ref.Select, s.outer, asTable, nil))
+		case ref.Name != nil:
+			r.exprs(ref.Args, s)
+			r.addSource(s, ref, ref.Name.Name.Name, r.table(ref.Name, s))
+		default:
+			r.from(ref.List, s)
+		}
+		left, right := s.sources[first:before], s.sources[before:]
+		if ref.Alias != nil {
+			for _, src := range right {
+				src.name = fold(ref.Alias.Name)
+			}
+		}
+		if ref.On != nil {
+			s.conditions = append(s.conditions, ref.On)
+		}
+		for _, name := range joinColumns(ref, right) {
+			if a, b := r.findColumn(left, "", name), r.findColumn(right, "", name); a != nil && b != nil {
+				r.joinUsing(a, b, ref.Join.Type)
+				s.using = append(s.using, [2]*field{a, b})
+			}
+		}
+	}
+}
+
+func (r *rewriter) addSource(s *scope, ref *ast.TableRef, name string, rows relation) {
+	r.spend(stepsPerValue * len(rows.columns))
+	src := &source{relation: relation{make([]field, len(rows.columns)), rows.keys}, name: fold(name), ref: ref, scope: s}
+	for i, c := range rows.columns {
+		src.columns[i] = field{value: c.selected(), name: c.name, folded: c.folded, hidden: c.hidden, source: src}
+		src.columns[i].column = true
+		src.columns[i].collated = false // outside its subquery, a collation wins only on the left
+	}
+	s.sources = append(s.sources, src)
+}
+
+// table returns no columns for an unknown name, which SQLite reports.
+func (r *rewriter) table(qualified *ast.QualifiedName, s *scope) (rows relation) {
+	name := fold(qualified.Name.Name)
+	for ; s != nil && qualified.Schema == nil; s = s.outer {
+		r.spend(1)
+		if t := s.with[name]; t != nil {
+			return r.commonTable(t)
+		}
+	}
+	t := r.tables(name)
+	if t == nil {
+		return tableFunctions[name]
+	}
+	r.spend(stepsPerValue * len(t.Columns))
+	rows.columns = make([]field, len(t.Columns))
+	for i, c := range t.Columns {
+		v := value{kind: kinds[c.Type], affinity: true}
+		switch v.kind {
+		case timeKind:
+			v.layout, v.clock, v.instant = storedLayout, utcClock, true
+		case decimalKind, realKind:
+			v.float = true
+		case textKind, jsonKind:
+			v.origin = &TableColumn{name, c.Name}
+		}
+		rows.columns[i] = field{value: v, name: c.Name, folded: fold(c.Name)}
+	}
+	rows.keys = make([][]int, len(t.Keys))
+	for i, key := range t.Keys {
+		for _, column := range key {
+			rows.keys[i] = append(rows.keys[i], slices.IndexFunc(t.Columns, func(c firn.Column) bool { return c.Name == column }))
+		}
+	}
+	return rows
+}
+
+var tableFunctions = func() map[string]relation {
+	columns := func(names string, v value, hidden bool) (all []field) {
+		for name := range strings.FieldsSeq(names) {
+			all = append(all, field{value: v, name: name, folded: name, hidden: hidden})
+		}
+		return all
+	}
+	integer, text := value{kind: integerKind}, value{kind: textKind}
+	items := relation{columns: slices.Concat(
+		columns("key value", jsonItem, false), columns("type", text, false), columns("atom", jsonItem, false),
+		columns("id parent", integer, false), columns("fullkey path", text, false), columns("json root", value{}, true),
+	)}
+	series := relation{columns: slices.Concat(columns("value", integer, false), columns("start stop step", integer, true))}
+	return map[string]relation{"json_each": items, "json_tree": items, "jsonb_each": items, "jsonb_tree": items, "generate_series": series}
+}()
+
+var jsonItem = value{kind: dynamicKind, item: true}
+
+// joinColumns returns the names that USING or NATURAL compares, if both sides have them.
+func joinColumns(ref *ast.TableRef, right []*source) (names []string) {
+	for _, name := range ref.Using {
+		names = append(names, fold(name.Name))
+	}
+	if ref.Join == nil || ref.Join.Type&ast.JoinNatural == 0 {
+		return names
+	}
+	for _, src := range right {
+		for _, c := range src.columns {
+			if !c.hidden {
+				names = append(names, c.folded)
+			}
+		}
+	}
+	return names
+}
+
+// joinUsing handles a comparison that has no text to edit. SQLite takes the left collation for it.
+func (r *rewriter) joinUsing(left, right *field, join ast.JoinType) {
+	right.merged = true
+	needsInstant := !left.instant && differInLayout(left.value, right.value)
+	switch {
+	case needsInstant && !left.source.ref.HasArgs:
+		r.collateColumn(left)
+	case needsInstant || neverEqual(left.value, right.value) || neverEqual(right.value, left.value):
+		r.warn(firn.WarnType, "the column %.64s has another type on each side of the join, so equal values may not match; join with ON", left.name)
+	}
+	if join&ast.JoinRight != 0 {
+		left.value = either(left.value, right.value)
+	}
+}
+
+func neverEqual(number, text value) bool {
+	return number.isNumber() && text.kind == textKind && !number.affinity && !text.affinity
+}
+
+// collateColumn puts a table into a subquery in which one column has the collation of times.
+func (r *rewriter) collateColumn(column *field) {
+	src := column.source
+	list := make([]string, len(src.columns))
+	for i, c := range src.columns {
+		r.spend(stepsPerValue * (1 + len(c.name)))
+		if list[i] = quoted(c.name); c.name == column.name {
+			list[i] += " COLLATE " + sqlfunc.Instant + " AS " + list[i]
+		}
+	}
+	selects := "SELECT " + strings.Join(list, ", ") + " FROM "
+	switch ref := src.ref; {
+	case ref.Select != nil:
+		r.wrap(ref.Select, wrapper{selects + "(", ")"})
+	case ref.Alias != nil:
+		r.wrap(ref.Name, wrapper{"(" + selects, ")"})
+	default:
+		r.wrap(ref.Name, wrapper{"(" + selects, ") AS " + ref.Name.Name.Raw})
+	}
+	column.instant = true
+}

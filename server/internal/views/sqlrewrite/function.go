@@ -1,0 +1,119 @@
+package sqlrewrite
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/sqlc-dev/meyer/ast"
+)
+
+// resultKinds has the functions whose type does not depend on their arguments.
+var resultKinds = func() map[string]kind {
+	all := map[string]kind{}
+	for k, names := range map[kind]string{
+		textKind: `char concat concat_ws format group_concat hex json_type lower ltrim printf quote replace rtrim
+			string_agg substr substring time timediff trim typeof upper`,
+		integerKind: `count dense_rank instr json_array_length length ntile octet_length random rank row_number sign unicode`,
+		booleanKind: `glob json_valid like`,
+		fractionKind: `acos acosh asin asinh atan atan2 atanh cos cosh cume_dist degrees exp julianday ln log log10 log2
+			percent_rank pi pow power radians sin sinh sqrt tan tanh`,
+		jsonKind:    `-> json json_array json_group_array json_group_object json_insert json_object json_quote json_remove json_replace json_set`,
+		dynamicKind: `->> json_extract`,
+	} {
+		for name := range strings.FieldsSeq(names) {
+			all[name] = k
+		}
+	}
+	return all
+}()
+
+func isAggregate(f *ast.FuncCall) bool {
+	switch fold(f.Name.Name) {
+	case "avg", "count", "group_concat", "json_group_array", "json_group_object", "string_agg", "sum", "total":
+		return f.Over == nil
+	case "min", "max":
+		return f.Over == nil && len(f.Args) == 1
+	}
+	return false
+}
+
+func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
+	args := r.exprs(f.Args, s)
+	r.condition(f.Filter, s)
+	for _, term := range f.OrderBy {
+		r.ordered(term.Expr, term.Expr, r.expr(term.Expr, s))
+	}
+	if f.Over != nil {
+		r.window(f.Over, s)
+	}
+	if isAggregate(f) {
+		s.aggregates = append(s.aggregates, f)
+	}
+	if f.Distinct && len(args) > 0 {
+		r.grouped(f.Args[0], args[0].value)
+	}
+	v := r.result(fold(f.Name.Name), args).computed()
+	v.collated = slices.ContainsFunc(args, func(o operand) bool { return o.collated })
+	return v
+}
+
+// result prepares the arguments of a function, and returns its value.
+func (r *rewriter) result(name string, args []operand) value {
+	if v, ok := timeResult(name, args); ok {
+		return v
+	}
+	k := resultKinds[name]
+	fixed := value{kind: k, float: k == fractionKind}
+	if len(args) == 0 {
+		return fixed
+	}
+	switch first := args[0]; name {
+	case "coalesce", "ifnull":
+		return anyOf(args)
+	case "if", "iif":
+		var results []operand
+		for ; len(args) > 1; args = args[2:] {
+			r.wantTruth(args[0].node, args[0].value)
+			results = append(results, args[1])
+		}
+		return anyOf(append(results, args...))
+	case "lag", "lead":
+		return either(first.value, anyOf(args[min(2, len(args)):]))
+	case "first_value", "last_value", "nth_value", "likelihood", "likely", "unlikely":
+		return first.value
+	case "nullif":
+		r.compareArguments(forEquality, args)
+		return args[0].value
+	case "min", "max":
+		if len(args) == 1 {
+			e := first.node.(ast.Expr)
+			r.ordered(e, e, first.value)
+		} else {
+			r.compareArguments(forOrder, args)
+		}
+		return anyOf(args)
+	case "abs", "ceil", "ceiling", "floor", "trunc":
+		return r.wantNumber(first)
+	case "sum":
+		return first.asNumber()
+	case "avg", "total", "round", "mod":
+		return value{kind: max(fractionKind, first.asNumber().kind), float: true}
+	case "concat", "concat_ws", "glob", "instr", "length", "like", "lower", "ltrim", "replace", "rtrim", "trim", "upper":
+		for _, arg := range args {
+			r.wantText(arg.value)
+		}
+	case "substr", "substring":
+		if first.kind == blobKind || first.kind == unknownKind {
+			return first.value
+		}
+	}
+	return fixed
+}
+
+func anyOf(operands []operand) value {
+	v := value{kind: nullKind}
+	for _, o := range operands {
+		v = either(v, o.value)
+	}
+	return v
+}

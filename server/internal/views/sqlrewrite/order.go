@@ -1,0 +1,200 @@
+package sqlrewrite
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
+)
+
+// byInstant compares times without changing how they are shown.
+var byInstant = wrapper{"(", ") COLLATE " + sqlfunc.Instant}
+
+func (v value) needsInstant() bool { return v.layout == anyLayout && !v.collated && !v.constant }
+
+// grouped prepares an expression whose values are told apart.
+func (r *rewriter) grouped(e ast.Expr, v value) {
+	if v.needsInstant() && !hasCollation(e) {
+		r.wrap(e, byInstant)
+	}
+}
+
+// ordered prepares a term by which rows are sorted. computes is the expression that the term
+// stands for, if there is one.
+func (r *rewriter) ordered(term, computes ast.Expr, v value) {
+	switch {
+	case v.collated || hasCollation(term):
+	case v.needsInstant():
+		r.wrap(term, byInstant)
+	case v.kind == dynamicKind && computes != nil:
+		r.wrap(computes, checkOrder(term))
+	default:
+		r.noteOrder(v)
+	}
+}
+
+// checkOrder watches the values that are sorted together at one place of the statement.
+func checkOrder(place ast.Node) wrapper {
+	return wrapper{sqlfunc.CheckOrder + "(", fmt.Sprintf(", %d)", place.Pos())}
+}
+
+func (r *rewriter) noteOrder(v value) {
+	if v.origin != nil && !v.isKey() {
+		r.orderedAsText = append(r.orderedAsText, *v.origin)
+	}
+}
+
+func hasCollation(e ast.Expr) bool {
+	_, has := e.(*ast.CollateExpr)
+	return has
+}
+
+// ordinal returns the index of the column that a term such as 2 stands for, or -1.
+func ordinal(term ast.Expr, columns []field) int {
+	if number, ok := bare(term).(*ast.Literal); ok && number.Kind == ast.LitInteger {
+		if n, err := strconv.Atoi(number.Value); err == nil && n <= len(columns) {
+			return n - 1
+		}
+	}
+	return -1
+}
+
+// groupTerm returns what a term of GROUP BY stands for.
+func (r *rewriter) groupTerm(term ast.Expr, p *part) field {
+	f := field{value: r.expr(term, p.scope), expr: term}
+	f.copies = r.resolved[bare(term)]
+	if i := ordinal(term, p.columns); i >= 0 {
+		f = p.columns[i]
+	} else if f.copies != nil && f.copies.source == nil { // an alias
+		f = *f.copies
+	}
+	r.grouped(term, f.value)
+	return f
+}
+
+// orderTerm walks a term of ORDER BY, where an alias comes before a column of the same name.
+func (r *rewriter) orderTerm(term ast.Expr, p *part) {
+	var f *field
+	if name, ok := bare(term).(*ast.Ident); ok {
+		f = r.findAlias(p.scope, fold(name.Name))
+	} else if i := ordinal(term, p.columns); i >= 0 {
+		f = &p.columns[i]
+	}
+	if f == nil {
+		f = &field{value: r.expr(term, p.scope), expr: term}
+	}
+	r.ordered(term, f.expr, f.value)
+}
+
+// compoundOrderTerm handles a term that must repeat a result column. Since that may be edited, the
+// term becomes the column's number.
+func (r *rewriter) compoundOrderTerm(term ast.Expr, parts []part, columns []field) {
+	i := ordinal(term, columns)
+	for n := 0; i < 0 && n < len(parts); n++ {
+		i = r.repeatedColumn(bare(term), &parts[n])
+	}
+	if i < 0 || i >= len(columns) {
+		r.expr(term, parts[0].scope) // with the same edits, SQLite may still find it
+		return
+	}
+	r.replace(spanOf(bare(term)), strconv.Itoa(i+1))
+	if columns[i].kind != dynamicKind {
+		r.ordered(term, nil, columns[i].value)
+		return
+	}
+	for _, p := range parts {
+		if i < len(p.columns) {
+			r.ordered(term, p.columns[i].expr, p.columns[i].value)
+		}
+	}
+}
+
+// repeatedColumn returns the index of the result column that a term names or repeats, or -1.
+func (r *rewriter) repeatedColumn(term ast.Expr, p *part) int {
+	if p.query == nil {
+		return -1
+	}
+	r.spend(len(p.columns))
+	var named *field
+	switch term := term.(type) {
+	case *ast.Ident:
+		if alias := r.findAlias(p.scope, fold(term.Name)); alias != nil {
+			return slices.IndexFunc(p.columns, func(c field) bool { return c.expr == alias.expr })
+		}
+		named = r.findColumn(p.scope.sources, "", fold(term.Name))
+	case *ast.QualifiedRef:
+		table, column := namesIn(term)
+		named = r.findColumn(p.scope.sources, fold(table), fold(column))
+	default:
+		return r.onlyColumnSpelled(term, p.columns)
+	}
+	return slices.IndexFunc(p.columns, func(c field) bool { return named != nil && c.copies == named })
+}
+
+// onlyColumnSpelled returns -1 unless exactly one column is spelled like an expression.
+func (r *rewriter) onlyColumnSpelled(e ast.Expr, columns []field) int {
+	spelling := r.spelling(e)
+	same := func(c field) bool { return c.expr != nil && r.spelling(c.expr) == spelling }
+	i := slices.IndexFunc(columns, same)
+	if i >= 0 && slices.ContainsFunc(columns[i+1:], same) {
+		return -1
+	}
+	return i
+}
+
+// distinctColumn prepares a result column whose collation tells the values v apart.
+func (r *rewriter) distinctColumn(c *field, v value) {
+	switch {
+	case c.instant || !v.needsInstant():
+	case c.expr != nil:
+		r.wrap(c.expr, byInstant)
+		c.instant = true
+	case c.copies.source.ref.HasArgs:
+		r.warn(firn.WarnType, "the times in the column %.64s are told apart by their text; name the columns instead of *", c.name)
+	default:
+		r.collateColumn(c.copies)
+		c.instant = true
+	}
+}
+
+// window leaves the bounds of the frame alone: SQLite accepts no function there.
+func (r *rewriter) window(w *ast.WindowDef, s *scope) {
+	for _, e := range w.Partition {
+		r.grouped(e, r.expr(e, s))
+	}
+	hasOffset := func(b *ast.FrameBound) bool { return b != nil && b.Expr != nil }
+	byDistance := w.Frame == ast.FrameRange && (hasOffset(w.StartBound) || hasOffset(w.EndBound))
+	for _, term := range w.OrderBy {
+		v := r.expr(term.Expr, s)
+		r.ordered(term.Expr, term.Expr, v)
+		if byDistance {
+			r.checkRange(term.Expr, v)
+		}
+	}
+	if !byDistance || w.Base == nil {
+		return
+	}
+	r.spend(len(s.windows))
+	for _, base := range s.windows {
+		if fold(base.Name.Name) == fold(w.Base.Name) && len(base.OrderBy) > 0 {
+			e, before := base.OrderBy[0].Expr, r.findings
+			v := r.expr(e, s)
+			r.findings = before // the base has its own walk
+			r.checkRange(e, v)
+		}
+	}
+}
+
+// checkRange checks the term from which RANGE n PRECEDING subtracts n.
+func (r *rewriter) checkRange(term ast.Expr, v value) {
+	switch v.kind {
+	case timeKind, textKind:
+		r.warn(firn.WarnType, "RANGE ignores its distance, because %s is not a number; for times, order by unixepoch(t) and give the distance in seconds", r.show(term))
+	case decimalKind:
+		r.warn(firn.WarnPrecision, "RANGE computes its bounds from %s in binary, and may miss rows exactly at a bound; order by whole cents, as in CAST(x * 100 AS integer)", r.show(term))
+	}
+}

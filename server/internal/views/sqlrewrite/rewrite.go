@@ -1,0 +1,129 @@
+// Package sqlrewrite makes SQLite respect the types of a statement's values.
+//
+// SQLite has no decimals and no times, and any text is greater than any number in it. This package
+// parses a SELECT, resolves its names, infers the type of each expression, and inserts calls of
+// package sqlfunc where SQLite alone would answer wrongly:
+//
+//	net + tax > paid          _firn_add(net, tax) > paid
+//	max(due) < datetime(?)    max(due) < _firn_time(datetime(?))
+//	data->>'total' > 100      _firn_number(data->>'total') > 100
+//
+// What cannot be converted gets a warning if the statement may be right as it is, and else an error.
+//
+// The text is edited in place, and never printed from the tree. No expression is moved or repeated,
+// so each is evaluated as often as before, and parameters keep their numbers. The package is no
+// guard: SQLite's authorizer sees the statement that runs.
+package sqlrewrite
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/sqlc-dev/meyer/ast"
+	"github.com/sqlc-dev/meyer/token"
+
+	"github.com/firndb/firn"
+)
+
+// Table is a table that a statement may name.
+type Table struct {
+	Columns []firn.Column
+	Keys    [][]string // each is a set of columns that identifies a row
+}
+
+// TableColumn names a column of a [Table].
+type TableColumn struct{ Table, Column string }
+
+// Result is a rewritten statement. Unless it has warnings, which may quote arguments, it is valid
+// for all arguments of the same [Shape].
+type Result struct {
+	SQL      string
+	Types    []firn.ColumnType // of the answer's columns; "": not evident. nil for EXPLAIN
+	TextArgs map[int]bool      // by number, the parameters whose argument must be bound as its text
+	Warnings []firn.SQLWarning
+
+	// OrderedAsText has the columns of text or JSON on whose order the answer depends. Only their
+	// values can tell whether that is a mistake.
+	OrderedAsText []TableColumn
+}
+
+// Refusal says why a statement cannot be right.
+type Refusal struct {
+	Offset int // in the statement, in bytes
+	Fault  string
+	Advice string
+}
+
+func (r *Refusal) Error() string { return r.Fault + "; " + r.Advice }
+
+// Rewrite rewrites a query's statement, which need not be valid. tables gets a name in lower case,
+// and returns nil if it is unknown. An error other than a [*Refusal] means that the statement was
+// not understood.
+func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result, err error) {
+	defer func() { // the limits below panic, and a fault in the parser must not end the node
+		if cause := recover(); cause != nil {
+			result, err = nil, fmt.Errorf("%v", cause)
+		}
+	}()
+	stmt, explains, err := parse(q.SQL)
+	if err != nil {
+		return nil, err
+	}
+	r := &rewriter{query: q, tables: tables, steps: stepsBase + stepsPerByte*len(q.SQL), resolved: map[ast.Node]*field{}, arguments: map[int]value{}}
+	answer := r.selectStmt(stmt, &scope{}, asTable, nil)
+	if r.refusal != nil {
+		return nil, r.refusal
+	}
+	result = &Result{TextArgs: r.textArguments(), Warnings: r.warnings}
+	seen := map[TableColumn]bool{}
+	for _, c := range r.orderedAsText {
+		if !seen[c] {
+			result.OrderedAsText, seen[c] = append(result.OrderedAsText, c), true
+		}
+	}
+	r.keepNames()
+	result.SQL = splice(q.SQL, r.edits)
+	if !explains {
+		for _, c := range answer.columns {
+			result.Types = append(result.Types, c.staticType())
+		}
+	}
+	return result, nil
+}
+
+// rewriter walks the tree once, but for recursive tables of WITH.
+type rewriter struct {
+	query  *firn.SQLQuery
+	tables func(string) *Table
+
+	findings
+	resolved  map[ast.Node]*field // what each name of a column stands for
+	arguments map[int]value       // by the number of their parameter
+	tokens    []token.Token       // nil until they are needed
+	steps     int                 // that are left
+	depth     int
+}
+
+// A query cannot be halted while it is rewritten, so the work is bounded by the statement's length.
+// Stars and nested recursion could make it exponential. A step takes some nanoseconds.
+const (
+	stepsBase     = 2_000_000
+	stepsPerByte  = 200
+	stepsPerValue = 20
+	depthMax      = 3000 // above SQLite's own limits
+)
+
+var errTooComplex = errors.New("it is too complex")
+
+func (r *rewriter) spend(steps int) {
+	if r.steps -= steps; r.steps < 0 || r.depth > depthMax {
+		panic(errTooComplex)
+	}
+}
+
+func (r *rewriter) enter() {
+	r.depth++
+	r.spend(stepsPerValue)
+}
+
+func (r *rewriter) leave() { r.depth-- }

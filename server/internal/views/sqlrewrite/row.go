@@ -1,0 +1,157 @@
+package sqlrewrite
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn"
+)
+
+// operand is a value that may have to be converted.
+type operand struct {
+	value
+	node       ast.Node
+	conversion wrapper
+}
+
+// convert adds a conversion. It is loose, since a value that cannot be converted stays as it is.
+func (o *operand) convert(w wrapper, to kind) {
+	o.conversion = wrapper{w.before + o.conversion.before, o.conversion.after + w.after}
+	o.value = value{kind: to, loose: true, fromArgument: o.parameter != nil}
+}
+
+// row is one side of a comparison: an expression, a row value, or the columns of a subquery.
+type row struct {
+	operands []operand
+	subquery ast.Node // which yields the operands; nil: each has its own expression
+}
+
+func (r *rewriter) row(e ast.Expr, s *scope) row {
+	switch inner := e.(type) {
+	case *ast.ParenExpr:
+		return r.row(inner.X, s)
+	case *ast.VectorExpr:
+		return row{operands: r.exprs(inner.List, s)}
+	case *ast.SubqueryExpr:
+		columns := r.selectStmt(inner.Select, s, asValues, nil).columns
+		if len(columns) != 1 {
+			return subqueryRow(inner.Select, columns)
+		}
+		v := columns[0].computed()
+		v.affinity, v.collated = columns[0].affinity, false
+		return row{operands: []operand{{value: v, node: e}}}
+	}
+	return row{operands: []operand{{value: r.expr(e, s), node: e}}}
+}
+
+func subqueryRow(subquery ast.Node, columns []field) row {
+	side := row{subquery: subquery}
+	for _, c := range columns {
+		if !c.hidden {
+			side.operands = append(side.operands, operand{value: c.selected(), node: subquery})
+		}
+	}
+	return side
+}
+
+// compareRows compares the first row with each of the others, column by column.
+func (r *rewriter) compareRows(p purpose, rows ...row) {
+	for _, side := range rows {
+		if len(side.operands) != len(rows[0].operands) {
+			return // SQLite reports it
+		}
+	}
+	column := make([]*operand, len(rows))
+	for i := range rows[0].operands {
+		for n := range rows {
+			column[n] = &rows[n].operands[i]
+		}
+		r.compare(p, column)
+	}
+	for _, side := range rows {
+		if side.subquery != nil {
+			r.convertSubquery(side)
+		} else {
+			r.convertOperands(side.operands)
+		}
+	}
+}
+
+func (r *rewriter) convertOperands(operands []operand) {
+	for _, o := range operands {
+		if o.conversion != (wrapper{}) {
+			r.wrap(o.node, o.conversion)
+		}
+	}
+}
+
+// convertSubquery converts columns from outside. Inside, they may come from a star, and the
+// subquery's own clauses may depend on them.
+func (r *rewriter) convertSubquery(side row) {
+	const table = `"rows to convert"`
+	var names, results []string
+	converts := false
+	for i, o := range side.operands {
+		names = append(names, "c"+strconv.Itoa(i))
+		results = append(results, o.conversion.before+names[i]+o.conversion.after)
+		converts = converts || o.conversion != wrapper{}
+	}
+	if converts {
+		r.wrap(side.subquery, wrapper{
+			"WITH " + table + "(" + strings.Join(names, ", ") + ") AS (",
+			") SELECT " + strings.Join(results, ", ") + " FROM " + table,
+		})
+	}
+}
+
+func (r *rewriter) in(e *ast.InExpr, s *scope) {
+	left := r.row(e.X, s)
+	switch subquery := subqueryOf(e); {
+	case subquery != nil:
+		r.compareRows(forEquality, left, subqueryRow(subquery, r.selectStmt(subquery, s, asValues, nil).columns))
+	case e.Table != nil:
+		r.exprs(e.Args, s)
+		table := &ast.TableRef{Span: ast.Span{Start: e.Table.Pos(), Stop: e.End()}}
+		r.wrap(table, wrapper{before: "SELECT * FROM "})
+		r.compareRows(forEquality, left, subqueryRow(table, r.table(e.Table, s).columns))
+		r.wrap(table, wrapper{"(", ")"})
+	default:
+		r.inList(left, e.List, s)
+	}
+}
+
+// subqueryOf also finds the subquery of x IN ((SELECT …)), all of whose rows SQLite compares.
+func subqueryOf(e *ast.InExpr) *ast.SelectStmt {
+	if len(e.List) == 1 {
+		if subquery, ok := bare(e.List[0]).(*ast.SubqueryExpr); ok {
+			return subquery.Select
+		}
+	}
+	return e.Select
+}
+
+func (r *rewriter) inList(left row, list []ast.Expr, s *scope) {
+	rows := []row{left}
+	for _, e := range list {
+		side := r.row(e, s)
+		for i := range side.operands {
+			side.operands[i].affinity = false // only that of the left side counts
+		}
+		rows = append(rows, side)
+	}
+	if len(list) == 1 && len(left.operands) == 1 && len(rows[1].operands) == 1 {
+		switch x, only := left.operands[0], rows[1].operands[0]; {
+		case only.parameter == nil || !only.is(isList) || x.kind == jsonKind:
+		case only.kind == jsonKind:
+			r.wrap(list[0], wrapper{"SELECT value FROM json_each(", ")"})
+			rows[1] = subqueryRow(list[0], []field{{value: jsonItem}})
+		default:
+			r.warn(firn.WarnType, "the argument of IN, %s, is one text and not a list; %s", r.show(only.node), listAdvice)
+		}
+	}
+	r.compareRows(forEquality, rows...)
+}
+
+const listAdvice = "for its items, write IN (SELECT value FROM json_each(?))"

@@ -1,0 +1,90 @@
+package sqlrewrite
+
+import (
+	"github.com/sqlc-dev/meyer/ast"
+)
+
+// field is a column of a table or of a subquery.
+type field struct {
+	value
+	name   string
+	folded string   // the name in lower case
+	expr   ast.Expr // of a result column; nil if it comes from a star
+	source *source  // of a column in FROM
+	copies *field   // the column in FROM that a result column merely repeats
+	hidden bool     // from any star
+	merged bool     // by USING into a column on its left, so only its table's name reaches it
+}
+
+// relation is a table, or the result of a SELECT.
+type relation struct {
+	columns []field
+	keys    [][]int // each is a set of columns that identifies a row; an empty set: there is one row
+}
+
+// source is a relation in a FROM.
+type source struct {
+	relation
+	name  string // in lower case
+	ref   *ast.TableRef
+	scope *scope
+}
+
+// scope has the names that one SELECT or WITH introduces.
+type scope struct {
+	outer   *scope
+	with    map[string]*commonTable
+	sources []*source
+	aliases []*field // the result columns with AS, once all are known
+	windows []*ast.WindowDef
+
+	conditions []ast.Expr  // of WHERE and ON
+	using      [][2]*field // the columns that USING makes equal
+	aggregates []*ast.FuncCall
+}
+
+// findColumn looks in one FROM. Names are in lower case, and table may be "".
+func (r *rewriter) findColumn(sources []*source, table, name string) *field {
+	r.spend(1 + len(sources))
+	for _, src := range sources {
+		if table != "" && table != src.name {
+			continue
+		}
+		r.spend(len(src.columns))
+		for i := range src.columns {
+			if src.columns[i].folded == name {
+				return &src.columns[i]
+			}
+		}
+	}
+	return nil
+}
+
+func (r *rewriter) findAlias(s *scope, name string) *field {
+	r.spend(len(s.aliases))
+	for _, f := range s.aliases {
+		if f.folded == name {
+			return f
+		}
+	}
+	return nil
+}
+
+// reference resolves a name in SQLite's order: columns, aliases, and then the same further out.
+func (r *rewriter) reference(e ast.Expr, s *scope, table, name string) value {
+	table, name = fold(table), fold(name)
+	for ; s != nil; s = s.outer {
+		f := r.findColumn(s.sources, table, name)
+		if f == nil && table == "" {
+			f = r.findAlias(s, name)
+		}
+		if f != nil {
+			r.resolved[e] = f
+			return f.selected()
+		}
+	}
+	if name == "true" || name == "false" {
+		return value{kind: booleanKind, constant: true, content: isEmpty.when(name == "false")}
+	}
+	return value{}
+}

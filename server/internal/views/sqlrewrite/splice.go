@@ -1,0 +1,77 @@
+package sqlrewrite
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/sqlc-dev/meyer/ast"
+)
+
+// edit puts text around a span of the statement. Spans nest, as they come from the tree. Of two
+// edits of one span, the later is the outer.
+type edit struct {
+	ast.Span
+	wrapper
+	removes bool // the span's own text, which has no other edit
+}
+
+// wrapper is text around an expression. It must bind at least as tightly as any expression.
+type wrapper struct{ before, after string }
+
+func call(function string) wrapper { return wrapper{function + "(", ")"} }
+
+func spanOf(n ast.Node) ast.Span { return ast.Span{Start: n.Pos(), Stop: n.End()} }
+
+func (f *findings) wrap(n ast.Node, w wrapper) {
+	f.edits = append(f.edits, edit{Span: spanOf(n), wrapper: w})
+}
+
+func (f *findings) replace(span ast.Span, text string) {
+	f.edits = append(f.edits, edit{Span: span, wrapper: wrapper{before: text}, removes: true})
+}
+
+// operatorToCall turns "x + y" into "function(x , y)".
+func (r *rewriter) operatorToCall(e *ast.BinaryExpr, w wrapper) {
+	operator := r.tokensFrom(e.X.End())[0]
+	r.replace(ast.Span{Start: operator.Pos, Stop: operator.End}, ",")
+	r.wrap(e, w)
+}
+
+// splice applies edits. Spaces keep new text from joining the words beside it.
+func splice(sql string, edits []edit) string {
+	if len(edits) == 0 {
+		return sql
+	}
+	slices.Reverse(edits)
+	slices.SortStableFunc(edits, func(a, b edit) int { return cmp.Or(a.Start-b.Start, b.Stop-a.Stop) })
+	var (
+		out    strings.Builder
+		copied int    // bytes of sql
+		open   []edit // from the outermost
+	)
+	insert := func(at int, text string) {
+		out.WriteString(sql[copied:at])
+		out.WriteString(text)
+		copied = at
+	}
+	closeUntil := func(offset int) {
+		for last := len(open) - 1; last >= 0 && open[last].Stop <= offset; last-- {
+			insert(open[last].Stop, open[last].after+" ")
+			open = open[:last]
+		}
+	}
+	for _, e := range edits {
+		closeUntil(e.Start)
+		insert(e.Start, " "+e.before)
+		if e.removes {
+			copied = e.Stop
+		}
+		open = append(open, e)
+	}
+	closeUntil(len(sql))
+	insert(len(sql), "")
+	return out.String()
+}
+
+func quoted(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }

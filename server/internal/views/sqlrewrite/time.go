@@ -1,0 +1,150 @@
+package sqlrewrite
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
+)
+
+// timeResult returns the value of a function of times.
+func timeResult(name string, args []operand) (_ value, ok bool) {
+	switch name {
+	case "now", "utc":
+		return value{kind: timeKind, layout: storedLayout, clock: utcClock}, true
+	case "local":
+		return value{kind: timeKind, layout: datetimeLayout, clock: wallClock}, true
+	case "date":
+		return value{kind: timeKind, layout: dateLayout, clock: clockOf(args)}, true
+	case "datetime":
+		if mayShowFraction(args) {
+			return value{kind: timeKind, layout: anyLayout, clock: clockOf(args)}, true
+		}
+		return value{kind: timeKind, layout: datetimeLayout, clock: clockOf(args)}, true
+	case "unixepoch":
+		if mayShowFraction(args) {
+			return value{kind: fractionKind, float: true}, true
+		}
+		return value{kind: integerKind}, true
+	case "strftime":
+		return formatted(args), true
+	}
+	return value{}, false
+}
+
+// literalText returns "" for anything but a literal.
+func literalText(o operand) string {
+	if l, ok := o.node.(*ast.Literal); ok {
+		return l.Value
+	}
+	return ""
+}
+
+func clockOf(args []operand) clock {
+	if len(args) == 0 || fold(literalText(args[0])) == "now" {
+		return utcClock
+	}
+	return args[0].clock
+}
+
+func mayShowFraction(args []operand) bool {
+	return slices.ContainsFunc(args, func(o operand) bool { return o.is(isSubsec) })
+}
+
+var sampleTime = strings.NewReplacer(
+	"%Y", "2006", "%m", "01", "%d", "22", "%H", "15", "%M", "44", "%S", "55", "%f", "55.000",
+	"%F", "2006-01-22", "%T", "15:44:55", "%R", "15:44",
+	"%s", "1", "%j", "1", "%u", "1", "%w", "1", "%G", "1", "%I", "1", "%U", "1", "%V", "1", "%W", "1",
+)
+
+// formatted returns the value of strftime, by what its format makes of a sample.
+func formatted(args []operand) value {
+	if len(args) == 0 {
+		return value{}
+	}
+	sample := textConstant(sampleTime.Replace(literalText(args[0])))
+	if sample.layout == noLayout {
+		return value{kind: textKind, content: sample.content & isDigits}
+	}
+	return value{kind: timeKind, layout: sample.layout, clock: clockOf(args[1:])}
+}
+
+// comparesAsTime reports whether a makes its comparison with b one of times. Text that reads as a
+// time does so too, since arguments over HTTP have no other type, but not against other text.
+func comparesAsTime(a, b value) bool {
+	if a.kind != timeKind {
+		return a.layout != noLayout && (b.kind == dynamicKind || b.layout != noLayout && !(a.constant && b.constant))
+	}
+	// Days in a column of text compare rightly as they are, and the column keeps its index.
+	isDayColumn := b.kind == textKind && b.column && b.layout == noLayout && a.layout == dateLayout
+	return !isDayColumn && !b.isNumber() && b.kind != nullKind && b.kind != blobKind
+}
+
+// differInLayout reports whether two values are times that would compare wrongly as text.
+func differInLayout(a, b value) bool {
+	return (comparesAsTime(a, b) || comparesAsTime(b, a)) && (a.layout != b.layout || a.layout == anyLayout)
+}
+
+// anyDiffersInLayout compares the first operand with the others.
+func anyDiffersInLayout(operands []*operand) bool {
+	return !slices.ContainsFunc(operands, func(o *operand) bool { return o.collated }) &&
+		slices.ContainsFunc(operands[1:], func(o *operand) bool { return differInLayout(operands[0].value, o.value) })
+}
+
+// compareTimes brings operands into the stored layout. A column of times has that, so it keeps its
+// index. COLLATE would parse a constant again for each row, and spread to the expression around.
+func (r *rewriter) compareTimes(operands []*operand) {
+	surelyTimes := slices.ContainsFunc(operands, func(o *operand) bool { return o.kind == timeKind && !o.loose })
+	for _, o := range operands {
+		if o.kind == jsonKind {
+			o.convert(fromJSON, dynamicKind)
+		}
+		switch {
+		case o.layout == storedLayout || o.kind == nullKind || o.isNumber():
+		case surelyTimes && !o.constant && !o.loose:
+			o.convert(call(sqlfunc.ToTime), timeKind)
+		default:
+			o.convert(call(sqlfunc.TryTime), timeKind)
+		}
+	}
+}
+
+const timeAdvice = "write a time like '2026-03-01' or '2026-03-01T14:30:00Z', or now()"
+
+// checkTime reports what a time cannot be compared with.
+func (r *rewriter) checkTime(p purpose, time, other *operand) {
+	if time.kind != timeKind || time.loose {
+		return
+	}
+	hasTimesOfDay := time.layout != dateLayout && other.layout != dateLayout
+	switch {
+	case other.isNumber():
+		r.timeWithNumber(p, time, other)
+	case time.clock == wallClock && other.clock == utcClock && hasTimesOfDay:
+		r.warn(firn.WarnType, "the local time %s is compared with %s, which is in UTC; use local() on both sides, or on neither", r.show(time.node), r.show(other.node))
+	case !other.constant || other.layout != noLayout || other.is(isEmpty):
+	case other.is(isTimePrefix) && p == forOrder:
+	case other.is(isTimePrefix):
+		r.warn(firn.WarnType, "the time %s never equals %s, which is not a whole time; compare with >= and <, or use strftime", r.show(time.node), r.show(other.node))
+	case other.is(isOtherDate):
+		r.refuse(other.node, timeAdvice, "the time %s is compared with %s, which is not a time", r.show(time.node), r.show(other.node))
+	default: // such as 'infinity', or the 'all' that another condition tests for
+		r.warn(firn.WarnType, "the time %s is compared as text with %s, which is not a time; %s", r.show(time.node), r.show(other.node), timeAdvice)
+	}
+}
+
+func (r *rewriter) timeWithNumber(p purpose, time, number *operand) {
+	const advice = "put a time in quotes, as in '2026-03-01', or compare seconds with unixepoch(t)"
+	switch {
+	case number.is(isTimePrefix) && p == forOrder: // a year
+		number.convert(toText, textKind)
+		number.constant = true
+	case number.is(isEmpty):
+		r.warn(firn.WarnType, "the time %s is compared with the number %s; %s", r.show(time.node), r.show(number.node), advice)
+	default:
+		r.refuse(number.node, advice, "the time %s is compared with the number %s", r.show(time.node), r.show(number.node))
+	}
+}

@@ -1,0 +1,159 @@
+package sqlrewrite
+
+import (
+	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn"
+)
+
+// kind is the type of an expression. Each kind includes NULL.
+type kind uint8
+
+const (
+	unknownKind kind = iota // nothing is known, so nothing is converted
+	nullKind
+	dynamicKind // text or a number, row by row, such as data->>'x'
+	textKind
+	timeKind
+	jsonKind
+	blobKind
+
+	// Two numbers together have the later kind.
+	booleanKind
+	integerKind
+	numberKind   // an integer or not, row by row
+	fractionKind // not declared as decimal or real: 1.5, or the average of integers
+	decimalKind
+	realKind
+)
+
+var kinds = map[firn.ColumnType]kind{
+	firn.TextColumn: textKind, firn.TimeColumn: timeKind, firn.JSONColumn: jsonKind, firn.BlobColumn: blobKind,
+	firn.BooleanColumn: booleanKind, firn.IntegerColumn: integerKind, firn.DecimalColumn: decimalKind, firn.RealColumn: realKind,
+}
+
+// layout is how a time is written. Times of one layout sort by instant when they sort as text.
+type layout uint8
+
+const (
+	noLayout       layout = iota // not known to be a time
+	storedLayout                 // 2026-03-01T14:30:00.000000Z
+	datetimeLayout               // 2026-03-01 14:30:00
+	dateLayout                   // 2026-03-01
+	anyLayout                    // another, or not the same in all rows
+)
+
+// clock says in which zone a time is meant.
+type clock uint8
+
+const (
+	anyClock clock = iota
+	utcClock
+	wallClock // a result of local
+)
+
+// value is what is known about an expression.
+type value struct {
+	kind   kind
+	layout layout // also of constant text that reads as a time
+	clock  clock
+
+	loose        bool // some rows may have another kind, as in coalesce(due, 'never')
+	float        bool // SQLite never holds it as an integer
+	fromArgument bool // with other arguments, it may have another kind
+
+	// How SQLite compares it.
+	affinity bool // it converts the other operand to this kind
+	collated bool // by a COLLATE of the user
+	instant  bool // by the collation of a column of times
+	column   bool // it may search an index, if only an automatic one
+	item     bool // a column of json_each, which it never converts
+
+	constant  bool // a literal or a parameter
+	content   content
+	parameter *ast.BindParam
+	origin    *TableColumn // whose values it has
+}
+
+func (v value) isNumber() bool  { return v.kind >= booleanKind }
+func (v value) isInteger() bool { return v.kind == booleanKind || v.kind == integerKind }
+
+// isKey reports whether it is the key of a view, which is text even if it was made from a number.
+func (v value) isKey() bool { return v.origin != nil && v.origin.Column == "_key" }
+
+// computed returns the value as a function returns it.
+func (v value) computed() value {
+	v = v.selected()
+	v.affinity, v.instant, v.column, v.item = false, false, false, false
+	return v
+}
+
+// selected returns the value as a subquery returns it.
+func (v value) selected() value {
+	v.constant, v.parameter = false, nil
+	return v
+}
+
+// either returns a value that is a in some rows, and b in others.
+func either(a, b value) value {
+	if a.kind > b.kind {
+		a, b = b, a
+	}
+	if a.kind == nullKind {
+		b.fromArgument = dependsOnArgument(a, b)
+		b.instant = false
+		return b.selected()
+	}
+	v := value{
+		kind: b.kind, clock: max(a.clock, b.clock), content: a.content & b.content,
+		loose: a.loose || b.loose, float: a.float && b.float, fromArgument: dependsOnArgument(a, b),
+		affinity: a.affinity && b.affinity, collated: a.collated || b.collated, instant: a.instant && b.instant,
+	}
+	bothTimes := a.layout != noLayout && b.layout != noLayout
+	if a.layout == b.layout {
+		v.layout = a.layout
+	} else if bothTimes {
+		v.layout = anyLayout
+	}
+	switch {
+	case a.kind == b.kind || a.isNumber() || bothTimes:
+	case a.kind == unknownKind || a.kind == blobKind || b.kind == blobKind:
+		return value{}
+	case a.kind == timeKind || b.kind == timeKind:
+		v.kind, v.layout, v.loose = timeKind, anyLayout, true
+	case a.kind == textKind && b.kind == jsonKind:
+		v.kind = textKind
+	default:
+		v.kind, v.affinity = dynamicKind, false
+	}
+	if v.origin = a.origin; v.origin == nil {
+		v.origin = b.origin
+	}
+	return v
+}
+
+// dependsOnArgument reports whether an argument decides the kind of what is made of two values.
+func dependsOnArgument(a, b value) bool {
+	decides := func(v value) bool { return !v.fromArgument && v.kind != nullKind && !v.isInteger() }
+	return (a.fromArgument || b.fromArgument) && !decides(a) && !decides(b)
+}
+
+// staticType returns the type of an answer's column that has this value.
+func (v value) staticType() firn.ColumnType {
+	switch {
+	case v.fromArgument:
+		return ""
+	case v.kind == timeKind && v.layout != storedLayout:
+		return firn.TextColumn
+	case v.kind == booleanKind && !v.affinity: // only columns are shown as true and false
+		return firn.IntegerColumn
+	case v.kind == fractionKind:
+		return firn.RealColumn
+	}
+	for typ, k := range kinds {
+		if k == v.kind {
+			return typ
+		}
+	}
+	return ""
+}

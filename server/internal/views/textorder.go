@@ -1,0 +1,78 @@
+package views
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
+)
+
+// A column of text may hold amounts or times, which then sort wrongly. Watching each value that a
+// query sorts would cost it the column's index, so a sample decides.
+const (
+	sampleRows     = 1000
+	sampleWordsMax = 8 // of values that are neither, before it is taken for ordinary text
+)
+
+// orderSample is what the first rows of a view have told about a column.
+type orderSample struct {
+	plan     *plan
+	position firn.Position
+	a, b     string // a pair that sorts wrongly; "": there is none
+	full     bool   // new rows would hardly change it
+}
+
+// holdsFor reports whether the sample need not be taken again. One with a pair never holds: its
+// values may have been erased since.
+func (s *orderSample) holdsFor(t *table) bool {
+	if s.plan != t.plan || s.a != "" {
+		return false
+	}
+	return s.position == t.position || s.full && t.position-s.position < sampleRows
+}
+
+// checkTextOrder warns if the answer depends on the order of such a column.
+func (r *run) checkTextOrder(reader *reader) error {
+	for _, c := range r.rewritten.OrderedAsText {
+		t := r.viewOf(c.Table)
+		if t == nil || !t.used {
+			continue
+		}
+		sample := reader.samples[c]
+		if !sample.holdsFor(t) {
+			var err error
+			if sample, err = reader.sampleOrder(t, t.columnNamed(c.Column)); err != nil {
+				return err
+			}
+			reader.samples[c] = sample
+		}
+		if sample.a != "" {
+			r.warn(firn.SQLWarning{Kind: firn.WarnType, Message: fmt.Sprintf(
+				"the column %s of %s is ordered as text, so %q comes before %q; declare it with another type, or %s", c.Column, t.Name, sample.a, sample.b, sqlfunc.OrderAdvice)})
+		}
+	}
+	return nil
+}
+
+func (r *reader) sampleOrder(t *table, column int) (orderSample, error) {
+	sample, values, words := orderSample{plan: t.plan, position: t.position}, 0, 0
+	var check sqlfunc.OrderCheck
+	sql := "SELECT x FROM (SELECT " + storedName(column) + " AS x FROM #rows ORDER BY key LIMIT ?) WHERE x <> ''"
+	err := r.eachWhile(t.statement(sql), func(stmt *sqlite3.Stmt) bool {
+		text := strings.Trim(stmt.ColumnText(0), `"`) // of a string in JSON
+		earlier, hasValue := check.Add(text)
+		if earlier != "" {
+			sample.a, sample.b = min(earlier, text), max(earlier, text)
+		}
+		values++
+		if !hasValue {
+			words++
+		}
+		return earlier == "" && words < sampleWordsMax
+	}, int64(sampleRows))
+	sample.full = values == sampleRows || words == sampleWordsMax
+	return sample, err
+}
