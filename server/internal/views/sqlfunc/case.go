@@ -7,45 +7,51 @@ import (
 	"github.com/ncruces/go-sqlite3"
 )
 
+// tabledRunes includes Latin, Greek and Cyrillic.
+const tabledRunes = 0x500
+
+// cases saves the binary search of unicode.To.
+var cases = func() (all [2][tabledRunes]uint16) {
+	for r := range rune(tabledRunes) {
+		all[unicode.UpperCase][r], all[unicode.LowerCase][r] = uint16(unicode.ToUpper(r)), uint16(unicode.ToLower(r))
+	}
+	return all
+}()
+
 // toCase makes lower or upper. Each letter maps to one letter, whatever its neighbours and the
 // language, as in PostgreSQL with the locale C.UTF-8. So ß stays ß.
 func toCase(which int) scalar {
-	first := byte('A') // of the ASCII letters that change
-	if which == unicode.UpperCase {
-		first = 'a'
-	}
 	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-		text := args[0].RawText()
-		if text == nil {
-			return
+		if text := args[0].RawText(); text != nil {
+			s.resultText(ctx, appendInCase(s.buffer[:0], text, which))
 		}
-		result := append(s.buffer[:0], text...)
-		for i, c := range result {
-			if c >= utf8.RuneSelf {
-				result = appendInCase(result[:i], text[i:], which)
-				break
-			}
-			if c-first < 26 {
-				c ^= 'a' - 'A'
-			}
-			result[i] = c
-		}
-		s.resultText(ctx, result)
 	}
 }
 
 func appendInCase(result, text []byte, which int) []byte {
-	for len(text) > 0 {
-		r, size := utf8.DecodeRune(text)
-		switch {
-		case r == utf8.RuneError:
-			result = append(result, text[:size]...)
-		case which == unicode.UpperCase:
-			result = utf8.AppendRune(result, unicode.ToUpper(r))
-		default:
-			result = utf8.AppendRune(result, unicode.ToLower(r))
+	first := byte('A') // of the ASCII letters that change
+	if which == unicode.UpperCase {
+		first = 'a'
+	}
+	for i := 0; i < len(text); {
+		if c := text[i]; c < utf8.RuneSelf {
+			if c-first < 26 {
+				c ^= 'a' - 'A'
+			}
+			result = append(result, c)
+			i++
+			continue
 		}
-		text = text[size:]
+		r, size := utf8.DecodeRune(text[i:])
+		switch {
+		case r < tabledRunes:
+			result = utf8.AppendRune(result, rune(cases[which][r]))
+		case r == utf8.RuneError:
+			result = append(result, text[i:i+size]...)
+		default:
+			result = utf8.AppendRune(result, unicode.To(which, r))
+		}
+		i += size
 	}
 	return result
 }
@@ -61,6 +67,8 @@ func folded(text []byte) (r rune, size int) {
 		return unicode.MaxRune + rune(text[0]), 1
 	case r == 'ς': // σ at the end of a word
 		return 'σ', size
+	case r < tabledRunes:
+		return rune(cases[unicode.LowerCase][r]), size
 	}
 	return unicode.ToLower(r), size
 }

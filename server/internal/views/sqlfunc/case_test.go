@@ -1,6 +1,24 @@
 package sqlfunc
 
-import "testing"
+import (
+	"bytes"
+	"testing"
+	"unicode"
+	"unicode/utf8"
+)
+
+func TestCaseAgreesWithPackageBytes(t *testing.T) {
+	var text []byte
+	for r := range rune(0x20000) {
+		text = utf8.AppendRune(text, r)
+	}
+	if !bytes.Equal(appendInCase(nil, text, unicode.UpperCase), bytes.ToUpper(text)) {
+		t.Error("upper differs")
+	}
+	if !bytes.Equal(appendInCase(nil, text, unicode.LowerCase), bytes.ToLower(text)) {
+		t.Error("lower differs")
+	}
+}
 
 func TestCase(t *testing.T) {
 	db := replaced(t)

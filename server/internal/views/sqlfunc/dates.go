@@ -30,7 +30,20 @@ func now(s *Statement, ctx sqlite3.Context, _ []sqlite3.Value) {
 	ctx.ResultText(s.Now.UTC().Format(firn.SQLTimeLayout))
 }
 
-// timeAsText makes date, time or datetime.
+// date has a shortcut for stored times, since reports call it for every row.
+func date(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	if len(args) == 1 {
+		if text := args[0].RawText(); isPlainlyStored(text) {
+			s.resultText(ctx, append(s.buffer[:0], text[:len(time.DateOnly)]...))
+			return
+		}
+	}
+	if r, ok := s.evaluate(ctx, args); ok {
+		s.resultText(ctx, r.appendDate(s.buffer[:0]))
+	}
+}
+
+// timeAsText makes time or datetime.
 func timeAsText(appendText func(reading, []byte) []byte) scalar {
 	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		if r, ok := s.evaluate(ctx, args); ok {

@@ -113,10 +113,14 @@ func TestMistakesInDates(t *testing.T) {
 func FuzzDates(f *testing.F) {
 	f.Add("2026-03-01T10:00:00.5+01:00", "+0001-02-03 04:05")
 	f.Add("2026-03-01 10:00", "-1.5 months")
+	f.Add("2026-02-28T23:59:59.999999Z", "weekday -0")
 	f.Fuzz(func(t *testing.T, text, modifier string) {
 		r, ok := parseReading([]byte(text))
 		if want, isTime := ParseTime(text); isTime && (!ok || r.micros != want.UnixMicro()) {
 			t.Errorf("%q is %v, and in a column %v", text, r.fields(), want)
+		}
+		if isPlainlyStored([]byte(text)) && string(r.appendStored(nil)) != text {
+			t.Errorf("%q is not a stored time", text)
 		}
 		if m, err := parseModifier(modifier); err == nil {
 			m.apply(&Statement{}, &r)

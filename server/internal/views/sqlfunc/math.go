@@ -1,7 +1,6 @@
 package sqlfunc
 
 import (
-	"errors"
 	"math"
 	"math/big"
 
@@ -61,31 +60,6 @@ func truncToPlaces(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		result, _ = decimal.Sub(result, math.Copysign(math.Pow10(-places), result))
 	}
 	ctx.ResultFloat(result)
-}
-
-// toWhole makes floor, ceil or trunc.
-func toWhole(f func(float64) float64) scalar {
-	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-		switch n := s.argument(args[0]); n.typ {
-		case sqlite3.INTEGER:
-			ctx.ResultInt64(n.integer)
-		case sqlite3.FLOAT:
-			ctx.ResultFloat(f(n.float) + 0) // -0 + 0 has no sign
-		}
-	}
-}
-
-func abs(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	isInteger := args[0].Type() == sqlite3.INTEGER // text gives a real
-	switch n := s.operand(args[0]); {
-	case n.typ == sqlite3.NULL:
-	case !isInteger:
-		ctx.ResultFloat(math.Abs(n.float))
-	case n.integer == math.MinInt64:
-		ctx.ResultError(errors.New("integer overflow in abs; cast the value to real"))
-	default:
-		ctx.ResultInt64(max(n.integer, -n.integer))
-	}
 }
 
 func mod(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/firndb/firn"
 )
@@ -84,13 +85,13 @@ func parseModifier(text string) (modifier, error) {
 		return modifier{kind: toUTC, zone: time.UTC}, nil
 	}
 	lower := strings.ToLower(text)
-	if m, ok := namedModifiers[lower]; ok {
-		return m, nil
-	}
 	for _, parse := range []func(string) (modifier, bool){parseShift, parseWeekday, parseDifference} {
 		if m, ok := parse(lower); ok {
 			return m, nil
 		}
+	}
+	if m, ok := namedModifiers[lower]; ok {
+		return m, nil
 	}
 	if zone, err := loadZone(text); err == nil || strings.Contains(text, "/") {
 		return modifier{kind: toZone, zone: zone}, err
@@ -112,13 +113,16 @@ func adviceFor(modifier string) string {
 
 // parseCount reads a number without the further forms of Go, such as inf.
 func parseCount(text string) (float64, bool) {
+	if n, err := strconv.Atoi(text); err == nil && n != 0 { // faster, but drops the sign of -0
+		return float64(n), true
+	}
 	count, err := strconv.ParseFloat(text, 64)
 	return count, err == nil && !strings.ContainsAny(text, "nx_")
 }
 
 // parseShift reads '+3 days'.
 func parseShift(text string) (modifier, bool) {
-	end := max(0, strings.IndexAny(text, spaces))
+	end := max(0, strings.IndexFunc(text, unicode.IsSpace))
 	unit, known := shiftUnits[strings.TrimSuffix(strings.TrimSpace(text[end:]), "s")]
 	count, ok := parseCount(text[:end])
 	if unit.months == 0 {

@@ -88,12 +88,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 
 		create("round", 1, round),
 		create("round", 2, round),
-		create("trunc", 1, toWhole(math.Trunc)),
 		create("trunc", 2, truncToPlaces),
-		create("floor", 1, toWhole(math.Floor)),
-		create("ceil", 1, toWhole(math.Ceil)),
-		create("ceiling", 1, toWhole(math.Ceil)),
-		create("abs", 1, abs),
 		create("mod", 2, mod),
 		create("pow", 2, pow),
 		create("power", 2, pow),
@@ -116,7 +111,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(CheckOrder, 2, checkOrder),
 
 		create("now", 0, now),
-		create("date", anyNumber, timeAsText(reading.appendDate)),
+		create("date", anyNumber, date),
 		create("time", anyNumber, timeAsText(reading.appendTime)),
 		create("datetime", anyNumber, timeAsText(reading.appendDatetime)),
 		create(ExactDatetime, anyNumber, timeAsText(reading.appendStored)),

@@ -23,7 +23,7 @@ func BenchmarkAgainstBuiltins(b *testing.B) {
 		`count(name LIKE 'x%')`, `count(name LIKE 'customer 1%')`, `count(name LIKE '%trad%')`, `count(accented LIKE '%süd%')`,
 		`count(lower(name))`, `count(upper(accented))`, `max(name COLLATE NOCASE)`,
 		`count(date(due))`, `count(unixepoch(due))`, `count(datetime(due, '+1 day'))`, `count(datetime(due, n || ' hours'))`, `count(strftime('%Y-%m', due))`,
-		`avg(n)`, `avg(net)`, `avg(x)`, `count(round(net, 1))`, `count(round(x, 2))`, `count(abs(net))`,
+		`avg(n)`, `avg(net)`, `avg(x)`, `count(round(net, 1))`, `count(round(x, 2))`,
 	} {
 		b.Run(strings.ReplaceAll(call, " ", ""), func(b *testing.B) {
 			inTurns(b, func() { ours.eval(call + " FROM t") }, func() { theirs.eval(call + " FROM t") })

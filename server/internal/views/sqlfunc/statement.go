@@ -86,7 +86,7 @@ func (s *Statement) resultText(ctx sqlite3.Context, text []byte) {
 type memo[T any] map[string]T
 
 func (m *memo[T]) get(text []byte, parse func(string) (T, error)) (T, error) {
-	const entriesMax, textBytesMax = 1000, 64
+	const entriesMax, textBytesMax = 500, 64
 	if parsed, ok := (*m)[string(text)]; ok {
 		return parsed, nil
 	}

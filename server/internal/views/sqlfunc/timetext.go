@@ -3,6 +3,8 @@ package sqlfunc
 import (
 	"bytes"
 	"time"
+
+	"github.com/firndb/firn"
 )
 
 // parseReading reads every form that SQLite or a time column takes. It runs for each row, and is
@@ -21,6 +23,25 @@ func parseReading(text []byte) (reading, bool) {
 	}
 	return r, ok
 }
+
+// isPlainlyStored reports whether a text is a stored time on a day that every year has.
+func isPlainlyStored(text []byte) bool {
+	if len(text) != len(firn.SQLTimeLayout) {
+		return false
+	}
+	separators := [...]byte{text[4], text[7], text[10], text[13], text[16], text[19], text[26]}
+	month := twoDigits(text[5:], 12)
+	if string(separators[:]) != "--T::.Z" || month < 1 {
+		return false
+	}
+	// Each is negative if one of its parts is.
+	year := twoDigits(text, 99) | twoDigits(text[2:], 99)
+	clock := twoDigits(text[11:], 23) | twoDigits(text[14:], 59) | twoDigits(text[17:], 59)
+	fraction := twoDigits(text[20:], 99) | twoDigits(text[22:], 99) | twoDigits(text[24:], 99)
+	return year|clock|fraction >= 0 && twoDigits(text[8:], monthLengths[month-1]) >= 1
+}
+
+var monthLengths = [12]int{31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31}
 
 // parseDateAndClock reads [-]YYYY-MM-DD, and a time of day if one follows.
 func parseDateAndClock(text []byte) (r reading, ok bool) {
