@@ -33,6 +33,8 @@ func BenchmarkApply(b *testing.B) {
 		{"assignments", `{Received: ".channel = $event.data.channel | .opened = $event.time | .steps = 1",
 			Sent: ".sent = $event.time | .steps += 1", "*": ".steps += 1"}`},
 		{"branches", `{"*": 'if $event.data.group == "Group 1" then .sent = $event.time else .steps += 1 end'}`},
+		{"sum", `{"*": ".balance += 19.99"}`},
+		{"products", `{"*": ".balance += (19.99 * 3 * 1.19 * 100 | round) / 100"}`},
 		{"whole-event", `{"*": '.last = ($event | length)'}`},
 		{"merge", `{"*": merge}`},
 	} {

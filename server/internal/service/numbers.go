@@ -6,6 +6,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"iter"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -75,14 +77,15 @@ func (s *Service) changeRules(ctx context.Context, r *Replica, change *definitio
 	if err := s.checkTagRules(ctx, change.class, text); err != nil {
 		return nil, err
 	}
-	if err := s.checkSwitch(ctx, r.Engine, change, numbers); err != nil {
-		return nil, err
-	}
 	body := source{Source: string(text)}
 	if numbers != firn.BinaryNumbers { // else the body is that of earlier releases, which may get a retry
 		body.Numbers = numbers
 	}
-	return json.Marshal(body)
+	next := engine.Definition{Class: command.Class(change.class), Name: change.name}
+	if next.Body, err = json.Marshal(body); err != nil || change.Force {
+		return next.Body, err
+	}
+	return next.Body, s.checkSwitch(ctx, r.Engine, &next)
 }
 
 func (s *Service) chooseNumbers(ctx context.Context, r *Replica, change *definitionChange, text []byte) (firn.Numbers, error) {
@@ -104,7 +107,7 @@ func (s *Service) chooseNumbers(ctx context.Context, r *Replica, change *definit
 		return "", err
 	}
 	if last := len(versions) - 2; last >= 0 && storedNumbers(&versions[last]) == firn.BinaryNumbers {
-		if stream, err := s.streamThatNeeds(ctx, r.Engine, &versions[last]); stream != "" || err != nil {
+		for _, err := range s.neededSnapshots(ctx, r.Engine, &versions[last]) {
 			return firn.BinaryNumbers, err
 		}
 	}
@@ -124,33 +127,61 @@ func (s *Service) numbersOfNewName(ctx context.Context, r *Replica) (firn.Number
 }
 
 // checkSwitch refuses other numbers for a definition if a state would lose removed events by that.
-func (s *Service) checkSwitch(ctx context.Context, e *engine.Engine, change *definitionChange, to firn.Numbers) error {
-	current, exists := e.Definition(command.Class(change.class), change.name)
-	if !exists || change.Force || storedNumbers(&current) == to {
+func (s *Service) checkSwitch(ctx context.Context, e *engine.Engine, next *engine.Definition) error {
+	current, exists := e.Definition(next.Class, next.Name)
+	if !exists || storedNumbers(&current) == storedNumbers(next) {
 		return nil
 	}
-	stream, err := s.streamThatNeeds(ctx, e, &current)
-	if stream == "" || err != nil {
-		return err
+	after := shapesWith(e, next)
+	for info, err := range s.neededSnapshots(ctx, e, &current) {
+		if err != nil {
+			return err
+		}
+		if fold, err := after.fold(info.Stream, info.Fold); err == nil { // otherwise it is a client's
+			found, err := s.load(ctx, e, after, firn.LoadQuery{Stream: info.Stream, Fold: info.Fold, Version: fold.Version(nil)})
+			if err != nil {
+				return err
+			}
+			if !found.Partial { // a rollback finds its own snapshots again
+				continue
+			}
+		}
+		return firn.Errorf(firn.ErrConflict, "the %s %s is not switched to %s numbers: the stream %q has a snapshot that depends on it, and stands for "+
+			"truncated or expired events (see needed in firn snapshot list). Keep its numbers, or force the change with --force, and the state loses those events",
+			next.Class, next.Name, storedNumbers(next), info.Stream)
 	}
-	return firn.Errorf(firn.ErrConflict, "the %s %s is not switched to %s numbers: the stream %q has a snapshot that depends on it, and stands for "+
-		"truncated or expired events (see needed in firn snapshot list). Keep its numbers, or force the change with --force, and the state loses those events",
-		change.class, change.name, to, stream)
+	return nil
 }
 
-// streamThatNeeds returns a stream with a snapshot that depends on a definition's numbers, and cannot
-// be computed again; "" if there is none.
-func (s *Service) streamThatNeeds(ctx context.Context, e *engine.Engine, d *engine.Definition) (string, error) {
-	depends := dependsOnNumbers(s.shapes(e), e, d)
-	if depends == nil {
-		return "", nil
+// shapesWith returns the folds and upcasters with a new version of one of them.
+func shapesWith(e *engine.Engine, next *engine.Definition) *shapes {
+	of := func(class command.Class) []engine.Definition {
+		all, _ := e.Definitions(class)
+		all = slices.Clone(all)
+		for i := range all {
+			if class == next.Class && all[i].Name == next.Name {
+				all[i] = *next
+			}
+		}
+		return all
 	}
-	for info, err := range e.Snapshots(ctx, "", s.options.Now()) {
-		if err != nil || info.Needed && depends(&info) {
-			return info.Stream, err
+	return newShapes(0, of(command.ClassUpcaster), nil, of(command.ClassFold))
+}
+
+// neededSnapshots yields those that depend on a definition's numbers, and cannot be computed again.
+func (s *Service) neededSnapshots(ctx context.Context, e *engine.Engine, d *engine.Definition) iter.Seq2[engine.SnapshotInfo, error] {
+	return func(yield func(engine.SnapshotInfo, error) bool) {
+		depends := dependsOnNumbers(s.shapes(e), e, d)
+		if depends == nil {
+			return
+		}
+		for info, err := range e.Snapshots(ctx, "", s.options.Now()) {
+			wanted := err != nil || info.Needed && depends(&info)
+			if wanted && !yield(info, err) {
+				return
+			}
 		}
 	}
-	return "", nil
 }
 
 // dependsOnNumbers returns nil if no snapshot can: the definition has no jq, or cannot be read.

@@ -70,9 +70,12 @@ func TestNumbersAfterAnUpgrade(t *testing.T) {
 	n.accounts(firn.BinaryNumbers)
 	n.awaitKeys("own", "[[acct-2]]") // as on the nodes that are not upgraded
 	n.append("acct-4", "Paid 1", "Paid 2")
-	version := must(snapshot.ParseWith([]byte(balanceFold), firn.BinaryNumbers)).Version(nil)
-	version = must(n.store.Load(ctx, firn.LoadQuery{Stream: "acct-4", Fold: "balance", Version: version})).Version
-	check(n.store.SaveSnapshot(ctx, firn.Snapshot{Stream: "acct-4", Fold: "balance", Version: version, State: []byte("{}")}))
+	saveSnapshot := func(numbers firn.Numbers) {
+		version := must(snapshot.ParseWith([]byte(balanceFold), numbers)).Version(nil)
+		version = must(n.store.Load(ctx, firn.LoadQuery{Stream: "acct-4", Fold: "balance", Version: version})).Version
+		check(n.store.SaveSnapshot(ctx, firn.Snapshot{Stream: "acct-4", Fold: "balance", Version: version, Revision: 1, State: []byte("{}")}))
+	}
+	saveSnapshot(firn.BinaryNumbers)
 	n.change("acct-4", firn.Truncate{Before: 1})
 
 	n.close()
@@ -104,15 +107,16 @@ func TestNumbersAfterAnUpgrade(t *testing.T) {
 
 	db := n.dial()
 	defer db.Close()
-	switchTo := func(numbers firn.Numbers) {
-		for _, d := range definitions {
-			must(db.DefineWithOptions(ctx, firn.NewID(), d.Class, d.Name, d.Source, firn.Any, firn.DefineOptions{Numbers: numbers, Force: true}))
-			n.defineWantingNumbers(d.Class, d.Name, string(d.Source), numbers)
-		}
+	switchTo := func(d firn.Definition, o firn.DefineOptions) {
+		must(db.DefineWithOptions(ctx, firn.NewID(), d.Class, d.Name, d.Source, firn.Any, o))
+		n.defineWantingNumbers(d.Class, d.Name, string(d.Source), o.Numbers)
 	}
-	switchTo(firn.DecimalNumbers)
+	fold, upcaster := definitions[0], definitions[1]
+	switchTo(fold, firn.DefineOptions{Numbers: firn.DecimalNumbers, Force: true})
 	n.wantBalance("acct-1", "0.3")
-	n.wantBalance("acct-3", "0.3")
-	switchTo(firn.BinaryNumbers)
+	saveSnapshot(firn.DecimalNumbers) // a partial one must not bar the way back to the whole state
+	switchTo(fold, firn.DefineOptions{Numbers: firn.BinaryNumbers})
 	n.wantBalance("acct-4", "3")
+	switchTo(upcaster, firn.DefineOptions{Numbers: firn.DecimalNumbers, Force: true})
+	n.wantBalance("acct-3", "0.3")
 }
