@@ -27,6 +27,15 @@ func Open(o Options) (Bucket, error) {
 	return WithKey(b, o.KeyFile)
 }
 
+// OpenDirectory returns the bucket in a directory. Unlike a URL, its path may have any character.
+func OpenDirectory(path string) (Bucket, error) {
+	root, err := filepath.Abs(path)
+	if err != nil {
+		return nil, err
+	}
+	return WithKey(&directory{root: root}, "")
+}
+
 // openProvider takes the URL as it is written, as the aws command does: '%' escapes nothing.
 func openProvider(o Options) (Bucket, error) {
 	kind, rest, _ := strings.Cut(o.URL, "://")

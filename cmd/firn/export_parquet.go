@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/firndb/firn"
@@ -33,11 +31,7 @@ func (o *exportOptions) destination(c *console, parquet bool) (bucket.Bucket, er
 	case bucket.IsURL(url):
 		return c.openBucket(bucket.Options{URL: url, Endpoint: o.endpoint})
 	}
-	path, err := filepath.Abs(o.into)
-	if err != nil {
-		return nil, err
-	}
-	return bucket.Open(bucket.Options{URL: "file:///" + strings.TrimPrefix(filepath.ToSlash(path), "/")})
+	return bucket.OpenDirectory(o.into)
 }
 
 // progressEvents is after how many events the progress of an export is looked at.

@@ -32,7 +32,7 @@ func TestParquetRefusals(t *testing.T) {
 func TestExportInto(t *testing.T) {
 	buckettest.UseTestKeys(t)
 	o := startNodes(t, 1)
-	dir := filepath.Join(t.TempDir(), "lake")
+	dir := filepath.Join(t.TempDir(), "why?")
 	toS3 := []string{"export", "a-1", "-o", "parquet", "--into", "s3://" + buckettest.Name + "/lake", "--bucket-endpoint", buckettest.Serve(t, buckettest.FakeS3(t))}
 	toDir := []string{"export", "-o", "parquet", "--into", dir}
 	for _, stream := range []string{"a-1", "b-1", "c-1"} {
