@@ -65,7 +65,8 @@ func runSink(s *session, o pgsink.Options) error {
 		return err
 	}
 	return s.print.Object(output.Text("table", status.Table), output.Number("rows", status.Total), output.Number("position", status.Position),
-		output.Number("written", status.Written), output.Number("removed", status.Removed), output.Number("altered", status.Altered))
+		output.Number("written", status.Written), output.Number("removed", status.Removed), output.Number("altered", status.Altered),
+		output.Number("failed", status.Gaps.Failed), output.Number("partial", status.Gaps.Partial), output.Number("keyless", status.Gaps.Keyless))
 }
 
 const sinkProgressEvery = 10 * time.Second
@@ -78,7 +79,9 @@ type sinkProgress struct {
 	shown    pgsink.Status
 	shownAt  time.Time
 	caughtUp bool
-	failed   uint64 // rows that were warned of
+
+	warned   []firn.SQLWarning
+	warnedAt time.Time
 }
 
 func (p *sinkProgress) show(st pgsink.Status) {
@@ -92,8 +95,10 @@ func (p *sinkProgress) show(st pgsink.Status) {
 		}
 		fmt.Fprintf(p.s.err, "firn: %s: %s; written %d, removed %d, altered %d; lag %s\n", st.Table, state, st.Written, st.Removed, st.Altered, plural(st.Pending, "change"))
 	}
-	if st.Failed != p.failed {
-		p.failed = st.Failed
-		p.s.warnAll(firn.ViewGaps{Failed: st.Failed}.Warnings(p.view))
+	// The counts can grow with every event, so only a new kind of gap is named at once.
+	warnings := st.Gaps.Warnings(p.view)
+	if first || len(warnings) != len(p.warned) || p.s.now().Sub(p.warnedAt) >= sinkProgressEvery {
+		p.s.warnNew(warnings, p.warned)
+		p.warned, p.warnedAt = warnings, p.s.now()
 	}
 }

@@ -20,6 +20,7 @@ type batch struct {
 	values  [][]any // by column, then by row
 	removed []any
 	altered []string // what was done to values that PostgreSQL cannot hold
+	unique  columns  // to clear before the rows are written; see unique.go
 }
 
 func newBatch(page *wire.FeedPage) (_ *batch, err error) {

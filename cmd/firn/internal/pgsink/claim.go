@@ -17,6 +17,8 @@ import (
 //	target      the table that the checkpoint is of; one that was dropped and made again has another oid
 //	position    at which the table was last equal to the view
 //	columns     of the table that the sink has filled; others are the user's
+//
+// addGapColumns has further columns.
 const (
 	claimsTable  = "firn_sinks"
 	createClaims = `CREATE TABLE %s (table_name text PRIMARY KEY, view_name text NOT NULL, run bigint NOT NULL,
@@ -41,6 +43,9 @@ func (s *sink) claim(ctx context.Context) error {
 	var run int64
 	err := s.db.transact(ctx, func() (err error) {
 		if err := s.prepareSchema(ctx); err != nil {
+			return err
+		}
+		if err := s.prepareGaps(ctx); err != nil {
 			return err
 		}
 		err = s.db.exec(ctx, "INSERT INTO "+s.table.claims()+" (table_name, view_name, run) VALUES ($1, $2, 0) ON CONFLICT DO NOTHING", s.table.name, s.View)
@@ -69,8 +74,8 @@ func (s *sink) prepareSchema(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if encoding := rows[0][1]; encoding != "UTF8" && encoding != "SQL_ASCII" {
-		return firn.Errorf(firn.ErrInvalid, "the database has the encoding %s, which cannot hold all text; use one that was created with ENCODING 'UTF8'", encoding)
+	if s.encoding = rows[0][1]; s.encoding != "UTF8" && s.encoding != "SQL_ASCII" {
+		return firn.Errorf(firn.ErrInvalid, "the database has the encoding %s, which cannot hold all text; use one that was created with ENCODING 'UTF8'", s.encoding)
 	}
 	if s.table.schema == "" {
 		s.table.schema = rows[0][0]

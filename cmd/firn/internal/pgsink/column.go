@@ -36,6 +36,17 @@ func columnsOf(feed []firn.Column) (all columns, _ error) {
 	return all, nil
 }
 
+// checkEncoding refuses JSON for a database in SQL_ASCII. That stores text as it comes, but its
+// jsonb cannot read an escape such as \u00eb.
+func (all columns) checkEncoding(encoding string) error {
+	for _, c := range all {
+		if c.typ == types[firn.JSONColumn] && encoding != "UTF8" {
+			return firn.Errorf(firn.ErrInvalid, "the database has the encoding %s, in which the column %q cannot hold all JSON; use one that was created with ENCODING 'UTF8'", encoding, c.name)
+		}
+	}
+	return nil
+}
+
 // list joins a format for each column. Its arguments are the quoted name, the type, and the
 // column's number from 1.
 func (all columns) list(format string) string {

@@ -1,6 +1,7 @@
 package pgsink
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -10,28 +11,28 @@ import (
 	"github.com/firndb/firn"
 )
 
-const connectTimeout = 10 * time.Second
-
 // database is a connection to PostgreSQL. All values travel as text, in unnamed statements that
 // take one round trip.
 type database struct {
 	config *pgconn.Config
 	conn   *pgconn.PgConn // nil: not connected
+
+	answerTime time.Duration // the limit for each statement
 }
 
-func newDatabase(url string) (*database, error) {
+func newDatabase(url string, answerTime time.Duration) (*database, error) {
 	config, err := pgconn.ParseConfig(url)
 	if err != nil { // its message may hold the password
 		return nil, firn.Errorf(firn.ErrInvalid, "--to is not a valid URL like postgres://user@host:5432/database?sslmode=require, or names a file that cannot be read; a password with special characters is best given in PGPASSWORD")
 	}
 	if config.ConnectTimeout == 0 {
-		config.ConnectTimeout = connectTimeout
+		config.ConnectTimeout = answerTime
 	}
 	if config.RuntimeParams["application_name"] == "" {
 		config.RuntimeParams["application_name"] = "firn sink"
 	}
 	config.RuntimeParams["client_encoding"] = "UTF8"
-	return &database{config: config}, nil
+	return &database{config: config, answerTime: answerTime}, nil
 }
 
 func (d *database) connect(ctx context.Context) (err error) {
@@ -49,6 +50,10 @@ func (d *database) close() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
 		_ = d.conn.Close(ctx) // all that counts was committed
+		select {              // until a stalled statement is cancelled, which would else keep its locks
+		case <-d.conn.CleanupDone():
+		case <-ctx.Done():
+		}
 		d.conn = nil
 	}
 }
@@ -59,9 +64,13 @@ func (d *database) query(ctx context.Context, sql string, args ...string) (rows 
 	for i, arg := range args {
 		values[i] = []byte(arg)
 	}
-	result := d.conn.ExecParams(ctx, sql, values, nil, nil, nil).Read()
-	if result.Err != nil {
-		return nil, &postgresError{result.Err}
+	var result *pgconn.Result
+	err := d.await(ctx, func(ctx context.Context) error {
+		result = d.conn.ExecParams(ctx, sql, values, nil, nil, nil).Read()
+		return result.Err
+	})
+	if err != nil {
+		return nil, err
 	}
 	for _, values := range result.Rows {
 		row := make([]string, len(values))
@@ -80,8 +89,16 @@ func (d *database) exec(ctx context.Context, sql string, args ...string) error {
 
 // script runs statements without arguments.
 func (d *database) script(ctx context.Context, sql string) error {
-	if err := d.conn.Exec(ctx, sql).Close(); err != nil {
-		return &postgresError{err}
+	return d.await(ctx, func(ctx context.Context) error { return d.conn.Exec(ctx, sql).Close() })
+}
+
+// await makes one round trip. When its time is over, pgconn cancels the statement and closes the
+// connection.
+func (d *database) await(ctx context.Context, roundTrip func(context.Context) error) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, d.answerTime, &stallError{d.answerTime})
+	defer cancel()
+	if err := roundTrip(ctx); err != nil {
+		return &postgresError{cmp.Or(context.Cause(ctx), err)}
 	}
 	return nil
 }

@@ -48,6 +48,11 @@ func (s *sink) explain(err error) error {
 		return firn.Errorf(firn.ErrTimeout, "PostgreSQL has ended a statement: %v; raise statement_timeout for the sink's role, and start the sink again", err)
 	case hasState(err, "42703"):
 		return firn.Errorf(firn.ErrConflict, "PostgreSQL refuses: %v; to have the column added and filled, run this and start the sink again:\n  %s", err, s.table.forgetSQL())
+	case isCollision(err):
+		return fmt.Errorf("PostgreSQL refuses to write %s: %w; nothing is lost. If two rows of the view have the same value, correct one, or drop the index. "+
+			"If rows have only swapped values, replace the index as follows. Then start the sink again:\n  ALTER TABLE %[1]s ADD UNIQUE (COLUMNS) DEFERRABLE INITIALLY DEFERRED;", s.table, err)
+	case errors.As(err, new(*stallError)):
+		return firn.Errorf(firn.ErrUnavailable, "PostgreSQL is not available: %v; check that the server runs, and that no session holds a lock on %s or %s; if it is only slow, raise --timeout", err, s.table, claimsTable)
 	case isPassing(err):
 		return firn.Errorf(firn.ErrUnavailable, "PostgreSQL is not available: %v; check --to, and that the server runs and takes writes", err)
 	}

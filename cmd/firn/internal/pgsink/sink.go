@@ -31,7 +31,7 @@ type Options struct {
 	Table string // NAME or SCHEMA.NAME; "": the view's name
 
 	UntilCaughtUp bool
-	Patience      time.Duration // with a PostgreSQL that was reached and is away; 0: no limit
+	Patience      time.Duration // with a PostgreSQL that was reached and is away or stalls; 0: no limit
 
 	Note     func(text string)
 	Progress func(Status) // after each page
@@ -48,9 +48,10 @@ type Status struct {
 	Staged  uint64 // rows of this run that went to the staging table since the feed has started
 
 	// Of the last page.
-	CaughtUp               bool
-	Position               firn.Position
-	Pending, Total, Failed uint64
+	CaughtUp       bool
+	Position       firn.Position
+	Pending, Total uint64
+	Gaps           firn.ViewGaps
 }
 
 type sink struct {
@@ -63,6 +64,11 @@ type sink struct {
 	run       int64     // its number in firn_sinks; 0: the table is not claimed yet
 	stored    claim     // as last read or written
 	awaySince time.Time // zero: PostgreSQL has answered
+	encoding  string    // of the database
+	rereads   bool      // the feed is to start with all rows, whatever the checkpoint
+
+	storesGaps bool           // firn_sinks has the columns
+	storedGaps *firn.ViewGaps // as last written; nil: not known
 }
 
 const awayNoted = time.Minute
@@ -76,28 +82,37 @@ func Run(ctx context.Context, feed Feed, o Options) (Status, error) {
 	if s.table, err = parseTable(o.Table, o.View); err != nil {
 		return s.status, err
 	}
-	if s.db, err = newDatabase(o.URL); err != nil {
+	if s.db, err = newDatabase(o.URL, s.answerTime(0)); err != nil {
 		return s.status, err
 	}
 	defer s.db.close()
 	var noted time.Time
 	for failures := 1; ; failures++ {
 		err := s.attempt(ctx)
+		var waited time.Duration
+		if stall, ok := errors.AsType[*stallError](err); ok {
+			waited = stall.waited
+		}
+		neverReached := s.run == 0 && waited == 0
 		switch {
 		case err == nil:
 			return s.status, nil
 		case ctx.Err() != nil:
 			return s.status, ctx.Err()
 		case errors.Is(err, errMoved):
-		case s.run == 0 || !isPassing(err):
+		case errors.Is(err, errCollision):
+			s.rereads = true
+			s.Note(fmt.Sprintf("reading all rows again, because %v; %s keeps its rows meanwhile", err, s.table))
+		case neverReached || !isPassing(err):
 			return s.status, s.explain(err)
 		default:
 			if s.db.close(); s.awaySince.IsZero() {
-				s.awaySince, failures = time.Now(), 1
+				s.awaySince, failures = time.Now().Add(-waited), 1
 			}
 			if o.Patience > 0 && time.Since(s.awaySince) > o.Patience {
 				return s.status, s.explain(err)
 			}
+			s.db.answerTime = s.answerTime(waited)
 			if time.Since(noted) >= awayNoted {
 				noted = time.Now()
 				s.Note(fmt.Sprintf("waiting for PostgreSQL: %v", err))
@@ -118,14 +133,20 @@ func (s *sink) attempt(ctx context.Context) error {
 		return err
 	}
 	s.status.Table = s.table.String()
-	for page, err := range readAhead(ctx, s.feed, s.View, s.stored.checkpoint) {
+	checkpoint := s.stored.checkpoint
+	if s.rereads {
+		checkpoint = ""
+	}
+	for page, err := range readAhead(ctx, s.feed, s.View, checkpoint) {
+		began := time.Now()
 		if err == nil {
 			err = s.write(ctx, &page)
 		}
 		if err != nil {
 			return err
 		}
-		s.awaySince = time.Time{}
+		s.awaySince, s.rereads = time.Time{}, false
+		s.db.answerTime = s.answerTime(time.Since(began))
 		if s.Progress(s.status); page.CaughtUp && s.UntilCaughtUp {
 			return nil
 		}
@@ -170,6 +191,9 @@ func (s *sink) write(ctx context.Context, page *wire.FeedPage) error {
 	if err != nil {
 		return err
 	}
+	if err := b.columns.checkEncoding(s.encoding); err != nil {
+		return err
+	}
 	next := s.stored
 	commit := func() (err error) { next, err = s.apply(ctx, page, b); return err }
 	if err = s.db.transact(ctx, commit); isAboutValue(err) {
@@ -177,10 +201,21 @@ func (s *sink) write(ctx context.Context, page *wire.FeedPage) error {
 			err = s.db.transact(ctx, commit)
 		}
 	}
+	if isCollision(err) {
+		if b.unique, err = s.clearableColumns(ctx, b.columns); err == nil {
+			err = s.db.transact(ctx, commit)
+		}
+	}
+	if isCollision(err) && !page.CaughtUp && !next.staging {
+		return errCollision
+	}
 	if err != nil {
 		return err
 	}
 	s.stored = next
+	if page.CaughtUp {
+		s.storedGaps = new(page.Gaps())
+	}
 	s.count(page, b)
 	return nil
 }
@@ -192,7 +227,8 @@ func (s *sink) apply(ctx context.Context, page *wire.FeedPage, b *batch) (next c
 	if page.CaughtUp {
 		next.position = page.Position
 	}
-	unchanged := page.IsEmpty() && next == s.stored
+	hasNewGaps := page.CaughtUp && s.gapsDiffer(page.Gaps())
+	unchanged := page.IsEmpty() && next == s.stored && !hasNewGaps
 	if err := s.fence(ctx, !unchanged); err != nil || unchanged {
 		return next, err
 	}
@@ -202,14 +238,28 @@ func (s *sink) apply(ctx context.Context, page *wire.FeedPage, b *batch) (next c
 		}
 		next.staging = true
 	}
+	if !next.staging {
+		if err := s.clearUnique(ctx, b, false); err != nil {
+			return next, err
+		}
+	}
 	if err := b.writeTo(ctx, s.db, s.table, next.staging); err != nil {
 		return next, err
 	}
 	if next.staging && page.CaughtUp {
+		s.db.answerTime += time.Duration(page.Total) * answerTimePerRow
+		if err := s.clearUnique(ctx, b, true); err != nil {
+			return next, err
+		}
 		if err := s.reconcile(ctx, b.columns); err != nil {
 			return next, err
 		}
 		next.staging = false
+	}
+	if hasNewGaps {
+		if err := s.saveGaps(ctx, page.Gaps()); err != nil {
+			return next, err
+		}
 	}
 	return next, s.save(ctx, next)
 }
@@ -232,5 +282,5 @@ func (s *sink) count(page *wire.FeedPage, b *batch) {
 	}
 	st.Written += uint64(len(page.Rows))
 	st.Removed += uint64(len(page.Removed))
-	st.CaughtUp, st.Position, st.Pending, st.Total, st.Failed = page.CaughtUp, page.Position, page.Pending, page.Total, page.Failed
+	st.CaughtUp, st.Position, st.Pending, st.Total, st.Gaps = page.CaughtUp, page.Position, page.Pending, page.Total, page.Gaps()
 }

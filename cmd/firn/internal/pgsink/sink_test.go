@@ -188,6 +188,83 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
+func TestGapsAreCounted(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	w.define(`{view: notes, category: note, key: $event.data.text, on: {Set: merge}, columns: {n: integer}}`)
+	const counts = "SELECT failed_rows, partial_rows, keyless_events FROM firn_sinks"
+	w.set("note-1", `{"text": "a"}`)
+	w.catchUp().Want(t, 0)
+	w.want(counts, "0|0|0")
+
+	w.set("note-2", `{}`) // changes no row
+	w.catchUp().Want(t, 0, `"keyless":1`, "warning")
+	w.want(counts, "0|0|1")
+
+	w.sql("ALTER TABLE firn_sinks DROP failed_rows, DROP partial_rows, DROP keyless_events") // as an earlier release made it
+	w.set("note-3", `{"text": "b", "n": "x"}`)
+	w.set("note-1", `{"text": "a"}`)
+	w.firn("truncate", "note-1", "--before", "1", "--yes").Want(t, 0)
+	w.catchUp().Want(t, 0, `"failed":1,"partial":1,"keyless":1`)
+	w.want(counts, "1|1|1")
+}
+
+func TestRowsSwapUniqueValues(t *testing.T) {
+	t.Parallel()
+	for name, unique := range map[string]string{
+		"index":    "CREATE UNIQUE INDEX ON notes (abs(n))",
+		"deferred": "ALTER TABLE notes ALTER n SET NOT NULL, ADD UNIQUE (n) DEFERRABLE INITIALLY DEFERRED",
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 1)
+			w.set("note-a", `{"n": 10001}`)
+			w.set("note-b", `{"n": 10002}`)
+			w.catchUp().Want(t, 0)
+			w.sql(unique + `; ALTER TABLE notes ADD mine text; UPDATE notes SET mine = 'kept';
+				CREATE TABLE links (note text REFERENCES notes ON DELETE CASCADE); INSERT INTO links VALUES ('note-a')`)
+			w.set("note-a", `{"n": 10002}`)
+			w.set("note-b", `{"n": 10001}`)
+			w.catchUp().Want(t, 0, `"written":2,`)
+			w.awaitEqual()
+
+			w.set("note-a", `{"n": 10001}`)
+			w.catchUp().Want(t, 1, "two rows of the view", "DEFERRABLE")
+			w.fill(5000, "the other half of the swap is in a later page")
+			w.firn("sql", "SELECT count(*) FROM notes").Want(t, 0)
+			w.set("note-b", `{"n": 10002}`)
+			w.catchUp().Want(t, 0, "reading all rows again")
+			w.awaitEqual()
+			w.want("SELECT mine FROM notes JOIN links ON note = _key", "kept")
+		})
+	}
+}
+
+func TestStalledStatement(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	w.fill(1, "a")
+	w.catchUp().Want(t, 0)
+	w.fill(1, "b")
+	w.sql("BEGIN; LOCK notes")
+	w.catchUp("--timeout", "4s").Want(t, 5, "waiting for PostgreSQL", "no answer")
+	sink := w.start()
+	w.awaitNote(sink, "no answer")
+	w.sql("ROLLBACK")
+	w.awaitEqual()
+}
+
+func TestJSONNeedsUTF8(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	name := w.sql("SELECT current_database()") + "_ascii"
+	w.sql("CREATE DATABASE " + name + " TEMPLATE template0 ENCODING 'SQL_ASCII' LOCALE 'C'")
+	w.to += " dbname=" + name
+	w.set("note-1", `{"text": "\u00eb", "j": ["\u00eb"]}`)
+	w.catchUp().Want(t, 0)
+	w.define(strings.Replace(notes, "n: integer", "n: integer, j: json", 1))
+	w.catchUp().Want(t, 2, "SQL_ASCII", "UTF8")
+}
+
 // BenchmarkFill fills a new table with the command. The baseline reads the same feed and drops it.
 func BenchmarkFill(b *testing.B) {
 	const rows = 200_000

@@ -1,0 +1,43 @@
+package pgsink
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/firndb/firn"
+)
+
+// addGapColumns gives firn_sinks the counts of what each table lacks. They are NULL until a sink
+// has counted, which those of earlier releases never do.
+const addGapColumns = "ALTER TABLE %s ADD failed_rows bigint, ADD partial_rows bigint, ADD keyless_events bigint;"
+
+// prepareGaps adds the columns if they are missing. A role that shares firn_sinks with its owner
+// cannot, and works without them.
+func (s *sink) prepareGaps(ctx context.Context) error {
+	rows, err := s.db.query(ctx, `SELECT EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attname = 'failed_rows'),
+		pg_has_role(relowner, 'USAGE') FROM pg_class c WHERE oid = $1::regclass`, s.table.claims())
+	if err != nil {
+		return err
+	}
+	exist, isOwner := rows[0][0] == "t", rows[0][1] == "t"
+	s.storesGaps, s.storedGaps = exist || isOwner, nil
+	add := fmt.Sprintf(addGapColumns, s.table.claims())
+	switch {
+	case exist:
+	case isOwner:
+		return s.db.script(ctx, add)
+	case s.run == 0:
+		s.Note(fmt.Sprintf("warning: %s cannot show whether rows are missing; have its owner run this, and start the sink again:\n  %s", claimsTable, add))
+	}
+	return nil
+}
+
+// gapsDiffer reports whether firn_sinks may have other counts than these.
+func (s *sink) gapsDiffer(gaps firn.ViewGaps) bool {
+	return s.storesGaps && (s.storedGaps == nil || *s.storedGaps != gaps)
+}
+
+func (s *sink) saveGaps(ctx context.Context, gaps firn.ViewGaps) error {
+	return s.db.exec(ctx, "UPDATE "+s.table.claims()+" SET failed_rows = $2, partial_rows = $3, keyless_events = $4 WHERE table_name = $1",
+		s.table.name, fmt.Sprint(gaps.Failed), fmt.Sprint(gaps.Partial), fmt.Sprint(gaps.Keyless))
+}
