@@ -11,9 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
-	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
-	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/shell"
 	"github.com/firndb/firn/internal/strictyaml"
 	"github.com/firndb/firn/server/wire"
@@ -180,32 +178,6 @@ adds a version with the same text.
 	o.addID(cmd.Flags())
 	wait.add(cmd.Flags())
 	return cmd
-}
-
-func newViewSuggestCommand(c *console) *cobra.Command {
-	return &cobra.Command{
-		Use:   "suggest CATEGORY",
-		Short: "Print a definition that fits the streams of a category",
-		Long: `Print a definition that fits the streams of a category: the columns that a sample of
-their states has, and the time of each frequent type of event. It prints YAML, also
-into a pipe, unless -o json is given.`,
-		Example: `  firn view suggest permit > permits.yaml
-  firn view suggest permit | firn view create - --wait`,
-		Args:              cmdline.Args("CATEGORY"),
-		ValidArgsFunction: cobra.NoFileCompletions,
-		RunE: func(cmd *cobra.Command, words []string) error {
-			return c.connected(cmd, func(s *session) error {
-				source, err := s.db.SuggestView(s.ctx, words[0])
-				if err != nil {
-					return err
-				}
-				if c.output == "json" {
-					return s.print.Object(output.Fields(jsonapi.ViewSuggestion{Source: string(source)})...)
-				}
-				return s.printSource(source)
-			})
-		},
-	}
 }
 
 // completeViews offers the names of views to a shell, as completeStreams does those of streams.

@@ -96,6 +96,8 @@ const (
 
 	VersionDecimals = Version5 // the rules of folds, views and upcasters may have decimal numbers
 
+	VersionZonedColumns = Version5 // a view may have columns of the type time(ZONE)
+
 	VersionNow = Version5 // the highest that this release supports
 )
 

@@ -142,10 +142,14 @@ func (s *shortener) object(o *gojq.Object) shortcut {
 	var names []string
 	var members []shortcut
 	for _, kv := range o.KeyVals {
-		if kv.Key == "" || kv.Key[0] == '$' {
+		name := kv.Key
+		if kv.KeyString != nil && kv.KeyString.Queries == nil {
+			name = kv.KeyString.Str
+		}
+		if name == "" || name[0] == '$' {
 			return s.none()
 		}
-		names, members = append(names, kv.Key), append(members, s.query(kv.Val))
+		names, members = append(names, name), append(members, s.query(kv.Val))
 	}
 	return func(m *machine, input any, values []any) (_ any, ok bool) {
 		object := make(map[string]any, len(names))

@@ -44,7 +44,7 @@ var (
 	}
 	compounds = []string{
 		"P = E", "P = E", "P += E", "P += E", "P -= E", "E | E", "E | P = E | E", "E | if E then E else E end", "E + E", "E + E", "E - E", "E // E", "E and E", "E or E",
-		"E == E", "E != E", "E < E", "E <= E", "E > E", "E >= E", "[E]", "{a: E, b: E}", "{a: E, a: E}", "(E).a",
+		"E == E", "E != E", "E < E", "E <= E", "E > E", "E >= E", "[E]", "{a: E, b: E}", "{a: E, a: E}", `{"a": E, "b c": E}`, "(E).a",
 		"if E then E end", "if E then E elif E then E elif E then E else E end",
 		// These have no shortcut.
 		"try (E = 1) catch .", "try path(E) catch .", "try del(.[] | select(E)) catch .", "try pick(E) catch .",

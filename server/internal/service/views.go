@@ -171,6 +171,11 @@ func (s *Service) changeView(ctx context.Context, e *engine.Engine, id firn.ID, 
 	if err != nil {
 		return nil, err
 	}
+	if d.NamesZones() {
+		if err := s.requireVersion(ctx, command.VersionZonedColumns, "a column of the type time(ZONE)"); err != nil {
+			return nil, err
+		}
+	}
 	if d.Name != name {
 		return nil, firn.Errorf(firn.ErrInvalid, "the definition is of the view %q, and is to be named %q; names must agree", d.Name, name)
 	}

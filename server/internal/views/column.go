@@ -20,6 +20,8 @@ type column struct {
 	name   string
 	typ    firn.ColumnType
 	places int // of a decimal: the digits after the point that are always shown
+
+	times *timeReader // of a time(ZONE); nil for a plain time
 }
 
 // builtInColumns has the columns of every view, and their names in a build's tables.
@@ -43,6 +45,13 @@ func newColumn(name, typ string) (column, error) {
 	c := column{name: name, typ: firn.ColumnType(typ), places: 2}
 	if m := decimalWithPlaces.FindStringSubmatch(typ); m != nil {
 		c.typ, c.places = firn.DecimalColumn, int(m[1][0]-'0')
+	}
+	if m := timeWithZone.FindStringSubmatch(typ); m != nil {
+		times, err := newTimeReader(m[1], m[2])
+		if err != nil {
+			return c, fmt.Errorf("the column %.64q: %w", name, err)
+		}
+		c.typ, c.times = firn.TimeColumn, times
 	}
 	switch {
 	case name == "" || len(name) > columnNameBytesMax || strings.ContainsFunc(name, unicode.IsControl):
@@ -112,6 +121,13 @@ func (c *column) value(member any) (any, error) {
 			return firn.SQLValue(truth)
 		}
 	case firn.TimeColumn:
+		if c.times != nil {
+			if instant, ok := c.times.stored(text + string(number)); ok {
+				return instant, nil
+			}
+			advice = fmt.Sprintf("%s cannot read that; correct the rule, or the format in time(ZONE, FORMAT)", c.times)
+			break
+		}
 		if instant, ok := sqlfunc.StoredTime(text); ok {
 			return instant, nil
 		}

@@ -288,6 +288,9 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 	fmt.Fprintf(h, "%d %q %q %x %q %q %t %q", fileFormat, d.Name, d.Follows, p.fold.Version(nil), key, d.indexes, d.history, rebuild)
 	for _, c := range d.columns {
 		fmt.Fprintf(h, " %q %s", c.name, c.declared())
+		if c.times != nil {
+			fmt.Fprintf(h, " %q", c.times)
+		}
 		p.members = append(p.members, snapshot.NewMemberName(c.name))
 	}
 	for _, category := range d.categories {

@@ -87,6 +87,32 @@ func TestCheckChangesNothing(t *testing.T) {
 	n.refuses("SELECT * FROM loans", firn.ErrNotFound)
 }
 
+func TestSuggestionMergesAsStateDoes(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.append("task-1", `Opened {"owner": "a", "fee": "NA", "n": 5, "place": {"city": "x", "zip": "1"}}`,
+		`Changed {"fee": "1.50", "n": "7", "place": {"zip": "2"}}`, `Released {"owner": null, "fee": null}`, "Seen")
+	n.define(string(must(n.views.SuggestView(t.Context(), "task"))))
+	n.want("SELECT owner, fee, n, place FROM tasks", `[[null,null,7,{"city":"x","zip":"2"}]]`)
+}
+
+func TestTimesInAZone(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.append("task-1", `Set {"due": "01.07.2026 12:00"}`)
+	n.append("task-2", `Set {"due": "2026-07-01T12:00:00Z"}`)
+	n.append("task-3", `Set {"due": "30.02.2026 12:00"}`)
+	source := func(typ string) string { return `{view: tasks, category: task, columns: {due: "` + typ + `"}}` }
+	for zone, want := range map[string]string{"Europe/Berlin": "10:00:00", "-03:30": "15:30:00"} {
+		n.define(source("time(" + zone + ", %d.%m.%Y %H:%M)"))
+		n.want("SELECT time(due) FROM tasks ORDER BY _key", `[["`+want+`"],["12:00:00"]]`)
+	}
+	for typ, want := range map[string]string{"time(Local)": "not known", "time(Berlin)": "not known", "time(UTC, %d)": "cannot be read"} {
+		_, err := views.Parse([]byte(source(typ)))
+		wantError(t, err, firn.ErrInvalid, want)
+	}
+}
+
 func TestSuggestionsWork(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -100,7 +126,7 @@ func TestSuggestionsWork(t *testing.T) {
 	for _, c := range n.view("orders").Columns {
 		columns = append(columns, c.Name+" "+string(c.Type))
 	}
-	const want = "due text, on json, rate real, total decimal, last_type integer, org:unit text, last_type_2 text, order_placed_at time, order_paid_at time, gepruft_1_at time, event_at time"
+	const want = "due text, on json, rate real, total decimal, total_2 decimal, id integer, last_type integer, org:unit text, last_type_2 text, order_placed_at time, order_paid_at time, gepruft_1_at time, event_at time"
 	if got := strings.Join(columns, ", "); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

@@ -1,10 +1,7 @@
 package views
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"iter"
 	"maps"
@@ -12,223 +9,194 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
-
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/decimal"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // The bounds of a suggestion.
 const (
-	sampleEvents     = 20_000
-	sampleBytes      = 16 << 20
-	suggestedMembers = 40
-	suggestedTypes   = 30
-	frequentShare    = 0.02 // of the sampled streams
+	suggestedTypes  = 30
+	suggestedFields = columnsMax - suggestedTypes - 1
+	frequentShare   = 0.02 // of the sampled streams
+	listedNames     = 200  // in one comment
 )
-
-// sample is what some events of a category look like.
-type sample struct {
-	streams  map[string]bool
-	members  map[string]*sampledMember
-	types    map[string]map[string]bool // the streams that have each
-	order    []string                   // of the types, as they first came
-	occurred bool                       // an event says when it happened
-	odd      bool                       // an event has data that is no object
-}
-
-// sampledMember is a member of the events' data, and so of the merged states.
-type sampledMember struct {
-	column
-	count int
-}
 
 // Suggest returns a definition that merges the data of a category's events, and keeps the time of
-// each frequent type. It looks at the oldest and at the newest events.
+// each frequent type. Its comments name what is left out, and what is a guess.
 func Suggest(ctx context.Context, category string, read func(context.Context, firn.Query) iter.Seq2[firn.Event, error]) ([]byte, error) {
-	s := sample{streams: map[string]bool{}, members: map[string]*sampledMember{}, types: map[string]map[string]bool{}}
-	var seen firn.Position
-	for _, backwards := range []bool{false, true} {
-		bytes := 0
-		for e, err := range read(ctx, firn.Query{Category: category, Backwards: backwards, Limit: sampleEvents / 2}) {
-			if err != nil && !errors.Is(err, firn.ErrNotFound) {
-				return nil, err
-			}
-			if err != nil || backwards && e.Position <= seen || bytes > sampleBytes/2 {
-				break
-			}
-			if bytes += len(e.Data); !backwards {
-				seen = e.Position
-			}
-			s.add(&e)
-		}
+	s, err := takeSample(ctx, category, read)
+	if err != nil {
+		return nil, err
 	}
-	if len(s.streams) == 0 {
+	if s.events == 0 {
 		return nil, firn.Errorf(firn.ErrNotFound, "the category %.64q has no events; a category is the part of a stream's name before the first '-', and firn streams lists the streams", category)
 	}
-	return s.definition(category), nil
-}
-
-func (s *sample) add(e *firn.Event) {
-	if s.types[e.Type] == nil {
-		s.types[e.Type], s.order = map[string]bool{}, append(s.order, e.Type)
+	fields := slices.DeleteFunc(s.frequentFields(), (*sampledField).isEmpty)
+	fields = fields[:min(len(fields), suggestedFields)]
+	clock := findClock(fields)
+	columns := make([]suggestedColumn, len(fields))
+	for i, f := range fields {
+		columns[i] = f.column(clock)
 	}
-	s.streams[e.Stream], s.types[e.Type][e.Stream] = true, true
-	s.occurred = s.occurred || !e.Occurred.IsZero() && !e.Occurred.Equal(e.Time)
-	text, _ := dataOrNull(e).(string)
-	data, _ := jq.Decode([]byte(text)) // nil if there is none
-	members, isObject := data.(map[string]any)
-	s.odd = s.odd || data != nil && !isObject
-	for name, value := range members {
-		if value == nil {
-			continue
+	// The rarest types and fields give way until the rule is short enough.
+	for types := s.frequentTypes(); ; {
+		g := newSuggestion(s, columns, types)
+		switch {
+		case len(g.rule.entries) == 0 || len(g.on) <= jq.ExpressionBytes:
+			return g.yaml(category), nil
+		case len(types) > len(columns)/10:
+			rarest := slices.MinFunc(types, func(a, b string) int { return len(s.types[a]) - len(s.types[b]) })
+			types = slices.DeleteFunc(types, func(typ string) bool { return typ == rarest })
+		default:
+			columns = columns[:len(columns)-1]
 		}
-		if s.members[name] == nil {
-			s.members[name] = &sampledMember{column: columnFor(value)}
-		}
-		s.members[name].count++
-		s.members[name].widen(columnFor(value))
 	}
 }
 
-// columnFor returns the narrowest column that holds a value.
-func columnFor(value any) column {
-	switch value := value.(type) {
-	case bool:
-		return column{typ: firn.BooleanColumn}
-	case string:
-		if _, ok := sqlfunc.ParseTime(value); ok {
-			return column{typ: firn.TimeColumn}
-		}
-		return column{typ: firn.TextColumn}
-	case json.Number:
-		_, fraction, _ := strings.Cut(string(value), ".")
-		_, exact := decimal.Parse(string(value))
-		if _, err := value.Int64(); err == nil {
-			return column{typ: firn.IntegerColumn}
-		} else if exact && fraction != "" && len(fraction) <= 4 {
-			return column{typ: firn.DecimalColumn, places: len(fraction)}
-		} else if _, err := value.Float64(); err == nil && fraction != "" {
-			return column{typ: firn.RealColumn}
-		}
-	}
-	return column{typ: firn.JSONColumn}
+// suggestion is a definition with some of a sample's fields and types.
+type suggestion struct {
+	sample   *sample
+	columns  []suggestedColumn
+	lastType string
+	times    []typeTime
+	names    []string // of all these
+	rule     suggestedRule
+	on       string
 }
 
-// widen makes a column hold the values of another too.
-func (c *column) widen(other column) {
-	c.places = max(c.places, other.places)
-	for _, wider := range [][]firn.ColumnType{{firn.IntegerColumn, firn.DecimalColumn, firn.RealColumn}, {firn.TimeColumn, firn.TextColumn}} {
-		if i, k := slices.Index(wider, c.typ), slices.Index(wider, other.typ); i >= 0 && k >= 0 {
-			c.typ = wider[max(i, k)]
-			return
+func newSuggestion(s *sample, columns []suggestedColumn, types []string) *suggestion {
+	g := &suggestion{sample: s, columns: columns, rule: suggestedRule{sample: s, functions: map[string]bool{}, missing: map[string]bool{}}}
+	for i := range columns {
+		c := &columns[i]
+		c.name = ""
+		if _, err := newColumn(c.field.name, "text"); err == nil && !g.hasColumn(c.field.name) {
+			c.name, g.names = c.field.name, append(g.names, c.field.name)
 		}
 	}
-	if c.typ != other.typ {
-		c.typ = firn.JSONColumn
+	for i := range columns {
+		if columns[i].name == "" {
+			columns[i].name = g.newName(identifier(columns[i].field.name, "field"))
+		}
+		g.rule.add(&columns[i])
 	}
+	g.lastType = g.newName("last_type")
+	for _, typ := range types {
+		g.times = append(g.times, typeTime{typ, g.newName(identifier(typ, "event") + "_at")})
+	}
+	g.on = g.rule.yaml(g.lastType, g.times)
+	return g
 }
 
-func (s *sample) definition(category string) []byte {
-	var rules, columns strings.Builder
-	taken := map[string]bool{}
-	byCount := func(a, b string) int { return cmp.Compare(s.members[b].count, s.members[a].count) }
-	names := slices.SortedStableFunc(slices.Values(slices.Sorted(maps.Keys(s.members))), byCount)
-	for _, name := range names[:min(len(names), suggestedMembers)] {
-		c := s.members[name]
-		if _, err := newColumn(name, string(c.typ)); err != nil || taken[strings.ToLower(name)] {
-			continue
-		}
-		taken[strings.ToLower(name)] = true
-		typ := string(c.typ)
-		if c.typ == firn.DecimalColumn && c.places > 2 {
-			typ += fmt.Sprintf("(%d)", c.places)
-		}
-		fmt.Fprintf(&columns, "  %s: %s\n", yamlText(name), typ)
-	}
-	own := func(name, typ string) string { // a column that no member of the data overwrites
-		for n, base := 2, name; taken[name] || s.members[name] != nil; n++ {
-			name = base + "_" + strconv.Itoa(n)
-		}
-		taken[name] = true
-		fmt.Fprintf(&columns, "  %s: %s\n", name, typ)
-		return name
-	}
-	merge, when := ". + $event.data", "$event.time"
-	if s.odd {
-		merge = ". + (($event.data | objects) // {})"
-	}
-	if s.occurred {
-		when = "($event.occurred // $event.time)"
-	}
-	merge += fmt.Sprintf(" | .%s = $event.type", own("last_type", "text"))
-	for _, typ := range s.frequentTypes() {
-		fmt.Fprintf(&rules, "  %s: >-\n    %s | .%s = %s\n", yamlText(typ), merge, own(identifier(typ, "event")+"_at", "time"), when)
-	}
-	return fmt.Appendf(nil, "view: %s\ncategory: %s\non:\n%s  \"*\": >-\n    %s\ncolumns:\n%s", suggestedName(category), yamlText(category), &rules, merge, &columns)
+func (g *suggestion) hasColumn(name string) bool {
+	return slices.ContainsFunc(g.names, func(other string) bool { return strings.EqualFold(name, other) })
 }
 
-// frequentTypes returns the types that the most streams have, in the order in which they first came.
-func (s *sample) frequentTypes() []string {
-	byStreams := func(a, b string) int { return cmp.Compare(len(s.types[b]), len(s.types[a])) }
-	most := slices.SortedStableFunc(slices.Values(s.order), byStreams)
-	most = most[:min(len(most), suggestedTypes)]
-	return slices.DeleteFunc(slices.Clone(s.order), func(typ string) bool {
-		return typ == "*" || !slices.Contains(most, typ) || float64(len(s.types[typ])) < frequentShare*float64(len(s.streams))
-	})
-}
-
-var (
-	wordStart = regexp.MustCompile(`([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])`)
-	plainYAML = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_ .-]*[A-Za-z0-9]$`)
-)
-
-// identifier turns text such as OrderPlaced into a plain name in SQL and jq: order_placed.
-func identifier(text, otherwise string) string {
-	const bytesMax = 48
-	text = strings.Map(func(c rune) rune {
-		if unicode.IsMark(c) {
-			return -1
-		}
-		return c
-	}, norm.NFD.String(text))
-	words := strings.FieldsFunc(strings.ToLower(wordStart.ReplaceAllString(text, "$1$3 $2$4")), func(c rune) bool {
-		return (c < 'a' || c > 'z') && (c < '0' || c > '9')
-	})
-	if len(words) == 0 || words[0][0] <= '9' {
-		words = append([]string{otherwise}, words...)
+// newName returns the name for a column that no field of the data overwrites.
+func (g *suggestion) newName(base string) string {
+	name := base
+	for n := 2; g.hasColumn(name) || g.sample.fields[name] != nil; n++ {
+		name = base + "_" + strconv.Itoa(n)
 	}
-	for len(words) > 1 && len(strings.Join(words, "_")) > bytesMax {
-		words = words[:len(words)-1]
-	}
-	return fmt.Sprintf("%.*s", bytesMax, strings.Join(words, "_"))
-}
-
-// suggestedName returns the plural of a category, which is also no keyword as order and group are.
-func suggestedName(category string) string {
-	name := identifier(category, "stream")
-	switch stem, endsWithY := strings.CutSuffix(name, "y"); {
-	case endsWithY && !strings.ContainsAny(stem[max(0, len(stem)-1):], "aeiou"):
-		name = stem + "ies"
-	case slices.ContainsFunc([]string{"ss", "x", "ch", "sh"}, func(end string) bool { return strings.HasSuffix(name, end) }):
-		name += "es"
-	case !strings.HasSuffix(name, "s"):
-		name += "s"
-	}
-	if isSQLiteName(name) || slices.Contains([]string{eventsTable, "values", "exists", "as", "is"}, name) {
-		return "all_" + name
-	}
+	g.names = append(g.names, name)
 	return name
 }
 
-// yamlText quotes text unless YAML reads it as it is.
-func yamlText(text string) string {
-	if plainYAML.MatchString(text) && !strings.EqualFold(text, "null") {
-		return text
+func (g *suggestion) yaml(category string) []byte {
+	var text []byte
+	for _, paragraph := range slices.Concat(g.notes(), g.omissions()) {
+		text = appendComment(text, paragraph)
 	}
-	return strconv.Quote(text)
+	text = fmt.Appendf(text, "view: %s\ncategory: %s\non:\n%scolumns:\n", suggestedName(category), yamlText(category), g.on)
+	for _, c := range g.columns {
+		if strings.Contains(c.typ, "%") { // a format can have any character
+			c.typ = strconv.Quote(c.typ)
+		}
+		text = fmt.Appendf(text, "  %s: %s\n", yamlText(c.name), c.typ)
+	}
+	text = fmt.Appendf(text, "  %s: text\n", g.lastType)
+	for _, t := range g.times {
+		text = fmt.Appendf(text, "  %s: time\n", t.column)
+	}
+	return text
+}
+
+// notes returns what the reader must know about the columns. The command line repeats the
+// paragraphs that begin with "Check:".
+func (g *suggestion) notes() []string {
+	s := g.sample
+	notes := []string{fmt.Sprintf("Made from all events of the category (%d).", s.events)}
+	if !s.complete {
+		notes[0] = fmt.Sprintf("Check: the sample has only the %d oldest and newest events. A field that only others have gets no column.", s.events)
+	}
+	notes = append(notes, "A value that does not fit its column fails its row, and queries then warn.")
+	if s.isTable() {
+		notes = append(notes, "An empty cell (null) keeps the earlier value. In firn state it removes the field.")
+	}
+	for _, c := range g.columns {
+		if c.name != c.field.name {
+			notes = append(notes, fmt.Sprintf("Check: %.64q is the column %s, because its own name is taken or not allowed.", c.field.name, c.name))
+		}
+		if c.doubt != "" {
+			notes = append(notes, fmt.Sprintf("Check: %.64q %s", c.field.name, c.doubt))
+		}
+	}
+	return notes
+}
+
+// omissions returns the paragraphs on what has no column.
+func (g *suggestion) omissions() (notes []string) {
+	list := func(what string, names []string) {
+		var quoted []string
+		for _, name := range names[:min(len(names), listedNames)] {
+			quoted = append(quoted, fmt.Sprintf("%.64q", name))
+		}
+		if len(names) > listedNames {
+			quoted = append(quoted, fmt.Sprintf("and %d more", len(names)-listedNames))
+		}
+		if len(names) > 0 {
+			notes = append(notes, what+": "+strings.Join(quoted, ", ")+".")
+		}
+	}
+	var empty, others []string
+	for _, f := range g.sample.frequentFields() {
+		if f.isEmpty() {
+			empty = append(empty, f.name)
+		} else {
+			others = append(others, f.name)
+		}
+	}
+	list("Check: left out, because they are always empty", empty)
+	list("Check: left out, because the view has no room for more fields", others[len(g.columns):])
+	list("Check: left out, because the import has put them into $event.metadata.imported", slices.Sorted(maps.Keys(g.sample.kept)))
+	list("Left out: the times of the rarer types", slices.DeleteFunc(slices.Clone(g.sample.order), func(typ string) bool {
+		return slices.ContainsFunc(g.times, func(t typeTime) bool { return t.typ == typ })
+	}))
+	if g.sample.odd {
+		notes = append(notes, "Check: data that is no JSON object is left out.")
+	}
+	return notes
+}
+
+// commentWord matches what is not split between lines: a word, with any quotation or parentheses.
+var commentWord = regexp.MustCompile(`(?:"(?:[^"\\]|\\.)*"|\([^()"]*\)|\S)+`)
+
+// appendComment appends a paragraph. Its further lines are indented.
+func appendComment(text []byte, paragraph string) []byte {
+	const width = 100
+	line := "#"
+	for _, word := range commentWord.FindAllString(strings.Map(printable, paragraph), -1) {
+		if len(line)+len(word) >= width {
+			text, line = append(text, line+"\n"...), "#  "
+		}
+		line += " " + word
+	}
+	return append(text, line+"\n"...)
+}
+
+func printable(c rune) rune {
+	if strconv.IsPrint(c) {
+		return c
+	}
+	return '?'
 }

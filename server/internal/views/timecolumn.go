@@ -1,0 +1,68 @@
+package views
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/timetext"
+)
+
+// timeWithZone matches the types time(ZONE) and time(ZONE, FORMAT).
+var timeWithZone = regexp.MustCompile(`^time\( *([^, ]+) *(?:, *(.+))?\)$`)
+
+// timeReader reads a column's times as the import does with --time-zone and --time-format. This is
+// not left to the rules: nodes can have different data on zones, and snapshots of folds must agree.
+type timeReader struct {
+	zone   *time.Location
+	format *timetext.Format // may be nil
+}
+
+func newTimeReader(zone, format string) (_ *timeReader, err error) {
+	r := &timeReader{}
+	if r.zone, err = timetext.LoadZone(zone); err != nil || r.zone == time.Local {
+		return nil, fmt.Errorf("the zone %.64q is not known; write time(UTC), time(Europe/Berlin) or time(+01:00, %%d.%%m.%%Y)", zone)
+	}
+	if format != "" {
+		if r.format, err = timetext.NewFormat(format); err != nil {
+			return nil, fmt.Errorf("the format %w", err)
+		}
+	}
+	return r, nil
+}
+
+// NamesZones reports whether a column is a time(ZONE), which nodes of earlier releases cannot read.
+func (d *Definition) NamesZones() bool {
+	return slices.ContainsFunc(d.columns, func(c column) bool { return c.times != nil })
+}
+
+// String returns the column's type as a definition has it.
+func (r *timeReader) String() string {
+	if r.format == nil {
+		return fmt.Sprintf("time(%s)", r.zone)
+	}
+	return fmt.Sprintf("time(%s, %s)", r.zone, r.format)
+}
+
+// stored returns a time as it is stored.
+func (r *timeReader) stored(text string) (string, bool) {
+	t, isLocal, ok := parseFieldTime(text, r.format)
+	if isLocal && !t.IsZero() {
+		t, _ = timetext.InZone(t, r.zone) // an hour that comes twice or never is settled as in the import
+	}
+	t = t.UTC()
+	return t.Format(firn.SQLTimeLayout), ok && t.Year() >= 0 && t.Year() <= 9999
+}
+
+const fieldTimeBytesMax = 128
+
+func parseFieldTime(text string, format *timetext.Format) (t time.Time, isLocal, ok bool) {
+	if len(text) > fieldTimeBytesMax {
+		return time.Time{}, false, false
+	}
+	t, isLocal, ok = timetext.Parse(strings.TrimSpace(text), format)
+	return t.Truncate(time.Microsecond), isLocal, ok
+}
