@@ -129,7 +129,7 @@ func (r *run) as(c column, value any) any {
 		case c.typ == firn.BooleanColumn && (v == 0 || v == 1):
 			return v == 1
 		case c.typ == firn.DecimalColumn:
-			return withPlaces(strconv.FormatInt(v, 10), c.places)
+			return json.Number(sqlfunc.WithPlaces(strconv.FormatInt(v, 10), c.places))
 		case c.typ == firn.RealColumn && int64(float64(v)) == v:
 			return float64(v)
 		}
@@ -137,7 +137,7 @@ func (r *run) as(c column, value any) any {
 		if c.typ == firn.RealColumn {
 			return value
 		} else if c.typ == firn.DecimalColumn && (v == 0 || math.Abs(v) > 1e-30 && math.Abs(v) < 1e45) {
-			return withPlaces(r.functions.Decimal(v), c.places)
+			return json.Number(sqlfunc.WithPlaces(r.functions.Decimal(v), c.places))
 		}
 	case string:
 		return textAs(c.typ, v)

@@ -65,6 +65,7 @@ func (r *run) authorizeRead(table, column string) error {
 			return nil
 		}
 	}
+	r.readsFault = r.readsFault || table == eventsTable && column == "fault"
 	mayBeOwn := column == "" && !isSQLiteName(table) && !strings.HasPrefix(table, tablePrefix) // a table of WITH
 	if mayBeOwn || table == eventsTable || slices.Contains(tableFunctions, table) {
 		return nil

@@ -156,11 +156,17 @@ func (c *eventsCursor) EOF() bool { return c.stop == nil }
 func (c *eventsCursor) RowID() (int64, error) { return int64(c.event.Position), nil }
 
 func (c *eventsCursor) Column(ctx sqlite3.Context, n int) error {
-	switch value := eventColumns[n].value(&c.event).(type) {
+	column := &eventColumns[n]
+	if c.event.Fault != nil {
+		c.run.warnOfUpcast(&c.event, column.name)
+	}
+	switch value := column.value(&c.event).(type) {
 	case int64:
 		ctx.ResultInt64(value)
 	case string:
-		ctx.ResultText(value)
+		if column.typ != firn.JSONColumn || !c.run.hidesJSON(&c.event, column.name, value) {
+			ctx.ResultText(value)
+		}
 	case []byte:
 		ctx.ResultBlob(value)
 	}

@@ -49,6 +49,7 @@ type run struct {
 	decimals  bool
 	places    int // the most that its decimal columns have
 
+	eventFaults
 	warnings  []firn.SQLWarning
 	functions sqlfunc.Statement
 	reads     int   // of events, in progress
@@ -102,6 +103,8 @@ func (v *Views) query(caller context.Context, q *firn.SQLQuery, who Caller) (res
 		case errors.Is(r.failure, firn.ErrConflict): // events were removed while it read them
 			r.failure, err = nil, ctx.Err()
 			restarts++
+		case r.mayHaveMetDeepJSON(err):
+			first.hidesDeep, err = true, ctx.Err()
 		}
 	}
 	return firn.SQLResult{}, nil, v.explain(caller, ctx, q.SQL, restarts, cmp.Or(r.failure, err))

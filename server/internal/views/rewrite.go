@@ -116,7 +116,7 @@ func (r *run) viewOf(name string) *table {
 func (r *run) describeTable(name string) *sqlrewrite.Table {
 	var d sqlrewrite.Table
 	add := func(name string, typ firn.ColumnType) {
-		d.Columns = append(d.Columns, firn.Column{Name: name, Type: typ})
+		d.Columns = append(d.Columns, sqlrewrite.Column{Name: name, Type: typ})
 	}
 	if name == eventsTable {
 		for _, c := range eventColumns {
@@ -129,10 +129,10 @@ func (r *run) describeTable(name string) *sqlrewrite.Table {
 	if t == nil {
 		return nil
 	}
-	d.Columns = make([]firn.Column, 0, len(t.columns)+4)
+	d.Columns = make([]sqlrewrite.Column, 0, len(t.columns)+4)
 	add("_key", firn.TextColumn)
 	for _, c := range t.columns {
-		add(c.name, c.typ)
+		d.Columns = append(d.Columns, sqlrewrite.Column{Name: c.name, Type: c.typ, Places: c.places})
 	}
 	if name == t.Name {
 		add("_position", firn.IntegerColumn)

@@ -138,3 +138,12 @@ func TestRewritingFollowsTheDefinition(t *testing.T) {
 		t.Errorf("got %+v", r)
 	}
 }
+
+func TestUncheckedStatementRunsWithAWarning(t *testing.T) {
+	t.Parallel()
+	sql := "SELECT 1"
+	for range 16 {
+		sql = "WITH c(x) AS (SELECT 1 UNION SELECT x + 0.1 FROM c WHERE x < (" + sql + ")) SELECT x FROM c"
+	}
+	start(t).wantAnswer(firn.SQLQuery{SQL: sql}, map[string]string{"rows": `[[1]]`, "warning": "could not be checked (it is too complex)"})
+}

@@ -22,6 +22,7 @@ type orderSample struct {
 	plan     *plan
 	position firn.Position
 	a, b     string // a pair that sorts wrongly; "": there is none
+	first    string // the beginning of a value
 	full     bool   // new rows would hardly change it
 }
 
@@ -41,13 +42,17 @@ func (r *run) checkTextOrder(reader *reader) error {
 		if t == nil || !t.used {
 			continue
 		}
-		sample := reader.samples[c]
-		if !sample.holdsFor(t) {
+		sample := reader.samples[c.TableColumn]
+		if !sample.holdsFor(t) || c.Mismatches(sample.first) {
 			var err error
 			if sample, err = reader.sampleOrder(t, t.columnNamed(c.Column)); err != nil {
 				return err
 			}
-			reader.samples[c] = sample
+			reader.samples[c.TableColumn] = sample
+		}
+		if c.Mismatches(sample.first) {
+			r.warn(firn.SQLWarning{Kind: firn.WarnType, Message: fmt.Sprintf(
+				"the column %s of %s has text such as %q, and is compared as text with a time that is written in another way; declare it as time, or write both alike", c.Column, t.Name, sample.first)})
 		}
 		if sample.a != "" {
 			r.warn(firn.SQLWarning{Kind: firn.WarnType, Message: fmt.Sprintf(
@@ -66,6 +71,9 @@ func (r *reader) sampleOrder(t *table, column int) (orderSample, error) {
 		earlier, hasValue := check.Add(text)
 		if earlier != "" {
 			sample.a, sample.b = min(earlier, text), max(earlier, text)
+		}
+		if values == 0 {
+			sample.first = fmt.Sprintf("%.40s", text)
 		}
 		values++
 		if !hasValue {

@@ -24,10 +24,8 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	result := either(x.asNumber(), y.asNumber())
 	result.float = x.float || y.float
 	function := exactOperators[e.Op]
-	divides := e.Op == ast.OpDiv || e.Op == ast.OpMod
-	mayDivideByZero := divides && (!y.constant || y.is(isEmpty))
 	switch {
-	case x.isInteger() && y.isInteger() && !mayDivideByZero:
+	case x.isInteger() && y.isInteger() && needsNoWarning(e.Op, x, y):
 		return result
 	case e.Op != ast.OpDiv || result.float:
 	case result.kind == numberKind:
@@ -42,6 +40,15 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	}
 	r.operatorToCall(e, call(function))
 	return result
+}
+
+// needsNoWarning reports whether an operation on integers is left to SQLite, which is faster but
+// silent about an overflow or a division by zero.
+func needsNoWarning(op ast.Operator, x, y value) bool {
+	if op == ast.OpDiv || op == ast.OpMod {
+		return y.constant && !y.is(isEmpty)
+	}
+	return op != ast.OpMul && y.constant && !x.constant // a step, as in position + 1
 }
 
 // timeInArithmetic reports an operation in which SQLite takes a time for its year. That is a known
@@ -65,7 +72,7 @@ func (r *rewriter) warnYear(time ast.Node) {
 
 // asNumber returns the value as arithmetic sees it.
 func (v value) asNumber() value {
-	n := value{kind: numberKind, float: v.float, fromArgument: v.fromArgument || v.parameter != nil}
+	n := value{kind: numberKind, places: v.places, float: v.float, fromArgument: v.fromArgument || v.parameter != nil}
 	switch {
 	case v.isInteger() || v.kind == nullKind || v.is(isDigits):
 		n.kind = integerKind

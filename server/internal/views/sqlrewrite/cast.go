@@ -2,11 +2,13 @@ package sqlrewrite
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/sqlc-dev/meyer/ast"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/decimal"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
@@ -35,8 +37,9 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 		r.wantNumber(x)
 		if places, given := placesOf(first, e.Type.Args); given {
 			r.wrap(e.X, wrapper{"round(", ", " + places + ")"})
+			x.places = shownPlaces(places)
 		}
-		return value{kind: decimalKind, affinity: true}
+		return value{kind: decimalKind, places: x.places, affinity: true}
 	}
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(name, word) })
@@ -46,7 +49,7 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 		r.wantNumber(x)
 		return value{kind: integerKind, affinity: true}
 	case has("char", "clob", "text"):
-		r.wantText(x.value)
+		r.asText(e.X, x.value)
 		return value{kind: textKind, affinity: true, collated: x.collated}
 	case has("blob"):
 		return value{kind: blobKind}
@@ -67,6 +70,12 @@ func placesOf(name string, args []string) (places string, given bool) {
 		return args[0], true
 	}
 	return "0", len(args) == 1
+}
+
+// shownPlaces reads the places to which a decimal is rounded. Anything but a plain number is 0.
+func shownPlaces(text string) int {
+	places, _ := strconv.Atoi(text)
+	return min(max(places, 0), decimal.Digits)
 }
 
 func (r *rewriter) castToCall(e *ast.CastExpr, w wrapper) {

@@ -164,8 +164,8 @@ func (r *rewriter) withText(p purpose, o, text *operand) {
 		r.warn(firn.WarnType, "%s is JSON, whose strings have quotes, and is compared with the text %s; use ->> to get text, as in x ->> '$'", r.show(o.node), r.show(text.node))
 	case p == forOrder:
 		if !o.collated && !text.collated {
-			r.noteOrder(o.value)
-			r.noteOrder(text.value)
+			r.noteOrder(o.value, text.layout)
+			r.noteOrder(text.value, o.layout)
 		}
 	case o.kind != dynamicKind:
 	case text.constant:
@@ -206,9 +206,9 @@ func (r *rewriter) compareArguments(p purpose, args []operand) {
 	case p == forOrder:
 		for _, o := range args {
 			if o.kind == dynamicKind {
-				r.wrap(o.node, checkOrder(args[0].node))
+				r.wrap(o.node, r.checkOrder(args[0].node))
 			}
-			r.noteOrder(o.value)
+			r.noteOrder(o.value, noLayout)
 		}
 	}
 }

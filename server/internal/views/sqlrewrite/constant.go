@@ -176,14 +176,13 @@ func Shape(q *firn.SQLQuery) string {
 // ArgumentText returns an argument as it was written: 1.10 keeps its zero, and true is no 1.
 func ArgumentText(arg any) string {
 	switch arg := arg.(type) {
-	case json.RawMessage:
-		return string(arg)
-	case time.Time:
-		return arg.UTC().Format(time.RFC3339Nano)
+	case json.Number, bool:
+		return fmt.Sprint(arg)
 	case float64:
 		return strconv.FormatFloat(arg, 'f', -1, 64)
 	}
-	return fmt.Sprint(arg)
+	plain, _ := firn.SQLValue(arg) // binding reports the error
+	return fmt.Sprint(plain)
 }
 
 // wantText has a parameter bound as text. At the shell, a version 1.10 looks like a number.

@@ -51,8 +51,8 @@ func (r *rewriter) expr(e ast.Expr, s *scope) value {
 	case *ast.NullCheckExpr:
 		r.expr(e.X, s)
 	case *ast.LikeExpr:
-		r.wantText(r.expr(e.X, s))
-		r.wantText(r.expr(e.Y, s))
+		r.asText(e.X, r.expr(e.X, s))
+		r.asText(e.Y, r.expr(e.Y, s))
 		r.expr(e.Escape, s)
 	case *ast.IsExpr:
 		r.compareRows(forEquality, r.row(e.X, s), r.row(e.Y, s))
@@ -73,7 +73,7 @@ func namesIn(e *ast.QualifiedRef) (table, column string) {
 func (r *rewriter) exprs(list []ast.Expr, s *scope) []operand {
 	operands := make([]operand, len(list))
 	for i, e := range list {
-		operands[i] = operand{value: r.expr(e, s), node: e}
+		operands[i] = operand{value: r.expr(e, s), node: unparenthesized(e)}
 	}
 	return operands
 }
@@ -121,8 +121,8 @@ func (r *rewriter) binary(e *ast.BinaryExpr, s *scope) value {
 	case ast.OpAdd, ast.OpSub, ast.OpMul, ast.OpDiv, ast.OpMod:
 		return r.arithmetic(e, x, y)
 	case ast.OpConcat:
-		r.wantText(x)
-		r.wantText(y)
+		r.asText(e.X, x)
+		r.asText(e.Y, y)
 		if x.kind == timeKind { // as in date(due) || ' 12:00'
 			return value{kind: textKind, layout: anyLayout, collated: collated}
 		}

@@ -16,7 +16,7 @@ type findings struct {
 	edits         []edit
 	warnings      []firn.SQLWarning
 	refusal       *Refusal // the first
-	orderedAsText []TableColumn
+	orderedAsText []TextOrder
 	unnamed       []unnamedColumn
 
 	parameters     []*ast.BindParam

@@ -77,7 +77,7 @@ func (r *rewriter) table(qualified *ast.QualifiedName, s *scope) (rows relation)
 		case timeKind:
 			v.layout, v.clock, v.instant = storedLayout, utcClock, true
 		case decimalKind, realKind:
-			v.float = true
+			v.float, v.places = true, c.Places
 		case textKind, jsonKind:
 			v.origin = &TableColumn{name, c.Name}
 		}
@@ -86,7 +86,7 @@ func (r *rewriter) table(qualified *ast.QualifiedName, s *scope) (rows relation)
 	rows.keys = make([][]int, len(t.Keys))
 	for i, key := range t.Keys {
 		for _, column := range key {
-			rows.keys[i] = append(rows.keys[i], slices.IndexFunc(t.Columns, func(c firn.Column) bool { return c.Name == column }))
+			rows.keys[i] = append(rows.keys[i], slices.IndexFunc(t.Columns, func(c Column) bool { return c.Name == column }))
 		}
 	}
 	return rows

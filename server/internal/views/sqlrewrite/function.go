@@ -92,17 +92,33 @@ func (r *rewriter) result(name string, args []operand) value {
 			r.compareArguments(forOrder, args)
 		}
 		return anyOf(args)
-	case "abs", "ceil", "ceiling", "floor", "trunc":
+	case "ceil", "ceiling", "floor", "round", "trunc":
+		v := value{kind: max(fractionKind, first.asNumber().kind), float: true}
+		if len(args) > 1 {
+			v.places = shownPlaces(literalText(args[1]))
+		} else if name != "round" {
+			v = r.wantNumber(first)
+			v.places = 0
+		}
+		return v
+	case "abs":
 		return r.wantNumber(first)
 	case "sum":
 		return first.asNumber()
-	case "avg", "total", "round", "mod":
-		return value{kind: max(fractionKind, first.asNumber().kind), float: true}
-	case "concat", "concat_ws", "glob", "instr", "length", "like", "lower", "ltrim", "replace", "rtrim", "trim", "upper":
+	case "avg", "total", "mod":
+		return value{kind: max(fractionKind, first.asNumber().kind), places: first.places, float: true}
+	case "concat", "concat_ws", "glob", "group_concat", "instr", "length", "like", "lower", "ltrim", "replace", "rtrim", "string_agg", "trim", "upper":
 		for _, arg := range args {
-			r.wantText(arg.value)
+			r.asText(arg.node, arg.value)
+		}
+	case "format", "printf":
+		r.printf(first, args[1:])
+	case "json_array", "json_group_array", "json_group_object", "json_insert", "json_object", "json_replace", "json_set":
+		for _, arg := range args {
+			r.asJSON(arg)
 		}
 	case "substr", "substring":
+		r.asText(first.node, first.value)
 		if first.kind == blobKind || first.kind == unknownKind {
 			return first.value
 		}

@@ -31,25 +31,22 @@ func (r *rewriter) ordered(term, computes ast.Expr, v value) {
 	case v.needsInstant():
 		r.wrap(term, byInstant)
 	case v.kind == dynamicKind && computes != nil:
-		r.wrap(computes, checkOrder(term))
+		r.wrap(computes, r.checkOrder(term))
 	default:
-		r.noteOrder(v)
+		r.noteOrder(v, noLayout)
 	}
 }
 
 // checkOrder watches the values that are sorted together at one place of the statement.
-func checkOrder(place ast.Node) wrapper {
-	return wrapper{sqlfunc.CheckOrder + "(", fmt.Sprintf(", %d)", place.Pos())}
-}
-
-func (r *rewriter) noteOrder(v value) {
-	if v.origin != nil && !v.isKey() {
-		r.orderedAsText = append(r.orderedAsText, *v.origin)
+func (r *rewriter) checkOrder(place ast.Node) wrapper {
+	if r.sortPlaces[place] == 0 {
+		r.sortPlaces[place] = len(r.sortPlaces) + 1
 	}
+	return wrapper{sqlfunc.CheckOrder + "(", fmt.Sprintf(", %d)", r.sortPlaces[place])}
 }
 
 func hasCollation(e ast.Expr) bool {
-	_, has := e.(*ast.CollateExpr)
+	_, has := unparenthesized(e).(*ast.CollateExpr)
 	return has
 }
 

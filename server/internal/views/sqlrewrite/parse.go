@@ -103,3 +103,10 @@ func fold(name string) string {
 		return c
 	}, name)
 }
+
+func unparenthesized(e ast.Expr) ast.Expr {
+	if outer, ok := e.(*ast.ParenExpr); ok {
+		return unparenthesized(outer.X)
+	}
+	return e
+}

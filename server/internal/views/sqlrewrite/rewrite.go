@@ -10,9 +10,9 @@
 //
 // What cannot be converted gets a warning if the statement may be right as it is, and else an error.
 //
-// The text is edited in place, and never printed from the tree. No expression is moved or repeated,
-// so each is evaluated as often as before, and parameters keep their numbers. The package is no
-// guard: SQLite's authorizer sees the statement that runs.
+// The text is edited in place, and never printed from the tree. No computation is moved or repeated,
+// so each runs as often as before, and parameters keep their numbers. The package enforces no
+// permissions: SQLite's authorizer sees the statement that runs.
 package sqlrewrite
 
 import (
@@ -27,8 +27,15 @@ import (
 
 // Table is a table that a statement may name.
 type Table struct {
-	Columns []firn.Column
+	Columns []Column
 	Keys    [][]string // each is a set of columns that identifies a row
+}
+
+// Column is a column of a [Table].
+type Column struct {
+	Name   string
+	Type   firn.ColumnType
+	Places int // that a decimal always shows
 }
 
 // TableColumn names a column of a [Table].
@@ -37,14 +44,11 @@ type TableColumn struct{ Table, Column string }
 // Result is a rewritten statement. Unless it has warnings, which may quote arguments, it is valid
 // for all arguments of the same [Shape].
 type Result struct {
-	SQL      string
-	Types    []firn.ColumnType // of the answer's columns; "": not evident. nil for EXPLAIN
-	TextArgs map[int]bool      // by number, the parameters whose argument must be bound as its text
-	Warnings []firn.SQLWarning
-
-	// OrderedAsText has the columns of text or JSON on whose order the answer depends. Only their
-	// values can tell whether that is a mistake.
-	OrderedAsText []TableColumn
+	SQL           string
+	Types         []firn.ColumnType // of the answer's columns; "": not evident. nil for EXPLAIN
+	TextArgs      map[int]bool      // by number, the parameters whose argument must be bound as its text
+	Warnings      []firn.SQLWarning
+	OrderedAsText []TextOrder
 }
 
 // Refusal says why a statement cannot be right.
@@ -69,13 +73,16 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 	if err != nil {
 		return nil, err
 	}
-	r := &rewriter{query: q, tables: tables, steps: stepsBase + stepsPerByte*len(q.SQL), resolved: map[ast.Node]*field{}, arguments: map[int]value{}}
+	r := &rewriter{
+		query: q, tables: tables, steps: stepsBase + stepsPerByte*len(q.SQL),
+		resolved: map[ast.Node]*field{}, arguments: map[int]value{}, sortPlaces: map[ast.Node]int{},
+	}
 	answer := r.selectStmt(stmt, &scope{}, asTable, nil)
 	if r.refusal != nil {
 		return nil, r.refusal
 	}
 	result = &Result{TextArgs: r.textArguments(), Warnings: r.warnings}
-	seen := map[TableColumn]bool{}
+	seen := map[TextOrder]bool{}
 	for _, c := range r.orderedAsText {
 		if !seen[c] {
 			result.OrderedAsText, seen[c] = append(result.OrderedAsText, c), true
@@ -97,11 +104,12 @@ type rewriter struct {
 	tables func(string) *Table
 
 	findings
-	resolved  map[ast.Node]*field // what each name of a column stands for
-	arguments map[int]value       // by the number of their parameter
-	tokens    []token.Token       // nil until they are needed
-	steps     int                 // that are left
-	depth     int
+	resolved   map[ast.Node]*field // what each name of a column stands for
+	arguments  map[int]value       // by the number of their parameter
+	sortPlaces map[ast.Node]int    // their numbers, from 1
+	tokens     []token.Token       // nil until they are needed
+	steps      int                 // that are left
+	depth      int
 }
 
 // A query cannot be halted while it is rewritten, so the work is bounded by the statement's length.

@@ -125,7 +125,7 @@ func (r *rewriter) in(e *ast.InExpr, s *scope) {
 // subqueryOf also finds the subquery of x IN ((SELECT …)), all of whose rows SQLite compares.
 func subqueryOf(e *ast.InExpr) *ast.SelectStmt {
 	if len(e.List) == 1 {
-		if subquery, ok := bare(e.List[0]).(*ast.SubqueryExpr); ok {
+		if subquery, ok := unparenthesized(e.List[0]).(*ast.SubqueryExpr); ok {
 			return subquery.Select
 		}
 	}

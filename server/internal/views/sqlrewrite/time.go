@@ -43,7 +43,18 @@ func literalText(o operand) string {
 	return ""
 }
 
+// clockOf returns the clock of a time after its modifiers.
 func clockOf(args []operand) clock {
+	for i := len(args) - 1; i > 0; i-- {
+		switch modifier := fold(literalText(args[i])); {
+		case modifier == "utc":
+			return utcClock
+		case modifier == "localtime" || strings.Contains(modifier, "/"): // a zone
+			return wallClock
+		case args[i].parameter != nil && !args[i].is(isOtherDate): // has no digits, so it may be one
+			return anyClock
+		}
+	}
 	if len(args) == 0 || fold(literalText(args[0])) == "now" {
 		return utcClock
 	}
@@ -98,12 +109,15 @@ func anyDiffersInLayout(operands []*operand) bool {
 // index. COLLATE would parse a constant again for each row, and spread to the expression around.
 func (r *rewriter) compareTimes(operands []*operand) {
 	surelyTimes := slices.ContainsFunc(operands, func(o *operand) bool { return o.kind == timeKind && !o.loose })
+	hasFractions := slices.ContainsFunc(operands, func(o *operand) bool { return o.layout == storedLayout && !o.constant })
 	for _, o := range operands {
 		if o.kind == jsonKind {
 			o.convert(fromJSON, dynamicKind)
 		}
-		switch {
+		switch moved := movedTime(o.node); {
 		case o.layout == storedLayout || o.kind == nullKind || o.isNumber():
+		case moved != nil && hasFractions:
+			r.replace(spanOf(moved.Name), sqlfunc.ExactDatetime)
 		case surelyTimes && !o.constant && !o.loose:
 			o.convert(call(sqlfunc.ToTime), timeKind)
 		default:
@@ -112,11 +126,21 @@ func (r *rewriter) compareTimes(operands []*operand) {
 	}
 }
 
+// movedTime returns a call such as datetime(sent, '+1 hour'), or nil. That it cuts to seconds is not
+// meant, as it may be in datetime(sent).
+func movedTime(n ast.Node) *ast.FuncCall {
+	if f, ok := n.(*ast.FuncCall); ok && fold(f.Name.Name) == "datetime" && len(f.Args) > 1 {
+		return f
+	}
+	return nil
+}
+
 const timeAdvice = "write a time like '2026-03-01' or '2026-03-01T14:30:00Z', or now()"
 
 // checkTime reports what a time cannot be compared with.
 func (r *rewriter) checkTime(p purpose, time, other *operand) {
-	if time.kind != timeKind || time.loose {
+	mayBeDefault := p == forEquality || other.constant && !other.is(isOtherDate) // as in coalesce(due, 0) > 0
+	if time.kind != timeKind || time.loose && mayBeDefault {
 		return
 	}
 	hasTimesOfDay := time.layout != dateLayout && other.layout != dateLayout
@@ -142,7 +166,7 @@ func (r *rewriter) timeWithNumber(p purpose, time, number *operand) {
 	case number.is(isTimePrefix) && p == forOrder: // a year
 		number.convert(toText, textKind)
 		number.constant = true
-	case number.is(isEmpty):
+	case number.is(isEmpty) || time.loose:
 		r.warn(firn.WarnType, "the time %s is compared with the number %s; %s", r.show(time.node), r.show(number.node), advice)
 	default:
 		r.refuse(number.node, advice, "the time %s is compared with the number %s", r.show(time.node), r.show(number.node))

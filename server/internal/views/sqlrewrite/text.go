@@ -1,0 +1,88 @@
+package sqlrewrite
+
+import (
+	"fmt"
+	"regexp"
+
+	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
+)
+
+// asText prepares an expression that becomes text. A decimal keeps its places.
+func (r *rewriter) asText(e ast.Node, v value) {
+	r.wantText(v)
+	if v.kind == decimalKind {
+		r.wrap(e, decimalText(v.places))
+	}
+}
+
+func decimalText(places int) wrapper {
+	return wrapper{sqlfunc.DecimalText + "(", fmt.Sprintf(", %d)", places)}
+}
+
+// asJSON keeps a long decimal from getting binary noise in JSON.
+func (r *rewriter) asJSON(o operand) {
+	if o.kind != decimalKind {
+		return
+	}
+	places := 0
+	if o.float { // SQLite writes 20.0
+		places = 1
+	}
+	r.wrap(o.node, decimalText(places))
+	r.wrap(o.node, call("json"))
+}
+
+// printf has the numbers rounded as decimals. That repeats the format, which is only safe for a
+// literal, a parameter or a column.
+func (r *rewriter) printf(format operand, values []operand) {
+	text := r.query.SQL[format.node.Pos():format.node.End()]
+	l, isLiteral := format.node.(*ast.Literal)
+	switch p := format.parameter; {
+	case p != nil && p.Kind == ast.ParamAnon:
+		text = fmt.Sprint("?", p.Number)
+	case p == nil && !isLiteral && r.resolved[format.node] == nil:
+		return
+	}
+	for i, v := range values {
+		r.spend(len(text))
+		if isLiteral && !sqlfunc.PrintsNumber(l.Value, i+1) {
+			if v.kind == decimalKind {
+				r.asText(v.node, v.value)
+			}
+		} else if !v.isInteger() {
+			r.spend(stepsPerValue * len(text))
+			r.wrap(v.node, wrapper{fmt.Sprintf("%s(%s, %d, ", sqlfunc.Printed, text, i+1), ")"})
+		}
+	}
+}
+
+// TextOrder says that the answer depends on the order of a column of text or JSON. Only its values
+// can tell whether that is a mistake.
+type TextOrder struct {
+	TableColumn
+	time layout // of what it is compared with
+}
+
+func (r *rewriter) noteOrder(v value, comparedWith layout) {
+	if v.origin != nil && !v.isKey() {
+		r.orderedAsText = append(r.orderedAsText, TextOrder{*v.origin, comparedWith})
+	}
+}
+
+var otherDate = regexp.MustCompile(`^\d{1,4}[/.-]\d\d?[/.-]\d|^\d{8}`)
+
+// Mismatches reports whether the column is compared with a time, and this value of it is a time that
+// is written in another way.
+func (o TextOrder) Mismatches(text string) bool {
+	if o.time == noLayout {
+		return false
+	}
+	own, _ := layoutOf(text)
+	if own == noLayout {
+		return otherDate.MatchString(text) && !sqlfunc.IsTimePrefix(text)
+	}
+	isRFC3339 := func(l layout) bool { return l == storedLayout || l == anyLayout }
+	return own != o.time && o.time != dateLayout && !(isRFC3339(own) && isRFC3339(o.time))
+}
