@@ -104,7 +104,9 @@ func (r *rewriter) unary(e *ast.UnaryExpr, s *scope) value {
 
 func (r *rewriter) binary(e *ast.BinaryExpr, s *scope) value {
 	switch e.Op {
-	case ast.OpAnd, ast.OpOr:
+	case ast.OpAnd:
+		return r.and(e, s)
+	case ast.OpOr:
 		r.condition(e.X, s)
 		r.condition(e.Y, s)
 		return truthValue
@@ -133,6 +135,19 @@ func (r *rewriter) binary(e *ast.BinaryExpr, s *scope) value {
 		return value{kind: dynamicKind, collated: collated}
 	}
 	return value{kind: integerKind}
+}
+
+// and leaves "x AND 0" alone. SQLite drops x unread, unless it has a function.
+func (r *rewriter) and(e *ast.BinaryExpr, s *scope) value {
+	before := r.findings
+	for _, o := range r.exprs([]ast.Expr{e.X, e.Y}, s) {
+		if isFalse := o.isInteger() && o.is(isEmpty); isFalse && o.constant && o.parameter == nil {
+			r.findings = before
+			return o.value
+		}
+		r.wantTruth(o.node, o.value)
+	}
+	return truthValue
 }
 
 func (r *rewriter) caseExpr(e *ast.CaseExpr, s *scope) value {

@@ -99,6 +99,10 @@ func (r *rewriter) compoundOrderTerm(term ast.Expr, parts []part, columns []fiel
 		return
 	}
 	r.replace(spanOf(bare(term)), strconv.Itoa(i+1))
+	if columns[i].needsInstant() { // with COLLATE in the term, SQLite would rename repeated columns
+		r.distinctColumn(&parts[0].columns[i], columns[i].value)
+		return
+	}
 	if columns[i].kind != dynamicKind {
 		r.ordered(term, nil, columns[i].value)
 		return
@@ -143,7 +147,7 @@ func (r *rewriter) onlyColumnSpelled(e ast.Expr, columns []field) int {
 	return i
 }
 
-// distinctColumn prepares a result column whose collation tells the values v apart.
+// distinctColumn prepares a result column by whose collation the values v are compared.
 func (r *rewriter) distinctColumn(c *field, v value) {
 	switch {
 	case c.instant || !v.needsInstant():
@@ -151,7 +155,7 @@ func (r *rewriter) distinctColumn(c *field, v value) {
 		r.wrap(c.expr, byInstant)
 		c.instant = true
 	case c.copies.source.ref.HasArgs:
-		r.warn(firn.WarnType, "the times in the column %.64s are told apart by their text; name the columns instead of *", c.name)
+		r.warn(firn.WarnType, "the times in the column %.64s are compared by their text; name the columns instead of *", c.name)
 	default:
 		r.collateColumn(c.copies)
 		c.instant = true
