@@ -71,3 +71,15 @@ func TestFunctionsWarnInEachAnswer(t *testing.T) {
 	n.refuses(`SELECT date(now(), '-1 week')`, firn.ErrInvalid, "'-7 days'")
 	n.want(`SELECT value FROM json_each('["Zoe", "Öl"]') ORDER BY value COLLATE unicode`, `[["Öl"],["Zoe"]]`)
 }
+
+func TestLikeAndAvgAreReplacedWhereNeeded(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	for _, pattern := range []string{"%L%", "öl%", "%iz"} { // the first gets SQLite's
+		n.want(`SELECT x LIKE ?1, x NOT /**/ LIKE(?1), like(?1, x), NOT x LIKE ?1 ESCAPE '\' = 0 FROM (SELECT 'Öl İz' AS x)`, `[[1,0,1,1]]`, pattern)
+	}
+	n.want(`SELECT 'Ö%'LIKE'ö!%'ESCAPE'!', 'Ö' LIKE '%' || 'ö', NULL NOT LIKE 'ö', 'Ö' GLOB 'ö', 1 + 0.5 LIKE 0.5 + 1`, `[[1,1,null,0,1]]`)
+	n.want(`SELECT "avg(value)" FROM (SELECT avg(value) FROM json_each('[0.1, 0.2]'))`, `[[0.15]]`)
+	n.want(`SELECT avg(value) OVER () * 2 FROM json_each('[0.1, "0.2"]')`, `[[0.3],[0.3]]`)
+	n.refuses(`SELECT 1 WHERE avg(0.5)`, firn.ErrInvalid, " avg()")
+}

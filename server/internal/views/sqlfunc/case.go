@@ -67,6 +67,8 @@ func folded(text []byte) (r rune, size int) {
 		return unicode.MaxRune + rune(text[0]), 1
 	case r == 'ς': // σ at the end of a word
 		return 'σ', size
+	case r == '\u212A': // the sign for kelvin; if it matched k, no pattern with a k would be plain
+		return r, size
 	case r < tabledRunes:
 		return rune(cases[unicode.LowerCase][r]), size
 	}

@@ -1,6 +1,7 @@
 package sqlfunc
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -40,7 +41,15 @@ func replaced(t testing.TB, columns ...firn.ColumnType) *database {
 	if err := Register(db.Conn, func() *Statement { return &db.statement }); err != nil {
 		t.Fatal(err)
 	}
-	err := db.SetAuthorizer(func(action sqlite3.AuthorizerActionCode, _, name, _, _ string) sqlite3.AuthorizerReturnCode {
+	// In a node, package sqlrewrite puts these in.
+	err := errors.Join(
+		db.CreateFunction("like", -1, 0, func(ctx sqlite3.Context, args ...sqlite3.Value) { likeCall(&db.statement, ctx, args) }),
+		db.CreateWindowFunction("avg", 1, 0, func() sqlite3.AggregateFunction { return &average{sum{statement: &db.statement}} }),
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = db.SetAuthorizer(func(action sqlite3.AuthorizerActionCode, _, name, _, _ string) sqlite3.AuthorizerReturnCode {
 		if action == sqlite3.AUTH_FUNCTION {
 			db.statement.NoteFunction(name)
 		}

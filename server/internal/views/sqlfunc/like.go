@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/ncruces/go-sqlite3"
@@ -19,8 +20,24 @@ var errLongPattern = errors.New("LIKE or GLOB pattern too complex")
 
 var likeOfBlob = &cause{firn.WarnType, "LIKE never matches a blob; write CAST(value AS text)"}
 
-// like(pattern, text, escape) is SQLite's, but ignores the case of all letters.
+// The functions that replace LIKE. They ignore the case of all letters.
+const (
+	Like     = "_firn_like"      // (text, pattern, escape), in the order of the operator
+	LikeCall = "_firn_like_call" // (pattern, text, escape), in the order of the function like
+)
+
+// IsPlainPattern reports whether SQLite's LIKE gives the same results for a pattern. It must be
+// ASCII and have no i, which also matches İ.
+func IsPlainPattern(pattern string) bool {
+	return len(pattern) <= LikeBytesMax && !strings.ContainsFunc(pattern, func(c rune) bool { return c >= utf8.RuneSelf || c == 'i' || c == 'I' })
+}
+
 func like(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	args[0], args[1] = args[1], args[0]
+	likeCall(s, ctx, args)
+}
+
+func likeCall(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if args[0].Type() == sqlite3.BLOB || args[1].Type() == sqlite3.BLOB {
 		s.warn(likeOfBlob)
 		ctx.ResultBool(false)
@@ -42,8 +59,16 @@ func like(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		}
 	}
 	if pattern != nil && text != nil {
-		ctx.ResultBool(matches(pattern, text, escape, func() { args[0].Type() }))
+		ctx.ResultBool(matches(beforeNUL(pattern), beforeNUL(text), escape, func() { args[0].Type() }))
 	}
+}
+
+// beforeNUL ends a text where SQLite's LIKE does, since a statement may get either.
+func beforeNUL(text []byte) []byte {
+	if i := bytes.IndexByte(text, 0); i >= 0 {
+		return text[:i]
+	}
+	return text
 }
 
 // matches reports whether a text matches a pattern. After a mismatch only the last % takes another

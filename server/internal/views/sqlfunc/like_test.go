@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"unicode/utf8"
 )
 
 // SQLite gets the letters outside ASCII in lower case.
@@ -12,7 +13,7 @@ func TestLikeAgreesWithSQLite(t *testing.T) {
 	ours, theirs, random := replaced(t), builtin(t), rand.New(rand.NewPCG(seed, 0))
 	value := func(characters string) string {
 		if random.IntN(20) == 0 {
-			return pick(random, `NULL`, `1`, `1.5`, `x'61'`)
+			return pick(random, `NULL`, `1`, `1.5`, `x'61'`, `char(97, 0, 97)`)
 		}
 		text := make([]rune, random.IntN(6))
 		for i := range text {
@@ -38,6 +39,14 @@ func TestLike(t *testing.T) {
 	db.warns(`x'61' LIKE 'a'`, `0`, `CAST`)
 	db.refuses(`'a' LIKE 'a' ESCAPE 'ab'`, `one character`)
 	db.refuses(`'a' LIKE printf('%.257c', 'a')`, `too complex`)
+}
+
+func TestPlainPatternsMatchOnlyASCII(t *testing.T) {
+	for r := rune(utf8.RuneSelf); r <= utf8.MaxRune; r++ {
+		if c, _ := folded([]byte(string(r))); IsPlainPattern(string(c)) {
+			t.Errorf("%U matches %c", r, c)
+		}
+	}
 }
 
 func TestLongMatchCanBeHalted(t *testing.T) {

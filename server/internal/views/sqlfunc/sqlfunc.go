@@ -48,7 +48,7 @@ var (
 
 	// internalFunctions occur only in rewritten statements. A user's text cannot have their prefix.
 	internalFunctions = []string{
-		Add, Sub, Mul, Div, Mod, DivUntyped, Printed, DecimalText, ExactDatetime,
+		Add, Sub, Mul, Div, Mod, Avg, Like, LikeCall, DivUntyped, Printed, DecimalText, ExactDatetime,
 		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTime, TryTime, Compare, Differ, CheckOrder,
 	}
 
@@ -84,7 +84,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 
 		c.CreateWindowFunction("sum", 1, flags, func() sqlite3.AggregateFunction { return &sum{statement: current()} }),
 		c.CreateWindowFunction("total", 1, flags, func() sqlite3.AggregateFunction { return &total{sum{statement: current()}} }),
-		c.CreateWindowFunction("avg", 1, flags, func() sqlite3.AggregateFunction { return &average{sum{statement: current()}} }),
+		c.CreateWindowFunction(Avg, 1, flags, func() sqlite3.AggregateFunction { return &average{sum{statement: current()}} }),
 
 		create("round", 1, round),
 		create("round", 2, round),
@@ -122,8 +122,10 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create("local", 2, local),
 		create("utc", 2, utc),
 
-		create("like", 2, like),
-		create("like", 3, like),
+		create(Like, 2, like),
+		create(Like, 3, like),
+		create(LikeCall, 2, likeCall),
+		create(LikeCall, 3, likeCall),
 		create("lower", 1, toCase(unicode.LowerCase)),
 		create("upper", 1, toCase(unicode.UpperCase)),
 		c.CreateCollation("NOCASE", compareFolded),

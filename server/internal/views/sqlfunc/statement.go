@@ -39,7 +39,7 @@ func (s *Statement) NoteColumn(typ firn.ColumnType) {
 
 // NoteFunction records that the statement calls a function, whose name is in lower case.
 func (s *Statement) NoteFunction(name string) {
-	s.approximate = s.approximate || name == Div || name == DivUntyped || name == "julianday" || slices.Contains(approximateFunctions, name)
+	s.approximate = s.approximate || name == Div || name == Avg || name == DivUntyped || name == "julianday" || slices.Contains(approximateFunctions, name)
 }
 
 // cause is a reason for a warning. Every row may have it, so only the first is reported.

@@ -119,7 +119,9 @@ type total struct{ sum }
 
 func (t *total) Value(ctx sqlite3.Context) { t.realValue(ctx) }
 
-// average is avg.
+// Avg is avg with an exact sum.
+const Avg = "_firn_avg"
+
 type average struct{ sum }
 
 func (a *average) Value(ctx sqlite3.Context) {

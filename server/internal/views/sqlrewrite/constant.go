@@ -20,15 +20,16 @@ import (
 type content uint16
 
 const (
-	isEmpty      content = 1 << iota // '' or 0
-	isNumeral                        // '-9.50'
-	isDigits                         // '007'
-	isTruth                          // 'true'
-	isTimePrefix                     // '2026-03', or the number 2026
-	isOtherDate                      // '03/01/2026': has digits, and does not begin with a year and a month
-	isJSON                           // begins as a string, an array or an object
-	isList                           // '[1, 2]'
-	isSubsec                         // the modifier that adds a fraction to seconds
+	isEmpty        content = 1 << iota // '' or 0
+	isNumeral                          // '-9.50'
+	isDigits                           // '007'
+	isTruth                            // 'true'
+	isTimePrefix                       // '2026-03', or the number 2026
+	isOtherDate                        // '03/01/2026': has digits, and does not begin with a year and a month
+	isJSON                             // begins as a string, an array or an object
+	isPlainPattern                     // for which SQLite's LIKE is right
+	isList                             // '[1, 2]'
+	isSubsec                           // the modifier that adds a fraction to seconds
 )
 
 func (v value) is(c content) bool { return v.content&c != 0 }
@@ -51,6 +52,7 @@ func textConstant(text string) value {
 	v.content = isNumeral.when(sqlfunc.IsNumber(text)) |
 		isDigits.when(strings.Trim(text, digits) == "") |
 		isTruth.when(truth) |
+		isPlainPattern.when(sqlfunc.IsPlainPattern(text)) |
 		isSubsec.when(strings.EqualFold(text, "subsec") || strings.EqualFold(text, "subsecond")) |
 		isTimePrefix.when(sqlfunc.IsTimePrefix(text)) |
 		isOtherDate.when(strings.ContainsAny(text, digits) && !sqlfunc.IsTimePrefix(text[:min(len(text), month)])) |

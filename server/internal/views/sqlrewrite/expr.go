@@ -51,9 +51,7 @@ func (r *rewriter) expr(e ast.Expr, s *scope) value {
 	case *ast.NullCheckExpr:
 		r.expr(e.X, s)
 	case *ast.LikeExpr:
-		r.asText(e.X, r.expr(e.X, s))
-		r.asText(e.Y, r.expr(e.Y, s))
-		r.expr(e.Escape, s)
+		r.like(e, s)
 	case *ast.IsExpr:
 		r.compareRows(forEquality, r.row(e.X, s), r.row(e.Y, s))
 	case *ast.BetweenExpr:

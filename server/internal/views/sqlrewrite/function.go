@@ -39,6 +39,7 @@ func isAggregate(f *ast.FuncCall) bool {
 
 func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
 	args := r.exprs(f.Args, s)
+	r.replaceBuiltin(f, args)
 	r.condition(f.Filter, s)
 	for _, term := range f.OrderBy {
 		r.ordered(term.Expr, term.Expr, r.expr(term.Expr, s))
