@@ -291,14 +291,23 @@ test("erasures, and what a follower gets", async () => {
 });
 
 test("rows", async () => {
-  await firn.declareView("bills", { category: "bill", columns: { n: "integer" } }, { wait: true });
-  const { columns, types, position, views } = await firn.sql("SELECT n, NULL FROM bills");
+  await firn.append("bill-1", [{ type: "A" }, { type: "A" }, { type: "A", data: { n: 1 } }]);
+  await firn.truncate("bill-1", { before: 1 });
+  const view = { category: "bill", key: "$event.data.n", columns: { n: "integer" } };
+  await firn.declareView("bills", view, { wait: true });
+  const { columns, types, position, views, warnings } = await firn.sql("SELECT n, NULL FROM bills");
   assertShape([{ columns, types, position }], {
     columns: ["string"],
     types: ["scalar"],
     position: "number",
   });
-  assertShape(Object.values(views), { version: "number", failed: "number" });
+  assertShape(Object.values(views), {
+    version: "number",
+    failed: "number",
+    "partial?": "number",
+    "keyless?": "number",
+  });
+  assertShape(warnings, { kind: "string", message: "string" });
 });
 
 test("conflicts", async () => {
