@@ -107,6 +107,7 @@ var clocksAllowed = map[string]string{
 	"replication/reads.go":     "reports how long a round of reads took",
 	"replication/sentimage.go": "measures how long sending an image takes, and how fast the log grows meanwhile",
 	"replication/trim.go":      "how long a replica has not caught up further, before the log is no longer kept for it",
+	"replication/twins.go":     "for how long a node has run twice, for the status",
 	"replication/watch.go":     "the watchdog measures how long a leader refuses",
 
 	"replication/peer/call.go":        "a call's deadline, which travels as a duration",
