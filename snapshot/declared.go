@@ -76,7 +76,7 @@ func (d *Declared) JSON() []byte {
 	var o jsonline.Object
 	o.String("fold", d.name)
 	o.String("category", d.category)
-	if d.jq && d.numbers == firn.BinaryNumbers {
+	if d.jq && d.numbers == firn.DecimalNumbers {
 		o.String("numbers", string(d.numbers))
 	}
 	d.program(&o)

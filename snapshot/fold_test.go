@@ -86,11 +86,11 @@ func TestVersion(t *testing.T) {
 	if got := snapshot.Merge.Version(nil).String(); got != "7b04a27ca7e2c224913b18ad3419c3f7" {
 		t.Errorf("the version of merge is %s", got)
 	}
-	if got := parse(t, `{fold: f, category: c, numbers: binary, on: {A: .n += 1}}`).Version(nil).String(); got != "47ea410e3edaaac4c7caac4a7819b77c" {
-		t.Errorf("the version of the example with binary numbers is %s", got)
+	if got := parse(t, `{fold: f, category: c, numbers: decimal, on: {A: .n += 1}}`).Version(nil).String(); got != "9180b7445a4a6a3c8671e4915a229acf" {
+		t.Errorf("the version of the example with decimal numbers is %s", got)
 	}
 	base := parse(t, `{fold: f, category: c, on: {A: .n += 1}}`).Version(nil)
-	if got := base.String(); got != "9180b7445a4a6a3c8671e4915a229acf" {
+	if got := base.String(); got != "47ea410e3edaaac4c7caac4a7819b77c" {
 		t.Errorf("the version of the example is %s", got)
 	}
 	for _, same := range []string{

@@ -23,9 +23,9 @@ const RulesMax = 1000
 //	  ItemAdded: .items += [$event.data.item]
 //	  "*": merge
 //
-// Its numbers are decimal, unless it has "numbers: binary". The error is an ErrInvalid that
-// names all faults with their lines.
-func Parse(text []byte) (*Declared, error) { return ParseWith(text, firn.DecimalNumbers) }
+// Its numbers are binary unless it has "numbers: decimal", because a program's snapshots may depend
+// on them. The error is an ErrInvalid that names all faults with their lines.
+func Parse(text []byte) (*Declared, error) { return ParseWith(text, firn.BinaryNumbers) }
 
 // ParseWith is like Parse, with the numbers for a text that states none; "" means binary. For a
 // fold that a store has, pass the Source and the Numbers of its [firn.Definition].

@@ -99,7 +99,7 @@ func (o *upcasterCreateOptions) definition(c *console, words []string) (d defini
 	if err != nil {
 		return d, err
 	}
-	u, err := upcaster.Parse(text)
+	u, err := upcaster.ParseWith(text, firn.DecimalNumbers)
 	if err != nil {
 		return d, err
 	}

@@ -47,7 +47,7 @@ The exit status is 0 only where nothing fails, else 1.`,
 			if err != nil {
 				return err
 			}
-			u, err := upcaster.Parse(text)
+			u, err := upcaster.ParseWith(text, firn.DecimalNumbers)
 			if err != nil {
 				return err
 			}

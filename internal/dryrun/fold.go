@@ -84,7 +84,7 @@ func Fold(ctx context.Context, store Store, source []byte, o Options) (*FoldRepo
 
 // parseFold returns the fold with the numbers that defining it would give it.
 func parseFold(source []byte, o *Options) (*snapshot.Declared, error) {
-	fold, err := snapshot.Parse(source)
+	fold, err := snapshot.ParseWith(source, firn.DecimalNumbers)
 	if err != nil {
 		return nil, err
 	}

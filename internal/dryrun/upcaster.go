@@ -22,7 +22,7 @@ type UpcasterReport struct {
 // Upcaster tries an upcaster together with those that are in force, in place of the one
 // that has its name.
 func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.Definition, o Options) (*UpcasterReport, error) {
-	u, err := upcaster.Parse(source)
+	u, err := upcaster.ParseWith(source, firn.DecimalNumbers)
 	if err != nil {
 		return nil, err
 	}

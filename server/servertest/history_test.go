@@ -290,7 +290,7 @@ func versionOf(t testing.TB, db historian, fold string) firn.FoldVersion {
 	}
 	for _, d := range defined {
 		if d.Name == fold {
-			f, err := snapshot.Parse(d.Source)
+			f, err := snapshot.ParseWith(d.Source, d.Numbers)
 			if err != nil {
 				t.Fatal(err)
 			}

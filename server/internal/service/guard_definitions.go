@@ -74,13 +74,13 @@ func seesDefinition(u *security.Account, d *firn.Definition) bool {
 	}
 	switch d.Class {
 	case firn.FoldDefinition:
-		f, err := snapshot.Parse(d.Source)
+		f, err := snapshot.ParseWith(d.Source, d.Numbers)
 		return err == nil && u.UsesCategory(f.Category())
 	case firn.ViewDefinition:
 		v, err := views.Parse(d.Source)
 		return err == nil && sqlCaller{who: &principal{Account: u}}.MayRead(v.Follows)
 	case firn.UpcasterDefinition:
-		up, err := upcaster.Parse(d.Source)
+		up, err := upcaster.ParseWith(d.Source, d.Numbers)
 		return err == nil && u.UsesCategory(up.Category)
 	case firn.SchemaDefinition:
 		of, _, err := parseSchema(d.Source)

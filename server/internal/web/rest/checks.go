@@ -46,7 +46,7 @@ func checkUpcaster(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (any, 
 		return nil, err
 	}
 	defer end()
-	u, err := upcaster.Parse([]byte(r.Source))
+	u, err := upcaster.ParseWith([]byte(r.Source), firn.DecimalNumbers)
 	if err != nil {
 		return nil, err
 	}
