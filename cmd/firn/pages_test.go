@@ -34,6 +34,7 @@ var pagesRun = []string{
 	"docs/learn/concepts.md",
 	"docs/learn/event-design.md",
 	"docs/learn/tutorial.md",
+	"docs/reference/sql.md",
 }
 
 // TestPages runs the sh blocks of each page in order, in one shell, against a new node.
