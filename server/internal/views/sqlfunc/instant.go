@@ -2,6 +2,7 @@ package sqlfunc
 
 import (
 	"bytes"
+	"strings"
 	"time"
 
 	"github.com/firndb/firn"
@@ -14,11 +15,31 @@ const Instant = "instant"
 const timeBytesMax = 64 // longer text is no time
 
 // ParseTime reads RFC 3339, and the shorter forms of SQLite. Without a zone a time is in UTC.
+// Digits after the microseconds may be dropped.
 func ParseTime(text string) (time.Time, bool) {
-	const date = len(time.DateOnly)
-	if len(text) < date || len(text) > timeBytesMax || text[4] != '-' {
+	if len(text) < len(time.DateOnly) || len(text) > timeBytesMax || text[4] != '-' {
 		return time.Time{}, false
 	}
+	if r, ok := parseDateAndClock([]byte(text)); ok && r.excessDays == 0 && isStrict(text) {
+		return r.fields(), year0 <= r.micros && r.micros < year10000
+	}
+	return parseLayouts(text)
+}
+
+// isStrict reports whether a text that parseDateAndClock has read takes none of SQLite's liberties:
+// more or fewer separators, the hour 24, or a small z.
+func isStrict(text string) bool {
+	clock := text[len(time.DateOnly):]
+	if len(clock) < len("T15:04") {
+		return clock == ""
+	}
+	hasSeparator := clock[0] == 'T' || clock[0] == ' '
+	return hasSeparator && clock[1:3] != "24" && !strings.ContainsAny(clock[1:], spaces+"Tz")
+}
+
+// parseLayouts defines what a column of times takes. It is slow.
+func parseLayouts(text string) (time.Time, bool) {
+	const date = len(time.DateOnly)
 	if len(text) > date && text[date] == ' ' {
 		text = text[:date] + "T" + text[date+1:]
 	}
@@ -37,7 +58,7 @@ func StoredTime(text string) (string, bool) {
 	if !ok || LooksStored(text) {
 		return text, ok
 	}
-	return t.Format(firn.SQLTimeLayout), true
+	return string(reading{micros: t.UnixMicro()}.appendStored(make([]byte, 0, len(firn.SQLTimeLayout)))), true
 }
 
 // LooksStored reports whether a text has the shape of a stored time.

@@ -2,8 +2,26 @@ package sqlfunc
 
 import (
 	"cmp"
+	"math/rand/v2"
 	"testing"
+
+	"github.com/firndb/firn"
 )
+
+// The rows of views depend on which texts are times.
+func TestShortcutTakesTheSameTimes(t *testing.T) {
+	random := rand.New(rand.NewPCG(seed, 0))
+	for range 30_000 {
+		text := pick(random, "2026-03-01", "2024-02-29", "2026-02-29", "0000-01-01", "9999-12-31", "-2026-03-01") +
+			pick(random, "T", "T", " ", "", "t", "\t", " T") +
+			pick(random, "", "10", "9:00", "00:00", "24:00", "23:59:59", "23:59:60", "10:00:00.", "10:00:00,5", "23:59:59.9999999999") +
+			pick(random, "", "Z", "z", " ", " Z", "+01:00", "-14:59", "+15:00", "+0100", "-01")
+		want, isTime := parseLayouts(text)
+		if got, ok := StoredTime(text); ok != isTime || ok && got != want.Format(firn.SQLTimeLayout) {
+			t.Fatalf("%q is stored as %q (%v), want %v (%v)", text, got, ok, want, isTime)
+		}
+	}
+}
 
 func TestOrderOfInstants(t *testing.T) {
 	ascending := [][]string{

@@ -16,7 +16,7 @@ func parseReading(text []byte) (reading, bool) {
 	if len(text) <= len("2006-01-02T15") || len(text) > timeBytesMax || text[4] != '-' {
 		return reading{}, false
 	}
-	t, ok := ParseTime(string(text))
+	t, ok := parseLayouts(string(text))
 	r := reading{micros: t.UnixMicro()}
 	if bytes.ContainsAny(text[len(time.DateOnly):], "Z+-") {
 		r.zone = time.UTC
