@@ -69,7 +69,7 @@ func testSQL(u user) {
 	u.get("definitions").follow("loans").has("sum: decimal").follow("Query it").has("200.20")
 
 	u.define(firn.ViewDefinition, "lenders", "{view: lenders, category: loan, key: $event.data.lender, columns: {sum: text}}")
-	testenv.Await(u.t, "the warning", func() bool {
+	testenv.Await(u.T, "the warning", func() bool {
 		return strings.Contains(u.get(sqlPage("SELECT * FROM lenders")).html, "with a rule but no key, first loan-1/0")
 	})
 	u.get("sql").has("events without a key")
