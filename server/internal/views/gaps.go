@@ -11,12 +11,36 @@ func (p *progress) gaps() firn.ViewGaps {
 	return firn.ViewGaps{Failed: uint64(p.failed), Partial: uint64(p.partial), Keyless: uint64(p.keyless), FirstKeyless: p.firstKeyless}
 }
 
-// gapsSince is how much each count has grown after a position. It reads only what has changed since.
+// The tables from which the gaps of the past are counted.
+//
+//	keyless     the events that have a rule, but went into no row because their key is null
+//	partials    the events at which a partial row came (1) or went (-1); only with history
+//	gap_blocks  the sums of both for each 1024 positions, so that a look-up in the past stays cheap
+const createGapTables = `
+CREATE TABLE #keyless (position INTEGER PRIMARY KEY, stream TEXT, revision INTEGER, type TEXT);
+CREATE INDEX #keyless_stream ON #keyless (stream, revision);
+CREATE TABLE #partials (position INTEGER PRIMARY KEY, key TEXT, change INTEGER);
+CREATE INDEX #partials_key ON #partials (key);
+CREATE TABLE #gap_blocks (block INTEGER PRIMARY KEY, partial INTEGER, keyless INTEGER);
+CREATE TRIGGER #keyless_added AFTER INSERT ON #keyless BEGIN
+	INSERT INTO #gap_blocks VALUES (new.position / 1024, 0, 1) ON CONFLICT DO UPDATE SET keyless = keyless + 1; END;
+CREATE TRIGGER #keyless_removed AFTER DELETE ON #keyless BEGIN
+	UPDATE #gap_blocks SET keyless = keyless - 1 WHERE block = old.position / 1024; END;
+CREATE TRIGGER #partial_added AFTER INSERT ON #partials BEGIN
+	INSERT INTO #gap_blocks VALUES (new.position / 1024, new.change, 0) ON CONFLICT DO UPDATE SET partial = partial + new.change; END;
+CREATE TRIGGER #partial_removed AFTER DELETE ON #partials BEGIN
+	UPDATE #gap_blocks SET partial = partial - old.change WHERE block = old.position / 1024; END;
+`
+
+const dropGapTables = "DROP TABLE #keyless; DROP TABLE #partials; DROP TABLE #gap_blocks;"
+
+// gapsSince is how much each count has grown after a position: in the rest of its block, and in the
+// later blocks.
 const gapsSince = `SELECT
 	(SELECT count(*) FROM #failures WHERE position > ?1),
-	(SELECT count(*) FROM #rows INDEXED BY #rows_partial WHERE +partial AND since > ?1) -
-		(SELECT count(*) FROM #past INDEXED BY #past_partial WHERE +partial AND until > ?1 AND since <= ?1),
-	(SELECT count(*) FROM #keyless WHERE position > ?1)`
+	(SELECT ifnull(sum(change), 0) FROM #partials WHERE position > ?1 AND position <= (?1 | 1023)) + ifnull(sum(partial), 0),
+	(SELECT count(*) FROM #keyless WHERE position > ?1 AND position <= (?1 | 1023)) + ifnull(sum(keyless), 0)
+	FROM #gap_blocks WHERE block > ?1 / 1024`
 
 // gapsAt returns what a view lacks at a position.
 func (t *table) gapsAt(db *conn, at firn.Position) (firn.ViewGaps, error) {

@@ -2,6 +2,7 @@ package views_test
 
 import (
 	"iter"
+	"slices"
 	"testing"
 
 	"github.com/firndb/firn"
@@ -43,4 +44,22 @@ func TestEventsWithoutAKey(t *testing.T) {
 	q.At = firn.PositionPoint(complete)
 	n.ask(q)
 	n.ask(firn.SQLQuery{SQL: "SELECT out FROM skipping", FailOnWarning: true})
+}
+
+// The past is counted in blocks of positions, of which TestRandomLife fills only the first.
+func TestGapsOfALongPast(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.append("loan-1", slices.Repeat([]string{`Lent {"member": "ann"}`, "Returned {}"}, 1100)...)
+	n.define("view: lent\nkey: if $event.data.member then $event.position else null end" + booksOut)
+	for _, hidden := range []uint64{2, 1100} {
+		n.change("loan-1", firn.Truncate{Before: firn.Revision(hidden)})
+		for _, at := range []uint64{1, 1022, 1023, 1024, 1025, 2047, 2048, 2049, 2200} {
+			visible := max(at, hidden) - hidden
+			got := n.ask(firn.SQLQuery{SQL: "SELECT out FROM lent LIMIT 1", At: firn.PositionPoint(firn.Position(at))}).Views[0]
+			if got.Partial != (visible+1)/2 || got.Keyless != visible/2 {
+				t.Errorf("at %d, without the first %d events: %+v", at, hidden, got)
+			}
+		}
+	}
 }

@@ -27,6 +27,9 @@ func (b *build) reset(key string, next int64) error {
 	if err := b.db.exec(b.statement("DELETE FROM #past WHERE key = ?"), key); err != nil {
 		return err
 	}
+	if err := b.db.exec(b.statement("DELETE FROM #partials WHERE key = ?"), key); err != nil {
+		return err
+	}
 	if err := b.dropFailures("DELETE FROM #failures WHERE key = ?", key); err != nil {
 		return err
 	}

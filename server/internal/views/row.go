@@ -43,6 +43,9 @@ type version struct {
 	since   firn.Position
 }
 
+// partialRows is what the version adds to the view's count of partial rows.
+func (v *version) partialRows() int64 { return sqlBool(v.partial && v.values != nil) }
+
 // place is the table that has a key.
 type place uint8
 
@@ -144,11 +147,17 @@ func (b *build) foldEvent(ctx context.Context, r *row, e *entry) error {
 		r.version = version{values, r.partial, e.Position}
 	}
 	endsVersion := !same && before.values != nil && b.history
-	if !endsVersion && failure == nil {
+	morePartial := r.version.partialRows() - before.partialRows()
+	if !endsVersion && morePartial == 0 && failure == nil {
 		return nil
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if morePartial != 0 && b.history {
+		if err := b.db.exec(b.statement("INSERT INTO #partials VALUES (?, ?, ?)"), e.Position, r.key, morePartial); err != nil {
+			return err
+		}
+	}
 	if endsVersion {
 		if err := b.db.exec(b.sql.putPast, append([]any{r.key, e.Position, before.since, sqlBool(before.partial)}, before.values...)...); err != nil {
 			return err

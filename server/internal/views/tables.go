@@ -16,7 +16,6 @@ import (
 //	cuts      streams with hidden events or limits; due says when to look at the stream again
 //	refolds   keys that are being folded again, and the revision or position to continue from
 //	sources   which events went into which row; only for a view with a key
-//	keyless   the events that have a rule, but went into no row because their key is null
 //	changes   the keys of the rows that were last written or removed, for the feed
 const createTables = `
 CREATE TABLE #rows (key TEXT PRIMARY KEY, since INTEGER, partial BOOLEAN, %[1]s, state BLOB) WITHOUT ROWID;
@@ -32,16 +31,8 @@ CREATE INDEX #sources_stream ON #sources (stream, revision);
 CREATE TABLE #changes (number INTEGER PRIMARY KEY, epoch INTEGER, key TEXT);
 ` + createGapTables
 
-// The plus keeps users' queries off the last two indexes, which would change the order of their rows.
-const createGapTables = `
-CREATE TABLE #keyless (position INTEGER PRIMARY KEY, stream TEXT, revision INTEGER, type TEXT);
-CREATE INDEX #keyless_stream ON #keyless (stream, revision);
-CREATE INDEX #rows_partial ON #rows (since) WHERE +partial;
-CREATE INDEX #past_partial ON #past (until) WHERE +partial;
-`
-
 const dropTables = `DROP TABLE #rows; DROP TABLE #past; DROP TABLE #absent; DROP TABLE #failures;
-DROP TABLE #cuts; DROP TABLE #refolds; DROP TABLE #sources; DROP TABLE #keyless; DROP TABLE #changes;`
+DROP TABLE #cuts; DROP TABLE #refolds; DROP TABLE #sources; DROP TABLE #changes;` + dropGapTables
 
 // unbuiltFunction tells the authorizer that a statement uses a view without tables.
 const unbuiltFunction = tablePrefix + "unbuilt"

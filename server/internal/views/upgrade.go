@@ -20,6 +20,15 @@ ALTER TABLE _firn_builds ADD keyless INTEGER DEFAULT 0;
 ALTER TABLE _firn_builds ADD first_keyless TEXT DEFAULT '';
 ALTER TABLE _firn_builds ADD outdated BOOLEAN DEFAULT true;`
 
+// findPartials reads the rows and their past only if a stream lacks its beginning.
+const findPartials = `
+WITH cut AS MATERIALIZED (SELECT 1 FROM #cuts WHERE first > 0 LIMIT 1)
+INSERT INTO #partials SELECT position, key, sum(change) FROM (
+	SELECT since AS position, key, 1 AS change FROM cut CROSS JOIN #rows WHERE partial
+	UNION ALL SELECT since, key, 1 FROM cut CROSS JOIN #past WHERE partial
+	UNION ALL SELECT until, key, -1 FROM cut CROSS JOIN #past WHERE partial
+) GROUP BY position HAVING sum(change) <> 0;`
+
 // upgradeFile converts a file of the previous format. After an error, closing the file undoes that.
 func (w *writer) upgradeFile() error {
 	var ids []string
@@ -31,10 +40,10 @@ func (w *writer) upgradeFile() error {
 		return err
 	}
 	for _, id := range ids {
-		if err := w.db.Exec(statement{id, createGapTables}.String()); err != nil {
+		if err := w.db.Exec(statement{id, createGapTables + findPartials}.String()); err != nil {
 			return err
 		}
-		if err := w.db.exec(statement{id, "UPDATE _firn_builds SET partial = (SELECT count(*) FROM #rows WHERE +partial) WHERE id = ?"}, id); err != nil {
+		if err := w.db.exec(statement{id, "UPDATE _firn_builds SET partial = (SELECT ifnull(sum(change), 0) FROM #partials) WHERE id = ?"}, id); err != nil {
 			return err
 		}
 	}

@@ -17,7 +17,7 @@ func toPreviousFormat(path string) {
 		UPDATE sqlite_schema SET (name, tbl_name, sql) = (
 			SELECT replace(sqlite_schema.name, id, 'old'), replace(tbl_name, id, 'old'), replace(sql, id, 'old') FROM _firn_builds);
 		UPDATE _firn_builds SET id = 'old'`, `
-		DROP TABLE _firn_old_keyless; DROP INDEX _firn_old_rows_partial; DROP INDEX _firn_old_past_partial;
+		DROP TABLE _firn_old_keyless; DROP TABLE _firn_old_partials; DROP TABLE _firn_old_gap_blocks;
 		ALTER TABLE _firn_builds DROP partial; ALTER TABLE _firn_builds DROP keyless;
 		ALTER TABLE _firn_builds DROP first_keyless; ALTER TABLE _firn_builds DROP outdated;
 		UPDATE _firn_file SET format = 2`,

@@ -90,6 +90,9 @@ func (b *build) verifyGaps() error {
 	err := b.db.each(b.statement(gapsSince), func(stmt *sqlite3.Stmt) {
 		stored = [3]int64{stmt.ColumnInt64(0), stmt.ColumnInt64(1), stmt.ColumnInt64(2)}
 	}, firn.Position(0))
+	if !b.history { // then only the rows themselves say which are partial
+		stored[1] = b.partial
+	}
 	if counted := [3]int64{b.failed, b.partial, b.keyless}; err == nil && counted != stored {
 		return fmt.Errorf("%w: the view %s counts %d failed rows, partial rows and events without a key, but has %d", errStale, b.Name, counted, stored)
 	}
