@@ -20,7 +20,7 @@ type suggestionCase struct {
 var suggestionCases = []suggestionCase{
 	{
 		name:  "amounts and empty cells",
-		files: []string{"k,total,carrier\n1,9.50,\n2,120.00 ,dhl\n3,45.00,\n3,,post\n2,,\"\"\n"},
+		files: []string{"k,total,carrier\n1,9.50,\n2,120.00 ,dhl\n3,4.500000E+01,\n3,,post\n2,,\"\"\n"},
 		query: "SELECT total, carrier FROM ts WHERE total > 10 ORDER BY total", rows: "45.00,post 120.00,dhl",
 	},
 	{

@@ -11,15 +11,26 @@ var (
 	// formatPart matches what a directive can stand for. The groups are named in formatOf.
 	formatPart = regexp.MustCompile(`(?i)(\d\d?:\d\d)(:\d\d(?:[.,]\d+)?)?(?:( ?)(z$|[+-]\d\d(?::?\d\d)?$))?|\d+|[a-z]+`)
 	halfOfDay  = regexp.MustCompile(`(?i)[\d ][ap]m\b`)
+
+	// yearAndClock matches the end of 02Jan24:08:05:07, whose first colon formatPart must not see.
+	yearAndClock = regexp.MustCompile(`(\d\d):(\d\d:\d\d:\d\d)`)
 )
 
 // GuessFormats returns the usual formats that a text fits: with the day first, then with the
 // month first, then with the year first.
 func GuessFormats(text string) (all []*Format) {
 	text = strings.Join(strings.Fields(text), " ")
+	if all = fittingFormats(text, nil, []string{"%H", "%M", "%S", "%f"}); all != nil || isDigits(text) {
+		return all
+	}
+	return append(fittingFormats(text, []string{"%H", "%M"}, nil), fittingFormats(text, []string{"%H", "%M", "%S"}, nil)...)
+}
+
+// fittingFormats tries each way to write a date, between other directives.
+func fittingFormats(text string, before, after []string) (all []*Format) {
 	for _, order := range [][]string{{"%d", "%m", "%Y"}, {"%m", "%d", "%Y"}, {"%Y", "%m", "%d"}, {"%Y", "%d", "%m"}} {
 		for _, year := range []string{"%Y", "%y"} {
-			directives := append(slices.Clone(order), "%H", "%M", "%S", "%f")
+			directives := slices.Concat(before, order, after)
 			directives[slices.Index(directives, "%Y")] = year
 			f, err := NewFormat(formatOf(text, directives))
 			if err != nil {
@@ -35,7 +46,7 @@ func GuessFormats(text string) (all []*Format) {
 
 // formatOf replaces the parts of a text with directives, in their order.
 func formatOf(text string, directives []string) string {
-	format := formatPart.ReplaceAllStringFunc(text, func(part string) (format string) {
+	format := formatPart.ReplaceAllStringFunc(yearAndClock.ReplaceAllString(text, "$1\n$2"), func(part string) (format string) {
 		if m := formatPart.FindStringSubmatch(part); m[1] != "" {
 			seconds, space, zone := m[2], m[3], m[4]
 			if format = "%H:%M"; seconds != "" {
@@ -65,6 +76,7 @@ func formatOf(text string, directives []string) string {
 		}
 		return format
 	})
+	format = strings.ReplaceAll(format, "\n", ":")
 	if halfOfDay.MatchString(text) {
 		return strings.Replace(format, "%H", "%I", 1)
 	}

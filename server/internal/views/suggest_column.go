@@ -102,7 +102,8 @@ func (f *sampledField) column(clock *importClock) suggestedColumn {
 	case f.isNamed(codeWords...):
 	case f.every(dressedNumber.MatchString):
 		return f.textColumn(`has numbers written like "12,50", "1,250" or "$5"` + f.exception(numberText.MatchString) +
-			`. It is text, and compares as text. For a decimal, pass it through gsub("[$,]"; "") or sub(","; ".") in the rule.`)
+			`. It is text, and compares as text. For a decimal, convert it in the rule: ` +
+			`"$1,250.50" with (FIELD | values | gsub("[$,]"; "")), "12,50" with (FIELD | values | sub(","; ".")).`)
 	case f.mostly(dressedNumber.MatchString):
 		return f.textColumn("has numbers, but also other values" + f.exception(numberText.MatchString) + ". It is text, and compares as text.")
 	}
@@ -152,7 +153,11 @@ func (f *sampledField) numberColumn() suggestedColumn {
 	const measuredPlaces, placesMax = 5, 9
 	places := 0
 	for _, v := range f.values {
-		_, fraction, _ := strings.Cut(strings.TrimSpace(v.text), ".")
+		text := strings.TrimSpace(v.text)
+		if n, ok := decimal.Parse(text); ok && strings.ContainsAny(text, "eE") {
+			text = decimal.Text(n)
+		}
+		_, fraction, _ := strings.Cut(text, ".")
 		places = max(places, len(fraction))
 	}
 	isWhole := f.every(func(text string) bool { return !strings.ContainsAny(text, ".eE") })

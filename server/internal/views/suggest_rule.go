@@ -8,7 +8,7 @@ import (
 )
 
 // suggestedFunctions has the functions that a suggested rule defines if it calls them. A rule that
-// calls none runs without gojq, and several times as fast.
+// calls none is faster, because it runs without gojq.
 var suggestedFunctions = map[string]string{
 	"trimmed": `def trimmed: if type == "string" then trim end;`,
 	"number":  `def number: (tonumber? | finites) // .;`,

@@ -173,10 +173,12 @@ func (f *sampledField) likelyReadings(clock *importClock) []timeReading {
 
 // numericTimeColumn takes numbers for times only by their name, and if the import's were numbers too.
 func (f *sampledField) numericTimeColumn(readings []timeReading, clock *importClock) (suggestedColumn, bool) {
-	if len(readings) == 0 || len(f.values[0].text) < len("20060102") {
+	digits := len(f.values[0].text)
+	isLikeClock := clock.field != nil && clock.field.every(numberText.MatchString)
+	isLongEnough := digits >= len("20060102") || isLikeClock && digits == len(clock.field.values[0].text)
+	if len(readings) == 0 || !isLongEnough {
 		return suggestedColumn{}, false
 	}
-	isLikeClock := clock.field != nil && clock.field.every(numberText.MatchString)
 	asTime := readings[0].column(clock)
 	switch isNamed := f.isNamed(timeWords...); {
 	case isNamed && isLikeClock && len(readings) == 1:
