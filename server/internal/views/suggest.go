@@ -133,6 +133,9 @@ func (g *suggestion) notes() []string {
 	if s.isTable() {
 		notes = append(notes, "An empty cell (null) keeps the earlier value. In firn state it removes the field.")
 	}
+	if len(g.rule.entries) > 0 {
+		notes = append(notes, "If an upcaster later renames a field or a type, rename it in the rule too.")
+	}
 	for _, c := range g.columns {
 		if c.name != c.field.name {
 			notes = append(notes, fmt.Sprintf("Check: %.64q is the column %s, because its own name is taken or not allowed.", c.field.name, c.name))
