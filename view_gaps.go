@@ -2,10 +2,6 @@ package firn
 
 import "fmt"
 
-// WarnOutdatedView says that an earlier release has folded a view's rows. It ends when the node has
-// built the view again.
-const WarnOutdatedView SQLWarningKind = "outdated_view"
-
 // ViewGaps counts what makes a view incomplete.
 type ViewGaps struct {
 	Failed  uint64 // rows that a failing event has removed, and events whose key has failed

@@ -41,7 +41,7 @@ func (r *run) compileRewritten(reader *reader) (*sqlite3.Stmt, error) {
 	}
 	r.rewritten = &sqlrewrite.Result{SQL: r.SQL}
 	r.warn(firn.SQLWarning{Kind: firn.WarnStatement, Message: fmt.Sprintf(
-		"the statement could not be checked (%.100s), so its arithmetic is binary and computed times compare as text; write it in a simpler way", messageOf(failure))})
+		"the statement could not be checked (%.100s), so its arithmetic is binary, computed times compare as text, and LIKE knows only ASCII; write it in a simpler way", messageOf(failure))})
 	return original, nil
 }
 
@@ -122,7 +122,7 @@ func (r *run) describeTable(name string) *sqlrewrite.Table {
 		for _, c := range eventColumns {
 			add(c.name, c.typ)
 		}
-		d.Keys = [][]string{{"position"}, {"id"}, {"stream", "revision"}}
+		d.Keys = [][]string{{"position"}, {"stream", "id"}, {"stream", "revision"}}
 		return &d
 	}
 	t := r.viewOf(name)

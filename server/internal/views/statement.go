@@ -28,7 +28,7 @@ func checkText(sql string) error {
 	if strings.ContainsRune(sql, 0) {
 		return firn.Errorf(firn.ErrInvalid, "the statement has a NUL character; save it as UTF-8, and pass such values as arguments")
 	}
-	if otherStatement.MatchString(sql) {
+	if !strings.HasPrefix(sql, "SELECT") && otherStatement.MatchString(sql) {
 		return errOnlySelect()
 	}
 	if lower := strings.ToLower(sql); !strings.Contains(lower, tablePrefix) && !strings.Contains(lower, "sqlite_") {

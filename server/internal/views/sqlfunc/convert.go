@@ -1,8 +1,10 @@
 package sqlfunc
 
 import (
+	"bytes"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -18,6 +20,13 @@ const (
 	TryBoolean = "_firn_try_boolean"
 	ToTime     = "_firn_time" // to the stored form
 	TryTime    = "_firn_try_time"
+)
+
+// The functions that write a time so that it compares rightly, as text, with the results of datetime
+// or date. They keep the digits that these lack, unless all are zero.
+const (
+	LikeDatetime = "_firn_like_datetime"
+	LikeDate     = "_firn_like_date"
 )
 
 // DivUntyped is [Div] for operands that may be amounts, although they are whole in this row.
@@ -119,6 +128,11 @@ func convertToTime(otherwise *cause) scalar {
 		switch v := args[0]; v.Type() {
 		case sqlite3.NULL:
 		case sqlite3.TEXT:
+			var isUTC bool
+			if s.buffer, isUTC = appendStoredUTC(s.buffer[:0], v.RawText()); isUTC {
+				ctx.ResultRawText(s.buffer)
+				return
+			}
 			switch text, isTime := StoredTime(v.Text()); {
 			case isTime:
 				ctx.ResultText(text)
@@ -131,6 +145,39 @@ func convertToTime(otherwise *cause) scalar {
 			s.keep(ctx, v, otherwise)
 		}
 	}
+}
+
+// shortenTime leaves out the end of a stored time if it is zeros.
+func shortenTime(zeros string) scalar {
+	return func(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+		text, isTime := StoredTime(args[0].Text())
+		if isTime {
+			text = strings.TrimSuffix(strings.TrimSuffix(text, "Z"), zeros)
+		}
+		ctx.ResultText(strings.Replace(text, "T", " ", 1))
+	}
+}
+
+// appendStoredUTC converts the usual ways to write UTC without parsing them, which would take
+// several times as long as reading the row. It leaves the days that not all months have to ParseTime.
+func appendStoredUTC(dst, raw []byte) (_ []byte, ok bool) {
+	const zeros = "0000-00-00T00:00:00.000000Z"
+	const date, seconds = len(time.DateOnly), len(time.DateTime)
+	if len(raw) > seconds {
+		raw = bytes.TrimSuffix(raw, []byte("Z"))
+	}
+	isWhole := len(raw) == date || len(raw) == seconds || len(raw) > seconds+1
+	if !isWhole || len(raw) >= len(zeros) || !IsTimePrefix(string(raw)) {
+		return dst, false
+	}
+	dst = append(append(dst, raw...), zeros[len(raw):]...)
+	text := dst[len(dst)-len(zeros):]
+	text[date] = 'T'
+	within := func(at int, least, most byte) bool {
+		n := (text[at]-'0')*10 + text[at+1] - '0'
+		return least <= n && n <= most
+	}
+	return dst, within(5, 1, 12) && within(8, 1, 28) && within(11, 0, 23) && within(14, 0, 59) && within(17, 0, 59)
 }
 
 func divideUntyped(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {

@@ -49,7 +49,8 @@ var (
 	// internalFunctions occur only in rewritten statements. A user's text cannot have their prefix.
 	internalFunctions = []string{
 		Add, Sub, Mul, Div, Mod, Avg, Like, LikeCall, DivUntyped, Printed, DecimalText, ExactDatetime,
-		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTime, TryTime, Compare, Differ, CheckOrder,
+		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTime, TryTime, LikeDatetime, LikeDate,
+		Compare, Differ, CheckOrder,
 	}
 
 	allowedFunctions = slices.Concat(Names(), internalFunctions)
@@ -106,6 +107,8 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(TryBoolean, 1, convertToBoolean(nil)),
 		create(ToTime, 1, convertToTime(usedAsTime)),
 		create(TryTime, 1, convertToTime(nil)),
+		create(LikeDatetime, 1, shortenTime(".000000")),
+		create(LikeDate, 1, shortenTime("T00:00:00.000000")),
 		create(Compare, 2, compareUntyped(true)),
 		create(Differ, 2, compareUntyped(false)),
 		create(CheckOrder, 2, checkOrder),

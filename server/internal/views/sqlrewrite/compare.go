@@ -66,9 +66,12 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 		return
 	}
 	// A number may convert the first operand, which the text in a list must then follow.
-	for _, o := range others {
-		if o.isNumber() {
-			r.withNumber(p, first, o)
+	// Parameters come last, since they can become text instead.
+	for _, parameters := range []bool{false, true} {
+		for _, o := range others {
+			if o.isNumber() && (o.parameter != nil) == parameters {
+				r.withNumber(p, first, o)
+			}
 		}
 	}
 	if first.kind == dynamicKind && slices.ContainsFunc(others, func(o *operand) bool { return spellsNumber(p, o.value) }) {

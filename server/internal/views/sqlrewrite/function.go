@@ -70,6 +70,10 @@ func (r *rewriter) result(name string, args []operand) value {
 	}
 	switch first := args[0]; name {
 	case "coalesce", "ifnull":
+		if first.parameter != nil && first.isNumber() && anyOf(args[1:]).kind == textKind { // an optional filter
+			r.wantText(first.value)
+			args[0].value = value{kind: textKind}
+		}
 		return anyOf(args)
 	case "if", "iif":
 		var results []operand

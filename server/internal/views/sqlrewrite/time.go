@@ -16,6 +16,9 @@ func timeResult(name string, args []operand) (_ value, ok bool) {
 	case "now", "utc":
 		return value{kind: timeKind, layout: storedLayout, clock: utcClock}, true
 	case "local":
+		if len(args) == 2 && fold(literalText(args[1])) == "utc" {
+			return value{kind: timeKind, layout: datetimeLayout, clock: utcClock}, true
+		}
 		return value{kind: timeKind, layout: datetimeLayout, clock: wallClock}, true
 	case "date":
 		return value{kind: timeKind, layout: dateLayout, clock: clockOf(args)}, true
@@ -108,6 +111,9 @@ func anyDiffersInLayout(operands []*operand) bool {
 // compareTimes brings operands into the stored layout. A column of times has that, so it keeps its
 // index. COLLATE would parse a constant again for each row, and spread to the expression around.
 func (r *rewriter) compareTimes(operands []*operand) {
+	if convertConstants(operands) {
+		return
+	}
 	surelyTimes := slices.ContainsFunc(operands, func(o *operand) bool { return o.kind == timeKind && !o.loose })
 	hasFractions := slices.ContainsFunc(operands, func(o *operand) bool { return o.layout == storedLayout && !o.constant })
 	for _, o := range operands {
@@ -124,6 +130,31 @@ func (r *rewriter) compareTimes(operands []*operand) {
 			o.convert(call(sqlfunc.TryTime), timeKind)
 		}
 	}
+}
+
+// convertConstants saves a conversion in each row, if the result of date or datetime is compared
+// only with constants.
+func convertConstants(operands []*operand) bool {
+	var computed layout
+	for _, o := range operands {
+		switch {
+		case o.constant && (o.kind == textKind || o.kind == timeKind):
+		case computed == noLayout && (o.layout == dateLayout || o.layout == datetimeLayout):
+			computed = o.layout
+		default:
+			return false
+		}
+	}
+	function := sqlfunc.LikeDatetime
+	if computed == dateLayout {
+		function = sqlfunc.LikeDate
+	}
+	for _, o := range operands {
+		if o.constant {
+			o.convert(call(function), timeKind)
+		}
+	}
+	return true
 }
 
 // movedTime returns a call such as datetime(sent, '+1 hour'), or nil. That it cuts to seconds is not
