@@ -1,10 +1,8 @@
 package sqlfunc
 
 import (
-	"bytes"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -128,9 +126,8 @@ func convertToTime(otherwise *cause) scalar {
 		switch v := args[0]; v.Type() {
 		case sqlite3.NULL:
 		case sqlite3.TEXT:
-			var isUTC bool
-			if s.buffer, isUTC = appendStoredUTC(s.buffer[:0], v.RawText()); isUTC {
-				ctx.ResultRawText(s.buffer)
+			if r, ok := parseReading(v.RawText()); ok && r.excessDays == 0 && r.inRange() { // without allocating
+				s.resultText(ctx, r.appendStored(s.buffer[:0]))
 				return
 			}
 			switch text, isTime := StoredTime(v.Text()); {
@@ -156,28 +153,6 @@ func shortenTime(zeros string) scalar {
 		}
 		ctx.ResultText(strings.Replace(text, "T", " ", 1))
 	}
-}
-
-// appendStoredUTC converts the usual ways to write UTC without parsing them, which would take
-// several times as long as reading the row. It leaves the days that not all months have to ParseTime.
-func appendStoredUTC(dst, raw []byte) (_ []byte, ok bool) {
-	const zeros = "0000-00-00T00:00:00.000000Z"
-	const date, seconds = len(time.DateOnly), len(time.DateTime)
-	if len(raw) > seconds {
-		raw = bytes.TrimSuffix(raw, []byte("Z"))
-	}
-	isWhole := len(raw) == date || len(raw) == seconds || len(raw) > seconds+1
-	if !isWhole || len(raw) >= len(zeros) || !IsTimePrefix(string(raw)) {
-		return dst, false
-	}
-	dst = append(append(dst, raw...), zeros[len(raw):]...)
-	text := dst[len(dst)-len(zeros):]
-	text[date] = 'T'
-	within := func(at int, least, most byte) bool {
-		n := (text[at]-'0')*10 + text[at+1] - '0'
-		return least <= n && n <= most
-	}
-	return dst, within(5, 1, 12) && within(8, 1, 28) && within(11, 0, 23) && within(14, 0, 59) && within(17, 0, 59)
 }
 
 func divideUntyped(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {

@@ -106,6 +106,11 @@ func (r *rewriter) result(name string, args []operand) value {
 			v.places = 0
 		}
 		return v
+	case "acos", "acosh", "asin", "asinh", "atan", "atan2", "atanh", "cos", "cosh", "degrees", "exp", "log", "log2", "radians",
+		"sign", "sin", "sinh", "tan", "tanh":
+		for _, arg := range args {
+			r.wantNumber(arg)
+		}
 	case "abs":
 		return r.wantNumber(first)
 	case "sum":
