@@ -181,7 +181,7 @@ func (g *queryMaker) invoiceEvents(id int) []string {
 	}
 	optional("name", oneOf(g, words...)+oneOf(g, "", " "+oneOf(g, words...)))
 	optional("items", 1+g.IntN(9))
-	optional("fee", amount(g.cents()-g.cents()))
+	optional("fee", amount(oneOf(g, 1, -1)*g.cents()))
 	optional("due", g.instantText())
 	optional("moved", g.instantText())
 	optional("day", g.instant().Format(time.DateOnly))
