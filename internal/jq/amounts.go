@@ -1,6 +1,7 @@
 package jq
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -52,21 +53,23 @@ func (m *machine) doubt(fatal bool, what fmt.Stringer) error {
 // amountBytesMax bounds the work of isAmount, which takes no steps.
 const amountBytesMax = 64
 
-// isAmount reports whether a value is a string such as "10", "-5" or "9.50".
+// isAmount reports whether a value is a string such as "10", "-5", "9.50", ".50" or "1E+2".
 func isAmount(v any) bool {
 	text, _ := v.(string)
 	if text == "" || len(text) > amountBytesMax {
 		return false
 	}
-	if text[0] == '-' || text[0] == '+' {
-		text = text[1:]
+	if e := strings.IndexAny(text, "eE"); e >= 0 && isDigits(unsigned(text[e+1:])) {
+		text = text[:e]
 	}
-	whole, fraction, hasPoint := strings.Cut(text, ".")
+	whole, fraction, hasPoint := strings.Cut(unsigned(text), ".")
 	if hasPoint && !isDigits(fraction) {
 		return false
 	}
-	return isDigits(whole)
+	return isDigits(cmp.Or(whole, fraction))
 }
+
+func unsigned(text string) string { return strings.TrimPrefix(strings.TrimPrefix(text, "+"), "-") }
 
 func isDigits(text string) bool {
 	return text != "" && !strings.ContainsFunc(text, func(c rune) bool { return c < '0' || c > '9' })
@@ -102,7 +105,7 @@ func (m *machine) noteJoin(result string, j join) {
 
 func (m *machine) joinsAmounts(l, r string) bool {
 	ofAmounts := func(s string) bool { return isAmount(s) || m.joins[idOf(s)].operator != "" }
-	return ofAmounts(l) && ofAmounts(r)
+	return ofAmounts(l) && ofAmounts(r) && r[0] != '.' // "10" + ".00" is right as text
 }
 
 // concatenate is l + r.

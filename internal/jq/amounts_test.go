@@ -14,6 +14,9 @@ func TestAmountsInStrings(t *testing.T) {
 	const all = fold | view | viewOfBinary
 	for expression, failsIn := range map[string]int{
 		`.a += .b`:                                         all,
+		`.sum = ".50" + .a`:                                all,
+		`.sum = "1E+2" | .sum += .a`:                       all,
+		`.sum = .a + ".00"`:                                0,
 		`.a += "-5"`:                                       all,
 		`.a = .a + .b + "-5"`:                              all,
 		`{a: (.b + .a)}`:                                   all,
