@@ -31,11 +31,11 @@ func ParseRulesWith(r *strictyaml.Reader, name string, initial, on *strictyaml.N
 }
 
 // ForColumns returns the same fold for a view. The types of the columns tell it whether strings of
-// digits are joined on purpose.
-func (d *Declared) ForColumns(columns map[string]firn.ColumnType) *Declared {
+// digits are joined on purpose. lenient is for rules that were written for binary numbers.
+func (d *Declared) ForColumns(columns map[string]firn.ColumnType, lenient bool) *Declared {
 	adapted := func(r rule) rule {
 		if r.program != nil {
-			r.program = r.program.ForColumns(columns)
+			r.program = r.program.ForColumns(columns, lenient)
 		}
 		return r
 	}

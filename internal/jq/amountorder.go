@@ -37,14 +37,14 @@ func amountValue(v any) (any, bool) {
 type misorder [2]any
 
 func (o misorder) String() string {
-	return fmt.Sprintf("%s and %s are not compared as numbers; %s", gojq.Preview(o[0]), gojq.Preview(o[1]), convertAdvice)
+	return fmt.Sprintf("%s and %s are not compared as numbers; %s, or compare text on purpose with [.a] < [.b]", gojq.Preview(o[0]), gojq.Preview(o[1]), convertAdvice)
 }
 
 func (m *machine) checkOrder(l, r any, holds func(int) bool) error {
 	if !misordered(l, r, holds) {
 		return nil
 	}
-	return m.doubt(m.decimal, misorder{l, r})
+	return m.doubt(m.strict, misorder{l, r})
 }
 
 // checkExtreme pays for max, or for min if sign is -1, and checks the item that it will choose.

@@ -18,7 +18,8 @@ import (
 // amounts. So a run remembers each string that it joins from amounts, and fails if the string
 //
 //   - is converted to a number, or is the value of a numeric column;
-//   - is evidently meant as a sum, and is in the result anywhere but in a text column.
+//   - is evidently meant as a sum, and is in the result anywhere but in a text column. That is a
+//     guess, so binary and lenient programs only report it.
 //
 // try cannot catch these failures: `tonumber? // 0` would hide them.
 
@@ -34,7 +35,7 @@ const (
 type doubtsKey struct{}
 
 // WithDoubts returns a context under which a program calls report where it treats amounts as
-// text, and does not fail for it.
+// text or drops a fraction, and does not fail for it.
 func WithDoubts(ctx context.Context, report func(doubt string)) context.Context {
 	return context.WithValue(ctx, doubtsKey{}, report)
 }
@@ -44,10 +45,14 @@ func (m *machine) doubt(fatal bool, what fmt.Stringer) error {
 	if fatal {
 		return m.stop("%s", what)
 	}
-	if report, ok := m.ctx.Value(doubtsKey{}).(func(string)); ok {
-		report(what.String())
-	}
+	m.report(what)
 	return nil
+}
+
+func (m *machine) report(doubt fmt.Stringer) {
+	if report, ok := m.ctx.Value(doubtsKey{}).(func(string)); ok {
+		report(doubt.String())
+	}
 }
 
 // amountBytesMax bounds the work of isAmount, which takes no steps.
@@ -184,7 +189,7 @@ func (m *machine) findJoins(before, after any, column firn.ColumnType) error {
 		replacesOperand := before == j.left || before == j.right && !isPrefix(j.left)
 		wrong := numeric || j.isSum || replacesOperand
 		if wrong || !isPrefix(j.left) {
-			return m.doubt(wrong && m.checksJoins(), j)
+			return m.doubt(numeric || wrong && m.strict, j)
 		}
 	case []any:
 		items, _ := before.([]any)

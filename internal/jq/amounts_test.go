@@ -13,14 +13,14 @@ func TestAmountsInStrings(t *testing.T) {
 	const fold, view, viewOfBinary = 1, 2, 4
 	const all = fold | view | viewOfBinary
 	for expression, failsIn := range map[string]int{
-		`.a += .b`:                                         all,
+		`.a += .b`:                                         fold | view,
 		`.sum = ".50" + .a`:                                all,
 		`.sum = "1E+2" | .sum += .a`:                       all,
 		`.sum = .a + ".00"`:                                0,
-		`.a += "-5"`:                                       all,
-		`.a = .a + .b + "-5"`:                              all,
-		`{a: (.b + .a)}`:                                   all,
-		`.by.eur = "0" | .by.eur += .a`:                    all,
+		`.a += "-5"`:                                       fold | view,
+		`.a = .a + .b + "-5"`:                              fold | view,
+		`{a: (.b + .a)}`:                                   fold | view,
+		`.by.eur = "0" | .by.eur += .a`:                    fold | view,
 		`.sum = "100" + "50.00"`:                           all,
 		`.sum = ([.a, null, .b] | add)`:                    all,
 		`.sum = reduce (.a, .b) as $x (""; . + $x)`:        all,
@@ -50,7 +50,7 @@ func TestAmountsInStrings(t *testing.T) {
 		`.sum = (.a | tonumber) + (.price | tonumber) * 3`: 0,
 	} {
 		decimal, binary := mustCompile(t, firn.DecimalNumbers, expression), mustCompile(t, firn.BinaryNumbers, expression)
-		for where, p := range map[int]*Program{0: binary, fold: decimal, view: decimal.ForColumns(columns), viewOfBinary: binary.ForColumns(columns)} {
+		for where, p := range map[int]*Program{0: binary, fold: decimal, view: decimal.ForColumns(columns, false), viewOfBinary: binary.ForColumns(columns, false)} {
 			got := outcome(t, p, input)
 			if want := failsIn&where != 0; strings.Contains(got, convertAdvice) != want {
 				t.Errorf("%s (%s) gives %s; want a failure: %t", expression, p.Variant(), got, want)

@@ -36,7 +36,7 @@ func newBuiltin(expression string) builtin {
 type operator struct {
 	integers func(a, b int64) (any, bool) // false: left to other
 	decimal  func(a, b float64) float64
-	binary   func(a, b float64) float64 // nil: left to other
+	binary   func(a, b float64) float64 // nil for modulo; see remainder
 	divides  bool
 	other    builtin
 }
@@ -102,7 +102,7 @@ func (m *machine) arithmetic() []gojq.CompilerOption {
 		of("__subtract", func(l, r any) any { return m.compute(subtraction, l, r) }),
 		of("__multiply", m.multiply),
 		of("__divide", func(l, r any) any { return m.compute(division, l, r) }),
-		of("__modulo", func(l, r any) any { return m.compute(modulo, l, r) }),
+		of("__modulo", m.remainder),
 		gojq.WithFunction("__total", 0, 0, func(v any, _ []any) any { return m.total(v) }),
 	}
 }
@@ -122,9 +122,7 @@ func (m *machine) compute(op *operator, l, r any) any {
 	switch {
 	case !ok, !also, op.divides && b.float == 0:
 	case a.isFloat || b.isFloat:
-		if f := m.fractions(op); f != nil {
-			return f(a.float, b.float)
-		}
+		return m.fractions(op)(a.float, b.float)
 	default:
 		if result, ok := op.integers(a.integer, b.integer); ok {
 			return result
@@ -171,6 +169,25 @@ func (m *machine) multiply(l, r any) any {
 		return m.noteRepetition(l, r, product)
 	}
 	return product
+}
+
+// remainder is l % r, for which jq drops the fractions first. Rules rely on that, as in . / 60 % 60.
+func (m *machine) remainder(l, r any) any {
+	a, _ := numberOf(l)
+	b, _ := numberOf(r)
+	if fractions := a.isFloat || b.isFloat; m.strict || !fractions {
+		return m.compute(modulo, l, r)
+	}
+	if a.float != math.Trunc(a.float) || b.float != math.Trunc(b.float) {
+		m.report(droppedFractions{l, r})
+	}
+	return modulo.other(l, r)
+}
+
+type droppedFractions [2]any
+
+func (d droppedFractions) String() string {
+	return fmt.Sprintf(`%v %% %v drops the fractions first; with the line "numbers: decimal" it keeps them`, d[0], d[1])
 }
 
 // total is jq's add.

@@ -21,6 +21,7 @@ type machine struct {
 	shortcut shortcut
 	patterns map[patternKey]*pattern
 	decimal  bool
+	strict   bool // decimal, and not lenient; see Program.ForColumns
 	columns  Columns
 
 	// of one run
@@ -38,7 +39,7 @@ var closed = make(chan struct{})
 func init() { close(closed) }
 
 func newMachine(p *Program) (*machine, error) {
-	m := &machine{shortcut: p.shortcut, decimal: p.decimal, columns: p.columns, patterns: map[patternKey]*pattern{}}
+	m := &machine{shortcut: p.shortcut, decimal: p.decimal, strict: p.decimal && !p.lenient, columns: p.columns, patterns: map[patternKey]*pattern{}}
 	code, err := gojq.Compile(p.query, append(m.functions(), gojq.WithVariables(p.variables))...)
 	m.code = code
 	return m, err

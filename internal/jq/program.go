@@ -23,6 +23,7 @@ const Version = "gojq v0.12.20, firn 1"
 type Program struct {
 	compiled
 	columns Columns
+	lenient bool
 
 	machines sync.Pool // of *machine: a gojq.Code is run by one goroutine at a time, see machine
 }
@@ -87,12 +88,17 @@ func (p *Program) Variant() (variant string) {
 	if p.columns != nil {
 		variant += ", columns"
 	}
+	if p.lenient {
+		variant += ", lenient"
+	}
 	return variant
 }
 
-// ForColumns returns the same program for a view. See [Columns].
-func (p *Program) ForColumns(columns Columns) *Program {
-	return &Program{compiled: p.compiled, columns: columns}
+// ForColumns returns the same program for a view. See [Columns]. A lenient program keeps what may
+// have been right with binary numbers: % drops fractions, and strings of digits fail only if they
+// are joined into a number.
+func (p *Program) ForColumns(columns Columns, lenient bool) *Program {
+	return &Program{compiled: p.compiled, columns: columns, lenient: lenient}
 }
 
 // Notes says what in the expression may give wrong results, in sentences.

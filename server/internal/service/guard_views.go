@@ -137,7 +137,7 @@ func (c viewCalls) check(ctx context.Context, text []byte) (none firn.ViewCheck,
 	if err != nil {
 		return none, err
 	}
-	d, err := views.ParseWith(text, views.DefaultNumbers(v.Engine))
+	d, err := parseView(v.Engine, text)
 	if err != nil {
 		return none, err
 	}

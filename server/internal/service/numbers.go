@@ -41,7 +41,7 @@ func shownNumbers(e *engine.Engine, d *engine.Definition) firn.Numbers {
 	case class != firn.ViewDefinition:
 		return ""
 	}
-	view, err := views.ParseWith([]byte(bodyOf(d).Source), views.DefaultNumbers(e))
+	view, err := views.ParseWith([]byte(bodyOf(d).Source), views.DefaultNumbers(e), false)
 	if err != nil { // the view reports it
 		return ""
 	}
@@ -49,6 +49,19 @@ func shownNumbers(e *engine.Engine, d *engine.Definition) firn.Numbers {
 		return storedNumbers(&fold)
 	}
 	return view.Numbers
+}
+
+// parseView parses the next version of a view.
+func parseView(e *engine.Engine, text []byte) (*views.Definition, error) {
+	numbers := views.DefaultNumbers(e)
+	d, err := views.ParseWith(text, numbers, numbers == firn.BinaryNumbers)
+	if err != nil {
+		return nil, err
+	}
+	if current, exists := e.Definition(command.ClassView, d.Name); exists && bodyOf(&current).Numbers == "" {
+		return views.ParseWith(text, numbers, true)
+	}
+	return d, nil
 }
 
 // checkReadable refuses a fold, an upcaster or a view while a node may be unable to parse it.

@@ -105,7 +105,9 @@ func (s *Service) viewsAt(e *engine.Engine, at firn.Position) (sources []views.S
 	}
 	for i := range defined {
 		body := bodyOf(&defined[i])
-		sources = append(sources, views.Source{Name: defined[i].Name, Version: defined[i].Version, Text: []byte(body.Source), Rebuild: body.Rebuild})
+		sources = append(sources, views.Source{
+			Name: defined[i].Name, Version: defined[i].Version, Text: []byte(body.Source), Rebuild: body.Rebuild, Inherited: body.Numbers == "",
+		})
 	}
 	sh, err := s.shapesAt(e, at)
 	return sources, viewShapes{sh}, err
@@ -167,7 +169,7 @@ func (s *Service) changeView(ctx context.Context, e *engine.Engine, id firn.ID, 
 	if err := s.checkReadable(ctx, text); err != nil {
 		return nil, err
 	}
-	d, err := views.ParseWith(text, views.DefaultNumbers(e))
+	d, err := parseView(e, text)
 	if err != nil {
 		return nil, err
 	}
@@ -187,6 +189,9 @@ func (s *Service) changeView(ctx context.Context, e *engine.Engine, id firn.ID, 
 		return nil, firn.Errorf(firn.ErrTooLarge, "there are %d views, and at most %d are allowed; delete one", len(all), views.ViewsMax)
 	}
 	body := source{Source: string(text), Rebuild: bodyOf(&before).Rebuild}
+	if !d.Inherited {
+		body.Numbers = firn.DecimalNumbers
+	}
 	if rebuild {
 		body.Rebuild = id.String()
 	}

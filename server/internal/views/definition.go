@@ -38,6 +38,10 @@ type Definition struct {
 	Fold    string       // the declared fold that it names; "": it has rules of its own
 	Numbers firn.Numbers // of its own rules, and of its key
 
+	// Inherited says that the view was first defined before the cluster had decimal numbers, and has
+	// never asked for them. Its rules are lenient, so that an upgrade keeps the rows that were right.
+	Inherited bool
+
 	categories  []string
 	rules       *snapshot.Declared // nil if it names a fold
 	key         *jq.Program        // nil: the stream is the key
@@ -51,7 +55,7 @@ var viewName = regexp.MustCompile(`^[a-z][a-z0-9_]{0,63}$`)
 
 // Parse parses a definition, in YAML or JSON. The error is an ErrInvalid that names all
 // faults with their lines.
-func Parse(text []byte) (*Definition, error) { return ParseWith(text, firn.DecimalNumbers) }
+func Parse(text []byte) (*Definition, error) { return ParseWith(text, firn.DecimalNumbers, false) }
 
 // DefaultNumbers returns the numbers of the views that state none. They change with the cluster
 // version, so that all nodes have the same rows during an upgrade.
@@ -62,8 +66,8 @@ func DefaultNumbers(e *engine.Engine) firn.Numbers {
 	return firn.DecimalNumbers
 }
 
-// ParseWith is like Parse, with the cluster's [DefaultNumbers].
-func ParseWith(text []byte, numbers firn.Numbers) (*Definition, error) {
+// ParseWith is like Parse, with the cluster's [DefaultNumbers]. See [Definition.Inherited].
+func ParseWith(text []byte, numbers firn.Numbers, inherited bool) (*Definition, error) {
 	root, err := strictyaml.Document(text, "view")
 	if err != nil {
 		return nil, err
@@ -82,7 +86,11 @@ func ParseWith(text []byte, numbers firn.Numbers) (*Definition, error) {
 			r.Fault(root, "%s is missing", key)
 		}
 	}
-	d := &Definition{Numbers: cmp.Or(r.Numbers(entries), numbers), history: true, checksJoins: numbers == firn.DecimalNumbers}
+	stated := r.Numbers(entries)
+	d := &Definition{
+		Numbers: cmp.Or(stated, numbers), Inherited: inherited && stated != firn.DecimalNumbers,
+		history: true, checksJoins: numbers == firn.DecimalNumbers,
+	}
 	for _, part := range []struct {
 		key   string
 		parse func(*strictyaml.Reader, *strictyaml.Node)
@@ -173,7 +181,7 @@ func (d *Definition) parseKey(r *strictyaml.Reader, n *strictyaml.Node) {
 	} else if !d.key.Uses("$event") {
 		r.Fault(n, "the key %q does not use the event; write it like $event.data.customer", strictyaml.Clip(text))
 	} else if d.checksJoins {
-		d.key = d.key.ForColumns(jq.Columns{})
+		d.key = d.key.ForColumns(jq.Columns{}, d.Inherited)
 	}
 }
 
@@ -253,7 +261,7 @@ func (d *Definition) forColumns(fold *snapshot.Declared) *snapshot.Declared {
 	for _, c := range d.columns {
 		types[c.name] = c.typ
 	}
-	return fold.ForColumns(types)
+	return fold.ForColumns(types, d.Inherited && d.Fold == "")
 }
 
 // plan is a definition with everything else that its rows depend on.

@@ -39,6 +39,8 @@ type Source struct {
 	Version uint64
 	Text    []byte
 	Rebuild string // identifies the last request to rebuild it
+
+	Inherited bool // see [Definition.Inherited]
 }
 
 // Shapes has the folds and upcasters as of one position.

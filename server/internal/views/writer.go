@@ -172,7 +172,7 @@ func (w *writer) readDefinitions(at firn.Position, numbers firn.Numbers) (all []
 	sources, shapes, err := w.Definitions(at)
 	for _, source := range sources {
 		l := listed{name: source.Name}
-		d, err := ParseWith(source.Text, numbers)
+		d, err := ParseWith(source.Text, numbers, source.Inherited)
 		if err == nil {
 			l.wanted, err = newPlan(d, shapes, source.Rebuild)
 		}
