@@ -39,7 +39,7 @@ type foldRun struct {
 	store  Store
 	fold   *snapshot.Declared
 	total  uint64 // streams; only counted for Progress
-	doubts doubts
+	doubts Doubts
 
 	mu        sync.Mutex
 	report    FoldReport
@@ -140,7 +140,7 @@ func (r *foldRun) try(ctx context.Context, stream string) error {
 	var readErr error
 	var events uint64
 	met := map[string]bool{}
-	watched := jq.WithRounded(r.doubts.watch(ctx), func(number string) { r.addRounded(stream, number) })
+	watched := jq.WithRounded(r.doubts.Watch(ctx), func(number string) { r.addRounded(stream, number) })
 	_, foldErr := snapshot.Compute(watched, r.fold, nil, func(yield func(firn.Event, error) bool) {
 		for e, err := range r.store.Read(ctx, r.query(firn.Query{Stream: stream})) {
 			if readErr = err; err != nil {
@@ -219,7 +219,7 @@ func (r *foldRun) notes() (notes []string) {
 		}
 		notes = append(notes, note)
 	}
-	return slices.Concat(notes, r.doubts.notes(), ProgramNotes(firn.FoldDefinition, r.fold.Name(), r.fold.Numbers(), r.fold.Programs()))
+	return slices.Concat(notes, r.doubts.Notes(), ProgramNotes(firn.FoldDefinition, r.fold.Name(), r.fold.Numbers(), r.fold.Programs()))
 }
 
 // unmetNote names the types that have a rule and no events: they may be misspelt.

@@ -36,14 +36,15 @@ func ProgramNotes(class firn.DefinitionClass, name string, numbers firn.Numbers,
 	return notes
 }
 
-// doubts keeps one example of amounts that programs treat as text: the first in the order of
+// Doubts keeps one example of amounts that programs treat as text: the first in the order of
 // texts, which does not depend on the workers.
-type doubts struct {
+type Doubts struct {
 	mu      sync.Mutex
 	example string
 }
 
-func (d *doubts) watch(ctx context.Context) context.Context {
+// Watch returns a context under which programs report to d.
+func (d *Doubts) Watch(ctx context.Context) context.Context {
 	return jq.WithDoubts(ctx, func(doubt string) {
 		d.mu.Lock()
 		defer d.mu.Unlock()
@@ -53,7 +54,8 @@ func (d *doubts) watch(ctx context.Context) context.Context {
 	})
 }
 
-func (d *doubts) notes() []string {
+// Notes returns the example, if there is one.
+func (d *Doubts) Notes() []string {
 	if d.example == "" {
 		return nil
 	}

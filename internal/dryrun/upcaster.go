@@ -39,8 +39,8 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 	if o.Progress != nil {
 		options.Progress = func(uint64) { o.Progress(reader.done.Load(), uint64(o.Head)) }
 	}
-	var doubts doubts
-	report, err := upcaster.Check(doubts.watch(ctx), registry, options, reader.ranges(ctx, rangeMin, o.Workers)...)
+	var doubts Doubts
+	report, err := upcaster.Check(doubts.Watch(ctx), registry, options, reader.ranges(ctx, rangeMin, o.Workers)...)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +58,7 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 	case report.Changed == 0 && report.Failed == 0 && len(u.Types()) > 0:
 		notes = append(notes, unchangedNote(report.Events))
 	}
-	notes = slices.Concat(notes, doubts.notes(), ProgramNotes(firn.UpcasterDefinition, u.Name, u.Numbers, u.Programs()))
+	notes = slices.Concat(notes, doubts.Notes(), ProgramNotes(firn.UpcasterDefinition, u.Name, u.Numbers, u.Programs()))
 	return &UpcasterReport{Report: report, Erasure: erasure, Groups: affectedGroups(groups, u), Notes: append(notes, erasure.Notes...)}, nil
 }
 

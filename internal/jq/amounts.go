@@ -155,6 +155,9 @@ func (m *machine) checkConverted(v any) error {
 	if j, joined := m.joins[idOf(text)]; joined {
 		return m.doubt(m.checksJoins(), j)
 	}
+	if err := m.joinedBefore().Check(v); err != nil && m.columns != nil {
+		return m.stop("%s", err)
+	}
 	return nil
 }
 
@@ -184,6 +187,9 @@ func (m *machine) findJoins(before, after any, column firn.ColumnType) error {
 		j, joined := m.joins[idOf(after)]
 		if !joined || column == firn.TextColumn {
 			return nil
+		}
+		if m.columns == nil {
+			m.joinedBefore().add(after, j)
 		}
 		numeric := column == firn.DecimalColumn || column == firn.IntegerColumn || column == firn.RealColumn
 		replacesOperand := before == j.left || before == j.right && !isPrefix(j.left)

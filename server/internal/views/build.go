@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/server/internal/cores"
 )
 
@@ -59,6 +60,8 @@ type entry struct {
 	change  bool // the event records such a change
 	gone    bool // a scavenge has removed it; only stream, revision and position are known
 	partial bool // its stream has hidden events
+
+	joined *jq.Joined // by its upcasters; nil: nothing
 }
 
 // The bounds of one step.

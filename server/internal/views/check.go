@@ -8,6 +8,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/dryrun"
 )
 
 const (
@@ -51,7 +52,8 @@ func (v *Views) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, e
 	}
 	s, begun := v.Engine.Sight(v.Now()), time.Now()
 	b.began = s.Head()
-	if err := b.advance(ctx, s, func() bool { return time.Since(begun) < checkLasts }); err != nil {
+	var doubts dryrun.Doubts
+	if err := b.advance(doubts.Watch(ctx), s, func() bool { return time.Since(begun) < checkLasts }); err != nil {
 		return found, err
 	}
 	found = firn.ViewCheck{
@@ -67,6 +69,7 @@ func (v *Views) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, e
 	}
 	if err == nil {
 		found.Warnings, err = b.warnings(&found)
+		found.Warnings = append(found.Warnings, doubts.Notes()...)
 	}
 	return found, err
 }

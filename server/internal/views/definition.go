@@ -271,6 +271,7 @@ type plan struct {
 	fold    *snapshot.Declared
 	members []snapshot.MemberName // of the columns
 	shapes  Shapes
+	upcasts bool // one of its categories has upcasters
 
 	version   uint64        // of the definition
 	definedAt firn.Position // as of which the definitions were read
@@ -307,6 +308,10 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 			return nil, err
 		}
 		fmt.Fprintf(h, " %q", upcasters)
+		p.upcasts = p.upcasts || upcasters != ""
+	}
+	if p.upcasts {
+		fmt.Fprintf(h, " %t", d.checksJoins)
 	}
 	if wholeEvent.MatchString(key) || wholeEvent.Match(p.fold.JSON()) {
 		fmt.Fprintf(h, " %q", shapes.Tags())

@@ -25,7 +25,7 @@ type rowKey struct {
 func (b *build) keysOf(ctx context.Context, entries []*entry) ([]rowKey, error) {
 	keys := make([]rowKey, len(entries))
 	err := b.inParallel(len(entries), func(i int) (err error) {
-		if err = b.shapes.Upcast(ctx, &entries[i].Event); err == nil {
+		if err = b.upcast(ctx, entries[i]); err == nil {
 			keys[i], err = b.keyOf(ctx, &entries[i].Event)
 		}
 		return err
@@ -40,6 +40,18 @@ func (b *build) keysOf(ctx context.Context, entries []*entry) ([]rowKey, error) 
 		}
 	}
 	return keys, err
+}
+
+func (p *plan) upcast(ctx context.Context, e *entry) error {
+	if !p.upcasts || !p.checksJoins {
+		return p.shapes.Upcast(ctx, &e.Event)
+	}
+	joined := jq.NewJoined(e.Data)
+	err := p.shapes.Upcast(joined.In(ctx), &e.Event)
+	if !joined.Empty() {
+		e.joined = joined
+	}
+	return err
 }
 
 func (p *plan) keyOf(ctx context.Context, e *firn.Event) (rowKey, error) {

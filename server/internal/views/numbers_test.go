@@ -120,3 +120,31 @@ func TestNumbersAfterAnUpgrade(t *testing.T) {
 	switchTo(upcaster, firn.DefineOptions{Numbers: firn.DecimalNumbers, Force: true})
 	n.wantBalance("acct-3", "0.3")
 }
+
+func TestAmountsThatAnUpcasterJoins(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.defineWantingNumbers(firn.UpcasterDefinition, "total",
+		"{upcaster: total, category: inv, steps: [{type: Sent, from: 1, to: 2, jq: .total = .net + .tax}]}", firn.DecimalNumbers)
+	n.append("inv-1", "Drafted {}", `Sent {"net": "10", "tax": "25"}`)
+	n.append("inv-2", `Sent {"net": "1", "tax": "2", "paid": "12"}`, `Sent {"net": "1", "tax": "2"}`)
+	n.define("{view: merged, category: inv, columns: {total: decimal}}")
+	n.define("{view: added, category: inv, on: {Sent: .sum += ($event.data.total | tonumber)}, columns: {sum: integer}}")
+	n.define("{view: codes, category: inv, columns: {total: text, paid: decimal}}")
+	for range 2 {
+		n.want("SELECT count(*) FROM merged WHERE _key = 'inv-1'", "[[0]]")
+		n.want("SELECT count(*) FROM added WHERE _key = 'inv-1'", "[[0]]")
+		n.want("SELECT total FROM codes", `[["1025"],["12"]]`)
+		n.change("inv-1", firn.Truncate{Before: 1}) // the row is folded again
+	}
+}
+
+func TestCheckNotesAmountsThatARuleKeepsJoined(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.append("inv-1", `Sent {"net": "10", "tax": "25"}`, "Paid {}")
+	const view = "{view: v, category: inv, on: {Sent: .due = $event.data.net + $event.data.tax, Paid: .paid = .due}, columns: {paid: decimal}}"
+	if found := must(n.views.CheckView(t.Context(), []byte(view))); !strings.Contains(fmt.Sprint(found.Warnings), `"10" + "25"`) {
+		t.Errorf("the check warns of %q", found.Warnings)
+	}
+}

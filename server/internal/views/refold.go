@@ -114,7 +114,7 @@ func (b *build) appendKept(ctx context.Context, s engine.Sight, entries []*entry
 			e.Event, err = b.decoder.Stored(&stored)
 		}
 		if err == nil {
-			err = b.shapes.Upcast(ctx, &e.Event)
+			err = b.upcast(ctx, e)
 		}
 		if err != nil {
 			return nil, err

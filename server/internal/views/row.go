@@ -136,7 +136,7 @@ func (b *build) loadRow(key string, isNew bool) (r *row, err error) {
 
 // foldEvent applies one event to a row. If the event is at fault, the row fails, not the call.
 func (b *build) foldEvent(ctx context.Context, r *row, e *entry) error {
-	values, failure := b.valuesAfter(ctx, r.state, &e.Event)
+	values, failure := b.valuesAfter(ctx, r.state, e)
 	if failure != nil && isPassing(ctx, failure) {
 		return failure
 	}
@@ -180,11 +180,16 @@ func sqlBool(truth bool) int64 {
 var errNoObject = errors.New("the state is neither an object nor null; a rule gives the whole new state, as .total += 1 does")
 
 // valuesAfter applies an event, and returns the columns; nil if the state is null.
-func (p *plan) valuesAfter(ctx context.Context, state snapshot.Row, e *firn.Event) (values []any, err error) {
+func (p *plan) valuesAfter(ctx context.Context, state snapshot.Row, e *entry) (values []any, err error) {
 	if e.Fault != nil {
 		return nil, e.Fault
 	}
-	if err := state.Step(ctx, e); err != nil {
+	var before []any // an earlier amount may happen to have the text of a join
+	if e.joined != nil {
+		before = make([]any, len(p.columns))
+		state.Members(p.members, before)
+	}
+	if err := state.Step(e.joined.In(ctx), &e.Event); err != nil {
 		return nil, err
 	}
 	values = make([]any, len(p.columns))
@@ -195,6 +200,9 @@ func (p *plan) valuesAfter(ctx context.Context, state snapshot.Row, e *firn.Even
 	}
 	bytes := 0
 	for i := range values {
+		if err := e.joined.Check(values[i]); err != nil && p.columns[i].typ == firn.DecimalColumn && values[i] != before[i] {
+			return nil, err
+		}
 		if values[i], err = p.columns[i].value(values[i]); err != nil {
 			return nil, err
 		}
