@@ -20,7 +20,8 @@ func (g ViewGaps) Warnings(view string) (all []SQLWarning) {
 		warn(WarnFailedRows, "the view %s leaves out %s; firn view failures %s says why", view, counted(g.Failed, "failed row"), view)
 	}
 	if g.Partial > 0 {
-		warn(WarnPartialRows, "the view %s has %s, folded without a stream's truncated, deleted or expired events; the column _partial says which",
+		warn(WarnPartialRows, "the view %s has %s, folded without a stream's truncated, deleted or expired events; the column _partial says which. "+
+			"If its rules do not need those events, define it with partial: accept",
 			view, counted(g.Partial, "partial row"))
 	}
 	if g.Keyless > 0 {

@@ -178,6 +178,11 @@ func (s *Service) changeView(ctx context.Context, e *engine.Engine, id firn.ID, 
 			return nil, err
 		}
 	}
+	if d.AcceptsPartial {
+		if err := s.requireVersion(ctx, command.Version5, "a view that accepts partial rows"); err != nil {
+			return nil, err
+		}
+	}
 	if d.Name != name {
 		return nil, firn.Errorf(firn.ErrInvalid, "the definition is of the view %q, and is to be named %q; names must agree", d.Name, name)
 	}

@@ -144,7 +144,8 @@ func (l *listed) describe(head firn.Position) firn.View {
 	}
 	if s := l.serving; s != nil {
 		view.Version, view.Position, view.Rows, view.Failed = s.version, s.position, uint64(s.rows), uint64(s.failed)
-		view.Partial, view.Keyless, view.FirstKeyless = uint64(s.partial), uint64(s.keyless), s.firstKeyless
+		gaps := s.gaps(s.progress)
+		view.Partial, view.Keyless, view.FirstKeyless = gaps.Partial, gaps.Keyless, gaps.FirstKeyless
 		view.Lag = uint64(max(head, s.position) - s.position)
 	}
 	if l.next != nil {

@@ -58,7 +58,7 @@ func (v *Views) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, e
 	}
 	found = firn.ViewCheck{
 		Name: b.Name, Events: b.folded, Complete: !b.hasWork(s), Rows: uint64(b.rows), Failed: uint64(b.failed),
-		Partial: uint64(b.partial), Keyless: uint64(b.keyless),
+		Partial: b.gaps(b.progress).Partial, Keyless: uint64(b.keyless),
 		EventsPerSecond: uint64(float64(b.folded) / max(time.Since(begun), time.Microsecond).Seconds()),
 	}
 	err = b.db.each(b.statement("SELECT key, max(length(state)) FROM #rows"), func(stmt *sqlite3.Stmt) {
@@ -76,7 +76,7 @@ func (v *Views) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, e
 
 func (b *build) warnings(found *firn.ViewCheck) (all []string, err error) {
 	warn := func(format string, args ...any) { all = append(all, fmt.Sprintf(format, args...)) }
-	for _, w := range b.gaps().Warnings(b.Name) {
+	for _, w := range b.gaps(b.progress).Warnings(b.Name) {
 		if w.Kind != firn.WarnFailedRows { // these are listed
 			all = append(all, w.Message)
 		}

@@ -42,6 +42,8 @@ type Definition struct {
 	// never asked for them. Its rules are lenient, so that an upgrade keeps the rows that were right.
 	Inherited bool
 
+	AcceptsPartial bool // its rules need no removed events, so partial rows are not counted
+
 	categories  []string
 	rules       *snapshot.Declared // nil if it names a fold
 	key         *jq.Program        // nil: the stream is the key
@@ -74,7 +76,7 @@ func ParseWith(text []byte, numbers firn.Numbers, inherited bool) (*Definition, 
 	}
 	var r strictyaml.Reader
 	given := map[string]*strictyaml.Node{}
-	known := []string{"view", "category", "prefix", "key", "fold", "initial", "on", "columns", "indexes", "history", "numbers"}
+	known := []string{"view", "category", "prefix", "key", "fold", "initial", "on", "columns", "indexes", "history", "numbers", "partial"}
 	entries := r.Entries(root, "the definition")
 	for _, e := range entries {
 		if given[e.Key] = e.Value; !slices.Contains(known, e.Key) {
@@ -97,6 +99,7 @@ func ParseWith(text []byte, numbers firn.Numbers, inherited bool) (*Definition, 
 	}{
 		{"view", d.parseName}, {"category", d.parseCategories}, {"prefix", d.parsePrefixes}, {"key", d.parseKey},
 		{"fold", d.parseFold}, {"columns", d.parseColumns}, {"indexes", d.parseIndexes}, {"history", d.parseHistory},
+		{"partial", d.parsePartial},
 	} {
 		if n := given[part.key]; n != nil {
 			part.parse(&r, n)
@@ -244,6 +247,13 @@ func (d *Definition) parseHistory(r *strictyaml.Reader, n *strictyaml.Node) {
 	value, _ := r.JSON(n, 1)
 	if d.history = string(value) == "true"; !d.history && string(value) != "false" {
 		r.Fault(n, "history is %s; give true or false", strictyaml.Words(n))
+	}
+}
+
+func (d *Definition) parsePartial(r *strictyaml.Reader, n *strictyaml.Node) {
+	text, ok := r.Text(n, "partial")
+	if d.AcceptsPartial = text == "accept"; ok && !d.AcceptsPartial {
+		r.Fault(n, "partial is %s; give accept, or leave it out to be warned of partial rows", strictyaml.Words(n))
 	}
 }
 

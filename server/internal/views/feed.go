@@ -70,9 +70,10 @@ type pager struct {
 
 func (p *pager) fill(history string) error {
 	t := p.table
+	gaps := t.gaps(t.progress)
 	p.page = wire.FeedPage{
 		Position: t.position, Version: t.version, Total: uint64(t.rows),
-		Failed: uint64(t.failed), Partial: uint64(t.partial), Keyless: uint64(t.keyless), FirstKeyless: t.firstKeyless,
+		Failed: gaps.Failed, Partial: gaps.Partial, Keyless: gaps.Keyless, FirstKeyless: gaps.FirstKeyless,
 	}
 	p.page.Columns = []firn.Column{{Name: "_key", Type: firn.TextColumn}}
 	for _, c := range t.columns {

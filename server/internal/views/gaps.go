@@ -7,7 +7,10 @@ import (
 )
 
 // gaps returns what a build lacks at its position.
-func (p *progress) gaps() firn.ViewGaps {
+func (d *Definition) gaps(p progress) firn.ViewGaps {
+	if d.AcceptsPartial {
+		p.partial = 0
+	}
 	return firn.ViewGaps{Failed: uint64(p.failed), Partial: uint64(p.partial), Keyless: uint64(p.keyless), FirstKeyless: p.firstKeyless}
 }
 
@@ -45,7 +48,7 @@ const gapsSince = `SELECT
 // gapsAt returns what a view lacks at a position.
 func (t *table) gapsAt(db *conn, at firn.Position) (firn.ViewGaps, error) {
 	if at >= t.position {
-		return t.gaps(), nil
+		return t.gaps(t.progress), nil
 	}
 	past := t.progress
 	err := db.each(t.statement(gapsSince), func(stmt *sqlite3.Stmt) {
@@ -53,7 +56,7 @@ func (t *table) gapsAt(db *conn, at firn.Position) (firn.ViewGaps, error) {
 		past.partial -= stmt.ColumnInt64(1)
 		past.keyless -= stmt.ColumnInt64(2)
 	}, at)
-	return past.gaps(), err
+	return t.gaps(past), err
 }
 
 // viewsUsed returns the views of the answer, and warns of what they lack.

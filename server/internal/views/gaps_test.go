@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 )
 
 const booksOut = `
@@ -61,5 +62,25 @@ func TestGapsOfALongPast(t *testing.T) {
 				t.Errorf("at %d, without the first %d events: %+v", at, hidden, got)
 			}
 		}
+	}
+}
+
+func TestAViewCanAcceptPartialRows(t *testing.T) {
+	t.Parallel()
+	const view = "view: latest\ncategory: meter\ncolumns: {value: integer}\npartial: accept"
+	_, err := startAt(t, command.Version4).store.Define(t.Context(), firn.ViewDefinition, "latest", []byte(view), firn.Any)
+	wantError(t, err, firn.ErrUnsupported, "partial")
+
+	n := start(t)
+	last := n.append("meter-1", `Read {"value": 1}`, `Read {"value": 2}`)
+	n.change("meter-1", firn.Truncate{Before: 1})
+	n.define(view)
+	for _, at := range []firn.Point{{}, firn.PositionPoint(last)} {
+		if got := n.ask(firn.SQLQuery{SQL: "SELECT value, _partial FROM latest", At: at, FailOnWarning: true}); rowsText(got.Rows) != "[[2,true]]" {
+			t.Errorf("at %v: %v", at, got.Rows)
+		}
+	}
+	if v := n.view("latest"); v.Partial != 0 {
+		t.Errorf("the list counts %d partial rows", v.Partial)
 	}
 }
