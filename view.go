@@ -62,11 +62,12 @@ type View struct {
 
 	Partial, Keyless uint64 // see [ViewGaps]
 	FirstKeyless     string
+	Outdated         bool
 }
 
 // Gaps returns what the view lacks.
 func (v *View) Gaps() ViewGaps {
-	return ViewGaps{Failed: v.Failed, Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless}
+	return ViewGaps{Failed: v.Failed, Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless, Outdated: v.Outdated}
 }
 
 // ViewBuild is the progress of a version that is being built.

@@ -9,9 +9,11 @@ type ViewGaps struct {
 	Keyless uint64 // events that have a rule, but are in no row because their key is null
 
 	FirstKeyless string // names the first of these for people, as in "loan-1/1 @2 Returned"
+
+	Outdated bool // see [WarnOutdatedView]
 }
 
-// Warnings returns a warning for each count that is not zero.
+// Warnings returns a warning for each kind of gap.
 func (g ViewGaps) Warnings(view string) (all []SQLWarning) {
 	warn := func(kind SQLWarningKind, format string, args ...any) {
 		all = append(all, SQLWarning{Kind: kind, Message: fmt.Sprintf(format, args...)})
@@ -27,6 +29,9 @@ func (g ViewGaps) Warnings(view string) (all []SQLWarning) {
 	if g.Keyless > 0 {
 		warn(WarnKeylessEvents, `the view %s leaves out %s with a rule but no key, first %s; give such events a key, or end the key with "// empty" to skip them`,
 			view, counted(g.Keyless, "event"), g.FirstKeyless)
+	}
+	if g.Outdated {
+		warn(WarnOutdatedView, "the view %s has the rows and counts of the previous release until this node has built it again; firn view list shows the progress", view)
 	}
 	return all
 }

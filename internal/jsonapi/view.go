@@ -19,6 +19,7 @@ type View struct {
 	Partial      uint64 `json:"partial"`
 	Keyless      uint64 `json:"keyless"`
 	FirstKeyless string `json:"first_keyless,omitzero"`
+	Outdated     bool   `json:"outdated,omitzero"`
 }
 
 // Column is a column of a view.
@@ -47,7 +48,7 @@ func ViewOf(v *firn.View) View {
 		Name: v.Name, Follows: append([]string{}, v.Follows...), Columns: columns, History: v.History,
 		Version: v.Version, Position: v.Position, Lag: v.Lag, Rows: v.Rows, Failed: v.Failed,
 		Building: (*ViewBuild)(v.Building), Trouble: v.Trouble,
-		Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless,
+		Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless, Outdated: v.Outdated,
 	}
 }
 

@@ -23,6 +23,7 @@ type FeedPage struct {
 	Partial      uint64 `json:"partial"`
 	Keyless      uint64 `json:"keyless"`
 	FirstKeyless string `json:"first_keyless,omitzero"`
+	Outdated     bool   `json:"outdated,omitzero"`
 }
 
 // SQLRow returns a row of an answer or of a feed as a list.

@@ -365,7 +365,7 @@ func samples() []sample {
 		}}},
 		{"view-list-gaps", 42, &wire.ViewList{Views: []firn.View{{Name: "permits", Partial: 3, Keyless: 4, FirstKeyless: "permit-7/3 @17 Sent"}}}},
 		{"view-checked-gaps", 45, &wire.ViewChecked{Check: firn.ViewCheck{Name: "permits", Partial: 3}}},
-		{"feed-page-gaps", 47, &wire.FeedPage{Checkpoint: "abc", Keyless: 4, FirstKeyless: "permit-7/3 @17 Sent"}},
+		{"feed-page-gaps", 47, &wire.FeedPage{Checkpoint: "abc", Outdated: true, Keyless: 4, FirstKeyless: "permit-7/3 @17 Sent"}},
 		{"views", 42, &wire.Views{Consistency: firn.Consistency{Local: true}, Credit: 4096}},
 		{"view-list", 42, &wire.ViewList{Views: []firn.View{
 			{Name: "permits", Follows: []string{"permit-"}, Columns: someColumns, History: true, Version: 2, Position: 8570, Lag: 7, Rows: 1434, Failed: 1},

@@ -131,7 +131,7 @@ func (m *SQLAnswer) fields(c *codec) {
 		c.uint(&v.Version)
 		c.uint(&v.Failed)
 		if later > 0 {
-			c.viewGaps(&v.Partial, &v.Keyless, new(string))
+			c.viewGaps(&v.Partial, &v.Keyless, new(string), new(bool))
 			later--
 		}
 		c.end(later)

@@ -66,6 +66,7 @@ type FeedPage struct {
 
 	Partial, Keyless uint64 // see [firn.ViewGaps]
 	FirstKeyless     string
+	Outdated         bool
 }
 
 func (*FeedPage) Kind() Kind { return KindFeedPage }
@@ -73,7 +74,7 @@ func (*FeedPage) Kind() Kind { return KindFeedPage }
 func (m *FeedPage) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *FeedPage) fields(c *codec) {
-	later := c.beginWith(11, oneIf(m.Partial > 0 || m.Keyless > 0))
+	later := c.beginWith(11, oneIf(m.Partial > 0 || m.Keyless > 0 || m.Outdated))
 	c.string((*string)(&m.Start))
 	list(c, &m.Columns, anyNumber, c.column)
 	c.sqlRows(&m.Rows)
@@ -86,7 +87,7 @@ func (m *FeedPage) fields(c *codec) {
 	c.uint(&m.Total)
 	c.uint(&m.Failed)
 	if later > 0 {
-		c.viewGaps(&m.Partial, &m.Keyless, &m.FirstKeyless)
+		c.viewGaps(&m.Partial, &m.Keyless, &m.FirstKeyless, &m.Outdated)
 		later--
 	}
 	c.end(later)
@@ -94,7 +95,7 @@ func (m *FeedPage) fields(c *codec) {
 
 // Gaps returns what the view lacks at Position. They can change with an empty page.
 func (m *FeedPage) Gaps() firn.ViewGaps {
-	return firn.ViewGaps{Failed: m.Failed, Partial: m.Partial, Keyless: m.Keyless, FirstKeyless: m.FirstKeyless}
+	return firn.ViewGaps{Failed: m.Failed, Partial: m.Partial, Keyless: m.Keyless, FirstKeyless: m.FirstKeyless, Outdated: m.Outdated}
 }
 
 // IsEmpty reports whether the page leaves the reader's rows as they are.

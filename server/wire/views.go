@@ -43,7 +43,7 @@ func (m *ViewList) fields(c *codec) {
 }
 
 func (c *codec) view(v *firn.View) {
-	later := c.beginWith(11, oneIf(v.Partial > 0 || v.Keyless > 0))
+	later := c.beginWith(11, oneIf(v.Partial > 0 || v.Keyless > 0 || v.Outdated))
 	c.string(&v.Name)
 	c.strings(&v.Follows, anyNumber)
 	list(c, &v.Columns, anyNumber, c.column)
@@ -62,21 +62,21 @@ func (c *codec) view(v *firn.View) {
 	})
 	c.string(&v.Trouble)
 	if later > 0 {
-		c.viewGaps(&v.Partial, &v.Keyless, &v.FirstKeyless)
+		c.viewGaps(&v.Partial, &v.Keyless, &v.FirstKeyless, &v.Outdated)
 		later--
 	}
 	c.end(later)
 }
 
-// viewGaps is what a view lacks beside failed rows. The event is empty in messages whose warnings
-// name it.
+// viewGaps is what a view lacks beside failed rows. Messages with warnings have only the counts.
 //
-//	gaps = [partial uint, keyless uint, first keyless str]
-func (c *codec) viewGaps(partial, keyless *uint64, firstKeyless *string) {
-	later := c.begin(3)
+//	gaps = [partial uint, keyless uint, first keyless str, outdated bool]
+func (c *codec) viewGaps(partial, keyless *uint64, firstKeyless *string, outdated *bool) {
+	later := c.begin(4)
 	c.uint(partial)
 	c.uint(keyless)
 	c.string(firstKeyless)
+	c.bool(outdated)
 	c.end(later)
 }
 

@@ -145,7 +145,7 @@ func (l *listed) describe(head firn.Position) firn.View {
 	if s := l.serving; s != nil {
 		view.Version, view.Position, view.Rows, view.Failed = s.version, s.position, uint64(s.rows), uint64(s.failed)
 		gaps := s.gaps(s.progress)
-		view.Partial, view.Keyless, view.FirstKeyless = gaps.Partial, gaps.Keyless, gaps.FirstKeyless
+		view.Partial, view.Keyless, view.FirstKeyless, view.Outdated = gaps.Partial, gaps.Keyless, gaps.FirstKeyless, gaps.Outdated
 		view.Lag = uint64(max(head, s.position) - s.position)
 	}
 	if l.next != nil {

@@ -73,7 +73,7 @@ func (p *pager) fill(history string) error {
 	gaps := t.gaps(t.progress)
 	p.page = wire.FeedPage{
 		Position: t.position, Version: t.version, Total: uint64(t.rows),
-		Failed: gaps.Failed, Partial: gaps.Partial, Keyless: gaps.Keyless, FirstKeyless: gaps.FirstKeyless,
+		Failed: gaps.Failed, Partial: gaps.Partial, Keyless: gaps.Keyless, FirstKeyless: gaps.FirstKeyless, Outdated: gaps.Outdated,
 	}
 	p.page.Columns = []firn.Column{{Name: "_key", Type: firn.TextColumn}}
 	for _, c := range t.columns {

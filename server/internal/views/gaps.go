@@ -11,7 +11,7 @@ func (d *Definition) gaps(p progress) firn.ViewGaps {
 	if d.AcceptsPartial {
 		p.partial = 0
 	}
-	return firn.ViewGaps{Failed: uint64(p.failed), Partial: uint64(p.partial), Keyless: uint64(p.keyless), FirstKeyless: p.firstKeyless}
+	return firn.ViewGaps{Failed: uint64(p.failed), Partial: uint64(p.partial), Keyless: uint64(p.keyless), FirstKeyless: p.firstKeyless, Outdated: p.outdated}
 }
 
 // The tables from which the gaps of the past are counted.
@@ -73,9 +73,6 @@ func (r *run) viewsUsed(reader *reader) (all []firn.ViewUsed, _ error) {
 			return nil, firn.Errorf(firn.ErrProgram, "the view %s has failed rows (%d), and the query is strict; firn view failures %s names the events", t.Name, gaps.Failed, t.Name)
 		}
 		r.warnings = append(r.warnings, gaps.Warnings(t.Name)...)
-		if t.outdated {
-			r.warnings = append(r.warnings, outdatedWarning(t.Name))
-		}
 		all = append(all, firn.ViewUsed{Name: t.Name, Version: t.version, Failed: gaps.Failed, Partial: gaps.Partial, Keyless: gaps.Keyless})
 	}
 	return all, nil

@@ -4,8 +4,6 @@ import (
 	"fmt"
 
 	"github.com/ncruces/go-sqlite3"
-
-	"github.com/firndb/firn"
 )
 
 // Building all views again can take hours, and a rolling upgrade would leave no node that answers.
@@ -55,11 +53,4 @@ func (p *plan) onTablesOf(id string) *plan {
 	continued := *p
 	continued.id = id
 	return &continued
-}
-
-func outdatedWarning(view string) firn.SQLWarning {
-	return firn.SQLWarning{
-		Kind:    firn.WarnOutdatedView,
-		Message: fmt.Sprintf("the view %s has the rows and counts of the previous release until this node has built it again; firn view list shows the progress", view),
-	}
 }

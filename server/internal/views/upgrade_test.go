@@ -8,6 +8,8 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/testenv"
 )
 
 // toPreviousFormat turns a file with one build into what the previous release would have written.
@@ -56,4 +58,30 @@ func TestViewsAnswerDuringAnUpgrade(t *testing.T) {
 	n.free.Store(1 << 40)
 	n.awaitBuilds()
 	want("[[2]]", firn.WarnPartialRows, firn.WarnKeylessEvents)
+}
+
+func TestTheFeedAndTheListSayThatAViewIsOutdated(t *testing.T) {
+	t.Parallel()
+	n := startAt(t, command.Version4)
+	n.append("loan-1", "Lent {}")
+	n.define("view: loans" + booksOut)
+	n.close()
+	n.knows = 0
+	n.free.Store(2 << 20)
+	n.open()
+	testenv.Await(t, "the next build", func() bool { return n.view("loans").Building != nil })
+
+	want := func(door string, got []firn.SQLWarning) {
+		if len(got) != 1 || got[0].Kind != firn.WarnOutdatedView {
+			t.Errorf("%s warns of %v", door, got)
+		}
+	}
+	db := n.dial()
+	want("a query", n.ask(firn.SQLQuery{SQL: "SELECT out FROM loans"}).Warnings)
+	want("the list", must(db.Views(t.Context(), firn.Consistency{}))[0].Gaps().Warnings("loans"))
+	for page, err := range db.FollowView(t.Context(), "loans", "") {
+		check(err)
+		want("the feed", page.Gaps().Warnings("loans"))
+		break
+	}
 }

@@ -191,12 +191,15 @@ func (w *writer) reconcile(s engine.Sight) error {
 	for _, b := range slices.Clone(w.builds) {
 		l := (&catalog{views: w.wanted}).find(b.Name)
 		wanted := l != nil && l.wanted != nil && l.wanted.id == b.id
-		if wanted && !b.outdated {
+		switch {
+		case wanted && !b.outdated:
 			b.plan = l.wanted
-		} else if l == nil || !b.serving || wanted { // an outdated build cannot stay beside one with its id
+		case l == nil || !b.serving || wanted: // an outdated build cannot stay beside one with its id
 			if err := w.drop(b); err != nil {
 				return err
 			}
+		case !b.checksJoins && w.numbers == firn.DecimalNumbers: // the cluster version has changed
+			b.outdated = true
 		}
 	}
 	for _, l := range w.wanted {

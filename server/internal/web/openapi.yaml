@@ -2374,6 +2374,7 @@ components:
         partial: {type: integer, description: Rows that lack the beginning of a stream}
         keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
         first_keyless: {type: string, description: "Names the first of these, for people"}
+        outdated: {type: boolean, description: "An earlier release made the rows, and the node is building them again"}
     Column:
       type: object
       required: [name, type]
@@ -2406,6 +2407,7 @@ components:
         partial: {type: integer, description: Rows that lack the beginning of a stream}
         keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
         first_keyless: {type: string, description: "Names the first of these, for people"}
+        outdated: {type: boolean, description: "An earlier release made the rows, and the node is building them again"}
     ViewFailurePage:
       type: object
       required: [failures]
