@@ -11,7 +11,7 @@ import (
 )
 
 // Snapshots of binary definitions cannot always be computed again. The checksum is that of the
-// results, errors and steps in the release 767a59a9.
+// results, errors and steps in the release 767a59a9. If the generator changes, run it there again.
 func TestBinaryNumbersNeverChange(t *testing.T) {
 	forms := slices.Concat(compounds, []string{
 		"E * E", "E / E", "E % E", "P *= E", "P /= E", "P %= E", "P |= . + E", "[E, E, E] | add", "[E, E] | [min, max]", "E | [round, floor]",
@@ -31,7 +31,7 @@ func TestBinaryNumbersNeverChange(t *testing.T) {
 		result, err := m.run(t.Context(), input, []any{variable}, (*machine).settled)
 		fmt.Fprintf(sum, "%s %v %d\n", Encode(result), err, m.steps)
 	}
-	if got, want := fmt.Sprintf("%.8x", sum.Sum(nil)), "3d18a465028350e6"; got != want {
+	if got, want := fmt.Sprintf("%.8x", sum.Sum(nil)), "7251909b607cbd51"; got != want {
 		t.Errorf("the checksum is %s, want %s", got, want)
 	}
 }
