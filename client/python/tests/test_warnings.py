@@ -45,6 +45,18 @@ def test_failed_rows_of_an_older_node_warn() -> None:
         db.sql("SELECT 1 FROM v")
 
 
+def test_growing_counts_do_not_fill_the_memory() -> None:
+    view = {"version": 1, "failed": 0}
+    answer = {"columns": [], "types": [], "rows": [], "position": 1, "views": {"v": view}}
+    db = mocked(lambda _: httpx.Response(200, json=answer), timeout=30)
+    with warnings.catch_warnings(record=True):
+        warnings.simplefilter("default")
+        for _ in range(1100):
+            view["failed"] += 1
+            db.sql("SELECT 1 FROM v")
+    assert len(globals()["__warningregistry__"]) < 1000
+
+
 def test_a_partial_state_warns_unless_the_decider_expects_it(db: Firn) -> None:
     db.append(NewEvent("stock-1", "Sold"), NewEvent("stock-1", "Sold"))
     db.truncate("stock-1", before=Revision(1))

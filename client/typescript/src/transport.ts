@@ -24,7 +24,7 @@ export interface FirnOptions {
   timeout?: number;
   /** Is told of each failed attempt that will be repeated. */
   onRetry?: (error: FirnError, address: string) => void;
-  /** Is told of results that may be incomplete or wrong. Default: the console, once for each text. */
+  /** Is told of results that may be incomplete or wrong. Default: the console, once for each cause. */
   onWarning?: (warning: FirnWarning) => void;
 }
 

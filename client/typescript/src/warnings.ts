@@ -11,9 +11,10 @@ const rememberedMax = 1000;
 export function warnOnConsole(): (warning: FirnWarning) => void {
   const printed = new Set<string>();
   return ({ message }) => {
-    if (printed.has(message)) return;
+    const cause = message.replace(/\b\d+\b/g, ""); // a count can grow with every event
+    if (printed.has(cause)) return;
     if (printed.size === rememberedMax) printed.clear();
-    printed.add(message);
+    printed.add(cause);
     console.warn("firn: %s", message);
   };
 }

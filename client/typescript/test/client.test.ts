@@ -187,6 +187,7 @@ test("failed rows of an older node reach the console once", async (t) => {
   const warn = t.mock.method(console, "warn", () => {});
   const client = new Firn(address);
   await client.sql("SELECT 1 FROM v");
+  views.v.failed++;
   await client.sql("SELECT 1 FROM v");
   assert.equal(warn.mock.callCount(), 1);
   assert.match(String(warn.mock.calls[0]?.arguments), /the view v leaves out 2 failed rows/);

@@ -3,6 +3,8 @@
 import inspect
 import warnings
 
+_REMEMBERED_MAX = 1000
+
 
 class FirnWarning(UserWarning):
     """A result may be incomplete, or not what was meant. `kind` is a name such as "failed_rows"."""
@@ -17,4 +19,8 @@ def warn(warning: FirnWarning) -> None:
     frame, level = inspect.currentframe(), 1
     while frame is not None and frame.f_globals.get("__name__", "").startswith("firn."):
         frame, level = frame.f_back, level + 1
+    # Python remembers each text that it has shown, and a count in it can grow with every event.
+    shown = frame.f_globals.get("__warningregistry__", {}) if frame else {}
+    if len(shown) > _REMEMBERED_MAX:
+        shown.clear()
     warnings.warn(warning, stacklevel=level)
