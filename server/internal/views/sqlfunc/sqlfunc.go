@@ -50,7 +50,7 @@ var (
 	internalFunctions = []string{
 		Add, Sub, Mul, Div, Mod, Avg, Like, LikeCall, DivUntyped, Printed, DecimalText, ExactDatetime,
 		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTime, TryTime, LikeDatetime, LikeDate,
-		Compare, Differ, CheckOrder,
+		Compare, Differ, CheckOrder, BooleanText, Between,
 	}
 
 	allowedFunctions = slices.Concat(Names(), internalFunctions)
@@ -111,6 +111,8 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(LikeDate, 1, shortenTime("T00:00:00.000000")),
 		create(Compare, 2, compareUntyped(true)),
 		create(Differ, 2, compareUntyped(false)),
+		create(Between, 3, between),
+		create(BooleanText, 1, booleanText),
 		create(CheckOrder, 2, checkOrder),
 
 		create("now", 0, now),

@@ -19,6 +19,12 @@ const (
 	// Differ(a, b) is Compare without its warnings, which are about order.
 	Differ = "_firn_differ"
 
+	// Between(x, low, high) is BETWEEN in the order of Compare.
+	Between = "_firn_between"
+
+	// BooleanText(x) turns 1 and 0, which ->> gives for booleans, into 'true' and 'false'.
+	BooleanText = "_firn_boolean_text"
+
 	// CheckOrder(x, place) is x. It warns if the values at one place of the statement sort wrongly.
 	CheckOrder = "_firn_check_order"
 )
@@ -33,14 +39,39 @@ var (
 
 func compareUntyped(warns bool) scalar {
 	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-		switch a, b := args[0].Type(), args[1].Type(); {
-		case a == sqlite3.NULL || b == sqlite3.NULL:
-		case a == b && (a == sqlite3.TEXT || a == sqlite3.BLOB):
-			ctx.ResultInt(s.compareTexts(args[0].Text(), args[1].Text(), warns))
-		default:
-			ctx.ResultInt(s.compareAsNumbers(args[0], args[1], warns))
+		if order, known := s.compareValues(args[0], args[1], warns); known {
+			ctx.ResultInt(order)
 		}
 	}
+}
+
+func between(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	low, hasLow := s.compareValues(args[0], args[1], true)
+	high, hasHigh := s.compareValues(args[0], args[2], true)
+	if low < 0 || high > 0 {
+		ctx.ResultBool(false)
+	} else if hasLow && hasHigh {
+		ctx.ResultBool(true)
+	}
+}
+
+func booleanText(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	if v := args[0]; v.Type() == sqlite3.INTEGER && (v.Int64() == 0 || v.Int64() == 1) {
+		ctx.ResultText(strconv.FormatBool(v.Bool()))
+		return
+	}
+	ctx.ResultValue(args[0])
+}
+
+// compareValues returns 0 and false if a value is NULL.
+func (s *Statement) compareValues(x, y sqlite3.Value, warns bool) (order int, known bool) {
+	switch a, b := x.Type(), y.Type(); {
+	case a == sqlite3.NULL || b == sqlite3.NULL:
+		return 0, false
+	case a == b && (a == sqlite3.TEXT || a == sqlite3.BLOB):
+		return s.compareTexts(x.Text(), y.Text(), warns), true
+	}
+	return s.compareAsNumbers(x, y, warns), true
 }
 
 // compareTexts does not convert two numbers: they may be codes or versions.

@@ -40,6 +40,33 @@ func (r *rewriter) comparison(e *ast.BinaryExpr, p purpose, s *scope) {
 	r.compareRows(p, left, right)
 }
 
+// between turns "x NOT BETWEEN a AND b" into "(NOT function(x , a , b))" if only the values tell how
+// they compare.
+func (r *rewriter) between(e *ast.BetweenExpr, s *scope) {
+	rows := []row{r.row(e.X, s), r.row(e.Lo, s), r.row(e.Hi, s)}
+	if !boundsNeedValues(rows) {
+		r.compareRows(forOrder, rows...)
+		return
+	}
+	r.replace(ast.Span{Start: e.X.End(), Stop: e.Lo.Pos()}, ",")
+	r.replace(ast.Span{Start: e.Lo.End(), Stop: e.Hi.Pos()}, ",")
+	r.wrap(e, call(sqlfunc.Between))
+	if e.Not {
+		r.wrap(e, wrapper{"(NOT ", ")"})
+	}
+}
+
+func boundsNeedValues(rows []row) bool {
+	if slices.ContainsFunc(rows, func(side row) bool { return len(side.operands) != 1 || side.operands[0].collated }) {
+		return false
+	}
+	x := rows[0].operands[0].value
+	return slices.ContainsFunc(rows[1:], func(bound row) bool {
+		y := bound.operands[0].value
+		return onlyValuesTell(forOrder, x, y) || onlyValuesTell(forOrder, y, x)
+	})
+}
+
 // onlyValuesTell reports whether two values may be numbers in one row, and text in the next. It
 // leaves out the equality of columns, for which a join needs an index.
 func onlyValuesTell(p purpose, a, b value) bool {
@@ -49,7 +76,7 @@ func onlyValuesTell(p purpose, a, b value) bool {
 	case b.kind == dynamicKind:
 		return p == forOrder || !a.column && !b.column
 	case b.kind == textKind && b.constant:
-		return b.is(isNumeral | isTruth)
+		return b.spellsScalar()
 	}
 	return b.kind == textKind && b.layout == noLayout && p == forOrder && !b.column
 }
@@ -74,9 +101,6 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 			}
 		}
 	}
-	if first.kind == dynamicKind && slices.ContainsFunc(others, func(o *operand) bool { return spellsNumber(p, o.value) }) {
-		first.convert(call(sqlfunc.TryBoolean), booleanKind)
-	}
 	for _, o := range others {
 		switch {
 		case o.isNumber():
@@ -90,12 +114,6 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 			r.warn(firn.WarnType, "%s and %s are JSON, and are compared by their text; use ->> to get their values", r.show(first.node), r.show(o.node))
 		}
 	}
-}
-
-// spellsNumber reports whether constant text must be converted to match a number of JSON. For the
-// equality of digits the number becomes text instead, so that '007' and '7' stay different codes.
-func spellsNumber(p purpose, v value) bool {
-	return v.constant && v.is(isNumeral|isTruth) && (p == forOrder || !v.is(isDigits))
 }
 
 // withNumber converts what is compared with a number or a boolean.
@@ -165,6 +183,10 @@ func (r *rewriter) withText(p purpose, o, text *operand) {
 		}
 	case o.kind == jsonKind && text.constant && !text.is(isJSON|isNumeral|isTruth|isEmpty):
 		r.warn(firn.WarnType, "%s is JSON, whose strings have quotes, and is compared with the text %s; use ->> to get text, as in x ->> '$'", r.show(o.node), r.show(text.node))
+	case p == forOrder && o.kind == dynamicKind && text.spellsScalar(): // in a row value, which may page by codes
+		check := r.checkOrder(o.node)
+		o.convert(check, dynamicKind)
+		text.convert(check, textKind)
 	case p == forOrder:
 		if !o.collated && !text.collated {
 			r.noteOrder(o.value, text.layout)
@@ -172,8 +194,10 @@ func (r *rewriter) withText(p purpose, o, text *operand) {
 		}
 	case o.kind != dynamicKind:
 	case text.constant:
-		if text.is(isDigits) {
+		if text.is(isNumeral) {
 			o.convert(toText, textKind)
+		} else if text.spellsScalar() {
+			o.convert(call(sqlfunc.BooleanText), textKind)
 		}
 	case o.item || !text.affinity && !o.column:
 		o.convert(toText, textKind)

@@ -23,7 +23,8 @@ const (
 	isEmpty        content = 1 << iota // '' or 0
 	isNumeral                          // '-9.50'
 	isDigits                           // '007'
-	isTruth                            // 'true'
+	isTruth                            // 'true' or 'yes'
+	isJSONBoolean                      // 'true' or 'false'
 	isTimePrefix                       // '2026-03', or the number 2026
 	isOtherDate                        // '03/01/2026': has digits, and does not begin with a year and a month
 	isJSON                             // begins as a string, an array or an object
@@ -33,6 +34,9 @@ const (
 )
 
 func (v value) is(c content) bool { return v.content&c != 0 }
+
+// spellsScalar reports whether constant text is how JSON writes a number or a boolean.
+func (v value) spellsScalar() bool { return v.constant && v.is(isNumeral|isJSONBoolean) }
 
 func (c content) when(condition bool) content {
 	if condition {
@@ -52,6 +56,7 @@ func textConstant(text string) value {
 	v.content = isNumeral.when(sqlfunc.IsNumber(text)) |
 		isDigits.when(strings.Trim(text, digits) == "") |
 		isTruth.when(truth) |
+		isJSONBoolean.when(text == "true" || text == "false") |
 		isPlainPattern.when(sqlfunc.IsPlainPattern(text)) |
 		isSubsec.when(strings.EqualFold(text, "subsec") || strings.EqualFold(text, "subsecond")) |
 		isTimePrefix.when(sqlfunc.IsTimePrefix(text)) |

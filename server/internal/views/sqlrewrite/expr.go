@@ -55,7 +55,7 @@ func (r *rewriter) expr(e ast.Expr, s *scope) value {
 	case *ast.IsExpr:
 		r.compareRows(forEquality, r.row(e.X, s), r.row(e.Y, s))
 	case *ast.BetweenExpr:
-		r.compareRows(forOrder, r.row(e.X, s), r.row(e.Lo, s), r.row(e.Hi, s))
+		r.between(e, s)
 	case *ast.InExpr:
 		r.in(e, s)
 	default:

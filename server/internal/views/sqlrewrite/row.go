@@ -7,6 +7,7 @@ import (
 	"github.com/sqlc-dev/meyer/ast"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // operand is a value that may have to be converted.
@@ -151,7 +152,26 @@ func (r *rewriter) inList(left row, list []ast.Expr, s *scope) {
 			r.warn(firn.WarnType, "the argument of IN, %s, is one text and not a list; %s", r.show(only.node), listAdvice)
 		}
 	}
+	if len(left.operands) == 1 && left.operands[0].kind == dynamicKind {
+		for i, side := range rows[1:] {
+			if len(side.operands) == 1 {
+				r.addScalar(list[i], &side.operands[0])
+			}
+		}
+	}
 	r.compareRows(forEquality, rows...)
+}
+
+// addScalar turns the item '1.10' of a list into '1.10', 1.10. Converting the value of JSON instead
+// would make the versions "1.10" and "1.1" equal.
+func (r *rewriter) addScalar(item ast.Expr, o *operand) {
+	if !o.spellsScalar() {
+		return
+	}
+	if text, ok := r.repeated(item); ok {
+		r.wrap(item, wrapper{after: ", " + sqlfunc.TryBoolean + "(" + text + ")"})
+		o.value = value{kind: nullKind} // which needs no conversion
+	}
 }
 
 const listAdvice = "for its items, write IN (SELECT value FROM json_each(?))"

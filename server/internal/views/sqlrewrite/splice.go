@@ -2,6 +2,7 @@ package sqlrewrite
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -75,3 +76,22 @@ func splice(sql string, edits []edit) string {
 }
 
 func quoted(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
+
+// repeated returns the text with which a literal, a parameter or a column can be named again, later
+// in the statement.
+func (r *rewriter) repeated(e ast.Expr) (text string, ok bool) {
+	e = unparenthesized(e)
+	r.spend(e.End() - e.Pos())
+	switch e := e.(type) {
+	case *ast.BindParam:
+		if e.Kind == ast.ParamAnon {
+			return fmt.Sprint("?", e.Number), true
+		}
+	case *ast.Literal:
+	default:
+		if r.resolved[e] == nil {
+			return "", false
+		}
+	}
+	return r.query.SQL[e.Pos():e.End()], true
+}

@@ -37,14 +37,11 @@ func (r *rewriter) asJSON(o operand) {
 // printf has the numbers rounded as decimals. That repeats the format, which is only safe for a
 // literal, a parameter or a column.
 func (r *rewriter) printf(format operand, values []operand) {
-	text := r.query.SQL[format.node.Pos():format.node.End()]
-	l, isLiteral := format.node.(*ast.Literal)
-	switch p := format.parameter; {
-	case p != nil && p.Kind == ast.ParamAnon:
-		text = fmt.Sprint("?", p.Number)
-	case p == nil && !isLiteral && r.resolved[format.node] == nil:
+	text, ok := r.repeated(format.node.(ast.Expr))
+	if !ok {
 		return
 	}
+	l, isLiteral := format.node.(*ast.Literal)
 	for i, v := range values {
 		r.spend(len(text))
 		if isLiteral && !sqlfunc.PrintsNumber(l.Value, i+1) {
