@@ -3,6 +3,7 @@ package views
 import (
 	"encoding/json"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -49,6 +50,9 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 		return result, err
 	}
 	for i, c := range columns {
+		if slices.Contains(r.rewritten.InSeconds, i) {
+			cutToSeconds(result.Rows, i)
+		}
 		if c.typ == "" && isJSON[i] {
 			c.typ = firn.JSONColumn
 		}
@@ -58,6 +62,15 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 		}
 	}
 	return result, nil
+}
+
+// cutToSeconds removes the fractions that datetime has kept for a comparison.
+func cutToSeconds(rows [][]any, i int) {
+	for _, row := range rows {
+		if text, _ := row[i].(string); len(text) == len(time.DateTime+".000000") && sqlfunc.IsTimePrefix(text) {
+			row[i] = text[:len(time.DateTime)]
+		}
+	}
 }
 
 // jsonBytes returns about how long a value is in JSON, and at least what it takes in memory.

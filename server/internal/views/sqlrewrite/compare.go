@@ -88,8 +88,9 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 		r.checkTime(p, first, o)
 		r.checkTime(p, o, first)
 	}
+	keepsFractions := r.moves.compare(p, operands)
 	if anyDiffersInLayout(operands) {
-		r.compareTimes(operands)
+		r.compareTimes(operands, keepsFractions)
 		return
 	}
 	// A number may convert the first operand, which the text in a list must then follow.

@@ -18,6 +18,7 @@ func (v value) needsInstant() bool { return v.layout == anyLayout && !v.collated
 
 // grouped prepares an expression whose values are told apart.
 func (r *rewriter) grouped(e ast.Expr, v value) {
+	r.moves.inSeconds |= v.moved
 	if v.needsInstant() && !hasCollation(e) {
 		r.wrap(e, byInstant)
 	}
@@ -149,6 +150,7 @@ func (r *rewriter) onlyColumnSpelled(e ast.Expr, columns []field) int {
 
 // distinctColumn prepares a result column by whose collation the values v are compared.
 func (r *rewriter) distinctColumn(c *field, v value) {
+	r.moves.inSeconds |= v.moved
 	switch {
 	case c.instant || !v.needsInstant():
 	case c.expr != nil:

@@ -46,6 +46,7 @@ type TableColumn struct{ Table, Column string }
 type Result struct {
 	SQL           string
 	Types         []firn.ColumnType // of the answer's columns; "": not evident. nil for EXPLAIN
+	InSeconds     []int             // the answer's columns in which results of datetime must be cut to seconds
 	TextArgs      map[int]bool      // by number, the parameters whose argument must be bound as its text
 	Warnings      []firn.SQLWarning
 	OrderedAsText []TextOrder
@@ -88,10 +89,14 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 			result.OrderedAsText, seen[c] = append(result.OrderedAsText, c), true
 		}
 	}
+	withFraction := r.keepFractions()
 	r.keepNames()
 	result.SQL = splice(q.SQL, r.edits)
 	if !explains {
-		for _, c := range answer.columns {
+		for i, c := range answer.columns {
+			if c.moved&withFraction != 0 {
+				result.InSeconds = append(result.InSeconds, i)
+			}
 			result.Types = append(result.Types, c.staticType())
 		}
 	}
@@ -107,8 +112,9 @@ type rewriter struct {
 	resolved   map[ast.Node]*field // what each name of a column stands for
 	arguments  map[int]value       // by the number of their parameter
 	sortPlaces map[ast.Node]int    // their numbers, from 1
-	tokens     []token.Token       // nil until they are needed
-	steps      int                 // that are left
+	moves      moves
+	tokens     []token.Token // nil until they are needed
+	steps      int           // that are left
 	depth      int
 }
 

@@ -12,6 +12,7 @@ import (
 // asText prepares an expression that becomes text. A decimal keeps its places.
 func (r *rewriter) asText(e ast.Node, v value) {
 	r.wantText(v)
+	r.moves.inSeconds |= v.moved
 	if v.kind == decimalKind {
 		r.wrap(e, decimalText(v.places))
 	}

@@ -110,20 +110,20 @@ func anyDiffersInLayout(operands []*operand) bool {
 
 // compareTimes brings operands into the stored layout. A column of times has that, so it keeps its
 // index. COLLATE would parse a constant again for each row, and spread to the expression around.
-func (r *rewriter) compareTimes(operands []*operand) {
-	if convertConstants(operands) {
+func (r *rewriter) compareTimes(operands []*operand, keepsFractions bool) {
+	if !keepsFractions && convertConstants(operands) {
 		return
 	}
 	surelyTimes := slices.ContainsFunc(operands, func(o *operand) bool { return o.kind == timeKind && !o.loose })
-	hasFractions := slices.ContainsFunc(operands, func(o *operand) bool { return o.layout == storedLayout && !o.constant })
 	for _, o := range operands {
 		if o.kind == jsonKind {
 			o.convert(fromJSON, dynamicKind)
 		}
-		switch moved := movedTime(o.node); {
+		switch moved := r.moves.bit(o.node); {
 		case o.layout == storedLayout || o.kind == nullKind || o.isNumber():
-		case moved != nil && hasFractions:
-			r.replace(spanOf(moved.Name), sqlfunc.ExactDatetime)
+		case moved != 0 && keepsFractions:
+			r.moves.stored |= moved
+			r.replace(spanOf(o.node.(*ast.FuncCall).Name), sqlfunc.ExactDatetime)
 		case surelyTimes && !o.constant && !o.loose:
 			o.convert(call(sqlfunc.ToTime), timeKind)
 		default:
@@ -155,15 +155,6 @@ func convertConstants(operands []*operand) bool {
 		}
 	}
 	return true
-}
-
-// movedTime returns a call such as datetime(sent, '+1 hour'), or nil. That it cuts to seconds is not
-// meant, as it may be in datetime(sent).
-func movedTime(n ast.Node) *ast.FuncCall {
-	if f, ok := n.(*ast.FuncCall); ok && fold(f.Name.Name) == "datetime" && len(f.Args) > 1 {
-		return f
-	}
-	return nil
 }
 
 const timeAdvice = "write a time like '2026-03-01' or '2026-03-01T14:30:00Z', or now()"

@@ -57,7 +57,8 @@ type value struct {
 	kind   kind
 	layout layout // also of constant text that reads as a time
 	clock  clock
-	places int // that a decimal shows at least
+	moved  moveSet // the calls of datetime that it may come from
+	places int     // that a decimal shows at least
 
 	loose        bool // some rows may have another kind, as in coalesce(due, 'never')
 	float        bool // SQLite never holds it as an integer
@@ -106,7 +107,7 @@ func either(a, b value) value {
 		return b.selected()
 	}
 	v := value{
-		kind: b.kind, clock: max(a.clock, b.clock), places: max(a.places, b.places), content: a.content & b.content,
+		kind: b.kind, clock: max(a.clock, b.clock), places: max(a.places, b.places), content: a.content & b.content, moved: a.moved | b.moved,
 		loose: a.loose || b.loose, float: a.float && b.float, fromArgument: dependsOnArgument(a, b),
 		affinity: a.affinity && b.affinity, collated: a.collated || b.collated, instant: a.instant && b.instant,
 	}
