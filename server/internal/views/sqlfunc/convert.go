@@ -1,8 +1,10 @@
 package sqlfunc
 
 import (
+	"math"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -26,6 +28,12 @@ const (
 	LikeDatetime = "_firn_like_datetime"
 	LikeDate     = "_firn_like_date"
 )
+
+// LikeTime writes a time of day such as '9:30' as the function time does.
+const LikeTime = "_firn_like_time"
+
+// SubDays subtracts Julian days. Each is a whole millisecond, which a real misses by microseconds.
+const SubDays = "_firn_sub_days"
 
 // DivUntyped is [Div] for operands that may be amounts, although they are whole in this row.
 const DivUntyped = "_firn_div_untyped"
@@ -160,4 +168,21 @@ func divideUntyped(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		s.warn(lostRemainder, a, b)
 	}
 	divide(s, ctx, args)
+}
+
+func likeTime(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	for _, layout := range []string{"15:04", time.TimeOnly} {
+		if t, err := time.Parse(layout, args[0].Text()); err == nil {
+			ctx.ResultText(t.Format(time.TimeOnly + ".999999"))
+			return
+		}
+	}
+	ctx.ResultValue(args[0])
+}
+
+func subtractDays(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	const millisPerDay = day / millisecond
+	if a, b, ok := s.operands(args); ok {
+		ctx.ResultFloat(math.Round((a.float-b.float)*millisPerDay) / millisPerDay)
+	}
 }

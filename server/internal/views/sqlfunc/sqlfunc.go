@@ -50,7 +50,7 @@ var (
 	internalFunctions = []string{
 		Add, Sub, Mul, Div, Mod, Avg, Like, LikeCall, DivUntyped, Printed, DecimalText, ExactDatetime,
 		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTime, TryTime, LikeDatetime, LikeDate,
-		Compare, Differ, CheckOrder, BooleanText, Between,
+		Compare, Differ, CheckOrder, SubDays, LikeTime, BooleanText, Between,
 	}
 
 	allowedFunctions = slices.Concat(Names(), internalFunctions)
@@ -113,6 +113,8 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(Differ, 2, compareUntyped(false)),
 		create(Between, 3, between),
 		create(BooleanText, 1, booleanText),
+		create(LikeTime, 1, likeTime),
+		create(SubDays, 2, subtractDays),
 		create(CheckOrder, 2, checkOrder),
 
 		create("now", 0, now),

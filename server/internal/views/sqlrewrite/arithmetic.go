@@ -27,6 +27,8 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	switch {
 	case x.isInteger() && y.isInteger() && needsNoWarning(e.Op, x, y):
 		return result
+	case e.Op == ast.OpSub && x.is(isJulianDay) && y.is(isJulianDay):
+		function = sqlfunc.SubDays
 	case e.Op != ast.OpDiv || result.float:
 	case result.kind == numberKind:
 		function = sqlfunc.DivUntyped

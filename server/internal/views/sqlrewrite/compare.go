@@ -93,6 +93,7 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 		r.compareTimes(operands, keepsFractions)
 		return
 	}
+	convertTimeParts(operands)
 	// A number may convert the first operand, which the text in a list must then follow.
 	// Parameters come last, since they can become text instead.
 	for _, parameters := range []bool{false, true} {

@@ -17,7 +17,7 @@ import (
 
 // content says as what a literal or an argument can be read. Nothing else about its value decides
 // how a statement is rewritten.
-type content uint16
+type content uint32
 
 const (
 	isEmpty        content = 1 << iota // '' or 0
@@ -31,6 +31,11 @@ const (
 	isPlainPattern                     // for which SQLite's LIKE is right
 	isList                             // '[1, 2]'
 	isSubsec                           // the modifier that adds a fraction to seconds
+
+	// Results of date functions.
+	isJulianDay
+	isTimeOfDay // '09:30:00'
+	isTimeField // the digits of one field, such as the hour
 )
 
 func (v value) is(c content) bool { return v.content&c != 0 }

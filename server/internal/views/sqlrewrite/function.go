@@ -12,10 +12,10 @@ var resultKinds = func() map[string]kind {
 	all := map[string]kind{}
 	for k, names := range map[kind]string{
 		textKind: `char concat concat_ws format group_concat hex json_type lower ltrim printf quote replace rtrim
-			string_agg substr substring time timediff trim typeof upper`,
+			string_agg substr substring timediff trim typeof upper`,
 		integerKind: `count dense_rank instr json_array_length length ntile octet_length random rank row_number sign unicode`,
 		booleanKind: `glob json_valid like`,
-		fractionKind: `acos acosh asin asinh atan atan2 atanh cos cosh cume_dist degrees exp julianday ln log log10 log2
+		fractionKind: `acos acosh asin asinh atan atan2 atanh cos cosh cume_dist degrees exp ln log log10 log2
 			percent_rank pi pow power radians sin sinh sqrt tan tanh`,
 		jsonKind:    `-> json json_array json_group_array json_group_object json_insert json_object json_quote json_remove json_replace json_set`,
 		dynamicKind: `->> json_extract`,

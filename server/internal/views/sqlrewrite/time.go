@@ -32,6 +32,10 @@ func timeResult(name string, args []operand) (_ value, ok bool) {
 			return value{kind: fractionKind, float: true}, true
 		}
 		return value{kind: integerKind}, true
+	case "julianday":
+		return value{kind: fractionKind, float: true, content: isJulianDay}, true
+	case "time":
+		return value{kind: textKind, content: isTimeOfDay.when(!mayShowFraction(args))}, true
 	case "strftime":
 		return formatted(args), true
 	}
@@ -81,7 +85,8 @@ func formatted(args []operand) value {
 	}
 	sample := textConstant(sampleTime.Replace(literalText(args[0])))
 	if sample.layout == noLayout {
-		return value{kind: textKind, content: sample.content & isDigits}
+		isField := sample.is(isDigits) && len(literalText(args[0])) == len("%H")
+		return value{kind: textKind, content: sample.content&isDigits | isTimeField.when(isField)}
 	}
 	return value{kind: timeKind, layout: sample.layout, clock: clockOf(args[1:])}
 }
@@ -155,6 +160,22 @@ func convertConstants(operands []*operand) bool {
 		}
 	}
 	return true
+}
+
+// convertTimeParts prepares the comparison of an hour or a time of day, where '9' is before '10'.
+func convertTimeParts(operands []*operand) {
+	var some content
+	allDigits := true
+	for _, o := range operands {
+		some, allDigits = some|o.content, allDigits && o.is(isDigits)
+	}
+	for _, o := range operands {
+		if some&isTimeField != 0 && allDigits {
+			o.convert(wrapper{"CAST(", " AS INTEGER)"}, integerKind)
+		} else if some&isTimeOfDay != 0 && o.constant && o.kind == textKind {
+			o.convert(call(sqlfunc.LikeTime), textKind)
+		}
+	}
 }
 
 const timeAdvice = "write a time like '2026-03-01' or '2026-03-01T14:30:00Z', or now()"
