@@ -87,7 +87,7 @@ func (c *rewriteCache) of(r *run) (*sqlrewrite.Result, error) {
 		return entry.Result, nil
 	}
 	result, err := sqlrewrite.Rewrite(r.SQLQuery, r.describeTable)
-	if err != nil || len(result.Warnings) > 0 { // these may quote the caller's arguments
+	if err != nil || !result.Reusable {
 		return result, err
 	}
 	if c.entries == nil || c.bytes > rewriteCacheBytes {

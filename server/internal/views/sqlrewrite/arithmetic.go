@@ -30,7 +30,7 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	case e.Op == ast.OpSub && x.is(isJulianDay) && y.is(isJulianDay):
 		function = sqlfunc.SubDays
 	case e.Op != ast.OpDiv || result.float:
-	case result.kind == numberKind:
+	case result.kind == numberKind && !r.truncated[e]:
 		function = sqlfunc.DivUntyped
 	case result.kind > numberKind: // coalesce(total, 1) is a decimal, also where it is 1
 		if x.kind > numberKind {

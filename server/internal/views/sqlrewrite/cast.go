@@ -15,6 +15,9 @@ import (
 // cast gives Firn's and PostgreSQL's names of types their meaning. SQLite takes each name that it
 // does not know for a number, so that CAST(due AS date) is 2026.
 func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
+	if e.Type != nil && strings.Contains(fold(e.Type.Name), "int") {
+		r.truncated[unparenthesized(e.X)] = true
+	}
 	x := operand{value: r.expr(e.X, s), node: e.X}
 	if e.Type == nil {
 		return value{}

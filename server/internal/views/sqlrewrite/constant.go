@@ -36,6 +36,8 @@ const (
 	isJulianDay
 	isTimeOfDay // '09:30:00'
 	isTimeField // the digits of one field, such as the hour
+
+	isAlwaysTrue // a condition, with these arguments
 )
 
 func (v value) is(c content) bool { return v.content&c != 0 }

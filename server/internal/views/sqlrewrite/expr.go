@@ -105,9 +105,7 @@ func (r *rewriter) binary(e *ast.BinaryExpr, s *scope) value {
 	case ast.OpAnd:
 		return r.and(e, s)
 	case ast.OpOr:
-		r.condition(e.X, s)
-		r.condition(e.Y, s)
-		return truthValue
+		return r.or(e, s)
 	case ast.OpEq, ast.OpNe:
 		r.comparison(e, forEquality, s)
 		return truthValue
@@ -146,6 +144,32 @@ func (r *rewriter) and(e *ast.BinaryExpr, s *scope) value {
 		r.wantTruth(o.node, o.value)
 	}
 	return truthValue
+}
+
+// or drops the warnings of a filter that is switched off, as in ?1 = 'all' OR n = ?1.
+func (r *rewriter) or(e *ast.BinaryExpr, s *scope) value {
+	before, result := len(r.warnings), truthValue
+	for _, o := range r.exprs([]ast.Expr{e.X, e.Y}, s) {
+		r.wantTruth(o.node, o.value)
+		if o.is(isAlwaysTrue) || r.matchesArgument(o.node) {
+			result.content = isAlwaysTrue
+		}
+	}
+	if result.is(isAlwaysTrue) && len(r.warnings) > before {
+		r.warnings, r.droppedWarnings = r.warnings[:before], true
+	}
+	return result
+}
+
+// matchesArgument reports whether a condition equates a parameter with the text that it has.
+func (r *rewriter) matchesArgument(condition ast.Node) bool {
+	matches := func(x, y ast.Expr) bool {
+		p, isParameter := x.(*ast.BindParam)
+		l, isLiteral := y.(*ast.Literal)
+		return isParameter && isLiteral && r.argument(p) == l.Value
+	}
+	e, ok := condition.(*ast.BinaryExpr)
+	return ok && e.Op == ast.OpEq && (matches(e.X, e.Y) || matches(e.Y, e.X))
 }
 
 func (r *rewriter) caseExpr(e *ast.CaseExpr, s *scope) value {

@@ -38,6 +38,11 @@ func isAggregate(f *ast.FuncCall) bool {
 }
 
 func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
+	for i := 1; i < len(f.Args); i++ { // as in datetime(millis / 1000, 'unixepoch')
+		if l, ok := unparenthesized(f.Args[i]).(*ast.Literal); ok && fold(l.Value) == "unixepoch" {
+			r.truncated[unparenthesized(f.Args[i-1])] = true
+		}
+	}
 	args := r.exprs(f.Args, s)
 	r.replaceBuiltin(f, args)
 	r.condition(f.Filter, s)

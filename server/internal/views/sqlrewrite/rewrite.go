@@ -41,8 +41,7 @@ type Column struct {
 // TableColumn names a column of a [Table].
 type TableColumn struct{ Table, Column string }
 
-// Result is a rewritten statement. Unless it has warnings, which may quote arguments, it is valid
-// for all arguments of the same [Shape].
+// Result is a rewritten statement.
 type Result struct {
 	SQL           string
 	Types         []firn.ColumnType // of the answer's columns; "": not evident. nil for EXPLAIN
@@ -50,6 +49,7 @@ type Result struct {
 	TextArgs      map[int]bool      // by number, the parameters whose argument must be bound as its text
 	Warnings      []firn.SQLWarning
 	OrderedAsText []TextOrder
+	Reusable      bool // for all arguments of the same [Shape]. Warnings depend on their values
 }
 
 // Refusal says why a statement cannot be right.
@@ -76,13 +76,13 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 	}
 	r := &rewriter{
 		query: q, tables: tables, steps: stepsBase + stepsPerByte*len(q.SQL),
-		resolved: map[ast.Node]*field{}, arguments: map[int]value{}, sortPlaces: map[ast.Node]int{},
+		resolved: map[ast.Node]*field{}, arguments: map[int]value{}, sortPlaces: map[ast.Node]int{}, truncated: map[ast.Expr]bool{},
 	}
 	answer := r.selectStmt(stmt, &scope{}, asTable, nil)
 	if r.refusal != nil {
 		return nil, r.refusal
 	}
-	result = &Result{TextArgs: r.textArguments(), Warnings: r.warnings}
+	result = &Result{TextArgs: r.textArguments(), Warnings: r.warnings, Reusable: len(r.warnings) == 0 && !r.droppedWarnings}
 	seen := map[TextOrder]bool{}
 	for _, c := range r.orderedAsText {
 		if !seen[c] {
@@ -116,6 +116,9 @@ type rewriter struct {
 	tokens     []token.Token // nil until they are needed
 	steps      int           // that are left
 	depth      int
+
+	droppedWarnings bool
+	truncated       map[ast.Expr]bool // the expressions whose fraction is not wanted
 }
 
 // A query cannot be halted while it is rewritten, so the work is bounded by the statement's length.
