@@ -25,7 +25,7 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	result.float = x.float || y.float
 	function := exactOperators[e.Op]
 	switch {
-	case x.isInteger() && y.isInteger() && needsNoWarning(e.Op, x, y):
+	case x.isInteger() && y.isInteger() && needsNoWarning(e.Op, y):
 		return result
 	case e.Op == ast.OpSub && x.is(isJulianDay) && y.is(isJulianDay):
 		function = sqlfunc.SubDays
@@ -44,13 +44,10 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	return result
 }
 
-// needsNoWarning reports whether an operation on integers is left to SQLite, which is faster but
-// silent about an overflow or a division by zero.
-func needsNoWarning(op ast.Operator, x, y value) bool {
-	if op == ast.OpDiv || op == ast.OpMod {
-		return y.constant && !y.is(isEmpty)
-	}
-	return op != ast.OpMul && y.constant && !x.constant // a step, as in position + 1
+// needsNoWarning reports whether an operation on integers can neither overflow nor divide by zero.
+// It is then left to SQLite, which is faster.
+func needsNoWarning(op ast.Operator, y value) bool {
+	return (op == ast.OpDiv || op == ast.OpMod) && y.constant && !y.is(isEmpty)
 }
 
 // timeInArithmetic reports an operation in which SQLite takes a time for its year. That is a known
