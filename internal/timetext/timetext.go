@@ -105,3 +105,16 @@ func ParseEpoch(text string) (time.Time, bool) {
 }
 
 func isDigits(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }
+
+// FieldBytesMax is the length of the longest time that [ParseField] reads.
+const FieldBytesMax = 128
+
+// ParseField is like [Parse] for a field of an event's data, which can hold any text. The result is
+// in microseconds, as events' times are.
+func ParseField(text string, format *Format) (t time.Time, isLocal, ok bool) {
+	if len(text) > FieldBytesMax {
+		return time.Time{}, false, false
+	}
+	t, isLocal, ok = Parse(strings.TrimSpace(text), format)
+	return t.Truncate(time.Microsecond), isLocal, ok
+}

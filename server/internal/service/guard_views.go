@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/suggest"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -168,7 +169,7 @@ func (c viewCalls) suggest(ctx context.Context, category string) ([]byte, error)
 	if err != nil {
 		return nil, err
 	}
-	return views.Suggest(ctx, category, func(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
+	return suggest.View(ctx, category, func(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
 		q.Consistency = firn.Consistency{Local: true}
 		return c.s.Read(ctx, q)
 	})

@@ -64,6 +64,12 @@ func newColumn(name, typ string) (column, error) {
 	return c, nil
 }
 
+// IsColumnName reports whether a view may have a column of this name.
+func IsColumnName(name string) bool {
+	_, err := newColumn(name, string(firn.TextColumn))
+	return err == nil
+}
+
 // declared returns the column's type in CREATE TABLE.
 func (c column) declared() string {
 	switch c.typ {

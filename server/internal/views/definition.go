@@ -21,7 +21,7 @@ import (
 // The limits of definitions.
 const (
 	ViewsMax   = 100
-	columnsMax = 200
+	ColumnsMax = 200
 	indexesMax = 16
 	followsMax = 100
 )
@@ -122,9 +122,14 @@ func (d *Definition) parseName(r *strictyaml.Reader, n *strictyaml.Node) {
 	case !ok:
 	case !viewName.MatchString(name):
 		r.Fault(n, "the name %q is no plain name in SQL; give up to 64 small letters, digits and '_', beginning with a letter", strictyaml.Clip(name))
-	case name == eventsTable || strings.HasSuffix(name, historySuffix) || isSQLiteName(name):
+	case IsReservedName(name):
 		r.Fault(n, "SQL has a table %q already, or may get one; choose a name that is not %s, does not end with %s, and does not begin with sqlite_, pragma_ or json_", name, eventsTable, historySuffix)
 	}
+}
+
+// IsReservedName reports whether SQL has a table of this name without a view, or may get one.
+func IsReservedName(name string) bool {
+	return name == eventsTable || strings.HasSuffix(name, historySuffix) || isSQLiteName(name)
 }
 
 // texts returns one text, or the texts of a list.
@@ -201,8 +206,8 @@ func (d *Definition) parseFold(r *strictyaml.Reader, n *strictyaml.Node) {
 func (d *Definition) parseColumns(r *strictyaml.Reader, n *strictyaml.Node) {
 	faults := r.Count()
 	entries := r.Entries(n, "columns")
-	if r.Count() == faults && (len(entries) == 0 || len(entries) > columnsMax) {
-		r.Fault(n, "the view has %d columns; give it 1 to %d", len(entries), columnsMax)
+	if r.Count() == faults && (len(entries) == 0 || len(entries) > ColumnsMax) {
+		r.Fault(n, "the view has %d columns; give it 1 to %d", len(entries), ColumnsMax)
 		return
 	}
 	for _, e := range entries {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/firndb/firn"
@@ -40,29 +39,22 @@ func (d *Definition) NamesZones() bool {
 }
 
 // String returns the column's type as a definition has it.
-func (r *timeReader) String() string {
-	if r.format == nil {
-		return fmt.Sprintf("time(%s)", r.zone)
+func (r *timeReader) String() string { return TimeType(r.zone.String(), r.format) }
+
+// TimeType returns the type of a column that reads times in a zone. The format may be nil.
+func TimeType(zone string, format *timetext.Format) string {
+	if format == nil {
+		return fmt.Sprintf("time(%s)", zone)
 	}
-	return fmt.Sprintf("time(%s, %s)", r.zone, r.format)
+	return fmt.Sprintf("time(%s, %s)", zone, format)
 }
 
 // stored returns a time as it is stored.
 func (r *timeReader) stored(text string) (string, bool) {
-	t, isLocal, ok := parseFieldTime(text, r.format)
+	t, isLocal, ok := timetext.ParseField(text, r.format)
 	if isLocal && !t.IsZero() {
 		t, _ = timetext.InZone(t, r.zone) // an hour that comes twice or never is settled as in the import
 	}
 	t = t.UTC()
 	return t.Format(firn.SQLTimeLayout), ok && t.Year() >= 0 && t.Year() <= 9999
-}
-
-const fieldTimeBytesMax = 128
-
-func parseFieldTime(text string, format *timetext.Format) (t time.Time, isLocal, ok bool) {
-	if len(text) > fieldTimeBytesMax {
-		return time.Time{}, false, false
-	}
-	t, isLocal, ok = timetext.Parse(strings.TrimSpace(text), format)
-	return t.Truncate(time.Microsecond), isLocal, ok
 }

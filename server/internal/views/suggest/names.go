@@ -1,4 +1,4 @@
-package views
+package suggest
 
 import (
 	"fmt"
@@ -10,6 +10,8 @@ import (
 	"unicode/utf16"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/firndb/firn/server/internal/views"
 )
 
 var (
@@ -39,8 +41,8 @@ func identifier(text, otherwise string) string {
 	return fmt.Sprintf("%.*s", bytesMax, strings.Join(words, "_"))
 }
 
-// suggestedName returns the plural of a category, which is also no keyword as order and group are.
-func suggestedName(category string) string {
+// viewName returns the plural of a category, which is also no keyword as order and group are.
+func viewName(category string) string {
 	name := identifier(category, "stream")
 	switch stem, endsWithY := strings.CutSuffix(name, "y"); {
 	case endsWithY && !strings.ContainsAny(stem[max(0, len(stem)-1):], "aeiou"):
@@ -50,7 +52,7 @@ func suggestedName(category string) string {
 	case !strings.HasSuffix(name, "s"):
 		name += "s"
 	}
-	if isSQLiteName(name) || slices.Contains([]string{eventsTable, "values", "exists", "as", "is"}, name) {
+	if views.IsReservedName(name) || slices.Contains([]string{"values", "exists", "as", "is"}, name) {
 		return "all_" + name
 	}
 	return name

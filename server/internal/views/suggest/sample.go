@@ -1,4 +1,4 @@
-package views
+package suggest
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/cloudevents"
 	"github.com/firndb/firn/internal/jq"
 )
 
@@ -110,10 +111,12 @@ func (s *sample) add(e *firn.Event) {
 	}
 	s.streams[e.Stream], s.types[e.Type][e.Stream] = true, true
 	s.occurred = s.occurred || !e.Occurred.IsZero()
-	text, _ := dataOrNull(e).(string)
-	data, _ := jq.Decode([]byte(text)) // nil if there is none
+	var data any
+	if e.ContentType == firn.JSON || cloudevents.IsJSON(e.ContentType) {
+		data, _ = jq.Decode(e.Data) // nil if there is none
+	}
 	fields, isObject := data.(map[string]any)
-	s.odd = s.odd || len(e.Data) > 0 && text != "null" && !isObject
+	s.odd = s.odd || len(e.Data) > 0 && string(e.Data) != "null" && !isObject
 	s.events, s.bytes, s.values = s.events+1, s.bytes+len(e.Data)+len(e.Metadata), s.values+len(fields)
 	var metadata struct{ Imported map[string]json.RawMessage }
 	if json.Unmarshal(e.Metadata, &metadata) == nil {
@@ -199,7 +202,7 @@ func (s *sample) frequentFields() []*sampledField {
 func (s *sample) frequentTypes() []string {
 	byStreams := func(a, b string) int { return cmp.Compare(len(s.types[b]), len(s.types[a])) }
 	most := slices.SortedStableFunc(slices.Values(s.order), byStreams)
-	most = most[:min(len(most), suggestedTypes)]
+	most = most[:min(len(most), typesMax)]
 	return slices.DeleteFunc(slices.Clone(s.order), func(typ string) bool {
 		return typ == "*" || !slices.Contains(most, typ) || float64(len(s.types[typ])) < frequentShare*float64(len(s.streams))
 	})

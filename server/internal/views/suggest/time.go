@@ -1,4 +1,4 @@
-package views
+package suggest
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/internal/timetext"
+	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
@@ -40,7 +41,7 @@ func (f *sampledField) timeReadings() (all []timeReading) {
 	} else {
 		all = append(all, r)
 	}
-	if len(example) > fieldTimeBytesMax {
+	if len(example) > timetext.FieldBytesMax {
 		return all
 	}
 	for _, format := range timetext.GuessFormats(example) {
@@ -54,7 +55,7 @@ func (f *sampledField) timeReadings() (all []timeReading) {
 func (f *sampledField) readTimes(format *timetext.Format) (_ timeReading, misfit *sampledValue) {
 	r := timeReading{field: f, format: format}
 	for i, v := range f.values {
-		t, isLocal, ok := parseFieldTime(v.text, format)
+		t, isLocal, ok := timetext.ParseField(v.text, format)
 		if !ok {
 			return r, &f.values[i]
 		}
@@ -102,7 +103,7 @@ func (r timeReading) asClock() *importClock {
 		if v.event.occurred.IsZero() {
 			continue
 		}
-		t, isLocal, _ := parseFieldTime(v.text, r.format)
+		t, isLocal, _ := timetext.ParseField(v.text, r.format)
 		offset := t.Sub(v.event.occurred)
 		isZone := isLocal && offset.Abs() <= 14*time.Hour && offset%(15*time.Minute) == 0
 		if offsets[offset] = true; offset != 0 && !isZone {
@@ -127,7 +128,7 @@ var (
 )
 
 // timeColumn reports false if the values do not look like times.
-func (f *sampledField) timeColumn(clock *importClock) (suggestedColumn, bool) {
+func (f *sampledField) timeColumn(clock *importClock) (column, bool) {
 	if f == clock.field {
 		return clock.column(clock), true
 	}
@@ -140,12 +141,12 @@ func (f *sampledField) timeColumn(clock *importClock) (suggestedColumn, bool) {
 	case needsNoFormat:
 	case !f.mostly(func(text string) bool { return len(text) < 40 && dateText.MatchString(text) }):
 		if clock.format == nil || len(readings) != 1 || readings[0].format.String() != clock.format.String() {
-			return suggestedColumn{}, false
+			return column{}, false
 		}
 	case len(readings) == 0:
 		isTime := func(text string) bool {
-			_, _, ok := parseFieldTime(text, nil)
-			return ok || len(text) <= fieldTimeBytesMax && timetext.GuessFormats(text) != nil
+			_, _, ok := timetext.ParseField(text, nil)
+			return ok || len(text) <= timetext.FieldBytesMax && timetext.GuessFormats(text) != nil
 		}
 		return f.textColumn("has times, but no one format fits all its values" + f.exception(isTime) + ". It is text, and compares as text."), true
 	case len(readings) > 1, clock.format == nil && f.every(shortDate.MatchString):
@@ -172,12 +173,12 @@ func (f *sampledField) likelyReadings(clock *importClock) []timeReading {
 }
 
 // numericTimeColumn takes numbers for times only by their name, and if the import's were numbers too.
-func (f *sampledField) numericTimeColumn(readings []timeReading, clock *importClock) (suggestedColumn, bool) {
+func (f *sampledField) numericTimeColumn(readings []timeReading, clock *importClock) (column, bool) {
 	digits := len(f.values[0].text)
 	isLikeClock := clock.field != nil && clock.field.every(numberText.MatchString)
 	isLongEnough := digits >= len("20060102") || isLikeClock && digits == len(clock.field.values[0].text)
 	if len(readings) == 0 || !isLongEnough {
-		return suggestedColumn{}, false
+		return column{}, false
 	}
 	asTime := readings[0].column(clock)
 	switch isNamed := f.isNamed(timeWords...); {
@@ -188,20 +189,20 @@ func (f *sampledField) numericTimeColumn(readings []timeReading, clock *importCl
 		c.doubt = "has numbers that may be times. If they are, give it the type " + asTime.typ + "."
 		return c, true
 	}
-	return suggestedColumn{}, false
+	return column{}, false
 }
 
-func (r timeReading) column(clock *importClock) suggestedColumn {
+func (r timeReading) column(clock *importClock) column {
 	f := r.field
 	// A day beside the import's times is one of the calendar, which a zone would move in SQL.
 	needsZone := r.hasLocal && (r.hasClock || clock.field != nil && !clock.hasClock)
-	reader := timeReader{time.UTC, r.format}
+	zone := time.UTC
 	if needsZone {
-		reader.zone = cmp.Or(clock.zone, time.UTC)
+		zone = cmp.Or(clock.zone, time.UTC)
 	}
-	c := f.typedColumn(reader.String())
+	c := f.typedColumn(views.TimeType(zone.String(), r.format))
 	isPlain := func(text string) bool { _, ok := sqlfunc.ParseTime(text); return ok }
-	if reader == (timeReader{zone: time.UTC}) && f.every(isPlain) {
+	if zone == time.UTC && r.format == nil && f.every(isPlain) {
 		c.typ = "time"
 	}
 	switch {
@@ -209,9 +210,9 @@ func (r timeReading) column(clock *importClock) suggestedColumn {
 		c.isClock = r.hasLocal || r.format != nil
 	case needsZone && (!clock.hasLocal || clock.zone == nil):
 		c.doubt = fmt.Sprintf("has times without a zone, which are taken as UTC. If they are local, name the zone in the type: %s.",
-			&timeReader{time.FixedZone("Europe/Berlin", 0), r.format})
-	case reader.zone != time.UTC:
-		c.doubt = fmt.Sprintf("has times without a zone, which are taken as %s, since that fits %.64q. If the import had another --time-zone, correct the type.", reader.zone, clock.field.name)
+			views.TimeType("Europe/Berlin", r.format))
+	case zone != time.UTC:
+		c.doubt = fmt.Sprintf("has times without a zone, which are taken as %s, since that fits %.64q. If the import had another --time-zone, correct the type.", zone, clock.field.name)
 	}
 	if r.format != nil && strings.Contains(r.format.String(), "%y") && !c.isClock {
 		c.doubt = cmp.Or(c.doubt, "has years of two digits.") + " The years are taken as 1969 to 2068."

@@ -1,4 +1,4 @@
-package views
+package suggest
 
 import (
 	"fmt"
@@ -10,9 +10,9 @@ import (
 	"github.com/firndb/firn/internal/decimal"
 )
 
-// suggestedColumn is the column for a field. Its filters pass on what they do not understand, so
+// column is the column for a field. Its filters pass on what they do not understand, so
 // that a value unlike those of the sample fails its row.
-type suggestedColumn struct {
+type column struct {
 	field   *sampledField
 	name    string
 	typ     string   // as in a definition
@@ -80,12 +80,12 @@ func (f *sampledField) exception(test func(string) bool) string {
 }
 
 // column returns the narrowest column that holds all values. It has no name yet.
-func (f *sampledField) column(clock *importClock) suggestedColumn {
+func (f *sampledField) column(clock *importClock) column {
 	switch {
 	case len(f.values) == 0:
 		return f.textColumn("")
 	case f.has(sampledNested):
-		c := suggestedColumn{field: f, typ: "json"}
+		c := column{field: f, typ: "json"}
 		if f.has(sampledNumber) || f.has(sampledString) {
 			c.doubt = "has arrays or objects beside plain values. It is json, which compares as text."
 		}
@@ -117,8 +117,8 @@ func (f *sampledField) isBoolean() bool {
 }
 
 // typedColumn returns a column that is not text. Its filters are needed only for strings.
-func (f *sampledField) typedColumn(typ string, filters ...string) suggestedColumn {
-	c := suggestedColumn{field: f, typ: typ}
+func (f *sampledField) typedColumn(typ string, filters ...string) column {
+	c := column{field: f, typ: typ}
 	if len(f.missing) > 0 {
 		c.filters = append(c.filters, "filled")
 	}
@@ -131,8 +131,8 @@ func (f *sampledField) typedColumn(typ string, filters ...string) suggestedColum
 	return c
 }
 
-func (f *sampledField) textColumn(doubt string) suggestedColumn {
-	c := suggestedColumn{field: f, typ: "text", doubt: doubt}
+func (f *sampledField) textColumn(doubt string) column {
+	c := column{field: f, typ: "text", doubt: doubt}
 	if f.has(sampledNumber) || f.has(sampledBoolean) {
 		c.filters = []string{"tostring"}
 	}
@@ -143,13 +143,13 @@ func (f *sampledField) textColumn(doubt string) suggestedColumn {
 }
 
 // codeColumn also takes numbers, which the import makes of a file in which no code begins with 0.
-func (f *sampledField) codeColumn(doubt string) suggestedColumn {
+func (f *sampledField) codeColumn(doubt string) column {
 	c := f.textColumn(doubt)
 	c.filters = []string{"tostring"}
 	return c
 }
 
-func (f *sampledField) numberColumn() suggestedColumn {
+func (f *sampledField) numberColumn() column {
 	const measuredPlaces, placesMax = 5, 9
 	places := 0
 	for _, v := range f.values {

@@ -1,4 +1,8 @@
-package views
+// Package suggest writes the definition of a view that fits a sample of a category's events.
+//
+// It takes the sample, chooses a column for each field, and writes the rule that fills the columns.
+// Whatever it guesses or leaves out is named in a comment.
+package suggest
 
 import (
 	"context"
@@ -12,19 +16,20 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/server/internal/views"
 )
 
 // The bounds of a suggestion.
 const (
-	suggestedTypes  = 30
-	suggestedFields = columnsMax - suggestedTypes - 1
-	frequentShare   = 0.02 // of the sampled streams
-	listedNames     = 200  // in one comment
+	typesMax      = 30
+	fieldsMax     = views.ColumnsMax - typesMax - 1
+	frequentShare = 0.02 // of the sampled streams
+	listedNames   = 200  // in one comment
 )
 
-// Suggest returns a definition that merges the data of a category's events, and keeps the time of
+// View returns a definition that merges the data of a category's events, and keeps the time of
 // each frequent type. Its comments name what is left out, and what is a guess.
-func Suggest(ctx context.Context, category string, read func(context.Context, firn.Query) iter.Seq2[firn.Event, error]) ([]byte, error) {
+func View(ctx context.Context, category string, read func(context.Context, firn.Query) iter.Seq2[firn.Event, error]) ([]byte, error) {
 	s, err := takeSample(ctx, category, read)
 	if err != nil {
 		return nil, err
@@ -33,9 +38,9 @@ func Suggest(ctx context.Context, category string, read func(context.Context, fi
 		return nil, firn.Errorf(firn.ErrNotFound, "the category %.64q has no events; a category is the part of a stream's name before the first '-', and firn streams lists the streams", category)
 	}
 	fields := slices.DeleteFunc(s.frequentFields(), (*sampledField).isEmpty)
-	fields = fields[:min(len(fields), suggestedFields)]
+	fields = fields[:min(len(fields), fieldsMax)]
 	clock := findClock(fields)
-	columns := make([]suggestedColumn, len(fields))
+	columns := make([]column, len(fields))
 	for i, f := range fields {
 		columns[i] = f.column(clock)
 	}
@@ -57,20 +62,20 @@ func Suggest(ctx context.Context, category string, read func(context.Context, fi
 // suggestion is a definition with some of a sample's fields and types.
 type suggestion struct {
 	sample   *sample
-	columns  []suggestedColumn
+	columns  []column
 	lastType string
 	times    []typeTime
 	names    []string // of all these
-	rule     suggestedRule
+	rule     rule
 	on       string
 }
 
-func newSuggestion(s *sample, columns []suggestedColumn, types []string) *suggestion {
-	g := &suggestion{sample: s, columns: columns, rule: suggestedRule{sample: s, functions: map[string]bool{}, missing: map[string]bool{}}}
+func newSuggestion(s *sample, columns []column, types []string) *suggestion {
+	g := &suggestion{sample: s, columns: columns, rule: rule{sample: s, functions: map[string]bool{}, missing: map[string]bool{}}}
 	for i := range columns {
 		c := &columns[i]
 		c.name = ""
-		if _, err := newColumn(c.field.name, "text"); err == nil && !g.hasColumn(c.field.name) {
+		if views.IsColumnName(c.field.name) && !g.hasColumn(c.field.name) {
 			c.name, g.names = c.field.name, append(g.names, c.field.name)
 		}
 	}
@@ -107,7 +112,7 @@ func (g *suggestion) yaml(category string) []byte {
 	for _, paragraph := range slices.Concat(g.notes(), g.omissions()) {
 		text = appendComment(text, paragraph)
 	}
-	text = fmt.Appendf(text, "view: %s\ncategory: %s\non:\n%scolumns:\n", suggestedName(category), yamlText(category), g.on)
+	text = fmt.Appendf(text, "view: %s\ncategory: %s\non:\n%scolumns:\n", viewName(category), yamlText(category), g.on)
 	for _, c := range g.columns {
 		if strings.Contains(c.typ, "%") { // a format can have any character
 			c.typ = strconv.Quote(c.typ)

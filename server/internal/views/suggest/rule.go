@@ -1,4 +1,4 @@
-package views
+package suggest
 
 import (
 	"fmt"
@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// suggestedFunctions has the functions that a suggested rule defines if it calls them. A rule that
+// functions has the functions that a suggested rule defines if it calls them. A rule that
 // calls none is faster, because it runs without gojq.
-var suggestedFunctions = map[string]string{
+var functions = map[string]string{
 	"trimmed": `def trimmed: if type == "string" then trim end;`,
 	"number":  `def number: (tonumber? | finites) // .;`,
 	"no_code": `def no_code: if type == "string" and test("^0[0-9]") then error("\(.) is a code; make its column text") end;`,
@@ -18,8 +18,8 @@ var suggestedFunctions = map[string]string{
 	"pruned":  `def pruned: if type == "object" then map_values(values | pruned) end;`,
 }
 
-// suggestedRule collects how the columns follow from an event.
-type suggestedRule struct {
+// rule collects how the columns follow from an event.
+type rule struct {
 	sample    *sample
 	entries   []string        // of the object that the rule builds
 	functions map[string]bool // that it calls
@@ -27,14 +27,14 @@ type suggestedRule struct {
 	nested    bool
 }
 
-func (r *suggestedRule) data() string {
+func (r *rule) data() string {
 	if r.sample.odd {
 		return "$data"
 	}
 	return "$event.data"
 }
 
-func (r *suggestedRule) add(c *suggestedColumn) {
+func (r *rule) add(c *column) {
 	f, filters, isTable := c.field, c.filters, r.sample.isTable()
 	if f.hasInnerNulls {
 		filters = append(filters, "pruned")
@@ -89,7 +89,7 @@ func (r *suggestedRule) add(c *suggestedColumn) {
 type typeTime struct{ typ, column string }
 
 // yaml returns what follows "on:".
-func (r *suggestedRule) yaml(lastType string, times []typeTime) string {
+func (r *rule) yaml(lastType string, times []typeTime) string {
 	when, bind, merge := "$event.time", "", ". + "+r.data()
 	if r.sample.occurred {
 		when = "($event.occurred // $event.time)"
@@ -112,7 +112,7 @@ func (r *suggestedRule) yaml(lastType string, times []typeTime) string {
 	for _, name := range slices.Sorted(maps.Keys(r.functions)) {
 		if name == "filled" {
 			fmt.Fprintf(&b, "    def filled: select(%s);\n", strings.Join(slices.Sorted(maps.Keys(r.missing)), " and "))
-		} else if definition, ok := suggestedFunctions[name]; ok {
+		} else if definition, ok := functions[name]; ok {
 			fmt.Fprintf(&b, "    %s\n", definition)
 		}
 	}
