@@ -80,7 +80,7 @@ func (f *sampledField) exception(test func(string) bool) string {
 }
 
 // column returns the narrowest column that holds all values. It has no name yet.
-func (f *sampledField) column(clock *importClock) column {
+func (f *sampledField) column(clock *importClock, usual *notation) column {
 	switch {
 	case len(f.values) == 0:
 		return f.textColumn("")
@@ -96,14 +96,15 @@ func (f *sampledField) column(clock *importClock) column {
 	if c, ok := f.timeColumn(clock); ok {
 		return c
 	}
+	if c, ok := f.amountColumn(usual); ok {
+		return c
+	}
 	switch {
 	case f.every(numberText.MatchString):
 		return f.numberColumn()
 	case f.isNamed(codeWords...):
 	case f.every(dressedNumber.MatchString):
-		return f.textColumn(`has numbers written like "12,50", "1,250" or "$5"` + f.exception(numberText.MatchString) +
-			`. It is text, and compares as text. For a decimal, convert it in the rule: ` +
-			`"$1,250.50" with (FIELD | values | gsub("[$,]"; "")), "12,50" with (FIELD | values | sub(","; ".")).`)
+		return f.textColumn("has numbers with several units or notations, or codes. It is text, and compares as text.")
 	case f.mostly(dressedNumber.MatchString):
 		return f.textColumn("has numbers, but also other values" + f.exception(numberText.MatchString) + ". It is text, and compares as text.")
 	}
@@ -150,7 +151,7 @@ func (f *sampledField) codeColumn(doubt string) column {
 }
 
 func (f *sampledField) numberColumn() column {
-	const measuredPlaces, placesMax = 5, 9
+	const measuredPlaces = 5
 	places := 0
 	for _, v := range f.values {
 		text := strings.TrimSpace(v.text)
@@ -192,7 +193,7 @@ func (f *sampledField) numberColumn() column {
 	case places <= 2:
 		return f.typedColumn("decimal")
 	}
-	c := f.typedColumn(fmt.Sprintf("decimal(%d)", min(places, placesMax)))
+	c := f.typedColumn(decimalType(places))
 	if inStrings && f.every(groupsText.MatchString) {
 		c.doubt = `has numbers written like "1.250". The point is taken as a decimal point, not as a mark of thousands.`
 	}

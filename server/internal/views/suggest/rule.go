@@ -16,6 +16,11 @@ var functions = map[string]string{
 	"truth":   `def truth: (tostring | ascii_downcase) as $t | if $t == "true" or $t == "t" then true elif $t == "false" or $t == "f" then false end;`,
 	"merged":  `def merged(old; new): ({v: old} * {v: new}).v;`,
 	"pruned":  `def pruned: if type == "object" then map_values(values | pruned) end;`,
+	"without": `def without($unit): (strings | sub("\\pZ*\\Q\($unit)\\E\\pZ*"; "")) // .;`,
+	"signed":  `def signed: (strings | select(test(` + jqString(negativeText.String()) + `)) | sub("^[(−]?"; "-") | sub("[)-]$"; "")) // .;`,
+
+	decimalPoint.function: decimalPoint.definition(),
+	decimalComma.function: decimalComma.definition(),
 }
 
 // rule collects how the columns follow from an event.
@@ -47,7 +52,8 @@ func (r *rule) add(c *column) {
 		return // the merge does it
 	}
 	for _, filter := range filters {
-		r.functions[filter] = true
+		name, _, _ := strings.Cut(filter, "(")
+		r.functions[name] = true
 	}
 	if slices.Contains(filters, "filled") {
 		for _, mark := range f.missing {

@@ -51,6 +51,7 @@ type sampledField struct {
 	hasObjects, hasInnerNulls bool
 
 	readings []timeReading // set by findClock
+	amounts  *amounts      // set by findNotation; nil: the values are none
 }
 
 func (f *sampledField) isEmpty() bool { return len(f.values)+len(f.missing) == 0 }

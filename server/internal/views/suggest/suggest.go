@@ -39,10 +39,10 @@ func View(ctx context.Context, category string, read func(context.Context, firn.
 	}
 	fields := slices.DeleteFunc(s.frequentFields(), (*sampledField).isEmpty)
 	fields = fields[:min(len(fields), fieldsMax)]
-	clock := findClock(fields)
+	clock, usual := findClock(fields), findNotation(fields)
 	columns := make([]column, len(fields))
 	for i, f := range fields {
-		columns[i] = f.column(clock)
+		columns[i] = f.column(clock, usual)
 	}
 	// The rarest types and fields give way until the rule is short enough.
 	for types := s.frequentTypes(); ; {
