@@ -194,8 +194,10 @@ func (f *sampledField) numericTimeColumn(readings []timeReading, clock *importCl
 
 func (r timeReading) column(clock *importClock) column {
 	f := r.field
-	// A day beside the import's times is one of the calendar, which a zone would move in SQL.
-	needsZone := r.hasLocal && (r.hasClock || clock.field != nil && !clock.hasClock)
+	// A date is a day of the calendar. In a zone east of UTC, SQL would take it for the day before.
+	mayGetHours := f == clock.field && strings.Contains(f.values[0].text, ":")
+	isDate := r.hasLocal && !r.hasClock && !mayGetHours
+	needsZone := r.hasLocal && !isDate
 	zone := time.UTC
 	if needsZone {
 		zone = cmp.Or(clock.zone, time.UTC)
@@ -206,6 +208,7 @@ func (r timeReading) column(clock *importClock) column {
 		c.typ = "time"
 	}
 	switch {
+	case isDate:
 	case f == clock.field && clock.rival == nil:
 		c.isClock = r.hasLocal || r.format != nil
 	case needsZone && (!clock.hasLocal || clock.zone == nil):
