@@ -56,6 +56,8 @@ func eventPart(e *firn.Event, reach *jq.Reach) (map[string]any, bool) {
 			v = e.Stream
 		case "type":
 			v = e.Type
+		case "stored_type":
+			v = optionalValue(e.StoredType)
 		case "id":
 			v = e.ID.String()
 		case "revision":

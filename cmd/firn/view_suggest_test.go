@@ -12,6 +12,7 @@ type suggestionCase struct {
 	files  []string // with the column k, which names the stream
 	flags  []string
 	later  string // a file that the suggestion has not seen
+	upcast string // a step of an upcaster that is declared after the view
 	query  string
 	rows   string
 	checks []string // what standard error says; nil: nothing
@@ -43,9 +44,33 @@ var suggestionCases = []suggestionCase{
 	},
 	{
 		name:  "doubts",
-		files: []string{"k,a,b,c,d,e,f\n1,\"12,50\",$5,01/02/2024,7,,2024-03-01\n2,3,$6,02/03/2024,some,,never\n"},
+		files: []string{"k,a,b,c,d,e,f\n1,\"1,250\",$5,01/02/2024,7,,2024-03-01\n2,3,€6,02/03/2024,some,,never\n"},
 		query: "SELECT b, c, d FROM ts WHERE k = 1", rows: "$5,01/02/2024,7",
-		checks: []string{`"a" has numbers written`, `"b" has numbers written`, "time(UTC, %m/%d/%Y)", `"d" has numbers, but`, `always empty: "e"`, `"f" has times`},
+		checks: []string{`"a" has numbers like "1,250"`, `"b" has numbers with several`, "time(UTC, %m/%d/%Y)", `"d" has numbers, but`, `always empty: "e"`, `"f" has times`},
+	},
+	{
+		name:  "amounts of a German spreadsheet",
+		files: []string{"k;a;b;n;rate\n1;1.234,50;1\u00a0234,5 €;1.000;5,5%\n1;;;;\n2;9,5-;−3 €;12;19%\n"},
+		later: "k;a;b;n;rate\n3;1,234.50;;;\n4;;5 $;;\n5;7;7;7;7\n",
+		query: "SELECT a, b, n, rate FROM ts ORDER BY a", rows: "-9.50,-3.00,12,19.00 7.00,7.00,7,7.00 1234.50,1234.50,1000,5.50",
+		checks: []string{`"n" has numbers that are read like 1.234,50`, "without the €", "2 failed rows"},
+	},
+	{
+		name:  "amounts of an American spreadsheet",
+		files: []string{"k,a,b,c,n,bill\n1,\"$1,250.00\",\" $ (7.00)\",CHF 1'000.05,\"1,250\",INV 1\n2,($5.10),-$1,N/A,3,INV 2\n"},
+		query: "SELECT sum(a), sum(b), sum(c), sum(n), typeof(max(bill)) FROM ts", rows: "1244.90,-8.00,1000.05,1253.00,text",
+		checks: []string{"read like 1,234.50", "without the CHF"},
+	},
+	{
+		name:  "days of the calendar",
+		files: []string{"k,day,due\n1,01.03.2024,2024-04-01\n"},
+		flags: []string{"--time", "day", "--time-zone", "Europe/Berlin", "--time-format", "%d.%m.%Y"},
+		query: "SELECT date(day), time(set_at) FROM ts WHERE due = '2024-04-01'", rows: "2024-03-01,23:00:00",
+	},
+	{
+		name:  "a renamed type",
+		files: []string{"k,n\n1,5\n"}, upcast: "{type: Set, from: 1, to: 2, renameType: Changed}",
+		query: "SELECT last_type, set_at IS NOT NULL FROM ts", rows: "Changed,1",
 	},
 	{
 		name:  "spellings of times",
@@ -118,6 +143,10 @@ func TestSuggestionsForImportedFiles(t *testing.T) {
 			run(suggested.out, "view", "create", "-", "--wait")
 			if c.later != "" {
 				run(c.later, importing...)
+			}
+			if c.upcast != "" {
+				run(fmt.Sprintf("{upcaster: %s, category: %[1]s, steps: [%s]}", category, c.upcast), "upcaster", "create", "-")
+				run(suggested.out, "view", "create", "-", "--wait")
 			}
 			answer := run("", "sql", strings.Replace(c.query, "FROM ts", "FROM "+category+"s", 1), "-o", "csv")
 			_, rows, _ := strings.Cut(answer.out, "\n")

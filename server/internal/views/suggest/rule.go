@@ -123,11 +123,26 @@ func (r *rule) yaml(lastType string, times []typeTime) string {
 		}
 	}
 	entries := append(slices.Clone(r.entries), lastType+": $event.type")
+	if r.sample.isTable() {
+		merge = "."
+	}
+	fmt.Fprintf(&b, "    %s%s + {\n      %s\n    }\n", bind, merge, strings.Join(entries, ",\n      "))
+	return "  \"*\": |-\n" + b.String() + setTime(times, when)
+}
+
+// setTime returns the step that sets the column of the event's type. Like a rule for one type, it
+// still applies after an upcaster has renamed the type.
+func setTime(times []typeTime, when string) string {
+	if len(times) == 0 {
+		return ""
+	}
+	var entries []string
 	for _, t := range times {
-		entries = append(entries, fmt.Sprintf("%s: (if $event.type == %s then %s else .%[1]s end)", t.column, jqString(t.typ), when))
+		entries = append(entries, jqKey(t.typ)+": "+jqString(t.column))
 	}
-	if !r.sample.isTable() {
-		bind += merge + " + "
-	}
-	return fmt.Sprintf("  \"*\": |-\n%s    %s{\n      %s\n    }\n", &b, bind, strings.Join(entries, ",\n      "))
+	return fmt.Sprintf(`    # The time goes into the column for the event's type, or for its name before an upcaster.
+    | .[{
+      %s
+    } | .[$event.type] // .[$event.stored_type // ""] // "_other"] = %s
+`, strings.Join(entries, ",\n      "), when)
 }

@@ -134,12 +134,9 @@ func (g *suggestion) notes() []string {
 	if !s.complete {
 		notes[0] = fmt.Sprintf("Check: the sample has only the %d oldest and newest events. A field that only others have gets no column.", s.events)
 	}
-	notes = append(notes, "A value that does not fit its column fails its row, and queries then warn.")
 	if s.isTable() {
-		notes = append(notes, "An empty cell (null) keeps the earlier value. In firn state it removes the field.")
-	}
-	if len(g.rule.entries) > 0 {
-		notes = append(notes, "If an upcaster later renames a field or a type, rename it in the rule too.")
+		notes = append(notes, "An empty cell (null) keeps the earlier value. In firn state it removes the field.",
+			"A column that you add needs a line in the rule too.")
 	}
 	for _, c := range g.columns {
 		if c.name != c.field.name {
