@@ -30,6 +30,13 @@ func TestPrefixedRightAndOwnItemWaitForTheUpgrade(t *testing.T) {
 	})
 }
 
+// An older node cannot parse the type, and would have no rows.
+func TestZonedColumnWaitsForTheUpgrade(t *testing.T) {
+	refusesDefinitions(t, command.Version4, "time(ZONE) needs cluster version 5", map[firn.DefinitionClass]string{
+		firn.ViewDefinition: `{view: dpo, category: task, columns: {due: time(Europe/Berlin)}}`,
+	})
+}
+
 // refusesDefinitions checks that a cluster of a version refuses each source with a message.
 func refusesDefinitions(t *testing.T, version uint64, message string, sources map[firn.DefinitionClass]string) {
 	synctest.Test(t, func(t *testing.T) {
