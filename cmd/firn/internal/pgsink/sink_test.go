@@ -253,6 +253,17 @@ func TestStalledStatement(t *testing.T) {
 	w.awaitEqual()
 }
 
+func TestSlowStatementGetsAllOfTheTimeout(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	w.fill(1, "a")
+	w.catchUp().Want(t, 0)
+	w.sql(`CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(4.1); RETURN NEW; END';
+		CREATE TRIGGER slow AFTER UPDATE ON notes FOR EACH ROW EXECUTE FUNCTION slow()`)
+	w.fill(1, "b")
+	w.catchUp("--timeout", "8s").Want(t, 0, `"written":1,`)
+}
+
 func TestJSONNeedsUTF8(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 1)

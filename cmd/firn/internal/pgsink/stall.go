@@ -23,13 +23,13 @@ func (e *stallError) Error() string {
 
 // answerTime returns the limit for the next statements, after the last ones took so long.
 func (s *sink) answerTime(took time.Duration) time.Duration {
-	limit := max(answerTimeUsual, 2*took)
-	switch {
-	case s.Patience == 0:
-	case s.awaySince.IsZero(): // leaves time for a new connection
-		limit = min(limit, s.Patience/2)
-	default:
-		limit = min(limit, s.Patience-time.Since(s.awaySince))
+	if s.Patience == 0 {
+		return max(answerTimeUsual, 2*took)
+	}
+	usual := min(answerTimeUsual, s.Patience/2) // leaves time for a new connection
+	limit := min(max(usual, 2*took), s.Patience)
+	if mayBeLast := !s.awaySince.IsZero() && time.Since(s.awaySince)+2*limit > s.Patience; mayBeLast {
+		limit = s.Patience // a statement that takes less must not end the sink
 	}
 	return max(limit, answerTimeMin)
 }
