@@ -86,7 +86,18 @@ type Column struct {
 	// StaticType is the type that follows from the statement alone, whatever rows it finds;
 	// "": none is evident. Only the columns of an answer have one.
 	StaticType ColumnType
+
+	// Scale is the number of places for a decimal in a format with a fixed schema, such as Parquet.
+	// It follows from the statement too, and is 0 unless StaticType is [DecimalColumn].
+	Scale int
 }
+
+// The scales of decimals. Other databases have 38 digits and add the scales of factors, so they can
+// multiply three short decimals, but hardly two long ones.
+const (
+	ShortScale = 9  // for stored decimals, and their sums
+	LongScale  = 18 // for products and quotients
+)
 
 // ColumnType is the type of a column, as a view's definition names it.
 type ColumnType string

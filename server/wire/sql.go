@@ -112,7 +112,7 @@ func (c *codec) sqlRows(rows *[][]any) {
 //	 views array of [name str, version uint, failed uint, gaps, only if there are any],
 //	 warnings array of [kind str, message str], only if there are any]
 //
-//	column = [name str, type str, static type str, only if there is one]
+//	column = [name str, type str, static type str, scale uint], the last two only if it has them
 type SQLAnswer struct{ Result firn.SQLResult }
 
 func (*SQLAnswer) Kind() Kind { return KindSQLAnswer }
@@ -151,11 +151,15 @@ func (c *codec) sqlWarning(w *firn.SQLWarning) {
 }
 
 func (c *codec) column(v *firn.Column) {
-	later := c.beginWith(2, oneIf(v.StaticType != ""))
+	later := c.beginWith(2, max(oneIf(v.StaticType != ""), 2*oneIf(v.Scale != 0)))
 	c.string(&v.Name)
 	c.string((*string)(&v.Type))
 	if later > 0 {
 		c.string((*string)(&v.StaticType))
+		later--
+	}
+	if later > 0 {
+		c.int(&v.Scale)
 		later--
 	}
 	c.end(later)

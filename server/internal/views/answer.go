@@ -58,7 +58,7 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 		}
 		result.Columns = append(result.Columns, firn.Column{Name: c.name, Type: r.convert(result.Rows, i, c)})
 		if types := r.rewritten.Types; len(types) == len(columns) {
-			result.Columns[i].StaticType = types[i]
+			result.Columns[i].StaticType, result.Columns[i].Scale = types[i], r.rewritten.Scales[i]
 		}
 	}
 	return result, nil

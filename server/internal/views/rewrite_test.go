@@ -103,6 +103,24 @@ func (n *node) wantAnswer(q firn.SQLQuery, want map[string]string) {
 	}
 }
 
+func TestScalesFollowTheStatement(t *testing.T) {
+	t.Parallel()
+	n := startBills(t)
+	for scale, columns := range map[int]string{
+		0:               `n, weight, n * ?1`,
+		firn.ShortScale: `net, -net * n + 0.5, coalesce(sum(net), 0), round(net / ?1, 2), iif(ok, net, NULL), CAST(mixed->>'a' AS decimal)`,
+		firn.LongScale:  `net * tax, net / 3, avg(net) + tax, net * ?1, coalesce(net, ?1), net + 1e-12, CAST(net AS numeric(38, 18))`,
+	} {
+		for _, arg := range []any{2, 0.5, nil} {
+			for _, c := range n.ask(firn.SQLQuery{SQL: "SELECT " + columns + " FROM bills GROUP BY _key", Args: []any{arg}}).Columns {
+				if c.Scale != scale {
+					t.Errorf("%s with %v has the scale %d, want %d", c.Name, arg, c.Scale, scale)
+				}
+			}
+		}
+	}
+}
+
 func TestStaticTypesOfTables(t *testing.T) {
 	t.Parallel()
 	n := startBills(t)

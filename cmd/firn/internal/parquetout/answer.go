@@ -3,7 +3,6 @@ package parquetout
 import (
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/parquet-go/parquet-go"
 
@@ -45,8 +44,8 @@ func Warnings(names []string, r *firn.SQLResult) (all []firn.SQLWarning) {
 			all = append(all, firn.SQLWarning{Kind: kind, Message: fmt.Sprintf("the column %.64q ", names[i]) + fmt.Sprintf(format, args...)})
 		}
 		values := valuesOf(r, i)
-		written := typeFor(c, values).name
-		if static, ok := staticType(c); !ok {
+		written, scale := typeFor(c, values).name, scaleFor(c, values)
+		if static, ok := staticType(c, scale); !ok {
 			warn(firn.WarnType, "has no type that the node can tell from the statement, so it is %s in this Parquet file and may differ in the next; %s", written, advice)
 		} else if written != static.name {
 			warn(firn.WarnType, "has the value %.64s, which Parquet cannot hold as %s, so it is written as %s, unlike in other files of this statement; %s",
@@ -55,8 +54,8 @@ func Warnings(names []string, r *firn.SQLResult) (all []firn.SQLWarning) {
 		if written != firn.DecimalColumn {
 			continue
 		}
-		if n := slices.IndexFunc(values, isRounded); n >= 0 {
-			warn(firn.WarnPrecision, "has values such as %v that are rounded to %d places in Parquet; write round(…, %[2]d) or CAST(… AS real)", values[n], decimalPlaces)
+		if value := firstRounded(values, scale); value != nil {
+			warn(firn.WarnPrecision, "has values such as %v that are rounded to %d places in Parquet; write round(…, PLACES) with up to %d places, or CAST(… AS real)", value, scale, firn.LongScale)
 		}
 	}
 	return all

@@ -23,8 +23,9 @@ func TestAnswerKeepsItsValues(t *testing.T) {
 		{firn.TimeColumn, []any{time.UnixMicro(7)}, "TIMESTAMP(isAdjustedToUTC=true,unit=MICROS)", "7"},
 		{firn.BooleanColumn, []any{false}, "BOOLEAN", "false"},
 		{firn.JSONColumn, []any{json.RawMessage(`{"a":1}`)}, "JSON", `{"a":1}`},
-		{firn.DecimalColumn, []any{n("0.255"), n("-0.01"), int64(1)}, "DECIMAL(38,18)",
-			"00000000000000000389f12621b98000|ffffffffffffffffffdc790d903f0000|00000000000000000de0b6b3a7640000"},
+		{firn.DecimalColumn, []any{n("0.255"), n("-0.01"), int64(1)}, "DECIMAL(38,9)",
+			"0000000000000000000000000f32fdc0|ffffffffffffffffffffffffff676980|0000000000000000000000003b9aca00"},
+		{firn.DecimalColumn, []any{n("0.0000000001")}, "DECIMAL(38,18)", "00000000000000000000000005f5e100"},
 		{firn.DecimalColumn, []any{n("1e40"), n("0.10")}, "JSON", "1e40|0.10"},
 		{firn.DecimalColumn, []any{n(strings.Repeat("9", 37))}, "JSON", strings.Repeat("9", 37)},
 		{firn.IntegerColumn, []any{int64(1), "1"}, "JSON", `1|"1"`},
@@ -51,18 +52,18 @@ func TestAnswerKeepsItsValues(t *testing.T) {
 
 func TestSchemaFollowsTheStatement(t *testing.T) {
 	type n = json.Number
-	const quarter = "000000000000000003782dace9d90000"
+	const quarter = "0000000000000000000000000ee6b280"
 	for _, c := range []struct {
 		static               firn.ColumnType
 		value                any
 		kind, shown, warning string
 	}{
-		{firn.DecimalColumn, nil, "DECIMAL(38,18)", "", ""},
-		{firn.DecimalColumn, int64(0), "DECIMAL(38,18)", strings.Repeat("0", 32), ""},
-		{firn.DecimalColumn, 0.25, "DECIMAL(38,18)", quarter, ""},
-		{firn.DecimalColumn, n("0.25000000000000000000"), "DECIMAL(38,18)", quarter, ""},
-		{firn.DecimalColumn, n("-0.0000000000000000005"), "DECIMAL(38,18)", strings.Repeat("f", 32), "rounded to 18 places"},
-		{firn.DecimalColumn, n("1e20"), "JSON", "1e20", "has the value 1e20"},
+		{firn.DecimalColumn, nil, "DECIMAL(38,9)", "", ""},
+		{firn.DecimalColumn, int64(0), "DECIMAL(38,9)", strings.Repeat("0", 32), ""},
+		{firn.DecimalColumn, 0.25, "DECIMAL(38,9)", quarter, ""},
+		{firn.DecimalColumn, n("0.25000000000000000000"), "DECIMAL(38,9)", quarter, ""},
+		{firn.DecimalColumn, n("-0.0000000005"), "DECIMAL(38,9)", strings.Repeat("f", 32), "rounded to 9 places"},
+		{firn.DecimalColumn, n("1e29"), "JSON", "1e29", "has the value 1e29"},
 		{firn.RealColumn, int64(2), "DOUBLE", "2", ""},
 		{firn.RealColumn, n("0.50"), "DOUBLE", "0.5", ""},
 		{firn.IntegerColumn, true, "INT(64", "1", ""},
@@ -76,7 +77,7 @@ func TestSchemaFollowsTheStatement(t *testing.T) {
 		{"", int64(1), "INT(64", "1", "CAST"},
 		{"", nil, "STRING", "", "CAST"},
 	} {
-		names, r := []string{"a"}, &firn.SQLResult{Columns: []firn.Column{{StaticType: c.static}}, Rows: [][]any{{c.value}}}
+		names, r := []string{"a"}, &firn.SQLResult{Columns: []firn.Column{{StaticType: c.static, Scale: firn.ShortScale}}, Rows: [][]any{{c.value}}}
 		var file bytes.Buffer
 		if err := WriteAnswer(&file, names, r); err != nil {
 			t.Fatal(err)

@@ -3,7 +3,6 @@ package parquetout
 import (
 	"encoding/json"
 	"fmt"
-	"math/big"
 	"slices"
 	"time"
 	"unicode/utf8"
@@ -15,15 +14,6 @@ import (
 	"github.com/firndb/firn/internal/timetext"
 )
 
-// All decimals have one scale, because a view's column may hold more places than it declares.
-// This one, which is also Spark's default, has room for every int64, and for all 15 digits of a
-// quotient down to 0.0001.
-const (
-	decimalDigits = 38 // the most that DuckDB, Spark and Trino read
-	decimalPlaces = 18
-	decimalBytes  = 16
-)
-
 // answerType is a type of Parquet. convert reports whether the type holds a value.
 type answerType struct {
 	name    firn.ColumnType
@@ -32,32 +22,36 @@ type answerType struct {
 }
 
 // answerTypes ends with the type that holds every value.
-var answerTypes = []answerType{
-	{firn.TextColumn, parquet.String(), toText},
-	{firn.IntegerColumn, parquet.Int(64), only(parquet.Int64Value)},
-	{firn.RealColumn, parquet.Leaf(parquet.DoubleType), toReal},
-	{firn.DecimalColumn, parquet.Decimal(decimalPlaces, decimalDigits, parquet.FixedLenByteArrayType(decimalBytes)), toDecimal},
-	{firn.BooleanColumn, parquet.Leaf(parquet.BooleanType), only(parquet.BooleanValue)},
-	{firn.TimeColumn, parquet.Timestamp(parquet.Microsecond), only(func(t time.Time) parquet.Value { return parquet.Int64Value(t.UnixMicro()) })},
-	{firn.BlobColumn, parquet.Leaf(parquet.ByteArrayType), toBlob},
-	{firn.JSONColumn, parquet.JSON(), toJSON},
+func answerTypes(scale int) []answerType {
+	return []answerType{
+		{firn.TextColumn, parquet.String(), toText},
+		{firn.IntegerColumn, parquet.Int(64), only(parquet.Int64Value)},
+		{firn.RealColumn, parquet.Leaf(parquet.DoubleType), toReal},
+		decimalType(scale),
+		{firn.BooleanColumn, parquet.Leaf(parquet.BooleanType), only(parquet.BooleanValue)},
+		{firn.TimeColumn, parquet.Timestamp(parquet.Microsecond), only(func(t time.Time) parquet.Value { return parquet.Int64Value(t.UnixMicro()) })},
+		{firn.BlobColumn, parquet.Leaf(parquet.ByteArrayType), toBlob},
+		{firn.JSONColumn, parquet.JSON(), toJSON},
+	}
 }
 
 // typeFor returns the type that follows from the statement. In SQLite a column of any type can
 // have any value, so it falls back on the first type that holds them all.
 func typeFor(c firn.Column, values []any) answerType {
+	scale := scaleFor(c, values)
 	holdsAll := func(t answerType) bool { return t.misfit(values) == nil }
-	if t, ok := staticType(c); ok && holdsAll(t) {
+	if t, ok := staticType(c, scale); ok && holdsAll(t) {
 		return t
 	}
-	if t, ok := typeNamed(c.Type); ok && holdsAll(t) {
+	if t, ok := typeNamed(c.Type, scale); ok && holdsAll(t) {
 		return t
 	}
-	return answerTypes[slices.IndexFunc(answerTypes, holdsAll)]
+	all := answerTypes(scale)
+	return all[slices.IndexFunc(all, holdsAll)]
 }
 
-func typeNamed(name firn.ColumnType) (answerType, bool) {
-	for _, t := range answerTypes {
+func typeNamed(name firn.ColumnType, scale int) (answerType, bool) {
+	for _, t := range answerTypes(scale) {
 		if t.name == name {
 			return t, true
 		}
@@ -75,8 +69,8 @@ func (t answerType) misfit(values []any) any {
 	return nil
 }
 
-func staticType(c firn.Column) (answerType, bool) {
-	t, ok := typeNamed(c.StaticType)
+func staticType(c firn.Column, scale int) (answerType, bool) {
+	t, ok := typeNamed(c.StaticType, scale)
 	return answerType{t.name, t.node, func(value any) (parquet.Value, bool) { return t.convert(asStatic(t.name, value)) }}, ok
 }
 
@@ -147,44 +141,4 @@ func toJSON(value any) (parquet.Value, bool) {
 		value = []byte(s)
 	}
 	return parquet.ByteArrayValue(jsonapi.AppendSQLValue(nil, value)), true
-}
-
-var (
-	unitsPerOne = new(big.Int).Exp(big.NewInt(10), big.NewInt(decimalPlaces), nil)
-	unitsLimit  = new(big.Int).Exp(big.NewInt(10), big.NewInt(decimalDigits), nil)
-)
-
-// unitsOf returns a number in units of a decimal's last place, with halves rounded away from zero;
-// nil if it is not finite.
-func unitsOf(number any) (units *big.Int, rounded bool) {
-	exact, ok := new(big.Rat).SetString(fmt.Sprint(number))
-	if !ok {
-		return nil, false
-	}
-	units = new(big.Int).Mul(exact.Num(), unitsPerOne)
-	_, rest := units.QuoRem(units, exact.Denom(), new(big.Int))
-	if rest.Lsh(rest, 1).CmpAbs(exact.Denom()) >= 0 {
-		units.Add(units, big.NewInt(int64(exact.Sign())))
-	}
-	return units, rest.Sign() != 0
-}
-
-func isRounded(number any) bool {
-	_, rounded := unitsOf(number)
-	return rounded
-}
-
-func toDecimal(value any) (parquet.Value, bool) {
-	var units *big.Int
-	switch value.(type) {
-	case json.Number, int64:
-		units, _ = unitsOf(value)
-	}
-	if units == nil || units.CmpAbs(unitsLimit) >= 0 {
-		return parquet.Value{}, false
-	}
-	if units.Sign() < 0 { // two's complement
-		units.Add(units, new(big.Int).Lsh(big.NewInt(1), 8*decimalBytes))
-	}
-	return parquet.FixedLenByteArrayValue(units.FillBytes(make([]byte, decimalBytes))), true
 }

@@ -23,6 +23,9 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	}
 	result := either(x.asNumber(), y.asNumber())
 	result.float = x.float || y.float
+	if multipliesFractions := e.Op == ast.OpMul && !x.isInteger() && !y.isInteger(); multipliesFractions || e.Op == ast.OpDiv {
+		result.short = false
+	}
 	function := exactOperators[e.Op]
 	switch {
 	case x.isInteger() && y.isInteger() && needsNoWarning(e.Op, y):
@@ -71,7 +74,7 @@ func (r *rewriter) warnYear(time ast.Node) {
 
 // asNumber returns the value as arithmetic sees it.
 func (v value) asNumber() value {
-	n := value{kind: numberKind, places: v.places, float: v.float, fromArgument: v.fromArgument || v.parameter != nil}
+	n := value{kind: numberKind, places: v.places, float: v.float, short: v.isShort(), fromArgument: v.fromArgument || v.parameter != nil}
 	switch {
 	case v.isInteger() || v.kind == nullKind || v.is(isDigits):
 		n.kind = integerKind

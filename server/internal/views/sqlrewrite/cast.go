@@ -38,11 +38,12 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 		return truthValue
 	case "decimal", "numeric", "dec", "number":
 		r.wantNumber(x)
+		short := x.isShort()
 		if places, given := placesOf(first, e.Type.Args); given {
 			r.wrap(e.X, wrapper{"round(", ", " + places + ")"})
-			x.places = shownPlaces(places)
+			x.places, short = shownPlaces(places), roundsShort(places)
 		}
-		return value{kind: decimalKind, places: x.places, affinity: true}
+		return value{kind: decimalKind, places: x.places, short: short, affinity: true}
 	}
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(name, word) })

@@ -108,7 +108,7 @@ func literal(e *ast.Literal) value {
 		}
 		return fractionConstant
 	case ast.LitFloat:
-		return fractionConstant
+		return fractionLiteral(e.Value)
 	case ast.LitString:
 		return textConstant(e.Value)
 	case ast.LitBlob:

@@ -78,6 +78,7 @@ func (r *rewriter) table(qualified *ast.QualifiedName, s *scope) (rows relation)
 			v.layout, v.clock, v.instant = storedLayout, utcClock, true
 		case decimalKind, realKind:
 			v.float, v.places = true, c.Places
+			v.short = v.kind == decimalKind && c.Places < firn.ShortScale // a view cannot declare more
 		case textKind, jsonKind:
 			v.origin = &TableColumn{name, c.Name}
 		}

@@ -111,6 +111,7 @@ func (r *rewriter) result(name string, args []operand) value {
 			v = r.wantNumber(first)
 			v.places = 0
 		}
+		v.short = len(args) == 1 || roundsShort(literalText(args[1]))
 		return v
 	case "acos", "acosh", "asin", "asinh", "atan", "atan2", "atanh", "cos", "cosh", "degrees", "exp", "log", "log2", "radians",
 		"sign", "sin", "sinh", "tan", "tanh":
@@ -122,7 +123,7 @@ func (r *rewriter) result(name string, args []operand) value {
 	case "sum":
 		return first.asNumber()
 	case "avg", "total", "mod":
-		return value{kind: max(fractionKind, first.asNumber().kind), places: first.places, float: true}
+		return value{kind: max(fractionKind, first.asNumber().kind), places: first.places, float: true, short: name == "total" && first.isShort()}
 	case "concat", "concat_ws", "glob", "group_concat", "instr", "length", "like", "lower", "ltrim", "replace", "rtrim", "string_agg", "trim", "upper":
 		for _, arg := range args {
 			r.asText(arg.node, arg.value)

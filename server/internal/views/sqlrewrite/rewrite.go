@@ -45,6 +45,7 @@ type TableColumn struct{ Table, Column string }
 type Result struct {
 	SQL           string
 	Types         []firn.ColumnType // of the answer's columns; "": not evident. nil for EXPLAIN
+	Scales        []int             // of the same columns; see [firn.Column]
 	InSeconds     []int             // the answer's columns in which results of datetime must be cut to seconds
 	TextArgs      map[int]bool      // by number, the parameters whose argument must be bound as its text
 	Warnings      []firn.SQLWarning
@@ -98,6 +99,7 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 				result.InSeconds = append(result.InSeconds, i)
 			}
 			result.Types = append(result.Types, c.staticType())
+			result.Scales = append(result.Scales, c.scale())
 		}
 	}
 	return result, nil

@@ -62,6 +62,7 @@ type value struct {
 
 	loose        bool // some rows may have another kind, as in coalesce(due, 'never')
 	float        bool // SQLite never holds it as an integer
+	short        bool // it has few places; see scale.go
 	fromArgument bool // with other arguments, it may have another kind
 
 	// How SQLite compares it.
@@ -101,14 +102,15 @@ func either(a, b value) value {
 	if a.kind > b.kind {
 		a, b = b, a
 	}
+	short := a.isShort() && b.isShort()
 	if a.kind == nullKind {
 		b.fromArgument = dependsOnArgument(a, b)
-		b.instant = false
+		b.instant, b.short = false, short
 		return b.selected()
 	}
 	v := value{
 		kind: b.kind, clock: max(a.clock, b.clock), places: max(a.places, b.places), content: a.content & b.content, moved: a.moved | b.moved,
-		loose: a.loose || b.loose, float: a.float && b.float, fromArgument: dependsOnArgument(a, b),
+		loose: a.loose || b.loose, float: a.float && b.float, short: short, fromArgument: dependsOnArgument(a, b),
 		affinity: a.affinity && b.affinity, collated: a.collated || b.collated, instant: a.instant && b.instant,
 	}
 	bothTimes := a.layout != noLayout && b.layout != noLayout
