@@ -85,6 +85,12 @@ var suggestionCases = []suggestionCase{
 		checks: []string{"taken as America/New_York"},
 	},
 	{
+		name:  "a zone that looks like UTC in winter",
+		files: []string{"k,at,due\n1,2024-01-02 08:00,2024-07-01 08:00\n"}, flags: []string{"--time", "at", "--time-zone", "Europe/London"},
+		query: "SELECT time(at) FROM ts", rows: "08:00:00",
+		checks: []string{`"due" has times without a zone, which are taken as UTC`},
+	},
+	{
 		name:  "an end that always comes an hour later",
 		files: []string{"k,start,end\n1,2024-01-02 08:00,2024-01-02 09:00\n"}, flags: []string{"--time", "start", "--time-zone", "Europe/Berlin"},
 		query: `SELECT time(start), time("end") FROM ts`, rows: "07:00:00,08:00:00",

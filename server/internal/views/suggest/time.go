@@ -214,11 +214,20 @@ func (r timeReading) column(clock *importClock) column {
 	case needsZone && (!clock.hasLocal || clock.zone == nil):
 		c.doubt = fmt.Sprintf("has times without a zone, which are taken as UTC. If they are local, name the zone in the type: %s.",
 			views.TimeType("Europe/Berlin", r.format))
-	case zone != time.UTC:
+	case zone != time.UTC, r.hasSummerTime() && !clock.hasSummerTime():
 		c.doubt = fmt.Sprintf("has times without a zone, which are taken as %s, since that fits %.64q. If the import had another --time-zone, correct the type.", zone, clock.field.name)
 	}
 	if r.format != nil && strings.Contains(r.format.String(), "%y") && !c.isClock {
 		c.doubt = cmp.Or(c.doubt, "has years of two digits.") + " The years are taken as 1969 to 2068."
 	}
 	return c
+}
+
+// hasSummerTime reports whether a time tells London or Lisbon from UTC, which they equal in winter.
+func (r timeReading) hasSummerTime() bool {
+	london, err := timetext.LoadZone("Europe/London")
+	return err == nil && r.hasLocal && r.field.some(func(text string) bool {
+		t, isLocal, _ := timetext.ParseField(text, r.format)
+		return isLocal && t.In(london).IsDST()
+	})
 }
