@@ -359,7 +359,7 @@ func samples() []sample {
 		}}},
 		{"sql-fail-on-warning", 41, &wire.SQL{Query: firn.SQLQuery{SQL: "SELECT ?", Args: []any{json.Number("1.10")}, FailOnWarning: true}}},
 		{"sql-answer-warnings", 41, &wire.SQLAnswer{Result: firn.SQLResult{
-			Columns: []firn.Column{{Name: "total", StaticType: firn.DecimalColumn}}, Position: 8577,
+			Columns: []firn.Column{{Name: "total", StaticType: firn.DecimalColumn, Scale: firn.ShortScale}}, Position: 8577,
 			Views:    []firn.ViewUsed{{Name: "permits", Version: 2, Partial: 3, Keyless: 4}},
 			Warnings: []firn.SQLWarning{{Kind: firn.WarnPartialRows, Message: "the view permits has 3 partial rows"}},
 		}}},
