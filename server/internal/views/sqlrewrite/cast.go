@@ -57,7 +57,7 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 		return value{kind: textKind, affinity: true, collated: x.collated}
 	case has("blob"):
 		return value{kind: blobKind}
-	case has("real", "floa", "doub"):
+	case has("real", "floa", "doub"): //nolint:misspell // as SQLite abbreviates it
 		r.wantNumber(x)
 		return value{kind: realKind, affinity: true, float: true}
 	}
