@@ -131,8 +131,10 @@ func (r *run) describeTable(name string) *sqlrewrite.Table {
 	}
 	d.Columns = make([]sqlrewrite.Column, 0, len(t.columns)+4)
 	add("_key", firn.TextColumn)
-	for _, c := range t.columns {
-		d.Columns = append(d.Columns, sqlrewrite.Column{Name: c.name, Type: c.typ, Places: c.places})
+	d.Columns[0].Indexed = true
+	for i, c := range t.columns {
+		indexed := slices.ContainsFunc(t.indexes, func(index []string) bool { return slices.Contains(index, storedName(i)) })
+		d.Columns = append(d.Columns, sqlrewrite.Column{Name: c.name, Type: c.typ, Places: c.places, Indexed: indexed})
 	}
 	if name == t.Name {
 		add("_position", firn.IntegerColumn)

@@ -165,3 +165,21 @@ func TestUncheckedStatementRunsWithAWarning(t *testing.T) {
 	}
 	start(t).wantAnswer(firn.SQLQuery{SQL: sql}, map[string]string{"rows": `[[1]]`, "warning": "could not be checked (it is too complex)"})
 }
+
+func TestTypesOfTimesInIndexedText(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.append("log-1", `L {"at":"2026-03-01T10:00:00Z","us":"03/01/2027","z":"2026-03-01T10:00:00Z"}`)
+	n.append("log-2", `L {"at":"2026-03-02T01:00:00+14:00"}`)
+	n.append("log-3", `L {"at":"2026-02-28T23:30:00-12:00"}`)
+	n.define(`{view: logs, category: log, columns: {at: text, us: text, z: text}, indexes: [[at], [us]]}`)
+	for condition, want := range map[string]map[string]string{
+		"at BETWEEN datetime(now(), '-1 hour') AND now()": {"rows": "[[2]]"},
+"z > '2026-03-01 11:00'": {"warning": "written in another way"},
+"z > '2026-03-01T11:00:00+09:00'": {"warning": "written in another way"},
+"z > '2026-03-01T11:00:00+00:00'": {"rows": "[[0]]"},
+		"us > now()": {"warning": "03/01/2027"},
+	} {
+		n.wantAnswer(firn.SQLQuery{SQL: "SELECT count(*) FROM logs WHERE " + condition}, want)
+	}
+}

@@ -54,7 +54,7 @@ func (r *run) checkTextOrder(reader *reader) error {
 			r.warn(firn.SQLWarning{Kind: firn.WarnType, Message: fmt.Sprintf(
 				"the column %s of %s has text such as %q, and is compared as text with a time that is written in another way; declare it as time, or write both alike", c.Column, t.Name, sample.first)})
 		}
-		if sample.a != "" {
+		if sample.a != "" && !c.Converted() {
 			r.warn(firn.SQLWarning{Kind: firn.WarnType, Message: fmt.Sprintf(
 				"the column %s of %s is ordered as text, so %q comes before %q; declare it with another type, or %s", c.Column, t.Name, sample.a, sample.b, sqlfunc.OrderAdvice)})
 		}

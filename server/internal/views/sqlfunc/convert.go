@@ -29,6 +29,12 @@ const (
 	LikeDate     = "_firn_like_date"
 )
 
+// The functions that give a text before and after all ways to write a time.
+const (
+	TextBefore = "_firn_text_before"
+	TextAfter  = "_firn_text_after"
+)
+
 // LikeTime writes a time of day such as '9:30' as the function time does.
 const LikeTime = "_firn_like_time"
 
@@ -184,5 +190,18 @@ func subtractDays(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	const millisPerDay = day / millisecond
 	if a, b, ok := s.operands(args); ok {
 		ctx.ResultFloat(math.Round((a.float-b.float)*millisPerDay) / millisPerDay)
+	}
+}
+
+// dayBound gives the date some days from a time, or else a text that bounds nothing.
+func dayBound(days int64, unbounded string) scalar {
+	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+		r, ok := parseReading(args[0].RawText())
+		r.micros += days * day
+		if ok && r.excessDays == 0 && year0 <= r.micros && r.micros < year10000 {
+			s.resultText(ctx, r.appendDate(s.buffer[:0]))
+		} else {
+			ctx.ResultText(unbounded)
+		}
 	}
 }

@@ -50,7 +50,7 @@ var (
 	internalFunctions = []string{
 		Add, Sub, Mul, Div, Mod, Avg, Like, LikeCall, DivUntyped, Printed, DecimalText, ExactDatetime,
 		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTime, TryTime, LikeDatetime, LikeDate,
-		Compare, Differ, CheckOrder, SubDays, LikeTime, BooleanText, Between,
+		Compare, Differ, CheckOrder, TextAfter, TextBefore, SubDays, LikeTime, BooleanText, Between,
 	}
 
 	allowedFunctions = slices.Concat(Names(), internalFunctions)
@@ -115,6 +115,8 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(BooleanText, 1, booleanText),
 		create(LikeTime, 1, likeTime),
 		create(SubDays, 2, subtractDays),
+		create(TextBefore, 1, dayBound(-2, "")),
+		create(TextAfter, 1, dayBound(2, "\xff")),
 		create(CheckOrder, 2, checkOrder),
 
 		create("now", 0, now),

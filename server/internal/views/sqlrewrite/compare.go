@@ -26,28 +26,45 @@ var (
 // comparison rewrites one of the six operators.
 func (r *rewriter) comparison(e *ast.BinaryExpr, p purpose, s *scope) {
 	left, right := r.row(e.X, s), r.row(e.Y, s)
-	if len(left.operands) == 1 && len(right.operands) == 1 {
-		x, y := left.operands[0].value, right.operands[0].value
-		if onlyValuesTell(p, x, y) || onlyValuesTell(p, y, x) {
-			function := sqlfunc.Compare
-			if p == forEquality {
-				function = sqlfunc.Differ
-			}
-			r.operatorToCall(e, wrapper{"(" + function + "(", ") " + e.Op.String() + " 0)"})
-			return
+	if len(left.operands) != 1 || len(right.operands) != 1 {
+		r.compareRows(p, left, right)
+		return
+	}
+	x, y := left.operands[0], right.operands[0]
+	if needValues(p, x, y) {
+		function := sqlfunc.Compare
+		if p == forEquality {
+			function = sqlfunc.Differ
 		}
+		r.operatorToCall(e, wrapper{"(" + function + "(", ") " + e.Op.String() + " 0)"})
+		return
 	}
 	r.compareRows(p, left, right)
+	if anyDiffersInLayout([]*operand{&x, &y}) {
+		r.addDayRange(e, x, e.Op, y)
+	}
 }
 
-// between turns "x NOT BETWEEN a AND b" into "(NOT function(x , a , b))" if only the values tell how
-// they compare.
 func (r *rewriter) between(e *ast.BetweenExpr, s *scope) {
 	rows := []row{r.row(e.X, s), r.row(e.Lo, s), r.row(e.Hi, s)}
-	if !boundsNeedValues(rows) {
+	if slices.ContainsFunc(rows, func(side row) bool { return len(side.operands) != 1 || side.operands[0].collated }) {
 		r.compareRows(forOrder, rows...)
 		return
 	}
+	x, low, high := rows[0].operands[0], rows[1].operands[0], rows[2].operands[0]
+	if needValues(forOrder, x, low) || needValues(forOrder, x, high) {
+		r.betweenToCall(e)
+		return
+	}
+	r.compareRows(forOrder, rows...)
+	if !e.Not && anyDiffersInLayout([]*operand{&x, &low, &high}) {
+		r.addDayRange(e, x, ast.OpGe, low)
+		r.addDayRange(e, x, ast.OpLe, high)
+	}
+}
+
+// betweenToCall turns "x NOT BETWEEN a AND b" into "(NOT function(x , a , b))".
+func (r *rewriter) betweenToCall(e *ast.BetweenExpr) {
 	r.replace(ast.Span{Start: e.X.End(), Stop: e.Lo.Pos()}, ",")
 	r.replace(ast.Span{Start: e.Lo.End(), Stop: e.Hi.Pos()}, ",")
 	r.wrap(e, call(sqlfunc.Between))
@@ -56,15 +73,8 @@ func (r *rewriter) between(e *ast.BetweenExpr, s *scope) {
 	}
 }
 
-func boundsNeedValues(rows []row) bool {
-	if slices.ContainsFunc(rows, func(side row) bool { return len(side.operands) != 1 || side.operands[0].collated }) {
-		return false
-	}
-	x := rows[0].operands[0].value
-	return slices.ContainsFunc(rows[1:], func(bound row) bool {
-		y := bound.operands[0].value
-		return onlyValuesTell(forOrder, x, y) || onlyValuesTell(forOrder, y, x)
-	})
+func needValues(p purpose, a, b operand) bool {
+	return onlyValuesTell(p, a.value, b.value) || onlyValuesTell(p, b.value, a.value)
 }
 
 // onlyValuesTell reports whether two values may be numbers in one row, and text in the next. It
@@ -93,7 +103,7 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 		r.compareTimes(operands, keepsFractions)
 		return
 	}
-	convertTimeParts(operands)
+	convertTimeParts(p, operands)
 	// A number may convert the first operand, which the text in a list must then follow.
 	// Parameters come last, since they can become text instead.
 	for _, parameters := range []bool{false, true} {
@@ -191,8 +201,8 @@ func (r *rewriter) withText(p purpose, o, text *operand) {
 		text.convert(check, textKind)
 	case p == forOrder:
 		if !o.collated && !text.collated {
-			r.noteOrder(o.value, text.layout)
-			r.noteOrder(text.value, o.layout)
+			r.noteOrder(o.value, text.timeText())
+			r.noteOrder(text.value, o.timeText())
 		}
 	case o.kind != dynamicKind:
 	case text.constant:
@@ -237,7 +247,7 @@ func (r *rewriter) compareArguments(p purpose, args []operand) {
 			if o.kind == dynamicKind {
 				r.wrap(o.node, r.checkOrder(args[0].node))
 			}
-			r.noteOrder(o.value, noLayout)
+			r.noteOrder(o.value, timeText{})
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package sqlrewrite
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -31,6 +32,8 @@ const (
 	isPlainPattern                     // for which SQLite's LIKE is right
 	isList                             // '[1, 2]'
 	isSubsec                           // the modifier that adds a fraction to seconds
+	hasSpace                           // a time with a space for its T
+	hasOffset                          // a time that is not in UTC
 
 	// Results of date functions.
 	isJulianDay
@@ -71,6 +74,11 @@ func textConstant(text string) value {
 		isJSON.when(strings.ContainsAny(text[:1], `"[{`) || text == "null") |
 		isList.when(text[0] == '[' && json.Valid([]byte(text)))
 	v.layout, v.clock = layoutOf(text)
+	if v.layout == anyLayout {
+		clock := text[len(time.DateOnly):]
+		offset := strings.IndexAny(clock, "+-")
+		v.content |= hasSpace.when(clock[0] == ' ') | hasOffset.when(offset >= 0 && strings.Trim(clock[offset+1:], "0:") != "")
+	}
 	return v
 }
 
@@ -173,7 +181,8 @@ func Shape(q *firn.SQLQuery) string {
 	shape := make([]byte, 0, 64)
 	add := func(arg any) {
 		v := argumentValue(arg)
-		shape = append(shape, byte(v.kind), byte(v.layout), byte(v.clock), byte(v.content), byte(v.content>>8))
+		shape = append(shape, byte(v.kind), byte(v.layout), byte(v.clock))
+		shape = binary.LittleEndian.AppendUint32(shape, uint32(v.content))
 	}
 	for _, arg := range q.Args {
 		add(arg)

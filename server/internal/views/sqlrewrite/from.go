@@ -72,7 +72,7 @@ func (r *rewriter) table(qualified *ast.QualifiedName, s *scope) (rows relation)
 	r.spend(stepsPerValue * len(t.Columns))
 	rows.columns = make([]field, len(t.Columns))
 	for i, c := range t.Columns {
-		v := value{kind: kinds[c.Type], affinity: true}
+		v := value{kind: kinds[c.Type], affinity: true, indexed: c.Indexed}
 		switch v.kind {
 		case timeKind:
 			v.layout, v.clock, v.instant = storedLayout, utcClock, true

@@ -34,7 +34,7 @@ func (r *rewriter) ordered(term, computes ast.Expr, v value) {
 	case v.kind == dynamicKind && computes != nil:
 		r.wrap(computes, r.checkOrder(term))
 	default:
-		r.noteOrder(v, noLayout)
+		r.noteOrder(v, timeText{})
 	}
 }
 

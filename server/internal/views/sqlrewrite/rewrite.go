@@ -10,9 +10,9 @@
 //
 // What cannot be converted gets a warning if the statement may be right as it is, and else an error.
 //
-// The text is edited in place, and never printed from the tree. No computation is moved or repeated,
-// so each runs as often as before, and parameters keep their numbers. The package enforces no
-// permissions: SQLite's authorizer sees the statement that runs.
+// The text is edited in place, and never printed from the tree. No computation is moved, only
+// constants, columns and date functions are repeated, and parameters keep their numbers. The package
+// enforces no permissions: SQLite's authorizer sees the statement that runs.
 package sqlrewrite
 
 import (
@@ -33,9 +33,10 @@ type Table struct {
 
 // Column is a column of a [Table].
 type Column struct {
-	Name   string
-	Type   firn.ColumnType
-	Places int // that a decimal always shows
+	Name    string
+	Type    firn.ColumnType
+	Places  int // that a decimal always shows
+	Indexed bool
 }
 
 // TableColumn names a column of a [Table].

@@ -24,9 +24,9 @@ const schema = `CREATE TABLE a (n INTEGER, d REAL, t TEXT COLLATE instant, s TEX
 
 func testTable(name string) *Table {
 	return map[string]*Table{
-		"a":   {Columns: []Column{{"n", "integer", 0}, {"d", "decimal", 2}, {"t", "time", 0}, {"s", "text", 0}, {"j", "json", 0}}},
-		"b":   {Columns: []Column{{"u", "time", 0}, {"m", "integer", 0}}},
-		"one": {Columns: []Column{{"o", "text", 0}}},
+		"a":   {Columns: []Column{{"n", "integer", 0, true}, {"d", "decimal", 2, true}, {"t", "time", 0, true}, {"s", "text", 0, true}, {"j", "json", 0, true}}},
+		"b":   {Columns: []Column{{"u", "time", 0, true}, {"m", "integer", 0, true}}},
+		"one": {Columns: []Column{{"o", "text", 0, true}}},
 	}[name]
 }
 

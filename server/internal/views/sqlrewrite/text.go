@@ -60,10 +60,24 @@ func (r *rewriter) printf(format operand, values []operand) {
 // can tell whether that is a mistake.
 type TextOrder struct {
 	TableColumn
-	time layout // of what it is compared with
+	time timeText // what it is compared with
 }
 
-func (r *rewriter) noteOrder(v value, comparedWith layout) {
+// timeText is how a time is written. The zero value is no time.
+type timeText struct {
+	layout    layout
+	marks     content // hasSpace and hasOffset
+	converted bool    // the column is converted, so any time is right
+}
+
+func (v value) timeText() timeText {
+	return timeText{layout: v.layout, marks: v.content & (hasSpace | hasOffset)}
+}
+
+// Converted reports whether the column's values are compared as times, and not by their text.
+func (o TextOrder) Converted() bool { return o.time.converted }
+
+func (r *rewriter) noteOrder(v value, comparedWith timeText) {
 	if v.origin != nil && !v.isKey() {
 		r.orderedAsText = append(r.orderedAsText, TextOrder{*v.origin, comparedWith})
 	}
@@ -74,13 +88,18 @@ var otherDate = regexp.MustCompile(`^\d{1,4}[/.-]\d\d?[/.-]\d|^\d{8}`)
 // Mismatches reports whether the column is compared with a time, and this value of it is a time that
 // is written in another way.
 func (o TextOrder) Mismatches(text string) bool {
-	if o.time == noLayout {
+	if o.time == (timeText{}) {
 		return false
 	}
-	own, _ := layoutOf(text)
-	if own == noLayout {
-		return otherDate.MatchString(text) && !sqlfunc.IsTimePrefix(text)
-	}
 	isRFC3339 := func(l layout) bool { return l == storedLayout || l == anyLayout }
-	return own != o.time && o.time != dateLayout && !(isRFC3339(own) && isRFC3339(o.time))
+	switch own := textConstant(text).timeText(); {
+	case own.layout == noLayout:
+		return (o.time.converted || otherDate.MatchString(text)) && !sqlfunc.IsTimePrefix(text)
+	case o.time.converted || o.time.layout == dateLayout:
+		return false
+	case isRFC3339(own.layout) && isRFC3339(o.time.layout):
+		return own.marks != o.time.marks
+	default:
+		return own.layout != o.time.layout
+	}
 }

@@ -163,7 +163,10 @@ func convertConstants(operands []*operand) bool {
 }
 
 // convertTimeParts prepares the comparison of an hour or a time of day, where '9' is before '10'.
-func convertTimeParts(operands []*operand) {
+func convertTimeParts(p purpose, operands []*operand) {
+	if p == forEquality && !slices.ContainsFunc(operands, func(o *operand) bool { return o.constant }) {
+		return // a join, which needs its index
+	}
 	var some content
 	allDigits := true
 	for _, o := range operands {

@@ -70,6 +70,7 @@ type value struct {
 	collated bool // by a COLLATE of the user
 	instant  bool // by the collation of a column of times
 	column   bool // it may search an index, if only an automatic one
+	indexed  bool // it is a column in an index of its table
 	item     bool // a column of json_each, which it never converts
 
 	constant  bool // a literal or a parameter
@@ -87,7 +88,7 @@ func (v value) isKey() bool { return v.origin != nil && v.origin.Column == "_key
 // computed returns the value as a function returns it.
 func (v value) computed() value {
 	v = v.selected()
-	v.affinity, v.instant, v.column, v.item = false, false, false, false
+	v.affinity, v.instant, v.column, v.indexed, v.item = false, false, false, false, false
 	return v
 }
 

@@ -1,0 +1,58 @@
+package sqlrewrite
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
+)
+
+// A column of text that is compared with a time is converted, which hides its index. But each way
+// to write a time begins with a date that is at most a day from that in UTC. So the comparison
+// implies a range of texts, which is added for the index:
+//
+//	day < now()    (_firn_time(day) < now() AND day < _firn_text_after(now()))
+
+// addDayRange extends the condition e, which implies "x op y". Both are not yet converted.
+func (r *rewriter) addDayRange(e ast.Expr, x operand, op ast.Operator, y operand) {
+	if op == ast.OpEq || op == ast.OpLt || op == ast.OpLe {
+		r.addDayBound(e, x, "< "+sqlfunc.TextAfter, y)
+		r.addDayBound(e, y, ">= "+sqlfunc.TextBefore, x)
+	}
+	if op == ast.OpEq || op == ast.OpGt || op == ast.OpGe {
+		r.addDayRange(e, y, ast.OpLe, x)
+	}
+}
+
+func (r *rewriter) addDayBound(e ast.Expr, column operand, bound string, time operand) {
+	if !column.indexed || column.kind != textKind {
+		return
+	}
+	name, hasName := r.repeated(column.node.(ast.Expr))
+	if text, ok := r.repeatedTime(time.node.(ast.Expr)); ok && hasName {
+		r.wrap(e, wrapper{"(", fmt.Sprintf(" AND %s %s(%s))", name, bound, text)})
+		r.noteOrder(column.value, timeText{converted: true}) // the rows outside the range give no warning
+	}
+}
+
+// repeatedTime is like repeated, and also knows the usual ways to compute a time.
+func (r *rewriter) repeatedTime(e ast.Expr) (text string, ok bool) {
+	var name, separator string
+	var parts []ast.Expr
+	switch e := unparenthesized(e).(type) {
+	case *ast.FuncCall:
+		name, separator, parts = fold(e.Name.Name), ", ", e.Args
+		ok = sqlfunc.ReadsClock(name)
+	case *ast.BinaryExpr:
+		separator, parts, ok = " || ", []ast.Expr{e.X, e.Y}, e.Op == ast.OpConcat
+	default:
+		return r.repeated(e)
+	}
+	texts := make([]string, len(parts))
+	for i := 0; ok && i < len(parts); i++ {
+		texts[i], ok = r.repeatedTime(parts[i])
+	}
+	return name + "(" + strings.Join(texts, separator) + ")", ok
+}
