@@ -233,3 +233,9 @@ func (p period) start(t time.Time, after int) int64 {
 	}
 	return time.Date(year, month, dayOfMonth, 0, 0, 0, 0, time.UTC).UnixMicro()
 }
+
+// CheckModifier returns the error that a date function gives for a modifier.
+func CheckModifier(text string) error {
+	_, err := parseModifier(text)
+	return err
+}

@@ -46,6 +46,12 @@ func loadZone(name string) (*time.Location, error) {
 	return nil, fmt.Errorf("the time zone %.40q is not known; write 'UTC', or area and city as the IANA database spells them, such as 'Europe/Berlin' or 'America/New_York'", name)
 }
 
+// CheckZone returns the error that local and utc give for a zone.
+func CheckZone(name string) error {
+	_, err := loadZone(name)
+	return err
+}
+
 // capitalized spells a name as nearly all zones are spelled.
 func capitalized(name string) string {
 	text := []byte(strings.ToLower(name))

@@ -67,6 +67,7 @@ func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
 // result prepares the arguments of a function, and returns its value.
 func (r *rewriter) result(name string, args []operand) value {
 	if v, ok := timeResult(name, args); ok {
+		r.checkModifiers(name, args)
 		return v
 	}
 	k := resultKinds[name]

@@ -42,6 +42,25 @@ func timeResult(name string, args []operand) (_ value, ok bool) {
 	return value{}, false
 }
 
+// checkModifiers refuses an unknown modifier or zone even if no row reaches it.
+func (r *rewriter) checkModifiers(name string, args []operand) {
+	first, check := 1, sqlfunc.CheckModifier
+	switch name {
+	case "strftime":
+		first = 2
+	case "local", "utc":
+		check = sqlfunc.CheckZone
+	}
+	for i := first; i < len(args) && r.refusal == nil; i++ {
+		if l, ok := args[i].node.(*ast.Literal); ok && l.Kind == ast.LitString {
+			if err := check(l.Value); err != nil {
+				fault, advice, _ := strings.Cut(err.Error(), "; ")
+				r.refuse(l, advice, "%s", fault)
+			}
+		}
+	}
+}
+
 // literalText returns "" for anything but a literal.
 func literalText(o operand) string {
 	if l, ok := o.node.(*ast.Literal); ok {
