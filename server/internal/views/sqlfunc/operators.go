@@ -75,8 +75,25 @@ func (o *operator) call(s *Statement, ctx sqlite3.Context, args []sqlite3.Value)
 		s.warn(lostDigits, a, o.symbol, b)
 	case precision == decimal.Rounded && s.isNew(lostDigits) && s.expectsExact(a.float, b.float, result):
 		s.warn(lostDigits, a, o.symbol, b)
+	case o == multiplication && s.divides && precision != decimal.Exact:
+		result = withoutNoise(result)
 	}
 	ctx.ResultFloat(result)
+}
+
+// withoutNoise returns the short decimal that a product misses only by the rounding of an endless
+// quotient, so that x / 3 * 3 is x. Any other number changes, if at all, after its 15th digit.
+func withoutNoise(f float64) float64 {
+	const shortDigits, noise = 12, 4e-16
+	size := math.Abs(f)
+	if size < 1e-9 || size > 1e12 || math.IsNaN(f) {
+		return f
+	}
+	scale := math.Pow10(shortDigits - int(math.Ceil(math.Log10(size))))
+	if short := math.Round(f*scale) / scale; math.Abs(short-f) <= noise*size {
+		return short
+	}
+	return f
 }
 
 // isLong reports whether an operand of decimal arithmetic is exact, but has too many digits for it.

@@ -17,6 +17,7 @@ type Statement struct {
 	Warn func(firn.SQLWarning) // nil: nobody listens
 
 	decimals    bool // it reads a decimal column
+	divides     bool // it computes quotients
 	approximate bool // it reads a real column, or computes numbers whose digits seldom end
 
 	warned    []*cause
@@ -39,7 +40,8 @@ func (s *Statement) NoteColumn(typ firn.ColumnType) {
 
 // NoteFunction records that the statement calls a function, whose name is in lower case.
 func (s *Statement) NoteFunction(name string) {
-	s.approximate = s.approximate || name == Div || name == Avg || name == DivUntyped || name == "julianday" || slices.Contains(approximateFunctions, name)
+	s.divides = s.divides || slices.Contains([]string{Div, DivUntyped, Avg, SubDays}, name)
+	s.approximate = s.approximate || s.divides || name == "julianday" || slices.Contains(approximateFunctions, name)
 }
 
 // cause is a reason for a warning. Every row may have it, so only the first is reported.
