@@ -148,6 +148,8 @@ func (r *rewriter) and(e *ast.BinaryExpr, s *scope) value {
 
 // or drops the warnings of a filter that is switched off, as in ?1 = 'all' OR n = ?1.
 func (r *rewriter) or(e *ast.BinaryExpr, s *scope) value {
+	r.alternatives++
+	defer func() { r.alternatives-- }()
 	before, result := len(r.warnings), truthValue
 	for _, o := range r.exprs([]ast.Expr{e.X, e.Y}, s) {
 		r.wantTruth(o.node, o.value)
@@ -161,12 +163,17 @@ func (r *rewriter) or(e *ast.BinaryExpr, s *scope) value {
 	return result
 }
 
-// matchesArgument reports whether a condition equates a parameter with the text that it has.
+// matchesArgument reports whether a condition equates a parameter with the value that it has.
 func (r *rewriter) matchesArgument(condition ast.Node) bool {
 	matches := func(x, y ast.Expr) bool {
 		p, isParameter := x.(*ast.BindParam)
-		l, isLiteral := y.(*ast.Literal)
-		return isParameter && isLiteral && r.argument(p) == l.Value
+		if !isParameter {
+			return false
+		}
+		if l, ok := y.(*ast.Literal); ok && l.Kind == ast.LitString {
+			return r.argument(p) == l.Value
+		}
+		return r.arguments[p.Number].isNumber() && ArgumentText(r.argument(p)) == r.query.SQL[y.Pos():y.End()]
 	}
 	e, ok := condition.(*ast.BinaryExpr)
 	return ok && e.Op == ast.OpEq && (matches(e.X, e.Y) || matches(e.Y, e.X))

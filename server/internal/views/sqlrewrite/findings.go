@@ -37,10 +37,14 @@ func (f *findings) warn(kind firn.SQLWarningKind, format string, args ...any) {
 	f.warnings = append(f.warnings, firn.SQLWarning{Kind: kind, Message: fmt.Sprintf(format, args...)})
 }
 
-func (f *findings) refuse(at ast.Node, advice, format string, args ...any) {
-	if f.refusal == nil {
-		f.refusal = &Refusal{Offset: at.Pos(), Fault: fmt.Sprintf(format, args...), Advice: advice}
+// refuse only warns of an argument inside an OR, since it may be meant for the other side.
+func (r *rewriter) refuse(at ast.Node, advice, format string, args ...any) {
+	refusal := &Refusal{Offset: at.Pos(), Fault: fmt.Sprintf(format, args...), Advice: advice}
+	if _, isArgument := at.(*ast.BindParam); isArgument && r.alternatives > 0 {
+		r.warn(firn.WarnType, "%v", refusal)
+		return
 	}
+	r.refusal = cmp.Or(r.refusal, refusal)
 }
 
 // show returns a part of the statement for a message, and a parameter with its argument.

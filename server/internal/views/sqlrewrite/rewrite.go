@@ -120,6 +120,7 @@ type rewriter struct {
 	steps      int           // that are left
 	depth      int
 
+	alternatives    int // how many ORs are around the expression that is walked
 	droppedWarnings bool
 	truncated       map[ast.Expr]bool // the expressions whose fraction is not wanted
 }
