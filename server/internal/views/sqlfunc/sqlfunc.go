@@ -50,7 +50,8 @@ var (
 	internalFunctions = []string{
 		Add, Sub, Mul, Div, Mod, Avg, Like, LikeCall, DivUntyped, Printed, DecimalText, ExactDatetime,
 		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTime, TryTime, LikeDatetime, LikeDate,
-		Compare, Differ, CheckOrder, TextAfter, TextBefore, SubDays, LikeTime, BooleanText, Between,
+		LikeTime, SubDays, TextBefore, TextAfter,
+		Compare, Differ, Between, BooleanText, CheckOrder, CheckAmounts, CheckMatch,
 	}
 
 	allowedFunctions = slices.Concat(Names(), internalFunctions)
@@ -117,7 +118,9 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(SubDays, 2, subtractDays),
 		create(TextBefore, 1, dayBound(-2, "")),
 		create(TextAfter, 1, dayBound(2, "\xff")),
-		create(CheckOrder, 2, checkOrder),
+		create(CheckAmounts, 2, checkValues(orderedByType, IsNumber)),
+		create(CheckMatch, 2, checkValues(matchedByType, IsNumber)),
+		create(CheckOrder, 2, checkValues(orderedByType, func(string) bool { return true })),
 
 		create("now", 0, now),
 		create("date", anyNumber, date),

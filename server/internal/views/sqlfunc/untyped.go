@@ -27,6 +27,12 @@ const (
 
 	// CheckOrder(x, place) is x. It warns if the values at one place of the statement sort wrongly.
 	CheckOrder = "_firn_check_order"
+
+	// CheckAmounts is CheckOrder for a place that sorts times by instant.
+	CheckAmounts = "_firn_check_amounts"
+
+	// CheckMatch(x, place) is x. It warns if the place has both numbers and text that spells one.
+	CheckMatch = "_firn_check_match"
 )
 
 // OrderAdvice ends a warning about a pair that is [Misordered].
@@ -34,6 +40,7 @@ const OrderAdvice = "write CAST(x AS decimal) for amounts, CAST(x AS timestamp) 
 
 var (
 	orderedAsText = &cause{firn.WarnType, "%.40q and %.40q are text, and are not ordered by their values; " + OrderAdvice}
+	matchedByType = &cause{firn.WarnType, "the text %.40q is matched with numbers, and equals none of them; CAST both sides to decimal, or both to text"}
 	orderedByType = &cause{firn.WarnType, "the text %.40q is sorted with numbers, and comes after all of them; " + OrderAdvice}
 )
 
@@ -195,31 +202,42 @@ type sortedValues struct {
 	someText   string
 }
 
-func checkOrder(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	v, place := args[0], args[1].Int64()
-	ctx.ResultValue(v)
+func (s *Statement) seenAt(place int64) *sortedValues {
 	if s.sorted == nil {
 		s.sorted = map[int64]*sortedValues{}
 	}
-	seen := s.sorted[place]
-	if seen == nil {
-		seen = &sortedValues{}
-		s.sorted[place] = seen
+	if s.sorted[place] == nil {
+		s.sorted[place] = &sortedValues{}
 	}
-	switch v.Type() {
-	case sqlite3.INTEGER, sqlite3.FLOAT:
-		seen.hasNumbers = true
-	case sqlite3.TEXT:
-		raw := v.RawText()
-		if !s.isNew(orderedAsText) || !beginsWithDigit(withoutSign(raw)) || len(raw) > timeBytesMax {
-			return
+	return s.sorted[place]
+}
+
+// checkValues makes a function that warns if numbers meet text. It looks only at the texts that matter.
+func checkValues(mixed *cause, matters func(text string) bool) scalar {
+	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+		v, seen := args[0], s.seenAt(args[1].Int64())
+		ctx.ResultValue(v)
+		switch v.Type() {
+		case sqlite3.INTEGER, sqlite3.FLOAT:
+			seen.hasNumbers = true
+		case sqlite3.TEXT:
+			raw := v.RawText()
+			if !beginsWithDigit(withoutSign(raw)) || len(raw) > timeBytesMax {
+				return
+			}
+			text := string(raw)
+			if !matters(text) {
+				return
+			}
+			seen.someText = text
+			if mixed == orderedByType && s.isNew(orderedAsText) {
+				if earlier, _ := seen.texts.Add(text); earlier != "" {
+					s.warn(orderedAsText, earlier, text)
+				}
+			}
 		}
-		seen.someText = string(raw)
-		if earlier, _ := seen.texts.Add(seen.someText); earlier != "" {
-			s.warn(orderedAsText, earlier, seen.someText)
+		if seen.hasNumbers && seen.someText != "" && s.isNew(mixed) {
+			s.warn(mixed, seen.someText)
 		}
-	}
-	if seen.hasNumbers && seen.someText != "" && s.isNew(orderedByType) {
-		s.warn(orderedByType, seen.someText)
 	}
 }

@@ -31,6 +31,9 @@ func (r *rewriter) comparison(e *ast.BinaryExpr, p purpose, s *scope) {
 		return
 	}
 	x, y := left.operands[0], right.operands[0]
+	if a, b := r.resolved[x.node], r.resolved[y.node]; a != nil && b != nil && a.source == b.source && x.kind == y.kind {
+		x.column, y.column = false, false // no join, so no index is at stake
+	}
 	if needValues(p, x, y) {
 		function := sqlfunc.Compare
 		if p == forEquality {
@@ -52,7 +55,8 @@ func (r *rewriter) between(e *ast.BetweenExpr, s *scope) {
 		return
 	}
 	x, low, high := rows[0].operands[0], rows[1].operands[0], rows[2].operands[0]
-	if needValues(forOrder, x, low) || needValues(forOrder, x, high) {
+	hasNumber := low.isNumber() || high.isNumber()
+	if !hasNumber && (needValues(forOrder, x, low) || needValues(forOrder, x, high)) {
 		r.betweenToCall(e)
 		return
 	}
@@ -122,9 +126,21 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 			r.withText(p, first, o)
 		case first.kind == textKind:
 			r.withText(p, o, first)
-		case p == forOrder && first.kind == jsonKind && o.kind == jsonKind && !o.constant:
+		case p == forEquality:
+			r.checkMatch(first.value, o.value)
+		case first.kind == jsonKind && o.kind == jsonKind && !o.constant:
 			r.warn(firn.WarnType, "%s and %s are JSON, and are compared by their text; use ->> to get their values", r.show(first.node), r.show(o.node))
 		}
+	}
+}
+
+// checkMatch watches two values of JSON that are joined, of which 7 would miss "7". It does so where
+// they are read, since a conversion at the join would cost its index.
+func (r *rewriter) checkMatch(a, b value) {
+	if a.extracted != nil && b.extracted != nil && a.extracted != b.extracted {
+		check := r.watch(sqlfunc.CheckMatch, a.extracted)
+		r.wrap(a.extracted, check)
+		r.wrap(b.extracted, check)
 	}
 }
 
@@ -196,7 +212,7 @@ func (r *rewriter) withText(p purpose, o, text *operand) {
 	case o.kind == jsonKind && text.constant && !text.is(isJSON|isNumeral|isTruth|isEmpty):
 		r.warn(firn.WarnType, "%s is JSON, whose strings have quotes, and is compared with the text %s; use ->> to get text, as in x ->> '$'", r.show(o.node), r.show(text.node))
 	case p == forOrder && o.kind == dynamicKind && text.spellsScalar(): // in a row value, which may page by codes
-		check := r.checkOrder(o.node)
+		check := r.watch(sqlfunc.CheckOrder, o.node)
 		o.convert(check, dynamicKind)
 		text.convert(check, textKind)
 	case p == forOrder:
@@ -245,7 +261,7 @@ func (r *rewriter) compareArguments(p purpose, args []operand) {
 	case p == forOrder:
 		for _, o := range args {
 			if o.kind == dynamicKind {
-				r.wrap(o.node, r.checkOrder(args[0].node))
+				r.wrap(o.node, r.watch(sqlfunc.CheckOrder, args[0].node))
 			}
 			r.noteOrder(o.value, timeText{})
 		}

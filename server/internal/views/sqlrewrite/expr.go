@@ -128,7 +128,7 @@ func (r *rewriter) binary(e *ast.BinaryExpr, s *scope) value {
 	case ast.OpPtr:
 		return value{kind: jsonKind, collated: collated}
 	case ast.OpPtr2:
-		return value{kind: dynamicKind, collated: collated}
+		return value{kind: dynamicKind, collated: collated, extracted: e}
 	}
 	return value{kind: integerKind}
 }

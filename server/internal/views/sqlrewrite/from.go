@@ -38,6 +38,7 @@ func (r *rewriter) from(refs []*ast.TableRef, s *scope) {
 		}
 		for _, name := range joinColumns(ref, right) {
 			if a, b := r.findColumn(left, "", name), r.findColumn(right, "", name); a != nil && b != nil {
+				r.checkMatch(a.value, b.value)
 				r.joinUsing(a, b, ref.Join.Type)
 				s.using = append(s.using, [2]*field{a, b})
 			}

@@ -59,6 +59,9 @@ func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
 		r.grouped(f.Args[0], args[0].value)
 	}
 	v := r.result(fold(f.Name.Name), args).computed()
+	if fold(f.Name.Name) == "json_extract" {
+		v.extracted = f
+	}
 	v.moved = r.moves.of(f, args, v)
 	v.collated = slices.ContainsFunc(args, func(o operand) bool { return o.collated })
 	return v

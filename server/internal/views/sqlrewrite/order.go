@@ -32,18 +32,30 @@ func (r *rewriter) ordered(term, computes ast.Expr, v value) {
 	case v.needsInstant():
 		r.wrap(term, byInstant)
 	case v.kind == dynamicKind && computes != nil:
-		r.wrap(computes, r.checkOrder(term))
+		r.wrap(computes, r.watch(sqlfunc.CheckOrder, term))
 	default:
 		r.noteOrder(v, timeText{})
 	}
 }
 
-// checkOrder watches the values that are sorted together at one place of the statement.
-func (r *rewriter) checkOrder(place ast.Node) wrapper {
+// sorted prepares a term of ORDER BY. Its collation reaches nothing else, so times in JSON can have theirs.
+func (r *rewriter) sorted(term, computes ast.Expr, v value) {
+	if v.kind != dynamicKind || v.collated || hasCollation(term) {
+		r.ordered(term, computes, v)
+		return
+	}
+	if computes != nil {
+		r.wrap(computes, r.watch(sqlfunc.CheckAmounts, term))
+	}
+	r.wrap(term, byInstant)
+}
+
+// watch has a function check the values that meet at one place of the statement.
+func (r *rewriter) watch(function string, place ast.Node) wrapper {
 	if r.sortPlaces[place] == 0 {
 		r.sortPlaces[place] = len(r.sortPlaces) + 1
 	}
-	return wrapper{sqlfunc.CheckOrder + "(", fmt.Sprintf(", %d)", r.sortPlaces[place])}
+	return wrapper{function + "(", fmt.Sprintf(", %d)", r.sortPlaces[place])}
 }
 
 func hasCollation(e ast.Expr) bool {
@@ -85,7 +97,7 @@ func (r *rewriter) orderTerm(term ast.Expr, p *part) {
 	if f == nil {
 		f = &field{value: r.expr(term, p.scope), expr: term}
 	}
-	r.ordered(term, f.expr, f.value)
+	r.sorted(term, f.expr, f.value)
 }
 
 // compoundOrderTerm handles a term that must repeat a result column. Since that may be edited, the
@@ -173,7 +185,7 @@ func (r *rewriter) window(w *ast.WindowDef, s *scope) {
 	byDistance := w.Frame == ast.FrameRange && (hasOffset(w.StartBound) || hasOffset(w.EndBound))
 	for _, term := range w.OrderBy {
 		v := r.expr(term.Expr, s)
-		r.ordered(term.Expr, term.Expr, v)
+		r.sorted(term.Expr, term.Expr, v)
 		if byDistance {
 			r.checkRange(term.Expr, v)
 		}

@@ -77,6 +77,7 @@ type value struct {
 	content   content
 	parameter *ast.BindParam
 	origin    *TableColumn // whose values it has
+	extracted ast.Expr     // that reads it from JSON
 }
 
 func (v value) isNumber() bool  { return v.kind >= booleanKind }
