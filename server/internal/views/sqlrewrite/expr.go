@@ -137,13 +137,37 @@ func (r *rewriter) binary(e *ast.BinaryExpr, s *scope) value {
 func (r *rewriter) and(e *ast.BinaryExpr, s *scope) value {
 	before := r.findings
 	for _, o := range r.exprs([]ast.Expr{e.X, e.Y}, s) {
-		if isFalse := o.isInteger() && o.is(isEmpty); isFalse && o.constant && o.parameter == nil {
+		isZero := o.isInteger() && o.is(isEmpty)
+		if isFalse := isZero && o.constant && o.parameter == nil; isFalse || asksIfLiteralIsNull(o.node) {
 			r.findings = before
-			return o.value
+			return integerConstant(0)
 		}
 		r.wantTruth(o.node, o.value)
 	}
 	return truthValue
+}
+
+// asksIfLiteralIsNull recognises 'a' IS NULL, which SQLite's parser turns into 0.
+func asksIfLiteralIsNull(n ast.Node) bool {
+	switch e := n.(type) {
+	case *ast.NullCheckExpr:
+		return e.Test == ast.TestIsNull && isValueLiteral(e.X)
+	case *ast.IsExpr:
+		l, ok := unparenthesized(e.Y).(*ast.Literal)
+		asksIfSame := e.Not == e.Distinct
+		return ok && l.Kind == ast.LitNull && asksIfSame && isValueLiteral(e.X)
+	}
+	return false
+}
+
+func isValueLiteral(e ast.Expr) bool {
+	switch e := unparenthesized(e).(type) {
+	case *ast.UnaryExpr:
+		return (e.Op == ast.OpPlus || e.Op == ast.OpMinus) && isValueLiteral(e.X)
+	case *ast.Literal:
+		return e.Kind != ast.LitNull
+	}
+	return false
 }
 
 // or drops the warnings of a filter that is switched off, as in ?1 = 'all' OR n = ?1.

@@ -161,6 +161,7 @@ func randomQuery(seed uint64) *firn.SQLQuery {
 func TestRewritingKeepsGroupingAndReads(t *testing.T) {
 	const statements = 1000
 	o, changed := newOracle(t), 0
+	o.check(t, &firn.SQLQuery{SQL: "SELECT s AND 'a' ISNULL, j AND -1 IS NULL FROM a"}) // which reads no column
 	for seed := range uint64(statements) {
 		if o.check(t, randomQuery(seed)) {
 			changed++
