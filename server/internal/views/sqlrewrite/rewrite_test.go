@@ -162,6 +162,7 @@ func TestRewritingKeepsGroupingAndReads(t *testing.T) {
 	const statements = 1000
 	o, changed := newOracle(t), 0
 	o.check(t, &firn.SQLQuery{SQL: "SELECT s AND 'a' ISNULL, j AND -1 IS NULL FROM a"}) // which reads no column
+	o.check(t, &firn.SQLQuery{SQL: "WITH c(x) AS (SELECT d / 2 FROM a UNION SELECT x->'a' FROM c) SELECT x FROM c"})
 	for seed := range uint64(statements) {
 		if o.check(t, randomQuery(seed)) {
 			changed++

@@ -104,7 +104,8 @@ func either(a, b value) value {
 	if a.kind > b.kind {
 		a, b = b, a
 	}
-	short := a.isShort() && b.isShort()
+	isNumber := b.isNumber() && (a.isNumber() || a.kind == nullKind)
+	short := isNumber && a.isShort() && b.isShort() // of other kinds it would not settle in a recursion
 	if a.kind == nullKind {
 		b.fromArgument = dependsOnArgument(a, b)
 		b.instant, b.short = false, short
