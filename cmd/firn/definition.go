@@ -67,8 +67,11 @@ func newListCommand(c *console, short string, classes ...firn.DefinitionClass) *
 					if err != nil {
 						return err
 					}
+					if s.print.Format != "json" {
+						class = classes[0] // all rows of a table have the same columns
+					}
 					for i := range all {
-						if err := s.print.Row(withNumbers(definitionFields(&all[i]), classes[0], &all[i])...); err != nil {
+						if err := s.print.Row(withNumbers(definitionFields(&all[i]), class, &all[i])...); err != nil {
 							return err
 						}
 					}
