@@ -46,7 +46,7 @@ func TestAccessAcrossAnUpgrade(t *testing.T) {
 		wantKind(t, "a role", err, firn.ErrUnsupported)
 		put(t, boss, "order-1")
 		saveMadeUp(t, boss, "order-1", "own", firn.FoldVersion{1}, 0)
-		saveMadeUp(t, boss, "order-1", "count", succeeds(snapshot.ParseWith([]byte(countFold), firn.DecimalNumbers))(t).Version(nil), 0)
+		saveMadeUp(t, boss, "order-1", "count", succeeds(snapshot.Parse([]byte(countFold)))(t).Version(nil), 0)
 		define(t, boss, firn.FoldDefinition, "count", countFold)
 
 		u.stop("n3")
