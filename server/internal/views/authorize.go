@@ -60,7 +60,7 @@ func (r *run) authorizeRead(table, column string) error {
 				r.decimals, r.places = true, max(r.places, t.columns[i].places)
 			}
 			return nil
-		case t.statement("#rows").String(), t.statement("#past").String(): // only its SQL views can name these
+		case t.rowsTable, t.pastTable: // only its SQL views can name these
 			t.used = true
 			return nil
 		}

@@ -288,6 +288,10 @@ type plan struct {
 	shapes  Shapes
 	upcasts bool // one of its categories has upcasters
 
+	// What each query needs, and follows from id.
+	rowsTable, pastTable string
+	selectsNow           map[string]string
+
 	version   uint64        // of the definition
 	definedAt firn.Position // as of which the definitions were read
 }
@@ -331,7 +335,7 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 	if wholeEvent.MatchString(key) || wholeEvent.Match(p.fold.JSON()) {
 		fmt.Fprintf(h, " %q", shapes.Tags())
 	}
-	p.id = hex.EncodeToString(h.Sum(nil)[:12])
+	p.setID(hex.EncodeToString(h.Sum(nil)[:12]))
 	return p, nil
 }
 

@@ -97,11 +97,14 @@ func (r *run) checkTail(conn *sqlite3.Conn, tail string) error {
 func (r *run) defineTables(reader *reader) error {
 	wanted := map[string]string{}
 	for _, t := range r.tables {
-		at := r.at
-		if at >= t.position {
-			at = present
+		switch {
+		case !t.serving:
+			maps.Copy(wanted, t.selects(present, false))
+		case r.at < t.position:
+			maps.Copy(wanted, t.selects(r.at, true))
+		default:
+			maps.Copy(wanted, t.selectsNow)
 		}
-		maps.Copy(wanted, t.selects(at, t.serving))
 	}
 	text := strings.ToLower(r.SQL)
 	// A query of the past defines its tables again, which takes longer than a small answer.

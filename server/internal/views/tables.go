@@ -39,6 +39,12 @@ const unbuiltFunction = tablePrefix + "unbuilt"
 
 func (p *plan) statement(sql string) statement { return statement{p.id, sql} }
 
+func (p *plan) setID(id string) {
+	p.id = id
+	p.rowsTable, p.pastTable = p.statement("#rows").String(), p.statement("#past").String()
+	p.selectsNow = p.selects(present, true)
+}
+
 // eachColumn joins what format makes of the view's columns.
 func (p *plan) eachColumn(format func(stored string, c column) string) string {
 	all := make([]string, len(p.columns))
@@ -75,7 +81,7 @@ const present = ^firn.Position(0)
 // For a build whose tables may not exist they have no rows, and serve to check a statement.
 func (p *plan) selects(at firn.Position, exists bool) map[string]string {
 	columns := "SELECT key AS _key, " + p.eachColumn(func(stored string, c column) string { return stored + " AS " + quoted(c.name) })
-	rows, past := "main."+p.statement("#rows").String(), "main."+p.statement("#past").String()
+	rows, past := "main."+p.rowsTable, "main."+p.pastTable
 	if !exists {
 		rows = "(SELECT 0 AS key, 0 AS since, 0 AS until, 0 AS partial, " + p.eachColumn(func(stored string, _ column) string { return "0 AS " + stored }) + " WHERE " + unbuiltFunction + "())"
 		past = rows

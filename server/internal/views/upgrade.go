@@ -51,6 +51,6 @@ func (w *writer) upgradeFile() error {
 // onTablesOf returns a plan that continues the outdated build with an id.
 func (p *plan) onTablesOf(id string) *plan {
 	continued := *p
-	continued.id = id
+	continued.setID(id)
 	return &continued
 }
