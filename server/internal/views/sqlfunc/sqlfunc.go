@@ -49,7 +49,7 @@ var (
 	// internalFunctions occur only in rewritten statements. A user's text cannot have their prefix.
 	internalFunctions = []string{
 		Add, Sub, Mul, Div, Mod, Avg, Like, LikeCall, DivUntyped, Printed, DecimalText, ExactDatetime,
-		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTime, TryTime, LikeDatetime, LikeDate,
+		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTime, TryTime, LikeDatetime, LikeDate, CheckSeries,
 		LikeTime, SubDays, TextBefore, TextAfter,
 		Compare, Differ, Between, BooleanText, CheckOrder, CheckAmounts, CheckMatch,
 	}
@@ -120,6 +120,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(TextAfter, 1, dayBound(2, "\xff")),
 		create(CheckAmounts, 2, checkValues(orderedByType, IsNumber)),
 		create(CheckMatch, 2, checkValues(matchedByType, IsNumber)),
+		create(CheckSeries, 1, checkSeries),
 		create(CheckOrder, 2, checkValues(orderedByType, func(string) bool { return true })),
 
 		create("now", 0, now),

@@ -84,6 +84,18 @@ func (v value) asNumber() value {
 	return n
 }
 
+// checkSeries watches the arguments of generate_series, which SQLite cuts to integers.
+func (r *rewriter) checkSeries(args []operand) {
+	const stop = 1 // which need not be whole
+	for i, arg := range args {
+		if i == stop {
+			r.wantNumber(arg)
+		} else if !arg.isInteger() {
+			r.wrap(arg.node, call(sqlfunc.CheckSeries))
+		}
+	}
+}
+
 // wantNumber converts the operand of something that would silently read '12,50' as 12.
 func (r *rewriter) wantNumber(o operand) value {
 	switch {

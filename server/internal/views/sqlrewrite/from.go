@@ -22,7 +22,10 @@ func (r *rewriter) from(refs []*ast.TableRef, s *scope) {
 		case ref.Select != nil:
 			r.addSource(s, ref, "", r.selectStmt(ref.Select, s.outer, asTable, nil))
 		case ref.Name != nil:
-			r.exprs(ref.Args, s)
+			args := r.exprs(ref.Args, s)
+			if fold(ref.Name.Name.Name) == "generate_series" {
+				r.checkSeries(args)
+			}
 			r.addSource(s, ref, ref.Name.Name.Name, r.table(ref.Name, s))
 		default:
 			r.from(ref.List, s)
