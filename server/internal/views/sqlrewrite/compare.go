@@ -254,6 +254,7 @@ func (r *rewriter) compareArguments(p purpose, args []operand) {
 			r.withNumber(p, o, first)
 		}
 	}
+	r.moves.compare(p, operands)
 	r.convertOperands(args)
 	switch {
 	case anyDiffersInLayout(operands):

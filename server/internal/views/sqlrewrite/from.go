@@ -136,6 +136,7 @@ func joinColumns(ref *ast.TableRef, right []*source) (names []string) {
 // joinUsing handles a comparison that has no text to edit. SQLite takes the left collation for it.
 func (r *rewriter) joinUsing(left, right *field, join ast.JoinType) {
 	right.merged = true
+	r.moves.compare(forEquality, []*operand{{value: left.value}, {value: right.value}})
 	needsInstant := !left.instant && differInLayout(left.value, right.value)
 	switch {
 	case needsInstant && !left.source.ref.HasArgs:
