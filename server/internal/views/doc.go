@@ -30,7 +30,9 @@
 //	build.go, row.go, cut.go   how events become rows
 //	writer.go, catalog.go      rounds, versions, and what queries learn of them
 //	query.go, reader.go        one query, and its limits
+//	sqlrewrite, sqlfunc        exact decimals, times and Unicode: by the statement, and by value
 //	gaps.go, keyless.go        what a view lacks, and how answers say so
 //	feed.go, changes.go        all rows, then the changed and removed ones
 //	machine.go                 how a query is stopped in the middle of a step
+//	suggest                    a definition from a sample of events
 package views
