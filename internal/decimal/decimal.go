@@ -39,7 +39,7 @@ type Number struct {
 	Exponent int
 }
 
-// Of returns the decimal that f stands for, if there is one. Its Units have at most Digits digits,
+// Of returns the decimal that f represents, if there is one. Its Units have at most Digits digits,
 // and may end in zeros.
 func Of(f float64) (Number, bool) {
 	if n, ok := withPlaces(f, 2); ok { // most amounts

@@ -28,7 +28,7 @@ var (
 
 func wide() *big.Float { return new(big.Float).SetPrec(powerBits) }
 
-// widen returns the decimal that a finite number stands for, or else its binary value.
+// widen returns the decimal that a finite number represents, or else its binary value.
 func widen(x float64) *big.Float {
 	if _, ok := decimal.Of(x); !ok {
 		return wide().SetFloat64(x)

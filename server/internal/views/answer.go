@@ -101,7 +101,7 @@ func jsonBytes(value any) int {
 // declared one or, for a computed column or a UNION, the first that fits all values.
 func (r *run) convert(rows [][]any, i int, declared column) firn.ColumnType {
 	candidates := []column{{typ: firn.IntegerColumn}, {typ: firn.RealColumn}, {typ: firn.TimeColumn}, {typ: firn.TextColumn}, {typ: firn.BlobColumn}}
-	if r.decimals {
+	if r.functions.ReadsDecimals() {
 		candidates[1] = column{typ: firn.DecimalColumn, places: r.places}
 	}
 	var filled []int

@@ -57,7 +57,7 @@ func (r *run) authorizeRead(table, column string) error {
 			}
 			r.functions.NoteColumn(t.columns[i].typ)
 			if t.columns[i].typ == firn.DecimalColumn {
-				r.decimals, r.places = true, max(r.places, t.columns[i].places)
+				r.places = max(r.places, t.columns[i].places)
 			}
 			return nil
 		case t.rowsTable, t.pastTable: // only its SQL views can name these

@@ -46,7 +46,6 @@ type run struct {
 	rewritten *sqlrewrite.Result
 	events    bool
 	clock     bool
-	decimals  bool
 	places    int // the most that its decimal columns have
 
 	eventFaults

@@ -103,8 +103,8 @@ func IsTimePrefix(text string) bool {
 // keep returns a value that could not be converted. A nil cause gives no warning.
 func (s *Statement) keep(ctx sqlite3.Context, v sqlite3.Value, c *cause) {
 	ctx.ResultValue(v)
-	if c != nil && s.isNew(c) {
-		s.warn(c, shown(v))
+	if c != nil {
+		s.warnOf(c, v)
 	}
 }
 

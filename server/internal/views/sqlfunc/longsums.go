@@ -36,7 +36,7 @@ func (s *Statement) resultLong(ctx sqlite3.Context, sum *big.Rat) {
 
 func (s *Statement) isLongSum(f float64) bool { return len(s.longSums) > 0 && s.longSums[f] != "" }
 
-// longSum returns the long sum that a value stands for, or nil.
+// longSum returns the long sum that a value represents, or nil.
 func (s *Statement) longSum(f float64) *big.Rat {
 	if !s.isLongSum(f) {
 		return nil

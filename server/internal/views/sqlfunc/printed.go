@@ -12,7 +12,7 @@ import (
 
 // The functions that prepare a number for becoming text.
 const (
-	// Printed(format, i, value) stands for the i-th value of printf, from 1. It rounds the value as
+	// Printed(format, i, value) replaces the i-th value of printf, from 1. It rounds the value as
 	// the format is going to, because printf sees 2.675 as 2.67499… and rounds it down.
 	Printed = "_firn_printed"
 

@@ -38,6 +38,9 @@ func (s *Statement) NoteColumn(typ firn.ColumnType) {
 	s.approximate = s.approximate || typ == firn.RealColumn
 }
 
+// ReadsDecimals reports whether the statement reads a decimal column.
+func (s *Statement) ReadsDecimals() bool { return s.decimals }
+
 // NoteFunction records that the statement calls a function, whose name is in lower case.
 func (s *Statement) NoteFunction(name string) {
 	s.divides = s.divides || slices.Contains([]string{Div, DivUntyped, Avg, SubDays}, name)

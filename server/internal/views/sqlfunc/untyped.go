@@ -130,8 +130,8 @@ func (s *Statement) comparand(v sqlite3.Value, warns bool) number {
 			return number{sqlite3.INTEGER, n, float64(n)}
 		}
 		return numberAs(sqlite3.FLOAT, v)
-	case warns && s.isNew(usedAsNumber):
-		s.warn(usedAsNumber, shown(v))
+	case warns:
+		s.warnOf(usedAsNumber, v)
 	}
 	return number{typ: sqlite3.NULL}
 }

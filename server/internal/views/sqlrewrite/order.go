@@ -25,7 +25,7 @@ func (r *rewriter) grouped(e ast.Expr, v value) {
 }
 
 // ordered prepares a term by which rows are sorted. computes is the expression that the term
-// stands for, if there is one.
+// refers to, if there is one.
 func (r *rewriter) ordered(term, computes ast.Expr, v value) {
 	switch {
 	case v.collated || hasCollation(term):
@@ -63,7 +63,7 @@ func hasCollation(e ast.Expr) bool {
 	return has
 }
 
-// ordinal returns the index of the column that a term such as 2 stands for, or -1.
+// ordinal returns the index of the column that a term such as 2 refers to, or -1.
 func ordinal(term ast.Expr, columns []field) int {
 	if number, ok := bare(term).(*ast.Literal); ok && number.Kind == ast.LitInteger {
 		if n, err := strconv.Atoi(number.Value); err == nil && n <= len(columns) {
@@ -73,7 +73,7 @@ func ordinal(term ast.Expr, columns []field) int {
 	return -1
 }
 
-// groupTerm returns what a term of GROUP BY stands for.
+// groupTerm returns what a term of GROUP BY refers to.
 func (r *rewriter) groupTerm(term ast.Expr, p *part) field {
 	f := field{value: r.expr(term, p.scope), expr: term}
 	f.copies = r.resolved[bare(term)]

@@ -112,7 +112,7 @@ type rewriter struct {
 	tables func(string) *Table
 
 	findings
-	resolved   map[ast.Node]*field // what each name of a column stands for
+	resolved   map[ast.Node]*field // what each name of a column refers to
 	arguments  map[int]value       // by the number of their parameter
 	sortPlaces map[ast.Node]int    // their numbers, from 1
 	moves      moves
