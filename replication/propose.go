@@ -147,8 +147,14 @@ func (n *Node) buildEntry(items [][]byte) []byte {
 	return command.AppendEntry(make([]byte, 0, size), n.clock.stamp(), items...)
 }
 
+// enqueueTimeMin keeps a short heartbeat from turning a brief pause of the process into a refusal.
+// It equals the default heartbeat.
+const enqueueTimeMin = 300 * time.Millisecond
+
 // send passes an entry to Raft.
-func (n *Node) send(entry []byte) raft.ApplyFuture { return n.raft.Apply(entry, n.o.Timing.Heartbeat) }
+func (n *Node) send(entry []byte) raft.ApplyFuture {
+	return n.raft.Apply(entry, max(n.o.Timing.Heartbeat, enqueueTimeMin))
+}
 
 // explain returns what an error of Raft means for the items of an entry.
 func (n *Node) explain(err error) error {
