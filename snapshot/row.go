@@ -131,3 +131,16 @@ func (s *valueState) Members(names []MemberName, values []any) (object, null boo
 	}
 	return object, s.value == nil
 }
+
+// RowBytes estimates the memory that a row holds, counted as JSON.
+func RowBytes(r Row) int {
+	switch r := r.(type) {
+	case nil:
+		return 0
+	case *treeState:
+		return r.tree.Size()
+	case *valueState:
+		return jq.Size(r.value)
+	}
+	return len(r.Text())
+}

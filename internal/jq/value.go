@@ -122,3 +122,10 @@ func Same(before, after any) bool {
 	}
 	return before == after // scalars, of which *big.Int is always another
 }
+
+// Size estimates the bytes of a value as JSON.
+func Size(v any) int {
+	var e extent
+	_ = e.measure(v, 0) // what exceeds a limit is counted up to it
+	return e.bytes + 8*e.parts
+}

@@ -177,3 +177,19 @@ func unquote(quoted []byte) string {
 func (v *Value) SameText(o *Value) bool {
 	return v.open == nil && o.open == nil && bytes.Equal(v.raw, o.raw)
 }
+
+// Size estimates the bytes of the value as JSON, without writing it.
+func (v *Value) Size() int {
+	if v.open == nil {
+		return len(v.raw)
+	}
+	size := len("{}")
+	for i := range v.open.members {
+		m := &v.open.members[i]
+		size += len(m.name.quoted) + len(":,") + m.value.Size()
+	}
+	for i := range v.open.items {
+		size += v.open.items[i].Size() + len(",")
+	}
+	return size
+}

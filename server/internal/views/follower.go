@@ -37,7 +37,7 @@ func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.
 func (p *plan) startTrial() (dryrun.Step, error) {
 	state, err := p.fold.StartRow(nil)
 	return func(ctx context.Context, e *firn.Event) error {
-		_, err := p.valuesAfter(ctx, state, &entry{Event: *e})
+		_, err := p.valuesAfter(ctx, state, &entry{Event: *e}, nil)
 		return err
 	}, err
 }

@@ -2,7 +2,6 @@ package views
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -136,7 +135,7 @@ func (b *build) loadRow(key string, isNew bool) (r *row, err error) {
 
 // foldEvent applies one event to a row. If the event is at fault, the row fails, not the call.
 func (b *build) foldEvent(ctx context.Context, r *row, e *entry) error {
-	values, failure := b.valuesAfter(ctx, r.state, e)
+	values, failure := b.valuesAfter(ctx, r.state, e, r.version.values)
 	if failure != nil && isPassing(ctx, failure) {
 		return failure
 	}
@@ -175,44 +174,6 @@ func sqlBool(truth bool) int64 {
 		return 1
 	}
 	return 0
-}
-
-var errNoObject = errors.New("the state is neither an object nor null; a rule gives the whole new state, as .total += 1 does")
-
-// valuesAfter applies an event, and returns the columns; nil if the state is null.
-func (p *plan) valuesAfter(ctx context.Context, state snapshot.Row, e *entry) (values []any, err error) {
-	if e.Fault != nil {
-		return nil, e.Fault
-	}
-	var before []any // an earlier amount may happen to have the text of a join
-	if e.joined != nil {
-		before = make([]any, len(p.columns))
-		state.Members(p.members, before)
-	}
-	if err := state.Step(e.joined.In(ctx), &e.Event); err != nil {
-		return nil, err
-	}
-	values = make([]any, len(p.columns))
-	if object, null := state.Members(p.members, values); null {
-		return nil, nil
-	} else if !object {
-		return nil, errNoObject
-	}
-	bytes := 0
-	for i := range values {
-		if err := e.joined.Check(values[i]); err != nil && p.columns[i].typ == firn.DecimalColumn && values[i] != before[i] {
-			return nil, err
-		}
-		if values[i], err = p.columns[i].value(values[i]); err != nil {
-			return nil, err
-		}
-		text, _ := values[i].(string)
-		bytes += len(text)
-	}
-	if bytes > rowBytesMax {
-		return nil, fmt.Errorf("its columns have %d bytes; at most %d are allowed, so keep long lists as rows of a view with a key", bytes, rowBytesMax)
-	}
-	return values, nil
 }
 
 // recordFailure stores why an event has failed. key is nil if computing it has failed.

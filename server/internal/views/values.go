@@ -1,0 +1,49 @@
+package views
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/snapshot"
+)
+
+var errNoObject = errors.New("the state is neither an object nor null; a rule gives the whole new state, as .total += 1 does")
+
+// valuesAfter applies an event, and returns the columns; nil if the state is null. previous has the
+// columns of the state before the event, or is nil. It is not changed.
+func (p *plan) valuesAfter(ctx context.Context, state snapshot.Row, e *entry, previous []any) (values []any, err error) {
+	if e.Fault != nil {
+		return nil, e.Fault
+	}
+	var before []any // an earlier amount may happen to have the text of a join
+	if e.joined != nil {
+		before = make([]any, len(p.columns))
+		state.Members(p.members, before)
+	}
+	if err := state.Step(e.joined.In(ctx), &e.Event); err != nil {
+		return nil, err
+	}
+	values = make([]any, len(p.columns))
+	if object, null := state.Members(p.members, values); null {
+		return nil, nil
+	} else if !object {
+		return nil, errNoObject
+	}
+	bytes := 0
+	for i := range values {
+		if err := e.joined.Check(values[i]); err != nil && p.columns[i].typ == firn.DecimalColumn && values[i] != before[i] {
+			return nil, err
+		}
+		if values[i], err = p.columns[i].value(values[i]); err != nil {
+			return nil, err
+		}
+		text, _ := values[i].(string)
+		bytes += len(text)
+	}
+	if bytes > rowBytesMax {
+		return nil, fmt.Errorf("its columns have %d bytes; at most %d are allowed, so keep long lists as rows of a view with a key", bytes, rowBytesMax)
+	}
+	return values, nil
+}
