@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -36,7 +37,9 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 		for i := 0; i < len(row) && bytes <= firn.SQLAnswerBytesMax; i++ { // one row can have gigabytes
 			row[i] = plainValue(stmt, i)
 			if text, ok := row[i].(string); ok {
-				row[i] = strings.ToValidUTF8(text, "\uFFFD")
+				if !utf8.ValidString(text) {
+					row[i] = strings.ToValidUTF8(text, "\uFFFD")
+				}
 				isJSON[i] = isJSON[i] || stmt.ColumnValue(i).Subtype() == jsonSubtype
 			}
 			bytes += jsonBytes(row[i]) + len(",")
@@ -49,14 +52,19 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 	if err := stmt.Err(); err != nil {
 		return result, err
 	}
+	result.Columns = make([]firn.Column, 0, len(columns))
+	scratch := make([]any, len(result.Rows))
 	for i, c := range columns {
+		if err := r.ctx.Err(); err != nil { // which passes the core on
+			return result, err
+		}
 		if slices.Contains(r.rewritten.InSeconds, i) {
 			cutToSeconds(result.Rows, i)
 		}
 		if c.typ == "" && isJSON[i] {
 			c.typ = firn.JSONColumn
 		}
-		result.Columns = append(result.Columns, firn.Column{Name: c.name, Type: r.convert(result.Rows, i, c)})
+		result.Columns = append(result.Columns, firn.Column{Name: c.name, Type: r.convert(result.Rows, i, c, scratch)})
 		if types := r.rewritten.Types; len(types) == len(columns) {
 			result.Columns[i].StaticType, result.Columns[i].Scale = types[i], r.rewritten.Scales[i]
 		}
@@ -99,37 +107,33 @@ func jsonBytes(value any) int {
 
 // convert gives the values of a column their Go type, and returns the column's. That is the
 // declared one or, for a computed column or a UNION, the first that fits all values.
-func (r *run) convert(rows [][]any, i int, declared column) firn.ColumnType {
-	candidates := []column{{typ: firn.IntegerColumn}, {typ: firn.RealColumn}, {typ: firn.TimeColumn}, {typ: firn.TextColumn}, {typ: firn.BlobColumn}}
+func (r *run) convert(rows [][]any, i int, declared column, scratch []any) firn.ColumnType {
+	candidates := []column{declared, {typ: firn.IntegerColumn}, {typ: firn.RealColumn}, {typ: firn.TimeColumn}, {typ: firn.TextColumn}, {typ: firn.BlobColumn}}
 	if r.functions.ReadsDecimals() {
-		candidates[1] = column{typ: firn.DecimalColumn, places: r.places}
+		candidates[2] = column{typ: firn.DecimalColumn, places: r.places}
 	}
-	var filled []int
-	for n := range rows {
-		if rows[n][i] != nil {
-			filled = append(filled, n)
-		}
-	}
-	if len(filled) == 0 {
+	if !slices.ContainsFunc(rows, func(row []any) bool { return row[i] != nil }) {
 		return declared.typ
 	}
-	for _, c := range append([]column{declared}, candidates...) {
-		var converted []any
-		for _, n := range filled {
-			value := r.as(c, rows[n][i])
-			if value == nil {
-				break
-			}
-			converted = append(converted, value)
-		}
-		if len(converted) == len(filled) {
-			for k, n := range filled {
-				rows[n][i] = converted[k]
-			}
+	for _, c := range candidates {
+		if r.convertTo(rows, i, c, scratch) {
 			return c.typ
 		}
 	}
 	return ""
+}
+
+// convertTo changes nothing unless all values fit.
+func (r *run) convertTo(rows [][]any, i int, c column, scratch []any) bool {
+	for n, row := range rows {
+		if scratch[n] = r.as(c, row[i]); scratch[n] == nil && row[i] != nil {
+			return false
+		}
+	}
+	for n, row := range rows {
+		row[i] = scratch[n]
+	}
+	return true
 }
 
 // as returns a value in a column's Go type; nil if it does not fit.
@@ -153,6 +157,9 @@ func (r *run) as(c column, value any) any {
 			return json.Number(sqlfunc.WithPlaces(r.functions.Decimal(v), c.places))
 		}
 	case string:
+		if c.typ == firn.TextColumn {
+			return value
+		}
 		return textAs(c.typ, v)
 	case []byte:
 		if c.typ == firn.BlobColumn {
@@ -164,8 +171,6 @@ func (r *run) as(c column, value any) any {
 
 func textAs(typ firn.ColumnType, text string) any {
 	switch {
-	case typ == firn.TextColumn:
-		return text
 	case typ == firn.JSONColumn && jsonline.Valid([]byte(text)):
 		return json.RawMessage(text)
 	case typ == firn.TimeColumn && sqlfunc.LooksStored(text):

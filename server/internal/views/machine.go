@@ -87,6 +87,8 @@ func (m *machine) run(ctx context.Context, use func() error) (halted bool, err e
 //go:norace
 func (m *machine) halt() { *m.memory = &noMemory }
 
+func (m *machine) memoryBytes() int { return len(m.env.Buf) }
+
 // discard closes the files and cursors, and frees the memory. It runs no code of SQLite, whose
 // own close refuses while a statement is open. A reader has nothing to lose by that.
 func (m *machine) discard() { _ = guarded(m.env.Close) }

@@ -7,6 +7,8 @@ import (
 	"iter"
 	"time"
 
+	"github.com/ncruces/go-sqlite3"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
@@ -44,6 +46,8 @@ type run struct {
 	// What preparing the statement has found.
 	tables    []*table // the views whose names occur in it
 	rewritten *sqlrewrite.Result
+	cached    *sqlite3.Stmt // the statement, if the reader's cache owns it
+	singleUse bool          // its plan holds only for this run
 	events    bool
 	clock     bool
 	places    int // the most that its decimal columns have
@@ -175,7 +179,7 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 		again, err = r.choosePosition(now)
 	}
 	if again && err == nil {
-		stmt.Close()
+		r.finish(stmt)
 		stmt, err = r.prepare(reader)
 	}
 	if err == nil {
@@ -188,7 +192,7 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 		r.store = e.Sight(now)
 		result, err = r.collect(stmt)
 	}
-	stmt.Close() // it only repeats the error of the last step
+	r.finish(stmt)
 	if reader.run = nil; err != nil {
 		return result, err
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -19,6 +18,9 @@ const (
 	queryMemoryBytes = 64 << 20
 	valueBytesMax    = sqlfunc.ValueBytesMax
 )
+
+// idleMemoryBytesMax decides whether a connection is kept after a query. It never gives memory back.
+const idleMemoryBytesMax = 20 << 20
 
 var sqliteLimits = map[sqlite3.LimitCategory]int{
 	sqlite3.LIMIT_LENGTH:              valueBytesMax,
@@ -39,9 +41,20 @@ type reader struct {
 	defined map[string]string // the SELECT of each temporary view
 	run     *run              // the user's statement that is being prepared or run; nil: none
 
-	rewrites rewriteCache
-	samples  map[sqlrewrite.TableColumn]orderSample
-	deeper   bool // its limit on the depth of expressions is raised
+	builds  map[string]progress // by id, as far as they were read in the snapshot
+	actions []action            // of the statement that is being compiled
+
+	statements statementCache
+	rewrites   rewriteCache
+	samples    map[sqlrewrite.TableColumn]orderSample
+	deeper     bool // its limit on the depth of expressions is raised
+}
+
+func newReader(path string) *reader {
+	return &reader{
+		path: path, defined: map[string]string{}, builds: map[string]progress{},
+		statements: statementCache{}, samples: map[sqlrewrite.TableColumn]orderSample{},
+	}
 }
 
 // open connects to the file. Even if it fails, the reader must be closed.
@@ -55,7 +68,7 @@ func (r *reader) open(temp *tempFiles) (err error) {
 	for limit, value := range sqliteLimits {
 		r.Limit(limit, value)
 	}
-	err = errors.Join(r.registerFunctions(), r.registerEvents(), r.SetAuthorizer(r.authorize))
+	err = errors.Join(r.registerFunctions(), r.registerEvents(), r.SetAuthorizer(r.recordAndAuthorize))
 	if err == nil { // a virtual table declares itself when it is first used, which a user's statement may not
 		err = r.Exec(`PRAGMA cache_size = -8192; PRAGMA busy_timeout = 1000; PRAGMA temp_store = FILE;
 			SELECT 1 FROM events, json_each('1'), json_tree('1'), jsonb_each('1'), jsonb_tree('1'), generate_series(1, 1) WHERE 0`)
@@ -101,13 +114,14 @@ func (v *Views) read(ctx context.Context, use func(context.Context, *reader, *ca
 	if err := job.Yield(); err != nil {
 		return err
 	}
-	c, r, begun := v.catalog.Load(), v.readers.pop(), time.Now()
+	c := v.catalog.Load()
+	r, writes := v.readers.pop()
 	if r != nil && r.path != c.path {
 		r.close()
 		r = nil
 	}
 	if r == nil {
-		r = &reader{path: c.path, defined: map[string]string{}, samples: map[sqlrewrite.TableColumn]orderSample{}}
+		r = newReader(c.path)
 		err = guarded(func() error { return r.open(v.temp) })
 	}
 	sound := false
@@ -115,20 +129,19 @@ func (v *Views) read(ctx context.Context, use func(context.Context, *reader, *ca
 		yielding := job.YieldingContext()
 		var halted bool
 		halted, err = r.machine.run(ctx, func() error {
-			if err := r.exec(statement{sql: "BEGIN"}); err != nil {
+			if err := r.begin(); err != nil {
 				return err
 			}
 			r.SetInterrupt(yielding)
 			err := use(yielding, r, c)
 			r.SetInterrupt(context.Background())
-			sound = r.exec(statement{sql: "COMMIT"}) == nil && !errors.As(err, new(sqlite3.ErrorCode))
+			sound = !r.GetAutocommit() && (err == nil || !errors.As(err, new(sqlite3.ErrorCode)))
 			return err
 		})
 		sound = sound && !halted
 	}
-	// A connection never gives memory back, and a long query may have taken much.
-	if sound && time.Since(begun) < 100*time.Millisecond {
-		v.readers.push(r)
+	if sound && r.machine.memoryBytes() <= idleMemoryBytesMax {
+		v.readers.push(r, writes)
 	} else {
 		r.close()
 	}
@@ -151,20 +164,12 @@ func (v *Views) reportDamage(found *catalog, damage error) {
 	})
 }
 
-// progress returns how far the builds have come in the reader's snapshot.
-func (r *reader) progress() (map[string]progress, error) {
-	all := map[string]progress{}
-	if r.path == "" {
-		return all, nil
-	}
-	return all, r.each(statement{sql: "SELECT * FROM _firn_builds"}, func(stmt *sqlite3.Stmt) { all[stmt.ColumnText(0)] = progressIn(stmt) })
-}
-
 // define makes a name mean a SELECT; "" removes it.
 func (r *reader) define(name, selects string) error {
 	if r.defined[name] == selects {
 		return nil
 	}
+	r.statements.clear()
 	sql := "DROP VIEW IF EXISTS temp." + quoted(name)
 	if selects != "" {
 		sql += fmt.Sprintf("; CREATE TEMP VIEW %s AS %s", quoted(name), selects)

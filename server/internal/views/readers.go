@@ -2,6 +2,7 @@ package views
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"golang.org/x/sync/semaphore"
@@ -19,8 +20,10 @@ const (
 type readers struct {
 	slots, coldSlots *semaphore.Weighted // a query has one of either; the writer takes all to replace the file
 
-	mu   sync.Mutex
-	idle []*reader
+	mu      sync.Mutex
+	idle    []*reader
+	writing bool   // the writer may be changing the file
+	writes  uint64 // how often that has ended
 }
 
 func newReaders() readers {
@@ -51,25 +54,44 @@ func (p *readers) exclusively(use func()) {
 	defer p.slots.Release(queriesMax)
 	_ = p.coldSlots.Acquire(context.Background(), coldQueriesMax)
 	defer p.coldSlots.Release(coldQueriesMax)
-	for r := p.pop(); r != nil; r = p.pop() {
+	for r, _ := p.pop(); r != nil; r, _ = p.pop() {
 		r.close()
 	}
 	use()
 }
 
-func (p *readers) pop() *reader {
+// beginWriting ends the snapshots of idle readers. None is kept until endWriting; see snapshot.go.
+func (p *readers) beginWriting() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if len(p.idle) == 0 {
-		return nil
-	}
-	r := p.idle[len(p.idle)-1]
-	p.idle = p.idle[:len(p.idle)-1]
-	return r
+	p.writing = true
+	p.idle = slices.DeleteFunc(p.idle, (*reader).endSnapshot)
 }
 
-func (p *readers) push(r *reader) {
+func (p *readers) endWriting() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.writing = false
+	p.writes++
+}
+
+// pop returns an idle reader or nil, and the count that push needs.
+func (p *readers) pop() (r *reader, writes uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if last := len(p.idle) - 1; last >= 0 {
+		r, p.idle = p.idle[last], p.idle[:last]
+	}
+	return r, p.writes
+}
+
+func (p *readers) push(r *reader, writes uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.writing || p.writes != writes {
+		if closed := r.endSnapshot(); closed {
+			return
+		}
+	}
 	p.idle = append(p.idle, r)
 }

@@ -24,11 +24,11 @@ func (v *Views) readView(caller context.Context, name string, consistency firn.C
 			case l.shown() == nil:
 				return v.errUnbuilt(l)
 			}
-			progress, err := reader.progress()
+			progress, err := reader.progress(l.shown().id)
 			if err != nil {
 				return err
 			}
-			t := &table{l.shown(), progress[l.shown().id], true}
+			t := &table{l.shown(), progress, true}
 			if r.catalog, r.tables = c, []*table{t}; !t.answers(r.needs, v.Now()) {
 				return errNotReady
 			}

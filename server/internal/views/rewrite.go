@@ -62,7 +62,7 @@ func (r *reader) resetDepth() {
 	}
 }
 
-// rewriteCache has a connection's recent statements. Rewriting would slow a look-up by key.
+// rewriteCache has a connection's recent statements. Rewriting would slow a look-up in the past.
 type rewriteCache struct {
 	entries map[rewriteKey]cachedRewrite
 	bytes   int
@@ -75,6 +75,18 @@ type cachedRewrite struct {
 	plans []*plan // of the views that the statement could see
 }
 
+func newCachedRewrite(result *sqlrewrite.Result, tables []*table) cachedRewrite {
+	entry := cachedRewrite{Result: result}
+	for _, t := range tables {
+		entry.plans = append(entry.plans, t.plan)
+	}
+	return entry
+}
+
+func (c cachedRewrite) isFor(tables []*table) bool {
+	return slices.EqualFunc(c.plans, tables, func(p *plan, t *table) bool { return p == t.plan })
+}
+
 const (
 	rewriteCacheBytes = 256 << 10
 	rewriteEntryBytes = 512 // beside its texts
@@ -82,8 +94,7 @@ const (
 
 func (c *rewriteCache) of(r *run) (*sqlrewrite.Result, error) {
 	key := rewriteKey{r.SQL, sqlrewrite.Shape(r.SQLQuery)}
-	samePlan := func(p *plan, t *table) bool { return p == t.plan }
-	if entry, ok := c.entries[key]; ok && slices.EqualFunc(entry.plans, r.tables, samePlan) {
+	if entry, ok := c.entries[key]; ok && entry.isFor(r.tables) {
 		return entry.Result, nil
 	}
 	result, err := sqlrewrite.Rewrite(r.SQLQuery, r.describeTable)
@@ -93,11 +104,7 @@ func (c *rewriteCache) of(r *run) (*sqlrewrite.Result, error) {
 	if c.entries == nil || c.bytes > rewriteCacheBytes {
 		c.entries, c.bytes = map[rewriteKey]cachedRewrite{}, 0
 	}
-	entry := cachedRewrite{Result: result}
-	for _, t := range r.tables {
-		entry.plans = append(entry.plans, t.plan)
-	}
-	c.entries[key] = entry
+	c.entries[key] = newCachedRewrite(result, r.tables)
 	c.bytes += len(key.sql) + len(key.argumentShape) + len(result.SQL) + rewriteEntryBytes
 	return result, nil
 }

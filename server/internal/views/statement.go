@@ -45,18 +45,36 @@ func checkText(sql string) error {
 // it uses is for SQLite to say. A view that the caller may not read stays unknown to SQLite, whose
 // errors would tell its columns.
 func (r *run) findTables(reader *reader) error {
-	progress, err := reader.progress()
 	text := strings.ToLower(r.SQL)
 	for i := range r.catalog.views {
 		if p := r.catalog.views[i].shown(); p != nil && strings.Contains(text, p.Name) && r.who.MayRead(p.Follows) {
-			r.tables = append(r.tables, &table{plan: p, progress: progress[p.id]})
+			progress, err := reader.progress(p.id)
+			if err != nil {
+				return err
+			}
+			r.tables = append(r.tables, &table{plan: p, progress: progress})
 		}
 	}
-	return err
+	return nil
 }
 
-// prepare defines the tables as of r.at, and compiles the statement.
+// prepare returns the statement as of r.at. The caller must pass it to finish, also with an error.
 func (r *run) prepare(reader *reader) (*sqlite3.Stmt, error) {
+	if general := withKeyAsArgument(r.SQLQuery); general != nil {
+		before := *r
+		r.SQLQuery = general
+		stmt, err := r.prepareCached(reader)
+		if err == nil && r.rewritten.Reusable {
+			return stmt, nil
+		}
+		r.finish(stmt) // errors and warnings must quote the user's text
+		*r = before
+	}
+	return r.prepareCached(reader)
+}
+
+// prepareAnew defines the tables as of r.at, and compiles the statement.
+func (r *run) prepareAnew(reader *reader) (*sqlite3.Stmt, error) {
 	reader.run = nil
 	if err := r.defineTables(reader); err != nil {
 		return nil, err

@@ -88,7 +88,12 @@ func New(o Options) *Views {
 func (v *Views) Run(ctx context.Context) {
 	context.AfterFunc(ctx, v.stop) // the writer may be waiting for queries
 	w := &writer{Views: v}
-	v.Tasks.Run(ctx, task.Replica, task.Task{Name: "views", Step: w.step, Warning: "views make no progress", Level: slog.LevelError})
+	step := func(ctx context.Context) (task.Next, error) {
+		v.readers.beginWriting()
+		defer v.readers.endWriting()
+		return w.step(ctx)
+	}
+	v.Tasks.Run(ctx, task.Replica, task.Task{Name: "views", Step: step, Warning: "views make no progress", Level: slog.LevelError})
 	v.stop()
 	v.readers.exclusively(w.closeFile)
 	v.temp.unregister()
@@ -132,9 +137,14 @@ func (v *Views) nudge() {
 // do runs a job between two rounds of the writer.
 func (v *Views) do(ctx context.Context, job func(*writer) error) error {
 	done := make(chan error, 1)
+	write := func(w *writer) {
+		v.readers.beginWriting()
+		defer v.readers.endWriting()
+		done <- guarded(func() error { return job(w) })
+	}
 	v.nudge()
 	select {
-	case v.jobs <- func(w *writer) { done <- guarded(func() error { return job(w) }) }:
+	case v.jobs <- write:
 		return <-done
 	case <-v.running.Done():
 		return errStopped()
