@@ -178,6 +178,11 @@ func (s *Service) changeView(ctx context.Context, e *engine.Engine, id firn.ID, 
 			return nil, err
 		}
 	}
+	if d.Retention > 0 {
+		if err := s.requireVersion(ctx, command.Version5, "a view with a limited history"); err != nil {
+			return nil, err
+		}
+	}
 	if d.AcceptsPartial {
 		if err := s.requireVersion(ctx, command.Version5, "a view that accepts partial rows"); err != nil {
 			return nil, err

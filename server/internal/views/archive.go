@@ -139,8 +139,8 @@ func (b *build) kept(ctx context.Context, s engine.Sight, stream string, from, e
 	}
 }
 
-// undoIfArchiveFails does some work, which ends with a flush. If the archive fails, the build is
-// left as it was before, and cold says why.
+// undoIfArchiveFails does some work. If the archive fails, the build is left as the file
+// had it before, and cold says why.
 func (b *build) undoIfArchiveFails(work func() error) (cold, err error) {
 	if !b.mayBeCold() {
 		return nil, work()
@@ -152,7 +152,8 @@ func (b *build) undoIfArchiveFails(work func() error) (cold, err error) {
 	err = work()
 	if engine.FromArchive(err) || errors.Is(err, errSlowArchive) {
 		b.dropFollower()
-		b.progress, b.cache = before, newRowCache()
+		b.progress, b.db.residueNoted = before, false
+		b.forgetDeferred()
 		cold, err = err, b.db.exec(statement{sql: "ROLLBACK TO cold"})
 	}
 	if err != nil {

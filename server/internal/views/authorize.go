@@ -49,8 +49,7 @@ func errOnlySelect() error {
 // whole tables: a filter on rows would leak through errors.
 func (r *run) authorizeRead(table, column string) error {
 	for _, t := range r.tables {
-		switch table {
-		case t.Name, t.Name + historySuffix:
+		if table == t.Name || table == t.Name+historySuffix {
 			i := t.columnNamed(column)
 			if i < 0 {
 				return nil
@@ -60,7 +59,8 @@ func (r *run) authorizeRead(table, column string) error {
 				r.places = max(r.places, t.columns[i].places)
 			}
 			return nil
-		case t.rowsTable, t.pastTable: // only its SQL views can name these
+		}
+		if strings.HasPrefix(table, t.tablesPrefix) { // only its SQL views and its #past can name these
 			t.used = true
 			return nil
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/server/internal/cores"
+	"github.com/firndb/firn/server/internal/views/past"
 )
 
 // progress is how far a build has come. It is stored with the rows.
@@ -20,6 +21,9 @@ type progress struct {
 	refolds  bool          // rows are being folded again, so it cannot answer
 	due      int64         // when a limit may next hide events, in µs; 0: never
 	outdated bool          // it was begun when its definition gave other rows; see upgrade.go
+	flatPast bool          // its #past is a plain table; see upgrade.go
+	horizon  firn.Position // see retention.go
+	deferred firn.Position // how far its rows in the file are before position; see deferred.go
 	rows     int64
 
 	failed, partial, keyless int64 // see [firn.ViewGaps]
@@ -47,11 +51,16 @@ type build struct {
 	cold     coldReads
 
 	cacheBytesMax int
+	flushedAt     time.Time
+	expiredAt     time.Time // when it had no expired versions
+	truncated     bool      // the file has no versions after position
 
 	mu    sync.Mutex // for the rest, while rows are folded on several cores
 	db    *conn
 	sql   rowStatements
 	cache rowCache
+	past  *past.Writer
+	blobs blobAccess
 }
 
 // entry is an event on its way into a row, or a change of a stream's life, or an erasure.
@@ -73,7 +82,10 @@ const (
 )
 
 func newBuild(p *plan, db *conn, o *Options) *build {
-	return &build{plan: p, db: db, sql: p.rowStatements(), engine: o.Engine, cores: o.Cores, stride: strideMin, cache: newRowCache(), cacheBytesMax: cacheBytes, epoch: rand.Int64()}
+	b := &build{plan: p, db: db, sql: p.rowStatements(), engine: o.Engine, cores: o.Cores, stride: strideMin, cacheBytesMax: cacheBytes, epoch: rand.Int64()}
+	b.blobs.db = &b.db
+	b.forgetDeferred()
+	return b
 }
 
 // close releases what the build holds of the engine.
@@ -87,14 +99,18 @@ func (b *build) close() {
 
 // hasWork reports whether the build has work to do.
 func (b *build) hasWork(s engine.Sight) bool {
-	return b.refolds || b.position < s.Head() || b.isDue(s)
+	return b.refolds || b.position < s.Head() || b.isDue(s) || b.expiryIsDue(s)
 }
 
-// advance works towards the sight's head while it has time, and writes all rows.
+// advance works towards the sight's head while it has time, and writes the rows unless it may defer that.
 func (b *build) advance(ctx context.Context, s engine.Sight, hasTime func() bool) error {
 	// Queries cannot use a build while it folds rows again, so that gets more time.
 	const refoldGrace = 100 * time.Millisecond
+	if err := b.truncatePast(); err != nil {
+		return err
+	}
 	var over time.Time
+	changesBefore, expired := b.otherChanges(), false
 	for first, lookedAtLimits := true, false; b.hasWork(s) && !b.waitsForArchive(); first = false {
 		if !first && over.IsZero() && !hasTime() {
 			over = time.Now()
@@ -109,16 +125,20 @@ func (b *build) advance(ctx context.Context, s engine.Sight, hasTime func() bool
 			err = b.refold(ctx, s)
 		case b.isDue(s) && (!lookedAtLimits || b.position >= s.Head()):
 			err, lookedAtLimits = b.applyLimits(ctx, s), true
+		case b.expiryIsDue(s) && (!expired || b.position >= s.Head()):
+			err, expired = b.expire(s), true
 		default:
-			err = b.follow(ctx, s)
+			err, expired = b.follow(ctx, s), false
 		}
 		if err == nil && b.cache.bytes > b.cacheBytesMax {
-			err = b.flush()
-			b.cache = newRowCache()
+			err = b.evict()
 		}
 		if err != nil {
 			return err
 		}
+	}
+	if b.mayDefer(s, changesBefore) {
+		return b.past.Flush()
 	}
 	return b.flush()
 }
@@ -140,6 +160,7 @@ func (b *build) follow(ctx context.Context, s engine.Sight) error {
 		return err
 	}
 	b.folded += uint64(len(entries))
+	stored := b.position - b.deferred
 	b.position = min(b.through, s.Head())
 	passed := b.unread[:n]
 	if b.unread = b.unread[n:]; len(b.unread) > 0 {
@@ -147,6 +168,7 @@ func (b *build) follow(ctx context.Context, s engine.Sight) error {
 	} else {
 		b.unread = nil
 	}
+	b.deferred = b.position - stored
 	return b.resetErased(ctx, s, passed)
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/past"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
@@ -161,7 +162,7 @@ var errStale = errors.New("the file does not belong to this store")
 
 // needsNewFile reports whether an error will come again as long as the file is there.
 func needsNewFile(err error) bool {
-	for _, cause := range []error{errStale, sqlite3.CORRUPT, sqlite3.NOTADB, sqlite3.IOERR_DATA, sqlite3.IOERR_SHORT_READ} {
+	for _, cause := range []error{errStale, past.ErrCorrupt, sqlite3.CORRUPT, sqlite3.NOTADB, sqlite3.IOERR_DATA, sqlite3.IOERR_SHORT_READ} {
 		if errors.Is(err, cause) {
 			return true
 		}

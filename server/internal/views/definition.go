@@ -8,12 +8,14 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/dryrun"
 	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/internal/strictyaml"
 	"github.com/firndb/firn/snapshot"
 )
@@ -41,6 +43,9 @@ type Definition struct {
 	// Inherited says that the view was first defined before the cluster had decimal numbers, and has
 	// never asked for them. Its rules are lenient, so that an upgrade keeps the rows that were right.
 	Inherited bool
+
+	Retention     time.Duration // of its history; 0: there is no limit
+	retentionText string
 
 	AcceptsPartial bool // its rules need no removed events, so partial rows are not counted
 
@@ -250,9 +255,14 @@ func (d *Definition) parseIndexes(r *strictyaml.Reader, n *strictyaml.Node) {
 
 func (d *Definition) parseHistory(r *strictyaml.Reader, n *strictyaml.Node) {
 	value, _ := r.JSON(n, 1)
-	if d.history = string(value) == "true"; !d.history && string(value) != "false" {
-		r.Fault(n, "history is %s; give true or false", strictyaml.Words(n))
+	if d.history = string(value) != "false"; !d.history || string(value) == "true" {
+		return
 	}
+	retention, err := moment.ParseSpan(n.Value)
+	if err != nil || retention < time.Second {
+		r.Fault(n, "history is %s; give true, false, or how long to keep it: at least 1s, like 90d or 12h", strictyaml.Words(n))
+	}
+	d.Retention, d.retentionText = retention, n.Value
 }
 
 func (d *Definition) parsePartial(r *strictyaml.Reader, n *strictyaml.Node) {
@@ -289,6 +299,7 @@ type plan struct {
 	upcasts bool // one of its categories has upcasters
 
 	// What each query needs, and follows from id.
+	tablesPrefix         string
 	rowsTable, pastTable string
 	selectsNow           map[string]string
 
@@ -313,7 +324,7 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 		key = jq.Version + d.key.Variant() + " " + d.key.String()
 	}
 	h := sha256.New()
-	fmt.Fprintf(h, "%d %q %q %x %q %q %t %q", fileFormat, d.Name, d.Follows, p.fold.Version(nil), key, d.indexes, d.history, rebuild)
+	fmt.Fprintf(h, "%d %q %q %x %q %q %t %d %q", fileFormat, d.Name, d.Follows, p.fold.Version(nil), key, d.indexes, d.history, d.Retention, rebuild)
 	for _, c := range d.columns {
 		fmt.Fprintf(h, " %q %s", c.name, c.declared())
 		if c.times != nil {

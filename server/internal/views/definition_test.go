@@ -21,7 +21,7 @@ func TestFaultyDefinitions(t *testing.T) {
 		head + "columns: {a: text, A: text}":               "one name in SQL",
 		head + "columns: {_a: text}":                       "begins with '_'",
 		head + "columns: {a: text}\nindexes: [[a, b]]":     `an index names "b"`,
-		head + "columns: {a: text}\nhistory: no":           "give true or false",
+		head + "columns: {a: text}\nhistory: no":           "give true, false, or how long",
 		head + "columns: {a: text}\nkey: .data.a":          "does not use the event",
 		head + "columns: {a: text}\nkey: $event.data.(":    "line 4",
 		head + "columns: {a: text}\nprefix: d-1":           "none of the view's categories",

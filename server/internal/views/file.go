@@ -20,7 +20,7 @@ const (
 
 	// fileFormat must be raised when the tables change, or the rows that events give. A file of
 	// another format is built again; see also upgrade.go.
-	fileFormat = 3
+	fileFormat = 4
 
 	writerMemoryBytes = 256 << 20
 	walBytesMax       = 256 << 20
@@ -35,7 +35,7 @@ PRAGMA wal_autocheckpoint = 4096; PRAGMA journal_size_limit = 33554432; PRAGMA b
 	createFile = `CREATE TABLE _firn_file (format INTEGER, history TEXT, head INTEGER, time INTEGER);
 CREATE TABLE _firn_builds (id TEXT PRIMARY KEY, name TEXT, defined_at INTEGER, serving BOOLEAN, position INTEGER, refolds BOOLEAN,
 	due INTEGER, rows INTEGER, failed INTEGER, began INTEGER, review_due INTEGER, review_after TEXT,
-	partial INTEGER, keyless INTEGER, first_keyless TEXT, outdated BOOLEAN) WITHOUT ROWID`
+	partial INTEGER, keyless INTEGER, first_keyless TEXT, outdated BOOLEAN, flat_past BOOLEAN, horizon INTEGER) WITHOUT ROWID`
 )
 
 // errAhead says that the file has seen events which the engine has yet to apply again.
@@ -93,8 +93,8 @@ func (w *writer) connectFile(path string, fresh bool) (err error) {
 	return err
 }
 
-// checkFile returns an error unless the file was derived from this store. It converts one of the
-// previous format.
+// checkFile returns an error unless the file was derived from this store. It converts one of an
+// earlier format.
 func (w *writer) checkFile(ctx context.Context, s engine.Sight) error {
 	var format, micros int64
 	var history string
@@ -102,7 +102,7 @@ func (w *writer) checkFile(ctx context.Context, s engine.Sight) error {
 	err := w.db.each(statement{sql: "SELECT * FROM _firn_file"}, func(stmt *sqlite3.Stmt) {
 		format, history, head, micros = stmt.ColumnInt64(0), stmt.ColumnText(1), firn.Position(stmt.ColumnInt64(2)), stmt.ColumnInt64(3)
 	})
-	known := format == fileFormat || format == previousFormat
+	known := format >= oldestFormat && format <= fileFormat
 	switch {
 	case errors.Is(err, sqlite3.ERROR) || err == nil && (!known || head == 0):
 		return fmt.Errorf("%w: it is incomplete, or of another format", errStale)
@@ -124,7 +124,7 @@ func (w *writer) checkFile(ctx context.Context, s engine.Sight) error {
 	if err != nil || format == fileFormat {
 		return err
 	}
-	if err := w.upgradeFile(); err != nil {
+	if err := w.upgradeFile(format); err != nil {
 		return fmt.Errorf("%w: converting it has failed: %w", errStale, err)
 	}
 	return nil
@@ -175,14 +175,15 @@ func progressIn(stmt *sqlite3.Stmt) progress {
 		due: stmt.ColumnInt64(6), rows: stmt.ColumnInt64(7), failed: stmt.ColumnInt64(8),
 		began: firn.Position(stmt.ColumnInt64(9)), review: review{stmt.ColumnInt64(10), stmt.ColumnText(11)},
 		partial: stmt.ColumnInt64(12), keyless: stmt.ColumnInt64(13), firstKeyless: stmt.ColumnText(14), outdated: stmt.ColumnBool(15),
+		flatPast: stmt.ColumnBool(16), horizon: firn.Position(stmt.ColumnInt64(17)),
 	}
 }
 
 func (w *writer) saveProgress(s engine.Sight) error {
 	for _, b := range w.builds {
-		err := w.db.exec(statement{sql: "REPLACE INTO _firn_builds VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"},
-			b.id, b.Name, b.definedAt, b.serving, b.position, b.refolds, b.due, b.rows, b.failed, b.began, b.review.due, b.review.after,
-			b.partial, b.keyless, b.firstKeyless, b.outdated)
+		err := w.db.exec(statement{sql: "REPLACE INTO _firn_builds VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"},
+			b.id, b.Name, b.definedAt, b.serving, b.position-b.deferred, b.refolds, b.due, b.rows, b.failed, b.began, b.review.due, b.review.after,
+			b.partial, b.keyless, b.firstKeyless, b.outdated, b.flatPast, b.horizon)
 		if err != nil {
 			return err
 		}

@@ -41,6 +41,8 @@ type run struct {
 	needs   firn.Position // which its views must have reached
 	at      firn.Position // of the answer; present until it is known
 	now     time.Time
+	asked   time.Time // when the query came
+	engine  *engine.Engine
 	store   engine.Sight // what all reads of the table events see; its head is not before at
 
 	// What preparing the statement has found.
@@ -53,6 +55,7 @@ type run struct {
 	places    int // the most that its decimal columns have
 
 	eventFaults
+	pastReads
 	warnings  []firn.SQLWarning
 	functions sqlfunc.Statement
 	reads     int   // of events, in progress
@@ -65,6 +68,9 @@ type table struct {
 	*plan
 	progress
 	used bool
+
+	horizonKnown bool // see horizonOf
+	pastScans    int
 }
 
 // errNotReady says that a view of the statement cannot answer yet.
@@ -106,6 +112,8 @@ func (v *Views) query(caller context.Context, q *firn.SQLQuery, who Caller) (res
 		case errors.Is(r.failure, firn.ErrConflict): // events were removed while it read them
 			r.failure, err = nil, ctx.Err()
 			restarts++
+		case errors.Is(r.failure, errNeedsCopy):
+			first.copiedPasts, r.failure, err = r.copiedPasts, nil, ctx.Err()
 		case r.mayHaveMetDeepJSON(err):
 			first.hidesDeep, err = true, ctx.Err()
 		}
@@ -125,7 +133,7 @@ func (v *Views) newRun(q *firn.SQLQuery, who Caller) (r run, err error) {
 		return r, err
 	}
 	s := v.Engine.Sight(v.Now())
-	r = run{SQLQuery: q, who: who, sight: s.Head(), needs: s.Head(), at: present, now: s.Now()}
+	r = run{SQLQuery: q, who: who, sight: s.Head(), needs: s.Head(), at: present, now: s.Now(), asked: s.Now(), engine: v.Engine}
 	if c := q.Consistency; c.Local || c.AtLeast > 0 {
 		r.needs = c.AtLeast
 	}
@@ -227,10 +235,18 @@ func (r *run) choosePosition(now time.Time) (again bool, err error) {
 		r.at = r.sight
 	}
 	for _, t := range r.tables {
-		if t.used && t.position > r.at && !t.history {
-			return false, errNotReady
+		switch {
+		case !t.used:
+		case asked != present:
+			if err := r.checkRetention(t); err != nil {
+				return false, err
+			}
+		case t.position > r.at:
+			if horizon, err := r.horizonOf(t); err != nil || !t.history || r.at < horizon {
+				return false, cmp.Or(err, errNotReady)
+			}
+			again = true
 		}
-		again = again || t.used && t.position > r.at && asked == present
 	}
 	return again, nil
 }

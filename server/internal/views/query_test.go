@@ -125,7 +125,7 @@ func TestNowIsTheMomentOfTheQuery(t *testing.T) {
 func TestIndexesAreUsed(t *testing.T) {
 	t.Parallel()
 	n := startSales(t)
-	const byKey = "SEARCH sales USING PRIMARY KEY (_key=?); UNION ALL; SEARCH sales_history USING PRIMARY KEY (_key=? AND _position<?)"
+	const byKey = "SEARCH sales USING PRIMARY KEY (_key=?); UNION ALL; SEARCH sales_history (_position<? AND _until>? AND _key=?)"
 	for _, c := range []struct {
 		sql, plan string
 		at        firn.Point

@@ -11,6 +11,7 @@ import (
 // The steps of EXPLAIN QUERY PLAN that read events, and the names in those that read a view.
 var (
 	eventsStep = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX \w+:` + planPrefix + `((?:[a-f][=<>])*)(.*)$`)
+	pastStep   = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX \w+:` + pastPlanPrefix + `((?:[a-c][=<>+-])*)(.*)$`)
 	storedWord = regexp.MustCompile(`(main\.)?\w+`)
 )
 
@@ -29,17 +30,13 @@ func (r *run) translatePlan(result *firn.SQLResult) {
 
 func (r *run) translateStep(step string) string {
 	if m := eventsStep.FindStringSubmatch(step); m != nil {
-		var conditions []string
-		for plan := m[2]; plan != ""; plan = plan[2:] {
-			conditions = append(conditions, eventColumns[plan[0]-'a'].name+plan[1:2]+"?")
-		}
-		if len(conditions) == 0 {
-			return "SCAN " + m[1] + m[3]
-		}
-		return "SEARCH " + m[1] + " (" + strings.Join(conditions, " AND ") + ")" + m[3]
+		return virtualStep(m, func(column byte) string { return eventColumns[column].name })
+	}
+	if m := pastStep.FindStringSubmatch(step); m != nil {
+		step = virtualStep(m, func(column byte) string { return pastColumnNames[column] })
 	}
 	for _, t := range r.tables {
-		if strings.Contains(step, t.statement("#").String()) {
+		if strings.Contains(step, t.tablesPrefix) {
 			names := t.usersNames()
 			return storedWord.ReplaceAllStringFunc(step, func(word string) string {
 				if name, ok := names[strings.TrimPrefix(word, "main.")]; ok {
@@ -52,9 +49,23 @@ func (r *run) translateStep(step string) string {
 	return step
 }
 
+// virtualStep words a step of a virtual table as SQLite does for others. m has the table, the
+// plan's conditions and the rest.
+func virtualStep(m []string, name func(column byte) string) string {
+	signs := strings.NewReplacer(string(above), string(atLeast), string(below), string(atMost))
+	var conditions []string
+	for plan := signs.Replace(m[2]); plan != ""; plan = plan[2:] {
+		conditions = append(conditions, name(plan[0]-'a')+plan[1:2]+"?")
+	}
+	if len(conditions) == 0 {
+		return "SCAN " + m[1] + m[3]
+	}
+	return "SEARCH " + m[1] + " (" + strings.Join(conditions, " AND ") + ")" + m[3]
+}
+
 // usersNames returns how users know a build's tables, columns and indexes, by their stored names.
 func (p *plan) usersNames() map[string]string {
-	prefix := p.statement("#").String()
+	prefix := p.tablesPrefix
 	names := map[string]string{prefix + "rows": p.Name, prefix + "past": p.Name + historySuffix, "until": "_until"}
 	for name, stored := range builtInColumns {
 		names[stored] = name

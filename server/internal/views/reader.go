@@ -47,7 +47,8 @@ type reader struct {
 	statements statementCache
 	rewrites   rewriteCache
 	samples    map[sqlrewrite.TableColumn]orderSample
-	deeper     bool // its limit on the depth of expressions is raised
+	pasts      []string // the builds whose #past is registered
+	deeper     bool     // its limit on the depth of expressions is raised
 }
 
 func newReader(path string) *reader {

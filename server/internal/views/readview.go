@@ -28,7 +28,7 @@ func (v *Views) readView(caller context.Context, name string, consistency firn.C
 			if err != nil {
 				return err
 			}
-			t := &table{l.shown(), progress, true}
+			t := &table{plan: l.shown(), progress: progress, used: true}
 			if r.catalog, r.tables = c, []*table{t}; !t.answers(r.needs, v.Now()) {
 				return errNotReady
 			}

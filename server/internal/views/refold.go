@@ -10,10 +10,14 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/server/internal/views/past"
 )
 
 // reset removes a row with its past, and has it folded again from a revision or position on.
 func (b *build) reset(key string, next int64) error {
+	if err := b.removeVersions(key); err != nil {
+		return err
+	}
 	if r := b.cache.rows[key]; r != nil {
 		r.dirty = false
 		delete(b.cache.rows, key)
@@ -24,9 +28,6 @@ func (b *build) reset(key string, next int64) error {
 			return err
 		}
 	}
-	if err := b.db.exec(b.statement("DELETE FROM #past WHERE key = ?"), key); err != nil {
-		return err
-	}
 	if err := b.db.exec(b.statement("DELETE FROM #partials WHERE key = ?"), key); err != nil {
 		return err
 	}
@@ -34,6 +35,26 @@ func (b *build) reset(key string, next int64) error {
 		return err
 	}
 	return b.db.exec(b.statement("REPLACE INTO #refolds VALUES (?, ?)"), key, next)
+}
+
+func (b *build) removeVersions(key string) error {
+	if b.flatPast {
+		return b.removeFlatVersions(key)
+	}
+	trail, err := b.trailOf(key)
+	if err != nil {
+		return err
+	}
+	return b.past.Remove(&trail, b.horizon)
+}
+
+func (b *build) trailOf(key string) (past.Trail, error) {
+	if r := b.cache.rows[key]; r != nil {
+		return r.trail, nil
+	}
+	stored := trailReader{db: b.db, plan: b.plan, from: key, to: &key}
+	trail, _, err := stored.next()
+	return trail, err
 }
 
 // refold folds the next events of the rows that were reset.

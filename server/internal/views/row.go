@@ -1,24 +1,29 @@
 package views
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/past"
 	"github.com/firndb/firn/snapshot"
 )
 
 const (
-	rowBytesMax = 256 << 10 // of the columns of one row, which are stored for each version
+	rowBytesMax = 256 << 10 // of the columns of one row
 
 	// cacheBytes bounds the rows that all builds keep in memory, counted as JSON. As Go
 	// values they take several times as much.
-	cacheBytes  = 16 << 20
+	cacheBytes  = 32 << 20
 	rowOverhead = 256
+
+	versionsBytesMax = 512 << 10 // of ended versions that a build collects before it writes them
 )
 
 // row is the state of one key.
@@ -27,6 +32,7 @@ type row struct {
 	state   snapshot.Row // nil: it has failed
 	partial bool         // one of its streams has hidden events
 	version version
+	trail   past.Trail
 
 	stored        place
 	storedSince   firn.Position
@@ -79,6 +85,9 @@ func (b *build) foldRows(ctx context.Context, work []rowWork) error {
 				err = b.foldEvent(ctx, r, e)
 			}
 		}
+		if err == nil {
+			b.measure(r)
+		}
 		return err
 	})
 }
@@ -97,16 +106,37 @@ func (b *build) changeRow(w *rowWork) (r *row, err error) {
 	if !r.dirty && r.state != nil {
 		r.dirty, b.cache.dirty = true, append(b.cache.dirty, r)
 	}
-	for _, e := range w.entries { // the state may keep their data, until storeRow measures it
-		r.bytes += len(e.Data)
-		b.cache.bytes += len(e.Data)
-	}
 	return r, nil
+}
+
+// measure brings the size of the cache up to date after a row has changed.
+func (b *build) measure(r *row) {
+	bytes := snapshot.RowBytes(r.state)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.cache.bytes, r.bytes = b.cache.bytes+bytes-r.bytes, bytes
+}
+
+// evict writes the changed rows, and keeps as many of those that changed last as fill half the cache.
+func (b *build) evict() error {
+	changed := b.cache.dirty
+	if err := b.flush(); err != nil {
+		return err
+	}
+	slices.SortFunc(changed, func(x, y *row) int { return cmp.Compare(y.version.since, x.version.since) })
+	kept := newRowCache()
+	for _, r := range changed {
+		if bytes := kept.bytes + rowOverhead + r.bytes; bytes <= b.cacheBytesMax/2 && b.cache.rows[r.key] == r {
+			kept.rows[r.key], kept.bytes = r, bytes
+		}
+	}
+	b.cache = kept
+	return nil
 }
 
 func (b *build) loadRow(key string, isNew bool) (r *row, err error) {
 	r = &row{key: key}
-	var state []byte
+	var state, trail []byte
 	failed := false
 	if !isNew {
 		err = b.db.each(b.sql.load, func(stmt *sqlite3.Stmt) {
@@ -114,15 +144,19 @@ func (b *build) loadRow(key string, isNew bool) (r *row, err error) {
 			for i := range b.columns {
 				r.version.values[i] = plainValue(stmt, 3+i)
 			}
-			state = stmt.ColumnBlob(3+len(b.columns), nil)
+			state, trail = stmt.ColumnBlob(3+len(b.columns), nil), stmt.ColumnBlob(4+len(b.columns), nil)
 			r.stored, r.storedSince, r.partial, r.bytes = inRows, r.version.since, r.version.partial, len(state)
 			r.storedPartial = r.version.partial
 		}, key)
 	}
 	if !isNew && err == nil && r.stored == nowhere {
-		err = b.db.each(b.statement("SELECT failed, partial FROM #absent WHERE key = ?"), func(stmt *sqlite3.Stmt) {
+		err = b.db.each(b.statement("SELECT failed, partial, trail FROM #absent WHERE key = ?"), func(stmt *sqlite3.Stmt) {
 			state, r.stored, failed, r.partial = []byte("null"), inAbsent, stmt.ColumnBool(0), stmt.ColumnBool(1)
+			trail = stmt.ColumnBlob(2, nil)
 		}, key)
+	}
+	if err == nil {
+		r.trail, err = past.ParseTrail(trail)
 	}
 	if err != nil || failed {
 		return r, err
@@ -158,7 +192,8 @@ func (b *build) foldEvent(ctx context.Context, r *row, e *entry) error {
 		}
 	}
 	if endsVersion {
-		if err := b.db.exec(b.sql.putPast, append([]any{r.key, e.Position, before.since, sqlBool(before.partial)}, before.values...)...); err != nil {
+		ended := past.Ended{Key: r.key, Since: before.since, Until: e.Position, Partial: before.partial, Values: before.values, Next: values}
+		if err := b.addVersion(r, &ended); err != nil {
 			return err
 		}
 	}
@@ -167,6 +202,17 @@ func (b *build) foldEvent(ctx context.Context, r *row, e *entry) error {
 	}
 	r.state = nil
 	return b.recordFailure(r.key, &e.Event, failure)
+}
+
+func (b *build) addVersion(r *row, ended *past.Ended) error {
+	if b.flatPast {
+		return b.addFlatVersion(ended)
+	}
+	b.past.Add(&r.trail, ended, b.horizon)
+	if b.past.Buffered() < versionsBytesMax {
+		return nil
+	}
+	return b.past.Flush()
 }
 
 func sqlBool(truth bool) int64 {
@@ -185,6 +231,10 @@ func (b *build) recordFailure(key any, e *firn.Event, why error) error {
 
 // flush writes the rows that have changed, in the order of the table.
 func (b *build) flush() error {
+	if err := b.past.Flush(); err != nil {
+		return err
+	}
+	b.deferred, b.flushedAt = 0, time.Now()
 	slices.SortFunc(b.cache.dirty, func(x, y *row) int { return strings.Compare(x.key, y.key) })
 	for _, r := range b.cache.dirty {
 		if !r.dirty { // it was reset
@@ -215,11 +265,9 @@ func (b *build) storeRow(r *row) error {
 	from := r.stored
 	if r.stored = to; to == inAbsent {
 		b.changes++ // its past may have grown
-		return b.db.exec(b.statement("REPLACE INTO #absent VALUES (?, ?, ?)"), r.key, r.state == nil, r.partial)
+		return b.db.exec(b.statement("REPLACE INTO #absent VALUES (?, ?, ?, ?)"), r.key, r.state == nil, r.partial, r.trail.Bytes())
 	}
 	state := r.state.Text()
-	b.cache.bytes += len(state) - r.bytes
-	r.bytes = len(state)
 	if from == inRows && r.storedSince == r.version.since { // the indexes stay as they are
 		return b.db.exec(b.statement("UPDATE #rows SET state = ? WHERE key = ?"), state, r.key)
 	}
@@ -234,8 +282,8 @@ func (b *build) storeRow(r *row) error {
 		return err
 	}
 	r.storedSince, r.storedPartial = r.version.since, r.version.partial
-	args := append(make([]any, 0, 4+len(b.columns)), r.key, r.version.since, sqlBool(r.version.partial))
-	return b.db.exec(b.sql.put, append(append(args, r.version.values...), state)...)
+	args := append(make([]any, 0, 5+len(b.columns)), r.key, r.version.since, sqlBool(r.version.partial))
+	return b.db.exec(b.sql.put, append(append(args, r.version.values...), state, r.trail.Bytes())...)
 }
 
 // unstore removes a key from a table, if it is there.

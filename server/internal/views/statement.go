@@ -4,6 +4,7 @@ import (
 	"errors"
 	"maps"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/ncruces/go-sqlite3"
@@ -115,11 +116,16 @@ func (r *run) checkTail(conn *sqlite3.Conn, tail string) error {
 func (r *run) defineTables(reader *reader) error {
 	wanted := map[string]string{}
 	for _, t := range r.tables {
+		if err := reader.registerPast(t); err != nil {
+			return err
+		}
 		switch {
 		case !t.serving:
-			maps.Copy(wanted, t.selects(present, false))
+			maps.Copy(wanted, t.selects(present, noTables))
+		case slices.Contains(r.copiedPasts, t.id):
+			maps.Copy(wanted, t.selects(r.at, copiedPast))
 		case r.at < t.position:
-			maps.Copy(wanted, t.selects(r.at, true))
+			maps.Copy(wanted, t.selects(r.at, inPlace))
 		default:
 			maps.Copy(wanted, t.selectsNow)
 		}

@@ -10,7 +10,8 @@ import (
 // The tables of a build. Users' columns are c0, c1 and so on.
 //
 //	rows      the view now; the columns have had their values since a position
-//	past      earlier values of the columns, from since to before until
+//	past      earlier values of the columns, from since to before until; a virtual table over
+//	          versions, texts, and the trails of rows and absent
 //	absent    keys that have no row, because their state is null or has failed
 //	failures  the events at which rows or keys have failed
 //	cuts      streams with hidden events or limits; due says when to look at the stream again
@@ -18,9 +19,8 @@ import (
 //	sources   which events went into which row; only for a view with a key
 //	changes   the keys of the rows that were last written or removed, for the feed
 const createTables = `
-CREATE TABLE #rows (key TEXT PRIMARY KEY, since INTEGER, partial BOOLEAN, %[1]s, state BLOB) WITHOUT ROWID;
-CREATE TABLE #past (key TEXT, until INTEGER, since INTEGER, partial BOOLEAN, %[1]s, PRIMARY KEY (key, since)) WITHOUT ROWID;
-CREATE TABLE #absent (key TEXT PRIMARY KEY, failed BOOLEAN, partial BOOLEAN) WITHOUT ROWID;
+CREATE TABLE #rows (key TEXT PRIMARY KEY, since INTEGER, partial BOOLEAN, %[1]s, state BLOB, trail BLOB) WITHOUT ROWID;
+CREATE TABLE #absent (key TEXT PRIMARY KEY, failed BOOLEAN, partial BOOLEAN, trail BLOB) WITHOUT ROWID;
 CREATE TABLE #failures (position INTEGER PRIMARY KEY, key TEXT, stream TEXT, revision INTEGER, type TEXT, reason TEXT);
 CREATE INDEX #failures_key ON #failures (key, stream);
 CREATE TABLE #cuts (stream TEXT PRIMARY KEY, first INTEGER, due INTEGER) WITHOUT ROWID;
@@ -29,10 +29,10 @@ CREATE TABLE #refolds (key TEXT PRIMARY KEY, next INTEGER) WITHOUT ROWID;
 CREATE TABLE #sources (key TEXT, position INTEGER, stream TEXT, revision INTEGER, PRIMARY KEY (key, position)) WITHOUT ROWID;
 CREATE INDEX #sources_stream ON #sources (stream, revision);
 CREATE TABLE #changes (number INTEGER PRIMARY KEY, epoch INTEGER, key TEXT);
-` + createGapTables
+` + createGapTables + createPastTables
 
-const dropTables = `DROP TABLE #rows; DROP TABLE #past; DROP TABLE #absent; DROP TABLE #failures;
-DROP TABLE #cuts; DROP TABLE #refolds; DROP TABLE #sources; DROP TABLE #changes;` + dropGapTables
+const dropTables = `DROP TABLE #rows; DROP TABLE IF EXISTS #past; DROP TABLE #absent; DROP TABLE #failures;
+DROP TABLE #cuts; DROP TABLE #refolds; DROP TABLE #sources; DROP TABLE #changes;` + dropGapTables + dropPastTables
 
 // unbuiltFunction tells the authorizer that a statement uses a view without tables.
 const unbuiltFunction = tablePrefix + "unbuilt"
@@ -41,8 +41,9 @@ func (p *plan) statement(sql string) statement { return statement{p.id, sql} }
 
 func (p *plan) setID(id string) {
 	p.id = id
+	p.tablesPrefix = p.statement("#").String()
 	p.rowsTable, p.pastTable = p.statement("#rows").String(), p.statement("#past").String()
-	p.selectsNow = p.selects(present, true)
+	p.selectsNow = p.selects(present, inPlace)
 }
 
 // eachColumn joins what format makes of the view's columns.
@@ -54,8 +55,12 @@ func (p *plan) eachColumn(format func(stored string, c column) string) string {
 	return strings.Join(all, ", ")
 }
 
+func (p *plan) declaredColumns() string {
+	return p.eachColumn(func(stored string, c column) string { return stored + " " + c.declared() })
+}
+
 func (p *plan) createTables(db *conn) error {
-	sql := fmt.Sprintf(createTables, p.eachColumn(func(stored string, c column) string { return stored + " " + c.declared() }))
+	sql := fmt.Sprintf(createTables, p.declaredColumns())
 	for i, index := range p.indexes {
 		sql += fmt.Sprintf("CREATE INDEX #index%d ON #rows (%s);", i, strings.Join(index, ", "))
 	}
@@ -63,26 +68,33 @@ func (p *plan) createTables(db *conn) error {
 }
 
 // rowStatements read and write whole rows.
-type rowStatements struct{ load, put, putPast statement }
+type rowStatements struct{ load, put statement }
 
 func (p *plan) rowStatements() rowStatements {
 	marks := strings.Repeat(", ?", len(p.columns))
 	return rowStatements{
-		load:    p.statement("SELECT * FROM #rows WHERE key = ?"),
-		put:     p.statement("REPLACE INTO #rows VALUES (?, ?, ?" + marks + ", ?)"),
-		putPast: p.statement("INSERT INTO #past VALUES (?, ?, ?, ?" + marks + ")"),
+		load: p.statement("SELECT * FROM #rows WHERE key = ?"),
+		put:  p.statement("REPLACE INTO #rows VALUES (?, ?, ?" + marks + ", ?, ?)"),
 	}
 }
 
 // present is the position that selects a build's rows as they are.
 const present = ^firn.Position(0)
 
+// tableAccess is how a SELECT reaches the tables of a build.
+type tableAccess uint8
+
+const (
+	inPlace    tableAccess = iota
+	copiedPast             // see pastScansMax
+	noTables               // they may not exist; the SELECT has no rows, and serves to check a statement
+)
+
 // selects returns the SELECT for each table under which users see the build, as of a position.
-// For a build whose tables may not exist they have no rows, and serve to check a statement.
-func (p *plan) selects(at firn.Position, exists bool) map[string]string {
+func (p *plan) selects(at firn.Position, access tableAccess) map[string]string {
 	columns := "SELECT key AS _key, " + p.eachColumn(func(stored string, c column) string { return stored + " AS " + quoted(c.name) })
 	rows, past := "main."+p.rowsTable, "main."+p.pastTable
-	if !exists {
+	if access == noTables {
 		rows = "(SELECT 0 AS key, 0 AS since, 0 AS until, 0 AS partial, " + p.eachColumn(func(stored string, _ column) string { return "0 AS " + stored }) + " WHERE " + unbuiltFunction + "())"
 		past = rows
 	}
@@ -95,11 +107,17 @@ func (p *plan) selects(at firn.Position, exists bool) map[string]string {
 	if !p.history {
 		return all
 	}
+	pastWhere := func(condition string) string {
+		if access == copiedPast { // SQLite merges no subquery with an OFFSET into its statement
+			return "(SELECT * FROM " + past + condition + " LIMIT -1 OFFSET 0)"
+		}
+		return past + condition
+	}
 	if at != present {
-		all[p.Name] += fmt.Sprintf("%s UNION ALL %s%s%s AND until > %d", begun, view, past, begun, at)
+		all[p.Name] += begun + " UNION ALL " + view + pastWhere(fmt.Sprintf("%s AND until > %d", begun, at))
 	}
 	versions := columns + ", partial AS _partial, since AS _from, "
-	all[p.Name+historySuffix] = versions + "CAST(" + until + " AS INTEGER) AS _until FROM " + past + begun +
+	all[p.Name+historySuffix] = versions + "CAST(" + until + " AS INTEGER) AS _until FROM " + pastWhere(begun) +
 		" UNION ALL " + versions + "CAST(NULL AS INTEGER) FROM " + rows + begun
 	return all
 }

@@ -2,17 +2,29 @@ package views
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn/server/internal/views/past"
 )
 
 // Building all views again can take hours, and a rolling upgrade would leave no node that answers.
-// So the builds in a file of the previous format are kept, and marked as outdated. They go on
+// So the builds in a file of an earlier format are kept, and marked as outdated. They go on
 // serving with a warning, and are replaced like any old version of a view: the format is a part of a
 // build's id. The same happens to a build whose id has changed with the cluster version.
-const previousFormat = 2
+const oldestFormat = 2
 
-const upgradeBuilds = `
+// upgrades has what raises each format by one: for the file, and then for each build.
+var upgrades = map[int64]struct{ file, build string }{
+	2: {addGapCounts, createGapTables + findPartials},
+	3: {
+		"ALTER TABLE _firn_builds ADD flat_past BOOLEAN DEFAULT true; ALTER TABLE _firn_builds ADD horizon INTEGER DEFAULT 0",
+		"ALTER TABLE #rows ADD trail BLOB; ALTER TABLE #absent ADD trail BLOB;" + createPastTables,
+	},
+}
+
+const addGapCounts = `
 ALTER TABLE _firn_builds ADD partial INTEGER DEFAULT 0;
 ALTER TABLE _firn_builds ADD keyless INTEGER DEFAULT 0;
 ALTER TABLE _firn_builds ADD first_keyless TEXT DEFAULT '';
@@ -25,25 +37,25 @@ INSERT INTO #partials SELECT position, key, sum(change) FROM (
 	SELECT since AS position, key, 1 AS change FROM cut CROSS JOIN #rows WHERE partial
 	UNION ALL SELECT since, key, 1 FROM cut CROSS JOIN #past WHERE partial
 	UNION ALL SELECT until, key, -1 FROM cut CROSS JOIN #past WHERE partial
-) GROUP BY position HAVING sum(change) <> 0;`
+) GROUP BY position HAVING sum(change) <> 0;
+UPDATE _firn_builds SET partial = (SELECT ifnull(sum(change), 0) FROM #partials) WHERE '_firn_' || id || '_' = '#';`
 
-// upgradeFile converts a file of the previous format. After an error, closing the file undoes that.
-func (w *writer) upgradeFile() error {
+// upgradeFile converts a file of an earlier format. After an error, closing the file undoes that.
+func (w *writer) upgradeFile(format int64) error {
 	var ids []string
 	err := w.db.each(statement{sql: "SELECT id FROM _firn_builds"}, func(stmt *sqlite3.Stmt) { ids = append(ids, stmt.ColumnText(0)) })
 	if err != nil {
 		return err
 	}
-	if err := w.db.Exec("BEGIN IMMEDIATE;" + upgradeBuilds); err != nil {
-		return err
+	steps := []string{"BEGIN IMMEDIATE"}
+	for ; format < fileFormat; format++ {
+		steps = append(steps, upgrades[format].file)
+		for _, id := range ids {
+			steps = append(steps, statement{id, upgrades[format].build}.String())
+		}
 	}
-	for _, id := range ids {
-		if err := w.db.Exec(statement{id, createGapTables + findPartials}.String()); err != nil {
-			return err
-		}
-		if err := w.db.exec(statement{id, "UPDATE _firn_builds SET partial = (SELECT ifnull(sum(change), 0) FROM #partials) WHERE id = ?"}, id); err != nil {
-			return err
-		}
+	if err := w.db.Exec(strings.Join(steps, ";")); err != nil {
+		return err
 	}
 	return w.db.Exec(fmt.Sprintf("UPDATE _firn_file SET format = %d; COMMIT", fileFormat))
 }
@@ -53,4 +65,15 @@ func (p *plan) onTablesOf(id string) *plan {
 	continued := *p
 	continued.setID(id)
 	return &continued
+}
+
+// In a build from before format 4, #past is a plain table with the columns of the virtual one.
+
+func (b *build) addFlatVersion(e *past.Ended) error {
+	insert := b.statement("INSERT INTO #past VALUES (?, ?, ?, ?" + strings.Repeat(", ?", len(e.Values)) + ")")
+	return b.db.exec(insert, append([]any{e.Key, e.Until, e.Since, sqlBool(e.Partial)}, e.Values...)...)
+}
+
+func (b *build) removeFlatVersions(key string) error {
+	return b.db.exec(b.statement("DELETE FROM #past WHERE key = ?"), key)
 }

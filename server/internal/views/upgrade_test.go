@@ -1,8 +1,10 @@
 package views_test
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/ncruces/go-sqlite3"
@@ -12,13 +14,27 @@ import (
 	"github.com/firndb/firn/internal/testenv"
 )
 
-// toPreviousFormat turns a file with one build into what the previous release would have written.
-func toPreviousFormat(path string) {
+// closeInPreviousFormat stops a node with one view, and leaves the file as the previous release would.
+func (n *node) closeInPreviousFormat(view string) {
+	var names, stored, values string
+	for i, c := range slices.DeleteFunc(n.view(view).Columns, func(c firn.Column) bool { return c.Name[0] == '_' }) {
+		names += ", " + c.Name
+		stored += fmt.Sprintf(", c%d %s", i, strings.ToUpper(string(c.Type)))
+		values += fmt.Sprintf(", value->>%d", 4+i)
+	}
+	versions := n.ask(firn.SQLQuery{SQL: "SELECT _key, _until, _from, _partial" + names + " FROM " + view + "_history WHERE _until"})
+	n.close()
+	path := filepath.Join(n.viewsDir(), "views.db")
 	for _, sql := range []string{`
 		PRAGMA writable_schema = ON;
 		UPDATE sqlite_schema SET (name, tbl_name, sql) = (
 			SELECT replace(sqlite_schema.name, id, 'old'), replace(tbl_name, id, 'old'), replace(sql, id, 'old') FROM _firn_builds);
 		UPDATE _firn_builds SET id = 'old'`, `
+		CREATE TABLE _firn_old_past (key TEXT, until INTEGER, since INTEGER, partial BOOLEAN` + stored + `, PRIMARY KEY (key, since)) WITHOUT ROWID;
+		INSERT INTO _firn_old_past SELECT value->>0, value->>1, value->>2, value->>3` + values + ` FROM json_each('` + rowsText(versions.Rows) + `');
+		DROP TABLE _firn_old_versions; DROP TABLE _firn_old_texts;
+		ALTER TABLE _firn_old_rows DROP trail; ALTER TABLE _firn_old_absent DROP trail;
+		ALTER TABLE _firn_builds DROP flat_past; ALTER TABLE _firn_builds DROP horizon;
 		DROP TABLE _firn_old_keyless; DROP TABLE _firn_old_partials; DROP TABLE _firn_old_gap_blocks;
 		ALTER TABLE _firn_builds DROP partial; ALTER TABLE _firn_builds DROP keyless;
 		ALTER TABLE _firn_builds DROP first_keyless; ALTER TABLE _firn_builds DROP outdated;
@@ -45,14 +61,17 @@ func TestViewsAnswerDuringAnUpgrade(t *testing.T) {
 	n.append("loan-1", lent, lent, "Returned {}")
 	n.change("loan-1", firn.Truncate{Before: 1})
 	n.define("view: members\nkey: $event.data.member" + booksOut)
-	n.close()
-	toPreviousFormat(filepath.Join(n.viewsDir(), "views.db"))
+	n.closeInPreviousFormat("members")
 
 	n.free.Store(2 << 20) // too little for a build, and enough for appends
 	n.open()
 	want("[[1]]", firn.WarnPartialRows, firn.WarnOutdatedView)
 	n.restartWith(n.viewFiles())
 	n.append("loan-2", lent)
+	n.append("loan-3", lent)
+	n.want("SELECT out FROM members_history ORDER BY _from", "[[1],[2],[3]]")
+	n.change("loan-3", firn.Delete{})
+	n.want("SELECT out FROM members_history ORDER BY _from", "[[1],[2]]")
 	want("[[2]]", firn.WarnPartialRows, firn.WarnOutdatedView)
 
 	n.free.Store(1 << 40)

@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash"
+	"hash/fnv"
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/server/internal/views/past"
 )
 
 const (
@@ -63,6 +66,12 @@ func (w *writer) verifyRows(ctx context.Context) error {
 			if b.outdated {
 				continue
 			}
+			if err := b.truncatePast(); err != nil {
+				return err
+			}
+			if err := b.flush(); err != nil {
+				return err
+			}
 			if err := b.verifyGaps(); err != nil {
 				return err
 			}
@@ -99,23 +108,44 @@ func (b *build) verifyGaps() error {
 	return err
 }
 
-// describeRow returns all that is stored about a row.
-func (b *build) describeRow(key string) (text string, err error) {
-	add := func(stmt *sqlite3.Stmt) {
-		for i := range stmt.ColumnCount() {
-			text += fmt.Sprintf("%q,", stmt.ColumnText(i))
+// rowDigest is a hash of the values of a row.
+type rowDigest struct{ hash.Hash64 }
+
+func (d rowDigest) ResultInt64(n int64)       { fmt.Fprintf(d, "%d,", n) }
+func (d rowDigest) ResultFloat(f float64)     { fmt.Fprintf(d, "%g,", f) }
+func (d rowDigest) ResultRawText(text []byte) { fmt.Fprintf(d, "%d:%s", len(text), text) }
+
+// digestRow returns a hash of a row and its versions. Of the older versions it takes only the positions.
+func (b *build) digestRow(key string) (uint64, error) {
+	const withValues = 1000
+	digest := rowDigest{fnv.New64a()}
+	err := b.db.each(b.sql.load, func(stmt *sqlite3.Stmt) {
+		for i := range stmt.ColumnCount() - 1 { // the trail depends on when versions have expired
+			digest.ResultRawText(stmt.ColumnRawText(i))
+		}
+	}, key)
+	if err != nil {
+		return 0, err
+	}
+	trail, err := b.trailOf(key)
+	walk := past.NewWalk(b.blobs.tables(b.plan))
+	walk.Start(&trail, past.After(b.horizon), true)
+	for n := 0; err == nil; n++ {
+		var v *past.Version
+		if v, err = walk.Next(); v == nil {
+			break
+		}
+		fmt.Fprint(digest, v.Since, v.Until, v.Partial)
+		for i := 0; i < len(b.columns) && n < withValues && err == nil; i++ {
+			err = v.Column(i, digest)
 		}
 	}
-	if err := b.db.each(b.sql.load, add, key); err != nil {
-		return "", err
-	}
-	err = b.db.each(b.statement("SELECT count(*), total(since), total(until) FROM #past WHERE key = ?"), add, key)
-	return text, err
+	return digest.Sum64(), err
 }
 
 // verifyRow folds a row again, and compares. If the time ends first, the next rounds finish the row.
 func (b *build) verifyRow(ctx context.Context, s engine.Sight, key string, hasTime func() bool) error {
-	before, err := b.describeRow(key)
+	before, err := b.digestRow(key)
 	var start cut
 	if err == nil && b.key == nil {
 		start, err = b.cutOf(key)
@@ -132,7 +162,7 @@ func (b *build) verifyRow(ctx context.Context, s engine.Sight, key string, hasTi
 	if err != nil || b.refolds {
 		return err
 	}
-	after, err := b.describeRow(key)
+	after, err := b.digestRow(key)
 	// The row has yet to change if the build has not reached the last erasure.
 	if err == nil && after != before && b.engine.ErasedAt() <= b.position {
 		err = fmt.Errorf("%w: the row %.64q of the view %s is not what its events give", errStale, key, b.Name)

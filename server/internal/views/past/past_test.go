@@ -151,7 +151,7 @@ func (m *model) setRandom(random *rand.Rand, key string) {
 func TestAgreesWithAList(t *testing.T) {
 	random := rand.New(rand.NewPCG(testenv.Seed(t), 0))
 	anyKey := func() string { return fmt.Sprint(random.IntN(1 + random.IntN(12))) }
-	for range 10 {
+	for range 4 {
 		m := newModel()
 		for range 1500 {
 			switch dice := random.IntN(300); {

@@ -142,3 +142,6 @@ func (e entry) since() firn.Position {
 	lasted, _ := binary.Uvarint(e.body)
 	return e.id.until() - firn.Position(lasted>>1)
 }
+
+// ID returns a number that no other version of the view has.
+func (v *Version) ID() int64 { return int64(v.id) }

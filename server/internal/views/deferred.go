@@ -1,0 +1,43 @@
+package views
+
+import (
+	"time"
+
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/server/internal/views/past"
+)
+
+// Writing a row costs more than folding an event, and in one slice of interleaved streams nearly each
+// event has another row. So a build that answers no query yet keeps its changed rows in memory over
+// several transactions. These commit only its versions, with the position of the rows in the file.
+// A build that loses its memory removes the later versions, and continues from that position.
+
+// deferMax is how much work can be lost in this way.
+const deferMax = 3 * time.Second
+
+// otherChanges counts the writes to all tables but those of the past.
+func (b *build) otherChanges() int64 { return b.db.TotalChanges() - b.blobs.changes }
+
+// mayDefer reports whether a slice may end without writing the rows, given otherChanges at its start.
+func (b *build) mayDefer(s engine.Sight, changesBefore int64) bool {
+	hasReaders := b.serving || b.cold.wake == nil || b.position >= s.Head()
+	return !hasReaders && b.otherChanges() == changesBefore && time.Since(b.flushedAt) < deferMax
+}
+
+// forgetDeferred returns to what the file has.
+func (b *build) forgetDeferred() {
+	b.position, b.deferred = b.position-b.deferred, 0
+	b.cache, b.past, b.truncated = newRowCache(), past.NewWriter(b.blobs.tables(b.plan)), false
+}
+
+// truncatePast must precede the first work after forgetDeferred.
+func (b *build) truncatePast() error {
+	if b.truncated {
+		return nil
+	}
+	b.truncated = true
+	if err := b.past.Truncate(b.position); err != nil {
+		return err
+	}
+	return b.past.Flush()
+}

@@ -1,0 +1,233 @@
+package views
+
+import (
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/past"
+)
+
+// SQLite makes an index for a join by itself, but not on a virtual table, which it would scan once
+// for each row. After pastScansMax scans the statement starts again, with a subquery in between.
+// SQLite then copies and indexes that, and does all comparing and sorting.
+const pastScansMax = 16
+
+var errNeedsCopy = errors.New("the statement needs a copy of the past")
+
+// pastBytesMax bounds the blocks that the cursors of one statement hold outside SQLite's memory.
+const pastBytesMax = 32 << 20
+
+// pastReads is what a run knows of its reads of the past.
+type pastReads struct {
+	copiedPasts []string // ids of builds
+	pastBlobs   blobAccess
+}
+
+// pastCursor reads a build's #past.
+type pastCursor struct {
+	run    *run
+	table  *table
+	tables past.Tables
+	held   int // of the run's allocated bytes
+
+	flags   int
+	wanted  past.Range
+	scan    *past.Scan
+	walk    *past.Walk
+	trails  trailReader
+	version *past.Version // nil: there is no further one
+	result  sqlite3.Context
+}
+
+func (t pastVTab) Open() (sqlite3.VTabCursor, error) {
+	r := t.reader.run
+	if r == nil {
+		return nil, sqlite3.MISUSE
+	}
+	view := r.tables[slices.IndexFunc(r.tables, func(view *table) bool { return view.id == t.build })]
+	r.pastBlobs.db = &t.reader.conn
+	return &pastCursor{run: r, table: view, tables: r.pastBlobs.tables(view.plan)}, nil
+}
+
+func (c *pastCursor) Filter(flags int, plan string, args ...sqlite3.Value) error {
+	horizon, err := c.run.horizonOf(c.table)
+	if err != nil {
+		return c.fail(err)
+	}
+	c.flags, c.version = flags, nil
+	c.trails = trailReader{db: *c.run.pastBlobs.db, plan: c.table.plan, backwards: flags&keysBackwards != 0}
+	since, until := span{0, int64(c.table.position)}, span{int64(horizon) + 1, int64(c.table.position)}
+	plan = plan[len(pastPlanPrefix):]
+	for i, arg := range args {
+		switch column, how := plan[2*i]-'a', plan[2*i+1]; {
+		case arg.Type() == sqlite3.NULL:
+			return nil
+		case column == pastKey:
+			c.narrowKeys(how, arg)
+		case column == pastSince:
+			narrowExactly(&since, how, arg)
+		default:
+			narrowExactly(&until, how, arg)
+		}
+	}
+	if since.from > since.to || until.from > until.to {
+		return nil
+	}
+	c.wanted = past.Range{
+		SinceMin: firn.Position(since.from), SinceMax: firn.Position(since.to),
+		UntilMin: firn.Position(until.from), UntilMax: firn.Position(until.to),
+	}
+	if err := c.start(); err != nil {
+		return c.fail(err)
+	}
+	return c.Next()
+}
+
+// narrowExactly ignores a value that is no integer.
+func narrowExactly(s *span, how byte, value sqlite3.Value) {
+	n, isInteger := integerIn(value)
+	switch n = min(max(n, -1), int64(past.PositionMax)+1); {
+	case !isInteger:
+	case how == above:
+		s.narrow(atLeast, n+1)
+	case how == below:
+		s.narrow(atMost, n-1)
+	default:
+		s.narrow(how, n)
+	}
+}
+
+// narrowKeys may leave too many keys; SQLite checks them again.
+func (c *pastCursor) narrowKeys(how byte, value sqlite3.Value) {
+	var key string
+	switch {
+	case value.Type() == sqlite3.TEXT:
+		key = value.Text()
+	case how != equal || value.Type() == sqlite3.BLOB:
+		return
+	case c.comparesAsText(value):
+		key = strconv.FormatInt(value.Int64(), 10)
+	default:
+		c.trails.number = value.Float()
+		return
+	}
+	if how != atMost && how != below {
+		c.trails.from = max(c.trails.from, key)
+	}
+	if how != atLeast && how != above && (c.trails.to == nil || key < *c.trails.to) {
+		c.trails.to = &key
+	}
+}
+
+// comparesAsText reports whether SQLite turns a number into text to compare it with a key. With
+// a column or a CAST it turns the key into a number, so that 7 also equals '007'.
+func (c *pastCursor) comparesAsText(number sqlite3.Value) bool {
+	isConstant := c.flags&keyIsLiteral != 0 || number.FromBind()
+	return isConstant && number.Type() == sqlite3.INTEGER && !strings.Contains(strings.ToLower(c.run.rewritten.SQL), "cast")
+}
+
+func (c *pastCursor) start() error {
+	if c.flags&byKey == 0 || c.trails.from == "" && c.trails.to == nil {
+		c.table.pastScans++
+	}
+	if c.table.pastScans > pastScansMax && !slices.Contains(c.run.copiedPasts, c.table.id) {
+		return c.needCopy()
+	}
+	if c.flags&byKey == 0 {
+		if c.scan == nil {
+			c.scan = past.NewScan(c.tables)
+		}
+		c.scan.Start(c.wanted)
+		return nil
+	}
+	if c.walk == nil {
+		c.walk = past.NewWalk(c.tables)
+	}
+	c.walk.Start(&past.Trail{}, c.wanted, false)
+	if err := c.trails.fill(); err != nil {
+		return err
+	}
+	if c.flags&needsOneKey != 0 && len(c.trails.unread) > 1 {
+		return c.needCopy()
+	}
+	return nil
+}
+
+func (c *pastCursor) needCopy() error {
+	c.run.copiedPasts = append(c.run.copiedPasts, c.table.id)
+	return errNeedsCopy
+}
+
+func (c *pastCursor) Next() (err error) {
+	before := c.run.pastBlobs.allocated
+	if c.flags&byKey == 0 {
+		c.version, err = c.scan.Next()
+	} else {
+		c.version, err = c.nextByKey()
+	}
+	return c.afterRead(before, err)
+}
+
+func (c *pastCursor) nextByKey() (*past.Version, error) {
+	for {
+		if v, err := c.walk.Next(); v != nil || err != nil {
+			return v, err
+		}
+		trail, ok, err := c.trails.next()
+		if !ok || err != nil {
+			return nil, err
+		}
+		c.walk.Start(&trail, c.wanted, c.flags&versionsBackwards != 0)
+	}
+}
+
+func (c *pastCursor) afterRead(allocatedBefore int, err error) error {
+	c.held += c.run.pastBlobs.allocated - allocatedBefore
+	switch {
+	case errors.Is(err, past.ErrCorrupt):
+		return sqlite3.CORRUPT
+	case c.run.pastBlobs.allocated > pastBytesMax:
+		return c.fail(errMemory)
+	}
+	return err
+}
+
+// fail keeps an error of this package for the answer. Those of SQLite pass through it.
+func (c *pastCursor) fail(err error) error {
+	if !errors.As(err, new(sqlite3.ErrorCode)) {
+		c.run.fail(err)
+	}
+	return err
+}
+
+func (c *pastCursor) EOF() bool { return c.version == nil }
+
+func (c *pastCursor) RowID() (int64, error) { return c.version.ID(), nil }
+
+func (c *pastCursor) Column(ctx sqlite3.Context, n int) error {
+	switch v := c.version; n {
+	case pastKey:
+		ctx.ResultRawText(v.Key)
+	case pastUntil:
+		ctx.ResultInt64(int64(v.Until))
+	case pastSince:
+		ctx.ResultInt64(int64(v.Since))
+	case pastPartial:
+		ctx.ResultBool(v.Partial)
+	default:
+		before := c.run.pastBlobs.allocated
+		c.result = ctx // as an interface, ctx itself would be allocated
+		return c.afterRead(before, v.Column(n-pastValues, &c.result))
+	}
+	return nil
+}
+
+func (c *pastCursor) Close() error {
+	c.run.pastBlobs.allocated -= c.held
+	return nil
+}
