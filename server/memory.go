@@ -1,11 +1,15 @@
 package server
 
 import (
+	"context"
 	"fmt"
 	"runtime/debug"
+	"runtime/metrics"
 	"slices"
+	"time"
 
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/task"
 )
 
 const (
@@ -52,6 +56,32 @@ func (n *Node) limitMemory() error {
 		debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), n.config.heapBytes(builtWithCgo())))
 	}
 	return nil
+}
+
+// memoryTask lowers Go's limit by what the process holds beside Go's memory. Most of that belongs
+// to SQLite, which maps its own: nothing without views, and hundreds of MiB while large queries run.
+func (n *Node) memoryTask() task.Task {
+	const pause = 100 * time.Millisecond
+	ceiling := debug.SetMemoryLimit(-1)
+	adjust := func(context.Context) error {
+		if use, ok := readProcessUse(); ok {
+			debug.SetMemoryLimit(min(ceiling, n.config.heapBytesBeside(int64(use.memory)-goBytes())))
+		}
+		return nil
+	}
+	return task.Task{Name: "memory", Step: task.Every(pause, adjust), Close: func() { debug.SetMemoryLimit(ceiling) }}
+}
+
+// heapBytesBeside leaves Go at least half of the budget. With less it would only collect garbage.
+func (c *Config) heapBytesBeside(otherBytes int64) int64 {
+	return max(c.MemoryBytes-otherBytes, c.MemoryBytes/2)
+}
+
+// goBytes returns the memory that counts towards Go's limit.
+func goBytes() int64 {
+	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
+	metrics.Read(samples)
+	return int64(samples[0].Value.Uint64() - samples[1].Value.Uint64())
 }
 
 func builtWithCgo() bool {

@@ -16,6 +16,9 @@ func (n *Node) startTasks() error {
 	case n.config.Join != "":
 		all = append(all, n.findMembersTask())
 	}
+	if n.config.MemoryBytes > 0 {
+		all = append(all, n.memoryTask())
+	}
 	if n.config.Scrub.Rate > 0 {
 		all = append(all, n.scrubTask())
 	}

@@ -19,7 +19,7 @@ func (n *Node) Views() firn.Views { return n.service.Store("") }
 // viewOptions puts the rows of views into the data directory. SQLite cannot use a simulated disk,
 // so a node on one builds them again at each start.
 func (n *Node) viewOptions() service.ViewOptions {
-	o := service.ViewOptions{Off: n.config.NoViews, HasRoom: n.hasRoomForViews}
+	o := service.ViewOptions{MemoryBytes: n.config.MemoryBytes, Off: n.config.NoViews, HasRoom: n.hasRoomForViews}
 	if n.realDisk {
 		o.Dir = filepath.Join(n.config.Dir, viewsDir)
 	}

@@ -11,6 +11,9 @@ import (
 // stallMax is how long others wait for the core of a job with [Options.ReleaseIfStalled].
 const stallMax = 100 * time.Millisecond
 
+// shortSlice is the time slice of a job that gives way.
+const shortSlice = TimeSlice / 50
+
 // Options configure a [Job]. All are optional.
 type Options struct {
 	Slots Slots // of which the job needs one
@@ -22,6 +25,11 @@ type Options struct {
 	// ReleaseIfStalled passes the core on if the job does not yield for long, as in one slow step
 	// of SQLite. That step then runs beside the next job.
 	ReleaseIfStalled bool
+
+	// While an Urgent job waits for its first core, a job before its GiveWayUntil has only short
+	// time slices.
+	Urgent       bool
+	GiveWayUntil time.Time
 }
 
 // Job is one computation. Its methods are safe for concurrent use.
@@ -73,13 +81,20 @@ func (j *Job) Admit() error {
 func (j *Job) Yield() error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	inSlice := !j.coreSince.IsZero() && time.Since(j.coreSince) < TimeSlice
+	inSlice := !j.coreSince.IsZero() && time.Since(j.coreSince) < j.timeSlice()
 	if j.suspended == 0 && !inSlice {
 		j.releaseCore()
 		j.acquireSlot()
 		j.acquireCore()
 	}
 	return j.ctx.Err()
+}
+
+func (j *Job) timeSlice() time.Duration {
+	if j.scheduler.urgent.Load() > 0 && j.coreSince.Before(j.options.GiveWayUntil) {
+		return shortSlice
+	}
+	return TimeSlice
 }
 
 // ReleaseCore passes the core on, and keeps the slot.
@@ -116,6 +131,11 @@ func (j *Job) acquireSlot() {
 }
 
 func (j *Job) acquireCore() {
+	if j.options.Urgent {
+		j.options.Urgent = false
+		j.scheduler.urgent.Add(1)
+		defer j.scheduler.urgent.Add(-1)
+	}
 	if !j.acquire(j.scheduler.busy) {
 		return
 	}

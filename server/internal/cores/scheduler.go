@@ -25,7 +25,8 @@ var Process = NewScheduler(max(1, runtime.GOMAXPROCS(0)-1))
 
 // Scheduler limits how many jobs compute at once.
 type Scheduler struct {
-	busy chan struct{} // has an element for each core in use
+	busy   chan struct{} // has an element for each core in use
+	urgent atomic.Int32  // jobs that wait; see [Options.Urgent]
 }
 
 // NewScheduler returns a scheduler of n cores.

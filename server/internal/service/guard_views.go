@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"fmt"
+	"io"
 	"iter"
 	"slices"
 
@@ -21,6 +22,14 @@ type sqlCaller struct {
 
 func (c sqlCaller) MayRead(prefixes []string) bool {
 	return c.who == nil || !slices.ContainsFunc(prefixes, func(prefix string) bool { return !c.who.CoversAll(firn.RightRead, prefix) })
+}
+
+func (c sqlCaller) SameRights(other views.Caller) bool {
+	a, b := c.who, other.(sqlCaller).who
+	if a == nil || b == nil {
+		return a == b
+	}
+	return a.SameRights(b.Account)
 }
 
 // Read gives no error for what the caller may not read: which reads a statement makes is for
@@ -99,17 +108,17 @@ func (c viewCalls) sql(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, er
 	return result, who.refused(err)
 }
 
-func (c viewCalls) watch(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
+func (c viewCalls) watch(ctx context.Context, q firn.SQLQuery, encoding SQLEncoding) iter.Seq2[io.Reader, error] {
 	if !q.At.IsZero() {
-		return failed[firn.SQLResult](firn.Errorf(firn.ErrInvalid, "the past as of %v does not change; watch a query without at", q.At))
+		return failed[io.Reader](firn.Errorf(firn.ErrInvalid, "the past as of %v does not change; watch a query without at", q.At))
 	}
-	return func(yield func(firn.SQLResult, error) bool) {
+	return func(yield func(io.Reader, error) bool) {
 		v, _, err := c.beginSQL(ctx, &q)
 		if err != nil {
-			yield(firn.SQLResult{}, err)
+			yield(nil, err)
 			return
 		}
-		v.Watch(ctx, q, func() (views.Caller, error) { return c.admit(ctx, q.Consistency) })(yield)
+		v.Watch(ctx, q, encoding, func() (views.Caller, error) { return c.admit(ctx, q.Consistency) })(yield)
 	}
 }
 
@@ -181,9 +190,12 @@ func (g Guard) SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error)
 	return g.viewCalls().sql(ctx, q)
 }
 
-// WatchSQL is [firn.Views.WatchSQL]. The caller's rights are checked for each answer.
-func (g Guard) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
-	return g.viewCalls().watch(ctx, q)
+// SQLEncoding is how a protocol writes the answers of a watch.
+type SQLEncoding = views.Encoding
+
+// WatchSQL is [views.Views.Watch]. The caller's rights are checked for each answer.
+func (g Guard) WatchSQL(ctx context.Context, q firn.SQLQuery, encoding SQLEncoding) iter.Seq2[io.Reader, error] {
+	return g.viewCalls().watch(ctx, q, encoding)
 }
 
 // Views is [firn.Views.Views].

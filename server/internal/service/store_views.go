@@ -2,9 +2,11 @@ package service
 
 import (
 	"context"
+	"io"
 	"iter"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/wire"
 )
 
 var _ firn.Views = Store{}
@@ -14,7 +16,33 @@ func (s Store) SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error)
 }
 
 func (s Store) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
-	return s.viewCalls().watch(ctx, q)
+	return func(yield func(firn.SQLResult, error) bool) {
+		for answer, err := range s.viewCalls().watch(ctx, q, inProcess{}) {
+			var result firn.SQLResult
+			if err == nil {
+				result, err = inProcess{}.decode(answer)
+			}
+			if !yield(result, err) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+// inProcess is the encoding from which each caller in this process gets its own copy of an answer.
+type inProcess struct{}
+
+func (inProcess) Encode(result *firn.SQLResult) ([]byte, error) {
+	return (&wire.SQLAnswer{Result: *result}).AppendBody(nil), nil
+}
+
+func (inProcess) decode(answer io.Reader) (firn.SQLResult, error) {
+	var m wire.SQLAnswer
+	body, err := io.ReadAll(answer)
+	if err == nil {
+		err = wire.ParseInto(&m, body)
+	}
+	return m.Result, err
 }
 
 func (s Store) Views(ctx context.Context, c firn.Consistency) ([]firn.View, error) {

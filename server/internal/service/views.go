@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -16,6 +17,8 @@ import (
 
 // ViewOptions say where a node keeps the rows of views.
 type ViewOptions struct {
+	MemoryBytes int64 // of the node, from which the limits of watches follow; default: 4 GiB
+
 	Off     bool        // it keeps none, and answers no SQL
 	Dir     string      // "": a temporary directory
 	HasRoom func() bool // the disk has more free space than the node needs; default: always
@@ -30,9 +33,11 @@ func (s *Service) newViews(r *Replica) *views.Views {
 	if o.HasRoom == nil {
 		o.HasRoom = func() bool { return true }
 	}
+	memory := min(cmp.Or(o.MemoryBytes, 4<<30), 16<<30)
 	return views.New(views.Options{
 		Engine: r.Engine, Dir: o.Dir, CatchUp: r.Log.ReadIndex, HasRoom: o.HasRoom,
 		Cores: cores.Process, Tasks: s.options.Tasks, Now: s.options.Now, Logger: s.options.Logger,
+		WatchesMax: int(memory >> 20), WatchBytes: memory / 32,
 		Definitions: func(at firn.Position) ([]views.Source, views.Shapes, error) { return s.viewsAt(r.Engine, at) },
 	})
 }

@@ -52,7 +52,7 @@ type Backend interface {
 	DefinitionVersions(ctx context.Context, class firn.DefinitionClass, name string, c firn.Consistency) ([]firn.Definition, error)
 
 	SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error)
-	WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error]
+	WatchSQL(ctx context.Context, q firn.SQLQuery, encoding service.SQLEncoding) iter.Seq2[io.Reader, error]
 	Views(ctx context.Context, c firn.Consistency) ([]firn.View, error)
 	ViewFailures(ctx context.Context, q firn.ViewFailureQuery) ([]firn.ViewFailure, error)
 	ViewFeed(ctx context.Context, q wire.ViewFeed) (wire.FeedPage, error)

@@ -22,6 +22,11 @@ func (j job) beginBatch() error {
 	if err := j.call.wait(j.conn.server.stopping); err != nil {
 		return err
 	}
+	return j.takeBatch()
+}
+
+// takeBatch waits for a slot and its memory.
+func (j job) takeBatch() error {
 	select {
 	case j.conn.batches <- struct{}{}:
 	case <-j.call.ctx.Done():

@@ -1,17 +1,33 @@
 package tcp
 
 import (
+	"io"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/wire"
 )
 
-// sql answers SQL: with SQLRows frames if the answer is long, then SQLAnswer.
+// valueBytes is about what a value of a row takes in memory, beside what it takes in a frame.
+const valueBytes = 32
+
+// sql answers SQL: with SQLRows frames if the answer is long, then SQLAnswer. It does not wait for
+// credit: a client could then keep answers in the node's memory without being seen to stall.
 func (j job) sql(m *wire.SQL) (wire.Message, error) {
-	result, err := j.conn.server.backend.SQL(j.call.ctx, m.Query)
+	s := j.conn.server
+	if err := s.awaitOutgoing(j.call.ctx); err != nil {
+		return nil, err
+	}
+	result, err := s.backend.SQL(j.call.ctx, m.Query)
 	if err != nil {
 		return nil, err
 	}
-	return j.sendRows(result)
+	held := rowsBytes(result.Rows) + len(result.Rows)*len(result.Columns)*valueBytes
+	if held > promptBytes && s.sending.over() { // answers that waited here would have no bound
+		return nil, firn.Errorf(firn.ErrBusy, "the answers that wait for their clients take %d bytes, which is this node's limit; try again in a moment, or with a lower LIMIT", s.sending.max)
+	}
+	s.sending.used.Add(int64(held))
+	defer s.sending.give(held)
+	return j.sqlFrames().split(&result, func(rows *wire.SQLRows) error { return j.spend(wire.FrameOf(j.header.Call, rows)) })
 }
 
 // watchSQL answers WatchSQL, until the client cancels or the node stops.
@@ -20,18 +36,14 @@ func (j job) watchSQL(m *wire.WatchSQL) (wire.Message, error) {
 	if err := j.call.wait(j.conn.server.stopping); err != nil {
 		return nil, err
 	}
-	for result, err := range j.conn.server.backend.WatchSQL(j.call.ctx, m.Query) {
+	for answer, err := range j.conn.server.backend.WatchSQL(j.call.ctx, m.Query, j.sqlFrames()) {
 		if err != nil {
 			return nil, err
 		}
-		last, err := j.sendRows(result)
-		if err != nil {
+		if err := j.relayFrames(answer); err != nil {
 			return nil, err
 		}
-		if err := j.spend(wire.FrameOf(j.header.Call, last)); err != nil {
-			return nil, err
-		}
-		// The wait comes before the next answer is computed, so a slow client gets the newest.
+		// The wait comes before the next answer is requested, so a slow client gets the newest.
 		if err := j.call.wait(j.conn.server.stopping); err != nil {
 			return nil, err
 		}
@@ -39,48 +51,98 @@ func (j job) watchSQL(m *wire.WatchSQL) (wire.Message, error) {
 	return nil, firn.Errorf(firn.ErrUnavailable, "the node has stopped watching the query")
 }
 
-// sendRows sends the rows of a long answer, and returns the frame that completes it. It does not
-// wait for credit: a client could then keep answers in the node's memory without being seen to
-// stall.
-func (j job) sendRows(result firn.SQLResult) (wire.Message, error) {
-	s, limits := j.conn.server, &j.conn.limits
-	if err := s.awaitOutgoing(j.call.ctx); err != nil {
+// relayFrames sends what [sqlFrames.Encode] has written, as frames of this call.
+func (j job) relayFrames(frames io.Reader) error {
+	var header [wire.HeaderBytes]byte
+	for {
+		if _, err := io.ReadFull(frames, header[:]); err == io.EOF {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		h, err := wire.ParseHeader(header[:])
+		if err != nil {
+			return err
+		}
+		if err := j.relayFrame(h, frames); err != nil {
+			return err
+		}
+	}
+}
+
+func (j job) relayFrame(h wire.Header, body io.Reader) error {
+	if err := j.takeBatch(); err != nil {
+		return err
+	}
+	defer j.giveBatch()
+	size := wire.HeaderBytes + h.BodyBytes
+	beyondBatch := max(0, size-batchBytes) // of one large row
+	j.conn.server.sending.used.Add(int64(beyondBatch))
+	defer j.conn.server.sending.give(beyondBatch)
+	frame := wire.NewBuffer(size)
+	frame.B = wire.BeginFrame(frame.B, h.Kind, j.header.Call)[:size]
+	if _, err := io.ReadFull(body, frame.B[wire.HeaderBytes:]); err != nil {
+		frame.Free()
+		return err
+	}
+	wire.EndFrame(frame.B, 0)
+	return j.spend(frame)
+}
+
+// sqlFrames divides answers into frames of a connection's size.
+type sqlFrames struct{ frameBytes int }
+
+func (j job) sqlFrames() sqlFrames { return sqlFrames{int(j.conn.limits.FrameBytes)} }
+
+// Encode returns the frames of an answer, without the number of a call.
+func (f sqlFrames) Encode(result *firn.SQLResult) (frames []byte, _ error) {
+	last, err := f.split(result, func(rows *wire.SQLRows) error {
+		frames = wire.AppendFrame(frames, 0, rows)
+		return nil
+	})
+	if err != nil {
 		return nil, err
 	}
-	total := 0
-	for _, row := range result.Rows {
-		total += wire.SQLRowBytes(row)
-	}
-	s.sending.used.Add(int64(total))
-	defer s.sending.give(total)
+	return wire.AppendFrame(frames, 0, last), nil
+}
 
-	rows := result.Rows
-	result.Rows = nil
-	last := &wire.SQLAnswer{Result: result}
-	frameMax := int(limits.FrameBytes) - itemAround
+// split passes on the rows of a long answer, and returns the message that completes it.
+func (f sqlFrames) split(result *firn.SQLResult, send func(*wire.SQLRows) error) (wire.Message, error) {
+	rows, last := result.Rows, &wire.SQLAnswer{Result: *result}
+	last.Result.Rows = nil
+	frameMax := f.frameBytes - itemAround
 	room := min(batchBytes, frameMax)
-	head := len(last.AppendBody(nil))
+	withoutRows := wire.FrameOf(0, last)
+	head := len(withoutRows.B) - wire.HeaderBytes
+	withoutRows.Free()
 	if head > frameMax {
-		return nil, firn.Errorf(firn.ErrTooLarge, "the names of the columns take a frame of %d bytes; this connection allows %d", head, limits.FrameBytes)
+		return nil, firn.Errorf(firn.ErrTooLarge, "the names of the columns take a frame of %d bytes; this connection allows %d", head, f.frameBytes)
 	}
-	if head+total <= room {
+	if head+rowsBytes(rows) <= room {
 		last.Result.Rows = rows
 		return last, nil
 	}
 	for len(rows) > 0 {
 		n, bytes := 1, wire.SQLRowBytes(rows[0])
 		if bytes > frameMax {
-			return nil, firn.Errorf(firn.ErrTooLarge, "a row takes a frame of %d bytes; this connection allows %d; select less of it", bytes, limits.FrameBytes)
+			return nil, firn.Errorf(firn.ErrTooLarge, "a row takes a frame of %d bytes; this connection allows %d; select less of it", bytes, f.frameBytes)
 		}
 		for ; n < len(rows); n++ {
 			if bytes += wire.SQLRowBytes(rows[n]); bytes > room {
 				break
 			}
 		}
-		if err := j.spend(wire.FrameOf(j.header.Call, &wire.SQLRows{Rows: rows[:n]})); err != nil {
+		if err := send(&wire.SQLRows{Rows: rows[:n]}); err != nil {
 			return nil, err
 		}
 		rows = rows[n:]
 	}
 	return last, nil
+}
+
+func rowsBytes(rows [][]any) (total int) {
+	for _, row := range rows {
+		total += wire.SQLRowBytes(row)
+	}
+	return total
 }

@@ -1,8 +1,10 @@
 package tcp_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"io"
 	"iter"
 	"net"
 	"reflect"
@@ -15,6 +17,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/tcp"
 	"github.com/firndb/firn/server/internal/tcp/tcptest"
 	"github.com/firndb/firn/server/wire"
@@ -29,8 +32,16 @@ type sqlNode struct {
 
 func (n *sqlNode) SQL(_ context.Context, q firn.SQLQuery) (firn.SQLResult, error) { return n.sql(q) }
 
-func (n *sqlNode) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
-	return func(yield func(firn.SQLResult, error) bool) { n.watch(ctx, q, yield) }
+func (n *sqlNode) WatchSQL(ctx context.Context, q firn.SQLQuery, encoding service.SQLEncoding) iter.Seq2[io.Reader, error] {
+	return func(yield func(io.Reader, error) bool) {
+		n.watch(ctx, q, func(result firn.SQLResult, err error) bool {
+			if err != nil {
+				return yield(nil, err)
+			}
+			encoded, err := encoding.Encode(&result)
+			return yield(bytes.NewReader(encoded), err)
+		})
+	}
 }
 
 // dialSQL starts the nodes, and connects a client that knows them in this order.

@@ -17,7 +17,7 @@ const feedPageBytes = 1 << 20
 // keeps nothing for a reader. The rows that are listed first are therefore of different positions;
 // the changes since the first page make up for that.
 //
-// admit is as for [Views.Watch].
+// admit waits for the consistency, and returns the caller with today's permissions.
 func (v *Views) Feed(ctx context.Context, q wire.ViewFeed, admit func() (Caller, error)) (page wire.FeedPage, _ error) {
 	from, err := parseCheckpoint(q.Checkpoint)
 	if err != nil {
@@ -43,14 +43,7 @@ func (v *Views) Feed(ctx context.Context, q wire.ViewFeed, admit func() (Caller,
 	if err := read(); err != nil || q.Wait <= 0 || !page.IsEmpty() || !page.CaughtUp {
 		return page, err
 	}
-	before := seen.find(q.View).serving
-	_, err = v.awaitFor(ctx, min(q.Wait, wire.FeedWaitMax), func(c *catalog) bool {
-		l := c.find(q.View)
-		if before == nil || l == nil || l.serving == nil || c.opened != seen.opened {
-			return true
-		}
-		return l.serving.id != before.id || l.serving.changes != before.changes
-	})
+	_, err = v.awaitFor(ctx, min(q.Wait, wire.FeedWaitMax), func(c *catalog) bool { return c.changedSince(seen, q.View) })
 	if err == nil {
 		err = read()
 	}

@@ -20,6 +20,9 @@ type Caller interface {
 	// MayRead reports whether the caller may read every stream that has one of the prefixes.
 	MayRead(prefixes []string) bool
 
+	// SameRights reports whether every query gives another caller the same answer.
+	SameRights(Caller) bool
+
 	// Read yields the selected events that the caller may read, as this node had them at a sight.
 	Read(ctx context.Context, at engine.Sight, q firn.Query) iter.Seq2[firn.Event, error]
 }
@@ -60,6 +63,7 @@ type run struct {
 	functions sqlfunc.Statement
 	reads     int   // of events, in progress
 	lateReads int   // reads of several streams that began after a scavenge or an erasure
+	restarts  int   // before this run
 	failure   error // of this package, which SQLite reports only as a code
 }
 
@@ -83,43 +87,51 @@ func (r *run) fail(err error) {
 }
 
 // Query answers a query. The engine must have reached the query's consistency.
-func (v *Views) Query(ctx context.Context, q firn.SQLQuery, who Caller) (firn.SQLResult, error) {
-	result, _, err := v.query(ctx, &q, who)
-	return result, err
-}
-
-func (v *Views) query(caller context.Context, q *firn.SQLQuery, who Caller) (result firn.SQLResult, _ *run, err error) {
+func (v *Views) Query(caller context.Context, q firn.SQLQuery, who Caller) (result firn.SQLResult, _ error) {
 	ctx, cancel := v.limited(caller)
 	defer cancel()
-	first, err := v.newRun(q, who)
+	first, err := v.newRun(&q, who)
 	if err != nil {
-		return result, nil, err
+		return result, err
 	}
-	r, restarts := first, 0
-	_, err = v.current(ctx)
+	var r *run
+	for _, err = v.current(ctx); err == nil; err = v.awaitViews(ctx, r) {
+		if result, r, err = v.attempt(ctx, &first, v.read); !errors.Is(err, errNotReady) {
+			break
+		}
+	}
+	if err != nil {
+		return firn.SQLResult{}, v.explain(caller, ctx, q.SQL, first.restarts, err)
+	}
+	return result, nil
+}
+
+// attempt runs copies of first until one answers, fails for good, or has to wait for a view.
+func (v *Views) attempt(ctx context.Context, first *run, read func(context.Context, readFunc) error) (result firn.SQLResult, r *run, err error) {
 	for err == nil {
-		r = first
-		err = v.read(ctx, func(ctx context.Context, reader *reader, c *catalog) (err error) {
+		r = new(*first)
+		err = read(ctx, func(ctx context.Context, reader *reader, c *catalog) (err error) {
 			r.ctx, r.catalog = ctx, c
 			result, err = r.answer(reader, v.Engine, v.Now())
 			return err
 		})
 		switch {
-		case err == nil:
-			return result, &r, nil
-		case errors.Is(err, errNotReady):
-			err = v.awaitViews(ctx, &r)
+		case err == nil, errors.Is(err, errNotReady):
+			return result, r, err
 		case errors.Is(r.failure, firn.ErrConflict): // events were removed while it read them
 			r.failure, err = nil, ctx.Err()
-			restarts++
+			first.restarts++
 		case errors.Is(r.failure, errNeedsCopy):
 			first.copiedPasts, r.failure, err = r.copiedPasts, nil, ctx.Err()
 		case r.mayHaveMetDeepJSON(err):
 			first.hidesDeep, err = true, ctx.Err()
 		}
 	}
-	return firn.SQLResult{}, nil, v.explain(caller, ctx, q.SQL, restarts, cmp.Or(r.failure, err))
+	return result, r, cmp.Or(r.failure, err)
 }
+
+// isLocal reports whether an answer need not have all that the cluster has committed.
+func isLocal(c firn.Consistency) bool { return c.Local || c.AtLeast > 0 }
 
 // limited returns a context that ends at the time limit, or when the node stops.
 func (v *Views) limited(caller context.Context) (context.Context, context.CancelFunc) {
@@ -134,7 +146,7 @@ func (v *Views) newRun(q *firn.SQLQuery, who Caller) (r run, err error) {
 	}
 	s := v.Engine.Sight(v.Now())
 	r = run{SQLQuery: q, who: who, sight: s.Head(), needs: s.Head(), at: present, now: s.Now(), asked: s.Now(), engine: v.Engine}
-	if c := q.Consistency; c.Local || c.AtLeast > 0 {
+	if c := q.Consistency; isLocal(c) {
 		r.needs = c.AtLeast
 	}
 	if q.At.IsZero() || q.At.Kind() == firn.PointEnd {

@@ -100,17 +100,25 @@ func (r *reader) close() {
 	r.machine.discard()
 }
 
+type readFunc func(context.Context, *reader, *catalog) error
+
 // read calls use with a snapshot of the file, a catalog that is at most as new, and a core.
-func (v *Views) read(ctx context.Context, use func(context.Context, *reader, *catalog) error) error {
-	ctx, release, err := v.readers.admit(ctx)
+func (v *Views) read(ctx context.Context, use readFunc) error {
+	ctx, release, err := v.readers.admit(ctx, v.readers.slots)
 	if err != nil {
 		return err
 	}
 	defer release()
+	return v.readAdmitted(ctx, cores.Options{Urgent: true}, use)
+}
+
+// readAdmitted is read for a caller that has a slot.
+func (v *Views) readAdmitted(ctx context.Context, o cores.Options, use readFunc) (err error) {
 	if v.running.Err() != nil {
 		return errStopped()
 	}
-	job := v.Cores.NewJob(ctx, cores.Options{ReleaseIfStalled: true})
+	o.ReleaseIfStalled = true
+	job := v.Cores.NewJob(ctx, o)
 	defer job.End()
 	if err := job.Yield(); err != nil {
 		return err

@@ -13,12 +13,13 @@ import (
 
 const (
 	queriesMax     = 8 // run at once on a node; others wait
+	watchRunsMax   = 2 // of watches run beside them; others wait
 	coldQueriesMax = 4 // that read the archive run beside them; others are refused
 )
 
 // readers has the connections of queries.
 type readers struct {
-	slots, coldSlots *semaphore.Weighted // a query has one of either; the writer takes all to replace the file
+	slots, watchSlots, coldSlots *semaphore.Weighted // a query has one slot; the writer takes all to replace the file
 
 	mu      sync.Mutex
 	idle    []*reader
@@ -27,16 +28,16 @@ type readers struct {
 }
 
 func newReaders() readers {
-	return readers{slots: semaphore.NewWeighted(queriesMax), coldSlots: semaphore.NewWeighted(coldQueriesMax)}
+	return readers{slots: semaphore.NewWeighted(queriesMax), watchSlots: semaphore.NewWeighted(watchRunsMax), coldSlots: semaphore.NewWeighted(coldQueriesMax)}
 }
 
 // admit waits for a slot. A query that runs with the returned context exchanges it for a cold one
 // when it first needs the bucket, so that it holds up no query of recent events.
-func (p *readers) admit(ctx context.Context) (_ context.Context, release func(), _ error) {
-	if p.slots.Acquire(ctx, 1) != nil {
+func (p *readers) admit(ctx context.Context, slots *semaphore.Weighted) (_ context.Context, release func(), _ error) {
+	if slots.Acquire(ctx, 1) != nil {
 		return nil, nil, errBusy
 	}
-	held := p.slots
+	held := slots
 	exchange := sync.OnceValue(func() error {
 		if !p.coldSlots.TryAcquire(1) {
 			return firn.Errorf(firn.ErrBusy, "this node runs %d queries that read the archive at once; try again, or ask another node", coldQueriesMax)
@@ -50,6 +51,8 @@ func (p *readers) admit(ctx context.Context) (_ context.Context, release func(),
 
 // exclusively waits for the running queries, closes all connections, and calls use.
 func (p *readers) exclusively(use func()) {
+	_ = p.watchSlots.Acquire(context.Background(), watchRunsMax)
+	defer p.watchSlots.Release(watchRunsMax)
 	_ = p.slots.Acquire(context.Background(), queriesMax) // queries have a time limit
 	defer p.slots.Release(queriesMax)
 	_ = p.coldSlots.Acquire(context.Background(), coldQueriesMax)

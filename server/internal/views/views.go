@@ -20,6 +20,9 @@ type Options struct {
 	Engine *engine.Engine
 	Dir    string // for the files; "": a temporary directory
 
+	WatchesMax int
+	WatchBytes int64 // of memory, for the answers that their clients have not taken
+
 	// Definitions returns the views, and what they depend on, as of a position.
 	Definitions func(at firn.Position) ([]Source, Shapes, error)
 
@@ -61,6 +64,9 @@ type Views struct {
 	Options
 	temp    *tempFiles
 	readers readers
+	watches watches
+	turns   turns // of the watches
+	spool   *spool
 
 	catalog atomic.Pointer[catalog]
 	nudged  chan struct{} // somebody waits for the writer
@@ -80,6 +86,9 @@ func New(o Options) *Views {
 	v.running, v.stop = context.WithCancel(context.Background())
 	v.temp = registerTempFiles(v.makeDir, o.HasRoom)
 	v.readers = newReaders()
+	v.watches = watches{max: o.WatchesMax, groups: map[watchKey][]*watchGroup{}}
+	v.turns = turns{free: watchRunsMax}
+	v.spool = newSpool(o.WatchBytes, v.makeDir, o.HasRoom)
 	v.catalog.Store(&catalog{replaced: make(chan struct{})})
 	return v
 }

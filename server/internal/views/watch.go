@@ -2,94 +2,107 @@ package views
 
 import (
 	"context"
+	"io"
 	"iter"
-	"reflect"
-	"slices"
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/sleep"
 )
 
-const (
-	watchPause = 200 * time.Millisecond // at least, between two runs of a query
+// watchRecheck is how often a watch confirms that its caller and its node may continue, and
+// runs a query again that can change without an event.
+const watchRecheck = 2 * time.Second
 
-	// watchRecheck is how often a watch confirms that its caller and its node may continue, and
-	// runs a query again that can change without an event.
-	watchRecheck = 2 * time.Second
-)
+// Encoding is how a protocol writes the answers of a watch. Its values must be comparable: watches
+// with equal ones share the bytes.
+type Encoding interface {
+	Encode(*firn.SQLResult) ([]byte, error)
+}
 
-// Watch yields the answer to a query whenever it has changed. admit is called before each run.
-// It waits for the query's consistency, and returns the caller with today's rights.
-func (v *Views) Watch(ctx context.Context, q firn.SQLQuery, admit func() (Caller, error)) iter.Seq2[firn.SQLResult, error] {
-	return func(yield func(firn.SQLResult, error) bool) {
-		var last *firn.SQLResult
-		for {
-			who, err := admit()
-			var result firn.SQLResult
-			var r *run
-			begun := time.Now()
-			if err == nil {
-				result, r, err = v.query(ctx, &q, who)
-			}
-			took := time.Since(begun)
-			if err == nil && (last == nil || !sameAnswer(last, &result)) {
-				if last = &result; !yield(cloneRows(result), nil) {
-					return
-				}
-			}
-			if err == nil { // a slow query takes at most half of a core
-				err = sleep.For(ctx, max(watchPause, took))
-			}
-			if err == nil {
-				err = v.awaitChange(ctx, r, admit)
-			}
-			if err != nil {
-				yield(firn.SQLResult{}, err)
-				return
-			}
+// Watch yields the encoded answer to a query whenever it has changed. A reader is valid until yield
+// returns, and holds no memory once it is read to its end.
+//
+// admit waits for the query's consistency, and returns the caller with today's permissions. It is
+// called between each run and its delivery, so nobody gets what was appended after a suspension.
+func (v *Views) Watch(ctx context.Context, q firn.SQLQuery, encoding Encoding, admit func() (Caller, error)) iter.Seq2[io.Reader, error] {
+	return func(yield func(io.Reader, error) bool) {
+		w := &watcher{views: v, query: q, key: newWatchKey(q, encoding), admit: admit, outcomes: make(chan outcome, 1)}
+		if err := w.watch(ctx, yield); err != nil {
+			yield(nil, err)
 		}
 	}
 }
 
-func sameAnswer(a, b *firn.SQLResult) bool {
-	sameGaps := slices.Equal(a.Views, b.Views) && slices.Equal(a.Warnings, b.Warnings)
-	return sameGaps && slices.Equal(a.Columns, b.Columns) && reflect.DeepEqual(a.Rows, b.Rows)
+// watcher is one call of Watch.
+type watcher struct {
+	views    *Views
+	query    firn.SQLQuery
+	key      watchKey
+	admit    func() (Caller, error)
+	outcomes chan outcome // gets one for each request
+
+	// Only for the goroutine of the call.
+	group *watchGroup
+	has   digest // of the last answer that was delivered
 }
 
-// cloneRows lets the caller change an answer that the next one is compared with.
-func cloneRows(result firn.SQLResult) firn.SQLResult {
-	result.Rows = slices.Clone(result.Rows)
-	for i := range result.Rows {
-		result.Rows[i] = slices.Clone(result.Rows[i])
-	}
-	return result
+// outcome is the result of a run for one watcher, who must close the answer.
+type outcome struct {
+	answer *spoolReader // nil if there is an error
+	digest digest
+	err    error
 }
 
-// awaitChange returns when a run of the query may give another answer.
-func (v *Views) awaitChange(ctx context.Context, r *run, admit func() (Caller, error)) error {
-	for checked := time.Now(); !r.outdated(v); {
-		if err := sleep.For(ctx, watchPause/4); err != nil {
-			return err
-		}
-		if time.Since(checked) < watchRecheck {
-			continue
-		}
-		if _, err := admit(); err != nil || r.clock || r.events && v.Engine.MayHide() {
-			return err
-		}
-		checked = time.Now()
+// watch returns nil if the caller wants no more answers.
+func (w *watcher) watch(ctx context.Context, yield func(io.Reader, error) bool) error {
+	all := &w.views.watches
+	if err := all.reserve(w.key); err != nil {
+		return err
 	}
-	return nil
+	defer all.release(w.key)
+	who, err := w.admit()
+	if err != nil {
+		return err
+	}
+	all.join(w, who)
+	defer all.leave(w)
+	recheck := time.NewTicker(watchRecheck)
+	defer recheck.Stop()
+	for more := true; more && err == nil; {
+		select {
+		case o := <-w.outcomes:
+			more, err = w.deliver(o, yield)
+		case <-recheck.C:
+			_, err = w.readmit()
+		case <-w.views.running.Done():
+			err = errStopped()
+		case <-ctx.Done():
+			err = ctx.Err()
+		}
+	}
+	return err
 }
 
-// outdated reports whether a table of a run has changed since, or any definition.
-func (r *run) outdated(v *Views) bool {
-	s, c := v.Engine.Sight(time.Time{}), v.catalog.Load()
-	changed := func(t *table) bool {
-		before, now := r.catalog.find(t.Name), c.find(t.Name)
-		return t.used && (now == nil || now.serving == nil || before.serving == nil || now.serving.id != t.id || now.serving.changes != before.serving.changes)
+func (w *watcher) deliver(o outcome, yield func(io.Reader, error) bool) (more bool, _ error) {
+	defer o.answer.close()
+	if moved, err := w.readmit(); moved || err != nil {
+		return true, err
 	}
-	replaced := v.running.Err() != nil || c.opened != r.catalog.opened || s.DefinedAt() != r.catalog.definedAt
-	return replaced || r.events && s.Head() > r.at || slices.ContainsFunc(r.tables, changed)
+	if o.err != nil || !yield(o.answer, nil) {
+		return false, o.err
+	}
+	w.has = o.digest
+	w.group.requestNext(w)
+	return true, nil
+}
+
+// readmit moves the watcher to another group if its permissions have changed.
+func (w *watcher) readmit() (moved bool, _ error) {
+	who, err := w.admit()
+	if err != nil || who.SameRights(w.group.who) {
+		return false, err
+	}
+	w.views.watches.leave(w)
+	w.views.watches.join(w, who)
+	return true, nil
 }

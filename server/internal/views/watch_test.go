@@ -2,12 +2,16 @@ package views_test
 
 import (
 	"context"
+	"fmt"
 	"iter"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/server/internal/views"
 )
 
 // watch returns a function that waits for the next answer.
@@ -69,4 +73,127 @@ func TestWatchEndsWithTheRight(t *testing.T) {
 	n.append("sale-4", `Sold {}`)
 	_, err := next()
 	wantError(t, err, firn.ErrForbidden)
+}
+
+func TestEqualWatchesShareARun(t *testing.T) {
+	t.Parallel()
+	n := startSales(t)
+	const watches = 40
+	answers := make(chan string, watches)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	for range watches {
+		go func() {
+			for r, err := range n.views.WatchSQL(ctx, firn.SQLQuery{SQL: `SELECT random()`}) {
+				answers <- fmt.Sprint(r.Rows, err)
+				<-ctx.Done()
+				return
+			}
+		}()
+	}
+	runs := map[string]bool{}
+	for range watches {
+		runs[<-answers] = true
+	}
+	if len(runs) > watches/2 {
+		t.Errorf("%d watches have caused %d runs", watches, len(runs))
+	}
+}
+
+func TestWatchersOfOneQueryAreIndependent(t *testing.T) {
+	t.Parallel()
+	n := startSales(t)
+	const sql = `SELECT count(*) FROM sales`
+	ctx, leave := context.WithCancel(t.Context())
+	first, stop := iter.Pull2(n.views.WatchSQL(ctx, firn.SQLQuery{SQL: sql}))
+	first()
+	slow, fast := watch(t, n.views.WatchSQL, sql), watch(t, n.views.WatchSQL, sql)
+	wantNext(t, slow, `[[3]]`)
+	leave()
+	stop()
+	for i := 4; i <= 6; i++ {
+		n.append(fmt.Sprint("sale-", i), `Sold {}`)
+		wantNext(t, watch(t, n.views.WatchSQL, sql), fmt.Sprintf("[[%d]]", i)) // sees the append before it
+		wantNext(t, fast, fmt.Sprintf("[[%d]]", i))
+	}
+	wantNext(t, slow, `[[6]]`)
+}
+
+func TestWatchesKeepTheirOwnPermissions(t *testing.T) {
+	t.Parallel()
+	n := startSales(t)
+	const sql = `SELECT count(*) FROM events WHERE type = 'Sold'`
+	as := func(name, prefix string) func() (string, error) {
+		return watch(t, n.dialAs(name, prefix).WatchSQL, sql)
+	}
+	change := func(name, fields string) {
+		must(n.store.Define(t.Context(), firn.UserDefinition, name, []byte(`{"role":"read",`+fields+`}`), firn.Any))
+	}
+	ann, bob, cy, dee := as("ann", "sale-"), as("bob", "sale-"), as("cy", "sale-"), as("dee", "sale-2")
+	wantNext(t, ann, `[[4]]`)
+	wantNext(t, bob, `[[4]]`)
+	wantNext(t, cy, `[[4]]`)
+	wantNext(t, dee, `[[1]]`)
+	change("ann", `"streams":["sale-"],"suspended":true`)
+	change("bob", `"streams":["sale-3"]`)
+	n.append("sale-2", `Sold {}`)
+	_, err := ann()
+	wantError(t, err, firn.ErrUnauthenticated, "suspended")
+	wantNext(t, bob, `[[1]]`)
+	wantNext(t, cy, `[[5]]`)
+	wantNext(t, dee, `[[2]]`)
+}
+
+func TestWatchesHaveALimit(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	q := firn.SQLQuery{SQL: `SELECT length(?)`, Args: []any{make([]byte, 4<<20)}} // counts as 257
+	const fit = 4096 / 257
+	opened := make(chan error)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	for range fit {
+		go func() {
+			for _, err := range n.views.WatchSQL(ctx, q) {
+				opened <- err
+				<-ctx.Done()
+				return
+			}
+		}()
+	}
+	for range fit {
+		check(<-opened)
+	}
+	try := func() (err error) {
+		for _, err = range n.views.WatchSQL(t.Context(), q) {
+			break
+		}
+		return err
+	}
+	wantError(t, try(), firn.ErrBusy, "at most 4096 watches")
+	cancel()
+	testenv.Await(t, "room for a watch", func() bool { return try() == nil })
+}
+
+func TestWatchesAndQueriesHaveTheirOwnSlots(t *testing.T) {
+	views.LowerLimits(t, time.Hour, 1<<30)
+	n := startSales(t)
+	besideEndless := func(run func(context.Context, firn.SQLQuery), ask func()) {
+		ctx, cancel := context.WithCancel(t.Context())
+		var all sync.WaitGroup
+		defer all.Wait()
+		defer cancel()
+		for i := range 2 * views.QueriesMax {
+			all.Go(func() { run(ctx, firn.SQLQuery{SQL: fmt.Sprint(endless, " -- ", i)}) })
+		}
+		time.Sleep(50 * time.Millisecond)
+		ask()
+	}
+	besideEndless(func(ctx context.Context, q firn.SQLQuery) {
+		for range n.views.WatchSQL(ctx, q) {
+		}
+	}, func() { n.want(`SELECT 1`, `[[1]]`) })
+	besideEndless(func(ctx context.Context, q firn.SQLQuery) {
+		_, _ = n.views.SQL(ctx, q)
+	}, func() { wantNext(t, watch(t, n.views.WatchSQL, `SELECT 1`), `[[1]]`) })
 }

@@ -1,12 +1,15 @@
 package web
 
 import (
+	"io"
 	"net/http"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/server/internal/web/query"
 	"github.com/firndb/firn/server/internal/web/rest"
+	"github.com/firndb/firn/server/wire"
 )
 
 // watchByParams is for EventSource, which can only GET.
@@ -56,33 +59,51 @@ func (d *Door) watch(a *answer, c *rest.Call, q firn.SQLQuery) error {
 	out := newMessages(a, d.o.StallTimeout, d.o.Heartbeat)
 	defer out.stop()
 	out.resumed = c.Request.Header.Get("Last-Event-ID") != ""
-	for result, err := range d.guard.WatchSQL(ctx, q) {
+	for message, err := range d.guard.WatchSQL(ctx, q, sqlMessage{}) {
 		if err != nil {
 			return out.failed(inTime(cause(ctx, err), timeout))
 		}
 		began()
-		if err := d.sendWatched(out, &result); err != nil {
+		if err := out.relay(message); err != nil {
 			return out.failed(err)
 		}
 	}
 	return out.failed(inTime(cause(ctx, errStopping), timeout))
 }
 
-// sendWatched gives the message an id only so that EventSource says when it reconnects. Each
-// answer is complete, so there is nothing to resume.
-func (d *Door) sendWatched(m *messages, result *firn.SQLResult) error {
-	data := jsonapi.AppendSQLResult(nil, result)
-	if len(data) > linesBytes {
-		free, err := d.holdPage(int64(len(data)))
-		defer free()
-		if err != nil {
-			return err
-		}
+// sqlMessage writes an answer as a server-sent event.
+type sqlMessage struct{}
+
+// Encode gives the message an id only so that EventSource says when it reconnects. Each answer is
+// complete, so there is nothing to resume.
+func (sqlMessage) Encode(result *firn.SQLResult) ([]byte, error) {
+	var message []byte
+	if result.Position != 0 {
+		message = append(appendMessageID([]byte("id: "), result.Position, firn.ID{}), '\n')
 	}
+	return append(jsonapi.AppendSQLResult(append(message, "data: "...), result), '\n', '\n'), nil
+}
+
+// relay sends a complete message in parts, so that no watch has a copy of its own. The client gets
+// a second more for each part.
+func (m *messages) relay(message io.Reader) error {
+	const partBytes = 64 << 10
+	part := wire.NewBuffer(partBytes)
+	defer part.Free()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if err := m.message("", result.Position, data); err != nil {
-		return err
+	if len(m.buf) > 0 {
+		m.err = m.flush()
+	}
+	for deadline := time.Now().Add(m.stall); m.err == nil; deadline = deadline.Add(time.Second) {
+		n, err := message.Read(part.B[:partBytes])
+		m.a.patient(min(m.stall, time.Until(deadline)))
+		_, m.err = m.a.Write(part.B[:n])
+		if err == io.EOF {
+			break
+		} else if err != nil {
+			m.err = err // no message can follow a part of one
+		}
 	}
 	return m.flush()
 }

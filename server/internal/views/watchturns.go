@@ -1,0 +1,129 @@
+package views
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sort"
+	"sync"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/archivewait"
+	"github.com/firndb/firn/server/internal/cores"
+)
+
+// A run of a watch is due after a multiple of the time that its last one took, and runs get their
+// turns in that order. So cheap and new watches overtake expensive ones, but not for ever.
+const (
+	overtakeFactor = 50
+	overtakeMax    = 10 * time.Second
+)
+
+// giveWayTime is how long a run lets each plain query go first. After that it gets an equal share of
+// the cores, so that they cannot push it over its time limit.
+const giveWayTime = time.Second
+
+// queryInTurn answers the query of a watch. The wait for a turn does not count towards its time
+// limit. use is called within the turn, which bounds the results in memory.
+func (v *Views) queryInTurn(ctx context.Context, q *firn.SQLQuery, who Caller, lastTook time.Duration, use func(*firn.SQLResult, *run, time.Duration) error) error {
+	wait := func(until func(context.Context) error) error {
+		limited, cancel := v.limited(ctx)
+		defer cancel()
+		if err := until(limited); err != nil {
+			return v.explain(ctx, limited, q.SQL, 0, err)
+		}
+		return nil
+	}
+	due := time.Now().Add(min(overtakeFactor*lastTook, overtakeMax))
+	err := wait(func(ctx context.Context) error {
+		_, err := v.current(ctx)
+		return err
+	})
+	for err == nil {
+		var r *run
+		if r, err = v.takeTurn(ctx, q, who, due, use); !errors.Is(err, errNotReady) {
+			break
+		}
+		err = wait(func(ctx context.Context) error { return v.awaitViews(ctx, r) })
+	}
+	return err
+}
+
+func (v *Views) takeTurn(ctx context.Context, q *firn.SQLQuery, who Caller, due time.Time, use func(*firn.SQLResult, *run, time.Duration) error) (*run, error) {
+	if err := v.turns.acquire(ctx, due); err != nil {
+		return nil, err
+	}
+	endTurn := sync.OnceFunc(v.turns.release)
+	defer endTurn()
+	admitted, release, err := v.readers.admit(ctx, v.readers.watchSlots)
+	if err != nil {
+		return nil, ctx.Err()
+	}
+	defer release()
+	limited, cancel := v.limited(archivewait.Before(admitted, func() error { endTurn(); return nil }))
+	defer cancel()
+	first, err := v.newRun(q, who)
+	if err != nil {
+		return nil, err
+	}
+	begun := time.Now()
+	options := cores.Options{GiveWayUntil: begun.Add(giveWayTime)}
+	result, r, err := v.attempt(limited, &first, func(ctx context.Context, use readFunc) error { return v.readAdmitted(ctx, options, use) })
+	switch {
+	case err == nil:
+		err = use(&result, r, time.Since(begun))
+	case !errors.Is(err, errNotReady):
+		err = v.explain(ctx, limited, q.SQL, first.restarts, err)
+	}
+	return r, err
+}
+
+// turns is a semaphore whose waiters are served by the time at which they are due.
+type turns struct {
+	mu      sync.Mutex
+	free    int     // if > 0, nobody waits
+	waiting []*turn // sorted by due
+}
+
+type turn struct {
+	due     time.Time
+	granted chan struct{}
+}
+
+func (s *turns) acquire(ctx context.Context, due time.Time) error {
+	t := &turn{due, make(chan struct{})}
+	s.mu.Lock()
+	place := sort.Search(len(s.waiting), func(i int) bool { return s.waiting[i].due.After(due) })
+	s.waiting = slices.Insert(s.waiting, place, t)
+	s.grant()
+	s.mu.Unlock()
+	select {
+	case <-t.granted:
+		return nil
+	case <-ctx.Done():
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	i := slices.Index(s.waiting, t)
+	if i < 0 { // it was granted meanwhile
+		return nil
+	}
+	s.waiting = slices.Delete(s.waiting, i, i+1)
+	return ctx.Err()
+}
+
+func (s *turns) release() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.free++
+	s.grant()
+}
+
+// grant needs mu.
+func (s *turns) grant() {
+	if s.free > 0 && len(s.waiting) > 0 {
+		close(s.waiting[0].granted)
+		s.free, s.waiting = s.free-1, s.waiting[1:]
+	}
+}
