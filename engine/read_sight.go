@@ -126,6 +126,39 @@ func (s Sight) Kept(ctx context.Context, stream string, from, end firn.Revision,
 	}
 }
 
+// Positions is like Kept, but yields only positions, and also those of removed events. It needs no
+// network.
+func (s Sight) Positions(stream string, from, end firn.Revision, until firn.Position) iter.Seq2[firn.Position, error] {
+	return func(yield func(firn.Position, error) bool) {
+		for stretch := (lookup.Stretch{End: uint64(from)}); stretch.End < uint64(end); {
+			var some []firn.Position
+			err := s.withReader(func(l *lookup.Reader) error {
+				next, err := l.NextAt(stream, until)
+				if err != nil || stretch.End >= next {
+					return err
+				}
+				if stretch, err = l.Stretch(stream, stretch.End); err != nil {
+					return err
+				}
+				stretch.End = max(stretch.First, min(stretch.End, next, uint64(end)))
+				some, err = l.PositionsOf(stream, stretch)
+				return err
+			})
+			if err != nil {
+				yield(0, err)
+			}
+			if len(some) == 0 {
+				return
+			}
+			for _, position := range some {
+				if !yield(position, nil) {
+					return
+				}
+			}
+		}
+	}
+}
+
 func (s Sight) withReader(use func(*lookup.Reader) error) error {
 	return s.engine.store.WithReader(context.Background(), s.state, use)
 }

@@ -51,6 +51,7 @@ type build struct {
 	cold     coldReads
 
 	cacheBytesMax int
+	sourcesLogged int64
 	flushedAt     time.Time
 	expiredAt     time.Time // when it had no expired versions
 	truncated     bool      // the file has no versions after position
@@ -237,7 +238,10 @@ func (b *build) foldNew(ctx context.Context, entries []*entry) error {
 		}
 		work[place].entries = append(work[place].entries, e)
 	}
-	return b.foldRows(ctx, work)
+	if err := b.foldRows(ctx, work); err != nil || b.key == nil {
+		return err
+	}
+	return b.logSources(entries, keys)
 }
 
 // inParallel calls work for 0 to n-1, also on idle cores.

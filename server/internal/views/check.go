@@ -89,7 +89,7 @@ func (b *build) warnings(found *firn.ViewCheck) (all []string, err error) {
 	case found.LargestBytes > largeStateBytes:
 		warn("the row %.64q has %d bytes, and is written again for each event; keep long lists as rows of a view with a key", found.LargestKey, found.LargestBytes)
 	}
-	err = b.db.each(b.statement("SELECT key, count(*) FROM #sources GROUP BY key HAVING count(*) >= ? ORDER BY 2 DESC LIMIT 1"), func(stmt *sqlite3.Stmt) {
+	err = b.db.each(b.statement("SELECT key, count(*) FROM (SELECT key FROM #sources UNION ALL SELECT key FROM #source_log) GROUP BY key HAVING count(*) >= ? ORDER BY 2 DESC LIMIT 1"), func(stmt *sqlite3.Stmt) {
 		warn("the row %.64q folds %d events, and hiding one of them folds all again; compute large totals with GROUP BY", stmt.ColumnText(0), stmt.ColumnInt64(1))
 	}, longRowEvents)
 	if err != nil || found.Rows == 0 {

@@ -127,20 +127,14 @@ func (b *build) moveCut(ctx context.Context, s engine.Sight, stream string, from
 			return err
 		}
 	}
-	end := int64(max(from, to))
+	end := max(from, to)
 	if from == 0 || to == 0 { // _partial changes for all of them
 		end = math.MaxInt64
 	}
-	var keys []string
-	err := b.db.each(b.statement("SELECT DISTINCT key FROM #sources WHERE stream = ? AND revision < ?"),
-		func(stmt *sqlite3.Stmt) { keys = append(keys, stmt.ColumnText(0)) }, stream, end)
-	for i := 0; i < len(keys) && err == nil; i++ {
-		err = b.reset(keys[i], 0)
+	if err := b.resetRowsOf(s, stream, min(from, to), end); err != nil {
+		return err
 	}
-	if err == nil {
-		err = b.db.exec(b.statement("DELETE FROM #sources WHERE stream = ? AND revision < ?"), stream, to)
-	}
-	if err != nil {
+	if err := b.db.exec(b.statement("DELETE FROM #sources WHERE stream = ? AND revision < ?"), stream, to); err != nil {
 		return err
 	}
 	if err := b.dropKeyless(stream, 0, to); err != nil {
@@ -157,7 +151,7 @@ func (b *build) addSources(ctx context.Context, s engine.Sight, stream string, f
 			e.Event, err = b.decoder.Stored(&stored)
 		}
 		if err == nil {
-			_, err = b.keysOf(ctx, []*entry{&e})
+			err = b.restoreSource(ctx, &e)
 		}
 		if err != nil {
 			return err

@@ -9,14 +9,14 @@ import (
 
 // Writing a row costs more than folding an event, and in one slice of interleaved streams nearly each
 // event has another row. So a build that answers no query yet keeps its changed rows in memory over
-// several transactions. These commit only its versions, with the position of the rows in the file.
-// A build that loses its memory removes the later versions, and continues from that position.
+// several transactions. These commit only its versions and sources, with the position of the rows in
+// the file. A build that loses its memory removes all that is later, and continues from there.
 
 // deferMax is how much work can be lost in this way.
 const deferMax = 3 * time.Second
 
-// otherChanges counts the writes to all tables but those of the past.
-func (b *build) otherChanges() int64 { return b.db.TotalChanges() - b.blobs.changes }
+// otherChanges counts the writes to all tables but those that truncatePast cuts.
+func (b *build) otherChanges() int64 { return b.db.TotalChanges() - b.blobs.changes - b.sourcesLogged }
 
 // mayDefer reports whether a slice may end without writing the rows, given otherChanges at its start.
 func (b *build) mayDefer(s engine.Sight, changesBefore int64) bool {
@@ -36,6 +36,9 @@ func (b *build) truncatePast() error {
 		return nil
 	}
 	b.truncated = true
+	if err := b.db.exec(b.statement("DELETE FROM #source_log WHERE position > ?"), b.position); err != nil {
+		return err
+	}
 	if err := b.past.Truncate(b.position); err != nil {
 		return err
 	}

@@ -3,8 +3,6 @@ package views
 import (
 	"context"
 
-	"github.com/ncruces/go-sqlite3"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 )
@@ -47,7 +45,7 @@ func (b *build) rekeyErased(ctx context.Context, s engine.Sight, stream string, 
 			e.Event, err = b.decoder.Stored(&stored)
 		}
 		if err == nil && e.Erased {
-			err = b.rekey(ctx, &e)
+			err = b.rekey(ctx, s, &e)
 		}
 		if err != nil {
 			return err
@@ -57,11 +55,11 @@ func (b *build) rekeyErased(ctx context.Context, s engine.Sight, stream string, 
 }
 
 // rekey resets the row that an event went into, and the one that it goes into.
-func (b *build) rekey(ctx context.Context, e *entry) error {
-	var keys []string
-	err := b.db.each(b.statement("DELETE FROM #sources WHERE stream = ? AND revision = ? RETURNING key"),
-		func(stmt *sqlite3.Stmt) { keys = append(keys, stmt.ColumnText(0)) }, e.Stream, int64(e.Revision))
-	if err != nil {
+func (b *build) rekey(ctx context.Context, s engine.Sight, e *entry) error {
+	if err := b.resetRowsOf(s, e.Stream, e.Revision, e.Revision+1); err != nil {
+		return err
+	}
+	if err := b.db.exec(b.statement("DELETE FROM #sources WHERE stream = ? AND revision = ?"), e.Stream, int64(e.Revision)); err != nil {
 		return err
 	}
 	if err := b.dropFailures("DELETE FROM #failures WHERE position = ?", e.Position); err != nil {
@@ -70,12 +68,8 @@ func (b *build) rekey(ctx context.Context, e *entry) error {
 	if err := b.dropKeyless(e.Stream, e.Revision, e.Revision+1); err != nil {
 		return err
 	}
-	next, err := b.keysOf(ctx, []*entry{e})
-	if err == nil && !next[0].skip {
-		keys = append(keys, next[0].text)
+	if err := b.restoreSource(ctx, e); err != nil {
+		return err
 	}
-	for i := 0; i < len(keys) && err == nil; i++ {
-		err = b.reset(keys[i], 0)
-	}
-	return err
+	return b.resetRowsOf(s, e.Stream, e.Revision, e.Revision+1)
 }

@@ -20,8 +20,7 @@ type rowKey struct {
 	failure error // because computing the key has failed
 }
 
-// keysOf upcasts events and returns their keys. For a view with a key it records them, so that
-// hiding an event costs only its row.
+// keysOf upcasts events and returns their keys. It records those that fail or have none.
 func (b *build) keysOf(ctx context.Context, entries []*entry) ([]rowKey, error) {
 	keys := make([]rowKey, len(entries))
 	err := b.inParallel(len(entries), func(i int) (err error) {
@@ -35,11 +34,18 @@ func (b *build) keysOf(ctx context.Context, entries []*entry) ([]rowKey, error) 
 			err = b.recordFailure(nil, e, keys[i].failure)
 		} else if keys[i].keyless {
 			err = b.recordKeyless(e)
-		} else if !keys[i].skip {
-			err = b.db.exec(b.statement("INSERT INTO #sources VALUES (?, ?, ?, ?)"), keys[i].text, e.Position, e.Stream, int64(e.Revision))
 		}
 	}
 	return keys, err
+}
+
+// restoreSource records the key of an old event. The caller must reset its row.
+func (b *build) restoreSource(ctx context.Context, e *entry) error {
+	keys, err := b.keysOf(ctx, []*entry{e})
+	if err != nil || keys[0].skip {
+		return err
+	}
+	return b.addSource(keys[0].text, &e.Event)
 }
 
 func (p *plan) upcast(ctx context.Context, e *entry) error {

@@ -10,23 +10,24 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/server/internal/views/past"
 )
 
 // reset removes a row with its past, and has it folded again from a revision or position on.
 func (b *build) reset(key string, next int64) error {
-	if err := b.removeVersions(key); err != nil {
+	r, err := b.cachedOrStored(key)
+	if err != nil {
 		return err
 	}
-	if r := b.cache.rows[key]; r != nil {
-		r.dirty = false
-		delete(b.cache.rows, key)
+	delete(b.cache.rows, key)
+	r.dirty, b.refolds = false, true
+	if err := b.removeVersions(r); err != nil {
+		return err
 	}
-	b.refolds = true
-	for _, from := range []place{inRows, inAbsent} {
-		if err := b.unstore(key, from); err != nil {
-			return err
-		}
+	if err := b.indexSources(r); err != nil {
+		return err
+	}
+	if err := b.unstore(key, r.stored); err != nil {
+		return err
 	}
 	if err := b.db.exec(b.statement("DELETE FROM #partials WHERE key = ?"), key); err != nil {
 		return err
@@ -37,24 +38,18 @@ func (b *build) reset(key string, next int64) error {
 	return b.db.exec(b.statement("REPLACE INTO #refolds VALUES (?, ?)"), key, next)
 }
 
-func (b *build) removeVersions(key string) error {
-	if b.flatPast {
-		return b.removeFlatVersions(key)
+func (b *build) cachedOrStored(key string) (*row, error) {
+	if r := b.cache.rows[key]; r != nil {
+		return r, nil
 	}
-	trail, err := b.trailOf(key)
-	if err != nil {
-		return err
-	}
-	return b.past.Remove(&trail, b.horizon)
+	return b.loadRow(key, false)
 }
 
-func (b *build) trailOf(key string) (past.Trail, error) {
-	if r := b.cache.rows[key]; r != nil {
-		return r.trail, nil
+func (b *build) removeVersions(r *row) error {
+	if b.flatPast {
+		return b.removeFlatVersions(r.key)
 	}
-	stored := trailReader{db: b.db, plan: b.plan, from: key, to: &key}
-	trail, _, err := stored.next()
-	return trail, err
+	return b.past.Remove(&r.trail, b.horizon)
 }
 
 // refold folds the next events of the rows that were reset.

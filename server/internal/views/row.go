@@ -34,6 +34,8 @@ type row struct {
 	version version
 	trail   past.Trail
 
+	lastSource firn.Position // see sources.go
+
 	stored        place
 	storedSince   firn.Position
 	storedPartial bool
@@ -103,7 +105,7 @@ func (b *build) changeRow(w *rowWork) (r *row, err error) {
 		b.cache.rows[w.key] = r
 		b.cache.bytes += rowOverhead + r.bytes
 	}
-	if !r.dirty && r.state != nil {
+	if changes := r.state != nil || b.key != nil; changes && !r.dirty {
 		r.dirty, b.cache.dirty = true, append(b.cache.dirty, r)
 	}
 	return r, nil
@@ -145,14 +147,15 @@ func (b *build) loadRow(key string, isNew bool) (r *row, err error) {
 				r.version.values[i] = plainValue(stmt, 3+i)
 			}
 			state, trail = stmt.ColumnBlob(3+len(b.columns), nil), stmt.ColumnBlob(4+len(b.columns), nil)
+			r.lastSource = firn.Position(stmt.ColumnInt64(5 + len(b.columns)))
 			r.stored, r.storedSince, r.partial, r.bytes = inRows, r.version.since, r.version.partial, len(state)
 			r.storedPartial = r.version.partial
 		}, key)
 	}
 	if !isNew && err == nil && r.stored == nowhere {
-		err = b.db.each(b.statement("SELECT failed, partial, trail FROM #absent WHERE key = ?"), func(stmt *sqlite3.Stmt) {
+		err = b.db.each(b.statement("SELECT failed, partial, trail, last_source FROM #absent WHERE key = ?"), func(stmt *sqlite3.Stmt) {
 			state, r.stored, failed, r.partial = []byte("null"), inAbsent, stmt.ColumnBool(0), stmt.ColumnBool(1)
-			trail = stmt.ColumnBlob(2, nil)
+			trail, r.lastSource = stmt.ColumnBlob(2, nil), firn.Position(stmt.ColumnInt64(3))
 		}, key)
 	}
 	if err == nil {
@@ -265,11 +268,11 @@ func (b *build) storeRow(r *row) error {
 	from := r.stored
 	if r.stored = to; to == inAbsent {
 		b.changes++ // its past may have grown
-		return b.db.exec(b.statement("REPLACE INTO #absent VALUES (?, ?, ?, ?)"), r.key, r.state == nil, r.partial, r.trail.Bytes())
+		return b.db.exec(b.statement("REPLACE INTO #absent VALUES (?, ?, ?, ?, ?)"), r.key, r.state == nil, r.partial, r.trail.Bytes(), r.lastSource)
 	}
 	state := r.state.Text()
 	if from == inRows && r.storedSince == r.version.since { // the indexes stay as they are
-		return b.db.exec(b.statement("UPDATE #rows SET state = ? WHERE key = ?"), state, r.key)
+		return b.db.exec(b.statement("UPDATE #rows SET state = ?, last_source = ? WHERE key = ?"), state, r.lastSource, r.key)
 	}
 	if from != inRows {
 		b.rows++
@@ -282,8 +285,8 @@ func (b *build) storeRow(r *row) error {
 		return err
 	}
 	r.storedSince, r.storedPartial = r.version.since, r.version.partial
-	args := append(make([]any, 0, 5+len(b.columns)), r.key, r.version.since, sqlBool(r.version.partial))
-	return b.db.exec(b.sql.put, append(append(args, r.version.values...), state, r.trail.Bytes())...)
+	args := append(make([]any, 0, 6+len(b.columns)), r.key, r.version.since, sqlBool(r.version.partial))
+	return b.db.exec(b.sql.put, append(append(args, r.version.values...), state, r.trail.Bytes(), r.lastSource)...)
 }
 
 // unstore removes a key from a table, if it is there.

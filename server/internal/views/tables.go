@@ -16,11 +16,11 @@ import (
 //	failures  the events at which rows or keys have failed
 //	cuts      streams with hidden events or limits; due says when to look at the stream again
 //	refolds   keys that are being folded again, and the revision or position to continue from
-//	sources   which events went into which row; only for a view with a key
+//	sources   which events went into which row; see sources.go
 //	changes   the keys of the rows that were last written or removed, for the feed
 const createTables = `
-CREATE TABLE #rows (key TEXT PRIMARY KEY, since INTEGER, partial BOOLEAN, %[1]s, state BLOB, trail BLOB) WITHOUT ROWID;
-CREATE TABLE #absent (key TEXT PRIMARY KEY, failed BOOLEAN, partial BOOLEAN, trail BLOB) WITHOUT ROWID;
+CREATE TABLE #rows (key TEXT PRIMARY KEY, since INTEGER, partial BOOLEAN, %[1]s, state BLOB, trail BLOB, last_source INTEGER) WITHOUT ROWID;
+CREATE TABLE #absent (key TEXT PRIMARY KEY, failed BOOLEAN, partial BOOLEAN, trail BLOB, last_source INTEGER) WITHOUT ROWID;
 CREATE TABLE #failures (position INTEGER PRIMARY KEY, key TEXT, stream TEXT, revision INTEGER, type TEXT, reason TEXT);
 CREATE INDEX #failures_key ON #failures (key, stream);
 CREATE TABLE #cuts (stream TEXT PRIMARY KEY, first INTEGER, due INTEGER) WITHOUT ROWID;
@@ -29,10 +29,10 @@ CREATE TABLE #refolds (key TEXT PRIMARY KEY, next INTEGER) WITHOUT ROWID;
 CREATE TABLE #sources (key TEXT, position INTEGER, stream TEXT, revision INTEGER, PRIMARY KEY (key, position)) WITHOUT ROWID;
 CREATE INDEX #sources_stream ON #sources (stream, revision);
 CREATE TABLE #changes (number INTEGER PRIMARY KEY, epoch INTEGER, key TEXT);
-` + createGapTables + createPastTables
+` + createGapTables + createPastTables + createSourceLog
 
 const dropTables = `DROP TABLE #rows; DROP TABLE IF EXISTS #past; DROP TABLE #absent; DROP TABLE #failures;
-DROP TABLE #cuts; DROP TABLE #refolds; DROP TABLE #sources; DROP TABLE #changes;` + dropGapTables + dropPastTables
+DROP TABLE #cuts; DROP TABLE #refolds; DROP TABLE #sources; DROP TABLE #source_log; DROP TABLE #changes;` + dropGapTables + dropPastTables
 
 // unbuiltFunction tells the authorizer that a statement uses a view without tables.
 const unbuiltFunction = tablePrefix + "unbuilt"
@@ -74,7 +74,7 @@ func (p *plan) rowStatements() rowStatements {
 	marks := strings.Repeat(", ?", len(p.columns))
 	return rowStatements{
 		load: p.statement("SELECT * FROM #rows WHERE key = ?"),
-		put:  p.statement("REPLACE INTO #rows VALUES (?, ?, ?" + marks + ", ?, ?)"),
+		put:  p.statement("REPLACE INTO #rows VALUES (?, ?, ?" + marks + ", ?, ?, ?)"),
 	}
 }
 

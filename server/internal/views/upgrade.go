@@ -20,7 +20,8 @@ var upgrades = map[int64]struct{ file, build string }{
 	2: {addGapCounts, createGapTables + findPartials},
 	3: {
 		"ALTER TABLE _firn_builds ADD flat_past BOOLEAN DEFAULT true; ALTER TABLE _firn_builds ADD horizon INTEGER DEFAULT 0",
-		"ALTER TABLE #rows ADD trail BLOB; ALTER TABLE #absent ADD trail BLOB;" + createPastTables,
+		`ALTER TABLE #rows ADD trail BLOB; ALTER TABLE #rows ADD last_source INTEGER;
+		ALTER TABLE #absent ADD trail BLOB; ALTER TABLE #absent ADD last_source INTEGER;` + createPastTables + createSourceLog,
 	},
 }
 

@@ -32,7 +32,9 @@ func (n *node) closeInPreviousFormat(view string) {
 		UPDATE _firn_builds SET id = 'old'`, `
 		CREATE TABLE _firn_old_past (key TEXT, until INTEGER, since INTEGER, partial BOOLEAN` + stored + `, PRIMARY KEY (key, since)) WITHOUT ROWID;
 		INSERT INTO _firn_old_past SELECT value->>0, value->>1, value->>2, value->>3` + values + ` FROM json_each('` + rowsText(versions.Rows) + `');
-		DROP TABLE _firn_old_versions; DROP TABLE _firn_old_texts;
+		INSERT INTO _firn_old_sources SELECT key, position, stream, revision FROM _firn_old_source_log;
+		ALTER TABLE _firn_old_rows DROP last_source; ALTER TABLE _firn_old_absent DROP last_source;
+		DROP TABLE _firn_old_source_log; DROP TABLE _firn_old_versions; DROP TABLE _firn_old_texts;
 		ALTER TABLE _firn_old_rows DROP trail; ALTER TABLE _firn_old_absent DROP trail;
 		ALTER TABLE _firn_builds DROP flat_past; ALTER TABLE _firn_builds DROP horizon;
 		DROP TABLE _firn_old_keyless; DROP TABLE _firn_old_partials; DROP TABLE _firn_old_gap_blocks;

@@ -120,16 +120,19 @@ func (b *build) digestRow(key string) (uint64, error) {
 	const withValues = 1000
 	digest := rowDigest{fnv.New64a()}
 	err := b.db.each(b.sql.load, func(stmt *sqlite3.Stmt) {
-		for i := range stmt.ColumnCount() - 1 { // the trail depends on when versions have expired
+		for i := range stmt.ColumnCount() - 2 { // a refold changes trail and last_source
 			digest.ResultRawText(stmt.ColumnRawText(i))
 		}
 	}, key)
 	if err != nil {
 		return 0, err
 	}
-	trail, err := b.trailOf(key)
+	r, err := b.loadRow(key, false)
+	if err != nil {
+		return 0, err
+	}
 	walk := past.NewWalk(b.blobs.tables(b.plan))
-	walk.Start(&trail, past.After(b.horizon), true)
+	walk.Start(&r.trail, past.After(b.horizon), true)
 	for n := 0; err == nil; n++ {
 		var v *past.Version
 		if v, err = walk.Next(); v == nil {
