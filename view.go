@@ -63,6 +63,10 @@ type View struct {
 	Partial, Keyless uint64 // see [ViewGaps]
 	FirstKeyless     string
 	Outdated         bool
+
+	// Bytes is what the view takes on this node's disk, with its past, its indexes and a version that
+	// is being built. It is 0 if that is not known: the node or the rows are of an earlier release.
+	Bytes uint64
 }
 
 // Gaps returns what the view lacks.
@@ -115,4 +119,6 @@ type ViewCheck struct {
 	Warnings        []string
 
 	Partial, Keyless uint64 // see [ViewGaps]; Warnings has them in words
+
+	EstimatedBytes uint64 // what [View.Bytes] would be; extrapolated unless Complete, and 0 from an earlier release
 }

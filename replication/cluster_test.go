@@ -60,11 +60,12 @@ type seat struct {
 	restarts int
 	open     bool
 
-	syncs    gate         // holds up the syncs of its log
-	broken   atomic.Bool  // its disk refuses what Raft writes
-	ahead    atomic.Int64 // added to its clock, ns
-	slept    atomic.Int64 // how long its machine has slept, ns
-	diskFree atomic.Uint64
+	syncs              gate         // holds up the syncs of its log
+	broken             atomic.Bool  // its disk refuses what Raft writes
+	ahead              atomic.Int64 // added to its clock, ns
+	slept              atomic.Int64 // how long its machine has slept, ns
+	diskFree           atomic.Uint64
+	viewBytes, ballast atomic.Uint64
 }
 
 func (s *seat) refuse(op errorfs.Op) error {
@@ -168,7 +169,8 @@ func (s *seat) tryStart(bootstrap []replication.Server) error {
 	o := replication.Options{
 		ID: s.id, Log: log, Port: port, Machine: machine, Bootstrap: bootstrap,
 		Self: replication.Self{Client: s.id + ":7400", Doors: map[string]string{"web": s.id + ":7420"}, Version: "test",
-			DiskFree: func() (uint64, error) { return s.diskFree.Load(), nil }, DiskReserve: 1 << 30},
+			DiskFree: func() (uint64, error) { return s.diskFree.Load(), nil }, DiskReserve: 1 << 30,
+			ViewBytes: s.viewBytes.Load, KeepBallast: func(bool) { s.diskFree.Add(s.ballast.Swap(0)) }},
 		OnFatal:   fatal,
 		OnRestart: func(string) { s.reopen() },
 		Now:       func() time.Time { return time.Now().Add(time.Duration(s.ahead.Load() + s.slept.Load())) },

@@ -112,6 +112,7 @@ func Open(o Options) (*Node, error) {
 	n.twinRefusals.byText = make(map[string]twinRefusal)
 	n.leadership.changed = make(chan struct{})
 	n.space.probe, n.space.reserve = o.Self.DiskFree, o.Self.DiskReserve
+	n.space.viewBytes, n.space.keepBallast = o.Self.ViewBytes, o.Self.KeepBallast
 	n.reads = &reads{node: n, wake: make(chan struct{}, 1)}
 	n.queue = &coalescer{
 		limit: o.Limits.QueueBytes, build: n.buildEntry, send: n.send, entry: o.Metrics.Entry, wake: make(chan struct{}, 1),

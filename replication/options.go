@@ -111,6 +111,13 @@ type Self struct {
 	// DiskReserve is the number of bytes that must be free for a node to take
 	// part. After it fell below that, it takes part again above twice the number.
 	DiskReserve uint64
+
+	// ViewBytes returns how much of the disk deleting all views would free. Default: nothing.
+	ViewBytes func() uint64
+
+	// KeepBallast is called with false when the node needs some megabytes so that a view can be
+	// deleted on a full disk, and with true when there is room again. It may be nil.
+	KeepBallast func(keep bool)
 }
 
 // Timing contains time limits and intervals. Zero means the default.

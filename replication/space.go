@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"fmt"
 	"strings"
 	"sync/atomic"
 
@@ -16,24 +17,57 @@ import (
 //	below the reserve          appends are refused, commands that free space are not.
 //	                           A leader hands leadership on; a follower leaves Raft, as
 //	                           long as the voters that have space are a majority
-//	below half the reserve     nothing, except that it can be read
+//	below half the reserve     it can be read, and views can be deleted: unlike a
+//	                           scavenge, that frees space without writing much first
 //
 // Between the reserve and twice the reserve, the node does what it did before.
 type space struct {
 	// set by Open, then only read
-	probe   func() (uint64, error)
-	reserve uint64
+	probe       func() (uint64, error)
+	reserve     uint64
+	viewBytes   func() uint64
+	keepBallast func(bool)
 
 	free    atomic.Uint64
 	full    atomic.Bool                // below the reserve
 	crowded atomic.Pointer[firn.Error] // set if too few voters have space for appends
+
+	largeViews  atomic.Uint64 // their bytes; 0 if deleting them would hardly help
+	ballastGone atomic.Bool
+}
+
+// The free bytes that decide whether a view can be deleted below half the reserve.
+const (
+	deleteViewBytesMin = 1 << 20
+	dropBallastBytes   = 32 << 20  // a new file of the log, and a step of removing the rows
+	takeBallastBytes   = 128 << 20 // above twice the reserve
+)
+
+// viewsAdvice ends a refusal. It names no view, because the caller may have no right to know it.
+func (s *space) viewsAdvice() string {
+	bytes := s.largeViews.Load()
+	if bytes == 0 {
+		return ""
+	}
+	return fmt.Sprintf(". Views take %d bytes on this node: firn view list shows their sizes, and firn view delete still works", bytes)
+}
+
+// makeRoomToDeleteView gives up the ballast if necessary, and reports whether the log can be written.
+func (s *space) makeRoomToDeleteView() bool {
+	free, err := s.probe()
+	if err == nil && free < dropBallastBytes && s.keepBallast != nil {
+		s.keepBallast(false)
+		s.ballastGone.Store(true)
+		free, err = s.probe()
+	}
+	return err == nil && free >= deleteViewBytesMin
 }
 
 func (s *space) err() *firn.Error {
 	if s.exhausted() {
-		return firn.Errorf(firn.ErrNoSpace, "this node's disk has %d bytes free, less than half of the %d that it keeps in reserve, so it refuses appends and deletes; nothing was done. Make room on the disk, or start the node with a smaller --disk-reserve, then delete and scavenge", s.free.Load(), s.reserve)
+		return firn.Errorf(firn.ErrNoSpace, "this node's disk has %d bytes free, less than half of the %d that it keeps in reserve, so it refuses appends and deletes; nothing was done. Make room on the disk, or start the node with a smaller --disk-reserve, then delete and scavenge%s", s.free.Load(), s.reserve, s.viewsAdvice())
 	}
-	return firn.Errorf(firn.ErrNoSpace, "this node's disk has %d bytes free and keeps %d in reserve, so it refuses appends; nothing was done. Make room: delete, truncate and scavenge work as long as %d are free, and appends above %d", s.free.Load(), s.reserve, s.reserve/2, 2*s.reserve)
+	return firn.Errorf(firn.ErrNoSpace, "this node's disk has %d bytes free and keeps %d in reserve, so it refuses appends; nothing was done. Make room: delete, truncate and scavenge work as long as %d are free, and appends above %d%s", s.free.Load(), s.reserve, s.reserve/2, 2*s.reserve, s.viewsAdvice())
 }
 
 // ample reports whether there is room for more than usual: above twice the
@@ -61,6 +95,9 @@ func (s *space) refusesItem(item []byte) error {
 	if err == nil || command.FreesSpace(item) && !s.exhausted() {
 		return nil
 	}
+	if command.DeletesView(item) && s.makeRoomToDeleteView() {
+		return nil
+	}
 	return err
 }
 
@@ -74,6 +111,16 @@ func (s *space) look() (changed bool, err error) {
 		return false, err
 	}
 	s.free.Store(free)
+	if s.viewBytes != nil {
+		bytes := s.viewBytes()
+		if bytes < s.reserve/10 {
+			bytes = 0
+		}
+		s.largeViews.Store(bytes)
+	}
+	if free >= 2*s.reserve+takeBallastBytes && s.ballastGone.Swap(false) {
+		s.keepBallast(true)
+	}
 	full := s.full.Load()
 	switch {
 	case !full && free < s.reserve:
@@ -84,6 +131,11 @@ func (s *space) look() (changed bool, err error) {
 		return false, nil
 	}
 	return true, nil
+}
+
+// canHelpToDelete reports whether a full node can store the commands that would give it room.
+func (s *space) canHelpToDelete() bool {
+	return !s.exhausted() || s.largeViews.Load() > 0 && s.makeRoomToDeleteView()
 }
 
 // watchSpace reads the free space, and opens or closes the gate.
@@ -97,7 +149,9 @@ func (n *Node) watchSpace() {
 		n.log.Warn("free space", "bytes", n.space.free.Load(), "reserve", n.space.reserve, "too_little", full)
 	}
 	needed := n.judgeSpace()
-	if _, leads := n.leading(); full && !leads && (!needed || n.space.exhausted()) {
+	_, leads := n.leading()
+	stays := !full || leads || needed && n.space.canHelpToDelete()
+	if !stays {
 		n.transport.bar(gateSpace)
 	} else if !full || needed {
 		n.transport.admit(gateSpace)
@@ -135,6 +189,6 @@ func (n *Node) judgeSpace() (needed bool) {
 		n.space.crowded.Store(nil)
 		return needed
 	}
-	n.space.crowded.Store(firn.Errorf(firn.ErrNoSpace, "appends are refused, because the disks of too many nodes are full (%s); nothing was done. Make room: delete, truncate and scavenge work", strings.Join(full, ", ")))
+	n.space.crowded.Store(firn.Errorf(firn.ErrNoSpace, "appends are refused, because the disks of too many nodes are full (%s); nothing was done. Make room: delete, truncate and scavenge work%s", strings.Join(full, ", "), n.space.viewsAdvice()))
 	return needed
 }

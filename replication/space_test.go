@@ -86,11 +86,12 @@ func TestLeaderFull(t *testing.T) {
 func TestFullDisksTakeDeletes(t *testing.T) {
 	item := func(i command.Item) []byte { return command.AppendItem(nil, i) }
 	frees := map[string][]byte{
-		"delete":   item(&command.Change{Stream: []byte("s"), Life: firn.Delete{}}),
-		"truncate": item(&command.Change{Stream: []byte("s"), Life: firn.Truncate{Before: 1}}),
-		"limits":   item(&command.Change{Stream: []byte("s"), Life: firn.Limits{MaxCount: 1}}),
-		"scavenge": item(&command.ScavengeAt{Micros: 1}),
-		"purge":    item(&command.Version{To: 1}), // see Advance
+		"delete":      item(&command.Change{Stream: []byte("s"), Life: firn.Delete{}}),
+		"truncate":    item(&command.Change{Stream: []byte("s"), Life: firn.Truncate{Before: 1}}),
+		"limits":      item(&command.Change{Stream: []byte("s"), Life: firn.Limits{MaxCount: 1}}),
+		"scavenge":    item(&command.ScavengeAt{Micros: 1}),
+		"view delete": item(&command.Define{Class: command.ClassView, Name: []byte("v"), Expect: firn.Any}),
+		"purge":       item(&command.Version{To: 1}), // see Advance
 	}
 	for _, names := range [][]string{{"n1"}, {"n1", "n2", "n3"}} {
 		for full := len(names)/2 + 1; full <= len(names); full++ {
@@ -136,6 +137,32 @@ func TestFullDisksTakeDeletes(t *testing.T) {
 			})
 		}
 	}
+}
+
+// Every node derives the same views, so all disks fill together.
+func TestAViewIsDeletedWithoutAFreeByte(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, "n1", "n2", "n3").start()
+		c.write("first")
+		c.agree([]string{"first"})
+		for _, s := range c.seats {
+			s.viewBytes.Store(5 << 30)
+			s.ballast.Store(64 << 20)
+			s.diskFree.Store(0)
+		}
+		time.Sleep(10 * time.Second)
+		node, _ := c.leader().now()
+		define := func(body string) error {
+			_, err := node.Propose(t.Context(), command.AppendItem(nil, &command.Define{Class: command.ClassView, Name: []byte("v"), Expect: firn.Any, Body: []byte(body)}))
+			return err
+		}
+		if err := define("{}"); !errors.Is(err, firn.ErrNoSpace) || !strings.Contains(err.Error(), "Views take 5368709120 bytes") {
+			t.Errorf("defining a view: %v", err)
+		}
+		if err := define(""); err != nil {
+			t.Errorf("deleting it: %v", err)
+		}
+	})
 }
 
 // Leadership goes where there is room.

@@ -155,9 +155,7 @@ func (n *Node) openData() error {
 	if n.wasMember && !n.dir.fresh && (len(c.Bootstrap) > 0 || c.Join != "") {
 		n.log.Info("this node belongs to a cluster already; --bootstrap and --join only say where to look for members that have moved", "dir", c.Dir)
 	}
-	if err := n.dir.takeBallast(c.DiskReserve); err != nil {
-		n.log.Warn("the ballast could not be written", "error", err)
-	}
+	n.keepBallast(true)
 	return nil
 }
 
@@ -220,4 +218,13 @@ func (n *Node) serveTCP(l net.Listener) (_ doorServer, err error) {
 		TLS: n.clientTLS(wire.ALPN), Logger: n.log,
 	})
 	return n.tcp, err
+}
+
+// keepBallast writes the ballast if there is room for it, or removes it.
+func (n *Node) keepBallast(keep bool) {
+	if !keep {
+		n.dir.dropBallast()
+	} else if err := n.dir.takeBallast(n.config.DiskReserve); err != nil {
+		n.log.Warn("the ballast could not be written", "error", err)
+	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/service"
+	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -19,18 +20,20 @@ func (n *Node) Views() firn.Views { return n.service.Store("") }
 // viewOptions puts the rows of views into the data directory. SQLite cannot use a simulated disk,
 // so a node on one builds them again at each start.
 func (n *Node) viewOptions() service.ViewOptions {
-	o := service.ViewOptions{MemoryBytes: n.config.MemoryBytes, Off: n.config.NoViews, HasRoom: n.hasRoomForViews}
+	o := service.ViewOptions{MemoryBytes: n.config.MemoryBytes, Off: n.config.NoViews}
+	o.Disk = views.Disk{Free: n.diskFree, Reserve: n.config.DiskReserve, Written: &n.written}
 	if n.realDisk {
 		o.Dir = filepath.Join(n.config.Dir, viewsDir)
 	}
 	return o
 }
 
-// hasRoomForViews keeps builds and queries from bringing the node to its reserve, where it stops.
-func (n *Node) hasRoomForViews() bool {
-	const margin = 64 << 20
-	free, err := n.diskFree()
-	return err != nil || free > n.config.DiskReserve+margin
+// viewBytes returns what views take of the data directory.
+func (n *Node) viewBytes() uint64 {
+	if !n.realDisk {
+		return 0
+	}
+	return views.FileBytes(filepath.Join(n.config.Dir, viewsDir))
 }
 
 // viewWarnings names no view, because callers without rights see warnings too.

@@ -46,6 +46,7 @@ func TestStories(t *testing.T) {
 				if over != nil {
 					over.terminal = c.terminal
 					told := moving.ReplaceAllString(over.run(stdin, words(line)...).story(), "$1<$2>")
+					told = viewSize.ReplaceAllString(told, "$1<size>")
 					return anyTime.ReplaceAllString(told, "<time>")
 				}
 				return c.run(stdin, words(line)...).story()
@@ -62,7 +63,10 @@ func TestStories(t *testing.T) {
 var madeID = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}`)
 
 // moving is what is not the same each time that a node is asked.
-var moving = regexp.MustCompile(`("(time|lag_seconds|delivered_per_s|settled_per_s|events_per_second)":)("[^"]*"|[0-9.]+)`)
+var moving = regexp.MustCompile(`("(time|lag_seconds|delivered_per_s|settled_per_s|events_per_second|estimated_bytes)":)("[^"]*"|[0-9.]+)`)
+
+// viewSize ends a line, and depends on the layout of the tables.
+var viewSize = regexp.MustCompile(`(?m)(  |\t)\d+ KiB$`)
 
 // anyTime is a time beside those that moving knows by name.
 var anyTime = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z`)

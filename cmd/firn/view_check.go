@@ -18,9 +18,9 @@ func newViewCheckCommand(c *console) *cobra.Command {
 		Use:   "check FILE|-",
 		Short: "Try a view on the stored events before it is put to use",
 		Long: `Try a view on the stored events for a few seconds, and report its first failures, its
-largest row and its speed. It also tries the events as erasures would leave them.
-Nothing is changed. The exit status is 1 if a row fails. Partial rows, and events that
-have a rule but no key, are warnings.`,
+largest row, its speed, and an estimate of its size on disk. It also tries the events as
+erasures would leave them. Nothing is changed. The exit status is 1 if a row fails. Partial
+rows, and events that have a rule but no key, are warnings.`,
 		Example: `  firn view check permits.yaml`,
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -48,6 +48,9 @@ func runViewCheck(s *session, source []byte) error {
 	fields = append(fields, output.Lines("failures", texts, jsonline.List(objects)))
 	if s.print.Format == "json" { // people get the warnings
 		fields = append(fields, output.Number("partial", check.Partial), output.Number("keyless", check.Keyless))
+		fields = append(fields, output.Fields(jsonapi.ViewCheckOf(&check), "estimated_bytes")...)
+	} else {
+		fields = append(fields, sizeField("estimated_size", check.EstimatedBytes))
 	}
 	if err := s.print.Object(fields...); err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn"
@@ -21,8 +22,8 @@ func newViewListCommand(c *console) *cobra.Command {
 		Short: "List the views, with their state",
 		Long: `List the views that you may query, as one node has them; --addr chooses it. VERSION is
 that of the definition that answers queries, 0 during the first build. LAG is how many
-positions it has yet to fold. Partial rows, and events that have a rule but no key, are
-counted on standard error.`,
+positions it has yet to fold. SIZE is what the view takes on the node's disk, with its past.
+Partial rows, and events that have a rule but no key, are counted on standard error.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.connected(cmd, func(s *session) error { return runViewList(s, o.Consistency()) })
@@ -40,7 +41,7 @@ func runViewList(s *session, consistency firn.Consistency) error {
 	for i := range all {
 		fields := output.Fields(jsonapi.ViewOf(&all[i]))
 		if s.print.Format != "json" {
-			fields = viewFields(&all[i], "name", "follows", "version", "rows", "failed", "lag")
+			fields = append(viewFields(&all[i], "name", "follows", "version", "rows", "failed", "lag"), sizeField("size", all[i].Bytes))
 		}
 		if err := s.print.Row(fields...); err != nil {
 			return err
@@ -61,6 +62,14 @@ func viewFields(v *firn.View, names ...string) []output.Field {
 		building = fmt.Sprintf("version %d: %d of %d", b.Version, b.Position, b.Head)
 	}
 	return append(output.Fields(jsonapi.ViewOf(v), names...), output.TextOrNull("building", building), output.TextOrNull("trouble", v.Trouble))
+}
+
+// sizeField is for people. A size of 0 is not known.
+func sizeField(name string, bytes uint64) output.Field {
+	if bytes == 0 {
+		return output.TextOrNull(name, "")
+	}
+	return output.Text(name, humanize.IBytes(bytes))
 }
 
 // showView prints the definition in force with the view's state. If the node cannot tell the
@@ -93,7 +102,7 @@ func (s *session) printView(d *firn.Definition, v *firn.View) error {
 		columns[i] = c.Name + " " + string(c.Type)
 	}
 	fields := viewFields(v, "name", "follows", "history", "version", "position", "lag", "rows", "failed")
-	if err := s.print.Object(append(fields, output.Text("columns", strings.Join(columns, ", ")), numbersField(d))...); err != nil {
+	if err := s.print.Object(append(fields, output.Text("columns", strings.Join(columns, ", ")), numbersField(d), sizeField("size", v.Bytes))...); err != nil {
 		return err
 	}
 	fmt.Fprintf(s.print.W, "\n# version %d\n", d.Version)

@@ -130,7 +130,7 @@ func IsFatal(e *firn.Error) bool {
 	return e.Kind == firn.ErrDamaged || e.Kind == firn.ErrInternal || e.Kind == firn.ErrUnsupported
 }
 
-// FreesSpace reports whether an encoded item hides or removes events, or leads to
+// FreesSpace reports whether an encoded item hides or removes events or a view, or leads to
 // that, as the command does with which a purge ends the Raft log's old part. Such an
 // item is accepted as long as possible while a disk is full.
 func FreesSpace(item []byte) bool {
@@ -143,6 +143,23 @@ func FreesSpace(item []byte) bool {
 	case KindSearched:
 		r := codec.Reader{Rest: item[1:]}
 		return FreesSpace(r.Bytes())
+	}
+	return DeletesView(item)
+}
+
+// DeletesView reports whether an encoded item ends the definition of a view.
+func DeletesView(item []byte) bool {
+	if len(item) == 0 {
+		return false
+	}
+	r := codec.Reader{Rest: item[1:]}
+	switch Kind(item[0]) {
+	case KindSearched:
+		return DeletesView(r.Bytes())
+	case KindDefine:
+		var d Define
+		d.parseBody(&codec.Reader{Rest: r.Bytes()})
+		return d.Class == ClassView && len(d.Body) == 0
 	}
 	return false
 }

@@ -20,6 +20,7 @@ type View struct {
 	Keyless      uint64 `json:"keyless"`
 	FirstKeyless string `json:"first_keyless,omitzero"`
 	Outdated     bool   `json:"outdated,omitzero"`
+	Bytes        uint64 `json:"bytes,omitzero"`
 }
 
 // Column is a column of a view.
@@ -48,7 +49,7 @@ func ViewOf(v *firn.View) View {
 		Name: v.Name, Follows: append([]string{}, v.Follows...), Columns: columns, History: v.History,
 		Version: v.Version, Position: v.Position, Lag: v.Lag, Rows: v.Rows, Failed: v.Failed,
 		Building: (*ViewBuild)(v.Building), Trouble: v.Trouble,
-		Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless, Outdated: v.Outdated,
+		Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless, Outdated: v.Outdated, Bytes: v.Bytes,
 	}
 }
 
@@ -97,6 +98,8 @@ type ViewCheck struct {
 
 	Partial uint64 `json:"partial"`
 	Keyless uint64 `json:"keyless"`
+
+	EstimatedBytes uint64 `json:"estimated_bytes,omitzero"`
 }
 
 // ViewCheckOf returns a check's JSON form.
@@ -105,7 +108,7 @@ func ViewCheckOf(c *firn.ViewCheck) ViewCheck {
 		Name: c.Name, Events: c.Events, Complete: c.Complete, Rows: c.Rows, Failed: c.Failed,
 		Failures: ViewFailuresOf(c.Failures), LargestKey: c.LargestKey, LargestBytes: c.LargestBytes,
 		EventsPerSecond: c.EventsPerSecond, Warnings: append([]string{}, c.Warnings...),
-		Partial: c.Partial, Keyless: c.Keyless,
+		Partial: c.Partial, Keyless: c.Keyless, EstimatedBytes: c.EstimatedBytes,
 	}
 }
 

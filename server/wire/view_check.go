@@ -21,7 +21,7 @@ func (m *CheckView) fields(c *codec) {
 //
 //	[name str, events uint, complete bool, rows uint, failed uint, failures array of failure,
 //	 largest key str, largest bytes uint, events per second uint, warnings array of str,
-//	 gaps, only if there are any]
+//	 gaps, only if there are any or more follows, estimated bytes uint, only if known]
 type ViewChecked struct{ Check firn.ViewCheck }
 
 func (*ViewChecked) Kind() Kind { return KindViewChecked }
@@ -29,7 +29,7 @@ func (*ViewChecked) Kind() Kind { return KindViewChecked }
 func (m *ViewChecked) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *ViewChecked) fields(c *codec) {
-	later := c.beginWith(10, oneIf(m.Check.Partial > 0 || m.Check.Keyless > 0))
+	later := c.beginWith(10, max(oneIf(m.Check.Partial > 0 || m.Check.Keyless > 0), 2*oneIf(m.Check.EstimatedBytes > 0)))
 	c.string(&m.Check.Name)
 	c.uint(&m.Check.Events)
 	c.bool(&m.Check.Complete)
@@ -42,6 +42,10 @@ func (m *ViewChecked) fields(c *codec) {
 	c.strings(&m.Check.Warnings, anyNumber)
 	if later > 0 {
 		c.viewGaps(&m.Check.Partial, &m.Check.Keyless, new(string), new(bool))
+		later--
+	}
+	if later > 0 {
+		c.uint(&m.Check.EstimatedBytes)
 		later--
 	}
 	c.end(later)

@@ -28,7 +28,7 @@ func (m *Views) fields(c *codec) {
 //
 //	view = [name str, follows array of str, columns array of column, history bool, version uint,
 //	        position uint, lag uint, rows uint, failed uint, build or nil, trouble str,
-//	        gaps, only if there are any]
+//	        gaps, only if there are any or more follows, bytes uint, only if known]
 //	build = [version uint, position uint, head uint]
 type ViewList struct{ Views []firn.View }
 
@@ -43,7 +43,7 @@ func (m *ViewList) fields(c *codec) {
 }
 
 func (c *codec) view(v *firn.View) {
-	later := c.beginWith(11, oneIf(v.Partial > 0 || v.Keyless > 0 || v.Outdated))
+	later := c.beginWith(11, max(oneIf(v.Partial > 0 || v.Keyless > 0 || v.Outdated), 2*oneIf(v.Bytes > 0)))
 	c.string(&v.Name)
 	c.strings(&v.Follows, anyNumber)
 	list(c, &v.Columns, anyNumber, c.column)
@@ -63,6 +63,10 @@ func (c *codec) view(v *firn.View) {
 	c.string(&v.Trouble)
 	if later > 0 {
 		c.viewGaps(&v.Partial, &v.Keyless, &v.FirstKeyless, &v.Outdated)
+		later--
+	}
+	if later > 0 {
+		c.uint(&v.Bytes)
 		later--
 	}
 	c.end(later)

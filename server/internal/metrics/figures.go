@@ -110,6 +110,7 @@ var (
 	groupFlightDesc = describe("firn_group_in_flight", "Deliveries of a consumer group that are not settled yet. On the leader.", "group")
 	viewLagDesc     = describe("firn_view_lag_positions", "Positions that a view has yet to fold on this node.", "view")
 	viewRowsDesc    = describe("firn_view_rows", "Rows of a view on this node.", "view")
+	viewBytesDesc   = describe("firn_view_bytes", "Bytes that a view takes on this node's disk; 0 if not known.", "view")
 	viewFailedDesc  = describe("firn_view_failed_rows", "Rows that are missing from a view, because an event has failed.", "view")
 	viewPartialDesc = describe("firn_view_partial_rows", "Rows of a view that lack the beginning of a stream.", "view")
 	viewKeylessDesc = describe("firn_view_keyless_events", "Events that have a rule in a view, but no key.", "view")
@@ -184,7 +185,7 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 		for desc, value := range map[*prometheus.Desc]float64{
 			viewLagDesc: float64(v.Lag), viewRowsDesc: float64(v.Rows), viewFailedDesc: float64(v.Failed),
 			viewPartialDesc: float64(v.Partial), viewKeylessDesc: float64(v.Keyless),
-			viewBuildDesc: float64(left), viewStuckDesc: oneIf(v.Trouble != ""),
+			viewBuildDesc: float64(left), viewStuckDesc: oneIf(v.Trouble != ""), viewBytesDesc: float64(v.Bytes),
 		} {
 			out <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, v.Name)
 		}

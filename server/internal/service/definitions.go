@@ -107,6 +107,9 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 		}
 	}
 	result, err := s.proposeSearched(ctx, item)
+	if s.discardedViewsFor(ctx, r.Engine, item, err) {
+		result, err = s.proposeSearched(ctx, item)
+	}
 	if err != nil {
 		if e := asError(err); e.Kind == firn.ErrUnknown {
 			known := *e

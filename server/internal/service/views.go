@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"os"
 
 	"github.com/firndb/firn"
@@ -19,9 +20,9 @@ import (
 type ViewOptions struct {
 	MemoryBytes int64 // of the node, from which the limits of watches follow; default: 4 GiB
 
-	Off     bool        // it keeps none, and answers no SQL
-	Dir     string      // "": a temporary directory
-	HasRoom func() bool // the disk has more free space than the node needs; default: always
+	Off  bool   // it keeps none, and answers no SQL
+	Dir  string // "": a temporary directory
+	Disk views.Disk
 }
 
 // newViews returns the views of a replica; nil if they are off.
@@ -30,12 +31,9 @@ func (s *Service) newViews(r *Replica) *views.Views {
 	if o.Off {
 		return nil
 	}
-	if o.HasRoom == nil {
-		o.HasRoom = func() bool { return true }
-	}
 	memory := min(cmp.Or(o.MemoryBytes, 4<<30), 16<<30)
 	return views.New(views.Options{
-		Engine: r.Engine, Dir: o.Dir, CatchUp: r.Log.ReadIndex, HasRoom: o.HasRoom,
+		Engine: r.Engine, Dir: o.Dir, CatchUp: r.Log.ReadIndex, Disk: o.Disk,
 		Cores: cores.Process, Tasks: s.options.Tasks, Now: s.options.Now, Logger: s.options.Logger,
 		WatchesMax: int(memory >> 20), WatchBytes: memory / 32,
 		Definitions: func(at firn.Position) ([]views.Source, views.Shapes, error) { return s.viewsAt(r.Engine, at) },
@@ -85,6 +83,21 @@ func (s *Service) PurgeViews(ctx context.Context, through firn.Position) error {
 		return err
 	}
 	return v.Purge(ctx, through)
+}
+
+// discardedViewsFor removes this node's rows of all views if the disk had no room even for the
+// command that deletes one. It reports whether it did.
+func (s *Service) discardedViewsFor(ctx context.Context, e *engine.Engine, item *command.Define, refusal error) bool {
+	if !errors.Is(refusal, firn.ErrNoSpace) || item.Class != command.ClassView || len(item.Body) > 0 {
+		return false
+	}
+	d, exists := e.Definition(command.ClassView, string(item.Name))
+	expected := item.Expect == firn.Any || item.Expect == firn.Exists || item.Expect == firn.At(firn.Revision(d.Version))
+	if !exists || !expected {
+		return false
+	}
+	v, err := s.currentViews()
+	return err == nil && v.Discard(ctx) == nil
 }
 
 // VerifyViews is [views.Views.Verify].

@@ -176,7 +176,7 @@ func TestViewsThatTheCallerMayNotRead(t *testing.T) {
 	}
 
 	// A node without room builds nothing.
-	n.free.Store(3 << 19)
+	n.free.Store(roomToServe)
 	must(n.store.Define(t.Context(), firn.ViewDefinition, "unbuilt", []byte(strings.Replace(salesView, "sales", "unbuilt", 1)), firn.Any))
 	wantForbidden("unbuilt")
 	if v := n.view("unbuilt"); v.Building == nil {

@@ -26,6 +26,8 @@ type listed struct {
 	wanted        *plan   // by its newest definition; nil: that cannot be used
 	serving, next *status // nil: there is none
 	trouble       string
+	paused        bool // serving has work, but no room on the disk
+	bytes         int64
 }
 
 // status is a build in a catalog.
@@ -114,7 +116,7 @@ func (v *Views) List(ctx context.Context, who Caller) ([]firn.View, error) {
 	}
 	head, _ := v.Engine.Head()
 	c, err := v.awaitFor(ctx, 100*time.Millisecond, func(c *catalog) bool {
-		return !slices.ContainsFunc(c.views, func(l listed) bool { return l.serving != nil && !l.serving.answers(head, v.Now()) })
+		return !slices.ContainsFunc(c.views, func(l listed) bool { return l.serving != nil && !l.paused && !l.serving.answers(head, v.Now()) })
 	})
 	var all []firn.View
 	for i := range c.views {
@@ -135,7 +137,7 @@ func (v *Views) Status() (all []firn.View) {
 }
 
 func (l *listed) describe(head firn.Position) firn.View {
-	view := firn.View{Name: l.name, Trouble: l.trouble}
+	view := firn.View{Name: l.name, Trouble: l.trouble, Bytes: uint64(l.bytes)}
 	if p := l.shown(); p != nil {
 		view.Follows, view.History = slices.Clone(p.Follows), p.history
 		for _, c := range p.columns {

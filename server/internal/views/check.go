@@ -36,6 +36,9 @@ func (v *Views) Check(caller context.Context, d *Definition, shapes Shapes) (fou
 		found, err = v.tryBuild(ctx, newBuild(p, db, &v.Options))
 		return err
 	})
+	if isFull(err) {
+		return firn.ViewCheck{}, firn.Errorf(firn.ErrTooLarge, "trying the view %s takes more than the %d MiB of temporary files, or than this node's disk can spare; make room, or give it smaller rows", d.Name, v.temp.max>>20)
+	}
 	if err != nil {
 		return firn.ViewCheck{}, v.explain(caller, ctx, "", 0, err)
 	}
@@ -53,7 +56,20 @@ func (v *Views) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, e
 	s, begun := v.Engine.Sight(v.Now()), time.Now()
 	b.began = s.Head()
 	var doubts dryrun.Doubts
-	if err := b.advance(doubts.Watch(ctx), s, func() bool { return time.Since(begun) < checkLasts }); err != nil {
+	empty, err := b.db.usage()
+	if err != nil {
+		return found, err
+	}
+	mayContinue := func() bool {
+		spilled := v.temp.writing.used.Load()
+		hasRoom := spilled == 0 || spilled < v.temp.max/4 && v.temp.disk.room() > buildMarginBytes
+		return hasRoom && time.Since(begun) < checkLasts
+	}
+	if err := b.advance(doubts.Watch(ctx), s, mayContinue); err != nil {
+		return found, err
+	}
+	built, err := b.db.usage()
+	if err != nil {
 		return found, err
 	}
 	found = firn.ViewCheck{
@@ -61,6 +77,8 @@ func (v *Views) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, e
 		Partial: b.gaps(b.progress).Partial, Keyless: uint64(b.keyless),
 		EventsPerSecond: uint64(float64(b.folded) / max(time.Since(begun), time.Microsecond).Seconds()),
 	}
+	// The rest of the log is taken to be like the part that was read.
+	found.EstimatedBytes = uint64(empty.used) + uint64(float64(built.used-empty.used)*float64(s.Head())/float64(max(1, b.position)))
 	err = b.db.each(b.statement("SELECT key, max(length(state)) FROM #rows"), func(stmt *sqlite3.Stmt) {
 		found.LargestKey, found.LargestBytes = stmt.ColumnText(0), uint64(stmt.ColumnInt64(1))
 	})
@@ -70,6 +88,9 @@ func (v *Views) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, e
 	if err == nil {
 		found.Warnings, err = b.warnings(&found)
 		found.Warnings = append(found.Warnings, doubts.Notes()...)
+	}
+	if room := v.temp.disk.room() - buildMarginBytes - int64(min(found.EstimatedBytes, v.Disk.Reserve)); int64(found.EstimatedBytes) > room {
+		found.Warnings = append(found.Warnings, fmt.Sprintf("the view needs about %d MiB, and this node's disk can spare %d MiB, so its build would pause; make room, or keep less history", found.EstimatedBytes>>20+1, max(0, room)>>20))
 	}
 	return found, err
 }

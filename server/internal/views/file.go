@@ -16,7 +16,8 @@ import (
 )
 
 const (
-	fileName = "views.db"
+	fileName    = "views.db"
+	draftSuffix = ".new" // of its copy during a rewrite
 
 	// fileFormat must be raised when the tables change, or the rows that events give. A file of
 	// another format is built again; see also upgrade.go.
@@ -30,7 +31,8 @@ const (
 // is an earlier, whole one.
 const (
 	writerPragmas = `PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -32768;
-PRAGMA wal_autocheckpoint = 4096; PRAGMA journal_size_limit = 33554432; PRAGMA busy_timeout = 5000`
+PRAGMA wal_autocheckpoint = 4096; PRAGMA journal_size_limit = 33554432; ` + waitWhenBusy
+	waitWhenBusy = "PRAGMA busy_timeout = 5000"
 
 	createFile = `CREATE TABLE _firn_file (format INTEGER, history TEXT, head INTEGER, time INTEGER);
 CREATE TABLE _firn_builds (id TEXT PRIMARY KEY, name TEXT, defined_at INTEGER, serving BOOLEAN, position INTEGER, refolds BOOLEAN,
@@ -57,6 +59,9 @@ func (w *writer) openFile(ctx context.Context, s engine.Sight) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := os.RemoveAll(filepath.Join(dir, fileName+draftSuffix)); err != nil { // left by a crash
+		return err
+	}
 	w.opened++
 	if err := w.connectFile(filepath.Join(dir, fileName), fresh); err != nil {
 		return err
@@ -65,6 +70,9 @@ func (w *writer) openFile(ctx context.Context, s engine.Sight) (err error) {
 		if err = w.checkFile(ctx, s); err == nil {
 			err = w.loadBuilds()
 		}
+	}
+	if err == nil {
+		err = w.loadSizes()
 	}
 	if errors.Is(err, errAhead) {
 		w.closeFile()
@@ -79,6 +87,9 @@ func (w *writer) connectFile(path string, fresh bool) (err error) {
 		return err
 	}
 	if w.path = path; fresh {
+		if err := w.db.Exec(enableVacuum); err != nil {
+			return err
+		}
 		if err := w.db.EnableChecksums("main"); err != nil {
 			return err
 		}
@@ -202,6 +213,7 @@ func (w *writer) closeFile() {
 	}
 	w.db.close()
 	w.db, w.path, w.builds = nil, "", nil
+	w.sizes, w.paused, w.overflows = sizes{}, nil, nil
 	w.publish()
 }
 
@@ -216,15 +228,50 @@ func (w *writer) removeFile() (err error) {
 	return err
 }
 
+// Why a sound file is given up.
+var (
+	errNoRoomToCopy   = errors.New("the disk has no room for a copy of their file")
+	errNoRoomToDelete = errors.New("the disk has no room to delete a single view")
+	errPurgeWaits     = errors.New("a purge cannot wait for a view that makes no progress")
+)
+
+// startOver removes the file, so that all views are built again.
+func (w *writer) startOver(reason error) error {
+	w.Logger.Warn("the views are built again", "reason", reason)
+	if err := w.removeFile(); err != nil {
+		return err
+	}
+	w.nudge()
+	return nil
+}
+
 // limitWAL empties SQLite's log once it is large. SQLite does that by itself, except while long
 // queries overlap without a pause.
-func (w *writer) limitWAL() (err error) {
+func (w *writer) limitWAL() error {
 	if time.Since(w.walLooked) < idlePause {
 		return nil
 	}
 	w.walLooked = time.Now()
 	if info, _ := os.Stat(w.path + "-wal"); info != nil && info.Size() > walBytesMax {
-		w.readers.exclusively(func() { _, _, err = w.db.WALCheckpoint("main", sqlite3.CHECKPOINT_TRUNCATE) })
+		return w.truncateWALAlone()
 	}
+	return nil
+}
+
+// truncateWALAlone waits for the running queries, and empties the log.
+func (w *writer) truncateWALAlone() (err error) {
+	w.readers.exclusively(func() { _, _, err = w.db.WALCheckpoint("main", sqlite3.CHECKPOINT_TRUNCATE) })
 	return err
+}
+
+// truncateWAL empties the log, unless a query reads it or the disk has no room for its pages.
+func (w *writer) truncateWAL() error {
+	if err := w.db.BusyTimeout(0); err != nil {
+		return err
+	}
+	_, _, err := w.db.WALCheckpoint("main", sqlite3.CHECKPOINT_TRUNCATE)
+	if err != nil && !errors.Is(err, sqlite3.BUSY) && !isFull(err) {
+		return err
+	}
+	return w.db.Exec(waitWhenBusy)
 }

@@ -70,7 +70,7 @@ func TestThePastAgreesWithAPlainTable(t *testing.T) {
 		answers[&q] = rowsText(n.ask(q).Rows)
 	}
 	n.closeInPreviousFormat("things")
-	n.free.Store(2 << 20)
+	n.free.Store(roomToServe)
 	n.open()
 	for q, got := range answers {
 		plain := n.ask(*q)

@@ -37,22 +37,25 @@ func (v *Views) Purge(ctx context.Context, through firn.Position) error {
 		return err
 	}
 	return v.do(ctx, func(w *writer) error {
-		if stuck || w.db == nil {
+		if w.db == nil {
 			return w.removeFile()
+		}
+		if stuck {
+			return w.startOver(errPurgeWaits)
 		}
 		if has, err := w.db.hasResidue(); err == nil && !has {
 			return nil
 		}
-		if !w.HasRoom() {
-			return w.removeFile()
-		}
-		err := guarded(func() error { return w.rewrite(ctx) })
-		if err != nil && ctx.Err() == nil {
-			w.Logger.Warn("the views are built again", "reason", err)
-			return w.removeFile()
-		}
-		return err
+		return w.rewriteOrRemove(ctx)
 	})
+}
+
+func (w *writer) rewriteOrRemove(ctx context.Context) error {
+	err := guarded(func() error { return w.rewrite(ctx) })
+	if err != nil && ctx.Err() == nil {
+		return w.startOver(err)
+	}
+	return err
 }
 
 // expedite makes all limits due by a time. The leader may have scavenged by another clock.
@@ -67,7 +70,7 @@ func (w *writer) expedite(by int64) error {
 		return err
 	})
 	if err != nil {
-		return w.removeFile()
+		return w.startOver(err)
 	}
 	return nil
 }
@@ -76,15 +79,31 @@ func (w *writer) expedite(by int64) error {
 // half-empty pages, even with secure_delete. Waiting for the readers also ends their temporary
 // files.
 func (w *writer) rewrite(ctx context.Context) error {
-	path, draft := w.path, w.path+".new"
+	path, draft := w.path, w.path+draftSuffix
 	err := w.transact(w.Engine.Sight(w.Now()), func() (err error) {
 		for _, b := range w.builds {
 			err = errors.Join(err, b.forgetRemovedKeys())
+		}
+		for err == nil && len(w.sizes.dropped) > 0 {
+			err = w.dropTables(w.sizes.dropped[0])
 		}
 		return err
 	})
 	if err := errors.Join(err, os.RemoveAll(draft)); err != nil {
 		return err
+	}
+	if err := w.db.Exec(enableVacuum); err != nil {
+		return err
+	}
+	if err := w.truncateWAL(); err != nil {
+		return err
+	}
+	before, err := w.db.usage()
+	if err != nil {
+		return err
+	}
+	if w.temp.disk.admit(before.used, writeMarginBytes) != nil {
+		return errNoRoomToCopy
 	}
 	old := w.db.SetInterrupt(ctx)
 	err = w.db.exec(statement{sql: "VACUUM INTO ?"}, draft)
@@ -103,6 +122,9 @@ func (w *writer) rewrite(ctx context.Context) error {
 		}
 		if err == nil {
 			err = w.db.Exec(markNoResidue)
+		}
+		if err == nil {
+			err = w.scaleSizes(before)
 		}
 		for _, b := range w.builds {
 			b.db = w.db

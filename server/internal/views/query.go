@@ -180,7 +180,13 @@ func (v *Views) awaitViews(ctx context.Context, r *run) error {
 	}
 	// If it loses its rows meanwhile, the next attempt says so.
 	ready := func(l *listed) bool { return l.serving == nil || l.serving.answers(r.needs, v.Now()) }
-	c, err = v.await(ctx, func(c *catalog) bool { return c != r.catalog && waitsFor(c, ready) == nil })
+	mayGetReady := func(l *listed) bool { return ready(l) || !l.paused }
+	c, err = v.await(ctx, func(c *catalog) bool {
+		return waitsFor(c, mayGetReady) != nil || c != r.catalog && waitsFor(c, ready) == nil
+	})
+	if l := waitsFor(c, mayGetReady); l != nil {
+		return errPaused(l, r.needs)
+	}
 	if l := waitsFor(c, ready); l != nil && errors.Is(err, context.DeadlineExceeded) {
 		return errLags(l, r.needs, v.timeMax)
 	}

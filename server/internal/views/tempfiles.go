@@ -3,6 +3,7 @@ package views
 import (
 	"io"
 	"strconv"
+	"strings"
 	"sync/atomic"
 
 	"github.com/ncruces/go-sqlite3"
@@ -15,14 +16,15 @@ import (
 var tempBytesMax int64 = 1 << 30
 
 // tempFiles is SQLite's access to files. It keeps temporary ones in the node's directory,
-// without a name, and within a limit.
+// without a name, and within a limit. What grows needs the admission of the disk's guard.
 type tempFiles struct {
 	vfs.VFSFilename
-	name    string // under which SQLite finds it
-	dir     func() (string, error)
-	hasRoom func() bool
-	max     int64
-	used    atomic.Int64
+	name   string // under which SQLite finds it
+	dir    func() (string, error)
+	disk   *diskGuard
+	margin int64 // see [diskGuard.admit]
+	max    int64
+	used   atomic.Int64
 
 	// writing is for connections that write. It has a limit of its own, which queries cannot use up.
 	writing *tempFiles
@@ -30,14 +32,15 @@ type tempFiles struct {
 
 var tempFilesMade atomic.Uint64
 
-func registerTempFiles(dir func() (string, error), hasRoom func() bool) *tempFiles {
-	register := func(writing *tempFiles) *tempFiles {
-		t := &tempFiles{VFSFilename: vfs.Find("").(vfs.VFSFilename), dir: dir, hasRoom: hasRoom, max: tempBytesMax, writing: writing}
+func registerTempFiles(dir func() (string, error), disk Disk) *tempFiles {
+	guard := &diskGuard{Disk: disk}
+	register := func(margin int64, writing *tempFiles) *tempFiles {
+		t := &tempFiles{VFSFilename: vfs.Find("").(vfs.VFSFilename), dir: dir, disk: guard, margin: margin, max: tempBytesMax, writing: writing}
 		t.name = "firn" + strconv.FormatUint(tempFilesMade.Add(1), 10)
 		vfs.Register(t.name, t)
 		return t
 	}
-	return register(register(nil))
+	return register(buildMarginBytes, register(writeMarginBytes, nil))
 }
 
 func (t *tempFiles) unregister() {
@@ -47,7 +50,7 @@ func (t *tempFiles) unregister() {
 
 func (t *tempFiles) OpenFilename(name *vfs.Filename, flags vfs.OpenFlag) (vfs.File, vfs.OpenFlag, error) {
 	if name.String() != "" {
-		return t.VFSFilename.OpenFilename(name, flags)
+		return t.openNamed(name, flags)
 	}
 	dir, err := t.dir()
 	if err != nil {
@@ -60,6 +63,22 @@ func (t *tempFiles) OpenFilename(name *vfs.Filename, flags vfs.OpenFlag) (vfs.Fi
 	return &tempFile{Scratch: f, all: t}, flags, nil
 }
 
+func (t *tempFiles) openNamed(name *vfs.Filename, flags vfs.OpenFlag) (vfs.File, vfs.OpenFlag, error) {
+	f, opened, err := t.VFSFilename.OpenFilename(name, flags)
+	switch onlyReads := t.writing != nil; {
+	case err != nil || onlyReads:
+	case flags&vfs.OPEN_WAL != 0:
+		f, err = newWALFile(f, t.disk)
+	case strings.HasSuffix(name.String(), draftSuffix):
+		f = draftFile{f, t.disk}
+	case flags&vfs.OPEN_MAIN_DB != 0:
+		if file, ok := f.(osFile); ok {
+			f = mainFile{file, t.disk}
+		}
+	}
+	return f, opened, err
+}
+
 // tempFile belongs to one connection, so it needs no locks, and no syncs.
 type tempFile struct {
 	*diskfs.Scratch
@@ -68,14 +87,15 @@ type tempFile struct {
 }
 
 func (f *tempFile) WriteAt(p []byte, offset int64) (int, error) {
-	const lookEvery = 16 << 20 // bytes between two looks at the disk
 	if end := offset + int64(len(p)); end > f.size {
-		noRoom := end/lookEvery != f.size/lookEvery && !f.all.hasRoom()
-		if f.resize(end) > f.all.max || noRoom {
+		if err := f.all.disk.admit(end-f.size, f.all.margin); err != nil {
+			return 0, err
+		}
+		if f.resize(end) > f.all.max {
 			return 0, sqlite3.FULL
 		}
 	}
-	return f.File.WriteAt(p, offset)
+	return f.all.disk.write(f.File, p, offset)
 }
 
 // resize returns the size of all temporary files.

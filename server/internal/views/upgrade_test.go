@@ -65,7 +65,7 @@ func TestViewsAnswerDuringAnUpgrade(t *testing.T) {
 	n.define("view: members\nkey: $event.data.member" + booksOut)
 	n.closeInPreviousFormat("members")
 
-	n.free.Store(2 << 20) // too little for a build, and enough for appends
+	n.free.Store(roomToServe)
 	n.open()
 	want("[[1]]", firn.WarnPartialRows, firn.WarnOutdatedView)
 	n.restartWith(n.viewFiles())
@@ -88,7 +88,7 @@ func TestTheFeedAndTheListSayThatAViewIsOutdated(t *testing.T) {
 	n.define("view: loans" + booksOut)
 	n.close()
 	n.knows = 0
-	n.free.Store(2 << 20)
+	n.free.Store(roomToServe)
 	n.open()
 	testenv.Await(t, "the next build", func() bool { return n.view("loans").Building != nil })
 

@@ -31,7 +31,7 @@ type Options struct {
 
 	Cores   *cores.Scheduler
 	Tasks   *task.Runner
-	HasRoom func() bool // the disk has more free space than the node needs
+	Disk    Disk
 	Now     func() time.Time
 	Logger  *slog.Logger
 }
@@ -84,11 +84,11 @@ type Views struct {
 func New(o Options) *Views {
 	v := &Views{Options: o, nudged: make(chan struct{}, 1), jobs: make(chan func(*writer)), timeMax: queryTimeMax}
 	v.running, v.stop = context.WithCancel(context.Background())
-	v.temp = registerTempFiles(v.makeDir, o.HasRoom)
+	v.temp = registerTempFiles(v.makeDir, o.Disk)
 	v.readers = newReaders()
 	v.watches = watches{max: o.WatchesMax, groups: map[watchKey][]*watchGroup{}}
 	v.turns = turns{free: watchRunsMax}
-	v.spool = newSpool(o.WatchBytes, v.makeDir, o.HasRoom)
+	v.spool = newSpool(o.WatchBytes, v.makeDir, func() bool { return v.temp.disk.room() > buildMarginBytes })
 	v.catalog.Store(&catalog{replaced: make(chan struct{})})
 	return v
 }

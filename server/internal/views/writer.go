@@ -39,6 +39,12 @@ type writer struct {
 
 	unreported error // of a round or a job, until a step has returned it
 
+	sizes     sizes
+	room      int64               // on the disk, when the round began
+	paused    map[string]string   // the builds that lack room, by id, and what users are told
+	overflows map[string]overflow // by the build's id
+	shrunk    bool                // the file will get shorter with the next checkpoint
+
 	trouble   string
 	distance  firn.Position // of the unfinished builds from the head, after their last slice
 	restUntil time.Time     // of the unfinished builds
@@ -123,10 +129,13 @@ func (w *writer) round(ctx context.Context, s engine.Sight) (pause time.Duration
 		w.known, w.definedAt, w.numbers, w.reconciled = true, s.DefinedAt(), numbers, false
 	}
 	if w.db == nil {
-		if err := w.openFile(ctx, s); errors.Is(err, errAhead) {
+		switch err := w.temp.disk.borrow(func() error { return w.openFile(ctx, s) }); {
+		case errors.Is(err, errAhead):
 			w.publish()
 			return roundPause, nil
-		} else if err != nil {
+		case isFull(err) && len(w.wanted) == 0:
+			return 0, w.removeFile()
+		case err != nil:
 			return 0, err
 		}
 	}
@@ -139,9 +148,16 @@ func (w *writer) round(ctx context.Context, s engine.Sight) (pause time.Duration
 		return idlePause, err
 	}
 	if !w.reconciled {
-		if err := w.transact(s, func() error { return w.reconcile(s) }); err != nil {
+		deletes := slices.ContainsFunc(w.builds, func(b *build) bool { return (&catalog{views: w.wanted}).find(b.Name) == nil })
+		err := w.temp.disk.borrow(func() error { return w.transact(s, func() error { return w.reconcile(s) }) })
+		if deletes && isFull(err) {
+			return 0, w.startOver(errNoRoomToDelete)
+		} else if err != nil {
 			return 0, err
 		}
+	}
+	if err := w.pauseBuilds(s); err != nil {
+		return 0, err
 	}
 	if err := w.advance(ctx, s, true); err != nil {
 		return 0, err
@@ -149,13 +165,19 @@ func (w *writer) round(ctx context.Context, s engine.Sight) (pause time.Duration
 	if err := w.advanceUnfinished(ctx, s); err != nil {
 		return 0, err
 	}
-	return w.pause(s), w.limitWAL()
+	if err := w.limitWAL(); err != nil {
+		return 0, err
+	}
+	if pause, err = w.reclaim(ctx, s); isFull(err) {
+		return 0, w.startOver(errNoRoomToDelete)
+	}
+	return min(pause, w.pause(s)), err
 }
 
 func (w *writer) pause(s engine.Sight) time.Duration {
 	pause := idlePause
 	for _, b := range w.builds {
-		if b.waitsForArchive() {
+		if b.waitsForArchive() || w.isPaused(b) {
 			continue
 		}
 		if b.serving && b.hasWork(s) {
@@ -206,7 +228,7 @@ func (w *writer) reconcile(s engine.Sight) error {
 		if l.wanted == nil || slices.ContainsFunc(w.builds, func(b *build) bool { return b.id == l.wanted.id }) {
 			continue
 		}
-		if err := l.wanted.createTables(w.db); err != nil {
+		if err := w.createTables(l.wanted); err != nil {
 			return err
 		}
 		b := w.newBuild(l.wanted)
@@ -215,6 +237,15 @@ func (w *writer) reconcile(s engine.Sight) error {
 	}
 	w.reconciled, w.restUntil = true, time.Time{}
 	return nil
+}
+
+func (w *writer) createTables(p *plan) error {
+	if err := w.dropTables(p.id); err != nil { // of a view that was deleted and is defined again
+		return err
+	}
+	w.sizes.bytes[p.id] = 0
+	_, err := w.charge(p.id, func() error { return p.createTables(w.db) })
+	return err
 }
 
 func (w *writer) newBuild(p *plan) *build {
@@ -230,7 +261,7 @@ func (w *writer) drop(b *build) error {
 	if err := w.db.noteResidue(); err != nil {
 		return err
 	}
-	if err := w.db.Exec(b.statement(dropTables).String()); err != nil {
+	if err := w.retireTables(b.id); err != nil {
 		return err
 	}
 	return w.db.exec(statement{sql: "DELETE FROM _firn_builds WHERE id = ?"}, b.id)
@@ -241,7 +272,8 @@ func (w *writer) drop(b *build) error {
 func (w *writer) advance(ctx context.Context, s engine.Sight, serving bool) error {
 	var busy []*build
 	for _, b := range w.builds {
-		if b.serving == serving && (b.hasWork(s) || !serving) && !b.waitsForArchive() {
+		waits := b.waitsForArchive() || w.isPaused(b)
+		if b.serving == serving && (b.hasWork(s) || !serving) && !waits {
 			busy = append(busy, b)
 		}
 	}
@@ -254,15 +286,23 @@ func (w *writer) advance(ctx context.Context, s engine.Sight, serving bool) erro
 	if err := job.Yield(); err != nil {
 		return err
 	}
-	return w.transact(s, func() error {
+	largest, most := busy[0], int64(0)
+	err := w.transact(s, func() error {
 		for _, b := range busy {
 			b.cacheBytesMax = cacheBytes / len(w.builds)
 			begun := time.Now()
 			hasTime := func() bool {
 				took := time.Since(begun)
-				return took < sliceMin || took < sliceMax/time.Duration(len(busy)) && len(w.nudged) == 0
+				if took < sliceMin {
+					return true
+				}
+				return took < sliceMax/time.Duration(len(busy)) && len(w.nudged) == 0 && w.temp.disk.room() > w.margin(b)+nearMarginBytes
 			}
-			if err := b.advanceOrWait(job.YieldingContext(), s, hasTime); err != nil {
+			grown, err := w.charge(b.id, func() error { return b.advanceOrWait(job.YieldingContext(), s, hasTime) })
+			if grown > most || err != nil {
+				largest, most = b, grown
+			}
+			if err != nil {
 				return err
 			}
 			if err := w.promote(b, s); err != nil {
@@ -271,6 +311,10 @@ func (w *writer) advance(ctx context.Context, s engine.Sight, serving bool) erro
 		}
 		return nil
 	})
+	if isFull(err) {
+		return w.undoSlice(s, largest)
+	}
+	return err
 }
 
 // promote lets a build that has caught up replace the one that served.
@@ -295,16 +339,7 @@ func (w *writer) advanceUnfinished(ctx context.Context, s engine.Sight) error {
 	if !slices.ContainsFunc(w.builds, unfinished) || time.Now().Before(w.restUntil) {
 		return nil
 	}
-	if !w.HasRoom() {
-		for _, b := range w.builds {
-			b.close()
-		}
-		w.trouble, w.restUntil = "the disk is too full to build it; make room", time.Now().Add(idlePause)
-		w.publish()
-		return nil
-	}
 	begun := time.Now()
-	w.trouble = ""
 	err := w.advance(ctx, s, false)
 	head, _ := w.Engine.Head()
 	before := w.distance
@@ -344,18 +379,20 @@ func (w *writer) publish() {
 	for _, b := range w.builds {
 		l, now := c.find(b.Name), &status{b.plan, b.progress, b.changes}
 		if l != nil {
-			l.trouble = cmp.Or(l.trouble, b.cold.status())
+			l.trouble = cmp.Or(l.trouble, w.paused[b.id], b.cold.status())
 		}
 		if l != nil && b.serving {
-			l.serving = now
+			l.serving, l.paused = now, w.isPaused(b)
+			if l.paused {
+				l.trouble = w.paused[b.id]
+			}
 		} else if l != nil {
 			l.next = now
 		}
 	}
 	for i := range c.views {
-		if l := &c.views[i]; l.serving == nil || l.next != nil {
-			l.trouble = cmp.Or(l.trouble, w.trouble)
-		}
+		l := &c.views[i]
+		l.trouble, l.bytes = cmp.Or(l.trouble, w.trouble), w.viewBytes(l)
 	}
 	close(w.catalog.Swap(c).replaced)
 }
@@ -364,9 +401,7 @@ func (w *writer) publish() {
 // begins a new file.
 func (w *writer) failed(err error) {
 	if needsNewFile(err) {
-		w.Logger.Warn("the views are built again", "reason", err)
-		if err = w.removeFile(); err == nil {
-			w.nudge()
+		if err = w.startOver(err); err == nil {
 			return
 		}
 	}

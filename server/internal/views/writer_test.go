@@ -98,7 +98,7 @@ func TestANewVersionIsBuiltBesideTheOld(t *testing.T) {
 		t.Errorf("after a new comment: %+v", v)
 	}
 
-	n.free.Store(2 << 20) // too little for a build, and enough for appends
+	n.free.Store(roomToServe)
 	must(n.store.Define(t.Context(), firn.UpcasterDefinition, "renewed", []byte("upcaster: renewed\ncategory: loan\nsteps: [{type: Extended, from: 1, to: 1, renameType: Renewed}]"), firn.Any))
 	must(n.store.Define(t.Context(), firn.ViewDefinition, "members", []byte("view: members\ncategory: loan\ncolumns: {member: text}"), firn.Any))
 	testenv.Await(n.t, "the trouble", func() bool { return strings.Contains(n.view("loans").Trouble, "disk") })

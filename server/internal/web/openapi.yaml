@@ -2375,6 +2375,7 @@ components:
         keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
         first_keyless: {type: string, description: "Names the first of these, for people"}
         outdated: {type: boolean, description: "An earlier release made the rows, and the node is building them again"}
+        bytes: {type: integer, description: "On this node's disk, with its past, its indexes and a version that is being built; missing if not known"}
     Column:
       type: object
       required: [name, type]
@@ -2440,6 +2441,7 @@ components:
         warnings: {type: array, items: {type: string}}
         partial: {type: integer, description: Rows that lack the beginning of a stream}
         keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
+        estimated_bytes: {type: integer, description: "What the view would take on each node's disk; extrapolated unless `complete`"}
     ViewSuggestion:
       type: object
       required: [source]

@@ -1,0 +1,130 @@
+package views
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+)
+
+const (
+	// resumeBytes keeps a build from pausing and continuing with each small change of the disk.
+	resumeBytes = 4 << 20
+
+	// A slice's last pages are written only by its commit. So near its margin a build gets short slices.
+	nearMarginBytes = 128 << 20
+
+	overflowRetry = time.Minute
+)
+
+// overflow is a slice that was undone, because the disk had no room for it.
+type overflow struct {
+	room int64 // when it began
+	at   time.Time
+}
+
+// margin returns the room below which a build pauses. It grows with the build, by up to a second
+// reserve. So the view that fills the disk pauses first, and leaves room for appends and small views.
+func (w *writer) margin(b *build) int64 {
+	margin := int64(buildMarginBytes)
+	if b.serving {
+		margin = serveMarginBytes
+	}
+	size, known := w.sizes.bytes[b.id]
+	if !known {
+		size = w.sizes.unknownBytes
+	}
+	return margin + min(size, int64(w.Disk.Reserve))
+}
+
+// roomNeeded returns the room that a build needs for its next slice.
+func (w *writer) roomNeeded(b *build) int64 {
+	needed := w.margin(b)
+	if o, found := w.overflows[b.id]; found {
+		return max(needed, o.room) + resumeBytes
+	}
+	if w.isPaused(b) {
+		return needed + resumeBytes
+	}
+	return needed
+}
+
+func (w *writer) isPaused(b *build) bool { return w.paused[b.id] != "" }
+
+// pauseBuilds decides which builds have work but no room in this round.
+func (w *writer) pauseBuilds(s engine.Sight) error {
+	maps.DeleteFunc(w.overflows, func(_ string, o overflow) bool { return time.Since(o.at) > overflowRetry })
+	w.room = w.temp.disk.room()
+	lacksRoom := func(b *build) bool { return (b.hasWork(s) || !b.serving) && w.room < w.roomNeeded(b) }
+	pausesNow := slices.ContainsFunc(w.builds, func(b *build) bool { return lacksRoom(b) && !w.isPaused(b) })
+	walIsInTheWay := len(w.paused) > 0 && w.temp.disk.wal() > resumeBytes
+	if pausesNow || walIsInTheWay {
+		if err := w.truncateWAL(); err != nil {
+			return err
+		}
+		w.room = w.temp.disk.room()
+	}
+	paused := map[string]string{}
+	for _, b := range w.builds {
+		if lacksRoom(b) {
+			b.close()
+			paused[b.id] = w.pauseReason(b)
+		}
+	}
+	if !maps.Equal(paused, w.paused) {
+		w.paused = paused
+		w.publish()
+	}
+	return nil
+}
+
+func (w *writer) pauseReason(b *build) string {
+	verb := "build"
+	if b.serving {
+		verb = "update"
+	}
+	free := int64(w.Disk.Reserve) + max(w.margin(b), w.overflows[b.id].room) + 2*resumeBytes // once for the WAL
+	return fmt.Sprintf("the disk is too full to %s it; it continues by itself when %d MiB are free. Make room, or delete a large view", verb, free>>20+1)
+}
+
+// undoSlice returns to the last commit after a write was refused, and pauses the build that wrote
+// most. The file stays open, so that queries can still use what it has.
+func (w *writer) undoSlice(s engine.Sight, largest *build) error {
+	if !w.db.GetAutocommit() { // SQLite may have rolled back by itself
+		if err := w.db.Exec("ROLLBACK"); err != nil {
+			return err
+		}
+	}
+	for _, b := range w.builds {
+		b.close()
+	}
+	w.db.forget()
+	w.builds, w.db.residueNoted = nil, false
+	w.opened++ // the builds count their changes from zero
+	if err := w.loadBuilds(); err != nil {
+		return err
+	}
+	if err := w.loadSizes(); err != nil {
+		return err
+	}
+	if err := w.truncateWAL(); err != nil {
+		return err
+	}
+	if w.overflows == nil {
+		w.overflows = map[string]overflow{}
+	}
+	w.overflows[largest.id] = overflow{room: w.room, at: time.Now()}
+	return w.pauseBuilds(s)
+}
+
+// errPaused is for a query that a paused view cannot answer.
+func errPaused(l *listed, needs firn.Position) error {
+	if l.serving.position >= needs || l.serving.refolds {
+		return firn.Errorf(firn.ErrUnavailable, "the view %s has yet to remove hidden events from its rows, and is paused on this node: %s", l.name, l.trouble)
+	}
+	return firn.Errorf(firn.ErrUnavailable, "the view %s is paused on this node at position %d, and the query needs %d: %s. Until then, ask another node, or ask with local for what it has",
+		l.name, l.serving.position, needs, l.trouble)
+}

@@ -1,0 +1,208 @@
+package views
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/server/internal/cores"
+)
+
+// Space goes back to the file system in small steps, between the slices of the builds. A step
+// deletes some rows of a dropped build, and moves the file's last pages into the gaps.
+//
+// DROP TABLE would hold up all views while it reads every page. It would also leave a long list of
+// free pages, which an incremental vacuum searches once for each page that it cuts off.
+const (
+	reclaimStepBytes = 4 << 20 // fewer free bytes stay in the file, for new rows
+	reclaimStepLasts = 25 * time.Millisecond
+	rowsAtOnce       = 256
+	pagesAtOnce      = 64
+
+	quickCopyBytes = 256 << 20
+
+	// It takes effect in an empty file, and in the copy that VACUUM makes.
+	enableVacuum = "PRAGMA auto_vacuum = INCREMENTAL"
+)
+
+// retireTables drops the tables of a small build, and leaves those of a large one to reclaim.
+func (w *writer) retireTables(id string) error {
+	bytes, known := w.sizes.bytes[id]
+	delete(w.sizes.bytes, id)
+	if !known {
+		bytes = w.sizes.unknownBytes
+	}
+	if bytes < reclaimStepBytes {
+		return w.dropTables(id)
+	}
+	w.sizes.dropped = append(w.sizes.dropped, id)
+	return w.db.exec(statement{sql: "REPLACE INTO _firn_sizes VALUES (?, 0, true)"}, id)
+}
+
+// dropTables drops at once whatever is left of a build.
+func (w *writer) dropTables(id string) error {
+	for {
+		kind, name, err := w.db.nextToDrop(id)
+		if err != nil {
+			return err
+		}
+		if name == "" {
+			break
+		}
+		if err := w.db.Exec("DROP " + kind + " " + quoted(name)); err != nil {
+			return err
+		}
+	}
+	w.sizes.dropped = slices.DeleteFunc(w.sizes.dropped, func(other string) bool { return other == id })
+	return w.db.exec(statement{sql: "DELETE FROM _firn_sizes WHERE id = ?"}, id)
+}
+
+// nextToDrop returns an index or table of a build; "" if it has none. Indexes go first, because
+// deleting rows would write all over them.
+func (c *conn) nextToDrop(id string) (kind, name string, err error) {
+	err = c.each(statement{sql: "SELECT type, name FROM sqlite_schema WHERE instr(name, ?) = 1 ORDER BY type, rowid LIMIT 1"},
+		func(stmt *sqlite3.Stmt) { kind, name = stmt.ColumnText(0), stmt.ColumnText(1) }, statement{id, "#"}.String())
+	return kind, name, err
+}
+
+// reclaim does a step, and returns how long there is no more to do.
+func (w *writer) reclaim(ctx context.Context, s engine.Sight) (pause time.Duration, _ error) {
+	u, err := w.db.usage()
+	if err != nil {
+		return 0, err
+	}
+	if len(w.sizes.dropped) == 0 && u.free < reclaimStepBytes {
+		return idlePause, w.finishReclaiming()
+	}
+	mode, err := w.db.number("PRAGMA auto_vacuum")
+	if err != nil {
+		return 0, err
+	}
+	vacuums := mode != 0
+	if len(w.sizes.dropped) == 0 && !vacuums {
+		return idlePause, w.replaceOldFile(ctx, u)
+	}
+	if w.temp.disk.room() < buildMarginBytes { // then only one step at a time may be in the WAL
+		if err := w.truncateWAL(); err != nil {
+			return 0, err
+		}
+		if w.temp.disk.wal() > reclaimStepBytes {
+			return roundPause, w.truncateWALAlone()
+		}
+	}
+	job := w.Cores.NewJob(ctx, cores.Options{})
+	defer job.End()
+	if err := job.Yield(); err != nil {
+		return 0, err
+	}
+	w.shrunk = true
+	return 0, w.temp.disk.borrow(func() error {
+		return w.transact(s, func() error {
+			if u.free < reclaimStepBytes || !vacuums {
+				if err := w.deleteDropped(u); err != nil {
+					return err
+				}
+			}
+			return w.db.vacuum(reclaimStepBytes / u.page)
+		})
+	})
+}
+
+// finishReclaiming makes the checkpoint with which the file gets shorter.
+func (w *writer) finishReclaiming() error {
+	if !w.shrunk {
+		return nil
+	}
+	err := w.truncateWAL()
+	w.shrunk = w.temp.disk.wal() > 0
+	return err
+}
+
+// deleteDropped removes a part of the first dropped build.
+func (w *writer) deleteDropped(before usage) error {
+	id := w.sizes.dropped[0]
+	kind, name, err := w.db.nextToDrop(id)
+	switch {
+	case err != nil:
+		return err
+	case name == "":
+		return w.dropTables(id)
+	case kind == "table":
+		if empty, err := w.db.deleteLastRows(name, before); err != nil || !empty {
+			return err
+		}
+	}
+	return w.db.Exec("DROP " + kind + " " + quoted(name))
+}
+
+// deleteLastRows begins at the end, whose pages are most likely the last of the file.
+func (c *conn) deleteLastRows(table string, before usage) (empty bool, _ error) {
+	var key []string
+	err := c.each(statement{sql: "SELECT name FROM pragma_table_info(?) WHERE pk > 0 ORDER BY pk"},
+		func(stmt *sqlite3.Stmt) { key = append(key, quoted(stmt.ColumnText(0))) }, table)
+	if err != nil {
+		return false, err
+	}
+	if key == nil {
+		key = []string{"rowid"}
+	}
+	sql := fmt.Sprintf("DELETE FROM %[1]s WHERE (%[2]s) IN (SELECT %[2]s FROM %[1]s ORDER BY %[3]s DESC LIMIT %[4]d)",
+		quoted(table), strings.Join(key, ", "), strings.Join(key, " DESC, "), rowsAtOnce)
+	for begun := time.Now(); ; {
+		if err := c.Exec(sql); err != nil {
+			return false, err
+		}
+		if c.Changes() < rowsAtOnce {
+			return true, nil
+		}
+		now, err := c.usage()
+		if err != nil || before.used-now.used >= reclaimStepBytes || time.Since(begun) > reclaimStepLasts {
+			return false, err
+		}
+	}
+}
+
+// vacuum cuts up to so many free pages off the file.
+func (c *conn) vacuum(pages int64) error {
+	for begun := time.Now(); pages > 0; pages -= pagesAtOnce {
+		if err := c.Exec(fmt.Sprintf("PRAGMA incremental_vacuum(%d)", pagesAtOnce)); err != nil || time.Since(begun) > reclaimStepLasts {
+			return err
+		}
+	}
+	return nil
+}
+
+// replaceOldFile shrinks a file of an earlier release, which SQLite can do only by copying it. That
+// holds up all views, so a large file keeps its free pages for new rows until the disk gets tight.
+func (w *writer) replaceOldFile(ctx context.Context, u usage) error {
+	if u.free < u.used/4 {
+		return nil
+	}
+	if err := w.finishReclaiming(); err != nil {
+		return err
+	}
+	room := w.temp.disk.room()
+	fits := room >= u.used+serveMarginBytes
+	tight := room < 2*u.used+buildMarginBytes+int64(w.Disk.Reserve)
+	blocksViews := room < serveMarginBytes && u.free > min(u.used, buildMarginBytes)
+	switch {
+	case fits && (tight || u.used <= quickCopyBytes):
+		return w.rewriteOrRemove(ctx)
+	case blocksViews && u.used < (room+int64(w.Disk.Reserve))/4:
+		return w.temp.disk.borrow(func() error { return w.rewriteOrRemove(ctx) })
+	case blocksViews:
+		return w.startOver(errNoRoomToCopy)
+	}
+	return nil
+}
+
+// Discard removes the rows of all views, which are then built again. It is the last means to make
+// room for the command that deletes a view.
+func (v *Views) Discard(ctx context.Context) error {
+	return v.do(ctx, func(w *writer) error { return w.startOver(errNoRoomToDelete) })
+}
