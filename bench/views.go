@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -14,7 +15,7 @@ import (
 )
 
 // ViewParts are the parts of [RunViews], in the order in which they run.
-var ViewParts = []string{"build", "see", "query", "interference"}
+var ViewParts = []string{"build", "see", "query", "interference", "interleaved"}
 
 // ViewStore is a store that keeps views.
 type ViewStore interface {
@@ -31,7 +32,7 @@ type ViewCluster struct {
 	Stop  func() error
 }
 
-// ViewOptions say what [RunViews] runs. There are no defaults.
+// ViewOptions say what [RunViews] runs. Only Events has a default.
 type ViewOptions struct {
 	Parts    []string      // of ViewParts
 	Duration time.Duration // of one run
@@ -39,8 +40,9 @@ type ViewOptions struct {
 	Permits  int // streams of 20 events from which views are built
 	Rows     int // of the view that is queried
 	Arrivals int // appends a second beside the endless queries
+	Events   int // of the larger store of interleaved; the smaller has a tenth. 0: ViewEventsDefault
 
-	Start    func(context.Context) (ViewCluster, error) // called for each part
+	Start    func(context.Context) (ViewCluster, error) // called for each part, and each size of it
 	Postgres *sql.DB                                    // an empty schema for the same read models; nil: none
 }
 
@@ -61,6 +63,7 @@ func (o *ViewOptions) Check() error {
 	fault(o.Permits < 1, "%d permits; give 1 or more", o.Permits)
 	fault(o.Rows < 1, "%d rows; give 1 or more", o.Rows)
 	fault(o.Arrivals < 1 || o.Arrivals > RateMax, "%d appends per second; give 1 to %d", o.Arrivals, RateMax)
+	fault(o.Events != 0 && (o.Events < viewEventsMin || o.Events > EventsMax), "%d events; give %d to %d", o.Events, viewEventsMin, EventsMax)
 	if len(faults) > 0 {
 		return firn.Errorf(firn.ErrInvalid, "%s", strings.Join(faults, "; "))
 	}
@@ -74,9 +77,16 @@ func RunViews(ctx context.Context, o ViewOptions, emit func(ViewResult) error) e
 		return err
 	}
 	b := &viewBench{o: o, emit: emit}
-	parts := map[string]func(context.Context) error{"build": b.builds, "see": b.seeing, "query": b.queries, "interference": b.interference}
-	for _, part := range ViewParts {
-		if !slices.Contains(o.Parts, part) {
+	events := cmp.Or(o.Events, ViewEventsDefault)
+	for _, part := range []struct {
+		name string
+		run  func(context.Context) error
+	}{
+		{"build", b.builds}, {"see", b.seeing}, {"query", b.queries}, {"interference", b.interference},
+		{"interleaved", func(ctx context.Context) error { return b.interleaved(ctx, events/10) }},
+		{"interleaved", func(ctx context.Context) error { return b.interleaved(ctx, events) }},
+	} {
+		if !slices.Contains(o.Parts, part.name) {
 			continue
 		}
 		var err error
@@ -87,8 +97,8 @@ func RunViews(ctx context.Context, o ViewOptions, emit func(ViewResult) error) e
 		if o.Postgres != nil {
 			b.systems = append(b.systems, postgres{o.Postgres, b.Store, map[string]*projection.Runner{}})
 		}
-		if err := errors.Join(parts[part](ctx), b.Stop()); err != nil {
-			return fmt.Errorf("%s: %w", part, err)
+		if err := errors.Join(part.run(ctx), b.Stop()); err != nil {
+			return fmt.Errorf("%s: %w", part.name, err)
 		}
 	}
 	return nil

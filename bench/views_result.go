@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// ViewResult is one figure of [RunViews]: a rate, or latencies. Its JSON is one line of
+// ViewResult is one figure of [RunViews]: a rate, a size, or latencies. Its JSON is one line of
 // `firn bench views -o json`.
 type ViewResult struct {
 	Workload string `json:"workload"`
@@ -18,6 +18,11 @@ type ViewResult struct {
 	P50us     float64 `json:"p50_us,omitempty"`
 	P99us     float64 `json:"p99_us,omitempty"`
 	Elections *uint64 `json:"elections,omitempty"` // nil: they were not counted
+
+	// Only the part interleaved has these.
+	Events int     `json:"events,omitempty"` // with which the store was filled
+	Bytes  uint64  `json:"bytes,omitempty"`
+	Ratio  float64 `json:"ratio,omitempty"` // past ÷ now, beside ÷ alone, or written ÷ the bytes of the events
 }
 
 func latencyResult(workload string, s system, m *measured) ViewResult {
@@ -29,6 +34,14 @@ func ViewHeadings() string {
 	return viewRow("workload", "system", "events/s", "per CPU s", "calls", "p50", "p99", "elections")
 }
 
+// Headings returns those of the result's table: [ViewHeadings], except in the part interleaved.
+func (r ViewResult) Headings() string {
+	if r.Events == 0 {
+		return ViewHeadings()
+	}
+	return interleavedRow(Grouped(float64(r.Events))+" events", "events/s", "per CPU s", "calls", "p50", "p99", "MB", "ratio")
+}
+
 // Row returns the result as a line of a table.
 func (r ViewResult) Row() string {
 	cell := func(v float64, format func(float64) string) string {
@@ -36,6 +49,10 @@ func (r ViewResult) Row() string {
 			return ""
 		}
 		return format(v)
+	}
+	if r.Events > 0 {
+		return interleavedRow(r.Workload, cell(r.EventsPerS, Grouped), cell(r.EventsPerCPUS, Grouped), cell(float64(r.Calls), Grouped),
+			cell(r.P50us, micros), cell(r.P99us, micros), cell(float64(r.Bytes)/1e6, digits3), cell(r.Ratio, digits3))
 	}
 	elections := ""
 	if r.Elections != nil {
@@ -47,4 +64,8 @@ func (r ViewResult) Row() string {
 
 func viewRow(cells ...any) string {
 	return strings.TrimRight(fmt.Sprintf("%-13s %-8s %9s %9s %8s %9s %9s %9s", cells...), " ")
+}
+
+func interleavedRow(cells ...any) string {
+	return strings.TrimRight(fmt.Sprintf("%-22s %9s %9s %8s %9s %9s %9s %6s", cells...), " ")
 }

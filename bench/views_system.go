@@ -70,25 +70,31 @@ func (firnViews) name() string { return "firn" }
 
 func (f firnViews) build(ctx context.Context, table string, m *model, head firn.Position) (func() error, error) {
 	source := fmt.Appendf(nil, "view: %s\ncategory: %s\n%s", table, m.category, m.view)
+	_, drop, err := f.define(ctx, table, source, head)
+	return drop, err
+}
+
+// define is build for a whole definition.
+func (f firnViews) define(ctx context.Context, table string, source []byte, head firn.Position) (_ firn.View, drop func() error, _ error) {
 	if _, err := f.store.Define(ctx, firn.ViewDefinition, table, source, firn.None); err != nil {
-		return nil, err
+		return firn.View{}, nil, err
 	}
-	drop := func() error {
+	drop = func() error {
 		_, err := f.store.Define(ctx, firn.ViewDefinition, table, nil, firn.Exists)
 		return err
 	}
 	for ; ; time.Sleep(buildPoll) {
 		views, err := f.store.Views(ctx, firn.Consistency{})
 		if err != nil {
-			return nil, err
+			return firn.View{}, nil, err
 		}
 		for _, v := range views {
 			switch {
 			case v.Name != table:
 			case v.Trouble != "":
-				return nil, firn.Errorf(firn.ErrUnavailable, "the view is not built: %s", v.Trouble)
+				return firn.View{}, nil, firn.Errorf(firn.ErrUnavailable, "the view is not built: %s", v.Trouble)
 			case v.Version > 0 && v.Position >= head:
-				return drop, nil
+				return v, drop, nil
 			}
 		}
 	}

@@ -32,8 +32,9 @@ func TestViewsNoticeWrongAnswers(t *testing.T) {
 		{"query", "sum(amount)", "with [[-1]]; want [[0 0] [6 7919]]"},
 		{"interference", "sum(events)", "with [[-1]]"},
 		{"interference", "RECURSIVE", "an endless query ended"},
+		{"interleaved", "ORDER BY due", "with [[-1]]; want [[bench-"},
 	} {
-		o := ViewOptions{Parts: []string{c.part}, Duration: 5 * time.Millisecond, Runs: 1, Permits: 11, Rows: 2, Arrivals: 1000}
+		o := ViewOptions{Parts: []string{c.part}, Duration: 5 * time.Millisecond, Runs: 1, Permits: 11, Rows: 2, Arrivals: 1000, Events: 10_000}
 		if c.text == "RECURSIVE" {
 			o.Duration = 100 * time.Millisecond // for one of the queries to begin
 		}

@@ -44,6 +44,9 @@ of its own. A failed call or a wrong answer ends the command.
                  sums of all from an index (sum)
   interference   --arrivals appends a second, alone and beside a view and eight endless
                  queries; it also counts elections, which need --nodes 3
+  interleaved    the suggested view on --events events of shape S, and on a tenth of them:
+                 its build and size, sums and pages now and in the past, counts of events,
+                 decide with and without it, and the peak of memory; only in Firn
 
 With --postgres, client/projection keeps the same tables there, without history. They
 are in a new schema, which is dropped at the end.`,
@@ -70,6 +73,7 @@ are in a new schema, which is dropped at the end.`,
 	f.IntVar(&o.Permits, "permits", 13_000, "streams of 20 events from which views are built")
 	f.IntVar(&o.Rows, "rows", 1_000_000, "of the view that is queried")
 	f.IntVar(&o.Arrivals, "arrivals", 5000, "appends a second of interference")
+	f.IntVar(&o.Events, "events", bench.ViewEventsDefault, "of the larger store of interleaved")
 	flags.AddDirectory(f, &o.dir, "dir", ".", "where the nodes keep their data until the end")
 	return cmd
 }
@@ -84,13 +88,17 @@ func (o *benchViewsOptions) run(s *session) (err error) {
 		defer func() { err = errors.Join(err, drop()) }()
 	}
 	o.Start = o.startCluster
-	rows := 0
+	headings := ""
 	err = bench.RunViews(s.ctx, o.ViewOptions, func(r bench.ViewResult) error {
 		if s.print.Format == "json" {
 			return errors.Join(json.NewEncoder(s.print.W).Encode(r), s.print.W.Flush())
 		}
-		if rows++; rows == 1 {
-			fmt.Fprintln(s.print.W, bench.ViewHeadings())
+		if r.Headings() != headings {
+			if headings != "" {
+				fmt.Fprintln(s.print.W)
+			}
+			headings = r.Headings()
+			fmt.Fprintln(s.print.W, headings)
 		}
 		fmt.Fprintln(s.print.W, r.Row())
 		return s.print.W.Flush()
