@@ -11,9 +11,6 @@ import (
 // stallMax is how long others wait for the core of a job with [Options.ReleaseIfStalled].
 const stallMax = 100 * time.Millisecond
 
-// shortSlice is the time slice of a job that gives way.
-const shortSlice = TimeSlice / 50
-
 // Options configure a [Job]. All are optional.
 type Options struct {
 	Slots Slots // of which the job needs one
@@ -26,8 +23,8 @@ type Options struct {
 	// of SQLite. That step then runs beside the next job.
 	ReleaseIfStalled bool
 
-	// While an Urgent job waits for its first core, a job before its GiveWayUntil has only short
-	// time slices.
+	// Before GiveWayUntil a job has short time slices, and very short ones while an Urgent job waits
+	// for its first core.
 	Urgent       bool
 	GiveWayUntil time.Time
 }
@@ -91,10 +88,13 @@ func (j *Job) Yield() error {
 }
 
 func (j *Job) timeSlice() time.Duration {
-	if j.scheduler.urgent.Load() > 0 && j.coreSince.Before(j.options.GiveWayUntil) {
-		return shortSlice
+	switch {
+	case !j.coreSince.Before(j.options.GiveWayUntil):
+		return TimeSlice
+	case j.scheduler.urgent.Load() > 0:
+		return TimeSlice / 50
 	}
-	return TimeSlice
+	return TimeSlice / 4
 }
 
 // ReleaseCore passes the core on, and keeps the slot.

@@ -18,6 +18,9 @@ func (s Store) SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error)
 func (s Store) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
 	return func(yield func(firn.SQLResult, error) bool) {
 		for answer, err := range s.viewCalls().watch(ctx, q, inProcess{}) {
+			if answer == nil && err == nil {
+				continue
+			}
 			var result firn.SQLResult
 			if err == nil {
 				result, err = inProcess{}.decode(answer)

@@ -40,6 +40,12 @@ func (j job) watchSQL(m *wire.WatchSQL) (wire.Message, error) {
 		if err != nil {
 			return nil, err
 		}
+		if answer == nil { // each frame of an answer renews the client's deadline
+			if err := j.spend(wire.FrameOf(j.header.Call, &wire.SQLRows{})); err != nil {
+				return nil, err
+			}
+			continue
+		}
 		if err := j.relayFrames(answer); err != nil {
 			return nil, err
 		}

@@ -35,7 +35,7 @@ func (n *sqlNode) SQL(_ context.Context, q firn.SQLQuery) (firn.SQLResult, error
 func (n *sqlNode) WatchSQL(ctx context.Context, q firn.SQLQuery, encoding service.SQLEncoding) iter.Seq2[io.Reader, error] {
 	return func(yield func(io.Reader, error) bool) {
 		n.watch(ctx, q, func(result firn.SQLResult, err error) bool {
-			if err != nil {
+			if err != nil || result.Columns == nil {
 				return yield(nil, err)
 			}
 			encoded, err := encoding.Encode(&result)
@@ -218,6 +218,27 @@ func TestWatchWaitsForItsReader(t *testing.T) {
 			if read == 3 {
 				break
 			}
+		}
+	})
+}
+
+func TestWatchWaitsForItsFirstTurn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		db := dialSQL(t, tcp.Options{}, &sqlNode{watch: func(_ context.Context, _ firn.SQLQuery, yield func(firn.SQLResult, error) bool) {
+			time.Sleep(firn.SQLTimeMax)
+			for range 30 {
+				if !yield(firn.SQLResult{}, nil) {
+					return
+				}
+				time.Sleep(2 * time.Second)
+			}
+			yield(counting(1, 1), nil)
+		}})
+		for got, err := range db.WatchSQL(t.Context(), firn.SQLQuery{}) {
+			if err != nil || !reflect.DeepEqual(got, counting(1, 1)) {
+				t.Errorf("got %v, %v", got, err)
+			}
+			break
 		}
 	})
 }

@@ -52,7 +52,6 @@ type run struct {
 	tables    []*table // the views whose names occur in it
 	rewritten *sqlrewrite.Result
 	cached    *sqlite3.Stmt // the statement, if the reader's cache owns it
-	singleUse bool          // its plan holds only for this run
 	events    bool
 	clock     bool
 	places    int // the most that its decimal columns have

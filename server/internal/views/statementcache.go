@@ -59,7 +59,7 @@ func (r *run) prepareCached(reader *reader) (*sqlite3.Stmt, error) {
 	if err != nil {
 		return stmt, err
 	}
-	reusable := r.rewritten.Reusable && !r.singleUse && !reader.deeper
+	reusable := r.rewritten.Reusable && !reader.deeper
 	small := len(reader.actions) <= cachedActionsMax && stmt.Status(sqlite3.STMTSTATUS_MEMUSED, false) <= cachedStatementBytesMax
 	if reusable && small {
 		reader.statements.add(key, &cachedStatement{newCachedRewrite(r.rewritten, r.tables), stmt, slices.Clone(reader.actions)})

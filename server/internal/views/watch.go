@@ -20,7 +20,8 @@ type Encoding interface {
 }
 
 // Watch yields the encoded answer to a query whenever it has changed. A reader is valid until yield
-// returns, and holds no memory once it is read to its end.
+// returns, and holds no memory once it is read to its end. While the first answer takes longer than
+// any query may, because it waits for its turn, a nil reader comes every two seconds.
 //
 // admit waits for the query's consistency, and returns the caller with today's permissions. It is
 // called between each run and its delivery, so nobody gets what was appended after a suspension.
@@ -66,6 +67,7 @@ func (w *watcher) watch(ctx context.Context, yield func(io.Reader, error) bool) 
 	}
 	all.join(w, who)
 	defer all.leave(w)
+	begun := time.Now()
 	recheck := time.NewTicker(watchRecheck)
 	defer recheck.Stop()
 	for more := true; more && err == nil; {
@@ -74,6 +76,9 @@ func (w *watcher) watch(ctx context.Context, yield func(io.Reader, error) bool) 
 			more, err = w.deliver(o, yield)
 		case <-recheck.C:
 			_, err = w.readmit()
+			if err == nil && w.has == (digest{}) && time.Since(begun) >= w.views.timeMax {
+				more = yield(nil, nil)
+			}
 		case <-w.views.running.Done():
 			err = errStopped()
 		case <-ctx.Done():

@@ -1,6 +1,7 @@
 package views
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -13,12 +14,8 @@ import (
 	"github.com/firndb/firn/server/internal/cores"
 )
 
-// A run of a watch is due after a multiple of the time that its last one took, and runs get their
-// turns in that order. So cheap and new watches overtake expensive ones, but not for ever.
-const (
-	overtakeFactor = 50
-	overtakeMax    = 10 * time.Second
-)
+// firstRunCost is how long a query is assumed to take that has not run yet.
+const firstRunCost = 250 * time.Millisecond
 
 // giveWayTime is how long a run lets each plain query go first. After that it gets an equal share of
 // the cores, so that they cannot push it over its time limit.
@@ -35,7 +32,7 @@ func (v *Views) queryInTurn(ctx context.Context, q *firn.SQLQuery, who Caller, l
 		}
 		return nil
 	}
-	due := time.Now().Add(min(overtakeFactor*lastTook, overtakeMax))
+	due := v.turns.due(cmp.Or(lastTook, firstRunCost))
 	err := wait(func(ctx context.Context) error {
 		_, err := v.current(ctx)
 		return err
@@ -89,6 +86,14 @@ type turns struct {
 type turn struct {
 	due     time.Time
 	granted chan struct{}
+}
+
+// due returns when a run would end if it shared the time with all that wait, as in fair queueing.
+// So cheap runs overtake expensive ones, but not for ever.
+func (s *turns) due(cost time.Duration) time.Time {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return time.Now().Add(cost * time.Duration(1+len(s.waiting)))
 }
 
 func (s *turns) acquire(ctx context.Context, due time.Time) error {

@@ -63,7 +63,12 @@ func (d *Door) watch(a *answer, c *rest.Call, q firn.SQLQuery) error {
 		if err != nil {
 			return out.failed(inTime(cause(ctx, err), timeout))
 		}
-		began()
+		if message != nil || !c.Values.Has("timeout") { // the default is not for the wait for a turn
+			began()
+		}
+		if message == nil {
+			continue
+		}
 		if err := out.relay(message); err != nil {
 			return out.failed(err)
 		}
