@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/cloudevents"
@@ -95,15 +94,14 @@ func (s *treeState) JSON() ([]byte, error) {
 }
 
 // valueState is the state of a fold with jq expressions: the value that they
-// compute with. It is never changed in place, because values share parts with
-// each other, with events and with programs.
+// compute with.
 type valueState struct {
 	fold  *Declared
-	value any
+	value jq.State
 }
 
 func (d *Declared) startValue(state []byte) (State, error) {
-	v, err := jq.Decode(state)
+	v, err := jq.DecodeState(state)
 	if err != nil {
 		return nil, firn.Errorf(firn.ErrDamaged, "a state of the fold %s cannot be read: %v", d.name, err)
 	}
@@ -111,70 +109,50 @@ func (d *Declared) startValue(state []byte) (State, error) {
 }
 
 func (s *valueState) Apply(ctx context.Context, e *firn.Event) error {
-	value, err := s.apply(ctx, e)
-	if err != nil {
+	if err := s.Step(ctx, e); err != nil {
 		return failed(ctx, s.fold.name, e, err)
 	}
-	s.value = value
 	return nil
 }
 
-func (s *valueState) apply(ctx context.Context, e *firn.Event) (any, error) {
-	if s.value == nil && s.fold.restarts() {
-		return s.fold.applyAfterEnd(ctx, e)
-	}
-	return s.fold.applyRule(ctx, s.value, e)
-}
-
-func (d *Declared) applyRule(ctx context.Context, state any, e *firn.Event) (any, error) {
+// applyRule leaves the state unchanged if it fails.
+func (d *Declared) applyRule(ctx context.Context, state *jq.State, e *firn.Event) error {
 	r := d.rule(e)
 	switch {
 	case r.program != nil:
-		event, err := EventFor(r.program, e)
+		record := jq.NewRecord()
+		defer record.Release()
+		event, err := eventIn(record, r.program, e)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		return r.program.Run(ctx, state, event)
+		return state.Run(ctx, r.program, event)
 	case r.text == ignore:
-		return state, nil
+		return nil
 	case r.text == fail:
-		return nil, errRuleFails
+		return errRuleFails
+	}
+	if cloudevents.IsJSON(e.ContentType) && state.TryMerge(e.Data) {
+		return nil
 	}
 	patch, err := jsonData(e)
 	if err != nil || patch.Kind() == rawjson.None {
-		return state, err
+		return err
 	}
 	value, err := jq.Decode(patch.Bytes())
 	if err != nil {
-		return nil, err
+		return err
 	}
-	value = mergeValue(state, value)
-	return value, jq.Check(value)
-}
-
-// mergeValue is the same as rawjson's Merge, for values that must not be
-// changed.
-func mergeValue(v, patch any) any {
-	from, ok := patch.(map[string]any)
-	if !ok {
-		return patch
+	value = jq.MergePatch(state.Value(), value)
+	if err := jq.Check(value); err != nil {
+		return err
 	}
-	to, _ := v.(map[string]any)
-	if to = maps.Clone(to); to == nil {
-		to = make(map[string]any, len(from))
-	}
-	for name, value := range from {
-		if value == nil {
-			delete(to, name)
-		} else {
-			to[name] = mergeValue(to[name], value)
-		}
-	}
-	return to
+	state.Set(value)
+	return nil
 }
 
 func (s *valueState) JSON() ([]byte, error) {
-	text := jq.Encode(s.value)
+	text := s.value.Encode()
 	if len(text) > firn.SnapshotBytesMax {
 		return nil, tooLarge(s.fold.name, len(text))
 	}

@@ -27,11 +27,11 @@ func (s *treeState) Change(ctx context.Context, e *firn.Event) (before, after ra
 // Change is like that of a treeState. Parts that two states share are equal, so that
 // only the others are written.
 func (s *valueState) Change(ctx context.Context, e *firn.Event) (before, after rawjson.Value, err error) {
-	was := s.value
+	was := s.value.Value()
 	if err := s.Apply(ctx, e); err != nil {
 		return before, after, err
 	}
-	was, is := unshared(was, s.value)
+	was, is := unshared(was, s.value.Value())
 	if before, err = s.part(was); err != nil {
 		return before, after, err
 	}

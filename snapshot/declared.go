@@ -119,13 +119,13 @@ func (d *Declared) Start(state []byte) (State, error) {
 
 // rule returns the rule for an event. One for a name that a renamed event had
 // before still works.
-func (d *Declared) rule(e *firn.Event) *rule {
+func (d *Declared) rule(e *firn.Event) rule {
 	for typ := range e.Types() {
 		if r, ok := d.rules[typ]; ok {
-			return &r
+			return r
 		}
 	}
-	return &d.rest
+	return d.rest
 }
 
 // HasRule reports whether the fold does anything but ignore an event.

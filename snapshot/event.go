@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"context"
 	"encoding/json"
 	"strconv"
 	"time"
@@ -23,35 +24,52 @@ func EventValue(e *firn.Event) (any, error) {
 // may lack the members that the program cannot see. It fails where [EventValue] does, also
 // for a part that the program cannot see.
 func EventFor(p *jq.Program, e *firn.Event) (any, error) {
+	record := jq.NewRecord()
+	defer record.Release()
+	event, err := eventIn(record, p, e)
+	if event == record {
+		return record.Value(), nil
+	}
+	return event, err
+}
+
+// RunWithEvent runs a program on null. It is faster than a run with the result of [EventFor].
+func RunWithEvent(ctx context.Context, p *jq.Program, e *firn.Event) (any, error) {
+	record := jq.NewRecord()
+	defer record.Release()
+	event, err := eventIn(record, p, e)
+	if err != nil {
+		return nil, err
+	}
+	return p.Run(ctx, nil, event)
+}
+
+// eventIn is like EventFor, but mostly fills an empty record and returns that.
+func eventIn(record *jq.Record, p *jq.Program, e *firn.Event) (any, error) {
 	if !p.Uses("$event") {
 		return nil, nil
 	}
-	if v, ok := eventPart(e, p.Reach("$event")); ok {
-		return v, nil
+	if eventPart(record, e, p.Reach("$event")) {
+		return record, nil
 	}
 	return EventValue(e)
 }
 
 // eventPart builds the members of $event that are within reach, without writing the event as
 // text. It reports false for rare members and rare events, such as those that may exceed a limit.
-func eventPart(e *firn.Event, reach *jq.Reach) (map[string]any, bool) {
+func eventPart(event *jq.Record, e *firn.Event, reach *jq.Reach) bool {
 	isJSON := e.ContentType == firn.JSON || cloudevents.IsJSON(e.ContentType)
 	if reach.Whole || !isJSON || e.Fault != nil || eventBytes(e) > jq.SmallBytes {
-		return nil, false
+		return false
 	}
-	data, ok := jsonPart(e.Data, reach.Member("data"))
-	metadata, also := jsonPart(e.Metadata, reach.Member("metadata"))
-	if !ok || !also {
-		return nil, false
+	if !event.AddJSON("data", e.Data, reach.Member("data")) || !event.AddJSON("metadata", e.Metadata, reach.Member("metadata")) {
+		return false
 	}
-	event := make(map[string]any, len(reach.Members))
 	for _, m := range reach.Members {
 		var v any
 		switch m.Name {
-		case "data":
-			v = data
-		case "metadata":
-			v = metadata
+		case "data", "metadata":
+			continue
 		case "stream":
 			v = e.Stream
 		case "type":
@@ -77,14 +95,14 @@ func eventPart(e *firn.Event, reach *jq.Reach) (map[string]any, bool) {
 		case "causation_id":
 			v = optionalValue(e.CausationID)
 		default:
-			return nil, false
+			return false
 		}
 		if s, ok := v.(string); ok && !utf8.ValidString(s) {
-			return nil, false
+			return false
 		}
-		event[m.Name] = v
+		event.Add(m.Name, v)
 	}
-	return event, true
+	return true
 }
 
 // eventBytes returns the size of those parts of an event that have no fixed size.
@@ -95,13 +113,6 @@ func eventBytes(e *firn.Event) int {
 		n += len(tag) + 1
 	}
 	return n
-}
-
-func jsonPart(text []byte, reach *jq.Reach) (any, bool) {
-	if len(text) == 0 {
-		return nil, true
-	}
-	return jq.DecodePart(text, reach)
 }
 
 func numberValue(n uint64) any { return json.Number(strconv.FormatUint(n, 10)) }

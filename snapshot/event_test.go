@@ -49,6 +49,9 @@ func compareWithText(t *testing.T, programs []*jq.Program, e *firn.Event) {
 		if !reflect.DeepEqual(got, want) || fmt.Sprint(err) != fmt.Sprint(wantErr) {
 			t.Fatalf("%s of %+v is %v, %v; want %v, %v", p, e, got, err, want, wantErr)
 		}
+		if got, err := snapshot.RunWithEvent(t.Context(), p, e); !reflect.DeepEqual(got, want) || fmt.Sprint(err) != fmt.Sprint(wantErr) {
+			t.Fatalf("%s with %+v is %v, %v; want %v, %v", p, e, got, err, want, wantErr)
+		}
 	}
 }
 

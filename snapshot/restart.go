@@ -19,18 +19,23 @@ func (d *Declared) restarts() bool {
 
 // applyAfterEnd applies an event to a state that has ended. The rule sees null first, so that it can
 // leave the state ended, as "if . then … end" does.
-func (d *Declared) applyAfterEnd(ctx context.Context, e *firn.Event) (any, error) {
-	switch value, err := d.applyRule(ctx, nil, e); {
-	case err == nil && value == nil:
-		return nil, nil
+func (s *valueState) applyAfterEnd(ctx context.Context, e *firn.Event) error {
+	var ended jq.State
+	switch err := s.fold.applyRule(ctx, &ended, e); {
+	case err == nil && ended.IsNull():
+		return nil
 	case err != nil && !errors.Is(err, firn.ErrProgram): // the state is not the cause
-		return nil, err
+		return err
 	}
-	initial, err := jq.Decode(d.initial)
+	restarted, err := jq.DecodeState(s.fold.initial)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return d.applyRule(ctx, initial, e)
+	if err := s.fold.applyRule(ctx, &restarted, e); err != nil {
+		return err
+	}
+	s.value = restarted
+	return nil
 }
 
 // restartIfEnded prepares the state for a merge.

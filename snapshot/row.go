@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/rawjson"
 	"github.com/firndb/firn/internal/strictyaml"
 )
@@ -90,46 +89,62 @@ func (s *treeState) Members(names []MemberName, values []any) (object, null bool
 		return false, kind == rawjson.Null
 	}
 	for i := range names {
-		values[i] = nil
-		member := s.tree.Member(names[i].raw)
-		if member == nil {
-			continue
-		}
-		switch member.Kind() {
-		case rawjson.Bool:
-			values[i] = member.Bytes()[0] == 't'
-		case rawjson.Number:
-			values[i] = json.Number(member.Bytes())
-		case rawjson.String:
-			values[i] = member.Text()
-		case rawjson.Array, rawjson.Object:
-			values[i] = json.RawMessage(member.Append(nil))
-		}
+		values[i] = memberValue(s.tree.Member(names[i].raw))
 	}
 	return true, false
 }
 
-func (s *valueState) Step(ctx context.Context, e *firn.Event) error {
-	value, err := s.apply(ctx, e)
-	if err == nil {
-		s.value = value
+func memberValue(member *rawjson.Value) any {
+	if member == nil {
+		return nil
 	}
-	return err
+	switch member.Kind() {
+	case rawjson.Bool:
+		return member.Bytes()[0] == 't'
+	case rawjson.Number:
+		return json.Number(member.Bytes())
+	case rawjson.String:
+		return member.Text()
+	case rawjson.Array, rawjson.Object:
+		return json.RawMessage(member.Append(nil))
+	}
+	return nil
 }
 
-func (s *valueState) Text() []byte { return jq.Encode(s.value) }
+func (s *valueState) Step(ctx context.Context, e *firn.Event) error {
+	if s.value.IsNull() && s.fold.restarts() {
+		return s.applyAfterEnd(ctx, e)
+	}
+	return s.fold.applyRule(ctx, &s.value, e)
+}
+
+func (s *valueState) Text() []byte { return s.value.Encode() }
 
 func (s *valueState) Members(names []MemberName, values []any) (object, null bool) {
-	members, object := s.value.(map[string]any)
 	for i := range names {
-		switch member := members[names[i].text].(type) {
-		case []any, map[string]any:
-			values[i] = json.RawMessage(jq.Encode(member))
-		default:
-			values[i] = member
-		}
+		values[i] = s.value.Field(names[i].text)
 	}
-	return object, s.value == nil
+	return s.value.IsObject(), s.value.IsNull()
+}
+
+// ChangedMember returns one member as [Row.Members] does. It may report false instead, if the member
+// is as it was at the last call for that name. A json.RawMessage is valid until the next Step.
+func ChangedMember(r Row, name *MemberName) (any, bool) {
+	switch r := r.(type) {
+	case *valueState:
+		return r.value.Changed(name.text)
+	case *treeState:
+		if r.tree.Kind() != rawjson.Object {
+			return nil, true
+		}
+		if member, changed := r.tree.MergedMember(name.raw); changed {
+			return memberValue(member), true
+		}
+		return nil, false
+	}
+	var value [1]any
+	r.Members([]MemberName{*name}, value[:])
+	return value[0], true
 }
 
 // RowBytes estimates the memory that a row holds, counted as JSON.
@@ -140,7 +155,7 @@ func RowBytes(r Row) int {
 	case *treeState:
 		return r.tree.Size()
 	case *valueState:
-		return jq.Size(r.value)
+		return r.value.Size()
 	}
 	return len(r.Text())
 }

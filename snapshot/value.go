@@ -29,7 +29,7 @@ func (s *treeState) ApplyValue(ctx context.Context, e *firn.Event) (_ any, err e
 	return s.value, nil
 }
 
-// mergeInPlace is like mergeValue, for a value that shares no object with another.
+// mergeInPlace is like jq.MergePatch, for a value that shares no object with another.
 func mergeInPlace(v, patch any) any {
 	from, ok := patch.(map[string]any)
 	if !ok {
@@ -52,5 +52,5 @@ func mergeInPlace(v, patch any) any {
 // ApplyValue is like that of a treeState.
 func (s *valueState) ApplyValue(ctx context.Context, e *firn.Event) (any, error) {
 	err := s.Apply(ctx, e)
-	return s.value, err
+	return s.value.Value(), err
 }

@@ -50,7 +50,10 @@ func (m *machine) doubt(fatal bool, what fmt.Stringer) error {
 }
 
 func (m *machine) report(doubt fmt.Stringer) {
-	if report, ok := m.ctx.Value(doubtsKey{}).(func(string)); ok {
+	switch report, ok := m.ctx.Value(doubtsKey{}).(func(string)); {
+	case ok && m.inShortcut: // gojq may yet repeat the run, so only it reports
+		_ = m.stop("%s", doubt)
+	case ok:
 		report(doubt.String())
 	}
 }

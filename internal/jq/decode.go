@@ -29,20 +29,6 @@ func Decode(text []byte) (any, error) {
 // SmallBytes is a size of JSON text that has too few parts and too little text to meet a limit.
 const SmallBytes = ValueParts / 2
 
-// DecodePart is like Decode, but builds only what is within reach; nothing if reach is nil.
-// It reports false unless all of the text is JSON that is well within the limits, also as a
-// member of an object. Then Decode must decide.
-func DecodePart(text []byte, reach *Reach) (any, bool) {
-	parsed, err := rawjson.Parse(text, SmallBytes)
-	if err != nil || !surelyFits(text) {
-		return nil, false
-	}
-	if reach == nil {
-		return nil, true
-	}
-	return build(parsed.Bytes(), reach), true
-}
-
 // surelyFits reports whether Check would pass a text that rawjson accepts. Its depth passes,
 // because rawjson.DepthMax < walkDepth.
 func surelyFits(text []byte) bool {

@@ -20,8 +20,9 @@
 // MiB. A time limit, far above that, protects the node. A run that meets it is not
 // the program's fault.
 //
-// Simple expressions do not need gojq unless they fail; see shortcut.go. [Program.Reach] tells
-// a caller which members of a variable it has to build.
+// Common expressions do not need gojq unless they fail (shortcut.go), or need it only for a part
+// (fragment.go). They change a [State] in place (edit.go), and decode only those fields of a [Record]
+// that they read. [Program.Reach] tells a caller which members of a variable it has to build.
 //
 // Numbers in the input keep their text (100.10, 1e2, twenty digits), as long as
 // nothing is computed with them. Computed numbers are integers of up to 4,096 bits, else float64.

@@ -17,21 +17,26 @@ import (
 // It is the context that its code runs under: gojq calls Done before each
 // instruction, which is where steps are counted.
 type machine struct {
-	code     *gojq.Code
-	shortcut shortcut
-	patterns map[patternKey]*pattern
-	decimal  bool
-	strict   bool // decimal, and not lenient; see Program.ForColumns
-	columns  Columns
+	code      *gojq.Code
+	shortcut  shortcut
+	program   *compiled
+	fragments []*gojq.Code // those of the program; nil until one is run
+	patterns  map[patternKey]*pattern
+	decimal   bool
+	strict    bool // decimal, and not lenient; see Program.ForColumns
+	columns   Columns
 
 	// of one run
-	ctx      context.Context
-	deadline time.Time
-	input    any
-	joins    map[stringID]join
-	steps    int
-	unpaid   int   // steps that searches may still take for nothing; see findNext
-	stopped  error // why the run must end; nothing in the program can catch it
+	ctx        context.Context
+	deadline   time.Time // zero until the first look
+	input      any
+	values     []any
+	inShortcut bool
+	journal    journal
+	joins      map[stringID]join
+	steps      int
+	unpaid     int   // steps that searches may still take for nothing; see findNext
+	stopped    error // why the run must end; nothing in the program can catch it
 }
 
 var closed = make(chan struct{})
@@ -40,6 +45,7 @@ func init() { close(closed) }
 
 func newMachine(p *Program) (*machine, error) {
 	m := &machine{shortcut: p.shortcut, decimal: p.decimal, strict: p.decimal && !p.lenient, columns: p.columns, patterns: map[patternKey]*pattern{}}
+	m.program, m.fragments = &p.compiled, make([]*gojq.Code, len(p.fragments))
 	code, err := gojq.Compile(p.query, append(m.functions(), gojq.WithVariables(p.variables))...)
 	m.code = code
 	return m, err
@@ -54,21 +60,59 @@ var errNoOutput = errors.New("it gives no value; exactly one is wanted (`empty` 
 type finisher func(m *machine, output any) (any, error)
 
 func (m *machine) run(ctx context.Context, input any, values []any, finish finisher) (any, error) {
-	m.ctx, m.deadline, m.steps, m.unpaid, m.stopped = ctx, time.Now().Add(TimeMax), StepsMax, unpaidMax, nil
-	m.input = input
-	defer func() { m.ctx, m.input, m.joins = nil, nil, nil }()
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+	m.ctx, m.deadline, m.values = ctx, time.Time{}, append(m.values[:0], values...)
+	defer func() {
+		m.ctx, m.input, m.joins = nil, nil, nil
+		clear(m.values[:cap(m.values)])
+	}()
 	if m.shortcut != nil {
-		if result, ok := m.shortcut(m, input, values); ok {
-			if result, err := finish(m, result); err == nil {
-				return result, nil
-			}
+		if result, ok := m.tryShortcut(input, finish); ok {
+			return result, nil
+		} else if result == (noValue{}) {
+			return nil, errNoOutput
 		}
-		m.steps, m.stopped = StepsMax, nil
 	}
-	outputs := m.code.RunWithContext(m, input, values...)
+	return m.interpret(input, finish)
+}
+
+// start begins an attempt at a run.
+func (m *machine) start(inShortcut bool) {
+	m.inShortcut, m.steps, m.unpaid, m.stopped, m.joins = inShortcut, StepsMax, unpaidMax, nil, nil
+}
+
+// tryShortcut returns what the shortcut does, with the result finished. If it reports false, the
+// input is unchanged.
+func (m *machine) tryShortcut(input any, finish finisher) (any, bool) {
+	m.start(true)
+	defer m.journal.rollBack(input)
+	result, ok := m.shortcut(m, input, m.values)
+	// Joins, and the price of searches that are not free, depend on the order of evaluation.
+	if m.stopped != nil || len(m.joins) > 0 || m.unpaid == 0 {
+		return nil, false
+	}
+	if !ok {
+		return result, false
+	}
+	if s, isState := result.(*State); !isState || !m.commit(s) {
+		var err error
+		if result, err = finish(m, forced(result)); err != nil {
+			return nil, false
+		}
+	}
+	m.journal.reset()
+	return result, true
+}
+
+func (m *machine) interpret(input any, finish finisher) (any, error) {
+	m.start(false)
+	m.input = forced(input)
+	for i, v := range m.values {
+		m.values[i] = forced(v)
+	}
+	outputs := m.code.RunWithContext(m, m.input, m.values...)
 	result, ok := outputs.Next()
 	if m.stopped != nil {
 		return nil, m.stopped
@@ -127,16 +171,23 @@ const tooMuch = "does it loop, or is the value too large for it?"
 
 // look sees whether the run must end.
 func (m *machine) look() {
+	now := time.Now()
+	if m.deadline.IsZero() {
+		m.deadline = now.Add(TimeMax)
+	}
 	switch {
 	case m.stopped != nil:
 	case m.steps < 0:
 		m.stopped = fmt.Errorf("it was ended after %d steps; "+tooMuch, StepsMax)
 	case m.ctx.Err() != nil:
 		m.stopped = m.ctx.Err()
-	case time.Now().After(m.deadline):
+	case now.After(m.deadline):
 		m.stopped = errTooSlow
 	}
 }
+
+// lookSteps is how many steps are paid between two looks. Reading the clock takes longer than most operations.
+const lookSteps = 4096
 
 // pay takes steps for an operation that is about to be done. Where it returns
 // an error, the run ends whatever the program does about it.
@@ -144,8 +195,11 @@ func (m *machine) pay(steps int) error {
 	if steps < 0 || steps > m.steps { // negative: it overflowed
 		steps = m.steps + 1
 	}
+	before := m.steps
 	m.steps -= steps
-	m.look()
+	if m.steps < 0 || m.steps/lookSteps != before/lookSteps {
+		m.look()
+	}
 	return m.stopped
 }
 
@@ -158,5 +212,5 @@ func (m *machine) stop(format string, args ...any) error {
 }
 
 func (m *machine) Err() error                  { return m.stopped }
-func (m *machine) Deadline() (time.Time, bool) { return m.deadline, true }
+func (m *machine) Deadline() (time.Time, bool) { return m.deadline, !m.deadline.IsZero() }
 func (m *machine) Value(any) any               { return nil }

@@ -3,7 +3,6 @@ package jq
 import (
 	"encoding/json"
 	"strconv"
-	"strings"
 
 	"github.com/itchyny/gojq"
 )
@@ -19,9 +18,11 @@ type number struct {
 const integerBits = 63
 
 func parseNumber(text string) (number, bool) {
-	if strings.ContainsAny(text, ".eE") {
-		f, err := strconv.ParseFloat(text, 64)
-		return number{float: f, isFloat: true}, err == nil
+	for _, c := range []byte(text) {
+		if c == '.' || c == 'e' || c == 'E' {
+			f, err := strconv.ParseFloat(text, 64)
+			return number{float: f, isFloat: true}, err == nil
+		}
 	}
 	i, err := strconv.ParseInt(text, 10, integerBits)
 	return number{integer: i, float: float64(i)}, err == nil
@@ -40,12 +41,13 @@ func numberOf(v any) (number, bool) {
 	return number{}, false
 }
 
-// value returns an integer as text already, so that settle need not copy the object around it.
-func (a number) value() any {
-	if a.isFloat {
-		return a.float
+// computedNumber returns a number of ordinary size in the type that gojq computes with.
+func computedNumber(text string) (any, bool) {
+	n, ok := parseNumber(text)
+	if !ok || n.isFloat {
+		return n.float, ok
 	}
-	return json.Number(strconv.FormatInt(a.integer, 10))
+	return asInt(n.integer)
 }
 
 func isNumber(v any) bool { return gojq.TypeOf(v) == "number" }

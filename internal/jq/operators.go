@@ -21,21 +21,24 @@ func (m *machine) comparisons() []gojq.CompilerOption {
 		})
 	}
 	equal := func(name string, want bool) gojq.CompilerOption {
-		return gojq.WithFunction(name, 2, 2, func(_ any, args []any) any {
-			if lengthsDiffer(args[0], args[1]) {
-				return !want
-			}
-			if err := m.compared(args[0], args[1]); err != nil {
-				return err
-			}
-			return (gojq.Compare(args[0], args[1]) == 0) == want
-		})
+		return gojq.WithFunction(name, 2, 2, func(_ any, args []any) any { return m.equal(args[0], args[1], want) })
 	}
 	return []gojq.CompilerOption{
 		equal("__eq", true), equal("__ne", false),
 		compare("__lt", func(c int) bool { return c < 0 }), compare("__le", func(c int) bool { return c <= 0 }),
 		compare("__gt", func(c int) bool { return c > 0 }), compare("__ge", func(c int) bool { return c >= 0 }),
 	}
+}
+
+// equal is l == r, or l != r if want is false. The result may be an error.
+func (m *machine) equal(l, r any, want bool) any {
+	if lengthsDiffer(l, r) {
+		return !want
+	}
+	if err := m.compared(l, r); err != nil {
+		return err
+	}
+	return (gojq.Compare(l, r) == 0) == want
 }
 
 // compared pays for the comparison of two values.

@@ -100,6 +100,19 @@ type extent struct{ parts, bytes int }
 
 func (e extent) steps() int { return e.parts + e.bytes/16 }
 
+func (e extent) plus(o extent) extent  { return extent{e.parts + o.parts, e.bytes + o.bytes} }
+func (e extent) minus(o extent) extent { return extent{e.parts - o.parts, e.bytes - o.bytes} }
+func (e extent) fits() bool            { return e.parts <= ValueParts && e.bytes <= ValueBytes }
+
+// extentOf measures a value that is known to be within the limits.
+func extentOf(v any) (e extent) {
+	if text, ok := v.(string); ok {
+		return extent{1, len(text)}
+	}
+	_ = e.measure(v, 0)
+	return e
+}
+
 // measure adds up what a value holds, wherever it stands in it, and holds it
 // against the limits. The error names the limit.
 func (e *extent) measure(v any, depth int) error {

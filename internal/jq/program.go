@@ -35,6 +35,7 @@ type compiled struct {
 	uses      map[string]bool
 	reach     map[string]*Reach // by variable
 	shortcut  shortcut          // nil if it has none
+	fragments []fragment        // of the shortcut
 	decimal   bool
 	notes     []string
 }
@@ -59,7 +60,8 @@ func CompileWith(numbers firn.Numbers, text string, variables ...string) (*Progr
 		}
 		return nil, p.invalid(err)
 	}
-	p.shortcut, p.reach = shorten(query, variables), map[string]*Reach{}
+	p.shortcut, p.fragments = shorten(query, variables, p.decimal)
+	p.reach = map[string]*Reach{}
 	for _, name := range variables {
 		p.reach[name] = &Reach{}
 	}
@@ -120,7 +122,7 @@ func (p *Program) Reach(variable string) *Reach { return p.reach[variable] }
 // Run runs the program on an input, with a value for each variable, and returns
 // its one result; none and several are errors. The error is an ErrProgram that
 // names the expression, an ErrUnavailable where the machine was too slow, or the
-// context's own.
+// context's own. The value of a variable may be a [Record].
 func (p *Program) Run(ctx context.Context, input any, values ...any) (any, error) {
 	return p.run(ctx, input, values, (*machine).settled)
 }

@@ -46,7 +46,7 @@ var (
 		"P = E", "P = E", "P += E", "P += E", "P -= E", "E | E", "E | P = E | E", "E | if E then E else E end", "E + E", "E + E", "E - E", "E // E", "E and E", "E or E",
 		"E == E", "E != E", "E < E", "E <= E", "E > E", "E >= E", "[E]", "{a: E, b: E}", "{a: E, a: E}", `{"a": E, "b c": E}`, "(E).a",
 		"if E then E end", "if E then E elif E then E elif E then E else E end",
-		// These have no shortcut.
+		// These need gojq, at least for a part.
 		"try (E = 1) catch .", "try path(E) catch .", "try del(.[] | select(E)) catch .", "try pick(E) catch .",
 		"def f(p): p |= 1; try f(E) catch .", "def f: E; try path(f) catch .", "{$v}", `"\(E)"`, "E as $v | E",
 	}
@@ -74,11 +74,7 @@ func (n *tally) compareWith(t *testing.T, numbers firn.Numbers, expression, inpu
 	if err != nil || inErr != nil || allErr != nil {
 		return
 	}
-	part, ok := DecodePart([]byte(variable), p.Reach("$v"))
-	if !ok {
-		part = all
-	}
-	if !reflect.DeepEqual(part, all) {
+	if !reflect.DeepEqual(forced(lazily(variable, p.Reach("$v"), all)), all) {
 		n.parts++
 	}
 	m, _ := newMachine(p) // Compile has made one before
@@ -90,7 +86,7 @@ func (n *tally) compareWith(t *testing.T, numbers firn.Numbers, expression, inpu
 		return fmt.Sprintf("%#v, %v, %d rounded", result, err, rounded), StepsMax - m.steps
 	}
 	want, wantSteps := run(nil, all)
-	got, steps := run(p.shortcut, part)
+	got, steps := run(p.shortcut, lazily(variable, p.Reach("$v"), all))
 	if got != want || steps < wantSteps {
 		t.Fatalf("%s\nof %.300s with %.300s\ngives %.300s in %d steps,\nwant  %.300s in %d", expression, input, variable, got, steps, want, wantSteps)
 	}
@@ -137,12 +133,12 @@ func TestShortcutsKeepTheLibrarysFault(t *testing.T) {
 func TestAShortcutMeetsTheTimeLimit(t *testing.T) {
 	defer func(before time.Duration) { TimeMax = before }(TimeMax)
 	TimeMax = -1
-	p, err := Compile(".a += 1")
+	p, err := Compile(". + [1]")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if v, err := p.Run(t.Context(), nil); err == nil {
-		t.Errorf("it gives %v", v)
+	if v, err := p.Run(t.Context(), make([]any, lookSteps)); err == nil {
+		t.Errorf("it gives %.20s", Encode(v))
 	}
 }
 

@@ -2,8 +2,6 @@ package jq
 
 import (
 	"encoding/json"
-	"maps"
-	"slices"
 
 	"github.com/itchyny/gojq"
 )
@@ -14,20 +12,15 @@ type operation func(m *machine, l, r any) (any, bool)
 var operations = map[gojq.Operator]operation{
 	gojq.OpAdd: (*machine).plus,
 	gojq.OpSub: (*machine).minus,
-	gojq.OpAnd: func(_ *machine, l, r any) (any, bool) { return truthy(l) && truthy(r), true },
-	gojq.OpOr:  func(_ *machine, l, r any) (any, bool) { return truthy(l) || truthy(r), true },
-	gojq.OpAlt: func(_ *machine, l, r any) (any, bool) {
-		if truthy(l) {
-			return l, true
-		}
-		return r, true
-	},
-	gojq.OpEq: comparison(func(c int) bool { return c == 0 }),
-	gojq.OpNe: comparison(func(c int) bool { return c != 0 }),
-	gojq.OpLt: comparison(func(c int) bool { return c < 0 }),
-	gojq.OpLe: comparison(func(c int) bool { return c <= 0 }),
-	gojq.OpGt: comparison(func(c int) bool { return c > 0 }),
-	gojq.OpGe: comparison(func(c int) bool { return c >= 0 }),
+	gojq.OpMul: (*machine).times,
+	gojq.OpDiv: (*machine).over,
+	gojq.OpMod: func(m *machine, l, r any) (any, bool) { return m.paidFor(m.remainder(l, r)) },
+	gojq.OpEq:  func(m *machine, l, r any) (any, bool) { return succeeded(m.equal(l, r, true)) },
+	gojq.OpNe:  func(m *machine, l, r any) (any, bool) { return succeeded(m.equal(l, r, false)) },
+	gojq.OpLt:  comparison(func(c int) bool { return c < 0 }),
+	gojq.OpLe:  comparison(func(c int) bool { return c <= 0 }),
+	gojq.OpGt:  comparison(func(c int) bool { return c > 0 }),
+	gojq.OpGe:  comparison(func(c int) bool { return c >= 0 }),
 }
 
 func truthy(v any) bool { return v != nil && v != false }
@@ -51,7 +44,7 @@ func piped(left, right shortcut) shortcut {
 	return func(m *machine, input any, values []any) (any, bool) {
 		v, ok := left(m, input, values)
 		if !ok {
-			return nil, false
+			return v, false
 		}
 		return right(m, v, values)
 	}
@@ -84,96 +77,191 @@ func chosen(condition, then, otherwise shortcut) shortcut {
 	}
 }
 
+func truth(of shortcut) shortcut { return chosen(of, fixed(true), fixed(false)) }
+
+// alternative is left // right.
+func alternative(left, right shortcut) shortcut {
+	return func(m *machine, input any, values []any) (any, bool) {
+		switch v, ok := left(m, input, values); {
+		case ok && truthy(v):
+			return v, true
+		case ok || v == noValue{}:
+			return right(m, input, values)
+		}
+		return nil, false
+	}
+}
+
+// bound is source as $name | body.
+func bound(source, body shortcut, a access) shortcut {
+	return func(m *machine, input any, values []any) (any, bool) {
+		v, ok := source(m, input, values)
+		if s, isState := v.(*State); isState {
+			v = s.asMap()
+		}
+		if s, isState := input.(*State); ok && isState && a == mayEdit {
+			if _, isLazy := v.(lazyObject); !isLazy {
+				_, ok = m.admit(s, v, 0) // edits must not show in the variable
+			}
+		}
+		if !ok {
+			return nil, false
+		}
+		return body(m, input, append(values, v))
+	}
+}
+
 // selected is term.a[k].
 func selected(term shortcut, keys []shortcut) shortcut {
-	if len(keys) == 0 {
-		return term
-	}
 	return func(m *machine, input any, values []any) (any, bool) {
 		v, ok := term(m, input, values)
 		for i := 0; ok && i < len(keys); i++ {
-			var object map[string]any
-			var name string
-			object, name, ok = m.memberOf(v, keys[i], input, values)
-			v = object[name]
-		}
-		return v, ok
-	}
-}
-
-// memberOf returns v as an object, and the name that key computes. It reports false unless v
-// is an object or null, and the name is a string.
-func (m *machine) memberOf(v any, key shortcut, input any, values []any) (map[string]any, string, bool) {
-	k, ok := key(m, input, values)
-	name, isString := k.(string)
-	object, isObject := v.(map[string]any)
-	return object, name, ok && isString && (isObject || v == nil)
-}
-
-// updated is .a[k] = right, or another update. op gets the old value and that of right.
-func updated(keys []shortcut, right shortcut, op operation) shortcut {
-	var update func(m *machine, v any, keys []shortcut, input any, values []any) (any, bool)
-	update = func(m *machine, v any, keys []shortcut, input any, values []any) (any, bool) {
-		if len(keys) == 0 {
-			r, ok := right(m, input, values)
-			if !ok {
-				return nil, false
+			var key any
+			if key, ok = keys[i](m, input, values); ok {
+				v, ok = indexed(v, key)
 			}
-			return op(m, v, r)
 		}
-		object, name, ok := m.memberOf(v, keys[0], input, values)
-		if !ok || m.pay(len(object)+1) != nil {
+		if !ok {
 			return nil, false
 		}
-		child, ok := update(m, object[name], keys[1:], input, values)
-		if object = maps.Clone(object); object == nil {
-			object = map[string]any{}
-		}
-		object[name] = child
-		return object, ok
+		return v, true
 	}
-	return func(m *machine, input any, values []any) (any, bool) { return update(m, input, keys, input, values) }
 }
+
+func indexed(v, key any) (any, bool) {
+	switch key := key.(type) {
+	case string:
+		child, _, ok := fieldOf(v, key)
+		return child, ok
+	case int:
+		list, isList := v.([]any)
+		if key < 0 {
+			key += len(list)
+		}
+		if 0 <= key && key < len(list) {
+			return list[key], true
+		}
+		return nil, isList || v == nil
+	}
+	return nil, false
+}
+
+// listed is [a, b].
+func listed(items []shortcut) shortcut {
+	return func(m *machine, input any, values []any) (any, bool) {
+		list := make([]any, 0, len(items))
+		for _, item := range items {
+			if v, ok := item(m, input, values); ok {
+				list = append(list, v)
+			} else if v != (noValue{}) {
+				return nil, false
+			}
+		}
+		return list, true
+	}
+}
+
+// interpolated is "\(a) and \(b)".
+func interpolated(parts []shortcut) shortcut {
+	return func(m *machine, input any, values []any) (any, bool) {
+		text := make([]byte, 0, 64)
+		for _, part := range parts {
+			v, ok := part(m, input, values)
+			if !ok || m.deep(v) != nil {
+				return nil, false
+			}
+			if text = append(text, AsText(v)...); m.text(len(text)) != nil {
+				return nil, false
+			}
+		}
+		return string(text), true
+	}
+}
+
+// entries is {a: b, (c): d}.
+type entries []entry
+
+type entry struct{ name, value shortcut }
+
+func (e entry) compute(m *machine, input any, values []any) (namedValue, bool) {
+	key, ok := e.name(m, input, values)
+	name, isString := key.(string)
+	if !ok || !isString {
+		return namedValue{}, false
+	}
+	v, ok := e.value(m, input, values)
+	return namedValue{name, forced(v)}, ok
+}
+
+func (all entries) object(m *machine, input any, values []any) (any, bool) {
+	object := make(map[string]any, len(all))
+	for _, e := range all {
+		f, ok := e.compute(m, input, values)
+		if !ok {
+			return nil, false
+		}
+		object[f.name] = f.value
+	}
+	return object, true
+}
+
+// record is like object, for one that is only added to the state.
+func (all entries) record(m *machine, input any, values []any) (_ any, ok bool) {
+	fields := make([]namedValue, len(all))
+	for i, e := range all {
+		if fields[i], ok = e.compute(m, input, values); !ok {
+			return nil, false
+		}
+	}
+	return &Record{fields: fields}, true
+}
+
+// succeeded takes the result of a function that gojq calls too, which may be an error.
+func succeeded(result any) (any, bool) {
+	_, failed := result.(error)
+	return result, !failed
+}
+
+func (m *machine) paidFor(result any) (any, bool) {
+	_, ok := succeeded(result)
+	return result, ok && m.shallow(result) == nil
+}
+
+// The operators do what their definitions in prelude.jq do.
 
 func (m *machine) plus(l, r any) (any, bool) {
 	if l == nil {
 		l, r = r, nil
 	}
-	var sum any
-	switch l := l.(type) {
-	case json.Number, float64:
-		a, ok := numberOf(l)
-		if r == nil { // gojq computes with it all the same, so 1.50 becomes 1.5
-			return a.value(), ok
-		}
-		b, also := numberOf(r)
-		return m.sum(a, b), ok && also
-	case string:
-		if r, ok := r.(string); ok && !m.joinsAmounts(l, r) {
-			sum = l + r
-		}
-	case []any:
-		if r, ok := r.([]any); ok && len(l)+len(r) > 0 {
-			sum = slices.Concat(l, r)
-		}
+	if r != nil {
+		return m.paidFor(m.add(l, r, false))
 	}
-	if r == nil {
-		sum = l
-	} else if sum == nil {
-		return nil, false
+	if text, ok := l.(json.Number); ok { // gojq computes with it all the same, so 1.50 becomes 1.5
+		return computedNumber(string(text))
 	}
-	return sum, m.shallow(sum) == nil
+	return m.paidFor(l)
 }
 
 func (m *machine) minus(l, r any) (any, bool) {
-	a, ok := numberOf(l)
-	b, also := numberOf(r)
-	return m.sum(a, number{-b.integer, -b.float, b.isFloat}), ok && also
+	if m.apart(l, r) != nil {
+		return nil, false
+	}
+	return m.paidFor(m.compute(subtraction, l, r))
 }
 
-func (m *machine) sum(a, b number) any {
-	if a.isFloat || b.isFloat {
-		return m.fractions(addition)(a.float, b.float)
+func (m *machine) times(l, r any) (any, bool) {
+	switch m.plain(l, r) {
+	case true:
+		return m.paidFor(m.multiply(l, r))
+	case false:
+		return succeeded(m.merged(l, r, 0))
 	}
-	return number{integer: a.integer + b.integer}.value()
+	return nil, false
+}
+
+func (m *machine) over(l, r any) (any, bool) {
+	if m.exploded(l) != nil {
+		return nil, false
+	}
+	return succeeded(m.compute(division, l, r))
 }

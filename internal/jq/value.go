@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"math"
 	"math/big"
 	"slices"
 	"strconv"
@@ -32,6 +33,53 @@ func Encode(v any) []byte {
 	return text
 }
 
+// AsText returns a string as it is, and any other value as JSON.
+func AsText(v any) string {
+	switch v := v.(type) {
+	case string:
+		return v
+	case json.Number:
+		return string(v)
+	case float64:
+		if size := math.Abs(v); size >= 1e-6 && size < 1e21 { // gojq writes others with an exponent
+			return strconv.FormatFloat(v, 'f', -1, 64)
+		}
+	}
+	return string(Encode(v))
+}
+
+// appendValue appends what Encode returns. It allocates nothing for most scalars.
+func appendValue(text []byte, v any) []byte {
+	switch v := v.(type) {
+	case string:
+		return appendString(text, v)
+	case json.Number:
+		return append(text, v...)
+	case bool:
+		return strconv.AppendBool(text, v)
+	case nil:
+		return append(text, "null"...)
+	}
+	return append(text, Encode(v)...)
+}
+
+// appendString takes valid UTF-8.
+func appendString(text []byte, s string) []byte {
+	for _, c := range []byte(s) {
+		if needsEscape[c] {
+			return append(text, Encode(s)...)
+		}
+	}
+	return append(append(append(text, '"'), s...), '"')
+}
+
+var needsEscape = func() (needs [256]bool) {
+	for c := range needs {
+		needs[c] = c < ' ' || c == '"' || c == '\\' || c == 0x7f
+	}
+	return needs
+}()
+
 // settle returns v as it would be read after it was written: computed numbers
 // become text, and what is not UTF-8 is replaced. Otherwise a result would
 // compute on in another way than the same result that was kept: 1e18 is a
@@ -51,7 +99,7 @@ func settle(v any, depth int) (any, error) {
 		if v != v {
 			return nil, nil
 		}
-		return json.Number(Encode(v)), nil
+		return json.Number(AsText(given)), nil
 	case string:
 		if !utf8.ValidString(v) {
 			return settledText(v), nil
@@ -121,11 +169,4 @@ func Same(before, after any) bool {
 		return ok && address(before) == address(after)
 	}
 	return before == after // scalars, of which *big.Int is always another
-}
-
-// Size estimates the bytes of a value as JSON.
-func Size(v any) int {
-	var e extent
-	_ = e.measure(v, 0) // what exceeds a limit is counted up to it
-	return e.bytes + 8*e.parts
 }

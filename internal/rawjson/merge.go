@@ -28,6 +28,20 @@ func (v *Value) Merge(patch *Value) {
 	}
 }
 
+// MergedMember is like Member, for an object that only Merge changes. It reports false if the member
+// exists, and no patch has had it since the last call.
+func (v *Value) MergedMember(name Name) (*Value, bool) {
+	c := v.object()
+	i := c.find(&name)
+	if i < 0 {
+		return nil, true
+	}
+	m := &c.members[i]
+	seen := m.seen
+	m.seen = true
+	return &m.value, !seen
+}
+
 // mergeText merges an object that is written so without opening it, since a patch
 // is mostly small and looked at once. It reports false, and does nothing, where
 // the object has many members, or one that stands twice.
@@ -63,6 +77,9 @@ func (c *container) mergeText(b []byte) bool {
 // merge merges one member.
 func (c *container) merge(name Name, value Value) {
 	at := c.find(&name)
+	if at >= 0 {
+		c.members[at].seen = false
+	}
 	if kind := value.Kind(); kind == Null {
 		if at >= 0 {
 			c.remove(at)

@@ -63,7 +63,7 @@ func (c *container) add(name Name, value Value) {
 		c.members[i].value = value
 		return
 	}
-	c.members = append(c.members, member{name, value})
+	c.members = append(c.members, member{name: name, value: value})
 	if c.index != nil {
 		c.index[name.String()] = int32(len(c.members) - 1)
 	} else if len(c.members) >= manyMembers {

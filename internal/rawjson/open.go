@@ -2,7 +2,7 @@ package rawjson
 
 // textEnd returns where the string that begins at i ends, in valid JSON.
 func textEnd(b []byte, i int) int {
-	for i++; b[i] != '"'; i++ {
+	for i = skipPlain(b, i+1); b[i] != '"'; i++ {
 		if b[i] == '\\' {
 			i++
 		}

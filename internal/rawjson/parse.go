@@ -1,7 +1,9 @@
 package rawjson
 
 import (
+	"encoding/binary"
 	"fmt"
+	"math/bits"
 	"unicode/utf8"
 )
 
@@ -14,10 +16,38 @@ const DepthMax = 128
 // deeper than [DepthMax]. It takes time in proportion to the text, and memory
 // only to leave out the space between the parts of one that has any.
 func Parse(text []byte, bytesMax int) (Value, error) {
+	s := scanner{b: text}
+	return s.parse(bytesMax)
+}
+
+// Span is the place of a field in the text of an object.
+type Span struct {
+	name, value, end int
+	Escaped          bool // the name or the value has a backslash
+}
+
+// Name returns the field's name, in its quotes.
+func (s *Span) Name(object []byte) []byte { return object[s.name : s.value-len(":")] }
+
+// Value returns the field's value.
+func (s *Span) Value(object []byte) []byte { return object[s.value:s.end:s.end] }
+
+// ParseFields is like Parse. For an object it also returns where its fields are in the value's
+// Bytes, and uses the memory of spans for that.
+func ParseFields(text []byte, bytesMax int, spans []Span) (Value, []Span, error) {
+	s := scanner{b: text, spans: spans[:0], wantsSpans: true}
+	v, err := s.parse(bytesMax)
+	if err == nil && len(v.raw) != len(text) { // without the spaces, the fields have moved
+		return ParseFields(v.raw, bytesMax, s.spans)
+	}
+	return v, s.spans, err
+}
+
+func (s *scanner) parse(bytesMax int) (Value, error) {
+	text := s.b
 	if len(text) > bytesMax {
 		return Value{}, fmt.Errorf("it has %d bytes of JSON; at most %d are allowed", len(text), bytesMax)
 	}
-	s := scanner{b: text}
 	s.space()
 	start := s.at
 	if err := s.value(0); err != nil {
@@ -43,6 +73,10 @@ type scanner struct {
 	at          int
 	spaced      bool // there is space between the parts of the value
 	beyondASCII bool // a string has bytes that are not ASCII
+	escapes     int
+
+	wantsSpans bool
+	spans      []Span // of the outermost object
 }
 
 func (s *scanner) space() bool {
@@ -114,6 +148,7 @@ func (s *scanner) object(depth int) error {
 		if s.peek() != '"' {
 			return s.fail("a name in double quotes")
 		}
+		name, escapes := s.at, s.escapes
 		if err := s.text(); err != nil {
 			return err
 		}
@@ -122,8 +157,12 @@ func (s *scanner) object(depth int) error {
 		}
 		s.at++
 		s.inner()
+		value := s.at
 		if err := s.value(depth); err != nil {
 			return err
+		}
+		if depth == 1 && s.wantsSpans {
+			s.spans = append(s.spans, Span{name, value, s.at, s.escapes > escapes})
 		}
 		s.inner()
 		switch s.peek() {
@@ -163,8 +202,24 @@ func (s *scanner) array(depth int) error {
 	}
 }
 
+// skipPlain passes over ASCII in a string, eight bytes at a time. It stops at a quote, a backslash
+// or a control character, and may stop earlier.
+func skipPlain(b []byte, i int) int {
+	const ones, highBits = 0x0101010101010101, 0x8080808080808080
+	for ; i+8 <= len(b); i += 8 {
+		// A subtraction sets the high bit of a byte that is too small. Its borrow affects only later bytes.
+		w := binary.LittleEndian.Uint64(b[i:])
+		quotes, backslashes, controls := (w^ones*'"')-ones, (w^ones*'\\')-ones, w-ones*' '
+		if stops := (w | quotes | backslashes | controls) & highBits; stops != 0 {
+			return i + bits.TrailingZeros64(stops)/8
+		}
+	}
+	return i
+}
+
 func (s *scanner) text() error {
-	b, i := s.b, s.at+1
+	b := s.b
+	i := skipPlain(b, s.at+1)
 	for i < len(b) {
 		switch c := b[i]; {
 		case c == '"':
@@ -176,7 +231,8 @@ func (s *scanner) text() error {
 				s.at = i
 				return s.fail("an escape that JSON knows")
 			}
-			i += 1 + n
+			s.escapes++
+			i = skipPlain(b, i+1+n)
 		case c < ' ':
 			s.at = i
 			return s.fail("a character of a string (control characters are written as escapes)")

@@ -58,6 +58,7 @@ type container struct {
 type member struct {
 	name  Name
 	value Value
+	seen  bool // see MergedMember
 }
 
 // NullValue is null.
@@ -162,12 +163,10 @@ func (v *Value) Text() string {
 
 // unquote returns the text of a string that is known to be valid.
 func unquote(quoted []byte) string {
-	for _, c := range quoted {
-		if c == '\\' {
-			var s string
-			json.Unmarshal(quoted, &s) // it is valid
-			return s
-		}
+	if bytes.IndexByte(quoted, '\\') >= 0 {
+		var s string
+		_ = json.Unmarshal(quoted, &s) // it is valid
+		return s
 	}
 	return string(quoted[1 : len(quoted)-1])
 }

@@ -134,7 +134,9 @@ func (c *column) value(member any) (any, error) {
 			advice = fmt.Sprintf("%s cannot read that; correct the rule, or the format in time(ZONE, FORMAT)", c.times)
 			break
 		}
-		if instant, ok := sqlfunc.StoredTime(text); ok {
+		if instant, ok := sqlfunc.StoredTime(text); ok && instant == text {
+			return member, nil // which saves an allocation
+		} else if ok {
 			return instant, nil
 		}
 		advice = "a time is text like 2026-03-01T14:30:00Z or 2026-03-01"

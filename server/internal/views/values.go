@@ -25,18 +25,27 @@ func (p *plan) valuesAfter(ctx context.Context, state snapshot.Row, e *entry, pr
 	if err := state.Step(e.joined.In(ctx), &e.Event); err != nil {
 		return nil, err
 	}
-	values = make([]any, len(p.columns))
-	if object, null := state.Members(p.members, values); null {
+	if object, null := state.Members(nil, nil); null {
 		return nil, nil
 	} else if !object {
 		return nil, errNoObject
 	}
+	values = make([]any, len(p.columns))
+	if previous == nil {
+		state.Members(p.members, values)
+	}
 	bytes := 0
 	for i := range values {
-		if err := e.joined.Check(values[i]); err != nil && p.columns[i].typ == firn.DecimalColumn && values[i] != before[i] {
+		member, changed := values[i], true
+		if previous != nil {
+			member, changed = snapshot.ChangedMember(state, &p.members[i])
+		}
+		if err := e.joined.Check(member); err != nil && p.columns[i].typ == firn.DecimalColumn && member != before[i] {
 			return nil, err
 		}
-		if values[i], err = p.columns[i].value(values[i]); err != nil {
+		if !changed {
+			values[i] = previous[i]
+		} else if values[i], err = p.columns[i].value(member); err != nil {
 			return nil, err
 		}
 		text, _ := values[i].(string)

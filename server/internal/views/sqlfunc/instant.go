@@ -54,6 +54,13 @@ func parseLayouts(text string) (time.Time, bool) {
 
 // StoredTime returns a time as it is stored.
 func StoredTime(text string) (string, bool) {
+	stored := text
+	if len(text) == len(time.DateOnly) {
+		stored += "T00:00:00.000000Z"
+	}
+	if isPlainlyStored([]byte(stored)) {
+		return stored, true
+	}
 	t, ok := ParseTime(text)
 	if !ok || LooksStored(text) {
 		return text, ok
