@@ -28,6 +28,7 @@
 //
 //	definition.go, column.go   what users write
 //	build.go, row.go, cut.go   how events become rows
+//	past, pastplan.go          earlier versions of rows, and how SQL reads them
 //	writer.go, catalog.go      rounds, versions, and what queries learn of them
 //	query.go, reader.go        one query, and its limits
 //	sqlrewrite, sqlfunc        exact decimals, times and Unicode: by the statement, and by value
