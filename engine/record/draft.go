@@ -170,19 +170,17 @@ func checkFields[T string | []byte](typ, contentType, correlation, causation T, 
 	if len(typ) == 0 {
 		return firn.Errorf(firn.ErrInvalid, "an event needs a type, of 1 to %d bytes", firn.TypeBytesMax)
 	}
-	for _, field := range []struct {
-		name  string
-		value T
-		max   int
-	}{
-		{"type", typ, firn.TypeBytesMax},
-		{"content type", contentType, firn.ContentTypeMax},
-		{"correlation id", correlation, firn.TraceBytesMax},
-		{"causation id", causation, firn.TraceBytesMax},
-	} {
-		if err := checkText(field.name, field.value, field.max); err != nil {
-			return err
-		}
+	if err := checkText("type", typ, firn.TypeBytesMax); err != nil {
+		return err
+	}
+	if err := checkText("content type", contentType, firn.ContentTypeMax); err != nil {
+		return err
+	}
+	if err := checkText("correlation id", correlation, firn.TraceBytesMax); err != nil {
+		return err
+	}
+	if err := checkText("causation id", causation, firn.TraceBytesMax); err != nil {
+		return err
 	}
 	if payloadBytes > firn.EventBytesMax {
 		return firn.Errorf(firn.ErrTooLarge, "an event of type %.64q has %d bytes of data and metadata; at most %d are allowed",
@@ -219,8 +217,7 @@ func ParseDraft(b []byte) (Draft, error) { return parseDraft(b, true) }
 // indexes, whose readers verify the records that they find.
 func PeekDraft(stored []byte) (Draft, error) { return parseDraft(skipNode(stored), false) }
 
-func parseDraft(b []byte, verify bool) (Draft, error) {
-	var d Draft
+func parseDraft(b []byte, verify bool) (d Draft, _ error) {
 	if len(b) < draftBytesMin {
 		return d, firn.Errorf(firn.ErrInvalid, "a record of %d bytes is cut short; the least is %d", len(b), draftBytesMin)
 	}

@@ -52,9 +52,37 @@ func (t Tags) Strings() (tags []string) {
 
 // Check returns what is wrong with the tags of a draft from a client, or nil.
 func (t Tags) Check() error {
-	if t == nil {
+	if t == nil || t.arePlain() {
 		return nil
 	}
+	return t.checkFully()
+}
+
+// arePlain recognises most valid tags without allocating: a few different ones, of printable
+// ASCII without blanks. Every event's tags are checked at the door, and again by each replica.
+func (t Tags) arePlain() bool {
+	seen := make([][]byte, 0, min(8, firn.EventTagsMax))
+	for r := (codec.Reader{Rest: t}); len(r.Rest) > 0; {
+		tag := r.Bytes()
+		if len(tag) == 0 || len(tag) > firn.TagBytesMax || len(seen) == cap(seen) {
+			return false
+		}
+		for _, c := range tag {
+			if c <= ' ' || c > '~' {
+				return false
+			}
+		}
+		for _, other := range seen {
+			if string(other) == string(tag) {
+				return false
+			}
+		}
+		seen = append(seen, tag)
+	}
+	return len(seen) > 0
+}
+
+func (t Tags) checkFully() error {
 	r, count := codec.Reader{Rest: t}, 0
 	for ; len(r.Rest) > 0; count++ {
 		r.Bytes()

@@ -43,6 +43,10 @@ func (r *Reader) Done() bool {
 // Uvarint reads a number in its shortest form, which is the only one that is
 // ever written. So equal contents have equal bytes.
 func (r *Reader) Uvarint() uint64 {
+	if b := r.Rest; len(b) > 0 && b[0] < 0x80 { // most numbers are small
+		r.Rest = b[1:]
+		return uint64(b[0])
+	}
 	v, n := binary.Uvarint(r.Rest)
 	if n <= 0 || n > 1 && r.Rest[n-1] == 0 { // cut short, over 64 bits, or not the shortest form
 		r.Fail("numbers")

@@ -94,6 +94,9 @@ func (t *table) add(p keys.Posting, stored []byte) error {
 
 func (t *table) addTag(tag []byte, p keys.Posting) {
 	if n := len(t.tagged); n == 0 || t.tagged[n-1].Position != p.Position {
+		if n == cap(t.tagged) {
+			t.tagged = slices.Grow(t.tagged, n+1) // append adds only a quarter, and would copy each posting four times
+		}
 		t.tagged = append(t.tagged, p)
 	}
 	t.addEntry(keys.HashTag(tag), uint32(len(t.tagged)-1))
