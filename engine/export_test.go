@@ -10,10 +10,14 @@ import (
 	"github.com/firndb/firn/engine/internal/image"
 )
 
-// DB lets tests plant damage. It has all events.
+// DB lets tests plant damage. It has all events, and those that are sealed are read through it
+// from now on.
 func (e *Engine) DB() *pebble.DB {
 	if err := e.store.Writer.SaveAll(); err != nil {
 		panic(err)
+	}
+	for _, s := range e.store.State().Sealed {
+		e.store.Direct.Suspend(s.Number)
 	}
 	return e.store.DB
 }

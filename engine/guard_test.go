@@ -310,11 +310,14 @@ func TestFollowerLosesNothingToAnError(t *testing.T) {
 		t.Fatal(err)
 	}
 	// follow returns what a follower yields, and how often it failed.
-	follow := func(nth int64, q firn.Query) (events []firn.Position, failed int) {
+	follow := func(nth int64, q firn.Query, direct bool) (events []firn.Position, failed int) {
 		t.Helper()
 		f.left.Store(1 << 40)
 		e := openOn(t, fs, engine.Settings{LayerEvents: 20})
 		defer e.Close()
+		if !direct { // a direct read that fails is repeated through Pebble, so no error shows
+			e.DB()
+		}
 		follower, err := e.Follow(q)
 		if err != nil {
 			t.Fatal(err)
@@ -338,11 +341,12 @@ func TestFollowerLosesNothingToAnError(t *testing.T) {
 		}
 	}
 	from, stride := testenv.Sample(t, 4)
-	for _, q := range []firn.Query{{All: true}, {Category: "s"}} {
-		want, _ := follow(1<<40, q)
+	for i, q := range []firn.Query{{All: true}, {All: true}, {Category: "s"}} {
+		direct := i == 0
+		want, _ := follow(1<<40, q, direct)
 		all := 0
 		for nth := int64(from); ; nth += int64(stride) {
-			got, failed := follow(nth, q)
+			got, failed := follow(nth, q, direct)
 			if !slices.Equal(got, want) {
 				t.Errorf("%+v: read %d failed, and it yields %d, not %d", q, nth, got, want)
 			}
@@ -350,7 +354,7 @@ func TestFollowerLosesNothingToAnError(t *testing.T) {
 				break
 			}
 		}
-		if all == 0 || len(want) == 0 {
+		if neverFailed := all == 0 && !direct; neverFailed || len(want) == 0 {
 			t.Errorf("%+v: %d reads failed, of %d events", q, all, len(want))
 		}
 	}

@@ -21,6 +21,7 @@ func TestEachRuleHasOneOwner(t *testing.T) {
 		".SetDropped(":        {"rewrite/change.go"},
 		".CommitReplacement(": {"rewrite/change.go"},
 		"Cache.Forget(":       {"rewrite/change.go"},
+		"Direct.Suspend(":     {"rewrite/change.go"},
 		"IDIndex.Forget(":     {"rewrite/change.go"},
 		".changing.Lock(":     {"rewrite/rewriter.go"},
 		// Besides changeLayer: the open layer, copies for a restore, and keys that belong to no layer.

@@ -33,6 +33,7 @@ func (src *scanSource) readAhead(l *lookup.Reader, s *keys.Layer) {
 		defer e.readers.Add(-1)
 		// The error is not kept, because a reader of this layer gets it again.
 		_ = e.store.WithNewest(func(l *lookup.Reader) error {
+			l.Direct = e.store.Direct
 			_, err := l.Cached(e.store.Cache, &wanted)
 			return err
 		})

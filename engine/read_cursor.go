@@ -91,6 +91,7 @@ type cursor struct {
 func (e *Engine) openCursor(ctx context.Context, s *lookup.State, q *firn.Query, policy lossPolicy, open func(*lookup.Reader) (source, lookup.Bound, error)) (*cursor, error) {
 	c := &cursor{engine: e, query: q, policy: policy, state: s, began: s, checked: s, types: typesOf(q)}
 	err := e.store.WithReader(ctx, s, func(l *lookup.Reader) (err error) {
+		l.Direct = e.store.Direct
 		c.src, c.bound, err = open(l)
 		return err
 	})
@@ -234,7 +235,7 @@ func (e *Engine) readBatch(ctx context.Context, s *lookup.State, src source, wan
 	e.readers.Add(1)
 	defer e.readers.Add(-1)
 	err = e.store.WithReader(ctx, s, func(l *lookup.Reader) (err error) {
-		l.Readers = &e.readers
+		l.Readers, l.Direct = &e.readers, e.store.Direct
 		if events, err = src.Fill(ctx, l, want); err != nil {
 			return err
 		}

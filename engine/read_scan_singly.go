@@ -150,7 +150,7 @@ func (src *scanSource) list(l *lookup.Reader, s *keys.Layer, p firn.Position) er
 		if err != nil {
 			return err
 		}
-		one.chunk = chunk
+		one.chunk, one.fetcher.Scattered = chunk, chunk.Interleaved()
 		if src.heads != nil {
 			one.share = chunk.Share(src.scope.wants)
 		}

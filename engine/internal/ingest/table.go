@@ -22,8 +22,25 @@ func (w *Writer) writeTable(v *layers.View, from firn.Position) (path string, er
 	if err != nil {
 		return "", err
 	}
-	table := pebbledb.NewTableWriter(w.db, diskfs.SyncGradually(file))
+	table := pebbledb.NewTableWriter(w.db, diskfs.SyncGradually(file), blockSizes(v))
 	return path, cmp.Or(writeEvents(table, v, from), table.Close())
+}
+
+// blockSizes chooses small blocks if most samples of a layer are interleaved. A load then needs
+// a few events of a block, and a page of the log only one.
+func blockSizes(v *layers.View) pebbledb.BlockSizes {
+	const sampleEvery = 16 * keys.ChunkEvents
+	samples, interleaved := 0, 0
+	for from := 0; from+keys.ChunkEvents <= len(v.Records); from += sampleEvery {
+		samples++
+		if v.Chunk(from, from+keys.ChunkEvents).Interleaved() {
+			interleaved++
+		}
+	}
+	if 2*interleaved > samples {
+		return pebbledb.SmallBlocks
+	}
+	return pebbledb.LargeBlocks
 }
 
 func writeEvents(table *sstable.Writer, v *layers.View, from firn.Position) error {

@@ -92,3 +92,6 @@ func (c *Chunk) Share(wanted func(stream string) bool) float64 {
 	}
 	return float64(n) / float64(len(c.Events))
 }
+
+// Interleaved reports whether the chunk's streams have fewer than two events each, on average.
+func (c *Chunk) Interleaved() bool { return 2*len(c.Names) > len(c.Events) }

@@ -20,7 +20,37 @@ func ReadSealed(db pebble.Reader, s *keys.Layer) (*View, error) {
 	if store, ok := db.(interface{ WholeLayer(uint32) pebble.Reader }); ok { // see package archive
 		db = store.WholeLayer(s.Number)
 	}
-	v, err := readRecords(db, s.Number, s.First, s.Count(), nil)
+	return readSealed(scanOf(db), db, s)
+}
+
+// ReadDirect is ReadSealed from the layer that table uses. If the table ends early, positions are
+// missing. So only ReadSealed can say what an error means.
+func ReadDirect(table *pebbledb.DirectReader, db pebble.Reader, s *keys.Layer) (*View, error) {
+	each := func(lower, upper []byte, visit func(key, stored []byte) error) (err error) {
+		read := 0
+		table.Each(lower, upper, func(key, stored []byte) bool {
+			if read++; read%pebbledb.YieldEvents == 0 {
+				pebbledb.Yield()
+			}
+			err = visit(key, stored)
+			return err == nil
+		})
+		return err
+	}
+	return readSealed(each, db, s)
+}
+
+// scan visits the events between two keys.
+type scan func(lower, upper []byte, visit func(key, stored []byte) error) error
+
+func scanOf(db pebble.Reader) scan {
+	return func(lower, upper []byte, visit func(key, stored []byte) error) error {
+		return pebbledb.Each(db, lower, upper, visit)
+	}
+}
+
+func readSealed(each scan, db pebble.Reader, s *keys.Layer) (*View, error) {
+	v, err := readRecords(each, s.Number, s.First, s.Count(), nil)
 	if err != nil || v.firstMissing() < 0 {
 		return v, err
 	}
@@ -59,7 +89,7 @@ func (v *View) complete() error {
 // ReadOpen reads the open layer, which has count events. Events are never
 // removed from it. ahead reports that there are later events, which a crash has left.
 func ReadOpen(db pebble.Reader, layer uint32, first firn.Position, count int) (v *View, ahead bool, err error) {
-	if v, err = readRecords(db, layer, first, count, &ahead); err != nil {
+	if v, err = readRecords(scanOf(db), layer, first, count, &ahead); err != nil {
 		return nil, false, err
 	}
 	later, err := db.NewIter(&pebble.IterOptions{LowerBound: keys.AppendLayerKey(nil, keys.PrefixEvent, layer+1), UpperBound: []byte{keys.PrefixEvent + 1}})
@@ -75,27 +105,16 @@ func ReadOpen(db pebble.Reader, layer uint32, first firn.Position, count int) (v
 
 // readRecords reads the records of a layer, each to its place. Records after count are
 // damage, unless ahead is given: then they set it.
-func readRecords(db pebble.Reader, layer uint32, first firn.Position, count int, ahead *bool) (*View, error) {
+func readRecords(each scan, layer uint32, first firn.Position, count int, ahead *bool) (*View, error) {
 	v, placed := &View{Layer: layer, First: first, Sorted: true}, make([]Record, count)
-	it, err := pebbledb.LayerIter(db, keys.PrefixEvent, layer)
-	if err != nil {
-		return nil, err
-	}
-	defer it.Close()
-	read := 0
-	for it.First(); it.Valid(); it.Next() {
-		if read++; read%pebbledb.YieldEvents == 0 {
-			pebbledb.Yield()
-		}
-		err := v.addRecord(it, count, ahead)
+	lower, upper := keys.AppendLayerKey(nil, keys.PrefixEvent, layer), keys.AppendLayerKey(nil, keys.PrefixEvent, layer+1)
+	err := each(lower, upper, func(key, stored []byte) error {
+		err := v.addRecord(key, stored, count, ahead)
 		if err == nil && len(v.Records) == PrefetchRecords {
 			err = v.moveRecords(placed)
 		}
-		if err != nil {
-			return nil, err
-		}
-	}
-	err = it.Error()
+		return err
+	})
 	if err == nil {
 		err = v.moveRecords(placed)
 	}
@@ -132,7 +151,11 @@ func ReadPart(db pebble.Reader, s *keys.Layer, heads []string, bytesMax uint64) 
 	for _, head := range heads {
 		prefix = append(keys.AppendLayerKey(prefix[:0], keys.PrefixEvent, s.Number), head...)
 		for ok := it.SeekGE(prefix); ok && bytes.HasPrefix(it.Key(), prefix); ok = it.Next() {
-			if err := v.addRecord(it, s.Count(), nil); err != nil || uint64(v.Bytes) > bytesMax {
+			stored, err := it.ValueAndErr()
+			if err != nil {
+				return nil, err
+			}
+			if err := v.addRecord(it.Key(), stored, s.Count(), nil); err != nil || uint64(v.Bytes) > bytesMax {
 				return nil, err
 			}
 		}
@@ -165,15 +188,11 @@ func byPlace(recs []Record, count int) []Record {
 	return sorted
 }
 
-// addRecord appends the record at the iterator's position to the view's records.
-func (v *View) addRecord(it *pebble.Iterator, count int, ahead *bool) error {
-	stored, err := it.ValueAndErr()
-	if err != nil {
-		return err
-	}
-	_, name, revision, ok := keys.ParseEventKey(it.Key())
+// addRecord appends a copy of a record to the view's records.
+func (v *View) addRecord(key, stored []byte, count int, ahead *bool) error {
+	_, name, revision, ok := keys.ParseEventKey(key)
 	if !ok {
-		return firn.Errorf(firn.ErrDamaged, "the key %q in layer %d is no event's; restore this node from another replica or a backup", it.Key(), v.Layer)
+		return firn.Errorf(firn.ErrDamaged, "the key %q in layer %d is no event's; restore this node from another replica or a backup", key, v.Layer)
 	}
 	n, _, err := record.ParseNode(name, stored)
 	if err != nil {

@@ -28,7 +28,7 @@ func (l *Reader) Cached(cache *layers.Cache, s *keys.Layer) (*layers.View, error
 		return nil, err
 	}
 	defer endWait()
-	return cache.Get(ctx, s.Number, func() (*layers.View, error) { return layers.ReadSealed(l.DB, s) })
+	return cache.Get(ctx, s.Number, func() (*layers.View, error) { return l.readSealed(s) })
 }
 
 // localForm says what the node has of a layer: its events in db, or its outline in the reader's

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -24,6 +25,9 @@ type Reader struct {
 	dropped   uint32           // the number of oldest layers of which it has only the outline
 	cold      *pebble.Iterator // over the events in the object of coldLayer
 	coldLayer uint32
+
+	Direct *pebbledb.Direct       // of DB; nil: all events are read through Pebble
+	direct *pebbledb.DirectReader // created when first needed
 
 	stream string // the stream of the last RunOf
 	runs   []Run  // the first runs of that stream
@@ -51,6 +55,10 @@ func (l *Reader) Iterator() (*pebble.Iterator, error) {
 
 func (l *Reader) Close() {
 	l.closeCold()
+	if l.direct != nil {
+		l.direct.Close()
+		l.direct = nil
+	}
 	if l.it != nil {
 		l.it.Close()
 		l.it = nil
@@ -172,7 +180,7 @@ func (l *Reader) nextWithin(stream string, at Run, below uint64, p firn.Position
 	if db == nil {
 		return l.outlinedNext(stream, at, below, p)
 	}
-	last, stored, err := LastFrom(l.it, l.Buf, at.Layer, stream, at.First, below)
+	last, stored, err := l.lastOfRun(stream, at, below)
 	if err != nil {
 		return 0, err
 	}

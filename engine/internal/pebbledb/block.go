@@ -50,10 +50,15 @@ func (t checkedTable) ReadAt(p []byte, at int64) (int, error) {
 	if err != nil || !t.checks(n) {
 		return n, err
 	}
-	body, want := p[:n-4], binary.LittleEndian.Uint32(p[n-4:])
-	sum := crc32.Checksum(body, castagnoli)
-	if sum = (sum>>15 | sum<<17) + 0xa282ead8; sum != want { // as LevelDB masks it
+	if sum, want := blockChecksums(p[:n]); sum != want {
 		return n, fmt.Errorf("crc32c checksum mismatch in block %d/%d, %x != %x: %w", at, n-5, want, sum, pebble.ErrCorruption)
 	}
 	return n, nil
+}
+
+// blockChecksums returns the checksum of a block's bytes, and the one in its trailer.
+func blockChecksums(stored []byte) (actual, want uint32) {
+	end := len(stored) - 4
+	sum := crc32.Checksum(stored[:end], castagnoli)
+	return (sum>>15 | sum<<17) + 0xa282ead8, binary.LittleEndian.Uint32(stored[end:]) // as LevelDB masks it
 }

@@ -108,10 +108,13 @@ func (m manifest) check(what string, err error) {
 	}
 }
 
-// Remove syncs the directory before it removes a marker.
+// Remove syncs the directory before it removes a marker, and has Direct close a table.
 func (d safeFS) Remove(name string) error {
 	if err := d.beforeMarker(name); err != nil {
 		return err
+	}
+	if d.hooks.Direct != nil && IsTable(name) {
+		d.hooks.Direct.forgetFile(d.PathBase(name))
 	}
 	return d.FS.Remove(name)
 }

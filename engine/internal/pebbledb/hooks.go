@@ -25,6 +25,9 @@ type Hooks struct {
 	// ByPrefix is asked before a table is written. If it says yes, the table gets keys of
 	// only one prefix.
 	ByPrefix func() bool
+
+	// Direct learns of the open store, and of each table that is removed.
+	Direct *Direct
 }
 
 // flushCategory marks the files of a flush. Pebble has no callback that may delay a flush,

@@ -19,7 +19,13 @@ func Open(fs vfs.FS, dir string, cacheBytes int64, readOnly bool, f *Failure, ho
 	if hooks.ByPrefix != nil {
 		o.Experimental.SpanPolicyFunc = splitByPrefix(o.Experimental.SpanPolicyFunc, hooks.ByPrefix)
 	}
-	return open(dir, o, f, hooks)
+	o.Cache = pebble.NewCache(o.CacheSize)
+	defer o.Cache.Unref()
+	db, err := open(dir, o, f, hooks)
+	if err == nil && hooks.Direct != nil {
+		hooks.Direct.attach(db, dir, o, f)
+	}
+	return db, err
 }
 
 // OpenCopy opens a checkpoint that nobody else uses. It needs little memory and

@@ -59,8 +59,8 @@ func options(fs vfs.FS, dir string, cacheBytes int64, f *Failure) *pebble.Option
 		// of it, and a node that stops waits for its compaction.
 		o.TargetFileSizes[i] = min(int64(16<<20)<<i, 64<<20)
 		o.Levels[i].FilterPolicy = yieldingFilter{bloom.FilterPolicy(10)}
-		o.Levels[i].BlockSize = 16 << 10
-		o.Levels[i].IndexBlockSize = 256 << 10
+		o.Levels[i].BlockSize = LargeBlocks.Data
+		o.Levels[i].IndexBlockSize = LargeBlocks.Index
 		o.Levels[i].Compression = func() *sstable.CompressionProfile { return sstable.FastestCompression }
 	}
 	return o

@@ -31,12 +31,24 @@ func FileNames(tables []pebble.SSTableInfo) []string {
 	return names
 }
 
+// BlockSizes are the sizes at which a table's blocks end, in bytes. Readers need not know them.
+type BlockSizes struct{ Data, Index int }
+
+var (
+	// LargeBlocks compress best. Pebble's flushes and compactions write them.
+	LargeBlocks = BlockSizes{Data: largeBlock, Index: 256 << 10}
+
+	// SmallBlocks are for tables whose readers need only a few events of each block.
+	SmallBlocks = BlockSizes{Data: 4 << 10, Index: 32 << 10}
+)
+
 // NewTableWriter returns a writer of a table of events that db can ingest.
-func NewTableWriter(db *pebble.DB, file vfs.File) *sstable.Writer {
+func NewTableWriter(db *pebble.DB, file vfs.File, sizes BlockSizes) *sstable.Writer {
 	o := tableOptions()
 	o.EnsureDefaults()
 	settings := o.MakeWriterOptions(len(o.Levels)-1, db.TableFormat())
 	settings.DisableValueBlocks = true // for events, see options
+	settings.BlockSize, settings.IndexBlockSize = sizes.Data, sizes.Index
 	return sstable.NewWriter(bufferedTable{file, bufio.NewWriterSize(file, 256<<10)}, settings)
 }
 

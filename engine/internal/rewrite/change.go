@@ -72,6 +72,8 @@ func (rw *Rewriter) changeLayer(ctx context.Context, layer *keys.Layer, edit fun
 			return err
 		}
 		defer rw.Cache.Forget(layer.Number) // also if no key changes: a dropped layer may have a new object
+		committed := rw.Direct.Suspend(layer.Number)
+		defer committed()
 		if err := rw.ingest(ctx, c); err != nil {
 			return err
 		}

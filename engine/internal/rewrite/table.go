@@ -51,7 +51,7 @@ func (rw *Rewriter) createTable(path string) (w *sstable.Writer, err error) {
 		if err != nil {
 			return err
 		}
-		w = pebbledb.NewTableWriter(rw.DB, file)
+		w = pebbledb.NewTableWriter(rw.DB, file, pebbledb.LargeBlocks)
 		return nil
 	})
 	return w, err

@@ -42,6 +42,7 @@ func Open(o Options, start func(*Store) error) (*Store, error) {
 	s := &Store{Local: &Local{
 		FS: o.FS, Dir: o.Dir, DataDir: o.DataDir, ReadOnly: o.ReadOnly, Knows: o.Knows,
 		Failure:      pebbledb.NewFailure(o.Logger, o.OnFatal, o.OnDamage, closed),
+		Direct:       new(pebbledb.Direct),
 		Cache:        layers.NewCache(o.LayerCacheBytes),
 		tagsDue:      make(chan struct{}, 1),
 		closed:       closed,
@@ -50,7 +51,7 @@ func Open(o Options, start func(*Store) error) (*Store, error) {
 	counting := pebbledb.CountWrites(o.FS, &s.Steps)
 	s.Writer = ingest.New(counting, o.FS.PathJoin(o.Dir, ingestDir), s.Failure)
 	hooks := s.Writer.Hooks()
-	hooks.ByPrefix = s.Purging.Load
+	hooks.ByPrefix, hooks.Direct = s.Purging.Load, s.Direct
 	err := s.Failure.Guard(func() (err error) {
 		if s.DB, err = pebbledb.Open(counting, o.DataDir, o.BlockCacheBytes, o.ReadOnly, s.Failure, hooks); err != nil {
 			return err
@@ -58,6 +59,7 @@ func Open(o Options, start func(*Store) error) (*Store, error) {
 		if err = s.load(requests, o, start); err != nil {
 			s.closing.Do(s.announceClosing) // like Close, so that tasks in the background stop waiting
 			s.DB.Close()
+			s.Direct.Close()
 		}
 		return err
 	})

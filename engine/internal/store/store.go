@@ -21,8 +21,8 @@ import (
 	"github.com/firndb/firn/engine/internal/tagindex"
 )
 
-// Local is an open store without access to the bucket. It is safe for concurrent use. DB, Writer and
-// TagIndex may be used only between [Local.Enter] and [Local.Leave].
+// Local is an open store without access to the bucket. It is safe for concurrent use. DB, Direct,
+// Writer and TagIndex may be used only between [Local.Enter] and [Local.Leave].
 type Local struct {
 	// Set by Open, then only read.
 	FS           vfs.FS
@@ -31,6 +31,7 @@ type Local struct {
 	ReadOnly     bool
 	Knows        uint64 // the highest cluster version that this node supports
 	DB           *pebble.DB
+	Direct       *pebbledb.Direct
 	Failure      *pebbledb.Failure
 	Writer       *ingest.Writer
 	Cache        *layers.Cache

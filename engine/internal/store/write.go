@@ -28,5 +28,7 @@ func (s *Local) Flush() error {
 	if err := s.Failure.Err(); err != nil || s.ReadOnly {
 		return err
 	}
-	return pebbledb.Flush(s.DB, s.FS, s.DataDir, s.State().Progress.Index, s.Failure)
+	return s.Direct.Flush(func() error {
+		return pebbledb.Flush(s.DB, s.FS, s.DataDir, s.State().Progress.Index, s.Failure)
+	})
 }

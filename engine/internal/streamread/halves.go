@@ -36,7 +36,7 @@ func (src *Source) Fill(ctx context.Context, l *lookup.Reader, want int) ([]look
 	go func() {
 		defer close(read)
 		defer l.Readers.Add(-1)
-		own := lookup.Reader{DB: l.DB, State: l.State, Readers: l.Readers}
+		own := lookup.Reader{DB: l.DB, State: l.State, Readers: l.Readers, Direct: l.Direct}
 		defer own.Close()
 		rest, late = later.Fill(ctx, &own, want)
 	}()

@@ -103,6 +103,11 @@ func (src *Source) read(l *lookup.Reader, want int) ([]lookup.Event, error) {
 
 // fillFromTable adds a run's events from the next revision on, in either direction.
 func (src *Source) fillFromTable(l *lookup.Reader, b *batch, at lookup.Run) error {
+	if !src.backwards {
+		if added, err := src.fillDirectly(l, b, at.Layer); added || err != nil {
+			return err
+		}
+	}
 	it, err := l.EventsOf(at.Layer, src.stream)
 	if err != nil {
 		return err
@@ -159,12 +164,28 @@ func (src *Source) fillFromMemory(v *layers.View, b *batch) error {
 	return nil
 }
 
+// fillDirectly tries fillForwards past Pebble's cache, and reports whether it has added an event.
+func (src *Source) fillDirectly(l *lookup.Reader, b *batch, layer uint32) (added bool, err error) {
+	last := min(src.last, src.next+uint64(b.want-len(b.events))-1)
+	if len(src.runs) > 1 {
+		last = min(last, src.runs[1].First-1)
+	}
+	l.TryRange(layer, src.stream, src.next, last, func(key, stored []byte) bool {
+		if !src.isNext(key) {
+			return false
+		}
+		added, err = true, src.addRecord(layer, stored, b)
+		return err == nil && !src.done && !b.full()
+	})
+	return added, err
+}
+
 // fillForwards adds a layer's events from the next revision on.
 func (src *Source) fillForwards(l *lookup.Reader, it *pebble.Iterator, b *batch, layer uint32) error {
 	l.Buf = keys.AppendEventKey(l.Buf[:0], layer, src.stream, src.next)
 	start := src.next
 	for ok := it.SeekPrefixGE(l.Buf); ok; ok = it.Next() {
-		if src.next == start && !src.isNext(it) {
+		if src.next == start && !src.isNext(it.Key()) {
 			break
 		}
 		if err := src.addEvent(it, b); err != nil {
@@ -205,7 +226,7 @@ func (src *Source) skipRemoved(l *lookup.Reader, layer uint32) error {
 func (src *Source) fillBackwards(l *lookup.Reader, it *pebble.Iterator, b *batch, layer uint32, first uint64) error {
 	l.Buf = keys.AppendEventKey(l.Buf[:0], layer, src.stream, src.next)
 	for ok := it.SeekLT(append(l.Buf, 0)); ; ok = it.Prev() {
-		if !ok || !src.isNext(it) {
+		if !ok || !src.isNext(it.Key()) {
 			if err := it.Error(); err != nil {
 				return err
 			}
@@ -221,9 +242,9 @@ func (src *Source) fillBackwards(l *lookup.Reader, it *pebble.Iterator, b *batch
 	}
 }
 
-// isNext reports whether the iterator is at the next event.
-func (src *Source) isNext(it *pebble.Iterator) bool {
-	_, name, revision, ok := keys.ParseEventKey(it.Key())
+// isNext reports whether a key is that of the next event.
+func (src *Source) isNext(key []byte) bool {
+	_, name, revision, ok := keys.ParseEventKey(key)
 	return ok && string(name) == src.stream && revision == src.next
 }
 
@@ -238,12 +259,17 @@ func (src *Source) addEvent(it *pebble.Iterator, b *batch) error {
 	if err != nil {
 		return err
 	}
+	return src.addRecord(layer, value, b)
+}
+
+// addRecord adds a copy of the record under the next event's key.
+func (src *Source) addRecord(layer uint32, value []byte, b *batch) error {
 	if err := b.add(src.stream, b.copyOf(value)); err != nil {
 		return err
 	}
-	if n := &b.events[len(b.events)-1].Node; uint64(n.Revision) != revision {
+	if n := &b.events[len(b.events)-1].Node; uint64(n.Revision) != src.next {
 		return firn.Errorf(firn.ErrDamaged, "the key of stream %q, revision %d in layer %d holds the event of revision %d (position %d); restore this node from another replica or a backup",
-			src.stream, revision, layer, n.Revision, n.Position)
+			src.stream, src.next, layer, n.Revision, n.Position)
 	}
 	src.advance()
 	return nil

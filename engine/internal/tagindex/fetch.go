@@ -25,6 +25,8 @@ type Fetcher struct {
 	// Singly says that the caller decides when to read a whole layer. Its postings name their
 	// streams, and may be in different blocks although their positions are adjacent.
 	Singly bool
+	// Scattered says that few of the events share a block.
+	Scattered bool
 
 	alone   bool // the events are so large that a helper's would be thrown away
 	chunk   *keys.Chunk
@@ -59,9 +61,9 @@ func (f *Fetcher) fetch(l *lookup.Reader, postings []keys.Posting, events []look
 	l.Readers.Add(1)
 	helper.Go(func() {
 		defer l.Readers.Add(-1)
-		own := lookup.Reader{DB: l.DB, State: l.State, Readers: l.Readers}
+		own := lookup.Reader{DB: l.DB, State: l.State, Readers: l.Readers, Direct: l.Direct}
 		defer own.Close()
-		later, laterErr = (&Fetcher{Index: f.Index, Singly: f.Singly}).fetch(&own, postings[half:], events[half:], bytesMax)
+		later, laterErr = (&Fetcher{Index: f.Index, Singly: f.Singly, Scattered: f.Scattered}).fetch(&own, postings[half:], events[half:], bytesMax)
 	})
 	n, err = f.fetch(l, postings[:half], events, bytesMax)
 	if helper.Wait(); n < half || err != nil {
@@ -105,6 +107,9 @@ func (f *Fetcher) Event(l *lookup.Reader, p keys.Posting) (e lookup.Event, err e
 			}
 		}
 		p.Stream, p.Revision = f.chunk.At(p.Position)
+	}
+	if f.Scattered {
+		return l.ScatteredEvent(layer.Number, p.Stream, p.Revision, p.Position)
 	}
 	return l.SeekEvent(layer.Number, p.Stream, p.Revision, p.Position)
 }
