@@ -160,6 +160,9 @@ type flow struct {
 	in   *inbox
 	owed int // bytes taken from the inbox for which no new credit was granted yet
 	room int // how many bytes the node may send ahead; grows up to the connection's reach
+
+	// The first frame of a subscription earns credit only when the caller asks for a second one.
+	starting bool
 }
 
 // nearBytes is how many bytes a node may send ahead of a consumer if it answers
@@ -174,8 +177,8 @@ const (
 
 // subscribedBytes is how many bytes a node may send ahead of a subscription
 // that has not taken anything yet. Many subscribers want few events, and each
-// byte that is sent ahead costs the node.
-const subscribedBytes = 64 << 10
+// byte that is sent ahead costs the node. It is about one page of an interleaved layer.
+const subscribedBytes = 32 << 10
 
 // credit returns the credit that the first message of a call grants.
 func (o *Options) credit(k wire.Kind) uint64 {
@@ -212,6 +215,7 @@ func (t *tries) begin(ctx context.Context, k wire.Kind, body []byte, needs ...st
 		return nil, err
 	}
 	f := &flow{conn: conn, in: newInbox(t.client.o.window(k), k.Operation().Answer), room: int(t.client.o.credit(k))}
+	f.starting = k == wire.KindSubscribe
 	switch k { // not the calls that wait for future events
 	case wire.KindRead, wire.KindStreams, wire.KindLoad, wire.KindSQL:
 		f.in.leader = !t.local && !t.spread && t.pinned == ""
@@ -226,20 +230,29 @@ func (t *tries) begin(ctx context.Context, k wire.Kind, body []byte, needs ...st
 	return f, nil
 }
 
-// next returns the next frame. It grants new credit for the frames that were
-// taken, and raises the total until it has reached the connection's reach.
+// next returns the next frame.
 func (f *flow) next(ctx context.Context, deadline time.Time) (frame, error) {
+	f.grant()
 	got, err := f.in.next(ctx, deadline)
 	if err != nil || got.kind == wire.KindEnd {
 		return got, err
 	}
 	f.owed += wire.HeaderBytes + len(got.body)
+	if !f.starting {
+		f.grant()
+	}
+	f.starting = false
+	return got, nil
+}
+
+// grant grants new credit for the frames that were taken, and raises the total until it has
+// reached the connection's reach.
+func (f *flow) grant() {
 	if f.owed >= f.room/4 {
 		more := min(f.room, f.conn.reach-f.room)
 		f.conn.notify(f.id, &wire.Credit{Bytes: uint64(f.owed + more)})
 		f.owed, f.room = 0, f.room+more
 	}
-	return got, nil
 }
 
 // end cancels the call, unless it has ended.

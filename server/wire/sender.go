@@ -169,12 +169,17 @@ func (s *Sender) Claim() bool {
 func (s *Sender) Release() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if l := &s.prompt; len(l.frames) == 1 && l.bytes <= atOnceBytes && s.err == nil {
+	l := &s.prompt
+	if l.bytes == 0 {
+		l = &s.long
+	}
+	if len(l.frames) == 1 && l.bytes <= atOnceBytes && s.err == nil {
 		frame := l.frames[0]
 		n := s.direct.TryWrite(frame.B)
 		s.hold(-n)
 		if l.bytes -= n; l.bytes > 0 {
 			frame.B = frame.B[:copy(frame.B, frame.B[n:])]
+			s.prompt, *l = *l, s.prompt // nothing may overtake the rest of a frame
 		} else {
 			l.frames = slices.Delete(l.frames, 0, 1)
 			frame.Free()

@@ -177,8 +177,15 @@ func (c *call) long() bool { return c.sent.Load() > promptBytes }
 func (j job) put(frame *wire.Buffer) error {
 	j.call.sent.Add(int64(len(frame.B)))
 	frame.Long = j.call.long()
+	if j.header.Kind == wire.KindSubscribe && j.conn.running.Load() <= fewCalls {
+		return j.conn.out.SendNow(j.call.ctx, frame)
+	}
 	return j.conn.out.Send(j.call.ctx, frame)
 }
+
+// fewCalls is the number of calls on a connection up to which a subscription writes its frames
+// itself. With more, it pays to wake a goroutine that joins them with others.
+const fewCalls = 2
 
 // spend is like put, for a frame that uses credit.
 func (j job) spend(frame *wire.Buffer) error {
