@@ -96,8 +96,9 @@ func (s *treeState) JSON() ([]byte, error) {
 // valueState is the state of a fold with jq expressions: the value that they
 // compute with.
 type valueState struct {
-	fold  *Declared
-	value jq.State
+	fold   *Declared
+	value  jq.State
+	pinned int // bytes of events that value may keep alive; only Step counts them
 }
 
 func (d *Declared) startValue(state []byte) (State, error) {
@@ -105,14 +106,21 @@ func (d *Declared) startValue(state []byte) (State, error) {
 	if err != nil {
 		return nil, firn.Errorf(firn.ErrDamaged, "a state of the fold %s cannot be read: %v", d.name, err)
 	}
-	return &valueState{d, v}, nil
+	return &valueState{fold: d, value: v}, nil
 }
 
 func (s *valueState) Apply(ctx context.Context, e *firn.Event) error {
-	if err := s.Step(ctx, e); err != nil {
+	if err := s.apply(ctx, e); err != nil {
 		return failed(ctx, s.fold.name, e, err)
 	}
 	return nil
+}
+
+func (s *valueState) apply(ctx context.Context, e *firn.Event) error {
+	if s.value.IsNull() && s.fold.restarts() {
+		return s.applyAfterEnd(ctx, e)
+	}
+	return s.fold.applyRule(ctx, &s.value, e)
 }
 
 // applyRule leaves the state unchanged if it fails.

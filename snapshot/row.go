@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/rawjson"
 	"github.com/firndb/firn/internal/strictyaml"
 )
@@ -112,10 +113,26 @@ func memberValue(member *rawjson.Value) any {
 }
 
 func (s *valueState) Step(ctx context.Context, e *firn.Event) error {
-	if s.value.IsNull() && s.fold.restarts() {
-		return s.applyAfterEnd(ctx, e)
+	if err := s.apply(ctx, e); err != nil {
+		return err
 	}
-	return s.fold.applyRule(ctx, &s.value, e)
+	if p := s.fold.rule(e).program; p != nil && p.MaySlice() {
+		s.pin(eventBytes(e))
+	}
+	return nil
+}
+
+// pin counts an event of which the state may have kept a slice. A copy of the state frees such
+// events. It is made so rarely that its cost depends on their size, not on the state's.
+func (s *valueState) pin(bytes int) {
+	const pinnedBytesMin = 2 << 10
+	s.pinned += bytes
+	if s.pinned < pinnedBytesMin || s.pinned < 4*s.value.Size() {
+		return
+	}
+	if copied, err := jq.DecodeState(s.Text()); err == nil { // a computed number can be too long to read
+		s.value, s.pinned = copied, 0
+	}
 }
 
 func (s *valueState) Text() []byte { return s.value.Encode() }
@@ -147,7 +164,8 @@ func ChangedMember(r Row, name *MemberName) (any, bool) {
 	return value[0], true
 }
 
-// RowBytes estimates the memory that a row holds, counted as JSON.
+// RowBytes estimates the memory that a row holds, counted as JSON. It includes the events that
+// the row may keep alive.
 func RowBytes(r Row) int {
 	switch r := r.(type) {
 	case nil:
@@ -155,7 +173,7 @@ func RowBytes(r Row) int {
 	case *treeState:
 		return r.tree.Size()
 	case *valueState:
-		return r.value.Size()
+		return r.value.Size() + r.pinned
 	}
 	return len(r.Text())
 }

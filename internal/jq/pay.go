@@ -95,19 +95,29 @@ func (m *machine) shallow(v any) error {
 	return nil
 }
 
+// shortNumberBytes is more than an int or a float64 takes, so settling them changes no extent.
+const shortNumberBytes = 32
+
 // extent is what a value holds.
-type extent struct{ parts, bytes int }
+type extent struct {
+	parts, bytes int
+	digits       int // of long numbers; no limit counts them
+}
 
 func (e extent) steps() int { return e.parts + e.bytes/16 }
 
-func (e extent) plus(o extent) extent  { return extent{e.parts + o.parts, e.bytes + o.bytes} }
-func (e extent) minus(o extent) extent { return extent{e.parts - o.parts, e.bytes - o.bytes} }
-func (e extent) fits() bool            { return e.parts <= ValueParts && e.bytes <= ValueBytes }
+func (e extent) plus(o extent) extent {
+	return extent{e.parts + o.parts, e.bytes + o.bytes, e.digits + o.digits}
+}
+func (e extent) minus(o extent) extent {
+	return extent{e.parts - o.parts, e.bytes - o.bytes, e.digits - o.digits}
+}
+func (e extent) fits() bool { return e.parts <= ValueParts && e.bytes <= ValueBytes }
 
 // extentOf measures a value that is known to be within the limits.
 func extentOf(v any) (e extent) {
 	if text, ok := v.(string); ok {
-		return extent{1, len(text)}
+		return extent{parts: 1, bytes: len(text)}
 	}
 	_ = e.measure(v, 0)
 	return e
@@ -124,6 +134,9 @@ func (e *extent) measure(v any, depth int) error {
 	case string:
 		e.bytes += len(v)
 	case json.Number:
+		if len(v) > shortNumberBytes {
+			e.digits += len(v)
+		}
 		if len(v) > NumberBytes {
 			return fmt.Errorf("a number of %d bytes; at most %d are allowed", len(v), NumberBytes)
 		}

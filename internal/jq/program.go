@@ -37,6 +37,7 @@ type compiled struct {
 	shortcut  shortcut          // nil if it has none
 	fragments []fragment        // of the shortcut
 	decimal   bool
+	splits    bool // it divides by what may be a string
 	notes     []string
 }
 
@@ -69,7 +70,7 @@ func CompileWith(numbers firn.Numbers, text string, variables ...string) (*Progr
 	if err := r.program(query); err != nil {
 		return nil, p.invalid(err)
 	}
-	p.query, p.uses, p.notes = query, r.uses, r.notes
+	p.query, p.uses, p.notes, p.splits = query, r.uses, r.notes, r.splits
 	m, err := newMachine(p)
 	if err != nil {
 		return nil, p.invalid(err)
@@ -114,6 +115,10 @@ func (p *Program) Notes() (notes []string) {
 // Uses reports whether the expression mentions a variable. Where it does not,
 // any value may be given for it.
 func (p *Program) Uses(variable string) bool { return p.uses[variable] }
+
+// MaySlice reports whether a result may have a part of a string or an array, as in .text[:10]. Such a
+// part keeps the memory of the whole alive.
+func (p *Program) MaySlice() bool { return p.shortcut == nil || len(p.fragments) > 0 || p.splits }
 
 // Reach returns the part of a variable's value that the expression can see. It must not
 // be changed. It is nil for a name that Compile was not given.

@@ -26,6 +26,7 @@ type rewriter struct {
 	prelude bool     // rewriting the prelude, which may call anything
 	decimal bool     // the program has decimal numbers
 	notes   []string // see Program.Notes
+	splits  bool     // see compiled
 	scope   []string
 	uses    map[string]bool // names of variables, and of functions with __, by name/arity
 	parts   int             // of the function being rewritten, without those within it
@@ -141,6 +142,9 @@ var operators = map[gojq.Operator]string{
 }
 
 func (r *rewriter) operator(q *gojq.Query, name string) error {
+	if q.Op == gojq.OpDiv || q.Op == gojq.OpUpdateDiv {
+		r.splits = r.splits || !isBare(q.Right, gojq.TermTypeNumber)
+	}
 	restore := r.path(r.inPath || takesPath[name])
 	left, err := r.closure(q.Left)
 	restore()

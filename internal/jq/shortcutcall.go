@@ -40,6 +40,10 @@ func (s *shortener) call(f *gojq.Func, a access) shortcut {
 		return interpolated([]shortcut{force})
 	case "tonumber/0":
 		return toNumber
+	case "round/0":
+		if s.decimal {
+			return func(_ *machine, v any, _ []any) (any, bool) { return succeeded(round(forced(v), nil)) }
+		}
 	case "round/1":
 		return combined(force, s.value(f.Args[0]), func(_ *machine, v, places any) (any, bool) { return succeeded(round(v, []any{places})) })
 	case "del/1":

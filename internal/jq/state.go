@@ -25,16 +25,18 @@ type State struct {
 const fieldsMax = 256
 
 type stateField struct {
-	prefix       uint64 // of name; see prefixOf
-	name         string
-	value        any
-	parts, bytes int32 // the extent of value
+	prefix               uint64 // of name; see prefixOf
+	name                 string
+	value                any
+	parts, bytes, digits int32 // the extent of value
 
 	owned     bool      // nothing else refers to this map, or appends to this array
 	unsettled bool      // it may have numbers that this run has computed
 	seen      bool      // Changed has returned this value
 	list      *listText // may be nil
 }
+
+func (f *stateField) extent() extent { return extent{int(f.parts), int(f.bytes), int(f.digits)} }
 
 // listText is the JSON of an array's first items, so that each item is encoded only once.
 type listText struct {
@@ -131,7 +133,7 @@ func (s *State) Size() int {
 		_ = e.measure(s.value, 0) // what exceeds a limit is counted up to it
 	}
 	const partBytes = 8 // punctuation, or digits
-	return e.bytes + partBytes*e.parts
+	return e.bytes + e.digits + partBytes*e.parts
 }
 
 // Encode is like the function [Encode].
@@ -214,7 +216,7 @@ func (s *State) TryMerge(patch []byte) bool {
 	if !ok || !t.isObject() || !s.isSplit {
 		return false
 	}
-	if len(s.fields)+len(t.spans) > fieldsMax || !s.size.plus(extent{len(patch), len(patch)}).fits() {
+	if len(s.fields)+len(t.spans) > fieldsMax || !s.size.plus(extent{parts: len(patch), bytes: len(patch)}).fits() {
 		return false
 	}
 	for i := range t.spans {
@@ -329,19 +331,19 @@ func ensureField[T string | []byte](s *State, name T) (_ *stateField, existed bo
 	i, existed := findField(s, name)
 	if !existed {
 		s.fields = slices.Insert(s.fields, i, stateField{prefix: prefixOf(name), name: string(name), parts: 1})
-		s.size = s.size.plus(extent{1, len(name)})
+		s.size = s.size.plus(extent{parts: 1, bytes: len(name)})
 	}
 	return &s.fields[i], existed
 }
 
 func (s *State) remove(i int) {
 	f := &s.fields[i]
-	s.size = s.size.minus(extent{int(f.parts), int(f.bytes) + len(f.name)})
+	s.size = s.size.minus(f.extent()).minus(extent{bytes: len(f.name)})
 	s.fields = slices.Delete(s.fields, i, i+1)
 }
 
 func (s *State) put(f *stateField, v any, size extent) {
-	s.grow(f, size.minus(extent{int(f.parts), int(f.bytes)}))
+	s.grow(f, size.minus(f.extent()))
 	f.value, f.owned, f.unsettled, f.list = v, false, false, nil
 }
 
@@ -350,6 +352,7 @@ func (s *State) putDecoded(f *stateField, v any) { s.put(f, v, extentOf(v)) }
 
 // grow notes that a field has changed, and by how much.
 func (s *State) grow(f *stateField, by extent) {
-	f.parts, f.bytes, f.seen = f.parts+int32(by.parts), f.bytes+int32(by.bytes), false
+	e := f.extent().plus(by)
+	f.parts, f.bytes, f.digits, f.seen = int32(e.parts), int32(e.bytes), int32(e.digits), false
 	s.size = s.size.plus(by)
 }
