@@ -35,8 +35,6 @@ CREATE TRIGGER #partial_removed AFTER DELETE ON #partials BEGIN
 	UPDATE #gap_blocks SET partial = partial - old.change WHERE block = old.position / 1024; END;
 `
 
-const dropGapTables = "DROP TABLE #keyless; DROP TABLE #partials; DROP TABLE #gap_blocks;"
-
 // gapsSince is how much each count has grown after a position: in the rest of its block, and in the
 // later blocks.
 const gapsSince = `SELECT

@@ -67,17 +67,11 @@ func (p *plan) keyOf(ctx context.Context, e *firn.Event) (rowKey, error) {
 	if e.Fault != nil {
 		return rowKey{skip: true, failure: e.Fault}, nil
 	}
-	value, err := snapshot.EventFor(p.key, e)
-	if err == nil {
-		value, err = p.key.Run(ctx, nil, value)
-	}
+	value, err := snapshot.RunWithEvent(ctx, p.key, e)
 	if jq.GaveNoValue(err) { // which is how a key skips an event on purpose
 		return rowKey{skip: true}, nil
 	}
-	text, isText := value.(string)
-	if err == nil && !isText {
-		text = string(jq.Encode(value))
-	}
+	text := jq.AsText(value)
 	if len(text) > keyBytesMax {
 		err = fmt.Errorf("it has %d bytes; at most %d are allowed", len(text), keyBytesMax)
 	}

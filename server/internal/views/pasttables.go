@@ -6,13 +6,9 @@ import (
 	"github.com/firndb/firn/server/internal/views/past"
 )
 
-const (
-	createPastTables = `
+const createPastTables = `
 CREATE TABLE #versions (key INTEGER PRIMARY KEY, value BLOB);
 CREATE TABLE #texts (key INTEGER PRIMARY KEY, value BLOB);`
-
-	dropPastTables = "DROP TABLE #versions; DROP TABLE #texts;"
-)
 
 // blobAccess is how a build or a query reaches the tables of package past.
 type blobAccess struct {

@@ -31,9 +31,6 @@ CREATE INDEX #sources_stream ON #sources (stream, revision);
 CREATE TABLE #changes (number INTEGER PRIMARY KEY, epoch INTEGER, key TEXT);
 ` + createGapTables + createPastTables + createSourceLog
 
-const dropTables = `DROP TABLE #rows; DROP TABLE IF EXISTS #past; DROP TABLE #absent; DROP TABLE #failures;
-DROP TABLE #cuts; DROP TABLE #refolds; DROP TABLE #sources; DROP TABLE #source_log; DROP TABLE #changes;` + dropGapTables + dropPastTables
-
 // unbuiltFunction tells the authorizer that a statement uses a view without tables.
 const unbuiltFunction = tablePrefix + "unbuilt"
 
