@@ -108,7 +108,7 @@ type ViewFailure struct {
 type ViewCheck struct {
 	Name     string
 	Events   uint64 // that were folded
-	Complete bool   // these were all; else the time was over
+	Complete bool   // these were all; else the time or the disk space was used up
 	Rows     uint64
 	Failed   uint64        // also those that would fail once personal fields are erased
 	Failures []ViewFailure // the first ten

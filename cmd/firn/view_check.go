@@ -59,7 +59,7 @@ func runViewCheck(s *session, source []byte) error {
 		fmt.Fprintln(s.err, "firn: warning:", escape.Line(warning))
 	}
 	if !check.Complete {
-		fmt.Fprintf(s.err, "firn: the time was over after %s; later ones were not tried\n", plural(check.Events, "event"))
+		fmt.Fprintf(s.err, "firn: the check reached its limit of time or disk space after %s; later ones were not tried\n", plural(check.Events, "event"))
 	}
 	if check.Failed > 0 {
 		return firn.Errorf(firn.ErrProgram, "the view %s has %s", check.Name, plural(check.Failed, "failed row"))

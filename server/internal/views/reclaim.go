@@ -87,7 +87,11 @@ func (w *writer) reclaim(ctx context.Context, s engine.Sight) (pause time.Durati
 	if len(w.sizes.dropped) == 0 && !vacuums {
 		return idlePause, w.replaceOldFile(ctx, u)
 	}
-	if w.temp.disk.room() < buildMarginBytes { // then only one step at a time may be in the WAL
+	room := w.temp.disk.room()
+	if len(w.sizes.dropped) == 0 && room+int64(w.Disk.Reserve) < 2*reclaimStepBytes {
+		return idlePause, w.truncateWAL() // a step that fails costs all rows, which some free pages are not worth
+	}
+	if room < buildMarginBytes { // then only one step at a time may be in the WAL
 		if err := w.truncateWAL(); err != nil {
 			return 0, err
 		}
