@@ -67,6 +67,7 @@
 //	image      full copies of a store
 //	dumper     keys and commands as text
 //	store      what the three parts share
+//	count      how many visible events have each category and type
 //
 // Each key prefix has one row in internal/keys/prefixes.go, which purge, restore,
 // verify and dump read. The packages groups, snapshots and schedules each own their

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/firndb/firn/engine/internal/apply"
+	"github.com/firndb/firn/engine/internal/count"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/rewrite"
 	"github.com/firndb/firn/engine/internal/store"
@@ -26,6 +27,7 @@ type Engine struct {
 	lastChunk    atomic.Pointer[keys.Chunk] // of the last RecordAt, because the next call is mostly for the next position
 	origin       atomic.Pointer[knownOrigin]
 	unsearched   unsearched
+	counts       *count.Cache
 }
 
 // Close flushes what was applied and closes the store. Current reads end with

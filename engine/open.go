@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/apply"
+	"github.com/firndb/firn/engine/internal/count"
 	"github.com/firndb/firn/engine/internal/image"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -67,7 +68,7 @@ func open(dir string, o Options) (*Engine, error) {
 	} else if err := image.Swap(o.FS, dir); err != nil {
 		return nil, fmt.Errorf("engine: putting the image that was received in place: %w", err)
 	}
-	e := &Engine{layerPermits: make(chan struct{}, cmp.Or(o.FollowerLayers, layerPermitsMax))}
+	e := &Engine{layerPermits: make(chan struct{}, cmp.Or(o.FollowerLayers, layerPermitsMax)), counts: count.NewCache(o.CacheBytes / countsShare)}
 	s, err := store.Open(store.Options{
 		FS: o.FS, Dir: dir, DataDir: data, ReadOnly: o.ReadOnly, Knows: o.Knows,
 		Logger: o.Logger, OnFatal: o.OnFatal, OnDamage: o.OnDamage, Objects: o.Archive, ArchivePatient: o.ArchivePatient,

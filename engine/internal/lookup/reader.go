@@ -35,6 +35,8 @@ type Reader struct {
 	unsaved      []*layers.View // see noteUnsaved
 	knowsUnsaved bool
 
+	moments map[int64]firn.Position // what PositionAt has searched; streams with the same max age ask for the same
+
 	Pending   []*layers.Tail              // layers of State that the current batch has sealed
 	Readers   *atomic.Int32               // counts the engine's reading goroutines; nil: this goroutine reads alone
 	LastChunk *atomic.Pointer[keys.Chunk] // the engine's, for callers that ask for consecutive positions; nil: nothing is reused
@@ -214,6 +216,8 @@ func (l *Reader) nextWithin(stream string, at Run, below uint64, p firn.Position
 	return at.First + uint64(ahead), err
 }
 
+const momentsMax = 64
+
 // PositionAt returns the last position whose time is not after a moment in µs,
 // or 0 if there is none.
 func (l *Reader) PositionAt(moment int64) (firn.Position, error) {
@@ -236,6 +240,9 @@ func (l *Reader) PositionAt(moment int64) (firn.Position, error) {
 	if layer.LastTime <= moment {
 		return layer.Last, nil
 	}
+	if p, known := l.moments[moment]; known {
+		return p, nil
+	}
 	var err error
 	n := sort.Search(layer.Count(), func(i int) bool {
 		if err != nil {
@@ -245,7 +252,14 @@ func (l *Reader) PositionAt(moment int64) (firn.Position, error) {
 		at, err = l.timeOf(layer.First + firn.Position(i))
 		return err != nil || at > moment
 	})
-	return layer.First + firn.Position(n) - 1, err
+	if err != nil {
+		return 0, err
+	}
+	if l.moments == nil || len(l.moments) == momentsMax {
+		l.moments = map[int64]firn.Position{}
+	}
+	l.moments[moment] = layer.First + firn.Position(n) - 1
+	return l.moments[moment], nil
 }
 
 // TimeAt returns the time of the event at a position in µs, or 0 for position

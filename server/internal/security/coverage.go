@@ -70,6 +70,16 @@ func (a *Account) UsesCategory(category string) bool {
 	return false
 }
 
+// Exceptions returns the prefixes of the streams on which a right is denied.
+func (a *Account) Exceptions(right firn.Rights) (prefixes []string) {
+	for _, r := range a.rules.Deny {
+		if access.Denied(r)&right != 0 && !a.Admin() {
+			prefixes = append(prefixes, r.Prefix)
+		}
+	}
+	return prefixes
+}
+
 // HasExceptions reports whether a rule denies a right on any stream whose name begins
 // with prefix.
 func (a *Account) HasExceptions(right firn.Rights, prefix string) bool {

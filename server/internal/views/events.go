@@ -3,6 +3,7 @@ package views
 import (
 	"errors"
 	"iter"
+	"slices"
 	"strings"
 
 	"github.com/ncruces/go-sqlite3"
@@ -21,7 +22,7 @@ func (r *reader) registerEvents() error {
 		for i, c := range eventColumns {
 			columns[i] = quoted(c.name) + " " + c.declared()
 		}
-		return eventsVTab{r}, db.DeclareVTab("CREATE TABLE x(" + strings.Join(columns, ", ") + ")")
+		return eventsVTab{r}, db.DeclareVTab("CREATE TABLE x(" + strings.Join(append(columns, hiddenColumns...), ", ") + ")")
 	})
 }
 
@@ -35,9 +36,30 @@ const (
 	equal   = '='
 	atLeast = '>'
 	atMost  = '<'
-
-	backwards = 1
 )
+
+// The flags of a plan.
+const (
+	backwards = 1 << iota
+	usesCategory
+	usesType
+	usesUpcast // a column that upcasters can change
+	mayMerge   // the last argument is that of the table; see eventcounts.go
+)
+
+var columnsOfFlags = map[int]uint64{
+	usesCategory: columnSet("category"),
+	usesType:     columnSet("type"),
+	usesUpcast:   columnSet("type", "data", "data_bytes", "schema", "tags", "fault"),
+}
+
+// columnSet returns columns as SQLite lists those that a statement uses.
+func columnSet(names ...string) (set uint64) {
+	for _, name := range names {
+		set |= 1 << slices.IndexFunc(eventColumns, func(c eventColumn) bool { return c.name == name })
+	}
+	return set
+}
 
 var comparisons = map[sqlite3.IndexConstraintOp]byte{
 	sqlite3.INDEX_CONSTRAINT_EQ: equal,
@@ -69,11 +91,22 @@ func (eventsVTab) BestIndex(index *sqlite3.IndexInfo) error {
 			rows *= share
 		}
 	}
+	for i, c := range index.Constraint {
+		if c.Column == boundsColumn && c.Usable && index.IdxNum&mayMerge == 0 {
+			index.ConstraintUsage[i].ArgvIndex = (len(index.IdxStr)-len(planPrefix))/2 + 1
+			index.IdxNum |= mayMerge
+		}
+	}
+	for flag, columns := range columnsOfFlags {
+		if index.ColumnsUsed&columns != 0 {
+			index.IdxNum |= flag
+		}
+	}
 	index.EstimatedRows, index.EstimatedCost = int64(rows)+1, rows+100
 	// Times never go back, so the order of positions is also theirs.
 	if by := index.OrderBy; len(by) == 1 && (by[0].Column == positionColumn || by[0].Column == timeColumn) {
 		if index.OrderByConsumed = true; by[0].Desc {
-			index.IdxNum = backwards
+			index.IdxNum |= backwards
 		}
 	}
 	return nil
@@ -93,16 +126,29 @@ const lateReadsMax = 100
 type eventsCursor struct {
 	run *run
 	selection
-	next  func() (firn.Event, error, bool)
-	stop  func() // nil: there is no further event
-	event firn.Event
+	argument int64 // of the table; -1: none
+	next     func() (*eventRow, error, bool)
+	stop     func() // nil: there is no further row
+	row      *eventRow
 }
 
-func (c *eventsCursor) Filter(order int, plan string, args ...sqlite3.Value) error {
+// eventRow is a row of the table. It is valid until the next one is read.
+type eventRow struct {
+	firn.Event
+	weight int64 // the number of events that it stands for
+}
+
+var noRow eventRow
+
+func (c *eventsCursor) Filter(flags int, plan string, args ...sqlite3.Value) error {
 	c.end()
 	c.run.events = true
 	c.selection = selection{positions: span{1, int64(c.run.at)}, revision: span{0, everything.to}, micros: everything}
 	plan = plan[len(planPrefix):]
+	c.argument = -1
+	if last := len(args) - 1; flags&mayMerge != 0 {
+		c.argument, args = args[last].Int64(), args[:last]
+	}
 	for i, arg := range args {
 		c.add(int(plan[2*i]-'a'), plan[2*i+1], arg)
 	}
@@ -112,7 +158,8 @@ func (c *eventsCursor) Filter(order int, plan string, args ...sqlite3.Value) err
 	if c.run.reads == readsMax {
 		return c.fail(firn.Errorf(firn.ErrTooLarge, "the query reads the table events in more than %d places at once; read it once in a WITH … AS MATERIALIZED", readsMax))
 	}
-	c.query = c.read(order == backwards)
+	c.query = c.read(flags&backwards != 0)
+	c.query.Raw = flags&usesUpcast == 0
 	if c.query.Stream == "" && c.run.store.Outdated() {
 		c.run.lateReads++
 	}
@@ -120,24 +167,43 @@ func (c *eventsCursor) Filter(order int, plan string, args ...sqlite3.Value) err
 		return c.fail(firn.ErrConflict)
 	}
 	c.run.reads++
-	c.next, c.stop = iter.Pull2(c.run.who.Read(c.run.ctx, c.run.store, c.query))
+	// Rows can be merged only if each of the statement's bounds has come here, and was understood.
+	if c.bounds == c.argument && c.positions.from < c.positions.to {
+		c.next, c.stop = iter.Pull2(c.run.countedRows(&c.selection, flags))
+	} else {
+		c.next, c.stop = iter.Pull2(c.run.plainRows(&c.selection))
+	}
 	return c.Next()
 }
 
-func (c *eventsCursor) Next() error {
-	for !c.isLast(&c.event) {
-		e, err, ok := c.next()
+// plainRows yields a row for each event of a selection.
+func (r *run) plainRows(s *selection) iter.Seq2[*eventRow, error] {
+	return func(yield func(*eventRow, error) bool) {
+		row := eventRow{weight: 1}
+		var err error
+		for row.Event, err = range r.who.Read(r.ctx, r.store, s.query) {
+			if err != nil || s.passed(&row.Event) {
+				break
+			}
+			if s.has(&row.Event) && (!yield(&row, nil) || s.isLast(&row.Event)) {
+				return
+			}
+		}
 		if err != nil && !meansNoEvents(err) {
-			return c.fail(err)
-		}
-		if !ok || err != nil || c.passed(&e) {
-			break
-		}
-		if c.event = e; e.Position <= c.run.at {
-			return nil
+			yield(nil, err)
 		}
 	}
-	c.end()
+}
+
+func (c *eventsCursor) Next() error {
+	row, err, ok := c.next()
+	if err != nil {
+		return c.fail(err)
+	}
+	c.row = row
+	if !ok {
+		c.end()
+	}
 	return nil
 }
 
@@ -153,18 +219,28 @@ func (c *eventsCursor) fail(err error) error {
 
 func (c *eventsCursor) EOF() bool { return c.stop == nil }
 
-func (c *eventsCursor) RowID() (int64, error) { return int64(c.event.Position), nil }
+func (c *eventsCursor) RowID() (int64, error) { return int64(c.row.Position), nil }
 
 func (c *eventsCursor) Column(ctx sqlite3.Context, n int) error {
-	column := &eventColumns[n]
-	if c.event.Fault != nil {
-		c.run.warnOfUpcast(&c.event, column.name)
+	switch {
+	case n == boundsColumn && c.argument < 0: // no row would match
+		return c.fail(firn.Errorf(firn.ErrInternal, "the plan of this count lacks its bounds; write FROM events NOT INDEXED"))
+	case n == boundsColumn:
+		ctx.ResultInt64(c.argument)
+		return nil
+	case n == weightColumn:
+		ctx.ResultInt64(c.row.weight)
+		return nil
 	}
-	switch value := column.value(&c.event).(type) {
+	column, e := &eventColumns[n], &c.row.Event
+	if e.Fault != nil {
+		c.run.warnOfUpcast(e, column.name)
+	}
+	switch value := column.value(e).(type) {
 	case int64:
 		ctx.ResultInt64(value)
 	case string:
-		if column.typ != firn.JSONColumn || !c.run.hidesJSON(&c.event, column.name, value) {
+		if column.typ != firn.JSONColumn || !c.run.hidesJSON(e, column.name, value) {
 			ctx.ResultText(value)
 		}
 	case []byte:
@@ -184,5 +260,5 @@ func (c *eventsCursor) end() {
 		c.stop()
 		c.run.reads--
 	}
-	c.next, c.stop, c.event = nil, nil, firn.Event{}
+	c.next, c.stop, c.row = nil, nil, &noRow
 }

@@ -25,6 +25,9 @@ type Caller interface {
 
 	// Read yields the selected events that the caller may read, as this node had them at a sight.
 	Read(ctx context.Context, at engine.Sight, q firn.Query) iter.Seq2[firn.Event, error]
+
+	// Count counts the events that Read would yield, and perhaps some of other types.
+	Count(ctx context.Context, at engine.Sight, q engine.CountQuery) iter.Seq2[engine.Count, error]
 }
 
 // queryTimeMax is a variable for tests.

@@ -2,6 +2,7 @@ package views
 
 import (
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -10,7 +11,7 @@ import (
 
 // The steps of EXPLAIN QUERY PLAN that read events, and the names in those that read a view.
 var (
-	eventsStep = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX \w+:` + planPrefix + `((?:[a-f][=<>])*)(.*)$`)
+	eventsStep = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX (\w+):` + planPrefix + `((?:[a-f][=<>])*)(.*)$`)
 	pastStep   = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX \w+:` + pastPlanPrefix + `((?:[a-c][=<>+-])*)(.*)$`)
 	storedWord = regexp.MustCompile(`(main\.)?\w+`)
 )
@@ -30,7 +31,10 @@ func (r *run) translatePlan(result *firn.SQLResult) {
 
 func (r *run) translateStep(step string) string {
 	if m := eventsStep.FindStringSubmatch(step); m != nil {
-		return virtualStep(m, func(column byte) string { return eventColumns[column].name })
+		if flags, _ := strconv.ParseInt(m[2], 0, 0); flags&mayMerge != 0 {
+			m[1] += " USING COUNTS"
+		}
+		return virtualStep(slices.Delete(m, 2, 3), func(column byte) string { return eventColumns[column].name })
 	}
 	if m := pastStep.FindStringSubmatch(step); m != nil {
 		step = virtualStep(m, func(column byte) string { return pastColumnNames[column] })

@@ -130,6 +130,7 @@ func (r *run) describeTable(name string) *sqlrewrite.Table {
 			add(c.name, c.typ)
 		}
 		d.Keys = [][]string{{"position"}, {"stream", "id"}, {"stream", "revision"}}
+		d.Counting = eventCounting
 		return &d
 	}
 	t := r.viewOf(name)

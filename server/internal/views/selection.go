@@ -17,12 +17,17 @@ type selection struct {
 	positions, revision span
 	micros              span
 	nothing             bool
+
+	bounds         int64 // the number of conditions that positions and micros stand for
+	boundsPosition bool  // one of them is on the position
 }
 
 // span is a range of numbers with both ends.
 type span struct{ from, to int64 }
 
 var everything = span{math.MinInt64, math.MaxInt64}
+
+func (s *span) has(n int64) bool { return s.from <= n && n <= s.to }
 
 func (s *span) narrow(how byte, n int64) {
 	if how != atMost {
@@ -42,11 +47,13 @@ func (s *selection) add(column int, how byte, value sqlite3.Value) {
 		s.nothing = true
 	case column == positionColumn && isInteger:
 		s.positions.narrow(how, n)
+		s.bounds, s.boundsPosition = s.bounds+1, true
 	case column == revisionColumn && isInteger:
 		s.revision.narrow(how, n)
 	case column == timeColumn && isText:
-		if t, ok := sqlfunc.ParseTime(value.Text()); ok {
+		if t, ok := timeIn(value.Text()); ok {
 			s.micros.narrow(how, t.UnixMicro())
+			s.bounds++
 		}
 	case column == streamColumn && isText:
 		s.query.Stream = value.Text()
@@ -72,6 +79,19 @@ func integerIn(value sqlite3.Value) (int64, bool) {
 		return n, err == nil
 	}
 	return 0, false
+}
+
+// timeIn returns the one time that may equal a text. All earlier ones are less, and all later ones
+// greater. A month, such as 2026-03, sorts just before its first day.
+func timeIn(text string) (time.Time, bool) {
+	t, ok := sqlfunc.ParseTime(text)
+	if !ok {
+		t, ok = sqlfunc.ParseTime(text + "-01")
+	}
+	compare := func(d time.Duration) int {
+		return sqlfunc.CompareInstants(t.Add(d).AppendFormat(nil, firn.SQLTimeLayout), []byte(text))
+	}
+	return t, ok && compare(-time.Microsecond) < 0 && compare(time.Microsecond) > 0
 }
 
 func (s *selection) isEmpty() bool {
@@ -104,6 +124,11 @@ func (s *selection) read(backwards bool) firn.Query {
 		q.From = firn.MomentPoint(time.UnixMicro(micros))
 	}
 	return q
+}
+
+// has reports whether an event is within the bounds. A read begins at only one of them.
+func (s *selection) has(e *firn.Event) bool {
+	return s.positions.has(int64(e.Position)) && s.micros.has(e.Time.UnixMicro())
 }
 
 // passed reports whether a read has left the selection at its far end.

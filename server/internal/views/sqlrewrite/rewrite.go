@@ -29,6 +29,8 @@ import (
 type Table struct {
 	Columns []Column
 	Keys    [][]string // each is a set of columns that identifies a row
+
+	Counting *Counting // nil: it cannot merge rows
 }
 
 // Column is a column of a [Table].

@@ -20,6 +20,8 @@ type field struct {
 type relation struct {
 	columns []field
 	keys    [][]int // each is a set of columns that identifies a row; an empty set: there is one row
+
+	counting *Counting // only of a table
 }
 
 // source is a relation in a FROM.

@@ -108,6 +108,7 @@ func (r *rewriter) selectCore(q *ast.SelectQuery, outer *scope, u use, alone boo
 		r.checkGrouping(&p, groups, perGroup)
 	}
 	p.keys = r.keysOf(&p, groups)
+	r.mergeRows(&p, perGroup)
 	return p
 }
 

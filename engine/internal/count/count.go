@@ -1,0 +1,133 @@
+package count
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/store"
+	"github.com/firndb/firn/engine/record"
+)
+
+// Query is one count.
+type Query struct {
+	Store *store.Store
+	Cache *Cache
+	State *lookup.State
+	Now   int64 // µs, from which ages are calculated
+
+	Selection
+	ByCategory, ByType bool
+	Upcaster           Upcaster // of State; nil: the types are the stored ones
+}
+
+// Selection says which events count.
+type Selection struct {
+	Key      string // equal only for equal selections
+	Wants    func(stream string) bool
+	WantsAll func(prefix string) bool // for "", all streams but the system's
+	Heads    []string                 // the wanted names begin with one of these, as for layers.ReadPart; nil: any
+	Types    []string                 // as stored; none: all. They need ByType
+	MayHold  func(*keys.Summary) bool
+}
+
+// Upcaster gives events the types of today.
+type Upcaster interface {
+	// Applies reports whether Upcast may change an event or fail. If it does so for any schema
+	// version, then also for 0.
+	Applies(category, typ string, schema uint32) bool
+
+	// Upcast changes the event, or sets its Fault.
+	Upcast(ctx context.Context, e *firn.Event) error
+}
+
+// counter is a query in progress.
+type counter struct {
+	*Query
+	id         [sha256.Size]byte
+	visibility visibility
+	decoder    record.Decoder
+	batch      []firn.Event
+	types      []uint16 // of the current part, by position: 1 + the place in the summary; 0: unknown
+}
+
+// Each visits the groups of each part of some positions, in the order of their first events, until
+// visit returns false. It ends with ErrConflict if it needs an event that was scavenged or erased
+// since the query's state.
+func (q *Query) Each(ctx context.Context, left lookup.Positions, visit func(Group) bool) error {
+	if left.From > left.To {
+		return nil
+	}
+	c := newCounter(q)
+	if err := c.followChanges(ctx, left); err != nil {
+		return err
+	}
+	var layer *layerReader
+	for left.From <= left.To {
+		if layer == nil || left.From > layer.Last {
+			layer = &layerReader{Layer: layerAt(q.State, left.From)}
+			layer.asked = left.Within(layer.First, layer.Last)
+		}
+		part, recurs := c.nextPart(layer, left.From)
+		k := key{c.id, part}
+		t := q.Cache.get(k, layer.Number, q.State, q.Now)
+		if t == nil {
+			var err error
+			if t, err = c.countPart(ctx, layer, part); err != nil {
+				return err
+			}
+			if recurs {
+				q.Cache.put(k, t)
+			}
+		}
+		for _, g := range t.groups {
+			if !visit(g) {
+				return nil
+			}
+		}
+		left.From = part.To + 1
+	}
+	return nil
+}
+
+func newCounter(q *Query) *counter {
+	id := fmt.Appendf(nil, "%q %q %t %t", q.Key, q.Types, q.ByCategory, q.ByType)
+	if q.Upcaster != nil {
+		id = fmt.Append(id, q.State.Definitions.RulesAt)
+	}
+	return &counter{Query: q, id: sha256.Sum256(id), visibility: visibility{
+		bound:   lookup.Bound{Position: q.State.Progress.Head, Time: q.Now},
+		streams: map[string]start{}, categories: map[string]lookup.Retention{},
+	}}
+}
+
+const (
+	blocksPerLayer = 32
+	blockEventsMin = 8
+)
+
+// nextPart returns the part that begins at a position, and whether other counts may have the same.
+// It depends only on the positions that are asked for.
+func (c *counter) nextPart(layer *layerReader, from firn.Position) (part lookup.Positions, recurs bool) {
+	isSealed := layer.Number != c.State.Tail.Layer
+	isWhole := isSealed && layer.asked.Count() == layer.Count()
+	if isWhole || layer.Number < c.State.Archive.Boundary { // an outline cannot be read by position
+		return layer.asked, true
+	}
+	size := firn.Position(max(c.State.Settings.LayerEvents/blocksPerLayer, blockEventsMin))
+	block := from - (from-layer.First)%size
+	part = layer.asked.Within(block, block+size-1)
+	return part, isSealed || part.Count() == int(size)
+}
+
+// withReader is one step of a count. Between two steps it holds nothing of Pebble, and the context
+// may make it wait for a core.
+func (c *counter) withReader(ctx context.Context, use func(*lookup.Reader) error) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	return c.Store.WithReader(ctx, c.State, use)
+}

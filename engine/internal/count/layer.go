@@ -1,0 +1,118 @@
+package count
+
+import (
+	"math"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/layers"
+	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/pebbledb"
+)
+
+// layerReader has what the parts of one layer share.
+type layerReader struct {
+	keys.Layer
+	asked lookup.Positions
+
+	opened   bool
+	unwanted bool          // it has no selected event
+	summary  *keys.Summary // nil for the open layer
+	view     *layers.View  // has the selected events that were not removed; nil: not read
+	small    bool          // the view has so few that it is cheaper to list than the layer
+	majority *majority     // nil: none
+}
+
+const (
+	// smallBytes is about how many bytes of records are read in the time in which one position is listed.
+	smallBytes = 8
+
+	// A single read of an event costs as much as reading so many in order, on the disk and in the bucket.
+	singleCost     = 32
+	coldSingleCost = 16 << 10
+)
+
+// open prepares the first part that is not cached.
+func (r *layerReader) open(l *lookup.Reader, c *counter) error {
+	r.opened, r.view = true, l.InMemory(r.Number)
+	if r.Number == l.State.Tail.Layer {
+		return nil
+	}
+	key := keys.AppendLayerKey(nil, keys.PrefixLayer, r.Number)
+	value, err := pebbledb.Get(l.DB, key)
+	if err != nil {
+		return err
+	}
+	_, _, summary, err := keys.ParseLayer(key, value)
+	if err != nil {
+		return err
+	}
+	r.summary, r.unwanted = &summary, !c.MayHold(&summary)
+	onDisk := r.view == nil && !l.IsCold(r.Number)
+	if r.unwanted || !onDisk {
+		return nil
+	}
+	if r.majority, err = c.findMajority(l, r); err != nil || r.majority != nil || c.Heads == nil {
+		return err
+	}
+	r.view, err = layers.ReadPart(l.DB, &r.Layer, c.Heads, uint64(r.asked.Count())*smallBytes)
+	// A scavenge is published before it removes anything. After one, the view may lack visible events.
+	r.small = r.view != nil && c.Store.State().ScavengedAt() == l.State.ScavengedAt()
+	return err
+}
+
+// list visits at least the visible and selected events of a part, except those of the majority.
+func (r *layerReader) list(l *lookup.Reader, part lookup.Positions, visit visitor) error {
+	if r.small {
+		return listView(r.view, part, visit)
+	}
+	if r.majority == nil {
+		return list(l, &r.Layer, part, visit)
+	}
+	for _, e := range r.majority.exceptionsIn(part) {
+		if err := visit(e.position, e.stream, e.revision); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// times returns bounds for the times of a part's events.
+func (r *layerReader) times(part lookup.Positions) (first, last int64) {
+	if r.summary != nil {
+		return r.FirstTime, r.LastTime
+	}
+	return r.view.Records[part.From-r.First].Time, r.view.Records[part.To-r.First].Time
+}
+
+// expect reads the layer if that is cheaper than so many single reads for each part like this one.
+func (r *layerReader) expect(l *lookup.Reader, q *Query, reads int, part lookup.Positions) (err error) {
+	if r.view == nil {
+		r.view = q.Store.Cache.Peek(r.Number)
+	}
+	cost := singleCost
+	if l.IsCold(r.Number) {
+		cost = coldSingleCost
+	}
+	switch {
+	case r.view != nil || reads*(r.asked.Count()/part.Count()) <= r.Count()/cost:
+	case q.Heads != nil:
+		r.view, err = layers.ReadPart(l.DB, &r.Layer, q.Heads, math.MaxUint64)
+	default:
+		r.view, err = l.Cached(q.Store.Cache, &r.Layer)
+	}
+	return err
+}
+
+// record returns the stream and the record at a position; no record if it was removed.
+func (r *layerReader) record(l *lookup.Reader, p firn.Position) (stream string, stored []byte, err error) {
+	if r.view == nil {
+		found, err := l.At(p)
+		return found.Stream, found.Stored, err
+	}
+	i, found := search(r.view, p)
+	if !found {
+		return "", nil, nil
+	}
+	return r.view.Streams[r.view.Records[i].Stream], r.view.BytesOf(&r.view.Records[i]), nil
+}
