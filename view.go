@@ -22,7 +22,8 @@ type Views interface {
 	SQL(ctx context.Context, q SQLQuery) (SQLResult, error)
 
 	// WatchSQL yields the answer, and yields it again whenever it has changed, at most five
-	// times a second. It ends with ctx, or with the first error. q.At must be zero.
+	// times a second. It ends with ctx, or with the first error. q.At must be zero. It begins with
+	// ErrBusy if the node has reached its limit on watches.
 	WatchSQL(ctx context.Context, q SQLQuery) iter.Seq2[SQLResult, error]
 
 	// Views describes the views that the caller may query, sorted by name, as the node that

@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -240,5 +241,27 @@ func TestWatchWaitsForItsFirstTurn(t *testing.T) {
 			}
 			break
 		}
+	})
+}
+
+func TestLargeAnswersBeyondTheBudgetAreAskedAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		large := counting(0, 7)
+		for range 40 {
+			large.Rows = append(large.Rows, []any{strings.Repeat("x", 100<<10)})
+		}
+		db := dialSQL(t, tcp.Options{MaxBytesSending: 1 << 20}, &sqlNode{sql: func(firn.SQLQuery) (firn.SQLResult, error) {
+			time.Sleep(time.Millisecond) // so that all have begun before the first takes the memory
+			return large, nil
+		}})
+		var all sync.WaitGroup
+		for range 4 {
+			all.Go(func() {
+				if got, err := db.SQL(t.Context(), firn.SQLQuery{}); err != nil || len(got.Rows) != len(large.Rows) {
+					t.Errorf("got %d rows, %v", len(got.Rows), err)
+				}
+			})
+		}
+		all.Wait()
 	})
 }

@@ -31,6 +31,8 @@
 //	past, pastplan.go          earlier versions of rows, and how SQL reads them
 //	writer.go, catalog.go      rounds, versions, and what queries learn of them
 //	query.go, reader.go        one query, and its limits
+//	statementcache.go          what a connection keeps for the next query, with snapshot.go
+//	watch.go, watchgroup.go    one watch, and the run that equal ones share
 //	sqlrewrite, sqlfunc        exact decimals, times and Unicode: by the statement, and by value
 //	gaps.go, keyless.go        what a view lacks, and how answers say so
 //	feed.go, changes.go        all rows, then the changed and removed ones

@@ -28,10 +28,10 @@ const (
 type spool struct {
 	memory, files *semaphore.Weighted // bytes
 	dir           func() (string, error)
-	hasRoom       func() bool
+	hasRoom       func(bytes int64) bool
 }
 
-func newSpool(memoryBytes int64, dir func() (string, error), hasRoom func() bool) *spool {
+func newSpool(memoryBytes int64, dir func() (string, error), hasRoom func(bytes int64) bool) *spool {
 	return &spool{memory: semaphore.NewWeighted(memoryBytes), files: semaphore.NewWeighted(spoolFileBytesMax), dir: dir, hasRoom: hasRoom}
 }
 
@@ -57,7 +57,7 @@ func (s *spool) put(answer []byte) (*spooled, error) {
 		return newSpooled(inMemory, func() {}), nil
 	case s.memory.TryAcquire(size):
 		return newSpooled(inMemory, func() { s.memory.Release(size) }), nil
-	case !s.hasRoom() || !s.files.TryAcquire(size):
+	case !s.hasRoom(size) || !s.files.TryAcquire(size):
 		return nil, firn.Errorf(firn.ErrBusy, "there is no room for an answer of %d bytes", size)
 	}
 	inFile, err := s.spill(answer, func() { s.files.Release(size) })

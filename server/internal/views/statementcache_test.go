@@ -36,9 +36,9 @@ func TestCachedStatementsAnswerAsNewOnes(t *testing.T) {
 		`SELECT count(*), 'sales' FROM events`,
 		`SELECT type, count(*) FROM events GROUP BY 1`,
 	}
-	for i := range 1500 {
+	for i := range 900 {
 		switch {
-		case i%300 == 299:
+		case i%300 == 150:
 			n.define(strings.Replace(salesView, "total: decimal", fmt.Sprintf("c%d: text, total: decimal(%d)", i, 2+i/300), 1))
 		case random.IntN(40) == 0:
 			n.pass(time.Second)

@@ -29,11 +29,11 @@ type Options struct {
 	// CatchUp returns once the engine has applied all that the cluster has committed.
 	CatchUp func(context.Context) error
 
-	Cores   *cores.Scheduler
-	Tasks   *task.Runner
-	Disk    Disk
-	Now     func() time.Time
-	Logger  *slog.Logger
+	Cores  *cores.Scheduler
+	Tasks  *task.Runner
+	Disk   Disk
+	Now    func() time.Time
+	Logger *slog.Logger
 }
 
 // Source is the definition of a view as the cluster stores it.
@@ -88,7 +88,7 @@ func New(o Options) *Views {
 	v.readers = newReaders()
 	v.watches = watches{max: o.WatchesMax, groups: map[watchKey][]*watchGroup{}}
 	v.turns = turns{free: watchRunsMax}
-	v.spool = newSpool(o.WatchBytes, v.makeDir, func() bool { return v.temp.disk.room() > buildMarginBytes })
+	v.spool = newSpool(o.WatchBytes, v.makeDir, func(bytes int64) bool { return v.temp.disk.admit(bytes, buildMarginBytes) == nil })
 	v.catalog.Store(&catalog{replaced: make(chan struct{})})
 	return v
 }

@@ -197,3 +197,34 @@ func TestWatchesAndQueriesHaveTheirOwnSlots(t *testing.T) {
 		_, _ = n.views.SQL(ctx, q)
 	}, func() { wantNext(t, watch(t, n.views.WatchSQL, `SELECT 1`), `[[1]]`) })
 }
+
+func TestWatchesOfAPausedView(t *testing.T) {
+	t.Parallel()
+	n, _ := startOnSmallDisk(t)
+	const sql = `SELECT count(*) FROM bulky`
+	with := func(c firn.Consistency) func() (string, error) {
+		return watch(t, func(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
+			q.Consistency = c
+			return n.views.WatchSQL(ctx, q)
+		}, sql)
+	}
+	linearizable, local := with(firn.Consistency{}), with(firn.Consistency{Local: true})
+	wantNext(t, linearizable, `[[0]]`)
+	wantNext(t, local, `[[0]]`)
+	resumed := make(chan error, 1)
+	go func() {
+		_, err := local()
+		resumed <- err
+	}()
+	n.free.Store(n.viewsBytes() + smallReserve + 20<<20)
+	n.addBulk(1)
+	n.awaitPause("bulky")
+	_, err := linearizable()
+	wantError(t, err, firn.ErrUnavailable, "paused")
+	_, err = with(firn.Consistency{AtLeast: n.append("other-1", "T {}")})()
+	wantError(t, err, firn.ErrUnavailable, "paused")
+	n.free.Store(1 << 40)
+	if err := <-resumed; err != nil {
+		t.Errorf("the local watch has ended with %v", err)
+	}
+}

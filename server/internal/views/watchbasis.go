@@ -43,5 +43,8 @@ func (c *catalog) changedSince(earlier *catalog, view string) bool {
 	if now == nil || now.serving == nil || before.serving == nil {
 		return true
 	}
+	if now.paused != before.paused { // a reader must learn that no changes will come
+		return true
+	}
 	return c.opened != earlier.opened || now.serving.id != before.serving.id || now.serving.changes != before.serving.changes
 }

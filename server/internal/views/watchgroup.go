@@ -32,13 +32,13 @@ type watchGroup struct {
 	members int // guarded by the mu of watches
 
 	// Only for the group's goroutine.
-	basis *basis        // of the last answer; nil: the last round has failed
-	took  time.Duration // the last run
+	basis   *basis        // of the last answer; nil: the last round has failed
+	atLeast firn.Position // the highest that a watcher has asked of the last round
+	took    time.Duration // the last run
 
 	mu       sync.Mutex
 	requests map[*watcher]request
-	round    uint64        // the last that has begun
-	atLeast  firn.Position // the highest that a member has asked for
+	round    uint64 // the last that has begun
 	latest   digest
 }
 
@@ -63,7 +63,6 @@ func startWatchGroup(first *watcher, who Caller) *watchGroup {
 func (g *watchGroup) requestFirst(w *watcher) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.atLeast = max(g.atLeast, w.query.Consistency.AtLeast)
 	g.add(w, g.round+1)
 }
 
@@ -161,6 +160,10 @@ func (g *watchGroup) runRound(ctx context.Context) error {
 	v, q := g.views, g.query
 	g.mu.Lock()
 	g.round++
+	g.atLeast = 0
+	for w := range g.requests {
+		g.atLeast = max(g.atLeast, w.query.Consistency.AtLeast)
+	}
 	q.Consistency = firn.Consistency{Local: true, AtLeast: g.atLeast}
 	g.mu.Unlock()
 	if !isLocal(g.query.Consistency) {
@@ -204,11 +207,16 @@ func (g *watchGroup) publish(result *firn.SQLResult) error {
 	return nil
 }
 
+// fail ends the waiting watches. If a view may only lag, those that ask for an earlier position
+// get another round.
 func (g *watchGroup) fail(err error) {
+	e, known := errors.AsType[*firn.Error](err)
+	mayLag := known && e.Retry() != firn.RetryNo
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for w, r := range g.requests {
-		if r.round <= g.round {
+		spared := mayLag && w.query.Consistency.AtLeast < g.atLeast
+		if r.round <= g.round && !spared {
 			delete(g.requests, w)
 			w.outcomes <- outcome{err: err}
 		}
