@@ -81,7 +81,7 @@ func (c *Client) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.S
 	}
 	return func(yield func(firn.SQLResult, error) bool) {
 		t := c.newViewTries(q.Consistency, "")
-		t.follows, t.spread = true, !t.local
+		t.watches, t.follows, t.spread = true, true, !t.local
 		if t.spread {
 			t.count = int(c.followed.Add(1))
 		}

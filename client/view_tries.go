@@ -18,6 +18,7 @@ type viewTries struct {
 	tries
 	consistency firn.Consistency
 	began       time.Time
+	watches     bool     // ErrBusy means that the node has too many, which may last for days
 	patient     bool     // wait for views that are unavailable, as for a node that is down
 	refusals    []string // for each time that views were unavailable, the node's address
 }
@@ -49,6 +50,7 @@ func askViews[T any](ctx context.Context, t *viewTries, attempt func(*tries) (T,
 // isFinal reports whether the error is to be returned, although its kind allows a retry.
 func (t *viewTries) isFinal(ctx context.Context, err error) bool {
 	var e *firn.Error
+	refused := errors.Is(err, firn.ErrUnavailable) || t.watches && errors.Is(err, firn.ErrBusy)
 	switch {
 	case !answered(err):
 		return false
@@ -56,7 +58,7 @@ func (t *viewTries) isFinal(ctx context.Context, err error) bool {
 		return true
 	case errors.Is(err, firn.ErrTimeout):
 		return t.nodeReads(ctx)
-	case errors.Is(err, firn.ErrUnavailable) && !t.patient && t.nodeReads(ctx):
+	case refused && !t.patient && t.nodeReads(ctx):
 		t.refusals = append(t.refusals, t.address)
 		if len(t.refusals) == 1 { // it may be from the last moment of an election
 			return false

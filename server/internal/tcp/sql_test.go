@@ -265,3 +265,26 @@ func TestLargeAnswersBeyondTheBudgetAreAskedAgain(t *testing.T) {
 		all.Wait()
 	})
 }
+
+func TestWatchBeyondTheLimitFailsAtOnce(t *testing.T) {
+	full := func() *sqlNode {
+		return &sqlNode{watch: func(_ context.Context, _ firn.SQLQuery, yield func(firn.SQLResult, error) bool) {
+			yield(firn.SQLResult{}, firn.Errorf(firn.ErrBusy, "too many watches"))
+		}}
+	}
+	synctest.Test(t, func(t *testing.T) {
+		first := func(nodes ...*sqlNode) (err error) {
+			for _, err = range dialSQL(t, tcp.Options{}, nodes...).WatchSQL(t.Context(), firn.SQLQuery{}) {
+				break
+			}
+			return err
+		}
+		began := time.Now()
+		if err := first(full(), full()); !errors.Is(err, firn.ErrBusy) || time.Since(began) > time.Second {
+			t.Errorf("all nodes are full: after %v: %v", time.Since(began), err)
+		}
+		if err := first(stopsAfter(counting(1, 1)), full(), full()); err != nil {
+			t.Errorf("one node has room: %v", err)
+		}
+	})
+}
