@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,9 +20,14 @@ import (
 )
 
 // renamer renames the type Old, and fails on some of its events.
-type renamer struct{ calls int }
+type renamer struct {
+	only  string // the category; "": all
+	calls int
+}
 
-func (*renamer) Applies(category, typ string, _ uint32) bool { return category != "b" && typ == "Old" }
+func (r *renamer) Applies(category, typ string, _ uint32) bool {
+	return typ == "Old" && cmp.Or(r.only, category) == category
+}
 
 func (r *renamer) Upcast(_ context.Context, e *firn.Event) error {
 	r.calls++
@@ -192,6 +198,9 @@ func TestCountsAgreeWithARead(t *testing.T) {
 				events = append(events, s.visible(sights[len(sights)-1]))
 				for range s.IntN(2) * 12 {
 					i, q := max(0, len(sights)-1-s.IntN(2)*s.IntN(6)), queries[s.IntN(len(queries))]
+					if q.Upcaster != nil {
+						q.Upcaster = &renamer{only: []string{"a", "", "c"}[seed%3]}
+					}
 					q.To = sights[i].Head()
 					if s.IntN(4) == 0 {
 						q.From, q.To = firn.Position(s.IntN(int(q.To/2+1))), firn.Position(s.IntN(int(q.To+5)))
@@ -216,8 +225,8 @@ func TestCountsAgreeWithARead(t *testing.T) {
 func (s *countedStore) wantCounts(q engine.CountQuery, events []firn.Event) {
 	s.t.Helper()
 	got, err := counted(s.t.Context(), s.Engine().Sight(s.now), q, func() {})
-	if q.Upcaster != nil {
-		q.Upcaster = &renamer{}
+	if r, ok := q.Upcaster.(*renamer); ok {
+		q.Upcaster = &renamer{only: r.only}
 	}
 	if want := countedPlainly(s.t.Context(), events, q); err != nil || !maps.Equal(got, want) {
 		s.t.Errorf("%v\n got %v\nwant %v", err, got, want)
@@ -252,6 +261,21 @@ func TestCountsReadLittle(t *testing.T) {
 	s.wantCounts(engine.CountQuery{To: 1000, ByCategory: true, ByType: true}, events)
 	if _, err := counted(t.Context(), s.Engine().Sight(s.now), engine.CountQuery{To: 1000, ByType: true, Upcaster: upcaster}, func() {}); !errors.Is(err, firn.ErrUnavailable) {
 		t.Errorf("upcasting without the bucket: %v", err)
+	}
+}
+
+func TestCountsReadOnlyTheCategoryOfAnUpcaster(t *testing.T) {
+	s := newCountedStore(t, 0, 100, nil)
+	for i := range 5 {
+		s.append(fmt.Sprint("a-", i), slices.Repeat([]string{"Old"}, 60)...)
+		s.append("c-1", slices.Repeat([]string{"Old"}, 1+i)...)
+	}
+	events := s.visible(s.Engine().Sight(s.now))
+	s.check(s.Engine().IndexTags(t.Context()))
+	s.Restart()
+	s.wantCounts(engine.CountQuery{To: 1000, ByType: true, Upcaster: &renamer{only: "c"}}, events)
+	if stats, err := s.Engine().Stats(); err != nil || stats.LayerCacheMisses > 0 {
+		t.Errorf("%d whole layers were read (%v)", stats.LayerCacheMisses, err)
 	}
 }
 

@@ -2,6 +2,7 @@ package count
 
 import (
 	"math"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -18,8 +19,8 @@ type layerReader struct {
 	opened   bool
 	unwanted bool          // it has no selected event
 	summary  *keys.Summary // nil for the open layer
-	view     *layers.View  // has the selected events that were not removed; nil: not read
-	small    bool          // the view has so few that it is cheaper to list than the layer
+	view     *layers.View  // of the layer, or of some of its streams; nil: not read
+	small    bool          // the view has all selected events, and is cheaper to list than the layer
 	majority *majority     // nil: none
 }
 
@@ -85,34 +86,52 @@ func (r *layerReader) times(part lookup.Positions) (first, last int64) {
 	return r.view.Records[part.From-r.First].Time, r.view.Records[part.To-r.First].Time
 }
 
-// expect reads the layer if that is cheaper than so many single reads for each part like this one.
-func (r *layerReader) expect(l *lookup.Reader, q *Query, reads int, part lookup.Positions) (err error) {
+// expect reads a view if that is cheaper than so many single reads for each part like this one.
+func (r *layerReader) expect(l *lookup.Reader, c *counter, reads int, part lookup.Positions) (err error) {
 	if r.view == nil {
-		r.view = q.Store.Cache.Peek(r.Number)
+		r.view = c.Store.Cache.Peek(r.Number)
+	}
+	if r.view != nil {
+		return nil
 	}
 	cost := singleCost
 	if l.IsCold(r.Number) {
 		cost = coldSingleCost
 	}
-	switch {
-	case r.view != nil || reads*(r.asked.Count()/part.Count()) <= r.Count()/cost:
-	case q.Heads != nil:
-		r.view, err = layers.ReadPart(l.DB, &r.Layer, q.Heads, math.MaxUint64)
-	default:
-		r.view, err = l.Cached(q.Store.Cache, &r.Layer)
+	many := reads*(r.asked.Count()/part.Count()) > r.Count()/cost
+	switch heads := r.headsToRead(c); {
+	case many && heads == nil:
+		r.view, err = l.Cached(c.Store.Cache, &r.Layer)
+	case many:
+		r.view, err = layers.ReadPart(l.DB, &r.Layer, heads, math.MaxUint64)
+	case heads != nil: // they may be small; finding out costs at most half of the single reads
+		r.view, err = layers.ReadPart(l.DB, &r.Layer, heads, uint64(reads)*singleCost*bytesPerRead/2)
 	}
 	return err
 }
 
+// headsToRead returns the prefixes of the streams whose events are likely to be read; nil: any.
+func (r *layerReader) headsToRead(c *counter) (heads []string) {
+	isIndexed := !r.summary.Types.More && !r.summary.Categories.More && c.Store.TagIndex.Through() >= r.Last
+	if c.Heads != nil || !isIndexed || len(c.upcastTypes(r.summary, "")) > 0 {
+		return c.Heads
+	}
+	for _, category := range r.summary.Categories.List {
+		if len(c.upcastTypes(r.summary, category)) > 0 {
+			heads = append(heads, category+"-")
+		}
+	}
+	slices.Sort(heads)
+	return heads
+}
+
 // record returns the stream and the record at a position; no record if it was removed.
 func (r *layerReader) record(l *lookup.Reader, p firn.Position) (stream string, stored []byte, err error) {
-	if r.view == nil {
-		found, err := l.At(p)
-		return found.Stream, found.Stored, err
+	if v := r.view; v != nil {
+		if i, found := search(v, p); found {
+			return v.Streams[v.Records[i].Stream], v.BytesOf(&v.Records[i]), nil
+		}
 	}
-	i, found := search(r.view, p)
-	if !found {
-		return "", nil, nil
-	}
-	return r.view.Streams[r.view.Records[i].Stream], r.view.BytesOf(&r.view.Records[i]), nil
+	found, err := l.At(p)
+	return found.Stream, found.Stored, err
 }

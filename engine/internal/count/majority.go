@@ -15,12 +15,12 @@ import (
 )
 
 // majority stands for the streams of a layer that a query need not tell apart: they are selected, were
-// never changed, and have the same limits. Often that is nearly all of them. A layer is sorted by
-// stream, so the exceptions can be read alone, and every other position belongs to the majority.
+// never changed, and have the same limits and upcasters. Often that is nearly all of them. A layer is
+// sorted by stream, so the exceptions can be read alone, and every other position is the majority's.
 type majority struct {
 	prefix     string   // of its streams: a category with its hyphen, or ""
 	except     []string // the prefixes of other streams that have it too
-	categories []string // that its streams may have
+	upcast     []string // the types to which upcasters may apply in its streams
 	retention  lookup.Retention
 	exceptions []exception // by position
 }
@@ -44,7 +44,7 @@ func (c *counter) findMajority(l *lookup.Reader, layer *layerReader) (*majority,
 	if err != nil {
 		return nil, err
 	}
-	m, err := c.chooseMajority(l, &layer.summary.Categories, mainCategory(sample))
+	m, err := c.chooseMajority(l, layer.summary, mainCategory(sample))
 	if m == nil || err != nil {
 		return nil, err
 	}
@@ -71,28 +71,35 @@ func mainCategory(sample *keys.Chunk) (main string) {
 	return main
 }
 
-// chooseMajority takes all categories without limits if the query allows it, and else the main one.
-func (c *counter) chooseMajority(l *lookup.Reader, categories *keys.Names, main string) (*majority, error) {
-	var unlimited lookup.Retention
+// chooseMajority takes all categories without limits or upcasters of their own if the query allows it,
+// and else the main one.
+func (c *counter) chooseMajority(l *lookup.Reader, sum *keys.Summary, main string) (*majority, error) {
+	common := c.upcastTypes(sum, "")
+	isOrdinary := func(category string, r lookup.Retention) bool {
+		return r == lookup.Retention{} && slices.Equal(c.upcastTypes(sum, category), common)
+	}
 	retention, err := c.visibility.retention(l, main+"-")
 	if err != nil || retention.ByCount {
 		return nil, err
 	}
 	needsNames := c.Upcaster != nil || c.State.Progress.Totals.Shared > 0
-	lacksNames := needsNames && categories.More
-	takesAll := !c.ByCategory && c.WantsAll("") && retention == unlimited && !lacksNames
+	lacksNames := needsNames && sum.Categories.More
+	takesAll := !c.ByCategory && c.WantsAll("") && isOrdinary(main, retention) && !lacksNames
 	if !takesAll {
 		if !c.WantsAll(main + "-") {
 			return nil, nil
 		}
-		return &majority{prefix: main + "-", categories: []string{main}, retention: retention}, nil
+		return &majority{prefix: main + "-", upcast: c.upcastTypes(sum, main), retention: retention}, nil
 	}
-	m := &majority{except: []string{"$"}, categories: append([]string{""}, categories.List...)}
-	for _, category := range categories.List {
+	m := &majority{except: []string{"$"}, upcast: common}
+	for _, category := range sum.Categories.List {
+		if firn.IsSystem(category) {
+			continue
+		}
 		if retention, err = c.visibility.retention(l, category+"-"); err != nil {
 			return nil, err
 		}
-		if retention != unlimited {
+		if !isOrdinary(category, retention) {
 			m.except = append(m.except, category+"-")
 		}
 	}
@@ -135,8 +142,7 @@ func (c *counter) countMajority(layer *layerReader, part lookup.Positions, t *ta
 	}
 	groups, needsRead := []Group{{}}, []bool{true} // by the numbers in types
 	for _, typ := range layer.summary.Types.List {
-		mayChange := c.Upcaster != nil && slices.ContainsFunc(m.categories, func(category string) bool { return c.Upcaster.Applies(category, typ, 0) })
-		groups, needsRead = append(groups, Group{Category: category, Type: typ}), append(needsRead, mayChange && c.wantsType(typ))
+		groups, needsRead = append(groups, Group{Category: category, Type: typ}), append(needsRead, slices.Contains(m.upcast, typ))
 	}
 	m.eachRange(part, func(r lookup.Positions) {
 		for p := r.From; p <= r.To; p++ {

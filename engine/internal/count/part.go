@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
 )
 
@@ -22,7 +23,7 @@ func (c *counter) countPart(ctx context.Context, layer *layerReader, part lookup
 		if unread, err = c.countListed(ctx, l, layer, part, t); err != nil || len(unread) == 0 {
 			return err
 		}
-		return layer.expect(l, c.Query, len(unread), part)
+		return layer.expect(l, c, len(unread), part)
 	})
 	if err != nil {
 		return nil, err
@@ -96,6 +97,19 @@ func (c *counter) wantsType(stored string) bool {
 
 func (c *counter) upcasts(stream, typ string, schema uint32) bool {
 	return c.Upcaster != nil && c.Upcaster.Applies(firn.Category(stream), typ, schema)
+}
+
+// upcastTypes returns the wanted types of a layer to which upcasters may apply in a category.
+func (c *counter) upcastTypes(sum *keys.Summary, category string) (types []string) {
+	if c.Upcaster == nil {
+		return nil
+	}
+	for _, typ := range sum.Types.List {
+		if c.wantsType(typ) && c.Upcaster.Applies(category, typ, 0) {
+			types = append(types, typ)
+		}
+	}
+	return types
 }
 
 func (c *counter) categoryOf(stream string) string {
