@@ -83,6 +83,24 @@ func TestThePastAgreesWithAPlainTable(t *testing.T) {
 	}
 }
 
+// The order of the rows tells the two apart: a walk goes by key, and a scan by position.
+func TestAWideRangeOfKeysIsScanned(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	for round := range 20 {
+		var events []string
+		for key := range 100 {
+			events = append(events, fmt.Sprintf(`Set {"key": "%02d", "n": %d}`, key, round))
+		}
+		n.append("thing-1", events...)
+	}
+	n.define(things)
+	const firstKeys = "SELECT count(*), substr(group_concat(_key), 1, 5) FROM things_history WHERE _key BETWEEN '00' AND ?"
+	n.want(firstKeys, `[[2000,"00,01"]]`, "99")
+	n.want(firstKeys, `[[60,"00,00"]]`, "02")
+	n.want("SELECT _key, n FROM things_history WHERE n = 7 ORDER BY _key DESC, _from LIMIT 2 OFFSET 90", `[["09",7],["08",7]]`)
+}
+
 func TestLimitedHistory(t *testing.T) {
 	t.Parallel()
 	const day = 24 * time.Hour

@@ -13,19 +13,27 @@ import (
 )
 
 // SQLite makes an index for a join by itself, but not on a virtual table, which it would scan once
-// for each row. After pastScansMax scans the statement starts again, with a subquery in between.
+// for each row. After pastScansMax such scans the statement starts again, with a subquery in between.
 // SQLite then copies and indexes that, and does all comparing and sorting.
 const pastScansMax = 16
 
-var errNeedsCopy = errors.New("the statement needs a copy of the past")
+// A walk takes about walkCost times as long for a version as a scan. The planner cannot know how many
+// keys a range has, or how soon a LIMIT is reached. So once a walk has cost as much as a scan would,
+// the statement starts again, and scans.
+const (
+	walkCost      = 16
+	walkStepsFree = 1024 // starting again costs more
+)
+
+var errNeedsOtherPlan = errors.New("the statement must read the past in another way")
 
 // pastBytesMax bounds the blocks that the cursors of one statement hold outside SQLite's memory.
 const pastBytesMax = 32 << 20
 
-// pastReads is what a run knows of its reads of the past.
-type pastReads struct {
+// pastHints is what the earlier runs of a query have learned.
+type pastHints struct {
 	copiedPasts []string // ids of builds
-	pastBlobs   blobAccess
+	scansRanges bool     // of keys, instead of walking them
 }
 
 // pastCursor reads a build's #past.
@@ -42,6 +50,8 @@ type pastCursor struct {
 	trails  trailReader
 	version *past.Version // nil: there is no further one
 	result  sqlite3.Context
+
+	keys, steps, checkedAtStep int64 // of the walks since Filter
 }
 
 func (t pastVTab) Open() (sqlite3.VTabCursor, error) {
@@ -132,7 +142,8 @@ func (c *pastCursor) comparesAsText(number sqlite3.Value) bool {
 }
 
 func (c *pastCursor) start() error {
-	if c.flags&byKey == 0 || c.trails.from == "" && c.trails.to == nil {
+	readsAll := c.flags&byKey == 0 || c.trails.from == "" && c.trails.to == nil
+	if readsAll && c.flags&joined != 0 {
 		c.table.pastScans++
 	}
 	if c.table.pastScans > pastScansMax && !slices.Contains(c.run.copiedPasts, c.table.id) {
@@ -148,6 +159,7 @@ func (c *pastCursor) start() error {
 	if c.walk == nil {
 		c.walk = past.NewWalk(c.tables)
 	}
+	c.keys, c.steps, c.checkedAtStep = 0, 0, 0
 	c.walk.Start(&past.Trail{}, c.wanted, false)
 	if err := c.trails.fill(); err != nil {
 		return err
@@ -160,7 +172,7 @@ func (c *pastCursor) start() error {
 
 func (c *pastCursor) needCopy() error {
 	c.run.copiedPasts = append(c.run.copiedPasts, c.table.id)
-	return errNeedsCopy
+	return errNeedsOtherPlan
 }
 
 func (c *pastCursor) Next() (err error) {
@@ -175,6 +187,7 @@ func (c *pastCursor) Next() (err error) {
 
 func (c *pastCursor) nextByKey() (*past.Version, error) {
 	for {
+		c.steps++
 		if v, err := c.walk.Next(); v != nil || err != nil {
 			return v, err
 		}
@@ -182,8 +195,31 @@ func (c *pastCursor) nextByKey() (*past.Version, error) {
 		if !ok || err != nil {
 			return nil, err
 		}
+		if err := c.checkWalkCost(); err != nil {
+			return nil, c.fail(err)
+		}
+		c.keys++
 		c.walk.Start(&trail, c.wanted, c.flags&versionsBackwards != 0)
 	}
+}
+
+// checkWalkCost compares the walked keys with all keys, each time that the steps have doubled.
+func (c *pastCursor) checkWalkCost() error {
+	if c.run.scansRanges || c.steps < max(walkStepsFree, 2*c.checkedAtStep) {
+		return nil
+	}
+	c.checkedAtStep = c.steps
+	absentNeeded := c.keys*walkCost - c.table.rows // for the walk to be cheaper
+	if absentNeeded <= 0 {
+		return nil
+	}
+	cheaper := false
+	err := c.trails.db.each(c.table.statement("SELECT 1 FROM #absent LIMIT 1 OFFSET ?"), func(*sqlite3.Stmt) { cheaper = true }, absentNeeded)
+	if err != nil || cheaper {
+		return err
+	}
+	c.run.scansRanges = true
+	return errNeedsOtherPlan
 }
 
 func (c *pastCursor) afterRead(allocatedBefore int, err error) error {

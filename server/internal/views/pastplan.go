@@ -49,6 +49,7 @@ const (
 	versionsBackwards
 	keyIsLiteral // the key is compared with one literal
 	needsOneKey  // the order that was promised holds only within a row
+	joined       // a column must equal a value that is no literal, so an index on a copy could help
 )
 
 const (
@@ -59,7 +60,7 @@ const (
 )
 
 var exactComparisons = map[sqlite3.IndexConstraintOp]byte{
-	sqlite3.INDEX_CONSTRAINT_EQ: equal,
+	sqlite3.INDEX_CONSTRAINT_EQ: equal, sqlite3.INDEX_CONSTRAINT_IS: equal, // key, since and until are never NULL
 	sqlite3.INDEX_CONSTRAINT_GE: atLeast, sqlite3.INDEX_CONSTRAINT_GT: above,
 	sqlite3.INDEX_CONSTRAINT_LE: atMost, sqlite3.INDEX_CONSTRAINT_LT: below,
 }
@@ -72,15 +73,18 @@ func (t pastVTab) BestIndex(index *sqlite3.IndexInfo) error {
 	keyConditions := map[byte]int{}
 	for i, c := range index.Constraint {
 		how := exactComparisons[c.Op]
+		literal, err := index.RHSValue(i)
+		if c.Usable && how == equal && err != nil {
+			index.IdxNum |= joined
+		}
 		narrows := c.Column == pastUntil || c.Column == pastSince || c.Column == pastKey && strings.EqualFold(index.Collation(i), "BINARY")
 		if !c.Usable || how == 0 || !narrows {
 			continue
 		}
-		literal, err := index.RHSValue(i)
 		isInteger := err == nil && literal.Type() == sqlite3.INTEGER
 		if c.Column != pastKey {
 			rows *= 0.7
-		} else if keyConditions[comparisons[c.Op]]++; how == equal && isInteger {
+		} else if keyConditions[how]++; how == equal && isInteger {
 			index.IdxNum |= keyIsLiteral
 		}
 		plan += string([]byte{'a' + byte(c.Column), how})
@@ -89,16 +93,18 @@ func (t pastVTab) BestIndex(index *sqlite3.IndexInfo) error {
 	if keyConditions[equal] > 1 {
 		index.IdxNum &^= keyIsLiteral
 	}
-	// A walk takes many times as long for a version as a scan, so it must leave most of them out.
+	// A walk must leave most versions out; see walkCost.
 	order, ordered := walkOrder(index.OrderBy, keyConditions[equal] > 0)
 	walks := true
 	switch {
 	case keyConditions[equal] > 0:
 		rows /= 1e5
-	case keyConditions[atLeast] > 0 && keyConditions[atMost] > 0:
+	case t.reader.run == nil || t.reader.run.scansRanges:
+		walks = false
+	case keyConditions[atLeast]+keyConditions[above] > 0 && keyConditions[atMost]+keyConditions[below] > 0:
 		rows /= 100
 	default:
-		walks = ordered && index.Distinct() == 0 && t.reader.run != nil && limitWord.MatchString(t.reader.run.SQL)
+		walks = ordered && index.Distinct() == 0 && limitWord.MatchString(t.reader.run.SQL)
 	}
 	if walks {
 		index.IdxNum |= byKey | order

@@ -60,7 +60,8 @@ type run struct {
 	places    int // the most that its decimal columns have
 
 	eventFaults
-	pastReads
+	pastHints
+	pastBlobs blobAccess
 	warnings  []firn.SQLWarning
 	functions sqlfunc.Statement
 	reads     int   // of events, in progress
@@ -123,8 +124,8 @@ func (v *Views) attempt(ctx context.Context, first *run, read func(context.Conte
 		case errors.Is(r.failure, firn.ErrConflict): // events were removed while it read them
 			r.failure, err = nil, ctx.Err()
 			first.restarts++
-		case errors.Is(r.failure, errNeedsCopy):
-			first.copiedPasts, r.failure, err = r.copiedPasts, nil, ctx.Err()
+		case errors.Is(r.failure, errNeedsOtherPlan):
+			first.pastHints, r.failure, err = r.pastHints, nil, ctx.Err()
 		case r.mayHaveMetDeepJSON(err):
 			first.hidesDeep, err = true, ctx.Err()
 		}

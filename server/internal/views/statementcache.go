@@ -41,7 +41,7 @@ func (r *reader) recordAndAuthorize(code sqlite3.AuthorizerActionCode, table, co
 
 // prepareCached takes the statement from the cache, or compiles and adds it.
 func (r *run) prepareCached(reader *reader) (*sqlite3.Stmt, error) {
-	if r.copiedPasts != nil || slices.ContainsFunc(r.tables, func(t *table) bool { return !t.serving || r.at < t.position }) {
+	if r.copiedPasts != nil || r.scansRanges || slices.ContainsFunc(r.tables, func(t *table) bool { return !t.serving || r.at < t.position }) {
 		return r.prepareAnew(reader)
 	}
 	key := rewriteKey{r.SQL, sqlrewrite.Shape(r.SQLQuery)}
