@@ -140,3 +140,18 @@ func TestLimitedHistory(t *testing.T) {
 	n.define(things)
 	n.want("SELECT n FROM things_history", "[[0],[1],[2],[3]]")
 }
+
+func TestTheWholeHistoryCanBeAskedOfABusyStore(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.define(things + "history: 1h")
+	n.append("thing-1", `Set {"key": "a", "n": 1}`)
+	n.pass(time.Second)
+	anHourAgo := firn.MomentPoint(n.now()) // for a client whose query takes two seconds to arrive
+	n.pass(time.Second)
+	n.append("thing-1", `Set {"key": "a", "n": 2}`)
+	n.pass(time.Hour + time.Second)
+	if got := rowsText(n.ask(firn.SQLQuery{SQL: "SELECT n FROM things", At: anHourAgo}).Rows); got != "[[1]]" {
+		t.Errorf("got %s", got)
+	}
+}

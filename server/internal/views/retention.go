@@ -17,9 +17,15 @@ const (
 	expiredAtOnce  = 8192
 )
 
+// earliestAt returns the first moment that a query may ask about. It has some slack, because a client
+// that asks for 90 days ago has read its clock a little earlier.
+func (d *Definition) earliestAt(now time.Time) time.Time {
+	return now.Add(-d.Retention).Add(-min(time.Minute, d.Retention/100))
+}
+
 // horizonAt returns the horizon by the clock.
 func (d *Definition) horizonAt(e *engine.Engine, now time.Time) (firn.Position, error) {
-	horizon, _, err := e.Resolve(firn.MomentPoint(now.Add(-d.Retention)), now)
+	horizon, _, err := e.Resolve(firn.MomentPoint(d.earliestAt(now)), now)
 	if errors.Is(err, firn.ErrBeforeStore) {
 		return 0, nil
 	}
@@ -60,12 +66,10 @@ func (r *run) checkRetention(t *table) error {
 	if t.Retention == 0 || err != nil {
 		return err
 	}
-	earliest := r.asked.Add(-t.Retention)
-	// A client that asks for 90 days ago has read its clock a little earlier.
-	slack := min(time.Minute, t.Retention/100)
-	if r.at >= horizon && (r.At.Kind() != firn.PointMoment || !r.now.Before(earliest.Add(-slack))) {
+	tooEarly := r.At.Kind() == firn.PointMoment && r.now.Before(t.earliestAt(r.asked))
+	if r.at >= horizon && !tooEarly {
 		return nil
 	}
 	return firn.Errorf(firn.ErrInvalid, "the view %s keeps %s of history, back to @%d and %s, so it cannot be asked about %v; ask about a later point, or define it with a longer history",
-		t.Name, t.retentionText, horizon, earliest.UTC().Format(time.RFC3339), r.At)
+		t.Name, t.retentionText, horizon, r.asked.Add(-t.Retention).UTC().Format(time.RFC3339), r.At)
 }
