@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -94,6 +95,29 @@ func TestAViewPausesBeforeTheReserve(t *testing.T) {
 	n.want("SELECT n FROM bulky", "[[300]]")
 	if v := n.view("bulky"); v.Trouble != "" || tookReserve.Load() {
 		t.Errorf("the reserve was taken: %v; %+v", tookReserve.Load(), v)
+	}
+}
+
+// pauseBulky gives the view 10 MB of past, and then leaves room only for small views.
+func (n *node) pauseBulky() {
+	n.addBulk(100)
+	n.want("SELECT n FROM bulky", "[[100]]")
+	n.close()
+	n.free.Store(n.viewsBytes() + smallReserve + 38<<20)
+	n.open()
+	n.addBulk(1)
+	n.awaitPause("bulky")
+}
+
+func TestExpiryEndsAPause(t *testing.T) {
+	t.Parallel()
+	n, tookReserve := startOnSmallDisk(t)
+	n.define(bulky + "history: 1h")
+	n.pauseBulky()
+	n.pass(2 * time.Hour)
+	n.want("SELECT n FROM bulky_history", "[[101]]")
+	if tookReserve.Load() {
+		t.Error("the reserve was taken")
 	}
 }
 

@@ -81,6 +81,32 @@ func (w *writer) pauseBuilds(s engine.Sight) error {
 	return nil
 }
 
+// mayExpire reports whether a paused build should remove expired versions, which may end its pause.
+func (w *writer) mayExpire(b *build, s engine.Sight) bool {
+	hasRoom := w.room > writeMarginBytes+resumeBytes && time.Since(w.expiryRefused) > overflowRetry
+	return hasRoom && w.isPaused(b) && b.expiryIsDue(s)
+}
+
+// expirePaused does a step of that for each such build.
+func (w *writer) expirePaused(s engine.Sight) error {
+	for _, b := range w.builds {
+		if !w.mayExpire(b, s) {
+			continue
+		}
+		err := w.transact(s, func() error {
+			_, err := w.charge(b.id, func() error { return b.expire(s) })
+			return err
+		})
+		if isFull(err) {
+			w.expiryRefused = time.Now()
+			return w.undoSlice(s, b)
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (w *writer) pauseReason(b *build) string {
 	verb := "build"
 	if b.serving {

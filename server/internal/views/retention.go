@@ -43,10 +43,13 @@ func (b *build) expire(s engine.Sight) error {
 	if horizon = min(horizon, s.Head()); err == nil && horizon > b.horizon {
 		b.horizon, err = b.past.Expire(horizon, expiredAtOnce)
 	}
+	if err != nil {
+		return err
+	}
 	if b.horizon >= horizon {
 		b.expiredAt = s.Now()
 	}
-	return err
+	return b.past.Flush()
 }
 
 // horizonOf returns a view's horizon for a run.

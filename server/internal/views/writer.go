@@ -45,6 +45,8 @@ type writer struct {
 	overflows map[string]overflow // by the build's id
 	shrunk    bool                // the file will get shorter with the next checkpoint
 
+	expiryRefused time.Time // when the disk had no room for expirePaused
+
 	trouble   string
 	distance  firn.Position // of the unfinished builds from the head, after their last slice
 	restUntil time.Time     // of the unfinished builds
@@ -159,6 +161,9 @@ func (w *writer) round(ctx context.Context, s engine.Sight) (pause time.Duration
 	if err := w.pauseBuilds(s); err != nil {
 		return 0, err
 	}
+	if err := w.expirePaused(s); err != nil {
+		return 0, err
+	}
 	if err := w.advance(ctx, s, true); err != nil {
 		return 0, err
 	}
@@ -177,6 +182,9 @@ func (w *writer) round(ctx context.Context, s engine.Sight) (pause time.Duration
 func (w *writer) pause(s engine.Sight) time.Duration {
 	pause := idlePause
 	for _, b := range w.builds {
+		if w.mayExpire(b, s) {
+			return 0
+		}
 		if b.waitsForArchive() || w.isPaused(b) {
 			continue
 		}
