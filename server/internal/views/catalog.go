@@ -35,6 +35,7 @@ type status struct {
 	*plan
 	progress
 	changes uint64
+	stuck   bool // it waits for the disk or the archive
 }
 
 func (c *catalog) find(name string) *listed {

@@ -188,6 +188,26 @@ func TestAPurgeFinishesWithoutRoom(t *testing.T) {
 	n.want("SELECT member FROM loans", `[["ann"]]`)
 }
 
+func TestAPurgeDropsOnlyThePausedView(t *testing.T) {
+	t.Parallel()
+	n, _ := startOnSmallDisk(t)
+	const secret = "ZW5YH3QK7TDM2XRB6LPA4VNC"
+	n.pauseBulky()
+	tight := n.free.Swap(1 << 40)
+	n.append("bulk-"+secret, "Grown")
+	n.want("SELECT count(*) FROM bulky", "[[2]]")
+	n.free.Store(tight)
+	n.addBulk(1)
+	n.awaitPause("bulky")
+	n.change("bulk-"+secret, firn.Tombstone{})
+	must(n.dial().Purge(t.Context(), firn.ID{}, nil))
+	if names, v := n.filesWith(secret), n.view("loans"); names != nil || v.Rows != 1 {
+		t.Errorf("the secret is in %v; the other view is %+v", names, v)
+	}
+	n.free.Store(1 << 40)
+	n.want("SELECT n FROM bulky", "[[102]]")
+}
+
 func TestSizesFollowTheFile(t *testing.T) {
 	t.Parallel()
 	n := start(t)

@@ -12,42 +12,79 @@ import (
 // Purge returns once no file of the views holds anything of the events that were scavenged or
 // erased at or before a position, which the engine must have applied.
 func (v *Views) Purge(ctx context.Context, through firn.Position) error {
-	// settled waits until all builds are done. One that cannot continue loses its rows instead.
-	stuck := false
-	settled := func(done func(*status) bool) error {
-		if _, err := v.current(ctx); err != nil {
-			return err
-		}
-		_, err := v.await(ctx, func(c *catalog) bool {
-			stuck = stuck || slices.ContainsFunc(c.views, func(l listed) bool { return l.trouble != "" })
-			return stuck || !slices.ContainsFunc(c.views, func(l listed) bool {
-				return c.path == "" || l.serving != nil && !done(l.serving) || l.next != nil && !done(l.next)
-			})
-		})
-		return err
-	}
-	if err := settled(func(s *status) bool { return s.position >= through }); err != nil {
+	if err := v.settle(ctx, func(s *status) bool { return s.position >= through }); err != nil {
 		return err
 	}
 	now := v.Now().UnixMicro()
 	if err := v.do(ctx, func(w *writer) error { return w.expedite(now) }); err != nil {
 		return err
 	}
-	if err := settled(func(s *status) bool { return !s.refolds && (s.due == 0 || s.due > now) }); err != nil {
+	if err := v.settle(ctx, func(s *status) bool { return !s.refolds && (s.due == 0 || s.due > now) }); err != nil {
 		return err
 	}
 	return v.do(ctx, func(w *writer) error {
 		if w.db == nil {
 			return w.removeFile()
 		}
-		if stuck {
-			return w.startOver(errPurgeWaits)
-		}
 		if has, err := w.db.hasResidue(); err == nil && !has {
 			return nil
 		}
 		return w.rewriteOrRemove(ctx)
 	})
+}
+
+// settle waits until all builds are done. One that cannot continue loses its rows instead.
+func (v *Views) settle(ctx context.Context, done func(*status) bool) error {
+	if _, err := v.current(ctx); err != nil {
+		return err
+	}
+	var stuck []string
+	c, err := v.await(ctx, func(c *catalog) bool {
+		stuck = nil
+		for _, l := range c.views {
+			if c.path == "" && l.trouble == "" { // the file is about to be opened
+				return false
+			}
+			for _, s := range []*status{l.serving, l.next} {
+				switch {
+				case s == nil || done(s):
+				case s.stuck:
+					stuck = append(stuck, s.id)
+				default:
+					return false
+				}
+			}
+		}
+		return true
+	})
+	if err != nil || len(c.views) == 0 {
+		return err
+	}
+	return v.do(ctx, func(w *writer) error {
+		if c.path == "" || w.db == nil {
+			return w.startOver(errPurgeWaits)
+		}
+		return w.restartBuilds(stuck)
+	})
+}
+
+// restartBuilds drops some builds. The next round begins them again.
+func (w *writer) restartBuilds(ids []string) error {
+	for _, b := range slices.Clone(w.builds) {
+		if !slices.Contains(ids, b.id) {
+			continue
+		}
+		w.Logger.Warn("the view is built again", "view", b.Name, "reason", errPurgeWaits)
+		w.reconciled = false
+		w.opened++ // the new build has the same id, and counts its changes from zero
+		err := w.temp.disk.borrow(func() error {
+			return w.transact(w.Engine.Sight(w.Now()), func() error { return w.drop(b) })
+		})
+		if err != nil {
+			return w.startOver(err)
+		}
+	}
+	return nil
 }
 
 func (w *writer) rewriteOrRemove(ctx context.Context) error {

@@ -385,7 +385,7 @@ func (w *writer) transact(s engine.Sight, change func() error) error {
 func (w *writer) publish() {
 	c := &catalog{known: w.known, definedAt: w.definedAt, path: w.path, opened: w.opened, views: slices.Clone(w.wanted), replaced: make(chan struct{})}
 	for _, b := range w.builds {
-		l, now := c.find(b.Name), &status{b.plan, b.progress, b.changes}
+		l, now := c.find(b.Name), &status{b.plan, b.progress, b.changes, w.isPaused(b) || b.cold.status() != ""}
 		if l != nil {
 			l.trouble = cmp.Or(l.trouble, w.paused[b.id], b.cold.status())
 		}
