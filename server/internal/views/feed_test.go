@@ -145,3 +145,17 @@ func TestFeedOfASlowReaderExpires(t *testing.T) {
 	change(20)
 	m.wantStarts("after more changes than are kept", "[expired]")
 }
+
+func TestVerifyChangesNoRow(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.define(loans)
+	n.lendMany(5)
+	m := &mirror{node: n, name: "loans"}
+	m.catchUp()
+	must(n.Verify(t.Context()))
+	clear(m.rows)
+	if m.read(-1); len(m.rows) > 0 {
+		t.Errorf("the feed has %d changed rows", len(m.rows))
+	}
+}

@@ -61,36 +61,52 @@ func (w *writer) verifyRows(ctx context.Context) error {
 	s, begun := w.Engine.Sight(w.Now()), time.Now()
 	scavenged, _ := w.Engine.Scavenged()
 	hasTime := func() bool { return time.Since(begun) < verifyLasts && ctx.Err() == nil }
-	return w.transact(s, func() error {
-		for _, b := range w.builds {
-			if b.outdated {
-				continue
-			}
+	for _, b := range w.builds {
+		if b.outdated || w.isPaused(b) {
+			continue
+		}
+		err := w.transact(s, func() error {
 			if err := b.truncatePast(); err != nil {
 				return err
 			}
-			if err := b.flush(); err != nil {
-				return err
-			}
-			if err := b.verifyGaps(); err != nil {
-				return err
-			}
-			// A build that lags may still have rows of events that are gone.
-			if mayDiffer := b.refolds || scavenged > b.position || scavenged > 0 && b.due != 0; mayDiffer {
-				continue
-			}
-			var keys []string
-			err := b.db.each(b.statement("SELECT key FROM (SELECT key FROM #rows LIMIT 1000000) ORDER BY random() LIMIT ?"),
-				func(stmt *sqlite3.Stmt) { keys = append(keys, stmt.ColumnText(0)) }, verifiedRows)
-			for i := 0; i < len(keys) && err == nil && hasTime(); i++ { // a row whose events are out of reach is left out
-				_, err = b.undoIfArchiveFails(func() error { return b.verifyRow(context.WithoutCancel(ctx), s, keys[i], hasTime) })
-			}
-			if err != nil {
-				return err
-			}
+			return b.flush()
+		})
+		if err != nil {
+			return err
 		}
-		return nil
-	})
+		if err := b.verifyGaps(); err != nil {
+			return err
+		}
+		// A build that lags may still have rows of events that are gone.
+		if mayDiffer := b.refolds || scavenged > b.position || scavenged > 0 && b.due != 0; mayDiffer {
+			continue
+		}
+		if err := b.verifySample(context.WithoutCancel(ctx), s, hasTime); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// verifySample folds random rows again, and undoes that. So a long row can be given up halfway, and
+// queries never wait for the rest of it. The build must be flushed.
+func (b *build) verifySample(ctx context.Context, s engine.Sight, hasTime func() bool) error {
+	if err := b.db.Exec("BEGIN IMMEDIATE"); err != nil {
+		return err
+	}
+	before, changes := b.progress, b.changes
+	var keys []string
+	err := b.db.each(b.statement("SELECT key FROM (SELECT key FROM #rows LIMIT 1000000) ORDER BY random() LIMIT ?"),
+		func(stmt *sqlite3.Stmt) { keys = append(keys, stmt.ColumnText(0)) }, verifiedRows)
+	for i := 0; i < len(keys) && err == nil && hasTime(); i++ { // a row whose events are out of reach is left out
+		_, err = b.undoIfArchiveFails(func() error { return b.verifyRow(ctx, s, keys[i], hasTime) })
+	}
+	if err != nil {
+		return err // closing the file rolls it back
+	}
+	b.progress, b.changes, b.db.residueNoted = before, changes, false
+	b.forgetDeferred()
+	return b.db.Exec("ROLLBACK")
 }
 
 // verifyGaps compares the counts of a build with its tables.
@@ -146,7 +162,7 @@ func (b *build) digestRow(key string) (uint64, error) {
 	return digest.Sum64(), err
 }
 
-// verifyRow folds a row again, and compares. If the time ends first, the next rounds finish the row.
+// verifyRow folds a row again, and compares. If the time ends first, it leaves the row unfinished.
 func (b *build) verifyRow(ctx context.Context, s engine.Sight, key string, hasTime func() bool) error {
 	before, err := b.digestRow(key)
 	var start cut
