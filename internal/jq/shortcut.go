@@ -198,7 +198,9 @@ func (s *shortener) term(t *gojq.Term, a access) shortcut {
 		if t.Str.Queries == nil {
 			return fixed(t.Str.Str)
 		}
-		return interpolated(s.items(t.Str.Queries))
+		if s.definition(&gojq.Func{Name: "tostring"}) < 0 { // gojq would call the program's own
+			return interpolated(s.items(t.Str.Queries))
+		}
 	case gojq.TermTypeFunc:
 		return s.call(t.Func, a)
 	case gojq.TermTypeQuery:

@@ -205,6 +205,10 @@ func compileRule(t *testing.T, rule string) *Program {
 	return p
 }
 
+func TestInterpolationCallsTheProgramsOwnToString(t *testing.T) {
+	newTwinStates(t, initialState).run(compileRule(t, `def f: "\(.n)"; def tostring: "x"; def g: "\(.n)"; .a = "\(.n)" | .b = f | .c = g`), "null", false)
+}
+
 func TestStateMeetsTheSameLimits(t *testing.T) {
 	zeros := func(n int) string { return `{"z":[` + strings.Repeat("0,", n) + `0]}` }
 	deep := strings.Repeat("[", DepthMax-3) + strings.Repeat("]", DepthMax-3)
