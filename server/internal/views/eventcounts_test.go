@@ -44,6 +44,7 @@ var (
 		"SELECT count(*) FROM events# WHERE $ AND events.rowid % 2",
 		"SELECT count(*) FROM events# WHERE $ AND random() NOTNULL",
 		"SELECT count(*) FROM events# WHERE $ AND (SELECT revision > 2)",
+		"SELECT count(*) FROM events e# WHERE $ AND (SELECT main.e.revision > 2 FROM (SELECT 1 AS revision) e)",
 		"WITH odd AS (SELECT position % 2) SELECT count(*) FROM events# WHERE $ AND 1 IN odd",
 		"SELECT (SELECT count(type)), count(*) FROM events# WHERE $",
 		"SELECT (SELECT count(value) FROM events# WHERE $) AS n FROM generate_series(1, 3)",

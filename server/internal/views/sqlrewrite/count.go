@@ -158,13 +158,16 @@ func (c *countCheck) isConstant(root ast.Node) bool {
 	return constant
 }
 
-// mayVary reports whether a node may differ from row to row although it names no column.
+// mayVary reports whether a node may differ from row to row although it was not resolved to a
+// column of the table.
 func (c *countCheck) mayVary(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.FuncCall:
 		return fold(n.Name.Name) == "random"
 	case *ast.Ident:
 		return slices.Contains([]string{"rowid", "oid", "_rowid_"}, fold(n.Name))
+	case *ast.QualifiedRef: // for main.e.x SQLite skips a nearer subquery named e, and reference does not
+		return len(n.Parts) > 2
 	case *ast.QualifiedName: // SQLite resolves the names in a table of WITH where that is used
 		name := fold(n.Name.Name)
 		for s := c.source.scope; s != nil; s = s.outer {
