@@ -119,6 +119,31 @@ func TestWatchersOfOneQueryAreIndependent(t *testing.T) {
 	wantNext(t, slow, `[[6]]`)
 }
 
+// The door for TCP reuses the bytes of a request when its call has ended.
+func TestWatchOutlivesTheArgumentsOfAnEqualOne(t *testing.T) {
+	t.Parallel()
+	n := startSales(t)
+	const sql = `SELECT CAST(:a AS text), count(*) FROM sales`
+	for i, with := range []func([]byte) firn.SQLQuery{
+		func(b []byte) firn.SQLQuery {
+			return firn.SQLQuery{SQL: strings.Replace(sql, ":a", "?", 1), Args: []any{b}}
+		},
+		func(b []byte) firn.SQLQuery { return firn.SQLQuery{SQL: sql, Named: map[string]any{"a": b}} },
+	} {
+		reused := []byte("mine")
+		first, stop := iter.Pull2(n.views.WatchSQL(t.Context(), with(reused)))
+		first()
+		second := watch(t, func(ctx context.Context, _ firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
+			return n.views.WatchSQL(ctx, with([]byte("mine")))
+		}, "")
+		wantNext(t, second, fmt.Sprintf(`[["mine",%d]]`, 3+i))
+		stop()
+		copy(reused, "else")
+		n.append(fmt.Sprint("sale-", 4+i), `Sold {}`)
+		wantNext(t, second, fmt.Sprintf(`[["mine",%d]]`, 4+i))
+	}
+}
+
 func TestWatchesKeepTheirOwnPermissions(t *testing.T) {
 	t.Parallel()
 	n := startSales(t)

@@ -3,7 +3,9 @@ package views
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -51,11 +53,32 @@ type request struct {
 func startWatchGroup(first *watcher, who Caller) *watchGroup {
 	ctx, stop := context.WithCancel(first.views.running)
 	g := &watchGroup{
-		views: first.views, query: first.query, encoding: first.key.encoding, who: who,
+		views: first.views, query: cloneQuery(first.query), encoding: first.key.encoding, who: who,
 		stop: stop, wake: make(chan struct{}, 1), requests: map[*watcher]request{},
 	}
 	go g.serve(ctx)
 	return g
+}
+
+// cloneQuery lets a group outlive its first watcher, whose caller then reuses the arguments' memory.
+func cloneQuery(q firn.SQLQuery) firn.SQLQuery {
+	clone := func(arg any) any {
+		switch arg := arg.(type) {
+		case []byte:
+			return slices.Clone(arg)
+		case json.RawMessage:
+			return slices.Clone(arg)
+		}
+		return arg
+	}
+	q.Args, q.Named = slices.Clone(q.Args), maps.Clone(q.Named)
+	for i, arg := range q.Args {
+		q.Args[i] = clone(arg)
+	}
+	for name, arg := range q.Named {
+		q.Named[name] = clone(arg)
+	}
+	return q
 }
 
 // requestFirst asks for a round that begins later, since one in progress may not have the
