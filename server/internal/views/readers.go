@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	queriesMax     = 8 // run at once on a node; others wait
-	watchRunsMax   = 2 // of watches run beside them; others wait
-	coldQueriesMax = 4 // that read the archive run beside them; others are refused
+	queriesMax     = 8            // run at once on a node; others wait
+	watchRunsMax   = 2 * turnsMax // of watches run beside them; see [Views.turnsFor]
+	coldQueriesMax = 4            // that read the archive run beside them; others are refused
 )
 
 // readers has the connections of queries.

@@ -65,8 +65,9 @@ type Views struct {
 	temp    *tempFiles
 	readers readers
 	watches watches
-	turns   turns // of the watches
 	spool   *spool
+
+	quickTurns, otherTurns turns // of the watches
 
 	catalog atomic.Pointer[catalog]
 	nudged  chan struct{} // somebody waits for the writer
@@ -87,7 +88,7 @@ func New(o Options) *Views {
 	v.temp = registerTempFiles(v.makeDir, o.Disk)
 	v.readers = newReaders()
 	v.watches = watches{max: o.WatchesMax, groups: map[watchKey][]*watchGroup{}}
-	v.turns = turns{free: watchRunsMax}
+	v.quickTurns.free, v.otherTurns.free = turnsMax, turnsMax
 	v.spool = newSpool(o.WatchBytes, v.makeDir, func(bytes int64) bool { return v.temp.disk.admit(bytes, buildMarginBytes) == nil })
 	v.catalog.Store(&catalog{replaced: make(chan struct{})})
 	return v

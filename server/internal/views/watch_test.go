@@ -223,6 +223,23 @@ func TestWatchesAndQueriesHaveTheirOwnSlots(t *testing.T) {
 	}, func() { wantNext(t, watch(t, n.views.WatchSQL, `SELECT 1`), `[[1]]`) })
 }
 
+func TestQuickWatchesPassSlowOnes(t *testing.T) {
+	views.LowerLimits(t, time.Hour, 1<<30)
+	n := startSales(t)
+	quick := watch(t, n.views.WatchSQL, `SELECT count(*) FROM sales`)
+	wantNext(t, quick, `[[3]]`)
+	var slow sync.WaitGroup
+	t.Cleanup(slow.Wait)
+	for i := range views.QueriesMax {
+		slow.Go(func() {
+			for range n.views.WatchSQL(t.Context(), firn.SQLQuery{SQL: fmt.Sprint(endless, " -- ", i)}) {
+			}
+		})
+	}
+	n.append("sale-4", `Sold {}`)
+	wantNext(t, quick, `[[4]]`)
+}
+
 func TestWatchesOfAPausedView(t *testing.T) {
 	t.Parallel()
 	n, _ := startOnSmallDisk(t)

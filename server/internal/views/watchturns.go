@@ -14,6 +14,9 @@ import (
 	"github.com/firndb/firn/server/internal/cores"
 )
 
+// turnsMax is how many runs of one queue are in progress at once.
+const turnsMax = 2
+
 // firstRunCost is how long a query is assumed to take that has not run yet.
 const firstRunCost = 250 * time.Millisecond
 
@@ -32,14 +35,15 @@ func (v *Views) queryInTurn(ctx context.Context, q *firn.SQLQuery, who Caller, l
 		}
 		return nil
 	}
-	due := v.turns.due(cmp.Or(lastTook, firstRunCost))
+	queue := v.turnsFor(lastTook)
+	due := queue.due(cmp.Or(lastTook, firstRunCost))
 	err := wait(func(ctx context.Context) error {
 		_, err := v.current(ctx)
 		return err
 	})
 	for err == nil {
 		var r *run
-		if r, err = v.takeTurn(ctx, q, who, due, use); !errors.Is(err, errNotReady) {
+		if r, err = v.takeTurn(ctx, q, who, queue, due, use); !errors.Is(err, errNotReady) {
 			break
 		}
 		err = wait(func(ctx context.Context) error { return v.awaitViews(ctx, r) })
@@ -47,11 +51,19 @@ func (v *Views) queryInTurn(ctx context.Context, q *firn.SQLQuery, who Caller, l
 	return err
 }
 
-func (v *Views) takeTurn(ctx context.Context, q *firn.SQLQuery, who Caller, due time.Time, use func(*firn.SQLResult, *run, time.Duration) error) (*run, error) {
-	if err := v.turns.acquire(ctx, due); err != nil {
+// turnsFor gives quick queries a queue of their own, because a slow one keeps its turn for seconds.
+func (v *Views) turnsFor(lastTook time.Duration) *turns {
+	if lastTook > 0 && lastTook < v.timeMax/100 {
+		return &v.quickTurns
+	}
+	return &v.otherTurns
+}
+
+func (v *Views) takeTurn(ctx context.Context, q *firn.SQLQuery, who Caller, queue *turns, due time.Time, use func(*firn.SQLResult, *run, time.Duration) error) (*run, error) {
+	if err := queue.acquire(ctx, due); err != nil {
 		return nil, err
 	}
-	endTurn := sync.OnceFunc(v.turns.release)
+	endTurn := sync.OnceFunc(queue.release)
 	defer endTurn()
 	admitted, release, err := v.readers.admit(ctx, v.readers.watchSlots)
 	if err != nil {
