@@ -73,6 +73,7 @@ func (r *run) checkRetention(t *table) error {
 	if r.at >= horizon && !tooEarly {
 		return nil
 	}
+	roundedUp := r.asked.Add(time.Second - 1 - t.Retention)
 	return firn.Errorf(firn.ErrInvalid, "the view %s keeps %s of history, back to @%d and %s, so it cannot be asked about %v; ask about a later point, or define it with a longer history",
-		t.Name, t.retentionText, horizon, r.asked.Add(-t.Retention).UTC().Format(time.RFC3339), r.At)
+		t.Name, t.retentionText, horizon, roundedUp.UTC().Format(time.RFC3339), r.At)
 }
