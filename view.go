@@ -3,6 +3,7 @@ package firn
 import (
 	"context"
 	"iter"
+	"time"
 )
 
 // Views is implemented by stores that keep views and answer SQL. A view is a fold with
@@ -68,6 +69,8 @@ type View struct {
 	// Bytes is what the view takes on this node's disk, with its past, its indexes and a version that
 	// is being built. It is 0 if that is not known: the node or the rows are of an earlier release.
 	Bytes uint64
+
+	Retention time.Duration // how long it keeps earlier versions; 0: for ever, if it has a History
 }
 
 // Gaps returns what the view lacks.

@@ -41,7 +41,7 @@ func runViewList(s *session, consistency firn.Consistency) error {
 	for i := range all {
 		fields := output.Fields(jsonapi.ViewOf(&all[i]))
 		if s.print.Format != "json" {
-			fields = append(viewFields(&all[i], "name", "follows", "version", "rows", "failed", "lag"), sizeField("size", all[i].Bytes))
+			fields = append(viewFields(&all[i], "name", "follows", "version", "rows", "failed", "lag"), retentionField(&all[i]), sizeField("size", all[i].Bytes))
 		}
 		if err := s.print.Row(fields...); err != nil {
 			return err
@@ -62,6 +62,10 @@ func viewFields(v *firn.View, names ...string) []output.Field {
 		building = fmt.Sprintf("version %d: %d of %d", b.Version, b.Position, b.Head)
 	}
 	return append(output.Fields(jsonapi.ViewOf(v), names...), output.TextOrNull("building", building), output.TextOrNull("trouble", v.Trouble))
+}
+
+func retentionField(v *firn.View) output.Field {
+	return output.Fields(jsonapi.ViewOf(v), "retention")[0]
 }
 
 // sizeField is for people. A size of 0 is not known.

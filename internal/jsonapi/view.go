@@ -21,6 +21,8 @@ type View struct {
 	FirstKeyless string `json:"first_keyless,omitzero"`
 	Outdated     bool   `json:"outdated,omitzero"`
 	Bytes        uint64 `json:"bytes,omitzero"`
+
+	Retention Duration `json:"retention,omitzero"`
 }
 
 // Column is a column of a view.
@@ -50,6 +52,7 @@ func ViewOf(v *firn.View) View {
 		Version: v.Version, Position: v.Position, Lag: v.Lag, Rows: v.Rows, Failed: v.Failed,
 		Building: (*ViewBuild)(v.Building), Trouble: v.Trouble,
 		Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless, Outdated: v.Outdated, Bytes: v.Bytes,
+		Retention: Duration(v.Retention),
 	}
 }
 

@@ -366,6 +366,7 @@ func samples() []sample {
 		{"view-list-gaps", 42, &wire.ViewList{Views: []firn.View{{Name: "permits", Partial: 3, Keyless: 4, FirstKeyless: "permit-7/3 @17 Sent"}}}},
 		{"view-checked-gaps", 45, &wire.ViewChecked{Check: firn.ViewCheck{Name: "permits", Partial: 3}}},
 		{"view-list-bytes", 42, &wire.ViewList{Views: []firn.View{{Name: "permits", Bytes: 1 << 20}}}},
+		{"view-list-retention", 42, &wire.ViewList{Views: []firn.View{{Name: "permits", History: true, Retention: time.Hour}}}},
 		{"view-checked-bytes", 45, &wire.ViewChecked{Check: firn.ViewCheck{Name: "permits", EstimatedBytes: 1 << 20}}},
 		{"feed-page-gaps", 47, &wire.FeedPage{Checkpoint: "abc", Outdated: true, Keyless: 4, FirstKeyless: "permit-7/3 @17 Sent"}},
 		{"views", 42, &wire.Views{Consistency: firn.Consistency{Local: true}, Credit: 4096}},

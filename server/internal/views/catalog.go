@@ -140,7 +140,7 @@ func (v *Views) Status() (all []firn.View) {
 func (l *listed) describe(head firn.Position) firn.View {
 	view := firn.View{Name: l.name, Trouble: l.trouble, Bytes: uint64(l.bytes)}
 	if p := l.shown(); p != nil {
-		view.Follows, view.History = slices.Clone(p.Follows), p.history
+		view.Follows, view.History, view.Retention = slices.Clone(p.Follows), p.history, p.Retention
 		for _, c := range p.columns {
 			view.Columns = append(view.Columns, firn.Column{Name: c.name, Type: c.typ})
 		}

@@ -106,6 +106,9 @@ func TestLimitedHistory(t *testing.T) {
 	const day = 24 * time.Hour
 	n := start(t)
 	n.define(things + "history: 90d")
+	if v := must(n.dial().Views(t.Context(), firn.Consistency{}))[0]; v.Retention != 90*day {
+		t.Errorf("the list has %+v", v)
+	}
 	var positions []firn.Position
 	for i := range 4 { // they end up 160, 120, 80 and 40 days old
 		positions = append(positions, n.append("thing-1", fmt.Sprintf(`Set {"key": "a", "n": %d}`, i)))

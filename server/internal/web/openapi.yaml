@@ -2376,6 +2376,7 @@ components:
         first_keyless: {type: string, description: "Names the first of these, for people"}
         outdated: {type: boolean, description: "An earlier release made the rows, and the node is building them again"}
         bytes: {type: integer, description: "On this node's disk, with its past, its indexes and a version that is being built; missing if not known"}
+        retention: {type: string, description: "How long it keeps earlier versions, like `12h0m0s`; missing if there is no limit"}
     Column:
       type: object
       required: [name, type]
