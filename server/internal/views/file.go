@@ -40,7 +40,7 @@ CREATE TABLE _firn_builds (id TEXT PRIMARY KEY, name TEXT, defined_at INTEGER, s
 	partial INTEGER, keyless INTEGER, first_keyless TEXT, outdated BOOLEAN, flat_past BOOLEAN, horizon INTEGER) WITHOUT ROWID`
 )
 
-// errAhead says that the file has seen events which the engine has yet to apply again.
+// errAhead says that the file has seen commands which the engine has yet to apply again.
 var errAhead = errors.New("the file is ahead of the store")
 
 // openFile opens the file, and creates it if there are views.
@@ -70,6 +70,9 @@ func (w *writer) openFile(ctx context.Context, s engine.Sight) (err error) {
 		if err = w.checkFile(ctx, s); err == nil {
 			err = w.loadBuilds()
 		}
+	}
+	if err == nil && w.mayBeOfLaterVersion(ctx) {
+		err = errAhead
 	}
 	if err == nil {
 		err = w.loadSizes()
@@ -120,9 +123,7 @@ func (w *writer) checkFile(ctx context.Context, s engine.Sight) error {
 	case err != nil:
 		return err
 	case head > s.Head():
-		ctx, cancel := context.WithTimeout(ctx, idlePause/4)
-		defer cancel()
-		caughtUp := w.CatchUp(ctx) == nil
+		caughtUp := w.catchUpBriefly(ctx)
 		if now, _ := w.Engine.Head(); !caughtUp || now >= head {
 			return errAhead
 		}
@@ -139,6 +140,12 @@ func (w *writer) checkFile(ctx context.Context, s engine.Sight) error {
 		return fmt.Errorf("%w: converting it has failed: %w", errStale, err)
 	}
 	return nil
+}
+
+func (w *writer) catchUpBriefly(ctx context.Context) (caughtUp bool) {
+	ctx, cancel := context.WithTimeout(ctx, idlePause/4)
+	defer cancel()
+	return w.CatchUp(ctx) == nil
 }
 
 func (w *writer) history() string {

@@ -1,11 +1,14 @@
 package views
 
 import (
+	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ncruces/go-sqlite3"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/views/past"
 )
 
@@ -59,6 +62,15 @@ func (w *writer) upgradeFile(format int64) error {
 		return err
 	}
 	return w.db.Exec(fmt.Sprintf("UPDATE _firn_file SET format = %d; COMMIT", fileFormat))
+}
+
+// mayBeOfLaterVersion reports whether builds may look outdated only because the engine has yet to
+// raise the cluster version again, after a crash. That takes no position, so the head does not show it.
+func (w *writer) mayBeOfLaterVersion(ctx context.Context) bool {
+	if w.numbers == firn.DecimalNumbers || !slices.ContainsFunc(w.builds, func(b *build) bool { return b.outdated && !b.flatPast }) {
+		return false
+	}
+	return !w.catchUpBriefly(ctx) || DefaultNumbers(w.Engine) != w.numbers
 }
 
 // onTablesOf returns a plan that continues the outdated build with an id.

@@ -2,6 +2,7 @@ package views_test
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -104,5 +105,32 @@ func TestTheFeedAndTheListSayThatAViewIsOutdated(t *testing.T) {
 		check(err)
 		want("the feed", page.Gaps().Warnings("loans"))
 		break
+	}
+}
+
+// After a crash the engine has the old cluster version, until it has applied the log again.
+func TestViewsSurviveACrashAfterAnUpgrade(t *testing.T) {
+	t.Parallel()
+	n := startAt(t, command.Version4)
+	n.append("loan-1", "Lent {}")
+	n.define("view: loans" + booksOut)
+	n.close()
+	engine, flushed := filepath.Join(n.config.Dir, "engine"), t.TempDir()
+	check(os.CopyFS(flushed, os.DirFS(engine)))
+	n.knows = 0
+	n.free.Store(roomToServe)
+	n.open()
+	testenv.Await(t, "the next build", func() bool { return n.view("loans").Building != nil })
+	n.free.Store(1 << 40)
+	n.awaitBuilds()
+	n.close()
+
+	check(os.RemoveAll(engine))
+	check(os.CopyFS(engine, os.DirFS(flushed)))
+	n.free.Store(roomToServe)
+	n.config.Heartbeat *= 10 // so that the file is opened before the election
+	n.open()
+	if got := n.ask(firn.SQLQuery{SQL: "SELECT out FROM loans"}); len(got.Rows) != 1 || len(got.Warnings) > 0 {
+		t.Errorf("got %v and %v", got.Rows, got.Warnings)
 	}
 }
