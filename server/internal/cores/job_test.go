@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -149,6 +150,28 @@ func TestParallelUsesIdleCores(t *testing.T) {
 		failure := errors.New("failure")
 		if err := s.Parallel(90, func(int) error { return failure }); !errors.Is(err, failure) || len(s.busy) != 2 {
 			t.Errorf("%v, with %d cores taken", err, len(s.busy))
+		}
+	})
+}
+
+func TestOneCallerAtATimeGetsTheSpareCore(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := NewScheduler(1)
+		var working atomic.Int32
+		end := make(chan struct{})
+		defer close(end)
+		for range 2 {
+			go func() {
+				_ = s.ParallelWithSpare(90, func(int) error {
+					working.Add(1)
+					<-end
+					return nil
+				})
+			}()
+		}
+		synctest.Wait()
+		if got, want := int(working.Load()), min(3, 1+runtime.GOMAXPROCS(0)); got != want {
+			t.Errorf("two callers work on %d goroutines, want %d", got, want)
 		}
 	})
 }

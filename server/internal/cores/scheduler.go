@@ -26,6 +26,7 @@ var Process = NewScheduler(max(1, runtime.GOMAXPROCS(0)-1))
 // Scheduler limits how many jobs compute at once.
 type Scheduler struct {
 	busy   chan struct{} // has an element for each core in use
+	spare  atomic.Bool   // Raft's core is lent; see [Scheduler.ParallelWithSpare]
 	urgent atomic.Int32  // jobs that wait; see [Options.Urgent]
 }
 
@@ -42,7 +43,19 @@ func NewSlots(n int) Slots { return Slots{busy: make(chan struct{}, n)} }
 
 // Parallel calls work for 0 to n-1, on the caller's core and on idle ones. It stops at the first
 // error. work must not wait for the bucket.
-func (s *Scheduler) Parallel(n int, work func(i int) error) error {
+func (s *Scheduler) Parallel(n int, work func(i int) error) error { return s.parallel(n, false, work) }
+
+// ParallelWithSpare is like Parallel, and also borrows the core that is left to Raft. It is for
+// some milliseconds of work while nobody appends.
+func (s *Scheduler) ParallelWithSpare(n int, work func(i int) error) error {
+	if !s.spare.CompareAndSwap(false, true) {
+		return s.parallel(n, false, work)
+	}
+	defer s.spare.Store(false)
+	return s.parallel(n, runtime.GOMAXPROCS(0) > cap(s.busy), work)
+}
+
+func (s *Scheduler) parallel(n int, withSpare bool, work func(i int) error) error {
 	const perCore = 16 // fewer are not worth a goroutine
 	var (
 		next    atomic.Int64
@@ -69,6 +82,9 @@ func (s *Scheduler) Parallel(n int, work func(i int) error) error {
 			})
 		default:
 		}
+	}
+	if withSpare && n >= perCore {
+		helpers.Go(drain)
 	}
 	drain()
 	helpers.Wait()

@@ -52,6 +52,7 @@ type build struct {
 
 	cacheBytesMax int
 	sourcesLogged int64
+	sliceHead     firn.Position // the head when its slice began
 	flushedAt     time.Time
 	expiredAt     time.Time // when it had no expired versions
 	truncated     bool      // the file has no versions after position
@@ -110,6 +111,7 @@ func (b *build) advance(ctx context.Context, s engine.Sight, hasTime func() bool
 	if err := b.truncatePast(); err != nil {
 		return err
 	}
+	b.sliceHead = s.Head()
 	var over time.Time
 	changesBefore, expired := b.otherChanges(), false
 	for first, lookedAtLimits := true, false; b.hasWork(s) && !b.waitsForArchive(); first = false {
@@ -246,7 +248,18 @@ func (b *build) foldNew(ctx context.Context, entries []*entry) error {
 
 // inParallel calls work for 0 to n-1, also on idle cores.
 func (b *build) inParallel(n int, work func(i int) error) error {
-	return b.cores.Parallel(n, func(i int) error {
+	parallel := b.cores.Parallel
+	if b.mayTakeAllCores() {
+		parallel = b.cores.ParallelWithSpare
+	}
+	return parallel(n, func(i int) error {
 		return guarded(func() error { return work(i) })
 	})
+}
+
+// mayTakeAllCores reports whether nobody appends, and the build's steps are short: slow rules
+// would have lowered its stride.
+func (b *build) mayTakeAllCores() bool {
+	head, _ := b.engine.Head()
+	return !b.serving && head == b.sliceHead && b.stride >= strideMax/16
 }
