@@ -51,7 +51,7 @@ func TestColdReadsHoldUpNoOthers(t *testing.T) {
 	_, err = a.db.Define(ctx, firn.ViewDefinition, "orders", []byte(sumsView), firn.None)
 	a.check(err)
 	cold.Go(func() {
-		result, err := a.Node(0).Views().SQL(ctx, firn.SQLQuery{SQL: "SELECT count(*) FROM events WHERE category = 'order'"})
+		result, err := a.Node(0).Views().SQL(ctx, firn.SQLQuery{SQL: "SELECT count(data) FROM events WHERE category = 'order'"})
 		if err != nil || result.Rows[0][0] != int64(100) {
 			t.Errorf("a cold query: %+v, %v", result, err)
 		}
@@ -100,7 +100,7 @@ func TestColdQueriesHoldUpNoOthers(t *testing.T) {
 	ended := make(chan error)
 	for range queries {
 		go func() {
-			_, err := a.Node(0).Views().SQL(ctx, firn.SQLQuery{SQL: "SELECT count(*) FROM events"})
+			_, err := a.Node(0).Views().SQL(ctx, firn.SQLQuery{SQL: "SELECT count(data) FROM events"})
 			ended <- err
 		}()
 	}

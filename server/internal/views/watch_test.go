@@ -106,7 +106,8 @@ func TestWatchersOfOneQueryAreIndependent(t *testing.T) {
 	const sql = `SELECT count(*) FROM sales`
 	ctx, leave := context.WithCancel(t.Context())
 	first, stop := iter.Pull2(n.views.WatchSQL(ctx, firn.SQLQuery{SQL: sql}))
-	first()
+	_, err, _ := first()
+	check(err)
 	slow, fast := watch(t, n.views.WatchSQL, sql), watch(t, n.views.WatchSQL, sql)
 	wantNext(t, slow, `[[3]]`)
 	leave()
