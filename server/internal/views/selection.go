@@ -115,7 +115,7 @@ func (s *selection) read(backwards bool) firn.Query {
 	position, _ := near(s.positions)
 	q.From = firn.PositionPoint(firn.Position(position))
 	if s.positions.from == s.positions.to { // a filter would search on after that position
-		q.Types = nil
+		q.Types, q.Limit = nil, 1
 		return q
 	}
 	if revision, given := near(s.revision); given && q.Stream != "" {
