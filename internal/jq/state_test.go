@@ -80,7 +80,7 @@ func newTwinStates(t *testing.T, text string) *twinStates {
 		t.Fatalf("%s: %v, want %v", text, err, wantErr)
 	}
 	if err != nil {
-		t.Skip()
+		return
 	}
 	return &twinStates{T: t, state: &state, want: want, shown: map[string]string{}, history: fmt.Sprintf("%.300s", text)}
 }
