@@ -80,7 +80,7 @@ func newTwinStates(t *testing.T, text string) *twinStates {
 		t.Fatalf("%s: %v, want %v", text, err, wantErr)
 	}
 	if err != nil {
-		return
+		return nil
 	}
 	return &twinStates{T: t, state: &state, want: want, shown: map[string]string{}, history: fmt.Sprintf("%.300s", text)}
 }
@@ -254,6 +254,9 @@ func FuzzState(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, state, first, second, event string, decimal bool) {
 		w, numbers := newTwinStates(t, state), firn.BinaryNumbers
+		if w == nil { // the state is no JSON
+			return
+		}
 		if decimal {
 			numbers = firn.DecimalNumbers
 		}
