@@ -14,8 +14,11 @@ import (
 	"github.com/firndb/firn/client/projection"
 )
 
-// ViewParts are the parts of [RunViews], in the order in which they run.
-var ViewParts = []string{"build", "see", "query", "interference", "interleaved"}
+// ViewParts are the parts of [RunViews] that need only small stores, in the order in which they run.
+var ViewParts = []string{"build", "see", "query", "interference"}
+
+// ViewPartInterleaved is the last part of [RunViews]. It takes minutes, and gigabytes of disk.
+const ViewPartInterleaved = "interleaved"
 
 // ViewStore is a store that keeps views.
 type ViewStore interface {
@@ -34,7 +37,7 @@ type ViewCluster struct {
 
 // ViewOptions say what [RunViews] runs. Only Events has a default.
 type ViewOptions struct {
-	Parts    []string      // of ViewParts
+	Parts    []string      // of ViewParts, or ViewPartInterleaved
 	Duration time.Duration // of one run
 	Runs     int
 	Permits  int // streams of 20 events from which views are built
@@ -54,10 +57,11 @@ func (o *ViewOptions) Check() error {
 			faults = append(faults, fmt.Sprintf(format, args...))
 		}
 	}
+	known := append(slices.Clone(ViewParts), ViewPartInterleaved)
 	for _, part := range o.Parts {
-		fault(!slices.Contains(ViewParts, part), "there is no part %.64q; there are %s", part, strings.Join(ViewParts, ", "))
+		fault(!slices.Contains(known, part), "there is no part %.64q; there are %s", part, strings.Join(known, ", "))
 	}
-	fault(len(o.Parts) == 0, "no part is named; there are %s", strings.Join(ViewParts, ", "))
+	fault(len(o.Parts) == 0, "no part is named; there are %s", strings.Join(known, ", "))
 	fault(o.Duration <= 0, "runs of %s; give a time above 0", o.Duration)
 	fault(o.Runs < 1, "%d runs; give 1 or more", o.Runs)
 	fault(o.Permits < 1, "%d permits; give 1 or more", o.Permits)
@@ -83,8 +87,8 @@ func RunViews(ctx context.Context, o ViewOptions, emit func(ViewResult) error) e
 		run  func(context.Context) error
 	}{
 		{"build", b.builds}, {"see", b.seeing}, {"query", b.queries}, {"interference", b.interference},
-		{"interleaved", func(ctx context.Context) error { return b.interleaved(ctx, events/10) }},
-		{"interleaved", func(ctx context.Context) error { return b.interleaved(ctx, events) }},
+		{ViewPartInterleaved, func(ctx context.Context) error { return b.interleaved(ctx, events/10) }},
+		{ViewPartInterleaved, func(ctx context.Context) error { return b.interleaved(ctx, events) }},
 	} {
 		if !slices.Contains(o.Parts, part.name) {
 			continue

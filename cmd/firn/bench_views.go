@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -48,6 +49,9 @@ of its own. A failed call or a wrong answer ends the command.
                  its build and size, sums and pages now and in the past, counts of events,
                  decide with and without it, and the peak of memory; only in Firn
 
+The part interleaved takes minutes and about 3 GB of disk, so it runs only if --parts
+names it: firn bench views --parts interleaved.
+
 With --postgres, client/projection keeps the same tables there, without history. They
 are in a new schema, which is dropped at the end.`,
 		Args: cmdline.Args(),
@@ -57,6 +61,8 @@ are in a new schema, which is dropped at the end.`,
 				return usage("--nodes %d; want 1 or 3", o.nodes)
 			case cmd.Flags().Changed("addr"):
 				return usage("bench views starts its own nodes; leave out --addr")
+			case cmd.Flags().Changed("events") && !slices.Contains(o.Parts, bench.ViewPartInterleaved):
+				return usage("--events %d sizes only the part interleaved; name it in --parts", o.Events)
 			}
 			if err := o.Check(); err != nil {
 				return err

@@ -13,7 +13,7 @@ import (
 func benchViews(t *testing.T, flags ...string) string {
 	t.Helper()
 	dir := t.TempDir()
-	cmd := command(t, append([]string{"bench", "views", "--dir", dir, "--duration", "10ms", "--runs", "2", "--permits", "15", "--rows", "610", "--arrivals", "500", "--events", "15000"}, flags...)...)
+	cmd := command(t, append([]string{"bench", "views", "--dir", dir, "--duration", "10ms", "--runs", "2", "--permits", "15", "--rows", "610", "--arrivals", "500"}, flags...)...)
 	var said strings.Builder
 	cmd.Stderr = &said
 	out, err := cmd.Output()
@@ -36,10 +36,18 @@ func benchViews(t *testing.T, flags ...string) string {
 
 func TestBenchViews(t *testing.T) {
 	t.Parallel()
-	const interleaved = " firn:build-suggested firn:build-written firn:view-size firn:sum-now firn:sum-past firn:page-now firn:page-past" +
-		" firn:count-all firn:count-type firn:count-category firn:decide-alone firn:decide-beside firn:peak-memory"
-	const want = "firn:build-merge firn:build-jq firn:past firn:see firn:row firn:page firn:sum firn:append-alone firn:append-beside" + interleaved + interleaved
+	const want = "firn:build-merge firn:build-jq firn:past firn:see firn:row firn:page firn:sum firn:append-alone firn:append-beside"
 	if got := benchViews(t); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestBenchViewsInterleaved(t *testing.T) {
+	t.Parallel()
+	const oneSize = "firn:build-suggested firn:build-written firn:view-size firn:sum-now firn:sum-past firn:page-now firn:page-past" +
+		" firn:count-all firn:count-type firn:count-category firn:decide-alone firn:decide-beside firn:peak-memory"
+	const want = oneSize + " " + oneSize
+	if got := benchViews(t, "--parts", "interleaved", "--events", "15000"); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -49,7 +57,8 @@ func TestBenchViewsRefuses(t *testing.T) {
 	for flags, want := range map[string]string{
 		"--parts rows":                        `there is no part "rows"`,
 		"--rows 0 --runs 0":                   "0 runs; give 1 or more; 0 rows",
-		"--events 999":                        "999 events; give 1000 to",
+		"--parts interleaved --events 999":    "999 events; give 1000 to",
+		"--events 5000":                       "--events 5000 sizes only the part interleaved",
 		"--nodes 2":                           "want 1 or 3",
 		"--addr 127.0.0.1:1":                  "leave out --addr",
 		"--postgres postgres://u:secret@h:x/": "not a valid URL",
