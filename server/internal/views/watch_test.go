@@ -133,7 +133,9 @@ func TestWatchOutlivesTheArgumentsOfAnEqualOne(t *testing.T) {
 	} {
 		reused := []byte("mine")
 		first, stop := iter.Pull2(n.views.WatchSQL(t.Context(), with(reused)))
-		first()
+		if _, err, _ := first(); err != nil {
+			t.Fatal(err)
+		}
 		second := watch(t, func(ctx context.Context, _ firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
 			return n.views.WatchSQL(ctx, with([]byte("mine")))
 		}, "")
