@@ -15,11 +15,14 @@ const (
 	queriesMax     = 8            // run at once on a node; others wait
 	watchRunsMax   = 2 * turnsMax // of watches run beside them; see [Views.turnsFor]
 	coldQueriesMax = 4            // that read the archive run beside them; others are refused
+
+	coldWatchRunsMax = coldQueriesMax / 2 // of those; watches try again without end, and would take all
 )
 
 // readers has the connections of queries.
 type readers struct {
 	slots, watchSlots, coldSlots *semaphore.Weighted // a query has one slot; the writer takes all to replace the file
+	coldWatches                  *semaphore.Weighted // a watch takes one with its cold slot
 
 	mu      sync.Mutex
 	idle    []*reader
@@ -28,7 +31,10 @@ type readers struct {
 }
 
 func newReaders() readers {
-	return readers{slots: semaphore.NewWeighted(queriesMax), watchSlots: semaphore.NewWeighted(watchRunsMax), coldSlots: semaphore.NewWeighted(coldQueriesMax)}
+	return readers{
+		slots: semaphore.NewWeighted(queriesMax), watchSlots: semaphore.NewWeighted(watchRunsMax),
+		coldSlots: semaphore.NewWeighted(coldQueriesMax), coldWatches: semaphore.NewWeighted(coldWatchRunsMax),
+	}
 }
 
 // admit waits for a slot. A query that runs with the returned context exchanges it for a cold one
@@ -37,8 +43,13 @@ func (p *readers) admit(ctx context.Context, slots *semaphore.Weighted) (_ conte
 	if slots.Acquire(ctx, 1) != nil {
 		return nil, nil, errBusy
 	}
-	held := slots
+	held, isColdWatch := slots, false
 	exchange := sync.OnceValue(func() error {
+		if slots == p.watchSlots {
+			if isColdWatch = p.coldWatches.TryAcquire(1); !isColdWatch {
+				return firn.Errorf(firn.ErrBusy, "this node runs %d watches that read the archive at once", coldWatchRunsMax)
+			}
+		}
 		if !p.coldSlots.TryAcquire(1) {
 			return firn.Errorf(firn.ErrBusy, "this node runs %d queries that read the archive at once; try again, or ask another node", coldQueriesMax)
 		}
@@ -46,7 +57,13 @@ func (p *readers) admit(ctx context.Context, slots *semaphore.Weighted) (_ conte
 		held = p.coldSlots
 		return nil
 	})
-	return archivewait.Before(ctx, exchange), func() { held.Release(1) }, nil
+	release = func() {
+		held.Release(1)
+		if isColdWatch {
+			p.coldWatches.Release(1)
+		}
+	}
+	return archivewait.Before(ctx, exchange), release, nil
 }
 
 // exclusively waits for the running queries, closes all connections, and calls use.
