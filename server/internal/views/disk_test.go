@@ -121,6 +121,21 @@ func TestExpiryEndsAPause(t *testing.T) {
 	}
 }
 
+// A join is answered at the position of the view that lags most, which the other may not keep.
+func TestAJoinWithAPausedViewNamesThePause(t *testing.T) {
+	t.Parallel()
+	n, _ := startOnSmallDisk(t)
+	n.define(loans + "history: false")
+	n.define(things + "history: 1h")
+	n.pauseBulky()
+	n.pass(2 * time.Hour)
+	for _, other := range []string{"loans", "things"} {
+		n.ask(firn.SQLQuery{SQL: "SELECT count(*) FROM " + other})
+		_, err := n.views.SQL(t.Context(), firn.SQLQuery{SQL: "SELECT count(*) FROM bulky, " + other, Consistency: firn.Consistency{Local: true}})
+		wantError(t, err, firn.ErrUnavailable, "bulky is paused")
+	}
+}
+
 // Nothing looks at the disk between the events of a step, so here a write must be refused.
 func TestAStepThatDoesNotFitIsUndone(t *testing.T) {
 	t.Parallel()

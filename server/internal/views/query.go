@@ -263,7 +263,8 @@ func (r *run) choosePosition(now time.Time) (again bool, err error) {
 				return false, err
 			}
 		case t.position > r.at:
-			if horizon, err := r.horizonOf(t); err != nil || !t.history || r.at < horizon {
+			if earliest, err := r.earliestOf(t); err != nil || r.at < earliest {
+				r.needs = earliest // the other views must catch up, which a paused one will not
 				return false, cmp.Or(err, errNotReady)
 			}
 			again = true

@@ -63,6 +63,14 @@ func (r *run) horizonOf(t *table) (firn.Position, error) {
 	return t.horizon, err
 }
 
+// earliestOf returns the first position at which a view can answer a run.
+func (r *run) earliestOf(t *table) (firn.Position, error) {
+	if !t.history {
+		return t.position, nil
+	}
+	return r.horizonOf(t)
+}
+
 // checkRetention refuses a query of a past that a view does not keep.
 func (r *run) checkRetention(t *table) error {
 	horizon, err := r.horizonOf(t)
