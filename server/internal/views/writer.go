@@ -16,8 +16,9 @@ import (
 
 // The pace of the writer.
 const (
-	roundPause = 20 * time.Millisecond // collects appends into one round, unless a query waits
-	idlePause  = time.Second           // until it looks at definitions, limits and the disk again
+	roundPause    = 20 * time.Millisecond  // collects appends into one round, unless a query waits
+	roundPauseMax = 100 * time.Millisecond // see pauseAfter
+	idlePause     = time.Second            // until it looks at definitions, limits and the disk again
 
 	sliceMin = 5 * time.Millisecond // of work for a build in one round
 	sliceMax = 250 * time.Millisecond
@@ -60,7 +61,9 @@ func (w *writer) step(ctx context.Context) (task.Next, error) {
 	}
 	s := w.Engine.Sight(w.Now())
 	var pause time.Duration
+	begun := time.Now()
 	err := guarded(func() (err error) { pause, err = w.round(ctx, s); return err })
+	collect := pauseAfter(time.Since(begun))
 	if err != nil && ctx.Err() == nil {
 		w.failed(err)
 		pause = idlePause
@@ -70,7 +73,7 @@ func (w *writer) step(ctx context.Context) (task.Next, error) {
 		err = w.stuckView()
 	}
 	return task.When(func(ctx context.Context) error {
-		w.wait(ctx, s, pause)
+		w.wait(ctx, s, pause, collect)
 		return nil
 	}), err
 }
@@ -85,9 +88,15 @@ func (w *writer) stuckView() error {
 	return nil
 }
 
+// pauseAfter returns how long appends are collected after a round. Each commit writes the last page
+// of every table and level, so a busy writer leaves more time to appends if it commits less often.
+func pauseAfter(round time.Duration) time.Duration {
+	return min(max(9*round, roundPause), roundPauseMax)
+}
+
 // wait returns when the next round is to begin. A store without views is not watched, so that
 // its appends wake nobody.
-func (w *writer) wait(ctx context.Context, s engine.Sight, pause time.Duration) {
+func (w *writer) wait(ctx context.Context, s engine.Sight, pause, collect time.Duration) {
 	woken := func(after time.Duration, moved <-chan struct{}) bool {
 		timer := time.NewTimer(after)
 		defer timer.Stop()
@@ -108,7 +117,7 @@ func (w *writer) wait(ctx context.Context, s engine.Sight, pause time.Duration) 
 		w.doJob()
 	case pause < idlePause || w.db == nil:
 		woken(pause, nil)
-	case !woken(roundPause, nil):
+	case !woken(collect, nil):
 		woken(pause, w.Engine.Moved(s.Head()))
 	}
 }
