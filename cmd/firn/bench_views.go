@@ -49,7 +49,7 @@ of its own. A failed call or a wrong answer ends the command.
                  its build and size, sums and pages now and in the past, counts of events,
                  decide with and without it, and the peak of memory; only in Firn
 
-The part interleaved takes minutes and about 3 GB of disk, so it runs only if --parts
+The part interleaved takes minutes and about 2 GB of disk, so it runs only if --parts
 names it: firn bench views --parts interleaved.
 
 With --postgres, client/projection keeps the same tables there, without history. They
