@@ -110,23 +110,25 @@ func (d *Declared) startValue(state []byte) (State, error) {
 }
 
 func (s *valueState) Apply(ctx context.Context, e *firn.Event) error {
-	if err := s.apply(ctx, e); err != nil {
+	if err := s.apply(ctx, e, nil); err != nil {
 		return failed(ctx, s.fold.name, e, err)
 	}
 	return nil
 }
 
-func (s *valueState) apply(ctx context.Context, e *firn.Event) error {
+func (s *valueState) apply(ctx context.Context, e *firn.Event, values []any) error {
 	if s.value.IsNull() && s.fold.restarts() {
-		return s.applyAfterEnd(ctx, e)
+		return s.applyAfterEnd(ctx, e, values)
 	}
-	return s.fold.applyRule(ctx, &s.value, e)
+	return s.fold.applyRule(ctx, &s.value, e, values)
 }
 
-// applyRule leaves the state unchanged if it fails.
-func (d *Declared) applyRule(ctx context.Context, state *jq.State, e *firn.Event) error {
+// applyRule leaves the state unchanged if it fails. values is nil, or as for [StepWith].
+func (d *Declared) applyRule(ctx context.Context, state *jq.State, e *firn.Event, values []any) error {
 	r := d.rule(e)
 	switch {
+	case r.program != nil && values != nil:
+		return state.Run(ctx, r.program, values...)
 	case r.program != nil:
 		record := jq.NewRecord()
 		defer record.Release()

@@ -128,5 +128,8 @@ func (d *Declared) rule(e *firn.Event) rule {
 	return d.rest
 }
 
+// Program returns the rule for an event; nil unless that is a jq expression.
+func (d *Declared) Program(e *firn.Event) *jq.Program { return d.rule(e).program }
+
 // HasRule reports whether the fold does anything but ignore an event.
 func (d *Declared) HasRule(e *firn.Event) bool { return d.rule(e).text != ignore }

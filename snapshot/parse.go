@@ -84,7 +84,8 @@ func fault(r *strictyaml.Reader, n *strictyaml.Node, err error) {
 	}
 }
 
-func (d *Declared) parseRules(r *strictyaml.Reader, n *strictyaml.Node) {
+func (d *Declared) parseRules(r *strictyaml.Reader, n *strictyaml.Node, variables ...string) {
+	variables = append([]string{"$event"}, variables...)
 	entries := r.Entries(n, "on")
 	if len(entries) > RulesMax {
 		r.Fault(n, "on has %d rules; at most %d are allowed", len(entries), RulesMax)
@@ -100,7 +101,7 @@ func (d *Declared) parseRules(r *strictyaml.Reader, n *strictyaml.Node) {
 		case merge, ignore, fail:
 		default:
 			var err error
-			if rule.program, err = jq.CompileWith(d.numbers, rule.text, "$event"); err != nil {
+			if rule.program, err = jq.CompileWith(d.numbers, rule.text, variables...); err != nil {
 				r.Fault(e.Value, "the rule for %s: %v", strictyaml.Clip(e.Key), err)
 			}
 			d.jq = true

@@ -19,9 +19,9 @@ func (d *Declared) restarts() bool {
 
 // applyAfterEnd applies an event to a state that has ended. The rule sees null first, so that it can
 // leave the state ended, as "if . then … end" does.
-func (s *valueState) applyAfterEnd(ctx context.Context, e *firn.Event) error {
+func (s *valueState) applyAfterEnd(ctx context.Context, e *firn.Event, values []any) error {
 	var ended jq.State
-	switch err := s.fold.applyRule(ctx, &ended, e); {
+	switch err := s.fold.applyRule(ctx, &ended, e, values); {
 	case err == nil && ended.IsNull():
 		return nil
 	case err != nil && !errors.Is(err, firn.ErrProgram): // the state is not the cause
@@ -31,7 +31,7 @@ func (s *valueState) applyAfterEnd(ctx context.Context, e *firn.Event) error {
 	if err != nil {
 		return err
 	}
-	if err := s.fold.applyRule(ctx, &restarted, e); err != nil {
+	if err := s.fold.applyRule(ctx, &restarted, e, values); err != nil {
 		return err
 	}
 	s.value = restarted

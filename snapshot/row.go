@@ -17,15 +17,16 @@ func ParseRules(r *strictyaml.Reader, name string, initial, on *strictyaml.Node)
 	return ParseRulesWith(r, name, initial, on, firn.DecimalNumbers)
 }
 
-// ParseRulesWith is like ParseRules, with the given numbers.
-func ParseRulesWith(r *strictyaml.Reader, name string, initial, on *strictyaml.Node, numbers firn.Numbers) *Declared {
+// ParseRulesWith is like ParseRules, with the given numbers. If the rules have variables beside
+// $event, only [StepWith] can apply them.
+func ParseRulesWith(r *strictyaml.Reader, name string, initial, on *strictyaml.Node, numbers firn.Numbers, variables ...string) *Declared {
 	d := &Declared{name: name, numbers: numbers, embedded: true, initial: []byte("{}"), rules: map[string]rule{}, rest: rule{text: merge}}
 	if initial != nil {
 		d.initial, _ = r.JSON(initial, rawjson.DepthMax)
 	}
 	if on != nil {
 		d.rest = rule{text: ignore}
-		d.parseRules(r, on)
+		d.parseRules(r, on, variables...)
 	}
 	return d
 }
@@ -112,8 +113,19 @@ func memberValue(member *rawjson.Value) any {
 	return nil
 }
 
-func (s *valueState) Step(ctx context.Context, e *firn.Event) error {
-	if err := s.apply(ctx, e); err != nil {
+func (s *valueState) Step(ctx context.Context, e *firn.Event) error { return s.step(ctx, e, nil) }
+
+// StepWith is like [Row.Step], with a value for each variable of the rules. The first is that of
+// $event, from [EventFor].
+func StepWith(ctx context.Context, r Row, e *firn.Event, values []any) error {
+	if s, ok := r.(*valueState); ok {
+		return s.step(ctx, e, values)
+	}
+	return r.Step(ctx, e)
+}
+
+func (s *valueState) step(ctx context.Context, e *firn.Event, values []any) error {
+	if err := s.apply(ctx, e, values); err != nil {
 		return err
 	}
 	if p := s.fold.rule(e).program; p != nil && p.MaySlice() {

@@ -56,18 +56,27 @@ func (m *machine) spent() bool { return len(m.patterns) > patternsKept }
 
 var errNoOutput = errors.New("it gives no value; exactly one is wanted (`empty` and a `select` that does not hold give none)")
 
+var errSeveralOutputs = errors.New("it gives several values")
+
 // finisher makes of a program's one output what the caller gets.
 type finisher func(m *machine, output any) (any, error)
+
+// enter begins a run, which leave must end.
+func (m *machine) enter(ctx context.Context, values []any) {
+	m.ctx, m.deadline, m.values = ctx, time.Time{}, append(m.values[:0], values...)
+}
+
+func (m *machine) leave() {
+	m.ctx, m.input, m.joins = nil, nil, nil
+	clear(m.values[:cap(m.values)])
+}
 
 func (m *machine) run(ctx context.Context, input any, values []any, finish finisher) (any, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	m.ctx, m.deadline, m.values = ctx, time.Time{}, append(m.values[:0], values...)
-	defer func() {
-		m.ctx, m.input, m.joins = nil, nil, nil
-		clear(m.values[:cap(m.values)])
-	}()
+	m.enter(ctx, values)
+	defer m.leave()
 	if m.shortcut != nil {
 		if result, ok := m.tryShortcut(input, finish); ok {
 			return result, nil
@@ -106,13 +115,18 @@ func (m *machine) tryShortcut(input any, finish finisher) (any, bool) {
 	return result, true
 }
 
-func (m *machine) interpret(input any, finish finisher) (any, error) {
+// outputs starts gojq.
+func (m *machine) outputs(input any) gojq.Iter {
 	m.start(false)
 	m.input = forced(input)
 	for i, v := range m.values {
 		m.values[i] = forced(v)
 	}
-	outputs := m.code.RunWithContext(m, m.input, m.values...)
+	return m.code.RunWithContext(m, m.input, m.values...)
+}
+
+func (m *machine) interpret(input any, finish finisher) (any, error) {
+	outputs := m.outputs(input)
 	result, ok := outputs.Next()
 	if m.stopped != nil {
 		return nil, m.stopped
@@ -131,8 +145,8 @@ func (m *machine) interpret(input any, finish finisher) (any, error) {
 		return nil, err
 	}
 	if ok {
-		return nil, fmt.Errorf("it gives several values, %s and %s; exactly one is wanted ([…] makes one of several)",
-			gojq.Preview(result), gojq.Preview(second))
+		return nil, fmt.Errorf("%w, %s and %s; exactly one is wanted ([…] makes one of several)",
+			errSeveralOutputs, gojq.Preview(result), gojq.Preview(second))
 	}
 	return finish(m, result)
 }

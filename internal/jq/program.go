@@ -143,7 +143,12 @@ func (p *Program) Holds(ctx context.Context, input any, values ...any) (bool, er
 	return holds == true, err
 }
 
-func (p *Program) run(ctx context.Context, input any, values []any, finish finisher) (result any, err error) {
+func (p *Program) run(ctx context.Context, input any, values []any, finish finisher) (any, error) {
+	return p.onMachine(ctx, func(m *machine) (any, error) { return m.run(ctx, input, values, finish) })
+}
+
+// onMachine does one run, and words its error.
+func (p *Program) onMachine(ctx context.Context, run func(*machine) (any, error)) (result any, err error) {
 	m, _ := p.machines.Get().(*machine)
 	if m == nil {
 		if m, err = newMachine(p); err != nil {
@@ -159,7 +164,7 @@ func (p *Program) run(ctx context.Context, input any, values []any, finish finis
 			p.machines.Put(m)
 		}
 	}()
-	result, fault := m.run(ctx, input, values, finish)
+	result, fault := run(m)
 	switch {
 	case fault == nil:
 		return result, nil
@@ -167,6 +172,8 @@ func (p *Program) run(ctx context.Context, input any, values []any, finish finis
 		return nil, ctx.Err()
 	case errors.Is(fault, errNoOutput):
 		return nil, noValueError{p.failed(describe(fault))}
+	case errors.Is(fault, errSeveralOutputs):
+		return nil, severalValuesError{p.failed(describe(fault))}
 	case errors.Is(fault, errTooSlow):
 		return nil, firn.Errorf(firn.ErrUnavailable, "the jq expression %s was not done after %v, which is no fault of its: the machine is too slow or too busy; try again", p.quoted(), TimeMax)
 	}
@@ -180,6 +187,16 @@ func (e noValueError) Unwrap() error { return e.error }
 // GaveNoValue reports whether a run has failed only because the program gave no value, as empty does.
 func GaveNoValue(err error) bool {
 	_, is := errors.AsType[noValueError](err)
+	return is
+}
+
+type severalValuesError struct{ error }
+
+func (e severalValuesError) Unwrap() error { return e.error }
+
+// GaveSeveralValues reports whether a run has failed because the program gave more than one value.
+func GaveSeveralValues(err error) bool {
+	_, is := errors.AsType[severalValuesError](err)
 	return is
 }
 

@@ -31,6 +31,9 @@ const (
 // Node is a part of a document.
 type Node = yaml.Node
 
+// Null returns a node without a value.
+func Null() *Node { return &Node{Kind: yaml.ScalarNode, Tag: "!!null"} }
+
 // Reader gathers the faults of one document.
 type Reader struct {
 	faults []string
