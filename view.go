@@ -94,7 +94,8 @@ type ViewFailureQuery struct {
 	Consistency Consistency
 }
 
-// ViewFailuresMax is the most failures that one call returns.
+// ViewFailuresMax is the most failures that one call returns. In a view with each, several rows can
+// fail at one event; a page then exceeds its limit by the further failures of its last event.
 const ViewFailuresMax = 1000
 
 // ViewFailure is an event at which a row has failed. The row is missing from the view from

@@ -144,19 +144,19 @@ from the view from that event on. Without a KEY, computing the key has failed.`,
 }
 
 func runViewFailures(s *session, q firn.ViewFailureQuery, limit uint64) error {
-	for q.Limit = limit; ; q.Limit -= min(q.Limit, firn.ViewFailuresMax) {
+	for q.Limit = limit; ; {
 		page, err := s.db.ViewFailures(s.ctx, q)
 		if err != nil {
 			return err
 		}
 		s.patience.Rest()
 		for _, f := range page {
-			if err := s.print.Row(output.Fields(jsonapi.ViewFailure(f))...); err != nil {
+			if err := s.print.Row(output.Fields(jsonapi.ViewFailure(f))...); err != nil || q.Limit == 1 {
 				return err
 			}
-			q.After = f.Position
+			q.After, q.Limit = f.Position, q.Limit-min(q.Limit, 1)
 		}
-		if len(page) < firn.ViewFailuresMax || q.Limit == firn.ViewFailuresMax {
+		if len(page) < firn.ViewFailuresMax {
 			return nil
 		}
 		s.patience.Moved()

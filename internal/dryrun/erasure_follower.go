@@ -16,15 +16,22 @@ type Follower struct {
 	Name     string   // such as "view orders"
 	Prefixes []string // of the streams that it follows; each has a whole category
 
-	// Key returns the row of an event; with skip it has none. nil: each stream is a row.
-	Key func(ctx context.Context, e *firn.Event) (key string, skip bool, err error)
+	// Route returns the rows of an event, and what its stream remembers. It gets that again with the
+	// stream's next event, also after an error. nil: each stream is a row.
+	Route func(ctx context.Context, e *firn.Event, remembered any) (_ []Target, remembers any, _ error)
 
 	// Start returns the function that applies events to a new row.
 	Start func() (Step, error)
 }
 
+// Target is a row of an event.
+type Target struct {
+	Key   string
+	Input any // for its Step
+}
+
 // Step applies an event to a row. After an error it is not called again.
-type Step func(ctx context.Context, e *firn.Event) error
+type Step func(ctx context.Context, e *firn.Event, input any) error
 
 func foldFollower(fold *snapshot.Declared) *Follower {
 	return &Follower{Name: "fold " + fold.Name(), Prefixes: []string{fold.Category() + "-"}, Start: func() (Step, error) {
@@ -32,7 +39,7 @@ func foldFollower(fold *snapshot.Declared) *Follower {
 		if err != nil {
 			return nil, err
 		}
-		return row.Step, nil
+		return func(ctx context.Context, e *firn.Event, _ any) error { return row.Step(ctx, e) }, nil
 	}}
 }
 
@@ -92,7 +99,7 @@ func (r *erasureRun) loadDefinitions() (followers []*Follower, err error) {
 func (r *erasureRun) tryFollower(ctx context.Context, f *Follower) error {
 	for _, subject := range r.subjects {
 		reached := slices.DeleteFunc(slices.Clone(f.Prefixes), func(prefix string) bool { return !r.reached[subject][firn.Category(prefix)] })
-		if len(reached) > 0 && f.Key != nil {
+		if len(reached) > 0 && f.Route != nil {
 			if err := r.replay(ctx, f, subject, firn.Query{All: true, StreamPrefixes: f.Prefixes}); err != nil {
 				return err
 			}
@@ -118,7 +125,7 @@ const rowsMax = 100_000
 // replay applies the events of a query to two sets of rows, as stored and as erased.
 func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q firn.Query) error {
 	q.Raw = true
-	stored, erased := rows{f, map[string]*row{}}, rows{f, map[string]*row{}}
+	stored, erased := newRows(f), newRows(f)
 	for e, err := range r.store.Read(ctx, r.query(q)) {
 		if errors.Is(err, firn.ErrTombstoned) || errors.Is(err, firn.ErrNotFound) {
 			return nil // gone since it was listed
@@ -126,8 +133,8 @@ func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q 
 		if err != nil {
 			return err
 		}
-		if max(len(stored.byKey), len(erased.byKey)) > rowsMax {
-			r.report.Notes = append(r.report.Notes, fmt.Sprintf("the %s has over %d rows; it was tried on erased events before position %d only", f.Name, rowsMax, e.Position))
+		if max(len(stored.byKey), len(erased.byKey), len(stored.remembered)) > rowsMax {
+			r.report.Notes = append(r.report.Notes, fmt.Sprintf("the %s has over %d rows or remembers as many streams; it was tried on erased events before position %d only", f.Name, rowsMax, e.Position))
 			return nil
 		}
 		c := r.erase(&e, subject, false)
@@ -139,16 +146,20 @@ func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q 
 		if err != nil {
 			return err
 		}
-		storedRow, storedFailure := stored.apply(ctx, &before, "")
-		erasedRow, failure := erased.apply(ctx, &after, c.rules)
-		for _, err := range []error{storedFailure, failure} {
-			if ctx.Err() != nil || errors.Is(err, firn.ErrUnavailable) { // not the event's fault
-				return cmp.Or(ctx.Err(), err)
-			}
+		broken, _, err := stored.apply(ctx, &before, "")
+		if err != nil {
+			return err
+		}
+		_, failures, err := erased.apply(ctx, &after, c.rules)
+		if err != nil {
+			return err
 		}
 		// A failed step of an upcaster is reported once, by tryEvent.
-		if failure != nil && !storedRow.failed && after.Fault == nil {
-			r.add(ErasureFailure{Event: e, Rule: cmp.Or(erasedRow.rules, "the rules for "+subject), Cause: erasedRow.explain(f, &e, failure), Row: erasedRow.key})
+		for _, w := range failures {
+			failsAnyway := slices.Contains(broken, w.key) || len(broken) >= len(failures)
+			if !failsAnyway && after.Fault == nil {
+				r.add(ErasureFailure{Event: e, Rule: cmp.Or(w.rules, "the rules for "+subject), Cause: w.explain(f, &e, w.failure), Row: w.key})
+			}
 		}
 	}
 	return nil
@@ -157,45 +168,73 @@ func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q 
 // rows are the states of a follower.
 type rows struct {
 	*Follower
-	byKey map[string]*row
+	byKey      map[string]*row
+	remembered map[string]any // by stream
 }
 
+func newRows(f *Follower) rows { return rows{f, map[string]*row{}, map[string]any{}} }
+
 type row struct {
-	key    string
-	step   Step
-	failed bool
+	key     string
+	step    Step
+	failure error
 
 	// Of its last event that an erasure would change.
 	rules    string
 	position firn.Position
 }
 
-// apply gives an event to its row. It returns an error only for the event at which a row fails.
-func (s rows) apply(ctx context.Context, e *firn.Event, rules string) (_ *row, failure error) {
-	key, skip := e.Stream, false
-	if s.Key != nil {
-		if key, skip, failure = s.Key(ctx, e); skip || failure != nil {
-			return &row{failed: failure != nil, rules: rules, position: e.Position}, failure
+// apply gives an event to its rows. It returns the keys of those that are broken afterwards, and the
+// rows that fail at this event. A failure of the keys counts as a row without one. An error is not
+// the event's fault.
+func (s rows) apply(ctx context.Context, e *firn.Event, rules string) (broken []string, failed []*row, _ error) {
+	targets := []Target{{Key: e.Stream}}
+	if s.Route != nil {
+		var remembers any
+		var failure error
+		if targets, remembers, failure = s.Route(ctx, e, s.remembered[e.Stream]); remembers != nil {
+			s.remembered[e.Stream] = remembers
+		}
+		if failure != nil {
+			broken, failed = []string{""}, []*row{{failure: failure, rules: rules, position: e.Position}}
 		}
 	}
-	w := s.byKey[key]
+	for _, t := range targets {
+		w, failsNow := s.applyToRow(ctx, e, t, rules)
+		if w.failure != nil {
+			broken = append(broken, w.key)
+		}
+		if failsNow {
+			failed = append(failed, w)
+		}
+	}
+	for _, w := range failed {
+		if errors.Is(w.failure, firn.ErrUnavailable) {
+			return nil, nil, w.failure
+		}
+	}
+	return broken, failed, ctx.Err()
+}
+
+func (s rows) applyToRow(ctx context.Context, e *firn.Event, t Target, rules string) (_ *row, failsNow bool) {
+	w := s.byKey[t.Key]
+	failedBefore := w != nil && w.failure != nil
 	if w == nil {
-		w = &row{key: key}
-		s.byKey[key] = w
-		w.step, failure = s.Start()
+		w = &row{key: t.Key}
+		s.byKey[t.Key] = w
+		w.step, w.failure = s.Start()
 	}
 	if rules != "" {
 		w.rules, w.position = rules, e.Position
 	}
 	switch {
-	case w.failed, failure != nil:
+	case w.failure != nil:
 	case e.Fault != nil:
-		failure = e.Fault
+		w.failure = e.Fault
 	default:
-		failure = w.step(ctx, e)
+		w.failure = w.step(ctx, e, t.Input)
 	}
-	w.failed = w.failed || failure != nil
-	return w, failure
+	return w, w.failure != nil && !failedBefore
 }
 
 func (w *row) explain(f *Follower, e *firn.Event, failure error) string {

@@ -70,6 +70,20 @@ func (a *Account) UsesCategory(category string) bool {
 	return false
 }
 
+// Allowances returns the prefixes of the ordinary streams on which the user has a right, apart from
+// its [Account.Exceptions].
+func (a *Account) Allowances(right firn.Rights) (prefixes []string) {
+	if a.Admin() {
+		return []string{""}
+	}
+	for _, r := range a.rules.Allow {
+		if r.Rights&right != 0 {
+			prefixes = append(prefixes, r.Prefix)
+		}
+	}
+	return prefixes
+}
+
 // Exceptions returns the prefixes of the streams on which a right is denied.
 func (a *Account) Exceptions(right firn.Rights) (prefixes []string) {
 	for _, r := range a.rules.Deny {

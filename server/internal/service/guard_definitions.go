@@ -78,7 +78,7 @@ func seesDefinition(u *security.Account, d *firn.Definition) bool {
 		return err == nil && u.UsesCategory(f.Category())
 	case firn.ViewDefinition:
 		v, err := views.Parse(d.Source)
-		return err == nil && sqlCaller{who: &principal{Account: u}}.MayRead(v.Follows)
+		return err == nil && v.MayBeQueriedBy(sqlCaller{who: &principal{Account: u}})
 	case firn.UpcasterDefinition:
 		up, err := upcaster.ParseWith(d.Source, d.Numbers)
 		return err == nil && u.UsesCategory(up.Category)

@@ -24,6 +24,13 @@ func (c sqlCaller) MayRead(prefixes []string) bool {
 	return c.who == nil || !slices.ContainsFunc(prefixes, func(prefix string) bool { return !c.who.CoversAll(firn.RightRead, prefix) })
 }
 
+func (c sqlCaller) ReadRules() (allowed, denied []string) {
+	if c.who == nil {
+		return []string{""}, nil
+	}
+	return c.who.Allowances(firn.RightRead), c.who.Exceptions(firn.RightRead)
+}
+
 func (c sqlCaller) SameRights(other views.Caller) bool {
 	a, b := c.who, other.(sqlCaller).who
 	if a == nil || b == nil {
@@ -184,8 +191,8 @@ func (c viewCalls) suggest(ctx context.Context, category string) ([]byte, error)
 	})
 }
 
-// SQL is [firn.Views.SQL]. The caller needs the right to read all that its views follow. Of the
-// table events it sees what it may read.
+// SQL is [firn.Views.SQL]. The caller needs the right to read all that its views follow, unless
+// they have row security. Of those, and of the table events, it sees what it may read.
 func (g Guard) SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error) {
 	return g.viewCalls().sql(ctx, q)
 }

@@ -28,7 +28,7 @@ func (r *reader) authorize(action sqlite3.AuthorizerActionCode, table, column, _
 	switch action {
 	case sqlite3.AUTH_SELECT, sqlite3.AUTH_RECURSIVE:
 	case sqlite3.AUTH_READ:
-		refusal = r.run.authorizeRead(strings.ToLower(table), column)
+		refusal = r.run.authorizeRead(strings.ToLower(table), column, within)
 	case sqlite3.AUTH_FUNCTION:
 		refusal = r.run.authorizeFunction(strings.ToLower(column), strings.ToLower(within))
 	default:
@@ -45,9 +45,9 @@ func errOnlySelect() error {
 	return firn.Errorf(firn.ErrInvalid, "only SELECT is allowed; rows change by appending events, and firn view list shows the tables")
 }
 
-// authorizeRead judges the use of a column, or for "" of a table without any. Rights are about
-// whole tables: a filter on rows would leak through errors.
-func (r *run) authorizeRead(table, column string) error {
+// authorizeRead judges the use of a column, or for "" of a table without any. within is the SQL
+// view that reads it, if there is one.
+func (r *run) authorizeRead(table, column, within string) error {
 	for _, t := range r.tables {
 		if table == t.Name || table == t.Name+historySuffix {
 			i := t.columnNamed(column)
@@ -60,7 +60,10 @@ func (r *run) authorizeRead(table, column string) error {
 			}
 			return nil
 		}
-		if strings.HasPrefix(table, t.tablesPrefix) { // only its SQL views and its #past can name these
+		if t.permitted != nil && table == t.rowsTable && within != "" { // a view for another caller; it was to be replaced
+			return errMayNotRead(t.Name)
+		}
+		if strings.HasPrefix(table, t.tablesPrefix) { // only its SQL views and virtual tables can name these
 			t.used = true
 			return nil
 		}
@@ -74,7 +77,7 @@ func (r *run) authorizeRead(table, column string) error {
 }
 
 func errMayNotRead(view string) error {
-	return firn.Errorf(firn.ErrForbidden, "you may not query the view %s: that needs the right to read all streams that it follows; ask an admin for it, or for a view with your prefix", view)
+	return firn.Errorf(firn.ErrForbidden, "you may not query the view %s: that needs the right to read all streams that it follows, or with row_security those of one row or tenant; ask an admin for the right, or for a view with row_security", view)
 }
 
 func (r *run) authorizeFunction(name, within string) error {

@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/server/internal/views/past"
+	"github.com/firndb/firn/server/internal/views/words"
 )
 
 // progress is how far a build has come. It is stored with the rows.
@@ -63,6 +64,9 @@ type build struct {
 	cache rowCache
 	past  *past.Writer
 	blobs blobAccess
+
+	splitter words.Splitter
+	words    []wordChange // of the flush in progress
 }
 
 // entry is an event on its way into a row, or a change of a stream's life, or an erasure.
@@ -73,12 +77,14 @@ type entry struct {
 	partial bool // its stream has hidden events
 
 	joined *jq.Joined // by its upcasters; nil: nothing
+	memory *memory    // of its stream, after it; nil if the view remembers nothing
 }
 
 // The bounds of one step.
 const (
 	strideMin    = 8
 	strideMax    = 2048
+	strideFanOut = 128 // the most for a view in which a small event can cause much work
 	stepBytesMax = 8 << 20
 	stepLasts    = 10 * time.Millisecond // the stride is adapted to this
 )
@@ -184,6 +190,9 @@ func (b *build) timed(n int, step func() error) error {
 	} else if took < stepLasts && n > b.stride/2 {
 		b.stride = min(strideMax, b.stride*2)
 	}
+	if b.each != nil || b.memory != nil {
+		b.stride = min(b.stride, strideFanOut)
+	}
 	return err
 }
 
@@ -223,27 +232,27 @@ func (b *build) read(ctx context.Context, s engine.Sight) (err error) {
 
 // foldNew folds events that no row has seen yet.
 func (b *build) foldNew(ctx context.Context, entries []*entry) error {
-	keys, err := b.keysOf(ctx, entries)
+	routes, err := b.routesOf(ctx, entries)
 	if err != nil {
 		return err
 	}
 	var work []rowWork
 	places := make(map[string]int, len(entries))
-	for i, e := range entries {
-		if keys[i].skip {
-			continue
+	for _, r := range routes {
+		for i := range r.targets {
+			t := &r.targets[i]
+			place, found := places[t.key]
+			if !found {
+				place, places[t.key] = len(work), len(work)
+				work = append(work, rowWork{key: t.key, isNew: b.key == nil && t.Revision == 0})
+			}
+			work[place].targets = append(work[place].targets, t)
 		}
-		place, found := places[keys[i].text]
-		if !found {
-			place, places[keys[i].text] = len(work), len(work)
-			work = append(work, rowWork{key: keys[i].text, isNew: b.key == nil && e.Revision == 0})
-		}
-		work[place].entries = append(work[place].entries, e)
 	}
 	if err := b.foldRows(ctx, work); err != nil || b.key == nil {
 		return err
 	}
-	return b.logSources(entries, keys)
+	return b.logSources(routes)
 }
 
 // inParallel calls work for 0 to n-1, also on idle cores.

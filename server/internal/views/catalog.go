@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -53,12 +54,12 @@ func (l *listed) shown() *plan {
 	return l.wanted
 }
 
-// follows returns the prefixes on which a caller needs the right to read.
-func (l *listed) follows() []string {
+// mayBeQueriedBy needs the right to read everything if the view's definition cannot be used.
+func (l *listed) mayBeQueriedBy(who Caller) bool {
 	if p := l.shown(); p != nil {
-		return p.Follows
+		return p.MayBeQueriedBy(who)
 	}
-	return []string{""}
+	return who.MayRead([]string{""})
 }
 
 // answers reports whether a build can answer a query that must see a position.
@@ -119,13 +120,49 @@ func (v *Views) List(ctx context.Context, who Caller) ([]firn.View, error) {
 	c, err := v.awaitFor(ctx, 100*time.Millisecond, func(c *catalog) bool {
 		return !slices.ContainsFunc(c.views, func(l listed) bool { return l.serving != nil && !l.paused && !l.serving.answers(head, v.Now()) })
 	})
+	if err != nil {
+		return nil, err
+	}
 	var all []firn.View
 	for i := range c.views {
-		if who.MayRead(c.views[i].follows()) {
-			all = append(all, c.views[i].describe(head))
+		l := &c.views[i]
+		if !l.mayBeQueriedBy(who) {
+			continue
 		}
+		view := l.describe(head)
+		if p := l.shown(); p != nil && !who.MayRead(p.Follows) {
+			if err := v.describePart(ctx, p, who, &view); err != nil {
+				return nil, err
+			}
+		}
+		all = append(all, view)
 	}
-	return all, err
+	return all, nil
+}
+
+// describePart replaces the counts of a view by those of the caller's part.
+func (v *Views) describePart(caller context.Context, p *plan, who Caller, view *firn.View) error {
+	ctx, cancel := v.limited(caller)
+	defer cancel()
+	var rows int64
+	var gaps firn.ViewGaps
+	err := v.read(ctx, func(_ context.Context, reader *reader, _ *catalog) error {
+		t, err := reader.tableFor(p, who)
+		if err != nil || !t.serving {
+			return err
+		}
+		if rows, err = t.countRows(reader.conn, math.MaxInt64); err != nil {
+			return err
+		}
+		gaps, err = t.gapsAt(reader.conn, t.position)
+		return err
+	})
+	if err != nil {
+		return v.explain(caller, ctx, "", 0, err)
+	}
+	view.Rows, view.Bytes = uint64(rows), 0
+	view.Failed, view.Partial, view.Keyless, view.FirstKeyless = gaps.Failed, gaps.Partial, gaps.Keyless, gaps.FirstKeyless
+	return nil
 }
 
 // Status describes all views without waiting.

@@ -83,7 +83,9 @@ func (v *Views) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, e
 		found.LargestKey, found.LargestBytes = stmt.ColumnText(0), uint64(stmt.ColumnInt64(1))
 	})
 	if err == nil {
-		found.Failures, err = b.failures(b.db, 0, 10)
+		const shown = 10
+		found.Failures, err = (&table{plan: b.plan}).failures(b.db, 0, shown)
+		found.Failures = found.Failures[:min(len(found.Failures), shown)]
 	}
 	if err == nil {
 		found.Warnings, err = b.warnings(&found)

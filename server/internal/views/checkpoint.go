@@ -12,6 +12,10 @@ type checkpoint struct {
 	History string `json:"h"`
 	Build   string `json:"b"`
 
+	// For a reader that may read only a part: which, and its rows when they were last counted.
+	Part string `json:"p,omitzero"`
+	Rows int64  `json:"n,omitzero"`
+
 	// The last entry of the log when the page was read. The page's rows were that new, so the
 	// checkpoint is void if a crash has undone the entry.
 	Last  int64 `json:"l"`

@@ -83,10 +83,8 @@ func (c *conn) eachWhile(s statement, row func(*sqlite3.Stmt) bool, args ...any)
 		}
 		c.prepared[s] = stmt
 	}
-	for i, arg := range args {
-		if err := bind(stmt, i+1, arg); err != nil {
-			return err
-		}
+	if err := bindAll(stmt, args...); err != nil {
+		return err
 	}
 	if row == nil {
 		return stmt.Exec()
@@ -98,6 +96,29 @@ func (c *conn) eachWhile(s statement, row func(*sqlite3.Stmt) bool, args ...any)
 	}
 	err = stmt.Err()
 	return errors.Join(err, stmt.Reset())
+}
+
+// take returns a statement that nobody else runs until it is given back.
+func (c *conn) take(s statement) (stmt *sqlite3.Stmt, err error) {
+	if stmt = c.prepared[s]; stmt == nil {
+		stmt, _, err = c.PrepareFlags(s.String(), sqlite3.PREPARE_PERSISTENT)
+	}
+	delete(c.prepared, s)
+	return stmt, err
+}
+
+func (c *conn) giveBack(s statement, stmt *sqlite3.Stmt) {
+	_ = c.prepared[s].Close() // of another cursor; nil if there was none
+	c.prepared[s] = stmt
+}
+
+func bindAll(stmt *sqlite3.Stmt, args ...any) error {
+	for i, arg := range args {
+		if err := bind(stmt, i+1, arg); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func bind(stmt *sqlite3.Stmt, i int, arg any) error {
@@ -112,6 +133,8 @@ func bind(stmt *sqlite3.Stmt, i int, arg any) error {
 		return stmt.BindFloat(i, arg)
 	case []byte:
 		return stmt.BindBlob(i, arg)
+	case sourceID:
+		return stmt.BindInt64(i, int64(arg))
 	case firn.Position:
 		return stmt.BindInt64(i, int64(arg))
 	}

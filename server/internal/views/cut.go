@@ -122,6 +122,9 @@ func (b *build) moveCut(ctx context.Context, s engine.Sight, stream string, from
 	if b.key == nil {
 		return b.reset(stream, int64(to))
 	}
+	if b.memory != nil {
+		return b.rerouteStream(ctx, s, stream, from, to)
+	}
 	if to < from {
 		if err := b.addSources(ctx, s, stream, to, from); err != nil {
 			return err
@@ -134,16 +137,21 @@ func (b *build) moveCut(ctx context.Context, s engine.Sight, stream string, from
 	if err := b.resetRowsOf(s, stream, min(from, to), end); err != nil {
 		return err
 	}
-	if err := b.db.exec(b.statement("DELETE FROM #sources WHERE stream = ? AND revision < ?"), stream, to); err != nil {
-		return err
-	}
-	if err := b.dropKeyless(stream, 0, to); err != nil {
-		return err
-	}
-	return b.dropFailures("DELETE FROM #failures WHERE key IS NULL AND stream = ? AND revision < ?", stream, to)
+	return b.dropRoutes(stream, 0, to)
 }
 
-// addSources records the keys of events that a raised limit has brought back.
+// dropRoutes forgets where some revisions of a stream went. Their rows must have been reset.
+func (b *build) dropRoutes(stream string, from, end firn.Revision) error {
+	if err := b.db.exec(b.statement("DELETE FROM #sources WHERE stream = ? AND revision >= ? AND revision < ?"), stream, from, end); err != nil {
+		return err
+	}
+	if err := b.dropKeyless(stream, from, end); err != nil {
+		return err
+	}
+	return b.dropFailures("DELETE FROM #failures WHERE key IS NULL AND stream = ? AND revision >= ? AND revision < ?", stream, from, end)
+}
+
+// addSources records the keys of old events, such as those that a raised limit has brought back.
 func (b *build) addSources(ctx context.Context, s engine.Sight, stream string, from, end firn.Revision) error {
 	for stored, err := range b.kept(ctx, s, stream, from, end) {
 		var e entry

@@ -26,7 +26,7 @@ func (b *build) mayDefer(s engine.Sight, changesBefore int64) bool {
 
 // forgetDeferred returns to what the file has.
 func (b *build) forgetDeferred() {
-	b.position, b.deferred = b.position-b.deferred, 0
+	b.position, b.deferred, b.words = b.position-b.deferred, 0, nil
 	b.cache, b.past, b.truncated = newRowCache(), past.NewWriter(b.blobs.tables(b.plan)), false
 }
 
@@ -36,8 +36,13 @@ func (b *build) truncatePast() error {
 		return nil
 	}
 	b.truncated = true
-	if err := b.db.exec(b.statement("DELETE FROM #source_log WHERE position > ?"), b.position); err != nil {
+	if err := b.db.exec(b.statement("DELETE FROM #source_log WHERE position >= ?"), b.sourceAt(b.position+1)); err != nil {
 		return err
+	}
+	if b.each != nil {
+		if err := b.db.exec(b.statement("DELETE FROM #items WHERE source >= ?"), b.sourceAt(b.position+1)); err != nil {
+			return err
+		}
 	}
 	if err := b.past.Truncate(b.position); err != nil {
 		return err

@@ -17,6 +17,7 @@ import (
 	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/server/internal/views/words"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -49,14 +50,24 @@ type Definition struct {
 
 	AcceptsPartial bool // its rules need no removed events, so partial rows are not counted
 
+	Version5Field string // one of its fields that nodes before cluster version 5 do not know; "": none
+
 	categories  []string
 	rules       *snapshot.Declared // nil if it names a fold
 	key         *jq.Program        // nil: the stream is the key
+	each        *jq.Program        // nil: an event goes into at most one row
+	memory      *snapshot.Declared // the rules under remember; nil: there are none
+	tenants     *tenantPattern     // nil: it has no column _tenant, which else is the last
+	hasEach     bool               // also if it has a fault
+	rowSecurity bool
 	columns     []column
 	indexes     [][]string // of columns in the build's tables
+	search      []int      // the numbers of the columns with an index of words
 	history     bool
 	checksJoins bool // see jq.Columns
 }
+
+var version5Fields = []string{"each", "remember", "search", "row_security", "tenant"}
 
 var viewName = regexp.MustCompile(`^[a-z][a-z0-9_]{0,63}$`)
 
@@ -82,6 +93,7 @@ func ParseWith(text []byte, numbers firn.Numbers, inherited bool) (*Definition, 
 	var r strictyaml.Reader
 	given := map[string]*strictyaml.Node{}
 	known := []string{"view", "category", "prefix", "key", "fold", "initial", "on", "columns", "indexes", "history", "numbers", "partial"}
+	known = append(known, version5Fields...)
 	entries := r.Entries(root, "the definition")
 	for _, e := range entries {
 		if given[e.Key] = e.Value; !slices.Contains(known, e.Key) {
@@ -98,27 +110,53 @@ func ParseWith(text []byte, numbers firn.Numbers, inherited bool) (*Definition, 
 		Numbers: cmp.Or(stated, numbers), Inherited: inherited && stated != firn.DecimalNumbers,
 		history: true, checksJoins: numbers == firn.DecimalNumbers,
 	}
+	if i := slices.IndexFunc(version5Fields, func(field string) bool { return given[field] != nil }); i >= 0 {
+		d.Version5Field = version5Fields[i]
+	}
 	for _, part := range []struct {
 		key   string
 		parse func(*strictyaml.Reader, *strictyaml.Node)
 	}{
-		{"view", d.parseName}, {"category", d.parseCategories}, {"prefix", d.parsePrefixes}, {"key", d.parseKey},
-		{"fold", d.parseFold}, {"columns", d.parseColumns}, {"indexes", d.parseIndexes}, {"history", d.parseHistory},
-		{"partial", d.parsePartial},
+		{"view", d.parseName}, {"category", d.parseCategories}, {"prefix", d.parsePrefixes},
+		{"fold", d.parseFold}, {"columns", d.parseColumns}, {"tenant", d.parseTenant}, {"row_security", d.parseRowSecurity},
+		{"remember", d.parseRemember}, {"each", d.parseEach}, {"key", d.parseKey},
+		{"indexes", d.parseIndexes}, {"search", d.parseSearch}, {"history", d.parseHistory}, {"partial", d.parsePartial},
 	} {
 		if n := given[part.key]; n != nil {
 			part.parse(&r, n)
 		}
 	}
+	d.checkKeyed(&r, given)
 	switch {
 	case given["fold"] == nil:
-		d.rules = snapshot.ParseRulesWith(&r, d.Name, given["initial"], given["on"], d.Numbers)
+		d.rules = snapshot.ParseRulesWith(&r, d.Name, given["initial"], given["on"], d.Numbers, d.variables()[1:]...)
+	case given["each"] != nil && d.Fold != "":
+		r.Fault(given["fold"], "the view names a fold, whose rules cannot see $item; write the rules under on")
 	case given["initial"] != nil || given["on"] != nil:
 		r.Fault(given["fold"], "the view names a fold, and also has initial or on; give one or the other")
 	case given["numbers"] != nil:
 		r.Fault(given["numbers"], "the view names a fold, and computes as that does; state the numbers in the fold")
 	}
 	return d, r.Err()
+}
+
+// checkKeyed checks the fields that depend on whether the view has a key.
+func (d *Definition) checkKeyed(r *strictyaml.Reader, given map[string]*strictyaml.Node) {
+	if given["key"] != nil {
+		if d.rowSecurity && given["tenant"] == nil {
+			r.Fault(given["row_security"], "a row of a view with a key can mix the streams of several tenants; say which part of a stream's name keeps them apart, as in tenant: %s", d.tenantExample())
+		}
+		return
+	}
+	for _, field := range []struct{ name, advice string }{
+		{"each", "name the row of an item, as in key: $item.article"},
+		{"remember", "without one, the state of a stream's row remembers what its rules keep"},
+		{"tenant", "without one, each row is a stream, and row_security: true is enough"},
+	} {
+		if n := given[field.name]; n != nil {
+			r.Fault(n, "%s needs a key; %s", field.name, field.advice)
+		}
+	}
 }
 
 func (d *Definition) parseName(r *strictyaml.Reader, n *strictyaml.Node) {
@@ -181,21 +219,6 @@ func (d *Definition) parsePrefixes(r *strictyaml.Reader, n *strictyaml.Node) {
 		}
 	}
 	d.Follows = slices.Sorted(slices.Values(append(d.Follows, narrowed...)))
-}
-
-func (d *Definition) parseKey(r *strictyaml.Reader, n *strictyaml.Node) {
-	text, ok := r.Text(n, "key")
-	if !ok {
-		return
-	}
-	var err error
-	if d.key, err = jq.CompileWith(d.Numbers, strings.TrimSpace(text), "$event"); err != nil {
-		r.Fault(n, "key: %v", err)
-	} else if !d.key.Uses("$event") {
-		r.Fault(n, "the key %q does not use the event; write it like $event.data.customer", strictyaml.Clip(text))
-	} else if d.checksJoins {
-		d.key = d.key.ForColumns(jq.Columns{}, d.Inherited)
-	}
 }
 
 func (d *Definition) parseFold(r *strictyaml.Reader, n *strictyaml.Node) {
@@ -298,10 +321,13 @@ type plan struct {
 	shapes  Shapes
 	upcasts bool // one of its categories has upcasters
 
+	rulesRemember bool // a rule uses $remembered
+
 	// What each query needs, and follows from id.
 	tablesPrefix         string
 	rowsTable, pastTable string
 	selectsNow           map[string]string
+	selectsPermittedNow  map[string]string
 
 	version   uint64        // of the definition
 	definedAt firn.Position // as of which the definitions were read
@@ -318,11 +344,8 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 			return nil, err
 		}
 	}
-	p.fold = d.forColumns(p.fold)
-	key := ""
-	if d.key != nil {
-		key = jq.Version + d.key.Variant() + " " + d.key.String()
-	}
+	p.fold, p.rulesRemember = d.forColumns(p.fold), usesRemembered(p.fold)
+	key := d.routing()
 	h := sha256.New()
 	fmt.Fprintf(h, "%d %q %q %x %q %q %t %d %q", fileFormat, d.Name, d.Follows, p.fold.Version(nil), key, d.indexes, d.history, d.Retention, rebuild)
 	for _, c := range d.columns {
@@ -331,6 +354,12 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 			fmt.Fprintf(h, " %q", c.times)
 		}
 		p.members = append(p.members, snapshot.NewMemberName(c.name))
+	}
+	if d.search != nil {
+		fmt.Fprintf(h, " %d %q", d.search, words.Version)
+	}
+	if d.datesPartials() != d.history {
+		fmt.Fprint(h, " partials")
 	}
 	for _, category := range d.categories {
 		upcasters, err := shapes.Upcasters(category)
@@ -356,8 +385,8 @@ func (d *Definition) Notes(shapes Shapes) (notes []string, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	if d.key != nil {
-		notes = d.key.Notes()
+	for _, program := range d.routingPrograms() {
+		notes = append(notes, program.Notes()...)
 	}
 	class := firn.ViewDefinition
 	if d.Fold != "" {

@@ -28,6 +28,9 @@
 //
 //	definition.go, column.go   what users write
 //	build.go, row.go, cut.go   how events become rows
+//	key.go, each.go            into which rows an event goes, with remember.go and tenant.go
+//	rowsecurity.go             the part of a view that a caller may read, with permittedtable.go
+//	search.go, words           the index of words, with searchtable.go
 //	past, pastplan.go          earlier versions of rows, and how SQL reads them
 //	writer.go, catalog.go      rounds, versions, and what queries learn of them
 //	query.go, reader.go        one query, and its limits

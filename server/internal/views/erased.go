@@ -27,6 +27,8 @@ func (b *build) resetErased(ctx context.Context, s engine.Sight, entries []entry
 		case err != nil || erased.Last < c.first:
 		case b.key == nil:
 			err = b.reset(stream, int64(c.first))
+		case b.memory != nil:
+			err = b.rerouteStream(ctx, s, stream, c.first, c.first)
 		default:
 			err = b.rekeyErased(ctx, s, stream, max(erased.First, c.first), erased.Last+1)
 		}
@@ -54,18 +56,12 @@ func (b *build) rekeyErased(ctx context.Context, s engine.Sight, stream string, 
 	return nil
 }
 
-// rekey resets the row that an event went into, and the one that it goes into.
+// rekey resets the rows that an event went into, and those that it goes into.
 func (b *build) rekey(ctx context.Context, s engine.Sight, e *entry) error {
 	if err := b.resetRowsOf(s, e.Stream, e.Revision, e.Revision+1); err != nil {
 		return err
 	}
-	if err := b.db.exec(b.statement("DELETE FROM #sources WHERE stream = ? AND revision = ?"), e.Stream, int64(e.Revision)); err != nil {
-		return err
-	}
-	if err := b.dropFailures("DELETE FROM #failures WHERE position = ?", e.Position); err != nil {
-		return err
-	}
-	if err := b.dropKeyless(e.Stream, e.Revision, e.Revision+1); err != nil {
+	if err := b.dropRoutes(e.Stream, e.Revision, e.Revision+1); err != nil {
 		return err
 	}
 	if err := b.restoreSource(ctx, e); err != nil {

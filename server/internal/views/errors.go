@@ -128,7 +128,7 @@ func (r *run) errNoTable(name string) error {
 	l := r.catalog.find(view)
 	switch {
 	case l == nil:
-	case !r.who.MayRead(l.follows()):
+	case !l.mayBeQueriedBy(r.who):
 		return errMayNotRead(view)
 	case l.shown() == nil:
 		return firn.Errorf(firn.ErrProgram, "the view %s has no rows: %s", view, l.trouble)
@@ -140,7 +140,7 @@ func (r *run) errNoTable(name string) error {
 
 func errNoView(c *catalog, who Caller, noun, name string, others ...string) error {
 	for i := range c.views {
-		if who.MayRead(c.views[i].follows()) {
+		if c.views[i].mayBeQueriedBy(who) {
 			others = append(others, c.views[i].name)
 		}
 	}

@@ -1,7 +1,9 @@
 package views
 
 import (
+	"cmp"
 	"context"
+	"slices"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -24,12 +26,45 @@ func (v *Views) Failures(ctx context.Context, q firn.ViewFailureQuery, who Calle
 	return all, nil
 }
 
-func (p *plan) failures(db *conn, after firn.Position, limit uint64) (all []firn.ViewFailure, err error) {
-	err = db.each(p.statement("SELECT * FROM #failures WHERE position > ? ORDER BY position LIMIT ?"), func(stmt *sqlite3.Stmt) {
+// The failures of a range of keys, and those without a key of a range of streams.
+const (
+	failedRows = " FROM #failures INDEXED BY #failures_key WHERE key >= ?1 AND key < ?2 "
+	failedKeys = " FROM #failures INDEXED BY #failures_key WHERE key IS NULL AND stream >= ?1 AND stream < ?2 "
+)
+
+// failures returns the caller's first failures after a position. The next page begins after a
+// position too, so this one exceeds the limit rather than end within an event.
+func (t *table) failures(db *conn, after firn.Position, limit uint64) (all []firn.ViewFailure, _ error) {
+	add := func(stmt *sqlite3.Stmt) {
 		all = append(all, firn.ViewFailure{
 			Position: firn.Position(stmt.ColumnInt64(0)), Key: stmt.ColumnText(1), Stream: stmt.ColumnText(2),
 			Revision: firn.Revision(stmt.ColumnInt64(3)), Type: stmt.ColumnText(4), Reason: stmt.ColumnText(5),
 		})
-	}, min(after, present>>1), limit)
-	return all, err
+	}
+	after, enough := min(after, present>>1), int64(limit)+itemsMax
+	if t.permitted == nil {
+		err := db.each(t.statement("SELECT * FROM #failures WHERE position > ? ORDER BY position, key LIMIT ?"), add, after, enough)
+		return firstFailures(all, limit), err
+	}
+	for selection, ranges := range map[string]keyRanges{failedRows: t.permitted.keys, failedKeys: t.permitted.streams} {
+		for i := range ranges {
+			if err := t.eachIn(db, ranges[i:i+1], "SELECT *"+selection+"AND position > ?3 ORDER BY position, key LIMIT ?4", add, after, enough); err != nil {
+				return nil, err
+			}
+			all = firstFailures(all, limit)
+		}
+	}
+	return all, nil
+}
+
+// firstFailures sorts failures, and cuts them after the event that reaches the limit.
+func firstFailures(all []firn.ViewFailure, limit uint64) []firn.ViewFailure {
+	slices.SortFunc(all, func(a, b firn.ViewFailure) int {
+		return cmp.Or(cmp.Compare(a.Position, b.Position), cmp.Compare(a.Key, b.Key))
+	})
+	end := min(len(all), int(limit))
+	for end < len(all) && all[end].Position == all[end-1].Position {
+		end++
+	}
+	return all[:end]
 }

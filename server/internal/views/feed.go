@@ -1,12 +1,16 @@
 package views
 
 import (
+	"cmp"
 	"context"
+	"math"
 	"strings"
+	"time"
 
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -27,6 +31,7 @@ func (v *Views) Feed(ctx context.Context, q wire.ViewFeed, admit func() (Caller,
 		q.Limit = wire.FeedRowsMax
 	}
 	var seen *catalog
+	var inPart bool
 	read := func() error {
 		who, err := admit()
 		if err != nil {
@@ -35,19 +40,31 @@ func (v *Views) Feed(ctx context.Context, q wire.ViewFeed, admit func() (Caller,
 		_, history := v.Engine.Identity()
 		return v.readView(ctx, q.View, q.Consistency, who, func(db *conn, t *table, c *catalog) error {
 			p := pager{db: db, table: t, at: from, limit: int(q.Limit)}
-			err := p.fill(firn.ID(history).String())
-			page, seen = p.page, c
-			return err
+			if err := p.fill(firn.ID(history).String()); err != nil {
+				return err
+			}
+			page, from, seen, inPart = p.page, p.at, c, t.permitted != nil
+			return nil
 		})
 	}
 	if err := read(); err != nil || q.Wait <= 0 || !page.IsEmpty() || !page.CaughtUp {
 		return page, err
 	}
-	_, err = v.awaitFor(ctx, min(q.Wait, wire.FeedWaitMax), func(c *catalog) bool { return c.changedSince(seen, q.View) })
-	if err == nil {
-		err = read()
+	first, deadline := page, time.Now().Add(min(q.Wait, wire.FeedWaitMax))
+	for {
+		if _, err := v.awaitFor(ctx, time.Until(deadline), func(c *catalog) bool { return c.changedSince(seen, q.View) }); err != nil {
+			return page, err
+		}
+		// The changes of other tenants must not end the wait.
+		err := read()
+		hasNews := !inPart || !page.IsEmpty() || page.Gaps() != first.Gaps()
+		if err != nil || hasNews || time.Now().After(deadline) {
+			return page, err
+		}
+		if err := sleep.For(ctx, min(watchPause, time.Until(deadline))); err != nil {
+			return page, err
+		}
 	}
-	return page, err
 }
 
 // pager fills one page.
@@ -63,9 +80,12 @@ type pager struct {
 
 func (p *pager) fill(history string) error {
 	t := p.table
-	gaps := t.gaps(t.progress)
+	gaps, err := t.gapsAt(p.db, t.position)
+	if err != nil {
+		return err
+	}
 	p.page = wire.FeedPage{
-		Position: t.position, Version: t.version, Total: uint64(t.rows),
+		Position: t.position, Version: t.version,
 		Failed: gaps.Failed, Partial: gaps.Partial, Keyless: gaps.Keyless, FirstKeyless: gaps.FirstKeyless, Outdated: gaps.Outdated,
 	}
 	p.page.Columns = []firn.Column{{Name: "_key", Type: firn.TextColumn}}
@@ -76,7 +96,7 @@ func (p *pager) fill(history string) error {
 
 	var last, epoch int64
 	var continues bool
-	err := p.db.each(t.statement(`SELECT number, epoch,
+	err = p.db.each(t.statement(`SELECT number, epoch,
 		?1 >= (SELECT min(number) FROM #changes) AND EXISTS (SELECT 1 FROM #changes WHERE number = ?2 AND epoch = ?3)
 		FROM #changes ORDER BY number DESC LIMIT 1`), func(stmt *sqlite3.Stmt) {
 		last, epoch, continues = stmt.ColumnInt64(0), stmt.ColumnInt64(1), stmt.ColumnBool(2)
@@ -90,19 +110,44 @@ func (p *pager) fill(history string) error {
 		p.page.Start = wire.FeedOtherHistory
 	case p.at.Build != t.id:
 		p.page.Start = wire.FeedOtherVersion
+	case p.at.Part != t.permitted.id():
+		p.page.Start = wire.FeedOtherPermissions
 	case !continues:
 		p.page.Start = wire.FeedExpired
 	}
 	if p.page.Start != "" {
-		p.at = checkpoint{History: history, Build: t.id, After: last, Listing: true}
+		p.at = checkpoint{History: history, Build: t.id, Part: t.permitted.id(), After: last, Listing: true}
 	}
 	if p.at.Last, p.at.Epoch = last, epoch; p.at.Listing {
 		err = p.listRows()
 	} else {
 		err = p.listChanges()
 	}
-	p.page.Checkpoint, p.page.Pending = p.at.String(), uint64(last-p.at.After)
-	p.page.CaughtUp = !p.at.Listing && p.at.After == last
+	p.page.Total, p.page.Pending = uint64(t.rows), uint64(last-p.at.After)
+	if err == nil && t.permitted != nil {
+		err = p.countPart()
+	}
+	p.page.Checkpoint, p.page.CaughtUp = p.at.String(), !p.at.Listing && p.at.After == last
+	return err
+}
+
+// countPart counts only the reader's rows and changes, and skips the changes of others. The rows are
+// counted for the first page and when the reader has caught up, since that takes a scan.
+func (p *pager) countPart() error {
+	p.page.Pending = 0
+	next := p.at.Last + 1
+	err := p.eachChange(func(number int64, _ string) (bool, error) {
+		next, p.page.Pending = min(next, number), p.page.Pending+1
+		return p.page.Pending < changesAtOnce, nil
+	})
+	if err != nil {
+		return err
+	}
+	p.at.After = next - 1
+	if caughtUp := !p.at.Listing && p.page.Pending == 0; p.page.Start != "" || caughtUp && !p.page.IsEmpty() {
+		p.at.Rows, err = p.table.countRows(p.db, math.MaxInt64)
+	}
+	p.page.Total = uint64(p.at.Rows)
 	return err
 }
 
@@ -116,38 +161,64 @@ func (p *pager) values() string {
 }
 
 func (p *pager) listRows() error {
-	from := string(p.at.From)
+	left := p.table.permitted.ranges().within(keyRange{string(p.at.From), allKeys.to})
 	p.at.Listing, p.at.From = false, nil
-	return p.db.eachWhile(p.table.statement("SELECT key, "+p.values()+" FROM #rows WHERE key >= ? ORDER BY key"), func(stmt *sqlite3.Stmt) bool {
-		if p.isFull() {
-			p.at.Listing, p.at.From = true, stmt.ColumnBlob(0, nil)
-			return false
+	sql := p.table.statement("SELECT key, " + p.values() + " FROM #rows WHERE key >= ? AND key < ? ORDER BY key")
+	for i := 0; i < len(left) && !p.at.Listing; i++ {
+		err := p.db.eachWhile(sql, func(stmt *sqlite3.Stmt) bool {
+			if p.isFull() {
+				p.at.Listing, p.at.From = true, stmt.ColumnBlob(0, nil)
+				return false
+			}
+			p.addRow(stmt)
+			return true
+		}, left[i].from, left[i].to)
+		if err != nil {
+			return err
 		}
-		p.addRow(stmt)
-		return true
-	}, from)
+	}
+	return nil
+}
+
+// changesAtOnce bounds the work of a page if few keys change often.
+const changesAtOnce = 10 * wire.FeedRowsMax
+
+// eachChange calls use for the entries of the log after the checkpoint that the reader may see.
+func (p *pager) eachChange(use func(number int64, key string) (more bool, _ error)) error {
+	var failure error
+	keys := p.table.permitted.ranges()
+	sql := p.table.statement("SELECT number, key FROM #changes WHERE number > ? AND +key >= ? AND +key < ? ORDER BY number")
+	err := p.db.eachWhile(sql, func(stmt *sqlite3.Stmt) (more bool) {
+		key := stmt.ColumnText(1)
+		if more = true; keys.has(key) {
+			more, failure = use(stmt.ColumnInt64(0), key)
+		}
+		return more && failure == nil
+	}, p.at.After, keys[0].from, keys[len(keys)-1].to)
+	return cmp.Or(failure, err)
 }
 
 // listChanges adds the present row of each key in the log.
 func (p *pager) listChanges() error {
-	added := map[string]bool{}
-	since := len(p.table.columns) + 1
-	sql := "SELECT key, " + p.values() + ", number FROM #changes LEFT JOIN #rows USING (key) WHERE number > ? ORDER BY number LIMIT ?"
-	return p.db.eachWhile(p.table.statement(sql), func(stmt *sqlite3.Stmt) bool {
-		key := stmt.ColumnText(0)
-		switch {
-		case added[key]:
-		case p.isFull():
-			return false
-		case stmt.ColumnType(since) == sqlite3.NULL:
-			p.page.Removed = append(p.page.Removed, strings.ToValidUTF8(key, "\uFFFD"))
-			p.bytes += jsonBytes(key)
-		default:
-			p.addRow(stmt)
+	added, changes := map[string]bool{}, 0
+	sql := p.table.statement("SELECT key, " + p.values() + " FROM #rows WHERE key = ?")
+	return p.eachChange(func(number int64, key string) (bool, error) {
+		if !added[key] {
+			if p.isFull() {
+				return false, nil
+			}
+			rows := len(p.page.Rows)
+			if err := p.db.each(sql, p.addRow, key); err != nil {
+				return false, err
+			}
+			if len(p.page.Rows) == rows {
+				p.page.Removed = append(p.page.Removed, strings.ToValidUTF8(key, "\uFFFD"))
+				p.bytes += jsonBytes(key)
+			}
 		}
-		added[key], p.at.After = true, stmt.ColumnInt64(since+2)
-		return true
-	}, p.at.After, int64(10*wire.FeedRowsMax)) // which bounds the work if few keys change often
+		added[key], p.at.After, changes = true, number, changes+1
+		return changes < changesAtOnce, nil
+	})
 }
 
 func (p *pager) addRow(stmt *sqlite3.Stmt) {

@@ -26,18 +26,35 @@ func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.
 	}
 	f := &dryrun.Follower{Name: "view " + d.Name, Prefixes: d.Follows, Start: p.startTrial}
 	if d.key != nil {
-		f.Key = func(ctx context.Context, e *firn.Event) (string, bool, error) {
-			key, err := p.keyOf(ctx, e)
-			return key.text, key.skip, cmp.Or(err, key.failure)
-		}
+		f.Route = p.routeInTrial
 	}
 	return f, nil
 }
 
+func (p *plan) routeInTrial(ctx context.Context, event *firn.Event, remembered any) (all []dryrun.Target, _ any, err error) {
+	e := &entry{Event: *event}
+	if p.memory != nil {
+		before, _ := remembered.(*memory)
+		if e.memory, err = p.memoryAfter(ctx, cmp.Or(before, &memory{}), e); err != nil {
+			return nil, nil, err
+		}
+		remembered = e.memory
+	}
+	r, err := p.routeOf(ctx, e, nil)
+	for i, t := range r.targets {
+		all = append(all, dryrun.Target{Key: t.key, Input: &r.targets[i]})
+	}
+	return all, remembered, cmp.Or(err, r.failure)
+}
+
 func (p *plan) startTrial() (dryrun.Step, error) {
 	state, err := p.fold.StartRow(nil)
-	return func(ctx context.Context, e *firn.Event) error {
-		_, err := p.valuesAfter(ctx, state, &entry{Event: *e}, nil)
+	return func(ctx context.Context, e *firn.Event, input any) error {
+		t, routed := input.(*target)
+		if !routed {
+			t = &target{entry: &entry{Event: *e}}
+		}
+		_, err := p.valuesAfter(ctx, state, t, nil)
 		return err
 	}, err
 }

@@ -14,16 +14,19 @@ func (d *Definition) gaps(p progress) firn.ViewGaps {
 	return firn.ViewGaps{Failed: uint64(p.failed), Partial: uint64(p.partial), Keyless: uint64(p.keyless), FirstKeyless: p.firstKeyless, Outdated: p.outdated}
 }
 
+// datesPartials reports whether #partials is kept: to count them in the past, or for some callers.
+func (d *Definition) datesPartials() bool { return d.history || d.rowSecurity }
+
 // The tables from which the gaps of the past are counted.
 //
 //	keyless     the events that have a rule, but went into no row because their key is null
-//	partials    the events at which a partial row came (1) or went (-1); only with history
+//	partials    the events at which a partial row came (1) or went (-1); see datesPartials
 //	gap_blocks  the sums of both for each 1024 positions, so that a look-up in the past stays cheap
 const createGapTables = `
 CREATE TABLE #keyless (position INTEGER PRIMARY KEY, stream TEXT, revision INTEGER, type TEXT);
 CREATE INDEX #keyless_stream ON #keyless (stream, revision);
-CREATE TABLE #partials (position INTEGER PRIMARY KEY, key TEXT, change INTEGER);
-CREATE INDEX #partials_key ON #partials (key);
+CREATE TABLE #partials (position INTEGER, key TEXT, change INTEGER, PRIMARY KEY (position, key)) WITHOUT ROWID;
+CREATE INDEX #partials_key ON #partials (key, position, change);
 CREATE TABLE #gap_blocks (block INTEGER PRIMARY KEY, partial INTEGER, keyless INTEGER);
 CREATE TRIGGER #keyless_added AFTER INSERT ON #keyless BEGIN
 	INSERT INTO #gap_blocks VALUES (new.position / 1024, 0, 1) ON CONFLICT DO UPDATE SET keyless = keyless + 1; END;
@@ -43,8 +46,16 @@ const gapsSince = `SELECT
 	(SELECT count(*) FROM #keyless WHERE position > ?1 AND position <= (?1 | 1023)) + ifnull(sum(keyless), 0)
 	FROM #gap_blocks WHERE block > ?1 / 1024`
 
-// gapsAt returns what a view lacks at a position.
+// gapsAt returns what the caller's part of a view lacks at a position.
 func (t *table) gapsAt(db *conn, at firn.Position) (firn.ViewGaps, error) {
+	all, err := t.allGapsAt(db, at)
+	if err != nil || t.permitted == nil {
+		return all, err
+	}
+	return t.permittedGaps(db, at, all)
+}
+
+func (t *table) allGapsAt(db *conn, at firn.Position) (firn.ViewGaps, error) {
 	if at >= t.position {
 		return t.gaps(t.progress), nil
 	}

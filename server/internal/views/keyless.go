@@ -36,6 +36,11 @@ func (b *build) dropKeyless(stream string, from, end firn.Revision) error {
 func (b *build) findFirstKeyless() error {
 	b.firstKeyless = ""
 	return b.db.each(b.statement("SELECT stream, revision, position, type FROM #keyless ORDER BY position LIMIT 1"), func(stmt *sqlite3.Stmt) {
-		b.firstKeyless = fmt.Sprintf("%s/%d @%d %s", stmt.ColumnText(0), stmt.ColumnInt64(1), stmt.ColumnInt64(2), stmt.ColumnText(3))
+		b.firstKeyless = keylessEvent(stmt)
 	})
+}
+
+// keylessEvent names the event whose stream, revision, position and type begin a row.
+func keylessEvent(stmt *sqlite3.Stmt) string {
+	return fmt.Sprintf("%s/%d @%d %s", stmt.ColumnText(0), stmt.ColumnInt64(1), stmt.ColumnInt64(2), stmt.ColumnText(3))
 }

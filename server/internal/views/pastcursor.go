@@ -2,7 +2,6 @@ package views
 
 import (
 	"errors"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -12,11 +11,6 @@ import (
 	"github.com/firndb/firn/server/internal/views/past"
 )
 
-// SQLite makes an index for a join by itself, but not on a virtual table, which it would scan once
-// for each row. After pastScansMax such scans the statement starts again, with a subquery in between.
-// SQLite then copies and indexes that, and does all comparing and sorting.
-const pastScansMax = 16
-
 // A walk takes about walkCost times as long for a version as a scan. The planner cannot know how many
 // keys a range has, or how soon a LIMIT is reached. So once a walk has cost as much as a scan would,
 // the statement starts again, and scans.
@@ -25,16 +19,8 @@ const (
 	walkStepsFree = 1024 // starting again costs more
 )
 
-var errNeedsOtherPlan = errors.New("the statement must read the past in another way")
-
 // pastBytesMax bounds the blocks that the cursors of one statement hold outside SQLite's memory.
 const pastBytesMax = 32 << 20
-
-// pastHints is what the earlier runs of a query have learned.
-type pastHints struct {
-	copiedPasts []string // ids of builds
-	scansRanges bool     // of keys, instead of walking them
-}
 
 // pastCursor reads a build's #past.
 type pastCursor struct {
@@ -44,6 +30,7 @@ type pastCursor struct {
 	held   int // of the run's allocated bytes
 
 	flags   int
+	keyed   keyRange // that the statement asks for
 	wanted  past.Range
 	scan    *past.Scan
 	walk    *past.Walk
@@ -55,11 +42,10 @@ type pastCursor struct {
 }
 
 func (t pastVTab) Open() (sqlite3.VTabCursor, error) {
-	r := t.reader.run
-	if r == nil {
+	r, view := t.reader.run, t.view()
+	if view == nil {
 		return nil, sqlite3.MISUSE
 	}
-	view := r.tables[slices.IndexFunc(r.tables, func(view *table) bool { return view.id == t.build })]
 	r.pastBlobs.db = &t.reader.conn
 	return &pastCursor{run: r, table: view, tables: r.pastBlobs.tables(view.plan)}, nil
 }
@@ -69,7 +55,10 @@ func (c *pastCursor) Filter(flags int, plan string, args ...sqlite3.Value) error
 	if err != nil {
 		return c.fail(err)
 	}
-	c.flags, c.version = flags, nil
+	if c.table.permitted != nil { // a scan would read the versions of all rows
+		flags |= byKey
+	}
+	c.flags, c.keyed, c.version = flags, allKeys, nil
 	c.trails = trailReader{db: *c.run.pastBlobs.db, plan: c.table.plan, backwards: flags&keysBackwards != 0}
 	since, until := span{0, int64(c.table.position)}, span{int64(horizon) + 1, int64(c.table.position)}
 	plan = plan[len(pastPlanPrefix):]
@@ -126,12 +115,7 @@ func (c *pastCursor) narrowKeys(how byte, value sqlite3.Value) {
 		c.trails.number = value.Float()
 		return
 	}
-	if how != atMost && how != below {
-		c.trails.from = max(c.trails.from, key)
-	}
-	if how != atLeast && how != above && (c.trails.to == nil || key < *c.trails.to) {
-		c.trails.to = &key
-	}
+	c.keyed.narrow(how, key)
 }
 
 // comparesAsText reports whether SQLite turns a number into text to compare it with a key. With
@@ -142,12 +126,11 @@ func (c *pastCursor) comparesAsText(number sqlite3.Value) bool {
 }
 
 func (c *pastCursor) start() error {
-	readsAll := c.flags&byKey == 0 || c.trails.from == "" && c.trails.to == nil
+	readsAll := c.flags&byKey == 0 || c.keyed == allKeys
 	if readsAll && c.flags&joined != 0 {
-		c.table.pastScans++
-	}
-	if c.table.pastScans > pastScansMax && !slices.Contains(c.run.copiedPasts, c.table.id) {
-		return c.needCopy()
+		if err := c.run.countScan(c.table); err != nil {
+			return err
+		}
 	}
 	if c.flags&byKey == 0 {
 		if c.scan == nil {
@@ -161,18 +144,14 @@ func (c *pastCursor) start() error {
 	}
 	c.keys, c.steps, c.checkedAtStep = 0, 0, 0
 	c.walk.Start(&past.Trail{}, c.wanted, false)
+	c.trails.ranges = c.table.permitted.ranges().within(c.keyed)
 	if err := c.trails.fill(); err != nil {
 		return err
 	}
 	if c.flags&needsOneKey != 0 && len(c.trails.unread) > 1 {
-		return c.needCopy()
+		return c.run.needCopy(c.table)
 	}
 	return nil
-}
-
-func (c *pastCursor) needCopy() error {
-	c.run.copiedPasts = append(c.run.copiedPasts, c.table.id)
-	return errNeedsOtherPlan
 }
 
 func (c *pastCursor) Next() (err error) {
@@ -205,7 +184,7 @@ func (c *pastCursor) nextByKey() (*past.Version, error) {
 
 // checkWalkCost compares the walked keys with all keys, each time that the steps have doubled.
 func (c *pastCursor) checkWalkCost() error {
-	if c.run.scansRanges || c.steps < max(walkStepsFree, 2*c.checkedAtStep) {
+	if c.run.scansRanges || c.table.permitted != nil || c.steps < max(walkStepsFree, 2*c.checkedAtStep) {
 		return nil
 	}
 	c.checkedAtStep = c.steps

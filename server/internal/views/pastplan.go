@@ -2,7 +2,6 @@ package views
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/ncruces/go-sqlite3"
@@ -19,28 +18,7 @@ const (
 
 var pastColumnNames = []string{"key", "until", "since"}
 
-// registerPast makes a build's #past known to the connection. No user's statement may be in progress.
-func (r *reader) registerPast(t *table) error {
-	if t.flatPast || slices.Contains(r.pasts, t.id) {
-		return nil
-	}
-	vtab := pastVTab{r, t.id}
-	declaration := "CREATE TABLE x(key TEXT, until INTEGER, since INTEGER, partial BOOLEAN, " + t.declaredColumns() + ")"
-	//lint:ignore SA1019 its successor needs Go 1.27
-	err := sqlite3.CreateModule(r.Conn, t.pastTable, nil, func(db *sqlite3.Conn, _, _, _ string, _ ...string) (pastVTab, error) { //nolint:staticcheck // as above
-		return vtab, db.DeclareVTab(declaration)
-	})
-	if err != nil {
-		return err
-	}
-	r.pasts = append(r.pasts, t.id)
-	return r.Exec("SELECT 1 FROM " + t.pastTable + " WHERE 0")
-}
-
-type pastVTab struct {
-	reader *reader
-	build  string
-}
+type pastVTab struct{ buildTable }
 
 // A plan's number has these flags. Its text is like that of a plan for events, with more ways to compare.
 const (

@@ -6,32 +6,29 @@ import (
 	"github.com/firndb/firn/server/internal/views/past"
 )
 
-// trailReader reads the trails of a range of keys, also of those that have no row any longer.
+// trailReader reads the trails of some keys, also of those that have no row any longer.
 type trailReader struct {
 	db        *conn
 	plan      *plan
 	backwards bool
 
-	from   string
-	to     *string // nil: there is no bound
-	number any     // nil, or a float64 that the keys must be close to
+	ranges keyRanges // that are left to read; the reader changes them
+	number any       // nil, or a float64 that the keys must be close to
 
-	last   any // the key that was read last; it is one of the bounds
 	unread [][]byte
-	done   bool
 }
 
 const (
 	trailsAtOnce = 32
 
 	// A real that becomes text may lose digits, hence the tolerance.
-	trailsWhere = ` WHERE key BETWEEN ?1 AND ?2 AND key IS NOT ?3
-		AND (?4 IS NULL OR key = ?4 OR key + 0.0 = ?4 OR (key - ?4) / ?4 BETWEEN -1e-14 AND 1e-14) AND trail NOT NULL`
+	trailsWhere = ` WHERE key >= ?1 AND key < ?2
+		AND (?3 IS NULL OR key = ?3 OR key + 0.0 = ?3 OR (key - ?3) / ?3 BETWEEN -1e-14 AND 1e-14) AND trail NOT NULL`
 	selectTrails = "SELECT key, trail FROM #rows" + trailsWhere + " UNION ALL SELECT key, trail FROM #absent" + trailsWhere + " ORDER BY key"
 )
 
 func (t *trailReader) next() (_ past.Trail, ok bool, err error) {
-	if len(t.unread) == 0 && !t.done {
+	if len(t.unread) == 0 {
 		err = t.fill()
 	}
 	if len(t.unread) == 0 || err != nil {
@@ -43,23 +40,29 @@ func (t *trailReader) next() (_ past.Trail, ok bool, err error) {
 }
 
 func (t *trailReader) fill() error {
-	sql, to := selectTrails, any([]byte{0}) // a blob sorts after all text
+	sql := selectTrails
 	if t.backwards {
 		sql = selectTrails + " DESC"
 	}
-	if t.to != nil {
-		to = *t.to
+	for len(t.ranges) > 0 {
+		next, rest := t.ranges.pop(t.backwards)
+		var last string
+		err := t.db.eachWhile(t.plan.statement(sql), func(stmt *sqlite3.Stmt) bool {
+			last, t.unread = stmt.ColumnText(0), append(t.unread, stmt.ColumnBlob(1, nil))
+			return len(t.unread) < trailsAtOnce
+		}, next.from, next.to, t.number)
+		switch {
+		case err != nil:
+			return err
+		case len(t.unread) < trailsAtOnce:
+			t.ranges = rest
+		case t.backwards:
+			t.ranges[len(rest)].to = last
+			return nil
+		default:
+			t.ranges[0].from = last + "\x00"
+			return nil
+		}
 	}
-	var last string
-	err := t.db.eachWhile(t.plan.statement(sql), func(stmt *sqlite3.Stmt) bool {
-		last, t.unread = stmt.ColumnText(0), append(t.unread, stmt.ColumnBlob(1, nil))
-		return len(t.unread) < trailsAtOnce
-	}, t.from, to, t.last, t.number)
-	t.last, t.done = last, len(t.unread) < trailsAtOnce
-	if t.backwards {
-		t.to = &last
-	} else {
-		t.from = last
-	}
-	return err
+	return nil
 }

@@ -20,6 +20,9 @@ type Caller interface {
 	// MayRead reports whether the caller may read every stream that has one of the prefixes.
 	MayRead(prefixes []string) bool
 
+	// ReadRules returns the prefixes of the streams that it may read, and the exceptions to them.
+	ReadRules() (allowed, denied []string)
+
 	// SameRights reports whether every query gives another caller the same answer.
 	SameRights(Caller) bool
 
@@ -60,7 +63,7 @@ type run struct {
 	places    int // the most that its decimal columns have
 
 	eventFaults
-	pastHints
+	planHints
 	pastBlobs blobAccess
 	warnings  []firn.SQLWarning
 	functions sqlfunc.Statement
@@ -74,10 +77,11 @@ type run struct {
 type table struct {
 	*plan
 	progress
-	used bool
+	permitted *permitted // nil: the caller may read all of it
+	used      bool
 
 	horizonKnown bool // see horizonOf
-	pastScans    int
+	virtualScans int
 }
 
 // errNotReady says that a view of the statement cannot answer yet.
@@ -125,7 +129,7 @@ func (v *Views) attempt(ctx context.Context, first *run, read func(context.Conte
 			r.failure, err = nil, ctx.Err()
 			first.restarts++
 		case errors.Is(r.failure, errNeedsOtherPlan):
-			first.pastHints, r.failure, err = r.pastHints, nil, ctx.Err()
+			first.planHints, r.failure, err = r.planHints, nil, ctx.Err()
 		case r.mayHaveMetDeepJSON(err):
 			first.hidesDeep, err = true, ctx.Err()
 		}

@@ -13,6 +13,8 @@ import (
 var (
 	eventsStep = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX (\w+):` + planPrefix + `((?:[a-f][=<>])*)(.*)$`)
 	pastStep   = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX \w+:` + pastPlanPrefix + `((?:[a-c][=<>+-])*)(.*)$`)
+	partStep   = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX \w+:` + permittedPlanPrefix + `\w+:([=<>+-]*):(\d*):(.*)$`)
+	searchStep = regexp.MustCompile(`^SCAN (\S*` + tablePrefix + `\w+_search) VIRTUAL TABLE INDEX .*$`)
 	storedWord = regexp.MustCompile(`(main\.)?\w+`)
 )
 
@@ -39,6 +41,10 @@ func (r *run) translateStep(step string) string {
 	if m := pastStep.FindStringSubmatch(step); m != nil {
 		step = virtualStep(m, func(column byte) string { return pastColumnNames[column] })
 	}
+	if m := partStep.FindStringSubmatch(step); m != nil {
+		step = translatePartStep(m[1], m[2], m[3]) + m[4]
+	}
+	step = searchStep.ReplaceAllString(step, "SEARCH $1 USING WORDS")
 	for _, t := range r.tables {
 		if strings.Contains(step, t.tablesPrefix) {
 			names := t.usersNames()
@@ -51,6 +57,17 @@ func (r *run) translateStep(step string) string {
 		}
 	}
 	return step
+}
+
+func translatePartStep(table, comparisons, index string) string {
+	if index != "" {
+		return "SEARCH " + table + " USING INDEX " + strings.TrimSuffix(table, "permitted") + "index" + index
+	}
+	conditions := ""
+	for _, how := range comparisons {
+		conditions += "a" + string(how)
+	}
+	return virtualStep([]string{"", table, conditions, ""}, func(byte) string { return "key" })
 }
 
 // virtualStep words a step of a virtual table as SQLite does for others. m has the table, the
@@ -70,7 +87,7 @@ func virtualStep(m []string, name func(column byte) string) string {
 // usersNames returns how users know a build's tables, columns and indexes, by their stored names.
 func (p *plan) usersNames() map[string]string {
 	prefix := p.tablesPrefix
-	names := map[string]string{prefix + "rows": p.Name, prefix + "past": p.Name + historySuffix, "until": "_until"}
+	names := map[string]string{prefix + "rows": p.Name, prefix + "permitted": p.Name, prefix + "search": p.Name, prefix + "past": p.Name + historySuffix, "until": "_until"}
 	for name, stored := range builtInColumns {
 		names[stored] = name
 	}

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,21 +16,80 @@ import (
 	"github.com/firndb/firn/internal/testenv"
 )
 
-// The rules of both views. A row ends with Closed, fails with Broken, and Noted changes no column.
+// The rules of all views. A row ends with Closed, fails with Broken, and Noted changes no column. last
+// is so long that versions share it.
 const randomRules = `
+category: [a, b]
 initial: {total: 100, last: null}
 on:
-  Added: '.total += $event.data.n | .last = $event.type'
+  Added: '.total += AMOUNT | .last = "x" * 130 + " Größe\(AMOUNT)"'
   Closed: "null"
   Broken: '.total = "many"'
   Noted: 'if . then .notes += 1 else . end'
 columns: {total: integer, last: text}
 indexes: [total]
+search: last
 `
 
-var randomViews = map[string]string{
-	"by_stream": "view: by_stream\ncategory: [a, b]" + randomRules,
-	"by_owner":  "view: by_owner\ncategory: [a, b]\nkey: 'if $event.data.owner == \"nobody\" then error(\"no owner\") else $event.data.owner end'" + randomRules,
+// randomView is a view, and the same in Go.
+type randomView struct {
+	amount, routing string
+
+	remembers, hasEach bool
+	items              func(e plainEvent) []plainItem
+}
+
+// plainEvent has what the last event with an owner has said, among the stream's Added.
+type plainEvent struct {
+	stream           string
+	data, remembered plainItem
+}
+
+// plainItem goes to no row without an owner, and fails the event with the owner nobody.
+type plainItem struct {
+	Owner string
+	N     int
+}
+
+const (
+	ownerOrError  = `if .owner == "nobody" then error("no owner") else .owner end`
+	rememberOwner = `remember: {Added: 'if $event.data.owner then $event.data | {owner: (` + ownerOrError + `), n} end'}` + "\n"
+)
+
+var randomViews = map[string]randomView{
+	"by_stream": {amount: "$event.data.n", items: func(e plainEvent) []plainItem { return []plainItem{{e.stream, e.data.N}} }},
+	"by_owner": {
+		amount: "$event.data.n", routing: "key: '$event.data | " + ownerOrError + "'",
+		items: func(e plainEvent) []plainItem { return []plainItem{e.data} },
+	},
+	"by_share": {
+		amount: "$item.n", routing: "each: '$event.data, (range($event.data.n) | {owner: \"ann\", n: .}, {owner: \"pool\\(.)\", n: 5})'\nkey: '$item | " + ownerOrError + "'",
+		hasEach: true, items: func(e plainEvent) []plainItem {
+			items := []plainItem{e.data}
+			for n := range e.data.N {
+				items = append(items, plainItem{"ann", n}, plainItem{fmt.Sprint("pool", n), 5})
+			}
+			return items
+		},
+	},
+	"by_last": {
+		amount: "$event.data.n", routing: rememberOwner + "key: $remembered.owner",
+		remembers: true, items: func(e plainEvent) []plainItem { return []plainItem{{e.remembered.Owner, e.data.N}} },
+	},
+	"by_both": {
+		amount: "$item.n + ($remembered.n // 0)", routing: rememberOwner + "each: '$remembered // empty, $event.data'\nkey: '$item | " + ownerOrError + "'",
+		remembers: true, hasEach: true, items: func(e plainEvent) []plainItem {
+			items := []plainItem{{e.remembered.Owner, 2 * e.remembered.N}, {e.data.Owner, e.data.N + e.remembered.N}}
+			if e.remembered.Owner == "" {
+				return items[1:]
+			}
+			return items
+		},
+	},
+}
+
+func (v randomView) source(name string) string {
+	return "view: " + name + strings.ReplaceAll(randomRules, "AMOUNT", v.amount) + v.routing
 }
 
 // An erasure moves an event to another key, to none, or to one that fails.
@@ -59,65 +119,73 @@ type plainRow struct {
 }
 
 // plainFold folds the visible events up to a position. It returns the rows and what they lack.
-func plainFold(events []firn.Event, byOwner bool, at firn.Position) (string, firn.ViewGaps) {
-	rows, first, gaps := map[string]*plainRow{}, map[string]firn.Revision{}, firn.ViewGaps{}
+func plainFold(events []firn.Event, v randomView, at firn.Position) (all [][]any, gaps firn.ViewGaps) {
+	rows, first, remembered := map[string]*plainRow{}, map[string]firn.Revision{}, map[string]plainItem{}
 	for _, e := range events {
 		if _, seen := first[e.Stream]; !seen {
 			first[e.Stream] = e.Revision
 		}
-		var data struct {
-			N     int
-			Owner string
-		}
-		check(json.Unmarshal(e.Data, &data))
-		key := e.Stream
-		if byOwner {
-			key = data.Owner
-		}
 		if e.Position > at {
 			break
 		}
-		if key == "" && e.Type != "Plus" {
+		var data plainItem
+		check(json.Unmarshal(e.Data, &data))
+		hasRule := e.Type != "Plus"
+		if v.remembers && e.Type == "Added" && data.Owner != "" && remembered[e.Stream].Owner != "nobody" {
+			remembered[e.Stream] = data
+		}
+		if !hasRule && (v.hasEach || remembered[e.Stream].Owner == "nobody") {
+			continue
+		}
+		items := v.items(plainEvent{e.Stream, data, remembered[e.Stream]})
+		hasOwner := func(owner string) bool {
+			return slices.ContainsFunc(items, func(item plainItem) bool { return item.Owner == owner })
+		}
+		if hasOwner("nobody") {
+			gaps.Failed++
+			continue
+		}
+		if hasOwner("") && hasRule {
 			gaps.Keyless++
 			gaps.FirstKeyless = cmp.Or(gaps.FirstKeyless, fmt.Sprintf("%s/%d @%d %s", e.Stream, e.Revision, e.Position, e.Type))
 		}
-		if key == "" {
-			continue
+		for _, item := range items {
+			if item.Owner != "" && rows[item.Owner] == nil {
+				rows[item.Owner] = &plainRow{total: 100}
+			}
+			if r := rows[item.Owner]; r != nil && !r.failed {
+				r.apply(e.Type, item.N, first[e.Stream] > 0)
+			}
 		}
-		if key == "nobody" {
-			gaps.Failed++
-			continue
-		}
-		if rows[key] == nil {
-			rows[key] = &plainRow{total: 100}
-		}
-		r := rows[key]
-		if r.failed {
-			continue
-		}
-		switch r.partial = r.partial || first[e.Stream] > 0; e.Type {
-		case "Added":
-			r.total, r.last, r.absent = r.total+data.N, e.Type, false
-		case "Closed":
-			r.total, r.last, r.absent = 100, nil, true
-		case "Broken":
-			r.failed, r.absent = true, true
-			gaps.Failed++
-		}
-		if shown := fmt.Sprint(r.total, r.last, r.absent, r.partial); shown != r.shown {
-			r.shown, r.since = shown, e.Position
+		for _, r := range rows {
+			if shown := fmt.Sprint(r.total, r.last, r.absent, r.partial); shown != r.shown {
+				r.shown, r.since = shown, e.Position
+			}
 		}
 	}
-	var all [][]any
 	for _, key := range slices.Sorted(maps.Keys(rows)) {
-		if r := rows[key]; !r.absent {
+		switch r := rows[key]; {
+		case r.failed:
+			gaps.Failed++
+		case !r.absent:
 			all = append(all, []any{key, r.total, r.last, r.since, r.partial})
 			if r.partial {
 				gaps.Partial++
 			}
 		}
 	}
-	return rowsText(all), gaps
+	return all, gaps
+}
+
+func (r *plainRow) apply(typ string, n int, partial bool) {
+	switch r.partial = r.partial || partial; typ {
+	case "Added":
+		r.total, r.last, r.absent = r.total+n, fmt.Sprint(strings.Repeat("x", 130), " Größe", n), false
+	case "Closed":
+		r.total, r.last, r.absent = 100, nil, true
+	case "Broken":
+		r.failed, r.absent = true, true
+	}
 }
 
 // tick is the step of the clock. Events expire in the middle of one, so at its end the ten
@@ -144,8 +212,8 @@ func TestRandomLife(t *testing.T) {
 		t.Run(fmt.Sprint(round), func(t *testing.T) {
 			t.Parallel()
 			x := &randomLife{node: start(t), random: rand.New(rand.NewPCG(seed, uint64(round))), streams: []string{"a-1", "a-2", "a-3", "b-1", "b-2", "c-1"}}
-			for name, source := range randomViews {
-				x.define(source)
+			for name, v := range randomViews {
+				x.define(v.source(name))
 				x.mirrors = append(x.mirrors, &mirror{node: x.node, name: name})
 			}
 			must(x.store.Define(t.Context(), firn.UpcasterDefinition, "people", []byte(randomPersonal), firn.Any))
@@ -249,12 +317,16 @@ func (x *randomLife) compare(everyPosition bool) {
 	head, _, err := x.store.Head(x.t.Context(), firn.Consistency{})
 	check(err)
 	for at := head; at > 0 && (everyPosition || at == head) && !x.t.Failed(); at-- {
-		for name := range randomViews {
+		for name, v := range randomViews {
 			got := x.ask(firn.SQLQuery{SQL: "SELECT * FROM " + name + " ORDER BY _key", At: firn.PositionPoint(at)})
-			want, gaps := plainFold(events, name == "by_owner", at)
+			rows, gaps := plainFold(events, v, at)
+			want := rowsText(rows)
 			used := firn.ViewUsed{Name: name, Version: got.Views[0].Version, Failed: gaps.Failed, Partial: gaps.Partial, Keyless: gaps.Keyless}
 			if rowsText(got.Rows) != want || got.Views[0] != used || !slices.Equal(got.Warnings, gaps.Warnings(name)) {
 				x.t.Errorf("%s at %d of %d\n got %s, %+v, %v\nwant %s, %+v", name, at, head, rowsText(got.Rows), got.Views[0], got.Warnings, want, gaps)
+			}
+			if at == head || at%16 == 0 {
+				x.compareSearch(name, at, rows)
 			}
 			if at < head {
 				continue
@@ -262,6 +334,18 @@ func (x *randomLife) compare(everyPosition bool) {
 			if v := x.view(name); v.Rows != uint64(len(got.Rows)) || v.Gaps() != gaps {
 				x.t.Errorf("%s is listed as %+v, and has %d rows and %+v", name, v, len(got.Rows), gaps)
 			}
+		}
+	}
+}
+
+// compareSearch looks for each word that a row can have.
+func (x *randomLife) compareSearch(name string, at firn.Position, rows [][]any) {
+	x.t.Helper()
+	for _, n := range []string{"0", "1", "2", "7"} {
+		want := slices.DeleteFunc(slices.Clone(rows), func(row []any) bool { return !strings.Contains(fmt.Sprint(row[2]), "Größe"+n) })
+		got := x.ask(firn.SQLQuery{SQL: "SELECT * FROM " + name + " WHERE matches(last, ?) ORDER BY _key", Args: []any{"GROSSE" + n}, At: firn.PositionPoint(at)})
+		if rowsText(got.Rows) != rowsText(want) {
+			x.t.Errorf("searching %s for %s at %d\n got %s\nwant %s", name, n, at, rowsText(got.Rows), rowsText(want))
 		}
 	}
 }

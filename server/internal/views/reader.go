@@ -47,8 +47,9 @@ type reader struct {
 	statements statementCache
 	rewrites   rewriteCache
 	samples    map[sqlrewrite.TableColumn]orderSample
-	pasts      []string // the builds whose #past is registered
-	deeper     bool     // its limit on the depth of expressions is raised
+	virtual    []string // the registered tables of builds
+	discarded  bool
+	deeper     bool // its limit on the depth of expressions is raised
 }
 
 func newReader(path string) *reader {
@@ -97,6 +98,7 @@ func (r *reader) close() {
 		r.conn.close()
 		return
 	}
+	r.discarded = true
 	r.machine.discard()
 }
 

@@ -19,16 +19,16 @@ func (v *Views) readView(caller context.Context, name string, consistency firn.C
 			switch {
 			case l == nil:
 				return errNoView(c, who, "view", name)
-			case !who.MayRead(l.follows()):
+			case !l.mayBeQueriedBy(who):
 				return errMayNotRead(name)
 			case l.shown() == nil:
 				return v.errUnbuilt(l)
 			}
-			progress, err := reader.progress(l.shown().id)
+			t, err := reader.tableFor(l.shown(), who)
 			if err != nil {
 				return err
 			}
-			t := &table{plan: l.shown(), progress: progress, used: true}
+			t.used = true
 			if r.catalog, r.tables = c, []*table{t}; !t.answers(r.needs, v.Now()) {
 				return errNotReady
 			}

@@ -12,7 +12,7 @@ import (
 	"github.com/firndb/firn/engine"
 )
 
-// reset removes a row with its past, and has it folded again from a revision or position on.
+// reset removes a row with its past, and has it folded again from a revision or source on.
 func (b *build) reset(key string, next int64) error {
 	r, err := b.cachedOrStored(key)
 	if err != nil {
@@ -24,6 +24,9 @@ func (b *build) reset(key string, next int64) error {
 		return err
 	}
 	if err := b.indexSources(r); err != nil {
+		return err
+	}
+	if err := b.removeWords(r); err != nil {
 		return err
 	}
 	if err := b.unstore(key, r.stored); err != nil {
@@ -66,7 +69,7 @@ func (b *build) refold(ctx context.Context, s engine.Sight) error {
 			break
 		}
 		var next int64
-		if work[i].entries, next, err = b.eventsOf(ctx, s, work[i].key, starts[i], &left); err != nil {
+		if work[i].targets, next, err = b.eventsOf(ctx, s, work[i].key, starts[i], &left); err != nil {
 			break
 		}
 		if left.spent() {
@@ -78,7 +81,7 @@ func (b *build) refold(ctx context.Context, s engine.Sight) error {
 	if b.refolds = len(work) > 0; err != nil {
 		return err
 	}
-	work = slices.DeleteFunc(work, func(w rowWork) bool { return len(w.entries) == 0 })
+	work = slices.DeleteFunc(work, func(w rowWork) bool { return len(w.targets) == 0 })
 	return b.timed(b.stride-left.events, func() error { return b.foldRows(ctx, work) })
 }
 
@@ -87,39 +90,52 @@ type budget struct{ events, bytes int }
 
 func (b *budget) spent() bool { return b.events <= 0 || b.bytes <= 0 }
 
-// eventsOf returns a row's events, upcast, from a revision or position on, and where to
-// continue. They are all that are left unless the budget is spent.
-func (b *build) eventsOf(ctx context.Context, s engine.Sight, key string, start int64, left *budget) (entries []*entry, next int64, err error) {
-	type source struct {
-		stream    string
-		from, end firn.Revision
-		position  int64
+// eventsOf returns a row's events, upcast, from a revision or source on, and where to continue. They
+// are all that are left unless the budget is spent.
+func (b *build) eventsOf(ctx context.Context, s engine.Sight, key string, start int64, left *budget) (targets []*target, next int64, err error) {
+	if b.key == nil {
+		targets, err = b.appendKept(ctx, s, nil, key, firn.Revision(start), math.MaxInt64, left)
+		if len(targets) > 0 {
+			next = int64(targets[len(targets)-1].Revision) + 1
+		}
+		return targets, next, err
 	}
-	sources := []source{{stream: key, from: firn.Revision(start), end: math.MaxInt64}}
-	if b.key != nil {
-		sources = nil
-		err = b.db.each(b.statement("SELECT stream, revision, position FROM #sources WHERE key = ? AND position >= ? ORDER BY position LIMIT ?"), func(stmt *sqlite3.Stmt) {
-			revision := firn.Revision(stmt.ColumnInt64(1))
-			sources = append(sources, source{stmt.ColumnText(0), revision, revision + 1, stmt.ColumnInt64(2)})
-		}, key, start, int64(left.events))
-	}
+	sources, err := b.sourcesOf(key, sourceID(start), left.events)
 	for i := 0; i < len(sources) && err == nil && !left.spent(); i++ {
-		src, before := sources[i], len(entries)
-		entries, err = b.appendKept(ctx, s, entries, src.stream, src.from, src.end, left)
-		switch {
-		case b.key != nil && len(entries) == before: // it is gone, and counts against the LIMIT above
-			next, left.events = src.position+1, left.events-1
-		case b.key != nil:
-			next = src.position + 1
-		case len(entries) > before:
-			next = int64(entries[len(entries)-1].Revision) + 1
+		src, before := sources[i], len(targets)
+		next = int64(src.id) + 1
+		if targets, err = b.appendKept(ctx, s, targets, src.stream, src.revision, src.revision+1, left); len(targets) > before {
+			err = b.restoreVariables(targets[before], src.id, left)
+		} else {
+			left.events-- // it is gone, and counts against the number of sources
 		}
 	}
-	return entries, next, err
+	return targets, next, err
+}
+
+// restoreVariables gives a target the items and the memory that it had when its key was computed.
+func (b *build) restoreVariables(t *target, id sourceID, left *budget) (err error) {
+	if b.each != nil {
+		t.ordinal = int(id - b.sourceAt(t.Position))
+		if t.items, err = b.storedItems(id); err != nil {
+			return err
+		}
+		left.bytes -= len(t.items)
+	}
+	if b.memory == nil {
+		return nil
+	}
+	if t.memory = (&memory{}); b.rulesRemember {
+		if t.memory, err = b.memoryAt(t.Stream, t.Revision); err != nil {
+			return err
+		}
+	}
+	left.bytes -= len(t.memory.state)
+	return nil
 }
 
 // appendKept appends events of a stream until the budget is spent.
-func (b *build) appendKept(ctx context.Context, s engine.Sight, entries []*entry, stream string, from, end firn.Revision, left *budget) ([]*entry, error) {
+func (b *build) appendKept(ctx context.Context, s engine.Sight, targets []*target, stream string, from, end firn.Revision, left *budget) ([]*target, error) {
 	c, err := b.cutOf(stream)
 	if err != nil {
 		return nil, err
@@ -135,10 +151,10 @@ func (b *build) appendKept(ctx context.Context, s engine.Sight, entries []*entry
 		if err != nil {
 			return nil, err
 		}
-		entries = append(entries, e)
+		targets = append(targets, &target{entry: e})
 		if left.events, left.bytes = left.events-1, left.bytes-len(stored.Bytes); left.spent() {
 			break
 		}
 	}
-	return entries, nil
+	return targets, nil
 }

@@ -68,7 +68,18 @@ type rewriteCache struct {
 	bytes   int
 }
 
-type rewriteKey struct{ sql, argumentShape string }
+type rewriteKey struct {
+	sql, argumentShape string
+	access             string // a letter for each of the run's tables
+}
+
+func (r *run) rewriteKey() rewriteKey {
+	access := make([]byte, 0, 16)
+	for _, t := range r.tables {
+		access = append(access, byte('a'+sqlBool(t.permitted != nil)+2*sqlBool(r.searches(t))))
+	}
+	return rewriteKey{r.SQL, sqlrewrite.Shape(r.SQLQuery), string(access)}
+}
 
 type cachedRewrite struct {
 	*sqlrewrite.Result
@@ -93,7 +104,7 @@ const (
 )
 
 func (c *rewriteCache) of(r *run) (*sqlrewrite.Result, error) {
-	key := rewriteKey{r.SQL, sqlrewrite.Shape(r.SQLQuery)}
+	key := r.rewriteKey()
 	if entry, ok := c.entries[key]; ok && entry.isFor(r.tables) {
 		return entry.Result, nil
 	}
@@ -148,6 +159,12 @@ func (r *run) describeTable(name string) *sqlrewrite.Table {
 		add("_position", firn.IntegerColumn)
 		add("_partial", firn.BooleanColumn)
 		d.Keys = [][]string{{"_key"}}
+		if r.searches(t) {
+			d.Search = &sqlrewrite.Search{Table: "main." + t.tablesPrefix + "search"}
+			for _, i := range t.search {
+				d.Search.Columns = append(d.Search.Columns, d.Columns[1+i].Name) // _key is the first
+			}
+		}
 		return &d
 	}
 	add("_partial", firn.BooleanColumn)

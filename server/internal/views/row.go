@@ -34,11 +34,12 @@ type row struct {
 	version version
 	trail   past.Trail
 
-	lastSource firn.Position // see sources.go
+	lastSource sourceID
 
 	stored        place
 	storedSince   firn.Position
 	storedPartial bool
+	storedValues  []any // only in a view with a search index
 	dirty         bool
 	bytes         int // about those of the state
 }
@@ -75,16 +76,16 @@ func newRowCache() rowCache { return rowCache{rows: map[string]*row{}} }
 type rowWork struct {
 	key     string
 	isNew   bool // the key is known to be in no table
-	entries []*entry
+	targets []*target
 }
 
 // foldRows folds rows, on several cores if there are many.
 func (b *build) foldRows(ctx context.Context, work []rowWork) error {
 	return b.inParallel(len(work), func(i int) error {
 		r, err := b.changeRow(&work[i])
-		for _, e := range work[i].entries {
+		for _, t := range work[i].targets {
 			if err == nil && r.state != nil {
-				err = b.foldEvent(ctx, r, e)
+				err = b.foldEvent(ctx, r, t)
 			}
 		}
 		if err == nil {
@@ -147,15 +148,17 @@ func (b *build) loadRow(key string, isNew bool) (r *row, err error) {
 				r.version.values[i] = plainValue(stmt, 3+i)
 			}
 			state, trail = stmt.ColumnBlob(3+len(b.columns), nil), stmt.ColumnBlob(4+len(b.columns), nil)
-			r.lastSource = firn.Position(stmt.ColumnInt64(5 + len(b.columns)))
+			r.lastSource = sourceID(stmt.ColumnInt64(5 + len(b.columns)))
 			r.stored, r.storedSince, r.partial, r.bytes = inRows, r.version.since, r.version.partial, len(state)
-			r.storedPartial = r.version.partial
+			if r.storedPartial = r.version.partial; b.search != nil {
+				r.storedValues = r.version.values
+			}
 		}, key)
 	}
 	if !isNew && err == nil && r.stored == nowhere {
 		err = b.db.each(b.statement("SELECT failed, partial, trail, last_source FROM #absent WHERE key = ?"), func(stmt *sqlite3.Stmt) {
 			state, r.stored, failed, r.partial = []byte("null"), inAbsent, stmt.ColumnBool(0), stmt.ColumnBool(1)
-			trail, r.lastSource = stmt.ColumnBlob(2, nil), firn.Position(stmt.ColumnInt64(3))
+			trail, r.lastSource = stmt.ColumnBlob(2, nil), sourceID(stmt.ColumnInt64(3))
 		}, key)
 	}
 	if err == nil {
@@ -171,7 +174,7 @@ func (b *build) loadRow(key string, isNew bool) (r *row, err error) {
 }
 
 // foldEvent applies one event to a row. If the event is at fault, the row fails, not the call.
-func (b *build) foldEvent(ctx context.Context, r *row, e *entry) error {
+func (b *build) foldEvent(ctx context.Context, r *row, e *target) error {
 	values, failure := b.valuesAfter(ctx, r.state, e, r.version.values)
 	if failure != nil && isPassing(ctx, failure) {
 		return failure
@@ -189,13 +192,13 @@ func (b *build) foldEvent(ctx context.Context, r *row, e *entry) error {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if morePartial != 0 && b.history {
+	if morePartial != 0 && b.datesPartials() {
 		if err := b.db.exec(b.statement("INSERT INTO #partials VALUES (?, ?, ?)"), e.Position, r.key, morePartial); err != nil {
 			return err
 		}
 	}
 	if endsVersion {
-		ended := past.Ended{Key: r.key, Since: before.since, Until: e.Position, Partial: before.partial, Values: before.values, Next: values}
+		ended := past.Ended{Key: r.key, Since: before.since, Until: e.Position, Ordinal: e.ordinal, Partial: before.partial, Values: before.values, Next: values}
 		if err := b.addVersion(r, &ended); err != nil {
 			return err
 		}
@@ -252,6 +255,9 @@ func (b *build) flush() error {
 		return nil
 	}
 	b.cache.dirty = nil
+	if err := b.flushWords(); err != nil {
+		return err
+	}
 	return b.trimChanges()
 }
 
@@ -259,6 +265,9 @@ func (b *build) storeRow(r *row) error {
 	to := inRows
 	if r.version.values == nil {
 		to = inAbsent
+	}
+	if err := b.changeWords(r, r.version.values); err != nil {
+		return err
 	}
 	if r.stored != to {
 		if err := b.unstore(r.key, r.stored); err != nil {

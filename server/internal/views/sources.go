@@ -1,6 +1,7 @@
 package views
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/server/internal/views/past"
 )
 
 // A view with a key records which events went into which row, so that hiding an event costs only
@@ -22,45 +24,121 @@ import (
 const createSourceLog = `
 CREATE TABLE #source_log (position INTEGER PRIMARY KEY, previous INTEGER, key TEXT, stream TEXT, revision INTEGER);`
 
+// With each, the items of a source are stored too. So folding one row again does not compute all
+// other items of its events.
+const createItems = `
+CREATE TABLE #items (source INTEGER PRIMARY KEY, items BLOB);
+CREATE TRIGGER #source_removed AFTER DELETE ON #sources BEGIN DELETE FROM #items WHERE source = old.position; END;`
+
+// sourceID is what the column position of these tables has: the position of an event, and in a view
+// with each, the ordinal of its target in the lowest bits.
+type sourceID int64
+
+// sourceAt returns the id of an event's first target.
+func (p *plan) sourceAt(position firn.Position) sourceID {
+	if p.each == nil {
+		return sourceID(position)
+	}
+	return sourceID(position) << past.OrdinalBits
+}
+
+// source is an event that went into a row.
+type source struct {
+	id       sourceID
+	stream   string
+	revision firn.Revision
+}
+
+// storeItems returns the source of a target, and stores its items if it has any.
+func (b *build) storeItems(t *target) (source, error) {
+	src := source{b.sourceAt(t.Position) + sourceID(t.ordinal), t.Stream, t.Revision}
+	if b.each == nil {
+		return src, nil
+	}
+	b.sourcesLogged++
+	return src, b.db.exec(b.statement("INSERT INTO #items VALUES (?, ?)"), src.id, t.items)
+}
+
+func (b *build) storedItems(id sourceID) (items []byte, err error) {
+	err = b.db.each(b.statement("SELECT items FROM #items WHERE source = ?"), func(stmt *sqlite3.Stmt) { items = stmt.ColumnBlob(0, nil) }, id)
+	if err == nil && items == nil {
+		err = b.errLostSource(id)
+	}
+	return items, err
+}
+
+func (b *build) errLostSource(id sourceID) error {
+	return fmt.Errorf("%w: the view %s has lost source %d of a row", errStale, b.Name, id)
+}
+
 // logSources records new events after they were folded.
-func (b *build) logSources(entries []*entry, keys []rowKey) error {
+func (b *build) logSources(routes []route) error {
 	insert := b.statement("INSERT INTO #source_log VALUES (?, ?, ?, ?, ?)")
-	for i, e := range entries {
-		if keys[i].skip {
-			continue
+	for _, route := range routes {
+		for i := range route.targets {
+			r := b.cache.rows[route.targets[i].key]
+			src, err := b.storeItems(&route.targets[i])
+			if err == nil {
+				err = b.db.exec(insert, src.id, r.lastSource, r.key, src.stream, int64(src.revision))
+			}
+			if err != nil {
+				return err
+			}
+			r.lastSource = src.id
+			b.sourcesLogged++
 		}
-		r := b.cache.rows[keys[i].text]
-		if err := b.db.exec(insert, e.Position, r.lastSource, r.key, e.Stream, int64(e.Revision)); err != nil {
+	}
+	return nil
+}
+
+// restoreSource records the keys of an old event. The caller must reset their rows.
+func (b *build) restoreSource(ctx context.Context, e *entry) error {
+	routes, err := b.routesOf(ctx, []*entry{e})
+	if err != nil {
+		return err
+	}
+	for _, t := range routes[0].targets {
+		src, err := b.storeItems(&t)
+		if err == nil {
+			err = b.addSource(t.key, src)
+		}
+		if err != nil {
 			return err
 		}
-		r.lastSource = e.Position
-		b.sourcesLogged++
 	}
 	return nil
 }
 
 // addSource records an old event for the next refold of a row.
-func (b *build) addSource(key string, e *firn.Event) error {
-	return b.db.exec(b.statement("INSERT INTO #sources VALUES (?, ?, ?, ?)"), key, e.Position, e.Stream, int64(e.Revision))
+func (b *build) addSource(key string, src source) error {
+	return b.db.exec(b.statement("INSERT INTO #sources VALUES (?, ?, ?, ?)"), key, src.id, src.stream, int64(src.revision))
+}
+
+// sourcesOf returns the next sources of a row that was reset.
+func (b *build) sourcesOf(key string, from sourceID, limit int) (all []source, err error) {
+	err = b.db.each(b.statement("SELECT position, stream, revision FROM #sources WHERE key = ? AND position >= ? ORDER BY position LIMIT ?"), func(stmt *sqlite3.Stmt) {
+		all = append(all, source{sourceID(stmt.ColumnInt64(0)), stmt.ColumnText(1), firn.Revision(stmt.ColumnInt64(2))})
+	}, key, from, int64(limit))
+	return all, err
 }
 
 // indexSources moves the entries of a row from the log to #sources.
 func (b *build) indexSources(r *row) error {
 	for r.lastSource != 0 {
-		e := firn.Event{Position: r.lastSource}
+		src := source{id: r.lastSource}
 		err := b.db.each(b.statement("SELECT previous, stream, revision FROM #source_log WHERE position = ?"), func(stmt *sqlite3.Stmt) {
-			r.lastSource, e.Stream, e.Revision = firn.Position(stmt.ColumnInt64(0)), stmt.ColumnText(1), firn.Revision(stmt.ColumnInt64(2))
-		}, e.Position)
+			r.lastSource, src.stream, src.revision = sourceID(stmt.ColumnInt64(0)), stmt.ColumnText(1), firn.Revision(stmt.ColumnInt64(2))
+		}, src.id)
 		if err != nil {
 			return err
 		}
-		if r.lastSource >= e.Position {
-			return fmt.Errorf("%w: the view %s has lost the source of a row at position %d", errStale, b.Name, e.Position)
+		if r.lastSource >= src.id {
+			return b.errLostSource(src.id)
 		}
-		if err := b.db.exec(b.statement("DELETE FROM #source_log WHERE position = ?"), e.Position); err != nil {
+		if err := b.db.exec(b.statement("DELETE FROM #source_log WHERE position = ?"), src.id); err != nil {
 			return err
 		}
-		if err := b.addSource(r.key, &e); err != nil {
+		if err := b.addSource(r.key, src); err != nil {
 			return err
 		}
 	}
@@ -78,7 +156,7 @@ func (b *build) resetRowsOf(s engine.Sight, stream string, from, end firn.Revisi
 	}
 	for position, err := range s.Positions(stream, from, end, b.position) {
 		if err == nil {
-			err = b.db.each(b.statement("SELECT key FROM #source_log WHERE position = ?"), add, position)
+			err = b.db.each(b.statement("SELECT key FROM #source_log WHERE position >= ? AND position < ?"), add, b.sourceAt(position), b.sourceAt(position+1))
 		}
 		if err != nil {
 			return err

@@ -48,15 +48,27 @@ func checkText(sql string) error {
 func (r *run) findTables(reader *reader) error {
 	text := strings.ToLower(r.SQL)
 	for i := range r.catalog.views {
-		if p := r.catalog.views[i].shown(); p != nil && strings.Contains(text, p.Name) && r.who.MayRead(p.Follows) {
-			progress, err := reader.progress(p.id)
+		if p := r.catalog.views[i].shown(); p != nil && strings.Contains(text, p.Name) {
+			t, err := reader.tableFor(p, r.who)
 			if err != nil {
 				return err
 			}
-			r.tables = append(r.tables, &table{plan: p, progress: progress})
+			if t != nil {
+				r.tables = append(r.tables, t)
+			}
 		}
 	}
 	return nil
+}
+
+// tableFor returns a build as a caller sees it in the reader's snapshot; nil if it may read none of it.
+func (r *reader) tableFor(p *plan, who Caller) (*table, error) {
+	part, ok := p.permits(who)
+	if !ok {
+		return nil, nil
+	}
+	progress, err := r.progress(p.id)
+	return &table{plan: p, progress: progress, permitted: part}, err
 }
 
 // prepare returns the statement as of r.at. The caller must pass it to finish, also with an error.
@@ -116,16 +128,18 @@ func (r *run) checkTail(conn *sqlite3.Conn, tail string) error {
 func (r *run) defineTables(reader *reader) error {
 	wanted := map[string]string{}
 	for _, t := range r.tables {
-		if err := reader.registerPast(t); err != nil {
+		if err := reader.registerVirtual(t); err != nil {
 			return err
 		}
-		switch {
+		switch inPart := t.permitted != nil; {
 		case !t.serving:
-			maps.Copy(wanted, t.selects(present, noTables))
-		case slices.Contains(r.copiedPasts, t.id):
-			maps.Copy(wanted, t.selects(r.at, copiedPast))
+			maps.Copy(wanted, t.selects(present, noTables, inPart))
+		case slices.Contains(r.copied, t.id):
+			maps.Copy(wanted, t.selects(r.at, copied, inPart))
 		case r.at < t.position:
-			maps.Copy(wanted, t.selects(r.at, inPlace))
+			maps.Copy(wanted, t.selects(r.at, inPlace, inPart))
+		case inPart:
+			maps.Copy(wanted, t.selectsPermittedNow)
 		default:
 			maps.Copy(wanted, t.selectsNow)
 		}

@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"github.com/ncruces/go-sqlite3"
-
-	"github.com/firndb/firn/server/internal/views/sqlrewrite"
 )
 
 // The limits of one connection's cache.
@@ -41,10 +39,10 @@ func (r *reader) recordAndAuthorize(code sqlite3.AuthorizerActionCode, table, co
 
 // prepareCached takes the statement from the cache, or compiles and adds it.
 func (r *run) prepareCached(reader *reader) (*sqlite3.Stmt, error) {
-	if r.copiedPasts != nil || r.scansRanges || slices.ContainsFunc(r.tables, func(t *table) bool { return !t.serving || r.at < t.position }) {
+	if r.copied != nil || r.scansRanges || slices.ContainsFunc(r.tables, func(t *table) bool { return !t.serving || r.at < t.position }) {
 		return r.prepareAnew(reader)
 	}
-	key := rewriteKey{r.SQL, sqlrewrite.Shape(r.SQLQuery)}
+	key := r.rewriteKey()
 	if entry := reader.statements[key]; entry != nil && entry.isFor(r.tables) {
 		reader.run, r.rewritten, r.cached = r, entry.Result, entry.stmt
 		for _, a := range entry.actions {

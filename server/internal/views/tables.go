@@ -15,13 +15,16 @@ import (
 //	absent    keys that have no row, because their state is null or has failed
 //	failures  the events at which rows or keys have failed
 //	cuts      streams with hidden events or limits; due says when to look at the stream again
-//	refolds   keys that are being folded again, and the revision or position to continue from
+//	refolds   keys that are being folded again, and the revision or source to continue from
 //	sources   which events went into which row; see sources.go
 //	changes   the keys of the rows that were last written or removed, for the feed
+//
+// Some builds also have items (sources.go), remembered (remember.go) and words (search.go).
 const createTables = `
 CREATE TABLE #rows (key TEXT PRIMARY KEY, since INTEGER, partial BOOLEAN, %[1]s, state BLOB, trail BLOB, last_source INTEGER) WITHOUT ROWID;
 CREATE TABLE #absent (key TEXT PRIMARY KEY, failed BOOLEAN, partial BOOLEAN, trail BLOB, last_source INTEGER) WITHOUT ROWID;
-CREATE TABLE #failures (position INTEGER PRIMARY KEY, key TEXT, stream TEXT, revision INTEGER, type TEXT, reason TEXT);
+CREATE TABLE #failures (position INTEGER, key TEXT, stream TEXT, revision INTEGER, type TEXT, reason TEXT);
+CREATE INDEX #failures_position ON #failures (position, key);
 CREATE INDEX #failures_key ON #failures (key, stream);
 CREATE TABLE #cuts (stream TEXT PRIMARY KEY, first INTEGER, due INTEGER) WITHOUT ROWID;
 CREATE INDEX #cuts_due ON #cuts (due) WHERE due > 0;
@@ -40,7 +43,7 @@ func (p *plan) setID(id string) {
 	p.id = id
 	p.tablesPrefix = p.statement("#").String()
 	p.rowsTable, p.pastTable = p.statement("#rows").String(), p.statement("#past").String()
-	p.selectsNow = p.selects(present, inPlace)
+	p.selectsNow, p.selectsPermittedNow = p.selects(present, inPlace, false), p.selects(present, inPlace, true)
 }
 
 // eachColumn joins what format makes of the view's columns.
@@ -58,6 +61,15 @@ func (p *plan) declaredColumns() string {
 
 func (p *plan) createTables(db *conn) error {
 	sql := fmt.Sprintf(createTables, p.declaredColumns())
+	if p.each != nil {
+		sql += createItems
+	}
+	if p.memory != nil {
+		sql += createRemembered
+	}
+	if p.search != nil {
+		sql += createWords
+	}
 	for i, index := range p.indexes {
 		sql += fmt.Sprintf("CREATE INDEX #index%d ON #rows (%s);", i, strings.Join(index, ", "))
 	}
@@ -82,15 +94,25 @@ const present = ^firn.Position(0)
 type tableAccess uint8
 
 const (
-	inPlace    tableAccess = iota
-	copiedPast             // see pastScansMax
-	noTables               // they may not exist; the SELECT has no rows, and serves to check a statement
+	inPlace  tableAccess = iota
+	copied               // see virtualScansMax
+	noTables             // they may not exist; the SELECT has no rows, and serves to check a statement
 )
 
 // selects returns the SELECT for each table under which users see the build, as of a position.
-func (p *plan) selects(at firn.Position, access tableAccess) map[string]string {
+// With inPart it has only the rows that the caller may read.
+func (p *plan) selects(at firn.Position, access tableAccess, inPart bool) map[string]string {
 	columns := "SELECT key AS _key, " + p.eachColumn(func(stored string, c column) string { return stored + " AS " + quoted(c.name) })
 	rows, past := "main."+p.rowsTable, "main."+p.pastTable
+	virtual := func(table string) string {
+		if access == copied { // SQLite merges no subquery with an OFFSET into its statement
+			return "(SELECT * FROM " + table + " LIMIT -1 OFFSET 0)"
+		}
+		return table
+	}
+	if inPart {
+		rows = virtual("main." + p.tablesPrefix + "permitted")
+	}
 	if access == noTables {
 		rows = "(SELECT 0 AS key, 0 AS since, 0 AS until, 0 AS partial, " + p.eachColumn(func(stored string, _ column) string { return "0 AS " + stored }) + " WHERE " + unbuiltFunction + "())"
 		past = rows
@@ -104,17 +126,11 @@ func (p *plan) selects(at firn.Position, access tableAccess) map[string]string {
 	if !p.history {
 		return all
 	}
-	pastWhere := func(condition string) string {
-		if access == copiedPast { // SQLite merges no subquery with an OFFSET into its statement
-			return "(SELECT * FROM " + past + condition + " LIMIT -1 OFFSET 0)"
-		}
-		return past + condition
-	}
 	if at != present {
-		all[p.Name] += begun + " UNION ALL " + view + pastWhere(fmt.Sprintf("%s AND until > %d", begun, at))
+		all[p.Name] += begun + " UNION ALL " + view + virtual(fmt.Sprintf("%s%s AND until > %d", past, begun, at))
 	}
 	versions := columns + ", partial AS _partial, since AS _from, "
-	all[p.Name+historySuffix] = versions + "CAST(" + until + " AS INTEGER) AS _until FROM " + pastWhere(begun) +
+	all[p.Name+historySuffix] = versions + "CAST(" + until + " AS INTEGER) AS _until FROM " + virtual(past+begun) +
 		" UNION ALL " + versions + "CAST(NULL AS INTEGER) FROM " + rows + begun
 	return all
 }

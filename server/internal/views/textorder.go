@@ -20,6 +20,7 @@ const (
 // orderSample is what the first rows of a view have told about a column.
 type orderSample struct {
 	plan     *plan
+	part     string // see [permitted.id]
 	position firn.Position
 	a, b     string // a pair that sorts wrongly; "": there is none
 	first    string // the beginning of a value
@@ -29,7 +30,7 @@ type orderSample struct {
 // holdsFor reports whether the sample need not be taken again. One with a pair never holds: its
 // values may have been erased since.
 func (s *orderSample) holdsFor(t *table) bool {
-	if s.plan != t.plan || s.a != "" {
+	if s.plan != t.plan || s.part != t.permitted.id() || s.a != "" {
 		return false
 	}
 	return s.position == t.position || s.full && t.position-s.position < sampleRows
@@ -63,24 +64,37 @@ func (r *run) checkTextOrder(reader *reader) error {
 }
 
 func (r *reader) sampleOrder(t *table, column int) (orderSample, error) {
-	sample, values, words := orderSample{plan: t.plan, position: t.position}, 0, 0
+	sample, values, words := orderSample{plan: t.plan, part: t.permitted.id(), position: t.position}, 0, 0
 	var check sqlfunc.OrderCheck
-	sql := "SELECT x FROM (SELECT " + storedName(column) + " AS x FROM #rows ORDER BY key LIMIT ?) WHERE x <> ''"
-	err := r.eachWhile(t.statement(sql), func(stmt *sqlite3.Stmt) bool {
-		text := strings.Trim(stmt.ColumnText(0), `"`) // of a string in JSON
-		earlier, hasValue := check.Add(text)
-		if earlier != "" {
-			sample.a, sample.b = min(earlier, text), max(earlier, text)
+	sql := t.statement("SELECT " + storedName(column) + " FROM #rows WHERE key >= ? AND key < ? ORDER BY key")
+	rows, more := 0, true
+	add := func(stmt *sqlite3.Stmt) bool {
+		if rows++; stmt.ColumnText(0) != "" {
+			text := strings.Trim(stmt.ColumnText(0), `"`) // of a string in JSON
+			earlier, hasValue := check.Add(text)
+			if earlier != "" {
+				sample.a, sample.b = min(earlier, text), max(earlier, text)
+			}
+			if values == 0 {
+				sample.first = fmt.Sprintf("%.40s", text)
+			}
+			values++
+			if !hasValue {
+				words++
+			}
+			more = earlier == "" && words < sampleWordsMax
 		}
-		if values == 0 {
-			sample.first = fmt.Sprintf("%.40s", text)
+		more = more && rows < sampleRows
+		return more
+	}
+	for _, keys := range t.permitted.ranges() {
+		if err := r.eachWhile(sql, add, keys.from, keys.to); err != nil {
+			return sample, err
 		}
-		values++
-		if !hasValue {
-			words++
+		if !more {
+			break
 		}
-		return earlier == "" && words < sampleWordsMax
-	}, int64(sampleRows))
+	}
 	sample.full = values == sampleRows || words == sampleWordsMax
-	return sample, err
+	return sample, nil
 }

@@ -13,7 +13,7 @@ var errNoObject = errors.New("the state is neither an object nor null; a rule gi
 
 // valuesAfter applies an event, and returns the columns; nil if the state is null. previous has the
 // columns of the state before the event, or is nil. It is not changed.
-func (p *plan) valuesAfter(ctx context.Context, state snapshot.Row, e *entry, previous []any) (values []any, err error) {
+func (p *plan) valuesAfter(ctx context.Context, state snapshot.Row, e *target, previous []any) (values []any, err error) {
 	if e.Fault != nil {
 		return nil, e.Fault
 	}
@@ -22,7 +22,7 @@ func (p *plan) valuesAfter(ctx context.Context, state snapshot.Row, e *entry, pr
 		before = make([]any, len(p.columns))
 		state.Members(p.members, before)
 	}
-	if err := state.Step(e.joined.In(ctx), &e.Event); err != nil {
+	if err := p.step(e.joined.In(ctx), state, e); err != nil {
 		return nil, err
 	}
 	if object, null := state.Members(nil, nil); null {
@@ -31,11 +31,18 @@ func (p *plan) valuesAfter(ctx context.Context, state snapshot.Row, e *entry, pr
 		return nil, errNoObject
 	}
 	values = make([]any, len(p.columns))
+	if p.each != nil { // the state may have ended and begun again between two items
+		previous = nil
+	}
 	if previous == nil {
 		state.Members(p.members, values)
 	}
 	bytes := 0
 	for i := range values {
+		if p.columns[i].name == tenantColumn {
+			values[i], _ = p.tenants.of(e.Stream)
+			continue
+		}
 		member, changed := values[i], true
 		if previous != nil {
 			member, changed = snapshot.ChangedMember(state, &p.members[i])

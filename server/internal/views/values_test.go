@@ -44,8 +44,8 @@ func TestPreviousValuesChangeNothing(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			want, wantErr := p.valuesAfter(t.Context(), loaded, e, nil)
-			if values, err = p.valuesAfter(t.Context(), state, e, values); err != nil || wantErr != nil || !slices.Equal(values, want) {
+			want, wantErr := p.valuesAfter(t.Context(), loaded, &target{entry: e}, nil)
+			if values, err = p.valuesAfter(t.Context(), state, &target{entry: e}, values); err != nil || wantErr != nil || !slices.Equal(values, want) {
 				t.Fatalf("%s after %s %s: %v, %v; want %v, %v", rules, e.Type, e.Data, values, err, want, wantErr)
 			}
 		}
@@ -99,7 +99,7 @@ func BenchmarkValuesAfter(b *testing.B) {
 			b.ReportAllocs()
 			for i := 0; b.Loop(); i++ {
 				at := i * 7919 % len(rows)
-				if values[at], err = p.valuesAfter(b.Context(), rows[at], &entries[i%len(entries)], values[at]); err != nil {
+				if values[at], err = p.valuesAfter(b.Context(), rows[at], &target{entry: &entries[i%len(entries)]}, values[at]); err != nil {
 					b.Fatal(err)
 				}
 			}
@@ -123,8 +123,8 @@ func BenchmarkKeyOf(b *testing.B) {
 	p, entries := planOfRules(b, "key: $event.data.customer\ncolumns: {n: integer}"), orderEntries()
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {
-		if key, err := p.keyOf(b.Context(), &entries[i%len(entries)].Event); err != nil || key.skip {
-			b.Fatal(key, err)
+		if route, err := p.routeOf(b.Context(), &entries[i%len(entries)], nil); err != nil || len(route.targets) != 1 {
+			b.Fatal(route, err)
 		}
 	}
 }

@@ -115,7 +115,7 @@ func (b *build) verifyGaps() error {
 	err := b.db.each(b.statement(gapsSince), func(stmt *sqlite3.Stmt) {
 		stored = [3]int64{stmt.ColumnInt64(0), stmt.ColumnInt64(1), stmt.ColumnInt64(2)}
 	}, firn.Position(0))
-	if !b.history { // then only the rows themselves say which are partial
+	if !b.datesPartials() { // then only the rows themselves say which are partial
 		stored[1] = b.partial
 	}
 	if counted := [3]int64{b.failed, b.partial, b.keyless}; err == nil && counted != stored {
@@ -145,6 +145,9 @@ func (b *build) digestRow(key string) (uint64, error) {
 	}
 	r, err := b.loadRow(key, false)
 	if err != nil {
+		return 0, err
+	}
+	if err := b.verifyWords(r); err != nil {
 		return 0, err
 	}
 	walk := past.NewWalk(b.blobs.tables(b.plan))

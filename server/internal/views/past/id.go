@@ -8,13 +8,16 @@ import (
 
 // id names a version, and sorts it:
 //
-//	level  8 bits
-//	until  45 bits
-//	zero   10 bits, reserved to tell apart the versions that one event ends
+//	level    8 bits
+//	until    45 bits
+//	ordinal  10 bits; see [Ended]
 type id int64
 
 const (
-	untilShift = 10
+	// OrdinalBits limits the versions that one event can end.
+	OrdinalBits = 10
+
+	untilShift = OrdinalBits
 	untilBits  = 45
 	levelShift = untilShift + untilBits
 
@@ -22,7 +25,7 @@ const (
 	PositionMax firn.Position = 1<<untilBits - 1
 )
 
-func idOf(since, until firn.Position) id { return firstID(bits.Len64(uint64(until-since)), until) }
+func (e *Ended) id() id { return firstID(bits.Len64(uint64(e.Until-e.Since)), e.Until) | id(e.Ordinal) }
 
 func firstID(level int, until firn.Position) id { return id(level)<<levelShift | id(until)<<untilShift }
 

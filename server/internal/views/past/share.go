@@ -25,8 +25,8 @@ type share struct {
 }
 
 // textKey sorts texts by the end of the first version that uses them.
-func textKey(until firn.Position, column int) int64 {
-	return int64(firstID(0, until))<<8 | int64(column)
+func textKey(until firn.Position, ordinal, column int) int64 {
+	return int64(firstID(0, until)|id(ordinal))<<8 | int64(column)
 }
 
 // appendLarge appends a column that has at least sharedBytesMin bytes.
@@ -41,7 +41,7 @@ func (w *Writer) appendLarge(b []byte, t *Trail, e *Ended, column int, value str
 		return appendValue(b, e.Values[column])
 	}
 	if i < 0 {
-		key := textKey(e.Until, column)
+		key := textKey(e.Until, e.Ordinal, column)
 		i, t.shares = len(t.shares), append(t.shares, share{column: uint64(column), text: key, common: uint64(len(value))})
 		w.texts, w.textBytes = append(w.texts, textChange{key, value}), w.textBytes+len(value)
 	}

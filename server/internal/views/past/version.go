@@ -26,6 +26,7 @@ const (
 type Ended struct {
 	Key          string
 	Since, Until firn.Position
+	Ordinal      int // differs among the rows that the event at Until changes
 	Partial      bool
 	Values       []any // nil, int64, float64 or string; at most 256
 	Next         []any // the values from Until on; nil: the row has ended

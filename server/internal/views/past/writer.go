@@ -49,7 +49,7 @@ func (w *Writer) Add(t *Trail, e *Ended, horizon firn.Position) {
 			b = appendValue(b, value)
 		}
 	}
-	added := entry{idOf(e.Since, e.Until), b[start:]}
+	added := entry{e.id(), b[start:]}
 	w.bodies, t.roots = b, append(t.roots[:kept], added.id)
 	w.change(added)
 }
@@ -130,7 +130,7 @@ func (w *Writer) Truncate(after firn.Position) error {
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	if err := w.tables.Texts.Delete(textKey(after+1, 0), math.MaxInt64); err != nil {
+	if err := w.tables.Texts.Delete(textKey(after+1, 0, 0), math.MaxInt64); err != nil {
 		return err
 	}
 	scan := NewScan(w.tables)

@@ -29,7 +29,7 @@ const ValueBytesMax = 2 * firn.EventBytesMax
 var (
 	plainFunctions = strings.Fields(`
 		abs char coalesce concat concat_ws format glob hex if ifnull iif instr length like likelihood likely lower ltrim
-		max min nullif octet_length printf quote random replace round rtrim sign substr substring trim typeof unicode
+		matches max min nullif octet_length printf quote random replace round rtrim sign substr substring trim typeof unicode
 		unlikely upper
 		count group_concat string_agg sum total
 		dense_rank first_value lag last_value lead nth_value ntile rank row_number
@@ -141,6 +141,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(LikeCall, 3, likeCall),
 		create("lower", 1, toCase(unicode.LowerCase)),
 		create("upper", 1, toCase(unicode.UpperCase)),
+		c.CreateFunction("matches", anyNumber, flags, matchesWords),
 		c.CreateCollation("NOCASE", compareFolded),
 		c.CollationNeeded(createUnicode),
 

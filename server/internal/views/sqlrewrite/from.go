@@ -55,7 +55,7 @@ func (r *rewriter) from(refs []*ast.TableRef, s *scope) {
 
 func (r *rewriter) addSource(s *scope, ref *ast.TableRef, name string, rows relation) {
 	r.spend(stepsPerValue * len(rows.columns))
-	src := &source{relation: relation{make([]field, len(rows.columns)), rows.keys, rows.counting}, name: fold(name), ref: ref, scope: s}
+	src := &source{relation: relation{make([]field, len(rows.columns)), rows.keys, rows.counting, rows.search}, name: fold(name), ref: ref, scope: s}
 	for i, c := range rows.columns {
 		src.columns[i] = field{value: c.selected(), name: c.name, folded: c.folded, hidden: c.hidden, source: src}
 		src.columns[i].column = true
@@ -78,7 +78,7 @@ func (r *rewriter) table(qualified *ast.QualifiedName, s *scope) (rows relation)
 		return tableFunctions[name]
 	}
 	r.spend(stepsPerValue * len(t.Columns))
-	rows.columns, rows.counting = make([]field, len(t.Columns)), t.Counting
+	rows.columns, rows.counting, rows.search = make([]field, len(t.Columns)), t.Counting, t.Search
 	for i, c := range t.Columns {
 		v := value{kind: kinds[c.Type], affinity: true, indexed: c.Indexed}
 		switch v.kind {

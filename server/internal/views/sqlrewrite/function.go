@@ -14,7 +14,7 @@ var resultKinds = func() map[string]kind {
 		textKind: `char concat concat_ws format group_concat hex json_type lower ltrim printf quote replace rtrim
 			string_agg substr substring timediff trim typeof upper`,
 		integerKind: `count dense_rank instr json_array_length length ntile octet_length random rank row_number sign unicode`,
-		booleanKind: `glob json_valid like`,
+		booleanKind: `glob json_valid like matches`,
 		fractionKind: `acos acosh asin asinh atan atan2 atanh cos cosh cume_dist degrees exp ln log log10 log2
 			percent_rank pi pow power radians sin sinh sqrt tan tanh`,
 		jsonKind:    `-> json json_array json_group_array json_group_object json_insert json_object json_quote json_remove json_replace json_set`,
@@ -128,7 +128,7 @@ func (r *rewriter) result(name string, args []operand) value {
 		return first.asNumber()
 	case "avg", "total", "mod":
 		return value{kind: max(fractionKind, first.asNumber().kind), places: first.places, float: true, short: name == "total" && first.isShort()}
-	case "concat", "concat_ws", "glob", "group_concat", "instr", "length", "like", "lower", "ltrim", "replace", "rtrim", "string_agg", "trim", "upper":
+	case "concat", "concat_ws", "glob", "group_concat", "instr", "length", "like", "lower", "ltrim", "matches", "replace", "rtrim", "string_agg", "trim", "upper":
 		for _, arg := range args {
 			r.asText(arg.node, arg.value)
 		}

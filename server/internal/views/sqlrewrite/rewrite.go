@@ -31,6 +31,7 @@ type Table struct {
 	Keys    [][]string // each is a set of columns that identifies a row
 
 	Counting *Counting // nil: it cannot merge rows
+	Search   *Search   // nil: it has no index of words
 }
 
 // Column is a column of a [Table].

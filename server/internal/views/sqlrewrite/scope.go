@@ -22,6 +22,7 @@ type relation struct {
 	keys    [][]int // each is a set of columns that identifies a row; an empty set: there is one row
 
 	counting *Counting // only of a table
+	search   *Search   // the same
 }
 
 // source is a relation in a FROM.

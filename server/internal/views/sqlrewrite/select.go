@@ -80,6 +80,7 @@ func (r *rewriter) selectCore(q *ast.SelectQuery, outer *scope, u use, alone boo
 	}
 	for _, e := range s.conditions {
 		r.condition(e, s)
+		r.addSearches(e, s)
 	}
 	groups := make([]field, len(q.GroupBy))
 	for i, e := range q.GroupBy {

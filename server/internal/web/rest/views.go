@@ -26,8 +26,8 @@ func listViewFailures(ctx context.Context, c *Call) (any, error) {
 	}
 	all, err := c.Guard.ViewFailures(ctx, q)
 	page := jsonapi.ViewFailurePage{Failures: jsonapi.ViewFailuresOf(all)}
-	if len(all) == limit {
-		page.Next = all[limit-1].Position
+	if len(all) >= limit {
+		page.Next = all[len(all)-1].Position
 	}
 	return page, err
 }

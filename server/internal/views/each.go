@@ -1,0 +1,82 @@
+package views
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/server/internal/views/past"
+	"github.com/firndb/firn/snapshot"
+)
+
+// itemsMax limits the items of one event, and so its rows.
+const itemsMax = 1000
+
+const _ = uint(1<<past.OrdinalBits - itemsMax) // each row needs an ordinal
+
+func (d *Definition) parseEach(r *strictyaml.Reader, n *strictyaml.Node) {
+	d.each, d.hasEach = d.compile(r, n, "each", d.variables()), true
+}
+
+// addItems adds a target for each key that the items of an event have. An event without a rule has
+// no items. If one key fails, so does the whole event: a transfer is never half in the view for that.
+func (p *plan) addItems(ctx context.Context, e *entry, r *route) error {
+	if !p.fold.HasRule(&e.Event) {
+		return nil
+	}
+	items, err := p.itemsOf(ctx, e)
+	if err != nil {
+		return fmt.Errorf("each: %w", err)
+	}
+	event, err := snapshot.EventFor(p.key, &e.Event)
+	if err != nil {
+		return fmt.Errorf("the key: %w", err)
+	}
+	ordinals, forRule := make(map[string]int, len(items)), new(ruleEvent)
+	for i, item := range items {
+		key, ok, err := keyText(p.key.Run(ctx, nil, p.values(event, e, item)...))
+		if errors.Is(err, errNullKey) {
+			r.keyless = true
+		} else if err != nil {
+			return itemError(items, i, err)
+		}
+		if !ok {
+			continue
+		}
+		ordinal, known := ordinals[key]
+		if !known {
+			ordinal, ordinals[key] = len(r.targets), len(r.targets)
+			r.targets = append(r.targets, target{entry: e, key: key, ordinal: ordinal, forRule: forRule})
+		}
+		r.targets[ordinal].items = appendToArray(r.targets[ordinal].items, jq.Encode(item))
+	}
+	return nil
+}
+
+func (p *plan) itemsOf(ctx context.Context, e *entry) ([]any, error) {
+	event, err := snapshot.EventFor(p.each, &e.Event)
+	if err != nil {
+		return nil, err
+	}
+	values := p.values(event, e, nil)
+	return p.each.All(e.joined.In(ctx), itemsMax, values[:len(values)-1]...)
+}
+
+func itemError(items []any, i int, err error) error {
+	if _, isList := items[i].([]any); isList && len(items) == 1 {
+		return fmt.Errorf("%w; each gave one list, so write [] after it to get its items", err)
+	}
+	return fmt.Errorf("item %d of %d: %w", i+1, len(items), err)
+}
+
+// appendToArray adds an element to an array in JSON, which is nil while it is empty.
+func appendToArray(array, element []byte) []byte {
+	if array == nil {
+		array = append(make([]byte, 0, len(element)+len("[]")), '[')
+	} else {
+		array[len(array)-1] = ','
+	}
+	return append(append(array, element...), ']')
+}

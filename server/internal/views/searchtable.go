@@ -1,0 +1,142 @@
+package views
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn/server/internal/views/words"
+)
+
+// A build's #search(words) is a virtual table. It has the keys of the current rows that the caller may
+// read, and whose searched columns together match. Package sqlrewrite adds it beside a call of matches.
+//
+// The answer is exact however it was found. So what a statement does with a tenant's rows, and which
+// errors it meets, does not depend on the words of other tenants.
+const searchDeclaration = "CREATE TABLE x(key TEXT, words HIDDEN)"
+
+const (
+	entryCost     = 8  // reading a row through the index takes about as long as scanning so many
+	probedFirst   = 32 // entries; then four times as many in each round
+	probedWordMax = 8  // the longest of a query
+)
+
+type searchVTab struct{ buildTable }
+
+func (searchVTab) BestIndex(index *sqlite3.IndexInfo) error {
+	for i, c := range index.Constraint {
+		if c.Usable && c.Column == 1 && c.Op == sqlite3.INDEX_CONSTRAINT_EQ {
+			index.ConstraintUsage[i] = sqlite3.IndexConstraintUsage{ArgvIndex: 1, Omit: true}
+			index.EstimatedRows, index.EstimatedCost = 10, 10
+			return nil
+		}
+	}
+	return sqlite3.CONSTRAINT
+}
+
+type searchCursor struct {
+	rangeCursor
+	query *words.Query
+	found int64
+}
+
+func (t searchVTab) Open() (sqlite3.VTabCursor, error) {
+	rows, err := t.newRangeCursor()
+	if err != nil {
+		return nil, err
+	}
+	return &searchCursor{rangeCursor: rows}, nil
+}
+
+func (c *searchCursor) Filter(_ int, _ string, args ...sqlite3.Value) error {
+	c.query = words.NewQuery(args[0].RawText())
+	rare, found, err := c.rareWord()
+	if err != nil {
+		return err
+	}
+	columns := "key"
+	for _, i := range c.table.search {
+		if i != searchedKey {
+			columns += ", " + storedName(i)
+		}
+	}
+	switch {
+	case args[0].Type() == sqlite3.NULL:
+		return nil
+	case found:
+		err = c.start("SELECT "+columns+" FROM #words CROSS JOIN #rows USING (key) WHERE word >= ?1 AND word < ?2", keyRanges{rare}, false)
+	case c.table.permitted != nil && len(c.query.Prefixes) > 0:
+		err = c.start("SELECT "+columns+" FROM #rows WHERE key >= ?1 AND key < ?2", c.table.permitted.keys, false)
+	default: // a plain scan is faster, and can stop at a LIMIT
+		c.run.scansWords = true
+		c.run.fail(errNeedsOtherPlan)
+		return errNeedsOtherPlan
+	}
+	if err != nil {
+		return err
+	}
+	return c.Next()
+}
+
+// rareWord returns the entries for one word of the query, if reading them is cheaper than scanning
+// the caller's rows. Finding that out costs no more than the cheaper way.
+func (c *searchCursor) rareWord() (_ keyRange, found bool, _ error) {
+	prefixes := slices.Clone(c.query.Prefixes)
+	slices.SortStableFunc(prefixes, func(a, b string) int { return cmp.Compare(len(b), len(a)) })
+	prefixes = prefixes[:min(len(prefixes), probedWordMax)]
+	for most := int64(probedFirst); len(prefixes) > 0; most *= 4 {
+		for _, prefix := range prefixes {
+			entries := rangeOfWords(prefix)
+			n, err := c.table.count(c.reader.conn, "#words WHERE word >= ?1 AND word < ?2", keyRanges{entries}, most)
+			if err != nil || n < most {
+				return entries, true, err
+			}
+		}
+		if rows, err := c.table.countRows(c.reader.conn, 4*most*entryCost); err != nil || rows < 4*most*entryCost {
+			return keyRange{}, false, err
+		}
+	}
+	return keyRange{}, false, nil
+}
+
+func (c *searchCursor) Next() error {
+	for {
+		if err := c.step(); err != nil || c.EOF() {
+			return err
+		}
+		if c.matches() {
+			c.found++
+			return nil
+		}
+	}
+}
+
+func (c *searchCursor) matches() bool {
+	if p := c.table.permitted; p != nil && !p.keys.has(c.stmt.ColumnText(0)) {
+		return false
+	}
+	c.query.Begin()
+	for i := range c.stmt.ColumnCount() {
+		if i > 0 || c.table.search[0] == searchedKey {
+			c.query.Add(c.stmt.ColumnRawText(i))
+		}
+	}
+	return c.query.Matched()
+}
+
+func (c *searchCursor) Column(ctx sqlite3.Context, n int) error {
+	if n != 0 {
+		return errors.ErrUnsupported
+	}
+	ctx.ResultValue(c.stmt.ColumnValue(0))
+	return nil
+}
+
+func (c *searchCursor) RowID() (int64, error) { return c.found, nil }
+
+// searches reports whether a run may use the search index of a view.
+func (r *run) searches(t *table) bool {
+	return t.search != nil && t.serving && r.at >= t.position && !r.scansWords
+}
