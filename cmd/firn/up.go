@@ -46,7 +46,7 @@ Clients connect to --port and the ports after it, nodes to each other 10 above
 these; the console, HTTP and metrics are 20 above.
 
 With --example, the first start fills the store with a generated shop: six months of
-orders, a fold, a view, an upcaster, a group with a parked event, and deadlines. Its
+orders, a fold, views, an upcaster, a group with a parked event, and deadlines. Its
 data is in ./firn-example, unless --dir or --temp is given. What you change there stays.
 
 With --from, the first start makes a copy of a backup, as firn restore --copy does, and

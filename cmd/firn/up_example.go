@@ -54,9 +54,13 @@ func (s *session) fillExample(l *local.Cluster, dir string) error {
 
 // exampleAdvice says what there is to see. addr is the flag by which commands find the cluster.
 func exampleAdvice(addr string) string {
-	return fmt.Sprintf(`ready, with an example shop: six months of orders, the fold order, the view orders,
-the upcaster order-shape, the group invoices with a parked event, and payment deadlines.
+	return fmt.Sprintf(`ready, with an example shop: six months of orders, the fold order, the views orders,
+order_lines and customers, the upcaster order-shape, the group invoices with a parked
+event, and payment deadlines.
 In another shell:
   firn log order-42%[1]s
-  firn sql 'SELECT status, count(*), sum(total) FROM orders GROUP BY status' --at 30d%[1]s`, addr)
+  firn sql 'SELECT status, count(*), sum(total) FROM orders GROUP BY status' --at 30d%[1]s
+  firn sql "SELECT strftime('%%Y-%%m', paid, 'Europe/Berlin') AS month, sum(amount) AS revenue
+    FROM order_lines WHERE paid NOT NULL AND NOT refunded GROUP BY 1"%[1]s
+  firn sql 'SELECT _key, name FROM customers WHERE matches(name, ?)' 'cafe olm'%[1]s`, addr)
 }

@@ -31,6 +31,13 @@ var products = []struct {
 	cents int
 }{{"mug", 1250}, {"teapot", 3900}, {"kettle", 6490}, {"green-tea", 780}, {"black-tea", 690}, {"strainer", 450}, {"tray", 2400}}
 
+// customerName returns the name of a business. No two customers have the same.
+func customerName(customer int) string {
+	kinds := []string{"Café", "Bäckerei", "Hôtel", "Épicerie", "Teestube", "Trattoria", "Brasserie", "Theehuis"}
+	names := []string{"Möwe", "Étoile", "Südtor", "Océan", "Faro", "Ölmühle", "Lindenhof", "Città Alta", "De Molen", "Rivière", "Schloßpark", "Belvédère", "Aurora", "Zum Anker", "Île Verte"}
+	return kinds[customer%len(kinds)] + " " + names[customer%len(names)]
+}
+
 // event is an event of the shop. Its time counts from the shop's first event.
 type event struct {
 	at     time.Duration
@@ -66,7 +73,7 @@ func generate() *past {
 			customer = registered
 			p.add(at-p.between(time.Minute, time.Hour), fmt.Sprint("customer-", customer),
 				firn.Draft{Type: "CustomerRegistered", Tags: []string{fmt.Sprint("customer:", customer)}},
-				`{"country":%q}`, p.oneOf("AT", "DE", "DE", "FR", "IT", "NL"))
+				`{"name":%q,"country":%q}`, customerName(customer), p.oneOf("AT", "DE", "DE", "FR", "IT", "NL"))
 		}
 		p.order(fmt.Sprint("order-", n), customer, at)
 	}
@@ -113,7 +120,7 @@ func (p *past) basket() (items, total string) {
 	for _, i := range p.random.Perm(len(products))[:1+p.random.IntN(3)] {
 		quantity := 1 + p.random.IntN(3)
 		cents += quantity * products[i].cents
-		all = append(all, fmt.Sprintf(`{"sku":%q,"quantity":%d}`, products[i].sku, quantity))
+		all = append(all, fmt.Sprintf(`{"sku":%q,"quantity":%d,"price":%s}`, products[i].sku, quantity, money(products[i].cents)))
 	}
 	return strings.Join(all, ","), money(cents)
 }

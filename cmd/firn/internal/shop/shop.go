@@ -21,6 +21,10 @@ var (
 	foldSource []byte
 	//go:embed view.yaml
 	viewSource []byte
+	//go:embed order_lines.yaml
+	linesSource []byte
+	//go:embed customers.yaml
+	customersSource []byte
 )
 
 const group = "invoices"
@@ -42,7 +46,7 @@ func Fill(ctx context.Context, db *client.Client, now time.Time) error {
 	if err := p.invoice(ctx, db); err != nil {
 		return fmt.Errorf("its group: %w", err)
 	}
-	return waitForView(ctx, db)
+	return waitForViews(ctx, db)
 }
 
 // record appends all events atomically, unless they are stored, and returns the first one's time.
@@ -67,6 +71,8 @@ func define(ctx context.Context, db *client.Client) error {
 		{Class: firn.UpcasterDefinition, Name: "order-shape", Source: upcasterSource},
 		{Class: firn.FoldDefinition, Name: "order", Source: foldSource},
 		{Class: firn.ViewDefinition, Name: "orders", Source: viewSource},
+		{Class: firn.ViewDefinition, Name: "order_lines", Source: linesSource},
+		{Class: firn.ViewDefinition, Name: "customers", Source: customersSource},
 	} {
 		_, err := db.DefinitionVersions(ctx, d.Class, d.Name)
 		if errors.Is(err, firn.ErrNotFound) {
@@ -148,8 +154,8 @@ func (p *past) invoice(ctx context.Context, db *client.Client) error {
 	return nil
 }
 
-// waitForView returns once the first query of a user would be answered.
-func waitForView(ctx context.Context, db *client.Client) error {
-	_, err := db.SQL(ctx, firn.SQLQuery{SQL: "SELECT count(*) FROM orders"})
+// waitForViews returns once the first query of a user would be answered.
+func waitForViews(ctx context.Context, db *client.Client) error {
+	_, err := db.SQL(ctx, firn.SQLQuery{SQL: "SELECT 1 FROM orders, order_lines, customers LIMIT 1"})
 	return err
 }

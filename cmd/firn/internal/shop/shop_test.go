@@ -50,6 +50,14 @@ func TestFillCompletesAnInterruptedFill(t *testing.T) {
 			if err != nil || fmt.Sprint(rows.Rows) != fmt.Sprintf("[[%d]]", orders) {
 				t.Errorf("the view has %v orders: %v", rows.Rows, err)
 			}
+			// The lines add up to the revenue of the orders, and all but cancelled orders have them.
+			rows, err = db.SQL(ctx, firn.SQLQuery{FailOnWarning: true, SQL: `SELECT
+				(SELECT sum(amount) FROM order_lines WHERE paid NOT NULL AND NOT refunded) = (SELECT sum(total) FROM orders WHERE status IN ('paid', 'shipped', 'delivered')),
+				(SELECT count(DISTINCT order_key) FROM order_lines) = (SELECT count(*) FROM orders WHERE status != 'cancelled'),
+				(SELECT name FROM customers WHERE matches(name, 'cafe olm'))`})
+			if err != nil || fmt.Sprint(rows.Rows) != "[[1 1 Café Ölmühle]]" {
+				t.Errorf("lines and search give %v: %v", rows.Rows, err)
+			}
 			if info, err := db.GroupInfo(ctx, group); err != nil || info.Parked != 1 || info.Lag != 0 {
 				t.Errorf("the group is %+v: %v", info, err)
 			}

@@ -1,0 +1,4 @@
+view: customers
+category: customer
+columns: {name: text, country: text}
+search: [name]
