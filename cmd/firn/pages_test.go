@@ -27,6 +27,7 @@ var pagesRun = []string{
 	"docs/guides/deadlines.md",
 	"docs/guides/groups.md",
 	"docs/guides/views.md",
+	"docs/guides/multi-tenancy.md",
 	"docs/guides/folds.md",
 	"docs/guides/time-travel.md",
 	"docs/guides/upcasters.md",
