@@ -69,7 +69,7 @@ const OperatorName = "$operator"
 // NewTable returns a table of all users. A user whose definition cannot be read
 // is nil and may do nothing.
 func NewTable(at firn.Position, users map[string]*User, roles map[string]firn.Rules, r Rules) *Table {
-	t := &Table{At: at, Access: Users, rules: r, accounts: map[string]*Account{}, roles: roles, byToken: map[uint64][]holder{}}
+	t := &Table{At: at, Access: Users, rules: r, accounts: make(map[string]*Account, len(users)), roles: roles, byToken: make(map[uint64][]holder, len(users))}
 	switch {
 	case len(users) > 0 || r.Require:
 	case r.Certificates:

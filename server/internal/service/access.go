@@ -20,6 +20,9 @@ type access struct {
 	joining  atomic.Pointer[Joining]        // of the latest replica
 	rechecks atomic.Uint64                  // grows when definitions change, and when a user or token expires
 
+	users parseCache[*security.User]
+	roles parseCache[firn.Rules]
+
 	mu      sync.Mutex
 	watches map[*watch]struct{}
 }
@@ -35,23 +38,20 @@ func (s *Service) table(e *engine.Engine) *security.Table {
 	if rolesAt != at { // users and roles must be of the same position
 		return s.table(e)
 	}
-	roles := make(map[string]firn.Rules, len(defined))
-	for i := range defined {
-		rules, err := firn.ParseRules(defined[i].Body)
+	roles := s.access.roles.parse(defined, func(d *engine.Definition) (firn.Rules, bool) {
+		rules, err := firn.ParseRules(d.Body)
 		if err != nil {
-			s.options.Logger.Error("the users of a role may do nothing on this node", "role", defined[i].Name, "error", err)
-			continue
+			s.options.Logger.Error("the users of a role may do nothing on this node", "role", d.Name, "error", err)
 		}
-		roles[defined[i].Name] = rules
-	}
-	users := make(map[string]*security.User, len(found))
-	for i := range found {
-		u, err := security.ParseUser(found[i].Name, found[i].Body)
+		return rules, err == nil
+	})
+	users := s.access.users.parse(found, func(d *engine.Definition) (*security.User, bool) {
+		u, err := security.ParseUser(d.Name, d.Body)
 		if err != nil {
-			s.options.Logger.Error("a user may do nothing on this node", "user", found[i].Name, "error", err)
+			s.options.Logger.Error("a user may do nothing on this node", "user", d.Name, "error", err)
 		}
-		users[found[i].Name] = u
-	}
+		return u, true
+	})
 	made := security.NewTable(at, users, roles, s.options.Access)
 	if !s.access.table.CompareAndSwap(cached, made) { // by a table that may be newer
 		return s.table(e)
