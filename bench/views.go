@@ -33,11 +33,14 @@ type ViewCluster struct {
 	Usage func(context.Context) (Usage, error)
 	Term  func(context.Context) (uint64, error) // Raft's, which each election raises
 	Stop  func() error
+
+	// SignIn connects as a user, until Stop. Only the part tenants needs it.
+	SignIn func(ctx context.Context, token string) (ViewStore, error)
 }
 
 // ViewOptions say what [RunViews] runs. Only Events has a default.
 type ViewOptions struct {
-	Parts    []string      // of ViewParts, or ViewPartInterleaved
+	Parts    []string      // of ViewParts, or search, tenants and ViewPartInterleaved
 	Duration time.Duration // of one run
 	Runs     int
 	Permits  int // streams of 20 events from which views are built
@@ -57,7 +60,7 @@ func (o *ViewOptions) Check() error {
 			faults = append(faults, fmt.Sprintf(format, args...))
 		}
 	}
-	known := append(slices.Clone(ViewParts), ViewPartInterleaved)
+	known := append(slices.Clone(ViewParts), "search", "tenants", ViewPartInterleaved)
 	for _, part := range o.Parts {
 		fault(!slices.Contains(known, part), "there is no part %.64q; there are %s", part, strings.Join(known, ", "))
 	}
@@ -87,6 +90,7 @@ func RunViews(ctx context.Context, o ViewOptions, emit func(ViewResult) error) e
 		run  func(context.Context) error
 	}{
 		{"build", b.builds}, {"see", b.seeing}, {"query", b.queries}, {"interference", b.interference},
+		{"search", b.search}, {"tenants", b.tenants},
 		{ViewPartInterleaved, func(ctx context.Context) error { return b.interleaved(ctx, events/10) }},
 		{ViewPartInterleaved, func(ctx context.Context) error { return b.interleaved(ctx, events) }},
 	} {

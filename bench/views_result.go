@@ -19,10 +19,10 @@ type ViewResult struct {
 	P99us     float64 `json:"p99_us,omitempty"`
 	Elections *uint64 `json:"elections,omitempty"` // nil: they were not counted
 
-	// Only the part interleaved has these.
+	// Only the parts search, tenants and interleaved have these.
 	Events int     `json:"events,omitempty"` // with which the store was filled
 	Bytes  uint64  `json:"bytes,omitempty"`
-	Ratio  float64 `json:"ratio,omitempty"` // past ÷ now, beside ÷ alone, or written ÷ the bytes of the events
+	Ratio  float64 `json:"ratio,omitempty"` // to the result before it, or written ÷ the bytes of the events
 }
 
 func latencyResult(workload string, s system, m *measured) ViewResult {
@@ -34,7 +34,7 @@ func ViewHeadings() string {
 	return viewRow("workload", "system", "events/s", "per CPU s", "calls", "p50", "p99", "elections")
 }
 
-// Headings returns those of the result's table: [ViewHeadings], except in the part interleaved.
+// Headings returns those of the result's table: [ViewHeadings], except for one with Events.
 func (r ViewResult) Headings() string {
 	if r.Events == 0 {
 		return ViewHeadings()

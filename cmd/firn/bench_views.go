@@ -17,6 +17,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/bench"
+	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/local"
@@ -45,12 +46,15 @@ of its own. A failed call or a wrong answer ends the command.
                  sums of all from an index (sum)
   interference   --arrivals appends a second, alone and beside a view and eight endless
                  queries; it also counts elections, which need --nodes 3
+  search         a rare word among --rows rows, with a search index and without; only in Firn
+  tenants        the queries of a tenant with 100 rows, in a shared view of --rows rows and
+                 in one of a hundredth; only in Firn
   interleaved    the suggested view on --events events of shape S, and on a tenth of them:
                  its build and size, sums and pages now and in the past, counts of events,
                  decide with and without it, and the peak of memory; only in Firn
 
-The part interleaved takes minutes and about 2 GB of disk, so it runs only if --parts
-names it: firn bench views --parts interleaved.
+The last three parts take minutes, and interleaved about 2 GB of disk, so they run only
+if --parts names them: firn bench views --parts interleaved.
 
 With --postgres, client/projection keeps the same tables there, without history. They
 are in a new schema, which is dropped at the end.`,
@@ -124,14 +128,34 @@ func (o *benchViewsOptions) startCluster(ctx context.Context) (bench.ViewCluster
 	if err != nil {
 		return bench.ViewCluster{}, errors.Join(err, os.RemoveAll(dir))
 	}
+	status, err := db.Status(ctx, "")
+	if err != nil {
+		stop()
+		return bench.ViewCluster{}, errors.Join(err, os.RemoveAll(dir))
+	}
+	var users []*client.Client
 	return bench.ViewCluster{
 		Store: db,
+		SignIn: func(ctx context.Context, token string) (bench.ViewStore, error) {
+			user, err := client.Dial(ctx, status.Nodes[0].Address, client.Options{Name: "firn bench", Token: token})
+			if err != nil {
+				return nil, err
+			}
+			users = append(users, user)
+			return user, nil
+		},
 		Usage: func(ctx context.Context) (bench.Usage, error) { return nodesUsage(ctx, db) },
 		Term: func(ctx context.Context) (uint64, error) {
 			status, err := db.Status(ctx, "")
 			return status.Term, err
 		},
-		Stop: func() error { stop(); return os.RemoveAll(dir) },
+		Stop: func() (err error) {
+			for _, user := range users {
+				err = errors.Join(err, user.Close())
+			}
+			stop()
+			return errors.Join(err, os.RemoveAll(dir))
+		},
 	}, nil
 }
 

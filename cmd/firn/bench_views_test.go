@@ -52,6 +52,17 @@ func TestBenchViewsInterleaved(t *testing.T) {
 	}
 }
 
+func TestBenchSearchAndTenants(t *testing.T) {
+	t.Parallel()
+	want := "firn:build-indexed firn:build-scanned firn:search-indexed firn:search-scanned"
+	for _, workload := range []string{"row", "sum", "past", "rare", "common"} {
+		want += " firn:" + workload + "-few-tenants firn:" + workload + "-many-tenants"
+	}
+	if got := benchViews(t, "--parts", "search,tenants"); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func TestBenchViewsRefuses(t *testing.T) {
 	t.Parallel()
 	for flags, want := range map[string]string{
