@@ -64,13 +64,14 @@ type run struct {
 
 	eventFaults
 	planHints
-	pastBlobs blobAccess
-	warnings  []firn.SQLWarning
-	functions sqlfunc.Statement
-	reads     int   // of events, in progress
-	lateReads int   // reads of several streams that began after a scavenge or an erasure
-	restarts  int   // before this run
-	failure   error // of this package, which SQLite reports only as a code
+	pastBlobs  blobAccess
+	warnings   []firn.SQLWarning
+	functions  sqlfunc.Statement
+	reads      int // of events, in progress
+	lateReads  int // reads of several streams that began after a scavenge or an erasure
+	restarts   int // before this run
+	matchCalls int
+	failure    error // of this package, which SQLite reports only as a code
 }
 
 // table is a view that a statement may use.
@@ -203,6 +204,9 @@ func (v *Views) awaitViews(ctx context.Context, r *run) error {
 // answer runs the statement in the reader's snapshot.
 func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result firn.SQLResult, err error) {
 	r.functions = sqlfunc.Statement{Now: r.now, Warn: r.warn}
+	if r.words == shortScan {
+		r.functions.BeforeMatch = r.countMatch
+	}
 	if err := r.findTables(reader); err != nil {
 		return result, err
 	}
@@ -226,7 +230,10 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 		result, err = r.collect(stmt)
 	}
 	r.finish(stmt)
-	if reader.run = nil; err != nil {
+	if reader.run = nil; errors.Is(r.failure, errNeedsOtherPlan) {
+		return result, r.failure // an error of SQLite would cost the connection
+	}
+	if err != nil {
 		return result, err
 	}
 	if err := r.checkTextOrder(reader); err != nil {

@@ -29,7 +29,7 @@ func TestSearchIndexChangesNoAnswer(t *testing.T) {
 	n.define(strings.NewReplacer("people", "plain", ", search: [name, city]", "").Replace(peopleView))
 	random := rand.New(rand.NewPCG(testenv.Seed(t), 0))
 	word := func() string {
-		common := []string{"Ann", "Änne", "Öl", "oslo", "O'Neil", "東京", strings.Repeat("é", 40) + "a", strings.Repeat("e", 40) + "b", "*", ""}
+		common := []string{"Ann", "Änne", "Öl", "oslo", "O'Neil", "東京", strings.Repeat("é", 40) + "a", strings.Repeat("e", 40) + "b", "*", "", "w", "w1"}
 		if random.IntN(2) == 0 {
 			return common[random.IntN(len(common))]
 		}
@@ -37,7 +37,7 @@ func TestSearchIndexChangesNoAnswer(t *testing.T) {
 	}
 	for range 4 {
 		var writes []firn.Write
-		for _, i := range random.Perm(2000)[:700] {
+		for _, i := range random.Perm(6000)[:1500] {
 			data := fmt.Appendf(nil, `{"name": "%s %s", "%s": %q}`, word(), word(), []string{"city", "note"}[i%2], word())
 			writes = append(writes, firn.To(fmt.Sprint("person-", i), firn.Any, firn.Draft{Type: "Set", Data: data}))
 		}
@@ -49,6 +49,7 @@ func TestSearchIndexChangesNoAnswer(t *testing.T) {
 		"SELECT _key FROM people WHERE matches(name, city, ?1) AND NOT matches(city, ?1)",
 		"SELECT _key FROM people WHERE matches(name, ?1) OR matches(people.city, ?1)",
 		"SELECT _key FROM people WHERE matches(name, note, ?)",
+		"SELECT _key FROM people WHERE matches(name, ?) ORDER BY _key DESC LIMIT 5",
 		"SELECT _key FROM people WHERE (matches(city, ?) AND 1) IS NULL",
 		"SELECT a._key, b.city FROM people a LEFT JOIN people b ON b._key = a._key || '1' AND matches(b.city, ?)",
 		"SELECT a._key FROM people a LEFT JOIN people b ON b._key = a._key || '1' WHERE matches(b.city, :words)",

@@ -13,12 +13,12 @@ import (
 // A build's #search(words) is a virtual table. It has the keys of the current rows that the caller may
 // read, and whose searched columns together match. Package sqlrewrite adds it beside a call of matches.
 //
-// The answer is exact however it was found. So what a statement does with a tenant's rows, and which
-// errors it meets, does not depend on the words of other tenants.
+// The answer is exact however it was found, and only its size changes a tenant's plan. So what a
+// statement does with a tenant's rows, and which errors it meets, does not depend on the words of others.
 const searchDeclaration = "CREATE TABLE x(key TEXT, words HIDDEN)"
 
 const (
-	entryCost     = 8  // reading a row through the index takes about as long as scanning so many
+	entryCost     = 16 // reading a row through the index takes about as long as scanning so many
 	probedFirst   = 32 // entries; then four times as many in each round
 	probedWordMax = 8  // the longest of a query
 )
@@ -39,7 +39,8 @@ func (searchVTab) BestIndex(index *sqlite3.IndexInfo) error {
 type searchCursor struct {
 	rangeCursor
 	query *words.Query
-	found int64
+	rowID int64
+	found map[string]bool // keys, while the plan is indexIfRare. The index can give one several times
 }
 
 func (t searchVTab) Open() (sqlite3.VTabCursor, error) {
@@ -51,7 +52,7 @@ func (t searchVTab) Open() (sqlite3.VTabCursor, error) {
 }
 
 func (c *searchCursor) Filter(_ int, _ string, args ...sqlite3.Value) error {
-	c.query = words.NewQuery(args[0].RawText())
+	c.query, c.found = words.NewQuery(args[0].RawText()), map[string]bool{}
 	rare, found, err := c.rareWord()
 	if err != nil {
 		return err
@@ -69,10 +70,10 @@ func (c *searchCursor) Filter(_ int, _ string, args ...sqlite3.Value) error {
 		err = c.start("SELECT "+columns+" FROM #words CROSS JOIN #rows USING (key) WHERE word >= ?1 AND word < ?2", keyRanges{rare}, false)
 	case c.table.permitted != nil && len(c.query.Prefixes) > 0:
 		err = c.start("SELECT "+columns+" FROM #rows WHERE key >= ?1 AND key < ?2", c.table.permitted.keys, false)
-	default: // a plain scan is faster, and can stop at a LIMIT
-		c.run.scansWords = true
-		c.run.fail(errNeedsOtherPlan)
-		return errNeedsOtherPlan
+	case c.run.words == indexIfRare && len(c.query.Prefixes) > 0:
+		return c.run.needWordsPlan(shortScan)
+	default:
+		return c.run.needWordsPlan(fullScan)
 	}
 	if err != nil {
 		return err
@@ -94,6 +95,9 @@ func (c *searchCursor) rareWord() (_ keyRange, found bool, _ error) {
 				return entries, true, err
 			}
 		}
+		if c.run.words == indexIfRare && c.table.permitted == nil && most > rareRowsMax {
+			break
+		}
 		if rows, err := c.table.countRows(c.reader.conn, 4*most*entryCost); err != nil || rows < 4*most*entryCost {
 			return keyRange{}, false, err
 		}
@@ -106,10 +110,16 @@ func (c *searchCursor) Next() error {
 		if err := c.step(); err != nil || c.EOF() {
 			return err
 		}
-		if c.matches() {
-			c.found++
-			return nil
+		if !c.matches() {
+			continue
 		}
+		if c.rowID++; c.run.words == indexIfRare {
+			c.found[c.stmt.ColumnText(0)] = true
+		}
+		if len(c.found) > rareRowsMax {
+			return c.run.needWordsPlan(shortScan)
+		}
+		return nil
 	}
 }
 
@@ -134,9 +144,4 @@ func (c *searchCursor) Column(ctx sqlite3.Context, n int) error {
 	return nil
 }
 
-func (c *searchCursor) RowID() (int64, error) { return c.found, nil }
-
-// searches reports whether a run may use the search index of a view.
-func (r *run) searches(t *table) bool {
-	return t.search != nil && t.serving && r.at >= t.position && !r.scansWords
-}
+func (c *searchCursor) RowID() (int64, error) { return c.rowID, nil }

@@ -9,7 +9,7 @@ import (
 )
 
 // matchesWords is matches(text, …, words). It is NULL if the words are, or all texts.
-func matchesWords(ctx sqlite3.Context, args ...sqlite3.Value) {
+func matchesWords(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	last := len(args) - 1
 	if last < 1 {
 		ctx.ResultError(errors.New("matches takes one or more texts and then the words, as in matches(name, ?)"))
@@ -17,6 +17,12 @@ func matchesWords(ctx sqlite3.Context, args ...sqlite3.Value) {
 	}
 	if args[last].Type() == sqlite3.NULL {
 		return
+	}
+	if s.BeforeMatch != nil {
+		if err := s.BeforeMatch(); err != nil {
+			ctx.ResultError(err)
+			return
+		}
 	}
 	query, known := ctx.GetAuxData(last).(*words.Query)
 	if !known {

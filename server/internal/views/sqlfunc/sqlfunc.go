@@ -141,7 +141,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(LikeCall, 3, likeCall),
 		create("lower", 1, toCase(unicode.LowerCase)),
 		create("upper", 1, toCase(unicode.UpperCase)),
-		c.CreateFunction("matches", anyNumber, flags, matchesWords),
+		create("matches", anyNumber, matchesWords),
 		c.CreateCollation("NOCASE", compareFolded),
 		c.CollationNeeded(createUnicode),
 

@@ -16,6 +16,8 @@ type Statement struct {
 	Now  time.Time             // the result of now()
 	Warn func(firn.SQLWarning) // nil: nobody listens
 
+	BeforeMatch func() error // is called by matches, unless it is nil; an error ends the statement
+
 	decimals    bool // it reads a decimal column
 	divides     bool // it computes quotients
 	approximate bool // it reads a real column, or computes numbers whose digits seldom end
