@@ -36,14 +36,15 @@ func (n *Node) viewBytes() uint64 {
 	return views.FileBytes(filepath.Join(n.config.Dir, viewsDir))
 }
 
-// viewWarnings names no view, because callers without rights see warnings too.
+// viewWarnings names no view and counts no rows, because callers without rights see warnings too.
 func (n *Node) viewWarnings() (all []string) {
-	var stuck, lagging, failed uint64
+	var stuck, lagging uint64
+	var failed bool
 	for _, v := range n.service.ViewStatus() {
 		if v.Trouble != "" {
 			stuck++
 		}
-		lagging, failed = max(lagging, v.Lag), failed+v.Failed
+		lagging, failed = max(lagging, v.Lag), failed || v.Failed > 0
 	}
 	if stuck > 0 {
 		all = append(all, fmt.Sprintf("views make no progress on this node (%d); firn view list says why", stuck))
@@ -51,8 +52,8 @@ func (n *Node) viewWarnings() (all []string) {
 	if lagging > viewLagMax {
 		all = append(all, fmt.Sprintf("a view lags by %d positions, and its queries wait for it; see firn view list", lagging))
 	}
-	if failed > 0 {
-		all = append(all, fmt.Sprintf("views have failed rows (%d); see firn view list, and firn view failures", failed))
+	if failed {
+		all = append(all, "views have failed rows; see firn view list, and firn view failures")
 	}
 	return all
 }

@@ -304,3 +304,18 @@ func TestOtherTenantsWakeNobody(t *testing.T) {
 		}
 	}
 }
+
+// Every user gets the node's status.
+func TestStatusCountsNoFailures(t *testing.T) {
+	t.Parallel()
+	s := startShared(t)
+	var warnings [2][]string
+	for i := range warnings {
+		s.append(fmt.Sprint("a-bolt-", i), `Broken {"name": "x"}`)
+		s.awaitBuilds()
+		warnings[i] = must(s.tenant.Status(t.Context(), s.config.Listen.Client)).Warnings
+	}
+	if !slices.Equal(warnings[0], warnings[1]) {
+		t.Errorf("another tenant's failure has changed %q to %q", warnings[0], warnings[1])
+	}
+}
