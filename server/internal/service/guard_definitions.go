@@ -45,19 +45,31 @@ func (g Guard) Definitions(ctx context.Context, class firn.DefinitionClass, at f
 	return slices.DeleteFunc(all, func(d firn.Definition) bool { return !seesDefinition(who.Account, &d) }), err
 }
 
-// DefinitionVersions is [Service.DefinitionVersions].
+// DefinitionVersions is [Service.DefinitionVersions], without the versions that the caller may not see.
+// If the last text is one of those it gets none, so that it takes no older one to be in force.
 func (g Guard) DefinitionVersions(ctx context.Context, class firn.DefinitionClass, name string, c firn.Consistency) ([]firn.Definition, error) {
 	who, err := g.requireClass(ctx, class, &c)
 	if err != nil {
 		return nil, err
 	}
 	all, err := g.s.DefinitionVersions(ctx, class, name, c)
-	for i := range all {
-		if len(all[i].Source) > 0 && !seesDefinition(who.Account, &all[i]) {
-			return nil, firn.Errorf(firn.ErrNotFound, "the %s %s has never been defined", class, name)
+	if err != nil {
+		return nil, err
+	}
+	var seen []firn.Definition
+	hidesLast := false
+	for _, d := range all {
+		if len(d.Source) > 0 {
+			hidesLast = !seesDefinition(who.Account, &d)
+		}
+		if !hidesLast {
+			seen = append(seen, d)
 		}
 	}
-	return all, err
+	if hidesLast {
+		return nil, firn.Errorf(firn.ErrNotFound, "the %s %s has never been defined", class, name)
+	}
+	return seen, nil
 }
 
 func (g Guard) requireClass(ctx context.Context, class firn.DefinitionClass, c *firn.Consistency) (principal, error) {

@@ -319,3 +319,25 @@ func TestStatusCountsNoFailures(t *testing.T) {
 		t.Errorf("another tenant's failure has changed %q to %q", warnings[0], warnings[1])
 	}
 }
+
+func TestTenantSeesVersionsWithRowSecurity(t *testing.T) {
+	t.Parallel()
+	s := startShared(t)
+	for _, step := range []struct {
+		rowSecurity bool
+		want        string
+	}{{false, "not found"}, {true, "[2]"}, {false, "not found"}, {true, "[2 4]"}} {
+		s.define(fmt.Sprint("view: later\ncategory: a\ncolumns: {n: integer}\nrow_security: ", step.rowSecurity))
+		got := "not found"
+		if all, err := s.tenant.DefinitionVersions(t.Context(), firn.ViewDefinition, "later"); !errors.Is(err, firn.ErrNotFound) {
+			var versions []uint64
+			for _, d := range must(all, err) {
+				versions = append(versions, d.Version)
+			}
+			got = fmt.Sprint(versions)
+		}
+		if got != step.want {
+			t.Errorf("with row_security: %v the tenant gets %s, want %s", step.rowSecurity, got, step.want)
+		}
+	}
+}
