@@ -139,7 +139,8 @@ func (p *plan) parsePermittedPlan(text string, backwards bool) permittedPlan {
 
 type permittedCursor struct {
 	rangeCursor
-	plan permittedPlan
+	plan         permittedPlan
+	scansForJoin bool
 }
 
 func (t permittedVTab) Open() (sqlite3.VTabCursor, error) {
@@ -169,8 +170,9 @@ func (c *permittedCursor) Filter(flags int, plan string, args ...sqlite3.Value) 
 	if !c.fitIndex(values) {
 		sql, values = c.plan.scanSQL, nil
 	}
-	if wanted == allKeys && values == nil && flags&joined != 0 {
-		if err := c.run.countScan(c.table); err != nil {
+	c.scansForJoin = values == nil && flags&joined != 0 && !strings.Contains(c.plan.comparisons, string(equal))
+	if c.scansForJoin {
+		if err := c.checkJoinCost(wanted); err != nil {
 			c.run.fail(err)
 			return err
 		}
@@ -186,6 +188,24 @@ func (c *permittedCursor) Filter(flags int, plan string, args ...sqlite3.Value) 
 	return c.step()
 }
 
+// checkJoinCost counts a scan for a join. A range of keys may have few of the caller's rows or all, so
+// for ranges it compares the rows that were read with all rows, each time that they have doubled.
+func (c *permittedCursor) checkJoinCost(wanted keyRange) error {
+	t := c.table
+	if wanted == allKeys {
+		return c.run.countScan(t)
+	}
+	if t.joinedRows < max(walkStepsFree, 2*t.checkedAtRow) || slices.Contains(c.run.copied, t.id) {
+		return nil
+	}
+	t.checkedAtRow = t.joinedRows
+	most := t.joinedRows / virtualScansMax
+	if rows, err := t.countRows(c.reader.conn, most); err != nil || rows >= most {
+		return err
+	}
+	return c.run.needCopy(t)
+}
+
 // fitIndex reports whether the index finds all rows that equal some values. SQLite may convert a
 // column to compare it with a value of another kind, so that 7 equals '007'.
 func (c *permittedCursor) fitIndex(values []sqlite3.Value) bool {
@@ -199,7 +219,12 @@ func (c *permittedCursor) fitIndex(values []sqlite3.Value) bool {
 	return c.plan.index != nil
 }
 
-func (c *permittedCursor) Next() error { return c.step() }
+func (c *permittedCursor) Next() error {
+	if c.scansForJoin {
+		c.table.joinedRows++
+	}
+	return c.step()
+}
 
 func (c *permittedCursor) Column(ctx sqlite3.Context, n int) error {
 	ctx.ResultValue(c.stmt.ColumnValue(n))

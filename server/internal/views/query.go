@@ -83,6 +83,8 @@ type table struct {
 
 	horizonKnown bool // see horizonOf
 	virtualScans int
+
+	joinedRows, checkedAtRow int64 // see checkJoinCost
 }
 
 // errNotReady says that a view of the statement cannot answer yet.

@@ -8,10 +8,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/server/servertest"
 	"github.com/firndb/firn/server/wire"
 )
@@ -339,5 +341,19 @@ func TestTenantSeesVersionsWithRowSecurity(t *testing.T) {
 		if got != step.want {
 			t.Errorf("with row_security: %v the tenant gets %s, want %s", step.rowSecurity, got, step.want)
 		}
+	}
+}
+
+// Without an index this join would read 36 million rows.
+func TestTenantJoinsRangeOfKeys(t *testing.T) {
+	views.LowerLimits(t, 5*time.Second, 1<<30)
+	s := startShared(t)
+	s.define("view: items\ncategory: c\nrow_security: true\ntenant: c-{tenant}-\neach: range($event.data.from; $event.data.from + 1000)\nkey: $item\non: {Added: .n = $item}\ncolumns: {n: integer}")
+	for i := range 6 {
+		s.append("c-acme-1", fmt.Sprintf(`Added {"from": %d}`, i*1000))
+	}
+	q := firn.SQLQuery{SQL: "SELECT count(b.n) FROM items a LEFT JOIN items b ON b.n = a.n + 1 AND b._key GLOB 'acme-*'"}
+	if result, err := s.dialWith("acme", "read:c-acme-").SQL(t.Context(), q); err != nil || rowsText(result.Rows) != "[[5999]]" {
+		t.Errorf("got %v, %v", result.Rows, err)
 	}
 }
