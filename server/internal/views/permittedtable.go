@@ -106,7 +106,7 @@ func (p *plan) equalityOn(info *sqlite3.IndexInfo, stored string) int {
 type permittedPlan struct {
 	text        string
 	comparisons string
-	index       []string // its columns
+	index       []column // nil: it uses none
 
 	scanSQL, indexSQL string
 }
@@ -128,9 +128,13 @@ func (p *plan) parsePermittedPlan(text string, backwards bool) permittedPlan {
 	}
 	parsed := permittedPlan{text: text, comparisons: fields[1], scanSQL: selects + " FROM #rows" + where + order}
 	if number, err := strconv.Atoi(fields[2]); err == nil {
-		parsed.index = p.indexes[number]
-		for _, stored := range parsed.index {
+		for _, stored := range p.indexes[number] {
 			where += " AND " + stored + " = ?"
+			for i, c := range p.columns {
+				if storedName(i) == stored {
+					parsed.index = append(parsed.index, c)
+				}
+			}
 		}
 		parsed.indexSQL = selects + " FROM #rows INDEXED BY #index" + fields[2] + where + order
 	}
@@ -209,9 +213,8 @@ func (c *permittedCursor) checkJoinCost(wanted keyRange) error {
 // fitIndex reports whether the index finds all rows that equal some values. SQLite may convert a
 // column to compare it with a value of another kind, so that 7 equals '007'.
 func (c *permittedCursor) fitIndex(values []sqlite3.Value) bool {
-	for i, stored := range c.plan.index {
-		column, _ := strconv.Atoi(stored[len("c"):])
-		isText := strings.Contains(c.table.columns[column].declared(), "TEXT")
+	for i, column := range c.plan.index {
+		isText := column.typ == firn.TextColumn || column.typ == firn.TimeColumn || column.typ == firn.JSONColumn
 		if typ := values[i].Type(); typ == sqlite3.BLOB || isText != (typ == sqlite3.TEXT) {
 			return false
 		}

@@ -4,16 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/testenv"
-	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/server/servertest"
 	"github.com/firndb/firn/server/wire"
 )
@@ -41,6 +41,10 @@ key: $item`,
 
 // dialWith defines a user with some rules, such as "read:a-". One that begins with ! denies.
 func (n *node) dialWith(name string, rules ...string) *client.Client {
+	return servertest.Dial(n.t, n.config.Listen.Client, client.Options{Token: n.tokenWith(name, rules...)})
+}
+
+func (n *node) tokenWith(name string, rules ...string) string {
 	token, allow, deny := firn.NewToken(), []firn.Rule{}, []firn.Rule{}
 	for _, text := range rules {
 		if text, denies := strings.CutPrefix(text, "!"); denies {
@@ -54,7 +58,7 @@ func (n *node) dialWith(name string, rules ...string) *client.Client {
 		change = firn.UserChange{Token: change.Token, Role: firn.RoleAdmin}
 	}
 	must(n.store.Define(n.t.Context(), firn.UserDefinition, name, change.Source(), firn.Any))
-	return servertest.Dial(n.t, n.config.Listen.Client, client.Options{Token: token})
+	return token
 }
 
 // sharedStore is a node with the shared views, an admin, and the user of the tenant acme.
@@ -273,37 +277,36 @@ func TestOtherTenantsWakeNobody(t *testing.T) {
 	s := startShared(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	answers, pages := make(chan string, 100), make(chan string, 100)
+	answers, pages := make(chan string, 100), make(chan string, 1)
 	go func() {
 		for result, err := range s.tenant.WatchSQL(ctx, firn.SQLQuery{SQL: "SELECT count(*) FROM streams"}) {
 			answers <- fmt.Sprint(result.Rows, result.Warnings, err)
 		}
 	}()
+	var feed tenantFeed
+	feed.read(t, s.tenant, "streams")
+	wait := must(http.NewRequestWithContext(ctx, http.MethodGet, "http://"+s.config.Listen.HTTP+"/v1/views/streams/feed?wait=1m&checkpoint="+feed.last.Checkpoint, nil))
+	wait.Header.Set("Authorization", "Bearer "+s.tokenWith("reader", "read:a-acme-", "read:b-acme-"))
 	go func() {
-		for page, err := range s.tenant.FollowView(ctx, "streams", "") {
-			if pages <- fmt.Sprint(len(page.Rows), page.Failed, err); len(pages) == cap(pages) {
-				return
-			}
-		}
+		page := must(http.DefaultClient.Do(wait))
+		defer page.Body.Close()
+		pages <- string(must(io.ReadAll(page.Body)))
 	}()
-	want := func(got chan string, want string) {
+	wantAnswer := func(want string) {
 		t.Helper()
-		if next := <-got; next != want {
+		if next := <-answers; next != want {
 			t.Errorf("got %s, want %s", next, want)
 		}
 	}
-	want(answers, "[[0]] [] <nil>")
-	want(pages, "0 0 <nil>")
+	wantAnswer("[[0]] [] <nil>")
 	for i := range 3 {
 		s.append(fmt.Sprint("a-bolt-", i), `Broken {"name": "x"}`)
 		s.want("SELECT count(*) FROM streams", `[[0]]`)
 	}
 	s.append("a-acme-1", `Added {"n": 1}`)
-	want(answers, "[[1]] [] <nil>")
-	for page := <-pages; page != "1 0 <nil>"; page = <-pages {
-		if page != "0 0 <nil>" { // a wait may also end by its time
-			t.Fatalf("the feed has %s", page)
-		}
+	wantAnswer("[[1]] [] <nil>")
+	if page := <-pages; !strings.Contains(page, `"rows":[["a-acme-1",`) || !strings.Contains(page, `"failed":0`) {
+		t.Errorf("the feed has ended its wait with %s", page)
 	}
 }
 
@@ -344,16 +347,16 @@ func TestTenantSeesVersionsWithRowSecurity(t *testing.T) {
 	}
 }
 
-// Without an index this join would read 36 million rows.
+// Without an index this join would read 900 million rows, and meet the time limit.
 func TestTenantJoinsRangeOfKeys(t *testing.T) {
-	views.LowerLimits(t, 5*time.Second, 1<<30)
+	t.Parallel()
 	s := startShared(t)
 	s.define("view: items\ncategory: c\nrow_security: true\ntenant: c-{tenant}-\neach: range($event.data.from; $event.data.from + 1000)\nkey: $item\non: {Added: .n = $item}\ncolumns: {n: integer}")
-	for i := range 6 {
+	for i := range 30 {
 		s.append("c-acme-1", fmt.Sprintf(`Added {"from": %d}`, i*1000))
 	}
 	q := firn.SQLQuery{SQL: "SELECT count(b.n) FROM items a LEFT JOIN items b ON b.n = a.n + 1 AND b._key GLOB 'acme-*'"}
-	if result, err := s.dialWith("acme", "read:c-acme-").SQL(t.Context(), q); err != nil || rowsText(result.Rows) != "[[5999]]" {
+	if result, err := s.dialWith("acme", "read:c-acme-").SQL(t.Context(), q); err != nil || rowsText(result.Rows) != "[[29999]]" {
 		t.Errorf("got %v, %v", result.Rows, err)
 	}
 }
