@@ -14,7 +14,7 @@ import (
 )
 
 // Version names all that decides the words of a text. An index of another version is useless.
-const Version = "1, " + unicode.Version + ", " + norm.Version + ", " + cases.UnicodeVersion
+const Version = "2, " + unicode.Version + ", " + norm.Version + ", " + cases.UnicodeVersion
 
 // Splitter has memory that each text uses again. The zero value is ready.
 type Splitter struct {
@@ -88,6 +88,9 @@ const (
 	mark            // that belongs to the letter before it, such as a vowel sign of Hindi
 )
 
+// longVowelMark ends many words in kana, but Unicode gives it no script.
+const longVowelMark = 'ー'
+
 func classOf(r rune) class {
 	switch {
 	case 'a' <= r && r <= 'z', 'A' <= r && r <= 'Z', '0' <= r && r <= '9':
@@ -96,7 +99,7 @@ func classOf(r rune) class {
 		return separator
 	case unicode.IsMark(r):
 		return mark
-	case unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana):
+	case r == longVowelMark, unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana):
 		return ideograph
 	case unicode.IsLetter(r), unicode.IsNumber(r):
 		return letter

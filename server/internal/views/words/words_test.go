@@ -26,6 +26,7 @@ func TestWords(t *testing.T) {
 		"ΟΔΌΣ οδός Ёлка":                 "οδοσ οδοσ елка",
 		"Donau\u00addampf\u200bschiff":   "donaudampf schiff",
 		"ﬁn Ａ１ Firn™ 😀":                  "fin a1 firn",
+		"コーヒー200g ｶﾗｰprint":              "コ ー ヒ ー 200g カ ラ ー print",
 		"東京tower":                        "東 京 tower",
 		"हिन्दी भाषा":                    "हिन्दी भाषा",
 		"مُحَمَّد":                       "محمد",
