@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/strictyaml"
 	"github.com/firndb/firn/server/internal/views/past"
@@ -17,7 +19,16 @@ const itemsMax = 1000
 const _ = uint(1<<past.OrdinalBits - itemsMax) // each row needs an ordinal
 
 func (d *Definition) parseEach(r *strictyaml.Reader, n *strictyaml.Node) {
-	d.each, d.hasEach = d.compile(r, n, "each", d.variables()), true
+	variables := d.variables()
+	d.each, d.hasEach = d.compile(r, n, "each", variables), true
+	if d.each == nil || slices.ContainsFunc(variables, d.each.Uses) {
+		return
+	}
+	// Constant items such as "day", "month" have a use. But .lines[]? would skip every event unnoticed.
+	items, err := d.each.All(context.Background(), itemsMax, make([]any, len(variables))...)
+	if len(items) == 0 && !errors.Is(err, firn.ErrUnavailable) {
+		r.Fault(n, "each %q does not use the event; write it like $event.data.lines[]", strictyaml.Clip(n.Value))
+	}
 }
 
 // addItems adds a target for each key that the items of an event have. An event without a rule has

@@ -94,6 +94,9 @@ func TestFaultsOfRouting(t *testing.T) {
 	for fields, words := range map[string]string{
 		`each: '$event.data[]'`:                                      "each needs a key",
 		`each: $item, key: $item`:                                    "$item",
+		`each: '.lines[]?', key: $item`:                              "write it like $event.data.lines[]",
+		`each: '.lines[]', key: $item`:                               "write it like $event.data.lines[]",
+		`each: '$event.data[]', key: .sku`:                           "write it like $item.",
 		`key: $item`:                                                 "$item",
 		`each: '1', key: $item, fold: f`:                             "cannot see $item",
 		`each: [1], key: $item`:                                      "each is text, not a list",

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -18,12 +19,12 @@ func (d *Definition) parseKey(r *strictyaml.Reader, n *strictyaml.Node) {
 	if d.key = d.compile(r, n, "key", d.variables()); d.key == nil {
 		return
 	}
-	varies := d.tenants != nil
-	for _, name := range d.variables() {
-		varies = varies || d.key.Uses(name)
+	example := "$event.data.customer"
+	if d.hasEach {
+		example = "$item.article"
 	}
-	if !varies {
-		r.Fault(n, "the key %q does not use the event; write it like $event.data.customer", strictyaml.Clip(n.Value))
+	if d.tenants == nil && !slices.ContainsFunc(d.variables(), d.key.Uses) {
+		r.Fault(n, "the key %q does not use the event; write it like %s", strictyaml.Clip(n.Value), example)
 	}
 }
 
