@@ -156,7 +156,8 @@ func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q 
 		}
 		// A failed step of an upcaster is reported once, by tryEvent.
 		for _, w := range failures {
-			failsAnyway := slices.Contains(broken, w.key) || len(broken) >= len(failures)
+			// The erasure may have changed the key, so the row in the same place counts too.
+			failsAnyway := slices.ContainsFunc(broken, func(b *row) bool { return b.key == w.key || b.place == w.place })
 			if !failsAnyway && after.Fault == nil {
 				r.add(ErasureFailure{Event: e, Rule: cmp.Or(w.rules, "the rules for "+subject), Cause: w.explain(f, &e, w.failure), Row: w.key})
 			}
@@ -178,16 +179,16 @@ type row struct {
 	key     string
 	step    Step
 	failure error
+	place   int // among the rows of its last event
 
 	// Of its last event that an erasure would change.
 	rules    string
 	position firn.Position
 }
 
-// apply gives an event to its rows. It returns the keys of those that are broken afterwards, and the
-// rows that fail at this event. A failure of the keys counts as a row without one. An error is not
-// the event's fault.
-func (s rows) apply(ctx context.Context, e *firn.Event, rules string) (broken []string, failed []*row, _ error) {
+// apply gives an event to its rows. It returns those that are broken afterwards, and those that fail
+// at this event. A failure of the keys counts as a row without one. An error is not the event's fault.
+func (s rows) apply(ctx context.Context, e *firn.Event, rules string) (broken, failed []*row, _ error) {
 	targets := []Target{{Key: e.Stream}}
 	if s.Route != nil {
 		var remembers any
@@ -196,13 +197,14 @@ func (s rows) apply(ctx context.Context, e *firn.Event, rules string) (broken []
 			s.remembered[e.Stream] = remembers
 		}
 		if failure != nil {
-			broken, failed = []string{""}, []*row{{failure: failure, rules: rules, position: e.Position}}
+			w := &row{failure: failure, rules: rules, position: e.Position}
+			broken, failed = []*row{w}, []*row{w}
 		}
 	}
-	for _, t := range targets {
+	for i, t := range targets {
 		w, failsNow := s.applyToRow(ctx, e, t, rules)
-		if w.failure != nil {
-			broken = append(broken, w.key)
+		if w.place = i; w.failure != nil {
+			broken = append(broken, w)
 		}
 		if failsNow {
 			failed = append(failed, w)

@@ -89,6 +89,9 @@ func (r *run) authorizeFunction(name, within string) error {
 	}
 	r.clock = r.clock || sqlfunc.ReadsClock(name)
 	r.functions.NoteFunction(name)
+	if name == "match" {
+		return firn.Errorf(firn.ErrInvalid, "the function match is not allowed in queries; to search, write matches(text, words)")
+	}
 	if !sqlfunc.Allowed(name) {
 		return firn.Errorf(firn.ErrInvalid, "the function %.64s is not allowed in queries; docs/reference/sql.md lists those that are", name)
 	}

@@ -236,23 +236,27 @@ func (b *build) foldNew(ctx context.Context, entries []*entry) error {
 	if err != nil {
 		return err
 	}
-	var work []rowWork
-	places := make(map[string]int, len(entries))
+	if err := b.foldRows(ctx, b.workOf(routes)); err != nil || b.key == nil {
+		return err
+	}
+	return b.logSources(routes)
+}
+
+// workOf groups the targets of some events by their rows.
+func (p *plan) workOf(routes []route) (work []rowWork) {
+	places := make(map[string]int, len(routes))
 	for _, r := range routes {
 		for i := range r.targets {
 			t := &r.targets[i]
 			place, found := places[t.key]
 			if !found {
 				place, places[t.key] = len(work), len(work)
-				work = append(work, rowWork{key: t.key, isNew: b.key == nil && t.Revision == 0})
+				work = append(work, rowWork{key: t.key, isNew: p.key == nil && t.Revision == 0})
 			}
 			work[place].targets = append(work[place].targets, t)
 		}
 	}
-	if err := b.foldRows(ctx, work); err != nil || b.key == nil {
-		return err
-	}
-	return b.logSources(routes)
+	return work
 }
 
 // inParallel calls work for 0 to n-1, also on idle cores.

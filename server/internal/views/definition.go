@@ -1,6 +1,7 @@
 package views
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
@@ -136,6 +137,11 @@ func ParseWith(text []byte, numbers firn.Numbers, inherited bool) (*Definition, 
 		r.Fault(given["fold"], "the view names a fold, and also has initial or on; give one or the other")
 	case given["numbers"] != nil:
 		r.Fault(given["numbers"], "the view names a fold, and computes as that does; state the numbers in the fold")
+	}
+	for _, v := range [][2]string{{"$item", "each"}, {"$remembered", "remember"}} {
+		if r.Count() > 0 && given[v[1]] == nil && bytes.Contains(text, []byte(v[0])) {
+			r.Fault(root, "%s exists only in a view with %s", v[0], v[1])
+		}
 	}
 	return d, r.Err()
 }
@@ -321,8 +327,6 @@ type plan struct {
 	shapes  Shapes
 	upcasts bool // one of its categories has upcasters
 
-	rulesRemember bool // a rule uses $remembered
-
 	// What each query needs, and follows from id.
 	tablesPrefix         string
 	rowsTable, pastTable string
@@ -344,7 +348,7 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 			return nil, err
 		}
 	}
-	p.fold, p.rulesRemember = d.forColumns(p.fold), usesRemembered(p.fold)
+	p.fold = d.forColumns(p.fold)
 	key := d.routing()
 	h := sha256.New()
 	fmt.Fprintf(h, "%d %q %q %x %q %q %t %d %q", fileFormat, d.Name, d.Follows, p.fold.Version(nil), key, d.indexes, d.history, d.Retention, rebuild)

@@ -97,7 +97,7 @@ func TestFaultsOfRouting(t *testing.T) {
 		`each: '.lines[]?', key: $item`:                              "write it like $event.data.lines[]",
 		`each: '.lines[]', key: $item`:                               "write it like $event.data.lines[]",
 		`each: '$event.data[]', key: .sku`:                           "write it like $item.",
-		`key: $item`:                                                 "$item",
+		`key: $item`:                                                 "$item exists only in a view with each",
 		`each: '1', key: $item, fold: f`:                             "cannot see $item",
 		`each: [1], key: $item`:                                      "each is text, not a list",
 		`remember: {A: merge}`:                                       "remember needs a key",

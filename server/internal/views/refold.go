@@ -57,6 +57,9 @@ func (b *build) removeVersions(r *row) error {
 
 // refold folds the next events of the rows that were reset.
 func (b *build) refold(ctx context.Context, s engine.Sight) error {
+	if b.each != nil {
+		return b.refoldItems(ctx, s)
+	}
 	var work []rowWork
 	var starts []int64
 	err := b.db.each(b.statement("SELECT key, next FROM #refolds LIMIT ?"), func(stmt *sqlite3.Stmt) {
@@ -102,36 +105,33 @@ func (b *build) eventsOf(ctx context.Context, s engine.Sight, key string, start 
 	}
 	sources, err := b.sourcesOf(key, sourceID(start), left.events)
 	for i := 0; i < len(sources) && err == nil && !left.spent(); i++ {
-		src, before := sources[i], len(targets)
-		next = int64(src.id) + 1
-		if targets, err = b.appendKept(ctx, s, targets, src.stream, src.revision, src.revision+1, left); len(targets) > before {
-			err = b.restoreVariables(targets[before], src.id, left)
-		} else {
-			left.events-- // it is gone, and counts against the number of sources
+		var t *target
+		if t, err = b.sourceEvent(ctx, s, sources[i], left); t != nil {
+			targets = append(targets, t)
 		}
+		next = int64(sources[i].id) + 1
 	}
 	return targets, next, err
 }
 
-// restoreVariables gives a target the items and the memory that it had when its key was computed.
-func (b *build) restoreVariables(t *target, id sourceID, left *budget) (err error) {
-	if b.each != nil {
-		t.ordinal = int(id - b.sourceAt(t.Position))
-		if t.items, err = b.storedItems(id); err != nil {
-			return err
-		}
-		left.bytes -= len(t.items)
+// sourceEvent returns the event of a source, with what its rule needs of the memory; nil if it is gone.
+func (b *build) sourceEvent(ctx context.Context, s engine.Sight, src source, left *budget) (*target, error) {
+	found, err := b.appendKept(ctx, s, nil, src.stream, src.revision, src.revision+1, left)
+	if err != nil || len(found) == 0 {
+		left.events-- // it counts against the number of sources
+		return nil, err
 	}
+	t := found[0]
 	if b.memory == nil {
-		return nil
+		return t, nil
 	}
-	if t.memory = (&memory{}); b.rulesRemember {
+	if t.memory = (&memory{}); b.ruleRemembers(&t.Event) {
 		if t.memory, err = b.memoryAt(t.Stream, t.Revision); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	left.bytes -= len(t.memory.state)
-	return nil
+	return t, nil
 }
 
 // appendKept appends events of a stream until the budget is spent.

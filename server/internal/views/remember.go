@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"slices"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -20,10 +19,13 @@ import (
 // The rules under remember are a second fold, of each stream by itself. Its state after an event is
 // that event's $remembered. So hiding or erasing one event can change the rows of all later ones.
 //
-// #remembered has a stream's state from a revision on. Earlier states are kept only if a rule of the
-// view uses them, since a row is folded again from its sources, without computing their keys.
+// #remembered has the state that the event at a revision has left. A row is folded again from its sources,
+// without computing their keys. So only the states that a rule has used are kept, and the latest of each
+// stream, whose key is latestRevision.
 const createRemembered = `
-CREATE TABLE #remembered (stream TEXT, revision INTEGER, state BLOB, failure TEXT, PRIMARY KEY (stream, revision)) WITHOUT ROWID;`
+CREATE TABLE #remembered (stream TEXT, key INTEGER, revision INTEGER, state BLOB, failure TEXT, PRIMARY KEY (stream, key)) WITHOUT ROWID;`
+
+const latestRevision firn.Revision = math.MaxInt64
 
 const rememberedBytesMax = 256 << 10
 
@@ -103,7 +105,7 @@ func (b *build) remember(ctx context.Context, entries []*entry) error {
 	for _, e := range entries {
 		place, found := places[e.Stream]
 		if !found {
-			m, err := b.memoryAt(e.Stream, e.Revision)
+			m, err := b.memoryAt(e.Stream, latestRevision)
 			if err != nil {
 				return err
 			}
@@ -134,7 +136,7 @@ func (b *build) remember(ctx context.Context, entries []*entry) error {
 // memoryAt returns the last stored memory of a stream up to a revision.
 func (b *build) memoryAt(stream string, revision firn.Revision) (*memory, error) {
 	m := &memory{}
-	sql := b.statement("SELECT revision, state, failure FROM #remembered WHERE stream = ? AND revision <= ? ORDER BY revision DESC LIMIT 1")
+	sql := b.statement("SELECT revision, state, failure FROM #remembered WHERE stream = ? AND key <= ? ORDER BY key DESC LIMIT 1")
 	err := b.db.each(sql, func(stmt *sqlite3.Stmt) {
 		m.revision, m.state, m.failure = firn.Revision(stmt.ColumnInt64(0)), stmt.ColumnBlob(1, nil), stmt.ColumnText(2)
 	}, stream, int64(revision))
@@ -147,22 +149,24 @@ func (b *build) memoryAt(stream string, revision firn.Revision) (*memory, error)
 	return m, nil
 }
 
-// storeMemories writes what the events of one stream have changed.
-func (b *build) storeMemories(stored *memory, entries []*entry) error {
-	if last := entries[len(entries)-1:]; !b.rulesRemember && last[0].memory != stored {
-		if err := b.forget(last[0].Stream); err != nil {
-			return err
-		}
-		entries = last
+// storeMemories takes the new events of one stream, and its memory before them.
+func (b *build) storeMemories(before *memory, entries []*entry) error {
+	store := func(conflict string, key firn.Revision, e *entry) error {
+		sql := b.statement("INSERT OR " + conflict + " INTO #remembered VALUES (?, ?, ?, ?, ?)")
+		return b.db.exec(sql, e.Stream, int64(key), int64(e.memory.revision), e.memory.state, e.memory.failure)
 	}
+	var kept *memory
 	for _, e := range entries {
-		if e.memory == stored {
+		if e.memory == kept || e.memory.state == nil || !b.ruleRemembers(&e.Event) {
 			continue
 		}
-		stored = e.memory
-		if err := b.db.exec(b.statement("INSERT INTO #remembered VALUES (?, ?, ?, ?)"), e.Stream, int64(stored.revision), stored.state, stored.failure); err != nil {
+		if err := store("IGNORE", e.memory.revision, e); err != nil {
 			return err
 		}
+		kept = e.memory
+	}
+	if last := entries[len(entries)-1]; last.memory != before {
+		return store("REPLACE", latestRevision, last)
 	}
 	return nil
 }
@@ -171,9 +175,10 @@ func (b *build) forget(stream string) error {
 	return b.db.exec(b.statement("DELETE FROM #remembered WHERE stream = ?"), stream)
 }
 
-// usesRemembered reports whether a rule of a fold does.
-func usesRemembered(fold *snapshot.Declared) bool {
-	return slices.ContainsFunc(fold.Programs(), func(p *jq.Program) bool { return p.Uses("$remembered") })
+// ruleRemembers reports whether the view's rule for an event uses $remembered.
+func (p *plan) ruleRemembers(e *firn.Event) bool {
+	rule := p.fold.Program(e)
+	return rule != nil && rule.Uses("$remembered")
 }
 
 // rerouteStream computes the memories and routes of a stream again, and resets its old and its new

@@ -174,16 +174,16 @@ func (b *build) loadRow(key string, isNew bool) (r *row, err error) {
 }
 
 // foldEvent applies one event to a row. If the event is at fault, the row fails, not the call.
-func (b *build) foldEvent(ctx context.Context, r *row, e *target) error {
-	values, failure := b.valuesAfter(ctx, r.state, e, r.version.values)
+func (b *build) foldEvent(ctx context.Context, r *row, t *target) error {
+	values, failure := b.valuesAfter(ctx, r.state, t, r.version.values)
 	if failure != nil && isPassing(ctx, failure) {
 		return failure
 	}
-	r.partial = r.partial || e.partial
+	r.partial = r.partial || t.partial
 	before := r.version
 	same := slices.Equal(values, before.values) && (values == nil || r.partial == before.partial)
 	if !same {
-		r.version = version{values, r.partial, e.Position}
+		r.version = version{values, r.partial, t.Position}
 	}
 	endsVersion := !same && before.values != nil && b.history
 	morePartial := r.version.partialRows() - before.partialRows()
@@ -193,12 +193,12 @@ func (b *build) foldEvent(ctx context.Context, r *row, e *target) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if morePartial != 0 && b.datesPartials() {
-		if err := b.db.exec(b.statement("INSERT INTO #partials VALUES (?, ?, ?)"), e.Position, r.key, morePartial); err != nil {
+		if err := b.db.exec(b.statement("INSERT INTO #partials VALUES (?, ?, ?)"), t.Position, r.key, morePartial); err != nil {
 			return err
 		}
 	}
 	if endsVersion {
-		ended := past.Ended{Key: r.key, Since: before.since, Until: e.Position, Ordinal: e.ordinal, Partial: before.partial, Values: before.values, Next: values}
+		ended := past.Ended{Key: r.key, Since: before.since, Until: t.Position, Ordinal: t.ordinal, Partial: before.partial, Values: before.values, Next: values}
 		if err := b.addVersion(r, &ended); err != nil {
 			return err
 		}
@@ -207,7 +207,7 @@ func (b *build) foldEvent(ctx context.Context, r *row, e *target) error {
 		return nil
 	}
 	r.state = nil
-	return b.recordFailure(r.key, &e.Event, failure)
+	return b.recordFailure(r.key, &t.Event, failure)
 }
 
 func (b *build) addVersion(r *row, ended *past.Ended) error {

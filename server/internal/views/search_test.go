@@ -74,6 +74,10 @@ func TestSearchIndexChangesNoAnswer(t *testing.T) {
 	if !strings.Contains(plan, "SEARCH people USING WORDS") || strings.Contains(plan, "SCAN") {
 		t.Errorf("the plan is %s", plan)
 	}
+	plan = rowsText(n.ask(firn.SQLQuery{SQL: "EXPLAIN QUERY PLAN SELECT * FROM plain a JOIN people b USING (note) WHERE matches(b.name, 'w29')"}).Rows)
+	if !strings.Contains(plan, "AUTOMATIC") {
+		t.Errorf("a join would scan a view for each row that is found: %s", plan)
+	}
 }
 
 func TestPurgeLeavesNoWordInTheIndex(t *testing.T) {

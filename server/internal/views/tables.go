@@ -19,7 +19,8 @@ import (
 //	sources   which events went into which row; see sources.go
 //	changes   the keys of the rows that were last written or removed, for the feed
 //
-// Some builds also have items (sources.go), remembered (remember.go) and words (search.go).
+// Some builds also have items (sources.go), pending (refolditems.go), remembered (remember.go) and
+// words (search.go).
 const createTables = `
 CREATE TABLE #rows (key TEXT PRIMARY KEY, since INTEGER, partial BOOLEAN, %[1]s, state BLOB, trail BLOB, last_source INTEGER) WITHOUT ROWID;
 CREATE TABLE #absent (key TEXT PRIMARY KEY, failed BOOLEAN, partial BOOLEAN, trail BLOB, last_source INTEGER) WITHOUT ROWID;
@@ -62,7 +63,7 @@ func (p *plan) declaredColumns() string {
 func (p *plan) createTables(db *conn) error {
 	sql := fmt.Sprintf(createTables, p.declaredColumns())
 	if p.each != nil {
-		sql += createItems
+		sql += createItems + createPending
 	}
 	if p.memory != nil {
 		sql += createRemembered

@@ -13,16 +13,16 @@ var errNoObject = errors.New("the state is neither an object nor null; a rule gi
 
 // valuesAfter applies an event, and returns the columns; nil if the state is null. previous has the
 // columns of the state before the event, or is nil. It is not changed.
-func (p *plan) valuesAfter(ctx context.Context, state snapshot.Row, e *target, previous []any) (values []any, err error) {
-	if e.Fault != nil {
-		return nil, e.Fault
+func (p *plan) valuesAfter(ctx context.Context, state snapshot.Row, t *target, previous []any) (values []any, err error) {
+	if t.Fault != nil {
+		return nil, t.Fault
 	}
 	var before []any // an earlier amount may happen to have the text of a join
-	if e.joined != nil {
+	if t.joined != nil {
 		before = make([]any, len(p.columns))
 		state.Members(p.members, before)
 	}
-	if err := p.step(e.joined.In(ctx), state, e); err != nil {
+	if err := p.step(t.joined.In(ctx), state, t); err != nil {
 		return nil, err
 	}
 	if object, null := state.Members(nil, nil); null {
@@ -40,14 +40,14 @@ func (p *plan) valuesAfter(ctx context.Context, state snapshot.Row, e *target, p
 	bytes := 0
 	for i := range values {
 		if p.columns[i].name == tenantColumn {
-			values[i], _ = p.tenants.of(e.Stream)
+			values[i], _ = p.tenants.of(t.Stream)
 			continue
 		}
 		member, changed := values[i], true
 		if previous != nil {
 			member, changed = snapshot.ChangedMember(state, &p.members[i])
 		}
-		if err := e.joined.Check(member); err != nil && p.columns[i].typ == firn.DecimalColumn && member != before[i] {
+		if err := t.joined.Check(member); err != nil && p.columns[i].typ == firn.DecimalColumn && member != before[i] {
 			return nil, err
 		}
 		if !changed {

@@ -20,7 +20,8 @@ type Search struct {
 //
 //	matches(name, ?)    (matches(name, ?) AND "people"._key IN (SELECT key FROM search(?1)))
 //
-// That can turn NULL into false, so it stops at anything but AND and OR.
+// That can turn NULL into false, so it stops at anything but AND and OR. SQLite would expect 25 rows
+// from the subquery, and for so few it scans a joined table once for each. likelihood makes it expect 500.
 func (r *rewriter) addSearches(condition ast.Expr, s *scope) {
 	r.enter()
 	defer r.leave()
@@ -34,7 +35,7 @@ func (r *rewriter) addSearches(condition ast.Expr, s *scope) {
 		if last := len(e.Args) - 1; fold(e.Name.Name) == "matches" && last > 0 && isFixedText(e.Args[last]) {
 			if src := r.searchedSource(e.Args[:last], s); src != nil {
 				words, _ := r.repeated(e.Args[last])
-				r.wrap(e, wrapper{"(", fmt.Sprintf(" AND %s._key IN (SELECT key FROM %s(%s)))", quoted(src.name), src.search.Table, words)})
+				r.wrap(e, wrapper{"(", fmt.Sprintf(" AND likelihood(%s._key IN (SELECT key FROM %s(%s)), 0.0005))", quoted(src.name), src.search.Table, words)})
 			}
 		}
 	}

@@ -8,9 +8,10 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// plainLetters has the small letters that Unicode does not decompose, but that people type in ASCII.
+// plainLetters has the small letters that Unicode does not decompose, but that people type in a plainer way.
 var plainLetters = map[rune]string{
 	'æ': "ae", 'œ': "oe", 'ø': "o", 'ł': "l", 'đ': "d", 'ð': "d", 'þ': "th", 'ħ': "h", 'ı': "i", 'ŧ': "t", 'ŋ': "n",
+	'ə': "e", 'ی': "ي", 'ک': "ك", // Persian keyboards have other forms of two Arabic letters
 	'ʼ': "'", 'ʻ': "'", // apostrophes that count as letters
 }
 

@@ -14,7 +14,7 @@ import (
 )
 
 // Version names all that decides the words of a text. An index of another version is useless.
-const Version = "2, " + unicode.Version + ", " + norm.Version + ", " + cases.UnicodeVersion
+const Version = "1, " + unicode.Version + ", " + norm.Version + ", " + cases.UnicodeVersion
 
 // Splitter has memory that each text uses again. The zero value is ready.
 type Splitter struct {
