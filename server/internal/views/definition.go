@@ -18,7 +18,6 @@ import (
 	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/internal/strictyaml"
-	"github.com/firndb/firn/server/internal/views/words"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -360,7 +359,7 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 		p.members = append(p.members, snapshot.NewMemberName(c.name))
 	}
 	if d.search != nil {
-		fmt.Fprintf(h, " %d %q", d.search, words.Version)
+		fmt.Fprintf(h, " %d %q", d.search, wordsVersion)
 	}
 	if d.datesPartials() != d.history {
 		fmt.Fprint(h, " partials")

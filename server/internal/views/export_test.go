@@ -35,3 +35,10 @@ func KeepChanges(t *testing.T, n int64) {
 	t.Cleanup(func() { changesKept = before })
 	changesKept = n
 }
+
+// ChangeWords makes nodes act like a release that splits words in another way. The test must not be parallel.
+func ChangeWords(t *testing.T) {
+	before := wordsVersion
+	t.Cleanup(func() { wordsVersion = before })
+	wordsVersion += ", changed"
+}

@@ -180,6 +180,11 @@ func (w *writer) loadBuilds() error {
 		if p.id != s.id {
 			p, s.outdated = p.onTablesOf(s.id), true
 		}
+		if s.outdated {
+			if p, err = p.withoutSearch(w.db); err != nil {
+				return err
+			}
+		}
 		b := w.newBuild(p)
 		b.progress, w.builds = s.progress, append(w.builds, b)
 	}

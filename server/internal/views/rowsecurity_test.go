@@ -299,7 +299,7 @@ func TestOtherTenantsWakeNobody(t *testing.T) {
 		}
 	}
 	wantAnswer("[[0]] [] <nil>")
-	for i := range 3 {
+	for i := range 50 { // so that the feed waits for some of them
 		s.append(fmt.Sprint("a-bolt-", i), `Broken {"name": "x"}`)
 		s.want("SELECT count(*) FROM streams", `[[0]]`)
 	}

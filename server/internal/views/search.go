@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/server/internal/views/words"
 )
 
 // #words has the words of the searched columns of the current rows. It is a plain table, so a purge
@@ -21,6 +22,9 @@ const (
 	wordBytesMax   = 32      // in the index; matches checks the rest
 	wordChangesMax = 250_000 // that are sorted and written together
 )
+
+// wordsVersion is a variable for tests.
+var wordsVersion = words.Version
 
 func (d *Definition) parseSearch(r *strictyaml.Reader, n *strictyaml.Node) {
 	for _, name := range texts(r, n, "search") {
@@ -36,6 +40,20 @@ func (d *Definition) parseSearch(r *strictyaml.Reader, n *strictyaml.Node) {
 		}
 	}
 	d.search = slices.Compact(slices.Sorted(slices.Values(d.search)))
+}
+
+// withoutSearch drops the index of an outdated build, which may have split its words in another way.
+// Until the build is replaced, searches scan.
+func (p *plan) withoutSearch(db *conn) (*plan, error) {
+	if p.search == nil {
+		return p, nil
+	}
+	scanning, d := *p, *p.Definition
+	scanning.Definition, d.search = &d, nil
+	if err := db.noteResidue(); err != nil {
+		return nil, err
+	}
+	return &scanning, db.Exec(p.statement("DROP TABLE IF EXISTS #words").String())
 }
 
 // searchedKey stands for _key among the numbers of columns.

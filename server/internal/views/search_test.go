@@ -1,13 +1,19 @@
 package views_test
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/ncruces/go-sqlite3"
+
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/server/internal/views"
 )
 
 const peopleView = "{view: people, category: person, columns: {name: text, city: text, note: text}, partial: accept, search: [name, city]}"
@@ -94,4 +100,37 @@ func TestPurgeLeavesNoWordInTheIndex(t *testing.T) {
 			t.Errorf("whether the files have %s is not %t", word, want)
 		}
 	}
+}
+
+func TestOutdatedIndexIsNotUsed(t *testing.T) {
+	n := start(t)
+	n.define(peopleView)
+	n.append("person-1", `Set {"name": "Ann"}`)
+	n.want("SELECT count(*) FROM people", `[[1]]`)
+	n.close()
+	db := must(sqlite3.Open(filepath.Join(n.viewsDir(), "views.db")))
+	check(db.EnableChecksums("main"))
+	stmt, _, err := db.Prepare("SELECT name FROM sqlite_schema WHERE name LIKE '%words'")
+	check(err)
+	stmt.Step()
+	table := stmt.ColumnText(0)
+	check(errors.Join(stmt.Close(), db.Exec("UPDATE "+table+" SET word = 'bob'"), db.Close()))
+
+	views.ChangeWords(t)
+	n.free.Store(50 << 20) // with which the old build continues, and the new one pauses
+	n.open()
+	const search = "SELECT _key FROM people WHERE matches(name, ?)"
+	n.want(search, `[["person-1"]]`, "ann")
+	n.append("person-1", `Set {"name": "Bob"}`)
+	n.want(search, `[["person-1"]]`, "bob")
+	if v := n.view("people"); !v.Outdated {
+		t.Errorf("the view is %+v", v)
+	}
+}
+
+func TestNewFieldsNeedVersion5(t *testing.T) {
+	t.Parallel()
+	n := startAt(t, command.Version4)
+	_, err := n.store.Define(t.Context(), firn.ViewDefinition, "v", []byte("{view: v, category: a, columns: {n: text}, search: n}"), firn.Any)
+	wantError(t, err, firn.ErrUnsupported, "a view with search")
 }
