@@ -110,8 +110,6 @@ const (
 	FeedOtherHistory FeedStart = "other-history"
 	FeedOtherVersion FeedStart = "other-version"
 	FeedExpired      FeedStart = "expired"
-
-	FeedOtherPermissions FeedStart = "other-permissions"
 )
 
 // Explain returns the reason for people.
@@ -123,10 +121,8 @@ func (s FeedStart) Explain() string {
 		return "the checkpoint is of another history: the store was restored, or is another one"
 	case FeedOtherVersion:
 		return "the view has another version"
-	case FeedOtherPermissions:
-		return "the checkpoint is of a reader that may read other rows"
 	case FeedExpired:
-		return "the checkpoint is too old, or of another node or an earlier build"
+		return "the checkpoint is too old, or of another node, an earlier build or other permissions"
 	}
 	return string(s)
 }

@@ -110,9 +110,7 @@ func (p *pager) fill(history string) error {
 		p.page.Start = wire.FeedOtherHistory
 	case p.at.Build != t.id:
 		p.page.Start = wire.FeedOtherVersion
-	case p.at.Part != t.permitted.id():
-		p.page.Start = wire.FeedOtherPermissions
-	case !continues:
+	case !continues, p.at.Part != t.permitted.id():
 		p.page.Start = wire.FeedExpired
 	}
 	if p.page.Start != "" {

@@ -266,7 +266,7 @@ func TestFeedStartsAgainWithOtherPermissions(t *testing.T) {
 	s.append("b-acme-1", `Added {"n": 1}`)
 	var feed tenantFeed
 	feed.read(t, s.tenant, "streams")
-	if feed.read(t, s.dialWith("acme", "read:a-acme-"), "streams"); feed.last.Start != wire.FeedOtherPermissions || len(feed.rows) != 1 {
+	if feed.read(t, s.dialWith("acme", "read:a-acme-"), "streams"); feed.last.Start != wire.FeedExpired || len(feed.rows) != 1 {
 		t.Errorf("the feed has started for %q, and has %v", feed.last.Start, feed.rows)
 	}
 }

@@ -2395,7 +2395,7 @@ components:
       type: object
       required: [columns, rows, removed, checkpoint, caught_up, pending, position, version, total, failed, partial, keyless]
       properties:
-        start: {type: string, enum: [new, other-history, other-version, other-permissions, expired], description: "Why the feed starts with this page. Forget the rows that you have"}
+        start: {type: string, enum: [new, other-history, other-version, expired], description: "Why the feed starts with this page. Forget the rows that you have"}
         columns: {type: array, items: {$ref: "#/components/schemas/Column"}, description: "`_key`, the view's columns, `_position` and `_partial`"}
         rows: {type: array, items: {type: array, items: {}}, description: "New or changed rows, with values as in an answer to SQL"}
         removed: {type: array, items: {type: string}, description: Keys without a row}
