@@ -69,13 +69,13 @@ type sharedStore struct {
 
 func startShared(t *testing.T) sharedStore {
 	s := sharedStore{node: start(t)}
-	for _, name := range []string{"owners", "recent", "streams"} {
-		s.define(sharedViews[name])
-	}
 	must(s.store.Define(t.Context(), firn.UpcasterDefinition, "people", []byte(`
 upcaster: people
 tags: [{type: Added, key: person, value: /person}]
 personal: [{type: Added, subject: person, replace: {/name: "", /owners: [gone]}}]`), firn.Any))
+	for _, name := range []string{"owners", "recent", "streams"} {
+		s.define(sharedViews[name])
+	}
 	s.admin, s.tenant = s.dialWith("boss"), s.dialWith("acme", "read:a-acme-", "read:b-acme-")
 	return s
 }

@@ -156,6 +156,11 @@ func (p *past) invoice(ctx context.Context, db *client.Client) error {
 
 // waitForViews returns once the first query of a user would be answered.
 func waitForViews(ctx context.Context, db *client.Client) error {
-	_, err := db.SQL(ctx, firn.SQLQuery{SQL: "SELECT 1 FROM orders, order_lines, customers LIMIT 1"})
-	return err
+	const patience, pause = time.Minute, 50 * time.Millisecond
+	for begun := time.Now(); ; time.Sleep(pause) {
+		_, err := db.SQL(ctx, firn.SQLQuery{SQL: "SELECT 1 FROM orders, order_lines, customers LIMIT 1"})
+		if building := errors.Is(err, firn.ErrUnavailable); !building || time.Since(begun) > patience {
+			return err
+		}
+	}
 }
