@@ -159,22 +159,11 @@ type namedQuestion struct {
 func (i *interleavedBench) timeQuestions(ctx context.Context, questions []namedQuestion) error {
 	short := *i.viewBench
 	short.o.Duration /= 2
-	sums := make([]measured, len(questions))
-	for range i.o.Runs {
-		for n, q := range questions {
-			if err := short.timeCalls(ctx, &sums[n], func(ctx context.Context) error { return i.view.ask(ctx, q.question) }); err != nil {
-				return err
-			}
-		}
-	}
-	results := make([]ViewResult, len(questions))
+	workloads := make([]string, len(questions))
 	for n, q := range questions {
-		results[n] = latencyResult(q.workload, i.view.system, &sums[n])
-		if n > 0 {
-			results[n].Ratio = ratioOf(results[n].P50us, results[0].P50us)
-		}
+		workloads[n] = q.workload
 	}
-	return i.report(results...)
+	return short.compare(ctx, i.events, workloads, func(ctx context.Context, n int) error { return i.view.ask(ctx, questions[n].question) })
 }
 
 // decisions are runs of the workload decide.

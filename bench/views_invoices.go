@@ -34,18 +34,9 @@ func (all invoices) customer(n int) string {
 }
 
 func (all invoices) fill(ctx context.Context, store firn.Store) error {
-	var writes []firn.Write
-	for n := range int(all) {
-		data := fmt.Appendf(nil, `{"number":%d,"customer":%q,"amount":%d}`, n, all.customer(n), n%10_000)
-		writes = append(writes, firn.To(all.stream(n), firn.None, firn.Draft{Type: eventType, Data: data}))
-		if len(writes) == ordersAtOnce || n == int(all)-1 {
-			if _, err := store.Append(ctx, writes...); err != nil {
-				return err
-			}
-			writes = nil
-		}
-	}
-	return nil
+	return fillStreams(ctx, store, int(all), all.stream, func(n int) []byte {
+		return fmt.Appendf(nil, `{"number":%d,"customer":%q,"amount":%d}`, n, all.customer(n), n%10_000)
+	})
 }
 
 // search looks for an invoice by its rare word.

@@ -52,11 +52,17 @@ func (orders) amount(n int) int    { return n * 7919 % 10_000 }
 func (orders) stream(n int) string { return fmt.Sprint("order-", n) }
 
 func (o orders) fill(ctx context.Context, store firn.Store) error {
+	return fillStreams(ctx, store, int(o), o.stream, func(n int) []byte {
+		return fmt.Appendf(nil, `{"number":%d,"customer":%d,"period":%d,"amount":%d}`, n, n%o.customers(), o.period(n), o.amount(n))
+	})
+}
+
+// fillStreams appends so many streams of one event each.
+func fillStreams(ctx context.Context, store firn.Store, streams int, name func(n int) string, data func(n int) []byte) error {
 	var writes []firn.Write
-	for n := range int(o) {
-		data := fmt.Appendf(nil, `{"number":%d,"customer":%d,"period":%d,"amount":%d}`, n, n%o.customers(), o.period(n), o.amount(n))
-		writes = append(writes, firn.To(o.stream(n), firn.None, firn.Draft{Type: eventType, Data: data}))
-		if len(writes) == ordersAtOnce || n == int(o)-1 {
+	for n := range streams {
+		writes = append(writes, firn.To(name(n), firn.None, firn.Draft{Type: eventType, Data: data(n)}))
+		if len(writes) == ordersAtOnce || n == streams-1 {
 			if _, err := store.Append(ctx, writes...); err != nil {
 				return err
 			}

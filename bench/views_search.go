@@ -28,25 +28,3 @@ func (b *viewBench) search(ctx context.Context) error {
 		return tables[i].ask(ctx, all.search(rand.IntN(int(all))))
 	})
 }
-
-// compare times some workloads in turns, and gives the later ones their ratio to the first.
-func (b *viewBench) compare(ctx context.Context, events int, workloads []string, ask func(ctx context.Context, workload int) error) error {
-	sums := make([]measured, len(workloads))
-	for range b.o.Runs {
-		for i := range workloads {
-			if err := b.timeCalls(ctx, &sums[i], func(ctx context.Context) error { return ask(ctx, i) }); err != nil {
-				return err
-			}
-		}
-	}
-	for i, workload := range workloads {
-		r := latencyResult(workload, firnViews{}, &sums[i])
-		if r.Events = events; i > 0 {
-			r.Ratio = ratioOf(r.P50us, quantile(sums[0].latencies, 50))
-		}
-		if err := b.emit(r); err != nil {
-			return err
-		}
-	}
-	return nil
-}
