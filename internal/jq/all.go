@@ -29,13 +29,11 @@ func (m *machine) collect(most int) (any, error) {
 		case failed:
 			return nil, err
 		case !ok:
-			if err := m.deep(all); err != nil {
+			result, err := m.settled(all)
+			if err != nil {
 				return nil, err
 			}
-			if err := m.refuseJoins(all); err != nil {
-				return nil, err
-			}
-			return m.settled(all)
+			return result, m.refuseJoins(all)
 		case len(all) == most:
 			return nil, fmt.Errorf("it gives more than %d values, which is the limit", most)
 		}

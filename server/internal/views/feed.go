@@ -161,21 +161,15 @@ func (p *pager) values() string {
 func (p *pager) listRows() error {
 	left := p.table.permitted.ranges().within(keyRange{string(p.at.From), allKeys.to})
 	p.at.Listing, p.at.From = false, nil
-	sql := p.table.statement("SELECT key, " + p.values() + " FROM #rows WHERE key >= ? AND key < ? ORDER BY key")
-	for i := 0; i < len(left) && !p.at.Listing; i++ {
-		err := p.db.eachWhile(sql, func(stmt *sqlite3.Stmt) bool {
-			if p.isFull() {
-				p.at.Listing, p.at.From = true, stmt.ColumnBlob(0, nil)
-				return false
-			}
-			p.addRow(stmt)
-			return true
-		}, left[i].from, left[i].to)
-		if err != nil {
-			return err
+	sql := "SELECT key, " + p.values() + " FROM #rows WHERE key >= ?1 AND key < ?2 ORDER BY key"
+	return p.table.eachInWhile(p.db, left, sql, func(stmt *sqlite3.Stmt) bool {
+		if p.isFull() {
+			p.at.Listing, p.at.From = true, stmt.ColumnBlob(0, nil)
+			return false
 		}
-	}
-	return nil
+		p.addRow(stmt)
+		return true
+	})
 }
 
 // changesAtOnce bounds the work of a page if few keys change often.

@@ -28,10 +28,15 @@ func (b *build) refoldItems(ctx context.Context, s engine.Sight) error {
 	}
 	var sources []source
 	var keys []string
-	err := b.db.each(b.statement("SELECT source, key, stream, revision FROM #pending ORDER BY source LIMIT ?"), func(stmt *sqlite3.Stmt) {
-		sources = append(sources, source{sourceID(stmt.ColumnInt64(0)), stmt.ColumnText(2), firn.Revision(stmt.ColumnInt64(3))})
-		keys = append(keys, stmt.ColumnText(1))
-	}, int64(min(b.stride*itemsMax, sourcesFoldedAtOnce)))
+	events := 0
+	err := b.db.eachWhile(b.statement("SELECT source, key, stream, revision FROM #pending ORDER BY source LIMIT ?"), func(stmt *sqlite3.Stmt) bool {
+		src := source{sourceID(stmt.ColumnInt64(0)), stmt.ColumnText(2), firn.Revision(stmt.ColumnInt64(3))}
+		if len(sources) == 0 || !src.sameEvent(sources[len(sources)-1]) {
+			events++
+		}
+		sources, keys = append(sources, src), append(keys, stmt.ColumnText(1))
+		return events <= b.stride // the budget ends before any further one
+	}, sourcesFoldedAtOnce)
 	if b.refolds = len(sources) > 0; err != nil || !b.refolds {
 		return err
 	}
@@ -66,7 +71,7 @@ func (b *build) queueSources() (queued bool, _ error) {
 // sources are its own. An event that is gone has no targets.
 func (b *build) storedRoute(ctx context.Context, s engine.Sight, sources []source, keys []string, left *budget) (r route, n int, _ error) {
 	first := sources[0]
-	for n < len(sources) && sources[n].stream == first.stream && sources[n].revision == first.revision {
+	for n < len(sources) && sources[n].sameEvent(first) {
 		n++
 	}
 	t, err := b.sourceEvent(ctx, s, first, left)

@@ -76,12 +76,18 @@ func (p *permitted) id() string {
 
 // eachIn runs a statement for each range, whose bounds are ?1 and ?2.
 func (t *table) eachIn(db *conn, ranges keyRanges, sql string, row func(*sqlite3.Stmt), args ...any) error {
-	for _, r := range ranges {
-		if err := db.each(t.statement(sql), row, append([]any{r.from, r.to}, args...)...); err != nil {
-			return err
-		}
+	return t.eachInWhile(db, ranges, sql, func(stmt *sqlite3.Stmt) bool { row(stmt); return true }, args...)
+}
+
+// eachInWhile is like eachIn, and ends when row returns false.
+func (t *table) eachInWhile(db *conn, ranges keyRanges, sql string, row func(*sqlite3.Stmt) bool, args ...any) (err error) {
+	for i, more := 0, true; i < len(ranges) && more && err == nil; i++ {
+		err = db.eachWhile(t.statement(sql), func(stmt *sqlite3.Stmt) bool {
+			more = row(stmt)
+			return more
+		}, append([]any{ranges[i].from, ranges[i].to}, args...)...)
 	}
-	return nil
+	return err
 }
 
 // count counts what a FROM and WHERE select in some ranges, but stops at most.

@@ -56,7 +56,7 @@ func (p *plan) withoutSearch(db *conn) (*plan, error) {
 	return &scanning, db.Exec(p.statement("DROP TABLE IF EXISTS #words").String())
 }
 
-// searchedKey stands for _key among the numbers of columns.
+// searchedKey is the number of _key in a list of searched columns.
 const searchedKey = -1
 
 // wordChange adds an entry to #words, or removes it.

@@ -49,6 +49,10 @@ type source struct {
 	revision firn.Revision
 }
 
+func (s source) sameEvent(other source) bool {
+	return s.stream == other.stream && s.revision == other.revision
+}
+
 // storeItems returns the source of a target, and stores its items if it has any.
 func (b *build) storeItems(t *target) (source, error) {
 	src := source{b.sourceAt(t.Position) + sourceID(t.ordinal), t.Stream, t.Revision}

@@ -26,7 +26,7 @@ CREATE TABLE #rows (key TEXT PRIMARY KEY, since INTEGER, partial BOOLEAN, %[1]s,
 CREATE TABLE #absent (key TEXT PRIMARY KEY, failed BOOLEAN, partial BOOLEAN, trail BLOB, last_source INTEGER) WITHOUT ROWID;
 CREATE TABLE #failures (position INTEGER, key TEXT, stream TEXT, revision INTEGER, type TEXT, reason TEXT);
 CREATE INDEX #failures_position ON #failures (position, key);
-CREATE INDEX #failures_key ON #failures (key, stream);
+CREATE INDEX #failures_key ON #failures (key, stream, revision);
 CREATE TABLE #cuts (stream TEXT PRIMARY KEY, first INTEGER, due INTEGER) WITHOUT ROWID;
 CREATE INDEX #cuts_due ON #cuts (due) WHERE due > 0;
 CREATE TABLE #refolds (key TEXT PRIMARY KEY, next INTEGER) WITHOUT ROWID;

@@ -66,35 +66,26 @@ func (r *run) checkTextOrder(reader *reader) error {
 func (r *reader) sampleOrder(t *table, column int) (orderSample, error) {
 	sample, values, words := orderSample{plan: t.plan, part: t.permitted.id(), position: t.position}, 0, 0
 	var check sqlfunc.OrderCheck
-	sql := t.statement("SELECT " + storedName(column) + " FROM #rows WHERE key >= ? AND key < ? ORDER BY key")
-	rows, more := 0, true
-	add := func(stmt *sqlite3.Stmt) bool {
-		if rows++; stmt.ColumnText(0) != "" {
-			text := strings.Trim(stmt.ColumnText(0), `"`) // of a string in JSON
-			earlier, hasValue := check.Add(text)
-			if earlier != "" {
-				sample.a, sample.b = min(earlier, text), max(earlier, text)
-			}
-			if values == 0 {
-				sample.first = fmt.Sprintf("%.40s", text)
-			}
-			values++
-			if !hasValue {
-				words++
-			}
-			more = earlier == "" && words < sampleWordsMax
+	sql, rows := "SELECT "+storedName(column)+" FROM #rows WHERE key >= ?1 AND key < ?2 ORDER BY key", 0
+	err := t.eachInWhile(r.conn, t.permitted.ranges(), sql, func(stmt *sqlite3.Stmt) bool {
+		text := stmt.ColumnText(0)
+		if rows++; text == "" {
+			return rows < sampleRows
 		}
-		more = more && rows < sampleRows
-		return more
-	}
-	for _, keys := range t.permitted.ranges() {
-		if err := r.eachWhile(sql, add, keys.from, keys.to); err != nil {
-			return sample, err
+		text = strings.Trim(text, `"`) // of a string in JSON
+		earlier, hasValue := check.Add(text)
+		if earlier != "" {
+			sample.a, sample.b = min(earlier, text), max(earlier, text)
 		}
-		if !more {
-			break
+		if values == 0 {
+			sample.first = fmt.Sprintf("%.40s", text)
 		}
-	}
+		values++
+		if !hasValue {
+			words++
+		}
+		return earlier == "" && words < sampleWordsMax && rows < sampleRows
+	})
 	sample.full = values == sampleRows || words == sampleWordsMax
-	return sample, nil
+	return sample, err
 }

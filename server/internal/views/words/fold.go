@@ -32,7 +32,7 @@ const (
 // foldedMax bounds the characters that a splitter remembers.
 const foldedMax = 4096
 
-// fold returns what stands for a character beyond ASCII.
+// fold returns the text that replaces a character beyond ASCII.
 func (s *Splitter) fold(r rune) string {
 	folded, known := s.folded[r]
 	if known {
