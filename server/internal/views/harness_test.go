@@ -1,6 +1,7 @@
 package views_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -17,6 +18,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/internal/views"
@@ -53,7 +55,9 @@ func startAt(t *testing.T, clusterVersion uint64) *node {
 	db := n.dial()
 	defer db.Close()
 	testenv.Await(t, "the cluster is founded", func() bool { // an append waits only four heartbeats for that
-		return must(db.Status(t.Context(), "")).Cluster != [16]byte{}
+		status := must(db.Status(t.Context(), ""))
+		// Until the version is raised, a check of a view computes with binary numbers.
+		return status.Cluster != [16]byte{} && status.Version >= cmp.Or(clusterVersion, command.Version5)
 	})
 	return n
 }
