@@ -8,10 +8,13 @@ import (
 // DefinitionClass is the kind of thing that a [Definition] defines.
 type DefinitionClass uint8
 
-// The classes that callers define with a source text. Class 1 is for consumer
-// groups, which have calls of their own (see [Groups]). The numbers are stored
+// The classes that callers define with a source text. The numbers are stored
 // on disk and sent over the wire.
 const (
+	// GroupDefinition is for listing the versions of a consumer group, and for deleting one in a
+	// [Deployment]. Groups have calls of their own: see [Groups].
+	GroupDefinition DefinitionClass = 1
+
 	FoldDefinition     DefinitionClass = 2
 	UpcasterDefinition DefinitionClass = 3
 	SchemaDefinition   DefinitionClass = 4
@@ -27,6 +30,8 @@ const (
 
 func (c DefinitionClass) String() string {
 	switch c {
+	case GroupDefinition:
+		return "group"
 	case FoldDefinition:
 		return "fold"
 	case UpcasterDefinition:
@@ -58,6 +63,8 @@ type Definition struct {
 	// Numbers is set for folds, views and upcasters. A node of an earlier release leaves it empty,
 	// and computes with binary numbers.
 	Numbers Numbers
+
+	Applied bool // a [Deployment] has made this version
 }
 
 // DefineOptions are for a change of a fold or an upcaster.

@@ -43,7 +43,9 @@ func (e *Engine) SearchArchive(ctx context.Context, item command.Item, now time.
 	case *command.ReviewSchedules:
 		err = s.review()
 	case *command.Define:
-		err = s.define(item)
+		err = s.define(*item)
+	case *command.DefineAll:
+		err = s.define(item.Changes...)
 	}
 	if err != nil || len(s.Findings) == 0 {
 		return s.Item, err

@@ -70,9 +70,10 @@ func (s *archiveSearch) review() error {
 
 // define finds the archived events that stop schedules by today's rules for types and tags. There
 // may be millions of schedules, so it lists only the matches.
-func (s *archiveSearch) define(item *command.Define) (err error) {
+func (s *archiveSearch) define(changes ...command.Define) (err error) {
 	rules := s.state.Definitions.Rules()
-	for next, more := "", lookup.ChangesRules(item.Class); more && err == nil; more = next != "" {
+	changesRules := slices.ContainsFunc(changes, func(d command.Define) bool { return lookup.ChangesRules(d.Class) })
+	for next, more := "", changesRules; more && err == nil; more = next != "" {
 		var watches []schedules.Watch
 		err = s.engine.store.ReadSchedules(func(r *schedules.Reader) (err error) {
 			watches, next, err = r.Watches(next, s.state.ScavengedAt())

@@ -27,6 +27,8 @@ import (
 //	change STREAM CHANGE [ID]          delete, tombstone, truncate-N, max-count-N, max-age-D or metadata-TEXT
 //	changes, copy, follow              see story_copy_test.go
 //	define CLASS NAME EXPECTATION [BODY] [id=N]   no body: it ends
+//	define-all planned=P in-force=N [id=N]        each line a change: CLASS NAME EXPECTATION [BODY]
+//	upgrade                            to this release's cluster version
 //	definitions CLASS [at=POSITION]
 //	versions CLASS NAME
 //	settle GROUP created=P step=N through=P [open=P-P…] [counts=DUE-RETRYING-PARKED-WAITING] [rewind]   see settle
@@ -96,6 +98,11 @@ func (w *teller) run(t *testing.T, d *datadriven.TestData) string {
 		return w.read(args)
 	case "define":
 		return w.define(words, args["id"])
+	case "upgrade":
+		w.s.Apply(&command.Version{To: command.VersionNow})
+		return ""
+	case "define-all":
+		return w.defineAll(d.Input, args)
 	case "definitions":
 		if at := args["at"]; at != "" {
 			return definitionLines(w.s.Engine().DefinitionsAt(storyClass(words[0]), firn.Position(number(at))))
@@ -219,6 +226,32 @@ func (w *teller) define(words []string, id string) string {
 		return failure(r.Err)
 	}
 	return fmt.Sprintf("version %d at %s", r.Version, result(r))
+}
+
+// defineAll reads a change from each line: class, name, expectation and, unless it deletes, body.
+func (w *teller) defineAll(lines string, args map[string]string) string {
+	item := &command.DefineAll{}
+	if _, err := fmt.Sscan(args["planned"]+" "+args["in-force"], &item.Planned, &item.InForce); err != nil {
+		return err.Error()
+	}
+	for line := range strings.Lines(lines) {
+		words := append(strings.Fields(line), "")
+		expect, err := firn.ParseExpectation(words[2])
+		if err != nil {
+			return failure(err)
+		}
+		change := command.Define{Actor: []byte("ann"), ID: firn.NewID(), Class: storyClass(words[0]), Name: []byte(words[1]), Expect: expect, Body: []byte(words[3])}
+		if args["id"] != "" {
+			change.ID = storyID(args["id"])
+			change.ID[15] = byte(len(item.Changes))
+		}
+		item.Changes = append(item.Changes, change)
+	}
+	r := w.s.Apply(item)[0]
+	if r.Err != nil {
+		return failure(r.Err)
+	}
+	return result(r)
 }
 
 func storyClass(s string) command.Class {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/rawjson"
 )
@@ -35,6 +36,7 @@ type operation struct {
 	conversions []conversion    // convert
 	value       rawjson.Value   // default; must not be changed
 	program     *jq.Program     // jq
+	usesEvent   bool            // jq
 }
 
 // String returns everything that affects the result of the operation, and
@@ -59,7 +61,7 @@ func (o *operation) String() string {
 
 // apply applies the operation. After an error the document may be partly
 // changed and must not be used.
-func (o *operation) apply(ctx context.Context, doc *rawjson.Value) error {
+func (o *operation) apply(ctx context.Context, doc *rawjson.Value, stored *firn.Event) error {
 	switch o.kind {
 	case dropOp:
 		doc.Remove(o.path)
@@ -74,7 +76,7 @@ func (o *operation) apply(ctx context.Context, doc *rawjson.Value) error {
 		}
 		return doc.Put(o.path, o.value)
 	}
-	return o.run(ctx, doc)
+	return o.run(ctx, doc, stored)
 }
 
 func (o *operation) move(doc *rawjson.Value) error {
@@ -109,12 +111,16 @@ func (o *operation) convert(doc *rawjson.Value) error {
 	return nil
 }
 
-func (o *operation) run(ctx context.Context, doc *rawjson.Value) error {
+func (o *operation) run(ctx context.Context, doc *rawjson.Value, stored *firn.Event) error {
 	input, err := jq.Decode(doc.Bytes())
 	if err != nil {
 		return err
 	}
-	output, err := o.program.Run(ctx, input)
+	variables, err := o.variables(stored)
+	if err != nil {
+		return err
+	}
+	output, err := o.program.Run(ctx, input, variables...)
 	if err != nil {
 		return err
 	}

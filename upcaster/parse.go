@@ -8,7 +8,6 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/rawjson"
 	"github.com/firndb/firn/internal/strictyaml"
 )
@@ -199,11 +198,11 @@ func (r *reader) operations(s *step, values map[string]*yaml.Node) {
 	}
 	if n := values["jq"]; n != nil {
 		if text, ok := r.Text(n, "jq"); ok {
-			program, err := jq.CompileWith(r.numbers, text)
+			o, err := compileStep(r.numbers, text)
 			if err != nil {
 				r.Fault(n, "%v", err)
 			}
-			s.operations = append(s.operations, operation{kind: jqOp, program: program})
+			s.operations = append(s.operations, o)
 		}
 	}
 }

@@ -109,7 +109,7 @@ func TestRefused(t *testing.T) {
 	for text, want := range map[string]string{ // the words are those of jq
 		step("{type: T, from: 1, to: 2, jq: '.a = ('}"): "line 3: the jq expression `.a = (`",
 		step("{type: T, from: 1, to: 2, jq: 'now'}"):    "line 3: the jq expression `now`",
-		step("{type: T, from: 1, to: 2, jq: '$event'}"): "line 3: the jq expression `$event`",
+		step("{type: T, from: 1, to: 2, jq: '$state'}"): "line 3: the jq expression `$state`",
 	} {
 		if _, err := upcaster.Parse([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%s\ngot  %v\nwant %s …", text, err, want)

@@ -2,6 +2,7 @@ package upcaster
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -23,15 +24,41 @@ var noRules = newRules(nil)
 // those of every stream. The error is an ErrInvalid that names every step that
 // does not fit the others, and its definition.
 func NewRegistry(definitions ...*Definition) (*Registry, error) {
-	r := &Registry{categories: map[string]*Rules{}}
+	r, misfits := combine(definitions)
+	if len(misfits) == 0 {
+		return r, nil
+	}
+	faults := make([]string, len(misfits))
+	for i, m := range misfits {
+		faults[i] = m.Upcaster + ": " + m.Why
+	}
+	slices.Sort(faults)
+	faults = slices.Compact(faults)
+	shown := faults[:min(len(faults), strictyaml.FaultsMax)]
+	return nil, strictyaml.Refused(shown, len(faults)-len(shown))
+}
+
+// Misfit is a step that does not fit those of other definitions.
+type Misfit struct {
+	Upcaster string
+	Line     int // in its text
+	Why      string
+}
+
+// Misfits returns the steps because of which [NewRegistry] refuses some definitions.
+func Misfits(definitions ...*Definition) []Misfit {
+	_, misfits := combine(definitions)
+	return misfits
+}
+
+func combine(definitions []*Definition) (r *Registry, misfits []Misfit) {
+	r = &Registry{categories: map[string]*Rules{"": nil}}
 	for _, d := range definitions {
 		r.categories[d.Category] = nil
 		r.tags = append(r.tags, d.Tags...)
 	}
-	r.categories[""] = nil
-	var faults []string
-	seen := map[string]bool{}
-	for category := range r.categories {
+	seen := map[Misfit]bool{}
+	for _, category := range slices.Sorted(maps.Keys(r.categories)) {
 		var steps []*step
 		for _, d := range definitions {
 			if d.Category == category || d.Category == "" {
@@ -40,24 +67,17 @@ func NewRegistry(definitions ...*Definition) (*Registry, error) {
 		}
 		chains, wrong := join(steps)
 		for _, f := range wrong {
-			text := f.step.upcaster + ": " + f.why
-			if !seen[text] {
-				seen[text] = true
-				faults = append(faults, text)
+			if m := (Misfit{f.step.upcaster, f.step.line, f.why}); !seen[m] {
+				seen[m], misfits = true, append(misfits, m)
 			}
 		}
 		if len(wrong) == 0 {
 			r.categories[category] = newRules(chains)
 		}
 	}
-	if len(faults) > 0 {
-		slices.Sort(faults)
-		shown := faults[:min(len(faults), strictyaml.FaultsMax)]
-		return nil, strictyaml.Refused(shown, len(faults)-len(shown))
-	}
 	r.others = r.categories[""]
 	delete(r.categories, "")
-	return r, nil
+	return r, misfits
 }
 
 // For returns the rules of a category; "" is for streams without one.
@@ -82,13 +102,18 @@ func (r *Registry) Upcast(ctx context.Context, e *firn.Event) (bool, error) {
 	if !rules.Applies(e.Type, e.Schema) {
 		return false, nil
 	}
-	out, err := rules.Apply(ctx, Shape{Type: e.Type, Schema: e.Schema, ContentType: e.ContentType, Data: e.Data})
+	out, err := rules.apply(ctx, Shape{Type: e.Type, Schema: e.Schema, ContentType: e.ContentType, Data: e.Data}, e)
 	if err != nil {
 		return false, err
 	}
 	e.StoredType, e.TypesBetween = rules.storedName(e.Type, out.Type), rules.namesBetween(e.Type, e.Schema)
 	e.Type, e.Schema, e.Data = out.Type, out.Schema, out.Data
 	return true, nil
+}
+
+// LeadsTo reports whether a step gives events the type and version that this one has.
+func (r *Registry) LeadsTo(e *firn.Event) bool {
+	return r.For(firn.Category(e.Stream)).leadTo[typeVersion{e.Type, version(e.Schema)}]
 }
 
 // StoredTypes returns other stored types whose events may get one of the wanted

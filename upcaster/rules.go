@@ -26,8 +26,9 @@ type Shape struct {
 type Rules struct {
 	chains map[string]*chain
 	hash   [32]byte
-	before map[string][]string // by type: the types that a step renames to it
-	taken  map[string]bool     // see storedName
+	before map[string][]string  // by type: the types that a step renames to it
+	leadTo map[typeVersion]bool // the results of the steps
+	taken  map[string]bool      // see storedName
 }
 
 // Empty reports whether there are no steps.
@@ -50,8 +51,11 @@ func (r *Rules) Applies(typ string, schema uint32) bool {
 // ErrUnavailable if the machine was too slow, or the error of the context.
 //
 // Steps that use the data need JSON, and fail for other data. Steps that change
-// only the type and the version accept any data.
-func (r *Rules) Apply(ctx context.Context, in Shape) (Shape, error) {
+// only the type and the version accept any data. Steps that use $event need
+// [Registry.Upcast].
+func (r *Rules) Apply(ctx context.Context, in Shape) (Shape, error) { return r.apply(ctx, in, nil) }
+
+func (r *Rules) apply(ctx context.Context, in Shape, stored *firn.Event) (Shape, error) {
 	c := r.chains[in.Type]
 	if c == nil || version(in.Schema) >= c.end() {
 		return in, nil
@@ -71,7 +75,7 @@ func (r *Rules) Apply(ctx context.Context, in Shape) (Shape, error) {
 			}
 		}
 		for i := range l.operations {
-			if err := l.operations[i].apply(ctx, &doc); err != nil {
+			if err := l.operations[i].apply(ctx, &doc, stored); err != nil {
 				if ctx.Err() != nil {
 					return in, ctx.Err()
 				}

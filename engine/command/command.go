@@ -42,6 +42,8 @@ const (
 	KindSearched       Kind = 25 // Searched: another item, with what the archive has for it
 
 	KindSetBucketRecord Kind = 26 // SetBucketRecord: what the cluster remembers about its bucket; since VersionBucketRecord
+
+	KindDefineAll Kind = 27 // DefineAll: several definitions at once; since VersionDeployments
 )
 
 // The cluster versions. All kinds belong to version 1, where they do not say otherwise.
@@ -98,6 +100,10 @@ const (
 
 	VersionZonedColumns = Version5 // a view may have columns of the type time(ZONE)
 
+	// VersionDeployments has DefineAll, the right define, changes of a group's filter, and $event in
+	// the steps of upcasters.
+	VersionDeployments = Version5
+
 	VersionNow = Version5 // the highest that this release supports
 )
 
@@ -109,7 +115,7 @@ var ErrUnknownKind = errors.New("an item of a later release")
 // Item is one change: [*Append], [*Change], [*SetIdentity], [*Version], [*Define],
 // [*Settle], [*Snapshot], [*RemoveSnapshots], [*AppendAt], [*Scavenge], [*ScavengeAt],
 // [*Fire], [*PauseSchedules], [*ReviewSchedules], [*ChangeAll], [*Copy], [*Erase],
-// [*Archive], [*ReleaseArchive], [*ForgetObjects], [*Searched] or [*SetBucketRecord].
+// [*Archive], [*ReleaseArchive], [*ForgetObjects], [*Searched], [*SetBucketRecord] or [*DefineAll].
 type Item interface {
 	kind() Kind
 	appendBody(dst []byte) []byte
@@ -119,7 +125,7 @@ type Item interface {
 // Result is the result of applying one item. Either Err or the other fields are
 // set.
 type Result struct {
-	Appended firn.Appended // for an Append; for a Change or Define only Position, Time and Repeated; for a Settle nothing
+	Appended firn.Appended // for an Append; for a Change, Define or DefineAll only Position, Time and Repeated; for a Settle nothing
 	Version  uint64        // for a Define: the new version of the definition
 	Err      *firn.Error
 }
@@ -257,6 +263,8 @@ func readItem(r, body *codec.Reader) (Item, error) {
 		item = new(Version)
 	case KindDefine:
 		item = new(Define)
+	case KindDefineAll:
+		item = new(DefineAll)
 	case KindSettle:
 		item = new(Settle)
 	case KindRemoveSnapshots:

@@ -12,7 +12,7 @@ import (
 // Searched is an item together with what its proposer has found in the archive, which Apply
 // does not read.
 //
-//	item      an Append of any kind, a Fire, a ReviewSchedules or a Define, with its kind and length
+//	item      an Append of any kind, a Fire, a ReviewSchedules or a Define of any kind, with its kind and length
 //	epoch     uvarint
 //	time      uvarint, µs
 //	findings  uvarint count, then each: question, 16 bytes · position, uvarint. Unless that is 0:
@@ -37,7 +37,7 @@ type Finding struct {
 	ID           firn.ID
 }
 
-var searchedKinds = []Kind{KindAppend, KindAppendAt, KindAppendHistory, KindFire, KindReviewSchedules, KindDefine}
+var searchedKinds = []Kind{KindAppend, KindAppendAt, KindAppendHistory, KindFire, KindReviewSchedules, KindDefine, KindDefineAll}
 
 func (*Searched) kind() Kind { return KindSearched }
 

@@ -89,6 +89,10 @@ func items() map[string][]command.Item {
 			}},
 			&command.ReleaseArchive{}, &command.ForgetObjects{Names: []string{"h/layers/old"}},
 		},
+		"define-all": {&command.DefineAll{Planned: 300, InForce: 2, Changes: []command.Define{
+			{Actor: []byte("ann"), ID: id, Class: command.ClassFold, Name: []byte("cart"), Expect: firn.Any, Body: []byte(`{}`)},
+			{Actor: []byte("ann"), ID: firn.ID{1}, Class: command.ClassGroup, Name: []byte("mail"), Expect: firn.At(2)},
+		}}},
 		"bucket-record": {&command.SetBucketRecord{Term: 7, Replaces: 300, Data: []byte(`{}`)}},
 		"searched": {&command.Searched{Item: &command.ReviewSchedules{}, Epoch: 300, Micros: micros, Findings: []command.Finding{
 			{Question: command.Question{1}}, {Question: command.Question{2}, Position: 9, Revision: 3, Micros: micros, Stream: "order-42", Type: "A", ID: id},
@@ -236,6 +240,12 @@ func meaning(item command.Item) []vector.Field {
 	case *command.Define:
 		return []vector.Field{vector.F("item", "define"), vector.F("actor", item.Actor), vector.F("id", item.ID), {Key: "class", Value: item.Class.String()},
 			vector.F("name", item.Name), vector.F("expect of version", item.Expect), vector.F("body", item.Body)}
+	case *command.DefineAll:
+		fields := []vector.Field{vector.F("item", "define-all"), vector.F("planned", item.Planned), vector.F("in force", item.InForce)}
+		for i := range item.Changes {
+			fields = append(fields, meaning(&item.Changes[i])...)
+		}
+		return fields
 	case *command.Settle:
 		fields := []vector.Field{vector.F("item", "settle"), vector.F("group", item.Group), vector.F("created", item.Created), vector.F("step", item.Step),
 			vector.F("rewind", item.Rewind), vector.F("through", item.Through), vector.F("open", item.Open), {Key: "counts", Value: fmt.Sprintf("%+v", item.Counts)}}

@@ -33,6 +33,10 @@ type Options struct {
 	Logger  *slog.Logger
 
 	WithDeleted bool // soft-deleted and expired events are delivered until a scavenge
+
+	// IsCurrent reports whether a group still selects what its definition does. The coordinator passes no
+	// events while it does not, and waits for [Coordinator.Update]. It may be nil.
+	IsCurrent func(*firn.Group) bool
 }
 
 // Coordinator delivers a group's events to its consumers while this node is the
@@ -57,6 +61,7 @@ type Coordinator struct {
 	missed    uint64               // hidden events that were passed, including those of the next step
 	reviewAt  time.Time            // of the next review; zero: none is needed
 	follower  *engine.Follower
+	followed  firn.Group    // the settings with which it was made
 	through   firn.Position // the flow was read up to here
 	reach     firn.Position // the highest position that was settled without being in the flow
 	atHead    bool
@@ -148,9 +153,8 @@ func (c *Coordinator) Stop(err error) {
 	c.answered = nil
 }
 
-// Update changes the group's settings. The selected event types may change, if
-// upcasters convert other types to the wanted ones. The rest of the selection
-// must stay the same.
+// Update changes the group's settings. If it selects other events, all deliveries become void, and the
+// group reads again what follows its stored progress.
 func (c *Coordinator) Update(g firn.Group) {
 	c.mu.Lock()
 	reordered := c.group.Unordered != g.Unordered || c.group.Strategy != g.Strategy
@@ -268,7 +272,7 @@ func (c *Coordinator) publishFailure(err error) {
 	if !c.retriesArchive() {
 		c.archiveErr = nil
 	}
-	if err == nil {
+	if err == nil || errors.Is(err, errFilterChanged) {
 		err = c.archiveErr
 	}
 	c.mu.Lock()

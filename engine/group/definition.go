@@ -3,6 +3,7 @@ package group
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/firndb/firn"
@@ -74,6 +75,20 @@ func Check(g *firn.Group) error {
 func SameTarget(a, b *firn.Group) bool {
 	return a.Stream == b.Stream && a.Category == b.Category && a.All == b.All && slices.Equal(a.Types, b.Types) &&
 		slices.Equal(a.TypePrefixes, b.TypePrefixes) && slices.Equal(a.StreamPrefixes, b.StreamPrefixes) && a.Match.Equal(b.Match)
+}
+
+// FollowsStream reports whether a group may get events of a stream, or the records of its erasures.
+func FollowsStream(g *firn.Group, stream string) bool {
+	if erased, ok := erasedStream(g, stream); ok {
+		stream = erased
+	}
+	switch {
+	case g.Stream != "":
+		return stream == g.Stream
+	case g.Category != "" && g.Category != firn.Category(stream):
+		return false
+	}
+	return len(g.StreamPrefixes) == 0 || slices.ContainsFunc(g.StreamPrefixes, func(prefix string) bool { return strings.HasPrefix(stream, prefix) })
 }
 
 // query returns the query for the events that a group selects.

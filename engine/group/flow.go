@@ -57,6 +57,7 @@ func (c *Coordinator) load(ctx context.Context) error {
 			return err
 		}
 	}
+	c.followed = settings
 	q := query(&settings)
 	q.From = firn.PositionPoint(g.Through + 1)
 	if planted.Is(planted.TakenUpAtEnd) { // events from before this leader that were not delivered are lost
@@ -98,6 +99,8 @@ func (c *Coordinator) void() {
 	c.delivered, c.slots = make(map[uint64]*item), nil
 }
 
+var errFilterChanged = firn.Errorf(firn.ErrUnavailable, "the filter of the group has changed")
+
 // readFlow reads ahead as long as there is space. busy reports that there is
 // more to read.
 func (c *Coordinator) readFlow(ctx context.Context) (busy bool, err error) {
@@ -110,6 +113,11 @@ func (c *Coordinator) readFlow(ctx context.Context) (busy bool, err error) {
 		b, err := c.follower.Next(ctx, c.o.Now())
 		if err != nil {
 			return false, err
+		}
+		// The batch may have passed events that were appended after a change of the filter.
+		if c.o.IsCurrent != nil && !c.o.IsCurrent(&c.followed) {
+			c.loaded = false
+			return false, errFilterChanged
 		}
 		if err := c.takeBatch(b.Events, &settings); err != nil {
 			c.loaded = false // otherwise the rest of the batch would be lost

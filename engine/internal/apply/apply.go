@@ -198,6 +198,8 @@ func (a *Applier) item(micros int64, item command.Item) (command.Result, error) 
 		return a.copyParts(micros, item)
 	case *command.Define:
 		return a.define(micros, item)
+	case *command.DefineAll:
+		return a.defineAll(micros, item)
 	case *command.Erase:
 		return a.erase(micros, item)
 	case *command.Fire, *command.PauseSchedules, *command.ReviewSchedules:

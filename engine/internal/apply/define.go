@@ -10,74 +10,109 @@ import (
 	"github.com/firndb/firn/engine/record"
 )
 
-// define evaluates a change of a definition and writes it: the event that records
-// it, and the definition's new version at the same position.
+// define evaluates a change of a definition and writes it.
 func (a *Applier) define(micros int64, item *command.Define) (command.Result, error) {
-	name := string(item.Name)
-	switch err := keys.CheckDefinition(item.Class, name, item.Body); {
-	case a.version < command.VersionViews && (item.Class == 0 || item.Class >= command.ClassView): // as earlier releases answer
-		return command.Result{}, firn.Errorf(firn.ErrInvalid, "a definition of class %d; the classes are 1 to %d", item.Class, command.ClassTags)
-	case err != nil:
-		return command.Result{}, err
-	case item.ID.IsZero():
-		return command.Result{}, firn.Errorf(firn.ErrInvalid, "a change of the %s %s has no id", item.Class, name)
-	}
-	if err := checkActor(item.Actor); err != nil {
+	if err := a.checkDefine(item); err != nil {
 		return command.Result{}, err
 	}
 	system, err := a.state([]byte(firn.DefinitionsStream))
 	if err != nil {
 		return command.Result{}, err
 	}
-	v := keys.Definition{
-		Class: item.Class, Name: name, Position: a.progress.Head + 1, Time: record.Time(micros),
-		Actor: string(item.Actor), Body: slices.Clone(item.Body),
-	}
-	if done, repeated, err := a.repeatedDefine(system, item.ID, v); repeated || err != nil {
+	v := newVersion(item, a.progress.Head+1, micros)
+	if done, repeated, err := a.repeatedDefine(system, item.ID, v.Definition); repeated || err != nil {
 		return done, err
 	}
-	if err := a.evaluateDefine(item.Expect, &v); err != nil {
+	if err := a.evaluateDefine(a.definitions, item.Expect, &v.Definition); err != nil {
 		return command.Result{}, err
 	}
 	if v.Version, err = a.nextVersion(v.Class, v.Name); err != nil {
 		return command.Result{}, err
 	}
-	definitions := a.definitions.With(v)
-	if err := a.reviewBeforeRules(micros, v.Class, definitions); err != nil {
-		return command.Result{}, err
+	err = a.writeVersions(system, micros, a.definitions.With(v.Definition), v)
+	return command.Result{Appended: firn.Appended{Position: v.Position, Time: v.Time}, Version: v.Version}, err
+}
+
+// checkDefine returns what is wrong with a change regardless of the definitions, or nil.
+func (a *Applier) checkDefine(item *command.Define) error {
+	switch err := keys.CheckDefinition(item.Class, string(item.Name), item.Body); {
+	case a.version < command.VersionViews && (item.Class == 0 || item.Class >= command.ClassView): // as earlier releases answer
+		return firn.Errorf(firn.ErrInvalid, "a definition of class %d; the classes are 1 to %d", item.Class, command.ClassTags)
+	case err != nil:
+		return err
+	case item.ID.IsZero():
+		return firn.Errorf(firn.ErrInvalid, "a change of the %s %s has no id", item.Class, item.Name)
 	}
-	typ, data := v.Event()
-	if err := a.systemEvent(system, micros, item.Actor, firn.Draft{ID: item.ID, Type: typ, ContentType: firn.JSON, Data: data}); err != nil {
-		return command.Result{}, err
-	}
-	if v.Class == command.ClassGroup {
-		if err := a.groups.Define(a.batch, &v); err != nil {
-			return command.Result{}, err
+	return checkActor(item.Actor)
+}
+
+// definitionVersion is a new version of a definition, with the id of the event that records it.
+type definitionVersion struct {
+	keys.Definition
+	id firn.ID
+}
+
+func newVersion(item *command.Define, p firn.Position, micros int64) definitionVersion {
+	return definitionVersion{id: item.ID, Definition: keys.Definition{
+		Class: item.Class, Name: string(item.Name), Position: p, Time: record.Time(micros),
+		Actor: string(item.Actor), Body: slices.Clone(item.Body),
+	}}
+}
+
+// writeVersions puts the next definitions into force. It writes each new version at the position of the
+// event that records it. The events form one append, so no cut separates them.
+func (a *Applier) writeVersions(system *streamState, micros int64, next *lookup.Definitions, versions ...definitionVersion) error {
+	changesRules := slices.ContainsFunc(versions, func(v definitionVersion) bool { return lookup.ChangesRules(v.Class) })
+	if changesRules {
+		if err := a.reviewBeforeRules(micros, next); err != nil {
+			return err
 		}
 	}
-	a.definitions = definitions
-	if lookup.ChangesRules(v.Class) {
+	for i := range versions {
+		node := record.Node{Time: micros, Index: uint32(i), Count: uint32(len(versions)), Actor: []byte(versions[i].Actor)}
+		if err := a.recordVersion(system, &node, &versions[i]); err != nil {
+			return err
+		}
+	}
+	if a.definitions = next; changesRules {
 		if err := a.outdateFindings(false); err != nil {
-			return command.Result{}, err
+			return err
 		}
 	}
-	if len(v.Body) == 0 {
-		a.ended[string(keys.AppendDefinedPrefix(nil, v.Class, v.Name))] = v.Version
+	for _, v := range versions { // last, because the hash chain covers the order of the writes
+		if len(v.Body) == 0 {
+			a.ended[string(keys.AppendDefinedPrefix(nil, v.Class, v.Name))] = v.Version
+		}
+		a.key = keys.AppendDefinedKey(a.key[:0], v.Class, v.Name, v.Position)
+		if err := a.set(a.key, v.Append(nil)); err != nil {
+			return err
+		}
 	}
-	a.key = keys.AppendDefinedKey(a.key[:0], v.Class, v.Name, v.Position)
-	return command.Result{Appended: firn.Appended{Position: v.Position, Time: v.Time}, Version: v.Version}, a.set(a.key, v.Append(nil))
+	return nil
+}
+
+// recordVersion writes the event of a new version, and what that changes in a group.
+func (a *Applier) recordVersion(system *streamState, node *record.Node, v *definitionVersion) error {
+	typ, data := v.Event()
+	if err := a.encodedEvent(system, node, record.AppendDraft(nil, &firn.Draft{ID: v.id, Type: typ, ContentType: firn.JSON, Data: data})); err != nil {
+		return err
+	}
+	if v.Class != command.ClassGroup {
+		return nil
+	}
+	return a.groups.Define(a.batch, &v.Definition)
 }
 
 // evaluateDefine returns why a change is refused, or nil.
-func (a *Applier) evaluateDefine(expect firn.Expectation, v *keys.Definition) error {
-	i, found := a.definitions.Find(v.Class, v.Name)
+func (a *Applier) evaluateDefine(defined *lookup.Definitions, expect firn.Expectation, v *keys.Definition) error {
+	i, found := defined.Find(v.Class, v.Name)
 	ends := len(v.Body) == 0
 	if !found && (ends || expect != firn.Any && expect != firn.None) {
 		return firn.Errorf(firn.ErrNotFound, "there is no %s %s", v.Class, v.Name)
 	}
-	bytes := a.definitions.Bytes + v.Size()
+	bytes := defined.Bytes + v.Size()
 	if found {
-		current := &a.definitions.List[i]
+		current := &defined.List[i]
 		bytes -= current.Size()
 		if expect == firn.None {
 			return firn.Errorf(firn.ErrAlreadyExists, "the %s %s is there already, of version %d", v.Class, v.Name, current.Version)

@@ -42,9 +42,9 @@ func (a *Applier) reviewRevealed(micros int64) error {
 	return a.beginReview(micros, a.scavengedAt())
 }
 
-// reviewBeforeRules is called before other definitions come into force.
-func (a *Applier) reviewBeforeRules(micros int64, class command.Class, next *lookup.Definitions) error {
-	if !lookup.ChangesRules(class) || a.version < command.VersionDeadlines {
+// reviewBeforeRules is called before other rules for types and tags come into force.
+func (a *Applier) reviewBeforeRules(micros int64, next *lookup.Definitions) error {
+	if a.version < command.VersionDeadlines {
 		return nil
 	}
 	before, after := a.definitions.Rules(), next.Rules()

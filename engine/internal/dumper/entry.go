@@ -117,6 +117,11 @@ func (d *printer) item(l *dump.Line, item command.Item) {
 		l.Text("name", string(item.Name))
 		l.Text("expect", item.Expect.String())
 		d.body(l, item.Class, item.Body)
+	case *command.DefineAll:
+		l.Text("command", "define-all")
+		l.Uint("planned", uint64(item.Planned))
+		l.Uint("in_force", item.InForce)
+		l.Uint("changes", uint64(len(item.Changes)))
 	case *command.Settle:
 		l.Text("command", "settle")
 		l.Text("group", string(item.Group))

@@ -176,6 +176,9 @@ func (d *printer) definition(l *dump.Line, key, value []byte) error {
 	l.Uint("version", v.Version)
 	l.Time("time", v.Time)
 	l.Text("actor", v.Actor)
+	if v.Applied {
+		l.Flag("applied", true)
+	}
 	d.body(l, v.Class, v.Body)
 	return nil
 }

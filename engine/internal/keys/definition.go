@@ -31,6 +31,7 @@ type Definition struct {
 	Time     time.Time
 	Actor    string
 	Body     []byte // JSON; empty: this version deleted the definition
+	Applied  bool   // a DefineAll has made it
 }
 
 // The value of d:
@@ -40,10 +41,15 @@ type Definition struct {
 //	time                uvarint, µs since 1970
 //	actor               uvarint length, bytes
 //	body                uvarint length, bytes
+//	applied             the byte 1, only if a DefineAll has made the version
 func (d *Definition) Append(dst []byte) []byte {
 	dst = binary.AppendUvarint(append(dst, ValueVersion), d.Version)
 	dst = binary.AppendUvarint(dst, uint64(record.Micros(d.Time)))
-	return codec.AppendBytes(codec.AppendBytes(dst, d.Actor), d.Body)
+	dst = codec.AppendBytes(codec.AppendBytes(dst, d.Actor), d.Body)
+	if d.Applied {
+		dst = append(dst, 1)
+	}
+	return dst
 }
 
 // ParseDefinition parses a d key and its value. The body is a copy.
@@ -53,6 +59,9 @@ func ParseDefinition(key, value []byte) (d Definition, err error) {
 	r := ReadValue(value)
 	d.Version, d.Time = r.Uvarint(), record.Time(int64(r.Uvarint()))
 	d.Actor, d.Body = string(r.Bytes()), slices.Clone(r.Bytes())
+	if d.Applied = len(r.Rest) > 0; d.Applied && r.Byte() != 1 {
+		r.Fail("mark")
+	}
 	if !ok || !r.Done() || d.Version == 0 {
 		return Definition{}, DamagedValue(key, value)
 	}
@@ -65,6 +74,9 @@ func (d *Definition) Size() int { return len(d.Name) + len(d.Body) }
 // The data must be the same on all replicas, byte for byte.
 func (d *Definition) Event() (typ string, data []byte) {
 	data = fmt.Appendf(nil, `{"class":%q,"name":%q,"version":%d`, d.Class, d.Name, d.Version)
+	if d.Applied {
+		data = append(data, `,"applied":true`...)
+	}
 	if len(d.Body) == 0 {
 		return "$" + d.Class.String() + "-deleted", append(data, '}')
 	}

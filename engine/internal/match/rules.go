@@ -106,6 +106,11 @@ func (r *Rules) Version() string {
 	return strconv.FormatUint(sum, 16)
 }
 
+// Pending reports whether some rules for tags are not in force yet.
+func (r *Rules) Pending() bool {
+	return slices.ContainsFunc(r.Derivations, func(d *Derivation) bool { return d.Since == 0 })
+}
+
 // Derives reports whether events of a stored type may get tags.
 func (r *Rules) Derives(typ string) bool {
 	return slices.ContainsFunc(r.Derivations, func(d *Derivation) bool { return d.Since > 0 && d.byType[typ] != nil })
