@@ -12,8 +12,8 @@ import (
 type Group struct {
 	Name string
 
-	// What the group follows: exactly one of Stream, Category and All. It cannot
-	// be changed once the group exists.
+	// What the group follows: exactly one of Stream, Category and All. UpdateGroup
+	// cannot change this or the filter; a [Deployment] can.
 	Stream         string
 	Category       string
 	All            bool

@@ -22,12 +22,13 @@ const (
 	RightMetrics                    // see the statistics and metrics of the whole store
 	RightBackup                     // take backups, which contain every stream
 	RightErase                      // erase streams and subjects, and list the erasures
+	RightDefine                     // see and change folds, views, upcasters, schemas and groups, but read no events
 
 	// StreamRights are the rights to use streams. A [Rule] can limit these and [RightErase] to some streams.
 	StreamRights = RightRead | RightAppend | RightDelete | RightConsume
 )
 
-var rightNames = []string{"read", "append", "delete", "consume", "operate", "metrics", "backup", "erase"}
+var rightNames = []string{"read", "append", "delete", "consume", "operate", "metrics", "backup", "erase", "define"}
 
 // Names returns the name of each right in the set.
 func (r Rights) Names() []string {

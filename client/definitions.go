@@ -35,6 +35,22 @@ func (c *Client) DefineWithOptions(ctx context.Context, id firn.ID, class firn.D
 	return m.Definition, err
 }
 
+// Deploy makes all changes of a deployment or none, and returns the position from which they are in
+// force. All attempts use the same id, so a retry by the client changes nothing twice. It needs cluster
+// version 5.
+func (c *Client) Deploy(ctx context.Context, d firn.Deployment) (firn.Position, error) {
+	if n := len(d.Definitions) + len(d.Groups); n > firn.DeploymentChangesMax {
+		return 0, firn.Errorf(firn.ErrTooLarge, "a deployment of %d changes; at most %d are allowed, so split it", n, firn.DeploymentChangesMax)
+	}
+	for i := range d.Groups {
+		if err := checkGroup(&d.Groups[i]); err != nil {
+			return 0, err
+		}
+	}
+	m, err := ask[wire.Changed](ctx, c, &request{}, &wire.Deploy{ID: firn.NewID(), Deployment: d})
+	return m.Position, err
+}
+
 // Definitions returns the definitions of a class that are in force at a point;
 // see [firn.Definitions].
 func (c *Client) Definitions(ctx context.Context, class firn.DefinitionClass, at firn.Point) ([]firn.Definition, error) {

@@ -25,13 +25,21 @@ func (c *Client) UpdateGroup(ctx context.Context, g firn.Group) (firn.Position, 
 	return c.defineGroup(ctx, wire.KindUpdateGroup, g)
 }
 
-func (c *Client) defineGroup(ctx context.Context, k wire.Kind, g firn.Group) (firn.Position, error) {
+// UpdateGroupFilter is like UpdateGroup, and also changes which events the group selects. The group
+// keeps its progress: the new filter applies after the last event that it has handled. It needs
+// cluster version 5.
+func (c *Client) UpdateGroupFilter(ctx context.Context, g firn.Group) (firn.Position, error) {
+	return c.defineGroup(ctx, wire.KindUpdateGroupFilter, g)
+}
+
+// checkGroup refuses a group that the protocol cannot carry.
+func checkGroup(g *firn.Group) error {
 	if err := wire.CheckSelection(g.Types, g.TypePrefixes, g.StreamPrefixes); err != nil {
-		return 0, err
+		return err
 	}
 	if g.Match != nil {
 		if err := g.Match.Check(); err != nil {
-			return 0, err
+			return err
 		}
 	}
 	for _, span := range []struct {
@@ -39,8 +47,15 @@ func (c *Client) defineGroup(ctx context.Context, k wire.Kind, g firn.Group) (fi
 		is   time.Duration
 	}{{"lease", g.Lease}, {"least wait before a retry", g.RetryMin}, {"longest wait before a retry", g.RetryMax}} {
 		if span.is < 0 { // the protocol has no negative durations
-			return 0, firn.Errorf(firn.ErrInvalid, "the group's %s is %v; give a time of 0 (the default) or more", span.name, span.is)
+			return firn.Errorf(firn.ErrInvalid, "the group's %s is %v; give a time of 0 (the default) or more", span.name, span.is)
 		}
+	}
+	return nil
+}
+
+func (c *Client) defineGroup(ctx context.Context, k wire.Kind, g firn.Group) (firn.Position, error) {
+	if err := checkGroup(&g); err != nil {
+		return 0, err
 	}
 	needs := needsTags(g.Match != nil)
 	if g.Erasures {

@@ -19,7 +19,7 @@ func coversEarlierAttempts(call wire.Kind, refusal firn.Kind) bool {
 			firn.ErrConflict, firn.ErrIDReused, firn.ErrPartialRepeat, firn.ErrDeletedSince,
 			firn.ErrAlreadyExists, firn.ErrNotFound, firn.ErrDeleted, firn.ErrTombstoned,
 		}
-	case wire.KindDefine, wire.KindCreateGroup:
+	case wire.KindDefine, wire.KindDeploy, wire.KindCreateGroup:
 		conclusive = []firn.Kind{firn.ErrConflict, firn.ErrIDReused, firn.ErrAlreadyExists}
 	case wire.KindErase:
 		conclusive = []firn.Kind{firn.ErrConflict, firn.ErrIDReused, firn.ErrNotFound}

@@ -1,6 +1,9 @@
 package server
 
 import (
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/group"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/dryrun"
 	"github.com/firndb/firn/server/internal/service"
 )
@@ -8,3 +11,12 @@ import (
 // AddViews lets a dry run of the command line compute views, without a node. Other programs have
 // no use for it.
 func AddViews(o *dryrun.Options) { o.ParseView = service.ParseView }
+
+// Parsers lets the command line check files of definitions as a node would. Other programs have no use
+// for it.
+func Parsers() deploy.Parsers {
+	return deploy.Parsers{View: service.ParseView, Group: func(g firn.Group) (firn.Group, error) {
+		g = group.WithDefaults(g)
+		return g, group.Check(&g)
+	}}
+}

@@ -83,6 +83,14 @@ func (n *Node) isNewest() bool {
 // Scheduler returns the schedules of the store.
 func (e *Embedded) Scheduler() firn.Scheduler { return e.node.Scheduler() }
 
+// Eraser returns the erasures of the store.
+func (e *Embedded) Eraser() firn.Eraser { return e.node.Eraser() }
+
+// Deploy makes all changes of a deployment or none, and returns the position from which they are in force.
+func (e *Embedded) Deploy(ctx context.Context, d firn.Deployment) (firn.Position, error) {
+	return e.node.service.Store("").Deploy(ctx, d)
+}
+
 // Close flushes and closes the store.
 func (e *Embedded) Close() error { return e.node.Close() }
 

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"iter"
 	"strings"
 	"sync"
 	"testing"
@@ -198,6 +199,10 @@ func (m *memory) WhoAmI(context.Context) (firn.Caller, error) {
 	return *m.caller, nil
 }
 
+func (*memory) Snapshots(context.Context, string) iter.Seq2[wire.SnapshotInfo, error] {
+	return func(func(wire.SnapshotInfo, error) bool) {}
+}
+
 // noDefinitions: what defines is tried on nodes.
 type noDefinitions struct{}
 
@@ -209,6 +214,14 @@ func (noDefinitions) Define(context.Context, firn.DefinitionClass, string, []byt
 
 func (noDefinitions) DefineWithOptions(context.Context, firn.ID, firn.DefinitionClass, string, []byte, firn.Expectation, firn.DefineOptions) (firn.Definition, error) {
 	return firn.Definition{}, errNoDefinitions
+}
+
+func (noDefinitions) Deploy(context.Context, firn.Deployment) (firn.Position, error) {
+	return 0, errNoDefinitions
+}
+
+func (noDefinitions) UpdateGroupFilter(context.Context, firn.Group) (firn.Position, error) {
+	return 0, errNoDefinitions
 }
 
 func (noDefinitions) Definitions(context.Context, firn.DefinitionClass, firn.Point) ([]firn.Definition, error) {

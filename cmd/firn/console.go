@@ -16,6 +16,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/importer"
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/cmd/firn/internal/output"
@@ -188,6 +189,13 @@ func (s *session) confirm(yes bool, question string) error {
 // progress returns a function that shows progress on standard error, and calls moved.
 func (s *session) progress(what string, moved func()) func(done, total uint64) {
 	return output.Progress(s.err, s.terminalErr, s.now, what, moved)
+}
+
+// eraseBar clears the line of a progress bar that has not reached its end.
+func (s *session) eraseBar() {
+	if s.terminalErr {
+		fmt.Fprint(escape.Raw(s.err), "\r\x1b[K")
+	}
 }
 
 // plural writes a count with its noun.

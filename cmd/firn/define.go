@@ -82,6 +82,7 @@ func (s *session) create(d *definitionChange, o *changeFlags) error {
 // define makes the change and prints what is defined then.
 func (s *session) define(d *definitionChange) error {
 	tellDependents := s.watchDependents(d)
+	tellEffects := s.watchEffects(&firn.Definition{Class: d.class, Name: d.name, Source: d.source, Numbers: d.options.Numbers})
 	done, err := s.db.DefineWithOptions(s.ctx, d.id, d.class, d.name, d.source, d.expect, d.options)
 	if err != nil {
 		return unknownOutcome(err, []firn.ID{d.id}, func() string {
@@ -91,6 +92,7 @@ func (s *session) define(d *definitionChange) error {
 			return shell.Command(append(d.words, "--expect", d.expect.String(), "--id", d.id.String()))
 		})
 	}
+	defer tellEffects()
 	defer tellDependents()
 	return s.defined(&done)
 }

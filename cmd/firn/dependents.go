@@ -28,7 +28,8 @@ func (s *session) watchDependents(d *definitionChange) (tell func()) {
 			if err != nil {
 				return nil, err
 			}
-			return dependents.UserNotes(s.ctx, s.db, before, after)
+			notes, _, err := dependents.UserNotes(s.ctx, s.db, before, after)
+			return notes, err
 		}
 	}
 	if err != nil {
@@ -72,12 +73,15 @@ func (s *session) upcasterChange(name string, source []byte) (*dependents.Upcast
 	if err != nil {
 		return nil, err
 	}
-	change := &dependents.UpcasterChange{InForce: inForce, Name: name, Source: source}
+	return &dependents.UpcasterChange{InForce: inForce, Next: []firn.Definition{{Name: name, Source: source}}, NodesDown: s.nodesDown()}, nil
+}
+
+func (s *session) nodesDown() (ids []string) {
 	status, _ := s.db.Status(s.ctx, "") // without it, no node is named
 	for _, n := range status.Nodes {
 		if !n.Up {
-			change.NodesDown = append(change.NodesDown, n.ID)
+			ids = append(ids, n.ID)
 		}
 	}
-	return change, nil
+	return ids
 }

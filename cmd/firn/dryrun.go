@@ -2,13 +2,10 @@ package main
 
 import (
 	"context"
-	"iter"
 	"runtime"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/dryrun"
 	"github.com/firndb/firn/server"
 )
@@ -37,19 +34,5 @@ func (s *session) dryRun(run func(dryrun.Store, dryrun.Options) error) error {
 	}
 	s.patience.Rest()
 	defer s.patience.Moved()
-	return run(timedReads{s.db, s.timeout + s.timeout/timeoutMargin}, o)
-}
-
-// timedReads gives each read its own timer, because several run at once.
-type timedReads struct {
-	dryrun.Store
-	timeout time.Duration
-}
-
-func (t timedReads) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
-	return patience.Timed(ctx, t.timeout, q, t.Store.Read)
-}
-
-func (t timedReads) Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[firn.StreamInfo, error] {
-	return patience.Timed(ctx, t.timeout, q, t.Store.Streams)
+	return run(timedStore{s.db, s.timeout + s.timeout/timeoutMargin}, o)
 }

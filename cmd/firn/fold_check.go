@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/dryrun"
@@ -64,6 +65,7 @@ func runFoldCheck(s *session, fold *snapshot.Declared, source []byte, failures i
 		return err
 	}
 	s.printNotes(r.Notes)
+	s.watchEffects(&firn.Definition{Class: firn.FoldDefinition, Name: fold.Name(), Source: source})()
 	if r.Failed > 0 {
 		return fmt.Errorf("the fold %s fails in %d of %s", fold.Name(), r.Failed, plural(r.Streams, "stream"))
 	}

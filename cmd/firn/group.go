@@ -60,10 +60,14 @@ func newGroupUpdateCommand(c *console) *cobra.Command {
 	var o flags.Group
 	cmd := &cobra.Command{
 		Use:   "update NAME",
-		Short: "Change settings of a consumer group",
-		Long: `Change settings of a consumer group. What is not given stays as it is, and what
-the group follows cannot change: create another one.`,
-		Example:           `  firn group update billing --lease 2m --max-attempts 20`,
+		Short: "Change the settings or the filter of a consumer group",
+		Long: `Change the settings or the filter of a consumer group. What is not given stays as it is.
+
+The group keeps its progress. A new filter applies after the last event that the group has
+handled, so it does not go back for earlier events of a new type: firn group rewind does.
+Its stream or category changes only with firn apply.`,
+		Example: `  firn group update billing --lease 2m --max-attempts 20
+  firn group update billing --types OrderPlaced,OrderPaid,OrderRefunded`,
 		Args:              cmdline.Args("NAME"),
 		ValidArgsFunction: c.completeGroups,
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -76,16 +80,16 @@ the group follows cannot change: create another one.`,
 				if err != nil {
 					return err
 				}
-				o.Change(cmd.Flags(), &info.Group, &given)
-				at, err := s.db.UpdateGroup(s.ctx, info.Group)
+				update := s.db.UpdateGroup
+				if newFilter := o.Change(cmd.Flags(), &info.Group, &given); newFilter {
+					update = s.db.UpdateGroupFilter
+				}
+				at, err := update(s.ctx, info.Group)
 				return s.groupChanged(words[0], at, err)
 			})
 		},
 	}
 	o.AddSettings(cmd.Flags())
-	for _, fixed := range []string{"types", "tag", "query", "type-prefix", "stream-prefix"} {
-		cmd.Flags().MarkHidden(fixed) // they are refused, unless they say what is so
-	}
 	return cmd
 }
 

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/firndb/firn"
 )
 
 // TestHints tries what users mistake, each with the words that put them right.
@@ -135,6 +137,7 @@ func TestCopyOfAStream(t *testing.T) {
 func TestFoldOfDecimals(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)
+	c.db.caller = &firn.Caller{Admin: true}
 	fold := file(t, "fold: sum\ncategory: acc\ninitial: 0\non: {Paid: . + $event.data / 3}\n")
 	for _, test := range []struct{ amount, words string }{{"0.3", ""}, {"0.6", ""}, {"1", "acc-1 has 0.6333333333333333"}} {
 		c.ok("append", "acc-1", "--type", "Paid", "--data", test.amount)
@@ -159,6 +162,7 @@ func TestAnUnchangedDefinitionMakesNoVersion(t *testing.T) {
 func TestFoldOfTypesThatNothingHas(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)
+	c.db.caller = &firn.Caller{Admin: true}
 	c.ok("append", "a-1", "--type", "Größer", "--data", `{"n":1}`)
 	for _, test := range []struct{ text, words string }{
 		{"fold: f\ncategory: a\non: {Größer: merge}\n", ""},

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -18,6 +19,9 @@ import (
 var pagesRun = []string{
 	"README.md",
 	"docs/guides/backups.md",
+	"docs/guides/correcting-events.md",
+	"docs/guides/deploying.md",
+	"docs/guides/testing.md",
 	"docs/guides/erasing-data.md",
 	"docs/guides/operations.md",
 	"docs/guides/tls.md",
@@ -97,7 +101,7 @@ echo $word \
 
 var (
 	fencedBlock = regexp.MustCompile("(?ms)^ *```(\\w*)\n(.*?)^ *```$")
-	yamlName    = regexp.MustCompile(`^# ([\w.-]+\.yaml)\n`)
+	yamlName    = regexp.MustCompile(`^# ([\w./-]+\.yaml)\n`)
 	claim       = regexp.MustCompile(`(?m)^ *# → '?(.+?)'?$`)
 	hereWord    = regexp.MustCompile(`<<-? ?['"]?([A-Za-z]+)`)
 	extraTool   = regexp.MustCompile(`(?m)(?:^|[|(;&])\s*(curl|jq)\s`)
@@ -121,7 +125,7 @@ func examplesOf(page string) (all []example) {
 		language, body := page[at[2]:at[3]], page[at[4]:at[5]]
 		number := 1 + strings.Count(page[:at[4]], "\n")
 		if name := yamlName.FindStringSubmatch(body); language == "yaml" && name != nil {
-			all = append(all, example{number, "cat >" + name[1] + " <<'FILE'\n" + body + "FILE\n"})
+			all = append(all, example{number, "mkdir -p " + path.Dir(name[1]) + " && cat >" + name[1] + " <<'FILE'\n" + body + "FILE\n"})
 		}
 		if language != "sh" {
 			continue

@@ -1,17 +1,15 @@
 package main
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"math"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
-	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -91,36 +89,10 @@ func (o *schemaTarget) definition(c *console, flags *changeFlags, path string, c
 		return d, err
 	}
 	command = append(command, path, "--type", o.typ, "--version", fmt.Sprint(o.version))
-	var source jsonline.Object
-	source.String("type", o.typ)
-	source.Uint("version", o.version)
 	if o.category != "" {
-		source.String("category", o.category)
 		command = append(command, "--category", o.category)
 	}
-	source.JSON("schema", jsonline.Compact(nil, text))
 	d, err = flags.change(firn.SchemaDefinition, command...)
-	d.name, d.source, d.stdin = schemaName(o.category, o.typ, o.version), source.Bytes(), stdin
+	d.name, d.source, d.stdin = deploy.SchemaName(o.category, o.typ, o.version), deploy.SchemaSource(o.category, o.typ, o.version, text), stdin
 	return d, err
-}
-
-// schemaName makes the name of a schema of what it is for: "order.OrderPlaced.3".
-// What a name may not hold is replaced; a hash then keeps two names apart.
-func schemaName(category, typ string, version uint64) string {
-	whole := fmt.Sprintf("%s.%d", typ, version)
-	if category != "" {
-		whole = category + "." + whole
-	}
-	name := strings.Map(func(r rune) rune {
-		if 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || strings.ContainsRune("._-", r) {
-			return r
-		}
-		return '_'
-	}, whole)
-	const hashed = "-0123456789abcdef"
-	if name == whole && len(name) <= upcaster.NameBytesMax {
-		return name
-	}
-	hash := sha256.Sum256([]byte(category + "\x00" + whole))
-	return fmt.Sprintf("%s-%x", name[:min(len(name), upcaster.NameBytesMax-len(hashed))], hash[:8])
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/dryrun"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/upcaster"
@@ -45,7 +46,8 @@ The exit status is 0 if all fit, else 1.`,
 			if err != nil {
 				return err
 			}
-			return c.connected(cmd, func(s *session) error { return runSchemaCheck(s, o, schema) })
+			next := firn.Definition{Class: firn.SchemaDefinition, Name: deploy.SchemaName(o.category, o.typ, o.version), Source: deploy.SchemaSource(o.category, o.typ, o.version, text)}
+			return c.connected(cmd, func(s *session) error { return runSchemaCheck(s, o, schema, &next) })
 		},
 	}
 	o.add(cmd.Flags(), 1)
@@ -53,7 +55,7 @@ The exit status is 0 if all fit, else 1.`,
 	return cmd
 }
 
-func runSchemaCheck(s *session, o schemaCheckOptions, schema *upcaster.Schema) error {
+func runSchemaCheck(s *session, o schemaCheckOptions, schema *upcaster.Schema, next *firn.Definition) error {
 	var events, failed uint64
 	var texts []string
 	var objects [][]byte
@@ -93,11 +95,12 @@ func runSchemaCheck(s *session, o schemaCheckOptions, schema *upcaster.Schema) e
 	if err != nil {
 		return err
 	}
+	defer s.watchEffects(next)()
 	if events == 0 {
 		fmt.Fprintf(s.err, "firn: the schema was tried on no event: none of type %q with schema version %d was found; check --type, --version and --category\n", o.typ, o.version)
 	}
 	err = s.print.Object(
-		output.Bool("ok", failed == 0), output.Text("schema", schemaName(o.category, o.typ, o.version)), output.Number("events", events), output.Number("failed", failed),
+		output.Bool("ok", failed == 0), output.Text("schema", next.Name), output.Number("events", events), output.Number("failed", failed),
 		output.Lines("failures", append([]string{fmt.Sprint(failed)}, texts...), jsonline.List(objects)),
 	)
 	if err == nil && failed > 0 {

@@ -25,6 +25,9 @@ type store interface {
 	// DefineWithOptions is Define with an id by which it can be repeated.
 	DefineWithOptions(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation, o firn.DefineOptions) (firn.Definition, error)
 
+	Deploy(ctx context.Context, d firn.Deployment) (firn.Position, error)
+	UpdateGroupFilter(ctx context.Context, g firn.Group) (firn.Position, error)
+
 	// Resolve says which position a point in time is, 0 for before the first;
 	// open says that later events could still fall into the moment.
 	Resolve(ctx context.Context, p firn.Point, c firn.Consistency) (at firn.Position, open bool, err error)

@@ -16,6 +16,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/shop"
 	"github.com/firndb/firn/internal/dirkind"
 	"github.com/firndb/firn/server"
 )
@@ -48,6 +49,7 @@ these; the console, HTTP and metrics are 20 above.
 With --example, the first start fills the store with a generated shop: six months of
 orders, a fold, views, an upcaster, a group with a parked event, and deadlines. Its
 data is in ./firn-example, unless --dir or --temp is given. What you change there stays.
+The directory definitions in it has the shop's files for firn apply and firn test.
 
 With --from, the first start makes a copy of a backup, as firn restore --copy does, and
 serves it with one node. Groups and schedules are paused. Its data is in ./firn-copy,
@@ -221,7 +223,13 @@ func runUp(s *session, o upOptions) (err error) {
 			return err
 		}
 	}
-	if err := s.printNodes(l, o.example); err != nil {
+	definitions := ""
+	if o.example {
+		if definitions, err = shop.WriteDefinitions(o.dir); err != nil {
+			return err
+		}
+	}
+	if err := s.printNodes(l, definitions); err != nil {
 		return err
 	}
 	select {
@@ -232,8 +240,8 @@ func runUp(s *session, o upOptions) (err error) {
 	}
 }
 
-// printNodes says where everything is, and what to type next.
-func (s *session) printNodes(l *local.Cluster, example bool) error {
+// printNodes says where everything is, and what to type next. definitions is "" unless it is the example.
+func (s *session) printNodes(l *local.Cluster, definitions string) error {
 	for _, c := range l.Configs {
 		err := s.print.Row(output.Text("id", c.ID), output.Text("address", c.Listen.Client), output.Text("peer", c.Listen.Peer), output.Text("http", c.Listen.HTTP), output.Text("dir", c.Dir))
 		if err != nil {
@@ -252,8 +260,8 @@ func (s *session) printNodes(l *local.Cluster, example bool) error {
 		open = "It is open: there are no users, and every program on this machine may read and write everything. "
 	}
 	advice := `ready; in another shell: firn append order-1 --type OrderPlaced --data '{"total":100.10}'` + hint
-	if example {
-		advice = exampleAdvice(hint)
+	if definitions != "" {
+		advice = exampleAdvice(hint, definitions)
 	}
 	_, err := fmt.Fprintf(s.err, "%s\nconsole: http://%s/console/\n%sCtrl-C stops it\n", advice, l.Configs[0].Listen.HTTP, open)
 	return err

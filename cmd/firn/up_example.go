@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/cmd/firn/internal/shop"
+	"github.com/firndb/firn/internal/shell"
 )
 
 const (
@@ -52,8 +53,9 @@ func (s *session) fillExample(l *local.Cluster, dir string) error {
 	return os.WriteFile(filepath.Join(dir, exampleFile), []byte("filled\n"), 0o600)
 }
 
-// exampleAdvice says what there is to see. addr is the flag by which commands find the cluster.
-func exampleAdvice(addr string) string {
+// exampleAdvice says what there is to see. addr is the flag by which commands find the cluster, and
+// definitions the directory with the shop's files.
+func exampleAdvice(addr, definitions string) string {
 	return fmt.Sprintf(`ready, with an example shop: six months of orders, the fold order, the views orders,
 order_lines and customers, the upcaster order-shape, the group invoices with a parked
 event, and payment deadlines.
@@ -62,5 +64,8 @@ In another shell:
   firn sql 'SELECT status, count(*), sum(total) FROM orders GROUP BY status' --at 30d%[1]s
   firn sql "SELECT strftime('%%Y-%%m', paid, 'Europe/Berlin') AS month, sum(amount) AS revenue
     FROM order_lines WHERE paid NOT NULL AND NOT refunded GROUP BY 1"%[1]s
-  firn sql 'SELECT _key, name FROM customers WHERE matches(name, ?)' 'cafe olm'%[1]s`, addr)
+  firn sql 'SELECT _key, name FROM customers WHERE matches(name, ?)' 'cafe olm'%[1]s
+Its definitions and their tests are files. Change one, and see what that would do:
+  %[2]s%[1]s
+  %[3]s`, addr, shell.Command([]string{"apply", definitions, "--dry-run"}), shell.Command([]string{"test", definitions}))
 }

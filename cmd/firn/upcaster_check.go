@@ -76,6 +76,7 @@ func runUpcasterCheck(s *session, o upcasterCheckOptions, u *upcaster.Definition
 	if o.samples == 0 {
 		report.Samples = nil
 	}
+	defer s.watchEffects(&firn.Definition{Class: firn.UpcasterDefinition, Name: u.Name, Source: source})()
 	defer s.watchDependents(&definitionChange{class: firn.UpcasterDefinition, name: u.Name, source: source})()
 	return s.upcasterReport(u, report)
 }

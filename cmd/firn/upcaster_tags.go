@@ -24,11 +24,22 @@ meanwhile. Then they are "in-force", since the position that is shown.`,
 }
 
 func runUpcasterTags(s *session) error {
+	return s.eachTagRule(func(u *upcaster.Definition, rule *upcaster.TagRule, inForce *firn.Definition) error {
+		state, since := "indexing", output.Value("since", "", []byte("null"))
+		if inForce != nil {
+			state, since = "in-force", output.Number("since", inForce.Position)
+		}
+		return s.print.Row(output.Text("key", rule.Key), output.Text("type", rule.Type), output.Text("upcaster", u.Name), output.Text("state", state), since)
+	})
+}
+
+// eachTagRule calls do for each rule that derives tags. inForce is nil while the nodes index for it.
+func (s *session) eachTagRule(do func(u *upcaster.Definition, rule *upcaster.TagRule, inForce *firn.Definition) error) error {
 	upcasters, err := s.db.Definitions(s.ctx, firn.UpcasterDefinition, firn.Point{})
 	if err != nil {
 		return err
 	}
-	inForce, err := s.db.Definitions(s.ctx, firn.TagsDefinition, firn.Point{})
+	keys, err := s.db.Definitions(s.ctx, firn.TagsDefinition, firn.Point{})
 	if err != nil {
 		return err
 	}
@@ -39,12 +50,11 @@ func runUpcasterTags(s *session) error {
 			continue
 		}
 		for _, rule := range u.Tags {
-			state, since := "indexing", output.Value("since", "", []byte("null"))
-			if i := slices.IndexFunc(inForce, func(key firn.Definition) bool { return key.Name == rule.Key }); i >= 0 {
-				state, since = "in-force", output.Number("since", inForce[i].Position)
+			var inForce *firn.Definition
+			if i := slices.IndexFunc(keys, func(key firn.Definition) bool { return key.Name == rule.Key }); i >= 0 {
+				inForce = &keys[i]
 			}
-			err := s.print.Row(output.Text("key", rule.Key), output.Text("type", rule.Type), output.Text("upcaster", u.Name), output.Text("state", state), since)
-			if err != nil {
+			if err := do(u, &rule, inForce); err != nil {
 				return err
 			}
 		}

@@ -61,6 +61,7 @@ func runViewCheck(s *session, source []byte) error {
 	if !check.Complete {
 		fmt.Fprintf(s.err, "firn: the check reached its limit of time or disk space after %s; later ones were not tried\n", plural(check.Events, "event"))
 	}
+	s.watchEffects(&firn.Definition{Class: firn.ViewDefinition, Name: check.Name, Source: source})()
 	if check.Failed > 0 {
 		return firn.Errorf(firn.ErrProgram, "the view %s has %s", check.Name, plural(check.Failed, "failed row"))
 	}

@@ -50,6 +50,7 @@ func (o *viewWait) after(c *console, cmd *cobra.Command, view string, change fun
 type viewBuild struct {
 	*session
 	definition *firn.Definition
+	defined    firn.Position // which a node must have reached
 	nodes      []*buildingNode
 }
 
@@ -72,10 +73,16 @@ func (s *session) newViewBuild(view string) (*viewBuild, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &viewBuild{session: s}
-	if b.definition, err = pickVersion(all, 0); err != nil {
+	d, err := pickVersion(all, 0)
+	if err != nil {
 		return nil, err
 	}
+	return s.followViewBuild(d, d.Position)
+}
+
+// followViewBuild follows the build for all definitions up to a position.
+func (s *session) followViewBuild(d *firn.Definition, defined firn.Position) (*viewBuild, error) {
+	b := &viewBuild{session: s, definition: d, defined: defined}
 	status, err := s.db.Status(s.ctx, "")
 	for _, member := range status.Nodes {
 		n := &buildingNode{name: "node " + member.ID, address: member.Address}
@@ -122,9 +129,7 @@ var buildBackoff = sleep.Backoff{Min: 10 * time.Millisecond, Max: 250 * time.Mil
 // follow asks the nodes in rounds, and shows the progress of the slowest.
 func (b *viewBuild) follow(timed bool) error {
 	show := b.progress("building "+b.definition.Name, func() {})
-	if b.terminalErr {
-		defer fmt.Fprint(escape.Raw(b.err), "\r\x1b[K") // erases the bar
-	}
+	defer b.eraseBar()
 	moved, before := time.Now(), uint64(0)
 	for round := 1; ; round++ {
 		if err := b.askAll(); err != nil {
@@ -174,7 +179,7 @@ func (b *viewBuild) askAll() error {
 
 func (b *viewBuild) ask(n *buildingNode) error {
 	ctx, d := b.ctx, b.definition
-	all, err := b.db.NodeViews(ctx, n.address, firn.Consistency{Local: true, AtLeast: d.Position})
+	all, err := b.db.NodeViews(ctx, n.address, firn.Consistency{Local: true, AtLeast: b.defined})
 	switch {
 	case ctx.Err() != nil || errors.Is(err, firn.ErrTimeout): // it does not have the definition yet
 		return nil

@@ -1,5 +1,5 @@
 // Package dependents finds the schedules, groups and conditions that a change of an upcaster,
-// a user or a role affects. It asks through the caller's own store, so it finds only what the
+// a schema, a user or a role affects. It asks through the caller's own store, so it finds only what the
 // caller may see.
 package dependents
 
@@ -34,7 +34,8 @@ type Schedules struct {
 	Keys      []string // of those that are due first
 	Unchecked uint64   // further ones, whose conditions were not read
 
-	opened int
+	opened    int
+	unlimited bool
 }
 
 func (s *Schedules) add(key string) {
@@ -45,7 +46,7 @@ func (s *Schedules) add(key string) {
 
 // addIf reads a schedule, and adds it if one of its writes is affected.
 func (s *Schedules) addIf(ctx context.Context, store Store, listed *firn.ScheduleInfo, affected func(*firn.Write) bool) error {
-	if s.opened++; s.opened > openedMax {
+	if s.opened++; s.opened > openedMax && !s.unlimited {
 		s.Unchecked++
 		return nil
 	}

@@ -24,17 +24,16 @@ type OfUpcaster struct {
 	ended []string // the TagKeys that have no rule afterwards
 }
 
-// UpcasterChange is a new text for an upcaster.
+// UpcasterChange is a new text for some upcasters.
 type UpcasterChange struct {
 	InForce   []firn.Definition // the upcasters before the change
-	Name      string
-	Source    []byte   // empty: it is deleted
-	NodesDown []string // of the cluster
+	Next      []firn.Definition // an empty source deletes
+	NodesDown []string          // of the cluster
 }
 
 // Dependents finds what depends on the change, before or after it is made.
 func (c *UpcasterChange) Dependents(ctx context.Context, store Store) (*OfUpcaster, error) {
-	before, after, own := c.outlines()
+	before, after, ownTypes := c.outlines()
 	d := &OfUpcaster{Types: renamedDifferently(before, after)}
 	rulesBefore, rulesAfter := rulesByKey(before), rulesByKey(after)
 	d.TagKeys = differing(rulesBefore, rulesAfter)
@@ -42,7 +41,7 @@ func (c *UpcasterChange) Dependents(ctx context.Context, store Store) (*OfUpcast
 	if len(d.ended) < len(d.TagKeys) {
 		d.NodesDown = c.NodesDown
 	}
-	known, ownTypes := upcaster.UntaggedForms(before...), own.Types()
+	known := upcaster.UntaggedForms(before...)
 	for _, form := range upcaster.UntaggedForms(after...) {
 		if !slices.Contains(known, form) || slices.Contains(ownTypes, form.Type) || slices.Contains(ownTypes, form.Like) {
 			d.Untagged = append(d.Untagged, form)
@@ -54,21 +53,23 @@ func (c *UpcasterChange) Dependents(ctx context.Context, store Store) (*OfUpcast
 	return d, errors.Join(d.findGroups(ctx, store), d.findSchedules(ctx, store))
 }
 
-// outlines returns the upcasters before and after the change, and the changed one. Like the
-// store's queries, it leaves out those that cannot be read.
-func (c *UpcasterChange) outlines() (before, after []*upcaster.Definition, own *upcaster.Definition) {
+// outlines returns the upcasters before and after the change, and the types of the changed ones. Like
+// the store's queries, it leaves out those that cannot be read.
+func (c *UpcasterChange) outlines() (before, after []*upcaster.Definition, ownTypes []string) {
 	for _, d := range c.InForce {
 		if u, err := upcaster.ParseOutline(d.Source); err == nil {
-			if before = append(before, u); d.Name != c.Name {
+			changes := slices.ContainsFunc(c.Next, func(next firn.Definition) bool { return next.Name == d.Name })
+			if before = append(before, u); !changes {
 				after = append(after, u)
 			}
 		}
 	}
-	own, err := upcaster.ParseOutline(c.Source)
-	if err != nil {
-		return before, after, new(upcaster.Definition)
+	for _, d := range c.Next {
+		if u, err := upcaster.ParseOutline(d.Source); err == nil {
+			after, ownTypes = append(after, u), append(ownTypes, u.Types()...)
+		}
 	}
-	return before, append(after, own), own
+	return before, after, ownTypes
 }
 
 // sets has a set of values for each name.

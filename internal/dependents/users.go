@@ -19,8 +19,8 @@ type ofUser struct {
 }
 
 // UserNotes says which schedules and groups are affected when users change from one state to
-// another.
-func UserNotes(ctx context.Context, store Store, before, after Users) (notes []string, err error) {
+// another. breaks reports that a pending schedule will fail, or a consumer be refused.
+func UserNotes(ctx context.Context, store Store, before, after Users) (notes []string, breaks bool, err error) {
 	changed := map[string]*ofUser{}
 	for name, was := range before {
 		if is := after[name]; was.active != is.active || !was.until.Equal(is.until) || !was.rules.Equal(is.rules) {
@@ -28,7 +28,7 @@ func UserNotes(ctx context.Context, store Store, before, after Users) (notes []s
 		}
 	}
 	if len(changed) == 0 || len(after) == 0 { // without users, everything is allowed
-		return nil, nil
+		return nil, false, nil
 	}
 	for _, state := range []firn.ScheduleState{firn.SchedulePending, firn.ScheduleFailed} {
 		for info, err := range store.Schedules(ctx, firn.ScheduleQuery{State: state}) {
@@ -36,15 +36,17 @@ func UserNotes(ctx context.Context, store Store, before, after Users) (notes []s
 				err = u.add(ctx, store, &info)
 			}
 			if err != nil {
-				return nil, err
+				return nil, false, err
 			}
 		}
 	}
 	groups, err := store.Groups(ctx)
 	for _, name := range slices.Sorted(maps.Keys(changed)) {
-		notes = append(notes, changed[name].notes(name, groups)...)
+		u := changed[name]
+		lost := u.lostGroups(groups)
+		notes, breaks = append(notes, u.notes(name, lost)...), breaks || u.failing.Count > 0 || lost != nil
 	}
-	return notes, err
+	return notes, breaks, err
 }
 
 func (u *ofUser) add(ctx context.Context, store Store, s *firn.ScheduleInfo) error {
@@ -59,19 +61,22 @@ func (u *ofUser) add(ctx context.Context, store Store, s *firn.ScheduleInfo) err
 	return nil
 }
 
-func (u *ofUser) notes(name string, groups []firn.Group) []string {
+func (u *ofUser) lostGroups(groups []firn.Group) (lost []string) {
+	for i := range groups {
+		if g := &groups[i]; u.before.mayConsume(g) && !u.after.mayConsume(g) {
+			lost = append(lost, g.Name)
+		}
+	}
+	return lost
+}
+
+func (u *ofUser) notes(name string, lost []string) []string {
 	notes := u.failing.notes(fmt.Sprintf("of %s that will fail when they are due", name))
 	if u.failed > 0 {
 		notes = append(notes, fmt.Sprintf("schedules of %s that have failed, and stay so until they are set again: %d", name, u.failed))
 	}
 	if u.failing.Count+u.failed > 0 {
 		notes = append(notes, "to set them again, run as the user who is to have them: "+shell.Command([]string{"schedule", "take-over", "--user", name}))
-	}
-	var lost []string
-	for i := range groups {
-		if g := &groups[i]; u.before.mayConsume(g) && !u.after.mayConsume(g) {
-			lost = append(lost, g.Name)
-		}
 	}
 	if lost != nil {
 		notes = append(notes, fmt.Sprintf("groups that %s can no longer consume: %d (%s)", name, len(lost), some(lost)))

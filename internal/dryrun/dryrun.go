@@ -1,6 +1,7 @@
-// Package dryrun tries a fold or an upcaster on the stored history, also as erasures would
-// leave it, and changes nothing. The command line and HTTP both call it. It reads through the
-// caller's own store, so it sees only what the caller may see.
+// Package dryrun tries definitions on the stored history, also as erasures would leave it, and
+// changes nothing. [Fold] and [Upcaster] say where one definition fails. [Compare] says what a change
+// of any number of them does to the answers. It reads through the caller's own store, so it sees only
+// what the caller may see.
 package dryrun
 
 import (
@@ -12,10 +13,15 @@ import (
 	"github.com/firndb/firn/snapshot"
 )
 
-// Store is where the history is. Its methods are called concurrently.
-type Store interface {
+// Events is the history, or a sample of it. Its methods are called concurrently.
+type Events interface {
 	Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error]
 	Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[firn.StreamInfo, error]
+}
+
+// Store is where the history is.
+type Store interface {
+	Events
 	Groups(ctx context.Context) ([]firn.Group, error)
 }
 
@@ -33,8 +39,11 @@ type Options struct {
 	// Definitions returns those in force; nil: there are none. Rules for personal fields are tried
 	// against them. ParseView reads the views among them, which only the server's code can do.
 	Definitions func(firn.DefinitionClass) ([]firn.Definition, error)
-	ParseView   func(source []byte, folds map[string]*snapshot.Declared) (*Follower, error)
+	ParseView   ViewParser
 }
+
+// ViewParser reads the definition of a view, which may name one of the folds.
+type ViewParser func(source []byte, folds map[string]*snapshot.Declared) (*Follower, error)
 
 func (o *Options) definitions(class firn.DefinitionClass) ([]firn.Definition, error) {
 	if o.Definitions == nil {

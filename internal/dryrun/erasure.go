@@ -3,7 +3,6 @@ package dryrun
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -35,13 +34,13 @@ func (f *ErasureFailure) Reason() string { return fmt.Sprintf("erasing by %s: %s
 // erasureRun tries the rules for personal fields. For each key of subjects, it erases all of them at once.
 type erasureRun struct {
 	Options
-	store    Store
-	registry *upcaster.Registry
-	tags     []upcaster.TagRule
+	*shapes
+	store    Events
 	rules    []*personalRule
 	subjects []string                      // their keys
 	personal map[string]*upcaster.Personal // by key
 	schemas  []Schema
+	progress func(done, total uint64) // may be nil
 
 	reached    map[string]map[string]bool       // by subject, the categories in which events would change
 	unfollowed map[string][]upcaster.Unfollowed // by key
@@ -56,13 +55,12 @@ type keyedForm struct {
 }
 
 // newErasureRun returns nil if no upcaster has rules for personal fields.
-func newErasureRun(store Store, upcasters []*upcaster.Definition, o Options) (_ *erasureRun, err error) {
+func newErasureRun(store Events, upcasters []*upcaster.Definition, o Options) (_ *erasureRun, err error) {
 	r := &erasureRun{
 		Options: o, store: store, personal: map[string]*upcaster.Personal{}, reached: map[string]map[string]bool{},
 		unfollowed: map[string][]upcaster.Unfollowed{}, unruled: map[keyedForm]uint64{},
 	}
 	for _, u := range upcasters {
-		r.tags = append(r.tags, u.Tags...)
 		for i := range u.Personal {
 			name := fmt.Sprintf("rule %d of %s", i+1, u.Name)
 			r.rules = append(r.rules, &personalRule{PersonalRule: &u.Personal[i], upcaster: u.Name, name: name, category: u.Category, matched: map[string]map[string]bool{}})
@@ -80,7 +78,7 @@ func newErasureRun(store Store, upcasters []*upcaster.Definition, o Options) (_ 
 	for _, rule := range r.rules {
 		rule.followed = r.personal[rule.Subject].Only(rule.PersonalRule)
 	}
-	r.registry, err = upcaster.NewRegistry(upcasters...)
+	r.shapes, err = newShapes(upcasters)
 	return r, err
 }
 
@@ -91,28 +89,36 @@ func tryUpcasters(ctx context.Context, store Store, upcasters []*upcaster.Defini
 	if r == nil || err != nil {
 		return ErasureReport{}, err
 	}
-	followers, err := r.loadDefinitions()
-	if err == nil {
-		err = r.eachStored(ctx, category, r.tryEvent)
+	all, err := o.readReaders(readerClasses...)
+	if err != nil {
+		return ErasureReport{}, err
 	}
-	for i := 0; i < len(followers) && err == nil; i++ {
-		err = r.tryFollower(ctx, followers[i])
-	}
-	r.report.Notes = r.notes(u)
+	err = r.tryAll(ctx, []string{category}, all.schemas, all.followers)
+	r.report.Notes = slices.Concat(all.notes, r.report.Notes, r.notes(u))
 	return r.finish(), err
+}
+
+// tryAll tries the erased events of some categories on the steps, schemas and followers.
+func (r *erasureRun) tryAll(ctx context.Context, categories []string, schemas []Schema, followers []*Follower) error {
+	r.schemas = schemas
+	for _, category := range categories {
+		if err := r.eachStored(ctx, category, r.tryEvent); err != nil {
+			return err
+		}
+	}
+	for _, f := range followers {
+		if err := r.tryFollower(ctx, f); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // runInForce returns a run with the upcasters in force, or nil if these erase nothing.
 func runInForce(store Store, o Options) (*erasureRun, error) {
-	defined, err := o.definitions(firn.UpcasterDefinition)
+	upcasters, err := o.readUpcasters()
 	if err != nil {
 		return nil, err
-	}
-	var upcasters []*upcaster.Definition
-	for _, d := range defined {
-		if u, err := upcaster.ParseWith(d.Source, d.Numbers); err == nil { // otherwise its events fail, erased or not
-			upcasters = append(upcasters, u)
-		}
 	}
 	return newErasureRun(store, upcasters, o)
 }
@@ -144,6 +150,9 @@ func (r *erasureRun) eachStored(ctx context.Context, category string, do func(ct
 		if erasable {
 			r.report.Erasable++
 		}
+		if r.progress != nil {
+			r.progress(uint64(e.Position), uint64(r.Head))
+		}
 	}
 	return nil
 }
@@ -160,9 +169,7 @@ type change struct {
 func (r *erasureRun) erase(e *firn.Event, subject string, count bool) change {
 	c := change{Event: *e}
 	derived := r.derivedTags(e)
-	subjects := slices.DeleteFunc(slices.Concat(e.Tags, derived), func(tag string) bool { return !strings.HasPrefix(tag, subject+":") })
-	slices.Sort(subjects)
-	subjects = slices.Compact(subjects)
+	subjects := subjectsAmong(slices.Concat(e.Tags, derived), subject)
 	if count && len(subjects) > 0 {
 		r.countMisses(e, subject)
 	}
@@ -194,6 +201,13 @@ func (r *erasureRun) erase(e *firn.Event, subject string, count bool) change {
 	return c
 }
 
+// subjectsAmong returns the tags that have a key, sorted. It reorders tags.
+func subjectsAmong(tags []string, key string) []string {
+	tags = slices.DeleteFunc(tags, func(tag string) bool { return !strings.HasPrefix(tag, key+":") })
+	slices.Sort(tags)
+	return slices.Compact(tags)
+}
+
 // eraseAll erases several subjects from an event, one after the other.
 func eraseAll(rules *upcaster.Personal, e firn.Event, subjects []string) (_ firn.Event, all upcaster.Outcome) {
 	if len(subjects) > 1 && !rules.ChoosesItems() {
@@ -204,25 +218,6 @@ func eraseAll(rules *upcaster.Personal, e firn.Event, subjects []string) (_ firn
 		all.Ruled, all.Changed, all.Paths = o.Ruled, append(all.Changed, o.Changed...), append(all.Paths, o.Paths...)
 	}
 	return e, all
-}
-
-func (r *erasureRun) derivedTags(e *firn.Event) (tags []string) {
-	for i := range r.tags {
-		tags = r.tags[i].AppendTags(tags, e.Stream, upcaster.Shape{Type: e.Type, Schema: e.Schema, ContentType: e.ContentType, Data: e.Data})
-	}
-	return tags
-}
-
-// shown returns a stored event as readers get it. If a step fails, it has a Fault.
-func (r *erasureRun) shown(ctx context.Context, e firn.Event) (firn.Event, error) {
-	derived := r.derivedTags(&e)
-	slices.Sort(derived)
-	e.Tags = slices.Concat(e.Tags, slices.DeleteFunc(slices.Compact(derived), func(tag string) bool { return slices.Contains(e.Tags, tag) }))
-	_, err := r.registry.Upcast(ctx, &e)
-	if failure, ok := errors.AsType[*upcaster.Error](err); ok {
-		e.Fault, err = failure.Err(), nil
-	}
-	return e, err
 }
 
 // tryEvent tries one erased event on the steps, and on the schemas of its stored and of today's shape.
@@ -248,7 +243,7 @@ func (r *erasureRun) tryEvent(ctx context.Context, stored *firn.Event, c *change
 		s := &r.schemas[i]
 		why := s.newFault(stored, &c.Event)
 		if why == nil && after.Fault == nil && before.Fault == nil {
-			why = s.newFault(&before, &after)
+			why = s.newFault(&before.Event, &after.Event)
 		}
 		if why != nil {
 			r.fail(stored, c.rules, fmt.Sprintf("schema %s: %v", s.Name, why))

@@ -50,10 +50,14 @@ func parseSchema(d *firn.Definition) (s Schema, err error) {
 	return s, err
 }
 
+// IsFor reports whether events of a stream, type and schema version must fit the schema.
+func (s *Schema) IsFor(stream, typ string, version uint32) bool {
+	return typ == s.Type && max(version, 1) == s.Version && (s.Category == "" || s.Category == firn.Category(stream))
+}
+
 // newFault returns why an erased event does not fit, if it did before.
 func (s *Schema) newFault(before, after *firn.Event) error {
-	otherCategory := s.Category != "" && s.Category != firn.Category(after.Stream)
-	if otherCategory || after.Type != s.Type || max(after.Schema, 1) != s.Version {
+	if !s.IsFor(after.Stream, after.Type, after.Schema) {
 		return nil
 	}
 	why := s.Validate(after.ContentType, after.Data)

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/snapshot"
 )
 
 // ErasedView tries a view on the events as the rules in force would erase them. If the context
@@ -15,17 +14,11 @@ func ErasedView(ctx context.Context, store Store, source []byte, o Options) (Era
 	if r == nil || err != nil {
 		return ErasureReport{}, err
 	}
-	defined, err := o.definitions(firn.FoldDefinition)
+	defined, err := o.readReaders(firn.FoldDefinition)
 	if err != nil {
 		return ErasureReport{}, err
 	}
-	folds := map[string]*snapshot.Declared{}
-	for _, d := range defined {
-		if fold, err := snapshot.ParseWith(d.Source, d.Numbers); err == nil { // otherwise a view of it is refused
-			folds[d.Name] = fold
-		}
-	}
-	view, err := o.ParseView(source, folds)
+	view, err := o.ParseView(source, defined.folds)
 	if err != nil {
 		return ErasureReport{}, err
 	}

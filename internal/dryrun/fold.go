@@ -59,12 +59,13 @@ func Fold(ctx context.Context, store Store, source []byte, o Options) (*FoldRepo
 	for _, typ := range fold.Types() {
 		r.unmet[typ] = true
 	}
+	prefix := fold.Category() + "-"
 	if o.Progress != nil {
-		if err := r.eachStream(ctx, func(string) { r.total++ }); err != nil {
+		if err := r.eachStream(ctx, store, prefix, func(string) error { r.total++; return nil }); err != nil {
 			return nil, err
 		}
 	}
-	if err := r.tryAll(ctx); err != nil {
+	if err := r.eachStreamInParallel(ctx, store, prefix, r.try); err != nil {
 		return nil, err
 	}
 	r.trimFailures()
@@ -95,45 +96,6 @@ func parseFold(source []byte, o *Options) (*snapshot.Declared, error) {
 	return snapshot.ParseWith(source, numbersOf(inForce, fold.Name()))
 }
 
-// eachStream calls do for each stream of the category that has events.
-func (r *foldRun) eachStream(ctx context.Context, do func(name string)) error {
-	if r.Head == 0 {
-		return nil
-	}
-	for info, err := range r.store.Streams(ctx, firn.StreamQuery{Category: r.fold.Category(), Bound: firn.PositionPoint(r.Head)}) {
-		if err := cmp.Or(err, ctx.Err()); err != nil {
-			return err
-		}
-		if info.State == firn.Live && info.Events > 0 {
-			do(info.Name)
-		}
-	}
-	return nil
-}
-
-// tryAll hands the streams to the workers, until the first error.
-func (r *foldRun) tryAll(ctx context.Context) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	names := make(chan string)
-	var workers sync.WaitGroup
-	for range r.Workers {
-		workers.Go(func() {
-			for name := range names {
-				if err := r.try(ctx, name); err != nil {
-					cancel(err)
-				}
-			}
-		})
-	}
-	if err := r.eachStream(ctx, func(name string) { names <- name }); err != nil {
-		cancel(err)
-	}
-	close(names)
-	workers.Wait()
-	return context.Cause(ctx)
-}
-
 // try adds one stream to the report.
 func (r *foldRun) try(ctx context.Context, stream string) error {
 	var last firn.Event
@@ -160,8 +122,8 @@ func (r *foldRun) try(ctx context.Context, stream string) error {
 		}
 	})
 	switch {
-	case errors.Is(readErr, firn.ErrTombstoned), errors.Is(readErr, firn.ErrNotFound):
-		return nil // gone since it was listed
+	case isGone(readErr):
+		return nil
 	case readErr != nil, ctx.Err() != nil:
 		return cmp.Or(readErr, ctx.Err())
 	case errors.Is(foldErr, firn.ErrUnavailable):

@@ -15,6 +15,7 @@ type Definition struct {
 	Actor    string        `json:"actor,omitzero"`
 	Source   string        `json:"source"`
 	Numbers  firn.Numbers  `json:"numbers,omitzero"`
+	Applied  bool          `json:"applied,omitzero"`
 
 	Affected *Affected `json:"affected,omitzero"` // in the answer to a change of an upcaster
 }
@@ -43,6 +44,7 @@ type UntaggedForm struct {
 // DefinitionList is the definitions of a kind, or the versions of one.
 type DefinitionList struct {
 	Definitions []Definition `json:"definitions"`
+	Managed     bool         `json:"managed,omitzero"` // in a list of versions; see [firn.LastApplied]
 }
 
 // DefineRequest is the body of PUT /v1/definitions/{kind}/{name}.

@@ -17,11 +17,21 @@ type Group struct {
 	StreamPrefixes []string `json:"stream_prefixes,omitzero"`
 	Query          Query    `json:"query,omitzero"`
 	From           string   `json:"from,omitzero"`
-	GroupSettings
+	DeliverySettings
 }
 
-// GroupSettings are the part of a group that can be changed.
+// GroupSettings is the body of PATCH /v1/groups/{name}. What it leaves out stays, and an empty list ends
+// that part of the filter.
 type GroupSettings struct {
+	Types          *[]string `json:"types,omitzero"`
+	TypePrefixes   *[]string `json:"type_prefixes,omitzero"`
+	StreamPrefixes *[]string `json:"stream_prefixes,omitzero"`
+	Query          Query     `json:"query,omitzero"`
+	DeliverySettings
+}
+
+// DeliverySettings say how a group delivers its events.
+type DeliverySettings struct {
 	Ordered     *bool    `json:"ordered,omitzero"`
 	OnPark      string   `json:"on_park,omitzero"`
 	MaxAttempts uint32   `json:"max_attempts,omitzero"`

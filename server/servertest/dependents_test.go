@@ -34,9 +34,9 @@ func TestSchedulesOfAChangedUser(t *testing.T) {
 	}
 	before, change := users(), firn.UserChange{Streams: &[]string{"order-"}}
 	succeeds(boss.Define(ctx, firn.UserDefinition, "shop", change.Source(), firn.Exists))(t)
-	notes := succeeds(dependents.UserNotes(ctx, boss, before, users()))(t)
-	if !slices.Contains(notes, `pending schedules of shop that will fail when they are due: 2 ("k/guarded", "k/pay")`) {
-		t.Errorf("the notes are %q", notes)
+	notes, breaks, err := dependents.UserNotes(ctx, boss, before, users())
+	if err != nil || !breaks || !slices.Contains(notes, `pending schedules of shop that will fail when they are due: 2 ("k/guarded", "k/pay")`) {
+		t.Errorf("the notes are %q (breaks: %v, error: %v)", notes, breaks, err)
 	}
 
 	awaitEvent := func(stream string) firn.Event {

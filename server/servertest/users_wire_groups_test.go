@@ -24,6 +24,10 @@ func groupOperations() []operation {
 			_, err := d.db.UpdateGroup(d.ctx, firn.Group{Name: d.group, Category: "order", MaxAttempts: 3})
 			return err
 		})},
+		{name: "change the filter of a group", is: kinds(wire.KindUpdateGroupFilter), role: firn.RoleWrite, of: onGroup, do: only(func(d *doing) error {
+			_, err := d.db.UpdateGroupFilter(d.ctx, firn.Group{Name: d.group, Category: "order", Types: []string{"Put"}})
+			return err
+		})},
 		{name: "resume a group", is: kinds(wire.KindPauseGroup), role: firn.RoleWrite, of: onGroup, do: only(func(d *doing) error {
 			_, err := d.db.ResumeGroup(d.ctx, d.group)
 			return err

@@ -281,6 +281,10 @@ func wireOperations() []operation {
 			_, err := d.db.Define(d.ctx, firn.FoldDefinition, "f", []byte("fold: f\ncategory: order\n\"on\": {\"*\": merge}\n"), firn.Any)
 			return err
 		})},
+		{name: "deploy", is: kinds(wire.KindDeploy), role: firn.RoleAdmin, do: only(func(d *doing) error {
+			_, err := d.db.Deploy(d.ctx, firn.Deployment{Groups: []firn.Group{{Name: d.group, Category: "order"}}, DryRun: true})
+			return err
+		})},
 		{name: "define a user", is: kinds(wire.KindDefine), role: firn.RoleAdmin, do: only(func(d *doing) error {
 			c := firn.UserChange{Role: firn.RoleRead}
 			_, err := d.db.Define(d.ctx, firn.UserDefinition, "u", c.Source(), firn.Any)

@@ -58,7 +58,7 @@ func (c *codec) definitionID(id *firn.ID) {
 
 // Defined answers Define.
 //
-//	[class uint, name str, version uint, position uint, time, actor str, source bin, numbers str]
+//	[class uint, name str, version uint, position uint, time, actor str, source bin, numbers str, applied bool]
 type Defined struct{ Definition firn.Definition }
 
 func (*Defined) Kind() Kind { return KindDefined }
@@ -70,7 +70,7 @@ func (m *Defined) fields(c *codec) {
 }
 
 func (c *codec) definition(d *firn.Definition) {
-	later := c.beginWith(7, oneIf(d.Numbers != ""))
+	later := c.beginWith(7, max(oneIf(d.Numbers != ""), 2*oneIf(d.Applied)))
 	c.class(&d.Class)
 	c.string(&d.Name)
 	c.uint(&d.Version)
@@ -80,6 +80,10 @@ func (c *codec) definition(d *firn.Definition) {
 	c.bin(&d.Source)
 	if later > 0 {
 		c.string((*string)(&d.Numbers))
+		later--
+	}
+	if later > 0 {
+		c.bool(&d.Applied)
 		later--
 	}
 	c.end(later)

@@ -5,7 +5,7 @@ import "github.com/firndb/firn"
 // FeatureGroupErasures says that a node knows the setting Erasures of a group.
 const FeatureGroupErasures = "group-erasures"
 
-// DefineGroup is the message for CreateGroup and UpdateGroup; the answer is
+// DefineGroup is the message for CreateGroup, UpdateGroup and UpdateGroupFilter; the answer is
 // Changed. The id becomes that of the event that records the definition. A
 // retry with the same id changes nothing more.
 //

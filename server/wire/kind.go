@@ -146,6 +146,9 @@ const (
 	KindErasureList Kind = 147 // N
 	KindEraseWithin Kind = 148 // C
 
+	KindDeploy            Kind = 152 // C
+	KindUpdateGroupFilter Kind = 153 // C
+
 	// Reserved: 66–68 for subscriptions, 115–127 for images and backups.
 )
 
@@ -237,6 +240,9 @@ var operations = [256]struct {
 	KindErasures: {message{"Erasures", empty[Erasures]}, Operation{Answer: KindEnd, List: KindErasureList, Feature: FeatureErasure}},
 
 	KindEraseWithin: {message{"EraseWithin", empty[EraseWithin]}, Operation{Answer: KindErased, Changes: true, Lasts: true, Feature: FeatureErasurePrefix}},
+
+	KindDeploy:            {message{"Deploy", empty[Deploy]}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true, Feature: FeatureDeploy}},
+	KindUpdateGroupFilter: {message{"UpdateGroupFilter", defineGroup}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true, Feature: FeatureDeploy}},
 }
 
 // others has the kinds that start no call: answers, and the messages of the connection.

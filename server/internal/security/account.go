@@ -19,6 +19,9 @@ func NewAccount(u *User, roles map[string]firn.Rules) *Account {
 // Admin reports whether the user may do everything.
 func (a *Account) Admin() bool { return a.Role == firn.RoleAdmin }
 
+// Defines reports whether the user may see and change definitions and groups.
+func (a *Account) Defines() bool { return a.CoversAll(firn.RightDefine, "") }
+
 // SameRights reports whether two accounts have the same rules.
 func (a *Account) SameRights(b *Account) bool {
 	return a.Admin() == b.Admin() && a.rules.Equal(b.rules)
@@ -30,7 +33,7 @@ func (a *Account) Describe(c Caller) firn.Caller {
 	if a.Role != 0 {
 		who.Roles = append([]string{a.Role.String()}, a.Roles...)
 	}
-	for right := firn.RightRead; right <= firn.RightErase; right <<= 1 {
+	for right := firn.RightRead; right <= firn.RightDefine; right <<= 1 {
 		if a.CoversSome(right, "") {
 			who.Rights |= right
 		}

@@ -7,6 +7,8 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/group"
+	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/server/internal/security"
 )
 
 // Delivery is an event that a consumer must answer.
@@ -65,10 +67,14 @@ type Consumer struct {
 	engine  *engine.Engine
 	name    string
 	p       shaper
+
+	user     *security.Account // needs the right to consume whatever the group comes to follow; nil: no door's
+	version  uint64            // of the definition from which selected is
+	selected firn.Group
 }
 
 // Next is like that of the group's consumer. It skips events that the group
-// does not select after upcasting.
+// does not select after upcasting, or since its filter has changed.
 func (u *Consumer) Next(ctx context.Context, most int) ([]group.Delivery, error) {
 	return u.next(ctx, ctx, most)
 }
@@ -77,10 +83,16 @@ func (u *Consumer) Next(ctx context.Context, most int) ([]group.Delivery, error)
 func (u *Consumer) next(ctx, waiting context.Context, most int) ([]Delivery, error) {
 	for {
 		deliveries, err := u.Consumer.Next(waiting, most)
-		if u.p.sh = u.service.shapes(u.engine); err != nil || !u.p.sh.any {
-			return deliveries, err
+		if err != nil {
+			return nil, err
 		}
-		wanted := wantedTypes(u.engine, u.name)
+		if err := u.readDefinition(); err != nil {
+			u.giveBack(ctx, deliveries)
+			return nil, err
+		}
+		if u.p.sh = u.service.shapes(u.engine); !u.p.sh.any && u.version == 1 {
+			return deliveries, nil
+		}
 		shown := make([]group.Delivery, 0, len(deliveries))
 		var skipped []firn.Settlement
 		for i := range deliveries {
@@ -90,8 +102,7 @@ func (u *Consumer) next(ctx, waiting context.Context, most int) ([]Delivery, err
 				u.giveBack(ctx, deliveries)
 				return nil, err
 			}
-			// No upcaster changes the system's events, so the group has selected them rightly.
-			if firn.IsSystem(d.Stream) || wantsStored(&wanted, typ, &d.Stored) {
+			if u.wants(typ, &d.Stored) {
 				shown = append(shown, d)
 			} else {
 				skipped = append(skipped, firn.Settlement{Token: d.Token, Outcome: firn.Skip})
@@ -108,24 +119,41 @@ func (u *Consumer) next(ctx, waiting context.Context, most int) ([]Delivery, err
 	}
 }
 
-// giveBack returns deliveries that cannot be upcast now. That is no attempt.
+// readDefinition brings selected up to date.
+func (u *Consumer) readDefinition() error {
+	d, found := u.engine.Definition(command.ClassGroup, u.name)
+	if !found {
+		return noGroup(u.name)
+	}
+	if d.Version == u.version {
+		return nil
+	}
+	selected, _, err := group.Decode(d.Name, d.Body)
+	if err == nil && u.user != nil {
+		err = requireStreams(u.user, firn.RightConsume, "consume from a group", &selected)
+	}
+	if err == nil {
+		u.selected, u.version = selected, d.Version
+	}
+	return err
+}
+
+// wants reports whether the group selects a record whose type is typ today. It does not look at tags:
+// derived ones are missing while their rules change.
+func (u *Consumer) wants(typ string, stored *record.Stored) bool {
+	g := &u.selected
+	if !group.FollowsStream(g, stored.Stream) {
+		return false
+	}
+	// No upcaster changes the system's events, and a group gets the records of erasures whatever its types.
+	return firn.IsSystem(stored.Stream) || wantsStored(&firn.Query{Types: g.Types, TypePrefixes: g.TypePrefixes}, typ, stored)
+}
+
+// giveBack returns deliveries that cannot be handed out now. That is no attempt.
 func (u *Consumer) giveBack(ctx context.Context, deliveries []group.Delivery) {
 	answers := make([]firn.Settlement, len(deliveries))
 	for i := range deliveries {
 		answers[i] = firn.Settlement{Token: deliveries[i].Token, Outcome: firn.GiveBack}
 	}
 	u.Settle(ctx, answers) // after an error, closing the consumer returns them
-}
-
-// wantedTypes returns the types that a group selects, as it is defined.
-func wantedTypes(e *engine.Engine, name string) firn.Query {
-	d, found := e.Definition(command.ClassGroup, name)
-	if !found {
-		return firn.Query{}
-	}
-	g, _, err := group.Decode(d.Name, d.Body)
-	if err != nil {
-		return firn.Query{}
-	}
-	return firn.Query{Types: g.Types, TypePrefixes: g.TypePrefixes}
 }

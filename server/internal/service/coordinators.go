@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/task"
@@ -112,13 +113,11 @@ func (c *coordinators) coordinateAll() (ended []*coordinated) {
 	for i := range definitions {
 		d := &definitions[i]
 		progress, found := c.replica.Engine.GroupProgress(d.Name)
-		settings, _, err := group.Decode(d.Name, d.Body)
+		settings, err := shapes.storedSelection(d)
 		if !found || err != nil || progress.Created > d.Position {
 			continue // the group has changed again and will be handled again
 		}
 		defined[d.Name] = true
-		asked, _ := shapes.asked(firn.Query{Types: settings.Types, TypePrefixes: settings.TypePrefixes})
-		settings.Types, settings.TypePrefixes = asked.Types, asked.TypePrefixes
 		g := c.groups[d.Name]
 		if g != nil && g.created != progress.Created {
 			ended = append(ended, g)
@@ -128,6 +127,7 @@ func (c *coordinators) coordinateAll() (ended []*coordinated) {
 			g = &coordinated{created: progress.Created, Coordinator: group.Start(group.Options{
 				Engine: c.replica.Engine, Log: c.replica.Log, Group: settings, Created: progress.Created, Epoch: c.term,
 				Now: c.service.options.Now, Logger: c.service.options.Logger, WithDeleted: c.service.groupWithDeleted(&settings),
+				IsCurrent: c.watchSelection(),
 			})}
 			c.groups[d.Name] = g
 		} else if g.version != d.Version || !slices.Equal(g.types, settings.Types) || !slices.Equal(g.prefixes, settings.TypePrefixes) {
@@ -142,6 +142,32 @@ func (c *coordinators) coordinateAll() (ended []*coordinated) {
 		}
 	}
 	return ended
+}
+
+// storedSelection returns a group with the types under which its events are stored.
+func (sh *shapes) storedSelection(d *engine.Definition) (firn.Group, error) {
+	g, _, err := group.Decode(d.Name, d.Body)
+	asked, _ := sh.asked(firn.Query{Types: g.Types, TypePrefixes: g.TypePrefixes})
+	g.Types, g.TypePrefixes = asked.Types, asked.TypePrefixes
+	return g, err
+}
+
+// watchSelection returns [group.Options.IsCurrent] for one coordinator.
+func (c *coordinators) watchSelection() func(*firn.Group) bool {
+	var current firn.Group
+	var readAt firn.Position
+	return func(followed *firn.Group) bool {
+		e := c.replica.Engine
+		if sh := c.service.shapes(e); sh.at != readAt {
+			d, _ := e.Definition(command.ClassGroup, followed.Name)
+			selection, err := sh.storedSelection(&d)
+			if err != nil {
+				return true // the group was deleted, and its coordinator is about to end
+			}
+			current, readAt = selection, sh.at
+		}
+		return group.SameTarget(&current, followed)
+	}
 }
 
 // coordinator returns the coordinator of a group. If another node leads, the

@@ -37,15 +37,42 @@ type definitionChange struct {
 	rebuild bool // of a view
 }
 
+func (c *definitionChange) checkText(text []byte) error {
+	if utf8.Valid(text) {
+		return nil
+	}
+	return firn.Errorf(firn.ErrInvalid, "the definition of the %s %.140q is not UTF-8; save it as UTF-8 and define it again", c.class, c.name)
+}
+
+// author is who changes definitions.
+type author struct {
+	name    string
+	account *security.Account // nil: a caller in this process
+}
+
+func (a author) mayRead(stream string) bool {
+	return a.account == nil || a.account.Covers(firn.RightRead, stream)
+}
+
+// withID adds the id by which a change can be repeated to an ErrUnknown.
+func withID(err error, id firn.ID) error {
+	if e := asError(err); e != nil && e.Kind == firn.ErrUnknown {
+		known := *e
+		known.IDs = []firn.ID{id}
+		return &known
+	}
+	return err
+}
+
 // Define is [firn.Definitions].Define for an actor. The event that records the
 // definition gets the id. A retry with the same id changes nothing more.
 func (s *Service) Define(ctx context.Context, actor string, id firn.ID, class firn.DefinitionClass, name string, text []byte, expect firn.Expectation) (firn.Definition, error) {
-	return s.defineAuthorized(ctx, definitionChange{id: id, class: class, name: name, expect: expect}, func() (string, []byte, error) { return actor, text, nil })
+	return s.defineAuthorized(ctx, definitionChange{id: id, class: class, name: name, expect: expect}, func() (author, []byte, error) { return author{name: actor}, text, nil })
 }
 
-// defineAuthorized gets the actor and the text from authorize, once all earlier definitions are
+// defineAuthorized gets the author and the text from authorize, once all earlier definitions are
 // applied. So of two callers who add the first user, the second finds the store closed.
-func (s *Service) defineAuthorized(ctx context.Context, change definitionChange, authorize func() (actor string, text []byte, err error)) (firn.Definition, error) {
+func (s *Service) defineAuthorized(ctx context.Context, change definitionChange, authorize func() (author, []byte, error)) (firn.Definition, error) {
 	none, id, class, name := firn.Definition{}, change.id, change.class, change.name
 	if err := checkClass(class); err != nil {
 		return none, err
@@ -65,62 +92,37 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 	if err != nil {
 		return none, err
 	}
-	actor, text, err := authorize()
+	author, text, err := authorize()
 	if err != nil {
 		return none, err
 	}
-	if !utf8.Valid(text) {
-		return none, firn.Errorf(firn.ErrInvalid, "the definition of the %s %.140q is not UTF-8; save it as UTF-8 and define it again", class, name)
+	if err := change.checkText(text); err != nil {
+		return none, err
 	}
-	item := &command.Define{Actor: []byte(actor), ID: id, Class: command.Class(class), Name: []byte(name), Expect: change.expect}
-	switch {
-	case class == firn.UserDefinition:
-		if text, err = s.changeUser(ctx, r.Engine, item, text); err != nil {
-			return none, err
+	item := &command.Define{Actor: []byte(author.name), ID: id, Class: command.Class(class), Name: []byte(name), Expect: change.expect}
+	switch class {
+	case firn.UserDefinition:
+		text, err = s.changeUser(ctx, r.Engine, item, text)
+	case firn.RoleDefinition:
+		text, err = s.changeRole(ctx, r.Engine, item, text)
+	default:
+		if item.Body, err = s.nextBody(ctx, r, &change, text); err == nil {
+			err = s.checkTogether(ctx, r.Engine, author, change.Force, *item)
 		}
-	case class == firn.RoleDefinition:
-		if text, err = s.changeRole(ctx, r.Engine, item, text); err != nil {
-			return none, err
-		}
-	case class == firn.ViewDefinition && len(text) > 0:
-		if item.Body, err = s.changeView(ctx, r.Engine, id, name, text, change.rebuild); err != nil {
-			return none, err
-		}
-	case class == firn.ViewDefinition:
-		if err := s.requireVersion(ctx, command.VersionViews, "a view"); err != nil {
-			return none, err
-		}
-	case class == firn.FoldDefinition && len(text) == 0:
-		if err := checkFoldUnused(r.Engine, name); err != nil {
-			return none, err
-		}
-	case hasNumbers(class) && len(text) > 0:
-		if item.Body, err = s.changeRules(ctx, r, &change, text); err != nil {
-			return none, err
-		}
-	case len(text) > 0:
-		if err := checkDefinition(r.Engine, class, name, text, ""); err != nil {
-			return none, err
-		}
-		if item.Body, err = json.Marshal(source{Source: string(text)}); err != nil {
-			return none, err
-		}
+	}
+	if err != nil {
+		return none, err
 	}
 	result, err := s.proposeSearched(ctx, item)
 	if s.discardedViewsFor(ctx, r.Engine, item, err) {
 		result, err = s.proposeSearched(ctx, item)
 	}
 	if err != nil {
-		if e := asError(err); e.Kind == firn.ErrUnknown {
-			known := *e
-			known.IDs = []firn.ID{id}
-			err = &known
-		}
-		return none, err
+		return none, withID(err, id)
 	}
 	return firn.Definition{
 		Class: class, Name: name, Version: result.Version,
-		Position: result.Appended.Position, Time: result.Appended.Time, Actor: actor, Source: text,
+		Position: result.Appended.Position, Time: result.Appended.Time, Actor: author.name, Source: text,
 		Numbers: shownNumbers(r.Engine, &engine.Definition{Class: item.Class, Body: item.Body}),
 	}, nil
 }
@@ -154,7 +156,7 @@ func (s *Service) Definitions(ctx context.Context, class firn.DefinitionClass, a
 
 // DefinitionVersions is [firn.Definitions.DefinitionVersions].
 func (s *Service) DefinitionVersions(ctx context.Context, class firn.DefinitionClass, name string, c firn.Consistency) ([]firn.Definition, error) {
-	if err := checkClass(class); err != nil {
+	if err := checkClass(class); err != nil && class != firn.GroupDefinition {
 		return nil, err
 	}
 	r, err := s.consistent(ctx, c)
@@ -187,7 +189,7 @@ func sources(e *engine.Engine, found []engine.Definition) ([]firn.Definition, er
 		}
 		list[i] = firn.Definition{
 			Class: firn.DefinitionClass(d.Class), Name: d.Name, Version: d.Version,
-			Position: d.Position, Time: d.Time, Actor: d.Actor, Source: text, Numbers: shownNumbers(e, d),
+			Position: d.Position, Time: d.Time, Actor: d.Actor, Source: text, Numbers: shownNumbers(e, d), Applied: d.Applied,
 		}
 	}
 	return list, nil
@@ -198,7 +200,7 @@ func sourceOf(d *engine.Definition) ([]byte, error) {
 	if len(d.Body) == 0 {
 		return nil, nil
 	}
-	if d.Class == command.ClassRole || d.Class == command.ClassTags {
+	if d.Class == command.ClassRole || d.Class == command.ClassTags || d.Class == command.ClassGroup {
 		return d.Body, nil
 	}
 	if d.Class == command.ClassUser {

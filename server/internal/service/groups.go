@@ -26,7 +26,8 @@ func (s *Service) CreateGroup(ctx context.Context, actor string, id firn.ID, g f
 	if err != nil {
 		return 0, err
 	}
-	after, err := s.beginning(ctx, r, &g)
+	head, _ := r.Engine.Head()
+	after, err := s.beginning(ctx, r, &g, head)
 	if err != nil {
 		return 0, err
 	}
@@ -64,8 +65,7 @@ func (s *Service) checkGroup(ctx context.Context, g *firn.Group) error {
 }
 
 // beginning returns the position after which a group starts.
-func (s *Service) beginning(ctx context.Context, r *Replica, g *firn.Group) (firn.Position, error) {
-	head, _ := r.Engine.Head()
+func (s *Service) beginning(ctx context.Context, r *Replica, g *firn.Group, head firn.Position) (firn.Position, error) {
 	switch g.From.Kind() {
 	case firn.PointEnd:
 		return head, nil
@@ -102,16 +102,16 @@ func (s *Service) define(ctx context.Context, actor string, id firn.ID, d *comma
 	}
 	d.Actor, d.ID, d.Class = []byte(actor), id, command.ClassGroup
 	result, err := s.proposeSearched(ctx, d)
-	if e := asError(err); e != nil && e.Kind == firn.ErrUnknown {
-		known := *e
-		known.IDs = []firn.ID{id}
-		err = &known
-	}
-	return result.Appended.Position, err
+	return result.Appended.Position, withID(err, id)
 }
 
 // UpdateGroup is [firn.Groups.UpdateGroup]; see CreateGroup for the id.
 func (s *Service) UpdateGroup(ctx context.Context, actor string, id firn.ID, g firn.Group) (firn.Position, error) {
+	return s.updateGroup(ctx, actor, id, g, false)
+}
+
+// updateGroup is UpdateGroup. With newFilter, the group may select other events afterwards.
+func (s *Service) updateGroup(ctx context.Context, actor string, id firn.ID, g firn.Group, newFilter bool) (firn.Position, error) {
 	g = group.WithDefaults(g)
 	if err := s.checkGroup(ctx, &g); err != nil {
 		return 0, err
@@ -129,22 +129,38 @@ func (s *Service) UpdateGroup(ctx context.Context, actor string, id firn.ID, g f
 		if err != nil {
 			return 0, err
 		}
-		if !group.SameTarget(&now, &g) || !g.From.IsZero() && g.From != now.From {
-			return 0, firn.Errorf(firn.ErrInvalid, "the group %s follows something else, or from another point; that cannot be changed: rewind it, or create another", g.Name)
+		if !g.From.IsZero() && g.From != now.From {
+			return 0, firn.Errorf(firn.ErrInvalid, "the group %s began at another point; that cannot be changed: rewind it, or create another", g.Name)
 		}
-		next := g
-		next.Paused = now.Paused
-		next.Extra = cmp.Or(g.Extra, now.Extra)
-		if g.Extra == "" && g.Unordered {
-			next.Strategy = cmp.Or(g.Strategy, now.Strategy)
+		if !newFilter && !group.SameTarget(&now, &g) {
+			return 0, firn.Errorf(firn.ErrInvalid, "the group %s follows something else; change that with firn group update or firn apply, or create another", g.Name)
 		}
-		p, err := s.define(ctx, actor, id, &command.Define{
-			Name: []byte(g.Name), Expect: firn.At(firn.Revision(d.Version)), Body: group.Encode(&next, after),
-		})
+		body, err := s.changedGroup(ctx, &now, g, after)
+		if err != nil {
+			return 0, err
+		}
+		p, err := s.define(ctx, actor, id, &command.Define{Name: []byte(g.Name), Expect: firn.At(firn.Revision(d.Version)), Body: body})
 		if !errors.Is(err, firn.ErrConflict) {
 			return p, err
 		}
 	}
+}
+
+// changedGroup returns the body of a group's next version. It keeps what callers cannot give.
+func (s *Service) changedGroup(ctx context.Context, now *firn.Group, next firn.Group, after firn.Position) ([]byte, error) {
+	if !group.SameTarget(now, &next) {
+		if now.Extra != "" {
+			return nil, firn.Errorf(firn.ErrInvalid, "the group %s is a persistent subscription of KurrentDB's protocol, whose filter cannot change; create another", now.Name)
+		}
+		if err := s.requireVersion(ctx, command.VersionDeployments, "changing the filter of a group"); err != nil {
+			return nil, err
+		}
+	}
+	if next.Extra == "" && next.Unordered {
+		next.Strategy = cmp.Or(next.Strategy, now.Strategy)
+	}
+	next.Paused, next.Extra = now.Paused, cmp.Or(next.Extra, now.Extra)
+	return group.Encode(&next, after), nil
 }
 
 // DeleteGroup is [firn.Groups.DeleteGroup]; see CreateGroup for the id.
@@ -181,9 +197,8 @@ func (s *Service) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, e
 		return firn.GroupInfo{}, err
 	}
 	info, err := c.Info(ctx)
-	if r, _ := s.current(); r != nil {
-		wanted := wantedTypes(r.Engine, name) // not the types under which the events are stored
-		info.Group.Types, info.Group.TypePrefixes = wanted.Types, wanted.TypePrefixes
+	if defined, _ := s.definedGroup(ctx, name); defined != nil { // not the types under which the events are stored
+		info.Group.Types, info.Group.TypePrefixes = defined.Types, defined.TypePrefixes
 	}
 	return info, err
 }

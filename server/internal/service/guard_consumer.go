@@ -30,6 +30,7 @@ func (g Guard) consume(ctx context.Context, name string, inFlight uint32, takesD
 		return nil, errors.Join(err, u.Close())
 	}
 	g.auditRead(who, "group", name)
+	u.user = who.Account
 	return &guardedConsumer{Consumer: u, guard: g, watch: g.s.watch(who, func() { u.Close() })}, nil
 }
 

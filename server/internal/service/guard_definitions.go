@@ -5,28 +5,33 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
 
-// Define is [Service.Define]. Only an admin may call it, because definitions
-// affect everybody. The exception is that every user may change its own token.
+// Define is [Service.Define]. Definitions affect everybody, so it needs the right to define, and for
+// users and roles an admin. The exception is that every user may change its own token.
 func (g Guard) Define(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, text []byte, expect firn.Expectation, o firn.DefineOptions) (firn.Definition, error) {
-	authorize := func() (actor string, allowed []byte, err error) {
+	authorize := func() (_ author, allowed []byte, err error) {
 		who, err := g.identify(ctx)
 		if err != nil {
-			return "", nil, err
+			return author{}, nil, err
+		}
+		by, doing := author{who.Name, who.Account}, "define a "+class.String()
+		if !grantsAccess(class) {
+			return by, text, g.refused(who, who.Require(firn.RightDefine, doing, ""))
 		}
 		if who.Admin() || class != firn.UserDefinition || name != who.Name || len(text) == 0 {
-			return who.Name, text, g.refused(who, who.RequireAdmin("define a "+class.String()))
+			return by, text, g.refused(who, who.RequireAdmin(doing))
 		}
 		change, err := firn.ParseUserChange(text)
 		if err == nil {
 			err = g.refused(who, who.LimitOwnChange(who.caller, &change))
 		}
-		return who.Name, change.Source(), err
+		return by, change.Source(), err
 	}
 	if _, _, err := authorize(); err != nil { // before it waits for others
 		return firn.Definition{}, err
@@ -35,7 +40,8 @@ func (g Guard) Define(ctx context.Context, id firn.ID, class firn.DefinitionClas
 }
 
 // Definitions is [Service.Definitions]. The caller sees the definitions that
-// apply to streams on which it has a right. Only an admin sees users and roles.
+// apply to streams on which it has a right, and with the right to define all. Only an admin sees
+// users and roles.
 func (g Guard) Definitions(ctx context.Context, class firn.DefinitionClass, at firn.Point, c firn.Consistency) ([]firn.Definition, error) {
 	who, err := g.requireClass(ctx, class, &c)
 	if err != nil {
@@ -72,19 +78,26 @@ func (g Guard) DefinitionVersions(ctx context.Context, class firn.DefinitionClas
 	return seen, nil
 }
 
+func grantsAccess(class firn.DefinitionClass) bool {
+	return class == firn.UserDefinition || class == firn.RoleDefinition
+}
+
 func (g Guard) requireClass(ctx context.Context, class firn.DefinitionClass, c *firn.Consistency) (principal, error) {
 	who, err := g.identifyAt(ctx, c)
-	if err == nil && (class == firn.UserDefinition || class == firn.RoleDefinition) {
+	if err == nil && grantsAccess(class) {
 		err = g.refused(who, who.RequireAdmin("see the "+class.String()+"s"))
 	}
 	return who, err
 }
 
 func seesDefinition(u *security.Account, d *firn.Definition) bool {
-	if u.CoversAll(firn.RightRead, "") {
+	if u.CoversAll(firn.RightRead, "") || u.Defines() {
 		return true
 	}
 	switch d.Class {
+	case firn.GroupDefinition:
+		settings, _, err := group.Decode(d.Name, d.Source)
+		return err == nil && principal{Account: u}.seesGroup(&settings)
 	case firn.FoldDefinition:
 		f, err := snapshot.ParseWith(d.Source, d.Numbers)
 		return err == nil && u.UsesCategory(f.Category())

@@ -17,7 +17,8 @@ import (
 // A caller may use a group only if its rights cover everything that the group
 // follows, because the group's events cannot be filtered for one consumer. Calls that
 // change what is delivered need the right to consume; to look at a group, the right to
-// read is enough. For a caller with neither, the group does not exist.
+// read is enough. For a caller with neither, the group does not exist. The right to define
+// shows and changes the settings of every group, but none of its events.
 
 // requireStreams returns an error unless a user has a right on all that g follows.
 func requireStreams(a *security.Account, right firn.Rights, doing string, g *firn.Group) error {
@@ -43,6 +44,8 @@ func (who principal) seesGroup(g *firn.Group) bool {
 	return requireStreams(who.Account, firn.RightRead, "", g) == nil || requireStreams(who.Account, firn.RightConsume, "", g) == nil
 }
 
+func (who principal) seesSettings(g *firn.Group) bool { return who.Defines() || who.seesGroup(g) }
+
 // requireGroup returns the caller, and an error if it may not look at a group
 // (firn.RightRead) or use it (firn.RightConsume).
 func (g Guard) requireGroup(ctx context.Context, right firn.Rights, doing, name string) (principal, error) {
@@ -66,6 +69,14 @@ func (g Guard) requireGroup(ctx context.Context, right firn.Rights, doing, name 
 		}
 		return nil
 	})
+}
+
+// requireSettings is like requireGroup, for a call that shows or changes no more than settings.
+func (g Guard) requireSettings(ctx context.Context, right firn.Rights, doing, name string) (principal, error) {
+	if who, err := g.resolve(ctx); err == nil && who.Defines() {
+		return who, nil
+	}
+	return g.requireGroup(ctx, right, doing, name)
 }
 
 // definedGroup returns the settings of a group; nil if there is none, and this node
@@ -95,7 +106,7 @@ func (g Guard) CreateGroup(ctx context.Context, id firn.ID, is firn.Group) (firn
 	}
 	p, err := g.s.CreateGroup(ctx, who.Name, id, is)
 	if errors.Is(err, firn.ErrAlreadyExists) {
-		if other, _ := g.s.definedGroup(ctx, is.Name); other != nil && !who.seesGroup(other) {
+		if other, _ := g.s.definedGroup(ctx, is.Name); other != nil && !who.seesSettings(other) {
 			err = firn.Errorf(firn.ErrAlreadyExists, "the name %s is taken by a group that the user %s may not see; all users share the names of groups, so choose another one", is.Name, who.Name)
 		}
 	}
@@ -105,24 +116,38 @@ func (g Guard) CreateGroup(ctx context.Context, id firn.ID, is firn.Group) (firn
 // UpdateGroup is [Service.UpdateGroup], which refuses to change what the group
 // follows.
 func (g Guard) UpdateGroup(ctx context.Context, id firn.ID, is firn.Group) (firn.Position, error) {
+	return g.updateGroup(ctx, id, is, false)
+}
+
+// UpdateGroupFilter is like UpdateGroup, and also changes which events the group selects.
+func (g Guard) UpdateGroupFilter(ctx context.Context, id firn.ID, is firn.Group) (firn.Position, error) {
+	return g.updateGroup(ctx, id, is, true)
+}
+
+func (g Guard) updateGroup(ctx context.Context, id firn.ID, is firn.Group, newFilter bool) (firn.Position, error) {
 	const doing = "update a group"
-	if _, err := g.requireGroup(ctx, firn.RightConsume, doing, is.Name); err != nil {
+	if _, err := g.requireSettings(ctx, firn.RightConsume, doing, is.Name); err != nil {
 		return 0, err
 	}
 	who, err := g.requireNewSettings(ctx, doing, &is)
 	if err != nil {
 		return 0, err
 	}
-	return g.s.UpdateGroup(ctx, who.Name, id, is)
+	return g.s.updateGroup(ctx, who.Name, id, is, newFilter)
 }
 
 func (g Guard) requireNewSettings(ctx context.Context, doing string, is *firn.Group) (principal, error) {
-	return g.authorize(ctx, func(who principal) error { return requireStreams(who.Account, firn.RightConsume, doing, is) })
+	return g.authorize(ctx, func(who principal) error {
+		if who.Defines() {
+			return nil
+		}
+		return requireStreams(who.Account, firn.RightConsume, doing, is)
+	})
 }
 
 // DeleteGroup is [Service.DeleteGroup].
 func (g Guard) DeleteGroup(ctx context.Context, id firn.ID, name string) (firn.Position, error) {
-	who, err := g.requireGroup(ctx, firn.RightConsume, "delete a group", name)
+	who, err := g.requireSettings(ctx, firn.RightConsume, "delete a group", name)
 	if err != nil {
 		return 0, err
 	}
@@ -136,12 +161,12 @@ func (g Guard) Groups(ctx context.Context) ([]firn.Group, error) {
 		return nil, err
 	}
 	all, err := g.s.Groups(ctx)
-	return slices.DeleteFunc(all, func(of firn.Group) bool { return !who.seesGroup(&of) }), err
+	return slices.DeleteFunc(all, func(of firn.Group) bool { return !who.seesSettings(&of) }), err
 }
 
 // GroupInfo is [Service.GroupInfo].
 func (g Guard) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, error) {
-	if _, err := g.requireGroup(ctx, firn.RightRead, "see a group", name); err != nil {
+	if _, err := g.requireSettings(ctx, firn.RightRead, "see a group", name); err != nil {
 		return firn.GroupInfo{}, err
 	}
 	return g.s.GroupInfo(ctx, name)
@@ -159,7 +184,15 @@ func (g Guard) ParkedAfter(ctx context.Context, name string, after firn.Position
 		return failed[firn.ParkedEvent](err)
 	}
 	g.auditRead(who, "parked events of the group", name)
-	return whileAllowed(g, who, g.s.ParkedAfter(ctx, name, after))
+	return func(yield func(firn.ParkedEvent, error) bool) {
+		for e, err := range whileAllowed(g, who, g.s.ParkedAfter(ctx, name, after)) {
+			// The group may have followed other streams when it parked the event.
+			sees := err != nil || who.seesGroup(&firn.Group{Stream: e.Stream})
+			if sees && !yield(e, err) {
+				return
+			}
+		}
+	}
 }
 
 // Replay is [Service.Replay].

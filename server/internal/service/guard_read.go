@@ -28,7 +28,7 @@ func (g Guard) restrictQuery(ctx context.Context, q *firn.Query) (principal, err
 
 func narrow(a *security.Account, q *firn.Query) (err error) {
 	switch {
-	case q.Stream == firn.CategoriesStream && a.UsesCategory(""):
+	case q.Stream == firn.CategoriesStream && (a.UsesCategory("") || a.Defines()):
 		return nil
 	case q.Stream != "":
 		return a.Require(firn.RightRead, "read the stream", q.Stream)
@@ -72,7 +72,7 @@ func (who principal) seesRecord(r *record.Stored) bool {
 
 func (who principal) seesChange(stream string, life firn.Life) bool {
 	if limits, ok := life.(firn.Limits); ok && limits.Category != "" {
-		return who.UsesCategory(limits.Category)
+		return who.UsesCategory(limits.Category) || who.Defines()
 	}
 	return who.Covers(firn.RightRead, stream)
 }

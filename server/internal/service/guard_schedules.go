@@ -20,8 +20,26 @@ func scheduleCaller(a *security.Account) engine.ScheduleCaller {
 	return engine.ScheduleCaller{Name: a.Name, Sees: func(streams []string) bool { return mayAppendToAll(a, streams) }}
 }
 
+// scheduleViewer is like scheduleCaller, for a call that changes nothing.
+func scheduleViewer(a *security.Account) engine.ScheduleCaller {
+	c := scheduleCaller(a)
+	if c.Sees != nil {
+		c.Sees = func(streams []string) bool { return seesSchedule(a, streams) }
+	}
+	return c
+}
+
 func mayAppendToAll(a *security.Account, streams []string) bool {
-	return !slices.ContainsFunc(streams, func(stream string) bool { return !a.Covers(firn.RightAppend, stream) })
+	return coversEach(a, firn.RightAppend, streams)
+}
+
+// seesSchedule also admits who may define and read, since a schema can refuse a schedule's events.
+func seesSchedule(a *security.Account, streams []string) bool {
+	return mayAppendToAll(a, streams) || a.Defines() && coversEach(a, firn.RightRead, streams)
+}
+
+func coversEach(a *security.Account, right firn.Rights, streams []string) bool {
+	return !slices.ContainsFunc(streams, func(stream string) bool { return !a.Covers(right, stream) })
 }
 
 // requireScheduleOps finds the schedules that a user with limited rights means. It refuses
@@ -76,13 +94,13 @@ func withhold(a *security.Account, info *firn.ScheduleInfo) {
 // seesListed reports whether a user may see a schedule of a list, and withholds its reason
 // as Schedule would.
 func seesListed(e *engine.Engine, a *security.Account, info *firn.ScheduleInfo) bool {
-	if !mayAppendToAll(a, info.Streams) {
+	if !seesSchedule(a, info.Streams) {
 		return false
 	}
 	if info.Reason == nil || a.CoversAll(firn.RightRead, "") {
 		return true
 	}
-	whole, err := e.ScheduleFor(scheduleCaller(a), info.ID.String())
+	whole, err := e.ScheduleFor(scheduleViewer(a), info.ID.String())
 	if err != nil || whole.ID != info.ID { // it was replaced meanwhile
 		info.Reason.Message = info.Reason.Kind.String()
 		return true
@@ -94,7 +112,7 @@ func seesListed(e *engine.Engine, a *security.Account, info *firn.ScheduleInfo) 
 
 func (g Guard) requireSchedules(ctx context.Context, c *firn.Consistency) (principal, error) {
 	who, err := g.identifyAt(ctx, c)
-	if err == nil {
+	if err == nil && !who.Defines() {
 		err = g.refused(who, who.Require(firn.RightAppend, "see schedules", ""))
 	}
 	return who, err
@@ -110,7 +128,7 @@ func (g Guard) Schedule(ctx context.Context, key string) (firn.ScheduleInfo, err
 	if err != nil {
 		return firn.ScheduleInfo{}, err
 	}
-	info, err := r.Engine.ScheduleFor(scheduleCaller(who.Account), key)
+	info, err := r.Engine.ScheduleFor(scheduleViewer(who.Account), key)
 	withhold(who.Account, &info)
 	return info, err
 }
@@ -128,9 +146,16 @@ func (g Guard) Schedules(ctx context.Context, q firn.ScheduleQuery) iter.Seq2[fi
 	return g.s.schedules(ctx, q, func(info *firn.ScheduleInfo) bool { return seesListed(r.Engine, who.Account, info) })
 }
 
-// CancelSchedules is [Store.CancelSchedules], for those that the caller may see.
+// CancelSchedules is [Store.CancelSchedules], for those that the caller may change.
 func (g Guard) CancelSchedules(ctx context.Context, prefix string) (uint64, error) {
-	return cancelSchedules(ctx, g, g.AppendDrafts, prefix)
+	who, err := g.require(ctx, firn.RightAppend, "see schedules", "")
+	if err != nil {
+		return 0, err
+	}
+	own := func(ctx context.Context, q firn.ScheduleQuery) iter.Seq2[firn.ScheduleInfo, error] {
+		return g.s.schedules(ctx, q, func(info *firn.ScheduleInfo) bool { return mayAppendToAll(who.Account, info.Streams) })
+	}
+	return cancelSchedules(ctx, own, g.AppendDrafts, prefix)
 }
 
 // PauseSchedules is [Store.PauseSchedules].

@@ -6,6 +6,7 @@ import (
 	"io"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -134,7 +135,19 @@ func (c viewCalls) list(ctx context.Context, consistency firn.Consistency) ([]fi
 	if err != nil {
 		return nil, err
 	}
-	return v.List(ctx, who)
+	all, err := v.List(ctx, who)
+	if err != nil || who.who == nil || !who.who.Defines() {
+		return all, err
+	}
+	// Who deploys a view must see its build end, but learns nothing about rows that it may not query.
+	for _, view := range v.Status() {
+		i, listed := slices.BinarySearchFunc(all, view.Name, func(v firn.View, name string) int { return strings.Compare(v.Name, name) })
+		if !listed {
+			view.Rows, view.Bytes, view.Failed, view.Partial, view.Keyless, view.FirstKeyless = 0, 0, 0, 0, 0, ""
+			all = slices.Insert(all, i, view)
+		}
+	}
+	return all, nil
 }
 
 func (c viewCalls) failures(ctx context.Context, q firn.ViewFailureQuery) ([]firn.ViewFailure, error) {
@@ -149,7 +162,7 @@ func (c viewCalls) failures(ctx context.Context, q firn.ViewFailureQuery) ([]fir
 func (c viewCalls) check(ctx context.Context, text []byte) (none firn.ViewCheck, _ error) {
 	v, who, err := c.begin(ctx, firn.Consistency{})
 	if err == nil && who.who != nil {
-		err = who.refused(who.who.RequireAdmin("check a view"))
+		err = who.refused(who.who.Require(firn.RightDefine, "check a view", ""))
 	}
 	if err != nil {
 		return none, err
@@ -157,6 +170,11 @@ func (c viewCalls) check(ctx context.Context, text []byte) (none firn.ViewCheck,
 	d, err := parseView(v.Engine, text)
 	if err != nil {
 		return none, err
+	}
+	for i := 0; i < len(d.Follows) && who.who != nil; i++ {
+		if err := who.who.RequireAll(firn.RightRead, "check a view of the streams that begin with "+d.Follows[i], d.Follows[i]); err != nil {
+			return none, who.refused(err)
+		}
 	}
 	shapes := viewShapes{c.s.shapes(v.Engine)}
 	notes, err := d.Notes(shapes)
@@ -241,7 +259,7 @@ func (g Guard) ViewFeed(ctx context.Context, q wire.ViewFeed) (none wire.FeedPag
 	return page, nil
 }
 
-// CheckView is [firn.Views.CheckView], for an admin.
+// CheckView is [firn.Views.CheckView], for a caller that may define it and read all that it follows.
 func (g Guard) CheckView(ctx context.Context, source []byte) (firn.ViewCheck, error) {
 	return g.viewCalls().check(ctx, source)
 }
@@ -251,14 +269,14 @@ func (g Guard) SuggestView(ctx context.Context, category string) ([]byte, error)
 	return g.viewCalls().suggest(ctx, category)
 }
 
-// RebuildView is [firn.Views.RebuildView], for an admin. A retry with the same id changes nothing more.
+// RebuildView is [firn.Views.RebuildView], for a caller that may define. A retry with the same id changes nothing more.
 func (g Guard) RebuildView(ctx context.Context, id firn.ID, name string) (firn.Definition, error) {
 	authorize := func() (string, error) {
 		who, err := g.identify(ctx)
 		if err != nil {
 			return "", err
 		}
-		return who.Name, g.refused(who, who.RequireAdmin("rebuild a view"))
+		return who.Name, g.refused(who, who.Require(firn.RightDefine, "rebuild a view", ""))
 	}
 	if _, err := authorize(); err != nil { // before it waits for others
 		return firn.Definition{}, err

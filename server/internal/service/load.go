@@ -2,7 +2,6 @@ package service
 
 import (
 	"context"
-	"crypto/sha256"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -53,19 +52,12 @@ func (s *Service) load(ctx context.Context, e *engine.Engine, sh *shapes, q firn
 
 // version returns a fold's version for a stream. It includes the upcasters that
 // change the stream's events, because other upcasters lead to other states.
-func (sh *shapes) version(own firn.FoldVersion, stream string) (v firn.FoldVersion) {
+func (sh *shapes) version(own firn.FoldVersion, stream string) firn.FoldVersion {
 	if !sh.any {
 		return own
 	}
 	if touching(sh.unread, firn.Category(stream)) != nil {
 		return firn.FoldVersion{} // no snapshot has this version
 	}
-	rules := sh.upcasters.For(firn.Category(stream))
-	if rules.Empty() {
-		return own
-	}
-	hash := rules.Hash()
-	sum := sha256.Sum256(append(own[:], hash[:]...))
-	copy(v[:], sum[:])
-	return v
+	return sh.upcasters.For(firn.Category(stream)).FoldVersion(own)
 }

@@ -6,8 +6,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"iter"
-	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -84,21 +84,14 @@ func (s *Service) changeRules(ctx context.Context, r *Replica, change *definitio
 	if err != nil {
 		return nil, err
 	}
-	if err := checkDefinition(r.Engine, change.class, change.name, text, numbers); err != nil {
-		return nil, err
-	}
-	if err := s.checkTagRules(ctx, change.class, text); err != nil {
+	if err := s.checkRules(ctx, change, text, numbers); err != nil {
 		return nil, err
 	}
 	body := source{Source: string(text)}
 	if numbers != firn.BinaryNumbers { // else the body is that of earlier releases, which may get a retry
 		body.Numbers = numbers
 	}
-	next := engine.Definition{Class: command.Class(change.class), Name: change.name}
-	if next.Body, err = json.Marshal(body); err != nil || change.Force {
-		return next.Body, err
-	}
-	return next.Body, s.checkSwitch(ctx, r.Engine, &next)
+	return json.Marshal(body)
 }
 
 func (s *Service) chooseNumbers(ctx context.Context, r *Replica, change *definitionChange, text []byte) (firn.Numbers, error) {
@@ -140,12 +133,13 @@ func (s *Service) numbersOfNewName(ctx context.Context, r *Replica) (firn.Number
 }
 
 // checkSwitch refuses other numbers for a definition if a state would lose removed events by that.
-func (s *Service) checkSwitch(ctx context.Context, e *engine.Engine, next *engine.Definition) error {
+func (s *Service) checkSwitch(ctx context.Context, set *definitionsAfter, next *engine.Definition, by author) error {
+	e := set.engine
 	current, exists := e.Definition(next.Class, next.Name)
 	if !exists || storedNumbers(&current) == storedNumbers(next) {
 		return nil
 	}
-	after := shapesWith(e, next)
+	after := set.shapes()
 	for info, err := range s.neededSnapshots(ctx, e, &current) {
 		if err != nil {
 			return err
@@ -159,26 +153,15 @@ func (s *Service) checkSwitch(ctx context.Context, e *engine.Engine, next *engin
 				continue
 			}
 		}
-		return firn.Errorf(firn.ErrConflict, "the %s %s is not switched to %s numbers: the stream %q has a snapshot that depends on it, and stands for "+
+		stream := "a stream"
+		if by.mayRead(info.Stream) {
+			stream = fmt.Sprintf("the stream %q", info.Stream)
+		}
+		return firn.Errorf(firn.ErrConflict, "the %s %s is not switched to %s numbers: %s has a snapshot that depends on it, and stands for "+
 			"truncated or expired events (see needed in firn snapshot list). Keep its numbers, or force the change with --force, and the state loses those events",
-			next.Class, next.Name, storedNumbers(next), info.Stream)
+			next.Class, next.Name, storedNumbers(next), stream)
 	}
 	return nil
-}
-
-// shapesWith returns the folds and upcasters with a new version of one of them.
-func shapesWith(e *engine.Engine, next *engine.Definition) *shapes {
-	of := func(class command.Class) []engine.Definition {
-		all, _ := e.Definitions(class)
-		all = slices.Clone(all)
-		for i := range all {
-			if class == next.Class && all[i].Name == next.Name {
-				all[i] = *next
-			}
-		}
-		return all
-	}
-	return newShapes(0, of(command.ClassUpcaster), nil, of(command.ClassFold))
 }
 
 // neededSnapshots yields those that depend on a definition's numbers, and cannot be computed again.

@@ -35,7 +35,7 @@ func (g Guard) Take(ctx context.Context, p Poll) (taken []Delivery, lease time.D
 	}
 	defer joined.Detach()
 	g.auditRead(who, "group", p.Group)
-	u := &Consumer{Consumer: joined, service: g.s, engine: r.Engine, name: p.Group}
+	u := &Consumer{Consumer: joined, service: g.s, engine: r.Engine, name: p.Group, user: who.Account}
 	waiting, stopWaiting := context.WithTimeout(ctx, p.Wait)
 	defer stopWaiting()
 	w := g.s.watch(who, stopWaiting)

@@ -135,21 +135,21 @@ func (s *Service) pauseSchedules(ctx context.Context, actor string, paused bool)
 
 // CancelSchedules is [firn.Scheduler].CancelSchedules.
 func (s Store) CancelSchedules(ctx context.Context, prefix string) (uint64, error) {
-	return cancelSchedules(ctx, s, s.Append, prefix)
+	return cancelSchedules(ctx, s.Schedules, s.Append, prefix)
 }
 
 // cancelAtOnce is the number of schedules that one append of CancelSchedules cancels.
 const cancelAtOnce = 512
 
 // cancelSchedules cancels what a caller can list, with that caller's appends.
-func cancelSchedules(ctx context.Context, caller firn.Scheduler, send func(context.Context, ...firn.Write) (firn.Appended, error), prefix string) (cancelled uint64, err error) {
+func cancelSchedules(ctx context.Context, list func(context.Context, firn.ScheduleQuery) iter.Seq2[firn.ScheduleInfo, error], send func(context.Context, ...firn.Write) (firn.Appended, error), prefix string) (cancelled uint64, err error) {
 	if err := firn.CheckCancelPrefix(prefix); err != nil {
 		return 0, err
 	}
 	for _, state := range []firn.ScheduleState{firn.SchedulePending, firn.ScheduleFailed} {
 		for q := (firn.ScheduleQuery{State: state, Prefix: prefix, ByKey: true, Limit: cancelAtOnce}); ; {
 			var writes []firn.Write
-			for info, err := range caller.Schedules(ctx, q) {
+			for info, err := range list(ctx, q) {
 				if err != nil {
 					return cancelled, err
 				}

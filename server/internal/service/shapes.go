@@ -45,8 +45,12 @@ func (s *Service) shapes(e *engine.Engine) *shapes {
 	upcasters, at := e.Definitions(command.ClassUpcaster)
 	schemas, _ := e.Definitions(command.ClassSchema)
 	folds, _ := e.Definitions(command.ClassFold)
+	tags := e.TagRules()
+	if _, latest := e.Definitions(command.ClassFold); latest != at { // a new fold must not meet an old upcaster
+		return s.shapes(e)
+	}
 	made := newShapes(at, upcasters, schemas, folds)
-	made.tags = e.TagRules()
+	made.tags = tags
 	s.shaped.Store(made)
 	return made
 }
@@ -54,7 +58,7 @@ func (s *Service) shapes(e *engine.Engine) *shapes {
 func newShapes(at firn.Position, upcasters, schemas, folds []engine.Definition) *shapes {
 	made := &shapes{at: at, tags: new(engine.TagRules), schemas: map[schemaFor]*upcaster.Schema{}, folds: map[string]*snapshot.Declared{}}
 	var err error
-	if made.upcasters, made.unread, err = readUpcasters(upcasters, nil); err != nil { // each upcaster was checked together with the others
+	if made.upcasters, made.unread, err = readUpcasters(upcasters); err != nil { // each upcaster was checked together with the others
 		made.upcasters, _ = upcaster.NewRegistry()
 		made.unread = append(made.unread, &unread{class: firn.UpcasterDefinition, name: "set", why: err})
 	}
@@ -118,44 +122,6 @@ func parseSchema(text []byte) (of schemaFor, schema *upcaster.Schema, err error)
 	}
 	schema, err = upcaster.NewSchema(fields.Schema)
 	return of, schema, err
-}
-
-// checkDefinition returns an error if a definition is invalid, or does not fit
-// those in force.
-func checkDefinition(e *engine.Engine, class firn.DefinitionClass, name string, text []byte, numbers firn.Numbers) error {
-	switch class {
-	case firn.UpcasterDefinition:
-		d, err := upcaster.ParseWith(text, numbers)
-		if err != nil {
-			return err
-		}
-		if d.Name != name {
-			return firn.Errorf(firn.ErrInvalid, "the definition is of the upcaster %q, and is to be named %q; names must agree", d.Name, name)
-		}
-		defined, _ := e.Definitions(command.ClassUpcaster)
-		return checkBeside(defined, d)
-	case firn.SchemaDefinition:
-		of, _, err := parseSchema(text)
-		if err != nil {
-			return err
-		}
-		defined, _ := e.Definitions(command.ClassSchema)
-		for i := range defined {
-			other, err := sourceOf(&defined[i])
-			if err != nil {
-				return err
-			}
-			if held, _, err := parseSchema(other); err == nil && held == of && defined[i].Name != name {
-				return firn.Errorf(firn.ErrAlreadyExists, "the schema %s is for version %d of %q already; change that one", defined[i].Name, of.version, of.typ)
-			}
-		}
-		return nil
-	}
-	d, err := snapshot.ParseWith(text, numbers)
-	if err == nil && d.Name() != name {
-		err = firn.Errorf(firn.ErrInvalid, "the definition is of the fold %q, and is to be named %q; names must agree", d.Name(), name)
-	}
-	return err
 }
 
 // fits validates a draft with the schema of its type and version, if there is

@@ -69,14 +69,11 @@ func hasTags(writes []command.Write) bool {
 	return false
 }
 
-// checkTagRules refuses rules for tags or personal fields while a node may be unable to read them.
-func (s *Service) checkTagRules(ctx context.Context, class firn.DefinitionClass, text []byte) error {
-	if class != firn.UpcasterDefinition {
-		return nil
-	}
-	switch d, err := upcaster.ParseOutline(text); {
-	case err != nil:
-		return err
+// checkUpcasterVersion refuses an upcaster while a node may be unable to read it.
+func (s *Service) checkUpcasterVersion(ctx context.Context, d *upcaster.Definition) error {
+	switch {
+	case d.UsesEvent():
+		return s.requireVersion(ctx, command.VersionDeployments, "a step that uses $event")
 	case slices.ContainsFunc(d.Personal, func(r upcaster.PersonalRule) bool { return r.ChoosesItem() }):
 		return s.requireVersion(ctx, command.Version5, "a rule for personal fields that chooses an item")
 	case d.Personal != nil:

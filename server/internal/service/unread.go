@@ -2,6 +2,7 @@ package service
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -39,20 +40,13 @@ func touching(all []*unread, category string) *unread {
 	return nil
 }
 
-// readUpcasters joins the defined upcasters. more is a new one that replaces
-// the one of its name; it may be nil. If one of them cannot be read, the others
+// readUpcasters joins the defined upcasters. If one of them cannot be read, the others
 // for the same events are left out, because a part of the steps would lead to a
 // shape that never existed.
-func readUpcasters(defined []engine.Definition, more *upcaster.Definition) (*upcaster.Registry, []*unread, error) {
+func readUpcasters(defined []engine.Definition) (*upcaster.Registry, []*unread, error) {
 	var all []*upcaster.Definition
-	if more != nil {
-		all = append(all, more)
-	}
 	var broken []*unread
 	for i := range defined {
-		if more != nil && defined[i].Name == more.Name {
-			continue
-		}
 		text, err := sourceOf(&defined[i])
 		var d *upcaster.Definition
 		if err == nil {
@@ -74,14 +68,15 @@ func readUpcasters(defined []engine.Definition, more *upcaster.Definition) (*upc
 	return r, broken, err
 }
 
-// checkBeside refuses an upcaster if others for the same events cannot be read.
-func checkBeside(defined []engine.Definition, d *upcaster.Definition) error {
-	_, broken, err := readUpcasters(defined, d)
+// checkBeside refuses upcasters that do not fit together, and new ones for some categories if others
+// for the same events cannot be read.
+func checkBeside(defined []engine.Definition, categories []string) error {
+	_, broken, err := readUpcasters(defined)
 	if err != nil {
 		return err
 	}
 	for _, u := range broken {
-		if u.category == "" || d.Category == "" || u.category == d.Category {
+		if u.category == "" || slices.Contains(categories, "") || slices.Contains(categories, u.category) {
 			return fmt.Errorf("whether it fits the others cannot be known: %w", u.err())
 		}
 	}

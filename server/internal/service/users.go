@@ -82,8 +82,12 @@ func (s *Service) checkUser(ctx context.Context, e *engine.Engine, u *security.U
 // requireKnownRights returns an error while a member may run a release that cannot parse the
 // rules. It would give their user no rights at all.
 func (s *Service) requireKnownRights(ctx context.Context, rules firn.Rules) error {
-	erasing := slices.DeleteFunc(slices.Concat(rules.Allow, rules.Deny), func(r firn.Rule) bool { return r.Rights&firn.RightErase == 0 })
+	all := slices.Concat(rules.Allow, rules.Deny)
+	defines := slices.ContainsFunc(all, func(r firn.Rule) bool { return r.Rights&firn.RightDefine != 0 })
+	erasing := slices.DeleteFunc(all, func(r firn.Rule) bool { return r.Rights&firn.RightErase == 0 })
 	switch {
+	case defines:
+		return s.requireVersion(ctx, command.VersionDeployments, "the right define")
 	case slices.ContainsFunc(erasing, func(r firn.Rule) bool { return r.Prefix != "" }):
 		return s.requireVersion(ctx, command.Version5, "the right erase with a prefix")
 	case len(erasing) > 0:

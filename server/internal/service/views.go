@@ -170,7 +170,11 @@ func (sh viewShapes) Upcasters(category string) (string, error) {
 	return hex.EncodeToString(hash[:]), nil
 }
 
+func (sh viewShapes) LeadsTo(e *firn.Event) bool { return sh.upcasters.LeadsTo(e) }
+
 func (sh viewShapes) Tags() string { return sh.tags.Version() }
+
+func (sh viewShapes) TagsPending() bool { return sh.tags.Pending() }
 
 func (sh viewShapes) Upcast(ctx context.Context, e *firn.Event) error {
 	if !sh.any {
@@ -214,13 +218,7 @@ func (s *Service) changeView(ctx context.Context, e *engine.Engine, id firn.ID, 
 	if d.Name != name {
 		return nil, firn.Errorf(firn.ErrInvalid, "the definition is of the view %q, and is to be named %q; names must agree", d.Name, name)
 	}
-	if err := d.CheckBeside(viewShapes{s.shapes(e)}); err != nil {
-		return nil, err
-	}
-	before, exists := e.Definition(command.ClassView, name)
-	if all, _ := e.Definitions(command.ClassView); !exists && len(all) >= views.ViewsMax {
-		return nil, firn.Errorf(firn.ErrTooLarge, "there are %d views, and at most %d are allowed; delete one", len(all), views.ViewsMax)
-	}
+	before, _ := e.Definition(command.ClassView, name)
 	body := source{Source: string(text), Rebuild: bodyOf(&before).Rebuild}
 	if !d.Inherited {
 		body.Numbers = firn.DecimalNumbers
@@ -231,33 +229,22 @@ func (s *Service) changeView(ctx context.Context, e *engine.Engine, id firn.ID, 
 	return json.Marshal(body)
 }
 
-// checkFoldUnused returns an error if a view names a fold.
-func checkFoldUnused(e *engine.Engine, fold string) error {
-	defined, _ := e.Definitions(command.ClassView)
-	for i := range defined {
-		if d, err := views.Parse([]byte(bodyOf(&defined[i]).Source)); err == nil && d.Fold == fold {
-			return firn.Errorf(firn.ErrConflict, "the view %s uses the fold %s; change or delete the view first", d.Name, fold)
-		}
-	}
-	return nil
-}
-
 // rebuildView defines a view again with its source, and the id as what tells the new build apart.
 func (s *Service) rebuildView(ctx context.Context, id firn.ID, name string, authorize func() (actor string, err error)) (firn.Definition, error) {
 	change := definitionChange{id: id, class: firn.ViewDefinition, name: name, expect: firn.Exists, rebuild: true}
-	return s.defineAuthorized(ctx, change, func() (string, []byte, error) {
+	return s.defineAuthorized(ctx, change, func() (author, []byte, error) {
 		actor, err := authorize()
 		if err != nil {
-			return "", nil, err
+			return author{}, nil, err
 		}
 		r, err := s.current()
 		if err != nil {
-			return "", nil, err
+			return author{}, nil, err
 		}
 		d, found := r.Engine.Definition(command.ClassView, name)
 		if !found {
-			return "", nil, firn.Errorf(firn.ErrNotFound, "there is no view %.64q; firn view list shows those that there are", name)
+			return author{}, nil, firn.Errorf(firn.ErrNotFound, "there is no view %.64q; firn view list shows those that there are", name)
 		}
-		return actor, []byte(bodyOf(&d).Source), nil
+		return author{name: actor}, []byte(bodyOf(&d).Source), nil
 	})
 }

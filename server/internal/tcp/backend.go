@@ -48,6 +48,7 @@ type Backend interface {
 	RemoveSnapshots(ctx context.Context, which wire.RemoveSnapshots) (uint64, error)
 
 	Define(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation, o firn.DefineOptions) (firn.Definition, error)
+	Deploy(ctx context.Context, id firn.ID, d firn.Deployment) (firn.Position, error)
 	Definitions(ctx context.Context, class firn.DefinitionClass, at firn.Point, c firn.Consistency) ([]firn.Definition, error)
 	DefinitionVersions(ctx context.Context, class firn.DefinitionClass, name string, c firn.Consistency) ([]firn.Definition, error)
 
@@ -62,6 +63,7 @@ type Backend interface {
 
 	CreateGroup(ctx context.Context, id firn.ID, g firn.Group) (firn.Position, error)
 	UpdateGroup(ctx context.Context, id firn.ID, g firn.Group) (firn.Position, error)
+	UpdateGroupFilter(ctx context.Context, id firn.ID, g firn.Group) (firn.Position, error)
 	DeleteGroup(ctx context.Context, id firn.ID, name string) (firn.Position, error)
 	PauseGroup(ctx context.Context, name string, paused bool) (firn.Position, error)
 	Groups(ctx context.Context) ([]firn.Group, error)

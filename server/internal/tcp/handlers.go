@@ -121,6 +121,10 @@ var handlers = [256]handler{
 		p, err := b.UpdateGroup(ctx, m.ID, m.Group)
 		return &wire.Changed{Position: p}, err
 	}),
+	wire.KindUpdateGroupFilter: single(func(ctx context.Context, b Backend, m *wire.DefineGroup) (wire.Message, error) {
+		p, err := b.UpdateGroupFilter(ctx, m.ID, m.Group)
+		return &wire.Changed{Position: p}, err
+	}),
 	wire.KindDeleteGroup: single(func(ctx context.Context, b Backend, m *wire.DeleteGroup) (wire.Message, error) {
 		p, err := b.DeleteGroup(ctx, m.ID, m.Name)
 		return &wire.Changed{Position: p}, err
@@ -165,6 +169,10 @@ var handlers = [256]handler{
 		// The answer has the source, and may be sent after the request's memory is reused.
 		defined, err := b.Define(ctx, m.ID, m.Class, m.Name, bytes.Clone(m.Source), m.Expect, m.Options)
 		return &wire.Defined{Definition: defined}, err
+	}),
+	wire.KindDeploy: single(func(ctx context.Context, b Backend, m *wire.Deploy) (wire.Message, error) {
+		p, err := b.Deploy(ctx, m.ID, m.Deployment)
+		return &wire.Changed{Position: p}, err
 	}),
 	wire.KindState: fitting(single(func(ctx context.Context, b Backend, m *wire.State) (wire.Message, error) {
 		state, err := b.State(ctx, m.Query)

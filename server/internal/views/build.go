@@ -3,6 +3,7 @@ package views
 import (
 	"context"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -50,6 +51,9 @@ type build struct {
 	through  firn.Position // how far the follower has come
 	stride   int           // how many events one step folds
 	cold     coldReads
+
+	successor *plan // see switch.go; nil: its rules are the current ones
+	overtaken bool  // it has met an event that only the successor can fold
 
 	cacheBytesMax int
 	sourcesLogged int64
@@ -120,7 +124,7 @@ func (b *build) advance(ctx context.Context, s engine.Sight, hasTime func() bool
 	b.sliceHead = s.Head()
 	var over time.Time
 	changesBefore, expired := b.otherChanges(), false
-	for first, lookedAtLimits := true, false; b.hasWork(s) && !b.waitsForArchive(); first = false {
+	for first, lookedAtLimits := true, false; b.hasWork(s) && !b.waitsForArchive() && !b.overtaken; first = false {
 		if !first && over.IsZero() && !hasTime() {
 			over = time.Now()
 		}
@@ -164,6 +168,9 @@ func (b *build) follow(ctx context.Context, s engine.Sight) error {
 	entries, err := b.visible(ctx, s, b.unread[:n])
 	if err != nil || b.refolds {
 		return err
+	}
+	if b.overtaken = b.successor != nil && slices.ContainsFunc(entries, b.isTooNew); b.overtaken {
+		return nil
 	}
 	if err := b.timed(len(entries), func() error { return b.foldNew(ctx, entries) }); err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -326,6 +327,9 @@ type plan struct {
 	shapes  Shapes
 	upcasts bool // one of its categories has upcasters
 
+	rulesID  string // identifies its own rules: how events are routed and folded, and the names of the columns
+	usesTags bool
+
 	// What each query needs, and follows from id.
 	tablesPrefix         string
 	rowsTable, pastTable string
@@ -349,6 +353,7 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 	}
 	p.fold = d.forColumns(p.fold)
 	key := d.routing()
+	p.rulesID = fmt.Sprintf("%x %q", p.fold.Version(nil), key)
 	h := sha256.New()
 	fmt.Fprintf(h, "%d %q %q %x %q %q %t %d %q", fileFormat, d.Name, d.Follows, p.fold.Version(nil), key, d.indexes, d.history, d.Retention, rebuild)
 	for _, c := range d.columns {
@@ -356,7 +361,7 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 		if c.times != nil {
 			fmt.Fprintf(h, " %q", c.times)
 		}
-		p.members = append(p.members, snapshot.NewMemberName(c.name))
+		p.members, p.rulesID = append(p.members, snapshot.NewMemberName(c.name)), p.rulesID+" "+strconv.Quote(c.name)
 	}
 	if d.search != nil {
 		fmt.Fprintf(h, " %d %q", d.search, wordsVersion)
@@ -375,7 +380,7 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 	if p.upcasts {
 		fmt.Fprintf(h, " %t", d.checksJoins)
 	}
-	if wholeEvent.MatchString(key) || wholeEvent.Match(p.fold.JSON()) {
+	if p.usesTags = wholeEvent.MatchString(key) || wholeEvent.Match(p.fold.JSON()); p.usesTags {
 		fmt.Fprintf(h, " %q", shapes.Tags())
 	}
 	p.setID(hex.EncodeToString(h.Sum(nil)[:12]))

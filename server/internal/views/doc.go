@@ -33,6 +33,7 @@
 //	search.go, words           the index of words, with searchtable.go
 //	past, pastplan.go          earlier versions of rows, and how SQL reads them
 //	writer.go, catalog.go      rounds, versions, and what queries learn of them
+//	switch.go                  how a new version replaces the old one
 //	query.go, reader.go        one query, and its limits
 //	statementcache.go          what a connection keeps for the next query, with snapshot.go
 //	watch.go, watchgroup.go    one watch, and the run that equal ones share

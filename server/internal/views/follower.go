@@ -3,6 +3,7 @@ package views
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/dryrun"
@@ -16,23 +17,41 @@ func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.
 	if err != nil {
 		return nil, err
 	}
-	p := &plan{Definition: d, fold: cmp.Or(d.rules, folds[d.Fold])}
-	if p.fold == nil {
-		return nil, firn.Errorf(firn.ErrNotFound, "there is no fold %q", d.Fold)
+	p, err := newPlan(d, onlyFolds{folds: folds}, "")
+	if err != nil {
+		return nil, err
 	}
-	p.fold = d.forColumns(p.fold)
+	f := &dryrun.Follower{
+		Class: firn.ViewDefinition, Name: d.Name, Version: p.id, UsesTags: p.usesTags,
+		Prefixes: d.Follows, Types: p.fold.Types(), Start: p.startTrial,
+	}
 	for _, c := range d.columns {
-		p.members = append(p.members, snapshot.NewMemberName(c.name))
+		f.Columns = append(f.Columns, c.name)
 	}
-	f := &dryrun.Follower{Name: "view " + d.Name, Prefixes: d.Follows, Start: p.startTrial}
 	if d.key != nil {
 		f.Route = p.routeInTrial
 	}
 	return f, nil
 }
 
-func (p *plan) routeInTrial(ctx context.Context, event *firn.Event, remembered any) (all []dryrun.Target, _ any, err error) {
-	e := &entry{Event: *event}
+// onlyFolds has what [newPlan] asks of [Shapes], for a dry run that upcasts the events itself.
+type onlyFolds struct {
+	Shapes
+	folds map[string]*snapshot.Declared
+}
+
+func (s onlyFolds) Fold(name string) (*snapshot.Declared, error) {
+	if fold := s.folds[name]; fold != nil {
+		return fold, nil
+	}
+	return nil, firn.Errorf(firn.ErrNotFound, "there is no fold %q", name)
+}
+
+func (onlyFolds) Upcasters(string) (string, error) { return "", nil }
+func (onlyFolds) Tags() string                     { return "" }
+
+func (p *plan) routeInTrial(ctx context.Context, event *dryrun.Event, remembered any) (all []dryrun.Target, _ any, err error) {
+	e := &entry{Event: event.Event, joined: event.Joined}
 	if p.memory != nil {
 		before, _ := remembered.(*memory)
 		if e.memory, err = p.memoryAfter(ctx, cmp.Or(before, &memory{}), e); err != nil {
@@ -47,14 +66,41 @@ func (p *plan) routeInTrial(ctx context.Context, event *firn.Event, remembered a
 	return all, remembered, cmp.Or(err, r.failure)
 }
 
-func (p *plan) startTrial() (dryrun.Step, error) {
+// trialRow is [dryrun.Row].
+type trialRow struct {
+	*plan
+	state  snapshot.Row
+	stored []any // the columns; nil: the view has no such row
+}
+
+func (p *plan) startTrial() (dryrun.Row, error) {
 	state, err := p.fold.StartRow(nil)
-	return func(ctx context.Context, e *firn.Event, input any) error {
-		t, routed := input.(*target)
-		if !routed {
-			t = &target{entry: &entry{Event: *e}}
+	return &trialRow{plan: p, state: state}, err
+}
+
+func (r *trialRow) Step(ctx context.Context, e *dryrun.Event, input any) (err error) {
+	t, routed := input.(*target)
+	if !routed {
+		t = &target{entry: &entry{Event: e.Event, joined: e.Joined}}
+	}
+	r.stored, err = r.valuesAfter(ctx, r.state, t, r.stored)
+	return err
+}
+
+func (r *trialRow) JSON() ([]byte, error) {
+	if r.stored == nil {
+		return []byte("null"), nil
+	}
+	columns := make(map[string]any, len(r.stored))
+	for i, value := range r.stored {
+		c := &r.columns[i]
+		switch text, _ := value.(string); {
+		case value != nil && c.typ == firn.JSONColumn:
+			value = json.RawMessage(text)
+		case value != nil && c.typ == firn.BooleanColumn:
+			value = value == int64(1)
 		}
-		_, err := p.valuesAfter(ctx, state, t, nil)
-		return err
-	}, err
+		columns[c.name] = value
+	}
+	return json.Marshal(columns)
 }

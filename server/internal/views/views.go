@@ -54,6 +54,12 @@ type Shapes interface {
 	Upcasters(category string) (string, error)
 	Tags() string
 
+	// TagsPending reports whether rules for tags wait to come into force.
+	TagsPending() bool
+
+	// LeadsTo reports whether a step gives events the type and version that a stored one has.
+	LeadsTo(e *firn.Event) bool
+
 	// Upcast gives an event its shape, or sets its Fault. An error is not the event's fault.
 	Upcast(ctx context.Context, e *firn.Event) error
 }

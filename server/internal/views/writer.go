@@ -199,7 +199,7 @@ func (w *writer) pause(s engine.Sight) time.Duration {
 		}
 		if b.serving && b.hasWork(s) {
 			return 0
-		} else if !b.serving {
+		} else if !b.serving && (b.hasWork(s) || !w.isHeld(b, s)) {
 			pause = min(pause, max(0, time.Until(w.restUntil)))
 		}
 	}
@@ -306,7 +306,7 @@ func (w *writer) advance(ctx context.Context, s engine.Sight, serving bool) erro
 	largest, most := busy[0], int64(0)
 	err := w.transact(s, func() error {
 		for _, b := range busy {
-			b.cacheBytesMax = cacheBytes / len(w.builds)
+			b.cacheBytesMax, b.successor = cacheBytes/len(w.builds), w.successorOf(b)
 			begun := time.Now()
 			hasTime := func() bool {
 				took := time.Since(begun)
@@ -322,31 +322,16 @@ func (w *writer) advance(ctx context.Context, s engine.Sight, serving bool) erro
 			if err != nil {
 				return err
 			}
-			if err := w.promote(b, s); err != nil {
-				return err
-			}
 		}
-		return nil
+		if serving {
+			return w.dropOvertaken(busy)
+		}
+		return w.promote(busy, s)
 	})
 	if isFull(err) {
 		return w.undoSlice(s, largest)
 	}
 	return err
-}
-
-// promote lets a build that has caught up replace the one that served.
-func (w *writer) promote(b *build, s engine.Sight) error {
-	if b.serving || b.position < s.Head() || b.refolds || b.overdue(s.Now()) {
-		return nil
-	}
-	if i := slices.IndexFunc(w.builds, func(old *build) bool { return old.Name == b.Name && old.serving }); i >= 0 {
-		if err := w.drop(w.builds[i]); err != nil {
-			return err
-		}
-	}
-	b.serving = true
-	w.Logger.Info("view built", "view", b.Name, "version", b.version, "rows", b.rows, "failed", b.failed)
-	return b.logChange(nil)
 }
 
 // advanceUnfinished works on the builds that do not serve yet. While appends arrive they rest as

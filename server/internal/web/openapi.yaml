@@ -580,7 +580,7 @@ paths:
     patch:
       operationId: updateGroup
       tags: [groups]
-      summary: Change settings of a group. Those that are left out stay
+      summary: Change the settings or the filter of a group, which keeps its progress. What is left out stays
       parameters:
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/timeout"
@@ -598,6 +598,17 @@ paths:
         - $ref: "#/components/parameters/timeout"
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Changed"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/groups/{name}/versions:
+    get:
+      operationId: listGroupVersions
+      tags: [groups]
+      summary: All versions of a group's settings, the oldest first. Each source is JSON in the form that the store keeps
+      parameters:
+        - $ref: "#/components/parameters/group"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/DefinitionList"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/groups/{name}/take:
     post:
@@ -2083,6 +2094,10 @@ components:
     GroupSettings:
       type: object
       properties:
+        types: {type: array, items: {type: string}, description: "This and the next two replace a part of the filter; an empty list ends it"}
+        type_prefixes: {type: array, items: {type: string}}
+        stream_prefixes: {type: array, items: {type: string}}
+        query: {$ref: "#/components/schemas/Query"}
         ordered: {type: boolean, description: A stream's next event waits for the answer to the one before. The default is true}
         on_park: {$ref: "#/components/schemas/OnPark"}
         max_attempts: {type: integer, description: Deliveries of an event before it is parked. The default is 10}
@@ -2215,6 +2230,7 @@ components:
         actor: {type: string}
         source: {type: string, description: Empty if this version deleted the definition}
         numbers: {type: string, enum: [decimal, binary], description: "How the rules of a fold, view or upcaster compute"}
+        applied: {type: boolean, description: "`firn apply` has made this version"}
         affected: {$ref: "#/components/schemas/Affected"}
     Affected:
       type: object
@@ -2244,6 +2260,7 @@ components:
       required: [definitions]
       properties:
         definitions: {type: array, items: {$ref: "#/components/schemas/Definition"}}
+        managed: {type: boolean, description: "In a list of versions: `firn apply` has set or deleted this name, so a program should not declare it"}
     DefineRequest:
       type: object
       required: [source]

@@ -115,7 +115,7 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 			d.send(request, body, excepted).wants(t, a.status)
 			if strings.HasSuffix(route, "/append") || strings.HasSuffix(route, "/metadata") {
 				d.send(request, body, appender).wants(t, 200)
-			} else if a.status != 200 && !strings.HasPrefix(route, "GET /v1/definitions") {
+			} else if a.status != 200 && !strings.HasPrefix(route, "GET /v1/definitions") && !strings.HasSuffix(route, "/versions") {
 				d.send(request, body, appender).wants(t, 403)
 			}
 			onlyReads := strings.HasPrefix(route, "GET") || strings.Contains(route, "/checks/") || route == "POST /v1/sql"

@@ -1,12 +1,14 @@
 package flags
 
 import (
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/moment"
 )
 
@@ -109,8 +111,15 @@ func parseSpan(flag, text string) (time.Duration, error) {
 	return d, nil
 }
 
-// Change puts the settings that are given in the place of the group's own.
-func (o *Group) Change(f *pflag.FlagSet, g, given *firn.Group) {
+// Change puts the settings that are given in the place of the group's own. It reports whether the group
+// selects other events then.
+func (o *Group) Change(f *pflag.FlagSet, g, given *firn.Group) (newFilter bool) {
+	before := *g
+	// A group that was created with --types alone has them in its match.
+	onlyTypes := len(g.Match) == 1 && len(g.Match[0].Tags) == 0 && len(g.Match[0].Types) > 0 && len(g.Types)+len(g.TypePrefixes) == 0
+	if onlyTypes && !f.Changed("query") && slices.ContainsFunc([]string{"types", "tag", "type-prefix"}, f.Changed) {
+		g.Types, g.Match = g.Match[0].Types, nil
+	}
 	for flag, change := range map[string]func(){
 		"types":         func() { g.Types = given.Types },
 		"tag":           func() { g.Match = given.Match },
@@ -129,4 +138,5 @@ func (o *Group) Change(f *pflag.FlagSet, g, given *firn.Group) {
 			change()
 		}
 	}
+	return !group.SameTarget(&before, g)
 }

@@ -3,29 +3,36 @@ package shop
 
 import (
 	"context"
-	_ "embed" // the definitions are files, as a user would write them
+	"embed"
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/server"
 )
 
-var (
-	//go:embed upcaster.yaml
-	upcasterSource []byte
-	//go:embed fold.yaml
-	foldSource []byte
-	//go:embed view.yaml
-	viewSource []byte
-	//go:embed order_lines.yaml
-	linesSource []byte
-	//go:embed customers.yaml
-	customersSource []byte
-)
+// embedded has the directory definitions, as a user would keep it for firn apply and firn test.
+//
+//go:embed definitions
+var embedded embed.FS
+
+// WriteDefinitions copies that directory into another one, and returns its path. An earlier copy
+// stays as it is, because the user may have changed it.
+func WriteDefinitions(dir string) (string, error) {
+	path := filepath.Join(dir, "definitions")
+	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
+		return path, err
+	}
+	return path, os.CopyFS(dir, embedded)
+}
 
 const group = "invoices"
 
@@ -67,22 +74,27 @@ func (p *past) record(ctx context.Context, db *client.Client, opened time.Time) 
 }
 
 func define(ctx context.Context, db *client.Client) error {
-	for _, d := range []firn.Definition{
-		{Class: firn.UpcasterDefinition, Name: "order-shape", Source: upcasterSource},
-		{Class: firn.FoldDefinition, Name: "order", Source: foldSource},
-		{Class: firn.ViewDefinition, Name: "orders", Source: viewSource},
-		{Class: firn.ViewDefinition, Name: "order_lines", Source: linesSource},
-		{Class: firn.ViewDefinition, Name: "customers", Source: customersSource},
-	} {
-		_, err := db.DefinitionVersions(ctx, d.Class, d.Name)
-		if errors.Is(err, firn.ErrNotFound) {
-			_, err = db.Define(ctx, d.Class, d.Name, d.Source, firn.None)
-		}
-		if err != nil {
+	var files []deploy.File
+	err := fs.WalkDir(embedded, ".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
 			return err
 		}
+		text, err := embedded.ReadFile(path)
+		files = append(files, deploy.File{Path: path, Text: text})
+		return err
+	})
+	if err != nil {
+		return err
 	}
-	return nil
+	set, err := deploy.Load(files, server.Parsers())
+	if err != nil {
+		return err
+	}
+	plan, err := deploy.NewPlan(ctx, db, set, deploy.Options{})
+	if err == nil {
+		_, err = plan.Apply(ctx, db)
+	}
+	return err
 }
 
 // schedule sets the deadlines of all unpaid orders atomically, unless they are set.
@@ -100,12 +112,8 @@ func (p *past) schedule(ctx context.Context, db *client.Client, opened time.Time
 	return err
 }
 
-// invoice creates the group, and consumes all payments. It parks the last one.
+// invoice consumes all payments, and parks the last one.
 func (p *past) invoice(ctx context.Context, db *client.Client) error {
-	_, err := db.CreateGroup(ctx, firn.Group{Name: group, Category: "order", Types: []string{"OrderPaid"}})
-	if err != nil && !errors.Is(err, firn.ErrAlreadyExists) {
-		return err
-	}
 	var parked firn.ID
 	for _, e := range p.events {
 		if e.draft.Type == "OrderPaid" {

@@ -17,7 +17,7 @@ func (c *Call) upcasterChange(ctx context.Context, name string, source []byte) (
 	if err != nil {
 		return nil, err
 	}
-	change := &dependents.UpcasterChange{InForce: inForce, Name: name, Source: source}
+	change := &dependents.UpcasterChange{InForce: inForce, Next: []firn.Definition{{Name: name, Source: source}}}
 	status, err := c.Guard.Status(ctx)
 	for _, n := range status.Nodes {
 		if !n.Up {

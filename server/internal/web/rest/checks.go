@@ -54,7 +54,7 @@ func checkUpcaster(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (any, 
 	if err != nil {
 		return nil, err
 	}
-	report, err := dryrun.Upcaster(ctx, c.Guard, change.Source, change.InForce, options)
+	report, err := dryrun.Upcaster(ctx, c.Guard, []byte(r.Source), change.InForce, options)
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}

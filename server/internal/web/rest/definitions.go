@@ -23,7 +23,7 @@ func (c *Call) class() firn.DefinitionClass {
 }
 
 func definitionOf(d *firn.Definition) jsonapi.Definition {
-	return jsonapi.Definition{Name: d.Name, Version: d.Version, Position: d.Position, Time: d.Time, Actor: d.Actor, Source: string(d.Source), Numbers: d.Numbers}
+	return jsonapi.Definition{Name: d.Name, Version: d.Version, Position: d.Position, Time: d.Time, Actor: d.Actor, Source: string(d.Source), Numbers: d.Numbers, Applied: d.Applied}
 }
 
 func listDefinitions(ctx context.Context, c *Call) (any, error) {
@@ -45,7 +45,12 @@ func (c *Call) versions(ctx context.Context) ([]firn.Definition, error) {
 
 func listVersions(ctx context.Context, c *Call) (any, error) {
 	all, err := c.versions(ctx)
-	return jsonapi.DefinitionList{Definitions: mapped(all, definitionOf)}, err
+	return versionList(all), err
+}
+
+func versionList(versions []firn.Definition) jsonapi.DefinitionList {
+	_, managed := firn.LastApplied(versions)
+	return jsonapi.DefinitionList{Definitions: mapped(versions, definitionOf), Managed: managed}
 }
 
 func getDefinition(ctx context.Context, c *Call) (any, error) {

@@ -25,7 +25,7 @@ func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.Group
 			Name: g.Name, Stream: g.Stream, Category: g.Category, All: g.All,
 			Types: g.Types, TypePrefixes: g.TypePrefixes, StreamPrefixes: g.StreamPrefixes, From: g.From.String(),
 			Query: jsonapi.Query(g.Match),
-			GroupSettings: jsonapi.GroupSettings{
+			DeliverySettings: jsonapi.DeliverySettings{
 				Ordered: new(!g.Unordered), OnPark: onPark[g.OnPark], MaxAttempts: g.MaxAttempts, InFlightMax: g.InFlight,
 				Lease: jsonapi.Duration(g.Lease), RetryMin: jsonapi.Duration(g.RetryMin), RetryMax: jsonapi.Duration(g.RetryMax), Erasures: erasures,
 			},
@@ -37,7 +37,7 @@ func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.Group
 }
 
 // applySettings changes those settings of a group that are given.
-func applySettings(g *firn.Group, s *jsonapi.GroupSettings) error {
+func applySettings(g *firn.Group, s *jsonapi.DeliverySettings) error {
 	if s.Ordered != nil {
 		g.Unordered = !*s.Ordered
 	}
@@ -82,18 +82,33 @@ func createGroup(ctx context.Context, c *Call, r *jsonapi.Group) (any, error) {
 	if g.Stream == "" && g.Category == "" && !g.All && g.Match == nil {
 		return nil, invalid(`the group %.128q follows nothing; give "stream", "category", "query" or "all"`, g.Name)
 	}
-	if err := cmp.Or(err, applySettings(&g, &r.GroupSettings)); err != nil {
+	if err := cmp.Or(err, applySettings(&g, &r.DeliverySettings)); err != nil {
 		return nil, err
 	}
 	return changed(c.Guard.CreateGroup(ctx, c.changeID(), g))
 }
 
-func updateGroup(ctx context.Context, c *Call, s *jsonapi.GroupSettings) (any, error) {
+func updateGroup(ctx context.Context, c *Call, change *jsonapi.GroupSettings) (any, error) {
 	info, err := c.Guard.GroupInfo(ctx, c.name())
-	if err := cmp.Or(err, applySettings(&info.Group, s)); err != nil {
+	g := info.Group
+	if err := cmp.Or(err, applySettings(&g, &change.DeliverySettings)); err != nil {
 		return nil, err
 	}
-	return changed(c.Guard.UpdateGroup(ctx, c.changeID(), info.Group))
+	update := c.Guard.UpdateGroup
+	for list, given := range map[*[]string]*[]string{&g.Types: change.Types, &g.TypePrefixes: change.TypePrefixes, &g.StreamPrefixes: change.StreamPrefixes} {
+		if given != nil {
+			*list, update = *given, c.Guard.UpdateGroupFilter
+		}
+	}
+	if change.Query != nil {
+		g.Match, update = firn.Match(change.Query), c.Guard.UpdateGroupFilter
+	}
+	return changed(update(ctx, c.changeID(), g))
+}
+
+func listGroupVersions(ctx context.Context, c *Call) (any, error) {
+	all, err := c.Guard.DefinitionVersions(ctx, firn.GroupDefinition, c.name(), firn.Consistency{})
+	return versionList(all), err
 }
 
 func deleteGroup(ctx context.Context, c *Call) (any, error) {

@@ -100,6 +100,7 @@ var Routes = []Route{
 	{"GET /v1/groups/{name}", "", Leader, getGroup},
 	{"PATCH /v1/groups/{name}", "", Leader, withBody(updateGroup)},
 	{"DELETE /v1/groups/{name}", "", Leader, deleteGroup},
+	{"GET /v1/groups/{name}/versions", "", 0, listGroupVersions},
 	{"POST /v1/groups/{name}/take", "limit wait", Leader | Waits, takeDeliveries},
 	{"POST /v1/groups/{name}/answer", "", Leader, withBody(answerDeliveries)},
 	{"POST /v1/groups/{name}/extend", "", Leader, withBody(extendLeases)},

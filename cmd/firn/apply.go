@@ -1,0 +1,194 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/upcaster"
+)
+
+type applyOptions struct {
+	dryRun, all, yes, export, exitCode, wait bool
+	examples                                 int
+	timed                                    bool // --timeout is given
+}
+
+func newApplyCommand(c *console) *cobra.Command {
+	var o applyOptions
+	cmd := &cobra.Command{
+		Use:        "apply DIR [--dry-run | --export]",
+		SuggestFor: []string{"deploy", "plan", "migrate"},
+		Short:      "Make the definitions, groups, roles and limits equal to files",
+		Long: `Make the store's folds, views, upcasters, schemas, groups, roles and the limits of its
+categories equal to the YAML and JSON files in DIR and below. It deletes only what a file
+marks with absent: true. docs/guides/deploying.md shows the files.
+
+It first prints a plan: how the texts differ, and what the new definitions do to rows,
+states, schedules and erasures. Of a large category it reads a sample, and says so.
+A harmful change needs --yes. Definitions and groups then switch together, and the command
+waits until the nodes have built the changed views.
+
+Exit status: 0 applied, or a dry run without harm; 1 harmful, nothing was changed; 2 a fault
+in a file; 3 the definitions changed meanwhile, or with --exit-code the store differs.`,
+		Example: `  firn apply --export firn
+  firn apply firn --dry-run
+  firn apply firn`,
+		Args: cmdline.Args("DIR"),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			if err := o.check(); err != nil {
+				return err
+			}
+			if o.export {
+				return c.connected(cmd, func(s *session) error { return runExportDefinitions(s, words[0]) })
+			}
+			set, err := c.loadDefinitions(words[0])
+			if err != nil {
+				return err
+			}
+			if len(set.Items) == 0 {
+				return usage("%s defines nothing; firn test runs tests", words[0])
+			}
+			o.timed = cmd.Flags().Changed("timeout")
+			return c.connected(cmd, func(s *session) error { return o.run(s, set) })
+		},
+	}
+	f := cmd.Flags()
+	f.BoolVar(&o.dryRun, "dry-run", false, "only print the plan")
+	f.BoolVar(&o.all, "all", false, "compute the effects on every stored event, not on a sample")
+	f.BoolVar(&o.yes, "yes", false, "accept a harmful change")
+	f.BoolVar(&o.export, "export", false, "write what the store has to DIR, which must have no definitions yet")
+	f.BoolVar(&o.exitCode, "exit-code", false, "with --dry-run, end with exit status 3 if anything would change")
+	f.BoolVar(&o.wait, "wait", true, "wait until the nodes have built the views; --wait=false does not")
+	f.IntVar(&o.examples, "examples", examplesDefault, "show so many rows or events for each effect; 0 shows no stored values")
+	return cmd
+}
+
+func (o *applyOptions) check() error {
+	const examplesMax = 1000
+	switch {
+	case o.export && (o.dryRun || o.all || o.yes || o.exitCode):
+		return usage("--export only writes files; give it without --dry-run, --all, --yes and --exit-code")
+	case o.exitCode && !o.dryRun:
+		return usage("--exit-code is for --dry-run")
+	case o.examples < 0 || o.examples > examplesMax:
+		return usage("--examples %d; give 0 to %d", o.examples, examplesMax)
+	}
+	return nil
+}
+
+func (o *applyOptions) run(s *session, set *deploy.Set) error {
+	options := deploy.Options{All: o.all, Examples: o.examples, NodesDown: s.nodesDown()}
+	options.Working = func(subject string) func(done, total uint64) { return s.progress("checking "+subject, func() {}) }
+	var plan *deploy.Plan
+	err := s.planning(func(db deploy.Store) (err error) {
+		defer s.eraseBar()
+		plan, err = deploy.NewPlan(s.ctx, db, set, options)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	out := planPrinter{s, plan}
+	if err := out.begin(); err != nil {
+		return err
+	}
+	var switched firn.Position
+	err = o.approve(s, plan)
+	applies := err == nil && !o.dryRun && len(plan.Changes) > 0
+	if applies {
+		err = s.planning(func(db deploy.Store) (err error) {
+			switched, err = plan.Apply(s.ctx, db)
+			return err
+		})
+	}
+	if printed := out.end(applies && err == nil, switched); err != nil || printed != nil {
+		return cmp.Or(err, printed)
+	}
+	if o.dryRun || !o.wait {
+		return nil
+	}
+	return o.await(s, plan)
+}
+
+// approve returns why the command ends with the plan.
+func (o *applyOptions) approve(s *session, plan *deploy.Plan) error {
+	if !o.dryRun {
+		if err := plan.CheckRights(); err != nil {
+			return err
+		}
+	}
+	harms := plural(plan.Harms(), "harmful effect")
+	switch {
+	case plan.Harms() == 0 || o.yes:
+	case s.terminalIn && !o.dryRun && s.print.Format != "json":
+		return s.confirm(false, "The plan has "+harms+", marked with !. Apply it?")
+	default:
+		return fmt.Errorf("the plan has %s; nothing was changed. Correct the files, or accept it with --yes", harms)
+	}
+	if o.exitCode && len(plan.Changes) > 0 {
+		return firn.Errorf(firn.ErrConflict, "the store differs from the files in %s", plural(uint64(len(plan.Changes)), "place"))
+	}
+	return nil
+}
+
+// await returns once derived tags are in force, and every node answers from the current version of each
+// view. It waits for all views of the files, so that it also completes a run that was interrupted while it waited.
+func (o *applyOptions) await(s *session, plan *deploy.Plan) error {
+	s.patience.Rest()
+	if err := o.awaitTags(s); err != nil {
+		return err
+	}
+	head, _, err := s.db.Head(s.ctx, firn.Consistency{})
+	if err != nil {
+		return err
+	}
+	views, err := s.db.Definitions(s.ctx, firn.ViewDefinition, firn.Point{})
+	if err != nil {
+		return err
+	}
+	for i := range views {
+		if plan.LeavesAlone(views[i].Name) {
+			continue
+		}
+		b, err := s.followViewBuild(&views[i], head)
+		if err == nil {
+			err = b.await(o.timed)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (o *applyOptions) awaitTags(s *session) error {
+	for round, begun := 1, time.Now(); ; round++ {
+		pending := ""
+		err := s.eachTagRule(func(_ *upcaster.Definition, rule *upcaster.TagRule, inForce *firn.Definition) error {
+			if inForce == nil {
+				pending = rule.Key
+			}
+			return nil
+		})
+		if err != nil || pending == "" {
+			return err
+		}
+		if down := s.nodesDown(); down != nil {
+			return firn.Errorf(firn.ErrUnavailable, "the files are applied, but the rules for the tags %s:… wait for nodes that are down: %s; firn upcaster tags shows when they are in force", pending, strings.Join(down, ", "))
+		}
+		if o.timed && time.Since(begun) > s.timeout {
+			return firn.Errorf(firn.ErrTimeout, "the files are applied, but the rules for the tags %s:… are not in force after %s; firn upcaster tags shows when they are", pending, s.timeout)
+		}
+		if err := sleep.For(s.ctx, buildBackoff.Pause(round)); err != nil {
+			return err
+		}
+	}
+}

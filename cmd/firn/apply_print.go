@@ -1,0 +1,157 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/dryrun"
+)
+
+// planPrinter prints a plan for people before it is applied, and as JSON together with the outcome.
+type planPrinter struct {
+	*session
+	plan *deploy.Plan
+}
+
+var actionSigns = map[deploy.Action]string{deploy.Create: "+", deploy.Update: "~", deploy.Delete: "-", deploy.Adopt: "="}
+
+func (p planPrinter) line(format string, args ...any) {
+	fmt.Fprintln(p.print.W, escape.Line(fmt.Sprintf(format, args...)))
+}
+
+func (p planPrinter) begin() error {
+	if p.print.Format == "json" {
+		return nil
+	}
+	for _, c := range p.plan.Changes {
+		p.printChange(c)
+	}
+	if len(p.plan.Changes) > 0 {
+		p.line("")
+	}
+	p.printNames("views to build", p.plan.Rebuilt)
+	p.printNames("folds to compute again", p.plan.Refolded)
+	for _, f := range p.plan.Findings {
+		sign := "  "
+		if f.Harmful {
+			sign = "! "
+		}
+		fmt.Fprint(p.print.W, findingText(sign, &f))
+	}
+	if p.plan.Sampled {
+		p.line("note: a sample can miss a change; --all reads every event")
+	}
+	for _, note := range p.plan.Notes {
+		p.line("note: %s", note)
+	}
+	p.printNames("in no file, and left alone", p.unlisted())
+	return p.print.W.Flush()
+}
+
+func (p planPrinter) printChange(c *deploy.Change) {
+	p.line("%s %s %s (%s)", actionSigns[c.Action], c.Action, c.Item, c.Place())
+	if c.Drift != "" {
+		p.line("    drift: %s", c.Drift)
+	}
+	if c.Action == deploy.Update {
+		printDiff(p.print, c.Diff())
+	}
+}
+
+// printDiff prints the hunks of a difference, indented.
+func printDiff(p *output.Printer, diff string) {
+	for line := range strings.Lines(diff) {
+		text := "    " + escape.Line(strings.TrimSuffix(line, "\n"))
+		if colour := colours[line[0]]; colour != "" && p.Colour {
+			p.Coloured(colour, text)
+		} else {
+			fmt.Fprintln(p.W, text)
+		}
+	}
+}
+
+func (p planPrinter) printNames(what string, names []string) {
+	const most = 20
+	if len(names) > most {
+		names = append(names[:most:most], fmt.Sprintf("and %d more", len(names)-most))
+	}
+	if len(names) > 0 {
+		p.line("%s: %s", what, strings.Join(names, ", "))
+	}
+}
+
+func (p planPrinter) unlisted() (names []string) {
+	for _, item := range p.plan.Unlisted {
+		names = append(names, item.String())
+	}
+	return names
+}
+
+// end prints the outcome. switched is 0 if no definition or group has changed.
+func (p planPrinter) end(applied bool, switched firn.Position) error {
+	changes := plural(uint64(len(p.plan.Changes)), "change")
+	switch {
+	case p.print.Format == "json":
+		return p.printJSON(applied, switched)
+	case len(p.plan.Changes) == 0:
+		p.line("no changes; the store has all %d as the files do", p.plan.Unchanged)
+	case applied && switched > 0:
+		p.line("applied %s at position %d; %d unchanged", changes, switched, p.plan.Unchanged)
+	case applied:
+		p.line("applied %s; %d unchanged", changes, p.plan.Unchanged)
+	default:
+		p.line("planned %s; %d unchanged", changes, p.plan.Unchanged)
+	}
+	return p.print.W.Flush()
+}
+
+type changeJSON struct {
+	Action deploy.Action `json:"action"`
+	Kind   deploy.Kind   `json:"kind"`
+	Name   string        `json:"name"`
+	File   string        `json:"file"`
+	Drift  string        `json:"drift,omitzero"`
+	Diff   string        `json:"diff"`
+}
+
+type planJSON struct {
+	Applied   bool             `json:"applied"`
+	Position  firn.Position    `json:"position,omitzero"`
+	Harmful   bool             `json:"harmful"`
+	Sampled   bool             `json:"sampled"`
+	Changes   []changeJSON     `json:"changes"`
+	Unchanged int              `json:"unchanged"`
+	Rebuilt   []string         `json:"rebuilt"`
+	Refolded  []string         `json:"refolded"`
+	Findings  []dryrun.Finding `json:"findings"`
+	Notes     []string         `json:"notes"`
+	Unlisted  []string         `json:"unlisted"`
+}
+
+func (p planPrinter) printJSON(applied bool, switched firn.Position) error {
+	out := planJSON{
+		Applied: applied, Position: switched, Harmful: p.plan.Harms() > 0, Sampled: p.plan.Sampled, Changes: []changeJSON{}, Unchanged: p.plan.Unchanged,
+		Rebuilt: notNil(p.plan.Rebuilt), Refolded: notNil(p.plan.Refolded), Findings: notNil(p.plan.Findings), Notes: notNil(p.plan.Notes), Unlisted: notNil(p.unlisted()),
+	}
+	for _, c := range p.plan.Changes {
+		out.Changes = append(out.Changes, changeJSON{c.Action, c.Kind, c.Name, c.Place(), c.Drift, c.Diff()})
+	}
+	return p.printJSONLine(out)
+}
+
+func (s *session) printJSONLine(value any) error {
+	e := json.NewEncoder(s.print.W)
+	e.SetEscapeHTML(false)
+	if err := e.Encode(value); err != nil {
+		return err
+	}
+	return s.print.W.Flush()
+}
+
+// notNil makes an empty list [] in JSON.
+func notNil[T any](list []T) []T { return append([]T{}, list...) }

@@ -1,0 +1,91 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn/cmd/firn/internal/textfile"
+	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/server"
+)
+
+// definitionDir is the files of a directory and of those below it, except hidden ones.
+type definitionDir struct {
+	files   []deploy.File
+	ignored []string // that may be meant as definitions
+}
+
+// loadDefinitions reads a directory, or one file.
+func (c *console) loadDefinitions(path string) (*deploy.Set, error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return nil, usage("%v", err)
+	}
+	var dir definitionDir
+	if info.IsDir() {
+		err = dir.read(path, []os.FileInfo{info})
+	} else {
+		err = dir.add(path, info)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range dir.ignored {
+		fmt.Fprintf(c.err, "firn: warning: %s is not read; its name must end in .yaml, .yml or .json\n", name)
+	}
+	if len(dir.files) == 0 {
+		return nil, usage("%s has no file whose name ends in .yaml, .yml or .json; firn apply --export writes those of a store", path)
+	}
+	return deploy.Load(dir.files, server.Parsers())
+}
+
+var definitionExtensions = []string{".yaml", ".yml", ".json"}
+
+// read follows links, as a mounted ConfigMap has them. parents includes the directory itself.
+func (d *definitionDir) read(dir string, parents []os.FileInfo) error {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return usage("%v", err)
+	}
+	for _, entry := range entries {
+		name, path := strings.ToLower(entry.Name()), filepath.Join(dir, entry.Name())
+		if strings.HasPrefix(name, ".") {
+			continue
+		}
+		info, err := os.Stat(path)
+		switch {
+		case err != nil:
+			err = usage("%v", err)
+		case slices.ContainsFunc(parents, func(parent os.FileInfo) bool { return os.SameFile(parent, info) }):
+		case info.IsDir():
+			err = d.read(path, append(slices.Clip(parents), info))
+		case slices.Contains(definitionExtensions, filepath.Ext(name)):
+			err = d.add(path, info)
+		case slices.Contains(definitionExtensions, filepath.Ext(strings.TrimSuffix(name, ".txt"))): // as Notepad saves it
+			d.ignored = append(d.ignored, path)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (d *definitionDir) add(path string, info os.FileInfo) error {
+	const fileBytesMax = 16 << 20
+	if info.Size() > fileBytesMax {
+		return usage("%s has %d bytes, and a file of definitions at most %d; keep other files outside the directory", path, info.Size(), fileBytesMax)
+	}
+	text, err := textfile.Read(path)
+	if err != nil {
+		return usage("%v", err)
+	}
+	if slices.Contains(text, 0) {
+		return usage("%s holds zero bytes, as UTF-16 and UTF-32 do; save it as UTF-8", path)
+	}
+	d.files = append(d.files, deploy.File{Path: path, Text: text})
+	return nil
+}

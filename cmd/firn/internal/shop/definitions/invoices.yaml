@@ -1,0 +1,3 @@
+group: invoices
+category: order
+types: [OrderPaid]

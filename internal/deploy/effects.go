@@ -1,0 +1,89 @@
+package deploy
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"runtime"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/dependents"
+	"github.com/firndb/firn/internal/dryrun"
+)
+
+// Options say how effects are computed.
+type Options struct {
+	All       bool // read every event, not a sample
+	Examples  int  // the most for one finding; with none, no finding has a stored value
+	NodesDown []string
+
+	// Working is [dryrun.Change.Working].
+	Working func(subject string) (progress func(done, total uint64))
+}
+
+// readersPerCore keeps the cores busy while reads of single streams are on their way.
+const readersPerCore = 4
+
+// failuresCompared is how many failures after an erasure are told apart from those that were there before.
+const failuresCompared = 1000
+
+// Trial is the store before some definitions change.
+type Trial struct {
+	state   *state
+	parsers Parsers
+}
+
+// NewTrial reads the definitions that are in force.
+func NewTrial(ctx context.Context, store Store, parsers Parsers) (Trial, error) {
+	s, err := readState(ctx, store, Kind.isDefinition)
+	return Trial{s, parsers}, err
+}
+
+// Effects returns what new texts do to the answers that the store gave. It may have them already.
+func (t Trial) Effects(ctx context.Context, store Store, next []firn.Definition, o Options) (*dryrun.Effects, error) {
+	change := &dryrun.Change{
+		InForce: t.state.definitions(Kind.isDefinition), Next: next,
+		All: o.All, MayRead: t.state.mayRead, Needed: neededSnapshots(store), Working: o.Working,
+	}
+	effects, err := dryrun.Compare(ctx, store, change, dryrun.Options{
+		Head: t.state.head, Workers: readersPerCore * runtime.GOMAXPROCS(0), Failures: failuresCompared, Samples: o.Examples, ParseView: t.parsers.View,
+	})
+	for i := 0; err == nil && i < len(effects.Schemas); i++ {
+		err = addRefusedSchedules(ctx, store, effects, &effects.Schemas[i], &o)
+	}
+	return effects, err
+}
+
+func neededSnapshots(store Store) func(context.Context) iter.Seq2[firn.Snapshot, error] {
+	return func(ctx context.Context) iter.Seq2[firn.Snapshot, error] {
+		return func(yield func(firn.Snapshot, error) bool) {
+			for s, err := range store.Snapshots(ctx, "") {
+				if errors.Is(err, firn.ErrForbidden) {
+					return // the caller may read nothing, which the findings say
+				}
+				if (s.Needed || err != nil) && !yield(firn.Snapshot{Stream: s.Stream, Fold: s.Fold, Version: s.Version}, err) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func addRefusedSchedules(ctx context.Context, store Store, effects *dryrun.Effects, schema *dryrun.Schema, o *Options) error {
+	f := dryrun.Finding{Kind: dryrun.Schedules, Subject: "schema " + schema.Name}
+	refused, err := dependents.Refused(ctx, store, schema, o.All)
+	switch {
+	case errors.Is(err, firn.ErrForbidden):
+		f.Kind, f.Harmful, f.Text = dryrun.Unchecked, true, "pending schedules may fail, and this user may not see them"
+	case err != nil:
+		return err
+	case refused.Count+refused.Unchecked == 0:
+		return nil
+	default:
+		f.Harmful, f.Failed, f.Sampled, f.Examples = refused.Count > 0, refused.Count, refused.Unchecked > 0, refused.Keys[:min(len(refused.Keys), o.Examples)]
+		f.Text = fmt.Sprintf("it would refuse %s when due", dryrun.Count(f.Failed, "pending schedule"))
+	}
+	effects.Findings, effects.Sampled = append(effects.Findings, f), effects.Sampled || f.Sampled
+	return nil
+}

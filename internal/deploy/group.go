@@ -1,0 +1,151 @@
+package deploy
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/internal/tagjson"
+)
+
+var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}
+
+// parseGroup reads the keys that a group has over HTTP.
+func (i *Item) parseGroup(d *Document, complete func(firn.Group) (firn.Group, error)) {
+	d.Allow("a group", "group", "stream", "category", "all", "types", "type_prefixes", "stream_prefixes", "query", "from",
+		"ordered", "on_park", "max_attempts", "lease", "in_flight_max", "retry_min", "retry_max", "erasures")
+	g := firn.Group{
+		Name: i.Name, Stream: d.textOf("stream"), Category: d.textOf("category"), All: d.isTrue("all"),
+		Types: d.listOf("types"), TypePrefixes: d.listOf("type_prefixes"), StreamPrefixes: d.listOf("stream_prefixes"),
+		Unordered: d.Get("ordered") != nil && !d.isTrue("ordered"), Erasures: d.isTrue("erasures"),
+		MaxAttempts: uint32(d.countOf("max_attempts", 32)), InFlight: uint32(d.countOf("in_flight_max", 32)),
+		Lease: d.spanOf("lease"), RetryMin: d.spanOf("retry_min"), RetryMax: d.spanOf("retry_max"),
+		Match: parseQuery(d),
+	}
+	var err error
+	if n := d.Get("on_park"); n != nil && !slices.Contains(onPark, n.Value) {
+		d.Fault(n, "on_park is stop or continue, not %s", strictyaml.Words(n))
+	} else if n != nil {
+		g.OnPark = firn.OnPark(slices.Index(onPark, n.Value))
+	}
+	if g.From, err = moment.ParsePoint("from", d.textOf("from"), g.Stream != "", time.Now()); err != nil {
+		d.Fault(d.Get("from"), "%v", err)
+	}
+	if g.Stream == "" && g.Category == "" && !g.All && d.Get("query") == nil {
+		d.Fault(d.Root, "the group follows nothing; give it a stream, a category, a query, or all: true")
+	}
+	if d.Count() > 0 {
+		return
+	}
+	if i.group, err = complete(g); err != nil {
+		d.Fault(d.Root, "%v", err)
+	}
+	i.Text = groupText(&i.group)
+}
+
+func parseQuery(d *Document) firn.Match {
+	n := d.Get("query")
+	if n == nil {
+		return nil
+	}
+	const depth = 8
+	text, ok := d.JSON(n, depth)
+	if !ok {
+		return nil
+	}
+	match, err := tagjson.ParseQuery(text)
+	if err != nil {
+		d.Fault(n, "%v", err)
+	}
+	return match
+}
+
+// groupText leaves out where the group began, which counts only when it is created.
+func groupText(g *firn.Group) []byte {
+	var w yamlWriter
+	w.text("group", g.Name)
+	w.WriteString(filterText(g))
+	w.value("ordered", !g.Unordered)
+	w.text("on_park", onPark[g.OnPark])
+	w.value("max_attempts", g.MaxAttempts)
+	w.value("lease", formatSpan(g.Lease))
+	w.value("in_flight_max", g.InFlight)
+	w.value("retry_min", formatSpan(g.RetryMin))
+	w.value("retry_max", formatSpan(g.RetryMax))
+	w.value("erasures", g.Erasures)
+	return w.Bytes()
+}
+
+func filterText(g *firn.Group) string {
+	var w yamlWriter
+	w.text("stream", g.Stream)
+	w.text("category", g.Category)
+	if g.All {
+		w.value("all", true)
+	}
+	w.list("types", g.Types)
+	w.list("type_prefixes", g.TypePrefixes)
+	w.list("stream_prefixes", g.StreamPrefixes)
+	if g.Match != nil {
+		w.value("query", string(tagjson.Query(g.Match)))
+	}
+	return w.String()
+}
+
+// storedSettings returns the fields of a version of a group, except whether it is paused.
+func storedSettings(source []byte) (fields map[string]any) {
+	_ = json.Unmarshal(source, &fields) // one that deleted the group has none
+	delete(fields, "paused")
+	return fields
+}
+
+// checkGroup says what a change means for the group's consumers.
+func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
+	switch {
+	case c.Action == Create && (c.group.From.IsZero() || c.group.From.Kind() == firn.PointStart) && p.state.head > 0:
+		p.note("the new %s begins with the first stored event; with from: end it gets only new ones", c.Item)
+		return nil
+	case c.Action == Create, c.Action != Delete && filterText(&c.group) == filterText(&c.before.group):
+		return nil
+	}
+	info, err := store.GroupInfo(ctx, c.Name)
+	if err != nil {
+		return err
+	}
+	f := dryrun.Finding{Kind: dryrun.Progress, Subject: c.String(), Harmful: true, Total: info.Lag + info.Parked}
+	pending := fmt.Sprintf("%s and %d parked", dryrun.Count(info.Lag, "unhandled event"), info.Parked)
+	switch {
+	case c.Action == Delete:
+		f.Text = "its progress is deleted for good, with " + pending
+	case f.Total > 0 && !includes(&c.group, &c.before.group):
+		f.Text = "it has " + pending + "; those that the new filter does not select are never delivered"
+	default:
+		f.Harmful, f.Text = false, fmt.Sprintf("it keeps its progress at position %d, and does not go back for events that only the new filter selects", info.Passed)
+	}
+	p.Findings = append(p.Findings, f)
+	return nil
+}
+
+// includes reports whether a group surely selects every event that another does.
+func includes(g, other *firn.Group) bool {
+	within := func(narrow, wide []string) bool {
+		return !slices.ContainsFunc(narrow, func(name string) bool {
+			return !slices.ContainsFunc(wide, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+		})
+	}
+	target := g.All || g.Stream == other.Stream && g.Category == other.Category
+	streams := len(g.StreamPrefixes) == 0 || len(other.StreamPrefixes) > 0 && within(other.StreamPrefixes, g.StreamPrefixes)
+	types := len(g.Types)+len(g.TypePrefixes) == 0
+	if !types && len(other.Types)+len(other.TypePrefixes) > 0 {
+		q := firn.Query{Types: g.Types, TypePrefixes: g.TypePrefixes}
+		types = within(other.TypePrefixes, g.TypePrefixes) && !slices.ContainsFunc(other.Types, func(typ string) bool { return !q.WantsType(typ) })
+	}
+	return target && streams && types && (g.Match == nil || g.Match.Equal(other.Match))
+}

@@ -1,0 +1,119 @@
+package deploy
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/internal/strictyaml"
+)
+
+func checkLimitName(d *Document, n *strictyaml.Node) {
+	if strings.Contains(n.Value, "-") {
+		d.Fault(n, "%q is no category; a file has the limits of a category, such as %s, and firn limit sets those of one stream", strictyaml.Clip(n.Value), firn.Category(n.Value))
+	} else if err := firn.CheckCategory(n.Value); err != nil {
+		d.Fault(n, "%v", err)
+	} else if firn.IsSystem(n.Value) {
+		d.Fault(n, "the category %q belongs to the system", strictyaml.Clip(n.Value))
+	}
+}
+
+func (i *Item) parseLimit(d *Document) {
+	d.Allow("a limit", "limit", "max_age", "max_count")
+	i.limits = firn.Limits{Category: i.Name, MaxAge: d.spanOf("max_age"), MaxCount: d.countOf("max_count", 63)}
+	if i.Text = limitText(i.limits); i.Text == nil && d.Count() == 0 {
+		d.Fault(d.Root, "the limit has neither max_age nor max_count; give one, or remove the limits with absent: true")
+	}
+}
+
+// limitText returns nil if nothing is limited.
+func limitText(l firn.Limits) []byte {
+	if l.MaxAge == 0 && l.MaxCount == 0 {
+		return nil
+	}
+	var w yamlWriter
+	w.text("limit", l.Category)
+	if l.MaxAge > 0 {
+		w.value("max_age", formatSpan(l.MaxAge))
+	}
+	if l.MaxCount > 0 {
+		w.value("max_count", l.MaxCount)
+	}
+	return w.Bytes()
+}
+
+// readLimits returns those of all categories that have any.
+func readLimits(ctx context.Context, store Store) (all []*Item, _ error) {
+	latest := map[string]firn.Limits{}
+	for e, err := range store.Read(ctx, firn.Query{Stream: firn.CategoriesStream, Raw: true}) {
+		if errors.Is(err, firn.ErrNotFound) {
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+		_, life, _ := firn.LifeOf(&e)
+		if l, ok := life.(firn.Limits); ok {
+			latest[l.Category] = l
+		}
+	}
+	for category, l := range latest {
+		if text := limitText(l); text != nil {
+			all = append(all, &Item{Kind: Limit, Name: category, Text: text, limits: l})
+		}
+	}
+	return all, nil
+}
+
+func isTighter[T time.Duration | uint64](next, before T) bool {
+	return next > 0 && (before == 0 || next < before)
+}
+
+// checkLimit finds the streams that lose events. A scavenge removes these for good, so it takes no sample.
+func (p *Plan) checkLimit(ctx context.Context, store Store, c *Change) error {
+	next, before := c.limits, firn.Limits{}
+	if c.before != nil {
+		before = c.before.limits
+	}
+	if !isTighter(next.MaxAge, before.MaxAge) && !isTighter(next.MaxCount, before.MaxCount) {
+		return nil
+	}
+	f := dryrun.Finding{Kind: dryrun.Hidden, Subject: c.String()}
+	if !p.state.mayRead(c.Name + "-") {
+		f.Kind, f.Harmful, f.Text = dryrun.Unchecked, true, "it may hide events, and this user may not read all streams of the category"
+		p.Findings = append(p.Findings, f)
+		return nil
+	}
+	for s, err := range store.Streams(ctx, firn.StreamQuery{Category: c.Name}) {
+		if err != nil {
+			return err
+		}
+		if s.State != firn.Live || s.Events == 0 {
+			continue
+		}
+		f.Total++
+		count, age := cmp.Or(s.MaxCount, next.MaxCount), cmp.Or(s.MaxAge, next.MaxAge)
+		tooMany, tooOld := count > 0 && s.Events > count, s.MaxAge == 0 && age > 0 && time.Since(s.FirstTime) > age
+		if !tooMany && !tooOld {
+			continue
+		}
+		if f.Changed++; len(f.Examples) < p.options.Examples {
+			f.Examples = append(f.Examples, fmt.Sprintf("%s has %s, the oldest from %s", s.Name, dryrun.Count(s.Events, "event"), s.FirstTime.UTC().Format(time.RFC3339)))
+		}
+	}
+	f.Harmful, f.Text = f.Changed > 0, fmt.Sprintf("it hides events at once in %d of %s", f.Changed, dryrun.Count(f.Total, "stream"))
+	p.Findings = append(p.Findings, f)
+	return nil
+}
+
+func applyLimit(ctx context.Context, store Store, c *Change) error {
+	l := c.limits
+	l.Category = c.Name
+	_, err := store.Change(ctx, firn.CategoriesStream, firn.Any, l)
+	return err
+}

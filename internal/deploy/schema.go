@@ -1,0 +1,118 @@
+package deploy
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/rawjson"
+	"github.com/firndb/firn/upcaster"
+)
+
+// schemaTarget says which events a schema is for. A store has at most one schema for each.
+type schemaTarget struct {
+	category, typ string
+	version       uint64
+}
+
+func (t schemaTarget) name() string { return SchemaName(t.category, t.typ, t.version) }
+
+// SchemaName makes the name of a schema of what it is for: "order.OrderPlaced.3".
+// What a name may not hold is replaced; a hash then keeps two names apart.
+func SchemaName(category, typ string, version uint64) string {
+	whole := fmt.Sprintf("%s.%d", typ, version)
+	if category != "" {
+		whole = category + "." + whole
+	}
+	name := strings.Map(func(r rune) rune {
+		if 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || strings.ContainsRune("._-", r) {
+			return r
+		}
+		return '_'
+	}, whole)
+	const hashed = "-0123456789abcdef"
+	if name == whole && len(name) <= upcaster.NameBytesMax {
+		return name
+	}
+	hash := sha256.Sum256([]byte(category + "\x00" + whole))
+	return fmt.Sprintf("%s-%x", name[:min(len(name), upcaster.NameBytesMax-len(hashed))], hash[:8])
+}
+
+// SchemaSource returns the definition of a JSON Schema as a store takes it.
+func SchemaSource(category, typ string, version uint64, schema []byte) []byte {
+	var source jsonline.Object
+	source.String("type", typ)
+	source.Uint("version", version)
+	if category != "" {
+		source.String("category", category)
+	}
+	source.JSON("schema", jsonline.Compact(nil, schema))
+	return source.Bytes()
+}
+
+func (i *Item) parseSchemaName(d *Document) {
+	d.Allow("a schema", "type", "version", "category", "schema", "name", absentKey)
+	i.target = schemaTarget{d.textOf("category"), d.textOf("type"), max(d.countOf("version", 32), 1)}
+	if i.target.typ == "" {
+		d.Fault(d.Root, "the schema names no type; add that of its events, as in type: OrderPlaced")
+	}
+	if n := d.Get("category"); n != nil {
+		if err := firn.CheckCategory(i.target.category); err != nil {
+			d.Fault(n, "%v", err)
+		}
+	}
+	if i.Name = cmp.Or(d.textOf("name"), i.target.name()); d.Get("name") != nil {
+		checkName(d, d.Get("name"))
+	}
+}
+
+func (i *Item) parseSchema(d *Document) {
+	n := d.Get(string(Schema))
+	schema, ok := d.JSON(n, rawjson.DepthMax)
+	if !ok {
+		return
+	}
+	if _, err := upcaster.NewSchema(schema); err != nil {
+		d.Fault(n, "%v", strings.ReplaceAll(err.Error(), "\n", "; "))
+	}
+	i.source = SchemaSource(i.target.category, i.target.typ, i.target.version, schema)
+	i.Text = indented(i.source)
+}
+
+// storedSchema returns the text that a file with the same schema has, however a client has written it.
+func storedSchema(source []byte) ([]byte, schemaTarget) {
+	var fields struct {
+		Category, Type string
+		Version        uint64
+	}
+	_ = json.Unmarshal(plainText(source), &fields) // the store has checked it
+	item := Item{target: schemaTarget{fields.Category, fields.Type, fields.Version}}
+	if d := (&Document{text: plainText(source)}); d.parse() == nil && d.Get(string(Schema)) != nil {
+		item.parseSchema(d)
+	}
+	if item.Text == nil {
+		return indented(plainText(source)), item.target
+	}
+	return item.Text, item.target
+}
+
+func indented(text []byte) []byte {
+	var out bytes.Buffer
+	if json.Indent(&out, text, "", "  ") != nil {
+		return text
+	}
+	return append(out.Bytes(), '\n')
+}
+
+// withSchemaName adds the name to a schema's text, unless it follows from its events.
+func (i *Item) withSchemaName() []byte {
+	if i.Name == i.target.name() {
+		return i.Text
+	}
+	return bytes.Replace(i.Text, []byte("{"), fmt.Appendf(nil, "{\n  \"name\": %q,", i.Name), 1)
+}

@@ -1,0 +1,111 @@
+package deploy
+
+import (
+	"context"
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/access"
+	"github.com/firndb/firn/internal/dependents"
+	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/server/wire"
+)
+
+// Store is what is read and changed.
+type Store interface {
+	dryrun.Events
+	dependents.Store
+	firn.Definitions
+
+	Head(ctx context.Context, c firn.Consistency) (firn.Position, time.Time, error)
+	WhoAmI(ctx context.Context) (firn.Caller, error)
+	GroupInfo(ctx context.Context, name string) (firn.GroupInfo, error)
+	Snapshots(ctx context.Context, stream string) iter.Seq2[wire.SnapshotInfo, error]
+	Change(ctx context.Context, stream string, expect firn.Expectation, change firn.Life) (firn.Position, error)
+	Deploy(ctx context.Context, d firn.Deployment) (firn.Position, error)
+}
+
+// state is what a store has, and who asks.
+type state struct {
+	head   firn.Position // before the items were read
+	caller firn.Caller
+	items  []*Item // sorted
+}
+
+// readState reads the items of some kinds.
+func readState(ctx context.Context, store Store, wanted func(Kind) bool) (s *state, err error) {
+	s = &state{}
+	if s.head, _, err = store.Head(ctx, firn.Consistency{}); err != nil {
+		return nil, err
+	}
+	if s.caller, err = store.WhoAmI(ctx); err != nil {
+		return nil, err
+	}
+	for _, kind := range kinds {
+		if !wanted(kind) || kind == Role && !s.caller.Admin {
+			continue
+		}
+		items, err := readItems(ctx, store, kind)
+		if err != nil {
+			return nil, err
+		}
+		s.items = append(s.items, items...)
+	}
+	slices.SortFunc(s.items, compareItems)
+	return s, nil
+}
+
+func readItems(ctx context.Context, store Store, kind Kind) (all []*Item, _ error) {
+	switch kind {
+	case Limit:
+		return readLimits(ctx, store)
+	case Group:
+		groups, err := store.Groups(ctx)
+		for _, g := range groups {
+			all = append(all, &Item{Kind: Group, Name: g.Name, Text: groupText(&g), group: g})
+		}
+		return all, err
+	}
+	defined, err := store.Definitions(ctx, classes[kind], firn.Point{})
+	for i := 0; i < len(defined) && err == nil; i++ {
+		d := &defined[i]
+		item := &Item{Kind: kind, Name: d.Name, Text: plainText(d.Source), source: d.Source, stored: d}
+		switch kind {
+		case Schema:
+			item.Text, item.target = storedSchema(d.Source)
+		case Role:
+			var rules firn.Rules
+			rules, err = firn.ParseRules(d.Source)
+			item.Text = roleText(d.Name, rules)
+		}
+		all = append(all, item)
+	}
+	return all, err
+}
+
+func (s *state) may(right firn.Rights, prefix string) bool {
+	rules := access.Rules(s.caller.Rules)
+	return s.caller.Admin || rules.CoversAll(right, prefix)
+}
+
+func (s *state) mayRead(prefix string) bool { return s.may(firn.RightRead, prefix) }
+
+// requireWhole refuses a caller that sees only some definitions, and would take the others for missing.
+func (s *state) requireWhole() error {
+	if s.may(firn.RightDefine, "") || s.mayRead("") {
+		return nil
+	}
+	return firn.Errorf(firn.ErrForbidden, "the user %s sees only some definitions; this needs the right define, or read on all streams", s.caller.Name)
+}
+
+// definitions returns those of some kinds.
+func (s *state) definitions(wanted func(Kind) bool) (all []firn.Definition) {
+	for _, item := range s.items {
+		if wanted(item.Kind) {
+			all = append(all, *item.stored)
+		}
+	}
+	return all
+}

@@ -1,0 +1,333 @@
+package dryrun
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/upcaster"
+)
+
+// Change is a change of any number of folds, views, upcasters and schemas.
+type Change struct {
+	InForce []firn.Definition
+	Next    []firn.Definition // an empty source deletes
+
+	All     bool                     // read every event, not a sample
+	MayRead func(prefix string) bool // whether the caller may read every stream with a prefix
+
+	// Needed yields the snapshots that cover hidden events. Their State is not used.
+	Needed func(context.Context) iter.Seq2[firn.Snapshot, error]
+
+	// Working is told what is read next, and gets the progress of that. It may be nil.
+	Working func(subject string) (progress func(done, total uint64))
+}
+
+// Effects is what a [Change] does to the answers.
+type Effects struct {
+	Rebuilt  []string // the views that every node builds again, or for the first time
+	Refolded []string // the folds whose states are computed again
+	Schemas  []Schema // that are new or changed
+	Findings []Finding
+	Notes    []string // what looks like a mistake, and changes no answer
+	Sampled  bool     // some findings are about a sample
+}
+
+// side is all definitions before or after a change.
+type side struct {
+	*shapes
+	*readers
+}
+
+// comparison is one call of [Compare].
+type comparison struct {
+	Options
+	*Change
+	Effects
+	before, after side
+
+	categories []string // whose upcasters change; only "" if those of all do
+	events     Events
+	sample     *sample // nil: events is the store
+}
+
+// Compare computes what the definitions answer before and after a change. Options.Samples is the most
+// examples of a finding; with none, no finding has a value of an event.
+func Compare(ctx context.Context, store Events, change *Change, o Options) (_ *Effects, err error) {
+	c := &comparison{Options: o, Change: change, events: store}
+	if c.before, err = newSide(change.InForce, o); err != nil {
+		return nil, err
+	}
+	if c.after, err = newSide(change.After(), o); err != nil {
+		return nil, err
+	}
+	c.Notes = c.after.notes
+	c.findChanged()
+	followers := c.checkable(c.affected())
+	if !change.All {
+		if c.sample, err = takeSample(ctx, store, c.prefixes(followers), c.types(followers), &c.Options); err != nil {
+			return nil, err
+		}
+		c.events, c.Sampled = c.sample, len(c.sample.partial) > 0
+	}
+	for _, f := range followers {
+		if c.recomputes(f) {
+			if err := c.compareRows(ctx, c.before.follower(f), f); err != nil {
+				return nil, err
+			}
+		}
+	}
+	for _, step := range []func(context.Context) error{c.compareEvents, c.compareSchemas, c.comparePersonal, c.findLostSnapshots} {
+		if err := step(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return &c.Effects, c.compareErasures(ctx, followers)
+}
+
+// After returns the definitions that are in force after the change.
+func (c *Change) After() []firn.Definition {
+	all := slices.Clone(c.InForce)
+	for _, next := range c.Next {
+		i := slices.IndexFunc(all, func(d firn.Definition) bool { return d.Class == next.Class && d.Name == next.Name })
+		numbers := firn.DecimalNumbers
+		if i >= 0 {
+			numbers, all = all[i].Numbers, slices.Delete(all, i, i+1)
+		}
+		if next.Numbers == "" {
+			next.Numbers = numbers
+		}
+		if len(next.Source) > 0 {
+			all = append(all, next)
+		}
+	}
+	return all
+}
+
+func newSide(all []firn.Definition, o Options) (s side, err error) {
+	o.Definitions = func(class firn.DefinitionClass) ([]firn.Definition, error) {
+		of := slices.DeleteFunc(slices.Clone(all), func(d firn.Definition) bool { return d.Class != class })
+		slices.SortFunc(of, func(a, b firn.Definition) int { return strings.Compare(a.Name, b.Name) })
+		return of, nil
+	}
+	upcasters, err := o.readUpcasters()
+	if err != nil {
+		return s, err
+	}
+	if s.shapes, err = newShapes(upcasters); err != nil {
+		return s, err
+	}
+	s.readers, err = o.readReaders(readerClasses...)
+	return s, err
+}
+
+// changes reports whether the text or the numbers of a definition change.
+func (c *comparison) changes(class firn.DefinitionClass, name string) bool {
+	return slices.ContainsFunc(c.Next, func(next firn.Definition) bool {
+		return next.Class == class && next.Name == name && !slices.ContainsFunc(c.InForce, func(d firn.Definition) bool {
+			return d.Class == class && d.Name == name && bytes.Equal(d.Source, next.Source) && (next.Numbers == "" || next.Numbers == d.Numbers)
+		})
+	})
+}
+
+func (c *comparison) findChanged() {
+	for _, u := range slices.Concat(c.before.upcasters, c.after.upcasters) {
+		if c.changes(firn.UpcasterDefinition, u.Name) {
+			c.categories = append(c.categories, u.Category)
+		}
+	}
+	c.categories = widestCategories(c.categories)
+	for _, s := range c.after.schemas {
+		if c.changes(firn.SchemaDefinition, s.Name) {
+			c.Schemas = append(c.Schemas, s)
+		}
+	}
+	for _, f := range c.after.followers {
+		switch {
+		case !c.recomputes(f):
+		case f.Class == firn.ViewDefinition:
+			c.Rebuilt = append(c.Rebuilt, f.Name)
+		default:
+			c.Refolded = append(c.Refolded, f.Name)
+		}
+	}
+}
+
+// widest sorts names, and drops each that an earlier one includes.
+func widest(names []string, includes func(a, b string) bool) (kept []string) {
+	for _, name := range slices.Sorted(slices.Values(names)) {
+		if len(kept) == 0 || !includes(kept[len(kept)-1], name) {
+			kept = append(kept, name)
+		}
+	}
+	return kept
+}
+
+func widestCategories(categories []string) []string {
+	return widest(categories, func(a, b string) bool { return a == "" || a == b })
+}
+
+func widestPrefixes(prefixes []string) []string {
+	return widest(prefixes, func(a, b string) bool { return strings.HasPrefix(b, a) })
+}
+
+// prefixOf returns how the streams of a category begin; "" is for all.
+func prefixOf(category string) string {
+	if category == "" {
+		return ""
+	}
+	return category + "-"
+}
+
+// stepsChange reports whether the events of a category are upcast in another way.
+func (c *comparison) stepsChange(category string) bool {
+	return c.before.registry.For(category).Hash() != c.after.registry.For(category).Hash()
+}
+
+// recomputes reports whether a follower's rows are computed anew.
+func (c *comparison) recomputes(f *Follower) bool {
+	before := c.before.follower(f)
+	if before == nil || before.Version != f.Version || f.UsesTags && c.tagsChange() {
+		return true
+	}
+	return slices.ContainsFunc(f.Prefixes, func(prefix string) bool { return c.stepsChange(firn.Category(prefix)) })
+}
+
+func (c *comparison) tagsChange() bool {
+	texts := func(rules []upcaster.TagRule) map[string]bool {
+		all := map[string]bool{}
+		for i := range rules {
+			all[rules[i].String()] = true
+		}
+		return all
+	}
+	return !maps.Equal(texts(c.before.tags), texts(c.after.tags))
+}
+
+// affected returns the followers that are computed anew, or whose events may be erased in another way.
+func (c *comparison) affected() []*Follower {
+	return slices.DeleteFunc(slices.Clone(c.after.followers), func(f *Follower) bool {
+		return !c.recomputes(f) && !slices.ContainsFunc(c.categories, func(category string) bool { return overlaps(f.Prefixes, prefixOf(category)) })
+	})
+}
+
+// followed returns the prefixes that a follower has before or after the change.
+func (c *comparison) followed(f *Follower) []string {
+	if before := c.before.follower(f); before != nil {
+		return widestPrefixes(slices.Concat(before.Prefixes, f.Prefixes))
+	}
+	return f.Prefixes
+}
+
+// checkable drops what the caller may not read, and reports it as unchecked.
+func (c *comparison) checkable(followers []*Follower) []*Follower {
+	unreadable := func(subject string, prefixes ...string) bool {
+		i := slices.IndexFunc(prefixes, func(prefix string) bool { return !c.MayRead(prefix) })
+		if i >= 0 {
+			text := "the effect is unknown, because this user may not read " + streamsWith(prefixes[i])
+			c.Findings = append(c.Findings, Finding{Kind: Unchecked, Subject: subject, Harmful: true, Text: text})
+		}
+		return i >= 0
+	}
+	c.categories = slices.DeleteFunc(c.categories, func(category string) bool { return unreadable(eventsOf(category), prefixOf(category)) })
+	c.Schemas = slices.DeleteFunc(c.Schemas, func(s Schema) bool { return unreadable("schema "+s.Name, prefixOf(s.Category)) })
+	return slices.DeleteFunc(followers, func(f *Follower) bool { return unreadable(f.String(), c.followed(f)...) })
+}
+
+func streamsWith(prefix string) string {
+	if prefix == "" {
+		return "all streams"
+	}
+	return "all streams that begin with " + prefix
+}
+
+func eventsOf(category string) string {
+	if category == "" {
+		return "all events"
+	}
+	return "category " + category
+}
+
+// prefixes returns those of all streams that the comparison reads.
+func (c *comparison) prefixes(followers []*Follower) (all []string) {
+	for _, category := range c.categories {
+		all = append(all, prefixOf(category))
+	}
+	for _, s := range c.Schemas {
+		all = append(all, prefixOf(s.Category))
+	}
+	for _, f := range followers {
+		all = append(all, c.followed(f)...)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// types returns those that a sample should have, however rare they are.
+func (c *comparison) types(followers []*Follower) (all []string) {
+	for _, u := range slices.Concat(c.before.upcasters, c.after.upcasters) {
+		if c.changes(firn.UpcasterDefinition, u.Name) {
+			all = append(all, u.Types()...)
+			for i := range u.Personal {
+				all = append(all, u.Personal[i].Type)
+			}
+		}
+	}
+	for _, s := range c.Schemas {
+		all = append(all, s.Type)
+	}
+	for _, f := range followers {
+		if before := c.before.follower(f); before != nil {
+			all = append(all, before.Types...)
+		}
+		all = append(all, f.Types...)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// progress returns the function that shows how far the reads for a subject have come.
+func (c *comparison) progress(subject string) func(done, total uint64) {
+	if c.Working == nil || c.sample != nil {
+		return func(_, _ uint64) {}
+	}
+	return c.Working(subject)
+}
+
+// eachEvent calls do for the stored events of a query.
+func (c *comparison) eachEvent(ctx context.Context, subject string, q firn.Query, do func(*firn.Event) error) error {
+	if c.Head == 0 {
+		return nil
+	}
+	const progressEvery = 1024
+	progress, n := c.progress(subject), 0
+	q.Raw = true
+	for e, err := range c.events.Read(ctx, c.query(q)) {
+		if err == nil {
+			err = do(&e)
+		}
+		if err != nil {
+			return err
+		}
+		if n++; n%progressEvery == 0 {
+			progress(uint64(e.Position), uint64(c.Head))
+		}
+	}
+	return nil
+}
+
+// example adds one to a finding, if it has room.
+func (c *comparison) example(f *Finding, format string, args ...any) {
+	if len(f.Examples) < c.Samples {
+		f.Examples = append(f.Examples, fmt.Sprintf(format, args...))
+	}
+}
+
+func nameOf(e *firn.Event) string {
+	return fmt.Sprintf("%s/%d @%d %s", e.Stream, e.Revision, e.Position, e.Type)
+}

@@ -1,0 +1,99 @@
+package dryrun
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/firndb/firn"
+)
+
+// compareEvents upcasts the events of each category whose steps change.
+func (c *comparison) compareEvents(ctx context.Context) error {
+	for _, category := range c.categories {
+		if category != "" && !c.stepsChange(category) {
+			continue
+		}
+		f := Finding{Kind: Upcast, Subject: eventsOf(category), Sampled: c.sample.lacks([]string{prefixOf(category)})}
+		var changes Finding
+		var repaired uint64
+		err := c.eachEvent(ctx, f.Subject, prefixQuery(prefixOf(category)), func(stored *firn.Event) error {
+			was, err := c.before.shown(ctx, *stored)
+			if err != nil {
+				return err
+			}
+			is, err := c.after.shown(ctx, *stored)
+			switch f.Total++; {
+			case is.Fault != nil && was.Fault == nil:
+				f.Failed++
+				c.example(&f, "%s: %s", nameOf(stored), clip(is.Fault.Error()))
+			case is.Fault == nil && was.Fault != nil:
+				repaired++
+			case was.Type != is.Type || !sameData(was.Data, is.Data):
+				f.Changed++
+				c.example(&changes, "%s: %s → %s", nameOf(stored), clip(string(was.Data)), shapeOf(&is, was.Type))
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		if f.Harmful = f.Failed > 0; !f.Harmful {
+			f.Examples = changes.Examples
+		}
+		if f.Text = changing(f.Changed, f.Total, "event") + "; " + doing(f.Failed, "fail"); repaired > 0 {
+			f.Text += "; " + doing(repaired, "no longer fail")
+		}
+		c.Findings = append(c.Findings, f)
+	}
+	return nil
+}
+
+// sameData ignores that a step with jq writes the fields in another order.
+func sameData(a, b []byte) bool {
+	if bytes.Equal(a, b) {
+		return true
+	}
+	x, errX := Decode(a)
+	y, errY := Decode(b)
+	return errX == nil && errY == nil && Equal(x, y)
+}
+
+// shapeOf shows an event's data, after its type if that is another.
+func shapeOf(e *Event, typ string) string {
+	if e.Type != typ {
+		return e.Type + " " + clip(string(e.Data))
+	}
+	return clip(string(e.Data))
+}
+
+// compareSchemas finds the stored events that only a new schema would refuse. Programs probably still
+// append such events.
+func (c *comparison) compareSchemas(ctx context.Context) error {
+	for _, s := range c.Schemas {
+		f := Finding{Kind: Misfits, Subject: "schema " + s.Name, Sampled: c.sample.lacks([]string{prefixOf(s.Category)})}
+		q := prefixQuery(prefixOf(s.Category))
+		q.Types = []string{s.Type}
+		err := c.eachEvent(ctx, f.Subject, q, func(e *firn.Event) error {
+			if !s.IsFor(e.Stream, e.Type, e.Schema) {
+				return nil
+			}
+			f.Total++
+			refuses := func(old Schema) bool {
+				return old.IsFor(e.Stream, e.Type, e.Schema) && old.Validate(e.ContentType, e.Data) != nil
+			}
+			if why := s.Validate(e.ContentType, e.Data); why != nil && !slices.ContainsFunc(c.before.schemas, refuses) {
+				f.Failed++
+				c.example(&f, "%s: %s", nameOf(e), clip(why.Error()))
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		f.Harmful, f.Text = f.Failed > 0, fmt.Sprintf("it would refuse %d of %s", f.Failed, Count(f.Total, "stored event"))
+		c.Findings = append(c.Findings, f)
+	}
+	return nil
+}

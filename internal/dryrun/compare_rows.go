@@ -1,0 +1,138 @@
+package dryrun
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/firndb/firn"
+)
+
+// compareRows computes a follower's rows before and after the change. before is nil for a new one.
+func (c *comparison) compareRows(ctx context.Context, before, after *Follower) error {
+	t := &tally{before: before, after: after, examplesMax: c.Samples, filled: map[string]bool{}, fields: map[changeKind]map[string]bool{}}
+	prefixes := c.followed(after)
+	var err error
+	if after.Route != nil || before != nil && before.Route != nil {
+		err = c.replayTogether(ctx, t, prefixes)
+	} else {
+		err = c.replayByStream(ctx, t, prefixes)
+	}
+	if err != nil {
+		return err
+	}
+	f := t.finding()
+	f.Sampled = c.sample.lacks(prefixes)
+	c.Findings = append(c.Findings, f)
+	for _, column := range after.Columns {
+		if isNew := before == nil || !slices.Contains(before.Columns, column); isNew && t.live > 0 && !t.filled[column] {
+			c.Notes = append(c.Notes, fmt.Sprintf("the new column %s of the %s is NULL in every row that was computed; no state has a field of exactly that name", column, after))
+		}
+	}
+	return nil
+}
+
+// replay has the rows that some events leave on both sides.
+type replay struct {
+	*comparison
+	rows    [2]rows                   // before and after
+	unkeyed [2]map[firn.Position]*row // the events whose keys have failed
+}
+
+func (c *comparison) newReplay(t *tally) *replay {
+	return &replay{c, [2]rows{newRows(t.before), newRows(t.after)}, [2]map[firn.Position]*row{{}, {}}}
+}
+
+func (r *replay) apply(ctx context.Context, stored *firn.Event) error {
+	for i, s := range []side{r.before, r.after} {
+		if f := r.rows[i].Follower; f == nil || !f.follows(stored.Stream) {
+			continue
+		}
+		e, err := s.shown(ctx, *stored)
+		if err != nil {
+			return err
+		}
+		_, failed, err := r.rows[i].apply(ctx, &e, "")
+		if err != nil {
+			return err
+		}
+		if len(failed) > 0 && failed[0].keyless {
+			failed[0].key, r.unkeyed[i][e.Position] = e.Stream, failed[0]
+		}
+	}
+	return nil
+}
+
+func (r *replay) addTo(t *tally) error {
+	for i := range r.rows {
+		for key := range r.rows[i].byKey {
+			if i == 1 && r.rows[0].byKey[key] != nil {
+				continue
+			}
+			if err := t.add(key, r.rows[0].byKey[key], r.rows[1].byKey[key]); err != nil {
+				return err
+			}
+		}
+	}
+	for position, w := range r.unkeyed[1] {
+		if r.unkeyed[0][position] == nil {
+			t.addFailure(w)
+		}
+	}
+	for position := range r.unkeyed[0] {
+		if r.unkeyed[1][position] == nil {
+			t.repaired++
+		}
+	}
+	return nil
+}
+
+// replayTogether keeps all rows in memory, because any event may belong to any of them.
+func (c *comparison) replayTogether(ctx context.Context, t *tally, prefixes []string) error {
+	r, q := c.newReplay(t), firn.Query{All: true, StreamPrefixes: prefixes}
+	if len(prefixes) == 1 {
+		q = prefixQuery(prefixes[0])
+	}
+	if err := c.eachEvent(ctx, t.after.String(), q, func(e *firn.Event) error { return r.apply(ctx, e) }); err != nil {
+		return err
+	}
+	return r.addTo(t)
+}
+
+// replayByStream keeps one row in memory for each worker.
+func (c *comparison) replayByStream(ctx context.Context, t *tally, prefixes []string) error {
+	var mu sync.Mutex
+	var done, total uint64
+	for i := 0; i < len(prefixes) && c.All; i++ {
+		if err := c.eachStream(ctx, c.events, prefixes[i], func(string) error { total++; return nil }); err != nil {
+			return err
+		}
+	}
+	progress := c.progress(t.after.String())
+	replayStream := func(ctx context.Context, stream string) error {
+		r := c.newReplay(t)
+		for e, err := range c.events.Read(ctx, c.query(firn.Query{Stream: stream, Raw: true})) {
+			if isGone(err) {
+				return nil
+			}
+			if err == nil {
+				err = r.apply(ctx, &e)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		done++
+		progress(done, max(done, total))
+		return r.addTo(t)
+	}
+	for _, prefix := range prefixes {
+		if err := c.eachStreamInParallel(ctx, c.events, prefix, replayStream); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,111 @@
+package dryrun
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math/big"
+	"slices"
+	"strings"
+)
+
+// Decode reads JSON, and keeps the digits of its numbers.
+func Decode(text []byte) (value any, _ error) {
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.UseNumber()
+	err := d.Decode(&value)
+	return value, err
+}
+
+// Equal reports whether two decoded values are the same. 1.50 is 1.5, and fields have no order.
+func Equal(a, b any) bool {
+	switch a := a.(type) {
+	case map[string]any:
+		b, ok := b.(map[string]any)
+		return ok && maps.EqualFunc(a, b, Equal)
+	case []any:
+		b, ok := b.([]any)
+		return ok && slices.EqualFunc(a, b, Equal)
+	case json.Number:
+		b, ok := b.(json.Number)
+		return ok && (a == b || sameNumber(a, b))
+	}
+	return a == b
+}
+
+// sameNumber rounds to more digits than a rule can compute. A rational would need memory for 1e999999.
+func sameNumber(a, b json.Number) bool {
+	const precision = 4096
+	x, okX := new(big.Float).SetPrec(precision).SetString(string(a))
+	y, okY := new(big.Float).SetPrec(precision).SetString(string(b))
+	return okX && okY && x.Cmp(y) == 0
+}
+
+type changeKind uint8
+
+const (
+	valueChanged changeKind = iota
+	fieldAdded
+	fieldRemoved
+)
+
+// difference is a place where two values differ.
+type difference struct {
+	kind    changeKind
+	path    string // such as lines[].price; "": the whole value
+	was, is any
+}
+
+func (d difference) String() string {
+	return strings.TrimSpace(fmt.Sprintf("%s %s → %s", d.path, jsonOf(d.was), jsonOf(d.is)))
+}
+
+const depthMax = 32
+
+// differences looks into objects and lists down to a depth.
+func differences(was, is any, path string, depth int) (all []difference) {
+	wasObject, wasAnObject := was.(map[string]any)
+	isObject, isAnObject := is.(map[string]any)
+	wasList, _ := was.([]any)
+	isList, _ := is.([]any)
+	switch {
+	case Equal(was, is):
+	case depth > 0 && wasAnObject && isAnObject:
+		return fieldDifferences(wasObject, isObject, path, depth)
+	case depth > 0 && len(wasList) > 0 && len(wasList) == len(isList):
+		for i := range wasList {
+			all = append(all, differences(wasList[i], isList[i], path+"[]", depth-1)...)
+		}
+	default:
+		all = append(all, difference{valueChanged, path, was, is})
+	}
+	return all
+}
+
+func fieldDifferences(was, is map[string]any, path string, depth int) (all []difference) {
+	if path != "" {
+		path += "."
+	}
+	for _, name := range slices.Sorted(maps.Keys(was)) {
+		if next, kept := is[name]; kept {
+			all = append(all, differences(was[name], next, path+name, depth-1)...)
+		} else {
+			all = append(all, difference{kind: fieldRemoved, path: path + name})
+		}
+	}
+	for name := range is {
+		if _, known := was[name]; !known {
+			all = append(all, difference{kind: fieldAdded, path: path + name})
+		}
+	}
+	return all
+}
+
+func jsonOf(value any) string {
+	var b strings.Builder
+	e := json.NewEncoder(&b)
+	e.SetEscapeHTML(false)
+	_ = e.Encode(value) // it was decoded from JSON
+	return clip(strings.TrimSpace(b.String()))
+}

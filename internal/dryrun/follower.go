@@ -1,0 +1,141 @@
+package dryrun
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/snapshot"
+)
+
+// Follower is a fold or a view: it makes states of events in today's shape.
+type Follower struct {
+	Class    firn.DefinitionClass
+	Name     string
+	Version  string   // identifies all that its rows depend on, except upcasters
+	UsesTags bool     // its rows may depend on derived tags
+	Prefixes []string // of the streams that it follows; each has a whole category
+	Types    []string // that have a rule
+	Columns  []string // of a view
+
+	// Route returns the rows of an event, and what its stream remembers. It gets that again with the
+	// stream's next event, also after an error. nil: each stream is a row.
+	Route func(ctx context.Context, e *Event, remembered any) (_ []Target, remembers any, _ error)
+
+	Start func() (Row, error)
+}
+
+func (f *Follower) String() string { return fmt.Sprintf("%s %s", f.Class, f.Name) }
+
+func (f *Follower) follows(stream string) bool {
+	return slices.ContainsFunc(f.Prefixes, func(prefix string) bool { return strings.HasPrefix(stream, prefix) })
+}
+
+// Target is a row of an event.
+type Target struct {
+	Key   string
+	Input any // for its Step
+}
+
+// Row is one state of a follower.
+type Row interface {
+	// Step applies an event. After an error it is not called again.
+	Step(ctx context.Context, e *Event, input any) error
+
+	// JSON returns the state of a fold, or the columns of a view; null if the view has no such row.
+	JSON() ([]byte, error)
+}
+
+type foldRow struct{ state snapshot.Row }
+
+func (r foldRow) Step(ctx context.Context, e *Event, _ any) error { return r.state.Step(ctx, &e.Event) }
+func (r foldRow) JSON() ([]byte, error)                           { return r.state.Text(), nil }
+
+func foldFollower(fold *snapshot.Declared) *Follower {
+	return &Follower{
+		Class: firn.FoldDefinition, Name: fold.Name(), Version: fmt.Sprintf("%s %x", fold.Category(), fold.Version(nil)),
+		Prefixes: []string{fold.Category() + "-"}, Types: fold.Types(),
+		Start: func() (Row, error) {
+			state, err := fold.StartRow(nil)
+			return foldRow{state}, err
+		},
+	}
+}
+
+// rows are the states of a follower.
+type rows struct {
+	*Follower
+	byKey      map[string]*row
+	remembered map[string]any // by stream
+}
+
+func newRows(f *Follower) rows { return rows{f, map[string]*row{}, map[string]any{}} }
+
+type row struct {
+	key      string
+	keyless  bool // it is the failure of an event's keys
+	state    Row
+	failure  error
+	failedAt firn.Position
+	place    int // among the rows of its last event
+
+	// Of its last event that an erasure would change.
+	rules    string
+	position firn.Position
+}
+
+// apply gives an event to its rows. It returns those that are broken afterwards, and those that fail
+// at this event. A failure of the keys counts as a row without one. An error is not the event's fault.
+func (s rows) apply(ctx context.Context, e *Event, rules string) (broken, failed []*row, _ error) {
+	targets := []Target{{Key: e.Stream}}
+	if s.Route != nil {
+		var remembers any
+		var failure error
+		if targets, remembers, failure = s.Route(ctx, e, s.remembered[e.Stream]); remembers != nil {
+			s.remembered[e.Stream] = remembers
+		}
+		if failure != nil {
+			w := &row{keyless: true, failure: failure, failedAt: e.Position, rules: rules, position: e.Position}
+			broken, failed = []*row{w}, []*row{w}
+		}
+	}
+	for i, t := range targets {
+		w, failsNow := s.applyToRow(ctx, e, t, rules)
+		if w.place = i; w.failure != nil {
+			broken = append(broken, w)
+		}
+		if failsNow {
+			w.failedAt, failed = e.Position, append(failed, w)
+		}
+	}
+	for _, w := range failed {
+		if errors.Is(w.failure, firn.ErrUnavailable) {
+			return nil, nil, w.failure
+		}
+	}
+	return broken, failed, ctx.Err()
+}
+
+func (s rows) applyToRow(ctx context.Context, e *Event, t Target, rules string) (_ *row, failsNow bool) {
+	w := s.byKey[t.Key]
+	failedBefore := w != nil && w.failure != nil
+	if w == nil {
+		w = &row{key: t.Key}
+		s.byKey[t.Key] = w
+		w.state, w.failure = s.Start()
+	}
+	if rules != "" {
+		w.rules, w.position = rules, e.Position
+	}
+	switch {
+	case w.failure != nil:
+	case e.Fault != nil:
+		w.failure = e.Fault
+	default:
+		w.failure = w.state.Step(ctx, e, t.Input)
+	}
+	return w, w.failure != nil && !failedBefore
+}

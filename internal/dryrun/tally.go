@@ -1,0 +1,188 @@
+package dryrun
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+)
+
+// tally counts how the rows of one follower differ.
+type tally struct {
+	before, after *Follower
+	examplesMax   int
+
+	total, changed, added, removed, failed, repaired uint64
+	live                                             uint64 // rows that exist afterwards
+
+	fields   map[changeKind]map[string]bool // the columns or fields that differ in some row
+	filled   map[string]bool                // the columns that have a value in some row
+	examples []example
+}
+
+// example is a row that differs. Those with the lowest rank and key are shown.
+type example struct {
+	rank      exampleRank
+	key, text string
+}
+
+type exampleRank uint8
+
+const (
+	rankFailed exampleRank = iota
+	rankChanged
+	rankRemoved
+	rankHarmless
+)
+
+func (t *tally) show(rank exampleRank, key, text string) {
+	e := example{rank, key, text}
+	i, _ := slices.BinarySearchFunc(t.examples, e, func(a, b example) int {
+		return cmp.Or(cmp.Compare(a.rank, b.rank), strings.Compare(a.key, b.key), strings.Compare(a.text, b.text))
+	})
+	if i < t.examplesMax {
+		t.examples = slices.Insert(t.examples, i, e)[:min(len(t.examples)+1, t.examplesMax)]
+	}
+}
+
+func (t *tally) addFailure(w *row) {
+	t.failed++
+	t.show(rankFailed, w.key, fmt.Sprintf("fails at @%d: %s", w.failedAt, clip(w.failure.Error())))
+}
+
+// add counts one key. Either row may be nil.
+func (t *tally) add(key string, before, after *row) error {
+	was, err := t.valueOf(before)
+	if err != nil {
+		return err
+	}
+	is, err := t.valueOf(after)
+	if err != nil {
+		return err
+	}
+	if was.exists || is.exists || was.failed || is.failed {
+		t.total++
+	}
+	if is.exists {
+		t.noteFilled(is.value)
+	}
+	switch {
+	case is.failed && !was.failed:
+		t.addFailure(after)
+	case was.failed && !is.failed:
+		t.repaired++
+		t.show(rankHarmless, key, "no longer fails, and has "+jsonOf(is.value))
+	case was.exists && !is.exists:
+		t.removed++
+		t.show(rankRemoved, key, "disappears; it has "+jsonOf(was.value))
+	case is.exists && !was.exists:
+		t.added++
+		t.show(rankHarmless, key, jsonOf(is.value))
+	case is.exists:
+		t.addDifferences(key, was.value, is.value)
+	}
+	return nil
+}
+
+// outcome is what a row has come to.
+type outcome struct {
+	exists, failed bool
+	value          any
+}
+
+func (t *tally) valueOf(w *row) (outcome, error) {
+	if w == nil || w.failure != nil {
+		return outcome{failed: w != nil}, nil
+	}
+	text, err := w.state.JSON()
+	if err != nil {
+		return outcome{}, err
+	}
+	value, err := Decode(text)
+	return outcome{exists: value != nil || t.after.Class == firn.FoldDefinition, value: value}, err
+}
+
+func (t *tally) noteFilled(value any) {
+	t.live++
+	columns, _ := value.(map[string]any)
+	for _, name := range t.after.Columns {
+		t.filled[name] = t.filled[name] || columns[name] != nil
+	}
+}
+
+func (t *tally) addDifferences(key string, was, is any) {
+	const fieldsMax = 100 // the names in a state may be data
+	depth := depthMax
+	if t.after.Class == firn.ViewDefinition {
+		depth = 1 // a column is one value
+	}
+	var changed []string
+	for _, d := range differences(was, is, "", depth) {
+		if t.fields[d.kind] == nil {
+			t.fields[d.kind] = map[string]bool{}
+		}
+		if len(t.fields[d.kind]) < fieldsMax {
+			t.fields[d.kind][d.path] = true
+		}
+		if d.kind == valueChanged {
+			changed = append(changed, d.String())
+		}
+	}
+	if changed != nil {
+		t.changed++
+		t.show(rankChanged, key, clip(strings.Join(changed, ", ")))
+	}
+}
+
+func (t *tally) finding() Finding {
+	f := Finding{Kind: Rows, Subject: t.after.String(), Total: t.total, Changed: t.changed + t.removed, Failed: t.failed}
+	f.Harmful = f.Changed+f.Failed > 0
+	noun, field := "row", "column"
+	if t.after.Class == firn.FoldDefinition {
+		f.Kind, noun, field = States, "state", "field"
+	}
+	for _, e := range t.examples {
+		if !f.Harmful || e.rank != rankHarmless {
+			f.Examples = append(f.Examples, e.key+": "+e.text)
+		}
+	}
+	if t.before == nil {
+		f.Text = fmt.Sprintf("new, with %s; %s", Count(t.live, noun), doing(t.failed, "fail"))
+		return f
+	}
+	f.Text = changing(t.changed, t.total, noun)
+	if i := slices.IndexFunc(t.examples, func(e example) bool { return e.rank == rankChanged }); i >= 0 {
+		f.Text += ", " + t.examples[i].text
+	} else if t.changed > 0 {
+		f.Text += ", in " + t.names(valueChanged)
+	}
+	f.Text += "; " + doing(t.failed, "fail")
+	for _, more := range []struct {
+		n    uint64
+		verb string
+	}{{t.removed, "disappear"}, {t.added, "appear"}, {t.repaired, "no longer fail"}} {
+		if more.n > 0 {
+			f.Text += "; " + doing(more.n, more.verb)
+		}
+	}
+	if names := t.names(fieldAdded); names != "" {
+		f.Text += fmt.Sprintf("; new %ss: %s", field, names)
+	}
+	if names := t.names(fieldRemoved); names != "" {
+		f.Text += fmt.Sprintf("; removed %ss: %s", field, names)
+	}
+	return f
+}
+
+// names lists the columns or fields that differ in one way.
+func (t *tally) names(kind changeKind) string {
+	const most = 8
+	names := slices.Sorted(maps.Keys(t.fields[kind]))
+	if len(names) > most {
+		names = append(names[:most], "…")
+	}
+	return clip(strings.Join(names, ", "))
+}

@@ -1,0 +1,184 @@
+package service
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/snapshot"
+	"github.com/firndb/firn/upcaster"
+)
+
+// nextBody checks the text of a fold, a view, an upcaster or a schema by itself, and returns what the
+// log stores for it.
+func (s *Service) nextBody(ctx context.Context, r *Replica, change *definitionChange, text []byte) ([]byte, error) {
+	switch {
+	case change.class == firn.ViewDefinition && len(text) == 0:
+		return nil, s.requireVersion(ctx, command.VersionViews, "a view")
+	case len(text) == 0:
+		return nil, nil
+	case change.class == firn.ViewDefinition:
+		return s.changeView(ctx, r.Engine, change.id, change.name, text, change.rebuild)
+	case hasNumbers(change.class):
+		return s.changeRules(ctx, r, change, text)
+	}
+	if _, _, err := parseSchema(text); err != nil {
+		return nil, err
+	}
+	return json.Marshal(source{Source: string(text)})
+}
+
+// checkRules returns an error if the text of a fold or an upcaster is invalid, or has another name.
+func (s *Service) checkRules(ctx context.Context, change *definitionChange, text []byte, numbers firn.Numbers) error {
+	var name string
+	if change.class == firn.FoldDefinition {
+		fold, err := snapshot.ParseWith(text, numbers)
+		if err != nil {
+			return err
+		}
+		name = fold.Name()
+	} else {
+		u, err := upcaster.ParseWith(text, numbers)
+		if err != nil {
+			return err
+		}
+		if err := s.checkUpcasterVersion(ctx, u); err != nil {
+			return err
+		}
+		name = u.Name
+	}
+	if name != change.name {
+		return firn.Errorf(firn.ErrInvalid, "the definition is of the %s %q, and is to be named %q; names must agree", change.class, name, change.name)
+	}
+	return nil
+}
+
+// definitionsAfter is the definitions in force once some changes are made.
+type definitionsAfter struct {
+	engine  *engine.Engine
+	changes []engine.Definition
+}
+
+func (a *definitionsAfter) of(class command.Class) []engine.Definition {
+	inForce, _ := a.engine.Definitions(class)
+	all := slices.Clone(inForce)
+	for _, next := range a.changes {
+		if next.Class != class {
+			continue
+		}
+		all = slices.DeleteFunc(all, func(d engine.Definition) bool { return d.Name == next.Name })
+		if len(next.Body) > 0 {
+			all = append(all, next)
+		}
+	}
+	return all
+}
+
+// defined returns the changes of a class that are no deletions.
+func (a *definitionsAfter) defined(class command.Class) []engine.Definition {
+	return slices.DeleteFunc(slices.Clone(a.changes), func(d engine.Definition) bool { return d.Class != class || len(d.Body) == 0 })
+}
+
+func (a *definitionsAfter) shapes() *shapes {
+	return newShapes(0, a.of(command.ClassUpcaster), nil, a.of(command.ClassFold))
+}
+
+// checkTogether returns an error unless the definitions fit each other once all the changes are made.
+// force allows a switch of numbers that loses events.
+func (s *Service) checkTogether(ctx context.Context, e *engine.Engine, by author, force bool, changes ...command.Define) error {
+	after := &definitionsAfter{engine: e}
+	for _, c := range changes {
+		after.changes = append(after.changes, engine.Definition{Class: c.Class, Name: string(c.Name), Body: c.Body})
+	}
+	for _, check := range []func() error{after.checkUpcasters, after.checkSchemas, after.checkViews, after.checkDeletedFolds} {
+		if err := check(); err != nil {
+			return err
+		}
+	}
+	if force {
+		return nil
+	}
+	for _, next := range slices.Concat(after.defined(command.ClassUpcaster), after.defined(command.ClassFold)) {
+		if err := s.checkSwitch(ctx, after, &next, by); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkUpcasters accepts mere deletions, by which an unreadable upcaster goes.
+func (a *definitionsAfter) checkUpcasters() error {
+	defined := a.defined(command.ClassUpcaster)
+	if len(defined) == 0 {
+		return nil
+	}
+	categories := make([]string, len(defined))
+	for i := range defined {
+		categories[i] = strictyaml.Category([]byte(bodyOf(&defined[i]).Source))
+	}
+	return checkBeside(a.of(command.ClassUpcaster), categories)
+}
+
+func (a *definitionsAfter) checkSchemas() error {
+	defined := a.defined(command.ClassSchema)
+	if len(defined) == 0 {
+		return nil
+	}
+	names := map[schemaFor]string{}
+	for _, d := range a.of(command.ClassSchema) { // the changed ones are last
+		text, err := sourceOf(&d)
+		if err != nil {
+			return err
+		}
+		of, _, err := parseSchema(text)
+		if err != nil {
+			continue
+		}
+		changes := slices.ContainsFunc(defined, func(next engine.Definition) bool { return next.Name == d.Name })
+		if other, taken := names[of]; taken && changes {
+			return firn.Errorf(firn.ErrAlreadyExists, "the schema %s is for version %d of %q already; change that one", other, of.version, of.typ)
+		}
+		names[of] = d.Name
+	}
+	return nil
+}
+
+func (a *definitionsAfter) checkViews() error {
+	defined := a.defined(command.ClassView)
+	if len(defined) == 0 {
+		return nil
+	}
+	shapes := viewShapes{a.shapes()}
+	for i := range defined {
+		d, err := parseView(a.engine, []byte(bodyOf(&defined[i]).Source))
+		if err == nil {
+			err = d.CheckBeside(shapes)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if before, _ := a.engine.Definitions(command.ClassView); len(a.of(command.ClassView)) > max(len(before), views.ViewsMax) {
+		return firn.Errorf(firn.ErrTooLarge, "there are %d views, and at most %d are allowed; delete one", len(before), views.ViewsMax)
+	}
+	return nil
+}
+
+func (a *definitionsAfter) checkDeletedFolds() error {
+	for _, fold := range a.changes {
+		if fold.Class != command.ClassFold || len(fold.Body) > 0 {
+			continue
+		}
+		for _, view := range a.of(command.ClassView) {
+			if d, err := views.Parse([]byte(bodyOf(&view).Source)); err == nil && d.Fold == fold.Name {
+				return firn.Errorf(firn.ErrConflict, "the view %s uses the fold %s; change or delete the view first", d.Name, fold.Name)
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,164 @@
+package service
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/group"
+)
+
+// Deploy makes all changes of a [firn.Deployment] or none, and returns the position from which they are
+// in force. A retry with the same id changes nothing more.
+func (g Guard) Deploy(ctx context.Context, id firn.ID, d firn.Deployment) (firn.Position, error) {
+	authorize := func() (author, error) {
+		who, err := g.require(ctx, firn.RightDefine, "deploy definitions", "")
+		if err != nil {
+			return author{}, err
+		}
+		return author{who.Name, who.Account}, nil
+	}
+	if _, err := authorize(); err != nil { // before it waits for others
+		return 0, err
+	}
+	return g.s.deploy(ctx, id, &d, authorize)
+}
+
+// Deploy is like [Guard.Deploy].
+func (s Store) Deploy(ctx context.Context, d firn.Deployment) (firn.Position, error) {
+	return s.deploy(ctx, firn.NewID(), &d, func() (author, error) { return author{name: s.actor}, nil })
+}
+
+func (s *Service) deploy(ctx context.Context, id firn.ID, d *firn.Deployment, authorize func() (author, error)) (firn.Position, error) {
+	if n := len(d.Definitions) + len(d.Groups); n == 0 || n > firn.DeploymentChangesMax {
+		return 0, firn.Errorf(firn.ErrInvalid, "a deployment of %d changes; give 1 to %d", n, firn.DeploymentChangesMax)
+	}
+	if err := s.requireVersion(ctx, command.VersionDeployments, "firn apply"); err != nil {
+		return 0, err
+	}
+	if err := s.defining.lock(ctx); err != nil {
+		return 0, err
+	}
+	defer s.defining.unlock()
+	r, err := s.consistent(ctx, firn.Consistency{})
+	if err != nil {
+		return 0, err
+	}
+	by, err := authorize()
+	if err != nil {
+		return 0, err
+	}
+	item, err := s.deploymentItem(ctx, r, d)
+	if err != nil {
+		return 0, err
+	}
+	if err := s.checkTogether(ctx, r.Engine, by, false, item.Changes...); err != nil {
+		return 0, err
+	}
+	bytes := 0
+	for i := range item.Changes {
+		change := &item.Changes[i]
+		change.Actor, change.ID, bytes = []byte(by.name), changeID(id, i), bytes+len(change.Body)
+	}
+	if bytes > firn.AppendBytesMax {
+		return 0, firn.Errorf(firn.ErrTooLarge, "a deployment of %d bytes; at most %d are allowed, so split it", bytes, firn.AppendBytesMax)
+	}
+	if d.DryRun {
+		return 0, nil
+	}
+	result, err := s.proposeSearched(ctx, item)
+	return result.Appended.Position, withID(err, id)
+}
+
+// changeID returns the id of the event that records one change of a deployment.
+func changeID(deployment firn.ID, change int) (id firn.ID) {
+	sum := sha256.Sum256(binary.AppendUvarint(deployment[:], uint64(change)))
+	copy(id[:], sum[:])
+	return id
+}
+
+// deploymentItem checks each change by itself. The item lacks actors and ids.
+func (s *Service) deploymentItem(ctx context.Context, r *Replica, d *firn.Deployment) (*command.DefineAll, error) {
+	if head, _ := r.Engine.Head(); d.Planned > head {
+		return nil, firn.Errorf(firn.ErrConflict, "the plan was made at position %d, and the store ends at %d; plan again", d.Planned, head)
+	}
+	item := &command.DefineAll{Planned: d.Planned}
+	for _, class := range command.PlannedClasses() {
+		planned, err := r.Engine.DefinitionsAt(class, d.Planned)
+		if err != nil {
+			return nil, err
+		}
+		item.InForce += uint64(len(planned))
+	}
+	groups, err := r.Engine.DefinitionsAt(command.ClassGroup, d.Planned)
+	if err != nil {
+		return nil, err
+	}
+	for i := range d.Definitions {
+		given := &d.Definitions[i]
+		change, err := s.deployedDefinition(ctx, r, given, groups)
+		if err != nil {
+			return nil, fmt.Errorf("the %s %.140s: %w", given.Class, given.Name, err)
+		}
+		item.Changes = append(item.Changes, change)
+	}
+	for _, given := range d.Groups {
+		change, err := s.deployedGroup(ctx, r, group.WithDefaults(given), groups, d.Planned)
+		if err != nil {
+			return nil, err
+		}
+		item.Changes = append(item.Changes, change)
+	}
+	return item, nil
+}
+
+func (s *Service) deployedDefinition(ctx context.Context, r *Replica, d *firn.Definition, groups []engine.Definition) (item command.Define, err error) {
+	item = command.Define{Class: command.Class(d.Class), Name: []byte(d.Name), Expect: firn.Any}
+	if d.Class == firn.GroupDefinition && len(d.Source) == 0 {
+		_, item.Expect = plannedGroup(groups, d.Name)
+		return item, nil
+	}
+	if !slices.Contains(command.PlannedClasses(), item.Class) {
+		return item, firn.Errorf(firn.ErrInvalid, "a deployment has the texts of folds, views, upcasters and schemas only")
+	}
+	change := definitionChange{class: d.Class, name: d.Name}
+	if err := change.checkText(d.Source); err != nil {
+		return item, err
+	}
+	item.Body, err = s.nextBody(ctx, r, &change, d.Source)
+	return item, err
+}
+
+// deployedGroup goes by the groups as they were planned, so that a retry makes the same change.
+func (s *Service) deployedGroup(ctx context.Context, r *Replica, g firn.Group, groups []engine.Definition, planned firn.Position) (command.Define, error) {
+	before, expect := plannedGroup(groups, g.Name)
+	item := command.Define{Class: command.ClassGroup, Name: []byte(g.Name), Expect: expect}
+	if err := s.checkGroup(ctx, &g); err != nil {
+		return item, err
+	}
+	if before == nil {
+		g.Paused = false
+		after, err := s.beginning(ctx, r, &g, planned)
+		item.Body = group.Encode(&g, after)
+		return item, err
+	}
+	now, after, err := group.Decode(before.Name, before.Body)
+	if err == nil {
+		item.Body, err = s.changedGroup(ctx, &now, g, after)
+	}
+	return item, err
+}
+
+// plannedGroup returns a group's definition or nil, and the expectation that it is still so.
+func plannedGroup(groups []engine.Definition, name string) (*engine.Definition, firn.Expectation) {
+	i := slices.IndexFunc(groups, func(d engine.Definition) bool { return d.Name == name })
+	if i < 0 {
+		return nil, firn.None
+	}
+	return &groups[i], firn.At(firn.Revision(groups[i].Version))
+}
