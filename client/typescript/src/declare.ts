@@ -30,7 +30,7 @@ export interface Schema {
   schema: object;
 }
 
-/** What a group follows is fixed once it exists. Without a stream or category it follows all. */
+/** `declareGroup` never changes what a group follows. Without a stream or category it follows all. */
 export interface Group {
   stream?: string;
   category?: string;
@@ -54,29 +54,59 @@ export interface Group {
 type Kind = "view" | "fold" | "upcaster" | "schema";
 type Definition = Omit<Declared, "changed"> & { source: string };
 
+type History = { definitions: Definition[]; managed?: boolean };
+
 const triesMax = 10;
 
+/** A name that was never defined has no versions, and an older node lists none of a group. */
+function historyOf(transport: Transport, path: string, options: CallOptions): Promise<History> {
+  return transport.send<History>({ path: `${path}/versions` }, options).catch((error) => {
+    if (!(error instanceof NotFoundError)) throw error;
+    return { definitions: [] };
+  });
+}
+
+function warnManaged(transport: Transport, kind: string, name: string) {
+  const message = `the ${kind} ${name} is not declared, because firn apply manages it; change its file instead`;
+  transport.warn({ kind: "managed_definition", message });
+}
+
+/** `exists` is false if firn apply has deleted the definition. */
 export async function declare(
   transport: Transport,
   kind: Kind,
   name: string,
   given: Source,
   options: CallOptions,
-): Promise<Declared> {
+): Promise<{ declared: Declared; exists: boolean }> {
   const path = `definitions/${kind}s/${segment(name)}`;
   const source = typeof given === "string" ? given : stringifyJson({ [kind]: name, ...given });
+  const result = (stored: Definition, changed: boolean) => ({
+    declared: { name, version: stored.version, position: stored.position, changed },
+    exists: stored.source !== "",
+  });
   for (let tries = 1; ; tries++) {
     const stored = await transport.send<Definition>({ path }, options).catch((error) => {
       if (!(error instanceof NotFoundError)) throw error;
     });
-    if (stored?.source === source) {
-      return { name, version: stored.version, position: stored.position, changed: false };
+    if (stored?.source === source) return result(stored, false);
+    const { definitions, managed } = await historyOf(transport, path, options);
+    const latest = definitions.at(-1);
+    if (latest?.source === source) return result(latest, false); // another process was faster
+    if (latest && managed) {
+      warnManaged(transport, kind, name);
+      return result(latest, false);
     }
     try {
       // The expectation keeps processes that start together from making a version each.
-      const call = { method: "PUT", path, body: { source, expect: stored?.version ?? "none" } };
-      const { version, position } = await transport.change<Definition>(call, options);
-      return { name, version, position, changed: true };
+      const body = { source, expect: latest?.source ? latest.version : "none" };
+      const made = await transport.change<Definition>({ method: "PUT", path, body }, options);
+      const old = definitions.filter((d) => d.source === source).at(-1);
+      if (old) {
+        const message = `the ${kind} ${name} is back at the text of version ${old.version}, which was superseded; an old instance may have undone a deployment, which firn apply prevents`;
+        transport.warn({ kind: "superseded_definition", message });
+      }
+      return result(made, true);
     } catch (error) {
       const raced = error instanceof ConflictError || error instanceof AlreadyExistsError;
       if (!raced || tries === triesMax) throw error;
@@ -125,30 +155,36 @@ export async function declareGroup(
   });
   const settings = snakeCase(rest);
   for (const key of durations) settings[key] = formatDuration(settings[key] as Duration);
-  try {
-    const body = { name, ...selection, ...settings, from: formatPoint(from, "lower") };
-    await transport.change({ path: "groups", body }, options);
-    return;
-  } catch (error) {
-    if (!(error instanceof AlreadyExistsError)) throw error;
+  const { definitions, managed } = await historyOf(transport, path, options);
+  if (managed && !definitions.at(-1)?.source) return warnManaged(transport, "group", name);
+  if (!managed) {
+    try {
+      const body = { name, ...selection, ...settings, from: formatPoint(from, "lower") };
+      await transport.change({ path: "groups", body }, options);
+      return;
+    } catch (error) {
+      if (!(error instanceof AlreadyExistsError)) throw error;
+    }
   }
 
   const stored = (await transport.send<{ group: Wire }>({ path }, options)).group;
-  for (const [key, value] of Object.entries(selection)) {
-    if (canonical(value) !== canonical(stored[key])) {
-      throw new AlreadyExistsError(
-        `the group ${name} exists with ${key} ${JSON.stringify(stored[key] ?? null)}, not ${JSON.stringify(value ?? null)}; what a group follows is fixed, so choose a new name`,
-      );
-    }
-  }
+  const otherSelection = Object.entries(selection).find(
+    ([key, value]) => canonical(value) !== canonical(stored[key]),
+  );
   const differs = ([key, value]: [string, unknown]) => {
     if (value === undefined) return false;
     if (durations.includes(key)) return millis(value) !== millis(stored[key]);
     return value !== (stored[key] ?? false);
   };
-  if (Object.entries(settings).some(differs)) {
-    await transport.send({ method: "PATCH", path, body: settings, ids: [] }, options);
+  if (!otherSelection && !Object.entries(settings).some(differs)) return;
+  if (managed) return warnManaged(transport, "group", name);
+  if (otherSelection) {
+    const [key, value] = otherSelection;
+    throw new AlreadyExistsError(
+      `the group ${name} exists with ${key} ${JSON.stringify(stored[key] ?? null)}, not ${JSON.stringify(value ?? null)}; change that with firn apply or firn group update, which keep its progress`,
+    );
   }
+  await transport.send({ method: "PATCH", path, body: settings, ids: [] }, options);
 }
 
 const durations = ["lease", "retry_min", "retry_max"];

@@ -208,22 +208,27 @@ export class Firn<E extends EventShape = EventShape> {
     source: Source,
     options: CallOptions & { wait?: boolean } = {},
   ): Promise<Declared> {
-    const view = await declare(this.#transport, "view", name, source, options);
-    if (options.wait) await awaitView(this.#transport, view, options);
-    return view;
+    const { declared, exists } = await declare(this.#transport, "view", name, source, options);
+    if (options.wait && exists) await awaitView(this.#transport, declared, options);
+    return declared;
   }
 
-  declareFold(name: string, source: Source, options: CallOptions = {}): Promise<Declared> {
-    return declare(this.#transport, "fold", name, source, options);
+  async declareFold(name: string, source: Source, options: CallOptions = {}): Promise<Declared> {
+    return (await declare(this.#transport, "fold", name, source, options)).declared;
   }
 
-  declareUpcaster(name: string, source: Source, options: CallOptions = {}): Promise<Declared> {
-    return declare(this.#transport, "upcaster", name, source, options);
+  async declareUpcaster(
+    name: string,
+    source: Source,
+    options: CallOptions = {},
+  ): Promise<Declared> {
+    return (await declare(this.#transport, "upcaster", name, source, options)).declared;
   }
 
   /** Declares a JSON Schema, under the name that the command line would give it. */
   async declareSchema(schema: Schema, options: CallOptions = {}): Promise<Declared> {
     const name = [schema.category, schema.type, schema.version].filter(Boolean).join(".");
-    return declare(this.#transport, "schema", name, stringifyJson(schema), options);
+    const source = stringifyJson(schema);
+    return (await declare(this.#transport, "schema", name, source, options)).declared;
   }
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -13,6 +14,9 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -32,6 +36,23 @@ func must(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// apply does what firn apply does with some of the desk's files.
+func apply(t *testing.T, db *client.Client, names ...string) {
+	t.Helper()
+	var files []deploy.File
+	for _, name := range names {
+		text, err := os.ReadFile("../definitions/" + name)
+		must(t, err)
+		files = append(files, deploy.File{Path: name, Text: text})
+	}
+	set, err := deploy.Load(files, server.Parsers())
+	must(t, err)
+	plan, err := deploy.NewPlan(t.Context(), db, set, deploy.Options{})
+	must(t, err)
+	_, err = plan.Apply(t.Context(), db)
+	must(t, err)
 }
 
 func race(t *testing.T, db *client.Client) {
@@ -85,11 +106,8 @@ func repeat(t *testing.T, db *client.Client) {
 func overdue(t *testing.T, db *client.Client) {
 	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()
-	must(t, OpenDesk(ctx, db))
-	must(t, OpenDesk(ctx, db))
-	if versions, err := db.DefinitionVersions(ctx, firn.ViewDefinition, "loans"); err != nil || len(versions) != 1 {
-		t.Errorf("two starts made %d versions of the view, %v", len(versions), err)
-	}
+	apply(t, db, "loans.yaml", "reminders.yaml")
+	testenv.Await(t, "the view", func() bool { _, err := Overdue(ctx, db, firn.Point{}); return err == nil })
 	ended := make(chan error, 1)
 	go func() { ended <- Remind(ctx, db) }()
 	lent, err := Lend(ctx, db, "3", Loan{"walden", "joe", time.Now().Add(200 * time.Millisecond)})
@@ -139,6 +157,6 @@ func members(t *testing.T, db *client.Client) {
 		t.Errorf("joining twice: %v, want a conflict", err)
 	}
 	wantProfile(map[string]string{"name": "Ann Lee"})
-	must(t, UpgradeMembers(ctx, db))
+	apply(t, db, "members.yaml")
 	wantProfile(map[string]string{"fullName": "Ann Lee", "language": "en"})
 }

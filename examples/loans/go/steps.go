@@ -3,7 +3,6 @@ package loans
 import (
 	"context"
 	"encoding/json"
-	"errors"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
@@ -36,10 +35,6 @@ func Profile(ctx context.Context, db *client.Client, member string) (profile map
 
 // Remind appends a reminder to each loan that becomes overdue, until the context ends.
 func Remind(ctx context.Context, db *client.Client) error {
-	group := firn.Group{Name: "reminders", Category: "loan", Types: []string{"Overdue"}}
-	if _, err := db.CreateGroup(ctx, group); err != nil && !errors.Is(err, firn.ErrAlreadyExists) {
-		return err
-	}
 	return client.Handle(ctx, db, "reminders", client.HandleOptions{}, func(ctx context.Context, d firn.Delivery) error {
 		reminded := firn.Draft{ID: firn.DeriveID(d.Event.ID, 0), Type: "Reminded"}
 		_, err := db.Append(ctx, firn.To(d.Event.Stream, firn.Any, reminded))
@@ -56,17 +51,4 @@ func Story(ctx context.Context, db *client.Client, id string, at firn.Point) (ty
 		types = append(types, e.Type)
 	}
 	return types, nil
-}
-
-const upcaster = `
-upcaster: members
-category: member
-steps:
-  - {type: Joined, from: 1, to: 2, rename: {/name: /fullName}, default: {/language: en}}
-`
-
-// UpgradeMembers makes all readers see Joined in schema version 2.
-func UpgradeMembers(ctx context.Context, db *client.Client) error {
-	_, err := declare(ctx, db, firn.UpcasterDefinition, "members", upcaster)
-	return err
 }

@@ -6,16 +6,6 @@ from html import escape
 
 from firn import Appended, CancelSchedule, Decider, Event, Firn, NewEvent, Part, Query, SetSchedule
 
-VIEW = """
-view: loans
-category: loan
-on:
-  Lent: $event.data
-  Overdue: .overdue = true
-  Returned: "null"
-columns: {book: text, member: text, due: time, overdue: boolean}
-"""
-
 Loans = dict[str, Event]  # the Lent event of each open loan, by stream
 
 
@@ -32,10 +22,6 @@ def evolve(loans: Loans, event: Event) -> Loans:
 
 
 OPEN_LOANS = Decider[Loans]({}, evolve)
-
-
-def open_desk(db: Firn) -> None:
-    db.declare_view("loans", VIEW)
 
 
 def lend(db: Firn, loan_id: str, book: str, member: str, due: datetime) -> Appended:

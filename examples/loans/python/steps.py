@@ -4,7 +4,7 @@ from datetime import datetime
 from threading import Event as Signal
 from typing import Any
 
-from firn import Appended, Delivery, Firn, NewEvent, Query
+from firn import Appended, Delivery, Firn, NewEvent
 
 
 def join(db: Firn, member: str, name: str) -> Appended:
@@ -20,21 +20,8 @@ def remind(db: Firn, stop: Signal) -> None:
         event = delivery.event
         db.append(NewEvent(event.stream, "Reminded"), command_id=f"remind {event.id}")
 
-    db.declare_group("reminders", category="loan", query=Query(types="Overdue"))
     db.work("reminders", handle, stop=stop)
 
 
 def story(db: Firn, loan_id: str, at: datetime | None = None) -> list[str]:
     return [event.type for event in db.read(f"loan-{loan_id}", at=at)]
-
-
-UPCASTER = """
-upcaster: members
-category: member
-steps:
-  - {type: Joined, from: 1, to: 2, rename: {/name: /fullName}, default: {/language: en}}
-"""
-
-
-def upgrade_members(db: Firn) -> None:
-    db.declare_upcaster("members", UPCASTER)

@@ -2,7 +2,7 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
 
 import pytest
-from loans import Refused, give_back, lend, open_desk, overdue
+from loans import Refused, give_back, lend, overdue
 
 from firn import Event, Firn
 
@@ -35,7 +35,6 @@ def test_a_repeated_command_returns_its_first_result(firn_db: Firn) -> None:
 
 
 def test_a_loan_becomes_overdue_by_itself(firn_db: Firn) -> None:
-    open_desk(firn_db)
     lend(firn_db, "1", "emma", "ann", LATER)
     lend(firn_db, "2", "<ulysses>", "bob", datetime.now(timezone.utc) + timedelta(milliseconds=200))
     fired = next(e for e in firn_db.follow("loan-2") if isinstance(e, Event) and e.type == "Overdue")

@@ -4,7 +4,7 @@ from datetime import datetime, timedelta, timezone
 
 import pytest
 from loans import give_back, lend
-from steps import join, profile, remind, story, upgrade_members
+from steps import join, profile, remind, story
 
 from firn import ConflictError, Event, Firn
 
@@ -13,8 +13,6 @@ def test_a_member_joins_once_and_is_read_in_the_new_shape(firn_db: Firn) -> None
     join(firn_db, "ann", "Ann Lee")
     with pytest.raises(ConflictError):
         join(firn_db, "ann", "Ann Other")
-    assert profile(firn_db, "ann") == {"name": "Ann Lee"}
-    upgrade_members(firn_db)
     assert profile(firn_db, "ann") == {"fullName": "Ann Lee", "language": "en"}
 
 

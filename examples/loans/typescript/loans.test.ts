@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { startFirn } from "@firndb/client/testing";
-import { giveBack, type LoanEvent, lend, openDesk, overdue, Refused } from "./loans.js";
+import { giveBack, type LoanEvent, lend, overdue, Refused } from "./loans.js";
 
-const { firn, stop } = await startFirn<LoanEvent>();
+const { firn, stop } = await startFirn<LoanEvent>({ definitions: "../definitions" });
 after(stop);
-await openDesk(firn);
 
 const nextWeek = new Date(Date.now() + 7 * 24 * 3600 * 1000);
 const eight = [1, 2, 3, 4, 5, 6, 7, 8];

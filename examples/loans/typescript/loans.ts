@@ -57,17 +57,6 @@ export function giveBack(firn: Desk, id: string) {
   });
 }
 
-/** Call it at each start. */
-export function openDesk(firn: Desk) {
-  const view = {
-    category: "loan",
-    on: { Lent: "$event.data", Overdue: ".overdue = true", Returned: "null" },
-    columns: { book: "text", member: "text", due: "time", overdue: "boolean" },
-    indexes: ["due"],
-  };
-  return firn.declareView("loans", view, { wait: true });
-}
-
 /** The rows of the page of overdue loans, now or as of a moment. */
 export function overdue(firn: Desk, at?: Point) {
   const sql = "SELECT _key AS loan, book, member, due FROM loans WHERE overdue ORDER BY due";

@@ -2,16 +2,14 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { ConflictError } from "@firndb/client";
 import { startFirn } from "@firndb/client/testing";
-import { join, profile, remind, story, upgradeMembers } from "./steps.js";
+import { join, profile, remind, story } from "./steps.js";
 
-const { firn, stop } = await startFirn();
+const { firn, stop } = await startFirn({ definitions: "../definitions" });
 after(stop);
 
 test("a member joins once, and is read in the new shape", async () => {
   await join(firn, "ann", "Ann Lee");
   await assert.rejects(join(firn, "ann", "Ann Other"), ConflictError);
-  assert.deepEqual(await profile(firn, "ann"), { name: "Ann Lee" });
-  await upgradeMembers(firn);
   assert.deepEqual(await profile(firn, "ann"), { fullName: "Ann Lee", language: "en" });
 });
 

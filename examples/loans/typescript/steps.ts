@@ -11,7 +11,6 @@ export async function profile(firn: Firn, member: string) {
 }
 
 export async function remind(firn: Firn, signal: AbortSignal) {
-  await firn.declareGroup("reminders", { category: "loan", types: ["Overdue"] });
   await firn.work(
     "reminders",
     async (event) => {
@@ -25,15 +24,4 @@ export async function story(firn: Firn, id: string, at?: Point) {
   const types = [];
   for await (const event of firn.read({ stream: `loan-${id}`, at })) types.push(event.type);
   return types;
-}
-
-const upcaster = `
-upcaster: members
-category: member
-steps:
-  - {type: Joined, from: 1, to: 2, rename: {/name: /fullName}, default: {/language: en}}
-`;
-
-export function upgradeMembers(firn: Firn) {
-  return firn.declareUpcaster("members", upcaster);
 }

@@ -1,9 +1,9 @@
-"""Declarations, which a program repeats at each start."""
+"""Declarations, which a program may repeat at each start. They leave alone what `firn apply` has set."""
 
 from collections.abc import Mapping
 from datetime import timedelta
 from time import monotonic
-from typing import Any, Literal
+from typing import Any, Literal, NamedTuple
 from uuid import uuid4
 
 from . import errors
@@ -12,6 +12,7 @@ from ._events import Query
 from ._json import Json, dumps, format_duration, parse_duration, present
 from ._points import Point, format_point
 from ._session import Call, Session, segment
+from ._warnings import FirnWarning, warn
 
 Source = str | Mapping[str, Any]
 """A definition as YAML or JSON, or as a mapping."""
@@ -19,26 +20,31 @@ Source = str | Mapping[str, Any]
 _SELECTION = ("stream", "category", "query", "types", "type_prefixes", "stream_prefixes")
 
 
+class _Declared(NamedTuple):
+    version: int
+    exists: bool = True
+
+
 def declare_fold(session: Session, name: str, source: Source) -> Operation[int]:
     """Returns the fold's version, which is new only if the source has changed."""
-    return _declare(session, "folds", name, source)
+    return (yield from _declare(session, "fold", name, source)).version
 
 
 def declare_upcaster(session: Session, name: str, source: Source) -> Operation[int]:
     """Returns the upcaster's version, which is new only if the source has changed."""
-    return _declare(session, "upcasters", name, source)
+    return (yield from _declare(session, "upcaster", name, source)).version
 
 
 def declare_schema(session: Session, name: str, source: Source) -> Operation[int]:
     """Like declare_fold. The source is JSON with type, version, schema and optionally category."""
-    return _declare(session, "schemas", name, source)
+    return (yield from _declare(session, "schema", name, source)).version
 
 
 def declare_view(session: Session, name: str, source: Source, *, wait: float = 60) -> Operation[int]:
     """Like declare_fold, and waits up to `wait` seconds until this version answers; 0 does not wait."""
-    version = yield from _declare(session, "views", name, source)
+    version, exists = yield from _declare(session, "view", name, source)
     end = monotonic() + wait
-    while wait:
+    while wait and exists:
         views = (yield from session.get("views"))["views"]
         view: Json = next((view for view in views if view["name"] == name), {})
         if view.get("version", 0) >= version:
@@ -50,25 +56,54 @@ def declare_view(session: Session, name: str, source: Source, *, wait: float = 6
     return version
 
 
-def _declare(session: Session, kind: str, name: str, source: Source) -> Operation[int]:
-    path = f"definitions/{kind}/{segment(name)}"
+def _declare(session: Session, kind: str, name: str, source: Source) -> Operation[_Declared]:
+    path = f"definitions/{kind}s/{segment(name)}"
     text = source if isinstance(source, str) else dumps(source)
     refused: tuple[int | str, errors.FirnError] | None = None
     while True:
         try:
             current = yield from session.get(path)
             if current["source"] == text:
-                return int(current["version"])
-            expect = current["version"] if current["source"] else "none"
+                return _Declared(int(current["version"]))
         except (errors.NotFoundError, errors.DeletedError):
-            expect = "none"
+            pass
+        history = yield from _history(session, path)
+        *earlier, latest = history.get("definitions") or [{"source": ""}]
+        if latest["source"] == text:  # another process was faster
+            return _Declared(int(latest["version"]))
+        if _is_left_alone(history, kind, name):
+            return _Declared(int(latest["version"]), bool(latest["source"]))
+        expect = latest["version"] if latest["source"] else "none"
         if refused and refused[0] == expect:  # not because another process was faster
             raise refused[1]
         put = Call("PUT", path, body={"source": text, "expect": expect}, key=str(uuid4()), changes=True)
         try:
-            return int((yield from session.call(put))["version"])
+            version = int((yield from session.call(put))["version"])
         except (errors.ConflictError, errors.AlreadyExistsError) as error:
             refused = expect, error
+            continue
+        if old := [d["version"] for d in earlier if d["source"] == text]:
+            message = (
+                f"the {kind} {name} is back at the text of version {old[-1]}, which was superseded;"
+                " an old instance may have undone a deployment, which firn apply prevents"
+            )
+            warn(FirnWarning(message, "superseded_definition"))
+        return _Declared(version)
+
+
+def _history(session: Session, path: str) -> Operation[Json]:
+    try:
+        return (yield from session.get(f"{path}/versions"))
+    except errors.NotFoundError:  # it was never defined, or an older node lists no versions of groups
+        return {}
+
+
+def _is_left_alone(history: Json, kind: str, name: str) -> bool:
+    """Warns if firn apply has set or deleted the name."""
+    if managed := bool(history.get("managed")):
+        message = f"the {kind} {name} is not declared, because firn apply manages it; change its file instead"
+        warn(FirnWarning(message, "managed_definition"))
+    return managed
 
 
 def declare_group(
@@ -89,7 +124,7 @@ def declare_group(
 ) -> Operation[None]:
     """Creates a consumer group, or updates the settings that are given. `start` counts only at creation.
 
-    What a group follows is fixed: if that differs, the error is AlreadyExistsError.
+    It never changes what a group follows: if that differs, the error is AlreadyExistsError.
     """
     path = f"groups/{segment(name)}"
     follows = present(stream=stream, category=category, query=query and {"items": query.items})
@@ -99,6 +134,8 @@ def declare_group(
     try:
         group = (yield from session.get(path))["group"]
     except errors.NotFoundError:
+        if _is_left_alone((yield from _history(session, path)), "group", name):
+            return
         body = (
             follows | settings | present(name=name, all=not follows or None, **{"from": format_point(start)})
         )
@@ -108,10 +145,15 @@ def declare_group(
         except errors.AlreadyExistsError:
             group = (yield from session.get(path))["group"]
     actual = {key: group[key] for key in _SELECTION if group.get(key)}
+    same = all(group.get(key, False) == value for key, value in plain.items())
+    same = same and all(parse_duration(group[key]) == value for key, value in durations.items())
+    if same and actual == follows:
+        return
+    if _is_left_alone((yield from _history(session, path)), "group", name):
+        return
     if actual != follows:
         raise errors.AlreadyExistsError(
-            f"the group {name} follows {actual or 'all'}, not {follows or 'all'}; choose another name"
+            f"the group {name} follows {actual or 'all'}, not {follows or 'all'};"
+            " change that with firn apply or firn group update, which keep its progress"
         )
-    same = all(group.get(key, False) == value for key, value in plain.items())
-    if not (same and all(parse_duration(group[key]) == value for key, value in durations.items())):
-        yield from session.call(Call("PATCH", path, body=settings, changes=True))
+    yield from session.call(Call("PATCH", path, body=settings, changes=True))

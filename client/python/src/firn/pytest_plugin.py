@@ -1,6 +1,7 @@
 """Fixtures that pytest finds once the package is installed."""
 
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
@@ -9,9 +10,15 @@ from .testing import temporary_firn
 
 
 @pytest.fixture
-def firn_url() -> Iterator[str]:
-    """The URL of an empty store, for one test."""
-    with temporary_firn() as url:
+def firn_definitions() -> str | Path | None:
+    """Override it in conftest.py with a directory, which firn apply then gives to each test's store."""
+    return None
+
+
+@pytest.fixture
+def firn_url(firn_definitions: str | Path | None) -> Iterator[str]:
+    """The URL of a store without events, for one test."""
+    with temporary_firn(firn_definitions) as url:
         yield url
 
 

@@ -76,8 +76,11 @@ def binary() -> str:
 
 
 @contextmanager
-def temporary_firn() -> Iterator[str]:
-    """Runs an empty store of one node on loopback, and gives its URL. Its data is gone afterwards."""
+def temporary_firn(definitions: str | Path | None = None) -> Iterator[str]:
+    """Runs a store of one node on loopback, and gives its URL. Its data is gone afterwards.
+
+    It has no events. `definitions` is a directory for firn apply.
+    """
     with tempfile.TemporaryDirectory() as directory:
         log = Path(directory, "log")
         for _ in range(5):  # another program may take a port first
@@ -86,6 +89,8 @@ def temporary_firn() -> Iterator[str]:
             with log.open("wb") as out, subprocess.Popen(command, stdout=out, stderr=out) as process:
                 try:
                     if _becomes_ready(process, log):
+                        if definitions is not None:
+                            _apply(definitions, port)
                         yield f"http://127.0.0.1:{port + 20}"
                         return
                 finally:
@@ -95,6 +100,14 @@ def temporary_firn() -> Iterator[str]:
                     except subprocess.TimeoutExpired:
                         process.kill()
         raise RuntimeError(f"firn up did not start:\n{log.read_text()}")
+
+
+def _apply(definitions: str | Path, port: int) -> None:
+    command = [binary(), "apply", f"--addr=127.0.0.1:{port}", "--yes", "--", str(definitions)]
+    own = {name: value for name, value in os.environ.items() if not name.startswith("FIRN_")}
+    done = subprocess.run(command, capture_output=True, text=True, env=own, check=False)
+    if done.returncode != 0:
+        raise RuntimeError(f"firn apply failed:\n{done.stderr}")
 
 
 def _becomes_ready(process: "subprocess.Popen[bytes]", log: Path) -> bool:

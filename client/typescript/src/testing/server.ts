@@ -1,6 +1,7 @@
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { createInterface } from "node:readline";
+import { promisify } from "node:util";
 import { Firn } from "../firn.js";
 import type { EventShape } from "../types.js";
 
@@ -11,6 +12,8 @@ export interface StartOptions {
   nodes?: number;
   /** More flags for `firn up`. */
   args?: readonly string[];
+  /** A directory for `firn apply`. */
+  definitions?: string;
 }
 
 export interface TestFirn<E extends EventShape = EventShape> {
@@ -22,7 +25,7 @@ export interface TestFirn<E extends EventShape = EventShape> {
 
 const startTimeoutMs = 60_000;
 
-/** Starts an empty, throw-away store on free loopback ports. */
+/** Starts a throw-away store without events on free loopback ports. */
 export async function startFirn<E extends EventShape = EventShape>(
   options: StartOptions = {},
 ): Promise<TestFirn<E>> {
@@ -65,6 +68,7 @@ async function start<E extends EventShape>(options: StartOptions, port: number) 
       });
       void closed.then(() => reject(new Error(`firn up ended before it was ready:${output}`)));
     });
+    if (options.definitions !== undefined) await apply(binary, options.definitions, port);
   } catch (error) {
     await stop();
     throw error;
@@ -73,4 +77,11 @@ async function start<E extends EventShape>(options: StartOptions, port: number) 
   }
   const addresses = Array.from({ length: nodes }, (_, i) => `http://127.0.0.1:${port + 20 + i}`);
   return { firn: new Firn<E>(addresses), addresses, stop };
+}
+
+/** The environment's token and certificates are for another store. */
+async function apply(binary: string, definitions: string, port: number) {
+  const own = Object.entries(process.env).filter(([name]) => !name.startsWith("FIRN_"));
+  const args = ["apply", `--addr=127.0.0.1:${port}`, "--yes", "--", definitions];
+  await promisify(execFile)(binary, args, { env: Object.fromEntries(own) });
 }

@@ -1,0 +1,4 @@
+# definitions/reminders.yaml
+group: reminders
+category: loan
+types: [Overdue]
