@@ -1,6 +1,7 @@
 package upcaster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -40,6 +41,7 @@ func LostParts(before, after []*Definition) (lost []LostPart) {
 			}
 			for _, part := range rule.split() {
 				l := LostPart{rule.Subject, rule.category, rule.Type, rule.version, part.Parts()[0]}
+				part.category, part.version = rule.category, cmp.Or(rule.version, latestVersion(rule, before))
 				if !slices.ContainsFunc(kept[rule.Subject], part.isCoveredBy) && !slices.Contains(lost, l) {
 					lost = append(lost, l)
 				}
@@ -47,6 +49,25 @@ func LostParts(before, after []*Definition) (lost []LostPart) {
 		}
 	}
 	return lost
+}
+
+// latestVersion returns the highest version that steps give a rule's type. A rule for that version can
+// replace one for all, because it is followed to the others.
+func latestVersion(rule *PersonalRule, upcasters []*Definition) uint32 {
+	latest := uint32(1)
+	for _, d := range upcasters {
+		if d.Category != "" && rule.category != "" && d.Category != rule.category {
+			continue
+		}
+		for _, s := range d.steps {
+			for _, form := range []typeVersion{s.source(), s.result()} {
+				if form.typ == rule.Type {
+					latest = max(latest, form.version)
+				}
+			}
+		}
+	}
+	return latest
 }
 
 // isCoveredBy reports whether another rule erases all that a rule with one part does.

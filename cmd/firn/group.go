@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/jsonline"
 	"github.com/firndb/firn/internal/tagjson"
 )
@@ -80,11 +82,14 @@ Its stream or category changes only with firn apply.`,
 				if err != nil {
 					return err
 				}
-				update := s.db.UpdateGroup
-				if newFilter := o.Change(cmd.Flags(), &info.Group, &given); newFilter {
+				update, next := s.db.UpdateGroup, info.Group
+				if newFilter := o.Change(cmd.Flags(), &next, &given); newFilter {
 					update = s.db.UpdateGroupFilter
 				}
-				at, err := update(s.ctx, info.Group)
+				at, err := update(s.ctx, next)
+				if effect := deploy.FilterEffect(&info, &next); effect.Harmful && err == nil {
+					fmt.Fprint(s.err, findingText("firn: warning: ", &effect))
+				}
 				return s.groupChanged(words[0], at, err)
 			})
 		},

@@ -2,6 +2,8 @@ package main
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -20,7 +22,8 @@ import (
 //
 // Standard error follows with "! " before each line, and an exit status that
 // is not 0. The clock stands still but for steps of `clock 1h`. What follows
-// `nodes` is asked of a node that runs; it knows the time. After a change that is
+// `nodes` is asked of a node that runs; it knows the time. `file DIR/NAME` writes the text below it,
+// or removes the file, in a directory that the story calls DIR. After a change that is
 // meant, `go test ./cmd/firn -run TestStories -rewrite` writes the
 // outcomes anew.
 func TestStories(t *testing.T) {
@@ -29,7 +32,7 @@ func TestStories(t *testing.T) {
 		t.Parallel()
 		c := newCLI(t)
 		var over *overTCP
-		outer := t
+		outer, dir := t, t.TempDir()
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			c.t = t
 			switch d.Cmd {
@@ -45,11 +48,15 @@ func TestStories(t *testing.T) {
 				line, stdin, _ := strings.Cut(d.Input, "\n")
 				if over != nil {
 					over.terminal = c.terminal
-					told := moving.ReplaceAllString(over.run(stdin, words(line)...).story(), "$1<$2>")
+					told := over.run(stdin, words(strings.ReplaceAll(line, "DIR", dir))...).story()
+					told = moving.ReplaceAllString(strings.ReplaceAll(told, dir, "DIR"), "$1<$2>")
 					told = viewSize.ReplaceAllString(told, "$1<size>")
 					return anyTime.ReplaceAllString(told, "<time>")
 				}
 				return c.run(stdin, words(line)...).story()
+			case "file":
+				putFile(t, strings.Replace(d.CmdArgs[0].Key, "DIR", dir, 1), d.Input)
+				return ""
 			case "nodes":
 				over = startNodes(outer, 1)
 				return ""
@@ -58,6 +65,20 @@ func TestStories(t *testing.T) {
 			return ""
 		})
 	})
+}
+
+// putFile removes the file if there is no text.
+func putFile(t *testing.T, path, text string) {
+	t.Helper()
+	err := os.MkdirAll(filepath.Dir(path), 0o700)
+	if err == nil && text == "" {
+		err = os.Remove(path)
+	} else if err == nil {
+		err = os.WriteFile(path, []byte(text+"\n"), 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 var madeID = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}`)

@@ -137,6 +137,8 @@ func (d *Document) listOf(key string) (all []string) {
 	items := []*strictyaml.Node{n}
 	if n.Tag == "!!seq" {
 		items = d.Items(n, key)
+	} else if strings.Contains(n.Value, ", ") {
+		d.Fault(n, "%s is one text with a comma; write a list, as in [A, B]", key)
 	}
 	for _, item := range items {
 		if text, ok := d.Text(item, "an item of "+key); ok {

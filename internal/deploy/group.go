@@ -3,6 +3,7 @@ package deploy
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,6 +29,11 @@ func (i *Item) parseGroup(d *Document, complete func(firn.Group) (firn.Group, er
 		MaxAttempts: uint32(d.countOf("max_attempts", 32)), InFlight: uint32(d.countOf("in_flight_max", 32)),
 		Lease: d.spanOf("lease"), RetryMin: d.spanOf("retry_min"), RetryMax: d.spanOf("retry_max"),
 		Match: parseQuery(d),
+	}
+	for _, key := range []string{"types", "type_prefixes", "stream_prefixes"} {
+		if n := d.Get(key); n != nil && n.Tag == "!!seq" && len(n.Content) == 0 {
+			d.Fault(n, "%s is empty; remove it to select all events", key)
+		}
 	}
 	var err error
 	if n := d.Get("on_park"); n != nil && !slices.Contains(onPark, n.Value) {
@@ -115,37 +121,60 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 	case c.Action == Create, c.Action != Delete && filterText(&c.group) == filterText(&c.before.group):
 		return nil
 	}
+	f := dryrun.Finding{Kind: dryrun.Progress, Subject: c.String(), Harmful: true}
 	info, err := store.GroupInfo(ctx, c.Name)
-	if err != nil {
-		return err
-	}
-	f := dryrun.Finding{Kind: dryrun.Progress, Subject: c.String(), Harmful: true, Total: info.Lag + info.Parked}
-	pending := fmt.Sprintf("%s and %d parked", dryrun.Count(info.Lag, "unhandled event"), info.Parked)
+	isHidden := errors.Is(err, firn.ErrNotFound) // from a user who may only define
 	switch {
+	case err != nil && !isHidden:
+		return err
+	case c.Action == Delete && isHidden:
+		f.Text = "its progress is deleted for good"
 	case c.Action == Delete:
-		f.Text = "its progress is deleted for good, with " + pending
-	case f.Total > 0 && !includes(&c.group, &c.before.group):
-		f.Text = "it has " + pending + "; those that the new filter does not select are never delivered"
+		f.Total, f.Text = info.Lag+info.Parked, "its progress is deleted for good, with "+backlog(&info)
+	case isHidden && !includes(&c.group, &c.before.group):
+		f.Kind, f.Text = dryrun.Unchecked, "the new filter may drop unhandled events, and this user may not see whether there are any"
 	default:
-		f.Harmful, f.Text = false, fmt.Sprintf("it keeps its progress at position %d, and does not go back for events that only the new filter selects", info.Passed)
+		info.Group = c.before.group
+		f = FilterEffect(&info, &c.group)
 	}
 	p.Findings = append(p.Findings, f)
+	if c.Action != Delete && !includesStreams(&c.before.group, &c.group) {
+		p.note("the %s follows further streams; a consumer without the right consume on all of them is refused", c.Item)
+	}
 	return nil
+}
+
+// FilterEffect says what another filter means for a group's events.
+func FilterEffect(info *firn.GroupInfo, next *firn.Group) dryrun.Finding {
+	f := dryrun.Finding{Kind: dryrun.Progress, Subject: "group " + next.Name, Total: info.Lag + info.Parked}
+	f.Text = "it keeps its progress, and does not go back for events that only the new filter selects"
+	if f.Harmful = f.Total > 0 && !includes(next, &info.Group); f.Harmful {
+		f.Text = "it has " + backlog(info) + "; those that the new filter does not select are never delivered"
+	}
+	return f
+}
+
+func backlog(info *firn.GroupInfo) string {
+	return fmt.Sprintf("%s and %d parked", dryrun.Count(info.Lag, "unhandled event"), info.Parked)
 }
 
 // includes reports whether a group surely selects every event that another does.
 func includes(g, other *firn.Group) bool {
-	within := func(narrow, wide []string) bool {
-		return !slices.ContainsFunc(narrow, func(name string) bool {
-			return !slices.ContainsFunc(wide, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
-		})
-	}
-	target := g.All || g.Stream == other.Stream && g.Category == other.Category
-	streams := len(g.StreamPrefixes) == 0 || len(other.StreamPrefixes) > 0 && within(other.StreamPrefixes, g.StreamPrefixes)
 	types := len(g.Types)+len(g.TypePrefixes) == 0
 	if !types && len(other.Types)+len(other.TypePrefixes) > 0 {
 		q := firn.Query{Types: g.Types, TypePrefixes: g.TypePrefixes}
-		types = within(other.TypePrefixes, g.TypePrefixes) && !slices.ContainsFunc(other.Types, func(typ string) bool { return !q.WantsType(typ) })
+		types = allBeginWith(other.TypePrefixes, g.TypePrefixes) && !slices.ContainsFunc(other.Types, func(typ string) bool { return !q.WantsType(typ) })
 	}
-	return target && streams && types && (g.Match == nil || g.Match.Equal(other.Match))
+	return includesStreams(g, other) && types && (g.Match == nil || g.Match.Equal(other.Match))
+}
+
+func includesStreams(g, other *firn.Group) bool {
+	target := g.All || g.Stream == other.Stream && g.Category == other.Category
+	return target && (len(g.StreamPrefixes) == 0 || len(other.StreamPrefixes) > 0 && allBeginWith(other.StreamPrefixes, g.StreamPrefixes))
+}
+
+func allBeginWith(names, prefixes []string) bool {
+	return !slices.ContainsFunc(names, func(name string) bool {
+		return !slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+	})
 }

@@ -75,8 +75,9 @@ func (s *Set) add(d *Document) error {
 		return err
 	}
 	if d.Get(TestKey) != nil {
+		d.Allow("a test", TestKey, "given", "expect")
 		s.Tests = append(s.Tests, d)
-		return nil
+		return d.Faults()
 	}
 	kind := d.kind()
 	if kind == "" {
@@ -90,6 +91,9 @@ func (s *Set) add(d *Document) error {
 		item.parseSchemaName(d)
 	} else {
 		item.parseName(d)
+	}
+	if absent && kind != Schema && len(d.entries) > 2 { // a forgotten --- would delete the document above
+		d.Fault(d.Get(absentKey), "absent would delete the %s, which has further keys; to delete it, leave only %s: %s and absent: true, and otherwise put --- between the documents", item, kind, item.Name)
 	}
 	if d.Count() > 0 {
 		return d.Faults()
@@ -109,6 +113,9 @@ func (d *Document) kind() Kind {
 		if d.Get(string(kind)) != nil {
 			return kind
 		}
+	}
+	if d.Get("type") != nil && d.Get(absentKey) != nil {
+		return Schema
 	}
 	if d.Get("$schema") != nil || d.Get("properties") != nil {
 		d.Fault(d.Root, "this is a bare JSON Schema; put it under the key schema, beside the type of its events: {type: OrderPlaced, version: 1, schema: {…}}")

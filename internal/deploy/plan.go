@@ -56,9 +56,12 @@ func (p *Plan) findChanges(ctx context.Context, store Store, items []*Item) erro
 		if err != nil {
 			return err
 		}
-		if c == nil {
+		switch {
+		case c == nil:
 			p.Unchanged++
-		} else {
+		case c.Action == Create && c.group.From.Position() > p.state.head+1:
+			return item.fault("the %s begins at position %d, and this store ends at %d; give from: start, end or a time", item, c.group.From.Position(), p.state.head)
+		default:
 			p.Changes = append(p.Changes, c)
 		}
 	}

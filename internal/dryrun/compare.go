@@ -68,6 +68,7 @@ func Compare(ctx context.Context, store Events, change *Change, o Options) (_ *E
 	}
 	c.Notes = c.after.notes
 	c.findChanged()
+	c.compareDefaultFolds()
 	followers := c.checkable(c.affected())
 	if !change.All {
 		if c.sample, err = takeSample(ctx, store, c.prefixes(followers), c.types(followers), &c.Options); err != nil {
@@ -82,7 +83,7 @@ func Compare(ctx context.Context, store Events, change *Change, o Options) (_ *E
 			}
 		}
 	}
-	for _, step := range []func(context.Context) error{c.compareEvents, c.compareSchemas, c.comparePersonal, c.findLostSnapshots} {
+	for _, step := range []func(context.Context) error{c.compareEvents, c.compareTags, c.compareSchemas, c.comparePersonal, c.findLostSnapshots} {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}
@@ -148,6 +149,7 @@ func (c *comparison) findChanged() {
 		}
 	}
 	for _, f := range c.after.followers {
+		c.noteLostAnswers(c.before.follower(f), f)
 		switch {
 		case !c.recomputes(f):
 		case f.Class == firn.ViewDefinition:

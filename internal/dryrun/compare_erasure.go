@@ -38,10 +38,9 @@ func (c *comparison) comparePersonal(ctx context.Context) error {
 			continue // all its parts are lost
 		}
 		known := slices.Concat(was.AllUnfollowed(), was.Untagged(""))
-		for _, step := range slices.Concat(is.AllUnfollowed(), is.Untagged("")) {
-			if !slices.Contains(known, step) {
-				report(Finding{Text: fmt.Sprintf("an erasure may miss values in %s, because of %v; give each version a personal rule and a rule for its tag", formOf(step.Type, step.Schema), step)})
-			}
+		isNew := func(step upcaster.Unfollowed) bool { return !slices.Contains(known, step) }
+		for _, warning := range stepWarnings(key, is.AllUnfollowed(), is.Untagged(""), isNew) {
+			report(Finding{Text: warning})
 		}
 		left, err := c.findLeft(ctx, key, was, is)
 		if err != nil {
@@ -97,6 +96,9 @@ func (c *comparison) compareErasures(ctx context.Context, followers []*Follower)
 			c.Notes = append(c.Notes, after.notes(u)...)
 		}
 	}
+	c.Notes = slices.DeleteFunc(c.Notes, func(note string) bool {
+		return slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.Text == note })
+	})
 	if after.report.Failed == 0 {
 		return nil
 	}

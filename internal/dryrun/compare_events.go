@@ -4,15 +4,18 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/upcaster"
 )
 
 // compareEvents upcasts the events of each category whose steps change.
 func (c *comparison) compareEvents(ctx context.Context) error {
 	for _, category := range c.categories {
-		if category != "" && !c.stepsChange(category) {
+		if !c.stepsChangeWithin(category) {
 			continue
 		}
 		f := Finding{Kind: Upcast, Subject: eventsOf(category), Sampled: c.sample.lacks([]string{prefixOf(category)})}
@@ -44,6 +47,49 @@ func (c *comparison) compareEvents(ctx context.Context) error {
 		}
 		if f.Text = changing(f.Changed, f.Total, "event") + "; " + doing(f.Failed, "fail"); repaired > 0 {
 			f.Text += "; " + doing(repaired, "no longer fail")
+		}
+		if c.Findings = append(c.Findings, f); f.Total > 0 && f.Changed+f.Failed+repaired == 0 && !f.Sampled {
+			c.Notes = append(c.Notes, fmt.Sprintf("%s: the changed steps change no stored data; are the types, versions and paths as in the events?", f.Subject))
+		}
+	}
+	return nil
+}
+
+// stepsChangeWithin is like stepsChange, but "" includes the categories that upcasters name.
+func (c *comparison) stepsChangeWithin(category string) bool {
+	return c.stepsChange(category) || category == "" && slices.ContainsFunc(slices.Concat(c.before.upcasters, c.after.upcasters), func(u *upcaster.Definition) bool {
+		return c.stepsChange(u.Category)
+	})
+}
+
+// compareTags finds the events that lose a derived tag. Conditions, groups and erasures then miss them.
+func (c *comparison) compareTags(ctx context.Context) error {
+	if len(c.before.tags) == 0 || !c.tagsChange() {
+		return nil
+	}
+	for _, category := range c.categories {
+		f := Finding{Kind: Tags, Subject: eventsOf(category), Sampled: c.sample.lacks([]string{prefixOf(category)})}
+		keys := map[string]bool{}
+		err := c.eachEvent(ctx, f.Subject, prefixQuery(prefixOf(category)), func(e *firn.Event) error {
+			kept := slices.Concat(e.Tags, c.after.derivedTags(e))
+			lost := slices.DeleteFunc(c.before.derivedTags(e), func(tag string) bool { return slices.Contains(kept, tag) })
+			if f.Total++; len(lost) > 0 {
+				f.Changed++
+				c.example(&f, "%s: %s", nameOf(e), clip(strings.Join(lost, ", ")))
+			}
+			for _, tag := range lost {
+				key, _, _ := strings.Cut(tag, ":")
+				keys[key+":…"] = true
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		f.Harmful = f.Changed > 0
+		f.Text = fmt.Sprintf("%d of %s would lose a derived tag", f.Changed, Count(f.Total, "event"))
+		if f.Harmful {
+			f.Text += fmt.Sprintf(" (%s), so conditions, groups and erasures would miss them", strings.Join(slices.Sorted(maps.Keys(keys)), ", "))
 		}
 		c.Findings = append(c.Findings, f)
 	}

@@ -33,6 +33,15 @@ func (c *comparison) compareRows(ctx context.Context, before, after *Follower) e
 	return nil
 }
 
+// noteLostAnswers notes the kinds of queries that a view refuses only after the change. before may be nil.
+func (c *comparison) noteLostAnswers(before, after *Follower) {
+	for i := 0; before != nil && i < len(before.Answers); i++ {
+		if !slices.Contains(after.Answers, before.Answers[i]) {
+			c.Notes = append(c.Notes, fmt.Sprintf("the %s will refuse %s", after, before.Answers[i]))
+		}
+	}
+}
+
 // replay has the rows that some events leave on both sides.
 type replay struct {
 	*comparison
@@ -57,7 +66,7 @@ func (r *replay) apply(ctx context.Context, stored *firn.Event) error {
 		if err != nil {
 			return err
 		}
-		if len(failed) > 0 && failed[0].keyless {
+		if len(failed) > 0 && failed[0].ofKeys {
 			failed[0].key, r.unkeyed[i][e.Position] = e.Stream, failed[0]
 		}
 	}
@@ -65,6 +74,7 @@ func (r *replay) apply(ctx context.Context, stored *firn.Event) error {
 }
 
 func (r *replay) addTo(t *tally) error {
+	t.keyless += r.rows[1].keyless - min(r.rows[0].keyless, r.rows[1].keyless)
 	for i := range r.rows {
 		for key := range r.rows[i].byKey {
 			if i == 1 && r.rows[0].byKey[key] != nil {

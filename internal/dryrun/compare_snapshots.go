@@ -3,6 +3,7 @@ package dryrun
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -11,7 +12,9 @@ import (
 // findLostSnapshots finds the states that would lose hidden events: only a snapshot has them, and the
 // change makes it unusable.
 func (c *comparison) findLostSnapshots(caller context.Context) error {
-	if len(c.Refolded)+len(c.categories) == 0 {
+	if !slices.ContainsFunc(c.Next, func(d firn.Definition) bool {
+		return d.Class == firn.FoldDefinition || d.Class == firn.UpcasterDefinition
+	}) {
 		return nil
 	}
 	ctx, deadline := caller, time.Now().Add(sampleLasts)
@@ -45,11 +48,16 @@ func (c *comparison) findLostSnapshots(caller context.Context) error {
 
 // outdates reports whether a snapshot is used before the change, and not afterwards.
 func (c *comparison) outdates(s *firn.Snapshot) bool {
-	category := firn.Category(s.Stream)
-	was, is := c.before.folds[s.Fold], c.after.folds[s.Fold]
-	if was == nil { // only a client knows the version of its own fold
-		return c.stepsChange(category)
+	if c.before.uses(s) {
+		return !c.after.uses(s)
 	}
-	isUsed := s.Version == c.before.registry.For(category).FoldVersion(was.Version(nil))
-	return isUsed && is != nil && s.Version != c.after.registry.For(category).FoldVersion(is.Version(nil))
+	return c.before.folds[s.Fold] == nil && c.stepsChange(firn.Category(s.Stream)) // only a client knows the version of its own fold
+}
+
+// uses reports whether a declared fold starts from a snapshot. Its version decides that, not its name.
+func (d side) uses(s *firn.Snapshot) bool {
+	category := firn.Category(s.Stream)
+	return slices.ContainsFunc(d.foldsOf(category), func(name string) bool {
+		return s.Version == d.registry.For(category).FoldVersion(d.folds[name].Version(nil))
+	})
 }

@@ -58,6 +58,9 @@ type difference struct {
 }
 
 func (d difference) String() string {
+	if d.kind == fieldRemoved {
+		return fmt.Sprintf("%s %s → no such field", d.path, jsonOf(d.was))
+	}
 	return strings.TrimSpace(fmt.Sprintf("%s %s → %s", d.path, jsonOf(d.was), jsonOf(d.is)))
 }
 
@@ -91,7 +94,7 @@ func fieldDifferences(was, is map[string]any, path string, depth int) (all []dif
 		if next, kept := is[name]; kept {
 			all = append(all, differences(was[name], next, path+name, depth-1)...)
 		} else {
-			all = append(all, difference{kind: fieldRemoved, path: path + name})
+			all = append(all, difference{kind: fieldRemoved, path: path + name, was: was[name]})
 		}
 	}
 	for name := range is {

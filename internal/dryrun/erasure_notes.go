@@ -83,20 +83,26 @@ func (r *erasureRun) notes(u *upcaster.Definition) (notes []string) {
 	return notes
 }
 
+// stepWarnings describes the wanted ones of the steps through which an erasure cannot follow paths or tags.
+func stepWarnings(key string, unfollowed, untagged []upcaster.Unfollowed, wanted func(upcaster.Unfollowed) bool) (warnings []string) {
+	warn := func(steps []upcaster.Unfollowed, advice string) {
+		for _, step := range steps {
+			if wanted(step) {
+				warnings = append(warnings, fmt.Sprintf("erasing %s:… may go wrong in %s, because of %v; %s", key, formOf(step.Type, step.Schema), step, advice))
+			}
+		}
+	}
+	warn(unfollowed, "write a personal rule for each version")
+	warn(untagged, "add a rule under tags")
+	return warnings
+}
+
 // notesOnForms names the forms that the rules for a key may miss.
 func (r *erasureRun) notesOnForms(u *upcaster.Definition, key string, types []string) (notes []string) {
 	hasRule := slices.ContainsFunc(u.Personal, func(p upcaster.PersonalRule) bool { return p.Subject == key })
-	note := func(step upcaster.Unfollowed, advice string) {
-		if hasRule || step.Upcaster == u.Name || slices.Contains(u.Types(), step.Type) {
-			notes = append(notes, fmt.Sprintf("erasing %s:… may go wrong in %s, because of %v; %s", key, formOf(step.Type, step.Schema), step, advice))
-		}
-	}
-	for _, step := range r.unfollowed[key] {
-		note(step, "write a personal rule for each version")
-	}
-	for _, step := range r.personal[key].Untagged("") {
-		note(step, "add a rule under tags")
-	}
+	notes = stepWarnings(key, r.unfollowed[key], r.personal[key].Untagged(""), func(step upcaster.Unfollowed) bool {
+		return hasRule || step.Upcaster == u.Name || slices.Contains(u.Types(), step.Type)
+	})
 	for form, events := range r.unruled {
 		if form.key == key && slices.Contains(types, form.typ) {
 			notes = append(notes, fmt.Sprintf("events with a tag %s:… in %s, which no personal rule fits: %d; add a rule for that version", key, formOf(form.typ, form.schema), events))

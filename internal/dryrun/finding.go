@@ -13,6 +13,7 @@ const (
 	Rows      FindingKind = "rows"      // of a view
 	States    FindingKind = "states"    // of a fold
 	Upcast    FindingKind = "events"    // as readers get them
+	Tags      FindingKind = "tags"      // that are derived
 	Misfits   FindingKind = "schema"    // stored events that a schema would refuse
 	Schedules FindingKind = "schedules" // pending ones that would fail
 	Personal  FindingKind = "personal"  // what an erasure would leave
@@ -66,7 +67,11 @@ func agreeing(n uint64, verb string) string {
 
 // changing writes how many of some things change.
 func changing(n, total uint64, noun string) string {
-	return fmt.Sprintf("%d of %s %s", n, Count(total, noun), agreeing(n, "change"))
+	verb := agreeing(n, "change")
+	if total == 1 {
+		verb = "changes"
+	}
+	return fmt.Sprintf("%d of %s %s", n, Count(total, noun), verb)
 }
 
 // clip returns as much of a value as fits into an example.

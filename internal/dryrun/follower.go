@@ -20,10 +20,11 @@ type Follower struct {
 	Prefixes []string // of the streams that it follows; each has a whole category
 	Types    []string // that have a rule
 	Columns  []string // of a view
+	Answers  []string // the kinds of queries that not every view answers
 
-	// Route returns the rows of an event, and what its stream remembers. It gets that again with the
-	// stream's next event, also after an error. nil: each stream is a row.
-	Route func(ctx context.Context, e *Event, remembered any) (_ []Target, remembers any, _ error)
+	// Route finds the rows of an event. It returns what the stream remembers also with an error. nil: each
+	// stream is a row.
+	Route func(ctx context.Context, e *Event, remembered any) (Route, error)
 
 	Start func() (Row, error)
 }
@@ -32,6 +33,13 @@ func (f *Follower) String() string { return fmt.Sprintf("%s %s", f.Class, f.Name
 
 func (f *Follower) follows(stream string) bool {
 	return slices.ContainsFunc(f.Prefixes, func(prefix string) bool { return strings.HasPrefix(stream, prefix) })
+}
+
+// Route is where an event goes.
+type Route struct {
+	Targets   []Target
+	Keyless   bool // a key is null, although the event has a rule
+	Remembers any  // for the stream's next event
 }
 
 // Target is a row of an event.
@@ -70,13 +78,16 @@ type rows struct {
 	*Follower
 	byKey      map[string]*row
 	remembered map[string]any // by stream
+	keyless    uint64         // events
 }
 
-func newRows(f *Follower) rows { return rows{f, map[string]*row{}, map[string]any{}} }
+func newRows(f *Follower) rows {
+	return rows{Follower: f, byKey: map[string]*row{}, remembered: map[string]any{}}
+}
 
 type row struct {
 	key      string
-	keyless  bool // it is the failure of an event's keys
+	ofKeys   bool // it is the failure of an event's keys
 	state    Row
 	failure  error
 	failedAt firn.Position
@@ -89,16 +100,18 @@ type row struct {
 
 // apply gives an event to its rows. It returns those that are broken afterwards, and those that fail
 // at this event. A failure of the keys counts as a row without one. An error is not the event's fault.
-func (s rows) apply(ctx context.Context, e *Event, rules string) (broken, failed []*row, _ error) {
+func (s *rows) apply(ctx context.Context, e *Event, rules string) (broken, failed []*row, _ error) {
 	targets := []Target{{Key: e.Stream}}
 	if s.Route != nil {
-		var remembers any
-		var failure error
-		if targets, remembers, failure = s.Route(ctx, e, s.remembered[e.Stream]); remembers != nil {
-			s.remembered[e.Stream] = remembers
+		route, failure := s.Route(ctx, e, s.remembered[e.Stream])
+		if targets = route.Targets; route.Remembers != nil {
+			s.remembered[e.Stream] = route.Remembers
+		}
+		if route.Keyless && failure == nil {
+			s.keyless++
 		}
 		if failure != nil {
-			w := &row{keyless: true, failure: failure, failedAt: e.Position, rules: rules, position: e.Position}
+			w := &row{ofKeys: true, failure: failure, failedAt: e.Position, rules: rules, position: e.Position}
 			broken, failed = []*row{w}, []*row{w}
 		}
 	}
@@ -119,7 +132,7 @@ func (s rows) apply(ctx context.Context, e *Event, rules string) (broken, failed
 	return broken, failed, ctx.Err()
 }
 
-func (s rows) applyToRow(ctx context.Context, e *Event, t Target, rules string) (_ *row, failsNow bool) {
+func (s *rows) applyToRow(ctx context.Context, e *Event, t Target, rules string) (_ *row, failsNow bool) {
 	w := s.byKey[t.Key]
 	failedBefore := w != nil && w.failure != nil
 	if w == nil {

@@ -17,6 +17,7 @@ type tally struct {
 
 	total, changed, added, removed, failed, repaired uint64
 	live                                             uint64 // rows that exist afterwards
+	keyless                                          uint64 // how many more events go into no row
 
 	fields   map[changeKind]map[string]bool // the columns or fields that differ in some row
 	filled   map[string]bool                // the columns that have a value in some row
@@ -115,8 +116,8 @@ func (t *tally) noteFilled(value any) {
 
 func (t *tally) addDifferences(key string, was, is any) {
 	const fieldsMax = 100 // the names in a state may be data
-	depth := depthMax
-	if t.after.Class == firn.ViewDefinition {
+	depth, isView := depthMax, t.after.Class == firn.ViewDefinition
+	if isView {
 		depth = 1 // a column is one value
 	}
 	var changed []string
@@ -127,7 +128,8 @@ func (t *tally) addDifferences(key string, was, is any) {
 		if len(t.fields[d.kind]) < fieldsMax {
 			t.fields[d.kind][d.path] = true
 		}
-		if d.kind == valueChanged {
+		// Queries fail on a removed column, but programs take a removed field for empty.
+		if d.kind == valueChanged || d.kind == fieldRemoved && !isView && d.was != nil {
 			changed = append(changed, d.String())
 		}
 	}
@@ -139,7 +141,7 @@ func (t *tally) addDifferences(key string, was, is any) {
 
 func (t *tally) finding() Finding {
 	f := Finding{Kind: Rows, Subject: t.after.String(), Total: t.total, Changed: t.changed + t.removed, Failed: t.failed}
-	f.Harmful = f.Changed+f.Failed > 0
+	f.Harmful = f.Changed+f.Failed+t.keyless > 0
 	noun, field := "row", "column"
 	if t.after.Class == firn.FoldDefinition {
 		f.Kind, noun, field = States, "state", "field"
@@ -149,36 +151,53 @@ func (t *tally) finding() Finding {
 			f.Examples = append(f.Examples, e.key+": "+e.text)
 		}
 	}
-	if t.before == nil {
-		f.Text = fmt.Sprintf("new, with %s; %s", Count(t.live, noun), doing(t.failed, "fail"))
-		return f
+	parts := []string{"new, with " + Count(t.live, noun), doing(t.failed, "fail")}
+	if t.before != nil {
+		parts[0] = changing(t.changed, t.total, noun) + t.firstChange()
+		parts = append(parts, t.otherChanges(field)...)
 	}
-	f.Text = changing(t.changed, t.total, noun)
+	if t.keyless > 0 {
+		parts = append(parts, fmt.Sprintf("it would leave out %s with a rule but no key", Count(t.keyless, "event")))
+	}
+	f.Text = strings.Join(parts, "; ")
+	return f
+}
+
+// firstChange continues the number of changed rows with an example, or with where they differ.
+func (t *tally) firstChange() string {
 	if i := slices.IndexFunc(t.examples, func(e example) bool { return e.rank == rankChanged }); i >= 0 {
-		f.Text += ", " + t.examples[i].text
-	} else if t.changed > 0 {
-		f.Text += ", in " + t.names(valueChanged)
+		return ", " + t.examples[i].text
 	}
-	f.Text += "; " + doing(t.failed, "fail")
+	if names := t.names(valueChanged); names != "" {
+		return ", in " + names
+	}
+	return ""
+}
+
+// otherChanges describes what differs besides values and failures.
+func (t *tally) otherChanges(field string) (parts []string) {
 	for _, more := range []struct {
 		n    uint64
 		verb string
 	}{{t.removed, "disappear"}, {t.added, "appear"}, {t.repaired, "no longer fail"}} {
 		if more.n > 0 {
-			f.Text += "; " + doing(more.n, more.verb)
+			parts = append(parts, doing(more.n, more.verb))
 		}
 	}
 	if names := t.names(fieldAdded); names != "" {
-		f.Text += fmt.Sprintf("; new %ss: %s", field, names)
+		parts = append(parts, fmt.Sprintf("new %ss: %s", field, names))
 	}
 	if names := t.names(fieldRemoved); names != "" {
-		f.Text += fmt.Sprintf("; removed %ss: %s", field, names)
+		parts = append(parts, fmt.Sprintf("removed %ss: %s", field, names))
 	}
-	return f
+	return parts
 }
 
 // names lists the columns or fields that differ in one way.
 func (t *tally) names(kind changeKind) string {
+	if t.examplesMax == 0 && t.after.Class == firn.FoldDefinition {
+		return "" // the names in a state may be data
+	}
 	const most = 8
 	names := slices.Sorted(maps.Keys(t.fields[kind]))
 	if len(names) > most {

@@ -107,13 +107,21 @@ func (s *Service) define(ctx context.Context, actor string, id firn.ID, d *comma
 
 // UpdateGroup is [firn.Groups.UpdateGroup]; see CreateGroup for the id.
 func (s *Service) UpdateGroup(ctx context.Context, actor string, id firn.ID, g firn.Group) (firn.Position, error) {
-	return s.updateGroup(ctx, actor, id, g, false)
+	return s.changeGroup(ctx, actor, id, g.Name, withSettingsOf(g))
 }
 
-// updateGroup is UpdateGroup. With newFilter, the group may select other events afterwards.
-func (s *Service) updateGroup(ctx context.Context, actor string, id firn.ID, g firn.Group, newFilter bool) (firn.Position, error) {
-	g = group.WithDefaults(g)
-	if err := s.checkGroup(ctx, &g); err != nil {
+// withSettingsOf returns a change that refuses to let a group select other events.
+func withSettingsOf(next firn.Group) func(firn.Group) (firn.Group, error) {
+	return func(now firn.Group) (firn.Group, error) {
+		if !group.SameTarget(&now, &next) {
+			return now, firn.Errorf(firn.ErrInvalid, "the group %s follows something else; change that with firn group update or firn apply, or create another", now.Name)
+		}
+		return next, nil
+	}
+}
+
+func (s *Service) changeGroup(ctx context.Context, actor string, id firn.ID, name string, change func(firn.Group) (firn.Group, error)) (firn.Position, error) {
+	if err := engine.CheckDefinition(command.ClassGroup, name, nil); err != nil {
 		return 0, err
 	}
 	for {
@@ -121,29 +129,39 @@ func (s *Service) updateGroup(ctx context.Context, actor string, id firn.ID, g f
 		if err != nil {
 			return 0, err
 		}
-		d, found := r.Engine.Definition(command.ClassGroup, g.Name)
+		d, found := r.Engine.Definition(command.ClassGroup, name)
 		if !found {
-			return 0, noGroup(g.Name)
+			return 0, noGroup(name)
 		}
-		now, after, err := group.Decode(d.Name, d.Body)
+		body, err := s.groupAfter(ctx, &d, change)
 		if err != nil {
 			return 0, err
 		}
-		if !g.From.IsZero() && g.From != now.From {
-			return 0, firn.Errorf(firn.ErrInvalid, "the group %s began at another point; that cannot be changed: rewind it, or create another", g.Name)
-		}
-		if !newFilter && !group.SameTarget(&now, &g) {
-			return 0, firn.Errorf(firn.ErrInvalid, "the group %s follows something else; change that with firn group update or firn apply, or create another", g.Name)
-		}
-		body, err := s.changedGroup(ctx, &now, g, after)
-		if err != nil {
-			return 0, err
-		}
-		p, err := s.define(ctx, actor, id, &command.Define{Name: []byte(g.Name), Expect: firn.At(firn.Revision(d.Version)), Body: body})
+		p, err := s.define(ctx, actor, id, &command.Define{Name: []byte(name), Expect: firn.At(firn.Revision(d.Version)), Body: body})
 		if !errors.Is(err, firn.ErrConflict) {
 			return p, err
 		}
 	}
+}
+
+// groupAfter checks a change of a group, and returns the body of its next version.
+func (s *Service) groupAfter(ctx context.Context, d *engine.Definition, change func(firn.Group) (firn.Group, error)) ([]byte, error) {
+	now, after, err := group.Decode(d.Name, d.Body)
+	if err != nil {
+		return nil, err
+	}
+	next, err := change(now)
+	if err != nil {
+		return nil, err
+	}
+	next = group.WithDefaults(next)
+	if err := s.checkGroup(ctx, &next); err != nil {
+		return nil, err
+	}
+	if !next.From.IsZero() && next.From != now.From {
+		return nil, firn.Errorf(firn.ErrInvalid, "the group %s began at another point; that cannot be changed: rewind it, or create another", now.Name)
+	}
+	return s.changedGroup(ctx, &now, next, after)
 }
 
 // changedGroup returns the body of a group's next version. It keeps what callers cannot give.

@@ -17,8 +17,8 @@ import (
 // A caller may use a group only if its rights cover everything that the group
 // follows, because the group's events cannot be filtered for one consumer. Calls that
 // change what is delivered need the right to consume; to look at a group, the right to
-// read is enough. For a caller with neither, the group does not exist. The right to define
-// shows and changes the settings of every group, but none of its events.
+// read is enough. For a caller with neither, the group does not exist. The right to define lists
+// the settings of every group, for a deployment. It shows no counts: with a filter, they would reveal data.
 
 // requireStreams returns an error unless a user has a right on all that g follows.
 func requireStreams(a *security.Account, right firn.Rights, doing string, g *firn.Group) error {
@@ -44,8 +44,6 @@ func (who principal) seesGroup(g *firn.Group) bool {
 	return requireStreams(who.Account, firn.RightRead, "", g) == nil || requireStreams(who.Account, firn.RightConsume, "", g) == nil
 }
 
-func (who principal) seesSettings(g *firn.Group) bool { return who.Defines() || who.seesGroup(g) }
-
 // requireGroup returns the caller, and an error if it may not look at a group
 // (firn.RightRead) or use it (firn.RightConsume).
 func (g Guard) requireGroup(ctx context.Context, right firn.Rights, doing, name string) (principal, error) {
@@ -53,7 +51,7 @@ func (g Guard) requireGroup(ctx context.Context, right firn.Rights, doing, name 
 		if who.Admin() {
 			return nil
 		}
-		if !who.CoversSome(firn.RightConsume, "") {
+		if !who.CoversSome(firn.RightConsume, "") && !who.Defines() {
 			if err := who.Require(right, doing, ""); err != nil {
 				return err
 			}
@@ -69,14 +67,6 @@ func (g Guard) requireGroup(ctx context.Context, right firn.Rights, doing, name 
 		}
 		return nil
 	})
-}
-
-// requireSettings is like requireGroup, for a call that shows or changes no more than settings.
-func (g Guard) requireSettings(ctx context.Context, right firn.Rights, doing, name string) (principal, error) {
-	if who, err := g.resolve(ctx); err == nil && who.Defines() {
-		return who, nil
-	}
-	return g.requireGroup(ctx, right, doing, name)
 }
 
 // definedGroup returns the settings of a group; nil if there is none, and this node
@@ -106,7 +96,7 @@ func (g Guard) CreateGroup(ctx context.Context, id firn.ID, is firn.Group) (firn
 	}
 	p, err := g.s.CreateGroup(ctx, who.Name, id, is)
 	if errors.Is(err, firn.ErrAlreadyExists) {
-		if other, _ := g.s.definedGroup(ctx, is.Name); other != nil && !who.seesSettings(other) {
+		if other, _ := g.s.definedGroup(ctx, is.Name); other != nil && !who.seesGroup(other) {
 			err = firn.Errorf(firn.ErrAlreadyExists, "the name %s is taken by a group that the user %s may not see; all users share the names of groups, so choose another one", is.Name, who.Name)
 		}
 	}
@@ -116,38 +106,41 @@ func (g Guard) CreateGroup(ctx context.Context, id firn.ID, is firn.Group) (firn
 // UpdateGroup is [Service.UpdateGroup], which refuses to change what the group
 // follows.
 func (g Guard) UpdateGroup(ctx context.Context, id firn.ID, is firn.Group) (firn.Position, error) {
-	return g.updateGroup(ctx, id, is, false)
+	return g.ChangeGroup(ctx, id, is.Name, withSettingsOf(is))
 }
 
 // UpdateGroupFilter is like UpdateGroup, and also changes which events the group selects.
 func (g Guard) UpdateGroupFilter(ctx context.Context, id firn.ID, is firn.Group) (firn.Position, error) {
-	return g.updateGroup(ctx, id, is, true)
+	return g.ChangeGroup(ctx, id, is.Name, func(firn.Group) (firn.Group, error) { return is, nil })
 }
 
-func (g Guard) updateGroup(ctx context.Context, id firn.ID, is firn.Group, newFilter bool) (firn.Position, error) {
+// ChangeGroup replaces a group by what change makes of it. If another change comes between, it calls
+// change again.
+func (g Guard) ChangeGroup(ctx context.Context, id firn.ID, name string, change func(firn.Group) (firn.Group, error)) (firn.Position, error) {
 	const doing = "update a group"
-	if _, err := g.requireSettings(ctx, firn.RightConsume, doing, is.Name); err != nil {
-		return 0, err
-	}
-	who, err := g.requireNewSettings(ctx, doing, &is)
+	who, err := g.requireGroup(ctx, firn.RightConsume, doing, name)
 	if err != nil {
 		return 0, err
 	}
-	return g.s.updateGroup(ctx, who.Name, id, is, newFilter)
+	return g.s.changeGroup(ctx, who.Name, id, name, func(now firn.Group) (firn.Group, error) {
+		if _, err := g.requireNewSettings(ctx, doing, &now); err != nil {
+			return now, err
+		}
+		next, err := change(now)
+		if err == nil {
+			_, err = g.requireNewSettings(ctx, doing, &next)
+		}
+		return next, err
+	})
 }
 
 func (g Guard) requireNewSettings(ctx context.Context, doing string, is *firn.Group) (principal, error) {
-	return g.authorize(ctx, func(who principal) error {
-		if who.Defines() {
-			return nil
-		}
-		return requireStreams(who.Account, firn.RightConsume, doing, is)
-	})
+	return g.authorize(ctx, func(who principal) error { return requireStreams(who.Account, firn.RightConsume, doing, is) })
 }
 
 // DeleteGroup is [Service.DeleteGroup].
 func (g Guard) DeleteGroup(ctx context.Context, id firn.ID, name string) (firn.Position, error) {
-	who, err := g.requireSettings(ctx, firn.RightConsume, "delete a group", name)
+	who, err := g.requireGroup(ctx, firn.RightConsume, "delete a group", name)
 	if err != nil {
 		return 0, err
 	}
@@ -161,12 +154,12 @@ func (g Guard) Groups(ctx context.Context) ([]firn.Group, error) {
 		return nil, err
 	}
 	all, err := g.s.Groups(ctx)
-	return slices.DeleteFunc(all, func(of firn.Group) bool { return !who.seesSettings(&of) }), err
+	return slices.DeleteFunc(all, func(of firn.Group) bool { return !who.seesGroup(&of) && !who.Defines() }), err
 }
 
 // GroupInfo is [Service.GroupInfo].
 func (g Guard) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, error) {
-	if _, err := g.requireSettings(ctx, firn.RightRead, "see a group", name); err != nil {
+	if _, err := g.requireGroup(ctx, firn.RightRead, "see a group", name); err != nil {
 		return firn.GroupInfo{}, err
 	}
 	return g.s.GroupInfo(ctx, name)

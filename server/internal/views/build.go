@@ -3,7 +3,6 @@ package views
 import (
 	"context"
 	"math/rand/v2"
-	"slices"
 	"sync"
 	"time"
 
@@ -52,8 +51,7 @@ type build struct {
 	stride   int           // how many events one step folds
 	cold     coldReads
 
-	successor *plan // see switch.go; nil: its rules are the current ones
-	overtaken bool  // it has met an event that only the successor can fold
+	switching
 
 	cacheBytesMax int
 	sourcesLogged int64
@@ -169,7 +167,7 @@ func (b *build) follow(ctx context.Context, s engine.Sight) error {
 	if err != nil || b.refolds {
 		return err
 	}
-	if b.overtaken = b.successor != nil && slices.ContainsFunc(entries, b.isTooNew); b.overtaken {
+	if b.overtaken = b.meetsNewShape(entries); b.overtaken {
 		return nil
 	}
 	if err := b.timed(len(entries), func() error { return b.foldNew(ctx, entries) }); err != nil {

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -321,14 +320,12 @@ func (d *Definition) forColumns(fold *snapshot.Declared) *snapshot.Declared {
 // plan is a definition with everything else that its rows depend on.
 type plan struct {
 	*Definition
-	id      string // a hash of all that
-	fold    *snapshot.Declared
-	members []snapshot.MemberName // of the columns
-	shapes  Shapes
-	upcasts bool // one of its categories has upcasters
-
-	rulesID  string // identifies its own rules: how events are routed and folded, and the names of the columns
-	usesTags bool
+	id        string // a hash of all that
+	fold      *snapshot.Declared
+	members   []snapshot.MemberName // of the columns
+	shapes    Shapes
+	upcasters string // identifies those of its categories; "": there are none
+	usesTags  bool
 
 	// What each query needs, and follows from id.
 	tablesPrefix         string
@@ -353,7 +350,6 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 	}
 	p.fold = d.forColumns(p.fold)
 	key := d.routing()
-	p.rulesID = fmt.Sprintf("%x %q", p.fold.Version(nil), key)
 	h := sha256.New()
 	fmt.Fprintf(h, "%d %q %q %x %q %q %t %d %q", fileFormat, d.Name, d.Follows, p.fold.Version(nil), key, d.indexes, d.history, d.Retention, rebuild)
 	for _, c := range d.columns {
@@ -361,7 +357,7 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 		if c.times != nil {
 			fmt.Fprintf(h, " %q", c.times)
 		}
-		p.members, p.rulesID = append(p.members, snapshot.NewMemberName(c.name)), p.rulesID+" "+strconv.Quote(c.name)
+		p.members = append(p.members, snapshot.NewMemberName(c.name))
 	}
 	if d.search != nil {
 		fmt.Fprintf(h, " %d %q", d.search, wordsVersion)
@@ -375,9 +371,9 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 			return nil, err
 		}
 		fmt.Fprintf(h, " %q", upcasters)
-		p.upcasts = p.upcasts || upcasters != ""
+		p.upcasters += upcasters
 	}
-	if p.upcasts {
+	if p.upcasters != "" {
 		fmt.Fprintf(h, " %t", d.checksJoins)
 	}
 	if p.usesTags = wholeEvent.MatchString(key) || wholeEvent.Match(p.fold.JSON()); p.usesTags {

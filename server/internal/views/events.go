@@ -142,7 +142,10 @@ var noRow eventRow
 
 func (c *eventsCursor) Filter(flags int, plan string, args ...sqlite3.Value) error {
 	c.end()
-	c.run.events = true
+	isFirst := !c.run.events
+	if c.run.events = true; isFirst && c.run.usesOldUpcasters() {
+		return c.fail(errNotReady)
+	}
 	c.selection = selection{positions: span{1, int64(c.run.at)}, revision: span{0, everything.to}, micros: everything}
 	plan = plan[len(planPrefix):]
 	c.argument = -1

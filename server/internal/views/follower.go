@@ -28,6 +28,12 @@ func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.
 	for _, c := range d.columns {
 		f.Columns = append(f.Columns, c.name)
 	}
+	if d.history {
+		f.Answers = append(f.Answers, "queries of the past")
+	}
+	if d.rowSecurity {
+		f.Answers = append(f.Answers, "users who may read only some of its streams")
+	}
 	if d.key != nil {
 		f.Route = p.routeInTrial
 	}
@@ -50,20 +56,21 @@ func (s onlyFolds) Fold(name string) (*snapshot.Declared, error) {
 func (onlyFolds) Upcasters(string) (string, error) { return "", nil }
 func (onlyFolds) Tags() string                     { return "" }
 
-func (p *plan) routeInTrial(ctx context.Context, event *dryrun.Event, remembered any) (all []dryrun.Target, _ any, err error) {
+func (p *plan) routeInTrial(ctx context.Context, event *dryrun.Event, remembered any) (to dryrun.Route, err error) {
 	e := &entry{Event: event.Event, joined: event.Joined}
 	if p.memory != nil {
 		before, _ := remembered.(*memory)
 		if e.memory, err = p.memoryAfter(ctx, cmp.Or(before, &memory{}), e); err != nil {
-			return nil, nil, err
+			return to, err
 		}
-		remembered = e.memory
+		to.Remembers = e.memory
 	}
 	r, err := p.routeOf(ctx, e, nil)
 	for i, t := range r.targets {
-		all = append(all, dryrun.Target{Key: t.key, Input: &r.targets[i]})
+		to.Targets = append(to.Targets, dryrun.Target{Key: t.key, Input: &r.targets[i]})
 	}
-	return all, remembered, cmp.Or(err, r.failure)
+	to.Keyless = r.keyless
+	return to, cmp.Or(err, r.failure)
 }
 
 // trialRow is [dryrun.Row].

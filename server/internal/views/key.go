@@ -122,7 +122,7 @@ func (b *build) routesOf(ctx context.Context, entries []*entry) ([]route, error)
 }
 
 func (p *plan) upcast(ctx context.Context, e *entry) error {
-	if !p.upcasts || !p.checksJoins {
+	if p.upcasters == "" || !p.checksJoins {
 		return p.shapes.Upcast(ctx, &e.Event)
 	}
 	joined := jq.NewJoined(e.Data)

@@ -183,7 +183,7 @@ func (v *Views) awaitViews(ctx context.Context, r *run) error {
 		}
 		return nil
 	}
-	built := func(l *listed) bool { return l.serving != nil }
+	built := func(l *listed) bool { return l.serving != nil && (!r.events || l.successor(l.serving.plan) == nil) }
 	c, err := v.awaitFor(ctx, firstBuildWait, func(c *catalog) bool { return waitsFor(c, built) == nil })
 	if l := waitsFor(c, built); l != nil && err == nil {
 		return v.errUnbuilt(l)
@@ -232,7 +232,7 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 		result, err = r.collect(stmt)
 	}
 	r.finish(stmt)
-	if reader.run = nil; errors.Is(r.failure, errNeedsOtherPlan) {
+	if reader.run = nil; errors.Is(r.failure, errNeedsOtherPlan) || errors.Is(r.failure, errNotReady) {
 		return result, r.failure // an error of SQLite would cost the connection
 	}
 	if err != nil {

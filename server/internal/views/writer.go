@@ -234,6 +234,9 @@ func (w *writer) reconcile(s engine.Sight) error {
 		case wanted && !b.outdated:
 			b.plan = l.wanted
 		case l == nil || !b.serving || wanted: // an outdated build cannot stay beside one with its id
+			if !b.serving {
+				w.joinCohort(b, s.Head())
+			}
 			if err := w.drop(b); err != nil {
 				return err
 			}
@@ -249,7 +252,7 @@ func (w *writer) reconcile(s engine.Sight) error {
 			return err
 		}
 		b := w.newBuild(l.wanted)
-		b.began = s.Head()
+		b.began, b.cohort = s.Head(), s.Head()
 		w.builds = append(w.builds, b)
 	}
 	w.reconciled, w.restUntil = true, time.Time{}
@@ -306,7 +309,7 @@ func (w *writer) advance(ctx context.Context, s engine.Sight, serving bool) erro
 	largest, most := busy[0], int64(0)
 	err := w.transact(s, func() error {
 		for _, b := range busy {
-			b.cacheBytesMax, b.successor = cacheBytes/len(w.builds), w.successorOf(b)
+			b.cacheBytesMax, b.successor = cacheBytes/len(w.builds), (&catalog{views: w.wanted}).find(b.Name).successor(b.plan)
 			begun := time.Now()
 			hasTime := func() bool {
 				took := time.Since(begun)

@@ -68,7 +68,8 @@ func (s *step) rows(ctx context.Context, db *server.Embedded) (any, error) {
 	} else if n < s.failed {
 		return nil, fmt.Errorf("%s, not %d", dryrun.Count(n, "failure"), s.failed)
 	}
-	return query(ctx, db, firn.SQLQuery{SQL: `SELECT * FROM "` + s.subject + `" ORDER BY _key`}) // the view exists, so its name is plain
+	// The view exists, so its name is plain.
+	return query(ctx, db, firn.SQLQuery{SQL: `SELECT * FROM "` + s.subject + `" ORDER BY _key`, FailOnWarning: s.failed == 0})
 }
 
 func query(ctx context.Context, db *server.Embedded, q firn.SQLQuery) (any, error) {

@@ -59,7 +59,6 @@ func Parse(set *deploy.Set) (all []*Test, _ error) {
 	faults := []error{set.CheckAlone()}
 	for _, d := range set.Tests {
 		t := &Test{place: d.Place(d.Root), definitions: set.Definitions()}
-		d.Allow("a test", deploy.TestKey, "given", "expect")
 		t.Name, _ = d.Text(d.Get(deploy.TestKey), "the name of a test")
 		if n := d.Get("given"); n != nil {
 			for _, event := range d.Items(n, "given") {
@@ -110,6 +109,9 @@ func (t *Test) parseEvent(d *deploy.Document, n *strictyaml.Node) {
 	parsed, err := appendline.Parse(text, appendline.Line{Write: firn.Write{Expect: firn.Any}})
 	if err == nil && parsed.Check {
 		err = errors.New("this is no event; give it a stream, a type and data")
+	}
+	if err == nil && (parsed.ExpectGiven || parsed.UnlessHas != nil) {
+		err = errors.New("a given event has no expectation and no condition; remove expect and unless_has")
 	}
 	if err != nil {
 		d.Fault(n, "%v", err)
@@ -163,6 +165,8 @@ func (s *step) parseWant(d *deploy.Document, n *strictyaml.Node) {
 		for _, item := range d.Items(n, "equals") {
 			if item.Tag != "!!map" {
 				d.Fault(item, "each item of equals is a mapping (name: value), not %s", strictyaml.Words(item))
+			} else if len(item.Content) == 0 {
+				d.Fault(item, "an item of equals names nothing, so anything would match it")
 			}
 		}
 	}

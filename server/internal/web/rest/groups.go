@@ -89,21 +89,16 @@ func createGroup(ctx context.Context, c *Call, r *jsonapi.Group) (any, error) {
 }
 
 func updateGroup(ctx context.Context, c *Call, change *jsonapi.GroupSettings) (any, error) {
-	info, err := c.Guard.GroupInfo(ctx, c.name())
-	g := info.Group
-	if err := cmp.Or(err, applySettings(&g, &change.DeliverySettings)); err != nil {
-		return nil, err
-	}
-	update := c.Guard.UpdateGroup
-	for list, given := range map[*[]string]*[]string{&g.Types: change.Types, &g.TypePrefixes: change.TypePrefixes, &g.StreamPrefixes: change.StreamPrefixes} {
-		if given != nil {
-			*list, update = *given, c.Guard.UpdateGroupFilter
+	return changed(c.Guard.ChangeGroup(ctx, c.changeID(), c.name(), func(g firn.Group) (firn.Group, error) {
+		g.Types = *cmp.Or(change.Types, &g.Types)
+		g.TypePrefixes = *cmp.Or(change.TypePrefixes, &g.TypePrefixes)
+		g.StreamPrefixes = *cmp.Or(change.StreamPrefixes, &g.StreamPrefixes)
+		if change.Query != nil {
+			g.Match = firn.Match(change.Query)
 		}
-	}
-	if change.Query != nil {
-		g.Match, update = firn.Match(change.Query), c.Guard.UpdateGroupFilter
-	}
-	return changed(update(ctx, c.changeID(), g))
+		err := applySettings(&g, &change.DeliverySettings)
+		return g, err
+	}))
 }
 
 func listGroupVersions(ctx context.Context, c *Call) (any, error) {
