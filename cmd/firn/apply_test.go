@@ -105,6 +105,16 @@ func TestARenameOnThreeNodesUnderLoad(t *testing.T) {
 	awaitMore()
 }
 
+func TestLineEndingsMakeNoChange(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	text := "# payments\n" + payView("amount") + "\n---\n" + amountToCents + "\n"
+	o.want(exitDone, `"applied":true`, "apply", file(t, text))
+	for _, ending := range []string{"\r\n", "\r"} {
+		o.want(exitDone, `"changes":[],"unchanged":2`, "apply", file(t, "\uFEFF"+strings.ReplaceAll(text, "\n", ending)))
+	}
+}
+
 func TestASampleSaysSoAndAllReadsEverything(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)

@@ -83,9 +83,11 @@ func find(all []*Item, like *Item) *Item {
 	return nil
 }
 
+var lineEndings = strings.NewReplacer("\r\n", "\n", "\r", "\n")
+
 // plainText removes what differs between checkouts of one file.
 func plainText(text []byte) []byte {
-	return bytes.ReplaceAll(bytes.TrimPrefix(text, []byte("\uFEFF")), []byte("\r\n"), []byte("\n"))
+	return []byte(lineEndings.Replace(strings.TrimPrefix(string(text), "\uFEFF")))
 }
 
 // yamlWriter writes a flat mapping.

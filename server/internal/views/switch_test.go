@@ -68,26 +68,28 @@ func TestAnOldBuildContinuesOnlyWithShapesThatItKnows(t *testing.T) {
 	}
 }
 
-// One view has many rows and the other one, so the small one is built long before the large one.
+// The rule is slow, so the view with one row is built long before the large one.
 func TestViewsOfOneDeploymentSwitchTogether(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.append("pay-1", `Paid {"amount": 1}`)
-	for range 5 {
-		n.lendMany(1000)
-	}
+	n.lendMany(1000)
 	marked := func(mark int) (all []firn.Definition) {
 		for _, category := range []string{"pay", "loan"} {
-			text := fmt.Sprintf("{view: %s, category: %[1]s, on: {'*': .mark = %d}, columns: {mark: integer}}", category, mark)
+			text := fmt.Sprintf("{view: %s, category: %[1]s, on: {'*': .mark = reduce range(2000) as $i (%d; .)}, columns: {mark: integer}}", category, mark)
 			all = append(all, firn.Definition{Class: firn.ViewDefinition, Name: category, Source: []byte(text)})
 		}
 		return all
 	}
-	for mark := range 4 {
+	for mark := range 3 {
+		n.free.Store(roomToServe)
 		n.deploy(marked(mark)...)
-		if mark%2 == 1 { // the large one begins again
+		testenv.Await(t, "the trouble", func() bool { return strings.Contains(n.view("loan").Trouble, "disk") })
+		if mark == 2 { // the large one begins again
 			must(n.views.RebuildView(t.Context(), "loan"))
+			n.view("loan")
 		}
+		n.free.Store(1 << 40)
 		for switched := false; !switched; {
 			row := n.ask(firn.SQLQuery{SQL: "SELECT pay.mark, loan.mark FROM pay, loan LIMIT 1"}).Rows[0]
 			if row[0] != row[1] {

@@ -93,9 +93,10 @@ def _declare(session: Session, kind: str, name: str, source: Source) -> Operatio
 
 def _history(session: Session, path: str) -> Operation[Json]:
     try:
-        return (yield from session.get(f"{path}/versions"))
+        history: Json = yield from session.get(f"{path}/versions")
     except errors.NotFoundError:  # it was never defined, or an older node lists no versions of groups
         return {}
+    return history
 
 
 def _is_left_alone(history: Json, kind: str, name: str) -> bool:
