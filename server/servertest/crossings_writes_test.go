@@ -232,9 +232,22 @@ func (x *crossing) defineUpcaster(list string, items []string) firn.Position {
 		source = fmt.Appendf(nil, "{upcaster: %s, %[1]s: [%s]}", list, strings.Join(items, ", "))
 	}
 	x.say("the upcaster has the %s %v", list, items)
+	if x.random.IntN(2) == 0 {
+		return x.deploy(firn.Definition{Class: firn.UpcasterDefinition, Name: list, Source: source})
+	}
 	defined, err := x.nodes.admin.Define(x.ctx, firn.UpcasterDefinition, list, source, firn.Any)
 	x.expect(err)
 	return defined.Position
+}
+
+// deploy makes a change together with another one, which affects no stream.
+func (x *crossing) deploy(change firn.Definition) firn.Position {
+	head, _, err := x.nodes.admin.Head(x.ctx, firn.Consistency{})
+	x.expect(err)
+	unused := firn.Definition{Class: firn.FoldDefinition, Name: "unused", Source: []byte("{fold: unused, category: unused, on: {T: merge}}")}
+	switched, err := x.nodes.admin.Deploy(x.ctx, firn.Deployment{Planned: head, Definitions: []firn.Definition{unused, change}})
+	x.expect(err)
+	return switched
 }
 
 func (x *crossing) changeRenames() {
