@@ -250,6 +250,12 @@ var (
 // call makes a call at the node's own store. What the node says after it has
 // crashed, nobody hears.
 func (s *seat) call(ctx context.Context, do func(context.Context, server.Store) error) error {
+	return s.callLife(ctx, func(ctx context.Context, l *life) error { return do(ctx, l.node.Store()) })
+}
+
+// callLife is like call, for a caller that hears answers on the way. It must look at the life's own
+// context, because the other one ends a moment after the crash.
+func (s *seat) callLife(ctx context.Context, do func(context.Context, *life) error) error {
 	l := s.now.Load()
 	if l == nil {
 		return errDown
@@ -258,7 +264,7 @@ func (s *seat) call(ctx context.Context, do func(context.Context, server.Store) 
 	defer cancel()
 	stop := context.AfterFunc(l.ctx, cancel)
 	defer stop()
-	err := do(ctx, l.node.Store())
+	err := do(ctx, l)
 	if l.ctx.Err() != nil {
 		return errGone
 	}

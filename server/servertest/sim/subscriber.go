@@ -36,7 +36,7 @@ func (s *subscriber) run() {
 	for s.c.over.Err() == nil && !s.Told() {
 		ctx, cancel := context.WithTimeout(s.c.over, time.Duration(1+s.random.IntN(30))*time.Second)
 		seats := s.c.nodes()
-		err := seats[s.random.IntN(len(seats))].call(ctx, s.once)
+		err := seats[s.random.IntN(len(seats))].callLife(ctx, s.once)
 		cancel()
 		if err != nil && !passing(err) {
 			s.c.fault(check.Answer, "%s ended: %v", &s.Heard, err)
@@ -57,7 +57,7 @@ func passing(err error) bool {
 }
 
 // once is one connection. What a node says after it has crashed, nobody hears.
-func (s *subscriber) once(ctx context.Context, db server.Store) error {
+func (s *subscriber) once(ctx context.Context, l *life) error {
 	head := s.headElsewhere(ctx)
 	if s.Heard.Query.Consistency.Local { // it is promised less
 		head = 0
@@ -67,8 +67,8 @@ func (s *subscriber) once(ctx context.Context, db server.Store) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	for m, err := range db.Subscribe(ctx, s.Begin(head, cancel)) {
-		if err != nil || ctx.Err() != nil {
+	for m, err := range l.node.Store().Subscribe(ctx, s.Begin(head, cancel)) {
+		if err != nil || ctx.Err() != nil || l.ctx.Err() != nil {
 			return err
 		}
 		if s.Hear(m) {
