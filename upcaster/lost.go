@@ -13,10 +13,15 @@ type LostPart struct {
 	Type     string
 	Version  uint32 // 0: all
 	Part     string // as in [PersonalRule.Parts]
+
+	OnlyLater bool // the versions that steps know are still covered
 }
 
 func (l LostPart) String() string {
 	text := fmt.Sprintf("%s of %s", l.Part, l.Type)
+	if l.OnlyLater {
+		text = fmt.Sprintf("%s of later versions of %s", l.Part, l.Type)
+	}
 	if l.Version > 0 {
 		text += fmt.Sprintf(" version %d", l.Version)
 	}
@@ -40,9 +45,13 @@ func LostParts(before, after []*Definition) (lost []LostPart) {
 				}
 			}
 			for _, part := range rule.split() {
-				l := LostPart{rule.Subject, rule.category, rule.Type, rule.version, part.Parts()[0]}
-				part.category, part.version = rule.category, cmp.Or(rule.version, latestVersion(rule, before))
-				if !slices.ContainsFunc(kept[rule.Subject], part.isCoveredBy) && !slices.Contains(lost, l) {
+				if part.category = rule.category; slices.ContainsFunc(kept[rule.Subject], part.isCoveredBy) {
+					continue
+				}
+				part.version = cmp.Or(rule.version, latestVersion(rule, before))
+				l := LostPart{rule.Subject, rule.category, rule.Type, rule.version, part.Parts()[0], slices.ContainsFunc(kept[rule.Subject], part.isCoveredBy)}
+				isRenamed := l.OnlyLater && slices.ContainsFunc(kept[rule.Subject], func(r *PersonalRule) bool { return r.Type == rule.Type && r.version == 0 })
+				if !isRenamed && !slices.Contains(lost, l) {
 					lost = append(lost, l)
 				}
 			}

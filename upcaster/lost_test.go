@@ -25,7 +25,7 @@ func TestLostParts(t *testing.T) {
 		{`personal: [{type: T, subject: p, replace: {/a/b: ""}}]`, `personal: [{type: T, subject: p, replace: {/a: {}}}]`, "[]"},
 		{`personal: [{type: T, subject: p, metadata: {/ip: ""}, tags: [mail]}]`, both, "[metadata /ip of T tag mail of T]"},
 		{both, rename + `personal: [{type: T, subject: p, replace: {/fullName: "", /phone: ""}}]`, "[]"},
-		{both, `personal: [{type: T, version: 1, subject: p, replace: {/name: "", /phone: ""}}]`, "[]"},
+		{both, `personal: [{type: T, version: 1, subject: p, replace: {/name: "", /phone: ""}}]`, "[/name of later versions of T /phone of later versions of T]"},
 		{both, `personal: [{type: T, version: 2, subject: p, replace: {/name: "", /phone: ""}}]`, "[/name of T /phone of T]"},
 	} {
 		parse := func(text string) []*upcaster.Definition {

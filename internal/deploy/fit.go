@@ -14,10 +14,16 @@ func (s *Set) CheckAlone() error { return checkFit(s.Items, nil) }
 // checkFit returns an error unless the items of some files fit each other, and the store's other ones.
 // The store checks the same, but cannot name files and lines. Both lists are sorted.
 func checkFit(items, stored []*Item) error {
+	after := itemsAfter(items, stored)
+	return refused(slices.Concat(checkViews(items, after), checkSchemas(after), checkUpcasters(items, after)))
+}
+
+// itemsAfter returns what a store has once the items of some files are applied, sorted.
+func itemsAfter(items, stored []*Item) []*Item {
 	after := slices.DeleteFunc(slices.Clone(stored), func(s *Item) bool { return find(items, s) != nil })
 	after = slices.DeleteFunc(append(after, items...), (*Item).absent)
 	slices.SortFunc(after, compareItems)
-	return refused(slices.Concat(checkViews(items, after), checkSchemas(after), checkUpcasters(items, after)))
+	return after
 }
 
 func checkViews(items, after []*Item) (faults []error) {

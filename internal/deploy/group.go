@@ -123,6 +123,7 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 	}
 	f := dryrun.Finding{Kind: dryrun.Progress, Subject: c.String(), Harmful: true}
 	info, err := store.GroupInfo(ctx, c.Name)
+	next := withOldTypes(c.group, renames(p.after))
 	isHidden := errors.Is(err, firn.ErrNotFound) // from a user who may only define
 	switch {
 	case err != nil && !isHidden:
@@ -131,11 +132,11 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 		f.Text = "its progress is deleted for good"
 	case c.Action == Delete:
 		f.Total, f.Text = info.Lag+info.Parked, "its progress is deleted for good, with "+backlog(&info)
-	case isHidden && !includes(&c.group, &c.before.group):
+	case isHidden && !includes(next, &c.before.group):
 		f.Kind, f.Text = dryrun.Unchecked, "the new filter may drop unhandled events, and this user may not see whether there are any"
 	default:
 		info.Group = c.before.group
-		f = FilterEffect(&info, &c.group)
+		f = FilterEffect(&info, next)
 	}
 	p.Findings = append(p.Findings, f)
 	if c.Action != Delete && !includesStreams(&c.before.group, &c.group) {

@@ -20,6 +20,7 @@ type Plan struct {
 	options Options
 	parsers Parsers
 	state   *state
+	after   []*Item // all that the store has then
 }
 
 // NewPlan compares a store with some files. It changes nothing.
@@ -31,8 +32,9 @@ func NewPlan(ctx context.Context, store Store, set *Set, o Options) (*Plan, erro
 	if err := s.requireWhole(); err != nil {
 		return nil, err
 	}
-	p := &Plan{options: o, parsers: set.parsers, state: s}
-	if err := p.findChanges(ctx, store, withStoredNames(set.Items, s.items)); err != nil || len(p.Changes) == 0 {
+	items := withStoredNames(set.Items, s.items)
+	p := &Plan{options: o, parsers: set.parsers, state: s, after: itemsAfter(items, s.items)}
+	if err := p.findChanges(ctx, store, items); err != nil || len(p.Changes) == 0 {
 		return p, err
 	}
 	if d := p.deployment(); d != nil && s.may(firn.RightDefine, "") {
@@ -90,6 +92,7 @@ func (p *Plan) findEffects(ctx context.Context, store Store) error {
 	if err := p.checkUpcasters(ctx, store); err != nil {
 		return err
 	}
+	p.checkRenames()
 	for _, c := range p.Changes {
 		var err error
 		switch c.Kind {

@@ -29,7 +29,11 @@ func (c *comparison) comparePersonal(ctx context.Context) error {
 			c.Findings = append(c.Findings, f)
 		}
 		for _, l := range lost {
-			if l.Subject == key {
+			switch {
+			case l.Subject != key:
+			case l.OnlyLater:
+				c.Notes = append(c.Notes, fmt.Sprintf("subject %s: no personal rule covers %s; if they have that field, give them a rule", key, l))
+			default:
 				report(Finding{Text: fmt.Sprintf("no personal rule covers %s any longer", l)})
 			}
 		}

@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/upcaster"
@@ -21,12 +19,16 @@ func (c *comparison) compareEvents(ctx context.Context) error {
 		f := Finding{Kind: Upcast, Subject: eventsOf(category), Sampled: c.sample.lacks([]string{prefixOf(category)})}
 		var changes Finding
 		var repaired uint64
+		untagged := c.newLostTags(category)
 		err := c.eachEvent(ctx, f.Subject, prefixQuery(prefixOf(category)), func(stored *firn.Event) error {
 			was, err := c.before.shown(ctx, *stored)
 			if err != nil {
 				return err
 			}
 			is, err := c.after.shown(ctx, *stored)
+			if was.Fault == nil && is.Fault == nil && (was.Type != is.Type || was.Schema != is.Schema) {
+				c.countLost(untagged, stored, c.before.derivedTags(&was.Event), c.after.derivedTags(&is.Event))
+			}
 			switch f.Total++; {
 			case is.Fault != nil && was.Fault == nil:
 				f.Failed++
@@ -51,6 +53,7 @@ func (c *comparison) compareEvents(ctx context.Context) error {
 		if c.Findings = append(c.Findings, f); f.Total > 0 && f.Changed+f.Failed+repaired == 0 && !f.Sampled {
 			c.Notes = append(c.Notes, fmt.Sprintf("%s: the changed steps change no stored data; are the types, versions and paths as in the events?", f.Subject))
 		}
+		c.reportUntagged(untagged)
 	}
 	return nil
 }
@@ -60,40 +63,6 @@ func (c *comparison) stepsChangeWithin(category string) bool {
 	return c.stepsChange(category) || category == "" && slices.ContainsFunc(slices.Concat(c.before.upcasters, c.after.upcasters), func(u *upcaster.Definition) bool {
 		return c.stepsChange(u.Category)
 	})
-}
-
-// compareTags finds the events that lose a derived tag. Conditions, groups and erasures then miss them.
-func (c *comparison) compareTags(ctx context.Context) error {
-	if len(c.before.tags) == 0 || !c.tagsChange() {
-		return nil
-	}
-	for _, category := range c.categories {
-		f := Finding{Kind: Tags, Subject: eventsOf(category), Sampled: c.sample.lacks([]string{prefixOf(category)})}
-		keys := map[string]bool{}
-		err := c.eachEvent(ctx, f.Subject, prefixQuery(prefixOf(category)), func(e *firn.Event) error {
-			kept := slices.Concat(e.Tags, c.after.derivedTags(e))
-			lost := slices.DeleteFunc(c.before.derivedTags(e), func(tag string) bool { return slices.Contains(kept, tag) })
-			if f.Total++; len(lost) > 0 {
-				f.Changed++
-				c.example(&f, "%s: %s", nameOf(e), clip(strings.Join(lost, ", ")))
-			}
-			for _, tag := range lost {
-				key, _, _ := strings.Cut(tag, ":")
-				keys[key+":…"] = true
-			}
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-		f.Harmful = f.Changed > 0
-		f.Text = fmt.Sprintf("%d of %s would lose a derived tag", f.Changed, Count(f.Total, "event"))
-		if f.Harmful {
-			f.Text += fmt.Sprintf(" (%s), so conditions, groups and erasures would miss them", strings.Join(slices.Sorted(maps.Keys(keys)), ", "))
-		}
-		c.Findings = append(c.Findings, f)
-	}
-	return nil
 }
 
 // sameData ignores that a step with jq writes the fields in another order.

@@ -33,6 +33,7 @@ func (c *comparison) compareDefaultFolds() {
 			f.Harmful = len(was) == 1 // few programs rely on merge
 			f.Text += "would be refused, because there are several: " + strings.Join(is, ", ")
 		} else {
+			f.Harmful = len(was) == 1 && (len(is) == 0 || c.before.folds[was[0]].Version(nil) != c.after.folds[is[0]].Version(nil))
 			f.Text += fmt.Sprintf("gets %s instead of %s", defaultAmong(is), defaultAmong(was))
 		}
 		c.Findings = append(c.Findings, f)

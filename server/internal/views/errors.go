@@ -152,6 +152,9 @@ func errNoView(c *catalog, who Caller, noun, name string, others ...string) erro
 
 func (v *Views) errUnbuilt(l *listed) error {
 	head, _ := v.Engine.Head()
+	if l.serving != nil {
+		return firn.Errorf(firn.ErrUnavailable, "the view %s has the old upcasters until it is built again, and the table events has the new ones; join them later, or query the view alone", l.name)
+	}
 	if build := l.describe(head).Building; l.trouble == "" && build != nil {
 		return firn.Errorf(firn.ErrUnavailable, "the view %s is being built on this node: %d %%, position %d of %d; try again later, or ask another node",
 			l.name, 100*build.Position/max(1, build.Head), build.Position, build.Head)
