@@ -219,7 +219,7 @@ func (d *Definition) linkFollowed() {
 // split returns a rule for each of the rule's parts.
 func (p *PersonalRule) split() (parts []PersonalRule) {
 	add := func(part PersonalRule) {
-		part.Type, part.Subject, part.version, part.id = p.Type, p.Subject, p.version, p.id
+		part.Type, part.Subject, part.category, part.version, part.id = p.Type, p.Subject, p.category, p.version, p.id
 		parts = append(parts, part)
 	}
 	if p.allData {

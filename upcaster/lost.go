@@ -45,19 +45,25 @@ func LostParts(before, after []*Definition) (lost []LostPart) {
 				}
 			}
 			for _, part := range rule.split() {
-				if part.category = rule.category; slices.ContainsFunc(kept[rule.Subject], part.isCoveredBy) {
-					continue
-				}
-				part.version = cmp.Or(rule.version, latestVersion(rule, before))
-				l := LostPart{rule.Subject, rule.category, rule.Type, rule.version, part.Parts()[0], slices.ContainsFunc(kept[rule.Subject], part.isCoveredBy)}
-				isRenamed := l.OnlyLater && slices.ContainsFunc(kept[rule.Subject], func(r *PersonalRule) bool { return r.Type == rule.Type && r.version == 0 })
-				if !isRenamed && !slices.Contains(lost, l) {
+				if l, isLost := lostAmong(part, kept[rule.Subject], before); isLost && !slices.Contains(lost, l) {
 					lost = append(lost, l)
 				}
 			}
 		}
 	}
 	return lost
+}
+
+// lostAmong reports whether the kept rules fail to cover a rule with one part.
+func lostAmong(p PersonalRule, kept []*PersonalRule, before []*Definition) (_ LostPart, isLost bool) {
+	l := LostPart{Subject: p.Subject, Category: p.category, Type: p.Type, Version: p.version, Part: p.Parts()[0]}
+	if slices.ContainsFunc(kept, p.isCoveredBy) {
+		return l, false
+	}
+	p.version = cmp.Or(p.version, latestVersion(&p, before))
+	l.OnlyLater = slices.ContainsFunc(kept, p.isCoveredBy)
+	isRenamed := l.OnlyLater && slices.ContainsFunc(kept, func(r *PersonalRule) bool { return r.Type == p.Type && r.version == 0 })
+	return l, !isRenamed
 }
 
 // latestVersion returns the highest version that steps give a rule's type. A rule for that version can

@@ -6,6 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/dryrun"
 	"github.com/firndb/firn/server"
 )
@@ -32,7 +33,5 @@ func (s *session) dryRun(run func(dryrun.Store, dryrun.Options) error) error {
 			bar.Set64(int64(done))
 		}
 	}
-	s.patience.Rest()
-	defer s.patience.Moved()
-	return run(timedStore{s.db, s.timeout + s.timeout/timeoutMargin}, o)
+	return s.planning(func(db deploy.Store) error { return run(db, o) })
 }

@@ -191,7 +191,7 @@ func (c *comparison) stepsChange(category string) bool {
 	return c.before.registry.For(category).Hash() != c.after.registry.For(category).Hash()
 }
 
-// recomputes reports whether a follower's rows are computed anew.
+// recomputes reports whether a follower's rows are computed again.
 func (c *comparison) recomputes(f *Follower) bool {
 	before := c.before.follower(f)
 	if before == nil || before.Version != f.Version || f.UsesTags && c.tagsChange() {
@@ -211,7 +211,7 @@ func (c *comparison) tagsChange() bool {
 	return !maps.Equal(texts(c.before.tags), texts(c.after.tags))
 }
 
-// affected returns the followers that are computed anew, or whose events may be erased in another way.
+// affected returns the followers that are computed again, or whose events may be erased in another way.
 func (c *comparison) affected() []*Follower {
 	return slices.DeleteFunc(slices.Clone(c.after.followers), func(f *Follower) bool {
 		return !c.recomputes(f) && !slices.ContainsFunc(c.categories, func(category string) bool { return overlaps(f.Prefixes, prefixOf(category)) })
