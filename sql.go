@@ -46,6 +46,10 @@ type SQLResult struct {
 	Position Position   // at which all tables were read
 	Views    []ViewUsed // sorted by name
 	Warnings []SQLWarning
+
+	// Elapsed is how long the node took to answer, waiting included. It is 0 in the answers of a
+	// watch, and from a node of an earlier release.
+	Elapsed time.Duration
 }
 
 // SQLWarning says why an answer may be incomplete, or not what the statement's author meant.

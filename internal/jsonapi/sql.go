@@ -36,6 +36,7 @@ type SQLResult struct {
 
 	StaticTypes []firn.ColumnType `json:"static_types,omitzero"`
 	Warnings    []SQLWarning      `json:"warnings,omitzero"`
+	ElapsedMS   float64           `json:"elapsed_ms,omitzero"`
 }
 
 // SQLWarning says why an answer may be incomplete or wrong.
@@ -79,7 +80,15 @@ func AppendSQLResult(dst []byte, r *firn.SQLResult) []byte {
 	if len(r.Warnings) > 0 {
 		dst = appendList(append(dst, `,"warnings":`...), r.Warnings, appendWarning)
 	}
+	if r.Elapsed > 0 {
+		dst = strconv.AppendFloat(append(dst, `,"elapsed_ms":`...), Milliseconds(r.Elapsed), 'f', -1, 64)
+	}
 	return append(dst, '}')
+}
+
+// Milliseconds rounds a duration up to whole microseconds.
+func Milliseconds(d time.Duration) float64 {
+	return float64((d+time.Microsecond-1)/time.Microsecond) / 1000
 }
 
 func appendType(dst []byte, t firn.ColumnType) []byte {

@@ -7,6 +7,7 @@ import (
 	"iter"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -108,11 +109,13 @@ func (c viewCalls) beginSQL(ctx context.Context, q *firn.SQLQuery) (*views.Views
 }
 
 func (c viewCalls) sql(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error) {
+	began := time.Now()
 	v, who, err := c.beginSQL(ctx, &q)
 	if err != nil {
 		return firn.SQLResult{}, err
 	}
 	result, err := v.Query(ctx, q, who)
+	result.Elapsed = time.Since(began)
 	return result, who.refused(err)
 }
 

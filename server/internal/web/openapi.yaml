@@ -2352,6 +2352,7 @@ components:
           items: {type: [string, "null"]}
           description: For each column the type that follows from the statement alone, or null. Missing if all are null
         warnings: {type: array, items: {$ref: "#/components/schemas/SQLWarning"}, description: Missing if there are none}
+        elapsed_ms: {type: number, description: "How long the node took to answer, waiting included. Missing in the answers of a watch"}
     SQLWarning:
       description: Why an answer may be incomplete, or not what the statement's author meant. Show it to the user.
       type: object
