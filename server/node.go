@@ -15,6 +15,7 @@ import (
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/tcp"
+	"github.com/firndb/firn/server/internal/trends"
 )
 
 // Node is a running node.
@@ -26,6 +27,7 @@ type Node struct {
 	dir       *dataDir
 	log       *slog.Logger
 	metrics   *metrics.Metrics
+	trends    *trends.Recorder
 	service   *service.Service
 	tasks     *task.Runner        // of all background work, also that of the service and the backup
 	secure    *certs.Certificates // nil: no TLS

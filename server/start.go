@@ -17,6 +17,7 @@ import (
 	"github.com/firndb/firn/server/internal/metrics"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/tcp"
+	"github.com/firndb/firn/server/internal/trends"
 	"github.com/firndb/firn/server/internal/web"
 	"github.com/firndb/firn/server/wire"
 )
@@ -71,6 +72,7 @@ func newNode(c Config, s Surroundings) *Node {
 	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.metrics = metrics.New(n.figures)
+	n.trends = trends.NewRecorder(n.env.Now, n.reading)
 	n.tasks = task.NewRunner(n.log)
 	n.service = service.New(service.Options{
 		EventBytesMax: c.Limits.EventBytes, AppendBytesMax: c.Limits.AppendBytes, AppendEventsMax: c.Limits.AppendEvents,

@@ -16,6 +16,9 @@ func (n *Node) startTasks() error {
 	case n.config.Join != "":
 		all = append(all, n.findMembersTask())
 	}
+	if len(n.doors) > 0 { // nobody can ask an embedded node for them
+		all = append(all, n.trends.Task())
+	}
 	if n.config.MemoryBytes > 0 {
 		all = append(all, n.memoryTask())
 	}

@@ -106,22 +106,37 @@ func (c *Coordinator) Info(ctx context.Context) (firn.GroupInfo, error) {
 	c.mu.Lock()
 	info := firn.GroupInfo{
 		Group: c.group, Passed: v.passed, Head: head,
-		Lag: uint64(v.open) + v.counts.Due, LagExact: v.through >= head && v.counts.Due == 0,
+		Lag: c.lag(&v, head), LagExact: v.through >= head && v.counts.Due == 0,
 		InFlight: uint64(len(c.delivered)), Retrying: v.counts.Retrying, Parked: v.counts.Parked, Waiting: v.counts.Waiting, Hidden: v.hidden,
 		Consumers: uint32(len(c.consumers)), Delivered: c.rates.of(&c.rates.delivered, now), Settled: c.rates.of(&c.rates.settled, now),
 	}
 	c.mu.Unlock()
-	if head > v.through {
-		info.Lag += uint64(head - v.through) // an upper limit: as if all of these events matched
-	}
-	if !firn.IsSystem(info.Group.Stream) && !firn.IsSystem(info.Group.Category) {
-		info.Lag = min(info.Lag, c.o.Engine.Events()) // records of the system have positions too
-	}
 	oldest, err := c.oldest(&v, head)
 	if oldest > 0 {
 		info.LagTime = max(0, now.Sub(record.Time(oldest)))
 	}
 	return info, err
+}
+
+// Lag returns the group's name and the Lag of Info, without waiting or reading. The lag is not
+// known while the group is being loaded.
+func (c *Coordinator) Lag() (name string, lag uint64, known bool) {
+	head, _ := c.o.Engine.Head()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.name, c.lag(&c.view, head), c.view.known && c.over == nil
+}
+
+// lag needs c.mu.
+func (c *Coordinator) lag(v *view, head firn.Position) uint64 {
+	lag := uint64(v.open) + v.counts.Due
+	if head > v.through {
+		lag += uint64(head - v.through) // an upper limit: as if all of these events matched
+	}
+	if !firn.IsSystem(c.group.Stream) && !firn.IsSystem(c.group.Category) {
+		lag = min(lag, c.o.Engine.Events()) // records of the system have positions too
+	}
+	return lag
 }
 
 // oldest returns the time in µs of the oldest event that may be unsettled, or 0

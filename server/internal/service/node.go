@@ -6,6 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/replication"
+	"github.com/firndb/firn/server/internal/trends"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -17,6 +18,7 @@ type Node interface {
 	Status() (wire.ClusterStatus, error)
 	Warnings() []string
 	Stats(ctx context.Context) (wire.Stats, error)
+	Trends() []trends.Sample
 	Verify(ctx context.Context, progress func(done, total uint64)) (wire.Report, error)
 	DecideBucket(ctx context.Context, m *wire.BucketDecision, progress func(done, total uint64)) (wire.BucketEffects, error)
 	VerifyArchive(ctx context.Context, progress func(done, total uint64)) (wire.Report, error)

@@ -69,21 +69,10 @@ func (d *Door) pass(ctx context.Context, a *answer, c *rest.Call, leader string)
 	if err != nil {
 		return err
 	}
-	in, err := d.toNodes.RoundTrip(out)
-	if err == nil {
-		defer in.Body.Close()
-		if in.StatusCode == http.StatusOK {
-			maps.Copy(a.Header(), in.Header) // with Content-Length, so the client notices if the rest is missing
-			a.WriteHeader(in.StatusCode)
-			_, err = io.Copy(a, in.Body)
-			return err
-		}
-		var p jsonapi.Problem
-		if err = json.NewDecoder(in.Body).Decode(&p); err == nil {
-			return &refusal{p.Err(), in.StatusCode}
-		}
-	}
+	answered, err := d.relay(a, out)
 	switch {
+	case answered:
+		return err
 	case sent.Load() && out.Method != http.MethodGet && !c.Route.Is(rest.Waits):
 		return firn.Errorf(firn.ErrUnknown, "no answer from the leader, node %s: %v", leader, err)
 	case ctx.Err() != nil:
@@ -94,13 +83,34 @@ func (d *Door) pass(ctx context.Context, a *answer, c *rest.Call, leader string)
 	return firn.Errorf(firn.ErrUnavailable, "no answer from the leader, node %s (%v); try again, or ask another node", leader, err)
 }
 
-func passedRequest(ctx context.Context, c *rest.Call, leader string) (*http.Request, error) {
+// relay sends a request to another node, and its answer to the client. If the node has answered,
+// the error is its refusal, or that of copying the answer.
+func (d *Door) relay(a *answer, out *http.Request) (answered bool, err error) {
+	in, err := d.toNodes.RoundTrip(out)
+	if err != nil {
+		return false, err
+	}
+	defer in.Body.Close()
+	if in.StatusCode == http.StatusOK {
+		maps.Copy(a.Header(), in.Header) // with Content-Length, so the client notices if the rest is missing
+		a.WriteHeader(in.StatusCode)
+		_, err = io.Copy(a, in.Body)
+		return true, err
+	}
+	var p jsonapi.Problem
+	if err := json.NewDecoder(in.Body).Decode(&p); err != nil {
+		return false, err
+	}
+	return true, &refusal{p.Err(), in.StatusCode}
+}
+
+func passedRequest(ctx context.Context, c *rest.Call, node string) (*http.Request, error) {
 	r := c.Request
 	method := r.Method
 	if method == http.MethodHead { // a refusal is read from its body
 		method = http.MethodGet
 	}
-	out, err := http.NewRequestWithContext(ctx, method, "http://"+leader+r.URL.EscapedPath()+"?"+c.Values.Encode(), bytes.NewReader(c.Body))
+	out, err := http.NewRequestWithContext(ctx, method, "http://"+node+r.URL.EscapedPath()+"?"+c.Values.Encode(), bytes.NewReader(c.Body))
 	if err != nil {
 		return nil, err
 	}

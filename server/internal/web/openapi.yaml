@@ -966,6 +966,20 @@ paths:
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Stats"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/trends:
+    get:
+      operationId: getTrends
+      tags: [node]
+      summary: The last hour of a node's rates, latency and lag, also without a leader
+      description: |
+        A node takes a sample every 5 seconds, and keeps it in memory for an hour. It has none from before its start.
+        All nodes sample at the same times of their clocks. The right `metrics` is needed.
+      parameters:
+        - {name: node, in: query, description: The id of the member whose samples are wanted; by default the node that is asked., schema: {type: string}}
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Trends"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/whoami:
     get:
       operationId: whoami
@@ -2571,6 +2585,38 @@ components:
         disk_bytes: {type: integer}
         reads: {type: integer, description: "Reads of events and states on this node since it started, by any protocol"}
         subscriptions: {type: integer, description: Open on this node}
+    Trends:
+      type: object
+      required: [node, interval_seconds, samples]
+      properties:
+        node: {type: string, description: The node that has taken the samples}
+        interval_seconds: {type: number}
+        samples: {type: array, items: {$ref: "#/components/schemas/TrendSample"}, description: Oldest first}
+    TrendSample:
+      type: object
+      description: |
+        The interval that ends at `time`. What the node did not know is absent, and never 0.
+        Each map of lags has the 8 names that were furthest behind at `time`, without the groups and views that the caller may not read.
+      required: [time, leader]
+      properties:
+        time: {type: string, format: date-time}
+        leader: {type: boolean, description: Whether the node led}
+        events_per_second: {type: number, description: "Appended in the cluster, without system events. Absent unless the node was up to date"}
+        reads_per_second: {type: number, description: "Reads of events and states, and SQL queries, on this node"}
+        appends: {$ref: "#/components/schemas/Latency"}
+        group_lag: {type: object, additionalProperties: {type: integer}, description: "Events by group, as in its `lag`. Only the leader has them"}
+        view_lag: {type: object, additionalProperties: {type: integer}, description: "Positions by view, on this node"}
+        node_lag: {type: object, additionalProperties: {type: integer}, description: "Log entries by member that was up, as in `/v1/cluster`"}
+    Latency:
+      type: object
+      description: |
+        The successful appends that this node has answered; absent if there were none.
+        The quantiles are estimated from the buckets of `firn_append_seconds`, and are at most 10 seconds.
+      required: [count, median_seconds, p99_seconds]
+      properties:
+        count: {type: integer}
+        median_seconds: {type: number}
+        p99_seconds: {type: number}
     Caller:
       type: object
       required: [name, proof, admin, roles, rights, allow, deny]

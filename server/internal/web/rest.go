@@ -73,6 +73,8 @@ func (d *Door) call(a *answer, c *rest.Call) (err error) {
 		err = d.answerHere(ctx, a, c)
 	case c.Route.Is(rest.Leader):
 		err = d.answerAtLeader(ctx, a, c, timeout, wait)
+	case c.Route.Is(rest.Member):
+		err = d.answerAtMember(ctx, a, c)
 	default:
 		err = d.answerHere(ctx, a, c)
 	}

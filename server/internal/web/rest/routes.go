@@ -32,6 +32,7 @@ const (
 	Large                    // its body may be as large as an append
 	Query                    // a POST that only reads, with a time limit of its own and a large answer
 	Long                     // may take any time, unless the caller sets a timeout
+	Member                   // the node that the parameter node names answers
 )
 
 // SmallBodyBytes limits the bodies of routes that are not Large.
@@ -130,5 +131,6 @@ var Routes = []Route{
 
 	{"GET /v1/cluster", "", 0, getCluster},
 	{"GET /v1/stats", "", 0, getStats},
+	{"GET /v1/trends", "node", Member, getTrends},
 	{"GET /v1/whoami", "", 0, whoAmI},
 }
