@@ -7,6 +7,6 @@
 // name. All pages are in one directory and take names as query parameters, so
 // every link is relative: it works below any path prefix and for any name.
 //
-// The scripts in assets render no data but the charts. They fetch a whole page
+// The scripts in assets render no data. They fetch a whole page
 // and replace the elements marked data-region.
 package console

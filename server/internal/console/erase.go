@@ -15,6 +15,8 @@ type eraseView struct {
 	Purge, Force bool
 	ID           firn.ID // of the form, so that sending it twice erases once
 
+	Example string // a subject to try; "": none was found
+
 	Plan    *jsonapi.Erasure // the dry run
 	Done    *jsonapi.Erasure // what the viewer has just erased
 	Problem error
@@ -42,6 +44,8 @@ func (e *eraseView) show(v *visit) (answer, error) {
 		if e.Problem = cmp.Or(e.Problem, err); err == nil {
 			e.Plan = &plan
 		}
+	} else if e.Done == nil && !v.viewer.NoEvents {
+		e.Example = v.exampleSubject()
 	}
 	return page{template: "erase", data: e, status: formStatus(e.Problem), Title: "Erase", Section: "erase"}, nil
 }

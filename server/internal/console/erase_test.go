@@ -17,7 +17,7 @@ func TestErase(t *testing.T) {
 	u := user{T: t, transport: http.DefaultTransport, db: cluster.Dial(), base: "http://" + cluster.HTTP(0) + "/console/"}
 	u = u.addUser("boss", firn.UserChange{Role: firn.RoleAdmin})
 	u.db = servertest.Dial(t, cluster.Addresses, client.Options{Token: u.token})
-	u.get("").follow("Erase").has("No erasures")
+	u.get("").follow("Erase").has("No erasures").lacks("Try one")
 
 	const rule = `{upcaster: u, personal: [{type: Joined, subject: member, replace: {/name: ""}}]}`
 	tags := []string{"member:1"}
@@ -28,6 +28,7 @@ func TestErase(t *testing.T) {
 	u.post("check", url.Values{"source": {`{upcaster: u, personal: [{type: Joined, subject: member, replace: {/born: x}}]}`}}).
 		has("1 failed", "erasing by rule 1 of u: view members")
 	u.define(firn.UpcasterDefinition, "u", rule)
+	u.get("erase").has("Try one for member:1")
 	u.get("erase?name=member:2").is(http.StatusNotFound).lacks("Erase for good")
 	u.get("erase?kind=all&name=member:1").is(http.StatusBadRequest)
 

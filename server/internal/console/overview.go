@@ -3,6 +3,7 @@ package console
 import (
 	"fmt"
 	"net/http"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonapi"
@@ -14,7 +15,18 @@ type overview struct {
 	Groups   []jsonapi.GroupInfo
 	Concerns []concern
 	AddrFlag string
-	Activity *activity // nil: the browser has it already, or the viewer may not read
+	Activity *activity      // nil: the browser has it already, or the viewer may not read
+	Trends   *clusterTrends // nil: the browser has them already, or the viewer may not see them
+}
+
+// NodesUp counts the members that answer.
+func (o overview) NodesUp() (up int) {
+	for _, n := range o.Cluster.Nodes {
+		if n.Up {
+			up++
+		}
+	}
+	return up
 }
 
 // showOverview also works without a leader, when it is needed most.
@@ -49,12 +61,17 @@ func showOverview(v *visit) (answer, error) {
 			o.Activity = &a
 		}
 	}
+	sampled := lastSampled(time.Now())
 	if v.viewer.SeesFigures {
 		if stats, err := get[jsonapi.Stats](v, "/v1/stats"); o.loaded("This node's figures", err) {
 			o.Stats = &stats
 		}
+		if v.param("sampled") != fmt.Sprint(sampled.Unix()) {
+			o.Trends = v.trends(&cluster, sampled)
+		}
 	}
-	return page{template: "overview", data: o, Title: "Overview", Section: "overview", Poll: link("./", params{"seen": head.Position})}, nil
+	poll := link("./", params{"seen": head.Position, "sampled": sampled.Unix()})
+	return page{template: "overview", data: o, Title: "Overview", Section: "overview", Poll: poll}, nil
 }
 
 // loaded reports whether a part of the page can be shown. If it cannot, and the

@@ -57,7 +57,7 @@ func testRights(u user) {
 	}
 	u.wantParked("team", 1)
 	allow("worker", firn.Rule{Rights: firn.RightConsume, Prefix: "team-"}).get("group?name=team").has("Drop all")
-	allow("monitor", firn.Rule{Rights: firn.RightMetrics}).get("").has("Reads/s").lacks("Live").lacks("Latest events")
+	allow("monitor", firn.Rule{Rights: firn.RightMetrics}).get("").has("Append latency").lacks("Live").lacks("Latest events")
 }
 
 func testOtherOrigins(u user) {

@@ -46,6 +46,7 @@ func TestConsole(t *testing.T) {
 	step("schedules", testSchedules)
 	step("sql", testSQL)
 	step("erase", testErase)
+	step("charts", testCharts)
 	step("hostile name", testHostileName)
 	step("sign in", testSignIn)
 }
@@ -58,13 +59,12 @@ func testFirstMinute(b tab) {
 	if bytes := eval[int](b, loaded+`.reduce((sum, e) => sum + e.decodedBodySize, 0)`); bytes == 0 || bytes > 200_000 {
 		b.Errorf("the first page has %d bytes; want under 200 KB", bytes)
 	}
-	b.sees("[data-chart^=appends]", "Peak 0")
+	b.sees("#trends", "The last 2 minutes")
 	b.audit("empty")
 
 	b.sees("#welcome code", "firn up --example")
 	shell(b.T, strings.Replace(b.text("#welcome .command ~ .command code"), "events.ndjson.gz", "testdata/orders.ndjson", 1))
 	b.sees("#latest", "order-1042")
-	b.until(`!document.querySelector("[data-chart^=appends]").textContent.includes("Peak 0 ")`)
 	shell(b.T, ". testdata/setup.sh")
 	b.open("../")
 	b.sees("#health", "Group billing has 3 parked events")
