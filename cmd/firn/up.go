@@ -28,6 +28,7 @@ type upOptions struct {
 	temp  bool
 
 	example     bool
+	live        bool
 	kurrentPort int
 	showDeleted bool
 	http        server.HTTPConfig
@@ -51,15 +52,23 @@ orders, a fold, views, an upcaster, a group with a parked event, and deadlines. 
 data is in ./firn-example, unless --dir or --temp is given. What you change there stays.
 The directory definitions in it has the shop's files for firn apply and firn test.
 
+With --live, that shop keeps working: about one order a second is placed, paid, shipped
+and delivered, deadlines fire, and a consumer writes invoices. It implies --example.
+
 With --from, the first start makes a copy of a backup, as firn restore --copy does, and
 serves it with one node. Groups and schedules are paused. Its data is in ./firn-copy,
 unless --dir or --temp is given. The same command later continues with that copy; for
 a fresh one, remove the directory. --bucket-key and --bucket-endpoint apply to --from too.`,
 		Example: `  firn up
   firn up --example
+  firn up --example --live
   firn up --from s3://firn/shop --bucket-key bucket.key --temp`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if o.live && !o.example && cmd.Flags().Changed("example") {
+				return usage("--live keeps the example shop busy, so it cannot go with --example=false")
+			}
+			o.example = o.example || o.live
 			if err := o.checkFrom(cmd); err != nil {
 				return err
 			}
@@ -83,6 +92,7 @@ a fresh one, remove the directory. --bucket-key and --bucket-endpoint apply to -
 	f.BoolVar(&o.showDeleted, "kurrentdb-show-deleted", false, "as for firn serve")
 	f.BoolVar(&o.temp, "temp", false, "keep the data in a temporary directory, which is gone afterwards")
 	f.BoolVar(&o.example, "example", false, "start with a generated shop to look at, in ./"+exampleDir)
+	f.BoolVar(&o.live, "live", false, "keep the example shop busy with new orders; implies --example")
 	local.AddHTTPFlags(f, &o.http)
 	local.AddBucketFlags(f, &o.bucket)
 	o.from.addFlags(f)
@@ -229,8 +239,11 @@ func runUp(s *session, o upOptions) (err error) {
 			return err
 		}
 	}
-	if err := s.printNodes(l, definitions); err != nil {
+	if err := s.printNodes(l, definitions, o.live); err != nil {
 		return err
+	}
+	if o.live {
+		defer s.startLiveShop(l, log)()
 	}
 	select {
 	case <-s.ctx.Done():
@@ -241,7 +254,7 @@ func runUp(s *session, o upOptions) (err error) {
 }
 
 // printNodes says where everything is, and what to type next. definitions is "" unless it is the example.
-func (s *session) printNodes(l *local.Cluster, definitions string) error {
+func (s *session) printNodes(l *local.Cluster, definitions string, live bool) error {
 	for _, c := range l.Configs {
 		err := s.print.Row(output.Text("id", c.ID), output.Text("address", c.Listen.Client), output.Text("peer", c.Listen.Peer), output.Text("http", c.Listen.HTTP), output.Text("dir", c.Dir))
 		if err != nil {
@@ -261,7 +274,7 @@ func (s *session) printNodes(l *local.Cluster, definitions string) error {
 	}
 	advice := `ready; in another shell: firn append order-1 --type OrderPlaced --data '{"total":100.10}'` + hint
 	if definitions != "" {
-		advice = exampleAdvice(hint, definitions)
+		advice = exampleAdvice(hint, definitions) + "\n" + liveAdvice(live)
 	}
 	_, err := fmt.Fprintf(s.err, "%s\nconsole: http://%s/console/\n%sCtrl-C stops it\n", advice, l.Configs[0].Listen.HTTP, open)
 	return err

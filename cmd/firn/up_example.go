@@ -1,10 +1,13 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/cmd/firn/internal/local"
@@ -53,19 +56,46 @@ func (s *session) fillExample(l *local.Cluster, dir string) error {
 	return os.WriteFile(filepath.Join(dir, exampleFile), []byte("filled\n"), 0o600)
 }
 
+// startLiveShop keeps the shop busy until stop is called. The cluster outlasts a shop that has to end.
+func (s *session) startLiveShop(l *local.Cluster, log *slog.Logger) (stop func()) {
+	ctx, cancel := context.WithCancel(s.ctx)
+	var running sync.WaitGroup
+	running.Go(func() {
+		db, err := client.Dial(ctx, l.Addrs(), client.Options{Name: "firn up --live"})
+		if err == nil {
+			err = errors.Join(shop.Live(ctx, db, log), db.Close())
+		}
+		if ctx.Err() == nil {
+			log.Warn("the live shop has stopped; it needs a store without users", "error", err)
+		}
+	})
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
 // exampleAdvice says what there is to see. addr is the flag by which commands find the cluster, and
 // definitions the directory with the shop's files.
 func exampleAdvice(addr, definitions string) string {
 	return fmt.Sprintf(`ready, with an example shop: six months of orders, the fold order, the views orders,
-order_lines and customers, the upcaster order-shape, the group invoices with a parked
-event, and payment deadlines.
+order_lines, daily_revenue and customers, the upcaster order-shape, a schema, the group
+invoices with a parked event, and payment deadlines.
 In another shell:
   firn log order-42%[1]s
   firn sql 'SELECT status, count(*), sum(total) FROM orders GROUP BY status' --at 30d%[1]s
   firn sql "SELECT strftime('%%Y-%%m', paid, 'Europe/Berlin') AS month, sum(amount) AS revenue
     FROM order_lines WHERE paid NOT NULL AND NOT refunded GROUP BY 1"%[1]s
   firn sql 'SELECT _key, name FROM customers WHERE matches(name, ?)' 'cafe olm'%[1]s
+  firn erase --subject customer:78 --dry-run%[1]s
 Its definitions and their tests are files. Change one, and see what that would do:
   %[2]s%[1]s
   %[3]s`, addr, shell.Command([]string{"apply", definitions, "--dry-run"}), shell.Command([]string{"test", definitions}))
+}
+
+func liveAdvice(live bool) string {
+	if live {
+		return "The shop is live: it takes about one order a second."
+	}
+	return "The shop is idle. With --live it keeps taking orders."
 }

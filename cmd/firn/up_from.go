@@ -66,6 +66,8 @@ func (o *upOptions) checkFrom(cmd *cobra.Command) error {
 	switch {
 	case o.from.backup == "":
 		return usage("--from is empty; name a directory of backups, or the URL of a bucket")
+	case o.live:
+		return usage("both --from and --live are given; --live is for the example shop")
 	case o.example:
 		return usage("both --from and --example are given; the store starts with one of them")
 	case f.Changed("nodes") && o.nodes != 1:

@@ -58,6 +58,20 @@ func TestTheExampleHasItsOwnDirectory(t *testing.T) {
 	}
 }
 
+func TestLiveImpliesTheExample(t *testing.T) {
+	t.Parallel()
+	c, dir := newCLI(t), t.TempDir()
+	c.fails(exitUsage, "cannot go with --example=false", "up", "--live", "--example=false")
+	c.fails(exitUsage, "--live is for the example shop", "up", "--live", "--from", dir)
+	if err := os.WriteFile(filepath.Join(dir, exampleFile), []byte("filled\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	r := c.runUntilReady(&fakeLauncher{}, "up", "--live", "--dir", dir)
+	if r.status != exitDone || !strings.Contains(r.err, "The shop is live") || strings.Contains(r.err, "has stopped") {
+		t.Errorf("exit %d: %s", r.status, r.err)
+	}
+}
+
 func TestDirectoriesOfOtherCommandsAreRefused(t *testing.T) {
 	t.Parallel()
 	c, cluster := newCLI(t), servertest.Start(t, 1)

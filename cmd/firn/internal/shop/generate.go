@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/firndb/firn"
@@ -26,17 +25,9 @@ const (
 // ids is the id from which all others are derived, so that a repeated step is recognised.
 var ids = firn.ID{'s', 'h', 'o', 'p'}
 
-var products = []struct {
-	sku   string
-	cents int
-}{{"mug", 1250}, {"teapot", 3900}, {"kettle", 6490}, {"green-tea", 780}, {"black-tea", 690}, {"strainer", 450}, {"tray", 2400}}
-
-// customerName returns the name of a business. No two customers have the same.
-func customerName(customer int) string {
-	kinds := []string{"Café", "Bäckerei", "Hôtel", "Épicerie", "Teestube", "Trattoria", "Brasserie", "Theehuis"}
-	names := []string{"Möwe", "Étoile", "Südtor", "Océan", "Faro", "Ölmühle", "Lindenhof", "Città Alta", "De Molen", "Rivière", "Schloßpark", "Belvédère", "Aurora", "Zum Anker", "Île Verte"}
-	return kinds[customer%len(kinds)] + " " + names[customer%len(names)]
-}
+func orderStream(n int) string    { return fmt.Sprint("order-", n) }
+func customerStream(n int) string { return fmt.Sprint("customer-", n) }
+func customerTag(n int) string    { return fmt.Sprint("customer:", n) }
 
 // event is an event of the shop. Its time counts from the shop's first event.
 type event struct {
@@ -53,13 +44,13 @@ type deadline struct {
 
 // past is all that has happened in the shop. It is the same each time.
 type past struct {
-	random    *rand.Rand
+	dice
 	events    []event // sorted by time
 	deadlines []deadline
 }
 
 func generate() *past {
-	p := &past{random: rand.New(rand.NewPCG(1, 2))}
+	p := &past{dice: dice{rand.New(rand.NewPCG(1, 2))}}
 	for _, product := range products {
 		p.add(0, "product-"+product.sku, firn.Draft{Type: "ProductListed", Tags: []string{"product:" + product.sku}},
 			`{"sku":%q,"price":%s}`, product.sku, money(product.cents))
@@ -67,15 +58,15 @@ func generate() *past {
 	registered := 0
 	for n := 1; n <= orders; n++ {
 		at := age/orders*time.Duration(n) - p.between(time.Minute, age/orders/2)
-		customer := 1 + p.random.IntN(max(registered, 1))
+		customer := 1 + p.IntN(max(registered, 1))
 		if registered*orders < n*customers {
 			registered++
 			customer = registered
-			p.add(at-p.between(time.Minute, time.Hour), fmt.Sprint("customer-", customer),
-				firn.Draft{Type: "CustomerRegistered", Tags: []string{fmt.Sprint("customer:", customer)}},
-				`{"name":%q,"country":%q}`, customerName(customer), p.oneOf("AT", "DE", "DE", "FR", "IT", "NL"))
+			p.add(at-p.between(time.Minute, time.Hour), customerStream(customer),
+				firn.Draft{Type: "CustomerRegistered", Tags: []string{customerTag(customer)}},
+				registeredFormat, customerName(customer), p.country())
 		}
-		p.order(fmt.Sprint("order-", n), customer, at)
+		p.order(orderStream(n), customer, at)
 	}
 	slices.SortStableFunc(p.events, func(a, b event) int { return cmp.Compare(a.at, b.at) })
 	return p
@@ -83,7 +74,7 @@ func generate() *past {
 
 // order adds the events of one order, each caused by the one before it.
 func (p *past) order(stream string, customer int, at time.Duration) {
-	draft := firn.Draft{Schema: 2, CorrelationID: stream, Tags: []string{fmt.Sprint("customer:", customer)}}
+	draft := firn.Draft{Schema: 2, CorrelationID: stream, Tags: []string{customerTag(customer)}}
 	next := func(after time.Duration, typ, format string, args ...any) {
 		at, draft.Type = at+after, typ
 		draft.CausationID, draft.Schema = p.add(at, stream, draft, format, args...).String(), 0
@@ -93,36 +84,24 @@ func (p *past) order(stream string, customer int, at time.Duration) {
 		draft.Schema = 1
 		next(0, "OrderPlaced", `{"cust":%d,"items":[%s],"total":%s}`, customer, items, total)
 	} else {
-		next(0, "OrderPlaced", `{"customer":%d,"items":[%s],"total":%s,"currency":"EUR"}`, customer, items, total)
+		next(0, "OrderPlaced", placedFormat, customer, items, total)
 	}
-	payment, pays := p.between(time.Minute, 5*day), p.random.IntN(10) > 0
+	payment, pays := p.between(time.Minute, 5*day), p.IntN(10) > 0
 	if unpaid := !pays || at+payment >= age; unpaid && at+paymentTerm >= age {
 		p.deadlines = append(p.deadlines, deadline{at + paymentTerm, stream})
 		return
 	}
 	if !pays {
 		next(paymentTerm, "PaymentOverdue", `{}`)
-		next(7*day, "OrderCancelled", `{"reason":"not paid"}`)
+		next(7*day, "OrderCancelled", cancelledData)
 		return
 	}
-	next(payment, "OrderPaid", `{"amount":%s,"method":%q}`, total, p.oneOf("card", "card", "transfer"))
-	next(p.between(2*time.Hour, 2*day), "OrderShipped", `{"carrier":%q}`, p.oneOf("post", "post", "courier"))
+	next(payment, "OrderPaid", paidFormat, total, p.method())
+	next(p.between(2*time.Hour, 2*day), "OrderShipped", shippedFormat, p.carrier())
 	next(p.between(day, 4*day), "OrderDelivered", `{}`)
-	if p.random.IntN(15) == 0 {
-		next(p.between(day, 10*day), "OrderRefunded", `{"amount":%s,"reason":%q}`, total, p.oneOf("damaged", "wrong item"))
+	if p.IntN(15) == 0 {
+		next(p.between(day, 10*day), "OrderRefunded", refundedFormat, total, p.complaint())
 	}
-}
-
-// basket returns the items of an order as JSON objects, and their total.
-func (p *past) basket() (items, total string) {
-	var all []string
-	cents := 0
-	for _, i := range p.random.Perm(len(products))[:1+p.random.IntN(3)] {
-		quantity := 1 + p.random.IntN(3)
-		cents += quantity * products[i].cents
-		all = append(all, fmt.Sprintf(`{"sku":%q,"quantity":%d,"price":%s}`, products[i].sku, quantity, money(products[i].cents)))
-	}
-	return strings.Join(all, ","), money(cents)
 }
 
 // add adds an event, unless its time has not come yet, and returns its id.
@@ -134,10 +113,7 @@ func (p *past) add(at time.Duration, stream string, d firn.Draft, format string,
 	return d.ID
 }
 
-func (p *past) between(least, most time.Duration) time.Duration {
-	return (least + time.Duration(p.random.Int64N(int64(most-least)))).Truncate(time.Second)
+// payments returns the events OrderPaid.
+func (p *past) payments() []event {
+	return slices.DeleteFunc(slices.Clone(p.events), func(e event) bool { return e.draft.Type != "OrderPaid" })
 }
-
-func (p *past) oneOf(words ...string) string { return words[p.random.IntN(len(words))] }
-
-func money(cents int) string { return fmt.Sprintf("%d.%02d", cents/100, cents%100) }

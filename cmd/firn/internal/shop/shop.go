@@ -1,4 +1,5 @@
-// Package shop fills a store with the generated shop of firn up --example.
+// Package shop fills a store with the generated shop of firn up --example, and keeps it busy
+// for --live.
 package shop
 
 import (
@@ -34,7 +35,10 @@ func WriteDefinitions(dir string) (string, error) {
 	return path, os.CopyFS(dir, embedded)
 }
 
-const group = "invoices"
+const (
+	group      = "invoices"
+	parkReason = "the customer has no billing address"
+)
 
 // Fill fills an empty store with a shop whose past ends now. Each step can be repeated, so
 // another call completes one that was interrupted.
@@ -97,29 +101,10 @@ func define(ctx context.Context, db *client.Client) error {
 	return err
 }
 
-// schedule sets the deadlines of all unpaid orders atomically, unless they are set.
-func (p *past) schedule(ctx context.Context, db *client.Client, opened time.Time) error {
-	var writes []firn.Write
-	for _, d := range p.deadlines {
-		writes = append(writes, firn.ScheduleAt(d.stream+"/payment", opened.Add(d.due),
-			firn.To(d.stream, firn.Any, firn.Draft{Type: "PaymentOverdue", Data: []byte("{}")}),
-			firn.UnlessHas(d.stream, "OrderPaid", "OrderCancelled")))
-	}
-	_, err := db.Schedule(ctx, writes[0].Schedule.Key)
-	if errors.Is(err, firn.ErrNotFound) {
-		_, err = db.Append(ctx, writes...)
-	}
-	return err
-}
-
 // invoice consumes all payments, and parks the last one.
 func (p *past) invoice(ctx context.Context, db *client.Client) error {
-	var parked firn.ID
-	for _, e := range p.events {
-		if e.draft.Type == "OrderPaid" {
-			parked = e.draft.ID
-		}
-	}
+	paid := p.payments()
+	parked := paid[len(paid)-1].draft.ID
 	head, _, err := db.Head(ctx, firn.Consistency{})
 	if err != nil {
 		return err
@@ -145,7 +130,7 @@ func (p *past) invoice(ctx context.Context, db *client.Client) error {
 			}
 			answer := firn.Settlement{Token: d.Token, Outcome: firn.Ack}
 			if d.Event.ID == parked {
-				answer.Outcome, answer.Reason = firn.Park, "the customer has no billing address"
+				answer.Outcome, answer.Reason = firn.Park, parkReason
 			}
 			work.Go(func() error { // concurrent answers share a sync
 				if err := consumer.Settle(ctx, answer); !errors.Is(err, firn.ErrStale) {
@@ -166,7 +151,7 @@ func (p *past) invoice(ctx context.Context, db *client.Client) error {
 func waitForViews(ctx context.Context, db *client.Client) error {
 	const patience, pause = time.Minute, 50 * time.Millisecond
 	for begun := time.Now(); ; time.Sleep(pause) {
-		_, err := db.SQL(ctx, firn.SQLQuery{SQL: "SELECT 1 FROM orders, order_lines, customers LIMIT 1"})
+		_, err := db.SQL(ctx, firn.SQLQuery{SQL: "SELECT 1 FROM orders, order_lines, customers, daily_revenue LIMIT 1"})
 		if building := errors.Is(err, firn.ErrUnavailable); !building || time.Since(begun) > patience {
 			return err
 		}

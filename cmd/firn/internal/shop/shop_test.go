@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -54,16 +55,27 @@ func TestFillCompletesAnInterruptedFill(t *testing.T) {
 			rows, err = db.SQL(ctx, firn.SQLQuery{FailOnWarning: true, SQL: `SELECT
 				(SELECT sum(amount) FROM order_lines WHERE paid NOT NULL AND NOT refunded) = (SELECT sum(total) FROM orders WHERE status IN ('paid', 'shipped', 'delivered')),
 				(SELECT count(DISTINCT order_key) FROM order_lines) = (SELECT count(*) FROM orders WHERE status != 'cancelled'),
+				(SELECT sum(revenue) FROM daily_revenue) = (SELECT sum(amount) FROM order_lines WHERE paid NOT NULL AND NOT refunded),
 				(SELECT name FROM customers WHERE matches(name, 'cafe olm'))`})
-			if err != nil || fmt.Sprint(rows.Rows) != "[[1 1 Café Ölmühle]]" {
+			if err != nil || fmt.Sprint(rows.Rows) != "[[1 1 1 Café Ölmühle]]" {
 				t.Errorf("lines and search give %v: %v", rows.Rows, err)
 			}
-			if info, err := db.GroupInfo(ctx, group); err != nil || info.Parked != 1 || info.Lag != 0 {
-				t.Errorf("the group is %+v: %v", info, err)
+			if plan, err := db.Erase(ctx, firn.EraseRequest{Subject: "customer:78", DryRun: true}); err != nil || plan.Events != 1 || len(plan.Findings) > 0 {
+				t.Errorf("erasing the subject of the guides would do %+v: %v", plan, err)
 			}
-			if status, err := db.ScheduleStatus(ctx); err != nil || status.Pending == 0 || int(status.Pending) != len(p.deadlines) {
-				t.Errorf("of %d deadlines: %+v, %v", len(p.deadlines), status, err)
-			}
+			testenv.Await(t, "schedules in each state but failed, and a group with one parked event", func() bool {
+				states := map[firn.ScheduleState]int{}
+				for _, state := range []firn.ScheduleState{firn.SchedulePending, firn.ScheduleFired, firn.ScheduleSkipped, firn.ScheduleCancelled} {
+					for _, err := range db.Schedules(ctx, firn.ScheduleQuery{State: state}) {
+						if err != nil {
+							t.Fatal(err)
+						}
+						states[state]++
+					}
+				}
+				info, err := db.GroupInfo(ctx, group)
+				return err == nil && info.Parked == 1 && info.Lag == 0 && len(states) == 4 && states[firn.SchedulePending] == len(p.deadlines)
+			})
 		})
 	}
 }

@@ -17,9 +17,9 @@ given:
   - {stream: order-1, type: OrderPlaced, schema: 2, data: {items: [{sku: mug, quantity: 2, price: 12.50}]}}
   - {stream: order-2, type: OrderPlaced, schema: 2, data: {items: [{sku: tray, quantity: 1, price: 24.00}]}}
   - {stream: order-3, type: OrderPlaced, schema: 2, data: {items: [{sku: mug, quantity: 1, price: 12.50}]}}
-  - {stream: order-1, type: OrderPaid, data: {}}
-  - {stream: order-2, type: OrderPaid, data: {}}
-  - {stream: order-2, type: OrderRefunded, data: {reason: damaged}}
+  - {stream: order-1, type: OrderPaid, data: {amount: 25.00}}
+  - {stream: order-2, type: OrderPaid, data: {amount: 24.00}}
+  - {stream: order-2, type: OrderRefunded, data: {amount: 24.00, reason: damaged}}
   - {stream: order-3, type: OrderCancelled, data: {reason: not paid}}
 expect:
   - rows: order_lines
@@ -28,3 +28,5 @@ expect:
       - {_key: order-2/tray, amount: 24.00, refunded: true}
   - sql: SELECT sum(amount) AS revenue FROM order_lines WHERE paid NOT NULL AND NOT refunded
     equals: [{revenue: 25.00}]
+  - sql: SELECT sum(revenue) AS revenue, sum(payments) AS payments FROM daily_revenue
+    equals: [{revenue: 25.00, payments: 2}]
