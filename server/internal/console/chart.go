@@ -83,6 +83,7 @@ type mark struct {
 type chartLine struct {
 	Name   string
 	Path   string // in a box of LastSlot by chartHeight
+	Dots   string // values between two gaps
 	Area   string // below the path, if it is the only one
 	Latest string
 	Values string // of all slots, for the pointer: separated by "|", and empty in a gap
@@ -115,9 +116,14 @@ func (c chart) with(all lines, p period) chart {
 		}
 		line := chartLine{Name: name, Latest: cmp.Or(texts[c.LastSlot], noValue), Values: strings.Join(texts, "|")}
 		for _, run := range runs(all[name], c.LastSlot, scale) {
-			line.Path += "M" + run.points + "h0" // so that a single point is a dot
+			points := strings.Join(run.points, " ")
+			if len(run.points) == 1 {
+				line.Dots += "M" + points + "h0"
+				continue
+			}
+			line.Path += "M" + points
 			if len(names) == 1 {
-				line.Area += fmt.Sprintf("M%d,%d %sV%[2]d", run.first, chartHeight, run.points)
+				line.Area += fmt.Sprintf("M%d,%d %sV%[2]d", run.first, chartHeight, points)
 			}
 		}
 		c.Lines = append(c.Lines, line)
@@ -128,7 +134,7 @@ func (c chart) with(all lines, p period) chart {
 // run is a part of a line without a gap.
 type run struct {
 	first  int // slot
-	points string
+	points []string
 }
 
 func runs(values map[int]float64, lastSlot int, s scale) (all []run) {
@@ -137,7 +143,7 @@ func runs(values map[int]float64, lastSlot int, s scale) (all []run) {
 		if value, known := values[slot]; known {
 			points = append(points, fmt.Sprintf("%d,%.0f", slot, chartHeight*s.depth(value)))
 		} else if len(points) > 0 {
-			all = append(all, run{slot - len(points), strings.Join(points, " ")})
+			all = append(all, run{slot - len(points), points})
 			points = nil
 		}
 	}

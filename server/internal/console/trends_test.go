@@ -55,8 +55,8 @@ func TestChartsJoinWhatEachNodeKnows(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
-	if line := joined.Charts()[0].Lines[0]; line.Path != "M21,0 22,100h0M24,400h0" {
-		t.Errorf("the line does not stop at its gap: %s", line.Path)
+	if line := joined.Charts()[0].Lines[0]; line.Path != "M21,0 22,100" || line.Dots != "M24,400h0" {
+		t.Errorf("the line does not stop at its gap: %+v", line)
 	}
 	if line := joined.Charts()[1].Lines[0]; line.Latest != noValue {
 		t.Errorf("an old latency is shown as the latest: %s", line.Latest)

@@ -56,8 +56,9 @@ func TestFillCompletesAnInterruptedFill(t *testing.T) {
 				(SELECT sum(amount) FROM order_lines WHERE paid NOT NULL AND NOT refunded) = (SELECT sum(total) FROM orders WHERE status IN ('paid', 'shipped', 'delivered')),
 				(SELECT count(DISTINCT order_key) FROM order_lines) = (SELECT count(*) FROM orders WHERE status != 'cancelled'),
 				(SELECT sum(revenue) FROM daily_revenue) = (SELECT sum(amount) FROM order_lines WHERE paid NOT NULL AND NOT refunded),
+				(SELECT count(*) FROM daily_revenue WHERE day IS NULL),
 				(SELECT name FROM customers WHERE matches(name, 'cafe olm'))`})
-			if err != nil || fmt.Sprint(rows.Rows) != "[[1 1 1 Café Ölmühle]]" {
+			if err != nil || fmt.Sprint(rows.Rows) != "[[1 1 1 0 Café Ölmühle]]" {
 				t.Errorf("lines and search give %v: %v", rows.Rows, err)
 			}
 			if plan, err := db.Erase(ctx, firn.EraseRequest{Subject: "customer:78", DryRun: true}); err != nil || plan.Events != 1 || len(plan.Findings) > 0 {
