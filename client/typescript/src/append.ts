@@ -1,11 +1,16 @@
+import { type Cause, causeIds } from "./cause.js";
 import { InvalidError } from "./errors.js";
+import type { Events } from "./events.js";
 import { commandUuid, deriveId, nameId, newId } from "./ids.js";
+import { sendWithCause } from "./repeat.js";
+import type { Session } from "./session.js";
 import { formatDue } from "./time.js";
-import type { Transport } from "./transport.js";
+import { type TraceContext, withTrace } from "./tracing.js";
 import type {
   Appended,
   CallOptions,
   Condition,
+  EventShape,
   Expectation,
   NewEvent,
   ScheduleChange,
@@ -16,6 +21,8 @@ import { decode, snakeCase, toBase64, type Wire } from "./wire.js";
 export interface AppendOptions extends CallOptions {
   /** The ids of events and schedule changes derive from it, so that it can be sent again. */
   commandId?: string;
+  /** The event whose effect this is. In a `work` handler the default is the delivered one. */
+  causedBy?: Cause;
 }
 
 /** The default stream of an append, and what is expected of it. */
@@ -24,24 +31,49 @@ export interface Target {
   expect?: Expectation;
 }
 
+/** What each event of an append gets. */
+interface Defaults {
+  stream: string | undefined;
+  declared: Events<EventShape> | undefined;
+  trace: TraceContext | undefined;
+}
+
 export async function append(
-  transport: Transport,
+  { transport, events: declared, tracing }: Session,
   writes: readonly Write[],
-  { stream, expect, commandId, ...options }: AppendOptions & Target,
+  { stream, expect, commandId, causedBy, ...call }: AppendOptions & Target,
 ): Promise<Appended> {
+  const events = writes.filter(isEvent);
+  const about = { stream: events[0]?.stream ?? stream, events: events.length };
+  return tracing.append(about, async (trace) => {
+    const body = await encode(writes, { stream, declared, trace }, expect, commandId);
+    const ids = [...body.events, ...body.schedules].map((write) => String(write.id));
+    const send = () => transport.send<Wire>({ method: "POST", path: "append", body, ids }, call);
+    const answer = await sendWithCause(transport, body, causeIds(causedBy), call, send);
+    return decode({ schedules: [], ...answer });
+  });
+}
+
+async function encode(
+  writes: readonly Write[],
+  defaults: Defaults,
+  expect: Expectation | undefined,
+  commandId: string | undefined,
+) {
+  const { stream } = defaults;
   const command = commandId === undefined ? undefined : await commandUuid(commandId);
   const byStream = new Map<unknown, Wire[]>();
   const schedules: Wire[] = [];
   const conditions: Wire[] = [];
   for (const write of writes) {
     if (isEvent(write)) {
-      const event = encodeEvent(write, stream);
+      const event = encodeEvent(write, defaults);
       const others = byStream.get(event.stream);
       if (others) others.push(event);
       else byStream.set(event.stream, [event]);
     } else if (isScheduleChange(write)) {
       const id = write.id ?? (command ? await nameId(command, actionAndKey(write)) : newId());
-      schedules.push({ ...encodeScheduleChange(write, stream), id });
+      schedules.push({ ...encodeScheduleChange(write, defaults), id });
     } else {
       conditions.push(encodeCondition(write));
     }
@@ -62,13 +94,10 @@ export async function append(
     }
     event.id ??= command ? await deriveId(command, n) : newId();
   }
-  const ids = [...events, ...schedules].map((write) => String(write.id));
-  const body = { events, conditions, schedules };
-  const answer = await transport.send<Wire>({ method: "POST", path: "append", body, ids }, options);
-  return decode({ schedules: [], ...answer });
+  return { events, conditions, schedules };
 }
 
-function isEvent(write: Write): write is NewEvent {
+export function isEvent(write: Write): write is NewEvent {
   return "type" in write;
 }
 
@@ -82,11 +111,14 @@ function actionAndKey(change: ScheduleChange): string {
   return "reschedule" in change ? `2\0${change.reschedule}` : `3\0${change.cancel}`;
 }
 
-function encodeEvent(event: NewEvent, defaultStream: string | undefined): Wire {
-  const wire: Wire = { ...snakeCase(event), stream: event.stream ?? defaultStream };
-  if (wire.stream === undefined) {
-    throw new InvalidError(`the event ${JSON.stringify(event.type)} has no stream; give it one`);
+function encodeEvent(given: NewEvent, { stream, declared, trace }: Defaults): Wire {
+  const placed = { ...given, stream: given.stream ?? stream };
+  if (placed.stream === undefined) {
+    throw new InvalidError(`the event ${JSON.stringify(given.type)} has no stream; give it one`);
   }
+  const event = declared?.stamp(placed) ?? placed;
+  const wire = snakeCase(event);
+  if (trace) wire.metadata = withTrace(event.metadata, trace);
   if (event.data instanceof Uint8Array) wire.content_type ??= "application/octet-stream";
   for (const member of ["data", "metadata"] as const) {
     const value = event[member];
@@ -106,11 +138,11 @@ function encodeCondition(condition: Condition): Wire {
   return snakeCase(condition);
 }
 
-function encodeScheduleChange(change: ScheduleChange, defaultStream: string | undefined): Wire {
+function encodeScheduleChange(change: ScheduleChange, defaults: Defaults): Wire {
   const wire = snakeCase(change);
   if ("due" in change) wire.due = formatDue(change.due);
   if ("schedule" in change) {
-    wire.events = change.events.map((event) => encodeEvent(event, defaultStream));
+    wire.events = change.events.map((event) => encodeEvent(event, defaults));
     wire.conditions = change.conditions?.map(encodeCondition);
   }
   return wire;

@@ -1,9 +1,11 @@
 import { type AppendOptions, append } from "./append.js";
-import { InvalidError, isKind } from "./errors.js";
+import { InvalidError, isKind, ProgramError } from "./errors.js";
 import { deriveId } from "./ids.js";
 import { type Decider, type Loaded, load } from "./load.js";
+import type { DeclaredFold } from "./load-fold.js";
 import { Overtaken } from "./pages.js";
 import { type ReadOptions, read } from "./read.js";
+import type { Session } from "./session.js";
 import { backOff } from "./time.js";
 import type { Transport } from "./transport.js";
 import type {
@@ -25,10 +27,10 @@ export type Decision<S, E extends EventShape = EventShape> = (
 ) => readonly Write<E>[] | Promise<readonly Write<E>[]>;
 
 /** Give a `stream`, or a `query` and optionally its scope. */
-export type DecideOptions = AppendOptions & {
+export type DecideOptions<E extends EventShape = EventShape> = AppendOptions & {
   /** Loads and decisions before a conflict is thrown. The default is 20. */
   tries?: number;
-} & ({ stream: string; query?: undefined } | (Scope & { query: Query }));
+} & ({ stream: string; query?: undefined } | (Scope & { query: Query<E> }));
 
 export interface Decided extends Appended {
   /** The stream that was loaded lacks its beginning. */
@@ -36,12 +38,13 @@ export interface Decided extends Appended {
 }
 
 export async function decide<S, E extends EventShape>(
-  transport: Transport,
-  decider: Decider<S, E>,
+  session: Session<E>,
+  decider: Decider<S, E> | DeclaredFold<S>,
   options: DecideOptions,
   decision: Decision<S, E>,
 ): Promise<Decided> {
-  const { stream, query, commandId, signal, timeout, tries = 20 } = options;
+  const { transport, tracing } = session;
+  const { stream, query, commandId, causedBy, signal, timeout, tries = 20 } = options;
   if (stream === undefined && query === undefined) {
     throw new InvalidError("decide has nothing to load; give a stream or a query");
   }
@@ -56,7 +59,7 @@ export async function decide<S, E extends EventShape>(
   for (let tried = 1; ; tried++) {
     let loaded: Loaded<S>;
     try {
-      loaded = await load(transport, decider, options, ownId);
+      loaded = await tracing.load({ stream }, () => load(session, decider, options, ownId));
     } catch (error) {
       const overtaken = error instanceof Overtaken;
       if (!overtaken && !isKind(error, "program")) throw error;
@@ -74,13 +77,16 @@ export async function decide<S, E extends EventShape>(
     unchanged = position === refusedAt ? unchanged + 1 : 0;
     if (unchanged === 2) throw refusal;
 
-    if (partial && !decider.onPartial) transport.warn(partialState(String(stream)));
+    if (partial && !decider.onPartial) {
+      if ("last" in decider && decider.last) throw lastIsHidden(String(stream));
+      transport.warn(partialState(String(stream)));
+    }
     const writes = await decision(partial && decider.onPartial ? decider.onPartial(state) : state);
     if (writes.length === 0)
       return { writes: [], schedules: [], position, repeated: false, partial };
     try {
       const guarded = condition ? [...writes, condition] : writes;
-      const done = await append(transport, guarded, { ...call, stream, expect, commandId });
+      const done = await append(session, guarded, { ...call, stream, expect, commandId, causedBy });
       return { ...done, partial };
     } catch (error) {
       if (!isKind(error, "conflict", "other-history", "id-reused", "partial-repeat")) throw error;
@@ -102,6 +108,12 @@ function partialState(stream: string): FirnWarning {
   const category = JSON.stringify(stream.split("-")[0]);
   const message = `decide has folded a stream of ${category} without its truncated or expired events; give the decider onPartial, to accept or refuse such a state`;
   return { kind: "partial_state", message };
+}
+
+/** To start again from the initial state would give out the numbers of a sequence twice. */
+function lastIsHidden(stream: string): ProgramError {
+  const message = `the last event of ${JSON.stringify(stream)} may be among its truncated or expired ones; append one to continue from, or give the decider onPartial`;
+  return new ProgramError(message, { stream });
 }
 
 /** Rebuilds the result of a command from its stored events, if it has any. */

@@ -175,6 +175,27 @@ export class ProgramError extends FirnError {
   static override readonly kind = "program";
 }
 
+export interface DecodeDetails extends Pick<ErrorDetails, "stream" | "positions"> {
+  revision?: Revision;
+  type?: string;
+  field?: string;
+}
+
+/** A stored event, a state or a row does not fit its declaration. The client finds this. */
+export class DecodeError extends ProgramError {
+  readonly revision: Revision | undefined;
+  readonly type: string | undefined;
+  /** A JSON Pointer, like `/lines/0/price`. There is none if the type or the version differs. */
+  readonly field: string | undefined;
+
+  constructor(message: string, details: DecodeDetails = {}) {
+    super(message, details);
+    this.revision = details.revision;
+    this.type = details.type;
+    this.field = details.field;
+  }
+}
+
 export class DeletedSinceError extends FirnError {
   static override readonly kind = "deleted-since";
 }

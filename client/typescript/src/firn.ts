@@ -17,24 +17,30 @@ import {
   erase,
   erasures,
 } from "./erase.js";
+import type { Events } from "./events.js";
 import { type Erased, type Followed, type FollowOptions, follow } from "./follow.js";
-import { stringifyJson } from "./json.js";
+import { isObject, stringifyJson } from "./json.js";
 import type { Decider } from "./load.js";
+import type { DeclaredFold } from "./load-fold.js";
 import {
   type Head,
   head,
   type ReadOptions,
   read,
   type State,
+  type StateOptions,
   type StreamInfo,
   type StreamsOptions,
+  state,
   streamInfo,
   streams,
 } from "./read.js";
 import { type Schedule, type SchedulesOptions, schedules } from "./schedules.js";
+import type { Session } from "./session.js";
 import { type Row, type Rows, type SqlArgs, type SqlOptions, sql, watch } from "./sql.js";
 import { formatDuration } from "./time.js";
-import { type FirnOptions, Transport } from "./transport.js";
+import { noTracing, type Tracing } from "./tracing.js";
+import { Transport, type TransportOptions } from "./transport.js";
 import type {
   Appended,
   AsOf,
@@ -47,7 +53,7 @@ import type {
   Revision,
   Write,
 } from "./types.js";
-import { asOfParams, decode } from "./wire.js";
+import { decode } from "./wire.js";
 import { type Handler, Worker, type WorkOptions } from "./work.js";
 
 type Expecting = CallOptions & { expect?: Expectation };
@@ -57,16 +63,31 @@ type Limits = ({ stream: string } | { category: string }) & {
   maxCount?: number;
 };
 
+type Addresses = string | readonly string[];
+
+export interface FirnOptions<E extends EventShape = EventShape> extends TransportOptions {
+  /** From `defineEvents`. Each event that is appended or read is checked against them. */
+  events?: Events<E>;
+  /** From `openTelemetry` in "@firndb/client/opentelemetry". */
+  tracing?: Tracing;
+}
+
 /**
- * A client of a cluster. `E` is the union of your events; it is not checked at run time.
- * The client has nothing to close.
+ * A client of a cluster. `E` is the union of your events. It is checked at run time only if you
+ * give `events`. The client has nothing to close.
  */
 export class Firn<E extends EventShape = EventShape> {
   readonly #transport: Transport;
+  readonly #session: Session<E>;
 
   /** Without addresses it uses FIRN_URL, or else the three nodes of `firn up`. */
-  constructor(addresses?: string | readonly string[], options: FirnOptions = {}) {
+  constructor(addresses?: Addresses, options?: FirnOptions<E>);
+  constructor(options: FirnOptions<E>);
+  constructor(first?: Addresses | FirnOptions<E>, second: FirnOptions<E> = {}) {
+    const [addresses, options] = isOptions(first) ? [undefined, first] : [first, second];
+    const { events, tracing = noTracing } = options;
     this.#transport = new Transport(addresses, options);
+    this.#session = { transport: this.#transport, events, tracing };
   }
 
   /** Stores events, checks conditions and changes schedules: all of it, or nothing. */
@@ -82,8 +103,8 @@ export class Firn<E extends EventShape = EventShape> {
     options?: AppendOptions & Expecting,
   ): Promise<Appended> {
     return typeof first === "string"
-      ? append(this.#transport, second as Write[], { ...options, stream: first })
-      : append(this.#transport, first, { ...(second as AppendOptions) });
+      ? append(this.#session, second as Write[], { ...options, stream: first })
+      : append(this.#session, first, { ...(second as AppendOptions) });
   }
 
   /**
@@ -91,39 +112,35 @@ export class Firn<E extends EventShape = EventShape> {
    * A command whose events are stored returns its first result without a decision.
    */
   decide<S>(
-    decider: Decider<S, E>,
-    options: DecideOptions,
+    decider: Decider<S, E> | DeclaredFold<S>,
+    options: DecideOptions<E>,
     decision: Decision<S, E>,
   ): Promise<Decided> {
-    return decide(this.#transport, decider, options, decision);
+    return decide(this.#session, decider, options, decision);
   }
 
   /** Yields the selected events. All pages are read as of one position. */
-  read(options: ReadOptions = {}): AsyncGenerator<Recorded<E>, void> {
-    return read<E>(this.#transport, options);
+  read(options: ReadOptions<E> = {}): AsyncGenerator<Recorded<E>, void> {
+    return read(this.#transport, options, this.#session.events);
   }
 
   /** Yields stored events and then new ones, until the signal is aborted or the loop is left. */
   follow(
-    options: FollowOptions & { erasures: boolean },
+    options: FollowOptions<E> & { erasures: boolean },
   ): AsyncGenerator<Followed<E> | Erased, void>;
-  follow(options?: FollowOptions): AsyncGenerator<Followed<E>, void>;
-  follow(options: FollowOptions = {}): AsyncGenerator<Followed<E> | Erased, void> {
-    return follow<E>(this.#transport, options);
+  follow(options?: FollowOptions<E>): AsyncGenerator<Followed<E>, void>;
+  follow(options: FollowOptions<E> = {}): AsyncGenerator<Followed<E> | Erased, void> {
+    return follow(this.#session, options);
   }
 
   /** Handles a group's events until the signal is aborted. A handler that throws is retried. */
   async work(group: string, handler: Handler<E>, options: WorkOptions = {}): Promise<void> {
-    await new Worker(this.#transport, group, handler, options).run();
+    await new Worker(this.#session, group, handler, options).run();
   }
 
   /** Returns the state that the node folds for a stream. */
-  async state<S = unknown>(
-    stream: string,
-    options: AsOf & { fold?: string } = {},
-  ): Promise<State<S>> {
-    const params = { stream, fold: options.fold, ...asOfParams(options) };
-    return decode(await this.#transport.send({ path: "state", params }, options));
+  state<S = unknown>(stream: string, options: StateOptions<S> = {}): Promise<State<S>> {
+    return state(this.#transport, stream, options);
   }
 
   /** Returns the last position, now or at a moment. */
@@ -140,7 +157,7 @@ export class Firn<E extends EventShape = EventShape> {
   }
 
   /** Answers one SELECT over views and events. */
-  sql<R = Row>(text: string, args: SqlArgs = [], options: SqlOptions = {}): Promise<Rows<R>> {
+  sql<R = Row>(text: string, args: SqlArgs = [], options: SqlOptions<R> = {}): Promise<Rows<R>> {
     return sql<R>(this.#transport, text, args, options);
   }
 
@@ -148,7 +165,7 @@ export class Firn<E extends EventShape = EventShape> {
   watch<R = Row>(
     text: string,
     args: SqlArgs = [],
-    options: Omit<SqlOptions, "at"> = {},
+    options: Omit<SqlOptions<R>, "at"> = {},
   ): AsyncGenerator<Rows<R>, void> {
     return watch<R>(this.#transport, text, args, options);
   }
@@ -198,7 +215,7 @@ export class Firn<E extends EventShape = EventShape> {
   }
 
   /** Creates a group, or updates the settings that are given. */
-  declareGroup(name: string, group: Group, options: CallOptions = {}): Promise<void> {
+  declareGroup(name: string, group: Group<E>, options: CallOptions = {}): Promise<void> {
     return declareGroup(this.#transport, name, group, options);
   }
 
@@ -231,4 +248,8 @@ export class Firn<E extends EventShape = EventShape> {
     const source = stringifyJson(schema);
     return (await declare(this.#transport, "schema", name, source, options)).declared;
   }
+}
+
+function isOptions<O extends object>(first: Addresses | O | undefined): first is O {
+  return isObject(first);
 }

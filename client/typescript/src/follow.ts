@@ -1,7 +1,8 @@
 import { faultOf, InvalidError } from "./errors.js";
+import { typed } from "./events.js";
 import { refuseRevision } from "./read.js";
+import type { Session } from "./session.js";
 import { formatPoint } from "./time.js";
-import type { Transport } from "./transport.js";
 import type {
   CallOptions,
   EventShape,
@@ -13,7 +14,9 @@ import type {
 } from "./types.js";
 import { decode, decodeEvent, selectionParams, type Wire } from "./wire.js";
 
-export interface FollowOptions extends Selection, CallOptions {
+export interface FollowOptions<E extends EventShape = EventShape>
+  extends Selection<E>,
+    CallOptions {
   /** Continue after this checkpoint. It takes precedence over `from`. */
   checkpoint?: string;
   from?: Point;
@@ -60,7 +63,7 @@ interface FollowPage {
 const pollMs = 5000; // also bounds how long a hanging node goes unnoticed
 
 export async function* follow<E extends EventShape>(
-  transport: Transport,
+  { transport, events }: Session<E>,
   options: FollowOptions & { erasures?: boolean },
 ): AsyncGenerator<Followed<E> | Erased, void> {
   const { signal, checkpoint, pageSize, timeout = Number.POSITIVE_INFINITY } = options;
@@ -78,7 +81,8 @@ export async function* follow<E extends EventShape>(
     for (;;) {
       const call = { path: "follow", params, waitMs: caughtUp ? pollMs : 0 };
       const page: FollowPage = await transport.send(call, { signal, timeout });
-      for (const event of page.events.map(decodeEvent<E>)) {
+      for (const wire of page.events) {
+        const event = typed(events, decodeEvent(wire));
         if (event.fault) {
           if (options.strict) throw faultOf(event);
           console.warn("firn: %s", faultOf(event).message);

@@ -1,3 +1,4 @@
+export { type Cause, causedBy, correlated } from "./cause.js";
 export type { Decided, DecideOptions, Decision } from "./decide.js";
 export type { Declared, Group, Schema, Source } from "./declare.js";
 export type {
@@ -14,6 +15,7 @@ export {
   BusyError,
   ConflictError,
   DamagedError,
+  DecodeError,
   DeletedError,
   DeletedSinceError,
   type FailedCondition,
@@ -38,15 +40,20 @@ export {
   UnknownError,
   UnsupportedError,
 } from "./errors.js";
-export { Firn } from "./firn.js";
+export { defineEvents, type EventDeclaration, type EventOf, type Events } from "./events.js";
+export * as field from "./field.js";
+export { Firn, type FirnOptions } from "./firn.js";
 export type { Erased, Followed, FollowOptions } from "./follow.js";
 export { deriveId, nameId, newId } from "./ids.js";
 export { Decimal, type Json, parseJson, stringifyJson } from "./json.js";
 export type { Decider } from "./load.js";
-export type { ReadOptions, State, StreamInfo, StreamsOptions } from "./read.js";
+export type { DeclaredFold } from "./load-fold.js";
+export type { ReadOptions, State, StateOptions, StreamInfo, StreamsOptions } from "./read.js";
 export type { Schedule, SchedulesOptions } from "./schedules.js";
+export type { Field, Infer, Shape } from "./shape.js";
 export type { Row, Rows, SqlArgs, SqlOptions } from "./sql.js";
-export type { FirnOptions } from "./transport.js";
+export { parseTime } from "./time.js";
+export type { TraceContext, Tracing } from "./tracing.js";
 export type * from "./types.js";
 export type { FirnWarning } from "./warnings.js";
 export { type Delivery, type Handler, Park, type WorkOptions } from "./work.js";

@@ -8,13 +8,15 @@ import { formatTime } from "./time.js";
 export type Json =
   null | boolean | string | number | bigint | Decimal | Json[] | { [key: string]: Json };
 
+const decimalText = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
+
 /** A number with exactly these digits, like `100.10`. Compute with a library for decimals. */
 export class Decimal {
   readonly digits: string;
 
   constructor(value: string | number | bigint | Decimal) {
     this.digits = String(value);
-    if (!/^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/.test(this.digits)) {
+    if (!decimalText.test(this.digits)) {
       throw new InvalidError(`${JSON.stringify(this.digits)} is no number; write it like 100.10`);
     }
   }
@@ -31,6 +33,15 @@ export class Decimal {
   valueOf(): number {
     return Number(this.digits);
   }
+}
+
+export function isDecimalText(value: unknown): value is string {
+  return typeof value === "string" && decimalText.test(value);
+}
+
+/** Reports whether a parsed value is a JSON object. */
+export function isObject(value: unknown): value is Record<string, unknown> {
+  return isContainer(value) && Object.prototype.toString.call(value) === "[object Object]";
 }
 
 const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;

@@ -1,6 +1,9 @@
-import { faultOf, isKind } from "./errors.js";
+import { faultOf, InvalidError, isKind } from "./errors.js";
+import { type Events, typed } from "./events.js";
+import { type DeclaredFold, loadFold } from "./load-fold.js";
 import { comparedPages, type GetPage, Overtaken, PinRefused, pinnedPages } from "./pages.js";
 import { type EventPage, streamInfo } from "./read.js";
+import type { Session } from "./session.js";
 import type { Transport } from "./transport.js";
 import type {
   CallOptions,
@@ -19,6 +22,8 @@ export interface Decider<S, E extends EventShape = EventShape> {
   /** A function, so that each load has its own state and `evolve` may change it. */
   initial(): S;
   evolve(state: S, event: Recorded<E>): S;
+  /** The state depends only on the last event, so no other is read. */
+  last?: boolean;
   /** Gets the state of a stream that lacks its beginning. Returns the one to decide on, or throws. */
   onPartial?(state: S): S;
 }
@@ -44,14 +49,18 @@ interface Folded<S> {
 
 /** Folds a stream or a query. It stops at the event with the id `ownId`. */
 export async function load<S, E extends EventShape>(
-  transport: Transport,
-  decider: Decider<S, E>,
+  { transport, events }: Session<E>,
+  decider: Decider<S, E> | DeclaredFold<S>,
   options: Scope & CallOptions & { query?: Query },
   ownId: string | undefined,
 ): Promise<Loaded<S>> {
   const { stream, category, prefix, query, signal, timeout } = options;
   const scope = { stream, category, prefix };
   const call = { signal, timeout };
+  if (isDeclaredFold(decider)) {
+    if (stream !== undefined && !query) return loadFold(transport, decider, stream, call);
+    throw new InvalidError(`the fold ${decider.fold} is of one stream; give a stream and no query`);
+  }
   const selected = selectionParams({ ...scope, query });
   const get: GetPage = (more) =>
     transport.send({ path: "events", params: { ...selected, ...more } }, call);
@@ -59,19 +68,23 @@ export async function load<S, E extends EventShape>(
 
   let first: EventPage;
   try {
-    first = await get({});
+    first = await get(decider.last ? { backwards: true, limit: 1 } : {});
   } catch (error) {
     if (!isKind(error, "not-found", "deleted")) throw error;
     const empty = { state: decider.initial(), position: 0, partial: false };
     return query ? { ...empty, condition } : { ...empty, expect: "none" };
   }
+  if (decider.last) {
+    const partial = await lacksLast(transport, first, stream, call);
+    first = { ...first, more: false, partial };
+  }
   const pages = first.pin === undefined ? comparedPages : pinnedPages;
   let folded: Folded<S>;
   try {
-    folded = await fold(decider, pages(get, first), !query, ownId);
+    folded = await fold(decider, events, pages(get, first), !query, ownId);
   } catch (error) {
     if (!(error instanceof PinRefused)) throw error;
-    folded = await fold(decider, comparedPages(get, first), !query, ownId);
+    folded = await fold(decider, events, comparedPages(get, first), !query, ownId);
   }
 
   const { state, last, own, after } = folded;
@@ -91,8 +104,28 @@ export async function load<S, E extends EventShape>(
   return { ...loaded, expect: empty ? info.revision : "none" };
 }
 
+/** Reports whether a backward read has found nothing in a stream that has hidden events. */
+async function lacksLast(
+  transport: Transport,
+  page: EventPage,
+  stream: string | undefined,
+  call: CallOptions,
+): Promise<boolean> {
+  if (page.events.length > 0 || stream === undefined) return false;
+  if (page.partial !== undefined) return page.partial;
+  const info = await streamInfo(transport, stream, call); // an older node does not say
+  return info.events <= info.revision;
+}
+
+function isDeclaredFold<S, E extends EventShape>(
+  decider: Decider<S, E> | DeclaredFold<S>,
+): decider is DeclaredFold<S> {
+  return !("evolve" in decider);
+}
+
 async function fold<S, E extends EventShape>(
   decider: Decider<S, E>,
+  events: Events<E> | undefined,
   pages: AsyncIterable<EventPage>,
   wholeStream: boolean,
   ownId: string | undefined,
@@ -101,13 +134,13 @@ async function fold<S, E extends EventShape>(
   let last: Recorded | undefined;
   let after: Position | undefined;
   for await (const page of pages) {
-    for (const event of page.events.map(decodeEvent<E>)) {
+    for (const event of page.events.map(decodeEvent)) {
       if (event.id === ownId) return { state, own: event };
       if (wholeStream && last && event.revision !== last.revision + 1) {
         throw new Overtaken(`revision ${event.revision} follows ${last.revision}`);
       }
       if (event.fault) throw faultOf(event);
-      state = decider.evolve(state, event);
+      state = decider.evolve(state, typed(events, event));
       last = event;
     }
     after = page.after;

@@ -1,10 +1,12 @@
 import { ConflictError, InvalidError } from "./errors.js";
+import { type Events, typed } from "./events.js";
+import { decodeAs, type Shape } from "./shape.js";
 import { formatPoint } from "./time.js";
 import type { Transport } from "./transport.js";
 import type { AsOf, EventShape, Point, Position, Query, Revision, Selection } from "./types.js";
 import { asOfParams, decode, decodeEvent, queryParam, selectionParams, type Wire } from "./wire.js";
 
-export interface ReadOptions extends Selection, AsOf {
+export interface ReadOptions<E extends EventShape = EventShape> extends Selection<E>, AsOf {
   id?: string;
   correlation?: string;
   causation?: string;
@@ -40,6 +42,12 @@ export interface StreamInfo {
   maxCount?: number;
   /** Only from `stream`, not in lists. */
   metadata?: unknown;
+}
+
+export interface StateOptions<S> extends AsOf {
+  fold?: string;
+  /** Checks and converts the state. */
+  shape?: Shape<S>;
 }
 
 export interface State<S> {
@@ -126,7 +134,11 @@ async function* eventPages(transport: Transport, options: ReadOptions) {
   }
 }
 
-export async function* read<E extends EventShape>(transport: Transport, options: ReadOptions) {
+export async function* read<E extends EventShape>(
+  transport: Transport,
+  options: ReadOptions,
+  events?: Events<E>,
+) {
   const { stream, types, typePrefixes, tags, query, id, correlation, causation } = options;
   const filters = [types, typePrefixes, tags, query, id, correlation, causation];
   const wholeStream = stream !== undefined && filters.every((filter) => filter === undefined);
@@ -135,10 +147,10 @@ export async function* read<E extends EventShape>(transport: Transport, options:
     if (expected !== undefined && page.events.length === 0) throw removed(stream, expected);
     for (const wire of page.events) {
       options.signal?.throwIfAborted();
-      const event = decodeEvent<E>(wire);
+      const event = decodeEvent(wire);
       if (expected !== undefined && event.revision !== expected) throw removed(stream, expected);
       if (wholeStream) expected = event.revision + (options.backwards ? -1 : 1);
-      yield event;
+      yield typed(events, event);
     }
   }
 }
@@ -166,6 +178,20 @@ export async function* streams(transport: Transport, options: StreamsOptions) {
     if (!page.more) return;
     params.after = page.next;
   }
+}
+
+export async function state<S>(transport: Transport, stream: string, options: StateOptions<S>) {
+  const { fold, shape } = options;
+  const params = { stream, fold, ...asOfParams(options) };
+  const answer = decode<State<S>>(await transport.send({ path: "state", params }, options));
+  if (!shape) return answer;
+  const { revision } = answer;
+  const when = revision === undefined ? "before its first event" : `at revision ${revision}`;
+  const name = `the state of ${JSON.stringify(stream)} ${when}, by the fold ${answer.fold}`;
+  return {
+    ...answer,
+    state: decodeAs(shape, answer.state, { name, stream, revision }),
+  };
 }
 
 export async function streamInfo(transport: Transport, stream: string, options: AsOf) {

@@ -1,7 +1,8 @@
-import { errorOf, InvalidError } from "./errors.js";
+import { DecodeError, errorOf, InvalidError } from "./errors.js";
 import { comparable, Decimal, parseJson } from "./json.js";
 import { refuseRevision } from "./read.js";
-import { backOff, formatPoint, parseTime } from "./time.js";
+import { decodeAs, Field, pointer, type Shape } from "./shape.js";
+import { backOff, exactDate, formatPoint } from "./time.js";
 import type { Call, Transport } from "./transport.js";
 import type { AsOf, Position } from "./types.js";
 import type { FirnWarning } from "./warnings.js";
@@ -11,7 +12,9 @@ import { fromBase64, positionOf } from "./wire.js";
 export type SqlArgs = readonly unknown[] | Record<string, unknown>;
 export type Row = Record<string, unknown>;
 
-export interface SqlOptions extends AsOf {
+export interface SqlOptions<R = never> extends AsOf {
+  /** Checks and converts each row. */
+  shape?: Shape<R>;
   /** Refuse to answer from a view with failed rows. */
   strict?: boolean;
   /** Refuse an answer that would have any warning. */
@@ -27,17 +30,23 @@ interface About {
   views: Record<string, { version: number; failed: number; partial?: number; keyless?: number }>;
   /** The client's `onWarning` is told of these too. */
   warnings: FirnWarning[];
+  /** How long the node took, waiting included. A watch and an older node do not say. */
+  elapsedMs?: number;
 }
 
 /** An array of rows that also describes the answer. */
 export type Rows<R = Row> = R[] & About;
 
-type Answer = Omit<About, "warnings"> & { rows: unknown[][]; warnings?: FirnWarning[] };
+type Answer = Omit<About, "warnings" | "elapsedMs"> & {
+  rows: unknown[][];
+  warnings?: FirnWarning[];
+  elapsed_ms?: number | Decimal;
+};
 
 const queryPatienceMs = 11_000; // a query may run for 10 s
 const silenceMaxMs = 35_000; // a node sends a comment every 15 s
 
-function request(path: string, sql: string, args: SqlArgs, options: SqlOptions): Call {
+function request(path: string, sql: string, args: SqlArgs, options: SqlOptions<unknown>): Call {
   const { at, local, strict, waitFor } = options;
   refuseRevision(at, undefined);
   const wait_for = positionOf(waitFor);
@@ -51,9 +60,10 @@ export async function sql<R>(
   transport: Transport,
   text: string,
   args: SqlArgs,
-  options: SqlOptions,
+  options: SqlOptions<R>,
 ) {
-  const rows = rowsOf<R>(await transport.send(request("sql", text, args, options), options));
+  const answer = await transport.send<Answer>(request("sql", text, args, options), options);
+  const rows = rowsOf(answer, options.shape);
   for (const warning of rows.warnings) transport.warn(warning);
   return rows;
 }
@@ -62,7 +72,7 @@ export async function* watch<R>(
   transport: Transport,
   text: string,
   args: SqlArgs,
-  options: SqlOptions,
+  options: SqlOptions<R>,
 ): AsyncGenerator<Rows<R>, void> {
   const { signal, timeout = Number.POSITIVE_INFINITY } = options;
   let { waitFor, local } = options;
@@ -84,7 +94,7 @@ export async function* watch<R>(
         // The next node must not answer from an earlier position, and may repeat this answer.
         const answer = parseJson(data) as unknown as Answer;
         if (waitFor || local) [waitFor, local] = [answer, undefined];
-        const rows = rowsOf<R>(answer);
+        const rows = rowsOf(answer, options.shape);
         for (const warning of rows.warnings) {
           if (!warned.includes(warning.message)) transport.warn(warning);
         }
@@ -136,23 +146,36 @@ function failedRowWarnings(views: About["views"]): FirnWarning[] {
   });
 }
 
-function rowsOf<R>(answer: Answer): Rows<R> {
+function rowsOf<R>(answer: Answer, shape: Shape<R> | undefined): Rows<R> {
   const { rows, columns, types, position, views, warnings = failedRowWarnings(views) } = answer;
   const twice = columns.find((name, i) => columns.indexOf(name) !== i);
   if (twice !== undefined) {
     throw new InvalidError(`two columns are named ${JSON.stringify(twice)}; rename one with AS`);
   }
-  const objects = rows.map((row) =>
-    Object.fromEntries(columns.map((name, i) => [name, convert(row[i], types[i])])),
+  const plain = rows.map((row) =>
+    Object.fromEntries(columns.map((name, i) => [name, columnValue(row[i], types[i])])),
   );
+  const objects = shape ? shaped(plain, columns, shape) : plain;
+  const elapsedMs = answer.elapsed_ms === undefined ? undefined : Number(answer.elapsed_ms);
+  const described: About = { columns, types, position, views, warnings, elapsedMs };
   // Not enumerable, so that the rows print and compare as a plain array.
-  for (const [name, value] of Object.entries({ columns, types, position, views, warnings })) {
+  for (const [name, value] of Object.entries(described)) {
     Object.defineProperty(objects, name, { value });
   }
   return objects as Rows<R>;
 }
 
-function convert(value: unknown, type: string | null | undefined): unknown {
+function shaped<R>(rows: Row[], columns: string[], shape: Shape<R>): R[] {
+  // A misspelt column must not pass as one that is always NULL.
+  const absent = shape instanceof Field && shape.names.find((name) => !columns.includes(name));
+  if (absent) {
+    const message = `the answer has no column ${JSON.stringify(absent)}, only ${columns.join(", ")}; select it, or correct the shape`;
+    throw new DecodeError(message, { field: pointer("", absent) });
+  }
+  return rows.map((row, i) => decodeAs(shape, row, { name: `row ${i} of the answer` }));
+}
+
+function columnValue(value: unknown, type: string | null | undefined): unknown {
   if (value === null) return null;
   switch (type) {
     case "decimal":
@@ -160,7 +183,7 @@ function convert(value: unknown, type: string | null | undefined): unknown {
     case "real":
       return Number(value);
     case "time":
-      return parseTime(String(value));
+      return exactDate(String(value));
     case "blob":
       return fromBase64(String(value));
     default:

@@ -16,7 +16,23 @@ const exactJson: PropertyDescriptor = {
   },
 };
 
+const rfc3339 = /^(\d{4}-\d\d-\d\d)T([01]\d|2[0-3]):\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/;
+
+export function isTimeText(value: unknown): value is string {
+  if (typeof value !== "string") return false;
+  const day = rfc3339.exec(value)?.[1];
+  if (day === undefined || Number.isNaN(Date.parse(value))) return false;
+  return new Date(day).toISOString().startsWith(day); // a Date takes 30 February for 2 March
+}
+
+/** Like `new Date(text)` for RFC 3339 text, but the Date remembers its microseconds. */
 export function parseTime(text: string): Date {
+  if (isTimeText(text)) return exactDate(text);
+  throw new InvalidError(`${JSON.stringify(text)} is no time; write it like 2026-03-01T12:00:00Z`);
+}
+
+/** For text that is known to be a time. */
+export function exactDate(text: string): Date {
   const date = new Date(text);
   exact.set(date, text);
   if (belowMillisecond.test(text)) Object.defineProperty(date, "toJSON", exactJson);

@@ -15,7 +15,7 @@ import type { CallOptions } from "./types.js";
 import { type FirnWarning, warnOnConsole } from "./warnings.js";
 import type { Wire } from "./wire.js";
 
-export interface FirnOptions {
+export interface TransportOptions {
   /** The default is FIRN_TOKEN, unless you give a `fetch`, which may name a user by itself. */
   token?: string;
   /** Your own `fetch`, such as one with a client certificate. */
@@ -70,10 +70,10 @@ export class Transport {
   readonly nodes: Nodes;
   readonly timeout: number;
   readonly #queues = new Map<string, Turns>();
-  readonly #options: FirnOptions;
+  readonly #options: TransportOptions;
   readonly #defaultToken: string | undefined;
 
-  constructor(addresses: string | readonly string[] | undefined, options: FirnOptions) {
+  constructor(addresses: string | readonly string[] | undefined, options: TransportOptions) {
     this.warn = options.onWarning ?? warnOnConsole();
     const fallback = options.fetch ? undefined : globalThis.process?.env?.FIRN_TOKEN?.trim();
     const token = options.token ?? fallback;

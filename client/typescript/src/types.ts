@@ -46,8 +46,9 @@ export type NewEvent<E extends EventShape = EventShape> = E & {
   /** About its stream before the append. */
   expect?: Expectation;
   /** Fail if its stream has an event of one of these types. */
-  unlessHas?: readonly string[];
+  unlessHas?: readonly E["type"][];
   id?: string;
+  /** A declared event gets its own. */
   schema?: number;
   metadata?: unknown;
   contentType?: string;
@@ -57,7 +58,11 @@ export type NewEvent<E extends EventShape = EventShape> = E & {
 };
 
 /** An event matches a query if it has one of the types and all of the tags of any item. */
-export type Query = readonly { types?: readonly string[]; tags?: readonly string[]; all?: true }[];
+export type Query<E extends EventShape = EventShape> = readonly {
+  types?: readonly E["type"][];
+  tags?: readonly string[];
+  all?: true;
+}[];
 
 /** The streams that a query looks at: at most one of these. The default is all streams. */
 export interface Scope {
@@ -66,10 +71,10 @@ export interface Scope {
   prefix?: string;
 }
 
-export type Condition = { type?: never } & (
+export type Condition<E extends EventShape = EventShape> = { type?: never } & (
   | { stream: string; expect: Expectation }
-  | { stream: string; unlessHas: readonly string[] }
-  | (Scope & { failIfEventsMatch: Query; after?: Position; history?: string })
+  | { stream: string; unlessHas: readonly E["type"][] }
+  | (Scope & { failIfEventsMatch: Query<E>; after?: Position; history?: string })
 );
 
 /** Sets, moves or cancels the schedule with a key. */
@@ -84,14 +89,15 @@ export type ScheduleChange<E extends EventShape = EventShape> = {
       schedule: string;
       due: Date | Duration;
       events: readonly NewEvent<E>[];
-      conditions?: readonly Condition[];
+      conditions?: readonly Condition<E>[];
     }
   | { reschedule: string; due: Date | Duration }
   | { cancel: string }
 );
 
 /** One part of an atomic append. */
-export type Write<E extends EventShape = EventShape> = NewEvent<E> | ScheduleChange<E> | Condition;
+export type Write<E extends EventShape = EventShape> =
+  NewEvent<E> | ScheduleChange<E> | Condition<E>;
 
 export type ScheduleState = "none" | "pending" | "fired" | "cancelled" | "skipped" | "failed";
 
@@ -146,12 +152,12 @@ export interface AsOf extends Consistency {
 }
 
 /** Which events to read or follow. The default is all. */
-export interface Selection extends Scope {
-  types?: readonly string[];
+export interface Selection<E extends EventShape = EventShape> extends Scope {
+  types?: readonly E["type"][];
   typePrefixes?: readonly string[];
   /** Only events with all of these. */
   tags?: readonly string[];
-  query?: Query;
+  query?: Query<E>;
   /** As stored, not upcast. */
   raw?: boolean;
   /** Also the streams whose names begin with `$`. */

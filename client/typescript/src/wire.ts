@@ -1,8 +1,8 @@
 // The API writes snake_case and text; this package has camelCase, Dates and bytes.
 
 import { InvalidError } from "./errors.js";
-import { formatPoint, parseTime } from "./time.js";
-import type { AsOf, EventShape, Query, Recorded, Selection } from "./types.js";
+import { exactDate, formatPoint } from "./time.js";
+import type { AsOf, Query, Recorded, Selection } from "./types.js";
 
 export type Wire = Record<string, unknown>;
 
@@ -25,7 +25,7 @@ export function decode<T>(value: unknown): T {
   const result: Wire = {};
   for (const [key, item] of Object.entries(value)) {
     if (usersOwn.has(key)) result[key] ??= item;
-    else if (times.has(key)) result[camelCase(key)] = parseTime(item);
+    else if (times.has(key)) result[camelCase(key)] = exactDate(item);
     else if (key.endsWith("_base64")) result[key.replace("_base64", "")] = fromBase64(item);
     else if (key === "failIfEventsMatch") result[key] = item.items;
     else result[camelCase(key)] = decode(item);
@@ -39,7 +39,7 @@ function camelCase(name: string): string {
   return name.replace(/_(.)/g, (_, letter) => letter.toUpperCase());
 }
 
-export function decodeEvent<E extends EventShape>(event: Wire): Recorded<E> {
+export function decodeEvent(event: Wire): Recorded {
   return decode({ tags: [], ...event });
 }
 

@@ -1,5 +1,9 @@
+import { causedByIfSupported } from "./cause.js";
 import { FirnError, faultOf, InvalidError, StaleError } from "./errors.js";
+import { type Events, typed } from "./events.js";
+import type { Session } from "./session.js";
 import { pause } from "./time.js";
+import type { Tracing } from "./tracing.js";
 import type { Transport } from "./transport.js";
 import type { EventShape, Recorded } from "./types.js";
 import { decodeEvent, segment, type Wire } from "./wire.js";
@@ -46,6 +50,8 @@ const takeMax = 256;
 
 export class Worker<E extends EventShape> {
   readonly #transport: Transport;
+  readonly #events: Events<E> | undefined;
+  readonly #tracing: Tracing;
   readonly #path: string;
   readonly #handler: Handler<E>;
   readonly #options: WorkOptions;
@@ -55,8 +61,10 @@ export class Worker<E extends EventShape> {
   #ordered: boolean | undefined;
   #failure: { error: unknown } | undefined;
 
-  constructor(transport: Transport, group: string, handler: Handler<E>, options: WorkOptions) {
-    this.#transport = transport;
+  constructor(session: Session<E>, group: string, handler: Handler<E>, options: WorkOptions) {
+    this.#transport = session.transport;
+    this.#events = session.events;
+    this.#tracing = session.tracing;
     this.#path = `groups/${segment(group)}`;
     this.#handler = handler;
     this.#options = options;
@@ -88,7 +96,7 @@ export class Worker<E extends EventShape> {
     const call = { method: "POST", path: `${path}/take`, params: { limit }, waitMs: takeWaitMs };
     const taken = await this.#transport.send<Taken>(call, options);
     for (const { token, attempt, replay, event: wire } of taken.deliveries) {
-      const event = decodeEvent<E>(wire);
+      const event = decodeEvent(wire);
       // After a change of leaders an event comes again while its first handler may still run.
       const lane = this.#ordered ? event.stream : String(event.position);
       const before = this.#lanes.get(lane);
@@ -107,14 +115,18 @@ export class Worker<E extends EventShape> {
     }
   }
 
-  async #handle(event: Recorded<E>, delivery: Delivery): Promise<Wire> {
+  async #handle(event: Recorded, delivery: Delivery): Promise<Wire> {
     if (event.fault) {
       const error = faultOf(event);
       this.#report(error, event);
-      if (this.#options.strict) return { outcome: "park", reason: reasonOf(error) };
+      if (this.#options.strict || this.#events) return { outcome: "park", reason: reasonOf(error) };
     }
     try {
-      await this.#handler(event, delivery);
+      await this.#tracing.handle(event, async () => {
+        // An event that does not fit is retried: during a rollout, a newer worker may get it.
+        const checked = typed(this.#events, event);
+        await causedByIfSupported(event, () => this.#handler(checked, delivery));
+      });
       return { outcome: "ack" };
     } catch (error) {
       this.#report(error, event);

@@ -11,7 +11,7 @@ import { serve } from "./helpers.js";
 const page = `<!doctype html><script type="module">
 const report = (body) => fetch("/report", { method: "POST", body });
 try {
-  const { Decimal, Firn, stringifyJson } = await import("/index.js");
+  const { correlated, Decimal, Firn, stringifyJson } = await import("/index.js");
   const firn = new Firn(location.hash.slice(1), { token: "any" });
   const counter = { initial: () => 0, evolve: (n) => n + 1 };
   const priced = [{ type: "Priced", data: [new Decimal("100.10"), 12345678901234567890n] }];
@@ -21,6 +21,18 @@ try {
   seen.push((await firn.follow({ category: "a" }).next()).value.event.data);
   seen.push((await firn.watch("SELECT type FROM events").next()).value);
   seen.push(await firn.delete("a-1", { expect: 7 }).catch((error) => error.actual));
+  await firn.declareGroup("g", { category: "a" });
+  const stop = new AbortController();
+  await firn.work("g", async (event) => {
+    stop.abort();
+    await firn.append("b-1", [{ type: "B" }], { causedBy: event });
+    seen.push((await firn.read({ causation: event.id }).next()).value.type);
+  }, { signal: stop.signal });
+  try {
+    correlated("talk", () => {});
+  } catch (error) {
+    seen.push(error.kind);
+  }
   report(stringifyJson(seen));
 } catch (error) {
   report(String(error));
@@ -57,5 +69,8 @@ test("the package works in Chromium, from another origin", { timeout: 60_000 }, 
   ];
   const browser = spawn("chromium", [...flags, `${origin}/#${addresses[0]}`], { stdio: "ignore" });
   t.after(() => browser.kill() && once(browser, "exit"));
-  assert.equal(await reported, '[true,[100.10,12345678901234567890],[{"type":"Priced"}],0]');
+  assert.equal(
+    await reported,
+    '[true,[100.10,12345678901234567890],[{"type":"Priced"}],0,"B","unsupported"]',
+  );
 });

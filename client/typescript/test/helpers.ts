@@ -24,11 +24,14 @@ export async function serve(t: TestContext, listener: RequestListener): Promise<
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** Adds a user to a store of `startFirn`, and returns its token. */
-export function addUser(addresses: string[], args: string[], adminToken = ""): string {
+/** Runs a command of the binary against a store of `startFirn`, and returns its output. */
+export function runFirn(addresses: string[], args: string[], token = ""): string {
   const port = Number(new URL(String(addresses[0])).port) - 20; // see firn up --help
-  const env = { ...process.env, FIRN_ADDR: `127.0.0.1:${port}`, FIRN_TOKEN: adminToken };
-  const binary = process.env.FIRN_BIN ?? "firn";
-  return JSON.parse(String(execFileSync(binary, ["user", "add", ...args], { env, stdio: "pipe" })))
-    .token;
+  const env = { ...process.env, FIRN_ADDR: `127.0.0.1:${port}`, FIRN_TOKEN: token };
+  return String(execFileSync(process.env.FIRN_BIN ?? "firn", args, { env, stdio: "pipe" }));
+}
+
+/** Adds a user, and returns its token. */
+export function addUser(addresses: string[], args: string[], adminToken = ""): string {
+  return JSON.parse(runFirn(addresses, ["user", "add", ...args], adminToken)).token;
 }

@@ -96,18 +96,24 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     };
     const counter = {
       initial: () => 0,
-      evolve(count: number) {
+      last: step.last,
+      evolve(count: number, { data }: Data) {
         meanwhile ??= playAll(firn, step.meanwhile ?? []);
-        return count + 1;
+        return step.last ? data.n : count + 1;
       },
-      onPartial(count: number) {
+    };
+    const decider = {
+      ...(step.fold ? { fold: step.fold } : counter),
+      onPartial(loaded: Data) {
         if (step.refuse_partial) throw new Refused();
-        return count;
+        return loaded;
       },
     };
     let state: number | undefined;
     const client = step.meanwhile ? new Firn(cluster.addresses, { fetch: held }) : firn;
-    const done = await client.decide(counter, options(step), (count) => {
+    const done = await client.decide<Data>(decider, options(step), (loaded) => {
+      const count = step.fold ? (loaded.n ?? 0) : loaded;
+      meanwhile ??= playAll(firn, step.meanwhile ?? []); // if no event was folded here
       state = count;
       assert.ok(step.states?.includes(count) ?? true, `${step.command_id} decides on ${count}`);
       if (count >= step.most) throw new Refused();

@@ -295,8 +295,10 @@ test("rows", async () => {
   await firn.truncate("bill-1", { before: 1 });
   const view = { category: "bill", key: "$event.data.n", columns: { n: "integer" } };
   await firn.declareView("bills", view, { wait: true });
-  const { columns, types, position, views, warnings } = await firn.sql("SELECT n, NULL FROM bills");
-  assertShape([{ columns, types, position }], {
+  const rows = await firn.sql("SELECT n, NULL FROM bills");
+  const { columns, types, position, views, warnings, elapsedMs } = rows;
+  assertShape([{ columns, types, position, elapsedMs }], {
+    "elapsedMs?": "number",
     columns: ["string"],
     types: ["scalar"],
     position: "number",

@@ -1,23 +1,33 @@
 import assert from "node:assert/strict";
+import { isEvent } from "../append.js";
 import type { Decision } from "../decide.js";
+import { type Events, typed } from "../events.js";
 import { newId } from "../ids.js";
-import { parseJson, stringifyJson } from "../json.js";
 import type { Decider } from "../load.js";
+import { asStored } from "../shape.js";
 import type { EventShape, NewEvent, Recorded, Write } from "../types.js";
 
+const defaultStream = "test-1";
+
 /**
- * Tests a decision without a server: `await given(decider, events).when(decision).expect(writes)`.
+ * Tests a decision without a server: `await given(decider, past).when(decision).expect(writes)`.
  * The last step is not called `then`, because `await` would take the object for a promise.
+ * With `events`, the past and the decision's writes are checked and converted as by a client.
  */
 export function given<S, E extends EventShape>(
   decider: Decider<S, E>,
-  events: readonly NewEvent<NoInfer<E>>[] = [],
+  past: readonly NewEvent<NoInfer<E>>[] = [],
+  { events }: { events?: Events<NoInfer<E>> } = {},
 ) {
   return {
     when(decision: Decision<S, E>) {
       const run = async () => {
-        const state = record(events).reduce((s, e) => decider.evolve(s, e), decider.initial());
-        return decision(state);
+        const recorded = record(past, events).slice(decider.last ? -1 : 0);
+        const state = recorded.reduce((s, e) => decider.evolve(s, e), decider.initial());
+        const writes = await decision(state);
+        for (const event of writes.flatMap(eventsOf))
+          events?.stamp({ stream: defaultStream, ...event });
+        return writes;
       };
       return {
         /** The decision returns exactly these writes. */
@@ -33,18 +43,28 @@ export function given<S, E extends EventShape>(
   };
 }
 
+function eventsOf(write: Write): readonly NewEvent[] {
+  if (isEvent(write)) return [write];
+  return "schedule" in write ? write.events : [];
+}
+
 /** Data passes through JSON, so that a Date in it becomes text as it would in the store. */
-function record<E extends EventShape>(events: readonly NewEvent<E>[]): Recorded<E>[] {
+function record<E extends EventShape>(
+  past: readonly NewEvent[],
+  events?: Events<E>,
+): Recorded<E>[] {
   const revisions = new Map<string, number>();
-  return events.map((event, index) => {
-    const { stream = "test-1", data = null } = event;
+  return past.map((given, index) => {
+    const { stream = defaultStream } = given;
+    const event = events?.stamp({ ...given, stream }) ?? given;
     const revision = revisions.get(stream) ?? 0;
     revisions.set(stream, revision + 1);
-    return {
+    const recorded = {
       ...{ id: newId(), schema: 0, time: new Date(), tags: [], metadata: null },
       ...event,
       ...{ stream, revision, position: index + 1 },
-      data: data instanceof Uint8Array ? data : parseJson(stringifyJson(data)),
-    } as Recorded<E>;
+      data: asStored(event.data),
+    };
+    return typed(events, recorded as Recorded);
   });
 }

@@ -2,10 +2,11 @@ import { execFile, spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
+import type { Events } from "../events.js";
 import { Firn } from "../firn.js";
 import type { EventShape } from "../types.js";
 
-export interface StartOptions {
+export interface StartOptions<E extends EventShape = EventShape> {
   /** The default is FIRN_BIN, or else `firn` in the PATH. */
   binary?: string;
   /** The default is 1. */
@@ -14,6 +15,8 @@ export interface StartOptions {
   args?: readonly string[];
   /** A directory for `firn apply`. */
   definitions?: string;
+  /** For the client. */
+  events?: Events<E>;
 }
 
 export interface TestFirn<E extends EventShape = EventShape> {
@@ -27,7 +30,7 @@ const startTimeoutMs = 60_000;
 
 /** Starts a throw-away store without events on free loopback ports. */
 export async function startFirn<E extends EventShape = EventShape>(
-  options: StartOptions = {},
+  options: StartOptions<E> = {},
 ): Promise<TestFirn<E>> {
   // `firn up` needs a block of ports, which nobody can reserve for it, so it tries some.
   for (let tries = 1; ; tries++) {
@@ -39,7 +42,7 @@ export async function startFirn<E extends EventShape = EventShape>(
   }
 }
 
-async function start<E extends EventShape>(options: StartOptions, port: number) {
+async function start<E extends EventShape>(options: StartOptions<E>, port: number) {
   const { binary = process.env.FIRN_BIN || "firn", nodes = 1, args = [] } = options;
   const flags = ["--temp", `--nodes=${nodes}`, `--port=${port}`, "--kurrentdb-port=0", ...args];
   const child = spawn(binary, ["up", ...flags], { stdio: ["ignore", "pipe", "pipe"] });
@@ -76,7 +79,7 @@ async function start<E extends EventShape>(options: StartOptions, port: number) 
     clearTimeout(timer);
   }
   const addresses = Array.from({ length: nodes }, (_, i) => `http://127.0.0.1:${port + 20 + i}`);
-  return { firn: new Firn<E>(addresses), addresses, stop };
+  return { firn: new Firn(addresses, { events: options.events }), addresses, stop };
 }
 
 /** The environment's token and certificates are for another store. */

@@ -1,0 +1,47 @@
+// The correlation and causation ids that appends get if they name none.
+
+import type { AsyncLocalStorage } from "node:async_hooks";
+import { UnsupportedError } from "./errors.js";
+
+/** An event, as far as its effects need it. */
+export interface Cause {
+  id: string;
+  correlationId?: string;
+}
+
+export interface CauseIds {
+  correlationId?: string;
+  causationId?: string;
+}
+
+// An import would keep the package from loading in browsers, and make bundlers look for the module.
+const hooks = globalThis.process?.getBuiltinModule?.("node:async_hooks");
+const current: AsyncLocalStorage<CauseIds> | undefined = hooks && new hooks.AsyncLocalStorage();
+
+/** Runs a function whose appends are effects of an event, like Go's `firn.CausedBy`. */
+export function causedBy<T>(event: Cause, run: () => T): T {
+  return within(causeIds(event), run);
+}
+
+/** Runs a function whose appends have a correlation id, like Go's `firn.Correlated`. */
+export function correlated<T>(correlationId: string, run: () => T): T {
+  return within({ ...causeIds(), correlationId }, run);
+}
+
+/** Like `causedBy`, but in a browser it only runs the function. */
+export function causedByIfSupported<T>(event: Cause, run: () => T): T {
+  return current ? causedBy(event, run) : run();
+}
+
+/** Returns the ids for the effects of an event, or else those of the surrounding call. */
+export function causeIds(event?: Cause): CauseIds {
+  if (!event) return current?.getStore() ?? {};
+  return { causationId: event.id, correlationId: event.correlationId || event.id };
+}
+
+function within<T>(ids: CauseIds, run: () => T): T {
+  if (current) return current.run(ids, run);
+  throw new UnsupportedError(
+    "this runtime has no AsyncLocalStorage; give append the option causedBy, or each event its correlationId",
+  );
+}

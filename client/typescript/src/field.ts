@@ -1,0 +1,137 @@
+// The shapes that the package exports as `field`. Each gives one type, whatever the digits.
+
+import { exactInteger, exactNumber, isNumeric } from "./digits.js";
+import { Decimal, isDecimalText, isObject, type Json } from "./json.js";
+import { checkShape, convert, Field, type Infer, Misfit, pointer, type Shape } from "./shape.js";
+import { exactDate, isTimeText } from "./time.js";
+
+export const string = scalar("a string", (value) =>
+  typeof value === "string" ? value : undefined,
+);
+
+export const boolean = scalar("a boolean", (value) =>
+  typeof value === "boolean" ? value : undefined,
+);
+
+/** 10.50 is read as 10.5. A value with more digits than a `number` holds does not fit. */
+export const number = scalar("a number that JavaScript holds without rounding", (value) =>
+  isNumeric(value) ? exactNumber(value) : undefined,
+);
+
+/** A whole `number`, up to 2^53 − 1. */
+export const integer = scalar("an integer up to 2^53 - 1", (value) => {
+  const exact = isNumeric(value) ? exactNumber(value) : undefined;
+  return Number.isSafeInteger(exact) ? exact : undefined;
+});
+
+export const bigint = scalar("an integer", (value) =>
+  isNumeric(value) ? exactInteger(value) : undefined,
+);
+
+/** Keeps the digits. It also reads a number in a string, as a view's `decimal` column does. */
+export const decimal = scalar("a decimal", (value) =>
+  isNumeric(value) || isDecimalText(value) ? new Decimal(value) : undefined,
+);
+
+/** RFC 3339 text, as a `Date` that remembers its microseconds. */
+export const time = scalar("a time like 2026-03-01T12:00:00Z", (value) => {
+  if (value instanceof Date) return value;
+  return isTimeText(value) ? exactDate(value) : undefined;
+});
+
+/** The whole data of an event that is not JSON, or a `blob` column. */
+export const bytes: Field<Uint8Array> = scalar("bytes", (value) =>
+  value instanceof Uint8Array ? value : undefined,
+);
+
+/** Any JSON, as `parseJson` reads it. */
+export const json = scalar("JSON", (value) =>
+  value instanceof Uint8Array || value instanceof Date ? undefined : (value as Json | undefined),
+);
+
+export function oneOf<const T extends string>(...choices: T[]): Field<T> {
+  return scalar(`one of ${JSON.stringify(choices)}`, (value) => choices.find((c) => c === value));
+}
+
+/** A field that may be left out. A stored `null` counts as left out. */
+export function optional<T>(shape: Shape<T>): Field<T | undefined> {
+  checkShape(shape, "field.optional");
+  return new Field((value, path) => (isAbsent(value) ? undefined : convert(shape, value, path)));
+}
+
+/** A field that may be `null`. One that was left out is read as `null`. */
+export function nullable<T>(shape: Shape<T>): Field<T | null> {
+  checkShape(shape, "field.nullable");
+  return new Field((value, path) => (isAbsent(value) ? null : convert(shape, value, path)));
+}
+
+export function array<T>(item: Shape<T>): Field<T[]> {
+  checkShape(item, "field.array");
+  return new Field((value, path) => {
+    if (!Array.isArray(value)) throw misfit(value, path, "an array");
+    return value.map((each, index) => convert(item, each, pointer(path, index)));
+  });
+}
+
+/** An object with any keys, whose values have one shape. */
+export function record<T>(item: Shape<T>): Field<Record<string, T>> {
+  checkShape(item, "field.record");
+  return new Field((value, path) => {
+    if (!isObject(value)) throw misfit(value, path, "an object");
+    return Object.fromEntries(
+      Object.entries(value).map(([key, each]) => [key, convert(item, each, pointer(path, key))]),
+    );
+  });
+}
+
+/** Reading leaves out the fields that are not declared. Appending refuses them. */
+export function object<F extends Record<string, Shape>>(fields: F): Field<ObjectOf<F>> {
+  const declared = Object.entries(fields);
+  for (const [name, shape] of declared) checkShape(shape, `the field ${name}`);
+  return new Field((value, path) => {
+    if (!isObject(value)) throw misfit(value, path, "an object");
+    const entries = declared.map(([name, shape]) => {
+      const stored = Object.hasOwn(value, name) ? value[name] : undefined;
+      return [name, convert(shape, stored, pointer(path, name))];
+    });
+    return Object.fromEntries(entries.filter(([, item]) => item !== undefined));
+  }, Object.keys(fields));
+}
+
+type OptionalKeys<F> = { [K in keyof F]: undefined extends Infer<F[K]> ? K : never }[keyof F];
+
+type ObjectOf<F> = Merged<
+  { [K in Exclude<keyof F, OptionalKeys<F>>]: Infer<F[K]> } & {
+    [K in OptionalKeys<F>]?: Infer<F[K]>;
+  }
+>;
+
+/** Makes editors show one object. */
+type Merged<T> = { [K in keyof T]: T[K] } & {};
+
+/** `read` returns undefined for a value that does not fit. */
+function scalar<T>(expected: string, read: (value: unknown) => T | undefined): Field<T> {
+  return new Field((value, path) => {
+    const result = read(value);
+    if (result === undefined) throw misfit(value, path, expected);
+    return result;
+  });
+}
+
+function isAbsent(value: unknown): value is null | undefined {
+  return value === null || value === undefined;
+}
+
+function misfit(value: unknown, path: string, expected: string): Misfit {
+  return new Misfit(path, `is ${kindOf(value)}, but is declared as ${expected}`);
+}
+
+function kindOf(value: unknown): string {
+  if (value === undefined) return "missing";
+  if (value === null) return "null";
+  if (isNumeric(value)) return "a number";
+  if (value instanceof Date) return "a time";
+  if (value instanceof Uint8Array) return "bytes";
+  if (Array.isArray(value)) return "an array";
+  return typeof value === "object" ? "an object" : `a ${typeof value}`;
+}

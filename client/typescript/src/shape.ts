@@ -1,0 +1,122 @@
+// A shape says what a value looks like, and converts parsed JSON into that.
+
+import { exactNumber, isNumeric, sameNumber } from "./digits.js";
+import { type DecodeDetails, DecodeError, InvalidError } from "./errors.js";
+import { isObject, parseJson, stringifyJson } from "./json.js";
+
+/** One of `field`, or a Standard Schema such as those of zod, Valibot and ArkType. */
+export type Shape<T = unknown> = Field<T> | StandardSchema<T>;
+
+/** The type of the values that have a shape. */
+export type Infer<S> = S extends Shape<infer T> ? T : never;
+
+export class Field<T> {
+  /** Converts the value at a JSON Pointer, or throws a `Misfit`. */
+  readonly convert: (value: unknown, path: string) => T;
+  /** The fields of an object. */
+  readonly names: readonly string[];
+
+  constructor(convert: (value: unknown, path: string) => T, names: readonly string[] = []) {
+    this.convert = convert;
+    this.names = names;
+  }
+}
+
+/** The part of https://standardschema.dev that this package uses. */
+interface StandardSchema<T> {
+  readonly "~standard": {
+    readonly validate: (value: unknown) => Validated<T> | Promise<Validated<T>>;
+  };
+}
+
+type Validated<T> =
+  { readonly value: T; readonly issues?: undefined } | { readonly issues: readonly Issue[] };
+
+interface Issue {
+  readonly message: string;
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+}
+
+/** Its message quotes no value: that may be personal, and errors end up in logs. */
+export class Misfit extends Error {
+  readonly path: string;
+
+  constructor(path: string, problem: string) {
+    super(`${path || "the value"} ${problem}`);
+    this.path = path;
+  }
+}
+
+/** What a `DecodeError` is about. */
+export interface Subject extends Omit<DecodeDetails, "field"> {
+  /** Such as `the state of "order-1"`. */
+  name: string;
+  advice?: string;
+}
+
+/** Converts a whole value from the store, or throws a `DecodeError`. */
+export function decodeAs<T>(shape: Shape<T>, value: unknown, subject: Subject): T {
+  try {
+    return convert(shape, value);
+  } catch (error) {
+    if (!(error instanceof Misfit)) throw error;
+    const { name, advice = "correct the data or its declaration", ...details } = subject;
+    throw new DecodeError(`${name}: ${error.message}; ${advice}`, {
+      ...details,
+      field: error.path,
+    });
+  }
+}
+
+export function convert<T>(shape: Shape<T>, value: unknown, path = ""): T {
+  if (shape instanceof Field) return shape.convert(value, path);
+  const result = shape["~standard"].validate(withPlainNumbers(value));
+  if (result instanceof Promise) {
+    result.catch(() => {}); // nobody else awaits it
+    throw new InvalidError("the schema validates asynchronously; give a synchronous one");
+  }
+  if (!result.issues) return result.value;
+  const [issue] = result.issues;
+  const keys = issue?.path?.map((step) => (typeof step === "object" ? step.key : step)) ?? [];
+  throw new Misfit(keys.reduce(pointer, path), `is refused by its schema (${issue?.message})`);
+}
+
+export function checkShape(shape: unknown, owner: string): void {
+  if (shape instanceof Field || "~standard" in Object(shape)) return;
+  throw new InvalidError(`${owner} has no valid shape; give one of field, or a Standard Schema`);
+}
+
+export function pointer(path: string, key: PropertyKey): string {
+  return `${path}/${String(key).replaceAll("~", "~0").replaceAll("/", "~1")}`;
+}
+
+/** Returns a value as it comes back from the store. */
+export function asStored(value: unknown): unknown {
+  return value instanceof Uint8Array ? value : parseJson(stringifyJson(value ?? null));
+}
+
+/** Throws unless a reader with this shape gets the value back, with nothing dropped or changed. */
+export function checkRoundTrip(shape: Shape, value: unknown): void {
+  const stored = asStored(value);
+  checkKept(stored, asStored(convert(shape, stored)), "");
+}
+
+function checkKept(stored: unknown, read: unknown, path: string): void {
+  if (stored === (read ?? null)) return;
+  if (read === undefined || read === null) throw new Misfit(path, "is not declared");
+  if (isNumeric(stored) && isNumeric(read) && sameNumber(stored, read)) return;
+  const alike = Array.isArray(stored) ? Array.isArray(read) : isObject(stored) && isObject(read);
+  if (!alike) throw new Misfit(path, "would be read back as another value");
+  const kept = new Map(Object.entries(read));
+  for (const [key, item] of Object.entries(stored as object)) {
+    checkKept(item, kept.get(key), pointer(path, key));
+  }
+}
+
+/** Other libraries know no Decimal. One that a `number` would round stays, so they refuse it. */
+function withPlainNumbers(value: unknown): unknown {
+  if (isNumeric(value)) return exactNumber(value) ?? value;
+  if (Array.isArray(value)) return value.map(withPlainNumbers);
+  if (!isObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([k, item]) => [k, withPlainNumbers(item)]));
+}
