@@ -27,6 +27,8 @@ export interface TestFirn<E extends EventShape = EventShape> {
 }
 
 const startTimeoutMs = 60_000;
+const portMin = 10_100; // fetch refuses some ports, of which 10080 is the highest
+const portMax = 30_000;
 
 /** Starts a throw-away store without events on free loopback ports. */
 export async function startFirn<E extends EventShape = EventShape>(
@@ -35,7 +37,7 @@ export async function startFirn<E extends EventShape = EventShape>(
   // `firn up` needs a block of ports, which nobody can reserve for it, so it tries some.
   for (let tries = 1; ; tries++) {
     try {
-      return await start(options, randomInt(10_000, 30_000));
+      return await start(options, randomInt(portMin, portMax));
     } catch (error) {
       if (tries === 10 || !/in use|only one usage/i.test(String(error))) throw error;
     }
