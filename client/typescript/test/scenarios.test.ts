@@ -102,13 +102,11 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
         return step.last ? data.n : count + 1;
       },
     };
-    const decider = {
-      ...(step.fold ? { fold: step.fold } : counter),
-      onPartial(loaded: Data) {
-        if (step.refuse_partial) throw new Refused();
-        return loaded;
-      },
+    const refuse = () => {
+      throw new Refused();
     };
+    const onPartial = step.refuse_partial ? refuse : undefined;
+    const decider = { ...(step.fold ? { fold: step.fold } : counter), onPartial };
     let state: number | undefined;
     const client = step.meanwhile ? new Firn(cluster.addresses, { fetch: held }) : firn;
     const done = await client.decide<Data>(decider, options(step), (loaded) => {

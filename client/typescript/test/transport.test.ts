@@ -17,7 +17,7 @@ test("each kind of docs/errors.md has its class", async () => {
   const page = readFileSync(inCheckout("docs/errors.md"), "utf8");
   const rows = [...page.matchAll(/^\| \d+ \| \[([a-z-]+)\]\S+ \| (\S+) \|/gm)];
   const classes = Object.values(client).filter(
-    (c) => "prototype" in c && c.prototype instanceof FirnError,
+    (c) => Object.getPrototypeOf(c) === FirnError,
   ) as (typeof FirnError)[];
   assert.deepEqual(
     classes.map((c) => `${c.kind} ${c.retry}`).sort(),
