@@ -1,6 +1,10 @@
 from collections.abc import Iterator
+from contextlib import closing
+from typing import Any
+from uuid import uuid4
 
 import pytest
+from bridged import Bridged
 from cluster import Cluster
 
 from firn import Firn
@@ -33,3 +37,16 @@ def url() -> Iterator[str]:
 def db(url: str) -> Iterator[Firn]:
     with Firn(url) as client:
         yield client
+
+
+@pytest.fixture(params=["sync", "asyncio"])
+def either(request: pytest.FixtureRequest, url: str) -> Iterator[Any]:
+    """Each of the two clients, with the calls of the blocking one."""
+    with closing(Firn(url) if request.param == "sync" else Bridged([url])) as client:
+        yield client
+
+
+@pytest.fixture
+def name() -> str:
+    """A name for categories, groups and commands that no other test has."""
+    return f"n{uuid4().hex}"

@@ -178,3 +178,11 @@ def test_a_missing_binary_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("FIRN_BIN", "no-such-firn")
     with pytest.raises(FileNotFoundError, match="FIRN_BIN"), temporary_firn():
         pass
+
+
+def test_rows_have_the_elapsed_time(db: Firn) -> None:
+    rows = db.sql("SELECT 1 AS n")
+    assert rows == [{"n": 1}] and isinstance(rows.elapsed, timedelta)
+    assert next(db.watch("SELECT 1 AS n")).elapsed is None
+    answer = '{"columns": [], "types": [], "rows": [], "views": {}, "position": 1, "elapsed_ms": 1.234}'
+    assert firn.Rows(firn.loads(answer)).elapsed == timedelta(microseconds=1234)

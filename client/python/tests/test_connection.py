@@ -5,11 +5,13 @@ import re
 import signal
 import ssl
 import subprocess
+import threading
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import httpx
 import pytest
-from cluster import Cluster, free_addresses
+from cluster import Cluster, free_addresses, until
 from mocks import mocked
 
 import firn
@@ -194,3 +196,37 @@ def test_only_loopback_bypasses_a_proxy(url: str, monkeypatch: pytest.MonkeyPatc
     hosts = {"127.0.0.2": False, "::1": False, "firn.test": True, "192.0.2.1": True}
     with Firn(url) as db:  # borrowing sends nothing
         assert {host: db._connections.borrow(host).http.trust_env for host in hosts} == hosts
+
+
+def test_with_token_shares_the_connections_and_the_members() -> None:
+    requests: list[tuple[str, str]] = []
+
+    def node(request: httpx.Request) -> httpx.Response:
+        requests.append((request.url.path, request.headers["Authorization"]))
+        return httpx.Response(200, json={"position": 1})
+
+    db = mocked(node, timeout=30)
+    with db.with_token("acme") as acme:
+        acme.head()
+    db.head()
+    assert requests[1:] == [("/v1/head", "Bearer acme"), ("/v1/head", "Bearer secret")]
+    for token in ("", " ", "a\nb"):
+        with pytest.raises(firn.UnauthenticatedError):
+            db.with_token(token)
+
+
+def test_a_worker_outlasts_a_restart_of_the_cluster(cluster: Cluster) -> None:
+    handled, stop = set[str](), threading.Event()
+    with Firn(cluster.urls) as db, ThreadPoolExecutor() as threads:
+        db.declare_group("restart", category="restart")
+        worker = threads.submit(db.work, "restart", lambda d: handled.add(d.event.stream), stop=stop)
+        try:
+            db.append(NewEvent("restart-1", "A"))
+            until(lambda: "restart-1" in handled)
+            cluster.kill(0, 1, 2)
+            cluster.start()
+            db.append(NewEvent("restart-2", "A"))
+            until(lambda: "restart-2" in handled or worker.done())
+        finally:
+            stop.set()
+    worker.result()

@@ -1,11 +1,9 @@
 """Plays client/scenarios with both clients."""
 
-import asyncio
 import json
 import subprocess
 import threading
 import time
-from collections.abc import AsyncIterator, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from dataclasses import asdict, is_dataclass
@@ -15,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from bridged import Bridged
 from cluster import Cluster, until
 
 import firn
@@ -28,44 +27,6 @@ assert FILES
 
 class Refused(Exception):
     kind = "refused"
-
-
-class Bridged:
-    """Calls an AsyncFirn on a loop in another thread, so that one runner serves both clients."""
-
-    def __init__(self, urls: list[str]) -> None:
-        self.db, self.loop = firn.AsyncFirn(urls), asyncio.new_event_loop()
-        self.thread = threading.Thread(target=self.loop.run_forever, daemon=True)
-        self.thread.start()
-
-    def run(self, awaitable: Any) -> Any:
-        async def wait() -> Any:
-            return await awaitable
-
-        return asyncio.run_coroutine_threadsafe(wait(), self.loop).result()
-
-    def iterate(self, items: Any) -> Iterator[Any]:
-        try:
-            while (item := self.run(anext(items, None))) is not None:
-                yield item
-        finally:
-            self.run(items.aclose())
-
-    def __getattr__(self, name: str) -> Any:
-        def call(*args: Any, **kwargs: Any) -> Any:
-            result = getattr(self.db, name)(*args, **kwargs)
-            return self.iterate(result) if isinstance(result, AsyncIterator) else self.run(result)
-
-        return call
-
-    def work(self, group: str, handler: Any, **options: Any) -> None:
-        self.run(self.db.work(group, lambda delivery: asyncio.to_thread(handler, delivery), **options))
-
-    def close(self) -> None:
-        self.run(self.db.aclose())
-        self.loop.call_soon_threadsafe(self.loop.stop)
-        self.thread.join()
-        self.loop.close()
 
 
 def query(source: Any) -> Any:
@@ -210,27 +171,33 @@ class Player:
     def do_decide(self, command_id: str, **source: Any) -> Any:
         meanwhile, state = list(source.get("meanwhile", ())), None
 
-        def evolve(count: int, _: firn.Event) -> int:
+        fold, last = source.get("fold"), source.get("last", False)
+
+        def interfere() -> None:
             while meanwhile:
                 with closing(Player(self.cluster, "sync", self.kept)) as other:
                     other.play(meanwhile.pop(0))
-            return count + 1
+
+        def evolve(count: int, event: firn.Event) -> Any:
+            interfere()
+            return event.data["n"] if last else count + 1
 
         def refuse(_: int) -> int:
             raise Refused
 
-        def decision(count: int) -> Any:
+        def decision(loaded: Any) -> Any:
             nonlocal state
-            state = count
+            interfere()  # if no event was folded here
+            state = count = loaded["n"] if fold else loaded
             assert "states" not in source or count in source["states"]
             if "most" in source and count >= source["most"]:
                 raise Refused
             return parts(source)
 
-        counter = firn.Decider(0, evolve, refuse) if source.get("refuse_partial") else firn.Decider(0, evolve)
-        done = self.db.decide(
-            source.get("stream") or source["query"], counter, decision, command_id=command_id
-        )
+        on_partial = refuse if source.get("refuse_partial") else None
+        counter = firn.Decider[Any]({"n": 0} if fold else 0, evolve, on_partial)
+        target = source.get("stream") or source["query"]
+        done = self.db.decide(target, counter, decision, command_id=command_id, fold=fold, last=last)
         assert not meanwhile
         return appended(done) | {"state": state}
 

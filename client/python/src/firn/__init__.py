@@ -2,6 +2,7 @@
 
 from ._append import Appended, Written
 from ._async_client import AsyncFirn
+from ._classes import event
 from ._client import Firn
 from ._erase import Erasure, ErasureFinding, ErasureType
 from ._events import Event, Query
@@ -9,11 +10,13 @@ from ._follow import CaughtUp, Checkpoint, Erased, StreamChange
 from ._ids import derive_id
 from ._json import dumps, loads
 from ._load import Decider
+from ._origin import caused_by, correlated
 from ._parts import CancelSchedule, Check, MoveSchedule, NewEvent, Part, SetSchedule, Unless
 from ._points import Expect, Point, Position, Revision
 from ._schedules import Schedule
 from ._sql import Rows
 from ._streams import State, Stream
+from ._typed import ErasedData, UnknownType
 from ._warnings import FirnWarning
 from ._work import Delivery, Park
 from .errors import (
@@ -22,6 +25,7 @@ from .errors import (
     BusyError,
     ConflictError,
     DamagedError,
+    DecodeError,
     DeletedError,
     DeletedSinceError,
     FailedCondition,
@@ -59,10 +63,12 @@ __all__ = [
     "ConflictError",
     "DamagedError",
     "Decider",
+    "DecodeError",
     "DeletedError",
     "DeletedSinceError",
     "Delivery",
     "Erased",
+    "ErasedData",
     "Erasure",
     "ErasureFinding",
     "ErasureType",
@@ -103,10 +109,14 @@ __all__ = [
     "UnauthenticatedError",
     "UnavailableError",
     "UnknownError",
+    "UnknownType",
     "Unless",
     "UnsupportedError",
     "Written",
+    "caused_by",
+    "correlated",
     "derive_id",
     "dumps",
+    "event",
     "loads",
 ]

@@ -1,16 +1,19 @@
 """Appending, and its result."""
 
+from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime
 from uuid import UUID
 
 from ._effects import Operation
 from ._ids import command_uuid
-from ._json import parse_time
+from ._json import Json, parse_time
+from ._origin import current_origin
 from ._parts import Part, encode
 from ._points import Position, Revision
+from ._repeat import earlier_forms
 from ._session import Call, Session
-from .errors import UnknownError
+from .errors import IdReusedError, InvalidError, UnknownError
 
 
 @dataclass(frozen=True)
@@ -36,7 +39,17 @@ class Appended:
 def append(session: Session, *parts: Part, command_id: str | UUID | None = None) -> Operation[Appended]:
     """Stores all parts or none. With the same command id and parts, a second call stores nothing."""
     command = command_uuid(command_id)
-    body = encode(parts, command)
+    body = encode(parts, command, current_origin())
+    try:
+        return (yield from _send(session, body, command))
+    except IdReusedError:
+        for earlier in (yield from earlier_forms(session, parts, command, body)):
+            with suppress(IdReusedError, InvalidError):  # a schema may refuse a form that was not stored
+                return (yield from _send(session, earlier, command))
+        raise
+
+
+def _send(session: Session, body: Json, command: UUID) -> Operation[Appended]:
     try:
         answer = yield from session.call(Call("POST", "append", body=body, changes=True))
     except UnknownError as error:

@@ -2,19 +2,23 @@
 
 import asyncio
 from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Generator, Sequence
+from copy import copy
 from functools import wraps
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate, ParamSpec
 
 import httpx
+from typing_extensions import TypeForm, TypeVar
 
-from . import _append, _decide, _declare, _erase, _events, _follow, _schedules, _sql, _streams, _work
+from . import _append, _decide, _declare, _erase, _events, _follow, _read, _schedules, _sql, _streams, _work
 from ._connections import Connection, Connections
 from ._effects import Effect, Emit, EndTurn, Iteration, Operation, Receive, Send, Sleep, TakeTurn
 from ._session import Session, choose_token, tls_context
 from ._turns import Ticket
+from ._typed import UNTYPED
 
 P = ParamSpec("P")
-T = TypeVar("T")
+T = TypeVar("T", default=Any)  # without the default, mypy makes Event[Never] of an untyped read
+E = TypeVar("E", default=Any)
 
 
 class _Driver:
@@ -149,11 +153,19 @@ class AsyncFirn:
         self._connections = Connections(
             lambda proxied: httpx.AsyncClient(verify=verify, limits=limits, trust_env=proxied)
         )
+        self._owns_connections = True
+
+    def with_token(self, token: str) -> "AsyncFirn":
+        """Returns a client for another user. It borrows this one's connections, and needs no closing."""
+        other = copy(self)
+        other._session = self._session.with_token(token)
+        other._owns_connections = False
+        return other
 
     append = _method(_append.append)
     decide = _method(_decide.decide)
     head = _method(_events.head)
-    read = _iterator(_events.read)
+    read = _iterator(_read.read)
     follow = _iterator(_follow.follow)
     state = _method(_streams.state)
     streams = _iterator(_streams.streams)
@@ -177,16 +189,19 @@ class AsyncFirn:
     async def work(
         self,
         group: str,
-        handler: Callable[[_work.Delivery], Awaitable[object]],
+        handler: Callable[[_work.Delivery[E]], Awaitable[object]],
         *,
+        events: TypeForm[E] = UNTYPED,
         concurrency: int = 1,
         stop: asyncio.Event | None = None,
         strict: bool = False,
     ) -> None:
         """Like Firn.work, until `stop` is set or the task is cancelled. Running handlers finish first."""
+        handling = _work.Handling(handler, events)
 
         async def handle(delivery: _work.Delivery) -> None:
-            await handler(delivery)
+            with handling.of(delivery) as decoded:
+                await handler(decoded)
 
         ended = asyncio.Event()
         worker = _work.Worker(
@@ -209,6 +224,8 @@ class AsyncFirn:
             slot.result()
 
     async def aclose(self) -> None:
+        if not self._owns_connections:
+            return
         for http in self._connections.close():
             await http.aclose()
 

@@ -5,20 +5,25 @@ import time
 from collections.abc import Callable, Generator, Sequence
 from concurrent import futures
 from contextlib import closing
+from contextvars import copy_context
+from copy import copy
 from functools import wraps
 from inspect import iscoroutinefunction
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate, ParamSpec
 
 import httpx
+from typing_extensions import TypeForm, TypeVar
 
-from . import _append, _decide, _declare, _erase, _events, _follow, _schedules, _sql, _streams, _work
+from . import _append, _decide, _declare, _erase, _events, _follow, _read, _schedules, _sql, _streams, _work
 from ._connections import Connection, Connections
 from ._effects import Effect, Emit, EndTurn, Iteration, Operation, Receive, Send, Sleep, TakeTurn
 from ._session import Session, choose_token, tls_context
 from ._turns import Ticket
+from ._typed import UNTYPED
 
 P = ParamSpec("P")
-T = TypeVar("T")
+T = TypeVar("T", default=Any)  # without the default, mypy makes Event[Never] of an untyped read
+E = TypeVar("E", default=Any)
 
 
 class _Driver:
@@ -156,11 +161,19 @@ class Firn:
         self._connections = Connections(
             lambda proxied: httpx.Client(verify=verify, limits=limits, trust_env=proxied)
         )
+        self._owns_connections = True
+
+    def with_token(self, token: str) -> "Firn":
+        """Returns a client for another user. It borrows this one's connections, and needs no closing."""
+        other = copy(self)
+        other._session = self._session.with_token(token)
+        other._owns_connections = False
+        return other
 
     append = _method(_append.append)
     decide = _method(_decide.decide)
     head = _method(_events.head)
-    read = _iterator(_events.read)
+    read = _iterator(_read.read)
     follow = _iterator(_follow.follow)
     state = _method(_streams.state)
     streams = _iterator(_streams.streams)
@@ -184,8 +197,9 @@ class Firn:
     def work(
         self,
         group: str,
-        handler: Callable[[_work.Delivery], object],
+        handler: Callable[[_work.Delivery[E]], object],
         *,
+        events: TypeForm[E] = UNTYPED,
         concurrency: int = 1,
         stop: threading.Event | None = None,
         strict: bool = False,
@@ -195,15 +209,23 @@ class Firn:
         An event is done when the handler returns, parked if it raises Park, and retried after any
         other exception. Running handlers finish before this returns. An event with a `fault` is
         logged; with `strict` it is parked instead of handled.
+
+        `events` is as in `read`. What the handler appends has the event as its cause, and its trace.
         """
         if iscoroutinefunction(handler):
             raise TypeError("the handler is async, and would never run; use AsyncFirn")
+        handling, context = _work.Handling(handler, events), copy_context()
+
+        def handle(delivery: _work.Delivery) -> None:
+            with handling.of(delivery) as decoded:
+                handler(decoded)
+
         ended = threading.Event()
         worker = _work.Worker(
             self._session,
             group,
             concurrency,
-            start=lambda delivery: threads.submit(handler, delivery),
+            start=lambda delivery: threads.submit(context.copy().run, handle, delivery),
             stopping=lambda: ended.is_set() or (stop is not None and stop.is_set()),
             strict=strict,
         )
@@ -220,6 +242,8 @@ class Firn:
             slot.result()
 
     def close(self) -> None:
+        if not self._owns_connections:
+            return
         for http in self._connections.close():
             http.close()
 

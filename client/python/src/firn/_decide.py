@@ -7,14 +7,17 @@ from time import monotonic
 from typing import TypeVar
 from uuid import UUID
 
+from typing_extensions import TypeForm
+
 from . import errors
 from ._append import Appended, Written, append
 from ._effects import Operation, Sleep
 from ._events import Event, Query, head, parse_event
 from ._ids import command_uuid, derive_id
-from ._load import Decider, Overtaken, load_query, load_stream
+from ._load import Decider, Loaded, Overtaken, load_query, load_state, load_stream, no_evolve
 from ._parts import Check, NewEvent, Part, Unless, decided
 from ._session import Session
+from ._typed import UNTYPED
 from ._warnings import FirnWarning, warn
 
 S = TypeVar("S")
@@ -29,6 +32,9 @@ def decide(
     command_id: str | UUID | None = None,
     category: str | None = None,
     prefix: str | None = None,
+    fold: str | None = None,
+    into: TypeForm[S] = UNTYPED,
+    last: bool = False,
     tries: int = 20,
 ) -> Operation[Appended]:
     """Folds a stream or a query, and appends what `decision` returns unless the state has changed.
@@ -36,10 +42,27 @@ def decide(
     After a conflict it starts again, so `decision` must have no side effects. Its exceptions pass
     through. If the command has stored events before, their result is returned without deciding.
     `category` or `prefix` narrows a query to some streams.
+
+    With `last`, only the last event is folded. With `fold`, the state is that of this declared fold,
+    or the decider's `initial` if there is no stream. It is read into `into`, which by default is the
+    class of `initial` if that is a dataclass or a pydantic model.
     """
     if isinstance(target, str) and (category or prefix):
         raise ValueError(f"category and prefix narrow a query, but {target!r} is a stream")
+    if fold is None and into is not UNTYPED:
+        raise ValueError("into is for the state of a declared fold; give fold= too")
+    if fold is None and decider.evolve is no_evolve:
+        raise TypeError("the decider has no evolve; give it one, or decide with fold=")
+    if fold is not None and (last or not fold or isinstance(target, Query)):
+        raise ValueError("fold takes the name of a fold, and goes with neither a query nor last")
     command = command_uuid(command_id)
+
+    def load() -> Operation[Loaded[S]]:
+        if isinstance(target, Query):
+            return load_query(session, target, decider, category, prefix, last)
+        if fold is not None:
+            return load_state(session, target, decider, fold, into)
+        return load_stream(session, target, decider, last)
 
     def earlier() -> Operation[Appended | None]:
         return None if command_id is None else (yield from _first_result(session, command))
@@ -49,10 +72,7 @@ def decide(
     while True:
         attempt, began = attempt + 1, monotonic()
         try:
-            if isinstance(target, str):
-                loaded = yield from load_stream(session, target, decider)
-            else:
-                loaded = yield from load_query(session, target, decider, category, prefix)
+            loaded = yield from load()
         except (Overtaken, errors.ProgramError) as error:
             if first := (yield from earlier()):  # a stored command needs no state
                 return first
@@ -71,6 +91,8 @@ def decide(
             raise conflict
         if loaded.partial and decider.on_partial:
             loaded.state = decider.on_partial(loaded.state)
+        elif loaded.partial and last:
+            raise _last_event_hidden(str(target))
         elif loaded.partial:
             warn(_partial_state(str(target)))
         parts = decided(decision(loaded.state))
@@ -97,6 +119,15 @@ def _partial_state(stream: str) -> FirnWarning:
         " give the decider on_partial, to accept or refuse such a state"
     )
     return FirnWarning(message, "partial_state")
+
+
+def _last_event_hidden(stream: str) -> errors.ProgramError:
+    """A warning would not do: a sequence that starts again gives out its numbers twice."""
+    message = (
+        f"the last event of {stream!r} is truncated or has expired, so its state is unknown;"
+        " give the decider on_partial, to choose one"
+    )
+    return errors.ProgramError(message, {"stream": stream})
 
 
 def _pause(attempt: int, began: float) -> Sleep:

@@ -1,27 +1,33 @@
-"""Stored events, queries that select them, and reading."""
+"""Stored events, and queries that select them."""
 
 from base64 import b64decode
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
+from typing import Any, Generic
 from uuid import UUID
 
+from typing_extensions import TypeVar
+
 from ._answers import Unreadable
-from ._effects import Emit, Iteration, Operation
+from ._classes import Types, type_names
+from ._effects import Operation
 from ._json import Json, dumps, parse_time, present
 from ._points import HasPosition, Point, Position, Revision, format_point, position_of
 from ._session import Session
-from .errors import ConflictError, ProgramError
+from .errors import ProgramError
+
+E = TypeVar("E", default=Any, covariant=True)
+"""The data of events."""
 
 
 @dataclass(frozen=True)
-class Event:
-    """A stored event. `data` is parsed JSON, or bytes if it has another content type."""
+class Event(Generic[E]):
+    """A stored event. `data` is an instance of its class, parsed JSON, or bytes of another content type."""
 
     stream: str
     type: str
-    data: Any
+    data: E
     revision: Revision
     position: Position
     id: UUID
@@ -66,7 +72,8 @@ def parse_event(event: Json) -> Event:
 
 def fault_of(event: Event) -> ProgramError:
     place = {"stream": event.stream, "positions": [event.position]}
-    return ProgramError(f"the event at position {event.position}: {event.fault}", place)
+    which = f"{event.type} at revision {event.revision} of {event.stream!r}"
+    return ProgramError(f"the event at position {event.position}, {which}: {event.fault}", place)
 
 
 def names(value: str | Sequence[str]) -> list[str]:
@@ -77,8 +84,8 @@ def names(value: str | Sequence[str]) -> list[str]:
 class Query:
     """Selects events with one of the types and all of the tags. `a | b` selects those of both."""
 
-    def __init__(self, *, types: str | Sequence[str] = (), tags: str | Sequence[str] = ()) -> None:
-        self.items = [present(types=names(types) or None, tags=names(tags) or None)]
+    def __init__(self, *, types: Types = (), tags: str | Sequence[str] = ()) -> None:
+        self.items = [present(types=type_names(types) or None, tags=names(tags) or None)]
         if not self.items[0]:
             raise ValueError("the query is empty; give it types or tags")
 
@@ -127,59 +134,3 @@ def first_page(session: Session, path: str, params: Json) -> Operation[Json]:
         params["at"] = format_point(Position(now["position"]))
         page = yield from session.get(path, **params)
     return page
-
-
-def read(
-    session: Session,
-    stream: str | None = None,
-    *,
-    category: str | None = None,
-    prefix: str | None = None,
-    query: Query | None = None,
-    correlation_id: str | None = None,
-    start: Point | Revision | None = None,
-    at: Point | Revision | None = None,
-    backwards: bool = False,
-    limit: int | None = None,
-    raw: bool = False,
-    local: bool = False,
-    wait_for: Position | HasPosition | None = None,
-    page_size: int = 1000,
-) -> Iteration[Event]:
-    """Iterates over the events of a stream, a category or the store, all as of one position.
-
-    If events of a whole stream are removed before it has reached them, it raises ConflictError.
-    """
-    if limit is not None and limit < 1:
-        raise ValueError(f"the limit is {limit}; give at least 1, or None")
-    params = selection(stream, category, prefix, query) | freshness(local, wait_for)
-    params |= {"from": format_point(start, stream), "at": format_point(at, stream)}
-    params |= present(correlation=correlation_id, backwards=backwards or None, raw=raw or None)
-    params["limit"] = min(page_size, limit or page_size)
-    single = limit is not None and limit <= page_size  # one page will do, unless its events are large
-    page = yield from (session.get("events", **params) if single else first_page(session, "events", params))
-    if single and page["more"] and len(page["events"]) != limit:
-        page = yield from first_page(session, "events", params)
-    whole_stream = stream is not None and query is None and correlation_id is None
-    count = 0
-    expected: int | None = None  # the next revision of a whole stream
-    while True:
-        if expected is not None and not page["events"]:
-            raise _removed(stream, expected)
-        for event in page["events"]:
-            if expected not in (None, event["revision"]):
-                raise _removed(stream, expected)
-            if whole_stream:
-                expected = event["revision"] + (-1 if backwards else 1)
-            yield Emit(parse_event(event))
-            count += 1
-            if count == limit:
-                return
-        if not page["more"]:
-            return
-        page = yield from session.get("events", **params | {"from": page["next"], "history": page["history"]})
-
-
-def _removed(stream: str | None, revision: int | None) -> ConflictError:
-    message = f"revision {revision} of {stream!r} was removed during the read; read the stream again"
-    return ConflictError(message, {"stream": stream})

@@ -5,11 +5,14 @@ from dataclasses import dataclass
 from datetime import datetime
 from uuid import UUID
 
+from typing_extensions import TypeForm
+
 from ._effects import Emit, Iteration
-from ._events import Event, Query, fault_of, parse_event, selection
+from ._events import E, Event, Query, fault_of, parse_event, selection
 from ._json import Json, parse_time
 from ._points import Point, Position, Revision, format_point
 from ._session import Call, Session, log
+from ._typed import UNTYPED, EventClasses
 
 _WAIT_SECONDS = 10
 
@@ -52,6 +55,7 @@ def follow(
     session: Session,
     stream: str | None = None,
     *,
+    events: TypeForm[E] = UNTYPED,
     category: str | None = None,
     prefix: str | None = None,
     query: Query | None = None,
@@ -59,13 +63,15 @@ def follow(
     checkpoint: str | None = None,
     erasures: bool = False,
     strict: bool = False,
-) -> Iteration[Event | StreamChange | Erased | Checkpoint]:
+) -> Iteration[Event[E] | StreamChange | Erased | Checkpoint]:
     """Yields stored events and then new ones, without gap or repetition, through any outage.
 
     It begins after `checkpoint`, or without one at `start`. If the store was restored since the
     checkpoint, it raises OtherHistoryError. It yields Erased only with `erasures`.
     An event with a `fault` is logged and yielded. With `strict`, it raises ProgramError instead.
+    `events` is as in `read`, and implies `strict`.
     """
+    classes = EventClasses(events)
     params = selection(stream, category, prefix, query) | {"from": format_point(start, stream)}
     params["erasures"] = erasures or None
     if checkpoint is not None:
@@ -76,7 +82,7 @@ def follow(
     while True:
         wait = _WAIT_SECONDS if isinstance(mark, CaughtUp) else 0
         page = yield from session.persist(Call("GET", "follow", params | {"wait": f"{wait}s"}, wait=wait))
-        for event in map(parse_event, page["events"]):
+        for event in map(classes.decode, map(parse_event, page["events"])):
             if event.fault is not None:
                 if strict:
                     raise fault_of(event)

@@ -1,33 +1,54 @@
-"""Folds the events of one state of the store, however many pages they fill."""
+"""Loads the state for a decision from one state of the store, however many pages its events fill."""
 
 from collections.abc import Callable
 from copy import deepcopy
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from hashlib import sha256
-from typing import Generic, TypeVar
+from typing import Any, Generic
+
+from typing_extensions import TypeForm, TypeVar
 
 from . import errors
+from ._classes import is_record
 from ._effects import Operation
 from ._events import Event, Query, fault_of, parse_event, selection
 from ._json import Json
 from ._parts import Check, Unless
-from ._points import Position, Revision
+from ._points import Position, Revision, format_point
 from ._session import Session
+from ._streams import parse_state
+from ._typed import UNTYPED, EventClasses, check_untyped
 
 S = TypeVar("S")
+E = TypeVar("E", default=Any)
+
+_ONLY_LAST = {"backwards": True, "limit": 1}
+
+
+def no_evolve(state: Any, event: Event) -> Any:
+    raise TypeError("the decider has no evolve; give it one, or decide with fold=")
 
 
 @dataclass(frozen=True)
-class Decider(Generic[S]):
+class Decider(Generic[S, E]):
     """How events make a state. Each fold starts from a copy of `initial`, so `evolve` may change it.
 
     If a stream lacks its beginning, `on_partial` gets the folded state before the decision does.
     It returns the state to decide on, or raises to refuse.
+
+    With `events`, a class or a union of classes, `evolve` gets instances as each event's data.
+    A decider that is only used with a declared fold needs no `evolve`.
     """
 
     initial: S
-    evolve: Callable[[S, Event], S]
+    evolve: Callable[[S, Event[E]], S] = no_evolve
     on_partial: Callable[[S], S] | None = None
+    events: TypeForm[E] = field(default=UNTYPED, kw_only=True)
+
+    def __post_init__(self) -> None:
+        EventClasses(self.events)  # refuses a wrong union before any event is read
+        if self.events is UNTYPED:
+            check_untyped(self.evolve, Event)
 
 
 @dataclass
@@ -49,6 +70,7 @@ class _PinRefused(Exception):
 class _Fold(Generic[S]):
     def __init__(self, decider: Decider[S], whole_stream: bool) -> None:
         self._evolve, self._whole_stream = decider.evolve, whole_stream
+        self._classes = EventClasses(decider.events)
         self.state = deepcopy(decider.initial)
         self.last: Event | None = None
         self.page: Json = {}  # the latest
@@ -60,16 +82,18 @@ class _Fold(Generic[S]):
                 raise Overtaken(f"revision {event.revision} follows {self.last.revision}")
             if event.fault is not None:
                 raise fault_of(event)
-            self.state, self.last = self._evolve(self.state, event), event
+            self.state, self.last = self._evolve(self.state, self._classes.decode(event)), event
 
 
-def load_stream(session: Session, stream: str, decider: Decider[S]) -> Operation[Loaded[S]]:
+def load_stream(session: Session, stream: str, decider: Decider[S], last: bool) -> Operation[Loaded[S]]:
     params = selection(stream, None, None, None)
     try:
-        first = yield from session.get("events", **params)
+        first = yield from session.get("events", **params | (_ONLY_LAST if last else {}))
     except (errors.NotFoundError, errors.DeletedError):
         return Loaded(deepcopy(decider.initial), Check(stream, "none"))
-    fold = yield from _fold(session, params, first, decider)
+    fold = _fold_page(first, decider) if last else (yield from _fold(session, params, first, decider))
+    if last and fold.last:  # the state needs no earlier event, so it is not partial
+        return Loaded(fold.state, Check(stream, fold.last.revision), fold.last.position)
     # Without the node's word, only revision 0 proves that the beginning is there.
     partial = first.get("partial", not first["events"] or first["events"][0]["revision"] > 0)
     if fold.last:
@@ -82,14 +106,41 @@ def load_stream(session: Session, stream: str, decider: Decider[S]) -> Operation
 
 
 def load_query(
-    session: Session, query: Query, decider: Decider[S], category: str | None, prefix: str | None
+    session: Session, query: Query, decider: Decider[S], category: str | None, prefix: str | None, last: bool
 ) -> Operation[Loaded[S]]:
     params = selection(None, category, prefix, query)
-    first = yield from session.get("events", **params)
-    fold = yield from _fold(session, params, first, decider)
+    first = yield from session.get("events", **params | (_ONLY_LAST if last else {}))
+    fold = _fold_page(first, decider) if last else (yield from _fold(session, params, first, decider))
     after = Position(fold.page["after"])
     guard = Unless(query, after=after, history=first["history"], category=category, prefix=prefix)
     return Loaded(fold.state, guard, fold.last.position if fold.last else None)
+
+
+def load_state(
+    session: Session, stream: str, decider: Decider[S], fold: str, into: Any
+) -> Operation[Loaded[S]]:
+    """The node computes the state, from its latest snapshot."""
+    try:
+        answer = yield from session.get("state", **selection(stream, None, None, None), fold=fold)
+    except (errors.NotFoundError, errors.DeletedError) as error:
+        if error.stream != stream:  # it is the fold that does not exist
+            raise
+        return Loaded(deepcopy(decider.initial), Check(stream, "none"))
+    if into is UNTYPED and is_record(type(decider.initial)):
+        into = type(decider.initial)
+    state = parse_state(answer, into)
+    revision = state.revision
+    if revision is None or state.partial:  # hidden events may follow the last one in the state
+        info = yield from session.get("stream", stream=stream, at=format_point(state.position))
+        revision = Revision(info["revision"])
+    last = Position(answer["position"]) if "position" in answer else None
+    return Loaded(state.state, Check(stream, revision), last, state.partial)
+
+
+def _fold_page(page: Json, decider: Decider[S]) -> _Fold[S]:
+    fold = _Fold(decider, whole_stream=False)
+    fold.add(page)
+    return fold
 
 
 def _fold(session: Session, params: Json, first: Json, decider: Decider[S]) -> Operation[_Fold[S]]:

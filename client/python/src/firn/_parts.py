@@ -7,18 +7,25 @@ from datetime import datetime, timedelta
 from typing import Any
 from uuid import UUID
 
+from ._classes import Instance, Types, declaration_of, is_declared, is_record, type_names
+from ._encode import encode_instance
 from ._events import Query, names
 from ._ids import derive_id, schedule_id
 from ._json import Json, format_duration, format_time, present
+from ._origin import NO_ORIGIN, Origin
 from ._points import Expect, Position, checked_expect, position_of
+from ._tracing import with_trace
 
 Due = datetime | timedelta | str
 """A moment, or a time from now by the leader's clock. A string is as on the command line: "14d"."""
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, init=False)
 class NewEvent:
-    """An event to append. `expect` and `unless_has` (types) are about its stream before the append."""
+    """An event to append. `expect` and `unless_has` (types) are about its stream before the append.
+
+    An instance of a declared class takes the place of `type`, `data` and `schema`.
+    """
 
     stream: str
     type: str
@@ -26,7 +33,7 @@ class NewEvent:
     _: KW_ONLY
     tags: Sequence[str] = ()
     expect: Expect | None = None
-    unless_has: Sequence[str] = ()
+    unless_has: Types = ()
     metadata: Any = None
     id: UUID | None = None
     schema: int | None = None
@@ -34,6 +41,61 @@ class NewEvent:
     correlation_id: str | None = None
     causation_id: str | None = None
     occurred: datetime | None = None
+
+    def __init__(
+        self,
+        stream: str,
+        type: str | Instance,
+        data: Any = None,
+        *,
+        tags: Sequence[str] = (),
+        expect: Expect | None = None,
+        unless_has: Types = (),
+        metadata: Any = None,
+        id: UUID | None = None,
+        schema: int | None = None,
+        content_type: str | None = None,
+        correlation_id: str | None = None,
+        causation_id: str | None = None,
+        occurred: datetime | None = None,
+    ) -> None:
+        type, data, schema = _stamped(type, data, schema)
+        vars(self).update(
+            stream=stream,
+            type=type,
+            data=data,
+            tags=tags,
+            expect=expect,
+            unless_has=unless_has,
+            metadata=metadata,
+            id=id,
+            schema=schema,
+            content_type=content_type,
+            correlation_id=correlation_id,
+            causation_id=causation_id,
+            occurred=occurred,
+        )
+
+
+def _stamped(name: str | Instance, data: Any, schema: int | None) -> tuple[str, Any, int | None]:
+    """Returns the type, the data and the schema version. Those of an instance come from its class."""
+    if isinstance(name, type):
+        raise TypeError(f"{name.__name__} is a class; give an instance of it")
+    if not isinstance(name, str):
+        if data is not None:
+            raise TypeError(f"the {type(name).__name__} is the event's data; leave out the third argument")
+        name, data = declaration_of(type(name)).type, name
+    if not is_record(type(data)):
+        return name, data, schema
+    declared = declaration_of(type(data))
+    if name != declared.type or (schema is not None and max(schema, 1) != declared.schema):
+        raise ValueError(
+            f"{type(data).__name__} is declared as {declared.type} in version {declared.schema};"
+            " give only the instance"
+        )
+    if schema is None and declared.schema > 1:  # version 1 goes without, as in an untyped append
+        schema = declared.schema
+    return name, data, schema
 
 
 @dataclass(frozen=True)
@@ -92,14 +154,20 @@ def decided(parts: Iterable[Part]) -> list[Part]:
     return list(parts)
 
 
-def encode(parts: Iterable[Part], command: UUID | None) -> Json:
-    """Returns the body of an append. Ids derive from the command; scheduled events have none."""
+def encode(
+    parts: Iterable[Part], command: UUID | None, origin: Origin = NO_ORIGIN, *, omit_empty: bool = False
+) -> Json:
+    """Returns the body of an append. Ids derive from the command; scheduled events have none.
+
+    With `omit_empty`, an instance without fields has no data instead of an empty object.
+    """
     events: list[Json] = []
     conditions: list[Json] = []
     schedules: list[Json] = []
     for part in parts:
         if isinstance(part, NewEvent):
-            events.append(_event(part, part.id or (command and derive_id(command, len(events)))))
+            id = part.id or (command and derive_id(command, len(events)))
+            events.append(_event(part, id, origin, omit_empty))
         elif isinstance(part, Check):
             conditions.append({"stream": part.stream, "expect": checked_expect(part.expect)})
         elif isinstance(part, Unless):
@@ -107,29 +175,36 @@ def encode(parts: Iterable[Part], command: UUID | None) -> Json:
             since = present(after=position_of(part.after), history=part.history)
             conditions.append({"failIfEventsMatch": {"items": part.query.items}} | scope | since)
         elif command and isinstance(part, SetSchedule | MoveSchedule | CancelSchedule):
-            schedules.append(_schedule(part, command))
+            schedules.append(_schedule(part, command, origin, omit_empty))
         elif isinstance(part, list | tuple):
             raise TypeError("a list is not a part of an append; unpack it, as in append(*events)")
+        elif is_declared(type(part)):
+            raise TypeError(f"the {type(part).__name__} needs a stream; give NewEvent(stream, instance)")
         else:
             raise TypeError(f"{part!r} cannot be appended here; give a NewEvent, a Check or an Unless")
     return present(events=events, conditions=conditions or None, schedules=schedules or None)
 
 
-def _event(event: NewEvent, id: UUID | None) -> Json:
+def _event(event: NewEvent, id: UUID | None, origin: Origin, omit_empty: bool) -> Json:
+    data = event.data
+    if is_declared(type(data)):
+        data = encode_instance(data)
+        if omit_empty and data == {}:
+            data = None
     encoded = present(
         stream=event.stream,
         type=event.type,
         id=id,
         tags=names(event.tags) or None,
         expect=checked_expect(event.expect),
-        unless_has=names(event.unless_has) or None,
+        unless_has=type_names(event.unless_has) or None,
         schema=event.schema,
         content_type=event.content_type,
-        correlation_id=event.correlation_id,
-        causation_id=event.causation_id,
+        correlation_id=event.correlation_id or origin.correlation_id,
+        causation_id=event.causation_id or origin.causation_id,
         occurred=event.occurred,
     )
-    for name, content in present(data=event.data, metadata=event.metadata).items():
+    for name, content in present(data=data, metadata=with_trace(event.metadata, origin.trace)).items():
         if isinstance(content, bytes):
             encoded[f"{name}_base64"] = b64encode(content).decode()
         else:
@@ -139,16 +214,20 @@ def _event(event: NewEvent, id: UUID | None) -> Json:
     return encoded
 
 
-def _schedule(change: SetSchedule | MoveSchedule | CancelSchedule, command: UUID) -> Json:
+def _schedule(
+    change: SetSchedule | MoveSchedule | CancelSchedule, command: UUID, origin: Origin, omit_empty: bool
+) -> Json:
     encoded: Json
     if isinstance(change, SetSchedule):
         action, encoded = 1, {"schedule": change.key, "due": format_due(change.due)}
-        encoded |= encode(change.parts, None)
+        # The node makes the schedule the cause of its events, and passes its correlation on to them.
+        encoded |= encode(change.parts, None, Origin(trace=origin.trace), omit_empty=omit_empty)
     elif isinstance(change, MoveSchedule):
         action, encoded = 2, {"reschedule": change.key, "due": format_due(change.due)}
     else:
         action, encoded = 3, {"cancel": change.key}
     id = schedule_id(command, action, change.key)
+    encoded |= present(correlation_id=origin.correlation_id, causation_id=origin.causation_id)
     return encoded | present(id=id, require_pending=change.require_pending or None)
 
 

@@ -6,7 +6,8 @@ import random
 import ssl
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from copy import copy
+from dataclasses import dataclass, field
 from time import monotonic
 from typing import Any
 from urllib.parse import quote
@@ -72,9 +73,17 @@ def segment(name: str) -> str:
     return quote(name, safe="").replace(".", "%2E")
 
 
-class Session:
-    """Threads share a session without a lock: each field is replaced whole, and is only a hint."""
+@dataclass
+class _Nodes:
+    """Threads share this without a lock: each field is replaced whole, and is only a hint."""
 
+    current: str
+    learned: list[str] = field(default_factory=list)
+    cluster: tuple[str, str] | None = None  # its id and history
+    checked: tuple[str, float] = ("", 0.0)  # the node that last gave the members, and when
+
+
+class Session:
     def __init__(self, addresses: str | Sequence[str] | None, token: str | None, timeout: float) -> None:
         if addresses is None:
             addresses = os.environ.get("FIRN_URL") or _FIRN_UP
@@ -83,16 +92,20 @@ class Session:
         self._given = [address.strip().rstrip("/") for address in addresses]
         if not self._given or not all(url.startswith(("http://", "https://")) for url in self._given):
             raise ValueError(f"the addresses are {self._given}; give URLs like http://127.0.0.1:7420")
-        if token is not None and not (token and token.isascii() and token.isprintable()):
-            raise ValueError("the token is empty or has a line break or another odd character")
         if timeout <= 0:
             raise ValueError(f"the timeout is {timeout}; give a positive number of seconds")
         self.timeout = timeout
-        self._headers = {"Authorization": f"Bearer {token.strip()}"} if token else {}
-        self._current = self._given[0]
-        self._learned: list[str] = []
-        self._cluster: tuple[str, str] | None = None  # its id and history
-        self._checked = ("", 0.0)  # the node that last gave the members, and when
+        self._headers = {} if token is None else _bearer(token)
+        self._nodes = _Nodes(self._given[0])
+
+    def with_token(self, token: str) -> "Session":
+        """The two sessions share what they learn about the nodes."""
+        other = copy(self)
+        try:
+            other._headers = _bearer(token)
+        except ValueError as error:  # it comes from a service's caller, not from its settings
+            raise errors.UnauthenticatedError(str(error)) from None
+        return other
 
     def get(self, path: str, **params: object) -> Operation[Any]:
         return self.call(Call("GET", path, params))
@@ -109,7 +122,7 @@ class Session:
                 crowded = f"too many calls of /v1/{call.path} were waiting; make fewer, or raise the timeout"
                 failures["this client"] = errors.UnavailableError(crowded)
                 raise _out_of_time(failures, uncertain)
-            url, began, sent = self._current, monotonic(), False
+            url, began, sent = self._nodes.current, monotonic(), False
             limit = max(min(patience, end - began - call.wait, 300), 0.05)
             try:
                 yield from self._check(url, min(limit, 2))
@@ -180,7 +193,7 @@ class Session:
 
     def _check(self, url: str, limit: float) -> Operation[None]:
         """Learns the members, and makes sure that a learned address still belongs to the cluster."""
-        checked, when = self._checked
+        checked, when = self._nodes.checked
         if checked == url and monotonic() - when < _MEMBERS_AGE_MAX:
             return
         given = url in self._given
@@ -193,13 +206,13 @@ class Session:
                 raise
             cluster = {}  # a proxy may hide this route; the request itself will tell
         identity = (cluster.get("id"), cluster.get("history"))
-        if not given and identity != self._cluster:
+        if not given and identity != self._nodes.cluster:
             raise errors.UnavailableError("it belongs to another cluster")
         if "nodes" in cluster:
             scheme = "https" if any(own.startswith("https:") for own in self._given) else "http"
-            self._learned = [f"{scheme}://{node['http']}" for node in cluster["nodes"] if node["http"]]
-            self._cluster = identity
-        self._checked = (url, monotonic())
+            self._nodes.learned = [f"{scheme}://{node['http']}" for node in cluster["nodes"] if node["http"]]
+            self._nodes.cluster = identity
+        self._nodes.checked = (url, monotonic())
 
     def _ask_cluster(self, url: str, limit: float, trusted: bool) -> Operation[Any]:
         """A learned address gets the token only if it does not say who it is without."""
@@ -209,10 +222,16 @@ class Session:
         return (yield from self._send(url, Call("GET", "cluster"), None, limit))
 
     def _leave(self, url: str) -> None:
-        self._checked = ("", 0.0)
-        if self._current == url:  # otherwise another call has moved on already
-            urls = list(dict.fromkeys(self._given + self._learned))
-            self._current = urls[(urls.index(url) + 1) % len(urls)] if url in urls else urls[0]
+        self._nodes.checked = ("", 0.0)
+        if self._nodes.current == url:  # otherwise another call has moved on already
+            urls = list(dict.fromkeys(self._given + self._nodes.learned))
+            self._nodes.current = urls[(urls.index(url) + 1) % len(urls)] if url in urls else urls[0]
+
+
+def _bearer(token: str) -> dict[str, str]:
+    if not (token and token.strip() and token.isascii() and token.isprintable()):
+        raise ValueError("the token is empty or has a line break or another odd character")
+    return {"Authorization": f"Bearer {token.strip()}"}
 
 
 def _out_of_time(failures: dict[str, errors.FirnError], uncertain: bool) -> errors.FirnError:

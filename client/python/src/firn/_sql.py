@@ -3,6 +3,7 @@
 from base64 import b64decode
 from collections.abc import Callable, Mapping
 from contextlib import suppress
+from datetime import timedelta
 from decimal import Decimal
 from typing import Any
 
@@ -33,6 +34,7 @@ class Rows(list[dict[str, Any]]):
 
     Its views lack `failed` rows, the beginning of `partial` rows, and `keyless` events.
     `warnings` says that in words, and whatever else is doubtful.
+    `elapsed` is the time that the node took. A watch and an older node give None.
     """
 
     def __init__(self, answer: Json) -> None:
@@ -41,6 +43,7 @@ class Rows(list[dict[str, Any]]):
         self.failed: int = sum(view["failed"] for view in answer["views"].values())
         self.partial: int = sum(view.get("partial", 0) for view in answer["views"].values())
         self.keyless: int = sum(view.get("keyless", 0) for view in answer["views"].values())
+        self.elapsed = timedelta(milliseconds=float(answer["elapsed_ms"])) if "elapsed_ms" in answer else None
         self.warnings = _warnings_of(answer)
         if len(set(self.columns)) < len(self.columns):
             raise ValueError(f"the columns {self.columns} repeat a name; rename one with AS")

@@ -2,22 +2,30 @@
 
 from dataclasses import dataclass
 from datetime import timedelta
-from typing import Any
+from typing import Any, Generic
 from uuid import uuid4
 
+from typing_extensions import TypeForm, TypeVar
+
 from ._answers import readable
+from ._decode import decode
 from ._effects import Emit, Iteration, Operation
 from ._events import Query, first_page, freshness, selection
-from ._json import format_duration, present
+from ._json import Json, format_duration, present
+from ._misfit import Misfit
 from ._points import Expect, HasPosition, Point, Position, Revision, checked_expect, format_point
 from ._session import Call, Session
+from ._typed import UNTYPED
+from .errors import DecodeError
+
+S = TypeVar("S", default=Any, covariant=True)
 
 
 @dataclass(frozen=True)
-class State:
+class State(Generic[S]):
     """What a fold on the server makes of a stream. With `partial`, its first events are hidden."""
 
-    state: Any
+    state: S
     revision: Revision | None
     position: Position
     partial: bool
@@ -38,15 +46,31 @@ def state(
     stream: str,
     *,
     fold: str | None = None,
+    into: TypeForm[S] = UNTYPED,
     at: Point | Revision | None = None,
     local: bool = False,
     wait_for: Position | HasPosition | None = None,
-) -> Operation[State]:
-    """Returns the state of a stream by its declared fold, or else its merged data."""
+) -> Operation[State[S]]:
+    """Returns the state of a stream by its declared fold, or else its merged data.
+
+    With `into`, such as a dataclass, the state is an instance of it.
+    """
     params = freshness(local, wait_for)
     answer = yield from session.get("state", stream=stream, fold=fold, at=format_point(at, stream), **params)
+    return parse_state(answer, into)
+
+
+def parse_state(answer: Json, into: Any) -> State:
+    stream = answer["stream"]
     revision = Revision(answer["revision"]) if "revision" in answer else None
     folded = readable(answer.get("state"), f"the state of {stream!r}")
+    try:
+        folded = decode(into, folded)
+    except Misfit as misfit:
+        which = f"the state of {stream!r} at revision {revision}, by the fold {answer['fold']},"
+        error = DecodeError(f"{which} does not fit its class: {misfit}", {"stream": stream})
+        error.revision, error.field = revision, misfit.path
+        raise error from misfit.__cause__
     return State(folded, revision, Position(answer["as_of"]), answer["partial"])
 
 

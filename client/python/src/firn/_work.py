@@ -1,31 +1,50 @@
 """A worker of a consumer group."""
 
-from collections.abc import Callable
-from dataclasses import dataclass
-from typing import Any
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from typing import Any, Generic
 
 from . import errors
 from ._effects import Operation, Sleep, Wait
-from ._events import Event, fault_of, head, parse_event
+from ._events import E, Event, fault_of, head, parse_event
 from ._json import Json
+from ._origin import caused_by
 from ._points import HasPosition, Position, position_of
 from ._session import Call, Session, log, segment
+from ._tracing import consumer_span
+from ._typed import UNTYPED, EventClasses, check_untyped
 
 _POLL_SECONDS = 1  # an idle worker notices within this time that it is to stop
 _REASON_CHARACTERS_MAX = 256  # which fit into the 1,024 bytes that are kept
 
 
 @dataclass(frozen=True)
-class Delivery:
+class Delivery(Generic[E]):
     """An event for a handler. It may come again, with the same id. `attempt` counts from 1."""
 
-    event: Event
+    event: Event[E]
     attempt: int
     replay: bool
 
 
 class Park(Exception):
     """Raised by a handler to set its event aside for a person, with the message as the reason."""
+
+
+class Handling:
+    """What surrounds each run of a handler, in the handler's own thread or task."""
+
+    def __init__(self, handler: Callable[..., object], events: Any) -> None:
+        if events is UNTYPED:
+            check_untyped(handler, Delivery)
+        self._classes = EventClasses(events)
+
+    @contextmanager
+    def of(self, delivery: Delivery) -> Iterator[Delivery]:
+        """An event that cannot be decoded fails as its handler would: a newer worker may read it."""
+        with consumer_span(delivery.event), caused_by(delivery.event):
+            yield replace(delivery, event=self._classes.decode(delivery.event))
 
 
 class Worker:

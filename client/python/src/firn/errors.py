@@ -200,9 +200,20 @@ class StaleError(FirnError):
 
 
 class ProgramError(FirnError):
-    """A fold or an upcaster failed, or Python cannot parse an event."""
+    """A fold or an upcaster failed, Python cannot parse an event, or the last event is hidden."""
 
     kind = "program"
+
+
+class DecodeError(ProgramError):
+    """An event or a state does not fit the class that it was to be read into.
+
+    `field` is a JSON Pointer, or None if the type or the schema version is the cause. A state has no `type`.
+    """
+
+    revision: Revision | None = None
+    type: str | None = None
+    field: str | None = None
 
 
 class DeletedSinceError(FirnError):

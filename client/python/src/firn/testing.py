@@ -20,6 +20,7 @@ from ._events import parse_event
 from ._json import dumps, loads
 from ._load import Decider
 from ._parts import NewEvent, Part, encode
+from ._typed import EventClasses
 
 S = TypeVar("S")
 
@@ -60,10 +61,11 @@ class Given(Generic[S]):
 def given(decider: Decider[S], *events: NewEvent) -> Given[S]:
     """Folds all of the events. Their data passes through JSON, as it would through the store."""
     state, revisions = deepcopy(decider.initial), dict[str, int]()
+    classes = EventClasses(decider.events)
     for position, event in enumerate(encode(events, uuid4())["events"], 1):
         revision = revisions[event["stream"]] = revisions.get(event["stream"], -1) + 1
         stored = event | {"position": position, "revision": revision, "time": datetime.now(timezone.utc)}
-        state = decider.evolve(state, parse_event(loads(dumps(stored))))
+        state = decider.evolve(state, classes.decode(parse_event(loads(dumps(stored)))))
     return Given(state)
 
 

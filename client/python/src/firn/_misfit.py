@@ -1,0 +1,13 @@
+"""Says where data and a class differ."""
+
+
+class Misfit(Exception):
+    """`path` is a JSON Pointer into the data. `reason` has no values, which may be personal."""
+
+    def __init__(self, path: str, reason: str) -> None:
+        super().__init__(f"{path or 'the data'}: {reason}")
+        self.path = path
+
+
+def child(path: str, key: object) -> str:
+    return f"{path}/{str(key).replace('~', '~0').replace('/', '~1')}"

@@ -1,0 +1,70 @@
+"""Reading events, page by page."""
+
+from typing_extensions import TypeForm
+
+from ._effects import Emit, Iteration
+from ._events import E, Event, Query, first_page, freshness, parse_event, selection
+from ._json import present
+from ._points import HasPosition, Point, Position, Revision, format_point
+from ._session import Session
+from ._typed import UNTYPED, EventClasses
+from .errors import ConflictError
+
+
+def read(
+    session: Session,
+    stream: str | None = None,
+    *,
+    events: TypeForm[E] = UNTYPED,
+    category: str | None = None,
+    prefix: str | None = None,
+    query: Query | None = None,
+    correlation_id: str | None = None,
+    start: Point | Revision | None = None,
+    at: Point | Revision | None = None,
+    backwards: bool = False,
+    limit: int | None = None,
+    raw: bool = False,
+    local: bool = False,
+    wait_for: Position | HasPosition | None = None,
+    page_size: int = 1000,
+) -> Iteration[Event[E]]:
+    """Iterates over the events of a stream, a category or the store, all as of one position.
+
+    With `events`, a class or a union of classes, each event's data is an instance.
+    If events of a whole stream are removed before it has reached them, it raises ConflictError.
+    """
+    if limit is not None and limit < 1:
+        raise ValueError(f"the limit is {limit}; give at least 1, or None")
+    classes = EventClasses(events)
+    params = selection(stream, category, prefix, query) | freshness(local, wait_for)
+    params |= {"from": format_point(start, stream), "at": format_point(at, stream)}
+    params |= present(correlation=correlation_id, backwards=backwards or None, raw=raw or None)
+    params["limit"] = min(page_size, limit or page_size)
+    single = limit is not None and limit <= page_size  # one page will do, unless its events are large
+    page = yield from (session.get("events", **params) if single else first_page(session, "events", params))
+    if single and page["more"] and len(page["events"]) != limit:
+        page = yield from first_page(session, "events", params)
+    whole_stream = stream is not None and query is None and correlation_id is None
+    count = 0
+    expected: int | None = None  # the next revision of a whole stream
+    while True:
+        if expected is not None and not page["events"]:
+            raise _removed(stream, expected)
+        for event in page["events"]:
+            if expected not in (None, event["revision"]):
+                raise _removed(stream, expected)
+            if whole_stream:
+                expected = event["revision"] + (-1 if backwards else 1)
+            yield Emit(classes.decode(parse_event(event)))
+            count += 1
+            if count == limit:
+                return
+        if not page["more"]:
+            return
+        page = yield from session.get("events", **params | {"from": page["next"], "history": page["history"]})
+
+
+def _removed(stream: str | None, revision: int | None) -> ConflictError:
+    message = f"revision {revision} of {stream!r} was removed during the read; read the stream again"
+    return ConflictError(message, {"stream": stream})

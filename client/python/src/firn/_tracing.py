@@ -1,0 +1,59 @@
+"""All that touches OpenTelemetry. Without its API package, nothing here has an effect."""
+
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from typing import Any
+
+from ._events import Event
+
+try:
+    from opentelemetry import context, trace
+    from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapPropagator
+except ImportError:
+    _INSTALLED = False
+else:
+    _INSTALLED = True
+
+
+def current_trace() -> dict[str, str] | None:
+    """Returns the active span as W3C Trace Context. The global propagator would add baggage."""
+    fields: dict[str, str] = {}
+    if _INSTALLED:
+        TraceContextTextMapPropagator().inject(fields)
+    return fields or None
+
+
+def trace_of(metadata: Any) -> dict[str, str] | None:
+    if not isinstance(metadata, Mapping):
+        return None
+    names = ("traceparent", "tracestate")
+    return {name: metadata[name] for name in names if isinstance(metadata.get(name), str)} or None
+
+
+def with_trace(metadata: Any, fields: Mapping[str, str] | None) -> Any:
+    """Leaves alone metadata that is no object, or has a trace of its own."""
+    if fields is None:
+        return metadata
+    if metadata is None:
+        return fields
+    if isinstance(metadata, Mapping) and "traceparent" not in metadata:
+        return {**fields, **metadata}
+    return metadata
+
+
+@contextmanager
+def consumer_span(event: Event) -> Iterator[None]:
+    """Continues the trace of the append that has stored the event, in a span that records exceptions."""
+    if not _INSTALLED:
+        yield
+        return
+    parent = TraceContextTextMapPropagator().extract(trace_of(event.metadata) or {}, context.get_current())
+    attributes: dict[str, str | int] = {
+        "firn.stream": event.stream,
+        "firn.revision": int(event.revision),
+        "firn.position": int(event.position),
+    }
+    with trace.get_tracer("firn").start_as_current_span(
+        f"firn handle {event.type}", parent, trace.SpanKind.CONSUMER, attributes
+    ):
+        yield

@@ -1,0 +1,107 @@
+"""Gives stored events the instances of a reader's classes."""
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from inspect import signature
+from typing import Any, get_args, get_origin, get_type_hints
+
+from ._classes import declaration_of, is_declared
+from ._decode import alternatives, decode
+from ._events import Event, fault_of
+from ._misfit import Misfit
+from .errors import DecodeError
+
+UNTYPED: Any = Any
+"""The default of `events` and `into`: data stays parsed JSON."""
+
+
+@dataclass(frozen=True)
+class UnknownType:
+    """As a member of `events`, it takes the data of the types that have no class there."""
+
+    data: Any
+
+
+@dataclass(frozen=True)
+class ErasedData:
+    """As a member of `events`, it takes the data that an erasure has left unfit for its class."""
+
+    data: Any
+
+
+class EventClasses:
+    """The union that one call has got as `events`."""
+
+    def __init__(self, union: Any) -> None:
+        if isinstance(union, list | tuple):
+            raise TypeError("events got a list; give a union, such as Issued | Paid")
+        self._untyped = union is UNTYPED
+        members = [] if self._untyped else alternatives(union)
+        self._takes_unknown, self._takes_erased = UnknownType in members, ErasedData in members
+        self._by_type: dict[str, dict[int, type]] = {}
+        for cls in members:
+            if cls not in (UnknownType, ErasedData):
+                self._add(cls)
+
+    def _add(self, cls: type) -> None:
+        declared = declaration_of(cls)
+        other = self._by_type.setdefault(declared.type, {}).setdefault(declared.schema, cls)
+        if other is not cls:
+            raise TypeError(
+                f"{other!r} and {cls!r} are both {declared.type} in version {declared.schema};"
+                " read with only one of them"
+            )
+
+    def decode(self, event: Event) -> Event:
+        if self._untyped:
+            return event
+        if event.fault is not None:
+            raise fault_of(event)
+        return replace(event, data=self._data(event))
+
+    def _data(self, event: Event) -> object:
+        versions, schema = self._by_type.get(event.type), event.schema or 1
+        if versions is None:
+            if self._takes_unknown:
+                return UnknownType(event.data)
+            raise _error(event, "has no class; add one to `events`, or add firn.UnknownType")
+        if schema not in versions:
+            known = " and ".join(f"{cls.__name__} is version {n}" for n, cls in versions.items())
+            remedy = "update this program" if schema > max(versions) else "add an upcaster"
+            raise _error(event, f"has schema version {schema}, but {known}; {remedy}")
+        try:
+            return _instance(versions[schema], event)
+        except Misfit as misfit:
+            if event.erased and self._takes_erased:
+                return ErasedData(event.data)
+            remedy = "; it was erased, so add firn.ErasedData to `events`" if event.erased else ""
+            problem = f"does not fit {versions[schema].__name__}: {misfit}{remedy}"
+            raise _error(event, problem, misfit.path) from misfit.__cause__
+
+
+def _instance(cls: type, event: Event) -> object:
+    data = {} if event.data is None else event.data
+    if event.erased and data == {} and signature(cls).parameters:  # defaults must not pass for its values
+        raise Misfit("", "all fields are gone")
+    return decode(cls, data, declaration_of(cls).ignores_extra)
+
+
+def _error(event: Event, problem: str, field: str | None = None) -> DecodeError:
+    message = f"the event {event.type} at revision {event.revision} of {event.stream!r} {problem}"
+    error = DecodeError(message, {"stream": event.stream, "positions": [event.position]})
+    error.revision, error.type, error.field = event.revision, event.type, field
+    return error
+
+
+def check_untyped(function: Callable[..., object], generic: type) -> None:
+    """Refuses a function that is annotated with `generic[Paid]` or the like, but would get plain JSON.
+
+    Type checkers cannot see this mistake, and a `match` on the data would silently find nothing.
+    """
+    try:
+        hints = get_type_hints(function)
+    except Exception:  # its annotations cannot be resolved, or it is no plain function
+        return
+    for name, hint in hints.items():
+        if get_origin(hint) is generic and any(map(is_declared, alternatives(get_args(hint)[0]))):
+            raise TypeError(f"the parameter {name!r} expects typed events; give their classes as events=")
