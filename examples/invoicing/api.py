@@ -1,0 +1,142 @@
+"""The HTTP API. It calls Firn with each caller's own token, so Firn keeps the tenants apart."""
+
+import re
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+from datetime import datetime
+from decimal import Decimal
+from typing import Annotated
+from uuid import UUID
+
+import rules
+from events import InvoiceIssued, Money, Order, PaymentReceived, Text
+from fastapi import Body, Depends, FastAPI, HTTPException, Query, Request, Response
+from fastapi.responses import JSONResponse
+from fastapi.security import HTTPBasic, HTTPBasicCredentials
+from pydantic import BaseModel
+
+import firn
+
+
+@asynccontextmanager
+async def lifespan(app: FastAPI) -> AsyncIterator[None]:
+    async with firn.AsyncFirn() as app.state.db:
+        yield
+
+
+app = FastAPI(title="Invoicing", lifespan=lifespan)
+
+
+@dataclass
+class Tenant:
+    name: str
+    db: firn.AsyncFirn
+
+
+async def tenant(request: Request, login: Annotated[HTTPBasicCredentials, Depends(HTTPBasic())]) -> Tenant:
+    if not re.fullmatch("[a-z0-9]{1,32}", login.username):  # a hyphen ends it in the names of streams
+        raise HTTPException(401, "a tenant's name has only lowercase letters and digits")
+    return Tenant(login.username, request.app.state.db.with_token(login.password))
+
+
+Caller = Annotated[Tenant, Depends(tenant)]
+
+
+class Invoice(BaseModel):
+    id: UUID
+    number: int
+    customer: str
+    due: datetime
+    total: Decimal
+    owed: Decimal
+    reminders: int
+
+
+class Page(BaseModel):
+    invoices: list[Invoice]
+    next: int | None  # `after` for the next page
+
+
+class Sales(BaseModel):
+    article: str
+    quantity: int
+    amount: Decimal
+
+
+@app.put("/invoices/{id}")
+async def issue_invoice(caller: Caller, id: UUID, order: Order) -> Invoice:
+    """The caller chooses the id, so that it can repeat the request."""
+    stream = rules.invoice_stream(caller.name, id)
+    done = await caller.db.decide(
+        rules.numbers_stream(caller.name),
+        rules.LAST_NUMBER,
+        lambda last_number: rules.issue(last_number, caller.name, id, order),
+        last=True,
+        command_id=stream,
+    )
+    if done.repeated:
+        async for first in caller.db.read(stream, events=InvoiceIssued, limit=1):
+            if first.data.order != order:
+                raise rules.Refused(f"the invoice {id} was issued for another order")
+    return await get_invoice(caller, id)
+
+
+@app.put("/invoices/{id}/payments/{reference}")
+async def report_payment(
+    caller: Caller, id: UUID, reference: Text, amount: Annotated[Money, Body(embed=True)]
+) -> Invoice:
+    stream, payment = rules.invoice_stream(caller.name, id), PaymentReceived(reference, amount)
+    await caller.db.decide(stream, rules.INVOICE, lambda invoice: rules.pay(invoice, stream, payment))
+    return await get_invoice(caller, id)
+
+
+@app.get("/invoices/{id}")
+async def get_invoice(caller: Caller, id: UUID) -> Invoice:
+    stream = rules.invoice_stream(caller.name, id)
+    rows = await caller.db.sql("SELECT * FROM invoices WHERE _key = ?", [stream], fail_on_warning=True)
+    if not rows:
+        raise rules.NoSuchInvoice("there is no such invoice")
+    return Invoice(**rows[0])
+
+
+@app.get("/invoices")
+async def list_invoices(
+    caller: Caller,
+    search: Annotated[str, Query(max_length=200)] = "",
+    after: Annotated[int, Query(ge=0, lt=2**63)] = 0,
+    limit: Annotated[int, Query(ge=1, le=100)] = 20,
+) -> Page:
+    rows = await caller.db.sql(
+        "SELECT * FROM invoices WHERE matches(customer, ?) AND number > ? ORDER BY number LIMIT ?",
+        [search, after, limit + 1],
+        fail_on_warning=True,
+    )
+    invoices = [Invoice(**row) for row in rows[:limit]]
+    return Page(invoices=invoices, next=invoices[-1].number if len(rows) > limit else None)
+
+
+@app.get("/sales")
+async def sales_by_article(caller: Caller) -> list[Sales]:
+    rows = await caller.db.sql(
+        "SELECT article, sum(quantity) AS quantity, sum(amount) AS amount FROM lines GROUP BY 1 ORDER BY 1",
+        fail_on_warning=True,
+    )
+    return [Sales(**row) for row in rows]
+
+
+STATUS = {
+    firn.UnauthenticatedError: 401,
+    firn.ForbiddenError: 403,
+    rules.NoSuchInvoice: 404,
+    rules.Refused: 409,
+    firn.ConflictError: 503,  # too many callers at once; the request is safe to repeat
+}
+
+
+async def refuse(_: Request, error: Exception) -> Response:
+    return JSONResponse({"detail": str(error)}, STATUS[type(error)])
+
+
+for kind in STATUS:
+    app.add_exception_handler(kind, refuse)

@@ -1,0 +1,3 @@
+group: dunning
+category: invoice
+types: [PaymentOverdue]
