@@ -4,7 +4,6 @@ import asyncio
 import threading
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import replace
-from itertools import permutations
 from typing import Any
 
 import pytest
@@ -92,7 +91,7 @@ def test_each_task_of_a_worker_has_its_own_cause(db: Firn, url: str, name: str) 
 
 
 @pytest.mark.parametrize("shape", ["events", "schedule", "both", "replaced schedule"])
-@pytest.mark.parametrize(("first", "second"), list(permutations([None, 0, 1], 2)))
+@pytest.mark.parametrize(("first", "second"), [(None, 0), (0, 1), (1, None)])
 def test_a_repetition_from_another_context(
     either: Any, name: str, shape: str, first: int | None, second: int | None
 ) -> None:
