@@ -98,6 +98,12 @@ func (c *Client) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, er
 	return m.Info, err
 }
 
+// Unsettled lists the events that a group has in flight or will retry, with their last errors.
+func (c *Client) Unsettled(ctx context.Context, group string) (firn.Unsettled, error) {
+	m, err := ask[wire.UnsettledList](ctx, c, &request{}, &wire.Unsettled{Group: group})
+	return m.Unsettled, err
+}
+
 // Parked yields the events that a group has parked, sorted by position; see
 // [firn.Groups].
 func (c *Client) Parked(ctx context.Context, name string) iter.Seq2[firn.ParkedEvent, error] {

@@ -23,6 +23,13 @@ func (c *Client) NodeViews(ctx context.Context, address string, consistency firn
 	return askViews(ctx, c.newViewTries(consistency, address), func(t *tries) ([]firn.View, error) { return l.collect(ctx, t) })
 }
 
+// SlowQueries returns the latest slow queries of the node at address, or for "" of the first one
+// that answers. Each node has its own.
+func (c *Client) SlowQueries(ctx context.Context, address string) (firn.SlowQueries, error) {
+	m, err := ask[wire.SlowQueryList](ctx, c, &request{local: true, address: address}, &wire.Plain{Is: wire.KindSlowQueries})
+	return m.Queries, err
+}
+
 // ViewFailures returns the events at which a view's rows have failed; see [firn.Views].
 func (c *Client) ViewFailures(ctx context.Context, q firn.ViewFailureQuery) ([]firn.ViewFailure, error) {
 	l := list[*wire.FailureList, firn.ViewFailure]{

@@ -302,7 +302,7 @@ func (n *Node) report() report {
 		Clock: clock, Ahead: ahead, DiskFree: n.space.free.Load(), Full: n.space.full.Load(), Damage: n.damaged(),
 		Copies: n.images.copies(), Backup: n.backupReport(), LastBackup: n.lastBackup.Load(),
 		Disk: n.admission.disk, Process: n.process, Admitted: n.admission.admitted.Load(),
-		FailingTasks: n.o.Tasks.Failing(),
+		FailingTasks: n.o.Tasks.Failing(), Warnings: n.o.Self.Warnings,
 	}
 }
 

@@ -100,6 +100,9 @@ type Self struct {
 	Doors   map[string]string // further addresses by name; they are only passed on
 	Version string            // of the software, for display
 
+	// Warnings are passed on to the other members, for their status.
+	Warnings []string
+
 	// Replica says that this node only serves reads. It becomes a voter only
 	// through Promote.
 	Replica bool

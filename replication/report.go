@@ -54,6 +54,7 @@ type report struct {
 	Damage   string `json:"damage,omitempty"` // describes the damage to its machine's data
 
 	FailingTasks []task.Status `json:"failing_tasks,omitempty"`
+	Warnings     []string      `json:"warnings,omitempty"` // see Self.Warnings
 
 	Moved  map[string]string `json:"moved,omitempty"`  // where members answer that are not where they are recorded, by id
 	Copies []copying         `json:"copies,omitempty"` // being sent by this node

@@ -35,6 +35,7 @@ type NodeStatus struct {
 	Damage   string // describes the damage to its data; "": none is known
 
 	FailingTasks []task.Status // must not be changed
+	Warnings     []string      // see Self.Warnings; must not be changed
 
 	Copy Copy // the copy of the store that it is being sent
 
@@ -88,7 +89,7 @@ func (n *Node) Status() Status {
 			}
 		}
 		ns.Client, ns.Doors, ns.Applied, ns.Version, ns.DiskFree, ns.Damage = r.Client, r.doors(), r.Applied, r.Version, r.DiskFree, r.Damage
-		ns.FailingTasks = r.FailingTasks
+		ns.FailingTasks, ns.Warnings = r.FailingTasks, r.Warnings
 		for id, c := range copies {
 			if id.to == ns.ID {
 				ns.Copy = Copy{c.Sent, c.Bytes, c.GivenUp}

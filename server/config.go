@@ -80,6 +80,13 @@ type Config struct {
 	DiskFree    func() (uint64, error) // free bytes on the disk; default: ask the file system
 	Peers       peer.Network           // how nodes reach each other; default [peer.TCP]; tests use a simulated network
 
+	// SlowQuery is the time from which an SQL query is logged and listed; default [SlowQueryDefault].
+	SlowQuery time.Duration
+
+	// Warnings are about how the node was started, such as a misspelt setting. The status of
+	// every member repeats them, to every user.
+	Warnings []string
+
 	Logger  *slog.Logger // default slog.Default()
 	OnFatal func(error)  // called when the node cannot continue; see also [Node.Failed]
 }
@@ -164,6 +171,9 @@ type Member struct {
 	ID   string
 	Peer string // the address at which others reach its peer port
 }
+
+// SlowQueryDefault is the default of Config.SlowQuery.
+const SlowQueryDefault = time.Second
 
 const cacheBytesDefault = 256 << 20
 
@@ -256,6 +266,9 @@ func (c *Config) check() error {
 	faults = append(faults, c.Archive.check()...)
 	if c.PurgeWithin < 0 {
 		fault("a purge within %v; give a positive time", c.PurgeWithin)
+	}
+	if c.SlowQuery < 0 {
+		fault("queries are to be slow from %v; give a positive time", c.SlowQuery)
 	}
 	if c.MaxConnections == 0 {
 		c.MaxConnections = 20_000

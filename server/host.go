@@ -49,6 +49,9 @@ func (h host) Status() (wire.ClusterStatus, error) {
 		out.Bucket.Archive = h.archiveStatus(r, continuous)
 	}
 	for _, n := range s.Nodes {
+		if n.Up && n.ID != h.config.ID {
+			out.Warnings = append(out.Warnings, startWarnings(n.ID, n.Warnings)...)
+		}
 		if n.Stuck > 0 {
 			out.Warnings = append(out.Warnings, stuckWarning(n))
 		}

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -79,6 +80,7 @@ func newNode(c Config, s Surroundings) *Node {
 		Node: host{n}, Access: c.access(), Scavenge: service.Schedule(c.Scavenge), PurgeWithin: c.PurgeWithin, Now: n.env.Now,
 		Connections: &n.connections, Audit: c.auditRecorder(), GroupWithDeleted: c.groupWithDeleted,
 		Appended: n.metrics.Appended, Refused: n.metrics.Refused, Logger: n.log,
+		SlowQuery: cmp.Or(c.SlowQuery, SlowQueryDefault), Queried: n.metrics.Queried,
 		Views: n.viewOptions(), Tasks: n.tasks,
 	})
 	return n

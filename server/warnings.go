@@ -22,6 +22,7 @@ func (h host) Warnings() (all []string) {
 	if err != nil {
 		return nil // which every call is told
 	}
+	all = append(all, startWarnings(h.config.ID, h.config.Warnings)...)
 	if trouble := r.raft.Status().Trouble; trouble != "" {
 		all = append(all, trouble)
 	}
@@ -56,6 +57,19 @@ func pausedGroups(r *replica) (paused int) {
 	}
 	return paused
 }
+
+// startWarningsMax bounds what the members tell each other every second.
+const startWarningsMax = 20
+
+// startWarnings returns a member's Config.Warnings with its name.
+func startWarnings(id string, warnings []string) (all []string) {
+	for _, w := range firstWarnings(warnings) {
+		all = append(all, fmt.Sprintf("member %s: %s", id, w))
+	}
+	return all
+}
+
+func firstWarnings(all []string) []string { return all[:min(len(all), startWarningsMax)] }
 
 func stuckWarning(n replication.NodeStatus) string {
 	return fmt.Sprintf("member %s makes no progress: it has applied nothing for %v, and its lag is %d; check its link to the leader, its disk and its log",

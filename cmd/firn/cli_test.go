@@ -97,6 +97,7 @@ type memory struct {
 	bucketDecisions
 	eraseCalls
 	pauseCalls
+	unsettledCalls
 	snapshotCalls
 	viewCalls
 

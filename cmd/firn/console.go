@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"strings"
 	"time"
@@ -34,6 +35,7 @@ type console struct {
 	in       io.Reader
 	out, err io.Writer
 	env      func(string) string
+	environ  func() []string // nil: no variable is known to be unknown
 	now      func() time.Time
 
 	terminalIn, terminalOut, terminalErr bool
@@ -41,6 +43,8 @@ type console struct {
 
 	dial   func(ctx context.Context, addrs string) (store, error)
 	launch local.Launcher
+
+	log *slog.Logger // takes the warnings and the last error of a node whose log is JSON; else nil
 
 	outage func(error) bool // of the client's options; nil: commands give up after --timeout
 
@@ -57,7 +61,7 @@ type console struct {
 func newConsole() *console {
 	c := &console{
 		in: os.Stdin, out: os.Stdout, err: os.Stderr,
-		env: os.Getenv, now: time.Now,
+		env: os.Getenv, environ: os.Environ, now: time.Now,
 		terminalIn:  term.IsTerminal(int(os.Stdin.Fd())),
 		terminalOut: term.IsTerminal(int(os.Stdout.Fd())),
 		terminalErr: term.IsTerminal(int(os.Stderr.Fd())),

@@ -66,6 +66,7 @@ func (o *tokenFlags) add(root *cobra.Command) {
 	f := root.PersistentFlags()
 	f.StringVar(&o.token, "token", "", "who calls, where the nodes ask; others on this machine can see it here: --token-file or the environment hides it (environment: FIRN_TOKEN)")
 	f.StringVar(&o.file, "token-file", "", "a file that holds the token and nothing else (environment: FIRN_TOKEN_FILE)")
+	_ = root.MarkPersistentFlagFilename("token-file") // it fails only for an unknown flag
 }
 
 // callerToken is the token that the flags, or else the environment, give; "" for
@@ -110,9 +111,15 @@ func isPublic(info os.FileInfo, err error) bool {
 
 // warnIfPublic warns about a file with a secret that everybody may read.
 func (c *console) warnIfPublic(path string) {
-	if isPublic(os.Stat(path)) {
-		fmt.Fprintf(c.err, "firn: warning: everybody on this machine can read the secret in %s; run: chmod 600 %s\n", path, shell.Quote(path))
+	if !isPublic(os.Stat(path)) {
+		return
 	}
+	warning := fmt.Sprintf("everybody on this machine can read the secret in %s; run: chmod 600 %s", path, shell.Quote(path))
+	if c.log != nil {
+		c.log.Warn(warning)
+		return
+	}
+	_, _ = fmt.Fprintln(c.err, "firn: warning:", warning)
 }
 
 // protectOutput is called before a token is printed. The shell creates the file of a

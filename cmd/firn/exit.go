@@ -87,7 +87,9 @@ func (c *console) finish(err error, args []string) int {
 		f = &failure{err: err, repeat: shell.Command(args)}
 		err = f
 	}
-	if c.output == "json" || wantsJSON(args) {
+	if c.log != nil {
+		c.log.Error("the node has stopped", "error", err.Error(), "exit_status", statusOf(err))
+	} else if c.output == "json" || wantsJSON(args) {
 		fmt.Fprintf(c.err, "%s\n", errorLine(err))
 	} else {
 		fmt.Fprintf(c.err, "firn: %s\n", errorText(err))

@@ -151,22 +151,6 @@ func newGroupListCommand(c *console) *cobra.Command {
 	}
 }
 
-func newGroupShowCommand(c *console) *cobra.Command {
-	return &cobra.Command{
-		Use: "show NAME", Short: "Show a consumer group: its settings, and where it stands", Args: cmdline.Args("NAME"),
-		ValidArgsFunction: c.completeGroups,
-		RunE: func(cmd *cobra.Command, words []string) error {
-			return c.connected(cmd, func(s *session) error {
-				info, err := s.db.GroupInfo(s.ctx, words[0])
-				if err != nil {
-					return err
-				}
-				return s.print.Object(groupInfoFields(&info)...)
-			})
-		},
-	}
-}
-
 // completeGroups offers the names of groups to a shell, as completeStreams does
 // those of streams.
 func (c *console) completeGroups(cmd *cobra.Command, args []string, _ string) (names []string, _ cobra.ShellCompDirective) {

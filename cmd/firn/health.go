@@ -16,6 +16,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/settings"
 )
 
 const healthAddrDefault = "127.0.0.1:7420"
@@ -33,11 +34,18 @@ func newHealthCommand(c *console) *cobra.Command {
 		Long: `Ask a node whether it runs, or with --ready whether it can answer all calls.
 Exit status 5 means no. Container engines and scripts can use it without curl.
 
-H:P is the node's --http address (default: FIRN_SERVE_HTTP, else 127.0.0.1:7420),
-with or without TLS. The node's certificate is not checked.`,
+H:P is the node's --http address, with or without TLS. The default is
+FIRN_SERVE_HTTP, else the address in the file that FIRN_SERVE_CONFIG names, else
+127.0.0.1:7420. The node's certificate is not checked.`,
 		Args: cmdline.Args("[H:P]"),
-		RunE: func(cmd *cobra.Command, words []string) error {
-			o.addr = cmp.Or(strings.Join(words, ""), c.env("FIRN_SERVE_HTTP"), healthAddrDefault)
+		RunE: func(cmd *cobra.Command, words []string) (err error) {
+			o.addr = cmp.Or(strings.Join(words, ""), c.env(servePrefix+"HTTP"))
+			if file := c.env(servePrefix + "CONFIG"); o.addr == "" && file != "" {
+				if o.addr, err = settings.Value(file, "http"); err != nil {
+					return err
+				}
+			}
+			o.addr = cmp.Or(o.addr, healthAddrDefault)
 			return c.local(cmd, func(s *session) error { return runHealth(s, o) })
 		},
 	}

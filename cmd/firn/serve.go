@@ -1,10 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"os/signal"
 	"strings"
@@ -37,6 +37,9 @@ type serveOptions struct {
 	scrub       string
 	views       bool
 	archive     archiveFlags
+	log         logFlags
+	file        string
+	check       bool
 }
 
 func newServeCommand(c *console) *cobra.Command {
@@ -68,38 +71,22 @@ the same. Credentials come from the usual variables, files and roles of AWS.
 With --archive-after or --archive-above, old layers of events move to that bucket
 and leave the disks. They stay readable; --archive-off brings them back.
 
-Every flag can be set in the
-environment: FIRN_SERVE_ and the flag's name, as in FIRN_SERVE_ADVERTISE_PEER.
+--config FILE reads settings from YAML, with the names of the flags as keys.
+Every flag can also be set in the environment: FIRN_SERVE_ and its name, as in
+FIRN_SERVE_ADVERTISE_PEER. Flags win over the environment, and that over the
+file. An unknown key is refused; an unknown variable is a warning in the log and
+in firn status. --check prints the settings in force, and fails on either.
 
 Where the cluster to join has users, --token-file gives an admin's token, or --tls
 the certificate of a node that adds itself.`,
 		Args: cmdline.Args(),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := flagsFromEnvironment(cmd.LocalNonPersistentFlags(), "FIRN_SERVE_", c.env); err != nil {
-				return err
-			}
-			if err := o.checkLimits(cmd.Flags()); err != nil {
-				return err
-			}
-			if err := local.CheckBucketFlags(cmd.Flags(), &o.Bucket); err != nil {
-				return err
-			}
-			config, err := o.config()
-			if err != nil {
-				return err
-			}
-			c.warnIfPublic(o.adminToken)
-			if config.JoinToken, err = c.callerToken(); err != nil {
-				return err
-			}
-			if config.Archive, err = o.archive.config(cmd.Flags(), o.Bucket.URL); err != nil {
-				return err
-			}
-			config.Logger = slog.New(slog.NewTextHandler(c.err, nil))
-			return c.local(cmd, func(s *session) error { return runServe(s, config) })
-		},
+		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(c, cmd) },
 	}
 	f := cmd.Flags()
+	f.StringVar(&o.file, "config", "", "a YAML file with settings; paths in it are relative to the file")
+	f.BoolVar(&o.check, "check", false, "check the settings, print them with their sources, and start nothing")
+	o.log.add(f)
+	f.DurationVar(&o.SlowQuery, "slow-query", server.SlowQueryDefault, "log and list SQL queries that take at least this long")
 	f.StringVar(&o.ID, "id", "", "the node's name in its cluster, for good")
 	flags.AddDirectory(f, &o.Dir, "dir", "", "its data directory")
 	f.StringVar(&o.Listen.Client, "listen", "", "where clients connect")
@@ -137,13 +124,66 @@ the certificate of a node that adds itself.`,
 	f.BoolVar(&o.RequireUsers, "require-users", false, "let nobody in before there is a user")
 	f.StringVar(&o.adminToken, "admin-token-file", "", "a file that holds a token: whoever presents it to this node is an admin, to add the first user, or when the last admin's token is lost")
 	f.BoolVar(&o.Insecure, "insecure", false, "listen beyond loopback without TLS: everybody who reaches the ports can read and write everything")
+	for _, name := range []string{"config", "admin-token-file", "bucket-key"} {
+		_ = cmd.MarkFlagFilename(name) // it fails only for an unknown flag
+	}
+	for _, name := range []string{"dir", "tls"} {
+		_ = cmd.MarkFlagDirname(name)
+	}
 	return cmd
+}
+
+func (o *serveOptions) run(c *console, cmd *cobra.Command) (err error) {
+	settings := newServeSettings(cmd)
+	unread := settings.read(c, o)
+	o.Logger, err = o.log.logger(c.err)
+	if err == nil && o.log.isJSON() && !o.check {
+		c.log = o.Logger
+	}
+	if unread != nil || err != nil {
+		return cmp.Or(unread, err)
+	}
+	config, err := o.complete(c, cmd.Flags())
+	if err != nil || !o.check { // a misspelt variable may be what the error is about
+		for _, warning := range o.Warnings {
+			o.Logger.Warn(warning, "node", o.ID)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if o.check {
+		return c.local(cmd, func(s *session) error { return settings.check(s, config) })
+	}
+	return c.local(cmd, func(s *session) error { return runServe(s, config, o.file) })
+}
+
+// complete checks the flags, and reads the tokens that they name.
+func (o *serveOptions) complete(c *console, f *pflag.FlagSet) (config server.Config, err error) {
+	if err := o.checkLimits(f); err != nil {
+		return config, err
+	}
+	if err := local.CheckBucketFlags(f, &o.Bucket); err != nil {
+		return config, err
+	}
+	if config, err = o.config(); err != nil {
+		return config, err
+	}
+	c.warnIfPublic(o.adminToken)
+	if config.JoinToken, err = c.callerToken(); err != nil {
+		return config, err
+	}
+	config.Archive, err = o.archive.config(f, o.Bucket.URL)
+	return config, err
 }
 
 // checkLimits refuses limits that the node would not keep.
 func (o *serveOptions) checkLimits(f *pflag.FlagSet) error {
 	if o.PurgeWithin < time.Second {
 		return usage("--purge-within %v; give at least 1s, as in 24h or 7d", o.PurgeWithin)
+	}
+	if o.SlowQuery <= 0 {
+		return usage("--slow-query %v; give a time above 0, like 1s, or 1us to log every query", o.SlowQuery)
 	}
 	limits := wire.DefaultLimits()
 	for _, limit := range []struct {
@@ -218,7 +258,7 @@ func parseRate(text string) (uint64, error) {
 // may be what hangs.
 const closePatience = 10 * time.Second
 
-func runServe(s *session, config server.Config) error {
+func runServe(s *session, config server.Config, file string) error {
 	n, err := s.launch.Start(config)
 	if err != nil {
 		return err
@@ -237,7 +277,7 @@ func runServe(s *session, config server.Config) error {
 	})
 	defer announced.Wait()
 	defer cancel()
-	hangUps, ignore := reloadSignals(config.TLS != "")
+	hangUps, ignore := reloadSignals(config.TLS != "" || file != "")
 	defer ignore()
 	for running := true; running; {
 		select {
@@ -245,6 +285,9 @@ func runServe(s *session, config server.Config) error {
 			log.Info("stopping")
 			return n.Close()
 		case <-hangUps:
+			if file != "" {
+				log.Info("SIGHUP reloads only certificates; changed settings need a restart", "config", file)
+			}
 			n.ReloadCertificates() // which the node's log has the outcome of
 		case <-n.Failed():
 			running = false
@@ -261,26 +304,11 @@ func runServe(s *session, config server.Config) error {
 }
 
 // reloadSignals are the signals that ask for certificates to be read anew. A node
-// without any is ended by them, as every program is.
+// with neither certificates nor a file of settings is ended by them, as every program is.
 func reloadSignals(wanted bool) (signals <-chan os.Signal, ignore func()) {
 	c := make(chan os.Signal, 1)
 	if wanted {
 		signal.Notify(c, syscall.SIGHUP)
 	}
 	return c, func() { signal.Stop(c) }
-}
-
-// flagsFromEnvironment sets the flags that the command line left alone.
-func flagsFromEnvironment(f *pflag.FlagSet, prefix string, env func(string) string) (err error) {
-	f.VisitAll(func(flag *pflag.Flag) {
-		name := prefix + strings.ToUpper(strings.ReplaceAll(flag.Name, "-", "_"))
-		value := env(name)
-		if value == "" || flag.Changed || err != nil {
-			return
-		}
-		if e := f.Set(flag.Name, value); e != nil {
-			err = usage("%s: %v", name, e)
-		}
-	})
-	return err
 }

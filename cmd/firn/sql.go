@@ -23,7 +23,7 @@ import (
 func newSQLCommand(c *console) *cobra.Command {
 	var o flags.SQL
 	var file string
-	var watch, raw bool
+	var watch, raw, slow bool
 	cmd := &cobra.Command{
 		Use:   "sql QUERY|- [ARG…]",
 		Short: "Query views and events with SQL",
@@ -42,7 +42,10 @@ Warnings go to standard error: that a view is incomplete, or that the statement 
 not mean what it says. With --fail-on-warning they are an error, and no row is printed.
 
 With --watch a terminal shows the newest answer, and a pipe gets a line of JSON for
-each answer, until Ctrl-C. If a node is lost it continues at another one.`,
+each answer, until Ctrl-C. If a node is lost it continues at another one.
+
+--slow lists the queries that took at least firn serve --slow-query, with their
+callers, and without their literals and arguments. It needs the right to operate.`,
 		Example: `  firn sql 'SELECT _key, opened FROM permits WHERE steps > ? ORDER BY opened' 5
   firn sql 'SELECT count(*) FROM permits WHERE sent IS NULL' --at 2011-06-01
   firn sql --file overdue.sql --arg days=30 -o csv > overdue.csv
@@ -50,6 +53,12 @@ each answer, until Ctrl-C. If a node is lost it continues at another one.`,
 		Annotations:       map[string]string{cmdline.Dashed: "yes"},
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, words []string) error {
+			if slow {
+				if len(words) > 0 || file != "" || watch || cmd.Flags().Changed("at") {
+					return usage("--slow lists the queries that were slow; give it without a query, --watch and --at")
+				}
+				return c.connected(cmd, runSlowQueries)
+			}
 			statement, args, err := c.statement(file, words)
 			if err != nil {
 				return err
@@ -87,6 +96,7 @@ each answer, until Ctrl-C. If a node is lost it continues at another one.`,
 	o.Add(cmd.Flags())
 	cmd.Flags().StringVar(&file, "file", "", "read the query from this file; all words are then ARGs")
 	cmd.Flags().BoolVar(&watch, "watch", false, "print the answer again whenever it changes")
+	cmd.Flags().BoolVar(&slow, "slow", false, "run no query, but list the latest slow ones of all nodes")
 	cmd.Flags().BoolVar(&raw, "raw", false, "with -o csv, leave values unchanged: for programs, not for spreadsheets")
 	return cmd
 }
@@ -170,6 +180,9 @@ func runSQL(s *session, q firn.SQLQuery, format string, raw bool) error {
 	}
 	if len(result.Rows) == 0 && s.print.Format == "table" {
 		fmt.Fprintln(s.err, "firn: no rows")
+	}
+	if s.print.Format == "table" && s.terminalErr && result.Elapsed > 0 {
+		_, _ = fmt.Fprintf(s.err, "(%s in %.1f ms)\n", plural(uint64(len(result.Rows)), "row"), jsonapi.Milliseconds(result.Elapsed))
 	}
 	s.warnAll(result.Warnings)
 	return nil

@@ -43,6 +43,7 @@ type store interface {
 	accessCalls
 	eraseCalls
 	pauseCalls
+	unsettledCalls
 	snapshotCalls
 	viewCalls
 

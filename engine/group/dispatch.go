@@ -82,7 +82,7 @@ func (c *Coordinator) give(u *Consumer) {
 func (c *Coordinator) hand(u *Consumer, it *item) *item {
 	now := c.o.Now()
 	c.number++
-	it.number, it.consumer, it.deadline = c.number, u, now.Add(c.group.Lease)
+	it.number, it.consumer, it.handedAt, it.deadline = c.number, u, now, now.Add(c.group.Lease)
 	if planted.Is(planted.TokenOfEvent) { // all deliveries of an event have the same token
 		it.number = uint64(it.position)
 	}

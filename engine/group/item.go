@@ -32,6 +32,7 @@ type item struct {
 	attempts uint32 // number of failed ones
 	number   uint64 // of its delivery; 0: it is not delivered
 	consumer *Consumer
+	handedAt time.Time
 	deadline time.Time
 	fetching bool // its delivery waits for the archive, so its consumer does not have it yet
 	answer   answer

@@ -73,11 +73,30 @@ func Refused(faults []string, more int) error {
 // Document returns the root of the one document that the text holds, which
 // defines what noun says.
 func Document(text []byte, noun string) (*Node, error) {
+	root, err := decode(text, "the definition", noun)
+	if root == nil && err == nil {
+		return nil, firn.Errorf(firn.ErrInvalid, "the definition is empty")
+	}
+	return root, err
+}
+
+// Settings is like [Document], for a file of a node's settings. A file with only comments is an
+// empty mapping.
+func Settings(text []byte) (*Node, error) {
+	root, err := decode(text, "the file", "node")
+	if err == nil && (root == nil || root.Tag == "!!null") {
+		return &Node{Kind: yaml.MappingNode, Tag: "!!map"}, nil
+	}
+	return root, err
+}
+
+// decode returns nil for a text without a document. Its errors call the text what.
+func decode(text []byte, what, noun string) (*Node, error) {
 	if len(text) > DocumentBytesMax {
-		return nil, firn.Errorf(firn.ErrTooLarge, "the definition has %d bytes; at most %d are allowed", len(text), DocumentBytesMax)
+		return nil, firn.Errorf(firn.ErrTooLarge, "%s has %d bytes; at most %d are allowed", what, len(text), DocumentBytesMax)
 	}
 	if !utf8.Valid(text) {
-		return nil, firn.Errorf(firn.ErrInvalid, "the definition is not UTF-8; save it as UTF-8")
+		return nil, firn.Errorf(firn.ErrInvalid, "%s is not UTF-8; save it as UTF-8", what)
 	}
 	d := yaml.NewDecoder(bytes.NewReader(Normalize(text)))
 	var root, second Node
@@ -89,9 +108,9 @@ func Document(text []byte, noun string) (*Node, error) {
 	}
 	switch {
 	case err != nil && err != io.EOF:
-		return nil, firn.Errorf(firn.ErrInvalid, "the definition is not YAML: %s", explain(text, err))
+		return nil, firn.Errorf(firn.ErrInvalid, "%s is not YAML: %s", what, explain(text, err))
 	case len(root.Content) != 1:
-		return nil, firn.Errorf(firn.ErrInvalid, "the definition is empty")
+		return nil, nil
 	}
 	return root.Content[0], nil
 }

@@ -149,6 +149,11 @@ const (
 	KindDeploy            Kind = 152 // C
 	KindUpdateGroupFilter Kind = 153 // C
 
+	KindSlowQueries   Kind = 154 // C
+	KindSlowQueryList Kind = 155 // N
+	KindUnsettled     Kind = 156 // C
+	KindUnsettledList Kind = 157 // N
+
 	// Reserved: 66–68 for subscriptions, 115–127 for images and backups.
 )
 
@@ -243,6 +248,9 @@ var operations = [256]struct {
 
 	KindDeploy:            {message{"Deploy", empty[Deploy]}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true, Feature: FeatureDeploy}},
 	KindUpdateGroupFilter: {message{"UpdateGroupFilter", defineGroup}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true, Feature: FeatureDeploy}},
+
+	KindSlowQueries: {message{"SlowQueries", plain}, Operation{Answer: KindSlowQueryList, Feature: FeatureSlowQueries}},
+	KindUnsettled:   {message{"Unsettled", empty[Unsettled]}, Operation{Answer: KindUnsettledList, Feature: FeatureUnsettled}},
 }
 
 // others has the kinds that start no call: answers, and the messages of the connection.
@@ -302,6 +310,8 @@ var others = [256]message{
 	KindViewChecked:      {"ViewChecked", empty[ViewChecked]},
 	KindViewSuggested:    {"ViewSuggested", empty[ViewSuggested]},
 	KindFeedPage:         {"FeedPage", empty[FeedPage]},
+	KindSlowQueryList:    {"SlowQueryList", empty[SlowQueryList]},
+	KindUnsettledList:    {"UnsettledList", empty[UnsettledList]},
 	KindErased:           {"Erased", empty[Erased]},
 	KindErasureList:      {"ErasureList", empty[ErasureList]},
 }

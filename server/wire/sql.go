@@ -110,7 +110,8 @@ func (c *codec) sqlRows(rows *[][]any) {
 //
 //	[columns array of column, rows array of array of value, position uint,
 //	 views array of [name str, version uint, failed uint, gaps, only if there are any],
-//	 warnings array of [kind str, message str], only if there are any]
+//	 warnings array of [kind str, message str], only if there are any or more follows,
+//	 elapsed duration, only if it is known]
 //
 //	column = [name str, type str, static type str, scale uint], the last two only if it has them
 type SQLAnswer struct{ Result firn.SQLResult }
@@ -121,7 +122,7 @@ func (m *SQLAnswer) AppendBody(dst []byte) []byte { return appendFields(dst, m) 
 
 func (m *SQLAnswer) fields(c *codec) {
 	r := &m.Result
-	later := c.beginWith(4, oneIf(len(r.Warnings) > 0))
+	later := c.beginWith(4, max(oneIf(len(r.Warnings) > 0), 2*oneIf(r.Elapsed > 0)))
 	list(c, &r.Columns, anyNumber, c.column)
 	c.sqlRows(&r.Rows)
 	c.position(&r.Position)
@@ -138,6 +139,10 @@ func (m *SQLAnswer) fields(c *codec) {
 	})
 	if later > 0 {
 		list(c, &r.Warnings, anyNumber, c.sqlWarning)
+		later--
+	}
+	if later > 0 {
+		c.duration(&r.Elapsed)
 		later--
 	}
 	c.end(later)

@@ -29,6 +29,7 @@ type Metrics struct {
 	scrubbed prometheus.Counter
 
 	followers prometheus.Gauge
+	sql       sqlMetrics
 }
 
 // latencies range from a write to memory to a hanging disk.
@@ -70,6 +71,7 @@ func New(figures func() (Figures, bool)) *Metrics {
 			Name: "firn_http_subscriptions", Help: "Subscriptions over HTTP that are being followed.",
 		}),
 	}
+	m.sql = newSQLMetrics(m.registry)
 	m.registry.MustRegister(m.append, m.events, m.sync, m.requests, m.answer, m.refused, m.damaged, m.scrubbed, m.followers, gauges{figures},
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m

@@ -165,6 +165,26 @@ func (g Guard) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, erro
 	return g.s.GroupInfo(ctx, name)
 }
 
+// Unsettled lists the events that a group has in flight or will retry.
+func (g Guard) Unsettled(ctx context.Context, name string) (firn.Unsettled, error) {
+	who, err := g.requireGroup(ctx, firn.RightRead, "see what a group has in flight", name)
+	if err != nil {
+		return firn.Unsettled{}, err
+	}
+	c, err := g.s.coordinator(ctx, name)
+	if err != nil {
+		return firn.Unsettled{}, err
+	}
+	if _, err := g.s.consistent(ctx, firn.Consistency{}); err != nil {
+		return firn.Unsettled{}, err
+	}
+	g.auditRead(who, "unsettled events of the group", name)
+	all, err := c.Unsettled(ctx)
+	// The group may have followed other streams when an event failed.
+	all.Events = slices.DeleteFunc(all.Events, func(e firn.UnsettledEvent) bool { return !who.seesGroup(&firn.Group{Stream: e.Stream}) })
+	return all, err
+}
+
 // Parked is [Service.Parked].
 func (g Guard) Parked(ctx context.Context, name string) iter.Seq2[firn.ParkedEvent, error] {
 	return g.ParkedAfter(ctx, name, 0)

@@ -20,6 +20,8 @@ import (
 type sqlCaller struct {
 	s   *Service
 	who *principal
+
+	waited time.Duration // for the query's consistency
 }
 
 func (c sqlCaller) MayRead(prefixes []string) bool {
@@ -64,7 +66,7 @@ type viewCalls struct {
 func (g Guard) viewCalls() viewCalls {
 	return viewCalls{g.s, func(ctx context.Context, c firn.Consistency) (sqlCaller, error) {
 		who, err := g.identifyAt(ctx, &c)
-		return sqlCaller{g.s, &who}, err
+		return sqlCaller{s: g.s, who: &who}, err
 	}}
 }
 
@@ -114,9 +116,13 @@ func (c viewCalls) sql(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, er
 	if err != nil {
 		return firn.SQLResult{}, err
 	}
+	who.waited = time.Since(began)
 	result, err := v.Query(ctx, q, who)
-	result.Elapsed = time.Since(began)
-	return result, who.refused(err)
+	if err != nil {
+		return firn.SQLResult{}, who.refused(err)
+	}
+	result.Elapsed += who.waited
+	return result, nil
 }
 
 func (c viewCalls) watch(ctx context.Context, q firn.SQLQuery, encoding SQLEncoding) iter.Seq2[io.Reader, error] {

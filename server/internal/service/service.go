@@ -1,8 +1,10 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
+	"math"
 	"sync/atomic"
 	"time"
 
@@ -16,6 +18,7 @@ import (
 	"github.com/firndb/firn/server/internal/connections"
 	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/server/internal/security"
+	"github.com/firndb/firn/server/internal/slowlog"
 )
 
 // Options configure a service. Zero means the default.
@@ -37,6 +40,9 @@ type Options struct {
 
 	// GroupWithDeleted selects the groups that deliver soft-deleted and expired events; nil: none.
 	GroupWithDeleted func(*firn.Group) bool
+
+	SlowQuery time.Duration                      // from which a query is logged and listed; default: none is
+	Queried   func(q *firn.SlowQuery, slow bool) // called after each query, without its statement and caller; default nothing
 
 	Views ViewOptions
 	Tasks *task.Runner // of the node; default: a new one
@@ -65,6 +71,7 @@ type Service struct {
 	shaped        atomic.Pointer[shapes]     // for the latest definitions
 	access        access
 	refusals      refusals
+	slow          *slowlog.Log
 
 	looks      cores.Slots
 	computings computings
@@ -97,7 +104,11 @@ func New(o Options) *Service {
 	if o.Appended == nil {
 		o.Appended = func(int, time.Duration, *firn.Error) {}
 	}
-	return &Service{options: o, looks: cores.NewSlots(looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock()}
+	if o.Queried == nil {
+		o.Queried = func(*firn.SlowQuery, bool) {}
+	}
+	slow := slowlog.New(cmp.Or(o.SlowQuery, math.MaxInt64), o.Logger)
+	return &Service{options: o, slow: slow, looks: cores.NewSlots(looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock()}
 }
 
 func limitOrMax(configured, most int) int {

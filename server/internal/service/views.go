@@ -34,7 +34,7 @@ func (s *Service) newViews(r *Replica) *views.Views {
 	memory := min(cmp.Or(o.MemoryBytes, 4<<30), 16<<30)
 	return views.New(views.Options{
 		Engine: r.Engine, Dir: o.Dir, CatchUp: r.Log.ReadIndex, Disk: o.Disk,
-		Cores: cores.Process, Tasks: s.options.Tasks, Now: s.options.Now, Logger: s.options.Logger,
+		Cores: cores.Process, Tasks: s.options.Tasks, Now: s.options.Now, Logger: s.options.Logger, Ended: s.observeQuery,
 		WatchesMax: int(memory >> 20), WatchBytes: memory / 32,
 		Definitions: func(at firn.Position) ([]views.Source, views.Shapes, error) { return s.viewsAt(r.Engine, at) },
 	})

@@ -59,6 +59,7 @@ type Backend interface {
 	ViewFeed(ctx context.Context, q wire.ViewFeed) (wire.FeedPage, error)
 	RebuildView(ctx context.Context, id firn.ID, name string) (firn.Definition, error)
 	CheckView(ctx context.Context, source []byte) (firn.ViewCheck, error)
+	SlowQueries(ctx context.Context) (firn.SlowQueries, error)
 	SuggestView(ctx context.Context, category string) ([]byte, error)
 
 	CreateGroup(ctx context.Context, id firn.ID, g firn.Group) (firn.Position, error)
@@ -68,6 +69,7 @@ type Backend interface {
 	PauseGroup(ctx context.Context, name string, paused bool) (firn.Position, error)
 	Groups(ctx context.Context) ([]firn.Group, error)
 	GroupInfo(ctx context.Context, name string) (firn.GroupInfo, error)
+	Unsettled(ctx context.Context, name string) (firn.Unsettled, error)
 	Consume(ctx context.Context, name string, inFlight uint32) (service.GroupConsumer, error)
 	Parked(ctx context.Context, name string) iter.Seq2[firn.ParkedEvent, error]
 	Replay(ctx context.Context, name string, which firn.ParkedSelection) (uint64, error)

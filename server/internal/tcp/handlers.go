@@ -137,6 +137,10 @@ var handlers = [256]handler{
 		info, err := b.GroupInfo(ctx, m.Name)
 		return &wire.GroupInfo{Info: info}, err
 	}),
+	wire.KindUnsettled: fitting(single(func(ctx context.Context, b Backend, m *wire.Unsettled) (wire.Message, error) {
+		all, err := b.Unsettled(ctx, m.Group)
+		return &wire.UnsettledList{Unsettled: all}, err
+	})),
 	wire.KindUnpark: single(func(ctx context.Context, b Backend, m *wire.Unpark) (wire.Message, error) {
 		unpark := b.Replay
 		if m.Drop {
@@ -199,6 +203,10 @@ var handlers = [256]handler{
 	wire.KindViewFeed: fitting(single(func(ctx context.Context, b Backend, m *wire.ViewFeed) (wire.Message, error) {
 		page, err := b.ViewFeed(ctx, *m)
 		return &page, err
+	})),
+	wire.KindSlowQueries: fitting(single(func(ctx context.Context, b Backend, _ *wire.Plain) (wire.Message, error) {
+		all, err := b.SlowQueries(ctx)
+		return &wire.SlowQueryList{Queries: all}, err
 	})),
 	wire.KindRebuildView: single(func(ctx context.Context, b Backend, m *wire.RebuildView) (wire.Message, error) {
 		defined, err := b.RebuildView(ctx, m.ID, m.View)

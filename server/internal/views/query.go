@@ -58,6 +58,7 @@ type run struct {
 	tables    []*table // the views whose names occur in it
 	rewritten *sqlrewrite.Result
 	cached    *sqlite3.Stmt // the statement, if the reader's cache owns it
+	compiled  bool
 	events    bool
 	clock     bool
 	places    int // the most that its decimal columns have
@@ -97,11 +98,16 @@ func (r *run) fail(err error) {
 }
 
 // Query answers a query. The engine must have reached the query's consistency.
-func (v *Views) Query(caller context.Context, q firn.SQLQuery, who Caller) (result firn.SQLResult, _ error) {
+func (v *Views) Query(caller context.Context, q firn.SQLQuery, who Caller) (result firn.SQLResult, err error) {
 	ctx, cancel := v.limited(caller)
 	defer cancel()
-	first, err := v.newRun(&q, who)
-	if err != nil {
+	began := time.Now()
+	var first run
+	defer func() {
+		result.Elapsed = time.Since(began)
+		v.report(Ended{SQL: q.SQL, Caller: who, Compiled: first.compiled, Took: result.Elapsed, Rows: len(result.Rows), Err: err})
+	}()
+	if first, err = v.newRun(&q, who); err != nil {
 		return result, err
 	}
 	var r *run
@@ -116,6 +122,23 @@ func (v *Views) Query(caller context.Context, q firn.SQLQuery, who Caller) (resu
 	return result, nil
 }
 
+// Ended describes a query that has ended.
+type Ended struct {
+	SQL      string
+	Caller   Caller
+	Compiled bool // SQLite has accepted the statement
+	Watch    bool
+	Took     time.Duration
+	Rows     int
+	Err      error
+}
+
+func (v *Views) report(query Ended) {
+	if v.Ended != nil {
+		v.Ended(query)
+	}
+}
+
 // attempt runs copies of first until one answers, fails for good, or has to wait for a view.
 func (v *Views) attempt(ctx context.Context, first *run, read func(context.Context, readFunc) error) (result firn.SQLResult, r *run, err error) {
 	for err == nil {
@@ -125,6 +148,7 @@ func (v *Views) attempt(ctx context.Context, first *run, read func(context.Conte
 			result, err = r.answer(reader, v.Engine, v.Now())
 			return err
 		})
+		first.compiled = r.compiled
 		switch {
 		case err == nil, errors.Is(err, errNotReady):
 			return result, r, err
@@ -215,6 +239,7 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 	stmt, err := r.prepare(reader)
 	again := false
 	if err == nil {
+		r.compiled = true
 		again, err = r.choosePosition(now)
 	}
 	if again && err == nil {

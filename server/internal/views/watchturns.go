@@ -79,13 +79,18 @@ func (v *Views) takeTurn(ctx context.Context, q *firn.SQLQuery, who Caller, queu
 	begun := time.Now()
 	options := cores.Options{GiveWayUntil: begun.Add(giveWayTime)}
 	result, r, err := v.attempt(limited, &first, func(ctx context.Context, use readFunc) error { return v.readAdmitted(ctx, options, use) })
-	switch {
-	case err == nil:
-		err = use(&result, r, time.Since(begun))
-	case !errors.Is(err, errNotReady):
-		err = v.explain(ctx, limited, q.SQL, first.restarts, err)
+	if errors.Is(err, errNotReady) {
+		return r, err
 	}
-	return r, err
+	ended := Ended{SQL: q.SQL, Caller: who, Compiled: first.compiled, Watch: true, Took: time.Since(begun)}
+	if err != nil {
+		ended.Err = v.explain(ctx, limited, q.SQL, first.restarts, err)
+		v.report(ended)
+		return r, ended.Err
+	}
+	ended.Rows = len(result.Rows)
+	v.report(ended)
+	return r, use(&result, r, ended.Took)
 }
 
 // turns is a semaphore whose waiters are served by the time at which they are due.

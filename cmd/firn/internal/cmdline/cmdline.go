@@ -2,6 +2,7 @@
 package cmdline
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -88,18 +89,28 @@ func FlagError(cmd *cobra.Command, err error, line []string) error {
 	}
 	message := err.Error()
 	if name, ok := strings.CutPrefix(message, "unknown flag: --"); ok {
-		best, distance := "", 3
-		cmd.Flags().VisitAll(func(f *pflag.Flag) {
-			if d := editDistance(name, f.Name); d < distance || strings.HasPrefix(f.Name, name) && best == "" {
-				best, distance = f.Name, min(d, distance)
-			}
-		})
-		if best != "" {
+		if best := NearestFlag(cmd.Flags(), name); best != "" {
 			return firn.Errorf(firn.ErrInvalid, "%s has no flag --%s; did you mean --%s?", cmd.CommandPath(), name, best)
 		}
 		return firn.Errorf(firn.ErrInvalid, "%s has no flag --%s; see %s --help", cmd.CommandPath(), name, cmd.CommandPath())
 	}
 	return firn.Errorf(firn.ErrInvalid, "%s; see %s --help", message, cmd.CommandPath())
+}
+
+// NearestFlag returns the flag that was probably meant by a name, or "": one with a similar
+// spelling, one that begins with the name, or the longest one that the name adds words to.
+func NearestFlag(flags *pflag.FlagSet, name string) string {
+	best, distance, shorter := "", 3, ""
+	flags.VisitAll(func(f *pflag.Flag) {
+		if d := editDistance(name, f.Name); d < distance || strings.HasPrefix(f.Name, name) && best == "" {
+			best, distance = f.Name, min(d, distance)
+		}
+		addsWords := strings.HasPrefix(name, f.Name+"-") || strings.HasSuffix(name, "-"+f.Name)
+		if addsWords && len(f.Name) > len(shorter) {
+			shorter = f.Name
+		}
+	})
+	return cmp.Or(best, shorter)
 }
 
 // firstWord is the first word of a command line after the path to a group that

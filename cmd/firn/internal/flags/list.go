@@ -17,6 +17,12 @@ func AddList(f *pflag.FlagSet, to *[]string, name, usage string) {
 	f.Var(list{to}, name, usage)
 }
 
+// IsList reports whether a flag was added by [AddList].
+func IsList(f *pflag.Flag) bool {
+	_, is := f.Value.(list)
+	return is
+}
+
 func (l list) Set(text string) error {
 	*l.values = append(*l.values, lists.Split(text)...)
 	return nil

@@ -1,0 +1,92 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/jsonline"
+)
+
+type unsettledCalls interface {
+	Unsettled(ctx context.Context, group string) (firn.Unsettled, error)
+}
+
+func newGroupShowCommand(c *console) *cobra.Command {
+	return &cobra.Command{
+		Use: "show NAME", Short: "Show a consumer group: its settings, and where it stands", Args: cmdline.Args("NAME"),
+		Long: fmt.Sprintf(`Show a consumer group's settings and progress, and list the events that are in
+flight or wait for a retry, up to %d of each, with their age and last error.`, firn.UnsettledMax),
+		ValidArgsFunction: c.completeGroups,
+		RunE: func(cmd *cobra.Command, words []string) error {
+			return c.connected(cmd, func(s *session) error { return runGroupShow(s, words[0]) })
+		},
+	}
+}
+
+func runGroupShow(s *session, name string) error {
+	info, err := s.db.GroupInfo(s.ctx, name)
+	if err != nil {
+		return err
+	}
+	fields := groupInfoFields(&info)
+	if info.InFlight == 0 && info.Retrying == 0 {
+		return s.print.Object(fields...)
+	}
+	unsettled, err := s.db.Unsettled(s.ctx, name)
+	if err != nil { // as from a node of an earlier release
+		_, _ = fmt.Fprintln(s.err, "firn: warning: the events in flight and the retries cannot be listed:", escape.Line(err.Error()))
+		return s.print.Object(fields...)
+	}
+	if s.print.Format == "table" {
+		if err := s.print.Object(fields...); err != nil {
+			return err
+		}
+		return s.unsettledTable(&unsettled)
+	}
+	var events [][]byte
+	for _, e := range jsonapi.UnsettledOf(&unsettled).Events {
+		events = append(events, output.ObjectLine(output.Fields(e)))
+	}
+	return s.print.Object(append(fields, output.JSON("unsettled", jsonline.List(events)), output.Bool("unsettled_more", unsettled.More))...)
+}
+
+func (s *session) unsettledTable(all *firn.Unsettled) error {
+	if len(all.Events) > 0 {
+		_, _ = fmt.Fprintln(s.print.W)
+	}
+	for i := range all.Events {
+		e := &all.Events[i]
+		state := "in flight for " + roughly(e.Held)
+		if wait := e.Due.Sub(s.now()); !e.InFlight && wait > 0 {
+			state = "retry in " + roughly(wait)
+		} else if !e.InFlight {
+			state = "retry is due"
+		}
+		err := s.print.Row(output.Text("state", state), output.Text("stream", e.Stream), output.Number("revision", e.Revision), output.Text("type", e.Type),
+			output.Text("age", roughly(e.Age)), output.Number("failures", e.Failures), output.Text("last_error", e.LastError))
+		if err != nil {
+			return err
+		}
+	}
+	if err := s.print.Settle(); err != nil || !all.More {
+		return err
+	}
+	_, err := fmt.Fprintln(s.print.W, "and more")
+	return err
+}
+
+// roughly rounds a duration for people.
+func roughly(d time.Duration) string {
+	if d < time.Second {
+		return d.Round(time.Millisecond).String()
+	}
+	return d.Round(time.Second).String()
+}

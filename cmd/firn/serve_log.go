@@ -1,0 +1,54 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"log/slog"
+	"reflect"
+	"strings"
+
+	"github.com/spf13/pflag"
+)
+
+// logFlags are the flags of firn serve that say what its log has, and how it is written.
+type logFlags struct {
+	level, format string
+}
+
+var logLevels = map[string]slog.Level{
+	"debug": slog.LevelDebug, "info": slog.LevelInfo, "warn": slog.LevelWarn, "warning": slog.LevelWarn, "error": slog.LevelError,
+}
+
+func (l *logFlags) add(f *pflag.FlagSet) {
+	f.StringVar(&l.level, "log-level", "info", "the lowest level that is logged: debug, info, warn or error")
+	f.StringVar(&l.format, "log-format", "text", "text, or json for one object on each line")
+}
+
+func (l *logFlags) isJSON() bool { return strings.EqualFold(l.format, "json") }
+
+func (l *logFlags) logger(w io.Writer) (*slog.Logger, error) {
+	level, known := logLevels[strings.ToLower(l.level)]
+	switch {
+	case !known:
+		return nil, usage("--log-level %.40q; give debug, info, warn or error", l.level)
+	case l.isJSON():
+		return slog.New(slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level, ReplaceAttr: asInTextLog})), nil
+	case !strings.EqualFold(l.format, "text"):
+		return nil, usage("--log-format %.40q; give text or json", l.format)
+	}
+	return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: level})), nil
+}
+
+// asInTextLog keeps durations and other values readable in JSON, which would have nanoseconds
+// without a unit, and the fields of a struct.
+func asInTextLog(_ []string, a slog.Attr) slog.Attr {
+	switch a.Value.Kind() {
+	case slog.KindDuration:
+		a.Value = slog.StringValue(a.Value.String())
+	case slog.KindAny:
+		if named, ok := a.Value.Any().(fmt.Stringer); ok && !reflect.ValueOf(named).CanUint() {
+			a.Value = slog.StringValue(fmt.Sprint(named))
+		}
+	}
+	return a
+}

@@ -1,0 +1,94 @@
+package main
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/settings"
+	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/wire"
+)
+
+const servePrefix = "FIRN_SERVE_"
+
+var serveFileRules = settings.FileRules{
+	Alternatives: []string{"bootstrap", "join"},
+	Refused: map[string]string{
+		"config": "one file has all settings",
+		"token":  "put the token into a file of its own, and name that in token-file",
+	},
+}
+
+// serveSettings are the flags of firn serve that the environment and a file can set.
+type serveSettings struct {
+	*settings.Settings
+	flags *pflag.FlagSet
+}
+
+func newServeSettings(cmd *cobra.Command) serveSettings {
+	set := pflag.NewFlagSet("serve", pflag.ContinueOnError)
+	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
+		if f.Name != "help" && f.Name != "check" {
+			set.AddFlag(f)
+		}
+	})
+	set.AddFlag(cmd.Flags().Lookup("token-file"))
+	return serveSettings{settings.New(set, servePrefix), set}
+}
+
+// read sets the flags that the command line left alone.
+func (s serveSettings) read(c *console, o *serveOptions) error {
+	if err := s.ReadEnvironment(c.env); err != nil {
+		return err
+	}
+	if o.file != "" {
+		if err := s.ReadFile(o.file, serveFileRules); err != nil {
+			return err
+		}
+	}
+	if s.Source("token-file") != settings.Flag && cmp.Or(c.tokens.token, c.env("FIRN_TOKEN"), c.env("FIRN_TOKEN_FILE")) != "" {
+		c.tokens.file = ""
+	}
+	if c.environ != nil {
+		o.Warnings = s.UnknownVariables(c.environ())
+	}
+	return nil
+}
+
+// check is firn serve --check. No setting is a secret: tokens and keys are in files, and a URL
+// with a password is refused before anything is printed.
+func (s serveSettings) check(session *session, config server.Config) (err error) {
+	if config, err = server.Check(config); err != nil {
+		return err
+	}
+	derived := derivedSettings(&config)
+	s.flags.VisitAll(func(f *pflag.Flag) {
+		value := f.Value.String()
+		if f.Value.Type() == "duration" && !f.Changed {
+			value = strings.TrimPrefix(f.DefValue, "0")
+		}
+		if err == nil {
+			err = session.print.Row(output.Text("setting", f.Name), output.Text("source", string(s.Source(f.Name))), output.Text("value", cmp.Or(value, derived[f.Name])))
+		}
+	})
+	if err == nil && len(config.Warnings) > 0 {
+		err = usage("%s", strings.Join(config.Warnings, "\n"))
+	}
+	return err
+}
+
+// derivedSettings has the defaults that the node chooses, and not the flag.
+func derivedSettings(c *server.Config) map[string]string {
+	size := func(bytes uint64) string { return new(flags.ByteSize(bytes)).String() }
+	limits := wire.DefaultLimits()
+	return map[string]string{
+		"advertise": c.Advertise.Client, "advertise-peer": c.Advertise.Peer, "advertise-http": c.Advertise.HTTP, "advertise-kurrentdb": c.Advertise.KurrentDB,
+		"cache":     size(uint64(c.CacheBytes)),
+		"max-frame": size(limits.FrameBytes), "max-event": size(limits.EventBytes), "max-append": size(limits.AppendBytes),
+	}
+}
