@@ -1,8 +1,6 @@
 package server
 
 import (
-	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/dryrun"
 	"github.com/firndb/firn/server/internal/service"
@@ -14,9 +12,4 @@ func AddViews(o *dryrun.Options) { o.ParseView = service.ParseView }
 
 // Parsers lets the command line check files of definitions as a node would. Other programs have no use
 // for it.
-func Parsers() deploy.Parsers {
-	return deploy.Parsers{View: service.ParseView, Group: func(g firn.Group) (firn.Group, error) {
-		g = group.WithDefaults(g)
-		return g, group.Check(&g)
-	}}
-}
+func Parsers() deploy.Parsers { return service.Parsers() }

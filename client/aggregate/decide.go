@@ -85,7 +85,11 @@ func (r *Repository[S]) SavePlan(ctx context.Context, a Aggregate[S], plan Plan)
 	w := done.Writes[0]
 	if done.Repeated {
 		// It is unknown which later events the state already has.
-		a, err = r.loadAfter(ctx, a.ID, &done)
+		a, err = r.loadAfter(ctx, a.ID, firn.Point{}, &done)
+		return a, done, err
+	}
+	if r.kind.Fold != "" {
+		a, err = r.loadAfter(ctx, a.ID, firn.PositionPoint(done.Position), &done)
 		return a, done, err
 	}
 	for i := range drafts {
@@ -100,8 +104,8 @@ func (r *Repository[S]) SavePlan(ctx context.Context, a Aggregate[S], plan Plan)
 
 // loadAfter loads an aggregate after a stored append. Its error hides the kind of the cause, which
 // a caller would take for a refusal of the append.
-func (r *Repository[S]) loadAfter(ctx context.Context, id string, done *firn.Appended) (Aggregate[S], error) {
-	a, err := r.Load(ctx, id)
+func (r *Repository[S]) loadAfter(ctx context.Context, id string, at firn.Point, done *firn.Appended) (Aggregate[S], error) {
+	a, err := r.LoadAt(ctx, id, at)
 	if err != nil {
 		return a, fmt.Errorf("%w (position %d): %v", ErrAfterAppend, done.Position, err)
 	}

@@ -55,6 +55,10 @@
 // [Type].Encode writes it. When you change Apply or the state, change
 // [Type].Version too: snapshots of another version are ignored.
 //
+// Two other ways keep a load short: [Type].Fold takes the state from a declared
+// fold, which programs in other languages can share, and [Type].Last reads only
+// the last event.
+//
 // # Erasure
 //
 // An [Aggregate] that a program keeps in a cache is a copy outside Firn: it still has

@@ -111,8 +111,14 @@ func (r *Repository[S]) loadEvents(ctx context.Context, a *Aggregate[S], at firn
 		return err
 	}
 	a.expect, a.Position = firn.At(info.Revision), info.Position
-	if info.State == firn.Deleted {
+	switch {
+	case info.State == firn.Deleted:
 		return nil
+	case info.State == firn.Tombstoned: // the read below says so
+	case r.kind.Fold != "":
+		return r.loadFold(ctx, a)
+	case r.kind.Last:
+		return r.loadLast(ctx, a, &info)
 	}
 	return r.applyAll(ctx, a, unapplied{r.store.Read(ctx, firn.Query{Stream: a.Stream, Bound: at}), info.Revision, info.Events == 0})
 }

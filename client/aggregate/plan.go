@@ -33,7 +33,7 @@ func (r *Repository[S]) DecidePlan(ctx context.Context, id string, command firn.
 		return done, err
 	})
 	if err == nil && done.Repeated {
-		a, err = r.loadAfter(ctx, id, &done)
+		a, err = r.loadAfter(ctx, id, firn.Point{}, &done)
 	}
 	return a, done, err
 }

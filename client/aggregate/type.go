@@ -24,6 +24,14 @@ type Type[S any] struct {
 	// Version identifies this version of Apply and S. "": do not use snapshots.
 	Version string
 
+	// Fold names a declared fold, and replaces Apply and Version. The node then computes the state,
+	// from its snapshots, and Decode reads it. Initial is for a stream that is new or deleted.
+	Fold string
+
+	// Last says that the state depends only on the last event, so that no others are loaded. It
+	// replaces Version. [Aggregate].Partial is then set only if even that event is hidden.
+	Last bool
+
 	// Encode and Decode convert a state to the bytes of a snapshot and back; nil:
 	// JSON.
 	Encode func(S) ([]byte, error)
@@ -35,8 +43,17 @@ func (t *Type[S]) check() error {
 	if err := firn.CheckCategory(t.Category); err != nil {
 		return err
 	}
+	if t.Fold != "" {
+		if t.Apply != nil || t.Version != "" || t.Last {
+			return firn.Errorf(firn.ErrInvalid, "the aggregate %q has a Fold, which computes its state; leave out Apply, Version and Last", t.Category)
+		}
+		return firn.CheckFoldName(t.Fold)
+	}
 	if t.Apply == nil {
 		return firn.Errorf(firn.ErrInvalid, "the aggregate %q has no Apply", t.Category)
+	}
+	if t.Last && t.Version != "" {
+		return firn.Errorf(firn.ErrInvalid, "the aggregate %q loads only its last event, and needs no snapshots; leave out Version", t.Category)
 	}
 	if (t.Encode == nil) != (t.Decode == nil) {
 		return firn.Errorf(firn.ErrInvalid, "the aggregate %q has one of Encode and Decode; give both or none", t.Category)

@@ -88,7 +88,7 @@ func (o *applyOptions) run(s *session, set *deploy.Set) error {
 	options := deploy.Options{All: o.all, Examples: o.examples, NodesDown: s.nodesDown()}
 	options.Working = func(subject string) func(done, total uint64) { return s.progress("checking "+subject, func() {}) }
 	var plan *deploy.Plan
-	err := s.planning(func(db deploy.Store) (err error) {
+	err := s.planning(func(db deploy.Target) (err error) {
 		defer s.eraseBar()
 		plan, err = deploy.NewPlan(s.ctx, db, set, options)
 		return err
@@ -104,7 +104,7 @@ func (o *applyOptions) run(s *session, set *deploy.Set) error {
 	err = o.approve(s, plan)
 	applies := err == nil && !o.dryRun && len(plan.Changes) > 0
 	if applies {
-		err = s.planning(func(db deploy.Store) (err error) {
+		err = s.planning(func(db deploy.Target) (err error) {
 			switched, err = plan.Apply(s.ctx, db)
 			return err
 		})

@@ -24,7 +24,7 @@ func runExportDefinitions(s *session, dir string) error {
 		return usage("%s exists; export into a new directory, or see what differs with --dry-run", existing.files[0].Path)
 	}
 	var exported *deploy.Exported
-	err = s.planning(func(db deploy.Store) (err error) {
+	err = s.planning(func(db deploy.Target) (err error) {
 		exported, err = deploy.Export(s.ctx, db)
 		return err
 	})

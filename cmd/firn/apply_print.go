@@ -9,7 +9,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/deploy"
-	"github.com/firndb/firn/internal/dryrun"
 )
 
 // planPrinter prints a plan for people before it is applied, and as JSON together with the outcome.
@@ -49,7 +48,7 @@ func (p planPrinter) begin() error {
 	for _, note := range p.plan.Notes {
 		p.line("note: %s", note)
 	}
-	p.printNames("in no file, and left alone", p.unlisted())
+	p.printNames("in no file, and left alone", p.plan.Report().Unlisted)
 	return p.print.W.Flush()
 }
 
@@ -85,13 +84,6 @@ func (p planPrinter) printNames(what string, names []string) {
 	}
 }
 
-func (p planPrinter) unlisted() (names []string) {
-	for _, item := range p.plan.Unlisted {
-		names = append(names, item.String())
-	}
-	return names
-}
-
 // end prints the outcome. switched is 0 if no definition or group has changed.
 func (p planPrinter) end(applied bool, switched firn.Position) error {
 	changes := plural(uint64(len(p.plan.Changes)), "change")
@@ -110,38 +102,12 @@ func (p planPrinter) end(applied bool, switched firn.Position) error {
 	return p.print.W.Flush()
 }
 
-type changeJSON struct {
-	Action deploy.Action `json:"action"`
-	Kind   deploy.Kind   `json:"kind"`
-	Name   string        `json:"name"`
-	File   string        `json:"file"`
-	Drift  string        `json:"drift,omitzero"`
-	Diff   string        `json:"diff"`
-}
-
-type planJSON struct {
-	Applied   bool             `json:"applied"`
-	Position  firn.Position    `json:"position,omitzero"`
-	Harmful   bool             `json:"harmful"`
-	Sampled   bool             `json:"sampled"`
-	Changes   []changeJSON     `json:"changes"`
-	Unchanged int              `json:"unchanged"`
-	Rebuilt   []string         `json:"rebuilt"`
-	Refolded  []string         `json:"refolded"`
-	Findings  []dryrun.Finding `json:"findings"`
-	Notes     []string         `json:"notes"`
-	Unlisted  []string         `json:"unlisted"`
-}
-
 func (p planPrinter) printJSON(applied bool, switched firn.Position) error {
-	out := planJSON{
-		Applied: applied, Position: switched, Harmful: p.plan.Harms() > 0, Sampled: p.plan.Sampled, Changes: []changeJSON{}, Unchanged: p.plan.Unchanged,
-		Rebuilt: notNil(p.plan.Rebuilt), Refolded: notNil(p.plan.Refolded), Findings: notNil(p.plan.Findings), Notes: notNil(p.plan.Notes), Unlisted: notNil(p.unlisted()),
-	}
-	for _, c := range p.plan.Changes {
-		out.Changes = append(out.Changes, changeJSON{c.Action, c.Kind, c.Name, c.Place(), c.Drift, c.Diff()})
-	}
-	return p.printJSONLine(out)
+	return p.printJSONLine(struct {
+		Applied  bool          `json:"applied"`
+		Position firn.Position `json:"position,omitzero"`
+		deploy.Report
+	}{applied, switched, p.plan.Report()})
 }
 
 func (s *session) printJSONLine(value any) error {
@@ -152,6 +118,3 @@ func (s *session) printJSONLine(value any) error {
 	}
 	return s.print.W.Flush()
 }
-
-// notNil makes an empty list [] in JSON.
-func notNil[T any](list []T) []T { return append([]T{}, list...) }

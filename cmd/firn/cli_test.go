@@ -42,6 +42,12 @@ func (c *cli) console(stdin string, out, err *bytes.Buffer) *console {
 	return &console{
 		in: strings.NewReader(stdin), out: out, err: err,
 		env: func(name string) string { return c.env[name] },
+		environ: func() (all []string) {
+			for name, value := range c.env {
+				all = append(all, name+"="+value)
+			}
+			return all
+		},
 		now: func() time.Time { return c.now },
 
 		terminalIn: c.terminal, terminalOut: c.terminal, terminalErr: c.terminal,

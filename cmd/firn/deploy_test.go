@@ -149,23 +149,14 @@ func TestDeployedNodes(t *testing.T) {
 	}
 }
 
-// TestDeployedSettings gives firn serve the settings for systemd, with the examples
-// of one paragraph after the other switched on.
+// TestDeployedSettings gives firn serve the packages' file: as it is, and with its examples switched on.
 func TestDeployedSettings(t *testing.T) {
 	t.Parallel()
-	c := newCLI(t)
-	flags := newServeCommand(c.console("", nil, nil)).Flags()
-	setting := regexp.MustCompile(`(?m)^#?FIRN_SERVE_(\w+)=(.*)$`)
-	for paragraph := range strings.SplitSeq(deployed(t, "systemd/firn.env"), "\n\n") {
-		for _, m := range setting.FindAllStringSubmatch(paragraph, -1) {
-			if flags.Lookup(strings.ReplaceAll(strings.ToLower(m[1]), "_", "-")) == nil {
-				t.Errorf("%s: firn serve has no such flag", m[0])
-			}
-			c.env["FIRN_SERVE_"+m[1]] = m[2]
-		}
-		if r := c.runUntilReady(&fakeLauncher{}, "serve"); r.status != exitDone {
-			t.Errorf("%s\nexit %d: %s", paragraph, r.status, r.err)
-		}
+	c, text := newCLI(t), deployed(t, "systemd/firn.yaml")
+	c.ok("serve", "--check", "--config", settingsFile(t, text))
+	text = regexp.MustCompile(`(?m)^#([a-z-]+:)`).ReplaceAllString(text, "$1")
+	if got, _ := c.served("--config", settingsFile(t, text), "--join", "10.0.0.3:7400"); got.TLS == "" || got.Bucket.KeyFile == "" {
+		t.Errorf("the examples give %+v", got)
 	}
 }
 

@@ -33,5 +33,5 @@ func (s *session) dryRun(run func(dryrun.Store, dryrun.Options) error) error {
 			bar.Set64(int64(done))
 		}
 	}
-	return s.planning(func(db deploy.Store) error { return run(db, o) })
+	return s.planning(func(db deploy.Target) error { return run(db, o) })
 }

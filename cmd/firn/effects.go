@@ -18,7 +18,7 @@ const examplesDefault = 3
 
 // planning calls do with a store for calls that may take long and run at once. Each of its reads has
 // --timeout for itself.
-func (s *session) planning(do func(deploy.Store) error) error {
+func (s *session) planning(do func(deploy.Target) error) error {
 	s.patience.Rest()
 	defer s.patience.Moved()
 	return do(timedStore{s.db, s.timeout + s.timeout/timeoutMargin})
@@ -48,7 +48,7 @@ func (s *session) watchEffects(next *firn.Definition) (tell func()) {
 	return func() {
 		_ = s.print.W.Flush() // the command's last flush reports the error
 		if err == nil {
-			err = s.planning(func(db deploy.Store) error { return s.warnOfEffects(trial, db, next) })
+			err = s.planning(func(db deploy.Target) error { return s.warnOfEffects(trial, db, next) })
 		}
 		if err != nil {
 			fmt.Fprintf(s.err, "firn: could not find out which answers this changes: %v\n", err)

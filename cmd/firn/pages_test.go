@@ -19,6 +19,7 @@ import (
 var pagesRun = []string{
 	"README.md",
 	"docs/guides/backups.md",
+	"docs/guides/configuration.md",
 	"docs/guides/correcting-events.md",
 	"docs/guides/deploying.md",
 	"docs/guides/testing.md",

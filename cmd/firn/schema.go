@@ -28,6 +28,9 @@ schema version, in one category or in all. It is named after them, like
 order.OrderPlaced.3. An event names its schema version with firn append --schema N;
 without one it has version 1.
 
+The schema false for the type * refuses every event whose type and version have no
+schema of their own. It is named like order.undeclared.
+
 Stored events stay as they are. firn schema check lists those that do not fit.`
 	cmd.AddCommand(newSchemaCreateCommand(c), newSchemaCheckCommand(c), newListCommand(c, "List the schemas", firn.SchemaDefinition), show, rollback, undefine)
 	return cmd
@@ -37,10 +40,11 @@ func newSchemaCreateCommand(c *console) *cobra.Command {
 	var target schemaTarget
 	var o changeFlags
 	cmd := &cobra.Command{
-		Use:     "create FILE|- --type T [--version N] [--category C]",
-		Short:   "Define a JSON Schema for an event type, or replace it",
-		Example: `  firn schema create placed.json --type OrderPlaced --version 3 --category order`,
-		Args:    cmdline.Args("FILE"),
+		Use:   "create FILE|- --type T [--version N] [--category C]",
+		Short: "Define a JSON Schema for an event type, or replace it",
+		Example: `  firn schema create placed.json --type OrderPlaced --version 3 --category order
+  echo false | firn schema create - --type '*' --category order`,
+		Args: cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if err := target.check(); err != nil {
 				return err
@@ -79,13 +83,21 @@ func (o *schemaTarget) check() error {
 	return nil
 }
 
+func (o *schemaTarget) compile(text []byte) (*upcaster.Schema, error) {
+	schema, err := upcaster.NewSchema(text)
+	if err != nil {
+		return nil, err
+	}
+	return schema, schema.CheckUndeclared(o.typ, o.version)
+}
+
 // definition reads a schema from a file. command is the words before the file's name.
 func (o *schemaTarget) definition(c *console, flags *changeFlags, path string, command ...string) (d definitionChange, err error) {
 	text, stdin, err := c.readDefinition(path)
 	if err != nil {
 		return d, err
 	}
-	if _, err := upcaster.NewSchema(text); err != nil {
+	if _, err := o.compile(text); err != nil {
 		return d, err
 	}
 	command = append(command, path, "--type", o.typ, "--version", fmt.Sprint(o.version))

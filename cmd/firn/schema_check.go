@@ -42,7 +42,7 @@ The exit status is 0 if all fit, else 1.`,
 			if err != nil {
 				return err
 			}
-			schema, err := upcaster.NewSchema(text)
+			schema, err := o.compile(text)
 			if err != nil {
 				return err
 			}
@@ -55,7 +55,7 @@ The exit status is 0 if all fit, else 1.`,
 	return cmd
 }
 
-func runSchemaCheck(s *session, o schemaCheckOptions, schema *upcaster.Schema, next *firn.Definition) error {
+func runSchemaCheck(s *session, o schemaCheckOptions, compiled *upcaster.Schema, next *firn.Definition) error {
 	var events, failed uint64
 	var texts []string
 	var objects [][]byte
@@ -68,12 +68,23 @@ func runSchemaCheck(s *session, o schemaCheckOptions, schema *upcaster.Schema, n
 			}))
 		}
 	}
-	q := firn.Query{All: o.category == "", Category: o.category, Types: []string{o.typ}, Raw: true}
+	schema, closes := dryrun.Schema{Schema: compiled, Category: o.category, Type: o.typ, Version: uint32(o.version)}, compiled.Closes(o.typ)
+	if closes {
+		inForce, err := s.db.Definitions(s.ctx, firn.SchemaDefinition, firn.Point{})
+		if err != nil {
+			return err
+		}
+		schema = schema.Beside(inForce)
+	}
+	q := firn.Query{All: o.category == "", Category: o.category, Types: schema.Types(), Raw: true}
 	err := patience.Each(s.patience, s.db.Read(s.ctx, q), func(e *firn.Event) error {
-		if uint64(max(e.Schema, 1)) != o.version {
+		isFor := schema.IsFor(e.Stream, e.Type, e.Schema)
+		if isFor || closes {
+			events++
+		}
+		if !isFor {
 			return nil
 		}
-		events++
 		if why := schema.Validate(e.ContentType, e.Data); why != nil {
 			failed++
 			list(e, why.Error())
@@ -85,7 +96,7 @@ func runSchemaCheck(s *session, o schemaCheckOptions, schema *upcaster.Schema, n
 	}
 	err = s.dryRun(func(db dryrun.Store, options dryrun.Options) error {
 		options.Failures = o.failures
-		erasure, err := dryrun.ErasedSchema(s.ctx, db, dryrun.Schema{Schema: schema, Category: o.category, Type: o.typ, Version: uint32(o.version)}, options)
+		erasure, err := dryrun.ErasedSchema(s.ctx, db, schema, options)
 		failed += erasure.Failed
 		for _, f := range erasure.Failures {
 			list(&f.Event, f.Reason())

@@ -28,6 +28,9 @@ contents:
   - {dst: /etc/firn, type: dir, file_info: {mode: 0750, group: firn}}
   - {dst: /etc/firn/certs, type: dir, file_info: {mode: 0750, group: firn}}
   - {src: deploy/systemd/firn.env, dst: /etc/firn/firn.env, type: config|noreplace, file_info: {mode: 0640, group: firn}}
+  # postinstall makes /etc/firn/firn.yaml of it.
+  - {dst: /usr/share/firn, type: dir, file_info: {mode: 0755}}
+  - {src: deploy/systemd/firn.yaml, dst: /usr/share/firn/firn.yaml, file_info: {mode: 0644}}
   - &staged {src: "${STAGED}/firn.service", dst: /usr/lib/systemd/system/firn.service, expand: true, file_info: {mode: 0644}}
   - {<<: *staged, src: "${STAGED}/firn.1.gz", dst: /usr/share/man/man1/firn.1.gz}
   - {<<: *staged, src: "${STAGED}/completions/firn.bash", dst: /usr/share/bash-completion/completions/firn}

@@ -48,8 +48,11 @@ firn - an event-sourcing database
 
 ## FILES
 
-/etc/firn/firn.env
+/etc/firn/firn.yaml
 : The settings of firn.service.
+
+/etc/firn/firn.env
+: Its environment, with the credentials for object storage.
 
 /var/lib/firn
 : Its data.

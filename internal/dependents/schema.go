@@ -18,9 +18,8 @@ func Refused(ctx context.Context, store Store, schema *dryrun.Schema, all bool) 
 			return schema.IsFor(w.Stream, d.Type, d.Schema) && schema.Validate(cmp.Or(d.ContentType, firn.JSON), d.Data) != nil
 		})
 	}
-	concerned := func(stream string) bool { return schema.IsFor(stream, schema.Type, schema.Version) }
 	for info, err := range store.Schedules(ctx, firn.ScheduleQuery{}) {
-		if err == nil && slices.ContainsFunc(info.Streams, concerned) {
+		if err == nil && slices.ContainsFunc(info.Streams, schema.Covers) {
 			err = found.addIf(ctx, store, &info, refuses)
 		}
 		if err != nil {

@@ -49,7 +49,7 @@ func (p *Plan) CheckRights() error {
 
 // Apply makes the changes. Definitions and groups switch together, and only if they are still those that
 // the plan has seen; it returns that position, or 0 if none changes. Roles and limits follow one by one.
-func (p *Plan) Apply(ctx context.Context, store Store) (switched firn.Position, err error) {
+func (p *Plan) Apply(ctx context.Context, store Target) (switched firn.Position, err error) {
 	if err := p.CheckRights(); err != nil {
 		return 0, err
 	}

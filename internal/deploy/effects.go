@@ -1,6 +1,7 @@
 package deploy
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,8 @@ type Options struct {
 	All       bool // read every event, not a sample
 	Examples  int  // the most for one finding; with none, no finding has a stored value
 	NodesDown []string
+	Workers   int  // 0: enough for all cores
+	OneNode   bool // see [dryrun.Options]
 
 	// Working is [dryrun.Change.Working].
 	Working func(subject string) (progress func(done, total uint64))
@@ -47,7 +50,8 @@ func (t Trial) Effects(ctx context.Context, store Store, next []firn.Definition,
 		All: o.All, MayRead: t.state.mayRead, Needed: neededSnapshots(store), Working: o.Working,
 	}
 	effects, err := dryrun.Compare(ctx, store, change, dryrun.Options{
-		Head: t.state.head, Workers: readersPerCore * runtime.GOMAXPROCS(0), Failures: failuresCompared, Samples: o.Examples, ParseView: t.parsers.View,
+		Head: t.state.head, OneNode: o.OneNode, Workers: cmp.Or(o.Workers, readersPerCore*runtime.GOMAXPROCS(0)),
+		Failures: failuresCompared, Samples: o.Examples, ParseView: t.parsers.View,
 	})
 	for i := 0; err == nil && i < len(effects.Schemas); i++ {
 		err = addRefusedSchedules(ctx, store, effects, &effects.Schemas[i], &o)

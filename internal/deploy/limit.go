@@ -111,7 +111,7 @@ func (p *Plan) checkLimit(ctx context.Context, store Store, c *Change) error {
 	return nil
 }
 
-func applyLimit(ctx context.Context, store Store, c *Change) error {
+func applyLimit(ctx context.Context, store Target, c *Change) error {
 	l := c.limits
 	l.Category = c.Name
 	_, err := store.Change(ctx, firn.CategoriesStream, firn.Any, l)

@@ -105,7 +105,7 @@ func (p *Plan) checkRolesUnused(users []firn.Definition) error {
 	return nil
 }
 
-func applyRole(ctx context.Context, store Store, c *Change) error {
+func applyRole(ctx context.Context, store Target, c *Change) error {
 	expect := firn.None
 	if c.before != nil {
 		expect = firn.At(firn.Revision(c.before.stored.Version))

@@ -26,6 +26,9 @@ func (t schemaTarget) name() string { return SchemaName(t.category, t.typ, t.ver
 // What a name may not hold is replaced; a hash then keeps two names apart.
 func SchemaName(category, typ string, version uint64) string {
 	whole := fmt.Sprintf("%s.%d", typ, version)
+	if typ == upcaster.Undeclared {
+		whole = "undeclared" // the name of no other schema, which ends with a number
+	}
 	if category != "" {
 		whole = category + "." + whole
 	}
@@ -77,7 +80,11 @@ func (i *Item) parseSchema(d *Document) {
 	if !ok {
 		return
 	}
-	if _, err := upcaster.NewSchema(schema); err != nil {
+	compiled, err := upcaster.NewSchema(schema)
+	if err == nil {
+		err = compiled.CheckUndeclared(i.target.typ, i.target.version)
+	}
+	if err != nil {
 		d.Fault(n, "%v", strings.ReplaceAll(err.Error(), "\n", "; "))
 	}
 	i.source = SchemaSource(i.target.category, i.target.typ, i.target.version, schema)

@@ -13,18 +13,26 @@ import (
 	"github.com/firndb/firn/server/wire"
 )
 
-// Store is what is read and changed.
+// Store is what a plan reads. Its Deploy is a dry run.
 type Store interface {
 	dryrun.Events
 	dependents.Store
-	firn.Definitions
 
+	Definitions(ctx context.Context, class firn.DefinitionClass, at firn.Point) ([]firn.Definition, error)
+	DefinitionVersions(ctx context.Context, class firn.DefinitionClass, name string) ([]firn.Definition, error)
 	Head(ctx context.Context, c firn.Consistency) (firn.Position, time.Time, error)
 	WhoAmI(ctx context.Context) (firn.Caller, error)
 	GroupInfo(ctx context.Context, name string) (firn.GroupInfo, error)
 	Snapshots(ctx context.Context, stream string) iter.Seq2[wire.SnapshotInfo, error]
-	Change(ctx context.Context, stream string, expect firn.Expectation, change firn.Life) (firn.Position, error)
 	Deploy(ctx context.Context, d firn.Deployment) (firn.Position, error)
+}
+
+// Target is a store to which a plan is applied.
+type Target interface {
+	Store
+
+	Define(ctx context.Context, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation) (firn.Definition, error)
+	Change(ctx context.Context, stream string, expect firn.Expectation, change firn.Life) (firn.Position, error)
 }
 
 // state is what a store has, and who asks.

@@ -144,7 +144,7 @@ func (c *comparison) findChanged() {
 	}
 	c.categories = widestCategories(c.categories)
 	for _, s := range c.after.schemas {
-		if c.changes(firn.SchemaDefinition, s.Name) {
+		if c.changes(firn.SchemaDefinition, s.Name) || s.closes() && c.undeclaresWithin(&s) {
 			c.Schemas = append(c.Schemas, s)
 		}
 	}
@@ -158,6 +158,17 @@ func (c *comparison) findChanged() {
 			c.Refolded = append(c.Refolded, f.Name)
 		}
 	}
+}
+
+// undeclaresWithin reports whether the change takes its schema from a type in a closed category.
+func (c *comparison) undeclaresWithin(closing *Schema) bool {
+	return slices.ContainsFunc(c.before.schemas, func(was Schema) bool {
+		stays := func(is Schema) bool {
+			return is.Category == was.Category && is.Type == was.Type && is.Version == was.Version
+		}
+		overlap := closing.Category == "" || was.Category == "" || was.Category == closing.Category
+		return overlap && !slices.ContainsFunc(c.after.schemas, stays)
+	})
 }
 
 // widest sorts names, and drops each that an earlier one includes.
@@ -281,7 +292,10 @@ func (c *comparison) types(followers []*Follower) (all []string) {
 		}
 	}
 	for _, s := range c.Schemas {
-		all = append(all, s.Type)
+		all = append(all, s.Types()...)
+		for i := 0; s.closes() && i < len(c.before.schemas); i++ {
+			all = append(all, c.before.schemas[i].Types()...)
+		}
 	}
 	for _, f := range followers {
 		if before := c.before.follower(f); before != nil {

@@ -89,12 +89,15 @@ func (c *comparison) compareSchemas(ctx context.Context) error {
 	for _, s := range c.Schemas {
 		f := Finding{Kind: Misfits, Subject: "schema " + s.Name, Sampled: c.sample.lacks([]string{prefixOf(s.Category)})}
 		q := prefixQuery(prefixOf(s.Category))
-		q.Types = []string{s.Type}
+		q.Types = s.Types()
 		err := c.eachEvent(ctx, f.Subject, q, func(e *firn.Event) error {
-			if !s.IsFor(e.Stream, e.Type, e.Schema) {
+			isFor := s.IsFor(e.Stream, e.Type, e.Schema)
+			if isFor || s.closes() {
+				f.Total++
+			}
+			if !isFor {
 				return nil
 			}
-			f.Total++
 			refuses := func(old Schema) bool {
 				return old.IsFor(e.Stream, e.Type, e.Schema) && old.Validate(e.ContentType, e.Data) != nil
 			}

@@ -91,6 +91,9 @@ func (o *Options) readReaders(classes ...firn.DefinitionClass) (*readers, error)
 			}
 		}
 	}
+	for i := range r.schemas {
+		r.schemas[i].others = r.schemas
+	}
 	return r, nil
 }
 

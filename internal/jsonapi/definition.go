@@ -60,6 +60,12 @@ type CheckRequest struct {
 	Source string `json:"source"`
 }
 
+// PlanRequest is the body of POST /v1/checks/plan.
+type PlanRequest struct {
+	Source string `json:"source"`
+	All    bool   `json:"all,omitzero"`
+}
+
 // CheckFailure is an event at which a dry run failed.
 type CheckFailure struct {
 	Stream   string        `json:"stream"`

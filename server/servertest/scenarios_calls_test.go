@@ -207,6 +207,14 @@ func (p *scenarioPlayer) decide(s *scenarioStep) (any, error) {
 		s.Meanwhile = nil
 		return n + 1, p.another().play(steps...)
 	}
+	readN := func(data []byte) (int, error) {
+		var fields struct{ N int }
+		err := json.Unmarshal(data, &fields)
+		return fields.N, err
+	}
+	if s.Last {
+		count = func(_ int, e firn.Event) (int, error) { return readN(e.Data) }
+	}
 	state, partial := 0, false
 	decision := func(n int) ([]firn.Write, error) {
 		state = n
@@ -222,11 +230,15 @@ func (p *scenarioPlayer) decide(s *scenarioStep) (any, error) {
 	var done firn.Appended
 	var err error
 	if s.Stream == "" {
-		query := aggregate.Query[int]{Match: firn.Match(s.Query), Apply: count, Idempotent: true}
+		query := aggregate.Query[int]{Match: firn.Match(s.Query), Apply: count, Last: s.Last, Idempotent: true}
 		done, err = query.Decide(p.ctx, p.db, scenarioCommand(s.CommandID), decision)
 	} else {
 		category, id, _ := strings.Cut(s.Stream, "-")
-		repo := aggregate.New(p.db, aggregate.Type[int]{Category: category, Apply: count}, aggregate.Options{Idempotent: true})
+		kind := aggregate.Type[int]{Category: category, Apply: count, Last: s.Last}
+		if s.Fold != "" {
+			kind = aggregate.Type[int]{Category: category, Fold: s.Fold, Decode: readN}
+		}
+		repo := aggregate.New(p.db, kind, aggregate.Options{Idempotent: true})
 		_, done, err = repo.Decide(p.ctx, id, scenarioCommand(s.CommandID), func(a aggregate.Aggregate[int]) (drafts []firn.Draft, _ error) {
 			partial = a.Partial
 			writes, err := decision(a.State)

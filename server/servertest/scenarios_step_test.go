@@ -39,6 +39,8 @@ type scenarioStep struct {
 	CommandID     string `json:"command_id"`
 	Most          *int
 	RefusePartial bool `json:"refuse_partial"`
+	Fold          string
+	Last          bool
 	States        []int
 	Meanwhile     []json.RawMessage
 

@@ -55,6 +55,10 @@ func groupOperations() []operation {
 			}
 			return seen, nil
 		}},
+		{name: "unsettled", is: kinds(wire.KindUnsettled), role: firn.RoleRead, of: onGroup, do: only(func(d *doing) error {
+			_, err := d.db.Unsettled(d.ctx, d.group)
+			return err
+		})},
 		{name: "parked", is: kinds(wire.KindParked), role: firn.RoleRead, of: onGroup, do: only(func(d *doing) error {
 			for _, err := range d.db.Parked(d.ctx, d.group) {
 				return err

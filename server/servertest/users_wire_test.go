@@ -242,6 +242,10 @@ func wireOperations() []operation {
 			_, err := d.db.Define(d.ctx, firn.RoleDefinition, "r", []byte("{}"), firn.Any)
 			return err
 		})},
+		{name: "slow queries", right: firn.RightOperate, is: kinds(wire.KindSlowQueries), role: firn.RoleAdmin, do: only(func(d *doing) error {
+			_, err := d.db.SlowQueries(d.ctx, "")
+			return err
+		})},
 		{name: "connections", right: firn.RightOperate, is: kinds(wire.KindConnections), role: firn.RoleAdmin, do: only(func(d *doing) error {
 			_, err := d.db.Connections(d.ctx, "")
 			return err

@@ -342,6 +342,11 @@ func samples() []sample {
 		{"settle-asks-due", 36, &wire.Settle{Consume: 35, AsksDue: true}},
 		{"still-due", 36, &wire.StillDue{Tokens: []firn.Token{{Epoch: 7, Number: 300}}}},
 		{"counted", 36, &wire.Counted{Count: 1}},
+		{"unsettled", 37, &wire.Unsettled{Group: "billing"}},
+		{"unsettled-list", 37, &wire.UnsettledList{Unsettled: firn.Unsettled{More: true, Events: []firn.UnsettledEvent{{
+			Stream: "order-7", Revision: 1, Position: 19, ID: someID, Type: "OrderPaid", Age: time.Minute,
+			InFlight: true, Held: time.Second, Due: someTime, Failures: 4, LastError: "the mail server is down",
+		}}}}},
 		{"parked", 37, &wire.Parked{Group: "billing", Credit: 4096}},
 		{"parked-list", 37, &wire.ParkedList{Events: []firn.ParkedEvent{
 			{Stream: "order-42", Revision: 3, Position: 17, ID: someID, Type: "OrderPlaced", Attempts: 10, Reason: "no such customer", Time: someTime, Behind: 4},
@@ -364,6 +369,11 @@ func samples() []sample {
 			Columns: someColumns, Rows: [][]any{{someTime, int64(65)}}, Position: 8577, Views: []firn.ViewUsed{{Name: "permits", Version: 2, Failed: 1}},
 		}}},
 		{"sql-fail-on-warning", 41, &wire.SQL{Query: firn.SQLQuery{SQL: "SELECT ?", Args: []any{json.Number("1.10")}, FailOnWarning: true}}},
+		{"sql-answer-elapsed", 41, &wire.SQLAnswer{Result: firn.SQLResult{Position: 7, Elapsed: 1500 * time.Microsecond}}},
+		{"slow-queries", 41, &wire.Plain{Is: wire.KindSlowQueries}},
+		{"slow-query-list", 41, &wire.SlowQueryList{Queries: firn.SlowQueries{Node: "n1", Threshold: time.Second, Total: 300, Latest: []firn.SlowQuery{{
+			Time: someTime, Elapsed: 2 * time.Second, Statement: "SELECT ?", Result: "ok", Rows: 1, User: "shop", Client: "10.0.0.7:51544", Watch: true,
+		}}}}},
 		{"sql-answer-warnings", 41, &wire.SQLAnswer{Result: firn.SQLResult{
 			Columns: []firn.Column{{Name: "total", StaticType: firn.DecimalColumn, Scale: firn.ShortScale}}, Position: 8577,
 			Views:    []firn.ViewUsed{{Name: "permits", Version: 2, Partial: 3, Keyless: 4}},

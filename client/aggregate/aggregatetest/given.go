@@ -31,6 +31,9 @@ func Given[S any](t testing.TB, kind aggregate.Type[S], happened ...firn.Draft) 
 			ID: d.ID, Type: d.Type, Schema: d.Schema, ContentType: d.ContentType, Data: d.Data, Metadata: d.Metadata,
 			CorrelationID: d.CorrelationID, CausationID: d.CausationID, Occurred: d.Occurred, Tags: d.Tags, Count: 1,
 		}
+		if kind.Apply == nil {
+			t.Fatalf("the state of %s comes from the fold %s, which only a node runs; call the decision with a state instead", kind.Category, kind.Fold)
+		}
 		state, err := kind.Apply(p.aggregate.State, e)
 		if err != nil {
 			t.Fatalf("given %s, %s cannot be applied: %v", list(happened[:i]), d.Type, err)

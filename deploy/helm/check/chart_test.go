@@ -31,6 +31,21 @@ func TestPlainManifests(t *testing.T) {
 	}
 }
 
+func TestConfig(t *testing.T) {
+	const want = "audit: true\nlog-format: json\nlog-level: info\nmax-connections: 1000000\n"
+	if got := render(t, "firn", everything).nodes.Spec.Template.Annotations["firn-config"]; got != want {
+		t.Errorf("the file is %q", got)
+	}
+	if got := render(t, "firn", "--set=config=null").nodes.Spec.Template.Annotations["firn-config"]; got != "{}\n" {
+		t.Errorf("with the values of an earlier chart, the file is %q", got)
+	}
+	for _, key := range []string{"cache", "listen"} {
+		if _, err := helmTemplate("firn", "--set=config."+key+"=1"); err == nil {
+			t.Errorf("config.%s is accepted, though a flag wins over it", key)
+		}
+	}
+}
+
 func TestSelectorsMatchOnlyNodes(t *testing.T) {
 	r := render(t, "firn")
 	node := r.nodes.Spec.Template

@@ -73,7 +73,7 @@ func (c *cluster) exec(ordinal int, args string) string {
 
 func (c *cluster) runJob(spec core.PodSpec) {
 	c.t.Helper()
-	p := c.newPod("job", spec, nil)
+	p := c.newPod("job", nil, spec, nil)
 	c.output(p.command(p.Args...))
 }
 
@@ -97,7 +97,7 @@ func (c *cluster) start(ordinal int) {
 		v.PersistentVolumeClaim = &core.PersistentVolumeClaimVolumeSource{ClaimName: claim.Name + "-" + name}
 		spec.Volumes = append(spec.Volumes, v)
 	}
-	p := c.newPod(name, *spec, c.release.membership)
+	p := c.newPod(name, set.Spec.Template.Annotations, *spec, c.release.membership)
 	log, err := os.Create(filepath.Join(c.dir, name+".log"))
 	must(c.t, err)
 	defer log.Close()

@@ -24,7 +24,7 @@ type pod struct {
 	process               *exec.Cmd
 }
 
-func (c *cluster) newPod(name string, spec core.PodSpec, membership *core.ConfigMap) *pod {
+func (c *cluster) newPod(name string, annotations map[string]string, spec core.PodSpec, membership *core.ConfigMap) *pod {
 	c.podsMade++
 	security := spec.SecurityContext
 	p := &pod{
@@ -46,7 +46,7 @@ func (c *cluster) newPod(name string, spec core.PodSpec, membership *core.Config
 
 	volumes := map[string]string{}
 	for _, v := range spec.Volumes {
-		volumes[v.Name] = c.volume(p, v)
+		volumes[v.Name] = c.volume(p, v, annotations)
 		c.shell(`chgrp -R $1 $2; chmod g+rwxs $2`, fmt.Sprint(*security.FSGroup), volumes[v.Name])
 	}
 	access := map[bool]string{true: "ro", false: "rw"}
@@ -59,13 +59,19 @@ func (c *cluster) newPod(name string, spec core.PodSpec, membership *core.Config
 }
 
 // volume returns the directory of a volume. Only a claim's outlasts its pod.
-func (c *cluster) volume(p *pod, v core.Volume) string {
+func (c *cluster) volume(p *pod, v core.Volume, annotations map[string]string) string {
 	if claim := v.PersistentVolumeClaim; claim != nil {
 		c.shell(`mkdir -p claims/$1/lost+found`, claim.ClaimName)
 		return "claims/" + claim.ClaimName
 	}
 	dir := p.root + "-" + v.Name
 	must(c.t, os.Mkdir(dir, 0o755))
+	if v.DownwardAPI != nil {
+		for _, item := range v.DownwardAPI.Items {
+			key := strings.Split(item.FieldRef.FieldPath, "'")[1]
+			must(c.t, os.WriteFile(filepath.Join(dir, item.Path), []byte(annotations[key]), 0o644))
+		}
+	}
 	if v.Projected == nil {
 		return dir
 	}

@@ -38,7 +38,12 @@ httpHosts: []
 kurrentdb:
   enabled: false # serve KurrentDB's clients on port 2113
 
-extraArgs: [] # for firn serve, such as --audit or --heartbeat=1s
+# Further settings of firn serve, under the names of its flags, such as "audit: true" or
+# "log-format: json". A change restarts the pods.
+config:
+  log-level: info
+
+extraArgs: [] # for firn serve; they win over config
 extraEnv: []
 
 bucket: # continuous backup to object storage; see docs/guides/backups.md

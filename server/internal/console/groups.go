@@ -15,11 +15,24 @@ func showGroups(v *visit) (answer, error) {
 
 type groupView struct {
 	jsonapi.GroupInfo
-	Page jsonapi.ParkedPage
-	Done string // what the viewer has just replayed or dropped
+	Page      jsonapi.ParkedPage
+	Unsettled jsonapi.Unsettled
+	Unlisted  error  // why Unsettled is not known
+	Done      string // what the viewer has just replayed or dropped
 }
 
 func (g groupView) Ordered() bool { return g.Group.Ordered == nil || *g.Group.Ordered }
+
+// State says how long a consumer has had an event, or when it is tried again.
+func (groupView) State(e jsonapi.UnsettledEvent) string {
+	switch wait := time.Until(e.Due); {
+	case e.State == "in_flight":
+		return "In flight for " + seconds(e.HeldSeconds)
+	case wait > 0:
+		return "Retry in " + span(wait)
+	}
+	return "Retry is due"
+}
 
 // Retries says what happens to an event that fails.
 func (g groupView) Retries() string {
@@ -70,6 +83,9 @@ func showGroup(v *visit) (answer, error) {
 	}
 	if g.Page, err = get[jsonapi.ParkedPage](v, route+"/parked", after, params{"limit": eventsPerPage}); err != nil {
 		return nil, err
+	}
+	if g.InFlight > 0 || g.Retrying > 0 {
+		g.Unsettled, g.Unlisted = get[jsonapi.Unsettled](v, route+"/unsettled")
 	}
 	for name, action := range parkedActions {
 		if n, err := strconv.ParseUint(v.param(name), 10, 64); err == nil {

@@ -30,7 +30,7 @@ func TestConsole(t *testing.T) {
 		"event": testEvent, "odd names": testOddNames, "search": testSearch, "streams": testStreams, "live": testLive,
 		"search names": testSearchNames, "counts": testCounts, "live data": testLiveData, "retries": testRetries,
 		"parked": testParked, "schedules": testSchedules, "definitions": testDefinitions, "bad addresses": testBadAddresses,
-		"append": testAppend, "editor": testEditor, "trials": testTrials, "fold offer": testFoldOffer,
+		"append": testAppend, "editor": testEditor, "trials": testTrials, "plan": testPlan, "fold offer": testFoldOffer,
 		"sql": testSQL, "slow blame": testSlowBlame, "sign in": testSignIn, "rights": testRights, "other origins": testOtherOrigins,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -16,23 +16,35 @@ type trial struct {
 	Events, Failed uint64
 	Failures       []jsonapi.CheckFailure // the first ones
 	Notes          []string
+	Plan           *plan // nil: it could not be made
 }
 
-// try changes nothing.
-func (e *editor) try(v *visit) error {
+// IsHarmful reports whether the plan has a harmful finding.
+func (t *trial) IsHarmful() bool { return t.Plan != nil && t.Plan.Harmful }
+
+// try checks the definition by itself, and then plans it beside the others. It changes nothing.
+func (e *editor) try(v *visit) (err error) {
+	if err := e.check(v); err != nil {
+		return err
+	}
+	e.Trial.Plan, err = e.plan(v)
+	return err
+}
+
+func (e *editor) check(v *visit) error {
 	route, request := link("/v1/checks/"+e.Noun(), params{"timeout": workTimeout}), jsonapi.CheckRequest{Source: e.Source}
 	switch e.Kind {
 	case "upcasters":
 		report, err := post[jsonapi.UpcasterCheck](v, route, request)
 		if err == nil {
-			e.Upcaster = &report
+			e.Upcaster, e.Trial = &report, new(trial)
 		}
 		return err
 	case "folds":
 		c, err := post[jsonapi.FoldCheck](v, route, request)
 		if err == nil {
 			summary := fmt.Sprintf("Folded %s of %s", count(c.Events, "event"), count(c.Streams, "stream"))
-			e.Trial = &trial{summary, c.Events, c.Failed, c.Failures, c.Notes}
+			e.Trial = &trial{Summary: summary, Events: c.Events, Failed: c.Failed, Failures: c.Failures, Notes: c.Notes}
 		}
 		return err
 	case "views":
@@ -48,7 +60,7 @@ func (e *editor) try(v *visit) error {
 }
 
 func viewTrial(c *jsonapi.ViewCheck) *trial {
-	t := &trial{fmt.Sprintf("Made %s from %s", count(c.Rows, "row"), count(c.Events, "event")), c.Events, c.Failed, nil, c.Warnings}
+	t := &trial{Summary: fmt.Sprintf("Made %s from %s", count(c.Rows, "row"), count(c.Events, "event")), Events: c.Events, Failed: c.Failed, Notes: c.Warnings}
 	for _, f := range c.Failures {
 		t.Failures = append(t.Failures, jsonapi.CheckFailure{Stream: f.Stream, Revision: f.Revision, Position: f.Position, Type: f.Type, Reason: f.Reason})
 	}
@@ -87,6 +99,9 @@ func trySchema(v *visit, source string) (*trial, error) {
 	schema, err := upcaster.NewSchema(s.Schema)
 	if err != nil {
 		return nil, err
+	}
+	if s.Type == upcaster.Undeclared { // only the plan knows which types are declared
+		return new(trial), schema.CheckUndeclared(s.Type, uint64(s.Version))
 	}
 	found, err := v.events(params{"category": s.Category, "type-prefix": s.Type, "raw": true, "backwards": true, "limit": 1000})
 	if err != nil {

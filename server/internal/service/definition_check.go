@@ -27,10 +27,21 @@ func (s *Service) nextBody(ctx context.Context, r *Replica, change *definitionCh
 	case hasNumbers(change.class):
 		return s.changeRules(ctx, r, change, text)
 	}
-	if _, _, err := parseSchema(text); err != nil {
+	if err := s.checkSchema(ctx, text); err != nil {
 		return nil, err
 	}
 	return json.Marshal(source{Source: string(text)})
+}
+
+func (s *Service) checkSchema(ctx context.Context, text []byte) error {
+	of, schema, err := parseSchema(text)
+	if err != nil || of.typ != upcaster.Undeclared {
+		return err
+	}
+	if err := schema.CheckUndeclared(of.typ, uint64(of.version)); err != nil {
+		return err
+	}
+	return s.requireVersion(ctx, command.Version5, "a schema that refuses undeclared types") // an earlier leader would accept them
 }
 
 // checkRules returns an error if the text of a fold or an upcaster is invalid, or has another name.

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -131,8 +132,15 @@ func (sh *shapes) fits(stream string, d *record.Draft) error {
 		return nil
 	}
 	of := schemaFor{typ: string(d.Type), version: max(d.Schema, 1)}
+	refused := func(why error) error {
+		e := firn.Errorf(firn.ErrInvalid, "an event of type %q, version %d, for stream %q is refused: %v", of.typ, of.version, stream, why)
+		e.Stream = stream
+		return e
+	}
+	undeclared := true
 	for _, of.category = range []string{firn.Category(stream), ""} {
 		schema, declared := sh.schemas[of]
+		undeclared = undeclared && !declared
 		if declared && schema == nil {
 			return firn.Errorf(firn.ErrProgram, "the schema for events of type %q, version %d, cannot be read by this node; define it anew, or delete it", of.typ, of.version)
 		}
@@ -142,16 +150,25 @@ func (sh *shapes) fits(stream string, d *record.Draft) error {
 				contentType = string(d.ContentType)
 			}
 			if err := schema.Validate(contentType, d.Data); err != nil {
-				e := firn.Errorf(firn.ErrInvalid, "an event of type %q, version %d, for stream %q is refused: %v", of.typ, of.version, stream, err)
-				e.Stream = stream
-				return e
+				return refused(err)
 			}
 		}
 		if of.category == "" {
 			break
 		}
 	}
+	if undeclared && sh.isClosed(stream) {
+		return refused(fmt.Errorf("%w; correct the type or its version, or define a schema. firn schema list shows those that there are", upcaster.ErrUndeclared()))
+	}
 	return nil
+}
+
+// isClosed reports whether a stream takes only events that have a schema.
+func (sh *shapes) isClosed(stream string) bool {
+	return !firn.IsSystem(stream) && slices.ContainsFunc([]string{firn.Category(stream), ""}, func(category string) bool {
+		schema := sh.schemas[schemaFor{category, upcaster.Undeclared, 1}]
+		return schema != nil && schema.Closes(upcaster.Undeclared)
+	})
 }
 
 // asked returns the query for the engine, which selects at least everything

@@ -669,6 +669,17 @@ paths:
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ParkedPage"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/groups/{name}/unsettled:
+    get:
+      operationId: listUnsettled
+      tags: [groups]
+      summary: List the events that are in flight or wait for a retry, up to 50 of each
+      parameters:
+        - $ref: "#/components/parameters/group"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Unsettled"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/groups/{name}/replay:
     post:
       operationId: replayParked
@@ -841,6 +852,18 @@ paths:
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ViewCheck"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/checks/plan:
+    post:
+      operationId: checkPlan
+      tags: [definitions]
+      summary: The plan of firn apply for one file. Nothing is changed
+      description: It needs the right `define`, or `read` on all streams.
+      parameters:
+        - $ref: "#/components/parameters/timeout"
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/PlanRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Plan"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/sql:
     post:
       operationId: querySql
@@ -852,6 +875,18 @@ paths:
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/SQLRequest"}}}}
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/SQLResult"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/sql/slow:
+    get:
+      operationId: listSlowQueries
+      tags: [views]
+      summary: A node's latest slow queries, without their literals and arguments
+      description: It needs the right `operate`.
+      parameters:
+        - {name: node, in: query, description: The id of the member whose queries are wanted; by default the node that is asked., schema: {type: string}}
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/SlowQueries"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/sql/watch:
     get:
@@ -2367,6 +2402,90 @@ components:
           description: For each column the type that follows from the statement alone, or null. Missing if all are null
         warnings: {type: array, items: {$ref: "#/components/schemas/SQLWarning"}, description: Missing if there are none}
         elapsed_ms: {type: number, description: "How long the node took to answer, waiting included. Missing in the answers of a watch"}
+    SlowQueries:
+      type: object
+      required: [node, threshold_ms, total, queries]
+      properties:
+        node: {type: string}
+        threshold_ms: {type: number, description: From which a query is slow}
+        total: {type: integer, description: "Slow queries since the node's start, of which it keeps the latest 200"}
+        queries: {type: array, items: {$ref: "#/components/schemas/SlowQuery"}, description: The newest first}
+    SlowQuery:
+      type: object
+      required: [time, elapsed_ms, result, rows, user, client, watch, statement]
+      properties:
+        time: {type: string, format: date-time, description: When it ended}
+        elapsed_ms: {type: number}
+        result: {type: string, description: "`ok`, `cancelled`, or the kind of its error"}
+        rows: {type: integer}
+        user: {type: string, description: Empty in a store without users}
+        client: {type: string, description: The address of the caller's connection}
+        watch: {type: boolean, description: It was one run of a watch}
+        statement: {type: string, description: "With `?` for each literal, and without comments"}
+    Unsettled:
+      type: object
+      required: [events, more]
+      properties:
+        events: {type: array, items: {$ref: "#/components/schemas/UnsettledEvent"}, description: "Those in flight, the longest held first; then the oldest that wait for a retry"}
+        more: {type: boolean}
+    UnsettledEvent:
+      type: object
+      required: [state, stream, revision, position, id, type, age_seconds, held_seconds, due, failures, last_error]
+      properties:
+        state: {type: string, description: "`in_flight` or `retrying`"}
+        stream: {type: string}
+        revision: {type: integer}
+        position: {type: integer}
+        id: {type: string, format: uuid}
+        type: {type: string, description: As stored}
+        age_seconds: {type: number, description: Since it was appended}
+        held_seconds: {type: number, description: How long its consumer has had it; 0 unless it is in flight}
+        due: {type: string, format: date-time, description: "The end of its lease, or the time of the next attempt"}
+        failures: {type: integer, description: Attempts that have failed}
+        last_error: {type: string, description: "Empty if there is none, or the event was erased or hidden since"}
+    PlanRequest:
+      type: object
+      required: [source]
+      additionalProperties: false
+      properties:
+        source: {type: string, description: "One or more documents, as in a file for firn apply"}
+        all: {type: boolean, description: "Compute the effects on every stored event, not on a sample"}
+    Plan:
+      type: object
+      required: [harmful, sampled, changes, unchanged, rebuilt, refolded, findings, notes, unlisted]
+      properties:
+        harmful: {type: boolean, description: A finding is harmful}
+        sampled: {type: boolean, description: "Some findings are about a sample, which can miss a change"}
+        changes: {type: array, items: {$ref: "#/components/schemas/PlanChange"}}
+        unchanged: {type: integer}
+        rebuilt: {type: array, items: {type: string}, description: The views that would be built}
+        refolded: {type: array, items: {type: string}, description: The folds whose states would be computed again}
+        findings: {type: array, items: {$ref: "#/components/schemas/PlanFinding"}}
+        notes: {type: array, items: {type: string}}
+        unlisted: {type: array, items: {type: string}, description: What the store has and the source does not name}
+    PlanChange:
+      type: object
+      required: [action, kind, name, file, diff]
+      properties:
+        action: {type: string, description: "`create`, `update`, `delete` or `adopt`"}
+        kind: {type: string}
+        name: {type: string}
+        file: {type: string, description: Its place in the source}
+        drift: {type: string, description: Who has changed it since it was last applied}
+        diff: {type: string, description: "In the unified format, without a header"}
+    PlanFinding:
+      type: object
+      required: [kind, subject, harmful, text, total, changed, failed, sampled]
+      properties:
+        kind: {type: string}
+        subject: {type: string}
+        harmful: {type: boolean}
+        text: {type: string}
+        total: {type: integer}
+        changed: {type: integer}
+        failed: {type: integer}
+        sampled: {type: boolean}
+        examples: {type: array, items: {type: string}}
     SQLWarning:
       description: Why an answer may be incomplete, or not what the statement's author meant. Show it to the user.
       type: object

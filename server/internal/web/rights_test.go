@@ -46,7 +46,7 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 		"metadata": `{"stream":"a-1","metadata":1}`, "limits": `{"category":"a"}`, "groups": `{"name":"h","category":"a"}`,
 		"groups/g": "{}", "answer": `{"answers":[]}`, "extend": `{"tokens":[]}`, "replay": stream, "drop": stream,
 		"rewind": `{"to":"start"}`, "folds/g": fold, "fold": fold, "upcaster": source(upcasterSource),
-		"view": view, "erase": stream, "sql": `{"sql":"SELECT * FROM g"}`,
+		"view": view, "plan": fold, "erase": stream, "sql": `{"sql":"SELECT * FROM g"}`,
 	}
 	params := map[string]string{"stream": "a-1", "category": "a", "from": "start", "where": "true", "wait": "0s", "position": "0"}
 	forEverybody := map[string]string{
@@ -122,6 +122,11 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 			if route == "GET /v1/erasures" {
 				d.send(request, body, reader).wants(t, 403, "needs the right erase")
 				d.send(request, body, eraser).wants(t, 200).isAsDescribed(t, to.Pattern)
+				return
+			}
+			if route == "GET /v1/sql/slow" {
+				d.send(request, body, reader).wants(t, 403, "operate")
+				d.send(request, body, admin).wants(t, 200).isAsDescribed(t, to.Pattern)
 				return
 			}
 			if onlyReads && route != "POST /v1/checks/view" { // which is for admins

@@ -39,9 +39,13 @@ spec:
 {{- $nodes := dict "matchLabels" (include "firn.nodeLabels" . | fromYaml) }}
     metadata:
       labels: {{- include "firn.nodeLabels" . | nindent 8 }}
-      {{- with .Values.podAnnotations }}
-      annotations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      annotations:
+        # Unlike a ConfigMap, this changes together with the image, pod by pod.
+        firn-config: |
+          {{- include "firn.config" . | nindent 10 }}
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
     spec:
       {{- include "firn.pod" . | nindent 6 }}
       {{- include "firn.serviceAccount" . }}
@@ -69,6 +73,7 @@ spec:
           {{- include "firn.container" . | nindent 10 }}
           args:
             - serve
+            - --config=/config/firn.yaml
             - --id=$(POD_NAME)
             - --dir=/data/node # the volume's root may hold lost+found
             - --listen=:7400
@@ -141,10 +146,14 @@ spec:
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /data}
+            - {name: config, mountPath: /config, readOnly: true}
             - {name: secrets, mountPath: /secrets, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: tmp, emptyDir: {}}
+        - name: config
+          downwardAPI:
+            items: [{path: firn.yaml, fieldRef: {fieldPath: "metadata.annotations['firn-config']"}}]
         - name: secrets
           projected:
             defaultMode: 288 # 0440: a node refuses a key that everybody can read

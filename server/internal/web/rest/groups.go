@@ -68,6 +68,11 @@ func listGroups(ctx context.Context, c *Call) (any, error) {
 	return all, err
 }
 
+func listUnsettled(ctx context.Context, c *Call) (any, error) {
+	all, err := c.Guard.Unsettled(ctx, c.name())
+	return jsonapi.UnsettledOf(&all), err
+}
+
 func getGroup(ctx context.Context, c *Call) (any, error) {
 	info, err := c.Guard.GroupInfo(ctx, c.name())
 	return c.groupInfoOf(ctx, &info), err

@@ -106,6 +106,7 @@ var Routes = []Route{
 	{"POST /v1/groups/{name}/answer", "", Leader, withBody(answerDeliveries)},
 	{"POST /v1/groups/{name}/extend", "", Leader, withBody(extendLeases)},
 	{"GET /v1/groups/{name}/parked", "stream after limit", 0, listParked},
+	{"GET /v1/groups/{name}/unsettled", "", Leader, listUnsettled},
 	{"POST /v1/groups/{name}/replay", "", Leader | Once, withBody(replayParked)},
 	{"POST /v1/groups/{name}/drop", "", Leader | Once, withBody(dropParked)},
 	{"POST /v1/groups/{name}/rewind", "", Leader | Once, withBody(rewindGroup)},
@@ -121,8 +122,10 @@ var Routes = []Route{
 	{"POST /v1/checks/fold", "", 0, withBody(checkFold)},
 	{"POST /v1/checks/upcaster", "", 0, withBody(checkUpcaster)},
 	{"POST /v1/checks/view", "", Query, withBody(checkView)},
+	{"POST /v1/checks/plan", "", Leader, withBody(checkPlan)},
 
 	{"POST /v1/sql", "", Query, querySQL},
+	{"GET /v1/sql/slow", "node", Member, listSlowQueries},
 	{"GET /v1/views", fresh, 0, listViews},
 	{"GET /v1/views/suggestion", "category", 0, suggestView},
 	{"GET /v1/views/{name}/failures", "after limit" + fresh, 0, listViewFailures},

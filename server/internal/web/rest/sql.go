@@ -27,6 +27,11 @@ func querySQL(ctx context.Context, c *Call) (any, error) {
 	return nil, nil
 }
 
+func listSlowQueries(ctx context.Context, c *Call) (any, error) {
+	all, err := c.Guard.SlowQueries(ctx)
+	return jsonapi.SlowQueriesOf(&all), err
+}
+
 // SQLInBody returns the query of a POST.
 func (c *Call) SQLInBody() (q firn.SQLQuery, err error) {
 	r, err := decodeBody[jsonapi.SQLRequest](c)

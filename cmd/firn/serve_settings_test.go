@@ -1,0 +1,159 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn/server"
+)
+
+const someSettings = "id: n1\ndir: data\nlisten: 127.0.0.1:1\npeer: 127.0.0.1:2\n"
+
+func settingsFile(t *testing.T, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "firn.yaml")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func (c *cli) served(args ...string) (server.Config, result) {
+	c.t.Helper()
+	l := &fakeLauncher{}
+	r := c.runUntilReady(l, append([]string{"serve"}, args...)...)
+	if r.status != exitDone {
+		c.t.Fatalf("exit %d: %s", r.status, r.err)
+	}
+	return l.started[0], r
+}
+
+func TestSettingsPrecedence(t *testing.T) {
+	t.Parallel()
+	c := newCLI(t)
+	path := settingsFile(t, "\uFEFF"+strings.ReplaceAll(someSettings+`cache: 1GiB
+heartbeat: 1s
+purge-within: 7d
+audit: yes
+views: false
+scavenge: off
+http-host: [a.example, b.example]
+cors-origin: [https://file.example]
+bootstrap:
+  - n1=127.0.0.1:2
+`, "\n", "\r\n"))
+	c.env["FIRN_SERVE_CONFIG"], c.env["FIRN_SERVE_CACHE"], c.env["FIRN_SERVE_HEARTBEAT"] = path, "2GiB", "2s"
+	got, _ := c.served("--heartbeat", "3s", "--cors-origin", "https://flag.example")
+	if got.Heartbeat != 3*time.Second || got.CacheBytes != 2<<30 || got.PurgeWithin != 7*24*time.Hour || !got.Audit || !got.NoViews || !got.Scavenge.Off {
+		t.Errorf("%+v", got)
+	}
+	if got.Dir != filepath.Join(filepath.Dir(path), "data") || len(got.Bootstrap) != 1 || len(got.HTTP.Hosts) != 2 || !slices.Equal(got.HTTP.CORSOrigins, []string{"https://flag.example"}) {
+		t.Errorf("%+v", got)
+	}
+
+	c.env["FIRN_SERVE_JOIN"] = "127.0.0.1:9"
+	if got, _ = c.served(); got.Bootstrap != nil || got.Join != "127.0.0.1:9" {
+		t.Errorf("a node that is told to join begins a cluster of %v", got.Bootstrap)
+	}
+}
+
+func TestJoinTokenFromSettings(t *testing.T) {
+	t.Parallel()
+	c := newCLI(t)
+	path := settingsFile(t, someSettings+"token-file: "+settingsFile(t, "from-file\n"))
+	if got, _ := c.served("--config", path); got.JoinToken != "from-file" {
+		t.Errorf("the token is %q", got.JoinToken)
+	}
+	c.env["FIRN_TOKEN"] = "from-environment"
+	if got, _ := c.served("--config", path); got.JoinToken != "from-environment" {
+		t.Errorf("the token is %q", got.JoinToken)
+	}
+}
+
+func TestWrongSettings(t *testing.T) {
+	t.Parallel()
+	c := newCLI(t)
+	for text, want := range map[string]string{
+		"require-user: true":        `firn.yaml: line 5: there is no setting "require-user"; did you mean "require-users"?`,
+		"bucket_url: s3://b/SECRET": `did you mean "bucket"?`,
+		"bucket-key-file: SECRET":   `did you mean "bucket-key"?`,
+		"FIRN_SERVE_CACHE: 1GiB":    `did you mean "cache"?`,
+		"bucket: {url: SECRET}":     "bucket takes one value, not a mapping",
+		"token: SECRET":             "token-file",
+		"check: true":               `there is no setting "check"`,
+		"bucket:":                   "bucket has no value",
+		"bucket: ${BUCKET}":         "set FIRN_SERVE_BUCKET instead",
+		"tls: ~/certs":              "only a shell expands",
+		"tls: s3://certs":           "a directory on this machine is needed",
+		"heartbeat: 300":            `"300" is not a time with its unit`,
+		"audit: maybe":              "not true or false",
+		"cache: 1GB":                "is no size",
+		"id: n2":                    "stands twice",
+		"max-event: 5":              "give 1024 to",
+		"bucket-key: key":           "without --bucket",
+		"log-level: loud":           "give debug, info, warn or error",
+		"log-format: xml":           "give text or json",
+		"slow-query: 0s":            "give a time above 0",
+		"bucket: s3://a:SECRET@b/c": "it takes no user or password",
+		"http: 0.0.0.0:3":           "is not loopback",
+		"tls: missing":              "missing",
+		"---\nid: n2":               "a second document",
+	} {
+		r := c.run("", "serve", "--check", "--config", settingsFile(t, someSettings+text))
+		if r.status != exitUsage || !strings.Contains(r.err, want) || strings.Contains(r.out+r.err, "SECRET") {
+			t.Errorf("%s: exit %d: %s", text, r.status, r.err)
+		}
+	}
+	if r := c.run("", "serve", "--config", settingsFile(t, "AWS_SECRET_ACCESS_KEY=SECRET1\nA=b\n")); !strings.Contains(r.err, "NAME=VALUE") || strings.Contains(r.err, "SECRET1") {
+		t.Errorf("a file of variables: %s", r.err)
+	}
+	c.fails(exitUsage, "none.yaml: no such file", "serve", "--config", "none.yaml")
+	c.fails(exitUsage, "--id is missing", "serve", "--config", settingsFile(t, "# only a comment\n"))
+}
+
+func TestUnknownVariables(t *testing.T) {
+	t.Parallel()
+	c := newCLI(t)
+	path := settingsFile(t, someSettings+"memory: 4GiB\nlog-format: json\n")
+	c.env["FIRN_TOKEN"] = "SECRET"
+	out := c.ok("serve", "--config", path, "--check", "-o", "text")
+	for _, want := range []string{"id\tfile\tn1\n", "advertise\tdefault\t127.0.0.1:1\n", "cache\tdefault\t1GiB\n", "config\tflag\t" + path, "slow-query\tdefault\t1s\n"} {
+		if !strings.Contains(out, want) || strings.Contains(out, "SECRET") {
+			t.Errorf("%q is not in\n%s", want, out)
+		}
+	}
+
+	c.env["FIRN_SERVE_BUCKET_URL"] = "s3://SECRET"
+	const warning = "the variable FIRN_SERVE_BUCKET_URL is no setting, and is ignored; did you mean FIRN_SERVE_BUCKET?"
+	c.fails(exitUsage, warning, "serve", "--config", path, "--check")
+	got, r := c.served("--config", path)
+	if !slices.Equal(got.Warnings, []string{warning}) || !strings.Contains(r.err, `"level":"WARN","msg":"`+warning) || strings.Contains(r.err, "SECRET") {
+		t.Errorf("warnings %q, log:\n%s", got.Warnings, r.err)
+	}
+}
+
+func TestLogSettings(t *testing.T) {
+	t.Parallel()
+	c := newCLI(t)
+	path := settingsFile(t, someSettings+"log-format: json\n")
+	if _, r := c.served("--config", path, "--log-level", "warn"); r.err != "" {
+		t.Errorf("at the level warn, the log has %s", r.err)
+	}
+	_, r := c.served("--config", path)
+	failed := c.run("", "serve", "--config", path, "--max-event", "1")
+	lines := slices.Collect(strings.Lines(r.err + failed.err))
+	for _, line := range lines {
+		var entry struct{ Time, Level, Msg string }
+		if err := json.Unmarshal([]byte(line), &entry); err != nil || entry.Time == "" || entry.Level == "" || entry.Msg == "" {
+			t.Errorf("%v: %s", err, line)
+		}
+	}
+	if len(lines) < 3 || failed.status != exitUsage || !strings.Contains(failed.err, `"level":"ERROR"`) {
+		t.Errorf("exit %d, log:\n%s", failed.status, lines)
+	}
+}

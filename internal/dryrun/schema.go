@@ -1,0 +1,77 @@
+package dryrun
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/upcaster"
+)
+
+// Schema is a JSON Schema with the events that it is for.
+type Schema struct {
+	*upcaster.Schema
+	Name     string
+	Category string // "": all
+	Type     string
+	Version  uint32
+
+	others []Schema // which declare the types that a closing schema lets in
+}
+
+func parseSchema(d *firn.Definition) (s Schema, err error) {
+	var source struct {
+		Type, Category string
+		Version        uint32
+		Schema         json.RawMessage
+	}
+	if err := json.Unmarshal(bytes.TrimPrefix(d.Source, []byte("\uFEFF")), &source); err != nil {
+		return s, err
+	}
+	s = Schema{Name: d.Name, Category: source.Category, Type: source.Type, Version: source.Version}
+	s.Schema, err = upcaster.NewSchema(source.Schema)
+	return s, err
+}
+
+// Beside returns the schema as it is in force together with those among some definitions.
+func (s Schema) Beside(inForce []firn.Definition) Schema {
+	for i := range inForce {
+		if other, err := parseSchema(&inForce[i]); err == nil {
+			s.others = append(s.others, other)
+		}
+	}
+	return s
+}
+
+func (s *Schema) closes() bool { return s.Closes(s.Type) }
+
+// Covers reports whether the schema is for some events of a stream.
+func (s *Schema) Covers(stream string) bool {
+	return s.Category == "" || s.Category == firn.Category(stream)
+}
+
+// IsFor reports whether events of a stream, type and schema version must fit the schema.
+func (s *Schema) IsFor(stream, typ string, version uint32) bool {
+	declares := func(s Schema) bool { return typ == s.Type && max(version, 1) == s.Version && s.Covers(stream) }
+	if s.closes() {
+		return s.Covers(stream) && !firn.IsSystem(stream) && !slices.ContainsFunc(s.others, declares)
+	}
+	return declares(*s)
+}
+
+// Types returns those to which a read of the schema's events can be narrowed; nil: all.
+func (s *Schema) Types() []string {
+	if s.closes() {
+		return nil
+	}
+	return []string{s.Type}
+}
+
+// Validate returns why an event that the schema is for does not fit.
+func (s *Schema) Validate(contentType string, data []byte) error {
+	if s.closes() {
+		return upcaster.ErrUndeclared()
+	}
+	return s.Schema.Validate(contentType, data)
+}

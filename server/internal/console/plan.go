@@ -1,0 +1,65 @@
+package console
+
+import (
+	"encoding/json"
+	"strings"
+
+	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/jsonapi"
+)
+
+// plan is what firn apply would do with the editor's text.
+type plan struct{ deploy.Report }
+
+// plan asks for a sample, or after "Check every event" for all of them.
+func (e *editor) plan(v *visit) (*plan, error) {
+	request := jsonapi.PlanRequest{Source: e.Source, All: v.param("do") == "try-all"}
+	if fields, isObject := strings.CutPrefix(strings.TrimSpace(e.Source), "{"); e.Kind == "schemas" && e.Name != "" && isObject {
+		name, _ := json.Marshal(e.Name) // a string always can be
+		request.Source = `{"name":` + string(name) + "," + fields
+	}
+	report, err := post[deploy.Report](v, link("/v1/checks/plan", params{"timeout": workTimeout}), request)
+	if err != nil {
+		return nil, err
+	}
+	return &plan{report}, nil
+}
+
+// Harms counts the harmful findings.
+func (p *plan) Harms() (n int) {
+	for i := range p.Findings {
+		if p.Findings[i].Harmful {
+			n++
+		}
+	}
+	return n
+}
+
+// Changed returns the changes of a text. The others only tell firn apply that it owns a definition.
+func (p *plan) Changed() (changes []planChange) {
+	for _, c := range p.Changes {
+		if c.Action != deploy.Adopt {
+			changes = append(changes, planChange{c})
+		}
+	}
+	return changes
+}
+
+type planChange struct{ deploy.ReportedChange }
+
+type diffLine struct{ Class, Text string }
+
+var diffClasses = map[byte]string{'+': "added", '-': "removed", '@': "muted"}
+
+// Lines returns the difference from the version in force; nothing for a new definition.
+func (c planChange) Lines() (lines []diffLine) {
+	if c.Action != deploy.Update {
+		return nil
+	}
+	for line := range strings.Lines(c.Diff) {
+		if line[0] != '\\' { // "No newline at end of file"
+			lines = append(lines, diffLine{diffClasses[line[0]], strings.TrimSuffix(line, "\n")})
+		}
+	}
+	return lines
+}

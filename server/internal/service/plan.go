@@ -1,0 +1,54 @@
+package service
+
+import (
+	"context"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/group"
+	"github.com/firndb/firn/internal/deploy"
+)
+
+// Parsers check files of definitions as a node would.
+func Parsers() deploy.Parsers {
+	return deploy.Parsers{View: ParseView, Group: func(g firn.Group) (firn.Group, error) {
+		g = group.WithDefaults(g)
+		return g, group.Check(&g)
+	}}
+}
+
+// Plan returns what firn apply would do with a file, for a caller that could make that plan itself.
+func (g Guard) Plan(ctx context.Context, file deploy.File, o deploy.Options) (*deploy.Plan, error) {
+	_, err := g.authorize(ctx, func(who principal) error {
+		if who.Defines() {
+			return nil
+		}
+		return who.RequireAll(firn.RightRead, "plan a deployment", "")
+	})
+	if err != nil {
+		return nil, err
+	}
+	set, err := deploy.Load([]deploy.File{file}, Parsers())
+	if err != nil {
+		return nil, err
+	}
+	if len(set.Items) == 0 {
+		return nil, firn.Errorf(firn.ErrInvalid, "the source defines nothing; give it a fold, view, upcaster, schema, group, role or limit")
+	}
+	return deploy.NewPlan(ctx, planStore{g}, set, o)
+}
+
+// planStore is the caller's store, for a plan. It changes nothing.
+type planStore struct{ Guard }
+
+func (s planStore) Definitions(ctx context.Context, class firn.DefinitionClass, at firn.Point) ([]firn.Definition, error) {
+	return s.Guard.Definitions(ctx, class, at, firn.Consistency{})
+}
+
+func (s planStore) DefinitionVersions(ctx context.Context, class firn.DefinitionClass, name string) ([]firn.Definition, error) {
+	return s.Guard.DefinitionVersions(ctx, class, name, firn.Consistency{})
+}
+
+func (s planStore) Deploy(ctx context.Context, d firn.Deployment) (firn.Position, error) {
+	d.DryRun = true
+	return s.Guard.Deploy(ctx, firn.NewID(), d)
+}

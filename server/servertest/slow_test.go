@@ -1,0 +1,107 @@
+package servertest_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/servertest"
+)
+
+type sharedLog struct {
+	mu   sync.Mutex
+	text bytes.Buffer
+}
+
+func (l *sharedLog) Write(b []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.Write(b)
+}
+
+func (l *sharedLog) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.String()
+}
+
+func TestSlowQueriesHaveNoValues(t *testing.T) {
+	t.Parallel()
+	ctx, log := t.Context(), new(sharedLog)
+	cluster := servertest.StartWith(t, 1, func(_ int, c *server.Config) {
+		c.SlowQuery, c.Logger = time.Nanosecond, slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	})
+	token := firn.NewToken()
+	boss := firn.UserChange{Role: firn.RoleAdmin, Token: new(firn.TokenHash(token))}
+	if _, err := cluster.Dial().Define(ctx, firn.UserDefinition, "boss", boss.Source(), firn.None); err != nil {
+		t.Fatal(err)
+	}
+	db := servertest.Dial(t, cluster.Addresses, client.Options{Token: token})
+	answer, err := db.SQL(ctx, firn.SQLQuery{SQL: "SELECT count(*) FROM events WHERE stream IN ('SECRET', ?) -- SECRET", Args: []any{"SECRET"}})
+	if err != nil || answer.Elapsed <= 0 {
+		t.Fatalf("%+v, %v", answer, err)
+	}
+	for _, wrong := range []string{`SELECT 1 WHERE "SECRET"`, "SELECT 1 WHERE SECRET", "SELECT json('SECRET')"} {
+		if _, err := db.SQL(ctx, firn.SQLQuery{SQL: wrong}); !errors.Is(err, firn.ErrInvalid) {
+			t.Fatalf("%s: %v", wrong, err)
+		}
+	}
+	for answer, err := range db.WatchSQL(ctx, firn.SQLQuery{SQL: "SELECT 'SECRET' AS watched"}) {
+		if err != nil || answer.Elapsed != 0 {
+			t.Fatalf("%+v, %v", answer, err)
+		}
+		break
+	}
+
+	slow, err := db.SlowQueries(ctx, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, q := range slices.Backward(slow.Latest) {
+		if q.User != "boss" || !strings.HasPrefix(q.Client, "127.") || q.Time.IsZero() || q.Watch != strings.Contains(q.Statement, "watched") {
+			t.Errorf("%+v", q)
+		}
+		got = append(got, q.Result+": "+q.Statement)
+	}
+	want := []string{
+		"ok: SELECT count(*) FROM events WHERE stream IN (?, ?)",
+		"invalid: SELECT ? WHERE ?", "invalid: SELECT ? WHERE ?", "invalid: SELECT json(?)", "ok: SELECT ? AS watched",
+	}
+	if !slices.Equal(got, want) || slow.Node != "n1" || slow.Total != 5 {
+		t.Errorf("node %s has %d:\n%s", slow.Node, slow.Total, strings.Join(got, "\n"))
+	}
+	if text := log.String(); strings.Count(text, `msg="slow query"`) != 5 || strings.Contains(text, "SECRET") {
+		t.Errorf("the log:\n%s", text)
+	}
+}
+
+func TestEveryMemberRepeatsAWarningOfTheStart(t *testing.T) {
+	t.Parallel()
+	cluster := servertest.StartWith(t, 2, func(i int, c *server.Config) {
+		if i == 1 {
+			c.Warnings = []string{"a variable is misspelt"}
+		}
+	})
+	db := cluster.Dial()
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	for i := 0; i < 2; time.Sleep(20 * time.Millisecond) {
+		status, err := db.Status(ctx, cluster.Address(i))
+		if err != nil {
+			t.Fatalf("node %d does not have the warning once: %v", i, err)
+		}
+		if strings.Count(strings.Join(status.Warnings, "\n"), "member n2: a variable is misspelt") == 1 {
+			i++
+		}
+	}
+}
