@@ -100,7 +100,7 @@ func (c *Client) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, er
 
 // Unsettled lists the events that a group has in flight or will retry, with their last errors.
 func (c *Client) Unsettled(ctx context.Context, group string) (firn.Unsettled, error) {
-	m, err := ask[wire.UnsettledList](ctx, c, &request{}, &wire.Unsettled{Group: group})
+	m, err := ask[wire.UnsettledAre](ctx, c, &request{}, &wire.Unsettled{Group: group})
 	return m.Unsettled, err
 }
 

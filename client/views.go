@@ -26,7 +26,7 @@ func (c *Client) NodeViews(ctx context.Context, address string, consistency firn
 // SlowQueries returns the latest slow queries of the node at address, or for "" of the first one
 // that answers. Each node has its own.
 func (c *Client) SlowQueries(ctx context.Context, address string) (firn.SlowQueries, error) {
-	m, err := ask[wire.SlowQueryList](ctx, c, &request{local: true, address: address}, &wire.Plain{Is: wire.KindSlowQueries})
+	m, err := ask[wire.SlowQueriesAre](ctx, c, &request{local: true, address: address}, &wire.Plain{Is: wire.KindSlowQueries})
 	return m.Queries, err
 }
 

@@ -1,6 +1,7 @@
 package upcaster
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -55,7 +56,11 @@ func NewSchema(text []byte) (*Schema, error) {
 
 // Validate checks an event's data against the schema. The error is an
 // ErrInvalid with the first faults, their paths and reasons.
+// The schema true accepts all data, also none, so that it can declare any type.
 func (s *Schema) Validate(contentType string, data []byte) (err error) {
+	if s.is("true") {
+		return nil
+	}
 	if !cloudevents.IsJSON(contentType) {
 		return firn.Errorf(firn.ErrInvalid, "the data is %s; the schema of its type and version wants JSON", clip(contentType))
 	}
@@ -76,6 +81,8 @@ func (s *Schema) Validate(contentType string, data []byte) (err error) {
 	}
 	return nil
 }
+
+func (s *Schema) is(boolean string) bool { return string(bytes.TrimSpace(s.text)) == boolean }
 
 func (s *Schema) compile() (*budgeted, error) {
 	doc, _, err := decodeForSchema(s.text, SchemaBytesMax)

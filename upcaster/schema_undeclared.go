@@ -1,10 +1,6 @@
 package upcaster
 
-import (
-	"bytes"
-
-	"github.com/firndb/firn"
-)
+import "github.com/firndb/firn"
 
 // Undeclared is the type of the schema that closes a category: with the schema false, it refuses
 // every event whose type and version have no schema of their own.
@@ -12,7 +8,7 @@ const Undeclared = "*"
 
 // Closes reports whether the schema, defined for a type, refuses undeclared events.
 func (s *Schema) Closes(typ string) bool {
-	return typ == Undeclared && string(bytes.TrimSpace(s.text)) == "false"
+	return typ == Undeclared && s.is("false")
 }
 
 // CheckUndeclared refuses a definition for the type [Undeclared] that would not close its category.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/dryrun"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -43,7 +44,7 @@ func TestRandomPlans(t *testing.T) {
 			o.want(exitDone, `"applied":true`, "apply", "--yes", definitions(t, randomDeployment(r, routing)...))
 			for range 8 {
 				before, next := rowsOfV(t, db), randomDeployment(r, routing)
-				var plan planJSON
+				var plan deploy.Report
 				if out := o.run("", "apply", "--yes", definitions(t, next...)); json.Unmarshal([]byte(out.out), &plan) != nil || out.status != exitDone {
 					t.Fatalf("%s: %s%s", next, out.out, out.err)
 				}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -123,7 +124,7 @@ func TestASampleSaysSoAndAllReadsEverything(t *testing.T) {
 	dir := definitions(t, "{view: pay, category: pay, on: {Paid: .n += 1}, columns: {n: integer}, history: false}")
 	for _, flags := range []string{"--dry-run", "--dry-run --all"} {
 		r := o.run("", append([]string{"apply", dir}, strings.Fields(flags)...)...)
-		var plan planJSON
+		var plan deploy.Report
 		if err := json.Unmarshal([]byte(r.out), &plan); err != nil || len(plan.Findings) != 1 {
 			t.Fatalf("%s: %v: %s%s", flags, err, r.out, r.err)
 		}

@@ -80,11 +80,11 @@ func TestWrongSettings(t *testing.T) {
 	c := newCLI(t)
 	for text, want := range map[string]string{
 		"require-user: true":        `firn.yaml: line 5: there is no setting "require-user"; did you mean "require-users"?`,
-		"bucket_url: s3://b/SECRET": `did you mean "bucket"?`,
-		"bucket-key-file: SECRET":   `did you mean "bucket-key"?`,
+		"bucket_url: s3://b/HIDDEN": `did you mean "bucket"?`,
+		"bucket-key-file: HIDDEN":   `did you mean "bucket-key"?`,
 		"FIRN_SERVE_CACHE: 1GiB":    `did you mean "cache"?`,
-		"bucket: {url: SECRET}":     "bucket takes one value, not a mapping",
-		"token: SECRET":             "token-file",
+		"bucket: {url: HIDDEN}":     "bucket takes one value, not a mapping",
+		"token: HIDDEN":             "token-file",
 		"check: true":               `there is no setting "check"`,
 		"bucket:":                   "bucket has no value",
 		"bucket: ${BUCKET}":         "set FIRN_SERVE_BUCKET instead",
@@ -99,17 +99,17 @@ func TestWrongSettings(t *testing.T) {
 		"log-level: loud":           "give debug, info, warn or error",
 		"log-format: xml":           "give text or json",
 		"slow-query: 0s":            "give a time above 0",
-		"bucket: s3://a:SECRET@b/c": "it takes no user or password",
+		"bucket: s3://a:HIDDEN@b/c": "it takes no user or password",
 		"http: 0.0.0.0:3":           "is not loopback",
 		"tls: missing":              "missing",
 		"---\nid: n2":               "a second document",
 	} {
 		r := c.run("", "serve", "--check", "--config", settingsFile(t, someSettings+text))
-		if r.status != exitUsage || !strings.Contains(r.err, want) || strings.Contains(r.out+r.err, "SECRET") {
+		if r.status != exitUsage || !strings.Contains(r.err, want) || strings.Contains(r.out+r.err, "HIDDEN") {
 			t.Errorf("%s: exit %d: %s", text, r.status, r.err)
 		}
 	}
-	if r := c.run("", "serve", "--config", settingsFile(t, "AWS_SECRET_ACCESS_KEY=SECRET1\nA=b\n")); !strings.Contains(r.err, "NAME=VALUE") || strings.Contains(r.err, "SECRET1") {
+	if r := c.run("", "serve", "--config", settingsFile(t, "AWS_SECRET_ACCESS_KEY=HIDDEN1\nA=b\n")); !strings.Contains(r.err, "NAME=VALUE") || strings.Contains(r.err, "HIDDEN1") {
 		t.Errorf("a file of variables: %s", r.err)
 	}
 	c.fails(exitUsage, "none.yaml: no such file", "serve", "--config", "none.yaml")
@@ -120,19 +120,19 @@ func TestUnknownVariables(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)
 	path := settingsFile(t, someSettings+"memory: 4GiB\nlog-format: json\n")
-	c.env["FIRN_TOKEN"] = "SECRET"
+	c.env["FIRN_TOKEN"] = "HIDDEN"
 	out := c.ok("serve", "--config", path, "--check", "-o", "text")
 	for _, want := range []string{"id\tfile\tn1\n", "advertise\tdefault\t127.0.0.1:1\n", "cache\tdefault\t1GiB\n", "config\tflag\t" + path, "slow-query\tdefault\t1s\n"} {
-		if !strings.Contains(out, want) || strings.Contains(out, "SECRET") {
+		if !strings.Contains(out, want) || strings.Contains(out, "HIDDEN") {
 			t.Errorf("%q is not in\n%s", want, out)
 		}
 	}
 
-	c.env["FIRN_SERVE_BUCKET_URL"] = "s3://SECRET"
+	c.env["FIRN_SERVE_BUCKET_URL"] = "s3://HIDDEN"
 	const warning = "the variable FIRN_SERVE_BUCKET_URL is no setting, and is ignored; did you mean FIRN_SERVE_BUCKET?"
 	c.fails(exitUsage, warning, "serve", "--config", path, "--check")
 	got, r := c.served("--config", path)
-	if !slices.Equal(got.Warnings, []string{warning}) || !strings.Contains(r.err, `"level":"WARN","msg":"`+warning) || strings.Contains(r.err, "SECRET") {
+	if !slices.Equal(got.Warnings, []string{warning}) || !strings.Contains(r.err, `"level":"WARN","msg":"`+warning) || strings.Contains(r.err, "HIDDEN") {
 		t.Errorf("warnings %q, log:\n%s", got.Warnings, r.err)
 	}
 }

@@ -149,10 +149,10 @@ const (
 	KindDeploy            Kind = 152 // C
 	KindUpdateGroupFilter Kind = 153 // C
 
-	KindSlowQueries   Kind = 154 // C
-	KindSlowQueryList Kind = 155 // N
-	KindUnsettled     Kind = 156 // C
-	KindUnsettledList Kind = 157 // N
+	KindSlowQueries    Kind = 154 // C
+	KindSlowQueriesAre Kind = 155 // N
+	KindUnsettled      Kind = 156 // C
+	KindUnsettledAre   Kind = 157 // N
 
 	// Reserved: 66–68 for subscriptions, 115–127 for images and backups.
 )
@@ -249,8 +249,8 @@ var operations = [256]struct {
 	KindDeploy:            {message{"Deploy", empty[Deploy]}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true, Feature: FeatureDeploy}},
 	KindUpdateGroupFilter: {message{"UpdateGroupFilter", defineGroup}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true, Feature: FeatureDeploy}},
 
-	KindSlowQueries: {message{"SlowQueries", plain}, Operation{Answer: KindSlowQueryList, Feature: FeatureSlowQueries}},
-	KindUnsettled:   {message{"Unsettled", empty[Unsettled]}, Operation{Answer: KindUnsettledList, Feature: FeatureUnsettled}},
+	KindSlowQueries: {message{"SlowQueries", plain}, Operation{Answer: KindSlowQueriesAre, Feature: FeatureSlowQueries}},
+	KindUnsettled:   {message{"Unsettled", empty[Unsettled]}, Operation{Answer: KindUnsettledAre, Feature: FeatureUnsettled}},
 }
 
 // others has the kinds that start no call: answers, and the messages of the connection.
@@ -310,8 +310,8 @@ var others = [256]message{
 	KindViewChecked:      {"ViewChecked", empty[ViewChecked]},
 	KindViewSuggested:    {"ViewSuggested", empty[ViewSuggested]},
 	KindFeedPage:         {"FeedPage", empty[FeedPage]},
-	KindSlowQueryList:    {"SlowQueryList", empty[SlowQueryList]},
-	KindUnsettledList:    {"UnsettledList", empty[UnsettledList]},
+	KindSlowQueriesAre:   {"SlowQueriesAre", empty[SlowQueriesAre]},
+	KindUnsettledAre:     {"UnsettledAre", empty[UnsettledAre]},
 	KindErased:           {"Erased", empty[Erased]},
 	KindErasureList:      {"ErasureList", empty[ErasureList]},
 }

@@ -343,7 +343,7 @@ func samples() []sample {
 		{"still-due", 36, &wire.StillDue{Tokens: []firn.Token{{Epoch: 7, Number: 300}}}},
 		{"counted", 36, &wire.Counted{Count: 1}},
 		{"unsettled", 37, &wire.Unsettled{Group: "billing"}},
-		{"unsettled-list", 37, &wire.UnsettledList{Unsettled: firn.Unsettled{More: true, Events: []firn.UnsettledEvent{{
+		{"unsettled-are", 37, &wire.UnsettledAre{Unsettled: firn.Unsettled{More: true, Events: []firn.UnsettledEvent{{
 			Stream: "order-7", Revision: 1, Position: 19, ID: someID, Type: "OrderPaid", Age: time.Minute,
 			InFlight: true, Held: time.Second, Due: someTime, Failures: 4, LastError: "the mail server is down",
 		}}}}},
@@ -371,7 +371,7 @@ func samples() []sample {
 		{"sql-fail-on-warning", 41, &wire.SQL{Query: firn.SQLQuery{SQL: "SELECT ?", Args: []any{json.Number("1.10")}, FailOnWarning: true}}},
 		{"sql-answer-elapsed", 41, &wire.SQLAnswer{Result: firn.SQLResult{Position: 7, Elapsed: 1500 * time.Microsecond}}},
 		{"slow-queries", 41, &wire.Plain{Is: wire.KindSlowQueries}},
-		{"slow-query-list", 41, &wire.SlowQueryList{Queries: firn.SlowQueries{Node: "n1", Threshold: time.Second, Total: 300, Latest: []firn.SlowQuery{{
+		{"slow-queries-are", 41, &wire.SlowQueriesAre{Queries: firn.SlowQueries{Node: "n1", Threshold: time.Second, Total: 300, Latest: []firn.SlowQuery{{
 			Time: someTime, Elapsed: 2 * time.Second, Statement: "SELECT ?", Result: "ok", Rows: 1, User: "shop", Client: "10.0.0.7:51544", Watch: true,
 		}}}}},
 		{"sql-answer-warnings", 41, &wire.SQLAnswer{Result: firn.SQLResult{

@@ -5,19 +5,19 @@ import "github.com/firndb/firn"
 // FeatureSlowQueries says that a node lists its slow queries.
 const FeatureSlowQueries = "slow-queries"
 
-// SlowQueryList answers the request SlowQueries.
+// SlowQueriesAre answers the request SlowQueries.
 //
 //	[node str, threshold duration, total uint,
 //	 latest: array of [time, elapsed duration, statement str, result str, rows uint, user str, client str, watch bool]]
-type SlowQueryList struct{ Queries firn.SlowQueries }
+type SlowQueriesAre struct{ Queries firn.SlowQueries }
 
 // Kind implements [Message].
-func (*SlowQueryList) Kind() Kind { return KindSlowQueryList }
+func (*SlowQueriesAre) Kind() Kind { return KindSlowQueriesAre }
 
 // AppendBody implements [Message].
-func (m *SlowQueryList) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
+func (m *SlowQueriesAre) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
-func (m *SlowQueryList) fields(c *codec) {
+func (m *SlowQueriesAre) fields(c *codec) {
 	later := c.begin(4)
 	c.string(&m.Queries.Node)
 	c.duration(&m.Queries.Threshold)

@@ -22,20 +22,20 @@ func (m *Unsettled) fields(c *codec) {
 	c.end(later)
 }
 
-// UnsettledList answers Unsettled.
+// UnsettledAre answers Unsettled.
 //
 //	[events: array of [stream str, revision uint, position uint, id, type str, age duration,
 //	                   in flight bool, held duration, due time, failures uint, last error str],
 //	 more bool]
-type UnsettledList struct{ Unsettled firn.Unsettled }
+type UnsettledAre struct{ Unsettled firn.Unsettled }
 
 // Kind implements [Message].
-func (*UnsettledList) Kind() Kind { return KindUnsettledList }
+func (*UnsettledAre) Kind() Kind { return KindUnsettledAre }
 
 // AppendBody implements [Message].
-func (m *UnsettledList) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
+func (m *UnsettledAre) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
-func (m *UnsettledList) fields(c *codec) {
+func (m *UnsettledAre) fields(c *codec) {
 	later := c.begin(2)
 	list(c, &m.Unsettled.Events, anyNumber, func(e *firn.UnsettledEvent) {
 		later := c.begin(11)

@@ -139,7 +139,7 @@ var handlers = [256]handler{
 	}),
 	wire.KindUnsettled: fitting(single(func(ctx context.Context, b Backend, m *wire.Unsettled) (wire.Message, error) {
 		all, err := b.Unsettled(ctx, m.Group)
-		return &wire.UnsettledList{Unsettled: all}, err
+		return &wire.UnsettledAre{Unsettled: all}, err
 	})),
 	wire.KindUnpark: single(func(ctx context.Context, b Backend, m *wire.Unpark) (wire.Message, error) {
 		unpark := b.Replay
@@ -206,7 +206,7 @@ var handlers = [256]handler{
 	})),
 	wire.KindSlowQueries: fitting(single(func(ctx context.Context, b Backend, _ *wire.Plain) (wire.Message, error) {
 		all, err := b.SlowQueries(ctx)
-		return &wire.SlowQueryList{Queries: all}, err
+		return &wire.SlowQueriesAre{Queries: all}, err
 	})),
 	wire.KindRebuildView: single(func(ctx context.Context, b Backend, m *wire.RebuildView) (wire.Message, error) {
 		defined, err := b.RebuildView(ctx, m.ID, m.View)
