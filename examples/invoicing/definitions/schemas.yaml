@@ -65,3 +65,8 @@ schema:
   properties:
     level: {type: integer, minimum: 1}
     owed: {type: number}
+---
+# Any other type or version is refused.
+{type: "*", category: invoice, schema: false}
+---
+{type: "*", category: numbers, schema: false}
