@@ -156,7 +156,7 @@ func (t *clusterTrends) Charts() []chart {
 	views := t.lags(func(s *jsonapi.TrendSample) map[string]uint64 { return s.ViewLag })
 	return []chart{
 		chart{ID: "events", Title: "Events appended", Unit: "/s", About: "per second", Empty: "No node was up to date"}.with(t.events(), t.period),
-		chart{ID: "latency", Title: "Append latency", Unit: " ms", Logarithmic: true, About: "of successful appends, on the leader", Empty: "No appends in this time"}.with(latency, t.period),
+		chart{ID: "latency", Title: "Append latency", Unit: " ms", Logarithmic: true, About: "of successful appends, on the leader", Empty: "No appends were measured"}.with(latency, t.period),
 		chart{ID: "reads", Title: "Reads", Unit: "/s", About: "per second, with SQL and this console", Empty: "No samples"}.with(reads, t.period),
 		chart{ID: "groups", Title: "Group lag", About: "events, on the leader", Empty: "No groups are known"}.with(groups, t.period),
 		chart{ID: "views", Title: "View lag", About: "positions, on the slowest node", Empty: "No views are known"}.with(views, t.period),
