@@ -81,7 +81,7 @@ metadata:
     app.kubernetes.io/name: firn
     app.kubernetes.io/instance: "firn"
   annotations:
-    checksum/pods: 5eb3d44be28f0a0bd2d327a945760c783c2d67149fd600aa1e120ba25f5c0107
+    checksum/pods: e3bb4422814e0c6dca700456413e38dcb7949154c6e7fd27e14095099d719c9d
 spec:
   replicas: 3
   serviceName: firn-nodes
@@ -101,6 +101,10 @@ spec:
         app.kubernetes.io/name: firn
         app.kubernetes.io/instance: "firn"
         app.kubernetes.io/component: node
+      annotations:
+        # Unlike a ConfigMap, this changes together with the image, pod by pod.
+        firn-config: |
+          log-level: info
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -142,6 +146,7 @@ spec:
             capabilities: {drop: [ALL]}
           args:
             - serve
+            - --config=/config/firn.yaml
             - --id=$(POD_NAME)
             - --dir=/data/node # the volume's root may hold lost+found
             - --listen=:7400
@@ -189,6 +194,7 @@ spec:
               memory: 2Gi
           volumeMounts:
             - {name: data, mountPath: /data}
+            - {name: config, mountPath: /config, readOnly: true}
             - {name: secrets, mountPath: /secrets, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
@@ -202,6 +208,9 @@ spec:
                   items: [{key: token, path: token}]
               - secret:
                   name: "firn-tls"
+        - name: config
+          downwardAPI:
+            items: [{path: firn.yaml, fieldRef: {fieldPath: "metadata.annotations['firn-config']"}}]
   volumeClaimTemplates:
     - metadata:
         name: data

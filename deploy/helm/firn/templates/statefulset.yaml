@@ -151,9 +151,6 @@ spec:
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: tmp, emptyDir: {}}
-        - name: config
-          downwardAPI:
-            items: [{path: firn.yaml, fieldRef: {fieldPath: "metadata.annotations['firn-config']"}}]
         - name: secrets
           projected:
             defaultMode: 288 # 0440: a node refuses a key that everybody can read
@@ -174,4 +171,7 @@ spec:
                     - {key: tls.key, path: node-{{ $name }}-{{ . }}.key}
               {{- end }}
               {{- end }}
+        - name: config
+          downwardAPI:
+            items: [{path: firn.yaml, fieldRef: {fieldPath: "metadata.annotations['firn-config']"}}]
 {{- end }}
