@@ -18,6 +18,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/parquetout"
 	"github.com/firndb/firn/cmd/firn/internal/textfile"
 	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/tabular"
 )
 
 func newSQLCommand(c *console) *cobra.Command {
@@ -163,9 +164,9 @@ func runSQL(s *session, q firn.SQLQuery, format string, raw bool) error {
 			s.print.W.Reset(s.out)
 		}
 		if raw {
-			err = output.RawCSV(s.print.W, &result)
+			err = tabular.RawCSV(s.print.W, &result)
 		} else {
-			err = output.CSV(s.print.W, &result)
+			err = tabular.CSV(s.print.W, &result)
 		}
 	case "parquet":
 		err = s.writeParquet(&result, q.FailOnWarning)
@@ -190,7 +191,7 @@ func runSQL(s *session, q firn.SQLQuery, format string, raw bool) error {
 
 // writeParquet writes an answer, and adds the warnings about the file's schema to it.
 func (s *session) writeParquet(result *firn.SQLResult, failOnWarning bool) error {
-	names := output.DistinctNames(result.Columns)
+	names := tabular.DistinctNames(result.Columns)
 	result.Warnings = append(result.Warnings, parquetout.Warnings(names, result)...)
 	if failOnWarning && len(result.Warnings) > 0 {
 		return firn.Errorf(firn.ErrProgram, "the query is set to fail on a warning: %s", result.Warnings[0].Message)

@@ -2,11 +2,12 @@ package escape
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"github.com/firndb/firn/internal/tabular"
 )
 
 // Invisible spells out the characters by which two names can differ unseen: those
@@ -23,13 +24,9 @@ func Cell(s string) string { return replace(s, isControl) }
 // Line makes one line of a message that may repeat what others wrote.
 func Line(s string) string { return Invisible(Cell(s)) }
 
-// harmless matches what begins like a formula, but is a number, a position or a dash.
-var harmless = regexp.MustCompile(`^[-+@]([0-9.]+([eE][-+]?[0-9]+)?)?$`)
-
-// Formula puts an apostrophe before text that a spreadsheet would evaluate. Spreadsheets
-// take quotes off first.
+// Formula puts an apostrophe before text that a spreadsheet would evaluate.
 func Formula(s string) string {
-	if bare := strings.Trim(s, `" `); bare != "" && strings.Contains("=+-@", bare[:1]) && !harmless.MatchString(bare) {
+	if tabular.IsFormula(s) {
 		return "'" + s
 	}
 	return s

@@ -1,0 +1,66 @@
+package tabular
+
+import (
+	"io"
+	"regexp"
+	"strings"
+	"unicode"
+
+	"github.com/firndb/firn"
+)
+
+// CSV writes the answer to a query with a header, as in RFC 4180 but with plain line feeds. NULL
+// is an empty field and empty text is "", a difference that encoding/csv cannot write.
+// Text that a spreadsheet would run as a formula gets ' in front.
+func CSV(w io.Writer, r *firn.SQLResult) error { return writeCSV(w, r, spreadsheetText) }
+
+// RawCSV is like [CSV], but changes no value.
+func RawCSV(w io.Writer, r *firn.SQLResult) error { return writeCSV(w, r, Text) }
+
+func writeCSV(w io.Writer, r *firn.SQLResult, text func(any) string) error {
+	header := make([]any, len(r.Columns))
+	for i, name := range DistinctNames(r.Columns) {
+		header[i] = name
+	}
+	for _, row := range append([][]any{header}, r.Rows...) {
+		fields := make([]string, len(row))
+		for i, value := range row {
+			if value != nil {
+				fields[i] = csvField(text(value))
+			}
+		}
+		line := strings.Join(fields, ",")
+		if line == "" {
+			line = `""` // readers skip an empty line
+		}
+		if _, err := io.WriteString(w, line+"\n"); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func spreadsheetText(value any) string {
+	text := Text(value)
+	if IsFormula(strings.TrimLeftFunc(text, unicode.IsSpace)) {
+		return "'" + text
+	}
+	return text
+}
+
+func csvField(text string) string {
+	// Spreadsheets may also split at semicolons and tabs.
+	if text == "" || strings.ContainsAny(text, "\",;\t\r\n") || text != strings.TrimSpace(text) {
+		return `"` + strings.ReplaceAll(text, `"`, `""`) + `"`
+	}
+	return text
+}
+
+// harmless matches what begins like a formula, but is a number, a position or a dash.
+var harmless = regexp.MustCompile(`^[-+@]([0-9.]+([eE][-+]?[0-9]+)?)?$`)
+
+// IsFormula reports whether a spreadsheet would evaluate a text. Spreadsheets take quotes off first.
+func IsFormula(s string) bool {
+	bare := strings.Trim(s, `" `)
+	return bare != "" && strings.Contains("=+-@", bare[:1]) && !harmless.MatchString(bare)
+}
