@@ -50,6 +50,11 @@ func readBinary(path string) (*binary, error) {
 	if b.dependencies, err = goDependencies(info); err != nil {
 		return nil, err
 	}
+	bundled, err := consoleDependencies()
+	if err != nil {
+		return nil, err
+	}
+	b.dependencies = append(b.dependencies, bundled...)
 	if settings["CGO_ENABLED"] == "1" {
 		libc, err := glibc(filepath.Dir(path))
 		if err != nil {

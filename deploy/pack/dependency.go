@@ -66,6 +66,10 @@ func (d *dependency) readLicenses(dir string) error {
 		}
 		d.notices = fmt.Appendf(d.notices, "%s\n", text)
 	}
+	return d.recognizeLicenses(dir)
+}
+
+func (d *dependency) recognizeLicenses(source string) error {
 	for _, m := range licensecheck.Scan(d.notices).Match {
 		// The scanner also reports Go's patent grant, which has no SPDX id.
 		if !strings.HasPrefix(m.ID, "GooglePatent") && !slices.Contains(d.licenses, m.ID) {
@@ -73,9 +77,33 @@ func (d *dependency) readLicenses(dir string) error {
 		}
 	}
 	if len(d.licenses) == 0 {
-		return fmt.Errorf("there is no known license in %s, so it cannot be distributed", dir)
+		return fmt.Errorf("there is no known license in %s, so it cannot be distributed", source)
 	}
 	return nil
+}
+
+const consoleLicenses = "server/internal/console/codemirror/licenses.txt"
+
+// consoleDependencies returns the npm packages in the console's editor, as its build has listed them.
+func consoleDependencies() ([]dependency, error) {
+	text, err := os.ReadFile(consoleLicenses)
+	if err != nil {
+		return nil, err
+	}
+	var all []dependency
+	for _, section := range strings.Split("\n"+string(text), "\n======== ")[1:] {
+		heading, notices, _ := strings.Cut(section, "\n\n")
+		name, version, _ := strings.Cut(heading, " ")
+		d := dependency{name: name, version: version, ecosystem: "npm", notices: []byte(notices)}
+		if err := d.recognizeLicenses(consoleLicenses + " for " + name); err != nil {
+			return nil, err
+		}
+		all = append(all, d)
+	}
+	if len(all) == 0 {
+		return nil, fmt.Errorf("%s lists no package", consoleLicenses)
+	}
+	return all, nil
 }
 
 // glibc returns the C library, whose version deploy/release wrote beside the binary.

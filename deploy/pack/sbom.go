@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"net/url"
+	"strings"
 	"time"
 
 	cdx "github.com/CycloneDX/cyclonedx-go"
@@ -32,7 +33,8 @@ func packSBOM(b *binary) (file, error) {
 }
 
 func component(d dependency) cdx.Component {
-	purl := fmt.Sprintf("pkg:%s/%s@%s", d.ecosystem, d.name, url.QueryEscape(d.version))
+	name := strings.ReplaceAll(d.name, "@", "%40") // of an npm scope
+	purl := fmt.Sprintf("pkg:%s/%s@%s", d.ecosystem, name, url.QueryEscape(d.version))
 	var licenses cdx.Licenses
 	for _, id := range d.licenses {
 		licenses = append(licenses, cdx.LicenseChoice{License: &cdx.License{ID: id}})

@@ -1,0 +1,28 @@
+// What the console uses of CodeMirror. ./build.js turns this file into bundle.js, which the node
+// serves as assets/codemirror.js.
+
+export {
+  acceptCompletion,
+  autocompletion,
+  closeBrackets,
+  closeBracketsKeymap,
+  ifNotIn,
+  moveCompletionSelection,
+  selectedCompletion,
+} from "@codemirror/autocomplete";
+export { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
+export { json } from "@codemirror/lang-json";
+export { SQLDialect, schemaCompletionSource } from "@codemirror/lang-sql";
+export { yaml } from "@codemirror/lang-yaml";
+export { bracketMatching, HighlightStyle, syntaxHighlighting } from "@codemirror/language";
+export { setDiagnostics } from "@codemirror/lint";
+export {
+  drawSelection,
+  EditorView,
+  highlightActiveLineGutter,
+  highlightSpecialChars,
+  keymap,
+  lineNumbers,
+  placeholder,
+} from "@codemirror/view";
+export { tags } from "@lezer/highlight";
