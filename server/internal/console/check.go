@@ -12,6 +12,7 @@ type checkView struct {
 	Source  string
 	Report  *jsonapi.UpcasterCheck
 	Problem error
+	Marks   marks
 }
 
 const exampleUpcaster = `upcaster: order-shape
@@ -24,6 +25,7 @@ steps:
 `
 
 func (c checkView) page() page {
+	c.Marks, c.Problem = definitionMarks(c.Problem, c.Source, "upcasters")
 	return page{template: "check", data: c, Title: "Dry run", Section: "definitions"}
 }
 

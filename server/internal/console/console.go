@@ -20,6 +20,7 @@ var routes = map[string]handler{
 	"GET /console/related":     signedIn(showRelated),
 	"GET /console/live":        signedIn(showLive),
 	"GET /console/sql":         signedIn(showSQL),
+	"GET /console/download":    signedIn(downloadResult),
 	"GET /console/tables":      signedIn(showTables),
 	"GET /console/groups":      signedIn(showGroups),
 	"GET /console/group":       signedIn(showGroup),

@@ -25,6 +25,7 @@ type editor struct {
 	Newer    *jsonapi.Definition // what somebody else has saved in the meantime
 	Saved    *jsonapi.Definition // if saving has brought warnings
 	Problem  error
+	Marks    marks
 }
 
 // Noun is "fold" for the kind "folds".
@@ -33,6 +34,7 @@ func (e *editor) Noun() string { return strings.TrimSuffix(e.Kind, "s") }
 func (e *editor) IsNew() bool { return e.Expect == "none" }
 
 func (e *editor) page() page {
+	e.Marks, e.Problem = definitionMarks(e.Problem, e.Source, e.Kind)
 	title := "Edit " + e.Name
 	if e.IsNew() {
 		title = "New " + e.Noun()

@@ -31,6 +31,8 @@ func TestConsole(t *testing.T) {
 		"search names": testSearchNames, "counts": testCounts, "live data": testLiveData, "retries": testRetries,
 		"parked": testParked, "schedules": testSchedules, "definitions": testDefinitions, "bad addresses": testBadAddresses,
 		"append": testAppend, "editor": testEditor, "trials": testTrials, "plan": testPlan, "fold offer": testFoldOffer,
+		"sorting": testSorting, "download": testDownload, "chart": testChart, "functions": testFunctions,
+		"query marks": testQueryMarks, "definition marks": testDefinitionMarks, "bundle": testBundle,
 		"sql": testSQL, "slow blame": testSlowBlame, "sign in": testSignIn, "rights": testRights, "other origins": testOtherOrigins,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,17 +17,17 @@ import (
 
 // sqlPage is a query and its answer at one point of the store's history.
 type sqlPage struct {
-	Query, At string // the address
-	Live      bool
+	sqlAddress
 
-	Point    firn.Point
+	Store    string // names the browser's list of recent queries; "": it is unknown
 	Scale    timeScale
 	Tables   tableList
 	Answer   *resultTable // nil: there is no query, or it has a Problem
+	Chart    *resultChart // nil: the address asks for the table
 	Failures []failedRows
 	Warnings []string // but for those of Failures
 	Problem  error
-	Place    *errorPlace
+	Marks    marks
 	Commands commands
 }
 
@@ -42,16 +41,14 @@ type failedRows struct {
 const failuresShown = 5
 
 func showSQL(v *visit) (answer, error) {
-	s := &sqlPage{Query: strings.ReplaceAll(v.param("q"), "\r\n", "\n"), At: strings.TrimSpace(v.param("at"))}
-	s.Live = v.param("live") != "" && s.At == ""
+	s := new(sqlPage)
+	s.sqlAddress, s.Problem = readSQLAddress(v)
 	if next := v.param("await"); next != "" {
 		// Whatever ends the wait, the query is asked again: limits on age change views without an event.
 		_, _ = call[jsonapi.Head](v, http.MethodGet, link("/v1/head", params{"wait-for": next, "timeout": "10s"}), nil)
 	}
 	var result *jsonapi.SQLResult
-	if s.Point, s.Problem = parsePoint(s.At, false); s.Problem != nil {
-		s.At = ""
-	} else if strings.TrimSpace(s.Query) != "" {
+	if s.Problem == nil && strings.TrimSpace(s.Query) != "" {
 		result, s.Problem = s.ask(v)
 	}
 	var err error
@@ -59,22 +56,35 @@ func showSQL(v *visit) (answer, error) {
 		return nil, err
 	}
 	if result != nil {
-		s.Answer = newResultTable(result, s.Tables.Views, !s.Point.IsZero())
+		s.Sort.apply(result)
+		s.Answer = newResultTable(result, s.Tables.Views, &s.sqlAddress)
+		if s.Plot.Shown {
+			s.Chart = newResultChart(result, s.Plot)
+		}
 	}
-	s.Place = placeOf(s.Problem, s.Query)
+	s.Marks, s.Store = queryMarks(s.Problem, s.Query), v.storeAndUser()
 	s.Scale, err = v.timeScale(s.Point)
 	return page{template: "sql", data: s, Title: "SQL", Section: "sql", Poll: s.poll()}, err
+}
+
+// storeAndUser tells apart the users of a browser, and the stores that one address has served.
+func (v *visit) storeAndUser() string {
+	head, err := get[jsonapi.Head](v, "/v1/head", local)
+	if err != nil {
+		return "" // the page works without recent queries
+	}
+	return fmt.Sprint(head.History, " ", v.viewer.Name)
 }
 
 // poll repeats the query only if the viewer has asked for that, or waits for a first build.
 func (s *sqlPage) poll() string {
 	switch {
 	case s.Waiting():
-		return s.With("q", s.Query)
+		return s.address()
 	case s.Live && s.Answer != nil:
 		return s.With("await", s.Answer.Position+1)
 	case s.Live && isAny(s.Problem, firn.ErrTimeout, firn.ErrBusy, firn.ErrNotLeader):
-		return s.With("q", s.Query)
+		return s.address()
 	}
 	return s.Tables.poll()
 }
@@ -82,10 +92,18 @@ func (s *sqlPage) poll() string {
 // Waiting reports whether the answer will come by itself.
 func (s *sqlPage) Waiting() bool { return isAny(s.Problem, firn.ErrUnavailable) }
 
+func sqlRequest(query string, at firn.Point) jsonapi.SQLRequest {
+	request := jsonapi.SQLRequest{SQL: query}
+	if !at.IsZero() {
+		request.At = strconv.AppendQuote(nil, at.String())
+	}
+	return request
+}
+
 func (s *sqlPage) ask(v *visit) (*jsonapi.SQLResult, error) {
-	request, words := jsonapi.SQLRequest{SQL: s.Query}, []string{"sql"}
+	request, words := sqlRequest(s.Query, s.Point), []string{"sql"}
 	if !s.Point.IsZero() {
-		request.At, words = strconv.AppendQuote(nil, s.Point.String()), append(words, "--at", s.Point.String())
+		words = append(words, "--at", s.Point.String())
 	}
 	var body bytes.Buffer
 	e := json.NewEncoder(&body)
@@ -123,27 +141,6 @@ func (s *sqlPage) readFailures(v *visit, result *jsonapi.SQLResult) error {
 	return nil
 }
 
-// With returns the address of this page with one parameter changed.
-func (s *sqlPage) With(name string, value any) string {
-	p := s.Without(name)
-	p[name] = value
-	return link("sql", p)
-}
-
-// Without returns the parameters that a form for one of them has to keep. Live ends when
-// the viewer moves in time, and the other way round.
-func (s *sqlPage) Without(name string) params {
-	p := params{"q": s.Query, "at": s.At}
-	if s.Live {
-		p["live"] = 1
-	}
-	if delete(p, name); name == "at" || name == "live" {
-		delete(p, "at")
-		delete(p, "live")
-	}
-	return p
-}
-
 // Announce is what a screen reader says after an update.
 func (s *sqlPage) Announce() string {
 	moment := "now"
@@ -154,33 +151,4 @@ func (s *sqlPage) Announce() string {
 		return "No answer, " + moment
 	}
 	return fmt.Sprint(count(s.Answer.Total, "row"), ", ", moment)
-}
-
-// errorPlace is the line of a query at which an error points.
-type errorPlace struct{ Before, Marked, After string }
-
-var (
-	placeInMessage = regexp.MustCompile(`line (\d+), column (\d+)`)
-	firstToken     = regexp.MustCompile(`^(\w+|.)?`)
-)
-
-func placeOf(err error, query string) *errorPlace {
-	if !isAny(err, firn.ErrInvalid, firn.ErrNotFound) {
-		return nil
-	}
-	found := placeInMessage.FindStringSubmatch(err.Error())
-	if found == nil {
-		return nil
-	}
-	lines := strings.Split(query, "\n")
-	row, _ := strconv.Atoi(found[1]) // too large a number is out of range below
-	column, _ := strconv.Atoi(found[2])
-	if row < 1 || row > len(lines) || column < 1 {
-		return nil
-	}
-	line := []rune(lines[row-1])
-	at := min(column-1, len(line))
-	rest := string(line[at:])
-	marked := firstToken.FindString(rest)
-	return &errorPlace{string(line[:at]), marked, rest[len(marked):]}
 }

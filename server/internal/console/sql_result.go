@@ -1,14 +1,15 @@
 package console
 
 import (
-	"encoding/base64"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/tabular"
 )
 
 // resultTable is the first rows of the answer to a query.
@@ -17,11 +18,16 @@ type resultTable struct {
 	Rows     [][]cell
 	Total    int
 	Position firn.Position
+	Elapsed  string // "": the node has not said
+	Download string // the address of all rows, but for the format
 }
 
 type resultColumn struct {
 	Name    string
+	Type    firn.ColumnType
 	Numeric bool
+	Sorted  string    // "ascending", "descending" or ""
+	Resort  sortOrder // after a click
 }
 
 type cell struct {
@@ -36,10 +42,10 @@ const (
 )
 
 // newResultTable links to streams as they were at the answer's position, if that is in the past.
-func newResultTable(r *jsonapi.SQLResult, views []jsonapi.View, past bool) *resultTable {
-	t := &resultTable{Total: len(r.Rows), Position: r.Position}
-	for _, name := range r.Columns {
-		t.Columns = append(t.Columns, resultColumn{Name: name})
+func newResultTable(r *jsonapi.SQLResult, views []jsonapi.View, a *sqlAddress) *resultTable {
+	t := &resultTable{Total: len(r.Rows), Position: r.Position, Elapsed: elapsed(r.ElapsedMS), Download: downloadLink(a, r)}
+	for i, name := range r.Columns {
+		t.Columns = append(t.Columns, resultColumn{Name: name, Type: r.Types[i], Sorted: a.Sort.of(i), Resort: a.Sort.next(i)})
 	}
 	var followed []string
 	for _, view := range views {
@@ -48,7 +54,7 @@ func newResultTable(r *jsonapi.SQLResult, views []jsonapi.View, past bool) *resu
 		}
 	}
 	at := params{}
-	if past {
+	if !a.Point.IsZero() {
 		at["at"] = firn.PositionPoint(r.Position)
 	}
 	for _, values := range r.Rows[:min(len(r.Rows), resultRowsMax, resultCellsMax/max(1, len(r.Columns)))] {
@@ -68,6 +74,18 @@ func newResultTable(r *jsonapi.SQLResult, views []jsonapi.View, past bool) *resu
 	return t
 }
 
+func elapsed(millis float64) string {
+	switch {
+	case millis == 0:
+		return ""
+	case millis < 10:
+		return fmt.Sprintf("%.1f ms", max(millis, 0.1))
+	case millis < 1000:
+		return fmt.Sprintf("%.0f ms", millis)
+	}
+	return fmt.Sprintf("%.2f s", millis/1000)
+}
+
 // namesStream tells a key that is a stream from a computed one by the prefixes that views follow.
 func namesStream(column, text string, followed []string) bool {
 	if text == "" {
@@ -78,24 +96,18 @@ func namesStream(column, text string, followed []string) bool {
 }
 
 // newCell also returns the whole value, if it is text.
-func newCell(value json.RawMessage, kind firn.ColumnType) (c cell, text string) {
-	switch {
-	case string(value) == "null":
+func newCell(raw json.RawMessage, kind firn.ColumnType) (c cell, text string) {
+	switch value := sqlValue(raw, kind).(type) {
+	case nil:
 		return cell{Null: true}, ""
-	case kind == firn.JSONColumn:
+	case json.Number, float64:
+		return cell{Text: preview([]byte(tabular.Text(value))), Numeric: true}, ""
+	case time.Time:
+		return cell{Time: value}, ""
+	case []byte:
 		return cell{Text: preview(value)}, ""
-	case json.Unmarshal(value, &text) != nil:
-		return cell{Text: preview(value), Numeric: strings.ContainsAny(string(value[:1]), "-0123456789")}, ""
-	case kind == firn.RealColumn: // infinite
-		return cell{Text: preview([]byte(text)), Numeric: true}, ""
-	case kind == firn.TimeColumn:
-		if t, err := time.Parse(time.RFC3339Nano, text); err == nil {
-			return cell{Time: t}, ""
-		}
-	case kind == firn.BlobColumn:
-		if blob, err := base64.StdEncoding.DecodeString(text); err == nil {
-			return cell{Text: preview(blob)}, ""
-		}
+	case string:
+		return cell{Text: preview([]byte(value))}, value
 	}
-	return cell{Text: preview([]byte(text))}, text
+	return cell{Text: preview(raw)}, ""
 }

@@ -36,7 +36,7 @@ func testSQL(u user) {
 	}
 	list.has("up to date", "sum decimal", "loans_history", "_until integer").lacks("No views yet")
 	all := list.follow("loans").has("2 rows", "loan-1 200.20 <script>", odd+" 5.00 NULL", `firn sql 'SELECT * FROM "loans" LIMIT 100'`)
-	all.check(!strings.Contains(all.html, "<script>") && strings.Contains(all.html, `<th class="number">sum</th>`), "text as text, numbers at the right")
+	all.check(!strings.Contains(all.html, "<script>") && strings.Contains(all.html, `<td class="number"><bdi>200.20`), "text as text, numbers at the right")
 	all.follow(odd).has(odd, "1 event")
 
 	// The list must name the columns that queries get.
@@ -44,8 +44,8 @@ func testSQL(u user) {
 		page := list.follow(name).html
 		_, listed, _ := strings.Cut(page, `id="table-`+name+`"`)
 		listed, _, _ = strings.Cut(listed, "</details>")
-		headers := regexp.MustCompile(`<th(?: [^>]*)?>([^<]*)</th>`).FindAllStringSubmatch(page, -1)
-		list.check(len(headers) == strings.Count(listed, "<li>"), "as many columns listed as "+name+" has")
+		headers := regexp.MustCompile(`<th[ >].*?<bdi>([^<]*)</bdi>`).FindAllStringSubmatch(page, -1)
+		list.check(len(headers) > 0 && len(headers) == strings.Count(listed, "<li>"), "as many columns listed as "+name+" has")
 		for _, header := range headers {
 			list.check(strings.Contains(listed, "<code>"+header[1]+"</code>"), name+" with the column "+header[1])
 		}
@@ -56,8 +56,6 @@ func testSQL(u user) {
 	past.follow("Back to now").has("loan-1 200.20")
 	u.get(sqlPage("SELECT 1", "&at=soon")).has("no point in time")
 
-	broken := u.get(sqlPage("SELECT 'ä',\n  'ü' FROM FROM loans")).has("line 2")
-	broken.check(strings.Contains(broken.html, "FROM <mark>FROM</mark> loans"), "the place marked")
 	u.get(sqlPage("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 1200) SELECT 'row' || i FROM n")).
 		has("1,200 rows", "The first 500", "row500").lacks("row501")
 

@@ -2,6 +2,9 @@ import "./chart.js";
 import "./copy.js";
 import "./navigate.js";
 import "./poll.js";
+import "./recent.js";
 import "./slider.js";
-import "./sql.js";
 import "./time.js";
+
+// The editor is larger than all the rest, so only pages that have one load it.
+if (document.querySelector("textarea[data-language]")) import("./code.js");

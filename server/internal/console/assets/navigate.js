@@ -32,11 +32,12 @@ export function goAtRest(url, load = fetchPage) {
 }
 
 /**
+ * Shows an address now.
  * @param {string} url
  * @param {"pushState" | "replaceState"} record
  * @param {typeof fetchPage} [load]
  */
-async function go(url, record, load = fetchPage) {
+export async function go(url, record, load = fetchPage) {
   const signal = nextRequest();
   main.ariaBusy = "true";
   const page = await load(url, signal);
@@ -51,11 +52,12 @@ async function go(url, record, load = fetchPage) {
 
 /**
  * @param {HTMLFormElement} form
+ * @param {HTMLElement | null} [button] that was pressed
  * @returns {string}
  */
-function addressOf(form) {
+function addressOf(form, button) {
   const url = new URL(form.action);
-  for (const [name, value] of new FormData(form)) {
+  for (const [name, value] of new FormData(form, button)) {
     if (value) url.searchParams.append(name, String(value));
   }
   return url.href;
@@ -73,7 +75,7 @@ document.addEventListener("submit", (event) => {
   const form = around(event, "form[data-swap]");
   if (!(form instanceof HTMLFormElement)) return;
   event.preventDefault();
-  go(addressOf(form), "typing" in form.dataset ? "replaceState" : "pushState");
+  go(addressOf(form, event.submitter), "typing" in form.dataset ? "replaceState" : "pushState");
 });
 
 document.addEventListener("input", (event) => {

@@ -45,6 +45,12 @@ func TestConsole(t *testing.T) {
 	step("append", testAppend)
 	step("schedules", testSchedules)
 	step("sql", testSQL)
+	step("sql editor", testSQLEditor)
+	step("sql result", testSQLResult)
+	step("sql chart", testSQLChart)
+	step("recent queries", testRecentQueries)
+	step("definition editor", testDefinitionEditor)
+	step("without scripts", testWithoutScripts)
 	step("erase", testErase)
 	step("charts", testCharts)
 	step("hostile name", testHostileName)
@@ -208,6 +214,5 @@ func testSignIn(b tab) {
 	b.activate("a")
 	b.sees("#parked", "tax service")
 
-	b.activate("#sign-out")
-	b.sees("h1", "Sign in")
+	signOutWithRecentQueries(b)
 }

@@ -55,7 +55,7 @@ func testAppend(b tab) {
 	b.audit("editor")
 	b.activate("#save")
 	b.activate("#edit")
-	b.press("#source", "# mine\r")
+	b.write("# mine\n")
 	shell(b.T, `echo '{fold: ticket-state, category: ticket, on: {"*": merge}}' | firn fold create -`)
 	b.activate("#save")
 	b.sees("#newer", "Version 2")
