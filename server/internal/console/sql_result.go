@@ -3,7 +3,9 @@ package console
 import (
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -18,6 +20,7 @@ type resultTable struct {
 	Rows     [][]cell
 	Total    int
 	Position firn.Position
+	Limited  bool   // it has as many rows as a LIMIT of the query allows
 	Elapsed  string // "": the node has not said
 	Download string // the address of all rows, but for the format
 }
@@ -44,6 +47,7 @@ const (
 // newResultTable links to streams as they were at the answer's position, if that is in the past.
 func newResultTable(r *jsonapi.SQLResult, views []jsonapi.View, a *sqlAddress) *resultTable {
 	t := &resultTable{Total: len(r.Rows), Position: r.Position, Elapsed: elapsed(r.ElapsedMS), Download: downloadLink(a, r)}
+	t.Limited = reachesLimit(a.Query, t.Total)
 	for i, name := range r.Columns {
 		t.Columns = append(t.Columns, resultColumn{Name: name, Type: r.Types[i], Sorted: a.Sort.of(i), Resort: a.Sort.next(i)})
 	}
@@ -72,6 +76,15 @@ func newResultTable(r *jsonapi.SQLResult, views []jsonapi.View, a *sqlAddress) *
 		t.Rows = append(t.Rows, row)
 	}
 	return t
+}
+
+var limitClause = regexp.MustCompile(`(?i)\blimit\s+(\d+)`)
+
+// reachesLimit only decides on a hint, so it need not parse the query.
+func reachesLimit(query string, rows int) bool {
+	return rows > 1 && slices.ContainsFunc(limitClause.FindAllStringSubmatch(query, -1), func(clause []string) bool {
+		return clause[1] == strconv.Itoa(rows)
+	})
 }
 
 func elapsed(millis float64) string {

@@ -37,6 +37,8 @@ func testSorting(u user) {
 		u.get(sqlPage("VALUES "+values, "&sort=-1")).has(want[1])
 	}
 	u.get(sqlPage("VALUES (1, 'x'), (2, 'z'), (1, 'a')", "&sort=-1")).has("2 z 1 x 1 a")
+	u.get(sqlPage("SELECT value FROM generate_series(1, 9) LIMIT 3", "&sort=-1")).has("3 2 1", "within the query's LIMIT")
+	u.get(sqlPage("SELECT value FROM generate_series(1, 9) LIMIT 30", "&sort=-1")).lacks("within the query's LIMIT")
 	for _, none := range []string{"9", "-32768", "-9223372036854775808", "x"} {
 		u.get(sqlPage("VALUES (2), (1)", "&sort=", none)).has("2 1")
 	}
@@ -117,6 +119,7 @@ func testChart(u user) {
 		}
 	}
 	for query, want := range map[string]string{
+		"SELECT value, 1 FROM generate_series(1, 9) LIMIT 3": "reached its LIMIT",
 		"SELECT 'a'":           "needs a column of numbers",
 		"SELECT 1 WHERE false": "no rows to draw",
 		"SELECT value, 1 FROM generate_series(1, 5001)":       "all rows or none, and at most 5,000",

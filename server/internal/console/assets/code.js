@@ -18,7 +18,8 @@ function language({ dataset }) {
  */
 function keys(field) {
   // The first button of a form is the one that Enter presses: "Try it", and not "Save".
-  const submit = () => {
+  const submit = (/** @type {cm.EditorView} */ view) => {
+    cm.closeCompletion(view);
     field.form?.querySelector("button")?.click();
     return true;
   };

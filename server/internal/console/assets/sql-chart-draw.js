@@ -156,7 +156,7 @@ function drawLine(group, { slots, joined }, series, { x, y }) {
     path += `${hasBefore ? "L" : "M"}${cx},${cy}`;
     const isImplied = (hasBefore || hasAfter) && slots.length > dotsMax;
     add(group, "circle", {
-      class: isImplied ? "dot joined-up" : "dot",
+      class: isImplied ? "marker joined-up" : "marker",
       cx,
       cy,
       r: 3,

@@ -67,7 +67,7 @@ func testSQLChart(b tab) {
 	b.sees(".readout", "9007199254740993")
 	b.press(".canvas", kb.ArrowLeft)
 	b.sees(".readout", "NULL")
-	box := eval[map[string]float64](b, `document.querySelector(".dot").getBoundingClientRect().toJSON()`)
+	box := eval[map[string]float64](b, `document.querySelector(".marker").getBoundingClientRect().toJSON()`)
 	run(b, chromedp.MouseClickXY(box["x"], box["y"]))
 	b.sees(".readout", "2025-01-01")
 	b.audit("sql-line")

@@ -6,6 +6,7 @@ export {
   autocompletion,
   closeBrackets,
   closeBracketsKeymap,
+  closeCompletion,
   ifNotIn,
   moveCompletionSelection,
   selectedCompletion,
