@@ -15,6 +15,14 @@ import { numberTicks, timeTicks } from "./sql-chart-ticks.js";
  * @property {boolean} joined
  */
 
+/**
+ * @typedef {object} Drawing
+ * @property {number[]} places the x of each slot
+ * @property {number} band the width of a slot, if they are categories
+ * @property {(left: number, top: number) => number} nearest returns the slot at a point
+ * @property {(slot?: number) => void} point highlights one slot, or none
+ */
+
 /** @typedef {{x: [number, number], y: [number, number]}} Extent */
 /** @typedef {import("./sql-chart-ticks.js").Tick} Tick */
 /** @typedef {(value: number) => number} Scale */
@@ -96,7 +104,7 @@ function xAxis({ scale, slots }, [low, high], left, right) {
     const x = (/** @type {number} */ at) => left + (at + 0.5) * band;
     // Labels that do not fit are slanted, and left out only if there is no room for that either.
     const slanted = widest(slots) > band - 6 && band < 120;
-    const every = slanted ? Math.ceil(18 / band) : 1;
+    const every = slanted && band < 16 ? Math.ceil(32 / band) : 1;
     const ticks = slots
       .filter((_, i) => i % every === 0)
       .map(({ at, label }) => {
@@ -193,8 +201,7 @@ function drawLabels(svg, ticks, { x, y, width, slanted }) {
  * @param {Chart} chart with at least one slot
  * @param {Extent} extent
  * @param {string[]} colours of the series
- * @returns {{places: number[], band: number, point: (slot?: number) => void}} the x of each slot,
- *   the width of one, and a function that highlights one or none
+ * @returns {Drawing}
  */
 export function draw(canvas, chart, extent, colours) {
   const { clientWidth: width, clientHeight: fullHeight } = canvas;
@@ -240,6 +247,15 @@ export function draw(canvas, chart, extent, colours) {
   return {
     places,
     band,
+    nearest(left, top) {
+      const isScatter = !chart.joined && !band; // several slots have the same x
+      const distances = chart.slots.map(({ values }, i) => {
+        const drawn = values.map(height).filter(Number.isFinite);
+        const vertical = Math.min(fullHeight, ...drawn.map((value) => Math.abs(y(value) - top)));
+        return Math.hypot(places[i] - left, isScatter ? vertical : 0);
+      });
+      return distances.indexOf(Math.min(...distances));
+    },
     point(slot) {
       const cursorWidth = slot === undefined ? 0 : band || 1;
       cursor.setAttribute("width", String(cursorWidth));

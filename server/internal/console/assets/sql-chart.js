@@ -13,7 +13,7 @@ const [axes, figure, legend, canvas, readout] = all("#axes, #graph, #graph > *")
 let chart;
 /** @type {import("./sql-chart-draw.js").Extent | undefined} */
 let extent;
-/** @type {ReturnType<typeof draw> | undefined} */
+/** @type {import("./sql-chart-draw.js").Drawing | undefined} */
 let drawing;
 /** @type {number | undefined} the slot whose values are shown */
 let current;
@@ -63,9 +63,8 @@ function showValues(slot) {
 
 /** @param {PointerEvent} event */
 function followPointer(event) {
-  const x = event.clientX - canvas.getBoundingClientRect().left;
-  const distances = drawing?.places.map((place) => Math.abs(place - x)) ?? [];
-  const nearest = distances.indexOf(Math.min(...distances));
+  const { left, top } = canvas.getBoundingClientRect();
+  const nearest = drawing?.nearest(event.clientX - left, event.clientY - top) ?? -1;
   if (nearest >= 0 && nearest !== current) showValues(nearest);
 }
 

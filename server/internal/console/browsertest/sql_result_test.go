@@ -67,10 +67,16 @@ func testSQLChart(b tab) {
 	b.sees(".readout", "9007199254740993")
 	b.press(".canvas", kb.ArrowLeft)
 	b.sees(".readout", "NULL")
-	box := eval[map[string]float64](b, `document.querySelector(".marker").getBoundingClientRect().toJSON()`)
-	run(b, chromedp.MouseClickXY(box["x"], box["y"]))
+	pointAt := func(selector string) {
+		box := eval[map[string]float64](b, `document.querySelector(%q).getBoundingClientRect().toJSON()`, selector)
+		run(b, chromedp.MouseClickXY(box["x"], box["y"]))
+	}
+	pointAt(".marker")
 	b.sees(".readout", "2025-01-01")
 	b.audit("sql-line")
+	b.ask("VALUES (1, 111), (1, 555), (2, 333)")
+	pointAt(`.marker[data-slot="1"]`)
+	b.sees(".readout", "555")
 
 	b.ask("SELECT stream, count(*) FROM events WHERE category = 'gong' GROUP BY 1")
 	b.sees("#plot", "no rows")
