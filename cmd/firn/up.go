@@ -53,7 +53,7 @@ data is in ./firn-example, unless --dir or --temp is given. What you change ther
 The directory definitions in it has the shop's files for firn apply and firn test.
 
 With --live, that shop keeps working: about one order a second is placed, paid, shipped
-and delivered, deadlines fire, and a consumer writes invoices. It implies --example.
+and delivered, deadlines fire, and a consumer handles the payments. It implies --example.
 
 With --from, the first start makes a copy of a backup, as firn restore --copy does, and
 serves it with one node. Groups and schedules are paused. Its data is in ./firn-copy,
