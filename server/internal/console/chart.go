@@ -91,7 +91,7 @@ type chartLine struct {
 
 const (
 	chartHeight   = 400 // as in the template
-	chartLinesMax = 5   // as many as there are colours
+	chartLinesMax = 5   // more cannot be told apart in a small chart
 	noValue       = "–"
 )
 
