@@ -193,6 +193,14 @@ func (d *Draft) SetActor(actor string) {
 	d.Metadata = append(append(with, name...), '}')
 }
 
+// SameCauses reports whether the correlation and causation ids of a draft let it repeat an event:
+// they are the same, or one side has neither. Clients set them from their context, which an earlier
+// attempt may have lacked.
+func SameCauses(d *Draft, e *Event) bool {
+	given, stored := cause{d.CorrelationID, d.CausationID}, cause{e.CorrelationID, e.CausationID}
+	return given == stored || given == cause{} || stored == cause{}
+}
+
 // SameMetadata reports whether two events have the same metadata, apart from
 // their trace context: the members traceparent and tracestate, which differ
 // each time that an append is sent.

@@ -340,7 +340,7 @@ func (m *memory) earlier(w Write, i int, wholeLog bool) (Event, bool) {
 // sameContent reports whether the stored event has the content of the draft.
 func sameContent(e Event, d Draft) bool {
 	return e.ID == d.ID && e.Type == d.Type && e.Schema == d.Schema && e.ContentType == d.ContentType &&
-		e.CorrelationID == d.CorrelationID && e.CausationID == d.CausationID && e.Occurred.Equal(d.Occurred) &&
+		SameCauses(&d, &e) && e.Occurred.Equal(d.Occurred) &&
 		slices.Equal(e.Tags, d.Tags) && bytes.Equal(e.Data, d.Data) && SameMetadata(e.Metadata, d.Metadata)
 }
 

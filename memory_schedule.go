@@ -171,7 +171,8 @@ func (m *memory) sameWrite(a, b Write) bool {
 		return (hasErasedTag(y) || x.FailIfEventsMatch.Equal(y.FailIfEventsMatch)) && x.Stream == y.Stream && x.Category == y.Category && x.Prefix == y.Prefix
 	}
 	return a.Stream == b.Stream && a.Expect == b.Expect && slices.EqualFunc(a.Drafts, b.Drafts, func(x, y Draft) bool {
-		return m.erasedDrafts[draftName{b.Stream, y.ID}] || sameContent(eventOf(x), y)
+		sameCauses := x.CorrelationID == y.CorrelationID && x.CausationID == y.CausationID // a schedule compares them strictly
+		return m.erasedDrafts[draftName{b.Stream, y.ID}] || sameCauses && sameContent(eventOf(x), y)
 	})
 }
 

@@ -17,7 +17,7 @@ type Store interface {
 	//
 	// A retry of an earlier append, with the same ids and the same content in the
 	// same streams, appends nothing. It returns the first result, with Repeated
-	// set. Trace context in the metadata may differ; see [SameMetadata]. A retry is
+	// set. See [SameMetadata] and [SameCauses] for what may differ. A retry is
 	// recognised while its events are among the latest 4 Mi positions, and later
 	// where the first attempt is at an expected revision, at the start of a stream
 	// that is expected to be new, or at the end of its stream. The retry of an

@@ -77,6 +77,9 @@ func (l *logger) Log(level hclog.Level, msg string, args ...any) {
 		if f, ok := a.(hclog.Format); ok && len(f) > 0 {
 			args[i] = fmt.Sprintf(fmt.Sprint(f[0]), f[1:]...)
 		}
+		if key, _ := a.(string); i%2 == 0 && key == slog.TimeKey { // in JSON it would replace the line's time
+			args[i] = "after"
+		}
 	}
 	if to >= slog.LevelInfo && l.seen.lately(about(msg, args)) {
 		return

@@ -52,7 +52,7 @@ func (o *Options) config() *raft.Config {
 	c.SnapshotInterval = 24 * time.Hour
 	c.SnapshotThreshold = 1 << 60
 	c.TrailingLogs = 1 << 60
-	c.Logger = newLogger(o.Logger.With("part", "raft"))
+	c.Logger = newLogger(o.Logger.With("node", o.ID, "part", "raft"))
 	return c
 }
 

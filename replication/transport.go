@@ -116,7 +116,7 @@ func newTransport(o *Options) *transport {
 		MaxPool:         keptConnections,
 		MaxRPCsInFlight: inFlight,
 		Timeout:         t.timeout,
-		Logger:          newLogger(o.Logger.With("part", "raft-transport")),
+		Logger:          newLogger(o.Logger.With("node", o.ID, "part", "raft-transport")),
 	})
 	go t.deliver()
 	return t

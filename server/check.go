@@ -1,18 +1,57 @@
 package server
 
-import "github.com/firndb/firn/server/internal/certs"
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
 
-// Check returns a configuration with its defaults, or the error for which [Start] would refuse
-// it. It reads the certificates and the bucket's key. It uses neither the data directory nor the
-// network, so it works beside a running node.
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/certs"
+)
+
+// Check returns a configuration with its defaults, or what is wrong with it. It reads the
+// certificates and the bucket's key. It opens neither the data directory nor a port, so it works
+// beside a running node, and [Start] can still fail on those.
 func Check(c Config) (Config, error) {
 	if err := c.check(); err != nil {
 		return c, err
 	}
-	n := &Node{config: c}
-	if err := n.openBucket(); err != nil || c.TLS == "" {
-		return n.config, err
+	if err := c.checkAddresses(); err != nil {
+		return c, err
 	}
-	_, err := certs.Open(c.TLS, c.ID, &n.connections, c.Logger)
-	return n.config, err
+	n := &Node{config: c}
+	if err := n.openBucket(); err != nil {
+		return c, err
+	}
+	if c.TLS != "" {
+		if _, err := certs.Open(c.TLS, c.ID, &n.connections, c.Logger); err != nil {
+			return c, err
+		}
+	}
+	entries, err := os.ReadDir(c.Dir)
+	isEmpty := errors.Is(err, fs.ErrNotExist) || err == nil && len(entries) == 0
+	if isEmpty && len(c.Bootstrap) == 0 && c.Join == "" {
+		return c, n.errNoSource()
+	}
+	return n.config, nil
+}
+
+// checkAddresses finds the mistakes that a running node meets only when it uses an address.
+func (c *Config) checkAddresses() error {
+	reached := append(strings.Split(c.Join, ","), c.Advertise.Client, c.Advertise.Peer, c.Advertise.HTTP, c.Advertise.KurrentDB)
+	for _, address := range reached {
+		if err := checkAddress(strings.TrimSpace(address)); address != "" && err != nil {
+			return firn.Errorf(firn.ErrInvalid, "the address %.80q to join or advertise: %v", address, err)
+		}
+	}
+	listened := []string{c.Listen.Client, c.Listen.Peer, c.Listen.HTTP, c.Listen.KurrentDB}
+	for i, address := range listened {
+		isFixed := address != "" && !strings.HasSuffix(address, ":0")
+		if isFixed && slices.Contains(listened[:i], address) {
+			return firn.Errorf(firn.ErrInvalid, "two ports are to listen on %s; give each its own address", address)
+		}
+	}
+	return nil
 }

@@ -268,7 +268,7 @@ func (c *Config) check() error {
 		fault("a purge within %v; give a positive time", c.PurgeWithin)
 	}
 	if c.SlowQuery < 0 {
-		fault("queries are to be slow from %v; give a positive time", c.SlowQuery)
+		fault("a threshold of %v for slow queries; give a positive time", c.SlowQuery)
 	}
 	if c.MaxConnections == 0 {
 		c.MaxConnections = 20_000

@@ -106,6 +106,18 @@ func (s *Store) Load(ctx context.Context, q firn.LoadQuery) (firn.Loaded, error)
 	return loaded, nil
 }
 
+// State returns a stream's state in a span, if the wrapped store computes states; see [firn.History].
+func (s *Store) State(ctx context.Context, q firn.StateQuery) (firn.StreamState, error) {
+	history, ok := s.Traced.(firn.History)
+	if !ok {
+		return firn.StreamState{}, firn.Errorf(firn.ErrUnsupported, "the wrapped store computes no states; wrap a client or an embedded node")
+	}
+	ctx, span := s.o.Tracer.Start(ctx, "firn state", trace.WithSpanKind(trace.SpanKindClient), trace.WithAttributes(attribute.String("firn.stream", q.Stream)))
+	state, err := history.State(ctx, q)
+	finish(span, err)
+	return state, err
+}
+
 // Handle starts a span for handling an event, in the trace of the append that
 // stored it. Events that are appended with the returned context are recorded as
 // caused by this event. Call end with the result of the handling.

@@ -93,6 +93,9 @@ func (c *console) callerToken() (string, error) {
 // readToken reads a token from a file; what names the flag.
 func readToken(what, path string) (string, error) {
 	text, err := textfile.Read(path)
+	if err != nil && len(path) > 32 && strings.HasPrefix(path, "firn_") && !strings.ContainsAny(path, "/.") {
+		return "", usage("%s is given a token; put it into a file, and name that", what)
+	}
 	if err != nil {
 		return "", usage("%s: %v", what, err)
 	}

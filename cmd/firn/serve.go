@@ -23,6 +23,8 @@ import (
 	"github.com/firndb/firn/server/wire"
 )
 
+const heartbeatDefault = 300 * time.Millisecond
+
 type serveOptions struct {
 	server.Config
 	bootstrap   []string
@@ -75,7 +77,8 @@ and leave the disks. They stay readable; --archive-off brings them back.
 Every flag can also be set in the environment: FIRN_SERVE_ and its name, as in
 FIRN_SERVE_ADVERTISE_PEER. Flags win over the environment, and that over the
 file. An unknown key is refused; an unknown variable is a warning in the log and
-in firn status. --check prints the settings in force, and fails on either.
+in firn status. --check prints the settings in force, and fails on an unknown key
+or variable.
 
 Where the cluster to join has users, --token-file gives an admin's token, or --tls
 the certificate of a node that adds itself.`,
@@ -109,7 +112,7 @@ the certificate of a node that adds itself.`,
 	f.Lookup("cache").DefValue = "256MiB"
 	f.IntVar(&o.MaxConnections, "max-connections", 20_000, "at most so many client connections")
 	f.Var(&o.diskReserve, "disk-reserve", "refuse appends with less free disk than this (default: the larger of 512MiB and 2 % of the disk)")
-	f.DurationVar(&o.Heartbeat, "heartbeat", 300*time.Millisecond, "after so long without its leader, a node stands for election; the same on all nodes, longer where disks are slow or nodes far apart")
+	f.DurationVar(&o.Heartbeat, "heartbeat", heartbeatDefault, "after so long without its leader, a node stands for election; the same on all nodes, longer where disks are slow or nodes far apart")
 	f.Var(&o.frame, "max-frame", "longest frame on a client connection (default 16MiB, which is also the most)")
 	f.Var(&o.event, "max-event", "most data and metadata of one event (default 4MiB, which is also the most)")
 	f.Var(&o.append, "max-append", "most bytes of one append's records (default 8MiB, which is also the most)")

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -68,12 +69,17 @@ func (s serveSettings) check(session *session, config server.Config) (err error)
 	}
 	derived := derivedSettings(&config)
 	s.flags.VisitAll(func(f *pflag.Flag) {
-		value := f.Value.String()
-		if f.Value.Type() == "duration" && !f.Changed {
+		value, source := f.Value.String(), s.Source(f.Name)
+		switch {
+		case f.Name == "token-file" && value == "" && config.JoinToken != config.AdminToken:
+			value, source = session.tokenSource()
+		case f.Value.Type() == "duration" && !f.Changed:
 			value = strings.TrimPrefix(f.DefValue, "0")
+		case value == "" || value == "0" || value == "0s":
+			value = cmp.Or(derived[f.Name], value)
 		}
 		if err == nil {
-			err = session.print.Row(output.Text("setting", f.Name), output.Text("source", string(s.Source(f.Name))), output.Text("value", cmp.Or(value, derived[f.Name])))
+			err = session.print.Row(output.Text("setting", f.Name), output.Text("source", string(source)), output.Text("value", value))
 		}
 	})
 	if err == nil && len(config.Warnings) > 0 {
@@ -82,13 +88,25 @@ func (s serveSettings) check(session *session, config server.Config) (err error)
 	return err
 }
 
+// tokenSource says what stands in for the setting token-file.
+func (c *console) tokenSource() (string, settings.Source) {
+	switch {
+	case c.tokens.token != "":
+		return "(--token)", settings.Flag
+	case c.env("FIRN_TOKEN") != "":
+		return "(FIRN_TOKEN)", settings.Environment
+	}
+	return c.env("FIRN_TOKEN_FILE"), settings.Environment
+}
+
 // derivedSettings has the defaults that the node chooses, and not the flag.
 func derivedSettings(c *server.Config) map[string]string {
 	size := func(bytes uint64) string { return new(flags.ByteSize(bytes)).String() }
 	limits := wire.DefaultLimits()
 	return map[string]string{
 		"advertise": c.Advertise.Client, "advertise-peer": c.Advertise.Peer, "advertise-http": c.Advertise.HTTP, "advertise-kurrentdb": c.Advertise.KurrentDB,
-		"cache":     size(uint64(c.CacheBytes)),
+		"cache": size(uint64(c.CacheBytes)), "archive-cache": "1GiB", "disk-reserve": "(the larger of 512MiB and 2 % of the disk)",
+		"max-connections": fmt.Sprint(c.MaxConnections), "heartbeat": heartbeatDefault.String(),
 		"max-frame": size(limits.FrameBytes), "max-event": size(limits.EventBytes), "max-append": size(limits.AppendBytes),
 	}
 }

@@ -101,6 +101,11 @@ func TestWrongSettings(t *testing.T) {
 		"slow-query: 0s":            "give a time above 0",
 		"bucket: s3://a:HIDDEN@b/c": "it takes no user or password",
 		"http: 0.0.0.0:3":           "is not loopback",
+		"http: 127.0.0.1:1": "two ports",
+		"join: http://127.0.0.1:9": "not of the form host:port",
+		"advertise: 127.0.0.1:abc": "is not a port",
+		"audit: true": "nothing says where it comes from",
+		"admin-token-file: /none": "no such file",
 		"tls: missing":              "missing",
 		"---\nid: n2":               "a second document",
 	} {
@@ -119,10 +124,10 @@ func TestWrongSettings(t *testing.T) {
 func TestUnknownVariables(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)
-	path := settingsFile(t, someSettings+"memory: 4GiB\nlog-format: json\n")
+	path := settingsFile(t, someSettings+"memory: 4GiB\nlog-format: json\njoin: 127.0.0.1:9\n")
 	c.env["FIRN_TOKEN"] = "HIDDEN"
 	out := c.ok("serve", "--config", path, "--check", "-o", "text")
-	for _, want := range []string{"id\tfile\tn1\n", "advertise\tdefault\t127.0.0.1:1\n", "cache\tdefault\t1GiB\n", "config\tflag\t" + path, "slow-query\tdefault\t1s\n"} {
+	for _, want := range []string{"id\tfile\tn1\n", "advertise\tdefault\t127.0.0.1:1\n", "cache\tdefault\t1GiB\n", "config\tflag\t" + path, "slow-query\tdefault\t1s\n", "token-file\tenvironment\t(FIRN_TOKEN)\n"} {
 		if !strings.Contains(out, want) || strings.Contains(out, "HIDDEN") {
 			t.Errorf("%q is not in\n%s", want, out)
 		}

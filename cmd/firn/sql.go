@@ -55,8 +55,8 @@ callers, and without their literals and arguments. It needs the right to operate
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if slow {
-				if len(words) > 0 || file != "" || watch || cmd.Flags().Changed("at") {
-					return usage("--slow lists the queries that were slow; give it without a query, --watch and --at")
+				if len(words) > 0 || changedBeside(cmd.LocalNonPersistentFlags(), "slow") {
+					return usage("--slow lists the queries that were slow; give it without a query and its flags")
 				}
 				return c.connected(cmd, runSlowQueries)
 			}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/pflag"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/output"
@@ -57,6 +59,12 @@ func runSlowQueries(s *session) error {
 		_, _ = fmt.Fprintln(s.err, "firn: no query was slow since the nodes started")
 	}
 	return nil
+}
+
+// changedBeside reports whether another flag than the named one is given.
+func changedBeside(flags *pflag.FlagSet, name string) (changed bool) {
+	flags.VisitAll(func(f *pflag.Flag) { changed = changed || f.Changed && f.Name != name })
+	return changed
 }
 
 func (s *session) slowQueriesOf(n *wire.NodeStatus) (jsonapi.SlowQueries, error) {

@@ -28,7 +28,7 @@ contents:
   - {dst: /etc/firn, type: dir, file_info: {mode: 0750, group: firn}}
   - {dst: /etc/firn/certs, type: dir, file_info: {mode: 0750, group: firn}}
   - {src: deploy/systemd/firn.env, dst: /etc/firn/firn.env, type: config|noreplace, file_info: {mode: 0640, group: firn}}
-  # postinstall makes /etc/firn/firn.yaml of it.
+  # The template from which postinstall creates /etc/firn/firn.yaml.
   - {dst: /usr/share/firn, type: dir, file_info: {mode: 0755}}
   - {src: deploy/systemd/firn.yaml, dst: /usr/share/firn/firn.yaml, file_info: {mode: 0644}}
   - &staged {src: "${STAGED}/firn.service", dst: /usr/lib/systemd/system/firn.service, expand: true, file_info: {mode: 0644}}

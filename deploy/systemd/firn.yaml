@@ -1,7 +1,7 @@
 # The settings of firn serve. Each key is the name of a flag; firn serve --help explains them.
 # After a change, run this, and then restart the node:
 #
-#   sudo -u firn firn serve --config /etc/firn/firn.yaml --check
+#   sudo -u firn sh -ac '. /etc/firn/firn.env; firn serve --config /etc/firn/firn.yaml --check'
 
 # As installed, this is a single node that only this machine can reach. For a cluster, give each
 # node its own id and addresses before its first start, and all of them the same bootstrap list.

@@ -104,6 +104,10 @@ const (
 	// the steps of upcasters.
 	VersionDeployments = Version5
 
+	// VersionOptionalCauses: a repetition may lack both the correlation and the causation id of the
+	// stored event, or add them.
+	VersionOptionalCauses = Version5
+
 	VersionNow = Version5 // the highest that this release supports
 )
 

@@ -62,7 +62,7 @@ func (c *Coordinator) inFlight(now time.Time) []firn.UnsettledEvent {
 	return all
 }
 
-// addLastError finds the reason for an event in flight. Its aside stays until the attempt has ended.
+// addLastError finds the reason for an event in flight. The aside of the failed attempt still has it.
 func (c *Coordinator) addLastError(e *firn.UnsettledEvent) error {
 	if e.Failures == 0 {
 		return nil
@@ -77,8 +77,8 @@ func (c *Coordinator) addLastError(e *firn.UnsettledEvent) error {
 	return err
 }
 
-// retries returns the oldest events that have failed and are not in flight. failed includes those
-// in flight.
+// retries returns the oldest events that have failed and are not in flight. It stops once it has
+// seen as many asides with a failure as the group has counted.
 func (c *Coordinator) retries(inFlight []firn.UnsettledEvent, failed uint64) (all []firn.UnsettledEvent, more bool, _ error) {
 	delivered := make(map[firn.Position]bool, len(inFlight))
 	for i := range inFlight {
@@ -94,7 +94,8 @@ func (c *Coordinator) retries(inFlight []firn.UnsettledEvent, failed uint64) (al
 			if a.Attempts == 0 {
 				continue
 			}
-			if failed -= min(failed, 1); delivered[a.Position] {
+			failed -= min(failed, 1)
+			if delivered[a.Position] {
 				continue
 			}
 			if len(all) == firn.UnsettledMax {

@@ -78,6 +78,18 @@ func (d *Draft) SameContent(other *Draft) bool {
 		bytes.Equal(d.Tags, other.Tags) && bytes.Equal(d.Data, other.Data) && firn.SameMetadata(d.Metadata, other.Metadata)
 }
 
+// SameApartFromCauses is like SameContent, and also ignores correlation and causation ids if one of
+// the drafts has neither.
+func (d *Draft) SameApartFromCauses(other *Draft) bool {
+	a, b := *d, *other
+	if !a.hasCauses() || !b.hasCauses() {
+		a.CorrelationID, a.CausationID = b.CorrelationID, b.CausationID
+	}
+	return a.SameContent(&b)
+}
+
+func (d *Draft) hasCauses() bool { return len(d.CorrelationID) > 0 || len(d.CausationID) > 0 }
+
 // AppendDraft appends the client part of a record for d. The draft must have an
 // ID and pass [CheckDraft].
 func AppendDraft(dst []byte, d *firn.Draft) []byte { return appendDraft(dst, d, false) }

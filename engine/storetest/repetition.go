@@ -112,6 +112,22 @@ func testRepetition(s *tester) {
 		}
 	})
 
+	s.sub("one side has no correlation and causation ids", func(s *tester) {
+		for i, storedHasThem := range []bool{false, true} {
+			with := fullDraft()
+			without := with
+			without.CorrelationID, without.CausationID = "", ""
+			stored, repeated := without, with
+			if storedHasThem {
+				stored, repeated = with, without
+			}
+			stream := fmt.Sprintf("caused-%d", i)
+			again(s, s.append(firn.To(stream, firn.Any, stored)), firn.To(stream, firn.Any, repeated))
+			repeated.Data = []byte("other data")
+			s.fails(firn.ErrIDReused, firn.To(stream, firn.Any, repeated))
+		}
+	})
+
 	s.sub("defaults and exact values are one content", func(s *tester) {
 		d := draft("T")
 		d.Data = nil

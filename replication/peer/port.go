@@ -153,7 +153,7 @@ func (p *Port) serve(raw net.Conn) {
 		if p.ctx.Err() != nil {
 			level = slog.LevelDebug
 		}
-		p.opts.Logger.Log(p.ctx, level, "the peer port refused a connection", "from", raw.RemoteAddr(), "node", h.from, "error", err)
+		p.opts.Logger.Log(p.ctx, level, "the peer port refused a connection", "from", raw.RemoteAddr(), "member", h.from, "error", err)
 		p.dismiss(raw)
 		return
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -82,6 +83,20 @@ func TestSlowQueriesHaveNoValues(t *testing.T) {
 	}
 	if text := log.String(); strings.Count(text, `msg="slow query"`) != 5 || strings.Contains(text, "SECRET") {
 		t.Errorf("the log:\n%s", text)
+	}
+}
+
+func TestAQueryThatOnlyWaitsIsSlow(t *testing.T) {
+	t.Parallel()
+	cluster := servertest.StartWith(t, 1, func(_ int, c *server.Config) { c.SlowQuery = time.Nanosecond })
+	answer, err := http.Post("http://"+cluster.HTTP(0)+"/v1/sql?timeout=50ms", "application/json", strings.NewReader(`{"sql": "SELECT 1", "wait_for": 1000}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = answer.Body.Close()
+	slow, err := cluster.Dial().SlowQueries(t.Context(), "")
+	if err != nil || len(slow.Latest) != 1 || slow.Latest[0].Result != "timeout" || slow.Latest[0].Client == "" {
+		t.Errorf("%+v, %v", slow, err)
 	}
 }
 

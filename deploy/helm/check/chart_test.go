@@ -32,7 +32,7 @@ func TestPlainManifests(t *testing.T) {
 }
 
 func TestConfig(t *testing.T) {
-	const want = "audit: true\nlog-format: json\nlog-level: info\nmax-connections: 1000000\n"
+	const want = "audit: true\nlog-format: json\nlog-level: info\nmax-connections: 1000000\nscrub: \"off\"\n"
 	if got := render(t, "firn", everything).nodes.Spec.Template.Annotations["firn-config"]; got != want {
 		t.Errorf("the file is %q", got)
 	}

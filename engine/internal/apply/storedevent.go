@@ -187,5 +187,8 @@ func (a *Applier) sameContent(s *streamState, h *storedEvent, n int) (bool, erro
 		return false, keys.DamagedRecord(&h.node, s.name, err)
 	}
 	erased := a.version >= command.VersionErasure && (stored.Erased || a.erased.Has(h.node.Position))
+	if a.version >= command.VersionOptionalCauses {
+		return erased || stored.SameApartFromCauses(&d.Draft), nil
+	}
 	return erased || stored.SameContent(&d.Draft), nil
 }

@@ -184,6 +184,6 @@ func (k *keyed) withSchedules(done firn.Appended, writes []command.Write) (_ fir
 
 func isStoredAs(d *firn.Draft, e *firn.Event) bool {
 	return d.Type == e.Type && d.Schema == e.Schema && cmp.Or(d.ContentType, firn.JSON) == e.ContentType &&
-		d.CorrelationID == e.CorrelationID && d.CausationID == e.CausationID && d.Occurred.UnixMicro() == e.Occurred.UnixMicro() &&
+		firn.SameCauses(d, e) && d.Occurred.UnixMicro() == e.Occurred.UnixMicro() &&
 		slices.Equal(d.Tags, e.Tags) && bytes.Equal(d.Data, e.Data) && firn.SameMetadata(d.Metadata, e.Metadata)
 }

@@ -150,7 +150,7 @@ func (b *background) confirmPurge(ctx context.Context, progress func(done, total
 			if m.Left == "" {
 				purged.Nodes = append(purged.Nodes, m.ID)
 			} else {
-				b.service.options.Logger.Warn("a node has not cleaned its files of erased data; it is asked again", "node", m.ID, "reason", m.Left)
+				b.service.options.Logger.Warn("a node has not cleaned its files of erased data; it is asked again", "member", m.ID, "reason", m.Left)
 				failed(m.ID, m.Left)
 			}
 		}
@@ -183,7 +183,7 @@ func (s *Service) SendingImage(to string) {
 	go func() {
 		defer done()
 		if err := b.eraser.Revoke(ctx, to, s.options.Node.Identity().Node); err != nil {
-			s.options.Logger.Warn("a node gets files that may hold erased data, and this could not be recorded; it cleans them when this node does", "node", to, "reason", err)
+			s.options.Logger.Warn("a node gets files that may hold erased data, and this could not be recorded; it cleans them when this node does", "member", to, "reason", err)
 		}
 	}()
 	go func() {

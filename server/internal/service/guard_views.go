@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -113,15 +114,16 @@ func (c viewCalls) beginSQL(ctx context.Context, q *firn.SQLQuery) (*views.Views
 func (c viewCalls) sql(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error) {
 	began := time.Now()
 	v, who, err := c.beginSQL(ctx, &q)
+	who.waited = time.Since(began)
 	if err != nil {
+		c.s.observeQuery(views.Ended{SQL: q.SQL, Caller: who, Err: cmp.Or(context.Cause(ctx), err)})
 		return firn.SQLResult{}, err
 	}
-	who.waited = time.Since(began)
 	result, err := v.Query(ctx, q, who)
 	if err != nil {
 		return firn.SQLResult{}, who.refused(err)
 	}
-	result.Elapsed += who.waited
+	result.Elapsed = time.Since(began)
 	return result, nil
 }
 

@@ -18,9 +18,10 @@ func (s *Service) observeQuery(ended views.Ended) {
 		return
 	}
 	q.Time, q.Statement = s.options.Now().UTC(), ended.SQL
-	if caller.who != nil {
-		q.User = caller.who.Name
-		_, q.Client = caller.who.caller.Addresses()
+	if who := caller.who; who != nil {
+		if _, q.Client = who.caller.Addresses(); who.Account != nil {
+			q.User = who.Name
+		}
 	}
 	s.slow.Add(q, ended.Compiled)
 }

@@ -1,6 +1,7 @@
 package slowlog
 
 import (
+	"regexp"
 	"strings"
 
 	"github.com/sqlc-dev/meyer/lexer"
@@ -8,6 +9,10 @@ import (
 )
 
 const statementBytesMax = 2000
+
+// quotedText matches a name in double quotes that no view or column has. SQLite does not look at
+// every name, so it can be a string with the wrong quotes.
+var quotedText = regexp.MustCompile(`(?s)^"[a-z0-9_]*[^a-z0-9_"]`)
 
 // redact returns a statement on one line, without comments, and with ? for each literal. The names
 // of a statement that was not compiled become ? too, because they may be values that lack quotes.
@@ -22,7 +27,8 @@ func redact(sql string, compiled bool) string {
 		text := t.Text(sql)
 		isOrdinal := inOrdinals && compiled && t.Kind == token.INTEGER && len(text) <= 2 && endsTerm(tokens[i+1:])
 		isName := t.Kind == token.ID || t.Kind == token.VARIABLE
-		if isLiteral(t.Kind) && !isOrdinal || isName && !compiled {
+		mayBeValue := isName && (!compiled || quotedText.MatchString(text))
+		if mayBeValue || isLiteral(t.Kind) && !isOrdinal {
 			text = "?"
 		}
 		inOrdinals = t.Kind == token.BY || isOrdinal || inOrdinals && endsOrdinal[t.Kind]

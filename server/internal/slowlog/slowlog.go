@@ -38,7 +38,8 @@ func (l *Log) Add(q firn.SlowQuery, compiled bool) {
 		"user", q.User, "client", q.Client, "watch", q.Watch, "statement", q.Statement)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.total++; len(l.latest) == firn.SlowQueriesMax {
+	l.total++
+	if len(l.latest) == firn.SlowQueriesMax {
 		l.latest = slices.Delete(l.latest, 0, 1)
 	}
 	l.latest = append(l.latest, q)

@@ -24,6 +24,7 @@ func TestRedact(t *testing.T) {
 		{"SELECT a, b FROM t GROUP BY 1, 2 ORDER BY 2 DESC, 1 LIMIT 10, 20", "SELECT a, b FROM t GROUP BY 1, 2 ORDER BY 2 DESC, 1 LIMIT ?, ?", true},
 		{"SELECT a FROM t ORDER BY 42 = age, max(a, 7)", "SELECT a FROM t ORDER BY ? = age, max(a, ?)", true},
 		{`SELECT * FROM t WHERE a = Ann OR b = "Ann" OR c = ‘Ann’ OR d = @Ann ORDER BY 7`, "SELECT * FROM ? WHERE ? = ? OR ? = ? OR ? = ? OR ? = ? ORDER BY ?", false},
+		{`SELECT 1 FROM t WHERE 0 AND a = "Ann" AND b = "ann@example.com"`, "SELECT ? FROM t WHERE ? AND a = ? AND b = ?", true},
 		{"SELECT 'Ann", "SELECT ?", false},
 		{"", "", false},
 	} {

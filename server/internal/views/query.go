@@ -104,8 +104,11 @@ func (v *Views) Query(caller context.Context, q firn.SQLQuery, who Caller) (resu
 	began := time.Now()
 	var first run
 	defer func() {
-		result.Elapsed = time.Since(began)
-		v.report(Ended{SQL: q.SQL, Caller: who, Compiled: first.compiled, Took: result.Elapsed, Rows: len(result.Rows), Err: err})
+		ended := Ended{SQL: q.SQL, Caller: who, Compiled: first.compiled, Took: time.Since(began), Rows: len(result.Rows), Err: err}
+		if err != nil && caller.Err() != nil {
+			ended.Err = context.Cause(caller) // a door cancels at the caller's time limit
+		}
+		v.report(ended)
 	}()
 	if first, err = v.newRun(&q, who); err != nil {
 		return result, err

@@ -126,7 +126,7 @@ func setText(f *pflag.Flag, text, dir string) error {
 		text = word
 	}
 	err := f.Value.Set(text)
-	if _, isLibrarys := examples[f.Value.Type()]; err != nil && isLibrarys {
+	if _, hasExample := examples[f.Value.Type()]; err != nil && hasExample {
 		return firn.Errorf(firn.ErrInvalid, "%q is not %s", strictyaml.Clip(text), wanted(f))
 	}
 	f.Changed = true

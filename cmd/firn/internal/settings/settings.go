@@ -55,11 +55,11 @@ func (s *Settings) Variable(name string) string {
 func (s *Settings) ReadEnvironment(env func(string) string) (err error) {
 	s.flags.VisitAll(func(f *pflag.Flag) {
 		value := env(s.Variable(f.Name))
-		if value == "" || f.Changed || err != nil {
+		if value == "" || f.Changed {
 			return
 		}
 		s.sources[f.Name] = Environment
-		if invalid := s.flags.Set(f.Name, value); invalid != nil {
+		if invalid := s.flags.Set(f.Name, value); invalid != nil && err == nil {
 			err = firn.Errorf(firn.ErrInvalid, "%s: %v", s.Variable(f.Name), invalid)
 		}
 	})

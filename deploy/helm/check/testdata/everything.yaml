@@ -8,7 +8,7 @@ tls: {certManager: true}
 operatorSecret: "123"
 httpHosts: [firn.example.com]
 kurrentdb: {enabled: true}
-config: {log-format: json, max-connections: 1000000, audit: true}
+config: {log-format: json, max-connections: 1000000, audit: true, scrub: off}
 extraArgs: [--heartbeat=1s]
 extraEnv: [{name: NOTE, value: "a: b # c"}]
 backup: {keep: 1000000, deadlineSeconds: 1000000, claim: backups, secret: token, extraArgs: [--local]}

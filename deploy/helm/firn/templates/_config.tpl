@@ -8,7 +8,10 @@ over the file.
       "bucket" "bucket.url" "bucket-endpoint" "bucket.endpoint" "bucket-every" "bucket.every" "bucket-keep" "bucket.keep"
       "bucket-key" "bucket.keySecret" "tls" "tls.secret" "admin-token-file" "operatorSecret" "token-file" "operatorSecret" }}
 {{- $fixed := list "id" "dir" "listen" "peer" "http" "advertise" "advertise-peer" "advertise-http" "advertise-kurrentdb" "require-users" }}
-{{- $config := .Values.config | default dict }}
+{{- $config := .Values.config | default dict | deepCopy }}
+{{- range list "scavenge" "scrub" }}{{/* Helm reads off as false. */}}
+{{- if eq (get $config . | toString) "false" }}{{ $_ := set $config . "off" }}{{ end }}
+{{- end }}
 {{- range $key, $_ := $config }}
 {{- if hasKey $instead $key }}
 {{- fail (printf "config.%s would be ignored; set the value %s instead" $key (get $instead $key)) }}

@@ -73,7 +73,6 @@ spec:
           {{- include "firn.container" . | nindent 10 }}
           args:
             - serve
-            - --config=/config/firn.yaml
             - --id=$(POD_NAME)
             - --dir=/data/node # the volume's root may hold lost+found
             - --listen=:7400
@@ -113,6 +112,7 @@ spec:
             {{- end }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: FIRN_SERVE_CONFIG, value: /config/firn.yaml}
             # For kubectl exec.
             - {name: FIRN_ADDR, value: "{{ $host }}:7400"}
             - {name: FIRN_TLS_CA, value: /secrets/ca.crt}
