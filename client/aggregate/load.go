@@ -105,7 +105,7 @@ func (r *Repository[S]) loadEvents(ctx context.Context, a *Aggregate[S], at firn
 	// The expectation also includes events that limits or a truncation hide.
 	info, err := r.store.Stream(ctx, a.Stream, at)
 	if noStream(err) {
-		return nil
+		return r.loadInitial(ctx, a)
 	}
 	if err != nil {
 		return err
@@ -113,12 +113,12 @@ func (r *Repository[S]) loadEvents(ctx context.Context, a *Aggregate[S], at firn
 	a.expect, a.Position = firn.At(info.Revision), info.Position
 	switch {
 	case info.State == firn.Deleted:
-		return nil
+		return r.loadInitial(ctx, a)
 	case info.State == firn.Tombstoned: // the read below says so
 	case r.kind.Fold != "":
-		return r.loadFold(ctx, a)
+		return r.loadFold(ctx, a, firn.PositionPoint(info.Position))
 	case r.kind.Last:
-		return r.loadLast(ctx, a, &info)
+		return r.loadLast(ctx, a, &info, at)
 	}
 	return r.applyAll(ctx, a, unapplied{r.store.Read(ctx, firn.Query{Stream: a.Stream, Bound: at}), info.Revision, info.Events == 0})
 }

@@ -1,6 +1,7 @@
 package aggregate
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/json"
 
@@ -24,12 +25,12 @@ type Type[S any] struct {
 	// Version identifies this version of Apply and S. "": do not use snapshots.
 	Version string
 
-	// Fold names a declared fold, and replaces Apply and Version. The node then computes the state,
-	// from its snapshots, and Decode reads it. Initial is for a stream that is new or deleted.
+	// Fold names a declared fold, and replaces Initial, Apply and Version. The node then computes the
+	// state, from its snapshots. Without Decode, a field that S lacks is an error.
 	Fold string
 
 	// Last says that the state depends only on the last event, so that no others are loaded. It
-	// replaces Version. [Aggregate].Partial is then set only if even that event is hidden.
+	// replaces Version. If that event is truncated or has expired, loading fails with ErrProgram.
 	Last bool
 
 	// Encode and Decode convert a state to the bytes of a snapshot and back; nil:
@@ -44,8 +45,8 @@ func (t *Type[S]) check() error {
 		return err
 	}
 	if t.Fold != "" {
-		if t.Apply != nil || t.Version != "" || t.Last {
-			return firn.Errorf(firn.ErrInvalid, "the aggregate %q has a Fold, which computes its state; leave out Apply, Version and Last", t.Category)
+		if t.Initial != nil || t.Apply != nil || t.Version != "" || t.Last {
+			return firn.Errorf(firn.ErrInvalid, "the aggregate %q has a Fold, which computes its state; leave out Initial, Apply, Version and Last", t.Category)
 		}
 		return firn.CheckFoldName(t.Fold)
 	}
@@ -90,6 +91,12 @@ func (t *Type[S]) encode(s S) ([]byte, error) {
 func (t *Type[S]) decode(b []byte) (s S, err error) {
 	if t.Decode != nil {
 		return t.Decode(b)
+	}
+	if t.Fold != "" { // which may have renamed a field
+		d := json.NewDecoder(bytes.NewReader(b))
+		d.DisallowUnknownFields()
+		err = d.Decode(&s)
+		return s, err
 	}
 	err = json.Unmarshal(b, &s)
 	return s, err

@@ -92,6 +92,8 @@ var viewSize = regexp.MustCompile(`(?m)(  |\t)\d+ KiB$`)
 // anyTime is a time beside those that moving knows by name.
 var anyTime = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z`)
 
+var elapsedTime = regexp.MustCompile(` in [\d.]+ ms\)`)
+
 // story is the result as testdata shows it.
 func (r result) story() string {
 	var b strings.Builder
@@ -102,7 +104,7 @@ func (r result) story() string {
 	if r.status != exitDone {
 		fmt.Fprintf(&b, "exit %d\n", r.status)
 	}
-	return madeID.ReplaceAllString(b.String(), "<new id>")
+	return elapsedTime.ReplaceAllString(madeID.ReplaceAllString(b.String(), "<new id>"), " in <elapsed>)")
 }
 
 // words splits a line as a shell does, as far as quotes go.

@@ -21,6 +21,7 @@ var routes = map[string]handler{
 	"GET /console/live":        signedIn(showLive),
 	"GET /console/sql":         signedIn(showSQL),
 	"GET /console/download":    signedIn(downloadResult),
+	"GET /console/slow":        signedIn(showSlowQueries),
 	"GET /console/tables":      signedIn(showTables),
 	"GET /console/groups":      signedIn(showGroups),
 	"GET /console/group":       signedIn(showGroup),

@@ -10,6 +10,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/strictyaml"
 )
@@ -134,7 +135,7 @@ func (e *editor) save(v *visit) (saved jsonapi.Definition, err error) {
 func (e *editor) nameToSave() (string, error) {
 	if e.Kind == "schemas" {
 		s, err := parseSchemaSource(e.Source)
-		return cmp.Or(e.Name, strings.TrimPrefix(fmt.Sprintf("%s.%s.%d", s.Category, s.Type, s.Version), ".")), err
+		return cmp.Or(e.Name, deploy.SchemaName(s.Category, s.Type, uint64(s.Version))), err
 	}
 	var members map[string]yaml.Node
 	if err := yaml.Unmarshal(strictyaml.Normalize([]byte(e.Source)), &members); err != nil {

@@ -14,5 +14,6 @@ func testPlan(u user) {
 	form.submit("source", view+"# <b>note</b>\n", "do", "try").has("+# <b>note</b>").lacks("harmful")
 
 	const closing = `{"type": "*", "version": 1, "category": "plan", "schema": false}`
-	u.get("editor?kind=schemas").submit("source", closing, "do", "try").has("plan.undeclared", "it would refuse 2 of 2 stored events")
+	u.get("editor?kind=schemas").submit("source", closing, "do", "try").has("plan.undeclared", "it would refuse 2 of 2 stored events").
+		submit("do", "save").has("plan.undeclared", "Version 1")
 }

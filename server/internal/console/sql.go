@@ -20,6 +20,7 @@ type sqlPage struct {
 	sqlAddress
 
 	Store    string // names the browser's list of recent queries; "": it is unknown
+	Operates bool   // the viewer may list slow queries
 	Scale    timeScale
 	Tables   tableList
 	Answer   *resultTable // nil: there is no query, or it has a Problem
@@ -41,7 +42,7 @@ type failedRows struct {
 const failuresShown = 5
 
 func showSQL(v *visit) (answer, error) {
-	s := new(sqlPage)
+	s := &sqlPage{Operates: v.viewer.Operates}
 	s.sqlAddress, s.Problem = readSQLAddress(v)
 	if next := v.param("await"); next != "" {
 		// Whatever ends the wait, the query is asked again: limits on age change views without an event.

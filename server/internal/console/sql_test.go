@@ -25,6 +25,10 @@ func (r reply) poll() reply {
 }
 
 func testSQL(u user) {
+	noOperator := u.addUser("slow-reader", firn.UserChange{Role: firn.RoleRead})
+	noOperator.get("sql").lacks("Slow queries")
+	noOperator.get("slow").is(http.StatusForbidden)
+
 	const odd = `loan-<b>&at=#`
 	first := u.write("loan-1", `{"sum":100.10,"note":"<script>"}`)
 	u.write(odd, `{"sum":5}`)

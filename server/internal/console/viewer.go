@@ -16,6 +16,7 @@ type viewer struct {
 	Admin       bool
 	SeesFigures bool
 	MayErase    bool
+	Operates    bool
 
 	// Negative, so that the page of an error before signing in has its navigation.
 	NoEvents, NoGroups, NoSchedules, NoAppends bool
@@ -43,7 +44,7 @@ func (v *visit) identify() error {
 	v.viewer = viewer{
 		Name: c.Name, HasToken: v.token != "", Admin: c.Admin, ReadOnly: !may("append", "delete", "consume", "operate", "erase"),
 		SeesFigures: may("metrics"), NoEvents: !may("read"), NoGroups: !may("read", "consume"), NoSchedules: !may("append"),
-		NoAppends: !may("append"), MayErase: may("erase"), rules: firn.Rules{Allow: c.Allow, Deny: c.Deny},
+		NoAppends: !may("append"), MayErase: may("erase"), Operates: may("operate"), rules: firn.Rules{Allow: c.Allow, Deny: c.Deny},
 	}
 	return nil
 }
