@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"sort"
 	"strings"
 	"unicode/utf8"
 
@@ -31,7 +32,11 @@ func explain(text []byte, syntax error) string {
 		return 1
 	})
 	if i == len(found) || yaml.Unmarshal(text, new(Node)) == nil { // the error may be in a second document
-		return strings.TrimPrefix(syntax.Error(), "yaml: ")
+		message := strings.TrimPrefix(syntax.Error(), "yaml: ")
+		if line := BrokenLine(text); line > 0 {
+			return fmt.Sprintf("line %d: %s", line, namedLine.ReplaceAllString(message, ""))
+		}
+		return message
 	}
 	before := string(text[:found[i][1]])
 	line := strings.Count(before, "\n") + 1
@@ -39,6 +44,26 @@ func explain(text []byte, syntax error) string {
 		return fmt.Sprintf("line %d has the character %U, %s; replace it with a plain space", line, r, spaceName(r))
 	}
 	return fmt.Sprintf("line %d is indented with a tab; indent with spaces", line)
+}
+
+var namedLine = regexp.MustCompile(`^line \d+: `)
+
+// BrokenLine returns the line before which a text is YAML, and with which it has the error of the
+// whole text; 0 if there is none. The library often names the line before the enclosing block.
+func BrokenLine(text []byte) int {
+	lines := bytes.SplitAfter(text, []byte("\n"))
+	errorUpTo := func(line int) string {
+		if err := yaml.Unmarshal(Normalize(bytes.Join(lines[:line], nil)), new(Node)); err != nil {
+			return err.Error()
+		}
+		return ""
+	}
+	whole := errorUpTo(len(lines))
+	line := sort.Search(len(lines), func(n int) bool { return errorUpTo(n) == whole })
+	if whole == "" || errorUpTo(line-1) != "" {
+		return 0
+	}
+	return line
 }
 
 func asSpaces(b []byte) []byte { return []byte(strings.Repeat(" ", utf8.RuneCount(b))) }

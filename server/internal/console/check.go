@@ -25,7 +25,7 @@ steps:
 `
 
 func (c checkView) page() page {
-	c.Marks, c.Problem = definitionMarks(c.Problem, c.Source, "upcasters")
+	c.Marks = definitionMarks(c.Problem, c.Source, "upcasters")
 	return page{template: "check", data: c, Title: "Dry run", Section: "definitions"}
 }
 

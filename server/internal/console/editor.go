@@ -35,7 +35,7 @@ func (e *editor) Noun() string { return strings.TrimSuffix(e.Kind, "s") }
 func (e *editor) IsNew() bool { return e.Expect == "none" }
 
 func (e *editor) page() page {
-	e.Marks, e.Problem = definitionMarks(e.Problem, e.Source, e.Kind)
+	e.Marks = definitionMarks(e.Problem, e.Source, e.Kind)
 	title := "Edit " + e.Name
 	if e.IsNew() {
 		title = "New " + e.Noun()
@@ -137,8 +137,12 @@ func (e *editor) nameToSave() (string, error) {
 		s, err := parseSchemaSource(e.Source)
 		return cmp.Or(e.Name, deploy.SchemaName(s.Category, s.Type, uint64(s.Version))), err
 	}
+	root, err := strictyaml.Document([]byte(e.Source), e.Noun())
+	if err != nil {
+		return "", err
+	}
 	var members map[string]yaml.Node
-	if err := yaml.Unmarshal(strictyaml.Normalize([]byte(e.Source)), &members); err != nil {
+	if err := root.Decode(&members); err != nil {
 		return "", firn.Errorf(firn.ErrInvalid, "the %s cannot be read: %v", e.Noun(), err)
 	}
 	if name := members[e.Noun()].Value; name != "" {

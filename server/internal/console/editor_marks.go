@@ -3,74 +3,39 @@ package console
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"regexp"
-	"sort"
 	"strconv"
 	"strings"
 	"unicode/utf8"
-
-	"go.yaml.in/yaml/v3"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/strictyaml"
 )
 
-var (
-	faultInLine = regexp.MustCompile(`(?m)^(?:the definition is not YAML: )?line (\d+):? .*`)
-	syntaxError = regexp.MustCompile(`^yaml: (line \d+: )?(.*)`)
-)
+var faultInLine = regexp.MustCompile(`(?m)^(?:the definition is not YAML: )?line (\d+):? .*`)
 
-// definitionMarks also returns the problem, whose line it may have corrected.
-func definitionMarks(problem error, source, kind string) (marks, error) {
+// definitionMarks marks the lines that a problem names.
+func definitionMarks(problem error, source, kind string) marks {
 	m := marks{text: source}
 	// YAML ends lines at more characters than the editor does.
 	if !isAny(problem, firn.ErrInvalid, firn.ErrProgram) || !utf8.ValidString(source) || strings.ContainsAny(source, "\r\u0085\u2028\u2029") {
-		return m, problem
+		return m
 	}
 	if kind == "schemas" {
 		m.addJSONError()
-		return m, problem
+		return m
 	}
-	message := problem.Error()
-	if syntax := syntaxError.FindStringSubmatch(yamlError(source)); syntax != nil {
-		if said := syntax[1] + syntax[2]; strings.Contains(message, said) {
-			line := brokenLine(source)
-			if line == 0 {
-				return m, problem
-			}
-			corrected := fmt.Sprintf("line %d: %s", line, syntax[2])
-			m.addLine(line, corrected)
-			return m, firn.Errorf(firn.ErrInvalid, "%s", strings.Replace(message, said, corrected, 1))
-		}
-	}
-	for _, fault := range faultInLine.FindAllStringSubmatch(message, -1) {
-		// An error of the library in a second document has no reliable line either.
-		if !strings.Contains(fault[0], "not YAML: line "+fault[1]+":") {
-			line, _ := strconv.Atoi(fault[1]) // too large a number is no line
+	for _, fault := range faultInLine.FindAllStringSubmatch(problem.Error(), -1) {
+		line, _ := strconv.Atoi(fault[1]) // too large a number is no line
+		message, isSyntax := strings.CutPrefix(fault[0], "the definition is not YAML: line "+fault[1]+":")
+		switch {
+		case !isSyntax:
 			m.addLine(line, fault[0])
+		case line == strictyaml.BrokenLine([]byte(source)): // else it is the library's guess
+			m.addLine(line, "line "+fault[1]+":"+message)
 		}
 	}
-	return m, problem
-}
-
-func yamlError(source string) string {
-	if err := yaml.Unmarshal(strictyaml.Normalize([]byte(source)), new(yaml.Node)); err != nil {
-		return err.Error()
-	}
-	return ""
-}
-
-// brokenLine returns the line before which a text is YAML, and with which it has the error of the
-// whole text; 0 if there is none. The library often names the line before the enclosing block.
-func brokenLine(source string) int {
-	lines, whole := strings.SplitAfter(source, "\n"), yamlError(source)
-	errorUpTo := func(line int) string { return yamlError(strings.Join(lines[:line], "")) }
-	line := sort.Search(len(lines), func(n int) bool { return errorUpTo(n) == whole })
-	if errorUpTo(line-1) != "" {
-		return 0
-	}
-	return line
+	return m
 }
 
 // addLine marks a line without its indentation.

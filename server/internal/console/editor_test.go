@@ -29,7 +29,7 @@ func testEditor(u user) {
 	u.define(firn.FoldDefinition, "tally", "")
 	mine.submit("do", "save").is(http.StatusConflict).has("deleted the definition").submit("do", "save").has("Version 5")
 
-	for source, want := range map[string]string{"a: [": "cannot be read", "category: x": "has no name", "fold: x\ntypo: 1": "typo"} {
+	for source, want := range map[string]string{"a: [": "is not YAML", "category: x": "has no name", "fold: x\ntypo: 1": "typo"} {
 		form.submit("source", source, "do", "save").is(http.StatusBadRequest).has(want)
 	}
 	u.get("editor?kind=users").is(http.StatusBadRequest)

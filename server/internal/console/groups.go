@@ -19,6 +19,7 @@ type groupView struct {
 	Unsettled jsonapi.Unsettled
 	Unlisted  error  // why Unsettled is not known
 	Done      string // what the viewer has just replayed or dropped
+	Trend     *groupTrend
 }
 
 func (g groupView) Ordered() bool { return g.Group.Ordered == nil || *g.Group.Ordered }
@@ -87,10 +88,14 @@ func showGroup(v *visit) (answer, error) {
 	if g.InFlight > 0 || g.Retrying > 0 {
 		g.Unsettled, g.Unlisted = get[jsonapi.Unsettled](v, route+"/unsettled")
 	}
+	sampled := lastSampled(time.Now())
+	if g.Trend, err = v.groupTrend(name, sampled); err != nil {
+		return nil, err
+	}
 	for name, action := range parkedActions {
 		if n, err := strconv.ParseUint(v.param(name), 10, 64); err == nil {
 			g.Done = action.Done + " " + count(n, "event") + "."
 		}
 	}
-	return page{template: "group", data: g, Title: name, Section: "groups", Poll: link("group", after, params{"name": name})}, nil
+	return page{template: "group", data: g, Title: name, Section: "groups", Poll: link("group", after, params{"name": name, "sampled": sampled.Unix()})}, nil
 }

@@ -1,7 +1,6 @@
 // Shows the values of all charts at the time that the pointer or the arrow keys choose. The node
 // draws the charts.
 
-import "./sparkline.js";
 import { all, onUpdate } from "./dom.js";
 
 /**

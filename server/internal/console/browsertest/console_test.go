@@ -150,7 +150,7 @@ func testGroups(b tab) {
 	b.audit("groups")
 	b.activate(`a[href="group?name=billing"]`)
 	b.sees("#parked", "tax service")
-	b.until(`document.querySelector("polyline").points.length > 2`)
+	b.sees("#group-trend .trend-legend", "billing")
 	b.audit("group")
 	b.press("tr:nth-child(1) [name=id]", " ")
 	b.press("tr:nth-child(2) [name=id]", " ")
