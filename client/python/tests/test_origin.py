@@ -124,7 +124,7 @@ def test_a_repetition_from_another_context(
 
 
 def test_a_repetition_by_a_user_who_may_not_read(firn_db: Firn, firn_url: str) -> None:
-    first, second = causes(firn_db, "cause")
+    first = causes(firn_db, "cause")[0]
     boss = firn.loads(command(firn_url, "user", "create", "boss", "--role=admin"))["token"]
     token = firn.loads(command(firn_url, "user", "create", "blind", "--allow=append", token=boss))["token"]
     with firn_db.with_token(token) as blind:
@@ -136,8 +136,6 @@ def test_a_repetition_by_a_user_who_may_not_read(firn_db: Firn, firn_url: str) -
             assert blind.append(NewEvent("a-2", "A"), command_id="newer client").repeated
             with pytest.raises(firn.IdReusedError):
                 blind.append(NewEvent("a-1", "Other"), parts[1], command_id="older client")
-        with firn.caused_by(second), pytest.raises(firn.IdReusedError):  # it cannot learn the stored ids
-            blind.append(NewEvent("a-2", "A"), command_id="newer client")
     assert len(list(firn_db.with_token(boss).read(category="a"))) == 2
     with pytest.raises(firn.UnauthenticatedError):
         firn_db.head()

@@ -120,18 +120,29 @@ def test_a_new_event_is_not_upcast_again(db: Firn, name: str) -> None:
     assert [(e.schema, e.data) for e in stored] == [(0, IssuedV1(20)), (2, Issued(1990))]
 
 
-@pytest.mark.parametrize("nothing", [None, {}])
-def test_an_untyped_append_is_recognised_after_the_switch(db: Firn, name: str, nothing: Any) -> None:
+@pytest.mark.parametrize(("nothing", "paid", "late"), [(None, None, None), ({}, 1, None), (None, None, 1)])
+def test_an_untyped_append_is_recognised_after_the_switch(
+    db: Firn, name: str, nothing: Any, paid: int | None, late: int | None
+) -> None:
     stream, later = f"{name}-1", timedelta(days=1)
     first = db.append(
         NewEvent(stream, "Issued", {"cents": 1}, schema=2),
-        NewEvent(stream, "Paid", {"amount": PAID.amount}),
-        firn.SetSchedule(name, later, [NewEvent(stream, "Late", nothing)]),
+        NewEvent(stream, "Paid", {"amount": PAID.amount}, schema=paid),
+        firn.SetSchedule(name, later, [NewEvent(stream, "Late", nothing, schema=late)]),
         command_id=name,
     )
-    late = firn.SetSchedule(name, later, [NewEvent(stream, Late())])
-    again = db.append(NewEvent(stream, Issued(1)), NewEvent(stream, PAID), late, command_id=name)
+    schedule = firn.SetSchedule(name, later, [NewEvent(stream, Late())])
+    again = db.append(NewEvent(stream, Issued(1)), NewEvent(stream, PAID), schedule, command_id=name)
     assert again == replace(first, repeated=True)
+
+
+def test_a_hidden_untyped_append_is_recognised(db: Firn, name: str) -> None:
+    stream = f"{name}-1"
+    db.append(NewEvent(stream, "Late", schema=1), command_id=name)
+    db.truncate(stream, before=firn.Revision(1))
+    assert db.append(NewEvent(stream, Late()), command_id=name).repeated
+    with pytest.raises(firn.IdReusedError):
+        db.append(NewEvent(stream, "Late", {}, schema=1), command_id=name)
 
 
 def test_other_content_is_id_reused_also_under_a_schema(db: Firn, name: str) -> None:

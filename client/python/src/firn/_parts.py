@@ -154,20 +154,15 @@ def decided(parts: Iterable[Part]) -> list[Part]:
     return list(parts)
 
 
-def encode(
-    parts: Iterable[Part], command: UUID | None, origin: Origin = NO_ORIGIN, *, omit_empty: bool = False
-) -> Json:
-    """Returns the body of an append. Ids derive from the command; scheduled events have none.
-
-    With `omit_empty`, an instance without fields has no data instead of an empty object.
-    """
+def encode(parts: Iterable[Part], command: UUID | None, origin: Origin = NO_ORIGIN) -> Json:
+    """Returns the body of an append. Ids derive from the command; scheduled events have none."""
     events: list[Json] = []
     conditions: list[Json] = []
     schedules: list[Json] = []
     for part in parts:
         if isinstance(part, NewEvent):
             id = part.id or (command and derive_id(command, len(events)))
-            events.append(_event(part, id, origin, omit_empty))
+            events.append(_event(part, id, origin))
         elif isinstance(part, Check):
             conditions.append({"stream": part.stream, "expect": checked_expect(part.expect)})
         elif isinstance(part, Unless):
@@ -175,7 +170,7 @@ def encode(
             since = present(after=position_of(part.after), history=part.history)
             conditions.append({"failIfEventsMatch": {"items": part.query.items}} | scope | since)
         elif command and isinstance(part, SetSchedule | MoveSchedule | CancelSchedule):
-            schedules.append(_schedule(part, command, origin, omit_empty))
+            schedules.append(_schedule(part, command, origin))
         elif isinstance(part, list | tuple):
             raise TypeError("a list is not a part of an append; unpack it, as in append(*events)")
         elif is_declared(type(part)):
@@ -185,12 +180,8 @@ def encode(
     return present(events=events, conditions=conditions or None, schedules=schedules or None)
 
 
-def _event(event: NewEvent, id: UUID | None, origin: Origin, omit_empty: bool) -> Json:
-    data = event.data
-    if is_declared(type(data)):
-        data = encode_instance(data)
-        if omit_empty and data == {}:
-            data = None
+def _event(event: NewEvent, id: UUID | None, origin: Origin) -> Json:
+    data = encode_instance(event.data) if is_declared(type(event.data)) else event.data
     encoded = present(
         stream=event.stream,
         type=event.type,
@@ -214,14 +205,12 @@ def _event(event: NewEvent, id: UUID | None, origin: Origin, omit_empty: bool) -
     return encoded
 
 
-def _schedule(
-    change: SetSchedule | MoveSchedule | CancelSchedule, command: UUID, origin: Origin, omit_empty: bool
-) -> Json:
+def _schedule(change: SetSchedule | MoveSchedule | CancelSchedule, command: UUID, origin: Origin) -> Json:
     encoded: Json
     if isinstance(change, SetSchedule):
         action, encoded = 1, {"schedule": change.key, "due": format_due(change.due)}
         # The node makes the schedule the cause of its events, and passes its correlation on to them.
-        encoded |= encode(change.parts, None, Origin(trace=origin.trace), omit_empty=omit_empty)
+        encoded |= encode(change.parts, None, Origin(trace=origin.trace))
     elif isinstance(change, MoveSchedule):
         action, encoded = 2, {"reschedule": change.key, "due": format_due(change.due)}
     else:

@@ -1,71 +1,79 @@
 """Recognises a repeated append that differs from the stored one only in what this package fills in.
 
-A node compares correlation and causation ids too. But the first call may have come from another
-delivery, from outside a handler, or from a client that set none. So after id-reused the append is
-sent again as that call would have sent it. The node still compares all that the caller has given.
+The first call may have had other correlation and causation ids, or none. If it was untyped, it may have
+named schema version 1, or had no data where a class without fields has {}. So after id-reused the append
+is sent again as that call would have sent it. The node still compares all that the caller has given.
 """
 
 from collections.abc import Sequence
 from contextlib import suppress
+from dataclasses import replace
+from typing import Any
 from uuid import UUID
 
 from . import errors
+from ._classes import is_declared
 from ._effects import Operation
+from ._encode import encode_instance
 from ._json import Json, dumps
 from ._origin import NO_ORIGIN, Origin
-from ._parts import Part, encode
+from ._parts import NewEvent, Part, SetSchedule, encode
 from ._session import Session
 from ._tracing import trace_of
 
 _UNREADABLE = (errors.ForbiddenError, errors.NotFoundError, errors.DeletedError, errors.TombstonedError)
+
+# What a stored event may have, if it cannot be read.
+_GUESSES: list[Json] = [{"data": {}}, {}, {"data": {}, "schema": 1}, {"schema": 1}]
 
 
 def earlier_forms(
     session: Session, parts: Sequence[Part], command: UUID, sent: Json
 ) -> Operation[list[Json]]:
     """Returns the bodies, other than `sent`, with which an earlier call may have stored the parts."""
-    stored = yield from _stored_origin(session, encode(parts, command))
-    bodies = [
-        encode(parts, command, origin, omit_empty=omit_empty)
-        for origin in (stored, NO_ORIGIN)
-        for omit_empty in (False, True)
-    ]
+    pairs = yield from _stored_events(session, encode(parts, command))
+    found = {field: stored.get(field) for given, stored in pairs for field in _left_open(given)}
+    origin = Origin(found.get("correlation_id"), found.get("causation_id"), trace_of(found.get("metadata")))
+    by_type = {given["type"]: stored for given, stored in pairs}
+    forms = [[_untyped(part, by_type, guess) for part in parts] for guess in _GUESSES]
+    bodies = [encode(form, command, ids) for form in forms for ids in (origin, NO_ORIGIN)]
     distinct = {dumps(body): body for body in bodies}
     distinct.pop(dumps(sent), None)
     return list(distinct.values())
 
 
-def _stored_origin(session: Session, given: Json) -> Operation[Origin]:
-    """Takes each field from a stored event for which the caller has left it open."""
-    found: Json = {}
-    for field in ("correlation_id", "causation_id", "metadata"):
-        event = next((event for event in given["events"] if _is_open(event, field)), None)
-        stored = event and (yield from _stored_event(session, event))
-        if not stored and field != "causation_id":  # the cause of a scheduled event is its schedule
-            stored = yield from _scheduled_event(session, given.get("schedules", ()), field)
-        found[field] = stored and stored.get(field)
-    return Origin(found["correlation_id"], found["causation_id"], trace_of(found["metadata"]))
+def _untyped(part: Any, by_type: dict[str, Json], guess: Json) -> Any:
+    """Gives a typed event the form of the stored event of its type."""
+    if isinstance(part, SetSchedule):
+        return replace(part, parts=[_untyped(inner, by_type, guess) for inner in part.parts])
+    if not isinstance(part, NewEvent) or not is_declared(type(part.data)):
+        return part
+    stored, data = by_type.get(part.type, guess), encode_instance(part.data)
+    schema = part.schema or (1 if stored.get("schema") == 1 else None)
+    return replace(part, data=None if data == {} and stored.get("data") is None else data, schema=schema)
 
 
-def _is_open(event: Json, field: str) -> bool:
-    return trace_of(event.get(field)) is None if field == "metadata" else field not in event
+def _left_open(event: Json) -> tuple[str, ...]:
+    """Returns the fields that the context fills in."""
+    is_open = {
+        "correlation_id": "correlation_id" not in event,
+        "causation_id": "causation_id" not in event and "id" in event,  # a scheduled event has no id
+        "metadata": trace_of(event.get("metadata")) is None,
+    }
+    return tuple(field for field in is_open if is_open[field])
 
 
-def _stored_event(session: Session, event: Json) -> Operation[Json | None]:
-    with suppress(*_UNREADABLE):
-        page = yield from session.get("events", id=str(event["id"]), raw=True)
-        return next((stored for stored in page["events"] if stored["stream"] == event["stream"]), None)
-    return None
-
-
-def _scheduled_event(session: Session, changes: Sequence[Json], field: str) -> Operation[Json | None]:
-    for change in changes:
-        i = next((i for i, event in enumerate(change.get("events", ())) if _is_open(event, field)), None)
-        if i is None:
-            continue
+def _stored_events(session: Session, body: Json) -> Operation[list[tuple[Json, Json]]]:
+    """Pairs events with their stored copies, where these can be read. One stands for all of its kind."""
+    pairs: list[tuple[Json, Json]] = []
+    for change in body.get("schedules", ()):
+        if "schedule" in change:
+            with suppress(*_UNREADABLE):
+                stored = yield from session.get("schedule", key=change["schedule"])
+                if stored["id"] == str(change["id"]):
+                    pairs += zip(change["events"], stored.get("events") or (), strict=False)
+    for event in {(event["type"], _left_open(event)): event for event in body["events"]}.values():
         with suppress(*_UNREADABLE):
-            stored = yield from session.get("schedule", key=change["schedule"])
-            events: list[Json] = stored.get("events") or []
-            if stored["id"] == str(change["id"]) and i < len(events):
-                return events[i]
-    return None
+            page = yield from session.get("events", id=str(event["id"]), raw=True)
+            pairs += [(event, stored) for stored in page["events"] if stored["stream"] == event["stream"]]
+    return pairs
