@@ -39,8 +39,7 @@ def test_open_watches_and_cancelled_calls_keep_no_turn(url: str) -> None:
     async def main() -> None:
         async with AsyncFirn(url) as db:
             watches = [db.watch("SELECT 1") for _ in range(IN_FLIGHT_MAX + 1)]
-            for watch in watches:
-                await anext(watch)
+            await asyncio.gather(*map(anext, watches))
             for steps in range(1, 10):
                 calls = [asyncio.create_task(db.head()) for _ in range(2 * IN_FLIGHT_MAX)]
                 for _ in range(steps):
