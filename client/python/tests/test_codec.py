@@ -97,6 +97,7 @@ def kind(request: pytest.FixtureRequest) -> str:
         (Annotated[int, "note"] | None, 1, "1"),
         (Decimal | None, None, "null"),
         (int | str, "1", '"1"'),
+        (int | Decimal, Decimal("2.0"), "2.0"),
         (
             Line,
             Line(LONG, [Line(Decimal("0.10"))]),
@@ -133,6 +134,8 @@ def test_times_are_stored_in_utc_and_sets_in_order(kind: str) -> None:
         (int, '{"v":1,"w/x":2}', "/w~1x"),
         (int, '{"v":1.5}', "/v"),
         (int, '{"v":null}', "/v"),
+        (float, '{"v":9007199254740993}', "/v"),
+        (list[float], '{"v":[1,9007199254740993.0]}', "/v/1"),
         (int, "[]", ""),
         (str, '{"v":1}', "/v"),
         (Decimal, '{"v":"12,50"}', "/v"),
@@ -162,6 +165,7 @@ def test_data_that_does_not_fit_is_an_error(kind: str, annotation: Any, text: st
         (bool, "1"),
         (Size, "true"),
         (float, "1e999"),
+        (int, "1e999999999"),
         (datetime, '"2026-03-01T12:00:00"'),
         (tuple[int, int], "[1]"),
         (dict[Decimal, int], '{"1":1,"1.0":2}'),
@@ -174,6 +178,9 @@ def test_a_dataclass_converts_nothing(annotation: Any, value: str) -> None:
 
 def test_what_a_class_may_accept(kind: str) -> None:
     assert str(read(holder(kind, Decimal), '{"v":"12.50"}').v) == "12.50"
+    assert repr(read(holder(kind, list[int]), '{"v":[5.0,5E+3]}').v) == "[5, 5000]"
+    floats = read(holder(kind, list[float]), '{"v":[9007199254740992,1e23,123456789012345680000]}')
+    assert floats.v == [2.0**53, 1e23, 1.2345678901234568e20]
     lenient = holder(kind, Line, extra="ignore")
     assert read(lenient, '{"v":{"price":1,"new":2},"new":3}').v == Line(Decimal(1), parts=[])
 
@@ -193,6 +200,8 @@ class TaxedLine(Line):
         ("dataclass", Line, TaxedLine(LONG)),
         ("dataclass", str | UUID, UUID(int=1)),
         ("dataclass", Any, NOON),
+        ("dataclass", dict[str, Any], {"a": 0.5}),
+        ("pydantic", pydantic.JsonValue, 1.5),
         ("dataclass", datetime, NOON.replace(tzinfo=None)),
         ("pydantic", datetime, NOON.replace(tzinfo=None)),
         ("pydantic", Line, TaxedLine(LONG)),
@@ -224,6 +233,14 @@ def test_a_model_keeps_its_own_rules() -> None:
     for old, new, pointer in ((":1,", ':"1",', "/count"), (f"{LONG}", "0", "/netTotal")):
         with pytest.raises(firn.DecodeError, match=pointer):
             read(Strict, text.replace(old, new))
+
+
+@pytest.mark.parametrize(("annotation", "value"), [(datetime, NOON), (Decimal, Decimal(5)), (Decimal, LONG)])
+def test_a_strict_field(annotation: Any, value: Any) -> None:
+    cls = holder("pydantic", Annotated[annotation, pydantic.Field(strict=True)])
+    assert read(cls, stored(cls(v=value))).v == value
+    with pytest.raises(firn.DecodeError, match="/v"):
+        read(holder("pydantic", pydantic.StrictInt), '{"v":"3"}')
 
 
 def test_a_pydantic_dataclass_and_a_model_with_extra_fields() -> None:

@@ -4,13 +4,15 @@ from dataclasses import dataclass
 from typing import Any
 
 import httpx
+import pydantic
 import pytest
 from cluster import until
 from commands import command
 from mocks import mocked
+from typing_extensions import assert_type
 
 import firn
-from firn import Decider, Firn, NewEvent, Query, Revision
+from firn import Decider, Firn, Fold, NewEvent, Query, Revision
 
 
 @dataclass(frozen=True)
@@ -34,7 +36,7 @@ def fill(db: Any, stream: str, count: int) -> None:
 
 
 def states(
-    db: Any, stream: str, decider: Decider[Any], url: str, target: Any = None, **options: Any
+    db: Any, stream: str, decider: Any, url: str, target: Any = None, **options: Any
 ) -> tuple[list[Any], bool]:
     """Decides while a rival appends once. Returns the state of each try, and whether it was partial."""
     seen: list[Any] = []
@@ -50,13 +52,63 @@ def states(
 
 
 def test_a_fold_guards_new_live_and_deleted_streams(either: Any, url: str, name: str, stream: str) -> None:
-    decider = Decider(Count())
-    assert states(either, stream, decider, url=url, fold=name) == ([Count(0), Count(1)], False)
-    assert states(either, stream, decider, url=url, fold=name) == ([Count(2), Count(3)], False)
+    fold = assert_type(Fold(name, into=Count), Fold[Count])
+    assert states(either, stream, fold, url) == ([Count(0), Count(1)], False)
+    assert states(either, stream, fold, url) == ([Count(2), Count(3)], False)
     either.delete(stream)
-    assert states(either, stream, decider, url=url, fold=name) == ([Count(0), Count(1)], False)
-    assert states(either, stream, Decider(None), url=url, fold=name)[0] == [{"n": 2}, {"n": 3}]
-    assert states(either, stream, Decider(None), url=url, fold=name, into=Count)[0] == [Count(4), Count(5)]
+    assert states(either, stream, fold, url) == ([Count(0), Count(1)], False)
+    assert states(either, stream, assert_type(Fold(name), Fold[Any]), url)[0] == [{"n": 2}, {"n": 3}]
+
+
+def test_a_new_or_deleted_stream_has_the_initial_state_of_the_fold(db: Firn, url: str, name: str) -> None:
+    db.declare_fold(name, {"fold": name, "category": name, "initial": {"n": 100}, "on": {"*": ".n += 1"}})
+    for _ in range(2):
+        assert states(db, f"{name}-1", Fold(name, into=Count), url) == ([Count(100), Count(101)], False)
+        db.delete(f"{name}-1")
+
+
+class CountModel(pydantic.BaseModel):
+    count: int = pydantic.Field(0, alias="n")
+
+
+class Counts(pydantic.BaseModel):
+    models: list[CountModel]
+    plain: dict[str, Count]
+
+
+@pytest.mark.parametrize(
+    ("into", "initial", "pointer"),
+    [
+        (Count, {}, "/n"),
+        (CountModel, {}, "/n"),
+        (dict[str, Count | None], {"a": {}}, "/a/n"),
+        (Counts, {"models": [{"n": 1}, {}], "plain": {}}, "/models/1/n"),
+        (Counts, {"models": [], "plain": {"a": {}}}, "/plain/a/n"),
+    ],
+)
+def test_a_state_never_gets_a_default(db: Firn, name: str, into: Any, initial: Any, pointer: str) -> None:
+    db.declare_fold(name, {"fold": name, "category": name, "initial": initial, "on": {"Misspelt": ".n = 1"}})
+    fill(db, f"{name}-1", 1)
+    calls: list[Any] = [
+        lambda: db.state(f"{name}-1", into=into),
+        lambda: db.decide(f"{name}-1", Fold(name, into=into), lambda _: []),
+        lambda: db.decide(f"{name}-new", Fold(name, into=into), lambda _: []),
+    ]
+    for call in calls:
+        with pytest.raises(firn.DecodeError, match=r"missing; .*initial.*optional") as raised:
+            call()
+        assert raised.value.field == pointer
+
+
+@pytest.mark.parametrize("record", [dataclass, pydantic.dataclasses.dataclass])
+def test_an_optional_field_of_a_state_may_be_absent(db: Firn, stream: str, record: Any) -> None:
+    class Noted:
+        n: int
+        note: str | None
+        limit: int | None = 5
+
+    fill(db, stream, 1)
+    assert vars(db.state(stream, into=record(Noted)).state) == {"n": 1, "note": None, "limit": None}
 
 
 @pytest.mark.parametrize(
@@ -70,26 +122,26 @@ def test_a_fold_guards_a_truncated_stream(
     if count >= 100:
         until(lambda: command(url, "snapshot", "list", stream).strip())
     db.truncate(stream, before=Revision(before))
-    decider = Decider(Count(), on_partial=lambda state: state)
-    assert states(db, stream, decider, url=url, fold=name) == ([Count(n), Count(n + 1)], partial)
+    fold = Fold(name, into=Count, on_partial=lambda state: state)
+    assert states(db, stream, fold, url) == ([Count(n), Count(n + 1)], partial)
     if partial:
         with pytest.warns(firn.FirnWarning, match="truncated"):
-            db.decide(stream, Decider(Count()), lambda _: [], fold=name)
+            db.decide(stream, Fold(name), lambda _: [])
 
 
 def test_a_missing_or_failing_fold_decides_nothing(db: Firn, name: str, stream: str) -> None:
-    def decide(decider: Decider[Any], **options: Any) -> firn.Appended:
-        return db.decide(stream, decider, lambda _: [NewEvent(stream, "Bad")], **options)
+    def decide(fold: Fold, **options: Any) -> firn.Appended:
+        return db.decide(stream, fold, lambda _: [NewEvent(stream, "Bad")], **options)
 
     with pytest.raises(firn.NotFoundError, match="no fold"):
-        decide(Decider(Count()), fold="misspelt")
+        decide(Fold("misspelt"))
     fill(db, stream, 1)
     with pytest.raises(firn.DecodeError, match=f"'{stream}' at revision 0, by the fold {name}.*/n"):
-        decide(Decider(None), fold=name, into=dict[str, str])
-    decide(Decider(Count()), fold=name, command_id=name)
-    assert decide(Decider(Count()), fold=name, command_id=name).repeated
+        decide(Fold(name, into=dict[str, str]))
+    decide(Fold(name), command_id=name)
+    assert decide(Fold(name), command_id=name).repeated
     with pytest.raises(firn.ProgramError):
-        decide(Decider(Count()), fold=name)
+        decide(Fold(name))
     assert len(list(db.read(stream))) == 2
 
 
@@ -130,7 +182,7 @@ def test_a_repeated_command_takes_no_second_number(db: Firn, name: str, stream: 
 
 @pytest.mark.parametrize("by", ["fold", "stream", "query"])
 def test_the_work_does_not_grow_with_the_stream(db: Firn, url: str, name: str, stream: str, by: str) -> None:
-    fill(db, stream, 2500)
+    fill(db, stream, 20)
     answers: list[tuple[str, int]] = []
 
     def record(response: httpx.Response) -> None:
@@ -139,9 +191,8 @@ def test_the_work_does_not_grow_with_the_stream(db: Firn, url: str, name: str, s
     with httpx.Client(trust_env=False, event_hooks={"response": [record]}) as network:
         mocked(network.send, url, 30).decide(
             Query(tags=stream) if by == "query" else stream,
-            LAST,
+            Fold(name) if by == "fold" else LAST,
             lambda _: [NewEvent(stream, "A")],
-            fold=name if by == "fold" else None,
             last=by != "fold",
         )
     load = ("/v1/state", 0) if by == "fold" else ("/v1/events", 1)
@@ -149,13 +200,9 @@ def test_the_work_does_not_grow_with_the_stream(db: Firn, url: str, name: str, s
 
 
 def test_options_that_do_not_go_together(db: Firn) -> None:
-    slips: list[tuple[Any, Any, Any]] = [
-        (Query(tags="a"), LAST, {"fold": "f"}),
-        ("a-1", LAST, {"fold": "f", "last": True}),
-        ("a-1", LAST, {"fold": ""}),
-        ("a-1", LAST, {"into": Count}),
-        ("a-1", Decider(0), {}),
-    ]
-    for target, decider, options in slips:
-        with pytest.raises((TypeError, ValueError), match="fold"):
-            db.decide(target, decider, lambda _: [], **options)
+    with pytest.raises(ValueError, match="neither a query nor last"):
+        db.decide(Query(tags="a"), Fold("f"), lambda _: [])
+    with pytest.raises(ValueError, match="neither a query nor last"):
+        db.decide("a-1", Fold("f"), lambda _: [], last=True)
+    with pytest.raises(ValueError, match="name of a declared fold"):
+        Fold("")

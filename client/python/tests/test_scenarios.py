@@ -23,6 +23,7 @@ from firn.testing import binary
 
 FILES = sorted((Path(__file__).parents[2] / "scenarios").glob("*.json"))
 assert FILES
+SYNC_ONLY = ("meanwhile", "slow")  # they take ten seconds each, in code that both clients share
 
 
 class Refused(Exception):
@@ -195,9 +196,9 @@ class Player:
             return parts(source)
 
         on_partial = refuse if source.get("refuse_partial") else None
-        counter = firn.Decider[Any]({"n": 0} if fold else 0, evolve, on_partial)
+        counter = firn.Fold(fold, on_partial=on_partial) if fold else firn.Decider(0, evolve, on_partial)
         target = source.get("stream") or source["query"]
-        done = self.db.decide(target, counter, decision, command_id=command_id, fold=fold, last=last)
+        done = self.db.decide(target, counter, decision, command_id=command_id, last=last)
         assert not meanwhile
         return appended(done) | {"state": state}
 
@@ -269,6 +270,8 @@ def mode(request: pytest.FixtureRequest) -> str:
 
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
 def test_scenario(cluster: Cluster, mode: str, file: Path) -> None:
+    if mode != "sync" and file.stem in SYNC_ONLY:
+        pytest.skip("played with the blocking client")
     with closing(Player(cluster, mode, {})) as player:
         for step in json.loads(file.read_text(encoding="utf-8"))["steps"]:
             print(step)

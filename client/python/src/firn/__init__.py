@@ -9,7 +9,7 @@ from ._events import Event, Query
 from ._follow import CaughtUp, Checkpoint, Erased, StreamChange
 from ._ids import derive_id
 from ._json import dumps, loads
-from ._load import Decider
+from ._load import Decider, Fold
 from ._origin import caused_by, correlated
 from ._parts import CancelSchedule, Check, MoveSchedule, NewEvent, Part, SetSchedule, Unless
 from ._points import Expect, Point, Position, Revision
@@ -78,6 +78,7 @@ __all__ = [
     "Firn",
     "FirnError",
     "FirnWarning",
+    "Fold",
     "ForbiddenError",
     "IdReusedError",
     "InternalError",

@@ -7,17 +7,14 @@ from time import monotonic
 from typing import TypeVar
 from uuid import UUID
 
-from typing_extensions import TypeForm
-
 from . import errors
 from ._append import Appended, Written, append
 from ._effects import Operation, Sleep
 from ._events import Event, Query, head, parse_event
 from ._ids import command_uuid, derive_id
-from ._load import Decider, Loaded, Overtaken, load_query, load_state, load_stream, no_evolve
+from ._load import Decider, Fold, Loaded, Overtaken, load_query, load_state, load_stream
 from ._parts import Check, NewEvent, Part, Unless, decided
 from ._session import Session
-from ._typed import UNTYPED
 from ._warnings import FirnWarning, warn
 
 S = TypeVar("S")
@@ -26,14 +23,12 @@ S = TypeVar("S")
 def decide(
     session: Session,
     target: str | Query,
-    decider: Decider[S],
+    decider: Decider[S] | Fold[S],
     decision: Callable[[S], Iterable[Part]],
     *,
     command_id: str | UUID | None = None,
     category: str | None = None,
     prefix: str | None = None,
-    fold: str | None = None,
-    into: TypeForm[S] = UNTYPED,
     last: bool = False,
     tries: int = 20,
 ) -> Operation[Appended]:
@@ -43,25 +38,19 @@ def decide(
     through. If the command has stored events before, their result is returned without deciding.
     `category` or `prefix` narrows a query to some streams.
 
-    With `last`, only the last event is folded. With `fold`, the state is that of this declared fold,
-    or the decider's `initial` if there is no stream. It is read into `into`, which by default is the
-    class of `initial` if that is a dataclass or a pydantic model.
+    With `last`, only the last event is folded. With a `Fold`, the node computes the state of a stream.
     """
     if isinstance(target, str) and (category or prefix):
         raise ValueError(f"category and prefix narrow a query, but {target!r} is a stream")
-    if fold is None and into is not UNTYPED:
-        raise ValueError("into is for the state of a declared fold; give fold= too")
-    if fold is None and decider.evolve is no_evolve:
-        raise TypeError("the decider has no evolve; give it one, or decide with fold=")
-    if fold is not None and (last or not fold or isinstance(target, Query)):
-        raise ValueError("fold takes the name of a fold, and goes with neither a query nor last")
     command = command_uuid(command_id)
 
     def load() -> Operation[Loaded[S]]:
+        if isinstance(decider, Fold):
+            if last or isinstance(target, Query):
+                raise ValueError("a Fold is of a whole stream; it goes with neither a query nor last")
+            return load_state(session, target, decider)
         if isinstance(target, Query):
             return load_query(session, target, decider, category, prefix, last)
-        if fold is not None:
-            return load_state(session, target, decider, fold, into)
         return load_stream(session, target, decider, last)
 
     def earlier() -> Operation[Appended | None]:
@@ -116,7 +105,7 @@ def _partial_state(stream: str) -> FirnWarning:
     """Names only the category, because Python remembers each text that it has shown."""
     message = (
         f"decide has folded a stream of {stream.partition('-')[0]!r} without its truncated or expired events;"
-        " give the decider on_partial, to accept or refuse such a state"
+        " give the decider or the Fold on_partial, to accept or refuse such a state"
     )
     return FirnWarning(message, "partial_state")
 

@@ -18,6 +18,10 @@ from ._misfit import Misfit, child
 
 _INTEGER = re.compile(r"0|-?[1-9][0-9]*")
 _NUMBER = re.compile(r"-?[0-9]+(\.[0-9]+)?([eE][-+]?[0-9]+)?")
+_DIGITS_MAX = 4300  # as in Python's own conversion from text
+_ABSENT_FROM_STATE = (
+    "the field is missing; check the fold's rules and set it in its initial state, or make the field optional"
+)
 _KINDS = {
     NoneType: "null",
     bool: "a boolean",
@@ -35,10 +39,29 @@ def _decimal(value: int | Decimal | str) -> Decimal:
     return Decimal(value)
 
 
+def _integer(value: int | Decimal) -> int:
+    if isinstance(value, Decimal) and (value.adjusted() >= _DIGITS_MAX or not _is_whole(value)):
+        raise ValueError
+    return int(value)
+
+
+def _is_whole(value: int | Decimal) -> bool:
+    return isinstance(value, int) or value == value.to_integral_value()
+
+
 def _float(value: int | Decimal) -> float:
     if not isfinite(number := float(value)):
         raise ValueError
     return number
+
+
+def _refuse_rounding(value: Any, data: Any, path: str) -> None:
+    """A fraction is read as the nearest float, but a whole number may be an id or a count."""
+    if not isinstance(value, float) or type(data) not in (int, Decimal) or not _is_whole(data):
+        return
+    is_nearest = value == float(Decimal(data))  # else a validator has chosen the value
+    if is_nearest and data not in (Decimal(value), Decimal(repr(value))):
+        raise Misfit(path, "a float would round this number; make the field an int or a Decimal")
 
 
 def _time(text: str) -> datetime:
@@ -52,7 +75,7 @@ def _time(text: str) -> datetime:
 _SCALARS: dict[object, tuple[str, tuple[type, ...], Callable[[Any], Any]]] = {
     NoneType: ("null", (NoneType,), lambda _: None),
     bool: ("a boolean", (bool,), bool),
-    int: ("an integer", (int,), int),
+    int: ("an integer", (int, Decimal), _integer),
     str: ("a string", (str,), str),
     float: ("a number", (int, Decimal), _float),
     Decimal: ("a number", (int, Decimal, str), _decimal),
@@ -64,7 +87,12 @@ _SCALARS: dict[object, tuple[str, tuple[type, ...], Callable[[Any], Any]]] = {
 
 def decode(annotation: Any, data: Any, ignores_extra: bool = False) -> Any:
     """Raises Misfit if the data does not fit, and TypeError if no data could."""
-    return _Decoder(ignores_extra).value(annotation, data, "")
+    return _Decoder(ignores_extra, has_defaults=True).value(annotation, data, "")
+
+
+def decode_state(annotation: Any, data: Any) -> Any:
+    """A default would hide that a fold has not set the field. So only an optional one may be absent."""
+    return _Decoder(ignores_extra=False, has_defaults=False).value(annotation, data, "")
 
 
 def alternatives(annotation: Any) -> list[Any]:
@@ -81,14 +109,16 @@ def alternatives(annotation: Any) -> list[Any]:
 
 
 class _Decoder:
-    def __init__(self, ignores_extra: bool) -> None:
-        self._ignores_extra = ignores_extra
+    def __init__(self, ignores_extra: bool, has_defaults: bool) -> None:
+        self._ignores_extra, self._has_defaults = ignores_extra, has_defaults
 
     def value(self, annotation: Any, data: Any, path: str) -> Any:
         """Of a union, the first member that fits is taken."""
         members = alternatives(annotation)
         if data is None and NoneType in members:
             return None
+        if isinstance(data, Decimal):  # 2.0 is an int only if it can be nothing else
+            members.sort(key=lambda member: member is int)
         misfits = []
         for member in [member for member in members if member is not NoneType] or members:
             try:
@@ -112,7 +142,7 @@ class _Decoder:
         if isinstance(origin, type) and issubclass(origin, Enum):
             return _choice(list(origin), data, path)
         if _pydantic.is_pydantic(origin):
-            return _pydantic.validate(origin, data, path, self._ignores_extra)
+            return self._model(origin, data, path)
         if isinstance(origin, type) and is_dataclass(origin):
             return self._dataclass(origin, data, path)
         if isinstance(origin, str):
@@ -148,9 +178,21 @@ class _Decoder:
                 raise
         return self.value(annotation, int(name), path)
 
+    def _model(self, cls: type, data: Any, path: str) -> Any:
+        if not self._has_defaults and isinstance(data, dict) and not _pydantic.is_root(cls):
+            data = _completed(data, _pydantic.annotations(cls, data), path)
+        instance = _pydantic.validate(cls, data, path, self._ignores_extra)
+        for value, source, place in _pydantic.sources(instance, data, path):
+            if source is MISSING and value is not None and not self._has_defaults:
+                raise Misfit(place, _ABSENT_FROM_STATE)
+            _refuse_rounding(value, source, place)
+        return instance
+
     def _dataclass(self, cls: type, data: Any, path: str) -> Any:
         _require(dict, data, path)
         annotations, required = _fields_of(cls)
+        if not self._has_defaults:
+            data = _completed(data, annotations, path)
         for name in required:
             if name not in data:
                 raise Misfit(child(path, name), "the field is missing")
@@ -166,6 +208,14 @@ class _Decoder:
             raise Misfit(path, f"{cls.__name__} refuses it: {error}") from error
 
 
+def _completed(data: dict[str, Any], annotations: dict[str, Any], path: str) -> dict[str, Any]:
+    """Returns a state with null for each absent field, all of which must be optional."""
+    for name, annotation in annotations.items():
+        if name not in data and NoneType not in alternatives(annotation):
+            raise Misfit(child(path, name), _ABSENT_FROM_STATE)
+    return dict.fromkeys(annotations) | data
+
+
 @lru_cache(maxsize=1024)
 def _fields_of(cls: type) -> tuple[dict[str, Any], list[str]]:
     """Returns the annotations of the stored fields, and the names of those without a default."""
@@ -179,9 +229,11 @@ def _scalar(annotation: type, data: Any, path: str) -> Any:
     if type(data) not in accepted:
         raise Misfit(path, f"expected {expected}, found {_kind(data)}")
     try:
-        return convert(data)
+        value = convert(data)
     except (ValueError, ArithmeticError):
         raise Misfit(path, f"expected {expected}, found {_kind(data)} that is not one") from None
+    _refuse_rounding(value, data, path)
+    return value
 
 
 def _choice(choices: Sequence[Any], data: Any, path: str) -> Any:

@@ -2,14 +2,13 @@
 
 from collections.abc import Callable
 from copy import deepcopy
-from dataclasses import dataclass, field
+from dataclasses import KW_ONLY, dataclass, field
 from hashlib import sha256
 from typing import Any, Generic
 
 from typing_extensions import TypeForm, TypeVar
 
 from . import errors
-from ._classes import is_record
 from ._effects import Operation
 from ._events import Event, Query, fault_of, parse_event, selection
 from ._json import Json
@@ -21,12 +20,9 @@ from ._typed import UNTYPED, EventClasses, check_untyped
 
 S = TypeVar("S")
 E = TypeVar("E", default=Any)
+F = TypeVar("F", default=Any)
 
 _ONLY_LAST = {"backwards": True, "limit": 1}
-
-
-def no_evolve(state: Any, event: Event) -> Any:
-    raise TypeError("the decider has no evolve; give it one, or decide with fold=")
 
 
 @dataclass(frozen=True)
@@ -37,11 +33,10 @@ class Decider(Generic[S, E]):
     It returns the state to decide on, or raises to refuse.
 
     With `events`, a class or a union of classes, `evolve` gets instances as each event's data.
-    A decider that is only used with a declared fold needs no `evolve`.
     """
 
     initial: S
-    evolve: Callable[[S, Event[E]], S] = no_evolve
+    evolve: Callable[[S, Event[E]], S]
     on_partial: Callable[[S], S] | None = None
     events: TypeForm[E] = field(default=UNTYPED, kw_only=True)
 
@@ -49,6 +44,23 @@ class Decider(Generic[S, E]):
         EventClasses(self.events)  # refuses a wrong union before any event is read
         if self.events is UNTYPED:
             check_untyped(self.evolve, Event)
+
+
+@dataclass(frozen=True)
+class Fold(Generic[F]):
+    """Takes the place of a decider: the node computes the state, by the fold declared under `name`.
+
+    The state is read into the class `into`, or else is parsed JSON. `on_partial` is as for a decider.
+    """
+
+    name: str
+    _: KW_ONLY
+    into: TypeForm[F] = UNTYPED
+    on_partial: Callable[[F], F] | None = None
+
+    def __post_init__(self) -> None:
+        if not self.name:  # the node would choose a fold
+            raise ValueError("give the name of a declared fold")
 
 
 @dataclass
@@ -67,7 +79,7 @@ class _PinRefused(Exception):
     """The load has moved to a node of an earlier release."""
 
 
-class _Fold(Generic[S]):
+class _Replay(Generic[S]):
     def __init__(self, decider: Decider[S], whole_stream: bool) -> None:
         self._evolve, self._whole_stream = decider.evolve, whole_stream
         self._classes = EventClasses(decider.events)
@@ -116,19 +128,16 @@ def load_query(
     return Loaded(fold.state, guard, fold.last.position if fold.last else None)
 
 
-def load_state(
-    session: Session, stream: str, decider: Decider[S], fold: str, into: Any
-) -> Operation[Loaded[S]]:
+def load_state(session: Session, stream: str, fold: Fold[S]) -> Operation[Loaded[S]]:
     """The node computes the state, from its latest snapshot."""
+    params = selection(stream, None, None, None) | {"fold": fold.name}
     try:
-        answer = yield from session.get("state", **selection(stream, None, None, None), fold=fold)
-    except (errors.NotFoundError, errors.DeletedError) as error:
-        if error.stream != stream:  # it is the fold that does not exist
-            raise
-        return Loaded(deepcopy(decider.initial), Check(stream, "none"))
-    if into is UNTYPED and is_record(type(decider.initial)):
-        into = type(decider.initial)
-    state = parse_state(answer, into)
+        answer = yield from session.get("state", **params)
+    except (errors.NotFoundError, errors.DeletedError):
+        # If it is the fold that does not exist, this fails too.
+        initial = yield from session.get("state", **params, at="start")
+        return Loaded(parse_state(initial, fold.into).state, Check(stream, "none"))
+    state = parse_state(answer, fold.into)
     revision = state.revision
     if revision is None or state.partial:  # hidden events may follow the last one in the state
         info = yield from session.get("stream", stream=stream, at=format_point(state.position))
@@ -137,23 +146,23 @@ def load_state(
     return Loaded(state.state, Check(stream, revision), last, state.partial)
 
 
-def _fold_page(page: Json, decider: Decider[S]) -> _Fold[S]:
-    fold = _Fold(decider, whole_stream=False)
+def _fold_page(page: Json, decider: Decider[S]) -> _Replay[S]:
+    fold = _Replay(decider, whole_stream=False)
     fold.add(page)
     return fold
 
 
-def _fold(session: Session, params: Json, first: Json, decider: Decider[S]) -> Operation[_Fold[S]]:
+def _fold(session: Session, params: Json, first: Json, decider: Decider[S]) -> Operation[_Replay[S]]:
     params = params | {"history": first["history"]}
     if "pin" in first:
         try:
-            return (yield from _fold_pinned(session, params, first, _Fold(decider, "stream" in params)))
+            return (yield from _fold_pinned(session, params, first, _Replay(decider, "stream" in params)))
         except _PinRefused:
             pass
-    return (yield from _fold_compared(session, params, first, _Fold(decider, "stream" in params)))
+    return (yield from _fold_compared(session, params, first, _Replay(decider, "stream" in params)))
 
 
-def _fold_pinned(session: Session, params: Json, page: Json, fold: _Fold[S]) -> Operation[_Fold[S]]:
+def _fold_pinned(session: Session, params: Json, page: Json, fold: _Replay[S]) -> Operation[_Replay[S]]:
     """With a pin, a node answers as of the first page, or with a conflict."""
     fold.add(page)
     while page["more"]:
@@ -165,7 +174,7 @@ def _fold_pinned(session: Session, params: Json, page: Json, fold: _Fold[S]) -> 
     return fold
 
 
-def _fold_compared(session: Session, params: Json, page: Json, fold: _Fold[S]) -> Operation[_Fold[S]]:
+def _fold_compared(session: Session, params: Json, page: Json, fold: _Replay[S]) -> Operation[_Replay[S]]:
     """Without a pin, each page is read before and after the last one. If equal, it held in between."""
     earlier: list[tuple[str | None, bytes]] = []
     start = None

@@ -8,7 +8,7 @@ from uuid import uuid4
 from typing_extensions import TypeForm, TypeVar
 
 from ._answers import readable
-from ._decode import decode
+from ._decode import decode_state
 from ._effects import Emit, Iteration, Operation
 from ._events import Query, first_page, freshness, selection
 from ._json import Json, format_duration, present
@@ -53,7 +53,7 @@ def state(
 ) -> Operation[State[S]]:
     """Returns the state of a stream by its declared fold, or else its merged data.
 
-    With `into`, such as a dataclass, the state is an instance of it.
+    With `into`, such as a dataclass, the state is an instance of it. Its defaults do not apply.
     """
     params = freshness(local, wait_for)
     answer = yield from session.get("state", stream=stream, fold=fold, at=format_point(at, stream), **params)
@@ -65,9 +65,10 @@ def parse_state(answer: Json, into: Any) -> State:
     revision = Revision(answer["revision"]) if "revision" in answer else None
     folded = readable(answer.get("state"), f"the state of {stream!r}")
     try:
-        folded = decode(into, folded)
+        folded = decode_state(into, folded)
     except Misfit as misfit:
-        which = f"the state of {stream!r} at revision {revision}, by the fold {answer['fold']},"
+        when = "before its first event" if revision is None else f"at revision {revision}"
+        which = f"the state of {stream!r} {when}, by the fold {answer['fold']},"
         error = DecodeError(f"{which} does not fit its class: {misfit}", {"stream": stream})
         error.revision, error.field = revision, misfit.path
         raise error from misfit.__cause__
