@@ -11,7 +11,8 @@ from uuid import UUID
 
 import rules
 from events import InvoiceIssued, Money, Order, PaymentReceived, Text
-from fastapi import Body, Depends, FastAPI, HTTPException, Query, Request, Response
+from fastapi import Depends, FastAPI, HTTPException, Query, Request, Response
+from fastapi.exceptions import RequestValidationError
 from fastapi.responses import JSONResponse
 from fastapi.security import HTTPBasic, HTTPBasicCredentials
 from pydantic import BaseModel
@@ -41,6 +42,10 @@ async def tenant(request: Request, login: Annotated[HTTPBasicCredentials, Depend
 
 
 Caller = Annotated[Tenant, Depends(tenant)]
+
+
+class Payment(BaseModel, extra="forbid"):
+    amount: Money
 
 
 class Invoice(BaseModel):
@@ -82,11 +87,9 @@ async def issue_invoice(caller: Caller, id: UUID, order: Order) -> Invoice:
     return await get_invoice(caller, id)
 
 
-@app.put("/invoices/{id}/payments/{reference}")
-async def report_payment(
-    caller: Caller, id: UUID, reference: Text, amount: Annotated[Money, Body(embed=True)]
-) -> Invoice:
-    stream, payment = rules.invoice_stream(caller.name, id), PaymentReceived(reference, amount)
+@app.put("/invoices/{id}/payments/{reference:path}")
+async def report_payment(caller: Caller, id: UUID, reference: Text, body: Payment) -> Invoice:
+    stream, payment = rules.invoice_stream(caller.name, id), PaymentReceived(reference, body.amount)
     await caller.db.decide(stream, rules.INVOICE, lambda invoice: rules.pay(invoice, stream, payment))
     return await get_invoice(caller, id)
 
@@ -130,7 +133,14 @@ STATUS = {
     firn.ForbiddenError: 403,
     rules.NoSuchInvoice: 404,
     rules.Refused: 409,
-    firn.ConflictError: 503,  # too many callers at once; the request is safe to repeat
+    firn.IdReusedError: 409,  # the id is that of a deleted or erased invoice
+    firn.DeletedError: 410,
+    firn.DeletedSinceError: 410,
+    firn.TombstonedError: 410,
+    # Each request is safe to repeat.
+    firn.ConflictError: 503,  # too many callers at once
+    firn.UnavailableError: 503,
+    firn.UnknownError: 503,
 }
 
 
@@ -140,3 +150,10 @@ async def refuse(_: Request, error: Exception) -> Response:
 
 for kind in STATUS:
     app.add_exception_handler(kind, refuse)
+
+
+@app.exception_handler(RequestValidationError)
+async def refuse_input(_: Request, error: RequestValidationError) -> Response:
+    """FastAPI's own answer repeats the input, and fails if that is NaN or broken Unicode."""
+    problems = [{key: problem[key] for key in ("loc", "msg", "type")} for problem in error.errors()]
+    return JSONResponse({"detail": problems}, 422)

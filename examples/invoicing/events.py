@@ -1,29 +1,35 @@
 """What happens to invoices. definitions/schemas.yaml has the store's rules for the same events."""
 
 from dataclasses import dataclass
+from datetime import datetime, timezone
 from decimal import Decimal
 from typing import Annotated
 from uuid import UUID
 
-from pydantic import AwareDatetime, BaseModel, Field
+from pydantic import AwareDatetime, BaseModel, BeforeValidator, Field
 
 import firn
 
 Money = Annotated[Decimal, Field(gt=0, max_digits=10, decimal_places=2)]
 Text = Annotated[str, Field(min_length=1, max_length=200)]
+Due = Annotated[
+    AwareDatetime,
+    Field(ge=datetime(2000, 1, 1, tzinfo=timezone.utc), lt=datetime(2200, 1, 1, tzinfo=timezone.utc)),
+    BeforeValidator(lambda due: datetime.fromisoformat(str(due))),  # pydantic takes 20300101 for seconds
+]
 
 
-class Line(BaseModel):
+class Line(BaseModel, extra="forbid"):
     article: Text
     quantity: int = Field(ge=1, le=1000)
     price: Money
 
 
-class Order(BaseModel):
+class Order(BaseModel, extra="forbid"):
     """What a tenant asks to have invoiced."""
 
     customer: Text
-    due: AwareDatetime
+    due: Due
     lines: list[Line] = Field(min_length=1, max_length=100)
 
     @property

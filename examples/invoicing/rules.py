@@ -60,10 +60,13 @@ def numbers_stream(tenant: str) -> str:
 
 
 def issue(last_number: int, tenant: str, id: UUID, order: Order) -> Iterator[Part]:
-    """The number and the invoice are stored together or not at all, so no number is skipped."""
+    """The number and the invoice are stored together or not at all, so no number is skipped.
+
+    The invoice comes first: a repeated command is found by its first event, and old numbers may be trimmed.
+    """
     stream, number = invoice_stream(tenant, id), last_number + 1
-    yield NewEvent(numbers_stream(tenant), NumberTaken(number))
     yield NewEvent(stream, InvoiceIssued(id, number, order), expect="none")
+    yield NewEvent(numbers_stream(tenant), NumberTaken(number))
     yield deadline(stream, order.due, level=1)
 
 

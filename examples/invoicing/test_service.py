@@ -16,6 +16,7 @@ from uuid import uuid4
 import httpx
 import pytest
 from events import InvoiceEvent, ReminderIssued
+from rules import numbers_stream
 
 import firn
 from firn.testing import binary, temporary_firn
@@ -40,7 +41,10 @@ class Service:
         token = self.create_user(
             name, f"--allow=read,append:invoice-{name}-", f"--allow=read,append:numbers-{name}-"
         )
-        return httpx.Client(base_url=self.url, auth=(name, token), timeout=60, trust_env=False)
+        headers = {"Content-Type": "application/json"}
+        return httpx.Client(
+            base_url=self.url, auth=(name, token), headers=headers, timeout=60, trust_env=False
+        )
 
 
 @pytest.fixture(scope="module")
@@ -67,7 +71,7 @@ def acme(service: Service) -> Iterator[httpx.Client]:
         yield client
 
 
-def order(customer: str = "Café Möwe", due: str = "2999-01-01T00:00:00Z") -> Any:
+def order(customer: str = "Café Möwe", due: str = "2099-01-01T00:00:00Z") -> Any:
     seeds, oil = (
         {"article": "seeds", "quantity": 3, "price": "0.10"},
         {"article": "oil", "quantity": 1, "price": "19.99"},
@@ -103,6 +107,46 @@ def test_a_payment_counts_once(acme: httpx.Client) -> None:
     assert [answer.json()["owed"] for answer in answers] == ["20.09"] * 4
     assert acme.put(path, json={"amount": "0.30"}).status_code == 409
     assert acme.put(f"/invoices/{uuid4()}/payments/bank-1", json={"amount": "1"}).status_code == 404
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        {"discount": "50%"},
+        {"lines": [{"article": "oil", "quantity": 1, "price": "1", "vat": 19}]},
+        {"due": 20300101},
+        {"due": "2030010100"},
+        {"due": "0001-01-01T00:00:00+02:00"},
+        {"due": "9999-12-31T23:59:59-05:00"},
+        {"customer": "\ud83d"},
+        {"\ud83d": 1},
+    ],
+    ids=ascii,
+)
+def test_a_careless_order_is_refused(acme: httpx.Client, change: Any) -> None:
+    assert acme.put(f"/invoices/{uuid4()}", content=json.dumps(order() | change)).status_code == 422
+    assert issue(acme)["number"] == 1
+
+
+def test_what_a_bank_may_send(acme: httpx.Client) -> None:
+    path = f"/invoices/{issue(acme)['id']}/payments/2027%2F1"
+    for body in ('{"amount": NaN}', '{"amount": 5, "currency": "JPY"}'):
+        assert acme.put(path, content=body).status_code == 422
+    assert acme.put(path, json={"amount": 1}).json()["owed"] == "19.29"
+
+
+def test_requests_after_events_were_removed(service: Service, acme: httpx.Client) -> None:
+    kept, deleted, erased = (f"/invoices/{issue(acme)['id']}" for _ in range(3))
+    with firn.Firn(service.firn_url, token=service.admin) as db:
+        stream = {f"/invoices/{row['id']}": row["_key"] for row in db.sql("SELECT id, _key FROM invoices")}
+        db.set_limits(numbers_stream(stream[kept].split("-")[1]), max_count=1)
+        db.delete(stream[deleted])
+        db.erase(stream=stream[erased])
+    assert acme.put(kept, json=order()).json()["number"] == 1
+    assert acme.put(deleted, json=order()).status_code == 409
+    assert acme.put(erased, json=order()).status_code == 409
+    assert acme.put(f"{erased}/payments/bank-1", json={"amount": 1}).status_code == 410
+    assert issue(acme)["number"] == 4
 
 
 def test_search_and_pages(acme: httpx.Client) -> None:
