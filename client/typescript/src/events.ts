@@ -1,13 +1,18 @@
 import { DecodeError, faultOf, InvalidError } from "./errors.js";
+import { isObject } from "./json.js";
 import {
+  checkExtra,
   checkRoundTrip,
   checkShape,
   decodeAs,
+  type Extra,
   Field,
   type Infer,
   Misfit,
+  pointer,
   type Shape,
   type Subject,
+  Undeclared,
 } from "./shape.js";
 import type { EventShape, NewEvent, Recorded } from "./types.js";
 
@@ -16,6 +21,8 @@ export interface EventDeclaration {
   schema?: number;
   /** Leave it out for an event without data. */
   data?: Shape;
+  /** With "ignore", reads leave out undeclared fields instead of failing. Appends refuse them. */
+  extra?: Extra;
 }
 
 /** The union of the events that `defineEvents` has declared. */
@@ -34,22 +41,34 @@ export function defineEvents<D extends Record<string, EventDeclaration>>(
   return new Events(declarations);
 }
 
-const noData = new Field(() => null);
+/** Other clients store an event without data as `null`, as `{}` or as no bytes. */
+const noData = new Field((value, path, extra) => {
+  if (value === null || value === undefined || extra === "ignore") return null;
+  if (value instanceof Uint8Array && value.length === 0) return null;
+  if (!isObject(value)) throw new Undeclared(path);
+  const [name] = Object.keys(value);
+  if (name !== undefined) throw new Undeclared(pointer(path, name));
+  return null;
+});
 
 export class Events<E extends EventShape> {
-  readonly #declared = new Map<string, Required<EventDeclaration>>();
+  readonly #declared = new Map<string, { schema: number; data: Shape; extra: Extra }>();
 
   constructor(declarations: Record<string, EventDeclaration>) {
-    for (const [type, { schema = 1, data = noData, ...rest }] of Object.entries(declarations)) {
+    for (const [type, declaration] of Object.entries(declarations)) {
+      const { schema = 1, data = noData, extra, ...rest } = declaration;
       const [stray] = Object.keys(rest);
       if (stray !== undefined) {
-        throw new InvalidError(`${type} is declared with ${stray}; give only schema and data`);
+        throw new InvalidError(
+          `${type} is declared with ${stray}; give only schema, data and extra`,
+        );
       }
       if (!Number.isInteger(schema) || schema < 1) {
         throw new InvalidError(`${type} has the schema ${schema}; give a whole number from 1`);
       }
       checkShape(data, `the data of ${type}`);
-      this.#declared.set(type, { schema, data });
+      checkExtra(extra, type);
+      this.#declared.set(type, { schema, data, extra });
     }
   }
 
@@ -85,14 +104,14 @@ export class Events<E extends EventShape> {
     const refusal = (problem: string) => new DecodeError(`${name}: ${problem}`, subject);
     const declared = this.#declared.get(type);
     if (!declared) throw refusal("its type is not declared; declare it, or select other types");
-    const { schema, data } = declared;
+    const { schema, data, extra } = declared;
     const version = versionOf(event);
     if (version !== schema) {
       const advice = version < schema ? "add an upcaster" : "update the declaration";
       throw refusal(`it has schema version ${version}, but ${schema} is declared; ${advice}`);
     }
     if (event.erased) subject.advice = "the event is erased, so declare its replacements too";
-    return { ...event, data: decodeAs(data, event.data, subject) } as Recorded<E>;
+    return { ...event, data: decodeAs(data, event.data, subject, extra) } as Recorded<E>;
   }
 }
 

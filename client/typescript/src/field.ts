@@ -2,7 +2,16 @@
 
 import { exactInteger, exactNumber, isNumeric } from "./digits.js";
 import { Decimal, isDecimalText, isObject, type Json } from "./json.js";
-import { checkShape, convert, Field, type Infer, Misfit, pointer, type Shape } from "./shape.js";
+import {
+  checkShape,
+  convert,
+  Field,
+  type Infer,
+  Misfit,
+  pointer,
+  type Shape,
+  Undeclared,
+} from "./shape.js";
 import { exactDate, isTimeText } from "./time.js";
 
 export const string = scalar("a string", (value) =>
@@ -56,44 +65,55 @@ export function oneOf<const T extends string>(...choices: T[]): Field<T> {
 /** A field that may be left out. A stored `null` counts as left out. */
 export function optional<T>(shape: Shape<T>): Field<T | undefined> {
   checkShape(shape, "field.optional");
-  return new Field((value, path) => (isAbsent(value) ? undefined : convert(shape, value, path)));
+  return new Field((value, path, extra) =>
+    isAbsent(value) ? undefined : convert(shape, value, path, extra),
+  );
 }
 
 /** A field that may be `null`. One that was left out is read as `null`. */
 export function nullable<T>(shape: Shape<T>): Field<T | null> {
   checkShape(shape, "field.nullable");
-  return new Field((value, path) => (isAbsent(value) ? null : convert(shape, value, path)));
+  return new Field((value, path, extra) =>
+    isAbsent(value) ? null : convert(shape, value, path, extra),
+  );
 }
 
 export function array<T>(item: Shape<T>): Field<T[]> {
   checkShape(item, "field.array");
-  return new Field((value, path) => {
+  return new Field((value, path, extra) => {
     if (!Array.isArray(value)) throw misfit(value, path, "an array");
-    return value.map((each, index) => convert(item, each, pointer(path, index)));
+    return value.map((each, index) => convert(item, each, pointer(path, index), extra));
   });
 }
 
 /** An object with any keys, whose values have one shape. */
 export function record<T>(item: Shape<T>): Field<Record<string, T>> {
   checkShape(item, "field.record");
-  return new Field((value, path) => {
+  return new Field((value, path, extra) => {
     if (!isObject(value)) throw misfit(value, path, "an object");
     return Object.fromEntries(
-      Object.entries(value).map(([key, each]) => [key, convert(item, each, pointer(path, key))]),
+      Object.entries(value).map(([key, each]) => [
+        key,
+        convert(item, each, pointer(path, key), extra),
+      ]),
     );
   });
 }
 
-/** Reading leaves out the fields that are not declared. Appending refuses them. */
+/** An object with these fields and no others. */
 export function object<F extends Record<string, Shape>>(fields: F): Field<ObjectOf<F>> {
   const declared = Object.entries(fields);
   for (const [name, shape] of declared) checkShape(shape, `the field ${name}`);
-  return new Field((value, path) => {
+  return new Field((value, path, extra) => {
     if (!isObject(value)) throw misfit(value, path, "an object");
     const entries = declared.map(([name, shape]) => {
       const stored = Object.hasOwn(value, name) ? value[name] : undefined;
-      return [name, convert(shape, stored, pointer(path, name))];
+      return [name, convert(shape, stored, pointer(path, name), extra)];
     });
+    const undeclared = Object.keys(value).find((name) => !Object.hasOwn(fields, name));
+    if (undeclared !== undefined && extra !== "ignore") {
+      throw new Undeclared(pointer(path, undeclared));
+    }
     return Object.fromEntries(entries.filter(([, item]) => item !== undefined));
   }, Object.keys(fields));
 }

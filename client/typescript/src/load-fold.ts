@@ -1,7 +1,7 @@
 import { isKind } from "./errors.js";
 import type { Loaded } from "./load.js";
 import { type State, state, streamInfo } from "./read.js";
-import type { Shape } from "./shape.js";
+import type { Extra, Shape } from "./shape.js";
 import type { Transport } from "./transport.js";
 import type { CallOptions } from "./types.js";
 
@@ -11,23 +11,26 @@ export interface DeclaredFold<S> {
   fold: string;
   /** Without it, the state is as `parseJson` reads it. */
   shape?: Shape<S>;
+  /** As for `state`. */
+  extra?: Extra;
   /** As for a decider. */
   onPartial?(state: S): S;
 }
 
 export async function loadFold<S>(
   transport: Transport,
-  { fold, shape }: DeclaredFold<S>,
+  { fold, shape, extra }: DeclaredFold<S>,
   stream: string,
   call: CallOptions,
 ): Promise<Loaded<S>> {
+  const options = { ...call, fold, shape, extra };
   let current: State<S>;
   try {
-    current = await state(transport, stream, { ...call, fold, shape });
+    current = await state(transport, stream, options);
   } catch (error) {
     if (!isKind(error, "not-found", "deleted")) throw error;
     // If it is the fold that does not exist, this fails too.
-    const initial = await state(transport, stream, { ...call, fold, shape, at: "start" });
+    const initial = await state(transport, stream, { ...options, at: "start" });
     return { state: initial.state, position: 0, partial: false, expect: "none" };
   }
   const { position, revision, partial, asOf } = current;

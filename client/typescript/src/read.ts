@@ -1,6 +1,6 @@
 import { ConflictError, InvalidError } from "./errors.js";
 import { type Events, typed } from "./events.js";
-import { decodeAs, type Shape } from "./shape.js";
+import { checkExtra, decodeAs, type Extra, type Shape } from "./shape.js";
 import { formatPoint } from "./time.js";
 import type { Transport } from "./transport.js";
 import type { AsOf, EventShape, Point, Position, Query, Revision, Selection } from "./types.js";
@@ -48,6 +48,8 @@ export interface StateOptions<S> extends AsOf {
   fold?: string;
   /** Checks and converts the state. */
   shape?: Shape<S>;
+  /** With "ignore", fields that the shape does not declare are left out instead of refused. */
+  extra?: Extra;
 }
 
 export interface State<S> {
@@ -181,7 +183,8 @@ export async function* streams(transport: Transport, options: StreamsOptions) {
 }
 
 export async function state<S>(transport: Transport, stream: string, options: StateOptions<S>) {
-  const { fold, shape } = options;
+  const { fold, shape, extra } = options;
+  checkExtra(extra, `the state of ${JSON.stringify(stream)}`);
   const params = { stream, fold, ...asOfParams(options) };
   const answer = decode<State<S>>(await transport.send({ path: "state", params }, options));
   if (!shape) return answer;
@@ -190,7 +193,7 @@ export async function state<S>(transport: Transport, stream: string, options: St
   const name = `the state of ${JSON.stringify(stream)} ${when}, by the fold ${answer.fold}`;
   return {
     ...answer,
-    state: decodeAs(shape, answer.state, { name, stream, revision }),
+    state: decodeAs(shape, answer.state, { name, stream, revision }, extra),
   };
 }
 

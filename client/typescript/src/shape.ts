@@ -10,13 +10,16 @@ export type Shape<T = unknown> = Field<T> | StandardSchema<T>;
 /** The type of the values that have a shape. */
 export type Infer<S> = S extends Shape<infer T> ? T : never;
 
+/** With "ignore", reading leaves out the fields that a shape does not declare. */
+export type Extra = "ignore" | undefined;
+
 export class Field<T> {
   /** Converts the value at a JSON Pointer, or throws a `Misfit`. */
-  readonly convert: (value: unknown, path: string) => T;
+  readonly convert: (value: unknown, path: string, extra: Extra) => T;
   /** The fields of an object. */
   readonly names: readonly string[];
 
-  constructor(convert: (value: unknown, path: string) => T, names: readonly string[] = []) {
+  constructor(convert: Field<T>["convert"], names: readonly string[] = []) {
     this.convert = convert;
     this.names = names;
   }
@@ -47,6 +50,13 @@ export class Misfit extends Error {
   }
 }
 
+/** If it were left out silently, a renamed field would be read as absent, or as its default. */
+export class Undeclared extends Misfit {
+  constructor(path: string) {
+    super(path, "is not declared");
+  }
+}
+
 /** What a `DecodeError` is about. */
 export interface Subject extends Omit<DecodeDetails, "field"> {
   /** Such as `the state of "order-1"`. */
@@ -55,12 +65,16 @@ export interface Subject extends Omit<DecodeDetails, "field"> {
 }
 
 /** Converts a whole value from the store, or throws a `DecodeError`. */
-export function decodeAs<T>(shape: Shape<T>, value: unknown, subject: Subject): T {
+export function decodeAs<T>(shape: Shape<T>, value: unknown, subject: Subject, extra: Extra): T {
   try {
-    return convert(shape, value);
+    return convert(shape, value, "", extra);
   } catch (error) {
     if (!(error instanceof Misfit)) throw error;
-    const { name, advice = "correct the data or its declaration", ...details } = subject;
+    const usualAdvice =
+      error instanceof Undeclared
+        ? 'declare it, or give extra: "ignore" to read the rest without it'
+        : "correct the data or its declaration";
+    const { name, advice = usualAdvice, ...details } = subject;
     throw new DecodeError(`${name}: ${error.message}; ${advice}`, {
       ...details,
       field: error.path,
@@ -68,17 +82,37 @@ export function decodeAs<T>(shape: Shape<T>, value: unknown, subject: Subject): 
   }
 }
 
-export function convert<T>(shape: Shape<T>, value: unknown, path = ""): T {
-  if (shape instanceof Field) return shape.convert(value, path);
+export function convert<T>(shape: Shape<T>, value: unknown, path: string, extra: Extra): T {
+  if (shape instanceof Field) return shape.convert(value, path, extra);
   const result = shape["~standard"].validate(withPlainNumbers(value));
   if (result instanceof Promise) {
     result.catch(() => {}); // nobody else awaits it
     throw new InvalidError("the schema validates asynchronously; give a synchronous one");
   }
-  if (!result.issues) return result.value;
+  if (!result.issues) {
+    if (extra !== "ignore") checkNoneDropped(value, result.value, path);
+    return result.value;
+  }
   const [issue] = result.issues;
   const keys = issue?.path?.map((step) => (typeof step === "object" ? step.key : step)) ?? [];
   throw new Misfit(keys.reduce(pointer, path), `is refused by its schema (${issue?.message})`);
+}
+
+/** A Standard Schema does not list its fields, so only its output shows which ones it lacks. */
+function checkNoneDropped(stored: unknown, read: unknown, path: string): void {
+  if (Array.isArray(stored) && Array.isArray(read)) {
+    for (const [i, item] of stored.entries()) checkNoneDropped(item, read[i], pointer(path, i));
+  } else if (isObject(stored) && isObject(read)) {
+    for (const [key, item] of Object.entries(stored)) {
+      if (!Object.hasOwn(read, key)) throw new Undeclared(pointer(path, key));
+      checkNoneDropped(item, read[key], pointer(path, key));
+    }
+  }
+}
+
+export function checkExtra(extra: unknown, owner: string): void {
+  if (extra === undefined || extra === "ignore") return;
+  throw new InvalidError(`${owner} has extra: ${String(extra)}; give "ignore", or leave it out`);
 }
 
 export function checkShape(shape: unknown, owner: string): void {
@@ -98,12 +132,12 @@ export function asStored(value: unknown): unknown {
 /** Throws unless a reader with this shape gets the value back, with nothing dropped or changed. */
 export function checkRoundTrip(shape: Shape, value: unknown): void {
   const stored = asStored(value);
-  checkKept(stored, asStored(convert(shape, stored)), "");
+  checkKept(stored, asStored(convert(shape, stored, "", undefined)), "");
 }
 
 function checkKept(stored: unknown, read: unknown, path: string): void {
   if (stored === (read ?? null)) return;
-  if (read === undefined || read === null) throw new Misfit(path, "is not declared");
+  if (read === undefined || read === null) throw new Undeclared(path);
   if (isNumeric(stored) && isNumeric(read) && sameNumber(stored, read)) return;
   const alike = Array.isArray(stored) ? Array.isArray(read) : isObject(stored) && isObject(read);
   if (!alike) throw new Misfit(path, "would be read back as another value");

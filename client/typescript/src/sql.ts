@@ -172,7 +172,8 @@ function shaped<R>(rows: Row[], columns: string[], shape: Shape<R>): R[] {
     const message = `the answer has no column ${JSON.stringify(absent)}, only ${columns.join(", ")}; select it, or correct the shape`;
     throw new DecodeError(message, { field: pointer("", absent) });
   }
-  return rows.map((row, i) => decodeAs(shape, row, { name: `row ${i} of the answer` }));
+  // Unlike a renamed field, a renamed column is noticed above, so others may be left out.
+  return rows.map((row, i) => decodeAs(shape, row, { name: `row ${i} of the answer` }, "ignore"));
 }
 
 function columnValue(value: unknown, type: string | null | undefined): unknown {

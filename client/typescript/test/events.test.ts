@@ -13,7 +13,9 @@ import {
   InvalidError,
   ProgramError,
   parseJson,
+  parseTime,
   type Shape,
+  stringifyJson,
 } from "@firndb/client";
 import { given, startFirn } from "@firndb/client/testing";
 import { z } from "zod";
@@ -42,10 +44,10 @@ const dataOf = async (client: Firn, stream: string) =>
   (await all(client.read({ stream }))).map((event) => event.data);
 
 /** Reads JSON text as an event's data with a shape. */
-function parse(data: Shape, text: string): unknown {
+function parse(data: Shape | undefined, text: string, extra?: "ignore"): unknown {
   const stored = { stream: "a-1", revision: 0, position: 1, id: "", schema: 0, time: new Date() };
   const event = { ...stored, tags: [], metadata: null, type: "A", data: parseJson(text) };
-  return defineEvents({ A: { data } }).parse(event).data;
+  return defineEvents({ A: { data, extra } }).parse(event).data;
 }
 
 test("a field has one type whatever its digits, and is never rounded", () => {
@@ -67,7 +69,7 @@ test("a field has one type whatever its digits, and is never rounded", () => {
     [field.oneOf("a", "b"), '"b"', "b"],
     [field.record(field.array(field.bigint)), '{"a":[1]}', { a: [1n] }],
     [field.json, "[1.0]", [new Decimal("1.0")]],
-    [field.object({ a: field.optional(field.string) }), '{"a":null,"extra":1}', {}],
+    [field.object({ a: field.optional(field.string) }), '{"a":null}', {}],
     [field.object({ toString: field.nullable(field.string) }), "{}", { toString: null }],
   ];
   for (const [shape, text, want] of fitting) assert.deepEqual(parse(shape, text), want, text);
@@ -86,6 +88,54 @@ test("a field has one type whatever its digits, and is never rounded", () => {
   for (const [shape, texts] of misfits) {
     for (const text of texts) assert.throws(() => parse(shape, text), DecodeError, text);
   }
+});
+
+test("an undeclared field is refused at any depth, unless the declaration ignores it", () => {
+  const discount = field.object({ discount: field.optional(field.decimal) });
+  const nested = field.record(field.array(field.nullable(field.optional(discount))));
+  const zodDiscount = z.object({ discount: z.number().default(0) });
+  const cases: [Shape | undefined, string, string, unknown][] = [
+    [discount, '{"rebate":5}', "/rebate", {}],
+    [discount, '{"rebate":null}', "/rebate", {}],
+    [nested, '{"a":[{"rebate":5}]}', "/a/0/rebate", { a: [{}] }],
+    [zodDiscount, '{"rebate":5}', "/rebate", { discount: 0 }],
+    [field.array(z.array(zodDiscount)), '[[{"rebate":5}]]', "/0/0/rebate", [[{ discount: 0 }]]],
+    [undefined, '{"amount":5}', "/amount", null],
+    [undefined, "5", "", null],
+  ];
+  for (const [shape, text, path, ignoring] of cases) {
+    const refusal = { name: "DecodeError", field: path, message: /not declared.*extra: "ignore"/ };
+    assert.throws(() => parse(shape, text), refusal, text);
+    assert.deepEqual(parse(shape, text, "ignore"), ignoring, text);
+  }
+  assert.equal(parse(undefined, "{}"), null);
+  assert.deepEqual(parse(z.looseObject({}), '{"a":1}'), { a: 1 });
+  // @ts-expect-error the only value is "ignore"
+  assert.throws(() => defineEvents({ A: { extra: "allow" } }), InvalidError);
+});
+
+test("a declaration that ignores undeclared fields does not append them", async () => {
+  const client = new Firn(addresses, { events: defineEvents({ A: { extra: "ignore" } }) });
+  // @ts-expect-error it has no data
+  await assert.rejects(client.append("extra-1", [{ type: "A", data: { a: 1 } }]), InvalidError);
+});
+
+test("a state with an undeclared field is refused, unless the call ignores it", async () => {
+  const stream = "rebate-1";
+  await untyped.append(stream, [{ type: "A", data: { rebate: 5 } }]);
+  const merged = { fold: "merge", shape: field.object({ discount: field.optional(field.number) }) };
+  const refusal = { name: "DecodeError", stream, field: "/rebate" };
+  await assert.rejects(firn.state(stream, merged), refusal);
+  await assert.rejects(
+    firn.decide(merged, { stream }, () => assert.fail("it has decided")),
+    refusal,
+  );
+  const ignoring = { ...merged, extra: "ignore" } as const;
+  assert.deepEqual((await firn.state(stream, ignoring)).state, {});
+  await firn.decide(ignoring, { stream }, (state) => {
+    assert.deepEqual(state, {});
+    return [];
+  });
 });
 
 test("read, follow, work and decide give declared types", async () => {
@@ -279,6 +329,25 @@ test("a Standard Schema gets plain numbers, and must read back what is appended"
   ];
   await Promise.all(refused.map((append) => assert.rejects(append, InvalidError)));
   assert.deepEqual(await dataOf(client, "zod-1"), [{ price: 1.5, tags: [] }]);
+});
+
+test("fields keep big integers, digits and microseconds beside a Standard Schema", async () => {
+  const data = field.object({
+    n: field.bigint,
+    sum: field.decimal,
+    at: field.time,
+    by: z.string(),
+  });
+  const client = new Firn(addresses, { events: defineEvents({ A: { data } }) });
+  const at = parseTime("2026-03-01T12:00:00.123456Z");
+  const given = { n: 5n, sum: new Decimal("1.10"), at, by: "Ann" };
+  await client.append("mixed-1", [{ type: "A", data: given }]);
+  const [read] = await dataOf(client, "mixed-1");
+  assert.deepEqual(read, given);
+  assert.match(stringifyJson(read), /1\.10,.*\.123456Z/);
+  // @ts-expect-error a decimal is read from a string, but not appended as one
+  const text = client.append("mixed-1", [{ type: "A", data: { ...given, sum: "1.10" } }]);
+  await assert.rejects(text, InvalidError);
 });
 
 test("states and rows have the types of their shapes", async () => {
