@@ -1,7 +1,7 @@
 import { type AppendOptions, append } from "./append.js";
 import { InvalidError, isKind, ProgramError } from "./errors.js";
 import { deriveId } from "./ids.js";
-import { type Decider, type Loaded, load } from "./load.js";
+import { checkDecider, type Decider, type Loaded, load } from "./load.js";
 import type { DeclaredFold } from "./load-fold.js";
 import { Overtaken } from "./pages.js";
 import { type ReadOptions, read } from "./read.js";
@@ -45,9 +45,8 @@ export async function decide<S, E extends EventShape>(
 ): Promise<Decided> {
   const { transport, tracing } = session;
   const { stream, query, commandId, causedBy, signal, timeout, tries = 20 } = options;
-  if (stream === undefined && query === undefined) {
-    throw new InvalidError("decide has nothing to load; give a stream or a query");
-  }
+  checkDecider(decider);
+  checkOptions(options);
   const call = { signal, timeout };
   const ownId = commandId === undefined ? undefined : await deriveId(commandId, 0);
   const earlier = async (own?: Recorded) =>
@@ -78,7 +77,7 @@ export async function decide<S, E extends EventShape>(
     if (unchanged === 2) throw refusal;
 
     if (partial && !decider.onPartial) {
-      if ("last" in decider && decider.last) throw lastIsHidden(String(stream));
+      if ("last" in decider && decider.last === true) throw lastIsHidden(String(stream));
       transport.warn(partialState(String(stream)));
     }
     const writes = await decision(partial && decider.onPartial ? decider.onPartial(state) : state);
@@ -100,6 +99,19 @@ export async function decide<S, E extends EventShape>(
       refusedAt = position;
     }
     await backOff(tried, signal);
+  }
+}
+
+/** Other fields are allowed, because programs pass their whole command as the options. */
+function checkOptions(options: DecideOptions & { last?: unknown; fold?: unknown }): void {
+  if (options.stream === undefined && options.query === undefined) {
+    throw new InvalidError("decide has nothing to load; give a stream or a query");
+  }
+  if (options.last === true) {
+    throw new InvalidError("last is no option of decide; give it in the decider, beside evolve");
+  }
+  if (typeof options.fold === "string") {
+    throw new InvalidError("fold is no option of decide; give { fold } in place of the decider");
   }
 }
 

@@ -66,15 +66,16 @@ export async function load<S, E extends EventShape>(
     transport.send({ path: "events", params: { ...selected, ...more } }, call);
   const condition = { failIfEventsMatch: query ?? [], ...scope };
 
+  const onlyLast = decider.last === true;
   let first: EventPage;
   try {
-    first = await get(decider.last ? { backwards: true, limit: 1 } : {});
+    first = await get(onlyLast ? { backwards: true, limit: 1 } : {});
   } catch (error) {
     if (!isKind(error, "not-found", "deleted")) throw error;
     const empty = { state: decider.initial(), position: 0, partial: false };
     return query ? { ...empty, condition } : { ...empty, expect: "none" };
   }
-  if (decider.last) {
+  if (onlyLast) {
     const partial = await lacksLast(transport, first, stream, call);
     first = { ...first, more: false, partial };
   }
@@ -120,7 +121,28 @@ async function lacksLast(
 function isDeclaredFold<S, E extends EventShape>(
   decider: Decider<S, E> | DeclaredFold<S>,
 ): decider is DeclaredFold<S> {
-  return !("evolve" in decider);
+  const { fold } = decider as { fold?: unknown };
+  return typeof fold === "string" && fold !== "";
+}
+
+const foldFields = ["fold", "shape", "extra", "onPartial"];
+
+/** Refuses what is neither a decider nor a declared fold, or is a mixture of both. */
+export function checkDecider<S, E extends EventShape>(
+  decider: Decider<S, E> | DeclaredFold<S> | undefined,
+): void {
+  if (decider && isDeclaredFold(decider)) {
+    for (const [name, value] of Object.entries(decider)) {
+      if (value === undefined || foldFields.includes(name)) continue;
+      throw new InvalidError(
+        `the fold ${JSON.stringify(decider.fold)} is given with ${name}; leave one out, since a fold takes only shape, extra and onPartial`,
+      );
+    }
+  } else if (typeof decider?.initial !== "function" || typeof decider.evolve !== "function") {
+    throw new InvalidError(
+      "the decider is incomplete; give the functions initial and evolve, or a fold's name as { fold }",
+    );
+  }
 }
 
 async function fold<S, E extends EventShape>(

@@ -124,6 +124,35 @@ test("fold: one that is unknown, fails or does not fit decides nothing", async (
   await assert.rejects(next({ ...byFold, fold: "merge" }, { stream: "no-new" }), { field: "/n" });
 });
 
+test("a decider or an option that would be ignored is refused", async () => {
+  const { initial, evolve } = byLast;
+  const cases: [unknown, object, RegExp][] = [
+    [{ fold: "nope", initial, evolve }, {}, /the fold "nope" is given with initial; leave/],
+    [{ fold: "count", last: true }, {}, /is given with last/],
+    [{ fold: "count", shap: byFold.shape }, {}, /is given with shap/],
+    [{ fold: "count", extra: "allow" }, {}, /give "ignore"/],
+    [{ fold: undefined }, {}, /give the functions initial and evolve, or a fold's name/],
+    [{ fold: "" }, {}, /or a fold's name/],
+    [{ initial, Evolve: evolve }, {}, /initial and evolve/],
+    [{ initial: 0, evolve }, {}, /initial and evolve/],
+    [undefined, {}, /initial and evolve/],
+    [{ initial, evolve }, { last: true }, /last is no option of decide; give it in the decider/],
+    [{ initial, evolve }, { fold: "count" }, /fold is no option of decide/],
+  ];
+  for (const [decider, options, message] of cases) {
+    const deciding = next(decider as Source, { stream: "no-ignored", ...options });
+    await assert.rejects(deciding, { name: "InvalidError", message });
+  }
+});
+
+test("a decider and a command may have other fields of the same names", async () => {
+  await fill("no-own", 2);
+  const count = ({ n }: { n: number }) => ({ n: n + 1 });
+  const decider: unknown = { initial: byLast.initial, evolve: count, fold() {}, last() {} };
+  const command = { stream: "no-own", first: "Ann", last: "Lee" };
+  assert.deepEqual((await next(decider as Source, command)).seen, [2]);
+});
+
 test("last: earlier events may be hidden, but the last one must not be", async () => {
   const stream = "no-cut";
   const tagged = { stream, query: [{ tags: ["cut"] }] };

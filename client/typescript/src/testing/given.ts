@@ -22,7 +22,7 @@ export function given<S, E extends EventShape>(
   return {
     when(decision: Decision<S, E>) {
       const run = async () => {
-        const recorded = record(past, events).slice(decider.last ? -1 : 0);
+        const recorded = record(past, events).slice(decider.last === true ? -1 : 0);
         const state = recorded.reduce((s, e) => decider.evolve(s, e), decider.initial());
         const writes = await decision(state);
         for (const event of writes.flatMap(eventsOf))
