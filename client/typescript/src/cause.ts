@@ -15,6 +15,7 @@ export interface CauseIds {
 }
 
 // An import would keep the package from loading in browsers, and make bundlers look for the module.
+// Node.js has getBuiltinModule from 20.16 and 22.3.
 const hooks = globalThis.process?.getBuiltinModule?.("node:async_hooks");
 const current: AsyncLocalStorage<CauseIds> | undefined = hooks && new hooks.AsyncLocalStorage();
 
@@ -28,7 +29,7 @@ export function correlated<T>(correlationId: string, run: () => T): T {
   return within({ ...causeIds(), correlationId }, run);
 }
 
-/** Like `causedBy`, but in a browser it only runs the function. */
+/** Like `causedBy`, but without AsyncLocalStorage it only runs the function. */
 export function causedByIfSupported<T>(event: Cause, run: () => T): T {
   return current ? causedBy(event, run) : run();
 }
@@ -42,6 +43,6 @@ export function causeIds(event?: Cause): CauseIds {
 function within<T>(ids: CauseIds, run: () => T): T {
   if (current) return current.run(ids, run);
   throw new UnsupportedError(
-    "this runtime has no AsyncLocalStorage; give append the option causedBy, or each event its correlationId",
+    "causedBy and correlated need Node.js 20.16, 22.3 or later; give append the option causedBy, or each event its correlationId",
   );
 }

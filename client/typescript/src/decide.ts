@@ -27,10 +27,10 @@ export type Decision<S, E extends EventShape = EventShape> = (
 ) => readonly Write<E>[] | Promise<readonly Write<E>[]>;
 
 /** Give a `stream`, or a `query` and optionally its scope. */
-export type DecideOptions<E extends EventShape = EventShape> = AppendOptions & {
+export type DecideOptions<N extends string = string> = AppendOptions & {
   /** Loads and decisions before a conflict is thrown. The default is 20. */
   tries?: number;
-} & ({ stream: string; query?: undefined } | (Scope & { query: Query<E> }));
+} & ({ stream: string; query?: undefined } | (Scope & { query: Query<N> }));
 
 export interface Decided extends Appended {
   /** The stream that was loaded lacks its beginning. */
@@ -44,7 +44,7 @@ export async function decide<S, E extends EventShape>(
   decision: Decision<S, E>,
 ): Promise<Decided> {
   const { transport, tracing } = session;
-  const { stream, query, commandId, causedBy, signal, timeout, tries = 20 } = options;
+  const { stream, commandId, causedBy, signal, timeout, tries = 20 } = options;
   checkDecider(decider);
   checkOptions(options);
   const call = { signal, timeout };

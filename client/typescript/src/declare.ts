@@ -9,7 +9,7 @@ import { stringifyJson } from "./json.js";
 import { refuseRevision } from "./read.js";
 import { backOff, formatDuration, formatPoint, pause } from "./time.js";
 import type { Transport } from "./transport.js";
-import type { CallOptions, Duration, EventShape, Point, Position, Query } from "./types.js";
+import type { CallOptions, Duration, Point, Position, Query } from "./types.js";
 import { segment, snakeCase, type Wire } from "./wire.js";
 
 /** A definition as YAML text, or as an object with the same members. An object needs no name. */
@@ -31,13 +31,13 @@ export interface Schema {
 }
 
 /** `declareGroup` never changes what a group follows. Without a stream or category it follows all. */
-export interface Group<E extends EventShape = EventShape> {
+export interface Group<N extends string = string> {
   stream?: string;
   category?: string;
-  types?: readonly E["type"][];
+  types?: readonly N[];
   typePrefixes?: readonly string[];
   streamPrefixes?: readonly string[];
-  query?: Query<E>;
+  query?: Query<N>;
   /** Counts only when the group is created. */
   from?: Point;
   ordered?: boolean;

@@ -28,10 +28,11 @@ export interface EventDeclaration {
 /** The union of the events that `defineEvents` has declared. */
 export type EventOf<D> = D extends Events<infer E> ? E : never;
 
+/** `__name` exists only for the compiler: see `TypeName`. */
 type UnionOf<D> = {
   [T in keyof D & string]: D[T] extends { data: infer S }
-    ? { type: T; data: Infer<S> }
-    : { type: T; data?: null };
+    ? { type: T; data: Infer<S>; readonly __name?: T }
+    : { type: T; data?: null; readonly __name?: T };
 }[keyof D & string];
 
 /** Declares each type's schema version and data. Give the result to a client as `events`. */

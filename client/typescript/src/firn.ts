@@ -51,6 +51,7 @@ import type {
   Position,
   Recorded,
   Revision,
+  TypeName,
   Write,
 } from "./types.js";
 import { decode } from "./wire.js";
@@ -113,23 +114,23 @@ export class Firn<E extends EventShape = EventShape> {
    */
   decide<S>(
     decider: Decider<S, E> | DeclaredFold<S>,
-    options: DecideOptions<E>,
+    options: DecideOptions<TypeName<E>>,
     decision: Decision<S, E>,
   ): Promise<Decided> {
     return decide(this.#session, decider, options, decision);
   }
 
   /** Yields the selected events. All pages are read as of one position. */
-  read(options: ReadOptions<E> = {}): AsyncGenerator<Recorded<E>, void> {
+  read(options: ReadOptions<TypeName<E>> = {}): AsyncGenerator<Recorded<E>, void> {
     return read(this.#transport, options, this.#session.events);
   }
 
   /** Yields stored events and then new ones, until the signal is aborted or the loop is left. */
   follow(
-    options: FollowOptions<E> & { erasures: boolean },
+    options: FollowOptions<TypeName<E>> & { erasures: boolean },
   ): AsyncGenerator<Followed<E> | Erased, void>;
-  follow(options?: FollowOptions<E>): AsyncGenerator<Followed<E>, void>;
-  follow(options: FollowOptions<E> = {}): AsyncGenerator<Followed<E> | Erased, void> {
+  follow(options?: FollowOptions<TypeName<E>>): AsyncGenerator<Followed<E>, void>;
+  follow(options: FollowOptions<TypeName<E>> = {}): AsyncGenerator<Followed<E> | Erased, void> {
     return follow(this.#session, options);
   }
 
@@ -215,7 +216,7 @@ export class Firn<E extends EventShape = EventShape> {
   }
 
   /** Creates a group, or updates the settings that are given. */
-  declareGroup(name: string, group: Group<E>, options: CallOptions = {}): Promise<void> {
+  declareGroup(name: string, group: Group<TypeName<E>>, options: CallOptions = {}): Promise<void> {
     return declareGroup(this.#transport, name, group, options);
   }
 

@@ -14,9 +14,7 @@ import type {
 } from "./types.js";
 import { decode, decodeEvent, selectionParams, type Wire } from "./wire.js";
 
-export interface FollowOptions<E extends EventShape = EventShape>
-  extends Selection<E>,
-    CallOptions {
+export interface FollowOptions<N extends string = string> extends Selection<N>, CallOptions {
   /** Continue after this checkpoint. It takes precedence over `from`. */
   checkpoint?: string;
   from?: Point;

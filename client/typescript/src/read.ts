@@ -6,7 +6,7 @@ import type { Transport } from "./transport.js";
 import type { AsOf, EventShape, Point, Position, Query, Revision, Selection } from "./types.js";
 import { asOfParams, decode, decodeEvent, queryParam, selectionParams, type Wire } from "./wire.js";
 
-export interface ReadOptions<E extends EventShape = EventShape> extends Selection<E>, AsOf {
+export interface ReadOptions<N extends string = string> extends Selection<N>, AsOf {
   id?: string;
   correlation?: string;
   causation?: string;

@@ -16,6 +16,13 @@ export interface EventShape {
   data?: unknown;
 }
 
+/**
+ * A type's name in a filter or a condition: one of the declared names if `E` comes from
+ * `defineEvents`, which marks its events with `__name`, and otherwise any string.
+ * `E["type"]` lets generic code pass strings. A conditional type would make `Firn<E>` invariant.
+ */
+export type TypeName<E extends EventShape> = E["type"] | (E & { __name: string })["__name"];
+
 /** A stored event. */
 export type Recorded<E extends EventShape = EventShape> = E & {
   stream: string;
@@ -46,7 +53,7 @@ export type NewEvent<E extends EventShape = EventShape> = E & {
   /** About its stream before the append. */
   expect?: Expectation;
   /** Fail if its stream has an event of one of these types. */
-  unlessHas?: readonly E["type"][];
+  unlessHas?: readonly TypeName<E>[];
   id?: string;
   /** A declared event gets its own. */
   schema?: number;
@@ -57,9 +64,12 @@ export type NewEvent<E extends EventShape = EventShape> = E & {
   occurred?: Date;
 };
 
-/** An event matches a query if it has one of the types and all of the tags of any item. */
-export type Query<E extends EventShape = EventShape> = readonly {
-  types?: readonly E["type"][];
+/**
+ * An event matches a query if it has one of the types and all of the tags of any item.
+ * Here and in other options, `N` is the `TypeName` of the client's events.
+ */
+export type Query<N extends string = string> = readonly {
+  types?: readonly N[];
   tags?: readonly string[];
   all?: true;
 }[];
@@ -71,10 +81,10 @@ export interface Scope {
   prefix?: string;
 }
 
-export type Condition<E extends EventShape = EventShape> = { type?: never } & (
+export type Condition<N extends string = string> = { type?: never } & (
   | { stream: string; expect: Expectation }
-  | { stream: string; unlessHas: readonly E["type"][] }
-  | (Scope & { failIfEventsMatch: Query<E>; after?: Position; history?: string })
+  | { stream: string; unlessHas: readonly N[] }
+  | (Scope & { failIfEventsMatch: Query<N>; after?: Position; history?: string })
 );
 
 /** Sets, moves or cancels the schedule with a key. */
@@ -89,7 +99,7 @@ export type ScheduleChange<E extends EventShape = EventShape> = {
       schedule: string;
       due: Date | Duration;
       events: readonly NewEvent<E>[];
-      conditions?: readonly Condition<E>[];
+      conditions?: readonly Condition<TypeName<E>>[];
     }
   | { reschedule: string; due: Date | Duration }
   | { cancel: string }
@@ -97,7 +107,7 @@ export type ScheduleChange<E extends EventShape = EventShape> = {
 
 /** One part of an atomic append. */
 export type Write<E extends EventShape = EventShape> =
-  NewEvent<E> | ScheduleChange<E> | Condition<E>;
+  NewEvent<E> | ScheduleChange<E> | Condition<TypeName<E>>;
 
 export type ScheduleState = "none" | "pending" | "fired" | "cancelled" | "skipped" | "failed";
 
@@ -152,12 +162,12 @@ export interface AsOf extends Consistency {
 }
 
 /** Which events to read or follow. The default is all. */
-export interface Selection<E extends EventShape = EventShape> extends Scope {
-  types?: readonly E["type"][];
+export interface Selection<N extends string = string> extends Scope {
+  types?: readonly N[];
   typePrefixes?: readonly string[];
   /** Only events with all of these. */
   tags?: readonly string[];
-  query?: Query<E>;
+  query?: Query<N>;
   /** As stored, not upcast. */
   raw?: boolean;
   /** Also the streams whose names begin with `$`. */
