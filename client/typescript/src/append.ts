@@ -2,7 +2,7 @@ import { type Cause, causeIds } from "./cause.js";
 import { InvalidError } from "./errors.js";
 import type { Events } from "./events.js";
 import { commandUuid, deriveId, nameId, newId } from "./ids.js";
-import { sendWithCause } from "./repeat.js";
+import { type Body, sendWithCause } from "./repeat.js";
 import type { Session } from "./session.js";
 import { formatDue } from "./time.js";
 import { type TraceContext, withTrace } from "./tracing.js";
@@ -39,17 +39,16 @@ interface Defaults {
 }
 
 export async function append(
-  { transport, events: declared, tracing }: Session,
+  session: Session,
   writes: readonly Write[],
   { stream, expect, commandId, causedBy, ...call }: AppendOptions & Target,
 ): Promise<Appended> {
+  const { events: declared, tracing } = session;
   const events = writes.filter(isEvent);
   const about = { stream: events[0]?.stream ?? stream, events: events.length };
   return tracing.append(about, async (trace) => {
     const body = await encode(writes, { stream, declared, trace }, expect, commandId);
-    const ids = [...body.events, ...body.schedules].map((write) => String(write.id));
-    const send = () => transport.send<Wire>({ method: "POST", path: "append", body, ids }, call);
-    const answer = await sendWithCause(transport, body, causeIds(causedBy), call, send);
+    const answer = await sendWithCause(session, body, causeIds(causedBy), call);
     return decode({ schedules: [], ...answer });
   });
 }
@@ -59,7 +58,7 @@ async function encode(
   defaults: Defaults,
   expect: Expectation | undefined,
   commandId: string | undefined,
-) {
+): Promise<Body> {
   const { stream } = defaults;
   const command = commandId === undefined ? undefined : await commandUuid(commandId);
   const byStream = new Map<unknown, Wire[]>();

@@ -1,158 +1,152 @@
-// A node refuses a repeated append whose correlation or causation ids differ from the stored ones.
-// But the ids that a caller leaves out depend on where the command runs: in which delivery, in
-// none, or in a client that fills in nothing. So the append is sent again with the stored ids, and
-// the node compares the rest.
+// Recognises a repeated append that differs from the stored one only in what this package fills in.
+//
+// A node compares correlation ids, causation ids and schema versions too. But the first call may
+// have run in another delivery, outside a handler, or in a client that filled in nothing. So after
+// id-reused the append is sent again as that call would have sent it. The node still compares all
+// that the caller has given.
 
 import type { CauseIds } from "./cause.js";
 import { type FirnError, IdReusedError, isKind } from "./errors.js";
+import { stringifyJson } from "./json.js";
 import { type ReadOptions, read } from "./read.js";
 import type { Schedule } from "./schedules.js";
+import type { Session } from "./session.js";
 import type { Transport } from "./transport.js";
-import type { CallOptions } from "./types.js";
+import type { CallOptions, Recorded } from "./types.js";
 import { decode, type Wire } from "./wire.js";
 
-/** An event or a schedule change as it is sent. */
-class Part {
-  readonly wire: Wire;
-  readonly id: string;
-  /** Its stored copy was looked for, and not found. */
-  unread = false;
-  readonly #hasOwnCorrelation: boolean;
-  readonly #hasOwnCausation: boolean;
-
-  constructor(wire: Wire) {
-    this.wire = wire;
-    this.id = String(wire.id).toLowerCase();
-    this.#hasOwnCorrelation = wire.correlation_id !== undefined;
-    this.#hasOwnCausation = wire.causation_id !== undefined;
-  }
-
-  /** Sets the ids that the caller has left out, and reports whether any has changed. */
-  fill({ correlationId, causationId }: CauseIds): boolean {
-    const { wire } = this;
-    const { correlation_id, causation_id } = wire;
-    if (!this.#hasOwnCorrelation) wire.correlation_id = correlationId;
-    if (!this.#hasOwnCausation) wire.causation_id = causationId;
-    return wire.correlation_id !== correlation_id || wire.causation_id !== causation_id;
-  }
+/** An append as it is sent. */
+export interface Body {
+  events: Wire[];
+  conditions: Wire[];
+  schedules: Wire[];
 }
 
-/** Changes the ids of a refused append, and reports whether it is worth sending again. */
-type Remedy = (refusal: FirnError) => Promise<boolean>;
-
-/** Fills in the ids of a cause and calls `send`, again if they may be why it was refused. */
-export async function sendWithCause<T>(
-  transport: Transport,
-  body: { events: Wire[]; schedules: Wire[] },
+/** Sends an append with the ids of its cause, and after id-reused in each of its earlier forms. */
+export async function sendWithCause(
+  { transport, events: declared }: Session,
+  given: Body,
   cause: CauseIds,
   call: CallOptions,
-  send: () => Promise<T>,
-): Promise<T> {
-  const events = body.events.map((wire) => new Part(wire));
-  const changes = body.schedules.map((wire) => new Part(wire));
-  const parts = [...events, ...changes];
-  for (const part of parts) part.fill(cause);
+): Promise<Wire> {
+  const ids = [...given.events, ...given.schedules].map((part) => String(part.id));
+  const send = (body: Body) =>
+    transport.send<Wire>({ method: "POST", path: "append", body, ids }, call);
 
-  // Of schedule changes, a node compares only the events that they set.
-  const settings = changes.filter(({ wire }) => wire.schedule !== undefined);
-  const forEvents: Remedy[] = [(refusal) => adoptEvents(transport, events, refusal, call)];
-  const forSchedules: Remedy[] = [
-    () => adoptSettings(transport, settings, call),
-    // This comes last, because a setting that was not found may be new, and should keep its ids.
-    async () => settings.map((part) => part.unread && part.fill({})).includes(true),
-  ];
-  for (;;) {
+  const sent = withCause(given, cause);
+  let refusal: FirnError;
+  try {
+    return await send(sent);
+  } catch (error) {
+    if (!isKind(error, "id-reused")) throw error;
+    refusal = error;
+  }
+
+  const stored = await storedCause(transport, given, refusal, call);
+  const asStored = withCause(given, stored ?? cause);
+  // From cluster version 5, events without ids equal any stored ones, but scheduled events do not.
+  const forms = [asStored, { ...asStored, events: given.events }, given];
+  if (declared) forms.push(...forms.map(withVersionOne));
+  const distinct = new Map(forms.map((form) => [stringifyJson(form), form]));
+  distinct.delete(stringifyJson(sent));
+  for (const form of distinct.values()) {
     try {
-      return await send();
+      return await send(form);
     } catch (error) {
-      if (!isKind(error, "id-reused")) throw error;
-      // The error names the ids of events, but not those of schedule changes.
-      if (await applyNext(error.ids.length > 0 ? forEvents : forSchedules, error)) continue;
-      throw cause.correlationId && parts.some((part) => part.unread) ? uncertain(error) : error;
+      // A schema may refuse a form that was not stored.
+      if (!isKind(error, "id-reused", "invalid")) throw error;
     }
   }
+  throw cause.correlationId && !stored ? uncertain(refusal) : refusal;
 }
 
-/** Uses up remedies until one has changed something. */
-async function applyNext(remedies: Remedy[], refusal: FirnError): Promise<boolean> {
-  for (let remedy = remedies.shift(); remedy; remedy = remedies.shift()) {
-    if (await remedy(refusal)) return true;
-  }
-  return false;
+/** Fills in the ids that the caller has left out. */
+function withCause(body: Body, { correlationId, causationId }: CauseIds): Body {
+  const fill = (part: Wire) => {
+    const { correlation_id = correlationId, causation_id = causationId } = part;
+    return { ...part, correlation_id, causation_id };
+  };
+  return { ...body, events: body.events.map(fill), schedules: body.schedules.map(fill) };
 }
 
-function uncertain(error: FirnError): IdReusedError {
-  const message = `${error.message} (the stored one cannot be read, and may differ only in its correlation or causation id)`;
-  const { status, stream, ids, positions } = error;
-  return new IdReusedError(message, { status, stream, ids, positions });
+/** Declared events of version 1 are sent without a version, but an earlier call may have named it. */
+function withVersionOne(body: Body): Body {
+  const named = (events: Wire[]) => events.map((e) => ({ ...e, schema: e.schema ?? 1 }));
+  const schedules = body.schedules.map((change) =>
+    change.events ? { ...change, events: named(change.events as Wire[]) } : change,
+  );
+  return { ...body, events: named(body.events), schedules };
 }
 
-/** Gives the refused events the ids of the stored ones, or none if those cannot be read. */
-async function adoptEvents(
+/** Takes each id from a stored event for which the caller has left it out, if one can be read. */
+async function storedCause(
   transport: Transport,
-  events: Part[],
-  { ids, positions }: FirnError,
+  { events, schedules }: Body,
+  { positions }: FirnError,
   call: CallOptions,
-): Promise<boolean> {
-  const refusedIds = new Set(ids);
-  const refused = events.filter((part) => refusedIds.has(part.id));
+): Promise<CauseIds | undefined> {
   // With `at`, the events of a stream that was deleted since are found too.
-  const range = { from: { position: positions[0] ?? 0 }, at: { position: positions.at(-1) ?? 0 } };
-  let changed = false;
-  for (const stream of new Set(refused.map((part) => String(part.wire.stream)))) {
-    const stored = await storedIds(transport, { ...call, ...range, stream, limit: events.length });
-    for (const part of refused.filter(({ wire }) => wire.stream === stream)) {
-      part.unread = !stored.has(part.id);
-      if (part.fill(stored.get(part.id) ?? {})) changed = true;
-    }
-  }
-  return changed;
+  const position = positions.at(-1);
+  const at = position === undefined ? undefined : { position };
+  const storedWithout = async (field: string) => {
+    const event = events.find((each) => each[field] === undefined);
+    if (!event) return undefined;
+    return find(transport, { ...call, id: String(event.id), at });
+  };
+  const caused = await storedWithout("causation_id");
+  const correlated =
+    (await storedWithout("correlation_id")) ?? (await storedSetting(transport, schedules, call));
+  if (!caused && !correlated) return undefined;
+  return {
+    correlationId: correlated?.correlationId,
+    causationId: (caused ?? correlated)?.causationId,
+  };
 }
 
-/** Gives settings the correlation id of the stored ones, which their events have inherited. */
-async function adoptSettings(
+/** Finds the correlation id that a stored schedule has passed on to its events. */
+async function storedSetting(
   transport: Transport,
-  settings: Part[],
+  changes: Wire[],
   call: CallOptions,
-): Promise<boolean> {
-  let changed = false;
-  for (const part of settings) {
+): Promise<CauseIds | undefined> {
+  for (const change of changes) {
+    const events = (change.events ?? []) as Wire[];
+    const heir = events.findIndex((event) => event.correlation_id === undefined);
+    if (heir < 0 || change.correlation_id !== undefined) continue;
+    const id = String(change.id);
     // A setting that was replaced is only in $schedules, which few users may read.
     const stored =
-      (await latestSetting(transport, part, call)) ??
-      (await storedIds(transport, { ...call, id: part.id, system: true, limit: 1 })).get(part.id);
-    part.unread = !stored;
-    if (stored && part.fill(stored)) changed = true;
+      (await latestSetting(transport, id, call))?.events?.[heir] ??
+      (await find(transport, { ...call, id, system: true }));
+    if (stored) return stored;
   }
-  return changed;
+  return undefined;
 }
 
-/** Returns the correlation id that a setting has passed on, if it is still its key's latest. */
-async function latestSetting(transport: Transport, { id, wire }: Part, call: CallOptions) {
+async function latestSetting(transport: Transport, id: string, call: CallOptions) {
   try {
-    const params = { key: id };
-    const stored = decode<Schedule>(await transport.send({ path: "schedule", params }, call));
-    const heir = (wire.events as Wire[]).findIndex((event) => event.correlation_id === undefined);
-    const event = stored.events?.[heir];
-    return event && { correlationId: event.correlationId };
+    return decode<Schedule>(await transport.send({ path: "schedule", params: { key: id } }, call));
   } catch (error) {
     if (!isUnreadable(error)) throw error;
     return undefined;
   }
 }
 
-async function storedIds(transport: Transport, options: ReadOptions) {
-  const found = new Map<string, CauseIds>();
+async function find(transport: Transport, options: ReadOptions): Promise<Recorded | undefined> {
   try {
-    for await (const event of read(transport, { ...options, raw: true })) {
-      found.set(event.id, { correlationId: event.correlationId, causationId: event.causationId });
-    }
+    for await (const event of read(transport, { ...options, raw: true, limit: 1 })) return event;
   } catch (error) {
     if (!isUnreadable(error)) throw error;
   }
-  return found;
+  return undefined;
 }
 
 function isUnreadable(error: unknown): boolean {
-  return isKind(error, "forbidden", "not-found", "deleted", "tombstoned", "conflict");
+  return isKind(error, "forbidden", "not-found", "deleted", "tombstoned");
+}
+
+function uncertain(error: FirnError): IdReusedError {
+  const message = `${error.message} (the stored one cannot be read, and may differ only in its correlation or causation id)`;
+  const { status, stream, ids, positions } = error;
+  return new IdReusedError(message, { status, stream, ids, positions });
 }

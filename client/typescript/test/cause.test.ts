@@ -3,7 +3,16 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { causedBy, correlated, Firn, IdReusedError, newId, type Write } from "@firndb/client";
+import {
+  causedBy,
+  correlated,
+  defineEvents,
+  Firn,
+  field,
+  IdReusedError,
+  newId,
+  type Write,
+} from "@firndb/client";
 import { startFirn } from "@firndb/client/testing";
 import { addUser, all } from "./helpers.js";
 
@@ -130,6 +139,38 @@ for (const [kind, writes] of Object.entries(kinds)) {
   });
 }
 
+test("a repeat is recognised after its stream was deleted", async () => {
+  const append = () => firn.append("deleted-1", [{ type: "A" }], { commandId: "deleted" });
+  await delivered(append);
+  await firn.delete("deleted-1");
+  assert.equal((await delivered(append)).repeated, true);
+});
+
+test("the events are also sent without ids beside a schedule with its stored ones", async () => {
+  const sent: unknown[][] = [];
+  const recording = new Firn(addresses, {
+    token,
+    fetch(url, init) {
+      if (url.includes("/append")) {
+        const { events, schedules } = JSON.parse(String(init.body));
+        sent.push([events[0].correlation_id, schedules[0].correlation_id]);
+      }
+      return fetch(url, init);
+    },
+  });
+  const setting = { schedule: "forms", due: "1h", events: [{ type: "B" }] };
+  const append = (client: Firn, data: number) => () =>
+    client.append("forms-1", [{ type: "A", data }, setting], { commandId: "forms" });
+  await correlated("first", append(firn, 1));
+  await assert.rejects(correlated("second", append(recording, 2)), IdReusedError);
+  assert.deepEqual(sent, [
+    ["second", "second"],
+    ["first", "first"],
+    [undefined, "first"],
+    [undefined, undefined],
+  ]);
+});
+
 test("a repeat is recognised after its stream was deleted and its schedule replaced", async () => {
   const setting = { schedule: "gone", due: "1h", events: [{ stream: "gone-2", type: "B" }] };
   const append = () => firn.append("gone-1", [{ type: "A" }, setting], { commandId: "gone" });
@@ -141,9 +182,29 @@ test("a repeat is recognised after its stream was deleted and its schedule repla
 
 test("if the stored ids cannot be read, the error says that they may be the difference", async () => {
   const blind = user("unsure", "append:unsure-");
-  const append = () => blind.append("unsure-1", [{ type: "A" }], { commandId: "unsure" });
+  const setting = { schedule: "unsure", due: "1h", events: [{ type: "A" }] };
+  const append = () => blind.append("unsure-1", [setting], { commandId: "unsure" });
   await delivered(append);
+  await blind.append("unsure-1", [setting]);
   await assert.rejects(delivered(append), { kind: "id-reused", message: /may differ only in/ });
+});
+
+test("a client with declarations repeats an append that named schema version 1", async () => {
+  const events = defineEvents({ A: { data: field.integer } });
+  const typed = new Firn(addresses, { token, events });
+  for (const [first, place] of Object.entries(places)) {
+    const stream = `one-${first}`;
+    const append = (client: Firn, data: number, schema?: number) => () => {
+      const event = { type: "A", data, schema };
+      const setting = { schedule: stream, due: "1h", events: [event] };
+      return client.append(stream, [event, setting], { commandId: stream });
+    };
+    await place(append(firn, 1, 1));
+    for (const again of Object.values(places)) {
+      assert.equal((await again(append(typed, 1))).repeated, true);
+      await assert.rejects(again(append(typed, 2)), IdReusedError);
+    }
+  }
 });
 
 test("another id that the caller gives is other content", async () => {
