@@ -180,7 +180,7 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
   },
 };
 
-function options({ at, query, page_size, command_id, ...step }: Data): Data {
+function options({ at, query, page_size, command_id, fold, last, ...step }: Data): Data {
   const point = typeof at === "number" ? { position: at } : at;
   return { ...step, at: point, query: query?.items, pageSize: page_size, commandId: command_id };
 }
