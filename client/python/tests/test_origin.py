@@ -136,6 +136,8 @@ def test_a_repetition_by_a_user_who_may_not_read(firn_db: Firn, firn_url: str) -
             assert blind.append(NewEvent("a-2", "A"), command_id="newer client").repeated
             with pytest.raises(firn.IdReusedError):
                 blind.append(NewEvent("a-1", "Other"), parts[1], command_id="older client")
+        with firn.correlated("another delivery"):
+            assert blind.append(NewEvent("a-2", "A"), command_id="newer client").repeated
     assert len(list(firn_db.with_token(boss).read(category="a"))) == 2
     with pytest.raises(firn.UnauthenticatedError):
         firn_db.head()

@@ -67,6 +67,9 @@ type viewCalls struct {
 func (g Guard) viewCalls() viewCalls {
 	return viewCalls{g.s, func(ctx context.Context, c firn.Consistency) (sqlCaller, error) {
 		who, err := g.identifyAt(ctx, &c)
+		if err != nil && who.Account == nil {
+			who, _ = g.resolve(ctx) // for the log of slow queries, as far as this node knows the caller
+		}
 		return sqlCaller{s: g.s, who: &who}, err
 	}}
 }

@@ -198,7 +198,7 @@ func TestCountsAgreeWithThePlainRead(t *testing.T) {
 					if err != nil {
 						t.Fatalf("seed %d, %+v: %v", seed, q, err)
 					}
-					result.Position = 0 // the node writes events of its own
+					result.Position, result.Elapsed = 0, 0 // the node writes events of its own
 					return result
 				}
 				got, want := ask(""), ask(" NOT INDEXED")

@@ -178,7 +178,11 @@ func compareTenant(random *rand.Rand, shared, alone sharedStore, feeds map[strin
 		for _, sql := range tenantQueries {
 			for _, at := range []firn.Point{{}, firn.PositionPoint(1 + firn.Position(random.Uint64N(uint64(shared.head()))))} {
 				q := firn.SQLQuery{SQL: strings.ReplaceAll(sql, "VIEW", name), At: at, Strict: random.IntN(8) == 0}
-				same(fmt.Sprint(q.SQL, " at ", at), func(db *client.Client) string { return fmt.Sprint(db.SQL(ctx, q)) })
+				same(fmt.Sprint(q.SQL, " at ", at), func(db *client.Client) string {
+					result, err := db.SQL(ctx, q)
+					result.Elapsed = 0
+					return fmt.Sprint(result, err)
+				})
 			}
 		}
 		q := firn.ViewFailureQuery{View: name, After: firn.Position(random.IntN(2) * 60), Limit: random.Uint64N(4)}

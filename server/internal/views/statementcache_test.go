@@ -61,7 +61,7 @@ func TestCachedStatementsAnswerAsNewOnes(t *testing.T) {
 			q.SQL = strings.NewReplacer("<", open, "KEY>", key+shut, "KEY", key).Replace(sql)
 			q.SQL = comment + "\n" + q.SQL
 			result, err := caller.SQL(t.Context(), q)
-			result.Position = 0 // the audit stream moves it
+			result.Position, result.Elapsed = 0, 0 // the audit stream moves the position
 			return fmt.Sprint(result, err)
 		}
 		if got, want := ask(" ", " ", ""), ask("(", ")", fmt.Sprint("-- ", i)); got != want {
