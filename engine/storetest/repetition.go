@@ -124,7 +124,7 @@ func testRepetition(s *tester) {
 			stream := fmt.Sprintf("caused-%d", i)
 			again(s, s.append(firn.To(stream, firn.Any, stored)), firn.To(stream, firn.Any, repeated))
 			repeated.Data = []byte("other data")
-			s.fails(firn.ErrIDReused, firn.To(stream, firn.Any, repeated))
+			_ = s.fails(firn.ErrIDReused, firn.To(stream, firn.Any, repeated))
 		}
 	})
 
