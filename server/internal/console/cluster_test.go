@@ -54,5 +54,5 @@ func TestFollower(t *testing.T) {
 			break
 		}
 	}
-	u.get("").is(http.StatusOK).has("There is no leader", "does not answer", "bill-0", "Append latency", "The charts lack what only node")
+	u.get("").is(http.StatusOK).has("There is no leader", "does not answer", "bill-0", "Append latency", "are missing from the charts", "can be a second old")
 }

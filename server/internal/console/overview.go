@@ -14,6 +14,7 @@ type overview struct {
 	Stats    *jsonapi.Stats // nil: the viewer may not see them
 	Groups   []jsonapi.GroupInfo
 	Concerns []concern
+	Partial  bool // the viewer's rights may hide concerns
 	AddrFlag string
 	Activity *activity      // nil: the browser has it already, or the viewer may not read
 	Trends   *clusterTrends // nil: the browser has them already, or the viewer may not see them
@@ -35,7 +36,7 @@ func showOverview(v *visit) (answer, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := overview{Cluster: cluster, Concerns: clusterConcerns(&cluster), AddrFlag: addrFlag(&cluster)}
+	o := overview{Cluster: cluster, Concerns: clusterConcerns(&cluster), Partial: !v.viewer.seesAllConcerns(), AddrFlag: addrFlag(&cluster)}
 	if cluster.Leader != "" && !v.viewer.NoGroups {
 		if list, err := get[jsonapi.GroupList](v, "/v1/groups", params{"timeout": "2s"}); o.loaded("Consumer groups", err) {
 			o.Groups = list.Groups

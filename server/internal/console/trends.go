@@ -45,7 +45,7 @@ func (v *visit) trends(cluster *jsonapi.Cluster, end time.Time) *clusterTrends {
 	var missing []string
 	for i, err := range errs {
 		if err != nil {
-			missing = append(missing, fmt.Sprintf("The charts lack what only node %s knows: %v.", cluster.Nodes[i].ID, err))
+			missing = append(missing, fmt.Sprintf("The samples of node %s are missing from the charts: %v.", cluster.Nodes[i].ID, err))
 		} else {
 			answered = append(answered, answers[i])
 		}

@@ -29,6 +29,18 @@ func (w *viewer) may(right firn.Rights, stream string) bool {
 	return w.Admin || slices.ContainsFunc(w.rules.Allow, covers) && !slices.ContainsFunc(w.rules.Deny, covers)
 }
 
+// mayEverywhere reports whether a right covers all streams.
+func (w *viewer) mayEverywhere(right firn.Rights) bool {
+	denies := func(r firn.Rule) bool { return r.Rights&right != 0 }
+	return w.Admin || w.may(right, "") && !slices.ContainsFunc(w.rules.Deny, denies)
+}
+
+// seesAllConcerns reports whether the API tells the viewer of all groups, views and schedules.
+func (w *viewer) seesAllConcerns() bool {
+	seesSchedules := w.SeesFigures || w.mayEverywhere(firn.RightAppend)
+	return seesSchedules && w.mayEverywhere(firn.RightRead)
+}
+
 func (w *viewer) mayAppend(stream string) bool {
 	return !firn.IsSystem(stream) && w.may(firn.RightAppend, stream)
 }

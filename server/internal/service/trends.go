@@ -4,9 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/server/internal/trends"
 )
 
@@ -54,48 +51,11 @@ func (c *coordinators) lags() (lags trends.Lags) {
 	return lags
 }
 
-// Trends returns this node's samples, with the groups and views that the caller may look at. It
-// needs no leader.
+// Trends returns this node's samples. Like /metrics, they name groups and views whatever the caller
+// may read. It needs no leader.
 func (g Guard) Trends(ctx context.Context) ([]trends.Sample, error) {
 	if err := g.SeeFigures(ctx); err != nil {
 		return nil, err
 	}
-	who, err := g.identify(ctx)
-	if err != nil {
-		return nil, err
-	}
-	r, err := g.s.current()
-	if err != nil {
-		return nil, err
-	}
-	samples := g.s.options.Node.Trends()
-	if who.Admin() {
-		return samples, nil // also what was deleted since, and so has no rights to check
-	}
-	groups, views := who.visibleGroups(r), who.wholeViews(g.s.ViewStatus())
-	for i := range samples {
-		s := &samples[i]
-		s.Groups = s.Groups.Only(func(name string) bool { return groups[name] })
-		s.Views = s.Views.Only(func(name string) bool { return views[name] })
-	}
-	return samples, nil
-}
-
-func (who principal) visibleGroups(r *Replica) map[string]bool {
-	visible := map[string]bool{}
-	definitions, _ := r.Engine.Definitions(command.ClassGroup)
-	for i := range definitions {
-		settings, _, err := group.Decode(definitions[i].Name, definitions[i].Body)
-		visible[definitions[i].Name] = err == nil && who.seesGroup(&settings)
-	}
-	return visible
-}
-
-// wholeViews returns the views of which the caller may read all that they follow.
-func (who principal) wholeViews(all []firn.View) map[string]bool {
-	visible := map[string]bool{}
-	for i := range all {
-		visible[all[i].Name] = len(all[i].Follows) > 0 && sqlCaller{who: &who}.MayRead(all[i].Follows)
-	}
-	return visible
+	return g.s.options.Node.Trends(), nil
 }

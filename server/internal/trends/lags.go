@@ -29,8 +29,3 @@ func (l *Lags) Add(name string, behind uint64) {
 		*l = slices.Insert((*l)[:min(len(*l), LagsMax-1)], i, lag)
 	}
 }
-
-// Only returns a copy with the names that keep accepts.
-func (l Lags) Only(keep func(name string) bool) Lags {
-	return slices.DeleteFunc(slices.Clone(l), func(lag Lag) bool { return !keep(lag.Name) })
-}

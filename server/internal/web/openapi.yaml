@@ -2715,7 +2715,7 @@ components:
       type: object
       description: |
         The interval that ends at `time`. What the node did not know is absent, and never 0.
-        Each map of lags has the 8 names that were furthest behind at `time`, without the groups and views that the caller may not read.
+        Each map of lags has the 8 names that were furthest behind at `time`.
       required: [time, leader]
       properties:
         time: {type: string, format: date-time}

@@ -2,7 +2,6 @@ package web_test
 
 import (
 	"encoding/json"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -72,7 +71,7 @@ func TestTrendsOfEachNodeThroughAnyNode(t *testing.T) {
 	})
 }
 
-func TestTrendsNameOnlyWhatTheCallerMayRead(t *testing.T) {
+func TestTrendsNeedOnlyTheRightMetrics(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := startCluster(t, nil)
@@ -83,18 +82,17 @@ func TestTrendsNameOnlyWhatTheCallerMayRead(t *testing.T) {
 			d.send("PUT /v1/definitions/views/"+team, source(`{view: `+team+`, category: `+team+`, on: {"*": .n += 1}, columns: {n: integer}}`)).wants(t, 200)
 		}
 		admin := addUser(t, store, "boss", firn.UserChange{Role: firn.RoleAdmin})
-		watcher := addUser(t, store, "ops", firn.UserChange{Allow: &[]firn.Rule{{Rights: firn.RightMetrics}, {Rights: firn.RightRead, Prefix: "ours-"}}})
+		watcher := addUser(t, store, "ops", firn.UserChange{Allow: &[]firn.Rule{{Rights: firn.RightMetrics}}})
 		reader := addUser(t, store, "bob", firn.UserChange{Role: firn.RoleRead, Streams: &[]string{"ours-"}})
 		awaitSample()
 		awaitSample()
 
-		if s := d.newestSample(t, leader, admin); len(s.GroupLag) != 2 || len(s.ViewLag) != 2 {
-			t.Errorf("an admin sees %+v", s)
+		for _, caller := range []string{admin, watcher} {
+			if s := d.newestSample(t, leader, caller); len(s.GroupLag) != 2 || len(s.ViewLag) != 2 {
+				t.Errorf("want both groups and both views: %+v", s)
+			}
 		}
 		request := "GET /v1/trends?node=" + leader
-		if a := d.send(request, "", watcher).wants(t, 200, `"group_lag":{"ours":`, `"view_lag":{"ours":`); strings.Contains(a.body, "theirs") {
-			t.Errorf("a user of one team sees %s", a.body)
-		}
 		d.send(request, "", reader).wants(t, 403, "needs the right metrics")
 		d.send(request, "").wants(t, 401)
 	})
