@@ -66,6 +66,11 @@ func newResultChart(r *jsonapi.SQLResult, wish chartChoice) *resultChart {
 		c.Choice.Kind = lineChart
 		if c.Scale == categoryScale || x == y {
 			c.Choice.Kind = barChart
+		} else if !isOrderedBy(x, by) { // a line would hide their order, as of a top ten
+			wish.Kind = barChart
+			if bars := newResultChart(r, wish); bars.Refusal == "" {
+				return bars
+			}
 		}
 	}
 	if c.Choice.Kind == barChart {

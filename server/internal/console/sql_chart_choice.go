@@ -103,6 +103,27 @@ func identifies(a, b *chartColumn) bool {
 	return len(seen) == len(a.labels)
 }
 
+// isOrderedBy reports whether x only rises or only falls within each series. by may be nil.
+func isOrderedBy(x, by *chartColumn) bool {
+	var rises, falls bool
+	last := map[string]float64{}
+	for row, value := range x.values {
+		if value == nil {
+			continue
+		}
+		series := ""
+		if by != nil {
+			series = by.labels[row]
+		}
+		at, _ := coordinate(value)
+		if before, found := last[series]; found {
+			rises, falls = rises || at > before, falls || at < before
+		}
+		last[series] = at
+	}
+	return !rises || !falls
+}
+
 type chartColumns []*chartColumn
 
 func (all chartColumns) where(keep func(*chartColumn) bool) chartColumns {

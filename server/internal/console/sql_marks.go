@@ -13,6 +13,7 @@ import (
 var (
 	placeInMessage = regexp.MustCompile(`(at line (\d+), column (\d+))(?:[;,]| is reserved|$)`)
 	unknownTable   = regexp.MustCompile(`^there is no table "(\w+)"`)
+	unknownColumn  = regexp.MustCompile(`^no such column: (\w+(?:\.\w+)*)$`) // in the ON of a join
 	firstToken     = regexp.MustCompile(`^(?:[\pL\pN_.]+|"[^"]*"?|'[^']*'?|.)?`)
 )
 
@@ -23,9 +24,11 @@ func queryMarks(problem error, query string) marks {
 	}
 	message := problem.Error()
 	if name := unknownTable.FindStringSubmatch(message); name != nil {
-		if found := regexp.MustCompile(`\b`+name[1]+`\b`).FindAllStringIndex(query, 2); len(found) == 1 {
-			m.add(found[0][0], found[0][1], message)
-		}
+		m.addSoleUse(name[1], message)
+		return m
+	}
+	if name := unknownColumn.FindStringSubmatch(message); name != nil {
+		m.addSoleUse(name[1], message)
 		return m
 	}
 	// A message repeats parts of the query, which may look like a place.
@@ -47,4 +50,15 @@ func queryMarks(problem error, query string) marks {
 		m.add(from, from+len(firstToken.FindString(rest)), message)
 	}
 	return m
+}
+
+// addSoleUse marks a name such as "orders" or "o.total" if the query has it once, however it is
+// quoted. A name before a dot does not count: it only refers to a table that is named elsewhere.
+func (m *marks) addSoleUse(name, message string) {
+	const dot = `["'\x60\]]?\s*\.\s*["'\x60\[]?`
+	uses := regexp.MustCompile(`(?i)\b`+strings.ReplaceAll(name, ".", dot)+`\b(`+dot+`)?`).FindAllStringSubmatchIndex(m.text, -1)
+	uses = slices.DeleteFunc(uses, func(use []int) bool { return use[2] >= 0 })
+	if len(uses) == 1 && m.text[uses[0][0]:uses[0][1]] == name {
+		m.add(uses[0][0], uses[0][1], message)
+	}
 }

@@ -57,6 +57,8 @@ func testDownload(u user) {
 	csv.check(csv.html == "'@a,n,n_2,no,empty,blob,j\n"+`'=1+1,-5,9007199254740993,,"",x'00ff',"{""a"":1.10}"`+"\n", "text that is no formula")
 	csv.check(strings.HasPrefix(csv.Header.Get("Content-Disposition"), `attachment; filename="result-at-`), "an attachment")
 	list.check(list.html == "[\n"+`{"@a":"=1+1","n":-5,"n_2":9007199254740993,"no":null,"empty":"","blob":"AP8=","j":{"a":1.10}}`+"\n]\n", "exact values")
+	null := u.get(sqlPage("SELECT json('null') AS j, 1 AS n")).download("csv")
+	null.check(null.html == "j,n\n,1\n", "JSON null as NULL, as the guide says")
 	none := u.get(sqlPage("SELECT 1 WHERE false")).download("json")
 	none.check(json.Valid([]byte(none.html)), "an empty array")
 	u.get("download?q=SELECT+1&format=html").is(http.StatusBadRequest)
@@ -99,6 +101,10 @@ func testChart(u user) {
 			"line month n -: 2025-01=1 2025-01=2"},
 		{"name, n", "('a', 1), ('b', 9007199254740993)", "&x=gone&y=name&kind=pie&sort=-2",
 			"bars name n -: b=9007199254740993 a=1"},
+		{"id, sum", "(7, 30), (2, 20), (9, 10)", "", "bars id sum -: 7=30 2=20 9=10"},
+		{"id, sum", "(7, 30), (2, 20), (9, 10)", "&kind=line", "line id sum -: 2=20 7=30 9=10"},
+		{"month, type, n", "('2025-01', 'a', 1), ('2025-02', 'a', 2), ('2025-01', 'b', 3)", "",
+			"line month n type: 2025-01=1,3 2025-02=2,"},
 		{"x, y", "(1e999, 1), (2, 1e999)", "", "line x y -: 2.0=Infinity"},
 	} {
 		page := u.get(sqlPage("WITH t("+c.columns+") AS (VALUES "+c.values+") SELECT * FROM t", "&show=chart", c.wish))
@@ -129,6 +135,7 @@ func testChart(u user) {
 	} {
 		u.get(sqlPage(query, "&show=chart")).has(want)
 	}
+	u.get(sqlPage("SELECT value % 7, value FROM generate_series(1, 401)", "&show=chart")).lacks("at most 400 bars")
 	u.get(sqlPage("SELECT value, 1 FROM generate_series(1, 9)", "&show=chart&by=value")).has("at most 8 series")
 }
 

@@ -1,5 +1,5 @@
-// Draws a chart as SVG. The y axis always includes zero. A missing value has no bar, and
-// interrupts its line.
+// Draws a chart as SVG. The y axis always includes zero. NULL has no bar, and interrupts its
+// line. A line continues across a slot in which only other series have a row.
 
 import { numberTicks, timeTicks } from "./sql-chart-ticks.js";
 
@@ -87,7 +87,8 @@ function widest(labelled) {
  * @returns {Scale}
  */
 function linear([low, high], [from, to]) {
-  return (value) => from + (to - from) * (high > low ? (value - low) / (high - low) : 0.5);
+  const half = high / 2 - low / 2; // the whole distance can overflow
+  return (value) => from + (to - from) * (half > 0 ? (value / 2 - low / 2) / half : 0.5);
 }
 
 /**
@@ -154,12 +155,13 @@ function drawBars(group, chart, series, { x, y, band }) {
  * @param {{x: Scale, y: Scale}} axes
  */
 function drawLine(group, { slots, joined }, series, { x, y }) {
-  const heights = slots.map((slot) => height(slot.values[series]));
+  const rows = [...slots.keys()].filter((slot) => slots[slot].values[series]);
+  const heights = rows.map((slot) => height(slots[slot].values[series]));
   const curve = add(group, "path", { class: "curve" });
   let path = "";
   for (const [i, value] of heights.entries()) {
     if (Number.isNaN(value)) continue;
-    const [cx, cy] = [x(slots[i].at), y(value)];
+    const [cx, cy] = [x(slots[rows[i]].at), y(value)];
     const [hasBefore, hasAfter] = [i - 1, i + 1].map((n) => joined && Number.isFinite(heights[n]));
     path += `${hasBefore ? "L" : "M"}${cx},${cy}`;
     const isImplied = (hasBefore || hasAfter) && slots.length > dotsMax;
@@ -168,7 +170,7 @@ function drawLine(group, { slots, joined }, series, { x, y }) {
       cx,
       cy,
       r: 3,
-      "data-slot": i,
+      "data-slot": rows[i],
     });
   }
   curve.setAttribute("d", path);

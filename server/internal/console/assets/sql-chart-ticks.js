@@ -14,7 +14,8 @@ export function numberTicks(low, high, wanted, whole) {
   const size = Math.max(-low, high);
   const rough = Math.max(high / wanted - low / wanted, whole ? 1 : 1e-300, size * 1e-14);
   const power = 10 ** Math.floor(Math.log10(rough));
-  const step = power * ([1, 2, 5].find((factor) => factor * power >= rough) ?? 10);
+  const factor = [1, 2, 5].find((factor) => factor * power >= rough) ?? 10;
+  const step = Math.min(factor * power, 1e308);
   const first = Math.floor(low / step);
   const isExtreme = size >= 1e15 || size < 1e-4;
   const isCompact = size >= 1e5 && step >= size / 100;
@@ -24,7 +25,8 @@ export function numberTicks(low, high, wanted, whole) {
     useGrouping: size >= 10_000, // a year has no comma
   });
   return Array.from({ length: Math.ceil(high / step) - first + 1 }, (_, i) => {
-    const at = (first + i) * step;
+    const round = (first + i) * step;
+    const at = Number.isFinite(round) ? round : Math.max(low, Math.min(round, high));
     return { at, label: format.format(at) };
   });
 }
