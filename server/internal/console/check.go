@@ -15,13 +15,13 @@ type checkView struct {
 	Marks   marks
 }
 
-const exampleUpcaster = `upcaster: order-shape
+const exampleUpcaster = `upcaster: shipping-service
 category: order
 steps:
-  - type: OrderPlaced
+  - type: OrderShipped
     from: 1
     to: 2
-    default: {/currency: EUR}
+    default: {/service: standard}
 `
 
 func (c checkView) page() page {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -22,6 +23,7 @@ type editor struct {
 	Expect       string // the version that saving replaces, or "none"
 
 	Trial    *trial
+	Taken    string // the name of a new definition, if another one has it
 	Upcaster *jsonapi.UpcasterCheck
 	Newer    *jsonapi.Definition // what somebody else has saved in the meantime
 	Saved    *jsonapi.Definition // if saving has brought warnings
@@ -107,7 +109,7 @@ func (e *editor) save(v *visit) (saved jsonapi.Definition, err error) {
 		return saved, err
 	}
 	expect := e.Expect
-	if name != e.Name { // another name makes a new definition
+	if e.creates(name) {
 		expect = "none"
 	}
 	route := "/v1/definitions/" + e.Kind + "/" + segment(name)
@@ -129,6 +131,22 @@ func (e *editor) save(v *visit) (saved jsonapi.Definition, err error) {
 	// The page shows the newer version, so the next save replaces it knowingly.
 	e.Newer, e.Name, e.Expect = &latest, name, expectationOf(latest)
 	return saved, firn.Errorf(firn.ErrConflict, "nothing was saved: the %s %s is at version %d, which you have not seen; compare it with your text, then save again", e.Noun(), name, latest.Version)
+}
+
+// creates reports whether saving under a name makes a new definition.
+func (e *editor) creates(name string) bool { return e.IsNew() || name != e.Name }
+
+// takenName returns the name of a new definition if one in force has it, and otherwise "".
+func (e *editor) takenName(v *visit) (string, error) {
+	name, err := e.nameToSave()
+	if err != nil || !e.creates(name) {
+		return "", err
+	}
+	inForce, err := v.definitions(e.Kind)
+	if !slices.ContainsFunc(inForce, func(d definition) bool { return d.Name == name }) {
+		return "", err
+	}
+	return name, err
 }
 
 // nameToSave takes the name from the source. The source of a schema has none.
@@ -169,26 +187,28 @@ on:
 `, cmp.Or(name, "stream"), quoted)
 }
 
+// exampleDefinitions can be saved as they are in the example shop. So their names are not the
+// shop's, and the fold's category has no other: with two, every read of a state must name one.
 var exampleDefinitions = map[string]string{
-	"folds": `fold: cart
-category: order
-initial: {items: []}
+	"folds": `fold: product
+category: product
 on:
-  ItemAdded: .items += [$event.data]
+  ProductListed: $event.data | .listed = $event.time
   "*": merge
 `,
-	"views": `view: orders
+	"views": `view: order_activity
 category: order
+initial: {events: 0}
 on:
-  "*": .last_event = $event.type
-columns: {last_event: text}
+  "*": .events += 1 | .last_event = $event.type
+columns: {events: integer, last_event: text}
 `,
 	"upcasters": exampleUpcaster,
 	"schemas": `{
-  "type": "OrderPlaced",
+  "type": "OrderRefunded",
   "version": 1,
   "category": "order",
-  "schema": {"type": "object", "required": ["total"]}
+  "schema": {"type": "object", "required": ["amount", "reason"]}
 }
 `,
 }

@@ -28,6 +28,6 @@ func (v *visit) groupTrend(name string, sampled time.Time) (*groupTrend, error) 
 			add(name, float64(lag))
 		}
 	})
-	c := chart{ID: "group", Title: "Lag over time", About: "events, while it is among the 8 groups furthest behind", Empty: "No samples of this group"}
+	c := chart{ID: "group", Title: "Lag over time", About: "in events; only the 8 groups furthest behind are sampled", Empty: "No samples of this group"}
 	return &groupTrend{c.with(lag, t.period), t.Missing}, nil
 }

@@ -35,7 +35,7 @@ func (p *plan) Harms() (n int) {
 	return n
 }
 
-// Changed returns the changes of a text. The others only tell firn apply that it owns a definition.
+// Changed leaves out adoptions, which change no text: they mark a definition as managed by firn apply.
 func (p *plan) Changed() (changes []planChange) {
 	for _, c := range p.Changes {
 		if c.Action != deploy.Adopt {

@@ -20,7 +20,6 @@ type sqlPage struct {
 	sqlAddress
 
 	Store    string // names the browser's list of recent queries; "": it is unknown
-	Operates bool   // the viewer may list slow queries
 	Scale    timeScale
 	Tables   tableList
 	Answer   *resultTable // nil: there is no query, or it has a Problem
@@ -42,7 +41,7 @@ type failedRows struct {
 const failuresShown = 5
 
 func showSQL(v *visit) (answer, error) {
-	s := &sqlPage{Operates: v.viewer.Operates}
+	s := new(sqlPage)
 	s.sqlAddress, s.Problem = readSQLAddress(v)
 	if next := v.param("await"); next != "" {
 		// Whatever ends the wait, the query is asked again: limits on age change views without an event.
@@ -140,6 +139,15 @@ func (s *sqlPage) readFailures(v *visit, result *jsonapi.SQLResult) error {
 		s.Failures = append(s.Failures, failedRows{name, failed, slices.DeleteFunc(found.Failures, later)})
 	}
 	return nil
+}
+
+// EventsPerDay is a first query to suggest. It leaves out today, which is incomplete, and in the
+// live example shop so busy that all other days look flat.
+func (*sqlPage) EventsPerDay() string {
+	return `SELECT date(time) AS day, count(*) AS events
+FROM events
+GROUP BY day -- without today, unless it is the first day
+HAVING day < date(now()) OR day = (SELECT date(time) FROM events ORDER BY position LIMIT 1)`
 }
 
 // Announce is what a screen reader says after an update.

@@ -14,6 +14,8 @@ type tableList struct {
 	Views   []jsonapi.View
 	Tables  []table
 	Suggest string // the command that makes a first view
+
+	Operates bool // the viewer may list slow queries
 }
 
 type table struct {
@@ -60,7 +62,7 @@ func (v *visit) tables(at string) (l tableList, err error) {
 	if err != nil {
 		return l, err
 	}
-	l = tableList{At: at, Views: list.Views}
+	l = tableList{At: at, Views: list.Views, Operates: v.viewer.Operates}
 	for i, view := range l.Views {
 		l.Tables = append(l.Tables, table{Name: view.Name, View: &l.Views[i], Open: i == 0, Columns: slices.Concat(keyColumn, view.Columns, rowColumns)})
 		if view.History {

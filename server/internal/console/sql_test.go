@@ -6,9 +6,11 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+	"testing"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/server/servertest"
 )
 
 func sqlPage(query string, more ...string) string {
@@ -23,6 +25,14 @@ func (r reply) poll() reply {
 	address := html.UnescapeString(pollAddress.FindStringSubmatch(r.html)[1])
 	r.check(address != "", "an address to poll")
 	return r.user.get(address)
+}
+
+func TestEventsPerDayOnTheFirstDay(t *testing.T) {
+	t.Parallel()
+	cluster := servertest.Start(t, 1)
+	u := user{T: t, transport: http.DefaultTransport, db: cluster.Dial(), base: "http://" + cluster.HTTP(0) + "/console/"}
+	u.write("first-1", "{}")
+	u.get("sql").follow("Events per day").has("1 row")
 }
 
 func testSQL(u user) {

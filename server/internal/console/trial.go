@@ -19,12 +19,18 @@ type trial struct {
 	Plan           *plan // nil: it could not be made
 }
 
-// IsHarmful reports whether the plan has a harmful finding.
-func (t *trial) IsHarmful() bool { return t.Plan != nil && t.Plan.Harmful }
+// HasObjection reports whether something speaks against saving. Then no verdict is green.
+func (e *editor) HasObjection() bool {
+	isHarmful := e.Trial != nil && e.Trial.Plan != nil && e.Trial.Plan.Harmful
+	return isHarmful || e.Taken != "" || e.Problem != nil
+}
 
 // try checks the definition by itself, and then plans it beside the others. It changes nothing.
 func (e *editor) try(v *visit) (err error) {
 	if err := e.check(v); err != nil {
+		return err
+	}
+	if e.Taken, err = e.takenName(v); err != nil {
 		return err
 	}
 	e.Trial.Plan, err = e.plan(v)

@@ -107,6 +107,7 @@ function mount(field) {
       cm.EditorView.updateListener.of((update) => {
         if (!update.docChanged) return;
         field.value = update.state.doc.toString();
+        field.dispatchEvent(new Event("input"));
         showMarks(update.view);
       }),
     ],

@@ -1,5 +1,6 @@
 import "./chart.js";
 import "./copy.js";
+import "./edited.js";
 import "./navigate.js";
 import "./poll.js";
 import "./recent.js";
