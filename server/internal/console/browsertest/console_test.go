@@ -29,6 +29,7 @@ func TestConsole(t *testing.T) {
 	if *update {
 		t.Run("picture", writePicture)
 	}
+	t.Run("shop", testShop)
 	b := tab{t, startCluster(t), startBrowser(t)}
 	b.use(desktop)
 	step := func(name string, test func(tab)) {
@@ -41,6 +42,7 @@ func TestConsole(t *testing.T) {
 	step("event", testEvent)
 	step("live", testLive)
 	step("groups", testGroups)
+	step("unsettled events", testUnsettled)
 	step("definitions", testDefinitions)
 	step("append", testAppend)
 	step("schedules", testSchedules)
@@ -48,8 +50,12 @@ func TestConsole(t *testing.T) {
 	step("sql editor", testSQLEditor)
 	step("sql result", testSQLResult)
 	step("sql chart", testSQLChart)
+	step("sql chart shapes", testSQLChartShapes)
+	step("edited query", testEditedQuery)
+	step("slow queries", testSlowQueries)
 	step("recent queries", testRecentQueries)
 	step("definition editor", testDefinitionEditor)
+	step("edited definition", testEditedDefinition)
 	step("without scripts", testWithoutScripts)
 	step("erase", testErase)
 	step("charts", testCharts)
@@ -160,6 +166,17 @@ func testGroups(b tab) {
 	b.activate("#confirm")
 	b.sees("main", "Replayed 2 events")
 	b.sees("#about", "1 parked")
+}
+
+func testUnsettled(b tab) {
+	shell(b.T, `firn group create labels --category order --lease 1h --retry 1h..1h
+		token=$(curl -sf -X POST "$1/take?wait=50s" | grep -o '"token":"[^"]*"')
+		curl -sf "$1/answer" --json '{"answers": [{'$token', "outcome": "retry", "reason": "the label printer is out of paper"}]}'
+		curl -sf -X POST "$1/take?wait=50s"`, strings.TrimSuffix(b.direct, "console/")+"v1/groups/labels")
+	b.open("group?name=labels")
+	b.sees("#unsettled", "In flight for")
+	b.sees("#unsettled", "out of paper")
+	b.audit("group-unsettled")
 }
 
 func testDefinitions(b tab) {

@@ -87,3 +87,14 @@ func testSQLChart(b tab) {
 		b.until(`%s.length == %d`, bars, n+1)
 	}
 }
+
+func testSQLChartShapes(b tab) {
+	b.openQuery("VALUES (1, 'a', 1), (1, 'b', 5), (2, 'b', 4), (3, 'a', 2), (3, 'b', NULL), (4, 'b', 3)", "&show=chart&x=column1")
+	b.until(`[...document.querySelectorAll(".curve")].map(c => c.getAttribute("d").replace(/[^ML]/g, "")).join() == "ML,MLM"`)
+	b.audit("sql-split")
+
+	for _, kind := range []string{"line", "bars"} {
+		b.openQuery("VALUES (-1.7e308, 1.7e308), (0, 5e-324), (1.7e308, -1.7e308)", "&show=chart&kind="+kind)
+		b.until(`document.querySelectorAll(".marker, .bar").length == 3 && !/NaN|Infinity|∞/.test(document.querySelector("#graph svg").innerHTML)`)
+	}
+}

@@ -45,3 +45,16 @@ func testSQL(b tab) {
 	eval[bool](b, "history.go(-2); true")
 	b.until(`%s.textContent.startsWith("SELECT type")`, inEditor(".cm-content"))
 }
+
+func testSlowQueries(b tab) {
+	// The query ends only when it is cancelled. On a loaded machine it may not have run for long by then.
+	const endless = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n"
+	shell(b.T, `for try in $(seq 30); do
+		firn sql --timeout 1500ms "$1" || true
+		if firn sql --slow | grep -q RECURSIVE; then exit; fi
+	done; exit 1`, endless)
+	b.open("sql")
+	b.activate("#slow")
+	b.sees("#slow", "WITH RECURSIVE")
+	b.audit("slow")
+}

@@ -1,0 +1,59 @@
+package browsertest
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/chromedp"
+)
+
+// testShop saves each starter definition in the example shop as it is.
+func testShop(t *testing.T) {
+	b := tab{t, startCluster(t, "--example"), startBrowser(t)}
+	b.use(desktop)
+	// A new window has no focus, so its editor could get none.
+	_, err := chromedp.Call(b.ctx, emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true})
+	must(t, err)
+	b.open("editor?kind=upcasters")
+	b.rewrite("upcaster: order-shape\ncategory: order\nsteps:\n  - {type: OrderPaid, from: 1, to: 2, rename: {/amount: /sum}}\n")
+	b.activate("#try")
+	b.sees("#taken", "order-shape")
+	b.until(`document.querySelector("#plan .diff .added") && document.querySelector("#plan .harmful") && !document.querySelector(".notice.good")`)
+	b.audit("plan")
+
+	for _, kind := range []string{"folds", "views", "upcasters", "schemas"} {
+		b.open("editor?kind=" + kind)
+		b.activate("#try")
+		b.sees("#plan .badge", "create")
+		b.until(`document.querySelector("#verdict.good") && !document.querySelector("#taken, #harm")`)
+		b.activate("#save")
+		b.until(`location.pathname.endsWith("/definition") || document.body.innerText.includes("Saved as version 1")`)
+	}
+	for command, want := range map[string]string{
+		"firn state order-42":                                                    `"status"`,
+		"firn state " + firstProduct(t):                                          `"listed"`,
+		`firn sql "SELECT last_event FROM order_activity"`:                       "OrderDelivered",
+		`firn sql "SELECT data FROM events WHERE type = 'OrderShipped'"`:         "standard",
+		`firn sql "SELECT count(*) AS n FROM orders WHERE customer IS NOT NULL"`: `"n":600`,
+	} {
+		// A query is refused during the first build of its view.
+		retried := `for try in $(seq 300); do ` + command + ` && exit; sleep 0.2; done; exit 1`
+		if got := shell(t, retried); !strings.Contains(got, want) {
+			t.Errorf("%s printed %.300s; want %s", command, got, want)
+		}
+	}
+	shell(t, `firn append order-9000 --type OrderPlaced --data '{"cust":1,"items":[],"total":1}'
+		firn append order-9000 --type OrderShipped --data '{"carrier":"post"}'
+		firn append order-9000 --type OrderRefunded --data '{"amount":1,"reason":"late"}'`)
+
+	b.open("sql")
+	b.activate("#per-day")
+	b.until(`(days => days.length > 100 && days.at(-1).label < new Date().toISOString().slice(0, 10))(JSON.parse(plot.dataset.plot).slots)`)
+	b.until(`!document.querySelector("#tables .bad")`)
+	b.audit("per-day")
+}
+
+func firstProduct(t *testing.T) string {
+	return strings.Fields(shell(t, `firn sql -o csv "SELECT min(stream) AS stream FROM events WHERE category = 'product'"`))[1]
+}
