@@ -194,11 +194,11 @@ func (d *Draft) SetActor(actor string) {
 }
 
 // SameCauses reports whether the correlation and causation ids of a draft let it repeat an event:
-// they are the same, or one side has neither. Clients set them from their context, which an earlier
-// attempt may have lacked.
+// they are the same, or the draft has neither. Clients set them from their context, which a later
+// attempt may lack. Other ids are refused, because they would be lost.
 func SameCauses(d *Draft, e *Event) bool {
 	given, stored := cause{d.CorrelationID, d.CausationID}, cause{e.CorrelationID, e.CausationID}
-	return given == stored || given == cause{} || stored == cause{}
+	return given == stored || given == cause{}
 }
 
 // SameMetadata reports whether two events have the same metadata, apart from

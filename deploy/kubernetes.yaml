@@ -81,7 +81,7 @@ metadata:
     app.kubernetes.io/name: firn
     app.kubernetes.io/instance: "firn"
   annotations:
-    checksum/pods: e3bb4422814e0c6dca700456413e38dcb7949154c6e7fd27e14095099d719c9d
+    checksum/pods: 0deff076ae47caec6edbfdbf0b60f58dbedaad67edda82d9d2392305cf63ac72
 spec:
   replicas: 3
   serviceName: firn-nodes
@@ -146,7 +146,6 @@ spec:
             capabilities: {drop: [ALL]}
           args:
             - serve
-            - --config=/config/firn.yaml
             - --id=$(POD_NAME)
             - --dir=/data/node # the volume's root may hold lost+found
             - --listen=:7400
@@ -165,6 +164,7 @@ spec:
             - configMapRef: {name: firn-membership}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: FIRN_SERVE_CONFIG, value: /config/firn.yaml}
             # For kubectl exec.
             - {name: FIRN_ADDR, value: "$(POD_NAME).firn-nodes.firn.svc.cluster.local:7400"}
             - {name: FIRN_TLS_CA, value: /secrets/ca.crt}

@@ -118,6 +118,9 @@ func (s *archiveSearch) compare(item *command.Append, positions []firn.Position)
 		f := command.Finding{Question: lookup.ContentQuestion(p)}
 		again := drafts[name{stored.Stream, first.ID}]
 		same := again != nil && first.SameContent(again)
+		if again != nil && s.engine.ClusterVersion() >= command.VersionOptionalCauses {
+			same = first.RepeatedBy(again)
+		}
 		if !same && !first.Erased {
 			f.Position = p
 		}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/certs"
@@ -32,6 +33,9 @@ func Check(c Config) (Config, error) {
 	}
 	entries, err := os.ReadDir(c.Dir)
 	isEmpty := errors.Is(err, fs.ErrNotExist) || err == nil && len(entries) == 0
+	if errors.Is(err, syscall.ENOTDIR) {
+		return c, firn.Errorf(firn.ErrInvalid, "the data directory %s is a file; name a directory", c.Dir)
+	}
 	if isEmpty && len(c.Bootstrap) == 0 && c.Join == "" {
 		return c, n.errNoSource()
 	}

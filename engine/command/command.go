@@ -104,8 +104,8 @@ const (
 	// the steps of upcasters.
 	VersionDeployments = Version5
 
-	// VersionOptionalCauses: a repetition may lack both the correlation and the causation id of the
-	// stored event, or add them.
+	// VersionOptionalCauses: a repetition may leave out the correlation and causation ids, if it
+	// leaves out both.
 	VersionOptionalCauses = Version5
 
 	VersionNow = Version5 // the highest that this release supports

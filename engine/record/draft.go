@@ -78,17 +78,15 @@ func (d *Draft) SameContent(other *Draft) bool {
 		bytes.Equal(d.Tags, other.Tags) && bytes.Equal(d.Data, other.Data) && firn.SameMetadata(d.Metadata, other.Metadata)
 }
 
-// SameApartFromCauses is like SameContent, and also ignores correlation and causation ids if one of
-// the drafts has neither.
-func (d *Draft) SameApartFromCauses(other *Draft) bool {
-	a, b := *d, *other
-	if !a.hasCauses() || !b.hasCauses() {
-		a.CorrelationID, a.CausationID = b.CorrelationID, b.CausationID
+// RepeatedBy is like SameContent, but a repetition that has neither a correlation nor a causation id
+// matches whatever ids d has.
+func (d *Draft) RepeatedBy(repetition *Draft) bool {
+	again := *repetition
+	if len(again.CorrelationID) == 0 && len(again.CausationID) == 0 {
+		again.CorrelationID, again.CausationID = d.CorrelationID, d.CausationID
 	}
-	return a.SameContent(&b)
+	return d.SameContent(&again)
 }
-
-func (d *Draft) hasCauses() bool { return len(d.CorrelationID) > 0 || len(d.CausationID) > 0 }
 
 // AppendDraft appends the client part of a record for d. The draft must have an
 // ID and pass [CheckDraft].

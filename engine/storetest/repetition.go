@@ -112,20 +112,15 @@ func testRepetition(s *tester) {
 		}
 	})
 
-	s.sub("one side has no correlation and causation ids", func(s *tester) {
-		for i, storedHasThem := range []bool{false, true} {
-			with := fullDraft()
-			without := with
-			without.CorrelationID, without.CausationID = "", ""
-			stored, repeated := without, with
-			if storedHasThem {
-				stored, repeated = with, without
-			}
-			stream := fmt.Sprintf("caused-%d", i)
-			again(s, s.append(firn.To(stream, firn.Any, stored)), firn.To(stream, firn.Any, repeated))
-			repeated.Data = []byte("other data")
-			_ = s.fails(firn.ErrIDReused, firn.To(stream, firn.Any, repeated))
-		}
+	s.sub("correlation and causation ids may be left out, but not added", func(s *tester) {
+		with := fullDraft()
+		without := with
+		without.CorrelationID, without.CausationID = "", ""
+		again(s, s.append(firn.To("caused-1", firn.Any, with)), firn.To("caused-1", firn.Any, without))
+		s.append(firn.To("caused-2", firn.Any, without))
+		_ = s.fails(firn.ErrIDReused, firn.To("caused-2", firn.Any, with))
+		without.Data = []byte("other data")
+		_ = s.fails(firn.ErrIDReused, firn.To("caused-1", firn.Any, without))
 	})
 
 	s.sub("defaults and exact values are one content", func(s *tester) {

@@ -156,7 +156,7 @@ func TestArchiveAnswersTheSame(t *testing.T) {
 
 func TestArchiveWithoutTheBucket(t *testing.T) {
 	a, ctx := startArchived(t, 3), t.Context()
-	first := firn.To("first-1", firn.None, firn.Draft{ID: firn.NewID(), Type: "Begun"})
+	first := firn.To("first-1", firn.None, firn.Draft{ID: firn.NewID(), Type: "Begun", CorrelationID: "request 7"})
 	stored := a.append(first)
 	a.orders(100)
 	a.archive(a.pushOut())
@@ -205,6 +205,10 @@ func TestArchiveWithoutTheBucket(t *testing.T) {
 	}
 	if again, err := a.db.Append(ctx, first); err != nil || !again.Repeated || again.Position != stored.Position {
 		t.Errorf("the retry of an archived append: %+v, %v", again, err)
+	}
+	first.Drafts[0].CorrelationID = ""
+	if again, err := a.db.Append(ctx, first); err != nil || !again.Repeated {
+		t.Errorf("a retry that leaves out the correlation id: %+v, %v", again, err)
 	}
 	first.Drafts[0].Type = "Other"
 	if _, err := a.db.Append(ctx, first); !errors.Is(err, firn.ErrIDReused) {

@@ -103,15 +103,9 @@ export async function decide<S, E extends EventShape>(
 }
 
 /** Other fields are allowed, because programs pass their whole command as the options. */
-function checkOptions(options: DecideOptions & { last?: unknown; fold?: unknown }): void {
+function checkOptions(options: DecideOptions): void {
   if (options.stream === undefined && options.query === undefined) {
     throw new InvalidError("decide has nothing to load; give a stream or a query");
-  }
-  if (options.last === true) {
-    throw new InvalidError("last is no option of decide; give it in the decider, beside evolve");
-  }
-  if (typeof options.fold === "string") {
-    throw new InvalidError("fold is no option of decide; give { fold } in place of the decider");
   }
 }
 

@@ -124,23 +124,21 @@ test("fold: one that is unknown, fails or does not fit decides nothing", async (
   await assert.rejects(next({ ...byFold, fold: "merge" }, { stream: "no-new" }), { field: "/n" });
 });
 
-test("a decider or an option that would be ignored is refused", async () => {
+test("a decider whose parts would be ignored is refused", async () => {
   const { initial, evolve } = byLast;
-  const cases: [unknown, object, RegExp][] = [
-    [{ fold: "nope", initial, evolve }, {}, /the fold "nope" is given with initial; leave/],
-    [{ fold: "count", last: true }, {}, /is given with last/],
-    [{ fold: "count", shap: byFold.shape }, {}, /is given with shap/],
-    [{ fold: "count", extra: "allow" }, {}, /give "ignore"/],
-    [{ fold: undefined }, {}, /give the functions initial and evolve, or a fold's name/],
-    [{ fold: "" }, {}, /or a fold's name/],
-    [{ initial, Evolve: evolve }, {}, /initial and evolve/],
-    [{ initial: 0, evolve }, {}, /initial and evolve/],
-    [undefined, {}, /initial and evolve/],
-    [{ initial, evolve }, { last: true }, /last is no option of decide; give it in the decider/],
-    [{ initial, evolve }, { fold: "count" }, /fold is no option of decide/],
+  const cases: [unknown, RegExp][] = [
+    [{ fold: "nope", initial, evolve }, /the fold "nope" is given with initial; leave/],
+    [{ fold: "count", last: true }, /is given with last/],
+    [{ fold: "count", shap: byFold.shape }, /is given with shap/],
+    [{ fold: "count", extra: "allow" }, /give "ignore"/],
+    [{ fold: undefined }, /give the functions initial and evolve, or a fold's name/],
+    [{ fold: "" }, /or a fold's name/],
+    [{ initial, Evolve: evolve }, /initial and evolve/],
+    [{ initial: 0, evolve }, /initial and evolve/],
+    [undefined, /initial and evolve/],
   ];
-  for (const [decider, options, message] of cases) {
-    const deciding = next(decider as Source, { stream: "no-ignored", ...options });
+  for (const [decider, message] of cases) {
+    const deciding = next(decider as Source, { stream: "no-ignored" });
     await assert.rejects(deciding, { name: "InvalidError", message });
   }
 });

@@ -188,7 +188,7 @@ func (a *Applier) sameContent(s *streamState, h *storedEvent, n int) (bool, erro
 	}
 	erased := a.version >= command.VersionErasure && (stored.Erased || a.erased.Has(h.node.Position))
 	if a.version >= command.VersionOptionalCauses {
-		return erased || stored.SameApartFromCauses(&d.Draft), nil
+		return erased || stored.RepeatedBy(&d.Draft), nil
 	}
 	return erased || stored.SameContent(&d.Draft), nil
 }
