@@ -262,8 +262,8 @@ func checkUserStreams(prefixes []string) error {
 
 // Caller describes who makes a call, as a node sees it.
 type Caller struct {
-	Name   string    // "": the store is open, and does not ask
-	Proof  string    // "token", "certificate", or "" if the store is open
+	Name   string    // "": the store is open; with an identity provider's token: USER:TENANT:SUBJECT
+	Proof  string    // "token", "certificate", "oidc", or "" if the store is open
 	Admin  bool      // it may do everything
 	Roles  []string  // built-in and named ones
 	Rights Rights    // those that it has on at least some streams

@@ -29,6 +29,8 @@ type Client struct {
 	members atomic.Pointer[[]member] // see members.go
 	recheck chan struct{}            // asks for the members now
 
+	tokens tokens
+
 	followed atomic.Uint32 // number of subscriptions that were started; they go to the nodes in turn
 
 	mu      sync.Mutex
@@ -179,6 +181,9 @@ func (c *Client) reachOne(ctx context.Context) []error {
 // noneAnswered joins the errors of all addresses. It lists addresses with the
 // same error together.
 func noneAnswered(addresses []string, reasons []error) error {
+	if failed, ok := errors.AsType[*sourceError](reasons[0]); ok {
+		return firn.Errorf(firn.ErrUnavailable, "%v", failed)
+	}
 	kind := firn.Kind(0)
 	var whys []string
 	saying := map[string][]string{} // by reason, the addresses

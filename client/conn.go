@@ -48,6 +48,7 @@ type conn struct {
 	// Set by open, then only read.
 	client  *Client
 	address string
+	token   string
 	nc      net.Conn
 	out     *wire.Sender
 	welcome wire.Welcome

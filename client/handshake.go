@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"time"
@@ -13,8 +14,19 @@ import (
 	"github.com/firndb/firn/server/wire"
 )
 
+// openInTime is open within Options.DialTimeout.
+func (c *Client) openInTime(address, token string) (*conn, error) {
+	ctx, cancel := context.WithTimeout(c.ctx, c.o.DialTimeout)
+	defer cancel()
+	conn, err := open(ctx, c, address, token)
+	if err != nil && c.ctx.Err() == nil && ctx.Err() != nil {
+		err = fmt.Errorf("no answer within %v: %w", c.o.DialTimeout, err)
+	}
+	return conn, err
+}
+
 // open dials an address and does the handshake.
-func open(ctx context.Context, client *Client, address string) (*conn, error) {
+func open(ctx context.Context, client *Client, address, token string) (*conn, error) {
 	o := &client.o
 	nc, err := o.Dial(ctx, address)
 	if err != nil {
@@ -26,7 +38,7 @@ func open(ctx context.Context, client *Client, address string) (*conn, error) {
 	// Reads and writes know only deadlines, not contexts.
 	stop := context.AfterFunc(ctx, func() { nc.SetDeadline(time.Unix(1, 0)) })
 	c := &conn{
-		client: client, address: address, nc: nc,
+		client: client, address: address, token: token, nc: nc,
 		calls: make(map[uint64]receiver), done: make(chan struct{}),
 	}
 	err = c.handshake(ctx)
@@ -68,7 +80,7 @@ func (c *conn) handshake(ctx context.Context) error {
 	c.in = bufio.NewReaderSize(hearing{c, socket.NewReader(c.nc)}, readBytes)
 	hello := wire.AppendFrame([]byte(wire.Magic), 0, &wire.Hello{
 		VersionMin: wire.ProtocolVersion, VersionMax: wire.ProtocolVersion,
-		Token: o.Token, Client: o.Name,
+		Token: c.token, Client: o.Name,
 	})
 	asked := time.Now()
 	if _, err := c.nc.Write(hello); err != nil {

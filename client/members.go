@@ -117,7 +117,10 @@ func (c *conn) status() *wire.ClusterStatus {
 	ctx, cancel := context.WithTimeout(c.client.ctx, c.client.o.KeepAlive)
 	defer cancel()
 	question := &wire.Plain{Is: wire.KindStatus}
-	answer, _, _ := c.roundTrip(ctx, &request{kind: question.Kind(), body: question.AppendBody(nil)}, &waiter{answer: make(chan answer, 1)})
+	answer, _, err := c.roundTrip(ctx, &request{kind: question.Kind(), body: question.AppendBody(nil)}, &waiter{answer: make(chan answer, 1)})
+	if isTokenRefusal(err) {
+		c.dropToken() // no call may come to notice it
+	}
 	status, ok := answer.(*wire.ClusterStatus)
 	if ok {
 		c.store.Store(&store{status.Cluster, status.History})

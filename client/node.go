@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"fmt"
 	"math/rand/v2"
 	"sync"
 	"time"
@@ -103,17 +102,12 @@ func (n *node) isDown() bool {
 
 // dial makes one attempt, for all callers that wait for it.
 func (n *node) dial() {
-	ctx, cancel := context.WithTimeout(n.client.ctx, n.client.o.DialTimeout)
-	defer cancel()
-	c, err := open(ctx, n.client, n.address)
+	c, err := n.client.openWithToken(n.address)
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	close(n.dialing)
 	n.dialing = nil
 	if err != nil {
-		if n.client.ctx.Err() == nil && ctx.Err() != nil {
-			err = fmt.Errorf("no answer within %v: %w", n.client.o.DialTimeout, err)
-		}
 		n.failed = err
 		n.failures++
 		n.rest = time.Now().Add(jittered(retryBackoff.Pause(n.failures)))

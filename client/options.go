@@ -19,6 +19,14 @@ type Options struct {
 	Token string      // authenticates the client
 	TLS   *tls.Config // nil: no TLS; without a ServerName, that of the address is used
 
+	// TokenSource gives tokens that expire, such as those of an identity provider, in
+	// place of Token. The client calls it for its first connection, and whenever a node
+	// refuses the token that it has. Calls, subscriptions and consumers then continue with
+	// the new one. A refusal is final if the source has no other token. An error of the
+	// source is treated like an unreachable node. It must return when its context ends, and
+	// is never called twice at a time.
+	TokenSource func(context.Context) (string, error)
+
 	// Timeout limits how long a call takes, with all retries, and how long a read
 	// waits without progress. A query always gets [firn.SQLTimeMax]. Default 10 s.
 	Timeout time.Duration
@@ -78,8 +86,11 @@ func (o Options) withDefaults() (Options, error) {
 	if o.WindowBytes == 0 {
 		o.WindowBytes = 2 << 20
 	}
-	if len(o.Token)+len(o.Name) > wire.HelloBytesMax-256 {
-		faults = append(faults, fmt.Errorf("the token and the name have %d bytes; the handshake has room for %d", len(o.Token)+len(o.Name), wire.HelloBytesMax-256))
+	if err := checkHelloSize(o.Token, o.Name); err != nil {
+		faults = append(faults, err)
+	}
+	if o.Token != "" && o.TokenSource != nil {
+		faults = append(faults, errors.New("both Token and TokenSource are set; give one"))
 	}
 	if o.Dial == nil {
 		o.Dial = func(ctx context.Context, address string) (net.Conn, error) {
@@ -91,4 +102,12 @@ func (o Options) withDefaults() (Options, error) {
 		return o, firn.Errorf(firn.ErrInvalid, "client options: %v", errors.Join(faults...))
 	}
 	return o, nil
+}
+
+func checkHelloSize(token, name string) error {
+	const room = wire.HelloBytesMax - 256
+	if size := len(token) + len(name); size > room {
+		return fmt.Errorf("the token and the name have %d bytes; the handshake has room for %d", size, room)
+	}
+	return nil
 }

@@ -23,6 +23,7 @@ type tries struct {
 	deadline time.Time
 
 	address  string // of the current or the last attempt
+	conn     *conn  // of that attempt; nil: it has got none
 	store    store  // of the last node that was reached
 	failures int    // attempts that have failed since the last progress
 	count    int    // which address is next, while the leader is unknown
@@ -112,7 +113,7 @@ func (t *tries) candidates() []target {
 // connect chooses the next node and returns its connection.
 func (t *tries) connect(ctx context.Context) (*conn, error) {
 	next := t.choose()
-	t.address = next.address
+	t.address, t.conn = next.address, nil
 	conn, err := t.dial(ctx)
 	if err == nil {
 		err = conn.verify(next.store)
@@ -120,7 +121,7 @@ func (t *tries) connect(ctx context.Context) (*conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	t.store = *conn.store.Load()
+	t.conn, t.store = conn, *conn.store.Load()
 	return conn, nil
 }
 
@@ -151,6 +152,12 @@ func (t *tries) again(ctx context.Context, err error) bool {
 		return false
 	}
 	t.last = err
+	if t.renews(ctx, err) {
+		if t.follows {
+			t.progress()
+		}
+		return time.Now().Before(t.deadline)
+	}
 	if !time.Now().Before(t.deadline) && !t.waitsOn(err) {
 		return false
 	}

@@ -302,8 +302,15 @@ func (n *Node) report() report {
 		Clock: clock, Ahead: ahead, DiskFree: n.space.free.Load(), Full: n.space.full.Load(), Damage: n.damaged(),
 		Copies: n.images.copies(), Backup: n.backupReport(), LastBackup: n.lastBackup.Load(),
 		Disk: n.admission.disk, Process: n.process, Admitted: n.admission.admitted.Load(),
-		FailingTasks: n.o.Tasks.Failing(), Warnings: n.o.Self.Warnings,
+		FailingTasks: n.o.Tasks.Failing(), Warnings: n.o.Self.Warnings, Issuers: n.o.Self.issuers(),
 	}
+}
+
+func (s *Self) issuers() string {
+	if s.Issuers == nil {
+		return ""
+	}
+	return s.Issuers()
 }
 
 // askReadIndex asks the leader for the index of a linearizable read.

@@ -103,6 +103,10 @@ type Self struct {
 	// Warnings are passed on to the other members, for their status.
 	Warnings []string
 
+	// Issuers returns a digest of whose tokens the node accepts, which the other members compare
+	// with theirs. nil: none.
+	Issuers func() string
+
 	// Replica says that this node only serves reads. It becomes a voter only
 	// through Promote.
 	Replica bool

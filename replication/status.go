@@ -36,6 +36,7 @@ type NodeStatus struct {
 
 	FailingTasks []task.Status // must not be changed
 	Warnings     []string      // see Self.Warnings; must not be changed
+	Issuers      string        // see Self.Issuers
 
 	Copy Copy // the copy of the store that it is being sent
 
@@ -89,7 +90,7 @@ func (n *Node) Status() Status {
 			}
 		}
 		ns.Client, ns.Doors, ns.Applied, ns.Version, ns.DiskFree, ns.Damage = r.Client, r.doors(), r.Applied, r.Version, r.DiskFree, r.Damage
-		ns.FailingTasks, ns.Warnings = r.FailingTasks, r.Warnings
+		ns.FailingTasks, ns.Warnings, ns.Issuers = r.FailingTasks, r.Warnings, r.Issuers
 		for id, c := range copies {
 			if id.to == ns.ID {
 				ns.Copy = Copy{c.Sent, c.Bytes, c.GivenUp}

@@ -10,11 +10,12 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/certs"
+	"github.com/firndb/firn/server/internal/issuers"
 )
 
 // Check returns a configuration with its defaults, or what is wrong with it. It reads the
-// certificates and the bucket's key. It opens neither the data directory nor a port, so it works
-// beside a running node, and [Start] can still fail on those.
+// certificates, the issuers and the bucket's key. It opens neither the data directory nor a port, so
+// it works beside a running node, and [Start] can still fail on those.
 func Check(c Config) (Config, error) {
 	if err := c.check(); err != nil {
 		return c, err
@@ -28,6 +29,11 @@ func Check(c Config) (Config, error) {
 	}
 	if c.TLS != "" {
 		if _, err := certs.Open(c.TLS, c.ID, &n.connections, c.Logger); err != nil {
+			return c, err
+		}
+	}
+	if c.Issuers != "" {
+		if err := issuers.Check(c.Issuers); err != nil {
 			return c, err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/replication/peer"
+	"github.com/firndb/firn/server/internal/issuers"
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/wire"
 )
@@ -53,6 +54,10 @@ type Config struct {
 	// RequireUsers refuses every call without the AdminToken until there is a
 	// user.
 	RequireUsers bool
+
+	// Issuers is a YAML file with the identity providers whose tokens act as users; see
+	// docs/guides/single-sign-on.md. It implies RequireUsers. "": none.
+	Issuers string
 
 	// NoViews keeps no rows of views on this node, which then answers no SQL.
 	NoViews bool
@@ -180,8 +185,9 @@ const cacheBytesDefault = 256 << 20
 const adminTokenBytesMin = 32
 
 // access returns the rules for who may call the node.
-func (c *Config) access() security.Rules {
-	r := security.Rules{Require: c.RequireUsers, Certificates: c.TLS != ""}
+func (c *Config) access(trusted *issuers.Issuers) security.Rules {
+	// An open store admits everybody before it looks at a token.
+	r := security.Rules{Require: c.RequireUsers || trusted != nil, Certificates: c.TLS != "", Issuers: trusted}
 	if c.AdminToken != "" {
 		hash := security.HashToken(c.AdminToken)
 		r.Operator = &hash

@@ -43,6 +43,7 @@ func (h host) Status() (wire.ClusterStatus, error) {
 		return wire.ClusterStatus{}, err
 	}
 	out.Access, out.Warnings = string(access), h.Warnings()
+	out.Warnings = append(out.Warnings, h.issuersWarnings(s.Nodes)...)
 	out.Tasks = h.taskStatus(s.Nodes)
 	continuous, single := h.backupStatus()
 	if out.Bucket, out.LastBackup = wireBucket(continuous), single; out.Bucket != nil {

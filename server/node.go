@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/replication/peer"
 	"github.com/firndb/firn/server/internal/certs"
 	"github.com/firndb/firn/server/internal/connections"
+	"github.com/firndb/firn/server/internal/issuers"
 	"github.com/firndb/firn/server/internal/metrics"
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/internal/service"
@@ -31,6 +32,7 @@ type Node struct {
 	service   *service.Service
 	tasks     *task.Runner        // of all background work, also that of the service and the backup
 	secure    *certs.Certificates // nil: no TLS
+	issuers   *issuers.Issuers    // nil: none
 	peer      *peer.Port          // for other nodes
 	doors     []door              // for callers; none: embedded
 	tcp       *tcp.Server         // one of the doors

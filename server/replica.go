@@ -120,7 +120,7 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 		Bootstrap: n.firstMembers(), Lost: lost,
 		Self: replication.Self{
 			Client: n.config.Advertise.Client, Doors: n.advertisedDoors(), Version: Version(), Replica: n.dir.replica,
-			Warnings: firstWarnings(n.config.Warnings),
+			Warnings: firstWarnings(n.config.Warnings), Issuers: n.issuersDigest,
 			DiskFree: n.diskFree, DiskReserve: n.config.DiskReserve, ViewBytes: n.viewBytes, KeepBallast: n.keepBallast,
 		},
 		OnFatal:     func(err error) { n.replicaFailed(r, err) },

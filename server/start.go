@@ -14,6 +14,7 @@ import (
 	"github.com/firndb/firn/internal/socket"
 	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication/peer"
+	"github.com/firndb/firn/server/internal/issuers"
 	"github.com/firndb/firn/server/internal/kurrent"
 	"github.com/firndb/firn/server/internal/metrics"
 	"github.com/firndb/firn/server/internal/service"
@@ -48,6 +49,7 @@ func start(c Config, s Surroundings) (*Node, error) {
 	for _, step := range []func() error{
 		n.limitMemory,
 		n.openBucket,
+		n.openIssuers,
 		n.openDir,
 		n.openCertificates,
 		n.openPeerPort,
@@ -75,9 +77,12 @@ func newNode(c Config, s Surroundings) *Node {
 	n.metrics = metrics.New(n.figures)
 	n.trends = trends.NewRecorder(n.env.Now, n.reading)
 	n.tasks = task.NewRunner(n.log)
+	if c.Issuers != "" {
+		n.issuers = issuers.New(n.ctx, c.Issuers, n.env.Now, func() { n.service.RecheckCalls() })
+	}
 	n.service = service.New(service.Options{
 		EventBytesMax: c.Limits.EventBytes, AppendBytesMax: c.Limits.AppendBytes, AppendEventsMax: c.Limits.AppendEvents,
-		Node: host{n}, Access: c.access(), Scavenge: service.Schedule(c.Scavenge), PurgeWithin: c.PurgeWithin, Now: n.env.Now,
+		Node: host{n}, Access: c.access(n.issuers), Scavenge: service.Schedule(c.Scavenge), PurgeWithin: c.PurgeWithin, Now: n.env.Now,
 		Connections: &n.connections, Audit: c.auditRecorder(), GroupWithDeleted: c.groupWithDeleted,
 		Appended: n.metrics.Appended, Refused: n.metrics.Refused, Logger: n.log,
 		SlowQuery: cmp.Or(c.SlowQuery, SlowQueryDefault), Queried: n.metrics.Queried,

@@ -13,10 +13,10 @@ import (
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/cmd/firn/internal/textfile"
 	"github.com/firndb/firn/internal/function"
 	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/textfile"
 	"github.com/firndb/firn/server"
 )
 

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"cmp"
+	"context"
 	"crypto/tls"
 	"fmt"
 	"os"
@@ -11,8 +13,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn/client"
-	"github.com/firndb/firn/cmd/firn/internal/textfile"
 	"github.com/firndb/firn/internal/shell"
+	"github.com/firndb/firn/internal/textfile"
 )
 
 // tlsFlags adds the flags that every command has for TLS. What the environment
@@ -65,35 +67,45 @@ type tokenFlags struct {
 func (o *tokenFlags) add(root *cobra.Command) {
 	f := root.PersistentFlags()
 	f.StringVar(&o.token, "token", "", "who calls, where the nodes ask; others on this machine can see it here: --token-file or the environment hides it (environment: FIRN_TOKEN)")
-	f.StringVar(&o.file, "token-file", "", "a file that holds the token and nothing else (environment: FIRN_TOKEN_FILE)")
+	f.StringVar(&o.file, "token-file", "", "a file that holds the token and nothing else; it is read again when the token expires (environment: FIRN_TOKEN_FILE)")
 	_ = root.MarkPersistentFlagFilename("token-file") // it fails only for an unknown flag
 }
 
 // callerToken is the token that the flags, or else the environment, give; "" for
 // none.
 func (c *console) callerToken() (string, error) {
-	o := &c.tokens
-	switch {
-	case o.token != "" && o.file != "":
+	if c.tokens.token != "" && c.tokens.file != "" {
 		return "", usage("both --token and --token-file are given; give one")
-	case o.token != "":
-		return o.token, nil
-	case o.file != "":
-		c.warnIfPublic(o.file)
-		return readToken("--token-file", o.file)
-	case c.env("FIRN_TOKEN") != "":
-		return c.env("FIRN_TOKEN"), nil
-	case c.env("FIRN_TOKEN_FILE") != "":
-		c.warnIfPublic(c.env("FIRN_TOKEN_FILE"))
-		return readToken("FIRN_TOKEN_FILE", c.env("FIRN_TOKEN_FILE"))
 	}
-	return "", nil
+	if what, path := c.tokenFile(); path != "" {
+		c.warnIfPublic(path)
+		return readToken(what, path)
+	}
+	return cmp.Or(c.tokens.token, c.env("FIRN_TOKEN")), nil
+}
+
+// tokenFile returns the file that the token comes from, if it does, and what has named it.
+func (c *console) tokenFile() (what, path string) {
+	if c.tokens.file == "" && c.tokens.token == "" && c.env("FIRN_TOKEN") == "" {
+		return "FIRN_TOKEN_FILE", c.env("FIRN_TOKEN_FILE")
+	}
+	return "--token-file", c.tokens.file
+}
+
+// rereadToken returns a source that reads the token's file again, for another program may renew it. It is nil without
+// a file, and for a pipe, which can be read only once.
+func (c *console) rereadToken() func(context.Context) (string, error) {
+	what, path := c.tokenFile()
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || strings.HasPrefix(path, "/dev/") {
+		return nil
+	}
+	return func(context.Context) (string, error) { return readToken(what, path) }
 }
 
 // readToken reads a token from a file; what names the flag.
 func readToken(what, path string) (string, error) {
 	text, err := textfile.Read(path)
-	if err != nil && len(path) > 32 && strings.HasPrefix(path, "firn_") && !strings.ContainsAny(path, "/.") {
+	if err != nil && looksLikeToken(path) {
 		return "", usage("%s is given a token; put it into a file, and name that", what)
 	}
 	if err != nil {
@@ -104,6 +116,13 @@ func readToken(what, path string) (string, error) {
 		return "", usage("%s: %s does not hold a token alone; it is one word", what, path)
 	}
 	return token, nil
+}
+
+// looksLikeToken keeps a token that was given for a path out of messages.
+func looksLikeToken(path string) bool {
+	isOwn := strings.HasPrefix(path, "firn_") && !strings.Contains(path, ".")
+	isJWT := strings.HasPrefix(path, "eyJ") && strings.Count(path, ".") == 2
+	return len(path) > 32 && !strings.Contains(path, "/") && (isOwn || isJWT)
 }
 
 // isPublic reports whether everybody on the machine may read a file. Sharing one with a

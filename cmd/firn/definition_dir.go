@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/firndb/firn/cmd/firn/internal/textfile"
 	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/textfile"
 	"github.com/firndb/firn/server"
 )
 

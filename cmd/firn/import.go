@@ -21,8 +21,8 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/importer/postgres"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
-	"github.com/firndb/firn/cmd/firn/internal/textfile"
 	"github.com/firndb/firn/internal/shell"
+	"github.com/firndb/firn/internal/textfile"
 )
 
 const importHelp = `Append the events of a file, or of another running store, in their order.

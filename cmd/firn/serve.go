@@ -68,6 +68,9 @@ with the new list, or --join, says where to look for those that do not answer.
 nodes one of a member. D holds ca.crt, node-ID.crt and node-ID.key (firn cert makes
 them). New files there are taken up within seconds, and on SIGHUP at once.
 
+--issuers FILE accepts the tokens of OpenID Connect providers. The file says which
+user each token acts as; give all nodes the same. SIGHUP reads it again.
+
 --bucket URL backs the cluster up continuously to object storage; give all nodes
 the same. Credentials come from the usual variables, files and roles of AWS.
 With --archive-after or --archive-above, old layers of events move to that bucket
@@ -125,9 +128,10 @@ the certificate of a node that adds itself.`,
 	f.BoolVar(&o.views, "views", true, "keep the rows of views, and answer SQL; --views=false saves this node the work")
 	f.BoolVar(&o.Audit, "audit", false, "record sign-ins, refusals and reads by admins in the stream $audit")
 	f.BoolVar(&o.RequireUsers, "require-users", false, "let nobody in before there is a user")
+	f.StringVar(&o.Issuers, "issuers", "", "a YAML file with the OpenID Connect providers whose tokens act as users; implies --require-users")
 	f.StringVar(&o.adminToken, "admin-token-file", "", "a file that holds a token: whoever presents it to this node is an admin, to add the first user, or when the last admin's token is lost")
 	f.BoolVar(&o.Insecure, "insecure", false, "listen beyond loopback without TLS: everybody who reaches the ports can read and write everything")
-	for _, name := range []string{"config", "admin-token-file", "bucket-key"} {
+	for _, name := range []string{"config", "admin-token-file", "bucket-key", "issuers"} {
 		_ = cmd.MarkFlagFilename(name) // it fails only for an unknown flag
 	}
 	for _, name := range []string{"dir", "tls"} {
@@ -280,7 +284,7 @@ func runServe(s *session, config server.Config, file string) error {
 	})
 	defer announced.Wait()
 	defer cancel()
-	hangUps, ignore := reloadSignals(config.TLS != "" || file != "")
+	hangUps, ignore := reloadSignals(config.TLS != "" || config.Issuers != "" || file != "")
 	defer ignore()
 	for running := true; running; {
 		select {
@@ -289,9 +293,10 @@ func runServe(s *session, config server.Config, file string) error {
 			return n.Close()
 		case <-hangUps:
 			if file != "" {
-				log.Info("SIGHUP reloads only certificates; changed settings need a restart", "config", file)
+				log.Info("SIGHUP reloads only certificates and issuers; changed settings need a restart", "config", file)
 			}
 			n.ReloadCertificates() // which the node's log has the outcome of
+			_ = n.ReloadIssuers()  // likewise
 		case <-n.Failed():
 			running = false
 		}
@@ -306,8 +311,8 @@ func runServe(s *session, config server.Config, file string) error {
 	return errors.Join(n.Err(), err)
 }
 
-// reloadSignals are the signals that ask for certificates to be read anew. A node
-// with neither certificates nor a file of settings is ended by them, as every program is.
+// reloadSignals are the signals that ask for certificates and issuers to be read again. A node
+// without these and without a file of settings is ended by them, as every program is.
 func reloadSignals(wanted bool) (signals <-chan os.Signal, ignore func()) {
 	c := make(chan os.Signal, 1)
 	if wanted {

@@ -88,7 +88,7 @@ func (s serveSettings) check(session *session, config server.Config) (err error)
 	return err
 }
 
-// tokenSource says what stands in for the setting token-file.
+// tokenSource says what gives the token if the setting token-file does not.
 func (c *console) tokenSource() (string, settings.Source) {
 	switch {
 	case c.tokens.token != "":

@@ -16,9 +16,9 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/parquetout"
-	"github.com/firndb/firn/cmd/firn/internal/textfile"
 	"github.com/firndb/firn/internal/jsonapi"
 	"github.com/firndb/firn/internal/tabular"
+	"github.com/firndb/firn/internal/textfile"
 )
 
 func newSQLCommand(c *console) *cobra.Command {

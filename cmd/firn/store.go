@@ -86,7 +86,11 @@ func (c *console) dialClient(ctx context.Context, addrs string) (*client.Client,
 	if err != nil {
 		return nil, err
 	}
-	return client.Dial(ctx, addrs, client.Options{Name: "firn", Token: token, Timeout: c.timeout, Outage: c.outage, TLS: config})
+	o := client.Options{Name: "firn", Timeout: c.timeout, Outage: c.outage, TLS: config, TokenSource: c.rereadToken()}
+	if o.TokenSource == nil {
+		o.Token = token
+	}
+	return client.Dial(ctx, addrs, o)
 }
 
 // address is the node that --addr names, where it names only one.

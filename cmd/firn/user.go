@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/access"
 	"github.com/firndb/firn/internal/shell"
 	"github.com/firndb/firn/server/wire"
 )
@@ -154,7 +155,7 @@ func (s *session) userOrSelf(words []string) (string, error) {
 	if err == nil && who.Name == "" {
 		err = usage("NAME is missing, and you are no user: this store has none")
 	}
-	return who.Name, err
+	return access.ParseActor(who.Name).User, err
 }
 
 // changeUser makes a change of a user. Where its outcome is unknown the token is

@@ -16,13 +16,14 @@ import (
 type Consumer struct {
 	c     *Coordinator
 	limit uint32        // maximum number of deliveries at the same time; 0: as many as the group allows
-	woken chan struct{} // it has got a delivery
+	woken chan struct{} // it has got a delivery, or is drained
 	gone  chan struct{} // closed by Close
 
 	// Guarded by c.mu.
 	closed   bool
 	leaving  bool    // it has given an event back, so it gets no more
 	detached bool    // see Detach
+	draining bool    // see Drain
 	holds    int     // number of unanswered deliveries
 	got      []*item // deliveries that Next has not returned yet
 	joined   uint64  // its number in the order of joining
@@ -165,6 +166,9 @@ func (u *Consumer) next(ctx context.Context, most int) ([]*item, error) {
 	for {
 		if err := u.refusal(); err != nil {
 			return nil, err
+		}
+		if u.isDrained() {
+			return nil, ErrDrained
 		}
 		n := min(len(u.got), max(1, most))
 		items := u.got[:n:n]

@@ -72,6 +72,11 @@ func (c *Coordinator) give(u *Consumer) {
 	if i := slices.Index(c.waiting, u); i >= 0 {
 		c.waiting = slices.Delete(c.waiting, i, i+1)
 	}
+	u.wake()
+}
+
+// wake makes a waiting Next look again.
+func (u *Consumer) wake() {
 	select {
 	case u.woken <- struct{}{}:
 	default:
@@ -108,6 +113,7 @@ func (c *Coordinator) undo(it *item) {
 		it.slot.held--
 	}
 	c.forgetIfDone(it.consumer)
+	it.consumer.wakeIfDrained()
 	it.consumer, it.number, it.fetching = nil, 0, false
 }
 

@@ -93,6 +93,7 @@ func (c *Coordinator) void() {
 		consumer.holds, consumer.got = 0, nil
 		consumer.slots, consumer.pinned = 0, queue{}
 		c.forgetIfDone(consumer)
+		consumer.wakeIfDrained()
 	}
 	c.answered, c.ready, c.bytes, c.leaseAt = nil, queue{}, 0, time.Time{}
 	c.urgent, c.urgentStored = 0, 0

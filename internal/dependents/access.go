@@ -47,6 +47,16 @@ func rulesOf(u *firn.User, roles map[string]firn.Rules) access.Rules {
 	return access.RulesOf(u, roles)
 }
 
+// of returns what one actor of the user may do, with its tenant in the rules.
+func (a account) of(actor string) account {
+	var err error
+	if caller := access.ParseActor(actor); caller.FromProvider() {
+		a.rules, err = a.rules.ForTenant(caller.Tenant)
+	}
+	a.active = a.active && err == nil && !access.HasPlaceholder(a.rules.Deny...)
+	return a
+}
+
 // orEvery returns the prefixes, or for none the one that every name has.
 func orEvery(prefixes []string) []string {
 	if len(prefixes) == 0 {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/access"
 	"github.com/firndb/firn/internal/shell"
 )
 
@@ -32,7 +33,7 @@ func UserNotes(ctx context.Context, store Store, before, after Users) (notes []s
 	}
 	for _, state := range []firn.ScheduleState{firn.SchedulePending, firn.ScheduleFailed} {
 		for info, err := range store.Schedules(ctx, firn.ScheduleQuery{State: state}) {
-			if u := changed[info.Actor]; err == nil && u != nil {
+			if u := changed[access.ParseActor(info.Actor).User]; err == nil && u != nil {
 				err = u.add(ctx, store, &info)
 			}
 			if err != nil {
@@ -50,13 +51,14 @@ func UserNotes(ctx context.Context, store Store, before, after Users) (notes []s
 }
 
 func (u *ofUser) add(ctx context.Context, store Store, s *firn.ScheduleInfo) error {
+	after := u.after.of(s.Actor)
 	switch {
 	case s.State == firn.ScheduleFailed:
 		u.failed++
-	case !u.after.mayAppend(s):
+	case !after.mayAppend(s):
 		u.failing.add(s.Key)
 	case !u.before.rules.Equal(u.after.rules):
-		return u.failing.addIf(ctx, store, s, func(w *firn.Write) bool { return !u.after.mayCheck(w) })
+		return u.failing.addIf(ctx, store, s, func(w *firn.Write) bool { return !after.mayCheck(w) })
 	}
 	return nil
 }

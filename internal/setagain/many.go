@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/access"
 )
 
 // Store is what setting many schedules again needs.
@@ -62,6 +63,11 @@ type listed struct {
 	due time.Time
 }
 
+// isOf also takes the callers that an identity provider has named for their user.
+func isOf(user, actor string) bool {
+	return user == "" || actor == user || access.ParseActor(actor).User == user
+}
+
 func (s Store) setAgain(ctx context.Context, prefix, user string, states ...firn.ScheduleState) (done Outcome, err error) {
 	var all []listed // complete before the first change, which would enter these lists
 	seen := map[firn.ID]bool{}
@@ -70,7 +76,7 @@ func (s Store) setAgain(ctx context.Context, prefix, user string, states ...firn
 			if err != nil {
 				return done, err
 			}
-			if (user == "" || info.Actor == user) && !seen[info.ID] {
+			if isOf(user, info.Actor) && !seen[info.ID] {
 				seen[info.ID], all = true, append(all, listed{info.Key, info.ID, info.Due})
 			}
 		}

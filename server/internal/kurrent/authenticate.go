@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/access"
 	"github.com/firndb/firn/server/internal/security"
 )
 
@@ -16,12 +17,12 @@ func (d *Door) authenticate(ctx context.Context, authorization string, c *conn) 
 	if err != nil {
 		return ctx, err
 	}
-	ctx = security.WithCaller(ctx, security.NewCaller(security.FromConnection(c.LocalAddr(), c.RemoteAddr(), c.tls, token)))
+	ctx = d.guard.WithCaller(ctx, security.FromConnection(c.LocalAddr(), c.RemoteAddr(), c.tls, token))
 	if err := d.guard.Authenticate(ctx); err != nil || claimed == "" {
 		return ctx, err
 	}
 	caller, err := d.guard.WhoAmI(ctx)
-	if name := caller.Name; name != "" && name != claimed && name != security.OperatorName {
+	if name := access.ParseActor(caller.Name).User; name != "" && name != claimed && name != security.OperatorName {
 		err = firn.Errorf(firn.ErrUnauthenticated, "the password is not a token of the user %.64q", claimed)
 	}
 	return ctx, err

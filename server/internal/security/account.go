@@ -9,11 +9,15 @@ import (
 type Account struct {
 	*User
 	rules access.Rules
+
+	actor          access.Actor // zero unless an identity provider has named the caller
+	deniesByTenant bool         // a denying rule has a placeholder
 }
 
 // NewAccount collects the rules of a user and of its roles.
 func NewAccount(u *User, roles map[string]firn.Rules) *Account {
-	return &Account{User: u, rules: access.RulesOf(u.Shown(), roles)}
+	rules := access.RulesOf(u.Shown(), roles)
+	return &Account{User: u, rules: rules, deniesByTenant: access.HasPlaceholder(rules.Deny...)}
 }
 
 // Admin reports whether the user may do everything.

@@ -1,9 +1,11 @@
 package security
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/access"
 )
 
 // ResolveActor returns the account on whose behalf something is done now that an actor
@@ -12,7 +14,8 @@ import (
 // is an ErrForbidden.
 func (t *Table) ResolveActor(name string, ordered, now time.Time) (*Account, error) {
 	var why string
-	switch a := t.accounts[name]; {
+	actor := access.ParseActor(name)
+	switch a := t.accounts[actor.User]; {
 	case name == "" || name == OperatorName || t.Access != Users:
 		return adminNamed(name), nil
 	case a == nil || ordered.Before(a.NameFreed):
@@ -21,8 +24,16 @@ func (t *Table) ResolveActor(name string, ordered, now time.Time) (*Account, err
 		why = "is suspended"
 	case expired(a.Until, now):
 		why = "has expired"
+	case actor.FromProvider():
+		acting, err := a.actingAs(actor)
+		if err == nil {
+			return acting, nil
+		}
+		why = fmt.Sprintf("has changed (%v)", err)
+	case a.deniesByTenant:
+		why = "has come to stand for tenants"
 	default:
 		return a, nil
 	}
-	return nil, firn.Errorf(firn.ErrForbidden, "the user %s, who set it, %s; set it again as another user", name, why)
+	return nil, firn.Errorf(firn.ErrForbidden, "the user %s, who set it, %s; set it again as another user", actor.User, why)
 }

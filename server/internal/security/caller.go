@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/access"
+	"github.com/firndb/firn/server/internal/issuers"
 )
 
 // ErrNode is the error for a node that makes a call for users.
@@ -11,18 +13,22 @@ func ErrNode(node string) *firn.Error {
 	return firn.Errorf(firn.ErrForbidden, "the certificate is of node %s, which may add that node to the cluster and do nothing else here; use a user's (firn cert create user NAME makes one)", node)
 }
 
-// Caller is who makes a call, as presented. It has only the hash of the token.
+// Caller is who makes a call, as presented. Of a user's own token it has only the hash.
 type Caller struct {
 	presented Presented // without the token
 	token     Hash
 	hasToken  bool
+
+	isJWT    bool
+	provided *issuers.Token // nil: the token is no JWT, or the node has no issuers
+	pinned   access.Actor   // see [Account.BeyondToken]
 }
 
-// NewCaller returns the caller that presents p.
+// NewCaller returns the caller that presents p to a node without issuers; see [Rules.Identify].
 func NewCaller(p Presented) Caller {
 	c := Caller{presented: p, hasToken: p.Token != ""}
 	if c.hasToken {
-		c.token, c.presented.Token = HashToken(p.Token), ""
+		c.token, c.isJWT, c.presented.Token = HashToken(p.Token), issuers.IsJWT(p.Token), ""
 	}
 	return c
 }

@@ -17,16 +17,18 @@ func unauthenticated(format string, args ...any) error {
 }
 
 // Resolve returns the account of a caller at a moment. The error is an
-// ErrUnauthenticated, or for a node an ErrForbidden.
+// ErrUnauthenticated, for a node an ErrForbidden, and without a provider's keys an ErrUnavailable.
 func (t *Table) Resolve(c Caller, now time.Time) (*Account, error) {
 	a, err := t.find(c, now)
 	switch {
 	case err != nil:
 		return nil, err
 	case a.Suspended && !planted.Is(planted.SuspendedSignsIn):
-		return nil, unauthenticated("the user %s is suspended; an admin can resume it (firn user resume %[1]s)", a.Name)
+		return nil, unauthenticated("the user %s is suspended; an admin can resume it (firn user resume %[1]s)", a.UserName())
 	case expired(a.Until, now):
-		return nil, unauthenticated("the user %s expired at %s; an admin can extend it (firn user update %[1]s --until …)", a.Name, a.Until.Format(time.RFC3339))
+		return nil, unauthenticated("the user %s expired at %s; an admin can extend it (firn user update %[1]s --until …)", a.UserName(), a.Until.Format(time.RFC3339))
+	case t.needsTenant(a):
+		return nil, unauthenticated("the user %s stands for tenants, so it signs in only with an identity provider's token that names one", a.Name)
 	}
 	return a, nil
 }
@@ -43,8 +45,16 @@ func (t *Table) find(c Caller, now time.Time) (*Account, error) {
 		return adminNamed(c.presented.Certificate), nil
 	case t.Access == Certificates:
 		return nil, unauthenticated("this node asks for a client's certificate; give one that its authority has signed (firn cert create user NAME makes it, --tls-cert and --tls-key name the files)")
+	case c.pinned.FromProvider():
+		return t.findByActor(c.pinned)
+	case t.providedToken(c) != nil:
+		actor, err := c.provided.Check(now)
+		if err != nil {
+			return nil, err
+		}
+		return t.findByActor(actor)
 	case c.hasToken:
-		return t.findByToken(c.token, now)
+		return t.findByToken(c, now)
 	case c.presented.Certificate != "":
 		return t.findByCertificate(c.presented.Certificate, c.presented.Issued)
 	case len(t.accounts) == 0:
@@ -53,7 +63,8 @@ func (t *Table) find(c Caller, now time.Time) (*Account, error) {
 	return nil, unauthenticated("this cluster asks who you are; give a token (--token-file FILE, or FIRN_TOKEN), or a client certificate that names a user")
 }
 
-func (t *Table) findByToken(token Hash, now time.Time) (found *Account, err error) {
+func (t *Table) findByToken(c Caller, now time.Time) (found *Account, err error) {
+	token := c.token
 	for _, h := range t.byToken[key(&token)] {
 		if !h.token.Hash.Equal(&token) || expired(h.token.Until, now) {
 			continue
@@ -62,6 +73,9 @@ func (t *Table) findByToken(token Hash, now time.Time) (found *Account, err erro
 			return nil, unauthenticated("several users have this token, so it proves nothing; an admin gives each a new one (firn user rotate NAME)")
 		}
 		found = h.account
+	}
+	if found == nil && c.isJWT && t.rules.Issuers == nil {
+		return nil, unauthenticated("the token is not known here; it looks like an identity provider's, and this node was started without --issuers")
 	}
 	if found == nil {
 		return nil, unauthenticated("the token is not known here, or is not good any more; an admin makes a new one (firn user rotate NAME)")
@@ -86,6 +100,8 @@ func (a *Account) Proof(c Caller) string {
 	switch {
 	case a.Name == "":
 		return ""
+	case a.FromProvider():
+		return "oidc"
 	case c.hasToken && (len(a.Tokens) > 0 || a.Name == OperatorName):
 		return "token"
 	}
@@ -95,6 +111,9 @@ func (a *Account) Proof(c Caller) string {
 // End returns when that caller's user, token or certificate expires; zero: never.
 func (a *Account) End(c Caller) time.Time {
 	end := earlier(a.Until, c.presented.Expires)
+	if a.FromProvider() {
+		return earlier(end, c.provided.End())
+	}
 	for i := range a.Tokens {
 		if t := &a.Tokens[i]; c.hasToken && t.Hash.Equal(&c.token) {
 			return earlier(end, t.Until)

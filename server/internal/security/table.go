@@ -2,9 +2,11 @@ package security
 
 import (
 	"encoding/binary"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/issuers"
 )
 
 // Table has all users and roles as of one position of the log. It does not change.
@@ -16,6 +18,7 @@ type Table struct {
 	accounts map[string]*Account // nil: its definition cannot be read
 	roles    map[string]firn.Rules
 	byToken  map[uint64][]holder
+	actors   actorAccounts
 }
 
 // Access says how callers are authenticated.
@@ -50,6 +53,8 @@ type Rules struct {
 	Require      bool  // while there are no users, only the operator may do anything
 	Certificates bool  // the node uses TLS: while there are no users, callers need a certificate
 	Operator     *Hash // hash of the token with which the node's operator may do everything; nil: none
+
+	Issuers *issuers.Issuers // whose tokens act as users; nil: none
 }
 
 // Decide reports whether the rules alone let a caller in or keep it out, whatever users there are.
@@ -93,6 +98,11 @@ func NewTable(at firn.Position, users map[string]*User, roles map[string]firn.Ru
 }
 
 func key(h *Hash) uint64 { return binary.BigEndian.Uint64(h[:]) }
+
+// holds reports whether a user has a token, even an expired one.
+func (t *Table) holds(token Hash) bool {
+	return slices.ContainsFunc(t.byToken[key(&token)], func(h holder) bool { return h.token.Hash.Equal(&token) })
+}
 
 // NextEnd returns when the next user or token expires after now; zero: never.
 func (t *Table) NextEnd(now time.Time) (next time.Time) {

@@ -92,6 +92,9 @@ func (g Guard) authorize(ctx context.Context, check func(principal) error) (prin
 
 // learnsOfOtherRights lets a follower catch up, and reports whether the users have changed.
 func (g Guard) learnsOfOtherRights(ctx context.Context, who principal) bool {
+	if who.table.RefusesToken(who.caller, g.s.options.Now()) {
+		return false
+	}
 	if b := g.s.background.Load(); b != nil && b.leads() {
 		return false
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/server/internal/audit"
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/wire"
@@ -15,6 +16,12 @@ import (
 // authenticateTime limits how long a node asks the others about an unknown
 // caller.
 const authenticateTime = 2 * time.Second
+
+// WithCaller returns a context for the calls of whoever presents p. It may wait for the keys of an
+// identity provider. A door calls [Guard.Authenticate] next.
+func (g Guard) WithCaller(ctx context.Context, p security.Presented) context.Context {
+	return security.WithCaller(ctx, g.s.options.Access.Identify(ctx, p))
+}
 
 // Authenticate returns an error if the caller is unknown. Before it refuses
 // credentials, it makes sure that this node knows every user who was added
@@ -25,11 +32,12 @@ func (g Guard) Authenticate(ctx context.Context) error {
 		return nil // the rights of a node are checked with each call
 	}
 	if t, err := g.s.currentTable(); err == nil {
-		_, err := t.Resolve(caller, g.s.options.Now())
+		now := g.s.options.Now()
+		_, err := t.Resolve(caller, now)
 		if err == nil && g.s.isFounding() {
 			return nil // clients may connect and see the status before the first election; other calls are checked
 		}
-		if err != nil && caller.Presents() {
+		if err != nil && caller.Presents() && !t.RefusesToken(caller, now) {
 			limited, cancel := context.WithTimeout(ctx, authenticateTime)
 			defer cancel()
 			if _, err := g.s.consistent(limited, firn.Consistency{}); err != nil {
@@ -41,11 +49,25 @@ func (g Guard) Authenticate(ctx context.Context) error {
 	if err != nil || who.Name == "" {
 		return err
 	}
+	if err := g.requireActors(ctx, who); err != nil {
+		return err
+	}
 	local, remote := caller.Addresses()
 	if proof := who.Proof(caller); g.s.options.Connections.SignIn(local, remote, who.Name, proof) {
 		g.audit(who, audit.SignedIn, proof)
 	}
 	return nil
+}
+
+// requireActors refuses a provider's token while a member may run a release that takes its actor
+// for a missing user. As the leader, it would fail the caller's schedules.
+func (g Guard) requireActors(ctx context.Context, who principal) error {
+	if !who.FromProvider() || g.s.hasVersion(command.Version5) {
+		return nil
+	}
+	limited, cancel := context.WithTimeout(ctx, authenticateTime)
+	defer cancel()
+	return g.s.requireVersion(limited, command.Version5, "the token of an identity provider")
 }
 
 // Connections yields who is connected to this node.

@@ -10,6 +10,9 @@ import (
 
 // Consume is [Service.Consume]. The consumer ends with an error when the rights
 // of the caller change; its unsettled events go to other consumers.
+//
+// When a provider's token ends, the consumer gets nothing more, but ends only once it has answered
+// what it has. So a renewal neither repeats an event nor uses up an attempt.
 func (g Guard) Consume(ctx context.Context, name string, inFlight uint32) (GroupConsumer, error) {
 	return g.consume(ctx, name, inFlight, false)
 }
@@ -31,7 +34,13 @@ func (g Guard) consume(ctx context.Context, name string, inFlight uint32, takesD
 	}
 	g.auditRead(who, "group", name)
 	u.user = who.Account
-	return &guardedConsumer{Consumer: u, guard: g, watch: g.s.watch(who, func() { u.Close() })}, nil
+	guarded := &guardedConsumer{Consumer: u, guard: g}
+	if who.FromProvider() {
+		guarded.token = g.s.watch(who, u.Drain)
+		who.caller = who.BeyondToken(who.caller)
+	}
+	guarded.watch = g.s.watch(who, func() { u.Close() })
+	return guarded, nil
 }
 
 // guardedConsumer is a consumer whose caller must keep its rights.
@@ -39,11 +48,21 @@ type guardedConsumer struct {
 	*Consumer
 	guard Guard
 	watch *watch
+	token *watch // also ends with a provider's token; nil: the caller has none
 }
 
 // Next is [Consumer.Next].
 func (u *guardedConsumer) Next(ctx context.Context, most int) ([]group.Delivery, error) {
 	deliveries, err := u.Consumer.Next(ctx, most)
+	if u.token != nil && u.token.ended() != nil {
+		if err == nil {
+			u.giveBack(ctx, deliveries)
+			deliveries, err = u.Consumer.Next(ctx, most) // waits until it is drained
+		}
+		if errors.Is(err, group.ErrDrained) {
+			err = u.guard.refused(u.token.who, u.token.ended())
+		}
+	}
 	if cut := u.watch.ended(); cut != nil {
 		return nil, u.guard.refused(u.watch.who, cut)
 	}
@@ -66,5 +85,8 @@ func (u *guardedConsumer) Answer(answers []firn.Settlement) func(context.Context
 // Close leaves the group.
 func (u *guardedConsumer) Close() error {
 	u.guard.s.unwatch(u.watch)
+	if u.token != nil {
+		u.guard.s.unwatch(u.token)
+	}
 	return u.Consumer.Close()
 }

@@ -24,6 +24,9 @@ func (g Guard) Define(ctx context.Context, id firn.ID, class firn.DefinitionClas
 		if !grantsAccess(class) {
 			return by, text, g.refused(who, who.Require(firn.RightDefine, doing, ""))
 		}
+		if class == firn.UserDefinition && who.FromProvider() && name == who.UserName() && setsToken(text) {
+			return by, nil, g.refused(who, firn.Errorf(firn.ErrForbidden, "an identity provider's token cannot be exchanged for a token of its user %s, which would outlast it", name))
+		}
 		if who.Admin() || class != firn.UserDefinition || name != who.Name || len(text) == 0 {
 			return by, text, g.refused(who, who.RequireAdmin(doing))
 		}
@@ -76,6 +79,11 @@ func (g Guard) DefinitionVersions(ctx context.Context, class firn.DefinitionClas
 		return nil, firn.Errorf(firn.ErrNotFound, "the %s %s has never been defined", class, name)
 	}
 	return seen, nil
+}
+
+func setsToken(userChange []byte) bool {
+	change, err := firn.ParseUserChange(userChange)
+	return err == nil && change.Token != nil
 }
 
 func grantsAccess(class firn.DefinitionClass) bool {

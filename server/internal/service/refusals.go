@@ -44,13 +44,16 @@ func (r *refusals) due(c refusedCaller, now time.Time) (due bool, unlogged uint6
 }
 
 // refused counts and logs an error that refuses a caller, and returns it. It
-// ignores other errors.
+// ignores other errors, and the end of a provider's token, from which clients learn to renew it.
 func (g Guard) refused(who principal, err error) error {
 	e, ok := errors.AsType[*firn.Error](err)
 	if !ok || e.Kind != firn.ErrUnauthenticated && e.Kind != firn.ErrForbidden {
 		return err
 	}
 	o := &g.s.options
+	if e.Kind == firn.ErrUnauthenticated && who.caller.ProvidedTokenExpired(o.Now()) {
+		return err
+	}
 	o.Refused(e.Kind)
 	g.audit(who, audit.Refused, e.Message)
 	_, remote := who.caller.Addresses()

@@ -10,11 +10,7 @@ import (
 // requireVersion returns an error unless the cluster has a version, or reaches it soon.
 // what names the feature that needs it.
 func (s *Service) requireVersion(ctx context.Context, version uint64, what string) error {
-	reached := func() bool {
-		r, err := s.current()
-		return err == nil && r.Engine.ClusterVersion() >= version
-	}
-	if reached() {
+	if s.hasVersion(version) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, upgradeWait)
@@ -23,12 +19,17 @@ func (s *Service) requireVersion(ctx context.Context, version uint64, what strin
 	if _, _, err := s.Head(ctx, firn.Consistency{}); err != nil {
 		return firn.Errorf(firn.ErrUnavailable, "this node has not caught up, and cannot tell whether the cluster supports %s: %v", what, err)
 	}
-	for !reached() {
+	for !s.hasVersion(version) {
 		if sleep.For(ctx, upgradeWait/100) != nil {
 			return errNeedsVersion(what, version)
 		}
 	}
 	return nil
+}
+
+func (s *Service) hasVersion(version uint64) bool {
+	r, err := s.current()
+	return err == nil && r.Engine.ClusterVersion() >= version
 }
 
 func errNeedsVersion(what string, version uint64) error {

@@ -21,6 +21,9 @@ type watch struct {
 	who     principal
 	onCut   func()
 	gone    chan struct{} // closed when the call must end
+	until   time.Time     // the end of a provider's token; zero: the caller has none
+
+	timer *time.Timer // for until; guarded by access.mu
 
 	checked atomic.Pointer[security.Table] // the latest one
 
@@ -31,12 +34,13 @@ type watch struct {
 // watch registers a long-running call of a caller; unwatch removes it. onCut,
 // which may be nil, is called if the call must end.
 func (s *Service) watch(who principal, onCut func()) *watch {
-	w := &watch{service: s, who: who, onCut: onCut, gone: make(chan struct{})}
+	w := &watch{service: s, who: who, onCut: onCut, gone: make(chan struct{}), until: who.ProvidedUntil(who.caller)}
 	s.access.mu.Lock()
 	if s.access.watches == nil {
 		s.access.watches = make(map[*watch]struct{})
 	}
 	s.access.watches[w] = struct{}{}
+	w.startTimer()
 	s.access.mu.Unlock()
 	w.check(s.access.table.Load(), s.options.Now()) // the users may have changed since the call was checked
 	return w
@@ -46,6 +50,28 @@ func (s *Service) unwatch(w *watch) {
 	s.access.mu.Lock()
 	defer s.access.mu.Unlock()
 	delete(s.access.watches, w)
+	if w.timer != nil {
+		w.timer.Stop()
+	}
+}
+
+// startTimer ends the call with its caller's token. usersTask knows only the end dates that are
+// stored. The caller holds access.mu.
+func (w *watch) startTimer() {
+	if w.until.IsZero() {
+		return
+	}
+	s := w.service
+	w.timer = time.AfterFunc(w.until.Sub(s.options.Now()), func() {
+		if w.ended() != nil {
+			return
+		}
+		s.access.mu.Lock()
+		defer s.access.mu.Unlock()
+		if _, running := s.access.watches[w]; running { // the clock was set back
+			w.startTimer()
+		}
+	})
 }
 
 func (s *Service) watches() []*watch {
@@ -59,6 +85,13 @@ func (s *Service) recheck(t *security.Table, now time.Time) {
 	s.access.rechecks.Add(1)
 	for _, w := range s.watches() {
 		w.check(t, now)
+	}
+}
+
+// RecheckCalls ends the long-running calls whose tokens the issuers no longer accept.
+func (s *Service) RecheckCalls() {
+	if t := s.access.table.Load(); t != nil {
+		s.recheck(t, s.options.Now())
 	}
 }
 
@@ -87,9 +120,10 @@ func (w *watch) end(why error) {
 }
 
 // ended returns why the call must end, or nil. It looks at the users itself: the call may
-// have read events from after a change that usersTask has not seen yet.
+// have read events from after a change that usersTask has not seen yet, or from after the end
+// of its token.
 func (w *watch) ended() error {
-	if t, err := w.service.currentTable(); err == nil && w.checked.Swap(t) != t {
+	if t, err := w.service.currentTable(); err == nil && (w.checked.Swap(t) != t || !w.until.IsZero()) {
 		w.check(t, w.service.options.Now())
 	}
 	select {
@@ -115,6 +149,10 @@ func (who principal) checkUnchanged(t *security.Table, now time.Time) error {
 // whileAllowed forwards a sequence until the caller loses the right to read it.
 func whileAllowed[T any](g Guard, who principal, all iter.Seq2[T, error]) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
+		if until := who.ProvidedUntil(who.caller); !until.IsZero() { // cheaper than a look at the clock for each item
+			timer := time.AfterFunc(until.Sub(g.s.options.Now()), func() { g.s.access.rechecks.Add(1) })
+			defer timer.Stop()
+		}
 		checked, rechecks := who.table, uint64(0)
 		for one, err := range all {
 			if t, n := g.s.access.table.Load(), g.s.access.rechecks.Load(); err == nil && (t != checked || n != rechecks) {

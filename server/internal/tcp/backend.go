@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/wire"
 )
@@ -16,6 +17,7 @@ import (
 // Backend is [service.Guard], where the methods are described. It is an interface so
 // that tests can have a node stall, fail or lose its leadership in the middle of a call.
 type Backend interface {
+	WithCaller(ctx context.Context, p security.Presented) context.Context
 	Authenticate(ctx context.Context) error
 	WhoAmI(ctx context.Context) (firn.Caller, error)
 	Connections(ctx context.Context) iter.Seq2[wire.Connection, error]

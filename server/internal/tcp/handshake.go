@@ -30,7 +30,7 @@ func (c *conn) handshake(state *tls.ConnectionState) error {
 		return firn.Errorf(firn.ErrUnsupported, "this node speaks protocol version %d, the client versions %d to %d", wire.ProtocolVersion, hello.VersionMin, hello.VersionMax)
 	}
 	presented := security.FromConnection(c.nc.LocalAddr(), c.nc.RemoteAddr(), state, hello.Token)
-	c.ctx = security.WithCaller(c.ctx, security.NewCaller(presented))
+	c.ctx = c.server.backend.WithCaller(c.ctx, presented)
 	if err := c.server.backend.Authenticate(c.ctx); err != nil {
 		return err
 	}

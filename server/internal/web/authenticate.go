@@ -17,7 +17,7 @@ func (d *Door) authenticated(r *http.Request) (*http.Request, error) {
 	if presented.Token = bearerToken(r); presented.Token == "" && r.Header.Get("Authorization") != "" {
 		return r, firn.Errorf(firn.ErrUnauthenticated, "the header Authorization is not of the form: Bearer TOKEN")
 	}
-	ctx := security.WithCaller(r.Context(), security.NewCaller(presented))
+	ctx := d.guard.WithCaller(r.Context(), presented)
 	err := d.guard.Authenticate(ctx)
 	if presented.Token == "" && errors.Is(err, firn.ErrUnauthenticated) {
 		err = firn.Errorf(firn.ErrUnauthenticated, "%v. Over HTTP, a token goes into the header Authorization: Bearer TOKEN", err)

@@ -2740,8 +2740,8 @@ components:
       type: object
       required: [name, proof, admin, roles, rights, allow, deny]
       properties:
-        name: {type: string, description: Empty if the store is open}
-        proof: {type: string, description: "`token`, `certificate`, or empty if the store is open"}
+        name: {type: string, description: "Empty if the store is open. With an identity provider's token: `USER:TENANT:SUBJECT`"}
+        proof: {type: string, description: "`token`, `certificate`, `oidc`, or empty if the store is open"}
         admin: {type: boolean}
         roles: {type: array, items: {type: string}}
         rights: {type: array, items: {type: string}, description: Those that it has on at least some streams}

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/cmd/firn/internal/textfile"
+	"github.com/firndb/firn/internal/textfile"
 )
 
 // decide returns an error if the import could store events twice.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/cmd/firn/internal/textfile"
+	"github.com/firndb/firn/internal/textfile"
 )
 
 // earlierImport is an import that has stored events before this run.

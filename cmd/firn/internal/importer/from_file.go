@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/cmd/firn/internal/textfile"
+	"github.com/firndb/firn/internal/textfile"
 )
 
 // File is a file of events.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/cmd/firn/internal/textfile"
+	"github.com/firndb/firn/internal/textfile"
 )
 
 // start finds out where the import continues, and whether it may. own is the progress that --again

@@ -12,6 +12,7 @@ type Node interface {
 	Failed() <-chan struct{}     // closed when the node cannot continue
 	Err() error                  // then: why
 	ReloadCertificates() error   // for new connections; those that were read before stay where the new ones are no good
+	ReloadIssuers() error        // likewise, and for running calls too
 	Close() error
 }
 

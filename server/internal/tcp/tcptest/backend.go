@@ -15,6 +15,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/tcp"
 	"github.com/firndb/firn/server/wire"
@@ -83,6 +84,11 @@ func ServeOn(t testing.TB, l net.Listener, b tcp.Backend, o tcp.Options) *tcp.Se
 		}
 	})
 	return door
+}
+
+// WithCaller knows no issuers.
+func (b *Backend) WithCaller(ctx context.Context, p security.Presented) context.Context {
+	return security.WithCaller(ctx, security.NewCaller(p))
 }
 
 func (b *Backend) Authenticate(ctx context.Context) error {

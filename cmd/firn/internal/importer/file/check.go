@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/firndb/firn/cmd/firn/internal/importer/mapping"
-	"github.com/firndb/firn/cmd/firn/internal/textfile"
 	"github.com/firndb/firn/internal/shell"
+	"github.com/firndb/firn/internal/textfile"
 )
 
 // sampleRecords is how many records must all need other flags for the whole file to be refused.

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/text/runes"
 	"golang.org/x/text/transform"
 
-	"github.com/firndb/firn/cmd/firn/internal/textfile"
+	"github.com/firndb/firn/internal/textfile"
 )
 
 const mixedAdvice = "convert each part to UTF-8 before you join them"

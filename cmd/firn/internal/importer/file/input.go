@@ -11,9 +11,9 @@ import (
 	"os"
 	"sync/atomic"
 
-	"github.com/firndb/firn/cmd/firn/internal/textfile"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/textfile"
 )
 
 const bufferBytes = 64 << 10

@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/firndb/firn/cmd/firn/internal/textfile"
+	"github.com/firndb/firn/internal/textfile"
 )
 
 // headBytes is how much of a text decides its format.

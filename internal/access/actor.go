@@ -1,0 +1,63 @@
+package access
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"unicode"
+
+	"github.com/firndb/firn"
+)
+
+// Actor is who calls with a token of an identity provider. Its text is USER:TENANT:SUBJECT, and is
+// stored with events and schedules. The name of a user has no colon, so that text alone says whose
+// permissions apply.
+type Actor struct {
+	User   string
+	Tenant string // "": none
+	text   string
+}
+
+var validTenant = regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`)
+
+// NewActor returns the actor of a user's caller. Tenant and subject may be empty.
+func NewActor(user, tenant, subject string) (Actor, error) {
+	if tenant != "" && !validTenant.MatchString(tenant) {
+		return Actor{}, fmt.Errorf("the tenant is %.80q; it must have 1 to 64 letters, digits, '.', '_' or '-'", tenant)
+	}
+	a := Actor{User: user, Tenant: tenant, text: user + ":" + tenant + ":" + escapeSubject(subject)}
+	if len(a.text) > firn.ActorBytesMax {
+		return Actor{}, fmt.Errorf("user, tenant and subject have %d bytes together; at most %d are allowed, so choose a shorter claim as the subject", len(a.text), firn.ActorBytesMax)
+	}
+	return a, nil
+}
+
+// escapeSubject percent-encodes slashes, because an actor owns all streams that begin with
+// $import-ACTOR/, and control characters, because actors are printed.
+func escapeSubject(subject string) string {
+	var escaped strings.Builder
+	for _, r := range subject {
+		if r != '/' && r != '%' && !unicode.IsControl(r) {
+			escaped.WriteRune(r)
+			continue
+		}
+		for _, b := range []byte(string(r)) {
+			fmt.Fprintf(&escaped, "%%%02X", b)
+		}
+	}
+	return escaped.String()
+}
+
+// ParseActor reads any stored actor. That of a caller with Firn's own token or a certificate is
+// just a user.
+func ParseActor(text string) Actor {
+	user, rest, _ := strings.Cut(text, ":")
+	tenant, _, _ := strings.Cut(rest, ":")
+	return Actor{User: user, Tenant: tenant, text: text}
+}
+
+// String returns the text that is stored.
+func (a Actor) String() string { return a.text }
+
+// FromProvider reports whether an identity provider has named the actor.
+func (a Actor) FromProvider() bool { return a.text != a.User }

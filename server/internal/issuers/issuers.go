@@ -1,0 +1,96 @@
+package issuers
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/firndb/firn/internal/task"
+)
+
+// Issuers are the identity providers that a node trusts. It is safe for concurrent use.
+type Issuers struct {
+	// Set by New, then only read.
+	ctx      context.Context // ends all fetches
+	path     string
+	now      func() time.Time
+	onChange func()
+	reloaded chan struct{} // wakes the task
+
+	file       atomic.Pointer[file]
+	generation atomic.Uint64 // grows after the file or a provider's keys have changed
+	cache      cache
+	reloading  sync.Mutex
+}
+
+// New returns the issuers of a file. There are none before [Issuers.Reload]. onChange is called
+// when tokens that were valid may no longer be.
+func New(ctx context.Context, path string, now func() time.Time, onChange func()) *Issuers {
+	s := &Issuers{ctx: ctx, path: path, now: now, onChange: onChange, reloaded: make(chan struct{}, 1)}
+	s.file.Store(&file{})
+	return s
+}
+
+// Check returns what is wrong with a file of issuers. It uses no network.
+func Check(path string) error {
+	_, err := readFile(path)
+	return err
+}
+
+// Reload reads the file. After an error, its previous content stays in force. It waits for no provider.
+func (s *Issuers) Reload() error {
+	s.reloading.Lock()
+	defer s.reloading.Unlock()
+	f, err := readFile(s.path)
+	if err != nil {
+		return err
+	}
+	for _, is := range f.all {
+		if before := s.file.Load().find(is.name); before != nil && before.source == is.source {
+			is.provider = before.provider
+		} else {
+			is.provider = &provider{source: is.source, owner: s, client: is.newClient()}
+		}
+		is.provider.outdate()
+	}
+	s.file.Store(f)
+	s.changed()
+	select {
+	case s.reloaded <- struct{}{}:
+	default:
+	}
+	return nil
+}
+
+func (s *Issuers) changed() {
+	s.generation.Add(1)
+	s.onChange()
+}
+
+// Digest is equal on nodes that turn the same tokens into the same actors.
+func (s *Issuers) Digest() string { return s.file.Load().digest }
+
+// Users returns the users that the file names, and for each whether its callers get a tenant.
+// The map must not be changed.
+func (s *Issuers) Users() map[string]bool { return s.file.Load().tenants }
+
+// retryEvery is how often an unreachable provider is asked when no caller needs it.
+const retryEvery = 10 * time.Second
+
+// Task keeps the providers' keys up to date.
+func (s *Issuers) Task() task.Task {
+	return task.Task{Name: "issuers", Step: s.refresh, Warning: "the keys of an identity provider cannot be fetched; the known ones stay valid for 24 hours"}
+}
+
+func (s *Issuers) refresh(ctx context.Context) (task.Next, error) {
+	all := s.file.Load().all
+	failures := make([]error, len(all))
+	var fetches sync.WaitGroup
+	for i, is := range all {
+		fetches.Go(func() { failures[i] = is.provider.refresh(ctx) })
+	}
+	fetches.Wait()
+	return task.On(s.reloaded).OrAfter(retryEvery), errors.Join(failures...)
+}

@@ -1,0 +1,174 @@
+package issuers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/go-jose/go-jose/v4"
+
+	"github.com/firndb/firn"
+)
+
+// When keys are fetched. The library's RemoteKeySet is not used: it fetches for every unknown key,
+// so that anybody could flood the provider, and at no other time, so that a withdrawn key stays.
+const (
+	refreshEvery = 5 * time.Minute
+	missPause    = 30 * time.Second // after a fetch for an unknown key has brought nothing new
+	failurePause = 2 * time.Second
+	keysValidFor = 24 * time.Hour  // while the provider is unreachable
+	keysWait     = 2 * time.Second // by a caller; less than clients allow for a handshake
+)
+
+// provider keeps what one issuer has published up to date.
+type provider struct {
+	source
+	owner  *Issuers
+	client *http.Client
+
+	mu        sync.Mutex
+	known     fetched
+	fetchedAt time.Time     // when the fetch of known.keys began
+	outdated  bool          // a fetch is due, whatever the time
+	failure   error         // of the last fetch
+	paused    time.Time     // until then, callers cause no fetch
+	fetching  chan struct{} // closed when the running fetch ends; nil: none is running
+}
+
+// errUnknownKey says that the provider may have a key that this node does not know.
+var errUnknownKey = errors.New("unknown key")
+
+// verify returns the payload of a token with a valid signature.
+func (p *provider) verify(token *jose.JSONWebSignature) ([]byte, error) {
+	p.mu.Lock()
+	keys := p.known.keys
+	p.mu.Unlock()
+	header, err := token.Signatures[0].Header, errUnknownKey
+	for _, key := range keys {
+		if header.KeyID != "" && key.KeyID != header.KeyID {
+			continue
+		}
+		if key.Algorithm == "" || key.Algorithm == header.Algorithm {
+			if payload, err := token.Verify(key); err == nil {
+				return payload, nil
+			}
+		}
+		if header.KeyID != "" {
+			err = refusal("the token's signature is wrong: the key %.80q of %s does not verify it with the algorithm %s", header.KeyID, p.name, header.Algorithm)
+		}
+	}
+	return nil, err
+}
+
+// explainUnknownKey refuses a token only if its key would have been among the fetched ones.
+// Clients take a refusal as final.
+func (p *provider) explainUnknownKey(id string, issued time.Time) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	switch {
+	case p.fetching != nil || p.failure != nil || p.known.keys == nil:
+		return firn.Errorf(firn.ErrUnavailable, "the token cannot be checked, because this node cannot fetch the keys of %s; try again. The node's log and firn status have the cause", p.name)
+	case issued.After(p.fetchedAt):
+		return firn.Errorf(firn.ErrUnavailable, "the token cannot be checked yet: its key %.80q was not among those of %s at %s; try again within %v", id, p.name, timeText(p.fetchedAt), missPause)
+	}
+	return refusal("the token's signature is wrong: %s has no signing key %.80q that verifies it", p.name, id)
+}
+
+// learnKey fetches the keys if the one of a token is unknown.
+func (p *provider) learnKey(ctx context.Context, token *jose.JSONWebSignature) {
+	ctx, cancel := context.WithTimeout(ctx, keysWait)
+	defer cancel()
+	for range 2 { // the first fetch may have begun before the key was published
+		if _, err := p.verify(token); !errors.Is(err, errUnknownKey) || !p.fetchOnDemand(ctx) {
+			return
+		}
+	}
+}
+
+// fetchOnDemand waits for a fetch that a caller needs. It reports whether one has ended.
+func (p *provider) fetchOnDemand(ctx context.Context) bool {
+	p.mu.Lock()
+	if p.fetching == nil && !p.owner.now().Before(p.paused) {
+		p.startFetch(missPause)
+	}
+	done := p.fetching
+	p.mu.Unlock()
+	return done != nil && waitFor(ctx, done)
+}
+
+// outdate makes the next refresh fetch. With that, SIGHUP drops a key that was stolen.
+func (p *provider) outdate() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.outdated = true
+}
+
+// refresh fetches if that is due, and returns the error of the last fetch.
+func (p *provider) refresh(ctx context.Context) error {
+	p.mu.Lock()
+	isDue := p.outdated || p.failure != nil || p.owner.now().Sub(p.fetchedAt) >= refreshEvery
+	if p.fetching == nil && isDue {
+		p.startFetch(0)
+	}
+	done := p.fetching
+	p.mu.Unlock()
+	if done != nil && !waitFor(ctx, done) {
+		return ctx.Err()
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.failure != nil {
+		return fmt.Errorf("the issuer %s: %w", p.name, p.failure)
+	}
+	return nil
+}
+
+func waitFor(ctx context.Context, done <-chan struct{}) bool {
+	select {
+	case <-done:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// startFetch starts a fetch that outlasts impatient callers. pause follows if the keys have not
+// changed. The caller holds mu.
+func (p *provider) startFetch(pause time.Duration) {
+	done, began := make(chan struct{}), p.owner.now()
+	p.fetching, p.outdated = done, false
+	go func() {
+		defer close(done)
+		got, err := p.fetch(p.owner.ctx, p.client)
+		if p.finishFetch(got, err, began, pause) {
+			p.owner.changed()
+		}
+	}()
+}
+
+func (p *provider) finishFetch(got fetched, err error, began time.Time, pause time.Duration) (changed bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	now, before := p.owner.now(), p.known.keys
+	p.fetching, p.failure = nil, err
+	if got.endpoint != nil {
+		p.known.endpoint = got.endpoint
+	}
+	if got.keys != nil {
+		p.known.keys, p.fetchedAt = got.keys, began
+	} else if now.Sub(p.fetchedAt) >= keysValidFor {
+		p.known.keys = nil
+	}
+	changed = !sameKeys(before, p.known.keys)
+	if err != nil {
+		p.paused = now.Add(failurePause)
+	} else if pause > 0 && !changed {
+		p.paused = now.Add(pause)
+	}
+	return changed
+}
+
+func timeText(t time.Time) string { return t.UTC().Format(time.RFC3339) }

@@ -1,0 +1,98 @@
+package issuers
+
+import (
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/go-jose/go-jose/v4"
+	josejson "github.com/go-jose/go-jose/v4/json"
+	"github.com/go-jose/go-jose/v4/jwt"
+
+	"github.com/firndb/firn/internal/access"
+	"github.com/firndb/firn/internal/rawjson"
+)
+
+const (
+	// TokenBytesMax leaves room for the rest of the TCP protocol's first frame.
+	TokenBytesMax = 15 << 10
+
+	// clockSkewMax is how far the provider's clock may be ahead. A token's end has no leeway.
+	clockSkewMax = time.Minute
+)
+
+// IsJWT reports whether a token has the form of a JWT.
+func IsJWT(token string) bool {
+	return !strings.HasPrefix(token, "firn_") && strings.Count(token, ".") >= 2
+}
+
+// parsed is a token that is not verified yet.
+type parsed struct {
+	signed *jose.JSONWebSignature
+	claims jwt.Claims
+}
+
+func parse(token string) (*parsed, error) {
+	if len(token) > TokenBytesMax {
+		return nil, refusal("the token has %d bytes; at most %d are allowed, so have the provider put fewer claims into it", len(token), TokenBytesMax)
+	}
+	signed, err := jose.ParseSignedCompact(token, algorithms)
+	if wrong, ok := errors.AsType[*jose.ErrUnexpectedSignatureAlgorithm](err); ok {
+		return nil, refusal("the token's algorithm is %.20q; the accepted ones are %v", wrong.Got, algorithms)
+	}
+	if err != nil { // the library's text may quote the token
+		return nil, refusal("the token is malformed: it is no signed JWT, which is three parts in base64url with dots between them")
+	}
+	p := &parsed{signed: signed}
+	if josejson.Unmarshal(signed.UnsafePayloadWithoutVerification(), &p.claims) != nil {
+		return nil, refusal("the token is malformed: its claims are no JSON object, one is repeated, or one of iss, sub, aud, exp, nbf, iat and jti has the wrong type")
+	}
+	if p.claims.Expiry == nil {
+		return nil, refusal("the token has no claim exp, so it would never expire")
+	}
+	return p, nil
+}
+
+// verify returns who a token is, as far as the known keys tell.
+func (f *file) verify(token *parsed, now time.Time) (access.Actor, error) {
+	is := f.find(token.claims.Issuer)
+	if is == nil {
+		return access.Actor{}, refusal("the token's issuer is %.200q; this node accepts exactly %q", token.claims.Issuer, f.names())
+	}
+	payload, err := is.provider.verify(token.signed)
+	if errors.Is(err, errUnknownKey) {
+		err = is.provider.explainUnknownKey(token.signed.Signatures[0].Header.KeyID, token.claims.IssuedAt.Time())
+	}
+	if err != nil {
+		return access.Actor{}, err
+	}
+	if err := is.validate(&token.claims, now); err != nil {
+		return access.Actor{}, err
+	}
+	claims, err := rawjson.Parse(payload, TokenBytesMax)
+	if err != nil {
+		return access.Actor{}, refusal("the token is malformed: its claims are nested too deeply, or are not UTF-8")
+	}
+	return is.actorOf(&claims)
+}
+
+func (is *issuer) validate(c *jwt.Claims, now time.Time) error {
+	switch err := c.ValidateWithLeeway(jwt.Expected{Issuer: is.name, AnyAudience: is.audiences, Time: now}, clockSkewMax); {
+	case errors.Is(err, jwt.ErrInvalidAudience):
+		return refusal("the token's audience is %.100q; this node accepts %q, so have the provider add that", []string(c.Audience), is.audiences)
+	case errors.Is(err, jwt.ErrNotValidYet):
+		return refusal("the token is not valid before %s, and this node's time is %s; check both clocks", timeText(c.NotBefore.Time()), timeText(now))
+	case errors.Is(err, jwt.ErrIssuedInTheFuture):
+		return refusal("the token was issued at %s, and this node's time is %s; check both clocks", timeText(c.IssuedAt.Time()), timeText(now))
+	case err != nil:
+		return refusal("the token is not valid: %v", err)
+	}
+	return nil
+}
+
+func (f *file) names() (all []string) {
+	for _, is := range f.all {
+		all = append(all, is.name)
+	}
+	return all
+}

@@ -1,0 +1,71 @@
+package server
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn/replication"
+)
+
+// ReloadIssuers reads the file Config.Issuers again, and fetches the providers' keys. It applies at
+// once, also to running calls. If the file is unusable, its previous content stays in force, and
+// the error says why. Without that file it does nothing.
+func (n *Node) ReloadIssuers() error {
+	if n.issuers == nil {
+		return nil
+	}
+	if err := n.issuers.Reload(); err != nil {
+		n.log.Error("the issuers were not reloaded; the previous ones stay in force", "error", err)
+		return err
+	}
+	n.log.Info("the issuers were reloaded", "file", n.config.Issuers, "digest", n.issuers.Digest())
+	return nil
+}
+
+// openIssuers waits for no provider, so that a node starts while one is unreachable.
+func (n *Node) openIssuers() error {
+	if n.issuers == nil {
+		return nil
+	}
+	if err := n.issuers.Reload(); err != nil {
+		return err
+	}
+	n.runTasks(n.issuers.Task())
+	return nil
+}
+
+// issuersDigest returns "" without issuers.
+func (n *Node) issuersDigest() string {
+	if n.issuers == nil {
+		return ""
+	}
+	return n.issuers.Digest()
+}
+
+// issuersWarnings names members whose issuers differ from this node's, and users that do not fit the file.
+func (n *Node) issuersWarnings(members []replication.NodeStatus) (all []string) {
+	var differing []string
+	for _, m := range members {
+		if m.Up && m.ID != n.config.ID && m.Issuers != n.issuersDigest() {
+			differing = append(differing, m.ID)
+		}
+	}
+	if differing != nil {
+		all = append(all, fmt.Sprintf("the issuers of %s differ from those of %s, so a token may work on one node and not on another; give all the same --issuers file, and send SIGHUP after a change",
+			strings.Join(differing, ", "), n.config.ID))
+	}
+	if n.issuers == nil {
+		return all
+	}
+	tenants := n.issuers.Users()
+	for _, user := range slices.Sorted(maps.Keys(tenants)) {
+		if exists, uses := n.service.UsesTenant(user); !exists {
+			all = append(all, fmt.Sprintf("the file of issuers names the user %s, who does not exist; its tokens are refused", user))
+		} else if tenants[user] && !uses {
+			all = append(all, fmt.Sprintf("the file of issuers gives the user %s a tenant, but none of its rules has {tenant}; all its tenants have the same permissions", user))
+		}
+	}
+	return all
+}
