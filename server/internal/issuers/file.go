@@ -5,7 +5,6 @@ import (
 	"crypto/x509"
 	"encoding/hex"
 	"fmt"
-	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -28,12 +27,6 @@ type issuer struct {
 	console   *consoleClient // nil: the console does not offer it
 
 	provider *provider
-}
-
-// consoleClient is how the console is registered with a provider.
-type consoleClient struct {
-	id  string
-	url string // of the console, with a final slash
 }
 
 // file is the content of the file of issuers.
@@ -206,20 +199,6 @@ func (r *fileReader) authorities(n *yaml.Node) string {
 		r.Fault(n, "ca: %s has no certificate in PEM", name)
 	}
 	return string(pem)
-}
-
-func (r *fileReader) console(n *yaml.Node) *consoleClient {
-	f := r.fields(n, "console", "client", "url")
-	c := &consoleClient{id: r.text(f["client"], "client"), url: r.text(f["url"], "url")}
-	if c.url == "" {
-		return c
-	}
-	c.url = strings.TrimSuffix(c.url, "/") + "/"
-	r.checkURL(f["url"], c.url)
-	if u, err := url.Parse(c.url); err == nil && (!strings.HasSuffix(u.Path, "/console/") || u.RawQuery != "" || u.Fragment != "") {
-		r.Fault(f["url"], "url is %q; give the console's address in a browser, like https://firn.example/console/", strictyaml.Clip(c.url))
-	}
-	return c
 }
 
 func (r *fileReader) mapping(n *yaml.Node, issuer string) mapping {

@@ -1,0 +1,76 @@
+package issuers
+
+import (
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/coreos/go-oidc/v3/oidc"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/internal/textfile"
+)
+
+// consoleClient is how the console is registered with a provider.
+type consoleClient struct {
+	id     string
+	url    string // of the console, with a final slash
+	name   string // of the provider, for people; "": its host
+	scopes []string
+	secret string // "": it is a public client
+}
+
+func (r *fileReader) console(n *yaml.Node) *consoleClient {
+	f := r.fields(n, "console", "client", "url", "name?", "scopes?", "secret-file?")
+	return &consoleClient{
+		id: r.text(f["client"], "client"), url: r.consoleURL(f["url"]), name: r.text(f["name"], "name"),
+		scopes: r.scopes(f["scopes"]), secret: r.secret(f["secret-file"]),
+	}
+}
+
+func (r *fileReader) consoleURL(n *yaml.Node) string {
+	address := r.text(n, "url")
+	if address == "" {
+		return ""
+	}
+	address = strings.TrimSuffix(address, "/") + "/"
+	r.checkURL(n, address)
+	if u, err := url.Parse(address); err == nil && (!strings.HasSuffix(u.Path, "/console/") || u.RawQuery != "" || u.Fragment != "") {
+		r.Fault(n, "url is %q; give the console's address in a browser, like https://firn.example/console/", strictyaml.Clip(address))
+	}
+	return address
+}
+
+var validScope = regexp.MustCompile(`^[!#-\[\]-~]+$`) // RFC 6749, section 3.3
+
+func (r *fileReader) scopes(n *yaml.Node) []string {
+	all := []string{oidc.ScopeOpenID}
+	for _, scope := range r.texts(n, "scopes") {
+		if scope != "" && !validScope.MatchString(scope) {
+			r.Fault(n, "%q is no scope; give a list like [profile, groups]", strictyaml.Clip(scope))
+		}
+		if !slices.Contains(all, scope) {
+			all = append(all, scope)
+		}
+	}
+	return all
+}
+
+// secret does not quote the file's name, which could be the secret itself by mistake.
+func (r *fileReader) secret(n *yaml.Node) string {
+	name := r.text(n, "secret-file")
+	if name == "" {
+		return ""
+	}
+	text, err := textfile.Read(r.path(name))
+	secret := strings.TrimSpace(string(text))
+	switch {
+	case err != nil:
+		r.Fault(n, "secret-file cannot be read: %s", strings.ReplaceAll(err.Error(), r.path(name), "the file"))
+	case secret == "" || strings.ContainsAny(secret, "\r\n"):
+		r.Fault(n, "secret-file must name a file with one line, the client's secret")
+	}
+	return secret
+}
