@@ -81,7 +81,7 @@ metadata:
     app.kubernetes.io/name: firn
     app.kubernetes.io/instance: "firn"
   annotations:
-    checksum/pods: 0deff076ae47caec6edbfdbf0b60f58dbedaad67edda82d9d2392305cf63ac72
+    checksum/pods: e9dbe1faed15cbcee875bbfd61da74094408ef1a2bf3c5c2f1b1fee116239f14
 spec:
   replicas: 3
   serviceName: firn-nodes
@@ -210,7 +210,8 @@ spec:
                   name: "firn-tls"
         - name: config
           downwardAPI:
-            items: [{path: firn.yaml, fieldRef: {fieldPath: "metadata.annotations['firn-config']"}}]
+            items:
+              - {path: firn.yaml, fieldRef: {fieldPath: "metadata.annotations['firn-config']"}}
   volumeClaimTemplates:
     - metadata:
         name: data

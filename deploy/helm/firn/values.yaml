@@ -32,6 +32,11 @@ tls:
 # Its key "token" makes a caller an admin, and is used by kubectl exec. Default: NAME-operator
 operatorSecret: ""
 
+# OpenID Connect providers whose tokens act as users: the list of firn serve --issuers. A change
+# restarts the pods. See docs/guides/single-sign-on.md.
+issuers: []
+issuersSecret: "" # has the files that issuers names, such as a provider's CA; mounted at /issuers
+
 # Further names under which browsers and other HTTP clients reach the nodes.
 httpHosts: []
 

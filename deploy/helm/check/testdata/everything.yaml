@@ -6,6 +6,12 @@ bootstrap: 0
 storage: {size: 1Ti, className: fast}
 tls: {certManager: true}
 operatorSecret: "123"
+issuers:
+  - issuer: https://login.example/realms/shop
+    audience: firn
+    ca: /issuers/ca.crt
+    users: [{when: {/azp: portal, /verified: true}, user: customer, tenant: /tenant}]
+issuersSecret: "456"
 httpHosts: [firn.example.com]
 kurrentdb: {enabled: true}
 config: {log-format: json, max-connections: 1000000, audit: true, scrub: off}

@@ -6,7 +6,8 @@ over the file.
 {{- define "firn.config" }}
 {{- $instead := dict "cache" "cache" "http-host" "httpHosts" "bootstrap" "bootstrap" "join" "bootstrap" "kurrentdb" "kurrentdb.enabled"
       "bucket" "bucket.url" "bucket-endpoint" "bucket.endpoint" "bucket-every" "bucket.every" "bucket-keep" "bucket.keep"
-      "bucket-key" "bucket.keySecret" "tls" "tls.secret" "admin-token-file" "operatorSecret" "token-file" "operatorSecret" }}
+      "bucket-key" "bucket.keySecret" "tls" "tls.secret" "admin-token-file" "operatorSecret" "token-file" "operatorSecret"
+      "issuers" "issuers" }}
 {{- $fixed := list "id" "dir" "listen" "peer" "http" "advertise" "advertise-peer" "advertise-http" "advertise-kurrentdb" "require-users" }}
 {{- $config := .Values.config | default dict | deepCopy }}
 {{- range list "scavenge" "scrub" }}{{/* Helm reads off as false. */}}

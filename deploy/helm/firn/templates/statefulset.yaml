@@ -4,6 +4,9 @@
 {{- fail (printf "bucket.%s is set without bucket.url, so nothing would be backed up" $key) }}
 {{- end }}
 {{- end }}
+{{- if and .Values.issuersSecret (not .Values.issuers) }}
+{{- fail "issuersSecret is set without issuers, so nothing would read it" }}
+{{- end }}
 {{- $name := include "firn.name" . }}
 {{- $nodes := dict "matchLabels" (include "firn.nodeLabels" . | fromYaml) }}
 {{- $strategy := .Values.updateStrategy | default "RollingUpdate" }}
@@ -43,6 +46,10 @@ spec:
         # Unlike a ConfigMap, this changes together with the image, pod by pod.
         firn-config: |
           {{- include "firn.config" . | nindent 10 }}
+        {{- with .Values.issuers }}
+        firn-issuers: |
+          {{- toYaml . | nindent 10 }}
+        {{- end }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -91,6 +98,9 @@ spec:
             - --tls=/secrets
             - --require-users
             - --admin-token-file=/secrets/token
+            {{- if .Values.issuers }}
+            - --issuers=/config/issuers.yaml
+            {{- end }}
             - --cache={{ .Values.cache }}
             {{- with (.Values.bucket).url }}
             - {{ print "--bucket=" . | quote }}
@@ -149,6 +159,9 @@ spec:
             - {name: config, mountPath: /config, readOnly: true}
             - {name: secrets, mountPath: /secrets, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            {{- if .Values.issuersSecret }}
+            - {name: issuers, mountPath: /issuers, readOnly: true}
+            {{- end }}
       volumes:
         - {name: tmp, emptyDir: {}}
         - name: secrets
@@ -173,5 +186,15 @@ spec:
               {{- end }}
         - name: config
           downwardAPI:
-            items: [{path: firn.yaml, fieldRef: {fieldPath: "metadata.annotations['firn-config']"}}]
+            items:
+              - {path: firn.yaml, fieldRef: {fieldPath: "metadata.annotations['firn-config']"}}
+              {{- if .Values.issuers }}
+              - {path: issuers.yaml, fieldRef: {fieldPath: "metadata.annotations['firn-issuers']"}}
+              {{- end }}
+        {{- with .Values.issuersSecret }}
+        - name: issuers # apart from /secrets, which has a ca.crt of its own
+          projected:
+            defaultMode: 288
+            sources: [{secret: {name: {{ quote . }}}}]
+        {{- end }}
 {{- end }}
