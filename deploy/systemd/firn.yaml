@@ -19,6 +19,10 @@ bootstrap:
 # Addresses beyond this machine need certificates.
 #tls: /etc/firn/certs
 
+# OpenID Connect providers whose tokens act as users. The user firn must be able to read the file.
+# Create an admin first. systemctl reload firn reads the file again.
+#issuers: /etc/firn/issuers.yaml
+
 #cache: 1GiB
 
 #log-level: info
