@@ -11,8 +11,8 @@ import firn
 class Bridged:
     """Calls an AsyncFirn on a loop in another thread, so that one test serves both clients."""
 
-    def __init__(self, urls: list[str]) -> None:
-        self.db, self.loop = firn.AsyncFirn(urls), asyncio.new_event_loop()
+    def __init__(self, urls: list[str], **options: Any) -> None:
+        self.db, self.loop = firn.AsyncFirn(urls, **options), asyncio.new_event_loop()
         self.thread = threading.Thread(target=self.loop.run_forever, daemon=True)
         self.thread.start()
 

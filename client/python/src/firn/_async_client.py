@@ -13,6 +13,7 @@ from . import _append, _decide, _declare, _erase, _events, _follow, _read, _sche
 from ._connections import Connection, Connections
 from ._effects import Effect, Emit, EndTurn, Iteration, Operation, Receive, Send, Sleep, TakeTurn
 from ._session import Session, choose_token, tls_context
+from ._tokens import TokenFunction, in_task
 from ._turns import Ticket
 from ._typed import UNTYPED
 
@@ -135,19 +136,22 @@ def _iterator(
 
 
 class AsyncFirn:
-    """Like Firn, for the tasks of one event loop. Decisions and `evolve` stay plain functions."""
+    """Like Firn, for the tasks of one event loop. Decisions and `evolve` stay plain functions.
+
+    A function for `token` may be async. A plain one runs in a thread.
+    """
 
     def __init__(
         self,
         addresses: str | Sequence[str] | None = None,
         *,
-        token: str | None = None,
+        token: str | TokenFunction | None = None,
         tls_ca: str | None = None,
         tls_cert: str | None = None,
         tls_key: str | None = None,
         timeout: float = 30,
     ) -> None:
-        self._session = Session(addresses, choose_token(token, tls_cert), timeout)
+        self._session = Session(addresses, choose_token(token, tls_cert), timeout, in_task)
         verify = tls_context(tls_ca, tls_cert, tls_key)
         limits = httpx.Limits(max_connections=None)
         self._connections = Connections(
@@ -155,7 +159,7 @@ class AsyncFirn:
         )
         self._owns_connections = True
 
-    def with_token(self, token: str) -> "AsyncFirn":
+    def with_token(self, token: str | TokenFunction) -> "AsyncFirn":
         """Returns a client for another user. It borrows this one's connections, and needs no closing."""
         other = copy(self)
         other._session = self._session.with_token(token)

@@ -18,6 +18,7 @@ from . import _append, _decide, _declare, _erase, _events, _follow, _read, _sche
 from ._connections import Connection, Connections
 from ._effects import Effect, Emit, EndTurn, Iteration, Operation, Receive, Send, Sleep, TakeTurn
 from ._session import Session, choose_token, tls_context
+from ._tokens import in_thread
 from ._turns import Ticket
 from ._typed import UNTYPED
 
@@ -141,7 +142,8 @@ class Firn:
     """A client of one cluster. Threads can share it, and a forked process opens its own connections.
 
     Without addresses it uses FIRN_URL, or else those of `firn up`. The TLS options name PEM files.
-    Without a token or a certificate it uses FIRN_TOKEN.
+    Without a token or a certificate it uses FIRN_TOKEN. `token` may be a function, which is
+    called in another thread for the first request, and again when a node refuses its token.
     `timeout` limits each request with all its retries, in seconds.
     """
 
@@ -149,13 +151,13 @@ class Firn:
         self,
         addresses: str | Sequence[str] | None = None,
         *,
-        token: str | None = None,
+        token: str | Callable[[], str] | None = None,
         tls_ca: str | None = None,
         tls_cert: str | None = None,
         tls_key: str | None = None,
         timeout: float = 30,
     ) -> None:
-        self._session = Session(addresses, choose_token(token, tls_cert), timeout)
+        self._session = Session(addresses, choose_token(token, tls_cert), timeout, in_thread)
         verify = tls_context(tls_ca, tls_cert, tls_key)
         limits = httpx.Limits(max_connections=None)
         self._connections = Connections(
@@ -163,7 +165,7 @@ class Firn:
         )
         self._owns_connections = True
 
-    def with_token(self, token: str) -> "Firn":
+    def with_token(self, token: str | Callable[[], str]) -> "Firn":
         """Returns a client for another user. It borrows this one's connections, and needs no closing."""
         other = copy(self)
         other._session = self._session.with_token(token)

@@ -30,7 +30,7 @@ if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=lambda: _inherited.append(list(_pools)))
 
 
-def _process() -> tuple[int, int]:
+def process() -> tuple[int, int]:
     """Neither is enough alone: process ids are reused, and a fork in C may skip Python's hooks."""
     return os.getpid(), len(_inherited)
 
@@ -50,7 +50,7 @@ class Pool(Generic[H]):
     def __init__(self, connect: Callable[[bool], H]) -> None:
         self.turns = Turns()
         self._connect: Callable[[bool], H] = connect
-        self._owner = _process()
+        self._owner = process()
         self._lock = threading.RLock()  # the garbage collector may end an iterator at any point
         self._all: set[Connection[H]] = set()
         self._idle: dict[bool, list[Connection[H]]] = {False: [], True: []}
@@ -58,7 +58,7 @@ class Pool(Generic[H]):
 
     @property
     def inherited(self) -> bool:
-        return self._owner != _process()
+        return self._owner != process()
 
     def borrow(self, proxied: bool) -> Connection[H]:
         with self._lock:
@@ -94,8 +94,8 @@ class Connections(Generic[H]):
         self._closed = False
 
     def pool(self) -> Pool[H]:
-        process = _process()
-        return self._pools.get(process) or self._pools.setdefault(process, Pool(self._connect))
+        owner = process()
+        return self._pools.get(owner) or self._pools.setdefault(owner, Pool(self._connect))
 
     def borrow(self, host: str) -> Connection[H]:
         if self._closed:

@@ -4,8 +4,8 @@ import logging
 import os
 import random
 import ssl
-from collections.abc import Sequence
-from contextlib import suppress
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
 from copy import copy
 from dataclasses import dataclass, field
 from time import monotonic
@@ -18,6 +18,7 @@ from . import errors
 from ._answers import parse_answer
 from ._effects import EndTurn, Operation, Send, Sleep, TakeTurn
 from ._json import Json, dumps, present
+from ._tokens import Start, Token, TokenFunction, TokenSource, fixed_token
 
 log = logging.getLogger("firn")
 
@@ -25,6 +26,7 @@ _FIRN_UP = "http://127.0.0.1:7420,http://127.0.0.1:7421,http://127.0.0.1:7422"
 _MEMBERS_AGE_MAX = 5.0
 _LONG_WORK = 30.0  # a node that has held a long call for so many seconds was working on it
 _NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.ProxyError)
+_ACCEPTED = (200, 201, 409)  # a node has looked at the token before it gives these
 
 # A node gives these only after it has looked for an earlier attempt. Other refusals say nothing about one.
 _CONCLUSIVE = (
@@ -51,8 +53,8 @@ class Call:
     patience: float = 3  # for the first attempt, besides `wait`
     timeout: float | None = None  # for all attempts, instead of the client's
     long: bool = False  # a node may work on it for any time
-    stream: bool = False
-    anonymous: bool = False
+    blocks: bool = False  # a node may hold it until its time limit
+    stream: bool = False  # Receive reads the answer; the call returns the token that it was sent with
 
     @property
     def queue(self) -> str | None:
@@ -84,7 +86,13 @@ class _Nodes:
 
 
 class Session:
-    def __init__(self, addresses: str | Sequence[str] | None, token: str | None, timeout: float) -> None:
+    def __init__(
+        self,
+        addresses: str | Sequence[str] | None,
+        token: str | TokenFunction | None,
+        timeout: float,
+        start: Start,
+    ) -> None:
         if addresses is None:
             addresses = os.environ.get("FIRN_URL") or _FIRN_UP
         if isinstance(addresses, str):
@@ -95,14 +103,19 @@ class Session:
         if timeout <= 0:
             raise ValueError(f"the timeout is {timeout}; give a positive number of seconds")
         self.timeout = timeout
-        self._headers = {} if token is None else _bearer(token)
+        self._start = start
+        self._sign_in(token)
         self._nodes = _Nodes(self._given[0])
 
-    def with_token(self, token: str) -> "Session":
+    def _sign_in(self, token: str | TokenFunction | None) -> None:
+        self._source = TokenSource(token, self._start, self.timeout) if callable(token) else None
+        self._fixed = None if token is None or callable(token) else fixed_token(token)
+
+    def with_token(self, token: str | TokenFunction) -> "Session":
         """The two sessions share what they learn about the nodes."""
         other = copy(self)
         try:
-            other._headers = _bearer(token)
+            other._sign_in("" if token is None else token)  # None must not make a client without a user
         except ValueError as error:  # it comes from a service's caller, not from its settings
             raise errors.UnauthenticatedError(str(error)) from None
         return other
@@ -116,7 +129,9 @@ class Session:
         end = monotonic() + (call.timeout or self.timeout) + call.wait
         patience, pause, uncertain = call.patience, 0.02, False
         failures: dict[str, errors.FirnError] = {}
+        refused: tuple[str, errors.FirnError] | None = None  # the last attempt's token, and the answer
         while True:
+            yield from self._wait_for_token(end, failures, uncertain)
             if call.queue and not (yield TakeTurn(call.queue, end - monotonic())):
                 yield EndTurn()
                 crowded = f"too many calls of /v1/{call.path} were waiting; make fewer, or raise the timeout"
@@ -124,21 +139,37 @@ class Session:
                 raise _out_of_time(failures, uncertain)
             url, began, sent = self._nodes.current, monotonic(), False
             limit = max(min(patience, end - began - call.wait, 300), 0.05)
+            token = self._source.kept if self._source else self._fixed
+            if token and refused and token.text == refused[0]:
+                yield EndTurn()
+                token.refused = True
+                raise _final(refused[1], uncertain)
+            on_trial, refused = token is not None and token.on_trial, None
             try:
-                yield from self._check(url, min(limit, 2))
+                yield from self._check(url, token, min(limit, 2))
+                if token and on_trial and (call.wait or call.long or call.blocks):
+                    yield from self._try_out(url, token, min(limit, 2))
                 sent = True
-                answer = yield from self._send(url, call, body, limit)
+                answer = yield from self._send(url, call, token, body, limit)
                 yield EndTurn()
                 return answer
             except httpx.RequestError as lost:
                 error = _from_transport(url, lost)
             except errors.FirnError as refusal:
                 error = refusal
+                if self._source and token and isinstance(error, errors.UnauthenticatedError):
+                    token.refused = True
+                    if token.accepted or not on_trial:
+                        refused = token.text, error
             yield EndTurn()
+            if refused:
+                failures[url] = error
+                self._nodes.checked = ("", 0.0)  # the question for the members may have been refused too
+                if call.long:
+                    end = max(end, monotonic() + self.timeout)
+                continue
             if error.retry == "no":
-                if not uncertain or (sent and isinstance(error, _CONCLUSIVE)):
-                    raise error
-                raise errors.UnknownError(f"an earlier attempt may have succeeded; then: {error}") from error
+                raise _final(error, uncertain and not (sent and isinstance(error, _CONCLUSIVE)))
             uncertain |= call.changes and sent and error.retry == "same-ids"
             failures[url] = error
             self._leave(url)
@@ -164,8 +195,38 @@ class Session:
                 log.warning("still trying: %s", error)
                 yield Sleep(0.5)
 
-    def _send(self, url: str, call: Call, body: bytes | None, limit: float) -> Operation[Any]:
-        headers = ({} if call.anonymous else self._headers) | present(**{"Idempotency-Key": call.key})
+    @contextmanager
+    def renewing(self, token: Token | None) -> Iterator[None]:
+        """Surrounds the reading of a stream. The end of its token is no error if another can be had."""
+        try:
+            yield
+        except errors.UnauthenticatedError:
+            if self._source is None or token is None:
+                raise
+            token.refused = True
+
+    def _wait_for_token(
+        self, end: float, failures: dict[str, errors.FirnError], uncertain: bool
+    ) -> Operation[None]:
+        failure = (yield from self._source.wait(end)) if self._source else None
+        if failure is None:
+            return
+        if failure.retry == "no":
+            raise _final(copy(failure), uncertain)  # other threads raise it too
+        raise _out_of_time(failures | {"the token function": failure}, uncertain) from failure.__cause__
+
+    def _try_out(self, url: str, token: Token, limit: float) -> Operation[None]:
+        """A held request that is cut at its token's end looks like a refused one. This tells them apart."""
+        try:
+            yield from self._send(url, Call("GET", "whoami"), token, None, limit)
+        except errors.FirnError as error:
+            if error.retry != "no":  # otherwise the request itself will tell
+                raise
+
+    def _send(
+        self, url: str, call: Call, token: Token | None, body: bytes | None, limit: float
+    ) -> Operation[Any]:
+        headers = present(Authorization=token and f"Bearer {token.text}", **{"Idempotency-Key": call.key})
         if body is not None:
             headers["Content-Type"] = "application/json"
         timeout = httpx.Timeout(None if call.long else call.wait + limit + 0.5, connect=min(limit, 2))
@@ -178,8 +239,10 @@ class Session:
             extensions={"timeout": timeout.as_dict()},
         )
         response: httpx.Response = yield Send(request, call.stream)
+        if token and response.status_code in _ACCEPTED and call.path != "cluster":
+            token.accepted = True
         if call.stream and response.is_success:
-            return None
+            return token
         try:
             answer = parse_answer(response.content)
         except ValueError:
@@ -191,14 +254,14 @@ class Session:
                 raise errors.from_problem(answer)
         raise _from_proxy(url, response)
 
-    def _check(self, url: str, limit: float) -> Operation[None]:
+    def _check(self, url: str, token: Token | None, limit: float) -> Operation[None]:
         """Learns the members, and makes sure that a learned address still belongs to the cluster."""
         checked, when = self._nodes.checked
         if checked == url and monotonic() - when < _MEMBERS_AGE_MAX:
             return
         given = url in self._given
         try:
-            cluster = yield from self._ask_cluster(url, limit, trusted=given)
+            cluster = yield from self._ask_cluster(url, token, limit, trusted=given)
         except (errors.FirnError, httpx.RequestError) as error:
             if not given:  # whatever answers there now, the other nodes may still do
                 raise errors.UnavailableError(str(error) or type(error).__name__) from error
@@ -214,12 +277,22 @@ class Session:
             self._nodes.cluster = identity
         self._nodes.checked = (url, monotonic())
 
-    def _ask_cluster(self, url: str, limit: float, trusted: bool) -> Operation[Any]:
+    def _ask_cluster(self, url: str, token: Token | None, limit: float, trusted: bool) -> Operation[Any]:
         """A learned address gets the token only if it does not say who it is without."""
-        if self._headers and not trusted:
+        call = Call("GET", "cluster")
+        if token and not trusted:
             with suppress(errors.UnauthenticatedError):
-                return (yield from self._send(url, Call("GET", "cluster", anonymous=True), None, limit))
-        return (yield from self._send(url, Call("GET", "cluster"), None, limit))
+                return (yield from self._send(url, call, None, None, limit))
+            # A provider's token may be valid in other places too, so a certificate must vouch for this one.
+            if self._source and not url.startswith("https:"):
+                raise errors.UnavailableError("without TLS it cannot be trusted; give the client its address")
+        try:
+            return (yield from self._send(url, call, token, None, limit))
+        except errors.UnauthenticatedError:
+            # The token may have ended. It stays in use meanwhile, since this may be another cluster.
+            if self._source and not trusted:
+                self._source.renew(token)
+            raise
 
     def _leave(self, url: str) -> None:
         self._nodes.checked = ("", 0.0)
@@ -228,10 +301,12 @@ class Session:
             self._nodes.current = urls[(urls.index(url) + 1) % len(urls)] if url in urls else urls[0]
 
 
-def _bearer(token: str) -> dict[str, str]:
-    if not (token and token.strip() and token.isascii() and token.isprintable()):
-        raise ValueError("the token is empty or has a line break or another odd character")
-    return {"Authorization": f"Bearer {token.strip()}"}
+def _final(error: errors.FirnError, uncertain: bool) -> errors.FirnError:
+    if not uncertain:
+        return error
+    unknown = errors.UnknownError(f"an earlier attempt may have succeeded; then: {error}")
+    unknown.__cause__ = error
+    return unknown
 
 
 def _out_of_time(failures: dict[str, errors.FirnError], uncertain: bool) -> errors.FirnError:
@@ -267,7 +342,7 @@ def _from_proxy(url: str, response: httpx.Response) -> errors.FirnError:
     return known.get(status, errors.UnsupportedError)(message)
 
 
-def choose_token(token: str | None, cert: str | None) -> str | None:
+def choose_token(token: str | TokenFunction | None, cert: str | None) -> str | TokenFunction | None:
     """FIRN_TOKEN counts only if the program names no user itself."""
     if token is not None or cert:
         return token

@@ -98,9 +98,9 @@ def watch(
     last = None
     warned: list[str] = []
     while True:
-        yield from session.persist(call)
+        token = yield from session.persist(call)
         buffer = b""
-        with suppress(httpx.RequestError):
+        with suppress(httpx.RequestError), session.renewing(token):
             while chunk := (yield Receive()):
                 *messages, buffer = (buffer + chunk).split(b"\n\n")
                 for answer in filter(None, map(_parse_message, messages)):

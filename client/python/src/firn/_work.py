@@ -130,5 +130,6 @@ def wait_for_group(
 ) -> Operation[int]:
     """Waits until a group has passed a position, by default the head. Returns how many events are parked."""
     params = {"position": position_of(position) if position is not None else (yield from head(session))}
-    answer = yield from session.call(Call("GET", f"groups/{segment(group)}/wait", params, timeout=timeout))
+    call = Call("GET", f"groups/{segment(group)}/wait", params, timeout=timeout, blocks=True)
+    answer = yield from session.call(call)
     return int(answer["parked"])
