@@ -122,11 +122,13 @@ export async function awaitView(transport: Transport, view: Declared, options: C
   type Views = { views: { name: string; version: number; trouble?: string }[] };
   const call = { path: "views", params: { "wait-for": view.position } };
   for (;;) {
+    const token = transport.token;
     const others = transport.nodes.all.map(async (address) => {
       if (!(await transport.nodes.trusts(address))) return undefined;
       return transport.attempt<Views>(address, call, 1000, signal).catch(() => undefined);
     });
     const answers = await Promise.all([transport.send<Views>(call, options), ...others]);
+    if (transport.token !== token) continue; // the other nodes may have refused the old one
     const states = answers.flatMap((a) => a?.views.filter((v) => v.name === view.name) ?? []);
     const building = states.filter((state) => state.version < view.version);
     if (states.length > 0 && building.length === 0) return;

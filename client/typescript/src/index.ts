@@ -53,6 +53,7 @@ export type { Schedule, SchedulesOptions } from "./schedules.js";
 export type { Field, Infer, Shape } from "./shape.js";
 export type { Row, Rows, SqlArgs, SqlOptions } from "./sql.js";
 export { parseTime } from "./time.js";
+export type { TokenFunction } from "./tokens.js";
 export type { TraceContext, Tracing } from "./tracing.js";
 export type * from "./types.js";
 export type { FirnWarning } from "./warnings.js";

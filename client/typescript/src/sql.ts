@@ -88,7 +88,7 @@ export async function* watch<R>(
       for await (const { event, data } of messages(response, signal)) {
         if (event === "failure") {
           const error = errorOf(data);
-          if (error.retry === "no") throw error;
+          if (error.retry === "no" && !transport.renews(response, error)) throw error;
           break;
         }
         // The next node must not answer from an earlier position, and may repeat this answer.

@@ -71,6 +71,8 @@ export function formatDue(due: Date | Duration | undefined): string | undefined 
   return due instanceof Date ? formatTime(due) : formatDuration(due);
 }
 
+export const timerMaxMs = 2 ** 31 - 1; // a longer timer fires at once
+
 /** Resolves after the time, or as soon as the signal is aborted. */
 export function pause(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {

@@ -2,6 +2,7 @@ import {
   errorOf,
   FirnError,
   InvalidError,
+  isKind,
   UnauthenticatedError,
   UnavailableError,
   UnknownError,
@@ -10,14 +11,18 @@ import { newId } from "./ids.js";
 import { parseJson, stringifyJson } from "./json.js";
 import { type Cluster, Nodes } from "./nodes.js";
 import { backOff } from "./time.js";
+import { isTokenText, type Token, type TokenFunction, TokenSource } from "./tokens.js";
 import { Turns } from "./turns.js";
 import type { CallOptions } from "./types.js";
 import { type FirnWarning, warnOnConsole } from "./warnings.js";
 import type { Wire } from "./wire.js";
 
 export interface TransportOptions {
-  /** The default is FIRN_TOKEN, unless you give a `fetch`, which may name a user by itself. */
-  token?: string;
+  /**
+   * A token, or a function that gives a new one whenever the last is refused. The default is
+   * FIRN_TOKEN, unless you give a `fetch`, which may name a user by itself.
+   */
+  token?: string | TokenFunction;
   /** Your own `fetch`, such as one with a client certificate. */
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
   /** Milliseconds for a request with all its retries. The default is 30,000. */
@@ -52,6 +57,7 @@ const longWorkMs = 30_000; // a node that has held a long call for this time was
 const timeoutMaxMs = 300_000; // of the API
 const graceMs = 500; // for the node's own answer that its time is over
 const neverSent = new Set(["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"]);
+const accepting = new Set([200, 201, 409]); // a node has looked at the token before it gives these
 // A node gives these only after it has looked for an earlier attempt. Others say nothing about one.
 const conclusive = new Set([
   "conflict",
@@ -72,18 +78,34 @@ export class Transport {
   readonly #queues = new Map<string, Turns>();
   readonly #options: TransportOptions;
   readonly #defaultToken: string | undefined;
+  readonly #source: TokenSource | undefined;
+  readonly #streamTokens = new WeakMap<Response, Token>();
 
   constructor(addresses: string | readonly string[] | undefined, options: TransportOptions) {
     this.warn = options.onWarning ?? warnOnConsole();
     const fallback = options.fetch ? undefined : globalThis.process?.env?.FIRN_TOKEN?.trim();
     const token = options.token ?? fallback;
-    if (token && !/^[!-~]+$/.test(token)) {
+    if (token && typeof token !== "function" && !isTokenText(token)) {
       throw new InvalidError("the token has blanks, a line break or non-ASCII text; trim it");
     }
     this.#options = options;
     this.#defaultToken = fallback;
     this.timeout = options.timeout ?? 30_000;
+    this.#source = typeof token === "function" ? new TokenSource(token, this.timeout) : undefined;
     this.nodes = new Nodes(addresses, (address, withToken) => this.#probe(address, withToken));
+  }
+
+  /** What the token function has given last. */
+  get token(): Token | undefined {
+    return this.#source?.kept;
+  }
+
+  /** Returns whether a stream has failed because its token has ended, and another can be had. */
+  renews(stream: Response, error: FirnError): boolean {
+    const token = this.#streamTokens.get(stream);
+    if (!token || !isKind(error, "unauthenticated")) return false;
+    token.refused = true;
+    return true;
   }
 
   /** Sends a change that has no ids of its own. */
@@ -108,7 +130,20 @@ export class Transport {
       });
 
     const turns = this.#turns(call);
+    let refused: { text: string; error: FirnError } | undefined; // the last attempt's token
     for (let tries = 1; ; tries++) {
+      const failure = this.#source?.empty && (await this.#source.next(deadline, signal));
+      if (failure) {
+        if (signal?.aborted) throw mayBeDone ? unknown(signal.reason) : signal.reason;
+        if (failure.retry === "no") throw mayBeDone ? unknown(failure) : failure;
+        if (performance.now() >= deadline) {
+          const message = [...failures.values(), failure.message].join("; ");
+          const error = new UnavailableError(message, { cause: failure.cause });
+          throw mayBeDone ? unknown(error) : error;
+        }
+        this.#options.onRetry?.(failure, this.nodes.current);
+        continue;
+      }
       const admitted = turns ? await turns.take(deadline - performance.now(), signal) : true;
       if (!admitted || signal?.aborted) {
         if (admitted) turns?.end();
@@ -122,9 +157,15 @@ export class Transport {
       const limit = endless
         ? Number.POSITIVE_INFINITY
         : Math.max(Math.min(patience, deadline - began), 50);
+      const token = this.token;
+      const onTrial = token?.onTrial;
+      const sameToken = refused?.text === token?.text ? refused : undefined;
       let error: FirnError;
       try {
-        const answer = await this.attempt<T>(address, call, limit, signal, body);
+        if (sameToken) throw sameToken.error;
+        if (onTrial && (call.waitMs || call.long))
+          await this.#tryOut(address, limit, signal, token);
+        const answer = await this.attempt<T>(address, call, limit, signal, body, token);
         this.nodes.answered(address);
         return answer;
       } catch (thrown) {
@@ -132,6 +173,16 @@ export class Transport {
         error = thrown;
       } finally {
         turns?.end();
+      }
+      refused = undefined;
+      if (token && error.status === 401) {
+        token.refused = true;
+        if (!sameToken && (token.accepted || !onTrial)) {
+          refused = { text: token.text, error };
+          failures.set(address, `${address}: ${error.message}`);
+          if (endless) deadline = performance.now() + timeout;
+          continue;
+        }
       }
       if (error.retry === "no") {
         if (error.status !== undefined) this.nodes.answered(address);
@@ -171,6 +222,20 @@ export class Transport {
     return this.#queues.get(name);
   }
 
+  /** A held request that is cut at its token's end looks like a refused one. This tells them apart. */
+  async #tryOut(address: string, limit: number, signal: AbortSignal | undefined, token: Token) {
+    try {
+      const short = Math.min(limit, patienceDefaultMs);
+      await this.attempt(address, { path: "whoami" }, short, signal, undefined, token);
+    } catch (error) {
+      if (!(error instanceof FirnError)) throw error;
+      // The request itself was not sent, so its outcome is known. It will tell of a refusal.
+      if (error.retry !== "no") throw new UnavailableError(error.message, { cause: error });
+    }
+    // An attempt notices only an abort that comes while it runs.
+    if (signal?.aborted) throw new UnavailableError("the call was aborted");
+  }
+
   /** Asks one node once. */
   async attempt<T>(
     address: string,
@@ -178,11 +243,12 @@ export class Transport {
     limit: number,
     signal?: AbortSignal,
     body?: string,
+    token = this.token,
   ) {
     const wait = call.waitMs === undefined ? undefined : `${call.waitMs}ms`;
     const timeout = Number.isFinite(limit) ? `${Math.ceil(limit)}ms` : undefined;
     const query = queryString({ ...call.params, wait, timeout });
-    const headers = this.#headers(this.#token);
+    const headers = this.#headers(token?.text ?? this.#fixedToken);
     if (body !== undefined) headers["Content-Type"] = "application/json";
     if (call.idempotencyKey) headers["Idempotency-Key"] = call.idempotencyKey;
 
@@ -196,6 +262,8 @@ export class Transport {
     try {
       const init = { method: call.method, headers, body, signal: attempt.signal };
       response = await this.#fetch(`${address}/v1/${call.path}?${query}`, init);
+      if (token && accepting.has(response.status)) token.accepted = true;
+      if (token && call.streaming) this.#streamTokens.set(response, token);
       if (response.ok && call.streaming) return response as T;
       text = await response.text();
     } catch (thrown) {
@@ -213,11 +281,17 @@ export class Transport {
   }
 
   async #probe(address: string, withToken: boolean): Promise<Cluster | number> {
+    const token = this.token;
+    const text = token?.text ?? this.#fixedToken;
     try {
       // A page of another origin is admitted only with a token, and an open store takes any.
-      const headers = this.#headers(this.#token && (withToken ? this.#token : "x"));
+      const headers = this.#headers(text && (withToken ? text : "x"));
       const signal = AbortSignal.timeout(patienceDefaultMs);
       const response = await this.#fetch(`${address}/v1/cluster?timeout=1s`, { headers, signal });
+      // The token may have ended. It stays in use meanwhile, since this may be another cluster.
+      if (withToken && response.status === 401 && address !== this.nodes.current) {
+        this.#source?.renew(token);
+      }
       const cluster = (await response.json()) as Cluster;
       return response.ok && Array.isArray(cluster.nodes) ? cluster : response.status;
     } catch {
@@ -225,8 +299,9 @@ export class Transport {
     }
   }
 
-  get #token(): string | undefined {
-    return this.#options.token ?? this.#defaultToken;
+  get #fixedToken(): string | undefined {
+    const token = this.#options.token ?? this.#defaultToken;
+    return typeof token === "function" ? undefined : token;
   }
 
   #headers(token: string | undefined): Record<string, string> {

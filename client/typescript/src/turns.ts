@@ -1,7 +1,6 @@
-import { pause } from "./time.js";
+import { pause, timerMaxMs } from "./time.js";
 
 const inFlightMax = 64;
-const timerMaxMs = 2 ** 31 - 1; // a longer timer fires at once
 
 /** Bounds the requests in flight, so that a burst of calls does not open a connection for each. */
 export class Turns {
