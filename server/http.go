@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/http"
 	"net/url"
 	"strings"
 
@@ -69,11 +70,18 @@ func (n *Node) startHTTP() *web.Door {
 		BodyBytes: c.Limits.FrameBytes, EventBytes: c.Limits.EventBytes, AppendEvents: c.Limits.AppendEvents,
 		Loopback: isLoopback(c.Listen.HTTP), Advertised: c.Advertise.HTTP,
 		Hosts: c.HTTP.Hosts, CORSOrigins: c.HTTP.CORSOrigins, TrustProxy: c.HTTP.TrustProxy,
-		TLS: n.clientTLS("h2", "http/1.1"), DialNode: n.dialTunnel, Console: console.New, Logger: n.log,
+		TLS: n.clientTLS("h2", "http/1.1"), DialNode: n.dialTunnel, Console: n.newConsole, Logger: n.log,
 	})
 	tunnels := n.peer.Tunnels()
 	n.running.Go(func() { h.ServeNodes(tunnels) })
 	return h
+}
+
+func (n *Node) newConsole(api http.Handler) http.Handler {
+	if n.issuers == nil {
+		return console.New(api, nil)
+	}
+	return console.New(api, n.issuers)
 }
 
 func (n *Node) dialTunnel(ctx context.Context, id string) (net.Conn, error) {

@@ -11,42 +11,45 @@ import (
 type handler func(*visit) (answer, error)
 
 var routes = map[string]handler{
-	"GET /console/{$}":         signedIn(showOverview),
-	"GET /console/search":      signedIn(showSearch),
-	"GET /console/streams":     signedIn(showStreams),
-	"GET /console/stream":      signedIn(showStream),
-	"GET /console/event":       signedIn(showEvent),
-	"GET /console/payload":     signedIn(sendPayload),
-	"GET /console/related":     signedIn(showRelated),
-	"GET /console/live":        signedIn(showLive),
-	"GET /console/sql":         signedIn(showSQL),
-	"GET /console/download":    signedIn(downloadResult),
-	"GET /console/slow":        signedIn(showSlowQueries),
-	"GET /console/tables":      signedIn(showTables),
-	"GET /console/groups":      signedIn(showGroups),
-	"GET /console/group":       signedIn(showGroup),
-	"GET /console/parked":      signedIn(confirmParked),
-	"POST /console/parked":     signedIn(changeParked),
-	"GET /console/schedules":   signedIn(showSchedules),
-	"GET /console/schedule":    signedIn(showSchedule),
-	"POST /console/schedule":   signedIn(changeSchedule),
-	"GET /console/cancel":      signedIn(confirmCancel),
-	"GET /console/append":      signedIn(showAppend),
-	"POST /console/append":     signedIn(appendEvent),
-	"GET /console/editor":      signedIn(showEditor),
-	"POST /console/editor":     signedIn(submitEditor),
-	"GET /console/definitions": signedIn(showDefinitions),
-	"GET /console/definition":  signedIn(showDefinition),
-	"GET /console/check":       signedIn(showCheck),
-	"POST /console/check":      signedIn(runCheck),
-	"GET /console/erase":       signedIn(showErase),
-	"POST /console/erase":      signedIn(submitErase),
-	"GET /console/sign-in":     showSignIn,
-	"POST /console/sign-in":    signIn,
-	"POST /console/sign-out":   signOut,
-	"GET /console/{page}":      signedIn(noSuchPage),
-	"GET /console":             toConsole,
-	"GET /{$}":                 toConsole,
+	"GET /console/{$}":          signedIn(showOverview),
+	"GET /console/search":       signedIn(showSearch),
+	"GET /console/streams":      signedIn(showStreams),
+	"GET /console/stream":       signedIn(showStream),
+	"GET /console/event":        signedIn(showEvent),
+	"GET /console/payload":      signedIn(sendPayload),
+	"GET /console/related":      signedIn(showRelated),
+	"GET /console/live":         signedIn(showLive),
+	"GET /console/sql":          signedIn(showSQL),
+	"GET /console/download":     signedIn(downloadResult),
+	"GET /console/slow":         signedIn(showSlowQueries),
+	"GET /console/tables":       signedIn(showTables),
+	"GET /console/groups":       signedIn(showGroups),
+	"GET /console/group":        signedIn(showGroup),
+	"GET /console/parked":       signedIn(confirmParked),
+	"POST /console/parked":      signedIn(changeParked),
+	"GET /console/schedules":    signedIn(showSchedules),
+	"GET /console/schedule":     signedIn(showSchedule),
+	"POST /console/schedule":    signedIn(changeSchedule),
+	"GET /console/cancel":       signedIn(confirmCancel),
+	"GET /console/append":       signedIn(showAppend),
+	"POST /console/append":      signedIn(appendEvent),
+	"GET /console/editor":       signedIn(showEditor),
+	"POST /console/editor":      signedIn(submitEditor),
+	"GET /console/definitions":  signedIn(showDefinitions),
+	"GET /console/definition":   signedIn(showDefinition),
+	"GET /console/check":        signedIn(showCheck),
+	"POST /console/check":       signedIn(runCheck),
+	"GET /console/erase":        signedIn(showErase),
+	"POST /console/erase":       signedIn(submitErase),
+	"GET /console/sign-in":      showSignIn,
+	"POST /console/sign-in":     signIn,
+	"GET /console/sign-in-with": beginLogin,
+	"GET /console/callback":     finishLogin,
+	"GET /console/resume":       signedIn(showResume),
+	"POST /console/sign-out":    signOut,
+	"GET /console/{page}":       signedIn(noSuchPage),
+	"GET /console":              toConsole,
+	"GET /{$}":                  toConsole,
 }
 
 const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; " +
@@ -56,14 +59,14 @@ const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 
 const formBytesMax = 1 << 20
 
 // New returns the handler of /, /console and everything below /console/. api
-// answers the routes under /v1. The caller refuses POST requests from other
-// origins.
-func New(api http.Handler) http.Handler {
+// answers the routes under /v1. providers may be nil. The caller refuses POST
+// requests from other origins.
+func New(api http.Handler, providers Providers) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /console/assets/{name}", serveAsset)
 	for pattern, handle := range routes {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-			serve(&visit{api: api, w: w, r: r}, handle)
+			serve(&visit{api: api, providers: providers, w: w, r: r}, handle)
 		})
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -9,13 +9,14 @@ import (
 	"github.com/firndb/firn"
 )
 
-const cookieName = "firn_token"
-
 // signedIn identifies the viewer before it handles the visit.
 func signedIn(handle handler) handler {
 	return func(v *visit) (answer, error) {
 		if cookie, err := v.r.Cookie(cookieName); err == nil {
 			v.token = cookie.Value
+		}
+		if l, ok := v.rememberedLogin(); ok {
+			return handleWithProvider(v, l, handle)
 		}
 		err := v.identify()
 		if v.token != "" && errors.Is(err, firn.ErrUnauthenticated) {
@@ -30,28 +31,59 @@ func signedIn(handle handler) handler {
 	}
 }
 
-func toSignIn(v *visit) redirect {
-	if v.r.Method == http.MethodPost {
-		return "sign-in"
+func toSignIn(v *visit) answer {
+	if v.r.Method != http.MethodPost {
+		return redirect(link("sign-in", params{"next": v.address()}))
 	}
-	return redirect(link("sign-in", params{"next": strings.TrimPrefix(v.r.URL.RequestURI(), "/console/")}))
+	if logins := v.logins(); logins != nil && !v.hasCookie(cookieName) { // signed out in another tab
+		return interruptedPage(v, logins, errSignedOut)
+	}
+	return redirect("sign-in")
 }
 
-var pageAddress = regexp.MustCompile(`^[a-z]+(\?[!-~]*)?$`)
+var errSignedOut = errors.New("you are signed out")
 
-// nextPage returns where to go after signing in: always a page of the console.
-func (v *visit) nextPage() string {
-	if next := v.param("next"); pageAddress.MatchString(next) {
-		return next
+// address returns the address of the visit, relative to the console.
+func (v *visit) address() string { return strings.TrimPrefix(v.r.URL.RequestURI(), "/console/") }
+
+var pageAddress = regexp.MustCompile(`^([a-z]+|\./)(\?[!-~]*)?$`)
+
+// consolePage returns an address if it is of a page of the console, and otherwise the overview's.
+func consolePage(address string) string {
+	if strings.HasPrefix(address, "?") {
+		address = "./" + address
+	}
+	if pageAddress.MatchString(address) {
+		return address
 	}
 	return "./"
 }
 
-func signInPage(v *visit, status int, refusal error) page {
-	return page{template: "sign-in", Title: "Sign in", Section: "sign-in", status: status, data: struct {
-		Next    string
-		Refusal error
-	}{v.nextPage(), refusal}}
+// nextPage returns where to go after signing in.
+func (v *visit) nextPage() string { return consolePage(v.param("next")) }
+
+// signInView offers the providers, and the form for a token.
+type signInView struct {
+	Next            string
+	Logins          []login
+	Refusal         error // of the form's token
+	ProviderRefusal error
+}
+
+func (s signInView) NextFits() bool { return fitsAttempt(s.Next) }
+
+func (s signInView) page(v *visit, status int) page {
+	s.Logins = v.logins()
+	return page{template: "sign-in", data: s, Title: "Sign in", Section: "sign-in", status: status}
+}
+
+// refusedSignIn says why a sign-in through a provider has failed. It never leads anywhere by itself.
+func refusedSignIn(v *visit, next string, refusal error) page {
+	status := http.StatusForbidden
+	if errors.Is(refusal, firn.ErrUnavailable) {
+		status = http.StatusServiceUnavailable
+	}
+	return signInView{Next: next, ProviderRefusal: refusal}.page(v, status)
 }
 
 func showSignIn(v *visit) (answer, error) {
@@ -60,30 +92,23 @@ func showSignIn(v *visit) (answer, error) {
 	if v.r.Header.Get("Sec-Fetch-Site") == "cross-site" {
 		v.w.Header().Set("Refresh", "0; url="+v.nextPage())
 	}
-	return signInPage(v, http.StatusOK, nil), nil
+	return signInView{Next: v.nextPage()}.page(v, http.StatusOK), nil
 }
 
 func signIn(v *visit) (answer, error) {
 	v.token = strings.TrimSpace(v.r.PostForm.Get("token"))
 	if err := v.identify(); errors.Is(err, firn.ErrUnauthenticated) {
-		return signInPage(v, http.StatusForbidden, err), nil
+		return signInView{Next: v.nextPage(), Refusal: err}.page(v, http.StatusForbidden), nil
 	} else if err != nil {
 		return nil, err
 	}
-	v.setCookie(v.token, 0)
+	v.setCookie(cookieName, v.token, 0)
+	v.forgetLogin()
 	return redirect(v.nextPage()), nil
 }
 
 func signOut(v *visit) (answer, error) {
-	v.setCookie("", -1)
+	v.setCookie(cookieName, "", -1)
+	v.forgetLogin()
 	return redirect("./"), nil
-}
-
-// setCookie names no path. The browser then takes the console's directory,
-// including the prefix of a proxy that the node does not know of.
-func (v *visit) setCookie(token string, maxAge int) {
-	http.SetCookie(v.w, &http.Cookie{
-		Name: cookieName, Value: token, MaxAge: maxAge, HttpOnly: true, SameSite: http.SameSiteStrictMode,
-		Secure: v.r.TLS != nil || strings.HasPrefix(v.r.Header.Get("Origin"), "https://"),
-	})
 }

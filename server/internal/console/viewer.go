@@ -3,6 +3,7 @@ package console
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jsonapi"
@@ -22,6 +23,7 @@ type viewer struct {
 	NoEvents, NoGroups, NoSchedules, NoAppends bool
 
 	rules firn.Rules
+	until time.Time // the end of the token; zero: it has none
 }
 
 func (w *viewer) may(right firn.Rights, stream string) bool {
@@ -56,7 +58,7 @@ func (v *visit) identify() error {
 	v.viewer = viewer{
 		Name: c.Name, HasToken: v.token != "", Admin: c.Admin, ReadOnly: !may("append", "delete", "consume", "operate", "erase"),
 		SeesFigures: may("metrics"), NoEvents: !may("read"), NoGroups: !may("read", "consume"), NoSchedules: !may("append"),
-		NoAppends: !may("append"), MayErase: may("erase"), Operates: may("operate"), rules: firn.Rules{Allow: c.Allow, Deny: c.Deny},
+		NoAppends: !may("append"), MayErase: may("erase"), Operates: may("operate"), rules: firn.Rules{Allow: c.Allow, Deny: c.Deny}, until: c.Until,
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/firndb/firn"
@@ -16,11 +17,13 @@ import (
 
 // visit is one request of a browser.
 type visit struct {
-	api    http.Handler
-	w      http.ResponseWriter
-	r      *http.Request
-	token  string
-	viewer viewer
+	api       http.Handler
+	providers Providers // nil: there are none
+	w         http.ResponseWriter
+	r         *http.Request
+	token     string
+	viewer    viewer
+	refusal   atomic.Pointer[error] // set when the API refuses the token; calls may run at once
 }
 
 // param returns a parameter of the address or the form.
@@ -108,7 +111,10 @@ func call[T any](v *visit, method, target string, body []byte) (result T, err er
 	if json.Unmarshal(w.Bytes(), &problem) != nil || problem.Detail == "" {
 		return result, firn.Errorf(firn.ErrInternal, "%s %s was answered with status %d", method, r.URL.Path, w.status)
 	}
-	return result, problem.Err()
+	if err = problem.Err(); isAny(err, firn.ErrUnauthenticated) {
+		v.refusal.Store(new(err))
+	}
+	return result, err
 }
 
 // response keeps an answer of the API in memory.

@@ -19,7 +19,7 @@ function inUse(region) {
 
 /** @param {string} url */
 async function refresh(url) {
-  const page = await fetchPage(url, nextRequest());
+  const page = await fetchPage(url, nextRequest(), location.href);
   if (!page) return;
   const known = new Set(all("[data-position]").map((row) => row.dataset.position));
   const outdated = all("[data-region]").some(inUse);

@@ -1,6 +1,7 @@
 // Fetches pages, and puts their regions into this one.
 
 import { all, setText } from "./dom.js";
+import { signInAgain } from "./sign-in.js";
 
 export const [main] = all("main");
 
@@ -14,13 +15,17 @@ const received = new Map(all("[data-region]").map((region) => [region.id, region
  * Returns a page, or null if the request was cancelled or its failure is shown.
  * @param {string} url
  * @param {AbortSignal} signal
+ * @param {string} [shown] the address to load if the viewer must sign in again
  * @returns {Promise<Document | null>}
  */
-export async function fetchPage(url, signal) {
+export async function fetchPage(url, signal, shown = url) {
   try {
-    const response = await fetch(url, { signal });
+    const response = await fetch(url, { signal, headers: { "X-Requested-With": "fetch" } });
     const page = new DOMParser().parseFromString(await response.text(), "text/html");
-    if (response.redirected) {
+    const ended = page.querySelector("main > #ended");
+    if (ended instanceof HTMLElement) {
+      signInAgain(ended, shown);
+    } else if (response.redirected) {
       location.reload(); // leads to the sign-in page, and back here
     } else if (response.ok) {
       return page;

@@ -1,0 +1,50 @@
+// What a page does when an identity provider's token has ended.
+
+import { all, setText } from "./dom.js";
+
+let hasLeft = false;
+
+/**
+ * Reports whether the viewer has entered or opened something that neither address brings back.
+ * @param {string} url
+ * @returns {boolean}
+ */
+function wouldLoseInput(url) {
+  const queries = [url, location.href].map((one) => new URL(one, location.href).searchParams);
+  const fields = all("#search, main textarea, main input:not([type=range], [type=hidden])");
+  const isLost = (/** @type {HTMLElement} */ field) => {
+    if (!(field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement)) return false;
+    const isTicked = field instanceof HTMLInputElement && field.checked && !field.defaultChecked;
+    if (!isTicked && field.value === field.defaultValue) return false;
+    return !queries.some((query) => (query.get(field.name) ?? "").trim() === field.value.trim());
+  };
+  return fields.some(isLost) || all(".events [open]").length > 0;
+}
+
+/**
+ * Says that the page is out of date. If nothing is lost by it, loads an address, which leads through
+ * the provider.
+ * @param {HTMLElement} notice from the node
+ * @param {string} url
+ */
+export function signInAgain(notice, url) {
+  const [failure] = all("#failure");
+  // Replacing the link at each poll would take the focus from it.
+  if (failure.innerHTML !== notice.innerHTML) failure.replaceChildren(...notice.childNodes);
+  failure.hidden = false;
+  if (hasLeft || !("mayReturn" in notice.dataset) || wouldLoseInput(url)) return;
+  hasLeft = true; // the next poll must not interrupt a slow provider
+  if (url === location.href) location.reload();
+  else location.assign(url);
+}
+
+// A tab that was opened only to sign in tells the others, and closes.
+const signIns = new BroadcastChannel("firn-sign-in");
+signIns.addEventListener("message", () => {
+  document.body.classList.add("signed-in");
+  setText("#failure:has(a)", "You are signed in again. Repeat your last step to update this page.");
+});
+if (all("#resume-notice").length > 0) {
+  signIns.postMessage(null);
+  close();
+}

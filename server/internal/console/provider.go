@@ -1,0 +1,106 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/issuers"
+)
+
+// Providers are the identity providers through which people sign in.
+type Providers interface {
+	Logins() []issuers.Login
+	BeginLogin(ctx context.Context, issuer string) (_ issuers.Attempt, address string, _ error)
+	FinishLogin(ctx context.Context, a issuers.Attempt, callback url.Values) (token string, _ error)
+}
+
+// login is a provider as the console offers it.
+type login struct{ issuers.Login }
+
+func (v *visit) logins() (all []login) {
+	if v.providers == nil {
+		return nil
+	}
+	for _, l := range v.providers.Logins() {
+		all = append(all, login{l})
+	}
+	return all
+}
+
+func (v *visit) findLogin(issuer string) (login, error) {
+	for _, l := range v.logins() {
+		if l.Issuer == issuer {
+			return l, nil
+		}
+	}
+	return login{}, firn.Errorf(firn.ErrUnauthenticated, "this node does not offer that provider; give all nodes the same file of issuers")
+}
+
+// Start returns where a sign-in begins. It is the console's only absolute link: the attempt's cookie
+// must be set under the host name to which the provider returns.
+func (l login) Start(next string) string {
+	return link(l.Console+"sign-in-with", params{"issuer": l.Issuer, "next": next})
+}
+
+// StartInTab is for a sign-in in a new tab, while the page that needs it stays open.
+func (l login) StartInTab() string { return l.Start("resume") }
+
+func beginLogin(v *visit) (answer, error) {
+	next := v.nextPage()
+	l, err := v.findLogin(v.param("issuer"))
+	if err != nil {
+		return refusedSignIn(v, next, err), nil
+	}
+	begun, address, err := v.providers.BeginLogin(v.r.Context(), l.Issuer)
+	if err != nil {
+		return refusedSignIn(v, next, err), nil
+	}
+	v.keepAttempt(l, attempt{begun, next})
+	return redirect(address), nil
+}
+
+// finishLogin answers with a page and not with a redirect. This request began at the provider's site,
+// so the browser would not send the strict cookie to where it leads.
+func finishLogin(v *visit) (answer, error) {
+	a, ok := v.takeAttempt(v.param("state"))
+	if !ok {
+		return refusedSignIn(v, "./", errNoAttempt), nil
+	}
+	if err := v.acceptCallback(a); err != nil {
+		return refusedSignIn(v, a.next, err), nil
+	}
+	v.w.Header().Set("Refresh", "0; url="+a.next)
+	return page{template: "signed-in", Title: "Signed in", Section: "sign-in", data: struct {
+		Next       string
+		IsDownload bool // this page then stays
+	}{a.next, strings.HasPrefix(a.next, "download?")}}, nil
+}
+
+var errNoAttempt = errors.New("this sign-in was not begun in this browser, is already over, or has taken too long; sign in again")
+
+// tokenBytesMax is what browsers keep of a cookie's name and value. They drop a larger one silently.
+const tokenBytesMax = 4096 - len(cookieName+"=")
+
+func (v *visit) acceptCallback(a attempt) error {
+	l, err := v.findLogin(a.Issuer)
+	if err != nil {
+		return err
+	}
+	if v.token, err = v.providers.FinishLogin(v.r.Context(), a.Attempt, v.r.Form); err != nil {
+		return err
+	}
+	if len(v.token) > tokenBytesMax {
+		return firn.Errorf(firn.ErrTooLarge, "the provider's token has %s bytes, and a cookie holds only %s; have the provider put fewer claims into it, such as groups",
+			number(len(v.token)), number(tokenBytesMax))
+	}
+	if err := v.identify(); err != nil {
+		return err
+	}
+	v.setLoginCookie(l, cookieName, v.token, 0)
+	v.rememberLogin(l, time.Until(v.viewer.until))
+	return nil
+}

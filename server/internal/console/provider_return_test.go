@@ -1,0 +1,121 @@
+package console_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+)
+
+// endToken leaves the cookies as they are when the token has ended.
+func (c company) endToken() {
+	c.setCookie("firn_token", c.provider.Token(-time.Second, nil))
+	c.setCookie("firn_fresh", "")
+}
+
+// wantVisits counts how often a step goes to the provider.
+func (c company) wantVisits(want int64, step func()) {
+	c.Helper()
+	before := c.login.Visits.Load()
+	step()
+	if got := c.login.Visits.Load() - before; got != want {
+		c.Errorf("the provider was visited %d times, want %d", got, want)
+	}
+}
+
+func (c company) update(address string) reply {
+	return c.send("GET", address, nil, map[string]string{"X-Requested-With": "fetch"})
+}
+
+func testReturn(c company) {
+	c.signIn()
+	for _, address := range []string{orderPage, "", "?a=1"} {
+		c.endToken()
+		c.wantVisits(1, func() { c.open(address).isAt(c.base + address) })
+	}
+
+	c.endToken()
+	first, second := c.get(orderPage), c.get("streams")
+	c.settle(second).isAt(c.base + "streams")
+	c.settle(first).isAt(c.base + orderPage)
+
+	// The browser did not come back from the provider.
+	c.endToken()
+	c.get(orderPage).is(http.StatusSeeOther)
+	left := url.Values{"issuer": {c.provider.URL}, "left": {fmt.Sprint(time.Now().Add(-time.Minute).UnixMilli())}}
+	c.wantPart(c.cookie("firn_provider"), "&left=")
+	c.setCookie("firn_provider", left.Encode())
+	c.wantVisits(0, func() { c.open(orderPage).has("expired", "Sign in with Acme", "token of your Firn user") })
+}
+
+func (c company) wantPart(text, part string) {
+	c.Helper()
+	if !strings.Contains(text, part) {
+		c.Errorf("%.2000s lacks %s", text, part)
+	}
+}
+
+// testNoLoop has a node refuse the token that another one has just accepted.
+func testNoLoop(c company) {
+	c.signIn()
+	c.setCookie("firn_token", c.provider.Token(-time.Second, nil))
+	c.wantVisits(0, func() { c.open(orderPage).is(http.StatusForbidden).has("this node's time is", "Sign in with Acme") })
+	update := c.update(orderPage).has("this node's time is")
+	update.check(!strings.Contains(update.html, "data-may-return"), "no automatic return")
+}
+
+func testEndedUpdates(c company) {
+	c.signIn()
+	c.endToken()
+	c.wantVisits(0, func() { c.wantPart(c.update("").is(http.StatusForbidden).has("out of date").html, "data-may-return") })
+
+	// The token ends while these wait for events.
+	head := c.admin.write("order-2", "{}")
+	for _, address := range []string{fmt.Sprint("live?await=", head+1), fmt.Sprint("sql?q=SELECT+count(*)+FROM+events&live=1&await=", head+1)} {
+		c.setCookie("firn_token", c.provider.Token(2*time.Second, nil))
+		c.wantPart(c.update(address).is(http.StatusForbidden).html, "data-may-return")
+	}
+}
+
+func testEndedForms(c company) {
+	form := url.Values{"stream": {"typed-1"}, "type": {"Noted"}, "expect": {"none"}, "id": {firn.NewID().String()}, "data": {"{\r\n\"a\": \"<b>&amp;\"}"}}
+	c.signIn()
+	c.endToken()
+	var kept reply
+	for _, address := range []string{"editor?kind=folds", "erase", "schedule", "parked", "check", "append"} {
+		kept = c.post(address, form).is(http.StatusForbidden).has("Send the form again")
+		kept.check(kept.hiddenFields().Encode() == form.Encode() && kept.Header.Get("Refresh") == "", "the form, which waits")
+		c.wantPart(kept.html, `action="`+address+`"`)
+	}
+	c.post("append", kept.hiddenFields()).has("Send the form again") // too early
+	c.settle(c.visit(kept.link("Sign in with Acme"))).has("Close this tab")
+	c.get("stream?name=typed-1").is(http.StatusNotFound)
+	c.settle(c.post("append", kept.hiddenFields())).has("<b>&amp;")
+
+	c.post("sign-out", nil)
+	c.post("append", form).has("signed out", "Send the form again")
+}
+
+func testLongAddress(c company) {
+	address := link("sql", "q", "SELECT 1 -- "+strings.Repeat("long ", 1000))
+	c.settle(c.visit(c.open(address).has("continue here").link("Sign in with Acme"))).has("Close this tab")
+	c.endToken()
+	kept := c.open(address)
+	c.settle(c.visit(kept.link("Sign in with Acme")))
+	c.open(kept.link("Continue")).isAt(c.base + address)
+}
+
+func testSignOutEndsReturn(c company) {
+	c.signIn()
+	c.endToken()
+	c.wantVisits(0, func() { c.settle(c.post("sign-out", nil)).has("Sign in with Acme").lacks("expired") })
+
+	// So does a token of Firn's.
+	c.signIn()
+	c.settle(c.post("sign-in", url.Values{"token": {c.admin.token}})).has("boss")
+	c.setCookie("firn_token", "firn_rotated")
+	c.get("streams").leadsTo("sign-in?next=streams")
+}

@@ -1,0 +1,125 @@
+package issuerstest
+
+import (
+	"cmp"
+	"crypto/rand"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/oauth2"
+)
+
+// Client is the name under which the console is registered.
+const Client = "firn-console"
+
+// Login is a provider's authorization code flow. It asks for no password.
+type Login struct {
+	Visits atomic.Int64 // of the authorization endpoint
+
+	provider *Provider
+	console  string
+	secret   string
+
+	mu      sync.Mutex
+	outcome Outcome
+	codes   map[string]url.Values // the requests whose codes are unused
+}
+
+// Outcome says how sign-ins end. The zero value gives "ann" tokens for an hour.
+type Outcome struct {
+	Valid    time.Duration // of the access token
+	Access   Claims
+	ID       Claims
+	Callback url.Values     // replaces parameters of the callback
+	Tokens   map[string]any // replaces fields of the token endpoint's answer
+}
+
+// ServeLogin registers the console at an address. Without a secret it is a public client.
+func (p *Provider) ServeLogin(console, secret string) *Login {
+	l := &Login{provider: p, console: console, secret: secret, codes: map[string]url.Values{}}
+	p.Mux.HandleFunc("GET /authorize", l.authorize)
+	p.Mux.HandleFunc("POST /token", l.token)
+	return l
+}
+
+// Entry returns the line to add to [Provider.Entry]. more is further keys, like "name: Acme".
+func (l *Login) Entry(more ...string) string {
+	return fmt.Sprintf("  console: {%s}\n", strings.Join(append([]string{"client: " + Client, fmt.Sprintf("url: %q", l.console)}, more...), ", "))
+}
+
+// Set says how the next sign-ins end.
+func (l *Login) Set(o Outcome) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.outcome = o
+}
+
+func (l *Login) authorize(w http.ResponseWriter, r *http.Request) {
+	l.Visits.Add(1)
+	q := r.URL.Query()
+	isRegistered := q.Get("client_id") == Client && q.Get("redirect_uri") == l.console+"callback"
+	isProtected := q.Get("code_challenge_method") == "S256" && q.Get("state") != "" && q.Get("nonce") != ""
+	if !isRegistered || !isProtected || q.Get("response_type") != "code" || !slices.Contains(strings.Fields(q.Get("scope")), "openid") {
+		http.Error(w, "a wrong request: "+q.Encode(), http.StatusBadRequest)
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	code := "code-" + rand.Text()
+	l.codes[code] = q
+	callback := url.Values{"code": {code}, "state": {q.Get("state")}, "iss": {l.provider.URL}}
+	maps.Copy(callback, l.outcome.Callback)
+	http.Redirect(w, r, l.console+"callback?"+callback.Encode(), http.StatusFound)
+}
+
+func (l *Login) token(w http.ResponseWriter, r *http.Request) {
+	client, secret, hasHeader := r.BasicAuth()
+	if !hasHeader {
+		client, secret = r.PostFormValue("client_id"), r.PostFormValue("client_secret")
+	}
+	if client != Client || secret != l.secret {
+		refuse(w, "invalid_client", "wrong client, or wrong secret "+secret)
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	code := r.PostFormValue("code")
+	request := l.codes[code]
+	delete(l.codes, code)
+	switch {
+	case request == nil || r.PostFormValue("grant_type") != "authorization_code":
+		refuse(w, "invalid_grant", "unknown or used: "+code)
+	case r.PostFormValue("redirect_uri") != request.Get("redirect_uri"):
+		refuse(w, "invalid_grant", "wrong redirect_uri")
+	case oauth2.S256ChallengeFromVerifier(r.PostFormValue("code_verifier")) != request.Get("code_challenge"):
+		refuse(w, "invalid_grant", "wrong verifier "+r.PostFormValue("code_verifier"))
+	default:
+		answer(w, l.outcome.tokens(l.provider, request))
+	}
+}
+
+func (o *Outcome) tokens(p *Provider, request url.Values) map[string]any {
+	id, access := Claims{"aud": Client, "nonce": request.Get("nonce")}, Claims{"azp": Client, "scope": request.Get("scope")}
+	maps.Copy(id, o.ID)
+	maps.Copy(access, o.Access)
+	all := map[string]any{
+		"token_type": "Bearer", "refresh_token": "refresh-" + rand.Text(),
+		"id_token": p.Token(time.Hour, id), "access_token": p.Token(cmp.Or(o.Valid, time.Hour), access),
+	}
+	maps.Copy(all, o.Tokens)
+	return all
+}
+
+// refuse quotes secrets in its description, as some providers do.
+func refuse(w http.ResponseWriter, code, description string) {
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(http.StatusBadRequest)
+	answer(w, map[string]string{"error": code, "error_description": description})
+}

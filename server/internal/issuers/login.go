@@ -1,0 +1,184 @@
+package issuers
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/coreos/go-oidc/v3/oidc"
+	"golang.org/x/oauth2"
+
+	"github.com/firndb/firn"
+)
+
+// Login is a provider through which people sign in to the console, by the authorization code flow.
+type Login struct {
+	Issuer  string
+	Name    string // for people
+	Console string // the console's address as the provider knows it, with a final slash
+}
+
+// Attempt is what the browser keeps while it visits the provider, so that any node can finish the
+// sign-in. Verifier is a secret.
+type Attempt struct{ Issuer, State, Nonce, Verifier string }
+
+// Logins returns the issuers that have a client for the console.
+func (s *Issuers) Logins() (all []Login) {
+	for _, is := range s.file.Load().all {
+		if is.console == nil {
+			continue
+		}
+		u, _ := url.Parse(is.name) // checked with the file
+		all = append(all, Login{Issuer: is.name, Name: cmp.Or(is.console.name, u.Host), Console: is.console.url})
+	}
+	return all
+}
+
+// BeginLogin returns a new attempt, and the provider's address to which the browser goes with it.
+func (s *Issuers) BeginLogin(ctx context.Context, issuer string) (_ Attempt, address string, _ error) {
+	_, client, err := s.loginClient(ctx, issuer)
+	if err != nil {
+		return Attempt{}, "", err
+	}
+	a := Attempt{Issuer: issuer, State: rand.Text(), Nonce: rand.Text(), Verifier: oauth2.GenerateVerifier()}
+	return a, client.AuthCodeURL(a.State, oidc.Nonce(a.Nonce), oauth2.S256ChallengeOption(a.Verifier)), nil
+}
+
+// FinishLogin exchanges the query of the provider's callback for an access token, which it does not
+// verify. Errors can be shown to the visitor: they have no token, code or secret.
+func (s *Issuers) FinishLogin(ctx context.Context, a Attempt, callback url.Values) (string, error) {
+	if err := a.checkCallback(callback); err != nil {
+		return "", err
+	}
+	is, client, err := s.loginClient(ctx, a.Issuer)
+	if err != nil {
+		return "", err
+	}
+	code := callback.Get("code")
+	tokens, err := client.Exchange(oidc.ClientContext(ctx, is.provider.client), code, oauth2.VerifierOption(a.Verifier))
+	if err != nil {
+		return "", explainExchange(err, code, a.Verifier, is.console.secret)
+	}
+	idToken, _ := tokens.Extra("id_token").(string)
+	if err := is.verifyIDToken(ctx, idToken, a.Nonce); err != nil {
+		return "", err
+	}
+	if !IsJWT(tokens.AccessToken) {
+		return "", refusal("the provider's access token is opaque, and Firn can only verify a JWT; have the provider issue JWTs for the audience %q to the client %s", is.audiences[0], is.console.id)
+	}
+	return tokens.AccessToken, nil
+}
+
+func (a Attempt) checkCallback(callback url.Values) error {
+	switch {
+	case a.State == "" || callback.Get("state") != a.State:
+		return refusal("the provider's answer belongs to another sign-in")
+	case callback.Has("iss") && callback.Get("iss") != a.Issuer: // RFC 9207
+		return refusal("the answer comes from the issuer %.200q, but the sign-in began at %.200q", callback.Get("iss"), a.Issuer)
+	case callback.Has("error"):
+		return refusal("the provider has refused the sign-in: %.300q", errorText(callback.Get("error"), callback.Get("error_description")))
+	case callback.Get("code") == "":
+		return refusal("the provider's answer has no code; allow the authorization code flow for the console's client")
+	}
+	return nil
+}
+
+func errorText(code, description string) string {
+	return strings.TrimSuffix(code+": "+description, ": ")
+}
+
+func (s *Issuers) loginClient(ctx context.Context, name string) (*issuer, *oauth2.Config, error) {
+	is := s.file.Load().find(name)
+	if is == nil || is.console == nil {
+		return nil, nil, refusal("this node's file of issuers has no console for that provider; give all nodes the same file")
+	}
+	endpoint, err := is.provider.loginEndpoint(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	c := is.console
+	if c.secret == "" { // otherwise the library would first try an empty password
+		endpoint.AuthStyle = oauth2.AuthStyleInParams
+	}
+	return is, &oauth2.Config{ClientID: c.id, ClientSecret: c.secret, Endpoint: endpoint, RedirectURL: c.url + "callback", Scopes: c.scopes}, nil
+}
+
+func (p *provider) loginEndpoint(ctx context.Context) (oauth2.Endpoint, error) {
+	known := func() *oauth2.Endpoint {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		return p.known.endpoint
+	}
+	if known() == nil {
+		p.fetchOnDemand(ctx)
+	}
+	switch endpoint := known(); {
+	case endpoint == nil:
+		return oauth2.Endpoint{}, firn.Errorf(firn.ErrUnavailable, "this node cannot reach the provider %s; try again. The node's log and firn status have the cause", p.name)
+	case endpoint.AuthURL == "" || endpoint.TokenURL == "":
+		return oauth2.Endpoint{}, refusal("the provider %s offers no sign-in for browsers: its discovery lacks authorization_endpoint or token_endpoint", p.name)
+	default:
+		return *endpoint, nil
+	}
+}
+
+// explainExchange leaves out the body of the answer, and the secrets that a provider may quote.
+func explainExchange(err error, secrets ...string) error {
+	hide := func(text string) string {
+		for _, secret := range secrets {
+			if secret != "" {
+				text = strings.NewReplacer(secret, "…", url.QueryEscape(secret), "…").Replace(text)
+			}
+		}
+		return text
+	}
+	answer, answered := errors.AsType[*oauth2.RetrieveError](err)
+	switch {
+	case !answered:
+		return firn.Errorf(firn.ErrUnavailable, "this node cannot get a token from the provider: %.300s", hide(err.Error()))
+	case answer.ErrorCode == "" || answer.Response.StatusCode >= http.StatusInternalServerError:
+		return firn.Errorf(firn.ErrUnavailable, "this node cannot get a token from the provider, which answers with status %d", answer.Response.StatusCode)
+	}
+	return refusal("the provider has refused to issue a token: %.300q", hide(errorText(answer.ErrorCode, answer.ErrorDescription)))
+}
+
+func (is *issuer) verifyIDToken(ctx context.Context, text, nonce string) error {
+	if text == "" {
+		return refusal("the provider has sent no ID token; allow the scope openid for the client %s", is.console.id)
+	}
+	if _, err := parse(text); err != nil { // the verifier's text could quote a malformed token
+		return refusal("the provider's ID token is not valid: %v", err)
+	}
+	config := &oidc.Config{ClientID: is.console.id, Now: is.provider.owner.now}
+	for _, algorithm := range algorithms {
+		config.SupportedSigningAlgs = append(config.SupportedSigningAlgs, string(algorithm))
+	}
+	token, err := oidc.NewVerifier(is.name, keySet{is.provider}, config).Verify(ctx, text)
+	if err != nil {
+		return refusal("the provider's ID token is not valid: %.400s", strings.TrimPrefix(err.Error(), "oidc: "))
+	}
+	if nonce == "" || token.Nonce != nonce {
+		return refusal("the provider's ID token belongs to another sign-in: its nonce differs")
+	}
+	return nil
+}
+
+// keySet lets go-oidc use the keys that a provider keeps.
+type keySet struct{ provider *provider }
+
+func (k keySet) VerifySignature(ctx context.Context, text string) ([]byte, error) {
+	token, err := parse(text)
+	if err != nil {
+		return nil, err
+	}
+	k.provider.learnKey(ctx, token.signed)
+	payload, err := k.provider.verify(token.signed)
+	if errors.Is(err, errUnknownKey) {
+		err = k.provider.explainUnknownKey(token.signed.Signatures[0].Header.KeyID, token.claims.IssuedAt.Time())
+	}
+	return payload, err
+}
