@@ -21,7 +21,8 @@ type conn struct {
 	since    time.Time
 
 	user  atomic.Pointer[signedIn]            // nil: nobody yet
-	users sync.Map                            // has each signedIn so far as a key; no more than the cluster has users
+	users sync.Map                            // has each signedIn so far as a key; cleared at usersMax
+	added atomic.Uint64                       // how many keys were added to users
 	chain atomic.Pointer[[]*x509.Certificate] // nil: none
 }
 

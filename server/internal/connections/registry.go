@@ -46,8 +46,14 @@ func (r *Registry) SignIn(local, remote, user, proof string) bool {
 	}
 	c.user.Store(&signedIn{user, proof})
 	_, seen := c.users.LoadOrStore(signedIn{user, proof}, nil)
+	if !seen && c.added.Add(1)%usersMax == 0 {
+		c.users.Clear()
+	}
 	return !seen
 }
+
+// usersMax bounds the memory of a proxy's connection: an identity provider can name any number of callers.
+const usersMax = 10_000
 
 // Door returns the name of the door that a connection came through; "" if it is not here.
 func (r *Registry) Door(local, remote string) string {

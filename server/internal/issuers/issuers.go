@@ -17,7 +17,7 @@ type Issuers struct {
 	path     string
 	now      func() time.Time
 	onChange func()
-	reloaded chan struct{} // wakes the task
+	wake     chan struct{} // of the task, which then fetches new issuers' keys, or reports a recovery
 
 	file       atomic.Pointer[file]
 	generation atomic.Uint64 // grows after the file or a provider's keys have changed
@@ -28,7 +28,7 @@ type Issuers struct {
 // New returns the issuers of a file. There are none before [Issuers.Reload]. onChange is called
 // when tokens that were valid may no longer be.
 func New(ctx context.Context, path string, now func() time.Time, onChange func()) *Issuers {
-	s := &Issuers{ctx: ctx, path: path, now: now, onChange: onChange, reloaded: make(chan struct{}, 1)}
+	s := &Issuers{ctx: ctx, path: path, now: now, onChange: onChange, wake: make(chan struct{}, 1)}
 	s.file.Store(&file{})
 	return s
 }
@@ -57,16 +57,16 @@ func (s *Issuers) Reload() error {
 	}
 	s.file.Store(f)
 	s.changed()
-	select {
-	case s.reloaded <- struct{}{}:
-	default:
-	}
 	return nil
 }
 
 func (s *Issuers) changed() {
 	s.generation.Add(1)
 	s.onChange()
+	select {
+	case s.wake <- struct{}{}:
+	default:
+	}
 }
 
 // Digest is equal on nodes that turn the same tokens into the same actors.
@@ -92,5 +92,5 @@ func (s *Issuers) refresh(ctx context.Context) (task.Next, error) {
 		fetches.Go(func() { failures[i] = is.provider.refresh(ctx) })
 	}
 	fetches.Wait()
-	return task.On(s.reloaded).OrAfter(retryEvery), errors.Join(failures...)
+	return task.On(s.wake).OrAfter(retryEvery), errors.Join(failures...)
 }

@@ -50,6 +50,9 @@ func parse(token string) (*parsed, error) {
 	if p.claims.Expiry == nil {
 		return nil, refusal("the token has no claim exp, so it would never expire")
 	}
+	if year := p.claims.Expiry.Time().UTC().Year(); year < 1970 || year > 9999 {
+		return nil, refusal("the token's claim exp is %d; it must count seconds since 1970, not milliseconds", *p.claims.Expiry)
+	}
 	return p, nil
 }
 

@@ -1,0 +1,52 @@
+package issuers
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn/server/internal/issuers/issuerstest"
+)
+
+func TestFaultsOfTheFile(t *testing.T) {
+	t.Parallel()
+	const head = "- issuer: https://login.example\n  audience: firn\n"
+	users := func(list string) string { return head + "  users: " + list + "\n" }
+	for text, want := range map[string]string{
+		"\uFEFF" + strings.ReplaceAll(users(anybody), "\n", "\r\n"): "<nil>",
+
+		"":                              "must be a list",
+		"issuer: https://login.example": "must be a list",
+		head:                            "line 1: an issuer needs the key users",
+		users("[]"):                     "line 3: users is an empty list",
+		users(anybody) + users(anybody): "line 4: the issuer https://login.example is listed twice",
+
+		"- {issuer: 'https://a', users: [{user: u}]}":                         "needs the key audience",
+		"- {issuer: 'https://a', audience: '', users: [{user: u}]}":           `audience is ""`,
+		"- {issuer: 'https://a', audience: [], users: [{user: u}]}":           "audience is an empty list",
+		"- {issuer: 'http://login.example', audience: a, users: [{user: u}]}": "only on loopback",
+		"- {issuer: login.example, audience: a, users: [{user: u}]}":          "is no address",
+
+		users(anybody) + "  keys: http://login.example/keys\n": "only on loopback",
+		users(anybody) + "  keys: missing.json\n":              "line 4: the keys cannot be read",
+		users(anybody) + "  keys: issuers.yaml\n":              "is no JSON Web Key Set",
+		users(anybody) + "  ca: issuers.yaml\n":                "has no certificate",
+
+		users("[{user: u, whne: {/a: b}}]"):       `"whne" is no key of an entry of users`,
+		users("[{user: u, when: }]"):              "when is a mapping",
+		users("[{user: u, when: {}}]"):            "when is empty",
+		users("[{user: u, when: {groups: dba}}]"): "write /groups",
+		users("[{user: u, when: {/a: [b, c]}}]"):  "is text, not a list",
+		users("[{user: u, tenant: }]"):            "is text, not nothing",
+		users("[{user: u, tenant: ''}]"):          `a claim is ""`,
+		users("[{user: 'a:b'}]"):                  `the name "a:b"`,
+		users("[{user: a}, {user: b}]"):           "no token gets here",
+
+		users("[{user: u, when: {/a: b}, tenant: /org}, {user: u}]"):          "both with and without a tenant",
+		users(anybody) + strings.Replace(users(anybody), "login", "other", 1): "names the user u too",
+	} {
+		if got := fmt.Sprint(Check(issuerstest.File(t, text))); !strings.Contains(got, want) {
+			t.Errorf("%s\ngot %s, want %s", text, got, want)
+		}
+	}
+}
