@@ -5,4 +5,4 @@
     - {when: {/groups: /dba}, user: dba}
     - {when: {/azp: checkout}, user: checkout}
     - {when: {/azp: portal}, user: customer, tenant: /tenant}
-  console: {client: firn-console, url: "http://127.0.0.1:7420/console/"}
+  console: {name: Keycloak, client: firn-console, url: "http://127.0.0.1:7420/console/"}
