@@ -28,9 +28,9 @@ def free_addresses(count: int) -> list[str]:
 
 
 class Cluster:
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Path, *flags: str, token: str | None = None) -> None:
         addresses = free_addresses(9)
-        self.directory = directory
+        self.directory, self.flags, self.token = directory, flags, token
         self.clients, self.peers, self.https = addresses[:3], addresses[3:6], addresses[6:]
         self.urls = [f"http://{address}" for address in self.https]
         self.nodes: dict[int, subprocess.Popen[bytes]] = {}
@@ -45,17 +45,19 @@ class Cluster:
                 f"--id=n{i}",
                 f"--dir={self.directory}/n{i}",
                 f"--bootstrap={members}",
+                *self.flags,
             ]
             command += [f"--listen={self.clients[i]}", f"--peer={self.peers[i]}", f"--http={self.https[i]}"]
             with (self.directory / f"n{i}.log").open("ab") as log:
                 self.nodes[i] = subprocess.Popen(command, stdout=log, stderr=log)
         for url in self.urls:
-            with Firn(url) as db:
+            with Firn(url, token=self.token) as db:
                 db.head()
         until(lambda: all(node["http"] for node in self.status()["nodes"]) and self.status()["version"] >= 4)
 
     def status(self) -> Any:
-        return httpx.get(f"{self.urls[0]}/v1/cluster", timeout=30).json()
+        headers = {"Authorization": f"Bearer {self.token}"} if self.token else {}
+        return httpx.get(f"{self.urls[0]}/v1/cluster", headers=headers, timeout=30).json()
 
     def leader(self) -> int:
         while not (name := self.status()["leader"]):

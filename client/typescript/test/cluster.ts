@@ -25,7 +25,7 @@ export class Cluster {
     return this.#members.map((member) => member.url);
   }
 
-  async start(): Promise<void> {
+  async start(...flags: string[]): Promise<void> {
     this.#dir = await mkdtemp(join(tmpdir(), "firn-"));
     const free = await freeAddresses(9);
     this.#tcpAddresses = free.slice(3, 6).join();
@@ -34,7 +34,7 @@ export class Cluster {
       const id = `n${i}`;
       const args = ["serve", `--id=${id}`, `--dir=${join(this.#dir, id)}`, `--peer=${free[i]}`];
       args.push(`--listen=${free[3 + i]}`, `--http=${free[6 + i]}`, `--bootstrap=${bootstrap}`);
-      this.#members.push({ id, url: `http://${free[6 + i]}`, args });
+      this.#members.push({ id, url: `http://${free[6 + i]}`, args: [...args, ...flags] });
     }
     await this.revive();
   }
@@ -66,7 +66,12 @@ export class Cluster {
   }
 
   async scavenge(): Promise<void> {
-    const args = ["scavenge", `--addr=${this.#tcpAddresses}`, "--timeout=60s"];
+    await this.run("scavenge");
+  }
+
+  /** Runs a command of the binary against the nodes. */
+  async run(...command: string[]): Promise<void> {
+    const args = [...command, `--addr=${this.#tcpAddresses}`, "--timeout=60s"];
     await promisify(execFile)(process.env.FIRN_BIN ?? "firn", args);
   }
 
