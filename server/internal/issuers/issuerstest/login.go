@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/rand"
 	"fmt"
+	"html"
 	"maps"
 	"net/http"
 	"net/url"
@@ -35,6 +36,7 @@ type Login struct {
 // Outcome says how sign-ins end. The zero value gives "ann" tokens for an hour.
 type Outcome struct {
 	Valid    time.Duration // of the access token
+	Asks     bool          // a page with a link comes before the callback, as a login form does
 	Access   Claims
 	ID       Claims
 	Callback url.Values     // replaces parameters of the callback
@@ -76,7 +78,12 @@ func (l *Login) authorize(w http.ResponseWriter, r *http.Request) {
 	l.codes[code] = q
 	callback := url.Values{"code": {code}, "state": {q.Get("state")}, "iss": {l.provider.URL}}
 	maps.Copy(callback, l.outcome.Callback)
-	http.Redirect(w, r, l.console+"callback?"+callback.Encode(), http.StatusFound)
+	address := l.console + "callback?" + callback.Encode()
+	if l.outcome.Asks {
+		fmt.Fprintf(w, `<html><a id="allow" href="%s">Allow</a>`, html.EscapeString(address))
+		return
+	}
+	http.Redirect(w, r, address, http.StatusFound)
 }
 
 func (l *Login) token(w http.ResponseWriter, r *http.Request) {
