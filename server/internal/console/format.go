@@ -24,6 +24,7 @@ var templateFuncs = template.FuncMap{
 	"preview": preview,
 	"payload": newPayload,
 	"excerpt": newExcerpt,
+	"actor":   shortActor,
 	"join":    strings.Join,
 }
 

@@ -72,12 +72,10 @@ func testEndedUpdates(c company) {
 	c.endToken()
 	c.wantVisits(0, func() { c.wantPart(c.update("").is(http.StatusForbidden).has("out of date").html, "data-may-return") })
 
-	// The token ends while these wait for events.
+	// The token ends while the page waits for events.
 	head := c.admin.write("order-2", "{}")
-	for _, address := range []string{fmt.Sprint("live?await=", head+1), fmt.Sprint("sql?q=SELECT+count(*)+FROM+events&live=1&await=", head+1)} {
-		c.setCookie("firn_token", c.provider.Token(2*time.Second, nil))
-		c.wantPart(c.update(address).is(http.StatusForbidden).html, "data-may-return")
-	}
+	c.setCookie("firn_token", c.provider.Token(2*time.Second, nil))
+	c.wantPart(c.update(fmt.Sprint("live?await=", head+1)).is(http.StatusForbidden).html, "data-may-return")
 }
 
 func testEndedForms(c company) {

@@ -3,6 +3,7 @@
 import { all } from "./dom.js";
 import { nextRequest } from "./navigate.js";
 import { fetchPage, main, showRegions } from "./regions.js";
+import { isBackingOff } from "./sign-in.js";
 
 const pauseMillis = 1000;
 
@@ -32,7 +33,7 @@ async function refresh(url) {
 
 async function poll() {
   const paused = document.hidden || main.ariaBusy || all("#refresh:not(:checked)").length > 0;
-  if (main.dataset.poll && !paused) await refresh(main.dataset.poll);
+  if (main.dataset.poll && !paused && !isBackingOff()) await refresh(main.dataset.poll);
   setTimeout(poll, pauseMillis);
 }
 

@@ -2,7 +2,20 @@
 
 import { all, setText } from "./dom.js";
 
+const pauseMillisMax = 300_000;
+
 let hasLeft = false;
+let refusals = 0;
+let refusedAt = 0;
+
+/** Polls become rare while they are refused, because each one is an event in the audit stream. */
+export function isBackingOff() {
+  return Date.now() < refusedAt + Math.min(250 * 2 ** refusals, pauseMillisMax);
+}
+
+document.addEventListener("updated", () => {
+  refusals = 0;
+});
 
 /**
  * Reports whether the viewer has entered or opened something that neither address brings back.
@@ -28,23 +41,25 @@ function wouldLoseInput(url) {
  * @param {string} url
  */
 export function signInAgain(notice, url) {
+  refusals++;
+  refusedAt = Date.now();
   const [failure] = all("#failure");
   // Replacing the link at each poll would take the focus from it.
   if (failure.innerHTML !== notice.innerHTML) failure.replaceChildren(...notice.childNodes);
   failure.hidden = false;
   if (hasLeft || !("mayReturn" in notice.dataset) || wouldLoseInput(url)) return;
   hasLeft = true; // the next poll must not interrupt a slow provider
-  if (url === location.href) location.reload();
+  // To reload could send a form again. With a fragment, the browser would only scroll.
+  if (url === location.href) location.replace(location.pathname + location.search);
   else location.assign(url);
 }
 
-// A tab that was opened only to sign in tells the others, and closes.
+// A tab that has signed in tells the others.
 const signIns = new BroadcastChannel("firn-sign-in");
 signIns.addEventListener("message", () => {
+  refusals = 0;
   document.body.classList.add("signed-in");
   setText("#failure:has(a)", "You are signed in again. Repeat your last step to update this page.");
 });
-if (all("#resume-notice").length > 0) {
-  signIns.postMessage(null);
-  close();
-}
+if (all("#signed-in, #signed-in-for-tab").length > 0) signIns.postMessage(null);
+if (all("#signed-in-for-tab").length > 0) close();

@@ -45,6 +45,11 @@ func startCluster(t *testing.T, flags ...string) *cluster {
 	}
 	go io.Copy(io.Discard, output)
 
+	c.startProxy(t)
+	return c
+}
+
+func (c *cluster) startProxy(t *testing.T) {
 	node, err := url.Parse(strings.TrimSuffix(c.direct, "/console/"))
 	must(t, err)
 	forward := http.StripPrefix(pathPrefix, &httputil.ReverseProxy{
@@ -62,7 +67,6 @@ func startCluster(t *testing.T, flags ...string) *cluster {
 	}))
 	t.Cleanup(proxy.Close)
 	c.proxied = proxy.URL + pathPrefix + "/console/"
-	return c
 }
 
 // shell runs commands in which firn is the binary under test, and returns their output.

@@ -30,6 +30,7 @@ func TestConsole(t *testing.T) {
 		t.Run("picture", writePicture)
 	}
 	t.Run("shop", testShop)
+	t.Run("provider", testProvider)
 	b := tab{t, startCluster(t), startBrowser(t)}
 	b.use(desktop)
 	step := func(name string, test func(tab)) {
