@@ -46,7 +46,7 @@ type User struct {
 	Name    string
 	Role    Role        // 0: none
 	Streams []string    // limits Role to streams whose names begin with one of these; none: every stream
-	Tokens  []UserToken // the newest first; none: the user needs a certificate
+	Tokens  []UserToken // the newest first; none: the user needs a certificate or an identity provider
 
 	Roles     []string  // names of definitions of class [RoleDefinition]
 	Rules     Rules     // its own, in addition to those of its roles

@@ -186,8 +186,7 @@ const adminTokenBytesMin = 32
 
 // access returns the rules for who may call the node.
 func (c *Config) access(trusted *issuers.Issuers) security.Rules {
-	// An open store admits everybody before it looks at a token.
-	r := security.Rules{Require: c.RequireUsers || trusted != nil, Certificates: c.TLS != "", Issuers: trusted}
+	r := security.Rules{Require: c.RequireUsers, Certificates: c.TLS != "", Issuers: trusted}
 	if c.AdminToken != "" {
 		hash := security.HashToken(c.AdminToken)
 		r.Operator = &hash
@@ -284,6 +283,9 @@ func (c *Config) check() error {
 	}
 	if n := len(c.AdminToken); n > 0 && n < adminTokenBytesMin {
 		fault("an admin token of %d bytes can be guessed; give one of %d or more, as firn user token makes it", n, adminTokenBytesMin)
+	}
+	if c.Issuers != "" { // an open store admits everybody before it looks at a token
+		c.RequireUsers = true
 	}
 	if c.JoinToken == "" {
 		c.JoinToken = c.AdminToken

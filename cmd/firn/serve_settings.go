@@ -73,6 +73,8 @@ func (s serveSettings) check(session *session, config server.Config) (err error)
 		switch {
 		case f.Name == "token-file" && value == "" && config.JoinToken != config.AdminToken:
 			value, source = session.tokenSource()
+		case f.Name == "require-users" && config.Issuers != "":
+			value, source = "true", s.Source("issuers")
 		case f.Value.Type() == "duration" && !f.Changed:
 			value = strings.TrimPrefix(f.DefValue, "0")
 		case value == "" || value == "0" || value == "0s":

@@ -73,7 +73,7 @@ func newUserCreateCommand(c *console) *cobra.Command {
 	}
 	o.AddRights(cmd.Flags())
 	o.AddToken(cmd.Flags())
-	cmd.Flags().BoolVar(&o.NoToken, "no-token", false, "without a token: only a client certificate proves who it is")
+	cmd.Flags().BoolVar(&o.NoToken, "no-token", false, "without a token: it signs in with a client certificate, or through an identity provider")
 	return o.command(c, cmd, firn.None, func(change *firn.UserChange) error {
 		if change.Role == 0 && change.Roles == nil && change.Allow == nil {
 			return usage("--role is missing; give read, write, admin or a named role, or rules with --allow")

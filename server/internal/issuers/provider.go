@@ -74,7 +74,7 @@ func (p *provider) explainUnknownKey(id string, issued time.Time) error {
 	case issued.After(p.fetchedAt):
 		return firn.Errorf(firn.ErrUnavailable, "the token cannot be checked yet: its key %.80q was not among those of %s at %s; try again within %v", id, p.name, timeText(p.fetchedAt), missPause)
 	}
-	return refusal("the token's signature is wrong: %s has no signing key %.80q that verifies it", p.name, id)
+	return refusal("the token's signature cannot be accepted: %s has no signing key %.80q that verifies it; if that key was withdrawn, get a new token", p.name, id)
 }
 
 // learnKey fetches the keys if the one of a token is unknown.

@@ -52,10 +52,10 @@ func TestUnknownKeysDoNotFloodTheProvider(t *testing.T) {
 	for range 20 {
 		forger.Rotate()
 		forged := forger.Token(week, claims{"iss": p.URL, "iat": nil})
-		callers.Go(func() { s.want(s.present(forged), firn.ErrUnauthenticated, "signature is wrong") })
+		callers.Go(func() { s.want(s.present(forged), firn.ErrUnauthenticated, "has no signing key") })
 	}
 	callers.Wait()
-	s.want(s.present(forger.Token(week, claims{"iss": p.URL, "iat": nil})), firn.ErrUnauthenticated, "signature is wrong")
+	s.want(s.present(forger.Token(week, claims{"iss": p.URL, "iat": nil})), firn.ErrUnauthenticated, "has no signing key")
 	if n := p.Fetches.Load(); n != 2 {
 		t.Errorf("%d fetches, want 2", n)
 	}

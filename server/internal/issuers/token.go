@@ -52,7 +52,7 @@ func (s *Issuers) Verify(ctx context.Context, hash [sha256.Size]byte, text strin
 // ErrUnauthenticated, or an ErrUnavailable if the issuer's keys are missing.
 func (t *Token) Check(now time.Time) (access.Actor, error) {
 	if t.Expired(now) {
-		return access.Actor{}, refusal("the token expired at %s, and this node's time is %s; get a new one from its provider", timeText(t.end), timeText(now))
+		return access.Actor{}, refusal("the token expired at %s by this node's clock; get a new one from its provider", timeText(t.end))
 	}
 	v := t.verdict.Load()
 	if generation := t.issuers.generation.Load(); v == nil || v.generation != generation {

@@ -140,7 +140,7 @@ func TestKindsOfKeys(t *testing.T) {
 		if c.verifies {
 			s.want(token, 0, "u::ann")
 		} else {
-			s.want(token, firn.ErrUnauthenticated, "signature is wrong")
+			s.want(token, firn.ErrUnauthenticated, "the token's signature")
 		}
 	}
 }

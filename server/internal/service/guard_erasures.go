@@ -57,13 +57,13 @@ func (g Guard) Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[firn.
 		return failed[firn.Erasure](err)
 	}
 	if who.seesAllErasures() {
-		return g.s.Erasures(ctx, c)
+		return whileAllowed(g, who, g.s.Erasures(ctx, c))
 	}
 	if err := who.Require(firn.RightErase, "list erasures", ""); err != nil {
 		return failed[firn.Erasure](g.refused(who, err))
 	}
 	return func(yield func(firn.Erasure, error) bool) {
-		for e, err := range g.s.Erasures(ctx, c) {
+		for e, err := range whileAllowed(g, who, g.s.Erasures(ctx, c)) {
 			if err == nil && who.requireErase(e.Stream, e.Prefix) != nil {
 				continue
 			}

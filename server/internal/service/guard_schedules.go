@@ -143,7 +143,7 @@ func (g Guard) Schedules(ctx context.Context, q firn.ScheduleQuery) iter.Seq2[fi
 	if err != nil {
 		return failed[firn.ScheduleInfo](err)
 	}
-	return g.s.schedules(ctx, q, func(info *firn.ScheduleInfo) bool { return seesListed(r.Engine, who.Account, info) })
+	return whileAllowed(g, who, g.s.schedules(ctx, q, func(info *firn.ScheduleInfo) bool { return seesListed(r.Engine, who.Account, info) }))
 }
 
 // CancelSchedules is [Store.CancelSchedules], for those that the caller may change.
