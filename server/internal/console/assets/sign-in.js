@@ -43,7 +43,9 @@ function wouldLoseInput(url) {
 export function signInAgain(notice, url) {
   refusals++;
   refusedAt = Date.now();
-  const [failure] = all("#failure");
+  const [main, failure] = all("main, #failure");
+  // The poll after the sign-in must not wait for an event before it takes the notice away.
+  if (main.dataset.poll) main.dataset.poll = location.href;
   // Replacing the link at each poll would take the focus from it.
   if (failure.innerHTML !== notice.innerHTML) failure.replaceChildren(...notice.childNodes);
   failure.hidden = false;
