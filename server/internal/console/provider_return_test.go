@@ -62,8 +62,8 @@ func (c company) wantPart(text, part string) {
 func testNoLoop(c company) {
 	c.signIn()
 	c.setCookie("firn_token", c.provider.Token(-time.Second, nil))
-	c.wantVisits(0, func() { c.open(orderPage).is(http.StatusForbidden).has("this node's time is", "Sign in with Acme") })
-	update := c.update(orderPage).has("this node's time is")
+	c.wantVisits(0, func() { c.open(orderPage).is(http.StatusForbidden).has("the token expired", "Sign in with Acme") })
+	update := c.update(orderPage).has("the token expired")
 	update.check(!strings.Contains(update.html, "data-may-return"), "no automatic return")
 }
 
