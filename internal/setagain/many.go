@@ -5,10 +5,10 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/access"
 )
 
 // Store is what setting many schedules again needs.
@@ -65,7 +65,8 @@ type listed struct {
 
 // isOf also takes the callers that an identity provider has named for their user.
 func isOf(user, actor string) bool {
-	return user == "" || actor == user || access.ParseActor(actor).User == user
+	name, _, _ := strings.Cut(actor, ":") // USER:TENANT:SUBJECT
+	return user == "" || actor == user || name == user
 }
 
 func (s Store) setAgain(ctx context.Context, prefix, user string, states ...firn.ScheduleState) (done Outcome, err error) {
