@@ -15,6 +15,7 @@ import (
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/internal/issuers/issuerstest"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -22,9 +23,13 @@ import (
 
 const crossingNodeCount = 3
 
+// providedCrossingUser calls with the token of an identity provider.
+const providedCrossingUser = "bank"
+
 type crossingNodes struct {
 	*servertest.Cluster
 	tokens  map[string]string // by user
+	issuers string            // a file
 	kurrent [crossingNodeCount]string
 	dirs    [crossingNodeCount]string // after a restore
 
@@ -41,10 +46,17 @@ func startCrossingNodes(t *testing.T) *crossingNodes {
 	for _, user := range crossingUsers {
 		n.tokens[user] = firn.NewToken()
 	}
+	provider := issuerstest.Start(t)
+	n.issuers = issuerstest.File(t, provider.Entry("[{user: "+providedCrossingUser+"}]"))
+	n.tokens[providedCrossingUser] = provider.Token(24*time.Hour, nil)
 	for i := range n.kurrent {
 		n.kurrent[i] = servertest.FreeAddress(t)
 	}
 	n.Cluster = servertest.StartWith(t, crossingNodeCount, n.configure)
+	first := firn.UserChange{Role: firn.RoleAdmin, Token: new(firn.TokenHash(n.tokens["admin"]))}
+	operator := as(t, n.Addresses, operatorToken)
+	define(t, operator, firn.UserDefinition, "admin", string(first.Source()))
+	operator.Close()
 	n.admin = as(t, n.Addresses, n.tokens["admin"])
 	return n
 }
@@ -59,6 +71,7 @@ func (n *crossingNodes) stop() {
 
 func (n *crossingNodes) configure(i int, c *server.Config) {
 	c.Listen.KurrentDB, c.Scavenge.Off = n.kurrent[i], true
+	c.Issuers, c.AdminToken = n.issuers, operatorToken
 	if n.dirs[i] == "" {
 		return
 	}

@@ -3,6 +3,7 @@ package servertest_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/firndb/firn"
@@ -134,7 +135,7 @@ func (x *crossing) listSchedules() {
 			if err != nil {
 				return err
 			}
-			got = append(got, fmt.Sprint(info.Key, " of ", info.Actor, " for ", info.Streams))
+			got = append(got, fmt.Sprint(info.Key, " of ", strings.TrimSuffix(info.Actor, "::ann"), " for ", info.Streams))
 		}
 		return nil
 	})

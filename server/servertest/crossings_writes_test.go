@@ -281,10 +281,10 @@ func (x *crossing) changeTagRule() {
 
 func (x *crossing) addUsers() {
 	x.say("the users are added")
-	for _, name := range crossingUsers {
-		change := firn.UserChange{Role: firn.RoleAdmin, Token: new(firn.TokenHash(x.nodes.tokens[name]))}
-		if name != "admin" {
-			change.Role, change.Allow = 0, &[]firn.Rule{{Rights: firn.StreamRights, Prefix: x.model.users[name].allowed}}
+	for _, name := range crossingUsers[1:] {
+		change := firn.UserChange{Allow: &[]firn.Rule{{Rights: firn.StreamRights, Prefix: x.model.users[name].allowed}}}
+		if name != providedCrossingUser {
+			change.Token = new(firn.TokenHash(x.nodes.tokens[name]))
 		}
 		_, err := x.nodes.admin.Define(x.ctx, firn.UserDefinition, name, change.Source(), firn.Any)
 		x.expect(err)
