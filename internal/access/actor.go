@@ -33,11 +33,11 @@ func NewActor(user, tenant, subject string) (Actor, error) {
 }
 
 // escapeSubject percent-encodes slashes, because an actor owns all streams that begin with
-// $import-ACTOR/, and control characters, because actors are printed.
+// $import-ACTOR/, and control and format characters, because actors are printed.
 func escapeSubject(subject string) string {
 	var escaped strings.Builder
 	for _, r := range subject {
-		if r != '/' && r != '%' && !unicode.IsControl(r) {
+		if r != '/' && r != '%' && !unicode.In(r, unicode.Cc, unicode.Cf) {
 			escaped.WriteRune(r)
 			continue
 		}

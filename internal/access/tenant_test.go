@@ -79,7 +79,7 @@ func TestActor(t *testing.T) {
 		{"acme", "auth0|42", "customer:acme:auth0|42"},
 		{"", "system:serviceaccount:shop:api", "customer::system:serviceaccount:shop:api"},
 		{"acme", "", "customer:acme:"},
-		{"", "a/b%2F\n\u0085é", "customer::a%2Fb%252F%0A%C2%85é"},
+		{"", "a/b%2F\n\u0085\u202eé", "customer::a%2Fb%252F%0A%C2%85%E2%80%AEé"},
 		{"a:b", "x", "1 to 64 letters"},
 		{"a/b", "x", "1 to 64 letters"},
 		{"äcme", "x", "1 to 64 letters"},

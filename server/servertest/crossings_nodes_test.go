@@ -23,8 +23,8 @@ import (
 
 const crossingNodeCount = 3
 
-// providedCrossingUser calls with the token of an identity provider.
-const providedCrossingUser = "bank"
+// providerCrossingUser calls with the token of an identity provider.
+const providerCrossingUser = "bank"
 
 type crossingNodes struct {
 	*servertest.Cluster
@@ -47,8 +47,8 @@ func startCrossingNodes(t *testing.T) *crossingNodes {
 		n.tokens[user] = firn.NewToken()
 	}
 	provider := issuerstest.Start(t)
-	n.issuers = issuerstest.File(t, provider.Entry("[{user: "+providedCrossingUser+"}]"))
-	n.tokens[providedCrossingUser] = provider.Token(24*time.Hour, nil)
+	n.issuers = issuerstest.File(t, provider.Entry("[{user: "+providerCrossingUser+"}]"))
+	n.tokens[providerCrossingUser] = provider.Token(24*time.Hour, nil)
 	for i := range n.kurrent {
 		n.kurrent[i] = servertest.FreeAddress(t)
 	}

@@ -283,7 +283,7 @@ func (x *crossing) addUsers() {
 	x.say("the users are added")
 	for _, name := range crossingUsers[1:] {
 		change := firn.UserChange{Allow: &[]firn.Rule{{Rights: firn.StreamRights, Prefix: x.model.users[name].allowed}}}
-		if name != providedCrossingUser {
+		if name != providerCrossingUser {
 			change.Token = new(firn.TokenHash(x.nodes.tokens[name]))
 		}
 		_, err := x.nodes.admin.Define(x.ctx, firn.UserDefinition, name, change.Source(), firn.Any)

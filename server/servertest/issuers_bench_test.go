@@ -16,9 +16,9 @@ import (
 	"github.com/firndb/firn/server/servertest"
 )
 
-// BenchmarkProvidedToken compares the rate of calls with a provider's token and with Firn's own, in
+// BenchmarkProviderToken compares the rate of calls with a provider's token and with Firn's own, in
 // turns of 100 ms. The node has a process of its own. Each iteration is one turn of each.
-func BenchmarkProvidedToken(b *testing.B) {
+func BenchmarkProviderToken(b *testing.B) {
 	must := func(_ any, err error) {
 		if err != nil {
 			b.Fatal(err)
@@ -38,7 +38,7 @@ func BenchmarkProvidedToken(b *testing.B) {
 	}
 	draft := firn.Draft{Type: "Put", Data: []byte(`{"n":1}`)}
 	must(operator.Append(b.Context(), firn.To("order-acme/1", firn.None, draft)))
-	provided := provider.Token(time.Hour, issuerstest.Claims{"org": "acme", "padding": strings.Repeat("x", 700)}) // 1,250 bytes, like Keycloak's
+	jwt := provider.Token(time.Hour, issuerstest.Claims{"org": "acme", "padding": strings.Repeat("x", 700)}) // 1,250 bytes, like Keycloak's
 
 	web := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: benchCallers}}
 	request := func(token, method, path, body string) error {
@@ -58,7 +58,7 @@ func BenchmarkProvidedToken(b *testing.B) {
 		return nil
 	}
 	clients := map[string]*client.Client{}
-	for _, token := range []string{own, provided} {
+	for _, token := range []string{own, jwt} {
 		clients[token] = servertest.Dial(b, p.Address(0), client.Options{Token: token})
 	}
 	for _, w := range []struct {
@@ -81,14 +81,14 @@ func BenchmarkProvidedToken(b *testing.B) {
 		}},
 	} {
 		b.Run(w.name, func(b *testing.B) {
-			var ownRate, providedRate float64
+			var ownRate, providerRate float64
 			for b.Loop() {
 				ownRate += rateOf(b, func() error { return w.call(own) })
-				providedRate += rateOf(b, func() error { return w.call(provided) })
+				providerRate += rateOf(b, func() error { return w.call(jwt) })
 			}
 			b.ReportMetric(ownRate/float64(b.N), "own/s")
-			b.ReportMetric(providedRate/float64(b.N), "provided/s")
-			b.ReportMetric(providedRate/ownRate, "ratio")
+			b.ReportMetric(providerRate/float64(b.N), "provider/s")
+			b.ReportMetric(providerRate/ownRate, "ratio")
 		})
 	}
 }

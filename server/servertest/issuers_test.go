@@ -22,10 +22,10 @@ import (
 
 const (
 	operatorToken = "the-operator's-token-of-32-bytes-or-more"
-	providedUsers = "[{when: {/groups: dba}, user: dba}, {when: {/azp: shop}, user: customer, tenant: /org}, {user: worker}]"
+	providerUsers = "[{when: {/groups: dba}, user: dba}, {when: {/azp: shop}, user: customer, tenant: /org}, {user: worker}]"
 )
 
-// signOn is a cluster that trusts a provider, with the users of providedUsers.
+// signOn is a cluster that trusts a provider, with the users of providerUsers.
 type signOn struct {
 	*servertest.Cluster
 	t        *testing.T
@@ -40,7 +40,7 @@ func startSignOn(t *testing.T, nodes int, set ...func(*server.Config)) *signOn {
 	t.Helper()
 	s := &signOn{t: t, provider: issuerstest.Start(t)}
 	for range nodes {
-		s.files = append(s.files, issuerstest.File(t, s.provider.Entry(providedUsers)))
+		s.files = append(s.files, issuerstest.File(t, s.provider.Entry(providerUsers)))
 	}
 	s.Cluster = servertest.StartIn(t, nodes, server.Surroundings{Now: s.clock.Now, Elapsed: s.clock.Elapsed}, func(i int, c *server.Config) {
 		c.Issuers, c.AdminToken = s.files[i], operatorToken
@@ -145,6 +145,10 @@ func TestTenantsOfAProvider(t *testing.T) {
 	}
 	_, err := dba.Define(t.Context(), firn.RoleDefinition, "loose", []byte(`{"allow":["read:order-{tenant}"]}`), firn.Any)
 	wantRefusal(t, err, firn.ErrInvalid, "fixed text before and after")
+	for _, change := range []string{`{"deny":["read:{tenant}-"]}`, `{"role":"read","streams":["order-{tenant}"]}`} {
+		_, err = dba.Define(t.Context(), firn.UserDefinition, "worker", []byte(change), firn.Any)
+		wantRefusal(t, err, firn.ErrInvalid, "fixed text before and after")
+	}
 
 	following := follow(t, acme, firn.Query{All: true})
 	changeUser(t, dba, "customer", firn.UserChange{Suspended: new(true)})

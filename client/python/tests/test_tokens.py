@@ -144,6 +144,19 @@ def test_a_token_that_was_never_used_can_grow_old(connect: Connect, monkeypatch:
     assert connect(accepting("secret-3"), Source()).head() == 7
 
 
+def test_a_new_token_can_end_while_a_node_holds_the_request(
+    connect: Connect, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(_tokens, "_TRIAL_SECONDS", 0.1)
+
+    def node(request: httpx.Request) -> httpx.Response:
+        if token_of(request) == "secret-2" and request.method == "POST":
+            time.sleep(0.2)  # as during an election
+        return accepting("secret-3")(request)
+
+    assert connect(node, Source()).append(EVENT).position == 7
+
+
 def test_a_watch_connects_again_with_the_next_token(connect: Connect) -> None:
     def node(request: httpx.Request) -> httpx.Response:
         rows = {

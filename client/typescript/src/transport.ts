@@ -158,13 +158,13 @@ export class Transport {
         ? Number.POSITIVE_INFINITY
         : Math.max(Math.min(patience, deadline - began), 50);
       const token = this.token;
-      const onTrial = token?.onTrial;
       const sameToken = refused?.text === token?.text ? refused : undefined;
       let error: FirnError;
       try {
         if (sameToken) throw sameToken.error;
-        if (onTrial && (call.waitMs || call.long))
+        if (token?.onTrial && (call.waitMs || call.long)) {
           await this.#tryOut(address, limit, signal, token);
+        }
         const answer = await this.attempt<T>(address, call, limit, signal, body, token);
         this.nodes.answered(address);
         return answer;
@@ -177,7 +177,8 @@ export class Transport {
       refused = undefined;
       if (token && error.status === 401) {
         token.refused = true;
-        if (!sameToken && (token.accepted || !onTrial)) {
+        // The trial may be over by now, for a node can hold a request until the token ends.
+        if (!sameToken && !token.onTrial) {
           refused = { text: token.text, error };
           failures.set(address, `${address}: ${error.message}`);
           if (endless) deadline = performance.now() + timeout;

@@ -5,7 +5,7 @@ import { inspect } from "node:util";
 import { Firn, type FirnError, type FirnOptions, UnknownError } from "@firndb/client";
 import { all } from "./helpers.js";
 
-type Node = (token: string, url: URL, body: unknown) => Response;
+type Node = (token: string, url: URL, body: unknown) => Response | Promise<Response>;
 
 const page = { events: [], changes: [], next: "@1", history: "h", caught_up: true };
 const answer = { ...page, position: 7, writes: [], group: { ordered: true } };
@@ -59,6 +59,14 @@ describe("a function for the token", { concurrency: true, timeout: 60_000 }, () 
     await Promise.all(Array.from({ length: 200 }, () => append(firn)));
     assert.equal(token.calls, 3);
     assert.doesNotMatch(inspect(firn, { depth: null, showHidden: true }), /secret/);
+  });
+
+  test("a new token can end while a node holds the request", async () => {
+    const firn = connect(async (given) => {
+      if (given === "secret-2") await sleep(1100); // as during an election
+      return accepting("secret-3")(given);
+    }, source());
+    assert.equal((await append(firn)).position, 7);
   });
 
   test("a second refusal is final for that call", async () => {

@@ -209,7 +209,11 @@ func (r *fileReader) mapping(n *yaml.Node, issuer string) mapping {
 			r.Fault(when, "when is empty; name a claim, or leave it out to match every token")
 		}
 		for _, e := range r.Entries(when, "when") {
-			m.when = append(m.when, condition{r.claim(e.At), r.text(e.Value, "the value of "+e.Key)})
+			value := r.text(e.Value, "the value of "+e.Key)
+			if e.Value.Tag == "!!bool" {
+				value = strings.ToLower(value)
+			}
+			m.when = append(m.when, condition{r.claim(e.At), value})
 		}
 	}
 	if f["tenant"] != nil {

@@ -48,10 +48,11 @@ func (s *Issuers) Reload() error {
 		return err
 	}
 	for _, is := range f.all {
+		is.provider = &provider{source: is.source, owner: s, client: is.newClient()}
 		if before := s.file.Load().find(is.name); before != nil && before.source == is.source {
 			is.provider = before.provider
-		} else {
-			is.provider = &provider{source: is.source, owner: s, client: is.newClient()}
+		} else if before != nil && before.keys == is.keys {
+			is.provider.inherit(before.provider)
 		}
 		is.provider.outdate()
 	}

@@ -3,6 +3,7 @@ package issuers
 import (
 	"crypto/sha256"
 	"errors"
+	"net/http/httptest"
 	"os"
 	"strings"
 	"sync/atomic"
@@ -85,6 +86,9 @@ func TestReload(t *testing.T) {
 	p := issuerstest.Start(t)
 	s := trust(t, p.Entry(anybody))
 	token, digest := s.present(p.Token(time.Hour, nil)), s.Digest()
+	secure := httptest.NewTLSServer(nil)
+	secure.Close()
+	authority := authorityOf(t, secure)
 	p.Down.Store(true) // known keys outlast a reload
 
 	if err := s.rewrite("- issuer: [\n"); err == nil || s.Digest() != digest {
@@ -98,6 +102,7 @@ func TestReload(t *testing.T) {
 		want       string
 	}{
 		{"# a comment\n" + p.Entry("[{user: 'u'}]"), true, 0, "u::ann"},
+		{p.Entry(anybody) + "  console: {client: c, url: 'https://firn.example/console/'}\n  ca: " + authority + "\n", true, 0, "u::ann"},
 		{p.Entry("[{user: other}]"), false, 0, "other::ann"},
 		{p.Entry("[{user: u, when: {/groups: dba}}]"), false, firn.ErrUnauthenticated, "no entry of users"},
 		{strings.Replace(p.Entry(anybody), "audience: firn", "audience: new", 1), false, firn.ErrUnauthenticated, "audience"},

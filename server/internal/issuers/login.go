@@ -150,7 +150,7 @@ func (is *issuer) verifyIDToken(ctx context.Context, text, nonce string) error {
 	if text == "" {
 		return refusal("the provider has sent no ID token; allow the scope openid for the client %s", is.console.id)
 	}
-	if _, err := parse(text); err != nil { // the verifier's text could quote a malformed token
+	if _, err := parse(text, is.provider.owner.now()); err != nil { // the verifier's text could quote a malformed token
 		return refusal("the provider's ID token is not valid: %v", err)
 	}
 	config := &oidc.Config{ClientID: is.console.id, Now: is.provider.owner.now}
@@ -171,14 +171,10 @@ func (is *issuer) verifyIDToken(ctx context.Context, text, nonce string) error {
 type keySet struct{ provider *provider }
 
 func (k keySet) VerifySignature(ctx context.Context, text string) ([]byte, error) {
-	token, err := parse(text)
+	token, err := parse(text, k.provider.owner.now())
 	if err != nil {
 		return nil, err
 	}
 	k.provider.learnKey(ctx, token.signed)
-	payload, err := k.provider.verify(token.signed)
-	if errors.Is(err, errUnknownKey) {
-		err = k.provider.explainUnknownKey(token.signed.Signatures[0].Header.KeyID, token.claims.IssuedAt.Time())
-	}
-	return payload, err
+	return k.provider.verify(token)
 }

@@ -42,7 +42,15 @@ type provider struct {
 var errUnknownKey = errors.New("unknown key")
 
 // verify returns the payload of a token with a valid signature.
-func (p *provider) verify(token *jose.JSONWebSignature) ([]byte, error) {
+func (p *provider) verify(token *parsed) ([]byte, error) {
+	payload, err := p.tryKeys(token.signed)
+	if errors.Is(err, errUnknownKey) {
+		err = p.explainUnknownKey(token.signed.Signatures[0].Header.KeyID, token.issued)
+	}
+	return payload, err
+}
+
+func (p *provider) tryKeys(token *jose.JSONWebSignature) ([]byte, error) {
 	p.mu.Lock()
 	keys := p.known.keys
 	p.mu.Unlock()
@@ -82,7 +90,7 @@ func (p *provider) learnKey(ctx context.Context, token *jose.JSONWebSignature) {
 	ctx, cancel := context.WithTimeout(ctx, keysWait)
 	defer cancel()
 	for range 2 { // the first fetch may have begun before the key was published
-		if _, err := p.verify(token); !errors.Is(err, errUnknownKey) || !p.fetchOnDemand(ctx) {
+		if _, err := p.tryKeys(token); !errors.Is(err, errUnknownKey) || !p.fetchOnDemand(ctx) {
 			return
 		}
 	}
@@ -97,6 +105,13 @@ func (p *provider) fetchOnDemand(ctx context.Context) bool {
 	done := p.fetching
 	p.mu.Unlock()
 	return done != nil && waitFor(ctx, done)
+}
+
+// inherit keeps the keys of a provider whose settings have changed, until the next fetch succeeds.
+func (p *provider) inherit(from *provider) {
+	from.mu.Lock()
+	defer from.mu.Unlock()
+	p.known.keys, p.fetchedAt = from.known.keys, from.fetchedAt
 }
 
 // outdate makes the next refresh fetch. With that, SIGHUP drops a key that was stolen.

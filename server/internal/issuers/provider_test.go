@@ -48,14 +48,15 @@ func TestUnknownKeysDoNotFloodTheProvider(t *testing.T) {
 	p, forger := issuerstest.Start(t), issuerstest.Start(t)
 	s := trust(t, p.Entry(anybody))
 	s.present(p.Token(week, nil))
+	earlier := claims{"iss": p.URL, "iat": time.Now().Unix() - 1}
 	var callers sync.WaitGroup
 	for range 20 {
 		forger.Rotate()
-		forged := forger.Token(week, claims{"iss": p.URL, "iat": nil})
+		forged := forger.Token(week, earlier)
 		callers.Go(func() { s.want(s.present(forged), firn.ErrUnauthenticated, "has no signing key") })
 	}
 	callers.Wait()
-	s.want(s.present(forger.Token(week, claims{"iss": p.URL, "iat": nil})), firn.ErrUnauthenticated, "has no signing key")
+	s.want(s.present(forger.Token(week, earlier)), firn.ErrUnauthenticated, "has no signing key")
 	if n := p.Fetches.Load(); n != 2 {
 		t.Errorf("%d fetches, want 2", n)
 	}
@@ -65,6 +66,7 @@ func TestUnknownKeysDoNotFloodTheProvider(t *testing.T) {
 	s.clock.Advance(2 * time.Second)
 	rotated := p.Token(week, claims{"iat": s.now().Unix()})
 	s.want(s.present(rotated), firn.ErrUnavailable, "cannot be checked yet")
+	s.want(s.present(p.Token(week, claims{"iat": nil})), firn.ErrUnavailable, "cannot be checked yet")
 	s.clock.Advance(missPause)
 	s.want(s.present(rotated), 0, "u::ann")
 }
@@ -96,6 +98,33 @@ func TestUnreachableProvider(t *testing.T) {
 	}
 }
 
+// TestUnavailableDoesNotStick has the token of an open connection, whose key is withdrawn.
+func TestUnavailableDoesNotStick(t *testing.T) {
+	t.Parallel()
+	p := issuerstest.Start(t)
+	s := trust(t, p.Entry(anybody))
+	token := s.present(p.Token(week, nil))
+	p.Rotate()
+	p.Withdraw()
+	for _, down := range []bool{false, true} {
+		p.Down.Store(down)
+		s.clock.Advance(refreshEvery)
+		if err := s.step(); (err != nil) != down {
+			t.Fatal(err)
+		}
+	}
+	s.want(token, firn.ErrUnavailable, "cannot fetch the keys")
+	p.Down.Store(false)
+	if err := s.step(); err != nil {
+		t.Fatal(err)
+	}
+	s.want(token, firn.ErrUnauthenticated, "has no signing key")
+}
+
+func authorityOf(t *testing.T, server *httptest.Server) (file string) {
+	return issuerstest.File(t, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})))
+}
+
 func TestWhatIsFetched(t *testing.T) {
 	t.Parallel()
 	p, mux := issuerstest.Start(t), http.NewServeMux()
@@ -109,8 +138,7 @@ func TestWhatIsFetched(t *testing.T) {
 	mux.HandleFunc("/keys", func(w http.ResponseWriter, _ *http.Request) { _ = json.NewEncoder(w).Encode(p.Keys()) })
 	mux.HandleFunc("/endless", func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(make([]byte, 2*fetchBytesMax)) })
 	mux.Handle("/moved", http.RedirectHandler(p.URL+"/keys", http.StatusFound))
-	ca := issuerstest.File(t, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: secure.Certificate().Raw})))
-	trusted := fmt.Sprintf("ca: '%s',", ca)
+	trusted := fmt.Sprintf("ca: '%s',", authorityOf(t, secure))
 	for _, c := range []struct{ realm, ca, want string }{
 		{"good", trusted, "<nil>"},
 		{"good", "", "certificate"},

@@ -3,18 +3,21 @@ package issuers
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"sync/atomic"
 	"time"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/access"
 )
 
 // Token is a JWT that a caller has presented, valid or not. It is safe for concurrent use.
 type Token struct {
-	issuers *Issuers
-	text    string    // to verify it again when the file or the keys have changed
-	end     time.Time // zero: it is malformed
-	verdict atomic.Pointer[verdict]
+	issuers   *Issuers
+	text      string    // to verify it again when the file or the keys have changed
+	end       time.Time // zero: it is malformed
+	presented time.Time
+	verdict   atomic.Pointer[verdict]
 }
 
 // verdict is the outcome of a verification. It holds for one generation of the file and the keys.
@@ -33,8 +36,8 @@ func (s *Issuers) Verify(ctx context.Context, hash [sha256.Size]byte, text strin
 			return t
 		}
 	}
-	t := &Token{issuers: s, text: text}
-	p, err := parse(text)
+	t := &Token{issuers: s, text: text, presented: now}
+	p, err := parse(text, now)
 	if err != nil {
 		return t
 	}
@@ -58,10 +61,12 @@ func (t *Token) Check(now time.Time) (access.Actor, error) {
 	if generation := t.issuers.generation.Load(); v == nil || v.generation != generation {
 		v = &verdict{generation: generation}
 		var p *parsed
-		if p, v.err = parse(t.text); v.err == nil {
+		if p, v.err = parse(t.text, t.presented); v.err == nil {
 			v.actor, v.err = t.issuers.file.Load().verify(p, now)
 		}
-		t.verdict.Store(v)
+		if !errors.Is(v.err, firn.ErrUnavailable) { // that can end without a new generation
+			t.verdict.Store(v)
+		}
 	}
 	return v.actor, v.err
 }

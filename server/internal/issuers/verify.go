@@ -30,9 +30,10 @@ func IsJWT(token string) bool {
 type parsed struct {
 	signed *jose.JSONWebSignature
 	claims jwt.Claims
+	issued time.Time // without the claim iat: when it was presented
 }
 
-func parse(token string) (*parsed, error) {
+func parse(token string, presented time.Time) (*parsed, error) {
 	if len(token) > TokenBytesMax {
 		return nil, refusal("the token has %d bytes; at most %d are allowed, so have the provider put fewer claims into it", len(token), TokenBytesMax)
 	}
@@ -43,7 +44,7 @@ func parse(token string) (*parsed, error) {
 	if err != nil { // the library's text may quote the token
 		return nil, refusal("the token is malformed: it is no signed JWT, which is three parts in base64url with dots between them")
 	}
-	p := &parsed{signed: signed}
+	p := &parsed{signed: signed, issued: presented}
 	if josejson.Unmarshal(signed.UnsafePayloadWithoutVerification(), &p.claims) != nil {
 		return nil, refusal("the token is malformed: its claims are no JSON object, one is repeated, or one of iss, sub, aud, exp, nbf, iat and jti has the wrong type")
 	}
@@ -52,6 +53,9 @@ func parse(token string) (*parsed, error) {
 	}
 	if year := p.claims.Expiry.Time().UTC().Year(); year < 1970 || year > 9999 {
 		return nil, refusal("the token's claim exp is %d; it must count seconds since 1970, not milliseconds", *p.claims.Expiry)
+	}
+	if p.claims.IssuedAt != nil {
+		p.issued = p.claims.IssuedAt.Time()
 	}
 	return p, nil
 }
@@ -62,10 +66,7 @@ func (f *file) verify(token *parsed, now time.Time) (access.Actor, error) {
 	if is == nil {
 		return access.Actor{}, refusal("the token's issuer is %.200q; this node accepts exactly %q", token.claims.Issuer, f.names())
 	}
-	payload, err := is.provider.verify(token.signed)
-	if errors.Is(err, errUnknownKey) {
-		err = is.provider.explainUnknownKey(token.signed.Signatures[0].Header.KeyID, token.claims.IssuedAt.Time())
-	}
+	payload, err := is.provider.verify(token)
 	if err != nil {
 		return access.Actor{}, err
 	}

@@ -85,7 +85,7 @@ func TestTheEndHasNoLeeway(t *testing.T) {
 func TestMapping(t *testing.T) {
 	t.Parallel()
 	p := issuerstest.Start(t)
-	s := trust(t, p.Entry(`[{when: {/realm_access/roles: dba, /email_verified: true}, user: dba, subject: /oid},`+
+	s := trust(t, p.Entry(`[{when: {/realm_access/roles: dba, /email_verified: True}, user: dba, subject: /oid},`+
 		`{when: {/scope: firn.read}, user: reader, subject: none}, {when: {"/https:~1~1shop~1app": 7}, user: customer, tenant: /org}]`))
 	dba := claims{"roles": []string{"staff", "dba"}}
 	for _, c := range []struct {
@@ -136,7 +136,7 @@ func TestKindsOfKeys(t *testing.T) {
 	}
 	s := trust(t, fmt.Sprintf("- {issuer: kubernetes, audience: firn, keys: '%s', users: %s}", issuerstest.File(t, "\uFEFF"+set+"]}"), anybody))
 	for _, c := range cases {
-		token := s.present(issuerstest.Sign(c.algorithm, c.key, claims{"iss": "kubernetes", "aud": "firn", "sub": "ann", "exp": time.Now().Unix() + 3600}))
+		token := s.present(issuerstest.Sign(c.algorithm, c.key, claims{"iss": "kubernetes", "aud": "firn", "sub": "ann", "iat": 1, "exp": time.Now().Unix() + 3600}))
 		if c.verifies {
 			s.want(token, 0, "u::ann")
 		} else {

@@ -20,8 +20,8 @@ type Caller struct {
 	hasToken  bool
 
 	isJWT    bool
-	provided *issuers.Token // nil: the token is no JWT, or the node has no issuers
-	pinned   access.Actor   // see [Account.BeyondToken]
+	jwt      *issuers.Token // nil: the token is no JWT, or the node has no issuers
+	verified access.Actor   // see [Account.BeyondToken]
 }
 
 // NewCaller returns the caller that presents p to a node without issuers; see [Rules.Identify].

@@ -45,6 +45,14 @@ func Changed(before *User, name string, c *firn.UserChange, now time.Time) (*Use
 }
 
 func (u *User) changeRights(c *firn.UserChange) error {
+	var changed firn.Rules
+	var streams []string
+	set(&changed.Allow, c.Allow)
+	set(&changed.Deny, c.Deny)
+	set(&streams, c.Streams)
+	if err := CheckPlaceholders(changed, streams...); err != nil {
+		return err
+	}
 	if c.Role != 0 || c.Roles != nil {
 		u.Role, u.Roles = c.Role, nil
 	}

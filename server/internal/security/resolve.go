@@ -45,10 +45,10 @@ func (t *Table) find(c Caller, now time.Time) (*Account, error) {
 		return adminNamed(c.presented.Certificate), nil
 	case t.Access == Certificates:
 		return nil, unauthenticated("this node asks for a client's certificate; give one that its authority has signed (firn cert create user NAME makes it, --tls-cert and --tls-key name the files)")
-	case c.pinned.FromProvider():
-		return t.findByActor(c.pinned)
-	case t.providedToken(c) != nil:
-		actor, err := c.provided.Check(now)
+	case c.verified.FromProvider():
+		return t.findByActor(c.verified)
+	case t.providerToken(c) != nil:
+		actor, err := c.jwt.Check(now)
 		if err != nil {
 			return nil, err
 		}
@@ -112,7 +112,7 @@ func (a *Account) Proof(c Caller) string {
 func (a *Account) End(c Caller) time.Time {
 	end := earlier(a.Until, c.presented.Expires)
 	if a.FromProvider() {
-		return earlier(end, c.provided.End())
+		return earlier(end, c.jwt.End())
 	}
 	for i := range a.Tokens {
 		if t := &a.Tokens[i]; c.hasToken && t.Hash.Equal(&c.token) {

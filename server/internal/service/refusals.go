@@ -51,7 +51,7 @@ func (g Guard) refused(who principal, err error) error {
 		return err
 	}
 	o := &g.s.options
-	if e.Kind == firn.ErrUnauthenticated && who.caller.ProvidedTokenExpired(o.Now()) {
+	if e.Kind == firn.ErrUnauthenticated && who.caller.ProviderTokenExpired(o.Now()) {
 		return err
 	}
 	o.Refused(e.Kind)

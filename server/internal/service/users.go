@@ -9,7 +9,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
-	rights "github.com/firndb/firn/internal/access"
 	"github.com/firndb/firn/server/internal/security"
 )
 
@@ -26,9 +25,6 @@ func (s *Service) changeUser(ctx context.Context, e *engine.Engine, item *comman
 		return nil, err
 	}
 	if err := engine.CheckDefinition(command.ClassUser, name, nil); err != nil {
-		return nil, err
-	}
-	if err := checkPlaceholders(valueOf(change.Streams), valueOf(change.Allow), valueOf(change.Deny)); err != nil {
 		return nil, err
 	}
 	d, found := e.Definition(command.ClassUser, name)
@@ -83,26 +79,6 @@ func (s *Service) checkUser(ctx context.Context, e *engine.Engine, u *security.U
 	return s.requireKnownRights(ctx, u.Rules)
 }
 
-// checkPlaceholders is not part of parsing rules, because stored ones must stay readable.
-func checkPlaceholders(prefixes []string, allow, deny []firn.Rule) error {
-	for _, r := range slices.Concat(allow, deny) {
-		prefixes = append(slices.Clip(prefixes), r.Prefix)
-	}
-	for _, prefix := range prefixes {
-		if err := rights.CheckPlaceholders(prefix); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func valueOf[T any](optional *[]T) []T {
-	if optional == nil {
-		return nil
-	}
-	return *optional
-}
-
 // requireKnownRights returns an error while a member may run a release that cannot parse the
 // rules. It would give their user no rights at all.
 func (s *Service) requireKnownRights(ctx context.Context, rules firn.Rules) error {
@@ -147,7 +123,7 @@ func (s *Service) changeRole(ctx context.Context, e *engine.Engine, item *comman
 	}
 	rules, err := firn.ParseRules(text)
 	if err == nil {
-		err = checkPlaceholders(nil, rules.Allow, rules.Deny)
+		err = security.CheckPlaceholders(rules)
 	}
 	if err == nil {
 		err = s.requireKnownRights(ctx, rules)

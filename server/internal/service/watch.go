@@ -34,7 +34,7 @@ type watch struct {
 // watch registers a long-running call of a caller; unwatch removes it. onCut,
 // which may be nil, is called if the call must end.
 func (s *Service) watch(who principal, onCut func()) *watch {
-	w := &watch{service: s, who: who, onCut: onCut, gone: make(chan struct{}), until: who.ProvidedUntil(who.caller)}
+	w := &watch{service: s, who: who, onCut: onCut, gone: make(chan struct{}), until: who.ProviderTokenEnd(who.caller)}
 	s.access.mu.Lock()
 	if s.access.watches == nil {
 		s.access.watches = make(map[*watch]struct{})
@@ -149,7 +149,7 @@ func (who principal) checkUnchanged(t *security.Table, now time.Time) error {
 // whileAllowed forwards a sequence until the caller loses the right to read it.
 func whileAllowed[T any](g Guard, who principal, all iter.Seq2[T, error]) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
-		if until := who.ProvidedUntil(who.caller); !until.IsZero() { // cheaper than a look at the clock for each item
+		if until := who.ProviderTokenEnd(who.caller); !until.IsZero() { // cheaper than a look at the clock for each item
 			timer := time.AfterFunc(until.Sub(g.s.options.Now()), func() { g.s.access.rechecks.Add(1) })
 			defer timer.Stop()
 		}

@@ -144,10 +144,10 @@ class Session:
                 yield EndTurn()
                 token.refused = True
                 raise _final(refused[1], uncertain)
-            on_trial, refused = token is not None and token.on_trial, None
+            refused = None
             try:
                 yield from self._check(url, token, min(limit, 2))
-                if token and on_trial and (call.wait or call.long or call.blocks):
+                if token and token.on_trial and (call.wait or call.long or call.blocks):
                     yield from self._try_out(url, token, min(limit, 2))
                 sent = True
                 answer = yield from self._send(url, call, token, body, limit)
@@ -159,7 +159,7 @@ class Session:
                 error = refusal
                 if self._source and token and isinstance(error, errors.UnauthenticatedError):
                     token.refused = True
-                    if token.accepted or not on_trial:
+                    if not token.on_trial:  # by now, for a node may hold a request until the token ends
                         refused = token.text, error
             yield EndTurn()
             if refused:

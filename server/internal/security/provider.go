@@ -2,9 +2,11 @@ package security
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/access"
 	"github.com/firndb/firn/server/internal/issuers"
 )
@@ -14,23 +16,23 @@ import (
 func (r Rules) Identify(ctx context.Context, p Presented) Caller {
 	c := NewCaller(p)
 	if c.isJWT && r.Issuers != nil {
-		c.provided = r.Issuers.Verify(ctx, c.token, p.Token)
+		c.jwt = r.Issuers.Verify(ctx, c.token, p.Token)
 	}
 	return c
 }
 
-// providedToken returns the caller's token if only an identity provider vouches for it, else nil.
+// providerToken returns the caller's token if only an identity provider vouches for it, else nil.
 // A user's own token may have any form, also that of a JWT.
-func (t *Table) providedToken(c Caller) *issuers.Token {
-	if c.provided == nil || t.rules.isOperator(c) || t.holds(c.token) {
+func (t *Table) providerToken(c Caller) *issuers.Token {
+	if c.jwt == nil || t.rules.isOperator(c) || t.holds(c.token) {
 		return nil
 	}
-	return c.provided
+	return c.jwt
 }
 
 // RefusesToken reports whether a caller is refused for a provider's token, whatever users there are.
 func (t *Table) RefusesToken(c Caller, now time.Time) bool {
-	token := t.providedToken(c)
+	token := t.providerToken(c)
 	if token == nil {
 		return false
 	}
@@ -38,24 +40,24 @@ func (t *Table) RefusesToken(c Caller, now time.Time) bool {
 	return err != nil
 }
 
-// ProvidedTokenExpired reports whether the caller's token is a provider's, and has expired.
-func (c Caller) ProvidedTokenExpired(now time.Time) bool {
-	return c.provided != nil && c.provided.Expired(now)
+// ProviderTokenExpired reports whether the caller's token is a provider's, and has expired.
+func (c Caller) ProviderTokenExpired(now time.Time) bool {
+	return c.jwt != nil && c.jwt.Expired(now)
 }
 
-// ProvidedUntil returns when a caller of this account loses it because a provider's token expires;
+// ProviderTokenEnd returns when a caller of this account loses it because a provider's token expires;
 // zero: it does not.
-func (a *Account) ProvidedUntil(c Caller) time.Time {
-	if !a.FromProvider() || c.pinned.FromProvider() {
+func (a *Account) ProviderTokenEnd(c Caller) time.Time {
+	if !a.FromProvider() || c.verified.FromProvider() {
 		return time.Time{}
 	}
-	return c.provided.End()
+	return c.jwt.End()
 }
 
 // BeyondToken returns a caller that stays this account when the provider's token has ended.
 // Changes of the account's user still apply to it.
 func (a *Account) BeyondToken(c Caller) Caller {
-	c.pinned = a.actor
+	c.verified = a.actor
 	return c
 }
 
@@ -113,6 +115,21 @@ func (a *Account) actingAs(actor access.Actor) (*Account, error) {
 	u := *a.User
 	u.Name, u.Tokens = actor.String(), nil
 	return &Account{User: &u, rules: rules, actor: actor}, nil
+}
+
+// CheckPlaceholders checks new rules, and the prefixes of a built-in role. Parsing does not,
+// because stored ones must stay readable.
+func CheckPlaceholders(rules firn.Rules, streams ...string) error {
+	prefixes := slices.Clone(streams)
+	for _, r := range slices.Concat(rules.Allow, rules.Deny) {
+		prefixes = append(prefixes, r.Prefix)
+	}
+	for _, prefix := range prefixes {
+		if err := access.CheckPlaceholders(prefix); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // needsTenant reports whether a user may call only with a provider's token. Otherwise its denying
