@@ -2,8 +2,6 @@ package server
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/firndb/firn/replication"
@@ -44,28 +42,17 @@ func (n *Node) issuersDigest() string {
 	return n.issuers.Digest()
 }
 
-// issuersWarnings names members whose issuers differ from this node's, and users that do not fit the file.
-func (n *Node) issuersWarnings(members []replication.NodeStatus) (all []string) {
+// issuersWarnings names the members whose issuers differ from this node's.
+func (n *Node) issuersWarnings(members []replication.NodeStatus) []string {
 	var differing []string
 	for _, m := range members {
 		if m.Up && m.ID != n.config.ID && m.Issuers != n.issuersDigest() {
 			differing = append(differing, m.ID)
 		}
 	}
-	if differing != nil {
-		all = append(all, fmt.Sprintf("the issuers of %s differ from those of %s, so a token may work on one node and not on another; give all the same --issuers file, and send SIGHUP after a change",
-			strings.Join(differing, ", "), n.config.ID))
+	if differing == nil {
+		return nil
 	}
-	if n.issuers == nil {
-		return all
-	}
-	tenants := n.issuers.Users()
-	for _, user := range slices.Sorted(maps.Keys(tenants)) {
-		if exists, uses := n.service.UsesTenant(user); !exists {
-			all = append(all, fmt.Sprintf("the file of issuers names the user %s, who does not exist; its tokens are refused", user))
-		} else if tenants[user] && !uses {
-			all = append(all, fmt.Sprintf("the file of issuers gives the user %s a tenant, but none of its rules has {tenant}; all its tenants have the same permissions", user))
-		}
-	}
-	return all
+	return []string{fmt.Sprintf("the issuers of %s differ from those of %s, so a token may work on one node and not on another; give all the same --issuers file, and send SIGHUP after a change",
+		strings.Join(differing, ", "), n.config.ID)}
 }

@@ -46,7 +46,7 @@ func (all *Rules) ForTenant(tenant string) (Rules, error) {
 
 func (all *Rules) checkTenant(tenant string, r firn.Rule) error {
 	if tenant == "" {
-		return fmt.Errorf("the rule %s needs a tenant, and there is none; name its claim as tenant in the file of issuers", r)
+		return fmt.Errorf("the rule %s needs a tenant, and there is none; name its claim as tenant in the issuers file", r)
 	}
 	if err := CheckPlaceholders(r.Prefix); err != nil {
 		return err

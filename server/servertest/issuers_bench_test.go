@@ -29,16 +29,18 @@ func BenchmarkProviderToken(b *testing.B) {
 	p.Stop(0)
 	p.Run(0, "--issuers", issuerstest.File(b, provider.Entry("[{user: customer, tenant: /org}]")), "--admin-token-file", issuerstest.File(b, operatorToken))
 	operator, own := servertest.Dial(b, p.Address(0), client.Options{Token: operatorToken}), firn.NewToken()
+	jwt := provider.Token(time.Hour, issuerstest.Claims{"org": "acme", "padding": strings.Repeat("x", 700)}) // 1,250 bytes, like Keycloak's
+	long := own + strings.Repeat("x", len(jwt)-len(own))                                                     // a token of Firn's own that is as costly to send
 	for _, user := range [][2]string{
 		{"boss", fmt.Sprintf(`{"role":"admin","token_sha256":"%x"}`, firn.TokenHash(firn.NewToken()))},
 		{"acme", fmt.Sprintf(`{"allow":["read,append:order-acme/"],"token_sha256":"%x"}`, firn.TokenHash(own))},
+		{"long", fmt.Sprintf(`{"allow":["read,append:order-acme/"],"token_sha256":"%x"}`, firn.TokenHash(long))},
 		{"customer", `{"allow":["read,append:order-{tenant}/"]}`},
 	} {
 		must(operator.Define(b.Context(), firn.UserDefinition, user[0], []byte(user[1]), firn.None))
 	}
 	draft := firn.Draft{Type: "Put", Data: []byte(`{"n":1}`)}
 	must(operator.Append(b.Context(), firn.To("order-acme/1", firn.None, draft)))
-	jwt := provider.Token(time.Hour, issuerstest.Claims{"org": "acme", "padding": strings.Repeat("x", 700)}) // 1,250 bytes, like Keycloak's
 
 	web := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: benchCallers}}
 	request := func(token, method, path, body string) error {
@@ -58,7 +60,7 @@ func BenchmarkProviderToken(b *testing.B) {
 		return nil
 	}
 	clients := map[string]*client.Client{}
-	for _, token := range []string{own, jwt} {
+	for _, token := range []string{own, long, jwt} {
 		clients[token] = servertest.Dial(b, p.Address(0), client.Options{Token: token})
 	}
 	for _, w := range []struct {
@@ -81,14 +83,15 @@ func BenchmarkProviderToken(b *testing.B) {
 		}},
 	} {
 		b.Run(w.name, func(b *testing.B) {
-			var ownRate, providerRate float64
+			rates := map[string]float64{}
 			for b.Loop() {
-				ownRate += rateOf(b, func() error { return w.call(own) })
-				providerRate += rateOf(b, func() error { return w.call(jwt) })
+				for _, token := range []string{own, long, jwt} {
+					rates[token] += rateOf(b, func() error { return w.call(token) })
+				}
 			}
-			b.ReportMetric(ownRate/float64(b.N), "own/s")
-			b.ReportMetric(providerRate/float64(b.N), "provider/s")
-			b.ReportMetric(providerRate/ownRate, "ratio")
+			b.ReportMetric(rates[own]/float64(b.N), "own/s")
+			b.ReportMetric(rates[jwt]/rates[own], "jwt/own")
+			b.ReportMetric(rates[jwt]/rates[long], "jwt/long")
 		})
 	}
 }

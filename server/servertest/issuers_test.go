@@ -216,6 +216,10 @@ func TestIssuersChange(t *testing.T) {
 	s.reload(0, s.provider.Entry("[{when: {/azp: new}, user: nobody}, {user: worker, tenant: /org}]"))
 	s.awaitWarning("names the user nobody, who does not exist")
 	s.awaitWarning("gives the user worker a tenant, but none of its rules has {tenant}")
+	tenant := as(t, s.Address(0), s.provider.Token(time.Hour, issuerstest.Claims{"org": "acme"}))
+	if warnings := fmt.Sprint(succeeds(tenant.Status(t.Context(), s.Address(0)))(t).Warnings); strings.Contains(warnings, "nobody") {
+		t.Errorf("a tenant learns the names of users: %s", warnings)
+	}
 }
 
 func TestStartWithoutTheProvider(t *testing.T) {

@@ -29,7 +29,7 @@ type issuer struct {
 	provider *provider
 }
 
-// file is the content of the file of issuers.
+// file is the content of the issuers file.
 type file struct {
 	all     []*issuer
 	tenants map[string]bool // by the name of each user: whether its callers get a tenant
@@ -47,11 +47,11 @@ func (f *file) find(name string) *issuer {
 func readFile(path string) (*file, error) {
 	text, err := textfile.Read(path)
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrInvalid, "the file of issuers cannot be read: %v", err)
+		return nil, firn.Errorf(firn.ErrInvalid, "the issuers file cannot be read: %v", err)
 	}
 	f, err := parseFile(text, filepath.Dir(path))
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrInvalid, "the file of issuers %s: %v", path, err)
+		return nil, firn.Errorf(firn.ErrInvalid, "the issuers file %s: %v", path, err)
 	}
 	return f, nil
 }

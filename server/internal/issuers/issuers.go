@@ -33,7 +33,7 @@ func New(ctx context.Context, path string, now func() time.Time, onChange func()
 	return s
 }
 
-// Check returns what is wrong with a file of issuers. It uses no network.
+// Check returns what is wrong with an issuers file. It uses no network.
 func Check(path string) error {
 	_, err := readFile(path)
 	return err

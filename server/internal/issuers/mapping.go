@@ -40,7 +40,7 @@ func (is *issuer) actorOf(claims *rawjson.Value) (access.Actor, error) {
 			looked = append(looked, seen)
 		}
 	}
-	return access.Actor{}, refusal("the token is valid, but no entry of users in the file of issuers matches it: %.500s", strings.Join(looked, ", "))
+	return access.Actor{}, refusal("the token is valid, but no entry of users in the issuers file matches it: %.500s", strings.Join(looked, ", "))
 }
 
 func (m *mapping) actorOf(claims *rawjson.Value) (access.Actor, error) {

@@ -70,7 +70,7 @@ func (s *source) discover(ctx context.Context, client *http.Client) (_ *oauth2.E
 		return nil, "", fmt.Errorf("discovery: %.300s", strings.Join(strings.Fields(err.Error()), " ")) // it may quote a page
 	}
 	if !isURL(document.Keys) {
-		return nil, "", fmt.Errorf("discovery: jwks_uri is %.100q; give keys in the file of issuers", document.Keys)
+		return nil, "", fmt.Errorf("discovery: jwks_uri is %.100q; give keys in the issuers file", document.Keys)
 	}
 	endpoint := p.Endpoint()
 	for _, address := range []string{document.Keys, endpoint.AuthURL, endpoint.TokenURL} {

@@ -2,6 +2,8 @@ package security
 
 import (
 	"context"
+	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -141,8 +143,19 @@ func (t *Table) needsTenant(a *Account) bool {
 	return a.deniesByTenant || t.rules.Issuers != nil && t.rules.Issuers.Users()[a.Name]
 }
 
-// UsesTenant reports whether a user exists, and whether one of its rules depends on the tenant.
-func (t *Table) UsesTenant(name string) (exists, uses bool) {
-	a := t.accounts[name]
-	return a != nil, a != nil && (a.deniesByTenant || access.HasPlaceholder(a.rules.Allow...))
+// IssuersWarnings names the users that do not fit the issuers file.
+func (t *Table) IssuersWarnings() (all []string) {
+	if t.rules.Issuers == nil {
+		return nil
+	}
+	getsTenant := t.rules.Issuers.Users()
+	for _, name := range slices.Sorted(maps.Keys(getsTenant)) {
+		switch a := t.accounts[name]; {
+		case a == nil:
+			all = append(all, fmt.Sprintf("the issuers file names the user %s, who does not exist; its tokens are refused", name))
+		case getsTenant[name] && !a.deniesByTenant && !access.HasPlaceholder(a.rules.Allow...):
+			all = append(all, fmt.Sprintf("the issuers file gives the user %s a tenant, but none of its rules has {tenant}; all its tenants have the same permissions", name))
+		}
+	}
+	return all
 }

@@ -68,14 +68,6 @@ func (s *Service) Asked() (security.Access, error) {
 	return t.Access, nil
 }
 
-// UsesTenant is [security.Table.UsesTenant], as far as this node knows.
-func (s *Service) UsesTenant(user string) (exists, uses bool) {
-	if t, err := s.currentTable(); err == nil {
-		return t.UsesTenant(user)
-	}
-	return false, false
-}
-
 // currentTable returns the users as this node knows them. While it has no
 // replica, these are the last known ones.
 func (s *Service) currentTable() (*security.Table, error) {

@@ -28,6 +28,9 @@ func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
 			}
 		}
 	}
+	if who, err := g.resolve(ctx); err == nil && who.CoversSome(firn.RightOperate, "") { // they name users
+		status.Warnings = append(status.Warnings, who.table.IssuersWarnings()...)
+	}
 	if !g.seesTaskErrors(ctx) {
 		for i := range status.Tasks {
 			if t := &status.Tasks[i]; t.LastError != "" {

@@ -110,12 +110,12 @@ func Sign(algorithm jose.SignatureAlgorithm, key any, claims Claims) string {
 	return must(must(signer.Sign(must(json.Marshal(claims)))).CompactSerialize())
 }
 
-// Entry returns the provider's entry in a file of issuers. users is a YAML list in one line.
+// Entry returns the provider's entry in an issuers file. users is a YAML list in one line.
 func (p *Provider) Entry(users string) string {
 	return fmt.Sprintf("- issuer: %s\n  audience: %s\n  users: %s\n", p.URL, Audience, users)
 }
 
-// File writes a file of issuers, and returns its path.
+// File writes an issuers file, and returns its path.
 func File(t testing.TB, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "issuers.yaml")
