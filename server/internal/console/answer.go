@@ -25,7 +25,8 @@ var templates = sync.OnceValue(func() *template.Template {
 type page struct {
 	template string
 	data     any
-	status   int // 0: 200
+	status   int    // 0: 200
+	actor    string // for whom its forms are; "": the viewer
 
 	Title   string
 	Section string // the entry of the navigation that is marked
@@ -48,7 +49,7 @@ func (p page) send(v *visit) {
 		http.Error(v.w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	v.write(cmp.Or(p.status, http.StatusOK), "text/html; charset=utf-8", b.Bytes())
+	v.write(cmp.Or(p.status, http.StatusOK), "text/html; charset=utf-8", nameActorInForms(b.Bytes(), cmp.Or(p.actor, v.viewer.Name)))
 }
 
 // redirect is a relative address. http.Redirect would make it absolute, and

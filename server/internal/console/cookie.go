@@ -13,8 +13,11 @@ import (
 const cookieName = "firn_token"
 
 func (v *visit) setCookie(name, value string, maxAge int) {
-	isSecure := v.r.TLS != nil || strings.HasPrefix(v.r.Header.Get("Origin"), "https://")
-	http.SetCookie(v.w, strictCookie(name, value, maxAge, isSecure))
+	http.SetCookie(v.w, strictCookie(name, value, maxAge, v.isSecure()))
+}
+
+func (v *visit) isSecure() bool {
+	return v.r.TLS != nil || strings.HasPrefix(v.r.Header.Get("Origin"), "https://")
 }
 
 // setLoginCookie is for requests without the header Origin. A life of 0 is the browser's session.

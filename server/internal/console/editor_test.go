@@ -37,7 +37,7 @@ func testEditor(u user) {
 	writer := u.addUser("no-definer", firn.UserChange{Role: firn.RoleWrite})
 	writer.get("definitions").lacks("New fold").follow("tally").lacks("Edit")
 	form.user = writer
-	form.submit("do", "save").is(http.StatusForbidden)
+	form.submit("shown-to", "no-definer", "do", "save").is(http.StatusForbidden)
 }
 
 func testTrials(u user) {

@@ -36,7 +36,7 @@ func TestErase(t *testing.T) {
 	plan.submit("confirm", "member:2").is(http.StatusBadRequest).has("nothing was erased", "No erasures")
 	stranger := plan
 	stranger.user = u.addUser("writer", firn.UserChange{Role: firn.RoleWrite})
-	stranger.submit("confirm", "member:1").is(http.StatusForbidden)
+	stranger.submit("shown-to", "writer", "confirm", "member:1").is(http.StatusForbidden)
 	stranger.user.get("stream?name=member-1").has("Annabel").lacks("Erase").lacks("erased")
 	for range 2 {
 		plan.submit("confirm", "member:1").has("Erased member:1 in 1 event", "1 in all", "boss", "not yet", "stay as they are: <i>Left")

@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"errors"
+	"net/http"
 	"net/url"
 	"strings"
 	"time"
@@ -14,7 +15,7 @@ import (
 // Providers are the identity providers through which people sign in.
 type Providers interface {
 	Logins() []issuers.Login
-	BeginLogin(ctx context.Context, issuer string) (_ issuers.Attempt, address string, _ error)
+	BeginLogin(ctx context.Context, issuer string, asksForAccount bool) (_ issuers.Attempt, address string, _ error)
 	FinishLogin(ctx context.Context, a issuers.Attempt, callback url.Values) (token string, _ error)
 }
 
@@ -37,7 +38,7 @@ func (v *visit) findLogin(issuer string) (login, error) {
 			return l, nil
 		}
 	}
-	return login{}, firn.Errorf(firn.ErrUnauthenticated, "this node does not offer that provider; give all nodes the same file of issuers")
+	return login{}, firn.Errorf(firn.ErrUnauthenticated, "this node does not offer that provider; give all nodes the same issuers file")
 }
 
 // Start returns where a sign-in begins. It is the console's only absolute link: the attempt's cookie
@@ -49,13 +50,24 @@ func (l login) Start(next string) string {
 // StartInTab is for a sign-in in a new tab, while the page that needs it stays open.
 func (l login) StartInTab() string { return l.Start("resume") }
 
+// askCookie lasts from a sign-out or a refusal to the next sign-in through a provider. The provider's
+// session outlasts both, and would sign the same person in again without asking.
+const askCookie = "firn_ask"
+
+func (v *visit) askForAccount() {
+	http.SetCookie(v.w, &http.Cookie{
+		Name: askCookie, Value: "1", HttpOnly: true, Secure: v.isSecure(),
+		SameSite: http.SameSiteLaxMode, // the button may be on a page under another host name
+	})
+}
+
 func beginLogin(v *visit) (answer, error) {
 	next := v.nextPage()
 	l, err := v.findLogin(v.param("issuer"))
 	if err != nil {
 		return refusedSignIn(v, next, err), nil
 	}
-	begun, address, err := v.providers.BeginLogin(v.r.Context(), l.Issuer)
+	begun, address, err := v.providers.BeginLogin(v.r.Context(), l.Issuer, v.hasCookie(askCookie))
 	if err != nil {
 		return refusedSignIn(v, next, err), nil
 	}
@@ -71,6 +83,9 @@ func finishLogin(v *visit) (answer, error) {
 		return refusedSignIn(v, "./", errNoAttempt), nil
 	}
 	if err := v.acceptCallback(a); err != nil {
+		if !errors.Is(err, firn.ErrUnavailable) {
+			v.askForAccount()
+		}
 		return refusedSignIn(v, a.next, err), nil
 	}
 	v.w.Header().Set("Refresh", "0; url="+a.next)
@@ -102,5 +117,6 @@ func (v *visit) acceptCallback(a attempt) error {
 	}
 	v.setLoginCookie(l, cookieName, v.token, 0)
 	v.rememberLogin(l, time.Until(v.viewer.until))
+	v.deleteCookie(askCookie)
 	return nil
 }

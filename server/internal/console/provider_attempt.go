@@ -50,6 +50,15 @@ func (v *visit) keepAttempt(l login, a attempt) {
 	}
 }
 
+// cancelAttempts keeps a tab that is still at the provider from signing in later.
+func (v *visit) cancelAttempts() {
+	for _, c := range v.r.Cookies() {
+		if strings.HasPrefix(c.Name, attemptPrefix) {
+			v.deleteCookie(c.Name)
+		}
+	}
+}
+
 func (v *visit) takeAttempt(state string) (attempt, bool) {
 	name := attemptPrefix + state
 	kept, ok := v.cookieFields(name)

@@ -2,10 +2,13 @@ package console
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"net/url"
 	"strconv"
 	"time"
+
+	"github.com/firndb/firn/server/internal/issuers"
 )
 
 // When a provider's token has ended, the browser goes through the provider again.
@@ -20,9 +23,9 @@ const (
 	freshCookie  = "firn_fresh"
 	freshTimeMin = 2 * time.Second
 
-	// returnTime is how long further tabs follow the first one to the provider. If that is not back by
-	// then, the provider may be down, and the viewer must be able to reach the form for Firn's tokens.
-	returnTime = 5 * time.Second
+	// renewalTimeout is how long further tabs follow the first one to the provider. If that is not back
+	// by then, the provider may be down, and the viewer must be able to reach the form for Firn's tokens.
+	renewalTimeout = 5 * time.Second
 )
 
 func (v *visit) rememberLogin(l login, tokenLife time.Duration) {
@@ -33,29 +36,31 @@ func (v *visit) rememberLogin(l login, tokenLife time.Duration) {
 func (v *visit) forgetLogin() {
 	v.deleteCookie(providerCookie)
 	v.deleteCookie(freshCookie)
+	v.cancelAttempts()
 }
 
 // rememberedLogin is the provider through which the viewer has signed in.
 type rememberedLogin struct {
 	login
-	left time.Time // zero: the browser has not left for a new token
+	renewalStart time.Time // when the browser left for a new token; zero: it has not
 }
 
-func (v *visit) rememberedLogin() (rememberedLogin, bool) {
+func (v *visit) lastLogin() (rememberedLogin, bool) {
 	kept, ok := v.cookieFields(providerCookie)
 	if !ok {
 		return rememberedLogin{}, false
 	}
 	l, err := v.findLogin(kept.Get("issuer"))
 	remembered := rememberedLogin{login: l}
-	if millis, err := strconv.ParseInt(kept.Get("left"), 10, 64); err == nil {
-		remembered.left = time.UnixMilli(millis)
+	if millis, err := strconv.ParseInt(kept.Get("renewal"), 10, 64); err == nil {
+		remembered.renewalStart = time.UnixMilli(millis)
 	}
 	return remembered, err == nil
 }
 
-func (v *visit) mayReturn(l rememberedLogin) bool {
-	isStuck := !l.left.IsZero() && time.Since(l.left) > returnTime
+// mayRenew reports whether the browser may go for a new token without being asked to.
+func (v *visit) mayRenew(l rememberedLogin) bool {
+	isStuck := !l.renewalStart.IsZero() && time.Since(l.renewalStart) > renewalTimeout
 	return !isStuck && !v.hasCookie(freshCookie)
 }
 
@@ -74,35 +79,43 @@ func handleWithProvider(v *visit, l rememberedLogin, handle handler) (a answer, 
 
 // signInAgain answers a visit whose token from a provider was refused.
 func signInAgain(v *visit, l rememberedLogin, refusal error) answer {
-	next := consolePage(v.address())
+	next, hasExpired := consolePage(v.address()), issuers.HasExpired(v.token, time.Now())
 	switch {
 	case v.r.Header.Get("X-Requested-With") == "fetch": // regions.js decides, since it knows what was typed
 		return page{template: "ended", status: http.StatusForbidden, Title: "Sign in again", Section: "sign-in", data: struct {
-			Start     string
-			MayReturn bool
-			Refusal   error
-		}{l.StartInTab(), v.mayReturn(l), refusal}}
+			Start    string
+			MayRenew bool
+			Refusal  error
+		}{l.StartInTab(), v.mayRenew(l), refusal}}
 	case v.r.Method == http.MethodPost || !fitsAttempt(next):
+		if hasExpired {
+			refusal = errSignInEnded
+		}
 		return interruptedPage(v, []login{l.login}, refusal)
-	case !v.mayReturn(l):
+	case !v.mayRenew(l):
+		if !hasExpired {
+			v.askForAccount()
+		}
 		return refusedSignIn(v, next, refusal)
 	}
-	if l.left.IsZero() {
-		v.setLoginCookie(l.login, providerCookie, url.Values{"issuer": {l.Issuer}, "left": {strconv.FormatInt(time.Now().UnixMilli(), 10)}}.Encode(), 0)
+	if l.renewalStart.IsZero() {
+		v.setLoginCookie(l.login, providerCookie, url.Values{"issuer": {l.Issuer}, "renewal": {strconv.FormatInt(time.Now().UnixMilli(), 10)}}.Encode(), 0)
 	}
 	return redirect(l.Start(next))
 }
 
+var errSignInEnded = errors.New("your sign-in has ended")
+
 // interruptedPage keeps a request that cannot be taken to the provider and back. The viewer signs in
 // in another tab, and then sends it again from this page.
 func interruptedPage(v *visit, logins []login, refusal error) page {
-	return page{template: "interrupted", status: http.StatusForbidden, Title: "Sign in again", Section: "sign-in", data: struct {
+	shownTo := v.r.PostForm.Get(actorField)
+	return page{template: "interrupted", actor: shownTo, status: http.StatusForbidden, Title: "Sign in again", Section: "sign-in", data: struct {
 		Logins  []login
 		Address string
-		IsForm  bool
-		Fields  url.Values
+		Form    *keptForm
 		Refusal error
-	}{logins, consolePage(v.address()), v.r.Method == http.MethodPost, v.r.PostForm, refusal}}
+	}{logins, consolePage(v.address()), keepForm(v), refusal}}
 }
 
 // showResume ends a sign-in that was made for another tab.

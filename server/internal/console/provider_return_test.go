@@ -45,9 +45,9 @@ func testReturn(c company) {
 	// The browser did not come back from the provider.
 	c.endToken()
 	c.get(orderPage).is(http.StatusSeeOther)
-	left := url.Values{"issuer": {c.provider.URL}, "left": {fmt.Sprint(time.Now().Add(-time.Minute).UnixMilli())}}
-	c.wantPart(c.cookie("firn_provider"), "&left=")
-	c.setCookie("firn_provider", left.Encode())
+	stuck := url.Values{"issuer": {c.provider.URL}, "renewal": {fmt.Sprint(time.Now().Add(-time.Minute).UnixMilli())}}
+	c.wantPart(c.cookie("firn_provider"), "&renewal=")
+	c.setCookie("firn_provider", stuck.Encode())
 	c.wantVisits(0, func() { c.open(orderPage).has("expired", "Sign in with Acme", "token of your Firn user") })
 }
 
@@ -64,18 +64,26 @@ func testNoLoop(c company) {
 	c.setCookie("firn_token", c.provider.Token(-time.Second, nil))
 	c.wantVisits(0, func() { c.open(orderPage).is(http.StatusForbidden).has("the token expired", "Sign in with Acme") })
 	update := c.update(orderPage).has("the token expired")
-	update.check(!strings.Contains(update.html, "data-may-return"), "no automatic return")
+	update.check(!strings.Contains(update.html, "data-may-renew"), "no automatic return")
 }
 
 func testEndedUpdates(c company) {
 	c.signIn()
 	c.endToken()
-	c.wantVisits(0, func() { c.wantPart(c.update("").is(http.StatusForbidden).has("out of date").html, "data-may-return") })
+	c.wantVisits(0, func() { c.wantPart(c.update("").is(http.StatusForbidden).has("out of date").html, "data-may-renew") })
 
-	// The token ends while the page waits for events.
+	// The token ends while the page waits for events. The answer names the viewer only if the token was
+	// valid at first, which on a busy machine can take a longer one.
 	head := c.admin.write("order-2", "{}")
-	c.setCookie("firn_token", c.provider.Token(2*time.Second, nil))
-	c.wantPart(c.update(fmt.Sprint("live?await=", head+1)).is(http.StatusForbidden).html, "data-may-return")
+	for life := 2 * time.Second; life <= 16*time.Second; life *= 2 {
+		c.setCookie("firn_token", c.provider.Token(life, nil))
+		ended := c.update(fmt.Sprint("live?await=", head+1)).is(http.StatusForbidden)
+		c.wantPart(ended.html, "data-may-renew")
+		if strings.Contains(ended.html, `data-actor="staff::ann"`) {
+			return
+		}
+	}
+	c.Error("no token was valid when the page began to wait")
 }
 
 func testEndedForms(c company) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
@@ -32,6 +33,7 @@ func TestProvider(t *testing.T) {
 		"flow": testFlow, "two tabs": testTwoTabs, "next": testNext, "refusals": testRefusals, "callback": testCallback,
 		"unreachable": testUnreachable, "return": testReturn, "no loop": testNoLoop, "updates": testEndedUpdates,
 		"forms": testEndedForms, "long address": testLongAddress, "sign out": testSignOutEndsReturn, "abandoned": testAbandonedAttempts,
+		"other actor": testEndedFormOfOtherActor, "cancelled": testCancelledAttempts, "other account": testOtherAccount,
 	} {
 		t.Run(name, func(t *testing.T) { // not in parallel: they tell the provider what to do
 			c := c
@@ -52,7 +54,7 @@ func startCompany(t *testing.T) company {
 	t.Cleanup(proxy.Close)
 	base := "http://" + proxy.Listener.Addr().String() + "/tools/console/"
 	c.login = c.provider.ServeLogin(base, "")
-	file := issuerstest.File(t, c.provider.Entry("[{when: {/sub: ann}, user: staff}]")+c.login.Entry("name: Acme"))
+	file := issuerstest.File(t, c.provider.Entry("[{when: {/sub: ann}, user: staff}, {when: {/sub: cid}, user: staff}, {when: {/sub: dan}, user: missing}]")+c.login.Entry("name: Acme"))
 	token := firn.NewToken()
 	c.cluster = servertest.StartWith(t, 3, func(_ int, config *server.Config) {
 		config.Issuers, config.AdminToken = file, token
@@ -105,6 +107,37 @@ func testAbandonedAttempts(c company) {
 		c.Errorf("the browser keeps %d of 50 attempts", kept)
 	}
 	c.signIn()
+}
+
+func testCancelledAttempts(c company) {
+	for address, form := range map[string]url.Values{"sign-out": nil, "sign-in": {"token": {c.admin.token}}} {
+		first, second := c.begin(orderPage), c.begin("streams")
+		c.post(address, form)
+		c.settle(first).has("already over")
+		c.settle(second).has("already over")
+	}
+}
+
+// testOtherAccount wants the provider to ask who is there only if its session may be the wrong one.
+func testOtherAccount(c company) {
+	signIn := func(subject, wantPrompt string) reply {
+		c.Helper()
+		c.login.Set(issuerstest.Outcome{Access: issuerstest.Claims{"sub": subject}})
+		atProvider := c.begin(orderPage)
+		return c.settle(atProvider.check(atProvider.Request.URL.Query().Get("prompt") == wantPrompt, "prompt="+wantPrompt))
+	}
+	for _, refused := range []string{"bob", "dan"} {
+		signIn(refused, "").is(http.StatusForbidden)
+		signIn("ann", "login").isAt(c.base + orderPage)
+	}
+	c.post("sign-out", nil)
+	signIn("cid", "login").has("staff::cid")
+	signIn("cid", "")
+
+	// The node refuses the person before the token's end.
+	c.setCookie("firn_token", c.provider.Token(time.Hour, issuerstest.Claims{"sub": "dan"}))
+	c.open(orderPage).is(http.StatusForbidden)
+	signIn("ann", "login")
 }
 
 func testNext(c company) {

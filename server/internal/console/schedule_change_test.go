@@ -27,7 +27,7 @@ func TestChangeSchedules(t *testing.T) {
 
 	stranger := moved
 	stranger.user = u.addUser("stranger", firn.UserChange{Role: firn.RoleWrite, Streams: &[]string{"cart-"}})
-	stranger.submit("do", "cancel").is(http.StatusNotFound)
+	stranger.submit("shown-to", "stranger", "do", "cancel").is(http.StatusNotFound)
 
 	u.define(firn.UserDefinition, "leaver", "") // its schedule fails
 	moved.submit("do", "move", "due", "now").is(http.StatusOK)

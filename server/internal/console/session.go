@@ -11,11 +11,12 @@ import (
 
 // signedIn identifies the viewer before it handles the visit.
 func signedIn(handle handler) handler {
+	handle = forSameActor(handle)
 	return func(v *visit) (answer, error) {
 		if cookie, err := v.r.Cookie(cookieName); err == nil {
 			v.token = cookie.Value
 		}
-		if l, ok := v.rememberedLogin(); ok {
+		if l, ok := v.lastLogin(); ok {
 			return handleWithProvider(v, l, handle)
 		}
 		err := v.identify()
@@ -110,5 +111,8 @@ func signIn(v *visit) (answer, error) {
 func signOut(v *visit) (answer, error) {
 	v.setCookie(cookieName, "", -1)
 	v.forgetLogin()
+	if v.logins() != nil {
+		v.askForAccount()
+	}
 	return redirect("./"), nil
 }

@@ -20,13 +20,15 @@ type consoleClient struct {
 	name   string // of the provider, for people; "": its host
 	scopes []string
 	secret string // "": it is a public client
+
+	parameters map[string]string // more for the authorization request
 }
 
 func (r *fileReader) console(n *yaml.Node) *consoleClient {
-	f := r.fields(n, "console", "client", "url", "name?", "scopes?", "secret-file?")
+	f := r.fields(n, "console", "client", "url", "name?", "scopes?", "parameters?", "secret-file?")
 	return &consoleClient{
 		id: r.text(f["client"], "client"), url: r.consoleURL(f["url"]), name: r.text(f["name"], "name"),
-		scopes: r.scopes(f["scopes"]), secret: r.secret(f["secret-file"]),
+		scopes: r.scopes(f["scopes"]), secret: r.secret(f["secret-file"]), parameters: r.parameters(f["parameters"]),
 	}
 }
 
@@ -53,6 +55,32 @@ func (r *fileReader) scopes(n *yaml.Node) []string {
 		}
 		if !slices.Contains(all, scope) {
 			all = append(all, scope)
+		}
+	}
+	return all
+}
+
+// reservedParameters are those that Firn sends, or whose default it relies on.
+var reservedParameters = []string{
+	"client_id", "client_secret", "code_challenge", "code_challenge_method", "nonce", "prompt",
+	"redirect_uri", "response_mode", "response_type", "scope", "state",
+}
+
+var validParameter = regexp.MustCompile(`^[A-Za-z0-9._-]+$`) // RFC 6749, section 8.2
+
+func (r *fileReader) parameters(n *yaml.Node) map[string]string {
+	if n == nil {
+		return nil
+	}
+	all := map[string]string{}
+	for _, e := range r.Entries(n, "parameters") {
+		switch {
+		case slices.Contains(reservedParameters, e.Key):
+			r.Fault(e.At, "Firn decides the parameter %s itself; leave it out", e.Key)
+		case !validParameter.MatchString(e.Key):
+			r.Fault(e.At, "%q is no name of a parameter; give a mapping like {audience: firn}", strictyaml.Clip(e.Key))
+		default:
+			all[e.Key] = r.text(e.Value, "the parameter "+e.Key)
 		}
 	}
 	return all

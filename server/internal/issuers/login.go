@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
@@ -38,14 +39,22 @@ func (s *Issuers) Logins() (all []Login) {
 	return all
 }
 
-// BeginLogin returns a new attempt, and the provider's address to which the browser goes with it.
-func (s *Issuers) BeginLogin(ctx context.Context, issuer string) (_ Attempt, address string, _ error) {
-	_, client, err := s.loginClient(ctx, issuer)
+// BeginLogin returns a new attempt, and the provider's address to which the browser goes with it. With
+// asksForAccount, the provider shows its form even if it has a session.
+func (s *Issuers) BeginLogin(ctx context.Context, issuer string, asksForAccount bool) (_ Attempt, address string, _ error) {
+	is, client, err := s.loginClient(ctx, issuer)
 	if err != nil {
 		return Attempt{}, "", err
 	}
 	a := Attempt{Issuer: issuer, State: rand.Text(), Nonce: rand.Text(), Verifier: oauth2.GenerateVerifier()}
-	return a, client.AuthCodeURL(a.State, oidc.Nonce(a.Nonce), oauth2.S256ChallengeOption(a.Verifier)), nil
+	options := []oauth2.AuthCodeOption{oidc.Nonce(a.Nonce), oauth2.S256ChallengeOption(a.Verifier)}
+	for name, value := range is.console.parameters {
+		options = append(options, oauth2.SetAuthURLParam(name, value))
+	}
+	if asksForAccount {
+		options = append(options, oauth2.SetAuthURLParam("prompt", "login"))
+	}
+	return a, client.AuthCodeURL(a.State, options...), nil
 }
 
 // FinishLogin exchanges the query of the provider's callback for an access token, which it does not
@@ -59,7 +68,11 @@ func (s *Issuers) FinishLogin(ctx context.Context, a Attempt, callback url.Value
 		return "", err
 	}
 	code := callback.Get("code")
-	tokens, err := client.Exchange(oidc.ClientContext(ctx, is.provider.client), code, oauth2.VerifierOption(a.Verifier))
+	options := []oauth2.AuthCodeOption{oauth2.VerifierOption(a.Verifier)}
+	if resource, ok := is.console.parameters["resource"]; ok { // RFC 8707, section 2.2
+		options = append(options, oauth2.SetAuthURLParam("resource", resource))
+	}
+	tokens, err := client.Exchange(oidc.ClientContext(ctx, is.provider.client), code, options...)
 	if err != nil {
 		return "", explainExchange(err, code, a.Verifier, is.console.secret)
 	}
@@ -71,6 +84,13 @@ func (s *Issuers) FinishLogin(ctx context.Context, a Attempt, callback url.Value
 		return "", refusal("the provider's access token is opaque, and Firn can only verify a JWT; have the provider issue JWTs for the audience %q to the client %s", is.audiences[0], is.console.id)
 	}
 	return tokens.AccessToken, nil
+}
+
+// HasExpired reports whether a JWT says that it has expired. It verifies nothing, and only serves to
+// explain a refusal.
+func HasExpired(token string, now time.Time) bool {
+	p, err := parse(token, now)
+	return err == nil && !now.Before(p.claims.Expiry.Time())
 }
 
 func (a Attempt) checkCallback(callback url.Values) error {
@@ -94,7 +114,7 @@ func errorText(code, description string) string {
 func (s *Issuers) loginClient(ctx context.Context, name string) (*issuer, *oauth2.Config, error) {
 	is := s.file.Load().find(name)
 	if is == nil || is.console == nil {
-		return nil, nil, refusal("this node's file of issuers has no console for that provider; give all nodes the same file")
+		return nil, nil, refusal("this node's issuers file has no console for that provider; give all nodes the same file")
 	}
 	endpoint, err := is.provider.loginEndpoint(ctx)
 	if err != nil {

@@ -27,7 +27,7 @@ type loginFixture struct {
 	login    *issuerstest.Login
 }
 
-// newLoginFixture writes secretFile beside the file of issuers, as "secret".
+// newLoginFixture writes secretFile beside the issuers file, as "secret".
 func newLoginFixture(t *testing.T, secret, secretFile string, keys ...string) loginFixture {
 	f := loginFixture{T: t, provider: issuerstest.Start(t)}
 	f.login = f.provider.ServeLogin(loginConsole, secret)
@@ -48,7 +48,7 @@ func (f loginFixture) must(err error) {
 // begin returns the query of the callback.
 func (f loginFixture) begin() (issuers.Attempt, url.Values) {
 	f.Helper()
-	a, address, err := f.issuers.BeginLogin(f.Context(), f.provider.URL)
+	a, address, err := f.issuers.BeginLogin(f.Context(), f.provider.URL, false)
 	f.must(err)
 	r, err := http.NewRequestWithContext(f.Context(), http.MethodGet, address, nil)
 	f.must(err)
@@ -132,9 +132,22 @@ func TestLoginWithSecret(t *testing.T) {
 func TestLoginWhileProviderIsDown(t *testing.T) {
 	f := newLoginFixture(t, "", "")
 	f.provider.Down.Store(true)
-	if _, _, err := f.issuers.BeginLogin(t.Context(), f.provider.URL); !errors.Is(err, firn.ErrUnavailable) {
+	if _, _, err := f.issuers.BeginLogin(t.Context(), f.provider.URL, false); !errors.Is(err, firn.ErrUnavailable) {
 		t.Errorf("got %v; want unavailable", err)
 	}
+}
+
+func TestLoginParameters(t *testing.T) {
+	const resource = "https://firn.example/?a&b"
+	f := newLoginFixture(t, "", "", `parameters: {audience: firn, max_age: 600, resource: "`+resource+`"}`)
+	_, address, err := f.issuers.BeginLogin(t.Context(), f.provider.URL, false)
+	f.must(err)
+	u, err := url.Parse(address)
+	f.must(err)
+	if q := u.Query(); q.Get("audience") != "firn" || q.Get("max_age") != "600" || q.Get("resource") != resource {
+		t.Errorf("%s lacks a parameter", address)
+	}
+	f.wantToken() // the provider wants the resource again
 }
 
 func TestLoginSettings(t *testing.T) {
@@ -143,12 +156,14 @@ func TestLoginSettings(t *testing.T) {
 	if got := f.issuers.Logins(); len(got) != 1 || got[0] != want {
 		t.Errorf("got %v, want %v", got, want)
 	}
-	if _, address, err := f.issuers.BeginLogin(t.Context(), f.provider.URL); !strings.Contains(address, "&scope=openid+groups&") {
+	if _, address, err := f.issuers.BeginLogin(t.Context(), f.provider.URL, false); !strings.Contains(address, "&scope=openid+groups&") {
 		t.Errorf("got %s, %v; want both scopes once", address, err)
 	}
 
 	for key, fault := range map[string]string{
 		"secret: hush": `"secret" is no key`, "secret-file: hush": "cannot be read", "secret-file: issuers.yaml": "one line", "scopes: a b": "is no scope",
+		"parameters: {state: a}": "Firn decides", "parameters: {prompt: none}": "Firn decides", "parameters: {client_secret: hush}": "Firn decides",
+		"parameters: [a]": "parameters", "parameters: {audience: [a, b]}": "audience", `parameters: {"a b": c}`: "is no name",
 	} {
 		err := issuers.Check(issuerstest.File(t, f.provider.Entry("[{user: staff}]")+f.login.Entry(key)))
 		if err == nil || !strings.Contains(err.Error(), fault) || strings.Contains(err.Error(), "hush") {

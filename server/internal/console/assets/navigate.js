@@ -2,12 +2,16 @@
 
 import { all, around, setText } from "./dom.js";
 import { fetchPage, main, showRegions } from "./regions.js";
+import { signIns } from "./sign-in.js";
 
 const restMillis = 150;
 
 let request = new AbortController();
 let timer = 0;
 let shownQuery = location.search;
+
+/** The address of a filter that was typed, until the page is updated. */
+let typedAddress = "";
 
 /**
  * Cancels the request that runs or waits, so that there is never more than one.
@@ -80,7 +84,17 @@ document.addEventListener("submit", (event) => {
 
 document.addEventListener("input", (event) => {
   const form = around(event, "form[data-typing]");
-  if (form instanceof HTMLFormElement) goAtRest(addressOf(form));
+  if (!(form instanceof HTMLFormElement)) return;
+  typedAddress = addressOf(form);
+  goAtRest(typedAddress);
+});
+
+document.addEventListener("updated", () => {
+  typedAddress = "";
+});
+
+signIns.addEventListener("message", () => {
+  if (typedAddress) goAtRest(typedAddress);
 });
 
 document.addEventListener("keydown", (event) => {

@@ -1,7 +1,7 @@
 // Fetches pages, and puts their regions into this one.
 
 import { all, setText } from "./dom.js";
-import { signInAgain } from "./sign-in.js";
+import { changeActor, signInAgain } from "./sign-in.js";
 
 export const [main] = all("main");
 
@@ -15,7 +15,7 @@ const received = new Map(all("[data-region]").map((region) => [region.id, region
  * Returns a page, or null if the request was cancelled or its failure is shown.
  * @param {string} url
  * @param {AbortSignal} signal
- * @param {string} [shown] the address to load if the viewer must sign in again
+ * @param {string} [shown] the address to load if the sign-in has ended or changed
  * @returns {Promise<Document | null>}
  */
 export async function fetchPage(url, signal, shown = url) {
@@ -23,10 +23,14 @@ export async function fetchPage(url, signal, shown = url) {
     const response = await fetch(url, { signal, headers: { "X-Requested-With": "fetch" } });
     const page = new DOMParser().parseFromString(await response.text(), "text/html");
     const ended = page.querySelector("main > #ended");
+    const actor = page.querySelector("main")?.dataset.actor ?? "";
+    const knowsActor = response.ok || actor !== ""; // an error can precede the check of the token
     if (ended instanceof HTMLElement) {
       signInAgain(ended, shown);
     } else if (response.redirected) {
       location.reload(); // leads to the sign-in page, and back here
+    } else if (knowsActor && actor !== main.dataset.actor) {
+      changeActor(main.dataset.actor ?? "", actor, shown);
     } else if (response.ok) {
       return page;
     } else {

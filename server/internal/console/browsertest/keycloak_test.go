@@ -204,6 +204,9 @@ func testProviderSignIn(t *testing.T) {
 	run(b, chromedp.Navigate(console+page)) // Keycloak's session lasts, and must not sign in again
 	b.sees("h1", "Sign in")
 	b.savePicture("keycloak-5-signed-out")
+	b.activate("a.provider") // nor may the button, without a password
+	b.until(`location.origin == %q && document.querySelector("#password")`, keycloakURL())
+	b.savePicture("keycloak-6-asked-again")
 }
 
 func testNoTokenIsLogged(t *testing.T, nodes []*process) {

@@ -21,6 +21,8 @@ import (
 
 var ann = issuerstest.Claims{"sub": "9a1c0a52-7be1-4a0e-9d55-0c6f3f0b8a11", "org": "acme"}
 
+var bob = issuerstest.Claims{"sub": "bob", "org": "globex"}
+
 // company is a tab at a node that trusts a provider.
 type company struct {
 	tab
@@ -55,14 +57,16 @@ func startCompany(t *testing.T) company {
 }
 
 // endToken gives the browser a token that has ended, so that the test need not wait.
-func (c company) endToken() {
+func (c company) endToken() { c.setToken(c.provider.Token(-time.Second, ann)) }
+
+func (c company) setToken(token string) {
 	c.Helper()
 	directory, err := url.Parse(strings.TrimSuffix(c.proxied, "/"))
 	must(c.T, err)
 	_, err = chromedp.Call(c.ctx, network.DeleteCookies, network.DeleteCookiesParams{Name: "firn_fresh", Domain: "localhost", Path: directory.Path})
 	must(c.T, err)
 	_, err = chromedp.Call(c.ctx, network.SetCookie, network.SetCookieParams{
-		Name: "firn_token", Value: c.provider.Token(-time.Second, ann), URL: c.proxied, Path: directory.Path,
+		Name: "firn_token", Value: token, URL: c.proxied, Path: directory.Path,
 	})
 	must(c.T, err)
 }
@@ -77,6 +81,8 @@ func testProvider(t *testing.T) {
 	c.login.Set(issuerstest.Outcome{Access: ann})
 	keepForm(c)
 	keepQuery(c)
+	keepFilter(c)
+	keepActorsApart(c)
 
 	c.open("./") // a page that polls, with nothing to lose
 	eval[bool](c.tab, "window.old = true")
@@ -133,4 +139,40 @@ func keepQuery(c company) {
 	c.activate("#failure a")
 	c.until(`failure.hidden && editor.value == "SELECT 'unsent'"`)
 	c.sees("#grid td", "2")
+}
+
+func keepFilter(c company) {
+	c.open("streams")
+	eval[bool](c.tab, "window.old = true")
+	c.endToken()
+	c.press("#name", "o")
+	c.sees("#failure", "your sign-in has ended")
+	run(c.tab, chromedp.KeyEvent("rder-acme/2"))
+	c.activate("#failure a")
+	c.until(`window.old && failure.hidden && document.querySelectorAll("tbody tr").length == 1`)
+	c.sees("tbody", "order-acme/2")
+}
+
+// keepActorsApart changes the token as a sign-in in another tab does.
+func keepActorsApart(c company) {
+	annToken, bobToken := c.provider.Token(time.Hour, ann), c.provider.Token(time.Hour, bob)
+	c.openQuery("SELECT min(stream) FROM events", "&live=1")
+	c.rewrite("SELECT 'unsent'")
+	c.setToken(bobToken)
+	// The second event ends a poll that began with the old token.
+	shell(c.T, `firn --token "$1" append order-globex/1 --type Noted; firn --token "$2" append order-acme/3 --type Noted`, bobToken, annToken)
+	c.sees("#failure", "signed in as customer:globex:bob")
+	c.until(`editor.value == "SELECT 'unsent'" && grid.textContent.includes("order-acme/1")`)
+	c.audit("provider-other-actor-page")
+
+	c.open("append?stream=order-globex/2")
+	c.press("#type", "Typed")
+	c.setToken(annToken)
+	c.activate("#send")
+	c.sees("#interrupted", "opened as customer:globex:bob")
+	c.audit("provider-other-actor-form")
+
+	c.open("./") // nothing to lose
+	c.setToken(bobToken)
+	c.sees(".viewer", "customer:globex:bob")
 }

@@ -105,6 +105,8 @@ func (l *Login) token(w http.ResponseWriter, r *http.Request) {
 		refuse(w, "invalid_grant", "unknown or used: "+code)
 	case r.PostFormValue("redirect_uri") != request.Get("redirect_uri"):
 		refuse(w, "invalid_grant", "wrong redirect_uri")
+	case r.PostFormValue("resource") != request.Get("resource"): // RFC 8707
+		refuse(w, "invalid_target", "wrong resource")
 	case oauth2.S256ChallengeFromVerifier(r.PostFormValue("code_verifier")) != request.Get("code_challenge"):
 		refuse(w, "invalid_grant", "wrong verifier "+r.PostFormValue("code_verifier"))
 	default:
