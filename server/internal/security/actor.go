@@ -2,6 +2,7 @@ package security
 
 import (
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/firndb/firn"
@@ -36,4 +37,60 @@ func (t *Table) ResolveActor(name string, ordered, now time.Time) (*Account, err
 		return a, nil
 	}
 	return nil, firn.Errorf(firn.ErrForbidden, "the user %s, who set it, %s; set it again as another user", actor.User, why)
+}
+
+// FromProvider reports whether the account is that of a caller with a provider's token.
+func (a *Account) FromProvider() bool { return a.actor.FromProvider() }
+
+// UserName returns the name of the account's user. For a caller with a provider's token, Name is
+// the whole actor.
+func (a *Account) UserName() string {
+	if a.FromProvider() {
+		return a.actor.User
+	}
+	return a.Name
+}
+
+// actorAccounts caches the accounts of providers' callers for one table.
+type actorAccounts struct {
+	mu      sync.RWMutex
+	byActor map[string]*Account
+}
+
+const actorAccountsMax = 10_000
+
+func (t *Table) findByActor(actor access.Actor) (*Account, error) {
+	cache := &t.actors
+	cache.mu.RLock()
+	a := cache.byActor[actor.String()]
+	cache.mu.RUnlock()
+	if a != nil {
+		return a, nil
+	}
+	user := t.accounts[actor.User]
+	if user == nil {
+		return nil, unauthenticated("the token is valid and acts as the user %s, who is not known here; an admin adds it (firn user create %[1]s --no-token …)", actor.User)
+	}
+	a, err := user.actingAs(actor)
+	if err != nil {
+		return nil, unauthenticated("the token cannot act as the user %s: %v", actor.User, err)
+	}
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	if cache.byActor == nil || len(cache.byActor) >= actorAccountsMax {
+		cache.byActor = map[string]*Account{}
+	}
+	cache.byActor[actor.String()] = a
+	return a, nil
+}
+
+// actingAs returns a copy of a user's account for one of its callers.
+func (a *Account) actingAs(actor access.Actor) (*Account, error) {
+	rules, err := a.rules.ForTenant(actor.Tenant)
+	if err != nil {
+		return nil, err
+	}
+	u := *a.User
+	u.Name, u.Tokens = actor.String(), nil
+	return &Account{User: &u, rules: rules, actor: actor}, nil
 }
