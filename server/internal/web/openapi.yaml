@@ -1312,7 +1312,7 @@ components:
     token:
       type: http
       scheme: bearer
-      description: Asked for where there are users; docs/guides/users.md says what they may do. Without one that is known the answer is 401, and 403 where its user may not do this.
+      description: Asked for where there are users; docs/guides/users.md says what they may do. It can be the JWT of an identity provider. Without one that is known the answer is 401, and 403 where its user may not do this.
     certificate:
       type: mutualTLS
       description: A client certificate that names a user.
