@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -175,6 +176,29 @@ func TestNothingAfterTheEnd(t *testing.T) {
 	if strings.Contains(s.log.String(), "msg=refused") {
 		t.Errorf("the end of a token is logged as a refusal:\n%s", s.log.String())
 	}
+}
+
+// TestQuietCallsEndWithTheToken has no append that would make the node look at the time.
+func TestQuietCallsEndWithTheToken(t *testing.T) {
+	t.Parallel()
+	s := startSignOn(t, 1)
+	drafts := slices.Repeat([]firn.Draft{{Type: "Put", Data: []byte(`"` + strings.Repeat("x", 4000) + `"`)}}, 1000)
+	succeeds(s.admin.Append(t.Context(), firn.To("long-1", firn.None, drafts...)))(t)
+	var db *client.Client
+	testenv.AwaitSuccess(t, "a connection before the token's end", func() (err error) {
+		db, err = client.Dial(t.Context(), s.Addresses, client.Options{Token: s.provider.Token(3*time.Second, nil), Timeout: time.Minute, WindowBytes: 1})
+		return err
+	})
+	defer db.Close()
+	idle := subscriber(t, db)
+	var failure error
+	read := 0
+	for _, failure = range db.Read(t.Context(), firn.Query{Stream: "long-1"}) {
+		if read++; read == 1 { // the reader stalls until then
+			wantRefusal(t, <-idle.ended, firn.ErrUnauthenticated, "expired at")
+		}
+	}
+	wantRefusal(t, failure, firn.ErrUnauthenticated, "expired at")
 }
 
 func TestSuspensionEndsADrainingConsumer(t *testing.T) {
