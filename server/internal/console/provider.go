@@ -54,9 +54,21 @@ func (l login) StartInTab() string { return l.Start("resume") }
 // session outlasts both, and would sign the same person in again without asking.
 const askCookie = "firn_ask"
 
-func (v *visit) askForAccount() {
+// The values of askCookie.
+const (
+	afterRefusal = "refused"
+	afterSignOut = "signed-out"
+)
+
+// hasSignedOut reports whether no sign-in through a provider has begun and ended since a sign-out.
+func (v *visit) hasSignedOut() bool {
+	c, err := v.r.Cookie(askCookie)
+	return err == nil && c.Value == afterSignOut
+}
+
+func (v *visit) askForAccount(why string) {
 	http.SetCookie(v.w, &http.Cookie{
-		Name: askCookie, Value: "1", HttpOnly: true, Secure: v.isSecure(),
+		Name: askCookie, Value: why, HttpOnly: true, Secure: v.isSecure(),
 		SameSite: http.SameSiteLaxMode, // the button may be on a page under another host name
 	})
 }
@@ -84,7 +96,7 @@ func finishLogin(v *visit) (answer, error) {
 	}
 	if err := v.acceptCallback(a); err != nil {
 		if !errors.Is(err, firn.ErrUnavailable) {
-			v.askForAccount()
+			v.askForAccount(afterRefusal)
 		}
 		return refusedSignIn(v, a.next, err), nil
 	}

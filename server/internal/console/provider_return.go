@@ -94,7 +94,7 @@ func signInAgain(v *visit, l rememberedLogin, refusal error) answer {
 		return interruptedPage(v, []login{l.login}, refusal)
 	case !v.mayRenew(l):
 		if !hasExpired {
-			v.askForAccount()
+			v.askForAccount(afterRefusal)
 		}
 		return refusedSignIn(v, next, refusal)
 	}

@@ -119,7 +119,15 @@ func testSignOutEndsReturn(c company) {
 	c.endToken()
 	c.wantVisits(0, func() { c.settle(c.post("sign-out", nil)).has("Sign in with Acme").lacks("expired") })
 
-	// So does a token of Firn's.
+	// A callback that was already on its way sets its cookies after the sign-out.
+	c.signIn()
+	late := c.jar.Cookies(c.baseURL())
+	c.settle(c.post("sign-out", nil))
+	c.jar.SetCookies(c.baseURL(), late)
+	c.get("streams").leadsTo("sign-in?next=streams")
+	c.get("streams").leadsTo("sign-in?next=streams")
+
+	// A token of Firn's ends the return too.
 	c.signIn()
 	c.settle(c.post("sign-in", url.Values{"token": {c.admin.token}})).has("boss")
 	c.setCookie("firn_token", "firn_rotated")

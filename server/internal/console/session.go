@@ -16,7 +16,11 @@ func signedIn(handle handler) handler {
 		if cookie, err := v.r.Cookie(cookieName); err == nil {
 			v.token = cookie.Value
 		}
-		if l, ok := v.lastLogin(); ok {
+		if l, ok := v.lastLogin(); ok && v.hasSignedOut() { // while the callback was on its way
+			v.token = ""
+			v.deleteCookie(cookieName)
+			v.forgetLogin()
+		} else if ok {
 			return handleWithProvider(v, l, handle)
 		}
 		err := v.identify()
@@ -112,7 +116,7 @@ func signOut(v *visit) (answer, error) {
 	v.setCookie(cookieName, "", -1)
 	v.forgetLogin()
 	if v.logins() != nil {
-		v.askForAccount()
+		v.askForAccount(afterSignOut)
 	}
 	return redirect("./"), nil
 }

@@ -48,17 +48,25 @@ func (s *Issuers) Reload() error {
 		return err
 	}
 	for _, is := range f.all {
-		is.provider = &provider{source: is.source, owner: s, client: is.newClient()}
-		if before := s.file.Load().find(is.name); before != nil && before.source == is.source {
-			is.provider = before.provider
-		} else if before != nil && before.keys == is.keys {
-			is.provider.inherit(before.provider)
-		}
+		is.provider = s.providerFor(is.source)
 		is.provider.outdate()
 	}
 	s.file.Store(f)
 	s.changed()
 	return nil
+}
+
+// providerFor keeps what the node has fetched, as far as it comes from the same place.
+func (s *Issuers) providerFor(from source) *provider {
+	before := s.file.Load().find(from.name)
+	if before != nil && before.source == from {
+		return before.provider
+	}
+	p := &provider{source: from, owner: s, client: from.newClient()}
+	if before != nil && before.keys == from.keys {
+		p.inherit(before.provider)
+	}
+	return p
 }
 
 func (s *Issuers) changed() {
