@@ -127,6 +127,14 @@ func (c *Client) once(ctx context.Context, t *tries, r *request) (m wire.Message
 	return conn.roundTrip(ctx, r, w)
 }
 
+// probe asks this node a quick question, once, within Options.KeepAlive.
+func (c *conn) probe(ctx context.Context, question wire.Message) (wire.Message, error) {
+	ctx, cancel := context.WithTimeout(ctx, c.client.o.KeepAlive)
+	defer cancel()
+	m, _, err := c.roundTrip(ctx, &request{kind: question.Kind(), body: question.AppendBody(nil)}, &waiter{answer: make(chan answer, 1)})
+	return m, err
+}
+
 // roundTrip sends a request and waits for its answer.
 func (c *conn) roundTrip(ctx context.Context, r *request, w *waiter) (m wire.Message, sent bool, err error) {
 	id, err := c.start(w)

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"context"
 	"slices"
 	"time"
 
@@ -114,10 +113,7 @@ func (c *Client) learnMembers() bool {
 
 // status asks this node for the status of the cluster. It returns nil if that fails.
 func (c *conn) status() *wire.ClusterStatus {
-	ctx, cancel := context.WithTimeout(c.client.ctx, c.client.o.KeepAlive)
-	defer cancel()
-	question := &wire.Plain{Is: wire.KindStatus}
-	answer, _, err := c.roundTrip(ctx, &request{kind: question.Kind(), body: question.AppendBody(nil)}, &waiter{answer: make(chan answer, 1)})
+	answer, err := c.probe(c.client.ctx, &wire.Plain{Is: wire.KindStatus})
 	if isTokenRefusal(err) {
 		c.dropToken() // no call may come to notice it
 	}

@@ -132,10 +132,7 @@ func (t *tries) renews(ctx context.Context, err error) bool {
 	if t.client.o.TokenSource == nil || t.conn == nil || !isTokenRefusal(err) {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, t.client.o.KeepAlive)
-	defer cancel()
-	question := &wire.Plain{Is: wire.KindWhoAmI}
-	if _, _, err := t.conn.roundTrip(ctx, &request{kind: question.Kind(), body: question.AppendBody(nil)}, &waiter{answer: make(chan answer, 1)}); err == nil {
+	if _, err := t.conn.probe(ctx, &wire.Plain{Is: wire.KindWhoAmI}); err == nil {
 		return false
 	}
 	t.conn.dropToken()

@@ -90,9 +90,6 @@ func (t *viewTries) nodeReads(ctx context.Context) bool {
 	if conn == nil {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, t.client.o.KeepAlive)
-	defer cancel()
-	question := &wire.Head{Consistency: t.consistency}
-	_, _, err := conn.roundTrip(ctx, &request{kind: question.Kind(), body: question.AppendBody(nil)}, &waiter{answer: make(chan answer, 1)})
+	_, err := conn.probe(ctx, &wire.Head{Consistency: t.consistency})
 	return err == nil
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -51,11 +52,8 @@ func (p *provider) verify(token *parsed) ([]byte, error) {
 }
 
 func (p *provider) tryKeys(token *jose.JSONWebSignature) ([]byte, error) {
-	p.mu.Lock()
-	keys := p.known.keys
-	p.mu.Unlock()
 	header, err := token.Signatures[0].Header, errUnknownKey
-	for _, key := range keys {
+	for _, key := range p.knownKeys() {
 		if header.KeyID != "" && key.KeyID != header.KeyID {
 			continue
 		}
@@ -90,10 +88,25 @@ func (p *provider) learnKey(ctx context.Context, token *jose.JSONWebSignature) {
 	ctx, cancel := context.WithTimeout(ctx, keysWait)
 	defer cancel()
 	for range 2 { // the first fetch may have begun before the key was published
-		if _, err := p.tryKeys(token); !errors.Is(err, errUnknownKey) || !p.fetchOnDemand(ctx) {
+		if p.knowsKey(token) || !p.fetchOnDemand(ctx) {
 			return
 		}
 	}
+}
+
+// knowsKey checks the signature only if the token names no key.
+func (p *provider) knowsKey(token *jose.JSONWebSignature) bool {
+	if id := token.Signatures[0].Header.KeyID; id != "" {
+		return slices.ContainsFunc(p.knownKeys(), func(key jose.JSONWebKey) bool { return key.KeyID == id })
+	}
+	_, err := p.tryKeys(token)
+	return err == nil
+}
+
+func (p *provider) knownKeys() []jose.JSONWebKey {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.known.keys
 }
 
 // fetchOnDemand waits for a fetch that a caller needs. It reports whether one has ended.

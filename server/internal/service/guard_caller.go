@@ -17,7 +17,7 @@ import (
 // caller.
 const authenticateTime = 2 * time.Second
 
-// WithCaller returns a context for the calls of whoever presents p. It may wait for the keys of an
+// WithCaller returns a context for the caller that presents p. It may wait for the keys of an
 // identity provider. A door calls [Guard.Authenticate] next.
 func (g Guard) WithCaller(ctx context.Context, p security.Presented) context.Context {
 	return security.WithCaller(ctx, g.s.options.Access.Identify(ctx, p))

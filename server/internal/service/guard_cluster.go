@@ -28,10 +28,11 @@ func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
 			}
 		}
 	}
-	if who, err := g.resolve(ctx); err == nil && who.CoversSome(firn.RightOperate, "") { // they name users
+	// Errors of tasks can name any stream, file or bucket, like the faults that Verify reports, and
+	// warnings about issuers name users.
+	if who, refusal := g.resolve(ctx); refusal == nil && who.CoversSome(firn.RightOperate, "") {
 		status.Warnings = append(status.Warnings, who.table.IssuersWarnings()...)
-	}
-	if !g.seesTaskErrors(ctx) {
+	} else {
 		for i := range status.Tasks {
 			if t := &status.Tasks[i]; t.LastError != "" {
 				t.LastError = "the details need the right operate"
@@ -39,13 +40,6 @@ func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
 		}
 	}
 	return status, err
-}
-
-// seesTaskErrors reports whether the caller may read errors that can name any stream, file or
-// bucket. The faults that Verify reports do so too, and need the same right.
-func (g Guard) seesTaskErrors(ctx context.Context) bool {
-	who, err := g.resolve(ctx)
-	return err == nil && who.CoversSome(firn.RightOperate, "")
 }
 
 // seesBucket reports whether the caller may know where the backups are.
