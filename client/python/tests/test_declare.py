@@ -24,7 +24,8 @@ def test_what_apply_has_set_is_left_alone(tmp_path: Path) -> None:
             with pytest.warns(FirnWarning, match="firn apply manages it") as caught:
                 version = db.declare_view("pay", OLD)
                 db.declare_group("mail", category="pay", query=Query(types="Paid"), lease=timedelta(hours=1))
-            assert len(caught) == 2
+            # The garbage collector may add a ResourceWarning about an earlier test's socket.
+            assert len([w for w in caught if w.category is FirnWarning]) == 2
             assert db.head() == head
             return version
 
