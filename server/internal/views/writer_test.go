@@ -200,15 +200,13 @@ func TestPurgeLeavesNoText(t *testing.T) {
 	n.append("loan-gone", lent(secrets[0]), fmt.Sprintf(`Renewed {"due": %q}`, secrets[1])) // a failure's reason
 	n.append("loan-old", lent(secrets[2]))
 	n.append("loan-long", lent(secrets[3]))
-	n.change("loan-old", firn.Limits{MaxAge: time.Second})
-	n.change("loan-long", firn.Limits{MaxCount: 1})
 	n.want("SELECT count(*) FROM members", "[[203]]")
-	for _, secret := range secrets {
-		if n.filesWith(secret) == nil {
-			t.Fatal("the search does not find what is there")
-		}
+	for _, secret := range secrets { // the other view may still be building
+		testenv.Await(t, "the search to find what is there", func() bool { return n.filesWith(secret) != nil })
 	}
 
+	n.change("loan-old", firn.Limits{MaxAge: time.Second}) // only now, or it could expire before the search
+	n.change("loan-long", firn.Limits{MaxCount: 1})
 	n.change("loan-gone", firn.Tombstone{})
 	n.append("loan-long", lent("ann"))
 	n.pass(2 * time.Second) // less than limits may lag
