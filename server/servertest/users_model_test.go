@@ -39,6 +39,9 @@ func callers() []*caller {
 		{name: "appender", known: true, rules: `{"allow":["append:order-"]}`, orders: firn.RightAppend},
 		{name: "consumer", known: true, rules: `{"allow":["consume:order-","backup"]}`, orders: firn.RightConsume, store: firn.RightBackup},
 		{name: "cleaner", known: true, rules: `{"allow":["read","delete:order-","metrics"]}`, orders: firn.RightRead | firn.RightDelete, others: firn.RightRead, store: firn.RightMetrics},
+		{name: "auditor", known: true, rules: `{"allow":["read","backup"]}`, orders: firn.RightRead, others: firn.RightRead, store: firn.RightBackup},
+		{name: "order-auditor", known: true, rules: `{"allow":["read:order-","backup"]}`, orders: firn.RightRead, store: firn.RightBackup},
+		{name: "no-orders-auditor", known: true, rules: `{"allow":["read","backup"],"roles":["no-orders"]}`, others: firn.RightRead, store: firn.RightBackup},
 		{name: "operator", known: true, rules: `{"allow":["operate"]}`, store: firn.RightOperate},
 		{name: "eraser", known: true, rules: `{"allow":["erase"]}`, store: firn.RightErase},
 		{name: "no-orders", known: true, rules: `{"role":"write","roles":["no-orders"]}`, others: firn.StreamRights},
@@ -75,7 +78,7 @@ const (
 	onCategory              // the category order, as far as the caller sees it; who sees none of it is refused
 	onVisible               // all streams, as far as the caller sees them
 	onWhole                 // all streams
-	onSystem                // a stream of the system that is for admins
+	onSystem                // a stream of the system that is for admins and auditors
 	onGroup                 // a group that follows the category order: for others it is not there
 )
 
@@ -131,7 +134,9 @@ func (o *operation) want(c *caller) firn.Kind {
 		return 0
 	case !c.known:
 		return firn.ErrUnauthenticated
-	case o.of == onSystem || o.needs() == 0 && o.role == firn.RoleAdmin:
+	case o.of == onSystem:
+		allowed = c.role == firn.RoleAdmin || c.name == "auditor"
+	case o.needs() == 0 && o.role == firn.RoleAdmin:
 		allowed = c.role == firn.RoleAdmin
 	case o.of == onGroup && !has("order-1") && has("cart-1"):
 		return firn.ErrNotFound

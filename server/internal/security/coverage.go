@@ -12,7 +12,8 @@ import (
 // records a stream's life is covered if that stream is. $categories is for users with
 // every stream. The progress of an import is for them too, for its own user, and for
 // users with a rule that names it. $audit needs such a rule. $schedules is for users who may
-// also append to every stream. The other system streams are for admins.
+// also append to every stream. The other system streams are for admins. A user who
+// [Account.ReadsSystem] may read all of them.
 func (a *Account) Covers(right firn.Rights, stream string) bool {
 	for life := true; life; {
 		stream, life = strings.CutPrefix(stream, firn.LifeStream(""))
@@ -22,6 +23,8 @@ func (a *Account) Covers(right firn.Rights, stream string) bool {
 		return true
 	case !firn.IsSystem(stream):
 		return a.rules.Covers(right, stream)
+	case right == firn.RightRead && a.ReadsSystem():
+		return true
 	case stream == firn.SchedulesStream:
 		return a.CoversAll(right, "") && a.CoversAll(firn.RightAppend, "")
 	case stream == firn.AuditStream:
@@ -35,6 +38,12 @@ func (a *Account) Covers(right firn.Rights, stream string) bool {
 		return r.Rights&right != 0 && r.Prefix != "" && strings.HasPrefix(stream, r.Prefix)
 	})
 	return a.CoversAll(right, "") || named && !a.rules.Denies(right, stream)
+}
+
+// ReadsSystem reports whether the user may read the whole log, system streams included. A user who
+// may take backups gets these events in a backup anyway.
+func (a *Account) ReadsSystem() bool {
+	return a.CoversAll(firn.RightRead, "") && a.CoversSome(firn.RightBackup, "")
 }
 
 func (a *Account) ownsImport(stream string) bool {

@@ -34,11 +34,23 @@ func (a *Account) RequireAdmin(doing string) error {
 	return a.forbidden(doing, "", "that needs the role admin")
 }
 
+const adminOrAuditor = "the role admin, or the rights backup and read on every stream"
+
+// RequireSystem returns an error unless the user [Account.ReadsSystem].
+func (a *Account) RequireSystem(doing string) error {
+	if a.ReadsSystem() {
+		return nil
+	}
+	return a.forbidden(doing, "", "that needs "+adminOrAuditor)
+}
+
 // lacks returns the error for a missing right. It says where the user has the right.
 func (a *Account) lacks(right firn.Rights, doing, stream string) error {
 	switch {
 	case !a.CoversSome(right, ""):
 		return a.forbidden(doing, stream, fmt.Sprintf("that needs the right %s", right))
+	case a.CoversAll(right, "") && right == firn.RightRead:
+		return a.forbidden(doing, stream, "that system stream needs "+adminOrAuditor)
 	case a.CoversAll(right, ""):
 		return a.forbidden(doing, stream, "that system stream needs the role admin")
 	}

@@ -79,7 +79,7 @@ func (g Guard) visiblePrefixes(ctx context.Context, q *firn.StreamQuery) (prefix
 	g.auditRead(who, "names of streams", cmp.Or(q.Prefix, q.Category, "(all)"))
 	switch {
 	case q.System:
-		err = who.RequireAdmin("list the streams of the system")
+		err = who.RequireSystem("list the streams of the system")
 	case q.Category != "" && !who.CoversSome(firn.RightRead, q.Category+"-"):
 		err = who.RequireAll(firn.RightRead, "list the streams of the category "+q.Category, q.Category+"-")
 	}
