@@ -67,7 +67,7 @@ func newRootCommand(c *console) *cobra.Command {
 		{"Manage streams:", []*cobra.Command{newDeleteCommand(c), newEraseCommand(c), newTruncateCommand(c), newLimitCommand(c), newMetadataCommand(c)}},
 		{"Import and export:", []*cobra.Command{newImportCommand(c), newExportCommand(c), newSinkCommand(c)}},
 		{"Back up and restore:", []*cobra.Command{newBackupCommand(c), newRestoreCommand(c), newBucketCommand(c)}},
-		{"Control access:", []*cobra.Command{newWhoAmICommand(c), newUserCommand(c), newRoleCommand(c), newCertCommand(c)}},
+		{"Control access and audit:", []*cobra.Command{newWhoAmICommand(c), newUserCommand(c), newRoleCommand(c), newCertCommand(c), newProofCommand(c)}},
 		{"Operate a cluster:", []*cobra.Command{newStatusCommand(c), newHealthCommand(c), newStatsCommand(c), newClusterCommand(c), newVerifyCommand(c), newDumpCommand(c), newScavengeCommand(c), newBenchCommand(c, c.startForBench)}},
 		{otherCommands, []*cobra.Command{newVersionCommand(c)}},
 	} {

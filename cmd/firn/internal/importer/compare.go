@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/cmd/firn/internal/importer/scratch"
+	"github.com/firndb/firn/cmd/firn/internal/scratch"
 )
 
 // digest sums up a list of ids, with their order.

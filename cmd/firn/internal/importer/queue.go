@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 	"strings"
 
-	"github.com/firndb/firn/cmd/firn/internal/importer/scratch"
+	"github.com/firndb/firn/cmd/firn/internal/scratch"
 )
 
 // queues holds the events that wait for an earlier event of their stream, on disk.

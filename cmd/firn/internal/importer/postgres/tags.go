@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/firndb/firn/cmd/firn/internal/importer/scratch"
+	"github.com/firndb/firn/cmd/firn/internal/scratch"
 )
 
 // tagsAhead has the tags of rows that are still to be read. Marten's tables of tags have no index

@@ -1,4 +1,4 @@
-// Package scratch keeps on disk what grows with the number of an import's rows.
+// Package scratch keeps on disk what a command must remember for each row or event.
 package scratch
 
 import (
@@ -20,7 +20,7 @@ type silentLogger struct{ pebble.Logger }
 func (silentLogger) Infof(string, ...any) {}
 
 func (s *Map) open() (err error) {
-	if s.dir, err = os.MkdirTemp("", "firn-import-"); err != nil {
+	if s.dir, err = os.MkdirTemp("", "firn-scratch-"); err != nil {
 		return err
 	}
 	s.db, err = pebble.Open(s.dir, &pebble.Options{DisableWAL: true, Logger: silentLogger{pebble.DefaultLogger}})
@@ -35,7 +35,7 @@ func (s *Map) Set(key, value []byte) (err error) {
 		err = s.db.Set(key, value, pebble.NoSync)
 	}
 	if err != nil {
-		return fmt.Errorf("the import needs temporary files (TMPDIR says where): %w", err)
+		return fmt.Errorf("the command needs temporary files (TMPDIR says where): %w", err)
 	}
 	return nil
 }

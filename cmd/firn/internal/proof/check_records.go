@@ -1,0 +1,73 @@
+package proof
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/scratch"
+)
+
+// recordBook has the records that a check has read.
+type recordBook struct {
+	scratch *scratch.Map // those of streams, and the erasures
+
+	categories map[string][]record // their limits
+	scavenges  []record
+	lastEnd    firn.Position // of the last record that ends the past of some events
+	latest     time.Time     // of any event
+}
+
+// add takes any event. A disputed record fails the check by itself. It hides nothing, but it still tells
+// of an erasure: a restore to an earlier point records that again, at a position that was sealed.
+func (b *recordBook) add(e *firn.Event, t trust) error {
+	if e.Time.After(b.latest) && t != disputedRecord {
+		b.latest = e.Time
+	}
+	if e.Stream == firn.ErasuresStream && (e.Type == typeRequested || e.Type == typeApplied) {
+		return b.addErasureStep(e)
+	}
+	stream, r, ok := recordOf(e)
+	if r.Trust = t; !ok || t == disputedRecord && !r.replacesEvents() {
+		return nil
+	}
+	if r.endsThePast() {
+		b.lastEnd = max(b.lastEnd, r.Position)
+	}
+	switch category := r.Limits.Category; {
+	case stream != "":
+		return b.scratch.Set(streamKey(recordsTable, stream, uint64(r.Position)), mustJSON(r))
+	case category != "":
+		if b.categories == nil {
+			b.categories = map[string][]record{}
+		}
+		b.categories[category] = append(b.categories[category], r)
+	default:
+		b.scavenges = append(b.scavenges, r)
+	}
+	return nil
+}
+
+func byPosition(a, b record) int { return cmp.Compare(a.Position, b.Position) }
+
+// of returns the records of a stream and the limits of its category, by position.
+func (b *recordBook) of(stream string) ([]record, error) {
+	all, prefix := slices.Clone(b.categories[firn.Category(stream)]), streamKey(recordsTable, stream)
+	err := b.scratch.Each(prefix, prefix, func(_, value []byte) (bool, error) {
+		all = append(all, record{})
+		return true, json.Unmarshal(value, &all[len(all)-1])
+	})
+	slices.SortFunc(all, byPosition)
+	return all, err
+}
+
+// lastScavengeBefore returns the last scavenge before a position, or a record with position 0.
+func (b *recordBook) lastScavengeBefore(p firn.Position) record {
+	i, _ := slices.BinarySearchFunc(b.scavenges, record{Position: p}, byPosition)
+	if i == 0 {
+		return record{}
+	}
+	return b.scavenges[i-1]
+}

@@ -1,0 +1,167 @@
+package proof
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+)
+
+// clockTolerance is how far a store's clock may be ahead of the auditor's. A store whose clock is
+// set further ahead would let events expire early, under a limit that looks harmless.
+const clockTolerance = time.Hour
+
+const endOfLog = firn.Position(math.MaxUint64)
+
+// removal is a reason why a stream's oldest events are hidden: those up to a position that are below a
+// revision, or have expired. So if it covers an event, it covers all earlier ones.
+type removal struct {
+	at      firn.Position
+	below   firn.Revision
+	expired time.Time // events up to this time; zero: none
+
+	maxCount uint64 // below is the stream's length as of at, less this
+	finding  *Finding
+}
+
+func (r *removal) covers(p *place) bool {
+	return p.position <= r.at && (p.revision < r.below || !r.expired.IsZero() && p.micros <= r.expired.UnixMicro())
+}
+
+// removalsOf returns the removals that a stream's records justify, by position.
+func (x *explanation) removalsOf(stream string, records []record) ([]removal, error) {
+	if whole, ok := wholeErasure(records); ok {
+		return []removal{whole}, nil
+	}
+	var all []removal
+	var limits []*record
+	for i := range records {
+		r := &records[i]
+		if r.Type == firn.TypeLimits {
+			limits = append(limits, r)
+		} else if r.Before > 0 {
+			all = append(all, removal{at: r.Position, below: r.Before, finding: deletion(r)})
+		}
+	}
+	own, shared := new(record), new(record)
+	for i, change := range limits {
+		if change.Limits.Category == "" {
+			own = change
+		} else {
+			shared = change
+		}
+		end := endOfLog
+		if i+1 < len(limits) {
+			end = limits[i+1].Position
+		}
+		for _, moment := range x.momentsBetween(change.Position, end) {
+			all = append(all, x.limitsAt(moment, own, shared)...)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b removal) int { return cmp.Compare(a.at, b.at) })
+	return all, x.applyCounts(stream, all)
+}
+
+// deletion returns the finding for a delete, a tombstone or a truncation.
+func deletion(r *record) *Finding {
+	detail := fmt.Sprintf("the stream was truncated before revision %d", r.Before)
+	if r.Type != firn.TypeTruncated {
+		detail = "the stream was " + strings.TrimPrefix(r.Type, "$")
+	}
+	return Finding{}.explainedBy(Removed, r, detail)
+}
+
+// wholeErasure returns the removal for the erasure of a whole stream, which also has a tombstone.
+func wholeErasure(records []record) (_ removal, ok bool) {
+	erased := slices.IndexFunc(records, func(r record) bool { return r.Type == firn.TypeErased && !r.replacesEvents() })
+	tombstoned := slices.IndexFunc(records, func(r record) bool { return r.Type == firn.TypeTombstoned })
+	if erased < 0 || tombstoned < 0 {
+		return removal{}, false
+	}
+	finding := Finding{}.explainedBy(Erased, &records[erased], "the whole stream was erased")
+	return removal{at: records[tombstoned].Position, below: allRevisions, finding: finding}, true
+}
+
+// momentsBetween returns the positions and times at which limits that were in force from one position
+// up to another can hide events from this check: their last scavenge, and the head.
+func (x *explanation) momentsBetween(first, end firn.Position) (moments []record) {
+	if scavenge := x.records.lastScavengeBefore(end); scavenge.Position > first {
+		moments = append(moments, scavenge)
+	}
+	if first <= x.head && x.head < end {
+		moments = append(moments, record{Position: x.head, Time: x.records.latest})
+	}
+	return moments
+}
+
+// limitsAt returns what a stream's own limits hide, and those of its category where it has none.
+func (x *explanation) limitsAt(moment record, own, shared *record) (all []removal) {
+	byAge, byCount := own, own
+	if own.Limits.MaxAge == 0 {
+		byAge = shared
+	}
+	if own.Limits.MaxCount == 0 {
+		byCount = shared
+	}
+	if age := byAge.Limits.MaxAge; age > 0 {
+		now := moment.Time
+		if latest := x.options.Now.Add(clockTolerance); now.After(latest) {
+			now = latest
+		}
+		all = append(all, removal{at: moment.Position, expired: now.Add(-age), finding: x.limitFinding(byAge)})
+	}
+	if count := byCount.Limits.MaxCount; count > 0 {
+		all = append(all, removal{at: moment.Position, maxCount: count, finding: x.limitFinding(byCount)})
+	}
+	return all
+}
+
+// limitFinding returns the one finding for a record of limits. That of a category sums up its streams.
+func (x *explanation) limitFinding(r *record) *Finding {
+	findings := x.ownLimits
+	if r.Limits.Category != "" {
+		findings = x.sharedLimits
+	}
+	if findings[r.Position] == nil {
+		detail := "hidden by the limit"
+		if r.Limits.MaxAge > 0 {
+			detail += " max-age " + r.Limits.MaxAge.String()
+		}
+		if r.Limits.MaxCount > 0 {
+			detail += fmt.Sprint(" max-count ", r.Limits.MaxCount)
+		}
+		findings[r.Position] = Finding{}.explainedBy(Removed, r, detail)
+		findings[r.Position].Category = r.Limits.Category
+	}
+	return findings[r.Position]
+}
+
+// applyCounts turns each maxCount into a revision. A stream's length as of a position is the revision of
+// its first later event, or else one more than its last. The store's word for it would prove nothing.
+func (x *explanation) applyCounts(stream string, all []removal) error {
+	if !slices.ContainsFunc(all, func(r removal) bool { return r.maxCount > 0 }) {
+		return nil
+	}
+	var length firn.Revision
+	applyBefore := func(p firn.Position) {
+		for ; len(all) > 0 && all[0].at < p; all = all[1:] {
+			if r := &all[0]; r.maxCount > 0 {
+				r.below = length - min(length, firn.Revision(r.maxCount))
+			}
+		}
+	}
+	err := x.eachObservation(stream, func(o *observation) error {
+		if o.kind != unexpected {
+			length = o.place().revision
+			applyBefore(o.place().position)
+			length++
+		}
+		return nil
+	})
+	applyBefore(endOfLog)
+	return err
+}

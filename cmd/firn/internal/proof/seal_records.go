@@ -1,0 +1,103 @@
+package proof
+
+import (
+	"context"
+	"encoding/binary"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/scratch"
+)
+
+// recordsWindow is how many positions one search for records covers. It may find none, and must
+// still answer within the client's timeout.
+const recordsWindow = 1 << 20
+
+// applyRecords applies the erasures and removals that this run will seal to the entries of earlier
+// runs. It comes first, so no checkpoint covers a record while a salt that it concerns is left. The
+// run's own events need none of this: they are read after all of its records.
+func (s *sealing) applyRecords(ctx context.Context) error {
+	if s.start == 0 {
+		return nil
+	}
+	var erased scratch.Map // stream, first revision, position: last revision
+	defer erased.Clear()
+	var removed removals
+	defer removed.clear()
+
+	var scavenged firn.Position
+	note := func(e *firn.Event) error {
+		switch stream, r, ok := recordOf(e); {
+		case !ok:
+		case r.Type == firn.TypeScavenged:
+			scavenged = r.Position
+		case r.endsThePast():
+			return removed.add(stream, r.Before)
+		case r.replacesEvents():
+			key := streamKey(0, stream, uint64(r.Erased.First), uint64(r.Position))
+			return erased.Set(key, binary.BigEndian.AppendUint64(nil, uint64(r.Erased.Last)))
+		}
+		return nil
+	}
+	for first := s.start + 1; first <= s.head; first += recordsWindow {
+		q := span(first, min(first+recordsWindow-1, s.head))
+		q.StreamPrefixes = recordPrefixes
+		if err := s.each(ctx, q, note); err != nil {
+			return err
+		}
+	}
+	if err := s.replaceErased(ctx, &erased, &removed); err != nil {
+		return err
+	}
+	if err := s.addScavenged(ctx, scavenged, &removed); err != nil {
+		return err
+	}
+	return s.forget(ctx, &removed)
+}
+
+// replaceErased reads the erased revisions again. It must come to each only once: it cannot follow a
+// pointer to an entry of this run, and would leave that entry's salt where no erasure finds it.
+func (s *sealing) replaceErased(ctx context.Context, erased *scratch.Map, removed *removals) error {
+	var stream string
+	var done firn.Revision // of that stream, all below
+	return erased.Each(nil, nil, func(key, value []byte) (bool, error) {
+		if name := streamOfKey(key); name != stream {
+			stream, done = name, 0
+		}
+		first := max(done, firn.Revision(binary.BigEndian.Uint64(key[len(key)-16:])))
+		end := firn.Revision(binary.BigEndian.Uint64(value)) + 1
+		done = max(done, end)
+		shownFrom, err := s.readRevisions(ctx, stream, first, end, s.replaceIfErased)
+		if err == nil && shownFrom > first { // their removal may come after the head
+			err = removed.add(stream, shownFrom)
+		}
+		return true, err
+	})
+}
+
+// replaceIfErased leaves alone an event that has changed in a way that no erasure does. A check names it.
+func (s *sealing) replaceIfErased(e *firn.Event) error {
+	if !e.Erased {
+		return nil
+	}
+	sealed, ok, err := s.committed.eventAt(e.Position)
+	if f := s.of(e); ok && err == nil && sealed.compare(&f).onlyContent() {
+		s.result.Replaced++
+		return s.replace(&sealed, &f)
+	}
+	return err
+}
+
+// addScavenged adds what a scavenge has removed, which is all that was hidden then. 0 is no scavenge.
+func (s *sealing) addScavenged(ctx context.Context, at firn.Position, removed *removals) error {
+	if at == 0 {
+		return nil
+	}
+	removed.manyStreams = true
+	q := firn.StreamQuery{System: true, Bound: firn.PositionPoint(at)}
+	return eachOf(s.db.Streams(ctx, q), func(info *firn.StreamInfo) error {
+		if info.Events == 0 {
+			return removed.add(info.Name, info.Revision+1)
+		}
+		return removed.add(info.Name, info.FirstRevision)
+	})
+}

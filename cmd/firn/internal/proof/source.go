@@ -1,0 +1,153 @@
+package proof
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/firndb/firn"
+)
+
+// source reads a store's events as they are stored, system streams included. A node refuses such
+// reads to a user who may not see all of the log, so no view is partial.
+type source struct{ db firn.Store }
+
+// span selects the positions first to bound, as a reader saw them at bound.
+func span(first, bound firn.Position) firn.Query {
+	return firn.Query{All: true, System: true, Raw: true, From: firn.PositionPoint(first), Bound: firn.PositionPoint(bound)}
+}
+
+// each visits the events of a query, until visit returns errEnough or another error.
+func (s source) each(ctx context.Context, q firn.Query, visit func(*firn.Event) error) error {
+	return eachOf(s.db.Read(ctx, q), visit)
+}
+
+var errEnough = errors.New("enough")
+
+func eachOf[T any](all iter.Seq2[T, error], visit func(*T) error) error {
+	var current T // one allocation for all
+	for one, err := range all {
+		if current = one; err == nil {
+			err = visit(&current)
+		}
+		if errors.Is(err, errEnough) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// eachInStream is each for one stream, which need not exist.
+func (s source) eachInStream(ctx context.Context, q firn.Query, visit func(*firn.Event) error) error {
+	q.Raw = true
+	var visitErr error
+	err := s.each(ctx, q, func(e *firn.Event) error {
+		visitErr = visit(e)
+		return visitErr
+	})
+	hasNoEvents := errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted) || errors.Is(err, firn.ErrTombstoned)
+	if hasNoEvents && visitErr == nil {
+		return nil
+	}
+	return err
+}
+
+// head returns the store's last position and its history.
+func (s source) head(ctx context.Context) (firn.Position, firn.ID, error) {
+	var mark firn.Mark
+	q := firn.Query{All: true, System: true, Raw: true, From: firn.EndPoint(), Mark: &mark}
+	err := s.each(ctx, q, func(*firn.Event) error { return nil })
+	return mark.At, mark.History, err
+}
+
+// requireHistory returns an error if the store was replaced. A long read would not notice: it
+// continues at whichever node answers.
+func (s source) requireHistory(ctx context.Context, history firn.ID) error {
+	_, now, err := s.head(ctx)
+	if err == nil && now != history {
+		return firn.Errorf(firn.ErrOtherHistory, "the store's history has changed from %s to %s during this command; run it again", history, now)
+	}
+	return err
+}
+
+// lastScavenge returns the position of the last scavenge up to a bound, or 0.
+func (s source) lastScavenge(ctx context.Context, bound firn.Position) (last firn.Position, err error) {
+	q := firn.Query{Stream: firn.ScavengesStream, Bound: firn.PositionPoint(bound), Backwards: true, Limit: 1}
+	err = s.eachInStream(ctx, q, func(e *firn.Event) error {
+		last = min(e.Position, bound)
+		return nil
+	})
+	return last, err
+}
+
+// readsAtOnce is how many reads of single events are in flight.
+const readsAtOnce = 16
+
+// readHidden visits the events at some positions that a delete or a limit hides today, in no order.
+// Reads of the past still show them. One read as of the last position finds most. With singly, it
+// also reads the others as of their own positions, which finds all that are left in the store.
+func (s source) readHidden(ctx context.Context, ascending []firn.Position, singly bool, visit func(*firn.Event) error) error {
+	found := make([]bool, len(ascending))
+	var mu sync.Mutex
+	read := func(ctx context.Context, first, last firn.Position) error {
+		return s.each(ctx, span(first, last), func(e *firn.Event) error {
+			mu.Lock()
+			defer mu.Unlock()
+			i, wanted := slices.BinarySearch(ascending, e.Position)
+			if !wanted || found[i] {
+				return nil
+			}
+			found[i] = true
+			return visit(e)
+		})
+	}
+	last := len(ascending) - 1
+	if err := read(ctx, ascending[0], ascending[last]); err != nil || !singly {
+		return err
+	}
+	reads, ctx := errgroup.WithContext(ctx)
+	reads.SetLimit(readsAtOnce)
+	for i, done := range slices.Clone(found[:last]) {
+		if !done {
+			reads.Go(func() error { return read(ctx, ascending[i], ascending[i]) })
+		}
+	}
+	return reads.Wait()
+}
+
+// readRevisions visits a stream's revisions from first up to end, hidden ones too, each once. It
+// returns the revision below which the store shows none of them any longer.
+func (s source) readRevisions(ctx context.Context, stream string, first, end firn.Revision, visit func(*firn.Event) error) (firn.Revision, error) {
+	// Hidden events are always the oldest, so each read shows the end of what is left.
+	for first < end {
+		lowest, next := end, first
+		for {
+			q := firn.Query{Stream: stream, From: firn.RevisionPoint(next), Bound: firn.RevisionPoint(end - 1)}
+			err := s.eachInStream(ctx, q, func(e *firn.Event) error {
+				if e.Revision < next || e.Revision >= end {
+					return errEnough
+				}
+				lowest, next = min(lowest, e.Revision), e.Revision+1
+				return visit(e)
+			})
+			if err == nil {
+				break
+			}
+			if !errors.Is(err, firn.ErrConflict) { // else events were removed meanwhile
+				return 0, err
+			}
+		}
+		if lowest == end {
+			break
+		}
+		end = lowest
+	}
+	return end, nil
+}

@@ -1,0 +1,170 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"os"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/cmd/firn/internal/proof"
+	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/internal/textfile"
+)
+
+func newProofCommand(c *console) *cobra.Command {
+	cmd := cmdline.Parent("proof", "Keep a tamper-evident audit trail outside the store")
+	cmd.Long = `Keep a signed Merkle tree of all events in a directory of your own, and check the store
+against it. That shows that no event was changed, dropped or inserted since it was
+sealed, without trusting the nodes or their operator. Personal data can still be erased.
+
+Sealing and checking need the rights read and backup, and no right to write:
+
+  firn user create auditor --allow read,backup`
+	cmd.AddCommand(newProofCreateCommand(c), newProofSealCommand(c), newProofCheckCommand(c), newProofEventCommand(c), newProofVerifyCommand(c))
+	return cmd
+}
+
+func proofDirectory(path string) proof.Directory {
+	return proof.Directory{FS: diskfs.Private, Path: path}
+}
+
+// proofArgs is for a command whose first argument is the directory.
+func proofArgs(more ...string) cobra.PositionalArgs {
+	isDirectory := func(cmd *cobra.Command, words []string) error { return flags.DirectoryArg(cmd, words[:1]) }
+	return cobra.MatchAll(cmdline.Args(append([]string{"DIR"}, more...)...), isDirectory)
+}
+
+func newProofCreateCommand(c *console) *cobra.Command {
+	var name, after string
+	cmd := &cobra.Command{
+		Use:   "create DIR --name NAME",
+		Short: "Make a directory with a new signing key",
+		Long: `Make a directory with a new signing key and an empty tree, and print the public key.
+It is also in DIR/key.pub. The name is in each checkpoint, and says whose tree it is.`,
+		Example: "  firn proof create audit --name shop.example/firn",
+		Args:    proofArgs(),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			if name == "" {
+				return usage("the tree needs a name; give one that is yours alone, as in --name shop.example/firn")
+			}
+			var predecessor *proof.Directory
+			if after != "" {
+				predecessor = new(proofDirectory(after))
+			}
+			return c.local(cmd, func(s *session) error {
+				key, err := proofDirectory(words[0]).Create(name, predecessor)
+				if err != nil {
+					return err
+				}
+				return s.print.Object(output.Text("directory", words[0]), output.Text("name", name), output.Text("key", key))
+			})
+		},
+	}
+	cmd.Flags().StringVar(&name, "name", "", "the name of the tree, like a URL without its scheme")
+	flags.AddDirectory(cmd.Flags(), &after, "after", "", "the directory that this one follows, after a restore has lost sealed events; its checkpoint becomes the first entry")
+	return cmd
+}
+
+func newProofEventCommand(c *console) *cobra.Command {
+	return &cobra.Command{
+		Use:   "event DIR STREAM REVISION",
+		Short: "Print the proof that one event is sealed",
+		Long: `Print the inclusion proof of one sealed event, in the format c2sp.org/tlog-proof. Anybody
+with the public key can check it offline, with firn proof verify. The proof contains the
+event as it is stored, so a later erasure does not reach it.`,
+		Example: "  firn proof event audit order-42 3 > order-42-3.tlog-proof",
+		Args:    proofArgs("STREAM", "REVISION"),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			revision, err := strconv.ParseUint(words[2], 10, 63)
+			if err != nil {
+				return usage("the revision %.32q; give a number from 0, as firn read shows it", words[2])
+			}
+			if c.output != "" && c.output != "text" {
+				return usage("--output %s; a proof has a format of its own, so leave the flag out", c.output)
+			}
+			return c.connected(cmd, func(s *session) error {
+				text, err := proofDirectory(words[0]).Prove(s.ctx, s.db, words[1], firn.Revision(revision))
+				if err == nil {
+					_, err = s.out.Write(text)
+				}
+				return err
+			})
+		},
+	}
+}
+
+func newProofVerifyCommand(c *console) *cobra.Command {
+	var key string
+	cmd := &cobra.Command{
+		Use:   "verify FILE --key KEY",
+		Short: "Check the proof of one event, offline",
+		Long: `Check what firn proof event has printed, and print its event. It needs neither the store
+nor the directory. Exit status 7 if the proof is false, or signed by another key. FILE may
+be - for standard input.`,
+		Example: "  firn proof verify order-42-3.tlog-proof --key audit/key.pub",
+		Args:    cmdline.Args("FILE"),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			return c.local(cmd, func(s *session) error { return verifyProof(s, words[0], key) })
+		},
+	}
+	cmd.Flags().StringVar(&key, "key", "", "the public key, or a file with it; get it from the auditor, and not with the proof")
+	return cmd
+}
+
+func verifyProof(s *session, file, key string) (err error) {
+	if key == "" {
+		return usage("a proof means nothing without the auditor's public key; give --key KEY or --key FILE")
+	}
+	keyText, keyName := []byte(key), "--key"
+	if !proof.IsKey(key) {
+		if keyText, err = s.readProofFile(key); err != nil {
+			return err
+		}
+		keyName = "--key " + key
+	}
+	verifier, err := proof.ParseKey(keyText)
+	if err != nil {
+		return fmt.Errorf("%s: %w", keyName, err)
+	}
+	text, err := s.readProofFile(file)
+	if err != nil {
+		return err
+	}
+	e, checkpoint, err := proof.Verify(text, verifier)
+	if err != nil {
+		return fmt.Errorf("%s: %w", textfile.ShownPath(file), err)
+	}
+	fmt.Fprintf(s.err, "the event is sealed in %s, in the tree of size %d with the root hash %s\n", checkpoint.Name, checkpoint.Tree.N, checkpoint.Tree.Hash)
+	s.print.Width = 0
+	return s.print.Event(&e)
+}
+
+// readProofFile reads a proof, a checkpoint or a key.
+func (c *console) readProofFile(path string) ([]byte, error) {
+	in := c.in
+	if path != "-" {
+		f, err := os.Open(path)
+		if err != nil {
+			return nil, usage("%v", err)
+		}
+		defer f.Close()
+		in = f
+	}
+	text, err := io.ReadAll(io.LimitReader(textfile.NewReader(in), proof.ProofBytesMax+1))
+	switch {
+	case err != nil:
+		return nil, usage("%v", err)
+	case len(text) > proof.ProofBytesMax:
+		return nil, usage("%s has more than %d bytes, which no proof has", textfile.ShownPath(path), proof.ProofBytesMax)
+	case len(bytes.TrimSpace(text)) == 0:
+		return nil, usage("%s is empty", textfile.ShownPath(path))
+	}
+	return text, nil
+}
