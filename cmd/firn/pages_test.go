@@ -18,6 +18,7 @@ import (
 // pagesRun lists the pages whose examples TestPages runs.
 var pagesRun = []string{
 	"README.md",
+	"docs/guides/audit-trail.md",
 	"docs/guides/backups.md",
 	"docs/guides/configuration.md",
 	"docs/guides/correcting-events.md",
