@@ -158,5 +158,8 @@ func (d Directory) openReader() (*reader, error) {
 		return nil, err
 	}
 	log, err := openLog(d, t, false)
-	return &reader{sealedLog: log, checkpoint: checkpoint, key: key}, err
+	if err != nil {
+		return nil, err
+	}
+	return &reader{sealedLog: log, checkpoint: checkpoint, key: key}, nil
 }

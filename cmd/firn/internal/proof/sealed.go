@@ -19,7 +19,10 @@ func openLog(dir Directory, t *tree, writable bool) (*sealedLog, error) {
 		return nil, err
 	}
 	salts, err := openSalts(dir, t.size, writable)
-	return &sealedLog{tree: t, salts: salts, through: through}, err
+	if err != nil {
+		return nil, err
+	}
+	return &sealedLog{tree: t, salts: salts, through: through}, nil
 }
 
 func (l *sealedLog) Close() error { return l.salts.file.Close() }
