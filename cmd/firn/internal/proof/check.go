@@ -19,7 +19,7 @@ type CheckOptions struct {
 	// Only the positions from First on are compared, and with a Last only those up to it.
 	First, Last firn.Position
 
-	Now time.Time // the auditor's clock: no event can have expired later
+	Now time.Time // the auditor's clock: no event may be destroyed before it expires by that
 
 	SealProgress, Progress func(done, total uint64) // in positions; may be nil
 }
@@ -131,7 +131,7 @@ func (c *checker) sealFirst(ctx context.Context, d Directory) error {
 }
 
 func (c *checker) run(ctx context.Context) error {
-	head, history, err := c.source.head(ctx)
+	head, history, err := c.resolve(ctx, firn.EndPoint())
 	if err != nil {
 		return err
 	}

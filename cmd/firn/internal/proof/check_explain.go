@@ -95,7 +95,7 @@ func (x *explanation) explainStream(ctx context.Context, stream string) error {
 
 	findings := slices.Collect(maps.Values(x.ownLimits))
 	for _, r := range removals {
-		if r.maxCount == 0 && r.expired.IsZero() {
+		if r.maxCount == 0 && r.maxAge == 0 {
 			findings = append(findings, r.finding)
 		}
 	}
@@ -166,7 +166,7 @@ func (x *explanation) settlePending() error {
 
 // removalOf returns the first removal that covers an event, or nil.
 func (x *explanation) removalOf(o *observation) *removal {
-	for len(x.removals) > 0 && !x.removals[0].covers(o.place()) {
+	for len(x.removals) > 0 && !x.removals[0].covers(o, x.options.Now) {
 		x.removals = x.removals[1:]
 	}
 	if len(x.removals) == 0 {

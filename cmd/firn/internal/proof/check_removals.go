@@ -11,8 +11,8 @@ import (
 	"github.com/firndb/firn"
 )
 
-// clockTolerance is how far a store's clock may be ahead of the auditor's. A store whose clock is
-// set further ahead would let events expire early, under a limit that looks harmless.
+// clockTolerance is how far a store's clock may be ahead of the auditor's. By setting it further ahead,
+// an operator could destroy events early, under a limit that looks harmless.
 const clockTolerance = time.Hour
 
 const endOfLog = firn.Position(math.MaxUint64)
@@ -20,16 +20,25 @@ const endOfLog = firn.Position(math.MaxUint64)
 // removal is a reason why a stream's oldest events are hidden: those up to a position that are below a
 // revision, or have expired. So if it covers an event, it covers all earlier ones.
 type removal struct {
-	at      firn.Position
-	below   firn.Revision
-	expired time.Time // events up to this time; zero: none
+	at    firn.Position
+	below firn.Revision
 
-	maxCount uint64 // below is the stream's length as of at, less this
-	finding  *Finding
+	maxCount uint64        // below is the stream's length as of at, less this
+	maxAge   time.Duration // as of time
+	time     time.Time
+
+	finding *Finding
 }
 
-func (r *removal) covers(p *place) bool {
-	return p.position <= r.at && (p.revision < r.below || !r.expired.IsZero() && p.micros <= r.expired.UnixMicro())
+// covers goes by the auditor's clock too, unless the store still has the event.
+func (r *removal) covers(o *observation, now time.Time) bool {
+	p := o.place()
+	if p.position > r.at || r.maxAge == 0 {
+		return p.position <= r.at && p.revision < r.below
+	}
+	expiry := time.UnixMicro(p.micros).Add(r.maxAge)
+	isEarly := o.kind == absent && expiry.After(now.Add(clockTolerance))
+	return !expiry.After(r.time) && !isEarly
 }
 
 // removalsOf returns the removals that a stream's records justify, by position.
@@ -108,11 +117,7 @@ func (x *explanation) limitsAt(moment record, own, shared *record) (all []remova
 		byCount = shared
 	}
 	if age := byAge.Limits.MaxAge; age > 0 {
-		now := moment.Time
-		if latest := x.options.Now.Add(clockTolerance); now.After(latest) {
-			now = latest
-		}
-		all = append(all, removal{at: moment.Position, expired: now.Add(-age), finding: x.limitFinding(byAge)})
+		all = append(all, removal{at: moment.Position, maxAge: age, time: moment.Time, finding: x.limitFinding(byAge)})
 	}
 	if count := byCount.Limits.MaxCount; count > 0 {
 		all = append(all, removal{at: moment.Position, maxCount: count, finding: x.limitFinding(byCount)})

@@ -36,13 +36,13 @@ personal:
   - {type: Placed, subject: customer, replace: {/name: ""}}
   - {type: Placed, subject: clerk, replace: {/clerk: "?"}, metadata: {/ip: null}}`
 
-func newAudit(t *testing.T, set ...func(*server.Config)) *audit {
+func newAudit(t *testing.T) *audit {
 	t.Helper()
-	cluster := servertest.StartInMemory(t, 1, func(_ int, c *server.Config) {
-		for _, s := range set {
-			s(c)
-		}
-	})
+	return auditOf(t, servertest.StartInMemory(t, 1, func(int, *server.Config) {}))
+}
+
+func auditOf(t *testing.T, cluster *servertest.Cluster) *audit {
+	t.Helper()
 	a := &audit{T: t, db: cluster.Dial(), dir: Directory{FS: vfs.NewCrashableMem(), Path: "audit"}}
 	a.ok(a.dir.Create("shop.example/firn", nil))
 	a.ok(a.db.Define(t.Context(), firn.UpcasterDefinition, "personal", []byte(personal), firn.Any))

@@ -65,7 +65,7 @@ type sealing struct {
 }
 
 func (w *writer) seal(ctx context.Context, from source, o SealOptions) (Sealed, error) {
-	head, history, err := from.head(ctx)
+	head, history, err := from.resolve(ctx, firn.EndPoint())
 	if err != nil {
 		return Sealed{}, err
 	}
@@ -76,10 +76,7 @@ func (w *writer) seal(ctx context.Context, from source, o SealOptions) (Sealed, 
 	if err := s.enterHistory(ctx, history, o.History); err != nil {
 		return Sealed{}, err
 	}
-	if err := s.applyRecords(ctx); err != nil {
-		return Sealed{}, err
-	}
-	if err := s.appendEvents(ctx); err != nil {
+	if err := s.sealUpToHead(ctx); err != nil {
 		return Sealed{}, err
 	}
 	err = s.commitInHistory(ctx)
@@ -129,27 +126,43 @@ func (s *sealing) continues(ctx context.Context) (bool, error) {
 	return same, err
 }
 
-// appendEvents seals each position up to the head. A read as of a scavenge shows all that it has left
-// of earlier events. Later ones may be hidden from a read as of the head, and still be in the store.
-func (s *sealing) appendEvents(ctx context.Context) error {
+func (s *sealing) sealUpToHead(ctx context.Context) error {
 	if s.head == s.start {
 		return nil
 	}
-	scavenged, err := s.lastScavenge(ctx, s.head)
+	scavenge, err := s.lastScavenge(ctx, s.head)
 	if err != nil {
 		return err
 	}
-	if err := s.appendUpTo(ctx, scavenged, false); err != nil {
+	if err := s.applyRecords(ctx, scavenge); err != nil {
 		return err
 	}
-	if err := s.appendUpTo(ctx, s.head, true); err != nil {
+	if err := s.appendScavenged(ctx, scavenge); err != nil {
+		return err
+	}
+	if err := s.appendUpTo(ctx, firn.PositionPoint(s.head), s.head, true); err != nil {
 		return err
 	}
 	s.appendUnseen(s.head)
 	return nil
 }
 
-func (s *sealing) appendUpTo(ctx context.Context, bound firn.Position, fillGaps bool) error {
+// appendScavenged seals the positions before a scavenge. A read as of its moment shows all that it has
+// left of them, so the gaps need no reads of their own. After a leap of the clock that is not certain.
+func (s *sealing) appendScavenged(ctx context.Context, last scavenge) error {
+	if last.position <= s.start || last.time.Sub(last.agesAsOf) > time.Second {
+		return nil
+	}
+	moment := firn.MomentPoint(last.agesAsOf)
+	before, _, err := s.resolve(ctx, moment)
+	if err != nil {
+		return err
+	}
+	return s.appendUpTo(ctx, moment, min(before, last.position), false)
+}
+
+// appendUpTo seals the events up to a bound that a read as of a point shows.
+func (s *sealing) appendUpTo(ctx context.Context, asOf firn.Point, bound firn.Position, fillGaps bool) error {
 	if bound <= s.closed {
 		return nil
 	}
@@ -161,10 +174,14 @@ func (s *sealing) appendUpTo(ctx context.Context, bound firn.Position, fillGaps 
 		}
 		return nil
 	}
-	previous := s.closed
-	err := s.each(ctx, span(s.closed+1, bound), func(e *firn.Event) error {
-		if e.Position <= previous || e.Position > bound || len(e.Stream) > streamBytesMax {
-			return firn.Errorf(firn.ErrDamaged, "a read up to position %d has returned position %d of the stream %.64q after position %d, which no node does", bound, e.Position, e.Stream, previous)
+	q, previous := span(s.closed+1, bound), s.closed
+	q.Bound = asOf
+	err := s.each(ctx, q, func(e *firn.Event) error {
+		if e.Position > bound { // a moment can have later events of the same microsecond
+			return errEnough
+		}
+		if e.Position <= previous || len(e.Stream) > streamBytesMax {
+			return firn.Errorf(firn.ErrDamaged, "a read has returned position %d of the stream %.64q after position %d, which no node does", e.Position, e.Stream, previous)
 		}
 		previous = e.Position
 		if err := closeBefore(e.Position); err != nil {

@@ -3,6 +3,8 @@ package proof
 import (
 	"context"
 	"encoding/binary"
+	"errors"
+	"iter"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/scratch"
@@ -15,7 +17,7 @@ const recordsWindow = 1 << 20
 // applyRecords applies the erasures and removals that this run will seal to the entries of earlier
 // runs. It comes first, so no checkpoint covers a record while a salt that it concerns is left. The
 // run's own events need none of this: they are read after all of its records.
-func (s *sealing) applyRecords(ctx context.Context) error {
+func (s *sealing) applyRecords(ctx context.Context, last scavenge) error {
 	if s.start == 0 {
 		return nil
 	}
@@ -24,12 +26,9 @@ func (s *sealing) applyRecords(ctx context.Context) error {
 	var removed removals
 	defer removed.clear()
 
-	var scavenged firn.Position
 	note := func(e *firn.Event) error {
 		switch stream, r, ok := recordOf(e); {
-		case !ok:
-		case r.Type == firn.TypeScavenged:
-			scavenged = r.Position
+		case !ok || stream == "":
 		case r.endsThePast():
 			return removed.add(stream, r.Before)
 		case r.replacesEvents():
@@ -48,7 +47,7 @@ func (s *sealing) applyRecords(ctx context.Context) error {
 	if err := s.replaceErased(ctx, &erased, &removed); err != nil {
 		return err
 	}
-	if err := s.addScavenged(ctx, scavenged, &removed); err != nil {
+	if err := s.addScavenged(ctx, last, &removed); err != nil {
 		return err
 	}
 	return s.forget(ctx, &removed)
@@ -87,17 +86,38 @@ func (s *sealing) replaceIfErased(e *firn.Event) error {
 	return err
 }
 
-// addScavenged adds what a scavenge has removed, which is all that was hidden then. 0 is no scavenge.
-func (s *sealing) addScavenged(ctx context.Context, at firn.Position, removed *removals) error {
-	if at == 0 {
+// addScavenged adds what a new scavenge has removed: what was hidden at its position, unless it expired
+// only after the moment for ages. Where lists of streams as of the two differ, a read decides.
+func (s *sealing) addScavenged(ctx context.Context, last scavenge, removed *removals) error {
+	if last.position <= s.start {
 		return nil
 	}
 	removed.manyStreams = true
-	q := firn.StreamQuery{System: true, Bound: firn.PositionPoint(at)}
-	return eachOf(s.db.Streams(ctx, q), func(info *firn.StreamInfo) error {
-		if info.Events == 0 {
-			return removed.add(info.Name, info.Revision+1)
+	nextEarlier, stop := iter.Pull2(s.db.Streams(ctx, firn.StreamQuery{System: true, Bound: firn.MomentPoint(last.agesAsOf)}))
+	defer stop()
+	var earlier firn.StreamInfo
+	more := true
+	return eachOf(s.db.Streams(ctx, firn.StreamQuery{System: true, Bound: firn.PositionPoint(last.position)}), func(info *firn.StreamInfo) (err error) {
+		for more && earlier.Name < info.Name {
+			if earlier, err, more = nextEarlier(); err != nil && !errors.Is(err, firn.ErrBeforeStore) {
+				return err
+			}
 		}
-		return removed.add(info.Name, info.FirstRevision)
+		var certain firn.Revision
+		if earlier.Name == info.Name {
+			certain = firstVisible(&earlier)
+		}
+		gone, err := s.readRevisions(ctx, info.Name, certain, firstVisible(info), func(*firn.Event) error { return nil })
+		if err != nil {
+			return err
+		}
+		return removed.add(info.Name, gone)
 	})
+}
+
+func firstVisible(info *firn.StreamInfo) firn.Revision {
+	if info.Events == 0 {
+		return info.Revision + 1
+	}
+	return info.FirstRevision
 }

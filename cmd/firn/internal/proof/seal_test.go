@@ -17,6 +17,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/servertest"
 )
 
 // TestRandomHistory lets an honest store hide, remove and erase events. Checks pass, their counts are
@@ -116,6 +117,29 @@ func (a *audit) checkAgainstReads(rng *rand.Rand, sealed int) {
 			oldest[e.Stream] = true
 			a.wantFailures(a.check(dropping(a.db, e.Stream, e.Revision)), fmt.Sprintf("missing %s %d..%[2]d", e.Stream, e.Revision))
 		}
+	}
+}
+
+// After a leap of the clock, events are hidden that a scavenge does not remove.
+func TestEventsThatAScavengeSparesStaySealed(t *testing.T) {
+	t.Parallel()
+	var ahead time.Duration
+	clock := server.Surroundings{Now: func() time.Time { return time.Now().Add(ahead) }}
+	cluster := servertest.StartIn(t, 1, clock, func(int, *server.Config) {})
+	a := auditOf(t, cluster)
+	a.change(firn.CategoriesStream, firn.Limits{Category: "order", MaxAge: 24 * time.Hour})
+	a.append(2, 1, "order-1")
+	a.seal()
+	a.append(2, 1, "order-2")
+	cluster.Stop(0)
+	ahead = 1000 * time.Hour
+	cluster.Run(0)
+	a.append(1, 1, "clock-1")
+	a.scavenge()
+	a.wantRows(a.check(a.db), "removed order 0..1")
+	a.change(firn.CategoriesStream, firn.Limits{Category: "order"})
+	if r := a.check(a.db); r.Counts[Same] != uint64(r.Last) {
+		t.Errorf("after the limit was lifted: %v", r.Counts)
 	}
 }
 
@@ -291,7 +315,7 @@ func TestLostEventsAreNamed(t *testing.T) {
 
 func TestFollowerIsNotFedByItsOwnReads(t *testing.T) {
 	t.Parallel()
-	a := newAudit(t, func(c *server.Config) { c.Audit = true })
+	a := auditOf(t, servertest.StartInMemory(t, 1, func(_ int, c *server.Config) { c.Audit = true }))
 	ctx, stop := context.WithCancel(t.Context())
 	seals, ended := make(chan Sealed, 1000), make(chan error, 1)
 	go func() {

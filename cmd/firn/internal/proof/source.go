@@ -2,10 +2,12 @@ package proof
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"iter"
 	"slices"
 	"sync"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -59,30 +61,45 @@ func (s source) eachInStream(ctx context.Context, q firn.Query, visit func(*firn
 	return err
 }
 
-// head returns the store's last position and its history.
-func (s source) head(ctx context.Context) (firn.Position, firn.ID, error) {
+// resolve returns the position of a point, 0 if it is before the first event, and the store's history.
+func (s source) resolve(ctx context.Context, point firn.Point) (firn.Position, firn.ID, error) {
 	var mark firn.Mark
-	q := firn.Query{All: true, System: true, Raw: true, From: firn.EndPoint(), Mark: &mark}
+	q := firn.Query{All: true, System: true, Raw: true, From: firn.EndPoint(), Bound: point, Mark: &mark}
 	err := s.each(ctx, q, func(*firn.Event) error { return nil })
+	if errors.Is(err, firn.ErrBeforeStore) {
+		err = nil
+	}
 	return mark.At, mark.History, err
 }
 
 // requireHistory returns an error if the store was replaced. A long read would not notice: it
 // continues at whichever node answers.
 func (s source) requireHistory(ctx context.Context, history firn.ID) error {
-	_, now, err := s.head(ctx)
+	_, now, err := s.resolve(ctx, firn.EndPoint())
 	if err == nil && now != history {
 		return firn.Errorf(firn.ErrOtherHistory, "the store's history has changed from %s to %s during this command; run it again", history, now)
 	}
 	return err
 }
 
-// lastScavenge returns the position of the last scavenge up to a bound, or 0.
-func (s source) lastScavenge(ctx context.Context, bound firn.Position) (last firn.Position, err error) {
+// scavenge has removed what was hidden at its position, with ages as of an earlier moment: usually
+// milliseconds, and after a leap of the clock up to a day.
+type scavenge struct {
+	position firn.Position // 0: there is none
+	time     time.Time
+	agesAsOf time.Time
+}
+
+// lastScavenge returns the last scavenge up to a bound.
+func (s source) lastScavenge(ctx context.Context, bound firn.Position) (last scavenge, err error) {
 	q := firn.Query{Stream: firn.ScavengesStream, Bound: firn.PositionPoint(bound), Backwards: true, Limit: 1}
 	err = s.eachInStream(ctx, q, func(e *firn.Event) error {
-		last = min(e.Position, bound)
-		return nil
+		data := struct {
+			AgesAsOf time.Time `json:"ages_as_of"`
+		}{e.Time}
+		err := json.Unmarshal(e.Data, &data)
+		last = scavenge{position: min(e.Position, bound), time: e.Time, agesAsOf: data.AgesAsOf}
+		return err
 	})
 	return last, err
 }

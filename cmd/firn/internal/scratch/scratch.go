@@ -3,33 +3,59 @@ package scratch
 
 import (
 	"fmt"
+	"maps"
 	"os"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// Map is a sorted map in a temporary directory, which is created at the first write. The zero Map
+// Map is a sorted map. It moves from memory to a temporary directory when it grows. The zero Map
 // is empty.
 type Map struct {
+	small   map[string][]byte // until there is a db
+	written int               // bytes, to small
+
 	dir string
 	db  *pebble.DB
 }
+
+// The limits of a map in memory. Each sorts its keys, so they must be few.
+const (
+	smallKeysMax  = 512
+	smallBytesMax = 1 << 20
+)
 
 type silentLogger struct{ pebble.Logger }
 
 func (silentLogger) Infof(string, ...any) {}
 
-func (s *Map) open() (err error) {
+func (s *Map) moveToDisk() (err error) {
 	if s.dir, err = os.MkdirTemp("", "firn-scratch-"); err != nil {
 		return err
 	}
-	s.db, err = pebble.Open(s.dir, &pebble.Options{DisableWAL: true, Logger: silentLogger{pebble.DefaultLogger}})
-	return err
+	if s.db, err = pebble.Open(s.dir, &pebble.Options{DisableWAL: true, Logger: silentLogger{pebble.DefaultLogger}}); err != nil {
+		return err
+	}
+	for key, value := range s.small {
+		if err := s.db.Set([]byte(key), value, pebble.NoSync); err != nil {
+			return err
+		}
+	}
+	s.small = nil
+	return nil
 }
 
 func (s *Map) Set(key, value []byte) (err error) {
 	if s.db == nil {
-		err = s.open()
+		if s.written += len(key) + len(value); len(s.small) < smallKeysMax && s.written <= smallBytesMax {
+			if s.small == nil {
+				s.small = map[string][]byte{}
+			}
+			s.small[string(key)] = append([]byte{}, value...)
+			return nil
+		}
+		err = s.moveToDisk()
 	}
 	if err == nil {
 		err = s.db.Set(key, value, pebble.NoSync)
@@ -43,7 +69,7 @@ func (s *Map) Set(key, value []byte) (err error) {
 // Get returns a key's value, or nil if there is no such key.
 func (s *Map) Get(key []byte) ([]byte, error) {
 	if s.db == nil {
-		return nil, nil
+		return slices.Clone(s.small[string(key)]), nil
 	}
 	value, closer, err := s.db.Get(key)
 	if err == pebble.ErrNotFound {
@@ -55,16 +81,22 @@ func (s *Map) Get(key []byte) ([]byte, error) {
 	return append([]byte{}, value...), nil
 }
 
-func (s *Map) Delete(key []byte) error { return s.db.Delete(key, pebble.NoSync) }
+func (s *Map) Delete(key []byte) error {
+	if s.db == nil {
+		delete(s.small, string(key))
+		return nil
+	}
+	return s.db.Delete(key, pebble.NoSync)
+}
 
 // Each calls do for the keys with a prefix, from a key on, as long as it returns true. The keys
 // after a prefix must not begin with 0xff twice. do may change the map, but must not keep its
 // arguments.
 func (s *Map) Each(prefix, from []byte, do func(key, value []byte) (bool, error)) error {
-	if s.db == nil {
-		return nil
-	}
 	end := append(prefix[:len(prefix):len(prefix)], 0xff, 0xff)
+	if s.db == nil {
+		return s.eachSmall(string(from), string(end), do)
+	}
 	keys, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: end})
 	if err != nil {
 		return err
@@ -76,6 +108,21 @@ func (s *Map) Each(prefix, from []byte, do func(key, value []byte) (bool, error)
 		}
 	}
 	return keys.Error()
+}
+
+func (s *Map) eachSmall(from, end string, do func(key, value []byte) (bool, error)) error {
+	within := map[string][]byte{}
+	for key, value := range s.small {
+		if from <= key && key < end {
+			within[key] = value
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(within)) {
+		if more, err := do([]byte(key), within[key]); !more || err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Clear removes all keys, and the directory.
