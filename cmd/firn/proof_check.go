@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -80,10 +81,11 @@ func (s *session) positionsBetween(from, at firn.Point) (first, last firn.Positi
 		from = firn.MomentPoint(from.Moment().Add(-time.Microsecond))
 		fallthrough
 	default:
-		if first, _, err = s.db.Resolve(s.ctx, from, firn.Consistency{}); err != nil {
+		before, _, err := s.db.Resolve(s.ctx, from, firn.Consistency{})
+		if err != nil && !errors.Is(err, firn.ErrBeforeStore) {
 			return 0, 0, err
 		}
-		first++
+		first = before + 1
 	}
 	switch at.Kind() {
 	case firn.PointNone, firn.PointEnd:
@@ -165,7 +167,7 @@ func findingFields(f *proof.Finding, asJSON bool) []output.Field {
 		return []output.Field{
 			output.Text("verdict", string(f.Verdict)), output.TextOrNull("stream", stream),
 			rangeField("revisions", f.FirstRevision, f.LastRevision, hasRevisions), rangeField("positions", f.FirstPosition, f.LastPosition, hasPositions),
-			output.Number("events", f.Events), output.TextOrNull("actor", f.Actor), output.Time("time", f.Time), output.Text("detail", detail),
+			rangeField("events", f.Events, f.Events, f.Verdict != proof.Note), output.TextOrNull("actor", f.Actor), output.Time("time", f.Time), output.Text("detail", detail),
 		}
 	}
 	fields := []output.Field{output.Text("verdict", string(f.Verdict)), output.TextOrNull("stream", f.Stream), output.Number("events", f.Events)}

@@ -96,8 +96,7 @@ func (s *sealing) enterHistory(ctx context.Context, history, accepted firn.ID) e
 	case err != nil:
 		return err
 	case !continues:
-		return firn.Errorf(firn.ErrOtherHistory, "the store does not end as what is sealed, up to position %d: it is another store, or has lost or changed events, which %s names. To seal it as it is: firn proof create NEW --name NAME --after %s",
-			s.start, s.dir.command("check"), s.dir.Path)
+		return firn.Errorf(firn.ErrOtherHistory, "the store does not continue what is sealed up to position %d: it is another store, or has lost or changed events, which a check names. If a restore has lost them, see --after in firn proof create --help", s.start)
 	case history == s.history:
 		return nil
 	case !s.history.IsZero() && accepted.IsZero():
