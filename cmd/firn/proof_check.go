@@ -120,7 +120,8 @@ func (o *proofCheckOptions) run(s *session, dir proof.Directory, check proof.Che
 	if err == nil {
 		err = s.printCheckSummary(&summary, failure == nil, listed)
 	}
-	if summary.NotSealed != nil {
+	isSealedByAnother := errors.Is(summary.NotSealed, firn.ErrBusy) && summary.Unsealed == 0
+	if summary.NotSealed != nil && !isSealedByAnother {
 		fmt.Fprintf(s.err, "firn: the check could not seal first, and ends at position %d: %v\n", summary.Last, summary.NotSealed)
 	}
 	return cmp.Or(failure, err) // a closed pipe must not turn a failure into exit status 0

@@ -15,8 +15,11 @@ type Memory struct{ Now, Peak uint64 }
 func (m Memory) String() string { return fmt.Sprintf("%d MiB (peak %d MiB)", m.Now>>20, m.Peak>>20) }
 
 // Memory returns what node i holds, and the most that it ever held.
-func (p *Processes) Memory(i int) (m Memory) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.nodes[i].cmd.Process.Pid))
+func (p *Processes) Memory(i int) Memory { return MemoryOf(p.nodes[i].cmd.Process) }
+
+// MemoryOf is [Processes.Memory] for any process that is running.
+func MemoryOf(process *os.Process) (m Memory) {
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", process.Pid))
 	if err != nil {
 		return m
 	}

@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"os/exec"
 	"path/filepath"
-	"syscall"
 	"testing"
 	"time"
 
@@ -25,12 +24,10 @@ func BenchmarkProofs(b *testing.B) {
 
 	seconds, peakMiB := map[string]float64{}, map[string]float64{}
 	run := func(name string, args ...string) {
-		cmd, began := exec.Command(servertest.Binary(b), append(args, "--addr", node.Addresses)...), time.Now()
-		if err := cmd.Run(); err != nil {
-			b.Fatalf("firn %v: %v", args, err)
-		}
+		began := time.Now()
+		peak := runForPeak(b, append(args, "--addr", node.Addresses))
 		seconds[name] += time.Since(began).Seconds()
-		peakMiB[name] = max(peakMiB[name], float64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss)/1024)
+		peakMiB[name] = max(peakMiB[name], float64(peak)/(1<<20))
 	}
 	for b.Loop() {
 		began := time.Now()
@@ -51,6 +48,27 @@ func BenchmarkProofs(b *testing.B) {
 	}
 	b.ReportMetric(peakMiB["seal"], "seal-MiB")
 	b.ReportMetric(peakMiB["check"], "check-MiB")
+}
+
+// runForPeak runs a command, and returns the most memory that it held. The kernel's account of a
+// finished process would include that of its parent.
+func runForPeak(b *testing.B, args []string) (peak uint64) {
+	cmd, ended := exec.Command(servertest.Binary(b), args...), make(chan error)
+	if err := cmd.Start(); err != nil {
+		b.Fatal(err)
+	}
+	go func() { ended <- cmd.Wait() }()
+	for {
+		select {
+		case err := <-ended:
+			if err != nil {
+				b.Fatalf("firn %v: %v", args, err)
+			}
+			return peak
+		case <-time.After(50 * time.Millisecond):
+			peak = max(peak, servertest.MemoryOf(cmd.Process).Peak)
+		}
+	}
 }
 
 // fillInterleaved appends events of about 180 bytes with a tag, to streams that get 20 each.
