@@ -261,7 +261,7 @@ def cluster(*names: str) -> Iterator[None]:
         nodes = []
         for name, listen, peer in zip(names, listens, peers, strict=True):
             flags = ["--id", name, "--dir", name, "--listen", listen, "--peer", peer, "--bootstrap", members]
-            node = stack.enter_context(subprocess.Popen(["firn", "serve", *flags], stderr=subprocess.DEVNULL))
+            node = stack.enter_context(subprocess.Popen(["firn", "serve", "--log-level", "error", *flags]))
             stack.callback(node.kill)
             nodes.append(node)
         while subprocess.run(["firn", "read", "--all", "--limit", "1"], capture_output=True).returncode:

@@ -37,7 +37,12 @@ func proofDirectory(path string) proof.Directory {
 
 // proofArgs is for a command whose first argument is the directory.
 func proofArgs(more ...string) cobra.PositionalArgs {
-	isDirectory := func(cmd *cobra.Command, words []string) error { return flags.DirectoryArg(cmd, words[:1]) }
+	isDirectory := func(cmd *cobra.Command, words []string) error {
+		if words[0] == "" {
+			return usage("DIR is empty; give the path of the directory")
+		}
+		return flags.DirectoryArg(cmd, words[:1])
+	}
 	return cobra.MatchAll(cmdline.Args(append([]string{"DIR"}, more...)...), isDirectory)
 }
 
@@ -55,6 +60,9 @@ It is also in DIR/key.pub. The name is in each checkpoint, and says whose tree i
 				return usage("the tree needs a name; give one that is yours alone, as in --name shop.example/firn")
 			}
 			var predecessor *proof.Directory
+			if cmd.Flags().Changed("after") && after == "" {
+				return usage("--after is empty; give a directory, or leave it out")
+			}
 			if after != "" {
 				predecessor = new(proofDirectory(after))
 			}
@@ -78,7 +86,7 @@ func newProofEventCommand(c *console) *cobra.Command {
 		Short: "Print the proof that one event is sealed",
 		Long: `Print the inclusion proof of one sealed event, in the format c2sp.org/tlog-proof. Anybody
 with the public key can check it offline, with firn proof verify. The proof contains the
-event as it is stored, so a later erasure does not reach it.`,
+event as it is stored, and keeps those values after an erasure.`,
 		Example: "  firn proof event audit order-42 3 > order-42-3.tlog-proof",
 		Args:    proofArgs("STREAM", "REVISION"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -148,6 +156,9 @@ func verifyProof(s *session, file, key string) (err error) {
 
 // readProofFile reads a proof, a checkpoint or a key.
 func (c *console) readProofFile(path string) ([]byte, error) {
+	if path == "" {
+		return nil, usage("the path of a file is empty; is a variable of the shell not set?")
+	}
 	in := c.in
 	if path != "-" {
 		f, err := os.Open(path)

@@ -36,7 +36,7 @@ A summary comes last.
 If somebody else can write to the directory, keep copies of DIR/checkpoint elsewhere and
 give them with --since. Otherwise the check proves nothing.`,
 		Example: `  firn proof check audit
-  firn proof check audit --since monday.checkpoint --from 90d`,
+  firn proof check audit --since monday.checkpoint --strict`,
 		Args: proofArgs(),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			from, err := moment.ParsePoint("--from", o.from, false, c.now())
@@ -65,9 +65,9 @@ give them with --since. Otherwise the check proves nothing.`,
 	}
 	f := cmd.Flags()
 	f.StringArrayVar(&o.since, "since", nil, "an earlier checkpoint or proof, which the tree must still contain; may be repeated")
-	f.StringVar(&o.from, "from", "", "compare only the events from this point in time on, as when the archive is unreachable")
-	f.StringVar(&o.at, "at", "", "compare only the events up to this point in time")
-	f.BoolVar(&o.strict, "strict", false, "exit status 7 also for erased, removed and unseen events")
+	f.StringVar(&o.from, "from", "", "compare and list only from this point in time on, as when the archive is unreachable")
+	f.StringVar(&o.at, "at", "", "compare and list only up to this point in time")
+	f.BoolVar(&o.strict, "strict", false, "exit status 7 also for erasures, removals and unseen events")
 	return cmd
 }
 
@@ -96,7 +96,7 @@ func (s *session) positionsBetween(from, at firn.Point) (first, last firn.Positi
 		last, _, err = s.db.Resolve(s.ctx, at, firn.Consistency{})
 	}
 	if err == nil && last < max(first, 1) {
-		err = usage("no event is between --from and --at: they mean the positions %d and %d", max(first, 1), last)
+		err = usage("--at means position %d, which is before the first to compare, %d", last, max(first, 1))
 	}
 	return first, last, err
 }
@@ -134,6 +134,9 @@ func (o *proofCheckOptions) failure(s *proof.Summary) error {
 			parts = append(parts, fmt.Sprintf("%d %s", n, v))
 		}
 	}
+	if len(parts) == 0 && o.strict && s.Explained {
+		return firn.Errorf(firn.ErrDamaged, "the log records erasures or removals, though of no event that was compared")
+	}
 	if len(parts) == 0 {
 		return nil
 	}
@@ -156,7 +159,7 @@ func (s *session) printCheckSummary(summary *proof.Summary, ok, afterRows bool) 
 }
 
 func findingFields(f *proof.Finding, asJSON bool) []output.Field {
-	hasRevisions, hasPositions := f.Stream != "", f.LastPosition > 0
+	hasRevisions, hasPositions := f.Stream != "" && (f.Events > 0 || f.Subject != ""), f.LastPosition > 0
 	if !asJSON {
 		stream, detail := f.Stream, f.Detail
 		if f.Category != "" {

@@ -62,7 +62,7 @@ func sealOnce(s *session, dir proof.Directory, o proof.SealOptions) error {
 
 func sealAlways(s *session, dir proof.Directory, o proof.SealOptions) error {
 	o.Progress = s.proofProgress("seal")
-	return s.followed(dir.Follow(s.ctx, s.db, o, func(sealed proof.Sealed) error {
+	return s.followed(dir.Follow(s.ctx, s.db, o, func(sealed proof.SealResult) error {
 		s.eraseBar()
 		if err := s.print.Row(sealedFields(&sealed)...); err != nil {
 			return err
@@ -71,7 +71,7 @@ func sealAlways(s *session, dir proof.Directory, o proof.SealOptions) error {
 	}))
 }
 
-func sealedFields(s *proof.Sealed) []output.Field {
+func sealedFields(s *proof.SealResult) []output.Field {
 	return append([]output.Field{
 		output.Number("position", s.Through), output.Number("events", s.Events), output.Number("unseen", s.Unseen), output.Number("erased", s.Replaced),
 	}, checkpointFields(&s.Checkpoint)...)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"encoding/json"
 	"io"
 	"log/slog"
 	"os"
@@ -110,4 +111,40 @@ func TestProofsWithoutTheArchive(t *testing.T) {
 	o.want(0, `"same":5,`, "proof", "check", dir, "--from", "5")
 	bucket.SetFault(nil)
 	o.await(`"same":9,`, "proof", "check", dir)
+}
+
+// A backup has an event as it is erased, also when it is cut back to before the erasure. The restore
+// repeats that erasure, but no record then names the event.
+func TestProofsAfterARestoreToBeforeAnErasure(t *testing.T) {
+	t.Parallel()
+	o, dir, backups, to := startNodes(t, 1), filepath.Join(t.TempDir(), "audit"), t.TempDir(), t.TempDir()
+	o.want(0, "", "upcaster", "create", file(t, `{upcaster: personal, personal: [{type: Placed, subject: customer, replace: {/name: ""}}]}`))
+	for _, stream := range []string{"order-1", "gone-1"} {
+		o.want(0, "", "append", stream, "--type", "Placed", "--tag", "customer:78", "--data", `{"name": "Ada Vale"}`)
+	}
+	o.want(0, "", "delete", "gone-1")
+	o.want(0, "", "proof", "create", dir, "--name", "shop.example/firn")
+	o.want(0, `"position":4,`, "proof", "seal", dir)
+	o.want(0, "", "erase", "--subject", "customer:78", "--yes")
+	o.want(0, "", "backup", "create", backups)
+	var restore struct{ History string }
+	if r := o.run("", "restore", backups, "--at", "4", "--to", filepath.Join(to, "n1")); json.Unmarshal([]byte(r.out), &restore) != nil {
+		t.Fatalf("%+v", r)
+	}
+
+	l, err := local.Start(local.InProcess{}, to, testPlaces(t, 1), slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	if err := l.Ready(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	o = &overTCP{t: t, Cluster: l, addr: l.Addrs()}
+	const row = `a restore has repeated; in Placed: /name = \"\"`
+	o.want(0, row, "proof", "check", dir)
+	o.want(exitOther, "--history "+restore.History, "proof", "seal", dir)
+	o.want(0, `"erased":2,`, "proof", "seal", dir, "--history", restore.History)
+	o.want(0, row, "proof", "check", dir)
+	o.want(0, "c2sp.org/tlog-proof", "proof", "event", dir, "order-1", "0")
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/server/internal/audit"
 	"github.com/firndb/firn/server/internal/security"
 )
 
@@ -23,6 +24,9 @@ func (g Guard) restrictQuery(ctx context.Context, q *firn.Query) (principal, err
 	}
 	what, name := target(q)
 	g.auditRead(who, what, name)
+	if readsSystem := q.System || firn.IsSystem(q.Stream); readsSystem && !who.Admin() && who.ReadsSystem() {
+		g.audit(who, audit.Read, what+" "+name) // as its backups are
+	}
 	return who, g.refused(who, narrow(who.Account, q))
 }
 

@@ -34,7 +34,7 @@ type KeptCheckpoint struct {
 // first the explained ones and then those that fail, each by position. If report fails, the summary is
 // still complete. Any other error means that there is no result.
 func (d Directory) Check(ctx context.Context, db firn.Store, o CheckOptions, report func(*Finding) error) (Summary, error) {
-	c := &checker{source: source{db}, options: o, summary: Summary{Counts: map[Verdict]uint64{}}}
+	c := &checker{source: source{db}, options: o, wasRead: map[string]bool{}, summary: Summary{Counts: map[Verdict]uint64{}}}
 	defer c.scratch.Clear()
 	if err := c.verifyKept(d); err != nil {
 		return Summary{}, err
@@ -63,6 +63,7 @@ func (d Directory) Check(ctx context.Context, db firn.Store, o CheckOptions, rep
 const (
 	observationsTable = 'o' // by stream, revision, kind and position
 	recordsTable      = 'r' // by stream and position
+	expectedTable     = 'x' // sealed records outside the compared positions that the store has not shown yet
 	erasuresTable     = 'e' // by id
 	findingsTable     = 'f' // by failure and position
 )
@@ -76,10 +77,11 @@ type checker struct {
 	*reader
 	options CheckOptions
 
-	head    firn.Position // the store is compared as of this
-	keptEnd int64         // the size of the newest kept checkpoint
-	scratch scratch.Map
-	records recordBook
+	head        firn.Position   // the store is compared as of this
+	keptThrough firn.Position   // the last position of the newest kept checkpoint
+	wasRead     map[string]bool // see readEarlier
+	scratch     scratch.Map
+	records     recordBook
 
 	observed streamFilter // the streams with observations
 	findings uint64       // so far
@@ -106,7 +108,11 @@ func (c *checker) verifyKept(d Directory) error {
 		} else if !ok {
 			return firn.Errorf(firn.ErrDamaged, "the %d entries in %s do not begin with the %d of %s: the directory was sealed again, or is an older copy", r.tree.size, d.Path, earlier.Tree.N, kept.File)
 		}
-		c.keptEnd = max(c.keptEnd, earlier.Tree.N)
+		through, err := r.tree.through(earlier.Tree.N)
+		if err != nil {
+			return err
+		}
+		c.keptThrough = max(c.keptThrough, through)
 	}
 	return nil
 }
@@ -165,6 +171,7 @@ func (c *checker) add(f *Finding) error {
 		at = f.FirstPosition
 	}
 	c.findings++
+	c.summary.Explained = c.summary.Explained || !f.Verdict.Fails() && f.Verdict != Note
 	key = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(key, uint64(at)), c.findings)
-	return c.scratch.Set(key, mustJSON(f))
+	return setJSON(&c.scratch, key, f)
 }

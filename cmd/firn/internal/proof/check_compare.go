@@ -42,11 +42,13 @@ func (c *checker) compare(ctx context.Context) error {
 	if err := m.fillGaps(ctx); err != nil {
 		return err
 	}
-	if !c.observed.isEmpty() || m.unseen.open.Events > 0 {
+	needsRecords := !c.observed.isEmpty() || m.unseen.open.Events > 0
+	if needsRecords || c.isAskedFor(last+1) {
 		if err := m.readLater(ctx); err != nil {
 			return err
 		}
 	}
+	m.unseen.closeBefore(c.records.lastRemoval)
 	return m.unseen.report(c)
 }
 
@@ -125,7 +127,10 @@ func (m *comparison) skip(ctx context.Context, e *entry) error {
 		if first <= last {
 			m.unseen.add(first, last)
 		}
-		return m.noteEntry(e)
+		if e.kind == kindEvent {
+			return m.expectOutside(e)
+		}
+		return m.listMarker(e)
 	}
 	sealed, err := m.takeEntry(e)
 	if err != nil {
@@ -144,8 +149,8 @@ func (m *comparison) skip(ctx context.Context, e *entry) error {
 	return nil
 }
 
-// noteEntry lists the entries that say where sealing has moved to another store.
-func (m *comparison) noteEntry(e *entry) error {
+// listMarker lists the entries that say where sealing has moved to another store.
+func (m *comparison) listMarker(e *entry) error {
 	note := &Finding{Verdict: Note, FirstPosition: e.through, LastPosition: e.through}
 	switch {
 	case e.kind == kindHistory && e.through > 0:
@@ -196,9 +201,10 @@ func (m *comparison) match(sealed *sealedEvent, e *firn.Event, hidden bool) erro
 	if differs != 0 {
 		trust = disputedRecord
 	}
-	if err := m.noteSystemEvent(e, trust, sealed.index); err != nil {
+	if err := m.addRecord(e, trust); err != nil {
 		return err
 	}
+	m.unseen.closeBefore(m.records.lastRemoval)
 	if differs != 0 || hidden || e.Erased || sealed.kind == kindReplacement {
 		return m.observe(&observation{kind: found, sealed: *sealed, stored: f, differs: differs, hidden: hidden})
 	}
@@ -210,97 +216,32 @@ func (m *comparison) match(sealed *sealedEvent, e *firn.Event, hidden bool) erro
 }
 
 func (m *comparison) takeUnexpected(e *firn.Event) error {
-	if err := m.records.add(e, disputedRecord); err != nil {
+	if err := m.addRecord(e, disputedRecord); err != nil {
 		return err
 	}
 	return m.observe(&observation{kind: unexpected, stored: m.of(e)})
 }
 
-// noteSystemEvent keeps a record, and lists an upcaster: that can change what readers see of any event.
-func (m *comparison) noteSystemEvent(e *firn.Event, t trust, index int64) error {
-	if err := m.records.add(e, t); err != nil {
+// addRecord takes any event of the store. It keeps a record, and sees to it that the check lists the
+// records and the upcasters that are within the positions that were asked for.
+func (c *checker) addRecord(e *firn.Event, t trust) error {
+	if err := c.records.add(e, t); err != nil || !firn.IsSystem(e.Stream) || !c.isAskedFor(e.Position) {
 		return err
 	}
-	m.unseen.closeBefore(m.records.lastEnd)
-	if e.Stream != firn.DefinitionsStream || index < m.keptEnd {
-		return nil
+	stream, _, isRecord := recordOf(e)
+	if isRecord && stream != "" {
+		return c.scratch.Set(streamKey(observationsTable, stream), nil) // the second pass comes to it
 	}
+	r := record{Position: e.Position, Time: e.Time, Actor: e.Actor, Trust: t}
 	change, isUpcaster := strings.CutPrefix(e.Type, "$upcaster-")
-	if !isUpcaster {
+	if e.Stream != firn.DefinitionsStream || !isUpcaster || e.Position <= c.keptThrough {
 		return nil
 	}
 	var upcaster struct{ Name string }
 	_ = json.Unmarshal(e.Data, &upcaster) // it is listed also without a name
-	r := record{Position: e.Position, Time: e.Time, Actor: e.Actor, Trust: t}
-	return m.add(Finding{}.explainedBy(Note, &r, fmt.Sprintf("the upcaster %s was %s, which can change what readers see", upcaster.Name, change)))
+	return c.add(Finding{}.explainedBy(Note, &r, fmt.Sprintf("the upcaster %s was %s, which can change what readers see", upcaster.Name, change)))
 }
 
-// readLater reads the log after the compared positions up to its present end. Records there explain
-// too: the store may have changed during the check, or could not be sealed.
-func (m *comparison) readLater(ctx context.Context) error {
-	q := span(m.summary.Last+1, 0)
-	q.Bound = firn.EndPoint()
-	err := m.each(ctx, q, func(e *firn.Event) error {
-		if err := m.addRecordOutside(e); err != nil || !m.observed.mayHave(e.Stream) {
-			return err
-		}
-		return m.observe(&observation{kind: later, stored: fingerprint{place: placeOf(e)}})
-	})
-	m.unseen.closeBefore(m.records.lastEnd)
-	return err
-}
-
-// addRecordOutside takes an event from outside the compared positions. If that is not as it was sealed,
-// nothing reports it, so it must explain nothing.
-func (c *checker) addRecordOutside(e *firn.Event) error {
-	if e.Position > c.through || !slices.ContainsFunc(recordPrefixes, func(p string) bool { return strings.HasPrefix(e.Stream, p) }) {
-		return c.records.add(e, unsealedRecord)
-	}
-	sealed, ok, err := c.eventAt(e.Position)
-	if f := c.of(e); ok && err == nil && sealed.compare(&f) == 0 {
-		return c.records.add(e, sealedRecord)
-	}
-	return err
-}
-
-// unseenPositions sums up the positions that no read showed to the sealer. Nothing says whose they
-// were, but only a later tombstone, truncation or scavenge can have caused that.
-type unseenPositions struct {
-	closed Finding // those before such a record
-	open   Finding
-}
-
-func (u *unseenPositions) add(first, last firn.Position) {
-	if u.open.Events == 0 {
-		u.open.FirstPosition = first
-	}
-	u.open.LastPosition = last
-	u.open.Events += uint64(last-first) + 1
-}
-
-func (u *unseenPositions) closeBefore(record firn.Position) {
-	if u.open.Events == 0 || record < u.open.LastPosition {
-		return
-	}
-	if u.closed.Events == 0 {
-		u.closed.FirstPosition = u.open.FirstPosition
-	}
-	u.closed.LastPosition = u.open.LastPosition
-	u.closed.Events += u.open.Events
-	u.open = Finding{}
-}
-
-func (u *unseenPositions) report(c *checker) error {
-	u.closed.Verdict, u.closed.Detail = Unseen, "truncated, tombstoned or scavenged before they could be sealed"
-	u.open.Verdict, u.open.Detail = Missing, "the store did not show them to the sealer, and has no record of a removal after them"
-	for _, f := range []*Finding{&u.closed, &u.open} {
-		if f.Events == 0 {
-			continue
-		}
-		c.summary.Counts[f.Verdict] += f.Events
-		if err := c.add(f); err != nil {
-			return err
-		}
-	}
-	return nil
+func (c *checker) isAskedFor(p firn.Position) bool {
+	return p >= c.summary.First && (c.options.Last == 0 || p <= c.options.Last)
 }

@@ -1,104 +1,28 @@
 package proof
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
+	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jsonline"
 )
-
-// erasureSteps is what the events in [firn.ErasuresStream] say about one erasure.
-type erasureSteps struct {
-	Erasure firn.ID            `json:"erasure"`
-	Rules   json.RawMessage    `json:"rules,omitempty"`
-	Types   []firn.ErasureType `json:"types,omitempty"`
-}
-
-func erasureKey(id firn.ID) []byte { return append([]byte{erasuresTable}, id[:]...) }
-
-func (b *recordBook) erasure(id firn.ID) (steps erasureSteps, err error) {
-	value, err := b.scratch.Get(erasureKey(id))
-	if value == nil {
-		return steps, err
-	}
-	return steps, json.Unmarshal(value, &steps)
-}
-
-// addErasureStep ignores a step that it cannot read, which then explains nothing.
-func (b *recordBook) addErasureStep(e *firn.Event) error {
-	var step erasureSteps
-	if json.Unmarshal(e.Data, &step) != nil {
-		return nil
-	}
-	all, err := b.erasure(step.Erasure)
-	if err != nil {
-		return err
-	}
-	if all.Rules == nil {
-		all.Rules = step.Rules
-	}
-	for _, t := range step.Types {
-		i := slices.IndexFunc(all.Types, func(known firn.ErasureType) bool { return known.Type == t.Type })
-		if i < 0 {
-			i, all.Types = len(all.Types), append(all.Types, firn.ErasureType{Type: t.Type})
-		}
-		all.Types[i].Fields = slices.Compact(slices.Sorted(slices.Values(append(all.Types[i].Fields, t.Fields...))))
-	}
-	return b.scratch.Set(erasureKey(step.Erasure), mustJSON(all))
-}
-
-// personalRules is the part of an upcaster that says what an erasure puts where.
-type personalRules struct {
-	Personal []struct {
-		Type              string
-		Replace, Metadata map[string]json.RawMessage
-	}
-}
-
-// fields returns what the erasure has replaced, and by what. A replacement can forge a value as well as
-// blank it, so an erasure whose rules are not recorded has none.
-func (s *erasureSteps) fields() (all []Field) {
-	var rules struct{ Upcasters []personalRules } // as those with a prefix are recorded
-	if json.Unmarshal(s.Rules, &rules.Upcasters) != nil && json.Unmarshal(s.Rules, &rules) != nil {
-		return nil
-	}
-	for _, t := range s.Types {
-		for _, name := range t.Fields {
-			all = append(all, Field{Type: t.Type, Name: name, Values: replacements(rules.Upcasters, t.Type, name)})
-		}
-	}
-	return all
-}
-
-func replacements(upcasters []personalRules, typ, field string) (values []json.RawMessage) {
-	path, isMetadata := strings.CutPrefix(field, "metadata ")
-	for _, u := range upcasters {
-		for _, rule := range u.Personal {
-			value := rule.Replace[path]
-			if isMetadata {
-				value = rule.Metadata[path]
-			}
-			isKnown := slices.ContainsFunc(values, func(v json.RawMessage) bool { return bytes.Equal(v, value) })
-			if rule.Type == typ && value != nil && !isKnown {
-				values = append(values, value)
-			}
-		}
-	}
-	return values
-}
 
 // erasure is what one erasure has done to one stream.
 type erasure struct {
-	record  // the last, with the revisions of all
-	fields  []Field
-	changed Finding // its events, and the fields of their types
+	record    // the last, with the revisions of all
+	fields    []Field
+	requested time.Time // if a restore has repeated it
+
+	changed  Finding // its events, and the fields of their types
+	overlaps bool    // another erasure has one of these events too
 }
 
 // erasuresOf returns the erasures in a stream's records, by their first revision.
-func (b *recordBook) erasuresOf(records []record) ([]*erasure, error) {
+func (x *explanation) erasuresOf(ctx context.Context, records []record) ([]*erasure, error) {
 	var all []*erasure
 	byID := map[firn.ID]*erasure{}
 	for _, r := range records {
@@ -110,53 +34,82 @@ func (b *recordBook) erasuresOf(records []record) ([]*erasure, error) {
 			known.record = r
 			continue
 		}
-		steps, err := b.erasure(r.Erased.Erasure)
+		steps, err := x.records.erasure(r.Erased.Erasure)
+		if err == nil && steps.Rules == nil && steps.Types != nil { // it was requested before the compared positions
+			if err = x.readEarlier(ctx, firn.ErasuresStream); err == nil {
+				steps, err = x.records.erasure(r.Erased.Erasure)
+			}
+		}
 		if err != nil {
 			return nil, err
 		}
-		byID[r.Erased.Erasure] = &erasure{record: r, fields: steps.fields()}
+		byID[r.Erased.Erasure] = &erasure{record: r, fields: steps.fields(), requested: steps.Requested}
 		all = append(all, byID[r.Erased.Erasure])
 	}
 	slices.SortStableFunc(all, func(a, b *erasure) int { return cmp.Compare(a.Erased.First, b.Erased.First) })
 	return all, nil
 }
 
-// fieldsOf returns what the erasure may have replaced in events of a type.
-func (e *erasure) fieldsOf(typ string) []Field {
-	if e.Type == typeSchedulesErased {
-		return []Field{{Type: typ, Name: "correlation id"}, {Type: typ, Name: "causation id"}}
-	}
-	return slices.DeleteFunc(slices.Clone(e.fields), func(f Field) bool { return f.Type != typ })
-}
-
 // add counts an event in the erasure's finding. It reports whether the erasure can have changed it.
 func (e *erasure) add(o *observation) bool {
-	fields := e.fieldsOf(o.stored.typ)
-	if len(fields) == 0 || o.place().position > e.Position && e.Trust != disputedRecord {
+	if o.place().position > e.Position && e.Trust != disputedRecord {
 		return false
 	}
-	if !slices.ContainsFunc(e.changed.Fields, func(f Field) bool { return f.Type == o.stored.typ }) {
-		e.changed.Fields = append(e.changed.Fields, fields...)
+	isOfType := func(f Field) bool { return f.Type == o.stored.typ }
+	if !slices.ContainsFunc(e.changed.Fields, isOfType) {
+		known := len(e.changed.Fields)
+		for _, f := range e.fields {
+			if isOfType(f) {
+				e.changed.Fields = append(e.changed.Fields, f)
+			}
+		}
+		if o.place().stream == firn.SchedulesStream {
+			e.changed.Fields = append(e.changed.Fields, Field{Type: o.stored.typ, Name: "correlation id"}, Field{Type: o.stored.typ, Name: "causation id"})
+		}
+		if len(e.changed.Fields) == known {
+			return false
+		}
 	}
 	e.changed.add(o.place())
 	return true
 }
 
-// result returns the erasure's finding. If its events are no longer in the store, that has none, and
-// all of its fields: readers saw the replacements until then.
+// isAfter reports whether the erasure came after a seal. A disputed record's position says nothing.
+func (e *erasure) isAfter(sealedAt firn.Position) bool {
+	return e.Position > sealedAt || e.Trust == disputedRecord
+}
+
+// result returns the erasure's finding. If none of its events was compared, that has all of its fields.
 func (e *erasure) result() *Finding {
 	f := e.changed
 	if f.Events == 0 {
 		f.FirstRevision, f.LastRevision, f.Fields = e.Erased.First, e.Erased.Last, e.fields
 	}
 	f.Subject = e.Erased.Subject
-	return f.explainedBy(Erased, &e.record, describeErasure(f.Subject, f.Fields))
+	what := f.Subject
+	switch e.Type {
+	case typeSchedulesErased:
+		what = "the ids of erased or purged schedules"
+	case typeRequested:
+		what = "one of the erasures that a restore has repeated"
+	}
+	detail := what + describeFields(f.Fields) + repetition(e.requested)
+	if e.overlaps {
+		detail += "; some of these events may be those of another erasure"
+	}
+	return f.explainedBy(Erased, &e.record, detail)
 }
 
-// describeErasure returns a text such as: customer:78, in OrderPlaced: /name = "", tag mail.
-func describeErasure(subject string, fields []Field) string {
+func repetition(requested time.Time) string {
+	if requested.IsZero() {
+		return ""
+	}
+	return "; a restore has repeated this erasure of " + jsonline.FormatTime(requested)
+}
+
+// describeFields returns a text such as: ; in OrderPlaced: /name = "", tag mail.
+func describeFields(fields []Field) string {
 	var text strings.Builder
-	text.WriteString(cmp.Or(subject, "the ids of erased or purged schedules"))
 	for i, f := range fields {
 		if i == 0 || f.Type != fields[i-1].Type {
 			text.WriteString("; in " + f.Type + ": ")

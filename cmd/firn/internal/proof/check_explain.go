@@ -15,22 +15,17 @@ type explanation struct {
 	sharedLimits map[firn.Position]*Finding // by record
 
 	// Of the stream at hand. Its events come by revision, so what has ended is dropped from the front.
-	ownLimits map[firn.Position]*Finding
-	removals  []removal
-	upcoming  []*erasure
-	current   []*erasure
-	lastEnd   firn.Position // of its last removal, or of a later scavenge
-	pending   *observation  // an absent event, whose revision the store may have at another position
+	ownLimits  map[firn.Position]*Finding
+	removals   []removal
+	upcoming   []*erasure
+	current    []*erasure
+	repeated   erasure
+	lastChange firn.Position // of its last removal, or of a later scavenge
+	pending    *observation  // an absent event, whose revision the store may have at another position
 }
 
 func (c *checker) explain(ctx context.Context) error {
-	if c.observed.isEmpty() {
-		return nil
-	}
 	x := &explanation{checker: c, sharedLimits: map[firn.Position]*Finding{}, ownLimits: map[firn.Position]*Finding{}}
-	if err := x.readEarlier(ctx, firn.CategoriesStream, firn.ErasuresStream); err != nil {
-		return err
-	}
 	table := []byte{observationsTable}
 	for from := table; ; {
 		var stream string
@@ -43,7 +38,7 @@ func (c *checker) explain(ctx context.Context) error {
 			return err
 		}
 		if !more {
-			return x.addAll("", slices.Collect(maps.Values(x.sharedLimits)))
+			return x.addSharedLimits()
 		}
 		if err := x.explainStream(ctx, stream); err != nil {
 			return err
@@ -52,24 +47,8 @@ func (c *checker) explain(ctx context.Context) error {
 	}
 }
 
-// readEarlier reads records from before the compared positions: limits, and the request of an erasure.
-func (x *explanation) readEarlier(ctx context.Context, streams ...string) error {
-	for i := 0; i < len(streams) && x.summary.First > 1; i++ {
-		q := firn.Query{Stream: streams[i], Bound: firn.PositionPoint(x.summary.First - 1)}
-		if err := x.eachInStream(ctx, q, x.addRecordOutside); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 func (x *explanation) explainStream(ctx context.Context, stream string) error {
-	if life := firn.LifeStream(stream); firn.CheckStreamName(life) == nil {
-		if err := x.readEarlier(ctx, life); err != nil {
-			return err
-		}
-	}
-	records, err := x.records.of(stream)
+	records, err := x.recordsOf(ctx, stream)
 	if err != nil {
 		return err
 	}
@@ -78,13 +57,13 @@ func (x *explanation) explainStream(ctx context.Context, stream string) error {
 	if err != nil {
 		return err
 	}
-	erasures, err := x.records.erasuresOf(records)
+	erasures, err := x.erasuresOf(ctx, records)
 	if err != nil {
 		return err
 	}
-	x.removals, x.upcoming, x.current = removals, erasures, nil
-	if x.lastEnd = x.records.lastScavengeBefore(endOfLog).Position; len(removals) > 0 {
-		x.lastEnd = max(x.lastEnd, removals[len(removals)-1].at)
+	x.removals, x.upcoming, x.current, x.repeated = removals, erasures, nil, x.records.repeated
+	if x.lastChange = x.records.lastScavengeBefore(endOfLog).Position; len(removals) > 0 {
+		x.lastChange = max(x.lastChange, removals[len(removals)-1].at)
 	}
 	if err := x.eachObservation(stream, x.take); err != nil {
 		return err
@@ -93,21 +72,73 @@ func (x *explanation) explainStream(ctx context.Context, stream string) error {
 		return err
 	}
 
-	findings := slices.Collect(maps.Values(x.ownLimits))
+	var findings []*Finding
 	for _, r := range removals {
 		if r.maxCount == 0 && r.maxAge == 0 {
 			findings = append(findings, r.finding)
 		}
 	}
-	for _, e := range erasures {
-		findings = append(findings, e.result())
+	for i := range records {
+		if r := &records[i]; r.setsLimits() && r.Limits.Category == "" {
+			findings = append(findings, x.limitResult(r))
+		}
+	}
+	for _, e := range append(erasures, &x.repeated) {
+		if e.changed.Events > 0 || e.Erased.Subject != "" {
+			findings = append(findings, e.result())
+		}
 	}
 	return x.addAll(stream, findings)
 }
 
+// recordsOf returns the records that a stream's verdicts may rest on.
+func (x *explanation) recordsOf(ctx context.Context, stream string) ([]record, error) {
+	records, err := x.records.of(stream)
+	if err != nil || x.summary.First == 1 && x.summary.Last == x.through {
+		return records, err
+	}
+	var lastHidden *place
+	err = x.eachObservation(stream, func(o *observation) error {
+		if o.kind == absent || o.hidden || o.differs != 0 {
+			lastHidden = new(*o.place())
+		}
+		return nil
+	})
+	isDeleted := func(r record) bool { return lastHidden.revision < r.Before && lastHidden.position < r.Position }
+	if err != nil || lastHidden == nil || slices.ContainsFunc(records, isDeleted) {
+		return withoutLimits(records), err
+	}
+	complete, err := x.readLimits(ctx, stream)
+	if err != nil || !complete {
+		return withoutLimits(records), err
+	}
+	return x.records.of(stream)
+}
+
+// withoutLimits keeps the records of limits for the list, and lets them explain nothing.
+func withoutLimits(records []record) []record {
+	for i := range records {
+		records[i].explainsNothing = records[i].Type == firn.TypeLimits
+	}
+	return records
+}
+
+func (x *explanation) addSharedLimits() error {
+	var findings []*Finding
+	for _, category := range slices.Sorted(maps.Keys(x.records.categories)) {
+		for _, r := range x.records.categories[category] {
+			if r.setsLimits() {
+				findings = append(findings, x.limitResult(&r))
+			}
+		}
+	}
+	return x.addAll("", findings)
+}
+
+// addAll lists the findings that have events, and those of the records that were asked for.
 func (x *explanation) addAll(stream string, findings []*Finding) error {
 	for _, f := range findings {
-		if f.Stream = stream; f.Events == 0 && f.Fields == nil {
+		if f.Stream = stream; f.Events == 0 && !x.isAskedFor(f.Record) {
 			continue
 		}
 		if err := x.add(f); err != nil {
@@ -179,6 +210,9 @@ func (x *explanation) removalOf(o *observation) *removal {
 func (x *explanation) explainFound(o *observation) error {
 	// An erasure or a sealer that runs beside the check leaves an event that cannot be compared.
 	isUncomparable := o.differs == unknownContent || o.differs == otherContent && o.stored.erased
+	if o.differs == otherContent && !o.stored.erased && o.sealed.kind == kindReplacement {
+		return x.fail(Unverifiable, o, "it is sealed as erased, and the store has it unerased, as an older backup would; the salt of that content is destroyed")
+	}
 	if o.differs != 0 && !isUncomparable {
 		return x.fail(Changed, o, o.differs.String())
 	}
@@ -187,15 +221,14 @@ func (x *explanation) explainFound(o *observation) error {
 		return x.fail(Missing, o, "only a read of the past shows it, and no record says that it was removed")
 	}
 	isListed, isAccountedFor := x.listErasures(o)
-	removedMeanwhile := isUncomparable && removal != nil && x.lastEnd > x.head
-	verdict := Same
-	switch {
-	case isAccountedFor || removedMeanwhile:
-	case o.differs == unknownContent:
-		return x.fail(Unverifiable, o, o.differs.String())
-	default:
+	removedMeanwhile := isUncomparable && removal != nil && x.lastChange > x.head
+	if !isAccountedFor && !removedMeanwhile {
+		if o.differs == unknownContent {
+			return x.fail(Unverifiable, o, o.differs.String())
+		}
 		return x.fail(Changed, o, "its content differs, and no record of an erasure accounts for that")
 	}
+	verdict := Same
 	if o.hidden || !isAccountedFor {
 		removal.finding.add(o.place())
 		verdict = removal.finding.Verdict
@@ -224,13 +257,21 @@ func (x *explanation) listErasures(o *observation) (isListed, isAccountedFor boo
 	if !o.stored.erased && o.differs != unknownContent {
 		return false, isAccountedFor
 	}
+	var previous *erasure
 	for _, e := range x.current {
-		if e.add(o) {
-			isListed = true
-			isAccountedFor = isAccountedFor || e.Position > sealedAt || e.Trust == disputedRecord
+		if !e.add(o) {
+			continue
 		}
+		if previous != nil {
+			previous.overlaps, e.overlaps = true, true
+		}
+		previous, isAccountedFor = e, isAccountedFor || e.isAfter(sealedAt)
 	}
-	return isListed, isAccountedFor
+	// Erasures that a restore has repeated may name no events, so they are the last resort.
+	if !isAccountedFor && x.repeated.Position > 0 && x.repeated.isAfter(sealedAt) && x.repeated.add(o) {
+		return true, true
+	}
+	return previous != nil, isAccountedFor
 }
 
 func (x *explanation) fail(verdict Verdict, o *observation, detail string) error {

@@ -102,6 +102,9 @@ func (c *checker) eachObservation(stream string, visit func(*observation) error)
 	prefix := streamKey(observationsTable, stream)
 	var o observation
 	return c.scratch.Each(prefix, prefix, func(_, value []byte) (bool, error) {
+		if len(value) == 0 { // the stream has a record to list
+			return true, nil
+		}
 		o = parseObservation(value)
 		return true, visit(&o)
 	})

@@ -14,10 +14,13 @@ import (
 type recordBook struct {
 	scratch *scratch.Map // those of streams, and the erasures
 
-	categories map[string][]record // their limits
-	scavenges  []record
-	lastEnd    firn.Position // of the last record that ends the past of some events
-	latest     time.Time     // of any event
+	categories  map[string][]record // their limits
+	scavenges   []record
+	lastRemoval firn.Position // of the last record that removes events for good
+	latest      time.Time     // of any event
+
+	// The erasures that restores have repeated, as one: the last record, and all that their rules replace.
+	repeated erasure
 }
 
 // add takes any event. A disputed record fails the check by itself. It hides nothing, but it still tells
@@ -26,19 +29,19 @@ func (b *recordBook) add(e *firn.Event, t trust) error {
 	if e.Time.After(b.latest) && t != disputedRecord {
 		b.latest = e.Time
 	}
-	if e.Stream == firn.ErasuresStream && (e.Type == typeRequested || e.Type == typeApplied) {
-		return b.addErasureStep(e)
+	if step, ok := erasureStepOf(e); ok {
+		return b.addErasureStep(e, &step, t)
 	}
 	stream, r, ok := recordOf(e)
 	if r.Trust = t; !ok || t == disputedRecord && !r.replacesEvents() {
 		return nil
 	}
-	if r.endsThePast() {
-		b.lastEnd = max(b.lastEnd, r.Position)
+	if r.removesForGood() {
+		b.lastRemoval = max(b.lastRemoval, r.Position)
 	}
 	switch category := r.Limits.Category; {
 	case stream != "":
-		return b.scratch.Set(streamKey(recordsTable, stream, uint64(r.Position)), mustJSON(r))
+		return setJSON(b.scratch, streamKey(recordsTable, stream, uint64(r.Position)), r)
 	case category != "":
 		if b.categories == nil {
 			b.categories = map[string][]record{}
@@ -48,6 +51,30 @@ func (b *recordBook) add(e *firn.Event, t trust) error {
 		b.scavenges = append(b.scavenges, r)
 	}
 	return nil
+}
+
+func erasureKey(id firn.ID) []byte { return append([]byte{erasuresTable}, id[:]...) }
+
+func (b *recordBook) erasure(id firn.ID) (steps erasureSteps, err error) {
+	value, err := b.scratch.Get(erasureKey(id))
+	if value == nil {
+		return steps, err
+	}
+	return steps, json.Unmarshal(value, &steps)
+}
+
+func (b *recordBook) addErasureStep(e *firn.Event, step *erasureSteps, t trust) error {
+	if step.isRepeated() && e.Position > b.repeated.Position {
+		b.repeated.record = record{Type: e.Type, Position: e.Position, Time: e.Time, Actor: e.Actor, Trust: t}
+		b.repeated.Erased.Last = allRevisions - 1
+		b.repeated.fields = step.ruledFields(b.repeated.fields)
+	}
+	all, err := b.erasure(step.Erasure)
+	if err != nil {
+		return err
+	}
+	all.merge(step)
+	return setJSON(b.scratch, erasureKey(step.Erasure), all)
 }
 
 func byPosition(a, b record) int { return cmp.Compare(a.Position, b.Position) }

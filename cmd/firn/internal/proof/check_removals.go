@@ -43,16 +43,17 @@ func (r *removal) covers(o *observation, now time.Time) bool {
 
 // removalsOf returns the removals that a stream's records justify, by position.
 func (x *explanation) removalsOf(stream string, records []record) ([]removal, error) {
-	if whole, ok := wholeErasure(records); ok {
-		return []removal{whole}, nil
+	all, err := x.wholeErasure(records)
+	if err != nil {
+		return nil, err
 	}
-	var all []removal
+	isErased := len(all) > 0
 	var limits []*record
 	for i := range records {
 		r := &records[i]
-		if r.Type == firn.TypeLimits {
+		if r.Type == firn.TypeLimits && !r.explainsNothing {
 			limits = append(limits, r)
-		} else if r.Before > 0 {
+		} else if r.Before > 0 && (r.Type != firn.TypeTombstoned || !isErased) {
 			all = append(all, removal{at: r.Position, below: r.Before, finding: deletion(r)})
 		}
 	}
@@ -71,8 +72,11 @@ func (x *explanation) removalsOf(stream string, records []record) ([]removal, er
 			all = append(all, x.limitsAt(moment, own, shared)...)
 		}
 	}
+	if isErased { // that is the verdict of all its events, and the others are only listed
+		return all, nil
+	}
 	slices.SortStableFunc(all, func(a, b removal) int { return cmp.Compare(a.at, b.at) })
-	return all, x.applyCounts(stream, all)
+	return all, x.applyCounts(stream, all, records)
 }
 
 // deletion returns the finding for a delete, a tombstone or a truncation.
@@ -84,15 +88,16 @@ func deletion(r *record) *Finding {
 	return Finding{}.explainedBy(Removed, r, detail)
 }
 
-// wholeErasure returns the removal for the erasure of a whole stream, which also has a tombstone.
-func wholeErasure(records []record) (_ removal, ok bool) {
+// wholeErasure returns the removal for the erasure of a whole stream, or none.
+func (x *explanation) wholeErasure(records []record) ([]removal, error) {
 	erased := slices.IndexFunc(records, func(r record) bool { return r.Type == firn.TypeErased && !r.replacesEvents() })
-	tombstoned := slices.IndexFunc(records, func(r record) bool { return r.Type == firn.TypeTombstoned })
-	if erased < 0 || tombstoned < 0 {
-		return removal{}, false
+	if erased < 0 {
+		return nil, nil
 	}
-	finding := Finding{}.explainedBy(Erased, &records[erased], "the whole stream was erased")
-	return removal{at: records[tombstoned].Position, below: allRevisions, finding: finding}, true
+	r := &records[erased]
+	steps, err := x.records.erasure(r.Erased.Erasure)
+	whole := removal{at: r.Position, below: allRevisions, finding: Finding{}.explainedBy(Erased, r, "the whole stream was erased"+repetition(steps.Requested))}
+	return []removal{whole}, err
 }
 
 // momentsBetween returns the positions and times at which limits that were in force from one position
@@ -132,7 +137,7 @@ func (x *explanation) limitFinding(r *record) *Finding {
 		findings = x.sharedLimits
 	}
 	if findings[r.Position] == nil {
-		detail := "hidden by the limit"
+		detail := "the limit"
 		if r.Limits.MaxAge > 0 {
 			detail += " max-age " + r.Limits.MaxAge.String()
 		}
@@ -145,13 +150,28 @@ func (x *explanation) limitFinding(r *record) *Finding {
 	return findings[r.Position]
 }
 
+// limitResult returns the finding for a record of limits. If they hide nothing that was compared, it is a note.
+func (x *explanation) limitResult(r *record) *Finding {
+	f := x.limitFinding(r)
+	if f.Events == 0 {
+		f.Verdict, f.Detail = Note, f.Detail+" was set"
+	}
+	return f
+}
+
 // applyCounts turns each maxCount into a revision. A stream's length as of a position is the revision of
-// its first later event, or else one more than its last. The store's word for it would prove nothing.
-func (x *explanation) applyCounts(stream string, all []removal) error {
+// its first later event, or else one more than its last. A forged revision must not make it longer. So it
+// skips no more revisions than the check has missed positions, or than a truncation says were never copied.
+func (x *explanation) applyCounts(stream string, all []removal, records []record) error {
 	if !slices.ContainsFunc(all, func(r removal) bool { return r.maxCount > 0 }) {
 		return nil
 	}
-	var length firn.Revision
+	var length, truncated firn.Revision
+	for _, r := range records {
+		if r.Type == firn.TypeTruncated {
+			truncated = max(truncated, r.Before)
+		}
+	}
 	applyBefore := func(p firn.Position) {
 		for ; len(all) > 0 && all[0].at < p; all = all[1:] {
 			if r := &all[0]; r.maxCount > 0 {
@@ -159,12 +179,19 @@ func (x *explanation) applyCounts(stream string, all []removal) error {
 			}
 		}
 	}
+	var previous firn.Position
 	err := x.eachObservation(stream, func(o *observation) error {
-		if o.kind != unexpected {
-			length = o.place().revision
-			applyBefore(o.place().position)
-			length++
+		p := o.place()
+		if o.kind == unexpected || p.position <= previous {
+			return nil
 		}
+		missed := uint64(p.position - previous - 1)
+		if o.kind != later && previous > 0 {
+			missed = min(missed, x.summary.Counts[Unseen])
+		}
+		length, previous = min(p.revision, max(length, truncated)+firn.Revision(missed)), p.position
+		applyBefore(p.position)
+		length++
 		return nil
 	})
 	applyBefore(endOfLog)

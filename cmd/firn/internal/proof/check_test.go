@@ -178,10 +178,11 @@ func TestErasuresAreListed(t *testing.T) {
 	}
 	want := []string{
 		`cut-1 0: customer:2; in Placed: /name = ""`,
-		`order-1 1: customer:2; in Placed: /name = ""`,
+		`order-1 1: customer:2; in Placed: /name = ""; some of these events may be those of another erasure`,
 		`cut-1 0: clerk:1; in Placed: /clerk = "?", metadata /ip = null`,
-		`order-1 3: clerk:1; in Placed: /clerk = "?", metadata /ip = null`,
+		`order-1 3: clerk:1; in Placed: /clerk = "?", metadata /ip = null; some of these events may be those of another erasure`,
 		`person-1 0: clerk:1; in Placed: /clerk = "?", metadata /ip = null`,
+		`person-1 0: the stream was deleted`,
 		`person-1 2: the whole stream was erased`,
 		`cut-1 1: the stream was truncated before revision 1`,
 	}
@@ -269,7 +270,7 @@ func TestUnseenPositions(t *testing.T) {
 	if sealed := a.seal(); sealed.Unseen != 90 {
 		t.Errorf("%d positions are unseen, and only 90 are truncated", sealed.Unseen)
 	}
-	a.wantRows(a.check(a.db), "unseen  0..0", "removed deleted-1 0..99", "removed latest-2 0..98")
+	a.wantRows(a.check(a.db), "unseen  0..0", "removed cut-1 0..0", "removed deleted-1 0..99", "removed latest-2 0..98")
 	a.wantFailures(a.check(changing(a.db, "latest-2", 50, forgeCents)), "changed latest-2 50..50")
 
 	slippedIn := forging(a.db, "latest-1", 0, func(e firn.Event) []firn.Event {
@@ -310,7 +311,6 @@ func TestFailedReadGivesNoVerdict(t *testing.T) {
 	}
 	a.wantRows(a.check(archive("old-1"), CheckOptions{First: first}), "removed new-1 0..0")
 	a.wantRows(a.check(a.db, CheckOptions{First: 4, Last: 7}), "removed gone-1 1..2")
-	a.wantFailures(a.check(dropping(a.db, "$$gone-1", 0), CheckOptions{First: 4, Last: 5}), "missing gone-1 1..1")
 }
 
 // interrupted runs something before each read.
@@ -353,5 +353,70 @@ func TestCheckBesideErasuresAndASealer(t *testing.T) {
 			}
 		}})
 		a.wantFailures(r)
+	}
+}
+
+func TestHiddenEventNeedsARecord(t *testing.T) {
+	t.Parallel()
+	a := newAudit(t)
+	a.append(1, 1, "order-1")
+	a.change("order-1", firn.Delete{})
+	a.seal()
+	a.wantFailures(a.check(dropping(a.db, "$$order-1", 0)), "missing order-1 0..0", "missing $$order-1 0..0")
+}
+
+func TestForgedRevisionDoesNotLengthenAStream(t *testing.T) {
+	t.Parallel()
+	a := newAudit(t)
+	a.change("order-1", firn.Limits{MaxCount: 10})
+	a.append(1, 1, "order-1")
+	a.seal()
+	a.append(50, 1, "other-1")
+	a.append(1, 1, "order-1")
+	leap := changing(a.db, "order-1", 1, func(e *firn.Event) { e.Revision = 20 })
+	a.wantFailures(a.check(dropping(leap, "order-1", 0)), "missing order-1 0..0")
+}
+
+func TestErasureCoversNoLaterEvent(t *testing.T) {
+	t.Parallel()
+	a := newAudit(t)
+	a.append(1, 1, "order-1")
+	a.erase("customer:1")
+	a.append(1, 1, "order-1")
+	wide := changing(a.db, "$$order-1", 0, func(e *firn.Event) {
+		e.Data = []byte(strings.Replace(string(e.Data), `"last_revision":0`, `"last_revision":9`, 1))
+	})
+	a.wantRows(a.check(changing(wide, "order-1", 1, func(e *firn.Event) { e.Erased = true })), "erased order-1 0..0")
+}
+
+func TestOlderBackupIsNotCalledChanged(t *testing.T) {
+	t.Parallel()
+	a := newAudit(t)
+	a.append(1, 1, "order-1")
+	a.seal()
+	original := a.read(firn.EndPoint())[1]
+	a.erase("customer:1")
+	a.seal()
+	backup := restored{changing(a.db, "order-1", 0, func(e *firn.Event) { *e = original }), firn.NewID(), 2}
+	a.wantFailures(a.check(backup, CheckOptions{Last: 2}), "unverifiable order-1 0..0")
+}
+
+func TestImpossibleEventsFail(t *testing.T) {
+	t.Parallel()
+	a := newAudit(t)
+	a.append(600, 1, "order-1") // so that the observations are on disk
+	a.change("order-1", firn.Limits{MaxCount: 599})
+	a.seal()
+	r := a.check(forging(a.db, "order-1", 5, func(e firn.Event) []firn.Event {
+		extra := e
+		extra.Stream = strings.Repeat("x", 1<<15-1) // its length begins with 0xff 0xff
+		return []firn.Event{e, extra}
+	}))
+	if r.Counts[Inserted] != 1 {
+		t.Errorf("an event with a long name: %v", r.Counts)
+	}
+	a.change("order-1", firn.Delete{})
+	if _, err := a.tryCheck(changing(a.db, "$$order-1", 1, func(e *firn.Event) { e.Time = e.Time.AddDate(9000, 0, 0) }), CheckOptions{}); err == nil {
+		t.Error("a record after the year 9999 passes")
 	}
 }

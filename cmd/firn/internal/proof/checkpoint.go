@@ -65,7 +65,7 @@ func parseCheckpoint(signed []byte, key note.Verifier) (Checkpoint, error) {
 	opened, err := note.Open(signed, note.VerifierList(key))
 	if other, ok := errors.AsType[*note.UnverifiedNoteError](err); ok {
 		by := other.Note.UnverifiedSigs[0]
-		return Checkpoint{}, firn.Errorf(firn.ErrDamaged, "the checkpoint is signed by the key %.255s+%08x, and not by %s+%08x", by.Name, by.Hash, key.Name(), key.KeyHash())
+		return Checkpoint{}, firn.Errorf(firn.ErrDamaged, "the checkpoint is signed by the key %.255s+%08x, and not by %s+%08x; is it from another directory?", by.Name, by.Hash, key.Name(), key.KeyHash())
 	}
 	if _, forged := errors.AsType[*note.InvalidSignatureError](err); forged {
 		return Checkpoint{}, firn.Errorf(firn.ErrDamaged, "the checkpoint does not match its signature, so it was changed after it was signed")

@@ -25,6 +25,10 @@ func (d Directory) damaged(format string, args ...any) error {
 	return firn.Errorf(firn.ErrDamaged, "the directory %s is corrupt or was changed: %s. This says nothing about the store", d.Path, fmt.Sprintf(format, args...))
 }
 
+func (d Directory) errNoPrivate(name string) error {
+	return firn.Errorf(firn.ErrNotFound, "%s has no %s; without the private files, no event can be sealed, compared or proved", d.Path, name)
+}
+
 // command returns a command line for this directory, as a hint.
 func (d Directory) command(verb string, flags ...string) string {
 	return shell.Command(append([]string{"proof", verb, d.Path}, flags...))
@@ -59,7 +63,7 @@ func (d Directory) Create(name string, predecessor *Directory) (publicKey string
 	if predecessor == nil {
 		return publicKey, nil
 	}
-	w.appendNote(entry{kind: kindPredecessor, checkpoint: earlier.signed})
+	w.appendMarker(entry{kind: kindPredecessor, checkpoint: earlier.signed})
 	return publicKey, w.commit()
 }
 

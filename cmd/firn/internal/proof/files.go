@@ -33,12 +33,7 @@ func (d Directory) readFile(name string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	info, err := f.Stat()
-	if err != nil {
-		return nil, err
-	}
-	var all bytes.Buffer
-	all.Grow(int(min(info.Size(), fileBytesMax)) + bytes.MinRead)
+	all := bytes.NewBuffer(make([]byte, 0, 32<<10)) // most tiles fit
 	_, err = all.ReadFrom(io.LimitReader(f, fileBytesMax))
 	return all.Bytes(), err
 }

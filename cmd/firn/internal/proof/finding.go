@@ -86,6 +86,8 @@ type Summary struct {
 	First, Last firn.Position      // that were compared
 	Counts      map[Verdict]uint64 // each sealed position has one verdict; inserted events come on top
 
+	Explained bool // a finding is of an erasure, a removal or unseen positions
+
 	Unsealed  uint64 // positions of the store after the last sealed one
 	NotSealed error  // why the check could not seal first; nil: it has
 }

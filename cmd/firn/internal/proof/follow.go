@@ -13,7 +13,7 @@ var followEvery = time.Second
 
 // Follow seals again and again as events are appended, until ctx ends or a seal fails. It calls
 // sealed after each.
-func (d Directory) Follow(ctx context.Context, db firn.Store, o SealOptions, sealed func(Sealed) error) error {
+func (d Directory) Follow(ctx context.Context, db firn.Store, o SealOptions, sealed func(SealResult) error) error {
 	w, err := d.openWriter()
 	if err != nil {
 		return err
@@ -39,7 +39,7 @@ func (d Directory) Follow(ctx context.Context, db firn.Store, o SealOptions, sea
 }
 
 // awaitNews returns once there is something to seal after a position. The audit of a read is no
-// news: a node records an admin's reads, so each seal would cause the next. It is sealed with
+// news: a node records the sealer's reads, so each seal would cause the next. It is sealed with
 // whatever comes after it.
 func awaitNews(ctx context.Context, db firn.Store, after firn.Position) error {
 	q := firn.Query{All: true, System: true, Raw: true, From: firn.PositionPoint(after + 1)}

@@ -91,7 +91,7 @@ func (a *audit) scavenge() {
 	a.ok(a.db.Scavenge(a.Context(), firn.ID{}, nil))
 }
 
-func (a *audit) seal() Sealed {
+func (a *audit) seal() SealResult {
 	a.Helper()
 	sealed, err := a.dir.Seal(a.Context(), a.db, SealOptions{})
 	a.ok(nil, err)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -35,7 +36,7 @@ func (d Directory) Prove(ctx context.Context, db firn.Store, stream string, revi
 	}
 	name := fmt.Sprintf("revision %d of the stream %q, at position %d,", revision, stream, e.Position)
 	if e.Position > r.through {
-		return nil, firn.Errorf(firn.ErrNotFound, "%s is not sealed yet; first: %s", name, d.command("seal"))
+		return nil, firn.Errorf(firn.ErrNotFound, "%s is not sealed yet; try again after the next seal: %s", name, d.command("seal"))
 	}
 	sealed, ok, err := r.eventAt(e.Position)
 	if err != nil {
@@ -67,6 +68,9 @@ func (d Directory) Prove(ctx context.Context, db firn.Store, stream string, revi
 func readRevision(ctx context.Context, db firn.Store, stream string, revision firn.Revision) (firn.Event, error) {
 	at := firn.RevisionPoint(revision)
 	for e, err := range db.Read(ctx, firn.Query{Stream: stream, From: at, Bound: at, Limit: 1, Raw: true}) {
+		if errors.Is(err, firn.ErrTombstoned) {
+			return e, firn.Errorf(firn.ErrTombstoned, "the stream %q is tombstoned or erased, so none of its events can be proved any longer", stream)
+		}
 		if err != nil || e.Stream == stream && e.Revision == revision {
 			return e, err
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/scratch"
 )
 
 // The types in [firn.ErasuresStream] that matter here.
@@ -33,6 +34,8 @@ type record struct {
 	Before firn.Revision `json:",omitzero"` // a delete, tombstone or truncation hides earlier events below this
 	Limits firn.Limits   `json:",omitzero"`
 	Erased firn.Erased   `json:",omitzero"`
+
+	explainsNothing bool // limits, of which the check may not know all records
 }
 
 // trust says how a record relates to the tree.
@@ -82,15 +85,18 @@ func (r *record) replacesEvents() bool {
 	return r.Erased.Subject != "" || r.Type == typeSchedulesErased
 }
 
-// endsThePast reports whether the record removes events from reads of the past too.
-func (r *record) endsThePast() bool {
+func (r *record) setsLimits() bool { return r.Limits.MaxAge > 0 || r.Limits.MaxCount > 0 }
+
+// removesForGood reports whether the record removes events from reads of the past too.
+func (r *record) removesForGood() bool {
 	return r.Type == firn.TypeTombstoned || r.Type == firn.TypeTruncated || r.Type == firn.TypeScavenged
 }
 
-func mustJSON(v any) []byte {
-	text, err := json.Marshal(v)
+// setJSON keeps a value in a temporary map.
+func setJSON(m *scratch.Map, key []byte, value any) error {
+	text, err := json.Marshal(value)
 	if err != nil {
-		panic(err) // the types have only texts, numbers, valid JSON, and times from a node
+		return err
 	}
-	return text
+	return m.Set(key, text)
 }

@@ -63,7 +63,7 @@ func openSalts(dir Directory, size int64, writable bool) (_ *salts, err error) {
 		s.file, err = dir.FS.Open(dir.file(saltsFile))
 	}
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, dir.damaged("%s is missing, and no event can be compared without its salt", saltsFile)
+		return nil, dir.errNoPrivate(saltsFile)
 	}
 	if err != nil {
 		return nil, err

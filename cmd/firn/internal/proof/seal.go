@@ -17,8 +17,8 @@ type SealOptions struct {
 	Progress func(done, total uint64) // in positions; may be nil
 }
 
-// Sealed is what a seal has done.
-type Sealed struct {
+// SealResult is what a seal has done.
+type SealResult struct {
 	Checkpoint Checkpoint
 	Through    firn.Position // the last position that is sealed
 
@@ -31,10 +31,10 @@ type Sealed struct {
 //
 // The error is an ErrBusy if another command is sealing, and an ErrOtherHistory if the store does not
 // continue what is sealed.
-func (d Directory) Seal(ctx context.Context, db firn.Store, o SealOptions) (Sealed, error) {
+func (d Directory) Seal(ctx context.Context, db firn.Store, o SealOptions) (SealResult, error) {
 	w, err := d.openWriter()
 	if err != nil {
-		return Sealed{}, err
+		return SealResult{}, err
 	}
 	defer w.Close()
 	return w.seal(ctx, source{db}, o)
@@ -55,7 +55,7 @@ type sealing struct {
 
 	start, head firn.Position // it seals the positions after start
 	lastCommit  time.Time
-	result      Sealed
+	result      SealResult
 
 	// The window is the positions after closed that were read, but are not sealed yet.
 	closed     firn.Position
@@ -64,20 +64,20 @@ type sealing struct {
 	mayExpire  bool // a limit may be in force
 }
 
-func (w *writer) seal(ctx context.Context, from source, o SealOptions) (Sealed, error) {
+func (w *writer) seal(ctx context.Context, from source, o SealOptions) (SealResult, error) {
 	head, history, err := from.resolve(ctx, firn.EndPoint())
 	if err != nil {
-		return Sealed{}, err
+		return SealResult{}, err
 	}
 	s := &sealing{
 		writer: w, source: from, progress: o.Progress,
 		start: w.through, head: head, lastCommit: time.Now(), closed: w.through, mayExpire: w.through > 0,
 	}
 	if err := s.enterHistory(ctx, history, o.History); err != nil {
-		return Sealed{}, err
+		return SealResult{}, err
 	}
 	if err := s.sealUpToHead(ctx); err != nil {
-		return Sealed{}, err
+		return SealResult{}, err
 	}
 	err = s.commitInHistory(ctx)
 	s.result.Checkpoint, s.result.Through = w.checkpoint, w.through
@@ -104,7 +104,7 @@ func (s *sealing) enterHistory(ctx context.Context, history, accepted firn.ID) e
 			history, s.history, s.dir.command("seal", "--history", history.String()))
 	}
 	s.history = history
-	s.appendNote(entry{kind: kindHistory, history: history})
+	s.appendMarker(entry{kind: kindHistory, history: history})
 	return nil
 }
 
@@ -147,14 +147,23 @@ func (s *sealing) sealUpToHead(ctx context.Context) error {
 }
 
 // appendScavenged seals the positions before a scavenge. A read as of its moment shows all that it has
-// left of them, so the gaps need no reads of their own. After a leap of the clock that is not certain.
+// left of them, so the gaps need no reads of their own, unless a limit has changed since that moment.
 func (s *sealing) appendScavenged(ctx context.Context, last scavenge) error {
-	if last.position <= s.start || last.time.Sub(last.agesAsOf) > time.Second {
+	if last.position <= s.start {
 		return nil
 	}
 	moment := firn.MomentPoint(last.agesAsOf)
 	before, _, err := s.resolve(ctx, moment)
-	if err != nil {
+	if err != nil || before <= s.start {
+		return err
+	}
+	q, limitsChanged := span(before+1, last.position), false
+	q.Types = []string{firn.TypeLimits}
+	err = s.each(ctx, q, func(*firn.Event) error {
+		limitsChanged = true
+		return errEnough
+	})
+	if err != nil || limitsChanged {
 		return err
 	}
 	return s.appendUpTo(ctx, moment, min(before, last.position), false)

@@ -10,16 +10,16 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/scratch"
 )
 
-// removals says which events the store will never show again: of each stream, those below a revision.
-type removals struct {
+// goneEvents says which events the store will never show again: of each stream, those below a revision.
+type goneEvents struct {
 	below   scratch.Map
 	filter  streamFilter
 	streams int
 
-	manyStreams bool // they reach back to the first entries, so looking for the last of them does not pay
+	readAll bool // the search does not end at a salt that is destroyed already
 }
 
-func (r *removals) add(stream string, below firn.Revision) error {
+func (r *goneEvents) add(stream string, below firn.Revision) error {
 	if below == 0 {
 		return nil
 	}
@@ -34,8 +34,8 @@ func (r *removals) add(stream string, below firn.Revision) error {
 	return r.below.Set([]byte(stream), binary.BigEndian.AppendUint64(nil, uint64(below)))
 }
 
-// of returns the revision below which a stream's events are removed.
-func (r *removals) of(stream string) (firn.Revision, error) {
+// of returns the revision below which a stream's events are gone.
+func (r *goneEvents) of(stream string) (firn.Revision, error) {
 	if !r.filter.mayHave(stream) {
 		return 0, nil
 	}
@@ -46,36 +46,36 @@ func (r *removals) of(stream string) (firn.Revision, error) {
 	return firn.Revision(binary.BigEndian.Uint64(value)), nil
 }
 
-func (r *removals) finish(stream string) error {
+func (r *goneEvents) finish(stream string) error {
 	r.streams--
 	return r.below.Delete([]byte(stream))
 }
 
-func (r *removals) clear() { r.below.Clear() }
+func (r *goneEvents) clear() { r.below.Clear() }
 
 // forget destroys the salts of removed events. No later erasure will name them, because the store
 // no longer has them.
 //
 // There is no index of streams, so it searches the entries from the newest back. A stream is finished at
 // its first revision, or at a salt that is destroyed already, since all earlier ones are too. That does
-// not hold after an interrupted search, which a file gives away.
-func (w *writer) forget(ctx context.Context, removed *removals) error {
-	if removed.streams == 0 {
+// not hold after an interrupted search, so a file marks a search until it is durable.
+func (w *writer) forget(ctx context.Context, gone *goneEvents) error {
+	if gone.streams == 0 {
 		return nil
 	}
 	_, err := w.dir.FS.Stat(w.dir.file(forgettingFile))
-	wasInterrupted := err == nil
+	gone.readAll = gone.readAll || err == nil
 	if errors.Is(err, os.ErrNotExist) {
 		err = w.dir.replaceFile(forgettingFile, nil)
 	}
 	if err != nil {
 		return err
 	}
-	for n := w.committed.tree.bundles() - 1; n >= 0 && removed.streams > 0; n-- {
+	for n := w.committed.tree.bundles() - 1; n >= 0 && gone.streams > 0; n-- {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := w.forgetInBundle(n, removed, wasInterrupted || removed.manyStreams); err != nil {
+		if err := w.forgetInBundle(n, gone); err != nil {
 			return err
 		}
 	}
@@ -85,7 +85,7 @@ func (w *writer) forget(ctx context.Context, removed *removals) error {
 	return w.dir.FS.Remove(w.dir.file(forgettingFile))
 }
 
-func (w *writer) forgetInBundle(n int64, removed *removals, pastDestroyed bool) error {
+func (w *writer) forgetInBundle(n int64, gone *goneEvents) error {
 	entries, err := w.committed.tree.entries(n)
 	if err != nil {
 		return err
@@ -97,10 +97,10 @@ func (w *writer) forgetInBundle(n int64, removed *removals, pastDestroyed bool) 
 	changed := false
 	for i := len(entries) - 1; i >= 0; i-- {
 		e, s := &entries[i], all.at(i)
-		if !e.hasEvent() || s.isEmpty() && pastDestroyed {
+		if !e.hasEvent() || s.isEmpty() && gone.readAll {
 			continue
 		}
-		below, err := removed.of(e.event.stream)
+		below, err := gone.of(e.event.stream)
 		if err != nil {
 			return err
 		}
@@ -108,7 +108,7 @@ func (w *writer) forgetInBundle(n int64, removed *removals, pastDestroyed bool) 
 			continue
 		}
 		if e.kind == kindEvent && (e.event.revision == 0 || s.isEmpty()) {
-			if err := removed.finish(e.event.stream); err != nil {
+			if err := gone.finish(e.event.stream); err != nil {
 				return err
 			}
 		}
@@ -119,4 +119,18 @@ func (w *writer) forgetInBundle(n int64, removed *removals, pastDestroyed bool) 
 		return nil
 	}
 	return w.salts().overwrite(n*tileWidth, all)
+}
+
+// forgetReplacements destroys the salts of an event's later entries, when the pointer to them is corrupt.
+func (w *writer) forgetReplacements(of *sealedEvent) error {
+	for index := of.index + 1; index < w.committed.tree.size; index++ {
+		e, err := w.committed.tree.entry(index)
+		if err == nil && e.kind == kindReplacement && e.event == of.event {
+			err = w.salts().destroy(index, index+1)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

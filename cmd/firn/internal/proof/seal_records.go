@@ -23,14 +23,17 @@ func (s *sealing) applyRecords(ctx context.Context, last scavenge) error {
 	}
 	var erased scratch.Map // stream, first revision, position: last revision
 	defer erased.Clear()
-	var removed removals
-	defer removed.clear()
+	var gone goneEvents
+	defer gone.clear()
 
-	note := func(e *firn.Event) error {
+	anyRepeated := false
+	take := func(e *firn.Event) error {
+		step, _ := erasureStepOf(e)
+		anyRepeated = anyRepeated || step.isRepeated()
 		switch stream, r, ok := recordOf(e); {
 		case !ok || stream == "":
-		case r.endsThePast():
-			return removed.add(stream, r.Before)
+		case r.removesForGood():
+			return s.addRemoved(ctx, stream, r.Before, &gone)
 		case r.replacesEvents():
 			key := streamKey(0, stream, uint64(r.Erased.First), uint64(r.Position))
 			return erased.Set(key, binary.BigEndian.AppendUint64(nil, uint64(r.Erased.Last)))
@@ -40,22 +43,53 @@ func (s *sealing) applyRecords(ctx context.Context, last scavenge) error {
 	for first := s.start + 1; first <= s.head; first += recordsWindow {
 		q := span(first, min(first+recordsWindow-1, s.head))
 		q.StreamPrefixes = recordPrefixes
-		if err := s.each(ctx, q, note); err != nil {
+		if err := s.each(ctx, q, take); err != nil {
 			return err
 		}
 	}
-	if err := s.replaceErased(ctx, &erased, &removed); err != nil {
+	var err error
+	if anyRepeated {
+		err = s.replaceAnyErased(ctx)
+	} else {
+		err = s.replaceErased(ctx, &erased, &gone)
+	}
+	if err != nil {
 		return err
 	}
-	if err := s.addScavenged(ctx, last, &removed); err != nil {
+	if err := s.addScavenged(ctx, last, &gone); err != nil {
 		return err
 	}
-	return s.forget(ctx, &removed)
+	return s.forget(ctx, &gone)
+}
+
+// addRemoved leaves out a stream that has no entry yet, whose search would read them all.
+func (s *sealing) addRemoved(ctx context.Context, stream string, below firn.Revision, gone *goneEvents) error {
+	_, err := s.db.Stream(ctx, stream, firn.PositionPoint(s.start))
+	if errors.Is(err, firn.ErrNotFound) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return gone.add(stream, below)
+}
+
+// replaceAnyErased reads all sealed events again, each once. A restore that cuts a backup short repeats
+// the later erasures, but their events are replaced already, and no record says which they are.
+func (s *sealing) replaceAnyErased(ctx context.Context) error {
+	if err := s.each(ctx, span(1, s.start), s.replaceIfErased); err != nil {
+		return err
+	}
+	q := firn.StreamQuery{System: true, Bound: firn.PositionPoint(s.start)}
+	return eachOf(s.db.Streams(ctx, q), func(info *firn.StreamInfo) error {
+		_, err := s.readRevisions(ctx, info.Name, 0, firstVisible(info), s.replaceIfErased)
+		return err
+	})
 }
 
 // replaceErased reads the erased revisions again. It must come to each only once: it cannot follow a
 // pointer to an entry of this run, and would leave that entry's salt where no erasure finds it.
-func (s *sealing) replaceErased(ctx context.Context, erased *scratch.Map, removed *removals) error {
+func (s *sealing) replaceErased(ctx context.Context, erased *scratch.Map, gone *goneEvents) error {
 	var stream string
 	var done firn.Revision // of that stream, all below
 	return erased.Each(nil, nil, func(key, value []byte) (bool, error) {
@@ -67,7 +101,7 @@ func (s *sealing) replaceErased(ctx context.Context, erased *scratch.Map, remove
 		done = max(done, end)
 		shownFrom, err := s.readRevisions(ctx, stream, first, end, s.replaceIfErased)
 		if err == nil && shownFrom > first { // their removal may come after the head
-			err = removed.add(stream, shownFrom)
+			err = gone.add(stream, shownFrom)
 		}
 		return true, err
 	})
@@ -79,20 +113,26 @@ func (s *sealing) replaceIfErased(e *firn.Event) error {
 		return nil
 	}
 	sealed, ok, err := s.committed.eventAt(e.Position)
-	if f := s.of(e); ok && err == nil && sealed.compare(&f).onlyContent() {
-		s.result.Replaced++
-		return s.replace(&sealed, &f)
+	f := s.of(e)
+	if !ok || err != nil || !sealed.compare(&f).onlyContent() {
+		return err
 	}
-	return err
+	if sealed.isCorrupt {
+		if err := s.forgetReplacements(&sealed); err != nil {
+			return err
+		}
+	}
+	s.result.Replaced++
+	return s.replace(&sealed, &f)
 }
 
 // addScavenged adds what a new scavenge has removed: what was hidden at its position, unless it expired
 // only after the moment for ages. Where lists of streams as of the two differ, a read decides.
-func (s *sealing) addScavenged(ctx context.Context, last scavenge, removed *removals) error {
+func (s *sealing) addScavenged(ctx context.Context, last scavenge, gone *goneEvents) error {
 	if last.position <= s.start {
 		return nil
 	}
-	removed.manyStreams = true
+	gone.readAll = true
 	nextEarlier, stop := iter.Pull2(s.db.Streams(ctx, firn.StreamQuery{System: true, Bound: firn.MomentPoint(last.agesAsOf)}))
 	defer stop()
 	var earlier firn.StreamInfo
@@ -107,11 +147,11 @@ func (s *sealing) addScavenged(ctx context.Context, last scavenge, removed *remo
 		if earlier.Name == info.Name {
 			certain = firstVisible(&earlier)
 		}
-		gone, err := s.readRevisions(ctx, info.Name, certain, firstVisible(info), func(*firn.Event) error { return nil })
+		below, err := s.readRevisions(ctx, info.Name, certain, firstVisible(info), func(*firn.Event) error { return nil })
 		if err != nil {
 			return err
 		}
-		return removed.add(info.Name, gone)
+		return gone.add(info.Name, below)
 	})
 }
 

@@ -317,11 +317,11 @@ func TestFollowerIsNotFedByItsOwnReads(t *testing.T) {
 	t.Parallel()
 	a := auditOf(t, servertest.StartInMemory(t, 1, func(_ int, c *server.Config) { c.Audit = true }))
 	ctx, stop := context.WithCancel(t.Context())
-	seals, ended := make(chan Sealed, 1000), make(chan error, 1)
+	seals, ended := make(chan SealResult, 1000), make(chan error, 1)
 	go func() {
-		ended <- a.dir.Follow(ctx, a.db, SealOptions{}, func(s Sealed) error { seals <- s; return nil })
+		ended <- a.dir.Follow(ctx, a.db, SealOptions{}, func(s SealResult) error { seals <- s; return nil })
 	}()
-	awaitSealed := func(stream string) Sealed {
+	awaitSealed := func(stream string) SealResult {
 		appended, err := a.db.Append(t.Context(), firn.To(stream, firn.Any, placed(1, 1)))
 		a.ok(nil, err)
 		for {
@@ -353,4 +353,45 @@ func TestFollowerIsNotFedByItsOwnReads(t *testing.T) {
 	if err := <-ended; !errors.Is(err, context.Canceled) {
 		t.Error(err)
 	}
+}
+
+func TestStoreThatIsReplacedMeanwhile(t *testing.T) {
+	t.Parallel()
+	a := newAudit(t)
+	a.append(1, 1, "order-1")
+	before := a.seal()
+	a.append(1, 1, "order-1")
+	replacedWhileRead := func() firn.Store {
+		store := &restored{}
+		_, store.history, _ = source{a.db}.resolve(t.Context(), firn.EndPoint())
+		store.Store = changing(a.db, "order-1", 1, func(*firn.Event) { store.history = firn.NewID() })
+		return store
+	}
+	if _, err := a.dir.Seal(t.Context(), replacedWhileRead(), SealOptions{}); !errors.Is(err, firn.ErrOtherHistory) {
+		t.Errorf("a seal: %v", err)
+	}
+	if sealed := a.seal(); sealed.Checkpoint.Tree.N != before.Checkpoint.Tree.N+1 || sealed.Events != 1 {
+		t.Errorf("the next seal: %+v", sealed)
+	}
+	w, err := a.dir.openWriter() // so that the check does not seal
+	a.ok(nil, err)
+	defer w.Close()
+	if _, err := a.tryCheck(replacedWhileRead(), CheckOptions{}); !errors.Is(err, firn.ErrOtherHistory) {
+		t.Errorf("a check: %v", err)
+	}
+}
+
+// The forged store widens the milliseconds between a scavenge's moment and its record.
+func TestLimitThatIsLiftedJustBeforeAScavenge(t *testing.T) {
+	t.Parallel()
+	a := newAudit(t)
+	a.change("order-1", firn.Limits{MaxCount: 1})
+	a.append(3, 1, "order-1")
+	_, moment, err := a.db.Head(t.Context(), firn.Consistency{})
+	a.ok(nil, err)
+	a.change("order-1", firn.Limits{})
+	a.scavenge()
+	a.wantRows(a.check(changing(a.db, firn.ScavengesStream, 0, func(e *firn.Event) {
+		e.Data = fmt.Appendf(nil, `{"ages_as_of":%q}`, moment.Format(time.RFC3339Nano))
+	})))
 }

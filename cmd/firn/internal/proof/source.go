@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"iter"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -86,7 +87,6 @@ func (s source) requireHistory(ctx context.Context, history firn.ID) error {
 // milliseconds, and after a leap of the clock up to a day.
 type scavenge struct {
 	position firn.Position // 0: there is none
-	time     time.Time
 	agesAsOf time.Time
 }
 
@@ -98,19 +98,19 @@ func (s source) lastScavenge(ctx context.Context, bound firn.Position) (last sca
 			AgesAsOf time.Time `json:"ages_as_of"`
 		}{e.Time}
 		err := json.Unmarshal(e.Data, &data)
-		last = scavenge{position: min(e.Position, bound), time: e.Time, agesAsOf: data.AgesAsOf}
+		last = scavenge{position: min(e.Position, bound), agesAsOf: data.AgesAsOf}
 		return err
 	})
 	return last, err
 }
 
-// readsAtOnce is how many reads of single events are in flight.
+// readsAtOnce is how many short reads are in flight.
 const readsAtOnce = 16
 
 // readHidden visits the events at some positions that a delete or a limit hides today, in no order.
-// Reads of the past still show them. One read as of the last position finds most. With singly, it
-// also reads the others as of their own positions, which finds all that are left in the store.
-func (s source) readHidden(ctx context.Context, ascending []firn.Position, singly bool, visit func(*firn.Event) error) error {
+// Reads of the past still show them. One read as of the last position finds most. With thorough, it goes
+// on with shorter reads, down to one as of each position, which finds all that are left in the store.
+func (s source) readHidden(ctx context.Context, ascending []firn.Position, thorough bool, visit func(*firn.Event) error) error {
 	found := make([]bool, len(ascending))
 	var mu sync.Mutex
 	read := func(ctx context.Context, first, last firn.Position) error {
@@ -125,19 +125,37 @@ func (s source) readHidden(ctx context.Context, ascending []firn.Position, singl
 			return visit(e)
 		})
 	}
-	last := len(ascending) - 1
-	if err := read(ctx, ascending[0], ascending[last]); err != nil || !singly {
-		return err
+	widths := []firn.Position{math.MaxUint64, 64, 1}
+	if !thorough {
+		widths = widths[:1]
 	}
-	reads, ctx := errgroup.WithContext(ctx)
-	reads.SetLimit(readsAtOnce)
-	for i, done := range slices.Clone(found[:last]) {
-		if !done {
-			reads.Go(func() error { return read(ctx, ascending[i], ascending[i]) })
+	left := ascending
+	for _, width := range widths {
+		reads, ctx := errgroup.WithContext(ctx)
+		reads.SetLimit(readsAtOnce)
+		var again []firn.Position // a read is the last word only on its last position
+		for len(left) > 0 {
+			n := 1
+			for n < len(left) && left[n]-left[0] < width {
+				n++
+			}
+			first, last := left[0], left[n-1]
+			reads.Go(func() error { return read(ctx, first, last) })
+			again, left = append(again, left[:n-1]...), left[n:]
 		}
+		if err := reads.Wait(); err != nil {
+			return err
+		}
+		left = slices.DeleteFunc(again, func(p firn.Position) bool {
+			i, _ := slices.BinarySearch(ascending, p)
+			return found[i]
+		})
 	}
-	return reads.Wait()
+	return nil
 }
+
+// conflictsMax is how often a read of a stream may end because events were removed meanwhile.
+const conflictsMax = 100
 
 // readRevisions visits a stream's revisions from first up to end, hidden ones too, each once. It
 // returns the revision below which the store shows none of them any longer.
@@ -145,7 +163,7 @@ func (s source) readRevisions(ctx context.Context, stream string, first, end fir
 	// Hidden events are always the oldest, so each read shows the end of what is left.
 	for first < end {
 		lowest, next := end, first
-		for {
+		for try := 1; ; try++ {
 			q := firn.Query{Stream: stream, From: firn.RevisionPoint(next), Bound: firn.RevisionPoint(end - 1)}
 			err := s.eachInStream(ctx, q, func(e *firn.Event) error {
 				if e.Revision < next || e.Revision >= end {
@@ -157,7 +175,7 @@ func (s source) readRevisions(ctx context.Context, stream string, first, end fir
 			if err == nil {
 				break
 			}
-			if !errors.Is(err, firn.ErrConflict) { // else events were removed meanwhile
+			if !errors.Is(err, firn.ErrConflict) || try == conflictsMax {
 				return 0, err
 			}
 		}

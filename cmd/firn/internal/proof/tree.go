@@ -213,12 +213,12 @@ func (t *tree) entry(index int64) (*entry, error) {
 	return &entries[index%tileWidth], nil
 }
 
-// through returns the last position that is sealed.
-func (t *tree) through() (firn.Position, error) {
-	if t.size == 0 {
+// through returns the last position that the first so many entries seal.
+func (t *tree) through(size int64) (firn.Position, error) {
+	if size == 0 {
 		return 0, nil
 	}
-	last, err := t.entry(t.size - 1)
+	last, err := t.entry(size - 1)
 	if err != nil {
 		return 0, err
 	}
@@ -226,7 +226,7 @@ func (t *tree) through() (firn.Position, error) {
 }
 
 // estimates is how often find goes by the distance of positions before it bisects. Most positions
-// have one entry, so the first estimate is usually right.
+// have one entry, so it usually reads and hashes two bundles instead of a dozen.
 const estimates = 3
 
 // find returns the entry that seals a position, which must be sealed.

@@ -2,40 +2,14 @@ package proof
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"strings"
 
 	"golang.org/x/mod/sumdb/note"
-	"golang.org/x/mod/sumdb/tlog"
 
 	"github.com/firndb/firn"
 )
-
-// state is the tree that the sealer has decided on. It is durable before that tree is signed, so
-// a sealer that continues after a crash signs the same tree, and never another of its size.
-type state struct {
-	tree    tlog.Tree
-	history firn.ID // of the store; zero: nothing is sealed yet
-}
-
-func (s state) String() string { return fmt.Sprintf("%d\n%s\n%s\n", s.tree.N, s.tree.Hash, s.history) }
-
-func (d Directory) readState() (s state, err error) {
-	text, err := d.readFile(stateFile)
-	if err != nil {
-		return s, err
-	}
-	fields, ok := strings.Fields(string(text)), false
-	if len(fields) == 3 {
-		s.tree, ok = parseTree(fields[0], fields[1])
-	}
-	if !ok || s.history.UnmarshalText([]byte(fields[2])) != nil {
-		return s, d.damaged("%s cannot be read", stateFile)
-	}
-	return s, nil
-}
 
 // writer appends entries. It holds the directory's lock. After an error it can only be closed.
 type writer struct {
@@ -56,6 +30,9 @@ func (d Directory) openWriter() (*writer, error) {
 		return nil, err
 	}
 	lock, err := d.FS.Lock(d.file(lockFile))
+	if errors.Is(err, os.ErrNotExist) {
+		return nil, d.errNoPrivate(privateDir)
+	}
 	if _, isFileError := errors.AsType[*os.PathError](err); isFileError {
 		return nil, err
 	}
@@ -128,8 +105,8 @@ func (w *writer) Close() {
 
 func (w *writer) salts() *salts { return w.committed.salts }
 
-// appendNote appends an entry that seals no position.
-func (w *writer) appendNote(e entry) {
+// appendMarker appends an entry that seals no position.
+func (w *writer) appendMarker(e entry) {
 	e.through = w.through
 	w.salts().appendEmpty()
 	w.tiles.append(&e)

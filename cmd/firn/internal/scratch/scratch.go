@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/cockroachdb/pebble/v2"
 )
@@ -89,15 +90,13 @@ func (s *Map) Delete(key []byte) error {
 	return s.db.Delete(key, pebble.NoSync)
 }
 
-// Each calls do for the keys with a prefix, from a key on, as long as it returns true. The keys
-// after a prefix must not begin with 0xff twice. do may change the map, but must not keep its
-// arguments.
+// Each calls do for the keys with a prefix, from a key on, as long as it returns true. do may change
+// the map, but must not keep its arguments.
 func (s *Map) Each(prefix, from []byte, do func(key, value []byte) (bool, error)) error {
-	end := append(prefix[:len(prefix):len(prefix)], 0xff, 0xff)
 	if s.db == nil {
-		return s.eachSmall(string(from), string(end), do)
+		return s.eachSmall(string(prefix), string(from), do)
 	}
-	keys, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: end})
+	keys, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: successor(prefix)})
 	if err != nil {
 		return err
 	}
@@ -110,10 +109,20 @@ func (s *Map) Each(prefix, from []byte, do func(key, value []byte) (bool, error)
 	return keys.Error()
 }
 
-func (s *Map) eachSmall(from, end string, do func(key, value []byte) (bool, error)) error {
+// successor returns the first key after all with a prefix, or nil if there is none.
+func successor(prefix []byte) []byte {
+	for i := len(prefix) - 1; i >= 0; i-- {
+		if prefix[i] < 0xff {
+			return append(prefix[:i:i], prefix[i]+1)
+		}
+	}
+	return nil
+}
+
+func (s *Map) eachSmall(prefix, from string, do func(key, value []byte) (bool, error)) error {
 	within := map[string][]byte{}
 	for key, value := range s.small {
-		if from <= key && key < end {
+		if from <= key && strings.HasPrefix(key, prefix) {
 			within[key] = value
 		}
 	}

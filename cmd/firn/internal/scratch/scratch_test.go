@@ -15,7 +15,7 @@ func TestMapIsTheSameInMemoryAndOnDisk(t *testing.T) {
 	defer m.Clear()
 	model, rng := map[string]string{}, rand.New(rand.NewPCG(1, 2))
 	for i := range 3 * smallKeysMax {
-		key, value := fmt.Sprint(rng.IntN(5000)), strings.Repeat("v", i%3)
+		key, value := strings.ReplaceAll(fmt.Sprint(rng.IntN(5000)), "1", "\xff"), strings.Repeat("v", i%3)
 		err := m.Set([]byte(key), []byte(value))
 		if model[key] = value; i%5 == 0 && err == nil {
 			delete(model, key)

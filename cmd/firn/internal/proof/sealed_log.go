@@ -14,7 +14,7 @@ type sealedLog struct {
 }
 
 func openLog(dir Directory, t *tree, writable bool) (*sealedLog, error) {
-	through, err := t.through()
+	through, err := t.through(t.size)
 	if err != nil {
 		return nil, err
 	}
@@ -32,8 +32,9 @@ type sealedEvent struct {
 	entry       // its newest replacement, or else its first entry
 	index int64 // of that entry
 
-	salt    salt
-	hasSalt bool
+	salt      salt
+	hasSalt   bool
+	isCorrupt bool // its slot
 }
 
 // follow begins at an event's first entry, and follows the pointers to its replacements. A pointer
@@ -60,7 +61,7 @@ func (l *sealedLog) follow(index int64, e *entry, s slot) (sealedEvent, error) {
 		}
 		index, e, s = next, replacement, found.at(0)
 	}
-	return sealedEvent{entry: *e, index: index}, nil
+	return sealedEvent{entry: *e, index: index, isCorrupt: !s.isEmpty() && !s.isIntact(index)}, nil
 }
 
 // eventAt returns the event at a position. ok is false if the position is unseen, or not sealed yet.
