@@ -179,7 +179,11 @@ func TestKilledAtEachWrite(t *testing.T) {
 
 	start, rng := a.dir.FS.(*vfs.MemFS), rand.New(rand.NewPCG(testenv.Seed(t), 0))
 	for at, killed := 0, true; killed; at++ {
-		for _, unsyncedKept := range []int{100, 50, 0} {
+		deaths := []int{100, 50, 0}
+		if !testenv.Long() {
+			deaths = deaths[rng.IntN(len(deaths)):][:1]
+		}
+		for _, unsyncedKept := range deaths {
 			fs, signed := start.CrashClone(vfs.CrashCloneCfg{}), map[string]bool{}
 			killed = a.sealUntil(fs, at, signed)
 			if unsyncedKept < 100 {

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"iter"
-	"math"
 	"slices"
 	"sync"
 	"time"
@@ -104,13 +103,13 @@ func (s source) lastScavenge(ctx context.Context, bound firn.Position) (last sca
 	return last, err
 }
 
-// readsAtOnce is how many short reads are in flight.
+// readsAtOnce is how many reads of single events are in flight.
 const readsAtOnce = 16
 
 // readHidden visits the events at some positions that a delete or a limit hides today, in no order.
-// Reads of the past still show them. One read as of the last position finds most. With thorough, it goes
-// on with shorter reads, down to one as of each position, which finds all that are left in the store.
-func (s source) readHidden(ctx context.Context, ascending []firn.Position, thorough bool, visit func(*firn.Event) error) error {
+// Reads of the past still show them. One read as of the last position finds most. With oneByOne, it also
+// reads the others as of their own positions, which finds all that are left in the store.
+func (s source) readHidden(ctx context.Context, ascending []firn.Position, oneByOne bool, visit func(*firn.Event) error) error {
 	found := make([]bool, len(ascending))
 	var mu sync.Mutex
 	read := func(ctx context.Context, first, last firn.Position) error {
@@ -125,33 +124,18 @@ func (s source) readHidden(ctx context.Context, ascending []firn.Position, thoro
 			return visit(e)
 		})
 	}
-	widths := []firn.Position{math.MaxUint64, 64, 1}
-	if !thorough {
-		widths = widths[:1]
+	last := len(ascending) - 1
+	if err := read(ctx, ascending[0], ascending[last]); err != nil || !oneByOne {
+		return err
 	}
-	left := ascending
-	for _, width := range widths {
-		reads, ctx := errgroup.WithContext(ctx)
-		reads.SetLimit(readsAtOnce)
-		var again []firn.Position // a read is the last word only on its last position
-		for len(left) > 0 {
-			n := 1
-			for n < len(left) && left[n]-left[0] < width {
-				n++
-			}
-			first, last := left[0], left[n-1]
-			reads.Go(func() error { return read(ctx, first, last) })
-			again, left = append(again, left[:n-1]...), left[n:]
+	reads, ctx := errgroup.WithContext(ctx)
+	reads.SetLimit(readsAtOnce)
+	for i, done := range slices.Clone(found[:last]) {
+		if !done {
+			reads.Go(func() error { return read(ctx, ascending[i], ascending[i]) })
 		}
-		if err := reads.Wait(); err != nil {
-			return err
-		}
-		left = slices.DeleteFunc(again, func(p firn.Position) bool {
-			i, _ := slices.BinarySearch(ascending, p)
-			return found[i]
-		})
 	}
-	return nil
+	return reads.Wait()
 }
 
 // conflictsMax is how often a read of a stream may end because events were removed meanwhile.
