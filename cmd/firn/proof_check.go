@@ -47,7 +47,7 @@ give them with --since. Otherwise the check proves nothing.`,
 			if err != nil {
 				return err
 			}
-			check := proof.CheckOptions{Now: c.now()}
+			check := proof.CheckOptions{Now: c.now}
 			for _, file := range o.since {
 				text, err := c.readProofFile(file)
 				if err != nil {

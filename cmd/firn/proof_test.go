@@ -114,10 +114,10 @@ func TestProofsWithoutTheArchive(t *testing.T) {
 }
 
 // A backup has an event as it is erased, also when it is cut back to before the erasure. The restore
-// repeats that erasure, but no record then names the event.
+// repeats or resumes that erasure, but no record then names the event.
 func TestProofsAfterARestoreToBeforeAnErasure(t *testing.T) {
 	t.Parallel()
-	o, dir, backups, to := startNodes(t, 1), filepath.Join(t.TempDir(), "audit"), t.TempDir(), t.TempDir()
+	o, dir, backups := startNodes(t, 1), filepath.Join(t.TempDir(), "audit"), t.TempDir()
 	o.want(0, "", "upcaster", "create", file(t, `{upcaster: personal, personal: [{type: Placed, subject: customer, replace: {/name: ""}}]}`))
 	for _, stream := range []string{"order-1", "gone-1"} {
 		o.want(0, "", "append", stream, "--type", "Placed", "--tag", "customer:78", "--data", `{"name": "Ada Vale"}`)
@@ -127,11 +127,24 @@ func TestProofsAfterARestoreToBeforeAnErasure(t *testing.T) {
 	o.want(0, `"position":4,`, "proof", "seal", dir)
 	o.want(0, "", "erase", "--subject", "customer:78", "--yes")
 	o.want(0, "", "backup", "create", backups)
+	for _, at := range []string{"4", "5", "6"} { // before the erasure, after its request, and within its step
+		t.Run(at, func(t *testing.T) {
+			t.Parallel()
+			copied := filepath.Join(t.TempDir(), "audit")
+			if err := os.CopyFS(copied, os.DirFS(dir)); err != nil {
+				t.Fatal(err)
+			}
+			checkRestoredProofs(t, copied, backups, at)
+		})
+	}
+}
+
+func checkRestoredProofs(t *testing.T, dir, backups, at string) {
+	o, to := &overTCP{t: t}, t.TempDir()
 	var restore struct{ History string }
-	if r := o.run("", "restore", backups, "--at", "4", "--to", filepath.Join(to, "n1")); json.Unmarshal([]byte(r.out), &restore) != nil {
+	if r := o.run("", "restore", backups, "--at", at, "--to", filepath.Join(to, "n1")); json.Unmarshal([]byte(r.out), &restore) != nil {
 		t.Fatalf("%+v", r)
 	}
-
 	l, err := local.Start(local.InProcess{}, to, testPlaces(t, 1), slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
@@ -141,10 +154,11 @@ func TestProofsAfterARestoreToBeforeAnErasure(t *testing.T) {
 		t.Fatal(err)
 	}
 	o = &overTCP{t: t, Cluster: l, addr: l.Addrs()}
-	const row = `a restore has repeated; in Placed: /name = \"\"`
+	const row = `"detail":"customer:78; in Placed: /name = \"\"`
 	o.want(0, row, "proof", "check", dir)
 	o.want(exitOther, "--history "+restore.History, "proof", "seal", dir)
 	o.want(0, `"erased":2,`, "proof", "seal", dir, "--history", restore.History)
 	o.want(0, row, "proof", "check", dir)
+	o.want(exitDamaged, row, "proof", "check", dir, "--from", "5", "--strict")
 	o.want(0, "c2sp.org/tlog-proof", "proof", "event", dir, "order-1", "0")
 }

@@ -31,8 +31,11 @@ func (g Guard) audit(who principal, typ, detail string) {
 }
 
 // auditRead records that an admin reads something, such as the "stream" of a name.
-func (g Guard) auditRead(who principal, what, name string) {
-	if g.s.options.Audit != nil && who.Admin() {
+func (g Guard) auditRead(who principal, what, name string) { g.auditReadOf(who, what, name, false) }
+
+// auditReadOf also records an auditor's read of system streams, as its backups are recorded.
+func (g Guard) auditReadOf(who principal, what, name string, system bool) {
+	if g.s.options.Audit != nil && (who.Admin() || system && who.ReadsSystem()) {
 		g.audit(who, audit.Read, what+" "+name)
 	}
 }

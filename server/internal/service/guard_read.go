@@ -8,7 +8,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/planted"
-	"github.com/firndb/firn/server/internal/audit"
 	"github.com/firndb/firn/server/internal/security"
 )
 
@@ -23,10 +22,7 @@ func (g Guard) restrictQuery(ctx context.Context, q *firn.Query) (principal, err
 		return who, err
 	}
 	what, name := target(q)
-	g.auditRead(who, what, name)
-	if readsSystem := q.System || firn.IsSystem(q.Stream); readsSystem && !who.Admin() && who.ReadsSystem() {
-		g.audit(who, audit.Read, what+" "+name) // as its backups are
-	}
+	g.auditReadOf(who, what, name, q.System || firn.IsSystem(q.Stream))
 	return who, g.refused(who, narrow(who.Account, q))
 }
 

@@ -76,7 +76,7 @@ func (g Guard) visiblePrefixes(ctx context.Context, q *firn.StreamQuery) (prefix
 	if who, err = g.identifyAt(ctx, &q.Consistency); err != nil {
 		return nil, who, err
 	}
-	g.auditRead(who, "names of streams", cmp.Or(q.Prefix, q.Category, "(all)"))
+	g.auditReadOf(who, "names of streams", cmp.Or(q.Prefix, q.Category, "(all)"), q.System)
 	switch {
 	case q.System:
 		err = who.RequireSystem("list the streams of the system")

@@ -19,7 +19,7 @@ type CheckOptions struct {
 	// Only the positions from First on are compared, and with a Last only those up to it.
 	First, Last firn.Position
 
-	Now time.Time // the auditor's clock: no event may be destroyed before it expires by that
+	Now func() time.Time // the auditor's clock: no event may be destroyed before it expires by that
 
 	SealProgress, Progress func(done, total uint64) // in positions; may be nil
 }
@@ -83,9 +83,11 @@ type checker struct {
 	scratch     scratch.Map
 	records     recordBook
 
-	observed streamFilter // the streams with observations
-	findings uint64       // so far
-	summary  Summary
+	observed        streamFilter // the streams with observations
+	hasErasure      bool         // one is to be listed
+	unseenPositions uint64       // in the whole tree
+	findings        uint64       // so far
+	summary         Summary
 }
 
 // verifyKept comes before the seal, so that a tree that was replaced gets no further signature.

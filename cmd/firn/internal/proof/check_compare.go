@@ -21,7 +21,7 @@ type comparison struct {
 	passed  firn.Position // sealed by the entries before index
 
 	gaps   []sealedEvent // that the read has left out, and a read of the past may show
-	unseen unseenPositions
+	unseen unseenTally
 }
 
 func (c *checker) compare(ctx context.Context) error {
@@ -42,7 +42,7 @@ func (c *checker) compare(ctx context.Context) error {
 	if err := m.fillGaps(ctx); err != nil {
 		return err
 	}
-	needsRecords := !c.observed.isEmpty() || m.unseen.open.Events > 0
+	needsRecords := !c.observed.isEmpty() || m.unseen.open.Events > 0 || c.hasErasure
 	if needsRecords || c.isAskedFor(last+1) {
 		if err := m.readLater(ctx); err != nil {
 			return err
@@ -130,6 +130,7 @@ func (m *comparison) skip(ctx context.Context, e *entry) error {
 		if e.kind == kindEvent {
 			return m.expectOutside(e)
 		}
+		m.unseenPositions += uint64(e.through + 1 - e.first)
 		return m.listMarker(e)
 	}
 	sealed, err := m.takeEntry(e)
@@ -230,6 +231,7 @@ func (c *checker) addRecord(e *firn.Event, t trust) error {
 	}
 	stream, _, isRecord := recordOf(e)
 	if isRecord && stream != "" {
+		c.hasErasure = c.hasErasure || e.Type == firn.TypeErased        // whose fields come after it
 		return c.scratch.Set(streamKey(observationsTable, stream), nil) // the second pass comes to it
 	}
 	r := record{Position: e.Position, Time: e.Time, Actor: e.Actor, Trust: t}

@@ -90,8 +90,8 @@ func (e *erasure) result() *Finding {
 	switch e.Type {
 	case typeSchedulesErased:
 		what = "the ids of erased or purged schedules"
-	case typeRequested:
-		what = "one of the erasures that a restore has repeated"
+	case typeFinished:
+		what = "one of the erasures that a restore has repeated or resumed"
 	}
 	detail := what + describeFields(f.Fields) + repetition(e.requested)
 	if e.overlaps {

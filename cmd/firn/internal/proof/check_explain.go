@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/firndb/firn"
 )
@@ -12,6 +13,7 @@ import (
 // explanation is the second pass of a check. It gives each observed event its verdict.
 type explanation struct {
 	*checker
+	now          time.Time
 	sharedLimits map[firn.Position]*Finding // by record
 
 	// Of the stream at hand. Its events come by revision, so what has ended is dropped from the front.
@@ -19,13 +21,13 @@ type explanation struct {
 	removals   []removal
 	upcoming   []*erasure
 	current    []*erasure
-	repeated   erasure
+	resumed    erasure
 	lastChange firn.Position // of its last removal, or of a later scavenge
 	pending    *observation  // an absent event, whose revision the store may have at another position
 }
 
 func (c *checker) explain(ctx context.Context) error {
-	x := &explanation{checker: c, sharedLimits: map[firn.Position]*Finding{}, ownLimits: map[firn.Position]*Finding{}}
+	x := &explanation{checker: c, now: c.options.Now(), sharedLimits: map[firn.Position]*Finding{}, ownLimits: map[firn.Position]*Finding{}}
 	table := []byte{observationsTable}
 	for from := table; ; {
 		var stream string
@@ -38,7 +40,7 @@ func (c *checker) explain(ctx context.Context) error {
 			return err
 		}
 		if !more {
-			return x.addSharedLimits()
+			return x.addAll("", append(x.sharedLimitResults(), x.records.resumed...))
 		}
 		if err := x.explainStream(ctx, stream); err != nil {
 			return err
@@ -48,12 +50,12 @@ func (c *checker) explain(ctx context.Context) error {
 }
 
 func (x *explanation) explainStream(ctx context.Context, stream string) error {
-	records, err := x.recordsOf(ctx, stream)
+	records, knowsLimits, err := x.recordsOf(ctx, stream)
 	if err != nil {
 		return err
 	}
 	clear(x.ownLimits)
-	removals, err := x.removalsOf(stream, records)
+	removals, err := x.removalsOf(stream, records, knowsLimits)
 	if err != nil {
 		return err
 	}
@@ -61,7 +63,7 @@ func (x *explanation) explainStream(ctx context.Context, stream string) error {
 	if err != nil {
 		return err
 	}
-	x.removals, x.upcoming, x.current, x.repeated = removals, erasures, nil, x.records.repeated
+	x.removals, x.upcoming, x.current, x.resumed = removals, erasures, nil, x.records.anyResumed
 	if x.lastChange = x.records.lastScavengeBefore(endOfLog).Position; len(removals) > 0 {
 		x.lastChange = max(x.lastChange, removals[len(removals)-1].at)
 	}
@@ -83,7 +85,7 @@ func (x *explanation) explainStream(ctx context.Context, stream string) error {
 			findings = append(findings, x.limitResult(r))
 		}
 	}
-	for _, e := range append(erasures, &x.repeated) {
+	for _, e := range append(erasures, &x.resumed) {
 		if e.changed.Events > 0 || e.Erased.Subject != "" {
 			findings = append(findings, e.result())
 		}
@@ -91,40 +93,7 @@ func (x *explanation) explainStream(ctx context.Context, stream string) error {
 	return x.addAll(stream, findings)
 }
 
-// recordsOf returns the records that a stream's verdicts may rest on.
-func (x *explanation) recordsOf(ctx context.Context, stream string) ([]record, error) {
-	records, err := x.records.of(stream)
-	if err != nil || x.summary.First == 1 && x.summary.Last == x.through {
-		return records, err
-	}
-	var lastHidden *place
-	err = x.eachObservation(stream, func(o *observation) error {
-		if o.kind == absent || o.hidden || o.differs != 0 {
-			lastHidden = new(*o.place())
-		}
-		return nil
-	})
-	isDeleted := func(r record) bool { return lastHidden.revision < r.Before && lastHidden.position < r.Position }
-	if err != nil || lastHidden == nil || slices.ContainsFunc(records, isDeleted) {
-		return withoutLimits(records), err
-	}
-	complete, err := x.readLimits(ctx, stream)
-	if err != nil || !complete {
-		return withoutLimits(records), err
-	}
-	return x.records.of(stream)
-}
-
-// withoutLimits keeps the records of limits for the list, and lets them explain nothing.
-func withoutLimits(records []record) []record {
-	for i := range records {
-		records[i].explainsNothing = records[i].Type == firn.TypeLimits
-	}
-	return records
-}
-
-func (x *explanation) addSharedLimits() error {
-	var findings []*Finding
+func (x *explanation) sharedLimitResults() (findings []*Finding) {
 	for _, category := range slices.Sorted(maps.Keys(x.records.categories)) {
 		for _, r := range x.records.categories[category] {
 			if r.setsLimits() {
@@ -132,7 +101,7 @@ func (x *explanation) addSharedLimits() error {
 			}
 		}
 	}
-	return x.addAll("", findings)
+	return findings
 }
 
 // addAll lists the findings that have events, and those of the records that were asked for.
@@ -197,7 +166,7 @@ func (x *explanation) settlePending() error {
 
 // removalOf returns the first removal that covers an event, or nil.
 func (x *explanation) removalOf(o *observation) *removal {
-	for len(x.removals) > 0 && !x.removals[0].covers(o, x.options.Now) {
+	for len(x.removals) > 0 && !x.removals[0].covers(o, x.now) {
 		x.removals = x.removals[1:]
 	}
 	if len(x.removals) == 0 {
@@ -267,8 +236,8 @@ func (x *explanation) listErasures(o *observation) (isListed, isAccountedFor boo
 		}
 		previous, isAccountedFor = e, isAccountedFor || e.isAfter(sealedAt)
 	}
-	// Erasures that a restore has repeated may name no events, so they are the last resort.
-	if !isAccountedFor && x.repeated.Position > 0 && x.repeated.isAfter(sealedAt) && x.repeated.add(o) {
+	// Erasures that may not name their events are the last resort.
+	if !isAccountedFor && x.resumed.Position > 0 && x.resumed.isAfter(sealedAt) && x.resumed.add(o) {
 		return true, true
 	}
 	return previous != nil, isAccountedFor

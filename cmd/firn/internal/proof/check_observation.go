@@ -11,11 +11,11 @@ type observationKind byte
 
 // The kinds of observations. Those of one revision sort in this order.
 const (
-	intact     observationKind = iota // it has its verdict, and only shows how long its stream is
+	intact     observationKind = iota // it needs no verdict, and only shows how long its stream is
 	found                             // the store has the sealed event's revision at its position
 	absent                            // it has not
 	unexpected                        // the store has an event that is not sealed at its position
-	later                             // the store has an event after the compared positions
+	later                             // the store has an event after the sealed positions
 )
 
 // observation is what the first pass of a check has seen of one event.

@@ -10,7 +10,8 @@ import (
 
 // Records outside the compared positions explain too: the store may have changed during the check, it
 // may not have been sealed, or only a part of it is compared. Nothing reports it if such a record is
-// forged or left out. So it counts only if it is as it was sealed, and limits only if none is missing.
+// forged or left out. So it counts only if it is as it was sealed. A limit counts only if the store shows
+// all sealed records of the stream and its category.
 
 func isRecordStream(stream string) bool {
 	return slices.ContainsFunc(recordPrefixes, func(prefix string) bool { return strings.HasPrefix(stream, prefix) })
@@ -19,7 +20,7 @@ func isRecordStream(stream string) bool {
 // readLater reads the log after the compared positions: as of the head like those, and then to its present end.
 func (m *comparison) readLater(ctx context.Context) error {
 	take := func(e *firn.Event) error {
-		if err := m.addOutside(e); err != nil || !m.observed.mayHave(e.Stream) {
+		if err := m.addOutside(e); err != nil || e.Position <= m.through || !m.observed.mayHave(e.Stream) {
 			return err
 		}
 		return m.observe(&observation{kind: later, stored: fingerprint{place: placeOf(e)}})
@@ -32,8 +33,8 @@ func (m *comparison) readLater(ctx context.Context) error {
 	return m.each(ctx, q, take)
 }
 
-// readEarlier reads a stream's records from before the compared positions, unless that is done. They
-// may be in the archive, so it is called only for what a verdict needs.
+// readEarlier reads a stream's records from before the compared positions; those that concern many
+// streams only once. They may be in the archive, so it is called only for what a verdict needs.
 func (c *checker) readEarlier(ctx context.Context, stream string) error {
 	if c.summary.First == 1 || c.wasRead[stream] || firn.CheckStreamName(stream) != nil {
 		return nil
@@ -46,10 +47,13 @@ func (c *checker) readEarlier(ctx context.Context, stream string) error {
 
 // expectOutside takes an entry outside the compared positions.
 func (c *checker) expectOutside(e *entry) error {
-	if !isRecordStream(e.event.stream) {
-		return nil
+	switch stream := e.event.stream; {
+	case isRecordStream(stream):
+		return c.scratch.Set(streamKey(expectedTable, stream, uint64(e.first)), nil)
+	case c.observed.mayHave(stream):
+		return c.observe(&observation{kind: intact, sealed: sealedEvent{entry: *e}})
 	}
-	return c.scratch.Set(streamKey(expectedTable, e.event.stream, uint64(e.first)), nil)
+	return nil
 }
 
 // addOutside takes an event outside the compared positions.
@@ -85,4 +89,28 @@ func (c *checker) readLimits(ctx context.Context, stream string) (complete bool,
 		}
 	}
 	return complete, nil
+}
+
+// recordsOf returns the records of a stream, and whether those of its limits are complete.
+func (c *checker) recordsOf(ctx context.Context, stream string) (records []record, knowsLimits bool, err error) {
+	records, err = c.records.of(stream)
+	if err != nil || c.summary.First == 1 && c.summary.Last == c.through {
+		return records, true, err
+	}
+	var lastHidden *place
+	err = c.eachObservation(stream, func(o *observation) error {
+		if o.kind == absent || o.hidden || o.differs != 0 {
+			lastHidden = new(*o.place())
+		}
+		return nil
+	})
+	isDeleted := func(r record) bool { return lastHidden.revision < r.Before && lastHidden.position < r.Position }
+	if err != nil || lastHidden == nil || slices.ContainsFunc(records, isDeleted) {
+		return records, false, err
+	}
+	if knowsLimits, err = c.readLimits(ctx, stream); err != nil {
+		return nil, false, err
+	}
+	records, err = c.records.of(stream)
+	return records, knowsLimits, err
 }

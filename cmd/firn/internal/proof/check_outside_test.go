@@ -25,6 +25,9 @@ func TestRecordsOfEarlierEventsAreListed(t *testing.T) {
 			t.Errorf("from %d: %+v", from, r.findings)
 		}
 	}
+	if r := a.check(a.db, CheckOptions{First: first + 1, Last: first + 1}); len(r.findings) != 1 || len(r.findings[0].Fields) != 1 {
+		t.Errorf("only the stream's record of the erasure: %+v", r.findings)
+	}
 	a.wantRows(a.check(a.db, CheckOptions{Last: 1}))
 }
 
@@ -71,4 +74,17 @@ func TestUnsealedUpcasterIsListed(t *testing.T) {
 	if r := a.check(restored{a.db, firn.NewID(), 0}); len(r.findings) != 2 || !r.findings[1].Unsealed {
 		t.Errorf("%+v", r.findings)
 	}
+}
+
+func TestLengthOfAStreamIsThatOfItsEntries(t *testing.T) {
+	t.Parallel()
+	a := newAudit(t)
+	a.change("order-1", firn.Limits{MaxCount: 5})
+	a.append(1, 1, "order-1")
+	last := a.seal().Through
+	a.append(10, 1, "other-1")
+	a.append(1, 1, "order-1")
+	a.seal()
+	leap := changing(dropping(a.db, "order-1", 0), "order-1", 1, func(e *firn.Event) { e.Revision = 9 })
+	a.wantFailures(a.check(leap, CheckOptions{Last: last}), "missing order-1 0..0")
 }

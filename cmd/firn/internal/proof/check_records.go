@@ -19,8 +19,9 @@ type recordBook struct {
 	lastRemoval firn.Position // of the last record that removes events for good
 	latest      time.Time     // of any event
 
-	// The erasures that restores have repeated, as one: the last record, and all that their rules replace.
-	repeated erasure
+	// The erasures that may lack the records that name their events: each, and all as one.
+	resumed    []*Finding
+	anyResumed erasure
 }
 
 // add takes any event. A disputed record fails the check by itself. It hides nothing, but it still tells
@@ -64,16 +65,21 @@ func (b *recordBook) erasure(id firn.ID) (steps erasureSteps, err error) {
 }
 
 func (b *recordBook) addErasureStep(e *firn.Event, step *erasureSteps, t trust) error {
-	if step.isRepeated() && e.Position > b.repeated.Position {
-		b.repeated.record = record{Type: e.Type, Position: e.Position, Time: e.Time, Actor: e.Actor, Trust: t}
-		b.repeated.Erased.Last = allRevisions - 1
-		b.repeated.fields = step.ruledFields(b.repeated.fields)
-	}
 	all, err := b.erasure(step.Erasure)
 	if err != nil {
 		return err
 	}
 	all.merge(step)
+	if e.Type == typeFinished && all.mayLackRecords() {
+		r := record{Type: e.Type, Position: e.Position, Time: e.Time, Actor: e.Actor, Trust: t, Erased: firn.Erased{Last: allRevisions - 1}}
+		if f := (Finding{Subject: all.Subject, Fields: all.ruledFields(nil)}); f.Subject != "" { // a whole stream has its record
+			detail := f.Subject + describeFields(f.Fields) + repetition(all.Requested) + "; the log may not name all of its events"
+			b.resumed = append(b.resumed, f.explainedBy(Erased, &r, detail))
+		}
+		if r.Position > b.anyResumed.Position {
+			b.anyResumed = erasure{record: r, fields: all.ruledFields(b.anyResumed.fields)}
+		}
+	}
 	return setJSON(b.scratch, erasureKey(step.Erasure), all)
 }
 

@@ -42,7 +42,7 @@ func (r *removal) covers(o *observation, now time.Time) bool {
 }
 
 // removalsOf returns the removals that a stream's records justify, by position.
-func (x *explanation) removalsOf(stream string, records []record) ([]removal, error) {
+func (x *explanation) removalsOf(stream string, records []record, withLimits bool) ([]removal, error) {
 	all, err := x.wholeErasure(records)
 	if err != nil {
 		return nil, err
@@ -51,7 +51,7 @@ func (x *explanation) removalsOf(stream string, records []record) ([]removal, er
 	var limits []*record
 	for i := range records {
 		r := &records[i]
-		if r.Type == firn.TypeLimits && !r.explainsNothing {
+		if r.Type == firn.TypeLimits && withLimits {
 			limits = append(limits, r)
 		} else if r.Before > 0 && (r.Type != firn.TypeTombstoned || !isErased) {
 			all = append(all, removal{at: r.Position, below: r.Before, finding: deletion(r)})
@@ -161,7 +161,8 @@ func (x *explanation) limitResult(r *record) *Finding {
 
 // applyCounts turns each maxCount into a revision. A stream's length as of a position is the revision of
 // its first later event, or else one more than its last. A forged revision must not make it longer. So it
-// skips no more revisions than the check has missed positions, or than a truncation says were never copied.
+// skips no more revisions than there are positions whose events are unknown. The exception is a copy of a
+// KurrentDB stream that began at revision 100: it has a truncation before 100.
 func (x *explanation) applyCounts(stream string, all []removal, records []record) error {
 	if !slices.ContainsFunc(all, func(r removal) bool { return r.maxCount > 0 }) {
 		return nil
@@ -187,7 +188,7 @@ func (x *explanation) applyCounts(stream string, all []removal, records []record
 		}
 		missed := uint64(p.position - previous - 1)
 		if o.kind != later && previous > 0 {
-			missed = min(missed, x.summary.Counts[Unseen])
+			missed = min(missed, x.unseenPositions)
 		}
 		length, previous = min(p.revision, max(length, truncated)+firn.Revision(missed)), p.position
 		applyBefore(p.position)

@@ -155,7 +155,7 @@ func TestEventsDoNotExpireByAForgedClock(t *testing.T) {
 	a.append(1, 1, "clock-1")
 	ahead := changing(dropping(a.db, "order-1", 0), "clock-1", 0, func(e *firn.Event) { e.Time = e.Time.Add(48 * time.Hour) })
 	a.wantFailures(a.check(ahead), "missing order-1 0..0")
-	a.wantRows(a.check(ahead, CheckOptions{Now: time.Now().Add(48 * time.Hour)}), "removed order-1 0..0")
+	a.wantRows(a.check(ahead, CheckOptions{Now: func() time.Time { return time.Now().Add(48 * time.Hour) }}), "removed order-1 0..0")
 }
 
 func TestErasuresAreListed(t *testing.T) {

@@ -2,14 +2,14 @@ package proof
 
 import "github.com/firndb/firn"
 
-// unseenPositions sums up the positions that no read showed to the sealer. Nothing says whose they
+// unseenTally sums up the positions that no read showed to the sealer. Nothing says whose they
 // were, but only a later tombstone, truncation or scavenge can have caused that.
-type unseenPositions struct {
+type unseenTally struct {
 	closed Finding // those before such a record
 	open   Finding
 }
 
-func (u *unseenPositions) add(first, last firn.Position) {
+func (u *unseenTally) add(first, last firn.Position) {
 	if u.open.Events == 0 {
 		u.open.FirstPosition = first
 	}
@@ -17,7 +17,7 @@ func (u *unseenPositions) add(first, last firn.Position) {
 	u.open.Events += uint64(last-first) + 1
 }
 
-func (u *unseenPositions) closeBefore(record firn.Position) {
+func (u *unseenTally) closeBefore(record firn.Position) {
 	if u.open.Events == 0 || record < u.open.LastPosition {
 		return
 	}
@@ -29,7 +29,7 @@ func (u *unseenPositions) closeBefore(record firn.Position) {
 	u.open = Finding{}
 }
 
-func (u *unseenPositions) report(c *checker) error {
+func (u *unseenTally) report(c *checker) error {
 	u.closed.Verdict, u.closed.Detail = Unseen, "the store did not show them to the sealer; a later truncation, tombstone or scavenge may have removed them"
 	u.open.Verdict, u.open.Detail = Missing, "the store did not show them to the sealer, and has no record of a removal after them"
 	for _, f := range []*Finding{&u.closed, &u.open} {

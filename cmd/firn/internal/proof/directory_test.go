@@ -135,7 +135,7 @@ func TestKeptCheckpoints(t *testing.T) {
 	refused("another key of the same name")
 }
 
-func TestStateBehindTheCheckpointIsNotSigned(t *testing.T) {
+func TestOlderStateIsNotSigned(t *testing.T) {
 	t.Parallel()
 	a := newAudit(t)
 	old, err := a.dir.readFile(stateFile)

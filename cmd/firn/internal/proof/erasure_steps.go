@@ -13,30 +13,37 @@ import (
 
 // erasureSteps is what one or all events in [firn.ErasuresStream] say about an erasure.
 type erasureSteps struct {
-	Erasure   firn.ID            `json:"erasure"`
-	Rules     json.RawMessage    `json:"rules,omitempty"`
-	Requested time.Time          `json:"requested,omitzero"` // only if a restore has repeated it
-	Types     []firn.ErasureType `json:"types,omitempty"`
+	Erasure   firn.ID                           `json:"erasure"`
+	Subject   string                            `json:"subject,omitempty"`
+	Rules     json.RawMessage                   `json:"rules,omitempty"`
+	Requested time.Time                         `json:"requested,omitzero"` // only if a restore has repeated it
+	Types     []firn.ErasureType                `json:"types,omitempty"`
+	Findings  []struct{ Kind firn.FindingKind } `json:"findings,omitempty"`
 }
 
 // erasureStepOf ignores a step that it cannot read, which then explains nothing.
 func erasureStepOf(e *firn.Event) (step erasureSteps, ok bool) {
-	isStep := e.Stream == firn.ErasuresStream && (e.Type == typeRequested || e.Type == typeApplied)
+	isStep := e.Stream == firn.ErasuresStream && slices.Contains([]string{typeRequested, typeApplied, typeFinished}, e.Type)
 	if !isStep || json.Unmarshal(e.Data, &step) != nil {
 		return erasureSteps{}, false
 	}
 	return step, true
 }
 
-func (s *erasureSteps) isRepeated() bool { return !s.Requested.IsZero() }
+// mayLackRecords reports whether a restore may have repeated or resumed the erasure. A backup that is cut
+// short has the events as they were erased later, so the erasure finds nothing to replace, and names none.
+func (s *erasureSteps) mayLackRecords() bool {
+	isUnchecked := slices.ContainsFunc(s.Findings, func(f struct{ Kind firn.FindingKind }) bool { return f.Kind == firn.FindingUnchecked })
+	return !s.Requested.IsZero() || isUnchecked
+}
 
 // merge adds another step, which may be an earlier one.
 func (s *erasureSteps) merge(step *erasureSteps) {
-	if s.Rules == nil {
-		s.Rules = step.Rules
+	if s.Rules == nil && s.Requested.IsZero() {
+		s.Subject, s.Rules, s.Requested = step.Subject, step.Rules, step.Requested
 	}
-	if step.isRepeated() {
-		s.Requested = step.Requested
+	if step.Findings != nil {
+		s.Findings = step.Findings
 	}
 	for _, t := range step.Types {
 		i := slices.IndexFunc(s.Types, func(known firn.ErasureType) bool { return known.Type == t.Type })

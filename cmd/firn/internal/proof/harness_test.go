@@ -114,8 +114,8 @@ type result struct {
 }
 
 func (a *audit) tryCheck(db firn.Store, o CheckOptions) (r result, err error) {
-	if o.Now.IsZero() {
-		o.Now = time.Now()
+	if o.Now == nil {
+		o.Now = time.Now
 	}
 	r.Summary, err = a.dir.Check(a.Context(), db, o, func(f *Finding) error {
 		r.findings = append(r.findings, *f)

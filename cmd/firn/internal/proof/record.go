@@ -13,6 +13,7 @@ import (
 const (
 	typeRequested       = "$erasure-requested"
 	typeApplied         = "$erasure-applied"
+	typeFinished        = "$erasure-finished"
 	typeSchedulesErased = "$schedules-erased" // events of $schedules have lost their correlation and causation ids
 )
 
@@ -34,8 +35,6 @@ type record struct {
 	Before firn.Revision `json:",omitzero"` // a delete, tombstone or truncation hides earlier events below this
 	Limits firn.Limits   `json:",omitzero"`
 	Erased firn.Erased   `json:",omitzero"`
-
-	explainsNothing bool // limits, of which the check may not know all records
 }
 
 // trust says how a record relates to the tree.

@@ -54,6 +54,7 @@ type sealing struct {
 	progress func(done, total uint64)
 
 	start, head firn.Position // it seals the positions after start
+	isRestored  bool          // the store has another history than at the last seal
 	lastCommit  time.Time
 	result      SealResult
 
@@ -103,7 +104,7 @@ func (s *sealing) enterHistory(ctx context.Context, history, accepted firn.ID) e
 		return firn.Errorf(firn.ErrOtherHistory, "the store was restored or is a copy: its history is %s, and %s is sealed. If it has replaced the sealed store: %s",
 			history, s.history, s.dir.command("seal", "--history", history.String()))
 	}
-	s.history = history
+	s.isRestored, s.history = !s.history.IsZero(), history
 	s.appendMarker(entry{kind: kindHistory, history: history})
 	return nil
 }
@@ -126,7 +127,7 @@ func (s *sealing) continues(ctx context.Context) (bool, error) {
 }
 
 func (s *sealing) sealUpToHead(ctx context.Context) error {
-	if s.head == s.start {
+	if s.head == s.start && !s.isRestored {
 		return nil
 	}
 	scavenge, err := s.lastScavenge(ctx, s.head)

@@ -26,10 +26,7 @@ func (s *sealing) applyRecords(ctx context.Context, last scavenge) error {
 	var gone goneEvents
 	defer gone.clear()
 
-	anyRepeated := false
 	take := func(e *firn.Event) error {
-		step, _ := erasureStepOf(e)
-		anyRepeated = anyRepeated || step.isRepeated()
 		switch stream, r, ok := recordOf(e); {
 		case !ok || stream == "":
 		case r.removesForGood():
@@ -48,7 +45,7 @@ func (s *sealing) applyRecords(ctx context.Context, last scavenge) error {
 		}
 	}
 	var err error
-	if anyRepeated {
+	if s.isRestored {
 		err = s.replaceAnyErased(ctx)
 	} else {
 		err = s.replaceErased(ctx, &erased, &gone)
@@ -74,8 +71,8 @@ func (s *sealing) addRemoved(ctx context.Context, stream string, below firn.Revi
 	return gone.add(stream, below)
 }
 
-// replaceAnyErased reads all sealed events again, each once. A restore that cuts a backup short repeats
-// the later erasures, but their events are replaced already, and no record says which they are.
+// replaceAnyErased reads all sealed events again, each once. A restored store can have erased events
+// that no record names; see [erasureSteps.mayLackRecords].
 func (s *sealing) replaceAnyErased(ctx context.Context) error {
 	if err := s.each(ctx, span(1, s.start), s.replaceIfErased); err != nil {
 		return err
