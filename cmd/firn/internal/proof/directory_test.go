@@ -146,3 +146,16 @@ func TestOlderStateIsNotSigned(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestCopyWithoutTheKeyChecksAndSealsNothing(t *testing.T) {
+	t.Parallel()
+	a := newAudit(t)
+	a.append(1, 1, "order-1")
+	sealed := a.seal()
+	a.ok(nil, a.dir.FS.Remove(a.dir.file(privateKeyFile)))
+	a.erase("customer:1")
+	r := a.check(a.db)
+	if a.wantRows(r, "erased order-1 0..0"); r.NotSealed == nil || r.Checkpoint.Tree != sealed.Checkpoint.Tree {
+		t.Errorf("%+v", r.Summary)
+	}
+}
