@@ -41,7 +41,7 @@ func (d Directory) readFile(name string) ([]byte, error) {
 // fileBytesMax is above the size of the largest bundle of entries.
 const fileBytesMax = tileWidth << 17
 
-// writeFile writes and syncs a file, but not its name.
+// writeFile writes and syncs a file, but not its name. A vfs.File may change data.
 func (d Directory) writeFile(name string, data []byte) error {
 	f, err := d.FS.Create(d.file(name), vfs.WriteCategoryUnspecified)
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"golang.org/x/mod/sumdb/note"
@@ -175,5 +176,5 @@ func (w *writer) decideAndSign(s state) error {
 		return err
 	}
 	w.checkpoint = Checkpoint{Name: w.signer.Name(), Tree: s.tree, signed: signed}
-	return w.dir.replaceFile(checkpointFile, signed)
+	return w.dir.replaceFile(checkpointFile, slices.Clone(signed))
 }
