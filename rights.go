@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// Rights is a set of things that a user may do. docs/reference/rights.md lists which call
+// Rights is a set of things that a user may do. docs/reference/permissions.md lists which call
 // needs which right.
 type Rights uint32
 

@@ -18,7 +18,7 @@ import (
 // it acknowledged, so it must not vote. It first asks the leader to remove its
 // vote: the leader makes it a learner, by a change of the members that is
 // committed without this node. Then the node starts a new log and catches up
-// like every learner. docs/internals/decisions/replication-damaged-log.md explains why
+// like every learner. docs/internals/decisions/replication-corrupt-log.md explains why
 // this is safe, while a return with an empty disk is not.
 
 // Resigned describes the moment at which a node's vote was removed. Its earlier

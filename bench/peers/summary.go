@@ -8,7 +8,7 @@ import (
 	"github.com/firndb/firn/bench"
 )
 
-// printSummary prints one table of all rows and systems, as docs/reference/figures.md has it.
+// printSummary prints one table of all rows and systems, as docs/reference/benchmarks.md has it.
 func printSummary(w io.Writer, o options, figures []figure) {
 	var columns []string
 	for _, s := range systems() {

@@ -50,7 +50,7 @@ as Authorization. What fails comes again, and is parked after the group's last a
 docs/reference/groups.md.
 
 Kafka gets CloudEvents keyed by stream, many at a time, and each is acknowledged once
-the brokers have confirmed it; see docs/guides/connecting.md.
+the brokers have confirmed it; see docs/guides/integrations.md.
 
 Otherwise one event is answered at a time by default. To catch up with many, --batch 256
 is far faster, and --parallel where the work itself takes time.

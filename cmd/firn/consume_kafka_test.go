@@ -20,7 +20,7 @@ func startKafka(t *testing.T, options ...kfake.Opt) (address string) {
 
 func TestKafkaGuide(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../docs/guides/connecting.md")
+	page, err := os.ReadFile("../../docs/guides/integrations.md")
 	if err != nil {
 		t.Fatal(err)
 	}

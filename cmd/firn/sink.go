@@ -28,7 +28,7 @@ continues where it was stopped. If Firn or PostgreSQL is away it waits, with --t
 only so long. A sink that is started later for the same table takes over.
 
 The password may come from PGPASSWORD, ~/.pgpass or PGPASSFILE, and what the URL leaves
-out from the other PG variables. docs/guides/connecting.md has the rest.`,
+out from the other PG variables. docs/guides/integrations.md has the rest.`,
 		Example: `  firn sink postgres permits --to postgres://firn@db.example.com/reports
   firn sink postgres permits --to postgres:// --table city.permits --until-caught-up`,
 		Args:              cmdline.Args("VIEW"),

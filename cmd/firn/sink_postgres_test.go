@@ -15,7 +15,7 @@ func TestSinkGuide(t *testing.T) {
 		t.Fatal("FIRN_POSTGRES is not set; .ci/run postgres starts a server and sets it")
 	}
 	t.Setenv("DATABASE_URL", server)
-	page, err := os.ReadFile("../../docs/guides/connecting.md")
+	page, err := os.ReadFile("../../docs/guides/integrations.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,7 +25,7 @@ type ClusterStatus struct {
 	History [16]byte
 	Version uint64 // the cluster version, which decides which commands can be used
 	Nodes   []NodeStatus
-	Access  string // who may do what: open, certificates or users; docs/reference/rights.md
+	Access  string // who may do what: open, certificates or users; docs/reference/permissions.md
 
 	// Warnings say what is wrong with the node that answers, and with its store.
 	Warnings []string

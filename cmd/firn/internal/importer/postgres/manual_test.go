@@ -17,7 +17,7 @@ import (
 
 var shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
 
-// TestManual runs the commands of docs/guides/moving-in.md, each section on a new node. Where a section
+// TestManual runs the commands of docs/guides/importing.md, each section on a new node. Where a section
 // shows two ways, the second must find its events stored already.
 func TestManual(t *testing.T) {
 	t.Parallel()
@@ -34,7 +34,7 @@ func TestManual(t *testing.T) {
 	if out, err := exec.Command("go", "build", "-o", bin, "github.com/firndb/firn/cmd/firn").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	page, err := os.ReadFile("../../../../../docs/guides/moving-in.md")
+	page, err := os.ReadFile("../../../../../docs/guides/importing.md")
 	must(t, err)
 	for section := range strings.SplitSeq(string(page), "\n## ") {
 		title, _, _ := strings.Cut(section, "\n")
