@@ -42,35 +42,43 @@ func newAppendCommand(c *console) *cobra.Command {
 	var o appendOptions
 	cmd := &cobra.Command{
 		Use:   "append [STREAM] --type T [--data JSON]",
-		Short: "Append events",
-		Long: `Append one event, or with --stdin those of many lines, each a JSON object:
+		Short: "Append events to one or more streams",
+		Long: `Append one event to STREAM. To guard against concurrent writers (optimistic
+concurrency), pass the expected revision with --expect.
+
+With --stdin, read events from standard input, one JSON object per line. A question mark
+denotes an optional field:
 
   {"stream"?, "type"?, "data"?, "metadata"?, "id"?, "schema"?, "occurred"?,
    "tags"?, "expect"?, "unless_has"?, "correlation_id"?, "causation_id"?}
 
-STREAM and the flags are what a line does not say. All lines are one atomic
-append; "check":true makes a line a condition without an event. With --each,
-every line is an append of its own. Data that is no JSON goes into "data_base64",
-with its "content_type".
+STREAM and the flags supply the fields that a line omits. All lines form one atomic
+append, unless --each makes every line a separate append. A line with "check":true
+checks its stream without appending an event. Put data that is not JSON in
+"data_base64", and set "content_type".
 
-A condition makes the append fail if an event after a position matches a query.
-It looks at all streams, unless you name a stream, a category or a prefix. Give it with
-the flags --unless-… and --after, or as a line:
+An append condition makes the append fail if any event after a given position matches a
+query. It covers all streams unless you name a stream, a category or a prefix. Specify
+it with the --unless-… and --after flags, or as a line:
 
   {"failIfEventsMatch": {"items": [{"types"?, "tags"?}, …]},
    "stream"? | "category"? | "prefix"?, "after"?, "history"?}
   {"unless_has": [TYPE, …], "stream"?}
 
-These lines set, move and cancel schedules (see firn schedule). Each may also have an
-"id", and "require_pending":true, with which the append fails unless one is pending:
+The following lines create, move and cancel schedules (see firn schedule). Each may also
+have an "id". With "require_pending":true, the append fails unless the schedule is
+pending.
 
   {"schedule": KEY, "due": "14d", "events": [LINE, …], "conditions"?: [LINE, …]}
   {"reschedule": KEY, "due": "2027-03-01T09:00:00Z"}
   {"cancel": KEY}
 
-Events that firn read -o json has printed can be appended as they are: copies, in
-STREAM if it is given. "time" becomes "occurred" where there is none. In another stream
-they have other ids, always the same, so that copying again appends nothing.`,
+To copy events, pipe in the output of firn read -o json. The copies go to STREAM if you
+name one. If an event has no "occurred" field, its "time" is used for it. Copies in
+another stream get new, deterministic ids, so repeating the copy appends nothing.
+
+See docs/reference/conditions.md for append conditions, and docs/reference/schedules.md
+for schedules.`,
 		Example: `  firn append order-42 --type OrderPlaced --data '{"total":100.10}' --expect none
   firn append order-42 --type OrderCancelled --unless-has OrderShipped
   firn append booking-7 --type Booked --tag room:1 --unless-tag room:1 --after 41
@@ -92,7 +100,7 @@ they have other ids, always the same, so that copying again appends nothing.`,
 			if o.occurred != "" {
 				at, err := moment.ParsePoint("--occurred", o.occurred, false, c.now())
 				if err == nil && at.Kind() != firn.PointMoment {
-					err = usage("--occurred %s: want a moment, like 2026-03-01T14:32:07Z", o.occurred)
+					err = usage("--occurred %s: want a timestamp, like 2026-03-01T14:32:07Z", o.occurred)
 				}
 				if err != nil {
 					return err
@@ -109,22 +117,22 @@ they have other ids, always the same, so that copying again appends nothing.`,
 	}
 	f := cmd.Flags()
 	o.add(c, f)
-	f.StringVar(&o.id, "id", "", "the event's id, a UUID (default: a new one); the same id again appends nothing")
-	f.StringVar(&o.occurred, "occurred", "", "when it happened, a moment, where that is not now")
-	f.BoolVar(&o.each, "each", false, "with --stdin: each line is an append of its own")
+	f.StringVar(&o.id, "id", "", "event id, a UUID; a retry with the same id appends nothing (default: a new id)")
+	f.StringVar(&o.occurred, "occurred", "", "time at which the event occurred, if not now")
+	f.BoolVar(&o.each, "each", false, "with --stdin: append each line separately instead of all lines atomically")
 	return cmd
 }
 
 // add adds the flags that firn schedule create has too.
 func (o *appendOptions) add(c *console, f *pflag.FlagSet) {
-	f.StringVar(&o.typ, "type", "", "the event's type")
-	f.StringVar(&o.data, "data", "", "the event's data, as JSON")
-	f.StringVar(&o.metadata, "metadata", "", "the event's metadata, as JSON")
-	f.StringVar(&o.expect, "expect", "any", "what must be true of the stream: any, none, exists or its last revision")
-	f.Uint32Var(&o.schema, "schema", 0, "version of the type's shape")
-	f.StringVar(&o.correlation, "correlation", "", "the conversation that the event belongs to")
-	f.StringVar(&o.causation, "causation", "", "the id of the event or command that caused it")
-	f.StringArrayVar(&o.tags, "tag", nil, "a tag of the event, like course:c1; may be repeated. With --stdin, beside those of each line")
+	f.StringVar(&o.typ, "type", "", "event type")
+	f.StringVar(&o.data, "data", "", "event data, as JSON")
+	f.StringVar(&o.metadata, "metadata", "", "event metadata, as JSON")
+	f.StringVar(&o.expect, "expect", "any", "expected revision: any, none, exists or the stream's last revision")
+	f.Uint32Var(&o.schema, "schema", 0, "schema version of the event")
+	f.StringVar(&o.correlation, "correlation", "", "correlation id, shared by all events of one conversation")
+	f.StringVar(&o.causation, "causation", "", "id of the event or command that caused this event")
+	f.StringArrayVar(&o.tags, "tag", nil, "event tag, such as course:c1; may be repeated; with --stdin, added to each line's own tags")
 	o.unless.Add(f)
 	c.actorFlag(f, &o.actor)
 	f.BoolVar(&o.stdin, "stdin", false, "read events as JSON lines from standard input")
@@ -191,7 +199,7 @@ func runAppend(s *session, l appendLine) error {
 func (s *session) claimActor(d *firn.Draft, actor string) {
 	d.SetActor(actor)
 	if metadata := bytes.TrimSpace(d.Metadata); actor != "" && metadata[0] != '{' {
-		fmt.Fprintf(s.err, "firn: the actor %s is left out: it is a member of the metadata, which is no object here\n", actor)
+		fmt.Fprintf(s.err, "firn: the actor %s is left out: it is a field of the metadata, which is no object here\n", actor)
 	}
 }
 

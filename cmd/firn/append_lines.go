@@ -55,7 +55,7 @@ func (s *session) readAllLines(defaults appendLine) (lines []appendLine, err err
 		return usage("more than %d lines; one atomic append holds no more. With --each every line is an append of its own", firn.AppendEventsMax)
 	})
 	if err == nil && len(lines) == 0 {
-		err = usage("standard input has no lines; give one JSON object a line")
+		err = usage("standard input has no lines; give one JSON object per line")
 	}
 	return lines, err
 }

@@ -26,18 +26,24 @@ func newApplyCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "apply DIR [--dry-run | --export]",
 		SuggestFor: []string{"deploy", "plan", "migrate"},
-		Short:      "Make the definitions, groups, roles and limits equal to files",
-		Long: `Make the store's folds, views, upcasters, schemas, groups, roles and the limits of its
-categories equal to the YAML and JSON files in DIR and below. It deletes only what a file
-marks with absent: true. docs/guides/deploying.md shows the files.
+		Short:      "Deploy definitions, groups, roles and retention policies from files",
+		Long: `Update the store to match the YAML and JSON files in DIR and its subdirectories. The
+files declare folds, views, upcasters, schemas, consumer groups, roles and category
+retention policies. Nothing is deleted unless a file marks it with "absent: true".
 
-It first prints a plan: how the texts differ, and what the new definitions do to rows,
-states, schedules and erasures. Of a large category it reads a sample, and says so.
-A harmful change needs --yes. Definitions and groups then switch together, and the command
-waits until the nodes have built the changed views.
+The command first prints a plan: a diff of each definition, and the effects of the new
+definitions on rows, states, schedules and erasures. For a large category it reads only
+a sample of the events, and the plan says so. A harmful change requires --yes, or
+confirmation on a terminal. All definitions and groups then switch together, and the
+command waits until the nodes have built the changed views.
 
-Exit status: 0 applied, or a dry run without harm; 1 harmful, nothing was changed; 2 a fault
-in a file; 3 the definitions changed meanwhile, or with --exit-code the store differs.`,
+Exit status:
+  0  the files were applied, or a dry run found no harmful change
+  1  the plan has a harmful change; nothing was changed
+  2  a file has an error
+  3  the definitions were changed concurrently, or --exit-code found a difference
+
+See docs/guides/deploying.md for the file format.`,
 		Example: `  firn apply --export firn
   firn apply firn --dry-run
   firn apply firn`,
@@ -61,13 +67,13 @@ in a file; 3 the definitions changed meanwhile, or with --exit-code the store di
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVar(&o.dryRun, "dry-run", false, "only print the plan")
-	f.BoolVar(&o.all, "all", false, "compute the effects on every stored event, not on a sample")
-	f.BoolVar(&o.yes, "yes", false, "accept a harmful change")
-	f.BoolVar(&o.export, "export", false, "write what the store has to DIR, which must have no definitions yet")
-	f.BoolVar(&o.exitCode, "exit-code", false, "with --dry-run, end with exit status 3 if anything would change")
-	f.BoolVar(&o.wait, "wait", true, "wait until the nodes have built the views; --wait=false does not")
-	f.IntVar(&o.examples, "examples", examplesDefault, "show so many rows or events for each effect; 0 shows no stored values")
+	f.BoolVar(&o.dryRun, "dry-run", false, "print the plan without applying it")
+	f.BoolVar(&o.all, "all", false, "compute the effects from all stored events instead of a sample")
+	f.BoolVar(&o.yes, "yes", false, "accept harmful changes")
+	f.BoolVar(&o.export, "export", false, "write the store's current definitions to DIR, which must not contain any yet")
+	f.BoolVar(&o.exitCode, "exit-code", false, "with --dry-run: exit with status 3 if anything would change")
+	f.BoolVar(&o.wait, "wait", true, "wait until the nodes have built the views; use --wait=false to skip the wait")
+	f.IntVar(&o.examples, "examples", examplesDefault, "number of example rows or events to show per effect; 0 shows no stored values")
 	return cmd
 }
 

@@ -44,7 +44,7 @@ func runExportDefinitions(s *session, dir string) error {
 		}
 	}
 	if len(exported.Files) == 0 {
-		exported.Notes = append(exported.Notes, "the store has no definitions, groups, roles or limits; nothing was written")
+		exported.Notes = append(exported.Notes, "the store has no definitions, groups, roles or retention policies; nothing was written")
 	}
 	s.printNotes(exported.Notes)
 	return nil

@@ -35,9 +35,10 @@ func newBackupCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "backup create|list|verify DIR|URL",
 		Short: "Create, list and verify backups in a directory or a bucket",
-		Long: `Create, list and verify backups. They are in DIR, a directory on this machine, or in
-the bucket that a URL names: s3://BUCKET/PREFIX or file:///DIRECTORY. For a continuous
-backup, see firn serve --bucket.`,
+		Long: `Create, list and verify single backups. They are stored in DIR, a directory on this
+machine, or in the bucket at URL, which is s3://BUCKET/PREFIX or file:///DIRECTORY.
+
+For continuous backup, see firn serve --bucket and docs/guides/backups.md.`,
 		Annotations: map[string]string{cmdline.TakesWords: "firn backup DIR is the older spelling"},
 		Args:        flags.DirectoryOrURLArg,
 	}
@@ -47,30 +48,37 @@ backup, see firn serve --bucket.`,
 	cmd.AddCommand(
 		completeBackupVerb(c, &cobra.Command{
 			Use:   "create DIR|URL",
-			Short: "Take one backup",
-			Long: `Back a running store up: everything that was acknowledged before, consistent at
-one position, from one node (--addr names it; else that of the last backup in DIR,
-or one that does not lead), over its client port.
+			Short: "Take a backup of a running store",
+			Long: `Take a backup of a running store. The backup is consistent at one position, and includes
+every append that was acknowledged before it started.
 
-DIR holds any number of backups of one cluster, and each file of theirs once: a
-further backup copies only files that none before it has brought. What is copied
-is verified, and the backup is opened as a store once, before it counts. One that is
-cut off leaves nothing broken: take it again, and what had come whole is not copied
-again.
+The data is read from one node, over its client port. Use --addr to choose the node. The
+default is the node that supplied the last backup in DIR, or else preferably a node
+other than the leader.
 
-Archived layers are copied too, through the node, so the backup needs no other bucket.
+Backups are incremental. DIR holds any number of backups of one cluster and stores each
+file once, so a new backup copies only the files that are not there yet. Before a backup
+counts as complete, the copied files are verified and the backup is opened as a store.
+An interrupted backup does no harm: run the command again, and it skips the files that
+were copied in full.
 
-It also writes the list of erasures, which a restore of any backup there repeats.
---keep never removes that list, the bases of a continuous backup, or the backups of
-another history, such as those from before a restore.`,
+Archived layers are also copied, through the node, so the backup does not depend on
+another bucket.
+
+The command also saves the list of erasures, which are reapplied when any backup in that
+location is restored. --keep never deletes this list, the base backups of a continuous
+backup, or the backups of another history, such as those from before a restore.
+
+See docs/guides/backups.md.`,
 			Example: `  firn backup create /backups/shop
   firn backup create /backups/shop --addr 10.0.0.2:7400 --keep 30
   firn backup create s3://firn/nightly --bucket-key bucket.key --keep 30`,
 		}),
-		completeBackupVerb(c, &cobra.Command{Use: "list DIR|URL", Short: "List backups, the oldest first"}),
+		completeBackupVerb(c, &cobra.Command{Use: "list DIR|URL", Short: "List backups, oldest first"}),
 		completeBackupVerb(c, &cobra.Command{
 			Use:   "verify DIR|URL",
-			Short: "Read all files of the backups again; exit status 7 if one is damaged",
+			Short: "Check backups for corruption",
+			Long:  "Read the files of all backups and check them. The exit status is 7 if one is corrupt.",
 		}),
 	)
 	return cmd
@@ -108,11 +116,11 @@ func completeBackupVerb(c *console, cmd *cobra.Command) *cobra.Command {
 func addBackupFlags(cmd *cobra.Command) *backupOptions {
 	o := &backupOptions{rate: flags.ByteRate{ByteSize: 64 << 20}}
 	f := cmd.Flags()
-	f.BoolVar(&o.list, "list", false, "print the backups that DIR holds")
-	f.BoolVar(&o.verify, "verify", false, "verify the backups that DIR holds")
-	f.BoolVar(&o.local, "local", false, "of what the node has applied, without asking the leader: when there is none")
-	f.Var(&o.rate, "rate", "bytes a second that the node reads from its disk at most, 0 for no limit")
-	f.IntVar(&o.keep, "keep", 0, "then remove all backups of this history but so many of the newest (default: none)")
+	f.BoolVar(&o.list, "list", false, "list the backups in DIR")
+	f.BoolVar(&o.verify, "verify", false, "verify the backups in DIR")
+	f.BoolVar(&o.local, "local", false, "back up what the node has applied, without contacting the leader; use this if there is no leader")
+	f.Var(&o.rate, "rate", "maximum bytes per second that the node reads from its disk; 0 means no limit")
+	f.IntVar(&o.keep, "keep", 0, "number of this history's newest backups to keep; older ones are deleted after the backup (default: keep all)")
 	flags.AddBucketAccess(f, &o.bucket.Endpoint, &o.bucket.KeyFile)
 	cmdline.UnlistFlags(cmd, "list", "verify")
 	return o
@@ -296,7 +304,7 @@ func runBackupVerify(s *session, place backupLocation) error {
 	}
 	err = s.print.Object(output.Bool("ok", len(faults) == 0), output.Number("backups", len(list)), faultsField(faults), verifiedDepths(place, list).field())
 	if err == nil && len(faults) > 0 {
-		err = firn.Errorf(firn.ErrDamaged, "%s in %s; the first: %s", plural(uint64(len(faults)), "fault"), place, faults[0])
+		err = firn.Errorf(firn.ErrDamaged, "%s in %s; the first: %s", plural(uint64(len(faults)), "error"), place, faults[0])
 	}
 	return err
 }

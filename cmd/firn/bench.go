@@ -45,7 +45,7 @@ func newBenchCommand(c *console, start startCluster) *cobra.Command {
 	var o benchOptions
 	cmd := &cobra.Command{
 		Use:       "bench append|batch|load|scan|category|subscribe|group|mixed|interference|cond-append|cond-batch|tag-load|all|decide|growth",
-		Short:     "Measure a store, with the floor of this machine beside every figure",
+		Short:     "Benchmark a store against this machine's baseline",
 		Long:      benchHelp,
 		Args:      cmdline.Args("WORKLOAD"),
 		ValidArgs: append([]string{"all", bench.Decide, bench.Growth}, bench.Workloads...),
@@ -75,77 +75,99 @@ func newBenchCommand(c *console, start startCluster) *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.IntVar(&o.nodes, "nodes", 0, "start a cluster of 1 or 3 nodes for it, over TCP on loopback, instead of --addr")
-	f.IntSliceVar(&o.Clients, "clients", []int{1, 16, 64}, "how many clients call at once; each number is a figure")
-	f.IntVar(&o.connections, "connections", 1, "that the clients share; a program has one as a rule, for all that it does at once")
-	f.BoolVar(&o.http, "http", false, "append, batch and load over HTTP, with a connection for each client; the floor is the same calls over the native protocol")
-	f.DurationVar(&o.Duration, "duration", 5*time.Second, "of one run")
-	f.DurationVar(&o.WarmUp, "warm-up", 0, "before the first run of a figure (default: a fifth of --duration, at most 1s)")
-	f.IntVar(&o.Runs, "runs", 5, "of which a figure is the median")
-	f.IntVar(&o.Size, "size", 256, "bytes of an event's data")
-	f.IntVar(&o.Streams, "streams", 1000, fmt.Sprintf("streams of %d events that the workloads which read find at least", bench.StreamEvents))
-	f.IntVar(&o.Events, "events", 0, "events in those streams, instead of --streams")
-	f.StringVar(&o.names, "stream-names", "", "a file that names the streams to read, one a line, so that they need not be listed first; an earlier run with the same --size and --shape must have written them")
-	f.IntSliceVar(&o.Lengths, "lengths", []int{bench.StreamEvents}, "events of the streams that load reads; each number is a figure")
-	f.StringVar(&o.Shape, "shape", "", "how the streams to be read are written: S, 100 events each and 10,000 streams at once, D, 16 events each and 500,000 at once, or G, 20 events each and 10,000 at once, interleaved at random (default: each in one go)")
-	f.IntSliceVar(&o.Sizes, "sizes", []int{1_000_000, 20_000_000}, "events in the store at which growth measures")
-	f.Float64Var(&o.Skew, "skew", 0, "of the draws among the streams: the exponent of a Zipf distribution; 0 is uniform")
-	f.IntVar(&o.Arrivals, "arrivals", 0, "calls a second of append, batch, mixed and decide, due whether or not the ones before are answered; their latencies begin when they were due (default: each client waits for its answer)")
-	f.IntVar(&o.Rate, "rate", 1000, "appends a second that subscribe delivers, whether or not the ones before are answered")
-	flags.AddDirectory(f, &o.dir, "dir", ".", "where the floor is measured, and a cluster of --nodes keeps its data; give a directory on the nodes' disk")
-	f.StringVar(&o.report, "report", "", "write a page with charts, which loads nothing from elsewhere, to this HTML file")
-	f.StringVar(&o.profile, "cpu-profile", "", "write a CPU profile of this process, which with --nodes is that of the nodes too, to this file")
+	f.IntVar(&o.nodes, "nodes", 0, "start a temporary cluster of 1 or 3 nodes, over TCP on loopback, instead of using --addr")
+	f.IntSliceVar(&o.Clients, "clients", []int{1, 16, 64}, "numbers of concurrent clients; each number gives a separate result")
+	f.IntVar(&o.connections, "connections", 1, "number of connections that the clients share; an application typically uses one for all its concurrent calls")
+	f.BoolVar(&o.http, "http", false, "run append, batch and load over HTTP, with one connection per client; the baseline is the same calls over the native protocol")
+	f.DurationVar(&o.Duration, "duration", 5*time.Second, "duration of each run")
+	f.DurationVar(&o.WarmUp, "warm-up", 0, "warm-up time before the first run of each result (default: a fifth of --duration, at most 1s)")
+	f.IntVar(&o.Runs, "runs", 5, "number of runs per result; the median is reported")
+	f.IntVar(&o.Size, "size", 256, "size of each event's data, in bytes")
+	f.IntVar(&o.Streams, "streams", 1000, fmt.Sprintf("minimum number of streams, of %d events each, for the read workloads", bench.StreamEvents))
+	f.IntVar(&o.Events, "events", 0, "total number of events in the streams to read; an alternative to --streams")
+	f.StringVar(&o.names, "stream-names", "", "file that names the streams to read, one per line, which avoids listing them first; an earlier run with the same --size and --shape must have written them")
+	f.IntSliceVar(&o.Lengths, "lengths", []int{bench.StreamEvents}, "lengths, in events, of the streams that load reads; each length gives a separate result")
+	f.StringVar(&o.Shape, "shape", "", "pattern of random interleaving for the streams to read: S (100 events each, 10,000 streams at a time), D (16 events, 500,000 streams) or G (20 events, 10,000 streams) (default: no interleaving)")
+	f.IntSliceVar(&o.Sizes, "sizes", []int{1_000_000, 20_000_000}, "store sizes, in events, at which growth takes measurements")
+	f.Float64Var(&o.Skew, "skew", 0, "exponent of the Zipf distribution with which streams are chosen; 0 is uniform")
+	f.IntVar(&o.Arrivals, "arrivals", 0, "fixed rate of calls per second for append, batch, mixed and decide; latency is measured from when a call was due (default: each client waits for its previous response)")
+	f.IntVar(&o.Rate, "rate", 1000, "appends per second in the subscribe workload, sent without waiting for earlier responses")
+	flags.AddDirectory(f, &o.dir, "dir", ".", "directory in which the baseline is measured and a --nodes cluster stores its data; choose one on the nodes' disk")
+	f.StringVar(&o.report, "report", "", "write a self-contained HTML report with charts to this file")
+	f.StringVar(&o.profile, "cpu-profile", "", "write a CPU profile of this process to this file; with --nodes it includes the nodes")
 	cmd.AddCommand(newBenchViewsCommand(c))
 	return cmd
 }
 
-const benchHelp = `Measures a store, with the floor of this machine beside every figure. Several
-workloads are given as one word, with commas.
+const benchHelp = `Benchmark a store, and compare each result with a baseline: what this machine achieves
+without a store. To run several workloads, separate their names with commas. To
+benchmark views and SQL, use firn bench views.
 
-append: one event a call, at the exact revision expected. batch: 100 events a
-call. load: whole streams of --lengths events, drawn from all of them. scan: everything
-in global order. category: a category from its beginning until caught up, first one
-that is nearly everything, then one that is a hundredth of it, spread over all.
-subscribe: everything by one subscriber until caught up (catch-up), then from the
-append at --rate to the delivery at each of the clients (subscribe). group: a group of
-everything, with so many consumers, from the delivery to its acknowledgement.
-mixed: of 100 calls, 80 load an aggregate (its snapshot and what follows) and append
-an event to it at the exact revision; 15 are a read model that comes back anywhere
-in the log and takes the next 100 events of a category; 5 look into the past of a
-stream: two of four a state, one a diff, one a blame. Its rates count calls, and
-each kind has percentiles of its own. interference: append, while one more client
-reads everything again and again; what counts is the 99th percentile of the latencies.
-cond-append, cond-batch: append and batch with a tag, on the condition that no other
-event with it has come. tag-load: the 100 events of one tag among --events; with --shape
-they are spread over many streams. Their floors are those of append, batch and load.
-decide, which is not one of all: load a whole stream, and append an event at the revision
-that was found. Its rates count calls, and its floor is a round trip and a synced write.
-growth, which is not one of all: fills the store to one of --sizes after another, in
-streams of 20 events; at each the filling itself (fill), append, load, and with --nodes
-how long the nodes take from their start until they answer (start).
-Views and SQL have a command of their own: firn bench views.
+Workloads:
+  append        Append one event per call, with an exact expected revision.
+  batch         Append 100 events per call.
+  load          Read whole streams of --lengths events, chosen at random from all
+                streams of that length.
+  scan          Read all events in global order.
+  category      Follow a category from its start until caught up: first a category
+                with nearly all events, then one with 1% of them, spread over the log.
+  subscribe     First, one subscriber reads all events until caught up (catch-up).
+                Then events are appended at --rate, and the latency from append to
+                delivery is measured at each client (subscribe).
+  group         Consume all events in a consumer group, with --clients consumers. The
+                latency is the time from a delivery to its acknowledgement.
+  mixed         80% of the calls load an aggregate (its snapshot and later events) and
+                append an event at the exact revision. 15% act as a read model that
+                resumes anywhere in the log and reads the next 100 events of a
+                category. 5% query a stream's past: state, diff and blame, in the ratio
+                2:1:1. Rates count calls, and each kind of call has its own percentiles.
+  interference  Run append while one more client repeatedly reads all events. The
+                result is the 99th percentile of the append latency.
+  cond-append   Run append with a tag, and with the append condition that no other event
+                with that tag has been appended.
+  cond-batch    Run batch with the same kind of tag and condition.
+  tag-load      Read the 100 events that have one tag, out of --events events. With
+                --shape they are spread over many streams.
+  all           Run all the workloads above.
+  decide        Load a whole stream, and append an event at the revision that was read.
+                Rates count calls.
+  growth        Fill the store to each of --sizes in turn, with streams of 20 events. At
+                each size, measure the filling itself (fill), append, load and, with
+                --nodes, the time from starting the nodes until they respond (start).
 
-A figure is the median of several runs. Directly before and after each run the
-floor is measured with as many clients: for append and batch one preallocated
-file that takes all waiting records with one write and one sync; for load, scan and
-catch-up a bare TCP echo on loopback with answers of the same size; for category
-what reading everything yields of it in the same time; for subscribe, a latency, two
-syncs and one round trip; for mixed the same mixture of round trips and synced
-writes; for interference, a latency, the same appends alone; group, fill and start
-have none. Where the two floors differ by more than 20 %, the run is
-repeated.
+Each result is the median of several runs. The baseline ("floor" in the output) is
+measured immediately before and after each run, with the same number of clients. If the
+two measurements differ by more than 20%, the run is repeated.
 
-cpu is how many cores the nodes kept busy, memory what they took, written how many
-bytes they sent to their disks (the Raft log's and all others, in whole pages) for
-each byte that came to be stored meanwhile (4 MiB at least). With --nodes the clients run in the
-nodes' process, and theirs is in it.
+Baselines:
+  append, batch, cond-append, cond-batch
+                One preallocated file that takes all waiting records in one write and
+                one sync.
+  load, scan, catch-up, tag-load
+                A bare TCP echo on loopback, with responses of the same size.
+  category      The number of the category's events that a full scan returns in the
+                same time.
+  subscribe     The latency of two syncs and one round trip.
+  mixed         The same mix of round trips and synced writes.
+  interference  The latency of the same appends without the reader.
+  decide        One round trip and one synced write.
+  group, fill, start
+                No baseline.
 
-With --arrivals calls are made at a rate, by whichever of the clients is free; what
-could not be begun in its run is counted, and its waiting is in the percentiles. What
-is held against the floor is then the median latency, under the same arrivals.
+The cpu column is the number of cores that the nodes kept busy, and memory is the memory
+that they used. The written column is write amplification: the bytes written to disk
+(the Raft log and all other files, in whole pages) per byte stored. It is reported only
+if at least 4 MiB were stored. With --nodes, the clients run in the nodes' process, so
+their usage is included.
 
-The streams stay in the store, in the categories bench, benchrare and benchtags; a later
-load uses them.`
+With --arrivals, calls are issued at a fixed rate by whichever client is free. Calls
+that could not start during their run are counted, and their waiting time is included in
+the percentiles. The median latency is then compared with the baseline at the same
+arrival rate.
+
+The benchmark's streams remain in the store, in the bench, benchrare and benchtags
+categories, and a later load reuses them. See docs/reference/benchmarks.md for published
+results.`
 
 // check refuses what is wrong before anything is started.
 func (o *benchOptions) check(cmd *cobra.Command) error {
@@ -174,7 +196,7 @@ func (o *benchOptions) readNames() error {
 		return usage("--stream-names %s: %v", o.names, err)
 	}
 	if o.Filled = strings.Fields(string(text)); len(o.Filled) == 0 {
-		return usage("--stream-names %s is empty; give a file with one stream's name a line", o.names)
+		return usage("--stream-names %s is empty; give a file with one stream's name per line", o.names)
 	}
 	return nil
 }
@@ -224,7 +246,7 @@ func (o *benchOptions) run(s *session, db store, addrs string) error {
 	}
 	o.Dir = o.dir
 	if bench.InMemory(o.dir) {
-		fmt.Fprintf(s.err, "firn: %s is in memory: its syncs cost nothing, and the floor says nothing about a disk (--dir takes another directory)\n", o.dir)
+		fmt.Fprintf(s.err, "firn: %s is in memory: its syncs cost nothing, and the baseline (floor) says nothing about a disk (--dir takes another directory)\n", o.dir)
 	}
 	o.Usage = func(ctx context.Context) (bench.Usage, error) { return nodesUsage(ctx, db) }
 	if _, err := o.Usage(s.ctx); err != nil {

@@ -35,29 +35,32 @@ func newBenchViewsCommand(c *console) *cobra.Command {
 	var o benchViewsOptions
 	cmd := &cobra.Command{
 		Use:   "views [--postgres URL]",
-		Short: "Measure views and SQL, alone or in turns with PostgreSQL",
-		Long: `Measures views and SQL. Each part starts a new cluster, with each node in a process
-of its own. A failed call or a wrong answer ends the command.
+		Short: "Benchmark views and SQL, optionally against PostgreSQL",
+		Long: `Benchmark views and SQL. Each part of the benchmark starts a new cluster, with every
+node in its own process. The command stops if a call fails or returns a wrong result.
 
-  build          build-merge, build-jq: building a view with history from stored events
-                 past: an aggregate as of the middle of these events
-  see            an append, then a query that sees it
-  query          among --rows rows: one by its key (row), 50 by an index (page), and the
-                 sums of all from an index (sum)
-  interference   --arrivals appends a second, alone and beside a view and eight endless
-                 queries; it also counts elections, which need --nodes 3
-  search         a rare word among --rows rows, with a search index and without; only in Firn
-  tenants        the queries of a tenant with 100 rows, in a shared view of --rows rows and
-                 in one of a hundredth; only in Firn
-  interleaved    the suggested view on --events events of shape S, and on a tenth of them:
-                 its build and size, sums and pages now and in the past, counts of events,
-                 decide with and without it, and the peak of memory; only in Firn
+  build         Build a view with history from stored events (build-merge, build-jq),
+                then run an aggregate query as of the middle of those events (past).
+  see           Append an event, then run a query that sees it.
+  query         Query a view of --rows rows: one row by key (row), 50 rows by index
+                (page), and sums over all rows from an index (sum).
+  interference  Run --arrivals appends per second, both alone and alongside a view and
+                eight endless queries. With --nodes 3, also count leader elections.
+  search        Find a rare word in --rows rows, with and without a search index.
+  tenants       Run the queries of a tenant with 100 rows, in a shared view of --rows
+                rows and in a view one hundredth of that size.
+  interleaved   Measure the suggested view on --events events of shape S, and on a tenth
+                as many: build time and size, sums and pages in the present and in the
+                past, event counts, decide with and without the view, and peak memory.
 
-The last three parts take minutes, and interleaved about 2 GB of disk, so they run only
-if --parts names them: firn bench views --parts interleaved.
+The last three parts measure only Firn. They take minutes, and interleaved needs about
+2 GB of disk space, so they run only if you name them, as in --parts interleaved.
 
-With --postgres, client/projection keeps the same tables there, without history. They
-are in a new schema, which is dropped at the end.`,
+With --postgres, the client/projection package maintains the same tables in PostgreSQL,
+without history, and the two systems are measured in turn. The tables are created in a
+new schema, which is dropped at the end.
+
+See docs/reference/benchmarks.md for published results.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
@@ -75,16 +78,16 @@ are in a new schema, which is dropped at the end.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringSliceVar(&o.Parts, "parts", bench.ViewParts, "what to measure")
-	f.StringVar(&o.postgres, "postgres", "", "also measure this PostgreSQL, as in postgres://user@127.0.0.1/database")
-	f.IntVar(&o.nodes, "nodes", 1, "of each cluster, 1 or 3")
-	f.DurationVar(&o.Duration, "duration", 2*time.Second, "of one run; a build takes as long as it needs")
-	f.IntVar(&o.Runs, "runs", 3, "of each figure")
-	f.IntVar(&o.Permits, "permits", 13_000, "streams of 20 events from which views are built")
-	f.IntVar(&o.Rows, "rows", 1_000_000, "of the view that is queried")
-	f.IntVar(&o.Arrivals, "arrivals", 5000, "appends a second of interference")
-	f.IntVar(&o.Events, "events", bench.ViewEventsDefault, "of the larger store of interleaved")
-	flags.AddDirectory(f, &o.dir, "dir", ".", "where the nodes keep their data until the end")
+	f.StringSliceVar(&o.Parts, "parts", bench.ViewParts, "parts of the benchmark to run")
+	f.StringVar(&o.postgres, "postgres", "", "URL of a PostgreSQL database to compare with, such as postgres://user@127.0.0.1/database")
+	f.IntVar(&o.nodes, "nodes", 1, "number of nodes in each cluster: 1 or 3")
+	f.DurationVar(&o.Duration, "duration", 2*time.Second, "duration of each run; builds always run to completion")
+	f.IntVar(&o.Runs, "runs", 3, "number of runs per result")
+	f.IntVar(&o.Permits, "permits", 13_000, "number of streams, of 20 events each, from which views are built")
+	f.IntVar(&o.Rows, "rows", 1_000_000, "number of rows in the queried view")
+	f.IntVar(&o.Arrivals, "arrivals", 5000, "appends per second in the interference part")
+	f.IntVar(&o.Events, "events", bench.ViewEventsDefault, "number of events in the larger store of the interleaved part")
+	flags.AddDirectory(f, &o.dir, "dir", ".", "directory for the nodes' temporary data")
 	return cmd
 }
 

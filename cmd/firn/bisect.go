@@ -13,14 +13,17 @@ import (
 func newBisectCommand(c *console) *cobra.Command {
 	var o flags.Past
 	var q firn.BisectQuery
-	cmd := newPastCommand(c, "bisect STREAM --where EXPR", "Find the first event after which a condition on the state holds", "STREAM")
-	cmd.Long = `Find the first event after which a condition on the state holds: a jq expression,
-where . is the state and $event the event that it is the state after.
+	cmd := newPastCommand(c, "bisect STREAM --where EXPR", "Find the event that first made a condition on a stream's state true", "STREAM")
+	cmd.Long = `Find the first event after which a condition on the stream's state is true. The
+condition is a jq expression, in which . is the state and $event is the event that
+produced that state.
 
-It looks at both ends, then at states between them, and halves the stretch in which
-the condition came to hold. Where it changes more than once among the states that
-were looked at, an earlier event may have been the first, and the answer says so:
---scan looks at every event.`
+The command tests the first and last states and a sample of the states between them,
+then runs a binary search on the range in which the condition became true. If the
+condition changes more than once among the tested states, the search may miss an earlier
+event, and the output says so. Use --scan to test every event.
+
+See docs/guides/time-travel.md.`
 	cmd.Example = `  firn bisect account-7 --where '.balance < 0'
   firn bisect order-42 --where '.items | length > 3' --scan`
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
@@ -34,8 +37,8 @@ were looked at, an earlier event may have been the first, and the answer says so
 		return c.connected(cmd, func(s *session) error { return runBisect(s, q) })
 	}
 	f := cmd.Flags()
-	f.StringVar(&q.Where, "where", "", "the condition, a jq expression on the state")
-	f.BoolVar(&q.Scan, "scan", false, "look at every event: slower, and exact")
+	f.StringVar(&q.Where, "where", "", "condition to search for, as a jq expression on the state")
+	f.BoolVar(&q.Scan, "scan", false, "test the state after every event; slower, but exact")
 	o.Add(f)
 	return cmd
 }

@@ -11,10 +11,15 @@ import (
 
 func newBlameCommand(c *console) *cobra.Command {
 	var o flags.Past
-	cmd := newPastCommand(c, "blame STREAM [PATH]", "Show which event gave each field of a stream's state its value", "STREAM", "[PATH]")
-	cmd.Long = `Show for each field of a stream's state which event changed it last, when, and who
-caused it. An event that writes the same value again has not changed it. PATH is a
-JSON Pointer (RFC 6901): only that field, or those in it.`
+	cmd := newPastCommand(c, "blame STREAM [PATH]", "Show which event last changed each field of a stream's state", "STREAM", "[PATH]")
+	cmd.Long = `For each field of a stream's state, show the event that last changed it, with the
+event's time and actor. An event that writes the same value again does not count as a
+change.
+
+PATH is a JSON Pointer (RFC 6901) that restricts the output to one field, or to the
+fields nested in it.
+
+See docs/guides/time-travel.md.`
 	cmd.Example = `  firn blame order-42
   firn blame order-42 /customer --at 2026-03-01`
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {

@@ -18,7 +18,7 @@ import (
 )
 
 func newBucketCommand(c *console) *cobra.Command {
-	cmd := cmdline.Parent("bucket", "See, check and delete backups in object storage")
+	cmd := cmdline.Parent("bucket", "Manage backups in object storage")
 	cmd.AddCommand(newBucketStatusCommand(c), newBucketVerifyCommand(c), newBucketRekeyCommand(c), newBucketClaimCommand(c), newBucketConfirmCommand(c), newBucketRemoveCommand(c))
 	return cmd
 }
@@ -35,7 +35,7 @@ func (h *bucketHistory) addFlags(f *pflag.FlagSet) {
 }
 
 func (h *bucketHistory) addHistoryFlag(f *pflag.FlagSet) {
-	f.StringVar(&h.id, "history", "", "the history, or the beginning of its id, where the backups have several")
+	f.StringVar(&h.id, "history", "", "history id, or a prefix of it, if the backups contain several histories")
 }
 
 // arguments returns a bucket's URL with the flags that reach it, for a shell.

@@ -22,15 +22,19 @@ func newBucketClaimCommand(c *console) *cobra.Command {
 	o := &bucketDecision{call: store.ClaimBucket, question: "Is this cluster production?"}
 	return o.complete(c, &cobra.Command{
 		Use:   "claim --yes",
-		Short: "Say that this cluster is production, and not a copy of its disks",
-		Long: `Say that this cluster is production. Use it when firn bucket status reports another
-cluster with the same history, which was started from a copy of the disks.
+		Short: "Declare that this cluster is production, not a copy of its disks",
+		Long: `Declare that this cluster is production. Use this command when firn bucket status
+reports a second cluster with the same history, which was started from a copy of the
+disks.
 
-The other cluster is refused from then on, and what it has written to the history is
-deleted: its log, its bases and its erasures. If you want to keep its events, run
-firn restore --copy first. The command ends when the bucket has a new base.
+The other cluster is refused from then on, and everything that it has written to the
+history is deleted: its log, its base backups and its erasures. To keep its events, run
+firn restore --copy first.
 
-If it is interrupted, run it again.`,
+The command returns when the bucket has a new base backup. If it is interrupted, run it
+again.
+
+See docs/guides/copied-disks.md.`,
 	})
 }
 
@@ -38,12 +42,15 @@ func newBucketConfirmCommand(c *console) *cobra.Command {
 	o := &bucketDecision{call: store.ConfirmBucket, question: "Change the cluster's settings?"}
 	return o.complete(c, &cobra.Command{
 		Use:   "confirm --yes",
-		Short: "Confirm a shorter retention, another bucket, or none",
-		Long: `Make the leader's --bucket, --bucket-key and --bucket-keep the cluster's settings.
+		Short: "Confirm a change to the cluster's bucket settings",
+		Long: `Adopt the leader's --bucket, --bucket-key and --bucket-keep flags as the cluster's
+settings. Restart all nodes with the new flags first.
 
-A cluster remembers these settings, and warns of a node with other flags. A shorter
---bucket-keep deletes nothing for a day, unless you confirm it. Nodes without --bucket
-warn until you confirm that. Restart all nodes with the new flags first.`,
+A cluster remembers these settings, and warns if a node starts with different flags. A
+shorter --bucket-keep deletes nothing for a day unless you confirm it. If you remove
+--bucket, the nodes warn until you confirm the change.
+
+See docs/guides/backups.md.`,
 	})
 }
 
@@ -61,8 +68,8 @@ func (o *bucketDecision) complete(c *console, cmd *cobra.Command) *cobra.Command
 		}
 		return c.connected(cmd, o.run)
 	}
-	cmd.Flags().BoolVar(&o.yes, "yes", false, "do not ask")
-	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "only print the effects")
+	cmd.Flags().BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")
+	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "print the effects without changing anything")
 	return cmd
 }
 

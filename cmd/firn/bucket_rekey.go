@@ -24,18 +24,24 @@ func newBucketRekeyCommand(c *console) *cobra.Command {
 	var o bucketRekeyOptions
 	cmd := &cobra.Command{
 		Use:   "rekey URL --bucket-key FILE --yes",
-		Short: "Encrypt a bucket's objects for a new key, to retire the old one",
-		Long: `Encrypt the backups and archived layers of all histories for the first key in FILE,
-in place. The other keys in FILE read them. The cluster may run meanwhile, if all its
-nodes were started with the same file. Do not drop backups at the same time.
+		Short: "Re-encrypt a bucket's objects with a new key",
+		Long: `Re-encrypt the backups and archived layers of all histories in place, so that you can
+retire an old key. Objects are encrypted with the first key in FILE; the other keys in
+FILE are used to read them. The cluster can keep running if all its nodes were started
+with the same key file. Do not drop backups while the command runs. If it is
+interrupted, run it again.
 
-"left" is the number of objects that the first key does not open. Once it is 0, and no
-node or job writes with another key, the prefix needs no other key. --dry-run only
-counts. Exit status 7 if an object cannot be read, and 3 if somebody has written with
-another key meanwhile. If the command is interrupted, run it again.
+In the output, "left" is the number of objects that the first key cannot decrypt. Once
+it is 0, and no node or job writes with another key, the prefix no longer needs the
+other keys. With --dry-run, the command only counts objects.
 
---encrypt turns encryption on, and --decrypt turns it off. For these, stop the nodes
-first, and start them with the new setting afterwards.`,
+--encrypt turns encryption on, and --decrypt turns it off. Before you use either flag,
+stop the nodes. Afterwards, start them with the new setting.
+
+The exit status is 7 if an object cannot be read, and 3 if objects were written with
+another key while the command ran.
+
+See docs/guides/backups.md.`,
 		Example: `  firn bucket rekey s3://firn/shop --bucket-key new-and-old.key --yes
   firn bucket rekey s3://firn/shop --bucket-key new.key --dry-run`,
 		Args: cmdline.Args("URL"),
@@ -54,11 +60,11 @@ first, and start them with the new setting afterwards.`,
 	}
 	f := cmd.Flags()
 	flags.AddBucketAccess(f, &o.bucket.Endpoint, &o.bucket.KeyFile)
-	f.BoolVar(&o.encrypt, "encrypt", false, "also encrypt the objects that are plain")
-	f.BoolVar(&o.decrypt, "decrypt", false, "store all objects without encryption")
-	f.BoolVar(&o.dryRun, "dry-run", false, "count the objects that would be written, and change nothing")
-	f.BoolVar(&o.yes, "yes", false, "do not ask")
-	flags.AddDirectory(f, &o.tempDir, "temp-dir", "", "where decrypted objects wait for their upload (default: the system's place for temporary files)")
+	f.BoolVar(&o.encrypt, "encrypt", false, "also encrypt unencrypted objects")
+	f.BoolVar(&o.decrypt, "decrypt", false, "store all objects unencrypted")
+	f.BoolVar(&o.dryRun, "dry-run", false, "count the objects that would be rewritten, without changing anything")
+	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")
+	flags.AddDirectory(f, &o.tempDir, "temp-dir", "", "directory that holds decrypted objects until they are uploaded (default: the system's temporary directory)")
 	return cmd
 }
 

@@ -29,23 +29,27 @@ func newBucketRemoveCommand(c *console) *cobra.Command {
 		Use:     "delete URL HISTORY --yes",
 		Aliases: []string{"remove"},
 		Short:   "Delete all backups of one history from a bucket",
-		Long: `Delete all backups of one history from a bucket, for good. Use it for the history
-from before a restore, which never expires. firn bucket status URL lists them.
+		Long: `Permanently delete all backups of one history from a bucket. Use this command to remove
+the history from before a restore, whose backups never expire. To list the histories,
+run firn bucket status URL.
 
-Its erasures are handed on to another history, and restores still repeat them. The
-command names them first. --skip-erasure deletes one with the history.
+The history's erasures are transferred to another history, so restores still reapply
+them. The command lists these erasures first. Use --skip-erasure to delete an erasure
+along with the history.
 
-To delete a history that has the wrong key or none, give --force and the --bucket-key
-of the history from which it was restored.
+You need --force in these cases:
+  - The history was written to in the last ten minutes. An idle cluster writes nothing
+    and does not trigger this check, so compare the id with the one that
+    firn bucket status shows for the running cluster.
+  - The history has archived layers, because no node has a copy of them.
+  - The history was written with the wrong key or without one. Also pass the
+    --bucket-key of the history from which it was restored.
 
-A history that was written in the last ten minutes is refused without --force. An
-idle cluster writes nothing, so compare the id with that of firn bucket status.
+A history cannot be deleted, even with --force, while a restored history still needs its
+archived layers. Deleting the restored history releases this hold, even if its cluster
+has never run.
 
-A history with archived layers needs --force too, since no node has a copy of them.
-One whose layers a restored history still needs is always refused. Deleting the
-restored history lifts its hold, also if its cluster has never run.
-
-If the command is interrupted, run it again.`,
+If the command is interrupted, run it again. See docs/guides/restoring.md.`,
 		Args: cmdline.Args("URL", "HISTORY"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			o.history.URL, o.history.id = words[0], words[1]
@@ -61,8 +65,8 @@ If the command is interrupted, run it again.`,
 	f := cmd.Flags()
 	flags.AddBucketAccess(f, &o.history.Endpoint, &o.history.KeyFile)
 	addSkipErasureFlag(f, &o.skipErasures)
-	f.BoolVar(&o.yes, "yes", false, "do not ask")
-	f.BoolVar(&o.force, "force", false, "also if the history was written in the last ten minutes, or has archived layers")
+	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")
+	f.BoolVar(&o.force, "force", false, "delete the history even if it was written to in the last ten minutes, has archived layers or has the wrong key")
 	return cmd
 }
 

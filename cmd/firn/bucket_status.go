@@ -20,18 +20,20 @@ func newBucketStatusCommand(c *console) *cobra.Command {
 	var o bucket.Options
 	cmd := &cobra.Command{
 		Use:   "status [URL]",
-		Short: "Show what can be restored, and how far the backup lags",
-		Long: `Show what can be restored, and how old the newest upload is. Every point within a
-span can be restored; between two spans is a gap. An idle store uploads nothing, so
-an old upload is no fault while the lag is 0.
+		Short: "Show what can be restored, and the backup lag",
+		Long: `Show which points in time can be restored, and the age of the newest upload. You can
+restore to any point within a span, but not to the gap between two spans. An idle store
+uploads nothing, so an old upload is not a problem as long as the lag is 0.
 
-Without URL it asks the cluster, which also knows the lag, any trouble, and what is
-archived. Its leader reads the bucket every minute; "checked" says when, and "loss"
-what it last found missing or unreadable.
+Without URL, the command queries the cluster, which also reports the lag, any errors and
+the state of the archive. The leader checks the bucket every minute: "checked" is the
+time of the last check, and "loss" is what it last found missing or unreadable.
 
-With URL it lists the bucket, needs no cluster, and shows each history that is there.
-That finds gaps in the log and missing files. For corrupt objects and for the archive,
-use firn bucket verify.`,
+With URL, the command lists the bucket directly and shows every history in it. This
+needs no cluster, and detects gaps in the log and missing files. To detect corrupt
+objects and to check the archive, use firn bucket verify.
+
+See docs/guides/backups.md.`,
 		Example: `  firn bucket status
   firn bucket status s3://firn/shop --bucket-key bucket.key`,
 		Args: cmdline.Args("[URL]"),

@@ -30,16 +30,20 @@ func newBucketVerifyCommand(c *console) *cobra.Command {
 	var o bucketVerifyOptions
 	cmd := &cobra.Command{
 		Use:   "verify [URL]",
-		Short: "Prove that a bucket can be restored",
-		Long: `Restore the newest state in a bucket into a temporary directory, check it as firn
-restore does, and remove it. That needs as much disk space as a node has. --at
-checks the way to an earlier point. Exit status 7 if an object is damaged or missing.
+		Short: "Verify a bucket's backup with a test restore",
+		Long: `Restore the newest state in a bucket to a temporary directory, check it as firn restore
+does, and delete the directory. This needs as much disk space as a node uses. Use --at
+to test a restore to an earlier point in time. The exit status is 7 if an object is
+corrupt or missing.
 
-Of archived layers it checks each object's size, and that the key opens it. --archive
-reads all their events, and needs no further disk space. "depth" says what was done.
+For archived layers, the command checks only that each object has the right size and
+that the key opens it. With --archive it reads all their events, which needs no extra
+disk space. In the output, "depth" reports how thoroughly each part was checked.
 
-Without URL it asks the cluster for its bucket and its history. The credentials and
---bucket-key are always those of this command.`,
+Without URL, the command gets the bucket's URL and the history id from the cluster. It
+always uses its own credentials and --bucket-key, never the cluster's.
+
+See docs/guides/backups.md.`,
 		Example: `  firn bucket verify
   firn bucket verify s3://firn/shop --bucket-key bucket.key --temp-dir /var/tmp`,
 		Args: cmdline.Args("[URL]"),
@@ -55,9 +59,9 @@ Without URL it asks the cluster for its bucket and its history. The credentials 
 	f := cmd.Flags()
 	o.from.addFlags(f)
 	addSkipErasureFlag(f, &o.skipErasures)
-	f.StringVar(&o.at, "at", "", "check a restore as of a position or a moment (default: the newest state)")
-	f.BoolVar(&o.archive, "archive", false, "also download the archived layers, and check every event")
-	flags.AddDirectory(f, &o.tempDir, "temp-dir", "", "where the temporary directory is made (default: the system's place for them)")
+	f.StringVar(&o.at, "at", "", "position or time to restore to (default: the newest state)")
+	f.BoolVar(&o.archive, "archive", false, "also download the archived layers and check every event in them")
+	flags.AddDirectory(f, &o.tempDir, "temp-dir", "", "directory in which to create the temporary store (default: the system's temporary directory)")
 	return cmd
 }
 
@@ -67,7 +71,7 @@ func (o *bucketVerifyOptions) askCluster(s *session) error {
 		return err
 	}
 	if status.Bucket.URL == "" {
-		return firn.Errorf(firn.ErrForbidden, "only a user with the right backup or operate is told where the bucket is; give its URL")
+		return firn.Errorf(firn.ErrForbidden, "only a user with the backup or operate permission is told where the bucket is; give its URL")
 	}
 	o.from.URL, o.from.Endpoint = status.Bucket.URL, cmp.Or(o.from.Endpoint, status.Bucket.Endpoint)
 	o.from.id = cmp.Or(o.from.id, firn.ID(status.History).String())
@@ -77,7 +81,7 @@ func (o *bucketVerifyOptions) askCluster(s *session) error {
 func (o *bucketVerifyOptions) run(s *session) (err error) {
 	dir, err := os.MkdirTemp(o.tempDir, "firn-verify-*")
 	if err != nil {
-		return usage("cannot make a temporary directory (%v); name another place with --temp-dir", err)
+		return usage("cannot create a temporary directory (%v); name another place with --temp-dir", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	at, err := moment.ParsePoint("--at", o.at, false, s.now())
@@ -118,7 +122,7 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 	}
 	err = s.print.Object(append(fields, restore.erasures.noteOutcome(s, &done)...)...)
 	if err == nil && len(plan.Faults) > 0 {
-		err = firn.Errorf(firn.ErrDamaged, "%s; the restore succeeded from an older base", plan.Faults[0])
+		err = firn.Errorf(firn.ErrDamaged, "%s; the restore succeeded from an older base backup", plan.Faults[0])
 	}
 	if err == nil && len(faults) > 0 {
 		err = firn.Errorf(firn.ErrDamaged, "%s", faults[0])

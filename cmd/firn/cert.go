@@ -16,15 +16,22 @@ type certOptions struct {
 }
 
 func newCertCommand(c *console) *cobra.Command {
-	cmd := cmdline.Parent("cert", "Make and look at certificates")
-	cmd.Long = `Make and look at the certificates by which nodes and users know each other.
+	cmd := cmdline.Parent("cert", "Create, list and revoke TLS certificates")
+	cmd.Long = `Create, list and revoke the TLS certificates with which nodes and users authenticate
+each other. All files are kept in one directory:
 
-They are in one directory: ca.crt, the authority that all trust; ca.key, which
-signs, and which no node needs; node-ID.crt and node-ID.key; user-NAME.crt and
-user-NAME.key. A node gets ca.crt and its own two files (firn serve --tls DIR), a
-user ca.crt and the user's two (--tls-ca, --tls-cert, --tls-key). Files that are
-there are not overwritten.`
-	create := cmdline.Parent("create", "Make the certificate of the authority, of a node or of a user")
+  ca.crt                        certificate of the certificate authority (CA), which
+                                all nodes and users trust
+  ca.key                        the CA's signing key, which no node needs
+  node-ID.crt, node-ID.key      a node's certificate and key
+  user-NAME.crt, user-NAME.key  a user's certificate and key
+
+Give each node ca.crt and its own two files (firn serve --tls DIR). Give each user
+ca.crt and that user's two files (--tls-ca, --tls-cert, --tls-key). Existing files are
+not overwritten unless you pass --renew.
+
+See docs/guides/tls.md.`
+	create := cmdline.Parent("create", "Create a CA, node or user certificate")
 	for _, kind := range []func(*console) *cobra.Command{newCertCACommand, newCertNodeCommand, newCertUserCommand} {
 		create.AddCommand(kind(c))
 		cmd.AddCommand(cmdline.Unlisted(kind(c)))
@@ -36,7 +43,7 @@ there are not overwritten.`
 func newCertCACommand(c *console) *cobra.Command {
 	var o certOptions
 	cmd := &cobra.Command{
-		Use: "ca [--dir D]", Short: "Make the authority that signs a cluster's certificates", Args: cmdline.Args(),
+		Use: "ca [--dir D]", Short: "Create the certificate authority (CA) that signs a cluster's certificates", Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.local(cmd, func(s *session) error {
 				e, err := certificate.CreateAuthority(o.dir, s.now(), o.days)
@@ -52,39 +59,42 @@ func newCertNodeCommand(c *console) *cobra.Command {
 	var o certOptions
 	cmd := &cobra.Command{
 		Use:   "node ID --host H [--host …] [--dir D]",
-		Short: "Make a node's certificate",
-		Long: `Make the certificate of the node ID. Clients take it for the hosts that are
-named: give every name and IP address by which they connect to the node. Other
-nodes look at its id alone.`,
+		Short: "Create a node certificate",
+		Long: `Create a certificate for the node named ID. Clients accept it only for the hosts that it
+lists, so pass --host for every host name and IP address that clients use to reach the
+node. Other nodes check only the node id.`,
 		Args: cmdline.Args("ID"),
 		RunE: func(cmd *cobra.Command, words []string) error { return o.issue(c, cmd, certificate.Node, words[0]) },
 	}
 	o.flags(cmd, certificate.SubjectDays)
-	flags.AddList(cmd.Flags(), &o.Hosts, "host", "a name or an IP address by which clients connect; may be repeated")
-	cmd.Flags().BoolVar(&o.Renew, "renew", false, "put a new certificate and key in place of those that are there, for the same hosts unless --host names others")
+	flags.AddList(cmd.Flags(), &o.Hosts, "host", "host name or IP address that clients connect to; may be repeated")
+	cmd.Flags().BoolVar(&o.Renew, "renew", false, "replace the existing certificate and key; the hosts stay the same unless --host is given")
 	return cmd
 }
 
 func newCertUserCommand(c *console) *cobra.Command {
 	var o certOptions
 	cmd := &cobra.Command{
-		Use: "user NAME [--dir D]", Short: "Make a user's certificate", Args: cmdline.Args("NAME"),
+		Use: "user NAME [--dir D]", Short: "Create a user certificate", Args: cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error { return o.issue(c, cmd, certificate.User, words[0]) },
 	}
 	o.flags(cmd, certificate.SubjectDays)
-	cmd.Flags().BoolVar(&o.Renew, "renew", false, "put a new certificate and key in place of those that are there")
+	cmd.Flags().BoolVar(&o.Renew, "renew", false, "replace the existing certificate and key")
 	return cmd
 }
 
 func newCertRevokeCommand(c *console) *cobra.Command {
 	var o certOptions
 	cmd := &cobra.Command{
-		Use: "revoke CERTIFICATE [--dir D]", Short: "Revoke one certificate", Args: cmdline.Args("CERTIFICATE"),
-		Long: `Put a certificate on the authority's revocation list, ca.crl. CERTIFICATE is its
-file, or its serial number as firn cert list and firn cluster connections print it.
+		Use: "revoke CERTIFICATE [--dir D]", Short: "Revoke a certificate", Args: cmdline.Args("CERTIFICATE"),
+		Long: `Add a certificate to the CA's revocation list, ca.crl. CERTIFICATE is either the
+certificate file or its serial number, as printed by firn cert list and firn cluster
+connections.
 
-Copy ca.crl to the --tls directory of every node. Within seconds the nodes refuse
-the certificate, and close the connections that were made with it.`,
+Then copy ca.crl to the --tls directory of every node. Within seconds, the nodes reject
+the certificate and close the connections that use it.
+
+See docs/guides/tls.md.`,
 		Example: "  firn cert revoke firn-certs/user-ann.crt",
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.local(cmd, func(s *session) error { return runCertRevoke(s, o.dir, words[0]) })
@@ -112,7 +122,7 @@ func runCertRevoke(s *session, dir, which string) error {
 func newCertListCommand(c *console) *cobra.Command {
 	var o certOptions
 	cmd := &cobra.Command{
-		Use: "list [--dir D]", Aliases: []string{"show"}, Short: "List certificates, whose they are, and when they expire", Args: cmdline.Args(),
+		Use: "list [--dir D]", Aliases: []string{"show"}, Short: "List certificates with their owners and expiry dates", Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.local(cmd, func(s *session) error { return runCertShow(s, o.dir) })
 		},
@@ -122,12 +132,12 @@ func newCertListCommand(c *console) *cobra.Command {
 }
 
 func (o *certOptions) dirFlag(cmd *cobra.Command) {
-	flags.AddDirectory(cmd.Flags(), &o.dir, "dir", "firn-certs", "where the certificates lie")
+	flags.AddDirectory(cmd.Flags(), &o.dir, "dir", "firn-certs", "directory that holds the certificates")
 }
 
 func (o *certOptions) flags(cmd *cobra.Command, days int) {
 	o.dirFlag(cmd)
-	cmd.Flags().IntVar(&o.days, "days", days, "how long it holds")
+	cmd.Flags().IntVar(&o.days, "days", days, "number of days for which the certificate is valid")
 }
 
 func (o *certOptions) issue(c *console, cmd *cobra.Command, kind certificate.Kind, name string) error {

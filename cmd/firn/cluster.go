@@ -10,12 +10,18 @@ import (
 )
 
 func newClusterCommand(c *console) *cobra.Command {
-	cmd := cmdline.Parent("cluster", "Add and remove nodes, and move the leadership")
-	cmd.Long = "Add and remove nodes, and move the leadership. firn status shows the nodes and the leader."
+	cmd := cmdline.Parent("cluster", "Manage cluster membership and leadership")
+	cmd.Long = `Add and remove nodes, and transfer leadership. To see the nodes and the current leader,
+use firn status.
+
+See docs/guides/operations.md.`
 	cmd.AddCommand(
 		cmdline.Unlisted(newStatusCommand(c)),
 		&cobra.Command{
-			Use: "add ID PEER-ADDRESS", Short: "Add a node: a learner first, a voter once it has caught up; a read replica where it was started as one", Args: cmdline.Args("ID", "PEER-ADDRESS"),
+			Use: "add ID PEER-ADDRESS", Short: "Add a node to the cluster", Args: cmdline.Args("ID", "PEER-ADDRESS"),
+			Long: `Add a node to the cluster. The node joins as a learner, and becomes a voter once it has
+caught up. A node that was started as a read replica joins as a read replica, and does
+not vote.`,
 			RunE: func(cmd *cobra.Command, words []string) error {
 				return c.connected(cmd, func(s *session) error {
 					return s.changeMembers("added", words[0], s.db.AddNode(s.ctx, words[0], words[1]))
@@ -23,7 +29,7 @@ func newClusterCommand(c *console) *cobra.Command {
 			},
 		},
 		&cobra.Command{
-			Use: "remove ID", Aliases: []string{"delete"}, Short: "Remove a node", Args: cmdline.Args("ID"),
+			Use: "remove ID", Aliases: []string{"delete"}, Short: "Remove a node from the cluster", Args: cmdline.Args("ID"),
 			RunE: func(cmd *cobra.Command, words []string) error {
 				return c.connected(cmd, func(s *session) error {
 					return s.changeMembers("removed", words[0], s.db.RemoveNode(s.ctx, words[0]))
@@ -31,7 +37,7 @@ func newClusterCommand(c *console) *cobra.Command {
 			},
 		},
 		&cobra.Command{
-			Use: "promote ID", Short: "Make a learner or a read replica a voter, at once", Args: cmdline.Args("ID"),
+			Use: "promote ID", Short: "Promote a learner or read replica to a voter immediately", Args: cmdline.Args("ID"),
 			RunE: func(cmd *cobra.Command, words []string) error {
 				return c.connected(cmd, func(s *session) error {
 					return s.changeMembers("promoted", words[0], s.db.PromoteNode(s.ctx, words[0]))
@@ -39,7 +45,7 @@ func newClusterCommand(c *console) *cobra.Command {
 			},
 		},
 		&cobra.Command{
-			Use: "transfer [ID]", Short: "Hand leadership to a node, or to the one best suited", Args: cmdline.Args("[ID]"),
+			Use: "transfer [ID]", Short: "Transfer leadership to the given node, or to the best candidate", Args: cmdline.Args("[ID]"),
 			RunE: func(cmd *cobra.Command, words []string) error {
 				return c.connected(cmd, func(s *session) error {
 					to := ""
@@ -51,7 +57,7 @@ func newClusterCommand(c *console) *cobra.Command {
 			},
 		},
 		&cobra.Command{
-			Use: "connections", Short: "List who is connected to each node", Args: cmdline.Args(),
+			Use: "connections", Short: "List the client connections of each node", Args: cmdline.Args(),
 			RunE: func(cmd *cobra.Command, _ []string) error { return c.connected(cmd, runClusterConnections) },
 		},
 		newClusterRecoverCommand(c),

@@ -18,16 +18,22 @@ func newClusterRecoverCommand(c *console) *cobra.Command {
 	var lost bool
 	cmd := &cobra.Command{
 		Use:   "recover --dir D --id n1 [--yes-i-lost-the-majority]",
-		Short: "Continue with one node after the majority is lost for good",
-		Long: `Make one node, which does not run, continue without the majority of its cluster: as
-its only member, with everything that it has ever stored, and in a new history.
+		Short: "Recover a cluster from one node after a permanent loss of quorum",
+		Long: `Turn a stopped node into a single-node cluster. The node keeps everything that it has
+stored, and starts a new history.
 
-This is for clusters of which a majority will never come back. What those nodes had
-acknowledged and this one had not received is lost. Of the nodes that are left, take
-the one whose term, and then whose index, is highest: without
---yes-i-lost-the-majority the command says where this one stands, and changes
-nothing. The others must not run again with their old directories; they and this
-node refuse to talk with each other. Have them join it with empty directories.`,
+Use this command only if quorum is permanently lost: a majority of the nodes will never
+return. Any appends that those nodes acknowledged but this node did not receive are
+lost.
+
+If several nodes remain, recover the one with the highest term and, if the terms are
+equal, the highest index. Without --yes-i-lost-the-majority, the command prints the
+node's term and index and changes nothing.
+
+Never start the other nodes with their old data directories; they and the recovered node
+refuse to communicate. Have them join the recovered node with empty directories instead.
+
+See docs/guides/operations.md.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if dir == "" || id == "" {
@@ -42,9 +48,9 @@ node refuse to talk with each other. Have them join it with empty directories.`,
 		},
 	}
 	f := cmd.Flags()
-	flags.AddDirectory(f, &dir, "dir", "", "the data directory of a stopped node")
-	f.StringVar(&id, "id", "", "the node's name")
-	f.BoolVar(&lost, "yes-i-lost-the-majority", false, "do it: the other nodes are gone for good, and what only they had is lost")
+	flags.AddDirectory(f, &dir, "dir", "", "data directory of the stopped node")
+	f.StringVar(&id, "id", "", "name of the node")
+	f.BoolVar(&lost, "yes-i-lost-the-majority", false, "perform the recovery, accepting that the other nodes are permanently gone and that data only they had is lost")
 	return cmd
 }
 
@@ -56,7 +62,7 @@ func runClusterRemains(s *session, dir, id string) error {
 	if err := s.print.Object(remainsFields(id, &r)...); err != nil {
 		return err
 	}
-	return usage("nothing was changed. Node %s, one of the voters %s, holds everything up to index %d of term %d; what others have acknowledged behind that would be lost. Where the majority is lost for good, and no other node has more, say --yes-i-lost-the-majority",
+	return usage("nothing was changed. Node %s, one of the voters %s, holds everything up to index %d of term %d; what others have acknowledged after that would be lost. If quorum is lost for good, and no other node has more, say --yes-i-lost-the-majority",
 		id, strings.Join(r.Voters, ", "), r.Index, r.Term)
 }
 

@@ -80,19 +80,19 @@ func (c *console) globalFlags(root *cobra.Command) {
 		addr = set
 	}
 	f := root.PersistentFlags()
-	f.StringVar(&c.addr, "addr", addr, "nodes to ask, host:port separated by commas (environment: FIRN_ADDR)")
+	f.StringVar(&c.addr, "addr", addr, "comma-separated host:port addresses of the nodes to connect to (environment: FIRN_ADDR)")
 	f.Lookup("addr").DefValue = addrDefault
 	c.tlsFlags(f)
-	f.DurationVar(&c.timeout, "timeout", 10*time.Second, "give up after this long; where much is read or written, after this long without progress")
+	f.DurationVar(&c.timeout, "timeout", 10*time.Second, "time to wait before giving up; for long reads and writes, time to wait without progress")
 	c.timeoutFlag = f.Lookup("timeout")
-	f.StringVarP(&c.output, "output", "o", "", "table, json or text; for firn sql also csv; for firn sql and firn export also parquet (default: table on a terminal, else json)")
+	f.StringVarP(&c.output, "output", "o", "", "output format: table, json or text; also csv for firn sql, and parquet for firn sql and firn export (default: table on a terminal, otherwise json)")
 	c.tokens.add(root)
 	root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{"table", "json", "text"}, cobra.ShellCompDirectiveNoFileComp))
 }
 
 // actorFlag adds the flag that says who causes what is appended.
 func (c *console) actorFlag(f *pflag.FlagSet, actor *string) {
-	f.StringVar(actor, "actor", c.env("FIRN_ACTOR"), "who causes it, put into metadata that names no actor (environment: FIRN_ACTOR)")
+	f.StringVar(actor, "actor", c.env("FIRN_ACTOR"), "actor to record in the event metadata, unless the metadata already names one (environment: FIRN_ACTOR)")
 	f.Lookup("actor").DefValue = ""
 }
 

@@ -36,30 +36,40 @@ func newConsumeCommand(c *console) *cobra.Command {
 	var o consumeOptions
 	cmd := &cobra.Command{
 		Use:   "consume NAME [--exec CMD | --post URL | --kafka BROKERS --topic T]",
-		Short: "Be a consumer of a group: print its events, or pass them to a command, a webhook or Kafka",
-		Long: `Be a consumer of a group, until Ctrl-C: print its events and acknowledge what was
-printed, run a command for each (--exec), or send each to a webhook (--post) or to
-Kafka (--kafka). Any number of consumers share the work.
+		Short: "Deliver a group's events to standard output, a command, a webhook or Kafka",
+		Long: `Consume the events of a consumer group until Ctrl-C. By default, each event is printed
+and then acknowledged. You can instead run a command for each event (--exec), or send
+each event to a webhook (--post) or to Kafka (--kafka). Any number of consumers can
+share the work.
 
-A command finds the event on its standard input, as firn read prints it, and
-FIRN_STREAM, FIRN_TYPE, FIRN_ID, FIRN_ATTEMPT and others in its environment. Exit
-status 0 acknowledges. A webhook gets a CloudEvent by POST; a status of 2xx
-acknowledges. With ` + secretVariable + ` (or --secret-file) requests are
-signed, and with ` + headersVariable + ` (or --header-file) they have headers such
-as Authorization. What fails comes again, and is parked after the group's last attempt; see
-docs/reference/groups.md.
+With --exec, the command receives the event on standard input, in the format of firn
+read. Its environment includes FIRN_STREAM, FIRN_TYPE, FIRN_ID and FIRN_ATTEMPT, among
+others. Exit status 0 acknowledges the event.
 
-Kafka gets CloudEvents keyed by stream, many at a time, and each is acknowledged once
-the brokers have confirmed it; see docs/guides/integrations.md.
+With --post, the webhook receives a CloudEvent in a POST request, and a 2xx status
+acknowledges the event. To sign the requests, set ` + secretVariable + ` or use
+--secret-file. To add headers such as Authorization, set ` + headersVariable + ` or use
+--header-file.
 
-Otherwise one event is answered at a time by default. To catch up with many, --batch 256
-is far faster, and --parallel where the work itself takes time.
+If the command or webhook fails, the event is redelivered. After the group's last
+attempt, it is parked in the group's dead letter queue.
 
-Where the cluster or Kafka is away, also at the start, it waits, and says so; with --timeout,
-unless that is for --post, and with --until-caught-up it gives up.
+With --kafka, events are sent in batches, as CloudEvents keyed by stream. Each event is
+acknowledged once the brokers have confirmed it.
 
-On SIGTERM or Ctrl-C what has begun is finished, and the rest given back. Whatever
-is not answered, also where this process dies, is delivered again.`,
+Without --kafka, events are handled and acknowledged one at a time by default. To work
+through a backlog, --batch 256 is much faster. Use --parallel if the handler itself is
+slow.
+
+If the cluster or Kafka is unreachable, even at startup, the consumer reports this and
+waits. It gives up instead if you pass --until-caught-up or --timeout. With --post,
+however, --timeout sets the timeout of each webhook request and does not end the wait.
+
+On SIGTERM or Ctrl-C, the consumer finishes the events that it has started and returns
+the rest to the group. Delivery is at least once: unacknowledged events are redelivered,
+even if this process dies.
+
+See docs/reference/groups.md, and docs/guides/integrations.md for Kafka.`,
 		Example: `  firn consume billing --exec './bill.sh' --parallel 4
   firn consume mirror --post https://example.com/hook
   firn consume outbox --kafka localhost:9092 --topic orders
@@ -85,14 +95,14 @@ is not answered, also where this process dies, is delivered again.`,
 		},
 	}
 	f := cmd.Flags()
-	f.IntVar(&o.parallel, "parallel", 1, "events handled at a time; those of one stream come one after the other")
-	f.IntVar(&o.batch, "batch", 1, "answers that may be sent together, and events taken ahead for it; their leases run meanwhile")
-	f.StringVar(&o.exec, "exec", "", "run this command for each event, in a shell")
-	f.StringVar(&o.post, "post", "", "send each event to this URL, as a CloudEvent; --timeout is that of one request")
-	f.BoolVar(&o.binary, "binary", false, "with --post: in CloudEvents' binary mode instead of structured mode")
-	f.StringVar(&o.secretFile, "secret-file", "", "with --post: sign with the secrets in this file, one a line (environment: "+secretVariable+")")
-	f.StringVar(&o.headerFile, "header-file", "", "with --post: send the headers in this file too, one NAME: VALUE a line (environment: "+headersVariable+")")
-	f.BoolVar(&o.untilCaughtUp, "until-caught-up", false, "end once the group has passed everything that was committed when the command began")
+	f.IntVar(&o.parallel, "parallel", 1, "number of events to handle concurrently; in an ordered group, each stream's events are still handled one at a time")
+	f.IntVar(&o.batch, "batch", 1, "maximum number of acknowledgements to send together; events are prefetched for this, and their leases run while they wait")
+	f.StringVar(&o.exec, "exec", "", "shell command to run for each event")
+	f.StringVar(&o.post, "post", "", "URL to send each event to, as a CloudEvent; --timeout applies to each request")
+	f.BoolVar(&o.binary, "binary", false, "with --post: use CloudEvents binary mode instead of structured mode")
+	f.StringVar(&o.secretFile, "secret-file", "", "with --post: file of secrets to sign requests with, one per line (environment: "+secretVariable+")")
+	f.StringVar(&o.headerFile, "header-file", "", "with --post: file of extra headers to send, one NAME: VALUE per line (environment: "+headersVariable+")")
+	f.BoolVar(&o.untilCaughtUp, "until-caught-up", false, "exit once the group has passed every event that was committed when the command started")
 	o.kafka.add(f)
 	return cmd
 }

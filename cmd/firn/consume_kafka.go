@@ -18,15 +18,15 @@ type kafkaOptions struct {
 }
 
 func (o *kafkaOptions) add(f *pflag.FlagSet) {
-	f.StringVar(&o.Brokers, "kafka", "", "write each event to Kafka, as a CloudEvent; brokers as HOST:PORT, separated by commas")
-	f.StringVar(&o.Topic, "topic", "", "with --kafka: the topic, which must exist")
-	f.BoolVar(&o.TLS, "kafka-tls", false, "connect to the brokers with TLS; --kafka-ca and --kafka-cert imply it")
-	f.StringVar(&o.CA, "kafka-ca", "", "the certificate of the brokers' authority, as PEM (default: the system's authorities)")
-	f.StringVar(&o.Cert, "kafka-cert", "", "the client's certificate for the brokers, as PEM")
-	f.StringVar(&o.Key, "kafka-key", "", "the file with the key of --kafka-cert")
-	f.StringVar(&o.SASL, "kafka-sasl", "", "log in to the brokers with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512")
-	f.StringVar(&o.User, "kafka-user", "", "with --kafka-sasl: the user")
-	f.StringVar(&o.passwordFile, "kafka-password-file", "", "with --kafka-sasl: a file that holds the password (environment: "+kafka.PasswordVariable+")")
+	f.StringVar(&o.Brokers, "kafka", "", "comma-separated HOST:PORT addresses of the Kafka brokers to send each event to, as a CloudEvent")
+	f.StringVar(&o.Topic, "topic", "", "with --kafka: topic to write to, which must already exist")
+	f.BoolVar(&o.TLS, "kafka-tls", false, "connect to the brokers with TLS; implied by --kafka-ca and --kafka-cert")
+	f.StringVar(&o.CA, "kafka-ca", "", "PEM file with the CA certificate for verifying the brokers (default: the system's CAs)")
+	f.StringVar(&o.Cert, "kafka-cert", "", "PEM file with the client certificate to present to the brokers")
+	f.StringVar(&o.Key, "kafka-key", "", "file with the private key for --kafka-cert")
+	f.StringVar(&o.SASL, "kafka-sasl", "", "SASL mechanism for logging in to the brokers: PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512")
+	f.StringVar(&o.User, "kafka-user", "", "with --kafka-sasl: user name")
+	f.StringVar(&o.passwordFile, "kafka-password-file", "", "with --kafka-sasl: file that contains the password (environment: "+kafka.PasswordVariable+")")
 }
 
 func (o *kafkaOptions) check(f *pflag.FlagSet) error {

@@ -24,10 +24,10 @@ func (c *console) tlsFlags(f *pflag.FlagSet) {
 		value            *string
 		name, env, usage string
 	}{
-		{&c.tls.Authorities, "tls-ca", "FIRN_TLS_CA", "connect with TLS; the authority's certificate, ca.crt"},
-		{&c.tls.Cert, "tls-cert", "FIRN_TLS_CERT", "the user's certificate"},
-		{&c.tls.Key, "tls-key", "FIRN_TLS_KEY", "the key of the user's certificate"},
-		{&c.tls.ServerName, "tls-server-name", "FIRN_TLS_SERVER_NAME", "the host that the nodes' certificates are for, where that is not the one in --addr"},
+		{&c.tls.Authorities, "tls-ca", "FIRN_TLS_CA", "CA certificate file (ca.crt) for verifying the nodes; enables TLS"},
+		{&c.tls.Cert, "tls-cert", "FIRN_TLS_CERT", "client certificate file"},
+		{&c.tls.Key, "tls-key", "FIRN_TLS_KEY", "private key file for the client certificate"},
+		{&c.tls.ServerName, "tls-server-name", "FIRN_TLS_SERVER_NAME", "host name to expect in the nodes' certificates, if it differs from the host in --addr"},
 	} {
 		f.StringVar(flag.value, flag.name, c.env(flag.env), flag.usage+" (environment: "+flag.env+")")
 		f.Lookup(flag.name).DefValue = ""
@@ -66,8 +66,8 @@ type tokenFlags struct {
 
 func (o *tokenFlags) add(root *cobra.Command) {
 	f := root.PersistentFlags()
-	f.StringVar(&o.token, "token", "", "who calls, where the nodes ask; others on this machine can see it here: --token-file or the environment hides it (environment: FIRN_TOKEN)")
-	f.StringVar(&o.file, "token-file", "", "a file that holds the token and nothing else; it is read again when the token expires (environment: FIRN_TOKEN_FILE)")
+	f.StringVar(&o.token, "token", "", "authentication token, if the nodes require one; other users of this machine can see command lines, so prefer --token-file or the environment (environment: FIRN_TOKEN)")
+	f.StringVar(&o.file, "token-file", "", "file that contains only the token; it is read again when the token expires (environment: FIRN_TOKEN_FILE)")
 	_ = root.MarkPersistentFlagFilename("token-file") // it fails only for an unknown flag
 }
 

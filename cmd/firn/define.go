@@ -21,16 +21,16 @@ type changeFlags struct {
 }
 
 func (o *changeFlags) add(f *pflag.FlagSet, expect string) {
-	f.StringVar(&o.expect, "expect", "", "what must be true of the definition: any, none, exists or its version (default: "+expect+")")
+	f.StringVar(&o.expect, "expect", "", "expected version of the definition: any, none, exists or a version number (default: "+expect+")")
 	o.addID(f)
 }
 
 func (o *changeFlags) addID(f *pflag.FlagSet) {
-	f.StringVar(&o.id, "id", "", "the id of the change, a UUID (default: a new one); the same id again changes nothing more")
+	f.StringVar(&o.id, "id", "", "id of the change, a UUID; a retry with the same id has no further effect (default: a new id)")
 }
 
 func (o *changeFlags) addForce(f *pflag.FlagSet) {
-	f.BoolVar(&o.force, "force", false, "switch between binary and decimal numbers even if snapshots that cannot be computed again depend on them")
+	f.BoolVar(&o.force, "force", false, "switch between binary and decimal numbers even if snapshots that cannot be recomputed depend on the current setting")
 }
 
 // definitionChange is one call of Define, and the words that repeat it.

@@ -80,7 +80,7 @@ func newListCommand(c *console, short string, classes ...firn.DefinitionClass) *
 			})
 		},
 	}
-	cmd.Flags().StringVar(&at, "at", "", "what was defined as of this point in time")
+	cmd.Flags().StringVar(&at, "at", "", "list the definitions as of this point in time")
 	return cmd
 }
 
@@ -145,8 +145,8 @@ func newShowCommand(c *console, class func() firn.DefinitionClass) *cobra.Comman
 			})
 		},
 	}
-	cmd.Flags().Uint64Var(&version, "version", 0, "an older version (default: the one in force)")
-	cmd.Flags().BoolVar(&versions, "versions", false, "list the versions that there are")
+	cmd.Flags().Uint64Var(&version, "version", 0, "version to show (default: the current version)")
+	cmd.Flags().BoolVar(&versions, "versions", false, "list all versions")
 	return cmd
 }
 
@@ -221,7 +221,7 @@ func newRollbackCommand(c *console, group string, class func() firn.DefinitionCl
 			return c.connected(cmd, func(s *session) error { return s.rollback(&d, version, o.expect == "") })
 		},
 	}
-	o.add(cmd.Flags(), "the version that is in force when the command begins")
+	o.add(cmd.Flags(), "the current version when the command starts")
 	if switchable(class()) {
 		o.addForce(cmd.Flags())
 	}

@@ -21,10 +21,14 @@ func newDeleteCommand(c *console) *cobra.Command {
 	var o deleteOptions
 	cmd := &cobra.Command{
 		Use:   "delete STREAM",
-		Short: "Delete a stream, or take its name out of use for good",
-		Long: `Delete a stream. It then reads as deleted; appending begins it again, and its
-revisions continue. With --tombstone nobody can read its events or use its name
-again; the files hold the events until firn scavenge --purge.`,
+		Short: "Delete or tombstone a stream",
+		Long: `Delete a stream. Reads then report the stream as deleted. A later append starts it
+again, and its revisions continue from where they stopped.
+
+With --tombstone, the deletion is permanent: nobody can read the stream's events or use
+its name again. The events remain in the data files until you run firn scavenge --purge.
+
+See docs/guides/operations.md for reclaiming disk space.`,
 		Args:              cmdline.Args("STREAM"),
 		ValidArgsFunction: c.completeStreams,
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -33,9 +37,9 @@ again; the files hold the events until firn scavenge --purge.`,
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVar(&o.tombstone, "tombstone", false, "for good: the name can never be used again")
-	f.StringVar(&o.expect, "expect", "any", "what must be true of the stream: any, exists or its last revision")
-	f.BoolVar(&o.yes, "yes", false, "do not ask before --tombstone")
+	f.BoolVar(&o.tombstone, "tombstone", false, "delete the stream permanently, so that its name can never be used again")
+	f.StringVar(&o.expect, "expect", "any", "expected revision: any, exists or the stream's last revision")
+	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt for --tombstone")
 	return cmd
 }
 
@@ -51,7 +55,7 @@ func runDelete(s *session, o deleteOptions) error {
 	life, name := firn.Life(firn.Delete{}), "deleted"
 	if o.tombstone {
 		life, name = firn.Tombstone{}, "tombstoned"
-		question := fmt.Sprintf("%s of %q go for good, and so does the name. Go on?", plural(info.Events, "event"), o.stream)
+		question := fmt.Sprintf("%s of %q go for good, and so does the name. Continue?", plural(info.Events, "event"), o.stream)
 		if err := s.confirm(o.yes, question); err != nil {
 			return err
 		}

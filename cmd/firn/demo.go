@@ -15,12 +15,13 @@ import (
 func newDemoCommand(c *console) *cobra.Command {
 	return &cobra.Command{
 		Use:   "demo",
-		Short: "Show a three-node cluster at work, and what it survives",
-		Long: `Show what Firn does, on a cluster of three processes in a temporary directory:
-import orders, read the past, refuse what contradicts, feed a read model, share work
-and set a poison event aside, change the shape of old events, lose a leader and then
-all nodes at once, and prove that nothing was lost. It ends by itself within a
-minute, with exit status 0 only if every step held.`,
+		Short: "Run a demonstration of a three-node cluster, including failures",
+		Long: `Demonstrate Firn on a cluster of three processes in a temporary directory. The demo
+imports orders, reads past states, rejects conflicting appends, feeds a read model,
+shares work among consumers, parks a poison event and upcasts old events. It then kills
+the leader, kills all nodes at once, and verifies that nothing was lost.
+
+The demo finishes within a minute. The exit status is 0 only if every step succeeded.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c.plain()

@@ -17,9 +17,13 @@ import (
 func newDiffCommand(c *console) *cobra.Command {
 	var o flags.Past
 	cmd := newPastCommand(c, "diff STREAM A B", "Show what changed in a stream's state between two points in time", "STREAM", "A", "B")
-	cmd.Long = `Show what changed in the state of a stream between two points in time: + came,
-- went, ~ was changed. With -o json, or when piped, it is a JSON Patch (RFC 6902)
-that turns the state at A into the state at B.`
+	cmd.Long = `Show how the state of a stream changed between the points in time A and B. Added values
+are marked with +, removed values with -, and changed values with ~.
+
+With -o json, or when piped, the output is a JSON Patch (RFC 6902) that turns the state
+at A into the state at B.
+
+See docs/guides/time-travel.md.`
 	cmd.Example = `  firn diff order-42 3 5
   firn diff order-42 2026-03-01 end
   firn diff order-42 start end -o json`

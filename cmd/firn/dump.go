@@ -31,16 +31,20 @@ func newDumpCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "dump DIR [--engine | --raft] [--from KEY|INDEX]",
 		Short: "Print the keys and Raft entries of a stopped node",
-		Long: `Print what is in the data directory of a node that does not run, and change
-nothing there: every key of its store, then its Raft log, each entry with the
-commands that it carries. One line an item: the part, the kind, name=value with
-each value in JSON, and the key in hexadecimal. The pages of docs/internals/formats say what
-each is.
+		Long: `Print the contents of a stopped node's data directory, without modifying it: first every
+key in the store, then every Raft log entry with its commands.
 
-What is damaged is a line with damage="…", and the next one follows; then the exit
-status is 7. It is text in a pipe as well, unless -o json is given. Of payloads of more than 256 bytes the beginning is shown. Hashes of
-users' tokens are not shown, but all other payloads are: keep a dump as safe as the
-node.`,
+Each item is one line that has the part (engine or raft), the kind of item, name=value
+pairs with JSON values, and the key in hexadecimal. The output is text, even when piped,
+unless you pass -o json. Payloads are truncated to 256 bytes unless you pass --whole.
+
+A corrupt item is printed as a line with damage="…", and the dump continues with the
+next item. The exit status is then 7.
+
+The hashes of users' tokens are omitted, but all other payloads are printed. Protect a
+dump as carefully as the node itself.
+
+See the pages in docs/internals/formats for the meaning of each item.`,
 		Example: `  firn dump /var/lib/firn/n1 --engine --keys l,m
   firn dump /var/lib/firn/n1 --raft --from 1234 --limit 20
   firn dump /var/lib/firn/n1 --engine --from 6500000000 --whole -o json`,
@@ -50,12 +54,12 @@ node.`,
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVar(&o.engine, "engine", false, "the store alone")
-	f.BoolVar(&o.raft, "raft", false, "the Raft log alone")
-	flags.AddList(f, &o.keys, "keys", "of the store only keys that begin with these letters, as docs/internals/formats/keys.md has them")
-	f.StringVar(&o.from, "from", "", "begin here: with --engine at a key in hexadecimal (also one that verify names), with --raft at an index")
-	f.Uint64Var(&o.limit, "limit", 0, "print so many lines (default: all)")
-	f.BoolVar(&o.whole, "whole", false, "show payloads to their end")
+	f.BoolVar(&o.engine, "engine", false, "print only the store")
+	f.BoolVar(&o.raft, "raft", false, "print only the Raft log")
+	flags.AddList(f, &o.keys, "keys", "print only the store keys that begin with these letters; see docs/internals/formats/keys.md")
+	f.StringVar(&o.from, "from", "", "where to start: with --engine, a key in hexadecimal, such as one that firn verify reports; with --raft, a log index")
+	f.Uint64Var(&o.limit, "limit", 0, "maximum number of lines to print (default: all)")
+	f.BoolVar(&o.whole, "whole", false, "print payloads in full")
 	return cmd
 }
 
@@ -92,7 +96,7 @@ func runDump(s *session, dir string, o *dumpOptions) error {
 		err = nil
 	}
 	if err == nil && faults > 0 {
-		err = firn.Errorf(firn.ErrDamaged, "%s cannot be read; look for damage in what was printed", plural(faults, "item"))
+		err = firn.Errorf(firn.ErrDamaged, "%s cannot be read; look for \"damage\" in what was printed", plural(faults, "item"))
 	}
 	return err
 }

@@ -51,7 +51,7 @@ func (s *session) watchEffects(next *firn.Definition) (tell func()) {
 			err = s.planning(func(db deploy.Target) error { return s.warnOfEffects(trial, db, next) })
 		}
 		if err != nil {
-			fmt.Fprintf(s.err, "firn: could not find out which answers this changes: %v\n", err)
+			fmt.Fprintf(s.err, "firn: could not find out which results this changes: %v\n", err)
 		}
 	}
 }

@@ -30,20 +30,26 @@ func newEraseCommand(c *console) *cobra.Command {
 	var o eraseOptions
 	cmd := &cobra.Command{
 		Use:   "erase (--stream S | --subject KEY:VALUE [--prefix P]) [--yes] [--strict] [--dry-run | --purge]",
-		Short: "Erase personal data",
-		Long: `Erase personal data, for good. --stream tombstones a stream, and takes all content
-from its events. --subject replaces the fields that upcasters declare as personal, in
-all events with that tag. Once the command returns, no read shows the values. If tenants
-share tags, --prefix limits the erasure to one tenant's streams.
+		Short: "Permanently erase personal data",
+		Long: `Permanently erase personal data, for example to meet a GDPR erasure request. Once the
+command returns, no read shows the erased values. Repeating an erasure is harmless.
 
-The erasure of a subject checks its result. Its findings are signs that personal data is
-left, such as a path that matched nothing. With --strict a finding gives exit status 1,
-after the erasure; with --dry-run too, nothing is changed.
+--stream tombstones a stream and removes all content from its events. --subject replaces
+the fields that upcasters declare as personal in all events with the given tag. If
+tenants share tags, use --prefix to limit the erasure to one tenant's streams.
 
-The nodes clean their files by themselves, within a day by default. --purge does it
-at once and waits; it ends with exit status 5 if a node has not confirmed.
+After erasing a subject, the command checks the result and reports findings: signs that
+personal data remains, such as a path that matched nothing. With --strict, any finding
+gives exit status 1, but the erasure still takes effect. To check without changing
+anything, add --dry-run.
 
-It asks on a terminal, and needs --yes elsewhere. Repeating it is harmless.`,
+The nodes remove the values from their files automatically, within a day by default.
+With --purge, they do so immediately and the command waits for them. The exit status is
+5 if a node has not confirmed the purge.
+
+On a terminal, the command asks for confirmation. Otherwise it requires --yes.
+
+See docs/guides/erasing-data.md.`,
 		Example: `  firn erase --subject customer:78 --dry-run
   firn erase --subject customer:78 --yes
   firn erase --subject customer:78 --prefix order-acme- --yes --strict
@@ -60,14 +66,14 @@ It asks on a terminal, and needs --yes elsewhere. Repeating it is harmless.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.Stream, "stream", "", "the stream to erase as a whole")
-	f.StringVar(&o.Subject, "subject", "", "the tag whose events lose their personal fields, as in customer:78")
-	f.StringVar(&o.Prefix, "prefix", "", "erase the subject only in the streams whose names begin with this")
-	f.BoolVar(&o.strict, "strict", false, "end with exit status 1 if there is a finding, or the result was not checked")
-	f.BoolVar(&o.yes, "yes", false, "do not ask")
-	f.BoolVar(&o.DryRun, "dry-run", false, "only say what would change, in which streams, and with which findings")
-	f.BoolVar(&o.Purge, "purge", false, "wait until no file of any node holds the values")
-	f.BoolVar(&o.Force, "force", false, "also remove snapshots that cover hidden events: states then lack these events for good")
+	f.StringVar(&o.Stream, "stream", "", "stream to erase entirely")
+	f.StringVar(&o.Subject, "subject", "", "tag of the events whose personal fields are erased, such as customer:78")
+	f.StringVar(&o.Prefix, "prefix", "", "erase the subject only in streams whose names begin with this prefix")
+	f.BoolVar(&o.strict, "strict", false, "exit with status 1 if there are findings or the result was not checked")
+	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")
+	f.BoolVar(&o.DryRun, "dry-run", false, "report what would change, the affected streams and the findings, without erasing anything")
+	f.BoolVar(&o.Purge, "purge", false, "purge the values from every node's files, and wait until that is done")
+	f.BoolVar(&o.Force, "force", false, "also delete snapshots that cover hidden events; the states then permanently lack those events")
 	cmd.AddCommand(newEraseListCommand(c))
 	return cmd
 }

@@ -18,13 +18,19 @@ func newEraseListCommand(c *console) *cobra.Command {
 	var fresh flags.Freshness
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "List the erasures, for an auditor or a restore",
-		Long: `List all erasures, the oldest first: who asked and when, what was erased, which nodes
-have confirmed that their files are clean, when the last backup in the bucket that has
-the values expires, and the findings, which are signs that personal data is left.
-A user with erase:PREFIX gets only the erasures within that prefix.
+		Short: "List erasures, for an audit or a restore",
+		Long: `List all erasures, oldest first. Each entry shows:
+  - who requested the erasure, and when
+  - what was erased
+  - which nodes have confirmed that their files no longer contain the values
+  - when the bucket's last backup that contains the values expires
+  - the findings, which are signs that personal data remains
 
-With -o json it writes the file for firn restore --erasures.`,
+A user with the erase:PREFIX permission sees only the erasures within that prefix.
+
+With -o json, the output is the file that firn restore --erasures reads.
+
+See docs/guides/erasing-data.md.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.connected(cmd, func(s *session) error { return listErasures(s, fresh.Consistency()) })

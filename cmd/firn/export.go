@@ -28,16 +28,18 @@ func newExportCommand(c *console) *cobra.Command {
 	var o exportOptions
 	cmd := &cobra.Command{
 		Use:   "export [STREAM | --category C]",
-		Short: "Export events as CloudEvents or as Parquet",
-		Long: `Print events as CloudEvents, one JSON object a line, in the order of the store.
-The same events always give the same bytes; firn import reads them.
+		Short: "Export events as CloudEvents or Parquet",
+		Long: `Print events as CloudEvents, one JSON object per line, in global order. The same events
+always produce the same bytes, and firn import can read them.
 
-With -o parquet it writes one Parquet file to standard output. With --into it writes
-files by day to a directory or a bucket, and a further run adds only what is new.
-Erasing and deleting do not change files that were exported.
+With -o parquet, write one Parquet file to standard output. Add --into to write files
+partitioned by day to a directory or a bucket; later runs add only new events. Erasing
+or deleting events does not change files that were already exported.
 
-With --upcast, an event that cannot be brought into today's shape is printed as
-it is stored and named on standard error; the exit status is then 1 at the end.`,
+With --upcast, an event that cannot be upcast is exported as stored and reported on
+standard error. The export continues, and ends with exit status 1.
+
+See docs/guides/integrations.md for Parquet.`,
 		Example: `  firn export | gzip > store.ndjson.gz
   firn export --category order --at 2026-03-01
   firn export -o parquet > events.parquet
@@ -73,13 +75,13 @@ it is stored and named on standard error; the exit status is then 1 at the end.`
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.category, "category", "", "only streams of this category")
+	f.StringVar(&o.category, "category", "", "export only the streams of this category")
 	o.Filter.Add(f)
-	f.StringVar(&o.from, "from", "", "first event, a point in time (default: start)")
-	f.StringVar(&o.at, "at", "", "the past as of this point in time")
-	f.BoolVar(&o.upcast, "upcast", false, "in today's shape instead of as stored")
-	f.StringVar(&o.into, "into", "", "with -o parquet: add what is new to this directory or s3://BUCKET/PREFIX")
-	f.StringVar(&o.endpoint, "bucket-endpoint", "", "the URL of the bucket's provider (default: AWS)")
+	f.StringVar(&o.from, "from", "", "point in time to start from (default: start)")
+	f.StringVar(&o.at, "at", "", "export the events as of this point in time")
+	f.BoolVar(&o.upcast, "upcast", false, "apply upcasters instead of exporting events as stored")
+	f.StringVar(&o.into, "into", "", "with -o parquet: directory or s3://BUCKET/PREFIX to add new events to")
+	f.StringVar(&o.endpoint, "bucket-endpoint", "", "endpoint URL of the object storage provider (default: AWS)")
 	o.Freshness.Add(f)
 	return cmd
 }
@@ -141,7 +143,7 @@ func runExport(s *session, q firn.Query, parquet bool) error {
 	}
 	if err == nil && q.All && len(q.StreamPrefixes)+len(q.Types)+len(q.TypePrefixes)+len(q.Match) == 0 {
 		hide()
-		_, err = fmt.Fprintln(s.err, "firn: these are the events. Limits, tombstones, folds, upcasters, schemas, groups, schedules and users are not among them; firn backup takes everything")
+		_, err = fmt.Fprintln(s.err, "firn: these are the events. Retention policies, tombstones, folds, upcasters, schemas, groups, schedules and users are not among them; firn backup takes everything")
 	}
 	if err != nil {
 		return err
@@ -151,7 +153,7 @@ func runExport(s *session, q firn.Query, parquet bool) error {
 
 func faultsExported(faults uint64) error {
 	if faults > 0 {
-		return fmt.Errorf("%s could not be upcast and stand in the export as they are stored; each is named above", plural(faults, "event"))
+		return fmt.Errorf("%s could not be upcast and went into the export as stored; each is named above", plural(faults, "event"))
 	}
 	return nil
 }

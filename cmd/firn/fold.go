@@ -14,15 +14,17 @@ func newFoldCommand(c *console) *cobra.Command {
 	show := newShowCommand(c, class)
 	show.Short = "Print a fold's definition"
 	rollback := newRollbackCommand(c, "fold", class, none)
-	rollback.Short = "Define the text of an older version again"
+	rollback.Short = "Roll a fold back to an earlier version"
 	undefine := newUndefineCommand(c, "fold", class, none)
-	undefine.Short = "Delete a fold; its versions can still be shown, and rolled back to"
-	cmd := cmdline.Parent("fold", "Declare how events become state")
-	cmd.Long = `Declare how events become state. docs/guides/folds.md says what can be in a file.
+	undefine.Short = "Delete a fold, but keep its versions for show and rollback"
+	cmd := cmdline.Parent("fold", "Manage folds, which compute state from events")
+	cmd.Long = `Manage folds. A fold is a set of rules that compute a stream's state from its events.
 
-A change makes a new version and takes effect at once, everywhere. States and
-snapshots of the version before are no longer used.`
-	cmd.AddCommand(newFoldCreateCommand(c), newFoldCheckCommand(c), newListCommand(c, "List the folds", firn.FoldDefinition), show, rollback, undefine)
+Each change creates a new version, which takes effect immediately on all nodes. States
+and snapshots of the previous version are no longer used.
+
+See docs/guides/folds.md for the file format.`
+	cmd.AddCommand(newFoldCreateCommand(c), newFoldCheckCommand(c), newListCommand(c, "List folds", firn.FoldDefinition), show, rollback, undefine)
 	return cmd
 }
 
@@ -30,7 +32,7 @@ func newFoldCreateCommand(c *console) *cobra.Command {
 	var o changeFlags
 	cmd := &cobra.Command{
 		Use:   "create FILE|-",
-		Short: "Define a fold, or a new version of it",
+		Short: "Create a fold, or a new version of an existing fold",
 		Example: `  firn fold check cart.yaml && firn fold create cart.yaml
   firn fold create cart.yaml --expect 2`,
 		Args: cmdline.Args("FILE"),

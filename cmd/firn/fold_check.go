@@ -18,12 +18,15 @@ func newFoldCheckCommand(c *console) *cobra.Command {
 	var failures int
 	cmd := &cobra.Command{
 		Use:   "check FILE|-",
-		Short: "Try a fold on every stream of its category before it is put to use",
-		Long: `Try a fold on every stream of its category, on its events in today's shape, and
-list where it fails. Nothing is changed. A stream is tried up to its first
-failure. The exit status is 0 only where nothing fails, else 1. Standard error notes
-binary numbers, results that are not exact, and rules for types that no event has.
-If nothing fails, the fold is also tried on the events as erasures would leave them.`,
+		Short: "Test a fold against stored events before you create it",
+		Long: `Run a fold on the upcast events of every stream in its category, and list the failures.
+Each stream is tested up to its first failure. If there are no failures, the fold is
+also tested on the events as they would be after an erasure. Nothing is changed.
+
+Notes on standard error point out the use of binary numbers, inexact results, and rules
+for event types that never occur.
+
+The exit status is 0 if nothing fails, and 1 otherwise. See docs/guides/folds.md.`,
 		Example: `  firn fold check cart.yaml`,
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -37,7 +40,7 @@ If nothing fails, the fold is also tried on the events as erasures would leave t
 			return c.connected(cmd, func(s *session) error { return runFoldCheck(s, fold, source, failures) })
 		},
 	}
-	cmd.Flags().IntVar(&failures, "failures", 100, "list at most so many failures; all are counted")
+	cmd.Flags().IntVar(&failures, "failures", 100, "maximum number of failures to list; all failures are counted")
 	return cmd
 }
 

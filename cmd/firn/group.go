@@ -21,11 +21,15 @@ import (
 // newConsumerGroupCommand is firn group; newGroupCommand is for commands that
 // only have subcommands, which it is one of.
 func newConsumerGroupCommand(c *console) *cobra.Command {
-	cmd := cmdline.Parent("group", "See and change consumer groups")
-	cmd.Long = `See and change consumer groups. A group is a subscription that consumers share
-(firn consume); the cluster keeps how far it has come. In an ordered group, which
-is the default, a stream's next event is delivered once the one before is
-answered. An event that fails too often is parked, and holds up its stream only.`
+	cmd := cmdline.Parent("group", "Manage consumer groups")
+	cmd.Long = `Manage consumer groups. A group is a subscription that several consumers share (see firn
+consume). The cluster stores the group's progress.
+
+Groups are ordered by default: a stream's next event is delivered only after the
+previous one has been acknowledged. An event that fails too many times is parked in the
+group's dead letter queue. By default it blocks its own stream, but no others.
+
+See docs/guides/groups.md.`
 	cmd.AddCommand(
 		newGroupCreateCommand(c), newGroupUpdateCommand(c), newGroupDeleteCommand(c),
 		newGroupListCommand(c), newGroupShowCommand(c), newGroupPauseCommand(c), newGroupResumeCommand(c),
@@ -62,12 +66,15 @@ func newGroupUpdateCommand(c *console) *cobra.Command {
 	var o flags.Group
 	cmd := &cobra.Command{
 		Use:   "update NAME",
-		Short: "Change the settings or the filter of a consumer group",
-		Long: `Change the settings or the filter of a consumer group. What is not given stays as it is.
+		Short: "Change a consumer group's settings or filter",
+		Long: `Change a consumer group's settings or filter. Anything that you do not specify stays the
+same.
 
-The group keeps its progress. A new filter applies after the last event that the group has
-handled, so it does not go back for earlier events of a new type: firn group rewind does.
-Its stream or category changes only with firn apply.`,
+The group keeps its progress. A new filter applies only after the last event that the
+group has handled. To deliver earlier events of a newly added type, use firn group
+rewind.
+
+To change the group's stream or category, use firn apply.`,
 		Example: `  firn group update billing --lease 2m --max-attempts 20
   firn group update billing --types OrderPlaced,OrderPaid,OrderRefunded`,
 		Args:              cmdline.Args("NAME"),
@@ -103,7 +110,7 @@ func newGroupDeleteCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:               "delete NAME",
 		Aliases:           []string{"remove"},
-		Short:             "Delete a consumer group, with what it has parked and how far it has come",
+		Short:             "Delete a consumer group, including its progress and parked events",
 		Args:              cmdline.Args("NAME"),
 		ValidArgsFunction: c.completeGroups,
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -112,7 +119,7 @@ func newGroupDeleteCommand(c *console) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				if err := s.confirm(yes, "The group "+words[0]+" goes, with "+plural(info.Parked, "parked event")+". Go on?"); err != nil {
+				if err := s.confirm(yes, "The group "+words[0]+" goes, with "+plural(info.Parked, "parked event")+". Continue?"); err != nil {
 					return err
 				}
 				at, err := s.db.DeleteGroup(s.ctx, words[0])
@@ -120,7 +127,7 @@ func newGroupDeleteCommand(c *console) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	cmd.Flags().BoolVar(&yes, "yes", false, "skip the confirmation prompt")
 	return cmd
 }
 
@@ -133,7 +140,7 @@ func (s *session) groupChanged(name string, at firn.Position, err error) error {
 
 func newGroupListCommand(c *console) *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "List the consumer groups and their settings", Args: cmdline.Args(),
+		Use: "list", Short: "List consumer groups and their settings", Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.connected(cmd, func(s *session) error {
 				all, err := s.db.Groups(s.ctx)

@@ -21,23 +21,23 @@ type pauseCalls interface {
 func newGroupPauseCommand(c *console) *cobra.Command {
 	return completePauseCommand(c, true, &cobra.Command{
 		Use:   "pause NAME|--all",
-		Short: "Keep a consumer group from delivering",
-		Long: `Keep a consumer group from delivering, until firn group resume. Its consumers stay
-connected, and can answer what they have already received.`,
+		Short: "Pause delivery for a consumer group",
+		Long: `Pause delivery for a consumer group until you run firn group resume. Its consumers stay
+connected, and can still acknowledge the events that they have already received.`,
 	})
 }
 
 func newGroupResumeCommand(c *console) *cobra.Command {
 	return completePauseCommand(c, false, &cobra.Command{
 		Use:   "resume NAME|--all",
-		Short: "Let a paused consumer group deliver again",
-		Long: `Let a paused consumer group deliver again, from where it stopped. To leave out the
-events that have waited, first run firn group rewind NAME --to end.`,
+		Short: "Resume delivery for a paused consumer group",
+		Long: `Resume delivery for a paused consumer group, from where it stopped. To skip the backlog,
+first run firn group rewind NAME --to end.`,
 	})
 }
 
 func completePauseCommand(c *console, paused bool, cmd *cobra.Command) *cobra.Command {
-	all := cmd.Flags().Bool("all", false, "all groups that you can see")
+	all := cmd.Flags().Bool("all", false, "apply to all groups that you have permission to see")
 	cmd.Args, cmd.ValidArgsFunction = cmdline.Args("[NAME]"), c.completeGroups
 	cmd.RunE = func(cmd *cobra.Command, names []string) error {
 		if *all == (len(names) > 0) {

@@ -30,13 +30,16 @@ func newHealthCommand(c *console) *cobra.Command {
 	var o healthOptions
 	cmd := &cobra.Command{
 		Use:   "health [H:P]",
-		Short: "Ask a node whether it runs",
-		Long: `Ask a node whether it runs, or with --ready whether it can answer all calls.
-Exit status 5 means no. Container engines and scripts can use it without curl.
+		Short: "Check whether a node is running or ready",
+		Long: `Check whether a node is running or, with --ready, whether it can serve all requests. The
+exit status is 5 if the answer is no. Container engines and scripts can use this command
+instead of curl.
 
-H:P is the node's --http address, with or without TLS. The default is
-FIRN_SERVE_HTTP, else the address in the file that FIRN_SERVE_CONFIG names, else
-127.0.0.1:7420. The node's certificate is not checked.`,
+H:P is the node's --http address, with or without TLS. The node's certificate is not
+verified. If you omit H:P, the command uses FIRN_SERVE_HTTP, then the address in the
+file that FIRN_SERVE_CONFIG names, then 127.0.0.1:7420.
+
+See docs/reference/metrics.md.`,
 		Args: cmdline.Args("[H:P]"),
 		RunE: func(cmd *cobra.Command, words []string) (err error) {
 			o.addr = cmp.Or(strings.Join(words, ""), c.env(servePrefix+"HTTP"))
@@ -49,7 +52,7 @@ FIRN_SERVE_HTTP, else the address in the file that FIRN_SERVE_CONFIG names, else
 			return c.local(cmd, func(s *session) error { return runHealth(s, o) })
 		},
 	}
-	cmd.Flags().BoolVar(&o.ready, "ready", false, "ask whether the node can answer all calls, not only whether it runs")
+	cmd.Flags().BoolVar(&o.ready, "ready", false, "check that the node can serve all requests, not only that it is running")
 	return cmd
 }
 

@@ -40,7 +40,7 @@ func TestHints(t *testing.T) {
 		{"read --category commanded-car", exitUsage, 0, "--all --stream-prefix commanded-car- selects"},
 		{"append order-2 --type T --metadata [1] --actor bob", exitDone, 1, "the actor bob is left out"},
 		{"append order-2 --type T --actor bob", exitDone, 1, ""},
-		{"append order-2 --type T --occurred end", exitUsage, 0, "want a moment"},
+		{"append order-2 --type T --occurred end", exitUsage, 0, "want a timestamp"},
 		{"append order-2 --type T --occurred 2020-01-01", exitDone, 1, ""},
 		{"read order-2 --from 2", exitDone, 1, ""},
 		{"read late-1 --occurred --from 2020-06-01", exitDone, 2, ""},

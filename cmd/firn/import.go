@@ -25,40 +25,47 @@ import (
 	"github.com/firndb/firn/internal/textfile"
 )
 
-const importHelp = `Append the events of a file, or of another running store, in their order.
+const importHelp = `Import events, in their original order, from a file or from another running event store.
 
-A file is recognised by its content: JSON (lines, an array, pretty-printed), CSV,
-TSV, PostgreSQL's COPY text, or the output of Kafka's console consumer and kcat; in
-UTF-8 or UTF-16; plain or in gzip, zstd, bzip2, xz or zip. CloudEvents, firn read,
-KurrentDB, Marten, Message DB, Rails Event Store and Axon need no flags. For other
-columns, --stream, --type and the like each take a column, a member of one
+The file format is detected from the content: JSON (lines, an array or pretty-printed
+objects), CSV, TSV, PostgreSQL's COPY text, or the output of Kafka's console consumer or
+kcat. The file can be UTF-8 or UTF-16, and can be compressed with gzip, zstd, bzip2, xz
+or zip.
+
+CloudEvents, the output of firn read, and exports from KurrentDB, Marten, Message DB,
+Rails Event Store and Axon need no flags. For other layouts, map the columns with
+--stream, --type and the related flags. Each takes a column, a field within a column
 (payload.type), the whole row (.), or a constant ('=OrderPlaced').
 
---from postgres://… reads the tables of Marten, Message DB or Rails Event Store.
-With --follow it copies new events until Ctrl-C, then copies the rest. At the end
-it compares the ids of each stream's events on both sides.
+--from postgres://… reads the tables of Marten, Message DB or Rails Event Store. With
+--follow, the import keeps copying new events until Ctrl-C, and then copies the
+remaining events. It finishes by comparing the event ids of each stream on both sides.
 
---from kurrentdb://… takes the connection string of KurrentDB's or EventStoreDB's
-clients, with an admin; the password may be in KURRENTDB_PASSWORD. Events keep
-their revisions and ids, streams their metadata and tombstones. Every stream is
-then read on both sides and compared. --follow works in the same way.
+--from kurrentdb://… takes a KurrentDB or EventStoreDB connection string for an admin
+user. The password can be in KURRENTDB_PASSWORD instead. Events keep their revisions and
+ids, and streams keep their metadata and tombstones. Every stream is then read on both
+sides and compared. --follow works as it does for PostgreSQL.
 
-An import that is interrupted continues where it stopped when it is started again,
-without duplicates. Imports are told apart by the file's SHA-256, or by --name. A
-name belongs to one file, which may grow.
+If an import is interrupted, run it again: it resumes where it stopped, without creating
+duplicates. An import is identified by the file's SHA-256, or by --name. A name belongs
+to one file, which may grow between runs.
 
-With --keep-time, which --from implies, events are recorded under their own times.
-That takes an empty store, because time never goes back in a store. Either way an
-event's own time is kept as occurred.
+With --keep-time, which --from implies, events are recorded under their original times.
+This requires an empty store, because time never goes backwards in a store. With or
+without the flag, the original time is kept in the "occurred" field.
 
-If a file's format, encoding or columns are wrong, nothing is stored. A single wrong
-line is left out, and so are later lines for the same stream. The exit status is 1
-as long as lines are missing; importing the corrected file brings them.
+If a file's format, encoding or columns are wrong, nothing is stored. A single invalid
+line is skipped, along with all later lines for the same stream. The exit status is 1 as
+long as any lines are missing. To add them, correct the file and import it again.
 
-A file that has its newest event first is refused; --reverse takes it. Rows that an
-earlier import has stored are recognised, also after a spreadsheet has rewritten
-100.10 as 100.1. If rows without an id are only similar to stored events, the import
-stops before it stores anything, and --similar says what they are.`
+A file that lists its newest event first is rejected unless you pass --reverse.
+
+Rows that an earlier import stored are recognised, even if a spreadsheet has rewritten
+100.10 as 100.1. If rows without an id are similar but not identical to stored events,
+the import stops before it stores anything. Use --similar to skip or append those rows.
+
+See docs/guides/importing.md for the steps, and docs/reference/imports.md for the exact
+rules.`
 
 type importOptions struct {
 	importer.Options
@@ -75,7 +82,7 @@ func newImportCommand(c *console) *cobra.Command {
 	var o importOptions
 	cmd := &cobra.Command{
 		Use:   "import FILE|-|--from URL",
-		Short: "Append the events of a file, or of another event store",
+		Short: "Import events from a file or another event store",
 		Long:  importHelp,
 		Example: `  firn import permits.ndjson.gz --keep-time
   firn import orders.csv --stream order_no --category order --type what --data . --dry-run
@@ -105,37 +112,37 @@ func newImportCommand(c *console) *cobra.Command {
 }
 
 func (o *importOptions) addFlags(f *pflag.FlagSet) {
-	f.StringVar(&o.Name, "name", "", "name of this import, whose file may grow (default: the file's SHA-256, or the source's name)")
-	f.Uint64Var(&o.Rate, "rate", 0, "at most so many events a second (default: no limit)")
-	f.IntVar(&o.Batch, "batch", 500, "at most so many events in one atomic append")
-	f.BoolVar(&o.Strict, "strict", false, "stop at the first line that is wrong")
-	f.BoolVar(&o.KeepTime, "keep-time", false, "record each event under its own time, as long as time does not go back (default with --from)")
-	f.BoolVar(&o.Again, "again", false, "import from the first line, whatever was imported before")
-	f.BoolVar(&o.DryRun, "dry-run", false, "say what would be stored and refused, and store nothing")
-	f.BoolVar(&o.AllowGaps, "allow-gaps", false, "accept streams of which versions are missing")
-	f.BoolVar(&o.IgnoreVersions, "ignore-versions", false, "accept any versions; a column of your own then does not decide the order")
-	f.BoolVar(&o.reverse, "reverse", false, "read a file that has its newest event first from its end; --reverse=false keeps its order whatever the times say")
-	f.StringVar(&o.Similar, "similar", "", "rows that are similar to stored events, but not the same: skip or append (default: stop before anything is stored)")
+	f.StringVar(&o.Name, "name", "", "name that identifies this import, so that its file can grow between runs (default: the file's SHA-256, or the source's name)")
+	f.Uint64Var(&o.Rate, "rate", 0, "maximum number of events per second (default: no limit)")
+	f.IntVar(&o.Batch, "batch", 500, "maximum number of events per atomic append")
+	f.BoolVar(&o.Strict, "strict", false, "stop at the first invalid line")
+	f.BoolVar(&o.KeepTime, "keep-time", false, "record each event under its original time, as long as time does not go backwards (default with --from)")
+	f.BoolVar(&o.Again, "again", false, "start from the first line, regardless of what was imported before")
+	f.BoolVar(&o.DryRun, "dry-run", false, "report what would be stored and rejected, without storing anything")
+	f.BoolVar(&o.AllowGaps, "allow-gaps", false, "accept streams with missing versions")
+	f.BoolVar(&o.IgnoreVersions, "ignore-versions", false, "accept any version numbers; in a custom layout, the version column then does not determine the order")
+	f.BoolVar(&o.reverse, "reverse", false, "read the file backwards, for a file that lists its newest event first; --reverse=false keeps the file order regardless of the times")
+	f.StringVar(&o.Similar, "similar", "", "what to do with rows that are similar but not identical to stored events: skip or append (default: stop before storing anything)")
 
-	f.StringVar(&o.from, "from", "", "read a running store instead of a file: postgres://user@host/database, kurrentdb://user@host:2113")
-	f.StringVar(&o.table, "table", "", "with --from: the event table, as schema.table, if the database has several")
-	f.BoolVar(&o.Follow, "follow", false, "with --from: copy new events until Ctrl-C or SIGTERM, then cut over")
-	f.BoolVar(&o.ignoreACL, "ignore-acl", false, "with --from kurrentdb://: also import streams with an ACL, which Firn does not enforce")
+	f.StringVar(&o.from, "from", "", "URL of a running store to read instead of a file: postgres://user@host/database or kurrentdb://user@host:2113")
+	f.StringVar(&o.table, "table", "", "with --from: event table to read, as schema.table, if the database has several")
+	f.BoolVar(&o.Follow, "follow", false, "with --from: keep copying new events until Ctrl-C or SIGTERM, then finish the cut-over")
+	f.BoolVar(&o.ignoreACL, "ignore-acl", false, "with --from kurrentdb://: also import streams that have an ACL, which Firn does not enforce")
 
 	m := &o.columns
-	f.StringVar(&m.Stream, "stream", "", "column with the stream's name")
-	f.StringVar(&m.Type, "type", "", "column with the event's type")
-	f.StringVar(&m.Data, "data", "", "column with the event's data")
-	f.StringVar(&m.Time, "time", "", "column with the event's time")
-	f.StringVar(&m.ID, "id", "", "column with the event's id")
-	f.StringVar(&m.Metadata, "metadata", "", "column with the event's metadata")
-	f.StringVar(&m.Version, "version", "", "column with the event's number in its stream")
-	flags.AddList(f, &m.Tags, "tags", "column with a list of tags, or KEY=COLUMN for the tag KEY:VALUE; may be repeated (default: the column tags)")
-	f.StringVar(&m.Category, "category", "", "put this and '-' before the names that --stream gives; without --stream, before those that are a GUID or have no '-'")
-	f.StringVar(&m.TimeZone, "time-zone", "", "zone of times that name none: UTC, Europe/Berlin, +01:00")
-	f.StringVar(&m.TimeFormat, "time-format", "", "format of times that begin with the day or the month, as for strptime: '%d.%m.%Y %H:%M'")
+	f.StringVar(&m.Stream, "stream", "", "column that holds the stream name")
+	f.StringVar(&m.Type, "type", "", "column that holds the event type")
+	f.StringVar(&m.Data, "data", "", "column that holds the event data")
+	f.StringVar(&m.Time, "time", "", "column that holds the event time")
+	f.StringVar(&m.ID, "id", "", "column that holds the event id")
+	f.StringVar(&m.Metadata, "metadata", "", "column that holds the event metadata")
+	f.StringVar(&m.Version, "version", "", "column that holds the event's sequence number within its stream")
+	flags.AddList(f, &m.Tags, "tags", "column that holds a list of tags, or KEY=COLUMN to create the tag KEY:VALUE; may be repeated (default: the tags column)")
+	f.StringVar(&m.Category, "category", "", "category to put before the stream names from --stream, joined with '-'; without --stream, applies only to names that are GUIDs or contain no '-'")
+	f.StringVar(&m.TimeZone, "time-zone", "", "time zone for times that have none, such as UTC, Europe/Berlin or +01:00")
+	f.StringVar(&m.TimeFormat, "time-format", "", "strptime format for times that begin with the day or the month, such as '%d.%m.%Y %H:%M'")
 	f.StringVar(&m.ContentType, "content-type", "", "content type of the data column, if it is not JSON")
-	f.StringVar(&m.Columns, "columns", "", "names of the columns of a table without a header, separated by commas")
+	f.StringVar(&m.Columns, "columns", "", "comma-separated column names, for a table without a header row")
 }
 
 // complete checks the flags, and sets what follows from them.

@@ -16,7 +16,7 @@ import (
 )
 
 func addSkipErasureFlag(f *pflag.FlagSet, names *[]string) {
-	f.StringArrayVar(names, "skip-erasure", nil, "leave out the erasure with this id, stream or subject (repeatable)")
+	f.StringArrayVar(names, "skip-erasure", nil, "id, stream or subject of an erasure to skip; may be repeated")
 }
 
 // skipErasures splits erasures by the values of --skip-erasure, and sorts them by age. It is an error

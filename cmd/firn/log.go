@@ -30,11 +30,14 @@ type logOptions struct {
 
 func newLogCommand(c *console) *cobra.Command {
 	var o logOptions
-	cmd := newPastCommand(c, "log STREAM", "Show what happened in a stream, an event a line", "STREAM")
-	cmd.Long = `Show what happened in a stream, one line an event: revision, time, type, who caused
-it, and its data. With -p each is followed by what it changed in the state. As JSON
-it is the events as firn read prints them, with -p each with its "change", a JSON
-Patch (RFC 6902).`
+	cmd := newPastCommand(c, "log STREAM", "Show a stream's events, one per line", "STREAM")
+	cmd.Long = `Show a stream's events, one per line, with their revision, time, type, actor and data.
+With -p, each event is followed by the changes that it made to the state.
+
+JSON output has the same format as firn read. With -p, each event also has a "change"
+field, which is a JSON Patch (RFC 6902).
+
+See docs/guides/time-travel.md.`
 	cmd.Example = `  firn log order-42
   firn log order-42 -p --from 3`
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
@@ -55,10 +58,10 @@ Patch (RFC 6902).`
 		return c.connected(cmd, func(s *session) error { return runLog(s, o) })
 	}
 	f := cmd.Flags()
-	f.BoolVarP(&o.patch, "patch", "p", false, "also what each event changed in the state")
-	f.StringVar(&o.from, "from", "", "first event, a point in time (default: start)")
-	f.Uint64Var(&o.limit, "limit", 0, "at most so many events (default: no limit)")
-	f.BoolVar(&o.occurred, "occurred", false, "show when events occurred, where that is not when they were recorded")
+	f.BoolVarP(&o.patch, "patch", "p", false, "also show how each event changed the state")
+	f.StringVar(&o.from, "from", "", "point in time to start from (default: start)")
+	f.Uint64Var(&o.limit, "limit", 0, "maximum number of events to show (default: no limit)")
+	f.BoolVar(&o.occurred, "occurred", false, "show when each event occurred, if that differs from when it was recorded")
 	o.tags.Add(f, "only events")
 	o.Add(f)
 	return cmd
@@ -108,7 +111,7 @@ func runLog(s *session, o logOptions) error {
 func (s *session) notePartial(e *history.Entry) error {
 	note := fmt.Sprintf("from revision %d on the states are whole: a snapshot covers the hidden events", e.Event.Revision)
 	if e.Partial {
-		note = fmt.Sprintf("the beginning of %q is hidden, by a truncation or a limit; the changes from revision %d on are computed without it", e.Event.Stream, e.Event.Revision)
+		note = fmt.Sprintf("the beginning of %q is hidden, by a truncation or a retention policy; the changes from revision %d on are computed without it", e.Event.Stream, e.Event.Revision)
 	}
 	err := s.print.W.Flush()
 	s.printNotes([]string{note})
