@@ -27,8 +27,8 @@ func TestManual(t *testing.T) {
 	}{
 		"Marten": {[]string{"marten"}, 4}, "Message DB": {[]string{"messagedb"}, 2}, "Rails Event Store": {[]string{"rails"}, 3},
 		"The cut-over": {[]string{"messagedb"}, 2}, "Axon": {[]string{"axon"}, 2},
-		"KurrentDB": {nil, 3}, "Kafka": {nil, 5}, "CloudEvents or another Firn": {nil, 3}, "Your own table": {nil, 2},
-		"The order of a file": {nil, 2},
+		"A KurrentDB export": {nil, 3}, "Kafka": {nil, 5}, "CloudEvents or another Firn": {nil, 3}, "Your own table": {nil, 2},
+		"Event order in a file": {nil, 2},
 	}
 	bin := t.TempDir()
 	if out, err := exec.Command("go", "build", "-o", bin, "github.com/firndb/firn/cmd/firn").CombinedOutput(); err != nil {
