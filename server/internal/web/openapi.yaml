@@ -2,15 +2,15 @@ openapi: 3.1.0
 info:
   title: Firn over HTTP
   version: "1"
-  summary: Events, states and consumer groups of an event store.
+  summary: The REST API of the Firn event store, for events, states, views and consumer groups.
   description: |
-    Firn is an event-sourcing database; docs/guides/http.md is the manual of this API.
+    Firn is an event-sourcing database. docs/guides/http.md is the guide to this API.
 
-    The routes under /v1 take and return plain JSON objects, on any node. They are the ones for generated clients. Their errors
-    are problem documents (RFC 9457). With 503 and 507 nothing was done; with 504 the request may have been done.
+    The endpoints under /v1 accept and return plain JSON objects, on any node. Use these endpoints from generated clients. Their
+    errors are problem documents (RFC 9457). Status 503 or 507 means that the request had no effect, and 504 that it may have taken effect.
 
-    /streams, /categories and /all are for CloudEvents, answers of any length and server-sent events. There only the leader takes
-    appends, and other nodes answer 307. Their errors are `{"error":{…}}`, unless the request accepts application/problem+json.
+    /streams, /categories and /all are for CloudEvents, responses of any length and server-sent events. On these endpoints, only the
+    leader accepts appends, and other nodes return 307. Their errors are `{"error":{…}}`, unless the request accepts application/problem+json.
   license:
     name: Apache License 2.0
     identifier: Apache-2.0
@@ -31,18 +31,18 @@ tags:
   - name: definitions
   - name: views
   - name: node
-    description: What concerns one node
+    description: Status, statistics and health of a node
 paths:
   /v1/append:
     post:
       operationId: appendEvents
       tags: [events]
-      summary: Append events to one or more streams, all or none
+      summary: Append events atomically to one or more streams
       description: |
-        An event's `expect` is about its stream before the append. If an expectation or a condition is not met, the answer is a
-        problem of the kind `conflict`, with `stream`, `expected` and `actual`, or with `condition`.
+        An event's `expect` is the expected revision of its stream before the append (optimistic concurrency). If it does not match,
+        the response is a `conflict` problem with `stream`, `expected` and `actual`. If an append condition fails, the problem has `condition`.
 
-        With the content type application/x-ndjson, the body is the lines that `firn append --stdin` takes.
+        With the application/x-ndjson content type, the body has the same format as the input of `firn append --stdin`.
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/timeout"
@@ -56,14 +56,14 @@ paths:
       tags: [events]
       summary: Read a page of events
       description: |
-        Give at most one of `stream`, `category`, `id`, `correlation` and `causation`; with none, all streams are read.
+        Pass at most one of `stream`, `category`, `id`, `correlation` and `causation`. If you pass none, all streams are read.
       parameters:
         - {name: stream, in: query, schema: {type: string}, description: Only this stream}
         - {name: category, in: query, schema: {type: string}, description: Only the streams of this category}
         - {name: id, in: query, schema: {type: string, format: uuid}, description: The events with this id}
         - {name: correlation, in: query, schema: {type: string}, description: The events with this correlation id}
         - {name: causation, in: query, schema: {type: string}, description: The events with this causation id}
-        - {name: pin, in: query, schema: {type: string}, description: "The `pin` of the previous page. This page then shows the same state of the store, or fails with `conflict`"}
+        - {name: pin, in: query, schema: {type: string}, description: "The `pin` of the previous page. This page then shows the store in the same state, or the request fails with `conflict`"}
         - $ref: "#/components/parameters/from"
         - $ref: "#/components/parameters/history"
         - $ref: "#/components/parameters/at"
@@ -93,8 +93,8 @@ paths:
       tags: [events]
       summary: Wait for events (long poll)
       description: |
-        Answers as soon as there are events, and without any after `wait`. A page holds whole appends, so it can exceed `limit`.
-        `from=end` is answered at once, with the `next` to continue from.
+        Returns as soon as there are events, or returns an empty page after `wait`. A page holds whole appends, so it can exceed `limit`.
+        With `from=end`, it returns immediately, with the `next` value to continue from.
       parameters:
         - {name: stream, in: query, schema: {type: string}, description: Only this stream}
         - {name: category, in: query, schema: {type: string}, description: Only the streams of this category}
@@ -125,7 +125,7 @@ paths:
     get:
       operationId: getHead
       tags: [events]
-      summary: The last position of the store, now or at a moment
+      summary: Get the head position, now or at a point in time
       parameters:
         - $ref: "#/components/parameters/at"
         - $ref: "#/components/parameters/local"
@@ -143,7 +143,7 @@ paths:
         - {name: prefix, in: query, schema: {type: string}, description: Only names that begin with this}
         - {name: category, in: query, schema: {type: string}, description: Only the streams of this category}
         - {name: after, in: query, schema: {type: string}, description: Only names after this one}
-        - {name: bytes, in: query, schema: {type: boolean}, description: Also their sizes. This reads all their events}
+        - {name: bytes, in: query, schema: {type: boolean}, description: Include each stream's size. This reads all of its events}
         - $ref: "#/components/parameters/tag"
         - $ref: "#/components/parameters/query"
         - $ref: "#/components/parameters/at"
@@ -159,10 +159,10 @@ paths:
     get:
       operationId: searchNames
       tags: [streams]
-      summary: Find streams by a part of their name
-      description: Deleted streams are included. A page may be empty although `more` is true.
+      summary: Search stream names by substring
+      description: Deleted streams are included. A page can be empty even if `more` is true.
       parameters:
-        - {name: contains, in: query, schema: {type: string}, description: "Only names that contain this, in any letter case"}
+        - {name: contains, in: query, schema: {type: string}, description: "Only names that contain this, ignoring case"}
         - {name: after, in: query, schema: {type: string}, description: The `next` of the previous page}
         - {name: category, in: query, schema: {type: string}, description: Only the streams of this category}
         - $ref: "#/components/parameters/budget"
@@ -195,7 +195,7 @@ paths:
       operationId: countTypes
       tags: [streams]
       summary: Count the events of each type
-      description: It reads the visible events, newest first, and counts their types after upcasting.
+      description: Reads the visible events, newest first, and counts their types after upcasting.
       parameters:
         - {name: from, in: query, schema: {type: string}, description: The `next` of the previous page}
         - {name: category, in: query, schema: {type: string}, description: Only the streams of this category}
@@ -211,7 +211,7 @@ paths:
     get:
       operationId: getStream
       tags: [streams]
-      summary: Describe a stream, with its limits and metadata
+      summary: Describe a stream, including its retention policy and metadata
       parameters:
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/at"
@@ -225,7 +225,7 @@ paths:
     post:
       operationId: deleteStream
       tags: [streams]
-      summary: Delete a stream. Its past stays readable, and it can be written again
+      summary: Delete a stream. It can still be read as of earlier points in time, and appended to again
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/timeout"
@@ -237,7 +237,7 @@ paths:
     post:
       operationId: tombstoneStream
       tags: [streams]
-      summary: Delete a stream and retire its name for good
+      summary: Delete a stream and permanently retire its name
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/timeout"
@@ -249,7 +249,7 @@ paths:
     post:
       operationId: truncateStream
       tags: [streams]
-      summary: Hide the events before a revision, also from reads of the past
+      summary: Hide the events before a revision, even from reads of the past
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/timeout"
@@ -273,10 +273,10 @@ paths:
     get:
       operationId: getLimits
       tags: [streams]
-      summary: The limits of a stream or a category
+      summary: Get the retention policy of a stream or a category
       parameters:
         - {name: stream, in: query, schema: {type: string}, description: The stream}
-        - {name: category, in: query, schema: {type: string}, description: Or the category}
+        - {name: category, in: query, schema: {type: string}, description: "The category, instead of a stream"}
         - $ref: "#/components/parameters/local"
         - $ref: "#/components/parameters/wait-for"
         - $ref: "#/components/parameters/timeout"
@@ -286,7 +286,7 @@ paths:
     put:
       operationId: setLimits
       tags: [streams]
-      summary: Replace the limits of a stream or a category. One that is left out is removed
+      summary: Replace the retention policy of a stream or a category. An omitted setting is removed
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/timeout"
@@ -300,11 +300,11 @@ paths:
       tags: [erasures]
       summary: Erase a stream, or the personal fields of a subject
       description: |
-        Once it has answered, no read that is not local shows the values. An interrupted erasure finishes by itself, and repeating one is harmless.
-        With `purge` it also waits until the nodes have cleaned their files; `purged` is false if one has not.
+        After the response, only local reads can still show the values. An interrupted erasure finishes automatically, and repeating one is harmless.
+        With `purge`, the request also waits until the nodes have cleaned their files. `purged` is false if any node has not.
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
-        - {name: timeout, in: query, schema: {type: string}, description: "How long to wait for the answer, at most 5 minutes. Without it the work has no limit."}
+        - {name: timeout, in: query, schema: {type: string}, description: "How long to wait for the response, at most 5 minutes. By default there is no time limit."}
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/EraseRequest"}}}}
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Erasure"}}}}
@@ -313,9 +313,9 @@ paths:
     get:
       operationId: listErasures
       tags: [erasures]
-      summary: List erasures, the oldest first
+      summary: List erasures, oldest first
       parameters:
-        - {name: after, in: query, schema: {type: string, format: uuid}, description: Only those after the erasure with this id}
+        - {name: after, in: query, schema: {type: string, format: uuid}, description: Only erasures after the one with this id}
         - $ref: "#/components/parameters/page-limit"
         - $ref: "#/components/parameters/local"
         - $ref: "#/components/parameters/wait-for"
@@ -327,7 +327,7 @@ paths:
     get:
       operationId: getSchedule
       tags: [schedules]
-      summary: The latest schedule with a key, with its events and conditions
+      summary: Get the latest schedule with a key, including its events and conditions
       parameters:
         - {name: key, in: query, required: true, schema: {type: string}}
         - $ref: "#/components/parameters/timeout"
@@ -349,7 +349,7 @@ paths:
     post:
       operationId: moveSchedule
       tags: [schedules]
-      summary: Give a pending schedule another due time. Any other `state` says why it was not moved
+      summary: Change a pending schedule's due time. If it was not moved, `state` shows why
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/timeout"
@@ -361,7 +361,7 @@ paths:
     post:
       operationId: cancelSchedule
       tags: [schedules]
-      summary: Cancel a schedule. `state` says whether it fired first
+      summary: Cancel a schedule. `state` shows whether it had already fired
       parameters:
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/timeout"
@@ -373,7 +373,7 @@ paths:
     post:
       operationId: retrySchedule
       tags: [schedules]
-      summary: Set a failed or skipped schedule again, by default for now
+      summary: Retry a failed or skipped schedule. By default it is due immediately
       parameters:
         - $ref: "#/components/parameters/timeout"
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RetryScheduleRequest"}}}}
@@ -384,11 +384,11 @@ paths:
     get:
       operationId: listSchedules
       tags: [schedules]
-      summary: List pending schedules by due time, or others in the order in which they ended
+      summary: List pending schedules by due time, or finished schedules in the order in which they ended
       parameters:
-        - {name: state, in: query, schema: {$ref: "#/components/schemas/ScheduleState"}, description: "By default pending"}
+        - {name: state, in: query, schema: {$ref: "#/components/schemas/ScheduleState"}, description: The default is `pending`}
         - {name: prefix, in: query, schema: {type: string}, description: "Only keys that begin with this"}
-        - {name: due-by, in: query, schema: {$ref: "#/components/schemas/Due"}, description: "Only those that are due by then"}
+        - {name: due-by, in: query, schema: {$ref: "#/components/schemas/Due"}, description: Only schedules that are due by this time}
         - {name: by-key, in: query, schema: {type: boolean}, description: "Sort by key"}
         - {name: after, in: query, schema: {type: string}, description: "The `next` of the previous page"}
         - $ref: "#/components/parameters/page-limit"
@@ -402,7 +402,7 @@ paths:
     get:
       operationId: getScheduleStatus
       tags: [schedules]
-      summary: Whether schedules are paused, and how many there are
+      summary: Get the number of schedules, and whether they are paused
       parameters:
         - $ref: "#/components/parameters/timeout"
       responses:
@@ -423,8 +423,8 @@ paths:
     post:
       operationId: retrySchedules
       tags: [schedules]
-      summary: Set the failed schedules again whose keys begin with a prefix
-      description: They keep their events, conditions and due times. This is not atomic; after an error, send it again to continue.
+      summary: Retry the failed schedules whose keys begin with a prefix
+      description: The schedules keep their events, conditions and due times. This is not atomic. After an error, send the request again to continue.
       parameters:
         - $ref: "#/components/parameters/timeout"
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RetrySchedulesRequest"}}}}
@@ -435,8 +435,8 @@ paths:
     post:
       operationId: takeOverSchedules
       tags: [schedules]
-      summary: Set pending and failed schedules again in the caller's name
-      description: They keep their events, conditions and due times. This is not atomic; after an error, send it again to continue.
+      summary: Transfer pending and failed schedules to the caller
+      description: The schedules keep their events, conditions and due times. This is not atomic. After an error, send the request again to continue.
       parameters:
         - $ref: "#/components/parameters/timeout"
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TakeOverSchedulesRequest"}}}}
@@ -447,7 +447,7 @@ paths:
     post:
       operationId: pauseSchedules
       tags: [schedules]
-      summary: Keep all schedules from firing
+      summary: Pause all schedules
       parameters:
         - $ref: "#/components/parameters/timeout"
       responses:
@@ -457,7 +457,7 @@ paths:
     post:
       operationId: resumeSchedules
       tags: [schedules]
-      summary: Let schedules fire again
+      summary: Resume all schedules
       parameters:
         - $ref: "#/components/parameters/timeout"
       responses:
@@ -467,9 +467,9 @@ paths:
     get:
       operationId: getState
       tags: [states]
-      summary: The state of a stream, now or in the past
+      summary: Get a stream's state, now or at a point in time
       parameters:
-        - {name: occurred, in: query, schema: {type: boolean}, description: "`at` is when events occurred, not when they were recorded"}
+        - {name: occurred, in: query, schema: {type: boolean}, description: "Compare `at` with the time when events occurred, instead of when they were recorded"}
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/fold"
         - $ref: "#/components/parameters/at"
@@ -483,7 +483,7 @@ paths:
     get:
       operationId: getLog
       tags: [states]
-      summary: The events of a stream, each with what it changed in the state
+      summary: List a stream's events, each with the change that it made to the state
       parameters:
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/fold"
@@ -500,10 +500,10 @@ paths:
     get:
       operationId: getDiff
       tags: [states]
-      summary: What changed in the state between two points
+      summary: Compare a stream's state at two points in time
       parameters:
-        - {name: from, in: query, required: true, schema: {$ref: "#/components/schemas/Point"}, description: The first point}
-        - {name: to, in: query, schema: {$ref: "#/components/schemas/Point"}, description: The second point. The default is now}
+        - {name: from, in: query, required: true, schema: {$ref: "#/components/schemas/Point"}, description: The first point in time}
+        - {name: to, in: query, schema: {$ref: "#/components/schemas/Point"}, description: The second point in time. The default is now}
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/fold"
         - $ref: "#/components/parameters/local"
@@ -516,9 +516,9 @@ paths:
     get:
       operationId: getBlame
       tags: [states]
-      summary: Which event gave each field of the state its value
+      summary: Show which event set each field of the state
       parameters:
-        - {name: path, in: query, schema: {type: string}, description: "Only this field and those in it, as a JSON Pointer"}
+        - {name: path, in: query, schema: {type: string}, description: "Only this field and the fields nested in it, as a JSON Pointer"}
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/fold"
         - $ref: "#/components/parameters/at"
@@ -535,7 +535,7 @@ paths:
       summary: Find the first event after which a condition on the state holds
       parameters:
         - {name: where, in: query, required: true, schema: {type: string}, description: A jq expression}
-        - {name: scan, in: query, schema: {type: boolean}, description: Look at every event instead of searching}
+        - {name: scan, in: query, schema: {type: boolean}, description: Evaluate the condition after every event instead of using binary search}
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/fold"
         - $ref: "#/components/parameters/at"
@@ -580,7 +580,7 @@ paths:
     patch:
       operationId: updateGroup
       tags: [groups]
-      summary: Change the settings or the filter of a group, which keeps its progress. What is left out stays
+      summary: Change a group's settings or filter. The group keeps its progress, and omitted settings are unchanged
       parameters:
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/timeout"
@@ -603,7 +603,7 @@ paths:
     get:
       operationId: listGroupVersions
       tags: [groups]
-      summary: All versions of a group's settings, the oldest first. Each source is JSON in the form that the store keeps
+      summary: List all versions of a group's settings, oldest first. Each source is JSON in the stored format
       parameters:
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/timeout"
@@ -616,10 +616,10 @@ paths:
       tags: [groups]
       summary: Take deliveries (long poll)
       description: |
-        Answers as soon as there are deliveries, and without any after `wait`. The worker holds each one until it answers or the
-        lease ends, whatever happens to its connection.
+        Returns as soon as there are deliveries, or returns none after `wait`. The worker holds each delivery until it reports an
+        outcome or the lease expires, even if its connection is lost.
       parameters:
-        - {name: limit, in: query, schema: {type: integer}, description: "At most so many, up to 4096. The default is 1"}
+        - {name: limit, in: query, schema: {type: integer}, description: "The maximum number of deliveries, up to 4096. The default is 1"}
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/wait"
         - $ref: "#/components/parameters/timeout"
@@ -630,10 +630,10 @@ paths:
     post:
       operationId: answerDeliveries
       tags: [groups]
-      summary: Answer deliveries, on any node
+      summary: Report the outcomes of deliveries, on any node
       description: |
-        If a token is void, because its lease has ended or another node leads, the answer is a problem of the kind `stale`. The
-        other answers count. Take deliveries again.
+        If a token is no longer valid, because its lease has expired or the leader has changed, the response is a `stale` problem.
+        The other outcomes are still recorded. Continue to take deliveries.
       parameters:
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/timeout"
@@ -645,9 +645,9 @@ paths:
     post:
       operationId: extendLeases
       tags: [groups]
-      summary: Start the leases of deliveries again
+      summary: Renew the leases of deliveries
       description: |
-        If a token is void, the answer is a problem of the kind `stale`. The other leases are extended.
+        If a token is no longer valid, the response is a `stale` problem. The other leases are still renewed.
       parameters:
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/timeout"
@@ -659,9 +659,9 @@ paths:
     get:
       operationId: listParked
       tags: [groups]
-      summary: List parked events, by position
+      summary: List parked events (the group's dead letter queue), by position
       parameters:
-        - {name: after, in: query, schema: {type: integer}, description: Only those after this position}
+        - {name: after, in: query, schema: {type: integer}, description: Only events after this position}
         - {name: stream, in: query, schema: {type: string}, description: Only this stream}
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/page-limit"
@@ -673,7 +673,7 @@ paths:
     get:
       operationId: listUnsettled
       tags: [groups]
-      summary: List the events that are in flight or wait for a retry, up to 50 of each
+      summary: List the events that are in flight or waiting for a retry, up to 50 of each
       parameters:
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/timeout"
@@ -696,7 +696,7 @@ paths:
     post:
       operationId: dropParked
       tags: [groups]
-      summary: Give up parked events
+      summary: Discard parked events
       parameters:
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/timeout"
@@ -708,7 +708,7 @@ paths:
     post:
       operationId: rewindGroup
       tags: [groups]
-      summary: Let a group start again after a point
+      summary: Rewind a group, so that it continues after a point in time
       parameters:
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/timeout"
@@ -720,7 +720,7 @@ paths:
     post:
       operationId: pauseGroup
       tags: [groups]
-      summary: Keep a group from delivering
+      summary: Pause a group's deliveries
       parameters:
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/timeout"
@@ -731,7 +731,7 @@ paths:
     post:
       operationId: resumeGroup
       tags: [groups]
-      summary: Let a paused group deliver again
+      summary: Resume a paused group
       parameters:
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/timeout"
@@ -744,7 +744,7 @@ paths:
       tags: [groups]
       summary: Wait until a group has passed a position, for at most `timeout`
       parameters:
-        - {name: position, in: query, schema: {type: integer}, description: The default is the last position of the store}
+        - {name: position, in: query, schema: {type: integer}, description: The default is the head position}
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/timeout"
       responses:
@@ -754,7 +754,7 @@ paths:
     get:
       operationId: listDefinitions
       tags: [definitions]
-      summary: List the folds, views, upcasters or schemas in force
+      summary: List the active folds, views, upcasters or schemas
       parameters:
         - $ref: "#/components/parameters/kind"
         - $ref: "#/components/parameters/at"
@@ -770,7 +770,7 @@ paths:
       tags: [definitions]
       summary: Show a definition
       parameters:
-        - {name: version, in: query, schema: {type: integer}, description: The default is the one in force}
+        - {name: version, in: query, schema: {type: integer}, description: The default is the active version}
         - $ref: "#/components/parameters/kind"
         - $ref: "#/components/parameters/definition"
         - $ref: "#/components/parameters/local"
@@ -782,7 +782,7 @@ paths:
     put:
       operationId: putDefinition
       tags: [definitions]
-      summary: Make a new version of a definition. To roll back, send an older source
+      summary: Create a new version of a definition. To roll back, send an older source
       parameters:
         - $ref: "#/components/parameters/kind"
         - $ref: "#/components/parameters/definition"
@@ -795,9 +795,9 @@ paths:
     delete:
       operationId: deleteDefinition
       tags: [definitions]
-      summary: Delete a definition. Its versions stay
+      summary: Delete a definition. Its version history is kept
       parameters:
-        - {name: expect, in: query, schema: {type: integer}, description: Only if this version is in force}
+        - {name: expect, in: query, schema: {type: integer}, description: Delete it only if this version is active}
         - $ref: "#/components/parameters/kind"
         - $ref: "#/components/parameters/definition"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -809,7 +809,7 @@ paths:
     get:
       operationId: listVersions
       tags: [definitions]
-      summary: All versions of a definition, the oldest first
+      summary: List all versions of a definition, oldest first
       parameters:
         - $ref: "#/components/parameters/kind"
         - $ref: "#/components/parameters/definition"
@@ -823,7 +823,7 @@ paths:
     post:
       operationId: checkFold
       tags: [definitions]
-      summary: Try a fold on every stream of its category. Nothing is changed
+      summary: Dry-run a fold on every stream in its category
       parameters:
         - $ref: "#/components/parameters/timeout"
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CheckRequest"}}}}
@@ -834,7 +834,7 @@ paths:
     post:
       operationId: checkUpcaster
       tags: [definitions]
-      summary: Try an upcaster on the whole history. Nothing is changed
+      summary: Dry-run an upcaster on all stored events
       parameters:
         - $ref: "#/components/parameters/timeout"
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CheckRequest"}}}}
@@ -845,7 +845,7 @@ paths:
     post:
       operationId: checkView
       tags: [definitions]
-      summary: Try a view on the stored events for a few seconds. Nothing is changed
+      summary: Dry-run a view on the stored events for a few seconds
       parameters:
         - $ref: "#/components/parameters/query-timeout"
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CheckRequest"}}}}
@@ -856,8 +856,8 @@ paths:
     post:
       operationId: checkPlan
       tags: [definitions]
-      summary: The plan of firn apply for one file. Nothing is changed
-      description: It needs the right `define`, or `read` on all streams.
+      summary: Get the `firn apply` plan for one file, without changing anything
+      description: Requires the `define` permission, or `read` on all streams.
       parameters:
         - $ref: "#/components/parameters/timeout"
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/PlanRequest"}}}}
@@ -868,8 +868,8 @@ paths:
     post:
       operationId: querySql
       tags: [views]
-      summary: Answer one SELECT, now or as of a point in time
-      description: The dialect is SQLite's. The tables are the views, NAME_history for each view, and events. Any node answers, and nothing is changed.
+      summary: Run one SELECT statement, now or as of a point in time
+      description: The SQL dialect is SQLite's. The tables are the views, NAME_history for each view, and events. Queries are read-only and run on any node.
       parameters:
         - $ref: "#/components/parameters/query-timeout"
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/SQLRequest"}}}}
@@ -880,10 +880,10 @@ paths:
     get:
       operationId: listSlowQueries
       tags: [views]
-      summary: A node's latest slow queries, without their literals and arguments
-      description: It needs the right `operate`.
+      summary: List a node's latest slow queries, without their literals and arguments
+      description: Requires the `operate` permission.
       parameters:
-        - {name: node, in: query, description: The id of the member whose queries are wanted; by default the node that is asked., schema: {type: string}}
+        - {name: node, in: query, description: The id of the node whose queries to list. The default is the node that receives the request, schema: {type: string}}
         - $ref: "#/components/parameters/timeout"
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/SlowQueries"}}}}
@@ -895,9 +895,9 @@ paths:
       summary: Watch a query, from a browser's EventSource
       parameters:
         - {name: sql, in: query, required: true, schema: {type: string}, description: One SELECT}
-        - {name: args, in: query, schema: {type: string}, description: "As in SQLRequest, as JSON"}
-        - {name: strict, in: query, schema: {type: boolean}, description: Refuse to answer from a view with failed rows}
-        - {name: fail-on-warning, in: query, schema: {type: boolean}, description: Refuse an answer that would have a warning}
+        - {name: args, in: query, schema: {type: string}, description: "The query's arguments as JSON, in the same form as in SQLRequest"}
+        - {name: strict, in: query, schema: {type: boolean}, description: Fail the query if a view has failed rows}
+        - {name: fail-on-warning, in: query, schema: {type: boolean}, description: Fail the query if the result would have a warning}
         - $ref: "#/components/parameters/local"
         - $ref: "#/components/parameters/wait-for"
         - $ref: "#/components/parameters/query-timeout"
@@ -907,7 +907,7 @@ paths:
     post:
       operationId: watchSql
       tags: [views]
-      summary: Send the answer to a query, and again whenever it has changed
+      summary: Watch a query, and receive its result again whenever it changes
       description: The request cannot have `at`.
       parameters:
         - $ref: "#/components/parameters/query-timeout"
@@ -919,7 +919,7 @@ paths:
     get:
       operationId: listViews
       tags: [views]
-      summary: The views that you may query, as this node has them
+      summary: List the views that you can query, with their status on this node
       parameters:
         - $ref: "#/components/parameters/local"
         - $ref: "#/components/parameters/wait-for"
@@ -931,7 +931,7 @@ paths:
     get:
       operationId: suggestView
       tags: [views]
-      summary: Make a definition from a sample of a category. Nothing is changed
+      summary: Generate a view definition from a sample of a category, without changing anything
       parameters:
         - {name: category, in: query, required: true, schema: {type: string}}
         - $ref: "#/components/parameters/timeout"
@@ -942,11 +942,11 @@ paths:
     get:
       operationId: listViewFailures
       tags: [views]
-      summary: The events at which a view's rows have failed, by position
+      summary: List the events that caused a view's rows to fail, by position
       parameters:
         - $ref: "#/components/parameters/definition"
-        - {name: after, in: query, schema: {type: integer, minimum: 0}, description: The `next` of the page before}
-        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}, description: "The default is 1000. A page exceeds it by the further failures of its last event"}
+        - {name: after, in: query, schema: {type: integer, minimum: 0}, description: The `next` of the previous page}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}, description: "The default is 1000. A page can exceed this limit, because it includes all failures of its last event"}
         - $ref: "#/components/parameters/local"
         - $ref: "#/components/parameters/wait-for"
         - $ref: "#/components/parameters/timeout"
@@ -957,12 +957,12 @@ paths:
     get:
       operationId: readViewFeed
       tags: [views]
-      summary: A page of a view's feed, which has all rows, then the changed and removed ones
+      summary: Read a page of a view's change feed, which starts with all rows and continues with changed and removed rows
       parameters:
         - $ref: "#/components/parameters/definition"
-        - {name: checkpoint, in: query, schema: {type: string}, description: "That of the page before; it is valid on the node that gave it"}
-        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 4096}, description: "Of rows and removed keys. The default is 4096; a page also ends at about 1 MiB"}
-        - {name: wait, in: query, schema: {type: string}, description: "How long to wait for a change if there is none. The default is `20s`, and at most a minute is waited"}
+        - {name: checkpoint, in: query, schema: {type: string}, description: The `checkpoint` of the previous page. It is valid on the node that returned it}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 4096}, description: The maximum number of rows and removed keys. The default is 4096. A page also ends at about 1 MiB}
+        - {name: wait, in: query, schema: {type: string}, description: "How long to wait if there are no changes yet. The default is `20s`, and the node waits at most one minute"}
         - $ref: "#/components/parameters/local"
         - $ref: "#/components/parameters/wait-for"
         - $ref: "#/components/parameters/timeout"
@@ -973,7 +973,7 @@ paths:
     post:
       operationId: rebuildView
       tags: [views]
-      summary: Make every node build a view again. This adds a version with the same source
+      summary: Rebuild a view on every node. This adds a version with the same source
       parameters:
         - $ref: "#/components/parameters/definition"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -985,7 +985,7 @@ paths:
     get:
       operationId: getCluster
       tags: [node]
-      summary: The cluster as this node sees it, also without a leader
+      summary: Get the cluster status as this node sees it. This works without a leader
       parameters:
         - $ref: "#/components/parameters/timeout"
       responses:
@@ -995,7 +995,7 @@ paths:
     get:
       operationId: getStats
       tags: [node]
-      summary: Figures of this node, also without a leader
+      summary: Get this node's statistics. This works without a leader
       parameters:
         - $ref: "#/components/parameters/timeout"
       responses:
@@ -1005,12 +1005,12 @@ paths:
     get:
       operationId: getTrends
       tags: [node]
-      summary: The last hour of a node's rates, latency and lag, also without a leader
+      summary: Get a node's throughput, latency and lag for the last hour. This works without a leader
       description: |
-        A node takes a sample every 5 seconds, and keeps it in memory for an hour. It has none from before its start.
-        All nodes sample at the same times of their clocks. The right `metrics` is needed.
+        A node takes a sample every 5 seconds, and keeps it in memory for an hour. It has no samples from before it started.
+        All nodes sample at the same times, according to their own clocks. Requires the `metrics` permission.
       parameters:
-        - {name: node, in: query, description: The id of the member whose samples are wanted; by default the node that is asked., schema: {type: string}}
+        - {name: node, in: query, description: The id of the node whose samples to return. The default is the node that receives the request, schema: {type: string}}
         - $ref: "#/components/parameters/timeout"
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Trends"}}}}
@@ -1019,7 +1019,7 @@ paths:
     get:
       operationId: whoami
       tags: [node]
-      summary: Who the caller is, and what it may do
+      summary: Get the caller's identity and permissions
       parameters:
         - $ref: "#/components/parameters/timeout"
       responses:
@@ -1033,31 +1033,31 @@ paths:
       tags: [events]
       summary: Append CloudEvents to a stream. From generated code, use appendEvents instead
       description: |
-        Takes one CloudEvent in structured mode, several in batched mode, one in binary mode (any content type, attributes in `ce-` headers),
-        or the JSON data of one event whose type stands in the query. The subject of a CloudEvent is the stream; it may be left out.
+        Accepts one CloudEvent in structured mode, several in batched mode, one in binary mode (any content type, attributes in `ce-` headers),
+        or the JSON data of one event whose type is a query parameter. A CloudEvent's subject is optional, and must be the stream's name.
 
-        A repetition (the same ids with the same content) appends nothing and is answered with the first result.
+        A retry (the same ids with the same content) appends nothing and returns the first result.
       parameters:
         - name: If-Match
           in: header
-          description: The stream's last revision in double quotes, as its ETag has it, or `*` for a stream that exists. Else the answer is 409.
+          description: The expected revision in double quotes, as in the stream's ETag, or `*` to require that the stream exists. If the check fails, the response is 409.
           schema: {type: string, pattern: '^(\*|"[0-9]+")$'}
           example: '"7"'
         - name: If-None-Match
           in: header
-          description: "`*`: the stream does not exist. Else the answer is 409."
+          description: "`*` requires that the stream does not exist. If the check fails, the response is 409."
           schema: {type: string}
         - name: type
           in: query
-          description: The event's type. With application/json only, and needed there.
+          description: The event's type. Required with application/json, and allowed only there.
           schema: {type: string, minLength: 1, maxLength: 255}
         - name: id
           in: query
-          description: The event's id. With application/json only; without it one is made.
+          description: The event's id, which is generated by default. With application/json only.
           schema: {type: string, format: uuid}
         - name: schema
           in: query
-          description: Version of the type's shape. With application/json only.
+          description: The event's schema version. With application/json only.
           schema: {type: integer, minimum: 0, maximum: 4294967295}
         - name: metadata
           in: query
@@ -1065,29 +1065,29 @@ paths:
           schema: {type: string}
         - name: correlation
           in: query
-          description: The conversation that the event belongs to. With application/json only.
+          description: The event's correlation id. With application/json only.
           schema: {type: string, maxLength: 255}
         - name: causation
           in: query
-          description: The id of the event or command that caused it. With application/json only.
+          description: The id of the event or command that caused this event. With application/json only.
           schema: {type: string, maxLength: 255}
         - {name: tag, in: query, schema: {type: array, items: {type: string}}, description: The event's tags. With application/json only}
         - {name: unless-type, in: query, schema: {type: array, items: {type: string}}, description: Fail if an event has one of these types and all of unless-tag}
         - {name: unless-tag, in: query, schema: {type: array, items: {type: string}}, description: Fail if an event has all of these tags and one of unless-type}
-        - {name: unless, in: query, schema: {type: string}, description: "Fail if an event matches this Query, as JSON"}
+        - {name: unless, in: query, schema: {type: string}, description: "Fail if an event matches this Query, given as JSON"}
         - {name: unless-has, in: query, schema: {type: array, items: {type: string}}, description: Fail if this stream has an event of one of these types}
-        - {name: unless-stream, in: query, schema: {type: string}, description: The condition looks only at this stream}
-        - {name: unless-category, in: query, schema: {type: string}, description: The condition looks only at this category}
-        - {name: unless-prefix, in: query, schema: {type: string}, description: The condition looks only at streams whose names begin so}
+        - {name: unless-stream, in: query, schema: {type: string}, description: Restrict the condition to this stream}
+        - {name: unless-category, in: query, schema: {type: string}, description: Restrict the condition to this category}
+        - {name: unless-prefix, in: query, schema: {type: string}, description: Restrict the condition to streams whose names begin with this prefix}
         - {name: after, in: query, schema: {type: integer, minimum: 0}, description: The condition ignores events up to this position}
-        - {name: history, in: query, schema: {type: string, format: uuid}, description: The history that `after` comes from}
+        - {name: history, in: query, schema: {type: string, format: uuid}, description: The history id that `after` belongs to}
         - name: Idempotency-Key
           in: header
-          description: Gives the event an id, so that the request can be sent again. With application/json and without id only.
+          description: A key from which the event id is derived, so that the request is safe to retry. Only with application/json, and not together with id.
           schema: {type: string}
         - name: ce-specversion
           in: header
-          description: Must be 1.0. With ce-id, ce-source and ce-type, and any further attribute so written, an event in binary mode whose data is the body.
+          description: Must be 1.0. This header, ce-id, ce-source, ce-type and any other ce- headers describe an event in binary mode, whose data is the body.
           schema: {type: string}
         - name: ce-id
           in: header
@@ -1111,10 +1111,10 @@ paths:
           application/json:
             schema: {description: The event's data. An empty body is an event without data}
           application/octet-stream:
-            schema: {type: string, format: binary, description: The event's data in binary mode. Any other content type is taken too}
+            schema: {type: string, format: binary, description: The event's data in binary mode. Any other content type is also accepted}
       responses:
         "201":
-          description: The events are on disk at a majority.
+          description: The events are on disk on a quorum of nodes.
           headers:
             ETag: {$ref: "#/components/headers/ETag"}
             Location: {description: Where the events can be read, schema: {type: string}}
@@ -1124,7 +1124,7 @@ paths:
         "204":
           description: The batch has no events.
         "200":
-          description: They had been appended before; nothing was appended now.
+          description: The request is a duplicate of an earlier append. Nothing was appended.
           headers:
             ETag: {$ref: "#/components/headers/ETag"}
             Location: {description: Where the events can be read, schema: {type: string}}
@@ -1132,7 +1132,7 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Appended"}
         "307":
-          description: Another node leads. Send the same request to the address in Location.
+          description: Another node is the leader. Send the same request to the address in Location.
           headers:
             Location: {description: The same path on the leader, schema: {type: string}}
           content:
@@ -1141,7 +1141,7 @@ paths:
         "400": {$ref: "#/components/responses/Error"}
         "408": {$ref: "#/components/responses/Error"}
         "409":
-          description: The expectation is not met; expected and actual say how. Or an event matches the condition. Or an id is stored with other content.
+          description: The stream is not at the expected revision (see expected and actual), an event matches the append condition, or an id is already stored with different content.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Error"}
@@ -1159,7 +1159,7 @@ paths:
       parameters:
         - name: If-None-Match
           in: header
-          description: A tag that was answered before. Where it is still the stream's, the answer is 304.
+          description: An ETag from an earlier response. If it is still the stream's ETag, the response is 304.
           schema: {type: string}
         - $ref: "#/components/parameters/Last-Event-ID"
         - $ref: "#/components/parameters/from"
@@ -1180,7 +1180,7 @@ paths:
       responses:
         "200":
           description: |
-            The events, in order. None is an empty answer. As text/event-stream the answer goes on with what is appended.
+            The events, in order. If there are none, the result is empty. With text/event-stream, the response continues with new events.
           headers:
             ETag: {$ref: "#/components/headers/ETag"}
             Firn-Position: {$ref: "#/components/headers/Firn-Position"}
@@ -1198,10 +1198,10 @@ paths:
               schema:
                 type: string
                 description: |
-                  Server-sent events. A message without a name is an event, as firn read -o json prints it; its id is its position. Messages named
-                  caught-up, checkpoint, life and erasure are marks, as firn subscribe --marks prints them. One named failure is an Error, and the last.
+                  Server-sent events. An unnamed message is an event, as firn read -o json prints it, and its id is its position and history id. Messages named
+                  caught-up, checkpoint, life and erasure are marks, as firn subscribe --marks prints them. A message named failure is an Error, and ends the response.
         "304":
-          description: The stream's ETag is the one in If-None-Match.
+          description: The stream's ETag matches If-None-Match.
         "404": {$ref: "#/components/responses/Error"}
         "410": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
@@ -1209,7 +1209,7 @@ paths:
     get:
       operationId: readAll
       tags: [events]
-      summary: Read all streams, in order of position, or follow them
+      summary: Read or follow all streams, in position order
       parameters: &several
         - $ref: "#/components/parameters/Last-Event-ID"
         - $ref: "#/components/parameters/history"
@@ -1231,7 +1231,7 @@ paths:
       responses: &read
         "200":
           description: |
-            The events, in order. None is an empty answer. As text/event-stream the answer goes on with what is appended.
+            The events, in order. If there are none, the result is empty. With text/event-stream, the response continues with new events.
           headers:
             Firn-Position: {$ref: "#/components/headers/Firn-Position"}
             Firn-Open: {$ref: "#/components/headers/Firn-Open"}
@@ -1250,7 +1250,7 @@ paths:
     get:
       operationId: readCategory
       tags: [events]
-      summary: Read the streams of a category, in order of position, or follow them
+      summary: Read or follow a category's streams, in position order
       parameters: *several
       responses: *read
   /openapi.json:
@@ -1258,7 +1258,7 @@ paths:
       security: []
       operationId: openapiJSON
       tags: [node]
-      summary: This document
+      summary: This document as JSON
       responses:
         "200":
           description: OpenAPI 3.1
@@ -1270,7 +1270,7 @@ paths:
       security: []
       operationId: openapiYAML
       tags: [node]
-      summary: This document, for people
+      summary: This document as YAML
       responses:
         "200":
           description: OpenAPI 3.1
@@ -1284,10 +1284,10 @@ paths:
       security: []
       operationId: live
       tags: [node]
-      summary: Can the process answer?
+      summary: Check that the process is responding
       responses:
         "200": &said
-          description: What it says
+          description: A plain-text response
           content:
             text/plain:
               schema: {type: string}
@@ -1296,7 +1296,7 @@ paths:
       security: []
       operationId: ready
       tags: [node]
-      summary: Can this node answer linearizable calls?
+      summary: Check that this node can serve linearizable requests
       responses:
         "200": *said
         "503": *said
@@ -1312,7 +1312,7 @@ components:
     token:
       type: http
       scheme: bearer
-      description: Asked for where there are users; docs/guides/users.md says what they may do. It can be the JWT of an identity provider. Without one that is known the answer is 401, and 403 where its user may not do this.
+      description: Used if the store has users; docs/guides/users.md explains their permissions. The token can be a JWT from an identity provider. A missing or unknown token gets 401, and a user without the required permission gets 403.
     certificate:
       type: mutualTLS
       description: A client certificate that names a user.
@@ -1326,11 +1326,11 @@ components:
       in: query
       description: The default is the fold of the stream's category, or `merge` if it has none.
       schema: {type: string}
-    budget: {name: budget, in: query, schema: {type: string, default: 1s}, description: "How long to scan before answering with `more`; at most 5s"}
+    budget: {name: budget, in: query, schema: {type: string, default: 1s}, description: "How long to scan before returning a response with `more` set, at most 5s"}
     page-limit:
       name: limit
       in: query
-      description: At most so many; the default is 1000. A page of events also ends once it has 1 MiB.
+      description: The page size. The default is 1000. A page of events also ends when it reaches 1 MiB.
       schema: {type: integer, minimum: 1, maximum: 4096}
     wait:
       name: wait
@@ -1340,7 +1340,7 @@ components:
     Idempotency-Key:
       name: Idempotency-Key
       in: header
-      description: Any text that identifies this change. Sent again with the same key, the request is done once and gets its first result. Other events under a used key get 409 (id-reused), which must not be retried.
+      description: Any string that identifies this change. A retry with the same key is applied only once, and returns the first result. Reusing a key with different events returns 409 (id-reused), which must not be retried.
       schema: {type: string}
     name:
       name: name
@@ -1352,17 +1352,17 @@ components:
     from:
       name: from
       in: query
-      description: The first event, a point in time. The default is `start`, or `end` with backwards. If it is beyond the place of the next event, the answer is 409 instead of an empty one, but for reads with at, backwards, local or wait-for.
+      description: The point in time of the first event to read. The default is `start`, or `end` with backwards. If it is beyond where the next event would be, the response is 409 instead of an empty result. Reads with at, backwards, local or wait-for skip this check.
       schema: {$ref: "#/components/schemas/Point"}
     history:
       name: history
       in: query
-      description: The history of the store that from or Last-Event-ID was noted in, as marks name it. If the store has another, the answer is 409.
+      description: The history id that from or Last-Event-ID belongs to, as reported in marks. If the store has a different history id, the response is 409.
       schema: {type: string, format: uuid}
     Last-Event-ID:
       name: Last-Event-ID
       in: header
-      description: With text/event-stream, the id that was seen last, or a position; it continues after it, whatever from says. If the store has another history, or ends before it, the answer is 409.
+      description: With text/event-stream, the last id that was received, or a position. The subscription continues after it, and ignores from. If the store has a different history id or ends before that position, the response is 409.
       schema: {type: [integer, string], minimum: 0}
     at:
       name: at
@@ -1372,7 +1372,7 @@ components:
     limit:
       name: limit
       in: query
-      description: At most so many events. 0 is no limit, the default.
+      description: The maximum number of events. The default, 0, means no limit.
       schema: {type: integer, minimum: 0}
     backwards:
       name: backwards
@@ -1384,104 +1384,104 @@ components:
       name: types
       in: query
       explode: false
-      description: Only events of these types; one with a comma in double quotes. May be repeated, too.
+      description: Only events of these types. Put a type that contains a comma in double quotes. May be repeated.
       schema: {type: array, items: {type: string}}
     tag:
       name: tag
       in: query
-      description: Only events that have all of these tags. May be repeated. In a list of streams, only those with such an event.
+      description: Only events that have all of these tags. May be repeated. When listing streams, only streams that have such an event.
       schema: {type: array, items: {type: string, minLength: 1}}
     query:
       name: query
       in: query
-      description: Instead of `tag`, a Query as JSON.
+      description: A Query as JSON, instead of `tag`.
       schema: {type: string}
       example: '{"items":[{"types":["Booked"],"tags":["room:1"]},{"tags":["guest:7"]}]}'
     type-prefix:
       name: type-prefix
       in: query
-      description: Only events whose type begins so, beside those of types. May be repeated.
+      description: Only events whose type begins with this prefix, in addition to those selected by types. May be repeated.
       schema: {type: array, items: {type: string, minLength: 1}}
     stream-prefix:
       name: stream-prefix
       in: query
-      description: Only streams whose name begins so. May be repeated.
+      description: Only streams whose name begins with this prefix. May be repeated.
       schema: {type: array, items: {type: string, minLength: 1}}
     raw:
       name: raw
       in: query
       allowEmptyValue: true
-      description: As stored, not upcast.
+      description: Return events as stored, without upcasting.
       schema: {type: boolean, default: false}
     erasures:
       name: erasures
       in: query
       allowEmptyValue: true
-      description: While following, also tell when events of a followed stream are erased.
+      description: While following, also report when events in a followed stream are erased.
       schema: {type: boolean, default: false}
     system:
       name: system
       in: query
       allowEmptyValue: true
-      description: Also the system's streams, whose names begin with `$`.
+      description: Include system streams, whose names begin with `$`.
       schema: {type: boolean, default: false}
     local:
       name: local
       in: query
       allowEmptyValue: true
-      description: Let this node answer without asking the leader; it may lag.
+      description: Serve the request from this node without contacting the leader. The result may be stale.
       schema: {type: boolean, default: false}
     wait-for:
       name: wait-for
       in: query
-      description: Let this node answer once it has applied this position.
+      description: Serve the request from this node once it has applied this position.
       schema: {type: integer, minimum: 0}
     timeout:
       name: timeout
       in: query
-      description: How long to wait until the answer begins, at most 5 minutes.
+      description: How long to wait for the response to begin, at most 5 minutes.
       schema: {type: string, default: 10s}
       example: 30s
     query-timeout:
       name: timeout
       in: query
-      description: How long to wait until the answer begins, at most 5 minutes. The query itself never runs for more than 10 seconds.
+      description: How long to wait for the response to begin, at most 5 minutes. The query itself never runs for more than 10 seconds.
       schema: {type: string, default: 20s}
   headers:
     ETag:
-      description: In double quotes, the stream's last revision, followed by what else the answer depends on. If-Match takes it, or the revision alone.
+      description: In double quotes, the stream's last revision, followed by anything else that the response depends on. If-Match accepts the whole ETag or only the revision.
       schema: {type: string}
       example: '"7"'
     Firn-Position:
-      description: The position that `at` was.
+      description: The position that `at` resolved to.
       schema: {type: integer}
     Firn-After:
-      description: With `tag`, `query` or `types`, the position for the `after` of a condition.
+      description: With `tag`, `query` or `types`, the position to pass as `after` in an append condition.
       schema: {type: integer}
     Firn-History:
-      description: The history that Firn-After belongs to.
+      description: The history id that Firn-After belongs to.
       schema: {type: string, format: uuid}
     Firn-Open:
-      description: Whether later events could still fall into the moment that was asked about.
+      description: Whether events with a timestamp up to the requested time could still be appended.
       schema: {type: boolean}
   responses:
     Watched:
-      description: Server-sent events, at most five a second. A message without a name is a whole SQLResult. One named failure is an Error, and the last.
+      description: Server-sent events, at most five per second. An unnamed message is a complete SQLResult. A message named failure is an Error, and ends the response.
       content:
         text/event-stream:
           schema: {type: string}
     Problem:
-      description: The request was refused or failed (RFC 9457).
+      description: The request was rejected or failed (RFC 9457).
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Problem"}
     Error:
-      description: What was wrong, with the values, and what to do.
+      description: What went wrong, the values involved, and what to do.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
     Unavailable:
-      description: Nothing was done. Try again, or ask another node.
+      description: The request had no effect. Try again, or try another node.
       headers:
         Retry-After:
           description: Seconds
@@ -1493,8 +1493,8 @@ components:
     Point:
       type: string
       description: |
-        `start`, `end`, a position (`@120`; on /all and of categories also the bare number), on a stream a revision (`5`), a moment
-        (`2026-03-01T14:32:07Z`; `2026-03-01` is its start in UTC), or how long ago (`2h30m`, `30d`). Points are inclusive.
+        A point in time: `start`, `end`, a position (`@120`, or the bare number for /all and categories), a revision of a stream (`5`),
+        a timestamp (`2026-03-01T14:32:07Z`, or `2026-03-01` for the start of that day in UTC), or a duration ago (`2h30m`, `30d`). Points are inclusive.
       examples: ["5", "@120", "2026-03-01", 2h30m]
     Event:
       type: object
@@ -1502,47 +1502,47 @@ components:
       required: [stream, revision, position, id, type, schema, time]
       properties:
         stream: {type: string}
-        revision: {type: integer, minimum: 0, description: "Place in the stream, from 0"}
-        position: {type: integer, minimum: 1, description: "Place in the whole store, from 1"}
+        revision: {type: integer, minimum: 0, description: "The event's number in its stream, from 0"}
+        position: {type: integer, minimum: 1, description: "The event's number in the whole store, from 1"}
         id: {type: string, format: uuid}
         type: {type: string}
-        schema: {type: integer, minimum: 0, description: "0: appended without a version, which counts as 1"}
+        schema: {type: integer, minimum: 0, description: "The schema version. 0 means that the event was appended without a version, and counts as 1"}
         time: {type: string, format: date-time, description: When it was recorded}
-        data: {description: The data where the content type is JSON}
-        data_base64: {type: string, contentEncoding: base64, description: "The data of any other content type, or of JSON that does not parse"}
-        invalid: {type: boolean, description: The data is said to be JSON and is not}
+        data: {description: "The data, if the content type is JSON"}
+        data_base64: {type: string, contentEncoding: base64, description: "The data, if it has any other content type or is JSON that does not parse"}
+        invalid: {type: boolean, description: "The content type is JSON, but the data does not parse"}
         metadata: {description: "The metadata, or null"}
         metadata_base64: {type: string, contentEncoding: base64, description: Metadata that is not JSON}
-        tags: {type: array, items: {type: string}, description: Left out if there are none}
-        content_type: {type: string, description: "Where it is not application/json"}
+        tags: {type: array, items: {type: string}, description: Omitted if there are none}
+        content_type: {type: string, description: Omitted if it is application/json}
         correlation_id: {type: string}
         causation_id: {type: string}
-        erased: {type: boolean, description: An erasure has replaced personal fields. Left out otherwise}
+        erased: {type: boolean, description: An erasure has replaced personal fields. Omitted otherwise}
         stored_type: {type: string, description: "The type under which the event is stored, if an upcaster has renamed it"}
         fault:
           type: object
-          description: Why the event could not be upcast. It is then as stored.
+          description: Why the event could not be upcast. The event is then returned as stored.
           properties:
             kind: {type: string}
             message: {type: string}
-        occurred: {type: string, format: date-time, description: "When it happened, where that is said"}
-        actor: {type: string, description: "The user that a node has authenticated, where there are users"}
+        occurred: {type: string, format: date-time, description: "When the event happened, if the writer specified it"}
+        actor: {type: string, description: "The authenticated user who appended the event, if the store has users"}
     CloudEvent:
       type: object
       description: A CloudEvent 1.0 in the JSON format. Attributes that are not listed here are kept with the event.
       required: [specversion, id, source, type]
       properties:
         specversion: {type: string, const: "1.0"}
-        id: {type: string, minLength: 1, description: The event's id. One that is no UUID is kept; the event gets the UUIDv5 of source and id}
+        id: {type: string, minLength: 1, description: "The event's id. An id that is not a UUID is kept, and the stored event gets the UUIDv5 of source and id"}
         source: {type: string, minLength: 1}
         type: {type: string, minLength: 1, maxLength: 255}
-        subject: {type: [string, "null"], description: The stream; it may be left out}
+        subject: {type: [string, "null"], description: "The stream's name, which is optional"}
         time: {type: [string, "null"], format: date-time, description: When it happened}
         datacontenttype: {type: [string, "null"]}
         dataschema: {type: [string, "null"]}
         data: {}
         data_base64: {type: [string, "null"], contentEncoding: base64}
-        firnschema: {type: integer, minimum: 0, description: Version of the type's shape}
+        firnschema: {type: integer, minimum: 0, description: The event's schema version}
         firnmetadata: {type: string, description: "Metadata, as JSON in a string"}
         firntags: {type: string, description: "The tags, as a JSON list in a string, or separated by commas"}
         correlationid: {type: string}
@@ -1562,7 +1562,7 @@ components:
         time: {type: string, format: date-time}
         ids: {type: array, items: {type: string, format: uuid}}
         repeated: {type: boolean}
-        hidden: {type: boolean, description: Not all events of the repeated append can be read any more}
+        hidden: {type: boolean, description: Some events of the original append can no longer be read}
     Error:
       type: object
       required: [error]
@@ -1571,10 +1571,10 @@ components:
           type: object
           required: [kind, message, retry]
           properties:
-            kind: {type: string, description: docs/errors.md lists them}
+            kind: {type: string, description: One of the error kinds in docs/errors.md}
             message: {type: string}
-            retry: {enum: [safe, "no", same-ids], description: "Is it safe to send the same request again?"}
-            final: {type: boolean, description: "The same request would fail again, although its kind and status allow a retry. `retry` is then `no`"}
+            retry: {enum: [safe, "no", same-ids], description: Whether it is safe to retry the request}
+            final: {type: boolean, description: "The same request would fail again, even though its kind and status normally allow a retry. `retry` is then `no`"}
             stream: {type: string}
             expected: {type: [string, integer]}
             actual: {type: [string, integer], description: "The stream's last revision, or none"}
@@ -1584,27 +1584,27 @@ components:
             positions: {type: array, items: {type: integer}}
             ids: {type: array, items: {type: string, format: uuid}}
     Expectation:
-      description: The last revision of a stream or the version of a definition, or `any` (the default), `none` or `exists`.
+      description: The expected revision of a stream, or the expected version of a definition. It can also be `any` (the default), `none` or `exists`.
       type: [integer, string]
     Duration:
       description: A length of time, like `500ms`, `30s` or `7d`.
       type: string
     DefinitionKind:
-      description: "`tags` can only be listed: the keys of derived tags whose rules are in force."
+      description: "`tags` can only be listed. It returns the keys of the derived tags whose rules are active."
       type: string
       enum: [folds, views, upcasters, schemas, tags]
     OnPark:
-      description: Whether the later events of a stream wait when one is parked. The default is `stop`.
+      description: Whether a stream's later events wait while one of its events is parked. The default is `stop`.
       type: string
       enum: [stop, continue]
     Outcome:
       description: |
-        `ack`: done. `retry`: deliver it again after `delay`, or after the group's backoff. `park`: set it aside for a person.
-        `skip`: not wanted. `release`: not started; deliver it again without counting an attempt.
+        `ack`: the event is done. `retry`: redeliver it after `delay`, or after the group's backoff. `park`: move it to the dead letter queue.
+        `skip`: the event is not wanted. `release`: work has not started, so redeliver it without counting an attempt.
       type: string
       enum: [ack, retry, park, skip, release]
     Kind:
-      description: The kind of an error, such as `conflict` or `stale`. docs/errors.md lists them; later releases may add some.
+      description: The error kind, such as `conflict` or `stale`. docs/errors.md lists the kinds, and later releases may add more.
       type: string
     EventPage:
       type: object
@@ -1612,46 +1612,46 @@ components:
       properties:
         events: {type: array, items: {$ref: "#/components/schemas/Event"}}
         next: {type: string, description: Send it as `from` for the next page}
-        more: {type: boolean, description: There are further events already}
-        pin: {type: string, description: "With `more`: send it with `next`, if all pages must show one state of the store"}
-        partial: {type: boolean, description: "With `stream`: its first events are truncated or have expired"}
-        history: {type: string, format: uuid, description: "Keep it with a checkpoint, and send it with `from`"}
-        after: {type: integer, description: "With `tag`, `query` or `types`: the position for a condition. Use that of the last page, or backwards of the first"}
+        more: {type: boolean, description: More events are available}
+        pin: {type: string, description: Present with `more`. Send it with `next` if all pages must show the store in the same state}
+        partial: {type: boolean, description: "With `stream`: the stream's first events are truncated or have expired"}
+        history: {type: string, format: uuid, description: "The history id. Store it with a checkpoint, and send it with `from`"}
+        after: {type: integer, description: "With `tag`, `query` or `types`: the position for an append condition. Use the last page's value, or the first page's when reading backwards"}
     FollowPage:
       type: object
       required: [events, changes, next, caught_up, history]
       properties:
         events: {type: array, items: {$ref: "#/components/schemas/Event"}}
-        changes: {type: array, items: {$ref: "#/components/schemas/StreamChange"}, description: "What happened to followed streams as a whole, after these events"}
-        next: {type: string, description: Send it as `from` to continue. It is never inside an append}
-        caught_up: {type: boolean, description: Nothing more was there}
-        history: {type: string, format: uuid, description: "Keep it with a checkpoint, and send it with `from`"}
-        after: {type: integer, description: "With `tag`, `query` or `types`: the position for a condition. Use that of the last page, or backwards of the first"}
+        changes: {type: array, items: {$ref: "#/components/schemas/StreamChange"}, description: "Changes to followed streams, such as deletions, that happened after these events"}
+        next: {type: string, description: Send it as `from` to continue. It never falls in the middle of an append}
+        caught_up: {type: boolean, description: No more events were available}
+        history: {type: string, format: uuid, description: "The history id. Store it with a checkpoint, and send it with `from`"}
+        after: {type: integer, description: "With `tag`, `query` or `types`: the position for an append condition. Use the last page's value, or the first page's when reading backwards"}
     StreamChange:
       type: object
       required: [stream, change, position, time]
       properties:
         stream: {type: string}
-        change: {type: string, enum: [delete, tombstone, truncate, limits, metadata, erasure], description: "`erasure` only with `erasures=true`. The members after `time` belong to it"}
+        change: {type: string, enum: [delete, tombstone, truncate, limits, metadata, erasure], description: "`erasure` appears only with `erasures=true`. The fields after `time` apply only to erasures"}
         position: {type: integer}
         time: {type: string, format: date-time}
         erasure: {type: string, format: uuid}
-        subject: {type: string, description: Left out if the whole stream was erased}
-        first_revision: {type: integer, description: The changed events are between the two revisions. Both are 0 for a whole stream}
+        subject: {type: string, description: Omitted if the whole stream was erased}
+        first_revision: {type: integer, description: The changed events are between this revision and `last_revision`. Both are 0 if the whole stream was erased}
         last_revision: {type: integer}
     Head:
       type: object
       required: [position, open, history]
       properties:
         position: {type: integer}
-        open: {type: boolean, description: Later events could still fall into the moment that was asked about}
+        open: {type: boolean, description: Events with a timestamp up to the requested time could still be appended}
         history: {type: string, format: uuid}
     AppendRequest:
       type: object
       required: [events]
       properties:
         events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}}
-        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: "On streams that need not be written, and on types and tags"}
+        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: "Conditions on types and tags, or on streams that the append does not have to write"}
         schedules: {type: array, items: {$ref: "#/components/schemas/ScheduleChange"}}
     NewEvent:
       type: object
@@ -1659,34 +1659,34 @@ components:
       properties:
         stream: {type: string}
         type: {type: string}
-        data: {description: "Any JSON, null too. Without this and `data_base64`, the event has no data"}
+        data: {description: "Any JSON value, including null. If both this and `data_base64` are omitted, the event has no data"}
         data_base64: {type: string}
         content_type: {type: string}
         metadata: {}
         metadata_base64: {type: string}
-        tags: {type: array, items: {type: string}, maxItems: 128, description: "Each of 1 to 255 bytes, like `course:c1`"}
+        tags: {type: array, items: {type: string}, maxItems: 128, description: "Each tag has 1 to 255 bytes, such as `course:c1`"}
         expect: {$ref: "#/components/schemas/Expectation"}
         unless_has: {type: array, items: {type: string}, description: Fail if the stream has an event of one of these types}
-        id: {type: string, format: uuid, description: Not together with an Idempotency-Key}
-        schema: {type: integer, description: Version of the type's shape}
+        id: {type: string, format: uuid, description: Cannot be combined with an Idempotency-Key}
+        schema: {type: integer, description: The event's schema version}
         correlation_id: {type: string}
         causation_id: {type: string}
         occurred: {type: string, format: date-time}
     Condition:
       type: object
       description: >-
-        `stream` with `expect` or `unless_has`. Or `failIfEventsMatch`, which looks at all streams unless it has one of
-        `stream`, `category` and `prefix`. `after` and `history` go with `failIfEventsMatch` and `unless_has`.
+        Either `stream` with `expect` or `unless_has`, or `failIfEventsMatch`. `failIfEventsMatch` applies to all streams, unless you
+        restrict it with one of `stream`, `category` and `prefix`. `after` and `history` apply to `failIfEventsMatch` and `unless_has`.
       properties:
         stream: {type: string}
         category: {type: string}
-        prefix: {type: string, description: Of the streams' names}
+        prefix: {type: string, description: A prefix of stream names}
         unless_has: {type: array, items: {type: string}, description: Fail if the stream has an event of one of these types}
         expect: {$ref: "#/components/schemas/Expectation"}
-        check: {type: boolean, description: "True in answers, which makes it a line for `firn append --stdin`"}
+        check: {type: boolean, description: "True in responses, so that the condition is a valid line for `firn append --stdin`"}
         failIfEventsMatch: {$ref: "#/components/schemas/Query"}
         after: {type: integer, description: "Events up to this position are ignored. A read by `tag`, `query` or `types` returns it"}
-        history: {type: string, format: uuid, description: From the same read}
+        history: {type: string, format: uuid, description: The history id from the same read}
     Query:
       type: object
       description: Selects the events that match at least one item.
@@ -1704,8 +1704,8 @@ components:
       description: The first event that matches a `failIfEventsMatch`.
       required: [index, head, position, stream, revision, type, id]
       properties:
-        index: {type: integer, description: "Which `failIfEventsMatch` of the append, from 0"}
-        head: {type: integer, description: The last position of the store at that moment}
+        index: {type: integer, description: "The index of the failed `failIfEventsMatch` in the append, from 0"}
+        head: {type: integer, description: The head position at the time of the check}
         position: {type: integer}
         stream: {type: string}
         revision: {type: integer}
@@ -1716,11 +1716,11 @@ components:
       required: [writes, position, repeated]
       properties:
         writes: {type: array, items: {$ref: "#/components/schemas/Written"}, description: One for each stream that was written}
-        position: {type: integer, description: "Of the last event, or where the conditions held"}
+        position: {type: integer, description: "The position of the last event, or the position at which the conditions held"}
         time: {type: string, format: date-time}
         repeated: {type: boolean, description: "An earlier attempt stored the events, and this is its result"}
         hidden: {type: boolean, description: Some events of that attempt can no longer be read}
-        schedules: {type: array, items: {$ref: "#/components/schemas/ScheduleResult"}, description: One for each in the request}
+        schedules: {type: array, items: {$ref: "#/components/schemas/ScheduleResult"}, description: One result for each schedule change in the request}
     Written:
       type: object
       required: [stream, first_revision, last_revision, first_position, last_position, ids]
@@ -1738,10 +1738,10 @@ components:
         type: {type: string}
         title: {type: string}
         status: {type: integer}
-        detail: {type: string, description: "What was wrong, with the values, and what to do"}
+        detail: {type: string, description: "What went wrong, the values involved, and what to do"}
         kind: {$ref: "#/components/schemas/Kind"}
-        retry: {type: string, enum: [safe, "no", same-ids], description: Whether to send the same request again}
-        final: {type: boolean, description: "The same request would fail again, although its kind and status allow a retry. `retry` is then `no`"}
+        retry: {type: string, enum: [safe, "no", same-ids], description: Whether it is safe to retry the request}
+        final: {type: boolean, description: "The same request would fail again, even though its kind and status normally allow a retry. `retry` is then `no`"}
         stream: {type: string}
         expected: {$ref: "#/components/schemas/Expectation"}
         actual: {$ref: "#/components/schemas/Expectation"}
@@ -1756,15 +1756,15 @@ components:
         stream: {type: string}
         category: {type: string}
         life: {type: string, enum: [live, deleted, tombstoned]}
-        revision: {type: integer, description: "The last one, visible or not"}
-        first_revision: {type: integer, description: "The first visible one, if there are events"}
-        events: {type: integer, description: How many are visible}
-        bytes: {type: integer, description: "Their size as stored, if asked for"}
+        revision: {type: integer, description: "The last revision, whether or not that event is visible"}
+        first_revision: {type: integer, description: "The first visible revision, if there are events"}
+        events: {type: integer, description: The number of visible events}
+        bytes: {type: integer, description: "The stored size of the events, if requested"}
         first_time: {type: string, format: date-time}
         last_time: {type: string, format: date-time}
         max_age: {$ref: "#/components/schemas/Duration"}
         max_count: {type: integer}
-        metadata: {description: Not in lists. Metadata that is not JSON is a string}
+        metadata: {description: Omitted in lists. Metadata that is not JSON is returned as a string}
     StreamPage:
       type: object
       required: [streams, next, more]
@@ -1795,7 +1795,7 @@ components:
               count: {type: integer}
         total: {type: integer, description: The sum of these counts}
         next: {type: string, description: Where the next page begins}
-        more: {type: boolean, description: The counts are partial. Add those of the next pages}
+        more: {type: boolean, description: The counts are partial. Add the counts from the following pages}
     DeleteRequest:
       type: object
       required: [stream]
@@ -1820,25 +1820,25 @@ components:
       type: object
       properties:
         stream: {type: string}
-        category: {type: string, description: Instead of a stream. Holds where a stream has no such limit of its own}
+        category: {type: string, description: Instead of a stream. The category's settings apply to streams that do not have their own}
         max_age: {$ref: "#/components/schemas/Duration"}
         max_count: {type: integer}
     Changed:
       type: object
       required: [position]
       properties:
-        position: {type: integer, description: Of the event that records the change}
+        position: {type: integer, description: The position of the event that records the change}
     EraseRequest:
       type: object
       description: Give either a stream or a subject.
       properties:
-        stream: {type: string, description: "It is tombstoned, its events lose their content, and its schedules are cancelled"}
+        stream: {type: string, description: "The stream to erase. It is tombstoned, its events lose their content, and its schedules are cancelled"}
         subject: {type: string, description: "A tag, like `customer:78`. Its events lose the fields that upcasters declare as personal"}
-        prefix: {type: string, minLength: 1, description: "Erase the subject only in streams whose names begin with this. It needs cluster version 5; earlier releases refuse it"}
+        prefix: {type: string, minLength: 1, description: "Erase the subject only in streams whose names begin with this. Requires cluster version 5, and is rejected by earlier releases"}
         id: {type: string, format: uuid, description: A request with a known id returns that erasure}
-        dry_run: {type: boolean, description: Only say what would change}
-        purge: {type: boolean, description: "Clean the nodes' files at once, and wait for that"}
-        force: {type: boolean, description: "Also remove snapshots that cover hidden events, and cannot be computed again"}
+        dry_run: {type: boolean, description: Only report what would change}
+        purge: {type: boolean, description: "Remove the data from the nodes' files immediately, and wait until that is done"}
+        force: {type: boolean, description: Also delete snapshots that cannot be recomputed because they cover hidden events}
     Erasure:
       type: object
       required: [id, events, schedules, purged]
@@ -1847,50 +1847,50 @@ components:
         stream: {type: string}
         subject: {type: string}
         prefix: {type: string}
-        rules: {description: The rules for the subject when it was erased. A restore erases by them again}
-        actor: {type: string, description: Who asked}
+        rules: {description: The rules that applied to the subject when it was erased. A restore applies them again}
+        actor: {type: string, description: The user who requested the erasure}
         requested: {type: string, format: date-time}
-        finished: {type: string, format: date-time, description: "Left out while it is under way, and in a dry run"}
+        finished: {type: string, format: date-time, description: "Omitted while the erasure is in progress, and in a dry run"}
         through: {type: integer, description: Events after this position are not erased}
-        events: {type: integer, description: That were changed}
-        schedules: {type: integer, description: Whose events were changed}
+        events: {type: integer, description: The number of events that were changed}
+        schedules: {type: integer, description: The number of schedules whose events were changed}
         types: {type: array, items: {$ref: "#/components/schemas/ErasureType"}}
-        unruled: {type: array, items: {$ref: "#/components/schemas/ErasureType"}, description: "Types of the subject's events that stay as they are, because no rule fits"}
-        findings: {type: array, items: {$ref: "#/components/schemas/ErasureFinding"}, description: "Up to 100 signs that personal data is left. They have no influence on `purged`"}
-        checked: {type: boolean, description: The store has looked for findings. Earlier releases did not}
+        unruled: {type: array, items: {$ref: "#/components/schemas/ErasureType"}, description: "Types of the subject's events that are unchanged, because no rule covers them"}
+        findings: {type: array, items: {$ref: "#/components/schemas/ErasureFinding"}, description: Up to 100 signs that personal data remains. They do not affect `purged`}
+        checked: {type: boolean, description: The store has looked for findings. Earlier releases do not look for them}
         streams: {type: array, items: {type: string}, description: "In a dry run: the first 100 streams whose stored or scheduled events would change"}
         stream_count: {type: integer, description: "In a dry run: the number of all such streams"}
         shared_events: {type: integer, description: "In a dry run: how many of these events also have another subject with the same key"}
         needs_force: {type: array, items: {type: string}, description: "In a dry run: up to 100 streams that need `force`"}
-        unattributed: {type: array, items: {type: string}, description: "Up to 100 streams whose snapshots cover scavenged events, and which nothing ties to the subject. They stay"}
-        repeated: {type: boolean, description: "The erasure was made before, and this request has changed nothing"}
-        nodes: {type: array, items: {$ref: "#/components/schemas/ErasureNode"}, description: Today's members}
+        unattributed: {type: array, items: {type: string}, description: Up to 100 streams whose snapshots cover scavenged events and cannot be linked to the subject. These snapshots are kept}
+        repeated: {type: boolean, description: "The erasure already existed, and this request changed nothing"}
+        nodes: {type: array, items: {$ref: "#/components/schemas/ErasureNode"}, description: The cluster's current nodes}
         purged: {type: boolean, description: Every node has confirmed that none of its files holds the values}
-        backups_until: {type: string, format: date-time, description: When the last continuous backup with the values expires; 9999-12-31 if no end is known}
-        other_histories: {type: array, items: {type: string, format: uuid}, description: "In the bucket. They may hold the values, and never expire"}
+        backups_until: {type: string, format: date-time, description: "When the last continuous backup that contains the values expires, or 9999-12-31 if that is unknown"}
+        other_histories: {type: array, items: {type: string, format: uuid}, description: "Other histories in the bucket. They may contain the values, and never expire"}
     ErasureType:
       type: object
       required: [type, events]
       properties:
         type: {type: string}
         events: {type: integer}
-        fields: {type: array, items: {type: string}, description: That were replaced in any of them}
+        fields: {type: array, items: {type: string}, description: The fields that were replaced in any of these events}
     ErasureFinding:
       type: object
       required: [kind]
       properties:
         kind: {type: string, description: "`value_remains`, `still_read`, `unfollowed_step`, `unmatched_path`, `unchanged_type`, `no_rule`, `similar_subject`, `no_events` or `unchecked`. Later releases may add kinds"}
         type: {type: string, description: As stored}
-        path: {type: string, description: "Like `/note`, `metadata /imported/name` or `tag mail`. A `*` is an item of a list, or a key that may be a value itself"}
+        path: {type: string, description: "For example `/note`, `metadata /imported/name` or `tag mail`. A `*` stands for an array item, or for a key that may itself be data"}
         detail: {type: string, description: "The step, the version, the similar subject, or why the check is incomplete"}
-        events: {type: integer, description: Stored or scheduled}
-        positions: {type: array, items: {type: integer}, description: Of the first 10 stored ones}
+        events: {type: integer, description: The number of stored or scheduled events}
+        positions: {type: array, items: {type: integer}, description: The positions of the first 10 stored events}
     ErasureNode:
       type: object
       required: [id]
       properties:
         id: {type: string}
-        purged: {type: string, format: date-time, description: When it confirmed that its files are clean. Left out if it has not}
+        purged: {type: string, format: date-time, description: When the node confirmed that its files are clean. Omitted if it has not}
     ErasurePage:
       type: object
       required: [erasures, more]
@@ -1900,23 +1900,23 @@ components:
         more: {type: boolean}
     Due:
       type: string
-      description: A length of time from now (90s, 14d, P14D), a moment (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), or `now`
+      description: A duration from now (90s, 14d, P14D), a timestamp (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), or `now`
     ScheduleState:
       type: string
       enum: [none, pending, fired, cancelled, skipped, failed]
-      description: With `none` there is no such schedule. It is `skipped` if a condition did not hold, and `failed` for any other reason
+      description: "`none` means that there is no such schedule. `skipped` means that a condition was not met, and `failed` that it could not fire for any other reason"
     ScheduleChange:
       type: object
-      description: The key is in `schedule` to set it (with `due` and `events`), in `reschedule` to move it (with `due`), or in `cancel`.
+      description: Put the schedule's key in `schedule` to set it (with `due` and `events`), in `reschedule` to move it (with `due`), or in `cancel` to cancel it.
       properties:
         schedule: {type: string}
         reschedule: {type: string}
         cancel: {type: string}
         due: {$ref: "#/components/schemas/Due"}
-        withheld: {type: boolean, description: Events or conditions that the caller may not read are left out}
+        withheld: {type: boolean, description: Events or conditions that the caller is not allowed to read are omitted}
         events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}, description: Without `id` and `causation_id`}
-        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: A match at any time since the setting stops it}
-        id: {type: string, format: uuid, description: "Sent again, it changes nothing. Not together with an Idempotency-Key"}
+        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: A match at any time after the schedule was set prevents it from firing}
+        id: {type: string, format: uuid, description: A retry with the same id changes nothing. Cannot be combined with an Idempotency-Key}
         require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
         correlation_id: {type: string}
         causation_id: {type: string}
@@ -1927,8 +1927,8 @@ components:
         key: {type: string}
         due: {$ref: "#/components/schemas/Due"}
         events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}, description: Without `id` and `causation_id`}
-        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: A match at any time since the setting stops it}
-        id: {type: string, format: uuid, description: "Sent again, it changes nothing. Not together with an Idempotency-Key"}
+        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: A match at any time after the schedule was set prevents it from firing}
+        id: {type: string, format: uuid, description: A retry with the same id changes nothing. Cannot be combined with an Idempotency-Key}
         require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
         correlation_id: {type: string}
         causation_id: {type: string}
@@ -1938,7 +1938,7 @@ components:
       properties:
         key: {type: string}
         due: {$ref: "#/components/schemas/Due"}
-        id: {type: string, format: uuid, description: "Sent again, it changes nothing. Not together with an Idempotency-Key"}
+        id: {type: string, format: uuid, description: A retry with the same id changes nothing. Cannot be combined with an Idempotency-Key}
         require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
         correlation_id: {type: string}
         causation_id: {type: string}
@@ -1947,7 +1947,7 @@ components:
       required: [key]
       properties:
         key: {type: string}
-        id: {type: string, format: uuid, description: "Sent again, it changes nothing. Not together with an Idempotency-Key"}
+        id: {type: string, format: uuid, description: A retry with the same id changes nothing. Cannot be combined with an Idempotency-Key}
         require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
         correlation_id: {type: string}
         causation_id: {type: string}
@@ -1964,7 +1964,7 @@ components:
         prefix: {type: string}
     TakeOverSchedulesRequest:
       type: object
-      description: Give one of the two, or both.
+      description: Pass `prefix`, `user` or both.
       properties:
         prefix: {type: string}
         user: {type: string, description: Only schedules that this user has set}
@@ -1973,8 +1973,8 @@ components:
       required: [set, left, reasons]
       properties:
         set: {type: integer}
-        left: {type: integer, description: How many stay as they were}
-        reasons: {type: array, items: {$ref: "#/components/schemas/LeftSchedule"}, description: For the first 100 that were left}
+        left: {type: integer, description: The number of schedules that are unchanged}
+        reasons: {type: array, items: {$ref: "#/components/schemas/LeftSchedule"}, description: The reasons for the first 100 unchanged schedules}
     LeftSchedule:
       type: object
       required: [key, reason_kind, reason]
@@ -1994,13 +1994,13 @@ components:
         key: {type: string}
         state: {$ref: "#/components/schemas/ScheduleState"}
         due: {type: string, format: date-time}
-        position: {type: integer, description: "Of its last change, or of the last event that it has appended"}
-        id: {type: string, format: uuid, description: Of the setting. It is the causation id of its events}
-        overdue: {type: boolean, description: "Its time has come, so it fires at once unless schedules are paused"}
+        position: {type: integer, description: "The position of the schedule's last change, or of the last event that it appended"}
+        id: {type: string, format: uuid, description: The id of the change that set the schedule. It is the causation id of the scheduled events}
+        overdue: {type: boolean, description: "The due time has passed, so the schedule fires immediately unless schedules are paused"}
         repeated: {type: boolean, description: An earlier attempt made the change}
     Schedule:
       type: object
-      description: Lists leave out `events` and `conditions`. Both are empty once a scavenge has erased them.
+      description: Lists omit `events` and `conditions`. Both are empty after a scavenge has removed them.
       required: [key, state, due, streams, event_count, position, id]
       properties:
         key: {type: string}
@@ -2008,27 +2008,27 @@ components:
         due: {type: string, format: date-time}
         streams: {type: array, items: {type: string}}
         event_count: {type: integer}
-        position: {type: integer, description: "Of its last change, or of the last event that it has appended"}
-        id: {type: string, format: uuid, description: Of the setting. It is the causation id of its events}
+        position: {type: integer, description: "The position of the schedule's last change, or of the last event that it appended"}
+        id: {type: string, format: uuid, description: The id of the change that set the schedule. It is the causation id of the scheduled events}
         actor: {type: string, description: The user who set it}
         reason_kind: {$ref: "#/components/schemas/Kind"}
-        reason: {type: string, description: Why it was skipped or has failed}
+        reason: {type: string, description: Why the schedule was skipped or failed}
         events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}, description: Without `id` and `causation_id`}
-        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: A match at any time since the setting stops it}
+        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: A match at any time after the schedule was set prevents it from firing}
     SchedulePage:
       type: object
       required: [schedules, next, more]
       properties:
         schedules: {type: array, items: {$ref: "#/components/schemas/Schedule"}}
-        next: {type: string, description: "Send it as `after` for the next page, or later for those that have ended since"}
+        next: {type: string, description: "Send it as `after` for the next page, or later to get the schedules that have ended since"}
         more: {type: boolean}
     ScheduleStatus:
       type: object
-      description: The counts are 0 unless the caller may see metrics or append to every stream.
+      description: The counts are 0 unless the caller is allowed to see metrics or to append to every stream.
       required: [paused, time, pending, skipped, failed]
       properties:
         paused: {type: boolean}
-        time: {type: string, format: date-time, description: The clock of the node}
+        time: {type: string, format: date-time, description: The current time on the node}
         next_due: {type: string, format: date-time}
         pending: {type: integer}
         skipped: {type: integer}
@@ -2044,12 +2044,12 @@ components:
       properties:
         stream: {type: string}
         fold: {type: string}
-        state: {description: Left out where another answer only says which state it is about}
-        revision: {type: integer, description: Of the last event in the state; left out before the first event}
+        state: {description: Omitted in responses that only identify a state}
+        revision: {type: integer, description: The revision of the last event in the state. Omitted before the first event}
         position: {type: integer}
         time: {type: string, format: date-time}
-        as_of: {type: integer, description: The position that `at` meant}
-        open: {type: boolean, description: Later events could still fall into the moment that was asked about}
+        as_of: {type: integer, description: The position that `at` resolved to}
+        open: {type: boolean, description: Events with a timestamp up to the requested time could still be appended}
         partial: {type: boolean, description: "The stream's first events are hidden, and are not in the state"}
     PatchOperation:
       type: object
@@ -2058,7 +2058,7 @@ components:
         op: {type: string, enum: [add, remove, replace]}
         path: {type: string, description: A JSON Pointer}
         value: {}
-        was: {description: The value before}
+        was: {description: The previous value}
     Diff:
       type: object
       required: [from, to, patch]
@@ -2078,7 +2078,7 @@ components:
       required: [event, change]
       properties:
         event: {$ref: "#/components/schemas/Event"}
-        claimed_actor: {type: string, description: "The name in the event's metadata, which nobody has checked"}
+        claimed_actor: {type: string, description: "The name in the event's metadata, which is not verified"}
         change: {type: array, items: {$ref: "#/components/schemas/PatchOperation"}}
         partial: {type: boolean, description: "The change is computed without the stream's hidden first events"}
     EventInfo:
@@ -2091,7 +2091,7 @@ components:
         id: {type: string, format: uuid}
         type: {type: string}
         actor: {type: string, description: The authenticated user}
-        claimed_actor: {type: string, description: "The name in the event's metadata, which nobody has checked"}
+        claimed_actor: {type: string, description: "The name in the event's metadata, which is not verified"}
     Blame:
       type: object
       required: [at, fields]
@@ -2112,13 +2112,13 @@ components:
         at: {$ref: "#/components/schemas/State"}
         found: {type: boolean}
         event: {$ref: "#/components/schemas/EventInfo"}
-        state: {description: After the event}
+        state: {description: The state after the event}
         had: {description: The state before the event}
-        at_start: {type: boolean, description: The condition holds after the first event already}
-        at_end: {type: boolean, description: It holds after the last event}
-        doubtful: {type: boolean, description: "It changes more than once, so an earlier event may be the first. Ask again with `scan`"}
-        exact: {type: boolean, description: Every event was looked at}
-        skipped: {type: integer, description: "The number of events left out at the start, because their states would lack hidden events that a later snapshot covers"}
+        at_start: {type: boolean, description: The condition already holds after the first event}
+        at_end: {type: boolean, description: The condition holds after the last event}
+        doubtful: {type: boolean, description: "The condition changes more than once, so an earlier event may be the first match. Repeat the request with `scan`"}
+        exact: {type: boolean, description: Every event was checked}
+        skipped: {type: integer, description: "The number of events skipped at the start, because their states would lack hidden events that a later snapshot covers"}
     Group:
       type: object
       required: [name]
@@ -2131,27 +2131,27 @@ components:
         type_prefixes: {type: array, items: {type: string}}
         stream_prefixes: {type: array, items: {type: string}}
         query: {$ref: "#/components/schemas/Query"}
-        from: {type: string, description: "The first event, a point in time. The default is `start`"}
-        ordered: {type: boolean, description: A stream's next event waits for the answer to the one before. The default is true}
+        from: {type: string, description: The point in time of the first event to deliver. The default is `start`}
+        ordered: {type: boolean, description: Deliver a stream's next event only after the previous event is settled. The default is true}
         on_park: {$ref: "#/components/schemas/OnPark"}
-        max_attempts: {type: integer, description: Deliveries of an event before it is parked. The default is 10}
+        max_attempts: {type: integer, description: How many times an event is delivered before it is parked. The default is 10}
         lease: {$ref: "#/components/schemas/Duration"}
-        in_flight_max: {type: integer, description: Deliveries that one request can take. The default is 256}
+        in_flight_max: {type: integer, description: The maximum number of deliveries that one request can take. The default is 256}
         retry_min: {$ref: "#/components/schemas/Duration"}
         retry_max: {$ref: "#/components/schemas/Duration"}
         erasures: {type: boolean, description: "Also deliver the `$erased` events of the streams that the group follows. The default is false"}
     GroupSettings:
       type: object
       properties:
-        types: {type: array, items: {type: string}, description: "This and the next two replace a part of the filter; an empty list ends it"}
+        types: {type: array, items: {type: string}, description: "This field, `type_prefixes` and `stream_prefixes` each replace one part of the filter. An empty array removes that part"}
         type_prefixes: {type: array, items: {type: string}}
         stream_prefixes: {type: array, items: {type: string}}
         query: {$ref: "#/components/schemas/Query"}
-        ordered: {type: boolean, description: A stream's next event waits for the answer to the one before. The default is true}
+        ordered: {type: boolean, description: Deliver a stream's next event only after the previous event is settled. The default is true}
         on_park: {$ref: "#/components/schemas/OnPark"}
-        max_attempts: {type: integer, description: Deliveries of an event before it is parked. The default is 10}
+        max_attempts: {type: integer, description: How many times an event is delivered before it is parked. The default is 10}
         lease: {$ref: "#/components/schemas/Duration"}
-        in_flight_max: {type: integer, description: Deliveries that one request can take. The default is 256}
+        in_flight_max: {type: integer, description: The maximum number of deliveries that one request can take. The default is 256}
         retry_min: {$ref: "#/components/schemas/Duration"}
         retry_max: {$ref: "#/components/schemas/Duration"}
         erasures: {type: boolean, description: "Also deliver the `$erased` events of the streams that the group follows. The default is false"}
@@ -2165,16 +2165,16 @@ components:
       required: [group, passed, head, lag, lag_exact, lag_seconds, in_flight, retrying, parked, waiting_streams, consumers, delivered_per_second, settled_per_second, may_consume, hidden]
       properties:
         group: {$ref: "#/components/schemas/Group"}
-        passed: {type: integer, description: "Every event up to here is done or parked, or waits for a parked one"}
+        passed: {type: integer, description: "Every event up to this position is done, parked, or waiting for a parked event"}
         head: {type: integer}
-        lag: {type: integer, description: Events that are not done yet}
+        lag: {type: integer, description: The number of events that are not done yet}
         lag_exact: {type: boolean, description: "If false, `lag` is an estimate"}
-        lag_seconds: {type: number, description: Age of the oldest of them}
+        lag_seconds: {type: number, description: The age of the oldest event that is not done yet}
         in_flight: {type: integer}
         retrying: {type: integer}
         parked: {type: integer}
-        waiting_streams: {type: integer, description: Streams that wait for a parked event}
-        consumers: {type: integer, description: A worker over HTTP counts while it waits for deliveries or holds some}
+        waiting_streams: {type: integer, description: The number of streams that are waiting for a parked event}
+        consumers: {type: integer, description: An HTTP worker is counted while it is waiting for deliveries or holds any}
         delivered_per_second: {type: number}
         settled_per_second: {type: number}
         may_consume: {type: boolean, description: "The caller may take deliveries, replay, drop and rewind"}
@@ -2199,14 +2199,14 @@ components:
         attempts: {type: integer}
         reason: {type: string}
         time: {type: string, format: date-time, description: When it was parked}
-        behind: {type: integer, description: Events of its stream that wait for it}
+        behind: {type: integer, description: The number of events in its stream that are waiting for it}
     ParkedSelection:
       type: object
       properties:
         stream: {type: string, description: "Give exactly one of `stream`, `id` and `all`"}
         id: {type: string, format: uuid}
         all: {type: boolean}
-        dry_run: {type: boolean, description: Only count them}
+        dry_run: {type: boolean, description: Only count the events}
     Count:
       type: object
       required: [count]
@@ -2216,8 +2216,8 @@ components:
       type: object
       required: [to]
       properties:
-        to: {type: string, description: "The group continues after this position or moment, or at `start` or `end`"}
-        dry_run: {type: boolean, description: Only say what would be delivered again}
+        to: {type: string, description: "The group continues after this position or timestamp, or at `start` or `end`"}
+        dry_run: {type: boolean, description: Only report what would be redelivered}
     Rewound:
       type: object
       required: [from, to, redelivered]
@@ -2230,13 +2230,13 @@ components:
       required: [position, parked]
       properties:
         position: {type: integer}
-        parked: {type: integer, description: Events up to the position that are parked}
+        parked: {type: integer, description: The number of parked events up to the position}
     Deliveries:
       type: object
       required: [deliveries, lease_seconds]
       properties:
         deliveries: {type: array, items: {$ref: "#/components/schemas/Delivery"}}
-        lease_seconds: {type: number, description: How long the worker has for all of them}
+        lease_seconds: {type: number, description: How long the worker has to handle all of the deliveries}
     Delivery:
       type: object
       required: [token, attempt, replay, event]
@@ -2278,26 +2278,26 @@ components:
         time: {type: string, format: date-time}
         actor: {type: string}
         source: {type: string, description: Empty if this version deleted the definition}
-        numbers: {type: string, enum: [decimal, binary], description: "How the rules of a fold, view or upcaster compute"}
-        applied: {type: boolean, description: "`firn apply` has made this version"}
+        numbers: {type: string, enum: [decimal, binary], description: "The arithmetic that the rules of a fold, view or upcaster use"}
+        applied: {type: boolean, description: "`firn apply` created this version"}
         affected: {$ref: "#/components/schemas/Affected"}
     Affected:
       type: object
-      description: What depends on a change or a check of an upcaster, as far as the caller may see it. Left out if nothing does.
+      description: What an upcaster change or check affects, limited to what the caller is allowed to see. Omitted if nothing is affected.
       required: [tag_keys, types, untagged, schedules, schedule_count, schedules_unchecked, groups, nodes_down, notes]
       properties:
-        tag_keys: {type: array, items: {type: string}, description: Whose rules change}
-        types: {type: array, items: {type: string}, description: That match other events because renames change}
+        tag_keys: {type: array, items: {type: string}, description: The tag keys whose rules change}
+        types: {type: array, items: {type: string}, description: The types that match different events because renames change}
         untagged: {type: array, items: {$ref: "#/components/schemas/UntaggedForm"}}
-        schedules: {type: array, items: {type: string}, description: The keys of the first 100 pending schedules with a condition on these}
+        schedules: {type: array, items: {type: string}, description: The keys of the first 100 pending schedules with a condition on these tag keys or types}
         schedule_count: {type: integer}
-        schedules_unchecked: {type: integer, description: "Pending schedules after the first 10,000, which were not looked at"}
+        schedules_unchecked: {type: integer, description: "The number of pending schedules after the first 10,000, which were not checked"}
         groups: {type: array, items: {type: string}}
-        nodes_down: {type: array, items: {type: string}, description: They keep the rules from coming into force}
-        notes: {type: array, items: {type: string}, description: All of it in sentences}
+        nodes_down: {type: array, items: {type: string}, description: "Nodes that are down, and so prevent the rules from becoming active"}
+        notes: {type: array, items: {type: string}, description: The same information as readable sentences}
     UntaggedForm:
       type: object
-      description: A stored type and version that gets no tag with the key, although steps connect it with the type `like`, which does.
+      description: A stored type and version that gets no tag with this key, although upcaster steps connect it to the type in `like`, which does get the tag.
       required: [key, type, schema, like]
       properties:
         key: {type: string}
@@ -2309,15 +2309,15 @@ components:
       required: [definitions]
       properties:
         definitions: {type: array, items: {$ref: "#/components/schemas/Definition"}}
-        managed: {type: boolean, description: "In a list of versions: `firn apply` has set or deleted this name, so a program should not declare it"}
+        managed: {type: boolean, description: "In a list of versions: `firn apply` has set or deleted this definition, so an application should not declare it"}
     DefineRequest:
       type: object
       required: [source]
       properties:
         source: {type: string, description: "The text of a fold or upcaster. For a schema, JSON with `type`, `version`, `schema` and optionally `category`"}
         expect: {$ref: "#/components/schemas/Expectation"}
-        numbers: {type: string, enum: [decimal, binary], description: "For a fold or upcaster whose text states none. By default a name keeps its numbers, and a new one gets `decimal`"}
-        force: {type: boolean, description: Switch the numbers even if snapshots that cannot be computed again depend on them}
+        numbers: {type: string, enum: [decimal, binary], description: "The arithmetic for a fold or upcaster whose source does not specify it. By default, an existing definition keeps its setting, and a new definition gets `decimal`"}
+        force: {type: boolean, description: Change `numbers` even if snapshots that cannot be recomputed depend on it}
     CheckRequest:
       type: object
       required: [source]
@@ -2338,22 +2338,22 @@ components:
       properties:
         streams: {type: integer}
         events: {type: integer}
-        failed: {type: integer, description: Streams in which the fold fails}
+        failed: {type: integer, description: The number of streams on which the fold fails}
         failures: {type: array, items: {$ref: "#/components/schemas/CheckFailure"}, description: The first 100}
-        notes: {type: array, items: {type: string}, description: "What looks like a mistake: rounded decimals, rules for types that no event has, or no events at all"}
+        notes: {type: array, items: {type: string}, description: "Likely mistakes: rounded decimals, rules for types that no event has, or no events at all"}
     UpcasterCheck:
       type: object
       required: [events, changed, failed, types, failures, samples]
       properties:
         events: {type: integer}
         changed: {type: integer}
-        failed: {type: integer, description: "Also counts what fails only once an event is erased"}
-        erasable: {type: integer, description: The events that the rules for personal fields would change}
+        failed: {type: integer, description: Includes events that would fail only after being erased}
+        erasable: {type: integer, description: The number of events that the personal field rules would change}
         types: {type: array, items: {$ref: "#/components/schemas/TypeCount"}}
         failures: {type: array, items: {$ref: "#/components/schemas/CheckFailure"}, description: The first 100}
-        samples: {type: array, items: {$ref: "#/components/schemas/Sample"}, description: "An event of each type and version that changes, up to 1 MiB in all"}
-        groups: {type: array, items: {type: string}, description: The consumer groups that get events which the upcaster is about}
-        notes: {type: array, items: {type: string}, description: "What looks like a mistake: no event changes, or an upcaster in force cannot be read and was left out"}
+        samples: {type: array, items: {$ref: "#/components/schemas/Sample"}, description: "One event for each type and version that changes, up to 1 MiB in total"}
+        groups: {type: array, items: {type: string}, description: The consumer groups that receive events that the upcaster applies to}
+        notes: {type: array, items: {type: string}, description: "Likely mistakes: no event changes, or an active upcaster could not be read and was skipped"}
         affected: {$ref: "#/components/schemas/Affected"}
     TypeCount:
       type: object
@@ -2375,12 +2375,12 @@ components:
       required: [sql]
       properties:
         sql: {type: string, description: "One SELECT, of at most 64 KiB"}
-        args: {description: "A list with the values of `?`, or an object with those of `:name`. A value that is a list or an object is passed as JSON text"}
-        at: {type: [integer, string], description: "A position, or a moment like `2026-03-01`. The default is now"}
-        wait_for: {type: integer, description: Let this node answer once its views have reached this position}
-        local: {type: boolean, description: Let this node answer without asking the leader; it may lag}
-        strict: {type: boolean, description: Refuse to answer from a view with failed rows}
-        fail_on_warning: {type: boolean, description: Refuse an answer that would have a warning}
+        args: {description: "An array of values for `?` placeholders, or an object for `:name` placeholders. A value that is itself an array or an object is passed as JSON text"}
+        at: {type: [integer, string], description: "A position, or a timestamp such as `2026-03-01`. The default is now"}
+        wait_for: {type: integer, description: Run the query on this node once its views have reached this position}
+        local: {type: boolean, description: Run the query on this node without contacting the leader. The result may be stale}
+        strict: {type: boolean, description: Fail the query if a view has failed rows}
+        fail_on_warning: {type: boolean, description: Fail the query if the result would have a warning}
     SQLResult:
       type: object
       required: [columns, types, rows, position, views]
@@ -2389,27 +2389,27 @@ components:
         types:
           type: array
           items: {type: [string, "null"]}
-          description: For each column `text`, `integer`, `real`, `decimal`, `boolean`, `time`, `json` or `blob`; null if its values have no one type
+          description: "Each column's type: `text`, `integer`, `real`, `decimal`, `boolean`, `time`, `json` or `blob`, or null if its values have no common type"
         rows:
           type: array
           items: {type: array, items: {}}
-          description: Integers and decimals are numbers with all their digits. A time is RFC 3339, a blob base64, an infinite real `"Infinity"` or `"-Infinity"`
-        position: {type: integer, description: At which all tables were read}
+          description: Integers and decimals are numbers with all their digits. Times are RFC 3339 strings, blobs are base64, and an infinite real is `"Infinity"` or `"-Infinity"`
+        position: {type: integer, description: The position at which all tables were read}
         views: {type: object, additionalProperties: {$ref: "#/components/schemas/ViewUsed"}, description: "The views that were read, by name"}
         static_types:
           type: array
           items: {type: [string, "null"]}
-          description: For each column the type that follows from the statement alone, or null. Missing if all are null
-        warnings: {type: array, items: {$ref: "#/components/schemas/SQLWarning"}, description: Missing if there are none}
-        elapsed_ms: {type: number, description: "How long the node took to answer, waiting included. Missing in the answers of a watch"}
+          description: Each column's type if it can be inferred from the statement alone, or null. Omitted if all are null
+        warnings: {type: array, items: {$ref: "#/components/schemas/SQLWarning"}, description: Omitted if there are none}
+        elapsed_ms: {type: number, description: "How long the query took on the node, including waiting. Omitted in the results of a watch"}
     SlowQueries:
       type: object
       required: [node, threshold_ms, total, queries]
       properties:
         node: {type: string}
-        threshold_ms: {type: number, description: From which a query is slow}
-        total: {type: integer, description: "Slow queries since the node's start, of which it keeps the latest 200"}
-        queries: {type: array, items: {$ref: "#/components/schemas/SlowQuery"}, description: The newest first}
+        threshold_ms: {type: number, description: The duration at which a query counts as slow}
+        total: {type: integer, description: The number of slow queries since the node started. It keeps the latest 200}
+        queries: {type: array, items: {$ref: "#/components/schemas/SlowQuery"}, description: Newest first}
     SlowQuery:
       type: object
       required: [time, elapsed_ms, result, rows, user, client, watch, statement]
@@ -2420,13 +2420,13 @@ components:
         rows: {type: integer}
         user: {type: string, description: Empty in a store without users}
         client: {type: string, description: The address of the caller's connection}
-        watch: {type: boolean, description: It was one run of a watch}
+        watch: {type: boolean, description: The query was one run of a watch}
         statement: {type: string, description: "With `?` for each literal, and without comments"}
     Unsettled:
       type: object
       required: [events, more]
       properties:
-        events: {type: array, items: {$ref: "#/components/schemas/UnsettledEvent"}, description: "Those in flight, the longest held first; then the oldest that wait for a retry"}
+        events: {type: array, items: {$ref: "#/components/schemas/UnsettledEvent"}, description: "The events in flight, longest held first, followed by the oldest events that are waiting for a retry"}
         more: {type: boolean}
     UnsettledEvent:
       type: object
@@ -2438,11 +2438,11 @@ components:
         position: {type: integer}
         id: {type: string, format: uuid}
         type: {type: string, description: As stored}
-        age_seconds: {type: number, description: Since it was appended}
-        held_seconds: {type: number, description: How long its consumer has had it; 0 unless it is in flight}
+        age_seconds: {type: number, description: The time since the event was appended}
+        held_seconds: {type: number, description: "How long the consumer has held the event, or 0 if it is not in flight"}
         due: {type: string, format: date-time, description: "The end of its lease, or the time of the next attempt"}
-        failures: {type: integer, description: Attempts that have failed}
-        last_error: {type: string, description: "Empty if there is none, or the event was erased or hidden since"}
+        failures: {type: integer, description: The number of failed attempts}
+        last_error: {type: string, description: "Empty if there was no error, or if the event has since been erased or hidden"}
     PlanRequest:
       type: object
       required: [source]
@@ -2454,15 +2454,15 @@ components:
       type: object
       required: [harmful, sampled, changes, unchanged, rebuilt, refolded, findings, notes, unlisted]
       properties:
-        harmful: {type: boolean, description: A finding is harmful}
-        sampled: {type: boolean, description: "Some findings are about a sample, which can miss a change"}
+        harmful: {type: boolean, description: At least one finding is harmful}
+        sampled: {type: boolean, description: "Some findings are based on a sample, which can miss a change"}
         changes: {type: array, items: {$ref: "#/components/schemas/PlanChange"}}
         unchanged: {type: integer}
         rebuilt: {type: array, items: {type: string}, description: The views that would be built}
         refolded: {type: array, items: {type: string}, description: The folds whose states would be computed again}
         findings: {type: array, items: {$ref: "#/components/schemas/PlanFinding"}}
         notes: {type: array, items: {type: string}}
-        unlisted: {type: array, items: {type: string}, description: What the store has and the source does not name}
+        unlisted: {type: array, items: {type: string}, description: Definitions in the store that the source does not mention}
     PlanChange:
       type: object
       required: [action, kind, name, file, diff]
@@ -2470,8 +2470,8 @@ components:
         action: {type: string, description: "`create`, `update`, `delete` or `adopt`"}
         kind: {type: string}
         name: {type: string}
-        file: {type: string, description: Its place in the source}
-        drift: {type: string, description: Who has changed it since it was last applied}
+        file: {type: string, description: Where it is in the source}
+        drift: {type: string, description: Who changed it since it was last applied}
         diff: {type: string, description: "In the unified format, without a header"}
     PlanFinding:
       type: object
@@ -2487,14 +2487,14 @@ components:
         sampled: {type: boolean}
         examples: {type: array, items: {type: string}}
     SQLWarning:
-      description: Why an answer may be incomplete, or not what the statement's author meant. Show it to the user.
+      description: Why a result may be incomplete, or may not be what the query's author intended. Show it to the user.
       type: object
       required: [kind, message]
       properties:
-        kind: {type: string, description: "`failed_rows`, `partial_rows`, `keyless_events`, `outdated_view`, `failed_upcast`, `type`, `precision` or `statement`. More may come"}
+        kind: {type: string, description: "`failed_rows`, `partial_rows`, `keyless_events`, `outdated_view`, `failed_upcast`, `type`, `precision` or `statement`. Later releases may add kinds"}
         message: {type: string}
     ViewUsed:
-      description: "`partial` and `keyless` are missing if they are 0."
+      description: "`partial` and `keyless` are omitted if they are 0."
       type: object
       required: [version, failed]
       properties:
@@ -2514,20 +2514,20 @@ components:
         name: {type: string}
         follows: {type: array, items: {type: string}, description: The prefixes of the streams that it folds}
         columns: {type: array, items: {$ref: "#/components/schemas/Column"}}
-        history: {type: boolean, description: It keeps the earlier versions of its rows}
-        version: {type: integer, description: "Of the definition that answers queries; 0: none does yet"}
-        position: {type: integer, description: Up to which that version has folded}
-        lag: {type: integer, description: Positions from there to this node's head}
+        history: {type: boolean, description: Whether the view keeps earlier versions of its rows}
+        version: {type: integer, description: "The definition version that serves queries, or 0 if no version does yet"}
+        position: {type: integer, description: The position up to which that version has processed events}
+        lag: {type: integer, description: How many positions the view is behind this node's head position}
         rows: {type: integer}
-        failed: {type: integer, description: "Rows that a failing event has removed, and events whose key has failed"}
+        failed: {type: integer, description: "Rows that were removed because an event failed, and events whose key could not be computed"}
         building: {$ref: "#/components/schemas/ViewBuild"}
-        trouble: {type: string, description: Why the view makes no progress on this node}
+        trouble: {type: string, description: Why the view is not making progress on this node}
         partial: {type: integer, description: Rows that lack the beginning of a stream}
         keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
-        first_keyless: {type: string, description: "Names the first of these, for people"}
-        outdated: {type: boolean, description: "An earlier release made the rows, and the node is building them again"}
-        bytes: {type: integer, description: "On this node's disk, with its past, its indexes and a version that is being built; missing if not known"}
-        retention: {type: string, description: "How long it keeps earlier versions, like `12h0m0s`; missing if there is no limit"}
+        first_keyless: {type: string, description: A readable description of the first keyless event}
+        outdated: {type: boolean, description: "The rows were built by an earlier release, and the node is rebuilding them"}
+        bytes: {type: integer, description: "The size on this node's disk, including earlier row versions, indexes and any version that is being built. Omitted if unknown"}
+        retention: {type: string, description: "How long the view keeps earlier row versions, such as `12h0m0s`. Omitted if there is no limit"}
     Column:
       type: object
       required: [name, type]
@@ -2535,7 +2535,7 @@ components:
         name: {type: string}
         type: {type: string}
     ViewBuild:
-      description: The version that will answer next, once its position has reached the head.
+      description: The version that will serve queries once its position reaches the head position.
       type: object
       required: [version, position, head]
       properties:
@@ -2546,32 +2546,32 @@ components:
       type: object
       required: [columns, rows, removed, checkpoint, caught_up, pending, position, version, total, failed, partial, keyless]
       properties:
-        start: {type: string, enum: [new, other-history, other-version, expired], description: "Why the feed starts with this page. Forget the rows that you have"}
+        start: {type: string, enum: [new, other-history, other-version, expired], description: Why the feed starts from the beginning with this page. Discard the rows that you have}
         columns: {type: array, items: {$ref: "#/components/schemas/Column"}, description: "`_key`, the view's columns, `_position` and `_partial`"}
-        rows: {type: array, items: {type: array, items: {}}, description: "New or changed rows, with values as in an answer to SQL"}
-        removed: {type: array, items: {type: string}, description: Keys without a row}
+        rows: {type: array, items: {type: array, items: {}}, description: "New or changed rows, with values encoded as in a SQL result"}
+        removed: {type: array, items: {type: string}, description: Keys that have no row}
         checkpoint: {type: string}
-        caught_up: {type: boolean, description: "With this page, your rows are the view at `position`"}
-        pending: {type: integer, description: Changes after this page}
+        caught_up: {type: boolean, description: "After you apply this page, your rows match the view at `position`"}
+        pending: {type: integer, description: The number of changes after this page}
         position: {type: integer}
         version: {type: integer}
-        total: {type: integer, description: The rows of the view}
+        total: {type: integer, description: The number of rows in the view}
         failed: {type: integer, description: Rows that are missing because they have failed}
         partial: {type: integer, description: Rows that lack the beginning of a stream}
         keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
-        first_keyless: {type: string, description: "Names the first of these, for people"}
-        outdated: {type: boolean, description: "An earlier release made the rows, and the node is building them again"}
+        first_keyless: {type: string, description: A readable description of the first keyless event}
+        outdated: {type: boolean, description: "The rows were built by an earlier release, and the node is rebuilding them"}
     ViewFailurePage:
       type: object
       required: [failures]
       properties:
         failures: {type: array, items: {$ref: "#/components/schemas/ViewFailure"}}
-        next: {type: integer, description: "If the page is full, the `after` of the next one"}
+        next: {type: integer, description: "If the page is full, send this as `after` for the next page"}
     ViewFailure:
       type: object
       required: [stream, revision, position, type, reason]
       properties:
-        key: {type: string, description: Of the row; missing if computing the key has failed}
+        key: {type: string, description: The row's key. Omitted if the key could not be computed}
         stream: {type: string}
         revision: {type: integer}
         position: {type: integer}
@@ -2583,17 +2583,17 @@ components:
       properties:
         name: {type: string}
         events: {type: integer}
-        complete: {type: boolean, description: All events were folded before the time was over}
+        complete: {type: boolean, description: All events were folded within the time limit}
         rows: {type: integer}
         failed: {type: integer}
         failures: {type: array, items: {$ref: "#/components/schemas/ViewFailure"}, description: The first ten}
-        largest_key: {type: string, description: Of the row with the largest state}
+        largest_key: {type: string, description: The key of the row with the largest state}
         largest_bytes: {type: integer}
         events_per_second: {type: integer}
         warnings: {type: array, items: {type: string}}
         partial: {type: integer, description: Rows that lack the beginning of a stream}
         keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
-        estimated_bytes: {type: integer, description: "What the view would take on each node's disk; extrapolated unless `complete`"}
+        estimated_bytes: {type: integer, description: The disk space that the view would use on each node. It is extrapolated unless `complete` is true}
     ViewSuggestion:
       type: object
       required: [source]
@@ -2605,71 +2605,71 @@ components:
       properties:
         id: {type: string, format: uuid}
         history: {type: string, format: uuid}
-        node: {type: string, description: The node that answers}
-        leader: {type: string, description: Empty if it knows none}
+        node: {type: string, description: The node that served the request}
+        leader: {type: string, description: Empty if this node knows of no leader}
         term: {type: integer}
         version: {type: integer, description: The cluster version}
-        access: {type: string, description: What callers have to present}
-        warnings: {type: array, items: {type: string}, description: What needs attention}
+        access: {type: string, description: The credentials that callers must present}
+        warnings: {type: array, items: {type: string}, description: Problems that need attention}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
         bucket: {$ref: "#/components/schemas/Bucket"}
-        last_backup: {type: string, format: date-time, description: When a member last sent a single backup}
+        last_backup: {type: string, format: date-time, description: When a node last served a one-off backup}
         tasks:
           type: array
           items: {$ref: "#/components/schemas/Task"}
-          description: All background tasks of the node that answers, and the failing ones of the other members
+          description: All background tasks on the node that served the request, and the failing tasks on the other nodes
     Task:
       type: object
       required: [node, name, scope, failures]
       properties:
         node: {type: string}
         name: {type: string}
-        scope: {type: string, description: "How long it runs: `node`, `replica` or `term`"}
-        failures: {type: integer, description: In a row; 0 if the task works}
-        last_error: {type: string, description: Kept after the task has recovered. The details need the right operate}
-        failed_at: {type: string, format: date-time, description: Of the last error}
+        scope: {type: string, description: "The task's lifetime: `node`, `replica` or `term`"}
+        failures: {type: integer, description: "The number of consecutive failures, or 0 if the task is working"}
+        last_error: {type: string, description: Kept after the task has recovered. The details require the `operate` permission}
+        failed_at: {type: string, format: date-time, description: The time of the last error}
     Bucket:
       type: object
       description: >-
-        The continuous backup. The URL, the endpoint and the details of trouble, advice and loss need the
-        right backup or operate.
+        The continuous backup. `url`, `endpoint` and the details in `trouble`, `advice` and `loss` require the
+        `backup` or `operate` permission.
       required: [keep, lag_seconds, spans, stranded]
       properties:
         url: {type: string}
         endpoint: {type: string}
-        keep: {type: string, description: How far back a restore can reach}
-        lag_seconds: {type: number, description: For how long this node has had changes that the bucket lacks}
-        upload: {type: string, format: date-time, description: Of the newest object}
-        base: {type: string, format: date-time, description: When the newest full copy was taken}
-        spans: {type: array, items: {$ref: "#/components/schemas/BucketSpan"}, description: The oldest first; between two is a gap}
-        stranded: {type: boolean, description: The newest events cannot be restored until a base is finished}
-        trouble: {type: string, description: Why the backup does not advance or cannot be restored}
-        checked: {type: string, format: date-time, description: When the leader last read the bucket; missing if it never has}
-        unopened_objects: {type: integer, description: Objects that it has listed and not opened yet}
-        loss: {type: string, description: The last objects that were found missing or unreadable; it outlasts their repair}
+        keep: {type: string, description: How far back point-in-time recovery can reach}
+        lag_seconds: {type: number, description: How long this node has had changes that are not in the bucket}
+        upload: {type: string, format: date-time, description: The upload time of the newest object}
+        base: {type: string, format: date-time, description: When the newest base backup was taken}
+        spans: {type: array, items: {$ref: "#/components/schemas/BucketSpan"}, description: Oldest first. There is a gap between any two spans}
+        stranded: {type: boolean, description: The newest events cannot be restored until a base backup finishes}
+        trouble: {type: string, description: Why the backup is not advancing or cannot be restored}
+        checked: {type: string, format: date-time, description: When the leader last read the bucket. Omitted if it never has}
+        unopened_objects: {type: integer, description: Objects that the leader has listed but not yet opened}
+        loss: {type: string, description: The last objects that were found missing or unreadable. This is still reported after they are repaired}
         loss_found: {type: string, format: date-time}
-        advice: {type: string, description: About settings of the bucket that harm backups}
+        advice: {type: string, description: Advice about bucket settings that harm backups}
         archive: {$ref: "#/components/schemas/Archive"}
     Archive:
       type: object
-      description: Which layers are in the bucket, and what the node that answers has on its disk
+      description: The layers that are archived in the bucket, and what is on the disk of the node that served the request
       required: [state, layers, through, bytes, local_layers, local_bytes, cached_bytes, cache_bytes_max, retired, copying]
       properties:
-        state: {type: string, description: "`on`, `kept` if no further layers move, or `off`"}
-        layers: {type: integer, description: Archived}
+        state: {type: string, description: "`on`, `off`, or `kept` if no further layers are being archived"}
+        layers: {type: integer, description: The number of archived layers}
         through: {type: integer, description: The last archived position}
-        bytes: {type: integer, description: Of the archived layers}
+        bytes: {type: integer, description: The size of the archived layers}
         local_layers: {type: integer, description: Sealed layers whose events are on the disk}
-        local_bytes: {type: integer, description: "Of the store's files"}
+        local_bytes: {type: integer, description: The size of the store's files}
         cached_bytes: {type: integer}
         cache_bytes_max: {type: integer}
         retired: {type: integer, description: Replaced objects that are not deleted yet}
-        trouble: {type: string, description: Why layers do not move}
-        holds: {type: array, items: {type: string}, description: Restored histories for whose sake no object is deleted}
-        copying: {type: integer, description: Layers whose objects are still those of the history before a restore}
+        trouble: {type: string, description: Why layers are not being archived}
+        holds: {type: array, items: {type: string}, description: Restored histories that prevent objects from being deleted}
+        copying: {type: integer, description: Layers whose objects still belong to the history before a restore}
     BucketSpan:
       type: object
-      description: Positions between which every point can be restored
+      description: A range of positions in which every point can be restored
       required: [from, to]
       properties:
         from: {type: integer}
@@ -2687,7 +2687,7 @@ components:
         peer: {type: string}
         http: {type: string}
         applied: {type: integer, description: Index in the Raft log}
-        lag: {type: integer, description: Entries of the Raft log}
+        lag: {type: integer, description: The lag in Raft log entries}
         version: {type: string}
         disk_free: {type: integer}
         damage: {type: string}
@@ -2695,41 +2695,41 @@ components:
       type: object
       required: [node, time, head, events, streams, layers, disk_bytes, reads, subscriptions]
       properties:
-        node: {type: string, description: The node that answers}
-        time: {type: string, format: date-time, description: "Its clock, to compute rates with"}
-        head: {type: integer, description: Grows by one with each event appended in the cluster}
+        node: {type: string, description: The node that served the request}
+        time: {type: string, format: date-time, description: "The current time on the node, for computing rates"}
+        head: {type: integer, description: Increases by one for each event that is appended to the cluster}
         events: {type: integer}
         streams: {type: integer}
         layers: {type: integer}
         disk_bytes: {type: integer}
         reads: {type: integer, description: "Reads of events and states on this node since it started, by any protocol"}
-        subscriptions: {type: integer, description: Open on this node}
+        subscriptions: {type: integer, description: The number of open subscriptions on this node}
     Trends:
       type: object
       required: [node, interval_seconds, samples]
       properties:
-        node: {type: string, description: The node that has taken the samples}
+        node: {type: string, description: The node that took the samples}
         interval_seconds: {type: number}
         samples: {type: array, items: {$ref: "#/components/schemas/TrendSample"}, description: Oldest first}
     TrendSample:
       type: object
       description: |
-        The interval that ends at `time`. What the node did not know is absent, and never 0.
-        Each map of lags has the 8 names that were furthest behind at `time`.
+        The interval that ends at `time`. Unknown values are omitted, never reported as 0.
+        Each lag map has the 8 names that were furthest behind at `time`.
       required: [time, leader]
       properties:
         time: {type: string, format: date-time}
-        leader: {type: boolean, description: Whether the node led}
-        events_per_second: {type: number, description: "Appended in the cluster, without system events. Absent unless the node was up to date"}
+        leader: {type: boolean, description: Whether the node was the leader}
+        events_per_second: {type: number, description: "Events appended to the cluster, excluding system events. Omitted unless the node was up to date"}
         reads_per_second: {type: number, description: "Reads of events and states, and SQL queries, on this node"}
         appends: {$ref: "#/components/schemas/Latency"}
-        group_lag: {type: object, additionalProperties: {type: integer}, description: "Events by group, as in its `lag`. Only the leader has them"}
-        view_lag: {type: object, additionalProperties: {type: integer}, description: "Positions by view, on this node"}
-        node_lag: {type: object, additionalProperties: {type: integer}, description: "Log entries by member that was up, as in `/v1/cluster`"}
+        group_lag: {type: object, additionalProperties: {type: integer}, description: "Each group's lag in events, as in its `lag` field. Only the leader reports this"}
+        view_lag: {type: object, additionalProperties: {type: integer}, description: "Each view's lag in positions, on this node"}
+        node_lag: {type: object, additionalProperties: {type: integer}, description: "The lag in log entries of each node that was up, as in `/v1/cluster`"}
     Latency:
       type: object
       description: |
-        The successful appends that this node has answered; absent if there were none.
+        The successful appends that this node served. Omitted if there were none.
         The quantiles are estimated from the buckets of `firn_append_seconds`, and are at most 10 seconds.
       required: [count, median_seconds, p99_seconds]
       properties:
@@ -2744,7 +2744,7 @@ components:
         proof: {type: string, description: "`token`, `certificate`, `oidc`, or empty if the store is open"}
         admin: {type: boolean}
         roles: {type: array, items: {type: string}}
-        rights: {type: array, items: {type: string}, description: Those that it has on at least some streams}
-        allow: {type: array, items: {type: string}, description: "Its rules, like `read,append:order-`; none for an admin"}
+        rights: {type: array, items: {type: string}, description: The permissions that the caller has on at least some streams}
+        allow: {type: array, items: {type: string}, description: "The caller's rules, such as `read,append:order-`. Empty for an admin"}
         deny: {type: array, items: {type: string}}
-        until: {type: string, format: date-time, description: When the user or its proof expires}
+        until: {type: string, format: date-time, description: When the user or its credential expires}
