@@ -47,7 +47,7 @@ func TestHints(t *testing.T) {
 		{"read late-1 --occurred --from 2020-06-01 --limit 1", exitDone, 1, ""},
 		{"read late-1 --occurred --from 2020-06-01 --backwards", exitDone, 1, ""},
 		{"read --category late --occurred --from 2020-01-01 --at 2021-01-01", exitDone, 2, ""},
-		{"read late-1 --occurred --from 1", exitUsage, 0, "with a moment"},
+		{"read late-1 --occurred --from 1", exitUsage, 0, "with a timestamp"},
 		{"read cafe\u0301-1", exitNotFound, 0, `$'caf\u00e9-1'`},
 		{"truncate b\u00fcro-1 --before 1 --yes", exitNotFound, 0, `$'bu\u0308ro-1'`},
 		{"read caf\u00e9-2", exitNotFound, 0, "is the name right?\n"},

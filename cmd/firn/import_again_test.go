@@ -180,7 +180,7 @@ func TestImportInReverseCutOff(t *testing.T) {
 func TestImportOfAnEndlessPipeWithAWrongPath(t *testing.T) {
 	c := newCLI(t)
 	r := c.run(cloudEvents(3), "import", "-", "--name", "feed", "--data", "data.m")
-	if r.status != exitOther || !strings.Contains(r.err, `"data" has the members "n"`) || c.streamsAndTypes() != "" {
+	if r.status != exitOther || !strings.Contains(r.err, `"data" has the fields "n"`) || c.streamsAndTypes() != "" {
 		t.Errorf("exit %d: %s", r.status, r.err)
 	}
 }

@@ -60,10 +60,10 @@ func newRootCommand(c *console) *cobra.Command {
 	}{
 		{"Start a cluster:", []*cobra.Command{newUpCommand(c), newServeCommand(c), newDemoCommand(c)}},
 		{"Write and read events:", []*cobra.Command{newAppendCommand(c), newReadCommand(c), newTraceCommand(c), newSubscribeCommand(c), newScheduleCommand(c), newStreamsCommand(c)}},
-		{"Look into the past:", []*cobra.Command{newLogCommand(c), newStateCommand(c), newDiffCommand(c), newBlameCommand(c), newBisectCommand(c)}},
+		{"Inspect past states (time travel):", []*cobra.Command{newLogCommand(c), newStateCommand(c), newDiffCommand(c), newBlameCommand(c), newBisectCommand(c)}},
 		{"Query with SQL:", []*cobra.Command{newViewCommand(c), newSQLCommand(c)}},
 		{"Process events:", []*cobra.Command{newConsumerGroupCommand(c), newConsumeCommand(c), cmdline.Unlisted(newWaitCommand(c))}},
-		{"Define state and event shapes:", []*cobra.Command{newApplyCommand(c), newTestCommand(c), newFoldCommand(c), newSnapshotCommand(c), newUpcasterCommand(c), newSchemaCommand(c)}},
+		{"Define folds, upcasters and schemas:", []*cobra.Command{newApplyCommand(c), newTestCommand(c), newFoldCommand(c), newSnapshotCommand(c), newUpcasterCommand(c), newSchemaCommand(c)}},
 		{"Manage streams:", []*cobra.Command{newDeleteCommand(c), newEraseCommand(c), newTruncateCommand(c), newLimitCommand(c), newMetadataCommand(c)}},
 		{"Import and export:", []*cobra.Command{newImportCommand(c), newExportCommand(c), newSinkCommand(c)}},
 		{"Back up and restore:", []*cobra.Command{newBackupCommand(c), newRestoreCommand(c), newBucketCommand(c)}},
@@ -93,13 +93,20 @@ func eachCommand(cmd *cobra.Command, visit func(*cobra.Command)) {
 	}
 }
 
-const rootHelp = `Firn is an event-sourcing database: streams of events, appended under
-expectations, read as of any point in time.
+const rootHelp = `Firn is an event-sourcing database. It stores events in streams, appends them with
+optimistic concurrency, and reads them as of any point in time.
 
-Points in time (--from, --at) are inclusive: 5 is a revision of a stream, or a
-position where several streams are read; @120 is always a position; start and
-end; a moment like 2026-03-01T14:32:07Z, or 2026-03-01 for its start in UTC; 2h,
-2h30m or 3d is so long ago.
+A point in time (--from, --at) is inclusive, and is one of:
+  5                      a revision, or a position if several streams are read
+  @120                   a position
+  start, end             before the first event, after the last event
+  2026-03-01T14:32:07Z   a timestamp
+  2026-03-01             the start of that day in UTC
+  2h, 2h30m, 3d          that long ago
 
-Exit status: 0 done; 1 other; 2 bad input; 3 conflict; 4 not found; 5 unavailable,
-nothing was done; 6 unknown, it may have been done; 7 damage found; 8 not allowed.`
+Exit status:
+  0  success         5  unavailable; nothing was done
+  1  other error     6  unknown outcome; the operation may have succeeded
+  2  invalid input   7  corruption found
+  3  conflict        8  not allowed
+  4  not found`

@@ -24,13 +24,14 @@ type metadataOptions struct {
 func newMetadataCommand(c *console) *cobra.Command {
 	var o metadataOptions
 	cmd := &cobra.Command{
-		Use:     "metadata STREAM [--set JSON]",
-		Short:   "Show or set the free metadata of a stream",
-		Long:    "Show or set the free metadata of a stream. It also shows the limits, which firn limit sets.",
+		Use:   "metadata STREAM [--set JSON]",
+		Short: "Show or set a stream's custom metadata",
+		Long: `Show or set a stream's custom metadata. The output also includes the stream's retention
+policy, which you set with firn limit.`,
 		Example: `  firn metadata order-42 --set '{"owner":"shop"}'`,
 	}
 	o.complete(c, cmd)
-	cmd.Flags().String("set", "", "replace the free metadata by this JSON; an empty text removes it")
+	cmd.Flags().String("set", "", "replace the custom metadata with this JSON; an empty string removes it")
 	cmdline.UnlistFlags(cmd, "category", "max-age", "max-count")
 	return cmd
 }
@@ -40,10 +41,13 @@ func newLimitCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "limit [STREAM | --category C] [--max-age AGE] [--max-count N]",
 		SuggestFor: []string{"retention"},
-		Short:      "Show or set how long a stream or a category keeps its events",
-		Long: `Show or set the limits of a stream or a category. Events beyond a limit are hidden
-at once, and removed by a scavenge. A category's limits apply where a stream has none
-of its own. A limit that is not given stays as it is; none removes a limit.`,
+		Short:      "Show or set the retention policy of a stream or category",
+		Long: `Show or set the retention policy of a stream or category: a maximum age and a maximum
+number of events. Events that exceed either limit expire. They are hidden immediately,
+and a later scavenge removes them.
+
+A category's limits apply to streams that have none of their own. A limit that you do
+not specify is left unchanged. To remove a limit, set it to none.`,
 		Example: `  firn limit order-42 --max-count 100
   firn limit --category session --max-age 30d
   firn limit order-42 --max-count none`,
@@ -67,9 +71,9 @@ func (o *metadataOptions) complete(c *console, cmd *cobra.Command) {
 		return c.connected(cmd, func(s *session) error { return runMetadata(s, *o) })
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.category, "category", "", "the limits of this category")
-	f.String("max-age", "", "hide events older than this (36h, 30d), or none")
-	f.String("max-count", "", "hide all but the newest N events, or none")
+	f.StringVar(&o.category, "category", "", "show or set the retention policy of this category instead of a stream")
+	f.String("max-age", "", "maximum age of events, such as 36h or 30d, or none")
+	f.String("max-count", "", "maximum number of events per stream, or none; the oldest events expire first")
 }
 
 func runMetadata(s *session, o metadataOptions) error {
@@ -77,7 +81,7 @@ func runMetadata(s *session, o metadataOptions) error {
 		return usage("name either STREAM or --category C")
 	}
 	if o.category != "" && o.set != nil {
-		return usage("--set is for a stream; a category has limits, but no free metadata")
+		return usage("--set is for a stream; a category has a retention policy, but no custom metadata")
 	}
 	if o.set != nil && *o.set != "" && !jsonline.Valid([]byte(*o.set)) {
 		return usage("--set %.64q is not JSON", *o.set)

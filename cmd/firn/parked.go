@@ -14,7 +14,7 @@ import (
 func newParkedCommand(c *console) *cobra.Command {
 	return &cobra.Command{
 		Use:               "parked NAME",
-		Short:             "List the events that a group has set aside, and why",
+		Short:             "List a group's parked events (its dead letter queue) and why they failed",
 		Args:              cmdline.Args("NAME"),
 		ValidArgsFunction: c.completeGroups,
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -34,9 +34,9 @@ type parkedFlags struct {
 }
 
 func (o *parkedFlags) add(f *pflag.FlagSet) {
-	f.StringVar(&o.stream, "stream", "", "those of this stream")
-	f.StringVar(&o.id, "id", "", "the event with this id")
-	f.BoolVar(&o.all, "all", false, "all of the group")
+	f.StringVar(&o.stream, "stream", "", "select the parked events of this stream")
+	f.StringVar(&o.id, "id", "", "select the parked event with this id")
+	f.BoolVar(&o.all, "all", false, "select all of the group's parked events")
 }
 
 func (o *parkedFlags) selection() (which firn.ParkedSelection, err error) {
@@ -65,7 +65,7 @@ func newReplayCommand(c *console) *cobra.Command {
 	var o parkedFlags
 	cmd := &cobra.Command{
 		Use:               "replay NAME [--stream S | --id UUID | --all]",
-		Short:             "Deliver parked events again, then those that wait for them, in order",
+		Short:             "Redeliver parked events, then the events that they were blocking, in order",
 		Args:              cmdline.Args("NAME"),
 		ValidArgsFunction: c.completeGroups,
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -91,7 +91,7 @@ func newDropCommand(c *console) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use:               "drop NAME [--stream S | --id UUID | --all]",
-		Short:             "Give parked events up, and continue with those that wait for them",
+		Short:             "Discard parked events, and deliver the events that they were blocking",
 		Args:              cmdline.Args("NAME"),
 		ValidArgsFunction: c.completeGroups,
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -109,7 +109,7 @@ func newDropCommand(c *console) *cobra.Command {
 						return nil
 					})
 					if err == nil {
-						err = s.confirm(yes, plural(n, "parked event")+" of the group "+words[0]+" will not be handled. Go on?")
+						err = s.confirm(yes, plural(n, "parked event")+" of the group "+words[0]+" will not be handled. Continue?")
 					}
 					if err != nil {
 						return err
@@ -124,6 +124,6 @@ func newDropCommand(c *console) *cobra.Command {
 		},
 	}
 	o.add(cmd.Flags())
-	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	return cmd
 }

@@ -28,7 +28,7 @@ func (s *session) notePast(at firn.Point, state *firn.StreamState) error {
 		notes = append(notes, fmt.Sprintf("revision %d is yet to come; this is revision %d", at.Revision(), state.Revision))
 	}
 	if state.Partial {
-		notes = append(notes, fmt.Sprintf("the beginning of %q is hidden, by a truncation or a limit, and is not in its state", state.Stream))
+		notes = append(notes, fmt.Sprintf("the beginning of %q is hidden, by a truncation or a retention policy, and is not in its state", state.Stream))
 	}
 	for _, note := range notes {
 		if _, err := fmt.Fprintf(s.err, "firn: %s\n", note); err != nil {

@@ -20,13 +20,16 @@ import (
 
 func newProofCommand(c *console) *cobra.Command {
 	cmd := cmdline.Parent("proof", "Keep a tamper-evident audit trail outside the store")
-	cmd.Long = `Keep a signed Merkle tree of all events in a directory of your own, and check the store
-against it. That shows that no event was changed, dropped or inserted since it was
-sealed, without trusting the nodes or their operator. Personal data can still be erased.
+	cmd.Long = `Keep a signed Merkle tree of all events in a directory that you control, and check the
+store against it. Adding an event to the tree is called sealing. A check shows that no
+event was changed, dropped or inserted after sealing, and does not require you to trust
+the nodes or their operator. Personal data can still be erased.
 
-Sealing and checking need the rights read and backup, and no right to write:
+Sealing and checking require the read and backup permissions, but no write access:
 
-  firn user create auditor --allow read,backup`
+  firn user create auditor --allow read,backup
+
+See docs/guides/audit-trail.md.`
 	cmd.AddCommand(newProofCreateCommand(c), newProofSealCommand(c), newProofCheckCommand(c), newProofEventCommand(c), newProofVerifyCommand(c))
 	return cmd
 }
@@ -50,9 +53,10 @@ func newProofCreateCommand(c *console) *cobra.Command {
 	var name, after string
 	cmd := &cobra.Command{
 		Use:   "create DIR --name NAME",
-		Short: "Make a directory with a new signing key",
-		Long: `Make a directory with a new signing key and an empty tree, and print the public key.
-It is also in DIR/key.pub. The name is in each checkpoint, and says whose tree it is.`,
+		Short: "Create a proof directory with a new signing key",
+		Long: `Create a proof directory with a new signing key and an empty tree, and print the public
+key. The public key is also saved in DIR/key.pub. The name identifies the tree's owner,
+and appears in every checkpoint.`,
 		Example: "  firn proof create audit --name shop.example/firn",
 		Args:    proofArgs(),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -75,18 +79,20 @@ It is also in DIR/key.pub. The name is in each checkpoint, and says whose tree i
 			})
 		},
 	}
-	cmd.Flags().StringVar(&name, "name", "", "the name of the tree, like a URL without its scheme")
-	flags.AddDirectory(cmd.Flags(), &after, "after", "", "the directory that this one follows, after a restore has lost sealed events; its checkpoint becomes the first entry")
+	cmd.Flags().StringVar(&name, "name", "", "name of the tree, written like a URL without the scheme")
+	flags.AddDirectory(cmd.Flags(), &after, "after", "", "previous proof directory, if a restore has lost sealed events; its checkpoint becomes the first entry of the new tree")
 	return cmd
 }
 
 func newProofEventCommand(c *console) *cobra.Command {
 	return &cobra.Command{
 		Use:   "event DIR STREAM REVISION",
-		Short: "Print the proof that one event is sealed",
-		Long: `Print the inclusion proof of one sealed event, in the format c2sp.org/tlog-proof. Anybody
-with the public key can check it offline, with firn proof verify. The proof contains the
-event as it is stored, and keeps those values after an erasure.`,
+		Short: "Print the inclusion proof for a sealed event",
+		Long: `Print the inclusion proof for a sealed event, in the c2sp.org/tlog-proof format. Anyone
+who has the public key can check the proof offline with firn proof verify.
+
+The proof contains the event as it is stored. A later erasure does not remove those
+values from the proof.`,
 		Example: "  firn proof event audit order-42 3 > order-42-3.tlog-proof",
 		Args:    proofArgs("STREAM", "REVISION"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -112,17 +118,18 @@ func newProofVerifyCommand(c *console) *cobra.Command {
 	var key string
 	cmd := &cobra.Command{
 		Use:   "verify FILE --key KEY",
-		Short: "Check the proof of one event, offline",
-		Long: `Check what firn proof event has printed, and print its event. It needs neither the store
-nor the directory. Exit status 7 if the proof is false, or signed by another key. FILE may
-be - for standard input.`,
+		Short: "Verify an event's inclusion proof offline",
+		Long: `Verify a proof created by firn proof event, and print the event that it contains. This
+needs neither the store nor the proof directory. Use - as FILE to read standard input.
+
+The exit status is 7 if the proof is invalid or was signed with a different key.`,
 		Example: "  firn proof verify order-42-3.tlog-proof --key audit/key.pub",
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.local(cmd, func(s *session) error { return verifyProof(s, words[0], key) })
 		},
 	}
-	cmd.Flags().StringVar(&key, "key", "", "the public key, or a file with it; get it from the auditor, and not with the proof")
+	cmd.Flags().StringVar(&key, "key", "", "public key, or a file that contains it; obtain it from the auditor, separately from the proof")
 	return cmd
 }
 

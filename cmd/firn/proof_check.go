@@ -27,14 +27,15 @@ func newProofCheckCommand(c *console) *cobra.Command {
 	var o proofCheckOptions
 	cmd := &cobra.Command{
 		Use:   "check DIR [--since FILE]",
-		Short: "Compare the store with what is sealed",
-		Long: `Seal, and then compare every sealed event with the store. It lists each erasure and
-removal with who made it, when, and which fields it replaced. It names each event that
-is changed, missing or inserted without such a record, and then ends with exit status 7.
-A summary comes last.
+		Short: "Check the store against the sealed events",
+		Long: `Seal any new events, then compare every sealed event with the store.
 
-If somebody else can write to the directory, keep copies of DIR/checkpoint elsewhere and
-give them with --since. Otherwise the check proves nothing.`,
+The output lists each recorded erasure and removal: who made it, when, and which fields
+it replaced. It also lists each event that was changed, dropped or inserted without such
+a record; in that case the exit status is 7. The output ends with a summary.
+
+If anyone else can write to the directory, keep copies of DIR/checkpoint elsewhere and
+pass them with --since. Without them, the check proves nothing.`,
 		Example: `  firn proof check audit
   firn proof check audit --since monday.checkpoint --strict`,
 		Args: proofArgs(),
@@ -64,10 +65,10 @@ give them with --since. Otherwise the check proves nothing.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringArrayVar(&o.since, "since", nil, "an earlier checkpoint or proof, which the tree must still contain; may be repeated")
-	f.StringVar(&o.from, "from", "", "compare and list only from this point in time on, as when the archive is unreachable")
-	f.StringVar(&o.at, "at", "", "compare and list only up to this point in time")
-	f.BoolVar(&o.strict, "strict", false, "exit status 7 also for erasures, removals and unseen events")
+	f.StringArrayVar(&o.since, "since", nil, "file with an earlier checkpoint or proof that the tree must still contain; may be repeated")
+	f.StringVar(&o.from, "from", "", "compare and list only events from this point in time on, for example if the archive is unreachable")
+	f.StringVar(&o.at, "at", "", "compare and list only events up to this point in time")
+	f.BoolVar(&o.strict, "strict", false, "also exit with status 7 for erasures, removals and events that the sealer never saw (unseen)")
 	return cmd
 }
 

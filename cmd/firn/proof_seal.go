@@ -13,12 +13,13 @@ func newProofSealCommand(c *console) *cobra.Command {
 	var history string
 	cmd := &cobra.Command{
 		Use:   "seal DIR [--follow]",
-		Short: "Add the new events to the tree, and sign it",
-		Long: `Add the events since the last seal to the tree, and sign a new checkpoint. It destroys the
-salts of events that were erased or removed, so the directory cannot confirm a guess of
-them. It can be interrupted at any time, and continues when it is run again.
+		Short: "Add new events to the tree and sign it",
+		Long: `Add the events appended since the last seal to the tree, and sign a new checkpoint. An
+event is protected only once it is sealed, so run this command often, or use --follow.
+You can interrupt it at any time; the next run resumes the work.
 
-An event is protected from the moment it is sealed. So run this often, or with --follow.`,
+Sealing also destroys the salts of erased and removed events, so that the directory
+cannot be used to confirm a guess about their content.`,
 		Example: `  firn proof seal audit
   firn proof seal audit --follow`,
 		Args: proofArgs(),
@@ -37,8 +38,8 @@ An event is protected from the moment it is sealed. So run this often, or with -
 			return stopped(c.connected(cmd, func(s *session) error { return sealAlways(s, dir, o) }))
 		},
 	}
-	cmd.Flags().BoolVar(&follow, "follow", false, "keep sealing until Ctrl-C, at most once a second")
-	cmd.Flags().StringVar(&history, "history", "", "continue with the restored store that has this history; it must have lost no sealed event")
+	cmd.Flags().BoolVar(&follow, "follow", false, "keep sealing until Ctrl-C, at most once per second")
+	cmd.Flags().StringVar(&history, "history", "", "history id of a restored store to continue with; the restore must not have lost any sealed event")
 	return cmd
 }
 

@@ -34,9 +34,13 @@ func newReadCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "read [STREAM | --all | --category C | --tag T | --id UUID]",
 		Short: "Read events",
-		Long: `Read events. A read by --tag or --query, or by --types alone, ends with a mark: its
-position and history are the --after and --history for firn append. --no-mark leaves
-it out, so that every line is an event.`,
+		Long: `Read events from one stream, from a category or from all streams, or find events by tag
+or id.
+
+If you read by --tag, by --query or by --types alone, the last line of the output is a
+mark instead of an event. To make an append conditional on this read, pass the mark's
+position and history id to firn append as --after and --history. Use --no-mark to print
+only events.`,
 		Example: `  firn read order-42
   firn read --all --from @1000 --limit 100
   firn read --tag room:1 --types Booked,Cancelled
@@ -64,14 +68,14 @@ it out, so that every line is an event.`,
 	f := cmd.Flags()
 	o.Target.Add(f)
 	o.Filter.Add(f)
-	f.StringVar(&o.from, "from", "", "first event, a point in time (default: start, or end with --backwards)")
-	f.StringVar(&o.at, "at", "", "read the past as of this point in time")
-	f.BoolVar(&o.occurred, "occurred", false, "moments in --from and --at are when events occurred, not when they were recorded; everything is read to find them")
-	f.Uint64Var(&o.limit, "limit", 0, "at most so many events (default: no limit)")
-	f.BoolVar(&o.backwards, "backwards", false, "newest first")
-	f.BoolVar(&o.raw, "raw", false, "as stored, not upcast")
-	f.BoolVar(&o.system, "system", false, "also the system's streams, whose names begin with $")
-	f.BoolVar(&o.noMark, "no-mark", false, "leave out the mark that ends a read by --tag, --query or --types")
+	f.StringVar(&o.from, "from", "", "point in time to start reading from (default: start, or end with --backwards)")
+	f.StringVar(&o.at, "at", "", "read the events as of this point in time")
+	f.BoolVar(&o.occurred, "occurred", false, "compare timestamps in --from and --at with when events occurred, not when they were recorded; requires a full scan")
+	f.Uint64Var(&o.limit, "limit", 0, "maximum number of events to print (default: no limit)")
+	f.BoolVar(&o.backwards, "backwards", false, "print the newest events first")
+	f.BoolVar(&o.raw, "raw", false, "print events as stored, without upcasting")
+	f.BoolVar(&o.system, "system", false, "include system streams, whose names start with $")
+	f.BoolVar(&o.noMark, "no-mark", false, "omit the mark that ends a read by --tag, --query or --types")
 	o.Freshness.Add(f)
 	return cmd
 }
@@ -220,7 +224,7 @@ var errStopped = errors.New("stopped")
 func occurredFilter(q *firn.Query) (wanted func(*firn.Event) bool, err error) {
 	from, at := q.From, q.Bound
 	if from.Kind() != firn.PointMoment && at.Kind() != firn.PointMoment {
-		return nil, firn.Errorf(firn.ErrInvalid, "--occurred is for --from or --at with a moment, like 2026-03-01; revisions and positions do not need it")
+		return nil, firn.Errorf(firn.ErrInvalid, "--occurred is for --from or --at with a timestamp, like 2026-03-01; revisions and positions do not need it")
 	}
 	var since, until time.Time
 	if at.Kind() == firn.PointMoment {

@@ -28,50 +28,68 @@ type restoreOptions struct {
 func newRestoreCommand(c *console) *cobra.Command {
 	var o restoreOptions
 	cmd := &cobra.Command{
-		Use:   "restore DIR|URL --to NEWDIR [--copy] [--backup NAME] [--at POSITION|MOMENT]",
-		Short: "Make a node's data directory out of a backup",
-		Long: `Make a node's data directory out of a backup in DIR: the newest, or the one that
---backup names (firn backup list DIR). Every file and every invariant of the
-store is verified. It overwrites nothing: NEWDIR is empty, or does not exist, and
-is there once all of it is durable.
+		Use:   "restore DIR|URL --to NEWDIR [--copy] [--backup NAME] [--at POSITION|TIME]",
+		Short: "Restore a backup into a new data directory",
+		Long: `Restore a backup into a new data directory for a node. The restore verifies every file
+and every invariant of the store. It never overwrites data: NEWDIR must be empty or not
+exist, and it appears only once all of its contents are durable.
 
-The result replaces the cluster that was backed up. For staging or a test, add --copy:
-the store is then a cluster of its own, which cannot write to these backups. Its groups
-and schedules are paused, and it has all archived layers on its disk.
+The restored store is meant to replace the cluster that was backed up. For staging or
+testing, add --copy. A copy is an independent cluster that cannot write to these
+backups. Its consumer groups and schedules are paused, and all archived layers are
+copied to its disk.
 
-A URL, s3://BUCKET/PREFIX or file:///DIRECTORY, names a bucket. The restore then
-takes a base and applies the log after it, to its end or up to --at. --backup takes
-only that base, or with --at begins there. If the bucket has several histories, the
-command lists them and asks for --history.
+Choosing a backup:
+  From a directory (DIR), the command restores the newest backup, or the backup named
+  by --backup (see firn backup list DIR).
 
-Archived layers stay in the bucket, where the restore writes a hold for them: start
-the restored cluster with the same --bucket. --unarchive copies them to NEWDIR
-instead, and so does every restore from a directory.
+  From a bucket (s3://BUCKET/PREFIX or file:///DIRECTORY), it restores a base backup
+  and replays the log that follows it, to the end or up to --at. With --backup, it
+  restores only that base backup; with both --backup and --at, it replays the log from
+  that base backup. If the bucket contains several histories, the command lists them
+  and you must choose one with --history.
 
-The restored store begins a cluster of one node, and others join it:
+Point-in-time recovery:
+  --at restores the store as of a timestamp, or a position at the end of an append.
+  With DIR, that point may be long before the oldest backup. The command takes the
+  first backup that covers the point, and discards the events, stream lifecycle changes
+  (such as deletes) and definitions that came later.
 
-  firn serve --id n1 --dir NEWDIR … --bootstrap n1=PEER-ADDRESS
-  firn serve --id n2 --dir EMPTY … --join CLIENT-ADDRESS-OF-n1
+  Consumer groups then resume from their progress in the newest backup taken before
+  that point, so some events may be redelivered, but none are skipped. If there is no
+  such backup, groups keep their progress from the backup that was cut back, and may
+  skip events unless you run firn group rewind.
 
-It has a new history: consumers that keep positions outside of the store, as read
-models do, are told so (other-history) instead of continuing where events may be
-missing. Consumer groups stand where they stood in the backup.
+Archived layers:
+  When you restore from a bucket, archived layers stay there, and the restore places a
+  hold on them so that they are kept. Start the restored cluster with the same --bucket.
+  With --unarchive, or when you restore from a directory, the layers are copied to
+  NEWDIR instead.
 
-It erases again what was erased since, also with --at, and no file in NEWDIR holds
-the values. The list of erasures is kept beside the backups. The command prints the
-date up to which it knows them; --erasures gives it later ones.
-It also repeats the erasures of other histories there, and names them first, as does
---dry-run. --skip-erasure leaves one out, also in later restores of the restored store.
+Erasures:
+  The restore reapplies the erasures made since the backup, even with --at, so no file
+  in NEWDIR contains the erased values. It reads them from a list that is stored with
+  the backups, and prints the date up to which that list is complete. Use --erasures to
+  supply later erasures.
 
-If schedules are pending, they are paused: they may have fired, or been cancelled,
-since the backup. Check firn schedule list, then run firn schedule resume.
+  It also reapplies the erasures of other histories in the same location, and lists
+  them first, as does --dry-run. --skip-erasure excludes an erasure from this restore
+  and from later restores of the restored store.
 
-With --at, the store is restored as of a position (of the end of an append) or a
-moment. In DIR that may be long before the first backup: it takes the first one that
-holds all of it, whose later events, changes of streams' lives and definitions are
-cut off. Consumer groups begin where they stood in the newest backup from before,
-so that some events may be delivered again, and none is passed over; without one,
-they stand where they stood in the backup that is cut.`,
+After the restore:
+  Start the restored store as a single-node cluster, then let the other nodes join it:
+
+    firn serve --id n1 --dir NEWDIR … --bootstrap n1=PEER-ADDRESS
+    firn serve --id n2 --dir EMPTY … --join CLIENT-ADDRESS-OF-n1
+
+  The store has a new history id. Consumers that keep their position outside the store,
+  such as read models, get an other-history error instead of continuing from a position
+  where events may be missing. Consumer groups resume from their progress in the backup.
+
+  If any schedules are pending, they are paused, because they may have fired or been
+  cancelled since the backup. Check firn schedule list, then run firn schedule resume.
+
+See docs/guides/restoring.md.`,
 		Example: `  firn restore /backups/shop --to /var/lib/firn/n1 --dry-run
   firn restore /backups/shop --to /var/lib/firn/n1 --backup 20260301T120000Z
   firn restore /backups/shop --to /var/lib/firn/n1 --at 2026-03-01T14:32:07Z
@@ -87,10 +105,10 @@ they stand where they stood in the backup that is cut.`,
 		},
 	}
 	f := cmd.Flags()
-	flags.AddDirectory(f, &o.to, "to", "", "the data directory to make")
-	f.BoolVar(&o.dryRun, "dry-run", false, "say what would be done, and do nothing")
-	f.BoolVar(&o.unarchive, "unarchive", false, "copy the archived layers too, for a cluster that will not have this bucket")
-	f.BoolVar(&o.copy, "copy", false, "make a store for staging: a cluster of its own, with groups and schedules paused")
+	flags.AddDirectory(f, &o.to, "to", "", "data directory to create; must be empty or not exist")
+	f.BoolVar(&o.dryRun, "dry-run", false, "show what would be restored, without restoring it")
+	f.BoolVar(&o.unarchive, "unarchive", false, "also copy the archived layers, for a cluster that will not use this bucket")
+	f.BoolVar(&o.copy, "copy", false, "restore as an independent cluster for staging, with consumer groups and schedules paused")
 	flags.AddBucketAccess(f, &o.from.Endpoint, &o.from.KeyFile)
 	f.AddFlagSet(o.choiceFlags())
 	return cmd
@@ -99,9 +117,9 @@ they stand where they stood in the backup that is cut.`,
 // choiceFlags returns the flags that say what is restored.
 func (o *restoreOptions) choiceFlags() *pflag.FlagSet {
 	f := pflag.NewFlagSet("", pflag.ContinueOnError)
-	f.StringVar(&o.name, "backup", "", "the backup to restore (default: the newest)")
-	f.StringVar(&o.at, "at", "", "restore the store as of a position (120) or a moment (2026-03-01T14:32:07Z, 2h ago: 2h)")
-	f.StringArrayVar(&o.erasureFiles, "erasures", nil, "a file with further erasures to make again, from firn erase list -o json (repeatable; -: standard input)")
+	f.StringVar(&o.name, "backup", "", "name of the backup to restore (default: the newest)")
+	f.StringVar(&o.at, "at", "", "restore the store as of a position (120), a timestamp (2026-03-01T14:32:07Z) or a time ago (2h)")
+	f.StringArrayVar(&o.erasureFiles, "erasures", nil, "file with additional erasures to reapply, written by firn erase list -o json, or - for standard input; may be repeated")
 	addSkipErasureFlag(f, &o.skipErasures)
 	o.from.addHistoryFlag(f)
 	return f

@@ -14,17 +14,19 @@ func newRewindCommand(c *console) *cobra.Command {
 	var dryRun bool
 	cmd := &cobra.Command{
 		Use:   "rewind NAME --to P",
-		Short: "Make a group begin again after a point in time, back or forward",
-		Long: `Make a group begin again after a point in time: later events that it follows are
-delivered again, and later ones that it has parked are forgotten.
---to end skips everything there is.`,
+		Short: "Move a group back or forward to a point in time",
+		Long: `Move a consumer group back or forward, so that it continues after the given point in
+time. The group's events after that point are delivered again, and any of them that were
+parked are removed from the parked list.
+
+Use --to end to skip all existing events.`,
 		Example: `  firn group rewind billing --to 2026-03-01 --dry-run
   firn group rewind billing --to @70000`,
 		Args:              cmdline.Args("NAME"),
 		ValidArgsFunction: c.completeGroups,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if to == "" {
-				return usage("--to is missing: a position, a moment, start or end")
+				return usage("--to is missing: a position, a timestamp, start or end")
 			}
 			p, err := moment.ParsePoint("--to", to, false, c.now())
 			if err != nil {
@@ -40,7 +42,7 @@ delivered again, and later ones that it has parked are forgotten.
 			})
 		},
 	}
-	cmd.Flags().StringVar(&to, "to", "", "a position, a moment, start or end")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only say what that would redeliver")
+	cmd.Flags().StringVar(&to, "to", "", "point in time to continue after: a position, a timestamp, start or end")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "report how many events would be redelivered, without changing the group")
 	return cmd
 }

@@ -13,14 +13,18 @@ import (
 )
 
 func newRoleCommand(c *console) *cobra.Command {
-	cmd := cmdline.Parent("role", "See and change the roles that users share")
-	cmd.Long = `See and change the roles that users share. A role is a name for some rules. A rule
-is RIGHTS, or RIGHTS:PREFIX for the streams whose names begin so.
+	cmd := cmdline.Parent("role", "Manage roles, which are sets of permissions shared by users")
+	cmd.Long = `Manage roles. A role is a named set of rules that users can share. A rule has the form
+PERMISSIONS, or PERMISSIONS:PREFIX to cover only the streams whose names start with
+PREFIX.
 
-Rights on streams: read, append, delete, consume, erase; all:PREFIX means the first four.
-Rights on the store: operate, metrics, backup.`
+  Stream permissions:  read, append, delete, consume, erase
+  Store permissions:   operate, metrics, backup
+
+all:PREFIX stands for read, append, delete and consume; it does not include erase. See
+docs/reference/permissions.md.`
 	remove := newUndefineCommand(c, "role", func() firn.DefinitionClass { return firn.RoleDefinition }, func() []string { return nil })
-	remove.Short = "Delete a role that no user has"
+	remove.Short = "Delete a role that is not assigned to any user"
 	cmd.AddCommand(newRoleCreateCommand(c), remove, newRoleListCommand(c), newRoleShowCommand(c))
 	return cmd
 }
@@ -103,7 +107,7 @@ func newRoleShowCommand(c *console) *cobra.Command {
 			return c.connected(cmd, func(s *session) error { return showRole(s, words[0], versions) })
 		},
 	}
-	cmd.Flags().BoolVar(&versions, "versions", false, "list all its versions, and who made them")
+	cmd.Flags().BoolVar(&versions, "versions", false, "list all versions of the role, and who created each")
 	return cmd
 }
 

@@ -23,23 +23,23 @@ func newScavengeCommand(c *console) *cobra.Command {
 	var o scavengeOptions
 	cmd := &cobra.Command{
 		Use:   "scavenge [--dry-run | --purge]",
-		Short: "Give back the space of what is hidden",
-		Long: `Give back the space of events that are hidden: deleted, truncated, tombstoned or
-past a limit. Until then, a read of the past still shows those that were deleted
-or passed a limit later. Afterwards they are gone from every point in time.
-Positions and revisions stay as they are.
+		Short: "Reclaim the disk space of deleted and expired events",
+		Long: `Reclaim the disk space of hidden events: those that were deleted, truncated or
+tombstoned, or that have expired. Until a scavenge, a read as of an earlier point in
+time still shows events that were deleted or expired after that point. A scavenge
+removes them from every point in time. Positions and revisions do not change.
 
-It returns once the leader has removed them; the other nodes do so by themselves,
-slowly, without disturbing anybody.
+The command returns once the leader has removed the events. The other nodes remove them
+gradually in the background, without disrupting clients.
 
-Old files, the Raft log above all, hold them for longer. With --purge the command
-returns once no file of any node holds them. It names the nodes that are down, and
-then ends with exit status 5; run it again when they are back. For personal data,
-use firn erase.
+Removed events remain for longer in old files, mainly the Raft log. With --purge, the
+command returns only when no file on any node contains them. If any nodes are down, it
+lists them and exits with status 5; run it again when they are back. To remove personal
+data, use firn erase.
 
-A bucket (firn serve --bucket) holds them until its backups expire, and the purge
-says when. --drop-backups takes a new backup and deletes all earlier ones, for
-good. Exit status 5 if that was not possible.`,
+A backup bucket (firn serve --bucket) keeps removed events until its backups expire, and
+--purge reports when that will be. --drop-backups takes a new backup and permanently
+deletes all earlier backups. The exit status is 5 if that was not possible.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.dryRun && o.purge {
@@ -52,9 +52,9 @@ good. Exit status 5 if that was not possible.`,
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVar(&o.dryRun, "dry-run", false, "only count what would be removed, on the node addressed")
-	f.BoolVar(&o.purge, "purge", false, "wait until no file of any node holds what is removed")
-	f.BoolVar(&o.dropBackups, "drop-backups", false, "with --purge: replace all backups of the cluster in its bucket by a new one")
+	f.BoolVar(&o.dryRun, "dry-run", false, "count what would be removed on the addressed node, without removing it")
+	f.BoolVar(&o.purge, "purge", false, "wait until no file on any node contains the removed events")
+	f.BoolVar(&o.dropBackups, "drop-backups", false, "with --purge: take a new backup and permanently delete the cluster's earlier backups from its bucket")
 	return cmd
 }
 

@@ -16,15 +16,17 @@ import (
 )
 
 func newScheduleCommand(c *console) *cobra.Command {
-	cmd := cmdline.Parent("schedule", "Append events when their time has come (deadlines)")
-	cmd.Long = `A schedule is a key, a due time, and an append that is made then: once, never
-early, and only if its conditions still hold. To set, move or cancel one in the
-same atomic step as other events, see firn append --help.`
+	cmd := cmdline.Parent("schedule", "Schedule events to be appended later, such as deadlines")
+	cmd.Long = `Schedule events to be appended later. A schedule has a key, a due time and the events to
+append. It fires once, never early, and only if its conditions still hold.
+
+To create, move or cancel a schedule atomically with an append of other events, see
+firn append --help. For an introduction, see docs/guides/deadlines.md.`
 	cmd.AddCommand(
 		newScheduleSetCommand(c), newScheduleMoveCommand(c), newScheduleCancelCommand(c), newScheduleRetryCommand(c), newScheduleTakeOverCommand(c),
 		newScheduleListCommand(c), newScheduleShowCommand(c), newScheduleStatusCommand(c),
-		newSchedulePauseCommand(c, "pause", "Keep all schedules from firing; they can still be changed", store.PauseSchedules),
-		newSchedulePauseCommand(c, "resume", "Let schedules fire again, first those that are overdue", store.ResumeSchedules),
+		newSchedulePauseCommand(c, "pause", "Pause all schedules; they can still be changed, but do not fire", store.PauseSchedules),
+		newSchedulePauseCommand(c, "resume", "Resume all schedules; overdue schedules fire first", store.ResumeSchedules),
 	)
 	return cmd
 }
@@ -34,9 +36,10 @@ func newScheduleListCommand(c *console) *cobra.Command {
 	var state, dueBy string
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "List schedules, in the order in which they fire",
-		Long: `List the pending schedules by due time and key, or with --state those that have
-ended, in the order in which they did. Of each key only the latest schedule is listed.`,
+		Short: "List schedules in firing order",
+		Long: `List the pending schedules, sorted by due time and key. Use --state to list schedules
+that have ended, in the order in which they ended. Only the latest schedule for each key
+is listed.`,
 		Example: `  firn schedule list --due-by 24h
   firn schedule list --prefix order-42/ --by-key
   firn schedule list --state failed`,
@@ -52,12 +55,12 @@ ended, in the order in which they did. Of each key only the latest schedule is l
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&state, "state", "pending", "pending, fired, cancelled, skipped (a condition did not hold) or failed")
-	f.StringVar(&q.Prefix, "prefix", "", "only keys that begin with this")
-	f.StringVar(&dueBy, "due-by", "", "only those that are due by then: now, 24h, or a moment")
+	f.StringVar(&state, "state", "pending", "state of the schedules to list: pending, fired, cancelled, skipped (a condition did not hold) or failed")
+	f.StringVar(&q.Prefix, "prefix", "", "only schedules whose key starts with this prefix")
+	f.StringVar(&dueBy, "due-by", "", "only schedules due by this time: now, a duration from now (24h), or a timestamp")
 	f.BoolVar(&q.ByKey, "by-key", false, "sort by key")
-	f.Uint64Var((*uint64)(&q.After.Position), "after", 0, "only those that ended after this position")
-	f.Uint64Var(&q.Limit, "limit", 0, "at most so many")
+	f.Uint64Var((*uint64)(&q.After.Position), "after", 0, "only schedules that ended after this position")
+	f.Uint64Var(&q.Limit, "limit", 0, "maximum number of schedules to list")
 	return cmd
 }
 
@@ -80,9 +83,12 @@ func runScheduleList(s *session, q firn.ScheduleQuery, dueBy string) error {
 func newScheduleShowCommand(c *console) *cobra.Command {
 	return &cobra.Command{
 		Use:   "show KEY",
-		Short: "Show a schedule with its events and conditions, and what has become of it",
-		Long:  "Show a schedule with its events and conditions, and what has become of it. Here and in\nmove, cancel and retry, the schedule's id can be given instead of KEY.",
-		Args:  cmdline.Args("KEY"),
+		Short: "Show a schedule's state, events and conditions",
+		Long: `Show a schedule's state, events and conditions.
+
+You can give the schedule's id instead of KEY. The same is true of the move, delete and
+retry commands.`,
+		Args: cmdline.Args("KEY"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.connected(cmd, func(s *session) error {
 				info, err := s.db.Schedule(s.ctx, words[0])

@@ -15,9 +15,10 @@ func newScheduleMoveCommand(c *console) *cobra.Command {
 	var o scheduleFlags
 	cmd := &cobra.Command{
 		Use:   "move KEY --due WHEN",
-		Short: "Give a pending schedule another due time",
-		Long:  "Give a pending schedule another due time. If none is pending, that is a conflict.",
-		Args:  cmdline.Args("KEY"),
+		Short: "Change the due time of a pending schedule",
+		Long: `Change the due time of a pending schedule. The command fails with a conflict if no
+schedule with this key is pending.`,
+		Args: cmdline.Args("KEY"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			op, err := o.operation(firn.ScheduleMove, words[0])
 			if err != nil {
@@ -37,13 +38,16 @@ func newScheduleCancelCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "delete KEY… | --prefix P",
 		Aliases: []string{"cancel", "remove"},
-		Short:   "Cancel schedules, so that they do not fire",
-		Long: `Cancel schedules. For each key the state says what the log has decided: cancelled;
-fired or skipped, with the position, if that came first; or none, if there is
-no such schedule. None of these is an error, and cancelling again is safe.
-A failed schedule can be cancelled too, to give it up.
+		Short:   "Cancel schedules so that they do not fire",
+		Long: `Cancel schedules so that they do not fire. You can also cancel a failed schedule, to
+abandon it. The output gives the resulting state for each key:
 
-Keys are cancelled in one atomic step. --prefix is not atomic.`,
+  cancelled       the schedule is cancelled
+  fired, skipped  the schedule had already ended, at the position shown
+  none            there is no such schedule
+
+None of these states is an error, and it is safe to repeat the command. All keys given
+as arguments are cancelled atomically. Cancelling by --prefix is not atomic.`,
 		Example: `  firn schedule delete order-42/payment order-42/reminder
   firn schedule delete --prefix order-42/`,
 		RunE: func(cmd *cobra.Command, keys []string) error {
@@ -66,9 +70,9 @@ Keys are cancelled in one atomic step. --prefix is not atomic.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&prefix, "prefix", "", "all pending and failed schedules whose keys begin with this")
-	f.BoolVar(&requirePending, "require-pending", false, "fail, and cancel none, unless all are pending")
-	f.BoolVar(&yes, "yes", false, "with --prefix: do not ask")
+	f.StringVar(&prefix, "prefix", "", "cancel all pending and failed schedules whose key starts with this prefix")
+	f.BoolVar(&requirePending, "require-pending", false, "fail without cancelling anything unless all of the schedules are pending")
+	f.BoolVar(&yes, "yes", false, "with --prefix: do not ask for confirmation")
 	return cmd
 }
 

@@ -16,12 +16,13 @@ func newScheduleRetryCommand(c *console) *cobra.Command {
 	var prefix string
 	cmd := &cobra.Command{
 		Use:   "retry KEY [--due WHEN] | --prefix P",
-		Short: "Set a failed or skipped schedule again",
-		Long: `Set a failed or skipped schedule again, with the same events and conditions. They
-are appended in your name, not in that of the user who set it first.
+		Short: "Retry a failed or skipped schedule",
+		Long: `Retry a failed or skipped schedule, with the same events and conditions. The events are
+appended in your name, not in the name of the user who created the schedule.
 
---prefix retries all failed schedules whose keys begin so. They keep their due times, and
-so fire at once and in their order. It is not atomic; run it again to continue.`,
+--prefix retries all failed schedules whose key starts with the prefix. They keep their
+due times, so they fire immediately and in their original order. This is not atomic; if
+the command is interrupted, run it again to continue.`,
 		Args: cmdline.Args("[KEY]"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			switch {
@@ -47,7 +48,7 @@ so fire at once and in their order. It is not atomic; run it again to continue.`
 		},
 	}
 	cmd.Flags().StringVar(&o.due, "due", "now", dueHelp)
-	cmd.Flags().StringVar(&prefix, "prefix", "", "all failed schedules whose keys begin with this")
+	cmd.Flags().StringVar(&prefix, "prefix", "", "retry all failed schedules whose key starts with this prefix")
 	return cmd
 }
 
@@ -55,10 +56,12 @@ func newScheduleTakeOverCommand(c *console) *cobra.Command {
 	var prefix, user string
 	cmd := &cobra.Command{
 		Use:   "take-over [--prefix P] [--user NAME]",
-		Short: "Set pending and failed schedules again in your own name",
-		Long: `Set pending and failed schedules again in your own name, so that they do not depend on
-the user who set them. They keep their events, conditions and due times; failed ones fire
-at once. It is not atomic; run it again to continue.`,
+		Short: "Take ownership of pending and failed schedules",
+		Long: `Recreate pending and failed schedules in your own name, so that they no longer depend on
+the user who created them. They keep their events, conditions and due times, so failed
+schedules fire immediately.
+
+This is not atomic; if the command is interrupted, run it again to continue.`,
 		Example: `  firn schedule take-over --user shop
   firn schedule take-over --prefix order-`,
 		Args: cmdline.Args(),
@@ -72,8 +75,8 @@ at once. It is not atomic; run it again to continue.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&prefix, "prefix", "", "only keys that begin with this")
-	cmd.Flags().StringVar(&user, "user", "", "only schedules that this user has set")
+	cmd.Flags().StringVar(&prefix, "prefix", "", "only schedules whose key starts with this prefix")
+	cmd.Flags().StringVar(&user, "user", "", "only schedules created by this user")
 	return cmd
 }
 

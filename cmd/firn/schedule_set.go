@@ -10,20 +10,20 @@ import (
 	"github.com/firndb/firn/internal/moment"
 )
 
-const dueHelp = `when: 90s, 14d or 2w from now; 2027-03-01T09:00:00Z; "2027-03-01 09:00 Europe/Zurich"; now`
+const dueHelp = `the due time as a duration from now (90s, 14d, 2w), a timestamp (2027-03-01T09:00:00Z, "2027-03-01 09:00 Europe/Zurich"), or now`
 
 // scheduleFlags are those of setting and moving.
 type scheduleFlags struct{ due, id string }
 
 func (o *scheduleFlags) add(f *pflag.FlagSet) {
 	f.StringVar(&o.due, "due", "", dueHelp)
-	f.StringVar(&o.id, "id", "", "the id of the change, a UUID (default: a new one); the same id again changes nothing, ever")
+	f.StringVar(&o.id, "id", "", "UUID that makes the change idempotent: repeating it with the same id never has any effect (default: a new UUID)")
 }
 
 func (o *scheduleFlags) operation(action firn.ScheduleAction, key string) (op *firn.ScheduleOp, err error) {
 	op = &firn.ScheduleOp{Action: action, Key: key}
 	if o.due == "" {
-		return nil, usage("--due is missing; say %s", dueHelp)
+		return nil, usage("--due is missing; give %s", dueHelp)
 	}
 	if o.id != "" {
 		if op.ID, err = flags.ParseNewID(o.id); err != nil {
@@ -43,13 +43,16 @@ func newScheduleSetCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "create KEY --due WHEN --stream S --type T [--data JSON]",
 		Aliases: []string{"set"},
-		Short:   "Create a schedule, or replace the one with this key",
-		Long: `Create a schedule: one event, or with --stdin the events and conditions of many
-lines, as firn append takes them. It replaces a pending schedule with the same key.
+		Short:   "Create a schedule, or replace the schedule with the same key",
+		Long: `Create a schedule that appends one event at the due time. With --stdin, the schedule can
+hold several events and conditions, in the line format of firn append. It replaces any
+pending schedule with the same key. If the due time is in the past, the schedule fires
+immediately.
 
-Nothing is appended, and the schedule is "skipped", if --expect does not hold at the due
-time, if a condition has had a match since the setting, or if the stream was deleted
-since. A due time in the past fires at once.`,
+Nothing is appended, and the schedule's state becomes "skipped", if at the due time:
+  - the stream does not meet --expect,
+  - an event appended since the schedule was created matches a condition, or
+  - the stream has been deleted since the schedule was created.`,
 		Example: `  firn schedule create order-42/payment --due 14d --stream order-42 --type PaymentOverdue \
       --unless-has OrderPaid
   firn schedule create offer-7/end --due 2027-03-01T09:00:00Z --stdin < events.ndjson`,
@@ -73,9 +76,9 @@ since. A due time in the past fires at once.`,
 	}
 	f := cmd.Flags()
 	o.add(f)
-	f.StringVar(&event.stream, "stream", "", "the stream to append to")
+	f.StringVar(&event.stream, "stream", "", "stream to append the event to")
 	event.add(c, f)
-	f.BoolVar(&requirePending, "require-pending", false, "fail unless it replaces a pending schedule")
+	f.BoolVar(&requirePending, "require-pending", false, "fail unless a pending schedule with this key is replaced")
 	return cmd
 }
 

@@ -17,21 +17,24 @@ func newSchemaCommand(c *console) *cobra.Command {
 	class := func() firn.DefinitionClass { return firn.SchemaDefinition }
 	none := func() []string { return nil }
 	show := newShowCommand(c, class)
-	show.Short = "Print a schema, with the type and schema version that it is for"
+	show.Short = "Print a schema, with the event type and schema version that it applies to"
 	rollback := newRollbackCommand(c, "schema", class, none)
-	rollback.Short = "Define the text of an older version again"
+	rollback.Short = "Roll a schema back to an earlier version"
 	undefine := newUndefineCommand(c, "schema", class, none)
-	undefine.Short = "Delete a schema; its versions can still be shown, and rolled back to"
-	cmd := cmdline.Parent("schema", "Refuse new events that do not fit a JSON Schema")
-	cmd.Long = `Refuse new events that do not fit a JSON Schema. A schema is for one event type and
-schema version, in one category or in all. It is named after them, like
-order.OrderPlaced.3. An event names its schema version with firn append --schema N;
-without one it has version 1.
+	undefine.Short = "Delete a schema, but keep its versions for show and rollback"
+	cmd := cmdline.Parent("schema", "Validate new events against JSON Schemas")
+	cmd.Long = `Validate new events against JSON Schemas, and reject those that do not match.
 
-The schema false for the type * refuses every event whose type and version have no
-schema of their own. It is named like order.undeclared.
+A schema applies to one event type and schema version, either in one category or in all
+streams. Its name is derived from these, for example order.OrderPlaced.3. An event
+declares its schema version with firn append --schema N; the default is version 1.
 
-Stored events stay as they are. firn schema check lists those that do not fit.`
+To reject every event whose type and version have no schema of their own, create a
+schema with the content false for the type *. In the order category, that schema is
+named order.undeclared.
+
+Schemas do not affect stored events. Use firn schema check to list the stored events
+that do not match a schema.`
 	cmd.AddCommand(newSchemaCreateCommand(c), newSchemaCheckCommand(c), newListCommand(c, "List the schemas", firn.SchemaDefinition), show, rollback, undefine)
 	return cmd
 }
@@ -41,7 +44,7 @@ func newSchemaCreateCommand(c *console) *cobra.Command {
 	var o changeFlags
 	cmd := &cobra.Command{
 		Use:   "create FILE|- --type T [--version N] [--category C]",
-		Short: "Define a JSON Schema for an event type, or replace it",
+		Short: "Create or replace the JSON Schema for an event type",
 		Example: `  firn schema create placed.json --type OrderPlaced --version 3 --category order
   echo false | firn schema create - --type '*' --category order`,
 		Args: cmdline.Args("FILE"),
@@ -68,9 +71,9 @@ type schemaTarget struct {
 }
 
 func (o *schemaTarget) add(f *pflag.FlagSet, version uint64) {
-	f.StringVar(&o.typ, "type", "", "the type of the events that must fit")
-	f.Uint64Var(&o.version, "version", version, "their schema version")
-	f.StringVar(&o.category, "category", "", "only in streams of this category (default: all)")
+	f.StringVar(&o.typ, "type", "", "event type that the schema applies to")
+	f.Uint64Var(&o.version, "version", version, "schema version of the events that the schema applies to")
+	f.StringVar(&o.category, "category", "", "apply the schema only to streams in this category (default: all streams)")
 }
 
 func (o *schemaTarget) check() error {

@@ -24,11 +24,12 @@ func newSchemaCheckCommand(c *console) *cobra.Command {
 	var o schemaCheckOptions
 	cmd := &cobra.Command{
 		Use:   "check FILE|- --type T [--version N] [--category C]",
-		Short: "Try a JSON Schema on the stored events",
-		Long: `Try a JSON Schema on the stored events of a type and schema version, to see whether
-it would refuse what your programs append. The events are checked as they are stored,
-without upcasters, and as erasures would leave them. Nothing is changed.
-The exit status is 0 if all fit, else 1.`,
+		Short: "Test a JSON Schema against the stored events",
+		Long: `Test a JSON Schema against the stored events of one type and schema version, to find out
+whether it would reject what your applications append. Each event is validated as
+stored, without upcasting, and also as it would be after an erasure. Nothing is changed.
+
+The exit status is 0 if all events are valid, and 1 otherwise.`,
 		Example: `  firn schema check placed.json --type OrderPlaced --version 3 --category order`,
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -51,7 +52,7 @@ The exit status is 0 if all fit, else 1.`,
 		},
 	}
 	o.add(cmd.Flags(), 1)
-	cmd.Flags().IntVar(&o.failures, "failures", 100, "list at most so many failures, the first in the store; all are counted")
+	cmd.Flags().IntVar(&o.failures, "failures", 100, "maximum number of failures to list, earliest first; all failures are counted")
 	return cmd
 }
 

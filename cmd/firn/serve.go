@@ -48,89 +48,102 @@ func newServeCommand(c *console) *cobra.Command {
 	var o serveOptions
 	cmd := &cobra.Command{
 		Use:   "serve --id n1 --dir D --listen H:P --peer H:P [--http H:P] [--bootstrap id=H:P,… | --join H:P]",
-		Short: "Run one node",
-		Long: `Run one node until it is told to stop (SIGTERM, Ctrl-C).
+		Short: "Run a single node",
+		Long: `Run a single node until it receives SIGTERM or Ctrl-C.
 
-A fresh data directory needs to be told where its data comes from:
+Starting or joining a cluster:
+  A node with an empty data directory needs one of these flags:
 
-  --bootstrap n1=H:P,n2=H:P,n3=H:P   the first nodes of a new cluster, each with
-                                     its peer address; the same list on each
-  --join H:P                         the client address of any node of a cluster;
-                                     this one is added as a learner, then as a voter;
-                                     with --replica it stays without a vote, and
-                                     serves reads near those who read
+    --bootstrap n1=H:P,n2=H:P,n3=H:P
+        Create a cluster. List the initial nodes with their peer addresses, and give
+        every node the same list.
+    --join H:P
+        Join a cluster through the client address of any of its nodes. The new node is
+        added as a learner, then becomes a voter. With --replica it remains a
+        non-voting read replica, which can serve reads close to your clients.
 
-A directory that has data needs none of them: a node stays what it is, until
-firn cluster promote gives it a vote. Where nodes have new addresses, --bootstrap
-with the new list, or --join, says where to look for those that do not answer.
+  To join a cluster that has users, pass an admin's token with --token-file, or use
+  --tls so that the node can add itself with its own certificate.
 
---tls D puts all ports into TLS: clients need a certificate of the authority in D,
-nodes one of a member. D holds ca.crt, node-ID.crt and node-ID.key (firn cert makes
-them). New files there are taken up within seconds, and on SIGHUP at once.
+  A node that already has data needs neither flag. It keeps its role; use
+  firn cluster promote to make a read replica a voter. If nodes have moved to new
+  addresses, pass --bootstrap with the new list, or --join, to tell this node where to
+  look for the nodes that it cannot reach.
 
---issuers FILE accepts the tokens of OpenID Connect providers. The file says which
-user each token acts as; give all nodes the same. SIGHUP reads it again.
+Security:
+  --tls D enables TLS on all ports. Clients then need a certificate signed by the
+  certificate authority (CA) in D, and other nodes need a node certificate. D contains
+  ca.crt, node-ID.crt and node-ID.key, which firn cert creates. New files in D are
+  loaded within seconds, or immediately on SIGHUP.
 
---bucket URL backs the cluster up continuously to object storage; give all nodes
-the same. Credentials come from the usual variables, files and roles of AWS.
-With --archive-after or --archive-above, old layers of events move to that bucket
-and leave the disks. They stay readable; --archive-off brings them back.
+  --issuers FILE accepts tokens from OpenID Connect providers. The file maps each token
+  to a user. Give all nodes the same file. SIGHUP reloads it.
 
---config FILE reads settings from YAML, with the names of the flags as keys.
-Every flag can also be set in the environment: FIRN_SERVE_ and its name, as in
-FIRN_SERVE_ADVERTISE_PEER. Flags win over the environment, and that over the
-file. An unknown key is refused; an unknown variable is a warning in the log and
-in firn status. --check prints the settings in force, and fails on an unknown key
-or variable.
+Backups and tiered storage:
+  --bucket URL backs the cluster up continuously to object storage. Give all nodes the
+  same URL. Credentials come from the standard AWS environment variables, files and
+  roles.
 
-Where the cluster to join has users, --token-file gives an admin's token, or --tls
-the certificate of a node that adds itself.`,
+  --archive-after and --archive-above move old layers of events from the local disks to
+  that bucket, where they remain readable. --archive-off moves them back.
+
+Configuration:
+  --config FILE reads settings from a YAML file whose keys are the flag names. You can
+  also set each flag with an environment variable named FIRN_SERVE_ plus the flag name,
+  such as FIRN_SERVE_ADVERTISE_PEER. Flags override the environment, and the
+  environment overrides the file.
+
+  An unknown key is an error. An unknown variable produces a warning in the log and in
+  firn status. --check prints the effective settings, and fails on an unknown key or
+  variable.
+
+See docs/guides/operations.md and docs/guides/configuration.md.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(c, cmd) },
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.file, "config", "", "a YAML file with settings; paths in it are relative to the file")
-	f.BoolVar(&o.check, "check", false, "check the settings, print them with their sources, and start nothing")
+	f.StringVar(&o.file, "config", "", "YAML configuration file; relative paths in it are resolved from the file's directory")
+	f.BoolVar(&o.check, "check", false, "validate the settings and print each with its source, without starting the node")
 	o.log.add(f)
-	f.DurationVar(&o.SlowQuery, "slow-query", server.SlowQueryDefault, "log and list SQL queries that take at least this long")
-	f.StringVar(&o.ID, "id", "", "the node's name in its cluster, for good")
-	flags.AddDirectory(f, &o.Dir, "dir", "", "its data directory")
-	f.StringVar(&o.Listen.Client, "listen", "", "where clients connect")
-	f.StringVar(&o.Listen.Peer, "peer", "", "where other nodes connect")
-	f.StringVar(&o.Listen.HTTP, "http", "", "the HTTP API, health and metrics (default: none)")
-	f.StringVar(&o.Advertise.Client, "advertise", "", "where clients reach it (default: --listen)")
-	f.StringVar(&o.Advertise.Peer, "advertise-peer", "", "where other nodes reach it (default: --peer)")
-	f.StringVar(&o.Advertise.HTTP, "advertise-http", "", "where its HTTP is reached (default: --http)")
-	f.StringVar(&o.Listen.KurrentDB, "kurrentdb", "", "where KurrentDB's clients connect (default: none)")
-	f.StringVar(&o.Advertise.KurrentDB, "advertise-kurrentdb", "", "where KurrentDB's clients reach it (default: --kurrentdb)")
-	f.BoolVar(&o.KurrentDBShowDeleted, "kurrentdb-show-deleted", false, "as in KurrentDB, $all and its subscriptions have soft-deleted and expired events until a scavenge")
+	f.DurationVar(&o.SlowQuery, "slow-query", server.SlowQueryDefault, "log SQL queries that take at least this long, and list them in firn sql --slow")
+	f.StringVar(&o.ID, "id", "", "permanent name of the node in its cluster")
+	flags.AddDirectory(f, &o.Dir, "dir", "", "data directory of the node")
+	f.StringVar(&o.Listen.Client, "listen", "", "address to listen on for clients")
+	f.StringVar(&o.Listen.Peer, "peer", "", "address to listen on for other nodes")
+	f.StringVar(&o.Listen.HTTP, "http", "", "address to listen on for the HTTP API, health checks and metrics (default: none)")
+	f.StringVar(&o.Advertise.Client, "advertise", "", "address that clients use to reach this node (default: --listen)")
+	f.StringVar(&o.Advertise.Peer, "advertise-peer", "", "address that other nodes use to reach this node (default: --peer)")
+	f.StringVar(&o.Advertise.HTTP, "advertise-http", "", "address that HTTP clients use to reach this node (default: --http)")
+	f.StringVar(&o.Listen.KurrentDB, "kurrentdb", "", "address to listen on for KurrentDB clients (default: none)")
+	f.StringVar(&o.Advertise.KurrentDB, "advertise-kurrentdb", "", "address that KurrentDB clients use to reach this node (default: --kurrentdb)")
+	f.BoolVar(&o.KurrentDBShowDeleted, "kurrentdb-show-deleted", false, "include soft-deleted and expired events in $all and its subscriptions until a scavenge, as KurrentDB does")
 	local.AddHTTPFlags(f, &o.HTTP)
 	local.AddBucketFlags(f, &o.Bucket)
 	o.archive.add(f)
-	flags.AddList(f, &o.bootstrap, "bootstrap", "the first nodes of a new cluster, id=peer-address")
-	f.StringVar(&o.Join, "join", "", "the client address of a node of the cluster to join")
-	f.BoolVar(&o.Replica, "replica", false, "join as a read replica, which has no vote until firn cluster promote gives it one")
-	f.Var(&o.memory, "memory", "all of the node's memory, at least 1GiB (default: no limit)")
-	f.Var(&o.cache, "cache", "memory for caches; with --memory, a quarter of it unless this is given")
+	flags.AddList(f, &o.bootstrap, "bootstrap", "initial nodes of a new cluster, as a comma-separated list of id=peer-address")
+	f.StringVar(&o.Join, "join", "", "client address of any node in the cluster to join")
+	f.BoolVar(&o.Replica, "replica", false, "join as a read replica, which does not vote unless promoted with firn cluster promote")
+	f.Var(&o.memory, "memory", "total memory limit for the node, at least 1GiB (default: no limit)")
+	f.Var(&o.cache, "cache", "memory for caches; if only --memory is set, a quarter of that limit is used")
 	f.Lookup("cache").DefValue = "256MiB"
-	f.IntVar(&o.MaxConnections, "max-connections", 20_000, "at most so many client connections")
-	f.Var(&o.diskReserve, "disk-reserve", "refuse appends with less free disk than this (default: the larger of 512MiB and 2 % of the disk)")
-	f.DurationVar(&o.Heartbeat, "heartbeat", heartbeatDefault, "after so long without its leader, a node stands for election; the same on all nodes, longer where disks are slow or nodes far apart")
-	f.Var(&o.frame, "max-frame", "longest frame on a client connection (default 16MiB, which is also the most)")
-	f.Var(&o.event, "max-event", "most data and metadata of one event (default 4MiB, which is also the most)")
-	f.Var(&o.append, "max-append", "most bytes of one append's records (default 8MiB, which is also the most)")
-	f.IntVar(&o.Limits.AppendEvents, "max-append-events", firn.AppendEventsMax, "most events in one append, up to 4096")
-	f.IntVar(&o.Limits.NameBytes, "max-name", firn.StreamNameBytesMax, "longest stream name in bytes, up to 512")
-	flags.AddDirectory(f, &o.TLS, "tls", "", "a directory with the node's certificate, its key and the authority's certificate (default: no TLS)")
-	f.StringVar(&o.scavenge, "scavenge", "auto", "give back the space of what is hidden: auto (when it is worth it), off, or once a day between two times of day, UTC, as in 03:00-05:00")
-	f.DurationVar(&o.PurgeWithin, "purge-within", 24*time.Hour, "how soon after an erasure the nodes have cleaned their files; the same on all nodes")
-	f.StringVar(&o.scrub, "scrub", "8MiB/s", "read all of the node's data for damage once a week, at this rate at most, or off")
-	f.BoolVar(&o.views, "views", true, "keep the rows of views, and answer SQL; --views=false saves this node the work")
-	f.BoolVar(&o.Audit, "audit", false, "record sign-ins, refusals and reads by admins in the stream $audit")
-	f.BoolVar(&o.RequireUsers, "require-users", false, "let nobody in before there is a user")
-	f.StringVar(&o.Issuers, "issuers", "", "a YAML file with the OpenID Connect providers whose tokens act as users; implies --require-users")
-	f.StringVar(&o.adminToken, "admin-token-file", "", "a file that holds a token: whoever presents it to this node is an admin, to add the first user, or when the last admin's token is lost")
-	f.BoolVar(&o.Insecure, "insecure", false, "listen beyond loopback without TLS: everybody who reaches the ports can read and write everything")
+	f.IntVar(&o.MaxConnections, "max-connections", 20_000, "maximum number of client connections")
+	f.Var(&o.diskReserve, "disk-reserve", "reject appends when free disk space falls below this size (default: the larger of 512MiB and 2 % of the disk)")
+	f.DurationVar(&o.Heartbeat, "heartbeat", heartbeatDefault, "time without contact from the leader after which a node starts an election; use the same value on all nodes, and raise it for slow disks or distant nodes")
+	f.Var(&o.frame, "max-frame", "maximum size of a frame on a client connection (default 16MiB, the highest allowed value)")
+	f.Var(&o.event, "max-event", "maximum size of an event's data and metadata (default 4MiB, the highest allowed value)")
+	f.Var(&o.append, "max-append", "maximum total size of the records in one append (default 8MiB, the highest allowed value)")
+	f.IntVar(&o.Limits.AppendEvents, "max-append-events", firn.AppendEventsMax, "maximum number of events in one append, up to 4096")
+	f.IntVar(&o.Limits.NameBytes, "max-name", firn.StreamNameBytesMax, "maximum length of a stream name in bytes, up to 512")
+	flags.AddDirectory(f, &o.TLS, "tls", "", "directory with the node's certificate, its key and the CA certificate (default: no TLS)")
+	f.StringVar(&o.scavenge, "scavenge", "auto", "when to reclaim the space of hidden events: auto (whenever it is worthwhile), off, or a daily window in UTC such as 03:00-05:00")
+	f.DurationVar(&o.PurgeWithin, "purge-within", 24*time.Hour, "time within which the nodes purge erased data from their files; use the same value on all nodes")
+	f.StringVar(&o.scrub, "scrub", "8MiB/s", "maximum read rate of the weekly scan of the node's data for corruption, or off")
+	f.BoolVar(&o.views, "views", true, "maintain views and serve SQL queries; set --views=false to turn both off on this node")
+	f.BoolVar(&o.Audit, "audit", false, "record sign-ins, denied requests and reads by admins in the $audit stream")
+	f.BoolVar(&o.RequireUsers, "require-users", false, "deny access until the first user has been created (see --admin-token-file)")
+	f.StringVar(&o.Issuers, "issuers", "", "YAML file that lists OpenID Connect providers and maps their tokens to users; implies --require-users")
+	f.StringVar(&o.adminToken, "admin-token-file", "", "file with a token that grants admin access on this node; use it to create the first user, or if the last admin's token is lost")
+	f.BoolVar(&o.Insecure, "insecure", false, "allow listening on non-loopback addresses without TLS; anyone who can reach the ports can read and write everything")
 	for _, name := range []string{"config", "admin-token-file", "bucket-key", "issuers"} {
 		_ = cmd.MarkFlagFilename(name) // it fails only for an unknown flag
 	}
@@ -256,7 +269,7 @@ func parseRate(text string) (uint64, error) {
 	size, perSecond := strings.CutSuffix(text, "/s")
 	var rate flags.ByteSize
 	if err := rate.Set(size); err != nil || !perSecond || rate == 0 {
-		return 0, fmt.Errorf("%.40q is no rate; give off, or bytes a second, as in 8MiB/s", text)
+		return 0, fmt.Errorf("%.40q is no rate; give off, or bytes per second, as in 8MiB/s", text)
 	}
 	return uint64(rate), nil
 }
@@ -272,7 +285,7 @@ func runServe(s *session, config server.Config, file string) error {
 	}
 	log := config.Logger.With("node", config.ID)
 	if config.TLS == "" && config.Insecure {
-		log.Warn("there is no TLS: whoever can listen to the network reads everything that is sent, tokens too")
+		log.Warn("there is no TLS: anyone who can listen to the network reads everything that is sent, tokens too")
 	}
 	log.Info("listening", "clients", config.Listen.Client, "peers", config.Listen.Peer, "http", config.Listen.HTTP, "dir", config.Dir)
 	ctx, cancel := context.WithCancel(s.ctx)

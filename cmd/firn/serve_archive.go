@@ -20,10 +20,10 @@ type archiveFlags struct {
 const archiveBytesMin = 1 << 20
 
 func (a *archiveFlags) add(f *pflag.FlagSet) {
-	f.DurationVar(&a.after, "archive-after", 0, "move layers to the bucket once all their events are so old, as in 90d; the same on all nodes (default: never)")
-	f.Var(&a.above, "archive-above", "move the oldest layers to the bucket while the local events take more than this, as in 500GiB; the same on all nodes (default: never)")
-	f.Var(&a.cache, "archive-cache", "disk space for archived events that were read (default 1GiB)")
-	f.BoolVar(&a.off, "archive-off", false, "bring all archived layers back to the disks; the same on all nodes")
+	f.DurationVar(&a.after, "archive-after", 0, "move a layer to the bucket once all of its events are this old, such as 90d; use the same value on all nodes (default: never)")
+	f.Var(&a.above, "archive-above", "move the oldest layers to the bucket while local events exceed this size, such as 500GiB; use the same value on all nodes (default: never)")
+	f.Var(&a.cache, "archive-cache", "disk space for caching events read from the archive (default 1GiB)")
+	f.BoolVar(&a.off, "archive-off", false, "move all archived layers back to the local disks; set it on all nodes")
 }
 
 // config checks what the flags have set.

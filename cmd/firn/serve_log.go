@@ -20,8 +20,8 @@ var logLevels = map[string]slog.Level{
 }
 
 func (l *logFlags) add(f *pflag.FlagSet) {
-	f.StringVar(&l.level, "log-level", "info", "the lowest level that is logged: debug, info, warn or error")
-	f.StringVar(&l.format, "log-format", "text", "text, or json for one object on each line")
+	f.StringVar(&l.level, "log-level", "info", "minimum log level: debug, info, warn or error")
+	f.StringVar(&l.format, "log-format", "text", "log format: text, or json for one object per line")
 }
 
 func (l *logFlags) isJSON() bool { return strings.EqualFold(l.format, "json") }

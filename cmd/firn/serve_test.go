@@ -193,7 +193,7 @@ func TestUpStopsWhatItStarted(t *testing.T) {
 	}
 	c, l = newCLI(t), &fakeLauncher{}
 	l.ready = func() { close(l.nodes[1].failed) }
-	if r := c.runUntilReady(l, "up", "--dir", t.TempDir()); r.status != exitOther || !strings.Contains(r.err, "node n2 cannot go on: the disk answers no more") {
+	if r := c.runUntilReady(l, "up", "--dir", t.TempDir()); r.status != exitOther || !strings.Contains(r.err, "node n2 cannot continue: the disk answers no more") {
 		t.Errorf("exit %d: %s", r.status, r.err)
 	}
 }

@@ -13,7 +13,7 @@ import (
 )
 
 func newSinkCommand(c *console) *cobra.Command {
-	cmd := cmdline.Parent("sink", "Keep a table in another database equal to a view")
+	cmd := cmdline.Parent("sink", "Replicate a view to a table in another database")
 	cmd.AddCommand(newSinkPostgresCommand(c))
 	return cmd
 }
@@ -22,13 +22,17 @@ func newSinkPostgresCommand(c *console) *cobra.Command {
 	var o pgsink.Options
 	cmd := &cobra.Command{
 		Use:   "postgres VIEW --to URL",
-		Short: "Keep a table in PostgreSQL equal to a view",
-		Long: `Keep a table in PostgreSQL equal to a view, until Ctrl-C. It creates the table, and
-continues where it was stopped. If Firn or PostgreSQL is away it waits, with --timeout
-only so long. A sink that is started later for the same table takes over.
+		Short: "Replicate a view to a PostgreSQL table",
+		Long: `Keep a PostgreSQL table in sync with a view, until Ctrl-C. The sink creates the table,
+and after a restart resumes where it stopped. If you start a second sink for the same
+table, the second sink takes over.
 
-The password may come from PGPASSWORD, ~/.pgpass or PGPASSFILE, and what the URL leaves
-out from the other PG variables. docs/guides/integrations.md has the rest.`,
+If Firn or PostgreSQL is unreachable, the sink waits indefinitely, or for --timeout if
+that flag is given.
+
+The password can come from PGPASSWORD, ~/.pgpass or PGPASSFILE. Connection settings that
+the URL omits are read from the other PG environment variables. See
+docs/guides/integrations.md.`,
 		Example: `  firn sink postgres permits --to postgres://firn@db.example.com/reports
   firn sink postgres permits --to postgres:// --table city.permits --until-caught-up`,
 		Args:              cmdline.Args("VIEW"),
@@ -47,9 +51,9 @@ out from the other PG variables. docs/guides/integrations.md has the rest.`,
 			return stopped(err)
 		},
 	}
-	cmd.Flags().StringVar(&o.URL, "to", "", "the database, as a `URL` or as keyword=value pairs")
-	cmd.Flags().StringVar(&o.Table, "table", "", "the table, as `NAME` or SCHEMA.NAME (default: the view's name)")
-	cmd.Flags().BoolVar(&o.UntilCaughtUp, "until-caught-up", false, "end once the table is equal to the view")
+	cmd.Flags().StringVar(&o.URL, "to", "", "database to write to, as a `URL` or as keyword=value pairs")
+	cmd.Flags().StringVar(&o.Table, "table", "", "table to write to, as `NAME` or SCHEMA.NAME (default: the view's name)")
+	cmd.Flags().BoolVar(&o.UntilCaughtUp, "until-caught-up", false, "exit once the table has caught up with the view")
 	return cmd
 }
 

@@ -25,8 +25,10 @@ func newSnapshotCommand(c *console) *cobra.Command {
 
 func newSnapshotListCommand(c *console) *cobra.Command {
 	cmd := newPastCommand(c, "list [STREAM]", "List the snapshots of a stream, or of all streams", "[STREAM]")
-	cmd.Long = `List the snapshots of a stream, or of all streams. A snapshot is "needed" if it stands
-for truncated or expired events. The others only save time.`
+	cmd.Long = `List the snapshots of a stream, or of all streams.
+
+A snapshot is marked "needed" if it covers truncated or expired events, and therefore
+cannot be recomputed. All other snapshots only speed up reads.`
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
 		stream := ""
 		if len(words) > 0 {
@@ -52,7 +54,7 @@ func listSnapshots(s *session, stream string) error {
 
 func newSnapshotRemoveCommand(c *console) *cobra.Command {
 	var which wire.RemoveSnapshots
-	cmd := newPastCommand(c, "delete STREAM [--fold F] [--force]", "Delete the snapshots of a stream that can be computed again", "STREAM")
+	cmd := newPastCommand(c, "delete STREAM [--fold F] [--force]", "Delete a stream's snapshots, except those that cannot be recomputed", "STREAM")
 	cmd.Aliases = []string{"remove"}
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
 		which.Stream = words[0]
@@ -64,7 +66,7 @@ func newSnapshotRemoveCommand(c *console) *cobra.Command {
 			return s.print.Object(output.Text("stream", which.Stream), output.Number("removed", n))
 		})
 	}
-	cmd.Flags().StringVar(&which.Fold, "fold", "", "only those of this fold (default: of every fold)")
-	cmd.Flags().BoolVar(&which.Force, "force", false, "also those that stand for truncated or expired events: states then lack these events for good")
+	cmd.Flags().StringVar(&which.Fold, "fold", "", "delete only the snapshots of this fold (default: all folds)")
+	cmd.Flags().BoolVar(&which.Force, "force", false, "also delete snapshots that cover truncated or expired events; the state then permanently loses the effect of those events")
 	return cmd
 }

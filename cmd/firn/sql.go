@@ -28,25 +28,30 @@ func newSQLCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sql QUERY|- [ARG…]",
 		Short: "Query views and events with SQL",
-		Long: `Answer one SELECT, in SQLite's dialect. Its tables are the views, NAME_history for
-each view, and events; docs/guides/views.md describes them.
+		Long: `Run one SELECT statement, in the SQLite dialect. You can query each view, a NAME_history
+table for each view, and the events table. See docs/guides/views.md.
 
-The ARGs are the values of the parameters ?. A JSON number, true, false or null is
-that value, a JSON string is its text, and anything else is text: 42 is a number,
-'"42"' and 007 are text. Text that looks like a flag goes after --.
+The ARGs are bound to the ? parameters. A JSON number, true, false or null is passed as
+that value. A JSON string is passed as the text that it contains, and anything else is
+passed as text. For example, 42 is a number, while '"42"' and 007 are text. Put
+arguments that look like flags after --.
 
-It prints a table on a terminal, else a JSON object for each row; -o csv prints CSV
-with a header, and -o parquet a Parquet file with the columns' types. In CSV, text
-that a spreadsheet would run as a formula gets ' in front, unless --raw is given.
+The result is printed as a table on a terminal, and otherwise as one JSON object per
+row. -o csv prints CSV with a header, and -o parquet writes a Parquet file with typed
+columns. In CSV, text that a spreadsheet would run as a formula is prefixed with ',
+unless you pass --raw.
 
-Warnings go to standard error: that a view is incomplete, or that the statement may
-not mean what it says. With --fail-on-warning they are an error, and no row is printed.
+Warnings are printed on standard error, for example if a view is incomplete or the
+statement may not do what you intended. With --fail-on-warning, a warning is an error
+and no rows are printed.
 
-With --watch a terminal shows the newest answer, and a pipe gets a line of JSON for
-each answer, until Ctrl-C. If a node is lost it continues at another one.
+--watch keeps the query running until Ctrl-C. A terminal shows the latest result, and a
+pipe receives one line of JSON per result. If a node fails, the query continues on
+another node.
 
---slow lists the queries that took at least firn serve --slow-query, with their
-callers, and without their literals and arguments. It needs the right to operate.`,
+--slow lists the queries that reached the threshold set by firn serve --slow-query. It
+shows who ran each query, but omits literals and arguments. It requires the operate
+permission.`,
 		Example: `  firn sql 'SELECT _key, opened FROM permits WHERE steps > ? ORDER BY opened' 5
   firn sql 'SELECT count(*) FROM permits WHERE sent IS NULL' --at 2011-06-01
   firn sql --file overdue.sql --arg days=30 -o csv > overdue.csv
@@ -95,10 +100,10 @@ callers, and without their literals and arguments. It needs the right to operate
 		},
 	}
 	o.Add(cmd.Flags())
-	cmd.Flags().StringVar(&file, "file", "", "read the query from this file; all words are then ARGs")
-	cmd.Flags().BoolVar(&watch, "watch", false, "print the answer again whenever it changes")
-	cmd.Flags().BoolVar(&slow, "slow", false, "run no query, but list the latest slow ones of all nodes")
-	cmd.Flags().BoolVar(&raw, "raw", false, "with -o csv, leave values unchanged: for programs, not for spreadsheets")
+	cmd.Flags().StringVar(&file, "file", "", "read the query from this file, and treat all arguments as ARGs")
+	cmd.Flags().BoolVar(&watch, "watch", false, "print the result again whenever it changes")
+	cmd.Flags().BoolVar(&slow, "slow", false, "list recent slow queries from all nodes instead of running a query")
+	cmd.Flags().BoolVar(&raw, "raw", false, "with -o csv: do not escape formulas; use it for output that applications read, not spreadsheets")
 	return cmd
 }
 

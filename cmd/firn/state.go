@@ -14,15 +14,17 @@ import (
 func newStateCommand(c *console) *cobra.Command {
 	var o flags.Past
 	var occurred bool
-	cmd := newPastCommand(c, "state STREAM", "Show the state of a stream, now or in the past", "STREAM")
-	cmd.Long = `Show the state of a stream, now or as of any point in time: what a fold makes of
-its events. Folds and upcasters are those of today, whatever past is asked for.
-A fold computes exactly with decimals of up to 15 digits, unless firn fold list
-shows that its numbers are binary.
+	cmd := newPastCommand(c, "state STREAM", "Show a stream's state, now or at any point in time", "STREAM")
+	cmd.Long = `Show a stream's state, now or as of any point in time. The state is the result of
+applying a fold to the stream's events. The current folds and upcasters are always used,
+even for a past state.
 
-With --occurred a moment is not when events were recorded, but when they occurred:
-for a history that was imported. The state is that at the last event of the stream
-that had occurred by then.`
+A fold's arithmetic is exact for decimals of up to 15 digits, unless firn fold list
+shows that the fold uses binary numbers.
+
+With --occurred, a timestamp in --at refers to when events occurred instead of when they
+were recorded, which is useful for imported events. The result is the state at the
+stream's last event that had occurred by that time.`
 	cmd.Example = `  firn state order-42
   firn state order-42 --at 2026-03-01
   firn state order-42 --at 5 --fold merge`
@@ -34,7 +36,7 @@ that had occurred by then.`
 		return c.connected(cmd, func(s *session) error { return runState(s, q, occurred) })
 	}
 	o.Add(cmd.Flags())
-	cmd.Flags().BoolVar(&occurred, "occurred", false, "--at is a moment at which events occurred, not one at which they were recorded")
+	cmd.Flags().BoolVar(&occurred, "occurred", false, "compare the timestamp in --at with when events occurred, not when they were recorded")
 	return cmd
 }
 
@@ -64,7 +66,7 @@ func runState(s *session, q firn.StateQuery, occurred bool) error {
 // through for that.
 func (s *session) byOccurrence(q *firn.StateQuery) error {
 	if q.At.Kind() != firn.PointMoment {
-		return usage("--occurred is for --at with a moment, like 2026-03-01; revisions and positions do not need it")
+		return usage("--occurred is for --at with a timestamp, like 2026-03-01; revisions and positions do not need it")
 	}
 	moment := q.At.Moment()
 	var found firn.Point

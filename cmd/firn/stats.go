@@ -10,7 +10,7 @@ import (
 func newStatsCommand(c *console) *cobra.Command {
 	return &cobra.Command{
 		Use:   "stats",
-		Short: "Show what is in the store",
+		Short: "Show store statistics, such as event count and disk usage",
 		Args:  cmdline.Args(),
 		RunE:  func(cmd *cobra.Command, _ []string) error { return c.connected(cmd, runStats) },
 	}

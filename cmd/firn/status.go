@@ -20,7 +20,7 @@ import (
 func newStatusCommand(c *console) *cobra.Command {
 	var tasks bool
 	cmd := &cobra.Command{
-		Use: "status", Short: "Show the nodes and the leader", Args: cmdline.Args(),
+		Use: "status", Short: "Show the cluster's nodes and leader", Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if tasks {
 				return c.connected(cmd, runTaskStatus)
@@ -28,7 +28,7 @@ func newStatusCommand(c *console) *cobra.Command {
 			return c.connected(cmd, runClusterStatus)
 		},
 	}
-	cmd.Flags().BoolVar(&tasks, "tasks", false, "list the background tasks of one node (--addr names it), and the failing ones of the others")
+	cmd.Flags().BoolVar(&tasks, "tasks", false, "list the background tasks of one node (chosen with --addr), and any failing tasks on the other nodes")
 	return cmd
 }
 

@@ -56,13 +56,13 @@ func newStreamsCommand(c *console) *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.category, "category", "", "only streams of this category")
-	f.StringVar(&o.prefix, "prefix", "", "only names that begin so")
-	f.StringVar(&o.after, "after", "", "only names after this one, to continue a list")
-	f.StringVar(&o.at, "at", "", "as of this point in time")
-	f.Uint64Var(&o.limit, "limit", 0, "at most so many streams (default: no limit)")
-	f.BoolVar(&o.system, "system", false, "also the system's streams, whose names begin with $")
-	f.BoolVar(&o.bytes, "bytes", false, "also how much their events take; reads all of them")
+	f.StringVar(&o.category, "category", "", "only streams in this category")
+	f.StringVar(&o.prefix, "prefix", "", "only streams whose name starts with this prefix")
+	f.StringVar(&o.after, "after", "", "only streams whose name sorts after this name, for pagination")
+	f.StringVar(&o.at, "at", "", "list the streams as of this point in time")
+	f.Uint64Var(&o.limit, "limit", 0, "maximum number of streams to list (default: no limit)")
+	f.BoolVar(&o.system, "system", false, "include system streams, whose names start with $")
+	f.BoolVar(&o.bytes, "bytes", false, "also show the size of each stream's events; this reads all of the events")
 	o.tags.Add(f, "only streams that have events")
 	o.Freshness.Add(f)
 	return cmd

@@ -33,11 +33,14 @@ func newSubscribeCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "subscribe [STREAM | --all | --category C | --tag T]",
 		Short: "Follow events as they are appended",
-		Long: `Print events, first those that are there, then those that are appended, until
-Ctrl-C. If a node is lost it continues at another one; no event is missed or
-printed twice. While the whole cluster is away, also at the start, it waits and says
-so, unless --timeout is given. --marks shows how far it has come: to continue after
-a mark, give its position as --from @POSITION+1, and --history.`,
+		Long: `Print the existing events, then each new event as it is appended, until Ctrl-C.
+
+If a node fails, the subscription continues on another node without missing or repeating
+an event. If the whole cluster is unreachable, even at startup, the command reports this
+and keeps waiting, unless --timeout is given.
+
+--marks also prints the subscription's progress. To resume after a mark, add 1 to its
+position and pass the result as --from @N, together with its history id as --history.`,
 		Example: `  firn subscribe --all --from end
   firn subscribe --category order --types OrderPlaced,OrderPaid --marks
   firn subscribe order-42 --until-caught-up`,
@@ -60,12 +63,12 @@ a mark, give its position as --from @POSITION+1, and --history.`,
 	f := cmd.Flags()
 	o.Target.AddFollowed(f)
 	o.Filter.Add(f)
-	f.StringVar(&o.from, "from", "", "first event, a point in time (default: start)")
-	f.StringVar(&o.history, "history", "", "the history that the position in --from was noted in, as marks name it; it is an error if the store has another")
-	f.BoolVar(&o.untilCaughtUp, "until-caught-up", false, "end once everything was printed that was committed when the command began")
-	f.BoolVar(&o.marks, "marks", false, "also print how far it has come, changes to streams as a whole, and erasures")
-	f.BoolVar(&o.raw, "raw", false, "as stored, not upcast")
-	f.BoolVar(&o.system, "system", false, "also the system's streams, whose names begin with $")
+	f.StringVar(&o.from, "from", "", "point in time to start from (default: start)")
+	f.StringVar(&o.history, "history", "", "history id that the --from position belongs to, as printed in marks; fail if the store has a different history")
+	f.BoolVar(&o.untilCaughtUp, "until-caught-up", false, "exit after printing all events that were committed when the command started")
+	f.BoolVar(&o.marks, "marks", false, "also print marks for progress, for changes to a whole stream (such as a delete), and for erasures")
+	f.BoolVar(&o.raw, "raw", false, "print events as stored, without upcasting")
+	f.BoolVar(&o.system, "system", false, "include system streams, whose names start with $")
 	o.Freshness.Add(f)
 	return cmd
 }

@@ -16,13 +16,17 @@ func newTestCommand(c *console) *cobra.Command {
 	var only string
 	cmd := &cobra.Command{
 		Use:   "test DIR",
-		Short: "Run the tests of the definitions in a directory, without a server",
-		Long: `Run the tests among the files in DIR and below, which firn apply takes too. A test gives
-events, and expects states, rows or upcast events, also after an erasure. Each test gets a
-store of its own in this process, with all folds, views, upcasters and schemas of DIR.
-docs/guides/testing.md shows a test.
+		Short: "Test the definitions in a directory, without a server",
+		Long: `Run the tests in DIR and its subdirectories. DIR is the same directory of definitions
+that you pass to firn apply.
 
-Exit status: 0 all pass; 1 a test fails; 2 a fault in a file, or there is no test.`,
+A test supplies events, and asserts the resulting states, view rows or upcast events,
+optionally after an erasure. Each test runs against its own in-process store, which has
+all of the folds, views, upcasters and schemas in DIR. See docs/guides/testing.md for an
+example.
+
+The exit status is 0 if all tests pass, 1 if a test fails, and 2 if a file is invalid or
+there are no tests.`,
 		Example: `  firn test firn
   firn test firn --run refund`,
 		Args: cmdline.Args("DIR"),
@@ -45,7 +49,7 @@ Exit status: 0 all pass; 1 a test fails; 2 a fault in a file, or there is no tes
 			return c.local(cmd, func(s *session) error { return runTests(s, tests) })
 		},
 	}
-	cmd.Flags().StringVar(&only, "run", "", "only the tests whose name contains this text")
+	cmd.Flags().StringVar(&only, "run", "", "run only the tests whose name contains this text")
 	return cmd
 }
 

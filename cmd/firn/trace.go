@@ -19,12 +19,12 @@ func newTraceCommand(c *console) *cobra.Command {
 	var limit int
 	cmd := &cobra.Command{
 		Use:   "trace ID",
-		Short: "Show what caused an event, and what it led to",
-		Long: `Show the tree of causes and effects of an event, from the first cause on, or
-of all events with a correlation id.
+		Short: "Show an event's causes and effects",
+		Long: `Show an event's causes and effects as a tree, starting from the root cause. ID is an
+event id, or a correlation id to show all events that share it.
 
-An event's cause is the event whose id is its causation id. The cause of a
-scheduled event is the setting of its schedule, which is shown to admins.`,
+An event's cause is the event that its causation id refers to. The cause of a scheduled
+event is the creation of its schedule, which only admins can see.`,
 		Example: `  firn trace 01890a5d-ac96-774b-bcce-b302099a8057
   firn trace "order 42"`,
 		Args: cmdline.Args("ID"),
@@ -35,7 +35,7 @@ scheduled event is the setting of its schedule, which is shown to admins.`,
 			return c.connected(cmd, func(s *session) error { return runTrace(s, words[0], limit) })
 		},
 	}
-	cmd.Flags().IntVar(&limit, "limit", 1000, "at most so many events")
+	cmd.Flags().IntVar(&limit, "limit", 1000, "maximum number of events to show")
 	return cmd
 }
 

@@ -20,7 +20,7 @@ func newTruncateCommand(c *console) *cobra.Command {
 	var o truncateOptions
 	cmd := &cobra.Command{
 		Use:               "truncate STREAM --before N",
-		Short:             "Remove the events of a stream below a revision, from every point in time",
+		Short:             "Remove a stream's events before a revision, from every point in time",
 		Args:              cmdline.Args("STREAM"),
 		ValidArgsFunction: c.completeStreams,
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -32,8 +32,8 @@ func newTruncateCommand(c *console) *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.Uint64Var(&o.before, "before", 0, "the first revision to keep")
-	f.BoolVar(&o.yes, "yes", false, "do not ask")
+	f.Uint64Var(&o.before, "before", 0, "first revision to keep")
+	f.BoolVar(&o.yes, "yes", false, "do not ask for confirmation")
 	return cmd
 }
 
@@ -43,7 +43,7 @@ func runTruncate(s *session, o truncateOptions) error {
 		return err
 	}
 	gone := eventsBelow(&info, firn.Revision(o.before))
-	question := fmt.Sprintf("%s of %q below revision %d go, from every point in time. Go on?", plural(gone, "event"), o.stream, o.before)
+	question := fmt.Sprintf("%s of %q below revision %d go, from every point in time. Continue?", plural(gone, "event"), o.stream, o.before)
 	if err := s.confirm(o.yes, question); err != nil {
 		return err
 	}

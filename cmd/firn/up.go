@@ -40,25 +40,29 @@ func newUpCommand(c *console) *cobra.Command {
 	var o upOptions
 	cmd := &cobra.Command{
 		Use:   "up",
-		Short: "Run a cluster in one process, on loopback",
-		Long: `Run a cluster in one process, on loopback, until Ctrl-C. Its data stays in --dir,
-and is there again the next time.
+		Short: "Run a local cluster in a single process",
+		Long: `Run a cluster in a single process, on the loopback interface, until Ctrl-C. The data is
+stored in --dir and is reused at the next start.
 
-Clients connect to --port and the ports after it, nodes to each other 10 above
-these; the console, HTTP and metrics are 20 above.
+The nodes listen for clients on consecutive ports, starting at --port. Each node also
+uses its client port plus 10 for traffic between nodes, and its client port plus 20 for
+the console, the HTTP API and metrics.
 
 With --example, the first start fills the store with a generated shop: six months of
-orders, a fold, views, an upcaster, a group with a parked event, and deadlines. Its
-data is in ./firn-example, unless --dir or --temp is given. What you change there stays.
-The directory definitions in it has the shop's files for firn apply and firn test.
+orders, a fold, views, an upcaster, a consumer group with a parked event, and deadlines.
+The data is stored in ./firn-example, unless --dir or --temp is given, and your changes
+are kept. The definitions subdirectory contains the shop's files for firn apply and
+firn test.
 
-With --live, that shop keeps working: about one order a second is placed, paid, shipped
-and delivered, deadlines fire, and a consumer handles the payments. It implies --example.
+With --live, the example shop keeps running: about one order per second is placed, paid,
+shipped and delivered, deadlines fire, and a consumer handles the payments. --live
+implies --example.
 
-With --from, the first start makes a copy of a backup, as firn restore --copy does, and
-serves it with one node. Groups and schedules are paused. Its data is in ./firn-copy,
-unless --dir or --temp is given. The same command later continues with that copy; for
-a fresh one, remove the directory. --bucket-key and --bucket-endpoint apply to --from too.`,
+With --from, the first start restores a copy of a backup, like firn restore --copy, and
+serves it from a single node. Consumer groups and schedules are paused. The data is
+stored in ./firn-copy, unless --dir or --temp is given. Running the same command again
+reuses that copy; remove the directory to get a fresh copy. --bucket-key and
+--bucket-endpoint also apply to --from.`,
 		Example: `  firn up
   firn up --example
   firn up --example --live
@@ -85,14 +89,14 @@ a fresh one, remove the directory. --bucket-key and --bucket-endpoint apply to -
 		},
 	}
 	f := cmd.Flags()
-	f.IntVar(&o.nodes, "nodes", 3, "how many nodes, 1 to 9")
-	flags.AddDirectory(f, &o.dir, "dir", "firn-data", "the directory for the data")
-	f.IntVar(&o.port, "port", 7400, "the first node's port for clients")
-	f.IntVar(&o.kurrentPort, "kurrentdb-port", 2113, "the first node's port for KurrentDB's clients; 0: none")
-	f.BoolVar(&o.showDeleted, "kurrentdb-show-deleted", false, "as for firn serve")
-	f.BoolVar(&o.temp, "temp", false, "keep the data in a temporary directory, which is gone afterwards")
-	f.BoolVar(&o.example, "example", false, "start with a generated shop to look at, in ./"+exampleDir)
-	f.BoolVar(&o.live, "live", false, "keep the example shop busy with new orders; implies --example")
+	f.IntVar(&o.nodes, "nodes", 3, "number of nodes, from 1 to 9")
+	flags.AddDirectory(f, &o.dir, "dir", "firn-data", "data directory")
+	f.IntVar(&o.port, "port", 7400, "client port of the first node")
+	f.IntVar(&o.kurrentPort, "kurrentdb-port", 2113, "port of the first node for KurrentDB clients, or 0 to disable the KurrentDB protocol")
+	f.BoolVar(&o.showDeleted, "kurrentdb-show-deleted", false, "include soft-deleted and expired events in $all and its subscriptions until a scavenge, as KurrentDB does")
+	f.BoolVar(&o.temp, "temp", false, "store the data in a temporary directory that is removed on exit")
+	f.BoolVar(&o.example, "example", false, "start with a generated example shop, stored in ./"+exampleDir)
+	f.BoolVar(&o.live, "live", false, "keep placing new orders in the example shop; implies --example")
 	local.AddHTTPFlags(f, &o.http)
 	local.AddBucketFlags(f, &o.bucket)
 	o.from.addFlags(f)
@@ -249,7 +253,7 @@ func runUp(s *session, o upOptions) (err error) {
 	case <-s.ctx.Done():
 		return nil
 	case i := <-failed:
-		return fmt.Errorf("node %s cannot go on: %w", local.NodeID(i), l.Nodes[i].Err())
+		return fmt.Errorf("node %s cannot continue: %w", local.NodeID(i), l.Nodes[i].Err())
 	}
 }
 

@@ -95,7 +95,7 @@ Its definitions and their tests are files. Change one, and see what that would d
 
 func liveAdvice(live bool) string {
 	if live {
-		return "The shop is live: it takes about one order a second."
+		return "The shop is live: it takes about one order per second."
 	}
 	return "The shop is idle. With --live it keeps taking orders."
 }

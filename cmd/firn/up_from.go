@@ -31,7 +31,7 @@ type upFrom struct {
 }
 
 func (u *upFrom) addFlags(f *pflag.FlagSet) {
-	f.StringVar(&u.backup, "from", "", "start with a copy of the backup in this directory or bucket, in ./"+copyDir)
+	f.StringVar(&u.backup, "from", "", "start with a copy of the backup in this directory or bucket, stored in ./"+copyDir)
 	u.choice = u.restore.choiceFlags()
 	u.choice.VisitAll(func(flag *pflag.Flag) { flag.Usage = "with --from: " + flag.Usage })
 	f.AddFlagSet(u.choice)

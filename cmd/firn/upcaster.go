@@ -11,27 +11,28 @@ import (
 )
 
 func newUpcasterCommand(c *console) *cobra.Command {
-	cmd := cmdline.Parent("upcaster", "Declare how old events are shown in today's shape")
-	cmd.Long = `Declare how old events are shown in today's shape. docs/guides/upcasters.md says what
-can be in a file.
+	cmd := cmdline.Parent("upcaster", "Manage upcasters, which convert old events to the current schema")
+	cmd.Long = `Manage upcasters. An upcaster converts old events to the current schema as they are
+read, and never changes the stored events. See docs/guides/upcasters.md for the file
+format, and firn schema for JSON Schema validation.
 
-A change makes a new version and takes effect at once, everywhere. Nothing that
-is stored changes. Rules that derive tags take effect once all nodes have indexed
-the stored events: see firn upcaster tags. For JSON Schemas, see firn schema.`
+Each change creates a new version, which takes effect immediately on all nodes. Tag
+rules are the exception: they take effect once all nodes have indexed the stored events
+(see firn upcaster tags).`
 	show := newOfEither(func(class func() firn.DefinitionClass, _ func() []string) *cobra.Command {
 		return newShowCommand(c, class)
 	})
-	show.Short = "Print the definition of an upcaster"
+	show.Short = "Print an upcaster's definition"
 	rollback := newOfEither(func(class func() firn.DefinitionClass, flags func() []string) *cobra.Command {
 		return newRollbackCommand(c, "upcaster", class, flags)
 	})
-	rollback.Short = "Define the text of an older version again"
+	rollback.Short = "Roll an upcaster back to an earlier version"
 	undefine := newOfEither(func(class func() firn.DefinitionClass, flags func() []string) *cobra.Command {
 		return newUndefineCommand(c, "upcaster", class, flags)
 	})
-	undefine.Short = "Delete an upcaster; its versions can still be shown, and rolled back to"
+	undefine.Short = "Delete an upcaster, but keep its versions for show and rollback"
 	cmd.AddCommand(newUpcasterCreateCommand(c), newUpcasterCheckCommand(c), newUpcasterTagsCommand(c),
-		newListCommand(c, "List the upcasters and the schemas", firn.UpcasterDefinition, firn.SchemaDefinition), show, rollback, undefine)
+		newListCommand(c, "List the upcasters and schemas", firn.UpcasterDefinition, firn.SchemaDefinition), show, rollback, undefine)
 	return cmd
 }
 
@@ -49,7 +50,7 @@ func newOfEither(command func(class func() firn.DefinitionClass, flags func() []
 		}
 		return nil
 	})
-	cmd.Flags().BoolVar(&schema, "schema", false, "NAME is that of a schema")
+	cmd.Flags().BoolVar(&schema, "schema", false, "treat NAME as the name of a schema")
 	cmdline.UnlistFlags(cmd, "schema")
 	return cmd
 }
@@ -64,7 +65,7 @@ func newUpcasterCreateCommand(c *console) *cobra.Command {
 	var o upcasterCreateOptions
 	cmd := &cobra.Command{
 		Use:     "create FILE|-",
-		Short:   "Define an upcaster, or a new version of it",
+		Short:   "Create an upcaster, or a new version of an existing upcaster",
 		Example: `  firn upcaster check order-shape.yaml && firn upcaster create order-shape.yaml`,
 		Args:    cmdline.Args("[FILE]"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -76,7 +77,7 @@ func newUpcasterCreateCommand(c *console) *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.schema, "schema", "", "a file with a JSON Schema, instead of FILE")
+	f.StringVar(&o.schema, "schema", "", "JSON Schema file to use instead of FILE")
 	o.schemaTarget.add(f, 0)
 	cmdline.UnlistFlags(cmd, "schema", "type", "version", "category")
 	o.changeFlags.add(f, "any")

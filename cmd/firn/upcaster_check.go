@@ -25,17 +25,24 @@ func newUpcasterCheckCommand(c *console) *cobra.Command {
 	var o upcasterCheckOptions
 	cmd := &cobra.Command{
 		Use:   "check FILE|-",
-		Short: "Try an upcaster on the whole history before it is put to use",
-		Long: `Try an upcaster on the whole history, together with those that are in force, in
-the place of the one that has its name now. Each failure is listed with its event
-and reason, and what became of each type and version is counted; --sample shows
-events before and after. groups are the consumer groups that get such events;
-filters still match the type under which an event is stored. Nothing is changed.
-Standard error names the conditions, schedules and groups that a change of tags or
-renames would affect, and stored forms that would lack a rule for their tags.
-Rules for personal fields are tried too: each event is erased in memory, and
-given to the steps, schemas, folds and views. What fails only then is a failure.
-The exit status is 0 only where nothing fails, else 1.`,
+		Short: "Test an upcaster against all stored events before you deploy it",
+		Long: `Test an upcaster against all stored events. It runs together with the active upcasters,
+in place of any upcaster with the same name. Nothing is changed.
+
+The report lists each failure with its event and reason, and counts the results by event
+type and schema version. --sample shows events before and after upcasting. The groups
+field lists the consumer groups that receive the affected events. Their filters still
+match the type under which an event is stored.
+
+Warnings on standard error list the conditions, schedules and groups that changed tag
+rules or renamed types would affect. They also list stored event types and versions that
+would be left without a tag rule.
+
+Rules for personal fields are tested too. Each event is erased in memory, then passed to
+the upcaster steps, schemas, folds and views. An error that occurs only after this
+erasure also counts as a failure.
+
+The exit status is 0 if nothing fails, and 1 otherwise.`,
 		Example: `  firn upcaster check order-shape.yaml --sample 2`,
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -54,8 +61,8 @@ The exit status is 0 only where nothing fails, else 1.`,
 			return c.connected(cmd, func(s *session) error { return runUpcasterCheck(s, o, u, text) })
 		},
 	}
-	cmd.Flags().IntVar(&o.failures, "failures", 100, "list at most so many failures, the first in the store; all are counted")
-	cmd.Flags().IntVar(&o.samples, "sample", 0, "show so many events of each type and version that changes, before and after")
+	cmd.Flags().IntVar(&o.failures, "failures", 100, "maximum number of failures to list, earliest first; all failures are counted")
+	cmd.Flags().IntVar(&o.samples, "sample", 0, "number of events to show before and after upcasting, for each type and version that changes")
 	return cmd
 }
 

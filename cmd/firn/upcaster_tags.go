@@ -15,10 +15,12 @@ import (
 
 func newUpcasterTagsCommand(c *console) *cobra.Command {
 	return &cobra.Command{
-		Use: "tags", Short: "List the rules that derive tags, and whether they are in force", Args: cmdline.Args(),
-		Long: `List the rules that derive tags. The rules for a key are "indexing" until every node
-has indexed the history for them; queries and conditions with that key are refused
-meanwhile. Then they are "in-force", since the position that is shown.`,
+		Use: "tags", Short: "List the tag rules and whether they are in effect", Args: cmdline.Args(),
+		Long: `List the rules that derive tags from events, with their state.
+
+The rules for a tag key are "indexing" until every node has indexed the stored events
+for them. During that time, queries and append conditions that use the key are rejected.
+The rules are then "in-force", from the position that is shown.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return c.connected(cmd, runUpcasterTags) },
 	}
 }

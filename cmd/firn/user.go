@@ -22,17 +22,17 @@ type accessCalls interface {
 }
 
 func newUserCommand(c *console) *cobra.Command {
-	cmd := cmdline.Parent("user", "See and change who may do what")
-	cmd.Long = `See and change who may do what. docs/guides/users.md says what the roles may do.
+	cmd := cmdline.Parent("user", "Manage users and their permissions")
+	cmd.Long = `Manage users and their permissions. See docs/guides/users.md for what each role allows.
 
-Without users everybody who reaches the nodes may do everything. The first user
-must be an admin; from then on nobody else is let in.`
+Until the first user is created, anyone who can reach the nodes has full access. The
+first user must be an admin. From then on, only authenticated users have access.`
 	undefine := newUndefineCommand(c, "user", func() firn.DefinitionClass { return firn.UserDefinition }, func() []string { return nil })
-	undefine.Short = "Delete a user; its subscriptions and consumers are cut off"
+	undefine.Short = "Delete a user, and disconnect its subscriptions and consumers"
 	cmd.AddCommand(
 		newUserCreateCommand(c), newUserUpdateCommand(c), newUserRotateCommand(c), undefine,
-		newUserSuspendCommand(c, "suspend", "Lock a user out, and keep its rights and tokens", true),
-		newUserSuspendCommand(c, "resume", "Let a suspended user in again", false),
+		newUserSuspendCommand(c, "suspend", "Lock a user out, but keep its permissions and tokens", true),
+		newUserSuspendCommand(c, "resume", "Restore access for a suspended user", false),
 		newUserListCommand(c), newUserShowCommand(c), newUserTokenCommand(c),
 	)
 	return cmd
@@ -47,7 +47,7 @@ type userFlags struct {
 // command completes a command that changes a user. check may refuse the change, or add
 // to it.
 func (o *userFlags) command(c *console, cmd *cobra.Command, expect firn.Expectation, check func(*firn.UserChange) error) *cobra.Command {
-	cmd.Flags().StringVar(&o.id, "id", "", "the id of the change, a UUID (default: a new one); the same id again changes nothing more")
+	cmd.Flags().StringVar(&o.id, "id", "", "UUID that makes the change idempotent: repeating it with the same id has no further effect (default: a new UUID)")
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
 		change, err := o.Change(c.now)
 		if err == nil {
@@ -65,7 +65,7 @@ func newUserCreateCommand(c *console) *cobra.Command {
 	var o userFlags
 	cmd := &cobra.Command{
 		Use: "create NAME [--role ROLE …] [--allow RULE …] [--deny RULE …]", Aliases: []string{"add"},
-		Short: "Create a user, and show its token", Args: cmdline.Args("NAME"),
+		Short: "Create a user and print its token", Args: cmdline.Args("NAME"),
 		Example: `  firn user create boss --role admin
   firn user create shop --role write --streams order- --streams cart-
   firn user create billing --allow read:order- --allow read,append:invoice-
@@ -73,7 +73,7 @@ func newUserCreateCommand(c *console) *cobra.Command {
 	}
 	o.AddRights(cmd.Flags())
 	o.AddToken(cmd.Flags())
-	cmd.Flags().BoolVar(&o.NoToken, "no-token", false, "without a token: it signs in with a client certificate, or through an identity provider")
+	cmd.Flags().BoolVar(&o.NoToken, "no-token", false, "do not generate a token; the user signs in with a client certificate or through an identity provider")
 	return o.command(c, cmd, firn.None, func(change *firn.UserChange) error {
 		if change.Role == 0 && change.Roles == nil && change.Allow == nil {
 			return usage("--role is missing; give read, write, admin or a named role, or rules with --allow")
@@ -85,16 +85,18 @@ func newUserCreateCommand(c *console) *cobra.Command {
 func newUserUpdateCommand(c *console) *cobra.Command {
 	var o userFlags
 	cmd := &cobra.Command{
-		Use: "update NAME [--role ROLE …] [--allow RULE …] [--deny RULE …] [--until TIME]", Short: "Change what a user may do", Args: cmdline.Args("NAME"),
-		Long: `Change what a user may do. Each flag replaces what it set before; the rest stays,
-and so do the tokens. If the user's rights change, its subscriptions and consumers
-end with an error, and can be started again.`,
+		Use: "update NAME [--role ROLE …] [--allow RULE …] [--deny RULE …] [--until TIME]", Short: "Change a user's roles, permissions or expiry", Args: cmdline.Args("NAME"),
+		Long: `Change a user's roles, permissions or expiry. Each flag that you give replaces the
+previous value of that setting. The other settings and the user's tokens are unchanged.
+
+If the user's permissions change, its subscriptions and consumers end with an error, and
+can then be restarted.`,
 		Example: `  firn user update shop --role read
   firn user update shop --streams order- --streams invoice-
   firn user update intern --deny none --until never`,
 	}
 	o.AddRights(cmd.Flags())
-	cmd.Flags().BoolVar(&o.AllStreams, "all-streams", false, "every stream")
+	cmd.Flags().BoolVar(&o.AllStreams, "all-streams", false, "remove the --streams restriction, so that the role applies to all streams")
 	return o.command(c, cmd, firn.Exists, func(change *firn.UserChange) error {
 		if *change == (firn.UserChange{}) {
 			return usage("nothing is to change; give --role, --streams, --all-streams, --allow, --deny or --until")
@@ -106,11 +108,12 @@ end with an error, and can be started again.`,
 func newUserRotateCommand(c *console) *cobra.Command {
 	var o userFlags
 	cmd := &cobra.Command{
-		Use: "rotate [NAME] [--overlap 24h]", Short: "Give a user a new token, and show it", Args: cmdline.Args("[NAME]"),
-		Long: `Give a user a new token, and show it. Without NAME it is your own, which every user
-may change. Only an admin can make a token that ends later than the one before.`,
+		Use: "rotate [NAME] [--overlap 24h]", Short: "Generate a new token for a user and print it", Args: cmdline.Args("[NAME]"),
+		Long: `Generate a new token for a user and print it. Without NAME, the command rotates your own
+token, which every user is allowed to do. Only an admin can issue a token that expires
+later than the previous token.`,
 	}
-	cmd.Flags().DurationVar(&o.Overlap, "overlap", 0, "how long the older tokens stay valid (default: not at all)")
+	cmd.Flags().DurationVar(&o.Overlap, "overlap", 0, "how long the previous tokens remain valid (default: they expire immediately)")
 	o.AddToken(cmd.Flags())
 	return o.command(c, cmd, firn.Exists, func(*firn.UserChange) error { return nil })
 }
@@ -197,9 +200,10 @@ func (s *session) changeUser(d *definitionChange, token string, changesRights bo
 
 func newUserTokenCommand(c *console) *cobra.Command {
 	return &cobra.Command{
-		Use: "token", Short: "Make a token, and nothing else", Args: cmdline.Args(),
-		Long: `Make a token of 256 random bits and print it. Nothing else knows it: it is for
-serve --admin-token-file, or for user create --token-sha256 with its SHA-256.`,
+		Use: "token", Short: "Generate a random token without assigning it to a user", Args: cmdline.Args(),
+		Long: `Generate a token of 256 random bits and print it. The token is not stored or sent
+anywhere. Use it with firn serve --admin-token-file, or pass its SHA-256 hash to
+firn user create --token-sha256.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.local(cmd, func(s *session) error {
 				s.protectOutput()

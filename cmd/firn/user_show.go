@@ -77,7 +77,7 @@ func (s *session) userFields(d *firn.Definition) ([]output.Field, error) {
 func newUserShowCommand(c *console) *cobra.Command {
 	var versions bool
 	cmd := &cobra.Command{
-		Use: "show NAME [--versions]", Short: "Show a user, or what it was", Args: cmdline.Args("NAME"),
+		Use: "show NAME [--versions]", Short: "Show a user's current or earlier settings", Args: cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.connected(cmd, func(s *session) error {
 				all, err := s.db.DefinitionVersions(s.ctx, firn.UserDefinition, words[0])
@@ -91,7 +91,7 @@ func newUserShowCommand(c *console) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&versions, "versions", false, "list what it was, and who has changed it")
+	cmd.Flags().BoolVar(&versions, "versions", false, "list all versions of the user, and who made each change")
 	return cmd
 }
 
@@ -126,7 +126,7 @@ func (s *session) showUser(all []firn.Definition) error {
 
 func newWhoAmICommand(c *console) *cobra.Command {
 	return &cobra.Command{
-		Use: "whoami", Short: "Show which user you are, and what you may do", Args: cmdline.Args(),
+		Use: "whoami", Short: "Show the current user and its permissions", Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.connected(cmd, func(s *session) error {
 				who, err := s.db.WhoAmI(s.ctx)

@@ -29,25 +29,29 @@ func newVerifyCommand(c *console) *cobra.Command {
 	var o verifyOptions
 	cmd := &cobra.Command{
 		Use:   "verify [--dir D | --addr H:P]",
-		Short: "Check every invariant of a node's data",
-		Long: `Check every invariant of a node's data: of a running one with --addr, of a
-stopped one with --dir. Exit status 7 where something is damaged. A sample of the
-snapshots is computed again from the events. Those that stand for truncated or expired
-events cannot be, and are counted as unverifiable_snapshots.
+		Short: "Check a node's data for corruption",
+		Long: `Check every invariant of a node's data. Use --addr for a running node, or --dir for a
+stopped node. The exit status is 7 if corruption is found.
 
-A running node replaces what is damaged from the other members by itself. With
---repair, the command waits until it has, and checks it again. A stopped node does
-it at its next start; with --repair it is told of what only a check finds.
+The check also recomputes a sample of the snapshots from their events. Snapshots that
+cover truncated or expired events cannot be recomputed, and are counted as
+unverifiable_snapshots.
 
-Archived layers are not read. With --archive a running node reads all of them from
-the bucket instead, and checks every event. No member can repair those.`,
+A running node automatically replaces corrupt data with a copy from the other nodes.
+With --repair, the command waits for that repair and then checks again. A stopped node
+repairs itself at its next start, but some corruption is found only by this check. With
+--dir and --repair, the command records that corruption so that the node repairs it too.
+
+Archived layers are not checked by default. With --archive, a running node checks the
+archive instead of its local data: it reads every archived layer from the bucket and
+checks every event. Nodes cannot repair archived layers.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case o.archive && o.dir != "":
 				return usage("both --archive and --dir are given; a running node reads the archive, so give --addr")
 			case o.archive && o.repair:
-				return usage("both --archive and --repair are given; no member has a copy of an archived layer, so put it back from a replica of the bucket")
+				return usage("both --archive and --repair are given; no node has a copy of an archived layer, so put it back from a replica of the bucket")
 			case o.archive:
 				return c.connected(cmd, verifyArchive)
 			}
@@ -64,8 +68,8 @@ the bucket instead, and checks every event. No member can repair those.`,
 		},
 	}
 	f := cmd.Flags()
-	flags.AddDirectory(f, &o.dir, "dir", "", "the data directory of a stopped node")
-	f.BoolVar(&o.repair, "repair", false, "have what is damaged replaced from the other members")
+	flags.AddDirectory(f, &o.dir, "dir", "", "data directory of a stopped node")
+	f.BoolVar(&o.repair, "repair", false, "have the node replace corrupt data with a copy from the other nodes")
 	f.BoolVar(&o.archive, "archive", false, "read and check every archived layer in the bucket")
 	return cmd
 }
@@ -117,7 +121,7 @@ func (s *session) awaitRepair() error {
 			return nil
 		}
 		if status, err := s.db.Status(s.ctx, s.address()); err == nil && len(status.Nodes) == 1 {
-			return firn.Errorf(firn.ErrDamaged, "the node is damaged, and is its whole cluster: nobody has another copy. Take a backup of what can be read, and restore an earlier one")
+			return firn.Errorf(firn.ErrDamaged, "the node is corrupt, and is its whole cluster: nobody has another copy. Take a backup of what can be read, and restore an earlier one")
 		}
 		if err := sleep.For(s.ctx, repairLook); err != nil {
 			return firn.Errorf(firn.ErrDamaged, "the node was still being repaired: %v", err)

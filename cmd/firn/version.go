@@ -14,7 +14,7 @@ import (
 func newVersionCommand(c *console) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
-		Short: "Show the version of this program",
+		Short: "Show the version of this firn binary",
 		Args:  cmdline.Args(),
 		RunE:  func(cmd *cobra.Command, _ []string) error { return c.local(cmd, runVersion) },
 	}

@@ -29,17 +29,20 @@ type viewCalls interface {
 func newViewCommand(c *console) *cobra.Command {
 	class := func() firn.DefinitionClass { return firn.ViewDefinition }
 	show := newShowCommand(c, class)
-	show.Short = "Print a view's state and definition"
-	show.Long = `Print a view's state, as one node has it, and its definition. With -o text into a file
-or a pipe it prints only the definition, which firn view create takes again.`
-	undefine := newUndefineCommand(c, "view", class, func() []string { return nil })
-	undefine.Short = "Delete a view and its rows; its versions can still be shown, and rolled back to"
-	cmd := cmdline.Parent("view", "Declare tables that firn sql can query")
-	cmd.Long = `Declare tables that firn sql can query. A view is a fold with columns; docs/guides/views.md
-says what can be in a file, and firn view suggest writes one.
+	show.Short = "Show a view's status and definition"
+	show.Long = `Show a view's status on one node, and its definition.
 
-A change makes a new version. Each node builds it beside the old one, which answers
-queries until the new one has caught up.`
+If you use -o text and redirect the output to a file or pipe, only the definition is
+printed, in a form that firn view create accepts.`
+	undefine := newUndefineCommand(c, "view", class, func() []string { return nil })
+	undefine.Short = "Delete a view and its rows, but keep its versions for show and rollback"
+	cmd := cmdline.Parent("view", "Manage materialized views, the tables that firn sql queries")
+	cmd.Long = `Manage materialized views, the tables that firn sql queries. A view is a fold with
+columns, which Firn keeps up to date as events are appended. See docs/guides/views.md
+for the file format, or generate a definition with firn view suggest.
+
+Each change creates a new version. Every node builds the new version alongside the old
+version, which serves queries until the new version has caught up.`
 	cmd.AddCommand(newViewSuggestCommand(c), newViewCheckCommand(c), newViewCreateCommand(c), newViewListCommand(c))
 	for _, named := range []*cobra.Command{show, newViewFollowCommand(c), newViewFailuresCommand(c), newViewRollbackCommand(c), newViewRebuildCommand(c), undefine} {
 		named.ValidArgsFunction = c.completeViews
@@ -53,8 +56,8 @@ func newViewCreateCommand(c *console) *cobra.Command {
 	var wait viewWait
 	cmd := &cobra.Command{
 		Use:   "create FILE|-",
-		Short: "Define a view, or a new version of it",
-		Long:  "Define a view, or a new version of it.\n\n" + viewWaitHelp,
+		Short: "Create a view, or a new version of an existing view",
+		Long:  "Create a view, or a new version of an existing view.\n\n" + viewWaitHelp,
 		Example: `  firn view check permits.yaml && firn view create permits.yaml --wait
   firn view suggest permit | firn view create - --wait`,
 		Args: cmdline.Args("FILE"),
@@ -101,9 +104,10 @@ func newViewRollbackCommand(c *console) *cobra.Command {
 	var wait viewWait
 	cmd := &cobra.Command{
 		Use:   "rollback NAME [VERSION]",
-		Short: "Define the text of an older version again",
-		Long: `Define the text of an older version again. Without VERSION it is the last one that
-differs from the text in force; versions that only rebuilt the view are skipped.
+		Short: "Roll a view back to an earlier version",
+		Long: `Roll a view back, by creating a new version with the definition of an earlier version.
+Without VERSION, the command uses the most recent version whose definition differs from
+the current definition. Versions that only rebuilt the view are skipped.
 
 ` + viewWaitHelp,
 		Args: cmdline.Args("NAME", "[VERSION]"),
@@ -122,7 +126,7 @@ differs from the text in force; versions that only rebuilt the view are skipped.
 			return wait.after(c, cmd, d.name, func(s *session) error { return s.rollbackView(&d, version, &o) })
 		},
 	}
-	o.add(cmd.Flags(), "the version that is in force when the command begins")
+	o.add(cmd.Flags(), "the version that is current when the command starts")
 	wait.add(cmd.Flags())
 	return cmd
 }
@@ -156,9 +160,9 @@ func newViewRebuildCommand(c *console) *cobra.Command {
 	var wait viewWait
 	cmd := &cobra.Command{
 		Use:   "rebuild NAME",
-		Short: "Make every node build a view again",
-		Long: `Make every node build a view again, beside the rows that answer queries meanwhile. It
-adds a version with the same text.
+		Short: "Rebuild a view on every node",
+		Long: `Rebuild a view on every node. The existing rows continue to serve queries during the
+build. A rebuild adds a new version with the same definition.
 
 ` + viewWaitHelp,
 		Args: cmdline.Args("NAME"),

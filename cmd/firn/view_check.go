@@ -16,11 +16,13 @@ import (
 func newViewCheckCommand(c *console) *cobra.Command {
 	return &cobra.Command{
 		Use:   "check FILE|-",
-		Short: "Try a view on the stored events before it is put to use",
-		Long: `Try a view on the stored events for a few seconds, and report its first failures, its
-largest row, its speed, and an estimate of its size on disk. It also tries the events as
-erasures would leave them. Nothing is changed. The exit status is 1 if a row fails. Partial
-rows, and events that have a rule but no key, are warnings.`,
+		Short: "Test a view against the stored events before you create it",
+		Long: `Test a view against the stored events for a few seconds. The report shows the first
+failures, the largest row, the throughput and the estimated size on disk. The events are
+also tested as they would be after an erasure. Nothing is changed.
+
+The exit status is 1 if a row fails. Partial rows (rows computed without a stream's
+earlier, removed events) and events that have a rule but no key produce only warnings.`,
 		Example: `  firn view check permits.yaml`,
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {

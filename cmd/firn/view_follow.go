@@ -17,14 +17,16 @@ func newViewFollowCommand(c *console) *cobra.Command {
 	var untilCaughtUp bool
 	cmd := &cobra.Command{
 		Use:   "follow NAME",
-		Short: "Print a view's rows, then the changed and removed ones",
-		Long: `Print a view's rows, then the changed and removed ones, until Ctrl-C. Each is a line of
-JSON, whose first member says what to do:
+		Short: "Print a view's rows, then follow changes to them",
+		Long: `Print a view's rows, then each change and removal, until Ctrl-C. Each line is a JSON
+object whose first field gives the kind of message:
 
-  start       forget the rows that you have; all rows follow. It gives the reason
+  start       discard your copy of the rows, because all rows follow; the value is
+              the reason
   row         a new or changed row
-  removed     the key of a row that is gone
-  checkpoint  store it with the lines before it, and give it as --checkpoint to continue`,
+  removed     the key of a row that was removed
+  checkpoint  save this value together with the preceding changes, and pass it as
+              --checkpoint to resume`,
 		Example: `  firn view follow permits
   firn view follow permits --checkpoint "$(cat permits.checkpoint)" --until-caught-up`,
 		Args: cmdline.Args("NAME"),
@@ -37,8 +39,8 @@ JSON, whose first member says what to do:
 			return stopped(err)
 		},
 	}
-	cmd.Flags().StringVar(&checkpoint, "checkpoint", "", "continue after the line with this `CHECKPOINT`")
-	cmd.Flags().BoolVar(&untilCaughtUp, "until-caught-up", false, "end once there are no more changes")
+	cmd.Flags().StringVar(&checkpoint, "checkpoint", "", "resume after the line that has this `CHECKPOINT`")
+	cmd.Flags().BoolVar(&untilCaughtUp, "until-caught-up", false, "exit once there are no more changes")
 	return cmd
 }
 

@@ -19,10 +19,14 @@ func newViewListCommand(c *console) *cobra.Command {
 	var o flags.Freshness
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "List the views, with their state",
-		Long: `List the views that you may query, as one node has them; --addr chooses it. VERSION is
-that of the definition that answers queries, 0 during the first build. LAG is how many
-positions it has yet to fold. SIZE is what the view takes on the node's disk, with its past.
+		Short: "List the views and their status",
+		Long: `List the views that you are allowed to query, with their status on one node. Use --addr
+to choose the node.
+
+  VERSION  the version that serves queries, or 0 during the first build
+  LAG      the number of positions that the view has yet to process
+  SIZE     the view's size on the node's disk, including earlier versions of rows
+
 Partial rows, and events that have a rule but no key, are counted on standard error.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -129,16 +133,17 @@ func newViewFailuresCommand(c *console) *cobra.Command {
 	var limit uint64
 	cmd := &cobra.Command{
 		Use:   "failures NAME",
-		Short: "List the events at which rows of a view have failed",
-		Long: `List the events at which rows of a view have failed, by position. Such a row is missing
-from the view from that event on. Without a KEY, computing the key has failed.`,
+		Short: "List the events that caused rows of a view to fail",
+		Long: `List the events that caused rows of a view to fail, in position order. A failed row is
+missing from the view from that event on. If KEY is empty, the failure occurred while
+computing the key.`,
 		Args: cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			q := firn.ViewFailureQuery{View: words[0], Consistency: o.Consistency()}
 			return c.connected(cmd, func(s *session) error { return runViewFailures(s, q, limit) })
 		},
 	}
-	cmd.Flags().Uint64Var(&limit, "limit", 0, "list at most so many")
+	cmd.Flags().Uint64Var(&limit, "limit", 0, "maximum number of failures to list")
 	o.Add(cmd.Flags())
 	return cmd
 }

@@ -15,13 +15,13 @@ import (
 func newViewSuggestCommand(c *console) *cobra.Command {
 	return &cobra.Command{
 		Use:   "suggest CATEGORY",
-		Short: "Print a definition that fits the streams of a category",
-		Long: `Print a definition that fits the streams of a category: the columns that a sample of
-their states has, and the time of each frequent type of event. It prints YAML, also
-into a pipe, unless -o json is given.
+		Short: "Generate a view definition for a category",
+		Long: `Generate a view definition for the streams in a category. The columns are inferred from
+a sample of the streams' states, with an additional time column for each frequent event
+type. The output is YAML, even in a pipe, unless you pass -o json.
 
-Its comments name what it has left out or guessed. If the output is no terminal, those
-that need a look are repeated on standard error.`,
+Comments in the YAML describe what was omitted or guessed. If the output is not a
+terminal, the comments that need your attention are repeated on standard error.`,
 		Example: `  firn view suggest permit > permits.yaml
   firn view suggest permit | firn view create - --wait`,
 		Args:              cmdline.Args("CATEGORY"),

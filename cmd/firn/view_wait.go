@@ -16,9 +16,10 @@ import (
 	"github.com/firndb/firn/internal/sleep"
 )
 
-const viewWaitHelp = `--wait waits until every node that can be reached answers queries from the new version,
-and names the others. It waits as long as that takes; with --timeout, it gives up after
-so long without progress. Ctrl-C ends the waiting, not the build.`
+const viewWaitHelp = `With --wait, the command waits until every reachable node serves queries from the new
+version, and lists the nodes that it could not reach. It waits indefinitely, unless you
+pass --timeout to limit the time without progress. Ctrl-C stops the wait, but not the
+build.`
 
 // viewWait is the flag --wait of the commands that make nodes build a view.
 type viewWait struct{ wanted bool }

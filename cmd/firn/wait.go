@@ -17,11 +17,13 @@ import (
 func newWaitCommand(c *console) *cobra.Command {
 	return &cobra.Command{
 		Use:   "wait NAME P",
-		Short: "Wait until a group has passed a position",
-		Long: `Wait until a group has passed a position: until every event up to it that the
-group follows is acknowledged, skipped or parked. P is the position that append has
-printed, or end for all there is now. It waits as long as it takes, and says so,
-unless --timeout is given.`,
+		Short: "Wait until a group has processed all events up to a position",
+		Long: `Wait until a consumer group has passed position P, which means that each of the group's
+events up to P has been acknowledged, skipped or parked. P is a position, such as the
+position printed by firn append, or end for all existing events.
+
+The command waits indefinitely and reports that it is still waiting, unless --timeout is
+given.`,
 		Example:           `  firn group wait orders-view end --timeout 1m`,
 		Args:              cmdline.Args("NAME", "P"),
 		ValidArgsFunction: c.completeGroups,

@@ -16,8 +16,8 @@ import (
 
 // AddBucketAccess adds the flags that say how a bucket is reached.
 func AddBucketAccess(f *pflag.FlagSet, endpoint, keyFile *string) {
-	f.StringVar(endpoint, "bucket-endpoint", "", "the URL of the bucket's provider (default: AWS)")
-	f.StringVar(keyFile, "bucket-key", "", "a file from age-keygen, with which the bucket's objects are encrypted (default: no encryption)")
+	f.StringVar(endpoint, "bucket-endpoint", "", "endpoint URL of the object storage provider (default: AWS)")
+	f.StringVar(keyFile, "bucket-key", "", "key file that encrypts the bucket's objects, created with age-keygen (default: no encryption)")
 }
 
 // RefuseBucketFlags returns an error if a flag is given that means nothing without a bucket.

@@ -15,9 +15,9 @@ type Filter struct {
 // Add adds the flags to a command.
 func (o *Filter) Add(f *pflag.FlagSet) {
 	o.tags.Add(f, "only events")
-	AddList(f, &o.types, "types", "only events of these types, separated by commas, one that has a comma in double quotes; may be repeated")
-	f.StringArrayVar(&o.typePrefixes, "type-prefix", nil, "only events whose type begins so, beside those of --types; may be repeated")
-	f.StringArrayVar(&o.streamPrefixes, "stream-prefix", nil, "of several streams, only those whose name begins so; may be repeated")
+	AddList(f, &o.types, "types", "only events of these types, comma-separated (put a type that contains a comma in double quotes); may be repeated")
+	f.StringArrayVar(&o.typePrefixes, "type-prefix", nil, "only events whose type starts with this prefix, in addition to those selected by --types; may be repeated")
+	f.StringArrayVar(&o.streamPrefixes, "stream-prefix", nil, "only events from streams whose name starts with this prefix; may be repeated")
 }
 
 // Select returns the query for a target and the filter. Tags or types without a target are a

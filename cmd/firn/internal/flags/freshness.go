@@ -14,8 +14,8 @@ type Freshness struct {
 
 // Add adds the flags to a command.
 func (o *Freshness) Add(f *pflag.FlagSet) {
-	f.BoolVar(&o.local, "local", false, "let the node addressed answer, without the leader; it may lag")
-	f.Uint64Var(&o.waitFor, "wait-for", 0, "let the node addressed answer once it has applied this position")
+	f.BoolVar(&o.local, "local", false, "read from the addressed node without contacting the leader; the result may be stale")
+	f.Uint64Var(&o.waitFor, "wait-for", 0, "read from the addressed node once it has applied this position")
 }
 
 // Consistency is what they ask of a read.

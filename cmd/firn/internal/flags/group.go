@@ -29,20 +29,20 @@ type Group struct {
 // AddTarget adds what cannot be changed later.
 func (o *Group) AddTarget(f *pflag.FlagSet) {
 	o.Target.AddFollowed(f)
-	f.StringVar(&o.Stream, "stream", "", "one stream")
-	f.StringVar(&o.from, "from", "", "where it begins, a point in time (default: start)")
+	f.StringVar(&o.Stream, "stream", "", "name of the single stream to follow")
+	f.StringVar(&o.from, "from", "", "point in time at which the group starts (default: start)")
 }
 
 // AddSettings adds the settings that can be changed later.
 func (o *Group) AddSettings(f *pflag.FlagSet) {
 	o.Filter.Add(f)
-	f.BoolVar(&o.unordered, "unordered", false, "deliver a stream's next event without waiting for the answer to the one before")
+	f.BoolVar(&o.unordered, "unordered", false, "deliver a stream's next event without waiting for the previous event to be handled")
 	f.BoolVar(&o.erasures, "erasures", false, "also deliver an event of type $erased when events of a followed stream are erased")
-	f.StringVar(&o.onPark, "on-park", "stop", "what a parked event does to later ones of its stream: stop or continue")
-	f.Uint32Var(&o.maxAttempts, "max-attempts", 10, "deliveries of an event before it is parked")
-	f.StringVar(&o.lease, "lease", "30s", "how long a consumer may take for an event before it is delivered to another")
-	f.Uint32Var(&o.inFlight, "in-flight", 256, "deliveries that one consumer may hold at a time")
-	f.StringVar(&o.retry, "retry", "1s..5m", "the wait before the second attempt, which doubles with each further one, and the longest")
+	f.StringVar(&o.onPark, "on-park", "stop", "whether delivery of a stream's later events stops when an event is parked: stop or continue")
+	f.Uint32Var(&o.maxAttempts, "max-attempts", 10, "number of delivery attempts before an event is parked")
+	f.StringVar(&o.lease, "lease", "30s", "time that a consumer has to handle an event before it is redelivered to another consumer")
+	f.Uint32Var(&o.inFlight, "in-flight", 256, "maximum number of unacknowledged events per consumer")
+	f.StringVar(&o.retry, "retry", "1s..5m", "retry backoff as MIN..MAX; the delay starts at MIN and doubles with each attempt, up to MAX")
 }
 
 // Group makes a group of the flags.

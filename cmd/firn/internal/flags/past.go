@@ -18,13 +18,13 @@ type Past struct {
 // Add adds the flags to a command.
 func (o *Past) Add(f *pflag.FlagSet) {
 	o.AddFold(f)
-	f.StringVar(&o.At, "at", "", "as of this point in time (default: now)")
+	f.StringVar(&o.At, "at", "", "use the state as of this point in time (default: now)")
 	o.Freshness.Add(f)
 }
 
 // AddFold adds only the one that names the fold.
 func (o *Past) AddFold(f *pflag.FlagSet) {
-	f.StringVar(&o.Fold, "fold", "", "how events become state: merge, or a fold that was created (default: the one of the stream's category, else merge)")
+	f.StringVar(&o.Fold, "fold", "", "fold that computes the state: merge, or the name of a fold that you created (default: the fold for the stream's category, or merge if there is none)")
 }
 
 // Query turns the flags into a query about a stream.

@@ -13,8 +13,8 @@ type Rules struct{ allow, deny []string }
 
 // Add adds the flags.
 func (o *Rules) Add(f *pflag.FlagSet) {
-	f.StringArrayVar(&o.allow, "allow", nil, "a rule that grants rights, like read,append:order- or metrics; may be repeated; none: no such rules")
-	f.StringArrayVar(&o.deny, "deny", nil, "an exception, like all:payroll-, which wins over every role and rule; may be repeated; none: no exceptions")
+	f.StringArrayVar(&o.allow, "allow", nil, "rule that grants permissions, such as read,append:order- or metrics; may be repeated; use none for no allow rules")
+	f.StringArrayVar(&o.deny, "deny", nil, "rule that denies permissions, such as all:payroll-, overriding every role and allow rule; may be repeated; use none for no deny rules")
 }
 
 // Parse returns the rules of each flag; nil if it was not given.

@@ -24,10 +24,10 @@ type SQL struct {
 
 // Add adds the flags to a command.
 func (o *SQL) Add(f *pflag.FlagSet) {
-	f.StringArrayVar(&o.named, "arg", nil, "`NAME=VALUE` for the parameter :NAME; may be repeated")
-	f.StringVar(&o.at, "at", "", "as of this point in time (default: now)")
-	f.BoolVar(&o.strict, "strict", false, "refuse to answer from a view that has failed rows")
-	f.BoolVar(&o.failOnWarning, "fail-on-warning", false, "refuse an answer that would have any warning")
+	f.StringArrayVar(&o.named, "arg", nil, "value for the named parameter :NAME, given as `NAME=VALUE`; may be repeated")
+	f.StringVar(&o.at, "at", "", "query the data as of this point in time (default: now)")
+	f.BoolVar(&o.strict, "strict", false, "fail if the query reads a view that has failed rows")
+	f.BoolVar(&o.failOnWarning, "fail-on-warning", false, "fail if the query produces any warning")
 	o.Freshness.Add(f)
 }
 

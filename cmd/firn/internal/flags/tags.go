@@ -15,8 +15,8 @@ type Tags struct{ given tagjson.Options }
 // Add adds the flags to a command. what begins their help: "only events".
 func (o *Tags) Add(f *pflag.FlagSet, what string) {
 	o.given.Dashes = "--"
-	f.StringArrayVar(&o.given.Tags, "tag", nil, what+" with this tag; if repeated, with all of them")
-	f.StringArrayVar(&o.given.Queries, "query", nil, what+` that match an item of this query: {"items":[{"types":[…],"tags":[…]},…]}`)
+	f.StringArrayVar(&o.given.Tags, "tag", nil, what+" with this tag; if repeated, all of the tags must match")
+	f.StringArrayVar(&o.given.Queries, "query", nil, what+` that match any item of this JSON query: {"items":[{"types":[…],"tags":[…]},…]}`)
 }
 
 // Match returns the query; nil if there is none.
@@ -28,15 +28,15 @@ type Unless struct{ given tagjson.Options }
 // Add adds the flags to a command.
 func (o *Unless) Add(f *pflag.FlagSet) {
 	o.given.Dashes = "--"
-	AddList(f, &o.given.Has, "unless-has", "fail if the stream that is written has an event of one of these types; separated by commas, or repeated")
-	AddList(f, &o.given.Types, "unless-type", "fail if an event has one of these types, and the tags of --unless-tag; separated by commas, or repeated")
-	f.StringArrayVar(&o.given.Tags, "unless-tag", nil, "fail if an event has this tag, and a type of --unless-type; if repeated, all of the tags")
-	f.StringArrayVar(&o.given.Queries, "unless", nil, "fail if an event matches this query, as --query of firn read takes it")
-	f.StringVar(&o.given.Stream, "unless-stream", "", "the condition looks only at this stream")
-	f.StringVar(&o.given.Category, "unless-category", "", "the condition looks only at the streams of this category")
-	f.StringVar(&o.given.Prefix, "unless-prefix", "", "the condition looks only at the streams whose names begin so")
-	f.StringVar(&o.given.After, "after", "", "the condition ignores events up to this position, from the last line of firn read --tag")
-	f.StringVar(&o.given.History, "history", "", "the history that --after comes from; it is an error if the store has another")
+	AddList(f, &o.given.Has, "unless-has", "fail if the target stream has an event of one of these types; comma-separated or repeated")
+	AddList(f, &o.given.Types, "unless-type", "fail if an event has one of these types and, with --unless-tag, all of those tags; comma-separated or repeated")
+	f.StringArrayVar(&o.given.Tags, "unless-tag", nil, "fail if an event has this tag (all of the tags, if repeated) and, with --unless-type, one of those types")
+	f.StringArrayVar(&o.given.Queries, "unless", nil, "fail if an event matches this JSON query, in the format of firn read --query")
+	f.StringVar(&o.given.Stream, "unless-stream", "", "limit the append condition to this stream")
+	f.StringVar(&o.given.Category, "unless-category", "", "limit the append condition to the streams in this category")
+	f.StringVar(&o.given.Prefix, "unless-prefix", "", "limit the append condition to streams whose name starts with this prefix")
+	f.StringVar(&o.given.After, "after", "", "check the append condition only against events after this position, taken from the last line of firn read --tag")
+	f.StringVar(&o.given.History, "history", "", "history id that the --after position belongs to; fail if the store has a different history")
 }
 
 // Condition returns the condition; nil if there is none.

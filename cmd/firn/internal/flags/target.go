@@ -23,13 +23,13 @@ type Target struct {
 func (o *Target) Add(f *pflag.FlagSet) {
 	o.AddFollowed(f)
 	o.byID = true
-	f.StringVar(&o.id, "id", "", "the events with this id, in every stream")
+	f.StringVar(&o.id, "id", "", "select the events with this id, from all streams")
 }
 
 // AddFollowed adds the flags that a subscription can follow.
 func (o *Target) AddFollowed(f *pflag.FlagSet) {
-	f.BoolVar(&o.All, "all", false, "every stream")
-	f.StringVar(&o.Category, "category", "", "every stream of this category (order for order-42)")
+	f.BoolVar(&o.All, "all", false, "select all streams")
+	f.StringVar(&o.Category, "category", "", "select all streams in this category (the category of order-42 is order)")
 }
 
 // given counts the targets.

@@ -26,16 +26,16 @@ type User struct {
 
 // AddRights adds the flags that say what a user may do, and for how long.
 func (o *User) AddRights(f *pflag.FlagSet) {
-	f.Var(&o.roles, "role", "read, write, admin, a role of firn role list, or none; may be repeated")
-	f.StringArrayVar(&o.streams, "streams", nil, "limit the role read or write to streams whose names begin so; may be repeated (default: every stream)")
+	f.Var(&o.roles, "role", "role to assign: read, write, admin, a role from firn role list, or none; may be repeated")
+	f.StringArrayVar(&o.streams, "streams", nil, "restrict the read or write role to streams whose name starts with this prefix; may be repeated (default: all streams)")
 	o.rules.Add(f)
-	f.StringVar(&o.until, "until", "", "when the user expires: 2030-03-01 (its start in UTC), 2030-03-01T14:00:00Z, 90d from now, or never")
+	f.StringVar(&o.until, "until", "", "when the user expires: a date (2030-03-01, at 00:00 UTC), a timestamp (2030-03-01T14:00:00Z), a duration from now (90d), or never")
 }
 
 // AddToken adds the flags for a new token.
 func (o *User) AddToken(f *pflag.FlagSet) {
-	f.StringVar(&o.hash, "token-sha256", "", "the SHA-256 of a token that was made elsewhere, in hexadecimal (default: one is made, and shown)")
-	f.StringVar(&o.tokenUntil, "token-until", "", "when the token expires: 2030-03-01 (its start in UTC), 2030-03-01T14:00:00Z, or 90d from now (default: never)")
+	f.StringVar(&o.hash, "token-sha256", "", "SHA-256 hash, in hexadecimal, of a token that was generated elsewhere (default: generate a token and print it)")
+	f.StringVar(&o.tokenUntil, "token-until", "", "when the token expires: a date (2030-03-01, at 00:00 UTC), a timestamp (2030-03-01T14:00:00Z), or a duration from now (90d) (default: never)")
 }
 
 // Change returns the change that the flags describe.
@@ -108,7 +108,7 @@ func parseEnd(flag, text string, now time.Time) (time.Time, error) {
 	if d, err := moment.ParseSpan(text); err == nil {
 		return now.Add(d), nil
 	}
-	return time.Time{}, firn.Errorf(firn.ErrInvalid, "%s %.80q; want a date (2030-03-01), a moment (2030-03-01T14:00:00Z), a time from now (90d), or never", flag, text)
+	return time.Time{}, firn.Errorf(firn.ErrInvalid, "%s %.80q; want a date (2030-03-01), a timestamp (2030-03-01T14:00:00Z), a time from now (90d), or never", flag, text)
 }
 
 func formatEnd(t time.Time) string {

@@ -37,7 +37,7 @@ func (t *Target) explain(err error) error {
 	case errors.Is(err, kerr.ClusterAuthorizationFailed):
 		return firn.Errorf(firn.ErrForbidden, "Kafka does not let this user be an idempotent producer; grant Write on the topic %s, and before Kafka 2.8 also IdempotentWrite on the cluster", t.Topic)
 	case errors.As(err, &untrusted):
-		return firn.Errorf(firn.ErrUnauthenticated, "a broker's certificate is not trusted: %v; give its authority with --kafka-ca, and a host that it names with --kafka", untrusted.Err)
+		return firn.Errorf(firn.ErrUnauthenticated, "a broker's certificate is not trusted: %v; give its CA certificate with --kafka-ca, and a host that it names with --kafka", untrusted.Err)
 	case errors.As(err, new(tls.RecordHeaderError)):
 		return invalid("Kafka does not speak TLS at %s; give the port of a listener that does", t.Brokers)
 	case errors.As(err, &network) && network.Op == "remote error": // an alert of TLS

@@ -12,10 +12,10 @@ import (
 
 // AddBucketFlags adds the flags of the continuous backup.
 func AddBucketFlags(f *pflag.FlagSet, c *server.Bucket) {
-	f.StringVar(&c.URL, "bucket", "", "back up continuously to s3://BUCKET/PREFIX or file:///DIRECTORY; the same on all nodes (default: no backup)")
+	f.StringVar(&c.URL, "bucket", "", "back up continuously to s3://BUCKET/PREFIX or file:///DIRECTORY; use the same value on all nodes (default: no backup)")
 	flags.AddBucketAccess(f, &c.Endpoint, &c.KeyFile)
-	f.DurationVar(&c.Every, "bucket-every", time.Second, "how often new appends are uploaded")
-	f.DurationVar(&c.Keep, "bucket-keep", 30*24*time.Hour, "how far back a restore from the bucket can reach")
+	f.DurationVar(&c.Every, "bucket-every", time.Second, "interval between uploads of new appends to the bucket")
+	f.DurationVar(&c.Keep, "bucket-keep", 30*24*time.Hour, "backup retention: how far back a restore from the bucket can go")
 	f.Lookup("bucket-keep").DefValue = "30d"
 }
 

@@ -9,9 +9,9 @@ import (
 
 // AddHTTPFlags adds the flags of a node's HTTP port.
 func AddHTTPFlags(f *pflag.FlagSet, c *server.HTTPConfig) {
-	flags.AddList(f, &c.Hosts, "http-host", "names under which the HTTP port is reached; requests for other hosts are refused")
-	flags.AddList(f, &c.CORSOrigins, "cors-origin", "origins, like https://shop.example, whose web pages may call the HTTP API with an Authorization header")
-	f.BoolVar(&c.TrustProxy, "trust-proxy", false, "make links by X-Forwarded-Proto, X-Forwarded-Host and X-Forwarded-Prefix, which a proxy sets")
+	flags.AddList(f, &c.Hosts, "http-host", "host names that clients use to reach the HTTP port; requests for other hosts are rejected")
+	flags.AddList(f, &c.CORSOrigins, "cors-origin", "origins, such as https://shop.example, whose web pages may call the HTTP API with an Authorization header")
+	f.BoolVar(&c.TrustProxy, "trust-proxy", false, "build links from the X-Forwarded-Proto, X-Forwarded-Host and X-Forwarded-Prefix headers set by a proxy")
 }
 
 // WithHTTP is a launcher that gives each node the same settings for HTTP.

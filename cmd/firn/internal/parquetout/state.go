@@ -86,7 +86,7 @@ func loadState(ctx context.Context, b bucket.Bucket) (s state, _ error) {
 		return s, err
 	}
 	if json.Unmarshal(text, &s) != nil || s.Format != stateFormat {
-		return s, firn.Errorf(firn.ErrInvalid, "%s/%s is damaged, or a later release wrote it. Use that release; or %s", b, stateName, startAgain)
+		return s, firn.Errorf(firn.ErrInvalid, "%s/%s is corrupt, or a later release wrote it. Use that release; or %s", b, stateName, startAgain)
 	}
 	return s, nil
 }

@@ -111,7 +111,7 @@ func (t *Test) parseEvent(d *deploy.Document, n *strictyaml.Node) {
 		err = errors.New("this is no event; give it a stream, a type and data")
 	}
 	if err == nil && (parsed.ExpectGiven || parsed.UnlessHas != nil) {
-		err = errors.New("a given event has no expectation and no condition; remove expect and unless_has")
+		err = errors.New("a given event has no expected revision and no condition; remove expect and unless_has")
 	}
 	if err != nil {
 		d.Fault(n, "%v", err)

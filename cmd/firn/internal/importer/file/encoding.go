@@ -83,7 +83,7 @@ func (c *encodingCheck) check(piece []byte) error {
 			return faultAt(c.line, c.column, "the encodings are mixed: here the text continues as UTF-16; %s", mixedAdvice)
 		case r == 0: // makes only its line wrong
 		case r == utf8.RuneError && c.utf16:
-			return faultAt(c.line, c.column, "this is UTF-16 with a damaged character; if U+FFFD is meant, try: iconv -f UTF-16 -t UTF-8 FILE | firn import -")
+			return faultAt(c.line, c.column, "this is UTF-16 with a corrupt character; if U+FFFD is meant, try: iconv -f UTF-16 -t UTF-8 FILE | firn import -")
 		case size > 1:
 			c.hasUTF8 = true
 		case c.invalid == nil:

@@ -74,7 +74,7 @@ func TestEncodings(t *testing.T) {
 	wantRefused(t, text+wide[2:], "-:4:2: nothing was stored: the encodings are mixed")
 	wantRefused(t, text+wide, "-:4:1: nothing was stored: the encodings are mixed")
 	wantRefused(t, wide+"order-1,OrderWasPlaced,12345\n", "-:4:1: nothing was stored: the encodings are mixed")
-	wantRefused(t, wide+"\x00\xd8a\x00", "a damaged character")
+	wantRefused(t, wide+"\x00\xd8a\x00", "a corrupt character")
 	wantRefused(t, wide[2:], "iconv -f UTF-16LE")
 
 	long := header + `a,T,"""` + strings.Repeat("€", bufferBytes) + `"""`

@@ -112,7 +112,7 @@ func (s *jsonScanner) readObject() error {
 		}
 		return faultAt(start.line, start.column, "not JSON: %v", syntax)
 	case len(s.object) > recordBytesMax:
-		return faultAt(start.line, start.column, "this JSON object has more than %d MiB; if it holds the events in a member, try: jq .MEMBER FILE | firn import -", recordBytesMax>>20)
+		return faultAt(start.line, start.column, "this JSON object has more than %d MiB; if it holds the events in a field, try: jq .FIELD FILE | firn import -", recordBytesMax>>20)
 	}
 	return faultAt(start.line, start.column, "this JSON object has no end; the file is probably cut off")
 }

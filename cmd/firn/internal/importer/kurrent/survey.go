@@ -116,7 +116,7 @@ func (r *run) checkACLs(streams ...string) error {
 		}
 		r.Note(fmt.Sprintf("%q has %s", stream, what))
 	}
-	return fmt.Errorf("%s with an ACL or policies, which Firn does not enforce; give Firn's users the same rights (firn user), then add --ignore-acl", count(len(streams), "stream"))
+	return fmt.Errorf("%s with an ACL or policies, which Firn does not enforce; give Firn's users the same permissions (firn user), then add --ignore-acl", count(len(streams), "stream"))
 }
 
 // checkForeign finds the streams that the store had before. None may be at the source too.

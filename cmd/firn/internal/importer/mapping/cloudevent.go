@@ -49,7 +49,7 @@ func (m *Mapper) cloudEvent(text []byte, o *Options) (e importer.Event) {
 		if o == &m.options {
 			m.followPaths(&row, &e)
 		}
-		return importer.Event{Err: cmp.Or(err, needs("--stream data.MEMBER", "the attribute subject is missing or empty (it names the stream, as another attribute or a member of the data can)"))}
+		return importer.Event{Err: cmp.Or(err, needs("--stream data.FIELD", "the attribute subject is missing or empty (it names the stream, as another attribute or a field of the data can)"))}
 	} else if stream.Kind == String {
 		stream.Text = m.withCategory(subject)
 	}

@@ -127,11 +127,11 @@ func (c *conversion) name(f field) (string, error) {
 	v, flag := c.scalar(f), flagNames[f]
 	switch {
 	case v.Text == "" && c.is(kafka) && c.options.selector(f) == "":
-		return "", needs("--"+flag+" payload.MEMBER", "the message does not name its %s (which can also be headers.NAME, or a constant, '=NAME')", flag)
+		return "", needs("--"+flag+" payload.FIELD", "the message does not name its %s (which can also be headers.NAME, or a constant, '=NAME')", flag)
 	case v.Text == "":
 		return "", c.wrong(f, needs("", "it is empty, and every event needs a %s", flag))
 	case v.Kind == JSON && (v.isObject() || v.Text[0] == '['), strings.HasPrefix(v.Text, `{"`):
-		return "", c.wrong(f, needs("--"+flag+" COLUMN.MEMBER", "%#.40q is JSON and not a name", v.Text))
+		return "", c.wrong(f, needs("--"+flag+" COLUMN.FIELD", "%#.40q is JSON and not a name", v.Text))
 	}
 	return v.Text, nil
 }

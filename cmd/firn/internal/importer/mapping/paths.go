@@ -67,7 +67,7 @@ func missingMember(text string, row *Row) string {
 		inner := rowOf(members)
 		i := indexOf(inner.Columns, name)
 		if i < 0 {
-			return fmt.Sprintf("%.64q has the members %s", at, list(inner.Columns))
+			return fmt.Sprintf("%.64q has the fields %s", at, list(inner.Columns))
 		}
 		v, at = inner.Values[i], at+"."+name
 	}

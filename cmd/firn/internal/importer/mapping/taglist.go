@@ -82,7 +82,7 @@ func oneTag(prefix string, v Value) ([]string, error) {
 	case isMissing(v):
 		return nil, nil
 	case v.Kind == JSON && (v.isObject() || v.Text[0] == '['), v.Kind != String && strings.HasPrefix(v.Text, `{"`):
-		return nil, fmt.Errorf("%#.40q is JSON and not a tag; name a member of it", v.Text)
+		return nil, fmt.Errorf("%#.40q is JSON and not a tag; name a field of it", v.Text)
 	}
 	return []string{prefix + strings.TrimSpace(v.Text)}, nil
 }

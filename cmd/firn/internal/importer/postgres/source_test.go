@@ -128,6 +128,6 @@ func TestAPathThatFindsNothing(t *testing.T) {
 	db, store := newDatabase(t, "marten_keys"), importtest.NewStore()
 	db.put(1, "a-1:1 a-1:2")
 	db.mapping.Data = "data.ordre"
-	db.importFails(store, `--data data.ordre finds nothing: "data" has the members`)
+	db.importFails(store, `--data data.ordre finds nothing: "data" has the fields`)
 	wantStreams(t, store, "")
 }
