@@ -1,5 +1,5 @@
 # What to be woken for. docs/reference/metrics.md says what each metric means, and
-# docs/guides/operations.md what to do. alerts-test.yaml has a test for each
+# docs/guides/troubleshooting.md what to do. alerts-test.yaml has a test for each
 # rule. A node that is down has no metrics, and a rule that compares one with a limit is silent then: so ask for what is there
 # when all is well, and give the alert unless it is.
 groups:

@@ -26,6 +26,7 @@ var pagesRun = []string{
 	"docs/guides/testing.md",
 	"docs/guides/erasing-data.md",
 	"docs/guides/operations.md",
+	"docs/guides/retention.md",
 	"docs/guides/tls.md",
 	"docs/guides/upgrading.md",
 	"docs/guides/users.md",

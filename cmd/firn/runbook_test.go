@@ -19,7 +19,7 @@ func TestRunbookScript(t *testing.T) {
 		t.Fatal(err)
 	}
 	shown := map[string]bool{}
-	for _, name := range []string{"guides/operations.md", "guides/backups.md", "guides/restoring.md", "guides/copied-disks.md", "guides/users.md", "guides/tls.md", "guides/upgrading.md"} {
+	for _, name := range []string{"guides/operations.md", "guides/troubleshooting.md", "guides/retention.md", "guides/backups.md", "guides/restoring.md", "guides/copied-disks.md", "guides/users.md", "guides/tls.md", "guides/upgrading.md"} {
 		page, err := os.ReadFile("../../docs/" + name)
 		if err != nil {
 			t.Fatal(err)
