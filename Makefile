@@ -1,4 +1,4 @@
-# Short names for what CONTRIBUTING.md describes.
+# Short names for what CONTRIBUTING.md and docs/internals/testing.md describe.
 .PHONY: build test demo lint gate long release
 
 build test demo: export CGO_ENABLED ?= 0

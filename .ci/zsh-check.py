@@ -2,11 +2,14 @@
 
     python3 .ci/zsh-check.py FIRN_BINARY README.md
 
-The sh blocks run against a new node, and must print their claims. The console blocks would build, test
-and serve for ever: there, go and firn only print their arguments, which must be those that sh passes.
+The sh blocks run against `firn up`, and must print their claims. So must a shell block, which starts the
+nodes itself: `firn up` is stopped for it. The console blocks would build, test and serve for ever: there,
+go and firn only print their arguments, which must be those that sh passes.
 """
 
+import errno
 import os
+import random
 import re
 import socket
 import subprocess
@@ -14,7 +17,8 @@ import sys
 import tempfile
 import time
 from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import ExitStack, closing, contextmanager, nullcontext
+from itertools import groupby
 from pathlib import Path
 
 import pexpect
@@ -22,6 +26,8 @@ import pexpect
 PATIENCE_S = 120
 PRINT_ARGUMENTS = "go() { printf '<%s>' go \"$@\"; }; firn() { printf '<%s>' firn \"$@\"; }\n"
 COMMENT_FAILED = "zsh: command not found: #\nexit status 127\n"
+DEFAULT_PORT = 7400
+PORTS = 23  # that `firn up` spans, from its --port
 EDITOR_READY = "\x1b[?2004h"  # zsh asks the terminal for bracketed pastes
 
 
@@ -46,32 +52,34 @@ class Zsh:
         self.terminal.close(force=True)
 
 
-def free_addresses(count: int) -> list[str]:
-    listeners = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
-    addresses = [f"127.0.0.1:{listener.getsockname()[1]}" for listener in listeners]
-    for listener in listeners:
-        listener.close()
-    return addresses
+def free_ports() -> int:
+    """Returns the first of PORTS free ports, below those that the kernel gives to connections."""
+    while True:
+        first = random.randrange(10000, 20000)
+        try:
+            with ExitStack() as listeners:
+                for port in range(first, first + PORTS):
+                    listeners.enter_context(socket.create_server(("127.0.0.1", port)))
+            return first
+        except OSError as error:
+            if error.errno != errno.EADDRINUSE:
+                raise
 
 
 @contextmanager
-def node(directory: Path) -> Iterator[str]:
-    """Sets FIRN_ADDR, and yields the address for HTTP."""
-    client, peer, http = free_addresses(3)
-    os.environ["FIRN_ADDR"] = client
-    flags = [f"--listen={client}", f"--peer={peer}", f"--http={http}", f"--bootstrap=n1={peer}", "--disk-reserve=16MiB"]
-    path = directory / "n1.log"
-    command = ["firn", "serve", "--id=n1", "--dir=n1", *flags]
-    with path.open("w") as log, subprocess.Popen(command, cwd=directory, stderr=log) as server:
+def firn_up(directory: Path, port: int) -> Iterator[None]:
+    path = directory / "up.log"
+    command = ["firn", "up", f"--port={port}", "--kurrentdb-port=0"]
+    with path.open("w") as log, subprocess.Popen(command, cwd=directory, stdout=log, stderr=log) as server:
         try:
             deadline = time.monotonic() + PATIENCE_S
-            while "msg=ready" not in path.read_text():
+            while "ready;" not in path.read_text():
                 if server.poll() is not None or time.monotonic() > deadline:
-                    sys.exit(f"the node did not start:\n{path.read_text()}")
+                    sys.exit(f"firn up did not start:\n{path.read_text()}")
                 time.sleep(0.2)
-            yield http
+            yield
         finally:
-            server.kill()
+            server.terminate()
 
 
 def check_claims(block: str, printed: str) -> None:
@@ -91,17 +99,22 @@ def check_arguments(block: str, printed: str) -> None:
         sys.exit(f"{block}\nin sh:  {wanted}\nin zsh: {printed}")
 
 
-def blocks(page: str, language: str) -> list[str]:
-    found = re.findall(rf"^```{language}\n(.*?)^```$", page, re.MULTILINE | re.DOTALL)
-    return found or sys.exit(f"the page has no {language} block")
+def blocks(page: str, languages: str) -> list[tuple[str, str]]:
+    found = re.findall(rf"^```({languages})\n(.*?)^```$", page, re.MULTILINE | re.DOTALL)
+    return found or sys.exit(f"the page has no {languages} block")
 
 
 def check(page: str, directory: Path, bracketed: bool) -> None:
-    with node(directory) as http, closing(Zsh(directory, bracketed)) as zsh:
-        for block in blocks(page.replace("127.0.0.1:7420", http), "sh"):
-            check_claims(block, zsh.paste(block))
+    port = free_ports()
+    os.environ["FIRN_ADDR"] = ",".join(f"127.0.0.1:{port + i}" for i in range(3))
+    tour = re.sub(r"(?<=127\.0\.0\.1:)74\d\d", lambda found: str(int(found[0]) - DEFAULT_PORT + port), page)
+    with closing(Zsh(directory, bracketed)) as zsh:
+        for language, run in groupby(blocks(tour, "sh|shell"), key=lambda found: found[0]):
+            with firn_up(directory, port) if language == "sh" else nullcontext():
+                for _, block in run:
+                    check_claims(block, zsh.paste(block))
         zsh.paste(PRINT_ARGUMENTS)
-        for block in blocks(page, "console"):
+        for _, block in blocks(page, "console"):
             check_arguments(block, zsh.paste(block))
 
 
