@@ -63,7 +63,7 @@ func ParseRule(text string) (Rule, error) {
 		case name == "all" && limited:
 			r.Rights |= StreamRights
 		default:
-			return Rule{}, Errorf(ErrInvalid, "the rule %.80q: %.40q is not a right; write RIGHTS, RIGHTS:PREFIX or all:PREFIX, as in read,append:order-. The rights are %s", text, name, strings.Join(rightNames, ", "))
+			return Rule{}, Errorf(ErrInvalid, "the rule %.80q: %.40q is not a permission; write PERMISSIONS, PERMISSIONS:PREFIX or all:PREFIX, as in read,append:order-. The permissions are %s", text, name, strings.Join(rightNames, ", "))
 		}
 	}
 	if !limited || r == (Rule{RightRead, AuditStream}) {

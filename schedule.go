@@ -364,5 +364,5 @@ func CheckCancelPrefix(prefix string) error {
 
 // ScheduleNotFound returns the error for a key that was never used.
 func ScheduleNotFound(key string) *Error {
-	return Errorf(ErrNotFound, "there is no schedule %.128q; check its key and your rights on its streams", key)
+	return Errorf(ErrNotFound, "there is no schedule %.128q; check its key and your permissions on its streams", key)
 }

@@ -33,18 +33,18 @@ type Certificates struct {
 // are used. The error is an ErrInvalid that names the file.
 func (c Certificates) Config() (*tls.Config, error) {
 	if c.Authorities == "" {
-		return nil, firn.Errorf(firn.ErrInvalid, "which authority the nodes' certificates are of is not said; give its certificate, ca.crt")
+		return nil, firn.Errorf(firn.ErrInvalid, "no CA is given for verifying the nodes' certificates; give the CA's certificate, ca.crt")
 	}
 	if (c.Cert == "") != (c.Key == "") {
 		return nil, firn.Errorf(firn.ErrInvalid, "a client's certificate and its key belong together; got the certificate %q and the key %q", c.Cert, c.Key)
 	}
 	text, err := os.ReadFile(c.Authorities)
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrInvalid, "the authorities' certificates: %v", err)
+		return nil, firn.Errorf(firn.ErrInvalid, "the CA certificates: %v", err)
 	}
 	config := &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: x509.NewCertPool(), ServerName: c.ServerName}
 	if !config.RootCAs.AppendCertsFromPEM(text) {
-		return nil, firn.Errorf(firn.ErrInvalid, "the authorities' certificates: %s holds none in PEM", c.Authorities)
+		return nil, firn.Errorf(firn.ErrInvalid, "the CA certificates: %s holds none in PEM", c.Authorities)
 	}
 	if c.Cert == "" {
 		return config, nil
@@ -121,9 +121,9 @@ func (c *conn) hungUp(err error) error {
 	case errors.As(err, &op) && op.Op == "remote error" && strings.Contains(op.Err.Error(), "application protocol"):
 		return firn.Errorf(firn.ErrUnsupported, "it speaks TLS, and not Firn's protocol (%v); is this the right port?", op.Err)
 	case errors.As(err, &op) && op.Op == "remote error" && strings.Contains(op.Err.Error(), "certificate"): // an alert of RFC 8446, section 6.2
-		return firn.Errorf(firn.ErrUnauthenticated, "the node does not take the client's certificate (%v); it may be expired, revoked, or of another authority", op.Err)
+		return firn.Errorf(firn.ErrUnauthenticated, "the node does not take the client's certificate (%v); it may be expired, revoked, or signed by another CA", op.Err)
 	case c.client.o.TLS == nil && errors.Is(err, io.EOF):
-		return fmt.Errorf("it hung up in the handshake: %w; if it speaks TLS, give its authority's certificate (--tls-ca, FIRN_TLS_CA)", err)
+		return fmt.Errorf("it hung up in the handshake: %w; if it speaks TLS, give its CA's certificate (--tls-ca, FIRN_TLS_CA)", err)
 	}
 	return fmt.Errorf("it hung up in the handshake: %w", err)
 }

@@ -50,7 +50,7 @@ func (b *s3) explain(action, name string, err error) error {
 		return fail(known.Kind, "%s", known.Message)
 	}
 	if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		return fail(firn.ErrUnavailable, "%v; if the server has its own authority, name its certificate in AWS_CA_BUNDLE", withoutURL(err))
+		return fail(firn.ErrUnavailable, "%v; if the server has a private CA, name the CA's certificate in AWS_CA_BUNDLE", withoutURL(err))
 	}
 	answer, ok := errors.AsType[minio.ErrorResponse](err)
 	if !ok {

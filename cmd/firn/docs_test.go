@@ -19,7 +19,7 @@ const (
 	cliMarker = "<!-- Below: go test ./cmd/firn -run TestCLIPage -update -->\n"
 )
 
-// TestCLIPage holds docs/reference/cli.md against the commands. What stands above the
+// TestCLIPage holds docs/reference/cli.md against the commands. The text above the
 // marker is written by hand.
 func TestCLIPage(t *testing.T) {
 	t.Parallel()
@@ -55,7 +55,7 @@ func reference() string {
 		}
 		fmt.Fprintf(&b, "\n## %s\n\n%s.\n\n```\n%s\n```\n", cmd.CommandPath(), strings.TrimSuffix(cmd.Short, "."), cmd.UseLine())
 		if len(cmd.Aliases) > 0 {
-			fmt.Fprintf(&b, "\nAlso spelt `%s`.\n", strings.Join(cmd.Aliases, "`, `"))
+			fmt.Fprintf(&b, "\nAliases: `%s`.\n", strings.Join(cmd.Aliases, "`, `"))
 		}
 		if cmd.Long != "" {
 			fmt.Fprintf(&b, "\n```\n%s\n```\n", cmd.Long)
@@ -72,7 +72,7 @@ func reference() string {
 }
 
 func flagTable(b *strings.Builder, f *pflag.FlagSet) {
-	b.WriteString("| flag | means |\n|---|---|\n")
+	b.WriteString("| Flag | Description |\n|---|---|\n")
 	f.VisitAll(func(f *pflag.Flag) {
 		if f.Hidden || f.Name == "help" {
 			return

@@ -34,7 +34,7 @@ func TestTeams(t *testing.T) {
 		{ann, "user update ann --role admin", 8, "but its token"},
 		{"guess", "whoami", 8, "firn: the token is not known"},
 
-		{boss, "user update ann --allow raed:order-", 2, `"raed" is not a right`},
+		{boss, "user update ann --allow raed:order-", 2, `"raed" is not a permission`},
 		{boss, "user update ann --deny all:pay-*", 2, `"all:pay-*"`},
 		{boss, "user update ann --deny all:pay-,hr-", 2, "one prefix"},
 		{boss, "user update ann --allow backup:order-", 2, "applies to the whole store"},
@@ -58,12 +58,12 @@ func TestTeams(t *testing.T) {
 		{boss, "bisect order-77 --where .a", 0, `"claimed_actor":"boss"`},
 		{ann, "metadata --category order --max-age 1h", 0, ""},
 		{ann, "metadata --category order --max-count 100", 0, `"max_age":"1h0m0s","max_count":100`},
-		{ann, "metadata --category invoice --max-count 1", 8, "the right delete only"},
+		{ann, "metadata --category invoice --max-count 1", 8, "the delete permission only"},
 		{boss, "upcaster create " + upcaster, 0, ""},
 		{ann, "upcaster list", 0, `"all"`},
 		{boss, "group create g --category job --max-attempts 1", 0, ""},
 		{ann, "group create g --category order", 3, "taken by a group that the user ann may not see"},
-		{ann, "backup " + backups, 8, "needs the right backup"},
+		{ann, "backup " + backups, 8, "needs the backup permission"},
 		{boss, "cluster connections", 0, `"user":"boss","proof":"token"`},
 		{ann, "snapshot remove order-77", 0, `"removed":0`},
 

@@ -53,7 +53,7 @@ deletes all earlier backups. The exit status is 5 if that was not possible.`,
 	}
 	f := cmd.Flags()
 	f.BoolVar(&o.dryRun, "dry-run", false, "count what would be removed on the addressed node, without removing it")
-	f.BoolVar(&o.purge, "purge", false, "wait until no file on any node contains the removed events")
+	f.BoolVar(&o.purge, "purge", false, "after the scavenge, rewrite the files that held the removed events, and wait until all nodes have done so")
 	f.BoolVar(&o.dropBackups, "drop-backups", false, "with --purge: take a new backup and permanently delete the cluster's earlier backups from its bucket")
 	return cmd
 }

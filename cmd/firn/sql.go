@@ -29,7 +29,7 @@ func newSQLCommand(c *console) *cobra.Command {
 		Use:   "sql QUERY|- [ARG…]",
 		Short: "Query views and events with SQL",
 		Long: `Run one SELECT statement, in the SQLite dialect. You can query each view, a NAME_history
-table for each view, and the events table. See docs/guides/views.md.
+table for each view, and the events table. See docs/reference/sql.md.
 
 The ARGs are bound to the ? parameters. A JSON number, true, false or null is passed as
 that value. A JSON string is passed as the text that it contains, and anything else is

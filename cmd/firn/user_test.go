@@ -40,7 +40,7 @@ func TestUsers(t *testing.T) {
 		t.Fatal(err)
 	}
 	o.want(exitDone, `"stream":"order-1"`, "append", "order-1", "--type", "T", "--token-file", file)
-	o.want(exitForbidden, `the user shop may not append to the stream "plain": it has the right append only on streams that begin with order-, cart-`, "append", "plain", "--type", "T", "--token-file", file)
+	o.want(exitForbidden, `the user shop may not append to the stream "plain": it has the append permission only on streams that begin with order-, cart-`, "append", "plain", "--type", "T", "--token-file", file)
 	o.want(exitForbidden, "needs the role admin", "user", "list", "--token-file", file)
 	o.want(exitUsage, "give one", "streams", "--token-file", file, "--token", "x")
 	o.want(exitUsage, "no such file", "streams", "--token-file", file+"s")
@@ -66,7 +66,7 @@ func TestUsers(t *testing.T) {
 	}
 	o.want(exitDone, `"role":"write","streams":["order-"]`, as("user", "update", "shop", "--streams", "order-")...)
 	o.want(exitDone, `"streams":null`, as("user", "update", "shop", "--all-streams", "--role", "read")...)
-	o.want(exitForbidden, "needs the right append", "append", "order-1", "--type", "T", "--token", next)
+	o.want(exitForbidden, "needs the append permission", "append", "order-1", "--type", "T", "--token", next)
 	o.want(exitDone, `"ended":true`, as("user", "remove", "shop")...)
 	o.want(exitForbidden, "not known here", "read", "order-1", "--token", next)
 	o.want(exitUsage, "is the only admin", as("user", "remove", "boss")...)

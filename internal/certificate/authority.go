@@ -78,7 +78,7 @@ func OpenAuthority(dir string) (*Authority, error) {
 	certPath, keyPath := AuthorityFiles(dir)
 	certs, err := ReadCertificates(certPath)
 	if errors.Is(err, firn.ErrNotFound) {
-		return nil, firn.Errorf(firn.ErrNotFound, "there is no authority yet: %s is missing; firn cert create ca makes one", certPath)
+		return nil, firn.Errorf(firn.ErrNotFound, "there is no CA yet: %s is missing; firn cert create ca makes one", certPath)
 	}
 	if err != nil {
 		return nil, err
@@ -121,7 +121,7 @@ func (a *Authority) Issue(dir string, now time.Time, r Request) (Entry, error) {
 		return Entry{}, err
 	}
 	if until.After(a.cert.NotAfter) {
-		return Entry{}, firn.Errorf(firn.ErrInvalid, "%d days are longer than the authority itself holds, which is until %s; give fewer, or make another authority", r.Days, a.cert.NotAfter.UTC().Format(time.DateOnly))
+		return Entry{}, firn.Errorf(firn.ErrInvalid, "%d days are longer than the CA itself is valid, which is until %s; give fewer, or create another CA", r.Days, a.cert.NotAfter.UTC().Format(time.DateOnly))
 	}
 	certPath, keyPath := Files(dir, r.Subject)
 	if r.Renew {

@@ -12,7 +12,7 @@ const membersMax = 4096
 
 func (p *parser) checkMembers(what string, object []byte) error {
 	if p.strict && jsonline.HasMoreMembers(object, membersMax) {
-		return fmt.Errorf("%s has more than %d members; move them into the data", what, membersMax)
+		return fmt.Errorf("%s has more than %d fields; move them into the data", what, membersMax)
 	}
 	return nil
 }

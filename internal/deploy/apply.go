@@ -39,9 +39,9 @@ func (p *Plan) CheckRights() error {
 	for _, c := range p.Changes {
 		switch user := p.state.caller.Name; {
 		case c.Kind.isDeployed() && !p.state.may(firn.RightDefine, ""):
-			return firn.Errorf(firn.ErrForbidden, "%s: the user %s may not change the %s: that needs the right define", c.Place(), user, c.Item)
+			return firn.Errorf(firn.ErrForbidden, "%s: the user %s may not change the %s: that needs the define permission", c.Place(), user, c.Item)
 		case c.Kind == Limit && !p.state.may(firn.RightDelete, c.Name+"-"):
-			return firn.Errorf(firn.ErrForbidden, "%s: the user %s may not change the %s: that needs the right delete:%s-", c.Place(), user, c.Item, c.Name)
+			return firn.Errorf(firn.ErrForbidden, "%s: the user %s may not change the %s: that needs the delete:%s- permission", c.Place(), user, c.Item, c.Name)
 		}
 	}
 	return nil

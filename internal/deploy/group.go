@@ -140,7 +140,7 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 	}
 	p.Findings = append(p.Findings, f)
 	if c.Action != Delete && !includesStreams(&c.before.group, &c.group) {
-		p.note("the %s follows further streams; a consumer without the right consume on all of them is refused", c.Item)
+		p.note("the %s follows further streams; a consumer without the consume permission on all of them is refused", c.Item)
 	}
 	return nil
 }

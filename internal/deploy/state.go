@@ -105,7 +105,7 @@ func (s *state) requireWhole() error {
 	if s.may(firn.RightDefine, "") || s.mayRead("") {
 		return nil
 	}
-	return firn.Errorf(firn.ErrForbidden, "the user %s sees only some definitions; this needs the right define, or read on all streams", s.caller.Name)
+	return firn.Errorf(firn.ErrForbidden, "the user %s sees only some definitions; this needs the define permission, or read on all streams", s.caller.Name)
 }
 
 // definitions returns those of some kinds.

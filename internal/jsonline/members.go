@@ -36,7 +36,7 @@ func MembersUpTo(b []byte, most int) ([]Member, error) {
 			w.next()
 		}
 		if len(all) == most {
-			return nil, fmt.Errorf("an object of more than %d members", most)
+			return nil, fmt.Errorf("an object of more than %d fields", most)
 		}
 		m := Member{Start: w.at}
 		name := w.value()

@@ -17,7 +17,7 @@ import (
 
 // An older node cannot parse a rule with the right, and would give its user no rights at all.
 func TestTheRightToEraseWaitsForTheUpgrade(t *testing.T) {
-	refusesDefinitions(t, command.Version3, "the right erase needs cluster version 4", map[firn.DefinitionClass]string{
+	refusesDefinitions(t, command.Version3, "the erase permission needs cluster version 4", map[firn.DefinitionClass]string{
 		firn.RoleDefinition: `{"deny":["erase"]}`, firn.UserDefinition: `{"allow":["erase"]}`,
 	})
 }

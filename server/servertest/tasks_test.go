@@ -52,7 +52,7 @@ func TestStatusShowsTasks(t *testing.T) {
 
 	fs.broken.Store(true)
 	testenv.Await(t, "n1 reports the failure on n2", func() bool { return strings.Contains(find(boss, 0, "n2", "scrub").LastError, "salary-7") })
-	for token, want := range map[string]string{operator: "no room for salary-7", tenant: "the details need the right operate"} {
+	for token, want := range map[string]string{operator: "no room for salary-7", tenant: "the details need the operate permission"} {
 		for asked := range 2 {
 			db := as(t, c.Address(asked), token)
 			testenv.Await(t, "the status says: "+want, func() bool { return find(db, asked, "n2", "scrub").LastError == want })

@@ -330,7 +330,7 @@ function networkError(thrown: unknown): FirnError {
   const code = cause instanceof Error && "code" in cause ? String(cause.code) : "";
   const message = (cause instanceof Error && cause.message) || code || String(cause);
   if (/CERT|UNABLE_TO_VERIFY/.test(code)) {
-    return new UnauthenticatedError(`${message}; check the authority and the hosts`, { cause });
+    return new UnauthenticatedError(`${message}; check the CA and the hosts`, { cause });
   }
   return new (neverSent.has(code) ? UnavailableError : UnknownError)(message, { cause });
 }

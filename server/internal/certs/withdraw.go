@@ -37,7 +37,7 @@ func (l *loaded) check(chain []*x509.Certificate, now time.Time) error {
 		}
 	}
 	if !slices.ContainsFunc(l.authorities, chain[len(chain)-1].Equal) {
-		return firn.Errorf(firn.ErrUnauthenticated, "the authority of the certificate of %.64q is no longer in ca.crt", chain[0].Subject.CommonName)
+		return firn.Errorf(firn.ErrUnauthenticated, "the CA that signed the certificate of %.64q is no longer in ca.crt", chain[0].Subject.CommonName)
 	}
 	return nil
 }

@@ -26,7 +26,7 @@ func (f *appendForm) page() page {
 func showAppend(v *visit) (answer, error) {
 	f := &appendForm{Stream: v.param("stream"), Data: "{}", Expect: "none", ID: firn.NewID().String()}
 	if v.viewer.NoAppends || f.Stream != "" && !v.viewer.mayAppend(f.Stream) {
-		return nil, firn.Errorf(firn.ErrForbidden, "you may not append to %.200s; ask an admin for the right append", cmp.Or(f.Stream, "any stream"))
+		return nil, firn.Errorf(firn.ErrForbidden, "you may not append to %.200s; ask an admin for the append permission", cmp.Or(f.Stream, "any stream"))
 	}
 	if f.Stream == "" {
 		return f.page(), nil

@@ -64,7 +64,7 @@ func showOverview(v *visit) (answer, error) {
 	}
 	sampled := lastSampled(time.Now())
 	if v.viewer.SeesFigures {
-		if stats, err := get[jsonapi.Stats](v, "/v1/stats"); o.loaded("This node's figures", err) {
+		if stats, err := get[jsonapi.Stats](v, "/v1/stats"); o.loaded("This node's statistics", err) {
 			o.Stats = &stats
 		}
 		if v.param("sampled") != fmt.Sprint(sampled.Unix()) {

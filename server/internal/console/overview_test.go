@@ -13,7 +13,7 @@ func TestOverviewSaysWhatItCannotCheck(t *testing.T) {
 	t.Parallel()
 	cluster := servertest.Start(t, 1)
 	u := user{T: t, transport: http.DefaultTransport, db: cluster.Dial(), base: "http://" + cluster.HTTP(0) + "/console/"}
-	const unchecked = "beyond your rights are not checked"
+	const unchecked = "outside your permissions are not checked"
 	u.get("").lacks(unchecked)
 	u = u.addUser("boss", firn.UserChange{Role: firn.RoleAdmin})
 	u.db = servertest.Dial(t, cluster.Addresses, client.Options{Token: u.token})

@@ -34,7 +34,7 @@ func (a *Account) RequireAdmin(doing string) error {
 	return a.forbidden(doing, "", "that needs the role admin")
 }
 
-const adminOrAuditor = "the role admin, or the rights backup and read on every stream"
+const adminOrAuditor = "the admin role, or the backup permission and read on every stream"
 
 // RequireSystem returns an error unless the user [Account.ReadsSystem].
 func (a *Account) RequireSystem(doing string) error {
@@ -48,7 +48,7 @@ func (a *Account) RequireSystem(doing string) error {
 func (a *Account) lacks(right firn.Rights, doing, stream string) error {
 	switch {
 	case !a.CoversSome(right, ""):
-		return a.forbidden(doing, stream, fmt.Sprintf("that needs the right %s", right))
+		return a.forbidden(doing, stream, fmt.Sprintf("that needs the %s permission", right))
 	case a.CoversAll(right, "") && right == firn.RightRead:
 		return a.forbidden(doing, stream, "that system stream needs "+adminOrAuditor)
 	case a.CoversAll(right, ""):
@@ -72,7 +72,7 @@ func (a *Account) lacks(right firn.Rights, doing, stream string) error {
 	if len(excepted) > 0 {
 		where += ", except those that begin with " + list(excepted)
 	}
-	return a.forbidden(doing, stream, fmt.Sprintf("it has the right %s %s", right, where))
+	return a.forbidden(doing, stream, fmt.Sprintf("it has the %s permission %s", right, where))
 }
 
 func (a *Account) forbidden(doing, stream, why string) error {

@@ -44,7 +44,7 @@ func (t *Table) find(c Caller, now time.Time) (*Account, error) {
 	case t.Access == Certificates && c.presented.Certificate != "":
 		return adminNamed(c.presented.Certificate), nil
 	case t.Access == Certificates:
-		return nil, unauthenticated("this node asks for a client's certificate; give one that its authority has signed (firn cert create user NAME makes it, --tls-cert and --tls-key name the files)")
+		return nil, unauthenticated("this node asks for a client's certificate; give one that its CA has signed (firn cert create user NAME makes it, --tls-cert and --tls-key name the files)")
 	case c.verified.FromProvider():
 		return t.findByActor(c.verified)
 	case t.providerToken(c) != nil:

@@ -156,11 +156,11 @@ func TestForbidden(t *testing.T) {
 		err  error
 		want string
 	}{
-		{ann.Require(firn.RightAppend, "append to the stream", "order-1"), `the user ann may not append to the stream "order-1": that needs the right append`},
+		{ann.Require(firn.RightAppend, "append to the stream", "order-1"), `the user ann may not append to the stream "order-1": that needs the append permission`},
 		{ann.Require(firn.RightRead, "read the stream", "order-1"), ""},
-		{ann.Require(firn.RightRead, "read the stream", "plain"), `the user ann may not read the stream "plain": it has the right read only on streams that begin with order-, cart-`},
-		{ann.RequireAll(firn.RightRead, "see all", ""), "the user ann may not see all: it has the right read only on streams that begin with order-, cart-"},
-		{boss.Require(firn.RightRead, "read the stream", "$definitions"), `the user boss may not read the stream "$definitions": that system stream needs the role admin, or the rights backup and read on every stream`},
+		{ann.Require(firn.RightRead, "read the stream", "plain"), `the user ann may not read the stream "plain": it has the read permission only on streams that begin with order-, cart-`},
+		{ann.RequireAll(firn.RightRead, "see all", ""), "the user ann may not see all: it has the read permission only on streams that begin with order-, cart-"},
+		{boss.Require(firn.RightRead, "read the stream", "$definitions"), `the user boss may not read the stream "$definitions": that system stream needs the admin role, or the backup permission and read on every stream`},
 		{boss.RequireAll(firn.RightDelete, "do all", ""), ""},
 		{boss.RequireAdmin("do all"), "the user boss may not do all: that needs the role admin"},
 	} {

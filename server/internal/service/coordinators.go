@@ -202,7 +202,7 @@ func (c *coordinators) coordinator(ctx context.Context, name string, stopped <-c
 }
 
 func noGroup(name string) error {
-	return firn.Errorf(firn.ErrNotFound, "there is no group %.128q; create it, or check its name and your rights on its streams", name)
+	return firn.Errorf(firn.ErrNotFound, "there is no group %.128q; create it, or check its name and your permissions on its streams", name)
 }
 
 // all returns the coordinators of all groups, while this node leads.

@@ -112,6 +112,6 @@ func (g Guard) Administer(ctx context.Context, doing string) (actor string, err 
 // SeeFigures returns an error if the caller may not see statistics of the whole
 // store.
 func (g Guard) SeeFigures(ctx context.Context) error {
-	_, err := g.require(ctx, firn.RightMetrics, "see the figures of the whole store", "")
+	_, err := g.require(ctx, firn.RightMetrics, "see the statistics of the whole store", "")
 	return err
 }

@@ -24,7 +24,7 @@ func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
 		}
 		for _, text := range texts {
 			if *text != "" {
-				*text = "the details need the right backup or operate"
+				*text = "the details need the backup or operate permission"
 			}
 		}
 	}
@@ -35,7 +35,7 @@ func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
 	} else {
 		for i := range status.Tasks {
 			if t := &status.Tasks[i]; t.LastError != "" {
-				t.LastError = "the details need the right operate"
+				t.LastError = "the details need the operate permission"
 			}
 		}
 	}

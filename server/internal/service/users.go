@@ -87,11 +87,11 @@ func (s *Service) requireKnownRights(ctx context.Context, rules firn.Rules) erro
 	erasing := slices.DeleteFunc(all, func(r firn.Rule) bool { return r.Rights&firn.RightErase == 0 })
 	switch {
 	case defines:
-		return s.requireVersion(ctx, command.VersionDeployments, "the right define")
+		return s.requireVersion(ctx, command.VersionDeployments, "the define permission")
 	case slices.ContainsFunc(erasing, func(r firn.Rule) bool { return r.Prefix != "" }):
-		return s.requireVersion(ctx, command.Version5, "the right erase with a prefix")
+		return s.requireVersion(ctx, command.Version5, "the erase permission with a prefix")
 	case len(erasing) > 0:
-		return s.requireVersion(ctx, command.VersionErasure, "the right erase")
+		return s.requireVersion(ctx, command.VersionErasure, "the erase permission")
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ func (c *conn) secure() (*tls.ConnectionState, error) {
 	return nil, err
 }
 
-var errPlain = firn.Errorf(firn.ErrInvalid, "this port speaks TLS, and the client does not; give it the authority's certificate (--tls-ca, FIRN_TLS_CA)")
+var errPlain = firn.Errorf(firn.ErrInvalid, "this port speaks TLS, and the client does not; give it the CA's certificate (--tls-ca, FIRN_TLS_CA)")
 
 // tlsBegins is how a TLS client starts: with a handshake record, of any
 // version.

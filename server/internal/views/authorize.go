@@ -77,7 +77,7 @@ func (r *run) authorizeRead(table, column, within string) error {
 }
 
 func errMayNotRead(view string) error {
-	return firn.Errorf(firn.ErrForbidden, "you may not query the view %s: that needs the right to read all streams that it follows, or with row_security those of one row or tenant; ask an admin for the right, or for a view with row_security", view)
+	return firn.Errorf(firn.ErrForbidden, "you may not query the view %s: that needs permission to read all streams that it follows, or with row_security those of one row or tenant; ask an admin for that permission, or for a view with row_security", view)
 }
 
 func (r *run) authorizeFunction(name, within string) error {

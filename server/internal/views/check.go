@@ -122,7 +122,7 @@ func (b *build) warnings(found *firn.ViewCheck) (all []string, err error) {
 	err = b.db.each(b.statement("SELECT "+counts+" FROM #rows"), func(stmt *sqlite3.Stmt) {
 		for i, c := range b.columns {
 			if stmt.ColumnInt64(i) == 0 {
-				warn("the column %s is NULL in every row; no state has a member of exactly that name", c.name)
+				warn("the column %s is NULL in every row; no state has a field of exactly that name", c.name)
 			}
 		}
 	})

@@ -57,7 +57,7 @@ func newColumn(name, typ string) (column, error) {
 	case name == "" || len(name) > columnNameBytesMax || strings.ContainsFunc(name, unicode.IsControl):
 		return c, fmt.Errorf("the column %.64q needs a name of 1 to %d bytes without control characters", name, columnNameBytesMax)
 	case name[0] == '_':
-		return c, fmt.Errorf("the column %q begins with '_', as Firn's own columns do; copy the member to another name in a rule", name)
+		return c, fmt.Errorf("the column %q begins with '_', as Firn's own columns do; copy the field to another name in a rule", name)
 	case sqlTypes[c.typ] == "" || c.typ == firn.BlobColumn:
 		return c, fmt.Errorf("the column %q has the type %.40q; give text, integer, real, decimal, decimal(PLACES), boolean, time or json", name, typ)
 	}

@@ -169,7 +169,7 @@ func (d *Definition) parseName(r *strictyaml.Reader, n *strictyaml.Node) {
 	switch d.Name = name; {
 	case !ok:
 	case !viewName.MatchString(name):
-		r.Fault(n, "the name %q is no plain name in SQL; give up to 64 small letters, digits and '_', beginning with a letter", strictyaml.Clip(name))
+		r.Fault(n, "the name %q is no plain name in SQL; give up to 64 lowercase letters, digits and '_', beginning with a letter", strictyaml.Clip(name))
 	case IsReservedName(name):
 		r.Fault(n, "SQL has a table %q already, or may get one; choose a name that is not %s, does not end with %s, and does not begin with sqlite_, pragma_ or json_", name, eventsTable, historySuffix)
 	}

@@ -102,7 +102,7 @@ func TestErasuresNeedRights(t *testing.T) {
 	eraser := addUser(t, d.store, "dpo", firn.UserChange{Allow: &[]firn.Rule{{Rights: firn.RightErase}}})
 	writer := addUser(t, d.store, "wes", firn.UserChange{Role: firn.RoleWrite})
 	excepted := addUser(t, d.store, "eve", firn.UserChange{Role: firn.RoleRead, Deny: &[]firn.Rule{{Rights: firn.RightRead, Prefix: "a-"}}})
-	d.send("POST /v1/erase", `{"subject":"customer:1"}`, writer).wants(t, 403, "needs the right erase")
+	d.send("POST /v1/erase", `{"subject":"customer:1"}`, writer).wants(t, 403, "needs the erase permission")
 	d.send("POST /v1/erase", `{"subject":"customer:1"}`, eraser).wants(t, 200, `"actor":"dpo"`)
 	d.send("GET /v1/whoami", "", eraser).wants(t, 200, `"rights":["erase"]`)
 	d.send("GET /v1/follow?wait=0s&erasures", "", writer).wants(t, 200, `"change":"erasure"`)

@@ -120,7 +120,7 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 			}
 			onlyReads := strings.HasPrefix(route, "GET") || strings.Contains(route, "/checks/") || route == "POST /v1/sql"
 			if route == "GET /v1/erasures" {
-				d.send(request, body, reader).wants(t, 403, "needs the right erase")
+				d.send(request, body, reader).wants(t, 403, "needs the erase permission")
 				d.send(request, body, eraser).wants(t, 200).isAsDescribed(t, to.Pattern)
 				return
 			}

@@ -93,7 +93,7 @@ func TestTrendsNeedOnlyTheRightMetrics(t *testing.T) {
 			}
 		}
 		request := "GET /v1/trends?node=" + leader
-		d.send(request, "", reader).wants(t, 403, "needs the right metrics")
+		d.send(request, "", reader).wants(t, 403, "needs the metrics permission")
 		d.send(request, "").wants(t, 401)
 	})
 }
