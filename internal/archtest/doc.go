@@ -1,7 +1,7 @@
 // Package archtest compares the sources with rules and pages: the list of
 // imports in docs/internals/architecture.md, packages that must not import each other,
 // code that must not use clocks or random numbers, the tests that pages
-// name, and the links to pages and their headings.
+// name, the links to pages and their headings, and the terms that the manual uses.
 //
 // It reads the sources itself instead of asking `go list`, because the test
 // cache would keep an old answer when the sources change. After an intended
