@@ -1045,7 +1045,7 @@ paths:
           example: '"7"'
         - name: If-None-Match
           in: header
-          description: "`*` requires that the stream does not exist. If the check fails, the response is 409."
+          description: "`*` requires that the stream does not exist or has been deleted. If the check fails, the response is 409."
           schema: {type: string}
         - name: type
           in: query
@@ -1544,7 +1544,7 @@ components:
         data_base64: {type: [string, "null"], contentEncoding: base64}
         firnschema: {type: integer, minimum: 0, description: The event's schema version}
         firnmetadata: {type: string, description: "Metadata, as JSON in a string"}
-        firntags: {type: string, description: "The tags, as a JSON list in a string, or separated by commas"}
+        firntags: {type: string, description: "The tags, as a string that contains a JSON array or a comma-separated list"}
         correlationid: {type: string}
         causationid: {type: string}
         traceparent: {type: string}
@@ -2287,7 +2287,7 @@ components:
       required: [tag_keys, types, untagged, schedules, schedule_count, schedules_unchecked, groups, nodes_down, notes]
       properties:
         tag_keys: {type: array, items: {type: string}, description: The tag keys whose rules change}
-        types: {type: array, items: {type: string}, description: The types that match different events because renames change}
+        types: {type: array, items: {type: string}, description: The types whose matching events change because the renames change}
         untagged: {type: array, items: {$ref: "#/components/schemas/UntaggedForm"}}
         schedules: {type: array, items: {type: string}, description: The keys of the first 100 pending schedules with a condition on these tag keys or types}
         schedule_count: {type: integer}
