@@ -43,7 +43,7 @@ Exit status:
   2  a file has an error
   3  the definitions were changed concurrently, or --exit-code found a difference
 
-See docs/guides/deploying.md for the file format.`,
+See docs/guides/deploying.md, and docs/reference/apply.md for the file format.`,
 		Example: `  firn apply --export firn
   firn apply firn --dry-run
   firn apply firn`,

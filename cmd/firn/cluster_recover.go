@@ -33,7 +33,7 @@ node's term and index and changes nothing.
 Never start the other nodes with their old data directories; they and the recovered node
 refuse to communicate. Have them join the recovered node with empty directories instead.
 
-See docs/guides/operations.md.`,
+See docs/guides/troubleshooting.md.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if dir == "" || id == "" {

@@ -26,9 +26,10 @@ func newDeleteCommand(c *console) *cobra.Command {
 again, and its revisions continue from where they stopped.
 
 With --tombstone, the deletion is permanent: nobody can read the stream's events or use
-its name again. The events remain in the data files until you run firn scavenge --purge.
+its name again. The events can remain in the data files until you run
+firn scavenge --purge.
 
-See docs/guides/operations.md for reclaiming disk space.`,
+See docs/guides/retention.md.`,
 		Args:              cmdline.Args("STREAM"),
 		ValidArgsFunction: c.completeStreams,
 		RunE: func(cmd *cobra.Command, words []string) error {

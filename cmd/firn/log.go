@@ -64,6 +64,7 @@ See docs/guides/time-travel.md.`
 	f.BoolVar(&o.occurred, "occurred", false, "show when each event occurred, if that differs from when it was recorded")
 	o.tags.Add(f, "only events")
 	o.Add(f)
+	f.Lookup("at").Usage = "show only events up to this point in time (default: now)"
 	return cmd
 }
 

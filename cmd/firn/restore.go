@@ -57,8 +57,9 @@ Point-in-time recovery:
 
   Consumer groups then resume from their progress in the newest backup taken before
   that point, so some events may be redelivered, but none are skipped. If there is no
-  such backup, groups keep their progress from the backup that was cut back, and may
-  skip events unless you run firn group rewind.
+  such backup, or if you restore a single backup from a bucket, groups keep the later
+  progress in the restored backup. They may then skip events unless you run
+  firn group rewind.
 
 Archived layers:
   When you restore from a bucket, archived layers stay there, and the restore places a

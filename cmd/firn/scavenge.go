@@ -39,7 +39,9 @@ data, use firn erase.
 
 A backup bucket (firn serve --bucket) keeps removed events until its backups expire, and
 --purge reports when that will be. --drop-backups takes a new backup and permanently
-deletes all earlier backups. The exit status is 5 if that was not possible.`,
+deletes all earlier backups. The exit status is 5 if that was not possible.
+
+See docs/guides/retention.md.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.dryRun && o.purge {

@@ -72,7 +72,7 @@ as arguments are cancelled atomically. Cancelling by --prefix is not atomic.`,
 	f := cmd.Flags()
 	f.StringVar(&prefix, "prefix", "", "cancel all pending and failed schedules whose key starts with this prefix")
 	f.BoolVar(&requirePending, "require-pending", false, "fail without cancelling anything unless all of the schedules are pending")
-	f.BoolVar(&yes, "yes", false, "with --prefix: do not ask for confirmation")
+	f.BoolVar(&yes, "yes", false, "with --prefix: skip the confirmation prompt")
 	return cmd
 }
 

@@ -17,7 +17,7 @@ type scheduleFlags struct{ due, id string }
 
 func (o *scheduleFlags) add(f *pflag.FlagSet) {
 	f.StringVar(&o.due, "due", "", dueHelp)
-	f.StringVar(&o.id, "id", "", "UUID that makes the change idempotent: repeating it with the same id never has any effect (default: a new UUID)")
+	f.StringVar(&o.id, "id", "", "id of the change, a UUID; a retry with the same id has no further effect, however late it comes (default: a new id)")
 }
 
 func (o *scheduleFlags) operation(action firn.ScheduleAction, key string) (op *firn.ScheduleOp, err error) {
@@ -49,10 +49,13 @@ hold several events and conditions, in the line format of firn append. It replac
 pending schedule with the same key. If the due time is in the past, the schedule fires
 immediately.
 
-Nothing is appended, and the schedule's state becomes "skipped", if at the due time:
-  - the stream does not meet --expect,
-  - an event appended since the schedule was created matches a condition, or
-  - the stream has been deleted since the schedule was created.`,
+Nothing is appended, and the schedule's state becomes "skipped", if:
+  - the stream does not meet --expect at the due time,
+  - an event matches a condition, even an event that is older than the schedule (use
+    --after to ignore older events), or
+  - the stream has been deleted since the schedule was created.
+
+See docs/reference/schedules.md for the exact rules.`,
 		Example: `  firn schedule create order-42/payment --due 14d --stream order-42 --type PaymentOverdue \
       --unless-has OrderPaid
   firn schedule create offer-7/end --due 2027-03-01T09:00:00Z --stdin < events.ndjson`,

@@ -48,8 +48,8 @@ func newServeCommand(c *console) *cobra.Command {
 	var o serveOptions
 	cmd := &cobra.Command{
 		Use:   "serve --id n1 --dir D --listen H:P --peer H:P [--http H:P] [--bootstrap id=H:P,… | --join H:P]",
-		Short: "Run a single node",
-		Long: `Run a single node until it receives SIGTERM or Ctrl-C.
+		Short: "Run one node of a cluster",
+		Long: `Run one node of a cluster until it receives SIGTERM or Ctrl-C.
 
 Starting or joining a cluster:
   A node with an empty data directory needs one of these flags:
@@ -71,10 +71,10 @@ Starting or joining a cluster:
   look for the nodes that it cannot reach.
 
 Security:
-  --tls D enables TLS on all ports. Clients then need a certificate signed by the
-  certificate authority (CA) in D, and other nodes need a node certificate. D contains
-  ca.crt, node-ID.crt and node-ID.key, which firn cert creates. New files in D are
-  loaded within seconds, or immediately on SIGHUP.
+  --tls D enables TLS on all ports. Clients then need a token, or a certificate signed
+  by the certificate authority (CA) in D. Other nodes need a node certificate. D
+  contains ca.crt, node-ID.crt and node-ID.key, which firn cert creates. New files in D
+  are loaded within seconds, or immediately on SIGHUP.
 
   --issuers FILE accepts tokens from OpenID Connect providers. The file maps each token
   to a user. Give all nodes the same file. SIGHUP reloads it.

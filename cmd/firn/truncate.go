@@ -33,7 +33,7 @@ func newTruncateCommand(c *console) *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.Uint64Var(&o.before, "before", 0, "first revision to keep")
-	f.BoolVar(&o.yes, "yes", false, "do not ask for confirmation")
+	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")
 	return cmd
 }
 

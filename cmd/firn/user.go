@@ -47,7 +47,7 @@ type userFlags struct {
 // command completes a command that changes a user. check may refuse the change, or add
 // to it.
 func (o *userFlags) command(c *console, cmd *cobra.Command, expect firn.Expectation, check func(*firn.UserChange) error) *cobra.Command {
-	cmd.Flags().StringVar(&o.id, "id", "", "UUID that makes the change idempotent: repeating it with the same id has no further effect (default: a new UUID)")
+	cmd.Flags().StringVar(&o.id, "id", "", "id of the change, a UUID; a retry with the same id has no further effect (default: a new id)")
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
 		change, err := o.Change(c.now)
 		if err == nil {

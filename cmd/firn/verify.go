@@ -44,7 +44,9 @@ repairs itself at its next start, but some corruption is found only by this chec
 
 Archived layers are not checked by default. With --archive, a running node checks the
 archive instead of its local data: it reads every archived layer from the bucket and
-checks every event. Nodes cannot repair archived layers.`,
+checks every event. Nodes cannot repair archived layers.
+
+See docs/guides/troubleshooting.md.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {

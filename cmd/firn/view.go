@@ -126,7 +126,7 @@ the current definition. Versions that only rebuilt the view are skipped.
 			return wait.after(c, cmd, d.name, func(s *session) error { return s.rollbackView(&d, version, &o) })
 		},
 	}
-	o.add(cmd.Flags(), "the version that is current when the command starts")
+	o.add(cmd.Flags(), "the current version when the command starts")
 	wait.add(cmd.Flags())
 	return cmd
 }

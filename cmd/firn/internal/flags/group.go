@@ -38,7 +38,7 @@ func (o *Group) AddSettings(f *pflag.FlagSet) {
 	o.Filter.Add(f)
 	f.BoolVar(&o.unordered, "unordered", false, "deliver a stream's next event without waiting for the previous event to be handled")
 	f.BoolVar(&o.erasures, "erasures", false, "also deliver an event of type $erased when events of a followed stream are erased")
-	f.StringVar(&o.onPark, "on-park", "stop", "whether delivery of a stream's later events stops when an event is parked: stop or continue")
+	f.StringVar(&o.onPark, "on-park", "stop", "what happens to the delivery of a stream's later events when an event is parked: stop or continue")
 	f.Uint32Var(&o.maxAttempts, "max-attempts", 10, "number of delivery attempts before an event is parked")
 	f.StringVar(&o.lease, "lease", "30s", "time that a consumer has to handle an event before it is redelivered to another consumer")
 	f.Uint32Var(&o.inFlight, "in-flight", 256, "maximum number of unacknowledged events per consumer")
