@@ -46,8 +46,8 @@ func newLimitCommand(c *console) *cobra.Command {
 number of events. Events that exceed either limit expire. They are hidden immediately,
 and a later scavenge removes them.
 
-A category's limits apply to streams that have none of their own. A limit that you do
-not specify is left unchanged. To remove a limit, set it to none.`,
+A stream inherits each limit from its category, unless it sets that limit itself. A
+limit that you do not specify is left unchanged. To remove a limit, set it to none.`,
 		Example: `  firn limit order-42 --max-count 100
   firn limit --category session --max-age 30d
   firn limit order-42 --max-count none`,

@@ -37,7 +37,7 @@ func TestProofsOfAnAuditor(t *testing.T) {
 	} {
 		partial := "--token-file=" + o.addUser(append(rules, name, boss)...)
 		for _, verb := range []string{"seal", "check"} {
-			o.want(exitForbidden, "backup and read on every stream", "proof", verb, dir, partial)
+			o.want(exitForbidden, "the backup permission and read on every stream", "proof", verb, dir, partial)
 		}
 	}
 	o.want(exitNotFound, "not sealed yet", "proof", "event", dir, "order-1", "2", auditor)

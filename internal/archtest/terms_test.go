@@ -66,11 +66,16 @@ func TestManualUsesTheUsualWords(t *testing.T) {
 	}
 }
 
-// prose returns a page without its code blocks.
+// prose returns a page without its code. A block without a language, such as a command's help, stays.
 func prose(t *testing.T, name string) string {
 	text, err := fs.ReadFile(os.DirFS(root), name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return fencedCode.ReplaceAllString(string(text), "")
+	return fencedCode.ReplaceAllStringFunc(string(text), func(block string) string {
+		if body, isText := strings.CutPrefix(block, "```\n"); isText {
+			return strings.TrimSuffix(body, "```")
+		}
+		return ""
+	})
 }

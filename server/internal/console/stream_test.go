@@ -98,7 +98,7 @@ func testLives(u user) {
 	u.get("stream?name=life-4&since=.c").has("was already true at revision 2", "lack the stream")
 	change("life-4", firn.Limits{MaxCount: 100})
 	u.get("stream?name=life-4&since=.b").has("became true with revision 1", "b (added)")
-	u.get("stream?name=life-4").has("a limit hid", "computed without them")
+	u.get("stream?name=life-4").has("a retention policy hid", "computed without them")
 
 	u.write("life-3", `{"a":1}`)
 	change("life-3", firn.Tombstone{})
