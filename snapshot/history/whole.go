@@ -67,7 +67,7 @@ type anchoredSource struct {
 	known map[uint64]snapshot.Computed // by end: the state at begin, and those that were replayed
 }
 
-// State replays if a load lacks events that the first state has: a retention policy hides more at a later
+// State replays if a load lacks events that the first state has: a limit hides more at a later
 // point, and the stream may have been truncated meanwhile.
 func (a *anchoredSource) State(ctx context.Context, end uint64) (snapshot.Computed, error) {
 	if s, ok := a.known[end]; ok {

@@ -106,7 +106,7 @@ func (s source) lastScavenge(ctx context.Context, bound firn.Position) (last sca
 // readsAtOnce is how many reads of single events are in flight.
 const readsAtOnce = 16
 
-// readHidden visits the events at some positions that a delete or a retention policy hides today, in no order.
+// readHidden visits the events at some positions that a delete or a limit hides today, in no order.
 // Reads of the past still show them. One read as of the last position finds most. With oneByOne, it also
 // reads the others as of their own positions, which finds all that are left in the store.
 func (s source) readHidden(ctx context.Context, ascending []firn.Position, oneByOne bool, visit func(*firn.Event) error) error {
