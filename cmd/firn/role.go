@@ -21,7 +21,7 @@ PREFIX.
   Stream permissions:  read, append, delete, consume, erase
   Store permissions:   operate, metrics, backup
 
-all:PREFIX stands for read, append, delete and consume; it does not include erase. See
+all:PREFIX is short for read, append, delete and consume; it does not include erase. See
 docs/reference/permissions.md.`
 	remove := newUndefineCommand(c, "role", func() firn.DefinitionClass { return firn.RoleDefinition }, func() []string { return nil })
 	remove.Short = "Delete a role that is not assigned to any user"
