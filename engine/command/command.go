@@ -108,7 +108,14 @@ const (
 	// leaves out both.
 	VersionOptionalCauses = Version5
 
-	VersionNow = Version5 // the highest that this release supports
+	// Version6 is the version after Version5. Each change that it brings has a name below.
+	Version6 = 6
+
+	// VersionKnownIdentity: every node has its cluster's id on disk, so one that has a log and shows
+	// no id is refused.
+	VersionKnownIdentity = Version6
+
+	VersionNow = Version6 // the highest that this release supports
 )
 
 const entryVersion = 1
