@@ -51,6 +51,8 @@
 //	reads.go                  a deposed leader serves a stale "linearizable" read
 //	watch.go                  a leader whose disk or machine hangs leads forever;
 //	                          one whose transfer was interrupted refuses writes forever
+//	stepdown.go               a leader whose heartbeats arrive, but not its entries,
+//	                          leads forever
 //	start.go                  a replica with a divergent log never recovers from an
 //	                          image; a log and a store that do not match go unnoticed
 //	matched.go                a follower commits an entry that the leader does not have
@@ -89,7 +91,7 @@
 // Besides Raft's own, one goroutine each sends entries, runs rounds of
 // linearizable reads, asks the other nodes for their status every second and
 // acts on it, follows leadership, truncates the log, sends images to the nodes
-// that have asked for one, and watches that all of this makes progress. There
+// that have asked for one, watches the commit index, and watches the disk. There
 // is also one for each entry that is being replicated (at most two), and one
 // while a leader writes an entry.
 package replication

@@ -57,6 +57,18 @@ func (x *exchange) peer(id string) peerState {
 	return peerState{}
 }
 
+// down returns the members that did not answer the last question.
+func (x *exchange) down() (ids []string) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for id, p := range x.peers {
+		if !p.up {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
 // forgetAllBut removes what is known about former members, because another node
 // may join under the same name.
 func (n *Node) forgetAllBut(members []member) {
@@ -302,6 +314,7 @@ func (n *Node) report() report {
 		Clock: clock, Ahead: ahead, DiskFree: n.space.free.Load(), Full: n.space.full.Load(), Damage: n.damaged(),
 		Copies: n.images.copies(), Backup: n.backupReport(), LastBackup: n.lastBackup.Load(),
 		Disk: n.admission.disk, Process: n.process, Admitted: n.admission.admitted.Load(),
+		Down: n.exchange.down(), Stalled: n.stepDown.describe(), SteppedDown: n.stepDown.isRecent(),
 		FailingTasks: n.o.Tasks.Failing(), Warnings: n.o.Self.Warnings, Issuers: n.o.Self.issuers(),
 	}
 }

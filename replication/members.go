@@ -102,11 +102,14 @@ func (n *Node) Transfer(ctx context.Context, id string) error {
 
 // successor returns the voter that had applied most when it last answered, or
 // "" if no other voter can lead. The library's own choice could be a voter that
-// is down.
+// is down. One that had to step down lately is the last choice.
 func (n *Node) successor() (id string) {
 	furthest := uint64(0)
 	for _, s := range n.members() {
 		p := n.exchange.peer(string(s.ID))
+		if p.report.SteppedDown {
+			p.report.Applied = 0
+		}
 		if s.Suffrage == voter && string(s.ID) != n.o.ID && p.up && !p.report.Full && p.report.Damage == "" && p.report.Admitted && (id == "" || p.report.Applied > furthest) {
 			id, furthest = string(s.ID), p.report.Applied
 		}

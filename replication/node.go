@@ -44,6 +44,7 @@ type Node struct {
 	leadership leadership
 	clock      clock
 	progress   progress
+	stepDown   stepDown
 	wanted     chan raft.Server       // members that have asked for an image
 	damage     atomic.Pointer[string] // to the machine's data; nil: none is known
 	purge      atomic.Uint64          // the index through which PurgeLog wants the log removed; 0: it does not run
@@ -140,6 +141,7 @@ func Open(o Options) (*Node, error) {
 	n.running.Go(n.runImages)
 	if !o.rules.noWatchdogs {
 		n.running.Go(n.watch)
+		n.running.Go(n.watchCommits)
 	}
 	return n, nil
 }

@@ -64,6 +64,9 @@ func (n *Node) mayPropose(item []byte) error {
 	if err := n.diverged.Load(); err != nil {
 		return err
 	}
+	if err := n.stepDown.refuses(); err != nil {
+		return err
+	}
 	if err := n.checkClock(); err != nil {
 		return err
 	}

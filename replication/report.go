@@ -53,6 +53,10 @@ type report struct {
 	Full     bool   `json:"full,omitempty"`   // it has too little space to take part
 	Damage   string `json:"damage,omitempty"` // describes the damage to its machine's data
 
+	Down        []string `json:"down,omitempty"`         // members that did not answer its last question
+	Stalled     string   `json:"stalled,omitempty"`      // it leads, and this says why it commits nothing
+	SteppedDown bool     `json:"stepped_down,omitempty"` // it has lately given up leadership for that reason
+
 	FailingTasks []task.Status `json:"failing_tasks,omitempty"`
 	Warnings     []string      `json:"warnings,omitempty"` // see Self.Warnings
 	Issuers      string        `json:"issuers,omitempty"`  // see Self.Issuers

@@ -120,6 +120,9 @@ func (n *Node) trouble() string {
 	if err := n.space.refuses(); err != nil {
 		return err.Error()
 	}
+	if stalled := n.stalledLeader(); stalled != "" {
+		return stalled
+	}
 	if silent := n.unreached(); silent != "" {
 		return silent
 	}

@@ -53,7 +53,9 @@ type transport struct {
 
 	raft atomic.Pointer[raft.Raft] // nil until Raft is created
 
-	inbox inbox
+	inbox      inbox
+	deliveries deliveries
+	yielding   atomic.Bool // ask for no votes at present; see stepdown.go
 
 	closed atomic.Uint32 // one bit for each reason why the gate is closed
 
@@ -77,6 +79,7 @@ const (
 	gateFatal                        // the node must stop
 	gateRestart                      // an image was received, and the log accepts no entries until the replica is opened again
 	gateStall                        // this node led, and a write or an apply has hung for a long time; see watch
+	gateStepDown                     // this node leads, and its entries do not reach a majority; see stepdown.go
 )
 
 var (
@@ -104,6 +107,7 @@ func newTransport(o *Options) *transport {
 		busy:     make(map[raft.ServerID]chan struct{}),
 	}
 	t.id = raft.ServerID(o.ID)
+	t.deliveries.timeout, t.deliveries.to = t.timeout, make(map[raft.ServerID]*delivery)
 	t.bar(gateAdmission) // before the first request can arrive
 	t.inbox.recheck = make(chan struct{}, 1)
 	if o.rules.noFrames {
@@ -202,7 +206,11 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 	t.sent++
 	number := t.sent
 	t.mu.Unlock()
+	if !isBeat(args) {
+		t.deliveries.begin(id, args.Term)
+	}
 	err := t.send(id, t.place(id, target), args, resp)
+	t.deliveries.endEntries(id, args, resp, err)
 	if t.rules.hold != nil {
 		t.rules.hold(id)
 	}
@@ -253,12 +261,12 @@ func (t *transport) confirmed(servers []raft.ServerID, term, mark uint64) (n int
 }
 
 // RequestVote, RequestPreVote, InstallSnapshot and TimeoutNow respect the gate.
-// The first two also respect mute.
+// The first two also respect mute and yielding.
 func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
 	if t.mute {
 		return errMute
 	}
-	if t.barred() {
+	if t.barred() || t.yielding.Load() {
 		return errGate
 	}
 	return retryOnClosedConn(func() error { return t.NetworkTransport.RequestVote(id, t.place(id, target), args, resp) })
@@ -268,21 +276,22 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 	if t.mute {
 		return errMute
 	}
-	if t.barred() {
+	if t.barred() || t.yielding.Load() {
 		return errGate
 	}
 	return retryOnClosedConn(func() error { return t.NetworkTransport.RequestPreVote(id, t.place(id, target), args, resp) })
 }
 
-func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
+func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) (err error) {
 	if t.barred() {
 		return errGate
 	}
 	defer t.noteImage(id)()
+	t.deliveries.begin(id, args.Term)
+	defer func() { t.deliveries.endImage(id, args, resp, err) }()
 	image, known := data.(*sentImage)
 	if known {
 		image.sendTo(id)
-		var err error
 		if args.Size, err = image.omitHeld(); err != nil {
 			return err
 		}
@@ -290,7 +299,7 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 			sending(string(id))
 		}
 	}
-	err := t.NetworkTransport.InstallSnapshot(id, t.place(id, target), args, resp, data)
+	err = t.NetworkTransport.InstallSnapshot(id, t.place(id, target), args, resp, data)
 	if known && err == nil && resp.Success {
 		image.arrive()
 	}

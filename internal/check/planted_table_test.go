@@ -40,6 +40,7 @@ var (
 	crossingsTier     = &tier{name: "crossings", dir: "server/servertest", test: "TestCrossings", env: []string{"FIRN_CROSSINGS=1"}}
 	erasedTier        = &tier{name: "conditions around an erasure", dir: "engine", test: "TestConditionSeesReplacement"}
 	staleTier         = &tier{name: "snapshots around an erasure", dir: "engine", test: "TestStaleSnapshotIsRefused"}
+	stalledTier       = &tier{name: "links that lose large packets", dir: "replication", test: "TestStalledLeaderStepsDown"}
 	chaosTier         = &tier{name: "chaos", dir: "replication", test: "TestChaos", args: []string{"-seed", "SEED"}}
 )
 
@@ -88,6 +89,7 @@ var says = map[string]string{
 	"erasure":  "erasure: ",                    // a step of an erasure has not had its effect
 	"archived": "archive: ",                    // an archived layer is not what the store had
 	"at risk":  "archived events are at risk",  // an object is lost, or may be
+	"stalled":  "a leader: not within",         // nobody replaces a leader that commits nothing
 	"replicas": "texts: not within",            // the replicas do not come to hold the same
 }
 
@@ -187,6 +189,7 @@ var plantedBugs = []plantedBug{
 	{planted.ImageNotInPlace, "the record of an image is believed, and the image was not put in place", at("rqlite", "rqlite/rqlite", "issues/2747"), simTier("members"), []string{"node", check.Acknowledged}},
 	{planted.ReplicaAnswersAlone, "a replica does not ask the leader how far a read has to come", nil, simTier("partition,one-way,slow apply"), []string{check.Behind}},
 	{planted.OldAnswersCount, "a leader answers reads since it was the leader when somebody last answered it", nil, simTier("pause"), []string{check.Behind}},
+	{planted.StalledLeaderStays, "a leader whose heartbeats arrive, but not its entries, stays the leader", nil, stalledTier, []string{"stalled"}},
 
 	{planted.MembersUnsynced, "a change of the members is sent before the leader has synced it", nil, membersTier, []string{check.Lost}},
 	{planted.TwoWritesUnsynced, "a write to the log does not wait for the sync of the one before", nil, backgroundTier, []string{"unopened"}},

@@ -112,6 +112,7 @@ const (
 	OldAnswersCount      Bug = "old-answers-count"
 	AppliedBeforeSync    Bug = "applied-before-sync"
 	CommitSentBeforeSync Bug = "commit-sent-before-sync"
+	StalledLeaderStays   Bug = "stalled-leader-stays"
 )
 
 // Bugs of moving layers to a bucket, and of deleting their objects.

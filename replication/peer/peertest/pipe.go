@@ -83,7 +83,7 @@ func (p *pipe) read(b []byte) (int, error) {
 		case p.readUntil.passed():
 			return 0, os.ErrDeadlineExceeded
 		}
-		if len(p.queue) > 0 && !p.sim.isCut(p.link) {
+		if len(p.queue) > 0 && !p.sim.holds(p.link, len(p.queue[0].data)) {
 			wait := time.Until(p.queue[0].at)
 			if wait <= 0 {
 				return p.take(b)

@@ -20,6 +20,7 @@ type Sim struct {
 	cut       map[link]bool
 	delay     map[link]time.Duration
 	rate      map[link]int // bytes per second and connection; 0: no limit
+	largest   map[link]int // a longer write is held back; 0: no limit
 	listeners map[string]*listener
 	pipes     map[*pipe]struct{}
 	lives     map[string]int // how often a host has crashed
@@ -37,6 +38,7 @@ func NewSim() *Sim {
 		cut:       map[link]bool{},
 		delay:     map[link]time.Duration{},
 		rate:      map[link]int{},
+		largest:   map[link]int{},
 		listeners: map[string]*listener{},
 		pipes:     map[*pipe]struct{}{},
 		lives:     map[string]int{},
@@ -103,9 +105,18 @@ func (s *Sim) Part(name string, others ...string) {
 	})
 }
 
-// Heal takes back every cut.
+// LoseLarge holds back each write of more than bytes from one host to another, and what
+// follows it on its connection, as a path with too small an MTU does.
+func (s *Sim) LoseLarge(from, to string, bytes int) {
+	s.change(func() { s.largest[link{from, to}] = bytes })
+}
+
+// Heal takes back every cut, and every LoseLarge.
 func (s *Sim) Heal() {
-	s.change(func() { clear(s.cut) })
+	s.change(func() {
+		clear(s.cut)
+		clear(s.largest)
+	})
 }
 
 // Delay sets how long what from sends takes to reach to.
@@ -158,13 +169,15 @@ func (s *Sim) change(f func()) {
 	}
 }
 
-func (s *Sim) isCut(l link) bool {
+// holds reports whether a link holds back a segment of this size.
+func (s *Sim) holds(l link, bytes int) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.cut[l] {
+	held := s.cut[l] || s.largest[l] > 0 && bytes > s.largest[l]
+	if held {
 		s.held++
 	}
-	return s.cut[l]
+	return held
 }
 
 func (s *Sim) delayOf(l link) time.Duration {
