@@ -12,6 +12,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/check"
 	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server/servertest"
@@ -23,6 +24,20 @@ import (
 // follow, and groups are consumed. In the end all that any of them was told is held
 // against the log, the replicas against each other, and each is verified.
 func TestReleaseIsUpgraded(t *testing.T) {
+	upgradeUnderLoad(t, func(p *servertest.Processes, node int) {
+		if status, log := p.Stop(node); status != 0 {
+			t.Fatalf("node n%d has ended with status %d:\n%s", node+1, status, log)
+		}
+	})
+}
+
+// TestReleaseIsUpgradedAfterKill ends each node with kill -9 instead. The cluster is so young that
+// no engine has flushed, so all that a node knows, even its cluster's id, is only in its Raft log.
+func TestReleaseIsUpgradedAfterKill(t *testing.T) {
+	upgradeUnderLoad(t, (*servertest.Processes).Kill)
+}
+
+func upgradeUnderLoad(t *testing.T, end func(p *servertest.Processes, node int)) {
 	seed := testenv.Seed(t)
 	release := filepath.Join(testenv.Released(t), "firn")
 	servertest.Binary(t) // which takes its time, and not from the middle of the upgrade
@@ -49,13 +64,22 @@ func TestReleaseIsUpgraded(t *testing.T) {
 		for before := history.Ledger.Count(check.Done); history.Ledger.Count(check.Done) < before+20 && ctx.Err() == nil; {
 			wait(ctx, 10*time.Millisecond)
 		}
-		if status, log := p.Stop(step.node); status != 0 {
-			t.Fatalf("node n%d has ended with status %d:\n%s", step.node+1, status, log)
-		}
+		end(p, step.node)
 		p.Use(step.program)
 		p.Run(step.node)
 		p.AwaitServing(step.node)
 		caughtUp(ctx, t, p, step.node)
+	}
+	status := p.Dial()
+	testenv.Await(t, "the newest cluster version", func() bool {
+		s, err := status.Status(ctx, "")
+		return err == nil && s.Version == command.VersionNow
+	})
+	for node := range 3 { // the rules of the new version apply to a start, too
+		end(p, node)
+		p.Run(node)
+		p.AwaitServing(node)
+		caughtUp(ctx, t, p, node)
 	}
 	enough()
 	load.Wait()

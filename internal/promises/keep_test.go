@@ -41,7 +41,7 @@ func TestReleaseIsKept(t *testing.T) {
 		})
 	}
 	program := filepath.Join(testenv.Released(t), "firn")
-	kurrent, bucket := servertest.FreeAddress(t), t.TempDir()
+	kurrent, bucket := servertest.FreeAddress(t), plainDirs{t}.TempDir()
 	p := spawnWithSmallWindow(t, program)
 	run := func(archive string, o client.Options) *client.Client {
 		p.Run(0, "--kurrentdb", kurrent, "--scavenge", "off", "--bucket", "file://"+bucket, "--bucket-every", "100ms", archive)
@@ -68,7 +68,8 @@ func TestReleaseIsKept(t *testing.T) {
 		fillMore(t, db)
 		fillVersion3(t, db, kurrent, round)
 		fillVersion4(t, db, round)
-		write(t, filepath.Join(kept, file), []byte(listing(t, db, db)+listingVersion4(t, db)))
+		fillVersion5(t, db, program, round)
+		write(t, filepath.Join(kept, file), []byte(listing(t, db, db)+listingVersion4(t, db)+listingVersion5(t, db)))
 		awaitUploaded(t, db)
 	}
 	asAdmin := client.Options{Token: adminToken}
@@ -87,11 +88,25 @@ func TestReleaseIsKept(t *testing.T) {
 	holdsEveryKind(t, servertest.Run(t, program, "", "dump", p.Dir(0)).Out)
 }
 
+// plainDirs is a test whose temporary directories are not named after it. A store records its own
+// directory and that of its bucket.
+type plainDirs struct{ *testing.T }
+
+func (t plainDirs) TempDir() string {
+	t.Helper()
+	dir, err := os.MkdirTemp("", "firn-")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { os.RemoveAll(dir) })
+	return dir
+}
+
 // spawnWithSmallWindow returns a stopped node of the release, with an empty store that archives all
 // but its last [retryWindow] events. No flag sets that, and the default would take millions of events.
 func spawnWithSmallWindow(t *testing.T, program string) *servertest.Processes {
 	t.Helper()
-	p := servertest.SpawnRelease(t, program, 1)
+	p := servertest.SpawnRelease(plainDirs{t}, program, 1)
 	p.Kill(0)
 	if err := os.RemoveAll(p.Dir(0)); err != nil {
 		t.Fatal(err)

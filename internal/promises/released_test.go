@@ -198,6 +198,10 @@ func opens(t *testing.T, kept keptStore) {
 	if kept.version4 {
 		listed += listingVersion4(t, db)
 	}
+	version5 := strings.Contains(string(want), "\n"+version5Heading+"\n")
+	if version5 {
+		listed += listingVersion5(t, db)
+	}
 	got, lines := strings.Split(listed, "\n"), strings.Split(string(want), "\n")
 	for i := range max(len(got), len(lines)) {
 		if i >= min(len(got), len(lines)) || got[i] != lines[i] {
@@ -213,6 +217,11 @@ func opens(t *testing.T, kept keptStore) {
 	}
 	if kept.version4 {
 		usesVersion4(t, db)
+	}
+	if version5 {
+		usesVersion5(t, db)
+	} else if kept.version4 {
+		keepsBinaryNumbers(t, db)
 	}
 }
 

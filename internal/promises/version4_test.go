@@ -70,10 +70,10 @@ func usesVersion4(t *testing.T, db *client.Client) {
 	if want := fmt.Sprintf(`{"sold":%d}`, state.Revision+1); err != nil || state.Partial || string(state.State) != want {
 		t.Errorf("the state of scavenged events is %s (partial: %t, %v), want %s", state.State, state.Partial, err, want)
 	}
-	keepsBinaryNumbers(t, db)
 }
 
-// keepsBinaryNumbers shows that the release's fold, whose snapshot is needed, is not switched.
+// keepsBinaryNumbers shows that a fold from before cluster version 5, whose snapshot is needed, is
+// not switched.
 func keepsBinaryNumbers(t *testing.T, db *client.Client) {
 	t.Helper()
 	versions, err := db.DefinitionVersions(t.Context(), firn.FoldDefinition, "stock")

@@ -57,7 +57,7 @@ func startAt(t *testing.T, clusterVersion uint64) *node {
 	testenv.Await(t, "the cluster is founded", func() bool { // an append waits only four heartbeats for that
 		status := must(db.Status(t.Context(), ""))
 		// Until the version is raised, a check of a view computes with binary numbers.
-		return status.Cluster != [16]byte{} && status.Version >= cmp.Or(clusterVersion, command.Version5)
+		return status.Cluster != [16]byte{} && status.Version >= cmp.Or(clusterVersion, command.VersionNow)
 	})
 	return n
 }
