@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/diskfs"
@@ -34,7 +36,11 @@ type Recovered struct {
 // LookAtRemains describes the stopped node in a data directory, and changes
 // nothing. Errors are those of [Recover].
 func LookAtRemains(dir, id string) (r Remains, err error) {
-	d := &dataDir{fs: diskfs.Private, path: dir}
+	return lookAtRemains(diskfs.Private, dir, id)
+}
+
+func lookAtRemains(fs vfs.FS, dir, id string) (r Remains, err error) {
+	d := &dataDir{fs: fs, path: dir}
 	if err := d.isNode(id); err != nil {
 		return r, err
 	}
@@ -64,10 +70,15 @@ func LookAtRemains(dir, id string) (r Remains, err error) {
 // Errors: ErrInvalid if the directory does not belong to the node, or the node
 // has no vote or is the only voter; ErrUnavailable if it runs; ErrDamaged.
 func Recover(dir, id string, log *slog.Logger) (r Recovered, err error) {
-	if _, err := LookAtRemains(dir, id); err != nil {
+	return RecoverIn(diskfs.Private, dir, id, log)
+}
+
+// RecoverIn is like [Recover], on a simulated disk.
+func RecoverIn(fs vfs.FS, dir, id string, log *slog.Logger) (r Recovered, err error) {
+	if _, err := lookAtRemains(fs, dir, id); err != nil {
 		return r, err // fail before anything is changed
 	}
-	d, err := openDir(diskfs.Private, dir, id)
+	d, err := openDir(fs, dir, id)
 	if err != nil {
 		return r, err
 	}
