@@ -29,6 +29,8 @@ type Consumer struct {
 	joined   uint64  // its number in the order of joining
 	slots    int     // that it owns, in a pinned group
 	pinned   queue   // the ready events of these slots
+
+	silentSince time.Time // when it last let a lease expire; zero: it has answered since. See silent.go
 }
 
 // ErrClosed is the error of a closed consumer.
@@ -221,7 +223,7 @@ func (u *Consumer) refusal() error {
 }
 
 func (u *Consumer) room() bool {
-	return !u.leaving && u.holds < u.most()
+	return !u.leaving && u.holds < u.most() && !u.yields()
 }
 
 // most returns how many deliveries the consumer may hold.

@@ -92,6 +92,7 @@ func (c *Coordinator) void() {
 	for consumer := range c.consumers {
 		consumer.holds, consumer.got = 0, nil
 		consumer.slots, consumer.pinned = 0, queue{}
+		consumer.silentSince = time.Time{}
 		c.forgetIfDone(consumer)
 		consumer.wakeIfDrained()
 	}

@@ -96,6 +96,7 @@ func (u *Consumer) answer(answers []firn.Settlement, w *call) (void int, waits b
 		}
 		return 0, false, err
 	}
+	u.heard()
 	var taken, back []*item
 	for i := range answers {
 		a := &answers[i]
@@ -169,8 +170,12 @@ func (c *Coordinator) expire() {
 			c.leaseAt = sooner(c.leaseAt, it.deadline)
 			continue
 		}
+		if !it.consumer.detached { // each poll is a consumer of its own, which ends anyway
+			it.consumer.silentSince = now
+		}
 		c.fail(it, "the lease of "+c.group.Lease.String()+" has ended without an answer")
 	}
+	c.reviewSilent(now)
 }
 
 // heed stops deliveries when a step was refused because disks are full, until a

@@ -102,24 +102,26 @@ func (c *Coordinator) route() {
 	}
 }
 
+func (u *Consumer) ownsSlots() bool { return !u.leaving && !u.yields() }
+
 func (c *Coordinator) withFewestSlots() (best *Consumer) {
 	for u := range c.consumers {
-		if !u.leaving && (best == nil || u.slots < best.slots || u.slots == best.slots && u.joined < best.joined) {
+		if u.ownsSlots() && (best == nil || u.slots < best.slots || u.slots == best.slots && u.joined < best.joined) {
 			best = u
 		}
 	}
 	return best
 }
 
-// rebalance takes all slots from consumers that leave, and from the others those above
-// their share. The caller dispatches afterwards.
+// rebalance takes all slots from consumers that leave or yield, and from the others those
+// above their share. The caller dispatches afterwards.
 func (c *Coordinator) rebalance() {
 	if c.slots == nil {
 		return
 	}
 	owned, staying := 0, 0
 	for u := range c.consumers {
-		if owned += u.slots; !u.leaving {
+		if owned += u.slots; u.ownsSlots() {
 			staying++
 		}
 		for u.pinned.len() > 0 {
@@ -127,7 +129,7 @@ func (c *Coordinator) rebalance() {
 		}
 	}
 	for i := range c.slots {
-		if u := c.slots[i].owner; u != nil && (u.leaving || u.slots > max(1, owned/staying)) {
+		if u := c.slots[i].owner; u != nil && (!u.ownsSlots() || u.slots > max(1, owned/staying)) {
 			c.slots[i].owner = nil
 			u.slots--
 		}
