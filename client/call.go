@@ -81,12 +81,16 @@ func (w *waiter) leaders() bool { return w.leader }
 func (c *Client) call(ctx context.Context, r *request) (wire.Message, error) {
 	t := c.newTries(r.local, r.address)
 	t.follows = r.lasts()
+	t.inspects = r.address != "" && (r.kind == wire.KindStatus || r.kind == wire.KindStats)
 	for {
 		began := time.Now()
 		m, sent, err := c.once(ctx, &t, r)
 		if err == nil {
 			if r.changes() {
 				c.leaderIs(target{t.address, t.store})
+				if t.cluster.IsZero() { // a new cluster has its id by now
+					t.conn.status(ctx)
+				}
 			}
 			return m, nil
 		}
@@ -95,6 +99,8 @@ func (c *Client) call(ctx context.Context, r *request) (wire.Message, error) {
 		}
 		if r.lasts() {
 			t.stood(began)
+		} else if t.open == nil {
+			t.cluster = firn.ID{} // nothing has happened there
 		}
 		if !t.again(ctx, err) {
 			return nil, t.failure(ctx, err, r)

@@ -23,6 +23,8 @@ type Client struct {
 	ctx       context.Context // ends when the client is closed
 	cancel    context.CancelFunc
 
+	cluster atomic.Pointer[firn.ID] // never nil; see cluster.go
+
 	leader atomic.Pointer[target] // where the leader was last known to be; nil: unknown
 	turn   atomic.Uint32          // which address to ask first while the leader is unknown
 
@@ -47,6 +49,8 @@ var _ firn.Store = (*Client)(nil)
 // the same. With [Options].Outage, Dial can wait until a node answers.
 //
 // The client learns the other members, and uses them when these addresses fail.
+// Without [Options].ClusterID, Dial also waits up to half a second for most of the
+// addresses to show the same cluster.
 func Dial(ctx context.Context, addresses string, o Options) (*Client, error) {
 	o, err := o.withDefaults()
 	if err != nil {
@@ -58,9 +62,13 @@ func Dial(ctx context.Context, addresses string, o Options) (*Client, error) {
 	}
 	c := &Client{o: o, addresses: list, nodes: make(map[string]*node), recheck: make(chan struct{}, 1)}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
+	c.cluster.Store(new(o.ClusterID))
 	if err := c.reach(ctx); err != nil {
 		c.Close()
 		return nil, err
+	}
+	if o.ClusterID.IsZero() {
+		c.chooseCluster(ctx)
 	}
 	go c.watchMembers()
 	return c, nil
@@ -144,7 +152,10 @@ func (c *Client) reachOne(ctx context.Context) []error {
 		at := started
 		started++
 		go func() {
-			_, err := c.node(c.addresses[at]).connect(ctx)
+			conn, err := c.node(c.addresses[at]).connect(ctx)
+			if err == nil && !c.o.ClusterID.IsZero() {
+				err = (&tries{client: c}).joinCluster(ctx, conn)
+			}
 			outcomes <- outcome{at, err}
 		}()
 	}
@@ -265,6 +276,9 @@ const leadersKept = 8
 
 func (c *Client) leaderIs(leader target) {
 	if known := c.leader.Load(); leader.address == "" || known != nil && *known == leader {
+		return
+	}
+	if c.checkCluster(leader.store.cluster) != nil {
 		return
 	}
 	c.leader.Store(new(leader))

@@ -29,6 +29,15 @@
 // to a learned address, or to a leader, that belongs to another cluster or
 // history than the node that named it.
 //
+// # Staying with one cluster
+//
+// The client uses only nodes that show the id of its cluster: [Options].ClusterID, or
+// else the id that most addresses showed to [Dial]. A restore keeps that id. Without
+// ClusterID, the client follows with a warning if all given addresses show another
+// cluster and no member shows its own, as when a test makes its store again. Calls
+// that have begun do not follow: subscriptions, consumers, watches and reads end with
+// firn.ErrOtherHistory, and a change that got no answer with firn.ErrUnknown.
+//
 // # Retries
 //
 // The client retries a call that failed without effect, or whose connection was

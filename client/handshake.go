@@ -78,9 +78,10 @@ func (c *conn) handshake(ctx context.Context) error {
 	}
 	c.out = wire.NewSender(c.nc)
 	c.in = bufio.NewReaderSize(hearing{c, socket.NewReader(c.nc)}, readBytes)
+	expected := c.client.ClusterID()
 	hello := wire.AppendFrame([]byte(wire.Magic), 0, &wire.Hello{
 		VersionMin: wire.ProtocolVersion, VersionMax: wire.ProtocolVersion,
-		Token: c.token, Client: o.Name,
+		Token: c.token, Client: o.Name, Cluster: expected,
 	})
 	asked := time.Now()
 	if _, err := c.nc.Write(hello); err != nil {
@@ -109,6 +110,9 @@ func (c *conn) handshake(ctx context.Context) error {
 	}
 	switch m := m.(type) {
 	case *wire.Error:
+		if m.Err.Kind == firn.ErrOtherHistory {
+			return &otherCluster{own: expected}
+		}
 		return m.Err
 	case *wire.Welcome:
 		if m.Version != wire.ProtocolVersion {
@@ -116,7 +120,7 @@ func (c *conn) handshake(ctx context.Context) error {
 		}
 		c.welcome, c.reach = *m, o.reach(time.Since(asked))
 		c.store.Store(&store{m.Cluster, m.History})
-		return nil
+		return c.client.checkCluster(m.Cluster)
 	}
 	return firn.Errorf(firn.ErrUnsupported, "the node answered the handshake with %v", h.Kind)
 }

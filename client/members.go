@@ -1,6 +1,7 @@
 package client
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -101,9 +102,9 @@ func (c *Client) learnMembers() bool {
 		if conn == nil {
 			continue
 		}
-		if status := conn.status(); status != nil {
+		if status := conn.status(c.ctx); status != nil && c.checkCluster(status.Cluster) == nil {
 			c.noteMembers(status)
-			if status.Leader != "" {
+			if status.Leader != "" && !conn.store.Load().cluster.IsZero() {
 				return true
 			}
 		}
@@ -112,14 +113,15 @@ func (c *Client) learnMembers() bool {
 }
 
 // status asks this node for the status of the cluster. It returns nil if that fails.
-func (c *conn) status() *wire.ClusterStatus {
-	answer, err := c.probe(c.client.ctx, &wire.Plain{Is: wire.KindStatus})
+func (c *conn) status(ctx context.Context) *wire.ClusterStatus {
+	answer, err := c.probe(ctx, &wire.Plain{Is: wire.KindStatus})
 	if isTokenRefusal(err) {
 		c.dropToken() // no call may come to notice it
 	}
 	status, ok := answer.(*wire.ClusterStatus)
-	if ok {
+	if ok && !firn.ID(status.Cluster).IsZero() {
 		c.store.Store(&store{status.Cluster, status.History})
+		c.client.adopt(status.Cluster)
 	}
 	return status
 }

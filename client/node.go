@@ -4,6 +4,7 @@ import (
 	"context"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/firndb/firn/internal/sleep"
@@ -14,6 +15,8 @@ import (
 type node struct {
 	client  *Client // read-only
 	address string  // read-only
+
+	warned atomic.Pointer[otherCluster] // the last warning about this address
 
 	mu       sync.Mutex
 	conn     *conn         // nil: none
@@ -94,15 +97,26 @@ func (n *node) connectSoon() {
 }
 
 // isDown reports whether the last attempt to connect has failed.
-func (n *node) isDown() bool {
+func (n *node) isDown() bool { return n.failure() != nil }
+
+// failure returns why the last attempt to connect has failed, or nil.
+func (n *node) failure() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.failed != nil
+	return n.failed
+}
+
+// forgetFailure allows another attempt at once.
+func (n *node) forgetFailure() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.failed, n.failures, n.rest = nil, 0, time.Time{}
 }
 
 // dial makes one attempt, for all callers that wait for it.
 func (n *node) dial() {
 	c, err := n.client.openWithToken(n.address)
+	n.warnOfOtherCluster(err)
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	close(n.dialing)
@@ -120,8 +134,14 @@ func (n *node) dial() {
 	}
 	n.conn, n.failed, n.failures = c, nil, 0
 	c.changed()
-	if n.client.leader.Load() == nil && n.client.isGiven(n.address) {
-		n.client.leaderIs(target{c.welcome.Leader, *c.store.Load()})
+	c.noteLeader()
+}
+
+// noteLeader takes the leader from the handshake with a given address, if none is known. A client
+// without a cluster cannot tell yet whose leader that is.
+func (c *conn) noteLeader() {
+	if client := c.client; client.leader.Load() == nil && client.isGiven(c.address) && !client.ClusterID().IsZero() {
+		client.leaderIs(target{c.welcome.Leader, *c.store.Load()})
 	}
 }
 

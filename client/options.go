@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"time"
 
@@ -18,6 +19,14 @@ type Options struct {
 	Actor string      // who causes the events that are appended; see [firn.Draft.SetActor]
 	Token string      // authenticates the client
 	TLS   *tls.Config // nil: no TLS; without a ServerName, that of the address is used
+
+	// ClusterID is the id of the cluster to use, which "firn status" shows. Zero: the client
+	// stays with the cluster that it finds, unless all its addresses lead to another one.
+	ClusterID firn.ID
+
+	// Warn is told when an address leads to another cluster, and when the client follows its
+	// addresses there. It may be called by several goroutines. nil: [slog.Warn].
+	Warn func(message string)
 
 	// TokenSource gives tokens that expire, such as those of an identity provider, in
 	// place of Token. The client calls it for its first connection, and whenever a node
@@ -91,6 +100,9 @@ func (o Options) withDefaults() (Options, error) {
 	}
 	if o.Token != "" && o.TokenSource != nil {
 		faults = append(faults, errors.New("both Token and TokenSource are set; give one"))
+	}
+	if o.Warn == nil {
+		o.Warn = func(message string) { slog.Warn("firn: " + message) }
 	}
 	if o.Dial == nil {
 		o.Dial = func(ctx context.Context, address string) (net.Conn, error) {

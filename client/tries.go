@@ -20,7 +20,10 @@ type tries struct {
 	pinned   string // the only address to ask; "": any
 	follows  bool   // Options.Outage decides when to give up
 	given    bool   // no standby may answer
+	inspects bool   // it only asks how one node is, which need not know its cluster yet
 	deadline time.Time
+
+	cluster firn.ID // the only one in which the call may continue; zero: the client's
 
 	address  string // of the current or the last attempt
 	conn     *conn  // of that attempt; nil: it has got none
@@ -116,9 +119,15 @@ func (t *tries) connect(ctx context.Context) (*conn, error) {
 	t.address, t.conn = next.address, nil
 	conn, err := t.dial(ctx)
 	if err == nil {
+		err = t.joinCluster(ctx, conn)
+	}
+	if err == nil {
 		err = conn.verify(next.store)
 	}
 	if err != nil {
+		if t.pinned == "" && errors.As(err, new(*otherCluster)) {
+			t.client.followIfReplaced(ctx)
+		}
 		return nil, err
 	}
 	t.conn, t.store = conn, *conn.store.Load()

@@ -23,8 +23,9 @@ const feedWait = 2 * time.Second
 func (c *Client) FollowView(ctx context.Context, view, checkpoint string) iter.Seq2[wire.FeedPage, error] {
 	return func(yield func(wire.FeedPage, error) bool) {
 		m := wire.ViewFeed{View: view, Checkpoint: checkpoint}
+		var cluster firn.ID
 		for address := ""; ; {
-			page, err := c.feedPage(ctx, &m, &address)
+			page, err := c.feedPage(ctx, &m, &address, &cluster)
 			if errors.Is(err, firn.ErrTimeout) && c.o.Outage != nil && c.o.Outage(err) { // the view lags
 				continue
 			}
@@ -39,14 +40,16 @@ func (c *Client) FollowView(ctx context.Context, view, checkpoint string) iter.S
 }
 
 // feedPage asks the node at address first, if there is one, and notes there which has answered.
-func (c *Client) feedPage(ctx context.Context, m *wire.ViewFeed, address *string) (wire.FeedPage, error) {
+// Likewise for the cluster, which must not change.
+func (c *Client) feedPage(ctx context.Context, m *wire.ViewFeed, address *string, cluster *firn.ID) (wire.FeedPage, error) {
 	r := &request{kind: m.Kind(), body: m.AppendBody(nil)}
 	attempt := func(t *tries) (none wire.FeedPage, _ error) {
+		t.cluster = *cluster
 		got, _, err := c.once(ctx, t, r)
 		if err != nil {
 			return none, err
 		}
-		*address = t.address
+		*address, *cluster = t.address, t.cluster
 		return answerOf[wire.FeedPage](r.kind, got)
 	}
 	if *address != "" && c.node(*address).usable() != nil {

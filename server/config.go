@@ -32,6 +32,8 @@ type Config struct {
 	JoinToken string   // the token of an admin of that cluster; default AdminToken
 	Replica   bool     // join as a read replica, which has no vote until it is promoted
 
+	JoinClusterID firn.ID // the id that the cluster at Join must have; zero: any
+
 	MemoryBytes    int64  // all memory, at least 1 GiB; it sets Go's memory limit for the whole process; default: no limit
 	CacheBytes     int64  // memory for caches; default a quarter of MemoryBytes, or 256 MiB
 	MaxConnections int    // client connections; default 20,000

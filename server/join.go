@@ -51,7 +51,8 @@ func (n *Node) tryJoin(ctx context.Context) error {
 func (n *Node) askCluster(ctx context.Context, ask func(context.Context, *client.Client) error) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	o := client.Options{Token: n.config.JoinToken, Dial: n.env.Clients.Dial}
+	o := client.Options{Token: n.config.JoinToken, Dial: n.env.Clients.Dial, ClusterID: n.config.JoinClusterID}
+	o.Warn = func(message string) { n.log.Warn(message) }
 	if n.secure != nil {
 		o.TLS = n.secure.Dial(nil)
 	}

@@ -55,6 +55,7 @@ type console struct {
 	output  string
 	tokens  tokenFlags
 
+	clusterID   clusterIDFlag
 	timeoutFlag *pflag.Flag
 }
 
@@ -82,6 +83,7 @@ func (c *console) globalFlags(root *cobra.Command) {
 	f := root.PersistentFlags()
 	f.StringVar(&c.addr, "addr", addr, "comma-separated host:port addresses of the nodes to connect to (environment: FIRN_ADDR)")
 	f.Lookup("addr").DefValue = addrDefault
+	c.clusterID.add(f)
 	c.tlsFlags(f)
 	f.DurationVar(&c.timeout, "timeout", 10*time.Second, "time to wait before giving up; for long reads and writes, time to wait without progress")
 	c.timeoutFlag = f.Lookup("timeout")

@@ -34,17 +34,17 @@ func (c *console) tlsFlags(f *pflag.FlagSet) {
 	}
 }
 
-// plain makes connections without TLS, whatever the environment says: to a cluster
-// that the command has started itself, on loopback.
+// plain makes connections without TLS and without an expected cluster id, whatever the
+// environment says: to a cluster that the command has started itself.
 func (c *console) plain() {
 	env := c.env
 	c.env = func(name string) string {
-		if strings.HasPrefix(name, "FIRN_TLS_") {
+		if strings.HasPrefix(name, "FIRN_TLS_") || name == clusterIDVariable {
 			return ""
 		}
 		return env(name)
 	}
-	c.tls = client.Certificates{}
+	c.tls, c.clusterID = client.Certificates{}, clusterIDFlag{}
 }
 
 // tlsConfig is what connections to nodes speak, nil: plain.
@@ -136,12 +136,7 @@ func (c *console) warnIfPublic(path string) {
 	if !isPublic(os.Stat(path)) {
 		return
 	}
-	warning := fmt.Sprintf("everybody on this machine can read the secret in %s; run: chmod 600 %s", path, shell.Quote(path))
-	if c.log != nil {
-		c.log.Warn(warning)
-		return
-	}
-	_, _ = fmt.Fprintln(c.err, "firn: warning:", warning)
+	c.warn(fmt.Sprintf("everybody on this machine can read the secret in %s; run: chmod 600 %s", path, shell.Quote(path)))
 }
 
 // protectOutput is called before a token is printed. The shell creates the file of a

@@ -19,7 +19,12 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/settings"
 )
 
-const healthAddrDefault = "127.0.0.1:7420"
+const (
+	healthAddrDefault = "127.0.0.1:7420"
+	clusterIDHeader   = "Firn-Cluster-Id"
+)
+
+var errClusterUnchecked = errors.New("does not check the cluster id")
 
 type healthOptions struct {
 	addr  string
@@ -70,13 +75,21 @@ func runHealth(s *session, o healthOptions) error {
 	if o.ready {
 		route = "/health/ready"
 	}
-	status, text, err := askHealth(ctx, "https://"+o.addr+route)
+	cluster, err := s.expectedCluster()
+	if err != nil {
+		return err
+	}
+	status, text, err := askHealth(ctx, "https://"+o.addr+route, cluster)
 	if errors.Is(err, http.ErrSchemeMismatch) {
-		status, text, err = askHealth(ctx, "http://"+o.addr+route)
+		status, text, err = askHealth(ctx, "http://"+o.addr+route, cluster)
 	}
 	switch {
+	case errors.Is(err, errClusterUnchecked):
+		return firn.Errorf(firn.ErrUnsupported, "the node at %s %v; upgrade it, or use firn status", o.addr, err)
 	case err != nil:
 		return firn.Errorf(firn.ErrUnavailable, "the node at %s does not answer: %v", o.addr, err)
+	case status == http.StatusMisdirectedRequest:
+		return firn.Errorf(firn.ErrUnavailable, "the node at %s does not belong to cluster %v; check the address", o.addr, cluster)
 	case status == http.StatusServiceUnavailable:
 		return firn.Errorf(firn.ErrUnavailable, "%s", text)
 	case status != http.StatusOK:
@@ -88,10 +101,13 @@ func runHealth(s *session, o healthOptions) error {
 
 // askHealth makes one request. It sends no secret and receives none, so it does not
 // check the certificate, as Kubernetes does not for its probes.
-func askHealth(ctx context.Context, url string) (status int, text string, err error) {
+func askHealth(ctx context.Context, url string, cluster firn.ID) (status int, text string, err error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return 0, "", err
+	}
+	if !cluster.IsZero() {
+		request.Header.Set(clusterIDHeader, cluster.String())
 	}
 	c := http.Client{
 		Transport:     &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true},
@@ -102,6 +118,9 @@ func askHealth(ctx context.Context, url string) (status int, text string, err er
 		return 0, "", err
 	}
 	defer response.Body.Close()
+	if response.StatusCode == http.StatusOK && !cluster.IsZero() && response.Header.Get(clusterIDHeader) != cluster.String() {
+		return 0, "", errClusterUnchecked
+	}
 	body, err := io.ReadAll(io.LimitReader(response.Body, 1<<16))
 	return response.StatusCode, strings.TrimSpace(string(body)), err
 }

@@ -190,6 +190,9 @@ func (o *serveOptions) complete(c *console, f *pflag.FlagSet) (config server.Con
 		return config, err
 	}
 	c.warnIfPublic(o.adminToken)
+	if config.JoinClusterID, err = c.expectedCluster(); err != nil {
+		return config, err
+	}
 	if config.JoinToken, err = c.callerToken(); err != nil {
 		return config, err
 	}

@@ -70,6 +70,9 @@ func runClusterStatus(s *session) error {
 		}
 		o.JSON("tasks", jsonline.List(tasks))
 	}
+	if id := firn.ID(status.Cluster); !id.IsZero() {
+		o.String("cluster", id.String())
+	}
 	return s.print.Line(o.Bytes())
 }
 
@@ -86,6 +89,9 @@ func (s *session) clusterTable(status *wire.ClusterStatus) error {
 	}
 	if err := s.print.Settle(); err != nil {
 		return err
+	}
+	if id := firn.ID(status.Cluster); !id.IsZero() {
+		fmt.Fprintln(s.print.W, "cluster id:", id)
 	}
 	if b := status.Bucket; b != nil {
 		spans := spanTexts(b.Spans)

@@ -86,7 +86,14 @@ func (c *console) dialClient(ctx context.Context, addrs string) (*client.Client,
 	if err != nil {
 		return nil, err
 	}
-	o := client.Options{Name: "firn", Timeout: c.timeout, Outage: c.outage, TLS: config, TokenSource: c.rereadToken()}
+	cluster, err := c.expectedCluster()
+	if err != nil {
+		return nil, err
+	}
+	o := client.Options{
+		Name: "firn", Timeout: c.timeout, Outage: c.outage, TLS: config, TokenSource: c.rereadToken(),
+		ClusterID: cluster, Warn: c.warn,
+	}
 	if o.TokenSource == nil {
 		o.Token = token
 	}

@@ -9,12 +9,17 @@ import (
 // Hello is the first frame of a connection, directly after Magic. It has call
 // 0.
 //
-//	[lowest version uint, highest version uint, token str, limits, client str]
+//	[lowest version uint, highest version uint, token str, limits, client str,
+//	 cluster id (optional)]
 type Hello struct {
 	VersionMin, VersionMax uint64
 	Token                  string // "": none
 	Limits                 Limits
 	Client                 string // the program's name, for the node's log
+
+	// Cluster is the cluster that the client expects; zero: any. A node of another cluster that
+	// refuses the caller says ErrOtherHistory, so that the client tries its other addresses.
+	Cluster firn.ID
 }
 
 // HelloBytesMax is the longest frame that a node accepts before the end of the
@@ -26,12 +31,16 @@ func (*Hello) Kind() Kind { return KindHello }
 func (m *Hello) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Hello) fields(c *codec) {
-	later := c.begin(5)
+	later := c.beginWith(5, oneIf(!m.Cluster.IsZero()))
 	c.uint(&m.VersionMin)
 	c.uint(&m.VersionMax)
 	c.string(&m.Token)
 	c.limits(&m.Limits)
 	c.string(&m.Client)
+	if later > 0 {
+		c.id(&m.Cluster)
+		later--
+	}
 	c.end(later)
 }
 

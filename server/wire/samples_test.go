@@ -115,6 +115,7 @@ func samples() []sample {
 		{"streams-match", 3, &wire.Streams{Query: firn.StreamQuery{Match: &someMatch}, Credit: 1024}},
 		{"create-group-match", 4, &wire.DefineGroup{Is: wire.KindCreateGroup, ID: someID, Group: firn.Group{Name: "cleaning", Match: someMatch}}},
 		{"hello", 0, &wire.Hello{VersionMin: 1, VersionMax: 3, Token: "secret", Limits: wire.Limits{FrameBytes: 1 << 20}, Client: "shop/1.4"}},
+		{"hello-cluster", 0, &wire.Hello{VersionMin: 1, VersionMax: 1, Cluster: firn.ID{1, 2, 3}}},
 		{"hello-bare", 0, &wire.Hello{VersionMin: 1, VersionMax: 1}},
 		{"welcome", 0, &wire.Welcome{
 			Version: 1, Limits: limits, Node: "n1", Cluster: someID, History: otherID, Leader: "10.0.0.2:7400",

@@ -32,7 +32,7 @@ func (c *conn) handshake(state *tls.ConnectionState) error {
 	presented := security.FromConnection(c.nc.LocalAddr(), c.nc.RemoteAddr(), state, hello.Token)
 	c.ctx = c.server.backend.WithCaller(c.ctx, presented)
 	if err := c.server.backend.Authenticate(c.ctx); err != nil {
-		return err
+		return c.explainRefusal(err, hello.Cluster)
 	}
 	c.limits = hello.Limits.Lower(o.Limits)
 	if c.limits.FrameBytes < 1024 {
@@ -50,6 +50,18 @@ func (c *conn) handshake(state *tls.ConnectionState) error {
 	c.ready.Store(true)
 	o.Logger.Debug("connected", "remote", c.nc.RemoteAddr(), "client", hello.Client)
 	return nil
+}
+
+// explainRefusal tells a refused client if it may have reached the wrong cluster, without giving
+// away the id. Otherwise it would take its token for invalid, and give up.
+func (c *conn) explainRefusal(refusal error, expected firn.ID) error {
+	switch own := firn.ID(c.server.backend.Identity().Cluster); {
+	case expected.IsZero() || own == expected:
+		return refusal
+	case own.IsZero():
+		return firn.Errorf(firn.ErrUnavailable, "this node does not know its cluster yet, and the client expects cluster %v; try again, or ask another node", expected)
+	}
+	return firn.Errorf(firn.ErrOtherHistory, "this node does not belong to cluster %v; check the address", expected)
 }
 
 // hello reads the first bytes and the first frame of a client.

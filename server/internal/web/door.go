@@ -33,6 +33,8 @@ type Door struct {
 	following    context.Context // ends when subscriptions are ended
 	cutFollowers context.CancelCauseFunc
 
+	cluster atomic.Pointer[string] // see ownCluster
+
 	requests  atomic.Int64 // requests that are being answered
 	bytes     atomic.Int64 // size of the bodies in memory
 	pageBytes atomic.Int64 // size of the pages that are being sent

@@ -11,6 +11,9 @@ info:
 
     /streams, /categories and /all are for CloudEvents, responses of any length and server-sent events. On these endpoints, only the
     leader accepts appends, and other nodes return 307. Their errors are `{"error":{…}}`, unless the request accepts application/problem+json.
+
+    Any request can name the cluster that it is meant for, in the `cluster-id` query parameter or the `Firn-Cluster-Id` header. A node of
+    another cluster returns 421 and does nothing. Responses to authenticated callers have the node's cluster id in `Firn-Cluster-Id`.
   license:
     name: Apache License 2.0
     identifier: Apache-2.0
@@ -1452,6 +1455,9 @@ components:
       description: In double quotes, the stream's last revision, followed by anything else that the response depends on. If-Match accepts the whole ETag or only the revision.
       schema: {type: string}
       example: '"7"'
+    Firn-Cluster-Id:
+      description: The id of the node's cluster. A caller who is not authenticated gets only the id that it has named, or `other`.
+      schema: {type: string}
     Firn-Position:
       description: The position that `at` resolved to.
       schema: {type: integer}
@@ -1472,6 +1478,8 @@ components:
           schema: {type: string}
     Problem:
       description: The request was rejected or failed (RFC 9457).
+      headers:
+        Firn-Cluster-Id: {$ref: "#/components/headers/Firn-Cluster-Id"}
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Problem"}

@@ -23,7 +23,7 @@ type Options struct {
 	StallTimeout time.Duration // how long a client may take none of its answer, or be late with its body; default 30 s
 
 	// Heartbeat is the interval at which an idle subscription sends a comment;
-	// default 15 s, which is less than the timeout of any proxy.
+	// default 15 s, which is less than the timeout of any proxy. See also watchHeartbeat.
 	Heartbeat time.Duration
 
 	TLS *tls.Config // nil: no TLS

@@ -108,8 +108,8 @@ func (d *Door) answering(to route, admit admission) http.Handler {
 		if admit != nil {
 			err = admit(a, r, &to)
 		}
-		if err == nil && !to.open {
-			r, err = d.authenticated(r)
+		if err == nil {
+			r, err = d.identified(a, r, &to)
 		}
 		if err == nil {
 			err = to.handle(d, a, r)
@@ -121,6 +121,18 @@ func (d *Door) answering(to route, admit admission) http.Handler {
 			a.fail(err)
 		}
 	})
+}
+
+// identified authenticates the caller, and checks that the request is for this cluster. The
+// wrong cluster is reported first, because it explains why a token is refused.
+func (d *Door) identified(a *answer, r *http.Request, to *route) (_ *http.Request, err error) {
+	if !to.open {
+		r, err = d.authenticated(r)
+	}
+	if wrong := d.checkCluster(a, expectedCluster(r), err == nil && !to.open); wrong != nil {
+		return r, wrong
+	}
+	return r, err
 }
 
 func notAllowed(allowed []string) func(*Door, *answer, *http.Request) error {

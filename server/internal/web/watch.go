@@ -12,6 +12,9 @@ import (
 	"github.com/firndb/firn/server/wire"
 )
 
+// watchHeartbeat lets a client tell within seconds that its node is frozen or unreachable.
+const watchHeartbeat = 3 * time.Second
+
 // watchByParams is for EventSource, which can only GET.
 func (d *Door) watchByParams(a *answer, r *http.Request) error {
 	c := &rest.Call{Request: r, Params: query.Of(r, "sql", "args", "strict", "fail-on-warning", "local", "wait-for", "timeout")}
@@ -56,7 +59,7 @@ func (d *Door) watch(a *answer, c *rest.Call, q firn.SQLQuery) error {
 	if c.Request.Method == http.MethodHead {
 		return nil
 	}
-	out := newMessages(a, d.o.StallTimeout, d.o.Heartbeat)
+	out := newMessages(a, d.o.StallTimeout, min(d.o.Heartbeat, watchHeartbeat))
 	defer out.stop()
 	out.resumed = c.Request.Header.Get("Last-Event-ID") != ""
 	for message, err := range d.guard.WatchSQL(ctx, q, sqlMessage{}) {

@@ -22,10 +22,14 @@ type Params struct {
 	Err    error
 }
 
+// ClusterID is the parameter that any request may have. It is checked before the route is called.
+const ClusterID = "cluster-id"
+
 // Of refuses unknown parameters, because a misspelt one would silently
 // select something else.
 func Of(r *http.Request, known ...string) *Params {
 	values, err := url.ParseQuery(r.URL.RawQuery)
+	values.Del(ClusterID) // also for a leader of an older release, to which the request may be passed
 	p := &Params{Values: values}
 	if err != nil {
 		p.Fail("the query %.200q cannot be read: %v", r.URL.RawQuery, err)

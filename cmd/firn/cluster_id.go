@@ -1,0 +1,46 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/spf13/pflag"
+
+	"github.com/firndb/firn"
+)
+
+const clusterIDVariable = "FIRN_CLUSTER_ID"
+
+// clusterIDFlag is the flag that says which cluster a command must reach.
+type clusterIDFlag struct {
+	text string
+	flag *pflag.Flag // nil: the command reaches a cluster that it has started itself
+}
+
+func (o *clusterIDFlag) add(f *pflag.FlagSet) {
+	f.StringVar(&o.text, "cluster-id", "", "use only nodes of the cluster with this id, which firn status shows (environment: "+clusterIDVariable+")")
+	o.flag = f.Lookup("cluster-id")
+}
+
+// expectedCluster returns the id that the flag, or else the environment, gives; zero for none.
+func (c *console) expectedCluster() (firn.ID, error) {
+	what, text := "--cluster-id", c.clusterID.text
+	if c.clusterID.flag == nil || !c.clusterID.flag.Changed {
+		if what, text = clusterIDVariable, c.env(clusterIDVariable); text == "" {
+			return firn.ID{}, nil
+		}
+	}
+	id, err := firn.ParseID(text)
+	if err != nil || id.IsZero() {
+		return id, usage("%s: %.64q is not a cluster id; give the UUID that firn status shows", what, text)
+	}
+	return id, nil
+}
+
+// warn prints a warning that is not about a command's result.
+func (c *console) warn(warning string) {
+	if c.log != nil {
+		c.log.Warn(warning)
+		return
+	}
+	_, _ = fmt.Fprintln(c.err, "firn: warning:", warning)
+}

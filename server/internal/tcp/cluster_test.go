@@ -1,0 +1,217 @@
+package tcp_test
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/server/internal/tcp/tcptest"
+)
+
+var ownCluster, otherCluster = firn.ID{1}, firn.ID{2}
+
+// of makes a node one of this cluster, with this store.
+func of(cluster firn.ID, store firn.Store) func(*tcptest.Backend) {
+	return func(b *tcptest.Backend) {
+		node, status := b.Is.Node, b.OnStatus
+		b.Is, b.Store = tcptest.New(store).Is, store
+		b.Is.Node, b.Is.Cluster, b.OnStatus = node, cluster, status
+	}
+}
+
+func (c *changingCluster) replace(host string, adjust ...func(*tcptest.Backend)) {
+	c.network.Crash(host)
+	c.start(host, adjust...)
+	time.Sleep(10 * time.Second) // the client notices that its connection is gone
+}
+
+// warnedClient is a client with the warnings that it has given.
+type warnedClient struct {
+	*client.Client
+	mu       sync.Mutex
+	warnings []string
+}
+
+func (c *changingCluster) dialWarned(addresses string, cluster firn.ID) *warnedClient {
+	w := new(warnedClient)
+	w.Client = dial(c.t, addresses, client.Options{Dial: c.network.Host("client").Dial, ClusterID: cluster, Warn: func(message string) {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.warnings = append(w.warnings, message)
+	}})
+	return w
+}
+
+func (w *warnedClient) warned(text string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return slices.ContainsFunc(w.warnings, func(s string) bool { return strings.Contains(s, text) })
+}
+
+func (w *warnedClient) appendOne(ctx context.Context) error {
+	_, err := w.Append(ctx, firn.To("s", firn.Any, firn.Draft{Type: "T"}))
+	return err
+}
+
+func wantEvents(t *testing.T, store firn.Store, want int) {
+	t.Helper()
+	got := 0
+	for range store.Read(t.Context(), firn.Query{All: true}) {
+		got++
+	}
+	if got != want {
+		t.Errorf("the store has %d events, want %d", got, want)
+	}
+}
+
+func TestGivenAddressIsNoIdentity(t *testing.T) {
+	refusing := func(b *tcptest.Backend) {
+		b.OnAuthenticate = func(context.Context) error { return firn.Errorf(firn.ErrUnauthenticated, "no such user") }
+	}
+	for name, adjust := range map[string]func(*tcptest.Backend){
+		"another cluster":  func(*tcptest.Backend) {},
+		"with other users": refusing,
+		"no cluster yet":   func(b *tcptest.Backend) { b.Is.Cluster = firn.ID{} },
+	} {
+		t.Run(name, func(t *testing.T) {
+			withChangingCluster(t, func(t *testing.T, c *changingCluster) {
+				c.setMembers("a", "b")
+				c.start("a")
+				c.start("b")
+				both, one := c.dialWarned("a:7400,b:7400", firn.ID{}), c.dialWarned("a:7400", firn.ID{})
+				time.Sleep(3 * time.Second)
+				other := firn.Memory()
+				c.replace("a", of(otherCluster, other), adjust)
+				c.appendWithin(both.Client, time.Second)
+				c.appendWithin(one.Client, time.Second) // through the member that it has learned
+
+				c.network.Crash("b")
+				time.Sleep(10 * time.Second)
+				if err := both.appendOne(t.Context()); !errors.Is(err, firn.ErrUnavailable) {
+					t.Errorf("while its cluster is down: %v", err)
+				}
+				wantEvents(t, c.store, 2)
+				wantEvents(t, other, 0)
+			})
+		})
+	}
+}
+
+func TestClientFollowsAllItsAddresses(t *testing.T) {
+	withChangingCluster(t, func(t *testing.T, c *changingCluster) {
+		c.setMembers("a", "b")
+		c.start("a")
+		c.start("b")
+		free, bound := c.dialWarned("a:7400,b:7400", firn.ID{}), c.dialWarned("a:7400,b:7400", ownCluster)
+		ended := make(chan error, 1)
+		go func() {
+			for _, err := range free.Subscribe(t.Context(), firn.Query{All: true}) {
+				if err != nil {
+					ended <- err
+				}
+			}
+		}()
+		time.Sleep(time.Second)
+		other := firn.Memory()
+		c.replace("a", of(otherCluster, other))
+		c.replace("b", of(otherCluster, other))
+
+		if err := <-ended; !errors.Is(err, firn.ErrOtherHistory) {
+			t.Errorf("the subscription ended with %v", err)
+		}
+		if err := free.appendOne(t.Context()); err != nil || !free.warned("follows") || free.ClusterID() != otherCluster {
+			t.Errorf("without an id: %v, in cluster %v", err, free.ClusterID())
+		}
+		if err := bound.appendOne(t.Context()); !errors.Is(err, firn.ErrUnavailable) || !strings.Contains(err.Error(), otherCluster.String()) {
+			t.Errorf("with an id: %v", err)
+		}
+		wantEvents(t, other, 1)
+		_, err := client.Dial(t.Context(), "a:7400", client.Options{Dial: c.network.Host("client").Dial, ClusterID: ownCluster, Warn: func(string) {}})
+		if !errors.Is(err, firn.ErrUnavailable) {
+			t.Errorf("dialing with an id: %v", err)
+		}
+	})
+}
+
+func TestUnansweredAppendDoesNotFollow(t *testing.T) {
+	withChangingCluster(t, func(t *testing.T, c *changingCluster) {
+		c.setMembers("a")
+		c.start("a")
+		db, other := c.dialWarned("a:7400", firn.ID{}), firn.Memory()
+		time.Sleep(time.Second)
+		c.network.Part("client", "a")
+		time.AfterFunc(100*time.Millisecond, func() {
+			c.network.Crash("a")
+			c.network.Heal()
+			c.start("a", of(otherCluster, other))
+		})
+		if err := db.appendOne(t.Context()); !errors.Is(err, firn.ErrUnknown) {
+			t.Errorf("got %v", err)
+		}
+		wantEvents(t, other, 0)
+	})
+}
+
+func TestRestoredClusterIsTheSame(t *testing.T) {
+	withChangingCluster(t, func(t *testing.T, c *changingCluster) {
+		c.setMembers("a")
+		c.start("a")
+		db := c.dialWarned("a:7400", ownCluster)
+		c.replace("a", of(ownCluster, firn.Memory()))
+		if err := db.appendOne(t.Context()); err != nil || db.warned("") {
+			t.Errorf("got %v, or a warning", err)
+		}
+	})
+}
+
+func TestNewClientTakesTheClusterOfMostAddresses(t *testing.T) {
+	withChangingCluster(t, func(t *testing.T, c *changingCluster) {
+		c.setMembers("a", "b", "c")
+		other := firn.Memory()
+		c.start("a", of(otherCluster, other), func(b *tcptest.Backend) { b.Is.Leader = "a:7400" })
+		c.start("b")
+		c.start("c")
+		db := c.dialWarned("a:7400,b:7400,c:7400", firn.ID{})
+		if err := db.appendOne(t.Context()); err != nil || !db.warned("a:7400 is not used") {
+			t.Errorf("got %v, or no warning", err)
+		}
+		wantEvents(t, other, 0)
+		if tied := c.dialWarned("b:7400,a:7400", firn.ID{}); tied.ClusterID() != ownCluster || !tied.warned("a:7400") {
+			t.Errorf("among equals it took cluster %v, or gave no warning", tied.ClusterID())
+		}
+	})
+}
+
+// The connection stays open, and nothing arrives on it.
+func TestSubscriptionLeavesSilentNode(t *testing.T) {
+	withChangingCluster(t, func(t *testing.T, c *changingCluster) {
+		c.setMembers("a", "b")
+		c.start("a")
+		c.start("b")
+		db := c.dial("a:7400,b:7400")
+		ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
+		defer cancel()
+		cut := false
+		for m, err := range db.Subscribe(ctx, firn.Query{All: true, Consistency: firn.Consistency{Local: true}}) {
+			if err != nil {
+				t.Fatal(err)
+			}
+			if m.Mark == nil {
+				return
+			}
+			if !cut {
+				cut = true
+				c.network.Part("client", "a")
+				if _, err := c.store.Append(ctx, firn.To("s", firn.Any, firn.Draft{Type: "T"})); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+	})
+}

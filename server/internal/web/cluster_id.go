@@ -1,0 +1,70 @@
+package web
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/web/query"
+)
+
+// A request can name the cluster that it is meant for, in a header or in a parameter. The node
+// checks that, because a client cannot tell when its connection is opened again, to another
+// process on the same port. Firn's own clients use the parameter: a release without this check
+// refuses it as unknown, whereas it would ignore the header.
+const (
+	clusterHeader = "Firn-Cluster-Id"
+
+	// otherCluster is the response's header for a caller who may not know the id.
+	otherCluster = "other"
+)
+
+// ownCluster returns the id of the node's cluster, or "" while the node does not know it.
+func (d *Door) ownCluster() string {
+	if known := d.cluster.Load(); known != nil {
+		return *known
+	}
+	id := firn.ID(d.guard.Identity().Cluster)
+	if id.IsZero() {
+		return ""
+	}
+	text := id.String()
+	d.cluster.Store(&text) // it never changes while the node runs
+	return text
+}
+
+// checkCluster refuses a request that is meant for another cluster, and sets the response's
+// header. Only an authenticated caller learns an id that it has not named itself.
+func (d *Door) checkCluster(a *answer, expected []string, authenticated bool) error {
+	own := d.ownCluster()
+	if authenticated && own != "" {
+		a.Header().Set(clusterHeader, own)
+	}
+	for _, text := range expected {
+		id, err := firn.ParseID(text)
+		switch {
+		case err != nil || id.IsZero():
+			return firn.Errorf(firn.ErrInvalid, "%.64q is not a cluster id; give the UUID that firn status shows", text)
+		case own == "":
+			return firn.Errorf(firn.ErrUnavailable, "this node does not know its cluster yet, and the request is for cluster %v; try again, or ask another node", id)
+		case !strings.EqualFold(text, own):
+			shown := "cluster " + own
+			if !authenticated {
+				shown = "another cluster"
+				a.Header().Set(clusterHeader, otherCluster)
+			}
+			return refused(http.StatusMisdirectedRequest, firn.ErrUnavailable, "this node belongs to %s, and the request is for cluster %v; nothing was done. Check the address", shown, id)
+		}
+		a.Header().Set(clusterHeader, own)
+	}
+	return nil
+}
+
+// expectedCluster returns the ids that a request names.
+func expectedCluster(r *http.Request) []string {
+	if raw := r.URL.RawQuery; !strings.Contains(raw, query.ClusterID) && !strings.Contains(raw, "%") {
+		return r.Header[clusterHeader]
+	}
+	return slices.Concat(r.Header[clusterHeader], r.URL.Query()[query.ClusterID])
+}
