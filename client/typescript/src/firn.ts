@@ -78,8 +78,7 @@ export interface FirnOptions<E extends EventShape = EventShape> extends Transpor
  * give `events`. The client has nothing to close.
  */
 export class Firn<E extends EventShape = EventShape> {
-  readonly #transport: Transport;
-  readonly #session: Session<E>;
+  readonly #shared: Session<E>;
 
   /** Without addresses it uses FIRN_URL, or else the three nodes of `firn up`. */
   constructor(addresses?: Addresses, options?: FirnOptions<E>);
@@ -87,8 +86,16 @@ export class Firn<E extends EventShape = EventShape> {
   constructor(first?: Addresses | FirnOptions<E>, second: FirnOptions<E> = {}) {
     const [addresses, options] = isOptions(first) ? [undefined, first] : [first, second];
     const { events, tracing = noTracing } = options;
-    this.#transport = new Transport(addresses, options);
-    this.#session = { transport: this.#transport, events, tracing };
+    this.#shared = { transport: new Transport(addresses, options), events, tracing };
+  }
+
+  /** Each use begins an operation, which stays in one cluster. */
+  get #transport(): Transport {
+    return this.#shared.transport.forOperation();
+  }
+
+  get #session(): Session<E> {
+    return { ...this.#shared, transport: this.#transport };
   }
 
   /** Stores events, checks conditions and changes schedules: all of it, or nothing. */
@@ -122,7 +129,7 @@ export class Firn<E extends EventShape = EventShape> {
 
   /** Yields the selected events. All pages are read as of one position. */
   read(options: ReadOptions<TypeName<E>> = {}): AsyncGenerator<Recorded<E>, void> {
-    return read(this.#transport, options, this.#session.events);
+    return read(this.#transport, options, this.#shared.events);
   }
 
   /** Yields stored events and then new ones, until the signal is aborted or the loop is left. */

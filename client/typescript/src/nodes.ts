@@ -1,34 +1,36 @@
-import { InvalidError } from "./errors.js";
-
-export interface Cluster {
-  id: string;
-  history: string;
-  nodes: { http: string }[];
-}
-
-/** Asks one node for `/v1/cluster`. Without an answer, it returns the HTTP status or 0. */
-export type Probe = (address: string, withToken: boolean) => Promise<Cluster | number>;
+import { Cluster, type Members, OtherCluster, type Probe } from "./cluster.js";
+import { type FirnError, InvalidError } from "./errors.js";
+import type { FirnWarning } from "./warnings.js";
 
 const local = [7420, 7421, 7422].map((port) => `http://127.0.0.1:${port}`);
 const refreshMs = 5000;
 
 /** The addresses that were given and learned, and the one in use. */
 export class Nodes {
+  readonly cluster: Cluster;
+  /** A node has answered, so the client's TLS settings are right. */
+  reached = false;
   readonly #given: string[];
   readonly #probe: Probe;
   #learned: string[] = [];
-  #cluster: Cluster | undefined;
+  #members: Members | undefined;
   #learning: Promise<void> | undefined;
   #learnedAt = Number.NEGATIVE_INFINITY;
   #current: string;
 
-  constructor(addresses: string | readonly string[] | undefined, probe: Probe) {
+  constructor(
+    addresses: string | readonly string[] | undefined,
+    clusterId: string | undefined,
+    probe: Probe,
+    warn: (warning: FirnWarning) => void,
+  ) {
     const given = addresses ?? (globalThis.process?.env?.FIRN_URL || local);
     this.#given = (typeof given === "string" ? given.split(",") : given).map(normalize);
     const [first] = this.#given;
     if (first === undefined) throw new InvalidError("there are no addresses; give at least one");
     this.#current = first;
     this.#probe = probe;
+    this.cluster = new Cluster(this.#given, clusterId, probe, warn);
   }
 
   get current(): string {
@@ -46,9 +48,22 @@ export class Nodes {
     this.#learning = this.#learn(address);
   }
 
+  /** Is pending while the client is finding out which cluster is its own. */
+  identifying(): Promise<void> | undefined {
+    if (this.cluster.id !== undefined) return undefined;
+    return this.cluster.choose() ?? this.#learning;
+  }
+
   /** Moves on to the next node, unless another call has done so. */
-  async failed(address: string): Promise<void> {
+  async failed(address: string, error?: FirnError): Promise<void> {
     await this.#learning;
+    if (error instanceof OtherCluster && (await this.cluster.followIfReplaced(this.#learned))) {
+      this.#learned = [];
+      this.#members = undefined;
+      this.#learnedAt = Number.NEGATIVE_INFINITY;
+      this.#current = this.#given[0] ?? address;
+      return;
+    }
     const all = this.all;
     const start = all.indexOf(address) + 1;
     for (const next of [...all.slice(start), ...all.slice(0, start)]) {
@@ -65,21 +80,21 @@ export class Nodes {
     if (this.#given.includes(address)) return true;
     let answer = await this.#probe(address, false);
     // A store with users does not tell strangers its id. Then only a certificate can vouch for it.
-    if (answer === 401 && address.startsWith("https:")) answer = await this.#probe(address, true);
-    if (typeof answer === "number") return false;
-    return answer.id === this.#cluster?.id && answer.history === this.#cluster.history;
+    if (answer.status === 401 && address.startsWith("https:"))
+      answer = await this.#probe(address, true);
+    if (answer.id === undefined || answer.id !== this.cluster.id) return false;
+    return answer.members !== undefined && answer.members.history === this.#members?.history;
   }
 
   async #learn(address: string): Promise<void> {
-    const cluster = await this.#probe(address, true);
-    if (typeof cluster === "number") {
+    const { id, checks, members } = await this.#probe(address, true);
+    if (id === undefined || members === undefined || this.cluster.admit(address, id, checks)) {
       this.#learnedAt = Number.NEGATIVE_INFINITY;
       return;
     }
-    if (!this.#given.includes(address) && cluster.id !== this.#cluster?.id) return;
-    this.#cluster = cluster;
+    this.#members = members;
     const scheme = this.#given.some((given) => given.startsWith("https:")) ? "https" : "http";
-    this.#learned = cluster.nodes.filter((n) => n.http).map((n) => `${scheme}://${n.http}`);
+    this.#learned = members.nodes.filter((n) => n.http).map((n) => `${scheme}://${n.http}`);
   }
 }
 

@@ -1,3 +1,4 @@
+import { clusterHeader } from "./cluster.js";
 import { DecodeError, errorOf, InvalidError } from "./errors.js";
 import { comparable, Decimal, parseJson } from "./json.js";
 import { refuseRevision } from "./read.js";
@@ -44,7 +45,8 @@ type Answer = Omit<About, "warnings" | "elapsedMs"> & {
 };
 
 const queryPatienceMs = 11_000; // a query may run for 10 s
-const silenceMaxMs = 35_000; // a node sends a comment every 15 s
+const silenceMaxMs = 10_000; // a node sends a comment every 3 s
+const olderSilenceMaxMs = 35_000; // one that does not check cluster ids, every 15 s
 
 function request(path: string, sql: string, args: SqlArgs, options: SqlOptions<unknown>): Call {
   const { at, local, strict, waitFor } = options;
@@ -85,10 +87,12 @@ export async function* watch<R>(
         streaming: true,
       };
       const response = await transport.send<Response>(call, { signal, timeout });
+      let renews = false;
       for await (const { event, data } of messages(response, signal)) {
         if (event === "failure") {
           const error = errorOf(data);
-          if (error.retry === "no" && !transport.renews(response, error)) throw error;
+          renews = transport.renews(response, error);
+          if (error.retry === "no" && !renews) throw error;
           break;
         }
         // The next node must not answer from an earlier position, and may repeat this answer.
@@ -103,6 +107,7 @@ export async function* watch<R>(
         if (current !== previous) yield rows;
         previous = current;
       }
+      if (!renews && !signal?.aborted) await transport.leave(response);
       await backOff(5, signal);
     }
   } catch (error) {
@@ -114,11 +119,12 @@ export async function* watch<R>(
 async function* messages(response: Response, signal: AbortSignal | undefined) {
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   if (!reader) return;
+  const silenceMs = response.headers.has(clusterHeader) ? silenceMaxMs : olderSilenceMaxMs;
   const close = () => void reader.cancel().catch(() => {});
   signal?.addEventListener("abort", close);
   try {
     for (let rest = ""; !signal?.aborted; ) {
-      const timer = setTimeout(close, silenceMaxMs);
+      const timer = setTimeout(close, silenceMs);
       const chunk = await reader.read().catch(() => undefined);
       clearTimeout(timer);
       if (chunk?.value === undefined) return;

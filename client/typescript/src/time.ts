@@ -90,3 +90,17 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
 export function backOff(tries: number, signal?: AbortSignal): Promise<void> {
   return pause(Math.random() * Math.min(10 * 2 ** tries, 1000), signal);
 }
+
+/** Waits for a promise, but no longer than the time or until the signal is aborted. */
+export async function waitAtMost(promise: Promise<void>, ms: number, signal?: AbortSignal) {
+  if (signal?.aborted) return;
+  const done = new AbortController();
+  const abort = () => done.abort();
+  signal?.addEventListener("abort", abort);
+  try {
+    await Promise.race([promise, pause(Math.min(Math.max(ms, 0), 2 ** 31 - 1), done.signal)]);
+  } finally {
+    signal?.removeEventListener("abort", abort);
+    abort();
+  }
+}

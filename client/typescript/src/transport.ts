@@ -1,16 +1,26 @@
 import {
+  clusterHeader,
+  clusterParam,
+  expectedId,
+  isParameterRefusal,
+  knownId,
+  type Members,
+  type Shown,
+} from "./cluster.js";
+import {
   errorOf,
   FirnError,
   InvalidError,
   isKind,
+  OtherHistoryError,
   UnauthenticatedError,
   UnavailableError,
   UnknownError,
 } from "./errors.js";
 import { newId } from "./ids.js";
 import { parseJson, stringifyJson } from "./json.js";
-import { type Cluster, Nodes } from "./nodes.js";
-import { backOff } from "./time.js";
+import { Nodes } from "./nodes.js";
+import { backOff, waitAtMost } from "./time.js";
 import { isTokenText, type Token, type TokenFunction, TokenSource } from "./tokens.js";
 import { Turns } from "./turns.js";
 import type { CallOptions } from "./types.js";
@@ -23,6 +33,11 @@ export interface TransportOptions {
    * FIRN_TOKEN, unless you give a `fetch`, which may name a user by itself.
    */
   token?: string | TokenFunction;
+  /**
+   * The only cluster to use; `firn status` shows its id. The default is FIRN_CLUSTER_ID. With null
+   * or neither, the client stays with the cluster that it finds, unless all addresses lead to another.
+   */
+  clusterId?: string | null;
   /** Your own `fetch`, such as one with a client certificate. */
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
   /** Milliseconds for a request with all its retries. The default is 30,000. */
@@ -75,13 +90,31 @@ export class Transport {
   readonly warn: (warning: FirnWarning) => void;
   readonly nodes: Nodes;
   readonly timeout: number;
-  readonly #queues = new Map<string, Turns>();
+  readonly #queues: Map<string, Turns>;
   readonly #options: TransportOptions;
   readonly #defaultToken: string | undefined;
   readonly #source: TokenSource | undefined;
   readonly #streamTokens = new WeakMap<Response, Token>();
+  readonly #streamAddresses = new WeakMap<Response, string>();
+  /** See forOperation. */
+  #beganIn: string | undefined;
 
-  constructor(addresses: string | readonly string[] | undefined, options: TransportOptions) {
+  constructor(
+    addresses: string | readonly string[] | undefined,
+    options: TransportOptions,
+    shared?: Transport,
+  ) {
+    if (shared) {
+      this.warn = shared.warn;
+      this.nodes = shared.nodes;
+      this.timeout = shared.timeout;
+      this.#queues = shared.#queues;
+      this.#options = options;
+      this.#defaultToken = shared.#defaultToken;
+      this.#source = shared.#source;
+      return;
+    }
+    this.#queues = new Map();
     this.warn = options.onWarning ?? warnOnConsole();
     const fallback = options.fetch ? undefined : globalThis.process?.env?.FIRN_TOKEN?.trim();
     const token = options.token ?? fallback;
@@ -92,7 +125,26 @@ export class Transport {
     this.#defaultToken = fallback;
     this.timeout = options.timeout ?? 30_000;
     this.#source = typeof token === "function" ? new TokenSource(token, this.timeout) : undefined;
-    this.nodes = new Nodes(addresses, (address, withToken) => this.#probe(address, withToken));
+    this.nodes = new Nodes(
+      addresses,
+      expectedId(options.clusterId),
+      this.#probe.bind(this),
+      this.warn,
+    );
+  }
+
+  /**
+   * Returns a transport whose requests all go to one cluster, even if the client follows another.
+   * The positions, tokens and outcomes of one cluster mean nothing in the other.
+   */
+  forOperation(): Transport {
+    return new Transport(undefined, this.#options, this);
+  }
+
+  /** Moves on from a node whose stream has ended or fallen silent. */
+  async leave(stream: Response): Promise<void> {
+    const address = this.#streamAddresses.get(stream);
+    if (address) await this.nodes.failed(address);
   }
 
   /** What the token function has given last. */
@@ -144,6 +196,8 @@ export class Transport {
         this.#options.onRetry?.(failure, this.nodes.current);
         continue;
       }
+      const identifying = this.nodes.identifying();
+      if (identifying) await waitAtMost(identifying, deadline - performance.now(), signal);
       const admitted = turns ? await turns.take(deadline - performance.now(), signal) : true;
       if (!admitted || signal?.aborted) {
         if (admitted) turns?.end();
@@ -153,6 +207,7 @@ export class Transport {
         throw mayBeDone ? unknown(reason) : reason;
       }
       const address = this.nodes.current;
+      const cluster = this.nodes.cluster.id;
       const began = performance.now();
       const limit = endless
         ? Number.POSITIVE_INFINITY
@@ -166,6 +221,7 @@ export class Transport {
           await this.#tryOut(address, limit, signal, token);
         }
         const answer = await this.attempt<T>(address, call, limit, signal, body, token);
+        this.#beganIn ??= this.nodes.cluster.id;
         this.nodes.answered(address);
         return answer;
       } catch (thrown) {
@@ -186,17 +242,21 @@ export class Transport {
         }
       }
       if (error.retry === "no") {
-        if (error.status !== undefined) this.nodes.answered(address);
+        if (error.status !== undefined) {
+          if (error.status !== 401) this.#beganIn ??= cluster ?? this.nodes.cluster.id;
+          this.nodes.answered(address);
+        }
         throw mayBeDone && !conclusive.has(error.kind) ? unknown(error) : error;
       }
       mayBeDone ||= call.ids !== undefined && error.retry === "same-ids";
+      if (mayBeDone) this.#beganIn ??= cluster;
       failures.set(address, `${address}: ${error.message}`);
       if (performance.now() - began >= limit) patience = Math.min(2 * patience, patienceMaxMs);
       // Node.js and proxies give up on an answer after some minutes.
       if (endless && performance.now() - began >= longWorkMs)
         deadline = performance.now() + timeout;
       if (!signal?.aborted) {
-        await this.nodes.failed(address);
+        await this.nodes.failed(address, error);
         await backOff(tries, signal);
       }
       if (signal?.aborted) throw mayBeDone ? unknown(signal.reason) : signal.reason;
@@ -233,8 +293,6 @@ export class Transport {
       // The request itself was not sent, so its outcome is known. It will tell of a refusal.
       if (error.retry !== "no") throw new UnavailableError(error.message, { cause: error });
     }
-    // An attempt notices only an abort that comes while it runs.
-    if (signal?.aborted) throw new UnavailableError("the call was aborted");
   }
 
   /** Asks one node once. */
@@ -248,7 +306,10 @@ export class Transport {
   ) {
     const wait = call.waitMs === undefined ? undefined : `${call.waitMs}ms`;
     const timeout = Number.isFinite(limit) ? `${Math.ceil(limit)}ms` : undefined;
-    const query = queryString({ ...call.params, wait, timeout });
+    const named = await this.#clusterToName(address);
+    // Below, only an abort that comes while the request runs is noticed.
+    if (signal?.aborted) throw new UnavailableError("the call was aborted");
+    const query = queryString({ ...call.params, wait, timeout, [clusterParam]: named });
     const headers = this.#headers(token?.text ?? this.#fixedToken);
     if (body !== undefined) headers["Content-Type"] = "application/json";
     if (call.idempotencyKey) headers["Idempotency-Key"] = call.idempotencyKey;
@@ -265,15 +326,17 @@ export class Transport {
       response = await this.#fetch(`${address}/v1/${call.path}?${query}`, init);
       if (token && accepting.has(response.status)) token.accepted = true;
       if (token && call.streaming) this.#streamTokens.set(response, token);
-      if (response.ok && call.streaming) return response as T;
-      text = await response.text();
+      if (call.streaming) this.#streamAddresses.set(response, address);
+      text = response.ok && call.streaming ? "" : await response.text();
     } catch (thrown) {
-      throw networkError(thrown);
+      throw networkError(thrown, this.nodes.reached);
     } finally {
       clearTimeout(timer);
       signal?.removeEventListener("abort", abort);
     }
+    this.#checkCluster(address, response, text);
     if (!response.ok) throw errorOf(text, response.status);
+    if (call.streaming) return response as T;
     try {
       return parseJson(text) as T;
     } catch {
@@ -281,22 +344,53 @@ export class Transport {
     }
   }
 
-  async #probe(address: string, withToken: boolean): Promise<Cluster | number> {
+  /** Returns the id for a request's parameter, or throws if the request must not be sent. */
+  async #clusterToName(address: string) {
+    const { cluster } = this.nodes;
+    const named = await cluster.parameterFor(address);
+    if (this.#beganIn !== undefined && this.#beganIn !== (named ?? cluster.id)) {
+      throw new OtherHistoryError(
+        `the call began in cluster ${this.#beganIn}, and all addresses lead to another one now; start it again if that is intended`,
+      );
+    }
+    return named;
+  }
+
+  /** Throws if the answer comes from another cluster, or from a node that cannot check that. */
+  #checkCluster(address: string, response: Response, text: string) {
+    const { cluster } = this.nodes;
+    const shown = response.headers.get(clusterHeader);
+    const other = shown && cluster.admit(address, shown, true);
+    if (other) {
+      if (!response.bodyUsed) void response.body?.cancel().catch(() => {});
+      throw other;
+    }
+    if (!shown && response.status === 400 && isParameterRefusal(errorOf(text, 400))) {
+      cluster.checking.delete(address);
+      throw new UnavailableError("it runs an older release, and has not shown its cluster");
+    }
+  }
+
+  async #probe(address: string, withToken: boolean, clusterId?: string): Promise<Shown> {
     const token = this.token;
     const text = token?.text ?? this.#fixedToken;
     try {
       // A page of another origin is admitted only with a token, and an open store takes any.
       const headers = this.#headers(text && (withToken ? text : "x"));
       const signal = AbortSignal.timeout(patienceDefaultMs);
-      const response = await this.#fetch(`${address}/v1/cluster?timeout=1s`, { headers, signal });
+      const query = queryString({ timeout: "1s", [clusterParam]: clusterId });
+      const response = await this.#fetch(`${address}/v1/cluster?${query}`, { headers, signal });
       // The token may have ended. It stays in use meanwhile, since this may be another cluster.
       if (withToken && response.status === 401 && address !== this.nodes.current) {
         this.#source?.renew(token);
       }
-      const cluster = (await response.json()) as Cluster;
-      return response.ok && Array.isArray(cluster.nodes) ? cluster : response.status;
+      const body = (await response.json().catch(() => undefined)) as Members | undefined;
+      const members = response.ok && Array.isArray(body?.nodes) ? body : undefined;
+      const header = response.headers.get(clusterHeader);
+      const id = knownId(header ?? members?.id);
+      return { status: response.status, id, checks: header !== null, members };
     } catch {
-      return 0;
+      return { status: 0 };
     }
   }
 
@@ -309,8 +403,10 @@ export class Transport {
     return token ? { Authorization: `Bearer ${token}` } : {};
   }
 
-  #fetch(url: string, init: RequestInit): Promise<Response> {
-    return (this.#options.fetch ?? fetch)(url, { ...init, redirect: "manual" });
+  async #fetch(url: string, init: RequestInit): Promise<Response> {
+    const response = await (this.#options.fetch ?? fetch)(url, { ...init, redirect: "manual" });
+    this.nodes.reached = true;
+    return response;
   }
 }
 
@@ -325,12 +421,14 @@ function queryString(params: Wire): string {
 }
 
 /** Only Node.js says why `fetch` failed. In a browser any request may have arrived. */
-function networkError(thrown: unknown): FirnError {
+function networkError(thrown: unknown, reached: boolean): FirnError {
   const cause = thrown instanceof Error && thrown.cause instanceof Error ? thrown.cause : thrown;
   const code = cause instanceof Error && "code" in cause ? String(cause.code) : "";
   const message = (cause instanceof Error && cause.message) || code || String(cause);
   if (/CERT|UNABLE_TO_VERIFY/.test(code)) {
-    return new UnauthenticatedError(`${message}; check the CA and the hosts`, { cause });
+    // Once a node was reached, a bad certificate is one node's fault, which a renewal can repair.
+    const Class = reached ? UnavailableError : UnauthenticatedError;
+    return new Class(`${message}; check the CA and the hosts`, { cause });
   }
   return new (neverSent.has(code) ? UnavailableError : UnknownError)(message, { cause });
 }

@@ -5,11 +5,13 @@ from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Gene
 from copy import copy
 from functools import wraps
 from typing import Any, Concatenate, ParamSpec
+from uuid import UUID
 
 import httpx
 from typing_extensions import TypeForm, TypeVar
 
 from . import _append, _decide, _declare, _erase, _events, _follow, _read, _schedules, _sql, _streams, _work
+from ._cluster import expected_id
 from ._connections import Connection, Connections
 from ._effects import Effect, Emit, EndTurn, Iteration, Operation, Receive, Send, Sleep, TakeTurn
 from ._session import Session, choose_token, tls_context
@@ -120,7 +122,7 @@ def _method(
 ) -> Callable[Concatenate["AsyncFirn", P], Coroutine[Any, Any, T]]:
     @wraps(operation)
     async def method(self: "AsyncFirn", /, *args: P.args, **kwargs: P.kwargs) -> T:
-        return await _Driver(self._connections).run(operation(self._session, *args, **kwargs))
+        return await _Driver(self._connections).run(operation(self._session.for_operation(), *args, **kwargs))
 
     return method
 
@@ -130,7 +132,7 @@ def _iterator(
 ) -> Callable[Concatenate["AsyncFirn", P], AsyncGenerator[T, None]]:
     @wraps(iteration)
     def method(self: "AsyncFirn", /, *args: P.args, **kwargs: P.kwargs) -> AsyncGenerator[T, None]:
-        return _Driver(self._connections).drive(iteration(self._session, *args, **kwargs))
+        return _Driver(self._connections).drive(iteration(self._session.for_operation(), *args, **kwargs))
 
     return method
 
@@ -150,8 +152,11 @@ class AsyncFirn:
         tls_cert: str | None = None,
         tls_key: str | None = None,
         timeout: float = 30,
+        cluster_id: str | UUID | None = None,
     ) -> None:
-        self._session = Session(addresses, choose_token(token, tls_cert), timeout, in_task)
+        self._session = Session(
+            addresses, choose_token(token, tls_cert), timeout, in_task, expected_id(cluster_id)
+        )
         verify = tls_context(tls_ca, tls_cert, tls_key)
         limits = httpx.Limits(max_connections=None)
         self._connections = Connections(
@@ -209,7 +214,7 @@ class AsyncFirn:
 
         ended = asyncio.Event()
         worker = _work.Worker(
-            self._session,
+            self._session.for_operation(),
             group,
             concurrency,
             start=lambda delivery: asyncio.create_task(handle(delivery)),

@@ -10,11 +10,13 @@ from copy import copy
 from functools import wraps
 from inspect import iscoroutinefunction
 from typing import Any, Concatenate, ParamSpec
+from uuid import UUID
 
 import httpx
 from typing_extensions import TypeForm, TypeVar
 
 from . import _append, _decide, _declare, _erase, _events, _follow, _read, _schedules, _sql, _streams, _work
+from ._cluster import expected_id
 from ._connections import Connection, Connections
 from ._effects import Effect, Emit, EndTurn, Iteration, Operation, Receive, Send, Sleep, TakeTurn
 from ._session import Session, choose_token, tls_context
@@ -123,7 +125,7 @@ def _method(
 ) -> Callable[Concatenate["Firn", P], T]:
     @wraps(operation)
     def method(self: "Firn", /, *args: P.args, **kwargs: P.kwargs) -> T:
-        return _Driver(self._connections).run(operation(self._session, *args, **kwargs))
+        return _Driver(self._connections).run(operation(self._session.for_operation(), *args, **kwargs))
 
     return method
 
@@ -133,7 +135,7 @@ def _iterator(
 ) -> Callable[Concatenate["Firn", P], Generator[T, None, None]]:
     @wraps(iteration)
     def method(self: "Firn", /, *args: P.args, **kwargs: P.kwargs) -> Generator[T, None, None]:
-        return _Driver(self._connections).drive(iteration(self._session, *args, **kwargs))
+        return _Driver(self._connections).drive(iteration(self._session.for_operation(), *args, **kwargs))
 
     return method
 
@@ -145,6 +147,8 @@ class Firn:
     Without a token or a certificate it uses FIRN_TOKEN. `token` may be a function, which is
     called in another thread for the first request, and again when a node refuses its token.
     `timeout` limits each request with all its retries, in seconds.
+    With `cluster_id`, or else FIRN_CLUSTER_ID, it uses no other cluster. Otherwise it stays with the
+    cluster that it finds, unless all its addresses lead to another one.
     """
 
     def __init__(
@@ -156,8 +160,11 @@ class Firn:
         tls_cert: str | None = None,
         tls_key: str | None = None,
         timeout: float = 30,
+        cluster_id: str | UUID | None = None,
     ) -> None:
-        self._session = Session(addresses, choose_token(token, tls_cert), timeout, in_thread)
+        self._session = Session(
+            addresses, choose_token(token, tls_cert), timeout, in_thread, expected_id(cluster_id)
+        )
         verify = tls_context(tls_ca, tls_cert, tls_key)
         limits = httpx.Limits(max_connections=None)
         self._connections = Connections(
@@ -224,7 +231,7 @@ class Firn:
 
         ended = threading.Event()
         worker = _work.Worker(
-            self._session,
+            self._session.for_operation(),
             group,
             concurrency,
             start=lambda delivery: threads.submit(context.copy().run, handle, delivery),

@@ -14,7 +14,7 @@ from ._points import Point, Position, Revision, format_point
 from ._session import Call, Session, log
 from ._typed import UNTYPED, EventClasses
 
-_WAIT_SECONDS = 10
+_WAIT_SECONDS = 5  # also bounds how long a hanging node goes unnoticed
 
 
 @dataclass(frozen=True)

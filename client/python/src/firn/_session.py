@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from copy import copy
 from dataclasses import dataclass, field
+from functools import partial
 from time import monotonic
 from typing import Any
 from urllib.parse import quote
@@ -16,6 +17,7 @@ import httpx
 
 from . import errors
 from ._answers import parse_answer
+from ._cluster import HEADER, PARAMETER, Cluster, OtherCluster, Shown, is_parameter_refusal, known_id
 from ._effects import EndTurn, Operation, Send, Sleep, TakeTurn
 from ._json import Json, dumps, present
 from ._tokens import Start, Token, TokenFunction, TokenSource, fixed_token
@@ -25,6 +27,8 @@ log = logging.getLogger("firn")
 _FIRN_UP = "http://127.0.0.1:7420,http://127.0.0.1:7421,http://127.0.0.1:7422"
 _MEMBERS_AGE_MAX = 5.0
 _LONG_WORK = 30.0  # a node that has held a long call for so many seconds was working on it
+_CHOICE_SECONDS = 0.5  # for each address, when a new client asks them for their cluster
+_SILENCE_SECONDS = 10  # a node that checks cluster ids also sends a comment in a watch every 3
 _NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.ProxyError)
 _ACCEPTED = (200, 201, 409)  # a node has looked at the token before it gives these
 
@@ -83,6 +87,7 @@ class _Nodes:
     learned: list[str] = field(default_factory=list)
     cluster: tuple[str, str] | None = None  # its id and history
     checked: tuple[str, float] = ("", 0.0)  # the node that last gave the members, and when
+    reached: bool = False  # one has answered, so the client's TLS settings are right
 
 
 class Session:
@@ -92,6 +97,7 @@ class Session:
         token: str | TokenFunction | None,
         timeout: float,
         start: Start,
+        cluster_id: str | None,
     ) -> None:
         if addresses is None:
             addresses = os.environ.get("FIRN_URL") or _FIRN_UP
@@ -106,6 +112,16 @@ class Session:
         self._start = start
         self._sign_in(token)
         self._nodes = _Nodes(self._given[0])
+        self._cluster = Cluster(self._given, cluster_id)
+        self._began_in: str | None = None  # see for_operation
+        self._streams_from = ""  # the node that the operation's stream comes from
+
+    def for_operation(self) -> "Session":
+        """Returns a session whose calls all go to one cluster, even if the client follows another.
+
+        The positions, tokens and outcomes of one cluster mean nothing in the other.
+        """
+        return copy(self)
 
     def _sign_in(self, token: str | TokenFunction | None) -> None:
         self._source = TokenSource(token, self._start, self.timeout) if callable(token) else None
@@ -137,24 +153,28 @@ class Session:
                 crowded = f"too many calls of /v1/{call.path} were waiting; make fewer, or raise the timeout"
                 failures["this client"] = errors.UnavailableError(crowded)
                 raise _out_of_time(failures, uncertain)
-            url, began, sent = self._nodes.current, monotonic(), False
-            limit = max(min(patience, end - began - call.wait, 300), 0.05)
             token = self._source.kept if self._source else self._fixed
             if token and refused and token.text == refused[0]:
                 yield EndTurn()
                 token.refused = True
                 raise _final(refused[1], uncertain)
             refused = None
+            yield from self._cluster.choose(partial(self._probe, token, min(self.timeout, _CHOICE_SECONDS)))
+            url, began, sent = self._nodes.current, monotonic(), False
+            limit = max(min(patience, end - began - call.wait, 300), 0.05)
+            cluster = None
             try:
-                yield from self._check(url, token, min(limit, 2))
+                cluster, named = yield from self._check(url, token, min(limit, 2))
+                self._refuse_other_than_first(cluster)
                 if token and token.on_trial and (call.wait or call.long or call.blocks):
                     yield from self._try_out(url, token, min(limit, 2))
                 sent = True
-                answer = yield from self._send(url, call, token, body, limit)
+                answer = yield from self._send(url, call, token, body, limit, cluster if named else None)
+                self._began_in = cluster or self._cluster.id
                 yield EndTurn()
                 return answer
             except httpx.RequestError as lost:
-                error = _from_transport(url, lost)
+                error = _from_transport(url, lost, self._nodes.reached)
             except errors.FirnError as refusal:
                 error = refusal
                 if self._source and token and isinstance(error, errors.UnauthenticatedError):
@@ -168,15 +188,19 @@ class Session:
                 if call.long:
                     end = max(end, monotonic() + self.timeout)
                 continue
+            uncertain |= call.changes and sent and error.retry == "same-ids"
+            if sent and (uncertain or error.retry == "no"):
+                self._began_in = cluster or self._cluster.id
             if error.retry == "no":
                 raise _final(error, uncertain and not (sent and isinstance(error, _CONCLUSIVE)))
-            uncertain |= call.changes and sent and error.retry == "same-ids"
             failures[url] = error
             self._leave(url)
+            if isinstance(error, OtherCluster) and (yield from self._follow(token, min(limit, 2))):
+                continue
             if call.long and monotonic() - began >= _LONG_WORK:
                 end = monotonic() + self.timeout
             if monotonic() + pause >= end:
-                if not uncertain and error.retry == "safe" and type(error) is not errors.UnavailableError:
+                if not uncertain and error.retry == "safe" and not isinstance(error, errors.UnavailableError):
                     raise error
                 raise _out_of_time(failures, uncertain) from error
             if monotonic() - began >= limit:  # the request may be slow on every node
@@ -194,6 +218,13 @@ class Session:
                     raise
                 log.warning("still trying: %s", error)
                 yield Sleep(0.5)
+
+    @contextmanager
+    def streaming(self) -> Iterator[None]:
+        """Surrounds the reading of a stream. Once it ends, breaks or falls silent, another node is next."""
+        with suppress(httpx.RequestError):
+            yield
+        self._leave(self._streams_from)
 
     @contextmanager
     def renewing(self, token: Token | None) -> Iterator[None]:
@@ -223,59 +254,117 @@ class Session:
             if error.retry != "no":  # otherwise the request itself will tell
                 raise
 
-    def _send(
-        self, url: str, call: Call, token: Token | None, body: bytes | None, limit: float
-    ) -> Operation[Any]:
+    def _refuse_other_than_first(self, cluster: str | None) -> None:
+        if self._began_in not in (None, cluster):
+            raise errors.OtherHistoryError(
+                f"the call began in cluster {self._began_in}, and all addresses lead to another one now;"
+                " start it again if that is intended"
+            )
+
+    def _follow(self, token: Token | None, limit: float) -> Operation[bool]:
+        """Returns whether the client has moved to another cluster."""
+        before, probe = self._cluster.id, partial(self._probe, token, limit)
+        if not (yield from self._cluster.follow_if_replaced(probe, self._nodes.learned)):
+            return False
+        self._nodes.learned, self._nodes.cluster, self._nodes.current = [], None, self._given[0]
+        self._cluster.warn_of_move(before)
+        return True
+
+    def _probe(
+        self, token: Token | None, limit: float, url: str, with_token: bool, cluster: str | None
+    ) -> Operation[Shown]:
+        token = token if with_token else None
+        try:
+            response = yield from self._exchange(url, Call("GET", "cluster"), token, None, limit, cluster)
+        except httpx.RequestError:
+            return Shown()
+        shown = response.headers.get(HEADER) or (_object_of(response) or {}).get("id")
+        return Shown(response.status_code, known_id(shown))
+
+    def _exchange(
+        self, url: str, call: Call, token: Token | None, body: bytes | None, limit: float, cluster: str | None
+    ) -> Operation[httpx.Response]:
         headers = present(Authorization=token and f"Bearer {token.text}", **{"Idempotency-Key": call.key})
         if body is not None:
             headers["Content-Type"] = "application/json"
         timeout = httpx.Timeout(None if call.long else call.wait + limit + 0.5, connect=min(limit, 2))
+        params = present(**call.params or {}, timeout=None if call.long else f"{limit:.3f}s")
         request = httpx.Request(
             call.method,
             f"{url}/v1/{call.path}",
-            params=present(**call.params or {}, timeout=None if call.long else f"{limit:.3f}s"),
+            params=params | present(**{PARAMETER: cluster}),
             headers=headers,
             content=body,
             extensions={"timeout": timeout.as_dict()},
         )
         response: httpx.Response = yield Send(request, call.stream)
+        self._nodes.reached = True
+        if call.stream and HEADER in response.headers:  # httpcore looks at this again for the body
+            request.extensions["timeout"]["read"] = _SILENCE_SECONDS
+        return response
+
+    def _send(
+        self,
+        url: str,
+        call: Call,
+        token: Token | None,
+        body: bytes | None,
+        limit: float,
+        cluster: str | None = None,
+    ) -> Operation[Any]:
+        response = yield from self._exchange(url, call, token, body, limit, cluster)
+        if shown := response.headers.get(HEADER):
+            self._cluster.admit(url, shown)
+            self._cluster.checking.add(url)
         if token and response.status_code in _ACCEPTED and call.path != "cluster":
             token.accepted = True
         if call.stream and response.is_success:
+            self._streams_from = url
             return token
-        try:
-            answer = parse_answer(response.content)
-        except ValueError:
-            answer = None
-        if isinstance(answer, dict):
+        if (answer := _object_of(response)) is not None:
             if response.is_success:
                 return answer
+            if not shown and is_parameter_refusal(answer):
+                self._cluster.checking.discard(url)
+                raise errors.UnavailableError("it runs an older release, and has not shown its cluster")
             if isinstance(answer.get("kind"), str):
                 raise errors.from_problem(answer)
         raise _from_proxy(url, response)
 
-    def _check(self, url: str, token: Token | None, limit: float) -> Operation[None]:
-        """Learns the members, and makes sure that a learned address still belongs to the cluster."""
-        checked, when = self._nodes.checked
-        if checked == url and monotonic() - when < _MEMBERS_AGE_MAX:
-            return
+    def _check(self, url: str, token: Token | None, limit: float) -> Operation[tuple[str | None, bool]]:
+        """Learns the members, and makes sure that the address still belongs to the cluster.
+
+        Returns the cluster's id, and whether the request has to name it.
+        """
+        own, (checked, when) = self._cluster.id, self._nodes.checked
+        is_recent = checked == url and monotonic() - when < _MEMBERS_AGE_MAX
+        if is_recent and (own is None or url in self._cluster.checking):
+            return own, True
         given = url in self._given
         try:
             cluster = yield from self._ask_cluster(url, token, limit, trusted=given)
         except (errors.FirnError, httpx.RequestError) as error:
             if not given:  # whatever answers there now, the other nodes may still do
                 raise errors.UnavailableError(str(error) or type(error).__name__) from error
-            if isinstance(error, httpx.RequestError):
+            if isinstance(error, httpx.RequestError | OtherCluster):
                 raise
             cluster = {}  # a proxy may hide this route; the request itself will tell
+        shown = known_id(cluster.get("id"))
+        if shown is not None:
+            self._cluster.admit(url, shown)
+        elif "id" in cluster:
+            if self._cluster.id is not None:
+                raise errors.UnavailableError("it does not know its cluster yet")
+            return None, False
         identity = (cluster.get("id"), cluster.get("history"))
         if not given and identity != self._nodes.cluster:
-            raise errors.UnavailableError("it belongs to another cluster")
+            raise errors.UnavailableError("it has another history than the node that has named it")
         if "nodes" in cluster:
             scheme = "https" if any(own.startswith("https:") for own in self._given) else "http"
             self._nodes.learned = [f"{scheme}://{node['http']}" for node in cluster["nodes"] if node["http"]]
             self._nodes.cluster = identity
         self._nodes.checked = (url, monotonic())
+        return shown or self._cluster.id, shown is None or url in self._cluster.checking
 
     def _ask_cluster(self, url: str, token: Token | None, limit: float, trusted: bool) -> Operation[Any]:
         """A learned address gets the token only if it does not say who it is without."""
@@ -301,6 +390,14 @@ class Session:
             self._nodes.current = urls[(urls.index(url) + 1) % len(urls)] if url in urls else urls[0]
 
 
+def _object_of(response: httpx.Response) -> Json | None:
+    try:
+        answer = parse_answer(response.content)
+    except ValueError:
+        return None
+    return answer if isinstance(answer, dict) else None
+
+
 def _final(error: errors.FirnError, uncertain: bool) -> errors.FirnError:
     if not uncertain:
         return error
@@ -316,12 +413,14 @@ def _out_of_time(failures: dict[str, errors.FirnError], uncertain: bool) -> erro
     return errors.UnavailableError(f"no node answered in time: {summary}")
 
 
-def _from_transport(url: str, lost: httpx.RequestError) -> errors.FirnError:
+def _from_transport(url: str, lost: httpx.RequestError, reached: bool) -> errors.FirnError:
+    """Once a node was reached, a bad certificate is one node's fault, which a renewal can repair."""
     message = str(lost) or type(lost).__name__
     cause: BaseException | None = lost
     while cause is not None:
         if isinstance(cause, ssl.SSLCertVerificationError):
-            return errors.UnauthenticatedError(f"{url} is not trusted; check tls_ca: {message}")
+            kind = errors.UnavailableError if reached else errors.UnauthenticatedError
+            return kind(f"{url} is not trusted; check tls_ca: {message}")
         cause = cause.__cause__ or cause.__context__
     return errors.UnavailableError(message) if isinstance(lost, _NOT_SENT) else errors.UnknownError(message)
 

@@ -2,12 +2,9 @@
 
 from base64 import b64decode
 from collections.abc import Callable, Mapping
-from contextlib import suppress
 from datetime import timedelta
 from decimal import Decimal
 from typing import Any
-
-import httpx
 
 from ._answers import parse_answer, readable
 from ._effects import Emit, Iteration, Operation, Receive, Sleep
@@ -20,7 +17,7 @@ from .errors import from_problem
 Args = list[Any] | tuple[Any, ...] | Mapping[str, Any]
 
 _QUERY_SECONDS = 12  # a query may run for 10
-_SILENCE_SECONDS = 20  # a watch gets a comment every 15
+_SILENCE_SECONDS = 20  # an older node sends a comment in a watch every 15
 _PARSERS: dict[str, Callable[[Any], Any]] = {
     "real": float,
     "decimal": Decimal,
@@ -100,7 +97,7 @@ def watch(
     while True:
         token = yield from session.persist(call)
         buffer = b""
-        with suppress(httpx.RequestError), session.renewing(token):
+        with session.renewing(token), session.streaming():
             while chunk := (yield Receive()):
                 *messages, buffer = (buffer + chunk).split(b"\n\n")
                 for answer in filter(None, map(_parse_message, messages)):

@@ -25,5 +25,8 @@ def firn_url(firn_definitions: str | Path | None) -> Iterator[str]:
 @pytest.fixture
 def firn_db(firn_url: str) -> Iterator[Firn]:
     """A client of that store."""
-    with Firn(firn_url) as db:
+    with pytest.MonkeyPatch.context() as environment:
+        environment.delenv("FIRN_CLUSTER_ID", raising=False)  # it is another store's
+        db = Firn(firn_url)
+    with db:
         yield db

@@ -81,7 +81,11 @@ async function start<E extends EventShape>(options: StartOptions<E>, port: numbe
     clearTimeout(timer);
   }
   const addresses = Array.from({ length: nodes }, (_, i) => `http://127.0.0.1:${port + 20 + i}`);
-  return { firn: new Firn(addresses, { events: options.events }), addresses, stop };
+  return {
+    firn: new Firn(addresses, { events: options.events, clusterId: null }),
+    addresses,
+    stop,
+  };
 }
 
 /** The environment's token and certificates are for another store. */

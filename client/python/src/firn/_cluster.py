@@ -1,0 +1,160 @@
+"""Keeps a client with its cluster, although another one may take over an address.
+
+A connection can be opened again at any time, to another process on the same port. So a request
+names its cluster in a parameter, which the node checks before it does anything. An older node
+refuses that parameter. It is asked for its id before each request instead.
+"""
+
+import logging
+import os
+import re
+from collections import Counter
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from uuid import UUID
+
+from . import errors
+from ._effects import Operation
+from ._json import Json
+from ._warnings import FirnWarning, warn
+
+log = logging.getLogger("firn")
+
+HEADER = "Firn-Cluster-Id"
+PARAMETER = "cluster-id"
+_HIDDEN = "other"  # the header of another cluster's node that does not know the caller
+_ZERO = str(UUID(int=0))
+
+
+class OtherCluster(errors.UnavailableError):
+    """The address leads to another cluster."""
+
+
+@dataclass(frozen=True)
+class Shown:
+    """What an address says about itself. The status is 0 if it does not answer."""
+
+    status: int = 0
+    id: str | None = None
+
+
+# Asks an address, with or without the token, and may name a cluster to it.
+Probe = Callable[[str, bool, str | None], Operation[Shown]]
+
+
+def known_id(text: object) -> str | None:
+    """A node that does not know its cluster yet shows zeros."""
+    return text if isinstance(text, str) and text not in ("", _ZERO) else None
+
+
+def is_parameter_refusal(problem: Json) -> bool:
+    """Only its text tells an older node's refusal of the parameter from that of the request."""
+    return problem.get("kind") == "invalid" and f'parameter "{PARAMETER}"' in str(problem.get("detail"))
+
+
+def expected_id(given: str | UUID | None) -> str | None:
+    """Returns the id that the program or else FIRN_CLUSTER_ID gives."""
+    name = "cluster_id"
+    if given is None:
+        name, given = "FIRN_CLUSTER_ID", os.environ.get("FIRN_CLUSTER_ID") or None
+    if given is None:
+        return None
+    text = str(given).lower()
+    if not re.fullmatch(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", text) or text == _ZERO:
+        raise ValueError(f"{name}: {given!r} is not a cluster id; give the UUID that firn status shows")
+    return text
+
+
+class Cluster:
+    """Threads share this without a lock. Each change is one assignment."""
+
+    def __init__(self, given: Sequence[str], expected: str | None) -> None:
+        self.id = expected
+        self.checking: set[str] = set()  # the addresses whose nodes check the parameter
+        self._given = list(dict.fromkeys(given))
+        self._expected = expected is not None
+        self._chosen = len(self._given) == 1
+        self._others: dict[str, str] = {}  # the addresses that last showed another cluster
+
+    def admit(self, url: str, shown: str) -> None:
+        """Raises if an address shows another cluster. A client without one takes this."""
+        if self.id is None and shown != _HIDDEN:
+            self.id = shown
+        if shown == self.id:
+            self._others.pop(url, None)
+            return
+        self.checking.discard(url)
+        message = f"it belongs to {_other(shown)}, not to cluster {self.id}"
+        if self._others.get(url) != shown and url in self._given:
+            log.warning("%s is not used: %s; check the address", url, message)
+        self._others[url] = shown
+        raise OtherCluster(message)
+
+    def choose(self, probe: Probe) -> Operation[None]:
+        """Takes the cluster that most addresses show, or among equals the earliest.
+
+        Otherwise one stray node at the first address would get all requests of a new client.
+        """
+        if self.id is not None or self._chosen:
+            return
+        shown: dict[str, str] = {}
+        answered = False
+        for url in self._given:
+            answer = yield from probe(url, True, None)
+            answered |= 0 < answer.status < 500 and answer.status != 401
+            if answer.id is not None:
+                shown[url] = answer.id
+                if 2 * list(shown.values()).count(answer.id) > len(self._given):
+                    break
+        if self.id is None:
+            self.id = _most_frequent(list(shown.values()))
+        self._chosen = answered
+        for url, cluster in shown.items():
+            with suppress(OtherCluster):
+                self.admit(url, cluster)
+
+    def follow_if_replaced(self, probe: Probe, learned: Sequence[str]) -> Operation[bool]:
+        """Moves to another cluster if every given address shows one, and no member may be ours.
+
+        All are asked again, since what they showed earlier may be outdated. One that is down shows nothing.
+        """
+        own = self.id
+        if self._expected or not all(url in self._others for url in self._given):
+            return False
+        shown = []
+        for url in self._given:
+            answer = yield from probe(url, True, None)
+            if answer.status == 401:
+                answer = yield from probe(url, True, own)
+            if answer.id is None or answer.id == own:
+                return False
+            shown.append(answer.id)
+        successor = _most_frequent([cluster for cluster in shown if cluster != _HIDDEN])
+        for url in learned:
+            if url not in self._given and (yield from _may_be_own(probe, url, own, successor)):
+                return False
+        if self.id != own:  # another call has followed meanwhile
+            return False
+        self.id, self._others, self.checking = successor, {}, set()
+        return True
+
+    def warn_of_move(self, before: str | None) -> None:
+        message = f"all addresses lead to {_other(self.id)}, and none to cluster {before}, so the client"
+        warn(FirnWarning(f"{message} follows them; give it a cluster_id to prevent this", "other_cluster"))
+
+
+def _may_be_own(probe: Probe, url: str, own: str | None, successor: str | None) -> Operation[bool]:
+    """A learned address gets no token here. A store with users then only confirms an id."""
+    answer = yield from probe(url, False, None)
+    if answer.status != 401:
+        return answer.id is not None and answer.id == own
+    return successor is None or (yield from probe(url, False, successor)).id != successor
+
+
+def _most_frequent(ids: list[str]) -> str | None:
+    return Counter(ids).most_common(1)[0][0] if ids else None
+
+
+def _other(cluster: str | None) -> str:
+    return "another cluster" if cluster in (None, _HIDDEN) else f"another cluster ({cluster})"

@@ -1,0 +1,171 @@
+"""Addresses that another cluster takes over."""
+
+import ssl
+from collections.abc import Iterator
+from contextlib import closing
+from dataclasses import dataclass, field
+from typing import Any
+from uuid import UUID, uuid4
+
+import httpx
+import pytest
+from bridged import Bridged
+
+import firn
+from firn import Firn, NewEvent
+
+EVENT = NewEvent("a-1", "A")
+OURS, OTHER, ZERO = str(uuid4()), str(uuid4()), str(UUID(int=0))
+
+
+@dataclass
+class Node:
+    cluster: str
+    older: bool = False
+    knows_caller: bool = True
+    failure: Exception | None = None
+    history: str = "h"
+
+
+@dataclass
+class Network:
+    """Answers as nodes do. The names never reach the network."""
+
+    nodes: dict[str, Node]
+    appended: list[str] = field(default_factory=list)  # the cluster of each append
+
+    def client(self, *hosts: str, timeout: float = 30, cluster_id: str | UUID | None = None) -> Firn:
+        db = Firn([f"http://{host}" for host in hosts], timeout=timeout, cluster_id=cluster_id)
+        db._connections._connect = lambda _: httpx.Client(transport=httpx.MockTransport(self.answer))
+        return db
+
+    def answer(self, request: httpx.Request) -> httpx.Response:
+        node, named = self.nodes.get(request.url.host), request.url.params.get("cluster-id")
+        if node is None:
+            raise httpx.ConnectError("down")
+        if node.failure:
+            raise httpx.ConnectError("failed") from node.failure
+        if named and node.older:
+            return httpx.Response(400, json={"kind": "invalid", "detail": 'the parameter "cluster-id" is'})
+        shows = not node.older and node.cluster != ZERO and (node.knows_caller or named)
+        headers = {"Firn-Cluster-Id": node.cluster if node.knows_caller else "other"} if shows else {}
+        if named not in (None, node.cluster):
+            return httpx.Response(421, headers=headers, json={"kind": "unavailable"})
+        if not node.knows_caller:
+            return httpx.Response(401, json={"kind": "unauthenticated"})
+        if request.url.path == "/v1/append":
+            self.appended.append(node.cluster)
+        about = {"id": node.cluster, "history": node.history, "nodes": [{"http": "a"}, {"http": "b"}]}
+        page = {"events": [], "changes": [], "next": "@1", "caught_up": False}
+        result = {"position": 1, "repeated": False, "writes": []}
+        return httpx.Response(200, headers=headers, json=about | page | result)
+
+
+STRANGERS = [Node(OTHER), Node(OTHER, older=True), Node(OTHER, knows_caller=False), Node(ZERO)]
+
+
+@pytest.mark.parametrize("hosts", ["ab", "a"])
+@pytest.mark.parametrize("older", [False, True])
+@pytest.mark.parametrize("stranger", STRANGERS, ids=["current", "older", "users", "new"])
+def test_a_stranger_gets_no_append(hosts: str, older: bool, stranger: Node) -> None:
+    network = Network({"a": Node(OURS, older), "b": Node(OURS, older)})
+    db = network.client(*hosts)
+    db.append(EVENT)
+    network.nodes["a"] = stranger
+    db.append(EVENT)
+    assert network.appended == [OURS, OURS]
+
+
+def test_an_address_that_is_down_shows_no_cluster() -> None:
+    network = Network({"a": Node(OURS), "b": Node(OURS)})
+    db = network.client("a", "b", timeout=0.5)
+    db.append(EVENT)
+    network.nodes = {"a": Node(OTHER)}
+    with pytest.raises(firn.UnavailableError):
+        db.append(EVENT)
+    assert network.appended == [OURS]
+
+
+def test_it_follows_all_addresses_unless_an_id_is_given() -> None:
+    network = Network({"a": Node(OURS), "b": Node(OURS)})
+    free, bound = network.client("a", "b"), network.client("a", "b", cluster_id=UUID(OURS), timeout=0.5)
+    following = free.follow()
+    next(following)
+    network.nodes = {"a": Node(OTHER), "b": Node(OTHER)}
+    with pytest.raises(firn.UnavailableError, match=OTHER):
+        bound.append(EVENT)
+    with pytest.warns(firn.FirnWarning, match="follows"):
+        free.append(EVENT)
+    assert network.appended == [OTHER]
+    with pytest.raises(firn.OtherHistoryError):
+        next(following)
+
+
+def test_an_unanswered_append_does_not_follow() -> None:
+    class Losing(Network):
+        def answer(self, request: httpx.Request) -> httpx.Response:
+            response = super().answer(request)
+            if self.appended == [OURS] and self.nodes["a"].cluster == OURS:
+                self.nodes["a"] = Node(OTHER)
+                raise httpx.ReadError("lost")
+            return response
+
+    network = Losing({"a": Node(OURS)})
+    with pytest.warns(firn.FirnWarning), pytest.raises(firn.UnknownError):
+        network.client("a").append(EVENT)
+    assert network.appended == [OURS]
+
+
+def test_a_restored_cluster_is_the_same() -> None:
+    network = Network({"a": Node(OURS)})
+    db = network.client("a", cluster_id=OURS)
+    db.append(EVENT)
+    network.nodes["a"] = Node(OURS, history="restored")
+    db.append(EVENT)
+
+
+def test_a_new_client_takes_the_cluster_of_most_addresses() -> None:
+    network = Network({"a": Node(OTHER), "b": Node(OURS), "c": Node(OURS)})
+    network.client("a", "b", "c").append(EVENT)
+    network.client("b", "a").append(EVENT)
+    assert network.appended == [OURS, OURS]
+
+
+def test_a_malformed_id_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
+    for text in ("", "production", ZERO):
+        with pytest.raises(ValueError, match="not a cluster id"):
+            Firn(cluster_id=text)
+    monkeypatch.setenv("FIRN_CLUSTER_ID", "production")
+    with pytest.raises(ValueError, match="FIRN_CLUSTER_ID"):
+        firn.AsyncFirn()
+
+
+def test_both_clients_name_the_cluster_to_a_real_node(url: str) -> None:
+    own = httpx.get(f"{url}/v1/cluster", trust_env=False).json()["id"]
+    clients: list[Any] = [Firn, Bridged]
+    for client in clients:
+        with closing(client([url], cluster_id=own.upper())) as db:
+            db.append(EVENT)
+        with (
+            closing(client([url], cluster_id=OTHER, timeout=0.3)) as db,
+            pytest.raises(firn.UnavailableError),
+        ):
+            db.append(EVENT)
+
+
+def test_following_outlasts_an_expired_certificate() -> None:
+    class Renewing(Network):
+        failures: Iterator[Exception] = iter([])
+
+        def answer(self, request: httpx.Request) -> httpx.Response:
+            self.nodes["a"].failure = next(self.failures, None)
+            return super().answer(request)
+
+    network = Renewing({"a": Node(OURS)})
+    network.failures = iter([ssl.SSLCertVerificationError()])
+    with pytest.raises(firn.UnauthenticatedError, match="tls_ca"):
+        next(network.client("a").follow())
+    db = network.client("a")
+    db.head()
+    network.failures = iter([ssl.SSLCertVerificationError()] * 2)
+    assert isinstance(next(db.follow()), firn.Checkpoint)

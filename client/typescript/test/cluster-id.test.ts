@@ -1,0 +1,163 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Firn, type FirnOptions, newId } from "@firndb/client";
+import { startFirn } from "@firndb/client/testing";
+
+const [ours, other, zero] = [newId(), newId(), "00000000-0000-0000-0000-000000000000"];
+const events = [{ type: "A" }];
+
+interface Node {
+  cluster: string;
+  older?: boolean;
+  refuses?: boolean;
+  history?: string;
+}
+
+const failure = (code: string) =>
+  new TypeError("fetch failed", { cause: Object.assign(new Error(), { code }) });
+
+/** Answers as nodes do. The names never reach the network. */
+class Network {
+  /** The cluster of each append. */
+  readonly appended: string[] = [];
+  readonly warnings: string[] = [];
+  intercept = (_: URL) => {};
+
+  constructor(public nodes: Record<string, Node>) {}
+
+  client(hosts: string, options: FirnOptions = {}): Firn {
+    return new Firn(
+      [...hosts].map((host) => `http://${host}.test`),
+      {
+        fetch: async (url) => this.#answer(new URL(url)),
+        onWarning: ({ message }) => this.warnings.push(message),
+        ...options,
+      },
+    );
+  }
+
+  #answer(url: URL): Response {
+    this.intercept(url);
+    const node = this.nodes[url.hostname.charAt(0)];
+    const named = url.searchParams.get("cluster-id");
+    if (!node) throw failure("ECONNREFUSED");
+    const { cluster, older, refuses, history = "h" } = node;
+    if (named && older) {
+      const detail = 'the parameter "cluster-id" is not known here';
+      return Response.json({ kind: "invalid", detail }, { status: 400 });
+    }
+    const headers = new Headers();
+    if (!older && cluster !== zero && (named || !refuses)) {
+      headers.set("Firn-Cluster-Id", refuses ? "other" : cluster);
+    }
+    if (named && named !== cluster) {
+      return Response.json({ kind: "unavailable" }, { status: 421, headers });
+    }
+    if (refuses) return Response.json({ kind: "unauthenticated" }, { status: 401 });
+    if (url.pathname === "/v1/append") this.appended.push(cluster);
+    const about = { id: cluster, history, nodes: [{ http: "a.test" }, { http: "b.test" }] };
+    const page = { events: [], changes: [], next: "@1", caught_up: false };
+    return Response.json({ ...about, ...page, position: 1, writes: [] }, { headers });
+  }
+}
+
+/** Lets a client learn the members, which it does after its first answer. */
+const learning = () => new Promise((resolve) => setImmediate(resolve));
+
+test("a stranger at a given address gets no append", async () => {
+  const strangers = [{}, { older: true }, { refuses: true }, { cluster: zero }];
+  for (const hosts of ["ab", "a"]) {
+    for (const older of [false, true]) {
+      for (const stranger of strangers) {
+        const network = new Network({ a: { cluster: ours, older }, b: { cluster: ours, older } });
+        const firn = network.client(hosts);
+        await firn.append("a", events);
+        await learning();
+        network.nodes.a = { cluster: other, ...stranger };
+        await firn.append("a", events);
+        assert.deepEqual(network.appended, [ours, ours], JSON.stringify([hosts, older, stranger]));
+      }
+    }
+  }
+});
+
+test("an address that is down shows no cluster", async () => {
+  const network = new Network({ a: { cluster: ours }, b: { cluster: ours } });
+  const firn = network.client("ab");
+  await firn.append("a", events);
+  network.nodes = { a: { cluster: other } };
+  await assert.rejects(firn.append("a", events, { timeout: 300 }), { kind: "unavailable" });
+  assert.deepEqual(network.appended, [ours]);
+});
+
+test("a client follows all its addresses, unless it is given an id", async () => {
+  const network = new Network({ a: { cluster: ours }, b: { cluster: ours } });
+  const [free, bound] = [network.client("ab"), network.client("ab", { clusterId: ours })];
+  const following = free.follow({});
+  await following.next();
+  network.nodes = { a: { cluster: other }, b: { cluster: other } };
+  await assert.rejects(bound.append("a", events, { timeout: 300 }), { kind: "unavailable" });
+  await free.append("a", events);
+  assert.deepEqual(network.appended, [other]);
+  assert.match(network.warnings.join(), /follows/);
+  await assert.rejects(following.next(), { kind: "other-history" });
+});
+
+test("an unanswered append does not follow", async () => {
+  const network = new Network({ a: { cluster: ours } });
+  const firn = network.client("a");
+  await firn.head();
+  network.intercept = ({ pathname }) => {
+    if (pathname !== "/v1/append" || network.nodes.a?.cluster !== ours) return;
+    network.nodes.a = { cluster: other };
+    throw failure("ECONNRESET");
+  };
+  await assert.rejects(firn.append("a", events), { kind: "unknown" });
+  assert.deepEqual(network.appended, []);
+});
+
+test("a restored cluster is the same", async () => {
+  const network = new Network({ a: { cluster: ours } });
+  const firn = network.client("a", { clusterId: ours });
+  await firn.append("a", events);
+  network.nodes.a = { cluster: ours, history: "restored" };
+  await firn.append("a", events);
+  assert.deepEqual(network.warnings, []);
+});
+
+test("a new client takes the cluster of most addresses", async () => {
+  const network = new Network({
+    a: { cluster: other },
+    b: { cluster: ours },
+    c: { cluster: ours },
+  });
+  await network.client("abc").append("a", events);
+  await network.client("ba").append("a", events);
+  assert.deepEqual(network.appended, [ours, ours]);
+});
+
+test("an id is checked, here and by a real node", async (t) => {
+  for (const clusterId of ["", "production", zero]) {
+    assert.throws(() => new Firn({ clusterId }), { kind: "invalid", message: /not a cluster id/ });
+  }
+  const { addresses, stop } = await startFirn();
+  t.after(stop);
+  const { id } = await (await fetch(`${addresses[0]}/v1/cluster`)).json();
+  await new Firn(addresses, { clusterId: id.toUpperCase() }).append("a", events);
+  const wrong = new Firn(addresses, { clusterId: other, timeout: 300, onWarning: () => {} });
+  await assert.rejects(wrong.head(), { kind: "unavailable" });
+});
+
+test("following outlasts an expired certificate", async () => {
+  const network = new Network({ a: { cluster: ours } });
+  const firn = network.client("a");
+  await firn.head();
+  let failures = 0;
+  network.intercept = () => {
+    if (failures-- > 0) throw failure("CERT_HAS_EXPIRED");
+  };
+  failures = 1;
+  await assert.rejects(network.client("a").follow({}).next(), { kind: "unauthenticated" });
+  failures = 3;
+  assert.equal((await firn.follow({}).next()).value?.kind, "checkpoint");
+});
