@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/replication/peer"
 )
 
 // addresses finds members that have moved. Raft's configuration has an address for
@@ -169,6 +171,9 @@ func (n *Node) askStatus(ctx context.Context, m member, q []byte) (a answerRepor
 			if body, r.err = n.o.Port.Call(ctx, m.ID, at, callStatus, q); r.err == nil {
 				r.err = decode(body, &r.a)
 			}
+			if errors.Is(r.err, firn.ErrOtherHistory) || peer.IsNotMember(r.err) {
+				n.exchange.addRecoveries(n.readRecoveries(ctx, at))
+			}
 			if disk := n.admission.disks.get(m.ID); r.err == nil && at != m.Peer && disk != r.a.Report.Disk && !disk.IsZero() {
 				r.err = firn.Errorf(firn.ErrInvalid, "at %s answers a node %s with another disk", at, m.ID)
 			}
@@ -214,7 +219,6 @@ func (n *Node) recordMoves() {
 		if to == "" || to == string(s.Address) {
 			continue
 		}
-		id := s.ID
 		if i := slices.IndexFunc(servers, func(o raft.Server) bool { return string(o.Address) == to }); i >= 0 {
 			// Two members cannot have the same address. If the other one has moved too,
 			// it gives up its address first.
@@ -222,17 +226,24 @@ func (n *Node) recordMoves() {
 			if n.movedTo(other) == "" {
 				continue
 			}
-			id, to = other.ID, string(other.ID)+".moved:1"
+			s, to = other, string(other.ID)+placeholderSuffix
 		}
-		n.log.Info("the address of a member is recorded", "member", id, "address", to)
+		if !isPlaceholderAddress(string(s.Address)) {
+			n.raise(incident{Kind: incidentMove, Node: string(s.ID), From: string(s.Address)})
+		}
+		n.log.Info("the address of a member is recorded", "member", s.ID, "address", to)
 		ctx, cancel := context.WithTimeout(n.ctx, 4*n.o.Timing.Heartbeat)
-		if err := n.change(ctx, n.raft.AddNonvoter(id, raft.ServerAddress(to), future.Index(), configurationWait)); err != nil {
-			n.log.Warn("record the address of a member", "member", id, "error", err)
+		if err := n.change(ctx, n.raft.AddNonvoter(s.ID, raft.ServerAddress(to), future.Index(), configurationWait)); err != nil {
+			n.log.Warn("record the address of a member", "member", s.ID, "error", err)
 		}
 		cancel()
 		return
 	}
 }
+
+const placeholderSuffix = ".moved:1"
+
+func isPlaceholderAddress(address string) bool { return strings.HasSuffix(address, placeholderSuffix) }
 
 // movedTo returns the address to record for a member, or "". A member that is only
 // briefly found elsewhere may still come back. This node's own address is recorded

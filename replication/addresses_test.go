@@ -192,7 +192,7 @@ func TestVoteIsNotForAnAddress(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := newCluster(t, "n1", "n2", "n3")
 				for _, s := range c.seats {
-					s.rules = replication.NewRules(func(r *replication.TestRules) { r.AddressVotes = upstream })
+					s.rules = replication.NewRules(func(r *replication.TestRules) { r.AddressVotes, r.AnyPeer = upstream, true })
 				}
 				c.start()
 				leader := c.write("before")

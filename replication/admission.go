@@ -1,6 +1,8 @@
 package replication
 
 import (
+	"errors"
+	"maps"
 	"slices"
 	"sync/atomic"
 
@@ -21,7 +23,8 @@ import (
 // enough voters have recorded its id, and no member refuses it because it has
 // recorded another id. A node that is still refused after some seconds
 // stops with an error that explains this. When a member is removed, its record
-// is deleted, so that its name can join again.
+// is deleted, so that its name can join again. Its old disk is then refused in the
+// place of the new one, although it was admitted once.
 type admission struct {
 	// Set by Open, then only read.
 	log  *raftlog.Log
@@ -29,20 +32,24 @@ type admission struct {
 
 	admitted atomic.Bool
 	disks    memberFacts[firn.ID]
+	retired  memberFacts[[retiredMax]firn.ID] // the earlier disks of each name, the newest first
 }
+
+const retiredMax = 4
 
 // The names under which the log stores these records, next to Raft's own.
 var (
 	nameDisk     = []byte("FirnDisk")
 	nameAdmitted = []byte("FirnAdmitted")
 	nameDisks    = []byte("FirnDisks")
+	nameRetired  = []byte("FirnRetiredDisks")
 )
 
 // load reads the records. A directory that is used for the first time gets its
 // id.
 func (a *admission) load() error {
-	if err := a.disks.load(a.log, nameDisks); err != nil {
-		return firn.Errorf(firn.ErrDamaged, "the members' disks in the Raft log cannot be read: %v", err)
+	if err := errors.Join(a.disks.load(a.log, nameDisks), a.retired.load(a.log, nameRetired)); err != nil {
+		return err
 	}
 	if done, err := a.log.GetUint64(nameAdmitted); err != nil {
 		return err
@@ -62,15 +69,43 @@ func (a *admission) load() error {
 // disk if there is no record yet, if the member has no vote and so can do no
 // harm, or if a majority has admitted the disk.
 func (a *admission) judge(id string, disk firn.ID, admitted, votes bool) (recorded bool, refused string) {
+	if known := a.disks.get(id); known != disk && a.refuses(id, disk, admitted, votes) == "" {
+		a.retire(id)
+	}
 	stored := a.disks.update(func(disks map[string]firn.ID) {
-		known := disks[id]
-		if known != disk && !known.IsZero() && votes && !admitted && !planted.Is(planted.EmptyDiskVotes) { // it returns without its data
-			refused = "it is a member whose disk was another one (" + known.String() + ", now " + disk.String() + ")"
-		} else if known != disk {
+		if refused = a.refuses(id, disk, admitted, votes); refused == "" {
 			disks[id] = disk
 		}
 	})
 	return stored && refused == "", refused
+}
+
+// refuses returns why judge would refuse a disk, or "".
+func (a *admission) refuses(id string, disk firn.ID, admitted, votes bool) string {
+	known := a.disks.get(id)
+	isAnother := known != disk && !known.IsZero()
+	if !isAnother || !votes || planted.Is(planted.EmptyDiskVotes) { // it returns without its data
+		return ""
+	}
+	if retired := a.retired.get(id); slices.Contains(retired[:], disk) {
+		return "its disk " + disk.String() + " was replaced by " + known.String()
+	}
+	if admitted {
+		return ""
+	}
+	return "it is a member whose disk was another one (" + known.String() + ", now " + disk.String() + ")"
+}
+
+// retire notes that a member's recorded disk is about to be forgotten.
+func (a *admission) retire(id string) {
+	disk := a.disks.get(id)
+	a.retired.update(func(all map[string][retiredMax]firn.ID) {
+		if earlier := all[id]; !disk.IsZero() && earlier[0] != disk {
+			copy(earlier[1:], earlier[:])
+			earlier[0] = disk
+			all[id] = earlier
+		}
+	})
 }
 
 // forgetRemovedDisks deletes the records of nodes that an applied change of the
@@ -82,8 +117,18 @@ func (n *Node) forgetRemovedDisks(applied raft.Configuration) {
 		return // Raft is being created
 	}
 	keep := slices.Concat(applied.Servers, r.GetConfiguration().Configuration().Servers)
-	n.admission.disks.forget(func(id string) bool {
+	isGone := func(id string) bool {
 		return !slices.ContainsFunc(keep, func(s raft.Server) bool { return string(s.ID) == id })
+	}
+	for _, id := range slices.Sorted(maps.Keys(*n.admission.disks.stored.Load())) {
+		if isGone(id) {
+			n.admission.retire(id)
+		}
+	}
+	n.admission.disks.forget(isGone)
+	n.sightings.forget(isGone)
+	n.incidents.update(func(all map[string]incident) {
+		maps.DeleteFunc(all, func(_ string, i incident) bool { return i.Kind != incidentRecovery && isGone(i.Node) })
 	})
 }
 

@@ -156,12 +156,11 @@ func (s *seat) tryStart(bootstrap []replication.Server) error {
 		return err
 	}
 	machine := replicationtest.Open(s.disk)
+	var identity atomic.Value
+	identity.Store(peer.Identity{})
 	port, err := peer.Listen(peer.Options{
 		Addr: s.peer, Node: s.id, Network: s.c.sim.Host(strings.Split(s.peer, ":")[0]),
-		Identity: func() peer.Identity {
-			cluster, history := machine.Identity()
-			return peer.Identity{Cluster: cluster, History: history}
-		},
+		Identity: func() peer.Identity { return identity.Load().(peer.Identity) },
 	})
 	if err != nil {
 		return err
@@ -171,10 +170,11 @@ func (s *seat) tryStart(bootstrap []replication.Server) error {
 		Self: replication.Self{Client: s.id + ":7400", Doors: map[string]string{"web": s.id + ":7420"}, Version: "test",
 			DiskFree: func() (uint64, error) { return s.diskFree.Load(), nil }, DiskReserve: 1 << 30,
 			ViewBytes: s.viewBytes.Load, KeepBallast: func(bool) { s.diskFree.Add(s.ballast.Swap(0)) }},
-		OnFatal:   fatal,
-		OnRestart: func(string) { s.reopen() },
-		Now:       func() time.Time { return time.Now().Add(time.Duration(s.ahead.Load() + s.slept.Load())) },
-		Elapsed:   func() time.Duration { return time.Duration(time.Now().UnixNano() + s.slept.Load()) },
+		OnFatal:    fatal,
+		OnIdentity: func(id peer.Identity) { identity.Store(id) },
+		OnRestart:  func(string) { s.reopen() },
+		Now:        func() time.Time { return time.Now().Add(time.Duration(s.ahead.Load() + s.slept.Load())) },
+		Elapsed:    func() time.Duration { return time.Duration(time.Now().UnixNano() + s.slept.Load()) },
 	}
 	if os.Getenv("FIRN_TEST_LOG") != "" {
 		o.Logger = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelDebug})).With("on", s.id)

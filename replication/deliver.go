@@ -84,11 +84,11 @@ func (t *transport) prepare(l *letter) bool {
 	if l.ready {
 		return true
 	}
-	if t.closed.Load() != 0 {
+	if err := t.checkIncoming(l.Command); err != nil {
 		if l.Reader != nil {
 			_, _ = io.Copy(io.Discard, l.Reader) // the next request follows after these bytes
 		}
-		l.Respond(nil, errGate)
+		l.Respond(nil, err)
 		return false
 	}
 	if _, ok := l.Command.(*raft.TimeoutNowRequest); ok && t.mute {
@@ -145,7 +145,7 @@ func (t *transport) watch(l *letter) {
 func (t *transport) answerBeat(l *letter) bool {
 	beat, ok := l.Command.(*raft.AppendEntriesRequest)
 	r, handled := t.raft.Load(), t.inbox.handled.Load()
-	if !ok || !isBeat(beat) || r == nil || handled == nil || t.barred() || handled.Term != beat.Term || !bytes.Equal(handled.ID, beat.ID) {
+	if !ok || !isBeat(beat) || r == nil || handled == nil || t.checkIncoming(beat) != nil || handled.Term != beat.Term || !bytes.Equal(handled.ID, beat.ID) {
 		return false
 	}
 	if _, leader := r.LeaderWithID(); string(leader) != string(beat.ID) || r.State() != raft.Follower || r.CurrentTerm() != beat.Term {

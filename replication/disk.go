@@ -23,9 +23,13 @@ type disk struct {
 	stored      func()       // called after each write of commands
 	failed      func(error)
 	uncovered   bool // see rules
-	write       stopwatch
-	background  stopwatch // of a write that Raft does not wait for
-	tail        tail
+
+	storing      func([]*raft.Log)              // called before each write of entries
+	checkRemoval func(first, last uint64) error // called before entries are removed
+
+	write      stopwatch
+	background stopwatch // of a write that Raft does not wait for
+	tail       tail
 
 	raft atomic.Pointer[raft.Raft] // nil: Raft waits for every write
 }
@@ -38,6 +42,7 @@ func (d *disk) StoreLogs(entries []*raft.Log) error {
 	if d.beforeStore != nil {
 		d.beforeStore()
 	}
+	d.storing(entries)
 	d.tail.add(entries)
 	if d.mayOverlap(entries) {
 		return d.storeInBackground(entries)
@@ -58,6 +63,9 @@ func (d *disk) wrote(entries []*raft.Log, err error) {
 }
 
 func (d *disk) DeleteRange(first, last uint64) error {
+	if err := d.checkRemoval(first, last); err != nil {
+		return err
+	}
 	d.write.start()
 	defer d.write.stop()
 	d.before()

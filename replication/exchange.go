@@ -3,6 +3,7 @@ package replication
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"maps"
 	"slices"
 	"sync"
@@ -23,6 +24,8 @@ type exchange struct {
 	peers map[string]*peerState
 	hints []member // members from a question, used while this node knows no members itself
 	at    uint64   // the index at which hashes are compared
+
+	recoveries []incident // heard in this round; see judgeRecoveries
 }
 
 // peerState is what a peer last reported.
@@ -37,6 +40,10 @@ type peerState struct {
 	added    bool // it leads, and has this node as a member without a vote
 	disowns  bool // it last said that this node is not a member, and no leader was known since
 
+	voters  []string // as it knows them
+	refusal string   // why whoever answers at its address takes no part; "": nobody answers, or it does
+
+	refusesDisk  string    // why it refuses this node's disk; "": it does not
 	refusedSince time.Time // zero: it does not refuse this node's disk; see heed
 }
 
@@ -69,6 +76,19 @@ func (x *exchange) down() (ids []string) {
 	return ids
 }
 
+func (x *exchange) addRecoveries(heard []incident) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.recoveries = append(x.recoveries, heard...)
+}
+
+func (x *exchange) takeRecoveries() (heard []incident) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	heard, x.recoveries = x.recoveries, nil
+	return heard
+}
+
 // forgetAllBut removes what is known about former members, because another node
 // may join under the same name.
 func (n *Node) forgetAllBut(members []member) {
@@ -76,6 +96,7 @@ func (n *Node) forgetAllBut(members []member) {
 		return !slices.ContainsFunc(members, func(m member) bool { return m.ID == id })
 	}
 	n.replicas.forget(gone)
+	n.trust.expire(n.twinPeriod(), gone)
 	x := &n.exchange
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -94,6 +115,9 @@ func (n *Node) runExchange() {
 	for {
 		n.watchSpace()
 		n.askAll()
+		n.judgeRecoveries()
+		n.judgeConflicts()
+		n.catchUpOutdated()
 		n.judgeReach()
 		n.seekAdmission()
 		n.judgeMembership()
@@ -147,7 +171,7 @@ func (n *Node) askAll() {
 	for i, m := range members {
 		members[i].Peer = n.addresses.of(m.ID, m.Peer)
 	}
-	q := encode(question{Report: n.report(), Members: members, At: n.commonIndex(others)})
+	q := question{Report: n.exchangeReport(), Members: members, At: n.commonIndex(others)}
 	ctx, cancel := context.WithTimeout(n.ctx, n.exchangeTimeout())
 	defer cancel()
 	var wg sync.WaitGroup
@@ -189,12 +213,15 @@ func (n *Node) newestKept() (uint64, bool) {
 	return at, ok
 }
 
-func (n *Node) ask(ctx context.Context, m member, q []byte) {
+func (n *Node) ask(ctx context.Context, m member, q question) {
+	q.Seen = n.sightings.get(m.ID)
 	begun := n.o.Elapsed()
-	a, err := n.askStatus(ctx, m, q)
+	a, err := n.askStatus(ctx, m, encode(q))
 	half := (n.o.Elapsed() - begun) / 2
 	if err == nil {
-		n.mustKnow(&a.Report)
+		err = n.meet(&a.Report, a.Seen, &a)
+	}
+	if err == nil {
 		n.replicas.note(m.ID, a.Report.Replica)
 	}
 	leaderless := !n.knowsLeader() // otherwise a peer that disowns this node only lags
@@ -209,17 +236,27 @@ func (n *Node) ask(ctx context.Context, m member, q []byte) {
 	if p.up != (err == nil) {
 		n.log.Info("a member's state has changed", "member", m.ID, "up", err == nil, "error", err)
 	}
+	p.refusal = ""
+	if isRefusal(err) {
+		p.refusal = err.Error()
+	}
 	if err != nil {
 		p.up, p.disowns = false, leaderless && (p.disowns || peer.IsNotMember(err))
 		return
 	}
-	p.added, p.disowns = a.Added, leaderless && a.Disowns
+	p.added, p.disowns, p.voters = a.Added, leaderless && a.Disowns, a.Voters
 	if a.Report.Applied > p.report.Applied {
 		p.advanced = time.Now()
 	}
 	p.up, p.report, p.hash, p.hashAt, p.knows = true, a.Report, a.Hash, x.at, a.Knows
 	p.offset = time.UnixMicro(a.Report.Clock).Sub(n.looked.after(begun + half))
+	p.refusesDisk = a.Refused
 	n.heed(p, m.ID, a.Refused)
+}
+
+// isRefusal reports whether an error says that the wrong node has answered.
+func isRefusal(err error) bool {
+	return errors.Is(err, firn.ErrForbidden) || errors.Is(err, firn.ErrOtherHistory)
 }
 
 // refusalRounds is the number of exchanges after which a node accepts that it
@@ -243,7 +280,7 @@ func (n *Node) heed(p *peerState, by, why string) {
 		p.refusedSince = time.Now()
 		n.log.Warn("this node is refused; where it was removed and has joined again, that ends in a moment", "by", by, "reason", why)
 	case time.Since(p.refusedSince) > refusalRounds*n.o.Timing.Exchange:
-		n.fatal(firn.Errorf(firn.ErrInvalid, "node %s refuses node %s: %s; a member that comes back without its data could vote twice. Remove %s from the cluster (firn cluster remove %s), then start it with --join and an empty directory", by, n.o.ID, why, n.o.ID, n.o.ID))
+		n.fatal(firn.Errorf(firn.ErrInvalid, "node %s refuses node %s: %s; a member that comes back without its data could vote twice. If its directory still exists, start it with that. Otherwise remove %s from the cluster (firn cluster remove %s), then start it with --join and a new directory. If a majority has lost its data, keep the others' directories, and see firn cluster recover", by, n.o.ID, why, n.o.ID, n.o.ID))
 	}
 }
 
@@ -265,7 +302,19 @@ func (n *Node) answerStatus(_ context.Context, from string, body []byte) ([]byte
 	if err := n.checkNoTwin(&q.Report); err != nil {
 		return nil, err
 	}
-	n.mustKnow(&q.Report)
+	a := answerReport{Seen: n.sightings.get(from), Voters: n.voters()}
+	refusal := n.meet(&q.Report, q.Seen, nil)
+	a.Report, a.Conflicts = n.exchangeReport(), errors.Is(refusal, errConflict)
+	if m, ok := n.member(from); ok { // a removed node may still be running when it joins again with another disk
+		a.Knows, a.Refused = n.admission.judge(from, q.Report.Disk, n.isAdmitted(&q.Report), m.Suffrage == voter)
+		_, leads := n.leading()
+		a.Added = leads && m.Suffrage != voter
+	} else {
+		a.Disowns = n.knowsLeader() && len(n.members()) > 0
+	}
+	if refusal != nil {
+		return encode(a), nil
+	}
 	n.addresses.hint(from, q.Report.Peer)
 	for _, m := range q.Members {
 		n.addresses.hearsay(m.ID, m.Peer)
@@ -277,14 +326,6 @@ func (n *Node) answerStatus(_ context.Context, from string, body []byte) ([]byte
 	}
 	if !n.admission.admitted.Load() && !n.exchange.peer(from).knows {
 		n.exchange.now() // this peer may admit this node
-	}
-	a := answerReport{Report: n.report()}
-	if m, ok := n.member(from); ok { // a removed node may still be running when it joins again with another disk
-		a.Knows, a.Refused = n.admission.judge(from, q.Report.Disk, q.Report.Admitted, m.Suffrage == voter)
-		_, leads := n.leading()
-		a.Added = leads && m.Suffrage != voter
-	} else {
-		a.Disowns = n.knowsLeader() && len(n.members()) > 0
 	}
 	if hash, ok := n.o.Machine.ChainAt(q.At); ok && q.At > 0 {
 		a.Hash = &hash
@@ -313,10 +354,23 @@ func (n *Node) report() report {
 		Term: n.raft.CurrentTerm(), Applied: index, Commit: n.commitIndex(), Chain: chain, Indexed: n.indexed.Load(),
 		Clock: clock, Ahead: ahead, DiskFree: n.space.free.Load(), Full: n.space.full.Load(), Damage: n.damaged(),
 		Copies: n.images.copies(), Backup: n.backupReport(), LastBackup: n.lastBackup.Load(),
-		Disk: n.admission.disk, Process: n.process, Admitted: n.admission.admitted.Load(),
+		Disk: n.admission.disk, Process: n.process, Admitted: n.admission.admitted.Load() && !n.outdated.is(), Outdated: n.outdatedTrouble(),
 		Down: n.exchange.down(), Stalled: n.stepDown.describe(), SteppedDown: n.stepDown.isRecent(),
 		FailingTasks: n.o.Tasks.Failing(), Warnings: n.o.Self.Warnings, Issuers: n.o.Self.issuers(),
 	}
+}
+
+// exchangeReport adds what [Node.meet] needs. It may read the log.
+func (n *Node) exchangeReport() report {
+	r, identity := n.report(), n.identity.claimed()
+	last, _ := lastEntry(n.o.Log) // if this fails, the log stops the node
+	n.noteCommitted()
+	r.ClusterID, r.History, r.Start, r.Last, r.Tip = identity.Cluster, identity.History, n.lineage.now, &last, n.committed.newest()
+	term, leads := n.leading()
+	r.Leads = leads && term == r.Term
+	r.HashIndex, r.Hash = n.o.Machine.Chain()
+	r.Incidents = n.listIncidents()
+	return r
 }
 
 func (s *Self) issuers() string {

@@ -17,7 +17,7 @@ func NewRules(change func(*TestRules)) Rules {
 	change(&t)
 	return rules{
 		fastHeartbeats: t.FastHeartbeats, pipelining: t.Pipelining, largeRequests: t.LargeRequests,
-		noWatchdogs: t.NoWatchdogs, verifyLeader: t.VerifyLeader, anyDisk: t.AnyDisk, unchecked: t.Unchecked,
+		noWatchdogs: t.NoWatchdogs, verifyLeader: t.VerifyLeader, anyDisk: t.AnyDisk, anyPeer: t.AnyPeer, unchecked: t.Unchecked,
 		uncovered: t.Uncovered, toldEarly: t.ToldEarly, addressVotes: t.AddressVotes, unfilled: t.Unfilled, beatsWait: t.BeatsWait,
 		wrapLog: t.WrapLog, hold: t.Hold, noFrames: t.NoFrames,
 	}
@@ -27,7 +27,7 @@ func NewRules(change func(*TestRules)) Rules {
 type TestRules struct {
 	FastHeartbeats, Pipelining, LargeRequests, NoWatchdogs bool
 	VerifyLeader, AnyDisk, Unchecked, Uncovered, ToldEarly bool
-	AddressVotes, BeatsWait, Unfilled, NoFrames            bool
+	AddressVotes, BeatsWait, Unfilled, NoFrames, AnyPeer   bool
 
 	WrapLog func(raft.LogStore) raft.LogStore
 	Hold    func(raft.ServerID)
@@ -81,7 +81,8 @@ func (n *Node) Forget() {
 // AskVote asks another node for a vote that it does not give, since its term is
 // over, and returns whether it has answered.
 func (n *Node) AskVote(id, address string) error {
-	return n.transport.RequestVote(raft.ServerID(id), raft.ServerAddress(address), &raft.RequestVoteRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: 3}}, new(raft.RequestVoteResponse))
+	header := raft.RPCHeader{ProtocolVersion: 3, ID: []byte(n.o.ID), Addr: []byte(n.o.Port.Addr())}
+	return n.transport.RequestVote(raft.ServerID(id), raft.ServerAddress(address), &raft.RequestVoteRequest{RPCHeader: header}, new(raft.RequestVoteResponse))
 }
 
 // SendsFrames reports whether this leader sends entries to a node in frames.

@@ -42,8 +42,8 @@ func (t *transport) noteRefusedFrames(id raft.ServerID, term uint64) {
 // takeEntries passes a request from a frame to Raft. It does what deliver does, but
 // on the connection's goroutine, which saves two hand-overs.
 func (t *transport) takeEntries(ctx context.Context, request *raft.AppendEntriesRequest) (*raft.AppendEntriesResponse, error) {
-	if t.barred() {
-		return nil, errGate
+	if err := t.checkIncoming(request); err != nil {
+		return nil, err
 	}
 	t.correct(request)
 	answer := make(chan raft.RPCResponse, 1)

@@ -25,6 +25,7 @@ type fsm struct {
 	fatal   func(error)
 	restart func(reason string)
 	joined  func(raft.Configuration)                     // called with the members of each committed change
+	applied func()                                       // called after the machine has applied entries
 	answer  func(entry []byte, results []command.Result) // may answer the callers before Raft does; does not block
 	start   uint64                                       // the index applied when the node was opened; Raft passes entries up to it again
 	apply   stopwatch
@@ -73,6 +74,7 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 		var err error
 		results, err = f.machine.Apply(entries)
 		f.apply.stop()
+		f.applied()
 		if err == nil && len(results) != len(entries) {
 			err = fmt.Errorf("the machine answered %d entries with %d results", len(entries), len(results))
 		}

@@ -36,7 +36,7 @@ func TestDeposedByHeartbeatUpstream(t *testing.T) {
 func depose(t *testing.T, fast bool) (wrote int) {
 	c := newCluster(t, "n1")
 	s := c.seats["n1"]
-	s.rules = replication.NewRules(func(r *replication.TestRules) { r.FastHeartbeats = fast })
+	s.rules = replication.NewRules(func(r *replication.TestRules) { r.FastHeartbeats, r.AnyPeer = fast, true })
 	c.start()
 	c.write("before")
 	raw, stop := c.stranger("n2")

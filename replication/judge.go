@@ -2,6 +2,7 @@ package replication
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -41,37 +42,39 @@ func judgeHashes(own uint64, others map[string]uint64, ownVotes bool, voters int
 	return verdictNone, 0
 }
 
-// judgeChain compares this node's hash with the others', at the newest index at
-// which all of them have one.
+// judgeChain compares this node's hash with the others'. An idle cluster compares the hash after the
+// newest command. Under load the nodes are never at the same index, and use the newest at which all
+// of them have kept one.
 func (n *Node) judgeChain() {
-	x := &n.exchange
-	x.mu.Lock()
-	at := x.at
-	others, names := map[string]uint64{}, []string{}
-	voters, ownVotes := 0, false
-	for _, s := range n.members() {
-		if s.Suffrage != voter {
-			continue
-		}
-		voters++
-		id := string(s.ID)
-		if id == n.o.ID {
-			ownVotes = true
-		} else if p := x.peers[id]; p != nil && p.up && p.hash != nil && p.hashAt == at {
-			others[id] = *p.hash
-			names = append(names, fmt.Sprintf("%s has %016x", id, *p.hash))
+	at, own := n.o.Machine.Chain()
+	others := n.votersHashes(func(p *peerState) (uint64, bool) { return p.report.Hash, p.report.HashIndex == at })
+	if len(others) == 0 || n.isAnyUpElsewhere(at) {
+		n.exchange.mu.Lock()
+		at = n.exchange.at
+		n.exchange.mu.Unlock()
+		others = n.votersHashes(func(p *peerState) (uint64, bool) {
+			if p.hash == nil {
+				return 0, false
+			}
+			return *p.hash, p.hashAt == at
+		})
+		var ok bool
+		if own, ok = n.o.Machine.ChainAt(at); !ok {
+			return
 		}
 	}
-	x.mu.Unlock()
-	own, ok := n.o.Machine.ChainAt(at)
-	if at == 0 || !ok || len(others) == 0 {
+	if at == 0 || len(others) == 0 {
 		return
 	}
-	slices.Sort(names)
-	switch v, majority := judgeHashes(own, others, ownVotes, voters); v {
+	voters := n.voters()
+	switch v, majority := judgeHashes(own, others, slices.Contains(voters, n.o.ID), len(voters)); v {
 	case verdictMinority:
-		n.fatal(firn.Errorf(firn.ErrDamaged, "at index %d this node's hash chain is %016x, that of the majority %016x: what this node holds is not what was committed; remove it from the cluster and add it anew with an empty directory", at, own, majority))
+		n.fatal(firn.Errorf(firn.ErrDamaged, "at index %d this node's hash chain is %016x, that of the majority %016x: what this node holds is not what they have committed. %s", at, own, majority, keepDirectory))
 	case verdictDiverged:
+		var names []string
+		for _, id := range slices.Sorted(maps.Keys(others)) {
+			names = append(names, fmt.Sprintf("%s has %016x", id, others[id]))
+		}
 		err := firn.Errorf(firn.ErrUnavailable, "the replicas' hash chains differ at index %d and no majority agrees: %s has %016x, %s; nothing is appended until they do. Run firn verify on each node, and stop the one that is damaged", at, n.o.ID, own, strings.Join(names, ", "))
 		if n.diverged.Swap(err) == nil {
 			n.log.Error("the replicas differ", "error", err)
@@ -79,4 +82,21 @@ func (n *Node) judgeChain() {
 	case verdictNone:
 		n.diverged.Store(nil)
 	}
+}
+
+// votersHashes returns a hash of each other voter that is up and has one.
+func (n *Node) votersHashes(hash func(*peerState) (uint64, bool)) map[string]uint64 {
+	hashes := map[string]uint64{}
+	for _, m := range n.others() {
+		p := n.exchange.peer(m.ID)
+		if h, ok := hash(&p); ok && m.Voter && p.up {
+			hashes[m.ID] = h
+		}
+	}
+	return hashes
+}
+
+// isAnyUpElsewhere reports whether a voter that is up has another newest command than this.
+func (n *Node) isAnyUpElsewhere(index uint64) bool {
+	return len(n.votersHashes(func(p *peerState) (uint64, bool) { return 0, p.report.HashIndex != index })) > 0
 }

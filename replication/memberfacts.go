@@ -1,7 +1,6 @@
 package replication
 
 import (
-	"encoding/json"
 	"maps"
 	"sync/atomic"
 
@@ -17,16 +16,14 @@ type memberFacts[V comparable] struct {
 	name    []byte        // under which the log stores the map
 	writing chan struct{} // held during a change; a mutex would stop virtual time
 
-	stored atomic.Pointer[map[string]V] // as on disk; replaced, never modified
+	stored atomic.Pointer[map[string]V] // replaced, never modified
 }
 
 func (f *memberFacts[V]) load(log *raftlog.Log, name []byte) error {
 	f.log, f.name, f.writing = log, name, make(chan struct{}, 1)
 	facts := make(map[string]V)
-	if b, err := log.Get(name); err == nil {
-		if err := json.Unmarshal(b, &facts); err != nil {
-			return err
-		}
+	if err := loadRecord(log, name, &facts); err != nil {
+		return err
 	}
 	f.stored.Store(&facts)
 	return nil
@@ -37,14 +34,26 @@ func (f *memberFacts[V]) get(id string) V { return (*f.stored.Load())[id] }
 
 // update lets edit change a copy of the map, and reports whether the result is on
 // disk. It may call edit twice. If the write fails, the log stops the node.
-func (f *memberFacts[V]) update(edit func(map[string]V)) bool {
+func (f *memberFacts[V]) update(edit func(map[string]V)) bool { return f.change(edit, true) }
+
+// updateLater is like update, but the result reaches the disk with a later write. If
+// another change is waiting for the disk, this one is dropped.
+func (f *memberFacts[V]) updateLater(edit func(map[string]V)) bool {
+	return len(f.writing) == 0 && f.change(edit, false)
+}
+
+func (f *memberFacts[V]) change(edit func(map[string]V), wait bool) bool {
 	if _, changed := f.edited(edit); !changed {
 		return true
 	}
 	f.writing <- struct{}{}
 	defer func() { <-f.writing }()
 	next, changed := f.edited(edit)
-	if changed && f.log.Set(f.name, encode(next)) != nil {
+	if !changed {
+		return true
+	}
+	f.log.SetLater(f.name, encode(next))
+	if wait && f.log.WriteLater() != nil {
 		return false
 	}
 	f.stored.Store(&next)

@@ -193,7 +193,7 @@ func TestMemberWithEmptyDisk(t *testing.T) {
 				c := newCluster(t, "n1", "n2", "n3")
 				if upstream {
 					for _, s := range c.seats {
-						s.rules = replication.NewRules(func(r *replication.TestRules) { r.AnyDisk = true })
+						s.rules = replication.NewRules(func(r *replication.TestRules) { r.AnyDisk, r.AnyPeer = true, true })
 					}
 				}
 				c.start()

@@ -35,6 +35,13 @@ type Node struct {
 	process   firn.ID       // tells this node from its twin
 
 	// Each of these is safe for concurrent use.
+	identity   identity
+	committed  committed
+	trust      trust
+	lineage    lineage
+	outdated   outdated
+	sightings  memberFacts[sightings]
+	incidents  memberFacts[incident] // by incident.key
 	admission  admission
 	replicas   replicas
 	exchange   exchange
@@ -95,14 +102,12 @@ func Open(o Options) (*Node, error) {
 	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.opened, n.process = o.Elapsed(), firn.NewID()
-	n.admission.log = o.Log
 	n.clock.open(o.Now, o.Elapsed)
-	if err := n.admission.load(); err != nil {
+	if err := n.loadRecords(); err != nil {
+		n.cancel()
 		return nil, fmt.Errorf("replication: %w", err)
 	}
-	if err := n.replicas.load(o.Log); err != nil {
-		return nil, fmt.Errorf("replication: %w", err)
-	}
+	n.trust.byID = make(map[string]standing)
 	n.exchange.peers = make(map[string]*peerState)
 	n.exchange.poke = make(chan struct{}, 1)
 	n.addresses.hints, n.addresses.found = make(map[string][]string), make(map[string]found)
@@ -137,6 +142,7 @@ func Open(o Options) (*Node, error) {
 	n.running.Go(n.watchLeadership)
 	n.running.Go(n.runExchange)
 	n.running.Go(n.watchForTwin)
+	n.running.Go(n.saveRecords)
 	n.running.Go(func() { o.Tasks.Run(n.ctx, task.Replica, n.trimTask()) })
 	n.running.Go(n.runImages)
 	if !o.rules.noWatchdogs {
@@ -149,18 +155,19 @@ func Open(o Options) (*Node, error) {
 func (n *Node) openRaft() error {
 	o := &n.o
 	n.disk = &disk{LogStore: o.Log, kept: o.Log, before: o.BeforeWrite, beforeStore: o.BeforeStore, stored: n.queue.stored, failed: n.diskFailed, uncovered: o.rules.uncovered}
+	n.disk.storing, n.disk.checkRemoval = n.noteStoring, n.checkRemoval
 	if o.rules.wrapLog != nil {
 		n.disk.LogStore = o.rules.wrapLog(o.Log)
 	}
 	done, _ := o.Machine.Applied()
-	n.fsm = &fsm{ctx: n.ctx, machine: o.Machine, disk: n.disk, fatal: n.applyFailed, restart: n.restart, joined: n.membersChanged, answer: n.queue.answerLone, start: done}
+	n.fsm = &fsm{ctx: n.ctx, machine: o.Machine, disk: n.disk, fatal: n.applyFailed, restart: n.restart, joined: n.membersChanged, applied: n.identity.noteApplied, answer: n.queue.answerLone, start: done}
 	if o.Lost != nil {
 		n.fsm.over = errLost
 	}
 	if err := n.fsm.configurations.collect(o.Log, done); err != nil {
 		return err
 	}
-	n.transport = newTransport(o)
+	n.transport = newTransport(o, n)
 	n.transport.mute, n.transport.where = o.Lost != nil, n.addresses.of
 	if n.admission.admitted.Load() || o.rules.anyDisk {
 		n.transport.admit(gateAdmission)
@@ -217,6 +224,10 @@ func (n *Node) close(handOn bool) error {
 	go func() {
 		_ = ended.Error()
 		n.running.Wait()
+		if n.failure() == nil {
+			n.noteCommitted()
+			n.writeRecords()
+		}
 		done <- err
 	}()
 	late := time.NewTimer(closeWait)

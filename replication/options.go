@@ -43,6 +43,10 @@ type Options struct {
 	// with the error of [Node.CheckMembership]. It must not block.
 	OnRemoved func(error)
 
+	// OnIdentity, which may be nil, is called with the identity that the port must show: during
+	// Open if the node has one, and when it gets one. It must not block.
+	OnIdentity func(peer.Identity)
+
 	// OnDamage is called in its own goroutine when an entry cannot be applied
 	// because the machine's data is damaged. The caller must close the replica and
 	// open it again with Lost. Default: such damage is fatal.

@@ -58,6 +58,9 @@ func (n *Node) mayPropose(item []byte) error {
 	if err := n.mustLead(); err != nil && !planted.Is(planted.HeartbeatsPassBy) { // Raft would say so, if it knew
 		return err
 	}
+	if err := n.checkSuperseded(); err != nil {
+		return err
+	}
 	if err := n.space.refusesItem(item); err != nil {
 		return err
 	}

@@ -64,9 +64,21 @@ type report struct {
 	Moved  map[string]string `json:"moved,omitempty"`  // where members answer that are not where they are recorded, by id
 	Copies []copying         `json:"copies,omitempty"` // being sent by this node
 
-	Disk     firn.ID `json:"disk"`             // created when the directory was first used
-	Process  firn.ID `json:"process,omitzero"` // is new at each start
-	Admitted bool    `json:"admitted,omitempty"`
+	Disk     firn.ID `json:"disk"`               // created when the directory was first used
+	Process  firn.ID `json:"process,omitzero"`   // is new at each start
+	Admitted bool    `json:"admitted,omitempty"` // and it is not outdated
+	Outdated string  `json:"outdated,omitempty"` // why it does not vote; see outdated.go
+
+	// Only in an exchange, and not from a release before cluster version 6.
+	ClusterID firn.ID    `json:"cluster_id,omitzero"` // see identity.claimed
+	History   firn.ID    `json:"history,omitzero"`
+	Start     start      `json:"start,omitzero"`
+	Leads     bool       `json:"leads,omitempty"`
+	Last      *entryID   `json:"last,omitempty"` // the end of its log
+	Tip       tip        `json:"tip,omitzero"`
+	HashIndex uint64     `json:"hash_index,omitempty"` // see Machine.Chain
+	Hash      uint64     `json:"hash,omitempty"`
+	Incidents []incident `json:"incidents,omitempty"`
 }
 
 // firstDoor is the one door that nodes of the first release know. They send and
@@ -95,6 +107,8 @@ type question struct {
 	Report  report   `json:"report"`
 	Members []member `json:"members"`
 	At      uint64   `json:"at"` // the index at which hashes are compared; 0: none
+
+	Seen sightings `json:"seen,omitzero"` // of the node that is asked
 }
 
 type member struct {
@@ -111,6 +125,10 @@ type answerReport struct {
 
 	Added   bool `json:"added,omitempty"`   // this node leads, and the asker is a member without a vote
 	Disowns bool `json:"disowns,omitempty"` // this node follows a leader, and the asker is not a member
+
+	Seen      sightings `json:"seen,omitzero"`       // of the asker
+	Conflicts bool      `json:"conflicts,omitempty"` // with the asker; see conflict.go
+	Voters    []string  `json:"voters,omitempty"`
 }
 
 func encode(v any) []byte {

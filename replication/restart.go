@@ -12,7 +12,10 @@ import (
 // members and their disks are removed. Restart may be repeated. Raft must not
 // be running.
 func Restart(log *raftlog.Log, index, term uint64, only Server) error {
-	if err := log.Set(nameDisks, []byte("{}")); err != nil {
+	for _, name := range [][]byte{nameDisks, nameSightings, nameLineage} {
+		log.SetLater(name, []byte("{}"))
+	}
+	if err := log.WriteLater(); err != nil {
 		return err
 	}
 	// The next term must be above that of the last entry.

@@ -17,6 +17,7 @@ type rules struct {
 	noWatchdogs    bool // nobody checks how long a write takes, or whether it fails
 	verifyLeader   bool // reads rely on VerifyLeader's result
 	anyDisk        bool // a member may return with an empty disk
+	anyPeer        bool // nodes work together without having met
 	unchecked      bool // the data on disk is not checked at the start
 	uncovered      bool // entries covered by a snapshot count as missing from the log
 	addressVotes   bool // a vote is for an address, whichever node has it

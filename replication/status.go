@@ -17,6 +17,9 @@ type Status struct {
 
 	// Trouble describes a problem of this node or between the replicas; "": none.
 	Trouble string
+
+	// Warnings are about other members, and about incidents that nobody has dismissed.
+	Warnings []string
 }
 
 // NodeStatus is the status of one member.
@@ -26,6 +29,7 @@ type NodeStatus struct {
 	Up   bool
 
 	Client, Peer string            // addresses; empty if not known yet
+	MovedFrom    string            // the peer address that it has left; see Node.Dismiss
 	Doors        map[string]string // see Self.Doors; must not be changed
 
 	Applied  uint64 // index of the last applied command
@@ -71,17 +75,20 @@ func (n *Node) Joined() bool { return len(n.members()) > 0 }
 // the others have told it.
 func (n *Node) Status() Status {
 	_, leader := n.raft.LeaderWithID()
-	s := Status{Leader: string(leader), Term: n.raft.CurrentTerm(), Commit: n.commitIndex(), Trouble: n.trouble()}
+	s := Status{Leader: string(leader), Term: n.raft.CurrentTerm(), Commit: n.commitIndex(), Trouble: n.trouble(), Warnings: n.incidentWarnings()}
 	furthest := uint64(0)
 	copies := n.copies()
 	for _, m := range n.memberList() {
-		ns := NodeStatus{ID: m.ID, Peer: n.addresses.of(m.ID, m.Peer), Role: RoleVoter}
+		ns := NodeStatus{ID: m.ID, Peer: n.addresses.of(m.ID, m.Peer), MovedFrom: n.movedFrom(m), Role: RoleVoter}
 		var r report
 		if ns.ID == n.o.ID {
 			r, ns.Up = n.report(), n.failure() == nil
 		} else {
 			p := n.exchange.peer(ns.ID)
 			r, ns.Up, ns.ClockAhead = p.report, p.up, p.offset.Seconds()
+			if w := memberWarning(m, p); w != "" {
+				s.Warnings = append(s.Warnings, w)
+			}
 		}
 		if !m.Voter {
 			ns.Role = RoleLearner
@@ -106,10 +113,29 @@ func (n *Node) Status() Status {
 	return s
 }
 
+// memberWarning says why a member that answers takes no part, or returns "".
+func memberWarning(m member, p peerState) string {
+	switch {
+	case p.up && p.refusesDisk != "":
+		return fmt.Sprintf("node %s refuses this node: %s. Check that this is the member's current data directory", m.ID, p.refusesDisk)
+	case p.up:
+		return p.report.Outdated
+	case p.refusal != "":
+		return fmt.Sprintf("the node at %s takes no part as member %s: %s", m.Peer, m.ID, p.refusal)
+	}
+	return ""
+}
+
 // trouble says in words what keeps this node from serving.
 func (n *Node) trouble() string {
 	if err := n.failure(); err != nil {
 		return err.Error()
+	}
+	if err := n.checkSuperseded(); err != nil {
+		return err.Error()
+	}
+	if why := n.outdatedTrouble(); why != "" {
+		return why
 	}
 	if err := n.diverged.Load(); err != nil {
 		return err.Error()

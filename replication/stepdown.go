@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -54,7 +55,7 @@ func (s *stepDown) isRecent() bool {
 }
 
 // CheckProgress returns an ErrUnavailable if this node leads and cannot append.
-func (n *Node) CheckProgress() error { return n.stepDown.refuses() }
+func (n *Node) CheckProgress() error { return cmp.Or(n.checkSuperseded(), n.stepDown.refuses()) }
 
 // stalledLeader says why the leader commits nothing, or returns "".
 func (n *Node) stalledLeader() string {

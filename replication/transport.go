@@ -15,7 +15,7 @@ import (
 	"github.com/firndb/firn/replication/raftlog"
 )
 
-// transport is Raft's network. It adds four things to the library's transport:
+// transport is Raft's network. It adds five things to the library's transport:
 //
 //   - Heartbeats are handled like all other requests. So a leader that is
 //     deposed by a heartbeat has stopped writing before it answers. On the
@@ -25,6 +25,8 @@ import (
 //     this.
 //   - A gate separates the node from Raft's network in both directions while it
 //     must not take part. Raft continues to run behind the gate.
+//   - Each request is checked for whether its sender and its receiver may work
+//     together: see trust.go.
 //   - Requests for votes and offers of leadership are repeated if the
 //     connection had ended before. The kept connections to a node end when it
 //     restarts, and without a repetition it would have no part in the next
@@ -39,6 +41,7 @@ type transport struct {
 	*raft.NetworkTransport
 
 	// Set at creation, then only read.
+	node    *Node
 	rules   rules
 	timing  Timing
 	timeout time.Duration // of a request that makes no progress
@@ -89,7 +92,7 @@ var (
 	errUncommitted = errors.New("it hears that it is removed once that is committed")
 )
 
-func newTransport(o *Options) *transport {
+func newTransport(o *Options, node *Node) *transport {
 	inFlight := 1 // no pipelining: it cut a follower off permanently after a short error of its log
 	if o.rules.pipelining {
 		inFlight = 0
@@ -97,6 +100,7 @@ func newTransport(o *Options) *transport {
 	t := &transport{
 		timeout:  max(2*time.Second, 4*o.Timing.Heartbeat),
 		refused:  make(map[raft.ServerID]uint64),
+		node:     node,
 		rules:    o.rules,
 		timing:   o.Timing,
 		log:      o.Log,
@@ -150,6 +154,22 @@ func (t *transport) bar(reason uint32)   { t.closed.Or(reason) }
 func (t *transport) admit(reason uint32) { t.closed.And(^reason) }
 func (t *transport) barred() bool        { return t.closed.Load() != 0 }
 
+// checkOutgoing returns an error if a request must not be sent.
+func (t *transport) checkOutgoing(to raft.ServerID, request any) error {
+	if t.barred() {
+		return errGate
+	}
+	return t.node.maySend(to, request)
+}
+
+// checkIncoming returns an error if a request must not reach Raft.
+func (t *transport) checkIncoming(request any) error {
+	if t.barred() {
+		return errGate
+	}
+	return t.node.mayReceive(request)
+}
+
 // place returns where to send a request to a member.
 func (t *transport) place(id raft.ServerID, recorded raft.ServerAddress) raft.ServerAddress {
 	return raft.ServerAddress(peer.At(string(id), t.where(string(id), string(recorded))))
@@ -173,8 +193,8 @@ func (t *transport) identify(r *raft.RequestVoteRequest) {
 
 // AppendEntries gives the call its number before it sends anything.
 func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	if t.barred() {
-		return errGate
+	if err := t.checkOutgoing(id, args); err != nil {
+		return err
 	}
 	if slices.ContainsFunc(args.Entries, isPlaceholder) {
 		return errShortened
@@ -266,8 +286,11 @@ func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 	if t.mute {
 		return errMute
 	}
-	if t.barred() || t.yielding.Load() {
+	if t.yielding.Load() {
 		return errGate
+	}
+	if err := t.checkOutgoing(id, args); err != nil {
+		return err
 	}
 	return retryOnClosedConn(func() error { return t.NetworkTransport.RequestVote(id, t.place(id, target), args, resp) })
 }
@@ -276,15 +299,18 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 	if t.mute {
 		return errMute
 	}
-	if t.barred() || t.yielding.Load() {
+	if t.yielding.Load() {
 		return errGate
+	}
+	if err := t.checkOutgoing(id, args); err != nil {
+		return err
 	}
 	return retryOnClosedConn(func() error { return t.NetworkTransport.RequestPreVote(id, t.place(id, target), args, resp) })
 }
 
 func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) (err error) {
-	if t.barred() {
-		return errGate
+	if err := t.checkOutgoing(id, args); err != nil {
+		return err
 	}
 	defer t.noteImage(id)()
 	t.deliveries.begin(id, args.Term)
@@ -307,8 +333,8 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 }
 
 func (t *transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
-	if t.barred() {
-		return errGate
+	if err := t.checkOutgoing(id, args); err != nil {
+		return err
 	}
 	return retryOnClosedConn(func() error { return t.NetworkTransport.TimeoutNow(id, t.place(id, target), args, resp) })
 }

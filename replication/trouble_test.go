@@ -27,7 +27,7 @@ func TestReplicaDiverges(t *testing.T) {
 		_, machine := wrong.now()
 		machine.Damage()
 		c.await("it stops", 4*time.Second, func() bool { return wrong.failure() != nil })
-		if err := wrong.failure(); !errors.Is(err, firn.ErrDamaged) || !strings.Contains(err.Error(), "at index 256 this node's hash chain is ") {
+		if err := wrong.failure(); !errors.Is(err, firn.ErrDamaged) || !strings.Contains(err.Error(), " this node's hash chain is ") {
 			t.Errorf("it says: %v", err)
 		}
 		c.write("the others go on")

@@ -2,6 +2,7 @@ package replication
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -19,8 +20,9 @@ import (
 //   - A member refuses the reports of a node that is up at another address, so neither finds the other.
 //   - Nobody looks for a member at an address that it has left; see [addresses.noteRecorded].
 //
-// That is not enough for a member which both clusters have recorded, since Raft's streams do not say
-// which twin has opened them. Such a member can only warn.
+// A member which both clusters have recorded works with the twin that it has met first (trust.go), and
+// warns until an operator dismisses that. If the twins have committed different entries, conflict.go
+// applies.
 
 // askOwnAddress returns the report of whoever answers under this node's id at an address.
 func (n *Node) askOwnAddress(address string) (report, error) {
@@ -73,10 +75,27 @@ func (n *Node) checkNoTwin(asker *report) error {
 	if !known.up || known.report.Disk != asker.Disk || known.report.Peer == asker.Peer {
 		return nil
 	}
-	err := firn.Errorf(firn.ErrConflict, "node %s runs twice, at %s and at %s, on copies of one disk. Stop the one that is not production's. "+
-		"If it has led a cluster, replace node %s too, which may have that cluster's entries", asker.ID, known.report.Peer, asker.Peer, n.o.ID)
-	n.noteTwin(err)
+	err := firn.Errorf(firn.ErrConflict, "node %s runs twice, at %s and at %s, on copies of one disk. Stop the one that is not production's, and keep its directory",
+		asker.ID, known.report.Peer, asker.Peer)
+	isNoMove := asker.Start.Number != 0 && asker.Start.Number <= known.report.Start.Number
+	if isLasting := n.noteTwin(err); isLasting || isNoMove {
+		n.raiseTwin(asker.ID, known.report.Peer, asker.Peer)
+	}
 	return err
+}
+
+func (n *Node) raiseTwin(id, address, other string) {
+	n.raise(incident{Kind: incidentTwin, Node: id, Text: fmt.Sprintf(
+		"node %s was heard both at %s and at %s, on copies of one disk. Check which one is production's, and whether the other has sent appends or erasures", id, address, other)})
+}
+
+// noteReturn raises an incident if an outdated node is at the address from which it seemed to have
+// moved. That move was a copy's.
+func (n *Node) noteReturn(r *report) {
+	move := n.incidents.get(incident{Kind: incidentMove, Node: r.ID}.key())
+	if m, ok := n.member(r.ID); ok && r.Outdated != "" && move.From == r.Peer && string(m.Address) != r.Peer {
+		n.raiseTwin(r.ID, string(m.Address), r.Peer)
+	}
 }
 
 // twinRefusals are the recent errors of [Node.checkNoTwin], given or received.
@@ -97,7 +116,8 @@ func (t *twinRefusals) forgetOlderThan(age time.Duration) {
 
 func (n *Node) twinPeriod() time.Duration { return movedRounds * n.exchangeTimeout() }
 
-func (n *Node) noteTwin(refusal error) {
+// noteTwin reports whether the refusal is lasting.
+func (n *Node) noteTwin(refusal error) bool {
 	t, text := &n.twinRefusals, refusal.Error()
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -112,6 +132,7 @@ func (n *Node) noteTwin(refusal error) {
 		n.log.Error("a member runs twice", "error", refusal)
 	}
 	t.byText[text] = r
+	return r.isLasting
 }
 
 // twinTrouble describes a member that runs twice; "" if none is known.

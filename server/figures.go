@@ -4,9 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/replication/peer"
 	"github.com/firndb/firn/server/internal/metrics"
 )
 
@@ -99,14 +97,4 @@ func (n *Node) Chain() (index, hash uint64) {
 		return 0, 0
 	}
 	return r.engine.Chain()
-}
-
-// identity describes the node in handshakes with other nodes.
-func (n *Node) identity() peer.Identity {
-	r, err := n.current()
-	if err != nil {
-		return peer.Identity{}
-	}
-	cluster, history := r.engine.Identity()
-	return peer.Identity{Cluster: firn.ID(cluster), History: firn.ID(history)}
 }

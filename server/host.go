@@ -16,9 +16,9 @@ type host struct{ *Node }
 
 // Identity describes the node for handshakes.
 func (h host) Identity() service.Identity {
-	id := service.Identity{Node: h.config.ID, Release: Version()}
+	known := h.identity()
+	id := service.Identity{Node: h.config.ID, Release: Version(), Cluster: known.Cluster, History: known.History}
 	if r, err := h.current(); err == nil {
-		id.Cluster, id.History = r.engine.Identity()
 		status := r.raft.Status()
 		for _, n := range status.Nodes {
 			if n.ID == status.Leader {
@@ -37,7 +37,8 @@ func (h host) Status() (wire.ClusterStatus, error) {
 	}
 	s := r.raft.Status()
 	out := wire.ClusterStatus{Leader: s.Leader, Term: s.Term, Version: r.engine.ClusterVersion()}
-	out.Cluster, out.History = r.engine.Identity()
+	known := h.identity()
+	out.Cluster, out.History = known.Cluster, known.History
 	access, err := h.service.Asked()
 	if err != nil {
 		return wire.ClusterStatus{}, err

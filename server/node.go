@@ -44,7 +44,8 @@ type Node struct {
 	written   atomic.Uint64  // bytes written to the disk, in whole pages
 	opening   chan struct{}  // holds one element while a replica is being opened
 
-	connections connections.Registry
+	connections   connections.Registry
+	knownIdentity atomic.Pointer[peer.Identity] // nil: none yet
 
 	notingBackup sync.Mutex // held while the time of a backup is saved
 

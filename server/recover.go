@@ -64,8 +64,8 @@ func lookAtRemains(fs vfs.FS, dir, id string) (r Remains, err error) {
 // interrupted, the node refuses to start until Recover is run again.
 //
 // Entries that the lost nodes acknowledged and this one never received are
-// lost. The other nodes must never be started again with their old directories;
-// they refuse to connect to this one.
+// lost. The other nodes must never be started again with their old directories.
+// If they are, they refuse appends once they have reached this one.
 //
 // Errors: ErrInvalid if the directory does not belong to the node, or the node
 // has no vote or is the only voter; ErrUnavailable if it runs; ErrDamaged.
@@ -104,6 +104,11 @@ func recoverNode(raft *raftlog.Log, e *engine.Engine, id string, log *slog.Logge
 	})
 	if err != nil {
 		return r, err
+	}
+	if _, history := e.Identity(); history != (firn.ID{}) {
+		if err := replication.NoteRecovery(raft, id, history); err != nil {
+			return r, err
+		}
 	}
 	var done Restored
 	at, err := beginHistoryBehind(e, r.Index, r.Term, &done)

@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/replication"
+	"github.com/firndb/firn/replication/peer"
 	"github.com/firndb/firn/replication/raftlog"
 	"github.com/firndb/firn/server/internal/service"
 )
@@ -124,6 +125,7 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 			DiskFree: n.diskFree, DiskReserve: n.config.DiskReserve, ViewBytes: n.viewBytes, KeepBallast: n.keepBallast,
 		},
 		OnFatal:     func(err error) { n.replicaFailed(r, err) },
+		OnIdentity:  func(id peer.Identity) { n.knownIdentity.Store(&id) },
 		OnRemoved:   n.service.EndCalls,
 		OnDamage:    func(err error) { n.reopen(r, partStore, err) },
 		OnRestart:   func(reason string) { n.reopen(r, partNone, errors.New(reason)) },

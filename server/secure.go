@@ -46,6 +46,14 @@ func (n *Node) peerOptions() peer.Options {
 	return o
 }
 
+// identity describes the node in handshakes. It outlasts a replica that is opened again.
+func (n *Node) identity() peer.Identity {
+	if id := n.knownIdentity.Load(); id != nil {
+		return *id
+	}
+	return peer.Identity{}
+}
+
 // member reports whether a node may connect. It is asked about nodes with a
 // valid certificate, and about nodes that do not say which history they follow.
 //

@@ -23,9 +23,11 @@ func (h host) Warnings() (all []string) {
 		return nil // which every call is told
 	}
 	all = append(all, startWarnings(h.config.ID, h.config.Warnings)...)
-	if trouble := r.raft.Status().Trouble; trouble != "" {
-		all = append(all, trouble)
+	cluster := r.raft.Status()
+	if cluster.Trouble != "" {
+		all = append(all, cluster.Trouble)
 	}
+	all = append(all, cluster.Warnings...)
 	if ahead := h.storeAhead(r); ahead > aheadMax {
 		all = append(all, fmt.Sprintf("the store's time is %v ahead of this node's clock, since an event was appended with a clock that was wrong: new events carry the time %s until then",
 			ahead.Round(time.Second), h.env.Now().Add(ahead).UTC().Format(time.RFC3339)))

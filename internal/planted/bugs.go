@@ -115,6 +115,14 @@ const (
 	StalledLeaderStays   Bug = "stalled-leader-stays"
 )
 
+// Bugs of the guards against an operator's mistakes.
+const (
+	IdentityForgotten Bug = "identity-forgotten"
+	CommittedDropped  Bug = "committed-dropped"
+	OlderDiskVotes    Bug = "older-disk-votes"
+	LosersAppend      Bug = "losers-append"
+)
+
 // Bugs of moving layers to a bucket, and of deleting their objects.
 const (
 	AnyBucketTrusted    Bug = "any-bucket-trusted"

@@ -99,7 +99,8 @@ const (
 )
 
 // answer answers the calls on a connection, one after the other.
-func (p *Port) answer(conn net.Conn, from string) {
+func (p *Port) answer(conn net.Conn, h hello) {
+	isIdentified := p.isOurs(h.identity)
 	for {
 		_ = conn.SetReadDeadline(time.Now().Add(idleMax))
 		request := &watchedReader{Reader: conn, progress: func() { _ = conn.SetReadDeadline(time.Now().Add(p.opts.StallMax)) }}
@@ -110,7 +111,7 @@ func (p *Port) answer(conn net.Conn, from string) {
 		}
 		var reply []byte
 		if bad == nil {
-			reply, err = p.handle(from, kind, timeLeft, body)
+			reply, err = p.handle(h.from, kind, timeLeft, body)
 		}
 		status := byte(statusDone)
 		if err == nil && len(reply) > bodyBytesMax {
@@ -122,6 +123,9 @@ func (p *Port) answer(conn net.Conn, from string) {
 		_, err = writeSteadily(conn, callFrame(status, 0, reply), p.opts.StallMax)
 		if err != nil || bad != nil {
 			return // after a bad request, the start of the next one is unknown
+		}
+		if !isIdentified {
+			return // the next handshake may show another cluster
 		}
 	}
 }
@@ -207,7 +211,7 @@ func (p *Port) exchange(ctx context.Context, conn *idleConn, kind uint8, body []
 	if err == nil {
 		status, _, answer, err = readCall(&watchedReader{Reader: conn, progress: progress}, bodyBytesMax, func() { begun = true })
 	}
-	if reusable := stop() && ended() && err == nil; reusable {
+	if reusable := stop() && ended() && err == nil && conn.isIdentified; reusable {
 		p.pool(conn)
 	} else {
 		_ = conn.Close()

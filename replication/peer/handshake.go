@@ -13,19 +13,21 @@ import (
 
 // fits returns why two nodes must not communicate, or nil. The text describes
 // this node for the other one.
-func (p *Port) fits(theirs Identity) *firn.Error {
-	ours := p.opts.Identity()
+func (p *Port) fits(ours, theirs Identity, what purpose) *firn.Error {
 	if differ(ours.Cluster, theirs.Cluster) {
 		return firn.Errorf(firn.ErrForbidden, "node %s belongs to cluster %s, not %s; check the addresses", p.opts.Node, ours.Cluster, theirs.Cluster)
 	}
-	if differ(ours.History, theirs.History) {
-		return firn.Errorf(firn.ErrOtherHistory, "node %s follows history %s, not %s: the cluster was restored or recovered meanwhile; add the node that was left behind anew, with an empty directory", p.opts.Node, ours.History, theirs.History)
+	if differ(ours.History, theirs.History) && what != purposeNotice {
+		return firn.Errorf(firn.ErrOtherHistory, "node %s follows history %s, not %s: one of the two was restored or recovered; check the addresses, and keep both directories until you know which has your events", p.opts.Node, ours.History, theirs.History)
 	}
 	return nil
 }
 
-// differ reports whether two ids differ. An unknown (zero) id differs from
-// none.
+// isOurs reports whether an identity is known to be this node's.
+func (p *Port) isOurs(id Identity) bool { return !id.Cluster.IsZero() && id == p.opts.Identity() }
+
+// differ reports whether two ids are known to differ. Package replication decides what a node
+// without an id may do.
 func differ(a, b firn.ID) bool { return !a.IsZero() && !b.IsZero() && a != b }
 
 // greet performs the accepting side's part of the handshake. The caller must
@@ -67,8 +69,12 @@ func IsNotMember(err error) bool {
 // judge reads a hello and decides whether to accept it. A refusal is a
 // *firn.Error. sender is the node in the certificate, or "" without TLS.
 func (p *Port) judge(conn net.Conn, sender string) (hello, error) {
+	var stranger error
 	if sender != "" && !p.opts.Member(sender) {
-		return hello{from: sender}, firn.Errorf(firn.ErrForbidden, "node %s"+notMember+", as node %s knows it", sender, p.opts.Node)
+		stranger = firn.Errorf(firn.ErrForbidden, "node %s"+notMember+", as node %s knows it", sender, p.opts.Node)
+	}
+	if stranger != nil && p.currentNotice() == nil {
+		return hello{from: sender}, stranger
 	}
 	body, err := readFrame(conn, helloBytesMax)
 	if err != nil {
@@ -78,15 +84,21 @@ func (p *Port) judge(conn net.Conn, sender string) (hello, error) {
 	if err != nil {
 		return hello{}, err
 	}
+	if stranger != nil && h.purpose != purposeNotice {
+		return h, stranger
+	}
 	if sender != "" && h.from != sender {
 		return h, firn.Errorf(firn.ErrForbidden, "the certificate is of node %s, and not of node %.80q, whose connection this is said to be", sender, h.from)
 	}
-	if refusal := p.fits(h.identity); refusal != nil {
+	ours := p.opts.Identity()
+	if refusal := p.fits(ours, h.identity, h.purpose); refusal != nil {
 		return h, refusal
 	}
-	// A new node has no history. A node that was killed may also have none for a
-	// moment.
-	if ours := p.opts.Identity(); !ours.History.IsZero() && h.identity.History.IsZero() && !p.opts.Member(h.from) {
+	if h.purpose == purposeNotice {
+		return h, nil
+	}
+	// A new node has no history. Nor has one of an older release for a while after a crash.
+	if !ours.History.IsZero() && h.identity.History.IsZero() && !p.opts.Member(h.from) {
 		return h, firn.Errorf(firn.ErrForbidden, "node %s"+notMember+", as node %s knows it, and does not say which history it follows", h.from, p.opts.Node)
 	}
 	if h.to != "" && h.to != p.opts.Node {
@@ -109,17 +121,20 @@ func (p *Port) judge(conn net.Conn, sender string) (hello, error) {
 }
 
 // dial connects to an address and performs the calling side's part of the
-// handshake. to is the id of the expected node, or "" for any.
-func (p *Port) dial(ctx context.Context, to, addr string, what purpose) (net.Conn, error) {
+// handshake. to is the id of the expected node, or "" for any. isIdentified says
+// that both nodes knew their cluster.
+func (p *Port) dial(ctx context.Context, to, addr string, what purpose) (_ net.Conn, isIdentified bool, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, p.opts.HandshakeMax)
 	defer cancel()
 	raw, err := p.opts.Network.Dial(ctx, addr)
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrUnavailable, "node %s cannot be reached at %s: %v", orAny(to), addr, err)
+		return nil, false, firn.Errorf(firn.ErrUnavailable, "node %s cannot be reached at %s: %v", orAny(to), addr, err)
 	}
 	// The context also limits the handshake.
 	stop := context.AfterFunc(ctx, func() { _ = raw.SetDeadline(time.Unix(1, 0)) })
-	conn, err := p.introduce(ctx, raw, to, addr, what)
+	wasKnown := p.isOurs(p.opts.Identity())
+	var theirs Identity
+	conn, err := p.introduce(ctx, raw, to, addr, what, &theirs)
 	if !stop() && err == nil {
 		err = ctx.Err()
 	}
@@ -127,14 +142,14 @@ func (p *Port) dial(ctx context.Context, to, addr string, what purpose) (net.Con
 		_ = raw.Close()
 		var refusal *firn.Error
 		if errors.As(err, &refusal) {
-			return nil, refusal
+			return nil, false, refusal
 		}
-		return nil, firn.Errorf(firn.ErrUnavailable, "the handshake with node %s at %s failed: %v", orAny(to), addr, err)
+		return nil, false, firn.Errorf(firn.ErrUnavailable, "the handshake with node %s at %s failed: %v", orAny(to), addr, err)
 	}
-	return conn, nil
+	return conn, wasKnown && p.isOurs(theirs), nil
 }
 
-func (p *Port) introduce(ctx context.Context, conn net.Conn, to, addr string, what purpose) (net.Conn, error) {
+func (p *Port) introduce(ctx context.Context, conn net.Conn, to, addr string, what purpose, theirs *Identity) (net.Conn, error) {
 	conn, answering, err := p.secureDialled(ctx, conn)
 	if err != nil {
 		return nil, err
@@ -158,9 +173,10 @@ func (p *Port) introduce(ctx context.Context, conn net.Conn, to, addr string, wh
 		w.refusal.Message = fmt.Sprintf("%s refused: %s", addr, w.refusal.Message)
 		return nil, w.refusal
 	}
-	if refusal := p.fits(w.identity); refusal != nil {
+	if refusal := p.fits(p.opts.Identity(), w.identity, what); refusal != nil {
 		return nil, refusal
 	}
+	*theirs = w.identity
 	if answering != "" && w.node != answering {
 		return nil, firn.Errorf(firn.ErrForbidden, "at %s answers the certificate of node %s, in the name of node %s", addr, answering, w.node)
 	}

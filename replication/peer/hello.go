@@ -45,6 +45,7 @@ const (
 	purposeCall    purpose = 2
 	purposeTunnel  purpose = 3
 	purposeEntries purpose = 4
+	purposeNotice  purpose = 5
 
 	// withNotes is added to purposeRaft or purposeEntries to ask for progress notes.
 	withNotes purpose = 128

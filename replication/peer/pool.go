@@ -13,6 +13,8 @@ type idleConn struct {
 	net.Conn
 	node, addr string      // as requested by the caller
 	expire     *time.Timer // runs while the connection is in the pool
+
+	isIdentified bool // both nodes knew their cluster; otherwise the connection serves one call
 }
 
 // connection takes a connection for calls from the pool, or dials a new one.
@@ -23,11 +25,11 @@ func (p *Port) connection(ctx context.Context, node, addr string) (conn *idleCon
 	if p.ctx.Err() != nil {
 		return nil, false, firn.Errorf(firn.ErrUnavailable, "the peer port of node %s is closed", p.opts.Node)
 	}
-	raw, err := p.dial(ctx, node, addr, purposeCall)
+	raw, isIdentified, err := p.dial(ctx, node, addr, purposeCall)
 	if err != nil {
 		return nil, false, err
 	}
-	return &idleConn{Conn: raw, node: node, addr: addr}, false, nil
+	return &idleConn{Conn: raw, node: node, addr: addr, isIdentified: isIdentified}, false, nil
 }
 
 func (p *Port) unpool(node, addr string) *idleConn {

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/firndb/firn"
@@ -20,6 +21,8 @@ type Port struct {
 	cancel   context.CancelFunc
 
 	running sync.WaitGroup // the accepting goroutine and one for each connection
+
+	notice atomic.Pointer[[]byte] // see SetNotice
 
 	// Guarded by mu.
 	mu       sync.Mutex
@@ -164,11 +167,14 @@ func (p *Port) serve(raw net.Conn) {
 		return
 	}
 	defer p.dismiss(raw)
-	if h.purpose == purposeTunnel {
+	switch h.purpose {
+	case purposeTunnel:
 		p.serveTunnel(conn, h.from)
-		return
+	case purposeNotice:
+		p.serveNotice(conn)
+	default:
+		p.answer(conn, h)
 	}
-	p.answer(conn, h.from)
 }
 
 // current returns the stream layer that gets Raft's connections, or nil.

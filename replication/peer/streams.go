@@ -90,10 +90,10 @@ func (s *Streams) dial(to raft.ServerAddress, timeout time.Duration, what purpos
 	if !known {
 		node, addr = "", string(to)
 	}
-	conn, err := s.port.dial(ctx, node, addr, what|withNotes)
+	conn, _, err := s.port.dial(ctx, node, addr, what|withNotes)
 	noted := err == nil
 	if errors.Is(err, firn.ErrUnsupported) { // an older release
-		conn, err = s.port.dial(ctx, node, addr, what)
+		conn, _, err = s.port.dial(ctx, node, addr, what)
 	}
 	if err != nil {
 		return nil, err

@@ -10,7 +10,7 @@ import (
 
 // DialTunnel connects to the listener that [Port.Tunnels] has returned on another node.
 func (p *Port) DialTunnel(ctx context.Context, node, addr string) (net.Conn, error) {
-	conn, err := p.dial(ctx, node, addr, purposeTunnel)
+	conn, _, err := p.dial(ctx, node, addr, purposeTunnel)
 	if err != nil {
 		return nil, err
 	}

@@ -82,6 +82,8 @@ func (l *Log) beginEntries(entries []*raft.Log) (_ place, err error) {
 // writeEntries completes, writes and syncs the frame. After an error the log has
 // failed.
 func (l *Log) writeEntries(p place, entries []*raft.Log) error {
+	values := l.takeLater()
+	l.frame.setValues(values)
 	begin := p.at + int64(len(l.frame.b))
 	for _, e := range entries {
 		l.frame.entry(e)
@@ -98,6 +100,7 @@ func (l *Log) writeEntries(p place, entries []*raft.Log) error {
 		begin = end
 	}
 	l.state.added(entries[0].Index, entries[len(entries)-1].Index)
+	l.state.setValues(values)
 	l.wrote(p)
 	return nil
 }

@@ -55,6 +55,7 @@ type Log struct {
 	closed   bool
 	state    state  // only changed while writing is also held, so a writer can read it without mu
 	held     []byte // LastVoteTerm that is not written yet; nil: none
+	later    []laterValue
 	segments []*segment
 	recent   recent
 	keeper   keeper

@@ -1,0 +1,83 @@
+package replication
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/planted"
+)
+
+// Two nodes conflict if they have committed different entries at one index. Each may have the only
+// copy of acknowledged events, so neither gives way: they exchange no entries or votes (trust.go).
+// A node stops, with its data as it is, if the cluster continues with the other entries.
+
+// keepDirectory is the advice for a node that stops with data that the others may lack.
+const keepDirectory = `Keep this data directory: it may hold the only copy of acknowledged events. See "A node conflicts with its cluster" in the troubleshooting guide`
+
+// stopForConflict stops this node, and returns why.
+func (n *Node) stopForConflict(what string, args ...any) error {
+	err := firn.Errorf(firn.ErrDamaged, "node %s has committed entries that its cluster lacks: "+what+
+		". Some node ran on an older or copied disk. "+keepDirectory, append([]any{n.o.ID}, args...)...)
+	n.fatal(err)
+	return err
+}
+
+// checkRemoval is called before entries are removed from the log. A snapshot covers those that are
+// trimmed. All others make way for a leader's.
+func (n *Node) checkRemoval(first, last uint64) error {
+	snapshot, _ := n.o.Log.Snapshot()
+	committed := n.noteCommitted()
+	if last <= snapshot.Index || first > committed || planted.Is(planted.CommittedDropped) {
+		return nil
+	}
+	return n.stopForConflict("the leader told it to drop the entries %d to %d", first, committed)
+}
+
+// checkImage is called before an image is received, which replaces all data.
+func (n *Node) checkImage(request *raft.InstallSnapshotRequest) error {
+	if !n.conflicts(tip{entryID: entryID{request.LastLogIndex, request.LastLogTerm}}) {
+		return nil
+	}
+	return n.stopForConflict("the leader %s sent a copy of the store at index %d, term %d", request.ID, request.LastLogIndex, request.LastLogTerm)
+}
+
+func (n *Node) conflicts(theirs tip) bool {
+	n.noteCommitted()
+	return n.committed.conflicts(theirs) && !planted.Is(planted.CommittedDropped)
+}
+
+// noteCommitted returns the highest index that this node has ever known to be committed.
+func (n *Node) noteCommitted() uint64 {
+	if r := n.transport.raft.Load(); r != nil {
+		n.committed.note(n.o.Log.LimitToSynced(r.CommitIndex()))
+	}
+	return n.committed.index.Load()
+}
+
+// judgeConflicts stops this node if it conflicts with a majority, or with the only leader that it
+// could follow.
+func (n *Node) judgeConflicts() {
+	conflicting, leader := n.trust.conflicting()
+	voters := n.voters()
+	against := slices.DeleteFunc(conflicting, func(id string) bool { return !slices.Contains(voters, id) })
+	isAlone := slices.Equal(voters, []string{n.o.ID}) // it has elected itself, perhaps from a disk that predates the others
+	switch {
+	case len(against) > len(voters)/2:
+		_ = n.stopForConflict("the log of %s has others", strings.Join(against, " and "))
+	case leader != "" && (isAlone || !n.knowsLeader()):
+		_ = n.stopForConflict("the log of the leader %s has others", leader)
+	}
+}
+
+// voters returns the ids of the members that have a vote.
+func (n *Node) voters() (ids []string) {
+	for _, m := range n.memberList() {
+		if m.Voter {
+			ids = append(ids, m.ID)
+		}
+	}
+	return ids
+}

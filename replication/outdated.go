@@ -1,0 +1,181 @@
+package replication
+
+import (
+	"context"
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/firndb/firn"
+)
+
+// An outdated node runs on an older copy of its directory (lineage.go). It may have voted in terms,
+// and acknowledged entries, that it does not remember. It recovers in three steps:
+//
+//  1. It takes no part in Raft.
+//  2. It learns a floor: a term and an end of the log that are at least those that it has forgotten.
+//     A confirmed leader has them, and so have all other voters together. Then it takes entries, but
+//     votes only in later terms, and for logs that reach the floor.
+//  3. Once its own log reaches the floor, it is an ordinary member.
+//
+// docs/internals/decisions/replication-known-disks.md explains why that is safe.
+
+type outdated struct {
+	floor atomic.Pointer[floor] // nil: the node is not outdated
+}
+
+type floor struct {
+	isKnown bool
+	term    uint64
+	last    entryID
+}
+
+var errOutdated = firn.Errorf(firn.ErrUnavailable, "this node runs on an older copy of its data directory, and has not caught up yet")
+
+func (o *outdated) is() bool { return o.floor.Load() != nil }
+
+// check returns an error if a request must not pass, in either direction.
+func (o *outdated) check(request any) error {
+	f := o.floor.Load()
+	if f == nil || f.isKnown && f.allows(request) {
+		return nil
+	}
+	return errOutdated
+}
+
+func (f *floor) allows(request any) bool {
+	switch r := request.(type) {
+	case *raft.AppendEntriesRequest:
+		return r.Term >= f.term
+	case *raft.InstallSnapshotRequest:
+		return r.Term >= f.term
+	case *raft.RequestPreVoteRequest: // of any term, because its answer tells the candidate a later one
+		return !entryID{r.LastLogIndex, r.LastLogTerm}.isBefore(f.last)
+	case *raft.RequestVoteRequest:
+		return r.Term > f.term && !entryID{r.LastLogIndex, r.LastLogTerm}.isBefore(f.last)
+	}
+	return false
+}
+
+// becomeOutdated acts on a sighting that this directory lacks.
+func (n *Node) becomeOutdated(witness *report, s sighting, what string) {
+	why := fmt.Sprintf("node %s runs on an older copy of its data directory: node %s has seen it with %s", n.o.ID, witness.ID, what)
+	if m, ok := n.member(witness.ID); ok && string(m.Address) == witness.Peer && n.hasLeftAddress() {
+		self, _ := n.member(n.o.ID)
+		n.fatal(firn.Errorf(firn.ErrInvalid, "%s. Only the newest directory of a node can move it, here from %s to %s. "+
+			"Start that one. If it is lost, use firn cluster remove %s, and join with a new directory. For staging, use firn restore --copy", why, self.Address, n.o.Port.Addr(), n.o.ID))
+		return
+	}
+	n.outdated.floor.Store(new(floor))
+	n.log.Warn("this node does not vote until it has caught up", "reason", why)
+	_ = n.lineage.change(func(r *lineageRecord) { // if this fails, the log stops the node
+		r.Outdated, r.Noted = why, withMark(r.Noted, s.Mark)
+		n.outdated.floor.Store(new(floor)) // again, in case catchUpOutdated has just ended an earlier time
+	})
+	n.exchange.now()
+}
+
+// hasLeftAddress reports whether this node runs at another address than its directory did before.
+// The recorded address may be another name for the same one.
+func (n *Node) hasLeftAddress() bool {
+	if !n.hasMoved() {
+		return false
+	}
+	self, _ := n.member(n.o.ID)
+	there, err := n.askOwnAddress(string(self.Address))
+	return err != nil || there.Process != n.process
+}
+
+// catchUpOutdated does steps 2 and 3 after each exchange.
+func (n *Node) catchUpOutdated() {
+	f := n.outdated.floor.Load()
+	if f == nil {
+		return
+	}
+	if last, err := lastEntry(n.o.Log); f.isKnown && err == nil && last.Term >= f.term && !last.isBefore(f.last) {
+		_ = n.lineage.change(func(r *lineageRecord) { // if this fails, the log stops the node
+			if n.outdated.floor.CompareAndSwap(f, nil) {
+				r.Outdated = ""
+				n.log.Info("this node has caught up, and votes again")
+			}
+		})
+		return
+	}
+	// Each floor is safe. A lower one helps if the node that had the higher one is lost.
+	if next := n.findFloor(); next.isKnown && (!f.isKnown || next.last.isBefore(f.last) || next.term < f.term) {
+		n.outdated.floor.CompareAndSwap(f, &next)
+	}
+}
+
+func (n *Node) findFloor() floor {
+	for _, m := range n.others() {
+		if p := n.exchange.peer(m.ID); p.up && (p.report.Leads || p.report.Last == nil) { // an older release does not say
+			if f := n.askFloor(m.ID, &p.report); f.isKnown {
+				return f
+			}
+		}
+	}
+	if len(n.unheardVoters()) > 0 {
+		return floor{}
+	}
+	f := floor{isKnown: true}
+	for _, m := range n.others() {
+		if p := n.exchange.peer(m.ID); m.Voter && p.report.Last != nil {
+			f.term = max(f.term, p.report.Term)
+			if f.last.isBefore(*p.report.Last) {
+				f.last = *p.report.Last
+			}
+		}
+	}
+	return f
+}
+
+// askFloor has a member prove that it leads.
+func (n *Node) askFloor(id string, r *report) floor {
+	ctx, cancel := context.WithTimeout(n.ctx, n.exchangeTimeout())
+	defer cancel()
+	body, err := n.askMember(ctx, id, callReadIndex, nil)
+	if err != nil || len(body) != 8 {
+		return floor{}
+	}
+	f := floor{isKnown: true, term: r.Term, last: entryID{binary.BigEndian.Uint64(body), r.Term}}
+	if r.Last != nil {
+		f.last.Index = max(f.last.Index, r.Last.Index)
+	}
+	return f
+}
+
+// unheardVoters returns the other voters that do not say where their logs end. They include those
+// that were added after this directory was copied.
+func (n *Node) unheardVoters() (ids []string) {
+	voters := n.voters()
+	for _, m := range n.others() {
+		if p := n.exchange.peer(m.ID); p.up {
+			voters = append(voters, p.voters...)
+		}
+	}
+	slices.Sort(voters)
+	for _, id := range slices.Compact(voters) {
+		if p := n.exchange.peer(id); id != n.o.ID && (!p.up || p.report.Last == nil) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// outdatedTrouble says why this node does not vote, and what it waits for; "": it is not outdated.
+func (n *Node) outdatedTrouble() string {
+	f, why := n.outdated.floor.Load(), n.lineage.record.Load().Outdated
+	if f == nil || why == "" {
+		return ""
+	}
+	if unheard := n.unheardVoters(); !f.isKnown && len(unheard) > 0 {
+		return fmt.Sprintf("%s. It does not vote, because it may have forgotten events that only %s has. Start that node; if it is lost for good and there is no leader, see firn cluster recover",
+			why, strings.Join(unheard, " or "))
+	}
+	return why + ". It does not vote until it has caught up"
+}
