@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"context"
 	"slices"
 	"strings"
 
@@ -47,6 +48,17 @@ func (n *Node) checkImage(request *raft.InstallSnapshotRequest) error {
 func (n *Node) conflicts(theirs tip) bool {
 	n.noteCommitted()
 	return n.committed.conflicts(theirs) && !planted.Is(planted.CommittedDropped)
+}
+
+// tellConflict repeats a question if its answer shows a conflict that only this node can see. This
+// node may stop in a moment. The member would then not warn, and if the question has made it
+// outdated, it would wait for this node forever.
+func (n *Node) tellConflict(ctx context.Context, m member, q question, a *answerReport) {
+	if a.Conflicts || !n.showsCluster(&a.Report) || !n.conflicts(a.Report.Tip) {
+		return
+	}
+	q.Report.Conflicts = true
+	_, _ = n.askMember(ctx, m.ID, callStatus, encode(q)) // if it is lost, the next exchange or start repeats it
 }
 
 // noteCommitted returns the highest index that this node has ever known to be committed.

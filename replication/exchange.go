@@ -219,6 +219,7 @@ func (n *Node) ask(ctx context.Context, m member, q question) {
 	a, err := n.askStatus(ctx, m, encode(q))
 	half := (n.o.Elapsed() - begun) / 2
 	if err == nil {
+		n.tellConflict(ctx, m, q, &a)
 		err = n.meet(&a.Report, a.Seen, &a)
 	}
 	if err == nil {

@@ -124,7 +124,7 @@ func (n *Node) findFloor() floor {
 	}
 	f := floor{isKnown: true}
 	for _, m := range n.others() {
-		if p := n.exchange.peer(m.ID); m.Voter && p.report.Last != nil {
+		if p := n.exchange.peer(m.ID); m.Voter && p.report.Last != nil && !n.trust.get(m.ID).conflicts {
 			f.term = max(f.term, p.report.Term)
 			if f.last.isBefore(*p.report.Last) {
 				f.last = *p.report.Last
@@ -150,7 +150,8 @@ func (n *Node) askFloor(id string, r *report) floor {
 }
 
 // unheardVoters returns the other voters that do not say where their logs end. They include those
-// that were added after this directory was copied.
+// that were added after this directory was copied, but none that conflicts with this node, which can
+// never take its entries.
 func (n *Node) unheardVoters() (ids []string) {
 	voters := n.voters()
 	for _, m := range n.others() {
@@ -160,7 +161,8 @@ func (n *Node) unheardVoters() (ids []string) {
 	}
 	slices.Sort(voters)
 	for _, id := range slices.Compact(voters) {
-		if p := n.exchange.peer(id); id != n.o.ID && (!p.up || p.report.Last == nil) {
+		p := n.exchange.peer(id)
+		if isHeard := p.up && p.report.Last != nil; id != n.o.ID && !isHeard && !n.trust.get(id).conflicts {
 			ids = append(ids, id)
 		}
 	}

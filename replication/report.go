@@ -79,6 +79,7 @@ type report struct {
 	HashIndex uint64     `json:"hash_index,omitempty"` // see Machine.Chain
 	Hash      uint64     `json:"hash,omitempty"`
 	Incidents []incident `json:"incidents,omitempty"`
+	Conflicts bool       `json:"conflicts,omitempty"` // with the node that is asked; see tellConflict
 }
 
 // firstDoor is the one door that nodes of the first release know. They send and

@@ -92,7 +92,8 @@ var errConflict = firn.Errorf(firn.ErrForbidden, "their committed entries differ
 func (n *Node) meet(r *report, seen sightings, answer *answerReport) error {
 	s := standing{address: r.Peer, process: r.Process, heard: time.Now(), leads: r.Leads}
 	level, err := n.trustLevel(r)
-	if err == nil && (answer != nil && answer.Conflicts || n.conflicts(r.Tip)) {
+	isTold := r.Conflicts || answer != nil && answer.Conflicts
+	if err == nil && (isTold || n.conflicts(r.Tip)) {
 		s.conflicts, err = true, fmt.Errorf("node %s conflicts with node %s: %w", r.ID, n.o.ID, errConflict)
 	}
 	if err != nil {
