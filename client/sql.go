@@ -120,7 +120,11 @@ func (w *watching) attempt(ctx context.Context) error {
 	if now := t.store.history; !w.history.IsZero() && !now.IsZero() && now != w.history {
 		return firn.Errorf(firn.ErrOtherHistory, "the store has history %s, and the last answer was from history %s; it was restored, so start again", now, w.history)
 	}
-	result, err := f.nextAnswer(ctx, t.queryDeadline())
+	deadline := t.queryDeadline()
+	if err := t.awaitStart(ctx, f); err != nil {
+		return err
+	}
+	result, err := f.nextAnswer(ctx, deadline)
 	if err != nil {
 		return err
 	}

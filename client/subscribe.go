@@ -79,13 +79,16 @@ func (s *subscribing) attempt(ctx context.Context, t *tries) (over bool, err err
 		return false, err
 	}
 	defer f.end()
+	if err := t.awaitStart(ctx, f); err != nil {
+		return false, err
+	}
 	d := decoders.Get().(*decoder)
 	defer d.release()
 	s.caughtUp = false
 	for {
 		deadline := t.deadline
 		if s.caughtUp {
-			deadline = time.Time{}
+			deadline = time.Time{} // the connection's pings notice a node that hangs
 		}
 		got, err := f.next(ctx, deadline)
 		if err != nil {

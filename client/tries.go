@@ -23,7 +23,8 @@ type tries struct {
 	inspects bool   // it only asks how one node is, which need not know its cluster yet
 	deadline time.Time
 
-	cluster firn.ID // the only one in which the call may continue; zero: the client's
+	cluster firn.ID  // the only one in which the call may continue; zero: the client's
+	stalled []string // addresses that were passed over since the last progress; see awaitStart
 
 	address  string // of the current or the last attempt
 	conn     *conn  // of that attempt; nil: it has got none
@@ -57,7 +58,7 @@ func (c *Client) newTries(local bool, pinned string) tries {
 // progress restarts the time limit of the call.
 func (t *tries) progress() {
 	t.deadline = time.Now().Add(t.client.o.Timeout)
-	t.hops, t.failures = 0, 0
+	t.hops, t.failures, t.stalled = 0, 0, nil
 }
 
 // elsewhereAfter is how long a call waits for a new connection before it tries

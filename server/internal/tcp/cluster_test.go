@@ -11,6 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/tcp/tcptest"
 )
 
@@ -19,9 +20,9 @@ var ownCluster, otherCluster = firn.ID{1}, firn.ID{2}
 // of makes a node one of this cluster, with this store.
 func of(cluster firn.ID, store firn.Store) func(*tcptest.Backend) {
 	return func(b *tcptest.Backend) {
-		node, status := b.Is.Node, b.OnStatus
+		node := b.Is.Node
 		b.Is, b.Store = tcptest.New(store).Is, store
-		b.Is.Node, b.Is.Cluster, b.OnStatus = node, cluster, status
+		b.Is.Node, b.Is.Cluster = node, cluster
 	}
 }
 
@@ -211,6 +212,33 @@ func TestSubscriptionLeavesSilentNode(t *testing.T) {
 				if _, err := c.store.Append(ctx, firn.To("s", firn.Any, firn.Draft{Type: "T"})); err != nil {
 					t.Fatal(err)
 				}
+			}
+		}
+	})
+}
+
+// The node answers pings, and holds every call that needs the leader.
+func TestSubscriptionPassesOverCutOffNode(t *testing.T) {
+	withChangingCluster(t, func(t *testing.T, c *changingCluster) {
+		c.setMembers("a", "b")
+		c.start("a")
+		c.start("b", func(b *tcptest.Backend) {
+			b.OnSubscribe = func(ctx context.Context, _ firn.Query) (service.Subscription, error) {
+				<-ctx.Done()
+				return nil, ctx.Err()
+			}
+			b.OnHead = func(ctx context.Context, _ firn.Consistency) (firn.Position, time.Time, error) {
+				<-ctx.Done()
+				return 0, time.Time{}, ctx.Err()
+			}
+		})
+		db := c.dial("a:7400,b:7400")
+		for range 2 { // subscriptions go to the nodes in turn
+			for _, err := range db.Subscribe(t.Context(), firn.Query{All: true}) {
+				if err != nil {
+					t.Fatal(err)
+				}
+				break
 			}
 		}
 	})
