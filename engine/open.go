@@ -71,7 +71,7 @@ func open(dir string, o Options) (*Engine, error) {
 	e := &Engine{layerPermits: make(chan struct{}, cmp.Or(o.FollowerLayers, layerPermitsMax)), counts: count.NewCache(o.CacheBytes / countsShare)}
 	s, err := store.Open(store.Options{
 		FS: o.FS, Dir: dir, DataDir: data, ReadOnly: o.ReadOnly, Knows: o.Knows,
-		Logger: o.Logger, OnFatal: o.OnFatal, OnDamage: o.OnDamage, Objects: o.Archive, ArchivePatient: o.ArchivePatient,
+		Logger: o.Logger, OnFatal: o.OnFatal, OnDamage: o.OnDamage, Objects: o.Archive, ArchivePatient: o.ArchivePatient, OpenFiles: o.OpenFiles,
 		BlockCacheBytes: o.CacheBytes / blocksShare, LayerCacheBytes: o.CacheBytes / layersShare, ArchiveCacheBytes: o.ArchiveCacheBytes,
 	}, func(s *store.Store) error { return e.start(s, o) })
 	if err != nil {

@@ -28,6 +28,7 @@ type Options struct {
 	ArchivePatient    bool    // requests to Archive have no time limit, because it retries and gives up by itself
 	ArchiveCacheBytes int64   // for pages of objects, on the disk; 0: 1 GiB
 
+	OpenFiles      int // tables that are kept open; 0, and the most: 1,513
 	FollowerLayers int // layers that all followers together may hold beside the cache; 0: 8
 }
 

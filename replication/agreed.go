@@ -34,7 +34,7 @@ func clockDoubt(offsets []time.Duration, members int, ahead time.Duration) time.
 func (n *Node) CheckNotBehind() error {
 	if behind := -n.clock.look().ahead; behind > clockRefuse {
 		return firn.Errorf(firn.ErrUnavailable, "this node's clock is %v behind what it has shown before, or the other members', so it counts no duration from now; nothing was done. Give a moment, or set the clock. A single node believes it after %v without another jump",
-			behind.Round(time.Second), steadyTime)
+			behind.Round(time.Second), steadyFor(behind).Round(time.Second))
 	}
 	return nil
 }

@@ -48,7 +48,7 @@ func aheadOfMedians(offsets []time.Duration) (low, high time.Duration) {
 // ahead would give all later events at least this time.
 //
 // A node without other members has nobody to ask. It accepts a jump once its
-// clock has run steadily for steadyTime.
+// clock has run steadily for a while: see steadyFor.
 type clock struct {
 	now     func() time.Time     // set by Open, then only read
 	elapsed func() time.Duration // the same; see Options
@@ -65,9 +65,17 @@ type clock struct {
 }
 
 const (
-	steadyTime = 10 * time.Minute // how long a clock must run steadily after a jump
+	steadyTime = 10 * time.Minute // the longest that a clock must run steadily after a jump
 	leapMin    = time.Hour        // after a longer jump, scavenging might remove young events
 )
+
+// steadyFor returns how long a clock must run steadily after a jump. Accepting a wrong jump
+// dates events wrongly for as long as the jump, so a longer wait would do more harm than it
+// prevents. A jump of clockRefuse is accepted at once; subtracting it also covers the delay
+// of the comparisons.
+func steadyFor(jump time.Duration) time.Duration {
+	return min(jump.Abs()-clockRefuse, steadyTime)
+}
 
 // look is a reading of the clock.
 type look struct {
@@ -161,7 +169,7 @@ func (c *clock) compareAlone(seen look) {
 		if c.jumped == (look{}) || c.jumped.jump(seen).Abs() > clockRefuse {
 			c.jumped = seen
 		}
-		if seen.at-c.jumped.at < steadyTime {
+		if seen.at-c.jumped.at < steadyFor(seen.ahead) {
 			return
 		}
 	}
@@ -170,13 +178,13 @@ func (c *clock) compareAlone(seen look) {
 
 // untilSteady returns how long the clock must still run steadily until a jump is
 // accepted.
-func (c *clock) untilSteady() time.Duration {
+func (c *clock) untilSteady(jump time.Duration) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.jumped == (look{}) {
-		return steadyTime
+		return steadyFor(jump)
 	}
-	return max(0, steadyTime-(c.elapsed()-c.jumped.at))
+	return max(0, steadyFor(jump)-(c.elapsed()-c.jumped.at))
 }
 
 // isCompared reports whether the clock was compared with the others', or with its own
@@ -268,7 +276,7 @@ func (n *Node) checkClock() *firn.Error {
 func (n *Node) clockTrouble() *firn.Error {
 	if ahead, off := n.clockOff(); off && n.clock.isAlone() {
 		return firn.Errorf(firn.ErrUnavailable, "this node's clock has jumped ahead by %v, and events would carry its time for good; nothing was done. If the clock is wrong, set it. If it is right, wait: it is believed after %v more without another jump, or at once when the node is started again",
-			ahead.Round(time.Second), n.clock.untilSteady().Round(time.Second))
+			ahead.Round(time.Second), n.clock.untilSteady(ahead).Round(time.Second))
 	} else if off {
 		return firn.Errorf(firn.ErrUnavailable, "this node's clock is %v ahead of the other members', more than %v in either direction keeps it from appending; nothing was done. Set the clock", ahead, clockRefuse)
 	}

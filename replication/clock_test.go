@@ -88,3 +88,21 @@ func TestMachineSleeps(t *testing.T) {
 		})
 	}
 }
+
+func TestShortJumpCostsAShortWait(t *testing.T) {
+	for _, jump := range []time.Duration{6 * time.Second, 17 * time.Second, 5 * time.Minute} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, "n1").start()
+			s := c.write("first")
+			time.Sleep(3 * time.Second)
+			s.ahead.Store(int64(jump))
+			if err := s.node.CheckProgress(); !errors.Is(err, firn.ErrUnavailable) {
+				t.Errorf("after a jump of %v, the node is ready, or: %v", jump, err)
+			}
+			waited := c.await("the jump is accepted", jump, func() bool { return s.node.CheckProgress() == nil })
+			if err := s.propose("second", 10); err != nil || waited < jump-5*time.Second {
+				t.Errorf("%v after a jump of %v: %v", waited, jump, err)
+			}
+		})
+	}
+}

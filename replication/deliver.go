@@ -109,8 +109,11 @@ func (t *transport) prepare(l *letter) bool {
 	return true
 }
 
-// correct changes a leader's request where the library would handle it wrongly.
+// correct counts a leader's request, and changes it where the library would handle it wrongly.
 func (t *transport) correct(request *raft.AppendEntriesRequest) {
+	if !isBeat(request) {
+		t.requests.Add(1)
+	}
 	if !t.rules.uncovered {
 		cover(t.log, request)
 	}

@@ -91,7 +91,7 @@
 // Besides Raft's own, one goroutine each sends entries, runs rounds of
 // linearizable reads, asks the other nodes for their status every second and
 // acts on it, follows leadership, truncates the log, sends images to the nodes
-// that have asked for one, watches the commit index, and watches the disk. There
+// that have asked for one, and watches the commit index, outages or the disk. There
 // is also one for each entry that is being replicated (at most two), and one
 // while a leader writes an entry.
 package replication

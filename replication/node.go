@@ -52,6 +52,7 @@ type Node struct {
 	clock      clock
 	progress   progress
 	stepDown   stepDown
+	outage     outage
 	wanted     chan raft.Server       // members that have asked for an image
 	damage     atomic.Pointer[string] // to the machine's data; nil: none is known
 	purge      atomic.Uint64          // the index through which PurgeLog wants the log removed; 0: it does not run
@@ -102,6 +103,7 @@ func Open(o Options) (*Node, error) {
 	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.opened, n.process = o.Elapsed(), firn.NewID()
+	n.outage.end()
 	n.clock.open(o.Now, o.Elapsed)
 	if err := n.loadRecords(); err != nil {
 		n.cancel()
@@ -145,6 +147,7 @@ func Open(o Options) (*Node, error) {
 	n.running.Go(n.saveRecords)
 	n.running.Go(func() { o.Tasks.Run(n.ctx, task.Replica, n.trimTask()) })
 	n.running.Go(n.runImages)
+	n.running.Go(n.watchOutage)
 	if !o.rules.noWatchdogs {
 		n.running.Go(n.watch)
 		n.running.Go(n.watchCommits)
@@ -261,6 +264,9 @@ func (n *Node) fatal(err error) {
 	n.queue.abandon(n.explain(err))
 	go n.o.OnFatal(known)
 }
+
+// Fail ends this node's part in the cluster for a reason that only its owner can see.
+func (n *Node) Fail(err error) { n.fatal(err) }
 
 func (n *Node) failure() *firn.Error { return n.failed.Load() }
 

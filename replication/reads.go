@@ -41,7 +41,7 @@ type roundEnd struct {
 // asks the leader.
 //
 // Errors: [firn.ErrUnavailable] if there is no leader or it cannot be reached,
-// or the error of the context.
+// or this node has an outage (outage.go), or the error of the context.
 func (n *Node) ReadIndex(ctx context.Context) error {
 	index, err := n.reads.index(ctx)
 	if err != nil {
@@ -50,7 +50,7 @@ func (n *Node) ReadIndex(ctx context.Context) error {
 	if planted.Is(planted.ReadBeforeApplied) { // what is committed may not be applied yet
 		return nil
 	}
-	return n.o.Machine.WaitApplied(ctx, index)
+	return n.waitApplied(ctx, index)
 }
 
 func (r *reads) index(ctx context.Context) (uint64, error) {

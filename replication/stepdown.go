@@ -1,7 +1,6 @@
 package replication
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -53,9 +52,6 @@ func (s *stepDown) isRecent() bool {
 	last := s.last.Load()
 	return last != nil && time.Since(*last) < avoidedFor
 }
-
-// CheckProgress returns an ErrUnavailable if this node leads and cannot append.
-func (n *Node) CheckProgress() error { return cmp.Or(n.checkSuperseded(), n.stepDown.refuses()) }
 
 // stalledLeader says why the leader commits nothing, or returns "".
 func (n *Node) stalledLeader() string {

@@ -58,7 +58,8 @@ type transport struct {
 
 	inbox      inbox
 	deliveries deliveries
-	yielding   atomic.Bool // ask for no votes at present; see stepdown.go
+	requests   atomic.Uint64 // of leaders that have arrived, without heartbeats
+	yielding   atomic.Bool   // ask for no votes at present; see stepdown.go
 
 	closed atomic.Uint32 // one bit for each reason why the gate is closed
 

@@ -32,10 +32,14 @@ func (n *Node) Close() error {
 	if again {
 		return nil
 	}
+	defer n.logQueue.Flush()
 	n.cancel()
 	n.stopStep("another node to lead", n.handOn)
 	n.stopStep("calls in flight", n.closeDoors)
 	n.stopStep("work in the background", n.running.Wait)
+	if n.dir != nil {
+		_ = n.dir.check() // see ownFS; closing the store then returns the error
+	}
 	var errs []error
 	n.stopStep("the store to flush and to finish its compactions", func() {
 		if r := n.use(nil); r != nil {

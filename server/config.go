@@ -37,6 +37,7 @@ type Config struct {
 	MemoryBytes    int64  // all memory, at least 1 GiB; it sets Go's memory limit for the whole process; default: no limit
 	CacheBytes     int64  // memory for caches; default a quarter of MemoryBytes, or 256 MiB
 	MaxConnections int    // client connections; default 20,000
+	OpenFiles      int    // file descriptors that this node may use, if it shares its process; default: the limit of the process
 	DiskReserve    uint64 // bytes to keep free; default the larger of 512 MiB and 2 % of the disk
 	Limits         Limits // lower than the defaults
 	Insecure       bool   // listen beyond loopback without TLS: anybody who reaches the ports may do everything
@@ -94,7 +95,7 @@ type Config struct {
 	// every member repeats them, to every user.
 	Warnings []string
 
-	Logger  *slog.Logger // default slog.Default()
+	Logger  *slog.Logger // default slog.Default(); if it blocks, lines are queued, and then dropped
 	OnFatal func(error)  // called when the node cannot continue; see also [Node.Failed]
 }
 
@@ -278,10 +279,13 @@ func (c *Config) check() error {
 		fault("a threshold of %v for slow queries; give a positive time", c.SlowQuery)
 	}
 	if c.MaxConnections == 0 {
-		c.MaxConnections = 20_000
+		c.MaxConnections = maxConnectionsDefault
 	}
 	if c.MaxConnections < 0 {
 		fault("at most %d connections; give a positive number", c.MaxConnections)
+	}
+	if c.OpenFiles < 0 {
+		fault("at most %d open files; give a positive number", c.OpenFiles)
 	}
 	if n := len(c.AdminToken); n > 0 && n < adminTokenBytesMin {
 		fault("an admin token of %d bytes can be guessed; give one of %d or more, as firn user token makes it", n, adminTokenBytesMin)

@@ -6,6 +6,7 @@ import (
 	"io"
 	"runtime"
 	"slices"
+	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -53,6 +54,9 @@ type dataDir struct {
 	fs   vfs.FS
 	path string
 	lock io.Closer
+
+	locked vfs.FileInfo               // of the lock's file; see watch
+	gone   atomic.Pointer[firn.Error] // nil: the path still leads to it, as far as is known
 
 	fresh     bool   // it had no data when it was opened
 	replica   bool   // the node is a read replica

@@ -10,6 +10,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
 )
@@ -85,4 +88,32 @@ func TestDamageIsLoggedInAWord(t *testing.T) {
 	if strings.Contains(text, "stack trace") || strings.Contains(text, ".go:") {
 		t.Errorf("a stack trace is in the log:\n%s", text)
 	}
+}
+
+// blockedLog takes nothing until it is closed.
+type blockedLog chan struct{}
+
+func (b blockedLog) Write(p []byte) (int, error) {
+	<-b
+	return len(p), nil
+}
+
+func TestBlockedLogBlocksNoNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		log := make(blockedLog)
+		defer close(log)
+		db, err := Embed(rotNode, EmbedOptions{Logger: slog.New(slog.NewTextHandler(log, nil)), fs: vfs.NewMem()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for range 10_000 {
+			db.node.log.Warn("noise")
+		}
+		if _, err := db.Append(t.Context(), firn.To("order-1", firn.Any, firn.Draft{Type: "T"})); err != nil {
+			t.Error(err)
+		}
+		if err := db.Close(); err != nil || db.node.logQueue.Dropped() == 0 {
+			t.Errorf("%d lines were dropped; closing: %v", db.node.logQueue.Dropped(), err)
+		}
+	})
 }

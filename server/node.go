@@ -7,6 +7,8 @@ import (
 	"sync/atomic"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/logqueue"
+	"github.com/firndb/firn/internal/openfiles"
 	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication/peer"
 	"github.com/firndb/firn/server/internal/certs"
@@ -26,7 +28,9 @@ type Node struct {
 	env       Surroundings // the disk, the network and the clock
 	realDisk  bool         // the disk is not simulated
 	dir       *dataDir
+	files     openfiles.Shares
 	log       *slog.Logger
+	logQueue  *logqueue.Queue
 	metrics   *metrics.Metrics
 	trends    *trends.Recorder
 	service   *service.Service
@@ -118,6 +122,7 @@ func (n *Node) fail(err error) {
 	}
 	n.log.Error("this node cannot go on", "error", err)
 	if n.config.OnFatal != nil {
+		n.logQueue.Flush() // the owner may end the process
 		n.config.OnFatal(err)
 	}
 }
@@ -158,6 +163,10 @@ func (n *Node) reopen(r *replica, broken part, why error) {
 		defer func() { <-n.opening }()
 		if now, _ := n.current(); now != r {
 			return // it was never in use: its opener got the error, and may have opened another one
+		}
+		_ = n.checkDirectory(n.ctx) // a repair must not create a deleted directory again
+		if n.dir.gone.Load() != nil {
+			return
 		}
 		n.log.Info("the replica is closed and opened again", "reason", why)
 		n.use(nil)

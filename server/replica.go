@@ -178,7 +178,7 @@ func (r *replica) openEngine(n *Node) (err error) {
 	r.engine, err = engine.Open(dir, engine.Options{
 		FS: n.dir.fs, Logger: n.log, OnFatal: func(err error) { n.partFailed(r, partStore, err) }, OnDamage: func(err error) { n.damaged(r, err) }, CacheBytes: n.config.engineCacheBytes(),
 		FollowerLayers: n.config.followerLayers(), Settings: n.env.Store, Knows: n.env.Knows,
-		Archive: n.archiveObjects(), ArchiveCacheBytes: n.config.Archive.CacheBytes,
+		Archive: n.archiveObjects(), ArchiveCacheBytes: n.config.Archive.CacheBytes, OpenFiles: n.files.Tables,
 	})
 	return err
 }

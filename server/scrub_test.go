@@ -32,9 +32,10 @@ func TestScrub(t *testing.T) {
 	shut(t, n) // all of it is in tables now
 
 	n, log := scrubbing(t, fs)
-	if _, err := n.scrubTask().Step(t.Context()); err != nil || !strings.Contains(log.String(), "was read for damage") {
+	if _, err := n.scrubTask().Step(t.Context()); err != nil {
 		t.Fatalf("a scrub: %v\n%s", err, log)
 	}
+	testenv.Await(t, "the log tells of the scrub", func() bool { return strings.Contains(log.String(), "was read for damage") })
 	if err := n.Damage(); err != nil {
 		t.Fatalf("a whole store: %v", err)
 	}

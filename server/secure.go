@@ -38,7 +38,7 @@ func (n *Node) peerOptions() peer.Options {
 	c := &n.config
 	o := peer.Options{
 		Addr: c.Listen.Peer, Advertise: c.Advertise.Peer, Node: c.ID,
-		Identity: n.identity, Member: n.member, Network: n.env.Peers, Logger: n.log,
+		Identity: n.identity, Member: n.member, Network: n.env.Peers, Logger: n.log, ConnectionsMax: n.files.Peers,
 	}
 	if n.secure != nil { // a nil *Certificates in the interface would not be nil
 		o.Security, o.Network = n.secure, n.connections.Peers(cmp.Or[peer.Network](o.Network, peer.TCP{}))

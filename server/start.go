@@ -10,6 +10,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/internal/logqueue"
+	"github.com/firndb/firn/internal/openfiles"
 	"github.com/firndb/firn/internal/plainlog"
 	"github.com/firndb/firn/internal/socket"
 	"github.com/firndb/firn/internal/task"
@@ -48,6 +50,7 @@ func start(c Config, s Surroundings) (*Node, error) {
 	n := newNode(c, s)
 	for _, step := range []func() error{
 		n.limitMemory,
+		n.limitConnections,
 		n.openBucket,
 		n.openIssuers,
 		n.openDir,
@@ -68,13 +71,16 @@ func start(c Config, s Surroundings) (*Node, error) {
 // newNode returns a node that has nothing open yet. Its service refuses calls
 // until there is a replica.
 func newNode(c Config, s Surroundings) *Node {
-	c.Logger = plainlog.Logger(c.Logger)
+	queued, logQueue := logqueue.Logger(c.Logger)
+	c.Logger = plainlog.Logger(queued)
 	n := &Node{
-		config: c, env: s.withDefaults(&c), log: c.Logger.With("node", c.ID),
+		config: c, env: s.withDefaults(&c), log: c.Logger.With("node", c.ID), logQueue: logQueue,
 		realDisk: s.FS == nil, failed: make(chan struct{}), opening: make(chan struct{}, 1),
 	}
+	n.files = openfiles.Divide(c.openFiles())
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.metrics = metrics.New(n.figures)
+	n.metrics.CountDroppedLines(logQueue.Dropped)
 	n.trends = trends.NewRecorder(n.env.Now, n.reading)
 	n.tasks = task.NewRunner(n.log)
 	if c.Issuers != "" {
@@ -96,6 +102,9 @@ func newNode(c Config, s Surroundings) *Node {
 func (n *Node) openDir() (err error) {
 	c := &n.config
 	if n.dir, err = openDir(writtenFS{n.env.FS, &n.written}, c.Dir, c.ID); err != nil {
+		return err
+	}
+	if err := n.dir.watch(); err != nil {
 		return err
 	}
 	if err := diskfs.MakePrivate(n.env.FS, c.Dir); err != nil {

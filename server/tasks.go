@@ -9,7 +9,7 @@ import (
 // startTasks starts the background work that outlasts a replica. Work on one replica is listed
 // in service/tasks.go.
 func (n *Node) startTasks() error {
-	all := []task.Task{n.keptTablesTask(), n.clockTask(), n.bucketSettingsTask()}
+	all := []task.Task{n.keptTablesTask(), n.clockTask(), n.bucketSettingsTask(), n.directoryTask()}
 	switch {
 	case !n.wasMember:
 		all = append(all, n.joinTask())

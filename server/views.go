@@ -20,7 +20,7 @@ func (n *Node) Views() firn.Views { return n.service.Store("") }
 // viewOptions puts the rows of views into the data directory. SQLite cannot use a simulated disk,
 // so a node on one builds them again at each start.
 func (n *Node) viewOptions() service.ViewOptions {
-	o := service.ViewOptions{MemoryBytes: n.config.MemoryBytes, Off: n.config.NoViews}
+	o := service.ViewOptions{MemoryBytes: n.config.MemoryBytes, WatchFiles: n.files.Answers, Off: n.config.NoViews}
 	o.Disk = views.Disk{Free: n.diskFree, Reserve: n.config.DiskReserve, Written: &n.written}
 	if n.realDisk {
 		o.Dir = filepath.Join(n.config.Dir, viewsDir)

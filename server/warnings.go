@@ -45,6 +45,7 @@ func (h host) Warnings() (all []string) {
 	if r.backer != nil {
 		all = append(all, r.backer.Warnings()...)
 	}
+	all = append(all, h.connectionsWarnings()...)
 	all = append(all, h.bucketSettingsWarnings(r)...)
 	all = append(all, h.archiveWarnings(r)...)
 	return append(all, h.viewWarnings()...)

@@ -22,6 +22,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/internal/logqueue"
 )
 
 // addrDefault is where firn up puts its three nodes.
@@ -45,6 +46,10 @@ type console struct {
 	launch local.Launcher
 
 	log *slog.Logger // takes the warnings and the last error of a node whose log is JSON; else nil
+
+	errQueue *logqueue.Queue // of err while nodes run in this process; else nil
+
+	clientName string // for the nodes; "": firn
 
 	outage func(error) bool // of the client's options; nil: commands give up after --timeout
 

@@ -40,6 +40,7 @@ func run(ctx context.Context, args []string, c *console) int {
 	root := newRootCommand(c)
 	root.SetArgs(cmdline.Separate(root, args))
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return cmdline.FlagError(cmd, err, args) })
+	defer c.flushLog()
 	return c.finish(root.ExecuteContext(ctx), args)
 }
 

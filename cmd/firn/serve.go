@@ -157,6 +157,9 @@ func (o *serveOptions) run(c *console, cmd *cobra.Command) (err error) {
 	settings := newServeSettings(cmd)
 	unread := settings.read(c, o)
 	o.Logger, err = o.log.logger(c.err)
+	if err == nil && !o.check {
+		o.Logger = c.queueLog(o.Logger)
+	}
 	if err == nil && o.log.isJSON() && !o.check {
 		c.log = o.Logger
 	}

@@ -8,6 +8,9 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
+
+	"github.com/firndb/firn/cmd/firn/internal/escape"
+	"github.com/firndb/firn/internal/logqueue"
 )
 
 // logFlags are the flags of firn serve that say what its log has, and how it is written.
@@ -37,6 +40,20 @@ func (l *logFlags) logger(w io.Writer) (*slog.Logger, error) {
 		return nil, usage("--log-format %.40q; give text or json", l.format)
 	}
 	return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: level})), nil
+}
+
+// queueLog puts one queue before a log on standard error and all else that is written there.
+// So a full pipe neither blocks the nodes nor keeps the process from ending.
+func (c *console) queueLog(log *slog.Logger) *slog.Logger {
+	log, c.errQueue = logqueue.Logger(log)
+	c.err = escape.Controls(c.errQueue.Writer(escape.Raw(c.err)))
+	return log
+}
+
+func (c *console) flushLog() {
+	if c.errQueue != nil {
+		c.errQueue.Flush()
+	}
 }
 
 // asInTextLog keeps durations and other values readable in JSON, which would have nanoseconds

@@ -22,6 +22,7 @@ func newStatusCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "status", Short: "Show the cluster's nodes and leader", Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			c.clientName = wire.StatusClient
 			if tasks {
 				return c.connected(cmd, runTaskStatus)
 			}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"slices"
@@ -91,7 +92,7 @@ func (c *console) dialClient(ctx context.Context, addrs string) (*client.Client,
 		return nil, err
 	}
 	o := client.Options{
-		Name: "firn", Timeout: c.timeout, Outage: c.outage, TLS: config, TokenSource: c.rereadToken(),
+		Name: cmp.Or(c.clientName, "firn"), Timeout: c.timeout, Outage: c.outage, TLS: config, TokenSource: c.rereadToken(),
 		ClusterID: cluster, Warn: c.warn,
 	}
 	if o.TokenSource == nil {

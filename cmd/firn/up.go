@@ -18,6 +18,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/shop"
 	"github.com/firndb/firn/internal/dirkind"
+	"github.com/firndb/firn/internal/openfiles"
 	"github.com/firndb/firn/server"
 )
 
@@ -175,6 +176,9 @@ func kindOfDir(dir string) (dirkind.Kind, error) {
 	return dirkind.Of(names), nil
 }
 
+// upOpenFilesLow is the share of one node below which firn up warns.
+const upOpenFilesLow = 2048
+
 func runUp(s *session, o upOptions) (err error) {
 	if o.temp {
 		if o.dir, err = os.MkdirTemp("", "firn-up-*"); err != nil {
@@ -203,7 +207,10 @@ func runUp(s *session, o upOptions) (err error) {
 	}
 	var level slog.LevelVar
 	level.Set(slog.LevelError) // nodes that start one by one miss each other, and say so
-	log := slog.New(slog.NewTextHandler(s.err, &slog.HandlerOptions{Level: &level}))
+	log := s.queueLog(slog.New(slog.NewTextHandler(s.err, &slog.HandlerOptions{Level: &level})))
+	if limit := openfiles.Limit(); limit/o.nodes < upOpenFilesLow { // the nodes' own warning is not shown
+		fmt.Fprintf(s.err, "the limit of %d open files is low, so each node accepts only %d connections; ulimit -n raises it\n", limit, openfiles.Divide(limit/o.nodes).Clients)
+	}
 	var launch local.Launcher = local.WithHTTP{Launcher: s.launch, HTTP: o.http}
 	launch = local.WithBucket{Launcher: launch, Bucket: o.bucket}
 	if o.showDeleted {

@@ -94,6 +94,7 @@ var clocksAllowed = map[string]string{
 	"replication/flight.go":    "reports how long an entry took to commit",
 	"replication/coalescer.go": "reports how long an entry took to commit",
 	"replication/copies.go":    "says the same thing once in a while",
+	"replication/delivery.go":  "how long a request to a follower has been on its way",
 	"replication/disk.go":      "the watchdog measures how long a write hangs",
 	"replication/elapsed.go":   "the default of Options.Elapsed, by which a jump of the clock is noticed",
 	"replication/exchange.go":  "for how long a member has refused this node's disk",
@@ -106,6 +107,7 @@ var clocksAllowed = map[string]string{
 	"replication/pulse.go":     "how long a learner has been silent, before it gets a vote",
 	"replication/reads.go":     "reports how long a round of reads took",
 	"replication/sentimage.go": "measures how long sending an image takes, and how fast the log grows meanwhile",
+	"replication/stepdown.go":  "how long ago a leader has stepped down",
 	"replication/trim.go":      "how long a replica has not caught up further, before the log is no longer kept for it",
 	"replication/twins.go":     "for how long a node has run twice, for the status",
 	"replication/watch.go":     "the watchdog measures how long a leader refuses",
@@ -117,6 +119,7 @@ var clocksAllowed = map[string]string{
 	"replication/peer/outgoing.go":    "postpones deadlines while a request makes progress",
 	"replication/peer/entriesconn.go": "measures how long a connection stands still, and sets deadlines",
 
+	"replication/raftlog/gone.go":    "spaces the checks that a file still has its name",
 	"replication/raftlog/segment.go": "draws a segment's mark, which tells its frames from what an earlier use of the file has left",
 	"replication/raftlog/write.go":   "reports how long a sync took",
 }

@@ -297,27 +297,30 @@ func TestSlowBytes(t *testing.T) {
 func TestTooManyConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := peertest.NewSim()
-		a := listen(t, sim, "a")
 		b := listen(t, sim, "b", func(o *peer.Options) { o.ConnectionsMax = 2 })
 		b.Handle(kindEcho, echo)
-		var conns []net.Conn
-		for range 2 {
-			conn, err := sim.Host("x").Dial(t.Context(), "b:7410")
+		call := func(from *peer.Port) error {
+			synctest.Wait()
+			_, err := from.Call(t.Context(), "b", "b:7410", kindEcho, nil)
+			return err
+		}
+		for range 5 {
+			silent, err := sim.Host("x").Dial(t.Context(), "b:7410")
 			if err != nil {
 				t.Fatal(err)
 			}
-			conns = append(conns, conn)
+			defer silent.Close()
 		}
-		synctest.Wait()
-		if _, err := a.Call(t.Context(), "b", "b:7410", kindEcho, nil); !errors.Is(err, firn.ErrUnavailable) {
-			t.Errorf("the third connection: %v, want unavailable", err)
+		a, c, d := listen(t, sim, "a"), listen(t, sim, "c"), listen(t, sim, "d")
+		if err := errors.Join(call(a), call(c)); err != nil {
+			t.Errorf("members, while the port is full of silent connections: %v", err)
 		}
-		for _, c := range conns {
-			_ = c.Close()
+		if err := call(d); !errors.Is(err, firn.ErrUnavailable) {
+			t.Errorf("the third member: %v, want unavailable", err)
 		}
-		synctest.Wait()
-		if _, err := a.Call(t.Context(), "b", "b:7410", kindEcho, nil); err != nil {
-			t.Errorf("after the others have gone: %v", err)
+		_ = a.Close()
+		if err := call(d); err != nil {
+			t.Errorf("after another one has gone: %v", err)
 		}
 	})
 }

@@ -28,6 +28,7 @@ type Port struct {
 	mu       sync.Mutex
 	closed   bool
 	open     map[net.Conn]struct{} // accepted connections, including those of Raft
+	greeting []net.Conn            // those in their handshake, the oldest first
 	handlers map[uint8]Handler
 	streams  *Streams // nil: no replica is running
 	tunnels  *tunnels // nil: none are accepted
@@ -131,11 +132,11 @@ func (p *Port) admit(conn net.Conn) bool {
 	if p.closed {
 		return false
 	}
-	if len(p.open) >= p.opts.ConnectionsMax {
+	if len(p.open) >= p.opts.ConnectionsMax && !p.makeRoom() {
 		p.opts.Logger.Warn("the peer port refuses a connection: there are too many", "from", conn.RemoteAddr(), "limit", p.opts.ConnectionsMax)
 		return false
 	}
-	p.open[conn] = struct{}{}
+	p.open[conn], p.greeting = struct{}{}, append(p.greeting, conn)
 	return true
 }
 
@@ -151,9 +152,10 @@ func (p *Port) dismiss(conn net.Conn) {
 // according to its purpose.
 func (p *Port) serve(raw net.Conn) {
 	conn, h, err := p.greet(raw)
+	p.greeted(raw)
 	if err != nil {
 		level := slog.LevelWarn
-		if p.ctx.Err() != nil {
+		if p.ctx.Err() != nil || errors.Is(err, net.ErrClosed) {
 			level = slog.LevelDebug
 		}
 		p.opts.Logger.Log(p.ctx, level, "the peer port refused a connection", "from", raw.RemoteAddr(), "member", h.from, "error", err)

@@ -192,6 +192,9 @@ func (l *Log) makeSegment(number, bytes uint64, first func(mark uint64) []byte) 
 	if err := diskfs.SyncDir(l.fs, l.dir); err != nil {
 		return nil, err
 	}
+	if s.info, err = l.fs.Stat(l.path(segmentName(number))); err != nil {
+		return nil, err
+	}
 	s.file, err = l.fs.OpenReadWrite(l.path(segmentName(number)), vfs.WriteCategoryUnspecified)
 	return s, err
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
@@ -49,6 +50,8 @@ type Log struct {
 	lastFrame int64  // offset of the last frame that Open has read
 	tail      tail
 	direct    direct
+
+	nameChecked time.Time // see checkWritten
 
 	// Guarded by mu, which is never held during access to the disk.
 	mu       sync.Mutex

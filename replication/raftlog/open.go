@@ -209,5 +209,9 @@ func (l *Log) openSegment(number uint64) (_ *segment, err error) {
 	if err != nil {
 		return nil, l.damaged("%s: %v", name, err)
 	}
-	return &segment{number: number, mark: mark, file: f}, nil
+	info, err := f.Stat()
+	if err != nil {
+		return nil, err
+	}
+	return &segment{number: number, mark: mark, file: f, info: info}, nil
 }

@@ -60,7 +60,8 @@ type segment struct {
 	number uint64
 	mark   uint64
 	file   vfs.File
-	size   int64 // size of the file at its creation: up to here there are existing blocks
+	info   vfs.FileInfo // of file; see gone.go
+	size   int64        // size of the file at its creation: up to here there are existing blocks
 
 	// Guarded by Log.mu.
 	end     int64 // offset after its last frame

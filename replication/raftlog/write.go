@@ -113,7 +113,7 @@ func (l *Log) write(p place) error {
 	if l.opts.ObserveSync != nil {
 		l.opts.ObserveSync(time.Since(start))
 	}
-	return nil
+	return l.checkWritten(p.segment)
 }
 
 // writeBuffered writes the frame through the page cache, and syncs it.

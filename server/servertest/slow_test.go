@@ -14,6 +14,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -81,6 +82,7 @@ func TestSlowQueriesHaveNoValues(t *testing.T) {
 	if !slices.Equal(got, want) || slow.Node != "n1" || slow.Total != 5 {
 		t.Errorf("node %s has %d:\n%s", slow.Node, slow.Total, strings.Join(got, "\n"))
 	}
+	testenv.Await(t, "the log is written", func() bool { return strings.Count(log.String(), `msg="slow query"`) >= 5 })
 	if text := log.String(); strings.Count(text, `msg="slow query"`) != 5 || strings.Contains(text, "SECRET") {
 		t.Errorf("the log:\n%s", text)
 	}

@@ -22,6 +22,10 @@ type Hello struct {
 	Cluster firn.ID
 }
 
+// StatusClient is the name of a client that only asks for the status. A node that refuses
+// further connections still admits it, for some seconds.
+const StatusClient = "firn status"
+
 // HelloBytesMax is the longest frame that a node accepts before the end of the
 // handshake.
 const HelloBytesMax = 16 << 10

@@ -14,7 +14,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 )
 
-// DirectLayers is the number of layers whose tables stay open.
+// DirectLayers is the number of layers whose tables stay open, unless descriptors are short.
 const DirectLayers = 512
 
 // Direct keeps the tables of sealed layers open, so that a [DirectReader] can read their events
@@ -36,6 +36,7 @@ type Direct struct {
 	damaged    *atomic.Bool
 	options    sstable.ReaderOptions
 	cacheBytes int64
+	layers     int
 
 	recent []atomic.Uint32 // hashes of keys; see Repeats
 
@@ -47,7 +48,8 @@ type Direct struct {
 // suspension is the newest change of a layer.
 type suspension struct{ committed bool }
 
-func (d *Direct) attach(db *pebble.DB, dir string, o *pebble.Options, f *Failure) {
+func (d *Direct) attach(db *pebble.DB, dir string, o *pebble.Options, f *Failure, layers int) {
+	d.layers = layers
 	d.db, d.fs, d.dir, d.damaged = db, o.FS.Unwrap(), dir, &f.damaged
 	d.cacheBytes = o.CacheSize - UnflushedBytesMax
 	d.recent = make([]atomic.Uint32, 1+d.cacheBytes/(2*largeBlock))
@@ -58,6 +60,9 @@ func (d *Direct) attach(db *pebble.DB, dir string, o *pebble.Options, f *Failure
 	defer d.mu.Unlock()
 	d.tables, d.suspended = map[uint32]*directTable{}, map[uint32]*suspension{}
 }
+
+// Layers returns how many of the newest layers can be read directly.
+func (d *Direct) Layers() int { return d.layers }
 
 // CacheBytes returns the size of Pebble's block cache.
 func (d *Direct) CacheBytes() int64 { return d.cacheBytes }
@@ -96,7 +101,7 @@ func (d *Direct) entry(layer uint32) *directTable {
 	}
 	t := d.tables[layer]
 	if t == nil {
-		if len(d.tables) > DirectLayers { // one more, for a scan of older layers
+		if len(d.tables) > d.layers { // one more, for a scan of older layers
 			oldest := slices.Min(slices.Collect(maps.Keys(d.tables)))
 			evicted = d.tables[oldest]
 			delete(d.tables, oldest)

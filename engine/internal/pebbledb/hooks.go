@@ -28,6 +28,8 @@ type Hooks struct {
 
 	// Direct learns of the open store, and of each table that is removed.
 	Direct *Direct
+
+	OpenFiles int // tables that are kept open; 0: the default
 }
 
 // flushCategory marks the files of a flush. Pebble has no callback that may delay a flush,

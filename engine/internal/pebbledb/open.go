@@ -15,6 +15,11 @@ import (
 func Open(fs vfs.FS, dir string, cacheBytes int64, readOnly bool, f *Failure, hooks Hooks) (*pebble.DB, error) {
 	o := options(fs, dir, cacheBytes, f)
 	o.ReadOnly = readOnly
+	direct := DirectLayers
+	if hooks.OpenFiles > 0 {
+		direct = min(direct, max(hooks.OpenFiles-openFilesMin, 0)/2)
+		o.MaxOpenFiles = min(o.MaxOpenFiles, hooks.OpenFiles-direct-1)
+	}
 	o.FS.(*safeFS).hooks = hooks
 	if hooks.ByPrefix != nil {
 		o.Experimental.SpanPolicyFunc = splitByPrefix(o.Experimental.SpanPolicyFunc, hooks.ByPrefix)
@@ -23,7 +28,7 @@ func Open(fs vfs.FS, dir string, cacheBytes int64, readOnly bool, f *Failure, ho
 	defer o.Cache.Unref()
 	db, err := open(dir, o, f, hooks)
 	if err == nil && hooks.Direct != nil {
-		hooks.Direct.attach(db, dir, o, f)
+		hooks.Direct.attach(db, dir, o, f, direct)
 	}
 	return db, err
 }
@@ -34,7 +39,7 @@ func OpenCopy(fs vfs.FS, dir string) (*pebble.DB, error) {
 	f := silentFailure()
 	o := options(fs, dir, 0, f)
 	o.ReadOnly = true
-	o.CacheSize = copyCacheBytes
+	o.CacheSize, o.MaxOpenFiles = copyCacheBytes, openFilesMin
 	var db *pebble.DB
 	err := f.Guard(func() (err error) {
 		db, err = open(dir, o, f, Hooks{})
@@ -50,6 +55,9 @@ func OpenCopy(fs vfs.FS, dir string) (*pebble.DB, error) {
 // copyCacheBytes is a small cache. A checkpoint is read once from beginning to
 // end, so only indexes and filters are worth caching.
 const copyCacheBytes = 8 << 20
+
+// openFilesMin is the least that Pebble allows.
+const openFilesMin = 74
 
 // open opens Pebble, and returns an error where Pebble panics because of
 // a damaged file.

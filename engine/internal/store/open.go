@@ -31,6 +31,7 @@ type Options struct {
 	OnFatal, OnDamage func(error)
 	Objects           archive.Objects
 	ArchivePatient    bool
+	OpenFiles         int
 
 	BlockCacheBytes, LayerCacheBytes, ArchiveCacheBytes int64
 }
@@ -51,7 +52,7 @@ func Open(o Options, start func(*Store) error) (*Store, error) {
 	counting := pebbledb.CountWrites(o.FS, &s.Steps)
 	s.Writer = ingest.New(counting, o.FS.PathJoin(o.Dir, ingestDir), s.Failure)
 	hooks := s.Writer.Hooks()
-	hooks.ByPrefix, hooks.Direct = s.Purging.Load, s.Direct
+	hooks.ByPrefix, hooks.Direct, hooks.OpenFiles = s.Purging.Load, s.Direct, o.OpenFiles
 	err := s.Failure.Guard(func() (err error) {
 		if s.DB, err = pebbledb.Open(counting, o.DataDir, o.BlockCacheBytes, o.ReadOnly, s.Failure, hooks); err != nil {
 			return err

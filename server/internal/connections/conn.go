@@ -19,6 +19,8 @@ type conn struct {
 	ends     ends
 	door     string
 	since    time.Time
+	refusal  error  // see Refusal
+	release  func() // from the limit, whose mu guards it; nil: it does not count
 
 	user  atomic.Pointer[signedIn]            // nil: nobody yet
 	users sync.Map                            // has each signedIn so far as a key; cleared at usersMax
@@ -35,6 +37,7 @@ func (c *conn) Close() error {
 		delete(r.open, c.ends)
 	}
 	r.mu.Unlock()
+	defer r.limit.giveBack(c)
 	return c.Conn.Close()
 }
 
@@ -49,6 +52,9 @@ func (c tcpConn) Close() error { return c.tracked.Close() }
 
 func (r *Registry) track(door string, nc net.Conn) net.Conn {
 	c := &conn{Conn: nc, registry: r, ends: ends{nc.LocalAddr().String(), nc.RemoteAddr().String()}, door: door, since: time.Now()}
+	if door != betweenNodes {
+		r.limit.take(c)
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.open == nil {

@@ -1,6 +1,6 @@
 // Package connections keeps track of a node's open connections, below TLS and below
-// every protocol. So all doors are listed, and lose connections with invalid
-// certificates, without doing anything for it.
+// every protocol. So all doors are listed, share one limit, and lose connections with
+// invalid certificates, without doing anything for it.
 package connections
 
 import (
@@ -17,6 +17,8 @@ import (
 type Registry struct {
 	mu   sync.RWMutex
 	open map[ends]*conn
+
+	limit limit
 }
 
 // ends identify a connection.

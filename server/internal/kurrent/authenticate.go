@@ -7,12 +7,16 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/access"
+	"github.com/firndb/firn/server/internal/connections"
 	"github.com/firndb/firn/server/internal/security"
 )
 
 // authenticate returns the context with its caller: the owner of a token, or the
 // user that a client certificate names.
 func (d *Door) authenticate(ctx context.Context, authorization string, c *conn) (context.Context, error) {
+	if err := connections.Refusal(c); err != nil {
+		return ctx, firn.Errorf(firn.ErrUnavailable, "%v", err) // after which clients look for another node
+	}
 	claimed, token, err := parseAuthorization(authorization)
 	if err != nil {
 		return ctx, err

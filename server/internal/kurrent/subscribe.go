@@ -39,7 +39,7 @@ func (r *reader) subscribe(ctx context.Context) error {
 		return err
 	}
 	q := s.followQuery()
-	q.From, q.Consistency = from, local
+	q.From, q.Consistency = from, firn.Consistency{} // a local one would wait in silence on a node that is cut off
 	if s.correlation != "" {
 		q.From = firn.PositionPoint(s.head + 1) // see sendCorrelated
 	}

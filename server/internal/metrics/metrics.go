@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -30,6 +31,8 @@ type Metrics struct {
 
 	followers prometheus.Gauge
 	sql       sqlMetrics
+
+	droppedLines atomic.Pointer[func() uint64]
 }
 
 // latencies range from a write to memory to a hanging disk.
@@ -72,9 +75,22 @@ func New(figures func() (Figures, bool)) *Metrics {
 		}),
 	}
 	m.sql = newSQLMetrics(m.registry)
+	m.registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
+		Name: "firn_log_dropped_lines_total", Help: "Log lines that were dropped, because the log was not read fast enough.",
+	}, m.dropped))
 	m.registry.MustRegister(m.append, m.events, m.sync, m.requests, m.answer, m.refused, m.damaged, m.scrubbed, m.followers, gauges{figures},
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
+}
+
+// CountDroppedLines says where the number of dropped log lines comes from.
+func (m *Metrics) CountDroppedLines(dropped func() uint64) { m.droppedLines.Store(&dropped) }
+
+func (m *Metrics) dropped() float64 {
+	if dropped := m.droppedLines.Load(); dropped != nil {
+		return float64((*dropped)())
+	}
+	return 0
 }
 
 // Appended records a finished append.

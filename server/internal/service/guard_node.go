@@ -13,12 +13,12 @@ import (
 // Identity describes this node. It needs no caller.
 func (g Guard) Identity() Identity { return g.s.options.Node.Identity() }
 
-// Ready returns an error if this node cannot answer linearizable calls, or keeps its
-// cluster from appending. It needs no caller.
+// Ready returns an error if this node cannot answer linearizable calls, or leads and
+// cannot append. It needs no caller.
 func (g Guard) Ready(ctx context.Context) error {
 	_, _, err := g.s.Head(ctx, firn.Consistency{})
-	if r := g.s.replica.Load(); err == nil && r != nil {
-		err = r.Log.CheckProgress()
+	if r := g.s.replica.Load(); r != nil && (err == nil || ctx.Err() != nil) {
+		err = cmp.Or(r.Log.CheckProgress(), err)
 	}
 	return cmp.Or(g.s.checkMembership(), err)
 }

@@ -118,12 +118,16 @@ func (g Guard) follow(ctx context.Context, q firn.Query, withDeleted bool) (Subs
 	if err := q.CheckSubscribe(); err != nil {
 		return nil, err
 	}
+	asked := q.Consistency
+	if err := g.s.checkCurrent(asked); err != nil {
+		return nil, err
+	}
 	who, err := g.restrictQuery(ctx, &q)
 	if err != nil {
 		return nil, err
 	}
 	w := g.s.watch(who, nil)
-	f, err := g.s.follow(ctx, q, w, withDeleted)
+	f, err := g.s.follow(ctx, q, asked, w, withDeleted)
 	if err != nil {
 		g.s.unwatch(w)
 		return nil, err

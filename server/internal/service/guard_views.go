@@ -138,12 +138,17 @@ func (c viewCalls) watch(ctx context.Context, q firn.SQLQuery, encoding SQLEncod
 		return failed[io.Reader](firn.Errorf(firn.ErrInvalid, "the past as of %v does not change; watch a query without at", q.At))
 	}
 	return func(yield func(io.Reader, error) bool) {
-		v, _, err := c.beginSQL(ctx, &q)
-		if err != nil {
+		if err := c.s.checkCurrent(q.Consistency); err != nil {
 			yield(nil, err)
 			return
 		}
-		v.Watch(ctx, q, encoding, func() (views.Caller, error) { return c.admit(ctx, q.Consistency) })(yield)
+		v, _, err := c.beginSQL(ctx, &q)
+		r, missing := c.s.current()
+		if err = cmp.Or(err, missing); err != nil {
+			yield(nil, err)
+			return
+		}
+		v.Watch(ctx, q, encoding, func() (views.Caller, error) { return c.readmit(ctx, r, q.Consistency) })(yield)
 	}
 }
 

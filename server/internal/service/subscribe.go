@@ -42,6 +42,8 @@ type Following struct {
 	q           firn.Query // restricted to what the caller may see
 	watch       *watch     // nil: there is no caller to check
 	withDeleted bool
+	current     context.Context // ends with an outage of the node; see [Replica.currentFor]
+	unhook      func() bool     // of watch from current
 
 	p       shaper
 	again   bool          // events must be filtered after upcasting
@@ -52,15 +54,20 @@ type Following struct {
 }
 
 // Follow opens a subscription, which the caller must close. It ends with
-// ErrUnavailable if the replica is closed.
+// ErrUnavailable if the replica is closed or, unless it is local, has an outage.
 func (s *Service) Follow(ctx context.Context, q firn.Query) (*Following, error) {
 	if err := q.CheckSubscribe(); err != nil {
 		return nil, err
 	}
-	return s.follow(ctx, q, nil, false)
+	if err := s.checkCurrent(q.Consistency); err != nil {
+		return nil, err
+	}
+	return s.follow(ctx, q, q.Consistency, nil, false)
 }
 
-func (s *Service) follow(ctx context.Context, q firn.Query, w *watch, withDeleted bool) (*Following, error) {
+// follow takes the consistency that the caller has asked for. That of q is local if it was
+// reached before.
+func (s *Service) follow(ctx context.Context, q firn.Query, asked firn.Consistency, w *watch, withDeleted bool) (*Following, error) {
 	if planted.Is(planted.LagsCaughtUp) { // a replica's own end counts as the end
 		q.Consistency = firn.Consistency{Local: true}
 	}
@@ -68,13 +75,16 @@ func (s *Service) follow(ctx context.Context, q firn.Query, w *watch, withDelete
 	if err != nil {
 		return nil, err
 	}
-	f := &Following{service: s, engine: r.Engine, q: q, watch: w, withDeleted: withDeleted}
+	f := &Following{service: s, engine: r.Engine, q: q, watch: w, withDeleted: withDeleted, current: r.currentFor(asked)}
 	err = f.open()
 	if (q.Consistency.Local || q.Consistency.AtLeast > 0) && errors.Is(err, firn.ErrOtherHistory) && subscription.CheckHistory(r.Engine, q.History) == nil {
 		// What was noted may be ahead of this node only, and not of the cluster.
 		if _, err = s.consistent(ctx, firn.Consistency{}); err == nil {
 			err = f.open()
 		}
+	}
+	if err == nil && w != nil {
+		f.unhook = context.AfterFunc(f.current, func() { w.end(context.Cause(f.current)) })
 	}
 	return f, err
 }
@@ -96,7 +106,7 @@ func (f *Following) open() error {
 	f.again = again
 	f.close()
 	open := &f.service.subscriptions
-	o := subscription.Options{Now: f.service.options.Now, WithDeleted: f.withDeleted, Closed: func() { open.Add(-1) }}
+	o := subscription.Options{Now: f.service.options.Now, WithDeleted: f.withDeleted, Cut: f.current.Done(), Closed: func() { open.Add(-1) }}
 	if f.watch != nil {
 		o.Cut = f.watch.gone
 	}
@@ -112,6 +122,7 @@ func (f *Following) open() error {
 func (f *Following) Close() {
 	f.close()
 	if f.watch != nil {
+		f.unhook()
 		f.service.unwatch(f.watch)
 	}
 }
@@ -129,6 +140,9 @@ func (f *Following) Next(ctx context.Context) (subscription.Step, error) {
 	for {
 		step, err := f.next(ctx)
 		if f.watch == nil {
+			if f.current.Err() != nil {
+				return subscription.Step{}, context.Cause(f.current)
+			}
 			return step, err
 		}
 		if cut := f.watch.ended(); cut != nil {

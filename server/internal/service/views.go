@@ -19,6 +19,7 @@ import (
 // ViewOptions say where a node keeps the rows of views.
 type ViewOptions struct {
 	MemoryBytes int64 // of the node, from which the limits of watches follow; default: 4 GiB
+	WatchFiles  int   // see views.Options
 
 	Off  bool   // it keeps none, and answers no SQL
 	Dir  string // "": a temporary directory
@@ -35,7 +36,7 @@ func (s *Service) newViews(r *Replica) *views.Views {
 	return views.New(views.Options{
 		Engine: r.Engine, Dir: o.Dir, CatchUp: r.Log.ReadIndex, Disk: o.Disk,
 		Cores: cores.Process, Tasks: s.options.Tasks, Now: s.options.Now, Logger: s.options.Logger, Ended: s.observeQuery,
-		WatchesMax: int(memory >> 20), WatchBytes: memory / 32,
+		WatchesMax: int(memory >> 20), WatchBytes: memory / 32, WatchFiles: o.WatchFiles,
 		Definitions: func(at firn.Position) ([]views.Source, views.Shapes, error) { return s.viewsAt(r.Engine, at) },
 	})
 }

@@ -76,8 +76,9 @@ func (c *conn) end(where string, err error) {
 	var refusal *firn.Error
 	if errors.As(err, &refusal) {
 		level := slog.LevelWarn
-		if refusal.Kind == firn.ErrUnauthenticated {
-			level = slog.LevelDebug // the backend logs refusals, at a limited rate
+		tooMany := refusal.Kind == firn.ErrBusy && !c.ready.Load()
+		if refusal.Kind == firn.ErrUnauthenticated || tooMany {
+			level = slog.LevelDebug // the node logs these refusals, at a limited rate
 		}
 		c.server.o.Logger.Log(c.ctx, level, "closing a connection", "remote", c.nc.RemoteAddr(), "at", where, "error", err)
 		c.refuse(refusal)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/socket"
+	registry "github.com/firndb/firn/server/internal/connections"
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/wire"
 )
@@ -28,6 +29,9 @@ func (c *conn) handshake(state *tls.ConnectionState) error {
 	}
 	if hello.VersionMin > wire.ProtocolVersion || hello.VersionMax < wire.ProtocolVersion {
 		return firn.Errorf(firn.ErrUnsupported, "this node speaks protocol version %d, the client versions %d to %d", wire.ProtocolVersion, hello.VersionMin, hello.VersionMax)
+	}
+	if err := registry.Refusal(c.nc); err != nil && hello.Client != wire.StatusClient {
+		return err
 	}
 	presented := security.FromConnection(c.nc.LocalAddr(), c.nc.RemoteAddr(), state, hello.Token)
 	c.ctx = c.server.backend.WithCaller(c.ctx, presented)

@@ -27,12 +27,13 @@ const (
 // memory goes to temporary files, so slow clients delay nobody else.
 type spool struct {
 	memory, files *semaphore.Weighted // bytes
+	descriptors   *semaphore.Weighted
 	dir           func() (string, error)
 	hasRoom       func(bytes int64) bool
 }
 
-func newSpool(memoryBytes int64, dir func() (string, error), hasRoom func(bytes int64) bool) *spool {
-	return &spool{memory: semaphore.NewWeighted(memoryBytes), files: semaphore.NewWeighted(spoolFileBytesMax), dir: dir, hasRoom: hasRoom}
+func newSpool(memoryBytes int64, files int, dir func() (string, error), hasRoom func(bytes int64) bool) *spool {
+	return &spool{memory: semaphore.NewWeighted(memoryBytes), files: semaphore.NewWeighted(spoolFileBytesMax), descriptors: semaphore.NewWeighted(int64(files)), dir: dir, hasRoom: hasRoom}
 }
 
 // spooled is an answer in a spool.
@@ -60,9 +61,17 @@ func (s *spool) put(answer []byte) (*spooled, error) {
 	case !s.hasRoom(size) || !s.files.TryAcquire(size):
 		return nil, firn.Errorf(firn.ErrBusy, "there is no room for an answer of %d bytes", size)
 	}
-	inFile, err := s.spill(answer, func() { s.files.Release(size) })
-	if err != nil {
+	if !s.descriptors.TryAcquire(1) {
 		s.files.Release(size)
+		return nil, firn.Errorf(firn.ErrBusy, "too many answers wait in temporary files for slow clients")
+	}
+	release := func() {
+		s.files.Release(size)
+		s.descriptors.Release(1)
+	}
+	inFile, err := s.spill(answer, release)
+	if err != nil {
+		release()
 		return nil, firn.Errorf(firn.ErrBusy, "an answer cannot be written to a temporary file: %v", err)
 	}
 	return inFile, nil

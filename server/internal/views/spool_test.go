@@ -13,7 +13,7 @@ import (
 func TestSpoolKeepsAnswersBeyondItsMemory(t *testing.T) {
 	const size, memory = 20_000, 50_000
 	hasRoom := true
-	s := newSpool(memory, func() (string, error) { return t.TempDir(), nil }, func(int64) bool { return hasRoom })
+	s := newSpool(memory, 1000, func() (string, error) { return t.TempDir(), nil }, func(int64) bool { return hasRoom })
 	random := rand.NewChaCha8([32]byte{1})
 	readers := map[*spoolReader][]byte{}
 	for range 4 {

@@ -1,8 +1,10 @@
 package views
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
+	"math"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -22,6 +24,7 @@ type Options struct {
 
 	WatchesMax int
 	WatchBytes int64 // of memory, for the answers that their clients have not taken
+	WatchFiles int   // for those that do not fit; 0: no limit
 
 	// Definitions returns the views, and what they depend on, as of a position.
 	Definitions func(at firn.Position) ([]Source, Shapes, error)
@@ -98,7 +101,7 @@ func New(o Options) *Views {
 	v.readers = newReaders()
 	v.watches = watches{max: o.WatchesMax, groups: map[watchKey][]*watchGroup{}}
 	v.quickTurns.free, v.otherTurns.free = turnsMax, turnsMax
-	v.spool = newSpool(o.WatchBytes, v.makeDir, func(bytes int64) bool { return v.temp.disk.admit(bytes, buildMarginBytes) == nil })
+	v.spool = newSpool(o.WatchBytes, cmp.Or(o.WatchFiles, math.MaxInt), v.makeDir, func(bytes int64) bool { return v.temp.disk.admit(bytes, buildMarginBytes) == nil })
 	v.catalog.Store(&catalog{replaced: make(chan struct{})})
 	return v
 }

@@ -48,6 +48,7 @@ func New(g service.Guard, m *metrics.Metrics, o Options) *Door {
 	d.http = &http.Server{
 		Handler:           d.likeHTTP1(lazily(d.Handler)),
 		HTTP2:             d.o.http2(),
+		ConnContext:       withRefusal,
 		ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout:       10 * time.Second, // a body gets more time, see body.go
 		WriteTimeout:      d.o.StallTimeout, // a longer answer extends it, see lines.go

@@ -14,6 +14,9 @@ var sameOrigin = http.NewCrossOriginProtection()
 
 // admit keeps out web pages that are not meant to use the node.
 func (d *Door) admit(a *answer, r *http.Request, to *route) error {
+	if err := checkConnection(a, r, to); err != nil {
+		return err
+	}
 	public := proxied.Of(r).Host
 	if err := cmp.Or(d.checkHost(r.Host), d.checkHost(public)); err != nil && !strings.HasPrefix(to.path, "/health/") {
 		return err

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/firndb/firn/internal/openfiles"
 	"github.com/firndb/firn/server"
 )
 
@@ -28,7 +29,7 @@ func Start(launch Launcher, dir string, places []server.Addresses, log *slog.Log
 		members = append(members, server.Member{ID: NodeID(i), Peer: at.Peer})
 	}
 	for i, at := range places {
-		config := server.Config{ID: NodeID(i), Dir: filepath.Join(dir, NodeID(i)), Listen: at, Bootstrap: members, Logger: log}
+		config := server.Config{ID: NodeID(i), Dir: filepath.Join(dir, NodeID(i)), Listen: at, Bootstrap: members, Logger: log, OpenFiles: openfiles.Limit() / len(places)}
 		n, err := launch.Start(config)
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("node %s: %w", config.ID, err), l.Close())

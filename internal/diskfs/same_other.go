@@ -1,0 +1,8 @@
+//go:build !unix
+
+package diskfs
+
+import "io/fs"
+
+// sameFile need not compare anything, because Windows does not replace a file that is open.
+func sameFile(_, _ fs.FileInfo) bool { return true }

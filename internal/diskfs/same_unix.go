@@ -1,0 +1,15 @@
+//go:build unix
+
+package diskfs
+
+import (
+	"io/fs"
+	"syscall"
+)
+
+// sameFile is os.SameFile for any file system. One in memory does not tell files apart.
+func sameFile(a, b fs.FileInfo) bool {
+	x, known := a.Sys().(*syscall.Stat_t)
+	y, too := b.Sys().(*syscall.Stat_t)
+	return !known || !too || x.Dev == y.Dev && x.Ino == y.Ino
+}
