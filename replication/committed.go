@@ -5,7 +5,6 @@ import (
 	"errors"
 	"hash/crc32"
 	"slices"
-	"sort"
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
@@ -20,8 +19,8 @@ type committed struct {
 	log *raftlog.Log // set by load
 
 	index atomic.Uint64
-	terms atomic.Pointer[[]entryID] // the first committed entries of the last terms; never modified
-	tip   atomic.Pointer[tip]       // the last result of newest; never nil
+	terms atomic.Pointer[[]termStart] // see terms.go; never modified
+	tip   atomic.Pointer[tip]         // the last result of newest; never nil
 }
 
 // entryID names an entry of the log.
@@ -47,20 +46,14 @@ type tip struct {
 	Digest uint32 `json:"d,omitempty"` // 0: the entry was trimmed
 }
 
-const (
-	termsMax    = 32
-	digestBytes = 1024 // a command begins with its time, in microseconds
-)
+const digestBytes = 1024 // a command begins with its time, in microseconds
 
-var (
-	nameCommitted = []byte("FirnCommitted")
-	nameTerms     = []byte("FirnTerms")
-)
+var nameCommitted = []byte("FirnCommitted")
 
 func (c *committed) load(log *raftlog.Log, applied uint64) error {
 	c.log = log
 	c.tip.Store(new(tip))
-	var terms []entryID
+	var terms []termStart
 	if err := loadRecord(log, nameTerms, &terms); err != nil {
 		return err
 	}
@@ -135,34 +128,7 @@ func (c *committed) conflicts(theirs tip) bool {
 		bothKept := same.Digest != 0 && theirs.Digest != 0
 		return same.Term != theirs.Term || bothKept && same.Digest != theirs.Digest
 	}
-	return slices.ContainsFunc(*c.terms.Load(), theirs.excludes)
-}
-
-// noteTerms records where new terms begin, so that conflicts can tell after those entries are
-// trimmed. One goroutine calls it.
-func (c *committed) noteTerms() {
-	for {
-		terms, newest := *c.terms.Load(), c.newest()
-		var known entryID
-		if len(terms) > 0 {
-			known = terms[len(terms)-1]
-		}
-		if newest.Term <= known.Term || newest.Index <= known.Index {
-			return
-		}
-		first := newest.entryID
-		sort.Search(int(newest.Index-known.Index), func(i int) bool {
-			t, ok := c.at(known.Index + 1 + uint64(i))
-			isLater := ok && t.Term > known.Term
-			if isLater {
-				first = t.entryID
-			}
-			return isLater
-		})
-		next := append(slices.Clone(terms[max(0, len(terms)+1-termsMax):]), first)
-		c.terms.Store(&next)
-		c.log.SetLater(nameTerms, encode(next))
-	}
+	return slices.ContainsFunc(*c.terms.Load(), func(s termStart) bool { return s.excludes(theirs.entryID) })
 }
 
 // lastEntry returns the end of a log, which is zero if it is empty.

@@ -39,22 +39,23 @@ func (n *Node) checkRemoval(first, last uint64) error {
 
 // checkImage is called before an image is received, which replaces all data.
 func (n *Node) checkImage(request *raft.InstallSnapshotRequest) error {
-	if !n.conflicts(tip{entryID: entryID{request.LastLogIndex, request.LastLogTerm}}) {
+	if !n.conflicts(tip{entryID: entryID{request.LastLogIndex, request.LastLogTerm}}, termStart{}) {
 		return nil
 	}
 	return n.stopForConflict("the leader %s sent a copy of the store at index %d, term %d", request.ID, request.LastLogIndex, request.LastLogTerm)
 }
 
-func (n *Node) conflicts(theirs tip) bool {
+func (n *Node) conflicts(theirs tip, start termStart) bool {
 	n.noteCommitted()
-	return n.committed.conflicts(theirs) && !planted.Is(planted.CommittedDropped)
+	conflicts := n.committed.conflicts(theirs) || slices.ContainsFunc(*n.committed.terms.Load(), start.differs)
+	return conflicts && !planted.Is(planted.CommittedDropped)
 }
 
 // tellConflict repeats a question if its answer shows a conflict that only this node can see. This
 // node may stop in a moment. The member would then not warn, and if the question has made it
 // outdated, it would wait for this node forever.
 func (n *Node) tellConflict(ctx context.Context, m member, q question, a *answerReport) {
-	if a.Conflicts || !n.showsCluster(&a.Report) || !n.conflicts(a.Report.Tip) {
+	if a.Conflicts || !n.showsCluster(&a.Report) || !n.conflicts(a.Report.Tip, a.Report.TermStart) {
 		return
 	}
 	q.Report.Conflicts = true

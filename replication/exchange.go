@@ -370,7 +370,7 @@ func (n *Node) exchangeReport() report {
 	term, leads := n.leading()
 	r.Leads = leads && term == r.Term
 	r.HashIndex, r.Hash = n.o.Machine.Chain()
-	r.Incidents = n.listIncidents()
+	r.Incidents, r.TermStart = n.listIncidents(), lastOf(*n.committed.terms.Load())
 	return r
 }
 

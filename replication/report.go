@@ -76,6 +76,7 @@ type report struct {
 	Leads     bool       `json:"leads,omitempty"`
 	Last      *entryID   `json:"last,omitempty"` // the end of its log
 	Tip       tip        `json:"tip,omitzero"`
+	TermStart termStart  `json:"term_start,omitzero"`  // of its newest committed term
 	HashIndex uint64     `json:"hash_index,omitempty"` // see Machine.Chain
 	Hash      uint64     `json:"hash,omitempty"`
 	Incidents []incident `json:"incidents,omitempty"`

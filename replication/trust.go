@@ -93,7 +93,7 @@ func (n *Node) meet(r *report, seen sightings, answer *answerReport) error {
 	s := standing{address: r.Peer, process: r.Process, heard: time.Now(), leads: r.Leads}
 	level, err := n.trustLevel(r)
 	isTold := r.Conflicts || answer != nil && answer.Conflicts
-	if err == nil && (isTold || n.conflicts(r.Tip)) {
+	if err == nil && (isTold || n.conflicts(r.Tip, r.TermStart)) {
 		s.conflicts, err = true, fmt.Errorf("node %s conflicts with node %s: %w", r.ID, n.o.ID, errConflict)
 	}
 	if err != nil {
@@ -112,6 +112,9 @@ func (n *Node) meet(r *report, seen sightings, answer *answerReport) error {
 	n.checkOwnAge(r, seen)
 	n.noteSighting(r)
 	n.noteReturn(r)
+	if _, leader := n.raft.LeaderWithID(); r.Leads && string(leader) == r.ID {
+		n.committed.adoptTerm(r.TermStart)
+	}
 	if level == trustFull {
 		n.mergeIncidents(r.Incidents)
 	}
