@@ -42,6 +42,18 @@ func (c *Client) Transfer(ctx context.Context, node string) error {
 	return c.do(ctx, &request{}, &wire.Named{Is: wire.KindTransfer, Node: node})
 }
 
+// Dismiss clears the move and the warnings that the status shows about a node, such as that a copy
+// of its disk has run. It needs no leader.
+func (c *Client) Dismiss(ctx context.Context, node string) error {
+	return c.do(ctx, &request{local: true}, &wire.Dismiss{Node: node})
+}
+
+// DismissRecovery lets the cluster of the node at address take appends again, although it has heard
+// that it was recovered without its present nodes. With "", it asks the first node that answers.
+func (c *Client) DismissRecovery(ctx context.Context, address string) error {
+	return c.do(ctx, &request{local: true, address: address}, &wire.Dismiss{Recovery: true})
+}
+
 // Verify checks the store of the node at address, or for "" of the first one
 // that answers. While it runs it calls progress, which may be nil. Faults are
 // in the report; an error means that the check did not finish.

@@ -73,7 +73,7 @@ func (n *Node) noteCommitted() uint64 {
 // judgeConflicts stops this node if it conflicts with a majority, or with the only leader that it
 // could follow.
 func (n *Node) judgeConflicts() {
-	conflicting, leader := n.trust.conflicting()
+	conflicting, leader := n.trust.conflicting(n.twinPeriod())
 	voters := n.voters()
 	against := slices.DeleteFunc(conflicting, func(id string) bool { return !slices.Contains(voters, id) })
 	isAlone := slices.Equal(voters, []string{n.o.ID}) // it has elected itself, perhaps from a disk that predates the others

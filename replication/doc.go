@@ -79,6 +79,15 @@
 // majority (judge.go). Raft continues to run behind the gate, and the machine
 // can still be read.
 //
+// # Whom a node works with
+//
+// A member's id proves little: the node may be of another cluster (identity.go),
+// or run on an empty (admission.go), older (lineage.go, outdated.go) or copied
+// (twins.go) disk. So Raft's requests pass only between nodes that have compared
+// their reports (trust.go). A node never drops what it has committed
+// (committed.go, conflict.go). What an operator must see of all this is kept as
+// incidents (incidents.go, recovered.go).
+//
 // # Damage
 //
 // A machine with damaged data gets an image from the leader, and its node does
@@ -90,8 +99,8 @@
 //
 // Besides Raft's own, one goroutine each sends entries, runs rounds of
 // linearizable reads, asks the other nodes for their status every second and
-// acts on it, follows leadership, truncates the log, sends images to the nodes
-// that have asked for one, and watches the commit index, outages or the disk. There
-// is also one for each entry that is being replicated (at most two), and one
-// while a leader writes an entry.
+// acts on it, follows leadership, saves its records, truncates the log, sends
+// images to the nodes that have asked for one, and watches the commit index,
+// outages or the disk. There is also one for each entry that is being
+// replicated (at most two), and one while a leader writes an entry.
 package replication

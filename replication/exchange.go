@@ -218,6 +218,9 @@ func (n *Node) ask(ctx context.Context, m member, q question) {
 	begun := n.o.Elapsed()
 	a, err := n.askStatus(ctx, m, encode(q))
 	half := (n.o.Elapsed() - begun) / 2
+	if err == nil && !n.exchange.peer(m.ID).up {
+		err = n.checkNoTwin(&a.Report)
+	}
 	if err == nil {
 		n.tellConflict(ctx, m, q, &a)
 		err = n.meet(&a.Report, a.Seen, &a)

@@ -1,6 +1,7 @@
 package replication_test
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -11,7 +12,10 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/replication"
+	"github.com/firndb/firn/replication/raftlog"
 	"github.com/firndb/firn/replication/replicationtest"
 )
 
@@ -50,12 +54,12 @@ func (c *cluster) killAll() {
 	}
 }
 
-func (c *cluster) lead(name string) {
+func (c *cluster) lead(name string, among ...string) {
 	c.t.Helper()
 	c.await(name+" leads", time.Minute, func() bool {
-		leader := c.leader()
+		leader := c.leader(among...)
 		node, _ := leader.now()
-		return leader.id == name || node.Transfer(c.t.Context(), name) == nil && c.leader().id == name
+		return leader.id == name || node.Transfer(c.t.Context(), name) == nil && c.leader(among...).id == name
 	})
 }
 
@@ -374,6 +378,7 @@ func TestNodeThatFollowedCopiesStops(t *testing.T) {
 		copied.write("of the copies", "n1", "n2")
 		production.seats["n3"].start(nil)
 		production.agree([]string{"before", "of the copies"}, "n3")
+		time.Sleep(10 * time.Second) // until their addresses are recorded
 		production.seats["n1"].start(nil)
 		production.seats["n2"].start(nil)
 		production.write("of production", "n1", "n2")
@@ -442,4 +447,74 @@ func TestStrayNodeDoesNotDisturbItsNamesake(t *testing.T) {
 		}
 		stray.seats["n1"].awaitStop("refuses node n1")
 	})
+}
+
+// recoverOn gives a stopped seat a cluster and a history of its own, as package server does.
+func (s *seat) recoverOn() {
+	t := s.c.t
+	t.Helper()
+	log, err := raftlog.Open("raft", raftlog.Options{FS: s.fs, OnFatal: func(error) {}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	machine := replicationtest.Open(s.disk)
+	cluster, history := machine.Identity()
+	index, term := machine.Applied()
+	next := command.AppendItem(nil, &command.SetIdentity{Cluster: cluster, History: firn.NewID()})
+	_, err = machine.Apply([]replication.Entry{{Index: index + 100, Term: term, Data: command.AppendEntry(nil, 0, next)}})
+	_, _, flushed := machine.Flush()
+	noted := replication.NoteRecovery(log, s.id, history)
+	restarted := replication.Restart(log, index+100, term, replication.Server{ID: s.id, Peer: s.peer})
+	if err := errors.Join(err, flushed, noted, restarted, log.Close()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestLosersOfARecovery(t *testing.T) {
+	for _, end := range []string{"overruled", "the original returns"} {
+		t.Run(end, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := crashable(t, "n1", "n2", "n3").start()
+				n1, n2, n3 := c.seats["n1"], c.seats["n2"], c.seats["n3"]
+				c.write("before")
+				c.agree([]string{"before"})
+				n1.kill()
+				n2.kill()
+				n3.stop(false)
+				original := n3.copyDirectory()
+				n3.recoverOn()
+				n3.start(nil)
+				c.write("recovered", "n3")
+				c.sim.Part("n2", "n3") // it hears from n1
+				wantRefusal := func() {
+					t.Helper()
+					c.lead("n2", "n1", "n2")
+					node, _ := n1.now()
+					if err := n2.propose("lost", 10); !strings.Contains(fmt.Sprint(err), "recovered on node n3") || node.CheckProgress() == nil {
+						t.Fatalf("an append: %v; the follower's readiness: %v", err, node.CheckProgress())
+					}
+				}
+				n1.start(nil)
+				n2.start(nil)
+				time.Sleep(3 * time.Second)
+				wantRefusal()
+				c.killAll()
+				n1.start(nil)
+				n2.start(nil)
+				wantRefusal()
+
+				if node, _ := n1.now(); end == "overruled" {
+					if err := node.DismissRecovery(t.Context()); err != nil {
+						t.Fatal(err)
+					}
+				} else {
+					n3.use(original)
+					n3.start(nil)
+					time.Sleep(3 * time.Second)
+					n3.stop(false)
+				}
+				c.write("after", "n1", "n2")
+			})
+		})
+	}
 }

@@ -124,7 +124,7 @@ func (n *Node) findFloor() floor {
 	}
 	f := floor{isKnown: true}
 	for _, m := range n.others() {
-		if p := n.exchange.peer(m.ID); m.Voter && p.report.Last != nil && !n.trust.get(m.ID).conflicts {
+		if p := n.exchange.peer(m.ID); m.Voter && p.up && p.report.Last != nil {
 			f.term = max(f.term, p.report.Term)
 			if f.last.isBefore(*p.report.Last) {
 				f.last = *p.report.Last
@@ -150,8 +150,8 @@ func (n *Node) askFloor(id string, r *report) floor {
 }
 
 // unheardVoters returns the other voters that do not say where their logs end. They include those
-// that were added after this directory was copied, but none that conflicts with this node, which can
-// never take its entries.
+// that were added after this directory was copied. A voter that conflicts keeps its entries to itself,
+// so there is nothing to wait for.
 func (n *Node) unheardVoters() (ids []string) {
 	voters := n.voters()
 	for _, m := range n.others() {
@@ -162,7 +162,8 @@ func (n *Node) unheardVoters() (ids []string) {
 	slices.Sort(voters)
 	for _, id := range slices.Compact(voters) {
 		p := n.exchange.peer(id)
-		if isHeard := p.up && p.report.Last != nil; id != n.o.ID && !isHeard && !n.trust.get(id).conflicts {
+		isHeard := p.up && p.report.Last != nil
+		if id != n.o.ID && !isHeard && !n.trust.get(id).conflicts {
 			ids = append(ids, id)
 		}
 	}

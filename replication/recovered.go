@@ -100,4 +100,11 @@ func (n *Node) checkSuperseded() error {
 }
 
 // DismissRecovery lets a superseded cluster take appends again.
-func (n *Node) DismissRecovery(ctx context.Context) error { return n.dismiss(ctx, n.supersedes) }
+func (n *Node) DismissRecovery(ctx context.Context) error {
+	history := n.identity.get().History
+	matches := func(i incident) bool { return i.Kind == incidentRecovery && i.History == history }
+	if err := n.dismiss(ctx, matches); err != nil || slices.ContainsFunc(n.listIncidents(), matches) {
+		return err
+	}
+	return firn.Errorf(firn.ErrNotFound, "node %s has not heard of a recovery without it; give the address of a node that refuses appends for that reason", n.o.ID)
+}

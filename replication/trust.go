@@ -29,6 +29,8 @@ type standing struct {
 	level   trustLevel
 	address string  // its own peer address; "" for the first release
 	process firn.ID // see report
+	disk    firn.ID
+	start   start
 	heard   time.Time
 
 	conflicts bool // see conflict.go
@@ -59,22 +61,22 @@ func (t *trust) set(id string, s standing) {
 	t.byID[id] = s
 }
 
-// expire forgets the nodes that have been silent for a time. Members keep their level, so that a
-// report that is late does not disturb Raft.
+// expire forgets the nodes that are no members and have been silent for a time.
 func (t *trust) expire(age time.Duration, isGone func(id string) bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	maps.DeleteFunc(t.byID, func(id string, s standing) bool {
-		return time.Since(s.heard) > age && (s.conflicts || isGone(id))
+		return time.Since(s.heard) > age && isGone(id)
 	})
 }
 
-// conflicting returns the nodes that conflict with this one, and the one that leads, or "".
-func (t *trust) conflicting() (ids []string, leader string) {
+// conflicting returns the nodes that were lately found to conflict with this one, and the one that
+// leads, or "".
+func (t *trust) conflicting(within time.Duration) (ids []string, leader string) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	for _, id := range slices.Sorted(maps.Keys(t.byID)) {
-		if s := t.byID[id]; s.conflicts {
+		if s := t.byID[id]; s.conflicts && time.Since(s.heard) < within {
 			ids = append(ids, id)
 			if s.leads {
 				leader = id
@@ -90,7 +92,7 @@ var errConflict = firn.Errorf(firn.ErrForbidden, "their committed entries differ
 // meet acts on another node's report, from a question or an answer. It returns why that node takes
 // no part. answer is nil for a question.
 func (n *Node) meet(r *report, seen sightings, answer *answerReport) error {
-	s := standing{address: r.Peer, process: r.Process, heard: time.Now(), leads: r.Leads}
+	s := standing{address: r.Peer, process: r.Process, disk: r.Disk, start: r.Start, heard: time.Now(), leads: r.Leads}
 	level, err := n.trustLevel(r)
 	isTold := r.Conflicts || answer != nil && answer.Conflicts
 	if err == nil && (isTold || n.conflicts(r.Tip, r.TermStart)) {

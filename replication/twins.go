@@ -68,18 +68,21 @@ func (n *Node) hasMoved() bool {
 	return isMember && string(self.Address) != n.o.Port.Addr()
 }
 
-// checkNoTwin refuses a node that is up at another address. If it has only moved, the next exchange
-// finds it down there.
-func (n *Node) checkNoTwin(asker *report) error {
-	known := n.exchange.peer(asker.ID)
-	if !known.up || known.report.Disk != asker.Disk || known.report.Peer == asker.Peer {
+// checkNoTwin refuses a node that runs at another address. If it has only moved, it has a later start,
+// and the next exchange finds it down there.
+func (n *Node) checkNoTwin(other *report) error {
+	known := n.trust.get(other.ID)
+	if known.level == trustNone || known.disk != other.Disk || known.address == other.Peer {
+		return nil
+	}
+	isNoMove := other.Start.Number != 0 && other.Start.Number <= known.start.Number && time.Since(known.heard) < n.twinPeriod()
+	if p := n.exchange.peer(other.ID); !isNoMove && (!p.up || p.report.Peer == other.Peer) {
 		return nil
 	}
 	err := firn.Errorf(firn.ErrConflict, "node %s runs twice, at %s and at %s, on copies of one disk. Stop the one that is not production's, and keep its directory",
-		asker.ID, known.report.Peer, asker.Peer)
-	isNoMove := asker.Start.Number != 0 && asker.Start.Number <= known.report.Start.Number
+		other.ID, known.address, other.Peer)
 	if isLasting := n.noteTwin(err); isLasting || isNoMove {
-		n.raiseTwin(asker.ID, known.report.Peer, asker.Peer)
+		n.raiseTwin(other.ID, known.address, other.Peer)
 	}
 	return err
 }

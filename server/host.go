@@ -61,7 +61,7 @@ func (h host) Status() (wire.ClusterStatus, error) {
 			ID: n.ID, Role: string(n.Role), Up: n.Up,
 			Address: n.Client, Peer: n.Peer, HTTP: n.Doors[web.DoorName],
 			Applied: n.Applied, Lag: n.Lag, Version: n.Version, DiskFree: n.DiskFree, Damage: n.Damage,
-			Copied: n.Copy.Sent, CopyBytes: n.Copy.Bytes, CopyGivenUp: n.Copy.GivenUp,
+			Copied: n.Copy.Sent, CopyBytes: n.Copy.Bytes, CopyGivenUp: n.Copy.GivenUp, MovedFrom: n.MovedFrom,
 		})
 	}
 	return out, nil

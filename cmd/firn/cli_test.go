@@ -246,6 +246,10 @@ func (m *memory) ask(words ...string) error {
 
 func (m *memory) AddNode(_ context.Context, id, peer string) error { return m.ask("add", id, peer) }
 func (m *memory) RemoveNode(_ context.Context, id string) error    { return m.ask("remove", id) }
-func (m *memory) PromoteNode(_ context.Context, id string) error   { return m.ask("promote", id) }
-func (m *memory) Transfer(_ context.Context, id string) error      { return m.ask("transfer", id) }
-func (m *memory) Close() error                                     { return nil }
+func (m *memory) Dismiss(_ context.Context, id string) error       { return m.ask("dismiss", id) }
+func (m *memory) DismissRecovery(_ context.Context, at string) error {
+	return m.ask("dismiss recovery", at)
+}
+func (m *memory) PromoteNode(_ context.Context, id string) error { return m.ask("promote", id) }
+func (m *memory) Transfer(_ context.Context, id string) error    { return m.ask("transfer", id) }
+func (m *memory) Close() error                                   { return nil }

@@ -60,6 +60,7 @@ not vote.`,
 			Use: "connections", Short: "List the client connections of each node", Args: cmdline.Args(),
 			RunE: func(cmd *cobra.Command, _ []string) error { return c.connected(cmd, runClusterConnections) },
 		},
+		newClusterDismissCommand(c),
 		newClusterRecoverCommand(c),
 	)
 	return cmd

@@ -30,8 +30,9 @@ If several nodes remain, recover the one with the highest term and, if the terms
 equal, the highest index. Without --yes-i-lost-the-majority, the command prints the
 node's term and index and changes nothing.
 
-Never start the other nodes with their old data directories; they and the recovered node
-refuse to communicate. Have them join the recovered node with empty directories instead.
+Never start the other nodes with their old data directories. If they do start, they refuse
+appends once they reach the recovered node at its old peer address. Keep those directories,
+which may have the lost appends, and join the recovered node with new ones.
 
 See docs/guides/troubleshooting.md.`,
 		Args: cmdline.Args(),

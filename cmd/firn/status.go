@@ -128,6 +128,9 @@ func nodeFields(n *wire.NodeStatus) []output.Field {
 	if n.CopyGivenUp != "" {
 		fields = append(fields, output.Text("copy_given_up", n.CopyGivenUp))
 	}
+	if n.MovedFrom != "" {
+		fields = append(fields, output.Text("moved_from", n.MovedFrom))
+	}
 	return fields
 }
 

@@ -55,6 +55,8 @@ type store interface {
 
 	AddNode(ctx context.Context, id, peer string) error
 	RemoveNode(ctx context.Context, id string) error
+	Dismiss(ctx context.Context, id string) error
+	DismissRecovery(ctx context.Context, address string) error
 	PromoteNode(ctx context.Context, id string) error
 	Transfer(ctx context.Context, id string) error
 

@@ -46,6 +46,8 @@ type Node struct {
 	Version  string `json:"version"`
 	DiskFree uint64 `json:"disk_free"`
 	Damage   string `json:"damage,omitzero"`
+
+	MovedFrom string `json:"moved_from,omitzero"`
 }
 
 // Stats answers GET /v1/stats.

@@ -72,8 +72,7 @@ func TestRecover(t *testing.T) {
 		break
 	}
 
-	// The lost nodes are back: first as ones that were killed and do not know their
-	// history yet. They are refused, are told why, and do no harm.
+	// The lost nodes are back. They are refused, are told why, and do no harm.
 	p.Run(0)
 	p.Run(1)
 	p.AwaitLog(2, "the other history is named", func(log string) bool { return strings.Contains(log, "follows history") })

@@ -222,6 +222,7 @@ func wireOperations() []operation {
 		{name: "add a node", is: kinds(wire.KindAddNode), role: firn.RoleAdmin, do: only(func(d *doing) error { return d.db.AddNode(d.ctx, "n9", "nowhere") })},
 		{name: "remove a node", right: firn.RightOperate, is: kinds(wire.KindRemoveNode), role: firn.RoleAdmin, do: only(func(d *doing) error { return d.db.RemoveNode(d.ctx, "n9") })},
 		{name: "promote a node", right: firn.RightOperate, is: kinds(wire.KindPromoteNode), role: firn.RoleAdmin, do: only(func(d *doing) error { return d.db.PromoteNode(d.ctx, "n9") })},
+		{name: "dismiss", right: firn.RightOperate, is: kinds(wire.KindDismiss), role: firn.RoleAdmin, do: only(func(d *doing) error { return d.db.Dismiss(d.ctx, "n9") })},
 		{name: "transfer", right: firn.RightOperate, is: kinds(wire.KindTransfer), role: firn.RoleAdmin, do: only(func(d *doing) error { return d.db.Transfer(d.ctx, "n9") })},
 		{name: "load", is: kinds(wire.KindLoad), role: firn.RoleRead, of: onStream, do: func(d *doing) ([]string, error) {
 			loaded, err := d.db.Load(d.ctx, firn.LoadQuery{Stream: "order-1", Fold: "f"})

@@ -154,6 +154,8 @@ const (
 	KindUnsettled      Kind = 156 // C
 	KindUnsettledAre   Kind = 157 // N
 
+	KindDismiss Kind = 158 // C
+
 	// Reserved: 66–68 for subscriptions, 115–127 for images and backups.
 )
 
@@ -195,6 +197,7 @@ var operations = [256]struct {
 	KindPurge:       {message{"Purge", empty[Purge]}, Operation{Answer: KindPurged}},
 
 	KindVerifyArchive: {message{"VerifyArchive", plain}, Operation{Answer: KindVerified, Feature: FeatureArchive}},
+	KindDismiss:       {message{"Dismiss", empty[Dismiss]}, Operation{Answer: KindDone, Changes: true, Feature: FeatureDismiss}},
 
 	KindSubscribe: {message{"Subscribe", empty[Subscribe]}, Operation{Answer: KindError, Lasts: true}},
 

@@ -57,6 +57,8 @@ type NodeStatus struct {
 	Copied      uint64 // bytes sent so far
 	CopyBytes   uint64 // size of the whole copy
 	CopyGivenUp string // why it was given up; "": it was not
+
+	MovedFrom string // the peer address that it has left; "": none, or that was dismissed
 }
 
 func (*ClusterStatus) Kind() Kind { return KindStatusIs }
@@ -120,6 +122,10 @@ func (c *codec) nodeStatus(n *NodeStatus) {
 		c.uint(&n.CopyBytes)
 		c.string(&n.CopyGivenUp)
 		later -= 3
+		if later > 0 {
+			c.string(&n.MovedFrom)
+			later--
+		}
 	}
 	c.end(later)
 }
@@ -127,6 +133,8 @@ func (c *codec) nodeStatus(n *NodeStatus) {
 // optional returns how many of the optional fields are written.
 func (n *NodeStatus) optional() int {
 	switch {
+	case n.MovedFrom != "":
+		return 5
 	case n.CopyBytes > 0 || n.CopyGivenUp != "":
 		return 4
 	case n.Damage != "":

@@ -82,6 +82,14 @@ func (g Guard) Transfer(ctx context.Context, id string) error {
 	return g.changeMembers(ctx, "transfer leadership to", id, func(r *replication.Node) error { return r.Transfer(ctx, id) })
 }
 
+// Dismiss clears what the status shows about a node, or overrules a recovery.
+func (g Guard) Dismiss(ctx context.Context, m *wire.Dismiss) error {
+	if !m.Recovery {
+		return g.changeMembers(ctx, "dismiss the warnings about", m.Node, func(r *replication.Node) error { return r.Dismiss(ctx, m.Node) })
+	}
+	return g.changeMembers(ctx, "dismiss the recovery of", "", func(r *replication.Node) error { return r.DismissRecovery(ctx) })
+}
+
 func (g Guard) changeMembers(ctx context.Context, what, id string, change func(*replication.Node) error) error {
 	who, err := g.require(ctx, firn.RightOperate, what+" a node", "")
 	if err != nil {

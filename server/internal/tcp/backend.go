@@ -82,6 +82,7 @@ type Backend interface {
 	Status(ctx context.Context) (wire.ClusterStatus, error)
 	AddNode(ctx context.Context, node, peer string) error
 	RemoveNode(ctx context.Context, node string) error
+	Dismiss(ctx context.Context, m *wire.Dismiss) error
 	PromoteNode(ctx context.Context, node string) error
 	Transfer(ctx context.Context, node string) error
 

@@ -79,6 +79,9 @@ var handlers = [256]handler{
 		}
 		return doneMessage, b.PromoteNode(ctx, m.Node)
 	}),
+	wire.KindDismiss: single(func(ctx context.Context, b Backend, m *wire.Dismiss) (wire.Message, error) {
+		return doneMessage, b.Dismiss(ctx, m)
+	}),
 	wire.KindTransfer: single(func(ctx context.Context, b Backend, m *wire.Named) (wire.Message, error) {
 		return doneMessage, b.Transfer(ctx, m.Node)
 	}),

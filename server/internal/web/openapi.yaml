@@ -2699,6 +2699,7 @@ components:
         version: {type: string}
         disk_free: {type: integer}
         damage: {type: string}
+        moved_from: {type: string, description: "The peer address that the node has left, until an operator dismisses the move"}
     Stats:
       type: object
       required: [node, time, head, events, streams, layers, disk_bytes, reads, subscriptions]

@@ -263,6 +263,10 @@ func (b *Backend) PromoteNode(ctx context.Context, node string) error {
 	return b.admin("promote", node, "")
 }
 
+func (b *Backend) Dismiss(ctx context.Context, m *wire.Dismiss) error {
+	return b.admin("dismiss", m.Node, "")
+}
+
 func (b *Backend) Transfer(ctx context.Context, node string) error {
 	return b.admin("transfer to", node, "")
 }

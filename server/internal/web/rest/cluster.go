@@ -18,7 +18,7 @@ func getCluster(ctx context.Context, c *Call) (any, error) {
 		Nodes: mapped(s.Nodes, func(n *wire.NodeStatus) jsonapi.Node {
 			return jsonapi.Node{
 				ID: n.ID, Role: n.Role, Up: n.Up, Address: n.Address, Peer: n.Peer, HTTP: n.HTTP,
-				Applied: n.Applied, Lag: n.Lag, Version: n.Version, DiskFree: n.DiskFree, Damage: n.Damage,
+				Applied: n.Applied, Lag: n.Lag, Version: n.Version, DiskFree: n.DiskFree, Damage: n.Damage, MovedFrom: n.MovedFrom,
 			}
 		}),
 	}, err
