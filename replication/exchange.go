@@ -105,10 +105,12 @@ func (n *Node) forgetAllBut(members []member) {
 
 // runExchange asks all members once a second and acts on the answers.
 func (n *Node) runExchange() {
+	n.stopIfOutdatedMoves()
 	if n.hasMoved() { // a twin must stop before the others hear of its address
-		if err := n.stopIfTwin(); err == nil && n.failure() != nil {
-			return
-		}
+		_ = n.stopIfTwin() // watchForTwin asks again
+	}
+	if n.failure() != nil {
+		return
 	}
 	tick := time.NewTicker(n.o.Timing.Exchange)
 	defer tick.Stop()

@@ -54,6 +54,7 @@ type lineageRecord struct {
 	Marks    []uint32 `json:"marks"`              // of the last starts, the newest first
 	Noted    []uint32 `json:"noted,omitempty"`    // of sightings that have made this node outdated already
 	Outdated string   `json:"outdated,omitempty"` // why it is outdated; "": it is not
+	Stays    bool     `json:"stays,omitempty"`    // it has tried to move while it was outdated
 }
 
 const marksMax = 64

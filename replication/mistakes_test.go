@@ -310,9 +310,12 @@ func TestOlderDiskDoesNotMoveANode(t *testing.T) {
 		original := n3.copyDirectory()
 		n3.use(older)
 		n3.peer = "staging:7410"
-		n3.start(nil)
-		n3.awaitStop("Only the newest directory")
-		n3.stop(false)
+		for range 5 { // more starts than the others remember
+			n3.start(nil)
+			n3.awaitStop("Only the newest directory")
+			n3.stop(false)
+			n3.fatal = nil
+		}
 		n3.use(original)
 		n3.peer = "n3:7410"
 		n3.start(nil)

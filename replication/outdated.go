@@ -64,19 +64,29 @@ func (f *floor) allows(request any) bool {
 // becomeOutdated acts on a sighting that this directory lacks.
 func (n *Node) becomeOutdated(witness *report, s sighting, what string) {
 	why := fmt.Sprintf("node %s runs on an older copy of its data directory: node %s has seen it with %s", n.o.ID, witness.ID, what)
-	if m, ok := n.member(witness.ID); ok && string(m.Address) == witness.Peer && n.hasLeftAddress() {
-		self, _ := n.member(n.o.ID)
-		n.fatal(firn.Errorf(firn.ErrInvalid, "%s. Only the newest directory of a node can move it, here from %s to %s. "+
-			"Start that one. If it is lost, use firn cluster remove %s, and join with a new directory. For staging, use firn restore --copy", why, self.Address, n.o.Port.Addr(), n.o.ID))
-		return
-	}
+	m, isMember := n.member(witness.ID)
+	movesAlone := isMember && string(m.Address) == witness.Peer && n.hasLeftAddress()
 	n.outdated.floor.Store(new(floor))
 	n.log.Warn("this node does not vote until it has caught up", "reason", why)
 	_ = n.lineage.change(func(r *lineageRecord) { // if this fails, the log stops the node
-		r.Outdated, r.Noted = why, withMark(r.Noted, s.Mark)
+		r.Outdated, r.Noted, r.Stays = why, withMark(r.Noted, s.Mark), r.Stays || movesAlone
 		n.outdated.floor.Store(new(floor)) // again, in case catchUpOutdated has just ended an earlier time
 	})
+	n.stopIfOutdatedMoves()
 	n.exchange.now()
+}
+
+// stopIfOutdatedMoves keeps an older copy from taking a member's place at another address. It is
+// probably somebody's staging. If the other members have moved too, it is a rollback on new machines.
+func (n *Node) stopIfOutdatedMoves() {
+	r := n.lineage.record.Load()
+	if !r.Stays || !n.hasLeftAddress() {
+		return
+	}
+	self, _ := n.member(n.o.ID)
+	n.fatal(firn.Errorf(firn.ErrInvalid, "%s. Only the newest directory of a node can move it, here from %s to %s. "+
+		"Start that one. If it is lost, use firn cluster remove %s, and join with a new directory. For staging, use firn restore --copy",
+		r.Outdated, self.Address, n.o.Port.Addr(), n.o.ID))
 }
 
 // hasLeftAddress reports whether this node runs at another address than its directory did before.
@@ -99,7 +109,7 @@ func (n *Node) catchUpOutdated() {
 	if last, err := lastEntry(n.o.Log); f.isKnown && err == nil && last.Term >= f.term && !last.isBefore(f.last) {
 		_ = n.lineage.change(func(r *lineageRecord) { // if this fails, the log stops the node
 			if n.outdated.floor.CompareAndSwap(f, nil) {
-				r.Outdated = ""
+				r.Outdated, r.Stays = "", false
 				n.log.Info("this node has caught up, and votes again")
 			}
 		})
