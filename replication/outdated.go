@@ -26,6 +26,10 @@ import (
 
 type outdated struct {
 	floor atomic.Pointer[floor] // nil: the node is not outdated
+
+	// The report of a leader that has joined after this directory was copied, since the last exchange.
+	// This node does not ask it, and would not learn of it without its entries.
+	newLeader atomic.Pointer[report]
 }
 
 type floor struct {
@@ -100,9 +104,16 @@ func (n *Node) hasLeftAddress() bool {
 	return err != nil || there.Process != n.process
 }
 
+// noteLeader is called with the report of each node of this cluster.
+func (n *Node) noteLeader(r *report) {
+	if _, isMember := n.member(r.ID); r.Leads && !isMember && n.outdated.is() {
+		n.outdated.newLeader.Store(r)
+	}
+}
+
 // catchUpOutdated does steps 2 and 3 after each exchange.
 func (n *Node) catchUpOutdated() {
-	f := n.outdated.floor.Load()
+	f, newLeader := n.outdated.floor.Load(), n.outdated.newLeader.Swap(nil)
 	if f == nil {
 		return
 	}
@@ -116,15 +127,20 @@ func (n *Node) catchUpOutdated() {
 		return
 	}
 	// Each floor is safe. A lower one helps if the node that had the higher one is lost.
-	if next := n.findFloor(); next.isKnown && (!f.isKnown || next.last.isBefore(f.last) || next.term < f.term) {
+	if next := n.findFloor(newLeader); next.isKnown && (!f.isKnown || next.last.isBefore(f.last) || next.term < f.term) {
 		n.outdated.floor.CompareAndSwap(f, &next)
 	}
 }
 
-func (n *Node) findFloor() floor {
+func (n *Node) findFloor(newLeader *report) floor {
+	if newLeader != nil {
+		if f := n.askFloor(newLeader.Peer, newLeader); f.isKnown {
+			return f
+		}
+	}
 	for _, m := range n.others() {
 		if p := n.exchange.peer(m.ID); p.up && (p.report.Leads || p.report.Last == nil) { // an older release does not say
-			if f := n.askFloor(m.ID, &p.report); f.isKnown {
+			if f := n.askFloor(n.addresses.of(m.ID, m.Peer), &p.report); f.isKnown {
 				return f
 			}
 		}
@@ -144,11 +160,11 @@ func (n *Node) findFloor() floor {
 	return f
 }
 
-// askFloor has a member prove that it leads.
-func (n *Node) askFloor(id string, r *report) floor {
+// askFloor has a node prove that it leads.
+func (n *Node) askFloor(address string, r *report) floor {
 	ctx, cancel := context.WithTimeout(n.ctx, n.exchangeTimeout())
 	defer cancel()
-	body, err := n.askMember(ctx, id, callReadIndex, nil)
+	body, err := n.o.Port.Call(ctx, r.ID, address, callReadIndex, nil)
 	if err != nil || len(body) != 8 {
 		return floor{}
 	}

@@ -119,6 +119,7 @@ func (n *Node) meet(r *report, seen sightings, answer *answerReport) error {
 	}
 	if level == trustFull {
 		n.mergeIncidents(r.Incidents)
+		n.noteLeader(r)
 	}
 	s.level = level
 	n.trust.set(r.ID, s)
