@@ -122,6 +122,10 @@ func (n *Node) isolated() bool {
 // replaced: if the node stopped instead, it would find the same damage at each
 // start, before an image could arrive.
 func (n *Node) partFailed(r *replica, broken part, err error) {
+	_ = n.dir.check() // the node fails either way
+	if gone := n.dir.gone.Load(); gone != nil {
+		err = gone
+	}
 	if !errors.Is(err, firn.ErrDamaged) || n.isolated() {
 		n.fail(err)
 		return
