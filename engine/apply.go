@@ -29,5 +29,7 @@ func (e *Engine) Apply(entries []Entry) ([][]command.Result, error) {
 	for i := range entries {
 		batch[i] = apply.Entry(entries[i])
 	}
+	e.applying.Store(true)
+	defer e.applying.Store(false)
 	return e.applier.Apply(batch)
 }

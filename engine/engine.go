@@ -28,6 +28,9 @@ type Engine struct {
 	origin       atomic.Pointer[knownOrigin]
 	unsearched   unsearched
 	counts       *count.Cache
+
+	applying     atomic.Bool   // Apply is running
+	diskProgress atomic.Uint64 // the last result of DiskProgress
 }
 
 // Close flushes what was applied and closes the store. Current reads end with

@@ -3,6 +3,7 @@ package engine
 import (
 	"io"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -73,4 +74,14 @@ func (e *Engine) CommitBeside(key []byte) error {
 		return err
 	}
 	return e.store.Commit(b)
+}
+
+// UnpackedStates returns the number of streams whose states the last batch had in memory at its end.
+func (e *Engine) UnpackedStates() int { return e.applier.UnpackedStates() }
+
+// AwaitTableStats waits until Pebble has read what it wants to know of new tables.
+func (e *Engine) AwaitTableStats() {
+	for m := e.store.DB.Metrics(); !m.Table.InitialStatsCollectionComplete || m.Table.PendingStatsCollectionCount > 0; m = e.store.DB.Metrics() {
+		time.Sleep(time.Millisecond)
+	}
 }

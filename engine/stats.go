@@ -64,8 +64,3 @@ func (e *Engine) Stats() (Stats, error) {
 // Activity returns a number that grows with every entry and every read. Background work
 // learns from it whether the store is in use.
 func (e *Engine) Activity() uint64 { return e.store.State().Progress.Index + e.batches.Load() }
-
-// Progress returns a number that grows with every applied item, and with every write of
-// the flushes and compactions that Apply may wait for. It tells a slow Apply from one that
-// hangs.
-func (e *Engine) Progress() uint64 { return e.store.Steps.Load() }

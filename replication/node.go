@@ -233,14 +233,7 @@ func (n *Node) close(handOn bool) error {
 		}
 		done <- err
 	}()
-	late := time.NewTimer(closeWait)
-	defer late.Stop()
-	select {
-	case err := <-done:
-		return err
-	case <-late.C:
-		return firn.Errorf(firn.ErrUnavailable, "node %s did not stop within %v; something below it hangs", n.o.ID, closeWait)
-	}
+	return n.awaitStopped(done)
 }
 
 func (n *Node) isClosing() bool { return n.stopping.Load() }

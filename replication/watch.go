@@ -68,17 +68,15 @@ func (n *Node) watch() {
 	limit := n.o.Timing.Stall
 	tick := time.NewTicker(limit / looks)
 	defer tick.Stop()
-	write, background, apply := patience{of: &n.disk.write}, patience{of: &n.disk.background}, patience{of: &n.fsm.apply}
-	if m, ok := n.o.Machine.(ProgressReporter); ok {
-		apply.progress = m.Progress
-	}
+	write, background, apply := patience{of: &n.disk.write}, patience{of: &n.disk.background}, n.newApplyWatch()
 	for {
 		select {
 		case <-tick.C:
 		case <-n.closing:
 			return
 		}
-		writes, applies := max(write.look(), background.look()), apply.look()
+		writes := max(write.look(), background.look())
+		applies, applyErr := apply.check(looks, limit)
 		if stalled := max(writes, applies) >= silent; !stalled {
 			n.transport.admit(gateStall)
 		} else if _, leads := n.leading(); leads {
@@ -87,8 +85,8 @@ func (n *Node) watch() {
 		if writes >= looks {
 			n.fatal(firn.Errorf(firn.ErrUnavailable, "a write to the Raft log has not ended for %v; look at the disk, then start the node again", limit))
 		}
-		if applies >= looks {
-			n.fatal(firn.Errorf(firn.ErrUnavailable, "applying the newest entries has not ended for %v; look at the disk, then start the node again", limit))
+		if applyErr != nil {
+			n.fatal(applyErr)
 		}
 		// If the log fails while Raft reads it or writes its term, Raft's goroutine
 		// ends. Without this check, entries in flight would never be answered.

@@ -36,7 +36,8 @@ var _ firn.Views = (*Embedded)(nil)
 // embeddedID is the id of the only member of an embedded node's cluster.
 const embeddedID = "embedded"
 
-// electionTimeout limits how long an embedded node may take to elect itself.
+// electionTimeout limits how long an embedded node may take to elect itself. Applying the
+// entries of its log again, after a crash, may take any time.
 const electionTimeout = 10 * time.Second
 
 // Embed opens the store in a directory, which is created if it does not exist.
@@ -60,9 +61,7 @@ func Embed(dir string, o EmbedOptions) (*Embedded, error) {
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), electionTimeout)
-	defer cancel()
-	if err := n.awaitReady(ctx); err != nil {
+	if err := n.awaitReplayed(electionTimeout); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
 	// The first append may use a feature of this release. If the disk is full, the
@@ -71,6 +70,29 @@ func Embed(dir string, o EmbedOptions) (*Embedded, error) {
 		time.Sleep(time.Millisecond)
 	}
 	return &Embedded{n.Store(), n.Views(), n}, nil
+}
+
+// awaitReplayed returns once the node is ready. It gives up if the node has not worked on its log
+// for a whole timeout. An apply that hangs ends the node, and with that the wait.
+func (n *Node) awaitReplayed(timeout time.Duration) error {
+	for {
+		before := n.applyProgress()
+		ctx, cancel := context.WithTimeout(context.Background(), timeout)
+		err := n.awaitReady(ctx)
+		cancel()
+		if err == nil || n.Err() != nil || n.applyProgress() == before {
+			return err
+		}
+	}
+}
+
+// applyProgress returns a number that changes while the node applies entries.
+func (n *Node) applyProgress() uint64 {
+	r, err := n.current()
+	if err != nil {
+		return 0
+	}
+	return r.engine.Progress() + r.engine.DiskProgress()
 }
 
 // isNewest reports whether the cluster has the newest version that this node

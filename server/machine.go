@@ -40,6 +40,7 @@ type machine struct {
 var (
 	_ replication.Machine          = (*machine)(nil)
 	_ replication.ProgressReporter = (*machine)(nil)
+	_ replication.DiskReporter     = (*machine)(nil)
 )
 
 // Apply is [engine.Engine.Apply].

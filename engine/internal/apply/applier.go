@@ -94,7 +94,7 @@ type Applier struct {
 // iterator returns the iterator of this Apply call.
 func (a *Applier) iterator() (*pebble.Iterator, error) {
 	if a.it == nil {
-		it, err := a.store.DB.NewIter(nil)
+		it, err := a.store.ApplyDB().NewIter(nil)
 		if err != nil {
 			return nil, err
 		}
@@ -117,6 +117,7 @@ func (a *Applier) release() {
 		a.it = nil
 	}
 	a.unsaved = nil
+	a.states.passing = nil
 	a.schedules.Release()
 	a.snapshots = snapshots.Writer{}
 	clear(a.categoryLimits)
@@ -128,7 +129,13 @@ func (a *Applier) release() {
 }
 
 // set writes a small key. The batch copies both.
-func (a *Applier) set(key, value []byte) error { return a.batch.Set(key, value, nil) }
+func (a *Applier) set(key, value []byte) error {
+	a.step()
+	return a.batch.Set(key, value, nil)
+}
+
+// step shows the watchdog that Apply works. Reads count by themselves; see [store.Local.ApplyDB].
+func (a *Applier) step() { a.store.Steps.Add(1) }
 
 // readerState returns the store as it is after the last applied item.
 func (a *Applier) readerState() *lookup.State {
@@ -143,7 +150,7 @@ func (a *Applier) readerState() *lookup.State {
 
 // reader returns a reader of the store after the last applied item. It must be closed.
 func (a *Applier) reader() *lookup.Reader {
-	l := a.store.LocalReader(a.readerState())
+	l := a.store.ApplyReader(a.readerState())
 	l.Pending = a.pending
 	return l
 }
@@ -161,6 +168,9 @@ func (a *Applier) publish() {
 
 // Schedules returns the queue of pending schedules. Any goroutine may use it.
 func (a *Applier) Schedules() *schedules.Queue { return a.schedules.Queue }
+
+// UnpackedStates returns how many states of streams are cached as they are, at [recentStateBytes] each.
+func (a *Applier) UnpackedStates() int { return len(a.states.recent) }
 
 // ResetCaches empties the caches, and sets the size of that for the states of streams. No result of
 // Apply depends on them.

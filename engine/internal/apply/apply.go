@@ -101,7 +101,7 @@ func (a *Applier) applyBatch(entries []Entry, parsed []command.Entry, results []
 	a.states.trim()
 	clear(a.ended)
 	a.batch, a.unsaved = a.store.DB.NewBatch(), a.store.Writer.Unsaved()
-	a.snapshots = snapshots.Writer{DB: a.store.DB, Batch: a.batch, Progress: &a.progress}
+	a.snapshots = snapshots.Writer{DB: a.store.ApplyDB(), Batch: a.batch, Progress: &a.progress}
 	defer a.release()
 	for i := range entries {
 		if entries[i].Index <= a.progress.Index {
@@ -164,7 +164,7 @@ func (a *Applier) entry(x *Entry, parsed *command.Entry) ([]command.Result, erro
 		if err := a.reviewRevealed(micros); err != nil {
 			return nil, err
 		}
-		a.store.Steps.Add(1)
+		a.step()
 		if err := a.sealIfFull(); err != nil {
 			return nil, err
 		}

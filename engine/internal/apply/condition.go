@@ -93,7 +93,7 @@ func (a *Applier) firstMatch(cond lookup.Condition, micros int64) (first *firn.C
 		}
 	}
 	index := a.store.TagIndex
-	committed := a.store.LocalReader(a.store.State())
+	committed := a.store.ApplyReader(a.store.State())
 	defer committed.Close()
 	if err := index.CatchUp(committed, q, after+1); err != nil {
 		return nil, err
@@ -160,7 +160,7 @@ func (a *Applier) hiddenAt(stream string, n record.Node, micros int64) (bool, er
 	if t := &a.progress.Totals; t.Changes == 0 && t.Shared == 0 || planted.Is(planted.DeletedEventMatches) {
 		return false, nil
 	}
-	s, err := a.state([]byte(stream))
+	s, err := a.peek(stream)
 	if err != nil {
 		return false, err
 	}

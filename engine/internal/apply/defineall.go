@@ -30,6 +30,7 @@ func (a *Applier) defineAll(micros int64, item *command.DefineAll) (command.Resu
 	}
 	next, versions := a.definitions, make([]definitionVersion, len(item.Changes))
 	for i := range item.Changes {
+		a.step()
 		v := newVersion(&item.Changes[i], a.progress.Head+1+firn.Position(i), micros)
 		v.Applied = true
 		if err := a.evaluateDefine(next, item.Changes[i].Expect, &v.Definition); err != nil {

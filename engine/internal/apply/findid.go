@@ -33,6 +33,7 @@ func (a *Applier) beforeWindow(s *streamState, id firn.ID) (*storedEvent, error)
 	}
 	hash := keys.HashID(keys.IDAlone, id[:])
 	for _, layer := range a.store.IDIndex.Candidates(hash, first, end) {
+		a.step()
 		positions, err := a.positionsOfID(layer, hash)
 		if err != nil {
 			return nil, err
@@ -68,7 +69,7 @@ func (a *Applier) positionsOfID(layer uint32, hash uint64) (positions []firn.Pos
 	if i := int(layer) - (len(a.sealed) - len(a.pending)); i < 0 {
 		var buf [layers.IDsPartRoom]keys.IDEntry
 		first = a.sealed[layer].First
-		entries, err = layers.ReadIDs(buf[:0], a.store.DB, layer, keys.IDPart(hash, a.sealed[layer].Parts))
+		entries, err = layers.ReadIDs(buf[:0], a.store.ApplyDB(), layer, keys.IDPart(hash, a.sealed[layer].Parts))
 	} else if i < len(a.pending) {
 		first, entries = a.pending[i].First, a.pending[i].IDs
 	}

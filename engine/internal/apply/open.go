@@ -104,7 +104,7 @@ func (a *Applier) load() error {
 	if err := a.loadArchive(); err != nil {
 		return err
 	}
-	if a.schedules, err = schedules.Load(a.store.DB); err != nil {
+	if a.schedules, err = schedules.Load(a.store.DB, a.store.ApplyDB()); err != nil {
 		return err
 	}
 	return a.window.Fill(a.store.DB, a.store.Failure, a.sealed, a.progress.Head)

@@ -77,7 +77,7 @@ func (a *Applier) gone(stream string) (uint64, error) {
 	if len(a.scavenges) == 0 {
 		return 0, nil
 	}
-	s, err := a.state([]byte(stream))
+	s, err := a.peek(stream)
 	if err != nil {
 		return 0, err
 	}

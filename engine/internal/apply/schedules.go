@@ -98,7 +98,7 @@ func (l scheduleLog) changed(stream string) (*streamState, error) {
 	if l.a.progress.Totals.Changes == 0 {
 		return nil, nil
 	}
-	s, err := l.a.state([]byte(stream))
+	s, err := l.a.peek(stream)
 	if err != nil || s.life == nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 
 // state returns the state of a stream. The caller has checked the name.
 func (a *Applier) state(name []byte) (*streamState, error) {
+	a.step()
 	if s := a.states.get(name); s != nil {
 		return s, nil
 	}
@@ -21,6 +22,25 @@ func (a *Applier) state(name []byte) (*streamState, error) {
 		return nil, err
 	}
 	a.states.put(s)
+	return s, nil
+}
+
+// peek is state for a caller that does not change the stream. One item may look at every stream of
+// the store, and must not keep them all in memory.
+func (a *Applier) peek(name string) (*streamState, error) {
+	if !a.states.isFull() {
+		return a.state([]byte(name))
+	}
+	a.step()
+	if s := a.states.peek(name); s != nil {
+		return s, nil
+	}
+	a.states.miss++
+	s, err := a.loadState(name)
+	if err != nil {
+		return nil, err
+	}
+	a.states.putPassing(s)
 	return s, nil
 }
 
@@ -73,7 +93,7 @@ func (a *Applier) loadLast(s *streamState, it *pebble.Iterator) error {
 		return err
 	}
 	if stored == nil {
-		r, err := layers.ReadRemoved(a.store.DB, newest.Layer, s.name)
+		r, err := layers.ReadRemoved(a.store.ApplyDB(), newest.Layer, s.name)
 		if err == nil && !r.Has(newest.First) {
 			err = firn.Errorf(firn.ErrDamaged, "stream %q should go on in layer %d from revision %d, but nothing is there; restore this node from another replica or a backup", s.name, newest.Layer, newest.First)
 		}

@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"encoding/binary"
 
 	"github.com/cespare/xxhash/v2"
@@ -33,6 +34,7 @@ type states struct {
 	recentMax  int
 	packedMax  int // bytes of a generation
 	recent     map[string]*streamState
+	passing    map[string]*streamState // that the current batch has only looked at since recent is full
 	young, old packed
 	hits, miss uint64
 }
@@ -68,6 +70,29 @@ func (c *states) get(name []byte) *streamState {
 
 func (c *states) put(s *streamState) { c.recent[s.name] = s }
 
+func (c *states) isFull() bool { return len(c.recent) > c.recentMax }
+
+// peek is get, but adds nothing to recent.
+func (c *states) peek(name string) *streamState {
+	s := cmp.Or(c.recent[name], c.passing[name])
+	if s == nil {
+		p, fields := c.find(name)
+		if p == nil {
+			return nil
+		}
+		s = p.state(name, fields)
+	}
+	c.hits++
+	return s
+}
+
+func (c *states) putPassing(s *streamState) {
+	if c.passing == nil || len(c.passing) >= c.recentMax {
+		c.passing = make(map[string]*streamState)
+	}
+	c.passing[s.name] = s
+}
+
 // find returns the packed state of a stream, or nil.
 func (c *states) find(name string) (p *packed, fields []byte) {
 	hash := xxhash.Sum64String(name)
@@ -82,7 +107,7 @@ func (c *states) find(name string) (p *packed, fields []byte) {
 // trim packs the states if there are too many in recent. It must be called
 // between two batches.
 func (c *states) trim() {
-	if len(c.recent) <= c.recentMax {
+	if !c.isFull() {
 		return
 	}
 	for _, s := range c.recent {

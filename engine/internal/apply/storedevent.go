@@ -91,7 +91,7 @@ func (a *Applier) unsweptAtRevision(s *streamState, revision uint64, goneToo boo
 		return a.archivedAt(s, revision)
 	}
 	a.key = keys.AppendEventKey(a.key[:0], at.Layer, stream, revision)
-	stored, err := pebbledb.Get(a.store.DB, a.key)
+	stored, err := pebbledb.Get(a.store.ApplyDB(), a.key)
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +116,7 @@ func (a *Applier) storedAtPosition(stream string, p firn.Position) (*storedEvent
 		return storedInView(v, stream, p)
 	}
 	if c := a.lastChunk; c == nil || p < c.First || p >= c.First+firn.Position(len(c.Events)) {
-		c, err := layers.ReadChunk(a.store.DB, s, p)
+		c, err := layers.ReadChunk(a.store.ApplyDB(), s, p)
 		if err != nil {
 			return nil, err
 		}
@@ -126,14 +126,14 @@ func (a *Applier) storedAtPosition(stream string, p firn.Position) (*storedEvent
 	if name != stream {
 		return nil, nil
 	}
-	stored, err := pebbledb.Get(a.store.DB, keys.AppendEventKey(nil, s.Number, name, revision))
+	stored, err := pebbledb.Get(a.store.ApplyDB(), keys.AppendEventKey(nil, s.Number, name, revision))
 	if err != nil {
 		return nil, err
 	}
 	if stored != nil {
 		return parseStored(stream, stored)
 	}
-	r, err := layers.ReadRemoved(a.store.DB, s.Number, name)
+	r, err := layers.ReadRemoved(a.store.ApplyDB(), s.Number, name)
 	if err == nil && (!r.Has(revision) || r.Hashes == nil) {
 		err = keys.MissingEvent(stream, revision, "its layer %d does not hold it", s.Number)
 	}

@@ -22,7 +22,7 @@ func (c *streamCursor) seek(p firn.Position) error {
 	if c.position >= p {
 		return nil
 	}
-	s, err := c.a.state([]byte(c.stream))
+	s, err := c.a.peek(c.stream)
 	if err != nil {
 		return err
 	}

@@ -74,7 +74,12 @@ func Local(db pebble.Reader) (*Store, error) {
 }
 
 // Offline returns the same store, except that it never reads an object.
-func (s *Store) Offline() *Store { return &Store{local: s.local, places: s.places, caller: s.caller} }
+func (s *Store) Offline() *Store { return s.OfflineThrough(s.local) }
+
+// OfflineThrough is Offline with another reader of the node's keys.
+func (s *Store) OfflineThrough(local pebble.Reader) *Store {
+	return &Store{local: local, places: s.places, caller: s.caller}
+}
 
 // SetObjects says which object each layer has. The slice must not change.
 func (s *Store) SetObjects(byLayer []command.Object) {

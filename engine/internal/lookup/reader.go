@@ -38,8 +38,16 @@ type Reader struct {
 	moments map[int64]firn.Position // what PositionAt has searched; streams with the same max age ask for the same
 
 	Pending   []*layers.Tail              // layers of State that the current batch has sealed
+	Steps     *atomic.Uint64              // counts the work of Apply; nil for other readers
 	Readers   *atomic.Int32               // counts the engine's reading goroutines; nil: this goroutine reads alone
 	LastChunk *atomic.Pointer[keys.Chunk] // the engine's, for callers that ask for consecutive positions; nil: nothing is reused
+}
+
+// Step counts work that reads nothing through DB, if the reader is Apply's.
+func (l *Reader) Step() {
+	if l.Steps != nil {
+		l.Steps.Add(1)
+	}
 }
 
 // Iterator returns the reader's iterator over all keys. Any other call may move it.

@@ -69,16 +69,16 @@ type Log interface {
 type Applier struct {
 	Queue *Queue
 
-	db      *pebble.DB
+	db      pebble.Reader
 	w       writer // has a Reader from the first use in a batch until Release
 	log     Log
 	review  *Review // nil: none is under way
 	changed bool    // since Publish
 }
 
-// Load returns the applier of a store.
-func Load(db *pebble.DB) (*Applier, error) {
-	a := &Applier{db: db}
+// Load returns the applier of a store. It reads through applyDB, and its Queue through db.
+func Load(db *pebble.DB, applyDB pebble.Reader) (*Applier, error) {
+	a := &Applier{db: applyDB}
 	err := Read(db, func(r *Reader) (err error) {
 		if a.w.totals, err = r.Totals(); err == nil {
 			a.review, err = r.Review()

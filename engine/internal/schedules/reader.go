@@ -16,6 +16,7 @@ import (
 
 // Reader reads the schedules as they were when it was opened.
 type Reader struct {
+	db      pebble.Reader
 	it      *pebble.Iterator
 	written map[string][]byte // by a writer since then; nil: removed
 }
@@ -35,7 +36,7 @@ func open(db pebble.Reader) (*Reader, error) {
 		LowerBound: []byte{keys.PrefixSchedule}, UpperBound: []byte{keys.PrefixSchedule + 1},
 		UseL6Filters: true, // most ids and keys that are looked up are new
 	})
-	return &Reader{it: it}, err
+	return &Reader{db: db, it: it}, err
 }
 
 // get returns a copy of a value, or nil if there is none.
@@ -68,7 +69,7 @@ func (r *Reader) scan(from, end []byte, visit func(key, value []byte) error) (ne
 	if bytes.Compare(from, end) >= 0 {
 		return nil, nil
 	}
-	it, err := r.it.Clone(pebble.CloneOptions{IterOptions: &pebble.IterOptions{LowerBound: from, UpperBound: end}})
+	it, err := pebbledb.CloneRange(r.db, r.it, from, end)
 	if err != nil {
 		return nil, err
 	}

@@ -44,12 +44,13 @@ func Open(o Options, start func(*Store) error) (*Store, error) {
 		FS: o.FS, Dir: o.Dir, DataDir: o.DataDir, ReadOnly: o.ReadOnly, Knows: o.Knows,
 		Failure:      pebbledb.NewFailure(o.Logger, o.OnFatal, o.OnDamage, closed),
 		Direct:       new(pebbledb.Direct),
+		Disk:         pebbledb.Watch(o.FS),
 		Cache:        layers.NewCache(o.LayerCacheBytes),
 		tagsDue:      make(chan struct{}, 1),
 		closed:       closed,
 		stopRequests: stopRequests,
 	}}
-	counting := pebbledb.CountWrites(o.FS, &s.Steps)
+	counting := pebbledb.CountWrites(s.Disk, &s.Steps)
 	s.Writer = ingest.New(counting, o.FS.PathJoin(o.Dir, ingestDir), s.Failure)
 	hooks := s.Writer.Hooks()
 	hooks.ByPrefix, hooks.Direct, hooks.OpenFiles = s.Purging.Load, s.Direct, o.OpenFiles
@@ -68,7 +69,7 @@ func Open(o Options, start func(*Store) error) (*Store, error) {
 		stopRequests()
 		return nil, err
 	}
-	s.IDIndex = hashindex.Open(o.FS, o.FS.PathJoin(o.Dir, IDIndexDir), idTables{s.Local}, o.Logger)
+	s.IDIndex = hashindex.Open(s.Disk, o.FS.PathJoin(o.Dir, IDIndexDir), idTables{s.Local}, o.Logger)
 	return s, nil
 }
 
@@ -92,7 +93,8 @@ func (s *Store) load(requests context.Context, o Options, start func(*Store) err
 	if s.Archive, err = archive.Open(requests, s.DB, settings); err != nil {
 		return err
 	}
-	s.offline = s.Archive.Offline()
+	s.applyDB = pebbledb.CountReads(s.DB, &s.Steps)
+	s.offline, s.applyOffline = s.Archive.Offline(), s.Archive.OfflineThrough(s.applyDB)
 	if s.TagIndex, err = tagindex.Open(s.DB, s.Cache, s.Commit, s.currentRecord); err != nil {
 		return err
 	}

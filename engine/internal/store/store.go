@@ -32,19 +32,22 @@ type Local struct {
 	Knows        uint64 // the highest cluster version that this node supports
 	DB           *pebble.DB
 	Direct       *pebbledb.Direct
+	Disk         *pebbledb.WatchedFS // FS, for the files that Apply may have to wait for
 	Failure      *pebbledb.Failure
 	Writer       *ingest.Writer
 	Cache        *layers.Cache
 	IDIndex      *hashindex.Index
 	TagIndex     *tagindex.Index
 	offline      *archive.Store     // DB, with the outlines of dropped layers
+	applyDB      pebble.Reader      // see steps.go
+	applyOffline *archive.Store     // likewise
 	stopRequests context.CancelFunc // to the bucket
 	tagsDue      chan struct{}
 	closed       chan struct{}
 
 	// Written by package apply.
 	published atomic.Pointer[lookup.State] // replaced after each batch, never changed
-	Steps     atomic.Uint64                // counts applied items, and Pebble's writes
+	Steps     atomic.Uint64                // counts Apply's work, and Pebble's writes
 
 	// Written by package rewrite.
 	SweptThrough atomic.Uint64 // position of the newest scavenge whose events are all removed

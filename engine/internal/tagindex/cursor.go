@@ -53,7 +53,7 @@ func (s *Search) types(item *match.Item) cursor {
 type everything struct{ search *Search }
 
 func (c everything) seek(p firn.Position) keys.Posting {
-	c.search.steps++
+	c.search.step()
 	if !c.search.inSegment(p) {
 		p = 0
 	}

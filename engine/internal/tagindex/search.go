@@ -2,6 +2,7 @@ package tagindex
 
 import (
 	"slices"
+	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -24,8 +25,9 @@ type Search struct {
 	// it, but [Misses] keeps the searches of different scopes apart.
 	Scope [3]string
 
-	skips []skipping // for each item, if [Misses] has prepared the search
-	steps int        // seeks so far
+	skips    []skipping     // for each item, if [Misses] has prepared the search
+	steps    int            // seeks so far
+	progress *atomic.Uint64 // [lookup.Reader.Steps] of the caller
 
 	// The segment that is being searched: the indexed layers, or one other layer.
 	segment lookup.Positions
@@ -46,6 +48,7 @@ func (s *Search) SkipTo(p firn.Position) { s.Left.From = max(s.Left.From, p) }
 // Next visits the next candidates in order, until visit returns false or a segment ends.
 func (s *Search) Next(l *lookup.Reader, visit func(keys.Posting) (more bool, err error)) error {
 	defer s.closeIterator()
+	s.progress = l.Steps
 	root := s.skipping(0, everything{s})
 	if s.segment = s.Left; len(s.Items) > 0 {
 		if err := s.openSegment(l); err != nil {
@@ -107,9 +110,17 @@ func (s *Search) chooseSources(state *lookup.State, layer *keys.Layer) (err erro
 		s.segment = lookup.Positions{From: max(s.segment.From, layer.First), To: min(s.segment.To, layer.Last)}
 	}
 	if slices.Contains(s.tables, nil) {
-		s.it, err = pebbledb.PrefixIter(x.db, keys.PrefixTerm)
+		s.it, err = pebbledb.PrefixIter(pebbledb.CountReads(x.db, s.progress), keys.PrefixTerm)
 	}
 	return err
+}
+
+// step counts a seek.
+func (s *Search) step() {
+	s.steps++
+	if s.progress != nil {
+		s.progress.Add(1)
+	}
 }
 
 func (s *Search) closeIterator() {

@@ -29,7 +29,7 @@ func (c *termCursor) seek(p firn.Position) keys.Posting {
 	if !s.inSegment(p) || s.err != nil {
 		return keys.Posting{}
 	}
-	s.steps++
+	s.step()
 	if !c.skipTo(p) {
 		s.err = c.load(p)
 	}

@@ -51,6 +51,7 @@ func (x *Index) CatchUp(l *lookup.Reader, q *match.Query, from firn.Position) er
 	sets := setsIn(q.Items)
 	for _, set := range sets {
 		for next := x.nextLayer(l.State, set); next != nil && next.Number >= l.State.Archive.Boundary && int(next.Number) < old; next = x.nextLayer(l.State, set) {
+			l.Step()
 			x.writing.Lock()
 			err := x.addLayer(l, sets, next)
 			x.writing.Unlock()
