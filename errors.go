@@ -37,6 +37,7 @@ const (
 	ErrDeletedSince    Kind = 25 // the append of a new stream is stored already, and the stream was deleted since
 )
 
+// kindNames are a format: apply stores them in the events of schedules, and clients recognise them.
 var kindNames = [...]string{
 	ErrInternal: "internal", ErrInvalid: "invalid", ErrTooLarge: "too-large", ErrConflict: "conflict",
 	ErrTombstoned: "tombstoned", ErrIDReused: "id-reused", ErrPartialRepeat: "partial-repeat",

@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/group"
+	"github.com/firndb/firn/internal/fixedtext"
 	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication"
 )
@@ -33,7 +34,7 @@ func (h host) Warnings() (all []string) {
 			ahead.Round(time.Second), h.env.Now().Add(ahead).UTC().Format(time.RFC3339)))
 	}
 	if status, err := r.engine.ScheduleStatus(); err == nil && status.Paused {
-		all = append(all, "schedules are paused: none fires until firn schedule resume")
+		all = append(all, fixedtext.SchedulesPaused+": none fires until firn schedule resume")
 	}
 	if paused := pausedGroups(r); paused > 0 { // without names, because every user sees warnings
 		all = append(all, fmt.Sprintf("consumer groups are paused (%d): they deliver nothing until firn group resume", paused))

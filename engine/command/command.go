@@ -115,6 +115,10 @@ const (
 	// no id is refused.
 	VersionKnownIdentity = Version6
 
+	// VersionFixedReasons: a schedule that fails for a reason without a text of its own stores a
+	// general one, and not the error's message.
+	VersionFixedReasons = Version6
+
 	VersionNow = Version6 // the highest that this release supports
 )
 

@@ -44,6 +44,7 @@ const (
 	ClassView Class = 9 // since VersionViews
 )
 
+// classNames are a format: apply stores them in the types of events.
 var classNames = [...]string{ClassGroup: "group", ClassFold: "fold", ClassUpcaster: "upcaster", ClassSchema: "schema", ClassUser: "user", ClassRole: "role", ClassRemoval: "removal", ClassTags: "tags", ClassView: "view"}
 
 // Classes returns all classes, in order of number.

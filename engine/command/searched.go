@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/fixedtext"
 )
 
 // Searched is an item together with what its proposer has found in the archive, which Apply
@@ -77,13 +78,11 @@ func (s *Searched) parseBody(r *codec.Reader) {
 	}
 }
 
-const staleMessage = "the archive has changed while it was searched for this call; nothing was done, try again"
-
 // Stale returns the refusal of an item that lacks a finding, or has an outdated one.
-func Stale() *firn.Error { return &firn.Error{Kind: firn.ErrBusy, Message: staleMessage} }
+func Stale() *firn.Error { return &firn.Error{Kind: firn.ErrBusy, Message: fixedtext.ArchiveChanged} }
 
 // IsStale reports whether an error is [Stale].
 func IsStale(err error) bool {
 	e, ok := errors.AsType[*firn.Error](err)
-	return ok && e != nil && e.Kind == firn.ErrBusy && e.Message == staleMessage
+	return ok && e != nil && e.Kind == firn.ErrBusy && e.Message == fixedtext.ArchiveChanged
 }

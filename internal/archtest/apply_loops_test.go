@@ -15,7 +15,7 @@ import (
 // applyFiles are the files in engine/internal whose code runs for an entry.
 var applyFiles = []string{
 	"apply/*.go", "groups/applier.go", "snapshots/writer.go", "lookup/gone.go",
-	"schedules/append.go", "schedules/applier.go", "schedules/fire.go", "schedules/reader.go", "schedules/repeat.go",
+	"schedules/append.go", "schedules/applier.go", "schedules/fire.go", "schedules/reader.go", "schedules/reason.go", "schedules/repeat.go",
 	"schedules/replace.go", "schedules/review.go", "schedules/verdict.go", "schedules/writer.go",
 	"tagindex/cursor.go", "tagindex/search.go", "tagindex/term.go", "tagindex/update.go",
 }
@@ -27,7 +27,7 @@ var loopsOverEntry = map[string]string{
 		entry erase evaluateConditions evaluateErase evaluateParts find hasScavenge idTwice namedTwice notifyStreams parseEntries
 		repeated repetition replace searched skipTo takeConditions write writeSteps writeVersions`,
 	"groups":    `Settle`,
-	"schedules": `Repetitions Replace append appendScheduled applyOps check findStop fireAll judge keepWrites keptEverywhere reviewOne whyStopped`,
+	"schedules": `Repetitions Replace append appendScheduled applyOps check findStop fireAll judge keepWrites keptEverywhere repetitionText reviewOne whyStopped`,
 	"tagindex":  `Step chooseSources cursor dropExcept drop openSegment setsIn types`,
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/fixedtext"
 )
 
 // fits returns why two nodes must not communicate, or nil. The text describes
@@ -58,7 +59,7 @@ func (p *Port) greet(conn net.Conn) (net.Conn, hello, error) {
 }
 
 // notMember is how every release words that refusal. It has no kind of its own.
-const notMember = " is no member of the cluster"
+const notMember = fixedtext.NotMember
 
 // IsNotMember reports whether a call failed because the other node does not count this
 // one among the members.

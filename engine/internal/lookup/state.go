@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/fixedtext"
 )
 
 // State is the store as readers see it. It contains all of a batch or nothing of
@@ -48,7 +49,7 @@ func (s *State) beforeStore(moment time.Time) error {
 	} else if len(s.Tail.Records) > 0 {
 		first = s.Tail.Records[0].Time
 	}
-	return firn.Errorf(firn.ErrBeforeStore, "the store begins at %s; %s is before it", record.Time(first).Format(time.RFC3339Nano), moment.Format(time.RFC3339Nano))
+	return firn.Errorf(firn.ErrBeforeStore, fixedtext.StoreBegins+" at %s; %s is before it", record.Time(first).Format(time.RFC3339Nano), moment.Format(time.RFC3339Nano))
 }
 
 func (s *State) TimeOfHead() time.Time {

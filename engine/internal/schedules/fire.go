@@ -1,11 +1,10 @@
 package schedules
 
 import (
-	"errors"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/internal/fixedtext"
 	"github.com/firndb/firn/internal/planted"
 )
 
@@ -42,23 +41,23 @@ func (a *Applier) fireAll(item *command.Fire) (ended []firn.ScheduleResult, err 
 	return ended, nil
 }
 
-// fire ends a schedule: it appends its events, or records why not.
-func (a *Applier) fire(before *Schedule, refusal *firn.Error) (*Schedule, error) {
+// fire ends a schedule: it appends its events, or records why not. refusal is the leader's.
+func (a *Applier) fire(before *Schedule, refusal *firn.Error) (_ *Schedule, err error) {
 	s := *before
 	s.State = firn.ScheduleFired
-	if refusal == nil {
-		err := a.appendScheduled(before)
-		if err != nil && (!errors.As(err, &refusal) || command.IsFatal(refusal) || command.IsStale(refusal)) {
-			return nil, err
-		}
-	}
+	var why *reason
 	if refusal != nil {
+		why = &reason{refusal.Kind, refusal.Message} // it is in the entry, so all nodes store the same
+	} else if why, err = a.appendScheduled(before); err != nil {
+		return nil, err
+	}
+	if why != nil {
 		own := firn.Draft{ID: firn.DeriveID(s.ID, s.Events), Type: firn.TypeScheduleFailed, CausationID: s.ID.String()}
-		s.State, s.Reason = firn.ScheduleFailed, refusal.Kind
-		if refusal.Kind == firn.ErrConflict {
+		s.State, s.Reason = firn.ScheduleFailed, why.kind
+		if why.kind == firn.ErrConflict {
 			s.State, own.Type = firn.ScheduleSkipped, firn.TypeScheduleSkipped
 		}
-		a.w.put(reasonKey(s.Set), encodeText(refusal.Message))
+		a.w.put(reasonKey(s.Set), encodeText(why.text))
 		if err := a.record([]byte(s.Actor), &s, own); err != nil {
 			return nil, err
 		}
@@ -68,25 +67,26 @@ func (a *Applier) fire(before *Schedule, refusal *firn.Error) (*Schedule, error)
 	return &s, nil
 }
 
-func (a *Applier) appendScheduled(s *Schedule) error {
+// appendScheduled appends the events of a schedule, or returns the reason why not.
+func (a *Applier) appendScheduled(s *Schedule) (*reason, error) {
 	for _, stream := range s.Streams { // first, because this node may have erased the writes then
 		if err := a.log.CheckOpen(stream); err != nil {
-			return err
+			return a.reasonFor(err, nil)
 		}
 	}
 	if s.Erased {
-		return firn.Errorf(firn.ErrDeleted, "a scavenge had erased the schedule's events from the backup that was restored; set it again")
+		return &reason{firn.ErrDeleted, fixedtext.EventsScavenged}, nil
 	}
 	writes, err := a.w.writes(s)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if writes == nil {
-		return missing(s.Key, writesKey(s.Set))
+		return nil, missing(s.Key, writesKey(s.Set))
 	}
 	done, err := a.log.Append(&command.Append{Actor: []byte(s.Actor), Writes: writes}, func() error { return a.whyStopped(s, writes) })
 	if done.Repeated {
-		return firn.Errorf(firn.ErrIDReused, "another append has stored the schedule's events, up to position %d", done.Position)
+		return &reason{firn.ErrIDReused, fixedtext.AllStored(uint64(done.Position))}, nil
 	}
-	return err
+	return a.reasonFor(err, writes)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/fixedtext"
 	"github.com/firndb/firn/internal/planted"
 )
 
@@ -48,7 +49,7 @@ func (a *Applier) beginWatch(s *Schedule, op *command.ScheduleOp, before *Schedu
 	return err
 }
 
-// whyStopped returns the conflict that keeps a schedule from firing although an ordinary
+// whyStopped returns the [reason] that keeps a schedule from firing although an ordinary
 // append of its writes would be accepted, or nil.
 func (a *Applier) whyStopped(s *Schedule, writes []command.Write) error {
 	if a.log.Version() < command.VersionDeadlines {
@@ -63,7 +64,7 @@ func (a *Applier) whyStopped(s *Schedule, writes []command.Write) error {
 			return err
 		}
 		if deleted > s.watchedFrom() && !planted.Is(planted.DeadlineRevives) {
-			return firn.DeletedSinceSet(string(w.Stream), deleted)
+			return &reason{firn.ErrConflict, fixedtext.DeletedSinceSet(string(w.Stream), uint64(deleted))}
 		}
 	}
 	if planted.Is(planted.DeadlineForgets) {
@@ -76,7 +77,7 @@ func (a *Applier) whyStopped(s *Schedule, writes []command.Write) error {
 			return err
 		}
 	}
-	return firn.MatchedSinceSet(stop.Condition, stop.Event)
+	return &reason{firn.ErrConflict, fixedtext.MatchedSinceSet(uint64(stop.Condition+1), uint64(stop.Event))}
 }
 
 // findAppendedStop looks for a match among the events that were appended since a schedule

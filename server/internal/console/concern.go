@@ -7,6 +7,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	"github.com/firndb/firn/internal/fixedtext"
 	"github.com/firndb/firn/internal/jsonapi"
 )
 
@@ -51,7 +52,7 @@ func clusterConcerns(c *jsonapi.Cluster) (all []concern) {
 		}
 	}
 	for _, warning := range c.Warnings {
-		if strings.HasPrefix(warning, "schedules are paused") {
+		if strings.HasPrefix(warning, fixedtext.SchedulesPaused) {
 			continue // scheduleConcerns says it, with a link
 		}
 		add(false, "Node %s reports: %s.", c.Node, warning)

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/fixedtext"
 	"github.com/firndb/firn/internal/kurrentdb/pb"
 	"github.com/firndb/firn/internal/kurrentdb/pb/persistentpb"
 	"github.com/firndb/firn/internal/kurrentdb/pb/projectionspb"
@@ -67,5 +68,5 @@ func unimplemented(_ any, call grpc.ServerStream) error {
 	if !ok {
 		instead = "see what to use instead: " + docs + "reference/kurrentdb.md#calls"
 	}
-	return firn.Errorf(firn.ErrUnsupported, "this server is Firn, which does not have %.200s; %s", method, instead)
+	return firn.Errorf(firn.ErrUnsupported, fixedtext.ServerIsFirn+", which does not have %.200s; %s", method, instead)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/fixedtext"
 	"github.com/firndb/firn/internal/kurrentdb"
 )
 
@@ -55,7 +56,7 @@ func checkStored(name string) error {
 	default:
 		instead = "see the streams named $… that it has: " + docs + "reference/kurrentdb.md#reserved-names"
 	}
-	return unsupported("this server is Firn, which has no stream %.80q; %s", name, instead)
+	return unsupported(fixedtext.ServerIsFirn+", which has no stream %.80q; %s", name, instead)
 }
 
 // checkReserved refuses a filter that lists a name which $all cannot have.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/fixedtext"
 )
 
 // KeepTimeAdvice says how to keep times, after the store's own events have prevented it.
@@ -15,7 +16,7 @@ const KeepTimeAdvice = "to keep the times, import into a new store before anythi
 // ExplainBeforeStore adds the usual cause to an error about a moment before the store's first
 // event. It returns other errors as they are.
 func ExplainBeforeStore(err error) error {
-	if !errors.Is(err, firn.ErrBeforeStore) || !strings.Contains(err.Error(), "the store begins") {
+	if !errors.Is(err, firn.ErrBeforeStore) || !strings.Contains(err.Error(), fixedtext.StoreBegins) {
 		return err
 	}
 	return fmt.Errorf("%w; imported events count from the time of their import, unless firn import --keep-time brought them into an empty store", err)

@@ -26,6 +26,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/fixedtext"
 	"github.com/firndb/firn/internal/kurrentdb/pb"
 )
 
@@ -136,7 +137,7 @@ func (s *source) isFirn(ctx context.Context) (bool, error) {
 	case codes.Canceled, codes.Unavailable, codes.DeadlineExceeded:
 		return false, cmp.Or(ctx.Err(), s.explain(host, err, nil))
 	}
-	answer := strings.Contains(status.Convert(err).Message(), "this server is Firn")
+	answer := strings.Contains(status.Convert(err).Message(), fixedtext.ServerIsFirn)
 	s.firn.Store(&answer)
 	return answer, nil
 }

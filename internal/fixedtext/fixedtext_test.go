@@ -1,0 +1,99 @@
+package fixedtext
+
+import (
+	"encoding/json"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"os"
+	"reflect"
+	"strconv"
+	"testing"
+	"unicode"
+)
+
+var texts = map[string]any{
+	"NotMember":        NotMember,
+	"ArchiveChanged":   ArchiveChanged,
+	"StoreBegins":      StoreBegins,
+	"SchedulesPaused":  SchedulesPaused,
+	"ServerIsFirn":     ServerIsFirn,
+	"ExpectedNone":     ExpectedNone,
+	"ExpectedExists":   ExpectedExists,
+	"ActualNone":       ActualNone,
+	"ExpectedRevision": ExpectedRevision,
+	"ActualRevision":   ActualRevision,
+	"ActualDeleted":    ActualDeleted,
+	"Conflict":         Conflict,
+	"ConditionFailed":  ConditionFailed,
+	"MatchedSinceSet":  MatchedSinceSet,
+	"DeletedSinceSet":  DeletedSinceSet,
+	"Tombstoned":       Tombstoned,
+	"IDReused":         IDReused,
+	"AllStored":        AllStored,
+	"SomeStored":       SomeStored,
+	"StoredOutOfOrder": StoredOutOfOrder,
+	"StoredAndDeleted": StoredAndDeleted,
+	"EventsScavenged":  EventsScavenged,
+	"Refused":          Refused,
+}
+
+func TestVectors(t *testing.T) {
+	content, err := os.ReadFile("testdata/texts.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var vectors []struct {
+		Name      string
+		Arguments []any
+		Text      string
+	}
+	if err := json.Unmarshal(content, &vectors); err != nil {
+		t.Fatal(err)
+	}
+	hasVector := map[string]bool{}
+	for _, v := range vectors {
+		hasVector[v.Name] = true
+		got := reflect.ValueOf(texts[v.Name])
+		if got.Kind() == reflect.Func {
+			var arguments []reflect.Value
+			for i, a := range v.Arguments {
+				arguments = append(arguments, reflect.ValueOf(a).Convert(got.Type().In(i)))
+			}
+			got = got.Call(arguments)[0]
+		}
+		if got.String() != v.Text {
+			t.Errorf("%s is a format, and must stay\n%s\nbut is\n%s", v.Name, v.Text, got)
+		}
+	}
+	file, err := parser.ParseFile(token.NewFileSet(), "fixedtext.go", nil, parser.SkipObjectResolution)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for node := range ast.Preorder(file) {
+		name := ""
+		switch node := node.(type) {
+		case *ast.FuncDecl:
+			name = node.Name.Name
+		case *ast.ValueSpec:
+			name = node.Names[0].Name
+		}
+		if name != "" && !hasVector[name] {
+			t.Errorf("%s has no vector in testdata/texts.json", name)
+		}
+	}
+}
+
+// Names are quoted with %q, which escapes what Go's version of Unicode does not call printable.
+func TestQuotingIsUnchanged(t *testing.T) {
+	const printableInUnicode15 = 148998
+	printable := 0
+	for r := range rune(unicode.MaxRune + 1) {
+		if strconv.IsPrint(r) {
+			printable++
+		}
+	}
+	if printable != printableInUnicode15 {
+		t.Errorf("this Go prints %d characters unescaped, and earlier releases %d; quote names with the table of Unicode 15.0", printable, printableInUnicode15)
+	}
+}
