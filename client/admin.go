@@ -26,14 +26,27 @@ func (c *Client) AddNode(ctx context.Context, node, peer string) error {
 	return c.do(ctx, &request{}, &wire.AddNode{Node: node, Peer: peer})
 }
 
-// RemoveNode removes a node from the cluster.
+// RemoveNode removes a node from the cluster. It returns an ErrConflict, which names the nodes that
+// are down, if the voters that are up would be no majority afterwards.
 func (c *Client) RemoveNode(ctx context.Context, node string) error {
-	return c.do(ctx, &request{}, &wire.Named{Is: wire.KindRemoveNode, Node: node})
+	return c.changeVoters(ctx, &wire.Named{Is: wire.KindRemoveNode, Node: node})
 }
 
-// PromoteNode makes a learner or a read replica a voter at once.
+// ForceRemoveNode is RemoveNode without that check. The cluster may then have no leader until the
+// nodes that are down return.
+func (c *Client) ForceRemoveNode(ctx context.Context, node string) error {
+	return c.do(ctx, &request{}, &wire.Named{Is: wire.KindRemoveNode, Node: node, Force: true})
+}
+
+// PromoteNode makes a learner or a read replica a voter at once. It is refused like
+// [Client.RemoveNode].
 func (c *Client) PromoteNode(ctx context.Context, node string) error {
-	return c.do(ctx, &request{}, &wire.Named{Is: wire.KindPromoteNode, Node: node})
+	return c.changeVoters(ctx, &wire.Named{Is: wire.KindPromoteNode, Node: node})
+}
+
+// ForcePromoteNode is PromoteNode without the check; see [Client.ForceRemoveNode].
+func (c *Client) ForcePromoteNode(ctx context.Context, node string) error {
+	return c.do(ctx, &request{}, &wire.Named{Is: wire.KindPromoteNode, Node: node, Force: true})
 }
 
 // Transfer hands the leadership to a node, or for "" to one that the leader

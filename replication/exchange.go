@@ -169,11 +169,7 @@ func (n *Node) askAll() {
 	n.forgetAllBut(others)
 	n.addresses.noteRecorded(others)
 	n.looked = n.clock.look()
-	members := slices.Clone(n.memberList())
-	for i, m := range members {
-		members[i].Peer = n.addresses.of(m.ID, m.Peer)
-	}
-	q := question{Report: n.exchangeReport(), Members: members, At: n.commonIndex(others)}
+	q := n.question(n.commonIndex(others))
 	ctx, cancel := context.WithTimeout(n.ctx, n.exchangeTimeout())
 	defer cancel()
 	var wg sync.WaitGroup
@@ -182,6 +178,15 @@ func (n *Node) askAll() {
 	}
 	wg.Wait()
 	n.exchange.rounds.Add(1)
+}
+
+// question returns this node's question for the others. They answer with their hash at an index.
+func (n *Node) question(at uint64) question {
+	members := slices.Clone(n.memberList())
+	for i, m := range members {
+		members[i].Peer = n.addresses.of(m.ID, m.Peer)
+	}
+	return question{Report: n.exchangeReport(), Members: members, At: at}
 }
 
 func (n *Node) exchangeTimeout() time.Duration {

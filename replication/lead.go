@@ -130,7 +130,14 @@ func (n *Node) proposeOwn(ctx context.Context, what string, item command.Item) {
 
 // promoteLearners gives a vote to learners that have caught up: they have
 // applied everything that was committed at the end of the previous exchange.
+// Such a learner is up, so it never costs the quorum.
 func (n *Node) promoteLearners() {
+	select {
+	case n.changing <- struct{}{}:
+		defer func() { <-n.changing }()
+	default: // an operator may be removing the learner
+		return
+	}
 	before := n.committedBefore
 	n.committedBefore = n.commitIndex()
 	if last, err := n.lastCommand(before); err == nil {

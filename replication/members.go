@@ -33,40 +33,73 @@ func (n *Node) AddNonvoter(ctx context.Context, id, peer string) error {
 	return n.change(ctx, n.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(peer), 0, configurationWait))
 }
 
-// Promote gives a member its vote at once, even if it has not caught up. Leader
-// only.
-func (n *Node) Promote(ctx context.Context, id string) error {
-	s, ok := n.member(id)
-	if !ok {
-		return n.notMember(id)
-	}
-	return n.change(ctx, n.raft.AddVoter(s.ID, s.Address, 0, configurationWait))
+// VoterChange has the options of [Node.PromoteWith] and [Node.RemoveWith].
+type VoterChange struct {
+	Force bool // make the change even if the voters that are up are no majority afterwards
+
+	// Checked is called once nothing refuses the change, just before it is made. It may be nil.
+	Checked func() error
 }
 
-// Remove removes a member, which may be the leader itself. Leader only.
+// Promote is PromoteWith without options.
+func (n *Node) Promote(ctx context.Context, id string) error {
+	return n.PromoteWith(ctx, id, VoterChange{})
+}
+
+// PromoteWith gives a member its vote at once, even if it has not caught up. It returns an
+// ErrConflict if that would cost the quorum. Leader only.
+func (n *Node) PromoteWith(ctx context.Context, id string, o VoterChange) error {
+	return n.changeVoter(ctx, id, o, func(s raft.Server) error {
+		if s.Suffrage == voter || o.Force {
+			return nil
+		}
+		return n.checkQuorum(ctx, "promoting node "+id, append(n.votersExcept(s.ID), s))
+	}, func(s raft.Server) raft.IndexFuture { return n.raft.AddVoter(s.ID, s.Address, 0, configurationWait) })
+}
+
+// Remove is RemoveWith without options.
 func (n *Node) Remove(ctx context.Context, id string) error {
-	if err := n.CheckRemove(id); err != nil {
+	return n.RemoveWith(ctx, id, VoterChange{})
+}
+
+// RemoveWith removes a member, which may be the leader itself. It returns an ErrConflict if that
+// would cost the quorum. Leader only.
+func (n *Node) RemoveWith(ctx context.Context, id string, o VoterChange) error {
+	return n.changeVoter(ctx, id, o, func(s raft.Server) error {
+		if s.Suffrage != voter {
+			return nil
+		}
+		rest := n.votersExcept(s.ID)
+		if len(rest) == 0 {
+			return firn.Errorf(firn.ErrInvalid, "node %s is the only voter of the cluster and cannot be removed; add another one first", id)
+		}
+		if o.Force {
+			return nil
+		}
+		return n.checkQuorum(ctx, "removing node "+id, rest)
+	}, func(s raft.Server) raft.IndexFuture { return n.raft.RemoveServer(s.ID, 0, configurationWait) })
+}
+
+// changeVoter checks a change of a member and proposes it, with no other change in between.
+func (n *Node) changeVoter(ctx context.Context, id string, o VoterChange, check func(raft.Server) error, propose func(raft.Server) raft.IndexFuture) error {
+	end, err := n.beginChange(ctx)
+	if err != nil {
 		return err
 	}
-	return n.change(ctx, n.raft.RemoveServer(raft.ServerID(id), 0, configurationWait))
-}
-
-// CheckRemove returns an error if a node cannot be removed.
-func (n *Node) CheckRemove(id string) error {
+	defer end()
 	s, ok := n.member(id)
 	if !ok {
 		return n.notMember(id)
 	}
-	voters := 0
-	for _, m := range n.members() {
-		if m.Suffrage == voter {
-			voters++
+	if err := check(s); err != nil {
+		return err
+	}
+	if o.Checked != nil {
+		if err := o.Checked(); err != nil {
+			return err
 		}
 	}
-	if s.Suffrage == voter && voters == 1 {
-		return firn.Errorf(firn.ErrInvalid, "node %s is the only voter of the cluster and cannot be removed; add another one first", id)
-	}
-	return nil
+	return n.change(ctx, propose(s))
 }
 
 // Transfer transfers leadership to another voter. With an empty id, it chooses

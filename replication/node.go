@@ -53,6 +53,7 @@ type Node struct {
 	progress   progress
 	stepDown   stepDown
 	outage     outage
+	changing   chan struct{}          // holds a value while the voters are being changed; see beginChange
 	wanted     chan raft.Server       // members that have asked for an image
 	damage     atomic.Pointer[string] // to the machine's data; nil: none is known
 	purge      atomic.Uint64          // the index through which PurgeLog wants the log removed; 0: it does not run
@@ -111,6 +112,7 @@ func Open(o Options) (*Node, error) {
 	}
 	n.trust.byID = make(map[string]standing)
 	n.exchange.peers = make(map[string]*peerState)
+	n.changing = make(chan struct{}, 1)
 	n.exchange.poke = make(chan struct{}, 1)
 	n.addresses.hints, n.addresses.found = make(map[string][]string), make(map[string]found)
 	n.addresses.recorded, n.addresses.left = make(map[string]string), make(map[Server]bool)

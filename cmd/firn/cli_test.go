@@ -244,6 +244,14 @@ func (m *memory) ask(words ...string) error {
 	return nil
 }
 
+func (m *memory) ForceRemoveNode(_ context.Context, id string) error {
+	return m.ask("remove", id, "--force")
+}
+
+func (m *memory) ForcePromoteNode(_ context.Context, id string) error {
+	return m.ask("promote", id, "--force")
+}
+
 func (m *memory) AddNode(_ context.Context, id, peer string) error { return m.ask("add", id, peer) }
 func (m *memory) RemoveNode(_ context.Context, id string) error    { return m.ask("remove", id) }
 func (m *memory) Dismiss(_ context.Context, id string) error       { return m.ask("dismiss", id) }

@@ -28,22 +28,8 @@ not vote.`,
 				})
 			},
 		},
-		&cobra.Command{
-			Use: "remove ID", Aliases: []string{"delete"}, Short: "Remove a node from the cluster", Args: cmdline.Args("ID"),
-			RunE: func(cmd *cobra.Command, words []string) error {
-				return c.connected(cmd, func(s *session) error {
-					return s.changeMembers("removed", words[0], s.db.RemoveNode(s.ctx, words[0]))
-				})
-			},
-		},
-		&cobra.Command{
-			Use: "promote ID", Short: "Promote a learner or read replica to a voter immediately", Args: cmdline.Args("ID"),
-			RunE: func(cmd *cobra.Command, words []string) error {
-				return c.connected(cmd, func(s *session) error {
-					return s.changeMembers("promoted", words[0], s.db.PromoteNode(s.ctx, words[0]))
-				})
-			},
-		},
+		newClusterRemoveCommand(c),
+		newClusterPromoteCommand(c),
 		&cobra.Command{
 			Use: "transfer [ID]", Short: "Transfer leadership to the given node, or to the best candidate", Args: cmdline.Args("[ID]"),
 			RunE: func(cmd *cobra.Command, words []string) error {

@@ -58,6 +58,8 @@ type store interface {
 	Dismiss(ctx context.Context, id string) error
 	DismissRecovery(ctx context.Context, address string) error
 	PromoteNode(ctx context.Context, id string) error
+	ForceRemoveNode(ctx context.Context, id string) error
+	ForcePromoteNode(ctx context.Context, id string) error
 	Transfer(ctx context.Context, id string) error
 
 	Close() error

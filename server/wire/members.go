@@ -1,12 +1,17 @@
 package wire
 
+// FeatureQuorumCheck says that a leader refuses a RemoveNode or a PromoteNode after which the voters
+// that are up would be no majority. Without it, a node makes every such change as if it were forced.
+const FeatureQuorumCheck = "quorum-check"
+
 // Named is a message with the id of a node: RemoveNode, PromoteNode and
 // Transfer (where "" lets the leader choose).
 //
-//	[node str]
+//	[node str, force bool, only if true]
 type Named struct {
-	Is   Kind
-	Node string
+	Is    Kind
+	Node  string
+	Force bool // see FeatureQuorumCheck; Transfer ignores it
 }
 
 func (m *Named) Kind() Kind { return m.Is }
@@ -14,8 +19,12 @@ func (m *Named) Kind() Kind { return m.Is }
 func (m *Named) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Named) fields(c *codec) {
-	later := c.begin(1)
+	later := c.beginWith(1, oneIf(m.Force))
 	c.string(&m.Node)
+	if later > 0 {
+		c.bool(&m.Force)
+		later--
+	}
 	c.end(later)
 }
 

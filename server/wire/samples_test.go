@@ -213,6 +213,7 @@ func samples() []sample {
 		{"dismiss-recovery", 23, &wire.Dismiss{Recovery: true}},
 		{"add-node", 21, &wire.AddNode{Node: "n4", Peer: "10.0.0.4:7410"}},
 		{"remove-node", 22, &wire.Named{Is: wire.KindRemoveNode, Node: "n4"}},
+		{"remove-node-forced", 22, &wire.Named{Is: wire.KindRemoveNode, Node: "n4", Force: true}},
 		{"promote-node", 23, &wire.Named{Is: wire.KindPromoteNode, Node: "n4"}},
 		{"transfer", 24, &wire.Named{Is: wire.KindTransfer}},
 		{"done", 24, &wire.Plain{Is: wire.KindDone}},

@@ -72,9 +72,11 @@ func (g Guard) Addresses(door string) map[string]string {
 	return addresses
 }
 
-// PromoteNode gives a member a vote.
-func (g Guard) PromoteNode(ctx context.Context, id string) error {
-	return g.changeMembers(ctx, "promote", id, func(r *replication.Node) error { return r.Promote(ctx, id) })
+// PromoteNode gives a member a vote. With force it does so even if that costs the quorum.
+func (g Guard) PromoteNode(ctx context.Context, id string, force bool) error {
+	return g.changeMembers(ctx, forced("promote", force), id, func(r *replication.Node) error {
+		return r.PromoteWith(ctx, id, replication.VoterChange{Force: force})
+	})
 }
 
 // Transfer hands leadership to a member; with "", to one that the leader chooses.

@@ -62,8 +62,8 @@ func (g Guard) requireAddNode(ctx context.Context, id string) (actor string, err
 	return "", g.refused(principal{caller: caller}, firn.Errorf(firn.ErrForbidden, "node %s was removed from the cluster, and needs an admin to return: run firn cluster add %[1]s PEER-ADDRESS, or start it with an admin's --token-file", id))
 }
 
-// RemoveNode removes a member.
-func (g Guard) RemoveNode(ctx context.Context, id string) error {
+// RemoveNode removes a member. With force it does so even if that costs the quorum.
+func (g Guard) RemoveNode(ctx context.Context, id string, force bool) error {
 	who, err := g.require(ctx, firn.RightOperate, "remove a node", "")
 	if err != nil {
 		return err
@@ -72,16 +72,19 @@ func (g Guard) RemoveNode(ctx context.Context, id string) error {
 		return err
 	}
 	defer g.s.changingMembers.unlock()
-	return g.applyToMembers(who, "remove", id, func(r *replication.Node) error {
-		if err := r.CheckRemove(id); err != nil {
-			return err
-		}
+	return g.applyToMembers(who, forced("remove", force), id, func(r *replication.Node) error {
 		// First, because a leader that has removed itself can record nothing.
-		if err := g.s.recordRemoval(ctx, who.Name, id, true); err != nil {
-			return err
-		}
-		return r.Remove(ctx, id)
+		record := func() error { return g.s.recordRemoval(ctx, who.Name, id, true) }
+		return r.RemoveWith(ctx, id, replication.VoterChange{Force: force, Checked: record})
 	})
+}
+
+// forced names a change of the members for the log and the audit trail.
+func forced(what string, force bool) string {
+	if force {
+		return "forcibly " + what
+	}
+	return what
 }
 
 func (s *Service) recordRemoval(ctx context.Context, actor, id string, removed bool) error {

@@ -53,12 +53,13 @@ func TestAdmin(t *testing.T) {
 	}
 	for _, err := range []error{
 		db.AddNode(ctx, "n4", "127.0.0.1:7413"), db.PromoteNode(ctx, "n4"), db.Transfer(ctx, ""), db.RemoveNode(ctx, "n4"),
+		db.ForcePromoteNode(ctx, "n4"), db.ForceRemoveNode(ctx, "n4"),
 	} {
 		if err != nil {
 			t.Error(err)
 		}
 	}
-	if want := [][3]string{{"add", "n4", "127.0.0.1:7413"}, {"promote", "n4", ""}, {"transfer to", "", ""}, {"remove", "n4", ""}}; !reflect.DeepEqual(asked, want) {
+	if want := [][3]string{{"add", "n4", "127.0.0.1:7413"}, {"promote", "n4", ""}, {"transfer to", "", ""}, {"remove", "n4", ""}, {"promote", "n4", "force"}, {"remove", "n4", "force"}}; !reflect.DeepEqual(asked, want) {
 		t.Errorf("the node was asked %q, want %q", asked, want)
 	}
 }

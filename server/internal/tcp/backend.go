@@ -81,9 +81,9 @@ type Backend interface {
 
 	Status(ctx context.Context) (wire.ClusterStatus, error)
 	AddNode(ctx context.Context, node, peer string) error
-	RemoveNode(ctx context.Context, node string) error
 	Dismiss(ctx context.Context, m *wire.Dismiss) error
-	PromoteNode(ctx context.Context, node string) error
+	RemoveNode(ctx context.Context, node string, force bool) error
+	PromoteNode(ctx context.Context, node string, force bool) error
 	Transfer(ctx context.Context, node string) error
 
 	Stats(ctx context.Context) (wire.Stats, error)

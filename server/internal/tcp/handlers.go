@@ -71,13 +71,13 @@ var handlers = [256]handler{
 		if m.Node == "" {
 			return nil, errNoNode(m.Is)
 		}
-		return doneMessage, b.RemoveNode(ctx, m.Node)
+		return doneMessage, b.RemoveNode(ctx, m.Node, m.Force)
 	}),
 	wire.KindPromoteNode: single(func(ctx context.Context, b Backend, m *wire.Named) (wire.Message, error) {
 		if m.Node == "" {
 			return nil, errNoNode(m.Is)
 		}
-		return doneMessage, b.PromoteNode(ctx, m.Node)
+		return doneMessage, b.PromoteNode(ctx, m.Node, m.Force)
 	}),
 	wire.KindDismiss: single(func(ctx context.Context, b Backend, m *wire.Dismiss) (wire.Message, error) {
 		return doneMessage, b.Dismiss(ctx, m)

@@ -255,12 +255,19 @@ func (b *Backend) AddNode(ctx context.Context, node, peer string) error {
 	return b.admin("add", node, peer)
 }
 
-func (b *Backend) RemoveNode(ctx context.Context, node string) error {
-	return b.admin("remove", node, "")
+func (b *Backend) RemoveNode(ctx context.Context, node string, force bool) error {
+	return b.admin("remove", node, forceWord(force))
 }
 
-func (b *Backend) PromoteNode(ctx context.Context, node string) error {
-	return b.admin("promote", node, "")
+func (b *Backend) PromoteNode(ctx context.Context, node string, force bool) error {
+	return b.admin("promote", node, forceWord(force))
+}
+
+func forceWord(force bool) string {
+	if force {
+		return "force"
+	}
+	return ""
 }
 
 func (b *Backend) Dismiss(ctx context.Context, m *wire.Dismiss) error {
