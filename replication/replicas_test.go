@@ -67,6 +67,7 @@ func TestReplicaUnderAnOldName(t *testing.T) {
 		s := c.add("n4")
 		c.join(s)
 		c.await("n4 is a voter", 10*time.Second, func() bool { return c.role("n4") == replication.RoleVoter })
+		time.Sleep(10 * time.Millisecond) // until that is committed, for which n4 may be needed
 		leader := c.leader(voters...)
 		silent := without(voters, leader.id)[0]
 		c.sim.Part("n4", voters...)
