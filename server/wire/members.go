@@ -11,7 +11,7 @@ const FeatureQuorumCheck = "quorum-check"
 type Named struct {
 	Is    Kind
 	Node  string
-	Force bool // see FeatureQuorumCheck; Transfer ignores it
+	Force bool // see FeatureQuorumCheck; not in a Transfer
 }
 
 func (m *Named) Kind() Kind { return m.Is }
@@ -19,9 +19,10 @@ func (m *Named) Kind() Kind { return m.Is }
 func (m *Named) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Named) fields(c *codec) {
-	later := c.beginWith(1, oneIf(m.Force))
+	canForce := m.Is != KindTransfer
+	later := c.beginWith(1, oneIf(canForce && m.Force))
 	c.string(&m.Node)
-	if later > 0 {
+	if canForce && later > 0 {
 		c.bool(&m.Force)
 		later--
 	}

@@ -215,6 +215,7 @@ func samples() []sample {
 		{"remove-node", 22, &wire.Named{Is: wire.KindRemoveNode, Node: "n4"}},
 		{"remove-node-forced", 22, &wire.Named{Is: wire.KindRemoveNode, Node: "n4", Force: true}},
 		{"promote-node", 23, &wire.Named{Is: wire.KindPromoteNode, Node: "n4"}},
+		{"promote-node-forced", 23, &wire.Named{Is: wire.KindPromoteNode, Node: "n4", Force: true}},
 		{"transfer", 24, &wire.Named{Is: wire.KindTransfer}},
 		{"done", 24, &wire.Plain{Is: wire.KindDone}},
 		{"status-is-archive", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, Bucket: &wire.BucketStatus{URL: "s3://firn/shop", Archive: &wire.ArchiveStatus{
