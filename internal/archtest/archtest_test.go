@@ -110,6 +110,7 @@ var clocksAllowed = map[string]string{
 	"replication/stepdown.go":  "how long ago a leader has stepped down",
 	"replication/trim.go":      "how long a replica has not caught up further, before the log is no longer kept for it",
 	"replication/twins.go":     "for how long a node has run twice, for the status",
+	"replication/trust.go":     "how old the last report of a node is",
 	"replication/watch.go":     "the watchdog measures how long a leader refuses",
 
 	"replication/peer/call.go":        "a call's deadline, which travels as a duration",
