@@ -2,10 +2,7 @@ package sim
 
 import (
 	"errors"
-	"fmt"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
 	"sync"
 	"testing"
 	"time"
@@ -37,7 +34,7 @@ func Run(t *testing.T, seed uint64, o Options) (Report, error) {
 	}
 	c.report.Checked = time.Since(began) - c.report.Wall
 	if err != nil {
-		t.Logf("seed %d: %s", seed, c.keepTrace(err))
+		t.Logf("seed %d: %s", seed, c.trace.keep(seed, err))
 	}
 	return c.report, err
 }
@@ -74,15 +71,4 @@ func (c *cluster) run() {
 	c.settle()
 	c.end()
 	c.following.Wait()
-}
-
-// keepTrace writes the trace to a file and says where.
-func (c *cluster) keepTrace(err error) string {
-	path := filepath.Join(os.TempDir(), fmt.Sprintf("firn-sim-%d.trace", c.seed))
-	lines := c.trace.String()
-	if err := os.WriteFile(path, fmt.Appendf(nil, "%s\n%v\n", lines, err), 0o644); err != nil {
-		return err.Error()
-	}
-	const end = 4 << 10
-	return "the trace is in " + path + "; it ends:\n" + lines[max(0, len(lines)-end):]
 }

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"os"
+	"path/filepath"
 	"sync"
 	"time"
 )
@@ -48,6 +50,17 @@ func (t *trace) String() string {
 		b.WriteByte('\n')
 	}
 	return b.String()
+}
+
+// keep writes the trace of a run that has found something to a file, and says where.
+func (t *trace) keep(seed uint64, found error) string {
+	path := filepath.Join(os.TempDir(), fmt.Sprintf("firn-sim-%d.trace", seed))
+	lines := t.String()
+	if err := os.WriteFile(path, fmt.Appendf(nil, "%s\n%v\n", lines, found), 0o644); err != nil {
+		return err.Error()
+	}
+	const end = 4 << 10
+	return "the trace is in " + path + "; it ends:\n" + lines[max(0, len(lines)-end):]
 }
 
 // logTo makes a node's log part of the trace: what an operator would be told.
