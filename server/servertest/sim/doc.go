@@ -11,6 +11,9 @@
 // change streams (workload.go), subscribers, and a goroutine that causes faults
 // (fault.go). When nothing else happens, time jumps, so an hour takes seconds.
 //
+// Those faults leave each node its own disk and address. TestOperator has clusters
+// whose operator mixes them up (operator_test.go, and docs/internals/testing.md).
+//
 // # Differences from a real cluster
 //
 //   - The network has streams, as TCP does. So a connection may stop, or be
