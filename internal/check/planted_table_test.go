@@ -64,6 +64,14 @@ func simTier(faults string) *tier {
 	}
 }
 
+// operatorTier is three simulated clusters whose operator makes some kinds of mistakes.
+func operatorTier(mistakes string) *tier {
+	return &tier{
+		name: "an operator's mistakes", dir: "server/servertest/sim", test: "TestOperator",
+		env: []string{"GOMAXPROCS=1", "GOGC=400", "FIRN_OPERATOR=3", "FIRN_OPERATOR_MISTAKES=" + mistakes},
+	}
+}
+
 // What a test says where one of its checks has found something, beside the
 // promises of package check.
 var says = map[string]string{
@@ -98,7 +106,7 @@ func init() {
 		check.Order, check.Once, check.Gap, check.Torn, check.CaughtUp, check.Content,
 		check.Condition, check.Culprit, check.Exclusive, check.Repeat, check.Prefix,
 		check.Lost, check.Again, check.Attempts, check.Stale, check.Parked, check.Wait,
-		check.Acknowledged, check.Behind, "node", "deadline",
+		check.Acknowledged, check.Behind, "node", "deadline", "alive", "kept", "agree", "fenced",
 	} {
 		says[promise] = promise + ": "
 	}
@@ -190,6 +198,11 @@ var plantedBugs = []plantedBug{
 	{planted.ReplicaAnswersAlone, "a replica does not ask the leader how far a read has to come", nil, simTier("partition,one-way,slow apply"), []string{check.Behind}},
 	{planted.OldAnswersCount, "a leader answers reads since it was the leader when somebody last answered it", nil, simTier("pause"), []string{check.Behind}},
 	{planted.StalledLeaderStays, "a leader whose heartbeats arrive, but not its entries, stays the leader", nil, stalledTier, []string{"stalled"}},
+
+	{planted.IdentityForgotten, "a node that has crashed does not know its cluster, and follows another one", nil, operatorTier("foreign node,wiped majority"), []string{check.Acknowledged, "kept", "fenced", "node"}},
+	{planted.CommittedDropped, "a node lets a leader replace entries that it has applied", nil, operatorTier("unseen older disk"), []string{"agree", "kept"}},
+	{planted.OlderDiskVotes, "a node on an older disk helps to elect a leader that lacks acknowledged events", nil, operatorTier("older disk"), []string{check.Acknowledged}},
+	{planted.LosersAppend, "the nodes that a recovery has left behind take appends", nil, operatorTier("recover"), []string{"fenced"}},
 
 	{planted.MembersUnsynced, "a change of the members is sent before the leader has synced it", nil, membersTier, []string{check.Lost}},
 	{planted.TwoWritesUnsynced, "a write to the log does not wait for the sync of the one before", nil, backgroundTier, []string{"unopened"}},

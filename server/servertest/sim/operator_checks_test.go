@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/firndb/firn/internal/check"
@@ -12,6 +13,7 @@ const (
 	kept   = "kept"   // a disk keeps what its node has applied, and some disk has each acknowledged event
 	agree  = "agree"  // the ready nodes of one history have the same events
 	fenced = "fenced" // a node that must not take part is not ready, and acknowledges nothing
+	warned = "warned" // the status tells of a node with other events, or at two addresses
 )
 
 // checkNodes looks at the nodes that run.
@@ -114,6 +116,19 @@ func (s *site) mustStop(why string, machines ...*machine) {
 	for _, m := range machines {
 		if !s.await(appendLimit, func() bool { return m.failure != nil }) {
 			s.fault(fenced, "%v still runs after %v, although %s", m, appendLimit, why)
+		}
+	}
+}
+
+// mustWarn waits until the status of each machine has a lasting warning about a node.
+func (s *site) mustWarn(id string, machines []*machine) {
+	for _, m := range machines {
+		var warnings []string
+		if !s.await(appendLimit, func() bool {
+			warnings = s.status(m).Warnings
+			return slices.ContainsFunc(warnings, func(w string) bool { return strings.Contains(w, "firn cluster dismiss "+id) })
+		}) {
+			s.fault(warned, "%v has no warning about %s: %q", m, id, warnings)
 		}
 	}
 }

@@ -59,13 +59,18 @@ func (s *site) originalReturns() {
 	s.awaitHealthy()
 	s.awhile()
 	if s.coin() {
-		s.halt(moved)
+		s.halt(moved) // the original may then catch up, and take its place
 	}
 	original.mayStop = true
 	s.start(original)
 	s.awhile()
-	s.mustBeFenced("it has moved, and this is its old directory", original)
+	if moved.life != nil {
+		s.mustBeFenced("it runs at another address, and this is its old directory", original)
+	}
 	s.mustAppend("beside the old directory of a node that has moved", s.members...)
+	if original.life != nil {
+		s.mustWarn(original.id, without(s.members, moved))
+	}
 	s.halt(original)
 }
 

@@ -158,6 +158,9 @@ func (s *site) unseenOlderDisk() {
 	}
 	s.mustAppend("after the nodes with other events have stopped", majority...)
 	for _, m := range holders {
+		s.mustWarn(m.id, majority)
+	}
+	for _, m := range holders {
 		s.replace(m)
 	}
 }
