@@ -27,6 +27,9 @@ type appender struct {
 func (c appender) run() {
 	s := c.site
 	for sleep.For(c.life.ctx, c.pause) == nil {
+		if s.ledger.isPaused.Load() {
+			continue
+		}
 		serial, began := int(s.ledger.serials.Add(1)), time.Now()
 		data := fmt.Appendf(nil, `{"serial":%d,"padding":"%s"}`, serial, strings.Repeat("x", int(s.padding.Load())))
 		ctx, cancel := context.WithTimeout(c.life.ctx, 2*time.Second)
@@ -61,7 +64,8 @@ type ack struct {
 
 // ledger has what the clients were told.
 type ledger struct {
-	serials atomic.Int64
+	serials  atomic.Int64
+	isPaused atomic.Bool // clients do not append
 
 	mu   sync.Mutex
 	acks []ack

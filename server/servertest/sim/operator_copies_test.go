@@ -95,15 +95,18 @@ func (s *site) copiedMajority() {
 	s.start(copies...)
 	s.mustAppend("although they look like nodes that have moved", copies...)
 	s.pass(s.between(0, 8*time.Second))
-	s.start(originals...)
-	s.mustAppend("beside copies of their disks", originals...)
-	s.pass(s.between(0, 5*time.Second))
-	s.start(others...)
+	first, second := originals, others
+	if s.coin() {
+		first, second = second, first
+	}
+	s.start(first...)
+	s.pass(s.between(0, 10*time.Second))
+	s.start(second...)
 	s.awhile()
 	s.halt(copies...)
 	s.pass(commitWindow)
 	s.isSplit = false
-	s.mustAppend("after the copies have stopped", originals...)
+	s.mustAppend("after the copies have stopped", s.members...)
 }
 
 // recoverBesideLosers recovers one node. The others were not lost after all, and start again.

@@ -1,9 +1,11 @@
 package sim
 
 import (
+	"context"
 	"slices"
 	"time"
 
+	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/replication/peer/peertest"
 )
 
@@ -30,11 +32,25 @@ func (s *site) foreignNodes() {
 	s.turmoil()
 	if len(displaced) <= s.minority() {
 		s.mustAppend("beside a foreign node", s.members...)
+		if s.coin() {
+			s.addAgain(foreign[0])
+		}
 		s.mustBeFenced("it belongs to another cluster", foreign...)
 	} else {
 		s.mustBeFenced("its majority belongs to another cluster", s.members...)
 	}
 	s.halt(foreign...)
+	for _, m := range without(displaced, s.members...) {
+		s.remove(m.id)
+		s.join(m.id, m.host)
+	}
+}
+
+// addAgain removes a member, and adds the node that now answers in its name.
+func (s *site) addAgain(m *machine) {
+	s.remove(m.id)
+	s.trace.add("add %v: %v", m, s.command(s.members, func(ctx context.Context, c *client.Client) error { return c.AddNode(ctx, m.id, m.host+peerPort) }))
+	s.awhile()
 }
 
 // wipedDisk starts one member with an empty disk.
@@ -119,18 +135,60 @@ func (s *site) rollBack(m *machine, older *volume) *machine {
 // olderDisk rolls a node back. It then meets a minority that lacks the newest events, but has seen
 // its newer disk. The nodes that have these events return last.
 func (s *site) olderDisk() {
-	all := s.shuffled()
-	victim, lagging, holders := all[0], all[1:1+s.minority()], all[1+s.minority():]
+	victim := pick(s.random, s.members)
 	older := s.backUp(victim)
+	if s.random.IntN(3) == 0 { // the older disk has other members
+		leaving, id := pick(s.random, without(s.members, victim)), s.newName("n")
+		s.join(id, id)
+		s.remove(leaving.id)
+		s.halt(leaving)
+	}
 	s.awaitHealthy()
+	others := without(s.shuffled(), victim)
+	lagging, holders := others[:s.minority()], others[s.minority():]
 	s.halt(lagging...)
 	s.mustAppend("while a minority is down", s.members...)
 	s.pass(s.between(time.Second, 6*time.Second))
-	s.halt(all...)
+	s.halt(s.members...)
 	victim = s.rollBack(victim, older)
 	s.start(append([]*machine{victim}, lagging...)...)
 	s.turmoil()
 	s.start(holders...)
+}
+
+// olderMajority rolls a majority back, while the other nodes run.
+func (s *site) olderMajority() {
+	victims := s.shuffled()[s.minority():]
+	var older []*volume
+	for _, m := range victims {
+		older = append(older, s.backUp(m))
+	}
+	s.awaitHealthy()
+	s.ledger.isPaused.Store(true) // so that the other nodes have all that was acknowledged
+	s.pass(commitWindow)
+	s.halt(victims...)
+	s.ledger.isPaused.Store(false)
+	for i, m := range victims {
+		s.rollBack(m, older[i])
+	}
+	s.start(s.members...)
+	s.awhile()
+}
+
+// replacedDiskReturns replaces a member, and then starts it with the disk that it had before.
+func (s *site) replacedDiskReturns() {
+	old := pick(s.random, s.members)
+	s.halt(old)
+	s.remove(old.id)
+	successor := s.join(old.id, old.host)
+	s.pass(commitWindow)
+	s.halt(successor)
+	old.mayStop = true
+	s.start(old)
+	s.turmoil()
+	s.mustBeFenced("its disk was replaced", old)
+	s.mustAppend("beside a disk that was replaced", s.members...)
+	s.halt(old)
 }
 
 // unseenOlderDisk is like olderDisk, but only the nodes that return last have seen the newer disk.

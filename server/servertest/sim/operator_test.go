@@ -39,6 +39,8 @@ var mistakes = []mistake{
 	{"one-way link", (*site).oneWayLink},
 	{"recovered copy", (*site).recoveredCopy},
 	{"original returns", (*site).originalReturns},
+	{"older majority", (*site).olderMajority},
+	{"replaced disk", (*site).replacedDiskReturns},
 	{"any disk anywhere", (*site).anyDiskAnywhere},
 }
 
