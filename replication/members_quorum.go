@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/planted"
 	"github.com/firndb/firn/internal/sleep"
 )
 
@@ -25,7 +26,7 @@ type voterState struct {
 // checkQuorum returns an ErrConflict unless a majority of the voters is able to vote. It asks them
 // now, because the last exchange may be a second old. change is as in "removing node n2".
 func (n *Node) checkQuorum(ctx context.Context, change string, voters []raft.Server) error {
-	if err := n.mustLead(); err != nil {
+	if err := n.mustLead(); err != nil || planted.Is(planted.QuorumIgnored) {
 		return err
 	}
 	asking, cancel := context.WithTimeout(ctx, n.exchangeTimeout())

@@ -203,6 +203,7 @@ var plantedBugs = []plantedBug{
 	{planted.CommittedDropped, "a node lets a leader replace entries that it has applied", nil, operatorTier("unseen older disk"), []string{"agree", "kept"}},
 	{planted.OlderDiskVotes, "a node on an older disk helps to elect a leader that lacks acknowledged events", nil, operatorTier("older disk"), []string{check.Acknowledged}},
 	{planted.LosersAppend, "the nodes that a recovery has left behind take appends", nil, operatorTier("recover"), []string{"fenced"}},
+	{planted.QuorumIgnored, "a node is removed or promoted although the voters that are up are then no majority", nil, operatorTier("wrong member"), []string{"alive"}},
 
 	{planted.MembersUnsynced, "a change of the members is sent before the leader has synced it", nil, membersTier, []string{check.Lost}},
 	{planted.TwoWritesUnsynced, "a write to the log does not wait for the sync of the one before", nil, backgroundTier, []string{"unopened"}},

@@ -121,6 +121,7 @@ const (
 	CommittedDropped  Bug = "committed-dropped"
 	OlderDiskVotes    Bug = "older-disk-votes"
 	LosersAppend      Bug = "losers-append"
+	QuorumIgnored     Bug = "quorum-ignored"
 )
 
 // Bugs of moving layers to a bucket, and of deleting their objects.
