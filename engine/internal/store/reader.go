@@ -39,6 +39,15 @@ func (s *Local) LocalReader(state *lookup.State) *lookup.Reader {
 	return &lookup.Reader{DB: s.offline, State: state}
 }
 
+// ApplyDB returns DB for Apply, whose reads count in Steps, so that the watchdog can tell work from a
+// hang. Nobody else may use it: others can go on reading from the caches while Apply hangs.
+func (s *Local) ApplyDB() pebble.Reader { return s.applyDB }
+
+// ApplyReader is [Local.LocalReader] for Apply. It counts like [Local.ApplyDB].
+func (s *Local) ApplyReader(state *lookup.State) *lookup.Reader {
+	return &lookup.Reader{DB: s.applyOffline, State: state, Steps: &s.Steps}
+}
+
 // CurrentRecord returns stored, or its replacement if the event was erased since. It is called
 // between Enter and Leave.
 func (s *Store) CurrentRecord(ctx context.Context, stream string, p firn.Position, stored []byte) ([]byte, error) {

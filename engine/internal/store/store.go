@@ -39,7 +39,7 @@ type Local struct {
 	IDIndex      *hashindex.Index
 	TagIndex     *tagindex.Index
 	offline      *archive.Store     // DB, with the outlines of dropped layers
-	applyDB      pebble.Reader      // see steps.go
+	applyDB      pebble.Reader      // see ApplyDB
 	applyOffline *archive.Store     // likewise
 	stopRequests context.CancelFunc // to the bucket
 	tagsDue      chan struct{}
