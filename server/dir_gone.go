@@ -45,7 +45,11 @@ func (n *Node) checkDirectory(context.Context) error {
 	if err != nil || r == nil {
 		return err
 	}
-	return r.log.CheckFiles()
+	err = r.log.CheckFiles()
+	if _, failed := r.log.LastIndex(); failed != nil {
+		return nil // the log reports that itself
+	}
+	return err
 }
 
 // checkStore looks for the lock of the store, which is there as long as the store is open.

@@ -111,6 +111,9 @@ func (l *Log) shrink(s *segment) error {
 	if err := diskfs.SyncDir(l.fs, l.dir); err != nil {
 		return err
 	}
+	if s.info, err = l.fs.Stat(path); err != nil {
+		return err
+	}
 	f, err := l.fs.OpenReadWrite(path, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err
@@ -209,7 +212,7 @@ func (l *Log) openSegment(number uint64) (_ *segment, err error) {
 	if err != nil {
 		return nil, l.damaged("%s: %v", name, err)
 	}
-	info, err := f.Stat()
+	info, err := l.fs.Stat(l.path(name))
 	if err != nil {
 		return nil, err
 	}
