@@ -181,7 +181,7 @@ var plantedBugs = []plantedBug{
 	{planted.TakenUpAtEnd, "a new leader takes a group up at the log's end", at("NATS", "nats-io/nats-server", "pull/3143"), groupsTier, []string{check.Lost, check.Order}},
 
 	{planted.RaftLogUnsynced, "an entry is acknowledged before it is on the disk", at("NATS", "nats-io/nats-server", "issues/7564"), syncsTier, []string{"log", "unopened"}},
-	{planted.ShortLogVotes, "a node that has lost entries it had acknowledged goes on with what is left", at("NATS", "nats-io/nats-server", "issues/7567"), simTier("power cut"), []string{check.Acknowledged, check.Content, check.Order}},
+	{planted.ShortLogVotes, "a node that has lost entries it had acknowledged goes on with what is left", at("NATS", "nats-io/nats-server", "issues/7567"), simTier("power cut"), []string{check.Acknowledged, check.Content, check.Order, check.Repeat}},
 	{planted.DamageIsTheEnd, "damage at the log's end is taken for the end", at("NATS", "nats-io/nats-server", "issues/7549"), rotTier, []string{"forgot"}},
 	{planted.VoteInHalves, "a crash between the two writes of a vote leaves half of it", at("hashicorp/raft", "hashicorp/raft", "issues/661"), syncsTier, []string{"log"}},
 	{planted.TruncationForgotten, "entries that were cut off are there again after a restart", nil, syncsTier, []string{"log", "unopened"}},

@@ -1,6 +1,9 @@
 package sim
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // elsewhere returns a machine at a new address with a copy of a member's disk.
 func (s *site) elsewhere(m *machine) *machine {
@@ -84,7 +87,7 @@ func (s *site) copiedMajority() {
 	for _, m := range originals {
 		copies = append(copies, s.elsewhere(m))
 	}
-	list := bootstrapOf(append(copies[:len(copies):len(copies)], others...))
+	list := bootstrapOf(slices.Concat(copies, others))
 	for _, m := range copies {
 		m.bootstrap, m.mayStop = list, true
 	}

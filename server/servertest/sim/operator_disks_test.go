@@ -263,10 +263,9 @@ func (s *site) anyDiskAnywhere() {
 		case 2:
 			m = s.install(m.id, s.newName("copy"), s.copyOf(m))
 		case 3:
-			m = s.swap(m, s.newVolume(0))
-			m.join = ""
+			member := pick(s.random, s.members)
+			m = s.install(member.id, member.host, s.newVolume(s.newHistory()))
 			m.bootstrap = bootstrapOf(s.members)
-			m.host = s.members[slices.IndexFunc(s.members, func(o *machine) bool { return o.id == m.id })].host
 		}
 		if m.mayStop = true; s.random.IntN(4) == 0 {
 			continue // it waits on the shelf, and grows old
