@@ -49,11 +49,11 @@ const mistakesPerRun = 2
 
 // TestOperator runs FIRN_OPERATOR clusters with consecutive seeds, whose operator makes
 // mistakes: those that FIRN_OPERATOR_MISTAKES names, or all. Consecutive seeds begin with
-// consecutive mistakes, and by default each mistake comes first once.
+// consecutive mistakes, so that enough runs have them all.
 func TestOperator(t *testing.T) {
 	seed, chosen := testenv.Seed(t), chosenMistakes(t)
 	made, simulated, began := map[string]int{}, time.Duration(0), time.Now()
-	for range testenv.Count(t, "FIRN_OPERATOR", len(chosen)) {
+	for range testenv.Count(t, "FIRN_OPERATOR", 12) {
 		var s *site
 		InBubble(t, func(*testing.T) {
 			s = newSite(seed)
