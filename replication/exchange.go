@@ -221,7 +221,7 @@ func (n *Node) newestKept() (uint64, bool) {
 }
 
 func (n *Node) ask(ctx context.Context, m member, q question) {
-	q.Seen = n.sightings.get(m.ID)
+	q.Seen, q.Report.Checked = n.sightings.get(m.ID), n.hasChecked(m.ID)
 	begun := n.o.Elapsed()
 	a, err := n.askStatus(ctx, m, encode(q))
 	half := (n.o.Elapsed() - begun) / 2
@@ -234,6 +234,7 @@ func (n *Node) ask(ctx context.Context, m member, q question) {
 	}
 	if err == nil {
 		n.replicas.note(m.ID, a.Report.Replica)
+		n.confirmRun(ctx, m, q)
 	}
 	leaderless := !n.knowsLeader() // otherwise a peer that disowns this node only lags
 	x := &n.exchange
@@ -316,6 +317,7 @@ func (n *Node) answerStatus(_ context.Context, from string, body []byte) ([]byte
 	a := answerReport{Seen: n.sightings.get(from), Voters: n.voters()}
 	refusal := n.meet(&q.Report, q.Seen, nil)
 	a.Report, a.Conflicts = n.exchangeReport(), errors.Is(refusal, errConflict)
+	a.Report.Checked = n.hasChecked(from)
 	if m, ok := n.member(from); ok { // a removed node may still be running when it joins again with another disk
 		a.Knows, a.Refused = n.admission.judge(from, q.Report.Disk, n.isAdmitted(&q.Report), m.Suffrage == voter)
 		_, leads := n.leading()

@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"context"
 	"encoding/binary"
 	"fmt"
 	"slices"
@@ -131,9 +132,25 @@ func (n *Node) checkOwnAge(witness *report, seen sightings) {
 	}
 }
 
-// noteSighting records a member's run. A new one is on disk before this node works with it.
+// hasChecked reports whether this node has compared its directory with another node's sightings, and
+// may act. Only then does that node record its run. A copy that is refused would otherwise make the
+// newest directory look outdated.
+func (n *Node) hasChecked(id string) bool {
+	f := n.outdated.floor.Load()
+	return n.trust.get(id).level != trustNone && n.failure() == nil && (f == nil || f.isKnown)
+}
+
+// confirmRun repeats a first question, so that the member records this run at once.
+func (n *Node) confirmRun(ctx context.Context, m member, q question) {
+	if !q.Report.Checked && n.hasChecked(m.ID) {
+		q.Report.Checked = true
+		_, _ = n.askMember(ctx, m.ID, callStatus, encode(q)) // the next exchange says it too
+	}
+}
+
+// noteSighting records a member's run. A new one is on disk on return.
 func (n *Node) noteSighting(r *report) {
-	if _, isMember := n.member(r.ID); !isMember || r.Start.Number == 0 {
+	if _, isMember := n.member(r.ID); !isMember || !r.Checked {
 		return
 	}
 	known := n.sightings.get(r.ID)

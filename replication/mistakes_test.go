@@ -316,11 +316,12 @@ func TestOlderDiskDoesNotMoveANode(t *testing.T) {
 			n3.stop(false)
 			n3.fatal = nil
 		}
+		c.seats["n1"].kill()
 		n3.use(original)
-		n3.peer = "n3:7410"
+		n3.peer = "moved:7410"
 		n3.start(nil)
-		c.write("after")
-		c.agree([]string{"before", "after"})
+		c.write("after", "n2", "n3")
+		c.agree([]string{"before", "after"}, "n2", "n3")
 	})
 }
 
@@ -495,6 +496,9 @@ func TestLosersOfARecovery(t *testing.T) {
 					node, _ := n1.now()
 					if err := n2.propose("lost", 10); !strings.Contains(fmt.Sprint(err), "recovered on node n3") || node.CheckProgress() == nil {
 						t.Fatalf("an append: %v; the follower's readiness: %v", err, node.CheckProgress())
+					}
+					if err := node.ReadIndex(t.Context()); !strings.Contains(fmt.Sprint(err), "recovered on node n3") {
+						t.Fatalf("a linearizable read: %v", err)
 					}
 				}
 				n1.start(nil)

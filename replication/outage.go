@@ -128,7 +128,7 @@ func (n *Node) lookForOutage(looks int) context.Context {
 	works := applied != o.applied || behind && steps != o.steps && n.fsm.apply.since.Load() != nil
 	o.applied, o.steps, o.requests = applied, steps, requests
 	o.leaderless, o.stuck = o.leaderless+looks, o.stuck+looks
-	if failure == nil && (leads || leader != "") {
+	if failure == nil && (leads || leader != "") && n.checkSuperseded() == nil {
 		o.leaderless = 0
 	}
 	if works || !missesEntries {
@@ -151,6 +151,8 @@ func (n *Node) explainOutage(leaderless bool) string {
 	switch {
 	case n.failure() != nil:
 		return "has failed"
+	case n.checkSuperseded() != nil:
+		return "was given up by firn cluster recover"
 	case n.space.full.Load():
 		return "has a full disk"
 	case leaderless:

@@ -12,7 +12,8 @@ import (
 // After a recovery without the majority, the nodes that were given up may start again and elect a
 // leader. Their appends would be lost to the recovered cluster. So the recovery is an incident, which
 // every node of the new history shows as its port's notice. A lost node reads it when it looks for
-// a member and is refused. From then on its cluster is superseded, and takes no appends.
+// a member and is refused. From then on its cluster is superseded: it takes no appends,
+// and serves only local reads.
 //
 // The recovered node never calls the others, because it may be a copy on which somebody practises.
 // For the same reason the incident is dismissed if the recovered node's original answers.
@@ -91,7 +92,7 @@ func (n *Node) checkSuperseded() error {
 	}
 	for _, i := range all {
 		if n.supersedes(i) {
-			return firn.Errorf(firn.ErrUnavailable, "the cluster was recovered on node %s without node %s, which therefore takes no appends. "+
+			return firn.Errorf(firn.ErrUnavailable, "the cluster was recovered on node %s without node %s, which therefore takes no appends and serves only local reads. "+
 				"Use the recovered cluster, and stop this node. Keep its directory, which may have events that the recovery has lost. "+
 				"If the recovery was a mistake, run firn cluster dismiss --recovery here", i.Node, n.o.ID)
 		}

@@ -81,6 +81,7 @@ type report struct {
 	Hash      uint64     `json:"hash,omitempty"`
 	Incidents []incident `json:"incidents,omitempty"`
 	Conflicts bool       `json:"conflicts,omitempty"` // with the node that is asked; see tellConflict
+	Checked   bool       `json:"checked,omitempty"`   // see hasChecked
 }
 
 // firstDoor is the one door that nodes of the first release know. They send and
