@@ -71,3 +71,34 @@ func TestImageDoesNotReplaceOtherEntriesOfTheSameTerm(t *testing.T) {
 		c.write("the others continue", "n2", "n3")
 	})
 }
+
+// The leader has joined with an image, so only the other members can see the conflict.
+func TestNoImageWhileAnyMemberConflicts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := crashable(t, "n1", "n2", "n3")
+		small := func(o *replication.Options) { o.Limits.SnapshotBytes, o.Limits.TrailingBytes = 64<<10, 1 }
+		for _, seat := range c.seats {
+			seat.adjust = small
+		}
+		c.start().forkInOneTerm()
+		for _, name := range []string{c.leader("n2", "n3").id, "n2", "n3", "n2"} {
+			c.lead(name, "n2", "n3")
+			c.write("led", "n2", "n3")
+			for range 30 {
+				if err := c.seats[name].propose("more", 8<<10); err != nil {
+					t.Fatal(err)
+				}
+				time.Sleep(20 * time.Millisecond)
+			}
+		}
+		n1, n4 := c.seats["n1"], c.add("n4")
+		n4.adjust = small
+		c.join(n4)
+		c.await("n4 votes", time.Minute, func() bool { return c.role("n4") == replication.RoleVoter })
+		c.lead("n4", "n2", "n3", "n4")
+		c.sim.Part("n1", "n3") // or a majority would conflict with it
+		n1.start(nil)
+		time.Sleep(30 * time.Second)
+		n1.wantInLog("paid")
+	})
+}

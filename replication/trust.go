@@ -188,7 +188,11 @@ func (n *Node) mayReceive(request any) error {
 	if !isImage {
 		return nil
 	}
-	if time.Since(s.heard) > n.twinPeriod() { // only the sender can tell a conflict in entries that it has trimmed
+	// Only the others can tell a conflict in entries that they have trimmed, and not each of them: the
+	// sender may have started from an image itself.
+	conflicting, _ := n.trust.conflicting(n.twinPeriod())
+	hasAskedAll := n.exchange.rounds.Load() > 0 && time.Since(s.heard) <= n.twinPeriod()
+	if !hasAskedAll || len(conflicting) > 0 {
 		return errNotMet
 	}
 	return n.checkImage(image)
