@@ -87,13 +87,18 @@ func (a *admission) refuses(id string, disk firn.ID, admitted, votes bool) strin
 	if !isAnother || !votes || planted.Is(planted.EmptyDiskVotes) { // it returns without its data
 		return ""
 	}
-	if retired := a.retired.get(id); slices.Contains(retired[:], disk) {
+	if a.isRetired(id, disk) {
 		return "its disk " + disk.String() + " was replaced by " + known.String()
 	}
 	if admitted {
 		return ""
 	}
 	return "it is a member whose disk was another one (" + known.String() + ", now " + disk.String() + ")"
+}
+
+func (a *admission) isRetired(id string, disk firn.ID) bool {
+	retired := a.retired.get(id)
+	return !disk.IsZero() && slices.Contains(retired[:], disk)
 }
 
 // retire notes that a member's recorded disk is about to be forgotten.
@@ -126,7 +131,6 @@ func (n *Node) forgetRemovedDisks(applied raft.Configuration) {
 		}
 	}
 	n.admission.disks.forget(isGone)
-	n.sightings.forget(isGone)
 	n.incidents.update(func(all map[string]incident) {
 		maps.DeleteFunc(all, func(_ string, i incident) bool { return i.Kind != incidentRecovery && isGone(i.Node) })
 	})

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"hash/crc32"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
@@ -18,6 +19,7 @@ import (
 type committed struct {
 	log *raftlog.Log // set by load
 
+	mu    sync.Mutex // held during a change, so that the log gets the values in their order
 	index atomic.Uint64
 	terms atomic.Pointer[[]termStart] // see terms.go; never modified
 	tip   atomic.Pointer[tip]         // the last result of newest; never nil
@@ -70,15 +72,11 @@ func (c *committed) load(log *raftlog.Log, applied uint64) error {
 
 // note raises the index. It reaches the disk with the next write.
 func (c *committed) note(index uint64) {
-	for {
-		before := c.index.Load()
-		if index <= before {
-			return
-		}
-		if c.index.CompareAndSwap(before, index) {
-			c.log.SetLater(nameCommitted, binary.BigEndian.AppendUint64(nil, index))
-			return
-		}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if index > c.index.Load() {
+		c.index.Store(index)
+		c.log.SetLater(nameCommitted, binary.BigEndian.AppendUint64(nil, index))
 	}
 }
 

@@ -73,16 +73,29 @@ func (n *Node) noteCommitted() uint64 {
 // judgeConflicts stops this node if it conflicts with a majority, or with the only leader that it
 // could follow.
 func (n *Node) judgeConflicts() {
-	conflicting, leader := n.trust.conflicting(n.twinPeriod())
 	voters := n.voters()
-	against := slices.DeleteFunc(conflicting, func(id string) bool { return !slices.Contains(voters, id) })
 	isAlone := slices.Equal(voters, []string{n.o.ID}) // it has elected itself, perhaps from a disk that predates the others
-	switch {
-	case len(against) > len(voters)/2:
-		_ = n.stopForConflict("the log of %s has others", strings.Join(against, " and "))
-	case leader != "" && (isAlone || !n.knowsLeader()):
-		_ = n.stopForConflict("the log of the leader %s has others", leader)
+	var against []string
+	for _, id := range n.trust.conflicting(n.twinPeriod()) {
+		s := n.trust.get(id)
+		isVoter, name := slices.Contains(voters, id) && n.isKnownAt(id, s.address), id+" at "+s.address
+		if s.leads && (isAlone || isVoter && !n.knowsLeader()) {
+			_ = n.stopForConflict("the log of the leader %s has others", name)
+		}
+		if isVoter {
+			against = append(against, name)
+		}
 	}
+	if len(against) > len(voters)/2 {
+		_ = n.stopForConflict("the logs of %s have others", strings.Join(against, " and "))
+	}
+}
+
+// isKnownAt reports whether a member has an address, or had it before it seemed to move. A node that
+// conflicts at any other address is a copy, whose word must not stop this node.
+func (n *Node) isKnownAt(id, address string) bool {
+	m, _ := n.member(id)
+	return address == string(m.Address) || address == n.incidents.get(incident{Kind: incidentMove, Node: id}.key()).From
 }
 
 // voters returns the ids of the members that have a vote.

@@ -41,6 +41,7 @@ type peerState struct {
 	disowns  bool // it last said that this node is not a member, and no leader was known since
 
 	voters  []string // as it knows them
+	settled bool     // it knows that they are committed
 	refusal string   // why whoever answers at its address takes no part; "": nobody answers, or it does
 
 	refusesDisk  string    // why it refuses this node's disk; "": it does not
@@ -256,7 +257,7 @@ func (n *Node) ask(ctx context.Context, m member, q question) {
 		p.up, p.disowns = false, leaderless && (p.disowns || peer.IsNotMember(err))
 		return
 	}
-	p.added, p.disowns, p.voters = a.Added, leaderless && a.Disowns, a.Voters
+	p.added, p.disowns, p.voters, p.settled = a.Added, leaderless && a.Disowns, a.Voters, a.Settled
 	if a.Report.Applied > p.report.Applied {
 		p.advanced = time.Now()
 	}
@@ -314,12 +315,15 @@ func (n *Node) answerStatus(_ context.Context, from string, body []byte) ([]byte
 	if err := n.checkNoTwin(&q.Report); err != nil {
 		return nil, err
 	}
-	a := answerReport{Seen: n.sightings.get(from), Voters: n.voters()}
+	a := answerReport{Seen: n.sightings.get(from), Voters: n.voters(), Settled: n.areMembersCommitted()}
 	refusal := n.meet(&q.Report, q.Seen, nil)
 	a.Report, a.Conflicts = n.exchangeReport(), errors.Is(refusal, errConflict)
 	a.Report.Checked = n.hasChecked(from)
 	if m, ok := n.member(from); ok { // a removed node may still be running when it joins again with another disk
-		a.Knows, a.Refused = n.admission.judge(from, q.Report.Disk, n.isAdmitted(&q.Report), m.Suffrage == voter)
+		admitted, votes := n.isAdmitted(&q.Report), m.Suffrage == voter
+		if a.Refused = n.admission.refuses(from, q.Report.Disk, admitted, votes); refusal == nil {
+			a.Knows, a.Refused = n.admission.judge(from, q.Report.Disk, admitted, votes)
+		}
 		_, leads := n.leading()
 		a.Added = leads && m.Suffrage != voter
 	} else {

@@ -89,3 +89,13 @@ func (n *Node) AskVote(id, address string) error {
 func (n *Node) SendsFrames(id string) bool {
 	return n.transport.refusedFramesIn(raft.ServerID(id)) != n.raft.CurrentTerm()
 }
+
+// Promote is PromoteWith without options.
+func (n *Node) Promote(ctx context.Context, id string) error {
+	return n.PromoteWith(ctx, id, VoterChange{})
+}
+
+// Remove is RemoveWith without options.
+func (n *Node) Remove(ctx context.Context, id string) error {
+	return n.RemoveWith(ctx, id, VoterChange{})
+}

@@ -32,7 +32,8 @@ type sighting struct {
 }
 
 // sightings are the last runs of a member's directory, the newest first. One would not do: it is
-// replaced by the run that must be shown it, and that answer may be lost.
+// replaced by the run that must be shown it, and that answer may be lost. They outlast the member's
+// removal, or old snapshots of removed members could elect a leader.
 type sightings struct {
 	Disk firn.ID     `json:"disk"`
 	Runs [3]sighting `json:"runs"`

@@ -41,11 +41,6 @@ type VoterChange struct {
 	Checked func() error
 }
 
-// Promote is PromoteWith without options.
-func (n *Node) Promote(ctx context.Context, id string) error {
-	return n.PromoteWith(ctx, id, VoterChange{})
-}
-
 // PromoteWith gives a member its vote at once, even if it has not caught up. It returns an
 // ErrConflict if that would cost the quorum. Leader only.
 func (n *Node) PromoteWith(ctx context.Context, id string, o VoterChange) error {
@@ -55,11 +50,6 @@ func (n *Node) PromoteWith(ctx context.Context, id string, o VoterChange) error 
 		}
 		return n.checkQuorum(ctx, "promoting node "+id, append(n.votersExcept(s.ID), s))
 	}, func(s raft.Server) raft.IndexFuture { return n.raft.AddVoter(s.ID, s.Address, 0, configurationWait) })
-}
-
-// Remove is RemoveWith without options.
-func (n *Node) Remove(ctx context.Context, id string) error {
-	return n.RemoveWith(ctx, id, VoterChange{})
 }
 
 // RemoveWith removes a member, which may be the leader itself. It returns an ErrConflict if that

@@ -150,6 +150,9 @@ func TestWipedMajorityLeavesTheSurvivorAlone(t *testing.T) {
 		c.seats["n3"].start(c.first())
 		c.wantNoLeader("n3")
 		c.seats["n3"].wantInLog("last copy")
+		if !c.seats["n3"].says("they are on its disk") {
+			t.Errorf("the survivor looks empty, and says %+v", c.seats["n3"].status())
+		}
 	})
 }
 
@@ -524,4 +527,74 @@ func TestLosersOfARecovery(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestSnapshotsOfRemovedMembersElectNobody(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := crashable(t, "n1", "n2", "n3").start()
+		c.lead("n1")
+		c.write("before")
+		snapshots := map[string]directory{"n2": c.seats["n2"].copyDirectory(), "n3": c.seats["n3"].copyDirectory()}
+		for _, name := range []string{"n4", "n5"} {
+			c.join(c.add(name))
+			c.await(name+" votes", time.Minute, func() bool { return c.role(name) == replication.RoleVoter })
+		}
+		node, _ := c.seats["n1"].now()
+		for name, snapshot := range snapshots {
+			if err := node.Remove(t.Context(), name); err != nil {
+				t.Fatal(err)
+			}
+			c.seats[name].stop(false)
+			c.seats[name].use(snapshot)
+		}
+		c.lead("n4", "n1", "n4", "n5")
+		c.seats["n2"].start(nil)
+		c.seats["n3"].start(nil)
+		c.wantNoLeader("n2", "n3")
+		c.seats["n4"].kill()
+		c.write("after", "n1", "n5")
+	})
+}
+
+func TestCopiesDoNotStopANodeThatStartsFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		production, copied := withCopiedDisks(t)
+		list := append(copied.first()[:2], production.first()[2])
+		copied.seats["n1"].start(list)
+		copied.seats["n2"].start(list)
+		copied.write("of the copies", "n1", "n2")
+		time.Sleep(10 * time.Second)
+		copied.sim.Part("n3", "copy-n1", "copy-n2")
+		production.start().write("of production")
+		production.agree([]string{"before", "of production"})
+		production.stop()
+		copied.sim.Heal()
+		production.seats["n3"].start(nil)
+		time.Sleep(5 * time.Second)
+		production.seats["n1"].start(nil)
+		production.seats["n2"].start(nil)
+		production.write("last")
+		production.agree([]string{"before", "of production", "last"})
+	})
+}
+
+func TestOlderDiskDoesNotWaitForARemovedVoter(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := crashable(t, "n1", "n2", "n3").start()
+		c.lead("n2")
+		older := c.seats["n3"].copyDirectory()
+		node, _ := c.seats["n2"].now()
+		if err := node.Remove(t.Context(), "n1"); err != nil {
+			t.Fatal(err)
+		}
+		c.seats["n1"].stop(false)
+		c.write("before", "n2", "n3")
+		time.Sleep(2 * time.Second)
+		c.seats["n3"].kill()
+		time.Sleep(2 * time.Second)
+		c.seats["n3"].use(older)
+		c.seats["n3"].start(nil)
+		c.write("after", "n2", "n3")
+		c.agree([]string{"before", "after"}, "n2", "n3")
+	})
 }

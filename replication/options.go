@@ -112,7 +112,7 @@ type Self struct {
 	Issuers func() string
 
 	// Replica says that this node only serves reads. It becomes a voter only
-	// through Promote.
+	// through PromoteWith.
 	Replica bool
 
 	// DiskFree is called every second and returns the number of free bytes where

@@ -150,7 +150,7 @@ func (n *Node) findFloor(newLeader *report) floor {
 	}
 	f := floor{isKnown: true}
 	for _, m := range n.others() {
-		if p := n.exchange.peer(m.ID); m.Voter && p.up && p.report.Last != nil {
+		if p := n.exchange.peer(m.ID); p.up && p.report.Last != nil && slices.Contains(p.voters, m.ID) {
 			f.term = max(f.term, p.report.Term)
 			if f.last.isBefore(*p.report.Last) {
 				f.last = *p.report.Last
@@ -176,12 +176,25 @@ func (n *Node) askFloor(address string, r *report) floor {
 }
 
 // unheardVoters returns the other voters that do not say where their logs end. They include those
-// that were added after this directory was copied. A voter that conflicts keeps its entries to itself,
-// so there is nothing to wait for.
+// that were added after this directory was copied, but not those that were removed. A voter that
+// conflicts keeps its entries to itself, so there is nothing to wait for.
 func (n *Node) unheardVoters() (ids []string) {
-	voters := n.voters()
+	var heard []peerState
+	var settled uint64 // lists from before this index are superseded
 	for _, m := range n.others() {
-		if p := n.exchange.peer(m.ID); p.up {
+		if p := n.exchange.peer(m.ID); p.up && p.report.Last != nil {
+			heard = append(heard, p)
+			if p.settled {
+				settled = max(settled, p.report.Tip.Index)
+			}
+		}
+	}
+	var voters []string
+	if n.raft.LastIndex() >= settled {
+		voters = n.voters()
+	}
+	for _, p := range heard {
+		if p.report.Last.Index >= settled {
 			voters = append(voters, p.voters...)
 		}
 	}
@@ -194,6 +207,13 @@ func (n *Node) unheardVoters() (ids []string) {
 		}
 	}
 	return ids
+}
+
+// areMembersCommitted reports whether this node knows that its newest list of members is committed.
+func (n *Node) areMembersCommitted() bool {
+	committed := n.noteCommitted()
+	applied, _ := n.fsm.configurations.at(committed)
+	return committed >= n.raft.LastIndex() || slices.Equal(applied.servers.Servers, n.members())
 }
 
 // outdatedTrouble says why this node does not vote, and what it waits for; "": it is not outdated.

@@ -13,6 +13,8 @@ type Remains struct {
 	Index, Term uint64   // of its last entry
 	Voters      []Server // from the newest configuration, committed or not
 	Pending     int      // number of commands that the machine has not applied; it is unknown whether they were committed
+
+	Cluster firn.ID // also if the machine has not applied it; zero: none is recorded
 }
 
 // Remain reads the log of a stopped node and changes nothing. applied is the
@@ -22,6 +24,11 @@ func Remain(log *raftlog.Log, applied uint64) (r Remains, err error) {
 	snapshot, _ := log.Snapshot()
 	r.Index, r.Term = snapshot.Index, snapshot.Term
 	members := snapshot.Configuration
+	var identity identityRecord
+	if err := loadRecord(log, nameIdentity, &identity); err != nil {
+		return r, err
+	}
+	r.Cluster = identity.Cluster
 	first, last, err := bounds(log)
 	if err != nil {
 		return r, err

@@ -132,6 +132,7 @@ type answerReport struct {
 	Seen      sightings `json:"seen,omitzero"`       // of the asker
 	Conflicts bool      `json:"conflicts,omitempty"` // with the asker; see conflict.go
 	Voters    []string  `json:"voters,omitempty"`
+	Settled   bool      `json:"settled,omitempty"` // the list of Voters is committed
 }
 
 func encode(v any) []byte {

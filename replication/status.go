@@ -76,6 +76,9 @@ func (n *Node) Joined() bool { return len(n.members()) > 0 }
 func (n *Node) Status() Status {
 	_, leader := n.raft.LeaderWithID()
 	s := Status{Leader: string(leader), Term: n.raft.CurrentTerm(), Commit: n.commitIndex(), Trouble: n.trouble(), Warnings: n.incidentWarnings()}
+	if w := n.unappliedWarning(); w != "" {
+		s.Warnings = append(s.Warnings, w)
+	}
 	furthest := uint64(0)
 	copies := n.copies()
 	for _, m := range n.memberList() {
@@ -111,6 +114,20 @@ func (n *Node) Status() Status {
 		s.Nodes[i].Lag = furthest - s.Nodes[i].Applied
 	}
 	return s
+}
+
+// unappliedWarning is for a node that has crashed and finds no leader. Its store may look empty,
+// although its log has the last copy of the events.
+func (n *Node) unappliedWarning() string {
+	if n.raft.CommitIndex() > 0 || n.unreached() == "" { // Raft has had a leader since the start, or may soon
+		return ""
+	}
+	applied, _ := n.o.Machine.Applied()
+	if last, err := n.lastCommand(n.committed.index.Load()); err != nil || last <= applied {
+		return ""
+	}
+	return fmt.Sprintf("node %s has applied its Raft log only up to index %d of %d, and needs a leader for the rest. Local reads lack those events, but they are on its disk: keep its directory",
+		n.o.ID, applied, n.raft.LastIndex())
 }
 
 // memberWarning says why a member that answers takes no part, or returns "".

@@ -110,6 +110,8 @@ func (c *committed) adoptTerm(leaders termStart) {
 // setTerms replaces the record, unless it has changed since it was read.
 func (c *committed) setTerms(read *[]termStart, earlier []termStart, last termStart) {
 	next := append(slices.Clone(earlier), last)
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	if c.terms.CompareAndSwap(read, &next) {
 		c.log.SetLater(nameTerms, encode(next))
 	}

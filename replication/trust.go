@@ -41,7 +41,7 @@ type trustLevel uint8
 
 const (
 	trustNone     trustLevel = iota
-	trustFollower            // it has no cluster yet: it may get entries and give its vote
+	trustFollower            // it has no cluster yet, or was removed: it may get entries and give its vote
 	trustFull                // it may also ask for votes and lead
 )
 
@@ -54,10 +54,6 @@ func (t *trust) get(id string) standing {
 func (t *trust) set(id string, s standing) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	// A new cluster's leader tells this node the identity, and an earlier report may arrive later.
-	if before := t.byID[id]; s.level == trustFollower && before.level == trustFull && before.process == s.process {
-		s.level = trustFull
-	}
 	t.byID[id] = s
 }
 
@@ -70,20 +66,16 @@ func (t *trust) expire(age time.Duration, isGone func(id string) bool) {
 	})
 }
 
-// conflicting returns the nodes that were lately found to conflict with this one, and the one that
-// leads, or "".
-func (t *trust) conflicting(within time.Duration) (ids []string, leader string) {
+// conflicting returns the nodes that were lately found to conflict with this one.
+func (t *trust) conflicting(within time.Duration) (ids []string) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	for _, id := range slices.Sorted(maps.Keys(t.byID)) {
 		if s := t.byID[id]; s.conflicts && time.Since(s.heard) < within {
 			ids = append(ids, id)
-			if s.leads {
-				leader = id
-			}
 		}
 	}
-	return ids, leader
+	return ids
 }
 
 // errConflict is wrapped by the errors of [Node.meet] for a conflict.
@@ -121,6 +113,10 @@ func (n *Node) meet(r *report, seen sightings, answer *answerReport) error {
 		n.mergeIncidents(r.Incidents)
 		n.noteLeader(r)
 	}
+	// A new cluster's leader tells this node the identity, and an earlier report may arrive later.
+	if before := n.trust.get(r.ID); !n.showsCluster(r) && before.level == trustFull && before.process == r.Process {
+		level = trustFull
+	}
 	s.level = level
 	n.trust.set(r.ID, s)
 	return nil
@@ -137,11 +133,17 @@ func (n *Node) trustLevel(r *report) (trustLevel, error) {
 			return trustNone, firn.Errorf(firn.ErrForbidden, "node %s is refused: %s", r.ID, why)
 		}
 	}
+	_, isMember := n.member(r.ID)
 	switch version := n.identity.known.Load().Version; {
+	case !isMember && n.admission.isRetired(r.ID, r.Disk) && r.Tip.Index <= n.noteCommitted():
+		return trustFollower, nil // it was removed, and may not know
 	case !n.identity.isKnown() || n.showsCluster(r):
 		return trustFull, nil
 	case r.Knows >= command.VersionKnownIdentity && r.Last != nil:
 		return trustFollower, nil
+	case r.Admitted && r.Term > 1 && n.admission.disks.get(r.ID) != r.Disk:
+		return trustNone, firn.Errorf(firn.ErrForbidden, "node %s shows no cluster id, and has followed a leader on a disk that this cluster has never seen. "+
+			"Keep its directory, which may have another cluster's events; upgrade it to see which", r.ID)
 	case version < command.VersionKnownIdentity: // after a crash, an older release needs a leader to learn its id again
 		return trustFull, nil
 	default:
@@ -190,7 +192,7 @@ func (n *Node) mayReceive(request any) error {
 	}
 	// Only the others can tell a conflict in entries that they have trimmed, and not each of them: the
 	// sender may have started from an image itself.
-	conflicting, _ := n.trust.conflicting(n.twinPeriod())
+	conflicting := n.trust.conflicting(n.twinPeriod())
 	hasAskedAll := n.exchange.rounds.Load() > 0 && time.Since(s.heard) <= n.twinPeriod()
 	if !hasAskedAll || len(conflicting) > 0 {
 		return errNotMet

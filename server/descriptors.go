@@ -22,7 +22,7 @@ func (c *Config) openFiles() int { return cmp.Or(c.OpenFiles, openfiles.Limit())
 func (n *Node) limitConnections() error {
 	c := &n.config
 	var logged atomic.Int64
-	n.connections.Limit(n.files.Clients, n.files.Excess, func() {
+	n.connections.Limit(n.config.ID, n.files.Clients, n.files.Excess, func() {
 		if minute := time.Now().Unix() / 60; logged.Swap(minute) != minute {
 			n.log.Warn(n.connectionsWarning())
 		}

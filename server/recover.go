@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"errors"
 	"log/slog"
 	"os"
@@ -136,7 +137,7 @@ func remains(log *raftlog.Log, e *engine.Engine, id string) (r Remains, self rep
 	r.Index, r.Term, r.Pending = left.Index, left.Term, left.Pending
 	r.Position, r.Time = e.Head()
 	cluster, history := e.Identity()
-	r.Cluster, r.Before = cluster, history
+	r.Cluster, r.Before = cmp.Or(cluster, left.Cluster), history
 	for _, v := range left.Voters {
 		r.Voters = append(r.Voters, v.ID)
 	}

@@ -63,8 +63,8 @@ func runClusterRemains(s *session, dir, id string) error {
 	if err := s.print.Object(remainsFields(id, &r)...); err != nil {
 		return err
 	}
-	return usage("nothing was changed. Node %s, one of the voters %s, holds everything up to index %d of term %d; what others have acknowledged after that would be lost. If quorum is lost for good, and no other node has more, say --yes-i-lost-the-majority",
-		id, strings.Join(r.Voters, ", "), r.Index, r.Term)
+	return usage("nothing was changed. Node %s, one of the voters %s, holds everything up to index %d of term %d, with %d entries that are not applied yet and not counted in the position; what others have acknowledged after that would be lost. If quorum is lost for good, and no other node has more, say --yes-i-lost-the-majority",
+		id, strings.Join(r.Voters, ", "), r.Index, r.Term, r.Pending)
 }
 
 func runClusterRecover(s *session, dir, id string) error {
@@ -72,7 +72,7 @@ func runClusterRecover(s *session, dir, id string) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(s.err, "start it as before (firn serve --id %s --dir %s …); have other nodes join it with empty directories\n", id, dir)
+	fmt.Fprintf(s.err, "start it as before (firn serve --id %s --dir %s …); have other nodes join it with new directories\n", id, dir)
 	return s.print.Object(append(remainsFields(id, &r.Remains), output.Text("history", r.History.String()), output.Text("history_before", r.Before.String()))...)
 }
 

@@ -327,6 +327,10 @@ func runServe(s *session, config server.Config, file string) error {
 	case <-time.After(closePatience):
 		err = fmt.Errorf("it did not stop within %s", closePatience)
 	}
+	if failure := n.Err(); failure != nil && err != nil { // the last line must be the cause
+		config.Logger.Warn("the node was not closed cleanly", "node", config.ID, "error", err)
+		return failure
+	}
 	return errors.Join(n.Err(), err)
 }
 

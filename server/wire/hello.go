@@ -22,8 +22,8 @@ type Hello struct {
 	Cluster firn.ID
 }
 
-// StatusClient is the name of a client that only asks for the status. A node that refuses
-// further connections still admits it, for some seconds.
+// StatusClient is the name of a client that asks for the status or transfers leadership. A
+// node that refuses further connections still admits it, for some seconds.
 const StatusClient = "firn status"
 
 // HelloBytesMax is the longest frame that a node accepts before the end of the

@@ -33,7 +33,7 @@ func (l *Reader) useTable(layer uint32) bool {
 // of an old layer. And the cache is faster if it can hold all events, or if these are read often.
 func (l *Reader) useTableForPart(layer uint32, key []byte) bool {
 	age := len(l.State.Sealed) - int(layer)
-	if l.Direct == nil || age < 1 || int(age) > l.Direct.Layers() {
+	if l.Direct == nil || age < 1 || age > l.Direct.Layers() {
 		return false
 	}
 	s := &l.State.Sealed[layer]

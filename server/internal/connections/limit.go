@@ -30,9 +30,9 @@ type limit struct {
 
 // Limit sets how many connections callers may have, and how many more are accepted to be
 // refused. reached is called for each of those. Limit must be called before Listener.
-func (r *Registry) Limit(most, excess int, reached func()) {
+func (r *Registry) Limit(node string, most, excess int, reached func()) {
 	r.limit.most, r.limit.excessMost, r.limit.reached = most, excess, reached
-	r.limit.refusal = firn.Errorf(firn.ErrBusy, "this node has %d connections, which is all that its limit of open files allows; use another node, or raise that limit (ulimit -n, LimitNOFILE)", most)
+	r.limit.refusal = firn.Errorf(firn.ErrBusy, "node %s has %d connections, which is all that its limit of open files allows; close idle ones, raise that limit (ulimit -n, LimitNOFILE), or use another node. If it leads, firn cluster transfer still works", node, most)
 }
 
 // Admitted returns the number of callers' connections, and whether that is the limit.
