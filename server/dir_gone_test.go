@@ -60,7 +60,7 @@ func TestNodeStopsWithoutItsDirectory(t *testing.T) {
 				return names
 			}
 			before := tables()
-			time.Sleep(10 * time.Millisecond) // the log checks at most every 5 ms
+			time.Sleep(30 * time.Millisecond) // the log checks at most every 20 ms
 			if c.hitsLog && appendOne() == nil {
 				t.Error("an append was acknowledged")
 			}

@@ -12,7 +12,7 @@ import (
 // the log checks that the names of its files still lead to them.
 
 // nameCheckEvery limits the cost of that check for writes.
-const nameCheckEvery = 5 * time.Millisecond
+const nameCheckEvery = 20 * time.Millisecond
 
 // checkWritten is called after a write to a segment. A disk that cannot tell has just synced
 // that write; CheckFiles reports it.
