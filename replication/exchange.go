@@ -36,9 +36,10 @@ type peerState struct {
 	offset   time.Duration // its clock minus this node's
 	hash     *uint64       // at index hashAt
 	hashAt   uint64
-	knows    bool // it has recorded this node's disk
-	added    bool // it leads, and has this node as a member without a vote
-	disowns  bool // it last said that this node is not a member, and no leader was known since
+	recent   *uint64 // at the index of recentHashes.asked
+	knows    bool    // it has recorded this node's disk
+	added    bool    // it leads, and has this node as a member without a vote
+	disowns  bool    // it last said that this node is not a member, and no leader was known since
 
 	voters  []string // as it knows them
 	settled bool     // it knows that they are committed
@@ -171,6 +172,7 @@ func (n *Node) askAll() {
 	n.addresses.noteRecorded(others)
 	n.looked = n.clock.look()
 	q := n.question(n.commonIndex(others))
+	q.Recent = n.recent.next(n.o.Machine)
 	ctx, cancel := context.WithTimeout(n.ctx, n.exchangeTimeout())
 	defer cancel()
 	var wg sync.WaitGroup
@@ -263,7 +265,7 @@ func (n *Node) ask(ctx context.Context, m member, q question) {
 	}
 	p.up, p.report, p.hash, p.hashAt, p.knows = true, a.Report, a.Hash, x.at, a.Knows
 	p.offset = time.UnixMicro(a.Report.Clock).Sub(n.looked.after(begun + half))
-	p.refusesDisk = a.Refused
+	p.refusesDisk, p.recent = a.Refused, a.Recent
 	n.heed(p, m.ID, a.Refused)
 }
 
@@ -347,6 +349,7 @@ func (n *Node) answerStatus(_ context.Context, from string, body []byte) ([]byte
 	if hash, ok := n.o.Machine.ChainAt(q.At); ok && q.At > 0 {
 		a.Hash = &hash
 	}
+	a.Recent = n.recent.at(q.Recent, n.o.Machine)
 	return encode(a), nil
 }
 
@@ -385,7 +388,6 @@ func (n *Node) exchangeReport() report {
 	r.ClusterID, r.History, r.Start, r.Last, r.Tip = identity.Cluster, identity.History, n.lineage.now, &last, n.committed.newest()
 	term, leads := n.leading()
 	r.Leads = leads && term == r.Term
-	r.HashIndex, r.Hash = n.o.Machine.Chain()
 	r.Incidents, r.TermStart = n.listIncidents(), lastOf(*n.committed.terms.Load())
 	return r
 }

@@ -42,21 +42,20 @@ func judgeHashes(own uint64, others map[string]uint64, ownVotes bool, voters int
 	return verdictNone, 0
 }
 
-// judgeChain compares this node's hash with the others'. An idle cluster compares the hash after the
-// newest command. Under load the nodes are never at the same index, and use the newest at which all
-// of them have kept one.
+// judgeChain compares this node's hash with the others'. It prefers a recent index, and otherwise
+// uses the newest at which all of them have kept one.
 func (n *Node) judgeChain() {
-	at, own := n.o.Machine.Chain()
-	others := n.votersHashes(func(p *peerState) (uint64, bool) { return p.report.Hash, p.report.HashIndex == at })
-	if len(others) == 0 || n.isAnyUpElsewhere(at) {
+	at, own := n.recent.asked.index, n.recent.asked.hash
+	others, all := n.votersHashes(func(p *peerState) *uint64 { return p.recent })
+	if !all {
 		n.exchange.mu.Lock()
 		at = n.exchange.at
 		n.exchange.mu.Unlock()
-		others = n.votersHashes(func(p *peerState) (uint64, bool) {
-			if p.hash == nil {
-				return 0, false
+		others, _ = n.votersHashes(func(p *peerState) *uint64 {
+			if p.hashAt != at {
+				return nil
 			}
-			return *p.hash, p.hashAt == at
+			return p.hash
 		})
 		var ok bool
 		if own, ok = n.o.Machine.ChainAt(at); !ok {
@@ -84,19 +83,19 @@ func (n *Node) judgeChain() {
 	}
 }
 
-// votersHashes returns a hash of each other voter that is up and has one.
-func (n *Node) votersHashes(hash func(*peerState) (uint64, bool)) map[string]uint64 {
-	hashes := map[string]uint64{}
+// votersHashes returns a hash of each other voter that is up, and whether all of them have one.
+func (n *Node) votersHashes(hash func(*peerState) *uint64) (hashes map[string]uint64, all bool) {
+	hashes, all = map[string]uint64{}, true
 	for _, m := range n.others() {
 		p := n.exchange.peer(m.ID)
-		if h, ok := hash(&p); ok && m.Voter && p.up {
-			hashes[m.ID] = h
+		if !m.Voter || !p.up {
+			continue
+		}
+		if h := hash(&p); h != nil {
+			hashes[m.ID] = *h
+		} else {
+			all = false
 		}
 	}
-	return hashes
-}
-
-// isAnyUpElsewhere reports whether a voter that is up has another newest command than this.
-func (n *Node) isAnyUpElsewhere(index uint64) bool {
-	return len(n.votersHashes(func(p *peerState) (uint64, bool) { return 0, p.report.HashIndex != index })) > 0
+	return hashes, all
 }

@@ -38,6 +38,7 @@ type Node struct {
 	identity   identity
 	committed  committed
 	trust      trust
+	recent     recentHashes
 	lineage    lineage
 	outdated   outdated
 	sightings  memberFacts[sightings]
@@ -165,7 +166,7 @@ func (n *Node) openRaft() error {
 		n.disk.LogStore = o.rules.wrapLog(o.Log)
 	}
 	done, _ := o.Machine.Applied()
-	n.fsm = &fsm{ctx: n.ctx, machine: o.Machine, disk: n.disk, fatal: n.applyFailed, restart: n.restart, joined: n.membersChanged, applied: n.identity.noteApplied, answer: n.queue.answerLone, start: done}
+	n.fsm = &fsm{ctx: n.ctx, machine: o.Machine, disk: n.disk, fatal: n.applyFailed, restart: n.restart, joined: n.membersChanged, applied: n.noteApplied, answer: n.queue.answerLone, start: done}
 	if o.Lost != nil {
 		n.fsm.over = errLost
 	}

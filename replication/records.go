@@ -39,6 +39,12 @@ func (n *Node) noteStoring(entries []*raft.Log) {
 	n.noteCommitted()
 }
 
+// noteApplied is called after the machine has applied entries.
+func (n *Node) noteApplied() {
+	n.identity.noteApplied()
+	n.recent.add(n.o.Machine)
+}
+
 // saveRecords writes the records that wait for entries, if none come. Under load it does nothing,
 // so the records cost no sync. It has a goroutine of its own, because the disk may be slow.
 func (n *Node) saveRecords() {

@@ -76,9 +76,7 @@ type report struct {
 	Leads     bool       `json:"leads,omitempty"`
 	Last      *entryID   `json:"last,omitempty"` // the end of its log
 	Tip       tip        `json:"tip,omitzero"`
-	TermStart termStart  `json:"term_start,omitzero"`  // of its newest committed term
-	HashIndex uint64     `json:"hash_index,omitempty"` // see Machine.Chain
-	Hash      uint64     `json:"hash,omitempty"`
+	TermStart termStart  `json:"term_start,omitzero"` // of its newest committed term
 	Incidents []incident `json:"incidents,omitempty"`
 	Conflicts bool       `json:"conflicts,omitempty"` // with the node that is asked; see tellConflict
 	Checked   bool       `json:"checked,omitempty"`   // see hasChecked
@@ -111,7 +109,8 @@ type question struct {
 	Members []member `json:"members"`
 	At      uint64   `json:"at"` // the index at which hashes are compared; 0: none
 
-	Seen sightings `json:"seen,omitzero"` // of the node that is asked
+	Seen   sightings `json:"seen,omitzero"`    // of the node that is asked
+	Recent uint64    `json:"recent,omitempty"` // another index at which hashes are compared; see recentHashes
 }
 
 type member struct {
@@ -130,6 +129,7 @@ type answerReport struct {
 	Disowns bool `json:"disowns,omitempty"` // this node follows a leader, and the asker is not a member
 
 	Seen      sightings `json:"seen,omitzero"`       // of the asker
+	Recent    *uint64   `json:"recent,omitempty"`    // the hash at the question's Recent, if known
 	Conflicts bool      `json:"conflicts,omitempty"` // with the asker; see conflict.go
 	Voters    []string  `json:"voters,omitempty"`
 	Settled   bool      `json:"settled,omitempty"` // the list of Voters is committed

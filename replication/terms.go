@@ -98,12 +98,15 @@ func (c *committed) firstCommand(start entryID, committed uint64) uint32 {
 }
 
 // adoptTerm completes the last term from this node's leader. A node that was sent an image has
-// never had the term's first entries.
-func (c *committed) adoptTerm(leaders termStart) {
+// never had the term's first entries. So it also adds a new term when an image begins to arrive.
+func (c *committed) adoptTerm(leaders termStart, withImage bool) {
 	terms := c.terms.Load()
 	known := lastOf(*terms)
-	if known.Term == leaders.Term && known.Digest == 0 && leaders.Digest != 0 {
+	switch {
+	case known.Term == leaders.Term && known.Digest == 0 && leaders.Digest != 0:
 		c.setTerms(terms, (*terms)[:len(*terms)-1], leaders)
+	case known.Term < leaders.Term && withImage:
+		c.setTerms(terms, (*terms)[max(0, len(*terms)+1-termsMax):], leaders)
 	}
 }
 

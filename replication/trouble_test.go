@@ -236,3 +236,22 @@ func TestFoundedOnce(t *testing.T) {
 		}
 	})
 }
+
+// The hashes are compared long before index 256, also while entries keep coming.
+func TestReplicaDivergesInAQuietCluster(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, "n1", "n2", "n3").start()
+		leader := c.write("first")
+		c.agree([]string{"first"})
+		wrong := c.seats[without(c.names, leader.id)[0]]
+		_, machine := wrong.now()
+		machine.Damage()
+		for range 40 {
+			_ = leader.propose("text", 10)
+			time.Sleep(100 * time.Millisecond)
+		}
+		if err := wrong.failure(); !errors.Is(err, firn.ErrDamaged) {
+			t.Errorf("after 40 entries in 4 s it says: %v", err)
+		}
+	})
+}

@@ -31,6 +31,7 @@ type standing struct {
 	process firn.ID // see report
 	disk    firn.ID
 	start   start
+	term    termStart
 	heard   time.Time
 
 	conflicts bool // see conflict.go
@@ -84,7 +85,7 @@ var errConflict = firn.Errorf(firn.ErrForbidden, "their committed entries differ
 // meet acts on another node's report, from a question or an answer. It returns why that node takes
 // no part. answer is nil for a question.
 func (n *Node) meet(r *report, seen sightings, answer *answerReport) error {
-	s := standing{address: r.Peer, process: r.Process, disk: r.Disk, start: r.Start, heard: time.Now(), leads: r.Leads}
+	s := standing{address: r.Peer, process: r.Process, disk: r.Disk, start: r.Start, term: r.TermStart, heard: time.Now(), leads: r.Leads}
 	level, err := n.trustLevel(r)
 	isTold := r.Conflicts || answer != nil && answer.Conflicts
 	if err == nil && (isTold || n.conflicts(r.Tip, r.TermStart)) {
@@ -107,7 +108,7 @@ func (n *Node) meet(r *report, seen sightings, answer *answerReport) error {
 	n.noteSighting(r)
 	n.noteReturn(r)
 	if _, leader := n.raft.LeaderWithID(); r.Leads && string(leader) == r.ID {
-		n.committed.adoptTerm(r.TermStart)
+		n.committed.adoptTerm(r.TermStart, false)
 	}
 	if level == trustFull {
 		n.mergeIncidents(r.Incidents)
@@ -197,5 +198,9 @@ func (n *Node) mayReceive(request any) error {
 	if !hasAskedAll || len(conflicting) > 0 {
 		return errNotMet
 	}
-	return n.checkImage(image)
+	if err := n.checkImage(image); err != nil {
+		return err
+	}
+	n.committed.adoptTerm(s.term, true)
+	return nil
 }
