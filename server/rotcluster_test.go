@@ -108,6 +108,7 @@ func newRotCluster(t testing.TB, random *rand.Rand) *rotCluster {
 		}
 	})
 	c.append(200)
+	c.compare() // two nodes suffice for the appends, and the third may still be catching up
 	return c
 }
 
