@@ -15,8 +15,8 @@ import (
 	"sync"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonapi"
-	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
 // HTTPClient appends and reads the benchmarks' events through the routes under /v1, over

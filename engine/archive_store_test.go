@@ -9,7 +9,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/enginetest"
 	"github.com/firndb/firn/engine/storetest"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 func openArchived(t *testing.T, settings engine.Settings) *enginetest.Store {

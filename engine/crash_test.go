@@ -22,7 +22,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/engine/storetest"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 func openSmallLayers(t *testing.T, fs vfs.FS, layerEvents int, readOnly bool) *engine.Engine {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/firndb/firn/engine/internal/image"
 	"github.com/firndb/firn/engine/internal/pebbledb"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // An image is a full copy of a store at one index, for a new replica or a backup. See

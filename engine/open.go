@@ -17,7 +17,7 @@ import (
 	"github.com/firndb/firn/engine/internal/rewrite"
 	"github.com/firndb/firn/engine/internal/store"
 	"github.com/firndb/firn/internal/diskfs"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // DataDir returns the directory with the files from which checkpoints are made.

@@ -13,7 +13,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/enginetest"
 	"github.com/firndb/firn/engine/internal/pebbledb"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // held reports whether a file of the engine holds a text. Tables are also searched

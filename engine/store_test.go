@@ -10,7 +10,7 @@ import (
 	"github.com/firndb/firn/engine/enginetest"
 	"github.com/firndb/firn/engine/storetest"
 	"github.com/firndb/firn/engine/subscription"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // settings under which few events make many layers.

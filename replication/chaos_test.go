@@ -16,7 +16,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 var seedFlag = flag.Uint64("seed", 0, "run TestChaos with this seed only")

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 	"github.com/firndb/firn/replication/raftlog"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/planted"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // Raft uses a new list of voters as soon as it is in the log. If a majority of that list is down, the

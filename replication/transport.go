@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 	"github.com/firndb/firn/replication/peer"
 	"github.com/firndb/firn/replication/raftlog"
 )

@@ -2,7 +2,7 @@ package server
 
 import (
 	"github.com/firndb/firn/internal/deploy"
-	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/server/internal/service"
 )
 

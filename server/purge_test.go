@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // A member of an older release, which does not know the request, is not taken for

@@ -6,10 +6,10 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/cloudevents"
+	"github.com/firndb/firn/internal/connect/cloudevents"
+	"github.com/firndb/firn/internal/encoding/jsonline"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/internal/jsonline"
-	"github.com/firndb/firn/internal/rawjson"
 )
 
 var errNoJSON = errors.New("its data is not JSON, so it cannot be merged")

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/internal/rawjson"
 )
 
 // Change applies an event, and returns the parts of the state before and after it in

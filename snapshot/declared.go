@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/internal/jsonline"
 )
 
 // Declared is a fold that is declared in the store. It has a rule for each type

@@ -12,8 +12,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonapi"
-	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/snapshot"
 )
 

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/rawjson"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/internal/rawjson"
-	"github.com/firndb/firn/internal/strictyaml"
 )
 
 // RulesMax is the most rules in one fold.

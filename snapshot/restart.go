@@ -6,8 +6,8 @@ import (
 	"errors"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/internal/rawjson"
 )
 
 // restarts reports whether a state that has ended as null begins again from the initial state.

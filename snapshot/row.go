@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/rawjson"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/internal/rawjson"
-	"github.com/firndb/firn/internal/strictyaml"
 )
 
 // ParseRules returns the fold that a definition of another kind has within it, as the

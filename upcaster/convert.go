@@ -8,8 +8,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/firndb/firn/internal/rawjson"
-	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/internal/encoding/rawjson"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 )
 
 // conversion converts a value to another kind, exactly or not at all. It leaves

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/firndb/firn/internal/rawjson"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 )
 
 // placesMax limits the places that one declared path can have in one version.

@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/internal/strictyaml"
 )
 
 // Limits of one definition.

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/internal/rawjson"
 )
 
 // opKind is a kind of operation of a step. The operations of a step are applied

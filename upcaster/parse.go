@@ -8,8 +8,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/rawjson"
-	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/internal/encoding/rawjson"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 )
 
 // Parse parses a definition in YAML; see docs/guides/upcasters.md. It is strict, and

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/cloudevents"
-	"github.com/firndb/firn/internal/rawjson"
+	"github.com/firndb/firn/internal/connect/cloudevents"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 )
 
 // Outcome is what the rules for personal fields have done to one event.

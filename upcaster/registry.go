@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 )
 
 // Registry has all upcasters that are in force. It does not change.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/cloudevents"
-	"github.com/firndb/firn/internal/rawjson"
+	"github.com/firndb/firn/internal/connect/cloudevents"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 )
 
 // dataBytesMax is the largest size of an event's data after upcasting.

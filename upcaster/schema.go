@@ -18,8 +18,8 @@ import (
 	"golang.org/x/text/message"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/cloudevents"
-	"github.com/firndb/firn/internal/rawjson"
+	"github.com/firndb/firn/internal/connect/cloudevents"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 )
 
 // Limits of a JSON Schema and of the data that it validates.

@@ -8,8 +8,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/cloudevents"
-	"github.com/firndb/firn/internal/rawjson"
+	"github.com/firndb/firn/internal/connect/cloudevents"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 )
 
 // TagRulesMax is the highest number of rules for tags in one definition.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/firndb/firn/internal/rawjson"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 )
 
 var nanosPerSecond = big.NewInt(1e9)

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/rawjson"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 )
 
 // Unfollowed is a step because of which an erasure may miss values in a stored type and version.

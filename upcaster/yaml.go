@@ -7,8 +7,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/rawjson"
-	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/internal/encoding/rawjson"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 )
 
 // reader reads a definition and collects every fault.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/bucket/buckettest"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // rclone has its own ideas of start-after, and answers a request for lifecycle rules with a listing.

@@ -11,8 +11,8 @@ import (
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/diskfs"
-	"github.com/firndb/firn/internal/planted"
 	"github.com/firndb/firn/internal/task"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // archiver writes the objects of archived layers, one at a time.

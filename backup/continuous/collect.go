@@ -9,8 +9,8 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/planted"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // An archived object is deleted in two steps.

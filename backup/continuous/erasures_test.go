@@ -16,7 +16,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/internal/dump"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // A restored or recovered history begins with the objects of its parents. Its hold on a parent says

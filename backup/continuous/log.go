@@ -14,7 +14,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // An object of the log is one zstd frame, with its checksum, of:

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // Member is another member of the cluster, as this node knows it.

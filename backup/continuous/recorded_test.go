@@ -11,7 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 var record = flag.String("record", "", "record a bucket of these sources as testdata/NAME; those that are there never change")

@@ -18,7 +18,7 @@ import (
 	"github.com/firndb/firn/backup/bucket/buckettest"
 	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/client"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 var end firn.Point

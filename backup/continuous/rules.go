@@ -9,8 +9,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/bucket"
-	"github.com/firndb/firn/internal/planted"
 	"github.com/firndb/firn/internal/task"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/client/projection"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // projecting, set in the environment of this test binary, makes it a program

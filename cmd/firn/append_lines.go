@@ -7,10 +7,10 @@ import (
 	"os"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/appendline"
+	"github.com/firndb/firn/internal/encoding/appendline"
+	"github.com/firndb/firn/internal/encoding/tagjson"
+	"github.com/firndb/firn/internal/encoding/textfile"
 	"github.com/firndb/firn/internal/shell"
-	"github.com/firndb/firn/internal/tagjson"
-	"github.com/firndb/firn/internal/textfile"
 )
 
 // appendLine is one line of append --stdin.

@@ -20,7 +20,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
-	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/server/wire"
 )
 

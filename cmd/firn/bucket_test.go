@@ -13,7 +13,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/firndb/firn/cmd/firn/internal/local"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 )
 

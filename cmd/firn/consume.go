@@ -10,7 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
-	"github.com/firndb/firn/internal/function"
+	"github.com/firndb/firn/internal/connect/webhook"
 )
 
 type consumeOptions struct {
@@ -112,7 +112,7 @@ func (o *consumeOptions) check(exec, post bool) error {
 	case exec && post:
 		return usage("both --exec and --post are given; choose one")
 	case post:
-		return function.CheckURL(o.post)
+		return webhook.CheckURL(o.post)
 	case o.binary || o.secretFile != "" || o.headerFile != "":
 		return usage("--binary, --secret-file and --header-file are for --post")
 	}

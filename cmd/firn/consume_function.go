@@ -13,10 +13,10 @@ import (
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/function"
-	"github.com/firndb/firn/internal/jsonapi"
-	"github.com/firndb/firn/internal/jsonline"
-	"github.com/firndb/firn/internal/textfile"
+	"github.com/firndb/firn/internal/connect/webhook"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonline"
+	"github.com/firndb/firn/internal/encoding/textfile"
 	"github.com/firndb/firn/server"
 )
 
@@ -31,7 +31,7 @@ func (s *session) functionConsumer(o *consumeOptions, errs *shared, log *slog.Lo
 		fmt.Fprintf(errs, "firn: the webhook takes no events now; one is tried again in %v, and no attempt is counted\n", pause.Round(time.Millisecond))
 	}
 	return func(ctx context.Context) error {
-		return function.Handle(ctx, s.db, o.group, client.HandleOptions{Parallel: o.parallel, Batch: o.batch, Logger: log}, tell, handle)
+		return webhook.Handle(ctx, s.db, o.group, client.HandleOptions{Parallel: o.parallel, Batch: o.batch, Logger: log}, tell, handle)
 	}, nil
 }
 
@@ -39,7 +39,7 @@ func (s *session) functionConsumer(o *consumeOptions, errs *shared, log *slog.Lo
 func (s *session) consumer(o *consumeOptions, errs *shared) (func(context.Context, firn.Delivery) error, error) {
 	switch {
 	case o.exec != "":
-		x := &function.Exec{Group: o.group, Command: o.exec, Stdout: s.out, Stderr: errs}
+		x := &webhook.Exec{Group: o.group, Command: o.exec, Stdout: s.out, Stderr: errs}
 		if s.terminalOut {
 			x.Stdout = escape.Controls(s.out)
 		}
@@ -53,9 +53,9 @@ func (s *session) consumer(o *consumeOptions, errs *shared) (func(context.Contex
 		if err != nil {
 			return nil, err
 		}
-		p := &function.Post{
+		p := &webhook.Post{
 			Group: o.group, URL: o.post, Binary: o.binary, Timeout: s.timeout, Secrets: secrets, Header: header,
-			Agent: "firn/" + server.Version(), Client: function.NewClient(o.parallel),
+			Agent: "firn/" + server.Version(), Client: webhook.NewClient(o.parallel),
 		}
 		return telling(errs, p.Handle), nil
 	}
@@ -74,12 +74,12 @@ func (s *session) consumer(o *consumeOptions, errs *shared) (func(context.Contex
 	}, nil
 }
 
-func (s *session) secrets(o *consumeOptions) ([]function.Secret, error) {
+func (s *session) secrets(o *consumeOptions) ([]webhook.Secret, error) {
 	text, err := s.private(secretVariable, "--secret-file", o.secretFile)
 	if err != nil {
 		return nil, err
 	}
-	secrets, err := function.ParseSecrets(text)
+	secrets, err := webhook.ParseSecrets(text)
 	if err == nil && o.secretFile != "" && len(secrets) == 0 {
 		err = usage("--secret-file %s has no secret in it", o.secretFile)
 	}
@@ -91,7 +91,7 @@ func (s *session) headers(o *consumeOptions) (http.Header, error) {
 	if err != nil {
 		return nil, err
 	}
-	return function.ParseHeaders(text)
+	return webhook.ParseHeaders(text)
 }
 
 // private returns what nobody else may read: the text of a file if one is given,

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn/cmd/firn/internal/escape"
-	"github.com/firndb/firn/cmd/firn/internal/kafka"
+	"github.com/firndb/firn/internal/connect/kafka"
 )
 
 type kafkaOptions struct {

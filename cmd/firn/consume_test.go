@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // consumer starts firn consume in a process of its own.

@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/encoding/textfile"
 	"github.com/firndb/firn/internal/shell"
-	"github.com/firndb/firn/internal/textfile"
 )
 
 // tlsFlags adds the flags that every command has for TLS. What the environment

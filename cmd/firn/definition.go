@@ -13,9 +13,9 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
+	"github.com/firndb/firn/internal/encoding/textfile"
 	"github.com/firndb/firn/internal/moment"
-	"github.com/firndb/firn/internal/strictyaml"
-	"github.com/firndb/firn/internal/textfile"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn/internal/deploy"
-	"github.com/firndb/firn/internal/textfile"
+	"github.com/firndb/firn/internal/encoding/textfile"
 	"github.com/firndb/firn/server"
 )
 

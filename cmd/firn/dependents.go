@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/dependents"
+	"github.com/firndb/firn/internal/deploy/dependents"
 )
 
 // watchDependents notes what is defined before a change. Call the function that it returns once

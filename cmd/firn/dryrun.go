@@ -7,7 +7,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/deploy"
-	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/server"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/cmd/firn/internal/parquetout"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/internal/connect/parquetout"
 )
 
 // errParquetOnTerminal refuses to print binary data.

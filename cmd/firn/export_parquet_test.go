@@ -12,7 +12,7 @@ import (
 	"github.com/firndb/firn/backup/bucket/buckettest"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/cmd/firn/internal/local"
-	"github.com/firndb/firn/cmd/firn/internal/parquetout"
+	"github.com/firndb/firn/internal/connect/parquetout"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )

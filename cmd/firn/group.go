@@ -14,8 +14,8 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/deploy"
-	"github.com/firndb/firn/internal/jsonline"
-	"github.com/firndb/firn/internal/tagjson"
+	"github.com/firndb/firn/internal/encoding/jsonline"
+	"github.com/firndb/firn/internal/encoding/tagjson"
 )
 
 // newConsumerGroupCommand is firn group; newGroupCommand is for commands that

@@ -14,15 +14,15 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
-	"github.com/firndb/firn/cmd/firn/internal/importer"
-	importfile "github.com/firndb/firn/cmd/firn/internal/importer/file"
-	"github.com/firndb/firn/cmd/firn/internal/importer/kurrent"
-	"github.com/firndb/firn/cmd/firn/internal/importer/mapping"
-	"github.com/firndb/firn/cmd/firn/internal/importer/postgres"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/internal/connect/importer"
+	importfile "github.com/firndb/firn/internal/connect/importer/file"
+	"github.com/firndb/firn/internal/connect/importer/kurrent"
+	"github.com/firndb/firn/internal/connect/importer/mapping"
+	"github.com/firndb/firn/internal/connect/importer/postgres"
+	"github.com/firndb/firn/internal/encoding/textfile"
 	"github.com/firndb/firn/internal/shell"
-	"github.com/firndb/firn/internal/textfile"
 )
 
 const importHelp = `Import events, in their original order, from a file or from another running event store.

@@ -189,7 +189,7 @@ func TestImportOfAnEndlessPipeWithAWrongPath(t *testing.T) {
 // it, and compares the outcome with what it made of the corrected file.
 func TestImportContinuesThatOf8ca1c4a(t *testing.T) {
 	recorded := func(name string) string {
-		b, err := os.ReadFile("internal/importer/testdata/8ca1c4a/" + name)
+		b, err := os.ReadFile("../../internal/connect/importer/testdata/8ca1c4a/" + name)
 		if err != nil {
 			t.Fatal(err)
 		}

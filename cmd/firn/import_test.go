@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/cmd/firn/internal/importer"
+	"github.com/firndb/firn/internal/connect/importer"
 )
 
 // cloudEvents is a file of n events in a few streams, in an order that goes to

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/cmd/firn/internal/importer"
+	"github.com/firndb/firn/internal/connect/importer"
 )
 
 // ce is a line for an import: an event with this id for a stream.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/cmd/firn/internal/demo"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // TestMain lets the test binary stand in for the command, so that a test can

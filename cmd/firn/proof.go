@@ -13,9 +13,9 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/cmd/firn/internal/proof"
 	"github.com/firndb/firn/internal/diskfs"
-	"github.com/firndb/firn/internal/textfile"
+	"github.com/firndb/firn/internal/encoding/textfile"
+	"github.com/firndb/firn/internal/proof"
 )
 
 func newProofCommand(c *console) *cobra.Command {

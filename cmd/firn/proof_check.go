@@ -12,9 +12,9 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/cmd/firn/internal/proof"
+	"github.com/firndb/firn/internal/encoding/textfile"
 	"github.com/firndb/firn/internal/moment"
-	"github.com/firndb/firn/internal/textfile"
+	"github.com/firndb/firn/internal/proof"
 )
 
 type proofCheckOptions struct {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/cmd/firn/internal/proof"
+	"github.com/firndb/firn/internal/proof"
 )
 
 func newProofSealCommand(c *console) *cobra.Command {

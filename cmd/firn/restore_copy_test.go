@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/internal/shell"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 )
 

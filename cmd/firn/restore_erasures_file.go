@@ -13,7 +13,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/textfile"
+	"github.com/firndb/firn/internal/encoding/textfile"
 	"github.com/firndb/firn/server"
 )
 

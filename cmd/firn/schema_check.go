@@ -10,8 +10,8 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/deploy"
-	"github.com/firndb/firn/internal/dryrun"
-	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/upcaster"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/cmd/firn/internal/pgsink"
+	"github.com/firndb/firn/internal/connect/pgsink"
 )
 
 func newSinkCommand(c *console) *cobra.Command {

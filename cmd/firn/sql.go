@@ -15,10 +15,10 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/cmd/firn/internal/parquetout"
-	"github.com/firndb/firn/internal/jsonapi"
-	"github.com/firndb/firn/internal/tabular"
-	"github.com/firndb/firn/internal/textfile"
+	"github.com/firndb/firn/internal/connect/parquetout"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/tabular"
+	"github.com/firndb/firn/internal/encoding/textfile"
 )
 
 func newSQLCommand(c *console) *cobra.Command {

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/cmd/firn/internal/local"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
-	"github.com/firndb/firn/cmd/firn/internal/scenario"
+	"github.com/firndb/firn/internal/deploy/scenario"
 )
 
 func newTestCommand(c *console) *cobra.Command {

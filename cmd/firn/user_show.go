@@ -8,7 +8,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
 func streamsField(u *firn.User) output.Field {

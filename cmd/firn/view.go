@@ -12,8 +12,8 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/shell"
-	"github.com/firndb/firn/internal/strictyaml"
 	"github.com/firndb/firn/server/wire"
 )
 

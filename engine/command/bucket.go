@@ -3,7 +3,7 @@ package command
 import (
 	"encoding/binary"
 
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // SetBucketRecord replaces what the cluster remembers about its bucket. It appends no event.

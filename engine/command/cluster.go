@@ -3,7 +3,7 @@ package command
 import (
 	"encoding/binary"
 
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // SetIdentity is the first item of a history. It sets the identity of the store,

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // Kind is the number of a kind of item.

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // Copy stores a part of another store's log: all of it or nothing. Events keep their

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // DefineAll makes several changes of definitions: all or none. It is refused if the definitions of

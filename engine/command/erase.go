@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // Erase is one step of an erasure. It appends an event to [firn.ErasuresStream], and makes

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 func appendExpectation(dst []byte, e firn.Expectation) []byte {

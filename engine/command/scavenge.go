@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // Scavenge makes everything that is hidden at its position gone, for reads as

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 	"github.com/firndb/firn/internal/fixedtext"
 )
 

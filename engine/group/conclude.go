@@ -5,8 +5,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/planted"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // conclude adds the effect of an answer to a step.

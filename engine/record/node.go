@@ -8,7 +8,7 @@ import (
 	"unsafe"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // The node part of a record:

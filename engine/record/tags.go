@@ -4,7 +4,7 @@ import (
 	"iter"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // Tags are the encoded tags of an event, in the order given: each a uvarint length and

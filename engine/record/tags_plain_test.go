@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // Replicas of different releases must refuse the same tags.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/check"
+	"github.com/firndb/firn/internal/testing/check"
 )
 
 // watch is a consumer: a subscription that runs beside the operations, is left

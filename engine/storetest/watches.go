@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/check"
+	"github.com/firndb/firn/internal/testing/check"
 )
 
 // watchesMax is how many subscriptions run beside the operations.

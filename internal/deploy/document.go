@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/moment"
-	"github.com/firndb/firn/internal/strictyaml"
 )
 
 // File is a file with one or more documents in YAML or JSON.

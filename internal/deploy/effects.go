@@ -9,8 +9,8 @@ import (
 	"runtime"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/dependents"
-	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/internal/deploy/dependents"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 )
 
 // Options say how effects are computed.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 )
 
 // Exported is what a store has, as files that [Load] reads.

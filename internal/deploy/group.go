@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
+	"github.com/firndb/firn/internal/encoding/tagjson"
 	"github.com/firndb/firn/internal/moment"
-	"github.com/firndb/firn/internal/strictyaml"
-	"github.com/firndb/firn/internal/tagjson"
 )
 
 var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}

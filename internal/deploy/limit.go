@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/dryrun"
-	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 )
 
 func checkLimitName(d *Document, n *strictyaml.Node) {

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/dependents"
-	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/internal/deploy/dependents"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 )
 
 // Plan is how a store differs from some files, and what making it equal would do.

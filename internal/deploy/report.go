@@ -1,6 +1,6 @@
 package deploy
 
-import "github.com/firndb/firn/internal/dryrun"
+import "github.com/firndb/firn/internal/deploy/dryrun"
 
 // Report is a plan as firn apply and the HTTP API write it in JSON.
 type Report struct {

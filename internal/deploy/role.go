@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/dependents"
-	"github.com/firndb/firn/internal/dryrun"
-	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/internal/deploy/dependents"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 )
 
 func (i *Item) parseRole(d *Document) {

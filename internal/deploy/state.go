@@ -8,8 +8,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/access"
-	"github.com/firndb/firn/internal/dependents"
-	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/internal/deploy/dependents"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/server/wire"
 )
 

@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/rawjson"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 )
 
 // Decode reads one JSON value for a program. Numbers stay as they are written.

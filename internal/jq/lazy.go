@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/firndb/firn/internal/rawjson"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 )
 
 // lazyObject is an object that is not a map until one is needed. Making maps would be most of a

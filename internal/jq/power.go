@@ -5,7 +5,7 @@ import (
 	"math/big"
 	"strconv"
 
-	"github.com/firndb/firn/internal/decimal"
+	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
 // The last digit of math.Pow, Exp and Log differs between amd64 and arm64. These compute with

@@ -6,7 +6,7 @@ import (
 	"errors"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // An error as the body of an answer:

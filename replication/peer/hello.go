@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // The two messages of the handshake, each

@@ -2,7 +2,7 @@ package raftlog
 
 import (
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // DeleteRange removes the entries from min to max, both included. They must be

@@ -6,7 +6,7 @@ import (
 	"errors"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // Raft's names for its term and for the two halves of a vote.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/check"
+	"github.com/firndb/firn/internal/testing/check"
 )
 
 // consumer acknowledges the group's deliveries, one at a time.

@@ -3,7 +3,7 @@ package powertest_test
 import (
 	"testing"
 
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/powertest"
 )
 

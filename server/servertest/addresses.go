@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 )
 

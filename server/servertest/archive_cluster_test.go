@@ -14,7 +14,7 @@ import (
 	"github.com/firndb/firn/backup/bucket/buckettest"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 	"github.com/firndb/firn/server/wire"

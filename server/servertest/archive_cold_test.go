@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonapi"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/wire"
 )
 

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 )
 

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 // httpDoor subscribes with server-sent events, and uses /v1 for everything else.

@@ -14,9 +14,9 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/kurrentdb"
-	"github.com/firndb/firn/internal/kurrentdb/pb"
-	"github.com/firndb/firn/internal/kurrentdb/pb/persistentpb"
+	"github.com/firndb/firn/internal/connect/kurrentdb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb/persistentpb"
 )
 
 // kurrentDoor speaks KurrentDB's protocol, which has no conditions, schedules or queries by tags.

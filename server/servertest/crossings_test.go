@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // TestCrossings looks for faults where two features meet. It takes random steps on a cluster of

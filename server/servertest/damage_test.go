@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/check"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/check"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/dependents"
+	"github.com/firndb/firn/internal/deploy/dependents"
 	"github.com/firndb/firn/server/servertest"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
-	"github.com/firndb/firn/internal/check"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/check"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/check"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/check"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // Load is clients that append at random until they are stopped. An append of

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // Log is what nodes say, from however many goroutines: what a process writes to

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/firndb/firn/client"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // Proxies stand between the processes of a cluster, and between clients and

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/firndb/firn/internal/check"
+	"github.com/firndb/firn/internal/testing/check"
 	"github.com/firndb/firn/server/servertest"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/client/aggregate"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 func (p *scenarioPlayer) do(s *scenarioStep) (any, error) {

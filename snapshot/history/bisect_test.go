@@ -13,7 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/snapshot/history"
 )

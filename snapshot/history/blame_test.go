@@ -14,7 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/rawjson"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 	"github.com/firndb/firn/snapshot"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonline"
-	"github.com/firndb/firn/internal/rawjson"
+	"github.com/firndb/firn/internal/encoding/jsonline"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 )
 
 // Patch is a list of operations that turn one state into another.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/firndb/firn/internal/rawjson"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 )
 
 // equal reports whether two values are equal in JSON. Nil means that there is

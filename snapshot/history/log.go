@@ -9,7 +9,7 @@ import (
 	"unicode"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
 // Entry is an event and what it changed.

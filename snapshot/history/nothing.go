@@ -3,7 +3,7 @@ package history
 import (
 	"iter"
 
-	"github.com/firndb/firn/internal/rawjson"
+	"github.com/firndb/firn/internal/encoding/rawjson"
 )
 
 // These look into a value that may be nil, which stands for no value.

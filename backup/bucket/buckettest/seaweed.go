@@ -13,7 +13,7 @@ import (
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // ReaderKey may only read and list on SeaweedFS. Its secret is [SecretKey].

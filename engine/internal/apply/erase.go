@@ -11,7 +11,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/record"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // erase evaluates a step of an erasure and writes it. Its event in $erasures comes last, so

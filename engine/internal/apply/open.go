@@ -15,7 +15,7 @@ import (
 	"github.com/firndb/firn/engine/internal/schedules"
 	"github.com/firndb/firn/engine/internal/store"
 	"github.com/firndb/firn/engine/internal/window"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // Options configure an [Applier].

@@ -8,7 +8,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/record"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // repetition recognises an append that was made before. If all its drafts are

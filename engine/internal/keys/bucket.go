@@ -1,6 +1,6 @@
 package keys
 
-import "github.com/firndb/firn/internal/codec"
+import "github.com/firndb/firn/internal/encoding/codec"
 
 // BucketRecord is what a cluster remembers about its bucket.
 //

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // The parts hold every entry once, sorted, each where a reader looks for it,

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // Life is the state of a stream's life after all changes up to a position.

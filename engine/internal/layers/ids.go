@@ -3,7 +3,7 @@ package layers
 import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/record"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // IDHashes are an event's hashes for the table of ids.

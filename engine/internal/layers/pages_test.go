@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/firndb/firn/engine/internal/keys"
-	"github.com/firndb/firn/internal/codec"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 func FuzzLayerPage(f *testing.F) {

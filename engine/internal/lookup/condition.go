@@ -10,8 +10,8 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/match"
 	"github.com/firndb/firn/engine/record"
-	"github.com/firndb/firn/internal/codec"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/encoding/codec"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // Condition is a [firn.Condition] in terms of stored events. The caller knows the events up to After

@@ -5,7 +5,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/internal/fixedtext"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // Fingerprint identifies the definitions that can decide whether a schedule fires.

@@ -6,7 +6,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/fixedtext"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // Weeks may lie between the setting of a schedule and its firing, so the rules of an

@@ -8,7 +8,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // Newest returns the newest usable snapshot, or nil. A usable one is not after

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 // checkView is the dry run of an upcaster.

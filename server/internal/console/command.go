@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/shell"
 	"github.com/firndb/firn/server/internal/proxied"
 )

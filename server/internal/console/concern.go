@@ -7,8 +7,8 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/fixedtext"
-	"github.com/firndb/firn/internal/jsonapi"
 )
 
 // concern is something that needs a person's attention.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 // counts are the streams of each category and the events of each type, largest first.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy"
-	"github.com/firndb/firn/internal/jsonapi"
-	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 )
 
 // editor is the form in which an admin writes a definition, tries it and saves it.

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 )
 
 var faultInLine = regexp.MustCompile(`(?m)^(?:the definition is not YAML: )?line (\d+):? .*`)

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 func TestIndentJSON(t *testing.T) {

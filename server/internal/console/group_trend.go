@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 // groupTrend is the chart of one group's lag.

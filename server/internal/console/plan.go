@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn/internal/deploy"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 // plan is what firn apply would do with the editor's text.

@@ -2,7 +2,7 @@ package console
 
 import (
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 // relatedView lists the events that share an id or a tag, the oldest first.

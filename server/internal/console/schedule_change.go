@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 // Everybody who sees a schedule may move and cancel it. A retry needs all of its events.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 // nameList is a kind of name in which a search looks for its text.

@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 // resultChart is what assets/sql-chart.js draws. It has all rows of an answer or none, because a

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/tabular"
+	"github.com/firndb/firn/internal/encoding/tabular"
 )
 
 // chartChoice says what a chart shows. Columns go by name, so a choice outlasts an edit of the

@@ -9,9 +9,9 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonapi"
-	"github.com/firndb/firn/internal/jsonline"
-	"github.com/firndb/firn/internal/tabular"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonline"
+	"github.com/firndb/firn/internal/encoding/tabular"
 )
 
 // downloadLink names the answer that the page shows, because the node keeps none.

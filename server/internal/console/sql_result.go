@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonapi"
-	"github.com/firndb/firn/internal/tabular"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/tabular"
 )
 
 // resultTable is the first rows of the answer to a query.

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/firndb/firn/internal/jsonapi"
-	"github.com/firndb/firn/internal/tabular"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/tabular"
 )
 
 // sortOrder is a column counted from 1, negative for descending. 0 keeps the order of the query.

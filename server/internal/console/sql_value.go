@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonapi"
-	"github.com/firndb/firn/internal/tabular"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/tabular"
 )
 
 // sqlValue reads a value of an answer as one of [firn.SQLResult.Rows]. Every finite number is a

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 // streamList is a page of streams. Only its counts pass over all streams, for a limited time.

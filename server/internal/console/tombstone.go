@@ -2,7 +2,7 @@ package console
 
 import (
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 // tombstoneView is all that is left of a tombstoned stream.

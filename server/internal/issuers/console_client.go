@@ -9,8 +9,8 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/firndb/firn/internal/strictyaml"
-	"github.com/firndb/firn/internal/textfile"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
+	"github.com/firndb/firn/internal/encoding/textfile"
 )
 
 // consoleClient is how the console is registered with a provider.

@@ -14,9 +14,9 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/certificate"
-	"github.com/firndb/firn/internal/rawjson"
-	"github.com/firndb/firn/internal/strictyaml"
-	"github.com/firndb/firn/internal/textfile"
+	"github.com/firndb/firn/internal/encoding/rawjson"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
+	"github.com/firndb/firn/internal/encoding/textfile"
 )
 
 // issuer is one entry of the file. It does not change once it is in force.

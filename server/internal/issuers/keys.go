@@ -8,7 +8,7 @@ import (
 
 	"github.com/go-jose/go-jose/v4"
 
-	"github.com/firndb/firn/internal/textfile"
+	"github.com/firndb/firn/internal/encoding/textfile"
 )
 
 // algorithms are all asymmetric. With HMAC, whoever can verify a token can also make one.

@@ -9,8 +9,8 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/kurrentdb"
-	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/connect/kurrentdb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
 )
 
 func (s streamsV2) AppendRecords(ctx context.Context, m *pb.AppendRecordsRequest) (*pb.AppendRecordsResponse, error) {

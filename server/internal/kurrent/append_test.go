@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/kurrentdb"
-	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/connect/kurrentdb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
 )
 
 func TestExpectationsOfDeletedStreams(t *testing.T) {

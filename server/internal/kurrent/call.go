@@ -9,7 +9,7 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/tap"
 
-	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
 )
 
 func (d *Door) unaryCall(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (response any, err error) {

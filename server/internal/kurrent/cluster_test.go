@@ -17,9 +17,9 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
-	"github.com/firndb/firn/internal/kurrentdb/pb"
-	"github.com/firndb/firn/internal/kurrentdb/pb/persistentpb"
-	"github.com/firndb/firn/internal/kurrentdb/pb/userspb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb/persistentpb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb/userspb"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
 )
 
 func (s streams) Delete(ctx context.Context, m *pb.DeleteReq) (*pb.DeleteResp, error) {

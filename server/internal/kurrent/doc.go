@@ -1,5 +1,5 @@
 // Package kurrent is the door for KurrentDB's clients: their gRPC protocol on the
-// service. docs/guides/kurrentdb.md describes it for users, and internal/kurrentdb has the
+// service. docs/guides/kurrentdb.md describes it for users, and internal/connect/kurrentdb has the
 // mapping of events, metadata and positions.
 //
 // A connection comes in through listener.go. Each call passes call.go, which finds

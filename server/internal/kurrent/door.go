@@ -13,10 +13,10 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/keepalive"
 
-	"github.com/firndb/firn/internal/kurrentdb/pb"
-	"github.com/firndb/firn/internal/kurrentdb/pb/persistentpb"
-	"github.com/firndb/firn/internal/kurrentdb/pb/projectionspb"
-	"github.com/firndb/firn/internal/kurrentdb/pb/userspb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb/persistentpb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb/projectionspb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb/userspb"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/wire"
 )

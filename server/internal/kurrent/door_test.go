@@ -20,9 +20,9 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
-	"github.com/firndb/firn/internal/kurrentdb"
-	"github.com/firndb/firn/internal/kurrentdb/pb"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/connect/kurrentdb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )

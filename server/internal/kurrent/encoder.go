@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/kurrentdb"
+	"github.com/firndb/firn/internal/connect/kurrentdb"
 )
 
 // encoder writes a ReadResp that carries an event; Streams and PersistentSubscriptions

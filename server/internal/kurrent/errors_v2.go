@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/protoadapt"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
 )
 
 // statusV2 returns an error with the details of the protocol's second version, or

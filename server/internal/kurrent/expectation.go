@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
 )
 
 // What a stream is, or is expected to be, other than at a revision.

@@ -9,11 +9,11 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb/persistentpb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb/projectionspb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb/userspb"
 	"github.com/firndb/firn/internal/fixedtext"
-	"github.com/firndb/firn/internal/kurrentdb/pb"
-	"github.com/firndb/firn/internal/kurrentdb/pb/persistentpb"
-	"github.com/firndb/firn/internal/kurrentdb/pb/projectionspb"
-	"github.com/firndb/firn/internal/kurrentdb/pb/userspb"
 )
 
 // protocolVersion is the release of KurrentDB whose protocol this is. Clients decide

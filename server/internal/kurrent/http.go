@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/kurrentdb"
+	"github.com/firndb/firn/internal/connect/kurrentdb"
 )
 
 const httpTimeout = 10 * time.Second

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/kurrentdb/pb/persistentpb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb/persistentpb"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/internal/issuers/issuerstest"
 	"github.com/firndb/firn/server/servertest"

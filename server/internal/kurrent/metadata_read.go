@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/kurrentdb"
+	"github.com/firndb/firn/internal/connect/kurrentdb"
 )
 
 // metastreamAt returns the last record of a stream $$name up to a position, or nil,

@@ -6,7 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/kurrentdb"
+	"github.com/firndb/firn/internal/connect/kurrentdb"
 )
 
 // When a deleted stream is written again, KurrentDB adds a $metadata event whose $tb is

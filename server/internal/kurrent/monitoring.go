@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
 	"github.com/firndb/firn/internal/sleep"
 )
 

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/kurrentdb/pb/persistentpb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb/persistentpb"
 )
 
 func (s persistent) GetInfo(ctx context.Context, m *persistentpb.GetInfoReq) (*persistentpb.GetInfoResp, error) {

@@ -11,9 +11,9 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/kurrentdb/pb"
-	"github.com/firndb/firn/internal/kurrentdb/pb/persistentpb"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb/persistentpb"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 type subscription struct {

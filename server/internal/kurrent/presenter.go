@@ -6,8 +6,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
-	"github.com/firndb/firn/internal/jsonline"
-	"github.com/firndb/firn/internal/kurrentdb"
+	"github.com/firndb/firn/internal/connect/kurrentdb"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
 // presenter turns the records of a source into the events that one client sees. It

@@ -7,8 +7,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/connect/kurrentdb"
 	"github.com/firndb/firn/internal/fixedtext"
-	"github.com/firndb/firn/internal/kurrentdb"
 )
 
 // KurrentDB offers many features under names that begin with '$'. Those that Firn lacks

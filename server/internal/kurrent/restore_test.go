@@ -13,7 +13,7 @@ import (
 
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/client"
-	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )

@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/kurrentdb/pb"
-	"github.com/firndb/firn/internal/kurrentdb/pb/persistentpb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb/persistentpb"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )

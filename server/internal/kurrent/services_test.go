@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/reflect/protoregistry"
 
-	"github.com/firndb/firn/internal/kurrentdb/pb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
 )
 
 func TestMissingCallsSayWhatToUse(t *testing.T) {

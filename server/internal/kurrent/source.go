@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/kurrentdb"
+	"github.com/firndb/firn/internal/connect/kurrentdb"
 )
 
 const allName = "$all"

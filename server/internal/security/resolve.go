@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // anyone is every caller, while there are no users.

@@ -1,7 +1,7 @@
 package service
 
 import (
-	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/snapshot"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"

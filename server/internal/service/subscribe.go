@@ -9,7 +9,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/engine/subscription"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // Step is the next part of a subscription: some events, then perhaps a mark.

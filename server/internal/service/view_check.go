@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 )
 
 const (

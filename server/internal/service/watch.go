@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/planted"
+	"github.com/firndb/firn/internal/testing/planted"
 	"github.com/firndb/firn/server/internal/security"
 )
 

@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/internal/tcp"
 	"github.com/firndb/firn/server/wire"
 )

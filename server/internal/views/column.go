@@ -10,8 +10,8 @@ import (
 	"unicode"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/decimal"
-	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/encoding/decimal"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 

@@ -14,10 +14,10 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/moment"
-	"github.com/firndb/firn/internal/strictyaml"
 	"github.com/firndb/firn/snapshot"
 )
 

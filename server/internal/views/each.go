@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/internal/strictyaml"
 	"github.com/firndb/firn/server/internal/views/past"
 	"github.com/firndb/firn/snapshot"
 )

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/cloudevents"
-	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/connect/cloudevents"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
 // eventColumn is a column of the table events. Its value is nil, int64, string or []byte.

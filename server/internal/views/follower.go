@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/dryrun"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/snapshot"
 )
 

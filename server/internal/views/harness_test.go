@@ -19,7 +19,7 @@ import (
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/server/servertest"

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/internal/strictyaml"
 	"github.com/firndb/firn/snapshot"
 )
 

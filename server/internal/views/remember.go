@@ -11,8 +11,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/internal/strictyaml"
 	"github.com/firndb/firn/snapshot"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/server/internal/views/words"
 )
 

@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/strictyaml"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 )
 
 const (

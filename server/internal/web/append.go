@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/cloudevents"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/connect/cloudevents"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/server/internal/proxied"
 	"github.com/firndb/firn/server/internal/web/query"
 )

@@ -14,8 +14,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/cloudevents"
-	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/connect/cloudevents"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/server/internal/web/query"
 )
 

@@ -3,7 +3,7 @@ package web_test
 import (
 	"testing"
 
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 func TestMain(m *testing.M) {

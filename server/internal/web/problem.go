@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 const typeProblem = "application/problem+json"

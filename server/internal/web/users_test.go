@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/cloudevents"
+	"github.com/firndb/firn/internal/connect/cloudevents"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/internal/web"
 )

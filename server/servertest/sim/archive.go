@@ -16,7 +16,7 @@ import (
 	"github.com/firndb/firn/backup/bucket/buckettest"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/internal/check"
+	"github.com/firndb/firn/internal/testing/check"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/wire"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/record"
-	"github.com/firndb/firn/internal/check"
+	"github.com/firndb/firn/internal/testing/check"
 )
 
 // leader returns the node that leads, by what nodes say; nil where none is known.

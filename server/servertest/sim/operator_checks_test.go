@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/firndb/firn/internal/check"
+	"github.com/firndb/firn/internal/testing/check"
 )
 
 // Promises that hold whatever the operator does, beside [Alive] and [Node].

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // A mistake is one step of the operator. It begins with a healthy cluster, and ends when the

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/firndb/firn/internal/check"
+	"github.com/firndb/firn/internal/testing/check"
 )
 
 // Report says what has happened in a run, or in several.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/firndb/firn/internal/check"
+	"github.com/firndb/firn/internal/testing/check"
 )
 
 // Run runs one cluster, and returns what has happened in it. The error says

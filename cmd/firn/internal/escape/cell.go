@@ -7,7 +7,7 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
-	"github.com/firndb/firn/internal/tabular"
+	"github.com/firndb/firn/internal/encoding/tabular"
 )
 
 // Invisible spells out the characters by which two names can differ unseen: those

@@ -2,7 +2,7 @@ package flags
 
 import (
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/appendline"
+	"github.com/firndb/firn/internal/encoding/appendline"
 )
 
 // ParseNewID reads the id that the caller gives to something new.

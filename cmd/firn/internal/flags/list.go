@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/firndb/firn/internal/lists"
+	"github.com/firndb/firn/internal/encoding/lists"
 )
 
 // list is the value of such a flag. The library's own takes only the first line of what

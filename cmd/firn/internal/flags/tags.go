@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/tagjson"
+	"github.com/firndb/firn/internal/encoding/tagjson"
 )
 
 // Tags select events by a query of types and tags.

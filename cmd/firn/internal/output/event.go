@@ -6,8 +6,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
-	"github.com/firndb/firn/internal/cloudevents"
-	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/connect/cloudevents"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
 // EventColumns are the columns of a list of events.

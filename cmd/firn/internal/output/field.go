@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/cmd/firn/internal/escape"
-	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
 // Field is one named value of an answer.

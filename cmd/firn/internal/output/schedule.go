@@ -2,8 +2,8 @@ package output
 
 import (
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonapi"
-	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
 // Schedule returns the fields of a schedule, without its events. They are in another order

@@ -14,8 +14,8 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
-	"github.com/firndb/firn/internal/strictyaml"
-	"github.com/firndb/firn/internal/textfile"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
+	"github.com/firndb/firn/internal/encoding/textfile"
 )
 
 // FileRules say what is special about some keys of a file.

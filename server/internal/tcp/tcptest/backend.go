@@ -14,7 +14,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
-	"github.com/firndb/firn/internal/testenv"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/tcp"

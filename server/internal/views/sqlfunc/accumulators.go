@@ -4,7 +4,7 @@ import (
 	"math"
 	"math/big"
 
-	"github.com/firndb/firn/internal/decimal"
+	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
 const (

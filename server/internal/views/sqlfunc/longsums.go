@@ -7,7 +7,7 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
-	"github.com/firndb/firn/internal/decimal"
+	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
 // A sum of decimals can have more digits than a float64 identifies. SQLite gets the nearest

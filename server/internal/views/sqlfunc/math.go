@@ -7,7 +7,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/decimal"
+	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
 var undefined = &cause{firn.WarnStatement, "%s is not defined for %v, and gives NULL; leave such rows out"}

@@ -8,7 +8,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/decimal"
+	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
 var roundedSum = &cause{firn.WarnPrecision, "a sum of about %.0f needs more than 15 digits, so it is not exact; add up a decimal column of a view, or fewer rows"}

@@ -8,7 +8,7 @@ import (
 	"github.com/sqlc-dev/meyer/ast"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/decimal"
+	"github.com/firndb/firn/internal/encoding/decimal"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 

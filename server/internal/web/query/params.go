@@ -11,7 +11,7 @@ import (
 	_ "time/tzdata" // names of zones in moments also work in an image without zone files
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/lists"
+	"github.com/firndb/firn/internal/encoding/lists"
 	"github.com/firndb/firn/internal/moment"
 )
 

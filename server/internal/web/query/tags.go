@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/tagjson"
+	"github.com/firndb/firn/internal/encoding/tagjson"
 )
 
 // Match returns the query of the parameters tag and query; nil if there is none.

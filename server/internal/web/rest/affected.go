@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/dependents"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/deploy/dependents"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/upcaster"
 )
 

@@ -8,9 +8,9 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/appendline"
-	"github.com/firndb/firn/internal/jsonapi"
-	"github.com/firndb/firn/internal/tagjson"
+	"github.com/firndb/firn/internal/encoding/appendline"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/tagjson"
 )
 
 const appendPattern = "POST /v1/append"

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonline"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
 // ErrContentType is the error for a body that is not declared as JSON.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/appendline"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/appendline"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/web/query"

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/dryrun"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/upcaster"
 )

@@ -5,8 +5,8 @@ import (
 	"context"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/dependents"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/deploy/dependents"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 var classes = map[string]firn.DefinitionClass{

@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 func erase(ctx context.Context, c *Call, body *jsonapi.EraseRequest) (any, error) {

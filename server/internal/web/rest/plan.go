@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/firndb/firn/internal/deploy"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 const planExamples = 5

@@ -6,11 +6,11 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/appendline"
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/appendline"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/tagjson"
 	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/internal/setagain"
-	"github.com/firndb/firn/internal/tagjson"
 )
 
 // changeSchedule returns the handler that sets, moves or cancels one schedule.

@@ -3,7 +3,7 @@ package rest
 import (
 	"context"
 
-	"github.com/firndb/firn/internal/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/server/internal/trends"
 )
 

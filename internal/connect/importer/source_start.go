@@ -1,0 +1,79 @@
+package importer
+
+import (
+	"context"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/textfile"
+)
+
+// start finds out where the import continues, and whether it may. own is the progress that --again
+// has set aside, or nil.
+func (c *copier) start(ctx context.Context, own *progress) error {
+	p := &c.progress
+	if p.Line > 0 && p.Cursor == "" {
+		return firn.Errorf(firn.ErrConflict, "the name %s belongs to the import of a file (%s); give another --name", c.result.Name, textfile.ShownPath(p.File))
+	}
+	c.read, c.lost, c.hintTimes = mark{Line: p.Line, Cursor: p.Cursor, Held: p.Held}, p.Held, false
+	if p.Line == 0 {
+		if err := c.checkEarlierImports(own); err != nil {
+			return err
+		}
+	}
+	if err := c.findOverlap(); err != nil {
+		return err
+	}
+	if own != nil && own.Dated && c.KeepTime {
+		if err := c.resumeClock(); err != nil {
+			return err
+		}
+	}
+	if p.isLegacy() {
+		c.source.UseLegacyRules()
+	}
+	if err := c.source.StartAfter(ctx, p.Cursor); err != nil || !p.isLegacy() {
+		return err
+	}
+	return c.source.Scan(ctx, Whole, c.checkRules)
+}
+
+// checkEarlierImports refuses to read a source again if its events would get other ids than
+// before, since nothing would show that they are stored. If an earlier import from the source had
+// the legacy rules, this one has them too.
+func (c *copier) checkEarlierImports(own *progress) error {
+	all, isComplete, err := c.earlierImports()
+	if err != nil {
+		return err
+	}
+	if own != nil && own.Events > 0 {
+		all = append(all, earlierImport{progress: *own})
+	}
+	for _, p := range slices.DeleteFunc(all, func(p earlierImport) bool { return p.File != c.input }) {
+		if p.Mapping != c.Mapping && flagOf(p.Mapping, "id")+flagOf(c.Mapping, "id") != "" {
+			return firn.Errorf(firn.ErrConflict, "nothing was stored: this source was imported before (%s), and with other ids its events could be stored twice; give the same flags, or import into a new store", p.describe())
+		}
+		c.progress.Rules = min(c.progress.Rules, p.Rules)
+	}
+	if isComplete || c.DryRun {
+		return nil
+	}
+	return c.addToList()
+}
+
+// resumeClock lets an import that starts again keep times, if nothing else has written since.
+func (c *copier) resumeClock() error {
+	last, err := c.readEvents(firn.Query{Stream: c.stream, Backwards: true, Limit: 1})
+	if len(last) > 0 && last[0].Time.Equal(c.clock.head) {
+		c.clock.stored, c.clock.latest = c.clock.head, c.clock.head
+	}
+	return err
+}
+
+// checkRules stops an import that began under the legacy rules, if these store an event wrongly.
+func (im *importer) checkRules(e *Event) error {
+	if e.LegacyFault == "" || !im.progress.isLegacy() {
+		return nil
+	}
+	return DeadEnd{firn.Errorf(firn.ErrConflict, "%s: this import was begun by an earlier release of Firn, which %s; it cannot be continued, so import into a new store", e.Place, e.LegacyFault)}
+}

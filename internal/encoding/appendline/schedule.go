@@ -1,0 +1,119 @@
+package appendline
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonline"
+	"github.com/firndb/firn/internal/encoding/tagjson"
+	"github.com/firndb/firn/internal/moment"
+)
+
+// keyMembers names the member of a line that has the schedule's key, for each action.
+var keyMembers = []string{firn.ScheduleSet: "schedule", firn.ScheduleMove: "reschedule", firn.ScheduleCancel: "cancel"}
+
+// actionOf returns what a line does to a schedule; 0 if it is about none.
+func actionOf(members []jsonline.Member) firn.ScheduleAction {
+	for action := firn.ScheduleSet; action <= firn.ScheduleCancel; action++ {
+		if has(members, keyMembers[action]) {
+			return action
+		}
+	}
+	return 0
+}
+
+// ParseSchedule reads an operation on a schedule, whose key is in the member named key. Of
+// defaults it takes the stream, the correlation and the causation.
+func ParseSchedule(members []jsonline.Member, action firn.ScheduleAction, key string, defaults Line) (*firn.ScheduleOp, error) {
+	op := &firn.ScheduleOp{Action: action, CorrelationID: defaults.Draft.CorrelationID, CausationID: defaults.Draft.CausationID}
+	required, optional := []string{key}, []string{"id", "require_pending", "correlation_id", "causation_id"}
+	switch action {
+	case firn.ScheduleSet:
+		required, optional = append(required, "due", "events"), append(optional, "conditions")
+	case firn.ScheduleMove:
+		required = append(required, "due")
+	}
+	known := slices.Concat(required, optional)
+	var scheduled Append
+	for i := range members {
+		var err error
+		switch m := &members[i]; {
+		case !slices.Contains(known, m.Name):
+			err = fmt.Errorf("unknown key %.64q; known are %s", m.Name, strings.Join(known, ", "))
+		case m.IsNull() && slices.Contains(optional, m.Name):
+		case m.Name == "events" || m.Name == "conditions":
+			err = scheduled.addScheduledList(m, defaults.Write.Stream)
+		default:
+			err = parseScheduleMember(m, op)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	for _, name := range required {
+		if !has(members, name) {
+			return nil, fmt.Errorf("no %q; add it", name)
+		}
+	}
+	op.Writes = scheduled.Writes
+	return op, op.Check()
+}
+
+func parseScheduleMember(m *jsonline.Member, op *firn.ScheduleOp) error {
+	if m.Name == "require_pending" {
+		if op.RequirePending = string(m.Value) == "true"; !op.RequirePending && string(m.Value) != "false" {
+			return fmt.Errorf("require_pending is %.40s; it must be true or false", m.Value)
+		}
+		return nil
+	}
+	text, err := m.String()
+	if err != nil {
+		return err
+	}
+	switch m.Name {
+	case "due":
+		err = moment.ParseDue("due", text, op)
+	case "id":
+		op.ID, err = ParseID(text)
+	case "correlation_id":
+		op.CorrelationID = text
+	case "causation_id":
+		op.CausationID = text
+	default:
+		op.Key = text
+	}
+	return err
+}
+
+func (a *Append) addScheduledList(m *jsonline.Member, stream string) error {
+	texts, err := jsonline.Elements(m.Value, firn.AppendEventsMax)
+	if _, ok := errors.AsType[jsonline.TooMany](err); ok {
+		return firn.Errorf(firn.ErrTooLarge, "%s is %v; split the schedule", m.Name, err)
+	} else if err != nil {
+		return fmt.Errorf("%s is %.40s; it must be a list", m.Name, m.Value)
+	}
+	for i, text := range texts {
+		l, err := Parse(text, Line{Write: firn.Write{Stream: stream}, Check: m.Name == "conditions", Scheduled: true})
+		if err == nil && m.Name == "conditions" {
+			err = l.CheckCondition()
+		}
+		if err == nil {
+			err = a.Add(&l)
+		}
+		if err != nil { // not wrapped: what callers add to ErrNoType and ErrMark is about whole lines
+			return tagjson.Refusal(fmt.Sprintf("%s[%d]", m.Name, i), err)
+		}
+	}
+	return nil
+}
+
+// CheckCondition returns an error unless the line belongs in a list of conditions.
+func (l *Line) CheckCondition() error {
+	if l.Write.Condition == nil && (!l.ExpectGiven || l.Draft.Type != "" || l.Draft.Data != nil) {
+		return errors.New(`a condition has a "stream" and an "expect" or an "unless_has", or a "failIfEventsMatch"; events belong in "events"`)
+	}
+	return nil
+}

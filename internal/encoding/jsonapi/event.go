@@ -1,0 +1,163 @@
+package jsonapi
+
+import (
+	"cmp"
+	"encoding/json"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/connect/cloudevents"
+	"github.com/firndb/firn/internal/encoding/jsonline"
+)
+
+// AddEvent adds an event's members to an object, in the order that scripts
+// rely on.
+func AddEvent(o *jsonline.Object, e *firn.Event) {
+	o.String("stream", e.Stream)
+	o.Uint("revision", uint64(e.Revision))
+	o.Uint("position", uint64(e.Position))
+	o.UUID("id", e.ID)
+	o.String("type", e.Type)
+	o.Uint("schema", uint64(e.Schema))
+	o.Time("time", e.Time)
+	isJSON := e.ContentType == firn.JSON || cloudevents.IsJSON(e.ContentType)
+	switch {
+	case !isJSON:
+		o.Base64("data_base64", e.Data)
+	case len(e.Data) == 0:
+		o.Null("data")
+	case !o.TryJSON("data", e.Data):
+		o.Base64("data_base64", e.Data)
+		o.Bool("invalid", true)
+	}
+	switch {
+	case len(e.Metadata) == 0:
+		o.Null("metadata")
+	case !o.TryJSON("metadata", e.Metadata):
+		o.Base64("metadata_base64", e.Metadata)
+	}
+	if len(e.Tags) > 0 {
+		o.Strings("tags", e.Tags)
+	}
+	if e.ContentType != firn.JSON {
+		o.String("content_type", e.ContentType)
+	}
+	if e.CorrelationID != "" {
+		o.String("correlation_id", e.CorrelationID)
+	}
+	if e.CausationID != "" {
+		o.String("causation_id", e.CausationID)
+	}
+	if !e.Occurred.IsZero() {
+		o.Time("occurred", e.Occurred)
+	}
+	if e.Actor != "" {
+		o.String("actor", e.Actor)
+	}
+	if e.Erased {
+		o.Bool("erased", true)
+	}
+	if e.StoredType != "" {
+		o.String("stored_type", e.StoredType)
+	}
+	if e.Fault != nil {
+		var fault jsonline.Object
+		fault.String("kind", e.Fault.Kind.String())
+		fault.String("message", e.Fault.Message)
+		o.JSON("fault", fault.Bytes())
+	}
+}
+
+// EventIn writes an event as an object into an empty buffer, and returns it.
+func EventIn(empty []byte, e *firn.Event) []byte {
+	o := jsonline.In(empty)
+	AddEvent(&o, e)
+	return o.Bytes()
+}
+
+// Event is an event in the form that firn read -o json prints.
+type Event struct{ firn.Event }
+
+func (e Event) MarshalJSON() ([]byte, error) {
+	return EventIn(nil, &e.Event), nil
+}
+
+func (e *Event) UnmarshalJSON(text []byte) error {
+	var j struct {
+		Stream, Type, Actor string
+		Revision            firn.Revision
+		Position            firn.Position
+		ID                  firn.ID
+		Tags                []string
+		Schema              uint32
+		Time, Occurred      time.Time
+		Data, Metadata      json.RawMessage
+		DataBase64          []byte `json:"data_base64"`
+		MetadataBase64      []byte `json:"metadata_base64"`
+		ContentType         string `json:"content_type"`
+		CorrelationID       string `json:"correlation_id"`
+		CausationID         string `json:"causation_id"`
+		StoredType          string `json:"stored_type"`
+		Erased              bool
+		Fault               *struct{ Kind, Message string }
+	}
+	if err := json.Unmarshal(text, &j); err != nil {
+		return err
+	}
+	e.Event = firn.Event{
+		Stream: j.Stream, Revision: j.Revision, Position: j.Position, Time: j.Time, ID: j.ID, Type: j.Type, Schema: j.Schema,
+		ContentType: cmp.Or(j.ContentType, firn.JSON), Data: either(j.Data, j.DataBase64), Metadata: either(j.Metadata, j.MetadataBase64),
+		CorrelationID: j.CorrelationID, CausationID: j.CausationID, Occurred: j.Occurred, Actor: j.Actor, StoredType: j.StoredType, Tags: j.Tags,
+		Erased: j.Erased,
+	}
+	if j.Fault != nil {
+		e.Fault = &firn.Error{Kind: kindNamed(j.Fault.Kind), Message: j.Fault.Message}
+	}
+	return nil
+}
+
+func either(value json.RawMessage, binary []byte) []byte {
+	if value == nil || string(value) == "null" {
+		return binary
+	}
+	return value
+}
+
+// EventPage answers GET /v1/events.
+type EventPage struct {
+	Events  []Event `json:"events"`
+	Next    string  `json:"next"`
+	More    bool    `json:"more"`
+	History firn.ID `json:"history"`
+
+	After   *firn.Position `json:"after,omitzero"`   // of a read by types or tags
+	Partial bool           `json:"partial,omitzero"` // of a read of one stream
+}
+
+// FollowPage answers GET /v1/follow.
+type FollowPage struct {
+	Events   []Event        `json:"events"`
+	Changes  []StreamChange `json:"changes"`
+	Next     string         `json:"next"`
+	CaughtUp bool           `json:"caught_up"`
+	History  firn.ID        `json:"history"`
+
+	After *firn.Position `json:"after,omitzero"` // as in EventPage
+}
+
+// StreamChange says that a followed stream was changed as a whole, or that events of it were erased.
+type StreamChange struct {
+	Stream   string        `json:"stream"`
+	Change   string        `json:"change"`
+	Position firn.Position `json:"position"`
+	Time     time.Time     `json:"time"`
+
+	*firn.Erased // only for an erasure
+}
+
+// Head answers GET /v1/head.
+type Head struct {
+	Position firn.Position `json:"position"`
+	Open     bool          `json:"open"`
+	History  firn.ID       `json:"history"`
+}

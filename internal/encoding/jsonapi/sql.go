@@ -1,0 +1,182 @@
+package jsonapi
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonline"
+)
+
+// SQLRequest is the body of POST /v1/sql.
+type SQLRequest struct {
+	SQL     string          `json:"sql"`
+	Args    json.RawMessage `json:"args,omitzero"`
+	At      json.RawMessage `json:"at,omitzero"`
+	WaitFor firn.Position   `json:"wait_for,omitzero"`
+	Local   bool            `json:"local,omitzero"`
+	Strict  bool            `json:"strict,omitzero"`
+
+	FailOnWarning bool `json:"fail_on_warning,omitzero"`
+}
+
+// SQLResult is for reading what [AppendSQLResult] has written.
+type SQLResult struct {
+	Columns  []string            `json:"columns"`
+	Types    []firn.ColumnType   `json:"types"`
+	Rows     [][]json.RawMessage `json:"rows"`
+	Position firn.Position       `json:"position"`
+	Views    map[string]ViewUsed `json:"views"`
+
+	StaticTypes []firn.ColumnType `json:"static_types,omitzero"`
+	Warnings    []SQLWarning      `json:"warnings,omitzero"`
+	ElapsedMS   float64           `json:"elapsed_ms,omitzero"`
+}
+
+// SQLWarning says why an answer may be incomplete or wrong.
+type SQLWarning struct {
+	Kind    firn.SQLWarningKind `json:"kind"`
+	Message string              `json:"message"`
+}
+
+// ViewUsed is a view from which a query was answered.
+type ViewUsed struct {
+	Version uint64 `json:"version"`
+	Failed  uint64 `json:"failed"`
+	Partial uint64 `json:"partial,omitzero"`
+	Keyless uint64 `json:"keyless,omitzero"`
+}
+
+// AppendSQLResult appends the answer to a query as an object, on one line.
+func AppendSQLResult(dst []byte, r *firn.SQLResult) []byte {
+	dst = appendList(append(dst, `{"columns":`...), r.Columns, func(dst []byte, c firn.Column) []byte {
+		return jsonline.AppendString(dst, c.Name)
+	})
+	dst = appendList(append(dst, `,"types":`...), r.Columns, func(dst []byte, c firn.Column) []byte {
+		return appendType(dst, c.Type)
+	})
+	dst = appendList(append(dst, `,"rows":`...), r.Rows, func(dst []byte, row []any) []byte {
+		return appendList(dst, row, AppendSQLValue)
+	})
+	dst = fmt.Appendf(dst, `,"position":%d,"views":{`, uint64(r.Position))
+	for i, v := range r.Views {
+		if i > 0 {
+			dst = append(dst, ',')
+		}
+		dst = appendViewUsed(dst, v)
+	}
+	dst = append(dst, '}')
+	if slices.ContainsFunc(r.Columns, func(c firn.Column) bool { return c.StaticType != "" }) {
+		dst = appendList(append(dst, `,"static_types":`...), r.Columns, func(dst []byte, c firn.Column) []byte {
+			return appendType(dst, c.StaticType)
+		})
+	}
+	if len(r.Warnings) > 0 {
+		dst = appendList(append(dst, `,"warnings":`...), r.Warnings, appendWarning)
+	}
+	if r.Elapsed > 0 {
+		dst = strconv.AppendFloat(append(dst, `,"elapsed_ms":`...), Milliseconds(r.Elapsed), 'f', -1, 64)
+	}
+	return append(dst, '}')
+}
+
+// Milliseconds rounds a duration up to whole microseconds.
+func Milliseconds(d time.Duration) float64 {
+	return float64((d+time.Microsecond-1)/time.Microsecond) / 1000
+}
+
+func appendType(dst []byte, t firn.ColumnType) []byte {
+	if t == "" {
+		return append(dst, "null"...)
+	}
+	return jsonline.AppendString(dst, string(t))
+}
+
+func appendViewUsed(dst []byte, v firn.ViewUsed) []byte {
+	dst = fmt.Appendf(jsonline.AppendString(dst, v.Name), `:{"version":%d,"failed":%d`, v.Version, v.Failed)
+	if v.Partial > 0 {
+		dst = fmt.Appendf(dst, `,"partial":%d`, v.Partial)
+	}
+	if v.Keyless > 0 {
+		dst = fmt.Appendf(dst, `,"keyless":%d`, v.Keyless)
+	}
+	return append(dst, '}')
+}
+
+func appendWarning(dst []byte, w firn.SQLWarning) []byte {
+	dst = jsonline.AppendString(append(dst, `{"kind":`...), string(w.Kind))
+	dst = jsonline.AppendString(append(dst, `,"message":`...), w.Message)
+	return append(dst, '}')
+}
+
+func appendList[T any](dst []byte, all []T, appendOne func([]byte, T) []byte) []byte {
+	dst = append(dst, '[')
+	for i, one := range all {
+		if i > 0 {
+			dst = append(dst, ',')
+		}
+		dst = appendOne(dst, one)
+	}
+	return append(dst, ']')
+}
+
+// AppendSQLValue appends a value of [firn.SQLResult.Rows] as JSON, on one line. Integers and
+// decimals keep all their digits. A blob is a string in base64.
+func AppendSQLValue(dst []byte, value any) []byte {
+	switch v := value.(type) {
+	case nil:
+		return append(dst, "null"...)
+	case bool:
+		return strconv.AppendBool(dst, v)
+	case int64:
+		return strconv.AppendInt(dst, v, 10)
+	case float64:
+		return appendReal(dst, v)
+	case string:
+		return jsonline.AppendString(dst, v)
+	case time.Time:
+		return jsonline.AppendString(dst, jsonline.FormatTime(v))
+	case []byte:
+		return append(base64.StdEncoding.AppendEncode(append(dst, '"'), v), '"')
+	case json.Number:
+		return appendJSON(dst, []byte(v))
+	case json.RawMessage:
+		return appendJSON(dst, v)
+	}
+	return jsonline.AppendString(dst, fmt.Sprint(value))
+}
+
+// appendJSON appends text that should be JSON. If it is not, it becomes a string: a compound
+// SELECT can put any value into a column of any type.
+func appendJSON(dst, text []byte) []byte {
+	if !jsonline.Valid(text) {
+		return jsonline.AppendString(dst, string(text))
+	}
+	return jsonline.Compact(dst, text)
+}
+
+// appendReal writes a point or an exponent, so that a real never looks like an integer. JSON has
+// no infinite numbers, so these are strings that Python's float and JavaScript's Number read.
+func appendReal(dst []byte, f float64) []byte {
+	switch size := math.Abs(f); {
+	case math.IsNaN(f): // SQLite has NULL for it
+		return append(dst, "null"...)
+	case math.IsInf(f, 1):
+		return append(dst, `"Infinity"`...)
+	case math.IsInf(f, -1):
+		return append(dst, `"-Infinity"`...)
+	case size != 0 && (size < 1e-6 || size >= 1e21):
+		return strconv.AppendFloat(dst, f, 'e', -1, 64)
+	}
+	start := len(dst)
+	if dst = strconv.AppendFloat(dst, f, 'f', -1, 64); bytes.IndexByte(dst[start:], '.') < 0 {
+		dst = append(dst, ".0"...)
+	}
+	return dst
+}

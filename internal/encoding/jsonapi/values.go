@@ -1,0 +1,62 @@
+package jsonapi
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/tagjson"
+	"github.com/firndb/firn/internal/moment"
+)
+
+// Expectation is a revision as a number, or "any", "none" or "exists".
+type Expectation struct{ firn.Expectation }
+
+func (e Expectation) MarshalJSON() ([]byte, error) { return ExpectationJSON(e.Expectation), nil }
+
+func (e *Expectation) UnmarshalJSON(text []byte) (err error) {
+	e.Expectation, err = firn.ParseExpectation(strings.Trim(string(text), `"`))
+	return err
+}
+
+// Duration is a length of time as the command line takes it: "30s", "7d".
+type Duration time.Duration
+
+func (d Duration) String() string { return time.Duration(d).String() }
+
+func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
+
+func (d *Duration) UnmarshalText(text []byte) error {
+	span, err := moment.ParseSpan(string(text))
+	if err != nil {
+		return fmt.Errorf("%.40q is not a length of time; write it like 500ms, 30s or 7d", text)
+	}
+	*d = Duration(span)
+	return nil
+}
+
+// Token is a [firn.Token] as text, because JavaScript would round its numbers.
+type Token firn.Token
+
+func (t Token) MarshalText() ([]byte, error) {
+	return fmt.Appendf(nil, "%d-%d", t.Epoch, t.Number), nil
+}
+
+func (t *Token) UnmarshalText(text []byte) error {
+	if _, err := fmt.Sscanf(string(text), "%d-%d\n", &t.Epoch, &t.Number); err != nil {
+		return fmt.Errorf("%.60q is not a token; send the token of a delivery unchanged", text)
+	}
+	return nil
+}
+
+// Query is [firn.Match].
+type Query firn.Match
+
+func (q Query) MarshalJSON() ([]byte, error) { return tagjson.Query(firn.Match(q)), nil }
+
+func (q *Query) UnmarshalJSON(text []byte) error {
+	match, err := tagjson.ParseQuery(text)
+	*q = Query(match)
+	return err
+}
