@@ -3,7 +3,7 @@
 version: "2"
 
 run:
-  build-tags: [buckets, kafka, large, postgres, released] # "planted" would compile the whole module again
+  build-tags: [buckets, integration, kafka, large, postgres, released] # "planted" would compile the whole module again
 
 linters:
   default: none

@@ -1,3 +1,5 @@
+//go:build integration
+
 package continuous
 
 // The shared encoder and decoder have channels, which must not belong to one test's synctest bubble.

@@ -1,4 +1,4 @@
-//go:build modernc
+//go:build integration && modernc
 
 package projection_test
 

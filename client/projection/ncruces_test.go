@@ -1,4 +1,4 @@
-//go:build !postgres && !modernc
+//go:build integration && !postgres && !modernc
 
 package projection_test
 

@@ -1,3 +1,5 @@
+//go:build integration
+
 package powertest_test
 
 import (

@@ -1,4 +1,4 @@
-//go:build planted
+//go:build integration && planted
 
 package check_test
 

@@ -1,4 +1,4 @@
-//go:build released
+//go:build integration && released
 
 package check_test
 

@@ -1,4 +1,4 @@
-//go:build large
+//go:build integration && large
 
 package large
 
